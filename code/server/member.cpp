@@ -39,6 +39,19 @@ raftpb::HardState completed(raftpb::HardState state, const raftpb::Entries& entr
   return state;
 }
 
+#if STAGE >= SERVER
+// To hear that an entry is committed earns an answer, too, which says once more what was
+// said when it was written. If that one was lost, the leader asks at its next heartbeat.
+bool repeatsItself(const raft::Ready& rd) {
+  const auto isKnown = [&](const raftpb::Message& m) {
+    return m.type == raftpb::MessageType::MsgAppResp && !m.reject &&
+           m.index <= rd.hardState->commit;
+  };
+  const bool hasNews = rd.softState || rd.snapshot || !rd.entries.empty();
+  return !hasNews && rd.hardState && std::ranges::all_of(rd.messages, isKnown);
+}
+
+#endif
 }  // namespace
 
 Result<Member> Member::open(fs::Directory& directory, raft::NodeId id,
@@ -189,7 +202,7 @@ Error Member::carryOut(const raft::Ready& rd, const Send& send,
   }
   if (isLeader_) sendAll(rd.messages, send);
   if (const Error error = write(rd)) return error;
-  if (!isLeader_) sendAll(rd.messages, send);
+  if (!isLeader_ && !repeatsItself(rd)) sendAll(rd.messages, send);
   if (const Error error = sendSnapshots(send)) return error;
   if (const Error error = apply(rd, applyConfChange)) return error;
   return rd.snapshot ? restoreFile(rd.snapshot->metadata) : Error();

@@ -71,6 +71,38 @@ class ThreeMembers : public testing::Test {
   std::map<NodeId, std::unique_ptr<Running>> up_;
 };
 
+#if STAGE >= SERVER
+TEST_F(ThreeMembers, AcknowledgeAnEntryOnceUnlessThatIsLost) {
+  std::vector<Message> said;
+  const auto work = [&](NodeId id) {
+    said.clear();
+    EXPECT_FALSE(
+        carryOut(node(id), member(id), [&](const Message& m) { said.push_back(m); }));
+  };
+  const auto tell = [&](std::vector<Message> messages, NodeId id) {
+    for (const Message& m : messages) {
+      if (m.to == id) (void)node(id).step(m);
+    }
+    work(id);
+  };
+  EXPECT_FALSE(node(1).propose("milk"));
+  work(1);
+  const std::vector<Message> appends = said;
+  tell(appends, 3);
+  EXPECT_EQ(said.size(), 1U);  // and it is lost
+  tell(appends, 2);
+  tell(said, 1);
+  tell(said, 3);
+  EXPECT_EQ(notes(3), notes(1));
+  EXPECT_EQ(said.size(), 0U);
+
+  crash(2);
+  beat();
+  add("eggs");
+  EXPECT_EQ(notes(3), "milk\neggs\n");
+}
+
+#endif
 // INV-RESTART-1
 TEST_F(ThreeMembers, AgreeAfterAllHaveCrashed) {
   add("a");
