@@ -1,8 +1,10 @@
 # The rooms, lowest first. A room may include only rooms above it in this list; the lint checks it.
 # A room is a library; its tests stand beside its sources and make one program, <room>_test.
-set(rooms base fs csp raftpb mvcc raft rafttest wal snap rafthttp node server kv sim)
-set(pure_rooms base raftpb mvcc raft rafttest)  # no exceptions, no RTTI: they also run in a browser
-set(network_rooms rafthttp server kv)  # they read what other people wrote for HTTP and JSON
+set(rooms base fs bolt csp raftpb mvcc etcdserverpb raft rafttest wal apply snap rafthttp node
+    server backend kv sim grpc etcdserver)
+# No exceptions, no RTTI: they also run in a browser.
+set(pure_rooms base raftpb mvcc etcdserverpb raft rafttest apply)
+set(network_rooms rafthttp server kv etcdserver)  # they read what others wrote for HTTP and JSON
 if(NOT Threads_FOUND)
   set(rooms ${pure_rooms})
 endif()
@@ -16,12 +18,18 @@ find_path(JSON_HPP nlohmann/json.hpp)
 find_path(CLI_HPP CLI/CLI.hpp)
 if(NOT OpenSSL_FOUND OR NOT CPP_HTTPLIB OR NOT MICROHTTPD OR NOT GNUTLS OR
    NOT JSON_HPP OR NOT CLI_HPP)
-  list(REMOVE_ITEM rooms rafthttp kv)
+  list(REMOVE_ITEM rooms rafthttp backend kv grpc etcdserver)
   if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/server/server.cpp)  # before, it has no network
     list(REMOVE_ITEM rooms server sim)  # whose nodes start again as a server's do
   endif()
   message(STATUS "No network: it needs libcpp-httplib-dev, libmicrohttpd-dev, "
                  "nlohmann-json3-dev, libcli11-dev")
+endif()
+find_library(LMDB lmdb)  # for one exercise, and its test
+find_library(NGHTTP2 nghttp2)
+if(NOT NGHTTP2 AND EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/grpc)
+  list(REMOVE_ITEM rooms grpc etcdserver)
+  message(STATUS "No raftetcd: it needs libnghttp2-dev")
 endif()
 
 # The files matching a pattern, less those that are not alive at the stage being built.
@@ -58,6 +66,9 @@ list(TRANSFORM BOOK_TESTS PREPEND ${CMAKE_SOURCE_DIR}/ OUTPUT_VARIABLE chosen_te
 # ${libraries}. Without exceptions, where the room knows none, it takes two thirds of the time.
 function(compile_tests target)
   target_link_libraries(${target} PRIVATE ${libraries} GTest::gmock GTest::gtest_main)
+  if(room STREQUAL "backend" AND LMDB)
+    target_link_libraries(${target} PRIVATE ${LMDB})
+  endif()
   if(room IN_LIST pure_rooms)
     target_compile_options(${target} PRIVATE -fno-exceptions)
     begin_with(pure_tests ${target})
@@ -105,6 +116,9 @@ foreach(room IN LISTS rooms)
   set(tests ${sources})
   list(FILTER tests INCLUDE REGEX "_test\\.cpp$")
   list(FILTER tests EXCLUDE REGEX "/oracle/")
+  if(NOT LMDB)
+    list(FILTER tests EXCLUDE REGEX "/on_lmdb_test")
+  endif()
   list(FILTER sources EXCLUDE REGEX "(_test|_main|_fuzz)\\.cpp$")
   if(sources)
     add_library(${room} STATIC ${sources})
@@ -113,6 +127,8 @@ foreach(room IN LISTS rooms)
       target_link_libraries(${room} PUBLIC ${CPP_HTTPLIB} OpenSSL::SSL)
     elseif(room STREQUAL "kv")
       target_link_libraries(${room} PUBLIC ${MICROHTTPD} ${GNUTLS})
+    elseif(room STREQUAL "grpc")
+      target_link_libraries(${room} PUBLIC ${NGHTTP2})
     endif()
     if(room IN_LIST pure_rooms)
       target_compile_options(${room} PRIVATE -fno-exceptions -fno-rtti)

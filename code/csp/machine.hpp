@@ -9,6 +9,10 @@
 // Every test of csp and node uses this file; it has none of its own.
 #pragma once
 
+#if STAGE >= API
+#include <semaphore.h>
+
+#endif
 #include <atomic>
 #include <chrono>
 #if STAGE >= CONTEXT
@@ -72,6 +76,37 @@ T& theOnly() {
   static T& only = *new T();
   return only;
 }
+#endif
+#if STAGE >= API
+
+/// A sleep of one thread that begins at once. Atomic::wait looks around first, and offers
+/// its core to others four times.
+class Bed {
+ public:
+  /// From now on all threads of the process sleep so. It pays where they wait for disks
+  /// and networks, and share their cores.
+  static void useAlways() { isWanted.store(true, std::memory_order_relaxed); }
+
+  Bed()
+      : isUsed_(isWanted.load(std::memory_order_relaxed) && sem_init(&bell_, 0, 0) == 0) {
+  }
+  Bed(const Bed&) = delete;
+
+  explicit operator bool() const { return isUsed_; }  ///< or the next two are not for it
+
+  /// Until wake() has been called.
+  void sleep() const {
+    while (sem_wait(&bell_) != 0) {  // a signal has come
+    }
+  }
+  void wake() { sem_post(&bell_); }  ///< once
+
+ private:
+  static inline constinit std::atomic<bool> isWanted = false;
+
+  mutable sem_t bell_;
+  const bool isUsed_;
+};
 #endif
 
 }  // namespace csp

@@ -24,6 +24,9 @@ class Parking {
   /// Sleeps until wake() has been called; returns at once if it was called before.
   /// Called once, by the thread that owns the Parking.
   void wait() const {
+#if STAGE >= API
+    if (bed_) return bed_.sleep();
+#endif
     // To sleep and be woken takes longer than most waits: see the benchmark PingPong.
     // So we look for a while, in case the waker has a core of its own; then step aside,
     // in case it has none. Not for long: other processes want the core, too.
@@ -38,6 +41,9 @@ class Parking {
   /// Called once, by a thread that holds the lock of a channel the sleeper has left a
   /// note in.
   void wake() {
+#if STAGE >= API
+    if (bed_) return bed_.wake();
+#endif
     // libstdc++'s notify_one first looks whether anybody sleeps at all. A plain store may
     // still be on its way when it looks, and a sleeper that comes in between sees 0 and
     // is not seen. An exchange is done before the look.
@@ -64,6 +70,9 @@ class Parking {
   static constexpr int kYields = looks(3);    // some more, if nobody else wants to run
 
   Atomic<int> awake_{0};
+#if STAGE >= API
+  Bed bed_;
+#endif
 #if STAGE >= SELECT
   Atomic<const Waiter*> claimed_{nullptr};
 #endif

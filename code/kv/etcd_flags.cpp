@@ -19,16 +19,24 @@ struct Instead {
 };
 
 constexpr std::string_view kNameThem = "name the members in --initial-cluster";
+#if STAGE >= API
+constexpr std::string_view kNoHistory =
+    "leave it out: raftkv keeps no old values, raftetcd's go by `etcdctl compaction`";
+#else
 constexpr std::string_view kMakeThem =
     "give the files of certificates that you have made";
 constexpr std::string_view kNoHistory = "leave it out: no old values are kept";
+#endif
 
 constexpr std::array kInstead = {
     Instead{"--force-new-cluster", "stop the member, and see `raftkv snapshot restore`"},
     Instead{"--config-file", "give flags, or ETCD_ variables"},
     Instead{"--discovery", kNameThem},
+#if STAGE >= API
+#else
     Instead{"--auto-tls", kMakeThem},
     Instead{"--peer-auto-tls", kMakeThem},
+#endif
     Instead{"--wal-dir", "leave it out: the log lies in --data-dir"},
     Instead{"--unsafe-no-fsync", "leave it out: acknowledged writes would be lost"},
     Instead{"--auto-compaction", kNoHistory},

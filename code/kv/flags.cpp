@@ -63,8 +63,22 @@ void addNumbers(CLI::App& app, Flags& flags) {
                  "Entries from one snapshot to the next; 0 means 10000")
       ->check(CLI::Range(0, 1'000'000'000))
       ->capture_default_str();
+#if STAGE >= API
+  app.add_option("--quota-backend-bytes", flags.quotaBytes,
+                 flags.servesEtcd()
+                     ? "What all revisions may take; -1 for no limit [2 GiB]"
+                     : "What keys and values may take [no limit]");
+  if (!flags.servesEtcd()) return;
+  app.add_option("--max-txn-ops", flags.maxTxnOps, "Steps of a transaction")
+      ->check(CLI::Range(1, 10'000))
+      ->capture_default_str();
+  app.add_option("--max-request-bytes", flags.maxRequestBytes, "Of a request")
+      ->check(CLI::Range(1, 10 << 20))
+      ->capture_default_str();
+#else
   app.add_option("--quota-backend-bytes", flags.quotaBytes,
                  "What keys and values may take [no limit]");
+#endif
 }
 
 // What is said for etcd, and is no choice here.
@@ -91,6 +105,12 @@ void addSecurity(CLI::App& app, Flags& flags, Others& others) {
                  "The names that peers may have [any, at its own address]")
       ->delimiter(',');
   app.add_flag("--peer-client-cert-auth", others.peerClientCertAuth)->group("");
+#if STAGE >= API
+  app.add_flag("--auto-tls", flags.autoTls,
+               "Make a certificate for https://, if none is given");
+  app.add_flag("--peer-auto-tls", flags.peerAutoTls,
+               "The same for peers, of whom then nobody is checked");
+#endif
 }
 
 void addLog(CLI::App& app, Others& others) {
@@ -138,6 +158,22 @@ void complete(Flags& flags, const std::string& program) {
   }
 }
 
+#if STAGE >= API
+// Certificates that are to be made will lie in the directory.
+void completeTls(Flags& flags) {
+  const auto name = [&](const std::string& urls, const char* side,
+                        rafthttp::TlsInfo& tls) {
+    if (tls.isOn() || urls.find("https:") == std::string::npos) return false;
+    tls.certFile = base::text(flags.dataDir, "/", side, ".crt");
+    tls.keyFile = base::text(flags.dataDir, "/", side, ".key");
+    return true;
+  };
+  flags.autoTls = flags.autoTls && name(flags.listenClientUrl, "client", flags.clientTls);
+  flags.peerAutoTls = flags.peerAutoTls && name(flags.listenPeerUrl, "peer", flags.tls);
+  flags.tls.trustsAnybody = flags.peerAutoTls && flags.tls.trustedCaFile.empty();
+}
+
+#endif
 [[noreturn]] void refuse(const std::string& flag, const std::string& why) {
   throw CLI::ValidationError(flag, why);
 }
@@ -232,6 +268,9 @@ Flags parseFlags(int argc, char** argv, Flags flags) {
     app.parse(std::move(words));
     flags.logLevel = levelOf(others.logLevel);
     complete(flags, program);
+#if STAGE >= API
+    completeTls(flags);
+#endif
     check(flags, others);
   } catch (const CLI::ParseError& error) {
     std::exit(app.exit(error) == 0 ? 0 : 1);

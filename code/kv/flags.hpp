@@ -39,6 +39,14 @@ struct Flags {
   std::string data = "+raftkv";  ///< whose it keeps, behind its version; empty: anybody's
   std::function<std::string()> version = {};  ///< what peers are told, if it may change
 #endif
+#if STAGE >= API
+  bool autoTls = false;      ///< clients are shown a certificate that we have made
+  bool peerAutoTls = false;  ///< and so are peers
+  std::size_t maxTxnOps = 128;
+  std::size_t maxRequestBytes = 3U << 19U;
+
+  bool servesEtcd() const { return data == "+raftetcd"; }  ///< is it that program?
+#endif
 };
 
 /// Reads them; what is not said stays as it is. After a mistake, or --help, it says what

@@ -67,6 +67,18 @@ struct HttpServer::Daemon {
       return MHD_YES;
     }
     auto& exchange = *static_cast<Exchange*>(*state);
+#if STAGE >= API
+    const std::size_t most = static_cast<Daemon*>(self)->mostBytes;
+    if (*size != 0) {
+      const std::string_view part(data, std::exchange(*size, 0));
+      exchange.length += part.size();
+      if (exchange.length <= most) exchange.request.body += part;
+      return MHD_YES;  // whoever still writes would not hear that it is too much
+    }
+    if (exchange.length > most) {
+      exchange.response = {.status = 413, .body = "the request is too large\n"};
+    }
+#else
     if (*size != 0) {
       const std::string_view part(data, std::exchange(*size, 0));
       exchange.length += part.size();
@@ -76,6 +88,7 @@ struct HttpServer::Daemon {
     if (exchange.length > kMaxRequestBytes) {
       exchange.response = {.status = 413, .body = "the request is too large\n"};
     }
+#endif
     if (!exchange.response) return static_cast<Daemon*>(self)->call(exchange);
     return send(exchange);
   }
@@ -149,6 +162,9 @@ struct HttpServer::Daemon {
   csp::Condition changed;
   std::size_t calls = 0;  // not answered yet, or not sent
   bool isOver = false;
+#if STAGE >= API
+  std::size_t mostBytes = kMaxRequestBytes;
+#endif
 };
 
 HttpRequest& Call::request() const {
@@ -199,6 +215,35 @@ base::Result<std::unique_ptr<HttpServer>> HttpServer::open(const std::string& ur
   return std::unique_ptr<HttpServer>(new HttpServer(std::move(daemon)));
 }
 
+#if STAGE >= API
+base::Result<std::unique_ptr<HttpServer>> HttpServer::withoutPort(Handle handle,
+                                                                  std::size_t mostBytes) {
+  auto daemon = std::make_unique<Daemon>();
+  daemon->handle = std::move(handle);
+  daemon->mostBytes = mostBytes;
+  const unsigned how =
+      MHD_USE_EPOLL_INTERNAL_THREAD | MHD_ALLOW_SUSPEND_RESUME | MHD_USE_NO_LISTEN_SOCKET;
+  daemon->library =
+      MHD_start_daemon(how, 0, nullptr, nullptr, &Daemon::onRequest, daemon.get(),  //
+                       MHD_OPTION_CONNECTION_LIMIT, mostConnections(),              //
+                       MHD_OPTION_CONNECTION_TIMEOUT, kIdleSeconds,                 //
+                       MHD_OPTION_NOTIFY_COMPLETED, &Daemon::onEnd, daemon.get(),   //
+                       MHD_OPTION_UNESCAPE_CALLBACK, &asItCame, nullptr,            //
+                       MHD_OPTION_END);
+  if (daemon->library == nullptr) {
+    return make_error_code(std::errc::resource_unavailable_try_again);
+  }
+  return std::unique_ptr<HttpServer>(new HttpServer(std::move(daemon)));
+}
+
+// The library closes a socket that it can't take.
+void HttpServer::adopt(int socket) {
+  sockaddr nowhere{};
+  nowhere.sa_family = AF_UNIX;
+  MHD_add_connection(daemon_->library, socket, &nowhere, sizeof(nowhere));
+}
+
+#endif
 HttpServer::HttpServer(std::unique_ptr<Daemon> daemon) : daemon_(std::move(daemon)) {}
 
 HttpServer::~HttpServer() = default;

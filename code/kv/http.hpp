@@ -75,6 +75,13 @@ class HttpServer {
   static base::Result<std::unique_ptr<HttpServer>> open(
       const std::string& url, Handle handle, const rafthttp::TlsInfo& tls = {});
 
+#if STAGE >= API
+  /// One without a port, for bodies of so many bytes: it is given its connections.
+  static base::Result<std::unique_ptr<HttpServer>> withoutPort(Handle handle,
+                                                               std::size_t mostBytes);
+  void adopt(int socket);  ///< one that is open; any thread may call it
+
+#endif
   ~HttpServer();  ///< waits for answers that are under way
 
   int port() const;  ///< the one it has

@@ -60,6 +60,12 @@ std::vector<std::unique_ptr<HttpServer>> listenToClients(
   return ports;
 }
 
+#if STAGE >= API
+void failToListen(const std::string& url, base::Error why) {
+  fail(base::text("--listen-client-urls ", url, ": ", why.message()), mendOfAddress(why));
+}
+
+#endif
 std::unique_ptr<httplib::Server> notYet(const Flags& flags, const std::string& term) {
   auto server = rafthttp::newServer(flags.tls);
   server->set_pre_routing_handler(

@@ -20,6 +20,11 @@ std::unique_ptr<rafthttp::Listener> listenToPeers(
 std::vector<std::unique_ptr<HttpServer>> listenToClients(
     const Flags& flags, const HttpServer::Handle& handle);
 
+#if STAGE >= API
+/// Ends the program, because clients can't be listened to at this address.
+[[noreturn]] void failToListen(const std::string& url, base::Error why);
+
+#endif
 /// For peers that come before we are a member. 404 would mean that we don't know them.
 /// With a `term`, it says which one we are in.
 std::unique_ptr<httplib::Server> notYet(const Flags& flags, const std::string& term = "");

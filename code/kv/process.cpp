@@ -15,7 +15,13 @@
 #include "fs/posix.hpp"
 #include "kv/etcd_flags.hpp"
 #include "kv/ports.hpp"
+#if STAGE >= API
+#include "kv/program.hpp"
+#endif
 #include "kv/refusal.hpp"
+#if STAGE >= API
+#include "kv/self_signed.hpp"
+#endif
 #include "kv/sockets.hpp"
 #include "kv/who_we_are.hpp"
 #if STAGE >= SEAT
@@ -137,9 +143,16 @@ Process::Process(int argc, char** argv, Flags defaults)
   auto lock = directory_->create("lock");
   if (lock.error() == std::errc::file_exists) lock = directory_->open("lock");
   lock_ = orFail(std::move(lock));
+#if STAGE >= API
+  mustBeOfThisProgram(flags, *directory_);
+  csp::Bed::useAlways();
+#endif
 }
 
 server::Server& Process::start(server::Application& application) {
+#if STAGE >= API
+  makeCertificates(flags, *directory_);
+#endif
   peers_ = rafthttp::newServer(flags.tls);
   if (!peers_->is_valid()) {
     fail(text("--peer-cert-file ", flags.tls.certFile,
@@ -163,7 +176,16 @@ server::Server& Process::start(server::Application& application) {
 
 void Process::run(HttpServer::Handle api) {
   auto peerPort = listenToPeers(flags, std::move(peers_));
+#if STAGE >= API
+  std::vector<std::shared_ptr<void>> clientPorts;
+  if (listen) {
+    clientPorts.push_back(listen(api));
+  } else {
+    for (auto& port : listenToClients(flags, api)) clientPorts.push_back(std::move(port));
+  }
+#else
   auto clientPorts = listenToClients(flags, api);
+#endif
   api = nullptr;
   (*log_)(raft::Level::Info, text(program_invocation_short_name, ": ", flags.name,
                                   " is at ", flags.listenClientUrl));

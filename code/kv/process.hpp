@@ -9,6 +9,9 @@
 // Tested by `./book test --only cluster`.
 #pragma once
 
+#if STAGE >= API
+#include <functional>
+#endif
 #include <memory>
 
 #include "csp/channel.hpp"
@@ -33,6 +36,11 @@ class Process {
   void run(HttpServer::Handle api);
 
   const Flags flags;  ///< what the program was told
+#if STAGE >= API
+
+  /// Opens the clients' ports instead of run(), which lets go of what this returns.
+  std::function<std::shared_ptr<void>(const HttpServer::Handle& api)> listen = {};
+#endif
 
   fs::Directory& directory() const { return *directory_; }  ///< nobody else has it
 

@@ -8,8 +8,13 @@
 namespace mvcc {
 
 void KeyIndex::add(BucketKey change) {
+#if STAGE >= APPLY
+  RAFT_CHECK(changes_.empty() || changes_.back().revision < change.revision,
+             "a key never changes in the past");
+#else
   RAFT_CHECK(changes_.empty() || changes_.back().revision.main < change.revision.main,
              "a key changes once in a revision, and never in the past");
+#endif
   changes_.push_back(change);
 }
 

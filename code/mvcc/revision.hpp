@@ -9,7 +9,13 @@
 
 #include <compare>
 #include <cstdint>
+#if STAGE >= DATABASE_FILE
+#include <optional>
+#endif
 #include <string>
+#if STAGE >= DATABASE_FILE
+#include <string_view>
+#endif
 
 namespace mvcc {
 
@@ -31,6 +37,10 @@ struct BucketKey {
   /// As etcd's database has it: both numbers with the highest byte first, so that bytes
   /// have the order of revisions, and a `t` behind a tombstone.
   std::string encode() const;
+#if STAGE >= DATABASE_FILE
+
+  static std::optional<BucketKey> decode(std::string_view bytes);  ///< if they are one
+#endif
 };
 
 }  // namespace mvcc

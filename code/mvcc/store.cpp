@@ -11,6 +11,35 @@ bool KeyRange::has(std::string_view other) const {
   return other >= key && (end == "\0"sv || other < end);
 }
 
+#if STAGE >= APPLY
+std::int64_t Store::put(const std::string& key, base::Bytes value, std::int64_t lease) {
+  const Revision next = takeRevision();
+  KeyValue kv{.key = key,
+              .createRevision = next.main,
+              .modRevision = next.main,
+              .version = 1,
+              .value = std::move(value),
+              .lease = lease};
+  if (const auto before = index_[key].get(currentRev_)) {
+    const KeyValue& old = bucket_.at(*before);
+    kv.createRevision = old.createRevision;
+    kv.version = old.version + 1;
+  }
+  add({.revision = next}, std::move(kv));
+  return currentRev_;
+}
+
+std::int64_t Store::deleteRange(const KeyRange& keys) {
+  const std::vector<KeyValue> there = *range(keys);
+  together([&] {
+    for (const KeyValue& kv : there) {
+      add({.revision = takeRevision(), .isTombstone = true}, {.key = kv.key});
+    }
+  });
+  return std::ssize(there);
+}
+
+#else
 std::int64_t Store::put(const std::string& key, base::Bytes value, std::int64_t lease) {
   const std::int64_t revision = currentRev_ + 1;
   KeyValue kv{.key = key,
@@ -39,6 +68,7 @@ std::int64_t Store::deleteRange(const KeyRange& keys) {
   return next.sub;
 }
 
+#endif
 void Store::add(BucketKey at, KeyValue kv) {
   index_[kv.key].add(at);
   bucket_.emplace(at, std::move(kv));
@@ -67,10 +97,19 @@ Error Store::compact(std::int64_t atRev) {
   if (atRev <= compactRev_) return Errc::Compacted;
   if (atRev > currentRev_) return Errc::FutureRev;
   compactRev_ = atRev;
+#if STAGE >= DATABASE_FILE
+  std::vector<BucketKey> all;
+  for (auto i = index_.begin(); i != index_.end();) {
+    for (const BucketKey& gone : i->second.compact(atRev)) all.push_back(gone);
+    i = i->second.isEmpty() ? index_.erase(i) : std::next(i);
+  }
+  bucket_.erase(std::move(all));
+#else
   for (auto i = index_.begin(); i != index_.end();) {
     for (const BucketKey& gone : i->second.compact(atRev)) bucket_.erase(gone);
     i = i->second.isEmpty() ? index_.erase(i) : std::next(i);
   }
+#endif
   return {};
 }
 

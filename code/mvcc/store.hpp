@@ -16,12 +16,18 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#if STAGE >= APPLY
+#include <optional>
+#endif
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "base/bytes.hpp"
 #include "base/result.hpp"
+#if STAGE >= DATABASE_FILE
+#include "mvcc/bucket.hpp"
+#endif
 #include "mvcc/error.hpp"
 #include "mvcc/key_index.hpp"
 #include "mvcc/key_value.hpp"
@@ -39,9 +45,26 @@ struct KeyRange {
   bool has(std::string_view other) const;  ///< is it among them?
 };
 
+#if STAGE >= APPLY
+/// The first keys of a range, and how many it has in all.
+struct RangeResult {
+  std::vector<KeyValue> kvs = {};
+  std::int64_t count = 0;
+};
+
+#endif
 /// Several versions of each key.
 class Store {
  public:
+#if STAGE >= DATABASE_FILE
+  Store() = default;
+
+  /// The store that has these records, and was compacted at that revision; -1 for never.
+  Store(Bucket bucket, std::int64_t compactRev);
+
+  const Bucket& bucket() const { return bucket_; }  ///< all records
+
+#endif
   /// Gives a key a value, and perhaps a lease. Returns the revision.
   std::int64_t put(const std::string& key, base::Bytes value, std::int64_t lease = 0);
 
@@ -51,6 +74,15 @@ class Store {
 
   /// What the keys were at a revision; 0 means now.
   Result<std::vector<KeyValue>> range(const KeyRange& keys, std::int64_t atRev = 0) const;
+#if STAGE >= APPLY
+
+  /// The same, but no more than `limit` of them are fetched.
+  Result<RangeResult> rangeKeys(const KeyRange& keys, std::int64_t atRev,
+                                std::size_t limit) const;
+
+  /// All changes that `write` makes have one revision. Its reads see them.
+  void together(const std::function<void()>& write);
+#endif
 
   /// Gives up the past before a revision, which itself can still be read.
   Error compact(std::int64_t atRev);
@@ -66,11 +98,21 @@ class Store {
  private:
   Result<std::int64_t> readable(std::int64_t atRev) const;
   void add(BucketKey at, KeyValue kv);
+#if STAGE >= APPLY
+  Revision takeRevision();
+#endif
 
+#if STAGE >= DATABASE_FILE
+  Bucket bucket_;
+#else
   std::map<BucketKey, KeyValue> bucket_;
+#endif
   std::map<std::string, KeyIndex, std::less<>> index_;
   std::int64_t currentRev_ = 1;
   std::int64_t compactRev_ = -1;  // never
+#if STAGE >= APPLY
+  std::optional<Revision> next_;  // while changes are made together
+#endif
 };
 
 }  // namespace mvcc

@@ -23,6 +23,12 @@ struct TlsInfo {
   /// Common names that callers may have; all, if it is empty. Their certificates have to
   /// be for the hosts that they call from, too.
   std::vector<std::string> allowedCn = {};
+#if STAGE >= API
+
+  /// The other side's certificate is not looked at. Nobody can listen in, but anybody may
+  /// speak, or sit in between.
+  bool trustsAnybody = false;
+#endif
 
   bool isOn() const { return !certFile.empty(); }  ///< is there one?
 };

@@ -159,6 +159,9 @@ std::unique_ptr<httplib::Server> newTlsServer(const TlsInfo& tls) {
   server->set_pre_routing_handler(
       [&files = server->files](const httplib::Request& request,
                                httplib::Response& response) {
+#if STAGE >= API
+        if (files.trustsAnybody) return Answer::Unhandled;
+#endif
         const std::unique_ptr<X509, decltype(&X509_free)> certificate(
             SSL_get1_peer_certificate(request.ssl), &X509_free);
         if (certificate && isAllowed(*certificate, request.remote_addr, files)) {

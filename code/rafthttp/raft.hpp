@@ -32,6 +32,11 @@ class Raft {
   /// Where it keeps the states of snapshots; null: in memory, with the messages.
   virtual States* states() { return nullptr; }
 #endif
+#if STAGE >= API
+
+  /// Sees each message before process() does. True: it has dealt with it.
+  virtual bool intercept(const raftpb::Message& /*m*/) { return false; }
+#endif
 };
 
 }  // namespace rafthttp

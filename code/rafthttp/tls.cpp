@@ -140,6 +140,13 @@ bool means(std::string_view name, std::string_view host) {
 }
 
 bool setUp(SSL_CTX& context, const TlsInfo& tls) {
+#if STAGE >= API
+  if (tls.trustsAnybody) {
+    const bool isGood = setUp(context, {tls.certFile, tls.keyFile, tls.certFile});
+    SSL_CTX_set_verify(&context, SSL_VERIFY_NONE, nullptr);
+    return isGood;
+  }
+#endif
   SSL_CTX_set_verify(&context, SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT,
                      nullptr);
   SSL_CTX_set_cert_verify_callback(&context, verify, nullptr);

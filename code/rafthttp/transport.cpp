@@ -84,6 +84,9 @@ Error Transport::process(Message m) {
   // What we answer ourselves counts as written, and comes from our own disk.
   if (raft::isResponseMsg(m.type) && m.from == config_.id)
     return base::Errc::StepLocalMsg;
+#if STAGE >= API
+  if (raft_.intercept(m)) return {};
+#endif
   if (m.type != MessageType::MsgProp) return raft_.process(until_.context, std::move(m));
   return csp::select(csp::send(proposals_, std::move(m), [] { return Error(); }),
                      csp::otherwise([] { return Error(base::Errc::ProposalDropped); }));

@@ -58,6 +58,11 @@ class Application {
   /// have no such numbers.
   virtual unsigned newestFormat() const { return 0; }
 #endif
+#if STAGE >= DATABASE_FILE
+
+  /// Before so many entries more, another snapshot of this state is not worth its cost.
+  virtual raftpb::Index snapshotCount() const { return 0; }
+#endif
 };
 
 }  // namespace server

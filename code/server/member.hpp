@@ -50,6 +50,12 @@ struct Limits {
 #if STAGE >= SERVER
   snap::Aside* aside = nullptr;  ///< who writes them then; nobody: a thread does
 #endif
+#if STAGE >= DATABASE_FILE
+  bool streamsFiles = false;  ///< states go from file to file: see server/state_files.hpp
+#endif
+#if STAGE >= API
+  bool readsAside = false;  ///< reads don't wait for the disk: see server/confirmer.hpp
+#endif
 };
 
 /// For one thread at a time.
@@ -137,6 +143,9 @@ class Member {
   bool isLeader_ = false;
   raft::Index fileAside_ = 0;               // of a snapshot that is written aside
   std::vector<raftpb::Message> snapshots_;  // that are to be sent
+#endif
+#if STAGE >= DATABASE_FILE
+  raft::Index leastCount_ = limits_.snapshotCount;  // as it was given
 #endif
 };
 

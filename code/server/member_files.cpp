@@ -3,6 +3,9 @@
 // The snapshot in memory has only what stands before the file. Whoever sends it puts the
 // file behind it, and whoever gets it takes them apart. Tested by
 // server/member_files_test.cpp.
+#if STAGE >= DATABASE_FILE
+#include <algorithm>
+#endif
 #include <utility>
 
 #include "base/check.hpp"
@@ -13,6 +16,9 @@ namespace server {
 // Both parts are of this moment. What is written later, nothing changes any more.
 Error Member::writeSnapshot(const raftpb::Snapshot& snapshot) {
   snap::WriteState state = application_->saveFile();
+#if STAGE >= DATABASE_FILE
+  limits_.snapshotCount = std::max(leastCount_, application_->snapshotCount());
+#endif
   if (limits_.savesAside) {
     fileAside_ = state ? snapshot.metadata.index : 0;
     disk_.saveAside(snapshot, limits_.aside, std::move(state));
@@ -70,6 +76,12 @@ Error Member::sendSnapshots(const Send& send) {
       snapshots_.push_back(std::move(m));
       continue;
     }
+#if STAGE >= DATABASE_FILE
+    if (limits_.streamsFiles) {  // the transport reads it, piece by piece
+      send(m);
+      continue;
+    }
+#endif
     const Result<raft::SnapshotPtr> whole = withFile(m.snapshot);
     if (!whole) return whole.error();
     m.snapshot = *whole;

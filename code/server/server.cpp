@@ -78,6 +78,12 @@ bool Server::isOurs(const Member& member) const {
 
 void Server::begin(Member member) {
   member_.emplace(std::move(member));
+#if STAGE >= DATABASE_FILE
+  if (options_.limits.streamsFiles) {
+    states_.emplace(*disk_, member_->config().storage, options_.peer.logger);
+    states_->makesItsOwn();
+  }
+#endif
   takeHash();
   raft::Config config = member_->config();
   config.electionTick =
@@ -143,7 +149,11 @@ void Server::run() {
     isRunning = false;
   };
   const auto work = [&](const raft::ReadyPtr& rd) {
+#if STAGE >= API
+    if (const Error error = carryOutCommittedFirst(*rd)) return end(error);
+#else
     if (const Error error = carryOut(*rd)) return end(error);
+#endif
     for (const raft::ReadState& answer : rd->readStates) reads.confirm(answer);
     reads.apply(member_->applied());
     if (!rd->committedEntries.empty()) terms_.trigger(rd->committedEntries.back().term);
@@ -244,43 +254,6 @@ void Server::publish() {
 // The node knows a new term first, and has proposed nothing in a later one.
 csp::RecvChannel<csp::Unit> Server::termIsOver() {
   return terms_.add(node_->status().hardState.term);
-}
-
-Error Server::linearizableReadNotify(const csp::Context& ctx) {
-  return readThen(ctx, {});
-}
-
-// The loop calls `use` between two Readies, when everything is applied that the caller
-// may know of.
-Error Server::readThen(const csp::Context& ctx, const Reads::Reader& use) {
-  const auto cancelled = [&] { return ctx.err(); };
-  const auto stopped = [] { return Error(base::Errc::Stopped); };
-  const auto done = [] { return Error(); };
-  const auto reader = csp::Channel<csp::Unit>::make(1, "reader");
-  const auto notify = [reader, use] {
-    if (use) use();
-    reader.send({});
-  };
-  const Error error =
-      select(send(readers_, Reads::Reader(notify), done), recv(ctx.done(), cancelled),
-             recv(until_.context.done(), stopped));
-  if (error) return error;
-  return select(recv(reader, done), recv(ctx.done(), cancelled),
-                recv(until_.context.done(), stopped));
-}
-
-Result<raftpb::Snapshot> Server::backup(const csp::Context& ctx) {
-  const auto copy = csp::Channel<raftpb::Snapshot>::make(1, "backup");
-  const Error error = readThen(ctx, [this, copy] {
-    if (state_.saveFile()) return copy.close();
-    const raft::Index applied = member_->applied();
-    const auto term = member_->config().storage->term(applied);
-    copy.send({.data = state_.save(), .metadata = {.index = applied, .term = *term}});
-  });
-  if (error) return error;
-  const auto state = copy.recv();
-  if (state) return *state;
-  return make_error_code(std::errc::not_supported);  // its state lies in a file
 }
 
 // While another change is under way, Raft drops ours and says nothing. So it is proposed

@@ -21,6 +21,9 @@
 #include "server/application.hpp"
 #include "server/begun.hpp"
 #include "server/cluster.hpp"
+#if STAGE >= API
+#include "server/confirmer.hpp"
+#endif
 #include "server/events.hpp"
 #include "server/formats.hpp"
 #include "server/measured_directory.hpp"
@@ -69,6 +72,15 @@ class Server final : public rafthttp::Raft {
     return node_->propose(ctx, std::move(data));
   }
 
+#if STAGE >= API
+  /// Several in one message: they stand in the log behind each other, or not at all. That
+  /// the node has dropped them, nobody is told.
+  Error proposeAll(const csp::Context& ctx, raftpb::Entries entries);
+
+  raft::Term term() const { return lastTerm_; }  ///< as of the last Ready; costs nothing
+  raft::NodeId lead() const { return lastLead_; }  ///< likewise
+
+#endif
   /// Closed when an entry of the next leader is applied. What was proposed before this
   /// call, and is not applied by then, is lost, unless a message still brings it, or a
   /// leader's snapshot has.
@@ -142,6 +154,9 @@ class Server final : public rafthttp::Raft {
 #if STAGE >= SEAT
   rafthttp::States* states() override { return states_ ? &*states_ : nullptr; }
 #endif
+#if STAGE >= API
+  bool intercept(const raftpb::Message& m) override { return confirmer_.take(m); }
+#endif
 
  private:
   Server(Options options, Application& application);
@@ -158,6 +173,11 @@ class Server final : public rafthttp::Raft {
   void tick();
   void publish();
   void monitorFormats();
+#if STAGE >= API
+  bool isConfirmed();
+  Error carryOutCommittedFirst(const raft::Ready& rd);
+  void openConfirmer();
+#endif
 
   const Options options_;
   Formats formats_;
@@ -174,6 +194,12 @@ class Server final : public rafthttp::Raft {
   std::optional<StateHash> stateHash_;
 #if STAGE >= SEAT
   std::optional<StateFiles> states_;  // of a member that makes no snapshots itself
+#endif
+#if STAGE >= API
+  raft::Index commit_ = 0;  // the loop's, too
+  csp::Atomic<raft::Term> lastTerm_ = 0;
+  csp::Atomic<raft::NodeId> lastLead_ = raft::kNone;
+  Confirmer confirmer_{options_.peer.id, [this](const auto& m) { transport_.send(m); }};
 #endif
   std::unique_ptr<node::Node> node_;
   rafthttp::Transport transport_;

@@ -34,6 +34,9 @@ class State final : public Application {
     return application_.stateHash();
   }
   unsigned newestFormat() const override { return application_.newestFormat(); }
+#if STAGE >= DATABASE_FILE
+  raft::Index snapshotCount() const override { return application_.snapshotCount(); }
+#endif
 
   /// Has Raft make what the members allow of a committed change, and follows it.
   raftpb::ConfState applyConfChange(raftpb::ConfChangeV2 change,

@@ -106,13 +106,24 @@ Result<std::unique_ptr<ArrivingState>> StateFiles::receive(const raftpb::Message
     return std::make_error_code(std::errc::device_or_resource_busy);
   }
   if (!file) return file.error();
+#if STAGE >= DATABASE_FILE
+  if (!makesItsOwn_)
+    (void)snap::removeStatesBefore(directory_, log_->snapshot()->metadata);
+#else
   (void)snap::removeStatesBefore(directory_, log_->snapshot()->metadata);
+#endif
   return std::unique_ptr<ArrivingState>(
       std::make_unique<Arriving>(*this, m, *std::move(file)));
 }
 
 Result<fs::FilePtr> StateFiles::open(const raftpb::SnapshotMetadata& snapshot) {
+#if STAGE >= DATABASE_FILE
+  Result<fs::FilePtr> state = snap::openState(directory_, snapshot);
+  if (!makesItsOwn_ || !state || *state) return state;
+  return std::make_error_code(std::errc::no_such_file_or_directory);
+#else
   return snap::openState(directory_, snapshot);
+#endif
 }
 
 // Raft would ignore it, and nobody would ever remove the file.

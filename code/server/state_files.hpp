@@ -37,6 +37,12 @@ class StateFiles final : public rafthttp::States {
       const raftpb::Message& m) override;
 
   base::Result<fs::FilePtr> open(const raftpb::SnapshotMetadata& snapshot) override;
+#if STAGE >= DATABASE_FILE
+
+  /// For a member that makes snapshots itself, and removes them. Its newest may not be
+  /// written yet, and one that waits to be sent may be gone.
+  void makesItsOwn() { makesItsOwn_ = true; }
+#endif
 
  private:
   class Arriving;
@@ -49,6 +55,9 @@ class StateFiles final : public rafthttp::States {
   const raft::Logger logger_;
   csp::Mutex lock_;
   base::Error told_;  // etcd tries again and again, and the log has it once
+#if STAGE >= DATABASE_FILE
+  bool makesItsOwn_ = false;
+#endif
 };
 
 }  // namespace server

@@ -20,6 +20,25 @@ constexpr std::uint64_t kKeys = 6;
 
 }  // namespace
 
+#if STAGE >= DATABASE_FILE
+// As a client's request does it: its id is in the entry.
+void Cluster::put(NodeId id) {
+  Memory& memory = node(id).process->memory();
+  const std::uint64_t number = ++proposals_;
+  const std::string key = text("k", number % kKeys);
+  const std::optional<std::string> chore = memory.store.chore(number);
+  say("propose ", id, " p", number);
+  if (node(id).raw->propose(chore ? *chore
+                                  : memory.store.entryOf(number, key, text(number)))) {
+    return sights_.saw(Sight::ProposalRefused);
+  }
+  if (chore) return;
+  const std::size_t request =
+      clients_.ask({.isWrite = true, .key = key, .value = text(number), .call = now_});
+  memory.writes.push_back({.isDone = memory.store.waitFor(number), .request = request});
+}
+
+#else
 // As kv::change does it: the request's id is in the entry.
 void Cluster::put(NodeId id) {
   Memory& memory = node(id).process->memory();
@@ -37,6 +56,7 @@ void Cluster::put(NodeId id) {
   memory.writes.push_back(std::move(write));
 }
 
+#endif
 void Cluster::get(NodeId id) {
   Memory& memory = node(id).process->memory();
   const std::string key = text("k", (now_ + id) % kKeys);
@@ -64,7 +84,11 @@ void Cluster::askRaft(NodeId id, const std::optional<base::Bytes>& question) {
 void Cluster::tellClients(NodeId id, const std::vector<raft::ReadState>& answers) {
   Memory& memory = node(id).process->memory();
   std::erase_if(memory.writes, [this](const ClientWrite& write) {
+#if STAGE >= DATABASE_FILE
+    if (!write.isDone()) return false;
+#else
     if (write.applied.size() == 0) return false;
+#endif
     clients_.tell(write.request, now_);
     return true;
   });

@@ -15,6 +15,8 @@ server::MemberInfo infoOf(raft::NodeId id) {
   return {.id = id, .name = text("m", id), .peerUrls = {text("http://m", id)}};
 }
 
+#if STAGE >= DATABASE_FILE
+#else
 snap::WriteState StoreInAFile::saveFile() const {
   return [state = store_.save()](fs::File& file) { return file.write(0, state); };
 }
@@ -28,6 +30,7 @@ server::Error StoreInAFile::restoreFile(const fs::File& state) {
   return {};
 }
 
+#endif
 Process::Process(raft::NodeId id, server::Limits limits, bool hasFile)
     : id_(id), limits_(limits), hasFile_(hasFile) {
   limits_.aside = this;

@@ -21,9 +21,36 @@
 #include "server/reads.hpp"
 #include "server/state.hpp"
 #include "sim/disk.hpp"
+#if STAGE >= DATABASE_FILE
+#include "sim/store.hpp"
+#endif
 
 namespace sim {
 
+#if STAGE >= DATABASE_FILE
+/// A client's write that is on its way.
+struct ClientWrite {
+  std::function<bool()> isDone;  ///< has it been applied here?
+  std::size_t request = 0;       ///< see Clients
+};
+
+/// What a process has in its memory. Its state is raftkv's, or etcd's in a database file.
+struct Memory {
+  Memory(raft::NodeId id, std::chrono::milliseconds now, bool hasFile)
+      : store(hasFile), state(cluster, store.application()), reads(id, now) {}
+
+  server::Cluster cluster;
+  Store store;
+  server::State state;
+  server::Reads reads;
+  std::optional<server::Member> member = {};
+  std::vector<ClientWrite> writes = {};
+  unsigned sinceQuestion = 0;  ///< ticks
+  unsigned sinceRemoval = 0;   ///< likewise
+  bool wasMember = false;      ///< since it was started
+};
+
+#else
 /// A client's write that is on its way.
 struct ClientWrite {
   csp::Channel<csp::Unit> applied;  ///< gets a Unit when it is
@@ -64,6 +91,7 @@ struct Memory {
   bool wasMember = false;      ///< since it was started
 };
 
+#endif
 /// A machine with a disk, on which a member runs or not.
 class Process final : public snap::Aside {
  public:

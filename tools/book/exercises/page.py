@@ -22,6 +22,7 @@ from weave import story
 # Flags that Python writes at the front of an expression, and JavaScript elsewhere.
 FLAGS = re.compile(r"^\(\?([a-zA-Z]+)\)")
 SHARED = set("is")
+LINKED = ("database-file/the-same-store-on-lmdb",)
 UNTHREADED = "MESSAGES"  # from this stage on, exercises are about code that starts no thread
 
 
@@ -37,7 +38,12 @@ def plays(exercise: Exercise) -> bool:
 
 def compiles(exercise: Exercise) -> bool:
     """Can it with a compiler?"""
-    return exercise.kind in ("fill", "hunt", "kill")
+    return exercise.kind in ("fill", "hunt", "kill") and not links(exercise)
+
+
+def links(exercise: Exercise) -> bool:
+    """Does it need a library that only the reader's machine has? Then it is for the terminal."""
+    return exercise.id in LINKED
 
 
 def performs(exercise: Exercise) -> bool:

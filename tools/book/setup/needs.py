@@ -82,6 +82,13 @@ STORE = (
         header="CLI/CLI.hpp",
         needed=True,
     ),
+    _need(
+        "libnghttp2-dev",
+        "HTTP/2 for etcd's clients",
+        "raftetcd is not built",
+        header="nghttp2/nghttp2.h",
+        needed=True,
+    ),
 )
 SYMBOLS = (
     _need(
@@ -105,6 +112,13 @@ GTEST = (
         "the tests' framework",
         "no test can be compiled",
         header="gmock/gmock.h",
+        needed=True,
+    ),
+    _need(
+        "liblmdb-dev",
+        "the database of one exercise",
+        "that exercise and its test can't be compiled",
+        header="lmdb.h",
         needed=True,
     ),
 )

@@ -34,7 +34,9 @@ EXPLORER = "code/explore/"
 INSTEAD = ("machine/", "page/")  # of the explorer's files, those that take the place of others
 UNUSED = ("code/base/check.cpp", f"{EXPLORER}programs/")  # with it
 OF_SYSTEM = "code/fs/posix"  # calls that a page does not have
-OF_NETWORK = re.compile(r'^#include (<(httplib\.h|openssl/)|"csp/)', re.MULTILINE)
+OF_NETWORK = re.compile(
+    r'^#include (<(httplib\.h|openssl/|nghttp2/|nlohmann/|sys/epoll\.h)|"csp/)', re.MULTILINE
+)
 THREADED = ("csp", "node", "kv", "sim")  # rooms of which a page without threads has nothing
 TESTED = f"{EXPLORER}test.cpp"  # linked with tests alone
 

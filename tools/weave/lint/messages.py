@@ -1,4 +1,4 @@
-"""What the programs of Part IV say to their operators stands on the page for operators.
+"""What the programs of Parts IV and V say to their operators stands on the page for operators.
 
 A message is found where the last stage says it: in a call that ends the program, refuses a request
 or warns, and in the texts of errors. On the page it is a literal, with other words in place of what
@@ -25,6 +25,8 @@ SAID = (
     ("code/kv/*.cpp", r"\blogger\(raft::Level::\w+,"),
     ("code/server/*.cpp", r"\blogger_?\(\s*raft::Level::\w+,"),
     ("code/kv/*.[ch]pp", r"\bline\(\d+,|\.body = (?=\")"),
+    ("code/etcdserver/*.cpp", r"\bfail\("),
+    ("code/bolt/error.cpp", ERROR),
     ("code/wal/error.cpp", ERROR),
     ("code/snap/error.cpp", ERROR),
     ("code/rafthttp/error.cpp", ERROR),

@@ -15,7 +15,7 @@ CMAKE = Path(__file__).parents[3] / "code" / "CMakeLists.txt"
 
 def _listed(name: str) -> tuple[str, ...]:
     """A list of CMake's: a stage's clean tree is built without what is here."""
-    found = re.search(rf"^set\({name} (.*?)\)", CMAKE.read_text(encoding="utf-8"), re.MULTILINE)
+    found = re.search(rf"^set\({name} (.*?)\)", CMAKE.read_text(encoding="utf-8"), re.M | re.S)
     assert found, f"{CMAKE} sets no {name}"
     return tuple(found[1].split())
 

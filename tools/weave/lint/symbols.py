@@ -72,7 +72,8 @@ def _scopes(name: str) -> list[str]:
 
 
 def _obvious(s: Symbol) -> bool:
-    """Comparisons, special members, specialisations, enumerators and plain fields say it alone."""
+    """Comparisons, special members, specialisations, enumerators and plain fields say it alone,
+    and so does a message's table of its fields."""
     outer = s.scope.rpartition("::")[2].split("<")[0]
     return (
         s.name.startswith("~")
@@ -83,5 +84,5 @@ def _obvious(s: Symbol) -> bool:
         or s.kind in ("variable", "typedef")
         and bool(s.scope)
         or s.kind == "function"
-        and (s.name == outer or s.args.endswith(" override"))
+        and (s.name in (outer, "fields") or s.args.endswith(" override"))
     )

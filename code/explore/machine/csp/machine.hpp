@@ -224,5 +224,14 @@ T& theOnly() {
   return *static_cast<T*>(
       explore::scheduler().only(&key, []() -> void* { return new T(); }));
 }
+#if STAGE >= API
+
+/// Here every sleep begins at once as it is.
+struct Bed {
+  explicit operator bool() const { return false; }  ///< so it is never used
+  void sleep() const {}                             ///< likewise
+  void wake() {}                                    ///< likewise
+};
+#endif
 
 }  // namespace csp

@@ -19,6 +19,12 @@ const SAY = {
   node: "the loop",
   server: "members",
   kv: "a store",
+  bolt: "pages",
+  etcdserverpb: "requests",
+  apply: "entries",
+  backend: "the database",
+  grpc: "calls",
+  etcdserver: "etcd's API",
 };
 const WIDTH = 700;
 const IN_A_ROW = { wide: 6, narrow: 3 };

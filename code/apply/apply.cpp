@@ -1,0 +1,86 @@
+// One function for each kind of request. Tested by apply/apply_test.cpp.
+#include "apply/apply.hpp"
+
+#include <variant>
+
+#include "apply/alarm.hpp"
+#include "apply/lease.hpp"
+#include "apply/range.hpp"
+#include "apply/txn.hpp"
+#include "apply/write.hpp"
+#include "etcdserverpb/codec.hpp"
+
+namespace apply {
+namespace {
+
+// A request without a function here does not compile.
+struct Dispatch {
+  State& state;
+
+  Outcome operator()(std::monostate) { return {}; }
+  Outcome operator()(const pb::RangeRequest& r) { return outcomeOf(range(state.kv, r)); }
+  Outcome operator()(const pb::PutRequest& r) {
+    if (const Error error = checkPut(state, r)) return {.refusal = error};
+    return {.response = put(state, r)};
+  }
+  Outcome operator()(const pb::DeleteRangeRequest& r) {
+    return {.response = deleteRange(state, r)};
+  }
+  Outcome operator()(const pb::TxnRequest& r) { return outcomeOf(txn(state, r)); }
+  Outcome operator()(const pb::CompactionRequest& r) {
+#if STAGE >= API
+    const auto before = std::make_shared<const Compacted>(
+        Compacted{state.kv.bucket(), state.kv.compactRev(), r.revision});
+    if (const Error error = state.kv.compact(r.revision)) return {.refusal = error};
+    return {.response = pb::CompactionResponse{{.revision = state.kv.currentRev()}},
+            .compacted = before};
+#else
+    if (const Error error = state.kv.compact(r.revision)) return {.refusal = error};
+    return {.response = pb::CompactionResponse{{.revision = state.kv.currentRev()}}};
+#endif
+  }
+  Outcome operator()(const pb::LeaseGrantRequest& r) {
+    return outcomeOf(grant(state, r));
+  }
+  Outcome operator()(const pb::LeaseRevokeRequest& r) {
+    return outcomeOf(revoke(state, r));
+  }
+  Outcome operator()(const pb::LeaseCheckpointRequest& r) {
+    checkpoint(state, r);
+    return {};
+  }
+  Outcome operator()(const pb::AlarmRequest& r) { return {.response = alarm(state, r)}; }
+};
+
+// Up to 3.5, members tell their names and the cluster's version to an older store, which
+// has none of our keys. Such a request has a field 2, and what follows it means other
+// things: its field 4 would pass for a put.
+Result<pb::InternalRaftRequest> requestIn(const raftpb::Entry& entry) {
+  auto request = pb::unmarshal<pb::InternalRaftRequest>(entry.data, {.isStrict = true});
+  raftpb::Reader in(entry.data);
+  while (!request && in.more()) {
+    const raftpb::Tag tag = in.tag();
+    if (tag.number == 2) return pb::InternalRaftRequest();
+    in.skip(tag);
+  }
+  return request;
+}
+
+}  // namespace
+
+Outcome applyRequest(State& state, const pb::Request& request) {
+  if (const Error error = checkAlarms(state, request)) return {.refusal = error};
+  return std::visit(Dispatch{state}, request);
+}
+
+Result<Applied> applyEntry(State& state, const raftpb::Entry& entry) {
+  if (entry.index <= state.consistentIndex) return Applied();
+  const Result<pb::InternalRaftRequest> r = requestIn(entry);
+  if (!r) return r.error();
+  state.consistentIndex = entry.index;
+  state.term = entry.term;
+  return Applied{.id = r->id != 0 ? r->id : r->header.id,
+                 .outcome = applyRequest(state, r->request)};
+}
+
+}  // namespace apply

@@ -1,0 +1,56 @@
+// Tested by apply/txn_test.cpp.
+#include "apply/compare.hpp"
+
+#include <algorithm>
+#include <compare>
+
+namespace apply {
+namespace {
+
+using etcdserverpb::Compare;
+using etcdserverpb::CompareResult;
+using etcdserverpb::CompareTarget;
+
+std::strong_ordering orderOf(const mvcc::KeyValue& kv, const Compare& c) {
+  switch (c.target) {
+    case CompareTarget::Version:
+      return kv.version <=> c.version;
+    case CompareTarget::Create:
+      return kv.createRevision <=> c.createRevision;
+    case CompareTarget::Mod:
+      return kv.modRevision <=> c.modRevision;
+    case CompareTarget::Value:
+      return kv.value.view().compare(c.value.view()) <=> 0;
+    case CompareTarget::Lease:
+      return kv.lease <=> c.lease;
+  }
+  return std::strong_ordering::equal;  // what etcd makes of a target without a name
+}
+
+bool holdsFor(const mvcc::KeyValue& kv, const Compare& c) {
+  const std::strong_ordering order = orderOf(kv, c);
+  switch (c.result) {
+    case CompareResult::Equal:
+      return order == 0;
+    case CompareResult::Greater:
+      return order > 0;
+    case CompareResult::Less:
+      return order < 0;
+    case CompareResult::NotEqual:
+      return order != 0;
+  }
+  return true;  // likewise
+}
+
+}  // namespace
+
+// A key that is not there has the version 0, and was created at 0. But it has no value,
+// not even an empty one: nothing is true of that.
+bool holds(const mvcc::Store& kv, const Compare& c) {
+  const std::vector<mvcc::KeyValue> found = *kv.range({c.key, c.rangeEnd});
+  if (found.empty()) return c.target != CompareTarget::Value && holdsFor({}, c);
+  return std::all_of(found.begin(), found.end(),
+                     [&](const mvcc::KeyValue& each) { return holdsFor(each, c); });
+}
+
+}  // namespace apply

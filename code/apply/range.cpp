@@ -1,0 +1,80 @@
+// Filters, orders and limits. Tested by apply/range_test.cpp.
+#include "apply/range.hpp"
+
+#include <algorithm>
+#include <limits>
+#include <utility>
+
+namespace apply {
+namespace {
+
+using mvcc::KeyValue;
+using pb::SortOrder;
+using pb::SortTarget;
+
+bool isWithin(std::int64_t revision, std::int64_t least, std::int64_t most) {
+  return (least == 0 || revision >= least) && (most == 0 || revision <= most);
+}
+
+// One more than the limit tells whether there are more. Like etcd we take a target
+// without an order for no reason to fetch all: the first keys are sorted, and no others.
+std::size_t toFetch(const pb::RangeRequest& r) {
+  const bool isFiltered = r.minModRevision != 0 || r.maxModRevision != 0 ||
+                          r.minCreateRevision != 0 || r.maxCreateRevision != 0;
+  const bool isByKey =
+      r.sortOrder == SortOrder::None ||
+      (r.sortOrder == SortOrder::Ascend && r.sortTarget == SortTarget::Key);
+  if (r.countOnly) return 0;
+  if (r.limit <= 0 || isFiltered || !isByKey) {
+    return std::numeric_limits<std::size_t>::max();
+  }
+  return static_cast<std::size_t>(r.limit) + 1;
+}
+
+bool isBefore(SortTarget target, const KeyValue& a, const KeyValue& b) {
+  switch (target) {
+    case SortTarget::Version:
+      return a.version < b.version;
+    case SortTarget::Create:
+      return a.createRevision < b.createRevision;
+    case SortTarget::Mod:
+      return a.modRevision < b.modRevision;
+    case SortTarget::Value:
+      return a.value.view() < b.value.view();
+    default:
+      return a.key < b.key;
+  }
+}
+
+// Equals stay in the order of their keys.
+void sort(std::vector<KeyValue>& kvs, SortTarget target, SortOrder order) {
+  const bool descends = order == SortOrder::Descend;
+  if (target == SortTarget::Key && !descends) return;
+  std::stable_sort(kvs.begin(), kvs.end(), [&](const KeyValue& a, const KeyValue& b) {
+    return descends ? isBefore(target, b, a) : isBefore(target, a, b);
+  });
+}
+
+}  // namespace
+
+Result<pb::RangeResponse> range(const mvcc::Store& kv, const pb::RangeRequest& r) {
+  auto found = kv.rangeKeys({r.key, r.rangeEnd}, r.revision, toFetch(r));
+  if (!found) return found.error();
+  std::vector<KeyValue>& kvs = found->kvs;
+  std::erase_if(kvs, [&](const KeyValue& each) {
+    return !isWithin(each.modRevision, r.minModRevision, r.maxModRevision) ||
+           !isWithin(each.createRevision, r.minCreateRevision, r.maxCreateRevision);
+  });
+  sort(kvs, r.sortTarget, r.sortOrder);
+  const bool more = r.limit > 0 && std::ssize(kvs) > r.limit;
+  if (more) kvs.resize(static_cast<std::size_t>(r.limit));
+  if (r.keysOnly) {
+    for (KeyValue& each : kvs) each.value = {};
+  }
+  return pb::RangeResponse{.header = {.revision = kv.currentRev()},
+                           .kvs = std::move(kvs),
+                           .more = more,
+                           .count = found->count};
+}
+
+}  // namespace apply

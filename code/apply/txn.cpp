@@ -1,0 +1,91 @@
+// Choose, check, execute. Tested by apply/txn_test.cpp.
+#include "apply/txn.hpp"
+
+#include <algorithm>
+#include <map>
+#include <variant>
+
+#include "apply/compare.hpp"
+#include "apply/range.hpp"
+#include "apply/write.hpp"
+
+namespace apply {
+namespace {
+
+// Whether its compares hold, for each transaction that is come by.
+using Path = std::map<const pb::TxnRequest*, bool>;
+
+const std::vector<pb::RequestOp>& stepsOf(const pb::TxnRequest& r, const Path& path) {
+  return path.at(&r) ? r.success : r.failure;
+}
+
+void choose(const State& state, const pb::TxnRequest& r, Path& path) {
+  path[&r] = std::all_of(r.compare.begin(), r.compare.end(),
+                         [&](const pb::Compare& c) { return holds(state.kv, c); });
+  for (const pb::RequestOp& step : stepsOf(r, path)) {
+    const auto* inner = std::get_if<pb::TxnRequest>(&step.request);
+    if (inner) choose(state, *inner, path);
+  }
+}
+
+Error checkRange(const mvcc::Store& kv, const pb::RangeRequest& r) {
+  if (r.revision == 0) return {};
+  if (r.revision > kv.currentRev()) return mvcc::Errc::FutureRev;
+  return r.revision < kv.compactRev() ? mvcc::Errc::Compacted : Error();
+}
+
+Error check(const State& state, const pb::TxnRequest& r, const Path& path) {
+  for (const auto& [step] : stepsOf(r, path)) {
+    Error error;
+    if (const auto* read = std::get_if<pb::RangeRequest>(&step)) {
+      error = checkRange(state.kv, *read);
+    } else if (const auto* write = std::get_if<pb::PutRequest>(&step)) {
+      error = checkPut(state, *write);
+    } else if (const auto* inner = std::get_if<pb::TxnRequest>(&step)) {
+      error = check(state, *inner, path);
+    }
+    if (error) return error;
+  }
+  return {};
+}
+
+pb::TxnResponse execute(State& state, const pb::TxnRequest& r, const Path& path) {
+  pb::TxnResponse response;
+  response.succeeded = path.at(&r);
+  for (const auto& [step] : stepsOf(r, path)) {
+    auto& answer = response.responses.emplace_back().response;
+    if (const auto* read = std::get_if<pb::RangeRequest>(&step)) {
+      answer = *range(state.kv, *read);
+    } else if (const auto* write = std::get_if<pb::PutRequest>(&step)) {
+      answer = put(state, *write);
+    } else if (const auto* erase = std::get_if<pb::DeleteRangeRequest>(&step)) {
+      answer = deleteRange(state, *erase);
+    } else if (const auto* inner = std::get_if<pb::TxnRequest>(&step)) {
+      answer = execute(state, *inner, path);
+    }
+  }
+  return response;
+}
+
+}  // namespace
+
+Result<pb::TxnResponse> txn(State& state, const pb::TxnRequest& r) {
+  Path path;
+  choose(state, r, path);
+  if (const Error error = check(state, r, path)) return error;
+  pb::TxnResponse response;
+  state.kv.together([&] { response = execute(state, r, path); });
+  response.header.revision = state.kv.currentRev();
+  return response;
+}
+
+bool hasPut(const pb::TxnRequest& r) {
+  const auto puts = [](const pb::RequestOp& step) {
+    const auto* inner = std::get_if<pb::TxnRequest>(&step.request);
+    return inner ? hasPut(*inner) : std::holds_alternative<pb::PutRequest>(step.request);
+  };
+  return std::any_of(r.success.begin(), r.success.end(), puts) ||
+         std::any_of(r.failure.begin(), r.failure.end(), puts);
+}
+
+}  // namespace apply

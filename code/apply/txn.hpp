@@ -1,0 +1,23 @@
+// Txn: several steps, of which all are done or none.
+//
+// The store can't take a change back. So whatever could go wrong is found out first:
+//
+//   1. choose    all compares, also of inner transactions, on the store as it is
+//   2. check     every step on that path, reads too
+//   3. execute   in one revision; nothing can be refused any more
+//
+// etcd: server/etcdserver/txn/txn.go. Tested by apply/txn_test.cpp.
+#pragma once
+
+#include "apply/state.hpp"
+#include "etcdserverpb/txn.hpp"
+
+namespace apply {
+
+/// After an Error the state is as it was.
+Result<pb::TxnResponse> txn(State& state, const pb::TxnRequest& r);
+
+/// Is there a put in it, on whichever path?
+bool hasPut(const pb::TxnRequest& r);
+
+}  // namespace apply

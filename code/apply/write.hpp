@@ -1,0 +1,21 @@
+// Writes, in two halves: one that may refuse and changes nothing, and one that changes
+// things and can't refuse.
+//
+// etcd: put.go and delete.go in server/etcdserver/txn. Tested by apply/txn_test.cpp.
+#pragma once
+
+#include "apply/state.hpp"
+#include "etcdserverpb/kv.hpp"
+
+namespace apply {
+
+/// Why this put can't be made; or nothing.
+Error checkPut(const State& state, const pb::PutRequest& r);
+
+/// Makes a put that was checked.
+pb::PutResponse put(State& state, const pb::PutRequest& r);
+
+/// There is no reason to refuse a deletion.
+pb::DeleteRangeResponse deleteRange(State& state, const pb::DeleteRangeRequest& r);
+
+}  // namespace apply

@@ -1,0 +1,67 @@
+// Backend: etcd's store as the application of a member. Its snapshot is the database
+// file.
+//
+//   the loop     applies entries, and takes a copy of the database when it is time
+//   aside        writes that copy to its file, while the loop goes on
+//   clients      read, and wait for what becomes of their entries
+//
+// The lock is held for one request at a time, and never while a file is written or read.
+//
+// Tested by backend/backend_test.cpp, and played by the simulator.
+#pragma once
+
+#include <functional>
+#include <mutex>
+#include <string>
+
+#include "apply/apply.hpp"
+#include "backend/schema.hpp"
+#include "csp/machine.hpp"
+#include "server/application.hpp"
+#include "server/waits.hpp"
+
+namespace backend {
+
+/// Any thread may call it.
+class Backend final : public server::Application {
+ public:
+  /// Ends the program, because this entry can't be applied. It does not return.
+  using Stop = std::function<void(raftpb::Index entry, Error why)>;
+
+  explicit Backend(Stop stop = {}) : stop_(std::move(stop)) {}
+
+  /// Calls `use` with the state, which nobody changes meanwhile. Nor may `use`.
+  template <class Use>
+  auto read(Use use) {
+    const std::lock_guard lock(lock_);
+    return use(contents_.state);
+  }
+
+  Database database() const;  ///< as it is now
+
+  void apply(const raftpb::Entry& entry) override;
+  std::optional<std::uint64_t> stateHash() const override;
+  raftpb::Index snapshotCount() const override;
+
+  // All of the state is in the file.
+  std::string save() const override { return {}; }
+  void restore(std::string_view /*nothing*/) override {}
+  snap::WriteState saveFile() const override;
+  Error restoreFile(const fs::File& state) override;
+  std::string_view fileIn(std::string_view state) const override { return state; }
+
+  server::WaitsFor<apply::Outcome> applied;  ///< for the ids of requests
+#if STAGE >= API
+
+  /// The last compaction, until somebody takes it.
+  const csp::Channel<std::shared_ptr<const apply::Compacted>> compactions =
+      csp::Channel<std::shared_ptr<const apply::Compacted>>::make(1, "compactions");
+#endif
+
+ private:
+  const Stop stop_;
+  mutable csp::Mutex lock_;
+  Contents contents_;
+};
+
+}  // namespace backend

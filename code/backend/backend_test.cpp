@@ -1,0 +1,119 @@
+// A member whose snapshots are database files.
+#include "backend/backend.hpp"
+
+#include <gtest/gtest.h>
+
+#include <cstdio>
+#include <cstdlib>
+
+#include "apply/requests_test.hpp"
+#include "base/text.hpp"
+#include "bolt/memory_file.hpp"
+#include "fs/memory_disk.hpp"
+#include "server/member.hpp"
+
+namespace backend {
+namespace {
+
+using namespace apply::test;
+
+// A cluster of one.
+struct Alone {
+  explicit Alone(fs::Directory& disk)
+      : member(*server::Member::open(disk, 1, backend,
+                                     {.snapshotCount = 10, .segmentSize = 1U << 14U})),
+        node(member.config()) {
+    if (member.isNew()) node.bootstrap({{.id = 1}});
+    work();
+    (void)node.campaign();
+    work();
+  }
+  void work() {
+    ASSERT_FALSE(server::carryOut(node, member, [](const auto&) {}));
+  }
+  void put(int times) {
+    for (int i = 0; i < times; ++i) {
+      ASSERT_FALSE(node.propose(entryOf(0, putOf("a", "precious")).data));
+      work();
+    }
+  }
+  raft::Index snapshot() const {
+    return member.config().storage->snapshot()->metadata.index;
+  }
+  std::int64_t revision() {
+    return backend.read([](const apply::State& state) { return state.kv.currentRev(); });
+  }
+
+  Backend backend;
+  server::Member member;
+  raft::RawNode node;
+};
+
+// INV-DATABASE_FILE-2
+TEST(Backend, TheFileIsOfTheMomentAtWhichItWasAskedFor) {
+  Backend backend, restored;
+  backend.apply(entryOf(1, putOf("a", "1")));
+  backend.apply(entryOf(2, putOf("a", "2")));
+  const auto hash = backend.stateHash();
+  const snap::WriteState write = backend.saveFile();
+  bolt::MemoryFile file;
+  backend.apply(entryOf(3, putOf("a", "3")));
+  csp::Thread aside([&] { EXPECT_FALSE(write(file)); });
+  backend.apply(entryOf(4, etcdserverpb::CompactionRequest{.revision = 4}));
+  aside.join();
+  ASSERT_FALSE(restored.restoreFile(file));
+  EXPECT_EQ(restored.stateHash(), hash);
+  EXPECT_EQ(restored.read([](const auto& state) { return state.consistentIndex; }), 2U);
+}
+
+TEST(Backend, ReadersKeepTheOldStateUntilTheNewOneIsWhole) {
+  Backend backend;
+  backend.apply(entryOf(1, putOf("a", "1")));
+  backend.restore("");
+  EXPECT_TRUE(backend.restoreFile(bolt::MemoryFile("no database")));
+  EXPECT_EQ(backend.read(keysOf), "a=1 ");
+}
+
+TEST(Backend, FilesGetRarerAsTheStoreGrows) {
+  fs::MemoryDisk disk;
+  Alone alone(disk);
+  std::set<raft::Index> snapshots;
+  for (int i = 0; i < 300; ++i) {
+    alone.put(1);
+    snapshots.insert(alone.snapshot());
+  }
+  EXPECT_EQ(snapshots, (std::set<raft::Index>{0, 10, 20, 30, 44, 65, 96, 143, 213}));
+}
+
+// INV-DATABASE_FILE-3
+TEST(Backend, AFlippedBitIsNoticedAndTheLogMakesUpForTheFile) {
+  fs::MemoryDisk disk;
+  Alone(disk).put(25);
+  std::string newest;
+  const std::vector<std::string> names = *disk.names();
+  for (const std::string& name : names) {
+    if (name.ends_with(".snap.db")) newest = name;
+  }
+  {
+    const fs::FilePtr file = *disk.open(newest);
+    ASSERT_FALSE(file->write(file->read(0, 1U << 20U)->rfind("precious"), "q"));
+  }
+  Alone again(disk);
+  EXPECT_EQ(again.revision(), 26);
+  const Database database = again.backend.database();
+  for (const auto& [at, kv] : database.keys) ASSERT_EQ(kv.value, "precious");
+}
+
+TEST(Backend, StopsWithALineAtAnEntryThatItDoesNotKnow) {
+  GTEST_FLAG_SET(death_test_style, "threadsafe");
+  Backend backend([](raftpb::Index entry, Error why) {
+    std::fputs(base::text("entry ", entry, ": ", why.message()).c_str(), stderr);
+    std::_Exit(1);
+  });
+  const raftpb::Entry authEnable{.index = 5, .data = std::string("\xc2\x3e\x00", 3)};
+  EXPECT_EXIT(backend.apply(authEnable), testing::ExitedWithCode(1),
+              "entry 5: field 1000 is unknown");
+}
+
+}  // namespace
+}  // namespace backend

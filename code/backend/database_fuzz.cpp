@@ -1,0 +1,53 @@
+// A database file with bytes changed all over it: it is refused, or it is a state that we
+// can write and read again.
+#include <cstddef>
+#include <cstdint>
+
+#include "apply/apply.hpp"
+#include "backend/schema.hpp"
+#include "base/check.hpp"
+#include "bolt/memory_file.hpp"
+
+namespace {
+
+std::string aDatabase() {
+  namespace pb = etcdserverpb;
+  backend::Contents contents;
+  apply::State& state = contents.state;
+  state.leases[7] = {};
+  state.alarms.insert({.memberId = 1, .alarm = pb::AlarmType::NoSpace});
+  for (const char* key : {"a", "b", "a", "c"})
+    state.kv.put(key, std::string(1500, 'v'), 7);
+  state.kv.deleteRange({.key = "b"});
+  (void)state.kv.compact(4);
+  bolt::MemoryFile file;
+  (void)backend::save(backend::databaseOf(contents), file);
+  return file.bytes;
+}
+
+base::Result<backend::Contents> contentsIn(const fs::File& file) {
+  auto database = backend::load(file);
+  if (!database) return database.error();
+  return backend::contentsOf(*std::move(database));
+}
+
+}  // namespace
+
+// Three bytes of the input are a page, a place near its beginning, and what comes there.
+extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+  static const std::string whole = aDatabase();
+  bolt::MemoryFile file(whole);
+  for (std::size_t i = 0; i + 3 <= size; i += 3) {
+    const std::size_t page = data[i] & 15U;
+    const std::size_t at = page * 4096 + (data[i] >> 6U) * 256U + data[i + 1];
+    file.bytes[at % whole.size()] = static_cast<char>(data[i + 2]);
+  }
+  const auto contents = contentsIn(file);
+  if (!contents) return 0;
+  bolt::MemoryFile second;
+  (void)backend::save(backend::databaseOf(*contents), second);
+  const auto again = contentsIn(second);
+  RAFT_CHECK(again && again->state.kv.bucket().sum() == contents->state.kv.bucket().sum(),
+             "what we write, we read");
+  return 0;
+}

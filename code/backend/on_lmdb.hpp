@@ -1,0 +1,148 @@
+// The same database on LMDB, the library after which bbolt was made.
+//
+// Our file is written anew each time. A database that is changed in place pays only for
+// what is new, and so can be saved ten times a second, as etcd's is. The price is one
+// rule: the records and the index of their last entry go in one transaction.
+//
+// No program uses it: it is the way for whoever has more keys than memory, and an
+// exercise. Tested by backend/on_lmdb_test.cpp.
+#pragma once
+
+#include <lmdb.h>
+
+#include <cstddef>
+#include <functional>
+#include <memory>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "backend/database.hpp"
+#include "etcdserverpb/codec.hpp"
+
+namespace backend {
+
+/// A transaction. Nothing of it counts before commit(), and after an error nothing at
+/// all.
+class LmdbTxn {
+ public:
+  /// Gets a key and its value.
+  using Visit = std::function<void(std::string_view key, std::string_view value)>;
+
+  explicit LmdbTxn(MDB_env* env) { error_ = mdb_txn_begin(env, nullptr, 0, &txn_); }
+  ~LmdbTxn() { mdb_txn_abort(txn_); }
+  LmdbTxn(const LmdbTxn&) = delete;
+
+  /// The bucket is made if it isn't there; "" is the list of all buckets.
+  void put(const std::string& bucket, std::string_view key, std::string_view value) {
+    MDB_val k = valOf(key), v = valOf(value);
+    if (open(bucket)) error_ = mdb_put(txn_, bucket_, &k, &v, 0);
+  }
+
+  /// A key that is there.
+  void erase(const std::string& bucket, std::string_view key) {
+    MDB_val k = valOf(key);
+    if (open(bucket)) error_ = mdb_del(txn_, bucket_, &k, nullptr);
+  }
+
+  /// All keys of a bucket.
+  void clear(const std::string& bucket) {
+    if (open(bucket)) error_ = mdb_drop(txn_, bucket_, 0);
+  }
+
+  /// Shows a bucket's keys in their order. `visit` must not use this transaction.
+  void forEach(const std::string& bucket, const Visit& visit) {
+    MDB_cursor* cursor = nullptr;
+    if (!open(bucket) || (error_ = mdb_cursor_open(txn_, bucket_, &cursor)) != 0) return;
+    for (MDB_val k, v; mdb_cursor_get(cursor, &k, &v, MDB_NEXT) == 0;) {
+      visit({static_cast<char*>(k.mv_data), k.mv_size},
+            {static_cast<char*>(v.mv_data), v.mv_size});
+    }
+    mdb_cursor_close(cursor);
+  }
+
+  /// It is on the disk when this returns without an Error.
+  Error commit() {
+    if (error_ == 0) error_ = mdb_txn_commit(std::exchange(txn_, nullptr));
+    if (error_ == 0) return {};
+    return make_error_code(error_ == MDB_MAP_FULL ? std::errc::no_space_on_device
+                                                  : std::errc::io_error);
+  }
+
+ private:
+  static MDB_val valOf(std::string_view bytes) {
+    return {bytes.size(), const_cast<char*>(bytes.data())};
+  }
+  bool open(const std::string& bucket) {
+    const char* name = bucket.empty() ? nullptr : bucket.c_str();
+    if (error_ == 0) error_ = mdb_dbi_open(txn_, name, MDB_CREATE, &bucket_);
+    return error_ == 0;
+  }
+
+  MDB_txn* txn_ = nullptr;
+  MDB_dbi bucket_ = 0;
+  int error_ = 0;
+};
+
+/// A database in a folder that is there.
+class OnLmdb {
+ public:
+  /// It can't grow beyond `mostBytes`.
+  static Result<OnLmdb> open(const std::string& folder, std::size_t mostBytes) {
+    MDB_env* env = nullptr;
+    if (mdb_env_create(&env) != 0) return make_error_code(std::errc::not_enough_memory);
+    OnLmdb lmdb(env);
+    mdb_env_set_maxdbs(env, 16);
+    mdb_env_set_mapsize(env, mostBytes);
+    if (mdb_env_open(env, folder.c_str(), 0, 0600) != 0)
+      return make_error_code(std::errc::io_error);
+    return lmdb;
+  }
+
+  /// Makes it what `now` is, a later state of the same store. After an Error it is as it
+  /// was. Records that it has are not written again.
+  Error save(const Database& now) {
+    LmdbTxn txn(env_.get());
+    std::vector<std::string> there;
+    txn.forEach("key", [&](std::string_view key, auto) { there.emplace_back(key); });
+    auto old = there.begin();
+    for (const auto& [at, kv] : now.keys) {
+      const std::string key = at.encode();
+      for (; old != there.end() && *old < key; ++old) txn.erase("key", *old);
+      old != there.end() ? void(++old) : txn.put("key", key, kv.encode());
+    }
+    for (; old != there.end(); ++old) txn.erase("key", *old);
+    for (const auto& [name, rows] : now.buckets) {
+      txn.clear(name);
+      for (const auto& [key, value] : rows) txn.put(name, key, value);
+    }
+    return txn.commit();
+  }
+
+  /// What was saved last.
+  Result<Database> load() {
+    LmdbTxn txn(env_.get());
+    Database found;
+    txn.forEach("",
+                [&](std::string_view name, auto) { found.buckets[std::string(name)]; });
+    found.buckets.erase("key");
+    for (auto& each : found.buckets) {
+      txn.forEach(each.first,
+                  [&](auto key, auto value) { each.second.emplace(key, value); });
+    }
+    txn.forEach("key", [&](std::string_view key, std::string_view value) {
+      found.keys.emplace(*mvcc::BucketKey::decode(key),
+                         *etcdserverpb::unmarshal<mvcc::KeyValue>(value));
+    });
+    if (const Error error = txn.commit()) return error;
+    return found;
+  }
+
+ private:
+  explicit OnLmdb(MDB_env* env) : env_(env, &mdb_env_close) {}
+
+  std::unique_ptr<MDB_env, decltype(&mdb_env_close)> env_;
+};
+
+}  // namespace backend

@@ -1,0 +1,35 @@
+// The texts of the reasons. Tested by bolt/bolt_test.cpp.
+#include "bolt/error.hpp"
+
+#include <string>
+
+namespace bolt {
+namespace {
+
+class BoltCategory final : public std::error_category {
+ public:
+  const char* name() const noexcept override { return "bolt"; }
+
+  std::string message(int code) const override {
+    switch (static_cast<Errc>(code)) {
+      case Errc::Invalid:
+        return "invalid database";
+      case Errc::Damaged:
+        return "the database is damaged, or not whole";
+      case Errc::Unknown:
+        return "the database is not of etcd 3.4 to 3.7";
+      case Errc::AuthEnabled:
+        return "the database has authentication enabled";
+    }
+    return "unknown error " + std::to_string(code);
+  }
+};
+
+}  // namespace
+
+Error make_error_code(Errc code) noexcept {
+  static const BoltCategory category;
+  return {static_cast<int>(code), category};
+}
+
+}  // namespace bolt

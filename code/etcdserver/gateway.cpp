@@ -1,0 +1,164 @@
+// JSON to calls, and back. Tested by etcdserver/gateway_test.cpp.
+#include "etcdserver/gateway.hpp"
+
+#include <array>
+#include <memory>
+#include <utility>
+
+#include "etcdserver/json.hpp"
+#include "etcdserver/methods.hpp"
+#include "etcdserverpb/codec.hpp"
+#include "etcdserverpb/maintenance.hpp"
+#include "kv/answers.hpp"
+
+namespace etcdserver {
+namespace {
+
+namespace pb = etcdserverpb;
+using grpc::Code;
+
+struct Route {
+  std::string_view path;  // behind /v3
+  const char* method;
+  bool (*request)(const Json& json, std::string& bytes, std::string& wrong);
+  Json (*response)(std::string_view bytes);
+};
+
+template <class Request, class Response>
+constexpr Route route(std::string_view path, const char* method) {
+  const auto request = [](const Json& json, std::string& bytes, std::string& wrong) {
+    Request r;
+    const bool isOne = fromJson(json, r, wrong);
+    bytes = pb::marshal(r);
+    return isOne;
+  };
+  const auto response = [](std::string_view bytes) {
+    return toJson(*pb::unmarshal<Response>(bytes));
+  };
+  return {path, method, request, response};
+}
+
+constexpr std::array kRoutes = {
+    route<pb::RangeRequest, pb::RangeResponse>("/kv/range", kRange),
+    route<pb::PutRequest, pb::PutResponse>("/kv/put", kPut),
+    route<pb::DeleteRangeRequest, pb::DeleteRangeResponse>("/kv/deleterange",
+                                                           kDeleteRange),
+    route<pb::TxnRequest, pb::TxnResponse>("/kv/txn", kTxn),
+    route<pb::CompactionRequest, pb::CompactionResponse>("/kv/compaction", kCompact),
+    route<pb::AlarmRequest, pb::AlarmResponse>("/maintenance/alarm", kAlarm),
+    route<pb::EmptyRequest, pb::StatusResponse>("/maintenance/status", kStatus),
+    route<pb::HashKVRequest, pb::HashKVResponse>("/maintenance/hashkv", kHashKV),
+    route<pb::EmptyRequest, pb::DefragmentResponse>("/maintenance/defragment",
+                                                    kDefragment),
+    route<pb::MemberListRequest, pb::MemberListResponse>("/cluster/member/list",
+                                                         kMemberList)};
+
+const Route* routeOf(std::string_view path) {
+  const auto* found =
+      std::ranges::find(kRoutes, path.substr(path.find('/', 1)), &Route::path);
+  return found == kRoutes.end() ? nullptr : found;
+}
+
+int httpStatusOf(Code code) {
+  switch (code) {
+    case Code::InvalidArgument:
+    case Code::FailedPrecondition:
+    case Code::OutOfRange:
+      return 400;
+    case Code::NotFound:
+      return 404;
+    case Code::ResourceExhausted:
+      return 429;
+    case Code::Unimplemented:
+      return 501;
+    case Code::Unavailable:
+      return 503;
+    default:
+      return 500;
+  }
+}
+
+kv::HttpResponse responseOf(int status, const Json& json) {
+  return kv::json(status, json.dump(-1, ' ', false, Json::error_handler_t::replace));
+}
+
+// Clients of etcd 3.4 and 3.5 look for "error", later ones for "message".
+kv::HttpResponse refusalOf(const grpc::Status& status) {
+  return responseOf(
+      httpStatusOf(status.code),
+      {{"error", status.message}, {"code", status.code}, {"message", status.message}});
+}
+
+// One connection has one request at a time, so there is nothing to postpone.
+class JsonCall final : public grpc::Call {
+ public:
+  JsonCall(kv::Call call, grpc::Request request)
+      : route_(*routeOf(call.request().path)),
+        call_(std::move(call)),
+        request_(std::move(request)) {}
+
+  const grpc::Request& request() const override { return request_; }
+  void answer(std::string_view message) override {
+    call_.answer(responseOf(200, route_.response(message)));
+  }
+  void end(grpc::Status status) override { call_.answer(refusalOf(status)); }
+  bool send(std::string_view) override { return false; }
+  bool isOver() const override { return false; }
+  bool postpone() override { return false; }
+
+ private:
+  const Route& route_;
+  kv::Call call_;
+  const grpc::Request request_;
+};
+
+// No more than a transaction can have, and no deeper. An object of the library is a list,
+// so many names in one would take long, too.
+Json parsed(const std::string& body) {
+  constexpr std::size_t kMostSteps = 400'000;
+  constexpr std::size_t kMostNames = 64;
+  std::size_t steps = 0;
+  std::array<std::size_t, 2 * pb::kDeepest> names{};  // of the open object at each depth
+  bool isTooMuch = false;
+  const auto watch = [&](int depth, Json::parse_event_t event, const Json&) {
+    const auto at = static_cast<std::size_t>(depth);
+    isTooMuch = isTooMuch || ++steps > kMostSteps || at + 1 >= names.size();
+    if (isTooMuch) return false;
+    if (event == Json::parse_event_t::object_start) names[at + 1] = 0;
+    isTooMuch = event == Json::parse_event_t::key && ++names[at] > kMostNames;
+    return true;
+  };
+  Json json = Json::parse(body.empty() ? "{}" : body, watch, false);
+  return isTooMuch ? Json() : json;
+}
+
+}  // namespace
+
+bool isOfGateway(std::string_view path) {
+  return path.starts_with("/v3/") || path.starts_with("/v3beta/");
+}
+
+std::variant<grpc::Request, grpc::Status> translate(const kv::HttpRequest& request) {
+  const Route* route = routeOf(request.path);
+  if (route == nullptr || request.method != "POST") {
+    return grpc::Status{Code::Unimplemented,
+                        "raftetcd does not serve " + request.method + " " + request.path};
+  }
+  grpc::Request call{.method = route->method, .came = request.came};
+  std::string wrong;
+  if (route->request(parsed(request.body), call.message, wrong)) return call;
+  if (wrong.empty())
+    return grpc::Status{Code::InvalidArgument, "the body is no request in JSON"};
+  return grpc::Status{Code::InvalidArgument,
+                      "invalid value for " + wrong + "; keys and values are base64"};
+}
+
+void passOn(kv::Call call, const grpc::Handle& handle) {
+  auto asked = translate(call.request());
+  if (const auto* status = std::get_if<grpc::Status>(&asked))
+    return call.answer(refusalOf(*status));
+  handle(std::make_unique<JsonCall>(std::move(call),
+                                    std::get<grpc::Request>(std::move(asked))));
+}
+
+}  // namespace etcdserver

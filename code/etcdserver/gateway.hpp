@@ -1,0 +1,29 @@
+// The gateway: the same API for whoever has only curl.
+//
+//   POST /v3/kv/put   {"key": "Y29sb3Vy", "value": "Ymx1ZQ=="}
+//
+// It makes a call of the JSON, and JSON of the answer. Nobody behind it knows the
+// difference.
+//
+// etcd: api/etcdserverpb/gw. Tested by etcdserver/gateway_test.cpp.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <variant>
+
+#include "grpc/call.hpp"
+#include "kv/http.hpp"
+
+namespace etcdserver {
+
+/// Is this path the gateway's?
+bool isOfGateway(std::string_view path);
+
+/// The call that this asks for, or why there is none.
+std::variant<grpc::Request, grpc::Status> translate(const kv::HttpRequest& request);
+
+/// Hands it on as a call, or refuses it. It does not wait.
+void passOn(kv::Call call, const grpc::Handle& handle);
+
+}  // namespace etcdserver

@@ -1,0 +1,30 @@
+// Whatever is posted to the gateway: it is refused, or a message that can be checked.
+#include <cstddef>
+#include <cstdint>
+#include <string>
+
+#include "etcdserver/checks.hpp"
+#include "etcdserver/gateway.hpp"
+#include "etcdserver/json.hpp"
+#include "etcdserverpb/codec.hpp"
+
+extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+  namespace pb = etcdserverpb;
+  const std::string text(reinterpret_cast<const char*>(data), size);
+  (void)etcdserver::fromBase64(text);
+  RAFT_CHECK(etcdserver::fromBase64(etcdserver::toBase64(text)) == text, "it comes back");
+
+  const auto asked = [](std::string body) {
+    return etcdserver::translate(
+        {.method = "POST", .path = "/v3/kv/txn", .query = {}, .body = std::move(body)});
+  };
+  (void)asked(text);
+  // Few texts are JSON, and fewer are transactions. So they are made of messages, too.
+  const auto txn = pb::unmarshal<pb::TxnRequest>(text);
+  if (!txn) return 0;
+  (void)etcdserver::check(*txn, 128);
+  const auto again = asked(etcdserver::toJson(*txn).dump());
+  const auto* call = std::get_if<grpc::Request>(&again);
+  RAFT_CHECK(call && call->message == pb::marshal(*txn), "JSON says the same");
+  return 0;
+}

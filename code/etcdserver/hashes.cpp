@@ -1,0 +1,69 @@
+// Tested by etcdserver/maintenance_test.cpp.
+#include "etcdserver/hashes.hpp"
+
+#include <optional>
+
+#include "csp/select.hpp"
+
+namespace etcdserver {
+namespace {
+
+constexpr std::size_t kRemembered = 10;
+
+Result<pb::HashKVResponse> hashOfCopy(const apply::Compacted& copy) {
+  const mvcc::Store kv(copy.bucket, copy.compactRev);
+  const Result<std::uint32_t> hash = kv.hashByRev(copy.revision);
+  if (!hash) return hash.error();
+  return pb::HashKVResponse{
+      .header = {.revision = kv.currentRev()},
+      .hash = *hash,
+      .compactRevision = copy.compactRev,
+      .hashRevision = copy.revision > 0 ? copy.revision : kv.currentRev()};
+}
+
+}  // namespace
+
+Hashes::Hashes(Service service)
+    : service_(service),
+      calls_(csp::Channel<grpc::CallPtr>::make(kRoom, "hashes")),
+      thread_([this] { run(); }) {}
+
+Hashes::~Hashes() {
+  calls_.close();
+  thread_.join();
+}
+
+void Hashes::run() {
+  const auto& compactions = service_.backend.compactions;
+  const auto compacted = [this](std::shared_ptr<const apply::Compacted> before) {
+    remember(*before);
+    return true;
+  };
+  const auto asked = [&](std::optional<grpc::CallPtr> call) {
+    if (!call || (*call)->isOver()) return call.has_value();
+    csp::select(csp::recv(compactions, compacted), csp::otherwise([] { return true; }));
+    const auto request = pb::unmarshal<pb::HashKVRequest>((*call)->request().message);
+    const auto hash = request ? hashOf(request->revision) : request.error();
+    hash ? service_.answer(**call, *hash) : (*call)->end(statusOf(hash.error()));
+    return true;
+  };
+  while (csp::select(csp::recv(compactions, compacted), csp::recv(calls_, asked))) {
+  }
+}
+
+void Hashes::remember(const apply::Compacted& before) {
+  if (before.revision > 0) known_[before.revision] = *hashOfCopy(before);
+  if (known_.size() > kRemembered) known_.erase(known_.begin());
+}
+
+Result<pb::HashKVResponse> Hashes::hashOf(std::int64_t revision) {
+  if (const auto found = known_.find(revision); found != known_.end()) {
+    found->second.header.revision = service_.revision();
+    return found->second;
+  }
+  return hashOfCopy(service_.backend.read([&](const apply::State& state) {
+    return apply::Compacted{state.kv.bucket(), state.kv.compactRev(), revision};
+  }));
+}
+
+}  // namespace etcdserver

@@ -1,0 +1,112 @@
+// Messages as JSON, by the same tables: for clients that have no gRPC.
+//
+// Bytes are base64. Numbers of 64 bits are written in quotes, because JavaScript would
+// round them, and are read with or without. What is 0 or empty is left out, as on the
+// wire.
+//
+// Protobuf's mapping, with the names as they stand in rpc.proto. Tested by
+// etcdserver/gateway_test.cpp and etcdserver/gateway_fuzz.cpp.
+#pragma once
+
+#include <algorithm>
+#include <charconv>
+#include <nlohmann/json.hpp>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "etcdserverpb/fields.hpp"
+#include "etcdserverpb/names.hpp"
+
+namespace etcdserver {
+
+using Json = nlohmann::ordered_json;  ///< fields stay in their order
+
+std::string toBase64(std::string_view bytes);  ///< with padding
+
+/// Of either alphabet, with padding or without; nothing, if it is none.
+std::optional<std::string> fromBase64(std::string text);
+
+/// Is it that name, perhaps written as rangeEnd instead of range_end?
+bool isName(std::string_view written, std::string_view name);
+
+/// A message, or one of its fields; null for one that is left out.
+template <class T>
+Json toJson(const T& value) {
+  namespace pb = etcdserverpb;
+  Json json;
+  if constexpr (std::is_enum_v<T>) {
+    if (value != T()) json = pb::nameOf(value);
+  } else if constexpr (pb::Number<T>) {
+    if (value != T()) json = sizeof(T) == 8 ? Json(std::to_string(value)) : Json(value);
+  } else if constexpr (pb::Bytes<T>) {
+    const std::string_view bytes = value;
+    if (!bytes.empty())
+      json = std::same_as<T, pb::Text> ? std::string(bytes) : toBase64(bytes);
+  } else if constexpr (pb::Repeated<T>) {
+    for (const auto& each : value) json.push_back(toJson(each));
+  } else if constexpr (pb::Maybe<T>) {
+    if (value) json = toJson(*value);
+  } else {
+    json = Json::object();
+    pb::visitFields(value, [&](int, const char* name, const auto& member) {
+      if (Json its = toJson(member); !its.is_null()) json[name] = std::move(its);
+    });
+  }
+  return json;
+}
+
+/// A number, a truth or an enumerator. False: it is none of this kind.
+template <class T>
+bool numberFromJson(const Json& json, T& value) {
+  if (json.is_structured()) return false;
+  const std::string text = json.is_string() ? json.get<std::string>() : json.dump();
+  if constexpr (std::same_as<T, bool>) {
+    value = text == "true";
+    return json.is_boolean();
+  } else if constexpr (std::is_enum_v<T>) {
+    const auto names = etcdserverpb::namesOf<T>();
+    auto number =
+        static_cast<std::int32_t>(std::ranges::find(names, text) - names.begin());
+    const bool isOne = number < std::ssize(names) || numberFromJson(json, number);
+    value = static_cast<T>(number);
+    return isOne;
+  } else {
+    const auto [end, error] =
+        std::from_chars(text.data(), text.data() + text.size(), value);
+    return error == std::errc() && end == text.data() + text.size();
+  }
+}
+
+/// Fills a request, or one of its fields; names that it doesn't have are ignored. False:
+/// `wrong` is the name of a field that can't have what it was given.
+template <class T>
+bool fromJson(const Json& json, T& value, std::string& wrong) {
+  namespace pb = etcdserverpb;
+  if constexpr (pb::Number<T>) {
+    return numberFromJson(json, value);
+  } else if constexpr (pb::Bytes<T>) {
+    const auto bytes =
+        json.is_string() ? fromBase64(json.get<std::string>()) : std::nullopt;
+    value = bytes.value_or("");
+    return bytes.has_value();
+  } else if constexpr (pb::Repeated<T>) {
+    return json.is_array() &&
+           std::all_of(json.begin(), json.end(), [&](const Json& each) {
+             return fromJson(each, value.emplace_back(), wrong);
+           });
+  } else if constexpr (pb::Maybe<T>) {
+    return fromJson(json, value.emplace(), wrong);
+  } else {
+    if (!json.is_object()) return false;
+    for (auto item = json.begin(); item != json.end() && wrong.empty(); ++item) {
+      pb::visitFields(value, [&](int, const char* name, auto&& member) {
+        if (item->is_null() || !isName(item.key(), name)) return;
+        if (!fromJson(*item, member, wrong) && wrong.empty()) wrong = name;
+      });
+    }
+    return wrong.empty();
+  }
+}
+
+}  // namespace etcdserver

@@ -1,0 +1,55 @@
+// Keys: the service KV, and alarms, which go through the log as writes do.
+//
+//                ┌─ local ────────────────────────────────────> read
+//   call ──> way ┼─ readers ── one question to the leader ────> read all
+//                └─ writers ── one proposal with all entries ─> wait for the last
+//
+// Each request has an entry of its own, as in etcd, so that etcd can read our log. But
+// those that have gathered at a desk travel together.
+//
+// etcd: server/etcdserver/v3_server.go. Tested by etcdserver/v3_server_test.cpp.
+#pragma once
+
+#include <vector>
+
+#include "etcdserver/service.hpp"
+#include "server/request_ids.hpp"
+
+namespace etcdserver {
+
+/// The request of this kind in a client's bytes, for a Job.
+template <class Kind>
+Result<pb::Request> decode(std::string_view bytes) {
+  auto request = pb::unmarshal<Kind>(bytes, {.mostMessages = 65'536});
+  if (!request) return request.error();
+  return pb::Request(*std::move(request));
+}
+
+/// Any thread may call it.
+class Keys {
+ public:
+  explicit Keys(Service service);
+
+  void ask(Job job);    ///< something that may be a read
+  void write(Job job);  ///< something that is none
+
+ private:
+  struct Proposed;
+
+  Result<pb::Request> requestOf(const Job& job) const;
+  void finish(grpc::Call& call, apply::Outcome outcome);
+  void readAll(std::vector<Job>& jobs);
+  void confirmAndRead(std::vector<Job> jobs);
+  std::vector<Proposed> admit(const csp::Context& ctx, std::vector<Job> jobs,
+                              raftpb::Entries& entries);
+  void raiseNoSpace(const csp::Context& ctx);
+  void writeAll(std::vector<Job> jobs);
+
+  const Service service_;
+  server::RequestIds ids_;
+  kv::Desk<Job> local_;
+  kv::Desk<Job> readers_;
+  kv::Desk<Job> writers_;
+};
+
+}  // namespace etcdserver

@@ -1,0 +1,61 @@
+// Tested by etcdserver/maintenance_test.cpp.
+#include "etcdserver/maintenance.hpp"
+
+#include <malloc.h>
+
+#include "base/text.hpp"
+#include "bolt/writer.hpp"
+#include "etcdserverpb/maintenance.hpp"
+#include "etcdserverpb/names.hpp"
+
+namespace etcdserver {
+
+void answerStatus(const Service& service, grpc::Call& call) {
+  constexpr std::int64_t kOfAnEmptyFile = 4 * bolt::kPageSize;
+  const raft::Status status = service.server.status();
+  pb::StatusResponse response{.header = {.revision = service.revision()},
+                              .version = std::string(rafthttp::kVersion),
+                              .leader = status.softState.lead,
+                              .raftIndex = status.hardState.commit,
+                              .raftTerm = status.hardState.term,
+                              .raftAppliedIndex = status.applied,
+                              .isLearner = status.config.learners.contains(status.id),
+                              .storageVersion = std::string(rafthttp::kVersion),
+                              .dbSizeQuota = service.quota()};
+  response.dbSize = response.dbSizeInUse = kOfAnEmptyFile + service.size();
+  if (response.leader == raft::kNone) {
+    response.errors.emplace_back(make_error_code(pb::Errc::NoLeader).message());
+  }
+  for (const auto& [id, alarm] :
+       service.backend.read([](auto& state) { return state.alarms; })) {
+    response.errors.emplace_back(
+        base::text("memberID:", id, " alarm:", nameOf(alarm), " "));
+  }
+  service.answer(call, std::move(response));
+}
+
+void answerMemberList(const Service& service, grpc::Call& call) {
+  const auto request = pb::unmarshal<pb::MemberListRequest>(call.request().message);
+  Error error = request.error();
+  if (request && request->linearizable) {
+    error = service.server.linearizableReadNotify(Deadline(call).ctx);
+  }
+  if (error) return call.end(statusOf(error));
+  pb::MemberListResponse response;
+  for (const server::MemberInfo& each : service.server.members()) {
+    response.members.push_back(
+        {.id = each.id,
+         .name = each.name,
+         .peerUrls = {each.peerUrls.begin(), each.peerUrls.end()},
+         .clientUrls = {each.clientUrls.begin(), each.clientUrls.end()},
+         .isLearner = each.isLearner});
+  }
+  service.answer(call, std::move(response));
+}
+
+void answerDefragment(const Service& service, grpc::Call& call) {
+  ::malloc_trim(0);
+  service.answer(call, pb::DefragmentResponse());
+}
+
+}  // namespace etcdserver

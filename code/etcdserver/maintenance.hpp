@@ -1,0 +1,22 @@
+// Maintenance: what operators ask of one member. Each of these may take its time.
+//
+// etcd: server/etcdserver/api/v3rpc/maintenance.go and member.go. Tested by
+// etcdserver/maintenance_test.cpp.
+#pragma once
+
+#include "etcdserver/service.hpp"
+
+namespace etcdserver {
+
+void answerStatus(const Service& service, grpc::Call& call);      ///< how the member is
+void answerMemberList(const Service& service, grpc::Call& call);  ///< who the members are
+
+/// Our file has no free pages. What compactions have freed is memory, and goes back to
+/// the system.
+void answerDefragment(const Service& service, grpc::Call& call);
+
+/// The database file as it is now, piece by piece, and its SHA-256. It takes no room on
+/// the disk, and little in memory.
+void answerSnapshot(const Service& service, grpc::Call& call);
+
+}  // namespace etcdserver

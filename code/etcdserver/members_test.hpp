@@ -1,0 +1,140 @@
+// Members of raftetcd in one process, with disks that a test can hold up, and their
+// clients.
+#pragma once
+
+#include <gtest/gtest.h>
+#include <unistd.h>
+
+#include <map>
+#include <memory>
+
+#include "apply/requests_test.hpp"
+#include "base/text.hpp"
+#include "etcdserver/methods.hpp"
+#include "etcdserver/ports.hpp"
+#include "fs/folder_test.hpp"
+#include "fs/memory_disk.hpp"
+#include "fs/posix.hpp"
+#include "grpc/served_test.hpp"
+#include "kv/api.hpp"
+#include "rafthttp/listener.hpp"
+
+namespace etcdserver::test {
+
+using namespace apply::test;
+using namespace std::chrono_literals;
+using grpc::Code;
+using grpc::Status;
+using grpc::test::eventually;
+using raft::NodeId;
+
+struct Running {
+  ~Running() { server->stop(); }
+
+  kv::Flags flags;
+  backend::Backend backend;
+  std::unique_ptr<server::Server> server;
+  std::unique_ptr<rafthttp::Listener> peers;
+  std::optional<Ports> ports;
+};
+
+class Etcds {
+ public:
+  // With `files`, on real disks: snapshots are read and written by several threads.
+  explicit Etcds(NodeId count, kv::Flags flags = {}, bool files = false)
+      : flags_(std::move(flags)) {
+    const int pid = getpid();
+    const std::string host =
+        base::text("http://127.2.", pid / 250 % 250, ".", pid % 250 + 1, ":");
+    std::vector<std::unique_ptr<rafthttp::Listener>> held;
+    for (NodeId id = 1; id <= count; ++id) {
+      held.push_back(*rafthttp::Listener::open(host + "0", rafthttp::newServer({})));
+      founders_.push_back(
+          {.id = id, .peerUrls = {base::text(host, held.back()->port())}});
+      if (files) real_[id] = *fs::openDirectory(folders_[id].path());
+    }
+    held.clear();
+    for (NodeId id = 1; id <= count; ++id) {
+      disks_[id].afterEachChange([this, id] {
+        while (isHeldUp == id) (void)csp::after(1ms).recv();
+      });
+      start(id);
+    }
+    EXPECT_TRUE(eventually([&] {
+      return server(1).members().size() == count &&
+             std::ranges::none_of(server(1).members(),
+                                  [](auto& m) { return m.clientUrls.empty(); });
+    }));
+  }
+  ~Etcds() { isHeldUp = raft::kNone; }
+
+  void start(NodeId id) {
+    Running& its = *(up_[id] = std::make_unique<Running>());
+    its.flags = flags_;
+    its.flags.listenClientUrl = "http://127.0.0.1:0";
+    server::Limits limits = flags_.limits;
+    limits.segmentSize = 65'536;
+    limits.streamsFiles = limits.readsAside = true;
+    const server::Options options{
+        .peer = {.id = id, .clusterId = 7, .urls = founders_[id - 1].peerUrls},
+        .members = founders_,
+        .clientUrls = {base::text("http://client", id)},
+        .heartbeatInterval = 20ms,
+        .electionTimeout = founders_.size() == 1 ? 100ms : 500ms,
+        .limits = limits};
+    fs::Directory& disk = real_.contains(id) ? *real_[id] : disks_[id];
+    its.server = *server::Server::start(disk, options, its.backend);
+    auto peers = rafthttp::newServer({});
+    its.server->handle(*peers);
+    its.peers = *rafthttp::Listener::open(options.peer.urls.front(), std::move(peers));
+    its.ports.emplace(Service{its.flags, *its.server, its.backend},
+                      kv::newMemberApi(its.flags, *its.server));
+  }
+  void kill(NodeId id) { up_.erase(id); }
+  server::Server& server(NodeId id) { return *up_.at(id)->server; }
+  int port(NodeId id) { return up_.at(id)->ports->port(); }
+  std::unique_ptr<grpc::Client> client(NodeId id) {
+    return *grpc::Client::open(base::text("http://127.0.0.1:", port(id)));
+  }
+  NodeId leader() {
+    NodeId lead = raft::kNone;
+    EXPECT_TRUE(eventually([&] {
+      for (const auto& [id, its] : up_) lead = its->server->lead() == id ? id : lead;
+      return lead != raft::kNone;
+    }));
+    return lead;
+  }
+
+  template <class Request>
+  Status status(NodeId id, const char* method, const Request& r) {
+    return client(id)->call(method, pb::marshal(r)).status;
+  }
+  template <class Response, class Request>
+  Response ask(NodeId id, const char* method, const Request& r) {
+    const grpc::Reply reply = client(id)->call(method, pb::marshal(r));
+    EXPECT_EQ(reply.status.message, "");
+    return reply.messages.empty() ? Response()
+                                  : *pb::unmarshal<Response>(reply.messages[0]);
+  }
+  // Until it is in: a leader may go while it is asked.
+  void put(NodeId id, const char* key, const std::string& value) {
+    const pb::PutRequest r{.key = key, .value = value};
+    ASSERT_TRUE(eventually([&] { return status(id, kPut, r) == Status(); }));
+  }
+  std::string get(NodeId id, bool serializable = false) {
+    const pb::RangeRequest all{.key = "a", .rangeEnd = "z", .serializable = serializable};
+    return wordsOf(ask<pb::RangeResponse>(id, kRange, all).kvs);
+  }
+
+  csp::Atomic<NodeId> isHeldUp = raft::kNone;  // its disk does not come back from a write
+
+ private:
+  const kv::Flags flags_;
+  std::vector<server::MemberInfo> founders_;
+  std::map<NodeId, fs::MemoryDisk> disks_;
+  std::map<NodeId, fs::TestFolder> folders_;
+  std::map<NodeId, std::unique_ptr<fs::Directory>> real_;
+  std::map<NodeId, std::unique_ptr<Running>> up_;
+};
+
+}  // namespace etcdserver::test

@@ -1,0 +1,46 @@
+// Ports: everything that clients can ask of raftetcd, at each of its addresses.
+//
+//   gRPC                          etcd's API
+//   POST /v3/...                  the same in JSON
+//   GET /health, /version, /metrics    as etcd's
+//   /members, /status, /events    as raftkv's: see kv/api.hpp
+//
+// etcd: server/embed/serve.go. Tested by etcdserver/v3_server_test.cpp and
+// etcdserver/gateway_test.cpp.
+#pragma once
+
+#include <memory>
+#include <vector>
+
+#include "etcdserver/v3_server.hpp"
+#include "grpc/server.hpp"
+#include "kv/http.hpp"
+
+namespace etcdserver {
+
+/// Answers from the moment it is made.
+class Ports {
+ public:
+  /// `others` gets what is raftkv's. Ends the program if an address can't be had.
+  Ports(Service service, kv::HttpServer::Handle others);
+  ~Ports();  ///< the member has to have stopped
+  Ports(const Ports&) = delete;
+
+  int port() const { return servers_.front()->port(); }  ///< the first
+
+ private:
+  void take(kv::Call call);
+  void answer(kv::Call call);
+  std::string metrics() const;
+  void announce() const;
+
+  const Service service_;
+  const kv::HttpServer::Handle others_;
+  V3Server v3_;
+  kv::Desk<kv::Call> desk_;
+  std::unique_ptr<kv::HttpServer> http_;
+  std::vector<std::unique_ptr<grpc::Server>> servers_;
+  csp::Thread announcer_;
+};
+
+}  // namespace etcdserver

@@ -1,0 +1,36 @@
+// raftetcd: one member of a store that etcd's clients can talk to.
+//
+//   raftetcd                                a cluster of one
+//   etcdctl put colour blue
+//
+//   raftetcd snapshot restore BACKUP ...    a new cluster from the keys of an old one
+//
+// --help has all flags; etcdserver/ports.hpp says what it answers.
+#include <memory>
+
+#include "base/text.hpp"
+#include "etcdserver/ports.hpp"
+#include "etcdserver/restore.hpp"
+#include "kv/api.hpp"
+#include "kv/process.hpp"
+#include "kv/refusal.hpp"
+#include "kv/snapshot_command.hpp"
+
+int main(int argc, char** argv) {
+  const kv::Flags defaults{.limits = {.streamsFiles = true, .readsAside = true},
+                           .data = "+raftetcd"};
+  if (kv::isSnapshotCommand(argc, argv)) {
+    return etcdserver::runSnapshotCommand(argc, argv, defaults);
+  }
+  backend::Backend backend([](raft::Index entry, base::Error why) {
+    kv::fail(base::text("entry ", entry, " can't be applied: ", why.message()),
+             "start the newest raftetcd that any member has, with the same flags");
+  });
+  kv::Process process(argc, argv, defaults);
+  server::Server& server = process.start(backend);
+  process.listen = [&](const kv::HttpServer::Handle& others) {
+    const etcdserver::Service service{process.flags, server, backend};
+    return std::make_shared<etcdserver::Ports>(service, others);
+  };
+  process.run(kv::newMemberApi(process.flags, server));
+}

@@ -1,0 +1,19 @@
+// raftetcd snapshot restore: a member of a new cluster begins with the keys of an old
+// one, which may have been etcd's.
+//
+//   raftetcd snapshot restore SOURCE --name one --initial-cluster one=http://host:2380
+//
+// SOURCE is what `etcdctl snapshot save` has written, the member/snap/db of an etcd that
+// has stopped, or the directory of a raftetcd that has.
+//
+// etcd: etcdutl/snapshot/v3_snapshot.go. Tested by `./book test --only api`.
+#pragma once
+
+#include "kv/flags.hpp"
+
+namespace etcdserver {
+
+/// The whole command; `defaults` are the program's. Returns its exit code.
+int runSnapshotCommand(int argc, char** argv, const kv::Flags& defaults);
+
+}  // namespace etcdserver

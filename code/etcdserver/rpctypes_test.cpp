@@ -1,0 +1,38 @@
+// Codes and words.
+#include "etcdserver/rpctypes.hpp"
+
+#include <gtest/gtest.h>
+
+#include "etcdserverpb/error.hpp"
+#include "mvcc/error.hpp"
+
+namespace etcdserver {
+namespace {
+
+using grpc::Code;
+using grpc::Status;
+
+// INV-API-1
+TEST(Rpctypes, WhatMayHaveBeenDoneIsUnavailable) {
+  for (const auto why :
+       {base::Errc::DeadlineExceeded, base::Errc::ProposalDropped, base::Errc::Stopped}) {
+    EXPECT_EQ(statusOf(why).code, Code::Unavailable);
+  }
+}
+
+TEST(Rpctypes, RefusalsHaveEtcdsCodesAndWords) {
+  using etcdserverpb::Errc;
+  EXPECT_EQ(statusOf(mvcc::Errc::Compacted),
+            (Status{Code::OutOfRange,
+                    "etcdserver: mvcc: required revision has been compacted"}));
+  EXPECT_EQ(
+      statusOf(Errc::NoSpace),
+      (Status{Code::ResourceExhausted, "etcdserver: mvcc: database space exceeded"}));
+  EXPECT_EQ(statusOf(Errc::EmptyKey),
+            (Status{Code::InvalidArgument, "etcdserver: key is not provided"}));
+  EXPECT_EQ(statusOf(Errc::LeaseNotFound).code, Code::NotFound);
+  EXPECT_EQ(statusOf(base::Errc::UnexpectedEof).code, Code::Internal);
+}
+
+}  // namespace
+}  // namespace etcdserver

@@ -1,0 +1,87 @@
+// What all services have in common: the member that they speak for, and how they answer.
+//
+// Tested by etcdserver/v3_server_test.cpp.
+#pragma once
+
+#include <algorithm>
+#include <cstddef>
+#include <cstdint>
+#include <utility>
+
+#include "backend/backend.hpp"
+#include "csp/context.hpp"
+#include "etcdserver/rpctypes.hpp"
+#include "etcdserverpb/codec.hpp"
+#include "grpc/account.hpp"
+#include "grpc/call.hpp"
+#include "kv/answers.hpp"
+#include "kv/desk.hpp"
+#include "kv/flags.hpp"
+#include "server/server.hpp"
+
+namespace etcdserver {
+
+namespace pb = etcdserverpb;
+using base::Error;
+using base::Result;
+
+/// For a desk: room for every call that there can be, so that nobody waits to add one.
+inline constexpr std::size_t kRoom = 2 * grpc::Limits().calls + kv::kConnections;
+
+/// A call at a desk. It waits as it came, in bytes: read, it might take many times as
+/// much.
+struct Job {
+  grpc::CallPtr call;
+  Result<pb::Request> (*decode)(std::string_view bytes) =
+      nullptr;  ///< if it is about keys
+
+  std::size_t size() const {
+    return call->request().message.size() + 1;
+  }  ///< for the desk
+};
+
+/// A context for what this call has asked, whose time has run since it came.
+struct Deadline : kv::Deadline {
+  explicit Deadline(const grpc::Call& first)
+      : kv::Deadline({.method = {},
+                      .path = {},
+                      .query = {},
+                      .body = {},
+                      .came = first.request().came}) {}
+};
+
+/// All three outlive it.
+struct Service {
+  const kv::Flags& flags;
+  server::Server& server;
+  backend::Backend& backend;
+
+  /// What all revisions may take; 0 means no limit.
+  std::int64_t quota() const {
+    return flags.quotaBytes == 0 ? std::int64_t{2} << 30U
+                                 : std::max<std::int64_t>(flags.quotaBytes, 0);
+  }
+
+  /// What they take now.
+  std::int64_t size() const {
+    const auto bytes =
+        backend.read([](auto& state) { return state.kv.bucket().bytes(); });
+    return static_cast<std::int64_t>(bytes);
+  }
+
+  /// Of the store, now.
+  std::int64_t revision() const {
+    return backend.read([](auto& state) { return state.kv.currentRev(); });
+  }
+
+  /// Says who answers, and ends the call.
+  template <class Response>
+  void answer(grpc::Call& call, Response response) const {
+    response.header.clusterId = server.peer().clusterId;
+    response.header.memberId = server.peer().id;
+    response.header.raftTerm = server.term();
+    call.answer(pb::marshal(response));
+  }
+};
+
+}  // namespace etcdserver

@@ -1,0 +1,75 @@
+// A database file that is written to a client instead of a disk.
+//
+// A file begins with its metas, which a writer knows last. So it is written twice: once
+// to nowhere, to learn them, and once to the client.
+//
+// Tested by etcdserver/maintenance_test.cpp.
+#include <functional>
+#include <utility>
+
+#include "etcdserver/maintenance.hpp"
+#include "etcdserver/sha256.hpp"
+#include "etcdserverpb/maintenance.hpp"
+
+namespace etcdserver {
+namespace {
+
+constexpr std::size_t kPiece = 32U << 10U;  // as etcd's
+
+// All that a bolt::Writer asks of a file.
+class Sink final : public fs::File {
+ public:
+  using Write = std::function<Error(std::uint64_t at, std::string_view bytes)>;
+  explicit Sink(Write write) : write_(std::move(write)) {}
+
+  Error write(std::uint64_t at, std::string_view bytes) override {
+    return write_(at, bytes);
+  }
+  Result<std::uint64_t> size() const override { return no(); }
+  Result<std::string> read(std::uint64_t, std::size_t) const override { return no(); }
+  Error resize(std::uint64_t) override { return no(); }
+  Error sync() override { return no(); }
+
+ private:
+  static Error no() { return std::make_error_code(std::errc::not_supported); }
+
+  const Write write_;
+};
+
+std::string messageOf(std::string blob, std::uint64_t remaining) {
+  return pb::marshal(
+      pb::SnapshotResponse{remaining, std::move(blob), std::string(rafthttp::kVersion)});
+}
+
+}  // namespace
+
+void answerSnapshot(const Service& service, grpc::Call& call) {
+  const backend::Database database = service.backend.database();
+  const Error gone = base::Errc::Canceled;
+  std::string head;
+  std::uint64_t remaining = 0;
+  Sink nowhere([&](std::uint64_t at, std::string_view bytes) {
+    if (at == 0) head = bytes;
+    remaining += bytes.size();
+    return call.isOver() ? gone : Error();
+  });
+  if (save(database, nowhere)) return;
+
+  Sha256 sum;
+  const auto send = [&](std::string_view bytes) {
+    sum.add(bytes);
+    for (std::size_t at = 0; at < bytes.size(); at += kPiece) {
+      const std::string_view piece = bytes.substr(at, kPiece);
+      if (!call.send(messageOf(std::string(piece), remaining -= piece.size())))
+        return gone;
+    }
+    return Error();
+  };
+  Sink client([&](std::uint64_t at, std::string_view bytes) {
+    return at == 0 ? Error() : send(bytes);
+  });
+  if (send(head) || save(database, client)) return;
+  call.answer(messageOf(sum.take(), 0));
+}
+
+}  // namespace etcdserver

@@ -1,0 +1,135 @@
+// Clients of etcd's API, and members that answer them.
+#include <gtest/gtest.h>
+
+#include "etcdserver/members_test.hpp"
+#include "etcdserverpb/maintenance.hpp"
+
+namespace etcdserver {
+namespace {
+
+using namespace test;
+
+TEST(V3, WhatIsPutAtOneMemberIsReadAtAnother) {
+  Etcds etcds(3);
+  etcds.put(1, "a", "1");
+  const auto swap = txnOf({valueIs("a", "1")}, {{putOf("a", "2")}, {putOf("b", "3")}});
+  const auto told = etcds.ask<pb::TxnResponse>(2, kTxn, swap);
+  EXPECT_TRUE(told.succeeded);
+  EXPECT_EQ(told.header.memberId, 2U);
+  EXPECT_EQ(told.header.clusterId, 7U);
+  EXPECT_GE(told.header.raftTerm, 2U);
+  EXPECT_EQ(etcds.get(3), "a=2 b=3 ");
+}
+
+TEST(V3, OfManyAtOnceEachIsToldItsOwnOutcome) {
+  Etcds etcds(1);
+  const auto client = etcds.client(1);
+  std::set<std::int64_t> revisions;
+  int refused = 0;
+  for (int i = 0; i < 300; ++i) {
+    const auto r = putOf(i % 3 == 2 ? "" : "a", "1", i % 3);  // fine, no lease, no key
+    client->ask(kPut, pb::marshal(r), [&, i](const grpc::Reply& reply) {
+      const std::array codes = {Code::Ok, Code::NotFound, Code::InvalidArgument};
+      ASSERT_EQ(reply.status.code, codes.at(static_cast<std::size_t>(i % 3)));
+      if (reply.messages.empty()) return void(++refused);
+      revisions.insert(
+          pb::unmarshal<pb::PutResponse>(reply.messages[0])->header.revision);
+    });
+  }
+  EXPECT_TRUE(eventually([&] {
+    return client->write() && client->read() && refused == 200 && revisions.size() == 100;
+  }));
+}
+
+// INV-API-4
+TEST(V3, WhatWeCantApplyIsNeverProposed) {
+  Etcds etcds(1, {.maxRequestBytes = 1000});
+  etcds.put(1, "a", "1");
+  const raft::Index before = etcds.server(1).status().hardState.commit;
+  EXPECT_EQ(etcds.status(1, "/etcdserverpb.Auth/AuthEnable", pb::EmptyRequest()),
+            (Status{Code::Unimplemented,
+                    "raftetcd does not serve /etcdserverpb.Auth/AuthEnable"}));
+  EXPECT_EQ(etcds.status(1, kPut, pb::PutRequest{.key = std::string(1000, 'k')}).message,
+            "etcdserver: request is too large");
+  EXPECT_EQ(etcds.client(1)->call(kPut, "no message").status.code, Code::Internal);
+  EXPECT_EQ(etcds.status(1, kTxn, txnOf({}, {{pb::RangeRequest{.key = "a"}}})), Status());
+  EXPECT_EQ(etcds.server(1).status().hardState.commit, before);
+
+  const std::string ofANewerClient = pb::marshal(putOf("b", "2")) + "\x38\x01";
+  EXPECT_EQ(etcds.client(1)->call(kPut, ofANewerClient).status, Status());
+  EXPECT_EQ(etcds.get(1), "a=1 b=2 ");
+}
+
+TEST(V3, AFullDatabaseRaisesAnAlarmWhichStaysUntilItIsEnded) {
+  Etcds etcds(1, {.quotaBytes = 10'000});
+  const pb::PutRequest large{.key = "a", .value = std::string(3000, 'x')};
+  for (int round = 0; round < 2; ++round) {
+    int taken = 0;
+    while (etcds.status(1, kPut, large) == Status()) ++taken;
+    EXPECT_EQ(taken, 3);
+    const auto gone =
+        etcds.ask<pb::DeleteRangeResponse>(1, kDeleteRange, pb::DeleteRangeRequest{"a"});
+    EXPECT_EQ(etcds.status(1, kCompact, pb::CompactionRequest{gone.header.revision}),
+              Status());
+    EXPECT_EQ(etcds.status(1, kPut, large).code, Code::ResourceExhausted);
+    const pb::AlarmRequest disarm{pb::AlarmAction::Deactivate, 1, pb::AlarmType::NoSpace};
+    EXPECT_EQ(etcds.ask<pb::AlarmResponse>(1, kAlarm, disarm).alarms.size(), 1U);
+  }
+}
+
+// INV-API-2
+TEST(V3, ReadsAreAnsweredWhileTheLeadersDiskWrites) {
+  Etcds etcds(3);
+  const NodeId lead = etcds.leader();
+  etcds.put(lead, "a", "1");
+  EXPECT_EQ(etcds.get(lead), "a=1 ");
+  const raft::Index last = etcds.server(lead).status().progress.at(lead).match();
+  const auto writer = etcds.client(lead);
+  bool isWritten = false;
+  etcds.isHeldUp = lead;
+  writer->ask(kPut, pb::marshal(putOf("a", "2")), [&](const auto&) { isWritten = true; });
+  ASSERT_TRUE(eventually([&] {
+    return writer->write() && etcds.server(lead).status().hardState.commit > last;
+  }));
+  for (const NodeId id : {1U, 2U, 3U})
+    EXPECT_EQ(etcds.get(id), "a=1 ") << "nobody was told";
+  etcds.isHeldUp = raft::kNone;
+  ASSERT_TRUE(eventually([&] { return writer->read() && isWritten; }));
+  for (const NodeId id : {1U, 2U, 3U}) EXPECT_EQ(etcds.get(id), "a=2 ");
+}
+
+// INV-API-2
+TEST(V3, ALeaderThatIsLeftAloneAnswersOnlyThoseWhoDontMind) {
+  Etcds etcds(3);
+  const NodeId lead = etcds.leader();
+  etcds.put(lead, "a", "1");
+  for (const NodeId id : {1U, 2U, 3U}) {
+    if (id != lead) etcds.kill(id);
+  }
+  const std::string read = pb::marshal(pb::RangeRequest{.key = "a"});
+  EXPECT_EQ(
+      etcds.client(lead)->call(kRange, read, {{"grpc-timeout", "200m"}}).status.code,
+      Code::DeadlineExceeded);
+  EXPECT_EQ(etcds.get(lead, true), "a=1 ");
+  ASSERT_TRUE(eventually([&] { return etcds.server(lead).lead() == raft::kNone; }));
+  EXPECT_EQ(etcds.client(lead)->call(kRange, read, {{"hasleader", "true"}}).status,
+            (Status{Code::Unavailable, "etcdserver: no leader"}));
+}
+
+TEST(V3, AMemberThatWasAwayIsSentTheFileEachTime) {
+  Etcds etcds(
+      3, {.limits = {.snapshotCount = 5, .catchUpEntries = 1, .savesAside = true}}, true);
+  for (const char* key : {"a", "b"}) {
+    const NodeId lead = etcds.leader();
+    const NodeId away = lead % 3 + 1;
+    etcds.kill(away);
+    for (int i = 0; i < 30; ++i) etcds.put(lead, key, std::to_string(i));
+    etcds.start(away);
+    EXPECT_TRUE(
+        eventually([&] { return etcds.get(away, true) == etcds.get(lead, true); }));
+    EXPECT_NE(etcds.server(away).events().since(0).find("Snap"), std::string::npos);
+  }
+}
+
+}  // namespace
+}  // namespace etcdserver

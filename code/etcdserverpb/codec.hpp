@@ -1,0 +1,150 @@
+// The codec: any message that has a table of its fields, to bytes and back.
+//
+// These messages are of protobuf's third version: a number that is 0 and bytes that are
+// empty are not written at all. raftpb/wire.hpp says what the bytes mean.
+//
+// Protobuf steps over fields that it doesn't know, so that old programs can read what new
+// ones write. For a client's request that is right. For an entry it is not: whoever
+// wrote the field does something because of it, and we would not.
+//
+// Tested by etcdserverpb/codec_test.cpp and apply/entries_fuzz.cpp.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <limits>
+#include <string>
+#include <string_view>
+
+#include "base/result.hpp"
+#include "etcdserverpb/error.hpp"
+#include "etcdserverpb/fields.hpp"
+#include "raftpb/wire.hpp"
+
+namespace etcdserverpb {
+
+using base::Result;
+
+/// So many messages may lie in each other: two for each of 128 transactions, and a few.
+inline constexpr int kDeepest = 264;
+
+/// How a message is read.
+struct Rules {
+  bool isStrict = false;  ///< a field that we don't know is an error
+
+  /// Two bytes can be a message, which takes a hundred in memory.
+  std::size_t mostMessages = std::numeric_limits<std::size_t>::max();
+};
+
+/// Writes fields behind each other.
+class Encoder {
+ public:
+  /// All fields of a message.
+  template <class Message>
+  void fields(const Message& m) {
+    visitFields(m, [this](std::uint32_t number, const char*, const auto& member) {
+      this->field(number, member);
+    });
+  }
+
+  std::string take() { return std::move(out_); }  ///< what was written
+
+ private:
+  template <class T>
+  void field(std::uint32_t number, const T& member) {
+    if constexpr (Number<T>) {
+      if (member != T()) varint(number, static_cast<std::uint64_t>(member));
+    } else if constexpr (Repeated<T>) {
+      for (const auto& each : member) element(number, each);
+    } else if constexpr (Maybe<T>) {
+      if (member) element(number, *member);
+    } else if constexpr (Bytes<T>) {
+      if (!member.empty()) element(number, member);
+    } else {
+      element(number, member);
+    }
+  }
+
+  template <class T>
+  void element(std::uint32_t number, const T& value) {
+    const std::size_t begin = open(number);
+    if constexpr (Bytes<T>) {
+      out_ += std::string_view(value);
+    } else {
+      fields(value);
+    }
+    close(begin);
+  }
+
+  void varint(std::uint32_t number, std::uint64_t value);
+  std::size_t open(std::uint32_t number);
+  void close(std::size_t begin);
+
+  std::string out_;
+};
+
+/// Fills messages from bytes that nobody vouches for.
+class Decoder {
+ public:
+  explicit Decoder(Rules rules) : rules_(rules) {}
+
+  /// What comes twice is added to what was there, or replaces it.
+  template <class Message>
+  Error fields(std::string_view bytes, Message& m) {
+    if (rules_.mostMessages-- == 0) return Errc::TooManyOps;
+    if (++depth_ > kDeepest) return base::Errc::NestedTooDeep;
+    raftpb::Reader in(bytes);
+    while (in.more()) {
+      const raftpb::Tag tag = in.tag();
+      bool isKnown = false;
+      visitFields(m, [&](std::uint32_t number, const char*, auto&& member) {
+        if (number != tag.number) return;
+        isKnown = true;
+        field(in, tag.type, member);
+      });
+      if (isKnown) continue;
+      rules_.isStrict ? in.fail(unknownField(tag.number)) : in.skip(tag);
+    }
+    --depth_;
+    return in.error();
+  }
+
+ private:
+  template <class T>
+  void field(raftpb::Reader& in, raftpb::WireType type, T& member) {
+    if (type != (Number<T> ? raftpb::WireType::Varint : raftpb::WireType::Bytes)) {
+      in.fail(base::Errc::WrongWireType);
+    } else if constexpr (Number<T>) {
+      member = static_cast<T>(in.varint());
+    } else if constexpr (Repeated<T>) {
+      field(in, type, member.emplace_back());
+    } else if constexpr (Maybe<T>) {
+      field(in, type, member ? *member : member.emplace());
+    } else if constexpr (Bytes<T>) {
+      member = T(in.bytes());
+    } else if (const Error error = fields(in.bytes(), member)) {
+      in.fail(error);
+    }
+  }
+
+  Rules rules_;
+  int depth_ = 0;
+};
+
+/// A message's bytes.
+template <class Message>
+std::string marshal(const Message& m) {
+  Encoder encoder;
+  encoder.fields(m);
+  return encoder.take();
+}
+
+/// The message that these bytes are.
+template <class Message>
+Result<Message> unmarshal(std::string_view bytes, Rules rules = {}) {
+  Message m;
+  if (const Error error = Decoder(rules).fields(bytes, m)) return error;
+  return m;
+}
+
+}  // namespace etcdserverpb

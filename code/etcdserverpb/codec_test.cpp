@@ -1,0 +1,74 @@
+// Messages to bytes and back. That real etcds understand the same, the check `api` sees.
+#include "etcdserverpb/codec.hpp"
+
+#include <gtest/gtest.h>
+
+#include "etcdserverpb/raft_internal.hpp"
+
+namespace etcdserverpb {
+namespace {
+
+using namespace std::string_literals;
+
+TxnRequest nested(int times) {
+  TxnRequest r;
+  for (int i = 0; i < times; ++i) r = {{}, {{std::move(r)}}, {}};
+  return r;
+}
+
+TEST(Tables, APutIsItsFieldsWithoutThoseThatAreZero) {
+  EXPECT_EQ(marshal(PutRequest{.key = "k", .value = "vv", .prevKv = true}),
+            "\x0a\x01k\x12\x02vv\x20\x01");
+  EXPECT_EQ(marshal(PutRequest()), "");
+  EXPECT_EQ(marshal(PutResponse()), "\x0a\x00"s) << "but a message is there, if empty";
+}
+
+TEST(Tables, AKeyValueIsWhatTheHashIsMadeOf) {
+  const KeyValue kv{"k", 2, 300, 4, std::string(200, 'v'), -7};
+  EXPECT_EQ(marshal(kv), kv.encode());
+  EXPECT_EQ(*unmarshal<KeyValue>(kv.encode()), kv);
+}
+
+TEST(Tables, WhatIsWrittenIsRead) {
+  const PutRequest large{.key = "k", .value = std::string(20'000, 'v'), .lease = -1};
+  const TxnRequest txn{{{.target = CompareTarget::Mod, .key = "k", .rangeEnd = "l"}},
+                       {{large}, {nested(2)}},
+                       {{RangeRequest{.sortOrder = SortOrder::Descend}}, {}}};
+  const std::string bytes =
+      marshal(InternalRaftRequest{.header = {.id = 9}, .request = txn});
+  const auto read = unmarshal<InternalRaftRequest>(bytes, {.isStrict = true});
+  ASSERT_TRUE(read);
+  const auto& again = std::get<TxnRequest>(read->request);
+  EXPECT_EQ(std::get<PutRequest>(again.success.at(0).request).value, large.value);
+  EXPECT_EQ(again.compare.at(0).rangeEnd, "l");
+  EXPECT_EQ(again.failure.size(), 2U);
+  EXPECT_EQ(marshal(*read), bytes);
+}
+
+TEST(Tables, OfSeveralKindsTheLastOneCounts) {
+  const auto op = unmarshal<RequestOp>(marshal(RequestOp{PutRequest{.key = "a"}}) +
+                                       marshal(RequestOp{RangeRequest{.key = "b"}}));
+  EXPECT_EQ(std::get<RangeRequest>(op->request).key, "b");
+}
+
+// INV-APPLY-4
+TEST(Tables, AnUnknownFieldIsSteppedOverUnlessWeAreStrict) {
+  const std::string bytes = "\x38\x01\x0a\x01k";
+  EXPECT_EQ(unmarshal<PutRequest>(bytes)->key, "k");
+  EXPECT_EQ(unmarshal<PutRequest>(bytes, {.isStrict = true}).error(), unknownField(7));
+}
+
+TEST(Tables, RefuseWhatIsNoMessageOrWouldTakeAllMemory) {
+  EXPECT_EQ(unmarshal<PutRequest>("\x08\x01").error(), base::Errc::WrongWireType);
+  EXPECT_EQ(unmarshal<PutRequest>("\x0a\x05k").error(), base::Errc::UnexpectedEof);
+  EXPECT_TRUE(unmarshal<TxnRequest>(marshal(nested(128))));
+  EXPECT_EQ(unmarshal<TxnRequest>(marshal(nested(200))).error(),
+            base::Errc::NestedTooDeep);
+  const std::string five = marshal(nested(2));
+  EXPECT_TRUE(unmarshal<TxnRequest>(five, {.mostMessages = 5}));
+  EXPECT_EQ(unmarshal<TxnRequest>(five, {.mostMessages = 4}).error().message(),
+            "etcdserver: too many operations in txn request");
+}
+
+}  // namespace
+}  // namespace etcdserverpb

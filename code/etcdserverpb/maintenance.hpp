@@ -1,0 +1,137 @@
+// What operators ask of one member, and who the members are.
+//
+// etcd: the services Maintenance and Cluster in api/etcdserverpb/rpc.proto. Tested by
+// etcdserver/maintenance_test.cpp.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "etcdserverpb/kv.hpp"
+
+namespace etcdserverpb {
+
+/// For calls that need no words.
+struct EmptyRequest {
+  static void fields(auto&, auto) {}
+};
+
+/// Whether the cluster is on its way to an older version.
+struct DowngradeInfo {
+  bool enabled = false;
+
+  static void fields(auto& m, auto field) { field(1, "enabled", m.enabled); }
+};
+
+/// How a member is.
+struct StatusResponse {
+  ResponseHeader header = {};
+  Text version = {};
+  std::int64_t dbSize = 0;
+  std::uint64_t leader = 0;
+  std::uint64_t raftIndex = 0;
+  std::uint64_t raftTerm = 0;
+  std::uint64_t raftAppliedIndex = 0;
+  std::vector<Text> errors = {};
+  std::int64_t dbSizeInUse = 0;
+  bool isLearner = false;
+  Text storageVersion = {};
+  std::int64_t dbSizeQuota = 0;
+  DowngradeInfo downgradeInfo = {};
+
+  static void fields(auto& m, auto field) {
+    field(1, "header", m.header);
+    field(2, "version", m.version);
+    field(3, "dbSize", m.dbSize);
+    field(4, "leader", m.leader);
+    field(5, "raftIndex", m.raftIndex);
+    field(6, "raftTerm", m.raftTerm);
+    field(7, "raftAppliedIndex", m.raftAppliedIndex);
+    field(8, "errors", m.errors);
+    field(9, "dbSizeInUse", m.dbSizeInUse);
+    field(10, "isLearner", m.isLearner);
+    field(11, "storageVersion", m.storageVersion);
+    field(12, "dbSizeQuota", m.dbSizeQuota);
+    field(13, "downgradeInfo", m.downgradeInfo);
+  }
+};
+
+/// See mvcc::Store::hashByRev.
+struct HashKVRequest {
+  std::int64_t revision = 0;
+
+  static void fields(auto& m, auto field) { field(1, "revision", m.revision); }
+};
+
+/// The hash, and of which revisions it is.
+struct HashKVResponse {
+  ResponseHeader header = {};
+  std::uint32_t hash = 0;
+  std::int64_t compactRevision = 0;
+  std::int64_t hashRevision = 0;
+
+  static void fields(auto& m, auto field) {
+    field(1, "header", m.header);
+    field(2, "hash", m.hash);
+    field(3, "compact_revision", m.compactRevision);
+    field(4, "hash_revision", m.hashRevision);
+  }
+};
+
+/// What was free is given back.
+struct DefragmentResponse {
+  ResponseHeader header = {};
+
+  static void fields(auto& m, auto field) { field(1, "header", m.header); }
+};
+
+/// A piece of the database file; the last one is its SHA-256.
+struct SnapshotResponse {
+  std::uint64_t remainingBytes = 0;
+  std::string blob = {};
+  Text version = {};
+
+  static void fields(auto& m, auto field) {
+    field(2, "remaining_bytes", m.remainingBytes);
+    field(3, "blob", m.blob);
+    field(4, "version", m.version);
+  }
+};
+
+/// One of them.
+struct Member {
+  std::uint64_t id = 0;
+  Text name = {};
+  std::vector<Text> peerUrls = {};
+  std::vector<Text> clientUrls = {};
+  bool isLearner = false;
+
+  static void fields(auto& m, auto field) {
+    field(1, "ID", m.id);
+    field(2, "name", m.name);
+    field(3, "peerURLs", m.peerUrls);
+    field(4, "clientURLs", m.clientUrls);
+    field(5, "isLearner", m.isLearner);
+  }
+};
+
+/// Who are the members?
+struct MemberListRequest {
+  bool linearizable = false;
+
+  static void fields(auto& m, auto field) { field(1, "linearizable", m.linearizable); }
+};
+
+/// These.
+struct MemberListResponse {
+  ResponseHeader header = {};
+  std::vector<Member> members = {};
+
+  static void fields(auto& m, auto field) {
+    field(1, "header", m.header);
+    field(2, "members", m.members);
+  }
+};
+
+}  // namespace etcdserverpb

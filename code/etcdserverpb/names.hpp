@@ -1,0 +1,44 @@
+// The names of enumerators, as JSON and people have them.
+//
+// Tested by etcdserver/gateway_test.cpp.
+#pragma once
+
+#include <cstddef>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "etcdserverpb/alarm.hpp"
+#include "etcdserverpb/txn.hpp"
+
+namespace etcdserverpb {
+
+/// All that an enumeration has, from 0 on.
+template <class Enum>
+std::vector<std::string_view> namesOf() {
+  if constexpr (std::same_as<Enum, SortOrder>) {
+    return {"NONE", "ASCEND", "DESCEND"};
+  } else if constexpr (std::same_as<Enum, SortTarget>) {
+    return {"KEY", "VERSION", "CREATE", "MOD", "VALUE"};
+  } else if constexpr (std::same_as<Enum, CompareResult>) {
+    return {"EQUAL", "GREATER", "LESS", "NOT_EQUAL"};
+  } else if constexpr (std::same_as<Enum, CompareTarget>) {
+    return {"VERSION", "CREATE", "MOD", "VALUE", "LEASE"};
+  } else if constexpr (std::same_as<Enum, AlarmAction>) {
+    return {"GET", "ACTIVATE", "DEACTIVATE"};
+  } else {
+    static_assert(std::same_as<Enum, AlarmType>);
+    return {"NONE", "NOSPACE", "CORRUPT"};
+  }
+}
+
+/// Of one; its number, if it has no name.
+template <class Enum>
+std::string nameOf(Enum value) {
+  const auto names = namesOf<Enum>();
+  const auto at = static_cast<std::size_t>(value);
+  return at < names.size() ? std::string(names[at])
+                           : std::to_string(static_cast<int>(value));
+}
+
+}  // namespace etcdserverpb

@@ -1,0 +1,113 @@
+// Bytes from one side to the other. Tested by grpc/server_test.cpp.
+#include "grpc/connection.hpp"
+
+#include <sys/socket.h>
+
+#include <array>
+#include <utility>
+
+namespace grpc {
+
+Connection::Connection(int socket, const TlsContext* tls,
+                       std::shared_ptr<Account> account, std::shared_ptr<Mailbox> mailbox,
+                       const Handlers& handlers)
+    : client_(socket),
+      account_(std::move(account)),
+      mailbox_(std::move(mailbox)),
+      handlers_(handlers) {
+  if (tls != nullptr) tls_.emplace(*tls);
+}
+
+bool Connection::mayRead() const {
+  return !hasSaidAll_ && !isEnding_ && (http_ ? http_->out : client_.out).empty();
+}
+
+bool Connection::read() {
+  if (http_ && !isEnding_ && client_.out.empty()) {
+    const auto answer = http_->read();
+    answer ? send(*answer) : end();
+  }
+  if (!mayRead()) return true;
+  const std::optional<std::string_view> bytes = client_.read();
+  if (!bytes) {  // in HTTP/1.1 one may ask, say that this is all, and wait
+    if (http_) http_->endWriting();
+    return hasSaidAll_ = http_.has_value();
+  }
+  if (!tls_) return take(*bytes);
+  const std::optional<std::string> plain = tls_->decrypt(*bytes, client_.out);
+  if (!plain) end();  // it is told why
+  return !plain || take(*plain);
+}
+
+bool Connection::take(std::string_view plain) {
+  if (session_) return session_->take(plain);
+  if (!http_) return choose(plain);
+  http_->out += plain;
+  return true;
+}
+
+bool Connection::choose(std::string_view plain) {
+  constexpr std::string_view kOfHttp2 = "PRI * HTTP/2.0";
+  first_ += plain;
+  if (first_.starts_with(kOfHttp2)) {
+    session_.emplace(account_, mailbox_, handlers_.call);
+  } else if (!kOfHttp2.starts_with(first_)) {
+    std::array<int, 2> ends{};
+    if (::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends.data()) != 0)
+      return false;
+    http_.emplace(ends[0]);
+    handlers_.http(ends[1]);
+  } else {
+    return true;  // it may become either
+  }
+  return take(std::exchange(first_, {}));
+}
+
+void Connection::send(std::string_view plain) {
+  if (tls_) return tls_->encrypt(plain, client_.out);
+  client_.out += plain;
+}
+
+void Connection::end() {
+  if (tls_) tls_->close(client_.out);
+  isEnding_ = true;
+}
+
+bool Connection::write(int epoll) {
+  if (http_ && !http_->flush()) http_->out.clear();  // its answer can still be read
+  if (!client_.flush()) return false;
+  while (session_ && !isEnding_ && client_.out.empty()) {
+    std::string plain;
+    const bool goesOn = session_->give(plain);
+    if (goesOn && plain.empty()) break;
+    send(plain);
+    if (!goesOn) end();
+    if (!client_.flush()) return false;
+  }
+  client_.watch(epoll, account_->connection, mayRead());
+  if (http_) http_->watch(epoll, account_->connection, !isEnding_ && client_.out.empty());
+  return !isEnding_ || !client_.out.empty();
+}
+
+void Connection::deliver(Letter letter) {
+  session_->deliver(std::move(letter));
+}
+
+// A client that has nothing under way may be silent for as long as it likes. One that has
+// answers waiting has to take some: to ping is not enough.
+bool Connection::expire(csp::TimePoint now) {
+  if (session_) session_->expire(now);
+  const bool isIdle =
+      (session_ || http_) && client_.out.empty() && account_->answers == 0;
+  const std::uint64_t written = session_ ? session_->answered() : client_.written;
+  const bool hasRead = std::exchange(written_, written) != written;
+  if (hasRead || (isIdle && !account_->totals->isFull())) moved_ = now;
+  return isIdle || now - moved_ < account_->totals->limits.patience;
+}
+
+std::size_t Connection::stalls(csp::TimePoint now) const {
+  const bool hasStalled = now - moved_ >= account_->totals->limits.stall;
+  return hasStalled ? account_->requests + account_->answers : 0;
+}
+
+}  // namespace grpc

@@ -1,0 +1,59 @@
+// Mailbox: how answers get back to the one thread that may touch a connection.
+//
+// Whoever has a call puts a letter in. The first letter wakes the server's thread, which
+// takes all that have come by then: a hundred answers cost one wake-up, and one write for
+// each connection.
+//
+// Tested by grpc/server_test.cpp.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "grpc/account.hpp"
+#include "grpc/call.hpp"
+#include "grpc/socket.hpp"
+
+namespace grpc {
+
+/// What a stream and its call both know. Either may be gone before the other.
+struct Exchange {
+  const std::int32_t stream;
+  Charge charge;  ///< for the request
+  Request request = {};
+  csp::Atomic<bool> isOver = false;  ///< the stream has ended
+};
+
+/// From a call to its stream.
+struct Letter {
+  std::shared_ptr<Exchange> exchange;
+  std::string bytes;             ///< a message with its prefix, or nothing
+  Charge charge;                 ///< for them
+  std::optional<Status> status;  ///< that was all
+  bool isPostponed;              ///< instead of all that
+};
+
+/// Any thread may post.
+class Mailbox {
+ public:
+  Mailbox();
+
+  void post(Letter letter);    ///< it does not wait
+  std::vector<Letter> take();  ///< all, in their order
+  void ring();                 ///< without a letter
+
+  int bell() const { return bell_.get(); }  ///< readable when there is something to take
+
+ private:
+  const Descriptor bell_;
+  csp::Mutex lock_;
+  std::vector<Letter> letters_;
+};
+
+/// The call of an exchange, whose answers go into this mailbox.
+CallPtr callOf(std::shared_ptr<Exchange> exchange, std::shared_ptr<Mailbox> mailbox);
+
+}  // namespace grpc

@@ -1,0 +1,107 @@
+// A server whose calls come to the test, and clients that write their frames by hand.
+#pragma once
+
+#include <gtest/gtest.h>
+#include <poll.h>
+#include <sys/socket.h>
+
+#include <optional>
+
+#include "base/text.hpp"
+#include "csp/select.hpp"
+#include "grpc/client.hpp"
+#include "grpc/framing.hpp"
+#include "grpc/server.hpp"
+#include "kv/sockets.hpp"
+
+namespace grpc::test {
+
+using namespace std::chrono_literals;
+
+template <class Condition>
+bool eventually(Condition condition) {
+  for (const auto end = csp::fromNow(60s); !condition();) {
+    if (csp::Clock::now() > end) return false;
+    (void)csp::after(2ms).recv();
+  }
+  return true;
+}
+
+// "/echo" answers at once, "/large" with a megabyte; all other calls are kept, and so
+// are the sockets of HTTP/1.1.
+struct Served {
+  explicit Served(Limits limits = {}, const rafthttp::TlsInfo& tls = {})
+      : totals(new Totals{.limits = limits}) {
+    const auto call = [this](CallPtr it) {
+      const std::string& method = it->request().method;
+      if (method == "/echo") return it->answer(it->request().message);
+      if (method != "/large") return void(kept.send(std::move(it)));
+      ++large;
+      it->answer(std::string(1U << 20U, 'x'));
+    };
+    const auto http = [this](int socket) { sockets.send(socket); };
+    const char* scheme = tls.isOn() ? "https" : "http";
+    server =
+        *Server::open(base::text(scheme, "://127.0.0.1:0"), {call, http}, totals, tls);
+    url = base::text("http://127.0.0.1:", server->port());
+  }
+  std::unique_ptr<Client> client() const { return *Client::open(url); }
+
+  const std::shared_ptr<Totals> totals;
+  const csp::Channel<CallPtr> kept = csp::Channel<CallPtr>::make(10'000);
+  const csp::Channel<int> sockets = csp::Channel<int>::make(10);
+  csp::Atomic<int> large = 0;
+  std::unique_ptr<Server> server;
+  std::string url;
+};
+
+// It does what it is told, and nothing else: it doesn't even read.
+struct ByHand {
+  enum Type : char { Data = 0, Headers = 1, Reset = 3, Settings = 4, Ping = 6, More = 9 };
+
+  explicit ByHand(const Served& served) : socket(*kv::connectTo(served.url)) {}
+
+  static std::string frame(Type type, char flags, std::uint32_t stream,
+                           std::string_view body) {
+    std::string out = framed(body).substr(2, 3) + char{type} + flags;
+    for (const unsigned shift : {24U, 16U, 8U, 0U})
+      out += static_cast<char>(stream >> shift);
+    return out.append(body);
+  }
+  static std::string field(std::string_view name, std::string_view value) {
+    std::string out(1, '\0');
+    for (const auto text : {name, value}) (out += static_cast<char>(text.size())) += text;
+    return out;
+  }
+  static std::string preface() {
+    return "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n" + frame(Settings, 0, 0, "");
+  }
+  static std::string headers(std::uint32_t stream, const char* method, char flags = 4) {
+    return frame(Headers, flags, stream,
+                 field(":method", "POST") + field(":scheme", "http") +
+                     field(":path", method) +
+                     field(":authority", "http://as.etcdctl.3.4:2379") +
+                     field("content-type", "application/grpc"));
+  }
+  static std::string call(std::uint32_t stream, const char* method) {
+    return headers(stream, method) + frame(Data, 1, stream, framed(""));
+  }
+
+  bool send(std::string_view bytes) const {
+    return ::send(socket.get(), bytes.data(), bytes.size(), MSG_NOSIGNAL) > 0;
+  }
+  // All that comes, until these words have come or the server hangs up.
+  std::string readUntil(std::string_view words = "nobody says this") const {
+    std::string all;
+    std::array<char, 65'536> part;
+    for (ssize_t size = 1; size > 0 && all.find(words) == std::string::npos;) {
+      size = ::recv(socket.get(), part.data(), part.size(), 0);
+      if (size > 0) all.append(part.data(), static_cast<std::size_t>(size));
+    }
+    return all;
+  }
+
+  const Descriptor socket;
+};
+
+}  // namespace grpc::test

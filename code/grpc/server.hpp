@@ -1,0 +1,57 @@
+// Server: a port for gRPC and for HTTP/1.1, with one thread for all its clients.
+//
+// The thread reads whatever has come and writes whatever is ready. What takes time is
+// done by others: they get a Call, and their answers come back by the Mailbox.
+//
+// Tested by grpc/server_test.cpp and grpc/floods_test.cpp.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <set>
+#include <string>
+
+#include "base/result.hpp"
+#include "grpc/connection.hpp"
+
+namespace grpc {
+
+/// Answers from the moment it is made.
+class Server {
+ public:
+  /// At the address in `url`, as kv::listenAt; https:// needs `tls`. Servers that share
+  /// their `totals` share their limits.
+  static base::Result<std::unique_ptr<Server>> open(const std::string& url,
+                                                    Handlers handlers,
+                                                    std::shared_ptr<Totals> totals,
+                                                    const rafthttp::TlsInfo& tls = {});
+
+  ~Server();  ///< sends the answers that have come, and hangs up
+
+  int port() const;  ///< the one it has
+
+ private:
+  using Name = std::uint64_t;  // of a connection
+
+  Server(int socket, std::unique_ptr<TlsContext> tls, Handlers handlers,
+         std::shared_ptr<Totals> totals);
+  void run();
+  void accept();
+  void deliver();
+  void sweep(csp::TimePoint now);
+
+  Socket listener_;
+  const std::unique_ptr<TlsContext> tls_;
+  const Handlers handlers_;
+  const std::shared_ptr<Totals> totals_;
+  const std::shared_ptr<Mailbox> mailbox_ = std::make_shared<Mailbox>();
+  const Descriptor epoll_;
+  std::map<Name, Connection> connections_;
+  std::set<Name> touched_;  // they may have something to write
+  Name last_;
+  csp::Atomic<bool> isOver_ = false;
+  csp::Thread thread_;
+};
+
+}  // namespace grpc

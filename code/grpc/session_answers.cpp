@@ -1,0 +1,98 @@
+// From letters to frames. Tested by grpc/server_test.cpp.
+#include <algorithm>
+#include <utility>
+#include <vector>
+
+#include "base/text.hpp"
+#include "grpc/framing.hpp"
+#include "grpc/session.hpp"
+
+namespace grpc {
+namespace {
+
+// How a call has ended, as headers. They point into this object.
+struct Trailers {
+  explicit Trailers(const Status& status)
+      : code(base::text(static_cast<int>(status.code))),
+        message(percentEncoded(status.message)) {}
+
+  std::vector<nghttp2_nv> behind(std::vector<nghttp2_nv> headers) const {
+    headers.push_back(header("grpc-status", code));
+    if (!message.empty()) headers.push_back(header("grpc-message", message));
+    return headers;
+  }
+
+  const std::string code;
+  const std::string message;
+};
+
+}  // namespace
+
+void Session::deliver(Letter letter) {
+  Stream* stream = find(letter.exchange->stream);
+  if (stream == nullptr || stream->status) return;  // too late
+  if (letter.isPostponed) return waiting_.push_back(letter.exchange);
+  stream->status = letter.status;
+  if (!letter.bytes.empty()) stream->unsent.push_back(std::move(letter));
+  respond(*stream);
+}
+
+void Session::end(Stream& stream, Status status) {
+  if (stream.status) return;
+  stream.status = std::move(status);
+  stream.exchange->isOver = true;
+  respond(stream);
+}
+
+// An end without a message is said in the first headers, and there are no others.
+void Session::respond(Stream& stream) {
+  const std::int32_t id = stream.exchange->stream;
+  if (std::exchange(stream.hasBegun, true)) {
+    nghttp2_session_resume_data(http2_.get(), id);
+    return;
+  }
+  const std::vector headers = {header(":status", stream.isGrpc ? "200" : "415"),
+                               header("content-type", "application/grpc")};
+  if (stream.unsent.empty()) {
+    const Trailers trailers(*stream.status);
+    const std::vector all = trailers.behind(headers);
+    nghttp2_submit_response(http2_.get(), id, all.data(), all.size(), nullptr);
+    return;
+  }
+  const auto read = [](nghttp2_session*, std::int32_t, std::uint8_t* buffer,
+                       std::size_t room, std::uint32_t* flags, nghttp2_data_source* from,
+                       void* self) {
+    return static_cast<Session*>(self)->fill(
+        *static_cast<Stream*>(from->ptr), reinterpret_cast<char*>(buffer), room, *flags);
+  };
+  const nghttp2_data_provider body{.source = {.ptr = &stream}, .read_callback = read};
+  nghttp2_submit_response(http2_.get(), id, headers.data(), headers.size(), &body);
+}
+
+// The library asks when the client's window has room. So a letter stays on its account
+// until the client has made room for it.
+ssize_t Session::fill(Stream& stream, char* buffer, std::size_t room,
+                      std::uint32_t& flags) {
+  std::size_t filled = 0;
+  while (filled < room && !stream.unsent.empty()) {
+    const std::string& bytes = stream.unsent.front().bytes;
+    const std::size_t copied = bytes.copy(buffer + filled, room - filled, stream.sent);
+    filled += copied;
+    stream.sent += copied;
+    if (stream.sent < bytes.size()) break;
+    stream.unsent.pop_front();
+    stream.sent = 0;
+  }
+  answered_ += filled;
+  if (stream.unsent.empty() && stream.status) {
+    flags |= NGHTTP2_DATA_FLAG_EOF | NGHTTP2_DATA_FLAG_NO_END_STREAM;
+    const Trailers trailers(*stream.status);
+    const std::vector all = trailers.behind({});
+    nghttp2_submit_trailer(http2_.get(), stream.exchange->stream, all.data(), all.size());
+  } else if (filled == 0) {
+    return NGHTTP2_ERR_DEFERRED;  // until respond() has more
+  }
+  return static_cast<ssize_t>(filled);
+}
+
+}  // namespace grpc

@@ -1,0 +1,44 @@
+// The system's calls. Tested by grpc/server_test.cpp.
+#include "grpc/socket.hpp"
+
+#include <sys/epoll.h>
+#include <sys/socket.h>
+
+#include <array>
+#include <cerrno>
+
+namespace grpc {
+
+std::optional<std::string_view> Socket::read() {
+  static thread_local std::array<char, 1U << 16U> buffer;
+  const ssize_t size = ::recv(fd(), buffer.data(), buffer.size(), MSG_DONTWAIT);
+  if (size > 0) return std::string_view(buffer.data(), static_cast<std::size_t>(size));
+  if (size < 0 && (errno == EAGAIN || errno == EINTR)) return std::string_view();
+  return std::nullopt;
+}
+
+bool Socket::flush() {
+  if (out.empty()) return true;
+  const ssize_t size = ::send(fd(), out.data(), out.size(), MSG_DONTWAIT | MSG_NOSIGNAL);
+  if (size < 0) return errno == EAGAIN || errno == EINTR;
+  out.erase(0, static_cast<std::size_t>(size));
+  written += static_cast<std::size_t>(size);
+  return true;
+}
+
+void Socket::endWriting() {
+  ::shutdown(fd(), SHUT_WR);
+}
+
+// A socket of which nothing is asked is taken out: or its end would be told for ever.
+void Socket::watch(int epoll, std::uint64_t name, bool reads) {
+  const std::uint32_t events = (reads ? EPOLLIN : 0U) | (out.empty() ? 0U : EPOLLOUT);
+  if (events == events_) return;
+  const int what = events == 0    ? EPOLL_CTL_DEL
+                   : events_ == 0 ? EPOLL_CTL_ADD
+                                  : EPOLL_CTL_MOD;
+  epoll_event event{.events = events_ = events, .data = {.u64 = name}};
+  ::epoll_ctl(epoll, what, fd(), &event);
+}
+
+}  // namespace grpc

@@ -1,0 +1,84 @@
+// OpenSSL on two buffers instead of a socket. Tested by grpc/tls_test.cpp.
+#include "grpc/tls.hpp"
+
+#include <openssl/err.h>
+
+#include <array>
+#include <utility>
+
+#include "rafthttp/tls.hpp"
+
+namespace grpc {
+namespace {
+
+int chooseProtocol(SSL*, const unsigned char** chosen, unsigned char* size,
+                   const unsigned char* offered, unsigned offeredSize, void*) {
+  static constexpr std::string_view kOurs = "\x08http/1.1\x02h2";  // the better one first
+  const int found =
+      SSL_select_next_proto(const_cast<unsigned char**>(chosen), size,
+                            reinterpret_cast<const unsigned char*>(kOurs.data()),
+                            kOurs.size(), offered, offeredSize);
+  return found == OPENSSL_NPN_NEGOTIATED ? SSL_TLSEXT_ERR_OK : SSL_TLSEXT_ERR_NOACK;
+}
+
+}  // namespace
+
+TlsContext::TlsContext(rafthttp::TlsInfo files)
+    : files_(std::move(files)),
+      context_(SSL_CTX_new(TLS_server_method()), &SSL_CTX_free) {}
+
+base::Result<std::unique_ptr<TlsContext>> TlsContext::open(
+    const rafthttp::TlsInfo& files) {
+  std::unique_ptr<TlsContext> tls(new TlsContext(files));
+  SSL_CTX& context = *tls->context_;
+  rafthttp::TlsInfo asOfPeers = files;
+  asOfPeers.trustsAnybody = files.trustedCaFile.empty();
+  if (!rafthttp::setUp(context, asOfPeers))
+    return make_error_code(std::errc::invalid_argument);
+  rafthttp::showLatest(context, tls->files_);
+  SSL_CTX_set_alpn_select_cb(&context, chooseProtocol, nullptr);
+  // Whoever comes again shows a certificate again: it may have run out meanwhile.
+  SSL_CTX_set_options(&context, SSL_OP_NO_TICKET | SSL_OP_NO_RENEGOTIATION);
+  SSL_CTX_set_num_tickets(&context, 0);
+  SSL_CTX_set_session_cache_mode(&context, SSL_SESS_CACHE_OFF);
+  return tls;
+}
+
+Tls::Tls(const TlsContext& context) : ssl_(SSL_new(context.context_.get()), &SSL_free) {
+  SSL_set_bio(ssl_.get(), BIO_new(BIO_s_mem()), BIO_new(BIO_s_mem()));
+  SSL_set_accept_state(ssl_.get());
+}
+
+std::optional<std::string> Tls::decrypt(std::string_view secret, std::string& out) {
+  ERR_clear_error();  // of this thread's other connections
+  BIO_write(SSL_get_rbio(ssl_.get()), secret.data(), static_cast<int>(secret.size()));
+  std::string plain;
+  std::array<char, 1U << 14U> record;
+  int size = 0;
+  while ((size = SSL_read(ssl_.get(), record.data(), record.size())) > 0) {
+    plain.append(record.data(), static_cast<std::size_t>(size));
+  }
+  const bool goesOn = SSL_get_error(ssl_.get(), size) == SSL_ERROR_WANT_READ;
+  drain(out);
+  if (!goesOn && plain.empty()) return std::nullopt;
+  return plain;
+}
+
+void Tls::encrypt(std::string_view plain, std::string& out) {
+  if (!plain.empty()) SSL_write(ssl_.get(), plain.data(), static_cast<int>(plain.size()));
+  drain(out);
+}
+
+void Tls::close(std::string& out) {
+  SSL_shutdown(ssl_.get());
+  drain(out);
+}
+
+void Tls::drain(std::string& out) {
+  BIO* const secret = SSL_get_wbio(ssl_.get());
+  const std::size_t size = BIO_ctrl_pending(secret);
+  out.resize(out.size() + size);
+  BIO_read(secret, out.data() + out.size() - size, static_cast<int>(size));
+}
+
+}  // namespace grpc

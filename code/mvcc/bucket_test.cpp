@@ -1,0 +1,80 @@
+// Records in chunks, and copies that stay as they were.
+#include "mvcc/bucket.hpp"
+
+#include <gtest/gtest.h>
+
+#include <map>
+
+#include "base/random.hpp"
+#include "mvcc/store.hpp"
+
+namespace mvcc {
+namespace {
+
+std::map<BucketKey, KeyValue> recordsOf(const Bucket& bucket) {
+  std::map<BucketKey, KeyValue> records;
+  for (const auto& [at, kv] : bucket) {
+    EXPECT_TRUE(records.empty() || records.rbegin()->first < at);
+    EXPECT_EQ(bucket.at(at), kv);
+    records.emplace(at, kv);
+  }
+  EXPECT_EQ(records.size(), bucket.size());
+  return records;
+}
+
+// INV-DATABASE_FILE-2
+TEST(Bucket, ACopyStaysAsItWasWhileTheStoreGoesOn) {
+  Store store;
+  for (int i = 0; i < 1000; ++i) store.put("k" + std::to_string(i % 10), "old");
+  const auto hash = store.hashByRev();
+  const Bucket copy = store.bucket();
+  for (int i = 0; i < 1000; ++i) store.put("k" + std::to_string(i % 10), "new");
+  ASSERT_FALSE(store.compact(store.currentRev()));
+  EXPECT_EQ(store.size(), 10U);
+  EXPECT_EQ(copy.size(), 1000U);
+  EXPECT_EQ(Store(copy, -1).hashByRev(), hash);
+}
+
+TEST(Bucket, IsWhatAMapWouldBe) {
+  base::Random dice(1);
+  Bucket bucket;
+  std::map<BucketKey, KeyValue> model;
+  std::int64_t revision = 1;
+  for (int round = 0; round < 30; ++round) {
+    for (auto more = dice.below(3) * 256 + dice.below(2) * 100; more > 0; --more) {
+      const BucketKey at{.revision = {.main = ++revision}};
+      bucket.emplace(at, model[at] = {.key = "k", .modRevision = revision});
+    }
+    std::vector<BucketKey> gone;
+    const std::uint32_t share = dice.below(5);  // none, some, all
+    for (const auto& [at, kv] : model) {
+      if (dice.below(4) < share) gone.insert(gone.begin(), at);
+    }
+    for (const BucketKey& at : gone) model.erase(at);
+    bucket.erase(gone);
+    ASSERT_EQ(recordsOf(bucket), model);
+
+    Bucket direct;
+    for (const auto& [at, kv] : model) direct.emplace(at, kv);
+    ASSERT_EQ(bucket.bytes(), direct.bytes());
+    ASSERT_EQ(bucket.sum(), direct.sum());
+  }
+}
+
+TEST(Bucket, AStoreKnowsItsRevisionThoughTheNewestRecordsAreGone) {
+  Bucket bucket;
+  bucket.emplace({.revision = {.main = 2}}, {.key = "a"});
+  EXPECT_EQ(Store(bucket, 9).currentRev(), 9);
+  EXPECT_EQ(Store(Bucket(), -1).currentRev(), 1);
+}
+
+TEST(Bucket, AStoreFinishesACompactionThatWasBegun) {
+  Store whole;
+  for (const char* value : {"1", "2", "3"}) whole.put("a", value);
+  const Store restored(whole.bucket(), 3);
+  EXPECT_EQ(restored.size(), 2U);
+  EXPECT_EQ(restored.range({.key = "a"}, 2).error(), Errc::Compacted);
+}
+
+}  // namespace
+}  // namespace mvcc

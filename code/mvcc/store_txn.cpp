@@ -1,0 +1,39 @@
+// What transactions need of a store: several changes in one revision, and reads with a
+// limit.
+//
+// etcd: server/storage/mvcc/kvstore_txn.go. Tested by mvcc/store_txn_test.cpp.
+#include "mvcc/store.hpp"
+
+namespace mvcc {
+
+void Store::together(const std::function<void()>& write) {
+  if (next_) return write();  // they are together with others already
+  next_ = Revision{.main = currentRev_ + 1};
+  write();
+  next_.reset();
+}
+
+// The first change moves the store on, so whoever changes nothing takes no revision.
+Revision Store::takeRevision() {
+  const Revision taken = next_.value_or(Revision{.main = currentRev_ + 1});
+  if (next_) ++next_->sub;
+  currentRev_ = taken.main;
+  return taken;
+}
+
+Result<RangeResult> Store::rangeKeys(const KeyRange& keys, std::int64_t atRev,
+                                     std::size_t limit) const {
+  const auto revision = readable(atRev);
+  if (!revision) return revision.error();
+  RangeResult found;
+  for (auto i = index_.lower_bound(keys.key); i != index_.end(); ++i) {
+    if (!keys.has(i->first)) break;
+    const auto at = i->second.get(*revision);
+    if (!at) continue;
+    ++found.count;
+    if (found.kvs.size() < limit) found.kvs.push_back(bucket_.at(*at));
+  }
+  return found;
+}
+
+}  // namespace mvcc

@@ -1,0 +1,32 @@
+// Eight digits and a unit: what clients send, and what nobody should.
+#include <gtest/gtest.h>
+
+#include "grpc/framing.hpp"
+
+namespace {
+
+using namespace std::chrono_literals;
+using grpc::timeoutOf;
+
+TEST(Timeout, HasSixUnits) {
+  EXPECT_TRUE(timeoutOf("500m") == 500ms) << "500m is half a second";
+  EXPECT_TRUE(timeoutOf("2M") == 2min) << "a capital M means minutes";
+  EXPECT_TRUE(timeoutOf("1H") == timeoutOf("3600S")) << "an hour has 3,600 seconds";
+  EXPECT_TRUE(timeoutOf("7u") == 7us && timeoutOf("7n") == 7ns)
+      << "u and n are the shortest";
+}
+
+// INV-API-3
+TEST(Timeout, IsAYearAtMost) {
+  EXPECT_TRUE(timeoutOf("99999999H") == 365 * 24h)
+      << "so many nanoseconds don't fit into 64 bits";
+}
+
+// INV-API-3
+TEST(Timeout, IsNothingElse) {
+  for (const char* none : {"", "m", "5", "5s", "-5m", "5.5m", "123456789n"}) {
+    EXPECT_FALSE(timeoutOf(none).has_value()) << '"' << none << "\" is no timeout";
+  }
+}
+
+}  // namespace

@@ -1,0 +1,28 @@
+// One key, twice: on every path, and no more than that.
+#include <gtest/gtest.h>
+
+#include "apply/requests_test.hpp"
+#include "etcdserver/checks.hpp"
+
+using namespace apply::test;
+using etcdserverpb::RequestOp;
+
+const RequestOp kPutB{putOf("b", "1")};
+
+bool isRefused(const etcdserverpb::TxnRequest& txn) {
+  return etcdserver::check(txn, 128) == etcdserverpb::Errc::DuplicateKey;
+}
+
+TEST(OneKey, IsNotPutTwice) {
+  EXPECT_TRUE(isRefused(txnOf({}, {kPutB, kPutB})));
+}
+
+TEST(OneKey, OnEitherBranch) {
+  EXPECT_TRUE(isRefused(txnOf({}, {}, {kPutB, kPutB})));
+  EXPECT_TRUE(isRefused(txnOf({}, {kPutB, {txnOf({}, {}, {kPutB})}})));
+}
+
+TEST(OneKey, MayBePutBehindADeletedRange) {
+  const etcdserverpb::DeleteRangeRequest upToB{.key = "a", .rangeEnd = "b"};
+  EXPECT_FALSE(isRefused(txnOf({}, {{upToB}, kPutB})));
+}
