@@ -6,6 +6,7 @@ import time
 from pathlib import Path
 
 from book.cluster import endurance, etcds, members
+from book.cluster.clients import Door
 from book.cluster.faults import Wipe
 from book.common import terminal
 from book.common.refusal import Refusal
@@ -25,13 +26,19 @@ def faults(text: str) -> list[str]:
     return names
 
 
-def run(minutes: float, names: list[str], seed: int, of_etcd: bool) -> None:
+def run(
+    minutes: float, names: list[str], seed: int, of_etcd: bool, of_raftetcd: bool = False
+) -> None:
     """Until the time is over, or something is wrong."""
+    if of_etcd and of_raftetcd:
+        raise Refusal("--etcd and --raftetcd are two clusters", "hurt one after the other")
     if of_etcd and Wipe.name in names:
         raise Refusal("members of etcd are not replaced here", "leave out wipe, or --etcd")
     with terminal.Step("Building the programs") as step:
         judge = members.program("linearizable", step.at)
-        system = _etcd() if of_etcd else endurance.System(members.program(tell=step.at))
+        ours = members.program("raftetcd" if of_raftetcd else "raftkv", step.at)
+        opener = etcds.CompactingDoor if of_raftetcd else Door
+        system = _etcd() if of_etcd else endurance.System(ours, opener=opener)
     started, seconds = time.monotonic(), minutes * 60
     with (
         terminal.Step(f"Hurting {endurance.MEMBERS} members") as step,

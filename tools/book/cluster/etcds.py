@@ -17,8 +17,10 @@ from book.conformance import peers
 
 PACKAGES = ("etcd-server", "etcd-client")
 UNPACKED = BUILD / "conformance" / "debian"
+CLIENTS = peers.GO / "clients"
 MODULE = "go.etcd.io/etcd/server/v3"
 LATER = {"3.5": "etcd35.mod", "3.6": "etcd36.mod", "3.7": "go.mod"}  # which say the third number
+COMPACTED = 50  # revisions
 
 
 def programs() -> tuple[str, str] | None:
@@ -40,6 +42,12 @@ def of_go(version: str) -> str:
     """etcd of a later version than Debian's, built once; or peers.Absent, with the reason."""
     program = peers.PROGRAM.with_name(f"etcd-{version}")
     return str(peers.built(peers.GO / "server", program, MODULE, LATER[version]))
+
+
+def tool(name: str) -> str:
+    """etcdctl or etcdutl of the newest version, likewise."""
+    module = f"go.etcd.io/etcd/{name}/v3"
+    return str(peers.built(CLIENTS, peers.PROGRAM.with_name(name), module, package=module))
 
 
 def of(
@@ -70,3 +78,16 @@ class EtcdDoor(Door):
             return None
         found = [b64decode(pair["value"]).decode() for pair in said.get("kvs", [])]
         return Answer(value or next(iter(found), None))
+
+
+class CompactingDoor(EtcdDoor):
+    """Whoever is given a round revision compacts there. So the store stays small, and its
+    snapshots frequent."""
+
+    def call(self, what: str, **words: str) -> Any:
+        said = super().call(what, **words)
+        revision = int(said.get("header", {}).get("revision", 1))
+        if what == "put" and revision % COMPACTED == 0:
+            self.link.request("POST", "/v3/kv/compaction", json.dumps({"revision": revision}))
+            self.link.getresponse().read()
+        return said

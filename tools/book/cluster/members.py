@@ -1,10 +1,11 @@
-"""Processes of raftkv on this machine's own address."""
+"""Processes of raftkv or raftetcd on this machine's own address."""
 
 from __future__ import annotations
 
 import json
 import os
 import random
+import re
 import signal
 import socket
 import subprocess
@@ -179,13 +180,13 @@ def await_leader(members: list[Member]) -> None:
 
 def last_words(member: Member) -> str:
     lines = member.log.read_text(encoding="utf-8", errors="replace").splitlines()
-    said = [text[text.index("raftkv: ") :] for text in lines if "raftkv: " in text]
+    said = [found[1] for text in lines if (found := re.search(r"raft(?:kv|etcd): (.*)", text))]
     words = said[-1] if said else "it has ended"
     words = words.replace(
         "give another --data-dir, or the flags of its first start",
         "give another --dir, or the --client-port and --nodes of its first start",
     )
-    return f"{member.name}: {words.removeprefix('raftkv: ')}"
+    return f"{member.name}: {words}"
 
 
 def end(members: list[Member]) -> None:

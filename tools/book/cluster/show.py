@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import shutil
 import signal
 import threading
 import time
@@ -36,22 +37,24 @@ TYPES = {
 }
 
 
-def run(nodes: int, folder: Path, port: int | None, first: int) -> None:
+def run(nodes: int, folder: Path, port: int | None, first: int, of_etcd: bool = False) -> None:
     """Until Ctrl-C. What was written is there the next time."""
     clients = members.usual(nodes, first)
     members.must_be_free(clients)
-    watch = Watch([])
+    watch = Watch([], of_etcd)
     server = ports.open_at(port, PORT, partial(_listen, watch))
     install.ensure("stage")
-    with terminal.Step("Building raftkv") as step:
-        program = members.program(tell=step.at)
+    name = "raftetcd" if of_etcd else "raftkv"
+    with terminal.Step(f"Building {name}") as step:
+        program = members.program(name, step.at)
+    lines = _with_etcdctl if of_etcd else _with_curl
     cluster = members.of(program, [*map(members.Place, clients)], folder.resolve())
     watch.members = cluster
     try:
         with terminal.Step(f"Starting {nodes} members"):
             members.begin(cluster)
         threading.Thread(target=server.serve_forever, daemon=True).start()
-        _greet(cluster, server.server_port, folder)
+        _greet(cluster, server.server_port, lines(cluster))
         while True:
             time.sleep(3600)
     except KeyboardInterrupt:
@@ -61,14 +64,34 @@ def run(nodes: int, folder: Path, port: int | None, first: int) -> None:
     terminal.line(f"All have stopped. What they keep is in {shown(folder)}.")
 
 
-def _greet(cluster: list[members.Member], port: int, folder: Path) -> None:
+def _with_curl(cluster: list[members.Member]) -> list[str]:
     one, other = cluster[0].client, cluster[-1].client
+    return [
+        f"curl -X PUT -d blue {one}/kv/color",
+        f"curl {other}/kv/color",
+        f"curl {one}/status",
+    ]
+
+
+def _with_etcdctl(cluster: list[members.Member]) -> list[str]:
+    install_it = [] if shutil.which("etcdctl") else ["sudo apt-get install etcd-client"]
+    return [
+        *install_it,
+        f"export ETCDCTL_ENDPOINTS={','.join(member.client for member in cluster)}",
+        "etcdctl put colour blue",
+        "etcdctl put colour red",
+        "etcdctl get colour --rev 2",
+        "etcdctl endpoint status --write-out table",
+        "etcdctl endpoint hashkv",
+    ]
+
+
+def _greet(cluster: list[members.Member], port: int, lines: list[str]) -> None:
     terminal.line()
     terminal.line(f"Watch it at http://127.0.0.1:{port}/   (Ctrl-C ends it)", "bold")
     terminal.line()
-    terminal.line(f"  curl -X PUT -d blue {one}/kv/color")
-    terminal.line(f"  curl {other}/kv/color")
-    terminal.line(f"  curl {one}/status")
+    for text in lines:
+        terminal.line(f"  {text}")
     terminal.line()
     for member in cluster:
         assert member.child is not None

@@ -7,6 +7,7 @@ from __future__ import annotations
 import time
 from typing import Any
 
+from book.cluster import revisions
 from book.cluster.members import Member
 
 ROWS = 24  # in the picture
@@ -22,8 +23,8 @@ STATES = {
 class Watch:
     """Follows a cluster. `events` are all that is known, by their time."""
 
-    def __init__(self, members: list[Member]) -> None:
-        self.members = members
+    def __init__(self, members: list[Member], has_revisions: bool = False) -> None:
+        self.members, self.has_revisions = members, has_revisions
         self.names: dict[str, str] = {}  # by the numbers that members call each other
         self.seen: dict[str, int] = {}
         self.events: list[dict[str, Any]] = []
@@ -42,7 +43,8 @@ class Watch:
             )
         self.events.sort(key=lambda event: event["at"])
         del self.events[:-400]
-        return {"members": shown, "trace": self.trace()}
+        store = revisions.newest(self.members) if self.has_revisions else None
+        return {"members": shown, "trace": self.trace(), "store": store}
 
     def note(self, member: Member, kind: str, at: int) -> None:
         """It was killed, or started again: then its numbers begin anew."""

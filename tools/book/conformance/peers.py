@@ -37,13 +37,13 @@ def of_server(name: str) -> Path:
     return built(GO / "etcd" / name, PROGRAM.with_name(name), "go.etcd.io/etcd/server/v3")
 
 
-def built(source: Path, program: Path, module: str, versions: str = "") -> Path:
+def built(source: Path, program: Path, module: str, versions: str = "", package: str = ".") -> Path:
     """A program around one of etcd's Go modules, which come from where Go gets its modules. Their
     versions stand in the module's own go.mod, or in another file beside the source."""
     if not shutil.which("go"):
         raise Absent("Go is not installed")
     chosen = [f"-modfile={versions}"] if versions else []
-    build = ["go", "build", *chosen, "-o", str(program), "."]
+    build = ["go", "build", *chosen, "-o", str(program), package]
     done = process.run(build, cwd=source, env=ENV, timeout=900)
     if done.ok:
         return program

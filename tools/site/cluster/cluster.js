@@ -46,6 +46,25 @@ function sentence(members) {
   return leader ? `${leader.name} leads.` : "Nobody leads. An election is under way.";
 }
 
+function showStore(store) {
+  box("store").hidden = !store;
+  if (!store) return;
+  const { revision, count, keys } = store;
+  const some = count > keys.length ? ` These ${keys.length} were written last.` : "";
+  box("revision").textContent =
+    count === 0
+      ? `The store is at revision ${revision}, and has no keys. Put one with etcdctl.`
+      : `The store is at revision ${revision}, and has ${count} ${count === 1 ? "key" : "keys"}.${some}`;
+  const row = ({ changed, key, value, version }) =>
+    make(
+      "tr",
+      { class: changed === revision ? "newest" : "" },
+      ...[changed, key, value, version].map((text) => make("td", {}, String(text))),
+    );
+  box("keys").replaceChildren(...keys.map(row));
+  box("keys").parentElement.hidden = count === 0;
+}
+
 async function look() {
   let state;
   try {
@@ -58,7 +77,8 @@ async function look() {
   const isPressed = box("members").querySelector("button:active"); // it has to be there till the end
   if (now === shown || isPressed) return;
   shown = now;
-  const { members, trace } = state;
+  const { members, trace, store } = state;
+  showStore(store);
   const words = sentence(members);
   if (box("now").textContent !== words) box("now").textContent = words;
   const held = document.activeElement?.closest("li");
