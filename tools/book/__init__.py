@@ -13,6 +13,7 @@ LAYERS = {
     "simulation": "clusters under faults: seeds played, a failure made short",
     "exploration": "threads in every order: programs, an order played again, planted bugs",
     "cluster": "members of a raftkv cluster on this machine, and a page that shows them",
+    "api": "raftetcd beside real etcds: the same requests, commands, files and tests",
     "exercises": "exercises: start, check, hint, reset, solution, grade, and their acceptance",
     "quiz": "the questions of the pages, for quizzes elsewhere",
     "own": "a tree of the reader's own: holes to fill, stage by stage",

@@ -5,6 +5,7 @@ from __future__ import annotations
 from functools import partial
 
 from book.checks import (
+    api,
     cluster,
     code,
     compiler,
@@ -38,6 +39,7 @@ def checks(stages: list[str]) -> list[Check]:
         *style.checks(deep=True),
         *_of_the_node(last),
         *_of_members(),
+        *_of_the_api(),
         *_beside_etcd(last),
         *_in_webassembly(last),
         *_of_words(stages),
@@ -197,6 +199,27 @@ def _of_members() -> list[Check]:
             cluster.hashkv_check,
             ("code/mvcc/hashes_test.hpp", "tools/book/cluster"),
             weight=0.2,
+        ),
+    ]
+
+
+def _of_the_api() -> list[Check]:
+    return [
+        _deep(
+            "api",
+            "raftetcd answers as real etcds do, reads their logs, and exchanges files with them",
+            api.check,
+            TREE + WEAVE + ("tools/book/api", "tools/book/cluster"),
+            after=("seat",),  # which builds them
+            weight=1.2,
+        ),
+        _deep(
+            "api-faults",
+            "members of raftetcd that are killed, paused and wiped lose nothing",
+            api.faults_check,
+            TREE + WEAVE + ("tools/book/cluster",),
+            after=("api",),
+            weight=0.4,
         ),
     ]
 

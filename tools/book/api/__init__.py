@@ -1,0 +1,1 @@
+"""raftetcd beside real etcds: both are asked the same, and have to say the same."""

@@ -1,0 +1,62 @@
+"""etcd's own end-to-end tests, with raftetcd in etcd's place. They take the ports from 20000 on."""
+
+from __future__ import annotations
+
+import re
+import tempfile
+from collections.abc import Iterator
+from pathlib import Path
+
+from book.cluster import etcds
+from book.common import process
+from book.common.refusal import Refusal
+from book.conformance import peers
+
+PACKAGE = "go.etcd.io/etcd/tests/v3/common"
+# All that are about what is served. The others need leases, watches, users, changes of the members
+# or RangeStream; TestAuthority reads the log of Go's HTTP/2.
+SERVED = (
+    "TestKV(Put|Get|Delete|GetNoQuorum)",
+    "TestTxn.*",
+    "TestCompact",
+    "TestVerifyHashKV.*",
+    "TestAlarm.*",
+    "TestDefragOnline",
+    "TestEndpoint.*",
+    "TestStatus",
+    "TestWaitLeader.*",
+    "TestMemberList",
+)
+VERDICT = re.compile(r"^\s*--- (PASS|FAIL): (\S+)", re.MULTILINE)
+
+
+def cases(output: str) -> dict[str, bool]:
+    """Whether each has passed. A test that has subtests is no case, and a skipped one is none."""
+    found = {name: verdict == "PASS" for verdict, name in VERDICT.findall(output)}
+    parents = {name[:at] for name in found for at, letter in enumerate(name) if letter == "/"}
+    return {name: passed for name, passed in found.items() if name not in parents}
+
+
+def _go(*words: str | Path) -> str:
+    done = process.run(["go", *words], cwd=etcds.CLIENTS, env=peers.ENV, timeout=1800)
+    if not done.ok:
+        raise Refusal(f"etcd's tests do not build:\n{done.tail(8)}")
+    return done.output.strip()
+
+
+def run(raftetcd: Path, etcdctl: str) -> Iterator[tuple[str, dict[str, bool]]]:
+    """The cases of each row of SERVED. A row has a process of its own: a test that panics takes
+    the others along."""
+    program = peers.PROGRAM.with_name("common.test")
+    _go("test", "-tags", "e2e", "-c", "-vet=off", "-o", program, PACKAGE)
+    home = _go("list", "-f", "{{.Dir}}", PACKAGE).splitlines()[-1]  # its certificates lie beside it
+    with tempfile.TemporaryDirectory(prefix="book-api-") as folder:
+        Path(folder, "etcd").symlink_to(raftetcd)
+        Path(folder, "etcdctl").symlink_to(etcdctl)
+        for tests in SERVED:
+            flags = ["-bin-dir", folder, "-test.v", "-test.run", f"^{tests}$"]
+            done = process.run([program, *flags], cwd=home, timeout=900)
+            program.with_name(re.sub(r"\W", "", tests) + ".log").write_text(done.output, "utf-8")
+            found = cases(done.output)
+            is_explained = done.ok or not all(found.values())
+            yield tests, found if found and is_explained else found | {tests: False}

@@ -1,0 +1,46 @@
+"""raftetcd beside real etcds, and under faults."""
+
+from __future__ import annotations
+
+from book.api import comparison
+from book.api.comparison import Etcd
+from book.checks import cluster, code
+from book.checks.outcome import Context, Outcome
+from book.cluster import endurance, etcds
+from book.conformance import peers
+
+REQUESTS = 400
+
+
+def check(_: Context) -> Outcome:
+    """With Debian's etcdctl for all versions: `./book conformance --api` has the newest, too."""
+    found = etcds.programs()
+    if not found:
+        return Outcome(skipped="there is no etcd, and Debian's package of it can't be had")
+    etcd, etcdctl = found
+    raftetcd, replay = code.program("raftetcd"), code.program("replay")
+    outcome = Outcome()
+    versions = [Etcd(cluster.DEBIANS, etcd, etcdctl, etcdctl)]
+    for version in etcds.LATER:
+        try:
+            versions.append(Etcd(version, etcds.of_go(version), etcdctl, etcdctl))
+        except peers.Absent as reason:
+            outcome.log += f"skipped: no etcd {version}: {reason}\n"
+    for seed, each in enumerate(versions, 1):
+        stories = comparison.stories(each, raftetcd, replay, seed, REQUESTS)
+        stories |= comparison.lines_of(each, raftetcd) if each is versions[0] else {}
+        for name, story in stories.items():
+            wrong = comparison.differences(story)
+            outcome.passed += not wrong
+            outcome.failed += len(wrong)
+            outcome.log += "".join(f"etcd {each.version}, {name}: {text}\n" for text in wrong)
+    return outcome
+
+
+def faults_check(_: Context) -> Outcome:
+    system = endurance.System(code.program("raftetcd"), opener=etcds.CompactingDoor)
+    judge = code.program("linearizable")
+    with endurance.struggle(system, ("kill", "pause", "wipe"), 1, judge) as a_round:
+        report = a_round()
+    told = [*report.wrong, *([] if report.acknowledged else ["nobody could write"])]
+    return Outcome(0 if told else report.blows, len(told), "\n".join([report.line(), *told]))
