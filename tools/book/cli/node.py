@@ -18,11 +18,13 @@ command = panel("The node")
 @command()
 def cluster(
     nodes: int = typer.Option(3, "--nodes", min=1, max=7, help="how many members"),
-    folder: Path = typer.Option(
-        Path("practice/cluster"),
+    folder: Optional[Path] = typer.Option(
+        None,
         "--dir",
         metavar="DIR",
-        help="their files; used again the next time",
+        show_default=False,
+        help="their files; used again the next time; default: practice/cluster, or "
+        "practice/cluster-etcd",
     ),
     port: Optional[int] = typer.Option(
         None,
@@ -33,11 +35,13 @@ def cluster(
     first: int = typer.Option(
         2379, "--client-port", min=1, max=2700, help="port of the first member; 2379 is etcd's, too"
     ),
+    etcd: bool = typer.Option(False, "--etcd", help="members of raftetcd, for etcdctl"),
 ) -> None:
     """Start a key-value store on this machine, and watch it: kill members, and see who leads."""
     from book.cluster import show
 
-    show.run(nodes, folder, port, first)
+    usual = Path("practice/cluster-etcd" if etcd else "practice/cluster")
+    show.run(nodes, folder or usual, port, first, etcd)
 
 
 @command()
@@ -51,6 +55,9 @@ def endure(
     ),
     seed: int = typer.Option(1, "--seed", help="another seed, other faults"),
     etcd: bool = typer.Option(False, "--etcd", help="hurt members of etcd instead of ours"),
+    raftetcd: bool = typer.Option(
+        False, "--raftetcd", help="hurt members of raftetcd instead of raftkv"
+    ),
 ) -> None:
     """Hurt a cluster while clients write, and judge whether it told them the truth."""
     from book.cluster import endure as enduring
@@ -58,7 +65,7 @@ def endure(
 
     names = enduring.faults(faults)
     install.ensure("stage")
-    enduring.run(minutes, names, seed, etcd)
+    enduring.run(minutes, names, seed, etcd, raftetcd)
 
 
 @command()
@@ -121,13 +128,23 @@ def explore(
 def conformance(
     seed: int = typer.Option(1, "--seed", help="another seed, other conversations"),
     count: int = typer.Option(2000, "--count", min=1, help="how many"),
+    api: bool = typer.Option(
+        False, "--api", help="raftetcd beside etcd instead: its clients, files and own tests"
+    ),
+    save: bool = typer.Option(False, "--save", help="with --api: put the table on the pages"),
 ) -> None:
     """Play random conversations on our core and on etcd's, and compare; needs Go."""
+    from book.api import comparison as of_api
     from book.conformance import comparison
     from book.setup import install
 
+    if save and not api:
+        raise Refusal("conversations have no table on the pages", "add --api, or leave out --save")
     install.ensure("stage")
-    comparison.run(seed, count)
+    if api:
+        of_api.run(seed, count, save)
+    else:
+        comparison.run(seed, count)
 
 
 @command()
@@ -156,7 +173,7 @@ def bench(
         None,
         metavar="[NAME]",
         show_default=False,
-        help="csp, node, codec, quorum, log, raft or pages; default: all",
+        help="csp, node, codec, quorum, log, raft, database, api or pages; default: all",
     ),
     save: bool = typer.Option(
         False, "--save", help="put the table on the pages: chapters/measured/"

@@ -1,0 +1,171 @@
+"""Three members of etcd, of raftetcd and of raftkv, one cluster after the other, with the same
+clients on the same machine."""
+
+from __future__ import annotations
+
+import os
+import re
+import signal
+import tempfile
+import time
+from collections.abc import Iterator, Sequence
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import contextmanager
+from dataclasses import dataclass
+from pathlib import Path
+
+from book.api import running
+from book.benchmarks import measuring
+from book.cluster import etcds, members
+from book.cluster.members import Member
+from book.common import process, terminal
+from book.common.refusal import Refusal
+
+SECONDS = 4
+ROUNDS = 3  # the middle one counts
+LOADS = (("put", 1), ("put", 100), ("put", 1000), ("get", 1), ("get", 100), ("range", 100))
+# While the file SLOW is there, a sync takes a sixth of a second.
+SLOW_DISK = """#include <stdlib.h>
+#include <sys/syscall.h>
+#include <unistd.h>
+static int slowly(long call, int file) {
+  if (access(getenv("SLOW"), F_OK) == 0) usleep(166667);
+  return syscall(call, file);
+}
+extern "C" int fsync(int file) { return slowly(SYS_fsync, file); }
+extern "C" int fdatasync(int file) { return slowly(SYS_fdatasync, file); }
+"""
+
+
+@dataclass(frozen=True, order=True)
+class Figures:
+    rate: float  # a second
+    cpu: float  # microseconds of all members for one
+    p99: float  # milliseconds
+
+    def __str__(self) -> str:
+        return f"{self.rate:>9,.0f}{self.cpu:>7.0f}{self.p99:>7.1f}"
+
+
+def _cpu(cluster: Sequence[Member]) -> float:
+    """Seconds so far."""
+    ticks = 0
+    for member in cluster:
+        assert member.child
+        fields = Path(f"/proc/{member.child.pid}/stat").read_text().rsplit(")", 1)[1].split()
+        ticks += int(fields[11]) + int(fields[12])
+    return ticks / os.sysconf("SC_CLK_TCK")
+
+
+def _memory(cluster: Sequence[Member]) -> int:
+    """Megabytes: the most that one of them has ever had."""
+    told = [Path(f"/proc/{m.child.pid}/status").read_text() for m in cluster if m.child]
+    return max(int(re.findall(r"VmHWM:\s*(\d+)", text)[0]) for text in told) // 1024
+
+
+def _figures(command: Sequence[str | Path], cluster: Sequence[Member]) -> Figures:
+    before, start = _cpu(cluster), time.monotonic()
+    done = process.run(command, timeout=900)
+    found = re.search(r"(\d+) (?:puts )?a second.*(?:p99|99%) ([\d.]+)", done.output, re.DOTALL)
+    if not done.ok or not found:
+        raise Refusal(f"{Path(command[0]).name} says: {done.tail(2)}")
+    rate, seconds = float(found[1]), time.monotonic() - start
+    return Figures(rate, (_cpu(cluster) - before) / seconds / rate * 1e6, float(found[2]))
+
+
+def _leader_first(cluster: Sequence[Member]) -> list[Member]:
+    def leads(member: Member) -> bool:
+        if said := member.ask("/v3/maintenance/status", "POST", "{}"):
+            return bool(said["leader"] == said["header"]["member_id"])
+        return bool(member.ask("/status")["raftState"] == "StateLeader")
+
+    return sorted(cluster, key=leads, reverse=True)
+
+
+@contextmanager
+def _three(program: Path, slow: Path | None = None) -> Iterator[list[Member]]:
+    with tempfile.TemporaryDirectory(prefix="book-bench-") as folder:
+        cluster = running.planned(program, Path(folder), count=3)
+        for member in cluster if slow else []:
+            member.command[:0] = ["env", f"LD_PRELOAD={slow}", f"SLOW={member.folder}.slow"]
+        if program.name != "raftkv":
+            with running.running(cluster):
+                yield _leader_first(cluster)
+            return
+        try:
+            members.begin(cluster)
+            yield _leader_first(cluster)
+        finally:
+            for member in cluster:
+                member.end(signal.SIGKILL)
+
+
+def _loads(program: Path, load: Path) -> dict[tuple[str, int], Figures]:
+    """The first client asks the leader; more are spread over all members."""
+    found = {}
+    with _three(program) as cluster:
+        urls = [member.client for member in cluster]
+        for what, clients in LOADS:
+            words = [what, str(clients), str(SECONDS), "0"]
+            if program.name == "raftkv":
+                if what != "put":
+                    continue
+                words = words[1:3]
+            rounds = sorted(_figures([load, *words, *urls], cluster) for _ in range(ROUNDS))
+            found[what, clients] = rounds[ROUNDS // 2]
+    return found
+
+
+def _filled(program: Path, load: Path) -> int:
+    with _three(program) as cluster:
+        _figures([load, "fill", "1000", "800", "0", *(m.client for m in cluster)], cluster)
+        return _memory(cluster)
+
+
+def _slow_leader(raftetcd: Path, load: Path) -> list[str]:
+    source = raftetcd.with_name("slow_disk.cpp")
+    source.write_text(SLOW_DISK, encoding="utf-8")
+    library = source.with_suffix(".so")
+    process.run(["g++", "-shared", "-fPIC", "-o", library, source], timeout=60)
+    with _three(raftetcd, library) as cluster, ThreadPoolExecutor() as pool:
+        Path(f"{cluster[0].folder}.slow").touch()
+        urls = [member.client for member in cluster]
+        before, start = _cpu(cluster), time.monotonic()
+        writes, reads = pool.map(
+            lambda words: _figures([load, *words, *urls], cluster),
+            (("put", "30", "10", "0"), ("get", "30", "10", "10")),
+        )
+        busy = (_cpu(cluster) - before) / (time.monotonic() - start)
+    return [
+        "raftetcd, whose leader's disk makes 6 syncs a second; 30 clients put, 30 others get and",
+        f"rest for 10 ms; the members take {busy:.1f} of a core:",
+        f"  {writes.rate:>6,.0f} puts a second, p99 {writes.p99:.1f} ms",
+        f"  {reads.rate:>6,.0f} gets a second, p99 {reads.p99:.1f} ms",
+    ]
+
+
+def table() -> list[str]:
+    found = etcds.programs()
+    if not found:
+        raise Refusal("there is no etcd, and Debian's can't be had", "put one into your PATH")
+    with terminal.Step("Building the programs") as step:
+        raftetcd, etcdload, raftkv, load = (
+            members.program(name, step.at) for name in ("raftetcd", "etcdload", "raftkv", "load")
+        )
+    etcd = Path(found[0])
+    with terminal.Step("Measuring, for some eight minutes"):
+        columns = [_loads(etcd, etcdload), _loads(raftetcd, etcdload), _loads(raftkv, load)]
+        slow = _slow_leader(raftetcd, etcdload)
+        memory = [_filled(program, etcdload) for program in (etcd, raftetcd)]
+    version = process.run([etcd, "--version"]).output.split()[2]
+    lines = [
+        *measuring.conditions(with_go=False),
+        "",
+        f"{'':<14}{f'etcd {version}':>23}{'raftetcd':>23}{'raftkv':>23}",
+        f"{'clients':>14}" + f"{'a second':>9}{'cpu µs':>7}{'p99 ms':>7}" * 3,
+    ]
+    for what, clients in LOADS:
+        cells = "".join(str(column.get((what, clients), "")) for column in columns)
+        lines.append(f"{what:<8}{clients:>6,}{cells}")
+    told = f"{'1,000,000 keys':<14}" + "".join(f"{f'{each:,} MB':>23}" for each in memory)
+    return [*lines, told, "", *slow]
