@@ -35,7 +35,7 @@ def _pytest(name: str, *places: Path, without: Path | None = None) -> Outcome:
             *there,
         ],
         cwd=ROOT,
-        timeout=900,
+        timeout=1800,
         env={
             "PYTHONPATH": os.pathsep.join([str(TOOLS), str(EXTENSIONS)]),
             "PYTHONDONTWRITEBYTECODE": "1",

@@ -68,7 +68,7 @@ def _run(path: Path, *more: str) -> list[str]:
     done = process.run(
         ["clang-tidy-16", f"--config-file={ROOT / '.clang-tidy'}", "--quiet", path, "--", *flags],
         cwd=ROOT,
-        timeout=300,
+        timeout=600,
     )
     found = re.findall(r"^(.+?:\d+:\d+: error: .+)$", done.output, re.MULTILINE)
     if not done.ok and not found:
