@@ -44,7 +44,7 @@ class Figures:
     p99: float  # milliseconds
 
     def __str__(self) -> str:
-        return f"{self.rate:>9,.0f}{self.cpu:>7.0f}{self.p99:>7.1f}"
+        return f"{self.rate:>11,.0f}{self.cpu:>8.0f}{self.p99:>8.1f}"
 
 
 def _cpu(cluster: Sequence[Member]) -> float:
@@ -138,7 +138,7 @@ def _slow_leader(raftetcd: Path, load: Path) -> list[str]:
         busy = (_cpu(cluster) - before) / (time.monotonic() - start)
     return [
         "raftetcd, whose leader's disk makes 6 syncs a second; 30 clients put, 30 others get and",
-        f"rest for 10 ms; the members take {busy:.1f} of a core:",
+        f"rest for 10 ms; the members take {busy:.1f} cores:",
         f"  {writes.rate:>6,.0f} puts a second, p99 {writes.p99:.1f} ms",
         f"  {reads.rate:>6,.0f} gets a second, p99 {reads.p99:.1f} ms",
     ]
@@ -161,11 +161,11 @@ def table() -> list[str]:
     lines = [
         *measuring.conditions(with_go=False),
         "",
-        f"{'':<14}{f'etcd {version}':>23}{'raftetcd':>23}{'raftkv':>23}",
-        f"{'clients':>14}" + f"{'a second':>9}{'cpu µs':>7}{'p99 ms':>7}" * 3,
+        f"{'':<14}{f'etcd {version}':>27}{'raftetcd':>27}{'raftkv':>27}",
+        f"{'clients':>14}" + f"{'a second':>11}{'cpu µs':>8}{'p99 ms':>8}" * 3,
     ]
     for what, clients in LOADS:
         cells = "".join(str(column.get((what, clients), "")) for column in columns)
         lines.append(f"{what:<8}{clients:>6,}{cells}")
-    told = f"{'1,000,000 keys':<14}" + "".join(f"{f'{each:,} MB':>23}" for each in memory)
+    told = f"{'1,000,000 keys':<14}" + "".join(f"{f'{each:,} MB':>27}" for each in memory)
     return [*lines, told, "", *slow]
