@@ -35,7 +35,8 @@ POWER_CUTS = 100_000
 TURNS = 8  # of so many stages one compiles the pictures' programs
 TRACED = "-g1 -DNDEBUG"  # enough for a sanitizer to name the line
 THREADS = re.compile(
-    r"^\s*#\s*include\s*<(?:thread|mutex|condition_variable|future)>", re.MULTILINE
+    r'^\s*#\s*include\s*(?:<(?:thread|mutex|condition_variable|future)>|"csp/select\.hpp")',
+    re.MULTILINE,
 )
 SHORT = {"RAFT_ROUNDS": "10"}  # percent; who changes a test at a stage runs all of it there
 TESTS = "tests"  # CMake's name for the rooms' test programs
