@@ -41,8 +41,9 @@ struct Running {
 class Etcds {
  public:
   // With `files`, on real disks: snapshots are read and written by several threads.
-  explicit Etcds(NodeId count, kv::Flags flags = {}, bool files = false)
-      : flags_(std::move(flags)) {
+  explicit Etcds(NodeId count, kv::Flags flags = {}, bool files = false,
+                 std::chrono::milliseconds patience = 500ms)
+      : flags_(std::move(flags)), patience_(count == 1 ? 100ms : patience) {
     const int pid = getpid();
     const std::string host =
         base::text("http://127.2.", pid / 250 % 250, ".", pid % 250 + 1, ":");
@@ -80,7 +81,7 @@ class Etcds {
         .members = founders_,
         .clientUrls = {base::text("http://client", id)},
         .heartbeatInterval = 20ms,
-        .electionTimeout = founders_.size() == 1 ? 100ms : 500ms,
+        .electionTimeout = patience_,
         .limits = limits};
     fs::Directory& disk = real_.contains(id) ? *real_[id] : disks_[id];
     its.server = *server::Server::start(disk, options, its.backend);
@@ -130,6 +131,7 @@ class Etcds {
 
  private:
   const kv::Flags flags_;
+  const std::chrono::milliseconds patience_;  // the election timeout
   std::vector<server::MemberInfo> founders_;
   std::map<NodeId, fs::MemoryDisk> disks_;
   std::map<NodeId, fs::TestFolder> folders_;

@@ -79,7 +79,8 @@ TEST(V3, AFullDatabaseRaisesAnAlarmWhichStaysUntilItIsEnded) {
 
 // INV-API-2
 TEST(V3, ReadsAreAnsweredWhileTheLeadersDiskWrites) {
-  Etcds etcds(3);
+  // Between two reads the followers hear nothing, and must not elect somebody else.
+  Etcds etcds(3, {}, false, 3s);
   const NodeId lead = etcds.leader();
   etcds.put(lead, "a", "1");
   EXPECT_EQ(etcds.get(lead), "a=1 ");
