@@ -38,7 +38,9 @@ class Session {
 
  private:
   struct Stream {
-    ~Stream() { exchange->isOver = true; }
+    ~Stream() {
+      if (exchange) exchange->isOver = true;
+    }
 
     std::shared_ptr<Exchange> exchange;
     std::size_t headerBytes = 0;
