@@ -37,6 +37,14 @@ Index endOf(const wal::Segment& segment, const std::string& bytes) {
   return end;
 }
 
+bool endsInARecord(const std::string& bytes) {
+  wal::Decoder decoder;
+  decoder.open(bytes, true);
+  auto record = decoder.decode();
+  while (record && *record) record = decoder.decode();
+  return !record;
+}
+
 }  // namespace
 
 base::Result<bool> hasLostItsEnd(fs::Directory& directory,
@@ -63,10 +71,9 @@ base::Result<bool> hasLostItsEnd(fs::Directory& directory,
   const auto bytes = (*file)->read(0, *size);
   if (!bytes) return bytes.error();
 
-  // A torn end that wal::repair has cut off is short, too; the whole file lies beside it.
-  const bool isMended = std::ranges::find(*names, last + ".broken") != names->end();
-  const bool isCut = *size < segmentSize && !isMended;
-  return isAfter(endOf(segments->back(), *bytes)) > (isCut ? 0 : 1);
+  // The log shortens its own files, too, but only to the end of a record.
+  const bool isCut = *size < segmentSize && endsInARecord(*bytes);
+  return isCut && isAfter(endOf(segments->back(), *bytes)) > 0;
 }
 
 }  // namespace snap

@@ -1,9 +1,9 @@
 // Lost end: a log that is shorter than it was.
 //
 // A log that was cut off looks like one of which the last writes never came. But the
-// snapshots beside it name entries that were there. One may do so without a log: a
-// leader's, of which the record was not written any more. Two may not, and neither may
-// one beside a file that has lost the room which it took before it was used.
+// snapshots beside it name entries that were there. That alone proves nothing: each
+// power cut may leave a leader's, of which the record was not written any more. It does
+// beside a file that is shorter than it was made, and ends in the middle of a record.
 //
 // Tested by snap/lost_end_test.cpp.
 #pragma once

@@ -59,14 +59,14 @@ TEST(LostEnd, IsNoticedByTheSnapshotsBesideIt) {
 }
 
 // A leader's snapshot, and then the power failed: nobody was told that it is here.
-TEST(LostEnd, IsNotWhatOneInterruptedSnapshotMeans) {
+TEST(LostEnd, IsNotWhatInterruptedSnapshotsMean) {
   fs::MemoryDisk disk;
   fill(disk);
   ASSERT_FALSE(Snapshotter(disk).saveSnap(keptAt(90, 2)));
   EXPECT_FALSE(openError(disk));
   ASSERT_FALSE(Snapshotter(disk).saveSnap(keptAt(90, 2)));
   ASSERT_FALSE(Snapshotter(disk).saveSnap(keptAt(95, 2)));
-  EXPECT_EQ(openError(disk), base::Errc::UnexpectedEof);
+  EXPECT_FALSE(openError(disk));
 }
 
 // The end was torn when the power failed, and was cut off.
