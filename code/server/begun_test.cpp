@@ -40,9 +40,24 @@ TEST(Begun, IsForgottenWhenItsRemovalIsApplied) {
   EXPECT_TRUE(begun.members().empty());
 }
 
+class ServersWithWholeLogs : public Servers {
+ protected:
+  ServersWithWholeLogs() : Servers(10'000) {}
+};
+
+// On a busy machine it is proposed twice, and the second tells that the first is
+// committed. To write the first once more ends the log there.
+raftpb::Entry firstPromotionIn(const raft::Storage& log) {
+  const auto entries = log.entries(1, log.lastIndex() + 1, raft::kNoLimit);
+  return *std::ranges::find_if(*entries, [](const raftpb::Entry& entry) {
+    const auto change = raft::confchange::changeIn(entry);
+    return change && change->changes[0].type == kAdd && change->changes[0].nodeId == 4;
+  });
+}
+
 // INV-SERVER-1: all were killed, and nobody leads yet. The last that they knew to be
 // committed is older than the promotion of the fourth, which loses its disk and asks.
-TEST_F(Servers, KnowWhoHasBegunBeforeTheyHaveAppliedIt) {
+TEST_F(ServersWithWholeLogs, KnowWhoHasBegunBeforeTheyHaveAppliedIt) {
   invite(4);
   ASSERT_FALSE(change(kAdd, infoOf(leader(), 4)));
   const std::vector<NodeId> others = {1, 2, 3};
@@ -57,7 +72,8 @@ TEST_F(Servers, KnowWhoHasBegunBeforeTheyHaveAppliedIt) {
     ASSERT_TRUE(member);
     raftpb::HardState state = member->config().storage->initialState().hardState;
     state.commit = founders_.size();
-    ASSERT_FALSE(member->write({.hardState = state}));
+    const raftpb::Entry last = firstPromotionIn(*member->config().storage);
+    ASSERT_FALSE(member->write({.hardState = state, .entries = {last}}));
   }
   for (const NodeId id : others) start(id);
   ASSERT_TRUE(eventually([&] { return infoOf(1, 4).isLearner; }));

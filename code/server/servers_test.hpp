@@ -72,7 +72,7 @@ class Servers : public testing::Test {
     std::unique_ptr<rafthttp::Listener> peers;
   };
 
-  Servers() {
+  explicit Servers(raft::Index snapshotCount = 20) : snapshotCount_(snapshotCount) {
     for (const NodeId id : {1U, 2U, 3U}) listen(id);
     for (const NodeId id : {1U, 2U, 3U}) {
       founders_.push_back({.id = id, .peerUrls = {urls_[id]}});
@@ -103,7 +103,7 @@ class Servers : public testing::Test {
         .heartbeatInterval = std::chrono::milliseconds(10),
         .electionTimeout = electionTimeout_,
         .readIndexRetry = readIndexRetry_,
-        .limits = {.snapshotCount = 20, .catchUpEntries = 5, .segmentSize = 8192}};
+        .limits = {.snapshotCount = snapshotCount_, .catchUpEntries = 5, .segmentSize = 8192}};
     auto server = Server::start(disks_[id], std::move(options), running->lines);
     ASSERT_TRUE(server) << server.error().message();
     running->server = *std::move(server);
@@ -193,6 +193,7 @@ class Servers : public testing::Test {
     cancel();
   }
 
+  raft::Index snapshotCount_;
   std::map<NodeId, fs::MemoryDisk> disks_;
   std::map<NodeId, std::string> urls_;
   std::map<NodeId, std::unique_ptr<rafthttp::Listener>> ports_;  // held for later
