@@ -1,9 +1,9 @@
 # The rooms, lowest first. A room may include only rooms above it in this list; the lint checks it.
 # A room is a library; its tests stand beside its sources and make one program, <room>_test.
-set(rooms base fs bolt csp raftpb mvcc etcdserverpb raft rafttest wal apply snap rafthttp node
-    server backend kv sim grpc etcdserver)
+set(rooms base fs bolt csp raftpb mvcc etcdserverpb raft rafttest wal apply lease watch snap
+    rafthttp node server backend kv sim grpc etcdserver)
 # No exceptions, no RTTI: they also run in a browser.
-set(pure_rooms base raftpb mvcc etcdserverpb raft rafttest apply)
+set(pure_rooms base raftpb mvcc etcdserverpb raft rafttest apply lease watch)
 set(network_rooms rafthttp server kv etcdserver)  # they read what others wrote for HTTP and JSON
 if(NOT Threads_FOUND)
   set(rooms ${pure_rooms})

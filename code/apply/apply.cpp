@@ -75,12 +75,22 @@ Outcome applyRequest(State& state, const pb::Request& request) {
 
 Result<Applied> applyEntry(State& state, const raftpb::Entry& entry) {
   if (entry.index <= state.consistentIndex) return Applied();
+#if STAGE >= LEASE
+  Result<pb::InternalRaftRequest> r = requestIn(entry);
+  if (!r) return r.error();
+  state.consistentIndex = entry.index;
+  state.term = entry.term;
+  return Applied{.id = r->id != 0 ? r->id : r->header.id,
+                 .outcome = applyRequest(state, r->request),
+                 .request = std::move(r->request)};
+#else
   const Result<pb::InternalRaftRequest> r = requestIn(entry);
   if (!r) return r.error();
   state.consistentIndex = entry.index;
   state.term = entry.term;
   return Applied{.id = r->id != 0 ? r->id : r->header.id,
                  .outcome = applyRequest(state, r->request)};
+#endif
 }
 
 }  // namespace apply

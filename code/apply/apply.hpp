@@ -50,6 +50,9 @@ Outcome outcomeOf(Result<Response> result) {
 struct Applied {
   std::uint64_t id = 0;  ///< 0: nobody
   Outcome outcome = {};
+#if STAGE >= LEASE
+  pb::Request request = {};  ///< what it was
+#endif
 };
 
 /// Does what is asked, or refuses it and changes nothing.

@@ -10,10 +10,17 @@
 
 namespace backend {
 
-void Backend::apply(const raftpb::Entry& entry) {
-  std::unique_lock lock(lock_);
+Result<apply::Applied> Backend::applyUnderLock(const raftpb::Entry& entry) {
+  const std::lock_guard lock(lock_);
   Result<apply::Applied> done = apply::applyEntry(contents_.state, entry);
-  lock.unlock();
+#if STAGE >= LEASE
+  if (done) announce(*done);
+#endif
+  return done;
+}
+
+void Backend::apply(const raftpb::Entry& entry) {
+  Result<apply::Applied> done = applyUnderLock(entry);
   if (!done && stop_) stop_(entry.index, done.error());
   RAFT_CHECK(done, "nobody goes on behind an entry that was not applied");
 #if STAGE >= API
@@ -42,6 +49,9 @@ Error Backend::restoreFile(const fs::File& state) {
   if (!contents) return contents.error();
   const std::lock_guard lock(lock_);
   std::swap(contents_, *contents);  // the old one is freed without the lock
+#if STAGE >= WATCH
+  notifyWatchers();
+#endif
   return {};
 }
 

@@ -13,12 +13,21 @@
 #include <functional>
 #include <mutex>
 #include <string>
+#if STAGE >= LEASE
+#include <utility>
+#endif
 
 #include "apply/apply.hpp"
 #include "backend/schema.hpp"
 #include "csp/machine.hpp"
+#if STAGE >= LEASE
+#include "lease/lessor.hpp"
+#endif
 #include "server/application.hpp"
 #include "server/waits.hpp"
+#if STAGE >= WATCH
+#include "watch/watchable_store.hpp"
+#endif
 
 namespace backend {
 
@@ -37,6 +46,24 @@ class Backend final : public server::Application {
     return use(contents_.state);
   }
 
+#if STAGE >= LEASE
+  /// The same for the lessor, which `use` may change.
+  template <class Use>
+  auto withLessor(Use use) {
+    const std::lock_guard lock(lock_);
+    return use(lessor_, std::as_const(contents_.state.leases));
+  }
+
+#endif
+#if STAGE >= WATCH
+  /// And for the watchers.
+  template <class Use>
+  auto withWatchers(Use use) {
+    const std::lock_guard lock(lock_);
+    return use(watchable_, std::as_const(contents_.state.kv));
+  }
+
+#endif
   Database database() const;  ///< as it is now
 
   void apply(const raftpb::Entry& entry) override;
@@ -57,11 +84,30 @@ class Backend final : public server::Application {
   const csp::Channel<std::shared_ptr<const apply::Compacted>> compactions =
       csp::Channel<std::shared_ptr<const apply::Compacted>>::make(1, "compactions");
 #endif
+#if STAGE >= WATCH
+
+  /// Has something in it when a stream of watchers is ready.
+  const csp::Channel<csp::Unit> watched = csp::Channel<csp::Unit>::make(1, "watched");
+#endif
 
  private:
+  Result<apply::Applied> applyUnderLock(const raftpb::Entry& entry);
+#if STAGE >= LEASE
+  void announce(const apply::Applied& done);
+#endif
+#if STAGE >= WATCH
+  void notifyWatchers();
+#endif
+
   const Stop stop_;
   mutable csp::Mutex lock_;
   Contents contents_;
+#if STAGE >= LEASE
+  lease::Lessor lessor_;
+#endif
+#if STAGE >= WATCH
+  watch::WatchableStore watchable_;
+#endif
 };
 
 }  // namespace backend

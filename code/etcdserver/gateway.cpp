@@ -5,9 +5,21 @@
 #include <memory>
 #include <utility>
 
+#if STAGE >= LEASE
+#include "etcdserver/chunks.hpp"
+#endif
 #include "etcdserver/json.hpp"
 #include "etcdserver/methods.hpp"
+#if STAGE >= LEASE
+#include "etcdserverpb/cluster.hpp"
+#endif
 #include "etcdserverpb/codec.hpp"
+#if STAGE >= WATCH
+#include "etcdserverpb/concurrency.hpp"
+#endif
+#if STAGE >= LEASE
+#include "etcdserverpb/lease_calls.hpp"
+#endif
 #include "etcdserverpb/maintenance.hpp"
 #include "kv/answers.hpp"
 
@@ -45,6 +57,35 @@ constexpr std::array kRoutes = {
                                                            kDeleteRange),
     route<pb::TxnRequest, pb::TxnResponse>("/kv/txn", kTxn),
     route<pb::CompactionRequest, pb::CompactionResponse>("/kv/compaction", kCompact),
+#if STAGE >= LEASE
+    route<pb::LeaseGrantRequest, pb::LeaseGrantResponse>("/lease/grant", kLeaseGrant),
+    route<pb::LeaseRevokeRequest, pb::LeaseRevokeResponse>("/lease/revoke", kLeaseRevoke),
+    route<pb::LeaseKeepAliveRequest, pb::LeaseKeepAliveResponse>("/lease/keepalive",
+                                                                 kLeaseKeepAlive),
+    route<pb::LeaseTimeToLiveRequest, pb::LeaseTimeToLiveResponse>("/lease/timetolive",
+                                                                   kLeaseTimeToLive),
+    route<pb::EmptyRequest, pb::LeaseLeasesResponse>("/lease/leases", kLeaseLeases),
+    route<pb::MemberAddRequest, pb::MemberAddResponse>("/cluster/member/add", kMemberAdd),
+    route<pb::MemberRequest, pb::MemberListResponse>("/cluster/member/remove",
+                                                     kMemberRemove),
+    route<pb::MemberRequest, pb::MemberListResponse>("/cluster/member/update",
+                                                     kMemberUpdate),
+    route<pb::MemberRequest, pb::MemberListResponse>("/cluster/member/promote",
+                                                     kMemberPromote),
+    route<pb::MoveLeaderRequest, pb::EmptyResponse>("/maintenance/transfer-leadership",
+                                                    kMoveLeader),
+    route<pb::EmptyRequest, pb::EmptyResponse>("/maintenance/downgrade", kDowngrade),
+#endif
+#if STAGE >= WATCH
+    route<pb::WatchRequest, pb::WatchResponse>("/watch", kWatch),
+    route<pb::CampaignRequest, pb::LockResponse>("/lock/lock", kLock),
+    route<pb::UnlockRequest, pb::EmptyResponse>("/lock/unlock", kUnlock),
+    route<pb::CampaignRequest, pb::CampaignResponse>("/election/campaign", kCampaign),
+    route<pb::ProclaimRequest, pb::EmptyResponse>("/election/proclaim", kProclaim),
+    route<pb::CampaignRequest, pb::LeaderResponse>("/election/leader", kLeader),
+    route<pb::CampaignRequest, pb::LeaderResponse>("/election/observe", kObserve),
+    route<pb::ProclaimRequest, pb::EmptyResponse>("/election/resign", kResign),
+#endif
     route<pb::AlarmRequest, pb::AlarmResponse>("/maintenance/alarm", kAlarm),
     route<pb::EmptyRequest, pb::StatusResponse>("/maintenance/status", kStatus),
     route<pb::HashKVRequest, pb::HashKVResponse>("/maintenance/hashkv", kHashKV),
@@ -53,7 +94,21 @@ constexpr std::array kRoutes = {
     route<pb::MemberListRequest, pb::MemberListResponse>("/cluster/member/list",
                                                          kMemberList)};
 
+#if STAGE >= LEASE
+// The others are answered within seconds.
+bool staysOpen(std::string_view method) {
+  return method == kLeaseKeepAlive || method.starts_with("/etcdserverpb.Watch/") ||
+         method.starts_with("/v3lockpb.") || method.starts_with("/v3electionpb.");
+}
+
+#endif
 const Route* routeOf(std::string_view path) {
+#if STAGE >= LEASE
+  constexpr std::string_view kOlder = "/kv/lease/";  // as Patroni writes them
+  if (path.substr(path.find('/', 1)).starts_with(kOlder)) {
+    path.remove_prefix(path.find('/', 1));
+  }
+#endif
   const auto* found =
       std::ranges::find(kRoutes, path.substr(path.find('/', 1)), &Route::path);
   return found == kRoutes.end() ? nullptr : found;
@@ -112,6 +167,47 @@ class JsonCall final : public grpc::Call {
   const grpc::Request request_;
 };
 
+#if STAGE >= LEASE
+// For calls that may take long, or have many answers: one line for each.
+class JsonStream final : public grpc::Call {
+ public:
+  JsonStream(kv::Call call, grpc::Request request)
+      : route_(*routeOf(call.request().path)),
+        chunks_(call.socket()),
+        call_(std::move(call)),
+        request_(std::move(request)) {}
+  ~JsonStream() override { end({Code::Unavailable, "the server has stopped"}); }
+
+  const grpc::Request& request() const override { return request_; }
+  void answer(std::string_view message) override {
+    call_.answer(responseOf(200, route_.response(message)));
+  }
+  bool send(std::string_view message) override {
+    chunks_.write(responseOf(200, {{"result", route_.response(message)}}).body);
+    return true;
+  }
+  void end(grpc::Status status) override {
+    if (chunks_.hasBegun() && !std::exchange(hasEnded_, true)) {
+      const Json why = {
+          {"grpc_code", status.code}, {"code", status.code}, {"message", status.message}};
+      if (status.code != Code::Ok) chunks_.write(responseOf(200, {{"error", why}}).body);
+      chunks_.end();
+    }
+    call_.answer(refusalOf(status));
+  }
+  bool hasRoom() override { return chunks_.flush(); }
+  bool isOver() const override { return chunks_.isOver(); }
+  bool postpone() override { return false; }
+
+ private:
+  const Route& route_;
+  mutable Chunks chunks_;
+  kv::Call call_;
+  const grpc::Request request_;
+  bool hasEnded_ = false;
+};
+
+#endif
 // No more than a transaction can have, and no deeper. An object of the library is a list,
 // so many names in one would take long, too.
 Json parsed(const std::string& body) {
@@ -157,6 +253,11 @@ void passOn(kv::Call call, const grpc::Handle& handle) {
   auto asked = translate(call.request());
   if (const auto* status = std::get_if<grpc::Status>(&asked))
     return call.answer(refusalOf(*status));
+#if STAGE >= LEASE
+  if (auto& request = std::get<grpc::Request>(asked); staysOpen(request.method)) {
+    return handle(std::make_unique<JsonStream>(std::move(call), std::move(request)));
+  }
+#endif
   handle(std::make_unique<JsonCall>(std::move(call),
                                     std::get<grpc::Request>(std::move(asked))));
 }

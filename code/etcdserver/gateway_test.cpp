@@ -42,7 +42,7 @@ TEST(Gateway, PutsReadsAndRefusesInJson) {
             R"(400 {"error":"etcdserver: key is not provided","code":3,)"
             R"("message":"etcdserver: key is not provided"})"
             "\n");
-  EXPECT_TRUE(post("/v3/lease/grant", "{}").starts_with("501 "));
+  EXPECT_TRUE(post("/v3/auth/enable", "{}").starts_with("501 "));
   // Under a sanitizer, so much JSON would take longer than a request may.
   const std::size_t most = 1'570'000;
   const auto largest = toBase64(std::string(std::min(most, base::rounds(most)), 'x'));

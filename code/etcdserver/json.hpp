@@ -86,8 +86,14 @@ bool fromJson(const Json& json, T& value, std::string& wrong) {
   if constexpr (pb::Number<T>) {
     return numberFromJson(json, value);
   } else if constexpr (pb::Bytes<T>) {
+#if STAGE >= LEASE
+    if (!json.is_string()) return false;
+    const auto text = json.get<std::string>();
+    const auto bytes = std::same_as<T, pb::Text> ? text : fromBase64(text);
+#else
     const auto bytes =
         json.is_string() ? fromBase64(json.get<std::string>()) : std::nullopt;
+#endif
     value = bytes.value_or("");
     return bytes.has_value();
   } else if constexpr (pb::Repeated<T>) {

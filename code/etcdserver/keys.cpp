@@ -8,6 +8,9 @@
 #include "apply/range.hpp"
 #include "apply/txn.hpp"
 #include "etcdserver/checks.hpp"
+#if STAGE >= LEASE
+#include "etcdserver/leases.hpp"
+#endif
 #include "etcdserver/methods.hpp"
 #include "server/propose.hpp"
 
@@ -134,6 +137,9 @@ std::vector<Keys::Proposed> Keys::admit(const csp::Context& ctx, std::vector<Job
       continue;
     }
     const std::uint64_t id = ids_.next();
+#if STAGE >= LEASE
+    complete(*request, id, service_.flags);
+#endif
     proposed.push_back({std::move(job.call), id, service_.backend.applied.add(id)});
     entries.push_back({.data = entryOf(id, *std::move(request))});
   }

@@ -34,6 +34,9 @@ struct Running {
   kv::Flags flags;
   backend::Backend backend;
   std::unique_ptr<server::Server> server;
+#if STAGE >= LEASE
+  std::optional<Primary> primary;
+#endif
   std::unique_ptr<rafthttp::Listener> peers;
   std::optional<Ports> ports;
 };
@@ -87,11 +90,22 @@ class Etcds {
     its.server = *server::Server::start(disk, options, its.backend);
     auto peers = rafthttp::newServer({});
     its.server->handle(*peers);
+#if STAGE >= LEASE
+    its.flags.electionTimeout = static_cast<unsigned>(patience_.count());
+    its.primary.emplace(Service{its.flags, *its.server, its.backend}, *peers);
+    its.peers = *rafthttp::Listener::open(options.peer.urls.front(), std::move(peers));
+    its.ports.emplace(Service{its.flags, *its.server, its.backend, &*its.primary},
+                      kv::newMemberApi(its.flags, *its.server));
+#else
     its.peers = *rafthttp::Listener::open(options.peer.urls.front(), std::move(peers));
     its.ports.emplace(Service{its.flags, *its.server, its.backend},
                       kv::newMemberApi(its.flags, *its.server));
+#endif
   }
   void kill(NodeId id) { up_.erase(id); }
+#if STAGE >= LEASE
+  backend::Backend& store(NodeId id) { return up_.at(id)->backend; }
+#endif
   server::Server& server(NodeId id) { return *up_.at(id)->server; }
   int port(NodeId id) { return up_.at(id)->ports->port(); }
   std::unique_ptr<grpc::Client> client(NodeId id) {

@@ -93,6 +93,13 @@ std::string Ports::metrics() const {
   gauge("etcd_debugging_mvcc_current_revision", service_.revision());
   gauge("etcd_debugging_mvcc_compact_revision",
         service_.backend.read([](auto& state) { return state.kv.compactRev(); }));
+#if STAGE >= WATCH
+  const auto [streams, watchers, unsynced] =
+      service_.backend.withWatchers([](auto& all, auto&) { return all.census(); });
+  gauge("etcd_debugging_mvcc_watch_stream_total", static_cast<std::int64_t>(streams));
+  gauge("etcd_debugging_mvcc_watcher_total", static_cast<std::int64_t>(watchers));
+  gauge("etcd_debugging_mvcc_slow_watcher_total", static_cast<std::int64_t>(unsynced));
+#endif
   if (service_.quota() > 0) gauge("etcd_server_quota_backend_bytes", service_.quota());
   return lines;
 }

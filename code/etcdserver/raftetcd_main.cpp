@@ -28,9 +28,17 @@ int main(int argc, char** argv) {
   });
   kv::Process process(argc, argv, defaults);
   server::Server& server = process.start(backend);
+#if STAGE >= LEASE
+  etcdserver::Primary primary({process.flags, server, backend}, process.peers());
+  process.listen = [&](const kv::HttpServer::Handle& others) {
+    const etcdserver::Service service{process.flags, server, backend, &primary};
+    return std::make_shared<etcdserver::Ports>(service, others);
+  };
+#else
   process.listen = [&](const kv::HttpServer::Handle& others) {
     const etcdserver::Service service{process.flags, server, backend};
     return std::make_shared<etcdserver::Ports>(service, others);
   };
+#endif
   process.run(kv::newMemberApi(process.flags, server));
 }

@@ -50,11 +50,18 @@ struct Deadline : kv::Deadline {
                       .came = first.request().came}) {}
 };
 
-/// All three outlive it.
+#if STAGE >= LEASE
+class Primary;
+
+#endif
+/// All that it names outlives it.
 struct Service {
   const kv::Flags& flags;
   server::Server& server;
   backend::Backend& backend;
+#if STAGE >= LEASE
+  Primary* primary = nullptr;  ///< knows what only the leader does
+#endif
 
   /// What all revisions may take; 0 means no limit.
   std::int64_t quota() const {
@@ -82,6 +89,18 @@ struct Service {
     response.header.raftTerm = server.term();
     call.answer(pb::marshal(response));
   }
+#if STAGE >= LEASE
+
+  /// Who answers, for messages that are pushed.
+  pb::ResponseHeader header(std::int64_t atRevision) const {
+    return {server.peer().clusterId, server.peer().id, atRevision, server.term()};
+  }
+
+  /// So long a member may be silent.
+  std::chrono::milliseconds electionTimeout() const {
+    return std::chrono::milliseconds(flags.electionTimeout);
+  }
+#endif
 };
 
 }  // namespace etcdserver

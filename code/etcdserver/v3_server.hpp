@@ -1,7 +1,7 @@
 // V3Server: etcd's API, whichever way a call has come.
 //
 // What has no row in its table is refused, and so nothing is ever proposed that members
-// could not apply: leases, watches, users, changes of the members.
+// could not apply, such as users and their permissions.
 //
 // etcd: server/etcdserver/api/v3rpc/grpc.go. Tested by etcdserver/v3_server_test.cpp.
 #pragma once
@@ -10,8 +10,17 @@
 #include <map>
 #include <string>
 
+#if STAGE >= WATCH
+#include "etcdserver/concurrency.hpp"
+#endif
 #include "etcdserver/hashes.hpp"
 #include "etcdserver/keys.hpp"
+#if STAGE >= LEASE
+#include "etcdserver/leases.hpp"
+#endif
+#if STAGE >= WATCH
+#include "etcdserver/watches.hpp"
+#endif
 
 namespace etcdserver {
 
@@ -29,7 +38,18 @@ class V3Server {
   const Service service_;
   Keys keys_;
   Hashes hashes_;
+#if STAGE >= LEASE
+  KeepAlives keepAlives_{service_};
+#endif
+#if STAGE >= WATCH
+  Watches watches_{service_};
+#endif
   std::map<std::string, grpc::Handle> methods_;
+#if STAGE >= WATCH
+  // It calls all the others, so it goes first.
+  Concurrency concurrency_{service_, [this](auto call) { take(std::move(call)); }};
+  const grpc::Handle inLine_ = [this](auto call) { concurrency_.take(std::move(call)); };
+#endif
 };
 
 }  // namespace etcdserver

@@ -15,6 +15,9 @@
 #include <limits>
 #include <string>
 #include <string_view>
+#if STAGE >= WATCH
+#include <vector>
+#endif
 
 #include "base/result.hpp"
 #include "etcdserverpb/error.hpp"
@@ -65,6 +68,21 @@ class Encoder {
     }
   }
 
+#if STAGE >= WATCH
+  // Numbers are packed: one field has them all.
+  template <Number T>
+  void field(std::uint32_t number, const std::vector<T>& all) {
+    if (all.empty()) return;
+    const std::size_t begin = open(number);
+    for (const T each : all) {
+      auto rest = static_cast<std::uint64_t>(each);
+      for (; rest >= 0x80U; rest >>= 7U) out_ += static_cast<char>(rest | 0x80U);
+      out_ += static_cast<char>(rest);
+    }
+    close(begin);
+  }
+
+#endif
   template <class T>
   void element(std::uint32_t number, const T& value) {
     const std::size_t begin = open(number);
@@ -127,6 +145,17 @@ class Decoder {
     }
   }
 
+#if STAGE >= WATCH
+  // Packed, or one by one as older programs write them.
+  template <Number T>
+  void field(raftpb::Reader& in, raftpb::WireType type, std::vector<T>& all) {
+    if (type != raftpb::WireType::Bytes) return field(in, type, all.emplace_back());
+    raftpb::Reader packed(in.bytes());
+    while (packed.more()) all.push_back(static_cast<T>(packed.varint()));
+    if (packed.error()) in.fail(packed.error());
+  }
+
+#endif
   Rules rules_;
   int depth_ = 0;
 };

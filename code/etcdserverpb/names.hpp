@@ -10,6 +10,9 @@
 
 #include "etcdserverpb/alarm.hpp"
 #include "etcdserverpb/txn.hpp"
+#if STAGE >= WATCH
+#include "etcdserverpb/watch.hpp"
+#endif
 
 namespace etcdserverpb {
 
@@ -32,6 +35,20 @@ std::vector<std::string_view> namesOf() {
   }
 }
 
+#if STAGE >= WATCH
+/// Of changes.
+template <>
+inline std::vector<std::string_view> namesOf<EventType>() {
+  return {"PUT", "DELETE"};
+}
+
+/// Of filters.
+template <>
+inline std::vector<std::string_view> namesOf<FilterType>() {
+  return {"NOPUT", "NODELETE"};
+}
+
+#endif
 /// Of one; its number, if it has no name.
 template <class Enum>
 std::string nameOf(Enum value) {

@@ -29,6 +29,10 @@ struct Limits {
   std::size_t all = 256U << 20U;     ///< of all; then whoever has most, and stalls, goes
   std::chrono::milliseconds stall{1000};       ///< so long without reading is stalling
   std::chrono::milliseconds patience{60'000};  ///< so long, and it goes in any case
+#if STAGE >= LEASE
+  std::size_t unheard = 16U << 20U;  ///< of one stream: what it has sent, and nobody took
+  std::size_t pushed = 256U << 10U;  ///< of one stream: then it has no room
+#endif
 };
 
 /// Of a server.

@@ -8,6 +8,9 @@
 
 #include <functional>
 #include <memory>
+#if STAGE >= LEASE
+#include <optional>
+#endif
 #include <string>
 #include <string_view>
 
@@ -44,6 +47,19 @@ class Call {
   /// If the client has not read what it was told before, the call ends here, and comes
   /// again when it has. Only for calls that have changed nothing.
   virtual bool postpone() = 0;
+#if STAGE >= LEASE
+
+  /// The client's next message after the first, if one has come.
+  virtual std::optional<std::string> receive() { return std::nullopt; }
+  virtual bool hasSaidAll() const { return true; }  ///< and none will
+
+  /// One message of many, without waiting. Ask hasRoom() before you make it.
+  virtual void push(std::string_view message) { send(message); }
+  virtual bool hasRoom() { return true; }  ///< has the client read most of them?
+
+  /// This is called, on the server's thread, when there is a message or room again.
+  virtual void wakeWith(const std::function<void()>& /*wake*/) {}
+#endif
 };
 
 using CallPtr = std::unique_ptr<Call>;  ///< whoever has it has to answer

@@ -22,7 +22,13 @@ struct Client::Callbacks {
                       void* self) {
     std::string& unsent = of(self, id).unsent;
     const std::size_t size = unsent.copy(reinterpret_cast<char*>(buffer), room);
+#if STAGE >= LEASE
+    const bool goesOn = of(self, id).goesOn;
+    if (goesOn && size == 0) return NGHTTP2_ERR_DEFERRED;
+    if (unsent.erase(0, size).empty() && !goesOn) *flags |= NGHTTP2_DATA_FLAG_EOF;
+#else
     if (unsent.erase(0, size).empty()) *flags |= NGHTTP2_DATA_FLAG_EOF;
+#endif
     return static_cast<ssize_t>(size);
   }
   static int onHeader(nghttp2_session*, const nghttp2_frame* frame, Bytes name,
@@ -43,6 +49,10 @@ struct Client::Callbacks {
       stream.reply.messages.push_back(stream.came.substr(kPrefix, prefix->length));
       stream.came.erase(0, kPrefix + prefix->length);
     }
+#if STAGE >= LEASE
+    if (!stream.heard) return 0;
+    for (const auto& each : std::exchange(stream.reply.messages, {})) stream.heard(each);
+#endif
     return 0;
   }
   static int onClose(nghttp2_session*, std::int32_t id, std::uint32_t, void* self) {
@@ -126,4 +136,34 @@ Reply Client::call(const std::string& method, std::string_view message,
   return *reply;
 }
 
+#if STAGE >= LEASE
+std::int32_t Client::begin(const std::string& method, std::string_view message,
+                           Heard heard, Replied replied, const Headers& headers) {
+  ask(method, message, std::move(replied), headers);
+  auto& [id, stream] = *streams_.rbegin();
+  stream.heard = std::move(heard);
+  stream.goesOn = true;
+  return id;
+}
+
+void Client::say(std::int32_t stream, std::string_view message) {
+  if (!streams_.contains(stream)) return;
+  streams_[stream].unsent += framed(message);
+  nghttp2_session_resume_data(http2_.get(), stream);
+}
+
+void Client::finish(std::int32_t stream) {
+  if (!streams_.contains(stream)) return;
+  streams_[stream].goesOn = false;
+  nghttp2_session_resume_data(http2_.get(), stream);
+}
+
+bool Client::work(int milliseconds) {
+  if (!write()) return false;
+  pollfd one = waited();
+  ::poll(&one, 1, milliseconds);
+  return read();
+}
+
+#endif
 }  // namespace grpc

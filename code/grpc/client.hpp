@@ -48,12 +48,27 @@ class Client {
   Reply call(const std::string& method, std::string_view message,
              const Headers& headers = {});
 
+#if STAGE >= LEASE
+  using Heard = std::function<void(std::string_view)>;  ///< gets each message at once
+
+  /// Begins a call in which we go on talking, and returns its stream.
+  std::int32_t begin(const std::string& method, std::string_view message, Heard heard,
+                     Replied replied, const Headers& headers = {});
+  void say(std::int32_t stream, std::string_view message);  ///< one more
+  void finish(std::int32_t stream);                         ///< that was all
+  bool work(int milliseconds);  ///< writes, waits so long at most, and reads
+
+#endif
  private:
   struct Stream {
     std::string unsent;
     Replied replied;
     std::string came = {};
     Reply reply = {};
+#if STAGE >= LEASE
+    Heard heard = {};
+    bool goesOn = false;
+#endif
   };
   struct Callbacks;
   explicit Client(int fd);

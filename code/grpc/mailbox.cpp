@@ -47,6 +47,19 @@ class StreamCall final : public Call {
     return true;
   }
 
+#if STAGE >= LEASE
+  std::optional<std::string> receive() override { return exchange_->duplex.take(); }
+  bool hasSaidAll() const override { return exchange_->duplex.hasSaidAll(); }
+  bool hasRoom() override { return exchange_->duplex.hasRoom(); }
+  void wakeWith(const std::function<void()>& wake) override {
+    exchange_->duplex.wakeWith(wake);
+  }
+  void push(std::string_view message) override {
+    exchange_->duplex.pushed(kPrefix + message.size());
+    post(framed(message), std::nullopt);
+  }
+
+#endif
  private:
   Account& account() const { return *exchange_->charge.account(); }
 

@@ -15,6 +15,9 @@
 
 #include "grpc/account.hpp"
 #include "grpc/call.hpp"
+#if STAGE >= LEASE
+#include "grpc/duplex.hpp"
+#endif
 #include "grpc/socket.hpp"
 
 namespace grpc {
@@ -25,6 +28,9 @@ struct Exchange {
   Charge charge;  ///< for the request
   Request request = {};
   csp::Atomic<bool> isOver = false;  ///< the stream has ended
+#if STAGE >= LEASE
+  Duplex duplex{charge.account()};  ///< for all that comes, and what is pushed
+#endif
 };
 
 /// From a call to its stream.

@@ -133,6 +133,24 @@ bool Session::takeHeader(Stream& stream, std::string_view name, std::string_view
   return stream.headerBytes <= limits_.headers;
 }
 
+#if STAGE >= LEASE
+// The first message makes the call. Whoever gets that takes the others, or leaves them.
+void Session::takeData(Stream& stream, std::string_view bytes) {
+  if (stream.status) return;
+  if (account_->totals->isFull()) return end(stream, {Code::ResourceExhausted, kTooMany});
+  Exchange& exchange = *stream.exchange;
+  if (const auto refusal = exchange.duplex.add(bytes)) return end(stream, *refusal);
+  std::optional<std::string> first =
+      stream.isWhole ? std::nullopt : exchange.duplex.take();
+  if (!first) return;
+  exchange.charge.add(first->size());
+  exchange.request.message = *std::move(first);
+  exchange.request.came = csp::Clock::now();
+  stream.isWhole = true;
+  waiting_.push_back(stream.exchange);
+}
+
+#else
 // A length is refused when it is announced, and counted as it comes: to announce two
 // megabytes costs a client five bytes.
 void Session::takeData(Stream& stream, std::string_view bytes) {
@@ -158,6 +176,7 @@ void Session::takeData(Stream& stream, std::string_view bytes) {
   waiting_.push_back(stream.exchange);
 }
 
+#endif
 // A stream that is reset makes room for the next at once, but its work goes on: so the
 // limit on streams is none for whoever resets them all (CVE-2023-44487).
 bool Session::takeFrame(const nghttp2_frame& frame) {
@@ -166,6 +185,9 @@ bool Session::takeFrame(const nghttp2_frame& frame) {
       frame.hd.type == NGHTTP2_HEADERS || frame.hd.type == NGHTTP2_DATA;
   Stream* stream = find(frame.hd.stream_id);
   if (!isOfRequest || stream == nullptr) return true;
+#if STAGE >= LEASE
+  if ((frame.hd.flags & NGHTTP2_FLAG_END_STREAM) != 0) stream->exchange->duplex.close();
+#endif
   if (!stream->isGrpc) {
     end(*stream, {Code::InvalidArgument, "what is not gRPC is answered by HTTP/1.1"});
   } else if (account_->totals->isFull() && !stream->isWhole) {

@@ -84,6 +84,9 @@ ssize_t Session::fill(Stream& stream, char* buffer, std::size_t room,
     stream.sent = 0;
   }
   answered_ += filled;
+#if STAGE >= LEASE
+  stream.exchange->duplex.sent(filled);
+#endif
   if (stream.unsent.empty() && stream.status) {
     flags |= NGHTTP2_DATA_FLAG_EOF | NGHTTP2_DATA_FLAG_NO_END_STREAM;
     const Trailers trailers(*stream.status);

@@ -4,6 +4,10 @@
 #include <algorithm>
 #include <array>
 #include <cctype>
+#if STAGE >= WATCH
+#include <charconv>
+#include <map>
+#endif
 #include <nlohmann/json.hpp>
 #include <sstream>
 
@@ -102,4 +106,25 @@ std::string whyNoUrls(const std::string& list) {
   return {};
 }
 
+#if STAGE >= WATCH
+std::optional<std::int64_t> millisIn(std::string_view text) {
+  constexpr double kYear = 365 * 24 * 3.6e6;
+  const std::map<std::string_view, double> units = {
+      {"h", 3.6e6}, {"m", 6e4}, {"s", 1e3}, {"ms", 1}, {"us", 1e-3}, {"ns", 1e-6}};
+  if (text.empty()) return std::nullopt;
+  double millis = 0;
+  for (std::string_view rest = text == "0" ? "" : text; !rest.empty();) {
+    double count = 0;
+    const auto [end, error] = std::from_chars(rest.data(), rest.data() + rest.size(),
+                                              count, std::chars_format::fixed);
+    rest.remove_prefix(static_cast<std::size_t>(end - rest.data()));
+    const auto unit = units.find(rest.substr(0, rest.find_first_of(".0123456789")));
+    if (error != std::errc() || !(count >= 0) || unit == units.end()) return std::nullopt;
+    rest.remove_prefix(unit->first.size());
+    millis += count * unit->second;
+  }
+  return static_cast<std::int64_t>(std::min(millis, kYear));
+}
+
+#endif
 }  // namespace kv

@@ -6,6 +6,10 @@
 // etcd: pkg/flags/flag.go and server/etcdmain/help.go. Tested by kv/flags_test.cpp.
 #pragma once
 
+#if STAGE >= WATCH
+#include <cstdint>
+#include <optional>
+#endif
 #include <string>
 #include <string_view>
 #include <vector>
@@ -30,4 +34,9 @@ std::string withoutBlanks(const std::string& list);
 /// What is wrong with such a list, or nothing.
 std::string whyNoUrls(const std::string& list);
 
+#if STAGE >= WATCH
+/// A time as Go writes it, such as "1m30s" or "0.5s", in milliseconds; or nothing.
+std::optional<std::int64_t> millisIn(std::string_view text);
+
+#endif
 }  // namespace kv

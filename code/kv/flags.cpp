@@ -122,6 +122,38 @@ void addLog(CLI::App& app, Others& others) {
   app.add_flag("--pre-vote", others.preVote)->group("");
 }
 
+#if STAGE >= WATCH
+void addWatch(CLI::App& app, Flags& flags) {
+  const auto take = [&flags](const std::string& text) {
+    const auto millis = millisIn(text);
+    if (!millis) {
+      throw CLI::ValidationError("--watch-progress-notify-interval",
+                                 "write a time with its unit, such as 5s or 1m30s");
+    }
+    if (*millis > 0)
+      flags.watchProgressNotifyInterval = std::max<std::int64_t>(*millis, 100);
+  };
+  app.add_option_function<std::string>(
+      "--watch-progress-notify-interval,--experimental-watch-progress-notify-interval",
+      take, "How often quiet watchers are told the revision, if they ask for that [10m]");
+  app.add_option("--snapshot-catchup-entries", flags.limits.catchUpEntries,
+                 "So many entries stay behind a snapshot, for slow followers")
+      ->check(CLI::Range(1, 1'000'000'000))
+      ->capture_default_str();
+}
+
+#endif
+void addOthers(CLI::App& app, Flags& flags, Others& others) {
+  addAddresses(app, flags);
+  addCluster(app, flags);
+  addNumbers(app, flags);
+#if STAGE >= WATCH
+  if (flags.servesEtcd()) addWatch(app, flags);
+#endif
+  addSecurity(app, flags, others);
+  addLog(app, others);
+}
+
 raft::Level levelOf(const std::string& name) {
   if (name == "debug") return raft::Level::Debug;
   if (name == "info") return raft::Level::Info;
@@ -247,11 +279,7 @@ Flags parseFlags(int argc, char** argv, Flags flags) {
       ->capture_default_str();
   app.add_option("--data-dir", flags.dataDir,
                  "Where everything is kept [NAME." + program + "]");
-  addAddresses(app, flags);
-  addCluster(app, flags);
-  addNumbers(app, flags);
-  addSecurity(app, flags, others);
-  addLog(app, others);
+  addOthers(app, flags, others);
   for (CLI::Option* option : app.get_options()) {
     const std::string& name = option->get_lnames().front();
     if (name != "help") option->envname(environmentName(name));

@@ -47,6 +47,10 @@ struct Flags {
 
   bool servesEtcd() const { return data == "+raftetcd"; }  ///< is it that program?
 #endif
+#if STAGE >= WATCH
+
+  std::int64_t watchProgressNotifyInterval = 600'000;  ///< milliseconds
+#endif
 };
 
 /// Reads them; what is not said stays as it is. After a mistake, or --help, it says what

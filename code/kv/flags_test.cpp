@@ -160,5 +160,21 @@ TEST(FlagsDeathTest, SayWhatIsWrongWithThem) {
   EXPECT_EXIT(parse({"--initial-cluster-state", "old"}), fails, "existing");
 }
 
+#if STAGE >= WATCH
+TEST(Flags, TakeTimesAsGoWritesThem) {
+  const auto intervalOf = [](const char* time) {
+    return parse({"--watch-progress-notify-interval", time}, {.data = "+raftetcd"})
+        .watchProgressNotifyInterval;
+  };
+  EXPECT_EQ(intervalOf("1m30s"), 90'000);
+  EXPECT_EQ(intervalOf("0.5s"), 500);
+  EXPECT_EQ(intervalOf("1ms"), 100);
+  EXPECT_EQ(intervalOf("0"), 600'000);
+  for (const char* none : {"", "5", "s", "-5s", "5 s", "1m30", "nans", "5d"}) {
+    EXPECT_EQ(millisIn(none), std::nullopt) << none;
+  }
+}
+
+#endif
 }  // namespace
 }  // namespace kv

@@ -175,6 +175,13 @@ std::size_t Call::size() const {
   return request().path.size() + request().body.size();
 }
 
+#if STAGE >= LEASE
+int Call::socket() const {
+  return MHD_get_connection_info(exchange_->connection, MHD_CONNECTION_INFO_CONNECTION_FD)
+      ->connect_fd;
+}
+
+#endif
 void Call::answer(HttpResponse response) {
   Exchange* exchange = std::exchange(exchange_, nullptr);
   if (exchange == nullptr) return;

@@ -56,6 +56,9 @@ class Call {
 
   HttpRequest& request() const;  ///< until it is answered
   std::size_t size() const;      ///< of its path and its body
+#if STAGE >= LEASE
+  int socket() const;  ///< which the library leaves alone until it is answered
+#endif
 
   /// The first answer counts.
   void answer(HttpResponse response);

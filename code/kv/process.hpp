@@ -43,6 +43,9 @@ class Process {
 #endif
 
   fs::Directory& directory() const { return *directory_; }  ///< nobody else has it
+#if STAGE >= LEASE
+  httplib::Server& peers() const { return *peers_; }  ///< between start() and run()
+#endif
 
  private:
   const csp::RecvChannel<csp::Unit> signal_;

@@ -6,6 +6,9 @@
 #include <string>
 
 #include "base/check.hpp"
+#if STAGE >= WATCH
+#include "kv/etcd_flags.hpp"
+#endif
 #include "kv/store.hpp"
 #include "rafthttp/http.hpp"
 #include "rafthttp/ids.hpp"
@@ -19,6 +22,9 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   (void)rafthttp::versionOf(text);
   (void)rafthttp::addressOf(text);
   (void)server::membersInStore(text);
+#if STAGE >= WATCH
+  RAFT_CHECK(kv::millisIn(text).value_or(0) >= 0, "no time runs backwards");
+#endif
   if (const auto members = server::initialCluster(text, "token")) {
     RAFT_CHECK(server::membersIn(server::toJson(*members)), "what we say, we read");
   }

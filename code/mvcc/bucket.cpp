@@ -38,6 +38,20 @@ const KeyValue& Bucket::at(BucketKey key) const {
   return found->second;
 }
 
+#if STAGE >= WATCH
+Bucket::Iterator Bucket::from(std::int64_t revision) const {
+  const auto isOlder = [&](const Record& each) {
+    return each.first.revision.main < revision;
+  };
+  const auto full =
+      std::partition_point(full_.begin(), full_.end(),
+                           [&](const auto& each) { return isOlder(each->back()); });
+  const auto at = static_cast<std::size_t>(full - full_.begin());
+  const auto found = std::partition_point(chunk(at).begin(), chunk(at).end(), isOlder);
+  return {this, at, static_cast<std::size_t>(found - chunk(at).begin())};
+}
+
+#endif
 void Bucket::erase(std::vector<BucketKey> gone) {
   std::sort(gone.begin(), gone.end());
   for (std::shared_ptr<const Chunk>& each : full_) {

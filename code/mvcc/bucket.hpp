@@ -43,6 +43,9 @@ class Bucket {
   };
   Iterator begin() const { return {this, 0, 0}; }                        ///< the oldest
   Iterator end() const { return {this, full_.size(), newest_.size()}; }  ///< behind all
+#if STAGE >= WATCH
+  Iterator from(std::int64_t revision) const;  ///< the oldest of it, or of a later one
+#endif
 
   void emplace(BucketKey at, KeyValue kv);  ///< newer than all others
   const KeyValue& at(BucketKey key) const;  ///< it has to be there

@@ -4,6 +4,9 @@
 #include <memory>
 #include <tuple>
 #include <utility>
+#if STAGE >= LEASE
+#include "raft/propose_in_term.hpp"
+#endif
 
 namespace node {
 
@@ -43,7 +46,11 @@ void Loop::changeLeader() {
 
 void Loop::propose(Proposal p) {
   p.message.from = rawNode_.id();
+#if STAGE >= LEASE
+  const Error verdict = raft::proposeInTerm(rawNode_, std::move(p.message));
+#else
   const Error verdict = rawNode_.step(std::move(p.message));
+#endif
   if (p.result) p.result.send(verdict);  // there is room for one, so this never blocks
 }
 

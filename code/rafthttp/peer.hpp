@@ -31,6 +31,9 @@ class Peer {
 
   const std::vector<std::string>& urls() const { return urls_; }  ///< where it is
   bool isActive() const { return status_.isActive(); }            ///< do we hear it?
+#if STAGE >= LEASE
+  const PeerStatus& status() const { return status_; }  ///< and since when
+#endif
 
   /// Does it listen to both streams?
   bool hasStreams() const { return msgAppV2Writer_.messages() && writer_.messages(); }

@@ -18,6 +18,9 @@ void PeerStatus::activate() {
   reasons_.clear();
   unknown_ = 0;
   if (std::exchange(isActive_, true)) return;
+#if STAGE >= LEASE
+  since_ = csp::Clock::now();
+#endif
   logger_(raft::Level::Info, base::text("peer ", raft::hex(peer_), " became active"));
 }
 
@@ -38,4 +41,11 @@ bool PeerStatus::isActive() const {
   return isActive_;
 }
 
+#if STAGE >= LEASE
+bool PeerStatus::isActiveSince(csp::Clock::time_point then) const {
+  const std::lock_guard lock(lock_);
+  return isActive_ && since_ <= then;
+}
+
+#endif
 }  // namespace rafthttp

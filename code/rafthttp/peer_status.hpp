@@ -24,12 +24,18 @@ class PeerStatus {
   void activate();                ///< it has answered
   void deactivate(Error reason);  ///< it has not, or no longer
   bool isActive() const;          ///< did it answer, last time?
+#if STAGE >= LEASE
+  bool isActiveSince(csp::Clock::time_point then) const;  ///< and each time since then?
+#endif
 
  private:
   const raft::Logger& logger_;
   const raft::NodeId peer_;
   mutable csp::Mutex lock_;
   bool isActive_ = false;
+#if STAGE >= LEASE
+  csp::Clock::time_point since_ = {};
+#endif
   std::set<Error> reasons_;  // why not, since it was heard
   int unknown_ = 0;          // so often it did not know us
 };

@@ -129,6 +129,9 @@ void Server::connect() {
   for (const MemberInfo& each : cluster_.members()) {
     const bool isPeer = each.id != options_.peer.id && !each.peerUrls.empty();
     if (isPeer) transport_.addPeer(each.id, each.peerUrls);
+#if STAGE >= LEASE
+    if (each.id == options_.peer.id) isLearner_ = each.isLearner;
+#endif
   }
   for (const raft::NodeId id : cluster_.removed()) transport_.removePeer(id);
 }

@@ -81,6 +81,20 @@ class Server final : public rafthttp::Raft {
   raft::NodeId lead() const { return lastLead_; }  ///< likewise
 
 #endif
+#if STAGE >= LEASE
+  /// The same for what we have decided as the leader of this term. If that is over, the
+  /// node ignores it, and does not pass it on to whoever leads now.
+  Error proposeInTerm(const csp::Context& ctx, raft::Term term, raftpb::Entries entries);
+
+  /// Hands over to this member, and waits until it leads.
+  Error moveLeader(const csp::Context& ctx, raft::NodeId transferee);
+
+  /// Has this member answered all the time since then?
+  bool isActiveSince(raft::NodeId id, csp::TimePoint then) const;
+
+  bool isLearner() const { return isLearner_; }  ///< are we one? Costs nothing
+
+#endif
   /// Closed when an entry of the next leader is applied. What was proposed before this
   /// call, and is not applied by then, is lost, unless a message still brings it, or a
   /// leader's snapshot has.
@@ -200,6 +214,9 @@ class Server final : public rafthttp::Raft {
   csp::Atomic<raft::Term> lastTerm_ = 0;
   csp::Atomic<raft::NodeId> lastLead_ = raft::kNone;
   Confirmer confirmer_{options_.peer.id, [this](const auto& m) { transport_.send(m); }};
+#endif
+#if STAGE >= LEASE
+  csp::Atomic<bool> isLearner_ = false;
 #endif
   std::unique_ptr<node::Node> node_;
   rafthttp::Transport transport_;

@@ -103,7 +103,8 @@ class Servers : public testing::Test {
         .heartbeatInterval = std::chrono::milliseconds(10),
         .electionTimeout = electionTimeout_,
         .readIndexRetry = readIndexRetry_,
-        .limits = {.snapshotCount = snapshotCount_, .catchUpEntries = 5, .segmentSize = 8192}};
+        .limits = {
+            .snapshotCount = snapshotCount_, .catchUpEntries = 5, .segmentSize = 8192}};
     auto server = Server::start(disks_[id], std::move(options), running->lines);
     ASSERT_TRUE(server) << server.error().message();
     running->server = *std::move(server);

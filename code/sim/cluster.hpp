@@ -16,6 +16,9 @@
 #include <cstdint>
 #include <deque>
 #include <functional>
+#if STAGE >= LEASE
+#include <map>
+#endif
 #include <memory>
 #include <optional>
 #include <span>
@@ -214,6 +217,21 @@ class Cluster {
   bool mayRemove(NodeId leader) const;
   bool changeMembers(NodeId id, const Change& change);
 #endif
+#if STAGE >= LEASE
+  void serveEtcdsClients(NodeId id);
+  void makeRound(NodeId id);
+  void goOnWithRound(NodeId id);
+  void beginRound(NodeId id);
+  void decideRound(NodeId id);
+  std::function<bool()> proposeInTerm(NodeId id, Term term,
+                                      const std::vector<etcdserverpb::Request>& requests);
+  void endRound(NodeId id);
+  void judgeLeases(NodeId id);
+#endif
+#if STAGE >= WATCH
+  void follow(NodeId id);
+  void hear(NodeId id, const etcdserverpb::WatchResponse& response);
+#endif
   template <class... Parts>
   void say(const Parts&... parts) {  // composed only if somebody writes it down
     if (scribe_ != nullptr) scribe_->say(base::text(parts...));
@@ -231,6 +249,17 @@ class Cluster {
   NodeId oldCopy_ = 0;  // who came back from one
   bool beganAlone_ = false;
   std::unordered_map<Index, std::uint64_t> states_;  // hashes, by the last entry
+#endif
+#if STAGE >= LEASE
+  struct Promise {
+    lease::Millis until = 0;
+    Index from = 0;  // whoever has applied this has the lease
+  };
+  std::map<lease::Id, Promise> promises_;
+#endif
+#if STAGE >= WATCH
+  std::map<NodeId, std::int64_t> seen_;  // by the watcher at each member, a revision
+  std::map<std::int64_t, std::string> heard_;  // by any of them, of each revision
 #endif
   Judge judge_;
   Sights sights_;

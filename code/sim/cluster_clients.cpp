@@ -111,6 +111,9 @@ bool Cluster::tickProcess(NodeId id) {
   own.raw->tick();
   if (led && !leads(id)) sights_.saw(Sight::LeaderSteppedDown);
   if (++memory.sinceQuestion == kRetry) askRaft(id, memory.reads.askAgain());
+#if STAGE >= LEASE
+  if (memory.store.etcds() != nullptr) serveEtcdsClients(id);
+#endif
   if (memory.member->isRemoved() && ++memory.sinceRemoval > kFarewell) {
     endTale("Node ", id, " was removed, and ends.");
     endProcess(id);

@@ -117,6 +117,9 @@ std::optional<bool> Cluster::askProcess(const Op& op) {
     case What::Ready:
       if (!raw(id).hasReady()) return false;
       readyOfProcess(id);
+#if STAGE >= LEASE
+      goOnWithRound(id);
+#endif
       break;
     case What::ApplyWork:
       if (!node(id).process->writeAside()) return false;

@@ -56,6 +56,27 @@ class Members : public testing::Test {
   Cluster cluster_{{.nodes = 4, .voters = 3, .members = kSmall}};
 };
 
+#if STAGE >= WATCH
+// With an even number of voters the store is etcd's. The leader's clock alone ticks.
+TEST(Etcds, RenewAndEndLeasesWhileAWatcherFollows) {
+  Cluster cluster({.nodes = 2, .voters = 2, .members = kSmall});
+  cluster.carryOut({What::Campaign, 1});
+  for (int round = 0; round < 400; ++round) {
+    for (const What what : {What::Deliver, What::Ready}) {
+      while (cluster.carryOut({what, 1}) || cluster.carryOut({what, 2})) {
+      }
+    }
+    if (cluster.leads(1) && round % 4 == 0) cluster.carryOut({What::Tick, 1});
+  }
+  EXPECT_EQ(cluster.judge().complaint(), "");
+  using enum sim::Sight;
+  for (const sim::Sight sight : {LeaseRenewed, LeaseRanOut, WatcherBehind}) {
+    const auto place = static_cast<std::size_t>(sight);
+    EXPECT_GT(cluster.sights().count(place), 0U) << sim::kNames[place];
+  }
+}
+
+#endif
 TEST_F(Members, AgreeAndAnswer) {
   put(12);
   cluster_.carryOut({What::Read, 3});

@@ -56,6 +56,17 @@ enum class Sight : std::uint8_t {
   RemovedCameBack,
   StartCutOff,
 #endif
+#if STAGE >= LEASE
+  LeaseRenewed,
+  LeaseRanOut,
+  LeaseCheckpointed,
+  RoundOfOldTerm,
+#endif
+#if STAGE >= WATCH
+  WatcherBehind,
+  WatcherCompacted,
+  WatcherMoved,
+#endif
   Count,
 };
 
@@ -103,6 +114,17 @@ constexpr std::array<std::string_view, static_cast<std::size_t>(Sight::Count)> k
     "the members refused a change",
     "a removed member came back from an old copy",
     "the power failed while a member started",
+#endif
+#if STAGE >= LEASE
+    "a lease was kept alive",
+    "a lease ran out",
+    "a lease got a checkpoint",
+    "a leader's round outlived its term",
+#endif
+#if STAGE >= WATCH
+    "a watcher fell behind",
+    "a watcher's past was compacted",
+    "a watcher went on at another member",
 #endif
 };
 

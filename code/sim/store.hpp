@@ -8,12 +8,30 @@
 #include <functional>
 #include <optional>
 #include <string>
+#if STAGE >= LEASE
+#include <vector>
+#endif
 
 #include "backend/backend.hpp"
 #include "kv/store.hpp"
 
 namespace sim {
 
+#if STAGE >= LEASE
+/// How far the leader has come with a round of its lessor: see etcdserver/primary.hpp.
+struct LessorsRound {
+  /// In their order.
+  enum class Step : std::uint8_t { None, Asked, Confirmed, Decided, Proposed };
+
+  Step step = Step::None;  ///< the last that it has made
+  raftpb::Term term = 0;
+  lease::Round gathered = {};
+  std::vector<etcdserverpb::Request> requests = {};
+  std::function<bool()> isApplied = {};
+  unsigned ticks = 0;  ///< since that step
+};
+
+#endif
 /// Of one member.
 class Store {
  public:
@@ -34,6 +52,12 @@ class Store {
   std::optional<std::string> get(const std::string& key);  ///< as it is here
   std::optional<std::uint64_t> stateHash() const;          ///< see server::Application
 
+#if STAGE >= LEASE
+  backend::Backend* etcds() { return isEtcds_ ? &etcds_ : nullptr; }  ///< if it is that
+
+  LessorsRound round;  ///< that is under way
+
+#endif
  private:
   const bool isEtcds_;
   kv::Store ours_;

@@ -22,6 +22,8 @@ const SAY = {
   bolt: "pages",
   etcdserverpb: "requests",
   apply: "entries",
+  lease: "clocks",
+  watch: "watchers",
   backend: "the database",
   grpc: "calls",
   etcdserver: "etcd's API",

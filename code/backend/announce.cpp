@@ -1,0 +1,24 @@
+// Who has to hear of a change before the next one is made. None of them decides anything
+// about the state. Tested by etcdserver/leases_test.cpp.
+#include "backend/backend.hpp"
+#if STAGE >= WATCH
+#include "csp/select.hpp"
+#endif
+
+namespace backend {
+
+void Backend::announce(const apply::Applied& done) {
+  if (!done.outcome.refusal) lessor_.note(done.request);
+#if STAGE >= WATCH
+  notifyWatchers();
+#endif
+}
+
+#if STAGE >= WATCH
+void Backend::notifyWatchers() {
+  if (!watchable_.notify(contents_.state.kv)) return;
+  csp::select(csp::send(watched, csp::Unit(), [] {}), csp::otherwise([] {}));
+}
+
+#endif
+}  // namespace backend

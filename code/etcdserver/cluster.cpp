@@ -1,0 +1,198 @@
+// Tested by etcdserver/cluster_test.cpp.
+#include "etcdserver/cluster.hpp"
+
+#include <algorithm>
+#include <chrono>
+
+#include "etcdserver/methods.hpp"
+#include "etcdserver/primary.hpp"
+#include "etcdserverpb/cluster.hpp"
+#include "rafthttp/http.hpp"
+#include "rafthttp/ids.hpp"
+#include "server/reconfig.hpp"
+
+namespace etcdserver {
+namespace {
+
+using grpc::Code;
+using raftpb::ConfChangeType;
+using server::MemberInfo;
+using Refusal = std::optional<grpc::Status>;
+
+constexpr std::chrono::seconds kHealthInterval{5};
+
+grpc::Status refusal(const char* words, Code code = Code::FailedPrecondition) {
+  return {code, std::string("etcdserver: ") + words};
+}
+
+pb::Member memberOf(const MemberInfo& member) {
+  return {.id = member.id,
+          .name = member.name,
+          .peerUrls = {member.peerUrls.begin(), member.peerUrls.end()},
+          .clientUrls = {member.clientUrls.begin(), member.clientUrls.end()},
+          .isLearner = member.isLearner};
+}
+
+std::optional<MemberInfo> memberWith(raft::NodeId id, const server::Server& server) {
+  const std::vector<MemberInfo> all = server.members();
+  const auto found = std::ranges::find(all, id, &MemberInfo::id);
+  return found == all.end() ? std::nullopt : std::optional(*found);
+}
+
+// The request, when we know the members as well as anybody. Otherwise the call has ended.
+template <class Request>
+std::optional<Request> requestOf(const Service& service, grpc::Call& call) {
+  Result<Request> request = pb::unmarshal<Request>(call.request().message);
+  Error error = request.error();
+  if (!error) error = service.server.linearizableReadNotify(Deadline(call).ctx);
+  if (!error) return *std::move(request);
+  call.end(statusOf(error));
+  return std::nullopt;
+}
+
+// Likewise the member that it names, with the addresses that it gives.
+std::optional<MemberInfo> memberIn(const Service& service, grpc::Call& call) {
+  const auto request = requestOf<pb::MemberRequest>(service, call);
+  if (!request) return std::nullopt;
+  auto member = memberWith(request->id, service.server);
+  if (!member) call.end(refusal("member not found", Code::NotFound));
+  if (member && call.request().method == kMemberUpdate) {
+    member->peerUrls.assign(request->peerUrls.begin(), request->peerUrls.end());
+  }
+  return member;
+}
+
+// They go into JSON, and into flags.
+Refusal checkUrls(const MemberInfo& member, const server::Server& server) {
+  const auto isGood = [](const std::string& url) {
+    const auto isPlain = [](char c) { return c > ' ' && c <= '~'; };
+    return std::ranges::all_of(url, isPlain) && rafthttp::addressOf(url);
+  };
+  if (member.peerUrls.empty() || !std::ranges::all_of(member.peerUrls, isGood)) {
+    return refusal("given member URLs are invalid", Code::InvalidArgument);
+  }
+  for (const MemberInfo& other : server.members()) {
+    const auto taken = std::ranges::find_first_of(other.peerUrls, member.peerUrls);
+    if (other.id == member.id || taken == other.peerUrls.end()) continue;
+    return refusal("Peer URLs already exists");
+  }
+  return std::nullopt;
+}
+
+// A member that comes and goes must not pass for one that is there.
+Refusal checkQuorum(const Service& service, ConfChangeType type, const MemberInfo& member,
+                    csp::Duration since = kHealthInterval) {
+  if (!service.flags.strictReconfigCheck) return std::nullopt;
+  const server::Server& server = service.server;
+  const auto hasStarted = [&](raft::NodeId id) {
+    return !memberWith(id, server).value_or(MemberInfo()).clientUrls.empty();
+  };
+  const auto isThere = [&, then = csp::Clock::now() - since](raft::NodeId id) {
+    return server.isActiveSince(id, then);
+  };
+  if (!server::keepsQuorum(server.members(), type, member, hasStarted)) {
+    return refusal("re-configuration failed due to not enough started members");
+  }
+  if (server::keepsQuorum(server.members(), type, member, isThere)) return std::nullopt;
+  return refusal("unhealthy cluster", Code::Unavailable);
+}
+
+template <class Response = pb::MemberListResponse>
+void change(const Service& service, grpc::Call& call, ConfChangeType type,
+            const MemberInfo& member, Response response = {}) {
+  const Error error = service.server.changeMembers(Deadline(call).ctx, type, member);
+  if (error) return call.end(statusOf(error));
+  for (const MemberInfo& each : service.server.members()) {
+    response.members.push_back(memberOf(each));
+  }
+  service.answer(call, std::move(response));
+}
+
+}  // namespace
+
+void answerMemberAdd(const Service& service, grpc::Call& call) {
+  const auto request = requestOf<pb::MemberAddRequest>(service, call);
+  if (!request) return;
+  MemberInfo member{.peerUrls = {request->peerUrls.begin(), request->peerUrls.end()},
+                    .isLearner = request->isLearner};
+  if (const Refusal no = checkUrls(member, service.server)) return call.end(*no);
+  const auto now = std::chrono::system_clock::now().time_since_epoch();
+  auto second = std::chrono::duration_cast<std::chrono::seconds>(now).count();
+  do {  // one that has moved in this second, or was removed, has the same number
+    member.id = rafthttp::memberId(member.peerUrls, "", second++);
+  } while (service.server.isIdRemoved(member.id) ||
+           memberWith(member.id, service.server));
+  const auto asVoter = ConfChangeType::ConfChangeAddNode;  // a learner is to become one
+  if (const Refusal no = checkQuorum(service, asVoter, member)) return call.end(*no);
+  const auto type = member.isLearner ? ConfChangeType::ConfChangeAddLearnerNode : asVoter;
+  if (!service.server.allows(type, member)) {
+    return call.end(refusal("too many learner members in cluster"));
+  }
+  change(service, call, type, member, pb::MemberAddResponse{.member = memberOf(member)});
+}
+
+void answerMemberRemove(const Service& service, grpc::Call& call) {
+  const auto member = memberIn(service, call);
+  if (!member) return;
+  const auto type = ConfChangeType::ConfChangeRemoveNode;
+  if (!service.server.allows(type, *member)) {
+    return call.end(refusal("re-configuration failed due to not enough started members"));
+  }
+  const bool isDown = !service.server.isActive(member->id);  // it is no loss
+  const Refusal no = isDown ? std::nullopt : checkQuorum(service, type, *member);
+  no ? call.end(*no) : change(service, call, type, *member);
+}
+
+void answerMemberUpdate(const Service& service, grpc::Call& call) {
+  const auto member = memberIn(service, call);
+  if (!member) return;
+  if (const Refusal no = checkUrls(*member, service.server)) return call.end(*no);
+  change(service, call, ConfChangeType::ConfChangeUpdateNode, *member);
+}
+
+void answerMemberPromote(const Service& service, grpc::Call& call) {
+  const auto member = memberIn(service, call);
+  if (!member) return;
+  if (!member->isLearner) return call.end(refusal("can only promote a learner member"));
+  const auto answers = service.primary->ask(Deadline(call).ctx, {.learner = member->id});
+  if (!answers) return call.end(statusOf(answers.error()));
+  if (!answers->isLearnerReady) {
+    return call.end(
+        refusal("can only promote a learner member which is in sync with leader"));
+  }
+  const auto type = ConfChangeType::ConfChangeAddNode;
+  const Refusal no = checkQuorum(service, type, *member, {});
+  no ? call.end(*no) : change(service, call, type, *member);
+}
+
+void answerMoveLeader(const Service& service, grpc::Call& call) {
+  server::Server& server = service.server;
+  const auto request = pb::unmarshal<pb::MoveLeaderRequest>(call.request().message);
+  if (!request) return call.end(statusOf(request.error()));
+  if (server.lead() != server.peer().id) return call.end(refusal("not leader"));
+  const auto next = memberWith(request->targetId, server);
+  if (!next || next->isLearner) return call.end(refusal("bad leader transferee"));
+  const Error error = server.moveLeader(Deadline(call).ctx, next->id);
+  error ? call.end(statusOf(error)) : service.answer(call, pb::EmptyResponse());
+}
+
+void answerDowngrade(const Service& /*service*/, grpc::Call& call) {
+  call.end({Code::FailedPrecondition,
+            "raftetcd has one format, and no older one to go back to; for an older etcd, "
+            "save a snapshot and restore it there"});
+}
+
+void answerHealthCheck(const Service& /*service*/, grpc::Call& call) {
+  call.answer("\x08\x01");  // field 1, status, is SERVING
+}
+
+std::optional<grpc::Status> refusalOfLearner(const grpc::Request& request) {
+  if (request.method == kStatus || request.method == kSnapshot) return std::nullopt;
+  if (request.method == kRange) {
+    const auto range = pb::unmarshal<pb::RangeRequest>(request.message);
+    if (range && range->serializable) return std::nullopt;
+  }
+  return refusal("rpc not supported for learner");
+}
+
+}  // namespace etcdserver

@@ -1,0 +1,74 @@
+// Members come and go, in etcd's words.
+#include "etcdserver/cluster.hpp"
+
+#include <gmock/gmock.h>
+
+#include "etcdserver/talk_test.hpp"
+#include "etcdserverpb/cluster.hpp"
+
+namespace etcdserver {
+namespace {
+
+using namespace test;
+
+// Nobody is there: a port that only root could open, at an address of this machine.
+constexpr const char* kNowhere = "http://127.3.0.1:1";
+
+TEST(Cluster, TakesALearnerAndLetsItGoTwice) {
+  Etcds etcds(1);
+  const auto said = [&](const char* method, const auto& request) {
+    return etcds.status(1, method, request).message;
+  };
+  EXPECT_EQ(said(kMemberAdd, pb::MemberAddRequest{{"http://\xff:1"}}),
+            "etcdserver: given member URLs are invalid");
+  for (int round = 0; round < 2; ++round) {
+    const pb::MemberAddRequest learner{{kNowhere}, true};
+    const auto added = etcds.ask<pb::MemberAddResponse>(1, kMemberAdd, learner);
+    const pb::MemberRequest it{added.member.id, {"http://127.3.0.1:2"}};
+    EXPECT_EQ(added.members.size(), 2U);
+    EXPECT_EQ(said(kMemberAdd, learner), "etcdserver: Peer URLs already exists");
+    EXPECT_EQ(said(kMemberUpdate, it), "");
+    EXPECT_EQ(said(kMemberAdd, learner),
+              "etcdserver: too many learner members in cluster");
+    EXPECT_THAT(said(kMemberPromote, it), testing::EndsWith("in sync with leader"));
+    EXPECT_EQ(said(kMoveLeader, it), "etcdserver: bad leader transferee");
+    EXPECT_EQ(said(kMemberRemove, it), "");
+    EXPECT_EQ(said(kMemberRemove, it), "etcdserver: member not found");
+  }
+  const pb::MemberRequest last{1};
+  EXPECT_EQ(said(kMemberPromote, last), "etcdserver: can only promote a learner member");
+  EXPECT_THAT(said(kMemberRemove, last), testing::EndsWith("not enough started members"));
+  EXPECT_THAT(said(kDowngrade, last), testing::StartsWith("raftetcd has one format"));
+}
+
+TEST(Cluster, HandsOverAndKeepsItsMajority) {
+  Etcds etcds(3, {}, false, 2s);
+  const NodeId first = etcds.leader();
+  const NodeId next = first % 3 + 1;
+  const pb::MoveLeaderRequest move{next};
+  EXPECT_EQ(etcds.status(next, kMoveLeader, move).message, "etcdserver: not leader");
+  EXPECT_EQ(etcds.status(first, kMoveLeader, move), Status());
+  EXPECT_EQ(etcds.server(first).lead(), next);
+
+  etcds.kill(first);
+  ASSERT_TRUE(eventually([&] { return !etcds.server(next).isActive(first); }));
+  const Status unhealthy{Code::Unavailable, "etcdserver: unhealthy cluster"};
+  EXPECT_EQ(etcds.status(next, kMemberAdd, pb::MemberAddRequest{{kNowhere}}), unhealthy);
+  EXPECT_EQ(etcds.status(next, kMemberRemove, pb::MemberRequest{next}), unhealthy);
+  EXPECT_EQ(etcds.status(next, kMemberRemove, pb::MemberRequest{first}), Status());
+}
+
+TEST(Cluster, ALearnerAnswersOnlyWhatMayBeOld) {
+  const auto serves = [](const char* method, bool serializable) {
+    const pb::RangeRequest r{.key = "a", .serializable = serializable};
+    return !refusalOfLearner({.method = method, .message = pb::marshal(r)});
+  };
+  EXPECT_TRUE(serves(kRange, true));
+  EXPECT_TRUE(serves(kStatus, false));
+  EXPECT_FALSE(serves(kRange, false));
+  EXPECT_FALSE(serves(kPut, true));
+  EXPECT_FALSE(serves(kLeaseKeepAlive, true));
+}
+
+}  // namespace
+}  // namespace etcdserver

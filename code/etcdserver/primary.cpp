@@ -1,0 +1,121 @@
+// The leader's rounds. Tested by etcdserver/leases_test.cpp.
+#include "etcdserver/primary.hpp"
+
+#include <chrono>
+
+#include "csp/select.hpp"
+
+namespace etcdserver {
+namespace {
+
+constexpr std::chrono::milliseconds kBetweenRounds{100};
+
+lease::Millis millis() {
+  const auto since = csp::Clock::now().time_since_epoch();
+  return std::chrono::duration_cast<std::chrono::milliseconds>(since).count();
+}
+
+}  // namespace
+
+Primary::Primary(Service service, httplib::Server& peers)
+    : service_(service), thread_([this] { run(); }) {
+  handle(peers);
+}
+
+Primary::~Primary() {
+  thread_.join();
+}
+
+void Primary::run() {
+  std::vector<Asked> all;
+  const auto take = [&](Asked one) {
+    all.push_back(std::move(one));
+    return true;
+  };
+  while (csp::select(csp::recv(asked_, take),
+                     csp::recv(csp::after(kBetweenRounds), [] { return true; }),
+                     csp::recv(service_.server.done(), [] { return false; }))) {
+    const lease::Millis began = millis();
+    for (auto more = asked_.size(); more > 0; --more) take(*asked_.recv());
+    const bool isDone = round(all, began);
+    for (const auto& [questions, reply] : std::exchange(all, {})) {
+      isDone ? void(reply.send(answersTo(questions))) : reply.close();
+    }
+  }
+}
+
+bool Primary::round(const std::vector<Asked>& all, lease::Millis began) {
+  backend::Backend& backend = service_.backend;
+  if (term_ != 0 && (!leads() || term_ != service_.server.term())) {
+    backend.withLessor([](lease::Lessor& lessor, auto&) { lessor.demote(); });
+    term_ = 0;
+  }
+  if (!leads() || ((term_ == 0 || !all.empty()) && !confirm())) return false;
+  const auto isCorrupt = [](auto& state) { return state.has(pb::AlarmType::Corrupt); };
+  if (backend.read(isCorrupt)) return false;  // revocations would be refused
+
+  lease::Round round{.began = began};
+  for (const Asked& each : all) {
+    for (const auto& r : each.questions.keepAlives) round.keepAlives.push_back(r.id);
+  }
+  return commit(backend.withLessor([&](lease::Lessor& lessor, auto& leases) {
+    round.now = millis();
+    return lessor.decide(leases, round);
+  }));
+}
+
+// A read is confirmed by the leader of its term, and applies all of the terms before.
+// While nobody led, no client could renew a lease: they get that time on top.
+bool Primary::confirm() {
+  server::Server& server = service_.server;
+  const raft::Status status = server.status();
+  const raft::Term term = status.hardState.term;
+  if (status.softState.lead != status.id) return false;
+  const auto [soon, cancel] = csp::withTimeout({}, service_.electionTimeout());
+  const Error error = server.linearizableReadNotify(soon);
+  cancel();
+  if (error || server.term() != term) return false;
+  if (std::exchange(term_, term) == term) return true;
+  service_.backend.withLessor([&](lease::Lessor& lessor, auto& leases) {
+    lessor.promote(leases, term, millis() + service_.electionTimeout().count());
+  });
+  return true;
+}
+
+// It can't give up while the term lasts: what it has proposed might still be applied.
+bool Primary::commit(const std::vector<pb::Request>& requests) {
+  server::Server& server = service_.server;
+  bool isApplied = requests.empty();
+  Error error;
+  while (!isApplied && error != base::Errc::Stopped && leads() &&
+         server.term() == term_) {
+    const std::uint64_t id = ids_.next();
+    const auto applied = service_.backend.applied.add(id);
+    const auto [ctx, cancel] = csp::withTimeout({}, kv::kRequestTimeout);
+    error = server.proposeInTerm(ctx, term_, lease::entriesOf(requests, id));
+    csp::select(csp::recv(applied, [&] { isApplied = true; }),
+                csp::recv(server.termIsOver(), [] {}), csp::recv(ctx.done(), [] {}),
+                csp::recv(server.done(), [&] { error = base::Errc::Stopped; }));
+    cancel();
+    service_.backend.applied.remove(id);
+  }
+  return isApplied;
+}
+
+Answers Primary::answersTo(const Questions& questions) const {
+  Answers answers{.isLearnerReady = questions.learner != raft::kNone &&
+                                    service_.server.isReadyToPromote(questions.learner)};
+  service_.backend.withLessor([&](const lease::Lessor& lessor, auto& leases) {
+    const lease::Millis now = millis();
+    for (const auto& [id] : questions.keepAlives) {
+      const std::int64_t ttl = lessor.timeToLive(leases, {id}, now).grantedTtl;
+      answers.keepAlives.push_back({.id = id, .ttl = ttl});
+    }
+    if (const auto& r = questions.timeToLive) {
+      answers.timeToLive = lessor.timeToLive(leases, *r, now);
+    }
+  });
+  return answers;
+}
+
+}  // namespace etcdserver

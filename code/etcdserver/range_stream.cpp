@@ -1,0 +1,74 @@
+// A range whose answer is never whole in memory: its values are the store's own until
+// their piece is sent.
+//
+// etcd: RangeStream in server/etcdserver/v3_server.go. Tested by
+// etcdserver/watches_test.cpp.
+#include "apply/range.hpp"
+#include "etcdserver/checks.hpp"
+#include "etcdserver/watches.hpp"
+
+namespace etcdserver {
+namespace {
+
+constexpr std::size_t kBytesOfAPiece = 1U << 20U;  // and one key more
+
+// Only the last one has a header, a count, and `more`.
+struct RangePiece {
+  std::optional<pb::ResponseHeader> header = {};
+  std::vector<pb::KeyValue> kvs = {};
+  bool more = false;
+  std::int64_t count = 0;
+
+  static void fields(auto& m, auto field) { pb::RangeResponse::fields(m, field); }
+};
+
+struct RangeStreamResponse {
+  RangePiece piece = {};
+
+  static void fields(auto& m, auto field) { field(1, "range_response", m.piece); }
+};
+
+// Ours could do these. Clients are to learn from us what holds for etcd, too.
+const char* unsupportedIn(const pb::RangeRequest& r) {
+  const bool isAscending =
+      r.sortTarget == pb::SortTarget::Key && r.sortOrder == pb::SortOrder::Ascend;
+  if (r.sortOrder != pb::SortOrder::None && !isAscending) return "custom sort orders";
+  const bool filters = r.minModRevision != 0 || r.maxModRevision != 0 ||
+                       r.minCreateRevision != 0 || r.maxCreateRevision != 0;
+  return filters ? "revision filters" : nullptr;
+}
+
+}  // namespace
+
+void answerRangeStream(const Service& service, grpc::Call& call) {
+  const auto r = pb::unmarshal<pb::RangeRequest>(call.request().message);
+  Error error = r ? check(*r, 0) : r.error();
+  if (const char* what = error ? nullptr : unsupportedIn(*r)) {
+    return call.end(
+        {grpc::Code::Unimplemented, std::string("RangeStream does not support ") + what});
+  }
+  if (!error && !r->serializable) {
+    error = service.server.linearizableReadNotify(Deadline(call).ctx);
+  }
+  if (error) return call.end(statusOf(error));
+  auto all =
+      service.backend.read([&](auto& state) { return apply::range(state.kv, *r); });
+  if (!all) return call.end(statusOf(all.error()));
+
+  RangeStreamResponse next;
+  std::size_t bytes = 0;
+  for (pb::KeyValue& kv : all->kvs) {
+    if (bytes >= kBytesOfAPiece) {
+      if (!call.send(pb::marshal(std::exchange(next, {})))) return;
+      bytes = 0;
+    }
+    bytes += kv.key.size() + kv.value.size();
+    next.piece.kvs.push_back(std::move(kv));
+  }
+  next.piece.header = service.header(all->header.revision);
+  next.piece.more = all->more;
+  next.piece.count = all->count;
+  call.answer(pb::marshal(next));
+}
+
+}  // namespace etcdserver

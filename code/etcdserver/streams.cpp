@@ -1,0 +1,108 @@
+// Tested by etcdserver/leases_test.cpp.
+#include "etcdserver/streams.hpp"
+
+#include <chrono>
+#include <mutex>
+#include <utility>
+
+#include "csp/select.hpp"
+
+namespace etcdserver {
+namespace {
+
+constexpr std::chrono::milliseconds kBetweenSweeps{100};
+constexpr int kMostWithoutLeader = 3;  // election timeouts, as in etcd
+constexpr Streams::Id kNobody = 0;
+
+}  // namespace
+
+void Streams::Bell::ring(Id id) {
+  const std::lock_guard locked(lock);
+  if (id != kNobody) woken.insert(id);
+  if (rung.size() == 0) rung.send({});
+}
+
+void Streams::add(grpc::CallPtr call) {
+  {
+    const std::lock_guard locked(bell_->lock);
+    if (bell_->isOver) return;
+    bell_->added.push_back(std::move(call));
+  }
+  bell_->ring(kNobody);
+}
+
+std::optional<Streams::News> Streams::wait(const csp::RecvChannel<csp::Unit>& other) {
+  bool isTime = false, isOver = false;
+  csp::select(csp::recv(bell_->rung, [] {}), csp::recv(other, [] {}),
+              csp::recv(tick_, [&] { isTime = true; }),
+              csp::recv(service_.server.done(), [&] { isOver = true; }));
+  std::unique_lock locked(bell_->lock);
+  News news{.woken = std::exchange(bell_->woken, {})};
+  std::vector<grpc::CallPtr> added = std::exchange(bell_->added, {});
+  bell_->isOver = isOver;
+  locked.unlock();
+  if (isOver) {
+    streams_.clear();
+    return std::nullopt;
+  }
+  for (grpc::CallPtr& call : added) {
+    call->wakeWith([bell = bell_, id = ++last_] { bell->ring(id); });
+    streams_[last_].call = std::move(call);
+    news.begun.push_back(last_);
+    news.woken.insert(last_);
+  }
+  if (isTime) sweep(news);
+  news.gone = std::exchange(gone_, {});
+  return news;
+}
+
+// A member that is cut off hears of no change, and its clients would never notice. Those
+// that have asked for a leader are sent elsewhere.
+void Streams::sweep(News& news) {
+  tick_ = csp::after(kBetweenSweeps);
+  const csp::TimePoint now = csp::Clock::now();
+  if (service_.server.lead() != raft::kNone) led_ = now;
+  const bool isCutOff = now - led_ > kMostWithoutLeader * service_.electionTimeout();
+  for (auto i = streams_.begin(); i != streams_.end();) {
+    auto& [id, stream] = *i++;
+    if (std::exchange(stream.isFull, false)) news.woken.insert(id);
+    if (stream.call->isOver()) {
+      end(id, {grpc::Code::Canceled, "context canceled"});
+    } else if (isCutOff && stream.call->request().needsLeader) {
+      end(id, statusOf(pb::Errc::NoLeader));
+    }
+  }
+}
+
+grpc::Call* Streams::find(Id id) {
+  const auto found = streams_.find(id);
+  return found == streams_.end() ? nullptr : found->second.call.get();
+}
+
+grpc::Call* Streams::withRoom(Id id) {
+  grpc::Call* call = find(id);
+  if (call == nullptr || call->hasRoom()) return call;
+  streams_[id].isFull = true;  // if it is for its neighbours' sake, nobody rings
+  return nullptr;
+}
+
+std::optional<std::string> Streams::receive(Id id) {
+  Stream& stream = streams_.at(id);
+  if (std::exchange(stream.hasBegun, true)) return stream.call->receive();
+  return stream.call->request().message;
+}
+
+bool Streams::hasSaidAll(Id id) const {
+  const auto found = streams_.find(id);
+  return found != streams_.end() && found->second.hasBegun &&
+         found->second.call->hasSaidAll();
+}
+
+void Streams::end(Id id, const grpc::Status& status) {
+  const auto stream = streams_.extract(id);
+  if (!stream) return;
+  stream.mapped().call->end(status);
+  gone_.push_back(id);
+}
+
+}  // namespace etcdserver

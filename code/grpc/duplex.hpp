@@ -1,0 +1,62 @@
+// Duplex: a call in which both sides go on talking.
+//
+//   frames ──add──> [ messages ] ──take──> whoever has the call
+//   frames <──sent── [ letters ] <──pushed──┘
+//
+// Nobody waits here. Whoever has the call is woken when there is something to take, or
+// room again, so one thread serves any number of them.
+//
+// Tested by grpc/duplex_test.cpp and grpc/session_fuzz.cpp.
+#pragma once
+
+#include <cstddef>
+#include <functional>
+#include <list>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "grpc/account.hpp"
+#include "grpc/status.hpp"
+
+namespace grpc {
+
+/// Between the server's thread and one other.
+class Duplex {
+ public:
+  explicit Duplex(const std::shared_ptr<Account>& account)
+      : account_(account), part_(std::in_place, account, &Account::requests, 0) {}
+
+  std::optional<Status> add(std::string_view bytes);  ///< or says why the stream must end
+  void close();                                       ///< the client has said all
+  void sent(std::size_t bytes);                       ///< of those that were pushed
+
+  std::optional<std::string> take();  ///< the next message
+  bool hasSaidAll() const;            ///< and all was taken
+  void pushed(std::size_t bytes);     ///< they wait for the client
+  bool hasRoom();                     ///< if not, its owner is woken when it has
+  void wakeWith(const std::function<void()>& wake);  ///< it must not call us
+
+ private:
+  struct Message {
+    std::string bytes;
+    Charge charge;
+  };
+  std::optional<Status> cut();
+  bool fits() const;
+
+  const std::shared_ptr<Account> account_;
+  std::string bytes_;           // of a message that is not whole; the server's alone
+  std::optional<Charge> part_;  // for them
+  mutable csp::Mutex lock_;     // guards the rest
+  std::list<Message> messages_;
+  std::size_t unheard_ = 0;
+  std::size_t pushed_ = 0;
+  std::size_t sent_ = 0;
+  bool isClosed_ = false;
+  bool wantsRoom_ = false;
+  std::function<void()> wake_ = [] {};
+};
+
+}  // namespace grpc

@@ -1,0 +1,137 @@
+// The leader's clocks, with a time that the test makes.
+#include "lease/lessor.hpp"
+
+#include <gtest/gtest.h>
+
+#include "base/random.hpp"
+#include "base/rounds_test.hpp"
+#include "lease/leader_test.hpp"
+
+namespace lease {
+namespace {
+
+using test::Leader;
+
+// INV-LEASE-1, INV-LEASE-2
+TEST(Lessor, EndsALeaseWhenItsTimeHasPassedSinceTheLastKeepAlive) {
+  Leader leader;
+  leader.grant(7, 10, 0);
+  leader.grant(8, 10, 0);
+  EXPECT_EQ(leader.keepAlive(7, 6'000), "");
+  EXPECT_EQ(leader.at(10'000), "");
+  EXPECT_EQ(leader.at(10'001), "revoke 8 ");
+  EXPECT_EQ(leader.at(16'000), "");
+  EXPECT_EQ(leader.at(16'001), "revoke 7 ");
+  EXPECT_EQ(leader.keepAlive(7, 17'000), "");
+  EXPECT_EQ(leader.at(99'000), "");
+}
+
+// INV-LEASE-2: etcd#9935.
+TEST(Lessor, FindsALeaseAgainWhoseRevocationWasLost) {
+  Leader leader;
+  leader.grant(7, 10, 0);
+  EXPECT_EQ(leader.round({.began = 11'000}, true), "revoke 7 ");
+  EXPECT_EQ(leader.at(11'100), "revoke 7 ");
+  EXPECT_EQ(leader.at(11'200), "");
+}
+
+// INV-LEASE-1
+TEST(Lessor, OfANewLeaderBeginsAgain) {
+  Leader leader;
+  leader.grant(7, 10, 0);
+  leader.elect(9'000);
+  EXPECT_EQ(leader.at(19'000), "");
+  leader.elect(19'000);
+  EXPECT_EQ(leader.at(29'000), "");
+  EXPECT_EQ(leader.at(29'001), "revoke 7 ");
+}
+
+// INV-LEASE-1
+TEST(Lessor, DoesNotHoldASlowRoundAgainstThoseWhoWaitForTheNext) {
+  Leader leader;
+  leader.grant(7, 10, 0);
+  leader.commit(pb::LeaseGrantRequest{.ttl = 2, .id = 8});
+  EXPECT_EQ(leader.round({.began = 9'000, .now = 12'000}), "");
+  EXPECT_EQ(leader.keepAlive(7, 12'000), "");
+  EXPECT_EQ(leader.at(14'001), "revoke 8 ");
+}
+
+TEST(Lessor, CountsAnIdAnewThatIsGrantedAgain) {
+  Leader leader;
+  leader.grant(-7, 10, 0);
+  leader.grant(-7, 99, 5'000);  // refused
+  EXPECT_EQ(leader.at(10'001), "revoke -7 ");
+  leader.grant(-7, 20, 11'000);
+  leader.commit(pb::LeaseRevokeRequest{-7});
+  leader.grant(-7, 30, 12'000);
+  EXPECT_EQ(leader.at(42'000), "");
+  EXPECT_EQ(leader.at(42'001), "revoke -7 ");
+}
+
+// INV-LEASE-2
+TEST(Checkpoints, TellTheNextLeaderWhatIsLeft) {
+  Leader leader;
+  leader.grant(7, 3600, 0);
+  leader.grant(8, 3600, 0);
+  EXPECT_EQ(leader.keepAlive(8, 200'000), "");
+  EXPECT_EQ(leader.at(300'500), "7 has 3300 ");
+  leader.elect(400'000);
+  EXPECT_EQ(leader.lessor.timeToLive(leader.state.leases, {7}, 400'500).ttl, 3299);
+  EXPECT_EQ(leader.lessor.timeToLive(leader.state.leases, {8}, 400'500).ttl, 3599);
+}
+
+// INV-LEASE-1
+TEST(Checkpoints, AreTakenBackByAKeepAlive) {
+  Leader leader;
+  leader.grant(7, 3600, 0);
+  EXPECT_EQ(leader.at(3'000'000), "7 has 600 ");
+  EXPECT_EQ(leader.keepAlive(7, 3'001'000), "7 has 0 ");
+  EXPECT_EQ(leader.keepAlive(7, 3'002'000), "");
+  leader.elect(3'003'000);
+  EXPECT_EQ(leader.lessor.timeToLive(leader.state.leases, {7}, 3'003'500).ttl, 3599);
+}
+
+TEST(Lessor, TellsWhatIsLeftAndWhichKeysGo) {
+  Leader leader;
+  leader.grant(7, 10, 0);
+  leader.commit(pb::PutRequest{.key = "a", .lease = 7});
+  const auto told = leader.lessor.timeToLive(leader.state.leases, {7, true}, 2'500);
+  EXPECT_EQ(told.ttl, 7);
+  EXPECT_EQ(told.grantedTtl, 10);
+  EXPECT_EQ(told.keys, std::vector<std::string>{"a"});
+  EXPECT_EQ(leader.lessor.timeToLive(leader.state.leases, {8}, 0).ttl, -1);
+}
+
+TEST(Lessor, EndsManyLeasesInSeveralRounds) {
+  Leader leader;
+  for (Id id = 1; id <= 2500; ++id) leader.commit(pb::LeaseGrantRequest{1, id});
+  leader.at(0);
+  for (const std::size_t left : {1500U, 500U, 0U}) {
+    leader.at(2'000);
+    EXPECT_EQ(leader.state.leases.size(), left);
+  }
+}
+
+// INV-LEASE-1
+TEST(Lessor, KeepsEveryPromiseWhateverIsLostAndWhoeverLeads) {
+  for (std::uint64_t seed = 1; seed <= base::rounds(100U); ++seed) {
+    base::Random dice(seed);
+    Leader leader;
+    std::map<Id, Millis> promised;
+    for (Millis now = 0; now < 9'000'000; now += dice.below(100'000)) {
+      const Id id = 1 + dice.below(5);
+      const bool isLost = dice.below(10) == 0;
+      const bool renews = dice.below(3) == 0;
+      leader.commit(pb::LeaseGrantRequest{100 * id * id, id});
+      leader.round({renews ? std::vector{id} : std::vector<Id>(), now}, isLost);
+      if (isLost) leader.elect(now);
+      if (renews && !isLost) promised[id] = now + 100'000 * id * id;
+      for (const auto& [each, until] : promised) {
+        ASSERT_TRUE(until < now || leader.state.leases.contains(each)) << seed;
+      }
+    }
+  }
+}
+
+}  // namespace
+}  // namespace lease

@@ -1,0 +1,66 @@
+// A leader's disk hangs, and its clock goes on: etcd#15247.
+#include <gtest/gtest.h>
+
+#include "apply/requests_test.hpp"
+#include "lease/trio.hpp"
+
+namespace lease {
+namespace {
+
+// The client has renewed its lease at the new leader. The old one knows of neither.
+struct StuckLeader : Trio {
+  StuckLeader() {
+    elect(1, 0);
+    propose(1, {pb::LeaseGrantRequest{10, 7}, apply::test::putOf("lock", "Ada", 7)});
+    EXPECT_TRUE(decide(1, {}).empty());
+    stuck = 1;
+    elect(2, 2'000);
+    EXPECT_TRUE(decide(2, {.keepAlives = {7}, .began = 9'000}).empty());
+    revocations = decide(1, {.began = 11'000});
+    EXPECT_EQ(revocations.size(), 1U);
+    stuck = raft::kNone;
+  }
+  std::string keys() { return apply::test::keysOf(members.at(2).state); }
+
+  std::vector<pb::Request> revocations;
+};
+
+TEST(Naive, WhoeverWasLeaderRevokes) {
+  StuckLeader trio;
+  trio.work();
+  trio.propose(1, trio.revocations);
+  EXPECT_EQ(trio.keys(), "");  // at 11 seconds, and it was promised 19
+}
+
+// INV-LEASE-1
+TEST(Terms, ARevocationOfAnOldLeaderIsNotPassedOn) {
+  StuckLeader trio;
+  trio.work();
+  trio.propose(1, trio.revocations, trio.members.at(1).lessor.term());
+  EXPECT_EQ(trio.keys(), "lock=Ada ");
+}
+
+// INV-LEASE-1
+TEST(Terms, NorIsItCommittedIfItsNodeStillThinksThatItLeads) {
+  StuckLeader trio;
+  trio.stuck = 1;
+  trio.propose(1, trio.revocations, trio.members.at(1).lessor.term());
+  EXPECT_TRUE(trio.members.at(1).node->hasReady());  // it has appended it
+  trio.stuck = raft::kNone;
+  trio.work();
+  EXPECT_EQ(trio.keys(), "lock=Ada ");
+  EXPECT_EQ(trio.members.at(1).state.leases.size(), 1U);
+}
+
+// INV-LEASE-2, INV-LEASE-3
+TEST(Terms, TheNewLeaderEndsItOnAllMembers) {
+  StuckLeader trio;
+  trio.propose(2, trio.decide(2, {.began = 19'001}), trio.members.at(2).lessor.term());
+  for (const auto& [id, its] : trio.members) {
+    EXPECT_EQ(apply::test::keysOf(its.state), "");
+    EXPECT_EQ(its.state.kv.currentRev(), 3);
+  }
+}
+
+}  // namespace
+}  // namespace lease

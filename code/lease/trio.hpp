@@ -1,0 +1,88 @@
+// Trio: three members with a store and a lessor each, on one thread, for stories about
+// terms. One of them can be stuck: it does nothing, and its messages wait for it.
+#pragma once
+
+#include <deque>
+#include <map>
+#include <memory>
+#include <optional>
+#include <utility>
+
+#include "apply/apply.hpp"
+#include "lease/lessor.hpp"
+#include "raft/memory_storage.hpp"
+#include "raft/propose_in_term.hpp"
+
+namespace lease {
+
+/// Members 1, 2 and 3. Nobody leads yet.
+class Trio {
+ public:
+  /// One of them.
+  struct Member {
+    std::shared_ptr<raft::MemoryStorage> log = std::make_shared<raft::MemoryStorage>();
+    std::optional<raft::RawNode> node = {};
+    std::deque<raftpb::Message> inbox = {};
+    apply::State state = {};
+    Lessor lessor = {};
+  };
+
+  Trio() {
+    for (const raft::NodeId id : {1U, 2U, 3U}) {
+      Member& its = members[id];
+      (void)its.log->applySnapshot(
+          {.metadata = {.confState = {.voters = {1, 2, 3}}, .index = 1, .term = 1}});
+      its.node.emplace(raft::Config{.id = id, .storage = its.log, .applied = 1});
+    }
+  }
+
+  /// It wins an election, and begins to count.
+  void elect(raft::NodeId id, Millis now) {
+    Member& its = members.at(id);
+    (void)its.node->campaign();
+    work();
+    its.lessor.promote(its.state.leases, its.node->term(), now);
+  }
+
+  /// Hands requests to its node, in this term only; with 0, in any.
+  void propose(raft::NodeId id, const std::vector<pb::Request>& requests,
+               raft::Term term = 0) {
+    const raftpb::Message m{.type = raftpb::MessageType::MsgProp,
+                            .from = id,
+                            .term = term,
+                            .entries = entriesOf(requests, 0)};
+    (void)raft::proposeInTerm(*members.at(id).node, m);
+    work();
+  }
+
+  /// A round of its lessor.
+  std::vector<pb::Request> decide(raft::NodeId id, const Round& round) {
+    return members.at(id).lessor.decide(members.at(id).state.leases, round);
+  }
+
+  /// All who are not stuck, until nothing is left to do.
+  void work() {
+    for (bool isBusy = true; std::exchange(isBusy, false);) {
+      for (auto& [id, its] : members) isBusy |= id != stuck && workAt(its);
+    }
+  }
+
+  std::map<raft::NodeId, Member> members;  ///< by their ids
+  raft::NodeId stuck = raft::kNone;        ///< who is
+
+ private:
+  bool workAt(Member& its) {
+    for (const auto& m : std::exchange(its.inbox, {})) (void)its.node->step(m);
+    if (!its.node->hasReady()) return false;
+    const raft::Ready rd = its.node->ready();
+    if (!rd.entries.empty()) its.log->append(rd.entries);
+    for (const raftpb::Message& m : rd.messages) members.at(m.to).inbox.push_back(m);
+    for (const raftpb::Entry& entry : rd.committedEntries) {
+      its.lessor.note(apply::applyEntry(its.state, entry)->request);
+    }
+    its.node->advance(rd);
+    return true;
+  }
+};
+
+}  // namespace lease

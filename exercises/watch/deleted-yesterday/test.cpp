@@ -1,0 +1,22 @@
+// Deleted yesterday: the outbox is full when the key goes.
+#include <gtest/gtest.h>
+
+#include "watch/watched_test.hpp"
+
+namespace {
+
+// INV-WATCH-2
+TEST(Watcher, IsNeverMovedOnInSilence) {
+  watch::test::Watched store({.room = 100});
+  store.watch({.key = "a"});
+  store.put("a", "1");
+  store.erase({"a"});
+  store.put("other", "");
+  ASSERT_FALSE(store.kv.compact(4));
+  EXPECT_EQ(store.read(), "0: a=1@2; 0 canceled before 4; ")
+      << "the deletion is gone, and the watcher has to be told";
+  EXPECT_EQ(store.watch({.key = "other", .startRevision = 4}), "1 created; 1: other=@4; ")
+      << "the revision of the compaction is still there";
+}
+
+}  // namespace
