@@ -83,6 +83,8 @@ def _with_etcdctl(cluster: list[members.Member]) -> list[str]:
         "etcdctl get colour --rev 2",
         "etcdctl endpoint status --write-out table",
         "etcdctl endpoint hashkv",
+        "etcdctl lease grant 30",
+        "etcdctl watch colour --rev 1",
     ]
 
 

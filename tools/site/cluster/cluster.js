@@ -63,6 +63,25 @@ function showStore(store) {
     );
   box("keys").replaceChildren(...keys.map(row));
   box("keys").parentElement.hidden = count === 0;
+  showRows("leases", store.leases, ({ id, left, granted, keys: its }) => [
+    id,
+    [make("progress", { max: granted, value: left, "aria-hidden": "true" }), ` ${left} s`],
+    its,
+  ]);
+  const watched = store.watchers.filter((member) => member.count > 0);
+  showRows("watchers", watched, (member) => [
+    member.name,
+    `${member.count - member.behind} at revision ${member.revision}`,
+    String(member.behind),
+  ]);
+}
+
+// A table, or the words that stand before it if it has no rows.
+function showRows(name, rows, cellsOf) {
+  const cell = (parts) => make("td", {}, ...[parts].flat());
+  box(name).replaceChildren(...rows.map((row) => make("tr", {}, ...cellsOf(row).map(cell))));
+  box(name).parentElement.hidden = rows.length === 0;
+  box(name).parentElement.previousElementSibling.hidden = rows.length > 0;
 }
 
 async function look() {
