@@ -57,7 +57,7 @@ def _cpu(cluster: Sequence[Member]) -> float:
     return ticks / os.sysconf("SC_CLK_TCK")
 
 
-def _memory(cluster: Sequence[Member]) -> int:
+def memory_of(cluster: Sequence[Member]) -> int:
     """Megabytes: the most that one of them has ever had."""
     told = [Path(f"/proc/{m.child.pid}/status").read_text() for m in cluster if m.child]
     return max(int(re.findall(r"VmHWM:\s*(\d+)", text)[0]) for text in told) // 1024
@@ -83,7 +83,7 @@ def _leader_first(cluster: Sequence[Member]) -> list[Member]:
 
 
 @contextmanager
-def _three(program: Path, slow: Path | None = None) -> Iterator[list[Member]]:
+def three(program: Path, slow: Path | None = None) -> Iterator[list[Member]]:
     with tempfile.TemporaryDirectory(prefix="book-bench-") as folder:
         cluster = running.planned(program, Path(folder), count=3)
         for member in cluster if slow else []:
@@ -103,7 +103,7 @@ def _three(program: Path, slow: Path | None = None) -> Iterator[list[Member]]:
 def _loads(program: Path, load: Path) -> dict[tuple[str, int], Figures]:
     """The first client asks the leader; more are spread over all members."""
     found = {}
-    with _three(program) as cluster:
+    with three(program) as cluster:
         urls = [member.client for member in cluster]
         for what, clients in LOADS:
             words = [what, str(clients), str(SECONDS), "0"]
@@ -117,9 +117,9 @@ def _loads(program: Path, load: Path) -> dict[tuple[str, int], Figures]:
 
 
 def _filled(program: Path, load: Path) -> int:
-    with _three(program) as cluster:
+    with three(program) as cluster:
         _figures([load, "fill", "1000", "800", "0", *(m.client for m in cluster)], cluster)
-        return _memory(cluster)
+        return memory_of(cluster)
 
 
 def _slow_leader(raftetcd: Path, load: Path) -> list[str]:
@@ -127,7 +127,7 @@ def _slow_leader(raftetcd: Path, load: Path) -> list[str]:
     source.write_text(SLOW_DISK, encoding="utf-8")
     library = source.with_suffix(".so")
     process.run(["g++", "-shared", "-fPIC", "-o", library, source], timeout=60)
-    with _three(raftetcd, library) as cluster, ThreadPoolExecutor() as pool:
+    with three(raftetcd, library) as cluster, ThreadPoolExecutor() as pool:
         Path(f"{cluster[0].folder}.slow").touch()
         urls = [member.client for member in cluster]
         before, start = _cpu(cluster), time.monotonic()

@@ -1,0 +1,63 @@
+"""Watchers and leases of three members of etcd, and then of raftetcd, with the same clients."""
+
+from __future__ import annotations
+
+import re
+from pathlib import Path
+
+from book.benchmarks import api, measuring
+from book.cluster import etcds, members
+from book.cluster.members import Member
+from book.common import process, terminal
+from book.common.refusal import Refusal
+
+SECONDS = 4
+RATES = (
+    ("events a second, 10 watchers", "watch", 10),
+    ("events a second, 1,000 watchers", "watch", 1000),
+    ("keep-alives a second, 1 client", "alive", 1),
+    ("keep-alives a second, 100 clients", "alive", 100),
+    ("keep-alives a second, 1,000 clients", "alive", 1000),
+)
+SIZES = (("watchers", 5000), ("watchers", 10_000), ("leases", 50_000), ("leases", 100_000))
+
+
+def _said(load: Path, what: str, count: int, seconds: int, cluster: list[Member]) -> str:
+    urls = [member.client for member in cluster]
+    done = process.run([load, what, str(count), str(seconds), *urls], timeout=600)
+    if not done.ok:
+        raise Refusal(f"streamload says: {done.tail(2)}")
+    return done.output
+
+
+def _column(program: Path, load: Path) -> list[int]:
+    """Memory is that of a new cluster's leader, which all these clients ask."""
+    found = []
+    for _, what, count in RATES:
+        with api.three(program) as cluster:
+            said = _said(load, what, count, SECONDS, cluster)
+            found.append(int(re.findall(r"(\d+) a second", said)[0]))
+    for what, count in SIZES:
+        with api.three(program) as cluster:
+            before = api.memory_of(cluster[:1])
+            _said(load, what, count, 1, cluster[:1])
+            found.append(api.memory_of(cluster[:1]) - before)
+    return found
+
+
+def table() -> list[str]:
+    found = etcds.programs()
+    if not found:
+        raise Refusal("there is no etcd, and Debian's can't be had", "put one into your PATH")
+    with terminal.Step("Building the programs") as step:
+        raftetcd, load = (members.program(name, step.at) for name in ("raftetcd", "streamload"))
+    with terminal.Step("Measuring, for some three minutes"):
+        columns = [_column(program, load) for program in (Path(found[0]), raftetcd)]
+    version = process.run([found[0], "--version"]).output.split()[2]
+    names = [name for name, _, _ in RATES] + [f"MB more for {n:,} {what}" for what, n in SIZES]
+    return [
+        *measuring.conditions(with_go=False),
+        "",
+        f"{'':<38}{f'etcd {version}':>12}{'raftetcd':>12}",
+        *(f"{row[0]:<38}{row[1]:>12,}{row[2]:>12,}" for row in zip(names, *columns, strict=True)),
+    ]
