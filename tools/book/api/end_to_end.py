@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+import shutil
 import tempfile
 from collections.abc import Iterator
 from pathlib import Path
@@ -13,10 +14,10 @@ from book.common.refusal import Refusal
 from book.conformance import peers
 
 PACKAGE = "go.etcd.io/etcd/tests/v3/common"
-# All that are about what is served. The others need leases, watches, users, changes of the members
-# or RangeStream; TestAuthority reads the log of Go's HTTP/2.
+# All that need no users, but TestAuthority, which reads the log of Go's HTTP/2.
 SERVED = (
     "TestKV(Put|Get|Delete|GetNoQuorum)",
+    "TestKVGetStream",
     "TestTxn.*",
     "TestCompact",
     "TestVerifyHashKV.*",
@@ -25,7 +26,9 @@ SERVED = (
     "TestEndpoint.*",
     "TestStatus",
     "TestWaitLeader.*",
-    "TestMemberList",
+    "TestMember.*",
+    "TestLease.*",
+    "TestWatch",
 )
 VERDICT = re.compile(r"^\s*--- (PASS|FAIL): (\S+)", re.MULTILINE)
 
@@ -38,18 +41,25 @@ def cases(output: str) -> dict[str, bool]:
 
 
 def _go(*words: str | Path) -> str:
+    if not shutil.which("go"):
+        raise Refusal("etcd's tests are written in Go", "install Go")
     done = process.run(["go", *words], cwd=etcds.CLIENTS, env=peers.ENV, timeout=1800)
     if not done.ok:
         raise Refusal(f"etcd's tests do not build:\n{done.tail(8)}")
     return done.output.strip()
 
 
+def built(package: str) -> tuple[Path, str]:
+    """The program of a package's tests, and the folder to run it in: its certificates lie there."""
+    program = peers.PROGRAM.with_name(package.rpartition("/")[2] + ".test")
+    _go("test", "-tags", "e2e", "-c", "-vet=off", "-o", program, package)
+    return program, _go("list", "-f", "{{.Dir}}", package).splitlines()[-1]
+
+
 def run(raftetcd: Path, etcdctl: str) -> Iterator[tuple[str, dict[str, bool]]]:
     """The cases of each row of SERVED. A row has a process of its own: a test that panics takes
     the others along."""
-    program = peers.PROGRAM.with_name("common.test")
-    _go("test", "-tags", "e2e", "-c", "-vet=off", "-o", program, PACKAGE)
-    home = _go("list", "-f", "{{.Dir}}", PACKAGE).splitlines()[-1]  # its certificates lie beside it
+    program, home = built(PACKAGE)
     with tempfile.TemporaryDirectory(prefix="book-api-") as folder:
         Path(folder, "etcd").symlink_to(raftetcd)
         Path(folder, "etcdctl").symlink_to(etcdctl)

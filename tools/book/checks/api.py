@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
-from book.api import comparison
+from functools import partial
+
+from book.api import comparison, libraries
 from book.api.comparison import Etcd
 from book.checks import cluster, code
 from book.checks.outcome import Context, Outcome
@@ -37,10 +39,29 @@ def check(_: Context) -> Outcome:
     return outcome
 
 
+def clients_check(context: Context) -> Outcome:
+    outcome, raftetcd = Outcome(), code.program("raftetcd")
+    for name, fetch in (libraries.ALL if context.named else libraries.QUICKLY_HAD).items():
+        try:
+            wrong = comparison.differences(partial(libraries.differences, fetch(), raftetcd))
+        except peers.Absent as reason:
+            outcome.log += f"skipped: {name} can't be had: {reason}\n"
+            continue
+        outcome.passed += not wrong
+        outcome.failed += len(wrong)
+        outcome.log += "".join(f"{name}: {text}\n" for text in wrong)
+    if not outcome.passed and not outcome.failed:
+        return Outcome(skipped="no registry can be reached", log=outcome.log)
+    return outcome
+
+
 def faults_check(_: Context) -> Outcome:
-    system = endurance.System(code.program("raftetcd"), opener=etcds.CompactingDoor)
+    system = endurance.System(
+        code.program("raftetcd"), opener=etcds.CompactingDoor, is_followed=True
+    )
     judge = code.program("linearizable")
     with endurance.struggle(system, ("kill", "pause", "wipe"), 1, judge) as a_round:
         report = a_round()
     told = [*report.wrong, *([] if report.acknowledged else ["nobody could write"])]
+    told += [f"no {name}" for name in ("events", "keep-alives") if not report.followed[name]]
     return Outcome(0 if told else report.blows, len(told), "\n".join([report.line(), *told]))

@@ -214,8 +214,16 @@ def _of_the_api() -> list[Check]:
             weight=1.2,
         ),
         _deep(
+            "api-clients",
+            "clients for Python and Node, and Patroni, work with it; by name, Kubernetes' too",
+            api.clients_check,
+            TREE + WEAVE + ("tools/book/api", "tools/book/cluster"),
+            after=("cluster",),
+            weight=0.4,
+        ),
+        _deep(
             "api-faults",
-            "members of raftetcd that are killed, paused and wiped lose nothing",
+            "members of raftetcd that are killed, paused and wiped lose no write, event or lease",
             api.faults_check,
             TREE + WEAVE + ("tools/book/cluster",),
             after=("api",),

@@ -58,14 +58,23 @@ def endure(
     raftetcd: bool = typer.Option(
         False, "--raftetcd", help="hurt members of raftetcd instead of raftkv"
     ),
+    robustness: bool = typer.Option(
+        False, "--robustness", help="let etcd's own suite hurt and judge raftetcd; needs Go"
+    ),
 ) -> None:
     """Hurt a cluster while clients write, and judge whether it told them the truth."""
+    from book.api import robustness as of_etcd
     from book.cluster import endure as enduring
     from book.setup import install
 
     names = enduring.faults(faults)
+    if robustness and etcd:
+        raise Refusal("--robustness hurts raftetcd", "leave out --etcd")
     install.ensure("stage")
-    enduring.run(minutes, names, seed, etcd, raftetcd)
+    if robustness:
+        of_etcd.run(minutes)
+    else:
+        enduring.run(minutes, names, seed, etcd, raftetcd)
 
 
 @command()
@@ -173,7 +182,7 @@ def bench(
         None,
         metavar="[NAME]",
         show_default=False,
-        help="csp, node, codec, quorum, log, raft, database, api or pages; default: all",
+        help="csp, node, codec, quorum, log, raft, database, api, streams or pages; default: all",
     ),
     save: bool = typer.Option(
         False, "--save", help="put the table on the pages: chapters/measured/"

@@ -15,7 +15,7 @@ from contextlib import ExitStack, contextmanager
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 
-from book.cluster import members
+from book.cluster import followers, members
 from book.cluster.clients import Client, Door, Opener
 from book.cluster.disks import Disks
 from book.cluster.faults import Cut, Fault, Full, Kill, Pause, Power, Wipe
@@ -30,6 +30,7 @@ from book.common.refusal import Refusal
 FAULTS = ("kill", "pause", "cut", "power", "full", "wipe")
 SOON = "20"  # entries, and a snapshot needs room
 FAST = ("--heartbeat-interval", "10", "--election-timeout", "100", "--snapshot-count", "500")
+PROGRESS = ("--watch-progress-notify-interval", "100ms")
 MEMBERS, CLIENTS = 3, 4
 KEYS = [f"key{number}" for number in range(10)]
 ROUND = 25  # blows, and then what was said is judged
@@ -44,6 +45,7 @@ class System:
     program: Path
     of: Callable[..., list[Member]] = members.of
     opener: Opener = Door
+    is_followed: bool = False  # it has watches and leases, and they are judged, too
 
 
 @dataclass
@@ -54,10 +56,12 @@ class Report:
     acknowledged: int = 0
     faults: Counter[str] = field(default_factory=Counter)
     wrong: list[str] = field(default_factory=list)
+    followed: Counter[str] = field(default_factory=Counter)
 
     def line(self) -> str:
         told = ", ".join(f"{name} {self.faults[name]:,}" for name in FAULTS if self.faults[name])
-        return f"{self.blows:,} blows ({told}), {self.acknowledged:,} acknowledged writes"
+        more = "".join(f", {count:,} {name}" for name, count in sorted(self.followed.items()))
+        return f"{self.blows:,} blows ({told}), {self.acknowledged:,} acknowledged writes{more}"
 
 
 @contextmanager
@@ -81,13 +85,17 @@ def struggle(
             faults += [Power(disks), Full(disks)]
         faults.append(Wipe(disks))
         faults = [fault for fault in faults if fault.name in names]
-        flags = (*FAST[:-1], SOON) if Full.name in names else FAST
+        flags: tuple[str, ...] = (*FAST[:-1], SOON) if Full.name in names else FAST
+        flags += PROGRESS if system.is_followed else ()
         cluster = system.of(system.program, places, folder, *flags)
         if disks:
             for member in cluster:
                 disks.add(member.folder)
         stack.callback(_end, cluster)
         trial = _Trial(system.opener, cluster, faults, random.Random(seed), judge)
+        if system.is_followed:
+            findings = followers.Findings(trial.report.followed, trial.report.wrong)
+            stack.enter_context(followers.following(cluster, findings))
         yield trial.round
 
 

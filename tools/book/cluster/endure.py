@@ -38,7 +38,9 @@ def run(
         judge = members.program("linearizable", step.at)
         ours = members.program("raftetcd" if of_raftetcd else "raftkv", step.at)
         opener = etcds.CompactingDoor if of_raftetcd else Door
-        system = _etcd() if of_etcd else endurance.System(ours, opener=opener)
+        system = (
+            _etcd() if of_etcd else endurance.System(ours, opener=opener, is_followed=of_raftetcd)
+        )
     started, seconds = time.monotonic(), minutes * 60
     with (
         terminal.Step(f"Hurting {endurance.MEMBERS} members") as step,

@@ -1,0 +1,127 @@
+"""etcd's robustness suite, as it is, with raftetcd in etcd's place.
+
+It sends traffic, hurts a member, and checks all answers, all watches and the members' logs against
+its model. It takes the ports from 20000 on, and three that end in 2381.
+"""
+
+from __future__ import annotations
+
+import re
+import shlex
+import tempfile
+import threading
+import time
+from collections import Counter
+from collections.abc import Iterator
+from contextlib import ExitStack, contextmanager
+from dataclasses import dataclass, field
+from http.server import BaseHTTPRequestHandler, HTTPServer
+from pathlib import Path
+
+from book.api import end_to_end
+from book.cluster import members
+from book.common import process, terminal
+from book.common.paths import BUILD, shown
+from book.common.refusal import Refusal
+
+PACKAGE = "go.etcd.io/etcd/tests/v3/robustness"
+SUITE = "TestRobustnessExploratory"
+RESULTS = BUILD / "endure" / "robustness"
+FAILPOINT_PORTS = (12381, 22381, 32381)
+STUCK = "its proxy stops for good if a member is slow to start: try it on a quiet machine"
+# The suite reads the log where etcd has it, and tunes a compaction that ours doesn't have.
+AS_ETCD = """#!/bin/bash
+[ "$1" = --version ] && exec echo "etcd Version: 3.7.0"
+flags=()
+while [ $# -gt 0 ]; do
+  case "$1" in
+    --data-dir) flags+=("$1" "$2/member/wal"); shift ;;
+    --data-dir=*) flags+=("$1/member/wal") ;;
+    --compaction-batch-limit=*) ;;
+    *) flags+=("$1") ;;
+  esac
+  shift
+done
+exec {program} "${{flags[@]}}"
+"""
+
+
+@dataclass
+class Report:
+    """By the names of failpoints."""
+
+    passed: Counter[str] = field(default_factory=Counter)
+    wrong: list[str] = field(default_factory=list)
+
+    def take(self, output: str) -> None:
+        cases = end_to_end.cases(output)
+        self.passed.update(name.rpartition("/")[2] for name, passed in cases.items() if passed)
+        self.wrong += [name for name, passed in cases.items() if not passed]
+        self.wrong += [] if cases else ["no case has run"]
+
+    def line(self) -> str:
+        told = ", ".join(f"{name} {count}" for name, count in sorted(self.passed.items()))
+        return f"{self.passed.total()} clusters ({told})"
+
+
+class _NoFailpoints(BaseHTTPRequestHandler):
+    """The suite asks each member which lines of etcd it can make panic. So it is left with what it
+    does from the outside."""
+
+    def log_message(self, format: str, *args: object) -> None:
+        pass
+
+    def do_GET(self) -> None:
+        self.send_response(200)
+        self.end_headers()
+
+
+@contextmanager
+def _as_etcd(raftetcd: Path) -> Iterator[str]:
+    with tempfile.TemporaryDirectory(prefix="book-api-") as folder, ExitStack() as stack:
+        for port in FAILPOINT_PORTS:
+            try:
+                server = stack.enter_context(HTTPServer(("127.0.0.1", port), _NoFailpoints))
+            except OSError:
+                raise Refusal(f"etcd's suite needs the port {port}", "end what has it") from None
+            threading.Thread(target=server.serve_forever, daemon=True).start()
+            stack.callback(server.shutdown)
+        script = Path(folder, "etcd")
+        script.write_text(AS_ETCD.format(program=shlex.quote(str(raftetcd))), encoding="utf-8")
+        script.chmod(0o755)
+        yield folder
+
+
+def rounds(raftetcd: Path, only: str = "") -> Iterator[Report]:
+    """The report so far, after each time through all scenarios. A failpoint is drawn for each."""
+    program, home = end_to_end.built(PACKAGE)
+    RESULTS.mkdir(parents=True, exist_ok=True)
+    report = Report()
+    with _as_etcd(raftetcd) as folder:
+        while True:
+            command = [str(program), "-bin-dir", folder, "-test.v", "-test.run", SUITE + only]
+            done = process.run(command, cwd=home, env={"RESULTS_DIR": str(RESULTS)}, timeout=600)
+            (RESULTS / "last.log").write_text(done.output, encoding="utf-8")
+            if done.timed_out:
+                raise Refusal("etcd's suite has got stuck", STUCK)
+            report.take(done.output)
+            if not done.ok and not report.wrong:
+                report.wrong.append(re.sub(r"\s+", " ", done.tail(2)))
+            yield report
+
+
+def run(minutes: float) -> None:
+    """Until the time is over, or something is wrong."""
+    with terminal.Step("Building raftetcd") as step:
+        raftetcd = members.program("raftetcd", step.at)
+    started, seconds = time.monotonic(), minutes * 60
+    with terminal.Step("etcd's robustness suite") as step:
+        for report in rounds(raftetcd):
+            if report.wrong or (passed := time.monotonic() - started) >= seconds:
+                break
+            step.at(passed, seconds, report.line())
+        step.ok = not report.wrong
+    terminal.line(report.line())
+    if report.wrong:
+        raise Refusal("; ".join(report.wrong), f"what it has seen is in {shown(RESULTS)}")
+    terminal.good("etcd's model explains every answer and every event.")
