@@ -3,10 +3,10 @@
 
 #include <memory>
 
-#if STAGE >= LEASE
-#include "etcdserver/cluster.hpp"
-#endif
 #include "etcdserver/maintenance.hpp"
+#if STAGE >= LEASE
+#include "etcdserver/membership.hpp"
+#endif
 #include "etcdserver/methods.hpp"
 
 namespace etcdserver {

@@ -1,7 +1,7 @@
 // Changes of the members, and of who leads.
 //
 // etcd: the service Cluster in api/etcdserverpb/rpc.proto. Tested by
-// etcdserver/cluster_test.cpp.
+// etcdserver/membership_test.cpp.
 #pragma once
 
 #include <cstdint>

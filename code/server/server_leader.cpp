@@ -1,5 +1,5 @@
 // What a server does because it leads, or to end that. Tested by
-// etcdserver/leases_test.cpp and etcdserver/cluster_test.cpp.
+// etcdserver/leases_test.cpp and etcdserver/membership_test.cpp.
 #include <utility>
 
 #include "csp/select.hpp"

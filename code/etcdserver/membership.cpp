@@ -1,5 +1,5 @@
-// Tested by etcdserver/cluster_test.cpp.
-#include "etcdserver/cluster.hpp"
+// Tested by etcdserver/membership_test.cpp.
+#include "etcdserver/membership.hpp"
 
 #include <algorithm>
 #include <chrono>

@@ -4,7 +4,7 @@
 // here gives a client the reason in etcd's words, and keeps a change out of the log that
 // would leave no majority.
 //
-// etcd: server/etcdserver/api/v3rpc/member.go. Tested by etcdserver/cluster_test.cpp.
+// etcd: server/etcdserver/api/v3rpc/member.go. Tested by etcdserver/membership_test.cpp.
 #pragma once
 
 #include "etcdserver/service.hpp"

@@ -1,5 +1,5 @@
 // Members come and go, in etcd's words.
-#include "etcdserver/cluster.hpp"
+#include "etcdserver/membership.hpp"
 
 #include <gmock/gmock.h>
 
