@@ -18,6 +18,7 @@
 #include "etcdserverpb/concurrency.hpp"
 #endif
 #if STAGE >= LEASE
+#include "etcdserverpb/lease.hpp"
 #include "etcdserverpb/lease_calls.hpp"
 #endif
 #include "etcdserverpb/maintenance.hpp"

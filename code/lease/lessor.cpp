@@ -5,7 +5,6 @@
 #include <variant>
 
 #include "base/check.hpp"
-#include "etcdserverpb/codec.hpp"
 
 namespace lease {
 namespace {
@@ -110,17 +109,6 @@ void Lessor::endAt(Id id, Millis expiry) {
 
 void Lessor::forget(Id id) {
   if (const auto known = expiries_.extract(id)) queue_.erase({known.mapped(), id});
-}
-
-raftpb::Entries entriesOf(const std::vector<pb::Request>& requests, std::uint64_t id) {
-  raftpb::Entries entries;
-  for (const pb::Request& request : requests) {
-    const bool isLast = &request == &requests.back();
-    const pb::InternalRaftRequest whole{.header = {.id = isLast ? id : 0},
-                                        .request = request};
-    entries.push_back({.data = pb::marshal(whole)});
-  }
-  return entries;
 }
 
 }  // namespace lease

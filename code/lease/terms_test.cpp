@@ -2,7 +2,7 @@
 #include <gtest/gtest.h>
 
 #include "apply/requests_test.hpp"
-#include "lease/trio.hpp"
+#include "lease/trio_test.hpp"
 
 namespace lease {
 namespace {

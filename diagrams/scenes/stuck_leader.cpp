@@ -3,7 +3,7 @@
 #include <string>
 
 #include "base/text.hpp"
-#include "lease/trio.hpp"
+#include "lease/trio_test.hpp"
 #include "strips.hpp"
 
 int main() {
@@ -22,7 +22,7 @@ int main() {
   strips.send("ada", "a", "a lock, for 10 s");
   trio.propose(1, {pb::LeaseGrantRequest{10, 7}, pb::PutRequest{"lock", "Ada", 7}});
   trio.decide(1, {});
-  strips.note("a", base::text("0 s: ", left(1, 0), " s are left"));
+  strips.note("a", base::text("second 0: ", left(1, 0), " s are left"));
   trio.stuck = 1;
   strips.note("a", "its disk hangs");
 
@@ -30,10 +30,11 @@ int main() {
   strips.state("b", "leader", term());
   strips.send("ada", "b", "keep it alive");
   trio.decide(2, {.keepAlives = {7}, .began = 9'000});
-  strips.send("b", "ada", base::text("9 s: ", left(2, 9'000), " s are left"));
+  strips.send("b", "ada", base::text("second 9: ", left(2, 9'000), " s are left"));
 
   const auto revocations = trio.decide(1, {.began = 11'000});
-  strips.note("a", revocations.empty() ? "11 s: all is well" : "11 s: it has run out");
+  strips.note(
+      "a", revocations.empty() ? "second 11: all is well" : "second 11: it has run out");
   trio.stuck = raft::kNone;
   trio.work();
   strips.state("a", "follower", term());

@@ -11,9 +11,9 @@ steps = client.transactions
 done, _ = client.transaction([steps.value("python/a") == "1"], [steps.put("python/a", "2")], [])
 assert done
 
-lease = client.lease(3)
+lease = client.lease(8)
 client.put("python/b", "3", lease=lease)
-assert lease.refresh()[0].TTL == 3
+assert lease.refresh()[0].TTL == 8
 assert lease.keys == [b"python/b"]
 heard = [next(events) for _ in range(4)]
 assert [event.value for event in heard] == [b"1", b"2", b"3", b""]

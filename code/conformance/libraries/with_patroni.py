@@ -23,7 +23,7 @@ def leader_at(other: Any, name: str | None) -> None:
         time.sleep(0.1)
 
 
-two, one = database("two", 120), database("one", 5)
+two, one = database("two", 120), database("one", 10)
 assert one.initialize(sysid="7")
 assert one.touch_member({"state": "running"})
 assert one.attempt_to_acquire_leader()

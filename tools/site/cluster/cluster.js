@@ -65,7 +65,7 @@ function showStore(store) {
   box("keys").parentElement.hidden = count === 0;
   showRows("leases", store.leases, ({ id, left, granted, keys: its }) => [
     id,
-    [make("progress", { max: granted, value: left, "aria-hidden": "true" }), ` ${left} s`],
+    [make("progress", { max: granted, value: left, "aria-hidden": "true" }), ` ${left}\u00a0s`],
     its,
   ]);
   const watched = store.watchers.filter((member) => member.count > 0);
