@@ -216,7 +216,8 @@ def _short_of_something(raftkv: Path, folder: Path) -> list[str]:
         *("--listen-peer-urls", f"http://127.0.0.1:{port + 1}"),
     ]
     cases = [
-        ("ulimit -n 4", folder / "files", "open files"),
+        # Another check's lock may be inherited as 3, which the loader needs.
+        ("exec 3>&- && ulimit -n 4", folder / "files", "open files"),
         ("ulimit -v 100000", folder / "memory", "or memory"),  # a stack has 8 MB
         ("true", Path("/sys/raftkv"), "let this user write there"),
     ]
