@@ -58,7 +58,6 @@ SCRIPT = [
     "compaction 99",
     "get a --rev 3",
     "watch a --rev 3",
-    "lock name echo held",
     "endpoint hashkv",
     "endpoint hashkv --rev 8 -w json",
     "endpoint health",
@@ -78,6 +77,7 @@ SCRIPT = [
     "defrag",
     "alarm disarm",
     "put a 1",
+    "lock name echo held",  # last: its key has a lease's id, which changes the hash
 ]
 # Ids, addresses, times; and what is another in every build: versions, sizes, the log's length.
 BLOTS = (

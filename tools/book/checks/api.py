@@ -15,7 +15,8 @@ REQUESTS = 400
 
 
 def check(_: Context) -> Outcome:
-    """With Debian's etcdctl for all versions: `./book conformance --api` has the newest, too."""
+    """With Debian's etcdctl for all versions: `./book conformance --api` has the newest, too. What
+    Debian's restores, etcd 3.6 and later don't start from."""
     found = etcds.programs()
     if not found:
         return Outcome(skipped="there is no etcd, and Debian's package of it can't be had")
@@ -25,7 +26,7 @@ def check(_: Context) -> Outcome:
     versions = [Etcd(cluster.DEBIANS, etcd, etcdctl, etcdctl)]
     for version in etcds.LATER:
         try:
-            versions.append(Etcd(version, etcds.of_go(version), etcdctl, etcdctl))
+            versions.append(Etcd(version, etcds.of_go(version), etcdctl, etcds.tool("etcdutl")))
         except peers.Absent as reason:
             outcome.log += f"skipped: no etcd {version}: {reason}\n"
     for seed, each in enumerate(versions, 1):
