@@ -1,0 +1,29 @@
+"""Text as editors and spreadsheets save it."""
+
+from __future__ import annotations
+
+import codecs
+import re
+
+from book.common.refusal import Refusal
+
+WIDE = (codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE)
+OTHERS = {
+    b"{\\rtf": "is rich text",
+    b"PK\x03\x04": "is a workbook, a document or a zip",
+    b"%PDF-": "is a PDF",
+}
+
+
+def text(data: bytes, name: str, wanted: str = "plain text") -> str:
+    """In plain lines. What is neither UTF-8 nor marked as UTF-16 is taken for Windows-1252."""
+    for begin, what in OTHERS.items():
+        if data.startswith(begin):
+            raise Refusal(f"{name} {what}", f"save it as {wanted}")
+    try:
+        found = data.decode("utf-16" if data.startswith(WIDE) else "utf-8-sig")
+    except UnicodeDecodeError:
+        found = data.decode("cp1252", errors="replace")
+    if "\0" in found:
+        raise Refusal(f"{name} is not UTF-8 text", "save it as UTF-8")
+    return re.sub(r"\r\n?", "\n", found)
