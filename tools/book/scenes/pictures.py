@@ -28,7 +28,7 @@ def build_programs(
 ) -> Path:
     """Builds the scenes' programs of a tree, or that of one; returns where they stand. For one,
     somebody waits: see `scenario_files.build_player`, which builds in the same place."""
-    where = tree / ("t" if strict else "play" if only else "b")
+    where = tree / ("t" if strict else "play" if only else "drawn")  # b/ is for the pages' commands
     done = cmake.configure(tree, where, werror=strict, tests=strict, precompiled=not only)
     if not done.ok:
         raise Refusal("CMake could not configure the code:\n" + done.tail(20), "mend what it says")
