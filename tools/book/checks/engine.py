@@ -21,7 +21,8 @@ LOGS = BUILD / "test"
 SLOTS = 2  # checks that run at once
 MOST = 4  # where some of them wait more than they compute: for a browser, or for a cluster's clocks
 IDLE = 0.3  # of the processors' time: enough for one more
-REWRITING = {"scenes", "outputs", "exercises", "conformance", "exam", "hashkv"} | style.REWRITING
+REWRITING = {"scenes", "outputs", "exercises", "conformance", "exam", "incidents", "hashkv"}
+REWRITING |= style.REWRITING
 
 
 def run(

@@ -13,6 +13,7 @@ from book.checks import (
     etcd_names,
     exam,
     exploration,
+    incidents,
     insertion,
     own,
     pages,
@@ -330,6 +331,14 @@ def _of_words(stages: list[str]) -> list[Check]:
             exam.check,
             TREE + WEAVE + ("docs/teaching/exam", "tools/book/teaching", *DRAWS, *JUDGES),
             after=("scenes",),
+            weight=0.1,
+        ),
+        _deep(
+            "incidents",
+            "the lab's logs are what the nodes say, and chapters say what it quotes",
+            incidents.check,
+            TREE + WEAVE + ("chapters", "docs/teaching/incidents", "tools/book/teaching", *DRAWS),
+            after=("exam",),  # which builds the same program
             weight=0.1,
         ),
     ]

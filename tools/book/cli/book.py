@@ -50,8 +50,8 @@ def test(
     rewrite: bool = typer.Option(
         False,
         "--rewrite",
-        help="with --only scenes, outputs, exercises, exam or conformance: write down what the run "
-        "says; with a linter: mend what it can",
+        help="with --only scenes, outputs, exercises, exam, incidents or conformance: write down "
+        "what the run says; with a linter: mend what it can",
     ),
 ) -> None:
     """Check what the book promises: its stages, exercises and pages. With --deep, all the rest."""

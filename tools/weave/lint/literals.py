@@ -30,6 +30,7 @@ PAGES = (
     "docs/*.rst",
     "docs/*/*.rst",
     "docs/teaching/exam/*.rst",
+    "docs/teaching/incidents/*.rst",
 )
 
 

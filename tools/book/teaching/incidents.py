@@ -1,0 +1,161 @@
+"""The incident lab: pages below docs/teaching/incidents, and a scenario for each in runs/ there.
+
+An incident is a symptom and a log, and behind them a cause with its marks. What it claims of others
+is looked up: the clue has to stand in the log, and the words it quotes in the chapter's section.
+"""
+
+from __future__ import annotations
+
+import re
+import textwrap
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+from pathlib import Path
+
+from docutils import nodes
+
+from book.common.paths import ROOT, in_repository
+from book.common.refusal import Refusal
+from book.teaching import exam, incident_log
+from weave import story
+from weave.errors import did_you_mean
+from weave.pages import rst
+
+FOLDER = ROOT / "docs" / "teaching" / "incidents"
+RUNS = FOLDER / "runs"
+DIRECTIVE = "incident"
+OPTIONS = ("issue", "run", "chapter", "section", "says", "clue")
+PARTS = ("Seen", "Cause", "Report", "Run", "Marks")
+# How much of the incident is the node's own doing.
+KINDS = {
+    "real": "Our node does this by itself.",
+    "staged": "Staged: the scenario plays the faulty part, which is not our node's.",
+    "mended": "Our node does not have this bug: the scenario only stages the situation.",
+}
+ISSUE = re.compile(r"https://github\.com/(?P<project>[\w.-]+/[\w.-]+)/(?:issues|pull)/(?P<n>\d+)")
+HEADING = re.compile(r"^(\S.*)\n[=^~-]{3,}$", re.M)
+
+
+@dataclass(frozen=True)
+class Incident:
+    title: str
+    issue: str  # its address
+    kind: str
+    chapter: str
+    section: str
+    says: str  # words of that section
+    clues: tuple[int, ...]  # lines of the log
+    logs: incident_log.Logs
+    parts: Mapping[str, str]  # markup, by the names in PARTS
+    rubric: tuple[tuple[int, str], ...]  # points, and what earns them
+
+    @property
+    def name(self) -> str:
+        return name_of(self.title)
+
+    @property
+    def file(self) -> Path:
+        return RUNS / f"{self.name}.txt"
+
+    @property
+    def issue_name(self) -> str:
+        return ISSUE.sub(r"\g<project>#\g<n>", self.issue)
+
+    @property
+    def marks(self) -> list[tuple[int, str]]:
+        """Its own, and the two that every incident has."""
+        lines = " or ".join(map(str, self.clues))
+        return [
+            *self.rubric,
+            (1, f"Cites line {lines}, or another that shows as much"),
+            (1, "Cites that section, or another that says as much"),
+        ]
+
+    @property
+    def points(self) -> int:
+        return sum(points for points, _ in self.marks)
+
+
+def name_of(title: str) -> str:
+    """As a page names the anchor of a heading."""
+    return str(nodes.make_id(title))
+
+
+def incident(
+    title: str, options: Mapping[str, str], content: Sequence[str], place: str
+) -> Incident:
+    """One incident, judged."""
+    said = {name: " ".join(options.get(name, "").split()) for name in OPTIONS}
+    parts = _parts(content)
+    for name in (*OPTIONS, *PARTS):
+        if not (said | parts).get(name):
+            raise Refusal(f"{place}: the incident lacks :{name}:", "write it")
+    if not ISSUE.fullmatch(said["issue"]):
+        raise Refusal(f"{place}: {said['issue']} is no issue", "give its address at github.com")
+    if said["run"] not in KINDS:
+        raise Refusal(f"{place}: no run is {said['run']}", f"one of {', '.join(KINDS)}")
+    marked = exam.question(title, said["chapter"], [title, *parts["Marks"].splitlines()], place)
+    _look_up(said["chapter"], said["section"], said["says"], place)
+    file = RUNS / f"{name_of(title)}.txt"
+    if not file.is_file():
+        raise Refusal(f"{place}: the incident has no run", f"write {in_repository(file)}")
+    logs = incident_log.of(file.read_text(encoding="utf-8"), file.name)
+    return Incident(
+        title=title,
+        issue=said["issue"],
+        kind=said["run"],
+        chapter=said["chapter"],
+        section=said["section"],
+        says=said["says"],
+        clues=_clues(logs.log, said["clue"], place),
+        logs=logs,
+        parts=parts,
+        rubric=tuple(zip(marked.points, marked.rubric)),
+    )
+
+
+def every() -> list[Incident]:
+    """All of them, in the order of the pages."""
+    found: dict[str, Incident] = {}
+    for page in sorted(FOLDER.glob("*.rst")):
+        for said in rst.read(page, ROOT).directives:
+            if said.name == DIRECTIVE:
+                place = f"{said.file}:{said.line}"
+                new = incident(said.argument, said.options, said.content, place)
+                if found.setdefault(new.name, new) is not new:
+                    raise Refusal(f"{place}: {new.name} is there twice", "name one otherwise")
+    if untold := {file.stem for file in files()} - found.keys():
+        raise Refusal(f"no incident shows {RUNS.name}/{min(untold)}.txt", "write it")
+    return list(found.values())
+
+
+def files() -> list[Path]:
+    """The scenarios."""
+    return sorted(RUNS.glob("*.txt"))
+
+
+def _parts(content: Sequence[str]) -> dict[str, str]:
+    _, *split = re.split(rf"^:({'|'.join(PARTS)}):$", "\n".join(content), flags=re.M)
+    return {name: textwrap.dedent(text).strip() for name, text in zip(split[::2], split[1::2])}
+
+
+def _look_up(chapter: str, section: str, says: str, place: str) -> None:
+    """A chapter that is rewritten must not leave an incident that it no longer explains."""
+    page = story.load().chapter(chapter).page
+    _, *split = HEADING.split((ROOT / page).read_text(encoding="utf-8"))
+    sections = dict(zip(split[::2], split[1::2]))
+    if section not in sections:
+        raise Refusal(f"{place}: {page} has no `{section}`", did_you_mean(section, sections))
+    if says not in " ".join(sections[section].split()):
+        raise Refusal(
+            f"{place}: `{section}` of {page} does not say `{says}`",
+            "quote what explains the cause there now",
+        )
+
+
+def _clues(log: list[str], clue: str, place: str) -> tuple[int, ...]:
+    """A run that is rewritten must not leave an incident that it no longer shows."""
+    found = tuple(n for n, line in enumerate(log, 1) if clue in line and not line.startswith("#"))
+    if not found:
+        raise Refusal(f"{place}: no line of the log says `{clue}`", "mend the run or the clue")
+    return found
