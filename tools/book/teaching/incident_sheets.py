@@ -1,0 +1,89 @@
+"""`./book incidents DIR`: a sheet of symptoms and logs, and another one with causes and marks.
+
+The logs are read from the scenario files, so nothing is compiled.
+"""
+
+from __future__ import annotations
+
+import textwrap
+from pathlib import Path
+
+from book.common import terminal
+from book.common.paths import in_repository, shown
+from book.common.refusal import Refusal
+from book.teaching import incident_log, incidents
+from book.teaching.incidents import Incident
+from weave import story
+from weave.errors import did_you_mean
+from weave.pages import rst
+
+SHEETS = ("incidents.txt", "answers.txt")
+TASK = """\
+Name the cause and a remedy, the lines of the log that show it,
+and the section of the book that explains it.
+
+The logs are excerpts from runs of the book's node, of all nodes in one list.
+A line with # is a remark; one with $ is what somebody asked, and of which node.
+1->3 is a message from node 1 to node 3, and 1/12 is the entry of term 1 at index 12.
+In propose-conf-change, v2 makes node 2 a voter, r2 removes it, u2 updates its address.
+An election timeout is three to five ticks."""
+
+
+def write(directory: Path, names: list[str], through: str | None) -> None:
+    """Both sheets, in a new directory or an empty one."""
+    if directory.exists() and (not directory.is_dir() or any(directory.iterdir())):
+        raise Refusal(f"{shown(directory)} is not empty", "name a new directory")
+    sheet = chosen(incidents.every(), names, through)
+    count = f"{len(sheet)} incident{'s' * (len(sheet) > 1)}"
+    head = f"{count}, {sum(each.points for each in sheet)} points"
+    directory.mkdir(parents=True, exist_ok=True)
+    fronts = (f"{head}\n\n{TASK}", head)
+    for name, front, tell in zip(SHEETS, fronts, (_asked, _answered)):
+        parts = [
+            f"{number}. {each.title} ({each.points} points)\n\n{tell(each)}"
+            for number, each in enumerate(sheet, 1)
+        ]
+        (directory / name).write_text("\n\n\n".join([front, *parts]) + "\n", encoding="utf-8")
+    terminal.line(f"{head}: {' and '.join(SHEETS)} are in {shown(directory)}.")
+
+
+def chosen(every: list[Incident], names: list[str], through: str | None) -> list[Incident]:
+    """Those that are named, or all; or those that the chapters up to one explain."""
+    if names and through:
+        raise Refusal("incidents are chosen by name or by --through", "leave one of the two out")
+    known = {each.name: each for each in every}
+    for name in names:
+        if name not in known:
+            raise Refusal(f"there is no incident {name}", did_you_mean(name, known))
+    if not through:
+        return [known[name] for name in dict.fromkeys(names)] or every
+    order = [chapter.slug for chapter in story.load().chapters]
+    read = order[: order.index(story.load().chapter(through).slug) + 1]
+    explained = [each for each in every if each.chapter in read]
+    if not explained:
+        first = min((each.chapter for each in every), key=order.index)
+        raise Refusal(f"no incident is explained by {through}", f"the first is in {first}")
+    return explained
+
+
+def _asked(incident: Incident) -> str:
+    log = incident_log.numbered(incident.logs.log)
+    return f"{_plain(incident.parts['Seen'])}\n\n{textwrap.indent(log, '    ')}"
+
+
+def _answered(incident: Incident) -> str:
+    chapter = story.load().chapter(incident.chapter).title
+    paragraphs = [
+        _plain(incident.parts["Cause"]),
+        f'In the book: {chapter}, "{incident.section}":\n"{_plain(incident.says)}"',
+        "\n".join(f"  {points}  {_plain(item)}" for points, item in incident.marks),
+        f"The report: {incident.issue}\n{_plain(incident.parts['Report'])}",
+        f"{incidents.KINDS[incident.kind]}\n{_plain(incident.parts['Run'])}",
+        textwrap.indent("\n".join(incident.logs.cure), "    "),
+        f"./book scenario {in_repository(incident.file)}",
+    ]
+    return "\n\n".join(filter(None, paragraphs))
+
+
+def _plain(markup: str) -> str:
+    return rst.plain(markup).strip()

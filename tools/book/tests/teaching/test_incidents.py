@@ -1,0 +1,153 @@
+"""The incident lab: what a log shows and hides, what an incident lacks, and the two sheets.
+
+That the nodes still say what the files say, the check `incidents` sees to.
+"""
+
+import re
+from pathlib import Path
+
+import pytest
+
+from book.common.refusal import Refusal
+from book.teaching import incident_log, incident_sheets, incidents
+from weave.pages import rst
+
+EVERY = incidents.every()
+RUN = """\
+# The cause, which nobody may see.
+partition 3
+----
+ok
+
+ORDERS
+propose 1 red
+----
+ok
+
+stabilize
+----
+> 1 handling Ready
+  Ready MustSync=false:
+  ReadStates [{12 [97]}]
+  CommittedEntries:
+  1/12 EntryNormal "red"
+  Messages:
+  1->3 MsgApp Term:1 Log:1/11 Entries:[
+    1/12 EntryNormal "red"
+    1/13 EntryNormal "green"
+  ]
+> 3 receiving messages
+  lost, cut off: 1->3 MsgApp Term:1 Log:1/11 Entries:[
+    1/12 EntryNormal "red"
+    1/13 EntryNormal "green"
+  ]
+  INFO 3 became follower at term 1
+  DEBUG 3 no progress available for 4
+"""
+SENT = '1->3 MsgApp Term:1 Log:1/11 Entries:[ 1/12 EntryNormal "red" 1/13 EntryNormal "green" ]'
+FOLLOWS = "INFO 3 became follower at term 1"
+
+
+@pytest.mark.parametrize(
+    "orders, lines",
+    [
+        ("# log: lines", [FOLLOWS]),
+        ("# log: debug", ["DEBUG 3 no progress available for 4"]),
+        ("# log: asked", ["$ propose 1 red"]),
+        ("# log: applied", ['1 applies 1/12 EntryNormal "red"']),
+        ("# log: reads", ["1 hands out ReadStates [{12 [97]}]"]),
+        ("# log: MsgApp", [SENT]),
+        ("# log: MsgApp lost", [f"{SENT} (never arrives)"]),
+        ("# log: lines debug\n# without: nothing | progress", [FOLLOWS]),
+        ("# log: lines\n# Why it fails.\n# note: Later.", ["# Later.", FOLLOWS]),
+    ],
+)
+def test_a_log_has_what_its_orders_ask_for(orders: str, lines: list[str]) -> None:
+    assert incident_log.of(RUN.replace("ORDERS", orders), "run.txt").log == lines
+
+
+def test_the_cure_is_no_part_of_the_log() -> None:
+    text = RUN.replace("ORDERS", "# log: asked").replace("stabilize", "# cure: lines\nstabilize")
+    assert incident_log.of(text, "run.txt") == incident_log.Logs(["$ propose 1 red"], [FOLLOWS])
+
+
+@pytest.mark.parametrize(
+    "orders, words", [("# note: Later.", "shows nothing"), ("# log: line", "did you mean lines")]
+)
+def test_orders_that_show_nothing_are_refused(orders: str, words: str) -> None:
+    with pytest.raises(Refusal, match=words):
+        incident_log.of(RUN.replace("ORDERS", orders), "run.txt")
+
+
+def test_there_are_twenty_of_as_many_issues_and_six_points_each() -> None:
+    assert len({each.issue for each in EVERY}) == len(EVERY) == 20
+    assert {each.points for each in EVERY} == {6}
+
+
+@pytest.mark.parametrize("incident", EVERY, ids=lambda each: each.name)
+def test_a_log_is_short_and_names_no_fault(incident: incidents.Incident) -> None:
+    assert len(incident.logs.log) <= 40
+    faults = r"\$ (crash|partition|deliver-msgs)|dropped: |lost, "
+    assert not re.search(faults, "\n".join(incident.logs.log))
+
+
+@pytest.mark.parametrize(
+    "change, words",
+    [
+        ({"says": "a learner may lead"}, "does not say `a learner may lead`"),
+        ({"section": "Symptoms"}, "`Symptoms` of .* does not say"),
+        ({"section": "Symptom"}, "did you mean Symptoms"),
+        ({"clue": "match=99"}, "no line of the log says"),
+        ({"issue": "etcd#3505"}, "is no issue"),
+        ({"run": "true"}, "one of real, staged, mended"),
+        ({"clue": ""}, "lacks :clue:"),
+    ],
+)
+def test_what_an_incident_claims_is_looked_up(change: dict[str, str], words: str) -> None:
+    page = rst.read(incidents.FOLDER / "level-1.rst", incidents.ROOT)
+    said = next(each for each in page.directives if each.name == incidents.DIRECTIVE)
+    with pytest.raises(Refusal, match=words):
+        incidents.incident(said.argument, said.options | change, said.content, "page.rst:1")
+
+
+def test_only_the_teachers_sheet_has_answers(tmp_path: Path) -> None:
+    incident_sheets.write(tmp_path, [], None)
+    asked, answered = (
+        (tmp_path / name).read_text(encoding="utf-8") for name in incident_sheets.SHEETS
+    )
+    assert asked.startswith("20 incidents, 120 points")
+    assert "``" not in asked + answered and ":issue:" not in answered
+    for each in EVERY:
+        assert each.title in asked and all(line in asked for line in each.logs.log)
+        cause = rst.plain(each.parts["Cause"]).strip()
+        for secret in (each.issue, f'"{each.section}"', cause, incidents.KINDS[each.kind]):
+            assert secret in answered and secret not in asked
+
+
+def test_incidents_are_chosen_by_name_or_by_chapter() -> None:
+    last, first = EVERY[-1], EVERY[0]
+    assert incident_sheets.chosen(EVERY, [last.name, first.name, last.name], None) == [last, first]
+    early = incident_sheets.chosen(EVERY, [], "elections")
+    assert {each.chapter for each in early} == {"front-door", "storage", "elections"}
+
+
+@pytest.mark.parametrize(
+    "names, through, words",
+    [
+        (["the-old-server-stop"], None, "did you mean the-old-servers-stop"),
+        ([], "channels", "the first is in front-door"),
+        (["the-old-servers-stop"], "ready", "leave one of the two out"),
+    ],
+)
+def test_a_mistake_writes_nothing(
+    tmp_path: Path, names: list[str], through: str | None, words: str
+) -> None:
+    with pytest.raises(Refusal, match=words):
+        incident_sheets.write(tmp_path / "lab", names, through)
+    assert not (tmp_path / "lab").exists()
+
+
+def test_a_folder_with_files_is_left_alone(tmp_path: Path) -> None:
+    (tmp_path / "answers.txt").write_text("mine", encoding="utf-8")
+    with pytest.raises(Refusal, match="is not empty"):
+        incident_sheets.write(tmp_path, [], None)
