@@ -34,6 +34,14 @@ void answerStatus(const Service& service, grpc::Call& call) {
   service.answer(call, std::move(response));
 }
 
+pb::Member memberOf(const server::MemberInfo& member) {
+  return {.id = member.id,
+          .name = member.name,
+          .peerUrls = {member.peerUrls.begin(), member.peerUrls.end()},
+          .clientUrls = {member.clientUrls.begin(), member.clientUrls.end()},
+          .isLearner = member.isLearner};
+}
+
 void answerMemberList(const Service& service, grpc::Call& call) {
   const auto request = pb::unmarshal<pb::MemberListRequest>(call.request().message);
   Error error = request.error();
@@ -43,19 +51,14 @@ void answerMemberList(const Service& service, grpc::Call& call) {
   if (error) return call.end(statusOf(error));
   pb::MemberListResponse response;
   for (const server::MemberInfo& each : service.server.members()) {
-    response.members.push_back(
-        {.id = each.id,
-         .name = each.name,
-         .peerUrls = {each.peerUrls.begin(), each.peerUrls.end()},
-         .clientUrls = {each.clientUrls.begin(), each.clientUrls.end()},
-         .isLearner = each.isLearner});
+    response.members.push_back(memberOf(each));
   }
   service.answer(call, std::move(response));
 }
 
-void answerDefragment(const Service& service, grpc::Call& call) {
+void answerDefragment(const Service& /*service*/, grpc::Call& call) {
   ::malloc_trim(0);
-  service.answer(call, pb::DefragmentResponse());
+  call.answer("");  // etcd's has no header either
 }
 
 }  // namespace etcdserver

@@ -5,11 +5,14 @@
 #pragma once
 
 #include "etcdserver/service.hpp"
+#include "etcdserverpb/maintenance.hpp"
 
 namespace etcdserver {
 
 void answerStatus(const Service& service, grpc::Call& call);      ///< how the member is
 void answerMemberList(const Service& service, grpc::Call& call);  ///< who the members are
+
+pb::Member memberOf(const server::MemberInfo& member);  ///< as clients are told of it
 
 /// Our file has no free pages. What compactions have freed is memory, and goes back to
 /// the system.

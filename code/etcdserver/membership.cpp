@@ -4,11 +4,12 @@
 #include <algorithm>
 #include <chrono>
 
+#include "etcdserver/maintenance.hpp"
 #include "etcdserver/methods.hpp"
 #include "etcdserver/primary.hpp"
 #include "etcdserverpb/cluster.hpp"
+#include "kv/members_api.hpp"
 #include "rafthttp/http.hpp"
-#include "rafthttp/ids.hpp"
 #include "server/reconfig.hpp"
 
 namespace etcdserver {
@@ -23,14 +24,6 @@ constexpr std::chrono::seconds kHealthInterval{5};
 
 grpc::Status refusal(const char* words, Code code = Code::FailedPrecondition) {
   return {code, std::string("etcdserver: ") + words};
-}
-
-pb::Member memberOf(const MemberInfo& member) {
-  return {.id = member.id,
-          .name = member.name,
-          .peerUrls = {member.peerUrls.begin(), member.peerUrls.end()},
-          .clientUrls = {member.clientUrls.begin(), member.clientUrls.end()},
-          .isLearner = member.isLearner};
 }
 
 std::optional<MemberInfo> memberWith(raft::NodeId id, const server::Server& server) {
@@ -116,12 +109,7 @@ void answerMemberAdd(const Service& service, grpc::Call& call) {
   MemberInfo member{.peerUrls = {request->peerUrls.begin(), request->peerUrls.end()},
                     .isLearner = request->isLearner};
   if (const Refusal no = checkUrls(member, service.server)) return call.end(*no);
-  const auto now = std::chrono::system_clock::now().time_since_epoch();
-  auto second = std::chrono::duration_cast<std::chrono::seconds>(now).count();
-  do {  // one that has moved in this second, or was removed, has the same number
-    member.id = rafthttp::memberId(member.peerUrls, "", second++);
-  } while (service.server.isIdRemoved(member.id) ||
-           memberWith(member.id, service.server));
+  member.id = kv::newMemberId(member.peerUrls, service.server);
   const auto asVoter = ConfChangeType::ConfChangeAddNode;  // a learner is to become one
   if (const Refusal no = checkQuorum(service, asVoter, member)) return call.end(*no);
   const auto type = member.isLearner ? ConfChangeType::ConfChangeAddLearnerNode : asVoter;

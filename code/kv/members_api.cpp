@@ -78,11 +78,7 @@ HttpResponse add(const HttpRequest& request, server::Server& server) {
                        .name = wish->name,
                        .peerUrls = wish->peerUrls,
                        .isLearner = wish->isLearner};
-  const auto now = std::chrono::system_clock::now().time_since_epoch();
-  auto second = std::chrono::duration_cast<std::chrono::seconds>(now).count();
-  do {  // one that was removed in this second had the same number
-    member.id = rafthttp::memberId(member.peerUrls, "", second++);
-  } while (server.isIdRemoved(member.id));
+  member.id = newMemberId(member.peerUrls, server);
   const auto type = member.isLearner ? ConfChangeType::ConfChangeAddLearnerNode
                                      : ConfChangeType::ConfChangeAddNode;
   if (!server.allows(type, member)) {
@@ -146,6 +142,18 @@ HttpResponse answerMembers(const HttpRequest& request, server::Server& server) {
   if (isUpdate) return update(request, *member, server);
   return isPromotion ? promote(request, *member, server)
                      : remove(request, *member, server);
+}
+
+// One that has left these addresses in this second has the number that they give.
+raft::NodeId newMemberId(const std::vector<std::string>& peerUrls,
+                         server::Server& server) {
+  const std::vector<MemberInfo> members = server.members();
+  const auto now = std::chrono::system_clock::now().time_since_epoch();
+  for (auto second = now / std::chrono::seconds(1);; ++second) {
+    const raft::NodeId id = rafthttp::memberId(peerUrls, "", second);
+    const bool isTaken = std::ranges::find(members, id, &MemberInfo::id) != members.end();
+    if (!isTaken && !server.isIdRemoved(id)) return id;
+  }
 }
 
 std::string listOf(const std::vector<MemberInfo>& members) {

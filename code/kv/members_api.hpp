@@ -12,6 +12,10 @@ namespace kv {
 /// Answers what is asked of /members and what is below it. It may take its time.
 HttpResponse answerMembers(const HttpRequest& request, server::Server& server);
 
+/// For a member that joins with these addresses: a number that nobody has, or has had.
+raft::NodeId newMemberId(const std::vector<std::string>& peerUrls,
+                         server::Server& server);
+
 /// The members for clients, who find each number as the log has it, too: jq and
 /// JavaScript round the other one.
 std::string listOf(const std::vector<server::MemberInfo>& members);
