@@ -45,6 +45,7 @@ constexpr std::array kInstead = {
     Instead{"--unsafe-no-fsync", "leave it out: acknowledged writes would be lost"},
     Instead{"--auto-compaction", kNoHistory},
     Instead{"--compaction", kNoHistory},
+    Instead{"--feature-gates", "leave it out: nothing here is behind a gate"},
     Instead{"--auth-token", "leave it out: clients have no names"},
     Instead{"--listen-metrics-urls", "ask --listen-client-urls for /metrics and /health"},
     Instead{"--listen-client-http-urls", "write them into --listen-client-urls"},

@@ -130,6 +130,7 @@ TEST(FlagsDeathTest, SayWhatToDoInsteadOfOnesThatEtcdHas) {
   const std::vector<std::pair<std::vector<std::string>, const char*>> cases = {
       {{"--force-new-cluster"}, "raftkv snapshot restore"},
       {{"-wal-dir=x"}, "--wal-dir=x: leave it out"},
+      {{"--feature-gates=A=true"}, "nothing here is behind a gate"},
       {{"--advertise-client-urls", "nonsense"}, "advertise-client-urls: has nonsense"},
       {{"--advertise-client-urls", "http://\xff:1"}, "plain UTF-8"},
       {{"--listen-peer-urls", "http://a:1,http://b:1"}, "takes one URL"},
