@@ -155,6 +155,7 @@ void InteractionEnv::checkShape(Directive& d, const Command& command) {
 #endif
   if (!d.input.empty()) {
     const std::string below = d.input.substr(0, d.input.find('\n'));
+    if (trimmed(below) == "----") d.complain("a blank stands beside ----; take it away");
     d.complain(text("'", below, "' is not read; a line of ---- has to come before it"));
   }
 }

@@ -203,6 +203,8 @@ TEST_F(Cluster, RefusesWhatMakesNoSense) {
       refusal("campaign 1\nstabilize\nraft-state"),
       "f.txt:1: campaign: 'stabilize' is not read; a line of ---- has to come before "
       "it");
+  EXPECT_EQ(refusal("campaign 1\n---- \nok"),
+            "f.txt:1: campaign: a blank stands beside ----; take it away");
   EXPECT_EQ(refusal("propose 1 color=blue"),
             "f.txt:1: propose: it takes no color=; write: propose ID DATA");
   EXPECT_EQ(refusal("deliver-msgs 1 type=MsgNone"),
