@@ -90,9 +90,13 @@ bool Duplex::hasRoom() {
 }
 
 // Each stream has a limit of its own, so that one which is not read leaves room for the
-// others of its connection.
+// others of its connection. Large answers keep a connection behind for as long as its
+// client asks for them, so a stream that has sent all it had need not wait for their end.
 bool Duplex::fits() const {
-  return pushed_ < sent_ + account_->totals->limits.pushed && !account_->isBehind();
+  const Totals& totals = *account_->totals;
+  if (!account_->isBehind()) return pushed_ < sent_ + totals.limits.pushed;
+  return pushed_ <= sent_ && !totals.isFull() &&
+         account_->answers < totals.limits.lost / 2;
 }
 
 void Duplex::wakeWith(const std::function<void()>& wake) {

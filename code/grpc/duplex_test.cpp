@@ -64,6 +64,20 @@ TEST(Duplex, HasNoRoomUntilItsClientReadsTwice) {
   }
 }
 
+TEST(Duplex, GetsAWordInBetweenLargeAnswers) {
+  Talking talk({.unread = kWindow, .lost = 16 * kWindow});
+  const auto answerAnother = [&](std::size_t bytes) {
+    talk.client->begin(
+        "/talk", "", [](std::string_view) {}, [](const Reply&) {});
+    ASSERT_TRUE(talk.until([&] { return talk.served.kept.size() > 0; }));
+    (*talk.served.kept.recv())->answer(std::string(bytes, 'x'));
+  };
+  answerAnother(4 * kWindow);
+  EXPECT_TRUE(talk.call->hasRoom());
+  answerAnother(16 * kWindow);
+  EXPECT_FALSE(talk.call->hasRoom()) << "nor is more kept for one who may never read";
+}
+
 TEST(Duplex, EndsWhenItsClientSaysMoreThanIsTaken) {
   Talking talk({.unheard = 10'000});
   for (int i = 0; i < 200; ++i) talk.client->say(talk.stream, "");
