@@ -6,7 +6,9 @@
 //   raftetcd snapshot restore BACKUP ...    a new cluster from the keys of an old one
 //
 // --help has all flags; etcdserver/ports.hpp says what it answers.
+#include <chrono>
 #include <memory>
+#include <tuple>
 
 #include "base/text.hpp"
 #include "etcdserver/ports.hpp"
@@ -15,6 +17,21 @@
 #include "kv/process.hpp"
 #include "kv/refusal.hpp"
 #include "kv/snapshot_command.hpp"
+
+namespace {
+
+// A member that starts again is at its last snapshot, and may not have written that its
+// last entries were committed. Whoever read without the leader would see keys go back in
+// time. So clients wait outside, unless no majority turns up.
+void catchUp(server::Server& server, const kv::Flags& flags) {
+  if (server.status().hardState.term <= 1) return;  // it has seen no leader yet
+  const std::chrono::milliseconds patience(3 * flags.electionTimeout);
+  const auto [soon, cancel] = csp::withTimeout({}, patience);
+  std::ignore = server.linearizableReadNotify(soon);
+  cancel();
+}
+
+}  // namespace
 
 int main(int argc, char** argv) {
   const kv::Flags defaults{.limits = {.streamsFiles = true, .readsAside = true},
@@ -31,11 +48,13 @@ int main(int argc, char** argv) {
 #if STAGE >= LEASE
   etcdserver::Primary primary({process.flags, server, backend}, process.peers());
   process.listen = [&](const kv::HttpServer::Handle& others) {
+    catchUp(server, process.flags);
     const etcdserver::Service service{process.flags, server, backend, &primary};
     return std::make_shared<etcdserver::Ports>(service, others);
   };
 #else
   process.listen = [&](const kv::HttpServer::Handle& others) {
+    catchUp(server, process.flags);
     const etcdserver::Service service{process.flags, server, backend};
     return std::make_shared<etcdserver::Ports>(service, others);
   };

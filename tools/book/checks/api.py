@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from functools import partial
 
-from book.api import comparison, libraries
+from book.api import comparison, libraries, restarts
 from book.api.comparison import Etcd
 from book.checks import cluster, code
 from book.checks.outcome import Context, Outcome
@@ -31,7 +31,9 @@ def check(_: Context) -> Outcome:
             outcome.log += f"skipped: no etcd {version}: {reason}\n"
     for seed, each in enumerate(versions, 1):
         stories = comparison.stories(each, raftetcd, replay, seed, REQUESTS)
-        stories |= comparison.lines_of(each, raftetcd) if each is versions[0] else {}
+        if each is versions[0]:
+            stories |= comparison.lines_of(each, raftetcd)
+            stories["a restart"] = partial(restarts.differences, raftetcd)
         for name, story in stories.items():
             wrong = comparison.differences(story)
             outcome.passed += not wrong

@@ -1,0 +1,40 @@
+"""What a member answers first when it has been killed."""
+
+from __future__ import annotations
+
+import http.client
+import signal
+import tempfile
+import time
+from collections.abc import Iterator
+from contextlib import suppress
+from pathlib import Path
+
+from book.api import running
+from book.api.running import coded
+from book.cluster.members import Member
+
+KEY = coded("colour")
+
+
+def differences(raftetcd: Path) -> Iterator[str]:
+    """A read without the leader has the last write that this member has acknowledged."""
+    with tempfile.TemporaryDirectory(prefix="book-api-") as folder:
+        (member,) = cluster = running.planned(raftetcd, Path(folder))
+        with running.running(cluster):
+            for colour in ("red", "green"):
+                running.post(member, "kv/put", {"key": KEY, "value": coded(colour)})
+                member.end(signal.SIGKILL)
+                member.start()
+                if (found := _first_answer(member)) != [coded(colour)]:
+                    yield f"{colour} was written, and after a restart it has {found}"
+
+
+def _first_answer(member: Member) -> list[str] | None:
+    end = time.monotonic() + running.PATIENCE
+    while time.monotonic() < end:
+        with suppress(OSError, ValueError, http.client.HTTPException):
+            said = running.post(member, "kv/range", {"key": KEY, "serializable": True})
+            return [each["value"] for each in said.get("kvs", [])]
+        time.sleep(0.01)
+    return None
