@@ -140,17 +140,23 @@ def conformance(
     api: bool = typer.Option(
         False, "--api", help="raftetcd beside etcd instead: its clients, files and own tests"
     ),
-    save: bool = typer.Option(False, "--save", help="with --api: put the table on the pages"),
+    e2e: bool = typer.Option(False, "--e2e", help="etcd's end-to-end tests on raftetcd instead"),
+    save: bool = typer.Option(
+        False, "--save", help="with --api or --e2e: put the table on the pages"
+    ),
 ) -> None:
     """Play random conversations on our core and on etcd's, and compare; needs Go."""
     from book.api import comparison as of_api
+    from book.api import e2e as whole_tests
     from book.conformance import comparison
     from book.setup import install
 
-    if save and not api:
+    if save and not (api or e2e):
         raise Refusal("conversations have no table on the pages", "add --api, or leave out --save")
     install.ensure("stage")
-    if api:
+    if e2e:
+        whole_tests.run(save)
+    elif api:
         of_api.run(seed, count, save)
     else:
         comparison.run(seed, count)
