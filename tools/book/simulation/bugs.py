@@ -5,7 +5,6 @@ from __future__ import annotations
 
 import json
 import re
-import time
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
 from pathlib import Path
@@ -21,7 +20,9 @@ from weave.trees import emit
 
 TREE = BUILD / "stages" / "planted"
 TABLE = ROOT / "chapters" / "measured" / "bugs.txt"
-SEEDS, EVENTS, LIMIT = 10_000, 3000, 60.0
+SEEDS, EVENTS, LIMIT = 10_000, 3000, 60
+# Seconds of a processor, so that no bug lives because the machine is busy.
+TIMED = f'ulimit -c 0; ulimit -t {LIMIT}; "$@"; times'
 
 
 @dataclass(frozen=True)
@@ -63,9 +64,8 @@ def hunt(simulate: Path, tests: Path, number: int) -> Caught:
     """Runs the tests, and plays seeds, until that bug breaks something."""
     env = {"PLANTED": str(number)}
     test = first_failure(tests, number)
-    started = time.monotonic()
-    done = process.run([simulate, "1", str(SEEDS), str(EVENTS)], timeout=LIMIT, env=env)
-    took = time.monotonic() - started
+    done = process.run(["sh", "-c", TIMED, "sh", simulate, "1", str(SEEDS), str(EVENTS)], env=env)
+    took = sum(60 * int(m) + float(s) for m, s in re.findall(r"(\d+)m([\d.]+)s", done.tail(1)))
     lines = [line for line in done.output.splitlines() if line.startswith("{")]
     data = json.loads(lines[-1]) if lines else {}
     return Caught(data.get("failed"), data.get("complaint", ""), test, took)
