@@ -23,6 +23,7 @@ Name the cause and a remedy, the lines of the log that show it,
 and the section of the book that explains it.
 
 The logs are excerpts from runs of the book's node, of all nodes in one list.
+In some, a node or its application is made to do what the book's would not.
 A line with # is a remark; one with $ is what somebody asked, and of which node.
 1->3 is a message from node 1 to node 3, and 1/12 is the entry of term 1 at index 12.
 In propose-conf-change, v2 makes node 2 a voter, r2 removes it, u2 updates its address.
