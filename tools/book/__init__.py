@@ -19,6 +19,7 @@ LAYERS = {
     "own": "a tree of the reader's own: holes to fill, stage by stage",
     "teaching": "how long chapters take in class, and questions for an exam",
     "grading": "everybody's submissions: judged in sandboxes, marked as a course wants it",
+    "project": "trees of students' own, marked by the book's tests and by random faults",
     "work": "the reader's work as one file: to a page and back, or to a teacher",
     "wasm": "the node and a C++ compiler in WebAssembly, for the pages",
     "site": "from the sources to the pages in build/site",

@@ -10,6 +10,7 @@ from typing import Optional
 import typer
 
 from book.cli.app import CONTEXT, AsWritten, app
+from book.common.refusal import Refusal
 
 own = typer.Typer(
     cls=AsWritten,
@@ -102,6 +103,56 @@ def own_status(place: Optional[Path] = IN) -> None:
 
     _own_ready()
     commands.status(folder.find(place))
+
+
+@own.command("mark")
+def own_mark(
+    directory: Optional[Path] = typer.Argument(
+        None,
+        metavar="[DIR]",
+        show_default=False,
+        help="a tree or its .zip; default: the tree you stand in, else the one touched last",
+    ),
+    stage: str = typer.Option("", "--stage", metavar="STAGE", help="default: the tree's own"),
+    first: str = typer.Option(
+        "", "--from", metavar="STAGE", help="the tests count from this earlier stage on"
+    ),
+    seeds: str = typer.Option(
+        "", "--seeds", metavar="SEEDS", help="how many, or which: 501..600; default: 100"
+    ),
+    seed: Optional[int] = typer.Option(
+        None, "--seed", min=1, show_default=False, help="play this one, and show what is printed"
+    ),
+    submissions: Optional[Path] = typer.Option(
+        None,
+        "--submissions",
+        metavar="DIR",
+        show_default=False,
+        help="mark a class: a folder or a .zip for each student",
+    ),
+    out: Optional[Path] = typer.Option(
+        None, "--out", metavar="DIR", show_default=False, help="where a class's marks are written"
+    ),
+) -> None:
+    """Give points for the book's tests and for random faults, as a teacher does."""
+    from book.project import commands, milestone
+    from book.setup import install
+
+    if submissions and (directory or seed):
+        raise Refusal("DIR and --seed are for one tree", "leave them out, or --submissions")
+    if out and not submissions:
+        raise Refusal("--out is for --submissions", "name the folder of them")
+    if seed and seeds:
+        raise Refusal("--seed plays one seed, --seeds marks by many", "leave one out")
+    install.ensure("grade")
+    if submissions:
+        from book.project import everybody
+
+        everybody.mark(submissions, stage, first, seeds or milestone.SEEDS, out)
+    elif seed:
+        raise typer.Exit(not commands.replay(directory, stage, first, seed))
+    else:
+        raise typer.Exit(not commands.mark(directory, stage, first, seeds or milestone.SEEDS))
 
 
 def _own_ready() -> None:

@@ -1,0 +1,109 @@
+"""`./book own mark --submissions DIR`: the trees of a class, one after the other.
+
+Each result is written when it is there, so a run that was stopped goes on where it was.
+"""
+
+from __future__ import annotations
+
+import json
+import shutil
+from contextlib import suppress
+from dataclasses import asdict, dataclass
+from pathlib import Path
+
+from book.common import sources, spreadsheets, terminal
+from book.common.paths import shown
+from book.common.refusal import Refusal
+from book.exercises import workspace
+from book.grading import submissions
+from book.grading.sandbox import Sandbox
+from book.grading.submissions import Submission
+from book.grading.unfit import Unfit
+from book.project import building, commands, handed_in, marking, milestone, report
+from book.project.marking import POINTS, Mark
+from book.project.milestone import Milestone
+from weave.digests import digest
+from weave.files import write_if_changed
+
+COLUMNS = ("submission", "tests", "faults", "points", "of", "failing seed", "given", "remark")
+JUDGED = ".judged"  # beside the reports: what each was made from
+
+
+@dataclass(frozen=True)
+class Result:
+    """`row` is the table's, behind the name; `text` is for the student."""
+
+    row: list[str]
+    text: str
+    judged: str = ""
+
+
+def mark(directory: Path, stage: str, first: str, seeds: str, out: Path | None) -> None:
+    if not stage:
+        raise Refusal("a class is marked at one stage", "name it: --stage ELECTION")
+    asked = milestone.of(milestone.named(stage), first, seeds)
+    found = submissions.find(directory)
+    for name in submissions.left_over(directory):
+        terminal.warn(f"{name} is no folder and no .zip, so nobody gets a mark for it")
+    place = directory.resolve()
+    out = out or place.with_name(f"{place.name}-grades")
+    if out.resolve().is_relative_to(place):
+        raise Refusal(f"{shown(out)} is among the submissions", "name another folder with --out")
+    reports, table = out / asked.stage.name, out / f"{asked.stage}.csv"
+    try:
+        reports.mkdir(parents=True, exist_ok=True)
+    except OSError as error:
+        mend = "name another folder with --out"
+        raise Refusal(f"{shown(reports)} can't be written: {error.strerror}", mend) from None
+    box = commands.found_sandbox()
+    terminal.line(f"Sandbox: {box.name}")
+    rows = [list(COLUMNS)]
+    for number, submission in enumerate(found, 1):
+        with terminal.Step(f"Marking {submission.name}, {number} of {len(found)}") as step:
+            result = _result(submission, asked, reports, box, step)
+            step.note = f"{result.row[2]} of {POINTS}"
+        write_if_changed(reports / f"{submission.name}.txt", result.text)
+        rows.append([submission.name, *result.row])
+    write_if_changed(table, spreadsheets.written(rows))
+    terminal.line(
+        f"The marks are in {shown(table)}, what to tell each student in {shown(reports)}."
+    )
+
+
+def _result(
+    submission: Submission, asked: Milestone, reports: Path, box: Sandbox, step: terminal.Step
+) -> Result:
+    """Marked, or read again if nothing that matters has changed."""
+    kept = reports / JUDGED / f"{submission.name}.json"
+    tree = building.PLACE / digest(str(kept.resolve()))[:10]
+    try:
+        theirs = handed_in.read(submission.path, asked.stage)
+        now = _digest(theirs, asked, box)
+        with suppress(OSError, ValueError, TypeError):
+            before = Result(**json.loads(kept.read_text(encoding="utf-8")))
+            if before.judged == now:
+                return before
+        with marking.judge(asked, theirs, tree, box, step) as judge:
+            got = judge.marked()
+    except Unfit as unfit:
+        return Result(["0", "0", "0", str(POINTS), "", "", str(unfit)], f"{unfit}\n")
+    finally:
+        shutil.rmtree(tree, ignore_errors=True)
+    result = Result(_row(got, theirs), "\n".join(report.lines(asked, got)) + "\n", now)
+    write_if_changed(kept, json.dumps(asdict(result)))
+    return result
+
+
+def _row(got: Mark, theirs: handed_in.Tree) -> list[str]:
+    points = [f"{each:g}" for each in (got.for_tests, got.for_faults, got.points, POINTS)]
+    seed = next((str(kind.seed) for kind in got.broken), "")
+    reasons = [f"{kind.name}: {kind.why}" for kind in got.broken]
+    reasons += [f"{name}: {why}" for name, why in got.failed.items()]
+    return [*points, seed, "; ".join(theirs.given), reasons[0] if reasons else ""]
+
+
+def _digest(theirs: handed_in.Tree, asked: Milestone, box: Sandbox) -> str:
+    """Of all that a mark depends on."""
+    texts = (theirs.files, theirs.given, workspace.tree(asked.stage.name), asked.tests())
+    judge = sources.digest(("tools/book/project",))
+    return digest(json.dumps(texts, sort_keys=True), repr(asked.seeds), box.name, judge)

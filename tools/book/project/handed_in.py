@@ -1,0 +1,127 @@
+"""What is read of a student's tree, be it a folder or a zip: the node's sources, and no other."""
+
+from __future__ import annotations
+
+import re
+import tempfile
+from dataclasses import dataclass
+from pathlib import Path
+
+from book.common import saved
+from book.common.paths import shown
+from book.common.refusal import Refusal
+from book.exercises import workspace
+from book.grading import submissions
+from book.grading.unfit import Unfit
+from book.own import folder, holes
+from weave.story import STORY, Stage
+
+DICE = "code/base/random.hpp"  # faults are drawn from it, so a seed is the same for everybody
+AROUND = 4  # folders that an archive may have around the tree
+UNSEEN = (".", "__MACOSX")
+NAME = re.compile(r"[\w./-]+", re.ASCII)  # CMake is told the names, and reads other letters as code
+
+
+@dataclass(frozen=True)
+class Tree:
+    """`given` is what the tree says it took from the book."""
+
+    stage: Stage
+    files: dict[str, str]
+    given: list[str]
+
+    def gone(self) -> list[str]:
+        """Sources that the stage has, and the tree has not."""
+        book = workspace.tree(self.stage.name)
+        return [path for path in book if is_theirs(path) and path not in self.files]
+
+
+def is_theirs(path: str) -> bool:
+    return holes.is_to_write(path) and path not in (holes.STOPPER, DICE)
+
+
+def read(place: Path, stage: Stage | None) -> Tree:
+    """Without a `stage` the tree has to say its own."""
+    try:
+        if place.suffix.lower() != ".zip" or not place.is_file():
+            return _read(_root(place, shown(place)), stage)
+        with tempfile.TemporaryDirectory(prefix="book-") as room:
+            submissions.unpack(place, Path(room))
+            return _read(_root(Path(room), shown(place)), stage)
+    except OSError as error:
+        why = f"{shown(error.filename or place)} can't be read: {error.strerror}"
+        raise Unfit(why, "look at its permissions") from None
+
+
+def _root(place: Path, name: str) -> Path:
+    level = [place] if place.is_dir() else []
+    for _ in range(AROUND + 1):
+        found = [each for each in level if _is_tree(each)]
+        found = [each for each in found if (each / folder.STATE).is_file()] or found
+        if len(found) > 1:
+            both = " and ".join(str(each.relative_to(place)) for each in found[:2])
+            raise Unfit(f"{name} has more than one tree: {both}", "hand in one")
+        if found:
+            return found[0]
+        inside = (path for each in level for path in sorted(each.iterdir()))
+        level = [
+            path
+            for path in inside
+            if path.is_dir() and not path.is_symlink() and not path.name.startswith(UNSEEN)
+        ]
+    raise Unfit(
+        f"there is no tree of your own in {name}",
+        "it is the folder with code/ in it, which ./book own start writes",
+    )
+
+
+def _is_tree(place: Path) -> bool:
+    """The book's own folder is none, though one may lie in its practice/."""
+    return (place / "code" / "base").is_dir() and not (place / STORY).exists()
+
+
+def _read(root: Path, stage: Stage | None) -> Tree:
+    given: list[str] = []
+    # Archivers and git are easily told to leave .own/ out, and marks can do without it.
+    if (root / folder.STATE).is_file():
+        own = _state(root)
+        if stage and stage.name != own.stage.name:
+            behind = own.stage.number < stage.number
+            mend = "./book own next brings it on" if behind else f"hand it in as it was at {stage}"
+            raise Unfit(f"the tree is at {own.stage}, and {stage} is marked", mend)
+        stage, given = own.stage, own.given
+    if stage is None:
+        raise Unfit(f"the tree has no {folder.STATE} to say its stage", "name it with --stage")
+    files = {}
+    for place in [root / "code", *sorted((root / "code").rglob("*"))]:
+        path = place.relative_to(root).as_posix()
+        if "/." in path:  # an editor's, or a Mac's
+            continue
+        if place.is_symlink() and (place.is_dir() or is_theirs(path)):
+            raise Unfit(f"{path} is a link", "put the thing itself there")
+        if is_theirs(path) and place.is_file():
+            files[path] = _text(place, path)
+    return Tree(stage, files, given)
+
+
+def _state(root: Path) -> folder.Folder:
+    try:
+        return folder.read(root)
+    except Refusal as refusal:
+        raise Unfit(refusal.message.replace(f"{shown(root)}/", ""), refusal.mend) from None
+
+
+def _text(place: Path, path: str) -> str:
+    if not NAME.fullmatch(path):
+        raise Unfit(f"{path!r} is no name for a source", "use letters, digits and _, or delete it")
+    if place.stat().st_size > submissions.LARGEST:
+        raise Unfit(f"{path} is larger than {submissions.LARGEST // 1000} kB", "hand in text")
+    try:
+        text = saved.text(place.read_bytes(), path)
+    except Refusal as refusal:
+        raise Unfit(refusal.message, refusal.mend) from None
+    for number, line in enumerate(text.splitlines(), 1):
+        if line.startswith(folder.CONFLICT):
+            mend = "make one text of the two, and take the three marks out"
+            raise Unfit(f"{path}:{number} holds a conflict", mend)
+    return text

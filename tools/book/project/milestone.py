@@ -1,0 +1,65 @@
+"""What is asked of a tree: a stage, the tests that count there, and the seeds of the faults."""
+
+from __future__ import annotations
+
+import re
+from dataclasses import dataclass
+
+from book.common.refusal import Refusal
+from book.exercises import workspace
+from book.own.trying import TEST
+from book.simulation import runs
+from weave import story
+from weave.cpp import testcases
+from weave.errors import did_you_mean
+from weave.lint.rooms import room_of
+from weave.story import Stage
+
+SEEDS = "100"
+# These need libraries that not every machine has, and a mark must not depend on the machine.
+OPTIONAL = ("/oracle/", "/on_lmdb_test")
+
+
+@dataclass(frozen=True)
+class Milestone:
+    """The tests count that the stages from `first` to `stage` add or change."""
+
+    stage: Stage
+    first: Stage
+    seeds: range
+
+    def tests(self) -> list[str]:
+        """Their files. One without a test has what others of its room need."""
+        last = story.load().previous(self.first)
+        before = workspace.tree(last.name) if last else {}
+        every = {
+            path: text
+            for path, text in workspace.tree(self.stage.name).items()
+            if path.endswith(TEST) and not any(part in path for part in OPTIONAL)
+        }
+        helpers = {path for path, text in every.items() if not testcases.read(path, text)}
+        chosen = {path for path, text in every.items() if text != before.get(path)} - helpers
+        rooms = set(map(room_of, chosen))
+        return sorted(chosen | {path for path in helpers if room_of(path) in rooms})
+
+
+def of(stage: Stage, first: str, seeds: str) -> Milestone:
+    begin = named(first) if first else stage
+    if begin.number > stage.number:
+        raise Refusal(f"{begin} comes after {stage}", "--from names an earlier stage")
+    return Milestone(stage, begin, _seeds(seeds))
+
+
+def named(name: str) -> Stage:
+    stages = {stage.name: stage for stage in story.load().stages[1:]}  # the first has no holes
+    wanted = name.strip().upper().replace("-", "_")
+    if wanted not in stages:
+        raise Refusal(f"there is no stage {name} to mark", did_you_mean(wanted, list(stages)))
+    return stages[wanted]
+
+
+def _seeds(text: str) -> range:
+    """`100` are the first hundred."""
+    if not re.fullmatch(r"[1-9]\d*(\.\.\d+)?", text.strip()):
+        raise Refusal(f"{text!r} names no seeds", "write how many, 100, or which, 501..600")
+    return runs.seeds(text if ".." in text else f"1..{text.strip()}")

@@ -1,0 +1,145 @@
+"""What counts, what is read of a tree, and what is refused; nothing is compiled for these."""
+
+import shutil
+from types import SimpleNamespace
+
+import pytest
+
+from book.common import terminal
+from book.common.paths import ROOT
+from book.common.refusal import Refusal
+from book.exercises import workspace
+from book.project import commands, everybody, faults, handed_in, marking, milestone, report
+from book.project.marking import Mark, Weathered
+from book.project.running import Runner, Said
+
+LOG = "code/raft/log.cpp"
+
+
+def asked(stage, first="", seeds="100"):
+    return milestone.of(milestone.named(stage), first, seeds)
+
+
+@pytest.mark.parametrize(
+    "stage, kinds",
+    [
+        ("QUORUM", ""),
+        ("ELECTION", "Elections"),
+        ("READY", "Elections Logs PowerCuts"),
+        ("JOINT", "Elections Logs PowerCuts Reads Members"),
+        ("ASYNC_STORAGE", "Simulator"),
+    ],
+)
+def test_faults_add_up_until_the_simulator_takes_over(stage, kinds):
+    assert [fault.name for fault in faults.of(milestone.named(stage))] == kinds.split()
+
+
+def test_the_tests_of_a_stage_count_or_those_since_an_earlier_one():
+    vote, commit = "code/raft/raft_vote_test.cpp", "code/raft/raft_commit_test.cpp"
+    assert commit in asked("COMMIT").tests() and vote not in asked("COMMIT").tests()
+    assert {vote, commit} <= set(asked("COMMIT", "ELECTION").tests())
+    assert not [path for path in asked("MESSAGES").tests() if "/oracle/" in path]
+
+
+def test_a_test_counts_its_share_and_a_kind_of_faults_all_or_nothing():
+    tests = {str(number): "" for number in range(1999)} | {"last": "wrong"}
+    assert Mark(tests).points == 99.9
+    got = Mark({"a": "", "b": "wrong"}, [Weathered("A", 100), Weathered("B", 99, 100, "lost")])
+    assert (got.for_tests, got.for_faults, got.points) == (30, 20, 50)
+    again = "    again: ./book own mark mine --stage READY --from COMMIT --seed 100"
+    assert again in report.lines(asked("READY", "COMMIT"), got, "mine")
+
+
+def judged(monkeypatch, theirs, books):
+    """The mark of a node whose tests take so many seconds; without a number, one fails."""
+
+    def test(runner, _, name):
+        takes = (theirs if runner.programs == "theirs" else books)[name]
+        late = takes is not None and takes > runner.seconds
+        return Said(
+            f"{runner.seconds} s" if late else "" if takes else "wrong", "", takes or 0, late
+        )
+
+    monkeypatch.setattr(Runner, "test", test)
+    monkeypatch.setattr(marking, "_names", lambda *_: list(theirs))
+    build = SimpleNamespace(box=None, tree=None, where="theirs", books="books", testers=["t"])
+    build.milestone = asked("QUORUM")
+    return marking.Judge(build, terminal.Quiet("")).marked()
+
+
+def test_what_the_books_node_fails_too_counts_for_nobody(monkeypatch):
+    got = judged(monkeypatch, {"a": 1, "b": None, "c": None}, {"a": 1, "b": 1, "c": None})
+    assert got.points == 50 and got.void == ["c"]
+    with pytest.raises(Refusal, match="the book's own node fails here, in a: wrong"):
+        judged(monkeypatch, {"a": None}, {"a": None})
+
+
+def test_after_an_endless_loop_quick_tests_have_less_time_and_slow_ones_not(monkeypatch):
+    got = judged(monkeypatch, {"a": 99, "b": 99, "c": 9}, {"a": 0.1, "b": 0.1, "c": 3})
+    assert got.tests == {"a": "20 s", "b": "2 s", "c": ""}
+
+
+def test_only_the_nodes_sources_are_read_and_one_that_is_gone_is_not_the_books(student):
+    anna = student()
+    for path in ("code/raft/mine.hpp", "code/raft/mine_test.cpp", "code/raft/._log.cpp"):
+        anna.write(path, "")
+    (anna.place / LOG).unlink()
+    tree = handed_in.read(anna.place.parent, None)
+    assert tree.gone() == [LOG]
+    assert set(tree.files) - set(workspace.tree("COMMIT")) == {"code/raft/mine.hpp"}
+    books = ("_test.cpp", "_test.hpp", "_main.cpp", "CMakeLists.txt", "/random.hpp")
+    assert not [path for path in tree.files if path.endswith(books)]
+
+
+def test_a_tree_without_its_state_is_marked_at_the_stage_that_is_named(student):
+    anna = student()
+    shutil.rmtree(anna.place / ".own")
+    assert LOG in handed_in.read(anna.place, anna.stage).files
+    with pytest.raises(Refusal, match="to say its stage — name it with --stage"):
+        handed_in.read(anna.place, None)
+
+
+@pytest.mark.parametrize(
+    "spoil, words",
+    [
+        (lambda at: (at / LOG).write_text("a\n<<<<<<< yours\n"), f"{LOG}:2 holds a conflict"),
+        (lambda at: (at / LOG).write_bytes(b"a\0"), f"{LOG} is not UTF-8 text"),
+        (lambda at: (at / LOG).write_text("a" * 1_000_001), f"{LOG} is larger than 1000 kB"),
+        (lambda at: (at / "code/raft/a.cpp").symlink_to(at / LOG), "code/raft/a.cpp is a link"),
+        (lambda at: (at / "code/raft/log 2.cpp").touch(), "'code/raft/log 2.cpp' is no name"),
+        (lambda at: (at / ".own/state.json").write_text("{"), ".own/state.json can't be read"),
+        (lambda at: shutil.copytree(at, at.with_name("old")), "more than one tree: anna and old"),
+    ],
+)
+def test_what_a_student_can_mend_is_one_line(student, spoil, words):
+    anna = student()
+    spoil(anna.place)
+    with pytest.raises(Refusal) as refused:
+        handed_in.read(anna.place.parent, anna.stage)
+    assert words in refused.value.message and refused.value.mend
+
+
+@pytest.mark.parametrize(
+    "ask, words",
+    [
+        (lambda at: commands.mark(at / "no", "", "", "1"), "there is no tree of your own in "),
+        (lambda at: commands.mark(at, "quorom", "", "1"), "did you mean QUORUM"),
+        (lambda at: commands.mark(at, "LOG", "", "1"), "hand it in as it was at LOG"),
+        (lambda at: commands.mark(at, "READY", "", "1"), "./book own next brings it on"),
+        (lambda at: commands.mark(at, "", "READY", "1"), "READY comes after QUORUM"),
+        (lambda at: commands.mark(at, "", "", "0"), "'0' names no seeds"),
+        (lambda at: commands.mark(at, "", "", "9..3"), "9..3 holds no seeds"),
+        (lambda at: commands.replay(at, "", "", 7), "QUORUM has no faults to play"),
+        (lambda at: everybody.mark(at.parent, "", "", "1", None), "name it: --stage"),
+        (lambda at: everybody.mark(at.parent, "LOG", "", "1", at), "is among the submissions"),
+    ],
+)
+def test_a_mistake_in_the_command_is_one_line(student, ask, words):
+    with pytest.raises(Refusal) as refused:
+        ask(student(stage="QUORUM").place)
+    assert words in str(refused.value) and "\n" not in str(refused.value)
+
+
+def test_the_page_names_every_kind_of_faults():
+    page = (ROOT / "docs/teaching/project.rst").read_text(encoding="utf-8")
+    assert all(f"- {name}\n" in page for _, name in faults.STORM.findall(faults.DRIVER))
