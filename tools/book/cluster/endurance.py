@@ -6,12 +6,13 @@ from __future__ import annotations
 
 import os
 import random
+import shutil
 import signal
 import tempfile
 import time
 from collections import Counter
 from collections.abc import Callable, Iterator, Sequence
-from contextlib import ExitStack, contextmanager
+from contextlib import ExitStack, contextmanager, suppress
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 
@@ -125,8 +126,17 @@ class _Trial:
             said = [line for client in clients for line in client.history]
             self._judge(said + self._last_reads(number))
         except Refusal as refusal:
-            self.report.wrong.append(str(refusal))
+            self.report.wrong.append(f"{refusal}; the logs are in {shown(self._logs())}")
         return self.report
+
+    def _logs(self) -> Path:
+        """Kept: the members' folders go, and a seed does not bring back their timing."""
+        place = HISTORIES / f"{os.getpid()}-logs"
+        place.mkdir(parents=True, exist_ok=True)
+        for member in self.cluster:
+            with suppress(FileNotFoundError):
+                shutil.copy(member.log, place)
+        return place
 
     @contextmanager
     def _writing(self, number: int) -> Iterator[list[Client]]:

@@ -182,6 +182,9 @@ def last_words(member: Member) -> str:
     lines = member.log.read_text(encoding="utf-8", errors="replace").splitlines()
     said = [found[1] for text in lines if (found := re.search(r"raft(?:kv|etcd): (.*)", text))]
     words = said[-1] if said else "it has ended"
+    code = member.child.returncode if member.child else None
+    if code and code < 0 and -code != signal.SIGKILL:  # it had no time for a line of its own
+        words = f"{signal.Signals(-code).name} after: {''.join(lines[-1:])}"
     words = words.replace(
         "give another --data-dir, or the flags of its first start",
         "give another --dir, or the --client-port and --nodes of its first start",
