@@ -23,8 +23,10 @@ LOGS = peers.PROGRAM.with_name("e2e")
 UNSERVED: dict[str, list[str]] = tomllib.loads(
     Path(__file__).with_name("unserved.toml").read_text(encoding="utf-8")
 )
-# Nearly every test switches on a check of hashes, and then looks at something else.
+# Nearly every test switches on a check of hashes, and then looks at something else. The version
+# decides which flags it dares to give.
 WITHOUT_GATES = """#!/bin/bash
+[ "$1" = --version ] && exec echo "etcd Version: 3.7.0"
 flags=()
 for flag; do [[ $flag == --feature-gates=* ]] || flags+=("$flag"); done
 exec {program} "${{flags[@]}}"
