@@ -49,18 +49,32 @@ export class Marks {
 
 /** Every exercise's entry, by id. */
 export function kept(storage = storageOf(globalThis)) {
+  return { ...stored(storage), ...unkept.get(storage) };
+}
+
+/** Nothing, if what is there is not ours, or not whole. */
+function stored(storage) {
   try {
-    const data = JSON.parse(storage?.getItem(KEY) ?? "{}");
-    return { ...(data?.exercises instanceof Object && data.exercises), ...unkept.get(storage) };
+    const { exercises } = JSON.parse(storage.getItem(KEY) ?? '{"exercises": {}}');
+    return exercises?.constructor === Object ? exercises : undefined;
   } catch {
-    return { ...unkept.get(storage) }; // not ours, or not whole
+    return undefined;
   }
+}
+
+/** A reader's texts may be in there, so it stays, under the first name that is free. */
+function setAside(storage) {
+  let number = 1;
+  while (storage.getItem(`${KEY}.damaged${number}`)) number += 1;
+  storage.setItem(`${KEY}.damaged${number}`, storage.getItem(KEY));
+  console.warn(`the marks were damaged; they are kept in localStorage as ${KEY}.damaged${number}`);
 }
 
 /** Puts these entries in the place of their exercises'; false if the browser does not keep them. */
 export function keep(entries, storage = storageOf(globalThis)) {
   const exercises = { ...kept(storage), ...entries };
   try {
+    if (!stored(storage)) setAside(storage);
     storage.setItem(KEY, JSON.stringify({ exercises }));
     unkept.delete(storage);
     return true;

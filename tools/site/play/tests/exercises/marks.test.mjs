@@ -6,11 +6,13 @@ import { Marks } from "../../js/exercises/marks.js";
 function storage(text = null) {
   return {
     text,
-    getItem() {
-      return this.text;
+    aside: {},
+    getItem(key) {
+      return key.includes("damaged") ? this.aside[key] : this.text;
     },
-    setItem(_, value) {
-      this.text = value;
+    setItem(key, value) {
+      if (key.includes("damaged")) this.aside[key] = value;
+      else this.text = value;
     },
   };
 }
@@ -64,4 +66,17 @@ test("what is not ours, or can't be kept, does no harm", () => {
   new Marks("a/one", full).tried(true);
   assert.equal(new Marks("a/one", full).entry.state, "passed"); // as long as the page
   new Marks("a/one", undefined).tried(true);
+});
+
+test("marks that are damaged are set aside, the second time too", (t) => {
+  t.mock?.method(console, "warn", () => {});
+  const kept = storage();
+  const damaged = ['{"exercises": {"a/one": {"files": {"answer.txt": "min', '{"exercises": []}'];
+  for (const text of damaged) {
+    kept.text = text;
+    new Marks("a/one", kept).tried(true);
+    new Marks("a/other", kept).tried(true);
+  }
+  assert.deepEqual(Object.values(kept.aside), damaged);
+  assert.deepEqual(Object.keys(JSON.parse(kept.text).exercises), ["a/one", "a/other"]);
 });
