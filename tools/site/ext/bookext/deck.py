@@ -14,6 +14,7 @@ from bookext.nodes import element
 
 LINES = range(3, 27)  # of code, or of what a command prints, on one slide
 LINE = re.compile(r'<(?:span|ins|del) class="x-line')
+SMALL = ("what", "when", "that", "with", "from", "does", "into", "wher", "whic")
 TEXT = (nodes.paragraph, nodes.bullet_list, nodes.enumerated_list)
 
 
@@ -98,13 +99,20 @@ def _limits(section):
 
 
 def _most_telling(section, planted):
-    """Of the code in a section the piece that a break of this chapter wounds, else the longest;
-    without code, the longest that a command prints."""
+    """Of the code in a section the piece that a break of this chapter wounds, else the one that
+    speaks most of its title, else the longest; without code, the longest that a command prints."""
     code = [n for n in section.children if isinstance(n, nodes.raw) and _lines(n) in LINES]
     if code:
-        return max(code, key=lambda n: (_wounded(n, planted), _lines(n)))
+        return max(code, key=lambda n: (_wounded(n, planted), _speaks_of(n, section), _lines(n)))
     runs = [n for n in section.children if _has(n, "b-run") and len(_printed(n)) in LINES]
     return max(runs, key=lambda n: len(_printed(n)), default=None)
+
+
+def _speaks_of(node, section):
+    """How often it has the beginning of one of the title's longer words."""
+    title = "".join(part.astext() for part in _title(section)).partition(": ")[2].lower()
+    code = re.sub(r"<[^>]*>", "", node.astext()).lower()
+    return sum(code.count(stem) for stem in re.findall(r"\b\w{4}", title) if stem not in SMALL)
 
 
 def _lines(node):
