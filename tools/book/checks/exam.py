@@ -1,5 +1,5 @@
 """The conversations of the exam: the core says what the files say, and the same whatever numbers
-its nodes have. So a sheet's answers are right for every seed."""
+its nodes and entries have. So a sheet's answers are right for every seed."""
 
 from __future__ import annotations
 
@@ -37,11 +37,11 @@ def _depends_on_names(player: Path, file: Path) -> str:
     """Why its answers are right for these numbers of nodes only; or nothing."""
     text = file.read_text(encoding="utf-8")
     for seed in SEEDS:
-        new = variants.names(text, seed)
+        new = variants.numbers(text, seed)
         try:
             played = exam.Run(scenario_files.answered(player, variants.conversation(text, new)))
         except Refusal as refusal:
             return str(refusal)
         if not variants.same(exam.Run(text).answer, played.answer, new):
-            return f"with nodes {' '.join(new.values())} something else happens:\n{played.answer}"
+            return f"with the seed {seed} something else happens:\n{played.answer}"
     return ""

@@ -1,5 +1,4 @@
-"""`seed` in course.toml: predictions and compositions of conversations, among nodes with other
-numbers.
+"""`seed` in course.toml: predictions and compositions of conversations, with other numbers.
 
 What happens is the same, and what the nodes say is not: last year's answers are wrong. A Fill, a
 Hunt and a Kill have no variants: the answer to the first two is the book's own text.
@@ -11,6 +10,7 @@ import re
 from collections import defaultdict
 from dataclasses import replace
 from difflib import SequenceMatcher
+from functools import cache
 from pathlib import Path
 
 from book.common.paths import BUILD
@@ -23,6 +23,7 @@ from book.teaching import variants
 PLACE = BUILD / "variants"
 ANSWER, BRIEF, SOLUTION = "answer.txt", "brief.rst", "solution.txt"
 TRIES = 12  # ways to number the nodes
+FORMS = 3  # of a composition, at most
 BLANK = "__"
 SAYS = "\n----\n"
 TOKEN = re.compile(r"\w+|\W")
@@ -38,24 +39,38 @@ def of(exercise: Exercise, seed: int) -> Exercise:
     return _predicted(exercise, seed) if exercise.kind == "predict" else exercise
 
 
+def is_one(exercise: Exercise) -> bool:
+    return exercise.path.is_relative_to(PLACE)
+
+
 def _composed(exercise: Exercise, seed: int) -> Exercise:
-    """The same story among other nodes. What is expected of it may depend on their order, so these
-    are the numbers with which the solution passes, and the starter and last year's solution do
-    not."""
-    known = exercise.text(SOLUTION)
-    for attempt in range(TRIES):
-        new = variants.names(known, 1000 * attempt + seed)
-        other = _renamed(exercise, new, PLACE / str(seed) / exercise.id)
-        if other.expects == exercise.expects:
-            break  # it names nobody
-        texts = {name: {ANSWER: other.text(name)} for name in (SOLUTION, ANSWER)}
+    """The same story among other nodes. Its forms take turns."""
+    forms = _forms(exercise)
+    return forms[seed % len(forms)] if len(forms) > 1 else exercise
+
+
+@cache
+def _forms(exercise: Exercise) -> list[Exercise]:
+    """What is expected may depend on the order of nodes, so these are numbers with which the
+    solution passes and the starter does not. No solution of one passes for another."""
+    known, forms = exercise.text(SOLUTION), [exercise]
+    for attempt in range(1, TRIES + 1):
+        place = PLACE / f"form{attempt}" / exercise.id
+        other = _renamed(exercise, variants.names(known, attempt), place)
         if (
-            judge.judge(other, texts[SOLUTION]).passed
-            and not judge.judge(other, {ANSWER: known}).passed
-            and other.fails_with in judge.judge(other, texts[ANSWER]).text()
+            all(other.expects != form.expects for form in forms)
+            and _solves(other, other)
+            and other.fails_with in judge.judge(other, workspace.starter(other)).text()
+            and not any(_solves(form, other) or _solves(other, form) for form in forms)
         ):
-            return other
-    return exercise
+            forms.append(other)
+        if len(forms) > FORMS:
+            break
+    return forms[1:] if len(forms) > 2 else forms
+
+
+def _solves(one: Exercise, other: Exercise) -> bool:
+    return judge.judge(other, {ANSWER: one.text(SOLUTION)}).passed
 
 
 def _renamed(exercise: Exercise, new: variants.Names, place: Path) -> Exercise:
@@ -71,12 +86,16 @@ def _renamed(exercise: Exercise, new: variants.Names, place: Path) -> Exercise:
         for expect in exercise.expects
     )
     fails_with = variants.words(exercise.fails_with, new)
-    return replace(exercise, path=place, fails_with=fails_with, expects=tuple(expects))
+    return replace(_moved(exercise, new, place), fails_with=fails_with, expects=tuple(expects))
+
+
+def _moved(exercise: Exercise, new: variants.Names, place: Path) -> Exercise:
+    return replace(exercise, path=place, hints=tuple(variants.hint(h, new) for h in exercise.hints))
 
 
 def _predicted(exercise: Exercise, seed: int) -> Exercise:
     known = exercise.text(SCENARIO)
-    new = variants.names(known, seed)
+    new = variants.numbers(known, seed)
     player = scenario_files.build_player(exercise.stage)
     played = scenario_files.answered(player, variants.conversation(known, new))
     texts = {
@@ -88,7 +107,7 @@ def _predicted(exercise: Exercise, seed: int) -> Exercise:
         raise Refusal(f"{exercise.id} can't have other numbers", "leave `seed` out")
     place = PLACE / str(seed) / exercise.id
     workspace.write(place, texts)
-    return replace(exercise, path=place)
+    return _moved(exercise, new, place)
 
 
 def blanked(known: str, starter: str, played: str) -> str:

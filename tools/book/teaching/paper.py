@@ -1,12 +1,13 @@
 """`./book exam DIR`: a sheet of questions, and another one with what earns points.
 
-The seed draws the questions, and gives the nodes of their conversations new numbers. What these
-nodes say, the real core is asked anew.
+The seed draws the questions, and gives the nodes and entries of their conversations new numbers.
+What these nodes say, the real core is asked anew.
 """
 
 from __future__ import annotations
 
 import random
+from collections.abc import Sequence
 from pathlib import Path
 
 from book.common import terminal
@@ -16,17 +17,19 @@ from book.scenes import scenario_files
 from book.teaching import exam, variants
 from book.teaching.exam import Question, Run
 from weave import story
-from weave.errors import did_you_mean
+from weave.errors import WeaveError, did_you_mean
 from weave.pages import rst
 
 SHEETS = ("questions.txt", "answers.txt")
 
 
-def write(directory: Path, names: list[str], seed: int, count: int) -> None:
+def write(
+    directory: Path, names: list[str], seed: int, count: int, chapters: Sequence[str] = ()
+) -> None:
     """Both sheets, in a new directory or an empty one."""
     if directory.exists() and (not directory.is_dir() or any(directory.iterdir())):
         raise Refusal(f"{shown(directory)} is not empty", "name a new directory")
-    questions = chosen(exam.questions(), names, seed, count)
+    questions = chosen(about(exam.questions(), chapters), names, seed, count)
     player = None
     if any(question.run for question in questions):
         with terminal.Step("Building the program that plays conversations") as step:
@@ -36,7 +39,7 @@ def write(directory: Path, names: list[str], seed: int, count: int) -> None:
         new: variants.Names = {}
         run = question.run
         if run and player:
-            new = variants.names(run.text, seed)
+            new = variants.numbers(run.text, seed)
             run = Run(scenario_files.answered(player, variants.conversation(run.text, new)))
         head = f"{number}. ({sum(question.points)} points)"
         asked.append(f"{head}\n\n{_asked(question, run, new)}")
@@ -47,6 +50,15 @@ def write(directory: Path, names: list[str], seed: int, count: int) -> None:
         text = f"{len(questions)} questions, {points} points, sheet {seed}\n\n\n"
         (directory / name).write_text(text + "\n\n".join(parts), encoding="utf-8")
     terminal.line(f"{len(questions)} questions of {points} points are in {shown(directory)}.")
+
+
+def about(every: list[Question], chapters: Sequence[str]) -> list[Question]:
+    """Those that need no other chapters than these; all, if none is named."""
+    try:
+        slugs = {story.load().chapter(name).slug for name in chapters}
+    except WeaveError as error:
+        raise Refusal(error.message, error.mend) from None
+    return [question for question in every if not slugs or slugs.issuperset(question.chapters)]
 
 
 def chosen(every: list[Question], names: list[str], seed: int, count: int) -> list[Question]:
@@ -60,10 +72,10 @@ def chosen(every: list[Question], names: list[str], seed: int, count: int) -> li
     draw = random.Random(seed)
     runs = [question for question in every if question.run]
     others = [question for question in every if not question.run]
-    about = min(round(count / 3), len(runs))
-    if count - about > len(others):
-        raise Refusal(f"there are {len(every)} questions", "ask for fewer")
-    drawn = draw.sample(runs, about) + draw.sample(others, count - about)
+    if count > len(every):
+        raise Refusal(f"there are {len(every)} questions", "ask for fewer, or name more chapters")
+    played = min(max(round(count / 3), count - len(others)), len(runs))
+    drawn = draw.sample(runs, played) + draw.sample(others, count - played)
     return sorted(drawn, key=every.index)
 
 

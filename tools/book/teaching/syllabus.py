@@ -2,13 +2,18 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Sequence
 from dataclasses import dataclass
 
+from book.common.paths import ROOT
 from book.common.refusal import Refusal
 from book.teaching import timings
 from weave import story
 from weave.errors import did_you_mean
+
+PAGES = ROOT / "docs" / "teaching"
+NAMED = re.compile(r"^\.\. syllabus::.*\n   :course: (.+)\n(?:   .+\n)*((?:\n|   .*\n)+)", re.M)
 
 
 @dataclass(frozen=True)
@@ -36,6 +41,16 @@ def weeks(rows: Sequence[str], lecture: int, lab: int) -> list[Week]:
                 raise Refusal(f"week {number} has {slug} again", "name a chapter once")
             seen.add(slug)
     return planned
+
+
+def named() -> dict[str, list[tuple[str, ...]]]:
+    """Those of the pages for teachers: the chapters of each week."""
+    found = {}
+    for page in sorted(PAGES.glob("*.rst")):
+        text = page.read_text(encoding="utf-8")
+        for name, rows in NAMED.findall(text):
+            found[name] = [tuple(row.split()) for row in re.findall(r"^   :(.+?):", rows, re.M)]
+    return found
 
 
 def _week(row: str) -> Week:

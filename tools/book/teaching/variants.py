@@ -1,6 +1,6 @@
-"""The same conversation among nodes with other numbers: so each group can have its own.
+"""The same conversation with other numbers: so each group can have its own.
 
-Whoever plays which part changes, what happens does not.
+Whoever plays which part changes, and where the logs begin. What happens does not.
 """
 
 from __future__ import annotations
@@ -9,7 +9,7 @@ import random
 import re
 from collections.abc import Mapping
 
-Names = Mapping[str, str]  # from a node's number to its new one
+Names = Mapping[str, str]  # from the number of a node, or of an entry, to its new one
 
 COUNT = re.compile(r"^add-nodes (\d)", re.MULTILINE)
 DIRECTIVE = re.compile(r"[a-z]+(?:-[a-z]+)* \d")
@@ -30,6 +30,17 @@ IN_PATTERNS = re.compile(
 )
 LISTED = re.compile(r"(?<=\\\()\d(?:,\d)+(?=\\\))")
 ASKED = re.compile(r"(?<=``)[a-z]+(?:-[a-z]+)* \d(?=``)")
+# Every conversation begins at entry 10, and nothing else in it counts that far.
+INDEXES = range(10, 30)
+INDEX = re.compile(r"(?:(?<=index=)|(?<=match=)|(?<=next=)|(?<=Snap=)|(?<![=#]))\b[12]\d\b")
+BEGINNINGS = 880  # with three digits, and room for all of INDEXES
+STRIDE = 389  # it has no divisor in common with these, so seeds in a row take each once
+# Directives as a hint names them, among its words.
+IN_HINTS = re.compile(
+    IN_WORDS.pattern
+    + r"|(?:\b[a-z]+(?:-[a-z]+)+|campaign|compact|crash|partition|propose|restart|stabilize)"
+    r"(?: \d\b)+|(?<=drop=)\([\d,]+\)|(?:\bfrom=|\bto=)\d"
+)
 EXAMPLE = re.compile(r"^((?:   .*\n|\n(?=   ))+)", re.MULTILINE)  # of a page, what is indented
 
 
@@ -45,14 +56,26 @@ def names(text: str, seed: int) -> Names:
     return dict(zip(old, new))
 
 
+def numbers(text: str, seed: int) -> Names:
+    """New numbers for its nodes, and for its entries."""
+    first = 100 + seed * STRIDE % BEGINNINGS if seed else INDEXES[0]
+    return {**names(text, seed), **{str(old): str(first + at) for at, old in enumerate(INDEXES)}}
+
+
 def conversation(text: str, new: Names) -> str:
     """Directives and remarks. What was said to them is to be asked anew."""
-    return "".join(_line(line, new) for line in text.splitlines(keepends=True))
+    return _shift("".join(_line(line, new) for line in text.splitlines(keepends=True)), new)
 
 
 def words(text: str, new: Names) -> str:
-    """A question, or what earns points, where it names nodes."""
-    return IN_WORDS.sub(lambda found: _swap(found[0], new), text)
+    """A question, or what earns points, where it names nodes or entries."""
+    return _shift(IN_WORDS.sub(lambda found: _swap(found[0], new), text), new)
+
+
+def hint(text: str, new: Names) -> str:
+    """Words with directives among them."""
+    text = IN_HINTS.sub(lambda found: _swap(found[0], new), text)
+    return _shift(CHANGED.sub(lambda found: new.get(found[0], found[0]), text), new)
 
 
 def prose(text: str, new: Names) -> str:
@@ -74,7 +97,7 @@ def pattern(text: str, new: Names) -> str:
 
 def same(one: str, other: str, new: Names) -> bool:
     """Do nodes say the same under their new names? Each may say it at another place."""
-    renamed = IN_ANSWERS.sub(lambda found: _swap(found[0], new), one)
+    renamed = IN_ANSWERS.sub(lambda found: _swap(found[0], new), _shift(one, new))
     asked = [_line(line, new) if DIRECTIVE.match(line) else line for line in renamed.splitlines()]
     return sorted(asked) == sorted(other.splitlines())
 
@@ -88,6 +111,10 @@ def _line(line: str, new: Names) -> str:
         return ALONE.sub(lambda found: new.get(found[0], found[0]), line, count=1)
     line = IN_BRACKETS.sub(lambda found: _swap_all(found[0], {}), _swap(line, new))
     return CHANGED.sub(lambda found: new.get(found[0], found[0]), line)
+
+
+def _shift(text: str, new: Names) -> str:
+    return INDEX.sub(lambda found: new.get(found[0], found[0]), text)
 
 
 def _swap(text: str, new: Names) -> str:

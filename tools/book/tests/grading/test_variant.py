@@ -1,9 +1,12 @@
 """Predictions whose nodes have other numbers."""
 
+from functools import cache
+
 import pytest
 
 from book.exercises import judge, model, solutions, workspace
 from book.grading import variant
+from book.scenes import scenario_files
 from book.teaching import variants
 
 KNOWN = """# Title
@@ -71,6 +74,8 @@ def test_a_story_is_written_about_other_nodes(name, seed):
     assert other.text("brief.rst") != exercise.text("brief.rst")
     assert judge.judge(other, solutions.solution(other)).passed
     assert not judge.judge(other, solutions.solution(exercise)).passed
+    assert not judge.judge(other, solutions.solution(variant.of(exercise, seed - 1 or 2))).passed
+    assert other.hints != exercise.hints
     assert other.fails_with in judge.judge(other, workspace.starter(other)).text()
 
 
@@ -99,3 +104,21 @@ def test_last_years_answer_is_wrong(exercise):
     assert not judge.judge(other, workspace.starter(other)).passed
     assert not judge.judge(other, solutions.solution(exercise)).passed
     assert judge.judge(other, solutions.solution(other)).passed
+
+
+def test_two_hundred_seeds_give_as_many_sheets(monkeypatch, tmp_path):
+    monkeypatch.setattr(variant, "PLACE", tmp_path)
+    monkeypatch.setattr(scenario_files, "build_player", cache(scenario_files.build_player))
+    exercise = model.find("changing-the-members/who-counts-whom")
+    others = [variant.of(exercise, seed) for seed in range(1901, 2101)]
+    assert len({other.text("answer.txt") for other in others}) == 200
+    assert len({other.hints for other in others}) == 200
+    assert not judge.judge(others[-1], solutions.solution(others[-2])).passed
+
+
+def test_a_hint_has_the_new_numbers():
+    new = {"1": "2", "2": "3", "3": "1", "12": "437"}
+    old = "Node 3 is in term 2: compact 1 12, deliver-msgs 1 drop=(2,3), v3; a is 97."
+    assert variants.hint(old, new) == (
+        "Node 1 is in term 2: compact 2 437, deliver-msgs 2 drop=(3,1), v1; a is 97."
+    )

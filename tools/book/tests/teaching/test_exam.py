@@ -83,3 +83,19 @@ def test_what_is_not_there_is_refused(tmp_path):
     with pytest.raises(Refusal, match="is not empty"):
         paper.write(tmp_path, [], 1, 1)
     assert [path.name for path in tmp_path.iterdir()] == ["mine"]
+
+
+def test_an_exam_asks_about_the_chapters_that_were_taught():
+    taught = paper.about(QUESTIONS, ["elections", "log"])
+    assert {slug for q in paper.chosen(taught, [], 3, len(taught)) for slug in q.chapters} == {
+        "elections",
+        "log",
+    }
+    with pytest.raises(Refusal, match="there is no chapter lgo — did you mean log"):
+        paper.about(QUESTIONS, ["lgo"])
+
+
+def test_the_same_run_is_another_sheet_for_each_of_a_class():
+    text = next(question.run.text for question in QUESTIONS if question.run)
+    sheets = {variants.conversation(text, variants.numbers(text, seed)) for seed in range(1, 801)}
+    assert len(sheets) == 800
