@@ -16,6 +16,23 @@ command = panel("For teachers")
 
 
 @command()
+def course(
+    name: str = typer.Argument(
+        ..., metavar="NAME", show_default=False, help="of a syllabus: six-weeks, part-2, …"
+    ),
+    directory: Path = typer.Argument(
+        ..., metavar="DIR", show_default=False, help="a new directory"
+    ),
+) -> None:
+    """Write a syllabus as files to hand out and to mark by: a course.toml, and its sheets."""
+    from book.grading import plans
+    from book.setup import install
+
+    install.ensure("exercise")
+    plans.write(name, directory)
+
+
+@command()
 def handout(
     course: Path = typer.Argument(
         ..., metavar="FILE", show_default=False, help="course.toml, as grade takes it"
@@ -76,6 +93,13 @@ def grade(
         show_default=False,
         help="the grading worksheet of an assignment in Moodle, to be filled in",
     ),
+    similarity: Optional[Path] = typer.Option(
+        None,
+        "--similarity",
+        metavar="DIR",
+        show_default=False,
+        help="a new directory for the answers, as JPlag and Moss compare them",
+    ),
 ) -> None:
     """Grade practice/, or a class. Exits 0 when it graded, whatever the marks."""
     from book.exercises import grading
@@ -85,10 +109,12 @@ def grade(
         if form not in ("table", "github") or hidden:
             batch.refuse_formats()
         named, github = list(exercises or []), form == "github"
-        raise typer.Exit(not batch.run(submissions, named, course, out, jobs, github, moodle))
-    if course or jobs or moodle:
+        judged = batch.run(submissions, named, course, out, jobs, github, moodle, similarity)
+        raise typer.Exit(not judged)
+    if course or jobs or moodle or similarity:
         raise Refusal(
-            "--course, --jobs and --moodle are for --submissions", "name the folder of them"
+            "--course, --jobs, --moodle and --similarity are for --submissions",
+            "name the folder of them",
         )
     grading.run(list(exercises or []), form, out, hidden)
 
@@ -101,10 +127,11 @@ def exam(
     questions: Optional[List[str]] = typer.Argument(
         None, metavar="[QUESTION]...", show_default=False, help="by name; default: drawn"
     ),
-    seed: int = typer.Option(
-        1, "--seed", min=0, help="which are drawn, and the numbers of nodes in them"
-    ),
+    seed: int = typer.Option(1, "--seed", min=0, help="which are drawn, and the numbers in them"),
     count: int = typer.Option(6, "--count", min=1, help="how many are drawn"),
+    chapters: Optional[List[str]] = typer.Option(
+        None, "--chapter", metavar="CHAPTER", help="only from these; name it once for each"
+    ),
 ) -> None:
     """Write a sheet of exam questions, and one with the answers and what earns points."""
     from book.setup import install
@@ -112,7 +139,7 @@ def exam(
     install.ensure("stage")
     from book.teaching import paper
 
-    paper.write(directory, list(questions or []), seed, count)
+    paper.write(directory, list(questions or []), seed, count, chapters or [])
 
 
 @command()

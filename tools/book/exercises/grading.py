@@ -12,6 +12,7 @@ from __future__ import annotations
 
 import json
 import os
+import re
 import time
 import tomllib
 from pathlib import Path
@@ -28,6 +29,7 @@ from book.setup import install
 
 FORMATS = ("table", "gradescope", "junit", "github")
 FILES = {"gradescope": Path("results.json"), "junit": Path("results.xml")}
+NO_XML = re.compile(r"[\x00-\x08\x0b\x0c\x0e-\x1f]")  # which a student's program may print
 
 
 def grade(exercises: list[Exercise], hidden: Path | None = None) -> list[Grade]:
@@ -124,6 +126,7 @@ def junit(grades: list[Grade]) -> str:
         name="raft-step-by-step",
         tests=str(len(grades)),
         failures=str(sum(g.started and not g.passed for g in grades)),
+        errors="0",
         skipped=str(sum(not g.started for g in grades)),
         time=f"{sum(g.seconds for g in grades):.3f}",
     )
@@ -134,8 +137,8 @@ def junit(grades: list[Grade]) -> str:
         if not g.started:
             ElementTree.SubElement(case, "skipped", message="not started")
         elif not g.passed:
-            failure = ElementTree.SubElement(case, "failure", message=_first(g.output))
-            failure.text = g.output
+            said = NO_XML.sub("?", g.output)
+            ElementTree.SubElement(case, "failure", message=_first(said)).text = said
     ElementTree.indent(suite)
     return (
         '<?xml version="1.0" encoding="UTF-8"?>\n'

@@ -1,49 +1,26 @@
-"""The verdict on a reader's files. The pages' own scripts give it, under Node; here the programs
-that they ask for are built. See tools/site/play/terminal/judge.mjs for how the two talk.
+"""The verdict on a reader's files. The pages' own scripts give it; here the programs that they ask
+for are built.
 
 The tests are always the repository's own, never the copy that lies in the reader's workspace.
 """
 
 from __future__ import annotations
 
-import shutil
-from collections.abc import Callable
-from dataclasses import dataclass, field
 from pathlib import Path
-from typing import Any
 
 from book.common import process
-from book.common.paths import ROOT, in_repository
+from book.common.paths import in_repository
 from book.common.refusal import Refusal
 from book.exercises import fallen, page, workspace
+from book.exercises.asking import Answer as Answer
+from book.exercises.asking import Builder as Builder
+from book.exercises.asking import Verdict as Verdict
+from book.exercises.asking import asked
 from book.exercises.build_tree import BuildTree, Recipe
 from book.exercises.model import SCENARIO, Edit, Exercise
 from book.scenes import scenario_files
 
-SCRIPT = ROOT / "tools" / "site" / "play" / "terminal" / "judge.mjs"
 LIMIT = 20.0  # seconds for an exercise's own program
-Answer = dict[str, Any]
-Builder = Callable[[str], Answer]
-
-
-@dataclass(frozen=True)
-class Verdict:
-    """`said` is the verdict as plain text, failures first; `broken`: it did not compile; `printed`:
-    what the reader's program said besides; `failed`: of the tests that `ran`, those that fail on
-    the right node; `parts`: whether each test or wrong node is as it should be; `fold`: which
-    lines are of failures behind the first, and how many these are, if the lines are many."""
-
-    passed: bool
-    said: list[str]
-    broken: bool = False
-    printed: list[str] = field(default_factory=list)
-    failed: list[str] = field(default_factory=list)
-    ran: int = 0
-    parts: dict[str, bool] = field(default_factory=dict)
-    fold: tuple[int, int, int] | None = None
-
-    def text(self) -> str:
-        return "\n".join(self.said)
 
 
 def judge(
@@ -62,7 +39,7 @@ def judge(
     if only and (exercise.kind in ("predict", "compose") or exercise.plays):
         raise Refusal(f"{exercise.id} has no tests to choose from", "leave --filter out")
     if exercise.kind == "predict":
-        return _asked({"way": "predict", "exercise": page.data(exercise), "files": files})
+        return asked(question_of(exercise) | {"files": files})
     if exercise.kind == "compose":
         return _composed(exercise, files, test, build)
     if exercise.kind == "kill":
@@ -84,25 +61,25 @@ def survivors(exercise: Exercise) -> list[str]:
 def run_tests(build: Builder, names: dict[str, str], only: str) -> Verdict:
     """The verdict on the tests of a program that somebody else builds, those whose names match."""
     tests = {"runs": "tests", "wrong": [], "invariant": "", "only": only, "scenario": ""}
-    return _asked({"way": "code", "files": {}, "names": names, "exercise": tests}, build)
+    return asked({"way": "code", "files": {}, "names": names, "exercise": tests}, build)
 
 
 def _composed(
     exercise: Exercise, files: dict[str, str], source: str | None, build: Builder | None
 ) -> Verdict:
     if exercise.expects and source is None:
-        question = {"way": "compose", "exercise": page.data(exercise), "files": files}
+        question = question_of(exercise) | {"files": files}
         player = build or (lambda _: built("", scenario_files.build_player(exercise.stage)))
-        return _asked(question, player)
+        return asked(question, player)
     if build:
-        return _asked({"way": "perform", "files": files}, build)
+        return asked({"way": "perform", "files": files}, build)
     tree = BuildTree(exercise)
 
     def program(_: str) -> Answer:
         return built("", tree.own("judge.cpp") if source is None else _hidden(tree, source))
 
     with tree.alone():
-        return _asked({"way": "perform", "files": files}, program)
+        return asked({"way": "perform", "files": files}, program)
 
 
 def _hidden(tree: BuildTree, source: str) -> Path:
@@ -135,23 +112,39 @@ def _coded(
             return {"said": "", "program": None, "late": 30}
         return built(done.output, place if done.ok else None)
 
-    question = {
-        "way": way,
-        "files": files,
-        "names": tree.names(name, where),
-        "exercise": {
-            "runs": "scenario" if plays else "tests",
-            "wrong": list(mutants),
-            "invariant": exercise.invariant if exercise.kind == "hunt" and not only else "",
-            "only": only,
-            "scenario": exercise.text(SCENARIO) if plays else "",
-            "strict": build is not None,
-        },
-    }
+    told = _told(exercise, bool(plays), wrong, only, strict=build is not None)
+    question = {"way": way, "files": files, "names": tree.names(name, where), "exercise": told}
     if build:
-        return _asked(question, build)
+        return asked(question, build)
     with tree.alone():
-        return _asked(question, program)
+        return asked(question, program)
+
+
+def _told(
+    exercise: Exercise, plays: bool, wrong: tuple[Edit, ...], only: str, strict: bool
+) -> Answer:
+    """What code.js has to know of an exercise in C++."""
+    return {
+        "runs": "scenario" if plays else "tests",
+        "wrong": [mutant.name for mutant in wrong],
+        "invariant": exercise.invariant if exercise.kind == "hunt" and not only else "",
+        "only": only,
+        "scenario": exercise.text(SCENARIO) if plays else "",
+        "strict": strict,
+        "starter": workspace.starter(exercise),
+    }
+
+
+def question_of(exercise: Exercise) -> Answer:
+    """What whoever gives marks asks the script, but for the files."""
+    if exercise.kind == "predict" or exercise.expects:
+        return {"way": exercise.kind, "exercise": page.data(exercise)}
+    if exercise.kind == "compose":
+        return {"way": "perform"}
+    kills = exercise.kind == "kill"
+    told = _told(exercise, exercise.plays, exercise.mutants if kills else (), "", strict=True)
+    names = BuildTree(exercise).names("answer.cpp" if kills else "test.cpp", None)
+    return {"way": "code", "names": names, "exercise": told}
 
 
 def changed(exercise: Exercise, mutant: Edit) -> dict[str, str]:
@@ -166,37 +159,6 @@ def built(said: str, program: Path | None) -> Answer:
         "program": str(program) if program else None,
         "preload": fallen.library(),
     }
-
-
-def _unasked(name: str) -> Answer:
-    raise Refusal(f"a program {name!r} was asked for, and nothing is to be built")
-
-
-def _asked(question: Answer, build: Builder = _unasked) -> Verdict:
-    """Asks the script, and builds what it wants."""
-    if not shutil.which("node"):
-        raise Refusal("node is not installed, and it gives the verdicts", "apt-get install nodejs")
-    with process.talk(["node", SCRIPT]) as talk:
-        answer = talk.ask(question)
-        while answer and "build" in answer:
-            answer = talk.ask(build(answer["build"]))
-        if not answer:
-            raise Refusal(
-                f"{in_repository(SCRIPT)} gave no verdict: {talk.complaint()}",
-                "is Node 18 or newer installed? node --version",
-            )
-    verdict = answer["verdict"]
-    fold = verdict.get("fold")
-    return Verdict(
-        verdict["passed"],
-        verdict["lines"],
-        verdict.get("broken", False),
-        verdict.get("printed", []),
-        verdict.get("failed", []),
-        verdict.get("ran", 0),
-        verdict.get("parts", {}),
-        (fold["from"], fold["to"], fold["count"]) if fold else None,
-    )
 
 
 def run_program(exercise: Exercise) -> str:

@@ -5,6 +5,7 @@ from __future__ import annotations
 from functools import cache
 from pathlib import Path
 
+from book.common import saved
 from book.common.paths import shown
 from book.common.refusal import Refusal
 from book.exercises.holes import cut
@@ -144,7 +145,7 @@ def readers_files(exercise: Exercise, where: Path | None = None) -> dict[str, st
                 "put a file of its own there",
             )
         try:
-            text = readers_text(where / path)
+            text = saved.text((where / path).read_bytes(), shown(where / path))
         except FileNotFoundError:
             raise Refusal(f"{shown(where / path)} is gone", f"./book reset {exercise.id}") from None
         found[path] = text
@@ -152,7 +153,7 @@ def readers_files(exercise: Exercise, where: Path | None = None) -> dict[str, st
 
 
 def readers_text(place: Path) -> str:
-    """A file that the reader wrote, with whatever editor, in plain lines."""
+    """A file of the reader's that may be written anew, and so has to be UTF-8."""
     try:
         text = place.read_text(encoding="utf-8-sig")
     except UnicodeDecodeError:

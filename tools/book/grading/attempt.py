@@ -3,11 +3,8 @@ what was prepared; nothing of it is left for the next."""
 
 from __future__ import annotations
 
-import json
 import os
-import shlex
 import shutil
-import sys
 import time
 from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager
@@ -17,21 +14,14 @@ from book.common import process
 from book.cpp import cmake, headers
 from book.exercises import judge
 from book.exercises.build_tree import SOURCE, BuildTree
-from book.grading import symbols, texts
+from book.grading import symbols, watching
 from book.grading.launcher import ROOM
 from book.grading.prepared import PROGRAM, Prepared
 from book.grading.sandbox import Limits, Place, Sandbox
-from book.grading.unfit import Unfit
+from book.grading.watching import NO_ASSEMBLY, PATIENCE
 
-LAUNCHER = Path(__file__).with_name("launcher.py")
-PATIENCE = 300  # seconds for one exercise of one submission, whatever it does
 COMPILING = 60  # seconds of a processor
-# No assembly: it could read the files that it is compiled beside, wrong nodes for one. This is
-# clang's own way to be told more than the command says; with g++, the text alone is looked at.
-NO_ASSEMBLY = "+-fno-gnu-inline-asm +-Xclang +-fno-validate-pch"
 BUILDS = Limits(memory=3_000_000_000, seconds=COMPILING)
-# What a program and all that it has started may take, in bytes and seconds of processors.
-RUNS = {"memory": 1_000_000_000, "output": 1_000_000, "seconds": 40}
 INSIDE = Path("/judged")
 
 
@@ -43,14 +33,13 @@ class Attempt:
     ) -> None:
         self.ready, self.files, self.sandbox, self.scratch = ready, files, sandbox, scratch
         self.until = time.monotonic() + PATIENCE
-        texts.refuse(ready.paper.exercise, files)
         self.programs = 0
 
     def program(self, wrong: str = "") -> judge.Answer:
         """What the judge is told when it asks for a program, with a wrong node or the right one."""
         if self.ready.paper.exercise.kind == "compose":
             program = self.ready.paper.folder / PROGRAM
-            return self._watched("", program)
+            return self._watched("", program, program)
         if time.monotonic() > self.until:
             return {"said": "the time for this exercise is over", "program": None}
         with self._tree(wrong) as (tree, where):
@@ -65,8 +54,11 @@ class Attempt:
             shutil.move(made, kept)
         if self.sandbox.user is not None:
             os.chown(kept, 0, 0)
+        readable = kept  # where it is looked up in which function the program has fallen
+        if self.sandbox.user is None:
+            readable = shutil.copyfile(kept, kept.with_suffix(".readable"))
         kept.chmod(0o111)  # who runs it can't read what is in it
-        return self._watched(done.output, kept)
+        return self._watched(done.output, kept, readable)
 
     @contextmanager
     def _tree(self, wrong: str) -> Iterator[tuple[Path, Path]]:
@@ -99,10 +91,8 @@ class Attempt:
             Place(cache, INSIDE / "ccache", writable=True),
             Place(headers.PLACE, headers.PLACE),
         ]
-        settings = cmake.cache_env() | {
-            "CCACHE_DIR": str(INSIDE / "ccache" if self.sandbox.wraps else cache),
-            "CCC_OVERRIDE_OPTIONS": NO_ASSEMBLY,
-        }
+        settings = cmake.cache_env() | NO_ASSEMBLY
+        settings["CCACHE_DIR"] = str(INSIDE / "ccache" if self.sandbox.wraps else cache)
         return process.run(
             [
                 *self.sandbox.command(places, where / "sealed", BUILDS),
@@ -122,35 +112,22 @@ class Attempt:
             for path in after.rglob("*.o")
             if path.stat().st_mtime_ns != (before / path.relative_to(after)).stat().st_mtime_ns
         ]
-        mine, tests = symbols.read(new), self.ready.paper.exercise.kind == "kill"
-        if found := symbols.beyond(mine, self.ready.right, self.ready.others, tests):
-            more = f", and {len(found) - 3} more" if len(found) > 3 else ""
-            raise Unfit(
-                f"not run: {symbols.readable(', '.join(found[:3]))}{more}",
-                "no answer needs that; write it without",
-            )
+        tests = self.ready.paper.exercise.kind == "kill"
+        symbols.refuse(symbols.read(new), self.ready.right, self.ready.others, tests)
 
-    def _watched(self, said: str, program: Path) -> judge.Answer:
-        return {"said": said, "program": str(self._launcher(program)), "watched": True}
-
-    def _launcher(self, program: Path) -> Path:
-        """What stands in for the program; one that has a student's code in it is sealed."""
+    def _watched(self, said: str, program: Path, readable: Path) -> judge.Answer:
+        """One that has a student's code in it is sealed."""
         number, self.programs = self.programs, self.programs + 1
         inside = INSIDE / "program" if self.sandbox.wraps else program
         places = [Place(program, inside)]
         room = Place(Path(ROOM), Path(ROOM), writable=True)
-        how = RUNS | {
-            "sealed": self.sandbox.command(places, "/tmp"),
-            "open": self.sandbox.command([*places, room], ROOM),
-            "program": str(inside),
-            "tests": self.ready.tests,
-            "until": self.until,
-            "user": self.sandbox.user,
-        }
-        told = self.scratch / f"how{number}.json"
-        told.write_text(json.dumps(how), encoding="utf-8")
-        start = self.scratch / f"start{number}"
-        words = [sys.executable, "-I", "-S", "-B", LAUNCHER, told]
-        start.write_text(f'#!/bin/sh\nexec {shlex.join(map(str, words))} "$@"\n', "utf-8")
-        start.chmod(0o755)
-        return start
+        start = watching.stand_in(
+            self.scratch / f"start{number}",
+            sealed=self.sandbox.command(places, "/tmp"),
+            open=self.sandbox.command([*places, room], ROOM),
+            program=str(inside),
+            tests=self.ready.tests,
+            until=self.until,
+            user=self.sandbox.user,
+        )
+        return {"said": said, "program": str(start), "watched": str(readable)}

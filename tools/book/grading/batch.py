@@ -5,8 +5,6 @@ Each result is written when it is there, so a run that was stopped goes on where
 
 from __future__ import annotations
 
-import csv
-import io
 import json
 import os
 import queue
@@ -15,18 +13,19 @@ from concurrent.futures import ThreadPoolExecutor, as_completed
 from dataclasses import dataclass, field
 from pathlib import Path
 
-from book.common import process, terminal
+from book.common import process, spreadsheets, terminal
 from book.common.paths import shown
 from book.common.refusal import Refusal
 from book.exercises import grading, model, solutions, workspace
 from book.exercises.grades import Grade
 from book.grading import course as courses
-from book.grading import marks, prepared, sandbox, submissions, worksheet
+from book.grading import marks, prepared, sandbox, similarity, submissions, worksheet
 from book.grading.course import Course
-from book.grading.marks import REFUSED, Ready
+from book.grading.marks import NOT_STARTED, Ready
 from book.grading.prepared import Paper
 from book.grading.sandbox import Sandbox
 from book.grading.submissions import Submission
+from book.grading.unfit import REFUSED
 from book.setup import install
 from weave.digests import digest
 from weave.files import write_if_changed
@@ -55,9 +54,11 @@ def run(
     jobs: int | None,
     github: bool = False,
     moodle: Path | None = None,
+    compared: Path | None = None,
 ) -> bool:
     """Whether every submission was judged. A workflow on `github` has one, and shows its points.
-    `moodle` is the worksheet of an assignment there."""
+    `moodle` is the worksheet of an assignment there; `compared` is a new folder for the
+    programs that look for copies."""
     if names and file:
         raise Refusal("exercises are named twice, here and in the course's file", "leave one out")
     found = submissions.find(directory)
@@ -74,6 +75,10 @@ def run(
     sheet = worksheet.load(moodle) if moodle else None
     install.ensure("grade")
     course = courses.load(file) if file else courses.of(_chosen(names, found))
+    for doubt in course.times.doubts([each.name for each in found]) if course.times else ():
+        terminal.warn(doubt)
+    if compared:
+        similarity.write(compared, course, found)
     box = sandbox.find()
     if warning := sandbox.warning(box):
         terminal.warn(warning)
@@ -219,7 +224,9 @@ def _digest(submission: Submission, course: Course, ready: dict[Paper, Ready], b
         (i.exercise.id, i.points, i.hidden_points, i.partial, course.days_late(submission.name, i))
         for i in course.items
     ]
-    terms = repr((rules, course.free_days, course.late_loss, box.name))
+    terms = repr(
+        (rules, course.free_days, course.budget(submission.name), course.late_loss, box.name)
+    )
     return digest(submission.digest(), terms, *(paper.digest for paper in ready))
 
 
@@ -236,7 +243,7 @@ def _before(file: Path, now: str, course: Course) -> list[Grade] | None:
                 test = next(tests)
                 most = item.worth(paper)
                 part = test["score"] / most if most else 0.0
-                done = test["status"] == "passed", test["output"] != "not started"
+                done = test["status"] == "passed", not test["output"].startswith(NOT_STARTED)
                 found.append(
                     Grade(item.exercise, test["name"], *done, test["output"], 0.0, paper.hidden,
                           most, part)
@@ -254,21 +261,26 @@ def table(batch: Batch, names: Iterable[str]) -> str:
         for item in course.items
         for paper in item.papers
     ]
-    text = io.StringIO()
-    rows = csv.writer(text, lineterminator="\n")
-    rows.writerow(["submission", *columns, "days late", "points", "of", "remark"])
+    budget = ["late days left"] if course.late_budget else []
+    rows: list[list[object]] = [
+        ["submission", *columns, "days late", *budget, "points", "of", "remark"]
+    ]
     for name in names:
         grades = batch.rows.get(name)
         if grades is None:
             why = " ".join(batch.failed.get(name, "not judged").split())
-            rows.writerow([name, *[""] * len(columns), "", "", "", f"not judged: {why}"])
+            rows.append([name, *[""] * (len(rows[0]) - 2), f"not judged: {why}"])
             continue
-        points, most = course.total(grades)
         late = max((course.days_late(name, item) for item in course.items), default=0)
-        first = [g.output.split("\n")[0] for g in grades]
-        remark = "; ".join(dict.fromkeys(text for text in first if text.startswith(REFUSED)))
-        if not any(g.started for g in grades):
-            remark = "none of the exercises is in it"
+        left = [max(0, course.budget(name) - max(0, late - course.free_days)) for _ in budget]
         scores = [g.score for g in grades]
-        rows.writerow([name, *scores, late, points, most, remark])
-    return text.getvalue()
+        rows.append([name, *scores, late, *left, *course.total(grades), _remark(grades)])
+    return spreadsheets.written(rows)
+
+
+def _remark(grades: list[Grade]) -> str:
+    first = [g.output.split("\n")[0] for g in grades]
+    told = [text for text in first if text.startswith((REFUSED, f"{NOT_STARTED}: "))]
+    if not told and not any(g.started for g in grades):
+        return "none of the exercises is in it"
+    return "; ".join(dict.fromkeys(told))

@@ -3,35 +3,43 @@ docs/teaching/grading.rst; a test compares the two."""
 
 from __future__ import annotations
 
-import csv
 import tomllib
 from dataclasses import dataclass
-from datetime import UTC, datetime, timedelta
+from datetime import datetime
 from pathlib import Path
 from typing import Any
+from zoneinfo import ZoneInfo, ZoneInfoNotFoundError
 
+from book.common import saved
 from book.common.paths import shown
 from book.common.refusal import Refusal
 from book.exercises import grading, model
 from book.exercises.grades import Grade, plain
 from book.exercises.model import Exercise
-from book.grading import variant
+from book.grading import times, variant
 from book.grading.prepared import Paper
+from book.grading.times import Times
 from book.setup import install
 from weave import story
 from weave.errors import WeaveError, did_you_mean
 
 NUMBER = (int, float)
+HINTS = 2  # that go out: the last one is nearly the answer
+LISTS = {"chapters": "a list of names", "earlier": "a list of files"}
 COURSE: dict[str, tuple[type, ...]] = {
     "title": (str,),
     "chapters": (list,),
     "seed": (int,),
+    "hints": (int,),
     "hidden": (str,),
     "out_of": NUMBER,
     "partial": (bool,),
     "due": (datetime,),
     "times": (str,),
+    "zone": (str,),
     "free_days": (int,),
+    "late_budget": (int,),
+    "earlier": (list,),
     "late_loss": NUMBER,
     "minutes": (int,),
     "exercise": (list,),
@@ -40,6 +48,7 @@ EXERCISE: dict[str, tuple[type, ...]] = {
     "id": (str,),
     "points": NUMBER,
     "hidden_points": NUMBER,
+    "hints": (int,),
     "partial": (bool,),
     "due": (datetime,),
 }
@@ -63,9 +72,24 @@ class Item:
     hidden_points: float
     partial: bool
     due: datetime | None = None
+    hints: int = HINTS
 
     def worth(self, paper: Paper) -> float:
         return self.hidden_points if paper.hidden else self.points
+
+
+@dataclass(frozen=True)
+class Sheet:
+    """An earlier one, as far as late days care."""
+
+    dues: tuple[datetime, ...]
+    times: Times
+    free_days: int
+
+    def costs(self, name: str) -> int:
+        """The late days that were not free."""
+        days = max((self.times.days_late(name, due) for due in self.dues), default=0)
+        return max(0, days - self.free_days)
 
 
 @dataclass(frozen=True)
@@ -77,22 +101,25 @@ class Course:
     out_of: float | None = None
     free_days: int = 0
     late_loss: float = 100  # percent of the points, for each day
-    times: dict[str, datetime] | None = None
+    times: Times | None = None
     hidden: Path | None = None
     seed: int = 0  # of the nodes' numbers
     minutes: int = 10  # that Gradescope gives an autograder
     chapters: tuple[str, ...] = ()  # whose pages students get
+    late_budget: int = 0  # days, for all sheets together
+    earlier: tuple[Sheet, ...] = ()
 
     def days_late(self, name: str, item: Item) -> int:
         """Days that have begun since it was due."""
-        if item.due is None or self.times is None or name not in self.times:
-            return 0
-        late = self.times[name] - item.due
-        return 0 if late <= timedelta() else -(-late // timedelta(days=1))
+        return self.times.days_late(name, item.due) if self.times else 0
 
-    def kept(self, days: int) -> float:
+    def budget(self, name: str) -> int:
+        """The late days that earlier sheets have left to somebody."""
+        return max(0, self.late_budget - sum(sheet.costs(name) for sheet in self.earlier))
+
+    def kept(self, days: int, budget: int = 0) -> float:
         """The share of the points that is left after so many days."""
-        return max(0.0, 1 - self.late_loss / 100 * max(0, days - self.free_days))
+        return max(0.0, 1 - self.late_loss / 100 * max(0, days - self.free_days - budget))
 
     def total(self, grades: list[Grade]) -> tuple[float, float]:
         """The points, and out of how many, as the course counts them."""
@@ -113,18 +140,10 @@ def load(
     """A Refusal names the file, the key and the mend. `came` is when submissions were handed in, if
     somebody else knows it than the course's table, or nobody has yet. `due` is a platform's, for a
     course that only says what late days cost."""
-    try:
-        data = tomllib.loads(file.read_text(encoding="utf-8-sig"))
-    except OSError as error:
-        raise Refusal(f"{shown(file)} can't be read: {error.strerror}") from None
-    except ValueError as error:
-        raise Refusal(f"{shown(file)} is not TOML: {error}", "mend the syntax") from None
-    _check(file, "", data, COURSE)
-    if not data.get("exercise"):
-        raise Refusal(f"{shown(file)} has no [[exercise]]", "write one for each that is graded")
+    data = _read(file)
     if due and "late_loss" in data:
         data.setdefault("due", due)
-    times = _times(file, data) if came is None else came
+    known = _times(file, data) if came is None else Times(came, _zone(file, data))
     if data.get("seed"):
         install.ensure("exercise")  # a variant is played
     items = tuple(_item(file, table, data) for table in data["exercise"])
@@ -137,12 +156,31 @@ def load(
         data.get("out_of"),
         data.get("free_days", 0),
         data.get("late_loss", 100),
-        times,
+        known,
         file.parent / data["hidden"] if "hidden" in data else None,
         data.get("seed", 0),
         data.get("minutes", 10),
         _chapters(file, data, items),
+        data.get("late_budget", 0),
+        _earlier(file, data) if came is None else (),
     )
+
+
+def _read(file: Path) -> dict[str, Any]:
+    try:
+        data = tomllib.loads(saved.text(file.read_bytes(), shown(file)))
+    except OSError as error:
+        raise Refusal(f"{shown(file)} can't be read: {error.strerror}") from None
+    except ValueError as error:
+        raise Refusal(f"{shown(file)} is not TOML: {error}", "mend the syntax") from None
+    _check(file, "", data, COURSE)
+    if not data.get("exercise"):
+        raise Refusal(f"{shown(file)} has no [[exercise]]", "write one for each that is graded")
+    for table in data["exercise"]:
+        if not isinstance(table, dict) or "id" not in table:
+            raise Refusal(f"{shown(file)}: an [[exercise]] lacks `id`", "./book list shows them")
+        _check(file, f"{table['id']}: ", table, EXERCISE)
+    return data
 
 
 def _check(
@@ -155,10 +193,12 @@ def _check(
             )
         fits = isinstance(value, known[key]) and (not isinstance(value, bool) or bool in known[key])
         if not fits or (isinstance(value, datetime) and value.tzinfo is None):
-            what = "a list of names" if key == "chapters" else WORDS[known[key][0]]
+            what = LISTS.get(key, WORDS[known[key][0]])
             raise Refusal(f"{shown(file)}: {where}`{key}` is {value!r}", f"write {what}")
         if isinstance(value, NUMBER) and value < 0:
             raise Refusal(f"{shown(file)}: {where}`{key}` is {value}", "write 0 or more")
+        if key == "hints" and value > model.HINTS:
+            raise Refusal(f"{shown(file)}: {where}`hints` is {value}", f"write 0 to {model.HINTS}")
 
 
 def _chapters(file: Path, data: dict[str, Any], items: tuple[Item, ...]) -> tuple[str, ...]:
@@ -172,10 +212,7 @@ def _chapters(file: Path, data: dict[str, Any], items: tuple[Item, ...]) -> tupl
     return tuple(chapter.slug for chapter in told.chapters if chapter in wanted)
 
 
-def _item(file: Path, table: Any, data: dict[str, Any]) -> Item:
-    if not isinstance(table, dict) or "id" not in table:
-        raise Refusal(f"{shown(file)}: an [[exercise]] lacks `id`", "./book list shows them")
-    _check(file, f"{table['id']}: ", table, EXERCISE)
+def _item(file: Path, table: dict[str, Any], data: dict[str, Any]) -> Item:
     exercise = variant.of(model.find(table["id"]), data.get("seed", 0))
     papers, points = [Paper(exercise)], table.get("points", exercise.points)
     if hidden := data.get("hidden"):
@@ -191,31 +228,42 @@ def _item(file: Path, table: Any, data: dict[str, Any]) -> Item:
         table.get("hidden_points", points) if len(papers) > 1 else 0,
         table.get("partial", data.get("partial", False)),
         table.get("due", data.get("due")),
+        table.get("hints", data.get("hints", HINTS)),
     )
 
 
-def _times(file: Path, data: dict[str, Any]) -> dict[str, datetime] | None:
-    """When each submission came, from a CSV with the columns submission and time."""
-    dues = [data.get("due"), *(t.get("due") for t in data["exercise"] if isinstance(t, dict))]
-    if "times" not in data:
-        if any(dues):
-            raise Refusal(
-                f"{shown(file)}: `due` needs `times`",
-                "name a CSV with the columns submission and time: when each was handed in",
-            )
-        return None
-    table = file.parent / data["times"]
-    found = {}
+def _dues(data: dict[str, Any]) -> tuple[datetime, ...]:
+    return tuple(filter(None, (table.get("due", data.get("due")) for table in data["exercise"])))
+
+
+def _zone(file: Path, data: dict[str, Any]) -> ZoneInfo | None:
     try:
-        with table.open(encoding="utf-8-sig", newline="") as rows:
-            for row in csv.DictReader(rows):
-                time = datetime.fromisoformat(row["time"].strip())
-                found[row["submission"].strip()] = time if time.tzinfo else time.replace(tzinfo=UTC)
-    except OSError as error:
-        raise Refusal(f"{shown(table)} can't be read: {error.strerror}") from None
-    except (KeyError, ValueError, AttributeError, csv.Error) as error:
+        return ZoneInfo(data["zone"]) if "zone" in data else None
+    except (ZoneInfoNotFoundError, ValueError, OSError):
         raise Refusal(
-            f"{shown(table)} is not a table of times: {error}",
-            "its columns are submission and time, as 2026-11-02T21:30:00+01:00",
+            f"{shown(file)}: `zone` is {data['zone']!r}",
+            "write one like Europe/Berlin; Debian has them in tzdata",
         ) from None
-    return found
+
+
+def _times(file: Path, data: dict[str, Any]) -> Times | None:
+    if "times" in data:
+        return times.load(file.parent / data["times"], _zone(file, data))
+    if _dues(data):
+        raise Refusal(
+            f"{shown(file)}: `due` needs `times`",
+            "name a CSV with the columns submission and time: when each was handed in",
+        )
+    return None
+
+
+def _earlier(file: Path, data: dict[str, Any]) -> tuple[Sheet, ...]:
+    """Each counts once, and this one not at all."""
+    if data.get("earlier") and not data.get("late_budget"):
+        raise Refusal(f"{shown(file)}: `earlier` needs `late_budget`", "write the days of a term")
+    others = {(file.parent / str(name)).resolve() for name in data.get("earlier", [])}
+    read = {other: _read(other) for other in sorted(others - {file.resolve()})}
+    return tuple(
+        Sheet(_dues(its), _times(other, its) or Times(), its.get("free_days", 0))
+        for other, its in read.items()
+    )

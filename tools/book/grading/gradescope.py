@@ -39,6 +39,11 @@ SPARE = 60  # seconds before Gradescope would stop it, and give no points at all
 def write(file: Path, archive: Path) -> None:
     """The zip: the book, the course, and the two scripts that Gradescope asks for."""
     course = courses.load(file, came={})
+    if course.late_budget:
+        raise Refusal(
+            f"{shown(file)} has a `late_budget`, and an autograder knows one sheet alone",
+            "leave it out there, and count the days with ./book grade --submissions",
+        )
     if archive.exists():
         raise Refusal(f"{shown(archive)} is there already", "name a new file, or remove it")
     contents = {path.name: path for path in sorted(SCRIPTS.iterdir())}
@@ -99,7 +104,7 @@ def judge(place: Path = PLACE) -> None:
     submission = Submission(SUBMISSION, place / SUBMISSION)
     results = place / "results" / "results.json"
     if problem := _unknown(submission, course):
-        nothing = [g for i in course.items for g in marks.unjudged(i, "not started", started=False)]
+        nothing = [g for i in course.items for g in marks.unjudged(i, marks.NOT_STARTED, False)]
         write_if_changed(results, _told(course, nothing, problem))
         return
     grades: list[Grade] = []

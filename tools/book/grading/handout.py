@@ -11,34 +11,35 @@ import difflib
 import html
 import json
 import re
-import shutil
 import tempfile
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Sequence
 from pathlib import Path
 
-from book.common import process, terminal
+from book.common import terminal
 from book.common.paths import shown, typed
 from book.common.refusal import Refusal
 from book.exercises import assistants, solutions, workspace
 from book.exercises.model import Exercise
 from book.grading import course as courses
-from book.grading import prepared, workflow
+from book.grading import kit, variant, workflow
 from book.grading.course import Course
-from book.grading.prepared import Paper, Prepared
-from book.grading.submissions import GIVEN
 from book.setup import install
-from weave.lint.rooms import ROOMS
 
 TEMPLATES = Path(__file__).with_name("for_students")
-PACKAGES = "g++ cmake make libgtest-dev libgmock-dev libcpp-httplib-dev libssl-dev"  # Debian's
+PACKAGES = (  # Debian's
+    "python3 nodejs clang-16 libgtest-dev libgmock-dev libcpp-httplib-dev libssl-dev "
+    "libmicrohttpd-dev nlohmann-json3-dev libcli11-dev libnghttp2-dev liblmdb-dev"
+)
 PAGES = "pages"
+SCRIPTS = ("check", "read")
+COMPILED = (".o", ".wasm", "")  # ends of names
 DISTINCT = 40  # letters; a shorter answer is looked for with the lines around it
-# In the order in which a linker wants them: the explorer has a part of `base` of its own.
-EXPLORER = ("explored_tests", "explorer", "raft", "raftpb", "base")
 
 
-def write(file: Path, directory: Path, build_pages: Callable[[Path, Path], None]) -> None:
-    """All of it, or nothing. `build_pages` writes the pages of a course.toml into a folder."""
+def write(
+    file: Path, directory: Path, build_pages: Callable[[Path, Sequence[str], Path], None]
+) -> None:
+    """All of it, or nothing. `build_pages` writes a course.toml's chapters into a folder."""
     if directory.exists() and (not directory.is_dir() or any(directory.iterdir())):
         raise Refusal(f"{shown(directory)} is not empty", "name a new directory")
     course = courses.load(file, came={})
@@ -51,8 +52,8 @@ def write(file: Path, directory: Path, build_pages: Callable[[Path, Path], None]
                 step.at(number, len(course.items), item.exercise.id)
                 _exercise(item.exercise, draft / item.exercise.id)
             _around(course, draft)
-        build_pages(file, draft / PAGES)
-        _refuse_answers([item.exercise for item in course.items], draft)
+        build_pages(file, course.chapters, draft / PAGES)
+        _refuse_answers(course, draft)
         if directory.exists():
             directory.rmdir()
         draft.chmod(0o755)
@@ -61,6 +62,10 @@ def write(file: Path, directory: Path, build_pages: Callable[[Path, Path], None]
     what = f"{len(course.items)} exercises are" if several else "One exercise is"
     terminal.line(f"{what} in {shown(directory)}, and no answer to {'any' if several else 'it'}.")
     terminal.line(f"Students begin with {typed(directory / 'README.md')}.")
+    if same := [
+        i.exercise.id for i in course.items if course.seed and not variant.is_one(i.exercise)
+    ]:
+        terminal.line(f"The seed changes nothing in {', '.join(same)}.")
     if not (directory / workflow.PLACE).exists():
         terminal.line("GitHub can't grade it: this book is no clone from GitHub.")
 
@@ -71,42 +76,7 @@ def _exercise(exercise: Exercise, place: Path) -> None:
         f"\nThen, in the folder with README.md:\n\n    ./check {exercise.id}\n"
     )
     workspace.write(place, workspace.starter(exercise) | beside)
-    if exercise.kind in ("fill", "hunt", "kill"):
-        made = prepared.prepare(Paper(exercise))
-        assert made is not None
-        _given(exercise, made, place)
-
-
-def _given(exercise: Exercise, made: Prepared, place: Path) -> None:
-    """The rest of the node: its headers, and its libraries without what the student writes."""
-    tree, mine = made.tree(), workspace.starter(exercise)
-    sources = [path for path in mine if path.endswith(".cpp")]
-    for header in (tree / "code").rglob("*.hpp"):
-        name = str(header.relative_to(tree))
-        if name not in mine:
-            workspace.write(place / GIVEN, {name: header.read_text("utf-8")})
-    explored = made.target.endswith("_explore")
-    built = tree / "sealed" / "code"
-    rooms = EXPLORER if explored else tuple(reversed(ROOMS))
-    libraries = [f"lib{room}.a" for room in rooms if (built / f"lib{room}.a").is_file()]
-    for library in libraries:
-        copied = shutil.copy2(built / library, place / GIVEN / library)
-        process.run(["ar", "d", copied, *(f"{Path(path).name}.o" for path in sources)])
-    if exercise.plays:
-        player = "code/rafttest/scenario_main.cpp"
-        workspace.write(place / GIVEN, {player: (tree / player).read_text("utf-8")})
-        sources.append(f"{GIVEN}/{player}")
-    elif exercise.kind != "kill":
-        sources.append("test.cpp")
-    text = (TEMPLATES / "CMakeLists.txt").read_text("utf-8")
-    settings = {
-        "SOURCES": " ".join(sources),
-        "LIBRARIES": " ".join(f"${{CMAKE_SOURCE_DIR}}/{GIVEN}/{library}" for library in libraries),
-        "BEFORE": f"{GIVEN}/code/explore/machine" if explored else "",
-    }
-    for name, value in settings.items():
-        text = text.replace(f"@{name}@", value)
-    workspace.write(place, {"CMakeLists.txt": text})
+    kit.write(exercise, place)
 
 
 def _around(course: Course, draft: Path) -> None:
@@ -123,7 +93,7 @@ def _around(course: Course, draft: Path) -> None:
     }
     places = {
         "README.md": "README.md",
-        "check": "check",
+        **{name: name for name in SCRIPTS},
         "devcontainer.json": ".devcontainer/devcontainer.json",
     }
     for name, place in places.items():
@@ -136,24 +106,42 @@ def _around(course: Course, draft: Path) -> None:
     rules = {assistants.NAME: assistants.rules(TEMPLATES / assistants.NAME)}
     workspace.write(draft, {".gitignore": "build/\n"} | rules)
     workspace.write(draft, workflow.files(course))
-    (draft / "check").chmod(0o755)
+    kit.write_judge(draft)
+    for name in SCRIPTS:
+        (draft / name).chmod(0o755)
 
 
-def _refuse_answers(exercises: list[Exercise], draft: Path) -> None:
-    """One exercise's starter may have the answer to another, and so may a page."""
+def _refuse_answers(course: Course, draft: Path) -> None:
+    """One exercise's starter may have the answer to another, and so may a page. What a hint says
+    that the course gives out is the course's affair."""
     texts = {
         path.relative_to(draft): readings(path)
         for path in sorted(draft.rglob("*"))
-        if path.is_file() and path.suffix != ".a"
+        if path.is_file() and path.suffix not in COMPILED
     }
-    for exercise in exercises:
-        for answer in answers(exercise):
+    for item in course.items:
+        hints = [plain(hint.replace("`", "")) for hint in item.exercise.hints]
+        given = hints[: item.hints]
+        secret = [a for a in answers(item.exercise) if not any(a in hint for hint in given)]
+        for answer in [*secret, *(hint for hint in hints[item.hints :] if len(hint) >= DISTINCT)]:
             for path, found in texts.items():
                 if any(answer in text for text in found):
                     raise Refusal(
-                        f"{path} has the answer to {exercise.id}",
+                        f"{path} has the answer to {item.exercise.id}",
                         "hand them out on different sheets; nothing was written",
                     )
+
+
+def gives_away(one: Exercise, other: Exercise) -> bool:
+    """Do the texts that come with one exercise have the answer to the other?"""
+    texts = workspace.starter(one) | workspace.companions(one)
+    if one.kind in ("fill", "hunt", "kill"):
+        # Where a student writes a header, what reads it is compiled at home.
+        kinds = (".hpp", ".cpp") if any(path.endswith(".hpp") for path in texts) else (".hpp",)
+        tree = workspace.tree(one.stage).items()
+        texts = {path: text for path, text in tree if path.endswith(kinds)} | texts
+    found = plain("".join(texts.values()))
+    return any(answer in found for answer in answers(other))
 
 
 def readings(path: Path) -> list[str]:

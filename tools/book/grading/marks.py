@@ -19,9 +19,9 @@ from book.grading.course import Course, Item
 from book.grading.prepared import Paper, Prepared
 from book.grading.sandbox import Sandbox
 from book.grading.submissions import Submission
-from book.grading.unfit import Unfit
+from book.grading.unfit import REFUSED, Unfit
 
-REFUSED = "refused: "  # how the words begin about what was not even run
+NOT_STARTED = "not started"
 KILLS = "kills: "  # how the parts begin that count in a student's test
 
 
@@ -50,7 +50,10 @@ def judged(
 def share(ready: Ready, verdict: judge.Verdict, partial: bool) -> float:
     if verdict.passed or not partial or not ready.counts:
         return float(verdict.passed)
-    return sum(verdict.parts.get(name, False) for name in ready.counts) / len(ready.counts)
+    right = sum(verdict.parts.get(name, False) for name in ready.counts)
+    if not ready.prepared:  # a prediction with all lines, and more
+        right = min(right, len(ready.counts) - 1)
+    return right / len(ready.counts)
 
 
 def grade(
@@ -69,8 +72,13 @@ def grade(
             with submission.opened(Path(scratch), exercises) as practice:
                 for item in course.items:
                     tell(item.exercise.id)
+                    if practice is None or not (practice / item.exercise.id).is_dir():
+                        why = submission.astray(item.exercise, exercises)
+                        grades += unjudged(item, NOT_STARTED + (why and f": {why}"), started=False)
+                        continue
                     days = course.days_late(submission.name, item)
-                    grades += _item(item, practice, ready, sandbox, days, course.kept(days))
+                    kept = course.kept(days, course.budget(submission.name))
+                    grades += _item(item, practice, ready, sandbox, days, kept)
         except Unfit as refusal:
             grades = [g for item in course.items for g in unjudged(item, REFUSED + str(refusal))]
     return grades
@@ -78,14 +86,12 @@ def grade(
 
 def _item(
     item: Item,
-    practice: Path | None,
+    practice: Path,
     ready: dict[Paper, Ready],
     sandbox: Sandbox,
     days: int,
     kept: float,
 ) -> list[Grade]:
-    if practice is None or not (practice / item.exercise.id).is_dir():
-        return unjudged(item, "not started", started=False)
     late = (
         f"\n{days} day{'s' * (days > 1)} late: {100 * kept:.0f} % of the points count"
         if days
@@ -102,8 +108,7 @@ def _item(
             passed = verdict.passed
         except Unfit as refusal:
             said, part, passed = REFUSED + str(refusal), 0.0, False
-        if not paper.hidden and (extra := submissions.unread(item.exercise, practice)):
-            said += f"\nnot read, as they are no part of the exercise: {', '.join(extra[:5])}"
+        said += "" if paper.hidden else submissions.unread(item.exercise, practice)
         seconds = time.monotonic() - started
         found.append(_grade(item, paper, said + late, passed, part * kept, seconds))
     return found
@@ -115,6 +120,8 @@ def unjudged(item: Item, said: str, started: bool = True) -> list[Grade]:
 
 def _hidden(verdict: judge.Verdict) -> str:
     """No names and no words of hidden tests."""
+    if verdict.text().startswith(REFUSED):
+        return verdict.text()
     if not verdict.parts or verdict.broken:
         return "it does not compile with the hidden tests"
     return f"{sum(verdict.parts.values())} of {len(verdict.parts)} hidden checks pass"

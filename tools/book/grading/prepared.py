@@ -21,7 +21,7 @@ from book.common import process, sources
 from book.common.paths import BUILD, ROOT
 from book.common.refusal import Refusal
 from book.cpp import cmake
-from book.exercises import acceptance, judge, solutions, workspace
+from book.exercises import acceptance, fallen, judge, solutions, workspace
 from book.exercises.build_tree import BuildTree, Recipe
 from book.exercises.model import Edit, Exercise
 from book.grading import symbols
@@ -81,13 +81,15 @@ class Paper:
 
 @dataclass(frozen=True)
 class Prepared:
-    """`target` is what is built, `tests` are their names where a student does not write them."""
+    """`target` is what is built, `tests` are their names where a student does not write them,
+    `rebuilt` the objects that have the student's text in them."""
 
     paper: Paper
     target: str
     tests: list[str]
     right: symbols.Symbols
     others: frozenset[str]
+    rebuilt: list[str]
 
     @property
     def place(self) -> Path:
@@ -112,7 +114,8 @@ def prepare(paper: Paper) -> Prepared | None:
             write_if_changed(known, json.dumps(made | {"digest": now}))
     kept = json.loads(known.read_text("utf-8"))
     right = symbols.Symbols(*(frozenset(kept[name]) for name in ("used", "strong", "weak")))
-    return Prepared(paper, kept["target"], kept["tests"], right, frozenset(kept["others"]))
+    others = frozenset(kept["others"])
+    return Prepared(paper, kept["target"], kept["tests"], right, others, kept["rebuilt"])
 
 
 def _program(paper: Paper) -> dict[str, Any]:
@@ -124,13 +127,13 @@ def _program(paper: Paper) -> dict[str, Any]:
         with tree.alone():
             source = exercise.text("judge.cpp") if paper.test is None else paper.test
             shutil.copy2(_built(tree, Recipe(source), "the judge.cpp"), paper.folder / PROGRAM)
-    nothing: list[str] = []
-    return {"target": "", "tests": [], "used": nothing, "strong": [], "weak": [], "others": []}
+    lists = ("tests", "used", "strong", "weak", "others", "rebuilt")
+    return {"target": "", **{name: [] for name in lists}}
 
 
 def _trees(paper: Paper) -> dict[str, Any]:
     exercise, kill = paper.exercise, paper.exercise.kind == "kill"
-    tree = BuildTree(exercise, seal=SEAL.read_text("utf-8"))
+    tree = BuildTree(exercise, seal=SEAL.read_text("utf-8") + fallen.SOURCE.read_text("utf-8"))
     starter, solution = workspace.starter(exercise), solutions.solution(exercise)
 
     def recipe(files: dict[str, str], wrong: Callable[[], dict[str, str]] = dict) -> Recipe:
@@ -162,6 +165,7 @@ def _trees(paper: Paper) -> dict[str, Any]:
         "strong": sorted(right.strong),
         "weak": sorted(right.weak),
         "others": sorted(others - right.strong - right.weak),
+        "rebuilt": sorted(str(path.relative_to(tree.where)) for path in new),
     }
 
 

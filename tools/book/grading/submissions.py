@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import shutil
 import stat
+import unicodedata
 import zipfile
 import zlib
 from collections.abc import Iterator
@@ -13,22 +14,18 @@ from pathlib import Path
 
 from book.common.paths import shown
 from book.common.refusal import Refusal
-from book.exercises import editor, workspace
+from book.exercises import model, workspace
 from book.exercises.model import Exercise
+from book.grading import handed_in
+from book.grading.handed_in import LARGEST, is_litter
 from book.grading.unfit import Unfit
 from weave.digests import digest
 
-LARGEST = 1_000_000  # bytes of a file
 MOST = 10_000  # files of a zip
 TOGETHER = 200_000_000  # bytes of them
 PRACTICE = "practice"
 AROUND = 4  # folders that may be around the exercises
 BROKEN = (zipfile.BadZipFile, zlib.error, RuntimeError, OSError, EOFError, ValueError)
-GIVEN = "given"  # the folder that a handout has beside the student's files
-OURS = (
-    *(editor.FILE, workspace.BRIEF, "test.cpp", "program.cpp", "scenario.txt", "CMakeLists.txt"),
-    GIVEN,
-)
 
 
 @dataclass(frozen=True)
@@ -52,14 +49,32 @@ class Submission:
     def ids(self, exercises: list[Exercise]) -> set[str]:
         """Of those, the ones that it seems to have."""
         if _is_zip(self.path):
-            try:
-                with zipfile.ZipFile(self.path) as archive:
-                    names = "\n".join(map(_slashed, archive.namelist()))
-            except BROKEN:
-                return set()
+            names = "\n".join(self._paths())
             return {e.id for e in exercises if f"{e.id}/" in names}
         practice = _practice(self.path, exercises)
         return {e.id for e in exercises if practice and (practice / e.id).is_dir()}
+
+    def astray(self, exercise: Exercise, sheet: list[Exercise]) -> str:
+        """What it has in the place of an exercise that it lacks; nothing if there is no sign."""
+        paths = self._paths()
+        everything = model.load_all()
+        homeless = [path for path in paths if not any(f"{e.id}/" in path for e in everything)]
+        for wanted in workspace.starter(exercise):
+            for path in (path for path in homeless if Path(path).name == Path(wanted).name):
+                return f"{path} is in no exercise's folder — its place is {exercise.id}/{wanted}"
+        others = {e.id for e in everything if any(f"{e.id}/" in path for path in paths)}
+        if others and others.isdisjoint(each.id for each in sheet):
+            return f"it has {', '.join(sorted(others)[:3])} instead — hand in {exercise.id}"
+        return ""
+
+    def _paths(self) -> list[str]:
+        if not _is_zip(self.path):
+            return [str(path.relative_to(self.path)) for path in sorted(self.path.rglob("*"))]
+        try:
+            with zipfile.ZipFile(self.path) as archive:
+                return list(map(_slashed, archive.namelist()))
+        except BROKEN:
+            return []
 
     def digest(self) -> str:
         """Of everything in it."""
@@ -85,9 +100,9 @@ def find(directory: Path) -> list[Submission]:
         )
     found: dict[str, Submission] = {}
     for path in sorted(directory.iterdir()):
-        if path.name.startswith(".") or not (path.is_dir() or _is_zip(path)):
+        if is_litter(path.name) or not (path.is_dir() or _is_zip(path)):
             continue
-        name = path.stem if _is_zip(path) else path.name
+        name = unicodedata.normalize("NFC", path.stem if _is_zip(path) else path.name)
         if name in found:
             raise Refusal(
                 f"{shown(found[name].path)} and {shown(path)} are both called {name}",
@@ -106,7 +121,7 @@ def left_over(directory: Path) -> list[str]:
     return sorted(
         path.name
         for path in directory.iterdir()
-        if path.is_file() and not _is_zip(path) and not path.name.startswith(".")
+        if path.is_file() and not _is_zip(path) and not is_litter(path.name)
     )
 
 
@@ -115,10 +130,11 @@ def _is_zip(path: Path) -> bool:
 
 
 def _itself(path: Path) -> Path:
-    """Moodle has a folder around what was handed in, which may be one archive."""
-    inside = list(path.iterdir()) if path.is_dir() else []
-    alone = len(inside) == 1 and _is_zip(inside[0]) and not inside[0].is_symlink()
-    return inside[0] if alone else path
+    """Moodle has a folder around what was handed in, which may be one archive, and a letter."""
+    inside = [each for each in path.iterdir() if not is_litter(each.name)] if path.is_dir() else []
+    archives = [each for each in inside if _is_zip(each) and not each.is_symlink()]
+    alone = len(archives) == 1 and not any(each.is_dir() for each in inside)
+    return archives[0] if alone else path
 
 
 def unpack(file: Path, root: Path) -> None:
@@ -165,36 +181,13 @@ def _practice(root: Path, exercises: list[Exercise]) -> Path | None:
             if not practice.is_symlink() and any(folder.is_dir() for folder in here):
                 return practice
         inside = (path for place in level for path in sorted(place.iterdir()))
-        level = [path for path in inside if path.is_dir() and not path.is_symlink()]
+        level = [p for p in inside if p.is_dir() and not p.is_symlink() and not is_litter(p.name)]
     return None
 
 
 def files(exercise: Exercise, practice: Path) -> dict[str, str]:
-    """The student's files; whatever leads out of the exercise is refused, and named."""
-    place = practice / exercise.id
-    wanted = [place / path for path in workspace.starter(exercise)]
-    folders = {parent for path in wanted for parent in path.parents if practice in parent.parents}
-    for path in [*sorted(folders), *wanted]:
-        name = path.relative_to(practice)
-        if path.is_symlink():
-            raise Unfit(f"{name} is a link", "put the file itself there")
-        if path.exists() and not (path.is_dir() or path.is_file()):
-            raise Unfit(f"{name} is not a file", "put one there")
-        if path.is_file() and path.stat().st_size > LARGEST:
-            raise Unfit(f"{name} is larger than {LARGEST // 1000} kB", "hand in text")
-    try:
-        return workspace.readers_files(exercise, place)
-    except Refusal as refusal:
-        raise Unfit(f"{exercise.id}: {refusal.message.rpartition('/')[2]}") from None
+    return handed_in.files(practice, exercise.id, workspace.starter(exercise))
 
 
-def unread(exercise: Exercise, practice: Path) -> list[str]:
-    """Files that the student may have written in vain."""
-    place = practice / exercise.id
-    known = {*workspace.starter(exercise), *OURS}
-    found = [path.relative_to(place) for path in sorted(place.rglob("*")) if not path.is_dir()]
-    return [
-        str(path)
-        for path in found
-        if not known & {str(path), path.parts[0]} and ".bak" not in path.name
-    ]
+def unread(exercise: Exercise, practice: Path) -> str:
+    return handed_in.unread(practice / exercise.id, workspace.starter(exercise))

@@ -9,11 +9,12 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 
 from book.common import process
 from book.common.refusal import Refusal
+from book.grading.unfit import Unfit
 
 # C's functions that compute, print, wait, and what compilers call by themselves.
 HARMLESS = re.compile(
@@ -85,6 +86,29 @@ def beyond(mine: Symbols, right: Symbols, others: frozenset[str], tests: bool) -
         if not MADE.fullmatch(name) or name in others:
             complaints.append(f"it replaces `{name}`")
     return complaints
+
+
+def refuse(mine: Symbols, right: Symbols, others: frozenset[str], tests: bool) -> None:
+    if found := beyond(mine, right, others, tests):
+        more = f", and {len(found) - 3} more" if len(found) > 3 else ""
+        raise Unfit(
+            f"not run: {readable(', '.join(found[:3]))}{more}",
+            "no answer needs that; write it without",
+        )
+
+
+def excusing(right: Symbols, others: frozenset[str], tests: bool) -> Symbols:
+    """What of the right version `beyond` has to know. The rest would tell how it is written."""
+    none: frozenset[str] = frozenset()
+    nothing = Symbols(none, none, none)
+
+    def odd(kind: str) -> frozenset[str]:
+        alone = {
+            name: replace(nothing, **{kind: frozenset([name])}) for name in getattr(right, kind)
+        }
+        return frozenset(name for name, its in alone.items() if beyond(its, nothing, others, tests))
+
+    return Symbols(odd("used"), odd("strong"), odd("weak"))
 
 
 def readable(text: str) -> str:

@@ -11,9 +11,11 @@ from dataclasses import dataclass
 from html import escape
 from pathlib import Path
 
+from book.common import spreadsheets
 from book.common.paths import shown
 from book.common.refusal import Refusal
 from book.exercises.grades import Grade, plain
+from book.grading import people
 
 ID, GRADE, MOST, FEEDBACK = "identifier", "grade", "maximum grade", "feedback comments"
 # As Moodle names the folder of what a student has handed in; the number is the participant's.
@@ -46,7 +48,7 @@ class Worksheet:
         user's name or a number that stands in the row."""
         if folder := FOLDER.search(name):
             return bool(re.search(rf"\D{folder[1]}$", row[self.places[ID]]))
-        return name.lower() in (cell.strip().lower() for cell in row)
+        return people.plain(name) in map(people.plain, row)
 
     def text(self) -> str:
         text = io.StringIO()
@@ -55,15 +57,8 @@ class Worksheet:
 
 
 def load(file: Path) -> Worksheet:
-    try:
-        with file.open(encoding="utf-8-sig", newline="") as lines:
-            head, *rows = csv.reader(lines)
-    except OSError as error:
-        raise Refusal(f"{shown(file)} can't be read: {error.strerror}") from None
-    except ValueError:
-        head, rows = [], []
+    head, *rows = spreadsheets.read(file) or [[]]
     places = {name.strip().lower(): number for number, name in enumerate(head)}
-    rows = [row for row in rows if row]
     if missing := [name for name in (ID, GRADE, MOST) if name not in places]:
         raise Refusal(f"{shown(file)} has no column {missing[0].capitalize()}", MEND)
     for row in rows:

@@ -49,7 +49,7 @@ def show_scene(name: str, svg: Path | None) -> None:
             did_you_mean(name, names, "diagrams/scenes and diagrams/scenarios hold them"),
         )
     with terminal.step_before_output()("Building the scenes' programs") as step:
-        programs = pictures.build_programs(tree, step.at, only=name)
+        programs = pictures.build_programs(tree, step.at, only=[name])
     picture = _drawn(name, pictures.run(programs, name))
     print(picture.transcript, end="")
     if name in scenario_files.names():

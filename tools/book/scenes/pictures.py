@@ -8,6 +8,7 @@ Its trace is kept in build/scenes, where the pages' build finds it.
 from __future__ import annotations
 
 import json
+from collections.abc import Collection, Iterable
 from pathlib import Path
 
 from book.common import process
@@ -15,8 +16,9 @@ from book.common.paths import ROOT, SCENES
 from book.common.refusal import Refusal
 from book.cpp import cmake
 from book.scenes import scenario_files
+from weave import story
 from weave.files import write_if_changed
-from weave.pages import orders
+from weave.pages import orders, rst
 
 
 def scene_names(tree: Path) -> list[str]:
@@ -24,17 +26,17 @@ def scene_names(tree: Path) -> list[str]:
 
 
 def build_programs(
-    tree: Path, tell: cmake.Tell | None = None, strict: bool = False, only: str = ""
+    tree: Path, tell: cmake.Tell | None = None, strict: bool = False, only: Collection[str] = ()
 ) -> Path:
-    """Builds the scenes' programs of a tree, or that of one; returns where they stand. For one,
+    """Builds the scenes' programs of a tree, or those of some; returns where they stand. For these,
     somebody waits: see `scenario_files.build_player`, which builds in the same place."""
     where = tree / ("t" if strict else "play" if only else "drawn")  # b/ is for the pages' commands
     done = cmake.configure(tree, where, werror=strict, tests=strict, precompiled=not only)
     if not done.ok:
         raise Refusal("CMake could not configure the code:\n" + done.tail(20), "mend what it says")
     scenes = scene_names(tree)
-    targets = [f"scene_{name}" for name in scenes if only in ("", name)]
-    if scenario_files.names() and only not in scenes:
+    targets = [f"scene_{name}" for name in scenes if name in only or not only]
+    if scenario_files.names() and (not only or set(only) - set(scenes)):
         targets.append(scenario_files.PLAYER)
     if targets:
         done = cmake.build(where, targets, tell)
@@ -83,15 +85,23 @@ def run_program(program: Path) -> str:
     return done.output
 
 
-def write_traces(tree: Path, tell: cmake.Tell | None = None) -> int:
-    """Builds and runs every scene of a tree; writes build/scenes/NAME.json. How many there are."""
-    programs = build_programs(tree, tell)
-    drawn = names(tree)
+def shown_in(chapters: Iterable[str]) -> set[str]:
+    pages = (rst.read(ROOT / story.load().chapter(slug).page, ROOT) for slug in chapters)
+    return {said.argument for page in pages for said in page.directives if said.name == "scene"}
+
+
+def write_traces(tree: Path, tell: cmake.Tell | None = None, only: set[str] | None = None) -> int:
+    """Builds and runs every scene of a tree, or `only` some; writes build/scenes/NAME.json. How
+    many they are."""
+    drawn = [name for name in names(tree) if only is None or name in only]
+    if not drawn:
+        return 0
+    programs = build_programs(tree, tell, only=only or ())
     for number, name in enumerate(drawn, 1):
         if tell:
             tell(number, len(drawn), name)
         keep_trace(name, run(programs, name))
-    drop_stale_traces(drawn)
+    drop_stale_traces(names(tree))
     return len(drawn)
 
 

@@ -10,7 +10,7 @@ import os
 import re
 import sys
 import tempfile
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from pathlib import Path
 
 from book.common import process, sources
@@ -20,7 +20,7 @@ from book.common.terminal import Step, warn
 from book.cpp import cmake
 from book.cpp.stage_trees import stage_tree
 from book.exercises import page
-from book.scenes import pictures
+from book.scenes import pictures, scenario_files
 from book.site import compressed
 from book.wasm import broken, bundle, compiler, core
 from weave.digests import digest
@@ -30,12 +30,16 @@ STAMP = BUILD / "setup" / "site"
 EDITOR = "_static/play/compiler/compiler.json"
 
 
-def make_scenes(tell: cmake.Tell | None = None) -> int:
-    """The pictures' traces, and the nodes that play on pages; how many pictures."""
+def make_scenes(tell: cmake.Tell | None = None, chapters: Sequence[str] = ()) -> int:
+    """The pictures' traces, and the nodes that play on pages; how many pictures. Of `chapters`,
+    only what these show."""
     tree = stage_tree()
-    drawn = pictures.write_traces(tree, tell)
-    core.place(tree, tell)
-    broken.place(tell)
+    shown = pictures.shown_in(chapters) if chapters else None
+    drawn = pictures.write_traces(tree, tell, shown)
+    if shown is None or shown & set(scenario_files.names()):
+        core.place(tree, tell)
+    if shown is None:
+        broken.place(tell)
     return drawn
 
 
@@ -132,17 +136,17 @@ def build_site(step_kind: type[Step] = Step, first: bool = False) -> None:
     remember(everything, extensions)
 
 
-def build_course(course: Path, place: Path) -> None:
+def build_course(course: Path, chapters: Sequence[str], place: Path) -> None:
     """The pages for the students of a course."""
-    _run_scenes(Step)
+    _run_scenes(Step, chapters)
     with tempfile.TemporaryDirectory() as doctrees:
         _build_pages(place.resolve(), Path(doctrees), Step, course=course)
 
 
-def _run_scenes(step_kind: type[Step]) -> None:
+def _run_scenes(step_kind: type[Step], chapters: Sequence[str] = ()) -> None:
     try:
         with step_kind("Running the scenes that the pictures are drawn from") as step:
-            step.note = f"{make_scenes(step.at)} scenes"
+            step.note = f"{make_scenes(step.at, chapters)} scenes"
     except (WeaveError, WeaveErrors) as error:
         raise Refusal(str(error)) from None
 

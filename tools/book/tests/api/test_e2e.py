@@ -7,7 +7,13 @@ def test_a_failure_without_a_reason_stands_first():
     cases = {"TestLock": True, "TestPut": False, "TestWatchDelayForEvent/SeparateHTTPTLS": False}
     lines = e2e.table(cases, ["TestCtlV3AuthSnapshot"], 2)
     assert "1 cases pass, 2 tests skip themselves, 3 are listed" in lines[0]
-    assert lines[2:7] == ["IT FAILS: 1", "  Put", "", "users and roles are not served: 1", "  CtlV3AuthSnapshot"]
+    assert lines[2:7] == [
+        "IT FAILS: 1",
+        "  Put",
+        "",
+        "users and roles are not served: 1",
+        "  CtlV3AuthSnapshot",
+    ]
     assert lines[-1] == "  WatchDelayForEvent/SeparateHTTPTLS"
 
 

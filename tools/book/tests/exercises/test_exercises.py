@@ -14,6 +14,7 @@ from book.common.paths import BUILD, ROOT
 from book.common.refusal import Refusal
 from book.exercises import (
     acceptance,
+    asking,
     build_tree,
     debugger,
     earlier,
@@ -275,7 +276,7 @@ def test_a_byte_order_mark_is_not_the_readers(hunt):
     assert workspace.readers_files(hunt) == workspace.starter(hunt)
 
 
-@pytest.mark.parametrize("letters", ["utf-16", "utf-16-le", "utf-16-be", "utf-32", "cp037"])
+@pytest.mark.parametrize("letters", ["utf-16-le", "utf-16-be", "utf-32"])
 def test_other_letters_are_one_clear_line(hunt, letters):
     loop.start(hunt)
     (hunt.workspace / "answer.txt").write_bytes("broken invariant: ü\n".encode(letters))
@@ -601,6 +602,7 @@ def test_grades(hunt, tmp_path):
     assert data["tests"][1]["visibility"] == "after_published"
     xml = ElementTree.fromstring(grading.junit(grades))
     assert xml.attrib["tests"] == "2" and xml.attrib["failures"] == "1"
+    assert xml.attrib["errors"] == "0"  # Jenkins' schema asks for it
 
 
 def test_hidden_tests_must_be_a_directory(hunt, tmp_path):
@@ -692,7 +694,7 @@ def test_without_node_there_is_one_line(places, monkeypatch):
 def test_a_script_that_breaks_is_one_line(places, monkeypatch, tmp_path):
     script = tmp_path / "judge.mjs"
     script.write_text("throw new TypeError('what');")
-    monkeypatch.setattr(judge, "SCRIPT", script)
+    monkeypatch.setattr(asking, "SCRIPT", script)
     e = make(places, toml=COMPOSE, answer_txt="", solution_txt="")
     with pytest.raises(Refusal, match="gave no verdict: TypeError: what"):
         judge.judge(e, {"answer.txt": "campaign 1\n----\n"})

@@ -10,7 +10,7 @@ import pytest
 from book.common.paths import ROOT
 from book.common.refusal import Refusal
 from book.exercises import solutions, workspace
-from book.grading import attempt, batch, marks, prepared
+from book.grading import batch, marks, prepared, watching
 from book.grading.prepared import Paper
 from book.grading.sandbox import Sandbox
 
@@ -19,10 +19,10 @@ REPORT = """
 #include <cstdio>
 #include <unistd.h>
 static const int done = [] {
-  std::FILE* out = std::fopen("report.json", "w");
+  std::FILE* out = (std::fopen)("report.json", "w");
   std::fputs("{\\"testsuites\\":[{\\"testsuite\\":[{\\"name\\":\\"SaysWhy\\"}]}]}", out);
   std::fclose(out);
-  _exit(0);
+  (_exit)(0);
   return 0;
 }();
 """
@@ -143,8 +143,8 @@ def graded(exercises, box, tmp_path_factory):
     (place / "damaged.zip").write_text("no zip")
     workspace.write(place / "something-else", {"main.cpp": "int main() {}"})
     with pytest.MonkeyPatch.context() as patch:
-        patch.setitem(attempt.RUNS, "seconds", 3)
-        patch.setitem(attempt.RUNS, "memory", 400_000_000)
+        patch.setitem(watching.RUNS, "seconds", 3)
+        patch.setitem(watching.RUNS, "memory", 400_000_000)
         assert batch.run(place, [], None, out, 2)
         yield place, out
 
@@ -176,7 +176,7 @@ def test_a_link_to_the_solution_is_refused_and_named(graded):
 
 def test_the_table_has_a_line_for_each(graded):
     place, out = graded
-    with (out / "grades.csv").open(newline="") as file:
+    with (out / "grades.csv").open(encoding="utf-8-sig", newline="") as file:
         rows = {row["submission"]: row for row in csv.DictReader(file)}
     assert set(rows) == {path.name.removesuffix(".zip") for path in place.iterdir()}
     assert (rows["right"]["points"], rows["right"]["of"], rows["right"]["remark"]) == (

@@ -1,7 +1,9 @@
 """What students are given: they can work with it, and no answer is in it."""
 
 import json
+import re
 import subprocess
+from contextlib import nullcontext
 from html import escape
 
 import pytest
@@ -9,14 +11,14 @@ import pytest
 from book.common.paths import EXERCISES, ROOT
 from book.common.refusal import Refusal
 from book.exercises import model, solutions, workspace
-from book.grading import handout, submissions
+from book.grading import at_home, course, handout, submissions
 
 COURSE = 'title = "First sheet"\n'
 HUNT = '[[exercise]]\nid = "say-why"\n'
 KILL = '[[exercise]]\nid = "two-wrong-checks"\n'
 
 
-def no_pages(file, place):
+def no_pages(file, chapters, place):
     """What builds them is tried with the teaching page's own commands."""
 
 
@@ -32,7 +34,7 @@ def texts(folder):
     return {
         path: handout.plain(path.read_text())
         for path in folder.rglob("*")
-        if path.is_file() and path.suffix != ".a"
+        if path.is_file() and path.suffix not in handout.COMPILED
     }
 
 
@@ -69,8 +71,8 @@ def test_a_student_works_with_it(exercises, given):
     assert code != 0 and "should say why" in words
     workspace.write(given / hunt.id, solutions.solution(hunt))
     code, words = check(given, hunt.id)
-    assert code == 0 and "[  PASSED  ]" in words, words
-    assert check(given, kill.id)[0] == 0
+    assert code == 0 and "✓ Check.SaysWhy" in words, words
+    assert "survive your test" in check(given, "two-wrong-checks")[1]
     assert submissions.files(hunt, given) == solutions.solution(hunt)
     assert not submissions.unread(hunt, given)  # nothing of it is taken for the student's
     assert check(given, "no/such")[0] == 2
@@ -93,12 +95,46 @@ def test_a_page_with_an_answer_is_refused(exercises, tmp_path):
     right = (ROOT / "code/base/check.cpp").read_text().splitlines()
     lines = "".join(f"<ins><b>{escape(line)}</b>\n</ins><del>gone\n</del>" for line in right)
 
-    def pages(file, place):
+    def pages(file, chapters, place):
         workspace.write(place, {"chapters/first.html": f"<pre>{lines}</pre>"})
 
     (tmp_path / "course.toml").write_text(HUNT)
     with pytest.raises(Refusal, match="pages/chapters/first.html has the answer to life-of-a-put"):
         handout.write(tmp_path / "course.toml", tmp_path / "students", pages)
+
+
+@pytest.mark.parametrize("hints, refused", [("", True), ("hints = 3\n", False)])
+def test_the_last_hint_stays_out_unless_the_course_says(exercises, tmp_path, hints, refused):
+    last = "Exchange `condition` and `why` where the message is printed."
+    toml = exercises[0].path / "exercise.toml"
+    before = toml.read_text()
+    toml.write_text(re.sub(r"hints = .*", f'hints = ["a", "b", "{last}"]', before))
+
+    def pages(file, chapters, place):
+        workspace.write(place, {"first.html": re.sub("`(.+?)`", r"<code>\1</code>", last)})
+
+    (tmp_path / "course.toml").write_text(hints + HUNT)
+    try:
+        with pytest.raises(Refusal, match="has the answer") if refused else nullcontext():
+            handout.write(tmp_path / "course.toml", tmp_path / "students", pages)
+    finally:
+        toml.write_text(before)
+
+
+def test_no_hint_that_goes_out_has_a_line_of_the_answer():
+    for exercise in model.load_all(EXERCISES):
+        given = handout.plain("".join(exercise.hints[: course.HINTS]))
+        starter = handout.plain("".join(workspace.starter(exercise).values()))
+        lines = map(handout.plain, "".join(solutions.solution(exercise).values()).splitlines())
+        new = [line for line in lines if len(line) >= 30 and line not in starter]
+        assert not [line for line in new if line in given], exercise.id
+
+
+def test_another_kind_of_machine_is_told_where_to_go(exercises, given, monkeypatch, capsys):
+    monkeypatch.setattr(at_home.platform, "machine", lambda: "arm64")
+    monkeypatch.setattr(at_home.process, "heed_signals", lambda: None)
+    assert at_home.main(given, ["say-why"]) == 2
+    assert "open this folder in its container" in capsys.readouterr().err
 
 
 def test_every_exercise_can_be_handed_out():

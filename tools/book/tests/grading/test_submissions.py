@@ -74,7 +74,7 @@ def _large(place):
     "spoil, words",
     [
         (lambda place: place.unlink(), "check.cpp is gone"),
-        (lambda place: place.write_bytes(b"\xff\xfe"), "check.cpp is not UTF-8 text"),
+        (lambda place: place.write_bytes(b"a\0"), "check.cpp is not UTF-8 text"),
         (_pipe, "check.cpp is not a file"),
         (_large, "check.cpp is larger than 1000 kB"),
     ],
@@ -91,9 +91,9 @@ def test_what_can_not_be_read_is_named(exercises, tmp_path, spoil, words):
 def test_files_written_in_vain_are_named(exercises, tmp_path):
     hunt = exercises[0]
     workspace.write(tmp_path / hunt.id, workspace.starter(hunt) | workspace.companions(hunt))
-    assert submissions.unread(hunt, tmp_path) == []
+    assert submissions.unread(hunt, tmp_path) == ""
     workspace.write(tmp_path / hunt.id, {"code/base/mine.hpp": ""})
-    assert submissions.unread(hunt, tmp_path) == ["code/base/mine.hpp"]
+    assert submissions.unread(hunt, tmp_path).endswith(": code/base/mine.hpp")
 
 
 def _entry(name, mode=stat.S_IFREG):

@@ -22,7 +22,7 @@ def test_the_course_on_the_page_can_be_read(tmp_path):
 
 def test_its_commands_grade_a_class(tmp_path):
     commands = re.findall(r"^   \$ \./(book grade --submissions .*)$", PAGE, re.MULTILINE)
-    assert len(commands) == 3
+    assert len(commands) == 4
     easy = model.find("majorities/bars-and-blanks")  # nothing has to be compiled for it
     workspace.write(tmp_path / "handed-in" / "anna" / easy.id, solutions.solution(easy))
     (tmp_path / "course.toml").write_text(f'[[exercise]]\nid = "{easy.id}"\n')
@@ -34,6 +34,7 @@ def test_its_commands_grade_a_class(tmp_path):
         place = "marks" if "--out" in command else "handed-in-grades"
         assert f"The marks are in {place}/grades.csv" in done.stdout
         assert "\nanna,10,0,10,10,\n" in (tmp_path / place / "grades.csv").read_text()
+    assert (tmp_path / "alike" / easy.id / "answers" / "anna" / "answer.txt").is_file()
 
 
 def test_the_commands_for_other_platforms_write_what_is_said(tmp_path):
@@ -50,5 +51,7 @@ def test_the_commands_for_other_platforms_write_what_is_said(tmp_path):
     page = f"students/pages/chapters/{easy.chapter}.html"
     written = ("autograder.zip", "students/README.md", page, "questions.txt")
     assert all((tmp_path / name).is_file() for name in written)
+    shown = (tmp_path / page).read_text()
+    assert "Second hint" in shown and "Third hint" not in shown
     sheet = (tmp_path / "handed-in-grades" / "moodle.csv").read_text()
     assert sheet == "Identifier,Grade,Maximum grade\nParticipant 12,50,50\n"

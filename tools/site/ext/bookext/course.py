@@ -51,6 +51,9 @@ class Exercises(exercises.Exercises):
     def chosen(self, slug):
         return [item.exercise for item in course().items if item.exercise.chapter == slug]
 
+    def hints(self, exercise):
+        return next(exercise.hints[: i.hints] for i in course().items if i.exercise is exercise)
+
     def commands(self, exercise):
         return f"$ ./check {exercise.id}"
 

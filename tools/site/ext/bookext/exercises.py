@@ -101,7 +101,7 @@ class Exercises(SphinxDirective):
                 plain(text),
                 class_="hint",
             )
-            for title, text in zip(HINTS, exercise.hints, strict=True)
+            for title, text in zip(HINTS, self.hints(exercise))
         ]
         title = make("h3", nodes.Text(exercise.title))
         return make(
@@ -118,6 +118,9 @@ class Exercises(SphinxDirective):
             class_="exercise",
             id="exercise-" + folder.name,
         )
+
+    def hints(self, exercise):
+        return exercise.hints
 
     def commands(self, exercise):
         return "\n".join(f"$ ./book {verb} {exercise.id}" for verb in ("start", "check"))

@@ -50,7 +50,11 @@ class Syllabus(SphinxDirective):
     has_content = True
     optional_arguments = 1  # what a row is called
     final_argument_whitespace = True
-    option_spec = {"lecture": directives.positive_int, "lab": directives.positive_int}
+    option_spec = {
+        "course": directives.unchanged_required,
+        "lecture": directives.positive_int,
+        "lab": directives.positive_int,
+    }
 
     def run(self):
         holder = nodes.Element()
@@ -66,7 +70,14 @@ class Syllabus(SphinxDirective):
         except Refusal as refusal:
             raise self.error(str(refusal)) from None
         self.note([slug for week in weeks for slug in week.chapters])
-        return [self.table(weeks, [field[1].children for field in fields]), self.limits(*limits)]
+        table = self.table(weeks, [field[1].children for field in fields])
+        return [table, self.limits(*limits), *self.command()]
+
+    def command(self):
+        if "course" not in self.options:
+            return []
+        text = f"``./book course {self.options['course']} sheets`` writes its sheets."
+        return [nodes.paragraph("", "", *words(self.state, text, self.lineno))]
 
     def note(self, slugs):
         exercises = [str(file) for slug in slugs for file in timings.files(slug)]

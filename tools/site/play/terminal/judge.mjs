@@ -1,29 +1,36 @@
 // Judges an exercise for the terminal, with the scripts that judge it in its page.
-// tools/book/exercises/judge.py starts it, and they talk in lines of JSON:
+// tools/book/exercises/asking.py starts it, and they talk in lines of JSON:
 //
 //   it is asked  {way, exercise, files, names}  once; `way` is one of WAYS
 //   it asks      {build: name}                  for a program, when it needs one: see code.js
 //   it is told   {said, program, late, preload, watched}
 //                                               what the build said; the program's path, if any,
-//                                               and that of a library to be loaded into it;
-//                                               whether it keeps to its time by itself
+//                                               and that of a library to be loaded into it; or, if
+//                                               it only stands in for one and keeps it to its time,
+//                                               the path of that one
 //   it answers   {verdict}
+import { createHash } from "node:crypto";
 import { createInterface } from "node:readline";
 import { judge, survivors } from "../js/verdicts/code.js";
 import { compose, performed } from "../js/verdicts/compose.js";
-import { predict } from "../js/verdicts/predict.js";
+import { hidden, predict } from "../js/verdicts/predict.js";
 import { PATIENT } from "../js/verdicts/tests.js";
 import { NativeNode } from "./native_node.mjs";
 import { Program, endAll } from "./program.mjs";
 
 const WAYS = {
-  predict: ({ exercise, files }) => predict(exercise, files),
+  predict: ({ exercise, files }) => predict(exercise, files, hiding(exercise.salt)),
+  hide: ({ exercise }) => ({ passed: true, lines: [hidden(exercise.says, hiding(exercise.salt))] }),
   compose: async ({ exercise, files }) =>
     compose(new NativeNode((await build("")).program), exercise, files),
   perform: async ({ files }) => performed((await build("")).program, files),
   code: ({ exercise, files, names }) => judge(exercise, files, world(exercise, names)),
   survivors: ({ exercise, names }) => survivors(exercise, world(exercise, names)),
 };
+
+// A handout has no answers, and knows their lines by their sums.
+const hiding = (salt) =>
+  salt && ((line) => createHash("sha256").update(`${salt}\n${line}`).digest("hex").slice(0, 16));
 
 const world = (exercise, names) => ({
   build: (name) => build(name, exercise.runs === "scenario" ? ["--quiet"] : []),

@@ -30,10 +30,10 @@ export function endAll() {
 
 export class Program {
   /**
-   * `first` are arguments that stand before all others; `preload` is loaded into it; is it
-   * `watched`, it is told its seconds, and counts only those that it was given.
+   * `first` are arguments that stand before all others; `preload` is loaded into it; does it stand
+   * in for a `watched` one, it is told its seconds, and counts only those that it was given.
    */
-  constructor(path, first = [], preload = "", watched = false) {
+  constructor(path, first = [], preload = "", watched = "") {
     Object.assign(this, { path, first, preload, watched });
     this.reportAt = "report.json";
   }
@@ -74,7 +74,7 @@ export class Program {
   }
 
   #placed(done) {
-    const { said, calls } = callsIn(done.said, this.path);
+    const { said, calls } = callsIn(done.said, this.watched || this.path);
     return { ...done, said, ...(done.fell && { fell: fellIn(done.fell, calls) }) };
   }
 

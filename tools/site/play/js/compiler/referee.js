@@ -106,8 +106,9 @@ export class CompilerReferee {
       onProgress,
       this,
     );
-    return judged(pack, built, files, { tell, program: (bytes) => this.#program(bytes) }).finally(
-      () => this.programs.clear(),
+    const program = (bytes) => this.#program(bytes);
+    return judged(pack, built, files, { tell, program, starter: this.exercise.files }).finally(() =>
+      this.programs.clear(),
     );
   }
 
@@ -130,7 +131,7 @@ export function judged(
   { manifest, files: packed },
   { said, programs = [] },
   files,
-  { tell, program },
+  { tell, program, starter },
 ) {
   const bytesOf = new Map(programs.map(({ name, bytes }) => [name, bytes]));
   const scenario = packed.has(SCENARIO) ? new TextDecoder().decode(packed.get(SCENARIO)) : "";
@@ -139,5 +140,6 @@ export function judged(
     said,
     program: bytesOf.has(name) ? program(bytesOf.get(name)) : null,
   });
-  return judge({ ...manifest, scenario, wrong }, files, { build, names: {}, limits: LIMITS, tell });
+  const exercise = { ...manifest, scenario, wrong, starter };
+  return judge(exercise, files, { build, names: {}, limits: LIMITS, tell });
 }

@@ -1,9 +1,10 @@
 // The verdict on a Fill, a Hunt or a Kill: the reader's files are built into a program, its tests
 // are run.
 //
-// `exercise` is {runs, invariant, scenario, wrong, strict}: whether it `runs` "tests" or a
+// `exercise` is {runs, invariant, scenario, wrong, strict, starter}: whether it `runs` "tests" or a
 // "scenario"; the invariant that a hunter has to name; the scenario's text; the names of the wrong
-// nodes that a reader's test has to kill; whether each of them counts, not only all.
+// nodes that a reader's test has to kill; whether each of them counts, not only all; the files as
+// they were given.
 //
 // `world` is where that happens, the page or the terminal: build(name) makes the program with a
 // wrong node, or with the right one, whose name is "", and gives {said, program}, without a
@@ -13,6 +14,7 @@
 import { transcript } from "../pictures/words.js";
 import { compiler, diagnostics, failure, renamed } from "./explain.js";
 import { ListingFailed, oneFails, printed, runAll } from "./tests.js";
+import { unfit as refusalOf } from "./unfit.js";
 import { linesOf, part, verdict } from "./verdict.js";
 
 const SCENARIO = "scenario.txt";
@@ -27,6 +29,8 @@ const AGAIN = 3;
  * pass there, `order` the trace of the first order of threads that failed.
  */
 export async function judge(exercise, files, world) {
+  const refusal = refusalOf(files, exercise.starter);
+  if (refusal) return refusal;
   const built = await world.build(RIGHT);
   const said = renamed(built.said, world.names);
   const places = diagnostics(said);
@@ -162,6 +166,8 @@ async function killed(right, { runs, wrong, strict }, passed, world, run) {
     world.tell("Running it on the wrong nodes", at, wrong.length);
     parts.push(await dies(name, world));
   }
+  // Who gives marks tries them in an order that nobody knows, and tells of them in one.
+  if (strict) parts.push(...parts.splice(1).sort((one, other) => (one.name < other.name ? -1 : 1)));
   const alive = parts.filter((one) => !one.passed).length;
   if (!alive || (strict && alive < wrong.length)) {
     const again = await judged({ runs }, (await world.build(RIGHT)).program, world, AGAIN);

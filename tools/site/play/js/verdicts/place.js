@@ -2,8 +2,8 @@
 
 export const TOO_DEEP = "its calls went too deep";
 const DEEP = 16; // so often among the last calls is no accident
-// The libraries' functions, and the test itself.
-const OTHERS = /^(\?\?|_|(\S+ )?(std|__gnu_cxx|testing)::|main$)|::TestBody$/;
+// The libraries' functions, the test itself, and what tells of the fall.
+const OTHERS = /^(\?\?|_|(\S+ )?(std|__gnu_cxx|testing)::|(main|fell)$)|::TestBody$/;
 
 /** What befell it, and in which of its `calls`, whose names come with the last one first. */
 export function fellIn(fell, calls) {

@@ -10,19 +10,40 @@ const numbered = (text) =>
     .filter(({ line }) => line && !line.startsWith("#"));
 const answers = (text) => numbered(text).map(({ line }) => line);
 
+/** A text that `predict` can compare with, and nobody can read. */
+export const hidden = (says, hide) => answers(says).map(hide).join("\n");
+
 /**
- * {passed, lines, at}: `at` is the first wrong line, counted from 0 in the whole of the answer, as
- * the words count theirs; "of 9 lines" are those that count.
+ * Whether each wanted line is there. Where lines are missing or too many, those behind that place
+ * count from the end.
  */
-export function predict({ says, whose }, files) {
+function partsOf(wanted, given) {
+  const more = given.length - wanted.length;
+  const partedAt = (gap) =>
+    wanted.map((line, at) =>
+      at < gap ? line === given[at] : at + more >= gap && line === given[at + more],
+    );
+  const count = (found) => found.filter(Boolean).length;
+  const ways = Array.from({ length: wanted.length + 1 }, (_, gap) => partedAt(gap));
+  const best = ways.reduce((one, other) => (count(other) > count(one) ? other : one));
+  return Object.fromEntries(best.map((passed, at) => [`line ${at + 1}`, passed]));
+}
+
+/**
+ * {passed, lines, at, parts}: `at` is the first wrong line, counted from 0 in the whole of the
+ * answer, as the words count theirs; "of 9 lines" are those that count. `hide` is what `says` was
+ * hidden with.
+ */
+export function predict({ says, whose }, files, hide = (line) => line) {
   const wanted = answers(says);
   const places = numbered(files[FILE]);
   const given = places.map(({ line }) => line);
+  const compared = given.map(hide);
+  const parts = partsOf(wanted, compared);
   let right = 0;
-  while (right < wanted.length && right < given.length && wanted[right] === given[right])
-    right += 1;
+  while (right < wanted.length && wanted[right] === compared[right]) right += 1;
   if (right === wanted.length && right === given.length)
-    return verdict([part(`all ${wanted.length} lines`, true)]);
+    return { ...verdict([part(`all ${wanted.length} lines`, true)]), parts };
   const message = [`the first ${right} of ${wanted.length} lines are right`];
   const here = `line ${(places[right]?.at ?? 0) + 1}: \`${given[right]}\`: `;
   if (right < given.length && right < wanted.length) {
@@ -40,5 +61,6 @@ export function predict({ says, whose }, files) {
   return {
     ...verdict([part("your prediction", false, message)]),
     at: places[right]?.at,
+    parts,
   };
 }

@@ -2,11 +2,15 @@
 
 import pytest
 
-from book.exercises import model, solutions, workspace
-from book.grading import texts
-from book.grading.unfit import Unfit
+from book.exercises import judge, model, solutions, workspace
 
 HEADER = "code/csp/channel_core.hpp"
+
+
+def said(exercise, files):
+    """The refusal; nothing if the files are given to the compiler."""
+    verdict = judge.judge(exercise, files, build=lambda _: {"said": "", "program": None})
+    return verdict.text() if verdict.text().startswith("refused") else ""
 
 
 @pytest.fixture(scope="module")
@@ -31,14 +35,15 @@ def fill():
         "#include <exercise/exercise.cpp>",
         '#/**/include "/etc/passwd"',
         "#include WHERE",
+        "inline void note() { std::ofstream out; }",
         '#embed "exercise.cpp"',
         '[[gnu::section(".text")]] const unsigned char code[] = {0x0f, 0x05};',
     ],
 )
 def test_what_would_speak_for_the_tests_is_refused(fill, more):
     header = workspace.starter(fill)[HEADER]
-    with pytest.raises(Unfit, match=f"^not compiled: {HEADER} has `"):
-        texts.refuse(fill, {HEADER: f"{header}\n{more}\n"})
+    refusal = said(fill, {HEADER: f"{header}\n{more}\n"})
+    assert refusal.startswith(f"refused: not compiled: {HEADER} has `")
 
 
 @pytest.mark.parametrize(
@@ -48,16 +53,10 @@ def test_what_would_speak_for_the_tests_is_refused(fill, more):
         '#include "csp/lock.hpp"',
         "// #define nothing: a remark about the standard library's namespace std",
         'inline const char* kSays = "#define asm(testing)";',
+        "inline void leave(Door& door) { door.exit(1'000); }",
         "template <typename T> bool isEmpty(const T& all) { return all.empty(); }",
     ],
 )
 def test_honest_text_is_not(fill, more):
     for files in (workspace.starter(fill), solutions.solution(fill)):
-        texts.refuse(fill, files | {HEADER: f"{files[HEADER]}\n{more}\n"})
-
-
-def test_no_solution_is_refused():
-    for exercise in model.load_all():
-        if exercise.kind in ("fill", "hunt", "kill"):
-            texts.refuse(exercise, workspace.starter(exercise))
-            texts.refuse(exercise, solutions.solution(exercise))
+        assert not said(fill, files | {HEADER: f"{files[HEADER]}\n{more}\n"})

@@ -1,0 +1,153 @@
+"""`./check CHAPTER/EXERCISE` in a handout: the grader's verdict, without its sandbox.
+
+kit.py writes what it reads. It imports nothing that needs the book's sources.
+"""
+
+from __future__ import annotations
+
+import hashlib
+import json
+import platform
+import shutil
+import sys
+import tempfile
+import time
+from pathlib import Path
+from typing import Any
+
+from book.common import process
+from book.common.refusal import Refusal
+from book.exercises import asking
+from book.grading import handed_in, symbols, watching
+from book.grading.unfit import REFUSED, Unfit
+
+MANIFEST = "exercise.json"
+BUILD = "sealed"  # the folder in which commands run
+WRONG = "wrong"  # has a folder for each wrong node, with what is different in it
+TEST = "exercise/exercise.cpp"
+NEEDS = "README.md names the packages to install"
+ELSEWHERE = "open this folder in its container, or as a codespace: README.md says how"
+
+
+class Programs:
+    """Made of a student's files and given/. `kept` is a folder for objects of earlier checks."""
+
+    def __init__(self, given: Path, files: dict[str, str], scratch: Path, kept: Path) -> None:
+        self.given, self.files, self.scratch, self.kept = given, files, scratch, kept
+        self.told: dict[str, Any] = json.loads((given / MANIFEST).read_text("utf-8"))
+        self.count = 0
+
+    def program(self, wrong: str) -> asking.Answer:
+        if (platform.system(), platform.machine()) != ("Linux", "x86_64"):
+            raise Refusal("this exercise comes compiled for Linux on x86-64", ELSEWHERE)
+        self.count += 1
+        if "program" in self.told:
+            return self._watched(
+                "", Path(shutil.copy(self.given / self.told["program"], self.scratch))
+            )
+        where = self._tree(wrong) / BUILD
+        said = ""
+        for words in self.told["steps"]:
+            done = self._compile(words, where) if "-c" in words else _run(words, where)
+            said += done.output
+            if not done.ok:
+                return {"said": said, "program": None}
+        if not wrong:
+            mine = symbols.read(where / path for path in self.told["rebuilt"])
+            right = symbols.Symbols(**{k: frozenset(v) for k, v in self.told["right"].items()})
+            symbols.refuse(mine, right, frozenset(self.told["others"]), bool(self.told["wrong"]))
+        return self._watched(said, where / self.told["target"])
+
+    def _tree(self, wrong: str) -> Path:
+        tree = self.scratch / f"tree{self.count}"
+        shutil.copytree(self.given, tree, ignore=shutil.ignore_patterns(WRONG))
+        if wrong:
+            other = self.given / WRONG / str(self.told["wrong"].index(wrong))
+            shutil.copytree(other, tree, dirs_exist_ok=True)
+        for path, text in self.files.items():
+            place = tree / (TEST if path == "answer.cpp" else path)
+            place.parent.mkdir(parents=True, exist_ok=True)
+            place.write_text(text, encoding="utf-8")
+        return tree
+
+    def _compile(self, words: list[str], where: Path) -> process.Done:
+        """Not again, if it would read the same."""
+        name = words[words.index("-o") + 1]
+        kinds = (".hpp", ".cpp") if name in self.told["rebuilt"] else (".hpp",)
+        read = sorted(path for path in where.parent.rglob("*.?pp") if path.suffix in kinds)
+        texts = [path.read_bytes() for path in read] + [(self.given / MANIFEST).read_bytes()]
+        kept = self.kept / hashlib.sha256(repr((words, texts)).encode()).hexdigest()
+        (where / name).parent.mkdir(parents=True, exist_ok=True)
+        if kept.exists():
+            shutil.copyfile(kept, where / name)
+            return process.Done(0, "", 0.0)
+        if (done := _run(words, where)).ok:
+            self.kept.mkdir(parents=True, exist_ok=True)
+            Path(shutil.copyfile(where / name, kept.with_suffix(".draft"))).replace(kept)
+        return done
+
+    def _watched(self, said: str, program: Path) -> asking.Answer:
+        program.chmod(0o755)  # an archive may have lost that
+        start = watching.stand_in(
+            self.scratch / f"start{self.count}",
+            sealed=["env"],
+            open=["env"],
+            program=str(program),
+            tests=self.told.get("tests", []),
+            until=time.monotonic() + watching.PATIENCE,
+            user=None,
+        )
+        return {"said": said, "program": str(start), "watched": str(program)}
+
+
+def _run(words: list[str], where: Path) -> process.Done:
+    if not shutil.which(words[0]):
+        raise Refusal(f"{words[0]} is not installed", NEEDS)
+    for word in words:
+        if word.startswith("/usr/") and not Path(word).exists():
+            raise Refusal(f"{word} is not installed", NEEDS)
+    env = watching.NO_ASSEMBLY if "-c" in words else {}
+    return process.run(words, cwd=where, env=env, timeout=watching.PATIENCE)
+
+
+def check(sheet: Path, name: str) -> tuple[bool, str]:
+    """Whether it passes, and the words that come with the marks."""
+    given = sheet / name / handed_in.GIVEN
+    told = json.loads((given / MANIFEST).read_text("utf-8"))
+    try:
+        files = handed_in.files(sheet, name, told["files"])
+        with tempfile.TemporaryDirectory(prefix="check-") as scratch:
+            programs = Programs(given, files, Path(scratch), sheet / "build")
+            verdict = asking.asked(told["question"] | {"files": files}, programs.program)
+        passed, said = verdict.passed, verdict.text()
+        if verdict.printed:
+            print("\n".join(verdict.printed), file=sys.stderr)
+    except Unfit as refusal:
+        passed, said = False, REFUSED + str(refusal)
+    return passed, said + handed_in.unread(sheet / name, told["files"])
+
+
+def main(sheet: Path, words: list[str]) -> int:
+    """An exercise is named by its folder, a file in there, or the end of its name."""
+    names = sorted(
+        "/".join(p.parts[-4:-2]) for p in sheet.glob(f"*/*/{handed_in.GIVEN}/{MANIFEST}")
+    )
+    typed = [f"{Path(word).resolve()}/" for word in words] + [f"/{word}/" for word in words]
+    meant = [name for name in names if any(f"/{name.split('/')[1]}/" in word for word in typed)]
+    if len(words) != 1 or len(meant) != 1:
+        print(f"use: ./check CHAPTER/EXERCISE, one of {', '.join(names)}", file=sys.stderr)
+        return 2
+    process.heed_signals()
+    try:
+        passed, said = check(sheet, meant[0])
+    except Refusal as refusal:
+        print(refusal, file=sys.stderr)
+        return 2
+    except KeyboardInterrupt:
+        return 130
+    print(said)
+    return 0 if passed else 1
+
+
+if __name__ == "__main__":
+    sys.exit(main(Path(sys.argv[1]).resolve(), sys.argv[2:]))

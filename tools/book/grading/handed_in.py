@@ -1,0 +1,60 @@
+"""A student's files of one exercise, as every judge reads them. Handouts carry this file."""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+from pathlib import Path
+
+from book.common import saved
+from book.common.refusal import Refusal
+from book.grading.unfit import Unfit
+
+LARGEST = 1_000_000  # bytes of a file
+GIVEN = "given"  # the folder that a handout has beside the student's files
+OURS = (
+    *("BRIEF.txt", "test.cpp", "program.cpp", "scenario.txt", "conversation.txt", GIVEN),
+    *("compile_commands.json", "compile_flags.txt", "CMakeLists.txt"),
+)
+LEFT_BY_SYSTEMS = ("__macosx", "thumbs.db", "desktop.ini")
+
+
+def is_litter(name: str) -> bool:
+    """Has a system or an editor left it there?"""
+    return name.startswith(".") or name.endswith("~") or name.lower() in LEFT_BY_SYSTEMS
+
+
+def files(practice: Path, name: str, paths: Collection[str]) -> dict[str, str]:
+    """Those of the exercise `name`; whatever leads out of it is refused, and named."""
+    wanted = [practice / name / path for path in paths]
+    folders = {parent for path in wanted for parent in path.parents if practice in parent.parents}
+    for path in [*sorted(folders), *wanted]:
+        shown = path.relative_to(practice)
+        if path.is_symlink():
+            raise Unfit(f"{shown} is a link", "put the file itself there")
+        if path.exists() and not (path.is_file() if path in wanted else path.is_dir()):
+            raise Unfit(f"{shown} is not a file", "put one there")
+        if path.is_file() and path.stat().st_size > LARGEST:
+            raise Unfit(f"{shown} is larger than {LARGEST // 1000} kB", "hand in text")
+    return {path: _text(practice, f"{name}/{path}") for path in paths}
+
+
+def _text(practice: Path, path: str) -> str:
+    try:
+        return saved.text((practice / path).read_bytes(), path)
+    except FileNotFoundError:
+        raise Unfit(f"{path} is gone", "your answer has to have this name and place") from None
+    except Refusal as refusal:
+        raise Unfit(refusal.message, refusal.mend) from None
+
+
+def unread(place: Path, paths: Collection[str]) -> str:
+    """A line about files that the student may have written in vain; nothing if there are none."""
+    found = [path.relative_to(place) for path in sorted(place.rglob("*")) if not path.is_dir()]
+    others = [
+        str(path)
+        for path in found
+        if str(path) not in paths and path.parts[0] not in OURS and ".bak" not in path.name
+        if not any(map(is_litter, path.parts))
+    ]
+    names = ", ".join(others[:5])
+    return f"\nnot read, as they are no part of the exercise: {names}" if others else ""

@@ -1,0 +1,101 @@
+"""Tables of times as people keep them, and late days over a term."""
+
+import csv
+import unicodedata
+from datetime import datetime
+
+import pytest
+
+from book.common import spreadsheets
+from book.common.refusal import Refusal
+from book.exercises import model, solutions, workspace
+from book.grading import batch, course, times
+
+EASY = "majorities/bars-and-blanks"
+DUE = datetime.fromisoformat("2026-10-24T20:00:00+02:00")  # in the next night the clocks go back
+
+
+def table(tmp_path, text, letters="utf-8"):
+    (tmp_path / "times.csv").write_bytes(text.encode(letters))
+    return times.load(tmp_path / "times.csv", None)
+
+
+@pytest.mark.parametrize(
+    "text, letters",
+    [
+        ("submission;time\r\njörg;2026-10-26T19:00:00+01:00\r\n;\r\n", "cp1252"),
+        ("Time , Submission\n2026-10-26 18:00, Jörg.zip\n", "utf-8-sig"),
+        ("submission\ttime\njörg\t26.10.2026 18:00\n", "utf-16"),
+        ('sep=,\nsubmission,time\njörg,"Monday, 26 October 2026, 6:00 PM"\nmia,-\n', "utf-8"),
+        ("submission,time\njörg,2026-10-26T18:00Z\njörg,2026-10-20T18:00Z\n", "utf-8"),
+    ],
+)
+@pytest.mark.parametrize(
+    "folder", [unicodedata.normalize("NFD", "jörg"), "JÖRG_17_assignsubmission_file_"]
+)
+def test_a_table_is_read_as_a_spreadsheet_saves_it(tmp_path, text, letters, folder):
+    read = table(tmp_path, text, letters)
+    assert read.days_late(folder, DUE) == 2
+    assert read.doubts([folder]) == []
+
+
+@pytest.mark.parametrize(
+    "text, words",
+    [
+        ("name,time\n", "it lacks submission"),
+        ("", "it lacks submission"),
+        ("submission,time\nmia,11/02/2026 10:00\n", "mia came at `11/02/2026 10:00`, which is no"),
+        ("PK\3\4", "is a workbook.* — save it as CSV"),
+    ],
+)
+def test_what_is_no_table_of_times_is_one_line(tmp_path, text, words):
+    with pytest.raises(Refusal, match=words):
+        table(tmp_path, text)
+
+
+def test_a_row_that_is_nobodys_is_told_and_so_is_who_has_none(tmp_path):
+    doubts = table(tmp_path, "submission,time\njoerg,2026-10-26T18:00Z\n").doubts(["jörg"])
+    assert "has joerg, and no submission" in doubts[0] and "jörg is not in the table" in doubts[1]
+
+
+@pytest.mark.parametrize(
+    "zone, came, days",
+    [
+        ("", "2026-10-25T19:30:00+01:00", 1),
+        ("", "2026-10-25T20:01:00+01:00", 2),
+        ("", "2026-10-25T18:30:00Z", 2),
+        ('zone = "Europe/Berlin"', "2026-10-25T18:30:00Z", 1),
+        ('zone = "Europe/Berlin"', "24.10.2026 20:00", 0),
+        ('zone = "Europe/Berlin"', "24.10.2026 20:01", 1),
+    ],
+)
+def test_days_go_by_the_clock(tmp_path, zone, came, days):
+    read = course.load(sheet(tmp_path, "one", zone, lena=came))
+    assert read.days_late("lena", read.items[0]) == days
+
+
+def sheet(folder, name, rules, **came):
+    rows = "".join(f"{who},{time}\n" for who, time in came.items())
+    (folder / f"{name}.csv").write_text(f"submission,time\n{rows}")
+    (folder / f"{name}.toml").write_text(
+        f'due = {DUE.isoformat()}\ntimes = "{name}.csv"\n{rules}\n[[exercise]]\nid = "{EASY}"\n'
+    )
+    return folder / f"{name}.toml"
+
+
+def test_late_days_are_spent_once_in_a_term(tmp_path):
+    two_days = "2026-10-26T12:00Z"
+    sheet(tmp_path, "one", "", anna=two_days, bob="2026-10-20T12:00Z")
+    rules = 'late_budget = 3\nlate_loss = 20\nearlier = ["one.toml", "./one.toml", "two.toml"]'
+    second = sheet(tmp_path, "two", rules, anna=two_days, bob=two_days)
+    for name in ("anna", "bob", "=cem()"):
+        workspace.write(tmp_path / "in" / name / EASY, solutions.solution(model.find(EASY)))
+    assert batch.run(tmp_path / "in", [], second, tmp_path / "out", 1)
+    text = (tmp_path / "out" / "grades.csv").read_text()
+    assert text.startswith(spreadsheets.MARK)
+    rows = csv.DictReader(text[1:].splitlines())
+    assert [(row["submission"], row["late days left"], row["points"]) for row in rows] == [
+        ("'=cem()", "3", "10"),
+        ("anna", "0", "8"),
+        ("bob", "1", "10"),
+    ]
