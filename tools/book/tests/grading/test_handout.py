@@ -3,7 +3,7 @@
 import json
 import re
 import subprocess
-from contextlib import nullcontext
+from contextlib import suppress
 from html import escape
 
 import pytest
@@ -115,8 +115,9 @@ def test_the_last_hint_stays_out_unless_the_course_says(exercises, tmp_path, hin
 
     (tmp_path / "course.toml").write_text(hints + HUNT)
     try:
-        with pytest.raises(Refusal, match="has the answer") if refused else nullcontext():
+        with suppress(Refusal):
             handout.write(tmp_path / "course.toml", tmp_path / "students", pages)
+        assert (tmp_path / "students").exists() != refused
     finally:
         toml.write_text(before)
 

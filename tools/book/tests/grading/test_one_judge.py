@@ -152,6 +152,7 @@ def test_and_so_does_the_terminal(sheet, at_home, marks, student, tmp_path):
     exercise = model.find(CLASS[student][0])
     (handed,) = (each for each in submissions.find(sheet / "in") if each.name == student)
     with handed.opened(tmp_path, [exercise]) as practice:
+        assert practice
         files = workspace.readers_files(exercise, practice / exercise.id)
     assert at_home[student].stdout.startswith(judge.judge(exercise, files).text())
 
