@@ -21,10 +21,12 @@
 namespace {
 
 // A member that starts again is at its last snapshot, and may not have written that its
-// last entries were committed. Whoever read without the leader would see keys go back in
-// time. So clients wait outside, unless no majority turns up.
+// last entries were committed; one that joins has nothing. Whoever read without the
+// leader would see keys go back in time. So clients wait outside, unless no majority
+// turns up.
 void catchUp(server::Server& server, const kv::Flags& flags) {
-  if (server.status().hardState.term <= 1) return;  // it has seen no leader yet
+  const bool hasSeenLeader = server.status().hardState.term > 1;
+  if (!hasSeenLeader && flags.initialClusterState == "new") return;
   const std::chrono::milliseconds patience(3 * flags.electionTimeout);
   const auto [soon, cancel] = csp::withTimeout({}, patience);
   std::ignore = server.linearizableReadNotify(soon);
