@@ -18,7 +18,7 @@ from pathlib import Path
 from book.common import terminal
 from book.common.paths import shown, typed
 from book.common.refusal import Refusal
-from book.exercises import assistants, solutions, workspace
+from book.exercises import assistants, grades, solutions, workspace
 from book.exercises.model import Exercise
 from book.grading import course as courses
 from book.grading import kit, variant, workflow
@@ -43,6 +43,10 @@ def write(
     if directory.exists() and (not directory.is_dir() or any(directory.iterdir())):
         raise Refusal(f"{shown(directory)} is not empty", "name a new directory")
     course = courses.load(file, came={})
+    if same := [
+        i.exercise.id for i in course.items if course.seed and not variant.is_one(i.exercise)
+    ]:
+        terminal.line(f"The seed changes nothing in {', '.join(same)}.")
     install.ensure("handout")
     directory.parent.mkdir(parents=True, exist_ok=True)
     with tempfile.TemporaryDirectory(dir=directory.parent, prefix=".handout-") as scratch:
@@ -62,12 +66,8 @@ def write(
     what = f"{len(course.items)} exercises are" if several else "One exercise is"
     terminal.line(f"{what} in {shown(directory)}, and no answer to {'any' if several else 'it'}.")
     terminal.line(f"Students begin with {typed(directory / 'README.md')}.")
-    if same := [
-        i.exercise.id for i in course.items if course.seed and not variant.is_one(i.exercise)
-    ]:
-        terminal.line(f"The seed changes nothing in {', '.join(same)}.")
     if not (directory / workflow.PLACE).exists():
-        terminal.line("GitHub can't grade it: this book is no clone from GitHub.")
+        terminal.line("It has no workflow for GitHub: this book is no clone from there.")
 
 
 def _exercise(exercise: Exercise, place: Path) -> None:
@@ -82,6 +82,8 @@ def _exercise(exercise: Exercise, place: Path) -> None:
 def _around(course: Course, draft: Path) -> None:
     rows = "".join(
         f"* `{item.exercise.id}`: {item.exercise.title}, about {item.exercise.minutes} minutes"
+        + f", {grades.plain(item.points + item.hidden_points)} points"
+        + ", in parts" * item.partial
         + (f", due {item.due:%Y-%m-%d %H:%M %Z}\n" if item.due else "\n")
         for item in course.items
     )

@@ -66,18 +66,25 @@ def write(exercise: Exercise, place: Path) -> None:
     if "exercise" in question:
         question["exercise"].pop("why", "")
     if (made := prepared.prepare(Paper(exercise))) is None:
-        told = question["exercise"]
-        told["salt"] = digest(exercise.id, *workspace.starter(exercise).values())
-        told["says"] = asking.asked(question | {"way": "hide"}).text()
+        _hide(exercise, question["exercise"], "says")
     elif exercise.kind == "compose":
         shutil.copy2(made.paper.folder / prepared.PROGRAM, given)
         manifest["program"] = prepared.PROGRAM
     else:
         question["names"] = {old: new for old, new in question["names"].items() if old[0] != "/"}
+        if question["exercise"]["invariant"]:
+            _hide(exercise, question["exercise"], "invariant")
         manifest |= _tree(made, given)
         flags = ["-std=c++20", "-Icode", f"-I{GIVEN}/code"]  # for editors
         workspace.write(place, {"compile_flags.txt": "\n".join(flags) + "\n"})
     workspace.write(given, {MANIFEST: json.dumps(manifest)})
+
+
+def _hide(exercise: Exercise, told: dict[str, Any], answer: str) -> None:
+    """The judge can compare with it, and a student can't read it."""
+    told["salt"] = digest(exercise.id, *workspace.starter(exercise).values())
+    hidden = {"says": told[answer], "salt": told["salt"]}
+    told[answer] = asking.asked({"way": "hide", "exercise": hidden}).text()
 
 
 def _tree(made: Prepared, given: Path) -> dict[str, Any]:

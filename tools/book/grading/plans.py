@@ -20,6 +20,7 @@ RULES = """partial = true
 # seed = 2027
 # due = 2027-01-31T23:59:00+01:00
 # times = "times.csv"
+# zone = "Europe/Berlin"
 # late_loss = 20
 """
 

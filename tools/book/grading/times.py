@@ -16,15 +16,17 @@ COLUMNS = ("submission", "time")
 MEND = "its columns are submission and time, as 2026-11-02T21:30:00+01:00"
 # As spreadsheets and Moodle write them. Of 11/02/2026 nobody knows the month.
 FORMS = ("%d.%m.%Y %H:%M", "%d.%m.%Y %H:%M:%S", "%A, %d %B %Y, %I:%M %p")
+NO_ZONE = 'times without a zone are read as UTC — write yours, as zone = "Europe/Berlin"'
 HOUR, DAY = timedelta(hours=1), timedelta(days=1)
 
 
 @dataclass(frozen=True)
 class Times:
-    """By the names in a table. `zone` is the course's."""
+    """By the names in a table. `zone` is the course's; without it, some may be `guessed` as UTC."""
 
     came: dict[str, datetime] = field(default_factory=dict)
     zone: tzinfo | None = None
+    guessed: bool = False
 
     def days_late(self, name: str, due: datetime | None) -> int:
         """Days that have begun since, by the clock."""
@@ -40,15 +42,14 @@ class Times:
         return max(1, -(-late // DAY))
 
     def doubts(self, names: list[str]) -> list[str]:
-        """Rows that are nobody's, and submissions without a row."""
+        """What a teacher should look at before the marks count."""
         rows = {name: people.among(name, self.came) for name in names}
-        nobodys = [row for row in self.came if row not in rows.values()]
+        nobodys = (row for row in self.came if row not in rows.values())
+        without = (name for name, row in rows.items() if row is None)
         return [
-            f"the table of times has {row}, and no submission is called so" for row in nobodys
-        ] + [
-            f"{name} is not in the table of times, and so is not late"
-            for name, row in rows.items()
-            if row is None
+            *[NO_ZONE] * self.guessed,
+            *(f"the table of times has {row}, and no submission is called so" for row in nobodys),
+            *(f"{name} is not in the table of times, and so is not late" for name in without),
         ]
 
 
@@ -59,15 +60,17 @@ def load(table: Path, zone: tzinfo | None) -> Times:
     if missing := [name for name in COLUMNS if name not in names]:
         raise Refusal(f"{shown(table)} is not a table of times: it lacks {missing[0]}", MEND)
     came: dict[str, datetime] = {}
+    guessed = False
     for row in rows:
         name, said = ((row + [""] * len(head))[names.index(each)].strip() for each in COLUMNS)
         if said in ("", "-"):  # who has not handed in
             continue
         if not (time := _time(said)):
             raise Refusal(f"{shown(table)}: {name} came at `{said}`, which is no time", MEND)
+        guessed |= not (time.tzinfo or zone)
         time = time if time.tzinfo else time.replace(tzinfo=zone or UTC)
         came[name] = max(time, came.get(name, time))
-    return Times(came, zone)
+    return Times(came, zone, guessed)
 
 
 def _time(said: str) -> datetime | None:

@@ -169,3 +169,8 @@ def test_the_lines_of_a_prediction_can_not_be_read(sheet):
     starter = workspace.starter(model.find(PREDICT))[TXT]
     lines = solutions.predicted(model.find(PREDICT)).splitlines()
     assert not [line for line in lines if line in known and line not in starter]
+
+
+def test_nor_can_the_invariant_of_a_hunt(sheet):
+    known = (sheet / "students" / HUNT / "given" / "exercise.json").read_text()
+    assert model.find(HUNT).invariant not in known

@@ -102,7 +102,7 @@ def test_a_book_that_github_does_not_have_writes_no_workflow(tmp_path, monkeypat
     (tmp_path / "course.toml").write_text(f'[[exercise]]\nid = "{EASY}"\n')
     handout.write(tmp_path / "course.toml", tmp_path / "students", lambda *_: None)
     assert not (tmp_path / "students" / ".github").exists()
-    assert "GitHub can't grade it" in capsys.readouterr().out
+    assert "no workflow for GitHub" in capsys.readouterr().out
 
 
 def test_github_is_told_of_one_submission_at_a_time(tmp_path):

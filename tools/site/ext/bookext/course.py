@@ -19,7 +19,9 @@ from bookext import build, exercises, practice, reference, slides
 from weave.pages.withheld import Task
 
 BESIDE = ("docs/glossary", "docs/errata")
-FRONT = """{title}
+FRONT = """:hide-toc:
+
+{title}
 {line}
 
 Chapters of *Raft, Step by Step*, and exercises.
@@ -116,6 +118,7 @@ def setup(app):
     for module in build.MODULES:
         if module not in (practice, reference, slides):
             module.setup(app)
+    app.add_css_file("course.css")
     app.add_directive("exercises", Exercises, override=True)
     app.add_directive("for-teachers", ForTeachers, override=True)
     app.connect("config-inited", choose)

@@ -37,6 +37,7 @@ const world = (exercise, names) => ({
   names,
   limits: PATIENT,
   only: exercise.only,
+  hide: hiding(exercise.salt),
   tell() {},
 });
 

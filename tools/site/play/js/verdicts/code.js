@@ -9,7 +9,8 @@
 // `world` is where that happens, the page or the terminal: build(name) makes the program with a
 // wrong node, or with the right one, whose name is "", and gives {said, program}, without a
 // program if it does not compile; `names` maps paths to what the reader calls the files; `limits`
-// are like PATIENT; tell(step, done, total) hears how far it is.
+// are like PATIENT; tell(step, done, total) hears how far it is; `hide` is what the invariant's
+// name was hidden with, if it was.
 
 import { transcript } from "../pictures/words.js";
 import { compiler, diagnostics, failure, renamed } from "./explain.js";
@@ -45,7 +46,7 @@ export async function judge(exercise, files, world) {
   if (exercise.wrong.length)
     return { ...(await killed(parts, exercise, passed && !run, world, run)), ...about };
   if (exercise.invariant && passed)
-    parts.push(named(exercise.invariant, files["answer.txt"] ?? ""));
+    parts.push(named(exercise.invariant, files["answer.txt"] ?? "", world.hide));
   return { ...verdict(parts), ...about };
 }
 
@@ -220,10 +221,11 @@ function misbuilt(title, said, world) {
 }
 
 /** A hunter says which invariant the bug broke. */
-function named(invariant, answer) {
+function named(invariant, answer, hide = (name) => name) {
   const line = /^\s*broken invariant:(.*)$/im.exec(answer)?.[1] ?? "";
   const given = line.replace(/^[^\w]+|[^\w]+$/g, "").toUpperCase(); // quotes, or a full stop
-  if (given === invariant.toUpperCase()) return part("the invariant is named", true);
+  if (hide(given).toUpperCase() === invariant.toUpperCase())
+    return part("the invariant is named", true);
   const why = given
     ? `${given} is not the one that the bug broke first`
     : "the code is right; now write in answer.txt, after the colon, which invariant the bug broke";
