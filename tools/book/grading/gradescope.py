@@ -11,7 +11,6 @@ import signal
 import zipfile
 from collections.abc import Iterator
 from contextlib import contextmanager
-from dataclasses import replace
 from datetime import datetime
 from pathlib import Path
 
@@ -113,7 +112,7 @@ def judge(place: Path = PLACE) -> None:
         ready = batch.prepare(course, box)
         for item in course.items:
             _keep(results, course, grades)
-            grades += marks.grade(submission, replace(course, items=(item,)), ready, box)
+            grades += marks.grade(submission, course, ready, box, only=item)
     _keep(results, course, grades)
     grading.show(grades)
 

@@ -62,15 +62,16 @@ def grade(
     ready: dict[Paper, Ready],
     sandbox: Sandbox,
     tell: Callable[[str], None] = lambda exercise: None,
+    only: Item | None = None,
 ) -> list[Grade]:
     """What can't be opened gets no points, and every exercise says why. Any other Refusal is no
     fault of the student's."""
     grades: list[Grade] = []
-    exercises = [item.exercise for item in course.items]
+    exercises, items = [item.exercise for item in course.items], (only,) if only else course.items
     with tempfile.TemporaryDirectory(prefix="book-") as scratch:
         try:
             with submission.opened(Path(scratch), exercises) as practice:
-                for item in course.items:
+                for item in items:
                     tell(item.exercise.id)
                     if practice is None or not (practice / item.exercise.id).is_dir():
                         why = submission.astray(item.exercise, exercises)
@@ -80,7 +81,7 @@ def grade(
                     kept = course.kept(days, course.budget(submission.name))
                     grades += _item(item, practice, ready, sandbox, days, kept)
         except Unfit as refusal:
-            grades = [g for item in course.items for g in unjudged(item, REFUSED + str(refusal))]
+            grades = [g for item in items for g in unjudged(item, REFUSED + str(refusal))]
     return grades
 
 

@@ -43,7 +43,7 @@ def book(*arguments, cwd=ROOT, called=ROOT / "book", letters="utf-8", **environm
         (
             ["grade", "--jobs", "2"],
             1,
-            "--course, --jobs and --moodle are for --submissions — name the folder",
+            "--course, --jobs, --moodle and --similarity are for --submissions — name the folder",
         ),
         (["grade", "--submissions", "no/such"], 1, "no/such is not a directory — --submissions"),
         (["handout", "no/such.toml", "x"], 1, "no/such.toml can't be read: No such file"),

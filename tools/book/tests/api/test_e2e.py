@@ -19,4 +19,4 @@ def test_a_failure_without_a_reason_stands_first():
 
 def test_names_in_certificates_are_no_users():
     assert "TLS" in e2e.why_not("TestEtcdPeerCNAuth")
-    assert not e2e.why_not("TestWatchDelayForEvent/TLS")
+    assert not e2e.why_not("TestWatchDelayForEvent")

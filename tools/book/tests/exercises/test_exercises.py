@@ -382,8 +382,8 @@ def test_a_test_that_fails_by_chance_kills_nothing(places, tmp_path):
             "#include <fstream>\n"
             "TEST(Mine, Works) {\n"
             "  int runs = 0;\n"
-            f'  std::ifstream("{count}") >> runs;\n'
-            f'  std::ofstream("{count}") << runs + 1;\n'
+            f'  std::basic_ifstream<char>("{count}") >> runs;\n'
+            f'  std::basic_ofstream<char>("{count}") << runs + 1;\n'
             f"  EXPECT_NE(runs % {period}, {period - 1});\n"
             "}\n"
         )

@@ -20,8 +20,9 @@ const MACHINE = /\b(?:__)?asm(?:__)?\b|\b(?:__)?section(?:__)?\s*\(/g;
 const OUTSIDE =
   /\bstd::(?:[io]?fstream|filesystem)\b|(?<![\w.>])(?:exit|_exit|_Exit|fopen|getenv)(?=\s*\()/g;
 const JUDGES = /\b(?:testing|explore)\b/g; // whose tests judge; a kill's answer is a test
+// A macro goes by its name: one that the starter has may be where the bug is.
 const FOR_OTHERS =
-  /^\s*(?:#|%:)\s*(?:define|undef|pragma|include_next|line)\b[^\n]*|\b_Pragma\b|\b__pragma\b|\bnamespace\s+std\b|\btemplate\s*<\s*>/gm;
+  /^\s*(?:#|%:)\s*(?:define\s+\w+|(?:define|undef|pragma|include_next|line)\b[^\n]*)|\b_Pragma\b|\b__pragma\b|\bnamespace\s+std\b|\btemplate\s*<\s*>/gm;
 // What is compiled beside it has the tests in it. So it may have the standard library, and what the
 // rooms of code/ show to each other.
 const BRINGS = /^\s*(?:#|%:)\s*(?:include|include_next|import|embed)\b/;

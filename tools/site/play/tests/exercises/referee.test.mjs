@@ -88,7 +88,7 @@ test("a prediction is read here, and nothing is started for it", async () => {
   assert.deepEqual(await reader.verdict({ "answer.txt": "# mine\n1:  yes\n2: no" }), {
     passed: true,
     lines: ["✓ all 2 lines"],
-    parts: { "all 2 lines": true },
+    parts: { "line 1": true, "line 2": true },
   });
   assert.equal((await reader.verdict({ "answer.txt": "1: yes\n\n2: yes" })).at, 2);
   assert.match(
