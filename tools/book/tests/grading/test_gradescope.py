@@ -131,11 +131,11 @@ def test_what_is_judged_when_the_time_is_over_counts(tmp_path, monkeypatch):
     course.write_text(f"minutes = 40\n{items}")
     grade = gradescope.marks.grade
 
-    def stopped(submission, course, *more):
-        if course.items[0].exercise.id == other:
+    def stopped(*more, only):
+        if only.exercise.id == other:
             assert 30 * 60 < signal.alarm(0) < 40 * 60
             signal.raise_signal(signal.SIGALRM)
-        return grade(submission, course, *more)
+        return grade(*more, only=only)
 
     monkeypatch.setattr(gradescope.marks, "grade", stopped)
     gradescope.judge(tmp_path)
