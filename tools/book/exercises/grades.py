@@ -36,4 +36,5 @@ def total(grades: list[Grade]) -> str:
 
 def plain(points: float) -> float:
     """Points as people write them: 10, not 10.0; 3.33, not more."""
-    return int(points) if points == int(points) else round(points, 2)
+    near = round(points, 2)
+    return int(near) if near == int(near) else near
