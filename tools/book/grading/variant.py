@@ -101,7 +101,7 @@ def _predicted(exercise: Exercise, seed: int) -> Exercise:
     texts = {
         SCENARIO: played,
         ANSWER: blanked(known, exercise.text(ANSWER), played),
-        BRIEF: variants.words(exercise.text(BRIEF), new),
+        BRIEF: variants.prose(exercise.text(BRIEF), new),
     }
     if texts[ANSWER].count(BLANK) != exercise.text(ANSWER).count(BLANK):
         raise Refusal(f"{exercise.id} can't have other numbers", "leave `seed` out")

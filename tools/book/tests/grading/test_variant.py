@@ -101,6 +101,8 @@ def test_a_pattern_looks_for_the_new_nodes():
 )
 def test_last_years_answer_is_wrong(exercise):
     other = variant.of(exercise, 7)
+    for directive in variants.ASKED.findall(other.text("brief.rst")):
+        assert f"\n{directive}\n" in other.text("answer.txt")
     assert not judge.judge(other, workspace.starter(other)).passed
     assert not judge.judge(other, solutions.solution(exercise)).passed
     assert judge.judge(other, solutions.solution(other)).passed
