@@ -131,11 +131,11 @@ def test_what_is_judged_when_the_time_is_over_counts(tmp_path, monkeypatch):
     course.write_text(f"minutes = 40\n{items}")
     grade = gradescope.marks.grade
 
-    def stopped(*more, only):
+    def stopped(submission, course, ready, box, only):
         if only.exercise.id == other:
             assert 30 * 60 < signal.alarm(0) < 40 * 60
             signal.raise_signal(signal.SIGALRM)
-        return grade(*more, only=only)
+        return grade(submission, course, ready, box, only=only)
 
     monkeypatch.setattr(gradescope.marks, "grade", stopped)
     gradescope.judge(tmp_path)
