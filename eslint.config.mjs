@@ -4,6 +4,17 @@ import globals from "globals";
 
 const LINE = 100;
 
+/** Scripts in `files` import nothing from these folders, neither at once nor later. */
+const keptFrom = (files, folders, message) => ({
+  files,
+  rules: {
+    "no-restricted-syntax": [
+      "error",
+      { selector: `Literal.source[value=/\\x2f(${folders.join("|")})\\x2f/]`, message },
+    ],
+  },
+});
+
 export default [
   { ignores: ["build/", "b/", "node_modules/", "practice/"] },
   js.configs.recommended,
@@ -35,6 +46,11 @@ export default [
     files: ["tools/site/play/**/*.js", "tools/site/cluster/*.js"],
     languageOptions: { globals: { ...globals.browser, ...globals.worker } },
   },
+  {
+    // Run by pages, their workers and Node.
+    files: ["tools/{drawing,judge}/*.js"],
+    languageOptions: { globals: globals["shared-node-browser"] },
+  },
   { files: ["tools/site/play/sw.js"], languageOptions: { globals: globals.serviceworker } },
   {
     files: ["tools/site/static/**/*.js", "tools/weave/static/**/*.js", "tools/book/serving/*.js"],
@@ -42,7 +58,22 @@ export default [
   },
   {
     // Run by Node; page tests hand functions to a browser.
-    files: ["**/*.mjs", "tools/site/play/terminal/**"],
+    files: ["**/*.mjs"],
     languageOptions: { globals: { ...globals.node, ...globals.browser } },
   },
+  keptFrom(
+    ["tools/drawing/**/*.{js,mjs}"],
+    ["judge", "site", "book", "weave"],
+    "The drawing knows nobody: move what it needs into tools/drawing.",
+  ),
+  keptFrom(
+    ["tools/judge/**/*.{js,mjs}"],
+    ["site", "book", "weave"],
+    "The judge knows only the drawing: move what it needs into tools/judge.",
+  ),
+  keptFrom(
+    ["tools/site/**/*.js"],
+    ["terminal", "book", "weave"],
+    "Pages know the drawing and the judge, and nothing that needs Node.",
+  ),
 ];

@@ -4,8 +4,9 @@ from __future__ import annotations
 
 TREE = ("code", "chapters/story.toml", "CMakeLists.txt", "CMakePresets.json", "diagrams")
 WEAVE = ("tools/weave",)
-DRAWS = ("tools/site/play/draw", "tools/site/play/js/pictures")
-JUDGES = ("tools/site/play/terminal", "tools/site/play/js/verdicts")
+DRAWS = ("tools/drawing",)
+JUDGES = ("tools/judge", *DRAWS)  # it tells runs in the words of pictures
+PLAYS = ("tools/site/play", *JUDGES)
 PACKAGES = ("package-lock.json", "requirements.txt")
 BOOK = (
     "chapters",

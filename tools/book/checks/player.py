@@ -21,6 +21,7 @@ from book.wasm import broken as broken_pages
 from book.wasm import core, limits
 
 TESTS = ROOT / "tools" / "site" / "play" / "tests"
+OF_DRAWING = ROOT / "tools" / "drawing" / "tests"
 SEED, RANDOM = 3, 60
 
 
@@ -32,7 +33,7 @@ def check(_: Context) -> Outcome:
     with tempfile.TemporaryDirectory(prefix="book-") as scratch:
         _write_random(native, Path(scratch))
         return under_node(
-            TESTS,
+            [TESTS, OF_DRAWING],
             {
                 "BOOK_PROGRAM": str(native),
                 "BOOK_BROKEN": str(broken_nodes.build_player()),
@@ -58,8 +59,8 @@ def absent() -> str:
     return core.absent() or ("" if shutil.which("node") else "node is not installed")
 
 
-def under_node(tests: Path, env: dict[str, str], patience: float = 300) -> Outcome:
-    """Runs the scripts' tests of a folder, with the module that the pages load."""
+def under_node(tests: list[Path], env: dict[str, str], patience: float = 300) -> Outcome:
+    """Runs the scripts' tests of some folders, with the module that the pages load."""
     core.place(stage_tree())
     done = process.run(
         [
@@ -67,7 +68,7 @@ def under_node(tests: Path, env: dict[str, str], patience: float = 300) -> Outco
             "--no-warnings",
             "--test",
             "--test-reporter=tap",
-            *sorted(tests.glob("*.test.mjs")),
+            *sorted(file for folder in tests for file in folder.glob("*.test.mjs")),
         ],
         cwd=ROOT,
         timeout=patience,

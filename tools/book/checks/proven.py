@@ -27,10 +27,10 @@ from book.checks import (
     weave_commands,
 )
 from book.checks.outcome import Check
-from book.checks.places import BOOK, DRAWS, JUDGES, TREE, WEAVE
+from book.checks.places import BOOK, DRAWS, JUDGES, PLAYS, TREE, WEAVE
 
 _deep = partial(Check, deep=True, tools="deep")
-PAGES_COMPILER = ("exercises", "tools/book/wasm", "tools/site/play", "package-lock.json")
+PAGES_COMPILER = ("exercises", "tools/book/wasm", *PLAYS, "package-lock.json")
 
 
 def checks(stages: list[str]) -> list[Check]:
@@ -284,7 +284,7 @@ def _in_webassembly(last: str) -> list[Check]:
             "player",
             "what plays on pages plays the same runs, pictures and files under Node",
             player.check,
-            TREE + WEAVE + ("tools/book/wasm", "tools/site/play"),
+            TREE + WEAVE + ("tools/book/wasm", *PLAYS),
             after=("wasm",),
             weight=0.8,
         ),
@@ -292,7 +292,7 @@ def _in_webassembly(last: str) -> list[Check]:
             "verdicts",
             "an exercise in the page gets the terminal's verdict",
             verdicts.check,
-            TREE + WEAVE + ("exercises", "tools/book/exercises", "tools/site/play"),
+            TREE + WEAVE + ("exercises", "tools/book/exercises", *PLAYS),
             after=("wasm",),
             weight=1,
         ),
@@ -329,7 +329,7 @@ def _of_words(stages: list[str]) -> list[Check]:
             "exam",
             "the nodes answer the exam's questions, whatever numbers they have",
             exam.check,
-            TREE + WEAVE + ("docs/teaching/exam", "tools/book/teaching", *DRAWS, *JUDGES),
+            TREE + WEAVE + ("docs/teaching/exam", "tools/book/teaching", *JUDGES),
             after=("scenes",),
             weight=0.1,
         ),

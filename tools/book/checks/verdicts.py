@@ -24,6 +24,7 @@ from book.serving.browsers import chromium
 from book.wasm import compiler, objects
 
 TESTS = ROOT / "tools" / "site" / "play" / "tests" / "exercises"
+OF_THE_JUDGE = ROOT / "tools" / "judge" / "tests"
 COMPILED = TESTS.parent / "compiler"
 EACH = 30  # seconds for a case, with other checks beside it
 
@@ -33,7 +34,7 @@ def check(_: Context) -> Outcome:
         return Outcome(skipped=why)
     everything = model.load_all()
     return _under_node(
-        TESTS,
+        [TESTS, OF_THE_JUDGE],
         {
             "composed": [
                 case for exercise in everything if page.plays(exercise) for case in _cases(exercise)
@@ -82,7 +83,7 @@ def compiled(context: Context) -> Outcome:
     ]
     folder = str(objects.unpacked(compiler.SYSROOT))
     native = {"clang": objects.native(), "folder": folder} if objects.native() else None
-    return _under_node(COMPILED, cases, EACH * len(cases), {"BOOK_NATIVE": json.dumps(native)})
+    return _under_node([COMPILED], cases, EACH * len(cases), {"BOOK_NATIVE": json.dumps(native)})
 
 
 def _effort(exercise: Exercise) -> tuple[bool, int]:
@@ -91,7 +92,7 @@ def _effort(exercise: Exercise) -> tuple[bool, int]:
 
 
 def _under_node(
-    tests: Path, cases: object, patience: float = 300, env: dict[str, str] | None = None
+    tests: list[Path], cases: object, patience: float = 300, env: dict[str, str] | None = None
 ) -> Outcome:
     with tempfile.TemporaryDirectory(prefix="book-") as scratch:
         file = Path(scratch) / "cases.json"

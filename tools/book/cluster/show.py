@@ -16,7 +16,7 @@ from book.cluster.watching import Watch
 from book.common import ports, terminal
 from book.common.paths import ROOT, shown
 from book.common.refusal import Refusal
-from book.scenes import colours
+from book.scenes import colours, drawing
 from book.setup import install
 
 PAGE = ROOT / "tools" / "site" / "cluster"
@@ -27,7 +27,7 @@ FILES = {  # what the page may read, and where it stands
     "/picture.css": ROOT / "tools" / "site" / "static" / "picture.css",
 }
 PORT = 8008
-PICTURES = ROOT / "tools" / "site" / "play" / "js"
+FOLDERS = {"/play/js": PAGE.parent / "play" / "js", "/drawing": drawing.SCRIPTS}  # of its imports
 TYPES = {
     ".html": "text/html; charset=utf-8",
     ".css": "text/css",
@@ -130,9 +130,9 @@ class _Handler(BaseHTTPRequestHandler):
             self._answer(200, TYPES[".css"], colours.standalone(":root").encode())
             return
         file = FILES.get(self.path)
-        if self.path.startswith("/js/"):
-            file = (PICTURES / self.path.removeprefix("/js/")).resolve()
-            file = file if file.is_relative_to(PICTURES) else None
+        folder, _, name = self.path.rpartition("/")
+        if folder in FOLDERS and name.endswith(".js"):
+            file = FOLDERS[folder] / name
         if file and file.is_file():
             self._answer(200, TYPES[file.suffix], file.read_bytes())
         else:

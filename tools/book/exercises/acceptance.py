@@ -23,7 +23,7 @@ from weave.files import write_if_changed
 
 KEPT = BUILD / "acceptance"
 MOST = 8  # texts of an exercise and its stage whose verdicts are kept
-SCRIPTS = ("tools/site/play/terminal", "tools/site/play/js/verdicts")  # they give the verdicts
+SCRIPTS = ("tools/judge", "tools/drawing")  # they give the verdicts
 PROOFS = re.compile(r"_(?:test|bench|fuzz)\.cpp$")  # an exercise is compiled without the stage's
 Said = dict[str, Any]  # a verdict: passed, broken (did it not build?), lines
 

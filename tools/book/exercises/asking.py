@@ -1,4 +1,4 @@
-"""Asking the pages' own scripts for a verdict, under Node. tools/site/play/terminal/judge.mjs says
+"""Asking the pages' own scripts for a verdict, under Node. tools/judge/terminal/judge.mjs says
 how the two talk. Handouts carry this file, so it knows nothing of the book."""
 
 from __future__ import annotations
@@ -12,7 +12,7 @@ from book.common import process
 from book.common.paths import ROOT, in_repository
 from book.common.refusal import Refusal
 
-SCRIPT = ROOT / "tools" / "site" / "play" / "terminal" / "judge.mjs"
+SCRIPT = ROOT / "tools" / "judge" / "terminal" / "judge.mjs"
 Answer = dict[str, Any]
 Builder = Callable[[str], Answer]
 

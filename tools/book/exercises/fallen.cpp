@@ -1,6 +1,6 @@
 // Is loaded into the programs that the terminal runs for a reader, and compiled into
 // those that are graded: one that touches memory that is not its own says where, and ends
-// as it would have. Its line is read by tools/site/play/terminal/place.mjs.
+// as it would have. Its line is read by tools/judge/terminal/place.mjs.
 #include <execinfo.h>
 #include <link.h>
 #include <signal.h>

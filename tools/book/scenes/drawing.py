@@ -1,4 +1,4 @@
-"""Pictures, drawn by the scripts that draw them in a page: tools/site/play/js/pictures.
+"""Pictures, drawn by the scripts that draw them in a page: tools/drawing.
 
 Node is started once for all that are asked for at a time. A picture is drawn with marks in the
 places of its name and its description; whoever shows it puts its own there.
@@ -18,7 +18,7 @@ from book.scenes import colours
 from weave.digests import digest_of_files
 
 SITE = ROOT / "tools" / "site"
-SCRIPTS = (SITE / "play" / "draw", SITE / "play" / "js" / "pictures")
+SCRIPTS = ROOT / "tools" / "drawing"
 # No text has these letters.
 IDENT, DESCRIPTION = "\ue000", "\ue001"
 
@@ -68,10 +68,10 @@ def named(drawn: str, ident: str, description: str = "") -> str:
 
 
 def draw(questions: Sequence[Mapping[str, Any]]) -> list[dict[str, Any]]:
-    """The answers of tools/site/play/draw/draw.mjs."""
+    """The answers of tools/drawing/draw.mjs."""
     try:
         done = subprocess.run(
-            ["node", SCRIPTS[0] / "draw.mjs"],
+            ["node", SCRIPTS / "draw.mjs"],
             input="\n".join(map(json.dumps, questions)),
             text=True,
             encoding="utf-8",
@@ -87,7 +87,7 @@ def draw(questions: Sequence[Mapping[str, Any]]) -> list[dict[str, Any]]:
             (line for line in done.stderr.splitlines() if "Error" in line),
             done.stderr.strip() or f"exit code {done.returncode}",
         )
-        raise PictureError(f"node: {said} — mend tools/site/play/draw")
+        raise PictureError(f"node: {said} — mend tools/drawing")
     return [json.loads(line) for line in done.stdout.splitlines()]
 
 
@@ -120,4 +120,4 @@ def scene(name: str, text: str) -> Scene:
 
 def scripts_digest() -> str:
     """Of what draws."""
-    return digest_of_files(sorted(path for folder in SCRIPTS for path in folder.iterdir()), SITE)
+    return digest_of_files(sorted(SCRIPTS.glob("*.*js")), SCRIPTS)

@@ -85,13 +85,14 @@ def everything_digest() -> str:
 
 def extensions_digest() -> str:
     """Sphinx sees which pages changed, but not that its own extensions did, nor the story. The
-    player of scenes is in no page; it is placed beside them.
+    player of scenes and the judge are in no page, and the pages know by themselves what draws.
     """
     return sources.digest(
         [
             str(p.relative_to(ROOT))
             for p in sources.files(("tools", "conf.py"))
-            if p.suffix in (".py", ".html", ".js", ".css") and "play" not in p.parts
+            if p.suffix in (".py", ".html", ".js", ".css")
+            and not {"play", "judge", "drawing"} & set(p.relative_to(ROOT).parts)
         ]
         + ["chapters/story.toml"]
     )

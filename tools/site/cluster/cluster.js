@@ -1,7 +1,7 @@
 // The page of `./book cluster`: asks twice a second how the members are, and draws it.
 
-import { button, make } from "./js/dom.js";
-import { NARROW, WIDE, svg } from "./js/pictures/picture.js";
+import { button, make } from "../play/js/dom.js";
+import { NARROW, WIDE, svg } from "../../drawing/picture.js";
 
 const EVERY = 500; // milliseconds
 const phone = matchMedia("(max-width: 46em)");

@@ -60,6 +60,25 @@ def test_eslint_catches_what_is_planted(line, tmp_path):
     assert len(found) == 1 and found[0].startswith("wrong.mjs:1: ")
 
 
+def test_the_drawing_knows_nobody_and_the_judge_only_the_drawing(tmp_path):
+    there("eslint")
+    wrong = {
+        "drawing/a.js": 'import "../judge/verdict.js";',
+        "drawing/tests/a.mjs": 'export * from "../../site/play/js/run.js";',
+        "judge/a.js": 'import("../site/play/js/core.js");',
+        "site/play/js/a.js": 'import "../../../judge/terminal/program.mjs";',
+    }
+    right = {
+        "judge/b.js": 'import "../drawing/words.js";',
+        "site/play/js/b.js": 'import "../../../judge/code.js";',
+    }
+    for name, line in (wrong | right).items():
+        (tmp_path / "tools" / name).parent.mkdir(parents=True, exist_ok=True)
+        (tmp_path / "tools" / name).write_text(line + "\n")
+    found = style.eslint([tmp_path / "tools"], cwd=tmp_path)
+    assert sorted(line.split(":")[0] for line in found) == [f"tools/{name}" for name in wrong]
+
+
 def test_eslint_mends_what_it_can(tmp_path):
     there("eslint")
     (tmp_path / "wrong.mjs").write_text("let x = 1;\nexport { x };\n")

@@ -104,11 +104,9 @@ class FrontStage(SphinxDirective):
         if not module.exists():
             return self.picture()
         home = Path(self.env.srcdir).joinpath(*play.SCRIPTS)
-        for file in (module, home / "draw" / "front.mjs", *(home / "js" / FOLDER).iterdir()):
+        for file in (module, home / "front.mjs", *(home / "js" / FOLDER).iterdir()):
             self.env.note_dependency(str(file))
-        drawn = subprocess.run(
-            ["node", home / "draw" / "front.mjs", module], capture_output=True, text=True
-        )
+        drawn = subprocess.run(["node", home / "front.mjs", module], capture_output=True, text=True)
         if drawn.returncode:
             raise self.error(f"the stage can't be drawn — {drawn.stderr.strip()[-400:]}")
         return [raw(f"<front-stage>{drawn.stdout}</front-stage>")]
@@ -148,7 +146,7 @@ def place(app: Sphinx) -> None:
     """Beside the player's files, which tools/site/ext/bookext/play.py places."""
     source = Path(app.srcdir).joinpath(*play.SCRIPTS, "js", FOLDER)
     target = Path(app.outdir) / "_static" / "play" / FOLDER
-    shutil.copytree(source, target, dirs_exist_ok=True)
+    shutil.copytree(source, target, dirs_exist_ok=True, copy_function=play.copy)
 
 
 def imported(script: Path) -> set[Path]:
@@ -172,7 +170,7 @@ def page(
         return
     app.add_css_file(f"play/{FOLDER}/front.css")
     app.add_js_file(f"play/{FOLDER}/start.js", type="module")
-    home = Path(app.srcdir).joinpath(*play.SCRIPTS, "js").resolve()
+    home = Path(app.outdir, "_static", "play").resolve()
     early = [
         f'<link rel="modulepreload" href="_static/play/{path.relative_to(home).as_posix()}">'
         for path in sorted(imported(home / FOLDER / "start.js"))

@@ -7,12 +7,14 @@ then its program runs. Its page, and no other, loads tools/site/play/js/start.js
 rest when the scene comes into view. Without scripts, there is the picture.
 """
 
+import re
 import shutil
 from html import escape
 from pathlib import Path
 
 SCRIPTS = ("tools", "site", "play")
-FOLDERS = ("pictures", "broken")  # of scripts that scenes use
+KNOWN = ("drawing", "judge")  # folders of tools/ that the player imports; they go into its own
+OUTWARD = re.compile(rf'"((?:\.\./)*)(?:\.\./){{3}}({"|".join(KNOWN)})/')
 
 # Why there is a recording and no more, and how to run what was recorded.
 THREADS = "A recording of the real program, which runs on threads; a page has none."
@@ -84,12 +86,26 @@ def files(srcdir):
         ]
         if path.exists()
     }
-    for folder in FOLDERS:
-        found |= {f"{folder}/{path.name}": path for path in (home / "js" / folder).glob("*.*s")}
+    for folder in (home / "js" / "broken", *(Path(srcdir, "tools", name) for name in KNOWN)):
+        found |= {
+            f"{folder.name}/{path.name}": path
+            for path in folder.glob("*")
+            if path.suffix in (".js", ".css")
+        }
     for trace in (Path(srcdir) / "build" / "scenes").glob("*.json"):
         played = scenario(srcdir, trace.stem) if on_the_node(srcdir, trace.stem) else trace
         found[f"scenes/{played.name}"] = played
     return found
+
+
+def copy(source: Path | str, target: Path | str) -> None:
+    """A file of the player's; a script's imports follow the folders that are KNOWN."""
+    if Path(source).suffix != ".js":
+        shutil.copyfile(source, target)
+        return
+    text = Path(source).read_text(encoding="utf-8")
+    inward = OUTWARD.sub(lambda found: f'"{found[1] or "./"}{found[2]}/', text)
+    Path(target).write_text(inward, encoding="utf-8")
 
 
 def place(app):
@@ -97,7 +113,7 @@ def place(app):
     shutil.rmtree(target, ignore_errors=True)
     for name, path in files(app.srcdir).items():
         (target / name).parent.mkdir(parents=True, exist_ok=True)
-        shutil.copyfile(path, target / name)
+        copy(path, target / name)
 
 
 def page(app, pagename, templatename, context, doctree):

@@ -16,7 +16,7 @@ from book.exercises import page as in_page
 from bookext import play
 from bookext.nodes import raw
 
-FOLDER, VERDICTS = "exercises", "verdicts"
+FOLDER = "exercises"
 BUNDLED, ZIP = "editor.js", "zip.js"  # of exercises/: only their bundles go with the pages
 ROWS = range(8, 23)  # lines that an editor shows
 
@@ -72,20 +72,20 @@ def place(app):
         return
     scripts = Path(app.srcdir).joinpath(*play.SCRIPTS, "js")
     target = Path(app.outdir) / "_static" / "play"
-    for folder in (FOLDER, VERDICTS):
-        shutil.copytree(
-            scripts / folder,
-            target / folder,
-            dirs_exist_ok=True,
-            ignore=shutil.ignore_patterns(BUNDLED, ZIP),
-        )
+    shutil.copytree(
+        scripts / FOLDER,
+        target / FOLDER,
+        dirs_exist_ok=True,
+        copy_function=play.copy,
+        ignore=shutil.ignore_patterns(BUNDLED, ZIP),
+    )
     ids = [exercise.id for exercise in model.load_all(Path(app.srcdir) / "exercises")]
     (target / FOLDER / "ids.json").write_text(json.dumps(ids), encoding="utf-8")
     for file in zipper(app.srcdir).parent.glob(f"{ZIP}*"):  # its licences too
         shutil.copyfile(file, target / file.name)
     shutil.rmtree(target / "compiler", ignore_errors=True)  # nothing is written through a link
     if compiles(app.srcdir):
-        shutil.copytree(scripts / "compiler", target / "compiler", dirs_exist_ok=True)
+        shutil.copytree(scripts / "compiler", target / "compiler", copy_function=play.copy)
         shutil.copytree(
             compiler(app.srcdir),
             target / "compiler",

@@ -25,7 +25,7 @@ class App:
 
 FILES = (
     "build/play/core.wasm",
-    "tools/site/play/js/pictures/picture.js",
+    "tools/drawing/picture.js",
     "tools/site/play/play.css",
     "tools/site/play/js/start.js",
     "diagrams/scenarios/one.txt",
@@ -78,7 +78,7 @@ def test_without_the_module_everything_is_a_recording(tmp_path):
     assert placed(tmp_path, app) == {
         "play.css",
         "start.js",
-        "pictures/picture.js",
+        "drawing/picture.js",
         "scenes/one.json",
         "scenes/a_program.json",
     }
@@ -93,10 +93,21 @@ def test_the_player_is_placed_beside_the_pages(tmp_path):
         "core.wasm",
         "play.css",
         "start.js",
-        "pictures/picture.js",
+        "drawing/picture.js",
         "scenes/one.txt",
         "scenes/a_program.json",
     }
+
+
+def test_imports_follow_the_drawing_and_the_judge_into_the_site(tmp_path):
+    app = book(tmp_path)
+    scripts, there = tmp_path / "tools/site/play/js", tmp_path / "out/_static/play"
+    (scripts / "broken").mkdir()
+    (scripts / "start.js").write_text('import { svg } from "../../../drawing/picture.js";')
+    (scripts / "broken/start.js").write_text('import("../../../../judge/code.js");')
+    play.place(app)
+    assert (there / "start.js").read_text() == 'import { svg } from "./drawing/picture.js";'
+    assert (there / "broken/start.js").read_text() == 'import("../judge/code.js");'
 
 
 def test_only_pages_with_such_scenes_load_it(tmp_path):

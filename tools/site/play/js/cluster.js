@@ -4,7 +4,7 @@
 // Time may pass while somebody presses a button: elements stay, and what they say changes.
 
 import { button, drawing, make } from "./dom.js";
-import { badge, el, logStrip } from "./pictures/shapes.js";
+import { badge, el, logStrip } from "../../../drawing/shapes.js";
 import { phone } from "./view.js";
 
 /** So many entries fit on a card beside `others`; the newest are the ones that matter. */

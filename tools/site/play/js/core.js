@@ -3,6 +3,10 @@
 // Whatever the module asks of the world is answered with "no", except that words on its error
 // output are kept: they are what a broken invariant says before it stops.
 
+import { Stopped } from "../../../judge/stopped.js";
+
+export { Stopped };
+
 const NO = 52; // WASI: not supported
 const BADF = 8; // WASI: no such descriptor
 
@@ -103,6 +107,3 @@ export class Core {
     return 0;
   }
 }
-
-/** The node found an invariant broken. The instance can't go on. */
-export class Stopped extends Error {}

@@ -3,8 +3,8 @@
 //
 // The words for each event are those of the page, where it has told the same trace as text.
 
-import { standing } from "./pictures/trace.js";
-import { sentence } from "./pictures/words.js";
+import { standing } from "../../../drawing/trace.js";
+import { sentence } from "../../../drawing/words.js";
 
 const told = (trace) => (trace.events ?? []).map((event) => sentence(trace, event));
 

@@ -8,7 +8,7 @@
 // shows none of that (quiet.js), so it grows when something happens.
 
 import { after, begun, isCut, start, timeout } from "./moment.js";
-import { sentence } from "./pictures/words.js";
+import { sentence } from "../../../drawing/words.js";
 import { Quiet } from "./quiet.js";
 
 const ORDER = /^\s*#+\s*picture:/;

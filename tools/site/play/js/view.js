@@ -2,7 +2,7 @@
 // Where the picture comes from, drawn.js and uncovered.js say, each in a `show(position)`.
 
 import { drawing, make } from "./dom.js";
-import { el } from "./pictures/shapes.js";
+import { el } from "../../../drawing/shapes.js";
 
 export const phone = matchMedia("(max-width: 46em)");
 

@@ -2,8 +2,8 @@
 // ext/tests/test_pictures.py.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { NARROW, WIDE, svg } from "../js/pictures/picture.js";
-import { num, wrap } from "../js/pictures/shapes.js";
+import { NARROW, WIDE, svg } from "../../../drawing/picture.js";
+import { num, wrap } from "../../../drawing/shapes.js";
 import { Run } from "../js/run.js";
 import { conversations, core } from "./world.mjs";
 

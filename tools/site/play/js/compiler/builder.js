@@ -1,7 +1,7 @@
 // From a reader's files and an exercise's pack to programs. See tools/book/wasm/packs.py for what a
 // pack is.
 
-const NAMES = "--keep-section=name"; // whoever falls can say where: see verdicts/place.js
+const NAMES = "--keep-section=name"; // whoever falls can say where: see tools/judge/place.js
 
 export class Builder {
   /**

@@ -1,7 +1,7 @@
 // Gives verdicts on a Compose that a program judges: the program came with the site, and reads the
 // answer.
 
-import { performed } from "../verdicts/compose.js";
+import { performed } from "../../../../judge/compose.js";
 import { unpack } from "./archive.js";
 import { changing } from "./downloads.js";
 import { Program } from "./program.js";

@@ -1,6 +1,6 @@
 // A program that was built for the page, as something to run: in a worker, with a limit of time.
 
-import { fellIn, TOO_DEEP } from "../verdicts/place.js";
+import { fellIn, TOO_DEEP } from "../../../../judge/place.js";
 
 const TRAPS = [
   [/unreachable/, "it aborted, or looked through a null pointer"],

@@ -1,11 +1,11 @@
 // Gives verdicts on exercises in C++: has the reader's files compiled in one worker, shared by all
 // exercises of a page, and the programs run in another, which is ended when it takes too long.
 
-import { judge } from "../verdicts/code.js";
+import { judge } from "../../../../judge/code.js";
 import { Program } from "./program.js";
 
 const SCENARIO = "scenario.txt";
-const LIMITS = { test: 10, impatient: 3, wrong: 10 }; // seconds, as PATIENT of verdicts/tests.js
+const LIMITS = { test: 10, impatient: 3, wrong: 10 }; // seconds, as PATIENT of judge/tests.js
 
 const starts = {
   compiler: () => new Worker(new URL("worker.js", import.meta.url), { type: "module" }),

@@ -5,7 +5,7 @@ import { make } from "../dom.js";
 import { Drawn } from "../drawn.js";
 import { Recording } from "../recording.js";
 
-/** What stands below a verdict; `trace` as pictures/trace.js reads it, `uid` is the picture's. */
+/** What stands below a verdict; `trace` as drawing/trace.js reads it, `uid` is the picture's. */
 export function orderShown(trace, uid) {
   const order = new Recording(trace);
   const now = make("p", { class: "play-now", "aria-live": "polite" });

@@ -9,7 +9,7 @@ import { chosen, download } from "../save.js";
 import { CAME } from "./marks.js";
 import { Report } from "./report.js";
 import { textOf } from "./texts.js";
-import { FILE } from "../verdicts/verdict.js";
+import { FILE } from "../../../../judge/verdict.js";
 
 const WHERE = { compose: "The node can't run here", predict: "This can't be judged here" };
 

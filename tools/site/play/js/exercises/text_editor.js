@@ -6,7 +6,7 @@
 // and when it begins to be used.
 
 import { make } from "../dom.js";
-import { FILE } from "../verdicts/verdict.js";
+import { FILE } from "../../../../judge/verdict.js";
 
 export class TextEditor {
   shown = FILE;

@@ -5,7 +5,7 @@
 // once.
 
 import { load } from "../core.js";
-import { compose } from "../verdicts/compose.js";
+import { compose } from "../../../../judge/compose.js";
 
 let node;
 

@@ -7,7 +7,7 @@
 
 import { PACE } from "./cluster.js";
 import { numberIn } from "./clients.js";
-import { badge, el, text } from "../pictures/shapes.js";
+import { badge, el, text } from "../../../../drawing/shapes.js";
 
 /** Pixels that the paper moves in a millisecond, and for how long a mark can be seen. */
 export const SPEED = 0.024;

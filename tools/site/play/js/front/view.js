@@ -3,7 +3,7 @@
 // The build of the pages prints it once, for readers without scripts and for the moment until the
 // node has come; the page then changes only what has changed. So it is drawn in one place.
 
-import { badge } from "../pictures/shapes.js";
+import { badge } from "../../../../drawing/shapes.js";
 import { numberIn } from "./clients.js";
 import { SPEED } from "./paper.js";
 import { LABELS, SENTENCES, STATES, linked, spoken } from "./words.js";

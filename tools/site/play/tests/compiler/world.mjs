@@ -9,7 +9,7 @@ import { Program } from "../../js/compiler/program.js";
 import { judged } from "../../js/compiler/referee.js";
 import { serve } from "../../js/compiler/running.js";
 import { Toolchain } from "../../js/compiler/toolchain.js";
-import { performed } from "../../js/verdicts/compose.js";
+import { performed } from "../../../../judge/compose.js";
 import * as chromium from "./chromium.mjs";
 import { NativeToolchain } from "./native.mjs";
 

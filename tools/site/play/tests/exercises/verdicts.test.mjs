@@ -5,8 +5,8 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import { load, Stopped } from "../../js/core.js";
-import { compose } from "../../js/verdicts/compose.js";
-import { predict } from "../../js/verdicts/predict.js";
+import { compose } from "../../../../judge/compose.js";
+import { predict } from "../../../../judge/predict.js";
 
 const make = await load(readFileSync(process.env.BOOK_MODULE));
 const { composed, predicted } = JSON.parse(readFileSync(process.env.BOOK_CASES, "utf8"));

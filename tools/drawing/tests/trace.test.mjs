@@ -1,7 +1,7 @@
 // What a trace says of its own beginning, and whose cards stand beside it.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { opening, standing } from "../js/pictures/trace.js";
+import { opening, standing } from "../trace.js";
 
 const kinds = (...all) => all.map((kind) => ({ kind, lane: kind === "note" ? "" : "1" }));
 

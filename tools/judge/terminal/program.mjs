@@ -5,7 +5,7 @@ import { spawn } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { fellIn } from "../js/verdicts/place.js";
+import { fellIn } from "../place.js";
 import { callsIn } from "./place.mjs";
 
 // bytes of output that are kept; a program that prints for ever must not fill the memory

@@ -1,10 +1,10 @@
 // Verdicts on code, with a world that only says it has built something.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { judge } from "../../js/verdicts/code.js";
-import { predict } from "../../js/verdicts/predict.js";
-import { PATIENT, printed } from "../../js/verdicts/tests.js";
-import { part, verdict } from "../../js/verdicts/verdict.js";
+import { judge } from "../code.js";
+import { predict } from "../predict.js";
+import { PATIENT, printed } from "../tests.js";
+import { part, verdict } from "../verdict.js";
 
 /** A world whose programs have one test, which passes as often as `outcomes` says. */
 function world(outcomes) {

@@ -11,11 +11,11 @@
 //   {what: "legend"}                                  {html}
 //   {what: "rooms", ident, description, states}       {html}
 import { readFileSync } from "node:fs";
-import { animation } from "../js/pictures/animation.js";
-import { Layout } from "../js/pictures/layout.js";
-import { NARROW, WIDE, svg } from "../js/pictures/picture.js";
-import { TraceError, opening, read, standing } from "../js/pictures/trace.js";
-import { sentence, transcript } from "../js/pictures/words.js";
+import { animation } from "./animation.js";
+import { Layout } from "./layout.js";
+import { NARROW, WIDE, svg } from "./picture.js";
+import { TraceError, opening, read, standing } from "./trace.js";
+import { sentence, transcript } from "./words.js";
 import { legend } from "./legend.js";
 import { rooms } from "./rooms.js";
 

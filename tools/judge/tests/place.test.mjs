@@ -1,7 +1,7 @@
 // Where a program fell: the reader's function, and none of a library's.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { fellIn } from "../../js/verdicts/place.js";
+import { fellIn } from "../place.js";
 
 const FELL = "it touched memory that is not its own";
 

@@ -11,10 +11,10 @@
 //   it answers   {verdict}
 import { createHash } from "node:crypto";
 import { createInterface } from "node:readline";
-import { judge, survivors } from "../js/verdicts/code.js";
-import { compose, performed } from "../js/verdicts/compose.js";
-import { hidden, predict } from "../js/verdicts/predict.js";
-import { PATIENT } from "../js/verdicts/tests.js";
+import { judge, survivors } from "../code.js";
+import { compose, performed } from "../compose.js";
+import { hidden, predict } from "../predict.js";
+import { PATIENT } from "../tests.js";
 import { NativeNode } from "./native_node.mjs";
 import { Program, endAll } from "./program.mjs";
 

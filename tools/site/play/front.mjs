@@ -2,9 +2,9 @@
 //
 //   node front.mjs CORE.wasm
 import { readFileSync } from "node:fs";
-import { load } from "../js/core.js";
-import { show } from "../js/front/show.js";
-import { stage } from "../js/front/view.js";
+import { load } from "./js/core.js";
+import { show } from "./js/front/show.js";
+import { stage } from "./js/front/view.js";
 
 const make = await load(readFileSync(process.argv[2]));
 process.stdout.write(stage(show(make())));

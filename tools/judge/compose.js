@@ -5,7 +5,7 @@
 // gives the file with what is said now, {text}, or what is wrong with it, {complaint}; a program
 // is what tests.js describes.
 
-import { Stopped } from "../core.js";
+import { Stopped } from "./stopped.js";
 import { FILE, linesOf, part, verdict } from "./verdict.js";
 
 const MOST = 20; // lines of what a node said, below one part

@@ -6,7 +6,7 @@
 // report; close(). It is a program of the page (compiler/program.js) or of the terminal
 // (terminal/program.mjs).
 
-import { read } from "../pictures/trace.js";
+import { read } from "../drawing/trace.js";
 
 /** Seconds for a test; for one once another has hung; and for one that is to fail. */
 export const PATIENT = { test: 20, impatient: 5, wrong: 10 };

@@ -1,8 +1,8 @@
 // The one legend: every mark of the book's pictures, drawn by the same functions, with its
 // meaning.
 
-import { hatch } from "../js/pictures/picture.js";
-import { badge, el, logStrip } from "../js/pictures/shapes.js";
+import { hatch } from "./picture.js";
+import { badge, el, logStrip } from "./shapes.js";
 
 const path = (d, cls) => el("path", "", { d, class: cls });
 const rect = (x, y, width, height, more) => el("rect", "", { x, y, width, height, ...more });

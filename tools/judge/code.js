@@ -12,7 +12,7 @@
 // are like PATIENT; tell(step, done, total) hears how far it is; `hide` is what the invariant's
 // name was hidden with, if it was.
 
-import { transcript } from "../pictures/words.js";
+import { transcript } from "../drawing/words.js";
 import { compiler, diagnostics, failure, renamed } from "./explain.js";
 import { ListingFailed, oneFails, printed, runAll } from "./tests.js";
 import { unfit as refusalOf } from "./unfit.js";

@@ -5,9 +5,9 @@ import { chmodSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
-import { PATIENT, oneFails, runAll } from "../../js/verdicts/tests.js";
-import { NativeNode } from "../../terminal/native_node.mjs";
-import { Program } from "../../terminal/program.mjs";
+import { PATIENT, oneFails, runAll } from "../tests.js";
+import { NativeNode } from "../terminal/native_node.mjs";
+import { Program } from "../terminal/program.mjs";
 
 const room = mkdtempSync(join(tmpdir(), "book-"));
 after(() => rmSync(room, { recursive: true }));

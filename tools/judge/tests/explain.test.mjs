@@ -1,8 +1,8 @@
 // What compilers, linkers and GoogleTest say, in words.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { compiler, diagnostics, failure, renamed } from "../../js/verdicts/explain.js";
-import { printed } from "../../js/verdicts/tests.js";
+import { compiler, diagnostics, failure, renamed } from "../explain.js";
+import { printed } from "../tests.js";
 
 const BROKEN = `code/raft/log.cpp:12:3: warning: unused variable 'a' [-Wunused-variable]
    12 |   int a = 1;

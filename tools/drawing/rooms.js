@@ -1,7 +1,7 @@
 // The node and its rooms: a client, the doors that are channels, the loop, the core, and what
 // they stand on.
 
-import { el, escape, num, text } from "../js/pictures/shapes.js";
+import { el, escape, num, text } from "./shapes.js";
 
 const DOORS = ["propc", "recvc", "tickc", "status", "stop"]; // into the loop
 const OUT = ["readyc", "advancec"]; // between the loop and the application

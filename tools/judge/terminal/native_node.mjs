@@ -1,8 +1,8 @@
 // The node of the terminal, for compositions: the native program `scenario`, as core.js is the
 // page's.
 
-import { Stopped } from "../js/core.js";
-import { FILE } from "../js/verdicts/verdict.js";
+import { Stopped } from "../stopped.js";
+import { FILE } from "../verdict.js";
 
 const PATIENCE = 20; // seconds
 
