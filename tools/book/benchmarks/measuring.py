@@ -1,4 +1,4 @@
-"""Running loops of Google Benchmark and of Go, and saying when and on what.
+"""Running loops of Google Benchmark and of Go, and saying on what.
 
 Each round runs all of ours and then all of Go's, so that both see the same machine; the smallest of
 the rounds counts, because other work only ever makes a loop slower. Wall time and the CPU time of
@@ -11,7 +11,6 @@ import json
 import os
 import platform
 import re
-import time
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -124,7 +123,7 @@ def as_time(nanoseconds: float) -> str:
 
 
 def conditions(with_go: bool) -> list[str]:
-    """When and on what: no names of machines or people."""
+    """The processor and the compilers: no names of machines or people."""
     model = platform.machine()
     try:
         found = re.search(r"^model name\s*: (.*)$", Path("/proc/cpuinfo").read_text(), re.MULTILINE)
@@ -135,8 +134,7 @@ def conditions(with_go: bool) -> list[str]:
     tools = [*compiler]
     if with_go:
         tools.append(process.run(["go", "version"], env={"GOTOOLCHAIN": "local"}).output.strip())
-    day = time.strftime("%Y-%m-%d", time.gmtime())
-    return [f"{day}, {model}, {os.cpu_count()} cores", "; ".join(tools)]
+    return [f"{model}, {os.cpu_count()} cores", "; ".join(tools)]
 
 
 def busy_warning() -> str:

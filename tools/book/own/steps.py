@@ -86,7 +86,7 @@ def advance(folder: Folder) -> News:
             written[path] = done.text
             news.fresh += count([done.text]) - count([yours or ""])
     if README in book and folder.text(README) == book.pop(README):
-        written[README] = ABOUT  # earlier versions of the book put the stage's own there
+        written[README] = ABOUT  # a tree may still have its stage's own README
     gone = {path: folder.text(path) for path in book if path not in fresh}
     kept |= {path: text for path, text in gone.items() if text and _is_written(text, book[path])}
     for path, text in kept.items():

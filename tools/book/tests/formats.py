@@ -1,7 +1,7 @@
 """What other platforms take, as they write it down themselves: each key, and what may stand there.
 
 Gradescope: its documentation's page "Autograder Specifications". Classroom 50: its repository's
-schemas/result-v1.schema.json. Both were read in December 2026.
+schemas/result-v1.schema.json.
 """
 
 from __future__ import annotations

@@ -365,7 +365,7 @@ class BreakItDirective(base.WeaveDirective):
 
 
 class MeasuredDirective(base.WeaveDirective):
-    """Numbers that a machine measured, with where and when; not compared."""
+    """Numbers that a machine measured, and which machine; not compared."""
 
     required_arguments = 1
 
