@@ -3,14 +3,13 @@
 from __future__ import annotations
 
 import re
-import shlex
 import tempfile
 import textwrap
 import tomllib
 from collections import defaultdict
 from pathlib import Path
 
-from book.api import end_to_end
+from book.api import end_to_end, posing
 from book.cluster import etcds, members
 from book.common import process, terminal
 from book.common.paths import ROOT, in_repository, shown
@@ -23,14 +22,6 @@ LOGS = peers.PROGRAM.with_name("e2e")
 UNSERVED: dict[str, list[str]] = tomllib.loads(
     Path(__file__).with_name("unserved.toml").read_text(encoding="utf-8")
 )
-# Nearly every test switches on a check of hashes, and then looks at something else. The version
-# decides which flags it dares to give.
-WITHOUT_GATES = """#!/bin/bash
-[ "$1" = --version ] && exec echo "etcd Version: 3.7.0"
-flags=()
-for flag; do [[ $flag == --feature-gates=* ]] || flags+=("$flag"); done
-exec {program} "${{flags[@]}}"
-"""
 
 
 def why_not(test: str) -> str:
@@ -72,9 +63,8 @@ def run(save: bool) -> None:
     with tempfile.TemporaryDirectory(prefix="book-api-") as folder:
         for name, path in tools.items():
             Path(folder, name).symlink_to(path)
-        script = Path(folder, "etcd")
-        script.write_text(WITHOUT_GATES.format(program=shlex.quote(str(raftetcd))), "utf-8")
-        script.chmod(0o755)
+        # Nearly every test switches on a check of hashes, and then looks at something else.
+        posing.write(Path(folder), raftetcd, dropped="--feature-gates")
         command = [str(program), "-bin-dir", folder]
         listed = process.run([*command, "-test.list", "."], cwd=home, timeout=60).output
         tests = re.findall(r"^Test\w+$", listed, re.MULTILINE)

@@ -7,7 +7,6 @@ its model. It takes the ports from 20000 on, and three that end in 2381.
 from __future__ import annotations
 
 import re
-import shlex
 import tempfile
 import threading
 import time
@@ -18,7 +17,7 @@ from dataclasses import dataclass, field
 from http.server import BaseHTTPRequestHandler, HTTPServer
 from pathlib import Path
 
-from book.api import end_to_end
+from book.api import end_to_end, posing
 from book.cluster import members
 from book.common import process, terminal
 from book.common.paths import BUILD, shown
@@ -29,21 +28,6 @@ SUITE = "TestRobustnessExploratory"
 RESULTS = BUILD / "endure" / "robustness"
 FAILPOINT_PORTS = (12381, 22381, 32381)
 STUCK = "its proxy stops for good if a member is slow to start: try it on a quiet machine"
-# The suite reads the log where etcd has it, and tunes a compaction that ours doesn't have.
-AS_ETCD = """#!/bin/bash
-[ "$1" = --version ] && exec echo "etcd Version: 3.7.0"
-flags=()
-while [ $# -gt 0 ]; do
-  case "$1" in
-    --data-dir) flags+=("$1" "$2/member/wal"); shift ;;
-    --data-dir=*) flags+=("$1/member/wal") ;;
-    --compaction-batch-limit=*) ;;
-    *) flags+=("$1") ;;
-  esac
-  shift
-done
-exec {program} "${{flags[@]}}"
-"""
 
 
 @dataclass
@@ -86,9 +70,8 @@ def _as_etcd(raftetcd: Path) -> Iterator[str]:
                 raise Refusal(f"etcd's suite needs the port {port}", "end what has it") from None
             threading.Thread(target=server.serve_forever, daemon=True).start()
             stack.callback(server.shutdown)
-        script = Path(folder, "etcd")
-        script.write_text(AS_ETCD.format(program=shlex.quote(str(raftetcd))), encoding="utf-8")
-        script.chmod(0o755)
+        # The suite reads the log where etcd has it, and tunes a compaction that ours doesn't have.
+        posing.write(Path(folder), raftetcd, "--compaction-batch-limit", below="/member/wal")
         yield folder
 
 
