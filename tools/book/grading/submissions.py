@@ -24,7 +24,7 @@ from weave.digests import digest
 MOST = 10_000  # files of a zip
 TOGETHER = 200_000_000  # bytes of them
 PRACTICE = "practice"
-AROUND = 4  # folders that may be around the exercises
+AROUND = 4  # folders that may be around what is handed in
 BROKEN = (zipfile.BadZipFile, zlib.error, RuntimeError, OSError, EOFError, ValueError)
 
 
@@ -172,16 +172,24 @@ def _slashed(name: str) -> str:
     return name.replace("\\", "/")
 
 
-def _practice(root: Path, exercises: list[Exercise]) -> Path | None:
-    """The folder in which the exercises lie, as archives have some around it."""
-    level = [root]
+def levels(root: Path) -> Iterator[list[Path]]:
+    """Where what was handed in may lie, as archives have folders around it: the root, the folders
+    in it, and so on. Links and litter are not followed."""
+    level = [root] if root.is_dir() else []
+    yield level
     for _ in range(AROUND):
+        inside = (path for place in level for path in sorted(place.iterdir()))
+        level = [p for p in inside if p.is_dir() and not p.is_symlink() and not is_litter(p.name)]
+        yield level
+
+
+def _practice(root: Path, exercises: list[Exercise]) -> Path | None:
+    """The folder in which the exercises lie."""
+    for level in levels(root):
         for practice in (each for place in level for each in (place, place / PRACTICE)):
             here = (practice / exercise.id for exercise in exercises)
             if not practice.is_symlink() and any(folder.is_dir() for folder in here):
                 return practice
-        inside = (path for place in level for path in sorted(place.iterdir()))
-        level = [p for p in inside if p.is_dir() and not p.is_symlink() and not is_litter(p.name)]
     return None
 
 

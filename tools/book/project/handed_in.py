@@ -17,8 +17,6 @@ from book.own import folder, holes
 from weave.story import STORY, Stage
 
 DICE = "code/base/random.hpp"  # faults are drawn from it, so a seed is the same for everybody
-AROUND = 4  # folders that an archive may have around the tree
-UNSEEN = (".", "__MACOSX")
 NAME = re.compile(r"[\w./-]+", re.ASCII)  # CMake is told the names, and reads other letters as code
 
 
@@ -54,8 +52,7 @@ def read(place: Path, stage: Stage | None) -> Tree:
 
 
 def _root(place: Path, name: str) -> Path:
-    level = [place] if place.is_dir() else []
-    for _ in range(AROUND + 1):
+    for level in submissions.levels(place):
         found = [each for each in level if _is_tree(each)]
         found = [each for each in found if (each / folder.STATE).is_file()] or found
         if len(found) > 1:
@@ -63,12 +60,6 @@ def _root(place: Path, name: str) -> Path:
             raise Unfit(f"{name} has more than one tree: {both}", "hand in one")
         if found:
             return found[0]
-        inside = (path for each in level for path in sorted(each.iterdir()))
-        level = [
-            path
-            for path in inside
-            if path.is_dir() and not path.is_symlink() and not path.name.startswith(UNSEEN)
-        ]
     raise Unfit(
         f"there is no tree of your own in {name}",
         "it is the folder with code/ in it, which ./book own start writes",
