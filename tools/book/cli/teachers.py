@@ -98,7 +98,7 @@ def grade(
         "--similarity",
         metavar="DIR",
         show_default=False,
-        help="a new directory for the answers, as JPlag and Moss compare them",
+        help="a directory for the answers, as JPlag and Moss compare them",
     ),
 ) -> None:
     """Grade practice/, or a class. Exits 0 when it graded, whatever the marks."""

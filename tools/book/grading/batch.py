@@ -57,7 +57,7 @@ def run(
     compared: Path | None = None,
 ) -> bool:
     """Whether every submission was judged. A workflow on `github` has one, and shows its points.
-    `moodle` is the worksheet of an assignment there; `compared` is a new folder for the
+    `moodle` is the worksheet of an assignment there; `compared` is a folder for the
     programs that look for copies."""
     if names and file:
         raise Refusal("exercises are named twice, here and in the course's file", "leave one out")
@@ -72,6 +72,9 @@ def run(
     out = out or place.with_name(f"{place.name}-grades")
     if out.resolve().is_relative_to(place):
         raise Refusal(f"{shown(out)} is among the submissions", "name another folder with --out")
+    if compared and compared.resolve().is_relative_to(place):
+        mend = "name another folder with --similarity"
+        raise Refusal(f"{shown(compared)} is among the submissions", mend)
     sheet = worksheet.load(moodle) if moodle else None
     install.ensure("grade")
     course = courses.load(file) if file else courses.of(_chosen(names, found))

@@ -2,41 +2,86 @@
 
 from __future__ import annotations
 
+import json
 import tempfile
+from collections.abc import Iterator
 from contextlib import suppress
 from pathlib import Path
 
 from book.common import terminal
 from book.common.paths import shown
+from book.common.refusal import Refusal
 from book.cpp.stage_trees import refuse_filled
 from book.exercises import solutions, workspace
+from book.exercises.model import Exercise
 from book.grading import submissions
 from book.grading.course import Course
+from book.grading.handed_in import is_litter
 from book.grading.submissions import Submission
 from book.grading.unfit import Unfit
 
 BASE, ANSWERS, BOOK = "base", "answers", "solution-of-the-book"
+WRITTEN = ".written.json"  # the files of the last run: the next one removes these, and no other
 
 
 def write(directory: Path, course: Course, found: list[Submission]) -> None:
+    """In the place of what an earlier run has written there."""
+    earlier = _written(directory)
+    folders = _folders([item.exercise for item in course.items], found)
+    files = {f"{folder}/{path}": text for folder, some in folders for path, text in some.items()}
+    for path in earlier:
+        _remove(directory, path)
+    # The list comes first, so that a run that is interrupted can be replaced, too.
+    workspace.write(directory, {WRITTEN: json.dumps(sorted(files))} | files)
+    terminal.line(f"What can be compared is in {shown(directory)}.")
+
+
+def _folders(
+    exercises: list[Exercise], found: list[Submission]
+) -> Iterator[tuple[str, dict[str, str]]]:
     """For each exercise the starter, which is nobody's work, and each answer that differs from it.
     The book's solution is among them: it is public, and so is the first to be copied."""
-    refuse_filled(directory)
-    exercises = [item.exercise for item in course.items]
     for exercise in exercises:
-        workspace.write(directory / exercise.id / BASE, workspace.starter(exercise))
-        workspace.write(directory / exercise.id / ANSWERS / BOOK, solutions.solution(exercise))
+        yield f"{exercise.id}/{BASE}", workspace.starter(exercise)
+        yield f"{exercise.id}/{ANSWERS}/{BOOK}", solutions.solution(exercise)
     for submission in found:
         # What can't be read has no points, and its marks say why.
         with tempfile.TemporaryDirectory(prefix="book-") as scratch, suppress(Unfit):
             with submission.opened(Path(scratch), exercises) as practice:
                 if practice:
-                    _answers(directory, course, submission.name, practice)
-    terminal.line(f"What can be compared is in {shown(directory)}.")
+                    yield from _answers(exercises, submission.name, practice)
 
 
-def _answers(directory: Path, course: Course, name: str, practice: Path) -> None:
-    for exercise in (item.exercise for item in course.items):
+def _answers(
+    exercises: list[Exercise], name: str, practice: Path
+) -> Iterator[tuple[str, dict[str, str]]]:
+    for exercise in exercises:
         with suppress(Unfit):
             if (files := submissions.files(exercise, practice)) != workspace.starter(exercise):
-                workspace.write(directory / exercise.id / ANSWERS / name, files)
+                yield f"{exercise.id}/{ANSWERS}/{name}", files
+
+
+def _written(directory: Path) -> list[Path]:
+    """What an earlier run has left there. Anything else is somebody's, and is refused."""
+    try:
+        listed = set(json.loads((directory / WRITTEN).read_text(encoding="utf-8")))
+    except (OSError, ValueError, TypeError):
+        refuse_filled(directory)
+        return []
+    ours = []
+    for place in sorted(directory.rglob("*")):
+        path = place.relative_to(directory)
+        if path.as_posix() in listed and place.is_file():
+            ours.append(path)
+        elif (place.is_symlink() or not place.is_dir()) and not any(map(is_litter, path.parts)):
+            why = f"{shown(directory)} has {path}, which --similarity has not written"
+            raise Refusal(why, "move it away, or name a new directory")
+    return ours
+
+
+def _remove(directory: Path, path: Path) -> None:
+    """With the folders that it leaves empty: each would be taken for a student's."""
+    (directory / path).unlink()
+    with suppress(OSError):
+        for folder in path.parents[:-1]:
+            (directory / folder).rmdir()
