@@ -1,263 +1,160 @@
-# The rooms, lowest first. A room may include only rooms above it in this list; the lint checks it.
-# A room is a library; its tests stand beside its sources and make one program, <room>_test.
-set(rooms base fs bolt csp raftpb mvcc etcdserverpb raft rafttest wal apply lease watch snap
-    rafthttp node server backend kv sim grpc etcdserver)
-# No exceptions, no RTTI: they also run in a browser.
-set(pure_rooms base raftpb mvcc etcdserverpb raft rafttest apply lease watch)
-set(network_rooms rafthttp server kv etcdserver)  # they read what others wrote for HTTP and JSON
-if(NOT Threads_FOUND)
-  set(rooms ${pure_rooms})
+# A file's name says what becomes of it, and a new one is found by itself:
+#
+#   ROOM/x.cpp        goes into the library ROOM
+#   ROOM/x_test.cpp   goes into the program ROOM_test
+#   ROOM/x_main.cpp   makes the program x
+if(BOOK_SWITCHES)  # what ./book adds when it builds a tree for itself
+  include(${BOOK_SWITCHES})
 endif()
-
-# Members talk by HTTP, and prove who they are by TLS.
-find_package(OpenSSL QUIET)
-find_library(CPP_HTTPLIB cpp-httplib)
-find_library(MICROHTTPD microhttpd)
-find_library(GNUTLS gnutls)  # which comes with it
-find_path(JSON_HPP nlohmann/json.hpp)
-find_path(CLI_HPP CLI/CLI.hpp)
-if(NOT OpenSSL_FOUND OR NOT CPP_HTTPLIB OR NOT MICROHTTPD OR NOT GNUTLS OR
-   NOT JSON_HPP OR NOT CLI_HPP)
-  list(REMOVE_ITEM rooms rafthttp backend kv grpc etcdserver)
-  if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/server/server.cpp)  # before, it has no network
-    list(REMOVE_ITEM rooms server sim)  # whose nodes start again as a server's do
-  endif()
-  message(STATUS "No network: it needs libcpp-httplib-dev, libmicrohttpd-dev, "
-                 "nlohmann-json3-dev, libcli11-dev")
-endif()
-find_library(LMDB lmdb)  # for one exercise, and its test
-find_library(NGHTTP2 nghttp2)
-if(NOT NGHTTP2 AND EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/grpc)
-  list(REMOVE_ITEM rooms grpc etcdserver)
-  message(STATUS "No raftetcd: it needs libnghttp2-dev")
-endif()
-
-# The files matching a pattern, less those that are not alive at the stage being built.
-function(room_files out pattern)
-  string(REPLACE "[" "[[]" pattern "${pattern}")  # the book may lie in a folder with one
-  file(GLOB_RECURSE found CONFIGURE_DEPENDS RELATIVE ${CMAKE_SOURCE_DIR} ${pattern})
-  if(BOOK_FILES)
-    set(alive "")
-    foreach(file IN LISTS found)
-      if(file IN_LIST BOOK_FILES)
-        list(APPEND alive ${file})
-      endif()
-    endforeach()
-    set(found ${alive})
-  endif()
-  list(TRANSFORM found PREPEND ${CMAKE_SOURCE_DIR}/)
-  set(${out} ${found} PARENT_SCOPE)
-endfunction()
 
 add_library(book_includes INTERFACE)
 target_include_directories(book_includes INTERFACE ${CMAKE_CURRENT_SOURCE_DIR})
+target_compile_features(book_includes INTERFACE cxx_std_20)
 if(Threads_FOUND)
   target_link_libraries(book_includes INTERFACE Threads::Threads)
 endif()
-# A tree of the reader's own has holes, and this says how a program stops at one.
+# A tree of your own has holes, and this says how a program stops at one.
 set(yours ${CMAKE_CURRENT_SOURCE_DIR}/yours.hpp)
 if(EXISTS ${yours})
   target_compile_options(book_includes INTERFACE "SHELL:-include \"${yours}\"")
 endif()
 
-list(TRANSFORM BOOK_TESTS PREPEND ${CMAKE_SOURCE_DIR}/ OUTPUT_VARIABLE chosen_tests)
-
-# How tests of the room at hand are compiled; they may use the rooms whose libraries stand in
-# ${libraries}. Without exceptions, where the room knows none, it takes two thirds of the time.
-function(compile_tests target)
-  target_link_libraries(${target} PRIVATE ${libraries} GTest::gmock GTest::gtest_main)
-  if(room STREQUAL "backend" AND LMDB)
-    target_link_libraries(${target} PRIVATE ${LMDB})
-  endif()
-  if(room IN_LIST pure_rooms)
-    target_compile_options(${target} PRIVATE -fno-exceptions)
-    begin_with(pure_tests ${target})
-  elseif(room IN_LIST network_rooms)
-    begin_with(network_tests ${target})
-  else()
-    begin_with(tests ${target})
-  endif()
-endfunction()
-
-# A program of tests. Those that BOOK_TESTS leaves out are compiled by nobody: they are a library
-# beside the program, so that it is known how to read them.
-function(add_test_program name)
-  set(chosen ${ARGN})
-  if(BOOK_TESTS)
-    set(others ${ARGN})
-    list(REMOVE_ITEM others ${chosen_tests})
-    list(REMOVE_ITEM chosen ${others} "")
-    if(others)
-      add_library(${name}_others OBJECT EXCLUDE_FROM_ALL ${others})
-      compile_tests(${name}_others)
-    endif()
-  endif()
-  if(chosen)
-    add_executable(${name} ${chosen})
-    compile_tests(${name})
-    gtest_discover_tests(${name} DISCOVERY_MODE PRE_TEST PROPERTIES TIMEOUT 120)
-    add_dependencies(tests ${name})
-  endif()
-endfunction()
-
-# Where a room is compiled as one text, these are not in it: the explorer has a `checkFailed` of its
-# own, and takes the rest of `base` from its library.
-set_source_files_properties(base/check.cpp ${BOOK_ALONE} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+find_package(GTest)
+include(GoogleTest)
+#if STAGE >= MESSAGES
+option(BOOK_FUZZ "ROOM/x_fuzz.cpp makes the program x_fuzz; needs clang" OFF)
+#endif
+#if STAGE >= SCENARIO
 
 # Scripts are read where they stand.
 set_source_files_properties(
-  rafttest/testdata_test.cpp PROPERTIES COMPILE_DEFINITIONS BOOK_ROOT="${CMAKE_SOURCE_DIR}")
+  rafttest/testdata_test.cpp PROPERTIES COMPILE_DEFINITIONS BOOK_ROOT="${PROJECT_SOURCE_DIR}")
+#endif
 
-include(GoogleTest)
-add_custom_target(tests)  # all of them, and no other program
+# Each of these links `libraries`: the room at hand, and those before it.
+function(add_tests name)
+  if(ARGN AND TARGET GTest::gmock)  # Debian has it in a package of its own
+    add_executable(${name} ${ARGN})
+    target_link_libraries(${name} PRIVATE ${libraries} GTest::gmock GTest::gtest_main)
+    if(room IN_LIST pure_rooms)  # which takes two thirds of the time
+      target_compile_options(${name} PRIVATE -fno-exceptions)
+    endif()
+    gtest_discover_tests(${name} DISCOVERY_MODE PRE_TEST PROPERTIES TIMEOUT 120)
+  endif()
+endfunction()
+
+function(add_programs sources)
+  foreach(source IN LISTS sources)
+    get_filename_component(name ${source} NAME_WE)
+    string(REGEX REPLACE "_main$" "" name ${name})
+    add_executable(${name} ${source})
+    target_link_libraries(${name} PRIVATE ${libraries} ${ARGN})
+  endforeach()
+endfunction()
+
 set(libraries book_includes)
 foreach(room IN LISTS rooms)
-  room_files(sources "${CMAKE_CURRENT_SOURCE_DIR}/${room}/*.cpp")
-  set(tests ${sources})
-  list(FILTER tests INCLUDE REGEX "_test\\.cpp$")
-  list(FILTER tests EXCLUDE REGEX "/oracle/")
-  if(NOT LMDB)
-    list(FILTER tests EXCLUDE REGEX "/on_lmdb_test")
-  endif()
+  files_of(sources code/${room}/*.cpp)
   list(FILTER sources EXCLUDE REGEX "(_test|_main|_fuzz)\\.cpp$")
   if(sources)
     add_library(${room} STATIC ${sources})
-    target_link_libraries(${room} PUBLIC ${libraries})
-    if(room STREQUAL "rafthttp")
-      target_link_libraries(${room} PUBLIC ${CPP_HTTPLIB} OpenSSL::SSL)
-    elseif(room STREQUAL "kv")
-      target_link_libraries(${room} PUBLIC ${MICROHTTPD} ${GNUTLS})
-    elseif(room STREQUAL "grpc")
-      target_link_libraries(${room} PUBLIC ${NGHTTP2})
-    endif()
+    add_library(raft_step_by_step::${room} ALIAS ${room})
+    target_link_libraries(${room} PUBLIC ${libraries} ${${room}_links})
     if(room IN_LIST pure_rooms)
       target_compile_options(${room} PRIVATE -fno-exceptions -fno-rtti)
-      begin_with(pure ${room})
-    elseif(room IN_LIST network_rooms)
-      begin_with(network ${room})
-    else()
-      begin_with(threaded ${room})
-    endif()
-    if(BOOK_FUZZ)
-      target_compile_options(${room} PRIVATE -fsanitize=fuzzer-no-link)
-    endif()
-    if(BOOK_COMMON_HEADERS)  # read once for all rooms, where somebody waits for the build
-      target_compile_options(${room} PRIVATE "SHELL:-Xclang -fno-pch-timestamp")
-      if(room STREQUAL "base")
-        target_precompile_headers(base PRIVATE ${BOOK_COMMON_HEADERS})
-      else()
-        target_precompile_headers(${room} REUSE_FROM base)
-      endif()
     endif()
     list(PREPEND libraries ${room})
   endif()
-  if(tests AND GTest_FOUND)
-    add_test_program(${room}_test ${tests})
-  endif()
 
-  # Fuzzers, for clang only: x_fuzz.cpp makes the program x_fuzz.
-  if(BOOK_FUZZ)
-    room_files(fuzzers "${CMAKE_CURRENT_SOURCE_DIR}/${room}/*_fuzz.cpp")
-    foreach(fuzzer IN LISTS fuzzers)
-      get_filename_component(name ${fuzzer} NAME_WE)
-      add_executable(${name} ${fuzzer})
-      target_link_libraries(${name} PRIVATE ${libraries})
-      target_link_options(${name} PRIVATE -fsanitize=fuzzer)
-    endforeach()
+  files_of(tests code/${room}/*_test.cpp)
+#if STAGE >= MESSAGES
+  list(FILTER tests EXCLUDE REGEX "/(oracle|on_lmdb)_test\\.cpp$")  # they need more: see below
+#endif
+  add_tests(${room}_test ${tests})
+  files_of(mains code/${room}/*_main.cpp)
+  add_programs("${mains}")
+#if STAGE >= MESSAGES
+  if(BOOK_FUZZ AND sources)
+    target_compile_options(${room} PRIVATE -fsanitize=fuzzer-no-link)
+    files_of(fuzzers code/${room}/*_fuzz.cpp)
+    add_programs("${fuzzers}" -fsanitize=fuzzer)
   endif()
-
-  # Programs: x_main.cpp makes the program x.
-  room_files(mains "${CMAKE_CURRENT_SOURCE_DIR}/${room}/*_main.cpp")
-  foreach(main IN LISTS mains)
-    get_filename_component(name ${main} NAME_WE)
-    string(REGEX REPLACE "_main$" "" name ${name})
-    add_executable(${name} ${main})
-    target_link_libraries(${name} PRIVATE ${libraries})
-    if(room IN_LIST network_rooms)
-      begin_with(network ${name})
-    else()
-      begin_with(threaded ${name})
-    endif()
-  endforeach()
-
-  # An exercise is linked with the highest room that it includes and those below, no others.
-  if(BOOK_EXERCISE)
-    add_executable(exercise_${room} EXCLUDE_FROM_ALL ${BOOK_EXERCISE})
-    compile_tests(exercise_${room})
-  endif()
+#endif
 endforeach()
 set(BOOK_LIBRARIES ${libraries} PARENT_SCOPE)
+#if STAGE >= SELECT
 
+find_package(benchmark QUIET)
 if(benchmark_FOUND)
-  room_files(benches "${CMAKE_CURRENT_SOURCE_DIR}/bench/*_bench.cpp")
-  foreach(bench IN LISTS benches)
-    get_filename_component(name ${bench} NAME_WE)
-    set(measured ${libraries})
-    if(name STREQUAL "canonical_bench")  # a peer in C, where Debian's libraft-dev is
-      find_library(CANONICAL_RAFT raft)
-      find_path(CANONICAL_RAFT_H raft.h)
-      if(NOT CANONICAL_RAFT OR NOT CANONICAL_RAFT_H)
-        continue()
-      endif()
-      set(measured ${CANONICAL_RAFT} book_includes)
-    endif()
-    add_executable(${name} ${bench})
-    target_link_libraries(${name} PRIVATE ${measured} benchmark::benchmark_main)
-  endforeach()
+  files_of(benches code/bench/*_bench.cpp)
+  list(FILTER benches EXCLUDE REGEX "/canonical_bench")  # no room's
+  add_programs("${benches}" benchmark::benchmark_main)
 endif()
+#endif
+#if STAGE >= READY
+
+# One benchmark measures a peer in C, where Debian's libraft-dev is.
+find_library(CANONICAL_RAFT raft)
+find_path(CANONICAL_RAFT_H raft.h)
+if(benchmark_FOUND AND CANONICAL_RAFT AND CANONICAL_RAFT_H)
+  add_executable(canonical_bench bench/canonical_bench.cpp)
+  target_link_libraries(
+    canonical_bench PRIVATE ${CANONICAL_RAFT} book_includes benchmark::benchmark_main)
+endif()
+#endif
+#if STAGE >= DATABASE_FILE
+
+# One exercise keeps the store in LMDB.
+find_library(LMDB lmdb)
+if(LMDB AND TARGET backend_test)
+  files_of(tests code/backend/on_lmdb_test.cpp)
+  target_sources(backend_test PRIVATE ${tests})
+  target_link_libraries(backend_test PRIVATE ${LMDB})
+endif()
+#endif
+#if STAGE >= CHANNEL
 
 # The explorer: csp and node once more, on a machine that decides which thread goes on. Its header
 # stands in explore/machine, before the usual one.
-room_files(explorer "${CMAKE_CURRENT_SOURCE_DIR}/explore/*.cpp")
+files_of(explorer code/explore/*.cpp)
 if(explorer AND Threads_FOUND AND NOT BOOK_SANITIZE)
-  set(tests ${explorer})
-  list(FILTER tests INCLUDE REGEX "_test\\.cpp$")
   list(FILTER explorer EXCLUDE REGEX "/explore/page/|/explore/test\\.cpp$")
-  room_files(explored_csp "${CMAKE_CURRENT_SOURCE_DIR}/csp/*.cpp")
-  room_files(explored_node "${CMAKE_CURRENT_SOURCE_DIR}/node/*.cpp")
+  files_of(explored_csp code/csp/*.cpp)
+  files_of(explored_node code/node/*.cpp)
   list(APPEND explorer ${explored_csp} ${explored_node})
   list(FILTER explorer EXCLUDE REGEX "(_test|_main)\\.cpp$")
   add_library(explorer STATIC EXCLUDE_FROM_ALL ${explorer})
   target_include_directories(explorer BEFORE PUBLIC ${CMAKE_CURRENT_SOURCE_DIR}/explore/machine)
   target_compile_options(explorer PRIVATE -U_FORTIFY_SOURCE)  # longjmp leads to other stacks here
-  begin_with(threaded explorer)
-  foreach(room raft raftpb base)
-    if(TARGET ${room})
-      target_link_libraries(explorer PUBLIC ${room})
-    endif()
-  endforeach()
-  target_link_libraries(explorer PUBLIC book_includes)
-  if(GTest_FOUND AND tests)
+  list(FILTER libraries INCLUDE REGEX "^(raft|raftpb|base|book_includes)$")
+  target_link_libraries(explorer PUBLIC ${libraries})
+  if(TARGET GTest::gmock)
     add_library(explored_tests STATIC EXCLUDE_FROM_ALL explore/test.cpp)
     target_link_libraries(explored_tests PUBLIC explorer GTest::gmock GTest::gtest_main)
-    begin_with(tests explored_tests)
     set(room explore)
     set(libraries explored_tests)
-    add_test_program(explore_test ${tests})
-    if(BOOK_EXERCISE)
-      add_executable(exercise_explore EXCLUDE_FROM_ALL ${BOOK_EXERCISE})
-      compile_tests(exercise_explore)
-    endif()
+    files_of(tests code/explore/*_test.cpp)
+    add_tests(explore_test ${tests})
   endif()
 endif()
+#endif
+#if STAGE >= MESSAGES
 
-# The codec's oracle: protobuf itself, from a description of the same messages. Only where it is
-# installed; what it generates is not ours to warn about.
-room_files(oracle "${CMAKE_CURRENT_SOURCE_DIR}/raftpb/oracle/*_test.cpp")
-if(BOOK_TESTS AND NOT oracle IN_LIST chosen_tests)
-  set(oracle "")
-endif()
-if(oracle AND GTest_FOUND)
+# The codec's oracle: protobuf itself, from a description of the same messages. What it generates
+# is not ours to warn about.
+files_of(oracle code/raftpb/oracle/*_test.cpp)
+if(oracle AND TARGET GTest::gmock)
   find_package(Protobuf QUIET)
   if(Protobuf_FOUND)
-    protobuf_generate_cpp(oracle_sources oracle_headers ${CMAKE_CURRENT_SOURCE_DIR}/raftpb/oracle/raft.proto)
-    set_source_files_properties(${oracle_sources} PROPERTIES COMPILE_OPTIONS -w)
-    add_executable(raftpb_oracle_test ${oracle} ${oracle_sources})
-    target_include_directories(raftpb_oracle_test SYSTEM PRIVATE ${CMAKE_CURRENT_BINARY_DIR} ${Protobuf_INCLUDE_DIRS})
-    target_link_libraries(raftpb_oracle_test PRIVATE raftpb base ${Protobuf_LIBRARIES} GTest::gtest_main)
-    gtest_discover_tests(raftpb_oracle_test DISCOVERY_MODE PRE_TEST PROPERTIES TIMEOUT 120)
-    add_dependencies(tests raftpb_oracle_test)
+    protobuf_generate_cpp(generated headers ${CMAKE_CURRENT_SOURCE_DIR}/raftpb/oracle/raft.proto)
+    set_source_files_properties(${generated} PROPERTIES COMPILE_OPTIONS -w)
+    set(room oracle)
+    set(libraries raftpb base ${Protobuf_LIBRARIES})
+    add_tests(raftpb_oracle_test ${oracle} ${generated})
+    target_include_directories(
+      raftpb_oracle_test SYSTEM PRIVATE ${CMAKE_CURRENT_BINARY_DIR} ${Protobuf_INCLUDE_DIRS})
   else()
     message(STATUS "No protobuf: the codec is not compared with it (libprotobuf-dev, protobuf-compiler)")
   endif()
 endif()
+#endif

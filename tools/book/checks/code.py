@@ -126,7 +126,8 @@ def of_stage(name: str) -> list[str]:
     stage = _history().story.stage(name)
     tests = _tests(stage)
     texts = [text for file in tried.compiled(_history(), stage, tests) for text in file]
-    return [*texts, replaced(name), *tests, str(_has_programs(stage))]
+    switches = cmake.SWITCHES.read_text(encoding="utf-8")
+    return [*texts, switches, replaced(name), *tests, str(_has_programs(stage))]
 
 
 def _tests(stage: Stage) -> tuple[str, ...]:

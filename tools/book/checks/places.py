@@ -2,7 +2,10 @@
 
 from __future__ import annotations
 
-TREE = ("code", "chapters/story.toml", "CMakeLists.txt", "CMakePresets.json", "diagrams")
+TREE = (
+    *("code", "chapters/story.toml", "diagrams"),
+    *("CMakeLists.txt", "CMakePresets.json", "tools/book/cpp/switches.cmake"),
+)
 WEAVE = ("tools/weave",)
 DRAWS = ("tools/drawing",)
 JUDGES = ("tools/judge", *DRAWS)  # it tells runs in the words of pictures

@@ -15,6 +15,7 @@ from pathlib import Path
 from book.common import process
 from book.common.paths import BUILD
 from book.cpp import headers
+from weave.files import write_if_changed
 from weave.locks import exclusive
 from weave.trees.cmake import same_everywhere
 
@@ -32,6 +33,7 @@ AT_ONCE = ("-DCMAKE_UNITY_BUILD=ON", "-DCMAKE_UNITY_BUILD_BATCH_SIZE=0")
 FLAGS = {"Debug": "-O0", "RelWithDebInfo": "-O2 -DNDEBUG", "Release": "-O3 -DNDEBUG"}
 # CMake's own way starts three processes for each library, two of them slow to start.
 ARCHIVE = "-DCMAKE_CXX_CREATE_STATIC_LIBRARY=rm -f <TARGET> && <CMAKE_AR> qcs <TARGET> <OBJECTS>"
+SWITCHES = Path(__file__).with_name("switches.cmake")  # what the options BOOK_… do
 QUICK = "clang++-16"  # compiles a test in half of g++'s time; whoever reads the book has it
 WARNING = re.compile(r"^.+:\d+:(?:\d+:)? warning: ", re.MULTILINE)
 
@@ -96,6 +98,7 @@ def options(
     given = [
         f"-DCMAKE_BUILD_TYPE={kind}",
         f"-DCMAKE_CXX_FLAGS_{kind.upper()}={flags}",
+        f"-DBOOK_SWITCHES={SWITCHES}",
         f"-DBOOK_WERROR={'ON' if werror else 'OFF'}",
         f"-DBOOK_SANITIZE={sanitize}",
         f"-DBOOK_EXERCISE={exercise}",
@@ -144,12 +147,16 @@ def configure(tree: Path, build: Path, tests: bool = True, **how: str | bool) ->
 
 def _configure(command: list[str], tree: Path, build: Path, rules: str) -> process.Done:
     stamp = build / "configured.json"
-    wanted = json.dumps([*command, rules])
+    switches = SWITCHES.read_text(encoding="utf-8")
+    wanted = json.dumps([*command, rules, switches])
     if (build / "build.ninja").exists() and stamp.exists() and stamp.read_text() == wanted:
         return process.Done(0, "", 0.0)
     if build.exists():
         shutil.rmtree(build)  # another compiler or another place: CMake's cache would be in the way
-    done = process.run(command, env=cache_env(), timeout=300)
+    # Ninja looks at all that CMake has read, also in a sandbox that holds nothing but the tree.
+    write_if_changed(build / SWITCHES.name, switches)
+    copy = f"-DBOOK_SWITCHES={build / SWITCHES.name}"
+    done = process.run([*command, copy], env=cache_env(), timeout=300)
     if done.ok:
         same_everywhere(tree, build)
         stamp.write_text(wanted)

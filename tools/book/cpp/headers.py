@@ -42,7 +42,7 @@ STANDARD = (
 THREADS = ("atomic", "chrono", "condition_variable", "mutex", "thread")
 NETWORK = ("nlohmann/json.hpp", "httplib.h")
 TESTS = ("gtest/gtest.h", *STANDARD, *THREADS)
-# By the names that code/CMakeLists.txt puts before its sources: rooms without exceptions, those
+# By the names that switches.cmake puts before sources: rooms without exceptions, those
 # with a network, others with threads and all programs, and tests of each. gmock is read by one test
 # in ten, and slows the others.
 HEADERS = {

@@ -10,7 +10,7 @@ from weave.cpp import lexer
 from weave.errors import WeaveError
 from weave.story import PROOFS
 
-CMAKE = Path(__file__).parents[3] / "code" / "CMakeLists.txt"
+CMAKE = Path(__file__).parents[3] / "code" / "rooms.cmake"
 
 
 def _listed(name: str) -> tuple[str, ...]:

@@ -21,7 +21,7 @@ def exempt(file: str) -> bool:
         or file.startswith(("code/bench/", "code/sim/", "code/explore/"))
         or "/testdata/" in file
         or "/oracle/" in file
-        or file.endswith((*PROOFS, "CMakeLists.txt"))
+        or file.endswith((*PROOFS, "CMakeLists.txt", ".cmake"))
     )
 
 

@@ -158,8 +158,8 @@ def test_the_command_says_one_line_and_exits_1(tree, capsys):
 
 def test_cmake_gets_files_and_constants(tree):
     assert main(["--root", str(tree.root), "cmake", "--out", str(tree.root / "o"), "ALPHA"]) == 0
-    assert "set(BOOK_FILES\n  code/base/counter.cpp\n" in tree.read("o/files.cmake")
-    assert "slow" not in tree.read("o/files.cmake")
+    assert "slow" in tree.read("o/files.cmake").partition("set(BOOK_ABSENT")[2]
+    assert "code/base/counter.cpp" not in tree.read("o/files.cmake")
     assert tree.read("o/stages.hpp").endswith("#define BETA 3\n#define STAGE 1\n")
     assert main(["--root", str(tree.root), "cmake", "--out", str(tree.root / "o"), ""]) == 0
     assert tree.read("o/stages.hpp").endswith("#define STAGE 3\n")

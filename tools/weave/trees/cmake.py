@@ -11,11 +11,11 @@ from weave.story import Stage, Story
 
 
 def files_cmake(stage: Stage, story: Story) -> str:
-    alive = story.files_alive(stage)
-    listed = "".join(f"\n  {path}" for path in alive)
+    absent = sorted(set(story.births) - set(story.files_alive(stage)))
+    listed = "".join(f"\n  {path}" for path in absent)
     return (
-        f"# Generated from chapters/story.toml: the files alive at {stage}.\n"
-        f"set(BOOK_STAGE_NAME {stage})\nset(BOOK_FILES{listed})\n"
+        f"# Generated from chapters/story.toml: the files that are not alive at {stage}.\n"
+        f"set(BOOK_STAGE_NAME {stage})\nset(BOOK_ABSENT{listed})\n"
     )
 
 

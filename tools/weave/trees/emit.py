@@ -17,7 +17,7 @@ from weave.story import STORY, Stage, Story, load
 from weave.trees import guards
 
 MARKER = ".book-stage"
-COPIED = ("CMakeLists.txt", "CMakePresets.json", "code/CMakeLists.txt")
+COPIED = ("CMakeLists.txt", "CMakePresets.json", "code/CMakeLists.txt", "code/rooms.cmake")
 SOURCES = (".cpp", ".hpp")
 
 
@@ -95,7 +95,7 @@ def file_at(path: str, stage: str | Stage, story: Story) -> str:
 
 
 def copied(alive: list[str], story: Story) -> list[str]:
-    """The files without guards that a tree has besides those alive at its stage."""
+    """The files of the build, which a tree has besides those alive at its stage."""
     scenes = any(path.startswith("diagrams/scenes/") for path in alive)
     paths = COPIED + (("diagrams/CMakeLists.txt",) if scenes else ())
     return [path for path in paths if (story.root / path).exists()]
@@ -105,9 +105,7 @@ def tree(stage: str | Stage | None, story: Story) -> dict[str, str]:
     """Every file of the clean tree, by path, in memory."""
     stage = story.stage(stage)
     alive = story.files_alive(stage)
-    files = {path: file_at(path, stage, story) for path in alive}
-    for path in copied(alive, story):
-        files[path] = (story.root / path).read_text(encoding="utf-8")
+    files = {path: file_at(path, stage, story) for path in (*alive, *copied(alive, story))}
     files["README.md"] = _readme(stage, story)
     return files
 

@@ -1,0 +1,49 @@
+# The rooms, lowest first. A room is a folder and a library; it may include only rooms before it.
+set(rooms base fs bolt csp raftpb mvcc etcdserverpb raft rafttest wal apply lease watch snap
+    rafthttp node server backend kv sim grpc etcdserver)
+# No exceptions, no RTTI: they also run in a browser.
+set(pure_rooms base raftpb mvcc etcdserverpb raft rafttest apply lease watch)
+
+find_package(Threads)
+if(NOT Threads_FOUND)
+  set(rooms ${pure_rooms})
+endif()
+#if STAGE >= TRANSPORT
+
+# Members talk by HTTP, and prove who they are by TLS.
+find_package(OpenSSL QUIET)
+find_library(CPP_HTTPLIB cpp-httplib)
+find_library(MICROHTTPD microhttpd)
+find_library(GNUTLS gnutls)  # which comes with it
+find_path(JSON_HPP nlohmann/json.hpp)
+find_path(CLI_HPP CLI/CLI.hpp)
+set(rafthttp_links ${CPP_HTTPLIB} OpenSSL::SSL)
+set(kv_links ${MICROHTTPD} ${GNUTLS})
+if(NOT OpenSSL_FOUND OR NOT CPP_HTTPLIB OR NOT MICROHTTPD OR NOT GNUTLS OR
+   NOT JSON_HPP OR NOT CLI_HPP)
+  list(REMOVE_ITEM rooms rafthttp server backend kv sim grpc etcdserver)
+  message(STATUS "No network: it needs libcpp-httplib-dev, libmicrohttpd-dev, "
+                 "nlohmann-json3-dev, libcli11-dev")
+endif()
+#endif
+#if STAGE >= API
+
+find_library(NGHTTP2 nghttp2)
+set(grpc_links ${NGHTTP2})
+if(NOT NGHTTP2)
+  list(REMOVE_ITEM rooms grpc etcdserver)
+  message(STATUS "No raftetcd: it needs libnghttp2-dev")
+endif()
+#endif
+
+# The files that match a pattern, in a folder and below it.
+function(files_of out pattern)
+  string(REPLACE "[" "[[]" root "${PROJECT_SOURCE_DIR}")  # the book may lie in a folder with one
+  file(GLOB_RECURSE found CONFIGURE_DEPENDS RELATIVE ${PROJECT_SOURCE_DIR} "${root}/${pattern}")
+#if STAGE >= TOUR
+#else
+  list(REMOVE_ITEM found ${BOOK_ABSENT} "")  # not alive at the stage being built
+#endif
+  list(TRANSFORM found PREPEND ${PROJECT_SOURCE_DIR}/)
+  set(${out} ${found} PARENT_SCOPE)
+endfunction()

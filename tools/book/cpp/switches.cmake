@@ -1,0 +1,146 @@
+# What the book's tools ask of a stage's build, and no reader does. code/CMakeLists.txt reads this
+# file first, and it changes the targets once the tree's own files have made them.
+#
+#   BOOK_WERROR     warnings are errors
+#   BOOK_ALONE      sources that change often, where a room is compiled as one text
+#   BOOK_TESTS      the files of tests to compile, as code/…; empty = all of them
+#   BOOK_EXERCISE   a test file to build as a target exercise_ROOM
+#   BOOK_HEADERS    a folder with headers to put before sources: see headers.py
+#   BOOK_PAGE       a file to build as the module `page`: what pages call in WebAssembly
+set(network_rooms rafthttp server kv etcdserver)  # they read what others wrote for HTTP and JSON
+if(BOOK_TESTS AND NOT BOOK_TESTS MATCHES "/oracle/")
+  set(CMAKE_DISABLE_FIND_PACKAGE_Protobuf ON)
+endif()
+
+# Where a room is compiled as one text, these are not in it: the explorer has a `checkFailed` of its
+# own, and takes the rest of `base` from its library.
+set_source_files_properties(base/check.cpp ${BOOK_ALONE} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+
+# Where many trees are built, what most sources include is compiled once for all of them. Each source
+# has its own includes all the same, and compiles without.
+function(begin_with header target)
+  if(BOOK_HEADERS AND TARGET ${target})
+    target_compile_options(${target} PRIVATE -include ${BOOK_HEADERS}/${header}.hpp)
+  endif()
+endfunction()
+
+function(switch_room room)
+  set(library threaded)
+  set(programs threaded)
+  set(tests tests)
+  if(room IN_LIST pure_rooms)
+    set(library pure)
+    set(tests pure_tests)
+  elseif(room IN_LIST network_rooms)
+    set(library network)
+    set(programs network)
+    set(tests network_tests)
+  endif()
+  begin_with(${library} ${room})
+  files_of(mains code/${room}/*_main.cpp)
+  list(TRANSFORM mains REPLACE ".*/([^/]*)_main\\.cpp$" "\\1")
+  foreach(program IN LISTS mains)
+    begin_with(${programs} ${program})
+  endforeach()
+  choose_tests(${room})
+  if(BOOK_EXERCISE)
+    add_executable(exercise_${room} EXCLUDE_FROM_ALL ${BOOK_EXERCISE})
+    compile_as_tests(exercise_${room} ${room})
+  endif()
+  foreach(target ${room}_test ${room}_test_others exercise_${room})
+    begin_with(${tests} ${target})
+  endforeach()
+endfunction()
+
+# With the room and those below it, no others.
+function(compile_as_tests target room)
+  target_link_libraries(${target} PRIVATE ${libraries} GTest::gmock GTest::gtest_main)
+  if(room STREQUAL "backend" AND LMDB)
+    target_link_libraries(${target} PRIVATE ${LMDB})
+  endif()
+  if(room IN_LIST pure_rooms)
+    target_compile_options(${target} PRIVATE -fno-exceptions)
+  endif()
+endfunction()
+
+# Tests that BOOK_TESTS leaves out are compiled by nobody: they are a library beside the program, so
+# that it is known how to read them.
+function(choose_tests room)
+  set(program ${room}_test)
+  if(NOT TARGET ${program})
+    return()
+  endif()
+  get_target_property(chosen ${program} SOURCES)
+  if(BOOK_TESTS)
+    list(TRANSFORM BOOK_TESTS PREPEND ${PROJECT_SOURCE_DIR}/ OUTPUT_VARIABLE wanted)
+    set(others ${chosen})
+    list(REMOVE_ITEM others ${wanted})
+    list(REMOVE_ITEM chosen ${others} "")
+    if(others)
+      add_library(${program}_others OBJECT EXCLUDE_FROM_ALL ${others})
+      compile_as_tests(${program}_others ${room})
+    endif()
+  endif()
+  if(chosen)
+    set_property(TARGET ${program} PROPERTY SOURCES ${chosen})
+    add_dependencies(tests ${program})
+  else()  # a target can't be taken back
+    set_target_properties(${program} PROPERTIES EXCLUDE_FROM_ALL ON EXPORT_COMPILE_COMMANDS OFF)
+    get_directory_property(known TEST_INCLUDE_FILES)
+    list(FILTER known EXCLUDE REGEX "/${program}[^/]*$")
+    set_directory_properties(PROPERTIES TEST_INCLUDE_FILES "${known}")
+  endif()
+endfunction()
+
+function(switch_code)
+  add_custom_target(tests)  # all of them, and no other program
+  set(libraries book_includes)
+  foreach(room IN LISTS rooms)
+    if(TARGET ${room})
+      list(PREPEND libraries ${room})
+      if(BOOK_COMMON_HEADERS)  # read once for all rooms, where somebody waits for the build
+        target_compile_options(${room} PRIVATE "SHELL:-Xclang -fno-pch-timestamp")
+        if(room STREQUAL "base")
+          target_precompile_headers(base PRIVATE ${BOOK_COMMON_HEADERS})
+        else()
+          target_precompile_headers(${room} REUSE_FROM base)
+        endif()
+      endif()
+    endif()
+    switch_room(${room})
+  endforeach()
+  if(BOOK_PAGE)
+    add_executable(page ${BOOK_PAGE})
+    target_link_libraries(page PRIVATE ${libraries})
+    target_compile_options(page PRIVATE -fno-exceptions -fno-rtti)
+    target_link_options(page PRIVATE -mexec-model=reactor -Wl,--strip-all)
+  endif()
+  begin_with(threaded explorer)
+  if(TARGET explored_tests)
+    begin_with(tests explored_tests)
+    set(libraries explored_tests)
+    switch_room(explore)
+  endif()
+  if(TARGET raftpb_oracle_test)
+    add_dependencies(tests raftpb_oracle_test)
+  endif()
+endfunction()
+
+function(switch_everything)
+  get_directory_property(folders SUBDIRECTORIES)
+  foreach(folder IN LISTS folders)
+    get_directory_property(targets DIRECTORY ${folder} BUILDSYSTEM_TARGETS)
+    list(REMOVE_ITEM targets book_includes tests)
+    foreach(target IN LISTS targets)
+      # ccache makes paths relative.
+      target_compile_options(
+        ${target} BEFORE PRIVATE -fmacro-prefix-map=../= $<$<BOOL:${BOOK_WERROR}>:-Werror>)
+      if(folder MATCHES "/diagrams$")
+        begin_with(threaded ${target})
+      endif()
+    endforeach()
+  endforeach()
+endfunction()
+
+cmake_language(DEFER CALL switch_code)
+cmake_language(DEFER DIRECTORY ${PROJECT_SOURCE_DIR} CALL switch_everything)

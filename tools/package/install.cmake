@@ -1,0 +1,86 @@
+# What `cmake --install` installs, and what `cpack` makes of it. Headers and libraries get a folder
+# of their own: others have a libraft.a, too.
+include(GNUInstallDirs)
+include(CMakePackageConfigHelpers)
+set(here ${CMAKE_CURRENT_LIST_DIR})
+set(name raft-step-by-step)
+set(config ${CMAKE_INSTALL_LIBDIR}/cmake/raft_step_by_step)
+set(BOOK_SITE ${PROJECT_SOURCE_DIR}/build/site CACHE PATH "the built book, which is installed too")
+
+# Installed, a room links the rooms that it includes, and others' libraries wherever they lie.
+function(install_room room)
+  list(TRANSFORM ${room}_uses PREPEND raft_step_by_step:: OUTPUT_VARIABLE there)
+  list(TRANSFORM ${room}_links REPLACE "^.*/lib([^/.]+)[^/]*$" "\\1" OUTPUT_VARIABLE others)
+  list(APPEND there ${others})
+  if(NOT room IN_LIST pure_rooms)
+    list(APPEND there Threads::Threads)
+  endif()
+  get_property(built TARGET ${room} PROPERTY INTERFACE_LINK_LIBRARIES)
+  list(TRANSFORM built REPLACE ".+" "$<BUILD_INTERFACE:\\0>")
+  list(TRANSFORM there REPLACE ".+" "$<INSTALL_INTERFACE:\\0>")
+  set_property(TARGET ${room} PROPERTY INTERFACE_LINK_LIBRARIES ${built} ${there})
+  target_compile_features(${room} INTERFACE cxx_std_20)
+  install(TARGETS ${room} EXPORT targets ARCHIVE DESTINATION ${CMAKE_INSTALL_LIBDIR}/${name}
+          INCLUDES DESTINATION ${CMAKE_INSTALL_INCLUDEDIR}/${name})
+  foreach(header IN LISTS ${room}_headers)
+    get_filename_component(folder ${header} DIRECTORY)
+    install(FILES ${BOOK_CLEAN}/${header} DESTINATION ${CMAKE_INSTALL_INCLUDEDIR}/${name}/${folder})
+  endforeach()
+endfunction()
+
+function(install_program program)
+  set(made ${PROJECT_BINARY_DIR}/package)
+  install(TARGETS ${program})
+  configure_file(${here}/member.service.in ${made}/${program}.service @ONLY)
+  install(FILES ${made}/${program}.service DESTINATION lib/systemd/system)
+  if(NOT CMAKE_CROSSCOMPILING)  # the page is what the program says of itself
+    add_custom_command(
+      OUTPUT ${made}/${program}.1
+      COMMAND ${CMAKE_COMMAND} -Dprogram=${program} -Dfile=$<TARGET_FILE:${program}>
+              -Dversion=${BOOK_VERSION} -Dout=${made}/${program}.1 -P ${here}/manual.cmake
+      DEPENDS ${program} ${here}/manual.cmake ${here}/manual.1.in VERBATIM)
+    add_custom_target(${program}_manual ALL DEPENDS ${made}/${program}.1)
+    install(FILES ${made}/${program}.1 DESTINATION ${CMAKE_INSTALL_MANDIR}/man1)
+  endif()
+endfunction()
+
+foreach(room IN LISTS rooms)
+  install_room(${room})
+endforeach()
+foreach(program IN LISTS BOOK_PROGRAMS)
+  if(TARGET ${program})
+    install_program(${program})
+  endif()
+endforeach()
+
+install(EXPORT targets NAMESPACE raft_step_by_step:: DESTINATION ${config})
+set(version ${PROJECT_BINARY_DIR}/package/raft_step_by_step-config-version.cmake)
+write_basic_package_version_file(${version} VERSION ${BOOK_VERSION} COMPATIBILITY SameMajorVersion)
+install(FILES ${here}/raft_step_by_step-config.cmake ${here}/plain_names.cmake ${version}
+        DESTINATION ${config})
+
+install(FILES ${here}/README ${PROJECT_SOURCE_DIR}/LICENSE-TEXT
+        DESTINATION ${CMAKE_INSTALL_DATADIR}/doc/${name})
+install(FILES ${PROJECT_SOURCE_DIR}/LICENSE DESTINATION ${CMAKE_INSTALL_DATADIR}/doc/${name}
+        RENAME copyright)
+# Not below doc/, which containers and small systems leave out.
+install(DIRECTORY ${BOOK_SITE}/ DESTINATION ${CMAKE_INSTALL_DATADIR}/${name}/book OPTIONAL)
+if(NOT EXISTS ${BOOK_SITE}/index.html)
+  message(STATUS "No book to install yet: ./book read --no-serve builds it")
+endif()
+
+set(CPACK_GENERATOR DEB TGZ)
+set(CPACK_VERBATIM_VARIABLES ON)
+set(CPACK_PACKAGE_NAME ${name})
+set(CPACK_PACKAGE_VERSION ${BOOK_VERSION})
+set(CPACK_PACKAGE_FILE_NAME ${name}-${BOOK_VERSION}-${CMAKE_SYSTEM_PROCESSOR})
+set(CPACK_PACKAGE_CONTACT "The authors of Raft, Step by Step")
+set(CPACK_PACKAGE_DESCRIPTION_SUMMARY "etcd's consensus engine, rebuilt and explained in C++")
+set(CPACK_PACKAGE_DESCRIPTION
+    "The book, the libraries that it builds, and three members of clusters:\nraftkv, raftwitness and raftetcd.")
+set(CPACK_STRIP_FILES ON)
+set(CPACK_DEBIAN_FILE_NAME DEB-DEFAULT)
+set(CPACK_DEBIAN_PACKAGE_SECTION database)
+set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS ON)
+set(CPACK_DEBIAN_PACKAGE_SUGGESTS "etcd-client, www-browser")
+include(CPack)

@@ -1,0 +1,49 @@
+# The rooms as libraries, and the programs that are installed: no tests, no warnings, no flags but
+# those that the code needs. Each links only the rooms that it includes.
+#
+# A guest's targets have long names, for its host may have a `server` of its own, and none is built
+# before the host asks for it.
+if(PROJECT_IS_TOP_LEVEL)
+  set(prefix "")
+  set(unasked "")
+  set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR})
+  set(CMAKE_POSITION_INDEPENDENT_CODE ON)  # what is installed may go into a shared library
+  add_compile_options($<$<CXX_COMPILER_ID:GNU,Clang>:-fno-semantic-interposition>)
+  if(NOT CMAKE_BUILD_TYPE)
+    set(CMAKE_BUILD_TYPE Release)
+  endif()
+else()
+  set(prefix raft_step_by_step_)
+  set(unasked EXCLUDE_FROM_ALL)
+  add_compile_options($<$<CXX_COMPILER_ID:GNU,Clang,AppleClang>:-w>)  # the host's may be errors
+endif()
+add_compile_definitions(RAFT_CHECK_INVARIANTS=$<IF:$<CONFIG:Debug>,true,false>)
+add_compile_options($<$<CXX_COMPILER_ID:GNU,Clang,AppleClang>:-fmacro-prefix-map=${BOOK_CLEAN}=code>)
+
+set(every_room "")
+foreach(room IN LISTS rooms)
+  list(TRANSFORM ${room}_sources PREPEND ${BOOK_CLEAN}/ OUTPUT_VARIABLE sources)
+  list(TRANSFORM ${room}_uses PREPEND "${prefix}" OUTPUT_VARIABLE uses)
+  add_library(${prefix}${room} STATIC ${unasked} ${sources})
+  add_library(raft_step_by_step::${room} ALIAS ${prefix}${room})
+  target_compile_features(${prefix}${room} PUBLIC cxx_std_20)
+  target_include_directories(${prefix}${room} SYSTEM PUBLIC $<BUILD_INTERFACE:${BOOK_CLEAN}>)
+  target_link_libraries(${prefix}${room} PUBLIC ${uses} ${${room}_links})
+  if(NOT room IN_LIST pure_rooms)
+    target_link_libraries(${prefix}${room} PUBLIC Threads::Threads)
+  endif()
+  list(PREPEND every_room ${prefix}${room})
+
+  foreach(program IN LISTS BOOK_PROGRAMS)
+    if(${room}/${program}_main.cpp IN_LIST ${room}_mains)
+      add_executable(${prefix}${program} ${unasked} ${BOOK_CLEAN}/${room}/${program}_main.cpp)
+      add_executable(raft_step_by_step::${program} ALIAS ${prefix}${program})
+      target_link_libraries(${prefix}${program} PRIVATE ${every_room})
+    endif()
+  endforeach()
+endforeach()
+
+if(NOT PROJECT_IS_TOP_LEVEL)
+  include(${CMAKE_CURRENT_LIST_DIR}/plain_names.cmake)
+  cmake_language(DEFER DIRECTORY ${CMAKE_SOURCE_DIR} CALL raft_step_by_step_plain_names)
+endif()

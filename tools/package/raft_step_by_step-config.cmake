@@ -1,0 +1,15 @@
+# What find_package(raft_step_by_step) reads.
+include(CMakeFindDependencyMacro)
+find_dependency(Threads)
+find_package(OpenSSL QUIET)  # for raft_step_by_step::rafthttp, and what stands on it
+
+include(${CMAKE_CURRENT_LIST_DIR}/targets.cmake)
+include(${CMAKE_CURRENT_LIST_DIR}/plain_names.cmake)
+cmake_language(DEFER CALL raft_step_by_step_plain_names)
+
+foreach(room IN LISTS raft_step_by_step_FIND_COMPONENTS)
+  if(raft_step_by_step_FIND_REQUIRED_${room} AND NOT TARGET raft_step_by_step::${room})
+    set(raft_step_by_step_FOUND FALSE)
+    set(raft_step_by_step_NOT_FOUND_MESSAGE "no room named ${room} is installed")
+  endif()
+endforeach()
