@@ -15,7 +15,10 @@ copyright = "the authors of Raft, Step by Step. Text CC BY 4.0, code Apache-2.0"
 language = "en"
 
 extensions = ["breathe", "sphinx_copybutton", "weave.sphinx_ext"]
-extensions += ["bookext.course" if os.environ.get("BOOK_COURSE") else "bookext.build"]
+if os.environ.get("BOOK_COURSE"):
+    extensions.append("bookext.course")
+else:
+    extensions.append("bookext.edition" if os.environ.get("BOOK_LANGUAGE") else "bookext.build")
 include_patterns = [
     "index.rst",
     "chapters/*.rst",

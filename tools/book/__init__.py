@@ -22,6 +22,7 @@ LAYERS = {
     "project": "trees of students' own, marked by the book's tests and by random faults",
     "work": "the reader's work as one file: to a page and back, or to a teacher",
     "wasm": "the node and a C++ compiler in WebAssembly, for the pages",
+    "translation": "editions in other languages: their catalogues, and what is wrong in them",
     "site": "from the sources to the pages in build/site",
     "serving": "the pages on a local address, reloading when a file is saved",
     "checks": "what `./book test` runs, and how many at once",

@@ -20,11 +20,36 @@ def read(
     port: Optional[int] = typer.Option(
         None, show_default=False, help="of the local address; default: 8000, or the next free one"
     ),
+    language: str = typer.Option(
+        "en", metavar="CODE", help="zh builds the Chinese edition too, at /zh/"
+    ),
 ) -> None:
     """Build the node and the book, serve it with live reload, print the address."""
     from book.serving import reading
+    from book.site import editions
 
+    editions.ask(language)
     reading.read(serve, port)
+
+
+@command()
+def translate(
+    files: Optional[List[Path]] = typer.Argument(
+        None, metavar="[FILE]...", show_default=False, help="catalogues to check; default: all"
+    ),
+    check: bool = typer.Option(False, "--check", help="only check and tidy them; read no page"),
+) -> None:
+    """Bring the catalogues below locale/ up to the English, and check the translations."""
+    from book.setup import install
+    from book.translation import editions, report
+
+    if not check:
+        from book.site import build
+
+        install.ensure("translate")
+        build.update_catalogues()
+    everything = [path for edition in editions.every() for path in edition.catalogues()]
+    raise typer.Exit(report.tell(files or everything, remarks=bool(files)))
 
 
 @command()

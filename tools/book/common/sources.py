@@ -9,7 +9,7 @@ from book.common.paths import ROOT
 from weave.digests import digest_of_files
 from weave.files import GENERATED
 
-SOURCES = ("chapters", "code", "diagrams", "docs", "exercises", "tools")
+SOURCES = ("chapters", "code", "diagrams", "docs", "exercises", "locale", "tools")
 TOP = (
     "conf.py",
     "index.rst",

@@ -188,6 +188,9 @@ NODE = (
 GIT = (
     _need("git", "merges your text and the book's", "no tree goes on", command="git", needed=True),
 )
+GETTEXT = (
+    _need("gettext", "finds the tools' words", "no catalogue", command="xgettext", needed=True),
+)
 NPM = (_need("npm", "fetches the pages' editor and compiler", IN_PAGE, command="npm"),)
 EDITOR = (
     *NPM,
@@ -319,6 +322,7 @@ GROUPS: dict[str, tuple[Need, ...]] = {
     "own": COMPILE + HTTP + STORE + GTEST + NODE + GIT,
     "grade": COMPILE + HTTP + STORE + SYMBOLS + GTEST + NODE + SANDBOX + QUICKER,
     "read": COMPILE + HTTP + STORE + SYMBOLS + PAGES + WASM + NODE + EDITOR,
+    "translate": COMPILE + HTTP + STORE + SYMBOLS + PAGES + NODE + GETTEXT,
     "bench": COMPILE + HTTP + STORE + BENCH + PEER,
     "stages": STAGES + ORACLE + QUICKER,  # whose versions a stage's verdict belongs to
     "test": CHECKED,

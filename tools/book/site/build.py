@@ -21,7 +21,7 @@ from book.cpp import cmake
 from book.cpp.stage_trees import stage_tree
 from book.exercises import page
 from book.scenes import pictures, scenario_files
-from book.site import compressed
+from book.site import compressed, editions
 from book.wasm import broken, bundle, compiler, core
 from weave.digests import digest
 from weave.errors import WeaveError, WeaveErrors
@@ -133,6 +133,7 @@ def build_site(step_kind: type[Step] = Step, first: bool = False) -> None:
         with step_kind("Making the pages' compiler and the parts of exercises") as step:
             step.note = make_compiler(step.at)
     _build_pages(SITE, BUILD / "doctrees", step_kind, fresh=_stamped()[1] != extensions)
+    editions.build_asked(SITE, BUILD / "doctrees", step_kind, fresh=_stamped()[1] != extensions)
     compressed.compress_large_files(SITE)
     remember(everything, extensions)
 
@@ -142,6 +143,12 @@ def build_course(course: Path, chapters: Sequence[str], place: Path) -> None:
     _run_scenes(Step, chapters)
     with tempfile.TemporaryDirectory() as doctrees:
         _build_pages(place.resolve(), Path(doctrees), Step, course=course)
+
+
+def update_catalogues() -> None:
+    """Of every edition, from the English of today."""
+    _run_scenes(Step)
+    editions.update_all()
 
 
 def _run_scenes(step_kind: type[Step], chapters: Sequence[str] = ()) -> None:

@@ -16,11 +16,13 @@ from pygments.token import STANDARD_TYPES
 from weave.cpp.symbols import brief
 from weave.kept import kept
 from weave.pages.excerpts import Excerpt
+from weave.pages.words import N_, _
 from weave.story import ROOT
 from weave.trees.diff import ADDED, ELIDED, KEPT, REMOVED, Row
 from weave.trees.history import History
 
-VIEWS = (("build", "Build"), ("diff", "Diff"), ("before", "Before"), ("after", "After"))
+# Translators: four views of a change of code
+VIEWS = (("build", N_("Build")), ("diff", N_("Diff")), ("before", N_("Before")), ("after", N_("After")))
 NEAR = 3  # context lines that the diff view keeps beside a change
 TAGS = {ADDED: ("ins", "x-add"), REMOVED: ("del", "x-del"), KEPT: ("span", "x-ctx")}
 
@@ -80,9 +82,9 @@ def code(excerpt: Excerpt, history: History) -> str:
 def scope(excerpt: Excerpt) -> str:
     names = brief([name for name in excerpt.scopes if name != "frame"])
     if "frame" in excerpt.scopes:
-        names.insert(0, "the frame")
+        names.insert(0, _("the frame"))
     if len(names) > 3:
-        names = names[:2] + [f"{len(names) - 2} more"]
+        names = names[:2] + [_("{count} more", count=len(names) - 2)]
     return ", ".join(names)
 
 
@@ -107,12 +109,11 @@ def _tabs(ident: str) -> str:
     tabs = "".join(
         f'<button type="button" role="tab" id="{ident}-{view}" data-view="{view}" '
         f'aria-controls="{ident}-code" aria-selected="{"true" if view == "build" else "false"}" '
-        f'tabindex="{0 if view == "build" else -1}">{name}</button>'
+        f'tabindex="{0 if view == "build" else -1}">{_(name)}</button>'
         for view, name in VIEWS
     )
-    return (
-        f'<div class="x-tabs" role="tablist" aria-label="Views of this excerpt" hidden>{tabs}</div>'
-    )
+    label = _("Views of this excerpt")
+    return f'<div class="x-tabs" role="tablist" aria-label="{label}" hidden>{tabs}</div>'
 
 
 def figure(excerpt: Excerpt, history: History, ident: str = "", source: str = "") -> str:
@@ -133,6 +134,7 @@ def figure(excerpt: Excerpt, history: History, ident: str = "", source: str = ""
         f'data-file="{escape(excerpt.file)}">{_caption(excerpt, source, tabs)}{body}</figure>'
     )
     if excerpt.fold is not None:
-        title = escape(excerpt.fold or f"{excerpt.added} lines of {excerpt.file}")
+        lines = _("{count} lines of {file}", count=excerpt.added, file=excerpt.file)
+        title = escape(excerpt.fold or lines)
         html = f'<details class="x-fold"><summary>{title}</summary>{html}</details>'
     return html

@@ -18,7 +18,7 @@ from docutils.parsers.rst import directives
 from sphinx.errors import SphinxError
 
 from weave.errors import WeaveError, WeaveErrors
-from weave.pages import excerpts, render, withheld
+from weave.pages import excerpts, render, withheld, words
 from weave.sphinx_ext import base, folds, page, roles, rules, source
 
 
@@ -40,14 +40,15 @@ class ExcerptDirective(base.WeaveDirective):
     }
 
     def make(self) -> list[nodes.Node]:
+        fold = self.options.get("fold")
         excerpt = excerpts.build(
             base.history(),
             self.name,
             self.arguments[0].replace("\n", " "),
             self.stage,
             without=self.options.get("without", "").replace("\n", " "),
-            fold=self.options.get("fold"),
-            caption=self.options.get("caption", ""),
+            fold=fold and words.text(fold, "title of folded code"),
+            caption=words.text(self.options.get("caption", ""), "caption of code"),
         )
         base.note_files(self.env, excerpt.file)
         excerpt, tasks = withheld.cut(excerpt, base.history(), self.config.weave_withheld)
@@ -89,6 +90,7 @@ def _end(app: Any, exception: Exception | None) -> None:
 def setup(app: Any) -> dict[str, Any]:
     app.add_config_value("weave_root", None, "env")
     app.add_config_value("weave_withheld", [], "env")  # tasks, for students
+    app.add_config_value("weave_source_pages", True, "html")  # or another build writes them
     for verb in excerpts.VERBS:
         app.add_directive(verb, ExcerptDirective)
     page.setup(app)

@@ -13,6 +13,7 @@ from sphinx.util.docutils import SphinxDirective
 from weave.errors import WeaveError
 from weave.pages import coverage, rst
 from weave.pages.withheld import Task
+from weave.sphinx_ext import messages
 from weave.story import STORY, Chapter, Stage
 from weave.trees.history import History
 
@@ -174,9 +175,12 @@ class WeaveDirective(SphinxDirective):
         words = nodes.Text(f"{task.says}: ")
         return nodes.paragraph("", "", *name, words, link, classes=["b-yours"])
 
-    def inline(self, text: str) -> list[nodes.Node]:
-        parsed, messages = self.state.inline_text(text, self.lineno)
-        return [*parsed, *messages]
+    def inline(self, text: str, what: str = "") -> list[nodes.Node]:
+        """An author's line."""
+        return messages.authors(self.state, text, self.lineno, what)
+
+    def own(self, text: str) -> list[nodes.Node]:
+        return messages.own(self.state, text, self.lineno)
 
     def nested(self, parent: nodes.Element) -> nodes.Element:
         self.state.nested_parse(self.content, self.content_offset, parent)

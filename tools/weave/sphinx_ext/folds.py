@@ -8,13 +8,14 @@ from typing import Any
 
 from docutils import nodes
 
+from weave.pages.words import _
 from weave.sphinx_ext import base
 
 FEW = 3  # so many in a row are gathered
 FOLD = '<details class="x-fold">'
 
 
-def gather(_: Any, doctree: nodes.document) -> None:
+def gather(app: Any, doctree: nodes.document) -> None:
     """Puts each row of folded excerpts into one fold."""
     for section in list(doctree.findall(nodes.section)):
         row: list[nodes.Node] = []
@@ -29,7 +30,8 @@ def gather(_: Any, doctree: nodes.document) -> None:
 
 def _wrap(section: nodes.section, row: list[nodes.Node]) -> None:
     first = section.index(row[0])
-    title = f"<summary>Everything else of this step, in {len(row)} pieces</summary>"
+    rest = _("Everything else of this step, in {count} pieces", count=len(row))
+    title = f"<summary>{rest}</summary>"
     begin = base.raw(f'<details class="x-fold x-rest">{title}<div class="folded">')
     section[first : first + len(row)] = [begin, *row, base.raw("</div></details>")]
 

@@ -15,12 +15,15 @@ from weave.errors import WeaveError, did_you_mean
 from weave.lint.rooms import ROOMS
 from weave.pages import breaks, withheld
 from weave.pages.render import highlighted
+from weave.pages.words import N_, _
 from weave.sphinx_ext import base
 from weave.sphinx_ext.source import SHOWN
 from weave.story import PROOFS, Stage
 from weave.trees.diff import ADDED, REMOVED
 
 ENDING = re.compile(r"(_test)?\.[ch]pp$")
+# Translators: what a chapter does to a file
+IS_BORN, CHANGES, RETIRES = N_("is born"), N_("changes"), N_("retires")
 AT_A_GLANCE = 12  # so many rows of the map stand open
 
 
@@ -54,15 +57,15 @@ class ChapterDirective(base.WeaveDirective):
         )
         if self.options.get("promise"):
             opening += nodes.paragraph(
-                "", "", *self.inline(self.options["promise"]), classes=["chapter-promise"]
+                "", "", *self.inline(self.options["promise"], "promise"), classes=["chapter-promise"]
             )
         opening += base.raw(self._strip(stages))
         if self.options.get("needs"):
             needs = nodes.paragraph(
                 "",
                 "",
-                nodes.strong("", "Before this: "),
-                *self.inline(self.options["needs"]),
+                nodes.strong("", _("Before this: ")),
+                *self.inline(self.options["needs"], "what the chapter needs"),
                 classes=["chapter-needs"],
             )
             opening += needs
@@ -71,26 +74,27 @@ class ChapterDirective(base.WeaveDirective):
     def _strip(self, stages: list[Stage]) -> str:
         history = base.history()
         facts: list[tuple[str, str]] = []
-        for name, unit in (("read", "to read"), ("build", "to build")):
+        for name, unit in (("read", _("To read")), ("build", _("To build"))):
             if name in self.options:
-                facts.append((unit.capitalize(), f"{self.options[name]} min"))
+                facts.append((unit, _("{count} min", count=self.options[name])))
         if stages:
             last, before = stages[-1], history.previous(stages[0])
             facts.append(
                 (
-                    "Stages" if len(stages) > 1 else "Stage",
+                    _("Stages") if len(stages) > 1 else _("Stage"),
                     ", ".join(f"<code>{s.name}</code>" for s in stages),
                 )
             )
             tests, known = history.tests(last), {t.name for t in history.tests(before)}
             new = sum(t.name not in known for t in tests)
-            facts.append(("Built and tested", f"{_tests(len(tests))}, {new} of them new"))
+            tested = _("{tests}, {new} of them new", tests=_tests(len(tests)), new=new)
+            facts.append((_("Built and tested"), tested))
             added, removed = _change(stages)
-            facts.append(("Code", f"+{added} −{removed} lines"))
+            facts.append((_("Code"), _("+{added} −{removed} lines", added=added, removed=removed)))
             self._note(stages)
             uri = self.source_uri(last)
             if uri:
-                facts.append(("Source", f'<a href="{escape(uri)}">browse or download</a>'))
+                facts.append((_("Source"), f'<a href="{escape(uri)}">{_("browse or download")}</a>'))
         inner = "".join(f"<div><dt>{name}</dt> <dd>{value}</dd></div>" for name, value in facts)
         return f'<dl class="b-strip chapter-strip">{inner}</dl>'
 
@@ -104,7 +108,7 @@ class ChapterDirective(base.WeaveDirective):
 
 
 def _tests(count: int) -> str:
-    return f"{count} test" if count == 1 else f"{count} tests"
+    return _("1 test") if count == 1 else _("{count} tests", count=count)
 
 
 def _change(stages: list[Stage]) -> tuple[int, int]:
@@ -130,8 +134,8 @@ class MapDirective(base.WeaveDirective):
         touched = [
             (s, f) for s in stages for f in history.changed_files(s) if f.startswith("code/")
         ]
-        base.note_files(self.env, *{file for _, file in touched})
-        lit = {file.split("/")[1] for _, file in touched}
+        base.note_files(self.env, *{file for _stage, file in touched})
+        lit = {file.split("/")[1] for _stage, file in touched}
         here = {
             file.split("/")[1]
             for file in history.story.files_alive(stages[-1])
@@ -146,9 +150,9 @@ class MapDirective(base.WeaveDirective):
         rooms = base.raw(
             f'<ol class="b-rooms" aria-label="Rooms of code/, lowest first">{items}</ol>'
         )
-        head = ["File", "What happens", "Symbols", "Lines"]
+        head = [_("File"), _("What happens"), _("Symbols"), _("Lines")]
         if len(stages) > 1:
-            head.insert(1, "Stage")
+            head.insert(1, _("Stage"))
         together: dict[tuple[Stage, str], list[str]] = {}
         for stage, file in touched:
             together.setdefault((stage, ENDING.sub("", file)), []).append(file)
@@ -161,7 +165,8 @@ class MapDirective(base.WeaveDirective):
         table = base.table(head, rows, "b-map")
         if len(rows) <= AT_A_GLANCE:
             return [rooms, table]
-        title = f"<summary>The {len(rows)} files that this chapter touches</summary>"
+        touches = _("The {count} files that this chapter touches", count=len(rows))
+        title = f"<summary>{touches}</summary>"
         begin = base.raw(f'<details class="x-fold x-rest">{title}<div class="folded">')
         return [rooms, begin, table, base.raw("</div></details>")]
 
@@ -179,7 +184,7 @@ class MapDirective(base.WeaveDirective):
         added = sum(row.kind == ADDED for row in rows)
         cells: list[list[nodes.Node]] = [
             base.joined(names, " "),
-            [nodes.Text(what.pop() if len(what) == 1 else "changes")],
+            [nodes.Text(_(what.pop() if len(what) == 1 else CHANGES))],
             base.joined(self._names(stage, files)),
             [nodes.Text(f"+{added}\u00a0−{len(rows) - added}")],
         ]
@@ -191,11 +196,11 @@ class MapDirective(base.WeaveDirective):
         history = base.history()
         before = history.alive(history.previous(stage), file)
         after = history.alive(stage, file)
-        return "changes" if before and after else "retires" if before else "is born"
+        return CHANGES if before and after else RETIRES if before else IS_BORN
 
     def _file(self, stage: Stage, file: str, text: str) -> nodes.Node:
         """Its name, or the end of it, as a link to its text."""
-        at = base.history().previous(stage) if self._fate(stage, file) == "retires" else stage
+        at = base.history().previous(stage) if self._fate(stage, file) == RETIRES else stage
         uri = self.source_uri(at, file) if at and file.endswith(SHOWN) else ""
         name = nodes.literal("", text)
         return nodes.reference("", "", name, refuri=uri, internal=True) if uri else name
@@ -203,7 +208,7 @@ class MapDirective(base.WeaveDirective):
     def _names(self, stage: Stage, files: list[str]) -> list[nodes.Node]:
         symbols: list[str] = []
         for file in files:
-            if file.endswith(PROOFS) or self._fate(stage, file) == "retires":
+            if file.endswith(PROOFS) or self._fate(stage, file) == RETIRES:
                 continue
             for symbol in touched_symbols(stage, file):
                 if not any(f"{symbol.qualified}::".startswith(f"{each}::") for each in symbols):
@@ -280,7 +285,7 @@ class ProofsDirective(base.WeaveDirective):
                 )
             link = nodes.reference("", name, refid=name.lower().replace("_", "-"), internal=True)
             rows.append([[link], base.joined(links)])
-        return [base.table(["Invariant", "Tests that prove it"], rows, "b-proofs")]
+        return [base.table([_("Invariant"), _("Tests that prove it")], rows, "b-proofs")]
 
 
 class RunDirective(base.WeaveDirective):
@@ -336,7 +341,7 @@ class BreakItDirective(base.WeaveDirective):
         box = nodes.container(classes=["b-break"])
         box += base.raw(self._figure(found))
         box += nodes.paragraph(
-            "", "", nodes.Text("The test that dies: "), code, classes=["b-where"]
+            "", "", nodes.Text(_("The test that dies: ")), code, classes=["b-where"]
         )
         return [self.nested(box)]
 
@@ -355,11 +360,12 @@ class BreakItDirective(base.WeaveDirective):
         taken = self.env.temp_data.setdefault("weave_breaks", [])
         taken.append(found.file)
         ident = f"x-break-{len(taken)}"
+        on_purpose, label = _("broken on purpose"), _("{file}, broken", file=file)
         return (
             f'<figure class="excerpt x-broken" id="{ident}" data-view="build"><figcaption>'
-            f'<span class="x-where"><span class="x-file">{file}</span> · broken on purpose'
+            f'<span class="x-where"><span class="x-file">{file}</span> · {on_purpose}'
             '</span></figcaption><section class="x-code highlight"><pre tabindex="0" '
-            f'role="group" aria-label="{file}, broken"><code>{gone}{come}</code></pre>'
+            f'role="group" aria-label="{label}"><code>{gone}{come}</code></pre>'
             "</section></figure>"
         )
 

@@ -10,7 +10,8 @@ from sphinx import addnodes
 from sphinx.util.docutils import SphinxRole
 
 from weave.errors import WeaveError
-from weave.pages import rst
+from weave.pages import rst, words
+from weave.pages.words import _
 from weave.sphinx_ext import base
 from weave.story import STORY
 
@@ -74,8 +75,11 @@ class ChapterRole(WeaveRole):
 
     def make(self) -> nodes.Node:
         story = base.history().story
-        text = story.reference(self.name, self.text).replace(" ", "\N{NO-BREAK SPACE}")
+        text = story.reference(self.name, self.text)
         chapter = story.any_chapter(self.text)
+        if words.translating() and self.name == "chapter":
+            text = _("chapter {number}", number=chapter.number)
+        text = text.replace(" ", "\N{NO-BREAK SPACE}")
         page = chapter.page.removesuffix(".rst")
         inner = nodes.inline("", text, classes=["chapter-ref"])
         base.note_files(self.env, STORY)

@@ -9,17 +9,18 @@ from docutils import nodes
 from weave.errors import WeaveError
 from weave.pages import rules
 from weave.pages.rules import Rule
+from weave.pages.words import N_, _
 from weave.sphinx_ext import base
 from weave.story import Stage
 
 WHO = {
-    "later": "of a later term",
-    "over": "of a term that is over",
-    "everybody": "any node",
-    "follower": "follower",
-    "precandidate": "pre-candidate",
-    "candidate": "candidate",
-    "leader": "leader",
+    "later": N_("of a later term"),
+    "over": N_("of a term that is over"),
+    "everybody": N_("any node"),
+    "follower": N_("follower"),
+    "precandidate": N_("pre-candidate"),
+    "candidate": N_("candidate"),
+    "leader": N_("leader"),
 }
 
 
@@ -31,16 +32,17 @@ class RulesDirective(base.WeaveDirective):
 
     def make(self) -> list[nodes.Node]:
         base.note_files(self.env, rules.WORDS, *self._files())
+        head = [_("Message"), _("What the node does")]
         if self.arguments:
             found = rules.rules(base.history(), self.arguments[0])
             rows = [[self._name(rule), self._words(rule, True)] for rule in found]
-            return [base.table(["Message", "What the node does"], rows, "b-rules")]
+            return [base.table(head, rows, "b-rules")]
         found = rules.new_rules(base.history(), self.stages)
         if not found:
             raise WeaveError("", None, "this chapter adds no rule", "take the directive out")
-        rows = [[self._name(rule, WHO[rule.part]), self._words(rule, False)] for rule in found]
-        rest = nodes.paragraph("", "", *self.inline("All of them: :doc:`/docs/reference/rules`."))
-        return [base.table(["Message", "What the node does"], rows, "b-rules"), rest]
+        rows = [[self._name(rule, _(WHO[rule.part])), self._words(rule, False)] for rule in found]
+        rest = nodes.paragraph("", "", *self.own(_("All of them: :doc:`/docs/reference/rules`.")))
+        return [base.table(head, rows, "b-rules"), rest]
 
     def _files(self) -> list[str]:
         """The page is read again when a dispatch changes."""
@@ -50,7 +52,7 @@ class RulesDirective(base.WeaveDirective):
     def _name(self, rule: Rule, who: str = "") -> list[nodes.Node]:
         """The messages, to whom the rule applies, and the function that follows it."""
         names = [nodes.literal("", message) for message in rule.messages if message != rules.OTHERS]
-        out = base.joined([*names] or [nodes.Text("all others")])
+        out = base.joined([*names] or [nodes.Text(_("all others"))])
         if who:
             out.append(nodes.inline("", who, classes=["b-rule-who"]))
         if rule.does:
@@ -64,13 +66,13 @@ class RulesDirective(base.WeaveDirective):
         out: list[nodes.Node] = []
         for stage, text in rule.said:
             out += [nodes.Text(" ")] if out else []
-            out += self.inline(text)
+            out += self.inline(text, "what a node does with a message")
             if since:
                 out += self._chapter(stage)
         return out
 
     def _chapter(self, stage: Stage) -> list[nodes.Node]:
-        return [nodes.Text(" "), *self.inline(f":chapter-number:`{stage.chapter}`")]
+        return [nodes.Text(" "), *self.own(f":chapter-number:`{stage.chapter}`")]
 
 
 def setup(app: Any) -> None:

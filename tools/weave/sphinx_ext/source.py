@@ -70,9 +70,13 @@ def _entry(file: str, since: Stage, stage: Stage, uri: str) -> str:
     return f'<li><a href="{escape(uri)}"><code>{escape(file)}</code></a>{by}</li>'
 
 
+def _wanted(app: Any) -> bool:
+    """Not where answers are withheld: the source has them."""
+    return app.config.weave_source_pages and not app.config.weave_withheld
+
+
 def pages(app: Any) -> Iterator[tuple[str, dict[str, Any], str]]:
-    """None where answers are withheld: the source has them."""
-    for stage in () if app.config.weave_withheld else base.history().story.stages:
+    for stage in base.history().story.stages if _wanted(app) else ():
         if base.history().story.files_alive(stage):
             name = f"source/{stage.name}"
             uri = partial(base.stage_uri, app.builder, name, stage)
@@ -116,7 +120,7 @@ def _packed(stage: Stage, files: list[tuple[str, str]]) -> bytes:
 
 def write_archives(app: Any, exception: Exception | None) -> None:
     is_html = getattr(app.builder, "format", "") == "html"
-    if exception is not None or not is_html or app.config.weave_withheld:
+    if exception is not None or not is_html or not _wanted(app):
         return
     out = Path(app.outdir) / "_static" / "stages"
     out.mkdir(parents=True, exist_ok=True)

@@ -10,7 +10,8 @@ from docutils.parsers.rst import directives
 from sphinx.util.docutils import SphinxDirective
 
 from bookext import before, dot, pictures, play, slides
-from bookext.nodes import make, raw, words
+from bookext.nodes import make, own, raw, summary, words
+from weave.pages.words import _, text
 
 
 class Boxed(SphinxDirective):
@@ -21,8 +22,9 @@ class Boxed(SphinxDirective):
     final_argument_whitespace = True
 
     def title(self, default=""):
-        text = self.arguments[0] if self.arguments else default
-        return words(self.state, text, self.lineno)
+        if not self.arguments:
+            return own(self.state, default, self.lineno)
+        return words(self.state, self.arguments[0], self.lineno, f"title of the {self.name}")
 
     def body(self):
         holder = nodes.Element()
@@ -64,7 +66,7 @@ class ForTeachers(Boxed):
         return [
             make(
                 "details",
-                make("summary", *words(self.state, "For teachers", self.lineno)),
+                make("summary", *own(self.state, _("For teachers"), self.lineno)),
                 make("div", *self.body(), class_="folded"),
                 *slides.link(self.env),
                 class_="for-teachers",
@@ -77,7 +79,7 @@ class Aside(Boxed):
 
     def run(self):
         ident = self.serial("aside")
-        title = self.title("Aside")
+        title = self.title(_("Aside"))
         box = raw(f'<input type="checkbox" class="aside-box" id="{ident}">')
         heading = make("p", *[child.deepcopy() for child in title], class_="aside-title")
         return [
@@ -87,7 +89,7 @@ class Aside(Boxed):
                 make("label", *title, for_=ident),
                 make("div", heading, *self.body(), class_="aside-body"),
                 class_="margin",
-                aria_label=self.arguments[0] if self.arguments else "Aside",
+                aria_label=text(self.arguments[0], "") if self.arguments else _("Aside"),
             )
         ]
 
@@ -99,10 +101,10 @@ class Card(Boxed):
         return [
             make(
                 "section",
-                make("p", *words(self.state, "On one card", self.lineno), class_="card-title"),
+                make("p", *own(self.state, _("On one card"), self.lineno), class_="card-title"),
                 *self.body(),
                 class_="card",
-                aria_label="Summary card",
+                aria_label=_("Summary card"),
             )
         ]
 
@@ -138,6 +140,7 @@ class Scene(Boxed):
             raise self.error(str(error)) from None
         ident = self.serial(f"scene-{name}")
         live = "live" in self.options
+        self.options["alt"] = text(self.options["alt"], f"scene {name}, for those who can't see it")
         figure = make(
             "figure",
             class_="scene" + (" live" if live else ""),
@@ -146,29 +149,19 @@ class Scene(Boxed):
         )
         figure["scene"], figure["alt"] = name, self.options["alt"]  # for the slides
         if "question" in self.options:
-            lead = make("span", nodes.Text("Before you look. "), class_="lead")
+            lead = make("span", nodes.Text(_("Before you look. ")), class_="lead")
             figure += make(
                 "p",
                 lead,
-                *words(self.state, self.options["question"], self.lineno),
+                *words(self.state, self.options["question"], self.lineno, f"scene {name}: question"),
                 class_="scene-question",
             )
         figure += raw(self.live(scene, ident) if live else self.played(scene, ident))
-        caption = words(self.state, self.options.get("caption", scene.title + "."), self.lineno)
-        figure += make(
-            "figcaption",
-            make("span", *caption, class_="scene-title"),
-            raw(' <span class="from-run">Drawn from a run of the code.</span>'),
-            make(
-                "span",
-                nodes.Text(" "),
-                *words(self.state, ":ref:`How to read the pictures <pictures>`", self.lineno),
-            ),
-        )
+        figure += self.caption(scene)
         if self.content:
             figure += make(
                 "details",
-                raw("<summary>The answer</summary>"),
+                summary(_("The answer")),
                 make("div", *self.body(), class_="folded"),
                 class_="answer",
             )
@@ -176,10 +169,24 @@ class Scene(Boxed):
             f'<li value="{event["seq"]}">{escape(event["words"])}</li>' for event in scene.sentences
         )
         figure += raw(
-            '<details class="transcript"><summary>The same run as text</summary>'
+            f'<details class="transcript"><summary>{_("The same run as text")}</summary>'
             f"<ol>{steps}</ol></details>"
         )
         return [figure]
+
+    def caption(self, scene):
+        if "caption" in self.options:
+            title = words(self.state, self.options["caption"], self.lineno, "caption of a scene")
+        else:
+            # Translators: the title of a scene, as a sentence
+            title = own(self.state, _("{title}.", title=scene.title), self.lineno)
+        legend = own(self.state, _(":ref:`How to read the pictures <pictures>`"), self.lineno)
+        return make(
+            "figcaption",
+            make("span", *title, class_="scene-title"),
+            raw(f' <span class="from-run">{_("Drawn from a run of the code.")}</span>'),
+            make("span", nodes.Text(" "), *legend),
+        )
 
     def played(self, scene, ident):
         """The picture as it stands, and what the player needs to know."""
@@ -202,8 +209,9 @@ class Scene(Boxed):
         narrow, style = scene.small(ident, self.options["alt"])
         pause = (
             f'<input type="checkbox" class="pause-box" id="{ident}-pause" '
-            f'aria-label="Pause the picture"><label class="pause" for="{ident}-pause">'
-            '<span class="when-moving">Pause</span><span class="when-still">Play</span></label>'
+            f'aria-label="{_("Pause the picture")}"><label class="pause" for="{ident}-pause">'
+            f'<span class="when-moving">{_("Pause")}</span>'
+            f'<span class="when-still">{_("Play")}</span></label>'
         )
         return f'<style>{style}</style>{pause}<div class="scene-view">{narrow}</div>'
 
@@ -223,7 +231,8 @@ class Picture(Boxed):
         path = Path(self.env.srcdir) / "diagrams" / f"{name}.dot"
         self.env.note_dependency(str(path))
         try:
-            svg = dot.svg(path, self.options["alt"], self.serial(f"picture-{name}"))
+            alt = text(self.options["alt"], f"picture {name}, for those who can't see it")
+            svg = dot.svg(path, alt, self.serial(f"picture-{name}"))
         except dot.DotError as error:
             raise self.error(str(error)) from None
         caption = make("figcaption", *self.body()) if self.content else None
@@ -232,7 +241,7 @@ class Picture(Boxed):
                 "figure",
                 raw(
                     '<div class="picture-view" tabindex="0" role="group" '
-                    f'aria-label="Picture">{svg}</div>'
+                    f'aria-label="{_("Picture")}">{svg}</div>'
                 ),
                 *([caption] if caption else []),
                 class_="picture",

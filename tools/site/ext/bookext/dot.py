@@ -8,6 +8,8 @@ import re
 import subprocess
 from html import escape
 
+from weave.pages import words
+
 LOOK = [
     "-Gbgcolor=transparent",
     "-Gfontname=Source Sans 3",
@@ -28,7 +30,7 @@ LOOK = [
     "-Gnodesep=0.35",
 ]
 
-
+LABEL = re.compile(r'(?<=label=")((?:[^"\\]|\\.)*)')
 PHONE = 360  # what fits on a narrow screen without shrinking
 
 
@@ -45,7 +47,7 @@ def svg(path, alt, ident):
             f"{path.name}: there is no such file in {path.parent.name}/ — "
             "write it, or mend the name"
         )
-    source = path.read_text(encoding="utf-8")
+    source = LABEL.sub(lambda found: _label(found[1], path.stem), path.read_text(encoding="utf-8"))
     wide = restyle(_draw(source, path.name), alt, ident)
     if width(wide) <= PHONE:
         return wide
@@ -54,6 +56,11 @@ def svg(path, alt, ident):
     return wide.replace('class="dot"', 'class="dot dot-wide"', 1) + narrow.replace(
         'class="dot"', 'class="dot dot-narrow"', 1
     )
+
+
+def _label(english, name):
+    said = words.text(english, f"in the picture {name}; \\n breaks a line")
+    return re.sub(r'(?<!\\)"', r'\\"', said)
 
 
 def width(picture):

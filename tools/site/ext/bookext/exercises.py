@@ -13,20 +13,26 @@ from sphinx.util.docutils import SphinxDirective
 
 from book.common.refusal import Refusal
 from book.exercises import earlier, model
+from book.translation.catalogues import has_words
 from bookext import practice
-from bookext.nodes import make, raw, words
+from bookext.nodes import make, own, raw, summary
 from weave import story
 from weave.errors import WeaveError
+from weave.pages import words
+from weave.pages.words import N_, _
 from weave.trees import emit, symbol_index
 
 KINDS = {
-    "fill": "Fill: write the body that is missing from the real node.",
-    "predict": "Predict: say what the program will print before you run it.",
-    "compose": "Compose: write the situation that leads to a named outcome.",
-    "hunt": "Hunt: one bug is planted. Find it, mend it, name what it breaks.",
-    "kill": "Kill: write a test that passes on the right node and fails on every wrong one.",
+    "fill": (N_("Fill"), N_("Fill: write the body that is missing from the real node.")),
+    "predict": (N_("Predict"), N_("Predict: say what the program will print before you run it.")),
+    "compose": (N_("Compose"), N_("Compose: write the situation that leads to a named outcome.")),
+    "hunt": (N_("Hunt"), N_("Hunt: one bug is planted. Find it, mend it, name what it breaks.")),
+    "kill": (
+        N_("Kill"),
+        N_("Kill: write a test that passes on the right node and fails on every wrong one."),
+    ),
 }
-HINTS = ("First hint: a nudge", "Second hint: where to look", "Third hint: almost there")
+HINTS = (N_("First hint: a nudge"), N_("Second hint: where to look"), N_("Third hint: almost there"))
 
 
 def former(name):
@@ -38,11 +44,14 @@ def former(name):
     ]
 
 
-def plain(text):
+def plain(text, what):
     """A hint: it is also printed in a terminal, so only its `code` is marked up."""
     paragraphs = []
     for block in re.split(r"\n\s*\n", text.strip()):
-        pieces = re.split(r"``?([^`]+)``?", " ".join(block.split()))
+        english = " ".join(block.split())
+        said = words.text(english, what)
+        behind = words.translating() and said == english and has_words(english)
+        pieces = re.split(r"``?([^`]+)``?", said)
         paragraphs.append(
             make(
                 "p",
@@ -51,6 +60,8 @@ def plain(text):
                     for i, piece in enumerate(pieces)
                     if piece
                 ],
+                class_="untranslated" if behind else None,
+                lang="en" if behind else None,
             )
         )
     return make("div", *paragraphs, class_="folded")
@@ -79,31 +90,34 @@ class Exercises(SphinxDirective):
         folder, stars, kind = exercise.path, exercise.stars, exercise.kind
         for file in folder.iterdir():
             self.env.note_dependency(str(file))
+        name, meaning = map(_, KINDS[kind])
+        rated = _("{count} of 5 stars", count=stars)
+        minutes = _("{count} minutes", count=exercise.minutes)
         meta = [
-            raw(f'<span class="kind k-{kind}" title="{KINDS[kind]}">{kind.capitalize()}</span>'),
+            raw(f'<span class="kind k-{kind}" title="{meaning}">{name}</span>'),
             raw(
-                f'<span class="stars" role="img" aria-label="{stars} of 5 stars">'
+                f'<span class="stars" role="img" aria-label="{rated}">'
                 f"{'★' * stars}{'☆' * (5 - stars)}</span>"
             ),
-            raw(f'<span class="minutes">{exercise.minutes} minutes</span>'),
-            raw(f'<span class="at-stage">stage {exercise.stage}</span>'),
+            raw(f'<span class="minutes">{minutes}</span>'),
+            raw(f'<span class="at-stage">{_("stage {name}", name=exercise.stage)}</span>'),
         ]
         if exercise.invariant and kind != "hunt":  # a hunter is to find out
             meta.append(
-                make("span", *words(self.state, f":inv:`{exercise.invariant}`", self.lineno))
+                make("span", *own(self.state, f":inv:`{exercise.invariant}`", self.lineno))
             )
         commands = self.commands(exercise)
         block = nodes.literal_block(commands, commands, language="console")
         hints = [
             make(
                 "details",
-                make("summary", nodes.Text(title)),
-                plain(text),
+                make("summary", nodes.Text(_(title))),
+                plain(text, f"exercise {folder.name}: hint"),
                 class_="hint",
             )
             for title, text in zip(HINTS, self.hints(exercise))
         ]
-        title = make("h3", nodes.Text(exercise.title))
+        title = make("h3", nodes.Text(words.text(exercise.title, f"exercise {folder.name}: title")))
         return make(
             "article",
             *former(exercise.id),
@@ -145,11 +159,11 @@ class Exercises(SphinxDirective):
             parts = getattr(self, "_" + exercise.kind)(exercise)
         except WeaveError as error:
             raise self.error(str(error)) from None
-        last = f"``./book solution {exercise.id}`` puts it into your folder."
+        last = _("``./book solution {id}`` puts it into your folder.", id=exercise.id)
         return [
             make(
                 "details",
-                raw("<summary>Solution</summary>"),
+                summary(_("Solution")),
                 make("div", *parts, self.say(last), class_="folded"),
                 class_="solution",
             )
@@ -173,7 +187,7 @@ class Exercises(SphinxDirective):
         return nodes.literal_block(text, text, language=language)
 
     def say(self, text):
-        return make("p", *words(self.state, text, self.lineno))
+        return make("p", *own(self.state, text, self.lineno))
 
     def _fill(self, exercise):
         told = story.load(self.env.srcdir)
@@ -185,7 +199,7 @@ class Exercises(SphinxDirective):
                 symbol.first_line - 1 : symbol.last_line
             ]
             shown += [
-                self.say(f"``{symbol.file}``, :sym:`{hole.symbol}`:"),
+                self.say(_("``{file}``, :sym:`{name}`:", file=symbol.file, name=hole.symbol)),
                 self.code("\n".join(lines)),
             ]
         return shown
@@ -195,14 +209,15 @@ class Exercises(SphinxDirective):
         for bug in exercise.bugs:
             if planted := bug.replace.strip("\n"):
                 shown += [
-                    self.say(f"The planted lines stand in ``{bug.file}``:"),
+                    self.say(_("The planted lines stand in ``{file}``:", file=bug.file)),
                     self.code(planted),
-                    self.say("The right ones are:"),
+                    self.say(_("The right ones are:")),
                 ]
             else:
-                shown.append(self.say(f"What is missing in ``{bug.file}`` is:"))
+                shown.append(self.say(_("What is missing in ``{file}`` is:", file=bug.file)))
             shown.append(self.code(bug.find.strip("\n")))
-        return [*shown, self.say(f"The broken invariant is :inv:`{exercise.invariant}`.")]
+        broken = _("The broken invariant is :inv:`{name}`.", name=exercise.invariant)
+        return [*shown, self.say(broken)]
 
     def _kill(self, exercise):
         return [self.code(exercise.written_test("solution.cpp").strip("\n"))]
@@ -216,7 +231,7 @@ class Exercises(SphinxDirective):
                 return [self.file(exercise, name, "text")]
         return [
             self.say(
-                "The solution is what the program prints; ``./book solution`` runs it for you."
+                _("The solution is what the program prints; ``./book solution`` runs it for you.")
             )
         ]
 

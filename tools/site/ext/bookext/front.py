@@ -18,11 +18,17 @@ from sphinx.util.docutils import SphinxDirective
 
 from bookext import play
 from bookext.directives import Boxed
-from bookext.nodes import make, raw, words
+from bookext.nodes import make, own, raw, summary, words
+from weave.pages.words import N_, _, text
 from weave.story import STORY, load
 
 FOLDER = "front"  # below the player's scripts
 ROMAN = ("", "I", "II", "III", "IV", "V", "VI", "VII", "VIII", "IX", "X")
+PARTS = (N_("Part I"), N_("Part II"), N_("Part III"), N_("Part IV"), N_("Part V"), N_("Part VI"))
+
+
+def part_number(number):
+    return _(PARTS[number - 1]) if number <= len(PARTS) else f"Part {ROMAN[number]}"
 
 
 class FloorPlan(SphinxDirective):
@@ -35,23 +41,24 @@ class FloorPlan(SphinxDirective):
 
     def room(self, story, part):
         chapters = [chapter for chapter in story.chapters if chapter.part == part.number]
-        number = make("span", nodes.Text(f"Part {ROMAN[part.number]}"), class_="part-number")
-        head = make("h3", number, nodes.Text(part.title))
+        number = make("span", nodes.Text(part_number(part.number)), class_="part-number")
+        head = make("h3", number, nodes.Text(text(part.title, "title of a part")))
         here = bool(chapters)
         rows = [self.chapter(chapter) for chapter in chapters]
         if not here:
             rows = [
-                make("li", nodes.Text(chapter.title))
+                make("li", nodes.Text(text(chapter.title, "a chapter to come")))
                 for chapter in story.coming
                 if chapter.part == part.number
             ]
-        status = raw(f'<p class="part-status">{"Here" if here else "Still to be written"}</p>')
-        body = [head, status, make("p", nodes.Text(part.promise), class_="part-promise")]
+        status = raw(f'<p class="part-status">{_("Here") if here else _("Still to be written")}</p>')
+        promise = nodes.Text(text(part.promise, "what a part is about"))
+        body = [head, status, make("p", promise, class_="part-promise")]
         if here:
             body.append(make("ol", *rows, class_="part-chapters", start=str(chapters[0].number)))
         elif rows:
             listing = make("ul", *rows, class_="part-chapters")
-            body.append(make("details", raw("<summary>What it will cover</summary>"), listing))
+            body.append(make("details", summary(_("What it will cover")), listing))
         return make(
             "section",
             *body,
@@ -62,11 +69,8 @@ class FloorPlan(SphinxDirective):
         docname = f"chapters/{chapter.slug}"
         if docname not in self.env.found_docs:
             return make("li", nodes.Text(chapter.title))
-        return make(
-            "li",
-            *words(self.state, f":doc:`{chapter.title} </{docname}>`", self.lineno),
-            value=str(chapter.number),
-        )
+        link = own(self.state, f":doc:`/{docname}`", self.lineno)
+        return make("li", *link, value=str(chapter.number))
 
 
 class StoryTree(SphinxDirective):
@@ -112,7 +116,7 @@ class FrontStage(SphinxDirective):
         return [raw(f"<front-stage>{drawn.stdout}</front-stage>")]
 
     def picture(self) -> list[nodes.Node]:
-        alt = "Two threads meet on a channel: one sends, one receives, neither goes on alone."
+        alt = _("Two threads meet on a channel: one sends, one receives, neither goes on alone.")
         holder = nodes.Element()
         lines = [".. scene:: rendezvous", "   :live:", f"   :alt: {alt}"]
         self.state.nested_parse(StringList(lines, source="front page"), 0, holder)

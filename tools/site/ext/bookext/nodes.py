@@ -6,6 +6,8 @@ from html import escape
 
 from docutils import nodes
 
+from weave.sphinx_ext import messages
+
 
 class element(nodes.General, nodes.TextElement):
     """An HTML element around ordinary content: element("", "", tag="details", attrs={"class":
@@ -44,10 +46,19 @@ def raw(html):
     return nodes.raw("", html, format="html")
 
 
-def words(state, text, lineno):
-    """A line of inline markup as a paragraph's children."""
-    parsed, messages = state.inline_text(text, lineno)
-    return [*parsed, *messages]
+def words(state, text, lineno, what=""):
+    """An author's line of inline markup as a paragraph's children; `what` tells its translator where
+    it stands."""
+    return messages.authors(state, text, lineno, what)
+
+
+def own(state, text, lineno):
+    """The same of a line that has no words, or has been through `_`."""
+    return messages.own(state, text, lineno)
+
+
+def summary(text):
+    return raw(f"<summary>{escape(text)}</summary>")
 
 
 def setup(app):

@@ -8,7 +8,7 @@ from pathlib import Path
 from docutils import nodes
 
 from bookext import pictures, roommap
-from bookext.front import ROMAN
+from bookext.front import part_number
 from bookext.nodes import raw
 from weave.digests import digest_of_files
 
@@ -45,7 +45,7 @@ def chapter_opening(app, doctree):
             0,
             raw(
                 f'<p class="chapter-number"><span class="chapter-n">{chapter}</span> '
-                f'<span class="chapter-part">Part {ROMAN[int(part)]}</span></p>'
+                f'<span class="chapter-part">{part_number(int(part))}</span></p>'
             ),
         )
 

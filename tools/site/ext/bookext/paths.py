@@ -5,10 +5,11 @@ stand in the opening of each chapter.
 from docutils import nodes
 from sphinx.util.docutils import SphinxDirective
 
-from bookext.nodes import words
+from bookext.nodes import own, words
 from weave import story
 from weave.errors import WeaveError
 from weave.pages import rst
+from weave.pages.words import _
 from weave.sphinx_ext import base
 
 FIRST = "\n.. scene::"  # behind the opening; what follows it need not be read
@@ -30,16 +31,16 @@ class ReadingPath(SphinxDirective):
         openings = [self.opening(chapter) for chapter in chapters]
         rows = [
             [
-                self.words(f":chapter-number:`{chapter.slug}` :doc:`/chapters/{chapter.slug}`"),
-                [nodes.Text(f"{options['read']}\N{NO-BREAK SPACE}min")],
-                self.words(options["needs"]),
+                self.own(f":chapter-number:`{chapter.slug}` :doc:`/chapters/{chapter.slug}`"),
+                [nodes.Text(_("{count} min", count=options["read"]).replace(" ", "\N{NO-BREAK SPACE}"))],
+                words(self.state, options["needs"], self.lineno, "what a chapter needs"),
             ]
             for chapter, options in zip(chapters, openings)
         ]
-        found = [base.table(["Page", "To read", "What it needs"], rows, "reading-path")]
+        found = [base.table([_("Page"), _("To read"), _("What it needs")], rows, "reading-path")]
         if self.arguments:
             minutes = sum(int(options["read"]) for options in openings)
-            found.append(nodes.paragraph("", f"Together that is {minutes} minutes of reading."))
+            found.append(nodes.paragraph("", _("Together that is {count} minutes of reading.", count=minutes)))
         return found
 
     def opening(self, chapter):
@@ -48,8 +49,8 @@ class ReadingPath(SphinxDirective):
         found = next(d for d in rst.parse(text, chapter.page).directives if d.name == "chapter")
         return {name: " ".join(found.options.get(name, "").split()) for name in ("read", "needs")}
 
-    def words(self, text):
-        return words(self.state, text, self.lineno)
+    def own(self, text):
+        return own(self.state, text, self.lineno)
 
 
 def setup(app):

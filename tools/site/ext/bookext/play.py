@@ -12,17 +12,19 @@ import shutil
 from html import escape
 from pathlib import Path
 
+from weave.pages.words import N_, _
+
 SCRIPTS = ("tools", "site", "play")
 KNOWN = ("drawing", "judge")  # folders of tools/ that the player imports; they go into its own
 OUTWARD = re.compile(rf'"((?:\.\./)*)(?:\.\./){{3}}({"|".join(KNOWN)})/')
 
 # Why there is a recording and no more, and how to run what was recorded.
-THREADS = "A recording of the real program, which runs on threads; a page has none."
-TURNS = "A recording of the real program, until you say which thread goes on."
-PROGRAM = (
+THREADS = N_("A recording of the real program, which runs on threads; a page has none.")
+TURNS = N_("A recording of the real program, until you say which thread goes on.")
+PROGRAM = N_(
     "A recording of a program that calls the real code itself: to be watched, not to be changed."
 )
-NO_MODULE = "A recording: the node was not built for pages here."
+NO_MODULE = N_("A recording: the node was not built for pages here.")
 
 
 def module(srcdir):
@@ -67,7 +69,7 @@ def element(srcdir, name, threads, view, is_open=False, before=""):
     if by_turns(srcdir, name):
         why, turns = TURNS, "turns "
     return (
-        f'<raft-scene name="{name}"{before} {turns}recorded="{escape(why)}" '
+        f'<raft-scene name="{name}"{before} {turns}recorded="{escape(_(why))}" '
         f'command="{escape(command)}">{view}</raft-scene>'
     )
 

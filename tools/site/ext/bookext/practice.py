@@ -15,6 +15,7 @@ from book.exercises import model
 from book.exercises import page as in_page
 from bookext import play
 from bookext.nodes import raw
+from weave.pages import words
 
 FOLDER = "exercises"
 BUNDLED, ZIP = "editor.js", "zip.js"  # of exercises/: only their bundles go with the pages
@@ -34,12 +35,23 @@ def compiles(srcdir):
 
 def editor(srcdir, exercise):
     """The place of an exercise's editor, or why there is none: a list of one node, or of none."""
+    said = told(exercise)  # also without an editor: catalogues are the same on every machine
     if not play.module(srcdir).exists():
         return []
     packed = compiles(srcdir) and in_page.sizes(exercise, compiler(srcdir))
     if not in_page.judges(exercise) and not packed:
         return []
-    return [_place(in_page.data(exercise, compiler(srcdir)))]
+    data = in_page.data(exercise, compiler(srcdir))
+    return [_place(data | said)]
+
+
+def told(exercise):
+    """Its author's words in that data, in the page's language."""
+    name = exercise.path.name
+    found = {"title": words.text(exercise.title, f"exercise {name}: title")}
+    if exercise.kind != "hunt":  # whose reason names the bug
+        found["why"] = words.text(exercise.why_it_fails, f"exercise {name}: why the starter fails")
+    return found
 
 
 def work(srcdir, shown):

@@ -3,20 +3,25 @@ drawn in thin dashes.
 """
 
 from bookext.pictures import ROOMS
+from weave.pages.words import _
 
 
 def described(lit, there):
     """The map in words."""
     missing = [room for room in ROOMS if room not in there]
     named = ", ".join(room for room in ROOMS if room in lit)
-    return (
-        "The node: clients reach the loop through the doors propc, recvc, tickc, status "
-        "and stop; the loop drives RawNode "
-        "and meets the application at readyc and advancec. "
-        f"Below, the rooms {', '.join(ROOMS[:-1])} and {ROOMS[-1]}."
-        + (f" Lit in this chapter: {named}." if named else "")
-        + (f" Not built yet: {', '.join(missing)}." if missing else "")
-    )
+    said = [
+        _(
+            "The node: clients reach the loop through the doors propc, recvc, tickc, status and "
+            "stop; the loop drives RawNode and meets the application at readyc and advancec."
+        ),
+        _("Below, the rooms {rooms} and {last}.", rooms=", ".join(ROOMS[:-1]), last=ROOMS[-1]),
+    ]
+    if named:
+        said.append(_("Lit in this chapter: {rooms}.", rooms=named))
+    if missing:
+        said.append(_("Not built yet: {rooms}.", rooms=", ".join(missing)))
+    return " ".join(said)
 
 
 def svg(gallery, lit, there, ident):

@@ -11,6 +11,7 @@ from pathlib import Path
 
 from bookext import deck, pictures, theme
 from bookext.nodes import make, raw
+from weave.pages.words import _
 from weave.sphinx_ext import base
 
 FOLDER = "slides"
@@ -46,7 +47,7 @@ def link(env):
     slug = env.docname.rpartition("/")[2]
     if not there(env.srcdir):
         return []
-    return [make("p", raw(f'<a href="../{FOLDER}/{slug}.html">Slides of this chapter</a>'))]
+    return [make("p", raw(f'<a href="../{FOLDER}/{slug}.html">{_("Slides of this chapter")}</a>'))]
 
 
 class Writer:

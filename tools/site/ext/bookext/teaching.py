@@ -9,11 +9,12 @@ from sphinx.util.docutils import SphinxDirective
 
 from book.common.refusal import Refusal
 from book.teaching import syllabus, timings
-from bookext.nodes import make, words
+from bookext.nodes import make, own, words
 from weave import story
+from weave.pages.words import N_, _
 from weave.sphinx_ext import base
 
-ESTIMATED = "Estimated by the authors, not measured in a class."
+ESTIMATED = N_("Estimated by the authors, not measured in a class.")
 
 
 class Minutes(SphinxDirective):
@@ -33,15 +34,19 @@ class Minutes(SphinxDirective):
             raise self.error(str(refusal)) from None
         lecture = sum(row.minutes for row in rows)
         lab = practice + self.options.get("lab", 0)
-        text = f"**{lecture} minutes** of lecture, {lab} of {'exercises' if practice else 'lab'}."
+        if practice:
+            text = _("**{lecture} minutes** of lecture, {lab} of exercises.", lecture=lecture, lab=lab)
+        else:
+            text = _("**{lecture} minutes** of lecture, {lab} of lab.", lecture=lecture, lab=lab)
+        whole = own(self.state, f"{text} {_(ESTIMATED)}", self.lineno)
         parts = [
-            make("li", make("b", nodes.Text(str(row.minutes))), *self.words(f" {row.words}"))
+            make("li", make("b", nodes.Text(str(row.minutes))), nodes.Text(" "), *self.words(row.words))
             for row in rows
         ]
-        return [make("p", *self.words(f"{text} {ESTIMATED}")), make("ul", *parts, class_="minutes")]
+        return [make("p", *whole), make("ul", *parts, class_="minutes")]
 
     def words(self, text):
-        return words(self.state, text, self.lineno)
+        return words(self.state, text, self.lineno, "a part of a lecture")
 
 
 class Syllabus(SphinxDirective):

@@ -1,0 +1,1 @@
+"""Editions in other languages: their catalogues below locale/, and what is wrong with them."""

@@ -1,0 +1,196 @@
+"""A catalogue: a PO file of gettext, written with a sentence a line and without line numbers, so
+that a change of one sentence is a change of one line.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Sequence
+from dataclasses import dataclass, field, replace
+from difflib import SequenceMatcher
+from io import StringIO
+from pathlib import Path
+
+from book.common.refusal import Refusal
+from weave.pages import markup
+
+HEAD = r"""msgid ""
+msgstr ""
+"Language: {language}\n"
+"MIME-Version: 1.0\n"
+"Content-Type: text/plain; charset=UTF-8\n"
+"Content-Transfer-Encoding: 8bit\n"
+"Plural-Forms: nplurals=1; plural=0;\n"
+"""
+WAS = "was: "
+LINE = re.compile(r'|#.*|(?:msg(?:ctxt|id|id_plural|str|str\[0\]) )?"(?:[^"\\]|\\.)*"')
+SENTENCE = re.compile(
+    r"""(?:(?<=[.?!] )|(?<=[.?!][*")] )|(?<=[.?!]\*\* ))(?=[A-Z*:`"(])"""
+    r"|(?:(?<=[。？！])|(?<=[。？！][”）])|(?<=[。？！]\*\*))(?=[^。？！”）*`])"
+)
+PLACEHOLDER = re.compile(r"\{\w+\}|%\(\w+\)s")
+WORD = re.compile(r"(?<![\w./-])[A-Za-z][a-z]+(?![\w/(]|\.\w)")  # no Name_of, nor aName, in code
+LONG = 8  # words; shorter texts that are alike, as "Step 1" and "Step 2", mean something else
+ALIKE = 0.5
+
+
+@dataclass(frozen=True)
+class Entry:
+    english: str
+    what: str = ""  # where it stands, for its translator
+    plain: bool = False  # it is shown as it is written, without markup
+    context: str = ""
+    plural: str = ""
+    translation: str = ""
+    older: bool = False  # the translation is that of another English text
+    was: str = ""  # which
+    same: bool = False  # it is meant to stay English: a name, a title, a line of output
+    remarks: tuple[str, ...] = ()  # of translators
+    line: int = field(default=0, compare=False)
+
+    @property
+    def key(self) -> str:
+        return f"{self.context}\x04{self.english}" if self.context else self.english
+
+    @property
+    def done(self) -> bool:
+        copied = self.translation == self.english and not self.same
+        return bool(self.translation) and not self.older and not copied
+
+
+def one_line(text: str) -> str:
+    return re.sub(r"[ \n]+", " ", text).strip(" ")
+
+
+def has_words(text: str) -> bool:
+    """Is there anything to translate? Not in numbers, code and the names of code."""
+    return bool(WORD.search(PLACEHOLDER.sub("", markup.prose(text))))
+
+
+def share(entries: Iterable[Entry]) -> int:
+    """So many of a hundred English words are translated; 100 only if all are."""
+    sizes = [(len(entry.english.split()), entry.done) for entry in entries]
+    whole = sum(size for size, _ in sizes)
+    return 100 * sum(size for size, done in sizes if done) // whole if whole else 100
+
+
+def read(path: Path) -> list[Entry]:
+    """None where there is no file yet."""
+    try:
+        return parse(path.read_text(encoding="utf-8"), str(path)) if path.exists() else []
+    except UnicodeDecodeError:
+        raise Refusal(f"{path}: is not UTF-8", "save it as that") from None
+
+
+def parse(text: str, name: str) -> list[Entry]:
+    from babel.messages.pofile import PoFileError, read_po  # which comes with Sphinx
+
+    # Babel takes the first and the last character of a line for quotes, whatever they are.
+    for number, line in enumerate(text.split("\n"), 1):
+        if not LINE.fullmatch(line.strip()):
+            raise Refusal(
+                f"{name}:{number}: is no line of a catalogue",
+                'a text stands between two ", and has \\" for one inside',
+            )
+    try:
+        found = read_po(StringIO(text), ignore_obsolete=True, abort_invalid=True)
+    except (PoFileError, ValueError) as error:
+        raise Refusal(f"{name}: {error}", "each msgid needs its msgstr below it") from None
+    entries = []
+    for message in found:
+        if not message.id:
+            continue
+        english, plural = message.id if message.pluralizable else (message.id, "")
+        remarks = [remark for remark in message.user_comments if not remark.startswith(WAS)]
+        was = [remark for remark in message.user_comments if remark.startswith(WAS)]
+        entries.append(
+            Entry(
+                english,
+                " ".join(message.auto_comments),
+                "plain" in message.flags,
+                message.context or "",
+                plural,
+                (message.string[0] if plural else message.string) or "",
+                message.fuzzy,
+                " ".join(line.removeprefix(WAS) for line in was) if message.fuzzy else "",
+                "same" in message.flags,
+                tuple(remarks),
+                message.lineno or 0,
+            )
+        )
+    return entries
+
+
+def table(path: Path) -> dict[str, str]:
+    return by_english(read(path))
+
+
+def by_english(entries: Iterable[Entry]) -> dict[str, str]:
+    """Each translation by the English that it was made from."""
+    return {
+        entry.was or entry.key: entry.translation
+        for entry in entries
+        if entry.done or (entry.was and entry.translation)
+    }
+
+
+def write(path: Path, language: str, entries: Iterable[Entry]) -> None:
+    text = "\n".join([HEAD.format(language=language), *map(_written, entries)])
+    if not path.exists() or path.read_text(encoding="utf-8") != text:
+        path.parent.mkdir(parents=True, exist_ok=True)
+        path.write_text(text, encoding="utf-8")
+
+
+def _written(entry: Entry) -> str:
+    flags = {"fuzzy": entry.older, "plain": entry.plain, "same": entry.same}
+    lines = [f"# {remark}".rstrip() for remark in entry.remarks]
+    lines += [f"# {WAS}{part.strip()}" for part in SENTENCE.split(entry.was) if part]
+    lines += [f"#. {entry.what}"] if entry.what else []
+    if any(flags.values()):
+        lines.append("#, " + ", ".join(name for name, on in flags.items() if on))
+    lines += _quoted("msgctxt", entry.context) if entry.context else []
+    lines += _quoted("msgid", entry.english)
+    lines += _quoted("msgid_plural", entry.plural) if entry.plural else []
+    lines += _quoted("msgstr[0]" if entry.plural else "msgstr", entry.translation)
+    return "\n".join(lines) + "\n"
+
+
+def _quoted(keyword: str, text: str) -> list[str]:
+    from babel.messages.pofile import escape
+
+    parts = [escape(part) for part in SENTENCE.split(text)]
+    return [f"{keyword} {parts[0]}"] if len(parts) == 1 else [f'{keyword} ""', *parts]
+
+
+def merge(known: Sequence[Entry], wanted: Iterable[Entry]) -> list[Entry]:
+    """What is wanted, each once, with the translations that are known. A text that has changed a
+    little keeps its translation, as an older one."""
+    once: dict[str, Entry] = {}
+    for entry in wanted:
+        once.setdefault(entry.key, entry)
+    exact = {entry.key: entry for entry in known}
+    spare = [entry for entry in known if entry.key not in once and entry.translation]
+    merged = []
+    for key, entry in once.items():
+        if old := exact.get(key):
+            entry = _with(entry, old, old.older, old.was)
+        elif old := _closest(entry.english, spare):
+            was = old.was if old.older else old.english
+            changed = was != entry.english  # else the change was taken back
+            entry = _with(entry, old, changed, was if changed else "")
+        merged.append(entry)
+    return merged
+
+
+def _with(entry: Entry, old: Entry, older: bool, was: str) -> Entry:
+    return replace(
+        entry, translation=old.translation, older=older, was=was, same=old.same, remarks=old.remarks
+    )
+
+
+def _closest(english: str, spare: Sequence[Entry]) -> Entry | None:
+    words = english.split()
+    if len(words) < LONG or not spare:
+        return None
+    ratios = [SequenceMatcher(None, words, e.english.split(), False).ratio() for e in spare]
+    return spare[ratios.index(max(ratios))] if max(ratios) >= ALIKE else None

@@ -1,0 +1,93 @@
+"""What a machine can see of a translation: that it keeps the code, links, numbers and placeholders
+of its English, has Chinese marks, and the edition's one word for each term.
+"""
+
+from __future__ import annotations
+
+import re
+from collections import Counter
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass
+
+from book.common.refusal import Refusal
+from book.translation.catalogues import PLACEHOLDER, Entry
+from book.translation.editions import Edition
+from weave.pages import markup
+
+TERMS = "terms.tsv"
+HAN = "\u3400-\u9fff"
+HALF_WIDTH = re.compile(
+    rf"[{HAN}](?:[,;:?!)\"]|\.(?!\w)| ?\()|(?:[,;:?!] ?|[(\"]|\) ?)[{HAN}]",
+)
+NUMBER = re.compile(r"(?<![A-Za-z\d.])\d+(?:[.,]\d+)*(?![A-Za-z\d])")
+QUOTED = re.compile(r"``?([^`]+)``?")  # code, where there is no other markup
+LOOSE = re.compile(r"`|(?<! )\*|\*(?! )|[A-Za-z\d]_(?![A-Za-z\d_])")
+TAG = re.compile(r"</?[a-z]+(?: [^<>]*)?>")
+
+
+@dataclass(frozen=True)
+class Term:
+    english: str
+    words: tuple[str, ...]  # one of them is expected
+    never: tuple[str, ...]
+
+    def is_in(self, prose: str) -> bool:
+        return bool(re.search(rf"(?<![\w-]){re.escape(self.english)}s?(?![\w-])", prose, re.I))
+
+
+def terms(edition: Edition) -> list[Term]:
+    file, found = edition.home / TERMS, []
+    lines = file.read_text(encoding="utf-8").splitlines() if file.exists() else []
+    for number, line in enumerate(lines[1:], 2):
+        english, *cells = line.split("\t")
+        if not cells:
+            raise Refusal(f"{file}:{number}: has one column", "put tabs between them")
+        words, never = (tuple(filter(None, cell.split("、"))) for cell in [*cells, ""][:2])
+        found.append(Term(english, words, never))
+    return found
+
+
+def _prose(entry: Entry, text: str) -> str:
+    return PLACEHOLDER.sub("□", QUOTED.sub("□", text) if entry.plain else markup.prose(text))
+
+
+def _kept(entry: Entry, text: str) -> dict[str, Counter[str]]:
+    places = Counter(set(PLACEHOLDER.findall(text)))
+    if entry.plain:
+        code = Counter(QUOTED.findall(text))
+        return {"code": code, "placeholders": places, "tags": Counter(TAG.findall(text))}
+    return {"code": markup.code(text), "links": markup.targets(text), "placeholders": places}
+
+
+def faults(entry: Entry, known: Sequence[Term]) -> Iterator[str]:
+    """Of an entry that is done. Each has to be mended."""
+    if entry.same:
+        return
+    ours = _kept(entry, entry.translation)
+    for what, theirs in _kept(entry, entry.plural or entry.english).items():
+        # A sentence that names a thing twice may name it once, and one "it" may become the name.
+        if lost := sorted(set(theirs) - set(ours[what])):
+            yield f"{what}: lost {', '.join(lost)}"
+        if new := sorted(set(ours[what]) - set(theirs)):
+            yield f"{what}: the English has no {', '.join(new)}"
+    english, chinese = _prose(entry, entry.english), _prose(entry, entry.translation)
+    if lost := sorted(set(NUMBER.findall(english)) - set(re.findall(r"\d+(?:[.,]\d+)*", chinese))):
+        yield f"numbers: lost {', '.join(lost)}"
+    if not entry.plain and len(LOOSE.findall(chinese)) > len(LOOSE.findall(english)):
+        yield "markup: a *, ` or _ stands alone; close it, or write \\ before it"
+    for found in HALF_WIDTH.findall(TAG.sub("", chinese)):
+        yield f"a half-width mark: {found}"
+    for term in known:
+        for word in term.never:
+            if word in chinese and term.is_in(english):
+                yield f"term: {term.english} is {'、'.join(term.words)}, never {word}"
+
+
+def doubts(entry: Entry, known: Sequence[Term]) -> Iterator[str]:
+    """Terms whose word is not there. English has other uses for most, so a person decides."""
+    english = _prose(entry, entry.english)
+    lower = english.lower()
+    for term in () if entry.same else known:
+        if term.english.lower() in lower and term.is_in(english):
+            if not any(word.lower() in entry.translation.lower() for word in term.words):
+                yield f"{term.english} is {'、'.join(term.words)}"

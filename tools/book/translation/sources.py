@@ -1,0 +1,88 @@
+"""The messages that are on no page in particular: the words of the tools, of the pages' scripts,
+and of what these scripts show.
+"""
+
+from __future__ import annotations
+
+import json
+import re
+import tomllib
+from collections.abc import Iterable, Iterator
+from dataclasses import replace
+from pathlib import Path
+
+from book.common import process
+from book.common.paths import BUILD, ROOT
+from book.common.refusal import Refusal
+from book.exercises import model
+from book.translation import catalogues
+from book.translation.catalogues import Entry, has_words
+
+TOOLS = ROOT / "tools"
+MARKED = re.compile(r"\b(?:N?_|[np]gettext)\(")
+TEMPLATE = re.compile(r"""\b_\("([^"]+)"\)""")
+KEYWORDS = ("-k", "-k_", "-kN_", "-kngettext:1,2", "-kpgettext:1c,2")
+CALLS = re.compile(r"(?:Msg|State)[A-Z]|nil$")  # in a scene: etcd's own words
+
+
+def _marked(*suffixes: str) -> list[Path]:
+    return [
+        path
+        for path in sorted(TOOLS.rglob("*"))
+        if path.suffix in suffixes
+        and not {"tests", "pages_test"} & set(path.relative_to(TOOLS).parts)
+        and MARKED.search(path.read_text(encoding="utf-8"))
+    ]
+
+
+def _xgettext(language: str, files: list[Path]) -> Iterator[Entry]:
+    if not files:
+        return
+    command = ["xgettext", "-L", language, *KEYWORDS, "--from-code=UTF-8", "--no-wrap", "-o", "-"]
+    command += ["--add-comments=Translators", "--add-location=file"]
+    done = process.run([*command, *(path.relative_to(TOOLS) for path in files)], cwd=TOOLS)
+    if not done.ok:
+        raise Refusal(f"xgettext says: {done.tail(3)}", "mend what it names")
+    # Its warnings stand before the catalogue; the first file of a message becomes a note on it.
+    text = done.output[done.output.index('msgid ""') :].replace("charset=CHARSET", "charset=UTF-8")
+    text = re.sub(r"(?m)^#: (\S+).*\n(?:#: .*\n)*", r"#. \1\n", text)
+    text = re.sub(r'(?m)^"(?:PO|Plural|Language).*\n|^msgstr\[1\].*\n', "", text)
+    for entry in catalogues.parse(text, "xgettext"):
+        yield replace(entry, what=entry.what.removeprefix("Translators: "), plain=True)
+
+
+def interface() -> Iterator[Entry]:
+    for entry in _xgettext("Python", _marked(".py")):
+        yield replace(entry, plain=not re.search(r"``|:`|\*\*", entry.english))
+    for path in _marked(".html"):
+        for english in TEMPLATE.findall(path.read_text(encoding="utf-8")):
+            yield Entry(english, path.relative_to(TOOLS).as_posix(), plain=True)
+
+
+def scripts() -> Iterator[Entry]:
+    return _xgettext("JavaScript", _marked(".js", ".mjs"))
+
+
+def shown(scenes: Iterable[str], pages: Iterable[str]) -> Iterator[Entry]:
+    """What scripts find in these scenes, in the exercises of these pages, and in the playground."""
+    found = [(text, f"scene {name}: {what}") for name in scenes for text, what in _scene(name)]
+    for exercise in model.load_all():
+        if f"chapters/{exercise.chapter}" in pages:
+            wrong = exercise.mutants if exercise.kind == "kill" else ()
+            found += [(one.name, f"{exercise.id}: a wrong version") for one in wrong]
+            found += [(one.name, f"{exercise.id}: what must hold") for one in exercise.expects]
+    bugs = tomllib.loads((TOOLS / "site" / "play" / "bugs.toml").read_text(encoding="utf-8"))
+    for bug in bugs["bug"]:
+        found += [(bug.get(key, ""), f"a bug to find: {key}") for key in ("name", "why", "known")]
+    for text, what in found:
+        if has_words(text) and not CALLS.match(text):
+            yield Entry(text, what, plain=True)
+
+
+def _scene(name: str) -> Iterator[tuple[str, str]]:
+    trace = json.loads((BUILD / "scenes" / f"{name}.json").read_text(encoding="utf-8"))
+    yield trace["title"], "its title"
+    yield from ((lane["label"], "a column") for lane in trace["lanes"])
+    for event in trace["events"]:
+        if not (event["kind"] == "call" and "(" in event.get("text", "")):
+            yield event.get("text", ""), event["kind"]

@@ -1,0 +1,40 @@
+"""The link from a page to the same page in the other language.
+
+English pages get theirs when an edition has been built beside them, and not from Sphinx: so they
+are written once, and are the same with and without it.
+"""
+
+from __future__ import annotations
+
+import posixpath
+import re
+from html import escape
+from pathlib import Path
+
+from book.translation.editions import Edition
+
+PLACE = '<div class="content-icon-container">'  # of the theme, above a page's title
+
+
+def linked(page: str, address: str, tag: str, name: str) -> str:
+    link = f'<a class="other-language" hreflang="{tag}" lang="{tag}" href="{address}">'
+    return page.replace(PLACE, f"{PLACE}{link}{escape(name)}</a>", 1)
+
+
+def link_english(site: Path, edition: Edition, there: bool) -> None:
+    """A page that the edition lacks leads to its front page."""
+    old = re.compile(f'<a class="other-language" hreflang="{edition.tag}".*?</a>')
+    for path in site.rglob("*.html"):
+        name = path.relative_to(site).as_posix()
+        if name.startswith((f"{edition.folder}/", "_static/")):
+            continue
+        before = path.read_text(encoding="utf-8")
+        page = old.sub("", before, 1)
+        if there:
+            other = name if (site / edition.folder / name).exists() else "index.html"
+            address = posixpath.relpath(f"/{edition.folder}/{other}", f"/{posixpath.dirname(name)}")
+            page = linked(page, address, edition.tag, edition.name)
+        if page != before:
+            draft = path.with_suffix(".draft")  # the page is being served
+            draft.write_text(page, encoding="utf-8")
+            draft.replace(path)

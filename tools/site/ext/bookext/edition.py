@@ -1,0 +1,254 @@
+"""The pages of an edition in another language; BOOK_LANGUAGE names its folder below locale/.
+
+They are written into a folder of the English site, which has to be built, and hold only what is
+translated. All else is the English site's: the other pages, the reference, the source, scripts,
+styles and the compiler. Of a page that is not translated Sphinx reads the title alone, so that it
+stands in the navigation.
+"""
+
+from __future__ import annotations
+
+import json
+import os
+import posixpath
+import re
+import shutil
+from functools import cache
+from pathlib import Path
+from typing import Any
+
+from docutils import nodes
+from sphinx.application import Sphinx
+from sphinx.builders.dummy import DummyBuilder
+from sphinx.builders.html import StandaloneHTMLBuilder
+from sphinx.config import Config
+from sphinx.errors import ExtensionError
+from sphinx.util.inventory import InventoryFile
+from sphinx.util.osutil import relative_uri
+
+from book.common.refusal import Refusal
+from book.translation import catalogues, editions, switch
+from book.translation.editions import INTERFACE, SCENES, SCRIPTS, TITLES, Edition
+from book.translation.voice import Voice
+from bookext import build, chinese, offline, reference, slides, translating
+from weave.digests import digest_of_files
+from weave.files import GENERATED
+from weave.pages import words
+from weave.pages.words import N_, _
+
+TITLE = re.compile(r"^.+\n===+$", re.MULTILINE)
+NAVIGATED = re.compile(r"chapters/.*|docs/[^/]+|docs/[^/]+/index")
+ADDRESS = re.compile(r'(<(a|link|script|img)\b[^<>]*? (?:href|src)=")(?![a-z]+:|[#/])([^"#?]+)')
+OWN = ("documentation_options.js", "language_data.js", "translations.js", "words.js")  # in _static
+# What the theme says, with or without asking for a translation.
+THEME = (
+    N_("Back to top"),
+    N_("Hide navigation sidebar"),
+    N_("Hide table of contents sidebar"),
+    N_("Home"),
+    N_("Next"),
+    N_("On this page"),
+    N_("Previous"),
+    N_("Search"),
+    N_("Toggle Light / Dark / Auto color theme"),
+    N_("Toggle site navigation sidebar"),
+    N_("Toggle table of contents sidebar"),
+)
+BETWEEN_TAGS = re.compile(rf"(?<=>)\s*({'|'.join(THEME)})\s*(?=</(?:div|span)>)")
+
+
+@cache
+def edition(root: str) -> Edition:
+    return editions.named(os.environ["BOOK_LANGUAGE"], Path(root))
+
+
+def _of(app: Sphinx) -> Edition:
+    return edition(str(app.srcdir))
+
+
+def catalogue_of(app: Sphinx, docname: str) -> str:
+    return docname if docname in _of(app).pages else TITLES
+
+
+def choose(app: Sphinx, config: Config) -> None:
+    try:
+        ours = _of(app)
+        translating.speak(Voice(ours))
+        config.book_words = {
+            **catalogues.table(ours.catalogue(SCENES)),
+            **catalogues.table(ours.catalogue(SCRIPTS)),
+        }
+    except Refusal as refusal:
+        raise ExtensionError(str(refusal)) from None
+    common = [ours.home / editions.FILE, ours.catalogue(INTERFACE)]
+    config.book_edition = digest_of_files([path for path in common if path.exists()], ours.home)
+    config.language = ours.language
+    config.locale_dirs = []  # Sphinx is to leave the catalogues alone
+    config.exclude_patterns = [*config.exclude_patterns, GENERATED]
+    config.html_additional_pages = {}
+    config.weave_source_pages = False
+
+
+def begin_page(app: Sphinx, docname: str, source: list[str]) -> None:
+    name = catalogue_of(app, docname)
+    try:
+        translating.voice().turn_to(name)
+    except Refusal as refusal:
+        raise ExtensionError(str(refusal)) from None
+    app.env.note_dependency(str(_of(app).catalogue(name)))
+    if name == TITLES:
+        title = TITLE.search(source[0])
+        source[0] = f":orphan:\n\n{title[0] if title else ''}\n"
+
+
+def in_english(app: Sphinx, env: Any, node: Any, contnode: nodes.Node) -> nodes.Node | None:
+    """A symbol, an invariant or a label of a page that is not read here."""
+    known = _inventory(Path(app.outdir).parent / "objects.inv")
+    found = known.get((node.get("refdomain"), node["reftarget"]))
+    if not found:
+        return None
+    address, title = found
+    if node["reftype"] == "ref" and not node.get("refexplicit"):
+        contnode = nodes.inline("", title)
+    here = app.builder.get_target_uri(node["refdoc"])
+    page, _mark, anchor = address.partition("#")
+    uri = f"{relative_uri(here, page)}#{anchor}"
+    return nodes.reference("", "", contnode, refuri=uri, internal=True)
+
+
+@cache
+def _inventory(file: Path) -> dict[tuple[str, str], tuple[str, str]]:
+    """By domain and name: its address, and its title."""
+    if not file.exists():
+        raise ExtensionError(f"{file} is missing — build the English pages first, a folder above")
+    with file.open("rb") as stream:
+        kinds = InventoryFile.load(stream, "", posixpath.join)
+    return {
+        (kind.partition(":")[0], name): (
+            (item[2], item[3]) if isinstance(item, tuple) else (item.uri, item.display_name)
+        )
+        for kind, items in kinds.items()
+        for name, item in items.items()
+    }
+
+
+def finished(page: str, pagename: str, ours: Edition) -> str:
+    """A whole page, with each address that is not the edition's leading a folder higher."""
+    own = {f"{name}.html" for name in (*ours.pages, "search")}
+    own |= {"searchindex.js", *(f"_static/{name}" for name in OWN)}
+    folder = posixpath.dirname(pagename)
+
+    def lead(found: re.Match[str]) -> str:
+        place = posixpath.normpath(posixpath.join(folder, found[3]))
+        if place in own:
+            return found[0]
+        begin = found[1].replace("<a ", '<a hreflang="en" ', 1)
+        return begin + posixpath.relpath(f"/{place}", f"/{ours.folder}/{folder}")
+
+    page = BETWEEN_TAGS.sub(lambda found: _(found[1]), ADDRESS.sub(lead, page))
+    english = posixpath.relpath(f"/{pagename}.html", f"/{ours.folder}/{folder}")
+    return switch.linked(page, english, "en", "English")
+
+
+class Pages(StandaloneHTMLBuilder):
+    """Writes the translated pages alone."""
+
+    def init_templates(self) -> None:
+        super().init_templates()
+        render, ours = self.templates.render, edition(str(self.srcdir))
+        self.templates.render = lambda template, context: (
+            finished(render(template, context), context["pagename"], ours)
+            if "pagename" in context
+            else render(template, context)
+        )
+
+    def get_outdated_docs(self) -> list[str]:
+        return [name for name in super().get_outdated_docs() if self.writes(name)]
+
+    def writes(self, docname: str) -> bool:
+        return docname in edition(str(self.srcdir)).pages
+
+    def write_doc(self, docname: str, doctree: nodes.document) -> None:
+        if self.writes(docname):
+            super().write_doc(docname, doctree)
+
+    def write_doc_serialized(self, docname: str, doctree: nodes.document) -> None:
+        if self.writes(docname):
+            super().write_doc_serialized(docname, doctree)
+
+
+class Messages(DummyBuilder):
+    """Writes no page, but what there is to translate: messages.json."""
+
+    name = "messages"
+    epilog = ""
+
+    def write(self, *_what: Any, **_how: Any) -> None:
+        ours = edition(str(self.srcdir))
+        found: dict[str, list[Any]] = {}
+        scenes: list[str] = []
+        for docname in [*ours.pages, *sorted(self.env.found_docs - set(ours.pages))]:
+            noted = self.env.metadata[docname]
+            if docname in ours.pages or NAVIGATED.fullmatch(docname):
+                name = docname if docname in ours.pages else TITLES
+                found.setdefault(name, []).extend(noted["messages"])
+                scenes += noted["scenes"]
+        text = json.dumps({"catalogues": found, "scenes": list(dict.fromkeys(scenes))})
+        (Path(self.outdir) / "messages.json").write_text(text, encoding="utf-8")
+
+
+def into_page(
+    app: Sphinx, pagename: str, templatename: str, context: dict[str, Any], doctree: Any
+) -> None:
+    """What the edition is, below the title; the words of templates."""
+    context["_"] = _
+    note = _(
+        "This edition was translated by a language model and read again by one; no person has "
+        "checked it. Where it differs from the English, the English holds."
+    )
+    note += f' <a href="{context["report_mistake"]}">{_("Please tell us what to correct.")}</a> '
+    if doctree is None:
+        note += _("Only the translated pages are searched here.")
+        context["edition_note"] = f'<p class="edition-note">{note}</p>'
+        return
+    share = app.env.metadata[pagename]["translated"]
+    note += _("{share} % of this page is translated.", share=share)
+    if share < 100:
+        note += " " + _("Paragraphs that are not, or whose English has changed, have a line beside them.")
+    note = f'<p class="edition-note" data-translated="{share}">{note}</p>'
+    # The front page begins with its stage.
+    end = "</front-stage>" if "</front-stage>" in context["body"] else "</h1>"
+    context["body"] = context["body"].replace(end, end + note, 1)
+
+
+def leave_own_files(app: Sphinx, exception: Exception | None) -> None:
+    if exception is not None or app.builder.format != "html":
+        return
+    static = Path(app.outdir) / "_static"
+    for path in static.iterdir():
+        if path.name not in OWN:
+            shutil.rmtree(path) if path.is_dir() else path.unlink()
+    told = {"BOOK_WORDS": app.config.book_words, "BOOK_PAGES": _of(app).pages}
+    lines = [f"globalThis.{k} = {json.dumps(v, ensure_ascii=False)};\n" for k, v in told.items()]
+    (static / "words.js").write_text("".join(lines), encoding="utf-8")
+
+
+def setup(app: Sphinx) -> dict[str, Any]:
+    for module in build.MODULES:
+        if module not in (offline, reference, slides):
+            module.setup(app)
+    if "book_words" not in app.config:
+        app.add_config_value("book_words", {}, "env")
+    chinese.setup(app)
+    app.add_config_value("book_edition", "", "env")
+    app.add_builder(Pages, override=True)
+    app.add_builder(Messages)
+    app.add_transform(translating.Translate)
+    app.add_js_file("words.js", priority=100)
+    app.connect("config-inited", choose, priority=100)
+    app.connect("source-read", begin_page)
+    app.connect("missing-reference", in_english, priority=400)  # before a symbol's source
+    app.connect("html-page-context", into_page, priority=600)
+    app.connect("build-finished", leave_own_files, priority=900)
+    app.connect("build-finished", lambda *_how: words.speak(None), priority=950)
+    return {"version": "1", "parallel_read_safe": True, "parallel_write_safe": True}

@@ -1,0 +1,60 @@
+"""The inline markup in a line of reStructuredText, for those who compare it with its translation."""
+
+from __future__ import annotations
+
+import re
+from collections import Counter
+
+PIECE = re.compile(
+    r"(?P<escaped>\\.)"
+    r"|``(?P<code>.+?)``(?!`)"
+    r"|:(?P<role>[a-z][a-z-]*):`(?P<inside>[^`]+)`"
+    r"|`(?P<link>[^`]+)`__?"
+    r"|\*\*(?P<strong>[^*\s](?:[^*]*[^*\s])?)\*\*"
+    r"|\*(?P<emphasis>[^*\s](?:[^*]*[^*\s])?)\*"
+)
+TITLED = re.compile(r"(.*?)\s*<([^<>]+)>")
+SPOKEN = ("term", "doc", "ref", "paper", "issue", "inv")  # roles whose title is prose
+
+
+def set_apart(text: str) -> str:
+    """reStructuredText knows markup by the spaces around it, and Chinese has none: it gets some
+    that are not shown."""
+    return PIECE.sub(lambda found: found[0] if found["escaped"] else rf"\ {found[0]}\ ", text)
+
+
+def _titled(inside: str) -> tuple[str, str]:
+    found = TITLED.fullmatch(inside)
+    return (found[1], found[2]) if found else ("", inside)
+
+
+def code(text: str) -> Counter[str]:
+    return Counter(found[0] for found in PIECE.finditer(text) if found["code"])
+
+
+def targets(text: str) -> Counter[str]:
+    """Where its roles and links lead."""
+    found: Counter[str] = Counter()
+    for piece in PIECE.finditer(text):
+        if piece["role"]:
+            target = _titled(piece["inside"])[1]
+            either_case = piece["role"] in ("term", "chapter")  # at the beginning of a sentence
+            found[f":{piece['role']}:`{target.lower() if either_case else target}`"] += 1
+        elif piece["link"]:
+            found[f"<{_titled(piece['link'])[1]}>"] += 1
+    return found
+
+
+def prose(text: str) -> str:
+    """What is read as words; a □ stands for code, and for what a role writes itself."""
+    return PIECE.sub(_words, text)
+
+
+def _words(piece: re.Match[str]) -> str:
+    if piece["role"] in SPOKEN:
+        title, target = _titled(piece["inside"])
+        named = piece["role"] == "term" or (piece["role"] == "paper" and target[0].isalpha())
+        return title or (target if named else "□")
+    if piece["link"]:
+        return _titled(piece["link"])[0] or "□"
+    return piece["strong"] or piece["emphasis"] or "□"
