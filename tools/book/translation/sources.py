@@ -4,6 +4,7 @@ and of what these scripts show.
 
 from __future__ import annotations
 
+import ast
 import json
 import re
 import tomllib
@@ -35,10 +36,11 @@ def _marked(*suffixes: str) -> list[Path]:
     ]
 
 
-def _xgettext(language: str, files: list[Path]) -> Iterator[Entry]:
+def scripts() -> Iterator[Entry]:
+    files = _marked(".js", ".mjs")
     if not files:
         return
-    command = ["xgettext", "-L", language, *KEYWORDS, "--from-code=UTF-8", "--no-wrap", "-o", "-"]
+    command = ["xgettext", "-L", "JavaScript", *KEYWORDS, "--from-code=UTF-8", "--no-wrap", "-o", "-"]
     command += ["--add-comments=Translators", "--add-location=file"]
     done = process.run([*command, *(path.relative_to(TOOLS) for path in files)], cwd=TOOLS)
     if not done.ok:
@@ -51,16 +53,23 @@ def _xgettext(language: str, files: list[Path]) -> Iterator[Entry]:
         yield replace(entry, what=entry.what.removeprefix("Translators: "), plain=True)
 
 
+def in_python(source: str, name: str) -> Iterator[Entry]:
+    """Neither xgettext nor Babel looks into an f-string."""
+    lines = ["", *source.splitlines()]
+    calls = [node for node in ast.walk(ast.parse(source)) if isinstance(node, ast.Call)]
+    for call in sorted(calls, key=lambda call: (call.lineno, call.col_offset)):
+        match call:
+            case ast.Call(ast.Name("_" | "N_"), [ast.Constant(str(english))]):
+                note = lines[call.lineno - 1].partition("# Translators: ")[2]
+                yield Entry(english, note or name, plain=not re.search(r"``|:`|\*\*", english))
+
+
 def interface() -> Iterator[Entry]:
-    for entry in _xgettext("Python", _marked(".py")):
-        yield replace(entry, plain=not re.search(r"``|:`|\*\*", entry.english))
+    for path in _marked(".py"):
+        yield from in_python(path.read_text(encoding="utf-8"), path.relative_to(TOOLS).as_posix())
     for path in _marked(".html"):
         for english in TEMPLATE.findall(path.read_text(encoding="utf-8")):
             yield Entry(english, path.relative_to(TOOLS).as_posix(), plain=True)
-
-
-def scripts() -> Iterator[Entry]:
-    return _xgettext("JavaScript", _marked(".js", ".mjs"))
 
 
 def shown(scenes: Iterable[str], pages: Iterable[str]) -> Iterator[Entry]:
