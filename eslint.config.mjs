@@ -4,12 +4,18 @@ import globals from "globals";
 
 const LINE = 100;
 
+const LITERALS = {
+  selector: "CallExpression[callee.name=/^(N?_|[np]gettext)$/][arguments.0.type!=Literal]",
+  message: "xgettext finds only literals: write one, or mark it with N_ and call translated.",
+};
+
 /** Scripts in `files` import nothing from these folders, neither at once nor later. */
 const keptFrom = (files, folders, message) => ({
   files,
   rules: {
     "no-restricted-syntax": [
       "error",
+      LITERALS,
       { selector: `Literal.source[value=/\\x2f(${folders.join("|")})\\x2f/]`, message },
     ],
   },

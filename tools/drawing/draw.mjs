@@ -8,46 +8,58 @@
 //   {what: "scene", name, text, ident, description}   a trace, as its program printed it
 //       {title, widths, heights, threads, cards, opening, sentences, transcript, wide, narrow,
 //       animation} or {complaint}
+//   {what: "texts", name, text}                       {texts} of it to translate, or {complaint}
+//   {what: "words", words}                            {}; from here on this table translates
 //   {what: "legend"}                                  {html}
 //   {what: "rooms", ident, description, states}       {html}
 import { readFileSync } from "node:fs";
+import { speak } from "./language.js";
 import { animation } from "./animation.js";
 import { Layout } from "./layout.js";
 import { NARROW, WIDE, svg } from "./picture.js";
+import { authored, told } from "./texts.js";
 import { TraceError, opening, read, standing } from "./trace.js";
 import { sentence, transcript } from "./words.js";
 import { legend } from "./legend.js";
 import { rooms } from "./rooms.js";
 
 const DRAW = {
-  scene,
+  scene: ofTrace(scene),
+  texts: ofTrace((trace) => ({ texts: authored(trace) })),
+  words: ({ words }) => (speak(words), {}),
   legend: () => ({ html: legend() }),
   rooms: (asked) => ({ html: rooms(asked) }),
 };
 
 const heightOf = (picture) => Number(/ height="([\d.]+)"/.exec(picture)[1]);
 
-function scene({ name, text, ident, description }) {
-  try {
-    const trace = read(text, name);
-    const [wide, narrow] = [WIDE, NARROW].map((width) => svg(trace, width, ident, description));
-    return {
-      title: trace.title,
-      widths: { wide: new Layout(trace.lanes, WIDE).width, narrow: NARROW },
-      heights: { wide: heightOf(wide), narrow: heightOf(narrow) },
-      threads: trace.channels.length > 0,
-      cards: standing(trace).length,
-      opening: opening(trace.events),
-      sentences: trace.events.map((event) => ({ seq: event.seq, words: sentence(trace, event) })),
-      transcript: transcript(trace),
-      wide,
-      narrow,
-      animation: animation(trace, ident),
-    };
-  } catch (error) {
-    if (!(error instanceof TraceError)) throw error;
-    return { complaint: error.message };
-  }
+/** Has a question's trace read for whoever answers it. */
+function ofTrace(answer) {
+  return (asked) => {
+    try {
+      return answer(read(asked.text, asked.name), asked);
+    } catch (error) {
+      if (!(error instanceof TraceError)) throw error;
+      return { complaint: error.message };
+    }
+  };
+}
+
+function scene(trace, { ident, description }) {
+  const [wide, narrow] = [WIDE, NARROW].map((width) => svg(trace, width, ident, description));
+  return {
+    title: told(trace.title),
+    widths: { wide: new Layout(trace.lanes, WIDE).width, narrow: NARROW },
+    heights: { wide: heightOf(wide), narrow: heightOf(narrow) },
+    threads: trace.channels.length > 0,
+    cards: standing(trace).length,
+    opening: opening(trace.events),
+    sentences: trace.events.map((event) => ({ seq: event.seq, words: sentence(trace, event) })),
+    transcript: transcript(trace),
+    wide,
+    narrow,
+    animation: animation(trace, ident),
+  };
 }
 
 for (const line of readFileSync(0, "utf8").split("\n").filter(Boolean)) {

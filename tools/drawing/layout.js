@@ -1,7 +1,8 @@
 // Where things stand in a picture of one width: columns, the words above them, the room beside
 // them.
 
-import { wrap } from "./shapes.js";
+import { widthOf, wrap } from "./shapes.js";
+import { told } from "./texts.js";
 
 export const WIDE = 720;
 export const NARROW = 350;
@@ -20,7 +21,7 @@ export class Layout {
     const limit = this.small ? 11 : 18;
     this.headers = new Map(
       lanes.map((lane) => {
-        const lines = wrap(lane.label, limit);
+        const lines = wrap(told(lane.label), limit);
         return [lane.id, lines.length ? lines : [lane.id]];
       }),
     );
@@ -34,7 +35,7 @@ export class Layout {
   }
 
   headerWidth(lane) {
-    const letters = Math.max(...this.headers.get(lane.id).map((line) => [...line].length));
+    const letters = Math.max(...this.headers.get(lane.id).map(widthOf));
     return letters * this.font * 0.56 + 20 + (lane.state ? 20 : 0);
   }
 
@@ -53,14 +54,16 @@ export class Layout {
   }
 
   lengthOf(words) {
-    return [...words].length * this.font * 0.5;
+    return widthOf(words) * this.font * 0.5;
   }
 
   /** Words on one line: what the picture has no room for is cut off. */
   oneLine(words) {
     const most = Math.trunc((this.width - this.gutter - 20) / (this.font * 0.5));
-    const letters = [...words];
-    return letters.length > most ? `${letters.slice(0, most - 1).join("")}…` : words;
+    if (widthOf(words) <= most) return words;
+    const letters = [...words].slice(0, most - 1);
+    while (widthOf(letters) > most - 1) letters.pop();
+    return `${letters.join("")}…`;
   }
 
   /** Which side of a lane its labels stand on, and how much room is there. */

@@ -1,15 +1,18 @@
 // How events of nodes are drawn: states, logs, messages that take time, crashes.
 
-import { badge, el, logStrip, num, snapshotBox, snapshotWidth, text } from "./shapes.js";
+import { _, translated, withRemark } from "./language.js";
+import { badge, el, logStrip, num, snapshotBox, snapshotWidth, text, widthOf } from "./shapes.js";
 import { cross, lostValue } from "./threads.js";
 
 export const NODES = {
   state(picture, event) {
     const { layout } = picture;
-    const term = event.term ? `term ${event.term}` : "";
-    let words = event.state + (term && `, ${term}`) + (event.text ? `: ${event.text}` : "");
+    const { term } = event;
+    const state = translated(event.state);
+    let words = withRemark(term ? _("{state}, term {term}", { state, term }) : state, event.text);
     // the shape alone says the state
-    if (term && layout.letters(layout.side(event.lane)[1]) <= event.state.length) words = term;
+    if (term && layout.letters(layout.side(event.lane)[1]) <= widthOf(state))
+      words = _("term {term}", { term });
     const [y, body] = picture.beside(event, words);
     return [y, badge(event.state, layout.x.get(event.lane), y, 8) + body];
   },
@@ -47,14 +50,14 @@ export const NODES = {
     picture.flying.has(event.id) ? land(picture, event, true) : lostValue(picture, event),
 
   crash(picture, event) {
-    const [y, body] = picture.beside(event, `crashes${event.text ? `: ${event.text}` : ""}`);
+    const [y, body] = picture.beside(event, withRemark(_("crashes"), event.text));
     picture.down.set(event.lane, y);
     return [y, badge("down", picture.layout.x.get(event.lane), y, 8) + body];
   },
 
   restart(picture, event) {
     up(picture, event.lane, picture.y + 6);
-    const [y, body] = picture.beside(event, `restarts${event.text ? `: ${event.text}` : ""}`);
+    const [y, body] = picture.beside(event, withRemark(_("restarts"), event.text));
     return [
       y,
       el("circle", "", { cx: picture.layout.x.get(event.lane), cy: y, r: 4, class: "dot open" }) +

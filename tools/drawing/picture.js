@@ -8,6 +8,7 @@
 import { BAR, Layout, MARK } from "./layout.js";
 import { NODES, underWay, up } from "./nodes.js";
 import { badge, el, escape, num, text, wrap } from "./shapes.js";
+import { textOf, told } from "./texts.js";
 import { THREADS, zigzag } from "./threads.js";
 import { complete } from "./trace.js";
 import { sentence } from "./words.js";
@@ -60,7 +61,7 @@ class Picture {
     // A group, not an image: its arrows can be focused one by one, each with its own words.
     return el(
       "svg",
-      el("title", escape(title), { id: ids[0] }) +
+      el("title", escape(told(title)), { id: ids[0] }) +
         el("desc", escape(description), { id: ids[1] }) +
         this.#defs() +
         columns.join("") +
@@ -97,7 +98,7 @@ class Picture {
   #row(event, numbered) {
     const { layout } = this;
     const top = this.y;
-    const [y, body] = DRAW[event.kind](this, event);
+    const [y, body] = DRAW[event.kind](this, { ...event, text: textOf(event) });
     const number = numbered
       ? text(layout.gutter - 10, y + layout.font * 0.32, String(event.seq), "seq", "end")
       : "";

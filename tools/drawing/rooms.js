@@ -1,33 +1,34 @@
 // The node and its rooms: a client, the doors that are channels, the loop, the core, and what
 // they stand on.
 
+import { _, pgettext } from "./language.js";
 import { el, escape, num, text } from "./shapes.js";
 
 const DOORS = ["propc", "recvc", "tickc", "status", "stop"]; // into the loop
 const OUT = ["readyc", "advancec"]; // between the loop and the application
-const SAY = {
-  base: "errors",
-  fs: "disks",
-  csp: "channels",
-  raftpb: "messages",
-  mvcc: "revisions",
-  raft: "the core",
-  rafttest: "scenarios",
-  wal: "log files",
-  snap: "snapshots",
-  rafthttp: "peers",
-  node: "the loop",
-  server: "members",
-  kv: "a store",
-  bolt: "pages",
-  etcdserverpb: "requests",
-  apply: "entries",
-  lease: "clocks",
-  watch: "watchers",
-  backend: "the database",
-  grpc: "calls",
-  etcdserver: "etcd's API",
-};
+const says = () => ({
+  base: pgettext("room", "errors"),
+  fs: pgettext("room", "disks"),
+  csp: pgettext("room", "channels"),
+  raftpb: pgettext("room", "messages"),
+  mvcc: pgettext("room", "revisions"),
+  raft: pgettext("room", "the core"),
+  rafttest: pgettext("room", "scenarios"),
+  wal: pgettext("room", "log files"),
+  snap: pgettext("room", "snapshots"),
+  rafthttp: pgettext("room", "peers"),
+  node: pgettext("room", "the loop"),
+  server: pgettext("room", "members"),
+  kv: pgettext("room", "a store"),
+  bolt: pgettext("room", "pages"),
+  etcdserverpb: pgettext("room", "requests"),
+  apply: pgettext("room", "entries"),
+  lease: pgettext("room", "clocks"),
+  watch: pgettext("room", "watchers"),
+  backend: pgettext("room", "the database"),
+  grpc: pgettext("room", "calls"),
+  etcdserver: pgettext("room", "etcd's API"),
+});
 const WIDTH = 700;
 const IN_A_ROW = { wide: 6, narrow: 3 };
 const rowsOf = (states, layout) => Math.ceil(Object.keys(states).length / IN_A_ROW[layout]);
@@ -84,20 +85,20 @@ function wide(states) {
       class: `house ${node}`.trim(),
     }),
     text(176, 33, "Node", "house-name", "start"),
-    box(8, 90, 100, 88, "callers", "outside", "any thread"),
+    box(8, 90, 100, 88, _("callers"), "outside", _("any thread")),
     ...ways,
-    box(247, 46, 104, 178, "loop", node, "one thread"),
+    box(247, 46, 104, 178, _("loop"), node, _("one thread")),
     arrow(351, 124, 392, 124),
     arrow(392, 146, 351, 146),
-    box(393, 92, 124, 86, "RawNode", raft, "pure core"),
+    box(393, 92, 124, 86, "RawNode", raft, _("pure core")),
     arrow(351, 59, 486, 59),
     door(487, 46, 94, OUT[0], node),
     arrow(581, 59, 603, 59),
     arrow(486, 211, 351, 211),
     door(487, 198, 94, OUT[1], node),
     arrow(603, 211, 581, 211),
-    box(604, 46, 90, 178, "application", "outside", "one thread"),
-    text(8, 276, "rooms of code/, each standing on those before it", "room-say", "start"),
+    box(604, 46, 90, 178, _("application"), "outside", _("one thread")),
+    text(8, 276, _("rooms of code/, each standing on those before it"), "room-say", "start"),
     ...Object.keys(states).map((room, i) =>
       box(
         8 + (i % IN_A_ROW.wide) * step,
@@ -106,7 +107,7 @@ function wide(states) {
         50,
         room,
         `floor ${states[room]}`,
-        SAY[room],
+        says()[room],
       ),
     ),
   ];
@@ -125,20 +126,20 @@ function narrow(states) {
   return [
     el("rect", "", { x: 4, y: 84, width: 342, height: 226, rx: 10, class: `house ${node}`.trim() }),
     text(334, 298, "Node", "house-name", "end"),
-    box(4, 4, 342, 48, "callers", "outside", "any thread"),
+    box(4, 4, 342, 48, _("callers"), "outside", _("any thread")),
     ...ways,
-    box(14, 126, 322, 56, "loop", node, "one thread"),
+    box(14, 126, 322, 56, _("loop"), node, _("one thread")),
     arrow(244, 182, 244, 213),
     arrow(276, 213, 276, 182),
-    box(184, 214, 152, 60, "RawNode", raft, "pure core"),
+    box(184, 214, 152, 60, "RawNode", raft, _("pure core")),
     arrow(50, 182, 50, 296),
     door(8, 297, 84, OUT[0], node),
     arrow(50, 323, 50, 351),
     arrow(138, 296, 138, 182),
     door(96, 297, 84, OUT[1], node),
     arrow(138, 351, 138, 323),
-    box(4, 352, 342, 48, "application", "outside", "one thread"),
-    text(4, 436, "rooms of code/, each standing on those before it", "room-say", "start"),
+    box(4, 352, 342, 48, _("application"), "outside", _("one thread")),
+    text(4, 436, _("rooms of code/, each standing on those before it"), "room-say", "start"),
     ...Object.keys(states).map((room, i) =>
       box(
         4 + (i % IN_A_ROW.narrow) * 116,

@@ -35,14 +35,35 @@ export const text = (x, y, words, cls = "", anchor = "middle") =>
     "text-anchor": anchor === "start" ? null : anchor,
   });
 
-/** Lines of at most `limit` characters; a longer word is cut where it must be. */
+// Chinese, Japanese and Korean characters, and their marks.
+const FULL = "\\u2e80-\\ua4cf\\uac00-\\ud7a3\\uf900-\\ufaff\\uff01-\\uff60\\u{20000}-\\u{3ffff}";
+const IS_FULL = new RegExp(`[${FULL}]`, "u");
+const SQUARE = 2.1; // as wide as so many letters
+// A line may end behind any of them, but not behind a mark that opens, nor before one that closes.
+const PIECE = new RegExp(
+  `[（《「“‘]*(?:[${FULL}]|[^${FULL}“‘]+|.)[，。、；：？！）》」”’…]*`,
+  "gu",
+);
+
+/** How many letters wide a text is. */
+export const widthOf = (words) =>
+  [...words].reduce((sum, letter) => sum + (IS_FULL.test(letter) ? SQUARE : 1), 0);
+
+/** What stays on one line, if it can: [what stands between it and the one before, its letters]. */
+const piecesOf = (words) =>
+  words
+    .split(/\s+/)
+    .filter(Boolean)
+    .flatMap((word) => (IS_FULL.test(word) ? word.match(PIECE) : [word]).map(spaced));
+
+const spaced = (piece, at) => [at ? "" : " ", [...piece]];
+
+/** Lines at most `limit` letters wide; a longer word is cut where it must be. */
 export function wrap(words, limit) {
   const lines = [];
   let line = "";
-  for (let word of words
-    .split(/\s+/)
-    .filter(Boolean)
-    .map((w) => [...w])) {
+  for (const [space, letters] of piecesOf(words)) {
+    let word = letters;
     while (word.length > limit) {
       if (line) {
         lines.push(line);
@@ -66,10 +87,10 @@ export function wrap(words, limit) {
       word = word.slice(cut);
     }
     const rest = word.join("");
-    if (line && [...line].length + 1 + word.length > limit) {
+    if (line && widthOf(line + space + rest) > limit) {
       lines.push(line);
       line = rest;
-    } else line = line ? `${line} ${rest}` : rest;
+    } else line = line ? line + space + rest : rest;
   }
   return line ? [...lines, line] : lines;
 }

@@ -1,6 +1,7 @@
 // How events of threads and channels are drawn: calls, waiting, values that move, buffers,
 // closing.
 
+import { _, listed, withRemark } from "./language.js";
 import { BAR, MARK } from "./layout.js";
 import { el, num, text, wrap } from "./shapes.js";
 
@@ -8,7 +9,7 @@ const CODE = { cls: "code", mono: true, gap: 7 };
 const WAIT = { cls: "wait", gap: 7 };
 const STEP = 15; // from a value in a buffer to the next
 
-const tail = (event) => (event.text ? `: ${event.text}` : "");
+const closes = ({ channel }) => _("closes {channel}", { channel });
 
 export const THREADS = {
   call(picture, event) {
@@ -20,7 +21,7 @@ export const THREADS = {
 
   return(picture, event) {
     unpark(picture, event, picture.y + 4);
-    const [y, body, side] = picture.beside(event, event.text || "returns", CODE);
+    const [y, body, side] = picture.beside(event, event.text || _("returns"), CODE);
     const x = picture.layout.x.get(event.lane) + side * 2;
     return [
       y,
@@ -32,15 +33,17 @@ export const THREADS = {
   },
 
   park(picture, event) {
-    const on = event.channels.join(", ");
+    const on = listed(event.channels);
+    const waits = on ? _("waits on {on}", { on }) : _("waits");
     const top = picture.y + 6;
-    const [y, body] = picture.beside(event, (on ? `waits on ${on}` : "waits") + tail(event), WAIT);
+    const [y, body] = picture.beside(event, withRemark(waits, event.text), WAIT);
     picture.parked.set(event.lane, { top, channels: event.channels });
     return [y, body];
   },
 
   wake(picture, event) {
-    const why = event.channels.length ? `wakes with ${event.channels.join(", ")}` : "wakes";
+    const on = listed(event.channels);
+    const why = on ? _("wakes with {on}", { on }) : _("wakes");
     const [y, body] = picture.beside(event, event.text || why, WAIT);
     unpark(picture, event, y);
     return [
@@ -93,7 +96,7 @@ export const THREADS = {
     const waiting = [...picture.parked].filter(([, { channels }]) =>
       channels.some((name) => event.channels.includes(name)),
     );
-    let [y, body] = picture.beside(event, `closes ${event.channel}${tail(event)}`, {
+    let [y, body] = picture.beside(event, withRemark(closes(event), event.text), {
       ...CODE,
       gap: 9,
     });
@@ -155,10 +158,7 @@ function closesAbove(picture, event, y) {
   const line = y + layout.line * 0.65;
   picture.y += layout.line * 0.65;
   const x = layout.x.get(event.lane) + side * (MARK + 5);
-  return [
-    line,
-    text(x, line - 6, `closes ${event.channel}`, "code halo", side > 0 ? "start" : "end"),
-  ];
+  return [line, text(x, line - 6, closes(event), "code halo", side > 0 ? "start" : "end")];
 }
 
 /** The channel above an arrow that does not exist yet, the value below: [y of the arrow, marks]. */

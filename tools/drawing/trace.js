@@ -3,6 +3,8 @@
 // A trace is the JSON that a scene program prints: lanes (threads or nodes), channels, events in
 // order.
 
+import { STATES } from "./texts.js";
+
 const KINDS = [
   "arrive",
   "buffer",
@@ -23,7 +25,6 @@ const KINDS = [
 ];
 const NEEDS_TO = ["handoff", "send"];
 const LANE_KINDS = ["client", "node", "thread"];
-const STATES = ["leader", "candidate", "pre-candidate", "follower", "learner", "down"];
 
 /** A trace that can't be drawn. The message is one line and says how to mend it. */
 export class TraceError extends Error {}

@@ -1,57 +1,70 @@
 // A trace in words: what the transcript says and a screen reader hears.
 
+import { _, listed, translated, withRemark } from "./language.js";
+import { textOf, told } from "./texts.js";
 import { complete } from "./trace.js";
 
+// Translators: {who} and {to} are names of threads or nodes, {on} of channels; {text} is a value.
 const WORDS = {
-  call: ({ label, value }) => `${label} calls${value}`,
-  return: ({ label, value }) => `${label} returns${value}`,
-  note: ({ label, text }) => (label ? `${label}: ${text}` : text),
-  park: ({ label, on, tail }) => `${label} waits${on && ` on ${on}`}${tail}`,
-  wake: ({ label, on, tail }) => `${label} wakes${on && ` with ${on}`}${tail}`,
-  handoff: ({ label, value, to, on }) => `${label} hands${value || " a value"} to ${to} on ${on}`,
-  buffer: ({ label, value, on }) => `${label} puts${value || " a value"} into the buffer of ${on}`,
-  take: ({ label, value, on }) => `${label} takes${value || " a value"} from the buffer of ${on}`,
-  close: ({ label, on, tail }) => `${label} closes ${on}${tail}`,
-  drop: ({ label, value, to, on }) =>
-    `${label} loses${value || " a value"}${to && `, sent to ${to}`}${on && ` on ${on}`}`,
-  state: ({ label, event, tail }) =>
-    `${label} becomes ${event.state}${event.term ? ` in term ${event.term}` : ""}${tail}`,
-  log: ({ label, event, tail }) => `${label} has the log ${logWords(event)}${tail}`,
-  send: ({ label, value, to }) => `${label} sends${value} to ${to}`,
-  arrive: ({ label, value }) => `${label} receives${value}`,
-  crash: ({ label, tail }) => `${label} crashes${tail}`,
-  restart: ({ label, tail }) => `${label} restarts${tail}`,
+  call: (it) => (it.text ? _("{who} calls {text}", it) : _("{who} calls", it)),
+  return: (it) => (it.text ? _("{who} returns {text}", it) : _("{who} returns", it)),
+  note: ({ who, text }) => (who ? _("{who}: {text}", { who, text }) : text),
+  park: (it) => withRemark(it.on ? _("{who} waits on {on}", it) : _("{who} waits", it), it.text),
+  wake: (it) => withRemark(it.on ? _("{who} wakes with {on}", it) : _("{who} wakes", it), it.text),
+  handoff: (it) => _("{who} hands {text} to {to} on {on}", valued(it)),
+  buffer: (it) => _("{who} puts {text} into the buffer of {on}", valued(it)),
+  take: (it) => _("{who} takes {text} from the buffer of {on}", valued(it)),
+  close: (it) => withRemark(_("{who} closes {on}", it), it.text),
+  drop: (it) => loss(valued(it)),
+  state: (it) => withRemark(change({ ...it, state: translated(it.state) }), it.text),
+  log: (it) => withRemark(logWords(it), it.text),
+  send: (it) => (it.text ? _("{who} sends {text} to {to}", it) : _("{who} sends to {to}", it)),
+  arrive: (it) => (it.text ? _("{who} receives {text}", it) : _("{who} receives", it)),
+  crash: (it) => withRemark(_("{who} crashes", it), it.text),
+  restart: (it) => withRemark(_("{who} restarts", it), it.text),
 };
 
-function logWords({ log, first, commit }) {
-  const empty = first > 1 ? `(empty behind ${first - 1})` : "(empty)";
-  return `${log.map((term, i) => `${first + i}/t${term}`).join(" ") || empty}, committed to ${commit}`;
+const valued = (it) => ({ ...it, text: it.text || _("a value") });
+
+const change = (it) =>
+  it.term ? _("{who} becomes {state} in term {term}", it) : _("{who} becomes {state}", it);
+
+function loss(it) {
+  if (!it.to) return it.on ? _("{who} loses {text} on {on}", it) : _("{who} loses {text}", it);
+  return it.on
+    ? _("{who} loses {text}, sent to {to} on {on}", it)
+    : _("{who} loses {text}, sent to {to}", it);
+}
+
+function logWords({ who, log, first, commit }) {
+  const empty = first > 1 ? _("(empty behind {index})", { index: first - 1 }) : _("(empty)");
+  const entries = log.map((term, i) => `${first + i}/t${term}`).join(" ") || empty;
+  return _("{who} has the log {entries}, committed to {commit}", { who, entries, commit });
 }
 
 /** One event of a trace, without its number. */
 export function sentence({ lanes }, raw) {
   const event = complete(raw);
-  const { text } = event;
-  const named = (id) => (id ? lanes.find((lane) => lane.id === id).label : "");
+  const named = (id) => (id ? told(lanes.find((lane) => lane.id === id).label) : "");
   return WORDS[event.kind]({
-    event,
-    text,
-    label: named(event.lane),
+    ...event,
+    text: textOf(event),
+    who: named(event.lane),
     to: named(event.to),
-    on: event.channels.join(", "),
-    value: text && ` ${text}`,
-    tail: text && `: ${text}`,
+    on: listed(event.channels),
   });
 }
+
+const channelWords = (channel) =>
+  channel.capacity ? _("{name} (buffer of {capacity})", channel) : _("{name} (no buffer)", channel);
 
 /** The whole trace as text: title, lanes, channels, one numbered line for each event. */
 export function transcript(trace) {
   const { title, lanes, channels, events } = trace;
-  const lines = [title, `lanes: ${lanes.map(({ label }) => label).join(", ")}`];
+  const names = listed(lanes.map(({ label }) => told(label)));
+  const lines = [told(title), _("lanes: {names}", { names })];
   if (channels.length)
-    lines.push(
-      `channels: ${channels.map(({ name, capacity }) => `${name} (${capacity ? `buffer of ${capacity}` : "no buffer"})`).join(", ")}`,
-    );
+    lines.push(_("channels: {names}", { names: listed(channels.map(channelWords)) }));
   const width = String(events.at(-1).seq).length;
   lines.push(
     ...events.map((event) => `${String(event.seq).padStart(width)}  ${sentence(trace, event)}`),

@@ -12,6 +12,7 @@
 // are like PATIENT; tell(step, done, total) hears how far it is; `hide` is what the invariant's
 // name was hidden with, if it was.
 
+import { _, translated } from "../drawing/language.js";
 import { transcript } from "../drawing/words.js";
 import { compiler, diagnostics, failure, renamed } from "./explain.js";
 import { ListingFailed, oneFails, printed, runAll } from "./tests.js";
@@ -67,8 +68,9 @@ export async function survivors(exercise, world) {
 }
 
 function unbuilt({ late }, said) {
-  if (late) return part("build", false, [`did not finish compiling in ${late} minutes`]);
-  return part("it does not compile", false, ["", ...compiler(said)]);
+  if (late)
+    return part(_("build"), false, [_("did not finish compiling in {late} minutes", { late })]);
+  return part(_("it does not compile"), false, ["", ...compiler(said)]);
 }
 
 async function judged({ runs, scenario }, program, world, times = 1) {
@@ -91,7 +93,7 @@ async function tested(program, world, times) {
       cases = await runAll(
         program,
         world.limits,
-        (done, total) => world.tell("Testing", done, total),
+        (done, total) => world.tell(_("Testing"), done, total),
         world.only,
       );
     } while (run < times && cases.every(({ how }) => how === "passed"));
@@ -99,15 +101,17 @@ async function tested(program, world, times) {
     if (!(error instanceof ListingFailed)) throw error;
     return {
       parts: [
-        part("start of the program", false, [`the test program did not start: ${error.message}`]),
+        part(_("start of the program"), false, [
+          _("the test program did not start: {why}", { why: error.message }),
+        ]),
       ],
     };
   }
   if (!cases.length) {
     const why = world.only
-      ? `no test's name is like ${world.only}`
-      : "there is no test: write TEST(Suite, Name) { … }";
-    return { parts: [part("tests", false, [why])] };
+      ? _("no test's name is like {only}", { only: world.only })
+      : _("there is no test: write TEST(Suite, Name) { … }");
+    return { parts: [part(_("tests"), false, [why])] };
   }
   const heard = cases.map((one) => one.said).join("");
   const chance = run > 1 && cases.some(({ how }) => how !== "passed");
@@ -128,23 +132,23 @@ async function tested(program, world, times) {
 function stepByStep(order) {
   if (!order || order.events.length < 2) return [];
   const steps = linesOf(transcript(order)).slice(-order.events.length);
-  return ["In this order:", ...steps.map((line) => `  ${line}`)];
+  return [_("In this order:"), ...steps.map((line) => `  ${line}`)];
 }
 
 const explained = (how, message) => (how === "failed" ? failure(message) : linesOf(message));
 
 /** The reader's node has to say what the right one says. */
 async function played(program, scenario, world) {
-  world.tell("Playing the scenario", 0, 0);
+  world.tell(_("Playing the scenario"), 0, 0);
   const done = await program.run({ args: [SCENARIO], files: { [SCENARIO]: scenario } }, PATIENCE);
   const passed = done.code === 0;
   const words = done.late
-    ? `the scenario did not finish in ${PATIENCE} s`
-    : done.said.trim() || `the scenario ended with exit code ${done.code}`;
+    ? _("the scenario did not finish in {seconds} s", { seconds: PATIENCE })
+    : done.said.trim() || _("the scenario ended with exit code {code}", { code: done.code });
   return {
     parts: [
       part(
-        `the conversation of ${SCENARIO}`,
+        _("the conversation of {file}", { file: SCENARIO }),
         passed,
         passed
           ? []
@@ -162,9 +166,9 @@ async function played(program, scenario, world) {
  */
 async function killed(right, { runs, wrong, strict }, passed, world, run) {
   if (!passed) return verdict(right, unfit(run));
-  const parts = [part("passes on the right node", true)];
+  const parts = [part(_("passes on the right node"), true)];
   for (const [at, name] of wrong.entries()) {
-    world.tell("Running it on the wrong nodes", at, wrong.length);
+    world.tell(_("Running it on the wrong nodes"), at, wrong.length);
     parts.push(await dies(name, world));
   }
   // Who gives marks tries them in an order that nobody knows, and tells of them in one.
@@ -177,23 +181,31 @@ async function killed(right, { runs, wrong, strict }, passed, world, run) {
   }
   return verdict(
     parts,
-    alive ? `${alive} of ${wrong.length} wrong ones survive your test: it passes on them too.` : "",
+    alive
+      ? _("{alive} of {all} wrong ones survive your test: it passes on them too.", {
+          alive,
+          all: wrong.length,
+        })
+      : "",
   );
 }
 
 const unfit = (run) =>
   run
-    ? `Your test must pass on the right node every time; the ${run}th time it did not:`
-    : "Your test must pass on the right node, and does not:";
+    ? _("Your test must pass on the right node every time; the {run}th time it did not:", { run })
+    : _("Your test must pass on the right node, and does not:");
+
+const kills = (name) => _("kills: {name}", { name: translated(name) });
+const survived = (name) => _("survived: {name}", { name: translated(name) });
 
 /** A test fails on the wrong node; a program that can't even start is dead, too. */
 async function dies(name, world) {
-  const title = `kills: ${name}`;
+  const title = kills(name);
   const { program, said } = await world.build(name);
   if (!program) return misbuilt(title, said, world);
   try {
     const dead = await oneFails(program, world.limits);
-    return part(title, dead, dead ? [] : [`survived: ${name}`]);
+    return part(title, dead, dead ? [] : [survived(name)]);
   } catch (error) {
     if (!(error instanceof ListingFailed)) throw error;
     return part(title, true);
@@ -204,18 +216,18 @@ async function dies(name, world) {
 
 /** The wrong node says something else than the scenario. */
 async function disagrees(name, exercise, world) {
-  const title = `kills: ${name}`;
+  const title = kills(name);
   const { program, said } = await world.build(name);
   if (!program) return misbuilt(title, said, world);
   const {
     parts: [conversation],
   } = await judged(exercise, program, world);
-  return part(title, !conversation.passed, conversation.passed ? [`survived: ${name}`] : []);
+  return part(title, !conversation.passed, conversation.passed ? [survived(name)] : []);
 }
 
 function misbuilt(title, said, world) {
   return part(title, false, [
-    "the wrong node does not compile; the exercise has to be mended",
+    _("the wrong node does not compile; the exercise has to be mended"),
     ...compiler(renamed(said, world.names)),
   ]);
 }
@@ -225,9 +237,11 @@ function named(invariant, answer, hide = (name) => name) {
   const line = /^\s*broken invariant:(.*)$/im.exec(answer)?.[1] ?? "";
   const given = line.replace(/^[^\w]+|[^\w]+$/g, "").toUpperCase(); // quotes, or a full stop
   if (hide(given).toUpperCase() === invariant.toUpperCase())
-    return part("the invariant is named", true);
+    return part(_("the invariant is named"), true);
   const why = given
-    ? `${given} is not the one that the bug broke first`
-    : "the code is right; now write in answer.txt, after the colon, which invariant the bug broke";
-  return part("the invariant is named", false, [why]);
+    ? _("{given} is not the one that the bug broke first", { given })
+    : _(
+        "the code is right; now write in answer.txt, after the colon, which invariant the bug broke",
+      );
+  return part(_("the invariant is named"), false, [why]);
 }

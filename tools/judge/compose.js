@@ -5,6 +5,7 @@
 // gives the file with what is said now, {text}, or what is wrong with it, {complaint}; a program
 // is what tests.js describes.
 
+import { _, translated } from "../drawing/language.js";
 import { Stopped } from "./stopped.js";
 import { FILE, linesOf, part, verdict } from "./verdict.js";
 
@@ -18,20 +19,21 @@ export async function compose(node, { expects }, files) {
   const { text, complaint } = await conversation(node, answer);
   if (complaint)
     return {
-      ...verdict([part("your scenario", false, ["", ...linesOf(complaint).slice(0, MOST)])]),
+      ...verdict([part(_("your scenario"), false, ["", ...linesOf(complaint).slice(0, MOST)])]),
       said: "",
     };
   const parts = [];
   for (const { name, ask, finds, lacks } of expects) {
     const said = ask ? await asked(node, answer, ask) : text;
     const fits = has(finds, said) && !(lacks.length && has(lacks, said));
-    const heard = ask ? [`${ask} answers:`, ...linesOf(said)].slice(0, MOST) : [];
-    parts.push(part(name, fits, fits ? [] : ["", ...heard]));
+    const heard = ask ? [_("{ask} answers:", { ask }), ...linesOf(said)].slice(0, MOST) : [];
+    parts.push(part(translated(name), fits, fits ? [] : ["", ...heard]));
   }
   return { ...verdict(parts), said: short(text) };
 }
 
-const short = (text) => (text.length > LONGEST ? `${text.slice(0, LONGEST)}\n… and more\n` : text);
+const short = (text) =>
+  text.length > LONGEST ? [text.slice(0, LONGEST), _("… and more"), ""].join("\n") : text;
 
 const has = ([source, flags] = ["", "m"], said) => new RegExp(source, flags).test(said);
 
@@ -47,19 +49,22 @@ async function asked(node, answer, ask) {
 /** A file with what the nodes say, or what is wrong with it. */
 async function conversation(node, file) {
   if (file === "")
-    return { text: "", complaint: `${FILE}: is empty, or can't be read; is the name right?` };
+    return {
+      text: "",
+      complaint: _("{file}: is empty, or can't be read; is the name right?", { file: FILE }),
+    };
   try {
     const { text = "", complaint = "" } = await node.rewrite(file);
     return { text, complaint: complaint.replace(/^line /, `${FILE}:`) };
   } catch (stop) {
     if (!(stop instanceof Stopped)) throw stop;
-    return { text: "", complaint: `the node stopped: ${stop.message}` };
+    return { text: "", complaint: _("the node stopped: {why}", { why: stop.message }) };
   }
 }
 
 /** A program that came with the exercise reads the reader's text, and judges it. */
 export async function performed(program, { [FILE]: answer }) {
-  const name = "your play";
+  const name = _("your play");
   const done = await program.run(
     { args: [FILE], files: { [FILE]: answer }, env: { BOOK_ANSWER: FILE } },
     LIMIT,
@@ -67,7 +72,9 @@ export async function performed(program, { [FILE]: answer }) {
   program.close();
   if (done.late)
     return verdict([
-      part(name, false, [`did not finish in ${LIMIT} s: probably waiting for ever`]),
+      part(name, false, [
+        _("did not finish in {seconds} s: probably waiting for ever", { seconds: LIMIT }),
+      ]),
     ]);
   const said = linesOf(done.said).filter((line) => line.trim());
   return verdict([part(name, done.code === 0, ["", ...said.slice(-MOST)])]);

@@ -1,6 +1,8 @@
 // Says what compilers and GoogleTest say in words for somebody who meets both for the first time.
 // In the terminal they are g++ and ld, in the page clang and wasm-ld.
 
+import { _, pgettext } from "../drawing/language.js";
+
 // A path may hold anything: spaces, colons.
 const PLACE = /^(.+?):(\d+)(?::(\d+))?: (.*)$/;
 const FAILED_AT = /^(.+\.(?:cpp|hpp|h)):(\d+)(?:: Failure)?$/;
@@ -22,13 +24,15 @@ export function compiler(output, most = 4) {
     );
   });
   if (count > most)
-    found.push(`… and ${count - most} more; mend the first, the others often go with it`);
+    found.push(
+      _("… and {count} more; mend the first, the others often go with it", { count: count - most }),
+    );
   if (found.length) return found;
   const undefineds = [...output.matchAll(/undefined (?:symbol: (.*)|reference to `(.*)')$/gm)].map(
     ([, lld, ld]) => lld ?? ld,
   );
-  const missing = [...new Set(undefineds)].map(
-    (name) => `nothing defines ${name}: it is declared and used, but its body is missing`,
+  const missing = [...new Set(undefineds)].map((name) =>
+    _("nothing defines {name}: it is declared and used, but its body is missing", { name }),
   );
   return missing.length ? missing.slice(0, most) : lines.filter(Boolean).slice(-8);
 }
@@ -65,43 +69,50 @@ function one(text) {
   const lines = text.trimEnd().split("\n");
   const place = FAILED_AT.exec(lines[0]);
   return place
-    ? [`${place[1]}:${place[2]}`, ...translated(lines.slice(1).join("\n"))]
-    : translated(lines.join("\n"));
+    ? [`${place[1]}:${place[2]}`, ...reworded(lines.slice(1).join("\n"))]
+    : reworded(lines.join("\n"));
 }
 
-function translated(text) {
+function reworded(text) {
   const equality =
     /^Expected equality of these values:\n {2}(.*)\n(?: {4}Which is: (.*)\n)? {2}(.*)(?:\n {4}Which is: (.*))?/.exec(
       text,
     );
   if (equality) {
     const [all, a, av, b, bv] = equality;
-    return [`${is(a, av)}, but should equal ${value(b, bv)}`, ...words(text.slice(all.length))];
+    return [unequal(a, av, value(b, bv)), ...words(text.slice(all.length))];
   }
   const truth = /^Value of: (.*)\n {2}Actual: (.*)\nExpected: (.*)/.exec(text);
   if (truth)
     return [
-      `\`${truth[1]}\` is ${truth[2]}; it should be ${truth[3]}`,
+      _("`{code}` is {was}; it should be {wanted}", {
+        code: truth[1],
+        was: truth[2],
+        wanted: truth[3],
+      }),
       ...words(text.slice(truth[0].length)),
     ];
   const order = /^Expected: (.*), actual: (.*)/.exec(text);
   if (order)
     return [
-      `${order[1].replace(/[()]/g, "")} should hold; seen: ${order[2]}`,
+      _("{code} should hold; seen: {was}", { code: order[1].replace(/[()]/g, ""), was: order[2] }),
       ...words(text.slice(order[0].length)),
     ];
   return words(text);
 }
 
-function is(expression, seen) {
+function unequal(code, seen, wanted) {
   const was = readable(seen);
-  if (was === "") return `\`${expression}\` is something else`;
-  return was === undefined ? `it is ${expression}` : `\`${expression}\` is ${was}`;
+  if (was === "")
+    return _("`{code}` is something else, but should equal {wanted}", { code, wanted });
+  return was === undefined
+    ? _("it is {code}, but should equal {wanted}", { code, wanted })
+    : _("`{code}` is {was}, but should equal {wanted}", { code, was, wanted });
 }
 
 function value(expression, seen) {
   const was = readable(seen);
-  if (was) return `\`${expression}\`, which is ${was}`;
+  if (was) return _("`{code}`, which is {was}", { code: expression, was });
   return was === undefined ? expression : `\`${expression}\``;
 }
 
@@ -109,7 +120,7 @@ function value(expression, seen) {
 function readable(seen) {
   if (seen === undefined) return undefined;
   if (/\d+-byte object <|^0x[\da-f]+$/.test(seen)) return "";
-  return { "system:0": "no error", "(nullopt)": "nothing" }[seen] ?? seen;
+  return { "system:0": _("no error"), "(nullopt)": pgettext("value", "nothing") }[seen] ?? seen;
 }
 
 const words = (text) => text.split("\n").filter((line) => line.trim() && line.trim() !== "Failed");

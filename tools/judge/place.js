@@ -1,6 +1,8 @@
 // Where a program fell, for the reader: in which function of theirs or of the book's.
 
-export const TOO_DEEP = "its calls went too deep";
+import { N_, _, translated } from "../drawing/language.js";
+
+export const TOO_DEEP = N_("its calls went too deep");
 const DEEP = 16; // so often among the last calls is no accident
 // The libraries' functions, the test itself, and what tells of the fall.
 const OTHERS = /^(\?\?|_|(\S+ )?(std|__gnu_cxx|testing)::|(main|fell)$)|::TestBody$/;
@@ -11,7 +13,7 @@ export function fellIn(fell, calls) {
     .map((call) => call.replaceAll("(anonymous namespace)::", "").split("(")[0])
     .filter((name) => !OTHERS.test(name));
   const [place] = names;
-  if (!place) return fell;
+  if (!place) return translated(fell);
   const often = names.filter((name) => name === place).length;
-  return `${often >= DEEP ? TOO_DEEP : fell}, in ${place}`;
+  return _("{what}, in {place}", { what: translated(often >= DEEP ? TOO_DEEP : fell), place });
 }

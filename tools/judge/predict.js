@@ -1,7 +1,11 @@
 // The verdict on a Predict: the reader's lines against those that a program prints, or a cluster
 // says. Nothing is played for it: the right lines are committed, and checked with the exercise.
 
+import { N_, _, ngettext, translated } from "../drawing/language.js";
 import { FILE, linesOf, part, verdict } from "./verdict.js";
+
+/** Whose lines they can be. */
+export const WHOSE = [N_("the cluster"), N_("the program")];
 
 /** The lines that count, with their places: no blank ones, no remarks, spaces evened out. */
 const numbered = (text) =>
@@ -43,23 +47,30 @@ export function predict({ says, whose }, files, hide = (line) => line) {
   let right = 0;
   while (right < wanted.length && wanted[right] === compared[right]) right += 1;
   if (right === wanted.length && right === given.length)
-    return { ...verdict([part(`all ${wanted.length} lines`, true)]), parts };
-  const message = [`the first ${right} of ${wanted.length} lines are right`];
-  const here = `line ${(places[right]?.at ?? 0) + 1}: \`${given[right]}\`: `;
+    return { ...verdict([part(_("all {count} lines", { count: wanted.length }), true)]), parts };
+  const message = [_("the first {right} of {all} lines are right", { right, all: wanted.length })];
+  const who = translated(whose);
+  const here = { who, line: (places[right]?.at ?? 0) + 1, text: given[right] };
   if (right < given.length && right < wanted.length) {
     message.push(
-      here + (given[right].includes("__") ? "a blank is left" : `${whose} says something else`),
+      given[right].includes("__")
+        ? _("line {line}: `{text}`: a blank is left", here)
+        : _("line {line}: `{text}`: {who} says something else", here),
     );
   } else if (right < wanted.length) {
-    const left = wanted.length - right;
     message.push(
-      `after line ${(places.at(-1)?.at ?? -1) + 1} ${whose} goes on; ${left === 1 ? "one more line is" : `${left} more lines are`} to be predicted`,
+      ngettext(
+        "after line {line} {who} goes on; one more line is to be predicted",
+        "after line {line} {who} goes on; {count} more lines are to be predicted",
+        wanted.length - right,
+        { who, line: (places.at(-1)?.at ?? -1) + 1 },
+      ),
     );
   } else {
-    message.push(`${here}${whose} ended before that`);
+    message.push(_("line {line}: `{text}`: {who} ended before that", here));
   }
   return {
-    ...verdict([part("your prediction", false, message)]),
+    ...verdict([part(_("your prediction"), false, message)]),
     at: places[right]?.at,
     parts,
   };

@@ -6,6 +6,7 @@
 // report; close(). It is a program of the page (compiler/program.js) or of the terminal
 // (terminal/program.mjs).
 
+import { _ } from "../drawing/language.js";
 import { read } from "../drawing/trace.js";
 
 /** Seconds for a test; for one once another has hung; and for one that is to fail. */
@@ -20,7 +21,9 @@ export async function names(program, { test }, only = "") {
   const { code, fell, late, said } = await program.run({ args }, patience);
   if (late || code !== 0)
     throw new ListingFailed(
-      late ? `it did not finish in ${patience} s` : tail(said) || fell || `exit code ${code}`,
+      late
+        ? _("it did not finish in {seconds} s", { seconds: patience })
+        : tail(said) || fell || _("exit code {code}", { code }),
     );
   const found = [];
   let suite = "";
@@ -68,7 +71,7 @@ async function runOne(program, name, limit) {
     return {
       name,
       how: "hung",
-      message: `did not finish in ${limit} s: probably waiting for ever`,
+      message: _("did not finish in {seconds} s: probably waiting for ever", { seconds: limit }),
       said,
     };
   const failures = messagesOf(done);
@@ -132,8 +135,6 @@ function lastWords({ said, fell, code }) {
   const reason = lines.find((line) => /broken invariant|^yours to write: /.test(line));
   if (reason) return reason.trim();
   const kept = lines.filter((line) => line && !/^(\[|Note: |Running main)/.test(line));
-  return [
-    `crashed: ${fell || `it ended with exit code ${code} in the middle of the test`}`,
-    ...kept.slice(-3),
-  ].join("\n");
+  const why = fell || _("it ended with exit code {code} in the middle of the test", { code });
+  return [_("crashed: {why}", { why }), ...kept.slice(-3)].join("\n");
 }

@@ -4,6 +4,8 @@
 // A header is read by the tests, too: a macro in there could make their expectations say nothing,
 // and an operator in the standard library's namespace could make everything equal.
 
+import { _ } from "../drawing/language.js";
+
 const TOKEN = new RegExp(
   [
     /\/\/[^\n]*|\/\*.*?\*\//,
@@ -32,21 +34,25 @@ const KNOWN = /^\s*#\s*include\s*(?:<[\w/]+(?:\.h)?>|"\w+\/[\w/]+\.hpp")\s*$/;
 export function unfit(files, starter = files) {
   for (const [path, text] of Object.entries(files)) {
     if (path.endsWith(".txt")) continue;
-    if (!text.trim()) return refused(`${path} is empty — put your answer there`);
+    if (!text.trim()) return refused(_("{path} is empty — put your answer there", { path }));
     const known = odd(path, starter[path] ?? "");
     const found = odd(path, text).find((words) => !known.includes(words));
     if (!found) continue;
-    const mend = BRINGS.test(found)
-      ? "no file of your own is read; move its text into this one"
-      : "no answer needs that; write it without";
-    return refused(`${path} has \`${found}\` — ${mend}`);
+    return refused(
+      BRINGS.test(found)
+        ? _("{path} has `{found}` — no file of your own is read; move its text into this one", {
+            path,
+            found,
+          })
+        : _("{path} has `{found}` — no answer needs that; write it without", { path, found }),
+    );
   }
   return undefined;
 }
 
 const refused = (why) => ({
   passed: false,
-  lines: [`refused: not compiled: ${why}`],
+  lines: [_("refused: not compiled: {why}", { why })],
   parts: {},
   said: "",
   diagnostics: [],

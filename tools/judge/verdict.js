@@ -1,6 +1,8 @@
 // Verdicts as plain text, for the page and for the terminal. A verdict is made of parts, each
 // {name, passed, message}: a test, a wrong node, the lines of a prediction.
 
+import { _, listed } from "../drawing/language.js";
+
 export const FILE = "answer.txt";
 
 export const part = (name, passed, message = []) => ({ name, passed, message });
@@ -38,7 +40,9 @@ function linesOfFailure({ name, message: [first = "", ...rest] }) {
 
 function linesOfPassed(parts) {
   const passed = parts.filter((one) => one.passed).map((one) => one.name);
-  if (passed.length && passed.length < parts.length)
-    return [`✓ ${passed.length} of ${parts.length} pass: ${passed.join(", ")}`];
+  if (passed.length && passed.length < parts.length) {
+    const counted = { count: passed.length, all: parts.length, names: listed(passed) };
+    return ["✓ " + _("{count} of {all} pass: {names}", counted)];
+  }
   return passed.map((name) => `✓ ${name}`);
 }

@@ -19,6 +19,7 @@ from weave.digests import digest_of_files
 
 SITE = ROOT / "tools" / "site"
 SCRIPTS = ROOT / "tools" / "drawing"
+Words = Mapping[str, str] | None  # English texts, and what they are in the reader's language
 # No text has these letters.
 IDENT, DESCRIPTION = "\ue000", "\ue001"
 
@@ -67,12 +68,13 @@ def named(drawn: str, ident: str, description: str = "") -> str:
     return drawn.replace(IDENT, ident).replace(DESCRIPTION, escape(description))
 
 
-def draw(questions: Sequence[Mapping[str, Any]]) -> list[dict[str, Any]]:
+def draw(questions: Sequence[Mapping[str, Any]], words: Words = None) -> list[dict[str, Any]]:
     """The answers of tools/drawing/draw.mjs."""
+    first = [{"what": "words", "words": dict(words)}] if words else []
     try:
         done = subprocess.run(
             ["node", SCRIPTS / "draw.mjs"],
-            input="\n".join(map(json.dumps, questions)),
+            input="\n".join(map(json.dumps, [*first, *questions])),
             text=True,
             encoding="utf-8",
             capture_output=True,
@@ -88,7 +90,7 @@ def draw(questions: Sequence[Mapping[str, Any]]) -> list[dict[str, Any]]:
             done.stderr.strip() or f"exit code {done.returncode}",
         )
         raise PictureError(f"node: {said} — mend tools/drawing")
-    return [json.loads(line) for line in done.stdout.splitlines()]
+    return [json.loads(line) for line in done.stdout.split("\n")[len(first) : -1]]
 
 
 def question(name: str, text: str) -> dict[str, str]:
@@ -102,10 +104,11 @@ def answered_scene(answer: Mapping[str, Any]) -> Scene:
     return Scene(**answer)
 
 
-def scenes(texts: Mapping[str, str]) -> dict[str, Scene | PictureError]:
+def scenes(texts: Mapping[str, str], words: Words = None) -> dict[str, Scene | PictureError]:
     """Of traces by name, each a Scene or the PictureError that says what is wrong."""
     found: dict[str, Scene | PictureError] = {}
-    for name, answer in zip(texts, draw([question(name, text) for name, text in texts.items()])):
+    questions = [question(name, text) for name, text in texts.items()]
+    for name, answer in zip(texts, draw(questions, words)):
         try:
             found[name] = answered_scene(answer)
         except PictureError as error:
@@ -113,9 +116,18 @@ def scenes(texts: Mapping[str, str]) -> dict[str, Scene | PictureError]:
     return found
 
 
-def scene(name: str, text: str) -> Scene:
+def scene(name: str, text: str, words: Words = None) -> Scene:
     """One trace, as its program printed it."""
-    return answered_scene(draw([question(name, text)])[0])
+    return answered_scene(draw([question(name, text)], words)[0])
+
+
+def texts(traces: Mapping[str, str]) -> dict[str, list[str]]:
+    """Of traces by name, the texts that their authors wrote: a catalogue has to have them."""
+    answers = draw([{"what": "texts", "name": name, "text": text} for name, text in traces.items()])
+    for answer in answers:
+        if "complaint" in answer:
+            raise PictureError(answer["complaint"])
+    return {name: answer["texts"] for name, answer in zip(traces, answers)}
 
 
 def scripts_digest() -> str:

@@ -12,6 +12,7 @@ from weave.digests import digest
 
 PROGRAM = Path(__file__).with_suffix(".mjs")
 SCRIPTS = ROOT / "tools" / "site" / "play" / "js" / "exercises"
+LANGUAGE = ROOT / "tools" / "drawing" / "language.js"  # all of them have it
 EDITOR, ZIP = SCRIPTS / "editor.js", SCRIPTS / "zip.js"
 
 
@@ -31,7 +32,12 @@ def bundle(entry: Path, out: Path) -> None:
     known = digest(
         *(
             path.read_bytes()
-            for path in [ROOT / "package-lock.json", PROGRAM, *sorted(entry.parent.glob("*.js"))]
+            for path in [
+                ROOT / "package-lock.json",
+                PROGRAM,
+                LANGUAGE,
+                *sorted(entry.parent.glob("*.js")),
+            ]
         )
     )
     stamp = BUILD / "setup" / f"{out.name}.bundled"

@@ -1,10 +1,13 @@
 // Prints the stage of the front page as it stands when the page opens:
 //
-//   node front.mjs CORE.wasm
+//   node front.mjs CORE.wasm < WORDS.json
 import { readFileSync } from "node:fs";
+import { speak } from "../../drawing/language.js";
 import { load } from "./js/core.js";
-import { show } from "./js/front/show.js";
-import { stage } from "./js/front/view.js";
+
+speak(JSON.parse(readFileSync(0, "utf8"))); // as in a page, before the scripts that have texts
+const { show } = await import("./js/front/show.js");
+const { stage } = await import("./js/front/view.js");
 
 const make = await load(readFileSync(process.argv[2]));
 process.stdout.write(stage(show(make())));

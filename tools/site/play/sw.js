@@ -55,12 +55,32 @@ async function fromCache(request) {
   const kept = await cache.match(request, { ignoreSearch: true, ignoreVary: true });
   if (kept) return kept;
   if (request.mode !== "navigate") return Response.error();
-  const words = `<!doctype html><html lang="en"><meta name="viewport" content="width=device-width"><title>Not here yet</title>
-<body style="font: 1.2rem/1.5 serif; max-width: 34rem; margin: 3rem auto; padding: 0 1rem; color-scheme: light dark">
-<h1>This page is not here yet</h1><p>You are offline, and have not visited it before. What you have read is here:
-<a href="${registration.scope}">Raft, Step by Step</a>.`;
-  return new Response(words, {
+  return new Response(notHere(await editionOf(request, cache)), {
     status: 503,
     headers: { "Content-Type": "text/html; charset=utf-8" },
   });
+}
+
+/** Of a translated site below ours, its table of texts was kept with the first page. */
+async function editionOf({ url }, cache) {
+  for (const kept of await cache.keys()) {
+    const [home, rest] = kept.url.split("_static/words.js");
+    if (rest === undefined || !url.startsWith(home)) continue;
+    const script = await (await cache.match(kept)).text();
+    const words = JSON.parse(/BOOK_WORDS = (\{.*?\});$/ms.exec(script)[1]);
+    return { home, words, language: home.split("/").at(-2) };
+  }
+  return { home: registration.scope, words: {}, language: "en" };
+}
+
+function notHere({ home, words, language }) {
+  const _ = (text) => words[text] || text;
+  const title = _("Not here yet");
+  const heading = _("This page is not here yet");
+  const why = _("You are offline, and have not visited it before. What you have read is here:");
+  const book = _("Raft, Step by Step");
+  return `<!doctype html><html lang="${language}"><meta name="viewport" content="width=device-width"><title>${title}</title>
+<body style="font: 1.2rem/1.5 serif; max-width: 34rem; margin: 3rem auto; padding: 0 1rem; color-scheme: light dark">
+<h1>${heading}</h1><p>${why}
+<a href="${home}">${book}</a>.`;
 }

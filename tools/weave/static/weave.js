@@ -3,6 +3,8 @@
 (() => {
   "use strict";
 
+  const _ = (text) => globalThis.BOOK_WORDS?.[text] || text; // a translated site has this table
+
   function show(figure, tab, focus) {
     figure.dataset.view = tab.dataset.view;
     for (const other of figure.querySelectorAll('[role="tab"]')) {
@@ -66,18 +68,18 @@
     const button = document.createElement("button");
     button.type = "button";
     button.className = "x-copy";
-    button.textContent = "Copy";
-    button.setAttribute("aria-label", "Copy the code");
+    button.textContent = _("Copy");
+    button.setAttribute("aria-label", _("Copy the code"));
     button.addEventListener("click", () => {
       copy(codeOf(figure))
         .then(
-          () => "Copied",
-          () => "Failed",
+          () => _("Copied"),
+          () => _("Failed"),
         )
         .then((word) => {
           button.textContent = word;
           setTimeout(() => {
-            button.textContent = "Copy";
+            button.textContent = _("Copy");
           }, 1500);
         });
     });

@@ -4,6 +4,7 @@ The stage lives where the node was built for WebAssembly. tools/site/play/js/fro
 for the moment until that node has come to the page, and for readers without scripts.
 """
 
+import json
 import re
 import shutil
 import subprocess
@@ -110,7 +111,12 @@ class FrontStage(SphinxDirective):
         home = Path(self.env.srcdir).joinpath(*play.SCRIPTS)
         for file in (module, home / "front.mjs", *(home / "js" / FOLDER).iterdir()):
             self.env.note_dependency(str(file))
-        drawn = subprocess.run(["node", home / "front.mjs", module], capture_output=True, text=True)
+        drawn = subprocess.run(
+            ["node", home / "front.mjs", module],
+            input=json.dumps(self.config.book_words),
+            capture_output=True,
+            encoding="utf-8",
+        )
         if drawn.returncode:
             raise self.error(f"the stage can't be drawn — {drawn.stderr.strip()[-400:]}")
         return [raw(f"<front-stage>{drawn.stdout}</front-stage>")]

@@ -16,6 +16,8 @@ from weave.lint.rooms import LIBRARIES
 ROOMS = tuple(room for room in LIBRARIES if room != "sim")  # of the node, and what stands on it
 STATES = {room: chr(0xE010 + number) for number, room in enumerate(ROOMS)}
 
+_words: dict[str, dict[str, str]] = {}  # by source folder, the table of the build under way
+
 
 class Gallery:
     """All that the pages of a book show."""
@@ -46,8 +48,12 @@ def gallery(srcdir):
         path.stem: path.read_text(encoding="utf-8")
         for path in sorted((Path(srcdir) / "build" / "scenes").glob("*.json"))
     }
-    place = Path(srcdir) / "build" / "pictures"
-    kept = place / f"{digest(drawing.scripts_digest(), json.dumps([STATES, traces]))[:20]}.json"
+    words = _words.get(srcdir)
+    place = Path(srcdir) / "build" / "pictures" / ("translated" if words else "")
+    kept = (
+        place
+        / f"{digest(drawing.scripts_digest(), json.dumps([STATES, traces, words or {}]))[:20]}.json"
+    )
     if not kept.exists():
         legend, rooms, *drawn = drawing.draw(
             [
@@ -57,7 +63,8 @@ def gallery(srcdir):
                     drawing.question(f"build/scenes/{name}.json", text)
                     for name, text in traces.items()
                 ),
-            ]
+            ],
+            words,
         )
         place.mkdir(parents=True, exist_ok=True)
         for old in place.glob("*.json"):
@@ -74,6 +81,7 @@ def gallery(srcdir):
 def hang(app):
     """Before anything is read, and before readers are many."""
     gallery.cache_clear()
+    _words[str(app.srcdir)] = app.config.book_words
     try:
         gallery(str(app.srcdir))
     except PictureError as error:
@@ -84,4 +92,5 @@ def setup(app):
     app.add_config_value(
         "book_pictures", drawing.scripts_digest(), "env"
     )  # pages are made anew when pictures are drawn in another way
+    app.add_config_value("book_words", {}, "env")  # of a translation: what scripts say instead
     app.connect("builder-inited", hang)

@@ -375,7 +375,7 @@ def test_every_room_of_the_map_says_what_is_in_it():
     wide = roommap.svg(GALLERY, set(), set(), "m").partition("</svg>")[0]
     floors = re.findall(r'<g class="room floor.*?</g>', wide)
     assert len(floors) == len(pictures.ROOMS)
-    assert all("room-say" in floor for floor in floors), "see SAY in tools/drawing/rooms.js"
+    assert all("room-say" in floor for floor in floors), "see `says` in tools/drawing/rooms.js"
 
 
 def test_legend_explains_every_state():

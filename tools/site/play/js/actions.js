@@ -1,6 +1,7 @@
 // What a reader can do to the cluster: directives of the conversation language, as buttons and as a
 // line.
 
+import { _, ngettext } from "../../../drawing/language.js";
 import { button, make } from "./dom.js";
 
 /** A word that one directive can carry. */
@@ -12,20 +13,20 @@ export function atNode({ id, state }, { cuts }, run) {
   const others = cuts.filter((side) => !(side.size === 1 && side.has(id)));
   return [
     off
-      ? { words: "Restart", lines: [`restart ${id}`] }
-      : { words: "Crash", lines: [`crash ${id}`] },
+      ? { words: _("Restart"), lines: [`restart ${id}`] }
+      : { words: _("Crash"), lines: [`crash ${id}`] },
     others.length < cuts.length
       ? {
-          words: "Reconnect",
+          words: _("Reconnect"),
           // Healing ends all cuts: the others are made again.
           lines: ["heal", ...others.map((side) => `partition ${[...side].join(" ")}`)],
         }
-      : { words: "Cut off", lines: [`partition ${id}`] },
-    { words: "Propose", lines: [`propose ${id} ${nextLetter(run)}`], off },
+      : { words: _("Cut off"), lines: [`partition ${id}`] },
+    { words: _("Propose"), lines: [`propose ${id} ${nextLetter(run)}`], off },
     // What a clock does when it has ticked for long enough, at once.
     state === "leader"
-      ? { words: "Tick", lines: [`tick-heartbeat ${id}`] }
-      : { words: "Time out", lines: [`campaign ${id}`], off: off || state === "learner" },
+      ? { words: _("Tick"), lines: [`tick-heartbeat ${id}`] }
+      : { words: _("Time out"), lines: [`campaign ${id}`], off: off || state === "learner" },
   ];
 }
 
@@ -42,14 +43,14 @@ export function nodeActions(node, act) {
   const data = make("input", {
     type: "text",
     value: "hello",
-    "aria-label": `What node ${id} proposes`,
+    "aria-label": _("What node {id} proposes", { id }),
     size: "9",
     maxlength: "40",
   });
   const form = make(
     "form",
     { class: "play-inline" },
-    make("button", { type: "submit" }, "Propose this"),
+    make("button", { type: "submit" }, _("Propose this")),
     data,
   );
   form.addEventListener("submit", (event) => {
@@ -59,23 +60,23 @@ export function nodeActions(node, act) {
   return make(
     "div",
     { class: "play-does" },
-    button("One tick", () => act([`tick-heartbeat ${id}`])),
-    button("Carry out its Ready", () => act([`process-ready ${id}`]), { disabled: !node.ready }),
+    button(_("One tick"), () => act([`tick-heartbeat ${id}`])),
+    button(_("Carry out its Ready"), () => act([`process-ready ${id}`]), { disabled: !node.ready }),
     ...threadActions(node, act),
     // Who leads, the node itself knows best: it passes the request on.
-    button("Hand over to it", () => act([`transfer-leadership from=${id} to=${id}`]), {
+    button(_("Hand over to it"), () => act([`transfer-leadership from=${id} to=${id}`]), {
       disabled: node.state === "leader",
     }),
     form,
-    button("Remove it", () => act([`propose-conf-change ${id} v1=true : r${id}`])),
+    button(_("Remove it"), () => act([`propose-conf-change ${id} v1=true : r${id}`])),
   );
 }
 
 /** For a node whose threads have work: each does its next piece. */
 function threadActions({ id, appends, applies }, act) {
   return [
-    appends ? button("Write its next piece", () => act([`process-append-thread ${id}`])) : null,
-    applies ? button("Apply its next piece", () => act([`process-apply-thread ${id}`])) : null,
+    appends ? button(_("Write its next piece"), () => act([`process-append-thread ${id}`])) : null,
+    applies ? button(_("Apply its next piece"), () => act([`process-apply-thread ${id}`])) : null,
   ].filter(Boolean);
 }
 
@@ -84,9 +85,11 @@ export function messageActions({ to, type }, act) {
   return make(
     "div",
     { class: "play-does" },
-    button(`Deliver ${type} to node ${to}`, () => act([`deliver-msgs ${to} type=${type}`])),
-    button("Deliver it, and a copy later", () => act([`duplicate-msgs ${to} type=${type}`])),
-    button("Lose it", () => act([`deliver-msgs drop=(${to}) type=${type}`])),
+    button(_("Deliver {type} to node {to}", { type, to }), () =>
+      act([`deliver-msgs ${to} type=${type}`]),
+    ),
+    button(_("Deliver it, and a copy later"), () => act([`duplicate-msgs ${to} type=${type}`])),
+    button(_("Lose it"), () => act([`deliver-msgs drop=(${to}) type=${type}`])),
   );
 }
 
@@ -101,7 +104,7 @@ export function together(lines) {
     if (!line.startsWith("~")) told.push(line);
     else if (line.startsWith("~tick")) ticks += 1;
     if (!line.startsWith("~") || lines[i + 1]?.startsWith("~")) continue;
-    told.push(`time passes: ${ticks} ${ticks === 1 ? "tick" : "ticks"}`);
+    told.push(ngettext("time passes: {count} tick", "time passes: {count} ticks", ticks));
     ticks = 0;
   }
   return told;
@@ -114,12 +117,12 @@ export class Panel {
   constructor(does) {
     this.does = does;
     this.nodes = make("span", { class: "play-cut" });
-    this.cut = button("Cut", () => this.#part());
-    this.heal = button("Heal", () => does.act(["heal"]));
+    this.cut = button(_("Cut"), () => this.#part());
+    this.heal = button(_("Heal"), () => does.act(["heal"]));
     this.line = make("input", {
       type: "text",
       class: "play-line",
-      "aria-label": "A directive",
+      "aria-label": _("A directive"),
       placeholder: "deliver-msgs 2 drop=(3)",
       autocomplete: "off",
       autocapitalize: "off",
@@ -129,50 +132,52 @@ export class Panel {
       "form",
       { class: "play-inline" },
       this.line,
-      make("button", { type: "submit" }, "Do it"),
+      make("button", { type: "submit" }, _("Do it")),
     );
     form.addEventListener("submit", (event) => {
       event.preventDefault();
       if (this.line.value.trim() && does.act([this.line.value.trim()])) this.line.value = "";
     });
-    this.undo = button("Undo", () => does.undo());
-    this.restart = button("Back to the scene", () => does.restart());
+    this.undo = button(_("Undo"), () => does.undo());
+    this.restart = button(_("Back to the scene"), () => does.restart());
     this.answer = make("pre", {
       class: "play-answered",
       role: "status",
       tabindex: "0",
-      "aria-label": "What the cluster says",
+      "aria-label": _("What the cluster says"),
     });
-    this.mine = make("ol", { class: "play-mine", "aria-label": "What you did" });
+    this.mine = make("ol", { class: "play-mine", "aria-label": _("What you did") });
     this.talk = make("pre", { tabindex: "0" });
     const fold = make(
       "details",
       { ontoggle: () => this.#tell() },
-      make("summary", {}, "The conversation so far"),
+      make("summary", {}, _("The conversation so far")),
       this.talk,
     );
     this.fold = fold;
     this.box = make(
       "details",
       { class: "play-panel" },
-      make("summary", {}, "Go on yourself from here"),
+      make("summary", {}, _("Go on yourself from here")),
       make(
         "div",
         { class: "play-inside" },
         make(
           "p",
           { class: "play-small" },
-          "Choose a node or a message above; what you do happens after the event that is shown. Or:",
+          _(
+            "Choose a node or a message above; what you do happens after the event that is shown. Or:",
+          ),
         ),
         make(
           "div",
           { class: "play-does" },
-          button("Let it run", () => does.act(["stabilize"])),
+          button(_("Let it run"), () => does.act(["stabilize"])),
         ),
         make(
           "div",
-          { class: "play-does", role: "group", "aria-label": "The network" },
-          "Cut off from the others:",
+          { class: "play-does", role: "group", "aria-label": _("The network") },
+          _("Cut off from the others:"),
           this.nodes,
           this.cut,
           this.heal,
@@ -185,8 +190,8 @@ export class Panel {
           { class: "play-does" },
           this.undo,
           this.restart,
-          button("Copy a link to this", () => does.share()),
-          button("Save as scenario file", () => does.save()),
+          button(_("Copy a link to this"), () => does.share()),
+          button(_("Save as scenario file"), () => does.save()),
         ),
         fold,
       ),
@@ -226,7 +231,8 @@ export class Panel {
             "label",
             {},
             make("input", { type: "checkbox", value: id, onchange: () => this.#weigh() }),
-            ` node ${id}`,
+            " ",
+            _("node {id}", { id }),
           ),
         ),
       );

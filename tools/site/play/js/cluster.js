@@ -3,6 +3,7 @@
 //
 // Time may pass while somebody presses a button: elements stay, and what they say changes.
 
+import { _, pgettext } from "../../../drawing/language.js";
 import { button, drawing, make } from "./dom.js";
 import { badge, el, logStrip } from "../../../drawing/shapes.js";
 import { phone } from "./view.js";
@@ -30,7 +31,7 @@ function strip(node, others) {
   return make(
     "span",
     { class: "play-log" },
-    make("span", { class: "play-first" }, terms.length ? String(first) : "empty log"),
+    make("span", { class: "play-first" }, terms.length ? String(first) : _("empty log")),
     terms.length
       ? svg(width, 24, logStrip(1, 1, terms, first, node.commit), "st play-strip")
       : null,
@@ -39,7 +40,7 @@ function strip(node, others) {
 
 /** For how long a node has heard from no leader: a dot for each tick, and who may ask when. */
 function clock([has, least, most]) {
-  const dots = Array.from({ length: most }, (_, i) =>
+  const dots = Array.from({ length: most }, (none, i) =>
     el("circle", "", {
       cx: 5 + 11 * i,
       cy: 5,
@@ -97,7 +98,10 @@ class Seat {
       );
       const each = this.#buttons[i];
       each.textContent = words;
-      each.setAttribute("aria-label", `${words} ${name}`);
+      each.setAttribute(
+        "aria-label",
+        pgettext("a button at a node", "{words} {name}", { words, name }),
+      );
       each.disabled = off;
     });
   }
@@ -114,7 +118,7 @@ export class Cluster {
     this.under = make("span", { class: "play-small" });
     this.flight = make("ul", {
       class: "play-flight",
-      "aria-label": "Messages under way, oldest first",
+      "aria-label": _("Messages under way, oldest first"),
     });
     this.box = make("div", { class: "play-cluster" }); // threads leave it empty
   }
@@ -144,8 +148,8 @@ export class Cluster {
       element: this.#underWay(message),
     }));
     const isLed = [...moment.nodes.values()].some(({ state }) => state === "leader");
-    const none = isPassing && isLed ? "Under way: heartbeats." : "Nothing is under way.";
-    this.under.textContent = flight.length ? "Under way:" : none;
+    const none = isPassing && isLed ? _("Under way: heartbeats.") : _("Nothing is under way.");
+    this.under.textContent = flight.length ? _("Under way:") : none;
     this.flight.hidden = !flight.length;
   }
 

@@ -1,17 +1,26 @@
 // Play, pause, step, back, scrub, speed. Where a run can go on, its end is not the end: there,
 // playing lets time pass.
 
+import { _ } from "../../../drawing/language.js";
 import { button, make } from "./dom.js";
 
 const SPEEDS = [
-  ["0.4", "slow"],
-  ["1", "normal speed"],
-  ["2", "twice as fast"],
-  ["5", "five times as fast"],
+  ["0.4", _("slow")],
+  ["1", _("normal speed")],
+  ["2", _("twice as fast")],
+  ["5", _("five times as fast")],
 ];
 const PACE = 1000; // milliseconds for one event
 const FRAME = 100; // milliseconds between two looks at passing time
 const LONGEST = 250; // what is made up for, when the page was busy
+
+/** Where a run stands, and what happens there. */
+export const whereIn = (run, position) =>
+  _("{position} of {length}. {words}", {
+    position,
+    length: run.length,
+    words: run.words(position),
+  });
 
 export class Controls {
   /**
@@ -25,11 +34,11 @@ export class Controls {
     this.position = 0;
     this.length = 0;
     this.timer = 0;
-    this.play = button("Play", () => (this.timer ? this.pause() : this.start()), {
+    this.play = button(_("Play"), () => (this.timer ? this.pause() : this.start()), {
       class: "play-main",
     });
-    this.back = button("Back", () => this.to(this.position - 1));
-    this.step = button("Step", () => {
+    this.back = button(_("Back"), () => this.to(this.position - 1));
+    this.step = button(_("Step"), () => {
       if (this.time && this.position === this.length) this.#stepOn();
       else this.to(this.position + 1);
     });
@@ -37,13 +46,13 @@ export class Controls {
       type: "range",
       min: "0",
       value: "0",
-      "aria-label": "Position in the run",
+      "aria-label": _("Position in the run"),
       oninput: () => this.to(Number(this.scrub.value)),
     });
     this.speed = make(
       "select",
       {
-        "aria-label": "Speed",
+        "aria-label": _("Speed"),
         onchange: () => {
           if (this.timer) this.start();
         },
@@ -53,7 +62,7 @@ export class Controls {
     this.speed.value = "1";
     this.bar = make(
       "div",
-      { class: "play-bar", role: "group", "aria-label": "Player" },
+      { class: "play-bar", role: "group", "aria-label": _("Player") },
       this.play,
       this.back,
       this.step,
@@ -102,7 +111,7 @@ export class Controls {
 
   #name() {
     const ends = this.time && this.position === this.length;
-    const words = this.timer ? "Pause" : ends ? "Let time pass" : "Play";
+    const words = this.timer ? _("Pause") : ends ? _("Let time pass") : _("Play");
     if (this.play.textContent !== words) this.play.textContent = words;
   }
 

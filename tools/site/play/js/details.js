@@ -1,37 +1,47 @@
 // What a reader asked to see: one node, or one message.
 
+import { _, translated } from "../../../drawing/language.js";
 import { make } from "./dom.js";
 import { messageMeaning, rowMeaning } from "./glossary.js";
 
 const line = (term, value) => make("div", {}, make("dt", {}, term), make("dd", {}, value));
-const sender = (from) => (/^\d+$/.test(from) ? `node ${from}` : `its own ${from}`);
-const who = (id) => (id ? `node ${id}` : "nobody");
+const sender = (from) =>
+  /^\d+$/.test(from) ? _("node {id}", { id: from }) : _("its own {thread}", { thread: from });
+const who = (id) => (id ? _("node {id}", { id }) : _("nobody"));
+const standing = (state, term) => _("{state} in term {term}", { state: translated(state), term });
+
+/** A message's way, and what has become of it, if that is known. */
+function way(what, from, to, fate) {
+  return fate
+    ? _("{what}, {from} to {to}, {fate}", { what, from, to, fate })
+    : _("{what}, {from} to {to}", { what, from, to });
+}
 
 export function nodeDetails(node) {
   const down = node.state === "down";
   const log = node.entries.length
     ? make("pre", { tabindex: "0" }, node.entries.map((entry) => entry.text).join("\n"))
-    : "empty";
+    : _("empty");
   const progress = node.progress.length
     ? make("pre", { tabindex: "0" }, node.progress.map((p) => `${p.id}: ${p.text}`).join("\n"))
     : null;
   return [
-    make("p", { class: "play-title" }, `Node ${node.id}`),
+    make("p", { class: "play-title" }, _("Node {id}", { id: node.id })),
     make(
       "dl",
       {},
       line(
-        "State",
+        _("State"),
         down
-          ? "down: its memory is lost, and this is on its disk"
-          : `${node.state} in term ${node.term}`,
+          ? _("down: its memory is lost, and this is on its disk")
+          : standing(node.state, node.term),
       ),
-      down ? line("Term", String(node.term)) : null,
-      line("Voted for", who(node.vote)),
-      down ? null : line("Leader, as it knows", who(node.lead)),
-      line("Committed, applied", `${node.commit}, ${node.applied}`),
-      line("Log on disk, from entry " + node.first, log),
-      progress ? line("Progress of each", progress) : null,
+      down ? line(_("Term"), String(node.term)) : null,
+      line(_("Voted for"), who(node.vote)),
+      down ? null : line(_("Leader, as it knows"), who(node.lead)),
+      line(_("Committed, applied"), `${node.commit}, ${node.applied}`),
+      line(_("Log on disk, from entry {first}", { first: node.first }), log),
+      progress ? line(_("Progress of each"), progress) : null,
     ),
   ];
 }
@@ -41,7 +51,7 @@ export function messageDetails(message, fate) {
     make(
       "p",
       { class: "play-title" },
-      `${message.type}, ${sender(message.from)} to node ${message.to}${fate}`,
+      way(message.type, sender(message.from), who(message.to), fate),
     ),
     make("pre", { tabindex: "0" }, message.text),
     make("p", {}, messageMeaning(message.type)),
@@ -53,23 +63,23 @@ export function recordedNode({ label, state, term, entries, commit, logged }) {
   const log = entries.length
     ? make("pre", { tabindex: "0" }, entries.map((entry) => entry.text).join("\n"))
     : logged
-      ? "empty"
-      : "not told yet";
+      ? _("empty")
+      : _("not told yet");
   return [
     make("p", { class: "play-title" }, label),
     make(
       "dl",
       {},
-      state ? line("State", [state, term && `in term ${term}`].filter(Boolean).join(" ")) : null,
-      line("Committed", logged ? String(commit) : "not told yet"),
-      line("Log, as index/term", log),
+      state ? line(_("State"), term ? standing(state, term) : translated(state)) : null,
+      line(_("Committed"), logged ? String(commit) : _("not told yet")),
+      line(_("Log, as index/term"), log),
     ),
   ];
 }
 
 export function recordedMessage({ label, from, to }, fate) {
   return [
-    make("p", { class: "play-title" }, `${label}, ${from} to ${to}${fate}`),
+    make("p", { class: "play-title" }, way(label, from, to, fate)),
     make("p", {}, messageMeaning(label.split(/[ ,]/)[0])),
   ];
 }

@@ -15,6 +15,10 @@ export function make(tag, attributes = {}, ...children) {
 export const button = (words, onclick, attributes = {}) =>
   make("button", { type: "button", onclick, ...attributes }, words);
 
+/** A sentence as children of an element, with elements in its blanks: "Run {command}." */
+export const among = (sentence, elements) =>
+  sentence.split(/\{(\w+)\}/).map((piece, i) => (i % 2 ? elements[piece] : piece));
+
 /** A drawing of ours as an element. */
 export function drawing(svg) {
   const holder = document.createElement("template");

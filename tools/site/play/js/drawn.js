@@ -1,6 +1,7 @@
 // The picture of a run of the node: it is drawn anew as it grows, because the reader's own run has
 // no other picture, and because messages are under way.
 
+import { _ } from "../../../drawing/language.js";
 import { NARROW, WIDE, svg } from "../../../drawing/picture.js";
 import { SO_FAR } from "./sheet.js";
 import { View, phone } from "./view.js";
@@ -41,7 +42,7 @@ export class Drawn extends View {
       position < run.length ? { ...trace, title: SO_FAR } : trace,
       phone.matches ? NARROW : WIDE,
       this.uid,
-      `${position} events so far.`,
+      _("{count} events so far.", { count: position }),
     );
   }
 }

@@ -1,5 +1,6 @@
 // A scene that plays on the node: its reader can go on from any event.
 
+import { _, listed } from "../../../drawing/language.js";
 import { Panel, atNode, messageActions, nodeActions, together } from "./actions.js";
 import { load } from "./core.js";
 import { messageDetails, nodeDetails } from "./details.js";
@@ -38,7 +39,7 @@ export async function enliven(scene) {
 class Live extends Player {
   /** `book` makes instances of the book's node; `text` is the scene's scenario file. */
   constructor(scene, book, text) {
-    super(scene, "On the real node, in this page.");
+    super(scene, _("On the real node, in this page."));
     Object.assign(this, { book, text, core: "", ears: [] });
     this.session = new Session(book, text);
     if (!scene.hasAttribute("open")) this.wait();
@@ -169,14 +170,11 @@ class Live extends Player {
     }
     const { said } = this.session;
     const gone = together(before.slice(this.session.lines.length - lines.length));
-    this.panel.show(
-      this.session,
-      (gone.length ? `No more, for it came after this event: ${gone.join(", ")}\n` : "") +
-        said.trimEnd(),
-    );
+    const undone = _("No more, for it came after this event: {lines}", { lines: listed(gone) });
+    this.panel.show(this.session, (gone.length ? `${undone}\n` : "") + said.trimEnd());
     this.notice = null;
     this.#follow(this.session.lengthBefore(lines.length));
-    if (said.includes("proposal dropped")) this.say("Dropped: that node knows no leader.");
+    if (said.includes("proposal dropped")) this.say(_("Dropped: that node knows no leader."));
     return true;
   }
 
@@ -203,7 +201,7 @@ class Live extends Player {
   /** The node of a name runs; or why it does not. */
   async onNode(name) {
     if (name === this.core) return "";
-    if (!this.playground) return "other nodes run in the playground alone";
+    if (!this.playground) return _("other nodes run in the playground alone");
     try {
       await this.playground.restart(name);
       return "";
@@ -216,7 +214,10 @@ class Live extends Player {
   async restore({ at, lines, core }) {
     const complaint = (await this.onNode(core)) || this.session.restore(at, lines);
     this.begin(lines.length ? this.run.length : Math.min(at, this.run.length));
-    this.panel.show(this.session, complaint && `This link can't be played: ${complaint}`);
+    this.panel.show(
+      this.session,
+      complaint && _("This link can't be played: {complaint}", { complaint }),
+    );
     this.panel.box.open = Boolean(lines.length || complaint) || this.scene.hasAttribute("open");
   }
 
@@ -235,7 +236,7 @@ class Live extends Player {
     copy(address.href).then((done) =>
       this.panel.show(
         this.session,
-        done ? "The link is copied." : "The link is in the address bar now.",
+        done ? _("The link is copied.") : _("The link is in the address bar now."),
       ),
     );
   }
@@ -243,6 +244,6 @@ class Live extends Player {
   save() {
     const file = `${this.name}-${this.session.own ? "mine" : "scene"}.txt`;
     download(file, this.session.file());
-    this.panel.show(this.session, `Saved. In the terminal: ./book scenario ${file}`);
+    this.panel.show(this.session, _("Saved. In the terminal: ./book scenario {file}", { file }));
   }
 }

@@ -1,5 +1,6 @@
 // Time in a player: it passes while somebody looks, and for five minutes after the last touch.
 
+import { _ } from "../../../drawing/language.js";
 import { make } from "./dom.js";
 import { Time } from "./time.js";
 
@@ -29,7 +30,7 @@ export class Passing {
     this.#go((time) => time.pass(ms));
     if (performance.now() - this.#touched < UNTOUCHED) return;
     this.player.controls.pause();
-    this.player.say("Nobody has touched this for five minutes, so time stands still.");
+    this.player.say(_("Nobody has touched this for five minutes, so time stands still."));
   }
 
   step() {
@@ -57,7 +58,7 @@ export class Passing {
     const complaint = how(this.time);
     const { run } = session;
     const news = run.events.slice(length).findLast(({ state }) => state === "leader");
-    if (news) this.tell(`Node ${news.lane} leads in term ${news.term}.`);
+    if (news) this.tell(_("Node {id} leads in term {term}.", { id: news.lane, term: news.term }));
     controls.set(run.length, run.length);
     if (!complaint) return;
     controls.pause();

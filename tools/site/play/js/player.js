@@ -6,8 +6,9 @@
 // recorded.js add: they say who draws (`view`), what stands below the picture (`below`), what is
 // told of what a reader chose (`about`).
 
+import { _ } from "../../../drawing/language.js";
 import { Cluster } from "./cluster.js";
-import { Controls } from "./controls.js";
+import { Controls, whereIn } from "./controls.js";
 import { make } from "./dom.js";
 import { ask, showBoth } from "./question.js";
 
@@ -50,7 +51,12 @@ export class Player {
     this.picture.rest();
     const { length } = this.run;
     if (this.until < length)
-      this.now.textContent = `Here are ${this.until || "none"} of ${length} lines. The rest comes when it plays.`;
+      this.now.textContent = this.until
+        ? _("Here are {count} of {length} lines. The rest comes when it plays.", {
+            count: this.until,
+            length,
+          })
+        : _("Here are none of {length} lines. The rest comes when it plays.", { length });
     const tell = ({ target }) => {
       const row = this.controls ? null : target.closest(".ev[data-seq]");
       if (row) this.now.textContent = row.getAttribute("aria-label");
@@ -81,7 +87,7 @@ export class Player {
       class: "play-details",
       hidden: true,
       role: "group",
-      "aria-label": "Details",
+      "aria-label": _("Details"),
       tabindex: "-1",
     });
     this.controls = new Controls(
@@ -101,7 +107,7 @@ export class Player {
 
   show(position) {
     const { run } = this;
-    this.now.textContent = `${position} of ${run.length}. ${run.words(position)}`;
+    this.now.textContent = whereIn(run, position);
     this.picture.show(position);
     this.showNodes(position);
     this.showDetails();
@@ -174,10 +180,10 @@ export class Player {
   /** What became of a message by now. */
   fate({ number }) {
     const { position } = this.controls;
-    if (this.run.moments[position].flight.has(number)) return ", under way";
+    if (this.run.moments[position].flight.has(number)) return _("under way");
     const last = this.run.events
       .slice(0, position)
       .findLast((event) => event.id === String(number));
-    return { arrive: ", arrived", drop: ", lost" }[last?.kind] ?? "";
+    return { arrive: _("arrived"), drop: _("lost") }[last?.kind] ?? "";
   }
 }

@@ -3,6 +3,8 @@
 // A module of PANELS exports `mount(playground)`. It is fetched in the playground, and nowhere
 // else; what it throws costs the page that panel and no more.
 
+import { _ } from "../../../drawing/language.js";
+
 export const PANELS = [() => import("./broken/start.js")];
 
 /** What a panel may do with the playground. */
@@ -56,7 +58,7 @@ export class Playground {
   /** Begins anew, on the node of that name; without one, on the book's. */
   async restart(name = "") {
     const found = name ? await this.#find(name) : {};
-    if (!found) throw new Error(`there is no node ${name}`);
+    if (!found) throw new Error(_("there is no node {name}", { name }));
     this.#player.replace(name, found);
   }
 }

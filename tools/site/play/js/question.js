@@ -1,10 +1,11 @@
 // The question that is answered before a scene plays. What the reader wrote is kept for the end.
 
+import { _ } from "../../../drawing/language.js";
 import { button, make } from "./dom.js";
 
 const calm = matchMedia("(prefers-reduced-motion: reduce)");
-const PLAY = { words: "Play", all: false };
-const SHOW = { words: "Show the rest", all: true };
+const PLAY = { words: _("Play"), all: false };
+const SHOW = { words: _("Show the rest"), all: true };
 
 /**
  * What stands in the place of the controls until the run begins: begin(answer, all) starts it, or
@@ -15,7 +16,7 @@ export function ask(asks, { what, hides }, begin) {
     return make(
       "div",
       { class: "play-question" },
-      button("Play", () => begin("", false), { class: "play-main" }),
+      button(_("Play"), () => begin("", false), { class: "play-main" }),
       make("span", { class: "play-small" }, what),
     );
   const field = make("input", {
@@ -31,7 +32,7 @@ export function ask(asks, { what, hides }, begin) {
   const form = make(
     "form",
     { class: "play-question" },
-    make("label", {}, make("span", { class: "play-small" }, "Your guess, if you like"), field),
+    make("label", {}, make("span", { class: "play-small" }, _("Your guess, if you like")), field),
     make("button", { type: "submit", class: "play-main" }, main.words),
     hides ? button(second.words, () => answered(second), { class: "play-quiet" }) : null,
   );
@@ -47,6 +48,8 @@ export function showBoth(figure, answer) {
   const fold = figure.querySelector("details.answer");
   if (!fold || fold.open) return;
   if (answer)
-    fold.querySelector(".folded").prepend(make("p", { class: "play-said" }, `You said: ${answer}`));
+    fold
+      .querySelector(".folded")
+      .prepend(make("p", { class: "play-said" }, _("You said: {answer}", { answer })));
   fold.open = true;
 }

@@ -1,8 +1,9 @@
 // A scene that is played from its recording: a program that a page can't run has played it before.
 
+import { _, inTurn } from "../../../drawing/language.js";
 import { wholeOf } from "./before.js";
 import { recordedMessage, recordedNode, recordedRow } from "./details.js";
-import { button, make } from "./dom.js";
+import { among, button, make } from "./dom.js";
 import { fetched } from "./fetched.js";
 import { copy } from "./save.js";
 import { Player } from "./player.js";
@@ -24,7 +25,7 @@ export async function enliven(scene) {
 
 export class Recorded extends Player {
   constructor(scene, recording) {
-    super(scene, "A recording.");
+    super(scene, _("A recording."));
     this.run = recording;
     this.wait();
   }
@@ -45,14 +46,15 @@ export class Recorded extends Player {
       make(
         "div",
         { class: "play-does" },
-        button("Copy a link to this", () => this.share()),
+        button(_("Copy a link to this"), () => this.share()),
         this.said,
       ),
       make(
         "p",
         { class: "play-small" },
-        `${this.scene.getAttribute("recorded")} To run it: `,
-        command,
+        ...among(inTurn(this.scene.getAttribute("recorded"), _("To run it: {command}")), {
+          command,
+        }),
       ),
     ];
   }
@@ -69,7 +71,7 @@ export class Recorded extends Player {
   restore({ at, lines }) {
     this.begin(Math.min(at, this.run.length));
     this.said.textContent = lines.length
-      ? "This is a recording: what the link's reader did can't be done here."
+      ? _("This is a recording: what the link's reader did can't be done here.")
       : "";
   }
 
@@ -85,7 +87,9 @@ export class Recorded extends Player {
     );
     history.replaceState(null, "", address);
     copy(address.href).then((done) => {
-      this.said.textContent = done ? "The link is copied." : "The link is in the address bar now.";
+      this.said.textContent = done
+        ? _("The link is copied.")
+        : _("The link is in the address bar now.");
     });
   }
 }

@@ -3,15 +3,22 @@
 //
 // The words for each event are those of the page, where it has told the same trace as text.
 
+import { _, translated } from "../../../drawing/language.js";
+import { told } from "../../../drawing/texts.js";
 import { standing } from "../../../drawing/trace.js";
 import { sentence } from "../../../drawing/words.js";
 
-const told = (trace) => (trace.events ?? []).map((event) => sentence(trace, event));
+const toldAnew = (trace) => (trace.events ?? []).map((event) => sentence(trace, event));
+
+function stateWords(state, term) {
+  if (!term) return state;
+  return state ? _("{state}, term {term}", { state, term }) : _("term {term}", { term });
+}
 
 /** How a lane stands: what the last events said of it. */
 const untold = ({ id, label, state = "" }) => ({
   id,
-  label,
+  label: told(label),
   state,
   term: 0,
   entries: [],
@@ -22,7 +29,7 @@ const untold = ({ id, label, state = "" }) => ({
 
 export class Recording {
   /** `words`: a sentence for each event, if the page has them. */
-  constructor(trace, words = told(trace)) {
+  constructor(trace, words = toldAnew(trace)) {
     const { title, lanes, events } = trace;
     if (!Array.isArray(lanes) || !Array.isArray(events))
       throw new Error("its trace has no lanes or no events");
@@ -43,7 +50,7 @@ export class Recording {
   }
 
   words(position) {
-    return position ? this.sentences[position - 1] : "The beginning.";
+    return position ? this.sentences[position - 1] : _("The beginning.");
   }
 
   /** The trace up to a position, for a picture that is drawn anew. */
@@ -60,10 +67,7 @@ export class Recording {
   card({ label, state, term, commit, logged }) {
     return {
       name: label,
-      lines: [
-        [state, term && `term ${term}`].filter(Boolean).join(", "),
-        logged ? `commit ${commit}` : "",
-      ],
+      lines: [stateWords(translated(state), term), logged ? _("commit {commit}", { commit }) : ""],
       more: null,
     };
   }
@@ -73,12 +77,12 @@ export class Recording {
     const under = new Map();
     this.numbers = this.events.map((event, i) => {
       if (event.kind === "send") {
-        const from = this.lanes.get(event.lane).label;
+        const from = told(this.lanes.get(event.lane).label);
         this.messages.set(i + 1, {
           number: i + 1,
           from,
-          to: this.lanes.get(event.to).label,
-          label: event.text,
+          to: told(this.lanes.get(event.to).label),
+          label: told(event.text ?? ""),
           lane: event.to,
           id: event.id,
           sent: i + 1,

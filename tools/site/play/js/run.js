@@ -7,6 +7,7 @@
 // While time passes by itself, clocks tick and heartbeats come and go all the time. The picture
 // shows none of that (quiet.js), so it grows when something happens.
 
+import { _, listed, translated } from "../../../drawing/language.js";
 import { after, begun, isCut, start, timeout } from "./moment.js";
 import { sentence } from "../../../drawing/words.js";
 import { Quiet } from "./quiet.js";
@@ -73,7 +74,7 @@ export class Run {
   words(position) {
     return position
       ? sentence(this.traceAt(position, 1), this.events[position - 1])
-      : "The beginning.";
+      : _("The beginning.");
   }
 
   /** What a reader who points at a row wants to see: its message, or its node. */
@@ -87,9 +88,12 @@ export class Run {
   card({ id, state, term, commit, ready }, moment) {
     const waits = state !== "leader" && state !== "learner" && state !== "down";
     return {
-      name: `node ${id}`,
-      lines: [`${state}, term ${term}`, `commit ${commit}`],
-      more: [isCut(moment, id) && "cut off", ready && "Ready"].filter(Boolean).join(", "),
+      name: _("node {id}", { id }),
+      lines: [
+        _("{state}, term {term}", { state: translated(state), term }),
+        _("commit {commit}", { commit }),
+      ],
+      more: listed([isCut(moment, id) && _("cut off"), ready && "Ready"]),
       ticks: waits ? [moment.waited.get(id) ?? 0, ...timeout(moment, id)] : null,
     };
   }

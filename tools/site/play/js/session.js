@@ -7,6 +7,7 @@
 //
 // `lines` are the reader's directives. Those that passing time has done (time.js) begin with a ~.
 
+import { N_, _ } from "../../../drawing/language.js";
 import { Stopped } from "./core.js";
 import { Run, asFile } from "./run.js";
 
@@ -30,13 +31,13 @@ const asLine = (source) =>
     .join(" : ");
 
 /** Drawn across the picture, and kept in the file. */
-const MARK = "# From here on it is your run.\n";
+const MARK = "# " + N_("From here on it is your run.") + "\n";
 
 /** A line that is one directive, or why it is none. */
 function refusal(line) {
   const directive =
     /^~?[a-z_][a-z-]*(\s.*)?$/.test(line) && !line.startsWith("subtest") && !line.endsWith("\\");
-  return directive ? "" : "write one directive, as in: campaign 2";
+  return directive ? "" : _("write one directive, as in: campaign 2");
 }
 
 /** Plays a reader's lines, of which `own` are the sources; a complaint, or nothing. */
@@ -48,7 +49,9 @@ function playedBy(run, lines, own) {
     if (complaint) return complaint;
   }
   return run.directives.at(-1).said.trim() === "unknown command"
-    ? `${lines.at(-1)}: unknown command; the book's chapter on the language lists what there is`
+    ? _("{line}: unknown command; the book's chapter on the language lists what there is", {
+        line: lines.at(-1),
+      })
     : "";
 }
 
@@ -114,7 +117,7 @@ export class Session {
       if (!(stop instanceof Stopped)) throw stop;
       this.core = this.make();
       this.scene.core = this.run.core = this.core;
-      return `the node stopped: ${stop.message}`;
+      return _("the node stopped: {why}", { why: stop.message });
     }
   }
 
@@ -130,7 +133,7 @@ export class Session {
     const wrong = lines.map(refusal).find(Boolean);
     if (wrong) return wrong;
     if (at > this.scene.length)
-      return `the scene has ${this.scene.length} events; there is no ${at}`;
+      return _("the scene has {count} events; there is no {at}", { count: this.scene.length, at });
     if (lines.length === 0) {
       this.restart();
       return "";

@@ -1,12 +1,13 @@
 // One layout of a picture, cut below a row. Time runs down in it, so what lies above a row is what
 // had happened by then.
 
+import { _ } from "../../../drawing/language.js";
 import { drawing } from "./dom.js";
 
 const EDGE = 6; // words may hang over the end of their row by so much
 
 /** What a picture is called that does not show all. */
-export const SO_FAR = "The picture so far";
+export const SO_FAR = _("The picture so far");
 
 class Sheet {
   constructor(svg) {

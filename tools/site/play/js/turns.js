@@ -1,6 +1,8 @@
 // A scene of threads. It plays its recording until the reader says who goes on; then the program
 // runs again, in the page, with other turns: see diagrams/scenes/scene.hpp.
 
+import { _ } from "../../../drawing/language.js";
+import { told } from "../../../drawing/texts.js";
 import { button, make } from "./dom.js";
 import { fetched } from "./fetched.js";
 import { Recorded, sentences } from "./recorded.js";
@@ -31,6 +33,10 @@ export async function enliven(scene) {
 
 /** What a program told, with whose turn it was at each event, and whose it could have been. */
 class Run extends Recording {
+  nameOf(lane) {
+    return told(this.lanes.get(lane).label);
+  }
+
   /** The lanes that could go on instead of the one that does. */
   others(position) {
     const { turns, could } = this.trace;
@@ -49,7 +55,7 @@ class Turns extends Recorded {
   }
 
   below() {
-    this.next = make("div", { class: "play-does", role: "group", "aria-label": "Who goes on" });
+    this.next = make("div", { class: "play-does", role: "group", "aria-label": _("Who goes on") });
     this.told = make("span", { role: "status" });
     return [this.next, ...super.below()];
   }
@@ -59,9 +65,9 @@ class Turns extends Recorded {
     const held = this.next.contains(document.activeElement);
     const others = this.run.others(position);
     this.next.replaceChildren(
-      ...(others.length ? ["Or let another go on: "] : []),
-      ...others.map((id) => button(this.run.lanes.get(id).label, () => this.take(id))),
-      ...(this.isWhole() ? [] : [button("As in the book", () => this.#become(this.whole, 0))]),
+      ...(others.length ? [_("Or let another go on:"), " "] : []),
+      ...others.map((id) => button(this.run.nameOf(id), () => this.take(id))),
+      ...(this.isWhole() ? [] : [button(_("As in the book"), () => this.#become(this.whole, 0))]),
       this.told,
     );
     if (held) this.next.querySelector("button")?.focus();
@@ -73,7 +79,9 @@ class Turns extends Recorded {
     const run = await this.#played([...this.run.trace.turns.slice(0, position), lane]);
     if (run?.trace.turns[position] === lane) await this.#become(run, position + 1);
     else if (run)
-      this.told.textContent = `${this.run.lanes.get(lane).label} has nothing to do before somebody else has.`;
+      this.told.textContent = _("{who} has nothing to do before somebody else has.", {
+        who: this.run.nameOf(lane),
+      });
   }
 
   /** What the program tells with these turns, or nothing if it can't run here. */
@@ -83,10 +91,11 @@ class Turns extends Recorded {
     try {
       this.program ??= await program();
       const done = await this.program.run({ args: [this.name, turns.join(" ")] }, PATIENCE);
-      if (done.code !== 0) throw new Error(done.late ? "it did not end" : done.fell || done.said);
+      if (done.code !== 0)
+        throw new Error(done.late ? _("it did not end") : done.fell || done.said);
       return new Run(JSON.parse(done.said));
     } catch ({ message }) {
-      this.told.textContent = `The program can't run here (${message}).`;
+      this.told.textContent = _("The program can't run here ({message}).", { message });
       return undefined;
     }
   }

@@ -1,6 +1,7 @@
 // The picture as far as it has come, in a box of its own: rows are read by mouse and by keyboard.
 // Where the picture comes from, drawn.js and uncovered.js say, each in a `show(position)`.
 
+import { _ } from "../../../drawing/language.js";
 import { drawing, make } from "./dom.js";
 import { el } from "../../../drawing/shapes.js";
 
@@ -17,7 +18,7 @@ export class View {
     box.classList.add("play-view");
     box.tabIndex = 0;
     box.setAttribute("role", "group");
-    box.setAttribute("aria-label", "The picture so far");
+    box.setAttribute("aria-label", _("The picture so far"));
     box.addEventListener("click", (event) => this.#chosen(event.target));
     box.addEventListener("keydown", (event) => this.#key(event));
     phone.addEventListener("change", () => {

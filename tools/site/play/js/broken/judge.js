@@ -4,15 +4,16 @@
 // told is looked at after every event; whether one order explains all answers, the book's judge
 // says, findContradiction.
 
+import { _ } from "../../../../drawing/language.js";
 import { asLines } from "../front/clients.js";
 import { STOPS } from "./node.js";
 
 /** In the order in which they are shown. */
 export const PROMISES = {
-  answers: "Whoever reads gets the latest that was written.",
-  kept: "What is committed stays, the same on every node.",
-  leader: "A term has one leader at most.",
-  stops: "No node stops itself.",
+  answers: _("Whoever reads gets the latest that was written."),
+  kept: _("What is committed stays, the same on every node."),
+  leader: _("A term has one leader at most."),
+  stops: _("No node stops itself."),
 };
 
 const dataIn = ({ text }) => /"([^"]+)"/.exec(text)?.[1];
@@ -20,7 +21,7 @@ const entryAt = ({ entries, first }, index) => entries[index - first];
 
 const called = (entry) => {
   const data = dataIn(entry);
-  return data ? `“${data}”` : `the empty entry of term ${entry.term}`;
+  return data ? `“${data}”` : _("the empty entry of term {term}", entry);
 };
 
 /** {promise, words, position} of the first promise that is broken, or null. */
@@ -58,15 +59,21 @@ function stopped(event) {
   if (event?.kind !== "note" || !event.text.startsWith(STOPS)) return undefined;
   // The condition itself, in C++, ends what the node says.
   const why = event.text.slice(STOPS.length + 2).replace(/ \((?:[^()]|\([^()]*\))*\)$/, "");
-  const words = `Node ${event.lane} stopped itself, because this must hold: ${why}`;
-  return { promise: "stops", words: /[.?]$/.test(words) ? words : `${words}.` };
+  const facts = { id: event.lane, why: /[.?]$/.test(why) ? why : `${why}.` };
+  return {
+    promise: "stops",
+    words: _("Node {id} stopped itself, because this must hold: {why}", facts),
+  };
 }
 
 function rivals({ id, term }, leaders) {
   const other = leaders.get(term) ?? id;
   leaders.set(term, other);
   if (other === id) return undefined;
-  return { promise: "leader", words: `Nodes ${other} and ${id} both lead term ${term}.` };
+  return {
+    promise: "leader",
+    words: _("Nodes {other} and {id} both lead term {term}.", { other, id, term }),
+  };
 }
 
 /** Does a new leader have all that was committed before its term? */
@@ -79,7 +86,10 @@ function lacks(node, applied) {
   const [index, entry] = gone.find(([, each]) => dataIn(each)) ?? gone[0];
   return {
     promise: "kept",
-    words: `Entry ${index}, ${called(entry)}, was committed on node ${entry.id}. Node ${node.id} leads term ${node.term} without it.`,
+    words: _(
+      "Entry {index}, {entry}, was committed on node {other}. Node {id} leads term {term} without it.",
+      { index, entry: called(entry), other: entry.id, id: node.id, term: node.term },
+    ),
   };
 }
 
@@ -92,7 +102,10 @@ function differs(node, before, applied) {
     if (first && mine && first.term !== mine.term)
       return {
         promise: "kept",
-        words: `Nodes ${first.id} and ${node.id} have both committed entry ${index}. On node ${first.id} it is ${called(first)}, on node ${node.id} ${called(mine)}.`,
+        words: _(
+          "Nodes {other} and {id} have both committed entry {index}. On node {other} it is {theirs}, on node {id} {mine}.",
+          { other: first.id, id: node.id, index, theirs: called(first), mine: called(mine) },
+        ),
       };
   }
   return undefined;
@@ -116,10 +129,15 @@ function wrongAnswer(run, judge) {
     .at(-1);
   const words =
     what === "get" && saved
-      ? `Node ${node} answered ${value ? `“${value}”` : "that there is nothing"}. “${saved.value}” was written before.`
-      : `What node ${node} answered contradicts what others were told.`;
+      ? stale({ node, value, saved: saved.value })
+      : _("What node {node} answered contradicts what others were told.", { node });
   return { promise: "answers", words, position: end / 2 };
 }
+
+const stale = (facts) =>
+  facts.value
+    ? _("Node {node} answered “{value}”. “{saved}” was written before.", facts)
+    : _("Node {node} answered that there is nothing. “{saved}” was written before.", facts);
 
 const asked = ({ what, value }) => (what === "put" ? value : undefined);
 

@@ -4,6 +4,7 @@
 // A bug may let a node find an invariant broken, and stop. The whole module stops with it; what had
 // happened until then is told all the same, and the run ends there.
 
+import { _ } from "../../../../drawing/language.js";
 import { Stopped } from "../core.js";
 
 const END = "----\n\n"; // of a directive in a file that expects nothing: see asFile in ../run.js
@@ -60,7 +61,7 @@ export class Planted {
   }
 
   get #over() {
-    return "a node has stopped itself, and with it this cluster; take that back, or begin anew";
+    return _("a node has stopped itself, and with it this cluster; take that back, or begin anew");
   }
 }
 

@@ -3,6 +3,7 @@
 //
 // The module with the bugs is fetched when the panel is opened, or when a link names one of them.
 
+import { _, inTurn, pgettext } from "../../../../drawing/language.js";
 import { button, make } from "../dom.js";
 import { bugs, nodeOf, numberIn } from "./bugs.js";
 import { PROMISES, betrayal, historyOf } from "./judge.js";
@@ -27,15 +28,19 @@ class Panel {
 
   constructor(playground) {
     this.playground = playground;
-    this.choice = make("div", { class: "play-does", role: "group", "aria-label": "Which bug" });
+    this.choice = make("div", { class: "play-does", role: "group", "aria-label": _("Which bug") });
     this.promises = make("ul", { class: "broken-promises" });
-    this.clients = make("span", { class: "broken-read", role: "group", "aria-label": "Clients" });
+    this.clients = make("span", {
+      class: "broken-read",
+      role: "group",
+      "aria-label": _("Clients"),
+    });
     this.answer = make("span", { class: "play-small" });
-    this.told = make("ol", { class: "broken-told", "aria-label": "What clients were told" });
+    this.told = make("ol", { class: "broken-told", "aria-label": _("What clients were told") });
     this.found = make("div", { class: "broken-found" });
     // It stays in sight while the reader looks at the nodes above.
     this.says = make("span", { role: "status" });
-    this.see = button("What is the bug?", () => this.found.scrollIntoView({ block: "center" }));
+    this.see = button(_("What is the bug?"), () => this.found.scrollIntoView({ block: "center" }));
     this.strip = make(
       "div",
       { class: "broken-strip", hidden: true },
@@ -52,14 +57,16 @@ class Panel {
     this.box = make(
       "details",
       { class: "broken", ontoggle: () => this.#opened() },
-      make("summary", {}, "Break it: these nodes can have a bug"),
+      make("summary", {}, _("Break it: these nodes can have a bug")),
       make(
         "div",
         { class: "play-inside" },
         make(
           "p",
           {},
-          "Choose a number, and all three nodes have that bug. What it is, you learn when you have made them betray a promise.",
+          _(
+            "Choose a number, and all three nodes have that bug. What it is, you learn when you have made them betray a promise.",
+          ),
         ),
         this.choice,
         this.game,
@@ -79,12 +86,14 @@ class Panel {
     try {
       this.list = await bugs();
     } catch (error) {
-      this.choice.replaceChildren(`The nodes with bugs did not come (${error.message}).`);
+      this.choice.replaceChildren(_("The nodes with bugs did not come ({message}).", error));
       return undefined;
     }
     this.choice.replaceChildren(
-      ...this.list.map((_, i) => button(`Bug ${i + 1}`, () => this.#begin(i + 1))),
-      button("No bug", () => this.#begin(0)),
+      ...this.list.map((bug, i) =>
+        button(_("Bug {number}", { number: i + 1 }), () => this.#begin(i + 1)),
+      ),
+      button(_("No bug"), () => this.#begin(0)),
     );
     return this.show();
   }
@@ -117,8 +126,10 @@ class Panel {
   }
 
   #showStrip(number, broken) {
-    const who = number ? `Bug ${number}` : "No bug";
-    const words = broken ? `${who} broke a promise. ${broken.words}` : `${who}: all promises hold.`;
+    const who = number ? _("Bug {number}", { number }) : _("No bug");
+    const words = broken
+      ? inTurn(_("{who} broke a promise.", { who }), broken.words)
+      : _("{who}: all promises hold.", { who });
     this.strip.hidden = this.game.hidden;
     this.strip.classList.toggle("is-broken", Boolean(broken));
     this.see.hidden = !broken || !number;
@@ -137,23 +148,25 @@ class Panel {
 
   #reader(id) {
     const read = () => this.playground.act([`read-index ${id} r${(this.#asked += 1)}`]);
-    return button(String(id), read, { "aria-label": `Read at node ${id}` });
+    return button(String(id), read, { "aria-label": _("Read at node {id}", { id }) });
   }
 
   #showClients(run) {
     const ids = [...run.now.nodes.keys()];
     if (this.clients.children.length !== ids.length + 1)
       this.clients.replaceChildren(
-        "Read at node",
+        _("Read at node"),
         ...ids.map((id) => this.#reader(id)),
         this.answer,
       );
     const shown = this.playground.position;
     const told = this.#judged.history.map(({ what, node, value, end }) => {
-      const isOver = end / 2 <= shown;
-      if (what === "put")
-        return `Write “${value}” at ${node}: ${isOver ? "done" : "no answer yet"}`;
-      return `Read at ${node}: ${isOver ? (value ? `“${value}”` : "nothing there") : "no answer yet"}`;
+      const read = value ? `“${value}”` : _("nothing there");
+      const over = what === "put" ? pgettext("a write", "done") : read;
+      const answer = end / 2 <= shown ? over : _("no answer yet");
+      return what === "put"
+        ? _("Write “{value}” at {node}: {answer}", { value, node, answer })
+        : _("Read at {node}: {answer}", { node, answer });
     });
     this.answer.textContent = told.at(-1) ?? "";
     this.told.start = Math.max(0, told.length - TOLD) + 1;

@@ -1,6 +1,8 @@
 // From a reader's files and an exercise's pack to programs. See tools/book/wasm/packs.py for what a
 // pack is.
 
+import { _ } from "../../../../drawing/language.js";
+
 const NAMES = "--keep-section=name"; // whoever falls can say where: see tools/judge/place.js
 
 export class Builder {
@@ -26,7 +28,7 @@ export class Builder {
     }
     tell();
     const { code, said } = await this.tools.precompile(`${name}.hpp`, place);
-    if (code !== 0) throw new Error(`the standard headers do not compile: ${said}`);
+    if (code !== 0) throw new Error(_("the standard headers do not compile: {said}", { said }));
     await this.keep.put(place, this.tools.root.read(place)).catch(() => {});
   }
 

@@ -1,11 +1,12 @@
 // A program that was built for the page, as something to run: in a worker, with a limit of time.
 
+import { N_, _, withWords } from "../../../../drawing/language.js";
 import { fellIn, TOO_DEEP } from "../../../../judge/place.js";
 
 const TRAPS = [
-  [/unreachable/, "it aborted, or looked through a null pointer"],
-  [/divide by zero/, "it divided by zero"],
-  [/out of bounds/, "it touched memory that is not its own"],
+  [/unreachable/, N_("it aborted, or looked through a null pointer")],
+  [/divide by zero/, N_("it divided by zero")],
+  [/out of bounds/, N_("it touched memory that is not its own")],
   [/call stack|recursion/i, TOO_DEEP],
 ];
 
@@ -25,7 +26,7 @@ export class Program {
   async run(order, seconds) {
     if (!this.worker) {
       this.worker = this.start();
-      this.worker.postMessage({ program: this.bytes });
+      this.worker.postMessage(withWords({ program: this.bytes }));
     }
     let clock;
     const late = new Promise((done) => {
@@ -35,7 +36,7 @@ export class Program {
       this.fail = fail;
       this.worker.onmessage = ({ data }) => done(data);
       this.worker.onerror = (event) =>
-        fail(new Error(event.message || "the program can't be run here"));
+        fail(new Error(event.message || _("the program can't be run here")));
       this.worker.postMessage(order);
     });
     const how = await Promise.race([over, late]).finally(() => clearTimeout(clock));

@@ -1,6 +1,7 @@
 // Gives verdicts on exercises in C++: has the reader's files compiled in one worker, shared by all
 // exercises of a page, and the programs run in another, which is ended when it takes too long.
 
+import { _, withRemark, withWords } from "../../../../drawing/language.js";
 import { judge } from "../../../../judge/code.js";
 import { Program } from "./program.js";
 
@@ -31,7 +32,7 @@ export class Compiler {
   #post(id, asker) {
     this.worker ??= this.#begin();
     this.waiting.set(id, asker);
-    this.worker.postMessage({ id, ...asker.question });
+    this.worker.postMessage(withWords({ id, ...asker.question }));
   }
 
   #begin() {
@@ -45,7 +46,7 @@ export class Compiler {
     };
     worker.onerror = (event) => {
       event.preventDefault?.();
-      this.#fell(`the compiler can't run here${event.message ? `: ${event.message}` : ""}`);
+      this.#fell(withRemark(_("the compiler can't run here"), event.message));
     };
     return worker;
   }

@@ -12,6 +12,7 @@ import {
   WASIProcExit,
 } from "@bjorn3/browser_wasi_shim";
 
+import { _, speak } from "../../../../drawing/language.js";
 import { Stacks, changesStacks } from "./stacks.js";
 
 const MOST = 65536; // bytes of output that are kept; a reader reads less
@@ -38,9 +39,8 @@ class Ear {
   }
 
   get said() {
-    return this.lost
-      ? `${this.kept}\n… and ${this.lost} bytes more, which are not kept\n`
-      : this.kept;
+    const more = _("… and {count} bytes more, which are not kept", { count: this.lost });
+    return this.lost ? `${this.kept}\n${more}\n` : this.kept;
   }
 }
 
@@ -104,6 +104,7 @@ async function run(module, { args, files = {}, env = {} }) {
 export function serve(port) {
   let module;
   port.onmessage = async ({ data }) => {
+    if (data.words) speak(data.words);
     if (data.program) module = WebAssembly.compile(data.program);
     else port.postMessage(await run(await module, data));
   };

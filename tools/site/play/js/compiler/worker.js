@@ -4,6 +4,7 @@
 //   {id, what: "ready", pch}            has the compiler, and the header `pch` read
 //   {id, what: "build", pack, files}    from a reader's files to programs: see builder.js
 
+import { _, speak } from "../../../../drawing/language.js";
 import { unpack, untar } from "./archive.js";
 import { Builder } from "./builder.js";
 import { Downloads, changing } from "./downloads.js";
@@ -25,7 +26,11 @@ async function builder(progress) {
   const come = { llvm: 0, sysroot: 0, gtest: 0 };
   const hears = (name, share) => (bytes) => {
     come[name] = bytes * share;
-    progress({ step: "Fetching the compiler", done: come.llvm + come.sysroot + come.gtest, total });
+    progress({
+      step: _("Fetching the compiler"),
+      done: come.llvm + come.sysroot + come.gtest,
+      total,
+    });
   };
   const at = (name) => `${address(name)}?v=${facts.version}`;
   const [sysroot, gtest, module] = await Promise.all([
@@ -48,7 +53,7 @@ async function ready(pch, progress) {
   });
   const made = await coming;
   await made.ready(pch, () =>
-    progress({ step: "Reading the standard headers, the first time only", done: 0, total: 0 }),
+    progress({ step: _("Reading the standard headers, the first time only"), done: 0, total: 0 }),
   );
   return made;
 }
@@ -60,14 +65,15 @@ const answers = {
   async build({ pack, files }, progress) {
     const unpacked = unpack(await changing.fresh(address(`../${pack}`)));
     const made = await ready(unpacked.manifest.pch, progress);
-    progress({ step: "Compiling", done: 0, total: 0 });
+    progress({ step: _("Compiling"), done: 0, total: 0 });
     return { ...(await made.build(unpacked, files)), pack: unpacked };
   },
 };
 
 let line = Promise.resolve(); // one after the other
 self.onmessage = ({ data }) => {
-  const { id } = data;
+  const { id, words } = data;
+  speak(words);
   const progress = (how) => self.postMessage({ id, progress: how });
   line = line
     .then(() => answers[data.what](data, progress))

@@ -1,6 +1,7 @@
 // What an exercise has on the page, whoever judges it: its mark, hints one by one, a solution after
 // a question.
 
+import { _ } from "../../../../drawing/language.js";
 import { make } from "../dom.js";
 import { askFirst, oneByOne } from "./folds.js";
 import { CAME, Marks, WORDS } from "./marks.js";
@@ -75,7 +76,7 @@ export class Card {
     const seen = () => ["passed", "shown"].includes(this.marks.entry.state);
     askFirst(
       this.article.querySelector("details.solution"),
-      "Show the solution? The exercise's mark will say so.",
+      _("Show the solution? The exercise's mark will say so."),
       seen,
       () => this.note({ state: "shown" }),
     );

@@ -1,9 +1,10 @@
 // The editor of exercises in C++: CodeMirror, and a tab for each file where there are several.
 
+import { _ } from "../../../../drawing/language.js";
 import { make } from "../dom.js";
 import { Files } from "../compiler/editor.js";
 
-const KEYS = "Ctrl+Enter checks. Tab indents; Esc, then Tab leaves the editor.";
+const KEYS = _("Ctrl+Enter checks. Tab indents; Esc, then Tab leaves the editor.");
 const TURN = "// Your turn"; // a hole in the code begins so
 
 export class CodeEditor {
@@ -67,7 +68,7 @@ export class CodeEditor {
           onclick: () => this.#select(name),
         },
         name.split("/").at(-1),
-        ...(name in this.reads ? [make("span", { class: "ex-small" }, " to read")] : []),
+        ...(name in this.reads ? [make("span", { class: "ex-small" }, " ", _("to read"))] : []),
       ),
     );
     this.box.setAttribute("role", "tabpanel");
@@ -76,7 +77,7 @@ export class CodeEditor {
       {
         class: "ex-tabs",
         role: "tablist",
-        "aria-label": "Files",
+        "aria-label": _("Files"),
         onkeydown: (event) => this.#keys(event),
       },
       ...this.tabs,

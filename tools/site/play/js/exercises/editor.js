@@ -2,6 +2,8 @@
 // what tools/book/wasm/bundle.mjs makes _static/play/compiler/editor.js of; nothing else imports
 // it.
 
+import { pgettext } from "../../../../drawing/language.js";
+
 import { defaultKeymap, history, historyKeymap, indentWithTab } from "@codemirror/commands";
 import { cpp } from "@codemirror/lang-cpp";
 import { bracketMatching, indentOnInput, syntaxHighlighting } from "@codemirror/language";
@@ -32,6 +34,25 @@ const listing = tagHighlighter([
   },
 ]);
 
+/** What CodeMirror says itself, by its own words for it. */
+const PHRASES = {
+  Find: pgettext("editor", "Find"),
+  Replace: pgettext("editor", "Replace"),
+  next: pgettext("editor", "next"),
+  previous: pgettext("editor", "previous"),
+  all: pgettext("editor", "all"),
+  "match case": pgettext("editor", "match case"),
+  regexp: pgettext("editor", "regexp"),
+  "by word": pgettext("editor", "by word"),
+  replace: pgettext("editor", "replace"),
+  "replace all": pgettext("editor", "replace all"),
+  close: pgettext("editor", "close"),
+  "current match": pgettext("editor", "current match"),
+  "on line": pgettext("editor", "on line"),
+  "Go to line": pgettext("editor", "Go to line"),
+  go: pgettext("editor", "go"),
+};
+
 const CODE = /\.[ch]pp$/;
 
 export class Files {
@@ -44,6 +65,7 @@ export class Files {
     this.extensions = (path) => [
       EditorState.readOnly.of(path in reads),
       Prec.highest(keymap.of([{ key: "Mod-Enter", run: () => (check(), true) }])),
+      EditorState.phrases.of(PHRASES),
       lineNumbers(),
       lintGutter(),
       history(),

@@ -1,5 +1,6 @@
 // The folds that the page has anyway: hints come one by one, the solution after a question.
 
+import { _ } from "../../../../drawing/language.js";
 import { button, make } from "../dom.js";
 
 /** Hints beyond the first wait until the one before was opened. opened(n) hears of each. */
@@ -33,8 +34,8 @@ export function askFirst(fold, question, free, opened) {
       "div",
       { class: "ex-sure", role: "group", "aria-label": question },
       make("span", {}, question),
-      button("Show it", yes),
-      button("Not yet", away, { class: "ex-quiet" }),
+      button(_("Show it"), yes),
+      button(_("Not yet"), away, { class: "ex-quiet" }),
     );
     box.addEventListener("keydown", ({ key }) => {
       if (key === "Escape") away();

@@ -3,6 +3,8 @@
 // `others` texts that had to make room for them. Where a browser keeps nothing, it lasts as long as
 // the page.
 
+import { _ } from "../../../../drawing/language.js";
+
 const KEY = "raft-step-by-step";
 const unkept = new Map(); // by storage: entries for which it has no room
 
@@ -10,7 +12,7 @@ const unkept = new Map(); // by storage: entries for which it has no room
 export const CAME = "raft-work";
 
 /** What a mark says; the words of ./book list. */
-export const WORDS = { started: "started", passed: "✓ solved", shown: "solution shown" };
+export const WORDS = { started: _("started"), passed: _("✓ solved"), shown: _("solution shown") };
 
 export class Marks {
   constructor(id, storage = storageOf(globalThis)) {

@@ -1,7 +1,9 @@
 // What an exercise in C++ shows before the reader wants to solve it here: a button, and what it
 // costs. Nothing is fetched for it; the editor and the compiler come when the button is pressed.
 
+import { _, inTurn } from "../../../../drawing/language.js";
 import { button, make } from "../dom.js";
+import { inTheTerminal } from "./texts.js";
 
 export class Offer {
   /** accepted() is called once, and may fail. */
@@ -9,11 +11,15 @@ export class Offer {
     Object.assign(this, { place, card, accepted });
     const { compiler, pack } = card.exercise.sizes;
     const file =
-      card.exercise.kind === "hunt" ? " The page opens the file that the bug is in." : "";
-    this.cost = `Downloads the compiler once, ${Math.round((compiler + pack) / 1e6)} MB; kept for all exercises.${file}`;
-    this.here = `The compiler is here already.${file}`;
+      card.exercise.kind === "hunt" ? _("The page opens the file that the bug is in.") : "";
+    const size = Math.round((compiler + pack) / 1e6);
+    this.cost = inTurn(
+      _("Downloads the compiler once, {size} MB; kept for all exercises.", { size }),
+      file,
+    );
+    this.here = inTurn(_("The compiler is here already."), file);
     this.words = make("span", { class: "ex-small", role: "status" }, this.cost);
-    this.take = button(card.begun ? "Go on here" : "Solve it here", () => this.#taken(), {
+    this.take = button(card.begun ? _("Go on here") : _("Solve it here"), () => this.#taken(), {
       class: "ex-main",
     });
     this.box = make("div", { class: "ex-offer" }, this.take, this.words);
@@ -28,18 +34,21 @@ export class Offer {
     else
       this.words.textContent = navigator.onLine
         ? this.cost
-        : "You are offline, and the compiler is not here yet.";
+        : _("You are offline, and the compiler is not here yet.");
   }
 
   async #taken() {
     this.take.disabled = true;
-    this.words.textContent = "Fetching the editor …";
+    this.words.textContent = _("Fetching the editor …");
     try {
       await this.accepted();
       this.box.remove();
     } catch (error) {
       this.take.disabled = false;
-      this.words.textContent = `The editor can't be fetched (${error.message}). In the terminal: ./book check ${this.card.exercise.id}`;
+      this.words.textContent = inTurn(
+        _("The editor can't be fetched ({message}).", error),
+        inTheTerminal(this.card.exercise),
+      );
     }
   }
 }

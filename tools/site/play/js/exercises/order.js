@@ -1,6 +1,7 @@
 // The order of threads in which a test failed, as a picture that the reader steps through.
 
-import { Controls } from "../controls.js";
+import { _ } from "../../../../drawing/language.js";
+import { Controls, whereIn } from "../controls.js";
 import { make } from "../dom.js";
 import { Drawn } from "../drawn.js";
 import { Recording } from "../recording.js";
@@ -18,7 +19,7 @@ export function orderShown(trace, uid) {
   );
   const controls = new Controls(
     (position) => {
-      now.textContent = `${position} of ${order.length}. ${order.words(position)}`;
+      now.textContent = whereIn(order, position);
       picture.show(position);
     },
     (position) => order.words(position),
@@ -27,7 +28,7 @@ export function orderShown(trace, uid) {
   return make(
     "figure",
     { class: "ex-order" },
-    make("figcaption", {}, "The order of threads that breaks it"),
+    make("figcaption", {}, _("The order of threads that breaks it")),
     controls.bar,
     now,
     box,

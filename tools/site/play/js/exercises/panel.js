@@ -3,15 +3,21 @@
 // The editor is one of text_editor.js or code_editor.js. A referee has prepare(progress),
 // verdict(files, progress) and, if it can be stopped, cancel().
 
+import { N_, _, inTurn, translated } from "../../../../drawing/language.js";
 import { button, make } from "../dom.js";
 import { keep } from "../offline.js";
 import { chosen, download } from "../save.js";
 import { CAME } from "./marks.js";
 import { Report } from "./report.js";
-import { textOf } from "./texts.js";
+import { inTheTerminal, textOf } from "./texts.js";
 import { FILE } from "../../../../judge/verdict.js";
 
-const WHERE = { compose: "The node can't run here", predict: "This can't be judged here" };
+const CANNOT = {
+  compose: N_("The node can't run here ({message})."),
+  predict: N_("This can't be judged here ({message})."),
+  code: N_("The compiler can't run here ({message})."),
+  offline: N_("You are offline, and not all that judges this exercise is here yet ({message})."),
+};
 
 export class Panel {
   /** Editor is a class. */
@@ -31,19 +37,21 @@ export class Panel {
   }
 
   #buttons() {
-    this.go = button("Check", () => this.check(), { class: "ex-main" });
-    this.halt = button("Cancel", () => this.cancel(), { hidden: true });
-    this.lead = button("Go to that line", () => this.editor.goTo(...this.spot), { hidden: true });
-    this.again = button("Start again", () => this.#reset(), { class: "ex-quiet" });
-    this.back = button("Put my text back", () => this.#putBack(), { class: "ex-quiet" });
-    this.back.hidden = !this.card.others.length;
-    const save = button("Save", () => this.#save(), {
-      class: "ex-quiet",
-      title: "Save this text as a file",
+    this.go = button(_("Check"), () => this.check(), { class: "ex-main" });
+    this.halt = button(_("Cancel"), () => this.cancel(), { hidden: true });
+    this.lead = button(_("Go to that line"), () => this.editor.goTo(...this.spot), {
+      hidden: true,
     });
-    const open = button("Open", () => this.#open(), {
+    this.again = button(_("Start again"), () => this.#reset(), { class: "ex-quiet" });
+    this.back = button(_("Put my text back"), () => this.#putBack(), { class: "ex-quiet" });
+    this.back.hidden = !this.card.others.length;
+    const save = button(_("Save"), () => this.#save(), {
       class: "ex-quiet",
-      title: "Open a file here",
+      title: _("Save this text as a file"),
+    });
+    const open = button(_("Open"), () => this.#open(), {
+      class: "ex-quiet",
+      title: _("Open a file here"),
     });
     const all = [this.go, this.halt, this.lead, this.again, this.back, save, open];
     return make("div", { class: "ex-does" }, ...all);
@@ -53,7 +61,7 @@ export class Panel {
   prepare() {
     return this.#underWay(async (progress, stopped) => {
       await this.#prepared(progress);
-      if (!stopped()) this.report.show("Ready when you are.");
+      if (!stopped()) this.report.show(_("Ready when you are."));
     });
   }
 
@@ -62,7 +70,7 @@ export class Panel {
     if (this.current && !this.checking) this.next = () => this.check();
     return this.#underWay(async (progress, stopped) => {
       this.checking = true;
-      progress({ step: "Checking" });
+      progress({ step: _("Checking") });
       await this.#prepared(progress);
       const files = this.editor.files;
       const verdict = await this.referee.verdict(files, progress);
@@ -75,7 +83,7 @@ export class Panel {
     this.preparing = this.next = undefined;
     this.referee.cancel();
     this.#idle();
-    this.report.show("Stopped.");
+    this.report.show(_("Stopped."));
   }
 
   #prepared(progress = () => {}) {
@@ -107,10 +115,8 @@ export class Panel {
   }
 
   #cannot({ message }) {
-    const terminal = `In the terminal: ./book check ${this.exercise.id}`;
-    if (!navigator.onLine)
-      return `You are offline, and not all that judges this exercise is here yet (${message}). ${terminal}`;
-    return `${WHERE[this.exercise.kind] ?? "The compiler can't run here"} (${message}). ${terminal}`;
+    const why = navigator.onLine ? (CANNOT[this.exercise.kind] ?? CANNOT.code) : CANNOT.offline;
+    return inTurn(translated(why, { message }), inTheTerminal(this.exercise));
   }
 
   #idle() {
@@ -128,13 +134,13 @@ export class Panel {
     const { passed, at, diagnostics = [] } = verdict;
     this.card.tried(passed);
     const untouched = this.card.isStarter(files)
-      ? ` This is the starter as it came.${this.exercise.why && ` ${this.exercise.why}`}`
+      ? inTurn(_("This is the starter as it came."), translated(this.exercise.why))
       : "";
     const solved =
       this.card.marks.entry.state === "shown"
-        ? "That is the solution's way."
-        : `Solved: ${this.exercise.title}.`;
-    this.report.show(passed ? solved : `Not yet.${untouched}`, verdict);
+        ? _("That is the solution's way.")
+        : _("Solved: {title}.", { title: translated(this.exercise.title) });
+    this.report.show(passed ? solved : inTurn(_("Not yet."), untouched), verdict);
     this.editor.mark(diagnostics);
     const [first = at === undefined ? undefined : { file: FILE, line: at + 1 }] = diagnostics;
     this.spot = first && [first.file, first.line, first.column];
@@ -183,9 +189,9 @@ export class Panel {
       const { name, bytes } = await chosen(".txt,.cpp,.hpp,text/*");
       this.card.replace(files, { ...files, [shown]: textOf(name, bytes) });
       this.#show();
-      this.report.show(`${name} is open. What stood there is kept.`);
+      this.report.show(_("{name} is open. What stood there is kept.", { name }));
     } catch (error) {
-      this.report.show(`${error.message}; nothing was changed.`);
+      this.report.show(_("{message}; nothing was changed.", error));
     }
   }
 }

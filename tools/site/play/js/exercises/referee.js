@@ -1,6 +1,7 @@
 // Who gives verdicts, when no compiler is needed. Each answers verdict(files) with a promise of
 // {passed, lines}, and what else there is to show; it fails where the verdict can't be given.
 
+import { _, withWords } from "../../../../drawing/language.js";
 import { predict } from "../../../../judge/predict.js";
 import { FILE, part, verdict } from "../../../../judge/verdict.js";
 
@@ -10,7 +11,13 @@ const PATIENCE = 10; // seconds, once the node is there
 const refused = (name, why) => ({ ...verdict([part(name, false, [why])]), said: "" });
 const tooLong = (files, name) =>
   files[FILE].length > LARGEST &&
-  refused(name, `answer.txt has ${files[FILE].length} letters; a page reads ${LARGEST} at most`);
+  refused(
+    name,
+    _("answer.txt has {count} letters; a page reads {most} at most", {
+      count: files[FILE].length,
+      most: LARGEST,
+    }),
+  );
 
 /** Of predictions, at once. */
 export class Reader {
@@ -21,7 +28,7 @@ export class Reader {
   async prepare() {}
 
   async verdict(files) {
-    return tooLong(files, "your prediction") || predict(this.exercise, files);
+    return tooLong(files, _("your prediction")) || predict(this.exercise, files);
   }
 }
 
@@ -34,7 +41,7 @@ export class Player {
 
   /** Has the node fetched, once; it fails where it can't be. */
   prepare() {
-    this.coming ??= this.#ask({}).catch((error) => {
+    this.coming ??= this.#ask(withWords({})).catch((error) => {
       this.stop();
       throw error;
     });
@@ -42,7 +49,7 @@ export class Player {
   }
 
   async verdict(files) {
-    const name = "your scenario";
+    const name = _("your scenario");
     const long = tooLong(files, name);
     if (long) return long;
     await this.prepare();
@@ -55,7 +62,10 @@ export class Player {
     );
     if (given) return given;
     this.stop();
-    return refused(name, `the scenario did not finish in ${this.patience} s`);
+    return refused(
+      name,
+      _("the scenario did not finish in {seconds} s", { seconds: this.patience }),
+    );
   }
 
   /** The next question begins with a new worker. */
@@ -71,7 +81,7 @@ export class Player {
         data.failure ? fail(new Error(data.failure)) : done(data);
       this.worker.onerror = (event) => {
         event.preventDefault?.();
-        fail(new Error(event.message || "the worker did not start"));
+        fail(new Error(event.message || _("the worker did not start")));
       };
       this.worker.postMessage(message);
     });
@@ -93,7 +103,7 @@ export class Audience {
 
   async verdict(files) {
     await this.prepare();
-    return tooLong(files, "your play") || this.performer.verdict(files);
+    return tooLong(files, _("your play")) || this.performer.verdict(files);
   }
 
   cancel() {

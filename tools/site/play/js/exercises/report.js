@@ -1,6 +1,7 @@
 // What stands below an editor: what is under way, the verdict, where things are wrong, what was
 // said.
 
+import { _, ngettext, translated, withRemark } from "../../../../drawing/language.js";
 import { button, make } from "../dom.js";
 
 const GREEN = /^✓/;
@@ -10,8 +11,9 @@ const LARGE = 100000; // from here on, numbers are bytes that a reader waits for
 export class Report {
   /** goTo(file, line, column) leads into the editor. */
   constructor(exercise, goTo) {
-    const { title, pack, files, reads = {} } = exercise;
-    const said = pack ? "What the program printed" : "What the nodes said";
+    const { pack, files, reads = {} } = exercise;
+    const title = translated(exercise.title);
+    const said = pack ? _("What the program printed") : _("What the nodes said");
     Object.assign(this, { goTo, known: Object.keys({ ...files, ...reads }) });
     this.outcome = make("p", { class: "ex-outcome", role: "status" });
     this.bar = make("progress", { "aria-label": title, max: 1 });
@@ -20,14 +22,22 @@ export class Report {
     this.lines = make("pre", {
       class: "ex-lines",
       role: "region",
-      "aria-label": `Verdict: ${title}`,
+      "aria-label": _("Verdict: {title}", { title }),
       tabindex: "0",
       hidden: true,
     });
-    this.rest = make("pre", { role: "region", "aria-label": `The rest: ${title}`, tabindex: "0" });
+    this.rest = make("pre", {
+      role: "region",
+      "aria-label": _("The rest: {title}", { title }),
+      tabindex: "0",
+    });
     this.count = make("summary", {});
     this.fold = make("details", { class: "ex-rest", hidden: true }, this.count, this.rest);
-    this.said = make("pre", { role: "region", "aria-label": `${said}: ${title}`, tabindex: "0" });
+    this.said = make("pre", {
+      role: "region",
+      "aria-label": withRemark(said, title),
+      tabindex: "0",
+    });
     this.heard = make(
       "details",
       { class: "ex-said", hidden: true },
@@ -52,7 +62,10 @@ export class Report {
     this.busy.hidden = false;
     if (total > 0) this.bar.value = Math.min(done / total, 1);
     else this.bar.removeAttribute("value");
-    this.amount.textContent = total >= LARGE ? `${megabytes(done)} of ${megabytes(total)} MB` : "";
+    this.amount.textContent =
+      total >= LARGE
+        ? _("{done} of {total} MB", { done: megabytes(done), total: megabytes(total) })
+        : "";
   }
 
   show(outcome, { lines = [], fold, said = "", diagnostics = [], order } = {}) {
@@ -63,7 +76,11 @@ export class Report {
     this.lines.hidden = open.length === 0;
     this.lines.replaceChildren(...this.#coloured(open));
     Object.assign(this.fold, { hidden: !fold, open: false });
-    this.count.textContent = `${count} more that ${count === 1 ? "does" : "do"} not pass`;
+    this.count.textContent = ngettext(
+      "{count} more that does not pass",
+      "{count} more that do not pass",
+      count,
+    );
     this.rest.replaceChildren(...this.#coloured(lines.slice(from, to)));
     this.#draw(order);
     this.heard.hidden = said === "";
@@ -94,13 +111,13 @@ export class Report {
 
   /** A line's text, with places in the reader's files as buttons that lead there. */
   #linked(text) {
-    const pieces = text.split(/([\w./-]+:\d+(?::\d+)?)/);
+    const pieces = text.split(/([\w.\/-]+:\d+(?::\d+)?)/);
     return pieces.map((piece, i) => {
       const [file, line, column = "1"] = i % 2 ? piece.split(":") : [];
       if (!this.known.includes(file)) return piece;
       return button(piece, () => this.goTo(file, Number(line), Number(column)), {
         class: "ex-place",
-        title: "Go to that line",
+        title: _("Go to that line"),
       });
     });
   }
@@ -110,7 +127,7 @@ const megabytes = (bytes) => Math.round(bytes / 1e6);
 
 /** Places that no line of the verdict names. */
 function unnamed(diagnostics, lines) {
-  const places = new Set(lines.flatMap((text) => text.match(/[\w./-]+:\d+/g) ?? []));
+  const places = new Set(lines.flatMap((text) => text.match(/[\w.\/-]+:\d+/g) ?? []));
   return diagnostics
     .filter(({ file, line }) => !places.has(`${file}:${line}`))
     .map(

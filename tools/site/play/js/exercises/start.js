@@ -2,12 +2,14 @@
 // the reader goes into an editor, or asks for one; without it there is the brief, and the
 // terminal's command.
 
+import { _, inTurn } from "../../../../drawing/language.js";
 import { make } from "../dom.js";
 import { Panel } from "./panel.js";
 import { Card } from "./card.js";
 import { Offer } from "./offer.js";
 import { Audience, Player, Reader } from "./referee.js";
 import { TextEditor } from "./text_editor.js";
+import { inTheTerminal } from "./texts.js";
 import { WorkBox } from "./work_box.js";
 
 const canChangeStacks = "Suspending" in (globalThis.WebAssembly ?? {}); // see compiler/stacks.js
@@ -41,8 +43,11 @@ class RaftExercise extends HTMLElement {
     this.classList.add("alive");
   }
 
-  #hasNoThreads({ id }) {
-    const words = `This browser can't run programs with threads. In the terminal: ./book check ${id}`;
+  #hasNoThreads(exercise) {
+    const words = inTurn(
+      _("This browser can't run programs with threads."),
+      inTheTerminal(exercise),
+    );
     this.append(make("p", { class: "ex-small" }, words));
     this.classList.add("alive");
   }

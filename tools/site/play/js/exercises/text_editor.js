@@ -5,6 +5,7 @@
 // mark(diagnostics) and focus(). It tells when something changed, when the reader wants a verdict,
 // and when it begins to be used.
 
+import { _ } from "../../../../drawing/language.js";
 import { make } from "../dom.js";
 import { FILE } from "../../../../judge/verdict.js";
 
@@ -33,7 +34,7 @@ export class TextEditor {
     const keys = make(
       "span",
       { id: `${id}-keys`, class: "ex-small" },
-      "Ctrl+Enter checks, Tab leaves the editor.",
+      _("Ctrl+Enter checks, Tab leaves the editor."),
     );
     this.parts = [
       make("div", { class: "ex-head" }, make("label", { for: id }, FILE), keys),

@@ -1,5 +1,7 @@
 // A reader's text in a file: what comes in is plain text, or a reason in words.
 
+import { _ } from "../../../../drawing/language.js";
+
 export const LARGEST = 1_000_000; // bytes; ./book grade reads no more either
 
 /** Of a file's bytes its text, with plain line ends. */
@@ -11,13 +13,17 @@ export function textOf(name, bytes) {
   } catch {
     /* is said below */
   }
-  if (text.includes("\0")) throw new Error(`${name} is not text in UTF-8`);
+  if (text.includes("\0")) throw new Error(_("{name} is not text in UTF-8", { name }));
   return text.replace(/\r\n?/g, "\n");
 }
 
 export function refuseLarge(name, size) {
-  if (size > LARGEST) throw new Error(`${name} is larger than ${LARGEST / 1e6} MB`);
+  if (size > LARGEST)
+    throw new Error(_("{name} is larger than {size} MB", { name, size: LARGEST / 1e6 }));
 }
+
+/** Where a text is judged that the page can't judge. */
+export const inTheTerminal = ({ id }) => _("In the terminal: ./book check {id}", { id });
 
 /** The same files with the same texts? */
 export const same = (files, others) =>

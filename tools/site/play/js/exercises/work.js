@@ -2,6 +2,7 @@
 // ./book import and ./book grade --submissions take what a page saves, and a page takes what
 // ./book export writes.
 
+import { _ } from "../../../../drawing/language.js";
 import { same } from "./texts.js";
 
 const MARKS = "practice/progress.json";
@@ -48,7 +49,7 @@ function marksIn(path, text) {
   try {
     return JSON.parse(text).exercises ?? {};
   } catch {
-    throw new Error(`${path} holds no marks`);
+    throw new Error(_("{path} holds no marks", { path }));
   }
 }
 

@@ -1,20 +1,22 @@
 // Below a page's exercises: all that its reader has written, in one file and out of it again.
 
+import { _, inTurn, listed, ngettext } from "../../../../drawing/language.js";
 import { button, make } from "../dom.js";
 import { chosen, download } from "../save.js";
 import { CAME, keep, kept } from "./marks.js";
 import { entriesOf, filesOf, isWork, joined } from "./work.js";
 
 const NAME = "raft-work.zip";
-const WORDS =
-  "What you write, in all chapters, stays in this browser. A zip takes it to another, or to the terminal.";
+const WORDS = _(
+  "What you write, in all chapters, stays in this browser. A zip takes it to another, or to the terminal.",
+);
 
 /** It comes when it is needed. */
 async function zipper() {
   try {
     return await import("../zip.js");
   } catch {
-    throw new Error("What reads and writes a zip can't be fetched");
+    throw new Error(_("What reads and writes a zip can't be fetched"));
   }
 }
 
@@ -22,8 +24,8 @@ export class WorkBox extends HTMLElement {
   connectedCallback() {
     this.words = make("p", { class: "ex-small", role: "status" }, WORDS);
     const does = [
-      button("Save all as a zip", () => this.#does(save)),
-      button("Open a zip", () => this.#does(open)),
+      button(_("Save all as a zip"), () => this.#does(save)),
+      button(_("Open a zip"), () => this.#does(open)),
     ];
     this.append(make("div", { class: "ex-does" }, ...does), this.words);
     this.classList.add("alive");
@@ -33,7 +35,7 @@ export class WorkBox extends HTMLElement {
     try {
       this.words.textContent = await what();
     } catch ({ message }) {
-      this.words.textContent = `${message}; nothing was changed.`;
+      this.words.textContent = _("{message}; nothing was changed.", { message });
     }
   }
 }
@@ -41,10 +43,15 @@ export class WorkBox extends HTMLElement {
 async function save() {
   const entries = kept();
   const begun = Object.values(entries).filter((entry) => entry?.files);
-  if (!begun.length) return "You have written nothing in this browser yet.";
+  if (!begun.length) return _("You have written nothing in this browser yet.");
   const { zip } = await zipper();
   download(NAME, zip(filesOf(entries)), "application/zip");
-  return `${many(begun.length)} saved. In the terminal: ./book import ${NAME}`;
+  return ngettext(
+    "{count} exercise saved. In the terminal: ./book import {name}",
+    "{count} exercises saved. In the terminal: ./book import {name}",
+    begun.length,
+    { name: NAME },
+  );
 }
 
 async function open() {
@@ -53,18 +60,24 @@ async function open() {
   const known = await (await fetch(new URL("ids.json", import.meta.url))).json();
   const theirs = entriesOf(unzip(name, bytes, isWork), known);
   const ids = Object.keys(theirs);
-  if (!ids.length) throw new Error(`${name} holds no exercise of this book`);
+  if (!ids.length) throw new Error(_("{name} holds no exercise of this book", { name }));
   const mine = kept();
   const both = ids.map((id) => [id, joined(mine[id] ?? {}, theirs[id])]);
-  if (!keep(Object.fromEntries(both))) throw new Error("This browser has no room for it");
+  if (!keep(Object.fromEntries(both))) throw new Error(_("This browser has no room for it"));
   dispatchEvent(new Event(CAME));
   const parted = both.filter(
     ([id, { others }]) => others?.length > (mine[id]?.others?.length ?? 0),
   );
   const where = parted.length
-    ? ` Where both had a text, yours is one press away, on Put my text back: ${parted.map(([id]) => id).join(", ")}.`
+    ? _("Where both had a text, yours is one press away, on Put my text back: {ids}.", {
+        ids: listed(parted.map(([id]) => id)),
+      })
     : "";
-  return `${many(ids.length)} came from ${name}.${where}`;
+  const came = ngettext(
+    "{count} exercise came from {name}.",
+    "{count} exercises came from {name}.",
+    ids.length,
+    { name },
+  );
+  return inTurn(came, where);
 }
-
-const many = (count) => `${count} exercise${count === 1 ? "" : "s"}`;

@@ -4,6 +4,7 @@
 // The first message makes it ready, and every further one is {exercise, files}. Each is answered
 // once.
 
+import { speak } from "../../../../drawing/language.js";
 import { load } from "../core.js";
 import { compose } from "../../../../judge/compose.js";
 
@@ -15,7 +16,8 @@ async function fetched() {
   return load(await response.arrayBuffer());
 }
 
-addEventListener("message", async ({ data: { exercise, files } }) => {
+addEventListener("message", async ({ data: { exercise, files, words } }) => {
+  if (words) speak(words);
   try {
     const make = await (node ??= fetched());
     if (!exercise) return postMessage({ ready: true });

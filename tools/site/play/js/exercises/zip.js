@@ -2,6 +2,7 @@
 // _static/play/zip.js of; a page loads it when its reader saves or opens one.
 
 import { strToU8, unzipSync, zipSync } from "fflate";
+import { _ } from "../../../../drawing/language.js";
 import { LARGEST, refuseLarge, textOf } from "./texts.js";
 
 /** A zip, as bytes, of {path: text}. */
@@ -21,7 +22,7 @@ export function unzip(name, bytes, wanted) {
       },
     });
   } catch {
-    throw new Error(`${name} is no zip, or not all of one`);
+    throw new Error(_("{name} is no zip, or not all of one", { name }));
   }
   if (large) refuseLarge(large.name, large.originalSize);
   return Object.fromEntries(

@@ -3,6 +3,7 @@
 // Nothing runs that nobody sees: time stands still while the stage is out of sight, and after five
 // minutes without a touch. For readers who ask for less motion it begins paused.
 
+import { _ } from "../../../../drawing/language.js";
 import { drawing } from "../dom.js";
 import { column, cargo, kindOf } from "./paper.js";
 import { PACE } from "./cluster.js";
@@ -171,9 +172,9 @@ export class Stage {
       if (button.textContent !== words) button.textContent = words;
       if (pressed !== undefined) button.setAttribute("aria-pressed", pressed);
     };
-    label("pause", this.#paused ? "Go on" : "Pause");
-    label("slow", "Slow", this.#slow);
-    label("words", "In Raft’s words", this.#raft);
+    label("pause", this.#paused ? _("Go on") : _("Pause"));
+    label("slow", _("Slow"), this.#slow);
+    label("words", _("In Raft’s words"), this.#raft);
   }
 
   #card(node) {
@@ -186,8 +187,8 @@ export class Stage {
     if (element.className !== looks) element.className = looks;
     this.#write(`${card} .front-name`, view.role(node, isCut, this.#raft));
     this.#write(`${card} .front-list`, view.list(node));
-    this.#write(`${card} [data-does=power]`, isOff ? "Switch on" : "Switch off");
-    this.#write(`${card} [data-does=cable]`, isCut ? "Reconnect" : "Cut off");
+    this.#write(`${card} [data-does=power]`, isOff ? _("Switch on") : _("Switch off"));
+    this.#write(`${card} [data-does=cable]`, isCut ? _("Reconnect") : _("Cut off"));
   }
 
   // Writes what has changed, and leaves alone what has not.

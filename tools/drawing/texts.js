@@ -1,0 +1,90 @@
+// The texts that come with a trace, in the reader's language: its title, the names of its columns,
+// what its events say.
+//
+// What an author wrote is looked up as it is. What a cluster says by itself has numbers in it, and
+// a reader's run has others: it is looked up by its form.
+
+import { N_, translated } from "./language.js";
+
+/** What a node can be. */
+export const STATES = [
+  N_("leader"),
+  N_("candidate"),
+  N_("pre-candidate"),
+  N_("follower"),
+  N_("learner"),
+  // Translators: a node that has crashed.
+  N_("down"),
+];
+
+const BLANKS = {
+  ids: String.raw`\d+(?: \d+)*`,
+  members: "voters=.*",
+  state: STATES.join("|"),
+  what: String.raw`\S+(?: [a-z]\d+)*`,
+  why: ".+",
+};
+
+/** As code/rafttest/trace.cpp writes them, and the playground's nodes with bugs. */
+const FORMS = [
+  N_("node {id}"),
+  N_("{state}, term {term}"),
+  // Translators: this and the following stand beside a node's column, and say what it does.
+  N_("ticks"),
+  N_("ticks, an election timeout long"),
+  N_("hears this now, and once more later"),
+  N_("forgets its leader"),
+  N_("proposes {what}"),
+  N_("commits {index}"),
+  N_("compacts to {index}"),
+  N_("can't reach {id}"),
+  N_("is asked for read {what}"),
+  N_("may read {what} at {index}"),
+  N_("is asked to hand over to {id}"),
+  N_("is told how the snapshot to {id} ended"),
+  N_("now {members}"),
+  N_("report t{term} {logTerm}/{index}"),
+  N_("writes {term}/{index}"),
+  N_("writes {term}/{index} to {lastTerm}/{last}"),
+  N_("writes term {term}, commit {commit}"),
+  N_("writes snapshot {index}"),
+  N_("writes nothing"),
+  N_("applies {index}"),
+  N_("applies {index} to {last}"),
+  N_("stops itself: {why}"),
+  N_("The network is cut: {ids} | the others."),
+  N_("The network is whole again."),
+];
+
+let patterns;
+
+/** {form, values} of what a cluster says by itself; nothing for other texts. */
+function formOf(text) {
+  const blank = (all, name) => `(?<${name}>${BLANKS[name] ?? String.raw`\d+`})`;
+  patterns ??= FORMS.map(
+    (form) => new RegExp(`^${form.replace(/[.|]/g, "\\$&").replace(/\{(\w+)\}/g, blank)}$`),
+  );
+  const at = patterns.findIndex((pattern) => pattern.test(text));
+  return at < 0 ? undefined : { form: FORMS[at], values: patterns[at].exec(text).groups ?? {} };
+}
+
+/** A text of a trace. */
+export function told(text) {
+  if (!globalThis.BOOK_WORDS) return text;
+  const whole = translated(text);
+  const { form, values } = (whole === text && formOf(text)) || {};
+  return form ? translated(form, { ...values, state: translated(values.state ?? "") }) : whole;
+}
+
+/** What an event says. A call is code. */
+export const textOf = ({ kind, text }) => (kind === "call" ? text : told(text));
+
+// Names of messages and of states in the code, values, and what has no word in it.
+const CODE = /^(Msg|State)[A-Z]|^\w+=|^nil$|^(?!.*[A-Za-z]{2})/;
+
+/** The texts of a trace that a catalogue needs besides the forms, each once. */
+export function authored({ title, lanes, events }) {
+  const said = events.filter(({ kind }) => kind !== "call").map(({ text }) => text);
+  const all = [title, ...lanes.map(({ label }) => label), ...said];
+  return [...new Set(all)].filter((text) => !CODE.test(text) && !formOf(text));
+}

@@ -1,0 +1,28 @@
+// Verdicts in another language, whose table comes after the scripts, as it does in a worker.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { speak } from "../../drawing/language.js";
+import { compose } from "../compose.js";
+import { predict } from "../predict.js";
+
+speak({
+  "your prediction": "你的预测",
+  "the cluster": "集群",
+  "line {line}: `{text}`: {who} says something else": "第 {line} 行：`{text}`：{who}说的不是这个",
+  "node 2 leads": "节点 2 是领导者",
+});
+
+test("a wrong prediction", () => {
+  const { lines } = predict({ says: "a\nb", whose: "the cluster" }, { "answer.txt": "a\nc" });
+  assert.deepEqual(lines, [
+    "✗ 你的预测   the first 1 of 2 lines are right",
+    "    第 2 行：`c`：集群说的不是这个",
+  ]);
+});
+
+test("what an exercise expects", async () => {
+  const node = { rewrite: (text) => ({ text }) };
+  const expects = [{ name: "node 2 leads", finds: ["campaign", "m"], lacks: [] }];
+  const { lines } = await compose(node, { expects }, { "answer.txt": "campaign 2" });
+  assert.deepEqual(lines, ["✓ 节点 2 是领导者"]);
+});
