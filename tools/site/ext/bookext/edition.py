@@ -237,8 +237,6 @@ def setup(app: Sphinx) -> dict[str, Any]:
     for module in build.MODULES:
         if module not in (offline, reference, slides):
             module.setup(app)
-    if "book_words" not in app.config:
-        app.add_config_value("book_words", {}, "env")
     chinese.setup(app)
     app.add_config_value("book_edition", "", "env")
     app.add_builder(Pages, override=True)

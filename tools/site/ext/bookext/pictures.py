@@ -50,10 +50,8 @@ def gallery(srcdir):
     }
     words = _words.get(srcdir)
     place = Path(srcdir) / "build" / "pictures" / ("translated" if words else "")
-    kept = (
-        place
-        / f"{digest(drawing.scripts_digest(), json.dumps([STATES, traces, words or {}]))[:20]}.json"
-    )
+    known = digest(drawing.scripts_digest(), json.dumps([STATES, traces, words or {}]))
+    kept = place / f"{known[:20]}.json"
     if not kept.exists():
         legend, rooms, *drawn = drawing.draw(
             [

@@ -304,7 +304,7 @@ def test_a_gallery_is_drawn_once_and_anew_when_a_trace_changes(tmp_path, monkeyp
     asked = []
     draw = drawing.draw
     monkeypatch.setattr(
-        drawing, "draw", lambda questions: asked.append(len(questions)) or draw(questions)
+        drawing, "draw", lambda questions, _: asked.append(len(questions)) or draw(questions)
     )
     scenes = tmp_path / "build" / "scenes"
     scenes.mkdir(parents=True)
