@@ -326,5 +326,5 @@ GROUPS: dict[str, tuple[Need, ...]] = {
     "bench": COMPILE + HTTP + STORE + BENCH + PEER,
     "stages": STAGES + ORACLE + QUICKER,  # whose versions a stage's verdict belongs to
     "test": CHECKED,
-    "deep": CHECKED + EDITOR + SANDBOX + DEEP,
+    "deep": CHECKED + EDITOR + SANDBOX + GETTEXT + DEEP,
 }

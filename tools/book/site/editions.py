@@ -10,6 +10,7 @@ import re
 import shutil
 import sys
 import tempfile
+from collections.abc import Iterable
 from pathlib import Path
 
 from book.common import process
@@ -30,11 +31,18 @@ def ask(language: str) -> Edition | None:
     return edition
 
 
-def _sphinx(edition: Edition, builder: str, out: Path, doctrees: Path, *how: str) -> process.Done:
-    command = [sys.executable, "-m", "sphinx", "-b", builder, "-d", str(doctrees), "-j", "auto"]
+def _sphinx(
+    edition: Edition,
+    builder: str,
+    out: Path,
+    doctrees: Path,
+    *how: str,
+    python: str = sys.executable,
+) -> process.Done:
+    command = [python, "-m", "sphinx", "-b", builder, "-d", str(doctrees), "-j", "auto"]
     env = {"PYTHONPATH": str(ROOT / "tools"), "PYTHONDONTWRITEBYTECODE": "1", "NO_COLOR": "1"}
     env |= {"BOOK_LANGUAGE": edition.language, "BOOK_COURSE": ""}
-    return process.run([*command, *how, str(ROOT), str(out)], cwd=ROOT, env=env, timeout=1200)
+    return process.run([*command, *how, edition.root, out], cwd=ROOT, env=env, timeout=1200)
 
 
 def _warnings(done: process.Done) -> list[str]:
@@ -45,12 +53,14 @@ def _warnings(done: process.Done) -> list[str]:
     return found
 
 
-def build(edition: Edition, site: Path, doctrees: Path, fresh: bool = True) -> list[str]:
+def build(
+    edition: Edition, site: Path, doctrees: Path, fresh: bool = True, python: str = sys.executable
+) -> list[str]:
     """Adds it to an English site that is built; what Sphinx warns of."""
     out = site / edition.folder
     if fresh:
         shutil.rmtree(out, ignore_errors=True)
-    found = _warnings(_sphinx(edition, "html", out, doctrees, *["-E"] * fresh))
+    found = _warnings(_sphinx(edition, "html", out, doctrees, *["-E"] * fresh, python=python))
     switch.link_english(site, edition, there=True)
     return found
 
@@ -71,35 +81,31 @@ def build_asked(site: Path, doctrees: Path, step_kind: type[Step], fresh: bool) 
             shutil.rmtree(out)
 
 
-def messages(edition: Edition) -> dict[str, list[Entry]]:
-    """All that there is to translate, by catalogue. The scenes have to have been run."""
+def update_pages(edition: Edition) -> list[str]:
+    """Brings the catalogues of pages up to the English of today; which scenes these show."""
     for page in edition.pages:
-        if not (ROOT / f"{page}.rst").exists():
-            raise Refusal(f"{edition.home / editions.FILE}: there is no page {page}", "mend its name")
+        if not (edition.root / f"{page}.rst").exists():
+            raise Refusal(
+                f"{edition.home / editions.FILE}: there is no page {page}", "mend its name"
+            )
     with tempfile.TemporaryDirectory() as folder:
         _warnings(_sphinx(edition, "messages", Path(folder), Path(folder) / "doctrees"))
         read = json.loads((Path(folder) / "messages.json").read_text(encoding="utf-8"))
-    return {
-        **{name: [Entry(*one) for one in found] for name, found in read["catalogues"].items()},
-        INTERFACE: list(sources.interface()),
-        SCRIPTS: list(sources.scripts()),
-        SCENES: list(sources.shown(read["scenes"], edition.pages)),
-    }
+    for name, found in read["catalogues"].items():
+        _update(edition, name, (Entry(*one) for one in found))
+    return list(read["scenes"])
 
 
 def update_all() -> None:
+    """All catalogues of all editions. The scenes have to have been run."""
     for edition in editions.every():
-        with Step(f"Reading the pages for the catalogues of {edition.language}") as step:
-            step.note = f"{update_catalogues(edition)} messages"
+        with Step(f"Reading the English for the catalogues of {edition.language}"):
+            scenes = update_pages(edition)
+            _update(edition, INTERFACE, sources.interface())
+            _update(edition, SCRIPTS, sources.scripts())
+            _update(edition, SCENES, sources.shown(scenes, edition.pages))
 
 
-def update_catalogues(edition: Edition) -> int:
-    """Brings them up to the English of today; how many messages there are."""
-    known = {path: catalogues.read(path) for path in edition.catalogues()}
-    count = 0
-    for name, wanted in messages(edition).items():
-        path = edition.catalogue(name)
-        entries = catalogues.merge(known.get(path, []), wanted)
-        catalogues.write(path, edition.language, entries)
-        count += len(entries)
-    return count
+def _update(edition: Edition, name: str, wanted: Iterable[Entry]) -> None:
+    path = edition.catalogue(name)
+    catalogues.write(path, edition.language, catalogues.merge(catalogues.read(path), wanted))

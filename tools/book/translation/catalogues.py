@@ -23,6 +23,7 @@ msgstr ""
 "Plural-Forms: nplurals=1; plural=0;\n"
 """
 WAS = "was: "
+PAIRS = "each msgid needs its msgstr below it"
 LINE = re.compile(r'|#.*|(?:msg(?:ctxt|id|id_plural|str|str\[0\]) )?"(?:[^"\\]|\\.)*"')
 SENTENCE = re.compile(
     r"""(?:(?<=[.?!] )|(?<=[.?!][*")] )|(?<=[.?!]\*\* ))(?=[A-Z*:`"(])"""
@@ -85,17 +86,13 @@ def read(path: Path) -> list[Entry]:
 def parse(text: str, name: str) -> list[Entry]:
     from babel.messages.pofile import PoFileError, read_po  # which comes with Sphinx
 
-    # Babel takes the first and the last character of a line for quotes, whatever they are.
-    for number, line in enumerate(text.split("\n"), 1):
-        if not LINE.fullmatch(line.strip()):
-            raise Refusal(
-                f"{name}:{number}: is no line of a catalogue",
-                'a text stands between two ", and has \\" for one inside',
-            )
+    count = _well_formed(text, name)
     try:
         found = read_po(StringIO(text), ignore_obsolete=True, abort_invalid=True)
     except (PoFileError, ValueError) as error:
-        raise Refusal(f"{name}: {error}", "each msgid needs its msgstr below it") from None
+        raise Refusal(f"{name}: {error}", PAIRS) from None
+    if len(found) < count:
+        raise Refusal(f"{name}: a msgid stands twice", "keep one of them")
     entries = []
     for message in found:
         if not message.id:
@@ -119,6 +116,24 @@ def parse(text: str, name: str) -> list[Entry]:
             )
         )
     return entries
+
+
+def _well_formed(text: str, name: str) -> int:
+    """How many messages it has. Babel passes over much that is wrong, and then loses words."""
+    order = ""
+    for number, line in enumerate(text.split("\n"), 1):
+        if not LINE.fullmatch(line.strip()):
+            raise Refusal(
+                f"{name}:{number}: is no line of a catalogue",
+                'a text stands between two ", and has \\" for one inside',
+            )
+        if line.startswith(("msgid ", "msgstr")):
+            order += line[3]
+            if not order.endswith("is" if len(order) % 2 == 0 else "i"):
+                raise Refusal(f"{name}:{number}: is out of order", PAIRS)
+    if len(order) % 2:
+        raise Refusal(f"{name}: ends too early", PAIRS)
+    return len(order) // 2 - bool(re.search(r'(?m)^msgid ""\nmsgstr', text))
 
 
 def table(path: Path) -> dict[str, str]:

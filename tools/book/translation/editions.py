@@ -26,6 +26,11 @@ class Edition:
         return self.home.name
 
     @property
+    def root(self) -> Path:
+        """Of its book."""
+        return self.home.parents[1]
+
+    @property
     def tag(self) -> str:
         """The language, as HTML names it."""
         return self.language.replace("_", "-")

@@ -40,7 +40,16 @@ def scripts() -> Iterator[Entry]:
     files = _marked(".js", ".mjs")
     if not files:
         return
-    command = ["xgettext", "-L", "JavaScript", *KEYWORDS, "--from-code=UTF-8", "--no-wrap", "-o", "-"]
+    command = [
+        "xgettext",
+        "-L",
+        "JavaScript",
+        *KEYWORDS,
+        "--from-code=UTF-8",
+        "--no-wrap",
+        "-o",
+        "-",
+    ]
     command += ["--add-comments=Translators", "--add-location=file"]
     done = process.run([*command, *(path.relative_to(TOOLS) for path in files)], cwd=TOOLS)
     if not done.ok:

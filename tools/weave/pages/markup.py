@@ -1,4 +1,4 @@
-"""The inline markup in a line of reStructuredText, for those who compare it with its translation."""
+"""The inline markup in a line of reStructuredText, to compare it with its translation."""
 
 from __future__ import annotations
 

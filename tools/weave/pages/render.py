@@ -22,7 +22,12 @@ from weave.trees.diff import ADDED, ELIDED, KEPT, REMOVED, Row
 from weave.trees.history import History
 
 # Translators: four views of a change of code
-VIEWS = (("build", N_("Build")), ("diff", N_("Diff")), ("before", N_("Before")), ("after", N_("After")))
+VIEWS = (
+    ("build", N_("Build")),
+    ("diff", N_("Diff")),
+    ("before", N_("Before")),
+    ("after", N_("After")),
+)
 NEAR = 3  # context lines that the diff view keeps beside a change
 TAGS = {ADDED: ("ins", "x-add"), REMOVED: ("del", "x-del"), KEPT: ("span", "x-ctx")}
 

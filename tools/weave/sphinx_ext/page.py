@@ -57,7 +57,10 @@ class ChapterDirective(base.WeaveDirective):
         )
         if self.options.get("promise"):
             opening += nodes.paragraph(
-                "", "", *self.inline(self.options["promise"], "promise"), classes=["chapter-promise"]
+                "",
+                "",
+                *self.inline(self.options["promise"], "promise"),
+                classes=["chapter-promise"],
             )
         opening += base.raw(self._strip(stages))
         if self.options.get("needs"):
@@ -94,7 +97,9 @@ class ChapterDirective(base.WeaveDirective):
             self._note(stages)
             uri = self.source_uri(last)
             if uri:
-                facts.append((_("Source"), f'<a href="{escape(uri)}">{_("browse or download")}</a>'))
+                facts.append(
+                    (_("Source"), f'<a href="{escape(uri)}">{_("browse or download")}</a>')
+                )
         inner = "".join(f"<div><dt>{name}</dt> <dd>{value}</dd></div>" for name, value in facts)
         return f'<dl class="b-strip chapter-strip">{inner}</dl>'
 

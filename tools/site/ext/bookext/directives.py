@@ -153,7 +153,9 @@ class Scene(Boxed):
             figure += make(
                 "p",
                 lead,
-                *words(self.state, self.options["question"], self.lineno, f"scene {name}: question"),
+                *words(
+                    self.state, self.options["question"], self.lineno, f"scene {name}: question"
+                ),
                 class_="scene-question",
             )
         figure += raw(self.live(scene, ident) if live else self.played(scene, ident))

@@ -30,7 +30,7 @@ from book.common.refusal import Refusal
 from book.translation import catalogues, editions, switch
 from book.translation.editions import INTERFACE, SCENES, SCRIPTS, TITLES, Edition
 from book.translation.voice import Voice
-from bookext import build, chinese, offline, reference, slides, translating
+from bookext import build, chinese, front, offline, play, practice, reference, slides, translating
 from weave.digests import digest_of_files
 from weave.files import GENERATED
 from weave.pages import words
@@ -214,7 +214,9 @@ def into_page(
     share = app.env.metadata[pagename]["translated"]
     note += _("{share} % of this page is translated.", share=share)
     if share < 100:
-        note += " " + _("Paragraphs that are not, or whose English has changed, have a line beside them.")
+        note += " " + _(
+            "Paragraphs that are not, or whose English has changed, have a line beside them."
+        )
     note = f'<p class="edition-note" data-translated="{share}">{note}</p>'
     # The front page begins with its stage.
     end = "</front-stage>" if "</front-stage>" in context["body"] else "</h1>"
@@ -237,11 +239,15 @@ def setup(app: Sphinx) -> dict[str, Any]:
     for module in build.MODULES:
         if module not in (offline, reference, slides):
             module.setup(app)
+    for listener in list(app.events.listeners["builder-inited"]):
+        if listener.handler in (play.place, practice.place, front.place):
+            app.disconnect(listener.id)  # the English site has the scripts
     chinese.setup(app)
     app.add_config_value("book_edition", "", "env")
     app.add_builder(Pages, override=True)
     app.add_builder(Messages)
     app.add_transform(translating.Translate)
+    app.add_css_file("edition.css", priority=900)
     app.add_js_file("words.js", priority=100)
     app.connect("config-inited", choose, priority=100)
     app.connect("source-read", begin_page)

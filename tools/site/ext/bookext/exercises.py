@@ -32,7 +32,11 @@ KINDS = {
         N_("Kill: write a test that passes on the right node and fails on every wrong one."),
     ),
 }
-HINTS = (N_("First hint: a nudge"), N_("Second hint: where to look"), N_("Third hint: almost there"))
+HINTS = (
+    N_("First hint: a nudge"),
+    N_("Second hint: where to look"),
+    N_("Third hint: almost there"),
+)
 
 
 def former(name):
@@ -103,9 +107,7 @@ class Exercises(SphinxDirective):
             raw(f'<span class="at-stage">{_("stage {name}", name=exercise.stage)}</span>'),
         ]
         if exercise.invariant and kind != "hunt":  # a hunter is to find out
-            meta.append(
-                make("span", *own(self.state, f":inv:`{exercise.invariant}`", self.lineno))
-            )
+            meta.append(make("span", *own(self.state, f":inv:`{exercise.invariant}`", self.lineno)))
         commands = self.commands(exercise)
         block = nodes.literal_block(commands, commands, language="console")
         hints = [

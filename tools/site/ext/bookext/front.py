@@ -52,7 +52,9 @@ class FloorPlan(SphinxDirective):
                 for chapter in story.coming
                 if chapter.part == part.number
             ]
-        status = raw(f'<p class="part-status">{_("Here") if here else _("Still to be written")}</p>')
+        status = raw(
+            f'<p class="part-status">{_("Here") if here else _("Still to be written")}</p>'
+        )
         promise = nodes.Text(text(part.promise, "what a part is about"))
         body = [head, status, make("p", promise, class_="part-promise")]
         if here:

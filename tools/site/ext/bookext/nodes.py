@@ -47,8 +47,8 @@ def raw(html):
 
 
 def words(state, text, lineno, what=""):
-    """An author's line of inline markup as a paragraph's children; `what` tells its translator where
-    it stands."""
+    """An author's line of inline markup as a paragraph's children; `what` tells its translator
+    where it stands."""
     return messages.authors(state, text, lineno, what)
 
 

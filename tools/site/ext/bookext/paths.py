@@ -32,7 +32,11 @@ class ReadingPath(SphinxDirective):
         rows = [
             [
                 self.own(f":chapter-number:`{chapter.slug}` :doc:`/chapters/{chapter.slug}`"),
-                [nodes.Text(_("{count} min", count=options["read"]).replace(" ", "\N{NO-BREAK SPACE}"))],
+                [
+                    nodes.Text(
+                        _("{count} min", count=options["read"]).replace(" ", "\N{NO-BREAK SPACE}")
+                    )
+                ],
                 words(self.state, options["needs"], self.lineno, "what a chapter needs"),
             ]
             for chapter, options in zip(chapters, openings)
@@ -40,7 +44,11 @@ class ReadingPath(SphinxDirective):
         found = [base.table([_("Page"), _("To read"), _("What it needs")], rows, "reading-path")]
         if self.arguments:
             minutes = sum(int(options["read"]) for options in openings)
-            found.append(nodes.paragraph("", _("Together that is {count} minutes of reading.", count=minutes)))
+            found.append(
+                nodes.paragraph(
+                    "", _("Together that is {count} minutes of reading.", count=minutes)
+                )
+            )
         return found
 
     def opening(self, chapter):

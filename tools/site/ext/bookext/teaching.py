@@ -35,12 +35,19 @@ class Minutes(SphinxDirective):
         lecture = sum(row.minutes for row in rows)
         lab = practice + self.options.get("lab", 0)
         if practice:
-            text = _("**{lecture} minutes** of lecture, {lab} of exercises.", lecture=lecture, lab=lab)
+            text = _(
+                "**{lecture} minutes** of lecture, {lab} of exercises.", lecture=lecture, lab=lab
+            )
         else:
             text = _("**{lecture} minutes** of lecture, {lab} of lab.", lecture=lecture, lab=lab)
         whole = own(self.state, f"{text} {_(ESTIMATED)}", self.lineno)
         parts = [
-            make("li", make("b", nodes.Text(str(row.minutes))), nodes.Text(" "), *self.words(row.words))
+            make(
+                "li",
+                make("b", nodes.Text(str(row.minutes))),
+                nodes.Text(" "),
+                *self.words(row.words),
+            )
             for row in rows
         ]
         return [make("p", *whole), make("ul", *parts, class_="minutes")]

@@ -95,11 +95,12 @@ class Translate(SphinxTransform):
     def put(self, node: nodes.Element, entry: Entry) -> None:
         english = [child for child in node.children if not isinstance(child, addnodes.index)]
         index = [child for child in node.children if isinstance(child, addnodes.index)]
-        if entry.done:
-            if not entry.same:
-                node[:] = self.parsed(node, entry.translation) + index
-                if index:
-                    node["english"] = entry.english
+        if entry.done and entry.same:
+            node["classes"].append(ENGLISH)
+        elif entry.done:
+            node[:] = self.parsed(node, entry.translation) + index
+            if index:
+                node["english"] = entry.english  # of a term of the glossary
         elif self.has_room(node) and self.still_leads_somewhere(entry):
             note = nodes.inline("", _("The English has changed since this was translated:"))
             now = nodes.inline("", "", *english, classes=[ENGLISH])
@@ -116,7 +117,9 @@ class Translate(SphinxTransform):
     def still_leads_somewhere(self, entry: Entry) -> bool:
         """What only the older text names may be gone."""
         named = set(markup.targets(entry.translation))
-        return entry.older and bool(entry.translation) and named <= set(markup.targets(entry.english))
+        return (
+            entry.older and bool(entry.translation) and named <= set(markup.targets(entry.english))
+        )
 
     def mark(self, node: nodes.Element, children: list[nodes.Node], classes: list[str]) -> None:
         if isinstance(node, nodes.paragraph):

@@ -1,0 +1,135 @@
+"""A translator's day: catalogues are written, merged and checked."""
+
+import subprocess
+import sys
+from dataclasses import replace
+
+import pytest
+
+from book.common.paths import ROOT
+from book.common.refusal import Refusal
+from book.translation import catalogues, faults, sources
+from book.translation.catalogues import Entry
+from book.translation.faults import Term
+
+ENGLISH = "A leader has five numbers. It sorts them, and takes the one in the middle."
+CHINESE = "领导者有五个数字。它把数字排好，取中间的那个。"
+TERMS = [Term("leader", ("领导者",), ("领导人",))]
+
+
+@pytest.fixture
+def home(tmp_path):
+    home = tmp_path / "zh_CN"
+    home.mkdir()
+    (home / "edition.toml").write_text('name = "中文"\nfolder = "zh"\npages = []\n', "utf-8")
+    return home
+
+
+def translate(*arguments):
+    command = [sys.executable, "-m", "book", "translate", "--check", *map(str, arguments)]
+    done = subprocess.run(command, cwd=ROOT / "tools", capture_output=True, text=True)
+    return done.returncode, done.stdout + done.stderr
+
+
+def test_a_translator_mends_what_the_check_names(home):
+    file = home / "page.po"
+    file.write_text(f'msgid "{ENGLISH}"\nmsgstr "{CHINESE.replace("，", ",")}"\n', encoding="utf-8")
+    code, said = translate(file)
+    assert code == 1 and "page.po:9: a half-width mark: 好," in said
+    file.write_text(file.read_text("utf-8").replace("好,", "好，"), encoding="utf-8")
+    code, said = translate(file)
+    assert code == 0 and said.strip().endswith("page.po: 100 %")
+    assert file.read_text("utf-8").splitlines()[-6:] == [
+        'msgid ""',
+        '"A leader has five numbers. "',
+        '"It sorts them, and takes the one in the middle."',
+        'msgstr ""',
+        '"领导者有五个数字。"',
+        '"它把数字排好，取中间的那个。"',
+    ]
+
+
+def test_a_copy_of_the_english_is_missing_unless_it_is_meant():
+    copied = Entry(ENGLISH, translation=ENGLISH)
+    assert catalogues.share([copied]) == 0
+    assert catalogues.share([replace(copied, same=True)]) == 100
+
+
+def test_a_changed_text_keeps_its_translation_as_older_until_it_is_changed_back(home):
+    known = [Entry(ENGLISH, translation=CHINESE), Entry("Step 1", translation="第 1 步")]
+    changed = ENGLISH.replace("five", "seven")
+    merged = catalogues.merge(known, [Entry(changed), Entry("Step 2")])
+    catalogues.write(home / "page.po", "zh_CN", merged)
+    older, step = catalogues.read(home / "page.po")
+    assert (older.translation, older.older, older.was) == (CHINESE, True, ENGLISH)
+    assert not step.translation
+    assert catalogues.merge([older], [Entry(ENGLISH)]) == known[:1]
+
+
+def test_a_new_text_takes_nothing_from_one_that_is_still_there():
+    known = [Entry(ENGLISH, translation=CHINESE)]
+    new, _ = catalogues.merge(known, [Entry(ENGLISH.replace("leader", "voter")), Entry(ENGLISH)])
+    assert not new.translation
+
+
+def test_all_that_an_entry_says_is_read_again(home):
+    entries = [
+        Entry(
+            'He said "no". A \\ stays.', "a hint", True, translation="他说“不”。", remarks=("why",)
+        ),
+        Entry("{n} line", context="code", plural="{n} lines", translation="{n} 行"),
+        Entry("Ready", translation="Ready", same=True),
+    ]
+    catalogues.write(home / "page.po", "zh_CN", entries)
+    assert catalogues.read(home / "page.po") == entries
+    assert catalogues.table(home / "page.po")["code\x04{n} line"] == "{n} 行"
+
+
+@pytest.mark.parametrize(
+    "english, chinese, fault",
+    [
+        ("Call ``step``.", "调用 ``step``。", None),
+        ("A :term:`channel` is *shared*.", ":term:`通道 <channel>`是*共用*的。", None),
+        ("It has 5,000 bytes, 1.5 MiB.", "有 5,000 字节，1.5 MiB。", None),
+        ("Call ``step``.", "调用 step。", "code: lost ``step``"),
+        ("See :chapter:`log`.", "见:chapter:`ready`。", "links: lost :chapter:`log`"),
+        ("A :term:`channel`.", ":term:`通道`。", "links: lost :term:`channel`"),
+        ("`It <https://a.example>`__", "`它 <https://b.example>`__", "links: lost <https://a"),
+        ("Node 3 leads.", "节点 2 领导。", "numbers: lost 3"),
+        ("{count} tests", "{number} 个测试", "placeholders: lost {count}"),
+        ("It is *shared*.", "它是*共用的。", "markup: "),
+        ("Yes, it is.", "是的,对。", "a half-width mark: 的,"),
+        ("The leader waits.", "领导人在等。", "term: leader is 领导者, never 领导人"),
+    ],
+)
+def test_faults(english, chinese, fault):
+    found = list(faults.faults(Entry(english, translation=chinese), TERMS))
+    assert found[0].startswith(fault) if fault else not found
+
+
+@pytest.mark.parametrize(
+    "text, complaint",
+    [
+        ('msgid "One"\nmsgstr "一\n', "page.po:2: is no line of a catalogue"),
+        ('msgid "One"\n<<<<<<< HEAD\nmsgstr "一"\n', "page.po:2: is no line of a catalogue"),
+        ('"One"\nmsgstr "一"\n', "each msgid needs its msgstr"),
+        ('msgid "One"\n\nmsgid "Two"\nmsgstr "二"\n', "each msgid needs its msgstr"),
+        ('msgid "One"\nmsgstr "一"\n\nmsgid "One"\nmsgstr "壹"\n', "stands twice"),
+    ],
+)
+def test_a_broken_catalogue_is_refused(text, complaint):
+    with pytest.raises(Refusal, match=complaint):
+        catalogues.parse(text, "page.po")
+
+
+def test_what_is_no_catalogue_is_refused(tmp_path):
+    assert translate(tmp_path / "none.po")[0] == 1
+    (tmp_path / "lone.po").write_text("")
+    code, said = translate(tmp_path / "lone.po")
+    assert code == 1 and "belongs to no edition" in said
+
+
+def test_words_are_found_in_python_also_inside_an_f_string():
+    source = '# Translators: a tab\nA = N_("Build")\nb = f\'<p>{_("{n} min", n=3)}</p>\'\n_(A)\n'
+    found = [(entry.english, entry.what) for entry in sources.in_python(source, "a.py")]
+    assert found == [("Build", "a tab"), ("{n} min", "a.py")]

@@ -1,0 +1,151 @@
+"""A small book gets a Chinese edition, and its English goes on changing."""
+
+import re
+import subprocess
+import sys
+from dataclasses import replace
+from pathlib import Path
+
+import pytest
+
+EXT = Path(__file__).resolve().parents[1]
+ROOT = EXT.parents[2]
+sys.path[:0] = [str(EXT), str(ROOT / "tools")]
+
+from book.common.terminal import Quiet  # noqa: E402
+from book.site import editions as sites  # noqa: E402
+from book.translation import catalogues, editions  # noqa: E402
+from bookext import chinese  # noqa: E402
+
+CONF = f"""
+import os, sys
+sys.path[:0] = [{str(EXT)!r}, {str(ROOT / "tools")!r}]
+ours = ["weave.sphinx_ext", "bookext.edition"]
+extensions = ours if os.environ.get("BOOK_LANGUAGE") else ["bookext.nodes"]
+weave_root = {str(ROOT)!r}
+html_theme = "furo"
+include_patterns = ["*.rst", "docs/*.rst"]
+"""
+INDEX = """
+Majorities
+==========
+
+A leader has five numbers.
+It sorts them, and takes the *one in the middle*.
+
+Any two majorities of the same voters share a :term:`voter`.
+
+.. question:: Is half of the voters enough?
+
+   No: see :ref:`deep`, and :doc:`docs/later`.
+
+.. glossary::
+
+   voter
+      Who is asked.
+
+   log
+      What is agreed on.
+
+.. toctree::
+
+   docs/later
+"""
+CHINESE = {
+    "Majorities": "多数派",
+    "A leader": "领导者有五个数字。它把数字排好，取*中间*的那个。",
+    "Any two": "同一组:term:`投票者 <voter>`的两个多数派必有交集。",
+    "Is half": "一半够吗？",
+    "No: see": "不够：见:ref:`deep`和:doc:`docs/later`。",
+    "voter": "投票者",
+    "Who is": "要问的节点。",
+    "log": "日志",
+    "What is": "达成一致的东西。",
+}
+
+
+@pytest.fixture(scope="module")
+def book(tmp_path_factory):
+    """Its edition, all of it translated, and its English site."""
+    root = tmp_path_factory.mktemp("book")
+    home = root / "locale" / "zh_CN"
+    for folder in (home, root / "docs"):
+        folder.mkdir(parents=True)
+    (home / "edition.toml").write_text('name = "中文"\nfolder = "zh"\npages = ["index"]\n', "utf-8")
+    (root / "conf.py").write_text(CONF)
+    (root / "index.rst").write_text(INDEX)
+    (root / "docs/later.rst").write_text("Later\n=====\n\n.. _deep:\n\nDeep down\n---------\n")
+    english = [sys.executable, "-m", "sphinx", "-Q", root, root / "site"]
+    subprocess.run(english, check=True)
+    edition = editions.load(home)
+    sites.update_pages(edition)
+    entries = [
+        replace(entry, translation=text)
+        for entry in catalogues.read(edition.catalogue("index"))
+        for begin, text in CHINESE.items()
+        if entry.english.startswith(begin)
+    ]
+    catalogues.write(edition.catalogue("index"), edition.language, entries)
+    return edition
+
+
+def built(edition):
+    site = edition.root / "site"
+    assert sites.build(edition, site, edition.root / "doctrees") == []
+    return (site / "zh" / "index.html").read_text("utf-8")
+
+
+def marked(page):
+    return re.findall(r'<p class="(?:older|untranslated)".*?</p>', page, re.DOTALL)
+
+
+def test_the_edition_stands_beside_the_english_pages_and_leaves_no_trace(book, monkeypatch):
+    site = book.root / "site"
+    before = (site / "index.html").read_text("utf-8")
+    page = built(book)
+    assert 'data-translated="100"' in page and not marked(page)
+    assert '<section id="majorities">\n<h1>多数派' in page
+    assert '取<em class="dotted">中间</em>的那个。' in page
+    assert "<summary>一半够吗？</summary>" in page
+    assert re.findall(r'<dt id="term-(\w+)">(\w+)', page) == [("log", "日志"), ("voter", "投票者")]
+    # What is not translated is the English site's.
+    assert 'href="../docs/later.html#deep"><span>Deep down' in page
+    assert 'href="../_static/zh.css' in page
+    assert sorted(path.name for path in site.glob("zh/**/*.html")) == [
+        "genindex.html",
+        "index.html",
+        "search.html",
+    ]
+    assert 'href="../index.html">English</a>' in page
+    assert 'href="../zh/index.html">中文</a>' in (site / "docs/later.html").read_text("utf-8")
+
+    monkeypatch.setattr(editions, "every", lambda: [book])
+    monkeypatch.setenv(sites.ASKED, "")
+    sites.build_asked(site, book.root / "doctrees", Quiet, fresh=False)
+    assert (site / "index.html").read_text("utf-8") == before and not (site / "zh").exists()
+
+
+def test_a_changed_sentence_marks_exactly_its_paragraph_before_and_after_the_command(book):
+    (book.root / "index.rst").write_text(INDEX.replace("five numbers", "seven numbers"))
+    page = built(book)
+    [paragraph] = marked(page)
+    assert "领导者有五个数字" in paragraph and "A leader has seven numbers" in paragraph
+    assert 'data-translated="100"' not in page
+
+    sites.update_pages(book)
+    behind = [entry for entry in catalogues.read(book.catalogue("index")) if not entry.done]
+    assert [(entry.english[:18], entry.was[:17]) for entry in behind] == [
+        ("A leader has seven", "A leader has five")
+    ]
+    assert marked(built(book)) == [paragraph]
+
+
+def test_an_older_translation_that_names_what_is_gone_gives_way_to_the_english(book):
+    (book.root / "index.rst").write_text(re.sub(r"\bvoter\b", "member", INDEX))
+    [paragraph] = marked(built(book))
+    assert paragraph.startswith('<p class="untranslated" lang="en">Any two majorities')
+
+
+def test_chinese_is_found_without_a_dictionary():
+    words = chinese.Pairs({}).split("提交索引 of MsgApp")
+    assert {"提交", "交索", "索引", "引", "MsgApp"} <= set(words)
