@@ -5,7 +5,6 @@ and of what these scripts show.
 from __future__ import annotations
 
 import ast
-import json
 import re
 import tomllib
 from collections.abc import Iterable, Iterator
@@ -16,6 +15,7 @@ from book.common import process
 from book.common.paths import BUILD, ROOT
 from book.common.refusal import Refusal
 from book.exercises import model
+from book.scenes import drawing
 from book.translation import catalogues
 from book.translation.catalogues import Entry, has_words
 
@@ -23,7 +23,6 @@ TOOLS = ROOT / "tools"
 MARKED = re.compile(r"\b(?:N?_|[np]gettext)\(")
 TEMPLATE = re.compile(r"""\b_\("([^"]+)"\)""")
 KEYWORDS = ("-k", "-k_", "-kN_", "-kngettext:1,2", "-kpgettext:1c,2")
-CALLS = re.compile(r"(?:Msg|State)[A-Z]|nil$")  # in a scene: etcd's own words
 
 
 def _marked(*suffixes: str) -> list[Path]:
@@ -83,7 +82,8 @@ def interface() -> Iterator[Entry]:
 
 def shown(scenes: Iterable[str], pages: Iterable[str]) -> Iterator[Entry]:
     """What scripts find in these scenes, in the exercises of these pages, and in the playground."""
-    found = [(text, f"scene {name}: {what}") for name in scenes for text, what in _scene(name)]
+    traces = {name: (BUILD / "scenes" / f"{name}.json").read_text("utf-8") for name in scenes}
+    found = [(text, f"scene {name}") for name, all_ in drawing.texts(traces).items() for text in all_]
     for exercise in model.load_all():
         if f"chapters/{exercise.chapter}" in pages:
             wrong = exercise.mutants if exercise.kind == "kill" else ()
@@ -93,14 +93,5 @@ def shown(scenes: Iterable[str], pages: Iterable[str]) -> Iterator[Entry]:
     for bug in bugs["bug"]:
         found += [(bug.get(key, ""), f"a bug to find: {key}") for key in ("name", "why", "known")]
     for text, what in found:
-        if has_words(text) and not CALLS.match(text):
+        if has_words(text):
             yield Entry(text, what, plain=True)
-
-
-def _scene(name: str) -> Iterator[tuple[str, str]]:
-    trace = json.loads((BUILD / "scenes" / f"{name}.json").read_text(encoding="utf-8"))
-    yield trace["title"], "its title"
-    yield from ((lane["label"], "a column") for lane in trace["lanes"])
-    for event in trace["events"]:
-        if not (event["kind"] == "call" and "(" in event.get("text", "")):
-            yield event.get("text", ""), event["kind"]

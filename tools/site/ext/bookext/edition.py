@@ -35,6 +35,7 @@ from weave.digests import digest_of_files
 from weave.files import GENERATED
 from weave.pages import words
 from weave.pages.words import N_, _
+from weave.sphinx_ext import base
 
 TITLE = re.compile(r"^.+\n===+$", re.MULTILINE)
 NAVIGATED = re.compile(r"chapters/.*|docs/[^/]+|docs/[^/]+/index")
@@ -230,7 +231,12 @@ def leave_own_files(app: Sphinx, exception: Exception | None) -> None:
     for path in static.iterdir():
         if path.name not in OWN:
             shutil.rmtree(path) if path.is_dir() else path.unlink()
-    told = {"BOOK_WORDS": app.config.book_words, "BOOK_PAGES": _of(app).pages}
+    titles = {
+        chapter.title: app.env.titles[f"chapters/{chapter.slug}"].astext()
+        for chapter in base.history().story.chapters
+        if f"chapters/{chapter.slug}" in app.env.titles
+    }
+    told = {"BOOK_WORDS": titles | app.config.book_words, "BOOK_PAGES": _of(app).pages}
     lines = [f"globalThis.{k} = {json.dumps(v, ensure_ascii=False)};\n" for k, v in told.items()]
     (static / "words.js").write_text("".join(lines), encoding="utf-8")
 
