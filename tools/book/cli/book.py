@@ -52,6 +52,45 @@ def translate(
     raise typer.Exit(report.tell(files or everything, remarks=bool(files)))
 
 
+PARTS = typer.Option(
+    None, "--part", metavar="N", show_default=False, help="this part only; may be repeated"
+)
+LANGUAGE = typer.Option(
+    None, metavar="CODE", show_default=False, help="en or zh; default: every one that is built"
+)
+PAGES = typer.Option(
+    None,
+    "--site",
+    metavar="DIR",
+    show_default=False,
+    help="built pages to take as they are; default: build/site, which is built first",
+)
+
+
+@command()
+def pdf(
+    parts: Optional[List[int]] = PARTS,
+    language: Optional[str] = LANGUAGE,
+    site: Optional[Path] = PAGES,
+) -> None:
+    """Make the book for paper: a PDF of each part, in build/site/paper."""
+    from book.paper import commands
+
+    commands.make("pdf", parts or [], language, site)
+
+
+@command()
+def epub(
+    parts: Optional[List[int]] = PARTS,
+    language: Optional[str] = LANGUAGE,
+    site: Optional[Path] = PAGES,
+) -> None:
+    """Make the book for e-readers: an EPUB of each part, in build/site/paper."""
+    from book.paper import commands
+
+    commands.make("epub", parts or [], language, site)
+
+
 @command()
 def test(
     quick: bool = typer.Option(

@@ -312,6 +312,38 @@ QUICKER = (
     _need("ccache", "compiles nothing twice", "grading takes longer", command="ccache"),
 )
 
+NO_VOLUME = "no PDF and no EPUB can be made"
+PAPER = (
+    _need(
+        "python3-cssselect2",
+        "writes their colours into pictures",
+        NO_VOLUME,
+        module="cssselect2",
+        needed=True,
+    ),
+    _need("python3-pikepdf", "reads and binds a PDF", NO_VOLUME, module="pikepdf", needed=True),
+    _need("fonts-dejavu-core", "signs that the book's fonts lack", "a PDF may lack them"),
+)
+PRESS = (  # the tests have these two already
+    _need("python3-lxml", "reads built pages", NO_VOLUME, module="lxml", needed=True),
+    _need(
+        "chromium-headless-shell|chromium|chromium-browser",  # the last brings Ubuntu's snap
+        "prints pages and covers",
+        NO_VOLUME,
+        command="chromium-headless-shell|chromium",
+        needed=True,
+    ),
+)
+CHINESE = (
+    _need("python3-babel", "reads translations", NO_VOLUME, module="babel", needed=True),
+    _need("fonts-lxgw-wenkai", "Chinese in print", "Chinese is set in whatever font is here"),
+)
+PROOFS = (
+    _need("epubcheck", "judges an EPUB", "the check `paper` is skipped"),
+    _need("default-jre-headless", "runs epubcheck", "the check `paper` is skipped", command="java"),
+    _need("poppler-utils", "reads a PDF", "the check `paper` is skipped", command="pdftotext"),
+)
+
 STAGES = COMPILE + HTTP + STORE + GTEST + BENCH
 CHECKED = STAGES + SYMBOLS + PAGES + WASM + NODE + NPM + TEST
 GROUPS: dict[str, tuple[Need, ...]] = {
@@ -323,8 +355,10 @@ GROUPS: dict[str, tuple[Need, ...]] = {
     "grade": COMPILE + HTTP + STORE + SYMBOLS + GTEST + NODE + SANDBOX + QUICKER,
     "read": COMPILE + HTTP + STORE + SYMBOLS + PAGES + WASM + NODE + EDITOR,
     "translate": COMPILE + HTTP + STORE + SYMBOLS + PAGES + NODE + GETTEXT,
+    "paper": PAPER + PRESS,
+    "paper-zh": PAPER + PRESS + CHINESE,
     "bench": COMPILE + HTTP + STORE + BENCH + PEER,
     "stages": STAGES + ORACLE + QUICKER,  # whose versions a stage's verdict belongs to
     "test": CHECKED,
-    "deep": CHECKED + EDITOR + SANDBOX + GETTEXT + DEEP,
+    "deep": CHECKED + EDITOR + SANDBOX + GETTEXT + DEEP + PAPER + PROOFS,
 }

@@ -1,0 +1,97 @@
+"""The built pages of one language, and what they say about the book as a whole."""
+
+from __future__ import annotations
+
+import re
+from dataclasses import dataclass
+from functools import cached_property
+from pathlib import Path
+
+from book.common.paths import shown
+from book.common.refusal import Refusal
+from book.paper import tree
+from book.paper.tree import Element
+from book.translation import editions
+from book.translation.voice import Voice
+from weave.pages.words import _, spoken
+
+ENGLISH = "en"
+SHELF = "paper"  # the folder of the volumes, below the site
+
+
+@dataclass(frozen=True)
+class Edition:
+    site: Path
+    translation: editions.Edition | None = None
+
+    @property
+    def language(self) -> str:
+        return self.translation.folder if self.translation else ENGLISH
+
+    @property
+    def folder(self) -> Path:
+        return self.site / self.language if self.translation else self.site
+
+    def has(self, name: str) -> bool:
+        return (self.folder / f"{name}.html").exists()
+
+    def page(self, name: str) -> Element:
+        if not self.has(name):
+            raise Refusal(f"{shown(self.folder / name)}.html is missing", mend(self.language))
+        return tree.read(self.folder / f"{name}.html")
+
+    def static(self, name: str) -> Path:
+        """Styles and fonts are the same in all languages."""
+        return self.site / "_static" / name
+
+    def say(self, message: str, **values: object) -> str:
+        with spoken(self._voice):
+            return _(message, **values)
+
+    def on_front_page(self, what: str) -> str:
+        return tree.text(tree.every(self._front, what)[0])
+
+    @property
+    def tag(self) -> str:
+        """The language as browsers and readers name it."""
+        return self.translation.tag if self.translation else ENGLISH
+
+    @property
+    def title(self) -> str:
+        return self.on_front_page("span.sidebar-brand-text")
+
+    @property
+    def origin(self) -> str:
+        """Who has translated it: what a page's note says before its link."""
+        return "".join(note.text for note in tree.every(self._front, "p.edition-note")).strip()
+
+    def part(self, number: int) -> tuple[str, str, str]:
+        """What it is called (Part II), its title and its promise."""
+        room = tree.every(self._front, f"section.plan-{number}")[0]
+        called = tree.text(tree.every(room, ".part-number")[0])
+        title = tree.text(room.find("h3")).removeprefix(called).strip()
+        return called, title, tree.text(tree.every(room, ".part-promise")[0])
+
+    @cached_property
+    def colours(self) -> dict[str, str]:
+        """The light theme's variables, which come first in a page."""
+        style = "".join(found.text or "" for found in self._front.iter("style"))
+        return dict(reversed(re.findall(r"--([\w-]+):\s*([^;]+);", style)))
+
+    @cached_property
+    def _front(self) -> Element:
+        return self.page("index")
+
+    @cached_property
+    def _voice(self) -> Voice | None:
+        return Voice(self.translation) if self.translation else None
+
+
+def mend(language: str | None) -> str:
+    asked = f" --language {language}" if language not in (None, ENGLISH) else ""
+    return f"./book read --no-serve{asked} builds the pages"
+
+
+def built(site: Path) -> list[Edition]:
+    every = [Edition(site, translation) for translation in (None, *editions.every())]
+    return [edition for edition in every if edition.has("index")]

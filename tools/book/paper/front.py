@@ -1,0 +1,49 @@
+"""What stands before the first chapter: the cover, and the page that says what this is."""
+
+from __future__ import annotations
+
+from datetime import UTC, datetime
+
+from book.paper import tree, words
+from book.paper.tree import Element
+from book.paper.volume import Volume
+
+# The cover's picture: the terms of the entries in three logs, which grow from part to part.
+TERMS = (1, 1, 1, 2, 2, 3, 3, 3, 4, 5, 5)
+
+
+def cover(volume: Volume) -> Element:
+    edition = volume.edition
+    called, title, promise = edition.part(volume.part)
+    longest = min(len(TERMS), 5 + volume.part)
+    logs = [_log(longest - behind, longest - 1) for behind in (0, 1, 3)]
+    return tree.make(
+        "div",
+        "cover",
+        tree.make("p", "book-title", edition.title),
+        tree.make("p", "subtitle", edition.say(words.SUBTITLE)),
+        tree.make("div", "logs", *logs, **{"aria-hidden": "true"}),
+        tree.make("p", "part", called),
+        tree.make("p", "part-title", title),
+        tree.make("p", "part-promise", promise),
+    )
+
+
+def _log(length: int, committed: int) -> Element:
+    entries = [
+        tree.make("span", f"t{term}" + " committed" * (at < committed), str(term))
+        for at, term in enumerate(TERMS[:length])
+    ]
+    return tree.make("div", "log", *entries)
+
+
+def imprint(volume: Volume) -> Element:
+    say = volume.edition.say
+    said = [
+        say(words.MADE, date=datetime.now(UTC).date()) + " " + say(words.ONLINE),
+        say(words.MARKS),
+        volume.edition.origin,
+        volume.edition.on_front_page("div.copyright"),
+    ]
+    title = tree.make("p", "", tree.make("b", "", volume.title))
+    return tree.make("div", "imprint", title, *(tree.make("p", "", text) for text in said if text))

@@ -1,0 +1,57 @@
+"""Code as lines that wrap. Numbers and marks, which a page's style draws, are written out: they are
+what tells an added line from a removed one in grey, and in a reader that ignores styles."""
+
+from __future__ import annotations
+
+from collections.abc import Container, Iterable, Iterator
+from itertools import groupby
+
+from book.paper import tree
+from book.paper.tree import Element
+
+Run = tuple[str, str]  # a class of Pygments or none, and text
+MARKS = {"x-add": "+", "x-del": "−", "x-ctx": " ", "x-gap": " "}
+COLUMNS = 100  # of the book's code; output that is wider is set smaller before it wraps
+
+
+def rewrite(page: Element, coloured: Container[str]) -> None:
+    for excerpt in tree.every(page, "figure.excerpt"):
+        lines = [_numbered(line, coloured) for line in tree.every(excerpt, ".x-line")]
+        tree.replace(excerpt.find("section"), tree.make("div", "listing numbered", *lines))
+    for block in tree.every(page, "pre"):
+        rows = _rows(_runs(block, coloured))
+        wide = any(sum(len(text) for _, text in row) > COLUMNS for row in rows)
+        lines = [_line("line", row) for row in rows]
+        tree.replace(block, tree.make("div", "listing plain" + " wide" * wide, *lines))
+
+
+def _numbered(line: Element, coloured: Container[str]) -> Element:
+    kind = next(name for name in line.classes if name in MARKS)
+    number = line.get("data-n") or line.get("data-o") or ""
+    gutter = tree.make("span", "gutter", f"{number:>4} {MARKS[kind]} ".replace(" ", "\xa0"))
+    return _line(f"line {kind}", _rows(_runs(line, coloured))[0], gutter)
+
+
+def _line(classes: str, row: list[Run], *before: Element) -> Element:
+    pieces = [tree.make("span", name, text) if name else text for name, text in row]
+    return tree.make("div", classes, *before, tree.make("code", "", *(pieces or ["\xa0"])))
+
+
+def _runs(element: Element, coloured: Container[str], outer: str = "") -> Iterator[Run]:
+    """Most of Pygments' spans change no colour, and each costs Chromium time and the file room."""
+    name = element.get("class") if element.get("class") in coloured else outer
+    yield name, element.text or ""
+    for child in element:
+        yield from _runs(child, coloured, name)
+        yield name, child.tail or ""
+
+
+def _rows(runs: Iterable[Run]) -> list[list[Run]]:
+    rows: list[list[Run]] = [[]]
+    for name, same in groupby((run for run in runs if run[1]), key=lambda run: run[0]):
+        for at, text in enumerate("".join(text for _, text in same).split("\n")):
+            if at:
+                rows.append([])
+            if text:
+                rows[-1].append((name, text))
+    return rows[:-1] if len(rows) > 1 and not rows[-1] else rows

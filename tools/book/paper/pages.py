@@ -1,0 +1,98 @@
+"""A page's text without what only a screen has."""
+
+from __future__ import annotations
+
+import json
+import posixpath
+from urllib.parse import unquote, urlsplit
+
+from book.paper import tree, words
+from book.paper.edition import Edition
+from book.paper.tree import Element
+
+SCREEN = (
+    *("a.headerlink", "div.x-tabs", "details.transcript", "button", "input", "label"),
+    *("a.other-language", "script", "raft-exercise", "raft-work"),
+)
+KEPT = {"id", "class", "href", "lang", "colspan", "rowspan", "start", "value"}
+GLOSSARY = "docs/glossary"
+
+
+def text_of(edition: Edition, name: str) -> Element:
+    page = edition.page(name).get_element_by_id("content").find("section")
+    _blanks(page)
+    for element in tree.every(page, *SCREEN):
+        element.drop_tree()
+    for strip in tree.every(page, "dl.chapter-strip"):
+        for download in strip.xpath("div[.//a]"):
+            download.drop_tree()
+    for slides in page.xpath(".//p[a[contains(@href, '/slides/')]][not(text())]"):
+        slides.drop_tree()
+    for note in page.xpath(".//p[@data-translated='100']"):
+        note.drop_tree()  # the imprint says who has translated; a chapter says what is missing
+    for scene in tree.every(page, "raft-scene"):
+        scene.drop_tag()
+    if name == GLOSSARY:
+        _legend(page, edition)
+    return page
+
+
+def _blanks(page: Element) -> None:
+    """What a prediction asks for stands in the page's editor, and nowhere else."""
+    for editor in tree.every(page, "raft-exercise"):
+        exercise = json.loads(editor.findtext("script"))
+        if exercise["kind"] == "predict":
+            for file, blanks in exercise["files"].items():
+                title = tree.make("summary", "", file)
+                editor.addprevious(tree.make("details", "", title, tree.make("pre", "", blanks)))
+
+
+def _legend(glossary: Element, edition: Edition) -> None:
+    """Its words about keys and buttons give way."""
+    section = glossary.get_element_by_id("pictures").getparent()
+    first, *more = (p for p in section.findall("p") if "legend-title" not in p.classes)
+    tree.replace(first, tree.make("p", "", edition.say(words.PICTURES)))
+    for paragraph in more:
+        paragraph.drop_tree()
+
+
+def place(name: str, anchor: str = "") -> str:
+    """What an anchor of a page, or its top, is called in a volume, which has many pages."""
+    return name.replace("/", "-") + (f"--{anchor}" if anchor else "")
+
+
+def rename(page: Element, name: str) -> None:
+    """Anchors and the links to them. A link to the site's other pages leads to no anchor then."""
+    for element in page.xpath("descendant-or-self::*[@id]"):
+        element.set("id", place(name, element.get("id")))
+    for shape in page.xpath(".//*[@*[starts-with(., 'url(#')]]"):
+        for attribute, value in shape.items():
+            shape.set(attribute, value.replace("url(#", f"url(#{place(name)}--"))
+    for link in page.xpath(".//a[@href]"):
+        to = urlsplit(link.get("href"))
+        if not to.scheme:
+            other = posixpath.normpath(posixpath.join(posixpath.dirname(name), to.path))
+            page_name = other.removesuffix(".html") if to.path else name
+            link.set("href", "#" + place(page_name, unquote(to.fragment)))
+
+
+def unfold(page: Element) -> None:
+    for fold in tree.every(page, "details"):
+        fold.tag = "div"
+        fold.set("class", "fold")
+        title = fold.find("summary")
+        title.tag = "p"
+        title.set("class", "fold-title")
+
+
+def plain(page: Element) -> None:
+    """No attributes for scripts and keyboards, and no elements that only style the screen."""
+    for word in tree.every(page, "span.pre"):
+        word.drop_tag()
+    for chance in tree.every(page, "wbr"):
+        if chance.xpath("ancestor::td"):
+            continue  # in a narrow column a name has to break
+        chance.drop_tag()
+    for element in page.xpath("descendant-or-self::*[not(ancestor-or-self::svg or self::col)]"):
+        for name in set(element.keys()) - KEPT:
+            del element.attrib[name]

@@ -1,0 +1,144 @@
+"""A volume as a PDF. Chromium can't say on which page something stands, so the volume is printed,
+the pages are read from the file and written in, and it is printed again."""
+
+from __future__ import annotations
+
+import io
+import json
+from collections.abc import Sequence
+from pathlib import Path
+from typing import Any
+from urllib.parse import unquote
+
+from book.common.refusal import Refusal
+from book.paper import chromium, front, sheets, tree, words
+from book.paper.tree import Element
+from book.paper.volume import Heading, Piece, Volume
+
+PRINTS = 3  # after the draft; numbers have room of their own, so the first is right as a rule
+CONTENTS = "contents"
+SHORT_LISTING, SHORT_TABLE = 12, 6  # lines and rows that are not divided between pages
+
+
+def write(volume: Volume, file: Path) -> str:
+    """Says how much it is."""
+    import pikepdf
+
+    pieces = volume.pieces(printed=True)
+    for piece in pieces:
+        _keep_together(piece.body)
+        _spell_addresses(piece.body)
+        for legend in piece.body.xpath(".//figcaption//a[contains(@href, '--pictures')]"):
+            legend.append(tree.make("span", "on"))
+    body = [front.cover(volume), front.imprint(volume), _contents(volume, pieces)]
+    body += [piece.body for piece in pieces]
+    css = sheets.sheet(volume.edition, "volume", "cover", "pdf", printed=True)
+    css += _feet(volume, pieces)
+    pages: dict[str, int] = {}
+    for _ in range(1 + PRINTS):
+        _write_numbers(volume, body, pages)
+        draft = [] if pages else ["--disable-pdf-tagging"]
+        made = chromium.render(
+            volume, css, body, "--print-to-pdf", "--no-pdf-header-footer", *draft
+        )
+        with pikepdf.open(io.BytesIO(made)) as document:
+            written, pages = pages, places(document)
+            if pages == written:
+                _bind(document, volume, [piece.heading for piece in pieces], file)
+                return f"{len(document.pages)} pages"
+    raise Refusal(f"the page numbers of {volume.name} change with every print", "report it")
+
+
+def _keep_together(piece: Element) -> None:
+    """What a style sheet can't see: that something is short, or that a sentence announces it."""
+    for listing in tree.every(piece, "div.listing"):
+        if len(listing) <= SHORT_LISTING:
+            listing.classes.add("whole")
+    for table in tree.every(piece, "table"):
+        if len(tree.every(table, "tr")) <= SHORT_TABLE:
+            table.classes.add("whole")
+    for paragraph in tree.every(piece, "p"):
+        if tree.text(paragraph).endswith((":", "：")):
+            paragraph.classes.add("announces")
+    # The first scene's question stays on the opening page, also where its picture needs the next.
+    for question in piece.xpath("section/figure/p[@class='scene-question']"):
+        question.getparent().addprevious(question)
+
+
+def _spell_addresses(piece: Element) -> None:
+    """Paper has no links: a reference says its addresses."""
+    for item in piece.xpath(".//section[h2[contains(@id, '--references')]]//li"):
+        addresses = dict.fromkeys(item.xpath(".//a[starts-with(@href, 'https://')]/@href"))
+        spelt = [tree.make("a", "", one.removeprefix("https://"), href=one) for one in addresses]
+        if spelt:
+            item.append(tree.make("p", "addresses", *spelt))
+
+
+def _contents(volume: Volume, pieces: Sequence[Piece]) -> Element:
+    def line(heading: Heading, level: int) -> Element:
+        number = [tree.make("span", "number", heading.number)] if level == 1 else []
+        title, page = tree.make("span", "what", heading.title), tree.make("span", "at")
+        return tree.make("a", f"level-{level}", *number, title, page, href=f"#{heading.place}")
+
+    contents = tree.make("nav", CONTENTS, tree.make("h1", "", volume.edition.say(words.CONTENTS)))
+    for piece in pieces:
+        below = [
+            line(heading, 2 if heading is section else 3)
+            for section in piece.heading.below
+            for heading in section.walk()
+        ]
+        sections = tree.make("div", "sections", *below)
+        contents.append(tree.make("div", "chapter-lines", line(piece.heading, 1), sections))
+    return contents
+
+
+def _feet(volume: Volume, pieces: Sequence[Piece]) -> str:
+    """Beside the number, a left page names the part and a right one the chapter."""
+
+    def foot(page: str, corner: str, text: str) -> str:
+        said = json.dumps(text, ensure_ascii=False)
+        number, gap = "counter(page)", '"\\2003"'
+        content = f"{number} {gap} {said}" if corner == "left" else f"{said} {gap} {number}"
+        return f"@page {page}:{corner} {{ @bottom-{corner} {{ content: {content}; }} }}\n"
+
+    named = {CONTENTS: volume.edition.say(words.CONTENTS)}
+    for at, piece in enumerate(pieces):
+        piece.body.set("style", f"page: piece-{at}")
+        named[f"piece-{at}"] = piece.heading.label.replace(" ", " · ", bool(piece.heading.number))
+    return "".join(
+        foot(page, "left", volume.part_title) + foot(page, "right", title)
+        for page, title in named.items()
+    )
+
+
+def _write_numbers(volume: Volume, body: list[Element], pages: dict[str, int]) -> None:
+    for element in body:
+        for blank in tree.every(element, "span.on", "span.at"):
+            number = pages.get(blank.getparent().get("href")[1:], 100)
+            said = volume.edition.say(words.PAGE, number=number)
+            blank.text = said if "on" in blank.classes else str(number)
+
+
+def places(document: Any) -> dict[str, int]:
+    """On which page everything stands that a link leads to."""
+    numbers = {page.obj.objgen: number for number, page in enumerate(document.pages, 1)}
+    return {unquote(name[1:]): numbers[to[0].objgen] for name, to in document.Root.Dests.items()}
+
+
+def _bind(document: Any, volume: Volume, headings: list[Heading], file: Path) -> None:
+    import pikepdf
+
+    targets = {unquote(name[1:]): to for name, to in document.Root.Dests.items()}
+
+    def bookmark(heading: Heading) -> Any:
+        item = pikepdf.OutlineItem(heading.label, pikepdf.Array(list(targets[heading.place])))
+        item.children.extend(map(bookmark, heading.below))
+        item.is_closed = True
+        return item
+
+    with document.open_outline() as outline:
+        outline.root.append(pikepdf.OutlineItem(volume.edition.say(words.CONTENTS), 2))
+        outline.root.extend(map(bookmark, headings))
+    document.Root.PageMode = pikepdf.Name.UseOutlines
+    document.docinfo["/Creator"] = "./book pdf"
+    document.save(file, object_stream_mode=pikepdf.ObjectStreamMode.generate)

@@ -1,0 +1,58 @@
+"""The style sheets of a volume. Many e-readers know no variables: their values are written in."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping
+from pathlib import Path
+
+from book.paper.edition import Edition
+
+FOLDER = Path(__file__).with_name("styles")
+# The book's face, then one that has the signs which it lacks, then any of the kind.
+FACES = {
+    "serif": ("Alegreya", '"DejaVu Serif", "DejaVu Sans"', "serif"),
+    "sans": ('"Source Sans 3"', '"DejaVu Sans"', "sans-serif"),
+    "mono": ('"JetBrains Mono"', '"DejaVu Sans Mono", "DejaVu Sans"', "monospace"),
+}
+# Of a TrueType font Chromium embeds the letters that are used; Noto's CJK becomes drawings.
+CHINESE = '"LXGW WenKai"'
+
+
+def values(edition: Edition, printed: bool) -> dict[str, str]:
+    """Of the variables. What is not printed here leaves Chinese to the reader's own fonts."""
+    faces = {}
+    for name, (own, signs, kind) in FACES.items():
+        faces[name] = f"{own}, {signs}, {kind}" if printed else f"{own}, {kind}"
+        if printed and edition.language == "zh":
+            marks = "" if name == "mono" else '"Chinese marks", '
+            faces[name] = f"{marks}{own}, {CHINESE}, {signs}, {kind}"
+    return edition.colours | faces | {"p-bg": "#ffffff"}
+
+
+def resolved(css: str, known: Mapping[str, str]) -> str:
+    return re.sub(r"var\(--([\w-]+)(?:,\s*([^()]*))?\)", lambda v: known.get(v[1]) or v[2], css)
+
+
+def faces(edition: Edition) -> dict[str, str]:
+    """The rules that load the site's fonts, by the names of their files below `fonts`."""
+    rules = re.findall(r"@font-face \{[^}]*\}", edition.static("fonts.css").read_text("utf-8"))
+    return {
+        file[1]: re.sub(r"\s*font-display:[^;]*;", "", rule)
+        for rule in rules
+        if (file := re.search(r"url\(fonts/([^)]+)\)", rule))
+    }
+
+
+def tokens(edition: Edition) -> dict[str, str]:
+    """The colours of Pygments' classes, where they are not the text's own."""
+    css = edition.static("pygments.css").read_text("utf-8")
+    found = re.findall(r"^\.highlight \.(\w+) \{ color: (#\w+)", css, re.MULTILINE)
+    return {name: colour for name, colour in found if colour.lower() != edition.colours["ink"]}
+
+
+def sheet(edition: Edition, *names: str, printed: bool) -> str:
+    """Fonts, the colours of code, and these sheets."""
+    own = "\n".join((FOLDER / f"{name}.css").read_text("utf-8") for name in names)
+    code = [f".listing .{name} {{ color: {colour}; }}" for name, colour in tokens(edition).items()]
+    return "\n".join([*faces(edition).values(), *code, resolved(own, values(edition, printed))])

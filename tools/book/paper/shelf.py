@@ -1,0 +1,59 @@
+"""The volumes that a site can have, and the list of those that it has.
+
+They are made after the pages, so Sphinx can't list them: the list is written into the built page
+docs/on-paper, in place of the words that say that there is none.
+"""
+
+from __future__ import annotations
+
+import os
+import re
+from pathlib import Path
+
+from book.paper import edition, tree
+from book.paper.tree import Element
+from book.paper.volume import Volume
+from weave import story
+
+PAGE = "docs/on-paper"
+LIST = re.compile(r'(<div class="volumes[^>]*>).*?(</div>)', re.DOTALL)
+FORMATS = ("pdf", "epub")
+
+
+def volumes(site: Path) -> list[Volume]:
+    """Of each language, the parts whose chapters are all built."""
+    told = story.load()
+    return [
+        Volume(language, part.number, chapters)
+        for language in edition.built(site)
+        for part in told.parts
+        if (chapters := [chapter for chapter in told.chapters if chapter.part == part.number])
+        and all(language.has(f"chapters/{chapter.slug}") for chapter in chapters)
+    ]
+
+
+def size(file: Path) -> str:
+    return f"{file.stat().st_size / 1e6:.1f} MB"
+
+
+def offer(site: Path) -> None:
+    there = [one for one in volumes(site) if any(one.file(kind).exists() for kind in FORMATS)]
+    for language in edition.built(site):
+        if there and language.has(PAGE):
+            page = language.folder / f"{PAGE}.html"
+            rows = tree.make("tbody", "", *(_row(volume, page) for volume in there))
+            before, opening, closing, after = LIST.split(page.read_text("utf-8"), maxsplit=1)
+            table = tree.as_html(tree.make("table", "docutils", rows))
+            page.write_text(before + opening + table + closing + after, encoding="utf-8")
+
+
+def _row(volume: Volume, page: Path) -> Element:
+    row = tree.make("tr", "", tree.make("td", "", volume.part_title, lang=volume.edition.tag))
+    for kind in FORMATS:
+        file, cell = volume.file(kind), tree.make("td")
+        if file.exists():
+            address = os.path.relpath(file, page.parent)
+            tree.add(cell, tree.make("a", "", kind.upper(), href=address, download=""))
+            tree.add(cell, " ", size(file).replace(" ", "\xa0"))
+        row.append(cell)
+    return row

@@ -1,0 +1,83 @@
+"""Elements of pages: read, found, made, written. lxml is imported where it is used, because the
+command that installs it has to begin without it."""
+
+from __future__ import annotations
+
+import copy
+from pathlib import Path
+from typing import Any
+
+Element = Any  # of lxml.html
+
+
+def read(path: Path) -> Element:
+    from lxml import html
+
+    # The parser knows HTML 4, and would put all that follows a <wbr> into it.
+    page = path.read_bytes().replace(b"<wbr>", b"<wbr/>")
+    return html.document_fromstring(page, html.HTMLParser(encoding="utf-8", huge_tree=True))
+
+
+def make(tag: str, classes: str = "", *inside: Element | str, **attributes: str) -> Element:
+    from lxml import html
+
+    made = html.Element(tag, attributes | ({"class": classes} if classes else {}))
+    add(made, *inside)
+    return made
+
+
+def add(parent: Element, *inside: Element | str) -> None:
+    for piece in inside:
+        if not isinstance(piece, str):
+            piece.tail = None
+            parent.append(piece)
+        elif len(parent):
+            parent[-1].tail = (parent[-1].tail or "") + piece
+        else:
+            parent.text = (parent.text or "") + piece
+
+
+def content(element: Element) -> list[Element | str]:
+    """Its texts and children, to be added to another."""
+    children = [piece for child in element for piece in (child, child.tail or "")]
+    return [element.text or "", *children]
+
+
+def copied(element: Element) -> list[Element | str]:
+    return content(copy.deepcopy(element))
+
+
+def replace(old: Element, *new: Element) -> None:
+    for element in new:
+        element.tail = None
+        old.addprevious(element)
+    old.drop_tree()
+
+
+def every(root: Element, *wanted: str) -> list[Element]:
+    """What is below the root and is one of these: `tag`, `tag.class` or `.class`."""
+    asked = [one.partition(".")[::2] for one in wanted]
+    return [
+        element
+        for element in root.iterdescendants(*{tag or "*" for tag, _ in asked})
+        if any(
+            tag in ("", element.tag) and (not name or name in element.get("class", "").split())
+            for tag, name in asked
+        )
+    ]
+
+
+def text(element: Element) -> str:
+    return " ".join(element.text_content().split())
+
+
+def as_html(element: Element) -> str:
+    from lxml import html
+
+    return str(html.tostring(element, encoding="unicode", with_tail=False))
+
+
+def as_xml(element: Element) -> str:
+    from lxml import etree
+
+    return str(etree.tostring(element, encoding="unicode", with_tail=False))

@@ -1,0 +1,112 @@
+"""One part of the book in one language: its chapters, their answers, the glossary."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass
+from pathlib import Path
+
+from book.paper import answers, listings, pages, pictures, sheets, tree
+from book.paper.edition import SHELF, Edition
+from book.paper.tree import Element
+from weave.story import Chapter
+
+
+@dataclass(frozen=True)
+class Heading:
+    place: str
+    title: str
+    below: tuple[Heading, ...] = ()
+    number: str = ""  # of a chapter
+
+    @property
+    def label(self) -> str:
+        return f"{self.number} {self.title}".strip()
+
+    def walk(self) -> Iterator[Heading]:
+        yield self
+        for heading in self.below:
+            yield from heading.walk()
+
+
+@dataclass(frozen=True)
+class Piece:
+    """What begins on a new page: a chapter, the hints, the glossary."""
+
+    heading: Heading
+    body: Element
+
+
+@dataclass(frozen=True)
+class Volume:
+    edition: Edition
+    part: int
+    chapters: Sequence[Chapter]
+
+    @property
+    def name(self) -> str:
+        return f"raft-step-by-step-{self.part}-{self.edition.language}"
+
+    @property
+    def part_title(self) -> str:
+        return " · ".join(self.edition.part(self.part)[:2])
+
+    @property
+    def title(self) -> str:
+        return f"{self.edition.title} · {self.part_title}"
+
+    def file(self, suffix: str) -> Path:
+        return self.edition.site / SHELF / f"{self.name}.{suffix}"
+
+    def pieces(self, printed: bool) -> list[Piece]:
+        """Made anew each time, for whoever binds them may change them."""
+        painter, coloured = pictures.Painter(self.edition, printed), sheets.tokens(self.edition)
+        back = answers.Back(self.edition)
+
+        def read(name: str) -> Element:
+            page = pages.text_of(self.edition, name)
+            listings.rewrite(page, coloured)
+            painter.rewrite(page)
+            pages.rename(page, name)
+            return page
+
+        pieces = []
+        for chapter in self.chapters:
+            name = f"chapters/{chapter.slug}"
+            page = read(name)
+            back.take(page, chapter.number, f"{chapter.number} {tree.text(page.find('h1'))}")
+            pieces.append(_piece(page, pages.place(name), "chapter", str(chapter.number)))
+        pieces += [_piece(page, f"{page.get('id')}-all", "back") for page in back.pieces()]
+        pieces.append(_piece(read(pages.GLOSSARY), pages.place(pages.GLOSSARY), "back terms"))
+        _link(pieces)
+        return pieces
+
+
+def _piece(page: Element, place: str, classes: str, number: str = "") -> Piece:
+    pages.unfold(page)
+    pages.plain(page)
+    below = () if "terms" in classes else tuple(_headings(page))
+    heading = Heading(place, tree.text(page.find("h1")), below, number)
+    return Piece(heading, tree.make("div", f"piece {classes}", page, id=place))
+
+
+def _headings(section: Element) -> Iterator[Heading]:
+    """Places are the headings themselves: a section may begin at the foot of the page before."""
+    for inner in section.xpath("section[h2 or h3] | article[h3]"):
+        heading = inner.xpath("h2 | h3")[0]
+        heading.set("id", inner.attrib.pop("id"))
+        yield Heading(heading.get("id"), tree.text(heading), tuple(_headings(inner)))
+
+
+def _link(pieces: list[Piece]) -> None:
+    """Every anchor is there once, and a link to what the volume lacks becomes its words."""
+    anchors = set()
+    for piece in pieces:
+        for element in piece.body.xpath("descendant-or-self::*[@id]"):
+            if element.get("id") in anchors:
+                del element.attrib["id"]
+            anchors.add(element.get("id"))
+    for piece in pieces:
+        for link in piece.body.xpath(".//a[starts-with(@href, '#')]"):
+            if link.get("href")[1:] not in anchors:
+                link.drop_tag()
