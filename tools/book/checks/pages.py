@@ -113,7 +113,7 @@ def _sphinx_outcome(done: process.Done) -> Outcome:
     )
 
 
-def _ensure_pages() -> None:
+def ensure_pages() -> None:
     if not (PAGES / "index.html").exists():
         _whole()
 
@@ -132,14 +132,14 @@ def _whole() -> None:
 
 def links(_: Context) -> Outcome:
     """Every link and anchor inside the book leads somewhere."""
-    _ensure_pages()
+    ensure_pages()
     good, wrong = link_check.check(PAGES)
     return Outcome(good, len(wrong), "\n".join(wrong))
 
 
 def glance(_: Context) -> Outcome:
     """Three pages in headless Chromium."""
-    _ensure_pages()
+    ensure_pages()
     return _driven("run.mjs", chromium(), "playwright-core", 300, *GLANCE)
 
 
@@ -151,7 +151,7 @@ def pages(_: Context) -> Outcome:
 
 def firefox(_: Context) -> Outcome:
     """What pages bring along, in headless Firefox."""
-    _ensure_pages()
+    ensure_pages()
     return _driven("firefox.mjs", "firefox-esr", "ws", 600)
 
 

@@ -17,6 +17,7 @@ from book.checks import (
     insertion,
     own,
     pages,
+    paper,
     player,
     pypi,
     python_tests,
@@ -376,5 +377,13 @@ def _of_pages() -> list[Check]:
             BOOK,
             after=("pages",),
             weight=0.5,
+        ),
+        _deep(
+            "paper",
+            "a chapter as PDF and EPUB: true page numbers, every hint and line, no empty page",
+            paper.check,
+            BOOK,
+            after=("book", "pages"),  # which write the pages that it reads
+            weight=0.6,
         ),
     ]

@@ -1,0 +1,173 @@
+"""One chapter as a PDF and as an EPUB, judged by other programs than those that made them: poppler
+reads what is printed where, epubcheck knows the standard."""
+
+from __future__ import annotations
+
+import re
+import shutil
+import tempfile
+import unicodedata
+import zipfile
+from collections.abc import Iterator
+from dataclasses import dataclass
+from html import unescape
+from pathlib import Path
+
+from book.checks import pages
+from book.checks.outcome import Context, Outcome
+from book.common import process
+from book.common.paths import EXERCISES
+from book.common.refusal import Refusal
+from book.exercises import model
+from book.paper import epub, pdf, tree
+from book.paper.edition import Edition
+from book.paper.volume import Volume
+from book.serving.browsers import chromium
+from weave import story
+
+CHAPTER = "majorities"  # short, and has one of everything
+EPUBCHECK = Path("/usr/share/java/epubcheck.jar")
+JAVA = ("java", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xss4m")  # for one short run
+FOOT = 21 / 25.4 * 72  # points; the margin in which a page's number stands
+FILLED = 0.25  # of its height, by a page that is not the last of a chapter
+CONTENTS = 3  # its page
+WORD = re.compile(r'<word xMin="(.*?)" yMin="(.*?)" xMax="(.*?)" yMax="(.*?)">(.*?)</word>')
+Box = tuple[float, float, float, float]  # left, top, right, bottom
+Verdicts = Iterator[tuple[bool, str]]  # whether it holds, and what is wrong if not
+
+
+@dataclass
+class Page:
+    height: float
+    words: list[tuple[Box, str]]
+    links: list[tuple[Box, int | str]]  # to a page or an address
+
+    def within(self, box: Box) -> str:
+        return " ".join(
+            word
+            for (left, top, right, bottom), word in self.words
+            if box[0] <= (left + right) / 2 <= box[2] and box[1] <= (top + bottom) / 2 <= box[3]
+        )
+
+    @property
+    def text(self) -> str:
+        return " ".join(word for box, word in self.words if box[1] < self.height - FOOT)
+
+    @property
+    def foot(self) -> list[str]:
+        return [word for box, word in self.words if box[1] >= self.height - FOOT]
+
+
+def check(_: Context) -> Outcome:
+    for command in (chromium(), "pdftotext", "java"):
+        if not shutil.which(command):
+            return Outcome(skipped=f"{command} is not installed")
+    if not EPUBCHECK.exists():
+        return Outcome(skipped="epubcheck is not installed")
+    pages.ensure_pages()
+    chapter = story.load().chapter(CHAPTER)
+    volume = Volume(Edition(pages.PAGES), chapter.part, [chapter])
+    with tempfile.TemporaryDirectory() as folder:
+        printed, packed = Path(folder, "volume.pdf"), Path(folder, "volume.epub")
+        pdf.write(volume, printed)
+        epub.write(volume, packed)
+        verdicts = [*judge_pdf(volume, printed), *judge_epub(volume, packed)]
+    wrong = [what for holds, what in verdicts if not holds]
+    return Outcome(len(verdicts) - len(wrong), len(wrong), "\n".join(wrong))
+
+
+def judge_pdf(volume: Volume, file: Path) -> Verdicts:
+    printed = read(file)
+    yield from page_numbers(printed)
+    yield from filled(printed)
+    yield from _complete(volume, " ".join(page.text for page in printed), "PDF")
+    marked = _bookmarks(file)
+    for chapter in volume.chapters:
+        yield f"{chapter.number} {chapter.title}" in marked, f"no bookmark for {chapter.title}"
+
+
+def judge_epub(volume: Volume, file: Path) -> Verdicts:
+    done = process.run([*JAVA, "-jar", EPUBCHECK, "--failonwarnings", file], timeout=1200)
+    yield done.ok, f"epubcheck says:\n{done.output}"
+    with zipfile.ZipFile(file) as archive:
+        texts = "".join(archive.read(n).decode() for n in archive.namelist() if ".xhtml" in n)
+    yield not re.search("<(details|script|button)", texts), "the EPUB has what only a screen has"
+    yield from _complete(volume, unescape(re.sub("<[^>]*>", "", texts)), "EPUB")
+
+
+def read(file: Path) -> list[Page]:
+    import pikepdf
+
+    done = process.run(["pdftotext", "-raw", "-bbox", file, "-"], errors_too=False)
+    if not done.ok:
+        raise Refusal(f"pdftotext can't read {file.name}")
+    printed = []
+    with pikepdf.open(file) as document:
+        places = pdf.places(document)
+        for page, said in zip(document.pages, done.output.split("<page ")[1:], strict=True):
+            sheet = Page(float(page.obj.MediaBox[3]), [], [])
+            for *edges, word in WORD.findall(said):
+                left, top, right, bottom = map(float, edges)
+                sheet.words.append(((left, top, right, bottom), unescape(word)))
+            for link in page.obj.get("/Annots", []):
+                left, bottom, right, top = map(float, link.Rect)
+                box = (left, sheet.height - top, right, sheet.height - bottom)
+                if "/Dest" in link:
+                    sheet.links.append((box, places[str(link.Dest)[1:]]))
+                else:
+                    sheet.links.append((box, str(link.A.URI)))
+            printed.append(sheet)
+    return printed
+
+
+def page_numbers(printed: list[Page]) -> Verdicts:
+    """At the feet, in the contents, and where a question and its answer name each other's."""
+    lines = references = 0
+    for number, page in enumerate(printed[CONTENTS - 1 :], CONTENTS):
+        yield str(number) in page.foot[:1] + page.foot[-1:], f"page {number} does not say so"
+        for box, to in page.links:
+            said = page.within(box)
+            if isinstance(to, str):
+                yield to.startswith(("https://", "http://")), f"page {number} links to {to}"
+            elif page.foot[:1] == ["Contents"] or number == CONTENTS:
+                lines += 1
+                title, _, at = said.rpartition(" ")
+                there = _letters(title.lstrip("0123456789")) in _letters(printed[to - 1].text)
+                yield there and at == str(to), f"the contents say `{said}`; it leads to page {to}"
+            elif named := re.search(r"page (\d+)$", said):
+                references += 1
+                yield int(named[1]) == to, f"page {number} says `{said}`; it leads to page {to}"
+    yield bool(lines and references), "the contents or the references to answers are missing"
+
+
+def filled(printed: list[Page]) -> Verdicts:
+    """A page may end early where the next begins with a title: in larger letters than a text's."""
+    for number, (page, following) in enumerate(zip(printed, printed[1:]), 1):
+        reached = max((box[3] for box, _ in page.words if box[1] < page.height - FOOT), default=0)
+        last = any(box[3] - box[1] > 25 for box, _ in following.words)
+        enough = reached > (0 if last else FILLED * page.height)
+        yield enough, f"page {number} is nearly empty"
+
+
+def _complete(volume: Volume, text: str, kind: str) -> Verdicts:
+    """Hints as the exercises' files have them, and every line of code of the page, to its end."""
+    letters = _letters(text)
+    for chapter in volume.chapters:
+        for file in sorted((EXERCISES / chapter.slug).glob(f"*/{model.FILE}")):
+            for at, hint in enumerate(model.load(file.parent).hints, 1):
+                yield _letters(hint) in letters, f"the {kind} lacks hint {at} of {file.parent.name}"
+        lines = tree.every(volume.edition.page(f"chapters/{chapter.slug}"), "ins", "del")
+        lost = [tree.text(line) for line in lines if _letters(tree.text(line)) not in letters]
+        yield bool(lines) and not lost, f"the {kind} lacks lines of code: {lost[:3]}"
+
+
+def _bookmarks(file: Path) -> list[str]:
+    import pikepdf
+
+    with pikepdf.open(file) as document, document.open_outline() as outline:
+        return [item.title for item in outline.root]
+
+
+def _letters(text: str) -> str:
+    """Without what typesetting changes: spaces, quotes, ligatures."""
+    return re.sub(r"[\W_]", "", unicodedata.normalize("NFKC", text))

@@ -1,0 +1,190 @@
+"""From pages to volumes, without a browser: the check `paper` prints. And that this check sees what
+is wrong in a print."""
+
+import shutil
+import zipfile
+
+import pytest
+
+from book.checks import paper
+from book.common.paths import ROOT
+from book.common.refusal import Refusal
+from book.paper import chromium, commands, epub, front, shelf, tree
+from book.paper.edition import Edition
+from book.paper.volume import Volume
+from book.translation import editions
+from bookext import theme
+from weave import story
+
+PART = [chapter for chapter in story.load().chapters if chapter.part == 1]
+COLOURS = "".join(f"--{k}: {v};" for k, v in theme.furo_options()["light_css_variables"].items())
+FRONT = f"""<style>body {{ {COLOURS} }} body.dark {{ --p-ink: #eeeeee; }}</style>
+<span class="sidebar-brand-text">Raft &amp; all</span><div class="copyright">CC BY</div>
+<section class="plan-1"><h3><span class="part-number">Part I</span> The door</h3>
+<p class="part-promise">How it gets in.</p></section>"""
+GLOSSARY = """<h1>Glossary</h1><section id="read"><span id="pictures"></span><h2>Pictures</h2>
+<p>Press Play.</p></section><dl><dt id="term-log">log</dt><dd>Entries.</dd></dl>"""
+CHAPTER = """<h1>Title<a class="headerlink" href="#top">§</a></h1>
+<figure class="scene"><p class="scene-question">Who leads?</p><raft-scene><div class="scene-view">
+<svg class="st" viewBox="0 0 720 90" width="720" height="90" style="--font:14px">
+<title>A vote</title><marker id="go" refX="9"/><path class="arrow" marker-end="url(#go)"/>
+<g class="ev" tabindex="0"><rect class="hit"/><text>MsgVote</text></g></svg></div></raft-scene>
+<figcaption><span class="scene-title">A vote.</span></figcaption>
+<details class="answer"><summary>The answer</summary><p>Nobody.</p></details></figure>
+<section id="build"><h2>Build it</h2><p><a href="../docs/glossary.html#term-log">log</a>,
+<a href="channels.html#build">there</a>, <a href="ready.html">Ready</a>,
+<a href="https://etcd.io/">etcd</a></p>
+<details class="x-fold"><summary>Routine</summary><figure class="excerpt"><figcaption>a.cpp
+<div class="x-tabs"><button>diff</button></div></figcaption><section><pre><code
+><del class="x-line x-del" data-o="7">  <span class="k">int</span> <span class="n">a</span>;
+</del><ins class="x-line x-add" data-n="7">  long a;
+</ins></code></pre></section></figure></details>
+<article class="exercise" id="exercise-guess"><h3>Guess</h3><raft-exercise><script
+>{"kind": "predict", "files": {"answer.txt": "term __"}, "says": "term 2"}</script></raft-exercise>
+<details class="hint"><summary>First hint: a nudge</summary><p>Count.</p></details>
+<details class="solution"><summary>Solution</summary><p>Two.</p></details></article></section>"""
+
+
+def write_pages(folder, front_page=FRONT):
+    pages = {"docs/glossary": GLOSSARY} | {f"chapters/{one.slug}": CHAPTER for one in PART}
+    for name, text in pages.items():
+        (folder / name).parent.mkdir(parents=True, exist_ok=True)
+        page = f'<article><div id="content"><section id="top">{text}</section></div></article>'
+        (folder / f"{name}.html").write_text(page, encoding="utf-8")
+    (folder / "index.html").write_text(front_page, encoding="utf-8")
+    (folder / "docs/on-paper.html").write_text('<div class="volumes docutils"><p>None.</p></div>')
+
+
+@pytest.fixture
+def site(tmp_path, monkeypatch):
+    shutil.copytree(ROOT / "tools/site/static", tmp_path / "_static")
+    (tmp_path / "_static/pygments.css").write_text(".highlight .k { color: #1c4f87 }")
+    write_pages(tmp_path)
+    monkeypatch.setattr(chromium, "render", lambda *_: b"a cover")
+    monkeypatch.setattr(commands.install, "ensure", lambda _: None)
+    return tmp_path
+
+
+@pytest.fixture
+def pieces(site):
+    made = Volume(Edition(site), 1, PART[:2]).pieces(printed=True)
+    return {piece.heading.place: piece.body for piece in made}
+
+
+def test_answers_stand_at_the_end_and_lead_back_to_their_question(pieces):
+    chapter = pieces["chapters-channels"]
+    assert not {"Nobody.", "Count.", "Two."} & set(chapter.xpath(".//p/text()"))
+    told = {}
+    for link in tree.every(chapter, "a.to"):
+        home = pieces["hints-all" if "hint" in link.text else "answers-all"]
+        entry = home.get_element_by_id(link.get("href")[1:])
+        told[link.text] = tree.text(entry)
+        assert link in chapter.get_element_by_id(entry.find("p/a").get("href")[1:]).xpath("..//a")
+    assert told == {
+        "Answer": "Question 2.1 A vote.Nobody.",
+        "First hint": "Exercise 2.1 GuessCount.",
+        "Solution": "Exercise 2.1 GuessTwo.",
+    }
+
+
+def test_a_prediction_has_its_blanks_and_not_their_answer(pieces):
+    text = tree.text(pieces["chapters-channels"])
+    assert "term __" in text and "term 2" not in text
+
+
+def test_nothing_is_left_to_press_or_unfold(pieces):
+    for body in pieces.values():
+        assert not tree.every(body, "details", "button", "script", "raft-scene", ".headerlink")
+    assert "Routine" in tree.text(pieces["chapters-channels"])
+    assert "Play" not in tree.text(pieces["docs-glossary"])
+
+
+def test_a_link_leads_into_the_volume_or_the_web_or_is_none(pieces):
+    paragraph = pieces["chapters-life-of-a-put"].xpath(".//h2/following-sibling::p")[0]
+    assert tree.text(paragraph) == "log, there, Ready, etcd"
+    assert paragraph.xpath("a/@href") == [
+        "#docs-glossary--term-log",
+        "#chapters-channels--build",
+        "https://etcd.io/",
+    ]
+
+
+def test_lines_say_in_their_text_whether_they_come_or_go(pieces):
+    gone, come = tree.every(pieces["chapters-channels"], "div.line")[:2]
+    assert (tree.text(gone), tree.text(come)) == ("7 − int a;", "7 + long a;")
+    assert tree.as_html(gone.find("code")) == '<code>  <span class="k">int</span> a;</code>'
+
+
+def test_a_picture_needs_no_style_sheet(pieces):
+    svg = tree.every(pieces["chapters-channels"], "svg")[0]
+    assert (svg.get("viewBox"), svg.get("font-size")) == ("0 0 720 90", "14px")
+    assert svg.find("path").get("stroke") == theme.PICTURE_LIGHT["p-ink"]
+    assert svg.find("path").get("marker-end") == f"url(#{svg.find('marker').get('id')})"
+    halo, label = svg.find("g")
+    assert (halo.get("stroke"), label.get("stroke"), label.text) == ("#ffffff", None, "MsgVote")
+
+
+def test_the_site_offers_the_volumes_that_it_has_and_no_others(site):
+    page = site / "docs/on-paper.html"
+    shelf.offer(site)
+    assert "None." in page.read_text()
+    for _ in range(2):
+        commands.make("epub", [], None, site)
+    (address,) = tree.read(page).xpath("//a/@href")
+    assert "None." not in page.read_text()
+    with zipfile.ZipFile(page.parent / address) as archive:
+        package = archive.read("book/package.opf").decode()
+        assert "var(" not in archive.read("book/book.css").decode()
+    assert "Raft &amp; all · Part I · The door" in package
+    assert "urn:uuid:6ccc233e-91d9-557b-b17f-f0545a9e6fe6" in package  # libraries know it by this
+
+
+def test_a_translation_has_its_own_words_and_says_who_made_it(site):
+    write_pages(site / "zh", FRONT + '<p class="edition-note">模型翻译。<a>请指正</a> 100 %</p>')
+    english, chinese = shelf.volumes(site)
+    assert chinese.edition.translation == editions.named("zh")
+    assert epub.identifier(english) != epub.identifier(chinese)
+    assert "模型翻译。" in front.imprint(chinese).xpath("p/text()")
+    assert "提示" in [piece.heading.title for piece in chinese.pieces(printed=False)]
+
+
+@pytest.mark.parametrize(
+    "parts, language, words",
+    [
+        ([9], None, "the book has no part 9 — name one of 1 to "),
+        ([2], "en", "has no part 2 in en — it has 1"),
+        ([], "zh_CN", "has no part of the book in zh — ./book read --no-serve --language zh"),
+        ([], "tlh", "there is no edition in the language tlh"),
+    ],
+)
+def test_what_is_not_there_is_refused(site, parts, language, words):
+    with pytest.raises(Refusal) as refused:
+        commands.make("pdf", parts, language, site)
+    assert words in str(refused.value)
+
+
+def page(number, *lines, link=None):
+    """Lines from the top of a page to its foot; the first may be a link."""
+    words = [((0, 50 + 300 * at, 90, 60 + 300 * at), line) for at, line in enumerate(lines)]
+    links = [(words[0][0], link)] if link else []
+    return paper.Page(728, [*words, ((0, 700, 9, 708), str(number))], links)
+
+
+@pytest.mark.parametrize(
+    "number, instead, said",
+    [
+        (3, page(3, "Cost 5", "…", link=5), None),
+        (3, page(3, "Cost 4", "…", link=5), "the contents say `Cost 4`; it leads to page 5"),
+        (3, page(3, "Cost 4", "…", link=4), "the contents say `Cost 4`; it leads to page 4"),
+        (4, page(4, "page 6", "…", link=5), "page 4 says `page 6`; it leads to page 5"),
+        (4, page(4, "page 5", link=5), "page 4 is nearly empty"),
+        (5, page(5, "Cost", "…", link="file:///a.html"), "page 5 links to file:///a.html"),
+        (5, page(6, "Cost", "…"), "page 5 does not say so"),
+    ],
+)
+def test_the_check_sees_what_is_wrong_in_a_print(number, instead, said):
+    printed = [page(1, "Raft", "…"), page(2, "CC BY", "…"), page(3, "Cost 5", "…", link=5)]
+    printed += [page(4, "page 5", "…", link=5), page(5, "Cost", "…")]
+    printed[number - 1] = instead
+    verdicts = [*paper.page_numbers(printed), *paper.filled(printed)]
+    assert [what for holds, what in verdicts if not holds] == ([said] if said else [])
