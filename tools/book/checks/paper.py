@@ -83,7 +83,8 @@ def judge_pdf(volume: Volume, file: Path) -> Verdicts:
     yield from _complete(volume, " ".join(page.text for page in printed), "PDF")
     marked = _bookmarks(file)
     for chapter in volume.chapters:
-        yield f"{chapter.number} {chapter.title}" in marked, f"no bookmark for {chapter.title}"
+        label = f"{chapter.number} · {chapter.title}"
+        yield label in marked, f"there is no bookmark {label}"
 
 
 def judge_epub(volume: Volume, file: Path) -> Verdicts:
@@ -129,7 +130,7 @@ def page_numbers(printed: list[Page]) -> Verdicts:
             said = page.within(box)
             if isinstance(to, str):
                 yield to.startswith(("https://", "http://")), f"page {number} links to {to}"
-            elif page.foot[:1] == ["Contents"] or number == CONTENTS:
+            elif number == CONTENTS:
                 lines += 1
                 title, _, at = said.rpartition(" ")
                 there = _letters(title.lstrip("0123456789")) in _letters(printed[to - 1].text)

@@ -104,7 +104,7 @@ def _feet(volume: Volume, pieces: Sequence[Piece]) -> str:
     named = {CONTENTS: volume.edition.say(words.CONTENTS)}
     for at, piece in enumerate(pieces):
         piece.body.set("style", f"page: piece-{at}")
-        named[f"piece-{at}"] = piece.heading.label.replace(" ", " · ", bool(piece.heading.number))
+        named[f"piece-{at}"] = piece.heading.label
     return "".join(
         foot(page, "left", volume.part_title) + foot(page, "right", title)
         for page, title in named.items()

@@ -21,7 +21,7 @@ class Heading:
 
     @property
     def label(self) -> str:
-        return f"{self.number} {self.title}".strip()
+        return f"{self.number} · {self.title}" if self.number else self.title
 
     def walk(self) -> Iterator[Heading]:
         yield self
@@ -74,7 +74,7 @@ class Volume:
         for chapter in self.chapters:
             name = f"chapters/{chapter.slug}"
             page = read(name)
-            back.take(page, chapter.number, f"{chapter.number} {tree.text(page.find('h1'))}")
+            back.take(page, chapter.number, f"{chapter.number} · {tree.text(page.find('h1'))}")
             pieces.append(_piece(page, pages.place(name), "chapter", str(chapter.number)))
         pieces += [_piece(page, f"{page.get('id')}-all", "back") for page in back.pieces()]
         pieces.append(_piece(read(pages.GLOSSARY), pages.place(pages.GLOSSARY), "back terms"))
