@@ -28,7 +28,7 @@ const FOR_OTHERS =
 // What is compiled beside it has the tests in it. So it may have the standard library, and what the
 // rooms of code/ show to each other.
 const BRINGS = /^\s*(?:#|%:)\s*(?:include|include_next|import|embed)\b/;
-const KNOWN = /^\s*#\s*include\s*(?:<[\w\/]+(?:\.h)?>|"\w+\/[\w\/]+\.hpp")\s*$/;
+const KNOWN = /^\s*#\s*include\s*(?:<[\w\x2f]+(?:\.h)?>|"\w+\/[\w\x2f]+\.hpp")\s*$/;
 
 /** The verdict on the first thing that the starter has not, and no answer needs; or nothing. */
 export function unfit(files, starter = files) {

@@ -141,6 +141,7 @@ def build_site(step_kind: type[Step] = Step, first: bool = False) -> None:
 def build_course(course: Path, chapters: Sequence[str], place: Path) -> None:
     """The pages for the students of a course."""
     _run_scenes(Step, chapters)
+    bundle.place_for_the_disk()
     with tempfile.TemporaryDirectory() as doctrees:
         _build_pages(place.resolve(), Path(doctrees), Step, course=course)
 

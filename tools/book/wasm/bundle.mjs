@@ -2,12 +2,17 @@
 //
 //   node tools/book/wasm/bundle.mjs ENTRY OUT
 //
-// Beside OUT it puts OUT.licenses.txt: the licences of the packages whose code is within, in full.
+// Or the classic scripts for pages that are opened from the disk (see tools/site/play/disk):
+//
+//   node tools/book/wasm/bundle.mjs --disk FOLDER
+//
+// Beside each it puts NAME.licenses.txt: the licences of the packages within, in full.
 import { readFile, readdir, writeFile } from "node:fs/promises";
-import { basename, dirname, join, resolve } from "node:path";
+import { basename, dirname, join, relative, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 
 const ROOT = fileURLToPath(new URL("../../../", import.meta.url));
+const PLAY = join(ROOT, "tools/site/play");
 const LICENSE = /^(licen[sc]e|copying)/i;
 
 function refuse(message) {
@@ -33,34 +38,61 @@ async function licenses(inputs) {
   return Promise.all(found);
 }
 
-/** What went into the bundle; undefined if it could not be made, for a reason that was said. */
-async function bundle(entry, out) {
+/** By the path of each bundle, what went into it; undefined if a reason was said why not. */
+async function bundle(how) {
   const { build } = await import("esbuild-wasm").catch(() =>
     refuse("esbuild-wasm is missing — run: npm ci"),
   );
   const made = await build({
     absWorkingDir: ROOT,
-    entryPoints: [entry],
-    outfile: out,
     bundle: true,
     minify: true,
-    format: "esm",
     target: "es2022",
     metafile: true,
     legalComments: "none", // they are in the file beside it
     logLevel: "silent",
+    ...how,
   }).catch(({ errors, message }) => {
     for (const { text, location: at } of errors ?? [{ text: message }])
-      console.error(`${at ? `${at.file}:${at.line}` : entry}: ${text}`);
+      console.error(at ? `${at.file}:${at.line}: ${text}` : text);
   });
-  return made && Object.keys(made.metafile.inputs);
+  return made?.metafile.outputs;
 }
 
-const [entry, out] = process.argv.slice(2).map((path) => resolve(path));
-if (!out) refuse("use: node tools/book/wasm/bundle.mjs ENTRY OUT");
-const inputs = await bundle(entry, out);
-const texts = await licenses(inputs ?? []);
-if (texts.length) {
+/** Has each script know the address that it has as a module in the site. */
+const asInTheSite = {
+  name: "as in the site",
+  setup(build) {
+    build.onResolve({ filter: /^\.\.\/zip\.js$/ }, () => ({
+      path: join(PLAY, "js/exercises/zip.js"),
+    }));
+    build.onResolve({ filter: /\/(code_editor|compiler\/referee)\.js$/ }, () => ({
+      external: true, // nothing is compiled there
+    }));
+    build.onLoad({ filter: /\/site\/play\/js\// }, async ({ path }) => {
+      const address = `PLAYER + ${JSON.stringify(relative(join(PLAY, "js"), path))}`;
+      const text = await readFile(path, "utf8");
+      return { contents: text.replaceAll("import.meta.url", `(${address})`) };
+    });
+  },
+};
+
+const forTheDisk = (outdir) => ({
+  entryPoints: {
+    pages: join(PLAY, "disk/pages.js"),
+    "exercises/worker": join(PLAY, "js/exercises/worker.js"),
+    "compiler/runner": join(PLAY, "js/compiler/runner.js"),
+  },
+  outdir,
+  format: "iife",
+  banner: { js: '"use strict";' },
+  inject: [join(PLAY, "disk/instead.js")],
+  plugins: [asInTheSite],
+});
+
+async function addLicenses(out, inputs) {
+  const texts = await licenses(inputs);
+  if (!texts.length) return;
   const notice = `${basename(out)}.licenses.txt`;
   await writeFile(
     out,
@@ -68,4 +100,14 @@ if (texts.length) {
   );
   await writeFile(join(dirname(out), notice), texts.join(`\n${"-".repeat(72)}\n\n`));
 }
-process.exitCode = inputs ? 0 : 1;
+
+const [entry, out] = process.argv.slice(2);
+if (!out) refuse("use: node tools/book/wasm/bundle.mjs ENTRY OUT, or --disk FOLDER");
+const made = await bundle(
+  entry === "--disk"
+    ? forTheDisk(resolve(out))
+    : { entryPoints: [resolve(entry)], outfile: resolve(out), format: "esm" },
+);
+for (const [path, { inputs }] of Object.entries(made ?? {}))
+  await addLicenses(resolve(ROOT, path), Object.keys(inputs));
+process.exitCode = made ? 0 : 1;

@@ -1,4 +1,5 @@
-"""The pages' scripts that hold npm packages: bundle.mjs makes each one file when it changed."""
+"""The pages' scripts that hold npm packages, and those for the disk: bundle.mjs makes each one file
+when it changed."""
 
 from __future__ import annotations
 
@@ -9,10 +10,12 @@ from book.common import process
 from book.common.paths import BUILD, PAGE_COMPILER, PAGE_ZIP, ROOT
 from book.common.refusal import Refusal
 from weave.digests import digest
+from weave.locks import exclusive
 
 PROGRAM = Path(__file__).with_suffix(".mjs")
 SCRIPTS = ROOT / "tools" / "site" / "play" / "js" / "exercises"
 LANGUAGE = ROOT / "tools" / "drawing" / "language.js"  # all of them have it
+DISK = BUILD / "play" / "disk"
 EDITOR, ZIP = SCRIPTS / "editor.js", SCRIPTS / "zip.js"
 
 
@@ -29,33 +32,37 @@ def absent() -> str:
 
 def bundle(entry: Path, out: Path) -> None:
     """Nothing is done if the bundle is there and neither its folder nor the packages changed."""
-    known = digest(
-        *(
-            path.read_bytes()
-            for path in [
-                ROOT / "package-lock.json",
-                PROGRAM,
-                LANGUAGE,
-                *sorted(entry.parent.glob("*.js")),
-            ]
-        )
-    )
+    _bundle(entry, out, [LANGUAGE, *entry.parent.glob("*.js")])
+
+
+def _bundle(what: Path | str, out: Path, sources: list[Path]) -> None:
+    inputs = [ROOT / "package-lock.json", PROGRAM, *sorted(sources)]
+    known = digest(*(path.read_bytes() for path in inputs))
     stamp = BUILD / "setup" / f"{out.name}.bundled"
-    if out.exists() and stamp.exists() and stamp.read_text() == known:
-        return
-    out.parent.mkdir(parents=True, exist_ok=True)
-    done = process.run(["node", PROGRAM, entry, out], cwd=ROOT, timeout=120)
-    if not done.ok:
-        raise Refusal(
-            f"{entry.relative_to(ROOT)} could not be bundled: {done.tail(5)}", "mend the script"
-        )
     stamp.parent.mkdir(parents=True, exist_ok=True)
-    stamp.write_text(known)
+    with exclusive(stamp.with_suffix(".lock")):  # a handout may be made while the site is
+        if out.exists() and stamp.exists() and stamp.read_text() == known:
+            return
+        out.parent.mkdir(parents=True, exist_ok=True)
+        done = process.run(["node", PROGRAM, what, out], cwd=ROOT, timeout=600)
+        if not done.ok:
+            raise Refusal(f"{out.name} could not be bundled: {done.tail(5)}", "mend the script")
+        stamp.write_text(known)
+
+
+def place_for_the_disk() -> None:
+    """What plays in pages that are opened without a server; none there, if it can't be made."""
+    if absent():
+        shutil.rmtree(DISK, ignore_errors=True)
+        return
+    folders = (ROOT / "tools" / name for name in ("site/play", "judge", "drawing"))
+    _bundle("--disk", DISK, [path for folder in folders for path in folder.rglob("*.js")])
 
 
 def place() -> None:
-    """The editor of exercises in C++, and what saves a reader's work, where the site finds them;
-    none there, if they can't be made."""
+    """The editor of exercises in C++, what saves a reader's work, and what plays from the disk,
+    where the site finds them; none there, if they can't be made."""
+    place_for_the_disk()
     made = {EDITOR: PAGE_COMPILER / EDITOR.name, ZIP: PAGE_ZIP}
     for entry, out in made.items():
         if absent():

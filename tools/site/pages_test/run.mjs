@@ -9,6 +9,8 @@ import { existsSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { axe, oneOfEachWord, unfold } from "./axe.mjs";
 import { checkCompiler } from "./compiler.mjs";
+import { checkDisk } from "./disk.mjs";
+import { drive, refuse } from "./driver.mjs";
 import { checkExercises } from "./exercises.mjs";
 import { compareFonts } from "./fonts.mjs";
 import { checkFront } from "./front.mjs";
@@ -18,65 +20,12 @@ import { checkScenes, enlivened, unpictured } from "./scenes.mjs";
 import { checkSlides } from "./slides.mjs";
 
 const [base, ...wanted] = process.argv.slice(2);
-if (!base || !/^https?:\/\//.test(base)) {
-  console.error(
+if (!base || !/^https?:\/\//.test(base))
+  refuse(
     "use: node tools/site/pages_test/run.mjs BASE_URL [NAME…] — BASE_URL is where the built site is served",
   );
-  process.exit(2);
-}
 const root = base.endsWith("/") ? base : base + "/";
-let chromium;
-try {
-  ({ chromium } = await import("playwright-core"));
-  import.meta.resolve("axe-core");
-} catch {
-  console.error("playwright-core or axe-core is missing — run: npm ci");
-  process.exit(2);
-}
-const executablePath = process.env.BOOK_CHROMIUM ?? "";
-if (!existsSync(executablePath)) {
-  console.error("BOOK_CHROMIUM names no browser — ./book test --only pages finds and names it");
-  process.exit(2);
-}
-const args = [
-  "--headless",
-  "--no-sandbox",
-  "--disable-gpu",
-  "--disable-quic",
-  "--no-first-run",
-  "--disable-background-networking",
-  "--disable-component-update",
-  "--disable-sync",
-  "--js-flags=--liftoff-only", // the pages' compiler need not be optimised for a few runs
-];
-
-let passed = 0;
-let failed = 0;
-async function check(name, body) {
-  if (wanted.length && !wanted.some((word) => name.includes(word))) return;
-  const began = performance.now();
-  let why = "";
-  try {
-    why = (await body()) || "";
-  } catch (error) {
-    why = String(error.message || error).split("\n")[0];
-  }
-  if (why) failed += 1;
-  else passed += 1;
-  const seconds = ((performance.now() - began) / 1000).toFixed(1);
-  console.log(why ? `not ok ${name}: ${why}` : `ok ${name}, ${seconds} s`);
-}
-
-const browser = await chromium.launch({ executablePath, args });
-
-// Compilers may run beside this: a test that waits for something gives it a long time.
-const PATIENCE = 120000;
-const fresh = browser.newContext.bind(browser);
-browser.newContext = async (options) => {
-  const context = await fresh(options);
-  context.setDefaultTimeout(PATIENCE);
-  return context;
-};
+const { browser, check, end } = await drive(wanted);
 
 // A page with its theme, its size, and everything it complained about or asked for.
 async function open(
@@ -295,6 +244,13 @@ async function checkStage() {
 
 async function checkDecks() {
   if (among("slides")) await checkSlides({ check, open }, chapters);
+}
+
+// BOOK_SITE is the folder that is served.
+async function checkWithoutServer() {
+  const site = process.env.BOOK_SITE;
+  if (site && existsSync(`${site}/_static/play/core.wasm`))
+    await checkDisk({ check, browser }, site);
 }
 
 // What is asked of one page or another, each on its own.
@@ -523,6 +479,7 @@ const queue = [
   checkPractice,
   checkStage,
   checkDecks,
+  checkWithoutServer,
   ...Object.entries(pages).map((page) => () => checkPage(...page)),
   ...singles,
 ];
@@ -533,6 +490,4 @@ await Promise.all(
   }),
 );
 
-await browser.close();
-console.log(`${passed} passed, ${failed} failed`);
-process.exit(failed ? 1 : 0);
+await end();

@@ -98,6 +98,14 @@
 
   for (const svg of document.querySelectorAll("svg.st")) wirePicture(svg);
 
+  // Opened from the disk, a page gets no modules, and has them in one classic script instead.
+  const module = document.querySelector('script[type="module"][src*="_static/play/"]');
+  if (module && location.protocol === "file:")
+    addEventListener("DOMContentLoaded", () => {
+      const src = module.src.replace(/(.*_static\/play\/).*/, "$1disk/pages.js");
+      document.head.append(Object.assign(document.createElement("script"), { src }));
+    });
+
   // Scenes show their beginning until they play. Where their script did not come, they show all.
   addEventListener("load", () => {
     for (const scene of document.querySelectorAll("raft-scene:not(:defined)"))

@@ -2,6 +2,7 @@
 
 from bookext import (
     directives,
+    disk,
     exam,
     exercises,
     front,
@@ -25,6 +26,7 @@ MODULES = (
     nodes,
     pictures,
     directives,
+    disk,
     exam,
     exercises,
     front,

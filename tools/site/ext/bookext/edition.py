@@ -30,7 +30,7 @@ from book.common.refusal import Refusal
 from book.translation import catalogues, editions, switch
 from book.translation.editions import INTERFACE, SCENES, SCRIPTS, TITLES, Edition
 from book.translation.voice import Voice
-from bookext import build, chinese, front, offline, play, practice, reference, slides, translating
+from bookext import build, chinese, disk, front, offline, play, practice, reference, slides, translating
 from weave.digests import digest_of_files
 from weave.files import GENERATED
 from weave.pages import words
@@ -243,7 +243,7 @@ def leave_own_files(app: Sphinx, exception: Exception | None) -> None:
 
 def setup(app: Sphinx) -> dict[str, Any]:
     for module in build.MODULES:
-        if module not in (offline, reference, slides):
+        if module not in (disk, offline, reference, slides):
             module.setup(app)
     for listener in list(app.events.listeners["builder-inited"]):
         if listener.handler in (play.place, practice.place, front.place):

@@ -34,7 +34,7 @@ def test_xgettext_finds_every_text_that_is_marked():
     }
     found = {entry.english for entry in sources.scripts()}
     lost = {name for text, name in marked.items() if text not in found}
-    assert len(marked) > 500 and not lost, "write \\/ for a slash in a pattern's brackets"
+    assert len(marked) > 500 and not lost, "write \\x2f for a slash in a pattern's brackets"
 
 
 def test_a_trace_is_drawn_in_the_words_of_a_table():

@@ -111,7 +111,7 @@ export class Report {
 
   /** A line's text, with places in the reader's files as buttons that lead there. */
   #linked(text) {
-    const pieces = text.split(/([\w.\/-]+:\d+(?::\d+)?)/);
+    const pieces = text.split(/([\w.\x2f-]+:\d+(?::\d+)?)/);
     return pieces.map((piece, i) => {
       const [file, line, column = "1"] = i % 2 ? piece.split(":") : [];
       if (!this.known.includes(file)) return piece;
@@ -127,7 +127,7 @@ const megabytes = (bytes) => Math.round(bytes / 1e6);
 
 /** Places that no line of the verdict names. */
 function unnamed(diagnostics, lines) {
-  const places = new Set(lines.flatMap((text) => text.match(/[\w.\/-]+:\d+/g) ?? []));
+  const places = new Set(lines.flatMap((text) => text.match(/[\w.\x2f-]+:\d+/g) ?? []));
   return diagnostics
     .filter(({ file, line }) => !places.has(`${file}:${line}`))
     .map(

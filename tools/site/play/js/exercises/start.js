@@ -3,7 +3,7 @@
 // terminal's command.
 
 import { _, inTurn } from "../../../../drawing/language.js";
-import { make } from "../dom.js";
+import { among, make } from "../dom.js";
 import { Panel } from "./panel.js";
 import { Card } from "./card.js";
 import { Offer } from "./offer.js";
@@ -39,8 +39,19 @@ class RaftExercise extends HTMLElement {
     const card = new Card(this.closest("article.exercise"), exercise);
     if (exercise.kind in REFEREES)
       new Panel(this, card, REFEREES[exercise.kind](exercise), TextEditor);
+    else if (location.protocol === "file:") this.#hasNoServer();
     else new Offer(this, card, () => compilerPanel(this, card));
     this.classList.add("alive");
+  }
+
+  #hasNoServer() {
+    const folder = decodeURIComponent(new URL("../../..", import.meta.url).pathname);
+    const words = _(
+      "To compile here, the page needs a server: run {command} in {folder}, and open the address that it prints.",
+    );
+    const command = make("code", {}, "python3 -m http.server -b 127.0.0.1");
+    const blanks = { command, folder: make("code", {}, folder) };
+    this.append(make("p", { class: "ex-small ex-unserved" }, ...among(words, blanks)));
   }
 
   #hasNoThreads(exercise) {

@@ -1,0 +1,109 @@
+// The book plays when it is opened from the disk, with no server. run.mjs asks for these checks;
+// alone, they take any folder that has the site, such as an installed one:
+//
+//   node tools/site/pages_test/disk.mjs FOLDER [NAME…]
+import { existsSync, realpathSync } from "node:fs";
+import { join } from "node:path";
+import { fileURLToPath, pathToFileURL } from "node:url";
+import { drive, refuse } from "./driver.mjs";
+
+const press = (within, name) => within.getByRole("button", { name, exact: true }).click();
+const said = (within, selector, hasText) => within.locator(selector, { hasText }).first().waitFor();
+
+/** Hands in an exercise's solution, and waits to hear that it is one. */
+async function solves(page, id) {
+  const exercise = page.locator(`#exercise-${id}`);
+  const solution = await exercise.locator("details.solution pre").first().textContent();
+  await exercise.locator("textarea").fill(solution);
+  await press(exercise, "Check");
+  await said(exercise, ".ex-outcome", /[^…]$/);
+  const outcome = await exercise.locator(".ex-outcome").innerText();
+  return outcome.startsWith("Solved") ? "" : outcome;
+}
+
+/** Each is {name, path, needs, does}; it waits for what it expects, or says what is wrong. */
+const VISITS = [
+  {
+    name: "the front page's nodes elect another leader",
+    path: "index.html",
+    async does(page) {
+      await page.locator(".front-card.s-leader [data-does=power]").click();
+      await said(page, ".front-card.s-down", "Switch on");
+      await press(page, "Go on"); // it begins paused for who asks for less motion
+      await said(page, ".front-card.s-leader", "leads");
+    },
+  },
+  {
+    name: "a recording plays",
+    path: "chapters/what-is-committed.html#play=figure_8_overwritten&at=16",
+    async does(page) {
+      await said(page, ".play-now", /^16 of/);
+      await press(page, "Step");
+      await said(page, ".play-now", /^17 of/);
+    },
+  },
+  {
+    name: "the playground's nodes do as they are told, and can have a bug",
+    path: "docs/playground.html",
+    async does(page) {
+      await press(page, "Crash node 1");
+      await said(page, ".play-node", "down");
+      await page.locator(".broken > summary").click();
+      await press(page, "Bug 1");
+      await said(page, ".broken-strip", "Bug 1: all promises hold");
+    },
+  },
+  {
+    name: "a scenario is judged",
+    path: "chapters/talking-to-a-cluster.html",
+    does: (page) => solves(page, "the-shorter-log-leads"),
+  },
+  {
+    name: "a program judges a play, and C++ says how it gets a server",
+    path: "chapters/elections.html",
+    needs: "compiler/compiler.json",
+    async does(page, folder) {
+      await said(page, ".ex-unserved", `python3 -m http.server -b 127.0.0.1 in ${folder}/,`);
+      return solves(page, "four-voters-no-leader");
+    },
+  },
+  {
+    name: "another thread goes on",
+    path: "chapters/channels.html#play=rendezvous&at=0",
+    needs: "compiler/threads.tar.gz",
+    async does(page) {
+      await press(page.locator("[aria-label='Who goes on']").first(), "receiver");
+      await said(page, ".play-now", /receiver calls recv\(\)$/);
+    },
+  },
+];
+
+export async function checkDisk({ check, browser }, site) {
+  const folder = realpathSync(site);
+  for (const { name, path, needs = "", does } of VISITS) {
+    if (needs && !existsSync(join(folder, "_static/play", needs))) continue; // not built here
+    await check(`disk: ${name}`, async () => {
+      if (!existsSync(join(folder, "_static/play/disk/pages.js")))
+        return "the site has no _static/play/disk/pages.js — build it where npm's packages are";
+      const context = await browser.newContext({ reducedMotion: "reduce" });
+      try {
+        const page = await context.newPage();
+        const errors = [];
+        page.on("pageerror", (error) => errors.push(error.message));
+        await page.goto(`${pathToFileURL(folder)}/${path}`);
+        return [await does(page, folder), ...errors].filter(Boolean).join("; ");
+      } finally {
+        await context.close();
+      }
+    });
+  }
+}
+
+if (realpathSync(process.argv[1]) === fileURLToPath(import.meta.url)) {
+  const [site, ...wanted] = process.argv.slice(2);
+  if (!site || !existsSync(join(site, "index.html")))
+    refuse("use: node tools/site/pages_test/disk.mjs FOLDER [NAME…] — FOLDER has index.html");
+  const driver = await drive(wanted);
+  await checkDisk(driver, site);
+  await driver.end();
+}

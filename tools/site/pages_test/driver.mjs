@@ -1,0 +1,75 @@
+// The system's Chromium, and checks that are counted: each prints `ok NAME, SECONDS s` or
+// `not ok NAME: why`.
+import { existsSync } from "node:fs";
+
+const ARGS = [
+  "--headless",
+  "--no-sandbox",
+  "--disable-gpu",
+  "--disable-quic",
+  "--no-first-run",
+  "--disable-background-networking",
+  "--disable-component-update",
+  "--disable-sync",
+  "--js-flags=--liftoff-only", // the pages' compiler need not be optimised for a few runs
+];
+
+// Compilers may run beside this: a test that waits for something gives it a long time.
+const PATIENCE = 120000;
+
+export function refuse(words) {
+  console.error(words);
+  process.exit(2);
+}
+
+async function launch() {
+  let chromium;
+  try {
+    ({ chromium } = await import("playwright-core"));
+    import.meta.resolve("axe-core");
+  } catch {
+    refuse("playwright-core or axe-core is missing — run: npm ci");
+  }
+  const executablePath = process.env.BOOK_CHROMIUM ?? "";
+  if (!existsSync(executablePath))
+    refuse("BOOK_CHROMIUM names no browser — ./book test --only pages finds and names it");
+  const browser = await chromium.launch({ executablePath, args: ARGS });
+  const fresh = browser.newContext.bind(browser);
+  browser.newContext = async (options) => {
+    const context = await fresh(options);
+    context.setDefaultTimeout(PATIENCE);
+    return context;
+  };
+  return browser;
+}
+
+/**
+ * {browser, check, end}. Only checks whose name contains one of `wanted` are run, if it has any;
+ * end() prints `N passed, N failed`, and exits with 1 when something failed.
+ */
+export async function drive(wanted) {
+  const browser = await launch();
+  let passed = 0;
+  let failed = 0;
+  async function check(name, body) {
+    if (wanted.length && !wanted.some((word) => name.includes(word))) return;
+    const began = performance.now();
+    let why = "";
+    try {
+      why = (await body()) || "";
+    } catch (error) {
+      why = String(error.message || error).split("\n")[0];
+    }
+    if (why) failed += 1;
+    else passed += 1;
+    const seconds = ((performance.now() - began) / 1000).toFixed(1);
+    console.log(why ? `not ok ${name}: ${why}` : `ok ${name}, ${seconds} s`);
+  }
+
+  async function end() {
+    await browser.close();
+    console.log(`${passed} passed, ${failed} failed`);
+    process.exit(failed ? 1 : 0);
+  }
+  return { browser, check, end };
+}
