@@ -88,6 +88,7 @@ def choose(app: Sphinx, config: Config) -> None:
     config.exclude_patterns = [*config.exclude_patterns, GENERATED]
     config.html_additional_pages = {}
     config.weave_source_pages = False
+    config.book_english = ".."
 
 
 def begin_page(app: Sphinx, docname: str, source: list[str]) -> None:
@@ -104,7 +105,7 @@ def begin_page(app: Sphinx, docname: str, source: list[str]) -> None:
 
 def in_english(app: Sphinx, env: Any, node: Any, contnode: nodes.Node) -> nodes.Node | None:
     """A symbol, an invariant or a label of a page that is not read here."""
-    known = _inventory(Path(app.outdir).parent / "objects.inv")
+    known = _inventory(Path(app.outdir, app.config.book_english, "objects.inv"))
     found = known.get((node.get("refdomain"), node["reftarget"]))
     if not found:
         return None

@@ -182,7 +182,7 @@ def page(
         return
     app.add_css_file(f"play/{FOLDER}/front.css")
     app.add_js_file(f"play/{FOLDER}/start.js", type="module")
-    home = Path(app.outdir, "_static", "play").resolve()
+    home = Path(app.outdir, app.config.book_english, "_static", "play").resolve()
     early = [
         f'<link rel="modulepreload" href="_static/play/{path.relative_to(home).as_posix()}">'
         for path in sorted(imported(home / FOLDER / "start.js"))
@@ -192,6 +192,7 @@ def page(
 
 
 def setup(app):
+    app.add_config_value("book_english", ".", "html")  # from an edition to the site with the scripts
     app.add_directive("floor-plan", FloorPlan)
     app.add_directive("front-stage", FrontStage)
     app.add_directive("story-tree", StoryTree)
