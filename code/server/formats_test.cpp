@@ -70,7 +70,13 @@ TEST_F(Updates, NoteANewFormatBeforeTheyWriteIt) {
       const std::string log = *(*after.open(name))->read(0, 1U << 20U);
       const std::size_t mark = log.find(markOf(kNewest));
       if (mark == std::string::npos) continue;
-      ++(log.substr(mark).starts_with(markOf(kNewest) + "member") ? noted : missed);
+      const std::string note = markOf(kNewest) + "member";
+      const bool mayBeTorn = mark % fs::kSector + note.size() > fs::kSector;
+      if (log.substr(mark).starts_with(note)) {
+        ++noted;
+      } else if (!mayBeTorn) {
+        ++missed;
+      }
     }
   });
   for (const NodeId id : {1U, 2U, 3U}) startNew(id);
