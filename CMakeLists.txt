@@ -40,7 +40,7 @@ endif()
 add_compile_definitions(RAFT_CHECK_INVARIANTS=$<IF:$<CONFIG:Release>,false,true>)
 set(CMAKE_INTERPROCEDURAL_OPTIMIZATION_RELEASE ON)
 # GCC stops inlining when a program has grown by 40 %. The core consists of small functions: if it
-# goes on, a proposal takes 3 to 7 % fewer instructions.
+# goes on, a proposal takes fewer instructions.
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   add_compile_options($<$<CONFIG:Release>:--param=inline-unit-growth=200>)
 endif()

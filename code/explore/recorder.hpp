@@ -1,5 +1,5 @@
 // Recorder: writes down what threads and channels do, as a trace: the events that a
-// picture is drawn from. tools/site/play/js/pictures reads it.
+// picture is drawn from. tools/drawing reads it.
 //
 // Channels report by themselves (csp/observe.hpp). What only the program knows it may
 // add: that a function was called, what it returned, a remark.

@@ -165,7 +165,7 @@ TEST(Door, ARefusalChangesNothing) {
   }
 }
 
-// A heartbeat of term 0 once made a candidate a follower of term 0 again.
+// Taken in, a heartbeat of term 0 would make a candidate a follower of term 0.
 TEST(Door, NoMessageLowersTheTerm) {
   Application app({.id = 1}, disk({1, 2, 3}));
   std::ignore = app.node->campaign();
