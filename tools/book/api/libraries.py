@@ -14,7 +14,9 @@ from urllib.parse import urlsplit
 from book.api.running import planned, running
 from book.common import process
 from book.common.paths import BUILD
+from book.common.refusal import Refusal
 from book.conformance import peers
+from book.setup import npm
 
 STORIES = peers.GO / "libraries"
 PLACE = BUILD / "conformance" / "libraries"
@@ -51,7 +53,11 @@ def _python(script: str) -> Story:
 
 
 def _node() -> Story:
-    _fetch(STORIES / "package.json", ["npm", "install", "--ignore-scripts", "--no-audit"])
+    try:
+        fetching: list[str | Path] = [*npm.command(), "install", "--ignore-scripts", "--no-audit"]
+    except Refusal as refusal:
+        raise peers.Absent(str(refusal)) from None
+    _fetch(STORIES / "package.json", fetching)
     return Story(["node", STORIES / "with_etcd3.cjs"], {"NODE_PATH": str(PLACE / "node_modules")})
 
 

@@ -34,7 +34,8 @@ FLAGS = {"Debug": "-O0", "RelWithDebInfo": "-O2 -DNDEBUG", "Release": "-O3 -DNDE
 # CMake's own way starts three processes for each library, two of them slow to start.
 ARCHIVE = "-DCMAKE_CXX_CREATE_STATIC_LIBRARY=rm -f <TARGET> && <CMAKE_AR> qcs <TARGET> <OBJECTS>"
 SWITCHES = Path(__file__).with_name("switches.cmake")  # what the options BOOK_… do
-QUICK = "clang++-16"  # compiles a test in half of g++'s time; whoever reads the book has it
+# They compile in half of g++'s time. Whoever tests the book has the first, who reads it the second.
+QUICK = ("clang++-16", "clang++-19")
 WARNING = re.compile(r"^.+:\d+:(?:\d+:)? warning: ", re.MULTILINE)
 
 
@@ -93,8 +94,8 @@ def options(
     own does.
     """
     flags = flags or FLAGS[kind]
-    if not (compiler or toolchain) and kind == "Debug" and shutil.which(QUICK):
-        compiler = QUICK
+    if not (compiler or toolchain) and kind == "Debug":
+        compiler = next(filter(shutil.which, QUICK), "")
     given = [
         f"-DCMAKE_BUILD_TYPE={kind}",
         f"-DCMAKE_CXX_FLAGS_{kind.upper()}={flags}",

@@ -1,5 +1,5 @@
 """What each command needs: of each thing the package that brings it, its use, and what stops
-working without it.
+working without it. The page *Dependencies* shows this table.
 """
 
 from __future__ import annotations
@@ -16,6 +16,7 @@ class Need:
     module: str = ""  # found by Python, it is there
     header: str = ""  # found below an include directory, it is there
     needed: bool = False  # without it the command at hand can't go on
+    why: str = ""  # this one and no other, in whole sentences
 
     @property
     def name(self) -> str:
@@ -27,7 +28,14 @@ def _need(package: str, use: str, without: str, **more: object) -> Need:
 
 
 COMPILE = (
-    _need("g++", "compiles the node", "nothing can be compiled", command="g++", needed=True),
+    _need(
+        "g++",
+        "compiles the node",
+        "nothing can be compiled",
+        command="g++",
+        needed=True,
+        why="The pictures are drawn from runs of the real code, so readers need it, too.",
+    ),
     _need("cmake", "configures the build", "nothing can be built", command="cmake", needed=True),
     _need("ninja-build", "runs the build", "nothing can be built", command="ninja", needed=True),
     _need(
@@ -42,6 +50,7 @@ COMPILE = (
         "no stage can be written",
         command="unifdef",
         needed=True,
+        why="Small, exact, thirty years old.",
     ),
 )
 HTTP = (
@@ -51,6 +60,8 @@ HTTP = (
         "the members' network is not built",
         header="httplib.h",
         needed=True,
+        why="A call takes a thread, and reads like a function. Boost.Beast has timeouts for "
+        "asynchronous calls only.",
     ),
     _need(
         "libssl-dev",
@@ -67,6 +78,9 @@ STORE = (
         "the key-value store is not built",
         header="microhttpd.h",
         needed=True,
+        why="One thread serves a thousand connections, and an answer may come from any other. "
+        "Its header is C, and costs the compiler next to nothing. TLS is by GnuTLS, which "
+        "comes with it.",
     ),
     _need(
         "nlohmann-json3-dev",
@@ -88,6 +102,8 @@ STORE = (
         "raftetcd is not built",
         header="nghttp2/nghttp2.h",
         needed=True,
+        why="It has no sockets or threads of its own. gRPC's library would bring generated "
+        "code, which no page can show.",
     ),
 )
 SYMBOLS = (
@@ -120,6 +136,7 @@ GTEST = (
         "that exercise and its test can't be compiled",
         header="lmdb.h",
         needed=True,
+        why="No program is linked with it.",
     ),
 )
 PAGES = (
@@ -163,17 +180,25 @@ STILL = (
     "scenes and exercises can't be played on the pages; the checks `wasm`, `player` and "
     "`verdicts` are skipped"
 )
-WASM = tuple(
-    _need(package, use, STILL, command=command)
-    for package, use, command in (
-        ("clang-16", "compiles WebAssembly", "clang++-16"),
-        ("lld-16", "links WebAssembly", "wasm-ld-16"),
-        ("llvm-16", "makes WebAssembly's archives", "llvm-ar-16"),
-        ("wasi-libc", "C's library for WebAssembly", ""),
-        ("libc++-16-dev-wasm32", "C++'s library for WebAssembly", ""),
-        ("libc++abi-16-dev-wasm32", "C++'s library for WebAssembly", ""),
-        ("libclang-rt-16-dev-wasm32", "the compiler's own library for WebAssembly", ""),
-    )
+WASM = (
+    _need(
+        "clang-19",
+        "compiles WebAssembly",
+        STILL,
+        command="clang++-19",
+        why="The oldest that reads the headers of the pages' own compiler, so one serves scenes "
+        "and exercises. Emscripten's package is of 2022, and needs 800 MB.",
+    ),
+    _need("lld-19", "links WebAssembly", STILL, command="wasm-ld-19"),
+    *(
+        _need(package, "the libraries of C and C++ for WebAssembly", STILL)
+        for package in (
+            "wasi-libc",
+            "libc++-19-dev-wasm32",
+            "libc++abi-19-dev-wasm32",
+            "libclang-rt-19-dev-wasm32",
+        )
+    ),
 )
 IN_PAGE = "exercises in C++ can't be solved on the pages, only in the terminal"
 NODE = (
@@ -183,6 +208,7 @@ NODE = (
         "no picture can be drawn and no exercise be judged",
         command="node",
         needed=True,
+        why="It does both with the pages' own scripts.",
     ),
 )
 GIT = (
@@ -191,21 +217,24 @@ GIT = (
 GETTEXT = (
     _need("gettext", "finds the tools' words", "no catalogue", command="xgettext", needed=True),
 )
-NPM = (_need("npm", "fetches the pages' editor and compiler", IN_PAGE, command="npm"),)
-EDITOR = (
-    *NPM,
-    _need("googletest", "the exercises' tests, for the pages' compiler", IN_PAGE),
+NPM = (
     _need(
-        "clang-19|clang-20|clang-21",
-        "compiles what exercises on the pages are linked with",
-        "the pages' own compiler does it, which takes minutes longer",
-        command="clang++-19",
+        "node-registry-url",
+        "says where npm's packages come from",
+        IN_PAGE,
+        command="npm",
+        why="Debian's npm brings more than 300 packages. Where there is no npm, its makers' own "
+        "archive is fetched from there to build/npm.",
     ),
+    _need("ca-certificates", "tells a registry from whoever poses as one", IN_PAGE, command="npm"),
+)
+EDITOR = (*NPM, _need("googletest", "the exercises' tests, for the pages' compiler", IN_PAGE))
+BROWSER = (
     _need(
-        "lld-19|lld-20|lld-21",
-        "links it",
-        "the pages' own linker does it, which takes minutes longer",
-        command="wasm-ld-19",
+        "chromium-headless-shell|chromium",
+        "opens the pages",
+        "the check `pages` is skipped",
+        command="chromium-headless-shell|chromium",
     ),
 )
 TEST = (
@@ -226,6 +255,7 @@ TEST = (
         "lays out C++",
         "the check `clang-format` is skipped",
         command="clang-format-16",
+        why="One version only, because each lays out a few lines differently.",
     ),
     _need(
         "mypy", "judges the types of the Python here", "the check `mypy` is skipped", command="mypy"
@@ -239,12 +269,7 @@ TEST = (
     _need(
         "python3-lxml", "reads built pages", "the check `links` fails", module="lxml", needed=True
     ),
-    _need(
-        "chromium-headless-shell|chromium",
-        "opens the pages",
-        "the check `pages` is skipped",
-        command="chromium-headless-shell|chromium",
-    ),
+    *BROWSER,
 )
 ORACLE = (
     _need(
@@ -252,6 +277,8 @@ ORACLE = (
         "judges our codec",
         "the codec is not compared with protobuf",
         header="google/protobuf/message.h",
+        why="Ours is written by hand, because it is taught and because the pure core does "
+        "without exceptions. Protobuf is no part of the node.",
     ),
     _need(
         "protobuf-compiler",
@@ -260,12 +287,34 @@ ORACLE = (
         command="protoc",
     ),
 )
+PACKING = (
+    _need("dpkg-dev", "finds what a .deb depends on", "no package", command="dpkg-shlibdeps"),
+    _need("file", "tells programs from other files", "no package", command="file"),
+)
+DEBOOTSTRAP = (
+    _need(
+        "debootstrap",
+        "makes a bare Debian",
+        "packages can't be tried",
+        command="debootstrap",
+        needed=True,
+    ),
+)
 DEEP = (
     *ORACLE,
+    *PACKING,
+    *GIT,
+    _need(
+        "llvm-19",
+        "lists what the pure core asks of its system",
+        "the check `wasm` fails",
+        command="llvm-nm-19",
+    ),
     _need(
         "libclang-rt-16-dev|libclang-rt-17-dev|libclang-rt-18-dev|libclang-rt-19-dev",
         "clang's sanitizers and fuzzer",
         "the sanitizers are g++'s; the check `fuzz` is skipped",
+        why="Debian keeps their runtimes apart from clang.",
     ),
     _need(
         "clang-tidy-16",
@@ -299,6 +348,7 @@ SANDBOX = (
         "keeps what is graded away from this machine",
         "submissions run as another user, or unprotected",
         command="bwrap",
+        why="Small, and made for this. systemd-run needs a systemd, which containers lack.",
     ),
 )
 # Right answers to five exercises take 13 seconds of a processor with g++ alone, 7 with these.
@@ -357,6 +407,8 @@ GROUPS: dict[str, tuple[Need, ...]] = {
     "translate": COMPILE + HTTP + STORE + SYMBOLS + PAGES + NODE + GETTEXT,
     "paper": PAPER + PRESS,
     "paper-zh": PAPER + PRESS + CHINESE,
+    "package": COMPILE + HTTP + STORE + PACKING,
+    "bare": BROWSER + NPM + DEBOOTSTRAP,
     "bench": COMPILE + HTTP + STORE + BENCH + PEER,
     "stages": STAGES + ORACLE + QUICKER,  # whose versions a stage's verdict belongs to
     "test": CHECKED,

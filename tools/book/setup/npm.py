@@ -1,17 +1,74 @@
-"""The npm packages of package-lock.json, in node_modules."""
+"""The npm packages of package-lock.json, in node_modules, and an npm that fetches them."""
 
 from __future__ import annotations
 
+import base64
+import hashlib
+import http.client
+import io
+import os
 import shutil
+import tarfile
+import tempfile
+import urllib.request
+from pathlib import Path
 
 from book.common import process, terminal
 from book.common.paths import BUILD, ROOT
+from book.common.refusal import Refusal
 from book.setup.needs import IN_PAGE
 from weave.digests import digest
 
 LOGS = BUILD / "setup"
 # Of package.json, the packages that a group of needs takes.
-OPTIONS: dict[str, list[str]] = {"read": ["--omit=dev"], "test": [], "deep": []}
+OPTIONS: dict[str, list[str]] = {"read": ["--omit=dev"], "test": [], "deep": [], "bare": []}
+VERSION = "10.9.2"  # 11 does not run on Debian 12's Node
+SHA512 = "iriPEPIkoMYUy3F6f3wwSZAU93E0Eg6cHwIR6jzzOXWSy+SD/rOODEs74cVONHKSx2obXtuUoyidVEhISrisgQ=="
+OWN = BUILD / "npm" / VERSION
+ASKING = "/usr/share/nodejs/registry-url/index.js"  # it reads .npmrc as npm does
+
+
+def command() -> list[str]:
+    """The system's npm, or else one of our own, which is fetched once."""
+    if shutil.which("npm"):
+        return ["npm"]
+    program = OWN / "bin" / "npm-cli.js"
+    if not program.exists():
+        _unpack(_download(f"{_registry()}/npm/-/npm-{VERSION}.tgz"))
+    return ["node", str(program)]
+
+
+def _registry() -> str:
+    named = os.environ.get("npm_config_registry") or os.environ.get("NPM_CONFIG_REGISTRY")
+    if not named:
+        script = "import(process.argv[1]).then((asked) => console.log(asked.default()))"
+        done = process.run(["node", "-e", script, ASKING], cwd=ROOT, errors_too=False)
+        named = done.output.strip() if done.ok else ""
+    if not named:
+        raise Refusal("there is no npm, and nothing says where to get one", "install npm")
+    return named.rstrip("/")
+
+
+def _download(address: str) -> bytes:
+    try:
+        with urllib.request.urlopen(address, timeout=120) as answer:
+            data: bytes = answer.read()
+    except (OSError, ValueError, http.client.HTTPException) as error:
+        mend = "see to the network, or install npm"
+        raise Refusal(f"{address} can't be fetched: {error}", mend) from None
+    if base64.b64encode(hashlib.sha512(data).digest()).decode() != SHA512:
+        raise Refusal(f"{address} is not the npm that its makers published", "install npm")
+    return data
+
+
+def _unpack(data: bytes) -> None:
+    """Whole or not at all."""
+    OWN.parent.mkdir(parents=True, exist_ok=True)
+    with tempfile.TemporaryDirectory(dir=OWN.parent) as draft:
+        with tarfile.open(fileobj=io.BytesIO(data)) as archive:
+            archive.extractall(draft)
+        shutil.rmtree(OWN, ignore_errors=True)
+        Path(draft, "package").rename(OWN)
 
 
 def install(which: list[str]) -> None:
@@ -23,15 +80,15 @@ def install(which: list[str]) -> None:
     wanted = " ".join([lock, *which])
     if stamp.exists() and stamp.read_text() in (lock, wanted):
         return
-    if not shutil.which("npm") or not shutil.which("node"):
+    if not shutil.which("node"):
         return
     LOGS.mkdir(parents=True, exist_ok=True)
+    how = ["ci", "--ignore-scripts", "--no-audit", "--no-fund", "--omit=optional", *which]
     with terminal.Step("Fetching the npm packages") as step:
-        done = process.run(
-            ["npm", "ci", "--ignore-scripts", "--no-audit", "--no-fund", "--omit=optional", *which],
-            cwd=ROOT,
-            timeout=600,
-        )
+        try:
+            done = process.run([*command(), *how], cwd=ROOT, timeout=600)
+        except Refusal as refusal:
+            done = process.Done(1, f"{refusal}\n", 0.0)
         (LOGS / "npm.log").write_text(done.output)
         if done.ok:
             stamp.write_text(wanted)

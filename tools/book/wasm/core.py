@@ -15,17 +15,17 @@ from book.cpp import cmake
 from book.wasm import archive
 
 HERE = ROOT / "tools" / "book" / "wasm"
-NM = "llvm-nm-16"
+NM = "llvm-nm-19"
 FLAGS = "-Oz -flto -w -DNDEBUG"
 MODULE = BUILD / "play" / "core.wasm"  # what the site takes
 BRIDGE = ROOT / "tools" / "site" / "play" / "bridge.cpp"
-COMMANDS = {"clang++-16": "clang-16", "wasm-ld-16": "lld-16", "llvm-ar-16": "llvm-16"}
+COMMANDS = {"clang++-19": "clang-19", "wasm-ld-19": "lld-19"}
 FILES = {
     "/usr/include/wasm32-wasi/stdio.h": "wasi-libc",
-    "/usr/lib/llvm-16/include/wasm32-wasi/c++/v1/cstdio": "libc++-16-dev-wasm32",
-    "/usr/lib/wasm32-wasi/libc++abi.a": "libc++abi-16-dev-wasm32",
-    "/usr/lib/llvm-16/lib/clang/16/lib/wasi/libclang_rt.builtins-wasm32.a": (
-        "libclang-rt-16-dev-wasm32"
+    "/usr/lib/llvm-19/include/wasm32-wasi/c++/v1/cstdio": "libc++-19-dev-wasm32",
+    "/usr/lib/llvm-19/lib/wasm32-wasi/libc++abi.a": "libc++abi-19-dev-wasm32",
+    "/usr/lib/llvm-19/lib/clang/19/lib/wasi/libclang_rt.builtins-wasm32.a": (
+        "libclang-rt-19-dev-wasm32"
     ),
 }
 

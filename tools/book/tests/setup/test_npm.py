@@ -1,0 +1,45 @@
+"""Where the system has no npm, one is fetched: the right one, and once."""
+
+import base64
+import hashlib
+import io
+import tarfile
+
+import pytest
+
+from book.common.refusal import Refusal
+from book.setup import npm
+
+
+@pytest.fixture
+def registry(monkeypatch, tmp_path):
+    """A folder with an archive that holds a program; the system has no npm."""
+    archive = tmp_path / "registry" / "npm" / "-" / f"npm-{npm.VERSION}.tgz"
+    archive.parent.mkdir(parents=True)
+    with tarfile.open(archive, "w:gz") as packed:
+        packed.addfile(tarfile.TarInfo("package/bin/npm-cli.js"), io.BytesIO())
+    monkeypatch.setenv("npm_config_registry", f"{(tmp_path / 'registry').as_uri()}/")
+    monkeypatch.setattr(npm.shutil, "which", lambda name: None)
+    monkeypatch.setattr(npm, "OWN", tmp_path / "own" / npm.VERSION)
+    return archive
+
+
+def test_it_is_fetched_once(monkeypatch, registry):
+    known = base64.b64encode(hashlib.sha512(registry.read_bytes()).digest()).decode()
+    monkeypatch.setattr(npm, "SHA512", known)
+    command = npm.command()
+    assert command == ["node", str(npm.OWN / "bin" / "npm-cli.js")]
+    registry.unlink()
+    assert npm.command() == command
+
+
+def test_another_archive_is_not_unpacked(registry):
+    with pytest.raises(Refusal, match="not the npm that its makers published"):
+        npm.command()
+    assert not npm.OWN.exists()
+
+
+def test_a_registry_without_it_is_named(registry):
+    registry.unlink()
+    with pytest.raises(Refusal, match="registry/npm/-/npm.* can't be fetched.*install npm"):
+        npm.command()

@@ -1,0 +1,52 @@
+"""The table of Debian's packages, from what `./book` installs by."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from itertools import groupby
+from typing import Any
+
+from docutils import nodes
+from docutils.statemachine import StringList
+from sphinx.util.docutils import SphinxDirective
+
+from book.setup import needs
+
+HEAD = (".. list-table::", "   :header-rows: 1", "   :widths: 26 44 30", "")
+
+
+def rows(reading: bool) -> Iterator[tuple[str, str, str]]:
+    """Of what a reader gets, or of the rest. Neighbours of one use share a row."""
+    every: dict[str, needs.Need] = {}
+    for group in ("read", "deep", *needs.GROUPS):
+        for need in needs.GROUPS[group]:
+            every.setdefault(need.name, need)
+    chosen = [need for need in every.values() if (need in needs.GROUPS["read"]) == reading]
+    for (use, without), some in groupby(chosen, lambda need: (need.use, need.without)):
+        alike = list(some)
+        said = " ".join([_sentence(use), *(need.why for need in alike if need.why)])
+        yield ", ".join(need.name for need in alike), said, _sentence(without)
+
+
+def _sentence(text: str) -> str:
+    name = text.startswith(("raft", "canonical", "clang"))
+    return (text if name else text[0].upper() + text[1:]).replace("`", "``") + "."
+
+
+class Needs(SphinxDirective):
+    """`reading`, or `others`."""
+
+    required_arguments = 1
+
+    def run(self) -> list[nodes.Node]:
+        self.env.note_dependency(needs.__file__)
+        lines = list(HEAD)
+        for row in [("Package", "For what", "Without it"), *rows(self.arguments[0] == "reading")]:
+            lines += [f"   * - {row[0]}", f"     - {row[1]}", f"     - {row[2]}"]
+        holder = nodes.Element()
+        self.state.nested_parse(StringList(lines, source=needs.__file__), 0, holder)
+        return holder.children
+
+
+def setup(app: Any) -> None:
+    app.add_directive("needs", Needs)
