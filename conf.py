@@ -17,6 +17,8 @@ language = "en"
 extensions = ["breathe", "sphinx_copybutton", "weave.sphinx_ext"]
 if os.environ.get("BOOK_COURSE"):
     extensions.append("bookext.course")
+elif os.environ.get("BOOK_FIRST"):
+    extensions.append("bookext.first")
 else:
     extensions.append("bookext.edition" if os.environ.get("BOOK_LANGUAGE") else "bookext.build")
 include_patterns = [

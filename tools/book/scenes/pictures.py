@@ -26,12 +26,18 @@ def scene_names(tree: Path) -> list[str]:
 
 
 def build_programs(
-    tree: Path, tell: cmake.Tell | None = None, strict: bool = False, only: Collection[str] = ()
+    tree: Path,
+    tell: cmake.Tell | None = None,
+    strict: bool = False,
+    only: Collection[str] = (),
+    ahead: bool = False,
 ) -> Path:
     """Builds the scenes' programs of a tree, or those of some; returns where they stand. For these,
-    somebody waits: see `scenario_files.build_player`, which builds in the same place."""
-    where = tree / ("t" if strict else "play" if only else "drawn")  # b/ is for the pages' commands
-    done = cmake.configure(tree, where, werror=strict, tests=strict, precompiled=not only)
+    somebody waits: see `scenario_files.build_player`, which builds in the same place. Some that
+    are built `ahead` of all others stand where those will."""
+    few = bool(only) and not ahead
+    where = tree / ("t" if strict else "play" if few else "drawn")  # b/ is for the pages' commands
+    done = cmake.configure(tree, where, werror=strict, tests=strict, precompiled=not few)
     if not done.ok:
         raise Refusal("CMake could not configure the code:\n" + done.tail(20), "mend what it says")
     scenes = scene_names(tree)
@@ -90,13 +96,15 @@ def shown_in(chapters: Iterable[str]) -> set[str]:
     return {said.argument for page in pages for said in page.directives if said.name == "scene"}
 
 
-def write_traces(tree: Path, tell: cmake.Tell | None = None, only: set[str] | None = None) -> int:
+def write_traces(
+    tree: Path, tell: cmake.Tell | None = None, only: set[str] | None = None, ahead: bool = False
+) -> int:
     """Builds and runs every scene of a tree, or `only` some; writes build/scenes/NAME.json. How
     many they are."""
     drawn = [name for name in names(tree) if only is None or name in only]
     if not drawn:
         return 0
-    programs = build_programs(tree, tell, only=only or ())
+    programs = build_programs(tree, tell, only=only or (), ahead=ahead)
     for number, name in enumerate(drawn, 1):
         if tell:
             tell(number, len(drawn), name)

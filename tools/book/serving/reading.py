@@ -6,7 +6,7 @@ from book.common import ports, terminal
 from book.common.paths import SITE, shown
 from book.serving import server
 from book.setup import install
-from book.site import build
+from book.site import build, first
 
 PORT = 8000
 
@@ -18,7 +18,10 @@ def read(serve: bool, port: int | None) -> None:
     if serve:
         listening = ports.open_at(port, PORT, lambda at: server.listen(at, SITE, version))
     install.ensure("read")
-    build.build_site(first=listening is not None)
+    if listening and not build.was_built():
+        version.first = first.build()
+    else:
+        build.build_site()
     if not listening:
         terminal.line(f"The book is in {shown(SITE)}.")
         return

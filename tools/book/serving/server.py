@@ -38,6 +38,7 @@ TYPES = {
     ".inv": "application/octet-stream",
     ".gz": "application/gzip",
 }
+COMING = Path(__file__).with_name("coming.html")
 NOTHING = Response(b"404: there is no such page\n", "")
 
 
@@ -47,6 +48,7 @@ class Version:
     def __init__(self) -> None:
         self.number, self.over = int(time.time()), False
         self.changed = threading.Condition()
+        self.first: Path | None = None  # the few pages that are served until all are built
 
     def bump(self) -> None:
         with self.changed:
@@ -70,7 +72,7 @@ class Handler(SimpleHTTPRequestHandler):
     extensions_map = TYPES | {"": "application/octet-stream"}
 
     def __init__(self, *args: Any, version: Version | None = None, **kwargs: Any) -> None:
-        self.version = version
+        self.version, self.whole = version, kwargs["directory"]
         super().__init__(*args, **kwargs)
 
     def log_message(self, format: str, *args: Any) -> None:
@@ -92,6 +94,8 @@ class Handler(SimpleHTTPRequestHandler):
         self._file(body=False)
 
     def _file(self, body: bool) -> None:
+        first = self.version.first if self.version else None
+        self.directory = str(first or self.whole)
         path = Path(self.translate_path(self.path))
         if path.is_dir():
             if not self.path.split("?")[0].split("#")[0].endswith("/"):
@@ -102,6 +106,8 @@ class Handler(SimpleHTTPRequestHandler):
                 return
             path = path / "index.html"
         status = 200
+        if first and not path.is_file() and path.suffix in (".html", ""):
+            status, path = 503, COMING
         if not path.is_file():
             status, path = 404, Path(self.directory) / "404.html"
         if not path.is_file():
@@ -193,14 +199,12 @@ def _snapshot() -> dict[Path, int]:
 
 
 def watch(version: Version, interval: float = 0.6) -> None:
-    """Adds what the pages were served without, then rebuilds when a source changes, until the
-    version is closed. A build that fails is told, and the pages stay as they were.
+    """Builds the pages that the first ones were served without, then rebuilds when a source
+    changes, until the version is closed. A build that fails is told, and the pages stay.
     """
     before = _snapshot()
-    if not build.up_to_date():
-        terminal.line(
-            "Exercises in C++ can be solved on the pages in a few minutes; until then, read."
-        )
+    if version.first:
+        terminal.line("The front page and the first chapter are there. The others follow:")
         _rebuild(version)
     while not version.over:
         time.sleep(interval)
@@ -217,6 +221,9 @@ def watch(version: Version, interval: float = 0.6) -> None:
 def _rebuild(version: Version) -> None:
     try:
         build.build_site()
+        if version.first:
+            version.first = None
+            terminal.line("The whole book is there.", "bold")
         version.bump()
     except Refusal as refusal:
         terminal.refuse(str(refusal))

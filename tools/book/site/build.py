@@ -14,7 +14,7 @@ from collections.abc import Callable, Sequence
 from pathlib import Path
 
 from book.common import process, sources
-from book.common.paths import BUILD, PAGE_COMPILER, ROOT, SITE
+from book.common.paths import BUILD, ROOT, SITE
 from book.common.refusal import Refusal
 from book.common.terminal import Step, warn
 from book.cpp import cmake
@@ -113,8 +113,9 @@ def up_to_date() -> bool:
     return (SITE / "index.html").exists() and same and player and editor
 
 
-def compiler_is_there() -> bool:
-    return (PAGE_COMPILER / "sizes.json").exists()
+def was_built() -> bool:
+    """Whether there is a whole site, of whatever age."""
+    return any(_stamped())
 
 
 def remember(everything: str, extensions: str) -> None:
@@ -122,16 +123,14 @@ def remember(everything: str, extensions: str) -> None:
     STAMP.write_text(f"{everything} {extensions}")
 
 
-def build_site(step_kind: type[Step] = Step, first: bool = False) -> None:
-    """The site, if anything it is made from changed. `first` does not wait for the pages' compiler
-    where there is none yet: pages can be read, and another build adds it."""
+def build_site(step_kind: type[Step] = Step) -> None:
+    """The site, if anything it is made from changed."""
     if up_to_date():
         return
     everything, extensions = everything_digest(), extensions_digest()
     _run_scenes(step_kind)
-    if compiler_is_there() or not first:
-        with step_kind("Making the pages' compiler and the parts of exercises") as step:
-            step.note = make_compiler(step.at)
+    with step_kind("Making the pages' compiler and the parts of exercises") as step:
+        step.note = make_compiler(step.at)
     _build_pages(SITE, BUILD / "doctrees", step_kind, fresh=_stamped()[1] != extensions)
     editions.build_asked(SITE, BUILD / "doctrees", step_kind, fresh=_stamped()[1] != extensions)
     compressed.compress_large_files(SITE)

@@ -169,12 +169,31 @@ def test_a_port_that_is_none():
         server.listen(99999)
 
 
-def test_open_pages_get_what_they_were_served_without(monkeypatch):
-    built = []
-    monkeypatch.setattr(build, "up_to_date", lambda: False)
-    monkeypatch.setattr(build, "build_site", lambda: built.append("all"))
+def test_the_first_pages_are_read_while_the_others_are_built(monkeypatch, start, tmp_path_factory):
     version = server.Version()
-    before = version.number
+    version.first = few = tmp_path_factory.mktemp("first")
+    (few / "index.html").write_text("<body>early</body>")
+    address, before = start(version), version.number
+    assert b"early" in get(address + "/")[2]
+    with pytest.raises(urllib.error.HTTPError) as coming:
+        get(address + "/sub/index.html")
+    said = coming.value.read()
+    assert coming.value.code == 503 and b"on its way" in said and server.SCRIPT in said
+
+    monkeypatch.setattr(build, "build_site", lambda: None)
     version.close()
     server.watch(version)
-    assert built == ["all"] and version.number == before + 1
+    assert version.number == before + 1
+    assert b"hello" in get(address + "/")[2] and get(address + "/sub/index.html")[2] == b"below"
+
+
+def test_the_first_pages_stay_if_the_others_can_not_be_built(monkeypatch, tmp_path):
+    def refuse():
+        raise Refusal("the pages were not built")
+
+    monkeypatch.setattr(build, "build_site", refuse)
+    version = server.Version()
+    version.first = tmp_path
+    version.close()
+    server.watch(version)
+    assert version.first == tmp_path

@@ -2,8 +2,6 @@
 
 import re
 
-import pytest
-
 from book.common import sources
 from book.common.paths import ROOT
 from book.common.process import Done
@@ -11,26 +9,18 @@ from book.common.terminal import Quiet
 from book.site import build
 
 
-@pytest.mark.parametrize(
-    "there, first, made",
-    [(False, True, []), (False, False, ["compiler"]), (True, True, ["compiler"])],
-)
-def test_pages_do_not_wait_for_their_first_compiler(monkeypatch, tmp_path, there, first, made):
-    found = []
-    monkeypatch.setattr(sources, "digest", lambda: "")
-    for name, value in (
-        ("up_to_date", False),
-        ("extensions_digest", ""),
-        ("make_scenes", 0),
-        ("compiler_is_there", there),
-        ("sphinx", Done(0, "", 0.0)),
-        ("remember", None),
-    ):
-        monkeypatch.setattr(build, name, lambda *_, value=value, **__: value)
-    monkeypatch.setattr(build, "make_compiler", lambda _: found.append("compiler") or "")
+def test_pages_are_built_once_when_their_compiler_is_there(monkeypatch, tmp_path):
+    made = []
+    monkeypatch.setattr(sources, "digest", lambda: "all")
+    monkeypatch.setattr(build, "extensions_digest", lambda: "extensions")
+    monkeypatch.setattr(build, "make_scenes", lambda *_: 0)
+    monkeypatch.setattr(build, "make_compiler", lambda _: made.append("compiler") or "")
+    monkeypatch.setattr(build, "sphinx", lambda *_, **__: made.append("pages") or Done(0, "", 0.0))
     monkeypatch.setattr(build, "SITE", tmp_path)
-    build.build_site(Quiet, first=first)
-    assert found == made
+    monkeypatch.setattr(build, "STAMP", tmp_path / "stamp")
+    assert not build.was_built()
+    build.build_site(Quiet)
+    assert made == ["compiler", "pages"] and build.was_built()
 
 
 def test_another_address_for_mistakes_is_another_site(monkeypatch, tmp_path):
@@ -54,7 +44,6 @@ def test_a_compiler_that_tests_have_made_is_not_yet_in_the_pages(monkeypatch, tm
     for tools in (build.core, build.compiler, build.bundle):
         monkeypatch.setattr(tools, "absent", lambda: "")
     monkeypatch.setattr(build.core, "MODULE", tmp_path / "index.html")
-    monkeypatch.setattr(build, "compiler_is_there", lambda: True)
     build.remember(build.everything_digest(), "")
     assert not build.up_to_date()
     (tmp_path / build.EDITOR).parent.mkdir(parents=True)

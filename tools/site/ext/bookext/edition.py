@@ -30,14 +30,25 @@ from book.common.refusal import Refusal
 from book.translation import catalogues, editions, switch
 from book.translation.editions import INTERFACE, SCENES, SCRIPTS, TITLES, Edition
 from book.translation.voice import Voice
-from bookext import build, chinese, disk, front, offline, play, practice, reference, slides, translating
+from bookext import (
+    build,
+    chinese,
+    disk,
+    front,
+    offline,
+    play,
+    practice,
+    reference,
+    slides,
+    translating,
+)
+from bookext.titles import title_alone
 from weave.digests import digest_of_files
 from weave.files import GENERATED
 from weave.pages import words
 from weave.pages.words import N_, _
 from weave.sphinx_ext import base
 
-TITLE = re.compile(r"^.+\n===+$", re.MULTILINE)
 NAVIGATED = re.compile(r"chapters/.*|docs/[^/]+|docs/[^/]+/index")
 ADDRESS = re.compile(r'(<(a|link|script|img)\b[^<>]*? (?:href|src)=")(?![a-z]+:|[#/])([^"#?]+)')
 OWN = ("documentation_options.js", "language_data.js", "translations.js", "words.js")  # in _static
@@ -99,8 +110,7 @@ def begin_page(app: Sphinx, docname: str, source: list[str]) -> None:
         raise ExtensionError(str(refusal)) from None
     app.env.note_dependency(str(_of(app).catalogue(name)))
     if name == TITLES:
-        title = TITLE.search(source[0])
-        source[0] = f":orphan:\n\n{title[0] if title else ''}\n"
+        source[0] = title_alone(source[0])
 
 
 def in_english(app: Sphinx, env: Any, node: Any, contnode: nodes.Node) -> nodes.Node | None:

@@ -1,0 +1,12 @@
+"""Builds that write some pages only keep the others in their navigation."""
+
+from __future__ import annotations
+
+import re
+
+TITLE = re.compile(r"^.+\n===+$", re.MULTILINE)
+
+
+def title_alone(page: str) -> str:
+    title = TITLE.search(page)
+    return f":orphan:\n\n{title[0] if title else ''}\n"
