@@ -1,7 +1,8 @@
-# Tests every push; publishes the site from main.
+# Tests every push; publishes the site from main, and attaches the packages to a release.
 name: book
 on:
   push: { branches: [main] }
+  release: { types: [published] }
   pull_request:
   workflow_dispatch: # a fork has no push of its own yet
 
@@ -26,7 +27,14 @@ jobs:
           restore-keys: compiled-
       - run: ./book test
       - run: ./book test --deep
-      - run: ./book read --no-serve
+      - run: ./book read --no-serve --language zh
+      - run: ./book pdf
+      - run: ./book epub
+      - if: github.event_name == 'release'
+        run: ./book package --language zh --try
+      - if: github.event_name == 'release'
+        uses: actions/upload-artifact@v4
+        with: { name: packages, path: build/packages }
       - uses: actions/upload-pages-artifact@v3
         with: { path: build/site }
 
@@ -39,3 +47,17 @@ jobs:
     steps:
       - id: publish
         uses: actions/deploy-pages@v4
+
+  attach:
+    if: github.event_name == 'release'
+    needs: test
+    runs-on: ubuntu-latest
+    permissions: { contents: write }
+    env:
+      GH_TOKEN: ${{ github.token }}
+      GH_REPO: ${{ github.repository }}
+      TAG: ${{ github.event.release.tag_name }}
+    steps:
+      - uses: actions/download-artifact@v4
+        with: { name: packages, path: packages }
+      - run: gh release upload "$TAG" packages/* --clobber

@@ -26,6 +26,7 @@ LAYERS = {
     "site": "from the sources to the pages in build/site",
     "serving": "the pages on a local address, reloading when a file is saved",
     "paper": "the built pages as PDF and EPUB, a volume for each part and language",
+    "packing": "a .deb and a tarball, and the ways to the code without a checkout, tried",
     "checks": "what `./book test` runs, and how many at once",
     "benchmarks": "our loops beside Go's and C's, and what pages cost a reader",
     "cli": "the commands and their options",

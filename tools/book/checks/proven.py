@@ -15,6 +15,7 @@ from book.checks import (
     exploration,
     incidents,
     insertion,
+    installed,
     own,
     pages,
     paper,
@@ -71,6 +72,14 @@ def _of_tools() -> list[Check]:
             python_tests.command_tests,
             BOOK + ("book", "README.md", "CONTRIBUTING.md"),
             weight=3.6,
+        ),
+        _deep(
+            "installed",
+            "FetchContent, find_package, the .deb and the tarball each do their job",
+            installed.check,
+            BOOK,
+            after=("book",),
+            weight=3,
         ),
         _deep(
             "site-tests",

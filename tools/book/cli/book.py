@@ -125,6 +125,21 @@ def test(
 
 
 @command()
+def package(
+    tried: bool = typer.Option(
+        False, "--try", help="and try them, FetchContent and find_package in a bare Debian 12"
+    ),
+    language: str = typer.Option("en", metavar="CODE", help="zh packs the Chinese edition too"),
+) -> None:
+    """Make a .deb and a tarball of the programs, the libraries and the book."""
+    from book.packing import command
+    from book.site import editions
+
+    editions.ask(language)
+    command.package(tried)
+
+
+@command()
 def stage(
     name: str = typer.Argument(
         ..., metavar="NAME", show_default=False, help="as FRONT_DOOR or front-door"
