@@ -73,7 +73,7 @@ def build_asked(site: Path, doctrees: Path, step_kind: type[Step], fresh: bool) 
             with step_kind(f"Building the pages in {edition.name}") as step:
                 own = doctrees.with_name(f"{doctrees.name}-{edition.folder}")
                 found = build(edition, site, own, fresh or not out.exists())
-                step.note = f"{len(list(out.rglob('*.html')))} pages"
+                step.note = f"{len(list(out.rglob('*.html')))} pages, at /{edition.folder}/"
             for text in found[:10]:
                 warn(text)
         elif out.exists():

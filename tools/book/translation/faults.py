@@ -16,9 +16,8 @@ from weave.pages import markup
 
 TERMS = "terms.tsv"
 HAN = "\u3400-\u9fff"
-HALF_WIDTH = re.compile(
-    rf"[{HAN}](?:[,;:?!)\"]|\.(?!\w)| ?\()|(?:[,;:?!] ?|[(\"]|\) ?)[{HAN}]",
-)
+# Brackets around a formula may stand beside Chinese, but none around Chinese.
+HALF_WIDTH = re.compile(rf'[{HAN}](?:[,;:?!()"]|\.(?!\w))|(?:[,;:?!] ?|[("])[{HAN}]')
 NUMBER = re.compile(r"(?<![A-Za-z\d.])\d+(?:[.,]\d+)*(?![A-Za-z\d])")
 QUOTED = re.compile(r"``?([^`]+)``?")  # code, where there is no other markup
 LOOSE = re.compile(r"`|(?<! )\*|\*(?! )|[A-Za-z\d]_(?![A-Za-z\d_])")

@@ -41,7 +41,7 @@ def targets(text: str) -> Counter[str]:
             either_case = piece["role"] in ("term", "chapter")  # at the beginning of a sentence
             found[f":{piece['role']}:`{target.lower() if either_case else target}`"] += 1
         elif piece["link"]:
-            found[f"<{_titled(piece['link'])[1]}>"] += 1
+            found[f"<{_titled(piece['link'])[1].removesuffix('_')}>"] += 1
     return found
 
 
@@ -56,5 +56,6 @@ def _words(piece: re.Match[str]) -> str:
         named = piece["role"] == "term" or (piece["role"] == "paper" and target[0].isalpha())
         return title or (target if named else "□")
     if piece["link"]:
-        return _titled(piece["link"])[0] or "□"
+        title, target = _titled(piece["link"])
+        return title or ("□" if "://" in target else target)
     return piece["strong"] or piece["emphasis"] or "□"

@@ -91,6 +91,7 @@ def test_all_that_an_entry_says_is_read_again(home):
         ("Call ``step``.", "调用 ``step``。", None),
         ("A :term:`channel` is *shared*.", ":term:`通道 <channel>`是*共用*的。", None),
         ("It has 5,000 bytes, 1.5 MiB.", "有 5,000 字节，1.5 MiB。", None),
+        ("See `Find it`_ for (1 2 3).", "(1 2 3) 见`找出它 <Find it_>`__。", None),
         ("Call ``step``.", "调用 step。", "code: lost ``step``"),
         ("See :chapter:`log`.", "见:chapter:`ready`。", "links: lost :chapter:`log`"),
         ("A :term:`channel`.", ":term:`通道`。", "links: lost :term:`channel`"),

@@ -14,6 +14,7 @@ from docutils import nodes
 from sphinx import addnodes
 from sphinx.application import Sphinx
 from sphinx.search.en import SearchEnglish
+from sphinx.transforms import SphinxTransform
 
 HAN = "\u3400-\u9fff"
 RUN = re.compile(f"[{HAN}]+")
@@ -55,9 +56,16 @@ def by_sound(text: str) -> bytes:
     return text.lower().encode("gb18030")
 
 
-def glossary(app: Sphinx, doctree: nodes.document) -> None:
+class Glossary(SphinxTransform):
     """Each term has its English beside it, and is found by both."""
-    for found in doctree.findall(addnodes.glossary):
+
+    default_priority = 600  # behind Sphinx's sorting, before it collects the entries
+
+    def apply(self, **_how: Any) -> None:
+        for found in self.document.findall(addnodes.glossary):
+            self.arrange(found)
+
+    def arrange(self, found: nodes.Element) -> None:
         for listing in found.findall(nodes.definition_list):
             listing.children.sort(key=lambda item: by_sound(item[0].astext()))
         for term in [term for term in found.findall(nodes.term) if "english" in term]:
@@ -75,7 +83,7 @@ def begin(app: Sphinx, config: Any) -> None:
         app.add_search_language(Pairs)
         app.add_css_file("zh.css", priority=900)
         app.connect("doctree-read", emphasis)
-        app.connect("doctree-read", glossary, priority=400)  # before its entries are collected
+        app.add_transform(Glossary)
 
 
 def setup(app: Sphinx) -> None:

@@ -52,6 +52,7 @@ from weave.sphinx_ext import base
 NAVIGATED = re.compile(r"chapters/.*|docs/[^/]+|docs/[^/]+/index")
 ADDRESS = re.compile(r'(<(a|link|script|img)\b[^<>]*? (?:href|src)=")(?![a-z]+:|[#/])([^"#?]+)')
 OWN = ("documentation_options.js", "language_data.js", "translations.js", "words.js")  # in _static
+ICONS = ("copy-button.svg", "check-solid.svg")  # a script looks for them beside those
 # What the theme says, with or without asking for a translation.
 THEME = (
     N_("Back to top"),
@@ -218,7 +219,7 @@ def into_page(
         "This edition was translated by a language model and read again by one; no person has "
         "checked it. Where it differs from the English, the English holds."
     )
-    note += f' <a href="{context["report_mistake"]}">{_("Please tell us what to correct.")}</a> '
+    note += f'<a href="{context["report_mistake"]}">{_("Please tell us what to correct.")}</a>'
     if doctree is None:
         note += _("Only the translated pages are searched here.")
         context["edition_note"] = f'<p class="edition-note">{note}</p>'
@@ -226,7 +227,7 @@ def into_page(
     share = app.env.metadata[pagename]["translated"]
     note += _("{share} % of this page is translated.", share=share)
     if share < 100:
-        note += " " + _(
+        note += _(
             "Paragraphs that are not, or whose English has changed, have a line beside them."
         )
     note = f'<p class="edition-note" data-translated="{share}">{note}</p>'
@@ -240,7 +241,7 @@ def leave_own_files(app: Sphinx, exception: Exception | None) -> None:
         return
     static = Path(app.outdir) / "_static"
     for path in static.iterdir():
-        if path.name not in OWN:
+        if path.name not in OWN + ICONS:
             shutil.rmtree(path) if path.is_dir() else path.unlink()
     titles = {
         chapter.title: app.env.titles[f"chapters/{chapter.slug}"].astext()
