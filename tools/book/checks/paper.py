@@ -30,7 +30,7 @@ EPUBCHECK = Path("/usr/share/java/epubcheck.jar")
 JAVA = ("java", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xss4m")  # for one short run
 FOOT = 21 / 25.4 * 72  # points; the margin in which a page's number stands
 FILLED = 0.25  # of its height, by a page that is not the last of a chapter
-CONTENTS = 3  # its page
+CONTENTS = 3  # their first page
 WORD = re.compile(r'<word xMin="(.*?)" yMin="(.*?)" xMax="(.*?)" yMax="(.*?)">(.*?)</word>')
 Box = tuple[float, float, float, float]  # left, top, right, bottom
 Verdicts = Iterator[tuple[bool, str]]  # whether it holds, and what is wrong if not
@@ -99,13 +99,15 @@ def judge_epub(volume: Volume, file: Path) -> Verdicts:
 def read(file: Path) -> list[Page]:
     import pikepdf
 
-    done = process.run(["pdftotext", "-raw", "-bbox", file, "-"], errors_too=False)
-    if not done.ok:
-        raise Refusal(f"pdftotext can't read {file.name}")
+    with tempfile.NamedTemporaryFile("r", encoding="utf-8") as boxes:
+        done = process.run(["pdftotext", "-raw", "-bbox", file, boxes.name])
+        if not done.ok:
+            raise Refusal(f"pdftotext can't read {file.name}: {done.tail(1)}")
+        texts = boxes.read().split("<page ")[1:]
     printed = []
     with pikepdf.open(file) as document:
         places = pdf.places(document)
-        for page, said in zip(document.pages, done.output.split("<page ")[1:], strict=True):
+        for page, said in zip(document.pages, texts, strict=True):
             sheet = Page(float(page.obj.MediaBox[3]), [], [])
             for *edges, word in WORD.findall(said):
                 left, top, right, bottom = map(float, edges)
@@ -124,17 +126,19 @@ def read(file: Path) -> list[Page]:
 def page_numbers(printed: list[Page]) -> Verdicts:
     """At the feet, in the contents, and where a question and its answer name each other's."""
     lines = references = 0
+    first = min((int(to) for _, to in printed[CONTENTS - 1].links), default=0)  # of the chapters
     for number, page in enumerate(printed[CONTENTS - 1 :], CONTENTS):
         yield str(number) in page.foot[:1] + page.foot[-1:], f"page {number} does not say so"
         for box, to in page.links:
             said = page.within(box)
             if isinstance(to, str):
                 yield to.startswith(("https://", "http://")), f"page {number} links to {to}"
-            elif number == CONTENTS:
+            elif number < first and said:  # a line that moved on leaves an empty link behind
                 lines += 1
-                title, _, at = said.rpartition(" ")
+                title = "".join(said.rsplit(str(to), 1))  # which may go on below its number
                 there = _letters(title.lstrip("0123456789")) in _letters(printed[to - 1].text)
-                yield there and at == str(to), f"the contents say `{said}`; it leads to page {to}"
+                right = there and str(to) in said.split()
+                yield right, f"the contents say `{said}`; it leads to page {to}"
             elif named := re.search(r"page (\d+)$", said):
                 references += 1
                 yield int(named[1]) == to, f"page {number} says `{said}`; it leads to page {to}"

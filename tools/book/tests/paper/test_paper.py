@@ -1,6 +1,7 @@
 """From pages to volumes, without a browser: the check `paper` prints. And that this check sees what
 is wrong in a print."""
 
+import os
 import shutil
 import zipfile
 
@@ -12,6 +13,7 @@ from book.common.refusal import Refusal
 from book.paper import chromium, commands, epub, front, shelf, tree
 from book.paper.edition import Edition
 from book.paper.volume import Volume
+from book.site.editions import ASKED
 from book.translation import editions
 from bookext import theme
 from weave import story
@@ -148,6 +150,18 @@ def test_a_translation_has_its_own_words_and_says_who_made_it(site):
     assert "提示" in [piece.heading.title for piece in chinese.pieces(printed=False)]
 
 
+def test_old_pages_are_built_first_and_keep_their_translation(site, monkeypatch):
+    write_pages(site / "zh")
+    built = []
+    monkeypatch.setenv(ASKED, "")
+    monkeypatch.setattr(commands, "SITE", site)
+    monkeypatch.setattr(commands.build, "up_to_date", lambda: False)
+    monkeypatch.setattr(commands.build, "build_site", lambda: built.append(os.environ[ASKED]))
+    commands.make("epub", [1], "en", None)
+    assert built == ["zh"]
+    assert [file.name for file in (site / "paper").iterdir()] == ["raft-step-by-step-1-en.epub"]
+
+
 @pytest.mark.parametrize(
     "parts, language, words",
     [
@@ -173,18 +187,18 @@ def page(number, *lines, link=None):
 @pytest.mark.parametrize(
     "number, instead, said",
     [
-        (3, page(3, "Cost 5", "…", link=5), None),
-        (3, page(3, "Cost 4", "…", link=5), "the contents say `Cost 4`; it leads to page 5"),
-        (3, page(3, "Cost 4", "…", link=4), "the contents say `Cost 4`; it leads to page 4"),
-        (4, page(4, "page 6", "…", link=5), "page 4 says `page 6`; it leads to page 5"),
-        (4, page(4, "page 5", link=5), "page 4 is nearly empty"),
+        (3, page(3, "Cost 4", "…", link=4), None),
+        (3, page(3, "Cost 5", "…", link=4), "the contents say `Cost 5`; it leads to page 4"),
+        (3, page(3, "Map 4", "…", link=4), "the contents say `Map 4`; it leads to page 4"),
+        (4, page(4, "page 6", "Cost", link=5), "page 4 says `page 6`; it leads to page 5"),
+        (4, page(4, "Cost, page 5", link=5), "page 4 is nearly empty"),
         (5, page(5, "Cost", "…", link="file:///a.html"), "page 5 links to file:///a.html"),
         (5, page(6, "Cost", "…"), "page 5 does not say so"),
     ],
 )
 def test_the_check_sees_what_is_wrong_in_a_print(number, instead, said):
-    printed = [page(1, "Raft", "…"), page(2, "CC BY", "…"), page(3, "Cost 5", "…", link=5)]
-    printed += [page(4, "page 5", "…", link=5), page(5, "Cost", "…")]
+    printed = [page(1, "Raft", "…"), page(2, "CC BY", "…"), page(3, "Cost 4", "…", link=4)]
+    printed += [page(4, "page 5", "Cost", link=5), page(5, "Answer", "…")]
     printed[number - 1] = instead
     verdicts = [*paper.page_numbers(printed), *paper.filled(printed)]
     assert [what for holds, what in verdicts if not holds] == ([said] if said else [])
