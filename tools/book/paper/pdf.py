@@ -17,6 +17,7 @@ from book.paper.volume import Heading, Piece, Volume
 
 PRINTS = 3  # after the draft; numbers have room of their own, so the first is right as a rule
 CONTENTS = "contents"
+TALL = 740  # pixels; below a higher picture too little of a page is left for text
 SHORT_LISTING, SHORT_TABLE = 12, 6  # lines and rows that are not divided between pages
 
 
@@ -60,6 +61,8 @@ def _keep_together(piece: Element) -> None:
     for paragraph in tree.every(piece, "p"):
         if tree.text(paragraph).endswith((":", "：")):
             paragraph.classes.add("announces")
+    for scene in piece.xpath(f".//figure[div/svg/@height > {TALL}]"):
+        scene.classes.add("tall")
     # The first scene's question stays on the opening page, also where its picture needs the next.
     for question in piece.xpath("section/figure/p[@class='scene-question']"):
         question.getparent().addprevious(question)
