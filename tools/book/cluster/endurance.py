@@ -179,6 +179,8 @@ class _Trial:
         for member in self.cluster:
             member.start()
         for member in self.cluster:
+            if member.crashes:  # started again between two blows, it would pass for killed
+                raise Refusal(member.crashes[0])
             while not self._answers(member):
                 if not member.is_up:
                     raise Refusal(members.last_words(member))

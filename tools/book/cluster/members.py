@@ -26,6 +26,9 @@ from book.cpp.stage_trees import stage_tree
 
 PORT, STEP = 2379, 5000  # peers have the next port; seven members find room
 
+# Nobody sends these: a program that ends by one has a bug.
+CRASHES = (signal.SIGSEGV, signal.SIGBUS, signal.SIGILL, signal.SIGABRT, signal.SIGTRAP, signal.SIGFPE)
+
 
 @dataclass(frozen=True)
 class Place:
@@ -58,6 +61,7 @@ class Member:
     peer: str
     command: list[str | Path]
     child: subprocess.Popen[bytes] | None = field(default=None)
+    crashes: list[str] = field(default_factory=list)  # of earlier processes, the last words
 
     @property
     def log(self) -> Path:
@@ -69,6 +73,8 @@ class Member:
 
     def start(self) -> None:
         if not self.is_up:
+            if self.child and -self.child.returncode in CRASHES:
+                self.crashes.append(last_words(self))
             self.child = process.beside(self.command, self.log)
 
     def end(self, sign: signal.Signals) -> None:
@@ -183,7 +189,9 @@ def last_words(member: Member) -> str:
     said = [found[1] for text in lines if (found := re.search(r"raft(?:kv|etcd): (.*)", text))]
     words = said[-1] if said else "it has ended"
     code = member.child.returncode if member.child else None
-    if code and code < 0 and -code != signal.SIGKILL:  # it had no time for a line of its own
+    if code == -signal.SIGKILL and not said:
+        words = "it was killed before its first line"
+    elif code and code < 0 and -code != signal.SIGKILL:  # it had no time for a line of its own
         words = f"{signal.Signals(-code).name} after: {''.join(lines[-1:])}"
     words = words.replace(
         "give another --data-dir, or the flags of its first start",

@@ -7,7 +7,7 @@ from types import SimpleNamespace
 
 import pytest
 
-from book.cluster import endure
+from book.cluster import endure, members
 from book.cluster.clients import Answer, Client, Door
 from book.common.refusal import Refusal
 
@@ -53,3 +53,13 @@ def test_a_write_without_an_answer_may_have_been_done():
 def test_a_key_that_is_not_there_was_read_all_the_same():
     assert said(Fake(Answer(None)), None) == "answered get colour -"
     assert said(Fake(Answer("blue")), None) == "answered get colour blue"
+
+
+@pytest.mark.parametrize(("sign", "crashes"), [("SEGV", ["one: SIGSEGV after: oh"]), ("KILL", [])])
+def test_a_crash_is_remembered_when_the_member_is_started_again(tmp_path, sign, crashes):
+    command: list = ["sh", "-c", f"ulimit -c 0; echo oh; kill -{sign} $$"]
+    member = members.Member("one", tmp_path / "one", "", "", command)
+    for _ in range(2):
+        member.start()
+        member.wait()
+    assert member.crashes == crashes
