@@ -192,7 +192,7 @@ async function killed(right, { runs, wrong, strict }, passed, world, run) {
 
 const unfit = (run) =>
   run
-    ? _("Your test must pass on the right node every time; the {run}th time it did not:", { run })
+    ? _("Your test must pass on the right node every time; in run {run} it did not:", { run })
     : _("Your test must pass on the right node, and does not:");
 
 const kills = (name) => _("kills: {name}", { name: translated(name) });
