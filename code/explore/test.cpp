@@ -51,7 +51,7 @@ const testing::TestInfo& runningTest() {
   return *testing::UnitTest::GetInstance()->current_test_info();
 }
 
-// One line of JSON; tools/site/play/js/verdicts/tests.js looks for it.
+// One line of JSON; tools/judge/tests.js looks for it.
 void tellOrder(void (*program)(), const Verdict& verdict) {
   Retold retold("In the order " + verdict.order, verdict.order);
   scheduler().run(program, retold);
