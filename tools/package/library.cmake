@@ -45,5 +45,4 @@ endforeach()
 
 if(NOT PROJECT_IS_TOP_LEVEL)
   include(${CMAKE_CURRENT_LIST_DIR}/plain_names.cmake)
-  cmake_language(DEFER DIRECTORY ${CMAKE_SOURCE_DIR} CALL raft_step_by_step_plain_names)
 endif()

@@ -17,3 +17,5 @@ function(raft_step_by_step_plain_names)
     target_link_libraries(book_includes INTERFACE raft_step_by_step::base)
   endif()
 endfunction()
+
+cmake_language(DEFER DIRECTORY ${CMAKE_SOURCE_DIR} CALL raft_step_by_step_plain_names)

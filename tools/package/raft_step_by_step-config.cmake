@@ -4,8 +4,12 @@ find_dependency(Threads)
 find_package(OpenSSL QUIET)  # for raft_step_by_step::rafthttp, and what stands on it
 
 include(${CMAKE_CURRENT_LIST_DIR}/targets.cmake)
+
+# The plain names are made in the topmost folder, which has to see what they stand for.
+get_directory_property(raft_step_by_step_rooms IMPORTED_TARGETS)
+list(FILTER raft_step_by_step_rooms INCLUDE REGEX "^raft_step_by_step::")
+set_property(TARGET ${raft_step_by_step_rooms} PROPERTY IMPORTED_GLOBAL ON)
 include(${CMAKE_CURRENT_LIST_DIR}/plain_names.cmake)
-cmake_language(DEFER CALL raft_step_by_step_plain_names)
 
 foreach(room IN LISTS raft_step_by_step_FIND_COMPONENTS)
   if(raft_step_by_step_FIND_REQUIRED_${room} AND NOT TARGET raft_step_by_step::${room})

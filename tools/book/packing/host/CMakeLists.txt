@@ -11,7 +11,7 @@ add_custom_target(server)
 
 # What was written for a stage's tree names its targets without a namespace. Its guards are true
 # where no macro has their names.
-if(NOT BOOK_URL)
+if(NOT BOOK_URL)  # a second time
   find_package(raft_step_by_step REQUIRED)
 endif()
 foreach(target IN LISTS OLDER)
