@@ -27,7 +27,14 @@ from book.cpp.stage_trees import stage_tree
 PORT, STEP = 2379, 5000  # peers have the next port; seven members find room
 
 # Nobody sends these: a program that ends by one has a bug.
-CRASHES = (signal.SIGSEGV, signal.SIGBUS, signal.SIGILL, signal.SIGABRT, signal.SIGTRAP, signal.SIGFPE)
+CRASHES = (
+    signal.SIGSEGV,
+    signal.SIGBUS,
+    signal.SIGILL,
+    signal.SIGABRT,
+    signal.SIGTRAP,
+    signal.SIGFPE,
+)
 
 
 @dataclass(frozen=True)
