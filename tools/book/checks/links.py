@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
+from functools import cache
 from pathlib import Path
 from typing import Any
 from urllib.parse import unquote, urlsplit
@@ -44,11 +46,12 @@ class Page:
                 self.targets.append((found.sourceline, value))
 
 
-def check(site: Path) -> tuple[int, list[str]]:
-    """How many links hold, and a line for each that does not."""
-    pages = {path: Page(path) for path in sorted(site.rglob("*.html"))}
+def check(site: Path, folder: str = "") -> tuple[int, list[str]]:
+    """How many links hold, of all pages or of a folder's, and a line for each that does not."""
+    pages = cache(Page)
     good, wrong = 0, []
-    for path, page in pages.items():
+    for path in sorted((site / folder).rglob("*.html")):
+        page = pages(path)
         for line, target in page.targets:
             complaint = _follow(site, path, page, target, pages)
             if complaint is None:
@@ -60,7 +63,9 @@ def check(site: Path) -> tuple[int, list[str]]:
     return good, wrong
 
 
-def _follow(site: Path, path: Path, page: Page, target: str, pages: dict[Path, Page]) -> str | None:
+def _follow(
+    site: Path, path: Path, page: Page, target: str, pages: Callable[[Path], Page]
+) -> str | None:
     """Nothing wrong: empty; not ours to follow: None."""
     parts = urlsplit(target)
     if parts.scheme or parts.netloc:
@@ -82,8 +87,8 @@ def _follow(site: Path, path: Path, page: Page, target: str, pages: dict[Path, P
         found = found / "index.html"
     if not found.exists():
         return "there is no such file"
-    if parts.fragment and found in pages:
-        if unquote(parts.fragment) not in pages[found].anchors:
+    if parts.fragment and found.suffix == ".html":
+        if unquote(parts.fragment) not in pages(found).anchors:
             return f"there is no #{parts.fragment} there"
     return ""
 

@@ -4,6 +4,7 @@ browser. `insertion` builds it once more, with PyPI's Sphinx."""
 from __future__ import annotations
 
 import shutil
+from pathlib import Path
 
 from book.checks import links as link_check
 from book.checks.outcome import Context, Outcome, broken, counted
@@ -140,29 +141,31 @@ def links(_: Context) -> Outcome:
 def glance(_: Context) -> Outcome:
     """Three pages in headless Chromium."""
     ensure_pages()
-    return _driven("run.mjs", chromium(), "playwright-core", 300, *GLANCE)
+    return driven("run.mjs", chromium(), "playwright-core", 300, *GLANCE)
 
 
 def pages(_: Context) -> Outcome:
     """All pages in headless Chromium."""
     _whole()
-    return _driven("run.mjs", chromium(), "playwright-core", 2400)
+    return driven("run.mjs", chromium(), "playwright-core", 2400)
 
 
 def firefox(_: Context) -> Outcome:
     """What pages bring along, in headless Firefox."""
     ensure_pages()
-    return _driven("firefox.mjs", "firefox-esr", "ws", 600)
+    return driven("firefox.mjs", "firefox-esr", "ws", 600)
 
 
-def _driven(name: str, browser: str, driver: str, timeout: float, *which: str) -> Outcome:
+def driven(
+    name: str, browser: str, driver: str, timeout: float, *which: str, site: Path = PAGES
+) -> Outcome:
     """Runs a program that drives a browser through the served pages, and counts what it says."""
     for command in ("node", browser):
         if not shutil.which(command):
             return Outcome(skipped=f"{command} is not installed")
     if not (ROOT / "node_modules" / driver).exists():
         return Outcome(skipped=f"npm could not bring {driver}: see build/setup/npm.log")
-    with serving(PAGES) as address:
+    with serving(site) as address:
         done = process.run(
             ["node", ROOT / "tools" / "site" / "pages_test" / name, address, *which],
             cwd=ROOT,
@@ -170,7 +173,7 @@ def _driven(name: str, browser: str, driver: str, timeout: float, *which: str) -
             env=environment()
             | {
                 "BOOK_ADDRESS": address,
-                "BOOK_SITE": str(PAGES),
+                "BOOK_SITE": str(site),
                 "BOOK_FIREFOX": str(shutil.which("firefox-esr")),
                 "BOOK_PROGRAM": str(scenario_files.build_player()),
             },

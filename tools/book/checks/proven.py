@@ -6,6 +6,7 @@ from functools import partial
 
 from book.checks import (
     api,
+    chinese,
     cluster,
     code,
     compiler,
@@ -378,6 +379,21 @@ def _of_pages() -> list[Check]:
             BOOK,
             after=("compiler",),
             weight=12,
+        ),
+        _deep(
+            "catalogues",
+            "translations keep the code, links and numbers of their English",
+            chinese.catalogues,
+            ("locale", "tools/book/translation", *WEAVE),
+            weight=0.1,
+        ),
+        _deep(
+            "chinese",
+            "the Chinese pages are built, linked, searched and played in Chromium",
+            chinese.check,
+            (*BOOK, "locale"),
+            after=("pages", "pypi"),
+            weight=1.5,
         ),
         _deep(
             "firefox",

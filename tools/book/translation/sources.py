@@ -83,7 +83,9 @@ def interface() -> Iterator[Entry]:
 def shown(scenes: Iterable[str], pages: Iterable[str]) -> Iterator[Entry]:
     """What scripts find in these scenes, in the exercises of these pages, and in the playground."""
     traces = {name: (BUILD / "scenes" / f"{name}.json").read_text("utf-8") for name in scenes}
-    found = [(text, f"scene {name}") for name, all_ in drawing.texts(traces).items() for text in all_]
+    found = [
+        (text, f"scene {name}") for name, all_ in drawing.texts(traces).items() for text in all_
+    ]
     for exercise in model.load_all():
         if f"chapters/{exercise.chapter}" in pages:
             wrong = exercise.mutants if exercise.kind == "kill" else ()

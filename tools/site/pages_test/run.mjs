@@ -8,6 +8,7 @@
 import { existsSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { axe, oneOfEachWord, unfold } from "./axe.mjs";
+import { checkChinese } from "./chinese.mjs";
 import { checkCompiler } from "./compiler.mjs";
 import { checkDisk } from "./disk.mjs";
 import { drive, refuse } from "./driver.mjs";
@@ -253,6 +254,11 @@ async function checkWithoutServer() {
     await checkDisk({ check, browser }, site);
 }
 
+// Only a site that was built with it has it.
+async function checkEdition() {
+  if (wanted.includes("chinese")) await checkChinese({ check, open, axe, sideways });
+}
+
 // What is asked of one page or another, each on its own.
 const singles = [];
 const later = (name, body) => singles.push(() => check(name, body));
@@ -480,6 +486,7 @@ const queue = [
   checkStage,
   checkDecks,
   checkWithoutServer,
+  checkEdition,
   ...Object.entries(pages).map((page) => () => checkPage(...page)),
   ...singles,
 ];

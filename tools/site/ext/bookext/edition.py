@@ -227,9 +227,7 @@ def into_page(
     share = app.env.metadata[pagename]["translated"]
     note += _("{share} % of this page is translated.", share=share)
     if share < 100:
-        note += _(
-            "Paragraphs that are not, or whose English has changed, have a line beside them."
-        )
+        note += _("Paragraphs that are not, or whose English has changed, have a line beside them.")
     note = f'<p class="edition-note" data-translated="{share}">{note}</p>'
     # The front page begins with its stage.
     end = "</front-stage>" if "</front-stage>" in context["body"] else "</h1>"

@@ -192,7 +192,9 @@ def page(
 
 
 def setup(app):
-    app.add_config_value("book_english", ".", "html")  # from an edition to the site with the scripts
+    app.add_config_value(
+        "book_english", ".", "html"
+    )  # from an edition to the site with the scripts
     app.add_directive("floor-plan", FloorPlan)
     app.add_directive("front-stage", FrontStage)
     app.add_directive("story-tree", StoryTree)

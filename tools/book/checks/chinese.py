@@ -1,0 +1,44 @@
+"""The Chinese edition: its catalogues, its pages beside the English ones, and those in a browser.
+
+It may lag behind the English as far as it likes, for its pages say so. What is broken fails.
+"""
+
+from __future__ import annotations
+
+import os
+import shutil
+import sys
+
+from book.checks import links, pages, pypi
+from book.checks.outcome import Context, Outcome, of_errors
+from book.common.paths import BUILD
+from book.serving.browsers import chromium
+from book.site import editions as sites
+from book.translation import editions, report
+
+PLACE = BUILD / "test" / "chinese"
+SITE = PLACE / "site"  # other checks read the English pages meanwhile
+
+
+def catalogues(_: Context) -> Outcome:
+    reports = [report.examine(path) for one in editions.every() for path in one.catalogues()]
+    wrong = [fault for found in reports for fault in found.faults]
+    log = "\n".join([*wrong, *(found.state for found in reports)])
+    return of_errors(len(reports), wrong, log)
+
+
+def check(context: Context) -> Outcome:
+    """By name, it is built with PyPI's Sphinx as well."""
+    edition = editions.named("zh")
+    pages.ensure_pages()
+    shutil.rmtree(PLACE, ignore_errors=True)
+    shutil.copytree(pages.PAGES, SITE, copy_function=os.link)
+    wrong = []
+    for python in dict.fromkeys(
+        [pypi.python() if context.named else sys.executable, sys.executable]
+    ):
+        wrong += sites.build(edition, SITE, PLACE / "doctrees", python=python)
+    good, lost = links.check(SITE, edition.folder)
+    if wrong or lost:
+        return Outcome(good, len(wrong + lost), "\n".join(wrong + lost))
+    return pages.driven("run.mjs", chromium(), "playwright-core", 900, "chinese", site=SITE)

@@ -1,0 +1,112 @@
+// The Chinese edition in a real browser. Its words may lag behind the English, so no test knows a
+// whole sentence of it.
+
+import { oneOfEachWord } from "./axe.mjs";
+
+const HAN = /[\u3400-\u9fff]/;
+const SEARCHES = {
+  提交索引: "chapters/what-is-committed.html",
+  选举超时: "chapters/elections.html",
+  会合: "chapters/channels.html",
+  多数派: "chapters/majorities.html",
+  "Ready 落盘": "chapters/ready.html",
+};
+const LOOKED_AT = ["index.html", "chapters/storage.html", "docs/glossary.html"];
+
+const wrong = (...complaints) => complaints.flat().filter(Boolean).join("; ");
+const unless = (good, words) => (good ? "" : words);
+
+/** What a test says of a page, and what the page has complained of. */
+async function on(open, path, body) {
+  const { page, complaints, close } = await open(path);
+  try {
+    return wrong(await body(page), complaints);
+  } finally {
+    await close();
+  }
+}
+
+async function searched(page, wanted) {
+  // Its last words are the number of pages, or that there is none.
+  await page.waitForFunction(() =>
+    /\S/.test(document.querySelector(".search-summary")?.innerText ?? ""),
+  );
+  const found = await page
+    .locator("#search-results li > a")
+    .evaluateAll((links) => links.map((link) => new URL(link.href).pathname));
+  return unless(
+    found.some((path) => path.endsWith(`/zh/${wanted}`)),
+    `it finds ${found.join(", ") || "nothing"}`,
+  );
+}
+
+async function switched(page) {
+  const begin = page.url();
+  const follow = async (address) => {
+    await page.locator("a.other-language").click();
+    await page.waitForURL(address);
+    return page.locator("html").getAttribute("lang");
+  };
+  const languages = [await follow(/\/zh\/docs\/short-ways.html$/), await follow(begin)];
+  return unless(languages.join() === "zh-CN,en", `the languages are ${languages.join(", ")}`);
+}
+
+async function played(page) {
+  const scene = page.locator("raft-scene").first();
+  await scene.scrollIntoViewIfNeeded();
+  await page.waitForSelector("raft-scene.alive");
+  const rows = scene.locator("svg:visible .ev:visible");
+  const before = await rows.count(); // as far as its question tells
+  await scene.locator(".play-main").click();
+  await rows.nth(before).waitFor();
+  const words = {
+    buttons: (await scene.locator("button").allTextContents()).join(" "),
+    picture: await scene.locator("svg.st").first().textContent(),
+    transcript: await page.locator("details.transcript ol").first().textContent(),
+  };
+  return Object.entries(words).map(([what, text]) => unless(HAN.test(text), `English ${what}`));
+}
+
+async function judged(page) {
+  const part = (selector) => page.locator(`#exercise-the-shorter-log-leads ${selector}`);
+  await part("textarea").fill(await part("details.solution pre").first().textContent());
+  await part(".ex-main").click();
+  await part(".ex-lines").filter({ hasText: /[✓✗]/ }).waitFor();
+  const lines = await part(".ex-lines").innerText();
+  const all = await part("raft-exercise .ex-main, .ex-outcome").allInnerTexts();
+  return [
+    unless(!lines.includes("✗"), `to the solution it says ${lines}`),
+    unless(HAN.test(all.join() + lines), "its verdict is English"),
+  ];
+}
+
+export async function checkChinese({ check, open, axe, sideways }) {
+  for (const path of LOOKED_AT)
+    await check(`chinese: ${path} is light, dark and narrow, and says what it is`, () =>
+      on(open, `zh/${path}`, async (page) => {
+        await oneOfEachWord(page);
+        const light = await axe(page);
+        await page.evaluate(() => {
+          document.body.dataset.theme = "dark";
+        });
+        const dark = await axe(page, "", { contrastOnly: true });
+        await page.setViewportSize({ width: 390, height: 844 });
+        const noted = await page.locator(".edition-note a").count();
+        return [light, dark, await sideways(page), unless(noted === 1, "it has no note")];
+      }),
+    );
+  for (const [words, wanted] of Object.entries(SEARCHES))
+    await check(`chinese: a search for ${words}`, () =>
+      on(open, `zh/search.html?q=${encodeURIComponent(words)}`, (page) => searched(page, wanted)),
+    );
+  await check("chinese: a link leads to the other language, and back", () =>
+    on(open, "docs/short-ways.html", switched),
+  );
+  await check("chinese: a scene plays", () => on(open, "zh/chapters/elections.html", played));
+  await check("chinese: an exercise is judged", () =>
+    on(open, "zh/chapters/talking-to-a-cluster.html", async (page) =>
+      // Without the node for pages, no exercise has an editor.
+      (await page.locator("raft-exercise").count()) ? judged(page) : "",
+    ),
+  );
+}
