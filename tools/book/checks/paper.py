@@ -29,6 +29,7 @@ CHAPTER = "majorities"  # short, and has one of everything
 EPUBCHECK = Path("/usr/share/java/epubcheck.jar")
 JAVA = ("java", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xss4m")  # for one short run
 FOOT = 21 / 25.4 * 72  # points; the margin in which a page's number stands
+TITLE = 21.8 / 25.4 * 72  # points; the cover's words begin at 22 mm
 FILLED = 0.25  # of its height, by a page that is not the last of a chapter
 CONTENTS = 3  # their first page
 WORD = re.compile(r'<word xMin="(.*?)" yMin="(.*?)" xMax="(.*?)" yMax="(.*?)">(.*?)</word>')
@@ -78,6 +79,8 @@ def check(_: Context) -> Outcome:
 
 def judge_pdf(volume: Volume, file: Path) -> Verdicts:
     printed = read(file)
+    left = min(box[0] for box, _ in printed[0].words)
+    yield left > TITLE, "something is wider than its page, so Chromium has shrunk all of them"
     yield from page_numbers(printed)
     yield from filled(printed)
     yield from _complete(volume, " ".join(page.text for page in printed), "PDF")
