@@ -79,7 +79,7 @@ def _of_tools() -> list[Check]:
             "FetchContent, find_package, the .deb and the tarball each do their job",
             installed.check,
             BOOK,
-            after=("book",),
+            after=("pages",),  # which writes what its pages take along
             weight=3,
         ),
         _deep(

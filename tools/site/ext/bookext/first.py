@@ -15,7 +15,7 @@ from sphinx.builders.html import StandaloneHTMLBuilder
 from sphinx.config import Config
 
 from book.site import first
-from bookext import build, offline, reference, slides
+from bookext import build, offline, practice, reference, slides
 from bookext.titles import title_alone
 from weave.files import GENERATED
 
@@ -49,7 +49,7 @@ def leave_out_search(app: Sphinx, exception: Exception | None) -> None:
 
 def setup(app: Sphinx) -> dict[str, Any]:
     for module in build.MODULES:
-        if module not in (offline, reference, slides):
+        if module not in (offline, practice, reference, slides):
             module.setup(app)
     app.add_builder(Pages, override=True)
     app.connect("config-inited", choose)
