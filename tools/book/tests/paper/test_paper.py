@@ -2,6 +2,7 @@
 is wrong in a print."""
 
 import os
+import re
 import shutil
 import zipfile
 
@@ -15,11 +16,12 @@ from book.paper.edition import Edition
 from book.paper.volume import Volume
 from book.site.editions import ASKED
 from book.translation import editions
-from bookext import theme
 from weave import story
 
 PART = [chapter for chapter in story.load().chapters if chapter.part == 1]
-COLOURS = "".join(f"--{k}: {v};" for k, v in theme.furo_options()["light_css_variables"].items())
+STYLES = "".join(path.read_text() for path in (ROOT / "tools").glob("*/static/*.css"))
+INK = "#123456"
+COLOURS = "".join(f"{name}: {INK};" for name in set(re.findall(r"var\((--[\w-]+)", STYLES)))
 FRONT = f"""<style>body {{ {COLOURS} }} body.dark {{ --p-ink: #eeeeee; }}</style>
 <span class="sidebar-brand-text">Raft &amp; all</span><div class="copyright">CC BY</div>
 <section class="plan-1"><h3><span class="part-number">Part I</span> The door</h3>
@@ -120,7 +122,7 @@ def test_lines_say_in_their_text_whether_they_come_or_go(pieces):
 def test_a_picture_needs_no_style_sheet(pieces):
     svg = tree.every(pieces["chapters-channels"], "svg")[0]
     assert (svg.get("viewBox"), svg.get("font-size")) == ("0 0 720 90", "14px")
-    assert svg.find("path").get("stroke") == theme.PICTURE_LIGHT["p-ink"]
+    assert svg.find("path").get("stroke") == INK
     assert svg.find("path").get("marker-end") == f"url(#{svg.find('marker').get('id')})"
     halo, label = svg.find("g")
     assert (halo.get("stroke"), label.get("stroke"), label.text) == ("#ffffff", None, "MsgVote")
