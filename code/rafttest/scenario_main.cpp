@@ -8,8 +8,6 @@
 // The core prints nothing and opens no file; this program does both for it.
 #include <csignal>
 #include <cstdio>
-#include <fstream>
-#include <iterator>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -44,16 +42,22 @@ int fail(const std::string& what) {
   return 1;
 }
 
+// By C's functions: the library for WebAssembly has no streams of files.
 std::optional<std::string> read(const std::string& file) {
-  std::ifstream in(file, std::ios::binary);
-  if (!in || in.peek() == std::ifstream::traits_type::eof()) return std::nullopt;
-  return std::string(std::istreambuf_iterator<char>(in), {});
+  std::FILE* const in = std::fopen(file.c_str(), "rb");
+  if (in == nullptr) return std::nullopt;
+  std::string text;
+  for (int c = std::getc(in); c != EOF; c = std::getc(in)) text += static_cast<char>(c);
+  std::fclose(in);
+  if (text.empty()) return std::nullopt;
+  return text;
 }
 
 bool write(const std::string& file, const std::string& text) {
-  std::ofstream out(file, std::ios::binary | std::ios::trunc);
-  out << text;
-  return static_cast<bool>(out.flush());
+  std::FILE* const out = std::fopen(file.c_str(), "wb");
+  if (out == nullptr) return false;
+  const bool whole = std::fwrite(text.data(), 1, text.size(), out) == text.size();
+  return std::fclose(out) == 0 && whole;
 }
 
 std::string line(const rafttest::Directive& d) {

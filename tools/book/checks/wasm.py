@@ -32,6 +32,7 @@ STOPPED = (134, -6)  # a broken invariant: in Node's words, and in those of a pr
 ALLOWED = re.compile(
     r"mem(chr|cmp|cpy|move|set)|strlen|abort|__multi3|"
     r"fprintf|stderr|"  # a broken invariant says why
+    r"std::__2::__libcpp_verbose_abort\(.*|"  # and so does libc++, where it would throw
     r"operator (new|delete)\b.*|std::nothrow|"
     r"__stack_pointer|__cxa_atexit|__dso_handle|"
     # libc++: texts, error codes, shared pointers, sorting numbers
