@@ -35,13 +35,13 @@ test("a test that always passes on the right node and never on the wrong one kil
 });
 
 for (const failing of [0, 1, 2, 3, 4, 5]) {
-  test(`one that fails on the right node the ${failing + 1}th time does not`, async () => {
+  test(`one that fails on the right node in run ${failing + 1} does not`, async () => {
     const right = Array.from({ length: 6 }, (_, run) => run !== failing);
     const verdict = await judge(kill, {}, world({ "": right, "it forgets": [false] }));
     assert.equal(verdict.passed, false);
     assert.match(
       verdict.lines[0],
-      failing ? new RegExp(`every time; the ${failing + 1}th time`) : /, and does not:$/,
+      failing ? new RegExp(`every time; in run ${failing + 1} it`) : /, and does not:$/,
     );
   });
 }
