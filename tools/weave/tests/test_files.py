@@ -67,7 +67,11 @@ def test_a_lock_is_waited_for(tmp_path):
 
 # Nobody else may import these: a second home begins with one.
 HOMES = {
-    "hashlib": {"weave/digests.py"},
+    "hashlib": {
+        "weave/digests.py",
+        "book/grading/at_home.py",  # all that it imports goes into handouts
+        *("book/setup/npm.py", "book/tests/setup/test_npm.py"),  # a sum in npm's own form
+    },
     "fcntl": {"weave/locks.py", "book/cluster/disks.py"},  # the second one switches disks off
     "rich.table": {"book/common/tables.py"},
 }
