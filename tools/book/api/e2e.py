@@ -72,7 +72,8 @@ def run(save: bool) -> None:
         with terminal.Step(f"{len(wanted)} of etcd's {len(tests)} tests") as step:
             for number, test in enumerate(wanted):
                 step.at(number, len(wanted), test)
-                found.append(_cases(command, home, test))
+                with posing.without_orphans(Path(folder)):
+                    found.append(_cases(command, home, test))
     cases = {name: passed for each in found for name, passed in each.items()}
     lines = table(cases, [test for test in tests if why_not(test)], found.count({}))
     for text in lines:

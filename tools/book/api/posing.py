@@ -2,9 +2,14 @@
 
 from __future__ import annotations
 
+import os
 import shlex
+import signal
+from collections.abc import Iterator
+from contextlib import contextmanager, suppress
 from pathlib import Path
 
+MARK = "BOOK_POSING"  # in the environment of members: the folder of their script
 # The version decides which flags a suite dares to give.
 SCRIPT = """#!/bin/bash
 [ "$1" = --version ] && exec echo "etcd Version: 3.7.0"
@@ -18,7 +23,7 @@ while [ $# -gt 0 ]; do
   esac
   shift
 done
-exec {program} "${{flags[@]}}"
+{mark} exec {program} "${{flags[@]}}"
 """
 
 
@@ -27,6 +32,20 @@ def write(folder: Path, raftetcd: Path, dropped: str, below: str = "") -> Path:
     words = {"program": str(raftetcd), "dropped": dropped, "below": below}
     script = folder / "etcd"
     quoted = {name: shlex.quote(word) for name, word in words.items()}
-    script.write_text(SCRIPT.format(**quoted), encoding="utf-8")
+    script.write_text(SCRIPT.format(**quoted, mark=f"{MARK}={shlex.quote(str(folder))}"), encoding="utf-8")
     script.chmod(0o755)
     return script
+
+
+@contextmanager
+def without_orphans(folder: Path) -> Iterator[None]:
+    """A suite gives each member a session of its own, so they outlive one that panics, and keep
+    their ports."""
+    try:
+        yield
+    finally:
+        mark = os.fsencode(f"{MARK}={folder}")
+        for environment in Path("/proc").glob("[0-9]*/environ"):
+            with suppress(OSError):
+                if mark in environment.read_bytes().split(b"\0"):
+                    os.kill(int(environment.parent.name), signal.SIGKILL)

@@ -83,7 +83,9 @@ def rounds(raftetcd: Path, only: str = "") -> Iterator[Report]:
     with _as_etcd(raftetcd) as folder:
         while True:
             command = [str(program), "-bin-dir", folder, "-test.v", "-test.run", SUITE + only]
-            done = process.run(command, cwd=home, env={"RESULTS_DIR": str(RESULTS)}, timeout=600)
+            with posing.without_orphans(Path(folder)):
+                env = {"RESULTS_DIR": str(RESULTS)}
+                done = process.run(command, cwd=home, env=env, timeout=600)
             (RESULTS / "last.log").write_text(done.output, encoding="utf-8")
             if done.timed_out:
                 raise Refusal("etcd's suite has got stuck", STUCK)
