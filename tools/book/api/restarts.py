@@ -1,4 +1,4 @@
-"""What a member answers first when it has been killed."""
+"""What a member answers first: when it has been killed, and when it has joined."""
 
 from __future__ import annotations
 
@@ -13,6 +13,7 @@ from pathlib import Path
 from book.api import running
 from book.api.running import coded
 from book.cluster.members import Member
+from book.cluster.replacing import JOINS
 
 KEY = coded("colour")
 
@@ -28,6 +29,23 @@ def differences(raftetcd: Path) -> Iterator[str]:
                 member.start()
                 if (found := _first_answer(member)) != [coded(colour)]:
                     yield f"{colour} was written, and after a restart it has {found}"
+
+
+def of_a_newcomer(raftetcd: Path) -> Iterator[str]:
+    """A read without the leader has what was written before this member was added."""
+    with tempfile.TemporaryDirectory(prefix="book-api-") as folder:
+        first, second = running.planned(raftetcd, Path(folder), count=2)
+        first.command[first.command.index("--initial-cluster") + 1] = f"{first.name}={first.peer}"
+        second.command += JOINS
+        with running.running([first]):
+            running.post(first, "kv/put", {"key": KEY, "value": coded("red")})
+            running.post(first, "cluster/member/add", {"peerURLs": [second.peer], "isLearner": True})
+            try:
+                second.start()
+                if (found := _first_answer(second)) != [coded("red")]:
+                    yield f"red was written, and a member that joins has {found}"
+            finally:
+                second.end(signal.SIGKILL)
 
 
 def _first_answer(member: Member) -> list[str] | None:

@@ -34,6 +34,7 @@ def check(_: Context) -> Outcome:
         if each is versions[0]:
             stories |= comparison.lines_of(each, raftetcd)
             stories["a restart"] = partial(restarts.differences, raftetcd)
+            stories["a newcomer"] = partial(restarts.of_a_newcomer, raftetcd)
         for name, story in stories.items():
             wrong = comparison.differences(story)
             outcome.passed += not wrong
