@@ -105,6 +105,20 @@ raft::Status statusOf(const EnvNode& node) {
   return status;
 }
 
+// How much of the log on its disk is committed. The node may have committed entries that
+// have yet to replace others there.
+raft::Index committedOnDisk(const EnvNode& node) {
+  const raft::MemoryStorage& disk = *node.storage;
+  raft::Index index = std::min(statusOf(node).hardState.commit, disk.lastIndex());
+  if (!node.raw) return index;
+  const raft::Index sure =
+      std::max(disk.initialState().hardState.commit, disk.firstIndex() - 1);
+  for (; index > sure; --index) {
+    if (node.raw->raftLog().matchTerm({.term = *disk.term(index), .index = index})) break;
+  }
+  return index;
+}
+
 std::string snapshotOf(const EnvNode& node) {
   const raft::Status status = statusOf(node);
   const std::string numbers = JsonObject()
@@ -114,6 +128,7 @@ std::string snapshotOf(const EnvNode& node) {
                                   .add("vote", status.hardState.vote)
                                   .add("lead", status.softState.lead)
                                   .add("commit", status.hardState.commit)
+                                  .add("committedOnDisk", committedOnDisk(node))
                                   .add("applied", status.applied)
                                   .text();
   return text(std::string_view(numbers).substr(0, numbers.size() - 1),

@@ -28,12 +28,13 @@ function strip(node, others) {
   const terms = node.entries.slice(skipped).map((entry) => entry.term);
   const first = node.first + skipped;
   const width = Math.max(17, terms.length * 17) + 2;
+  const committed = node.committedOnDisk ?? node.commit; // a recording has one number
   return make(
     "span",
     { class: "play-log" },
     make("span", { class: "play-first" }, terms.length ? String(first) : _("empty log")),
     terms.length
-      ? svg(width, 24, logStrip(1, 1, terms, first, node.commit), "st play-strip")
+      ? svg(width, 24, logStrip(1, 1, terms, first, committed), "st play-strip")
       : null,
   );
 }

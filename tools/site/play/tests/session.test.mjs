@@ -150,6 +150,24 @@ test("a node that is down is seen with what its disk keeps, and comes back with 
   );
 });
 
+test("an entry that is about to be replaced is never shown as committed", () => {
+  let ahead = 0;
+  for (const [name, text] of conversations(false)) {
+    const terms = new Map(); // by index, of what some card has underlined
+    for (const { nodes } of new Session(core, text).scene.moments) {
+      for (const { id, first, entries, commit, committedOnDisk } of nodes.values()) {
+        if (committedOnDisk < Math.min(commit, first + entries.length - 1)) ahead += 1;
+        for (let index = first; index <= committedOnDisk; index += 1) {
+          const { term } = entries[index - first];
+          if (!terms.has(index)) terms.set(index, term);
+          assert.equal(term, terms.get(index), `${name}: entry ${index} of node ${id}`);
+        }
+      }
+    }
+  }
+  assert.ok(ahead > 0, "no node has committed what its disk contradicts");
+});
+
 test("a cut is in the link and in the file, and is gone with undo", async () => {
   const session = new Session(core, scene("one_entry"));
   session.act(session.run.length, ["partition 1", "propose 1 x", "stabilize"]);
