@@ -117,6 +117,43 @@ TEST(V3, ALeaderThatIsLeftAloneAnswersOnlyThoseWhoDontMind) {
             (Status{Code::Unavailable, "etcdserver: no leader"}));
 }
 
+// Snapshots' files take as long as the test likes.
+struct SlowFiles final : snap::Aside {
+  std::shared_ptr<void> begin(std::function<void()> work) override {
+    return snap::OnAThread().begin([this, work] {
+      while (areHeldUp) (void)csp::after(1ms).recv();
+      work();
+    });
+  }
+  csp::Atomic<bool> areHeldUp = false;
+};
+
+TEST(V3, AMemberThatComesBackWhileTheFileIsWrittenGetsItAfterwards) {
+  SlowFiles files;
+  const server::Limits limits{
+      .snapshotCount = 5, .catchUpEntries = 1, .savesAside = true, .aside = &files};
+  Etcds etcds(3, {.limits = limits}, true, 3s);
+  const NodeId lead = etcds.leader();
+  const NodeId away = lead % 3 + 1;
+  for (const char* value : {"1", "2"}) {
+    etcds.kill(away);
+    for (int i = 0; i < 30; ++i) {
+      files.areHeldUp = i >= 10;
+      etcds.put(lead, "a", value);
+    }
+    etcds.start(away);
+    EXPECT_TRUE(eventually([&] {
+      return etcds.server(lead).status().progress.at(away).state() ==
+             raft::tracker::StateType::StateSnapshot;
+    }));
+    etcds.put(lead, "b", value);  // the Ready with the snapshot is over
+    files.areHeldUp = false;
+    EXPECT_TRUE(eventually([&] {
+      return etcds.get(away, true) == base::text("a=", value, " b=", value, " ");
+    }));
+  }
+}
+
 TEST(V3, AMemberThatWasAwayIsSentTheFileEachTime) {
   Etcds etcds(
       3, {.limits = {.snapshotCount = 5, .catchUpEntries = 1, .savesAside = true}}, true);

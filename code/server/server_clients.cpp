@@ -31,7 +31,12 @@ Error Server::carryOutCommittedFirst(const raft::Ready& rd) {
   if (rd.hardState) commit_ = rd.hardState->commit;
   if (halves) {
     confirmer_.commit(commit_);
-    const Error error = member_->carryOut(halves->first, {}, {});
+    // This half has no messages, but a snapshot may have waited for its file until now.
+    const auto send = [this](const raftpb::Message& snapshot) {
+      events_.sent(snapshot);
+      transport_.send(snapshot);
+    };
+    const Error error = member_->carryOut(halves->first, send, {});
     return error ? error : carryOut(halves->second);
   }
   confirmer_.close();
