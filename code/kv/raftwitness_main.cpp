@@ -1,6 +1,6 @@
 // raftwitness: a vote for an etcd cluster, without a database.
 //
-//   etcdctl member add witness --peer-urls=http://host:2380
+//   etcdctl member add witness --learner --peer-urls=http://host:2380
 //   raftwitness --name witness --initial-cluster-state existing
 //               --listen-peer-urls http://host:2380
 //               --initial-cluster one=http://one:2380,witness=http://host:2380
