@@ -235,6 +235,14 @@ def _clangs() -> list[str]:
     ]
 
 
+def _with_names(*options: str) -> str:
+    """A sanitizer's options. By itself it looks for the symbolizer of its own version alone. Without
+    one, a report names no function, and no suppression fits."""
+    names = ("llvm-symbolizer-19", "llvm-symbolizer")
+    found = next(filter(None, map(shutil.which, names)), None)
+    return ":".join([*options, *([f"external_symbolizer_path={found}"] if found else [])])
+
+
 def _sanitized(tree: Path, targets: tuple[str, ...]) -> str:
     """Builds with both sanitizers, and for the fuzzers, too: so they share their objects. What went
     wrong, or nothing."""
@@ -261,11 +269,13 @@ def asan(_: Context) -> Outcome:
     where = tree / "t-asan"
     if complaint := _sanitized(tree, (TESTS,)):
         return broken(complaint)
-    env = SHORT | {"ASAN_OPTIONS": "detect_leaks=1", "UBSAN_OPTIONS": "print_stacktrace=1"}
+    env = SHORT | {"UBSAN_OPTIONS": "print_stacktrace=1"}
+    env["ASAN_OPTIONS"] = _with_names("detect_leaks=1")
     programs = _programs(where)
     outcome = _tested(where, "asan", programs, env)
     if not outcome.ok and NO_PTRACE in outcome.log:
-        outcome = _tested(where, "asan", programs, env | {"ASAN_OPTIONS": "detect_leaks=0"})
+        env["ASAN_OPTIONS"] = _with_names("detect_leaks=0")
+        outcome = _tested(where, "asan", programs, env)
         outcome.log = "leaks are not looked for: this system forbids ptrace\n" + outcome.log
     if not found:
         outcome.log = (
@@ -297,6 +307,7 @@ def fuzz(context: Context) -> Outcome:
                 f"-artifact_prefix={where}/",
                 "-detect_leaks=0",
             ],
+            env={"ASAN_OPTIONS": _with_names()},
             timeout=600,
         )
         outcome.log += f"$ {name} -runs={FUZZ_RUNS}\n" + done.output[-4000:]
@@ -326,7 +337,7 @@ def tsan(_: Context) -> Outcome:
     ):
         return broken(complaint)
     prefix = _fixed_addresses(where / programs[0])
-    env = SHORT | {"TSAN_OPTIONS": f"halt_on_error=1:suppressions={SUPPRESSED}"}
+    env = SHORT | {"TSAN_OPTIONS": _with_names("halt_on_error=1", f"suppressions={SUPPRESSED}")}
     outcome = _tested(where, "tsan", programs, env, prefix)
     if not outcome.ok:
         return outcome

@@ -306,8 +306,8 @@ DEEP = (
     *GIT,
     _need(
         "llvm-19",
-        "lists what the pure core asks of its system",
-        "the check `wasm` fails",
+        "lists what the pure core asks of its system; names functions in sanitizers' reports",
+        "the checks `wasm` and `tsan` fail",
         command="llvm-nm-19",
     ),
     _need(
