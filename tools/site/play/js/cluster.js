@@ -33,9 +33,7 @@ function strip(node, others) {
     "span",
     { class: "play-log" },
     make("span", { class: "play-first" }, terms.length ? String(first) : _("empty log")),
-    terms.length
-      ? svg(width, 24, logStrip(1, 1, terms, first, committed), "st play-strip")
-      : null,
+    terms.length ? svg(width, 24, logStrip(1, 1, terms, first, committed), "st play-strip") : null,
   );
 }
 

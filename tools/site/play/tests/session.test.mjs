@@ -153,6 +153,7 @@ test("a node that is down is seen with what its disk keeps, and comes back with 
 test("an entry that is about to be replaced is never shown as committed", () => {
   let ahead = 0;
   for (const [name, text] of conversations(false)) {
+    if (text.includes("disable-conf-change-validation")) continue; // there, a commit is lost
     const terms = new Map(); // by index, of what some card has underlined
     for (const { nodes } of new Session(core, text).scene.moments) {
       for (const { id, first, entries, commit, committedOnDisk } of nodes.values()) {
