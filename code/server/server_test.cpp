@@ -161,6 +161,7 @@ TEST_F(Servers, TellWhereTheyAreHoweverLateTheOthersCome) {
   readIndexRetry_ = std::chrono::milliseconds(1);
   start(1);
   (void)csp::after(std::chrono::milliseconds(200)).recv();
+  readIndexRetry_ = std::chrono::milliseconds(500);  // or they drown a slow machine
   for (const NodeId id : {2U, 3U}) start(id);
   EXPECT_TRUE(eventually([&] {
     const auto all = server(2).members();
