@@ -6,7 +6,7 @@ from __future__ import annotations
 import json
 import re
 from concurrent.futures import ThreadPoolExecutor
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 
 from book.common import process, terminal
@@ -60,15 +60,22 @@ def first_failure(tests: Path, number: int) -> str:
     return failed[0] if failed else "" if ended else begun[-1] if begun else ""
 
 
-def hunt(simulate: Path, tests: Path, number: int) -> Caught:
-    """Runs the tests, and plays seeds, until that bug breaks something."""
-    env = {"PLANTED": str(number)}
-    test = first_failure(tests, number)
-    done = process.run(["sh", "-c", TIMED, "sh", simulate, "1", str(SEEDS), str(EVENTS)], env=env)
+def _play(simulate: Path, number: int, first: int, last: int) -> Caught:
+    command = ["sh", "-c", TIMED, "sh", str(simulate), str(first), str(last), str(EVENTS)]
+    done = process.run(command, env={"PLANTED": str(number)})
     took = sum(60 * int(m) + float(s) for m, s in re.findall(r"(\d+)m([\d.]+)s", done.tail(1)))
     lines = [line for line in done.output.splitlines() if line.startswith("{")]
     data = json.loads(lines[-1]) if lines else {}
-    return Caught(data.get("failed"), data.get("complaint", ""), test, took)
+    return Caught(data.get("failed"), data.get("complaint", ""), "", took)
+
+
+def hunt(simulate: Path, tests: Path, number: int) -> Caught:
+    """Runs the tests, and plays seeds, until that bug breaks something. The seed in which the time
+    runs out looks like one in which the core stops, so a seed has to fail by itself, too."""
+    found = _play(simulate, number, 1, SEEDS)
+    if found.seed is not None and _play(simulate, number, found.seed, found.seed).seed is None:
+        found = replace(found, seed=None, complaint="")
+    return replace(found, test=first_failure(tests, number))
 
 
 def _row(bug: Bug, caught: Caught) -> tuple[str, ...]:
