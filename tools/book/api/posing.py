@@ -32,7 +32,8 @@ def write(folder: Path, raftetcd: Path, dropped: str, below: str = "") -> Path:
     words = {"program": str(raftetcd), "dropped": dropped, "below": below}
     script = folder / "etcd"
     quoted = {name: shlex.quote(word) for name, word in words.items()}
-    script.write_text(SCRIPT.format(**quoted, mark=f"{MARK}={shlex.quote(str(folder))}"), encoding="utf-8")
+    quoted["mark"] = f"{MARK}={shlex.quote(str(folder))}"
+    script.write_text(SCRIPT.format(**quoted), encoding="utf-8")
     script.chmod(0o755)
     return script
 

@@ -39,7 +39,8 @@ def of_a_newcomer(raftetcd: Path) -> Iterator[str]:
         second.command += JOINS
         with running.running([first]):
             running.post(first, "kv/put", {"key": KEY, "value": coded("red")})
-            running.post(first, "cluster/member/add", {"peerURLs": [second.peer], "isLearner": True})
+            wish = {"peerURLs": [second.peer], "isLearner": True}
+            running.post(first, "cluster/member/add", wish)
             try:
                 second.start()
                 if (found := _first_answer(second)) != [coded("red")]:

@@ -236,8 +236,8 @@ def _clangs() -> list[str]:
 
 
 def _with_names(*options: str) -> str:
-    """A sanitizer's options. By itself it looks for the symbolizer of its own version alone. Without
-    one, a report names no function, and no suppression fits."""
+    """A sanitizer's options. By itself it looks for the symbolizer of its own version alone.
+    Without one, a report names no function, and no suppression fits."""
     names = ("llvm-symbolizer-19", "llvm-symbolizer")
     found = next(filter(None, map(shutil.which, names)), None)
     return ":".join([*options, *([f"external_symbolizer_path={found}"] if found else [])])
