@@ -14,6 +14,22 @@ using namespace test;
 // Nobody is there: a port that only root could open, at an address of this machine.
 constexpr const char* kNowhere = "http://127.3.0.1:1";
 
+// Its disk needs several ticks for a vote.
+TEST(Cluster, OfOneWaitsForNoElectionTimeout) {
+  fs::MemoryDisk disk;
+  disk.afterEachChange([] { (void)csp::after(10ms).recv(); });
+  const server::Options options{.peer = {.id = 1, .clusterId = 7, .urls = {kNowhere}},
+                                .members = {{.id = 1, .peerUrls = {kNowhere}}},
+                                .heartbeatInterval = 2ms,
+                                .electionTimeout = 1h};
+  for (const raft::Term term : {2U, 3U}) {
+    backend::Backend backend;
+    const auto server = *server::Server::start(disk, options, backend);
+    ASSERT_TRUE(eventually([&] { return server->lead() == 1; }));
+    EXPECT_EQ(server->term(), term);
+  }
+}
+
 TEST(Cluster, TakesALearnerAndLetsItGoTwice) {
   Etcds etcds(1);
   const auto said = [&](const char* method, const auto& request) {

@@ -225,6 +225,9 @@ std::optional<Server::StateHash> Server::stateHash() const {
 void Server::tick() {
   const auto isTime = [this] {
     node_->tick();
+#if STAGE >= LEASE
+    if (lead() == raft::kNone) campaignIfAlone();
+#endif
     return true;
   };
   const auto stop = [] { return false; };

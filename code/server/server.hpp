@@ -192,6 +192,9 @@ class Server final : public rafthttp::Raft {
   Error carryOutCommittedFirst(const raft::Ready& rd);
   void openConfirmer();
 #endif
+#if STAGE >= LEASE
+  void campaignIfAlone();
+#endif
 
   const Options options_;
   Formats formats_;

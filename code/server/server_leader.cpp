@@ -1,6 +1,8 @@
-// What a server does because it leads, or to end that. Tested by
+// What a server does because it leads, or to begin or end that. Tested by
 // etcdserver/leases_test.cpp and etcdserver/membership_test.cpp.
+#include <tuple>
 #include <utility>
+#include <vector>
 
 #include "csp/select.hpp"
 #include "csp/timer.hpp"
@@ -14,6 +16,16 @@ Error Server::proposeInTerm(const csp::Context& ctx, raft::Term term,
   return node_->step(ctx, {.type = raftpb::MessageType::MsgProp,
                            .term = term,
                            .entries = std::move(entries)});
+}
+
+// An election timeout keeps rivals apart, and the only voter has none. A candidate is
+// left alone: its disk may need more than a tick for the vote.
+void Server::campaignIfAlone() {
+  auto voters = members();
+  std::erase_if(voters, [](const MemberInfo& each) { return each.isLearner; });
+  if (voters.size() != 1 || voters.front().id != options_.peer.id) return;
+  if (status().softState.raftState != raft::StateType::StateFollower) return;
+  std::ignore = node_->campaign(until_.context);
 }
 
 Error Server::moveLeader(const csp::Context& ctx, raft::NodeId transferee) {
