@@ -55,9 +55,26 @@ TEST(Leases, AreNotRenewedByALeaderThatNobodyFollows) {
   for (const NodeId id : {1U, 2U, 3U}) {
     if (id != lead) etcds.server(id).stop();
   }
+  // Its successor may have granted this one: it can't say "no", not even in the grace.
+  Renewals unknown(etcds.client(lead), kLeaseKeepAlive, pb::LeaseKeepAliveRequest{8},
+                   {{"hasleader", "true"}});
+  (void)csp::after(100ms).recv();
   renewals.say(pb::LeaseKeepAliveRequest{7});
-  EXPECT_EQ(renewals.end().code, Code::Unavailable);
-  EXPECT_FALSE(renewals.hasHeard());
+  for (Renewals* each : {&renewals, &unknown}) {
+    EXPECT_EQ(each->end().code, Code::Unavailable);
+    EXPECT_FALSE(each->hasHeard());
+  }
+}
+
+// INV-LEASE-1
+TEST(Leases, OutliveTheirTimeByTheGrace) {
+  Etcds etcds(1);
+  grant(etcds, 1, 7, 1);
+  const csp::TimePoint sent = csp::Clock::now();
+  Renewals renewals(etcds.client(1), kLeaseKeepAlive, pb::LeaseKeepAliveRequest{7});
+  const std::chrono::milliseconds promised = renewals.next().ttl == 1 ? 1100ms : 0ms;
+  ASSERT_TRUE(eventually([&] { return secondsLeft(etcds, 1, 7) == -1; }));
+  EXPECT_GE(csp::Clock::now(), sent + promised);
 }
 
 // INV-LEASE-2, INV-LEASE-3

@@ -1,6 +1,7 @@
 // The leader's rounds. Tested by etcdserver/leases_test.cpp.
 #include "etcdserver/primary.hpp"
 
+#include <algorithm>
 #include <chrono>
 
 #include "csp/select.hpp"
@@ -9,6 +10,7 @@ namespace etcdserver {
 namespace {
 
 constexpr std::chrono::milliseconds kBetweenRounds{100};
+constexpr lease::Millis kGrace = 100;  // see lease/lessor.hpp; the same on all members
 
 lease::Millis millis() {
   const auto since = csp::Clock::now().time_since_epoch();
@@ -50,11 +52,11 @@ bool Primary::round(const std::vector<Asked>& all, lease::Millis began) {
     backend.withLessor([](lease::Lessor& lessor, auto&) { lessor.demote(); });
     term_ = 0;
   }
-  if (!leads() || ((term_ == 0 || !all.empty()) && !confirm())) return false;
+  if (!leads() || (hasToConfirm(all, began) && !confirm(began))) return false;
   const auto isCorrupt = [](auto& state) { return state.has(pb::AlarmType::Corrupt); };
   if (backend.read(isCorrupt)) return false;  // revocations would be refused
 
-  lease::Round round{.began = began};
+  lease::Round round{.began = began - kGrace};
   for (const Asked& each : all) {
     for (const auto& r : each.questions.keepAlives) round.keepAlives.push_back(r.id);
   }
@@ -64,9 +66,22 @@ bool Primary::round(const std::vector<Asked>& all, lease::Millis began) {
   }));
 }
 
+// All but a keep-alive is a read. So is "no such lease", on which a client gives up.
+bool Primary::hasToConfirm(const std::vector<Asked>& all, lease::Millis began) const {
+  const auto needsIt = [&](const apply::State& state) {
+    const auto isUnknown = [&](const auto& r) { return !state.leases.contains(r.id); };
+    return std::ranges::any_of(all, [&](const Asked& each) {
+      const auto& [keepAlives, timeToLive, learner] = each.questions;
+      return began >= confirmed_ + kGrace || timeToLive || learner != raft::kNone ||
+             std::ranges::any_of(keepAlives, isUnknown);
+    });
+  };
+  return term_ == 0 || service_.backend.read(needsIt);
+}
+
 // A read is confirmed by the leader of its term, and applies all of the terms before.
 // While nobody led, no client could renew a lease: they get that time on top.
-bool Primary::confirm() {
+bool Primary::confirm(lease::Millis began) {
   server::Server& server = service_.server;
   const raft::Status status = server.status();
   const raft::Term term = status.hardState.term;
@@ -75,6 +90,7 @@ bool Primary::confirm() {
   const Error error = server.linearizableReadNotify(soon);
   cancel();
   if (error || server.term() != term) return false;
+  confirmed_ = began;
   if (std::exchange(term_, term) == term) return true;
   service_.backend.withLessor([&](lease::Lessor& lessor, auto& leases) {
     lessor.promote(leases, term, millis() + service_.electionTimeout().count());

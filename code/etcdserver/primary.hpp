@@ -67,7 +67,8 @@ class Primary {
   std::optional<Answers> askThere(raft::NodeId lead, const Questions& questions) const;
   void run();
   bool round(const std::vector<Asked>& all, lease::Millis began);
-  bool confirm();
+  bool hasToConfirm(const std::vector<Asked>& all, lease::Millis began) const;
+  bool confirm(lease::Millis began);
   bool commit(const std::vector<pb::Request>& requests);
   Answers answersTo(const Questions& questions) const;
 
@@ -75,7 +76,8 @@ class Primary {
   const csp::Channel<Asked> asked_ = csp::Channel<Asked>::make(256, "primary");
   // Those of clients' requests begin with the member's own number.
   server::RequestIds ids_{service_.server.peer().id ^ 0x8000U};
-  raft::Term term_ = 0;  // the lessor's; of the thread alone
+  raft::Term term_ = 0;          // the lessor's; of the thread alone, like the next
+  lease::Millis confirmed_ = 0;  // nobody else had begun to lead by then
   csp::Thread thread_;
 };
 

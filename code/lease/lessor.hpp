@@ -7,7 +7,8 @@
 // It works in rounds, and whoever drives it keeps three rules:
 //
 //   1. Before a round that promotes it or has keep-alives, a majority confirms that we
-//      still lead. So whoever leads next begins to count later than they were sent.
+//      still lead, so whoever leads next begins to count later. That is good for a short
+//      time, the grace, because every leader lets leases end later by as much.
 //   2. What a round decides is proposed in the lessor's term, or not at all.
 //   3. Keep-alives are answered, and the next round begins, when all of it is applied.
 //      So no lease is renewed while its end is on the way.
@@ -40,7 +41,7 @@ inline constexpr std::size_t kMostRevoked = 1000;       ///< in one round
 /// What has gathered since the last one.
 struct Round {
   std::vector<Id> keepAlives = {};
-  Millis began = 0;    ///< whatever had come by then is among them
+  Millis began = 0;    ///< whatever had come by then is among them; less the grace
   Millis now = began;  ///< when it is decided
 };
 

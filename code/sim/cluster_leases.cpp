@@ -19,7 +19,8 @@ namespace pb = etcdserverpb;
 using Step = LessorsRound::Step;
 
 constexpr lease::Millis kAnEvent = 3000;  // so long it takes: checkpoints come, too
-constexpr unsigned kMostTicks = 10;       // that a step waits for the others
+constexpr lease::Millis kGrace = 100 * kAnEvent;  // long enough for an election
+constexpr unsigned kMostTicks = 10;               // that a step waits for the others
 
 lease::Millis millisAt(std::uint64_t event) {
   return kAnEvent * static_cast<lease::Millis>(event);
@@ -55,17 +56,19 @@ void Cluster::makeRound(NodeId id) {
 // What it has waited for comes with a Ready.
 void Cluster::goOnWithRound(NodeId id) {
   if (!isUp(id)) return;
-  const LessorsRound& round = node(id).process->memory().store.round;
+  Store& store = node(id).process->memory().store;
+  const LessorsRound& round = store.round;
   if (round.step == Step::Proposed && round.isApplied()) return endRound(id);
-  if (round.step == Step::Confirmed && raw(id).term() == round.term) decideRound(id);
+  if (round.step != Step::Confirmed || raw(id).term() != round.term) return;
+  store.confirmed = {round.term, round.began};
+  decideRound(id);
 }
 
 // Each lease has times in which its client renews it, and times in which it doesn't.
 void Cluster::beginRound(NodeId id) {
   Memory& memory = node(id).process->memory();
   LessorsRound& round = memory.store.round;
-  round = {
-      .step = Step::Asked, .term = raw(id).term(), .gathered = {.began = millisAt(now_)}};
+  round = {.step = Step::Asked, .term = raw(id).term(), .began = millisAt(now_)};
   const std::size_t leases = memory.store.etcds()->read([&](const apply::State& state) {
     for (const auto& [lease, its] : state.leases) {
       const bool isAwake = (static_cast<lease::Id>(now_) / 150 + lease) % 3 == 0;
@@ -79,9 +82,13 @@ void Cluster::beginRound(NodeId id) {
                   {pb::LeaseGrantRequest{30 + lease % 5 * 120, lease},
                    pb::PutRequest{.key = base::text("lease", lease), .lease = lease}});
   }
-  memory.reads.add([&round, began = round.gathered.began] {
-    const bool isThis = round.step == Step::Asked && round.gathered.began == began;
-    if (isThis) round.step = Step::Confirmed;
+  const auto [term, then] = memory.store.confirmed;
+  if (term == round.term && round.began < then + kGrace) {
+    sights_.saw(Sight::RoundInGrace);
+    return decideRound(id);
+  }
+  memory.reads.add([&round, began = round.began] {
+    if (round.step == Step::Asked && round.began == began) round.step = Step::Confirmed;
   });
   askRaft(id, memory.reads.ask());
 }
@@ -90,6 +97,7 @@ void Cluster::beginRound(NodeId id) {
 void Cluster::decideRound(NodeId id) {
   Store& store = node(id).process->memory().store;
   LessorsRound& round = store.round;
+  round.gathered.began = round.began - kGrace;
   round.gathered.now = millisAt(now_);
   round.requests = store.etcds()->withLessor([&](lease::Lessor& lessor, auto& leases) {
     if (lessor.term() != round.term)
@@ -126,7 +134,7 @@ void Cluster::endRound(NodeId id) {
     for (const lease::Id lease : round.gathered.keepAlives) {
       if (!state.leases.contains(lease)) continue;
       sights_.saw(Sight::LeaseRenewed);
-      const auto until = round.gathered.began + 1000 * state.leases.at(lease).ttl;
+      const auto until = round.began + 1000 * state.leases.at(lease).ttl;
       Promise& promise = promises_[lease];
       promise = {std::max(promise.until, until), memory.member->applied()};
     }

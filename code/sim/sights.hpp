@@ -60,6 +60,7 @@ enum class Sight : std::uint8_t {
   LeaseRenewed,
   LeaseRanOut,
   LeaseCheckpointed,
+  RoundInGrace,
   RoundOfOldTerm,
 #endif
 #if STAGE >= WATCH
@@ -119,6 +120,7 @@ constexpr std::array<std::string_view, static_cast<std::size_t>(Sight::Count)> k
     "a lease was kept alive",
     "a lease ran out",
     "a lease got a checkpoint",
+    "a lessor's round asked no majority",
     "a leader's round outlived its term",
 #endif
 #if STAGE >= WATCH

@@ -9,6 +9,7 @@
 #include <optional>
 #include <string>
 #if STAGE >= LEASE
+#include <utility>
 #include <vector>
 #endif
 
@@ -25,6 +26,7 @@ struct LessorsRound {
 
   Step step = Step::None;  ///< the last that it has made
   raftpb::Term term = 0;
+  lease::Millis began = 0;
   lease::Round gathered = {};
   std::vector<etcdserverpb::Request> requests = {};
   std::function<bool()> isApplied = {};
@@ -55,7 +57,8 @@ class Store {
 #if STAGE >= LEASE
   backend::Backend* etcds() { return isEtcds_ ? &etcds_ : nullptr; }  ///< if it is that
 
-  LessorsRound round;  ///< that is under way
+  LessorsRound round;                                ///< that is under way
+  std::pair<raftpb::Term, lease::Millis> confirmed;  ///< the last that asked a majority
 
 #endif
  private:
