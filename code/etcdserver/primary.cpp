@@ -52,7 +52,7 @@ bool Primary::round(const std::vector<Asked>& all, lease::Millis began) {
     backend.withLessor([](lease::Lessor& lessor, auto&) { lessor.demote(); });
     term_ = 0;
   }
-  if (!leads() || (hasToConfirm(all, began) && !confirm(began))) return false;
+  if (!leads() || (hasToConfirm(all) && !confirm())) return false;
   const auto isCorrupt = [](auto& state) { return state.has(pb::AlarmType::Corrupt); };
   if (backend.read(isCorrupt)) return false;  // revocations would be refused
 
@@ -67,12 +67,13 @@ bool Primary::round(const std::vector<Asked>& all, lease::Millis began) {
 }
 
 // All but a keep-alive is a read. So is "no such lease", on which a client gives up.
-bool Primary::hasToConfirm(const std::vector<Asked>& all, lease::Millis began) const {
+bool Primary::hasToConfirm(const std::vector<Asked>& all) const {
+  const bool isOld = millis() >= confirmed_ + kGrace;  // now: all of them have been sent
   const auto needsIt = [&](const apply::State& state) {
     const auto isUnknown = [&](const auto& r) { return !state.leases.contains(r.id); };
     return std::ranges::any_of(all, [&](const Asked& each) {
       const auto& [keepAlives, timeToLive, learner] = each.questions;
-      return began >= confirmed_ + kGrace || timeToLive || learner != raft::kNone ||
+      return isOld || timeToLive || learner != raft::kNone ||
              std::ranges::any_of(keepAlives, isUnknown);
     });
   };
@@ -81,7 +82,8 @@ bool Primary::hasToConfirm(const std::vector<Asked>& all, lease::Millis began) c
 
 // A read is confirmed by the leader of its term, and applies all of the terms before.
 // While nobody led, no client could renew a lease: they get that time on top.
-bool Primary::confirm(lease::Millis began) {
+bool Primary::confirm() {
+  const lease::Millis asked = millis();
   server::Server& server = service_.server;
   const raft::Status status = server.status();
   const raft::Term term = status.hardState.term;
@@ -90,7 +92,7 @@ bool Primary::confirm(lease::Millis began) {
   const Error error = server.linearizableReadNotify(soon);
   cancel();
   if (error || server.term() != term) return false;
-  confirmed_ = began;
+  confirmed_ = asked;
   if (std::exchange(term_, term) == term) return true;
   service_.backend.withLessor([&](lease::Lessor& lessor, auto& leases) {
     lessor.promote(leases, term, millis() + service_.electionTimeout().count());

@@ -67,8 +67,8 @@ class Primary {
   std::optional<Answers> askThere(raft::NodeId lead, const Questions& questions) const;
   void run();
   bool round(const std::vector<Asked>& all, lease::Millis began);
-  bool hasToConfirm(const std::vector<Asked>& all, lease::Millis began) const;
-  bool confirm(lease::Millis began);
+  bool hasToConfirm(const std::vector<Asked>& all) const;
+  bool confirm();
   bool commit(const std::vector<pb::Request>& requests);
   Answers answersTo(const Questions& questions) const;
 
