@@ -1,4 +1,4 @@
-// Leases of members that run, on the real clock. Nothing here fails because it is late.
+// Leases of members that run, on the real clock. Only seconds of delay fail a test.
 #include "etcdserver/leases.hpp"
 
 #include <gmock/gmock.h>
@@ -75,6 +75,23 @@ TEST(Leases, OutliveTheirTimeByTheGrace) {
   const std::chrono::milliseconds promised = renewals.next().ttl == 1 ? 1100ms : 0ms;
   ASSERT_TRUE(eventually([&] { return secondsLeft(etcds, 1, 7) == -1; }));
   EXPECT_GE(csp::Clock::now(), sent + promised);
+}
+
+// INV-LEASE-2
+TEST(Leases, EndSoonAfterAHandoverThatHasFailed) {
+  Etcds etcds(3);
+  const NodeId lead = etcds.leader();
+  const NodeId gone = lead % 3 + 1;
+  etcds.kill(gone);
+  grant(etcds, lead, 7, 1);
+  const auto [ctx, cancel] = csp::withTimeout({}, 1400ms);
+  while (!ctx.err()) {  // one after the other, so the revocation is dropped
+    const auto [soon, stop] = csp::withTimeout(ctx, 5ms);
+    EXPECT_TRUE(etcds.server(lead).moveLeader(soon, gone));
+  }
+  const csp::TimePoint over = csp::Clock::now();
+  ASSERT_TRUE(eventually([&] { return secondsLeft(etcds, lead, 7) == -1; }));
+  EXPECT_LT(csp::Clock::now() - over, 6s) << "a request's time is seven seconds";
 }
 
 // INV-LEASE-2, INV-LEASE-3

@@ -100,23 +100,25 @@ bool Primary::confirm() {
   return true;
 }
 
-// It can't give up while the term lasts: what it has proposed might still be applied.
+// It can't give up while the term lasts: what it has proposed might still be applied. And
+// it tries again soon, for keep-alives wait: a leader that hands over drops proposals.
 bool Primary::commit(const std::vector<pb::Request>& requests) {
   server::Server& server = service_.server;
-  bool isApplied = requests.empty();
+  if (requests.empty()) return true;
+  const std::uint64_t id = ids_.next();
+  const auto applied = service_.backend.applied.add(id);
+  bool isApplied = false;
   Error error;
   while (!isApplied && error != base::Errc::Stopped && leads() &&
          server.term() == term_) {
-    const std::uint64_t id = ids_.next();
-    const auto applied = service_.backend.applied.add(id);
-    const auto [ctx, cancel] = csp::withTimeout({}, kv::kRequestTimeout);
+    const auto [ctx, cancel] = csp::withTimeout({}, service_.electionTimeout() / 2);
     error = server.proposeInTerm(ctx, term_, lease::entriesOf(requests, id));
     csp::select(csp::recv(applied, [&] { isApplied = true; }),
                 csp::recv(server.termIsOver(), [] {}), csp::recv(ctx.done(), [] {}),
                 csp::recv(server.done(), [&] { error = base::Errc::Stopped; }));
     cancel();
-    service_.backend.applied.remove(id);
   }
+  service_.backend.applied.remove(id);
   return isApplied;
 }
 
