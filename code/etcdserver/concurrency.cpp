@@ -52,25 +52,31 @@ pb::TxnRequest ifStillThere(const pb::LeaderKey& place, pb::RequestOp then) {
   return {{same}, {std::move(then)}, {}};
 }
 
-// A client that gives up must not keep those behind it waiting for its lease.
+// A client that gives up must not keep those behind it waiting for its lease. But it may
+// have asked again already, of any member: the key belongs to the call that put it last.
 struct Place {
   ~Place() {
-    if (isFirst || key.rev == 0) return;
-    const pb::TxnRequest leave = ifStillThere(key, {pb::DeleteRangeRequest{key.key}});
+    if (isHeld || putAt == 0) return;
+    const pb::Compare isOurs{
+        .target = pb::CompareTarget::Mod, .key = key.key, .modRevision = putAt};
+    const pb::TxnRequest leave{{isOurs}, {{pb::DeleteRangeRequest{key.key}}}, {}};
     member->ask<pb::TxnResponse>(nullptr, kTxn, leave, [](auto) { return false; });
   }
 
   const MemberPtr member;
   const Client client;
   pb::LeaderKey key;
-  bool isFirst = false;
+  std::int64_t putAt = 0;
+  bool isHeld =
+      false;  // the client may have been told so, by this call or an earlier one
 };
 
 // Our own key is applied here, and so are all older ones: what we have will do.
 void waitInLine(const std::shared_ptr<Place>& place) {
-  auto& [member, client, key, isFirst] = *place;
+  auto& [member, client, key, putAt, isHeld] = *place;
   const pb::RangeResponse before = *member->read(oneOfLine(key.name, key.rev));
   if (!before.kvs.empty()) {
+    isHeld = false;
     const pb::WatchCreateRequest gone{.key = before.kvs.front().key,
                                       .startRevision = before.header.revision + 1,
                                       .filters = {pb::FilterType::NoPut}};
@@ -86,7 +92,7 @@ void waitInLine(const std::shared_ptr<Place>& place) {
   if (ours.kvs.empty() || ours.kvs.front().createRevision != key.rev) {
     return client->end({grpc::Code::Unknown, "mutex: session is expired"});
   }
-  isFirst = !client->isOver();
+  isHeld = isHeld || !client->isOver();
   client->request().method == kLock
       ? member->service.answer(*client, pb::LockResponse{ours.header, key.key})
       : member->service.answer(*client, pb::CampaignResponse{ours.header, key});
@@ -108,12 +114,12 @@ void join(const MemberPtr& member, const Client& client, const pb::CampaignReque
       new Place{member, client, {r.name, key, 0, r.lease}});
   const pb::RequestOp put{pb::PutRequest{key, r.value, r.lease}};
   const pb::RequestOp get{pb::RangeRequest{key}};
-  const pb::Compare same{
-      .target = pb::CompareTarget::Value, .key = key, .value = r.value};
-  const pb::TxnRequest txn{{same}, {get}, {put, get}};
+  const pb::TxnRequest txn{{}, {put, get}, {}};
   member->ask<pb::TxnResponse>(client, kTxn, txn, [place](const pb::TxnResponse& done) {
     const auto& ours = std::get<pb::RangeResponse>(done.responses.back().response);
     place->key.rev = ours.kvs.front().createRevision;
+    place->putAt = ours.kvs.front().modRevision;
+    place->isHeld = place->putAt != place->key.rev;
     waitInLine(place);
     return false;
   });

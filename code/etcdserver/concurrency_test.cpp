@@ -45,6 +45,23 @@ TEST(Lock, GoesToEachInTurnAndPassesThoseWhoHaveLeft) {
               testing::HasSubstr("key"));
 }
 
+// The member notices a tenth of a second later that a call has gone.
+TEST(Lock, IsNotLostByWhoeverGivesUpAndAsksAgain) {
+  Line line;
+  using Waiter = Talk<pb::LockResponse>;
+  EXPECT_EQ(line.status(1, kLock, pb::CampaignRequest{"l", 1}), Status());
+  std::optional<Waiter> bob;
+  for (int round = 0; round < 3; ++round) {
+    bob.emplace(line.client(1), kLock, pb::CampaignRequest{"l", 2});
+    Waiter(line.client(1), kLock, pb::CampaignRequest{"l", 1});  // the holder, too
+    (void)csp::after(150ms).recv();
+    EXPECT_TRUE(line.becomes("l/1= l/2= "));
+  }
+  EXPECT_EQ(line.status(1, kUnlock, pb::UnlockRequest{"l/1"}), Status());
+  EXPECT_EQ(bob->next().key, "l/2");
+  EXPECT_EQ(line.get(1), "l/2= ");
+}
+
 TEST(Election, IsObservedFromOneLeaderToTheNext) {
   Line line;
   const pb::CampaignRequest name{"e"};
