@@ -242,6 +242,9 @@ std::variant<grpc::Request, grpc::Status> translate(const kv::HttpRequest& reque
                         "raftetcd does not serve " + request.method + " " + request.path};
   }
   grpc::Request call{.method = route->method, .came = request.came};
+#if STAGE >= LEASE
+  call.needsLeader = request.needsLeader;
+#endif
   std::string wrong;
   if (route->request(parsed(request.body), call.message, wrong)) return call;
   if (wrong.empty())

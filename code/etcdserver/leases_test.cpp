@@ -64,6 +64,15 @@ TEST(Leases, AreNotRenewedByALeaderThatNobodyFollows) {
     EXPECT_EQ(each->end().code, Code::Unavailable);
     EXPECT_FALSE(each->hasHeard());
   }
+
+  // In JSON, a client says so by a header.
+  httplib::Client curl("127.0.0.1", etcds.port(lead));
+  const auto read = [&](const char* needsLeader) {
+    return curl.Post("/v3/kv/range", {{"grpc-metadata-hasleader", needsLeader}},
+                     R"({"key": "YQ==", "serializable": true})", "text/plain");
+  };
+  EXPECT_THAT(read("true")->body, HasSubstr("etcdserver: no leader"));
+  EXPECT_EQ(read("false")->status, 200);
 }
 
 // INV-LEASE-1

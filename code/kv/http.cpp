@@ -108,6 +108,11 @@ struct HttpServer::Daemon {
     };
     MHD_get_connection_values(connection, MHD_GET_ARGUMENT_KIND, add,
                               &exchange->request.query);
+#if STAGE >= LEASE
+    const char* needs = MHD_lookup_connection_value(connection, MHD_HEADER_KIND,
+                                                    "Grpc-Metadata-Hasleader");
+    exchange->request.needsLeader = needs != nullptr && std::string_view(needs) == "true";
+#endif
     return exchange;
   }
 

@@ -31,6 +31,9 @@ struct HttpRequest {
   std::map<std::string, std::string> query;  ///< what stands behind the question mark
   std::string body;
   csp::TimePoint came = {};  ///< when all of it was there
+#if STAGE >= LEASE
+  bool needsLeader = false;  ///< the header Grpc-Metadata-Hasleader
+#endif
 };
 
 /// What it is told.
