@@ -77,4 +77,10 @@ std::unique_ptr<httplib::Server> notYet(const Flags& flags, const std::string& t
   return server;
 }
 
+void Door::say(const std::string& term) {
+  auto server = notYet(flags_, term);
+  listener_.reset();
+  listener_ = listenToPeers(flags_, std::move(server));
+}
+
 }  // namespace kv

@@ -29,4 +29,17 @@ std::vector<std::unique_ptr<HttpServer>> listenToClients(
 /// With a `term`, it says which one we are in.
 std::unique_ptr<httplib::Server> notYet(const Flags& flags, const std::string& term = "");
 
+/// The peers' port, until we are a member. Members that start ask each other, and behind
+/// a proxy whoever calls a closed port waits until its time is over.
+class Door {
+ public:
+  explicit Door(const Flags& flags) : flags_(flags) { say(""); }  ///< they outlive it
+
+  void say(const std::string& term);  ///< see notYet()
+
+ private:
+  const Flags& flags_;
+  std::unique_ptr<rafthttp::Listener> listener_;
+};
+
 }  // namespace kv

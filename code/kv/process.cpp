@@ -14,7 +14,6 @@
 #include "csp/timer.hpp"
 #include "fs/posix.hpp"
 #include "kv/etcd_flags.hpp"
-#include "kv/ports.hpp"
 #if STAGE >= API
 #include "kv/program.hpp"
 #endif
@@ -73,7 +72,8 @@ std::string mendOfDirectory(Error why, const std::string& otherwise) {
 std::unique_ptr<server::Server> startServer(const Flags& flags, fs::Directory& directory,
                                             server::Application& application,
                                             const csp::RecvChannel<csp::Unit>& signal,
-                                            const std::shared_ptr<LogLines>& log) {
+                                            const std::shared_ptr<LogLines>& log,
+                                            Door& door) {
   const auto members = readCluster(
       flags, server::initialCluster(flags.initialCluster, flags.initialClusterToken));
   log->knows([members] { return members; });
@@ -96,7 +96,7 @@ std::unique_ptr<server::Server> startServer(const Flags& flags, fs::Directory& d
   options.peer.versionNow = flags.version;
   if (flags.data.empty()) options.name = {};  // a witness says it in etcd's words
 #endif
-  const auto identity = whoWeAre(flags, directory, members, options.peer, signal);
+  const auto identity = whoWeAre(flags, directory, members, options.peer, signal, door);
   options.peer.id = identity.id;
   options.peer.clusterId = identity.clusterId;
   if (flags.initialClusterState == "new") options.members = members;
@@ -160,12 +160,11 @@ server::Server& Process::start(server::Application& application) {
          "see that all three files are there, in PEM, and belong together");
   }
 
-  {  // If an address is taken, nothing shall have begun. Both are held: they may be one.
-    const auto peers = listenToPeers(flags, notYet(flags));
-    const auto clients = listenToClients(flags, [](Call) {});
-  }
+  // If an address is taken, nothing shall have begun. The door is held: they may be one.
+  door_.emplace(flags);
+  listenToClients(flags, [](Call) {});
 
-  server_ = startServer(flags, *directory_, application, signal_, log_);
+  server_ = startServer(flags, *directory_, application, signal_, log_, *door_);
   log_->knows([&server = *server_, first = log_->members()] {
     auto members = server.members();  // nobody, until that is applied
     return members.empty() ? first : members;
@@ -175,6 +174,7 @@ server::Server& Process::start(server::Application& application) {
 }
 
 void Process::run(HttpServer::Handle api) {
+  door_.reset();
   auto peerPort = listenToPeers(flags, std::move(peers_));
 #if STAGE >= API
   std::vector<std::shared_ptr<void>> clientPorts;

@@ -13,12 +13,14 @@
 #include <functional>
 #endif
 #include <memory>
+#include <optional>
 
 #include "csp/channel.hpp"
 #include "fs/directory.hpp"
 #include "kv/flags.hpp"
 #include "kv/http.hpp"
 #include "kv/log_lines.hpp"
+#include "kv/ports.hpp"
 #include "server/server.hpp"
 
 namespace kv {
@@ -51,7 +53,8 @@ class Process {
   const csp::RecvChannel<csp::Unit> signal_;
   const std::shared_ptr<LogLines> log_;
   std::unique_ptr<fs::Directory> directory_;
-  fs::FilePtr lock_;  // of the directory
+  fs::FilePtr lock_;          // of the directory
+  std::optional<Door> door_;  // from start() to run()
   std::unique_ptr<httplib::Server> peers_;
   std::unique_ptr<server::Server> server_;
 };

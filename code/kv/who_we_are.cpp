@@ -9,7 +9,6 @@
 #include "base/text.hpp"
 #include "csp/select.hpp"
 #include "csp/timer.hpp"
-#include "kv/ports.hpp"
 #include "kv/refusal.hpp"
 #include "kv/sockets.hpp"
 #include "rafthttp/format.hpp"
@@ -146,9 +145,9 @@ void mustNotHaveBeenAdded(const Identity& told, const std::vector<MemberInfo>& m
 // everything. Only the others can tell the two apart, and one alone may have missed it.
 void mustBeNew(const Flags& flags, const std::vector<MemberInfo>& members,
                const Identity& identity, const rafthttp::Config& peer,
-               const Signal& signal) {
-  std::unique_ptr<rafthttp::Listener> door;
-  for (int asked = 1;; ++asked) {
+               const Signal& signal, Door& door) {
+  int asked = 1;
+  for (;; ++asked) {
     const auto hasBegun = isMemberBootstrapped(members, identity, peer);
     if (hasBegun && !*hasBegun) break;
     if (hasBegun) {
@@ -156,7 +155,7 @@ void mustBeNew(const Flags& flags, const std::vector<MemberInfo>& members,
                 " has no log"),
            begunAnew(false));
     }
-    if (!door) door = listenToPeers(flags, notYet(flags, "0"));  // others may wait for us
+    if (asked == 1) door.say("0");  // others may wait for us
     if (asked == kPatience) {
       peer.logger(raft::Level::Info,
                   text(flags.name,
@@ -165,6 +164,7 @@ void mustBeNew(const Flags& flags, const std::vector<MemberInfo>& members,
     }
     waitToAskAgain(signal);
   }
+  if (asked > 1) door.say("");  // that is about to end
 #if STAGE >= SEAT
   if (!flags.data.empty() && haveOtherData(members, peer, flags.data)) {
     fail("these members keep other data, and would be sent ours",
@@ -184,7 +184,7 @@ std::string ownPeerUrl(const Flags& flags, const std::vector<MemberInfo>& member
 
 Identity whoWeAre(const Flags& flags, fs::Directory& directory,
                   const std::vector<MemberInfo>& members, const rafthttp::Config& peer,
-                  const csp::RecvChannel<csp::Unit>& signal) {
+                  const csp::RecvChannel<csp::Unit>& signal, Door& door) {
   mustReadAll(members, peer);
   const bool isNew = flags.initialClusterState == "new";
   const bool isFirst = isEmpty(directory);
@@ -207,7 +207,7 @@ Identity whoWeAre(const Flags& flags, fs::Directory& directory,
          text("find it; to begin with nothing, delete ", flags.dataDir, "/identity"));
   }
   if (isFirst && isNew) mustNotHaveBeenAdded(told, members, peer);
-  if (isFirst) mustBeNew(flags, members, told, peer, signal);
+  if (isFirst) mustBeNew(flags, members, told, peer, signal, door);
   return told;
 }
 

@@ -11,6 +11,7 @@
 #include "csp/recv_channel.hpp"
 #include "fs/directory.hpp"
 #include "kv/flags.hpp"
+#include "kv/ports.hpp"
 #include "server/identity.hpp"
 
 namespace kv {
@@ -34,7 +35,16 @@ server::Identity toldByFlags(const Flags& flags,
 server::Identity whoWeAre(const Flags& flags, fs::Directory& directory,
                           const std::vector<server::MemberInfo>& members,
                           const rafthttp::Config& peer,
-                          const csp::RecvChannel<csp::Unit>& signal);
+                          const csp::RecvChannel<csp::Unit>& signal, Door& door);
+
+/// The same, for a program that has no door yet.
+inline server::Identity whoWeAre(const Flags& flags, fs::Directory& directory,
+                                 const std::vector<server::MemberInfo>& members,
+                                 const rafthttp::Config& peer,
+                                 const csp::RecvChannel<csp::Unit>& signal) {
+  Door door(flags);
+  return whoWeAre(flags, directory, members, peer, signal, door);
+}
 
 /// Has the directory say it from now on. There is a log by then: whoever finds an
 /// identity without one knows that it was lost.
