@@ -42,6 +42,7 @@ def check(_: Context) -> Outcome:
         *_walk(raftkv),
         *_mistakes(raftkv),
         *_two_in_one_folder(raftkv),
+        *_called_while_it_asks(raftkv),
         *_slow_stranger(raftkv),
         *directories.wrong(raftkv),
         *backups.wrong(raftkv),
@@ -252,6 +253,26 @@ def _two_in_one_folder(raftkv: Path) -> list[str]:
         finally:
             first.end(signal.SIGKILL)
     return [] if "it runs already" in done.output else [f"two in one folder: {done.tail(2)!r}"]
+
+
+def _called_while_it_asks(raftkv: Path) -> list[str]:
+    """When its first question comes to another member, its own port answers already."""
+    with (
+        tempfile.TemporaryDirectory(prefix="book-cluster-") as folder,
+        socket.create_server(("127.0.0.1", 0)) as other,
+    ):
+        places = [members.Place(*members.free(1)), members.Place(other.getsockname()[1] - 1)]
+        member = members.of(raftkv, places, Path(folder))[0]
+        other.settimeout(30)
+        try:
+            member.start()
+            with other.accept()[0], urllib.request.urlopen(member.peer + "/members", timeout=10):
+                return ["a member that has not begun tells who the members are"]
+        except OSError as error:
+            is_told = isinstance(error, urllib.error.HTTPError) and error.code == 503
+            return [] if is_told else [f"a member that starts is called: {error}"]
+        finally:
+            member.end(signal.SIGKILL)
 
 
 def _slow_stranger(raftkv: Path) -> list[str]:
