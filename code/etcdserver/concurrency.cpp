@@ -71,6 +71,8 @@ struct Place {
       false;  // the client may have been told so, by this call or an earlier one
 };
 
+void join(const MemberPtr& member, const Client& client, const pb::CampaignRequest& r);
+
 // Our own key is applied here, and so are all older ones: what we have will do.
 void waitInLine(const std::shared_ptr<Place>& place) {
   auto& [member, client, key, putAt, isHeld] = *place;
@@ -92,7 +94,11 @@ void waitInLine(const std::shared_ptr<Place>& place) {
   if (ours.kvs.empty() || ours.kvs.front().createRevision != key.rev) {
     return client->end({grpc::Code::Unknown, "mutex: session is expired"});
   }
-  isHeld = isHeld || !client->isOver();
+  if (!isHeld && client->isOver()) return;
+  if (!isHeld && ours.kvs.front().modRevision != putAt) {  // that call may yet delete it
+    return join(member, client, {key.name, key.lease, ours.kvs.front().value});
+  }
+  isHeld = true;
   client->request().method == kLock
       ? member->service.answer(*client, pb::LockResponse{ours.header, key.key})
       : member->service.answer(*client, pb::CampaignResponse{ours.header, key});

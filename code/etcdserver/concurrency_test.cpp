@@ -62,6 +62,26 @@ TEST(Lock, IsNotLostByWhoeverGivesUpAndAsksAgain) {
   EXPECT_EQ(line.get(1), "l/2= ");
 }
 
+// If the key has gone first, the other call is told so. But it is never granted in vain.
+TEST(Lock, IsNotTakenAwayByALaterCallThatGivesUp) {
+  Line line;
+  using Waiter = Talk<pb::LockResponse>;
+  for (int round = 0; round < 3; ++round) {
+    EXPECT_EQ(line.status(1, kLock, pb::CampaignRequest{"l", 1}), Status());
+    Waiter patient(line.client(1), kLock, pb::CampaignRequest{"l", 2, "first"});
+    ASSERT_TRUE(line.becomes("l/1= l/2=first "));
+    {
+      const Waiter later(line.client(1), kLock, pb::CampaignRequest{"l", 2, "later"});
+      ASSERT_TRUE(line.becomes("l/1= l/2=later "));
+    }
+    EXPECT_EQ(line.status(1, kUnlock, pb::UnlockRequest{"l/1"}), Status());
+    const bool isGranted = patient.end() == Status();
+    (void)csp::after(150ms).recv();
+    EXPECT_EQ(line.get(1), isGranted ? "l/2=later " : "");
+    EXPECT_EQ(line.status(1, kUnlock, pb::UnlockRequest{"l/2"}), Status());
+  }
+}
+
 TEST(Election, IsObservedFromOneLeaderToTheNext) {
   Line line;
   const pb::CampaignRequest name{"e"};
