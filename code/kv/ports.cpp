@@ -3,6 +3,7 @@
 #include "kv/ports.hpp"
 
 #include <string>
+#include <tuple>
 #include <utility>
 
 #include "base/text.hpp"
@@ -79,8 +80,16 @@ std::unique_ptr<httplib::Server> notYet(const Flags& flags, const std::string& t
 
 void Door::say(const std::string& term) {
   auto server = notYet(flags_, term);
-  listener_.reset();
+  close();
   listener_ = listenToPeers(flags_, std::move(server));
+}
+
+// A listener waits for those who have come in, and one of them may never have done.
+void Door::close() {
+  if (!listener_) return;
+  const auto isClosed = listener_->ended();
+  csp::Thread([old = std::move(listener_)]() mutable { old.reset(); }).detach();
+  std::ignore = isClosed.recv();
 }
 
 }  // namespace kv

@@ -34,10 +34,13 @@ std::unique_ptr<httplib::Server> notYet(const Flags& flags, const std::string& t
 class Door {
  public:
   explicit Door(const Flags& flags) : flags_(flags) { say(""); }  ///< they outlive it
+  ~Door() { close(); }  ///< the port is free then
 
   void say(const std::string& term);  ///< see notYet()
 
  private:
+  void close();
+
   const Flags& flags_;
   std::unique_ptr<rafthttp::Listener> listener_;
 };

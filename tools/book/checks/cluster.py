@@ -9,8 +9,9 @@ import time
 import urllib.error
 import urllib.request
 from collections.abc import Sequence
-from contextlib import suppress
+from contextlib import closing, suppress
 from functools import partial
+from http.client import HTTPConnection
 from pathlib import Path
 from typing import Any
 
@@ -256,7 +257,8 @@ def _two_in_one_folder(raftkv: Path) -> list[str]:
 
 
 def _called_while_it_asks(raftkv: Path) -> list[str]:
-    """When its first question comes to another member, its own port answers already."""
+    """When its first question comes to another member, its own port answers already. And who
+    stays there without a word does not keep it from going on."""
     with (
         tempfile.TemporaryDirectory(prefix="book-cluster-") as folder,
         socket.create_server(("127.0.0.1", 0)) as other,
@@ -266,13 +268,28 @@ def _called_while_it_asks(raftkv: Path) -> list[str]:
         other.settimeout(30)
         try:
             member.start()
-            with other.accept()[0], urllib.request.urlopen(member.peer + "/members", timeout=10):
-                return ["a member that has not begun tells who the members are"]
+            with other.accept()[0]:
+                stranger = socket.create_connection(("127.0.0.1", places[0].port + 1))
+                before = _term_at_the_door(member)
+            other.close()
+            with stranger:
+                for _ in range(100):
+                    stranger.sendall(b"x")
+                    time.sleep(0.1)
+                    with suppress(OSError):
+                        if (before, _term_at_the_door(member)) == (None, "0"):
+                            return []
+            return ["a member that waits for the others does not say that it is new"]
         except OSError as error:
-            is_told = isinstance(error, urllib.error.HTTPError) and error.code == 503
-            return [] if is_told else [f"a member that starts is called: {error}"]
+            return [f"a member that starts is called: {error}"]
         finally:
             member.end(signal.SIGKILL)
+
+
+def _term_at_the_door(member: members.Member) -> str | None:
+    with closing(HTTPConnection(member.peer.removeprefix("http://"), timeout=10)) as connection:
+        connection.request("GET", "/members")
+        return connection.getresponse().getheader("X-Raft-Term")
 
 
 def _slow_stranger(raftkv: Path) -> list[str]:
