@@ -113,6 +113,23 @@ Result<Identity> askWhoWeAre(const std::vector<MemberInfo>& members,
   return last;
 }
 
+#if STAGE >= LEASE
+std::vector<MemberInfo> askForOthers(const std::vector<MemberInfo>& members,
+                                     const rafthttp::Config& config) {
+  const auto isNobodyToCall = [&](const MemberInfo& each) {
+    return each.id == config.id || each.peerUrls.empty();
+  };
+  for (const MemberInfo& one : members) {
+    for (Answer& answer : ask({one}, config)) {
+      if (answer.clusterId != config.clusterId) continue;
+      std::erase_if(answer.members, isNobodyToCall);
+      return answer.members;
+    }
+  }
+  return {};
+}
+
+#endif
 Result<bool> isMemberBootstrapped(const std::vector<MemberInfo>& members,
                                   const Identity& identity,
                                   const rafthttp::Config& config) {

@@ -33,6 +33,21 @@ TEST_F(Servers, CallThoseWhomOnlyASnapshotHasNamed) {
   EXPECT_TRUE(eventually([&] { return lines(4) == lines(3); })) << lines(4);
 }
 
+#if STAGE >= LEASE
+// Nobody leads, so no entry can tell it whom to call.
+TEST_F(Servers, HaveStreamsWithANewcomerBeforeItHasALog) {
+  invite(4);
+  ASSERT_TRUE(eventually([&] { return infoOf(3, 4).id == 4; }));
+  kill(1);
+  kill(2);
+  ASSERT_TRUE(eventually([&] { return server(3).status().softState.lead != 3; }));
+  asksForOthers_ = true;
+  start(4);
+  EXPECT_TRUE(eventually([&] { return server(3).isActive(4) && server(4).isActive(3); }));
+  EXPECT_TRUE(server(4).members().empty());
+}
+
+#endif
 // It has the highest number, and all of the log, so a voter in its place would be chosen.
 TEST_F(Servers, HandOverToNobodyWhoLearns) {
   join(4);
