@@ -100,9 +100,7 @@ std::unique_ptr<server::Server> startServer(const Flags& flags, fs::Directory& d
   options.peer.id = identity.id;
   options.peer.clusterId = identity.clusterId;
   if (flags.initialClusterState == "new") options.members = members;
-#if STAGE >= LEASE
   if (options.members.empty()) options.others = askForOthers(members, options.peer);
-#endif
   auto started = server::Server::start(directory, std::move(options), application);
   if (!started) {
     fail(text(flags.dataDir, ": ", started.error().message()),

@@ -113,7 +113,6 @@ Result<Identity> askWhoWeAre(const std::vector<MemberInfo>& members,
   return last;
 }
 
-#if STAGE >= LEASE
 std::vector<MemberInfo> askForOthers(const std::vector<MemberInfo>& members,
                                      const rafthttp::Config& config) {
   const auto isNobodyToCall = [&](const MemberInfo& each) {
@@ -129,7 +128,6 @@ std::vector<MemberInfo> askForOthers(const std::vector<MemberInfo>& members,
   return {};
 }
 
-#endif
 Result<bool> isMemberBootstrapped(const std::vector<MemberInfo>& members,
                                   const Identity& identity,
                                   const rafthttp::Config& config) {

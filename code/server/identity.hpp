@@ -51,12 +51,10 @@ Result<Identity> identityOf(std::string_view name,
 Result<Identity> askWhoWeAre(const std::vector<MemberInfo>& members,
                              const rafthttp::Config& config);
 
-#if STAGE >= LEASE
 /// All members but us, as the first one of our cluster that answers knows them.
 std::vector<MemberInfo> askForOthers(const std::vector<MemberInfo>& members,
                                      const rafthttp::Config& config);
 
-#endif
 /// Has a member with our number been at work before? Then it has voted and written, and
 /// an empty directory has forgotten it: it must not begin again. Errc::Unreachable: too
 /// few of the others have answered to know that.

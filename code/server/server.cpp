@@ -108,10 +108,8 @@ void Server::begin(Member member) {
   doors.advancec = csp::Channel<csp::Unit>::make(1, "advancec");
   node_ =
       isFirst ? node::startNode(config, peers, doors) : node::restartNode(config, doors);
-#if STAGE >= LEASE
   for (const MemberInfo& each : options_.others)
     transport_.addPeer(each.id, each.peerUrls);
-#endif
   meet();  // others come with the log
   loop_ = csp::Thread([this] { run(); });
   ticker_ = csp::Thread([this] { tick(); });

@@ -56,12 +56,10 @@ struct Options {
   Limits limits = {};
   int maxLearners = 1;              ///< who learn at a time: see Cluster
   bool strictReconfigCheck = true;  ///< refuse changes that leave no majority
-#if STAGE >= LEASE
 
   /// Called at once, before the log names them. Until there are streams, each message
   /// takes a connection, and the heartbeats of a busy leader crowd out its snapshot.
   std::vector<MemberInfo> others = {};
-#endif
 };
 
 /// Any thread may call it.

@@ -33,7 +33,6 @@ TEST_F(Servers, CallThoseWhomOnlyASnapshotHasNamed) {
   EXPECT_TRUE(eventually([&] { return lines(4) == lines(3); })) << lines(4);
 }
 
-#if STAGE >= LEASE
 // Nobody leads, so no entry can tell it whom to call.
 TEST_F(Servers, HaveStreamsWithANewcomerBeforeItHasALog) {
   invite(4);
@@ -47,7 +46,6 @@ TEST_F(Servers, HaveStreamsWithANewcomerBeforeItHasALog) {
   EXPECT_TRUE(server(4).members().empty());
 }
 
-#endif
 // It has the highest number, and all of the log, so a voter in its place would be chosen.
 TEST_F(Servers, HandOverToNobodyWhoLearns) {
   join(4);

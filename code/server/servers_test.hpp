@@ -106,9 +106,7 @@ class Servers : public testing::Test {
         .readIndexRetry = readIndexRetry_,
         .limits = {
             .snapshotCount = snapshotCount_, .catchUpEntries = 5, .segmentSize = 8192}};
-#if STAGE >= LEASE
     if (asksForOthers_) options.others = askForOthers(founders_, options.peer);
-#endif
     auto server = Server::start(disks_[id], std::move(options), running->lines);
     ASSERT_TRUE(server) << server.error().message();
     running->server = *std::move(server);
@@ -206,9 +204,7 @@ class Servers : public testing::Test {
   std::string clientUrl_ = "http://clients";
   std::string version_ = std::string(rafthttp::kVersion);
   unsigned newestFormat_ = 0;
-#if STAGE >= LEASE
   bool asksForOthers_ = false;
-#endif
   std::chrono::milliseconds readIndexRetry_{500};
   std::chrono::milliseconds electionTimeout_{100};
   std::map<NodeId, std::unique_ptr<Running>> up_;

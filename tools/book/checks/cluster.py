@@ -263,7 +263,7 @@ def _called_while_it_asks(raftkv: Path) -> list[str]:
         tempfile.TemporaryDirectory(prefix="book-cluster-") as folder,
         socket.create_server(("127.0.0.1", 0)) as other,
     ):
-        places = [members.Place(*members.free(1)), members.Place(other.getsockname()[1] - 1)]
+        places = [members.Place(port) for port in (*members.free(1), other.getsockname()[1] - 1)]
         member = members.of(raftkv, places, Path(folder))[0]
         other.settimeout(30)
         try:
