@@ -19,20 +19,25 @@ while [ $# -gt 0 ]; do
     --data-dir) flags+=("$1" "$2"{below}); shift ;;
     --data-dir=*) flags+=("$1"{below}) ;;
     {dropped}=*) ;;
-    *) flags+=("$1") ;;
+{moved}    *) flags+=("$1") ;;
   esac
   shift
 done
 {mark} exec {program} "${{flags[@]}}"
 """
+MOVED = """    --listen-peer-urls=*:{}) flags+=("${{1%:*}}:{}") ;;\n"""
 
 
-def write(folder: Path, raftetcd: Path, dropped: str, below: str = "") -> Path:
-    """`dropped` is a flag that raftetcd would refuse; `below` is put behind its directory."""
+def write(
+    folder: Path, raftetcd: Path, dropped: str, below: str = "", moved: dict[int, int] | None = None
+) -> Path:
+    """`dropped` is a flag that raftetcd would refuse; `below` is put behind its directory; for a
+    port of `moved`, it listens to peers at the other."""
     words = {"program": str(raftetcd), "dropped": dropped, "below": below}
     script = folder / "etcd"
     quoted = {name: shlex.quote(word) for name, word in words.items()}
     quoted["mark"] = f"{MARK}={shlex.quote(str(folder))}"
+    quoted["moved"] = "".join(MOVED.format(*ports) for ports in (moved or {}).items())
     script.write_text(SCRIPT.format(**quoted), encoding="utf-8")
     script.chmod(0o755)
     return script

@@ -16,8 +16,10 @@ from contextlib import ExitStack, contextmanager
 from dataclasses import dataclass, field
 from http.server import BaseHTTPRequestHandler, HTTPServer
 from pathlib import Path
+from socketserver import TCPServer
 
 from book.api import end_to_end, posing
+from book.api.relay import Relay
 from book.cluster import members
 from book.common import process, terminal
 from book.common.paths import BUILD, shown
@@ -27,7 +29,7 @@ PACKAGE = "go.etcd.io/etcd/tests/v3/robustness"
 SUITE = "TestRobustnessExploratory"
 RESULTS = BUILD / "endure" / "robustness"
 FAILPOINT_PORTS = (12381, 22381, 32381)
-STUCK = "its proxy stops for good if a member is slow to start: try it on a quiet machine"
+PEER_PORTS = {20001: 20101, 20006: 20106, 20011: 20111}  # the suite's, and ours behind a relay
 
 
 @dataclass
@@ -60,18 +62,24 @@ class _NoFailpoints(BaseHTTPRequestHandler):
         self.end_headers()
 
 
+def _server_at(port: int) -> TCPServer:
+    if port in PEER_PORTS:
+        return Relay(port, PEER_PORTS[port])
+    return HTTPServer(("127.0.0.1", port), _NoFailpoints)
+
+
 @contextmanager
 def _as_etcd(raftetcd: Path) -> Iterator[str]:
     with tempfile.TemporaryDirectory(prefix="book-api-") as folder, ExitStack() as stack:
-        for port in FAILPOINT_PORTS:
+        for port in (*FAILPOINT_PORTS, *PEER_PORTS):
             try:
-                server = stack.enter_context(HTTPServer(("127.0.0.1", port), _NoFailpoints))
+                server = stack.enter_context(_server_at(port))
             except OSError:
                 raise Refusal(f"etcd's suite needs the port {port}", "end what has it") from None
             threading.Thread(target=server.serve_forever, daemon=True).start()
             stack.callback(server.shutdown)
         # The suite reads the log where etcd has it, and tunes a compaction that ours doesn't have.
-        posing.write(Path(folder), raftetcd, "--compaction-batch-limit", below="/member/wal")
+        posing.write(Path(folder), raftetcd, "--compaction-batch-limit", "/member/wal", PEER_PORTS)
         yield folder
 
 
@@ -88,7 +96,7 @@ def rounds(raftetcd: Path, only: str = "") -> Iterator[Report]:
                 done = process.run(command, cwd=home, env=env, timeout=600)
             (RESULTS / "last.log").write_text(done.output, encoding="utf-8")
             if done.timed_out:
-                raise Refusal("etcd's suite has got stuck", STUCK)
+                raise Refusal("etcd's suite has got stuck", f"see {shown(RESULTS / 'last.log')}")
             report.take(done.output)
             if not done.ok and not report.wrong:
                 report.wrong.append(re.sub(r"\s+", " ", done.tail(2)))
