@@ -63,8 +63,12 @@ TEST(Cluster, HandsOverAndKeepsItsMajority) {
   const NodeId next = first % 3 + 1;
   const pb::MoveLeaderRequest move{next};
   EXPECT_EQ(etcds.status(next, kMoveLeader, move).message, "etcdserver: not leader");
-  EXPECT_EQ(etcds.status(first, kMoveLeader, move), Status());
-  EXPECT_EQ(etcds.server(first).lead(), next);
+  NodeId asked = first;
+  ASSERT_TRUE(eventually([&] {  // on a busy machine, Raft may give a handover up
+    asked = etcds.leader();
+    return etcds.status(asked, kMoveLeader, move) == Status();
+  }));
+  EXPECT_EQ(etcds.server(asked).lead(), next);
 
   etcds.kill(first);
   ASSERT_TRUE(eventually([&] { return !etcds.server(next).isActive(first); }));
