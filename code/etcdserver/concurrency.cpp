@@ -67,8 +67,7 @@ struct Place {
   const Client client;
   pb::LeaderKey key;
   std::int64_t putAt = 0;
-  bool isHeld =
-      false;  // the client may have been told so, by this call or an earlier one
+  bool isHeld = false;  // the client may have been told so, also by an earlier call
 };
 
 void join(const MemberPtr& member, const Client& client, const pb::CampaignRequest& r);
