@@ -18,14 +18,12 @@ from book.checks import pypi
 from book.checks.outcome import Context, Outcome
 from book.common import process, sources
 from book.common.paths import BUILD, ROOT
-from book.cpp.stage_trees import stage_tree
-from book.scenes import pictures
 from book.site import build
 from weave import story
 from weave.story import STORY, Story
 
 COPY = BUILD / "insertion"
-SHARED = ("pictures", "scenes", "weave")  # kept by content, or read only
+SHARED = ("pictures", "weave")  # kept by content, or read only
 TEMPLATES = Path("docs") / "contributing" / "templates"
 NEXT = "replication"  # the chapter before which the new one is put
 SLUG, EXERCISE = "inserted", "inserted/a-name"
@@ -115,8 +113,6 @@ IN_NAVIGATION = re.compile(
 
 
 def check(_: Context) -> Outcome:
-    tree = stage_tree()
-    pictures.ensure_traces(tree)
     before = story.load()
     _copy()
     insert(COPY)

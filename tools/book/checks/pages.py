@@ -1,4 +1,4 @@
-"""Checks of the book: its scenes, its pages built strictly, its links, and its pages in a real
+"""Checks of the book: its pages built strictly, its links, and its pages in a real
 browser. `insertion` builds it once more, with PyPI's Sphinx."""
 
 from __future__ import annotations
@@ -12,93 +12,22 @@ from book.common import process
 from book.common.paths import BUILD, ROOT
 from book.common.refusal import Refusal
 from book.cpp.stage_trees import stage_tree
-from book.scenes import drawing, pictures, scenario_files
+from book.scenes import scenario_files
 from book.serving.browsers import chromium, environment
 from book.serving.server import serving
 from book.site import build
 from book.wasm import broken as broken_nodes
 from book.wasm import core
 
-RUNS = 3
 PAGES = BUILD / "test" / "site"  # another one is served while somebody reads
 DOCTREES = BUILD / "test" / "doctrees"
 GLANCE = ("front light", "elections plays", "playground light")
 
 
-def scenes(context: Context) -> Outcome:
-    """Every scene prints the same trace in every run, and its transcript is the committed one. Of a
-    scenario file, the conversation in it is."""
-    tree = stage_tree()
-    programs = pictures.build_programs(tree, strict=True)
-    names = pictures.names(tree)
-    outcome, log = Outcome(), []
-    traces: dict[str, list[str]] = {}
-    complaints: dict[str, str] = {}
-    for name in names:
-        try:
-            if context.rewrite and name in scenario_files.names():
-                process.run(
-                    [
-                        programs / scenario_files.PLAYER,
-                        "--rewrite",
-                        scenario_files.FOLDER / f"{name}.txt",
-                    ]
-                )
-            traces[name] = [pictures.run(programs, name) for _ in range(RUNS)]
-            pictures.keep_trace(name, traces[name][0])
-        except Refusal as error:
-            complaints[name] = str(error)
-    drawn = drawing.scenes({name: runs[0] for name, runs in traces.items()})
-    for name, scene in drawn.items():
-        complaints[name] = (
-            str(scene)
-            if isinstance(scene, drawing.PictureError)
-            else _differs(name, traces[name], scene.transcript, context.rewrite)
-        )
-    for name in names:
-        complaint = complaints[name]
-        outcome.passed += not complaint
-        outcome.failed += bool(complaint)
-        log.append(
-            f"{'FAILED' if complaint else 'ok'} {name}" + (f": {complaint}" if complaint else "")
-        )
-    pictures.drop_stale_traces(names)
-    outcome.log = "\n".join(log)
-    return outcome
-
-
-def _differs(name: str, traces: list[str], text: str, rewrite: bool) -> str:
-    if len(set(traces)) > 1:
-        return (
-            f"{RUNS} runs gave {len(set(traces))} different traces: the scene is not deterministic"
-        )
-    if name in scenario_files.names():
-        return ""  # the run has compared it
-    if name in pictures.order_names():
-        return ""  # the check `outputs` does
-    golden = ROOT / "diagrams" / "scenes" / f"{name}.txt"
-    if rewrite:
-        golden.write_text(text, encoding="utf-8")
-    mend = "if the new one is right: ./book test --only scenes --rewrite"
-    if not golden.exists():
-        return f"{golden.relative_to(ROOT)} is missing; {mend}"
-    wanted = golden.read_text(encoding="utf-8")
-    if wanted == text:
-        return ""
-    pairs = enumerate(zip(wanted.splitlines() + [""], text.splitlines() + [""]), 1)
-    number, (was, now) = next((n, pair) for n, pair in pairs if pair[0] != pair[1])
-    return (
-        f"{golden.relative_to(ROOT)}:{number}: committed `{was.strip()}`, "
-        f"the run says `{now.strip()}`; {mend}"
-    )
-
-
 def book(context: Context) -> Outcome:
     """Sphinx with warnings as errors, from nothing; `--quick` builds what changed. The pages'
     compiler goes with them if it is there."""
-    tree = stage_tree()
-    pictures.ensure_traces(tree)
-    core.place(tree)
+    core.place(stage_tree())
     broken_nodes.place()
     done = build.sphinx(PAGES, DOCTREES, strict=True, fresh=not context.quick)
     return _sphinx_outcome(done)
@@ -121,9 +50,7 @@ def ensure_pages() -> None:
 
 def _whole() -> None:
     """The pages with all that a reader finds there, the compiler too."""
-    tree = stage_tree()
-    pictures.ensure_traces(tree)
-    core.place(tree)
+    core.place(stage_tree())
     broken_nodes.place()
     build.make_compiler()
     done = build.sphinx(PAGES, DOCTREES, strict=True, fresh=True)

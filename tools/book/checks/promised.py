@@ -5,7 +5,7 @@ from __future__ import annotations
 from functools import partial
 from itertools import pairwise
 
-from book.checks import code, exercises, pages, style, weave_commands
+from book.checks import code, exercises, pages, scenes, style, weave_commands
 from book.checks.outcome import Check
 from book.checks.places import BOOK, DRAWS, JUDGES, TREE, WEAVE
 
@@ -49,7 +49,7 @@ def checks(stages: list[str]) -> list[Check]:
         Check(
             "scenes",
             "pictures show what the code does, the same in every run",
-            pages.scenes,
+            scenes.check,
             TREE + WEAVE + ("tools/site/ext",) + DRAWS,
             after=(f"stage-{stages[-1]}",),
             weight=0.3,

@@ -12,7 +12,7 @@ from dataclasses import replace
 from pathlib import Path
 
 from book.common import process
-from book.common.paths import BUILD, ROOT
+from book.common.paths import ROOT, SCENES
 from book.common.refusal import Refusal
 from book.exercises import model
 from book.scenes import drawing
@@ -82,7 +82,7 @@ def interface() -> Iterator[Entry]:
 
 def shown(scenes: Iterable[str], pages: Iterable[str]) -> Iterator[Entry]:
     """What scripts find in these scenes, in the exercises of these pages, and in the playground."""
-    traces = {name: (BUILD / "scenes" / f"{name}.json").read_text("utf-8") for name in scenes}
+    traces = {name: (SCENES / f"{name}.json").read_text("utf-8") for name in scenes}
     found = [
         (text, f"scene {name}") for name, all_ in drawing.texts(traces).items() for text in all_
     ]

@@ -9,6 +9,7 @@ from docutils import nodes
 from docutils.parsers.rst import directives
 from sphinx.util.docutils import SphinxDirective
 
+from book.common.paths import TRACES
 from bookext import before, dot, pictures, play, slides
 from bookext.nodes import make, own, raw, summary, words
 from weave.pages.words import _, text
@@ -133,7 +134,7 @@ class Scene(Boxed):
             raise self.error(
                 f"scene {name} has no :alt: — say in a sentence or two what the picture shows"
             )
-        self.env.note_dependency(str(Path(self.env.srcdir) / "build" / "scenes" / f"{name}.json"))
+        self.env.note_dependency(str(Path(self.env.srcdir) / TRACES / f"{name}.json"))
         try:
             scene = pictures.gallery(str(self.env.srcdir)).scene(name)
         except pictures.PictureError as error:

@@ -8,6 +8,7 @@ from pathlib import Path
 
 from sphinx.errors import ExtensionError
 
+from book.common.paths import TRACES
 from book.scenes import drawing
 from book.scenes.drawing import DESCRIPTION, IDENT, PictureError
 from weave.digests import digest
@@ -27,7 +28,10 @@ class Gallery:
 
     def scene(self, name):
         if name not in self.answers["scenes"]:
-            raise PictureError(f"build/scenes/{name}.json: cannot be read — build the scenes first")
+            raise PictureError(
+                f"{TRACES}/{name}.json does not exist — check the scene's name, or record a new "
+                "scene with ./book test --only scenes --rewrite"
+            )
         return drawing.answered_scene(self.answers["scenes"][name])
 
     def legend(self):
@@ -46,7 +50,7 @@ def gallery(srcdir):
     """Drawn if anything has changed since the last build."""
     traces = {
         path.stem: path.read_text(encoding="utf-8")
-        for path in sorted((Path(srcdir) / "build" / "scenes").glob("*.json"))
+        for path in sorted((Path(srcdir) / TRACES).glob("*.json"))
     }
     words = _words.get(srcdir)
     place = Path(srcdir) / "build" / "pictures" / ("translated" if words else "")
@@ -58,7 +62,7 @@ def gallery(srcdir):
                 {"what": "legend"},
                 {"what": "rooms", "states": STATES, "ident": IDENT, "description": DESCRIPTION},
                 *(
-                    drawing.question(f"build/scenes/{name}.json", text)
+                    drawing.question(f"{TRACES}/{name}.json", text)
                     for name, text in traces.items()
                 ),
             ],

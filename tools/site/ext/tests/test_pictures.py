@@ -306,7 +306,7 @@ def test_a_gallery_is_drawn_once_and_anew_when_a_trace_changes(tmp_path, monkeyp
     monkeypatch.setattr(
         drawing, "draw", lambda questions, _: asked.append(len(questions)) or draw(questions)
     )
-    scenes = tmp_path / "build" / "scenes"
+    scenes = tmp_path / "diagrams" / "traces"
     scenes.mkdir(parents=True)
     for words, drawn in (("x", 1), ("x", 1), ("y", 2)):
         (scenes / "one.json").write_text(
@@ -320,9 +320,7 @@ def test_a_gallery_is_drawn_once_and_anew_when_a_trace_changes(tmp_path, monkeyp
         )
         pictures.gallery.cache_clear()
         assert pictures.gallery(str(tmp_path)).scene("one").title == words and asked == [3] * drawn
-    with pytest.raises(
-        drawing.PictureError, match="other.json: cannot be read — build the scenes first"
-    ):
+    with pytest.raises(drawing.PictureError, match="other.json does not exist — .*--rewrite"):
         pictures.gallery(str(tmp_path)).scene("other")
     assert len(list((tmp_path / "build" / "pictures").iterdir())) == 1
 
@@ -414,9 +412,7 @@ def test_dot_refuses_in_one_line(tmp_path):
 
 def test_picture_of_the_readme_is_this_run():
     root = EXT.parents[2]
-    run_of_put = root / "build" / "scenes" / "put.json"
-    if not run_of_put.exists():
-        pytest.skip("build/scenes/put.json is not built; ./book read --no-serve makes it")
+    run_of_put = root / "diagrams" / "traces" / "put.json"
     made = drawing.scene("put", run_of_put.read_text(encoding="utf-8")).standalone()
     committed = (root / "tools" / "site" / "readme-put.svg").read_text(encoding="utf-8")
     assert made == committed, (

@@ -1,0 +1,48 @@
+"""The check `scenes` fails when a committed trace is not what the code prints."""
+
+import pytest
+
+from book.checks import scenes
+from book.checks.outcome import Context
+from book.common.paths import SCENES
+
+TRACE = (SCENES / "one_entry.json").read_text(encoding="utf-8")
+
+
+@pytest.fixture
+def traces(monkeypatch, tmp_path):
+    """One scene, whose program prints TRACE. Returns the directory of the golden files."""
+    monkeypatch.setattr(scenes, "SCENES", tmp_path)
+    monkeypatch.setattr(scenes, "stage_tree", lambda: tmp_path)
+    monkeypatch.setattr(scenes.pictures, "build_programs", lambda *_, **__: tmp_path)
+    monkeypatch.setattr(scenes.pictures, "names", lambda _: ["example"])
+    monkeypatch.setattr(scenes.pictures, "run", lambda *_: TRACE)
+    return tmp_path
+
+
+def test_a_missing_trace_fails_until_it_is_recorded(traces):
+    assert "example.json is missing" in scenes.check(Context()).log
+    assert scenes.check(Context(rewrite=True)).ok
+    assert (traces / "example.json").read_text(encoding="utf-8") == TRACE
+    assert scenes.check(Context()).passed == 1
+
+
+@pytest.mark.parametrize("edited", [TRACE.replace("MsgApp", "MsgVote", 1), TRACE + "\n", ""])
+def test_a_trace_that_differs_from_the_run_fails(traces, edited):
+    (traces / "example.json").write_text(edited, encoding="utf-8")
+    outcome = scenes.check(Context())
+    assert outcome.failed == 1 and "example.json:" in outcome.log and "--rewrite" in outcome.log
+
+
+def test_a_trace_without_a_scene_fails_and_rewrite_deletes_it(traces):
+    for name in ("example", "removed"):
+        (traces / f"{name}.json").write_text(TRACE, encoding="utf-8")
+    assert "removed.json belongs to no scene" in scenes.check(Context()).log
+    assert scenes.check(Context(rewrite=True)).ok and not (traces / "removed.json").exists()
+
+
+def test_a_scene_that_is_not_deterministic_is_not_recorded(traces, monkeypatch):
+    runs = iter([TRACE, TRACE + "\n", TRACE])
+    monkeypatch.setattr(scenes.pictures, "run", lambda *_: next(runs))
+    assert "not deterministic" in scenes.check(Context(rewrite=True)).log
+    assert not (traces / "example.json").exists()
