@@ -1,8 +1,13 @@
 """The book, for Sphinx: `./book read` builds it, and so does `sphinx-build . build/site`."""
 
+import gc
 import os
 import sys
 from pathlib import Path
+
+# Sphinx keeps millions of objects alive. At Python's default threshold the garbage collector scans
+# them so often that it takes a quarter of the build time.
+gc.set_threshold(200_000, 50, 1000)
 
 ROOT = Path(__file__).parent
 sys.path[:0] = [str(ROOT / "tools"), str(ROOT / "tools" / "site" / "ext")]
@@ -17,8 +22,6 @@ language = "en"
 extensions = ["breathe", "sphinx_copybutton", "weave.sphinx_ext"]
 if os.environ.get("BOOK_COURSE"):
     extensions.append("bookext.course")
-elif os.environ.get("BOOK_FIRST"):
-    extensions.append("bookext.first")
 else:
     extensions.append("bookext.edition" if os.environ.get("BOOK_LANGUAGE") else "bookext.build")
 include_patterns = [

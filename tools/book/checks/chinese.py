@@ -30,7 +30,7 @@ def catalogues(_: Context) -> Outcome:
 def check(context: Context) -> Outcome:
     """By name, it is built with PyPI's Sphinx as well."""
     edition = editions.named("zh")
-    pages.ensure_pages()
+    pages.ensure_products()
     shutil.rmtree(PLACE, ignore_errors=True)
     shutil.copytree(pages.PAGES, SITE, copy_function=os.link)
     wrong = []

@@ -9,34 +9,28 @@ from collections.abc import Callable
 from functools import partial
 from pathlib import Path
 
+from book.checks import pages
 from book.checks.outcome import Context, Outcome, broken
 from book.common.paths import BUILD
 from book.common.refusal import Refusal
 from book.cpp import cmake
 from book.cpp.stage_trees import stage_tree
 from book.packing import machines, packages, stories
-from book.scenes import pictures
-from book.site import first
-from book.wasm import core
 
 PLACE = BUILD / "test" / "packages"
 
 
 def check(_: Context) -> Outcome:
-    """Without an optimiser, and with the pages that a new reader gets first for a book."""
+    """Without an optimiser, and with the pages that the check `book` has built."""
     how = ["-DCMAKE_BUILD_TYPE=Debug", "-DCMAKE_CXX_FLAGS_DEBUG=-O0"]
     how += [f"-DCMAKE_CXX_COMPILER={one}" for one in map(shutil.which, cmake.QUICK) if one][:1]
-    site = PLACE.with_name("first")
     try:
-        pictures.ensure_traces(stage_tree())
-        core.place(stage_tree())
-        if said := first.write(site):
-            return broken(f"the first pages are not built without a warning:\n{said}")
-        made = packages.make(site, PLACE, how)
+        pages.ensure_pages()
+        made = packages.make(pages.PAGES, PLACE, how)
     except Refusal as refusal:
         return broken(str(refusal))
     with tempfile.TemporaryDirectory() as folder:
-        told = stories.every(machines.Here(Path(folder)), made, _has_first_pages)
+        told = stories.every(machines.Here(Path(folder)), made, _has_pages)
         told["the cut"] = partial(_is_last_stage, packages.built_in(PLACE) / "clean")
         wrong = [f"{name}: {said}" for name, story in told.items() if (said := _fault(story))]
     return Outcome(len(told) - len(wrong), len(wrong), "\n".join(wrong))
@@ -50,13 +44,14 @@ def _fault(story: Callable[[], None]) -> str:
     return ""
 
 
-def _has_first_pages(book: Path) -> None:
+def _has_pages(book: Path) -> None:
     """That pages play from the disk, the check `pages` sees."""
-    front, chapter, _glossary = (
-        (book / f"{page}.html").read_text(encoding="utf-8") for page in first.pages()
+    front, chapter = (
+        (book / f"{page}.html").read_text(encoding="utf-8")
+        for page in ("index", "chapters/majorities")
     )
     if 'href="chapters/majorities.html"' not in front or "<svg" not in chapter:
-        raise Refusal("the first pages lack their links or their pictures")
+        raise Refusal("the installed pages lack their links or their pictures")
 
 
 def _is_last_stage(clean: Path) -> None:

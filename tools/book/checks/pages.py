@@ -11,26 +11,36 @@ from book.checks.outcome import Context, Outcome, broken, counted
 from book.common import process
 from book.common.paths import BUILD, ROOT
 from book.common.refusal import Refusal
-from book.cpp.stage_trees import stage_tree
+from book.common.terminal import Quiet
 from book.scenes import scenario_files
 from book.serving.browsers import chromium, environment
 from book.serving.server import serving
-from book.site import build
-from book.wasm import broken as broken_nodes
-from book.wasm import core
+from book.site import build, player
+from book.wasm import products
+from weave.locks import exclusive
 
 PAGES = BUILD / "test" / "site"  # another one is served while somebody reads
 DOCTREES = BUILD / "test" / "doctrees"
+BUILT_FROM = BUILD / "test" / "site.digest"  # of the sources of the last successful build
 GLANCE = ("front light", "elections plays", "playground light")
 
 
 def book(context: Context) -> Outcome:
-    """Sphinx with warnings as errors, from nothing; `--quick` builds what changed. The pages'
-    compiler goes with them if it is there."""
-    core.place(stage_tree())
-    broken_nodes.place()
-    done = build.sphinx(PAGES, DOCTREES, strict=True, fresh=not context.quick)
-    return _sphinx_outcome(done)
+    """Sphinx with warnings as errors, from nothing; `--quick` builds what changed."""
+    with exclusive(BUILT_FROM.with_suffix(".lock")):
+        return _sphinx_outcome(_build(fresh=not context.quick))
+
+
+def _build(fresh: bool) -> process.Done:
+    BUILT_FROM.unlink(missing_ok=True)
+    sources = build.everything_digest()
+    build.index_symbols(Quiet)
+    if fresh:
+        shutil.rmtree(PAGES, ignore_errors=True)  # a deleted page must not satisfy a link
+    done = build.sphinx(PAGES, DOCTREES, strict=True, fresh=fresh)
+    if done.ok:
+        BUILT_FROM.write_text(sources, encoding="utf-8")
+    return done
 
 
 def _sphinx_outcome(done: process.Done) -> Outcome:
@@ -44,18 +54,25 @@ def _sphinx_outcome(done: process.Done) -> Outcome:
 
 
 def ensure_pages() -> None:
-    if not (PAGES / "index.html").exists():
-        _whole()
-
-
-def _whole() -> None:
-    """The pages with all that a reader finds there, the compiler too."""
-    core.place(stage_tree())
-    broken_nodes.place()
-    build.make_compiler()
-    done = build.sphinx(PAGES, DOCTREES, strict=True, fresh=True)
+    """Builds the pages unless they are those of the current sources. Nothing is compiled."""
+    with exclusive(BUILT_FROM.with_suffix(".lock")):
+        if BUILT_FROM.exists() and BUILT_FROM.read_text("utf-8") == build.everything_digest():
+            return
+        done = _build(fresh=True)
     if not done.ok:
         raise Refusal(f"the pages were not built:\n{done.tail(20)}", "./book test --only book")
+
+
+def ensure_products(*names: str) -> None:
+    """Adds these products to the pages, as far as this machine has the tools for them. Without
+    names, it adds all products, including the pack of every exercise."""
+    for name in names:
+        if not products.absent(name):
+            products.make(name)
+    if not names:
+        products.make_all()
+    ensure_pages()
+    player.place(PAGES)
 
 
 def links(_: Context) -> Outcome:
@@ -67,19 +84,19 @@ def links(_: Context) -> Outcome:
 
 def glance(_: Context) -> Outcome:
     """Three pages in headless Chromium."""
-    ensure_pages()
+    ensure_products("node")
     return driven("run.mjs", chromium(), "playwright-core", 300, *GLANCE)
 
 
 def pages(_: Context) -> Outcome:
     """All pages in headless Chromium."""
-    _whole()
+    ensure_products()
     return driven("run.mjs", chromium(), "playwright-core", 2400)
 
 
 def firefox(_: Context) -> Outcome:
     """What pages bring along, in headless Firefox."""
-    ensure_pages()
+    ensure_products()
     return driven("firefox.mjs", "firefox-esr", "ws", 600)
 
 

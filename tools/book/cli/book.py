@@ -44,10 +44,10 @@ def translate(
     from book.translation import editions, report
 
     if not check:
-        from book.site import build
+        from book.site import editions as sites
 
         install.ensure("translate")
-        build.update_catalogues()
+        sites.update_all()
     everything = [path for edition in editions.every() for path in edition.catalogues()]
     raise typer.Exit(report.tell(files or everything, remarks=bool(files)))
 

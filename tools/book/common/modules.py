@@ -3,7 +3,9 @@ the files that lie beside them."""
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from functools import cache
+from pathlib import Path
 
 from book.common.paths import ROOT
 from weave.digests import digest_of_files
@@ -27,9 +29,14 @@ def behind(name: str) -> set[str]:
     return found
 
 
+def files_behind(names: Iterable[str]) -> set[Path]:
+    """Returns the Python files of these modules and of everything that they import."""
+    return {ROOT / _known()[module].file for name in names for module in behind(name)}
+
+
 @cache
 def digest_of(name: str) -> str:
-    places = {ROOT / _known()[module].file for module in behind(name)}
+    places = files_behind([name])
     # Rules, and scripts in other languages.
     for folder in {place.parent for place in places}:
         places |= {file for file in folder.iterdir() if file.is_file() and file.suffix != ".py"}

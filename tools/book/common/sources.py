@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+import os
+from collections.abc import Iterable, Iterator
 from pathlib import Path
 
 from book.common.paths import ROOT
@@ -25,22 +26,31 @@ IGNORED = {"__pycache__", ".pytest_cache", "node_modules"}
 
 def files(places: Iterable[str] = SOURCES + TOP, root: Path = ROOT) -> list[Path]:
     """Every source file at or below the places, sorted."""
-    found = []
+    return sorted(map(Path, names(places, root)))
+
+
+def names(places: Iterable[str] = SOURCES + TOP, root: Path = ROOT) -> Iterator[str]:
+    """Yields the same files as strings, in any order. It is fast enough to poll for changes."""
+    generated = str(root / GENERATED)
     for place in places:
-        path = root / place
-        if path.is_file():
-            found.append(path)
-        elif path.is_dir():
-            found += [
-                p
-                for p in path.rglob("*")
-                if not IGNORED & set(p.parts)
-                and p.suffix != ".pyc"
-                and not p.name.startswith(".")
-                and not p.is_relative_to(root / GENERATED)
-                and p.is_file()
-            ]
-    return sorted(found)
+        if (root / place).is_file():
+            yield str(root / place)
+        else:
+            yield from _below(str(root / place), generated)
+
+
+def _below(folder: str, generated: str) -> Iterator[str]:
+    try:
+        entries = list(os.scandir(folder))
+    except OSError:
+        return
+    for entry in entries:
+        if entry.name in IGNORED or entry.path == generated:
+            continue
+        if entry.is_dir(follow_symlinks=False):
+            yield from _below(entry.path, generated)
+        elif entry.is_file() and not entry.name.startswith(".") and not entry.name.endswith(".pyc"):
+            yield entry.path
 
 
 def digest(places: Iterable[str] = SOURCES + TOP) -> str:

@@ -2,7 +2,7 @@
 
 A picture is a scene program, diagrams/scenes/NAME.cpp, a scenario file (see `scenario_files`), or
 an order of threads that is kept already (see weave.pages.orders).
-Its trace is kept in build/scenes, where the pages' build finds it.
+Pages are drawn from its committed trace in diagrams/traces, so they need no compiler.
 """
 
 from __future__ import annotations
@@ -12,12 +12,11 @@ from collections.abc import Collection, Iterable
 from pathlib import Path
 
 from book.common import process
-from book.common.paths import ROOT, SCENES
+from book.common.paths import ROOT
 from book.common.refusal import Refusal
 from book.cpp import cmake
 from book.scenes import scenario_files
 from weave import story
-from weave.files import write_if_changed
 from weave.pages import orders, rst
 
 
@@ -94,36 +93,3 @@ def run_program(program: Path) -> str:
 def shown_in(chapters: Iterable[str]) -> set[str]:
     pages = (rst.read(ROOT / story.load().chapter(slug).page, ROOT) for slug in chapters)
     return {said.argument for page in pages for said in page.directives if said.name == "scene"}
-
-
-def write_traces(
-    tree: Path, tell: cmake.Tell | None = None, only: set[str] | None = None, ahead: bool = False
-) -> int:
-    """Builds and runs every scene of a tree, or `only` some; writes build/scenes/NAME.json. How
-    many they are."""
-    drawn = [name for name in names(tree) if only is None or name in only]
-    if not drawn:
-        return 0
-    programs = build_programs(tree, tell, only=only or (), ahead=ahead)
-    for number, name in enumerate(drawn, 1):
-        if tell:
-            tell(number, len(drawn), name)
-        keep_trace(name, run(programs, name))
-    drop_stale_traces(names(tree))
-    return len(drawn)
-
-
-def ensure_traces(tree: Path) -> None:
-    """Those that are kept may do."""
-    if not all((SCENES / f"{name}.json").exists() for name in names(tree)):
-        write_traces(tree)
-
-
-def keep_trace(name: str, text: str) -> None:
-    write_if_changed(SCENES / f"{name}.json", text)
-
-
-def drop_stale_traces(drawn: list[str]) -> None:
-    for stale in SCENES.glob("*.json"):
-        if stale.stem not in drawn:
-            stale.unlink()

@@ -1,32 +1,73 @@
-"""`./book read`: everything that pages need, the pages, and their address."""
+"""`./book read`: serves the chapters as early as possible, and builds the rest in the background."""
 
 from __future__ import annotations
 
+import threading
+
 from book.common import ports, terminal
 from book.common.paths import SITE, shown
+from book.common.refusal import Refusal
 from book.serving import server
+from book.serving.live import LiveSite
 from book.setup import install
-from book.site import build, first
+from book.site import build
+from book.wasm import core
 
 PORT = 8000
+# Built without being asked for, in this order. Everything else is built when a page requests it.
+IN_BACKGROUND = {
+    "node": "The live clusters",
+    "scripts": "The exercise editor",
+    "compiler": "The in-page C++ compiler",
+}
 
 
 def read(serve: bool, port: int | None) -> None:
-    """Builds the book and serves it until Ctrl-C, or only builds it. A port that can't be had is
-    refused before anything is set up."""
-    version, listening = server.Version(), None
-    if serve:
-        listening = ports.open_at(port, PORT, lambda at: server.listen(at, SITE, version))
-    install.ensure("read")
-    if listening and not build.was_built():
-        version.first = first.build()
-    else:
+    """Serves the book until Ctrl-C, or builds all of it for publishing. A port that is taken is
+    reported before anything is installed."""
+    if not serve:
+        install.ensure("read")
         build.build_site()
-    if not listening:
         terminal.line(f"The book is in {shown(SITE)}.")
         return
-    terminal.line()
-    terminal.line(
-        f"Read it at http://127.0.0.1:{listening.server_port}/   (Ctrl-C ends it)", "bold"
-    )
-    server.serve(listening, version)
+    site = LiveSite()
+    with ports.open_at(port, PORT, lambda at: server.listen(at, site.folder, site)) as listening:
+        try:
+            install.ensure("text")
+            site.open()
+            threading.Thread(target=listening.serve_forever, daemon=True).start()
+            address = f"http://127.0.0.1:{listening.server_port}/"
+            terminal.line()
+            terminal.line(f"Read it at {address}   (Ctrl-C ends it)", "bold")
+            _serve(site, address)
+        finally:
+            site.close()
+
+
+def _serve(site: LiveSite, address: str) -> None:
+    """Installs and builds what the pages can do without, then waits for Ctrl-C."""
+    try:
+        if not site.complete:
+            terminal.line("All chapters and docs are there. The rest is built while you read.")
+        site.maker.start(_install_toolchain())
+        site.start_rebuilding()
+        for name, title in IN_BACKGROUND.items() if site.maker.available else ():
+            *_, result = site.maker.request(name)
+            if "error" in result:
+                terminal.warn(f"{title} could not be built: {result['error']}")
+            else:
+                terminal.good(f"{title}: ready")
+        terminal.line(f"Serving {address}; saved changes appear in the browser.")
+        threading.Event().wait()
+    except KeyboardInterrupt:
+        terminal.line()
+
+
+def _install_toolchain() -> str:
+    """Returns the reason why nothing can be compiled for the pages, or an empty string."""
+    try:
+        install.ensure("read")
+    except Refusal as refusal:
+        terminal.warn(f"scenes play their recordings only: {refusal}")
+        return str(refusal)
+    return core.absent()

@@ -1,11 +1,19 @@
 // On every page that `./book read` serves: a rebuild reloads it, and a chapter says how far a tree
 // of the reader's own is there. It stands in the page itself; server.py puts it there.
 {
-  let seen = null;
-  new EventSource("/__book/changes").onmessage = ({ data }) => {
-    if (seen !== null && data !== seen) location.reload();
-    seen = data;
+  const { changes, version } = document.currentScript.dataset;
+  let events = null;
+  // A browser opens at most six connections to one server, so a hidden tab gives up its own.
+  const listen = () => {
+    events?.close();
+    if (document.hidden) return;
+    events = new EventSource(changes);
+    events.onmessage = ({ data }) => {
+      if (data !== version) location.reload();
+    };
   };
+  document.addEventListener("visibilitychange", listen);
+  listen();
 
   const opening = document.querySelector(".chapter-number");
   if (opening) {

@@ -1,27 +1,36 @@
-"""The pages on a local address. While it runs, a saved file is rebuilt and open pages reload."""
+"""The HTTP server for the pages, on a local address.
+
+Given a LiveSite, it also has routes below /__book/, through which open pages learn about edits and
+request what is compiled on demand.
+"""
 
 from __future__ import annotations
 
 import errno
+import json
 import threading
-import time
 from collections.abc import Iterator
 from contextlib import contextmanager
 from functools import partial
 from http.server import SimpleHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 from typing import Any
+from urllib.parse import quote, unquote
 
-from book.common import sources, terminal
-from book.common.paths import ROOT, SITE
+from book.common.paths import SITE
 from book.common.refusal import Refusal
 from book.serving import tree
+from book.serving.changes import Changes
+from book.serving.live import LiveSite
 from book.serving.response import Response, response
-from book.site import build
+from book.site import player
+from book.wasm import products
 
-CHANGES = "/__book/changes"
+CHANGES = "/__book/changes/"  # followed by a page's path: server-sent events with its version
 TREE = "/__book/tree/"  # and a page's path: how far a tree of the reader's own is there
-SCRIPT = f"<script>{Path(__file__).with_name('served.js').read_text('utf-8')}</script>".encode()
+MAKE = "/__book/make/"  # followed by a product's name: builds it, and streams the progress
+MANIFEST = "/_static/play/manifest.json"
+SCRIPT = Path(__file__).with_name("served.js").read_text("utf-8")
 TYPES = {
     ".html": "text/html; charset=utf-8",
     ".css": "text/css; charset=utf-8",
@@ -42,37 +51,13 @@ COMING = Path(__file__).with_name("coming.html")
 NOTHING = Response(b"404: there is no such page\n", "")
 
 
-class Version:
-    """Counts rebuilds; open pages wait for it to change."""
-
-    def __init__(self) -> None:
-        self.number, self.over = int(time.time()), False
-        self.changed = threading.Condition()
-        self.first: Path | None = None  # the few pages that are served until all are built
-
-    def bump(self) -> None:
-        with self.changed:
-            self.number += 1
-            self.changed.notify_all()
-
-    def wait(self, number: int, seconds: float) -> None:
-        """Until it is another number, or over, or the time is up."""
-        with self.changed:
-            self.changed.wait_for(lambda: self.over or self.number != number, seconds)
-
-    def close(self) -> None:
-        with self.changed:
-            self.over = True
-            self.changed.notify_all()
-
-
 class Handler(SimpleHTTPRequestHandler):
     directory: str
     protocol_version = "HTTP/1.1"
     extensions_map = TYPES | {"": "application/octet-stream"}
 
-    def __init__(self, *args: Any, version: Version | None = None, **kwargs: Any) -> None:
-        self.version, self.whole = version, kwargs["directory"]
+    def __init__(self, *args: Any, live: LiveSite | None = None, **kwargs: Any) -> None:
+        self.live = live
         super().__init__(*args, **kwargs)
 
     def log_message(self, format: str, *args: Any) -> None:
@@ -80,9 +65,12 @@ class Handler(SimpleHTTPRequestHandler):
 
     def do_GET(self) -> None:
         try:
-            if self.version and self.path == CHANGES:
-                self._changes(self.version)
-            elif self.version and self.path.startswith(TREE):
+            if self.live and self.path.startswith(CHANGES):
+                self._changes(self.live.changes, unquote(self.path.removeprefix(CHANGES)))
+            elif self.live and self.path.partition("?")[0] == MANIFEST:
+                manifest = player.manifest(self.live.folder, on_demand=self.live.maker.available)
+                self._send(200, TYPES[".json"], Response(json.dumps(manifest).encode(), ""), True)
+            elif self.live and self.path.startswith(TREE):
                 words = tree.words(self.path.rpartition("/")[2].removesuffix(".html"))
                 self._send(200, TYPES[".txt"], Response(words.encode(), ""), body=True)
             else:
@@ -93,9 +81,19 @@ class Handler(SimpleHTTPRequestHandler):
     def do_HEAD(self) -> None:
         self._file(body=False)
 
+    def do_POST(self) -> None:
+        """Builds a product. Browsers do not let the pages of other sites set the X-Book header."""
+        self.close_connection = True
+        name = unquote(self.path.removeprefix(MAKE))
+        allowed = self.path.startswith(MAKE) and self.headers.get("X-Book") == "make"
+        if not self.live or not allowed or not products.known(name):
+            self._send(404, TYPES[".txt"], NOTHING, body=True)
+            return
+        self._begin_stream("application/x-ndjson")
+        for event in self.live.maker.request(name):
+            self.wfile.write(json.dumps(event).encode() + b"\n")
+
     def _file(self, body: bool) -> None:
-        first = self.version.first if self.version else None
-        self.directory = str(first or self.whole)
         path = Path(self.translate_path(self.path))
         if path.is_dir():
             if not self.path.split("?")[0].split("#")[0].endswith("/"):
@@ -106,7 +104,12 @@ class Handler(SimpleHTTPRequestHandler):
                 return
             path = path / "index.html"
         status = 200
-        if first and not path.is_file() and path.suffix in (".html", ""):
+        page = path.relative_to(self.directory).as_posix()
+        if not path.exists() and self.path.partition("?")[0].endswith("/"):
+            page += "/index.html"
+        # The version is read before the file, so that no change between the two is missed.
+        reloads = _script(page, self.live.changes.version(page)) if self.live else b""
+        if self.live and not path.is_file() and page.endswith(".html") and self.live.is_coming(page):
             status, path = 503, COMING
         if not path.is_file():
             status, path = 404, Path(self.directory) / "404.html"
@@ -114,8 +117,8 @@ class Handler(SimpleHTTPRequestHandler):
             self._send(404, "text/plain; charset=utf-8", NOTHING, body)
             return
         kind = self.extensions_map.get(path.suffix.lower(), "application/octet-stream")
-        reloads = SCRIPT if self.version and path.suffix == ".html" else b""
-        file = response(path, self.headers.get("Accept-Encoding", ""), reloads)
+        accepted = self.headers.get("Accept-Encoding", "")
+        file = response(path, accepted, reloads if path.suffix == ".html" else b"")
         known = [tag.strip() for tag in self.headers.get("If-None-Match", "").split(",")]
         if status == 200 and file.tag in known:
             status, body = 304, False
@@ -136,19 +139,30 @@ class Handler(SimpleHTTPRequestHandler):
         if body:
             self.wfile.write(file.data)
 
-    def _changes(self, version: Version) -> None:
-        """Server-sent events: the version now, and again whenever it changes."""
+    def _begin_stream(self, kind: str) -> None:
         self.send_response(200)
-        self.send_header("Content-Type", "text/event-stream")
+        self.send_header("Content-Type", kind)
         self.send_header("Cache-Control", "no-cache")
+        self.send_header("X-Content-Type-Options", "nosniff")  # or browsers buffer the first lines
         self.send_header("Connection", "close")
         self.end_headers()
         self.close_connection = True
-        while not version.over:
-            sent = version.number
-            self.wfile.write(f"data: {sent}\n\n".encode())
-            self.wfile.flush()
-            version.wait(sent, 20)
+
+    def _changes(self, changes: Changes, page: str) -> None:
+        """Sends the page's version now, whenever it changes, and every five seconds, which reveals
+        a closed connection."""
+        self._begin_stream("text/event-stream")
+        with changes.watching(page):
+            while not changes.closed:
+                sent = changes.version(page)
+                self.wfile.write(f"data: {sent}\n\n".encode())
+                changes.wait(page, sent, 5)
+
+
+def _script(page: str, version: int) -> bytes:
+    """Returns the script that reloads the page when its version changes."""
+    attributes = f'data-changes="{CHANGES}{quote(page)}" data-version="{version}"'
+    return f"<script {attributes}>{SCRIPT}</script>".encode()
 
 
 class Server(ThreadingHTTPServer):
@@ -158,12 +172,10 @@ class Server(ThreadingHTTPServer):
         pass  # a browser that closed its connection is no news
 
 
-def listen(port: int, directory: Path = SITE, version: Version | None = None) -> Server:
+def listen(port: int, directory: Path = SITE, live: LiveSite | None = None) -> Server:
     """A server on this machine's own address; port 0 picks a free one."""
     try:
-        return Server(
-            ("127.0.0.1", port), partial(Handler, directory=str(directory), version=version)
-        )
+        return Server(("127.0.0.1", port), partial(Handler, directory=str(directory), live=live))
     except OSError as error:
         if error.errno == errno.EADDRINUSE:
             raise Refusal(
@@ -185,57 +197,4 @@ def serving(directory: Path) -> Iterator[str]:
         yield f"http://127.0.0.1:{server.server_port}"
     finally:
         server.shutdown()
-        server.server_close()
-
-
-def _snapshot() -> dict[Path, int]:
-    found = {}
-    for path in sources.files():
-        try:
-            found[path] = path.stat().st_mtime_ns
-        except FileNotFoundError:
-            continue
-    return found
-
-
-def watch(version: Version, interval: float = 0.6) -> None:
-    """Builds the pages that the first ones were served without, then rebuilds when a source
-    changes, until the version is closed. A build that fails is told, and the pages stay.
-    """
-    before = _snapshot()
-    if version.first:
-        terminal.line("The front page and the first chapter are there. The others follow:")
-        _rebuild(version)
-    while not version.over:
-        time.sleep(interval)
-        now = _snapshot()
-        if now == before:
-            continue
-        time.sleep(0.2)  # editors save in several steps
-        changed = sorted(set(before.items()) ^ set(now.items()))
-        before = _snapshot()
-        terminal.line(f"changed: {changed[0][0].relative_to(ROOT)}")
-        _rebuild(version)
-
-
-def _rebuild(version: Version) -> None:
-    try:
-        build.build_site()
-        if version.first:
-            version.first = None
-            terminal.line("The whole book is there.", "bold")
-        version.bump()
-    except Refusal as refusal:
-        terminal.refuse(str(refusal))
-
-
-def serve(server: Server, version: Version) -> None:
-    """Serves until Ctrl-C."""
-    threading.Thread(target=watch, args=(version,), daemon=True).start()
-    try:
-        server.serve_forever()
-    except KeyboardInterrupt:
-        terminal.line()
-    finally:
-        version.close()
         server.server_close()

@@ -27,23 +27,11 @@ def _need(package: str, use: str, without: str, **more: object) -> Need:
     return Need(tuple(package.split("|")), use, without, **more)  # type: ignore[arg-type]
 
 
-COMPILE = (
-    _need(
-        "g++",
-        "compiles the node",
-        "nothing can be compiled",
-        command="g++",
-        needed=True,
-        why="The pictures are drawn from runs of the real code, so readers need it, too.",
-    ),
+CMAKE = (
     _need("cmake", "configures the build", "nothing can be built", command="cmake", needed=True),
     _need("ninja-build", "runs the build", "nothing can be built", command="ninja", needed=True),
-    _need(
-        "make",
-        "CMake's own default, for trees you build by hand",
-        "`cmake -S … -B …` needs -G Ninja",
-        command="make",
-    ),
+)
+UNIFDEF = (
     _need(
         "unifdef",
         "cuts the clean tree of a stage",
@@ -52,6 +40,17 @@ COMPILE = (
         needed=True,
         why="Small, exact, thirty years old.",
     ),
+)
+COMPILE = (
+    _need("g++", "compiles the node", "nothing can be compiled", command="g++", needed=True),
+    *CMAKE,
+    _need(
+        "make",
+        "CMake's own default, for trees you build by hand",
+        "`cmake -S … -B …` needs -G Ninja",
+        command="make",
+    ),
+    *UNIFDEF,
 )
 HTTP = (
     _need(
@@ -139,13 +138,16 @@ GTEST = (
         why="No program is linked with it.",
     ),
 )
-PAGES = (
+GRAPHVIZ = (
     _need(
         "graphviz",
-        "draws the state pictures",
-        "the state pictures are missing from the pages",
+        "draws the state pictures again when their sources change",
+        "changed state pictures cannot be drawn",
         command="dot",
+        why="The pictures are committed, so readers do not need it.",
     ),
+)
+PAGES = (
     _need(
         "python3-sphinx", "builds the pages", "no page can be built", module="sphinx", needed=True
     ),
@@ -394,6 +396,7 @@ PROOFS = (
     _need("poppler-utils", "reads a PDF", "the check `paper` is skipped", command="pdftotext"),
 )
 
+TEXT = UNIFDEF + SYMBOLS + PAGES + NODE  # all that the chapters and docs are built with
 STAGES = COMPILE + HTTP + STORE + GTEST + BENCH
 CHECKED = STAGES + SYMBOLS + PAGES + WASM + NODE + NPM + TEST
 GROUPS: dict[str, tuple[Need, ...]] = {
@@ -403,8 +406,9 @@ GROUPS: dict[str, tuple[Need, ...]] = {
     "handout": COMPILE + HTTP + STORE + SYMBOLS + GTEST + PAGES + NODE + QUICKER,
     "own": COMPILE + HTTP + STORE + GTEST + NODE + GIT,
     "grade": COMPILE + HTTP + STORE + SYMBOLS + GTEST + NODE + SANDBOX + QUICKER,
-    "read": COMPILE + HTTP + STORE + SYMBOLS + PAGES + WASM + NODE + EDITOR,
-    "translate": COMPILE + HTTP + STORE + SYMBOLS + PAGES + NODE + GETTEXT,
+    "text": TEXT,
+    "read": TEXT + CMAKE + WASM + EDITOR,
+    "translate": TEXT + GETTEXT,
     "paper": PAPER + PRESS,
     "paper-zh": PAPER + PRESS + CHINESE,
     "package": COMPILE + HTTP + STORE + PACKING,
@@ -412,5 +416,5 @@ GROUPS: dict[str, tuple[Need, ...]] = {
     "bench": COMPILE + HTTP + STORE + BENCH + PEER,
     "stages": STAGES + ORACLE + QUICKER,  # whose versions a stage's verdict belongs to
     "test": CHECKED,
-    "deep": CHECKED + EDITOR + SANDBOX + GETTEXT + DEEP + PAPER + PROOFS,
+    "deep": CHECKED + GRAPHVIZ + EDITOR + SANDBOX + GETTEXT + DEEP + PAPER + PROOFS,
 }

@@ -1,58 +1,59 @@
-"""From the sources to build/site: the pictures' programs, their runs, the pages.
+"""Builds the site in build/site, at one of three levels.
 
-A content hash of everything the site is made from is kept beside it; when nothing changed, nothing
-is built.
+Each level adds to the one before it. The pages are built from text alone, so the first two levels
+need no C++ compiler. A stamp records the level and a digest of the sources, and a build whose
+result is already there does nothing.
 """
 
 from __future__ import annotations
 
+import enum
+import json
 import os
 import re
 import sys
 import tempfile
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterable, Sequence
+from dataclasses import asdict, dataclass, replace
 from pathlib import Path
 
-from book.common import process, sources
+from book.common import modules, process, sources
 from book.common.paths import BUILD, ROOT, SITE
 from book.common.refusal import Refusal
 from book.common.terminal import Step, warn
-from book.cpp import cmake
 from book.cpp.stage_trees import stage_tree
-from book.exercises import page
 from book.scenes import pictures, scenario_files
-from book.site import compressed, editions
-from book.wasm import broken, bundle, compiler, core
-from weave.digests import digest
-from weave.errors import WeaveError, WeaveErrors
+from book.site import compressed, editions, player
+from book.wasm import bundle, compiler, core, products
+from weave import story
+from weave.digests import digest, digest_of_files
+from weave.files import write_if_changed
+from weave.locks import exclusive
+from weave.trees import symbol_index
 
-STAMP = BUILD / "setup" / "site"
-EDITOR = "_static/play/compiler/compiler.json"
-
-
-def make_scenes(tell: cmake.Tell | None = None, chapters: Sequence[str] = ()) -> int:
-    """The pictures' traces, and the nodes that play on pages; how many pictures. Of `chapters`,
-    only what these show."""
-    tree = stage_tree()
-    shown = pictures.shown_in(chapters) if chapters else None
-    drawn = pictures.write_traces(tree, tell, shown)
-    if shown is None or shown & set(scenario_files.names()):
-        core.place(tree, tell)
-    if shown is None:
-        broken.place(tell)
-    return drawn
+STAMP = BUILD / "setup" / "site.json"
+DOCTREES = BUILD / "doctrees"
+TEXT_ONLY = "BOOK_TEXT_ONLY"  # the environment variable that bookext/text_only.py reads
+EXTENSIONS = ("bookext.build", "bookext.edition", "weave.sphinx_ext")
+TEMPLATES = ("conf.py", "chapters/story.toml", "tools/site/templates")
 
 
-def make_compiler(tell: cmake.Tell | None = None) -> str:
-    """What exercises in C++ need in a page, in build/play/compiler; how much it is, or why it is
-    not.
-    """
-    bundle.place()
-    if why := compiler.absent():
-        compiler.remove()
-        return f"none: {why}"
-    compiler.place(tell)
-    return f"{len(page.every_size()['exercises'])} exercises"
+class Level(enum.IntEnum):
+    """How much of the site exists."""
+
+    NOTHING = 0
+    TEXT = 1  # chapters and docs
+    PAGES = 2  # also the API reference, the source browser, the slides and translations
+    PUBLISHED = 3  # also everything that is compiled: WebAssembly modules and exercise packs
+
+
+@dataclass(frozen=True)
+class Stamp:
+    """What build/site was last built from."""
+
+    level: int = Level.NOTHING
+    sources: str = ""
+    extensions: str = ""
 
 
 def sphinx(
@@ -65,98 +66,109 @@ def sphinx(
     on_line: Callable[[str], None] | None = None,
     root: Path = ROOT,
     course: Path | None = None,
+    text_only: bool = False,
+    background: bool = False,
 ) -> process.Done:
-    """All pages, or those for the students of a course."""
-    command = [python, "-m", "sphinx", "-b", "html", "-d", str(doctrees), "-j", "auto"]
+    """Runs Sphinx on the book, or on the pages for the students of a `course`. A `background` run
+    has the lowest CPU priority."""
+    command = ["nice", "-n", "19"] if background else []
+    command += [python, "-m", "sphinx", "-b", "html", "-d", str(doctrees), "-j", "auto"]
     command += ["-W", "--keep-going"] if strict else []
     command += ["-E"] if fresh else []
     env = {"PYTHONPATH": str(root / "tools"), "PYTHONDONTWRITEBYTECODE": "1", "NO_COLOR": "1"}
     env["BOOK_COURSE"] = str(course.resolve()) if course else ""
+    env[TEXT_ONLY] = "yes" if text_only else ""
     return process.run(
         [*command, str(root), str(out)], cwd=root, env=env, on_line=on_line, timeout=1200
     )
 
 
+def is_input(path: Path | str) -> bool:
+    """Returns whether a source file can affect the site. The tests of the tools cannot."""
+    parts = Path(path).relative_to(ROOT).parts
+    return parts[0] != "tools" or not {"tests", "pages_test", "checks"} & set(parts)
+
+
 def everything_digest() -> str:
-    """Of the sources, and of what conf.py asks the environment."""
-    told = (f"{name}={value}" for name, value in os.environ.items() if name.startswith("BOOK_"))
-    return digest(sources.digest(), *sorted(told))
+    """Returns a digest of the sources, the BOOK_* variables and the optional tools that exist."""
+    settings = (f"{name}={value}" for name, value in os.environ.items() if name.startswith("BOOK_"))
+    files = digest_of_files([path for path in sources.files() if is_input(path)], ROOT)
+    return digest(files, *sorted(settings), core.absent(), compiler.absent(), bundle.absent())
+
+
+def extension_files() -> list[Path]:
+    """Returns the files whose change Sphinx does not notice, although it affects every page."""
+    return sorted({*modules.files_behind(EXTENSIONS), *sources.files(TEMPLATES)})
 
 
 def extensions_digest() -> str:
-    """Sphinx sees which pages changed, but not that its own extensions did, nor the story. The
-    player of scenes and the judge are in no page, and the pages know by themselves what draws.
-    """
-    return sources.digest(
-        [
-            str(p.relative_to(ROOT))
-            for p in sources.files(("tools", "conf.py"))
-            if p.suffix in (".py", ".html", ".js", ".css")
-            and not {"play", "judge", "drawing"} & set(p.relative_to(ROOT).parts)
-        ]
-        + ["chapters/story.toml"]
-    )
+    return digest_of_files(extension_files(), ROOT)
 
 
-def _stamped() -> list[str]:
-    """Digests of what the site was last made from: everything, the extensions alone."""
-    return STAMP.read_text().split() if STAMP.exists() and SITE.exists() else ["", ""]
+def stamp() -> Stamp:
+    """Returns what build/site holds now."""
+    try:
+        found = Stamp(**json.loads(STAMP.read_text(encoding="utf-8")))
+    except (OSError, ValueError, TypeError):
+        return Stamp()
+    return found if (SITE / "index.html").exists() else Stamp()
 
 
-def up_to_date() -> bool:
-    # Tools may have come since.
-    player = core.MODULE.exists() or bool(core.absent())
-    # Tests make the compiler, too, and don't touch the pages that are read meanwhile.
-    lacking = compiler.absent() or bundle.absent() or core.absent()
-    editor = (SITE / EDITOR).exists() or bool(lacking)
-    same = _stamped()[0] == everything_digest()
-    return (SITE / "index.html").exists() and same and player and editor
+def up_to_date(level: Level = Level.PUBLISHED) -> bool:
+    found = stamp()
+    return found.level >= level and found.sources == everything_digest()
 
 
-def was_built() -> bool:
-    """Whether there is a whole site, of whatever age."""
-    return any(_stamped())
+def build_site(
+    step_kind: type[Step] = Step, level: Level = Level.PUBLISHED, background: bool = False
+) -> None:
+    """Brings build/site up to `level`. Raises Refusal if a page has an error."""
+    with exclusive(STAMP.with_suffix(".lock")):
+        if up_to_date(level):
+            return
+        before, after = stamp(), Stamp(level, everything_digest(), extensions_digest())
+        fresh = before.extensions != after.extensions
+        if before.level < Level.PAGES or before.sources != after.sources:
+            if not background:
+                index_symbols(step_kind)
+            _build_pages(SITE, DOCTREES, step_kind, fresh, None, level == Level.TEXT, background)
+            if level >= Level.PAGES:
+                editions.build_asked(SITE, DOCTREES, step_kind, fresh)
+        if level == Level.PUBLISHED:
+            with step_kind("Compiling the live clusters and the exercise packs") as step:
+                products.make_all(step.at)
+            player.place(SITE)
+            compressed.compress_large_files(SITE)
+        _write_stamp(after)
 
 
-def remember(everything: str, extensions: str) -> None:
-    STAMP.parent.mkdir(parents=True, exist_ok=True)
-    STAMP.write_text(f"{everything} {extensions}")
+def mark_outdated(pages: Iterable[str]) -> None:
+    """Makes the next build read these pages again. Sphinx compares times, and so misses an edit
+    that is saved while it is reading the same page."""
+    with exclusive(STAMP.with_suffix(".lock")):
+        for page in pages:
+            (DOCTREES / f"{page}.doctree").unlink(missing_ok=True)
+            _write_stamp(replace(stamp(), sources=""))
 
 
-def build_site(step_kind: type[Step] = Step) -> None:
-    """The site, if anything it is made from changed."""
-    if up_to_date():
-        return
-    everything, extensions = everything_digest(), extensions_digest()
-    _run_scenes(step_kind)
-    with step_kind("Making the pages' compiler and the parts of exercises") as step:
-        step.note = make_compiler(step.at)
-    _build_pages(SITE, BUILD / "doctrees", step_kind, fresh=_stamped()[1] != extensions)
-    editions.build_asked(SITE, BUILD / "doctrees", step_kind, fresh=_stamped()[1] != extensions)
-    compressed.compress_large_files(SITE)
-    remember(everything, extensions)
+def _write_stamp(new: Stamp) -> None:
+    write_if_changed(STAMP, json.dumps(asdict(new)))
+
+
+def index_symbols(step_kind: type[Step]) -> None:
+    """Fills the symbol cache on all cores, before Sphinx asks for one stage after another."""
+    with step_kind("Indexing the C++ symbols of every stage") as step:
+        symbol_index.prepare(story.load(), step.at)
 
 
 def build_course(course: Path, chapters: Sequence[str], place: Path) -> None:
-    """The pages for the students of a course."""
-    _run_scenes(Step, chapters)
+    """Builds the pages for the students of a course."""
+    if pictures.shown_in(chapters) & set(scenario_files.names()):
+        with Step("Compiling the live clusters") as step:
+            core.place(stage_tree(), step.at)
     bundle.place_for_the_disk()
     with tempfile.TemporaryDirectory() as doctrees:
         _build_pages(place.resolve(), Path(doctrees), Step, course=course)
-
-
-def update_catalogues() -> None:
-    """Of every edition, from the English of today."""
-    _run_scenes(Step)
-    editions.update_all()
-
-
-def _run_scenes(step_kind: type[Step], chapters: Sequence[str] = ()) -> None:
-    try:
-        with step_kind("Running the scenes that the pictures are drawn from") as step:
-            step.note = f"{make_scenes(step.at, chapters)} scenes"
-    except (WeaveError, WeaveErrors) as error:
-        raise Refusal(str(error)) from None
 
 
 def _build_pages(
@@ -165,15 +177,23 @@ def _build_pages(
     step_kind: type[Step],
     fresh: bool = False,
     course: Path | None = None,
+    text_only: bool = False,
+    background: bool = False,
 ) -> None:
-    with step_kind("Building the pages") as step:
+    with step_kind("Building the chapters and docs" if text_only else "Building the pages") as step:
         done = sphinx(
-            out, doctrees, fresh=fresh, on_line=lambda text: _hear(text, step), course=course
+            out,
+            doctrees,
+            fresh=fresh,
+            on_line=lambda text: _hear(text, step),
+            course=course,
+            text_only=text_only,
+            background=background,
         )
         warnings = [t for t in done.output.splitlines() if "WARNING" in t or "ERROR" in t]
         if not done.ok:
             said = "\n".join(warnings[:20]) or done.tail(20)
-            raise Refusal(f"the pages were not built:\n{said}", "mend what it says")
+            raise Refusal(f"the pages were not built:\n{said}", "fix the errors above")
         step.note = f"{len(list(out.rglob('*.html')))} pages" + (
             f", {len(warnings)} warnings" if warnings else ""
         )

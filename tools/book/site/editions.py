@@ -97,7 +97,7 @@ def update_pages(edition: Edition) -> list[str]:
 
 
 def update_all() -> None:
-    """All catalogues of all editions. The scenes have to have been run."""
+    """All catalogues of all editions."""
     for edition in editions.every():
         with Step(f"Reading the English for the catalogues of {edition.language}"):
             scenes = update_pages(edition)

@@ -12,8 +12,9 @@ from book.cluster import members, show
 from book.common import ports
 from book.common.refusal import Refusal
 from book.serving import reading, server
+from book.serving.live import LiveSite
 from book.setup import install
-from book.site import build, compressed
+from book.site import compressed
 
 
 @pytest.fixture
@@ -26,8 +27,8 @@ def start(tmp_path):
     (tmp_path / "sub").mkdir()
     (tmp_path / "sub" / "index.html").write_text("below")
 
-    def run(version=None):
-        one = server.listen(0, tmp_path, version)
+    def run(live=None):
+        one = server.listen(0, tmp_path, live)
         threading.Thread(target=one.serve_forever, daemon=True).start()
         servers.append(one)
         return f"http://127.0.0.1:{one.server_port}"
@@ -80,7 +81,7 @@ def test_an_archive_stays_as_it_is(start, tmp_path):
 
 
 def test_what_a_browser_has_is_not_sent_again(start, tmp_path):
-    address = start(server.Version())
+    address = start(LiveSite(tmp_path))
     for path, accepts in (("/", "gzip"), ("/core.wasm", "gzip"), ("/core.wasm", "")):
         tag = get(address + path, Accept_Encoding=accepts)[1]["ETag"]
         (tmp_path / "core.wasm").touch()  # a rebuild that changes nothing
@@ -122,19 +123,9 @@ def test_nothing_above_the_site_is_served(start):
     assert error.value.code == 404
 
 
-def test_a_page_reloads_only_when_asked_for(start):
+def test_a_page_reloads_only_when_asked_for(start, tmp_path):
     assert b"EventSource" not in get(start() + "/")[2]
-    assert b"EventSource" in get(start(server.Version()) + "/")[2]
-
-
-def test_a_rebuild_is_told_to_open_pages(start):
-    version = server.Version()
-    with urllib.request.urlopen(start(version) + server.CHANGES, timeout=5) as stream:
-        first = stream.readline()
-        stream.readline()
-        version.bump()
-        assert stream.readline() != first
-        version.close()
+    assert b"EventSource" in get(start(LiveSite(tmp_path)) + "/")[2]
 
 
 def test_a_taken_port_is_one_clear_line(start):
@@ -167,33 +158,3 @@ def test_a_port_that_was_asked_for_is_refused_before_anything_is_set_up(start, m
 def test_a_port_that_is_none():
     with pytest.raises(Refusal, match="99999 is not a port"):
         server.listen(99999)
-
-
-def test_the_first_pages_are_read_while_the_others_are_built(monkeypatch, start, tmp_path_factory):
-    version = server.Version()
-    version.first = few = tmp_path_factory.mktemp("first")
-    (few / "index.html").write_text("<body>early</body>")
-    address, before = start(version), version.number
-    assert b"early" in get(address + "/")[2]
-    with pytest.raises(urllib.error.HTTPError) as coming:
-        get(address + "/sub/index.html")
-    said = coming.value.read()
-    assert coming.value.code == 503 and b"on its way" in said and server.SCRIPT in said
-
-    monkeypatch.setattr(build, "build_site", lambda: None)
-    version.close()
-    server.watch(version)
-    assert version.number == before + 1
-    assert b"hello" in get(address + "/")[2] and get(address + "/sub/index.html")[2] == b"below"
-
-
-def test_the_first_pages_stay_if_the_others_can_not_be_built(monkeypatch, tmp_path):
-    def refuse():
-        raise Refusal("the pages were not built")
-
-    monkeypatch.setattr(build, "build_site", refuse)
-    version = server.Version()
-    version.first = tmp_path
-    version.close()
-    server.watch(version)
-    assert version.first == tmp_path

@@ -1,54 +1,91 @@
-"""The pages' build: what it waits for, and when there is nothing to do."""
+"""The levels of the site's build, and when a build has nothing to do."""
 
 import re
 
-from book.common import sources
+import pytest
+
 from book.common.paths import ROOT
 from book.common.process import Done
+from book.common.refusal import Refusal
 from book.common.terminal import Quiet
+from book.setup import needs
 from book.site import build
+from book.site.build import Level
 
 
-def test_pages_are_built_once_when_their_compiler_is_there(monkeypatch, tmp_path):
-    made = []
-    monkeypatch.setattr(sources, "digest", lambda: "all")
-    monkeypatch.setattr(build, "extensions_digest", lambda: "extensions")
-    monkeypatch.setattr(build, "make_scenes", lambda *_: 0)
-    monkeypatch.setattr(build, "make_compiler", lambda _: made.append("compiler") or "")
-    monkeypatch.setattr(build, "sphinx", lambda *_, **__: made.append("pages") or Done(0, "", 0.0))
+@pytest.fixture
+def steps(monkeypatch, tmp_path):
+    """Replaces the expensive steps, and returns the list of those that were run."""
+    ran = []
+
+    def sphinx(*_, text_only, **__):
+        (tmp_path / "index.html").touch()
+        ran.append("text" if text_only else "pages")
+        return Done(0, "", 0.0)
+
+    monkeypatch.setattr(build, "sphinx", sphinx)
+    monkeypatch.setattr(build, "index_symbols", lambda _: None)
+    monkeypatch.setattr(build.products, "make_all", lambda _: ran.append("compile"))
+    monkeypatch.setattr(build.player, "place", lambda _: None)
     monkeypatch.setattr(build, "SITE", tmp_path)
-    monkeypatch.setattr(build, "STAMP", tmp_path / "stamp")
-    assert not build.was_built()
-    build.build_site(Quiet)
-    assert made == ["compiler", "pages"] and build.was_built()
-
-
-def test_another_address_for_mistakes_is_another_site(monkeypatch, tmp_path):
-    (tmp_path / "index.html").touch()
-    monkeypatch.setattr(build, "SITE", tmp_path)
-    monkeypatch.setattr(build, "STAMP", tmp_path / "stamp")
-    monkeypatch.setattr(build.core, "absent", lambda: "no compiler")
-    monkeypatch.setattr(build.compiler, "absent", lambda: "no compiler")
+    monkeypatch.setattr(build, "DOCTREES", tmp_path)
+    monkeypatch.setattr(build, "STAMP", tmp_path / "site.json")
     monkeypatch.delenv("BOOK_REPOSITORY", raising=False)
-    build.remember(build.everything_digest(), "")
-    assert build.up_to_date()
+    return ran
+
+
+def test_each_level_adds_its_own_step_and_only_publishing_compiles(steps):
+    for level in (Level.TEXT, Level.TEXT, Level.PAGES, Level.TEXT, Level.PUBLISHED, Level.PAGES):
+        build.build_site(Quiet, level)
+    assert steps == ["text", "pages", "compile"]
+
+
+def test_the_default_level_builds_everything(steps):
+    build.build_site(Quiet)
+    assert steps == ["pages", "compile"] and build.up_to_date()
+
+
+def test_a_changed_setting_makes_the_site_outdated(steps, monkeypatch):
+    build.build_site(Quiet)
     monkeypatch.setenv("BOOK_REPOSITORY", "https://github.com/somebody/book")
     assert not build.up_to_date()
 
 
-def test_a_compiler_that_tests_have_made_is_not_yet_in_the_pages(monkeypatch, tmp_path):
-    """`./book test` beside `./book read`: the pages that are read wait for a build of their own."""
-    (tmp_path / "index.html").touch()
-    monkeypatch.setattr(build, "SITE", tmp_path)
-    monkeypatch.setattr(build, "STAMP", tmp_path / "stamp")
-    for tools in (build.core, build.compiler, build.bundle):
-        monkeypatch.setattr(tools, "absent", lambda: "")
-    monkeypatch.setattr(build.core, "MODULE", tmp_path / "index.html")
-    build.remember(build.everything_digest(), "")
+def test_a_toolchain_that_is_installed_later_makes_the_site_outdated(steps, monkeypatch):
+    monkeypatch.setattr(build.compiler, "absent", lambda: "clang is not installed")
+    build.build_site(Quiet)
+    monkeypatch.setattr(build.compiler, "absent", lambda: "")
     assert not build.up_to_date()
-    (tmp_path / build.EDITOR).parent.mkdir(parents=True)
-    (tmp_path / build.EDITOR).touch()
-    assert build.up_to_date()
+
+
+def test_a_failed_build_is_repeated(steps, monkeypatch):
+    monkeypatch.setattr(build, "sphinx", lambda *_, **__: Done(1, "a.rst:1: ERROR: wrong", 0.0))
+    with pytest.raises(Refusal, match="a.rst:1"):
+        build.build_site(Quiet, Level.PAGES)
+    assert not build.up_to_date(Level.TEXT)
+
+
+def test_a_page_that_is_marked_as_outdated_is_read_again(steps, tmp_path):
+    build.build_site(Quiet, Level.PAGES)
+    (tmp_path / "index.doctree").touch()
+    build.mark_outdated(["index"])
+    assert not (tmp_path / "index.doctree").exists() and not build.up_to_date(Level.PAGES)
+
+
+def test_only_code_that_sphinx_loads_forces_a_build_from_nothing():
+    files = {path.relative_to(ROOT).as_posix() for path in build.extension_files()}
+    assert {"conf.py", "tools/site/ext/bookext/deck.py", "tools/weave/pages/render.py"} <= files
+    assert not [name for name in files if re.search("/(tests|checks|cluster|serving)/", name)]
+
+
+def test_the_tests_of_the_tools_are_not_inputs_of_the_site():
+    assert not build.is_input(__file__) and build.is_input(ROOT / "chapters" / "log.rst")
+
+
+def test_the_chapters_are_served_before_any_compiler_is_installed():
+    first = {need.name for need in needs.GROUPS["text"]}
+    assert not first & {"g++", "clang-19", "cmake", "graphviz", "node-registry-url"}
+    assert first < {need.name for need in needs.GROUPS["read"]}
 
 
 def test_what_the_pages_ask_the_environment_is_seen():

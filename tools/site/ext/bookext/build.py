@@ -21,6 +21,7 @@ from bookext import (
     sidebar,
     slides,
     teaching,
+    text_only,
 )
 
 MODULES = (
@@ -44,6 +45,7 @@ MODULES = (
     sidebar,
     slides,
     teaching,
+    text_only,
 )
 
 

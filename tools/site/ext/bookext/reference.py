@@ -21,6 +21,7 @@ from sphinx.errors import ExtensionError
 from sphinx.util import logging
 from sphinx.util.docutils import SphinxDirective
 
+from bookext import text_only
 from bookext.nodes import make, raw, words
 from bookext.pictures import ROOMS
 from weave.digests import digest
@@ -76,9 +77,10 @@ def generate(app):
         and not path.endswith(PROOFS)
         and path.split("/")[1] in ROOMS
     }
-    doxygen(root, stage.name, headers)
     write_pages(root, headers)
-    read_index(root)  # now, and not once more in each of the processes that read pages
+    if not text_only.active():
+        doxygen(root, stage.name, headers)
+        read_index(root)  # now, and not once more in each of the processes that read pages
 
 
 def doxygen(root, stage, headers):
@@ -295,7 +297,11 @@ class ApiIndex(SphinxDirective):
 
     def run(self):
         root = Path(self.env.srcdir)
-        self.env.note_dependency(str(root / "build" / "doxygen" / "stamp"))
+        stamp = root / "build" / "doxygen" / "stamp"
+        self.env.note_dependency(str(stamp))
+        if not stamp.exists():  # only in a text-only build
+            self.env.note_reread()
+            return [nodes.paragraph("", "The table of headers is being built in the background.")]
         index = read_index(root)
         pages = {page_name(header): header for header in index}
         out = []

@@ -9,7 +9,7 @@ import shutil
 from html import escape, unescape
 from pathlib import Path
 
-from bookext import deck, pictures, theme
+from bookext import deck, pictures, text_only, theme
 from bookext.nodes import make, raw
 from weave.pages.words import _
 from weave.sphinx_ext import base
@@ -42,10 +42,15 @@ def there(srcdir):
     return (library(srcdir) / REVEAL[0]).exists()
 
 
+def offered(srcdir: Path | str) -> bool:
+    """Returns whether chapters link to their slides. A text-only build runs before npm does."""
+    return there(srcdir) or text_only.active()
+
+
 def link(env):
     """From a chapter's corner for teachers to its slides: a list of one node, or of none."""
     slug = env.docname.rpartition("/")[2]
-    if not there(env.srcdir):
+    if not offered(env.srcdir):
         return []
     return [make("p", raw(f'<a href="../{FOLDER}/{slug}.html">{_("Slides of this chapter")}</a>'))]
 
@@ -154,7 +159,7 @@ def page(title, body, sprites):
 
 def write(app, pagename, templatename, context, doctree):
     chapter = base.chapter_of(pagename) if doctree else None
-    if not chapter or not there(app.srcdir):
+    if not chapter or not there(app.srcdir) or text_only.active():
         return
     writer = Writer(app, chapter, doctree)
     body = "".join(map(writer.slide, deck.slides(doctree)))
@@ -197,6 +202,6 @@ def _colours(srcdir):
 
 def setup(app):
     # Pages are written anew when reveal.js comes, or goes.
-    app.add_config_value("book_slides", there(app.srcdir), "env")
+    app.add_config_value("book_slides", offered(app.srcdir), "env")
     app.connect("builder-inited", place)
     app.connect("html-page-context", write)

@@ -1,0 +1,177 @@
+"""Keeps the served site up to date with the sources while `./book read` runs.
+
+An edit takes two paths. The `watch` thread renders the edited page at once with a preview worker.
+The `rebuild` thread runs a normal incremental Sphinx build when the editing pauses, which updates
+everything else: other pages, the navigation and the search index.
+"""
+
+from __future__ import annotations
+
+import os
+import threading
+import time
+from contextlib import suppress
+from pathlib import Path
+
+from book.common import sources, terminal
+from book.common.paths import BUILD, ROOT, SITE
+from book.common.refusal import Refusal
+from book.serving import mirror
+from book.serving.changes import Changes
+from book.serving.maker import Maker
+from book.serving.preview import Preview
+from book.site import build, editions, player
+from book.site.build import Level
+from weave.files import GENERATED
+
+SERVED = BUILD / "served"
+POLL_SECONDS = 0.25
+PAUSE_SECONDS = 3.0  # without an edit, before a full build starts
+LATER_PAGES = (f"{GENERATED}/", "source/", "slides/")  # missing from a text-only build
+PLAYER_SOURCES = ("tools/site/play/", "tools/drawing/", "tools/judge/", "diagrams/")
+
+
+def snapshot() -> dict[str, int]:
+    """Returns the modification time of every source file, and of the directory of printed volumes,
+    which `./book pdf` may fill while the site is being served."""
+    found = {}
+    for name in (*sources.names(), str(SITE / "paper")):
+        with suppress(FileNotFoundError):
+            found[name] = os.stat(name).st_mtime_ns  # noqa: PTH116  (Path is too slow to poll)
+    return found
+
+
+class LiveSite:
+    """The state that the HTTP server shares with the threads that build the site."""
+
+    def __init__(self, folder: Path = SERVED) -> None:
+        self.folder, self.changes = folder, Changes()
+        self.maker = Maker(self.place_player)
+        self.complete = False  # whether the pages of Level.PAGES have been published
+        self._preview: Preview | None = None
+        self._previewed: set[str] = set()  # pages rendered since the running build began
+        self._lock = threading.Lock()  # guards the two fields above, and the pages in `folder`
+        self._placing = threading.Lock()
+        self._outdated = threading.Event()
+        self._last_edit = 0.0
+
+    def is_coming(self, page: str) -> bool:
+        """Returns whether a page that does not exist yet is being built in the background."""
+        edition = os.environ.get(editions.ASKED)
+        if edition and page.startswith(f"{edition}/"):
+            return not (self.folder / edition / "index.html").exists()
+        return not self.complete and page.startswith(LATER_PAGES)
+
+    def place_player(self) -> None:
+        with self._placing:
+            player.place(self.folder)
+
+    def open(self) -> None:
+        """Publishes the last build, or builds the chapters and docs first if there is none, and
+        starts to watch the sources."""
+        before = snapshot()
+        if build.stamp().level < Level.PAGES:
+            build.build_site(level=Level.TEXT)
+        mirror.update(SITE, self.folder)
+        self.place_player()
+        self.complete = build.stamp().level >= Level.PAGES
+        self._preview = Preview(build.DOCTREES)
+        self._outdated.set()
+        threading.Thread(target=self._watch, args=(before,), daemon=True).start()
+
+    def start_rebuilding(self) -> None:
+        """Allows full builds. They wait for this call because the slides need npm's packages."""
+        threading.Thread(target=self._rebuild_when_outdated, daemon=True).start()
+
+    def close(self) -> None:
+        self.changes.close()
+        if self._preview:
+            self._preview.close()
+
+    def _watch(self, before: dict[str, int]) -> None:
+        while not self.changes.closed:
+            time.sleep(POLL_SECONDS)
+            if snapshot() == before:
+                continue
+            time.sleep(0.1)  # editors save a file in several steps
+            now = snapshot()
+            changed = {name for name, _ in before.items() ^ now.items() if build.is_input(name)}
+            before = now
+            try:
+                if changed:
+                    self.show_edit(sorted(changed))
+            except OSError as error:
+                terminal.refuse(f"the edit could not be shown: {error}")
+
+    def show_edit(self, changed: list[str]) -> None:
+        """Renders and reloads the pages that these files affect, and schedules a full build."""
+        started = self._last_edit = time.monotonic()
+        names = [Path(name).relative_to(ROOT).as_posix() for name in changed]
+        open_pages = [page.removesuffix(".html") for page in self.changes.open_pages()]
+        with self._lock:
+            pages = []
+            if self._preview:
+                pages = self._preview.render(changed, open_pages)
+                for page in pages:
+                    mirror.replace(self._preview.out / f"{page}.html", self.folder / f"{page}.html")
+            self._previewed.update(pages)
+        self.changes.announce(f"{page}.html" for page in pages)
+        self._last_edit = time.monotonic()
+        self._outdated.set()
+        shown = f", shown after {terminal.seconds(self._last_edit - started)}" if pages else ""
+        terminal.line(f"changed: {names[0]}{shown}")
+        if any(name.startswith(PLAYER_SOURCES) for name in names):
+            self.place_player()
+            self.changes.announce_all()
+        if any(name.startswith(("code/", "tools/site/play/")) for name in names):
+            self.maker.request("node")
+            self.maker.request("scripts")
+
+    def _rebuild_when_outdated(self) -> None:
+        while not self.changes.closed:
+            self._outdated.wait()
+            while (left := self._last_edit + PAUSE_SECONDS - time.monotonic()) > 0:
+                time.sleep(left)
+            self._outdated.clear()
+            try:
+                self.rebuild()
+            except (Refusal, OSError) as error:
+                if not self.changes.closed:
+                    terminal.refuse(str(error))
+
+    def rebuild(self) -> None:
+        """Runs a full build and publishes it. If the build fails, the served pages stay."""
+        with self._lock:
+            edited, self._previewed = self._previewed, set()
+        build.mark_outdated(edited)
+        needed = not build.up_to_date(Level.PAGES)
+        if needed:
+            build.build_site(terminal.Quiet, Level.PAGES, background=True)
+        self._publish(self.complete)
+        if needed:
+            self._replace_preview()
+        if not self.complete:
+            self.complete = True
+            terminal.good("The API reference, the source browser and the slides are ready.")
+
+    def _publish(self, reload: bool) -> None:
+        with self._lock:
+            # The preview of a page that was edited during the build is newer than the build.
+            newer = {f"{page}.html" for page in self._previewed}
+            added, replaced = mirror.update(SITE, self.folder, keep=newer)
+        self.changes.announce(added)
+        # The first full build changes only links in the chapters. Reloading a chapter for that
+        # would interrupt the reader's scene or exercise.
+        if reload:
+            self.changes.announce(replaced)
+            if any(name.startswith("_static/") and name.endswith((".css", ".js")) for name in replaced):
+                self.changes.announce_all()
+
+    def _replace_preview(self) -> None:
+        """Starts a worker that knows the new build. The old one serves until the new one is ready."""
+        fresh = Preview(build.DOCTREES)
+        fresh.wait_until_loaded()
+        with self._lock:
+            old, self._preview = self._preview, fresh
+        if old:
+            old.close()

@@ -1,0 +1,219 @@
+"""The served site: edits, background builds, and products that pages request."""
+
+import json
+import re
+import threading
+import urllib.error
+import urllib.request
+from types import SimpleNamespace
+
+import pytest
+
+from book.common.paths import ROOT
+from book.common.refusal import Refusal
+from book.serving import live, server
+from book.serving.maker import INSTALLING, Maker, in_subprocess
+from book.serving.preview_worker import affected
+from book.site import build
+
+PAGE, API = "chapters/log.html", "docs/reference/api/raft-log.html"
+
+
+def write(folder, name, text):
+    (folder / name).parent.mkdir(parents=True, exist_ok=True)
+    (folder / name).write_text(f"<body>{text}</body>")
+
+
+class FakePreview:
+    def __init__(self, out):
+        self.out = out
+
+    def render(self, changed, open_pages):
+        write(self.out, PAGE, "previewed")
+        return ["chapters/log"]
+
+
+@pytest.fixture
+def site(monkeypatch, tmp_path):
+    """A served site after its text-only build. `site.on_build` stands in for Sphinx."""
+    one = live.LiveSite(tmp_path / "served")
+    one.built, one.marked = tmp_path / "site", []
+    for name in (PAGE, "index.html", "_static/book.css"):
+        write(one.built, name, "first")
+        write(one.folder, name, "first")
+    one._preview = FakePreview(tmp_path / "preview")
+    one.on_build = lambda: None
+    monkeypatch.setattr(live, "SITE", one.built)
+    monkeypatch.setattr(build, "up_to_date", lambda _: False)
+    monkeypatch.setattr(build, "build_site", lambda *_, **__: one.on_build())
+    monkeypatch.setattr(build, "mark_outdated", one.marked.extend)
+    monkeypatch.setattr(one, "_replace_preview", lambda: None)
+    listening = server.listen(0, one.folder, one)
+    threading.Thread(target=listening.serve_forever, args=(0.01,), daemon=True).start()
+    one.address = f"http://127.0.0.1:{listening.server_port}"
+    yield one
+    one.changes.close()
+    listening.shutdown()
+    listening.server_close()
+
+
+def get(site, page):
+    try:
+        with urllib.request.urlopen(f"{site.address}/{page}", timeout=5) as answer:
+            return answer.status, answer.read().decode()
+    except urllib.error.HTTPError as error:
+        return error.code, error.read().decode()
+
+
+def version(site, page):
+    return re.search(r'data-version="(\d+)"', get(site, page)[1])[1]
+
+
+def edit(site):
+    site.show_edit([str(ROOT / "chapters" / "log.rst")])
+
+
+def test_an_api_page_is_announced_until_the_background_build_has_written_it(site):
+    status, text = get(site, API)
+    assert status == 503 and "being built" in text
+    assert get(site, "chapters/misspelt.html")[0] == 404
+    before = version(site, API)
+    site.on_build = lambda: write(site.built, API, "the reference")
+    site.rebuild()
+    assert "the reference" in get(site, API)[1] and version(site, API) != before
+    assert get(site, "docs/reference/api/misspelt.html")[0] == 404
+
+
+def test_the_first_background_build_does_not_reload_a_chapter(site):
+    before = version(site, PAGE)
+    site.on_build = lambda: write(site.built, PAGE, "with links")
+    site.rebuild()
+    assert "with links" in get(site, PAGE)[1] and version(site, PAGE) == before
+
+
+def test_an_edit_reloads_only_its_own_page(site):
+    front = version(site, "")
+    with urllib.request.urlopen(site.address + server.CHANGES + PAGE, timeout=5) as stream:
+        assert stream.readline().decode() == f"data: {version(site, PAGE)}\n"
+        before = version(site, PAGE)
+        assert site.changes.open_pages() == [PAGE]
+        edit(site)
+        stream.readline()
+        assert stream.readline().decode() not in (f"data: {before}\n", "")
+    assert "previewed" in get(site, PAGE)[1] and version(site, "") == front
+
+
+def test_an_edit_during_a_build_is_not_overwritten_and_is_read_again(site):
+    site.on_build = lambda: edit(site)
+    site.rebuild()
+    assert "previewed" in get(site, PAGE)[1]
+    site.on_build = lambda: write(site.built, PAGE, "built")
+    site.rebuild()
+    assert site.marked == ["chapters/log"] and "built" in get(site, PAGE)[1]
+
+
+def test_a_changed_style_sheet_reloads_every_page(site):
+    site.rebuild()
+    before = version(site, PAGE)
+    site.rebuild()
+    assert version(site, PAGE) == before
+    site.on_build = lambda: write(site.built, "_static/book.css", "other")
+    site.rebuild()
+    assert version(site, PAGE) != before
+
+
+def test_a_failed_build_leaves_the_served_pages_alone(site):
+    def fail():
+        write(site.built, PAGE, "half written")
+        raise Refusal("the pages were not built")
+
+    site.on_build = fail
+    with pytest.raises(Refusal):
+        site.rebuild()
+    assert "first" in get(site, PAGE)[1] and get(site, API)[0] == 503
+
+
+def test_a_removed_page_is_no_longer_served_but_a_product_stays(site):
+    write(site.folder, "_static/play/core.wasm", "")
+    site.on_build = (site.built / PAGE).unlink
+    site.rebuild()
+    assert get(site, PAGE)[0] == 404 and get(site, "_static/play/core.wasm")[0] == 200
+
+
+def post(site, name, **headers):
+    request = urllib.request.Request(site.address + server.MAKE + name, b"", headers)
+    return urllib.request.urlopen(request, timeout=5)
+
+
+def test_requests_for_one_product_share_a_build_and_see_its_progress(site):
+    calls, finish = [], threading.Event()
+
+    def build_product(name, report):
+        calls.append(name)
+        report({"done": 1, "total": 2, "what": "log.cpp"})
+        finish.wait(5)
+        return ""
+
+    site.maker = Maker(lambda: calls.append("published"), build_product)
+    first, second = (post(site, "node", **{"X-Book": "make"}) for _ in range(2))
+    assert json.loads(first.readline()) == json.loads(second.readline()) == INSTALLING
+    assert not calls
+    site.maker.start()
+    while json.loads(first.readline())["what"] != "log.cpp":
+        pass
+    finish.set()
+    for stream in (first, second):
+        assert json.loads(stream.readlines()[-1]) == {"ready": True}
+    assert calls == ["node", "published"]
+
+
+@pytest.mark.parametrize(
+    "name, headers",
+    [("node", {}), ("nothing", {"X-Book": "make"}), ("exercise/log/none", {"X-Book": "make"})],
+)
+def test_a_request_needs_the_header_and_a_known_product(site, name, headers):
+    with pytest.raises(urllib.error.HTTPError) as error:
+        post(site, name, **headers)
+    assert error.value.code == 404
+
+
+def test_a_failed_product_is_reported_and_can_be_requested_again():
+    results = iter(["it does not compile", ""])
+    maker = Maker(lambda: None, lambda *_: next(results))
+    maker.start()
+    assert list(maker.request("node"))[-1] == {"error": "it does not compile"}
+    assert list(maker.request("node"))[-1] == {"ready": True}
+
+
+def test_without_a_toolchain_the_manifest_offers_nothing_on_demand(site):
+    assert json.loads(get(site, server.MANIFEST[1:])[1])["on_demand"]
+    site.maker.start("clang-19 is not installed")
+    assert not json.loads(get(site, server.MANIFEST[1:])[1])["on_demand"]
+    assert list(site.maker.request("node"))[-1] == {"error": "clang-19 is not installed"}
+
+
+def test_the_build_process_returns_its_error_in_one_line():
+    error = in_subprocess("nothing", print)
+    assert "no product named 'nothing'" in error and "\n" not in error
+
+
+def test_the_preview_renders_the_edited_page_and_few_or_open_dependents(tmp_path):
+    pages = ["a", "b", "c", "d"]
+    for page in pages:
+        (tmp_path / f"{page}.rst").touch()
+    used = {"a": {"brief.rst", "all.hpp"}, "b": {"all.hpp", "a.rst"}, "c": {"all.hpp"}}
+    env = SimpleNamespace(
+        srcdir=tmp_path,
+        all_docs=pages,
+        dependencies=used,
+        doc2path=lambda page: tmp_path / f"{page}.rst",
+    )
+
+    def rendered(name, *open_pages):
+        return affected(env, [str(tmp_path / name)], list(open_pages))
+
+    assert rendered("a.rst") == ["a"] and rendered("a.rst", "b") == ["b", "a"]
+    assert rendered("brief.rst") == ["a"]
+    assert rendered("all.hpp", "c", "d") == ["c"]
+    (tmp_path / "d.rst").unlink()
+    assert rendered("d.rst") == []
