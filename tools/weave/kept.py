@@ -18,16 +18,34 @@ FORGOTTEN = 30 * 86400  # seconds after which nobody asks for a text of that tim
 
 def kept(root: Path, name: str, depends: Sequence[str], find: Callable[[], Any]) -> Any:
     """What `find` says, as JSON has it; it is not asked if it was asked before."""
-    folder = root / "build" / "weave"
-    place = folder / f"{name}-{digest(*depends)[:24]}.json"
+    place = entry(root, name, depends)
     try:
-        found = json.loads(place.read_text(encoding="utf-8"))
+        return read(place)
+    except KeyError:
+        found = find()
+        write(place, found)
+        return found
+
+
+def entry(root: Path, name: str, depends: Sequence[str]) -> Path:
+    """The cache file for a result of the kind `name` that is computed from `depends`."""
+    return root / f"build/weave/{name}-{digest(*depends)[:24]}.json"
+
+
+def read(place: Path) -> Any:
+    """Returns the cached result. Raises KeyError if the file is missing or damaged."""
+    try:
+        found = json.loads(place.read_bytes())
         os.utime(place)
     except (OSError, ValueError):
-        found = find()
-        write_if_changed(place, json.dumps(found))
-        _forget(folder, name)
+        raise KeyError(place) from None
     return found
+
+
+def write(place: Path, found: Any) -> None:
+    """Stores a result atomically, and deletes results of its kind that have long been unused."""
+    write_if_changed(place, json.dumps(found))
+    _forget(place.parent, place.name.rpartition("-")[0])
 
 
 @cache  # once a run

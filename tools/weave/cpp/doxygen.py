@@ -9,7 +9,7 @@ from __future__ import annotations
 import re
 import subprocess
 import xml.etree.ElementTree as xml
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 from functools import lru_cache
 from pathlib import Path
 from typing import Any
@@ -32,6 +32,9 @@ GENERATE_HTML = NO
 GENERATE_LATEX = NO
 GENERATE_XML = YES
 XML_PROGRAMLISTING = NO
+HAVE_DOT = NO
+MAX_DOT_GRAPH_DEPTH = 1
+AUTOLINK_SUPPORT = NO
 QUIET = YES
 WARNINGS = NO
 WARN_IF_UNDOCUMENTED = NO
@@ -68,21 +71,31 @@ def _run(command: list[str], cwd: Path | None, stdin: str) -> str:
     return done.stdout
 
 
-def symbols(files: dict[str, str]) -> list[Symbol]:
-    """The symbols of these files, each with its range of lines."""
+def symbols(files: dict[str, str], wanted: Collection[str] | None = None) -> list[Symbol]:
+    """The symbols of the `wanted` files (default: all), each with its range of lines.
+
+    Doxygen reads the other files only to resolve names.
+    """
+    texts = {path: _Text(files[path]) for path in (files if wanted is None else wanted)}
+    mentions = re.compile(b"|".join(re.escape(f'file="{path}"'.encode()) for path in texts))
     with plain_folder() as work:
-        (work / "code").mkdir()
+        for folder in {"code", *(path.rpartition("/")[0] for path in files)}:
+            (work / folder).mkdir(parents=True, exist_ok=True)
         for path, text in files.items():
-            (work / path).parent.mkdir(parents=True, exist_ok=True)
-            (work / path).write_text(lexer.neutral(text), encoding="utf-8")
+            (work / path).write_text(_neutral(text), encoding="utf-8")
         _run(["doxygen", "-"], work, OPTIONS)
-        texts = {path: _Text(text) for path, text in files.items()}
         found: dict[tuple[str, str, int, str], Symbol] = {}
         for page in sorted((work / "xml").glob("*.xml")):
-            for compound in xml.parse(page).getroot().iter("compounddef"):
+            data = page.read_bytes()
+            if not mentions.search(data):
+                continue
+            for compound in xml.fromstring(data).iter("compounddef"):
                 for symbol in _compound(compound, texts):
                     found[symbol.file, symbol.qualified, symbol.line, symbol.args] = symbol
         return list(found.values())
+
+
+_neutral = lru_cache(maxsize=2048)(lexer.neutral)  # a header takes part in many runs
 
 
 class _Text:

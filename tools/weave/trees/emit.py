@@ -7,9 +7,11 @@ raw string or digit separator can confuse it, and so that the line's origin is k
 from __future__ import annotations
 
 import subprocess
+from contextlib import suppress
 from functools import lru_cache
 from pathlib import Path
 
+from weave import kept
 from weave.digests import digest
 from weave.errors import WeaveError, WeaveErrors
 from weave.files import write_if_changed
@@ -20,39 +22,63 @@ MARKER = ".book-stage"
 COPIED = ("CMakeLists.txt", "CMakePresets.json", "code/CMakeLists.txt", "code/rooms.cmake")
 SOURCES = (".cpp", ".hpp")
 
+# The numbers of the stages that a text's guards name, by the text and the names of all stages.
+_guard_stages: dict[tuple[str, tuple[str, ...]], set[int]] = {}
+
 
 def clean(text: str, stage: str | Stage, story: Story, file: str) -> str:
     """The text of one file at a stage, its guards resolved."""
     if not guards.has_guards(text):
         return text
-    return _clean(text, since(text, stage, story, file), tuple(story.names), file)
+    return _clean(text, since(text, stage, story, file), tuple(story.names), file, story.root)
 
 
 def origins(text: str, stage: str | Stage, story: Story, file: str) -> tuple[int, ...]:
     """For each line of the clean text, its number in the guarded one; 0 for an empty line."""
     if not guards.has_guards(text):
         return tuple(range(1, len(text.splitlines()) + 1))
-    return _unifdef(text, since(text, stage, story, file), tuple(story.names), file)
+    return _lines(text, since(text, stage, story, file), tuple(story.names), file, story.root)
 
 
 def since(text: str, stage: str | Stage, story: Story, file: str) -> int:
     """The number of the last stage up to this one that a guard of the file names, or 0: the file is
     the same ever since."""
-    found, errors = guards.read(text, file, story)
-    if errors:
-        raise WeaveErrors(errors)
-    numbers = {story.stage(guard.stage).number for guard in found}
-    return max((n for n in numbers if n <= story.stage(stage).number), default=0)
+    key = (text, tuple(story.names))
+    if key not in _guard_stages:
+        found, errors = guards.read(text, file, story)
+        if errors:
+            raise WeaveErrors(errors)
+        _guard_stages[key] = {story.stage(guard.stage).number for guard in found}
+    at = story.stage(stage).number
+    return max((n for n in _guard_stages[key] if n <= at), default=0)
 
 
 @lru_cache(maxsize=4096)
-def _clean(text: str, number: int, names: tuple[str, ...], file: str) -> str:
+def _clean(text: str, number: int, names: tuple[str, ...], file: str, root: Path) -> str:
     lines = text.splitlines()
-    kept = _unifdef(text, number, names, file)
-    return "".join(lines[n - 1] + "\n" if n else "\n" for n in kept)
+    staying = _lines(text, number, names, file, root)
+    return "".join(lines[n - 1] + "\n" if n else "\n" for n in staying)
 
 
 @lru_cache(maxsize=4096)
+def _lines(text: str, number: int, names: tuple[str, ...], file: str, root: Path) -> tuple[int, ...]:
+    """The result of `_unifdef`, cached on disk because all stages need hundreds of runs."""
+    place = kept.entry(root, "lines", (_own_source(), text, str(number), " ".join(names)))
+    try:
+        return tuple(kept.read(place))
+    except KeyError:
+        staying = _unifdef(text, number, names, file)
+    with suppress(OSError):  # a stage can also be written from a read-only copy of the book
+        kept.write(place, staying)
+    return staying
+
+
+@lru_cache
+def _own_source() -> str:
+    """A digest of the code that computes the cached line numbers."""
+    return digest(Path(__file__).read_bytes(), guards.CONDITIONAL.pattern)
+
+
 def _unifdef(text: str, number: int, names: tuple[str, ...], file: str) -> tuple[int, ...]:
     """Numbers of the lines that stay; 0 stands for an empty line."""
     shown = [
@@ -71,10 +97,10 @@ def _unifdef(text: str, number: int, names: tuple[str, ...], file: str) -> tuple
         ) from None
     if done.returncode != 0:
         raise WeaveError(file, None, f"unifdef says: {done.stderr.strip()}", "mend the guards")
-    kept = done.stdout.splitlines()
-    if any(line and not line.isdigit() for line in kept):
+    staying = done.stdout.splitlines()
+    if any(line and not line.isdigit() for line in staying):
         raise WeaveError(file, None, "unifdef left a guard standing", "mend the guards")
-    return tuple(int(line or 0) for line in kept)
+    return tuple(int(line or 0) for line in staying)
 
 
 def source(path: str, story: Story) -> str:
@@ -101,11 +127,22 @@ def copied(alive: list[str], story: Story) -> list[str]:
     return [path for path in paths if (story.root / path).exists()]
 
 
-def tree(stage: str | Stage | None, story: Story) -> dict[str, str]:
-    """Every file of the clean tree, by path, in memory."""
+def tree(
+    stage: str | Stage | None, story: Story, sources: dict[str, str] | None = None
+) -> dict[str, str]:
+    """Every file of the clean tree, by path, in memory.
+
+    `sources` collects the guarded texts. Pass one dictionary for several stages to read each file
+    only once.
+    """
+    sources = {} if sources is None else sources
     stage = story.stage(stage)
     alive = story.files_alive(stage)
-    files = {path: file_at(path, stage, story) for path in (*alive, *copied(alive, story))}
+    files = {}
+    for path in (*alive, *copied(alive, story)):
+        if path not in sources:
+            sources[path] = source(path, story)
+        files[path] = clean(sources[path], stage, story, path)
     files["README.md"] = _readme(stage, story)
     return files
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from dataclasses import dataclass
+from functools import lru_cache
 
 from weave.errors import WeaveError, did_you_mean
 from weave.story import Story
@@ -24,6 +25,7 @@ class Guard:
     end: int
 
 
+@lru_cache(maxsize=4096)
 def has_guards(text: str) -> bool:
     return ANY.search(text) is not None
 

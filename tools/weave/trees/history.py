@@ -17,6 +17,7 @@ class History:
     def __init__(self, root: Path | str | None = None) -> None:
         self.story: Story = load(root)
         self.root = self.story.root
+        self._sources: dict[str, str] = {}
         self._trees: dict[str, dict[str, str]] = {}
         self._indexes: dict[str, SymbolIndex] = {}
         self._diffs: dict[tuple[str, str], list[Row]] = {}
@@ -25,7 +26,7 @@ class History:
 
     def tree(self, stage: Stage) -> dict[str, str]:
         if stage.name not in self._trees:
-            self._trees[stage.name] = emit.tree(stage, self.story)
+            self._trees[stage.name] = emit.tree(stage, self.story, self._sources)
         return self._trees[stage.name]
 
     def text(self, stage: Stage | None, file: str) -> str:
