@@ -72,7 +72,7 @@ def judges(exercise: Exercise) -> bool:
     return compares(exercise) or plays(exercise)
 
 
-def data(exercise: Exercise, compiler: Path = PAGE_COMPILER) -> dict[str, Any]:
+def data(exercise: Exercise) -> dict[str, Any]:
     """All of it, for JSON; `files` are what the reader edits, in the order to show them, `reads`
     what stands beside them.
     """
@@ -106,7 +106,6 @@ def data(exercise: Exercise, compiler: Path = PAGE_COMPILER) -> dict[str, Any]:
         }
         found["pack"] = f"compiler/{pack_of(exercise)}"
         found["threads"] = threads(exercise)
-        found["sizes"] = sizes(exercise, compiler)
     return found
 
 

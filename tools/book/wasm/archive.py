@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import gzip
 import io
+import os
 import tarfile
 from pathlib import Path
 
@@ -28,7 +29,7 @@ def place(path: Path, data: bytes) -> int:
     are served, which have links to it."""
     path.parent.mkdir(parents=True, exist_ok=True)
     if not path.exists() or path.read_bytes() != data:
-        draft = path.with_name(f"{path.name}.draft")
+        draft = path.with_name(f"{path.name}.{os.getpid()}.draft")
         draft.write_bytes(data)
         draft.replace(path)
     return len(data)

@@ -2,13 +2,19 @@
 
 from __future__ import annotations
 
+from book.common.paths import ROOT
 from book.cpp import cmake
 from book.scenes import broken
 from book.wasm import archive, core
+from weave import story
+from weave.digests import digest
+from weave.locks import exclusive
+from weave.trees import emit
 
 BRIDGE = core.BRIDGE.with_name("broken.cpp")
 MODULE = core.MODULE.with_name("broken.wasm")
 PAGE = core.MODULE.with_name("bugs.json")
+STAMP = MODULE.with_suffix(".stamp")
 # The page names the bug after it has made a node, so the number is no constant.
 HEADER = "#pragma once\n// Which bug this node has; 0: none.\ninline int planted = 0;\n"
 
@@ -20,6 +26,20 @@ def place(tell: cmake.Tell | None = None) -> None:
         MODULE.unlink(missing_ok=True)
         PAGE.unlink(missing_ok=True)
         return
-    tree = broken.planted_tree("broken-page", HEADER)
-    archive.place(MODULE, (core.build(tree, ["page"], tell, BRIDGE) / "page").read_bytes())
-    archive.place(PAGE, broken.on_the_page().encode())
+    with exclusive(MODULE.with_suffix(".lock")):
+        # Planting the bugs rewrites source files, so the build tool alone would always recompile.
+        inputs = _inputs()
+        if not (MODULE.exists() and STAMP.exists() and STAMP.read_text() == inputs):
+            tree = broken.planted_tree("broken-page", HEADER)
+            archive.place(MODULE, (core.build(tree, ["page"], tell, BRIDGE) / "page").read_bytes())
+            STAMP.write_text(inputs)
+        archive.place(PAGE, broken.on_the_page().encode())
+
+
+def _inputs() -> str:
+    """A digest of everything that the module is built from."""
+    told = story.load()
+    files = [BRIDGE, core.BRIDGE, BRIDGE.with_name("bugs.toml"), core.HERE / "toolchain.cmake"]
+    files += sorted((ROOT / "tools" / "book" / "scenes").glob("*.py"))
+    tree = sorted(emit.tree(told.last, told).items())
+    return digest(HEADER, core.FLAGS, repr(tree), *(path.read_bytes() for path in files))

@@ -4,6 +4,8 @@ when it changed."""
 from __future__ import annotations
 
 import shutil
+import tempfile
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 from book.common import process
@@ -17,6 +19,7 @@ SCRIPTS = ROOT / "tools" / "site" / "play" / "js" / "exercises"
 LANGUAGE = ROOT / "tools" / "drawing" / "language.js"  # all of them have it
 DISK = BUILD / "play" / "disk"
 EDITOR, ZIP = SCRIPTS / "editor.js", SCRIPTS / "zip.js"
+BUNDLES = {EDITOR: PAGE_COMPILER / EDITOR.name, ZIP: PAGE_ZIP}
 
 
 def absent() -> str:
@@ -43,10 +46,17 @@ def _bundle(what: Path | str, out: Path, sources: list[Path]) -> None:
     with exclusive(stamp.with_suffix(".lock")):  # a handout may be made while the site is
         if out.exists() and stamp.exists() and stamp.read_text() == known:
             return
-        out.parent.mkdir(parents=True, exist_ok=True)
-        done = process.run(["node", PROGRAM, what, out], cwd=ROOT, timeout=600)
-        if not done.ok:
-            raise Refusal(f"{out.name} could not be bundled: {done.tail(5)}", "mend the script")
+        # A site that is being served has hard links to the bundles, so they are replaced atomically.
+        with tempfile.TemporaryDirectory(prefix="bundle-", dir=stamp.parent) as scratch:
+            command = ["node", str(PROGRAM), str(what), str(Path(scratch, out.name))]
+            done = process.run(command, cwd=ROOT, timeout=600)
+            if not done.ok:
+                raise Refusal(f"{out.name} could not be bundled: {done.tail(5)}", "fix the script")
+            made = [path for path in Path(scratch).rglob("*") if path.is_file()]
+            for path in sorted(made, key=lambda path: path.name in (out.name, "pages.js")):
+                target = out.parent / path.relative_to(scratch)
+                target.parent.mkdir(parents=True, exist_ok=True)
+                path.replace(target)
         stamp.write_text(known)
 
 
@@ -63,9 +73,14 @@ def place() -> None:
     """The editor of exercises in C++, what saves a reader's work, and what plays from the disk,
     where the site finds them; none there, if they can't be made."""
     place_for_the_disk()
-    made = {EDITOR: PAGE_COMPILER / EDITOR.name, ZIP: PAGE_ZIP}
-    for entry, out in made.items():
-        if absent():
+    if absent():
+        for out in BUNDLES.values():
             out.unlink(missing_ok=True)
-        else:
-            bundle(entry, out)
+    else:
+        place_scripts()
+
+
+def place_scripts() -> None:
+    """Bundles the code editor and the zip library, in parallel."""
+    with ThreadPoolExecutor(len(BUNDLES)) as pool:
+        list(pool.map(bundle, BUNDLES.keys(), BUNDLES.values()))

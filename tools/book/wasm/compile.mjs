@@ -9,7 +9,7 @@
 // Takes orders from the standard input and answers each on the standard output, one line of JSON
 // each. Paths of results and of `bytes` are the disk's; `files` are texts by the names that the
 // compiler sees them under.
-import { readFileSync, renameSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { createInterface } from "node:readline";
 
 import { untar } from "../../site/play/js/compiler/archive.js";
@@ -19,7 +19,9 @@ import { LinkedNatively, Native } from "./native.mjs";
 
 const [llvm, sysroot, clang, folder] = process.argv.slice(2);
 const native = clang ? new Native(clang, folder, [...PARTS, "-w"]) : null;
-const module = await WebAssembly.compile(readFileSync(llvm));
+// Loading the module takes seconds, and a native compiler with its own linker never runs it.
+const isAllNative = native && existsSync(clang.replace("clang++", "wasm-ld"));
+const module = isAllNative ? null : await WebAssembly.compile(readFileSync(llvm));
 const ours = [module, untar(readFileSync(sysroot)), [...PARTS, "-w"]];
 const tools = native ? new LinkedNatively(...ours, { clang, folder }) : new Toolchain(...ours);
 const RESULT = "result";
@@ -43,8 +45,9 @@ async function carryOut(order) {
     ? native.make(order)
     : inWebAssembly(order));
   if (bytes) {
-    writeFileSync(`${order.out}.draft`, bytes);
-    renameSync(`${order.out}.draft`, order.out); // whole, or not at all
+    const temporary = `${order.out}.${process.pid}.draft`; // another process may have the same order
+    writeFileSync(temporary, bytes);
+    renameSync(temporary, order.out); // whole, or not at all
   }
   return { code, said };
 }

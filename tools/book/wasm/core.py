@@ -13,6 +13,7 @@ from book.common.paths import BUILD, ROOT
 from book.common.refusal import Refusal
 from book.cpp import cmake
 from book.wasm import archive
+from weave.locks import exclusive
 
 HERE = ROOT / "tools" / "book" / "wasm"
 NM = "llvm-nm-19"
@@ -71,5 +72,6 @@ def place(tree: Path, tell: cmake.Tell | None = None) -> bool:
     if absent():
         MODULE.unlink(missing_ok=True)
         return False
-    archive.place(MODULE, (build(tree, ["page"], tell) / "page").read_bytes())
+    with exclusive(MODULE.with_suffix(".lock")):
+        archive.place(MODULE, (build(tree, ["page"], tell) / "page").read_bytes())
     return True

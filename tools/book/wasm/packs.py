@@ -172,7 +172,12 @@ def _edited(stage: str, threads: bool) -> frozenset[str]:
 def at_once(exercise: Exercise, tree: dict[str, str], sources: list[str]) -> list[str]:
     """The same sources, those of a room in one text, which goes into the tree: it takes a fifth of
     the time. What exercises change stays alone, so that all of a stage share the rest."""
-    apart = _edited(exercise.stage, page.threads(exercise))
+    return by_library(tree, sources, _edited(exercise.stage, page.threads(exercise)))
+
+
+def by_library(tree: dict[str, str], sources: list[str], apart: frozenset[str]) -> list[str]:
+    """Adds one unity source for each library to `tree`, and returns the sources to compile. The
+    files in `apart` are still compiled separately."""
     found: dict[str, None] = {}  # in the order of the sources
     texts: dict[str, str] = {}
     for path in sources:

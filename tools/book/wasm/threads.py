@@ -23,6 +23,7 @@ def orders() -> tuple[list[Order], Order]:
             tree |= {f"code/{name}": text, f"code/scenes/{name}": text}
     mine = [path for path in tree if path.startswith(FOLDER) and BY_TURNS in tree[path]]
     sources = packs.library(tree, "\n".join(tree[path] for path in mine))
+    sources = packs.by_library(tree, sources, apart=frozenset())
     made = {
         f"{number}.o": packs.compiled(path, tree)
         for number, path in enumerate([MAIN, *(p for p in mine if p.endswith(".cpp")), *sources])

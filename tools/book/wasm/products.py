@@ -1,0 +1,86 @@
+"""Builds the compiled files that pages load, one named product at a time, into build/play.
+
+    node          core.wasm, the Raft core that live scenes run on
+    scripts       the bundles of the code editor and of the zip library
+    compiler      the in-page C++ compiler, with everything that all C++ exercises share
+    broken        broken.wasm, the playground's nodes with planted bugs
+    threads       threads.wasm, which replays thread scenes with another schedule
+    disk          the bundles for pages that are opened through file://
+    exercise/ID   the pack of one exercise, and the products that the pack needs
+
+Every product is incremental, and several processes may build at the same time.
+`book.site.player.place` copies the results into a site.
+"""
+
+from __future__ import annotations
+
+from book.common.refusal import Refusal
+from book.cpp import cmake
+from book.cpp.stage_trees import stage_tree
+from book.exercises import model, page
+from book.wasm import broken, bundle, compiler, core
+
+NAMES = ("node", "scripts", "compiler", "broken", "threads", "disk")
+EXERCISE = "exercise/"
+
+
+def known(name: str) -> bool:
+    """Whether `make` accepts this name."""
+    return name in NAMES or _exercise(name) is not None
+
+
+def absent(name: str) -> str:
+    """Says which tools a product needs that are not installed; empty if none is missing."""
+    if name in ("node", "broken"):
+        return core.absent()
+    if name in ("scripts", "disk"):
+        return bundle.absent()
+    return compiler.absent() or bundle.absent()
+
+
+def make(name: str, tell: cmake.Tell | None = None) -> None:
+    """Builds one product unless it is up to date. Raises Refusal if it cannot be built."""
+    exercise = _exercise(name)
+    if name not in NAMES and exercise is None:
+        raise Refusal(
+            f"there is no product named {name!r}",
+            f"use one of {', '.join(NAMES)}, or {EXERCISE}ID for an exercise that is compiled",
+        )
+    if why := absent(name):
+        raise Refusal(
+            f"cannot build {name}: {why}",
+            "run ./book read --no-serve, which installs the missing packages",
+        )
+    if exercise is not None:
+        compiler.place_pack(exercise, tell)
+    elif name == "node":
+        core.place(stage_tree(), tell)
+    elif name == "broken":
+        broken.place(tell)
+    elif name == "scripts":
+        bundle.place_scripts()
+    elif name == "disk":
+        bundle.place_for_the_disk()
+    elif name == "compiler":
+        compiler.place_shared(tell)
+    else:
+        compiler.place_threads(tell)
+
+
+def make_all(tell: cmake.Tell | None = None) -> None:
+    """Builds every product that this machine has the tools for, and removes the others."""
+    core.place(stage_tree(), tell)
+    broken.place(tell)
+    bundle.place()
+    if absent("compiler"):
+        compiler.remove()
+    else:
+        compiler.place(tell)
+
+
+def _exercise(name: str) -> model.Exercise | None:
+    """The exercise whose pack has this product name."""
+    if not name.startswith(EXERCISE):
+        return None
+    packed = (exercise for exercise in model.load_all() if page.packed(exercise))
+    return next((exercise for exercise in packed if EXERCISE + exercise.id == name), None)
