@@ -1,14 +1,12 @@
 // *Break it*, in a real browser: a reader finds a bug whose name they don't know.
 import { readFileSync } from "node:fs";
+import { hasProduct } from "./manifest.mjs";
 
 const PLAYGROUND = "docs/playground.html";
 const SECRET = "a leader commits what nobody else has";
 
 export async function checkBroken({ check, open, axe, sideways, root }) {
-  const there = await open(PLAYGROUND);
-  const plays = await there.page.locator("raft-scene:not([recorded])").count();
-  await there.close();
-  if (!plays) return; // the node was not built for pages here
+  if (!(await hasProduct(root, "broken"))) return;
 
   await check(
     "player: a bug shows itself to whoever breaks a promise, and not before",

@@ -2,6 +2,7 @@
 // whole sentence of it.
 
 import { oneOfEachWord } from "./axe.mjs";
+import { hasProduct } from "./manifest.mjs";
 
 const HAN = /[\u3400-\u9fff]/;
 const SEARCHES = {
@@ -80,7 +81,7 @@ async function judged(page) {
   ];
 }
 
-export async function checkChinese({ check, open, axe, sideways }) {
+export async function checkChinese({ check, open, axe, sideways, root }) {
   for (const path of LOOKED_AT)
     await check(`chinese: ${path} is light, dark and narrow, and says what it is`, () =>
       on(open, `zh/${path}`, async (page) => {
@@ -105,8 +106,7 @@ export async function checkChinese({ check, open, axe, sideways }) {
   await check("chinese: a scene plays", () => on(open, "zh/chapters/elections.html", played));
   await check("chinese: an exercise is judged", () =>
     on(open, "zh/chapters/talking-to-a-cluster.html", async (page) =>
-      // Without the node for pages, no exercise has an editor.
-      (await page.locator("raft-exercise").count()) ? judged(page) : "",
+      (await hasProduct(root, "node")) ? judged(page) : "",
     ),
   );
 }

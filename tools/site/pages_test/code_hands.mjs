@@ -63,7 +63,13 @@ export async function solved(it) {
 }
 
 /** A reader with nothing kept, at the page; `before` is done to it first. */
-export async function arrives(browser, address, before = () => {}, options = {}) {
+export async function arrives(
+  browser,
+  address,
+  before = () => {},
+  options = {},
+  waitUntil = "networkidle",
+) {
   const context = await browser.newContext({ reducedMotion: "reduce", ...options });
   const page = await context.newPage();
   const complaints = [];
@@ -74,6 +80,6 @@ export async function arrives(browser, address, before = () => {}, options = {})
   page.on("pageerror", (error) => complaints.push(error.message));
   page.on("request", (request) => asked.push(request.url()));
   await before(page);
-  await page.goto(address, { waitUntil: "networkidle" });
+  await page.goto(address, { waitUntil });
   return { page, complaints, asked, it: hands(page), close: () => context.close() };
 }

@@ -3,6 +3,7 @@
 
 import { readFile } from "node:fs/promises";
 import { oneOfEachWord } from "./axe.mjs";
+import { hasProduct } from "./manifest.mjs";
 
 const PREDICT = { page: "chapters/talking-to-a-cluster.html", id: "exercise-one-beat" };
 const COMPOSE = {
@@ -50,12 +51,9 @@ function hands(opened, { id }) {
 const wrong = (...complaints) => complaints.flat().filter(Boolean).join("; ");
 const unless = (good, words) => (good ? "" : words);
 
-export async function checkExercises({ check, open, axe, sideways }) {
+export async function checkExercises({ check, open, axe, sideways, root }) {
+  if (!(await hasProduct(root, "node"))) return;
   const first = await open(COMPOSE.page, { serviceWorkers: "block" }); // one would fetch what this page may not
-  if (!(await first.page.locator("raft-exercise").count())) {
-    await first.close();
-    return;
-  } // the node was not built for pages here
 
   await check("exercises: nothing moves when an editor comes", async () => {
     const growth = await first.page.locator("raft-exercise.alive").evaluateAll((all) =>
@@ -261,7 +259,7 @@ export async function checkExercises({ check, open, axe, sideways }) {
   await check("exercises: a play that a program judges", async () => {
     const opened = await open(PLAY.page);
     const theirs = hands(opened, PLAY);
-    if (!(await theirs.text.count())) {
+    if (!(await hasProduct(root, "exercise/elections/four-voters-no-leader"))) {
       await opened.close();
       return "";
     } // the compiler for pages is not built here
@@ -286,8 +284,9 @@ export async function checkExercises({ check, open, axe, sideways }) {
     );
   });
 
-  await check("exercises: work goes to another browser in a file, and none is lost there", () =>
-    carried(open),
+  await check(
+    "exercises: work goes to another browser in a file, and none is lost there",
+    async () => ((await hasProduct(root, "scripts")) ? carried(open) : ""),
   );
 
   await check("exercises: what another tab has written is not lost", () => twoTabs(open));
@@ -367,7 +366,6 @@ async function carried(open) {
     return words.innerText();
   };
   const zips = there.page.locator("raft-work");
-  if (!(await zips.count())) return ""; // nothing writes a zip here
   await mine.write("mine\n");
   const [text, zip] = [
     await saved("Save", mine.article),

@@ -5,6 +5,7 @@
 //
 // Prints what run.mjs prints.
 import { Firefox } from "./bidi.mjs";
+import { hasProduct } from "./manifest.mjs";
 
 const SCENE = "chapters/elections.html";
 const COMPOSE = ["chapters/talking-to-a-cluster.html", "#exercise-the-shorter-log-leads"];
@@ -54,7 +55,7 @@ const outside = () =>
 async function succeeded(width) {
   await firefox.wide(width);
   await firefox.goTo(`${root}index.html`);
-  if (!(await firefox.run(exists, "front-stage"))) return ""; // the node was not built here
+  if (!(await hasProduct(root, "node"))) return "";
   const leader = ".front-card.s-leader";
   const old = await firefox.run((card) => document.querySelector(card).dataset.node, leader);
   await firefox.run(press, `${leader} [data-does=power]`);
@@ -70,7 +71,7 @@ for (const width of [390, 1280])
 
 await check("firefox: a scene plays", async () => {
   await firefox.goTo(root + SCENE);
-  if (!(await firefox.run(exists, "raft-scene"))) return; // the node was not built for pages here
+  if (!(await hasProduct(root, "node"))) return;
   await firefox.run(() => document.querySelector("raft-scene").scrollIntoView());
   await firefox.until(exists, PATIENCE, "raft-scene.alive .play-main");
   await firefox.run(press, "raft-scene .play-main");
@@ -87,7 +88,7 @@ await check("firefox: a scene plays", async () => {
 await check("firefox: a composition has its verdict, and the page is kept", async () => {
   const [page, exercise] = COMPOSE;
   await firefox.goTo(root + page);
-  if (!(await firefox.run(exists, exercise + " raft-exercise"))) return;
+  if (!(await hasProduct(root, "node"))) return;
   const { words, lines: told } = await verdict(exercise);
   const kept = await firefox.run(
     async () => (await navigator.serviceWorker.getRegistrations()).length,
@@ -102,7 +103,7 @@ await check("firefox: a composition has its verdict, and the page is kept", asyn
 await check("firefox: C++ is compiled, and has its verdict", async () => {
   const [page, exercise] = FILL;
   await firefox.goTo(root + page);
-  if (!(await firefox.run(exists, exercise + " .ex-offer")))
+  if (!(await hasProduct(root, "compiler")))
     return console.log("the compiler for pages is not built here");
   await firefox.run(press, `${exercise} .ex-offer button`);
   await firefox.until(exists, PATIENCE, `${exercise} .cm-content`);

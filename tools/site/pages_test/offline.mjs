@@ -1,5 +1,6 @@
 // A reader who used something on a page, and then lost the network.
 import { Door } from "./door.mjs";
+import { hasProduct } from "./manifest.mjs";
 
 const USED = "chapters/talking-to-a-cluster.html";
 const VISITED = "chapters/ready.html";
@@ -34,14 +35,11 @@ async function putAway() {
 }
 
 export async function checkOffline({ check, browser, root }) {
+  if (!(await hasProduct(root, "node"))) return;
   const door = await new Door(root).open();
   const context = await browser.newContext({ reducedMotion: "reduce" });
   const page = await context.newPage();
   await page.goto(door.address + USED);
-  if (!(await page.locator("raft-exercise").count())) {
-    await context.close();
-    return door.close();
-  }
 
   await check("exercises: nothing is kept for a reader who used nothing", async () => {
     await page.waitForTimeout(300);
@@ -81,7 +79,11 @@ export async function checkOffline({ check, browser, root }) {
   await check("exercises: with a network, pages are new", async () => {
     await page.goto(door.address + USED);
     const asked = door.asked.length;
-    await page.reload();
+    await page.reload({ waitUntil: "networkidle" });
+    const kept = await page.evaluate(async () =>
+      Boolean(await caches.match(new URL("../_static/play/manifest.json", location.href))),
+    );
+    if (kept) return "the service worker has cached the manifest";
     return unless(door.asked.slice(asked).includes(USED), "the page comes from the cache");
   });
 

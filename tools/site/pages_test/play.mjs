@@ -12,6 +12,7 @@ import {
 import { createServer } from "node:http";
 import { tmpdir } from "node:os";
 import { extname, join } from "node:path";
+import { hasProduct } from "./manifest.mjs";
 import { moves } from "./still.mjs";
 
 const SCENE = "chapters/elections.html";
@@ -117,10 +118,7 @@ async function below(site, path, body) {
 
 export async function checkPlayer({ check, open, axe, sideways, browser, root }) {
   const address = (path) => root + path;
-  const first = await open(SCENE);
-  const there = await first.page.locator("raft-scene:not([recorded])").count();
-  await first.close();
-  if (!there) return; // the node was not built for pages here
+  if (!(await hasProduct(root, "node"))) return;
 
   await check("player: a page without scenes loads none of it", async () => {
     const asked = [];

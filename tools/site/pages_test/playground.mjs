@@ -1,5 +1,6 @@
 // The cluster without a story, in a real browser.
 import { readFileSync } from "node:fs";
+import { hasProduct } from "./manifest.mjs";
 
 const PLAYGROUND = "docs/playground.html";
 
@@ -41,10 +42,7 @@ async function succeeds(open, how) {
 }
 
 export async function checkPlayground({ check, open, axe, sideways, browser, root }) {
-  const there = await open(PLAYGROUND);
-  const plays = await there.page.locator("raft-scene:not([recorded])").count();
-  await there.close();
-  if (!plays) return; // the node was not built for pages here
+  if (!(await hasProduct(root, "node"))) return;
 
   for (const width of [1280, 390]) {
     await check(

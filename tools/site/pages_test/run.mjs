@@ -15,6 +15,7 @@ import { drive, refuse } from "./driver.mjs";
 import { checkExercises } from "./exercises.mjs";
 import { compareFonts } from "./fonts.mjs";
 import { checkFront } from "./front.mjs";
+import { hasProduct } from "./manifest.mjs";
 import { checkOffline } from "./offline.mjs";
 import { checkPlayer } from "./play.mjs";
 import { checkScenes, enlivened, unpictured } from "./scenes.mjs";
@@ -231,7 +232,7 @@ async function checkPlaying() {
 
 async function checkPractice() {
   if (!among("exercises")) return;
-  await checkExercises({ check, open, axe, sideways });
+  await checkExercises({ check, open, axe, sideways, root });
   await checkOffline({ check, browser, root });
 }
 
@@ -240,7 +241,8 @@ async function checkCompiling() {
 }
 
 async function checkStage() {
-  if (among("front")) await checkFront({ check, open, axe, sideways });
+  if (among("front") && (await hasProduct(root, "node")))
+    await checkFront({ check, open, axe, sideways });
 }
 
 async function checkDecks() {
@@ -256,7 +258,7 @@ async function checkWithoutServer() {
 
 // Only a site that was built with it has it.
 async function checkEdition() {
-  if (wanted.includes("chinese")) await checkChinese({ check, open, axe, sideways });
+  if (wanted.includes("chinese")) await checkChinese({ check, open, axe, sideways, root });
 }
 
 // What is asked of one page or another, each on its own.

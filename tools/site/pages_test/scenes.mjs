@@ -3,6 +3,7 @@
 
 import { checkBefore } from "./before.mjs";
 import { checkBroken } from "./broken.mjs";
+import { hasProduct } from "./manifest.mjs";
 import { checkPlayground } from "./playground.mjs";
 import { moves } from "./still.mjs";
 
@@ -149,7 +150,7 @@ async function checkRecordings({ check, open, axe, sideways, browser, root }) {
   await check("player: readers say which thread goes on, and a link keeps it", async () => {
     const opened = await open(`${RECORDED}#play=rendezvous&at=0`);
     const scene = await awake(opened);
-    if ((await scene.getAttribute("turns")) === null) {
+    if (!(await hasProduct(root, "threads"))) {
       await opened.close();
       return ""; // its program is not built here
     }

@@ -10,6 +10,8 @@ const PAGES = `pages of ${registration.scope}`;
 // one of ours. The compiler's worker keeps that file for readers without a network, and its
 // archives (js/compiler/store.js).
 const UNTOUCHED = /\/compiler\/(llvm\.wasm|[^?]*\.tar\.gz)/;
+// The manifest and the local server's API describe the present moment, so a copy would be wrong.
+const CURRENT = /\/_static\/play\/manifest\.json|\/__book\//;
 
 addEventListener("install", () => skipWaiting());
 addEventListener("activate", (event) => event.waitUntil(clients.claim()));
@@ -30,12 +32,14 @@ addEventListener("fetch", (event) => {
 
 function mine({ method, url, headers }) {
   if (method !== "GET" || !url.startsWith(registration.scope) || UNTOUCHED.test(url)) return false;
+  if (CURRENT.test(url)) return false;
   return !headers.has("range") && !headers.get("accept")?.includes("event-stream");
 }
 
 async function fromNetwork(event, request) {
   const response = await fetch(request);
-  if (response.status === 200 && !response.redirected) {
+  const isTemporary = response.headers.get("cache-control")?.includes("no-store");
+  if (response.status === 200 && !response.redirected && !isTemporary) {
     event.waitUntil(keep(request, response.clone()).catch(() => {})); // no room, or forbidden
   }
   return response;

@@ -37,13 +37,13 @@ def test_every_exercise_is_judged_in_a_page_unless_it_needs_a_library():
 
 def test_a_page_is_told_what_to_fetch(tmp_path):
     hunt = model.find("log/entries-nobody-applied")
-    assert page.data(hunt, tmp_path)["sizes"] == {}
+    assert page.sizes(hunt, tmp_path) == {}
     sizes = {"compiler": 25_000_000, "threads": 1, "exercises": {hunt.id: 70_000}}
     (tmp_path / "sizes.json").write_text(json.dumps(sizes))
-    told = page.data(hunt, tmp_path)
+    told = page.data(hunt)
     assert list(told["files"]) == ["code/raft/log_apply.cpp", "answer.txt"]
     assert told["pack"] == "compiler/exercises/log.entries-nobody-applied.tar.gz"
-    assert told["sizes"] == {"compiler": 25_000_000, "pack": 70_000}
+    assert page.sizes(hunt, tmp_path) == {"compiler": 25_000_000, "pack": 70_000}
     (tmp_path / "sizes.json").write_text("{")
     with pytest.raises(Refusal, match="sizes.json: is not JSON .* — delete build/play/compiler"):
         page.sizes(hunt, tmp_path)

@@ -91,6 +91,7 @@ def choose(app, config):
     pages = ("index", *BESIDE, *(f"chapters/{slug}" for slug in course().chapters))
     config.include_patterns = [f"{page}.rst" for page in pages]
     config.html_additional_pages = {}
+    config.book_solves = False
     config.html_title = course().title or config.html_title
     config.weave_withheld = [task(item.exercise) for item in course().items]
 

@@ -30,18 +30,7 @@ from book.common.refusal import Refusal
 from book.translation import catalogues, editions, switch
 from book.translation.editions import INTERFACE, SCENES, SCRIPTS, TITLES, Edition
 from book.translation.voice import Voice
-from bookext import (
-    build,
-    chinese,
-    disk,
-    front,
-    offline,
-    play,
-    practice,
-    reference,
-    slides,
-    translating,
-)
+from bookext import build, chinese, play, reference, slides, translating
 from bookext.titles import title_alone
 from weave.digests import digest_of_files
 from weave.files import GENERATED
@@ -253,10 +242,10 @@ def leave_own_files(app: Sphinx, exception: Exception | None) -> None:
 
 def setup(app: Sphinx) -> dict[str, Any]:
     for module in build.MODULES:
-        if module not in (disk, offline, reference, slides):
+        if module not in (reference, slides):
             module.setup(app)
     for listener in list(app.events.listeners["builder-inited"]):
-        if listener.handler in (play.place, practice.place, front.place):
+        if listener.handler is play.place:
             app.disconnect(listener.id)  # the English site has the scripts
     chinese.setup(app)
     app.add_config_value("book_edition", "", "env")

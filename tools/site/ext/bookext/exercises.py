@@ -76,7 +76,7 @@ class Exercises(SphinxDirective):
         found = self.chosen(Path(self.env.docname).name)
         found.sort(key=lambda exercise: (exercise.stars, exercise.minutes, exercise.path.name))
         shown = [self.show(exercise) for exercise in found]
-        return [*shown, *practice.work(self.env.srcdir, shown)]
+        return [*shown, *practice.work(shown)]
 
     def chosen(self, slug):
         home = Path(self.env.srcdir) / "exercises" / slug
@@ -143,7 +143,7 @@ class Exercises(SphinxDirective):
 
     def editor(self, exercise):
         try:
-            return practice.editor(self.env.srcdir, exercise)
+            return practice.editor(exercise)
         except Refusal as refusal:
             raise self.error(str(refusal)) from None
 

@@ -1,12 +1,11 @@
 """The front page's own pieces: the stage with three nodes, the floor plan of six parts, the doors.
 
-The stage lives where the node was built for WebAssembly. tools/site/play/js/front draws it, here
-for the moment until that node has come to the page, and for readers without scripts.
+tools/site/play/js/front draws the stage. Here it draws the first frame of the committed recording,
+which readers see until the scripts have loaded, or if JavaScript is disabled.
 """
 
 import json
 import re
-import shutil
 import subprocess
 from pathlib import Path
 from typing import Any
@@ -104,17 +103,14 @@ class StoryTree(SphinxDirective):
 
 
 class FrontStage(SphinxDirective):
-    """Three nodes for whom time passes; where there is no node for pages, a picture of threads."""
+    """The first frame of the three-node cluster that the front page animates."""
 
     def run(self) -> list[nodes.Node]:
-        module = play.module(self.env.srcdir)
-        if not module.exists():
-            return self.picture()
         home = Path(self.env.srcdir).joinpath(*play.SCRIPTS)
-        for file in (module, home / "front.mjs", *(home / "js" / FOLDER).iterdir()):
+        for file in (home / "front.mjs", *(home / "js" / FOLDER).iterdir()):
             self.env.note_dependency(str(file))
         drawn = subprocess.run(
-            ["node", home / "front.mjs", module],
+            ["node", home / "front.mjs"],
             input=json.dumps(self.config.book_words),
             capture_output=True,
             encoding="utf-8",
@@ -122,13 +118,6 @@ class FrontStage(SphinxDirective):
         if drawn.returncode:
             raise self.error(f"the stage can't be drawn — {drawn.stderr.strip()[-400:]}")
         return [raw(f"<front-stage>{drawn.stdout}</front-stage>")]
-
-    def picture(self) -> list[nodes.Node]:
-        alt = _("Two threads meet on a channel: one sends, one receives, neither goes on alone.")
-        holder = nodes.Element()
-        lines = [".. scene:: rendezvous", "   :live:", f"   :alt: {alt}"]
-        self.state.nested_parse(StringList(lines, source="front page"), 0, holder)
-        return holder.children
 
 
 class Door(Boxed):
@@ -152,13 +141,6 @@ class Block(Boxed):
 
     def run(self):
         return [make("div", *self.body(), class_=self.arguments[0])]
-
-
-def place(app: Sphinx) -> None:
-    """Beside the player's files, which tools/site/ext/bookext/play.py places."""
-    source = Path(app.srcdir).joinpath(*play.SCRIPTS, "js", FOLDER)
-    target = Path(app.outdir) / "_static" / "play" / FOLDER
-    shutil.copytree(source, target, dirs_exist_ok=True, copy_function=play.copy)
 
 
 def imported(script: Path) -> set[Path]:
@@ -187,7 +169,7 @@ def page(
         f'<link rel="modulepreload" href="_static/play/{path.relative_to(home).as_posix()}">'
         for path in sorted(imported(home / FOLDER / "start.js"))
     ]
-    early.append('<link rel="preload" href="_static/play/core.wasm" as="fetch" crossorigin>')
+    early.append('<link rel="preload" href="_static/play/manifest.json" as="fetch" crossorigin>')
     context["metatags"] = context.get("metatags", "") + "\n".join(early)
 
 
@@ -200,5 +182,4 @@ def setup(app):
     app.add_directive("story-tree", StoryTree)
     app.add_directive("door", Door)
     app.add_directive("block", Block)
-    app.connect("builder-inited", place, priority=600)  # play.place begins with an empty folder
     app.connect("html-page-context", page)

@@ -1,6 +1,6 @@
 // What takes the place of `fetch` and `Worker` in the scripts for the disk, where browsers refuse
 // both. They do load classic scripts, so beside a file of the player's there is a script that holds
-// it: bookext/disk.py writes those.
+// it: tools/book/site/player.py writes those.
 
 const page = globalThis.document; // a worker has none, and asks its page for files
 

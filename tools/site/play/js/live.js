@@ -22,18 +22,34 @@ let node; // the module, once for a page
  * Puts a player into a <raft-scene>.
  */
 export async function enliven(scene) {
-  node ??= fetched("core.wasm", "arrayBuffer").then(load);
-  const [makeNode, text] = await Promise.all([
-    node,
-    fetched(`scenes/${scene.getAttribute("name")}.txt`, "text"),
-  ]);
-  const player = new Live(scene, makeNode, text);
-  if (scene.hasAttribute("open")) {
-    player.open();
-    const { furnish } = await import("./playground.js");
-    player.playground = await furnish(player);
-  }
+  const player = start(scene, await fetchParts(scene));
+  await addPanels(player);
   return player;
+}
+
+/** Fetches the module and the scene's scenario file. */
+export function fetchParts(scene) {
+  node ??= fetched("core.wasm", "arrayBuffer")
+    .then(load)
+    .catch((error) => {
+      node = undefined;
+      throw error;
+    });
+  return Promise.all([node, fetched(`scenes/${scene.getAttribute("name")}.txt`, "text")]);
+}
+
+/** Creates the player from the result of `fetchParts`. */
+export function start(scene, [makeNode, text]) {
+  const player = new Live(scene, makeNode, text);
+  if (scene.hasAttribute("open")) player.open();
+  return player;
+}
+
+/** Adds the playground's panels, if the scene is the playground. */
+export async function addPanels(player) {
+  if (!player.scene.hasAttribute("open")) return;
+  const { furnish } = await import("./playground.js");
+  player.playground = await furnish(player);
 }
 
 class Live extends Player {

@@ -39,6 +39,11 @@ export class Recorded extends Player {
     return new Uncovered(box, read, wholeOf(this.scene));
   }
 
+  /** The sentence that explains why this scene is a recording, if the page has one. */
+  reason() {
+    return this.scene.getAttribute("recorded");
+  }
+
   below() {
     this.said = make("span", { role: "status" });
     const command = make("code", {}, this.scene.getAttribute("command"));
@@ -52,7 +57,7 @@ export class Recorded extends Player {
       make(
         "p",
         { class: "play-small" },
-        ...among(inTurn(this.scene.getAttribute("recorded"), _("To run it: {command}")), {
+        ...among(inTurn(this.reason(), _("To run it: {command}")), {
           command,
         }),
       ),

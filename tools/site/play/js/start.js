@@ -3,10 +3,12 @@
 // question tells, and all of it if the player can't be had.
 //
 // A scene plays on the node, or from a recording; one of threads plays its recording until the
-// reader says who goes on. Each fetches what it needs, and nothing of the others.
+// reader says who goes on. Each fetches what it needs, and nothing of the others. While the node has
+// not been built, stand_in.js plays the recordings of its scenes.
 
 import { showBefore } from "./before.js";
 import { keep } from "./offline.js";
+import { stateOf } from "./products.js";
 import { shared } from "./share.js";
 
 class RaftScene extends HTMLElement {
@@ -47,10 +49,14 @@ class RaftScene extends HTMLElement {
     return this.promise;
   }
 
-  fetched() {
-    if (this.hasAttribute("turns") && "Suspending" in (globalThis.WebAssembly ?? {}))
-      return import("./turns.js"); // see compiler/stacks.js
-    return this.hasAttribute("recorded") ? import("./recorded.js") : import("./live.js");
+  async fetched() {
+    if (!this.hasAttribute("recorded"))
+      return (await stateOf("node")) === "ready" ? import("./live.js") : import("./stand_in.js");
+    const takesTurns =
+      this.hasAttribute("turns") &&
+      "Suspending" in (globalThis.WebAssembly ?? {}) && // see compiler/stacks.js
+      (await stateOf("threads")) !== "absent";
+    return takesTurns ? import("./turns.js") : import("./recorded.js");
   }
 }
 

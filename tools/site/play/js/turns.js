@@ -3,8 +3,10 @@
 
 import { _ } from "../../../drawing/language.js";
 import { told } from "../../../drawing/texts.js";
+import { BuildStatus } from "./build_status.js";
 import { button, make } from "./dom.js";
 import { fetched } from "./fetched.js";
+import { needCurrent } from "./products.js";
 import { Recorded, sentences } from "./recorded.js";
 import { Recording } from "./recording.js";
 
@@ -54,6 +56,10 @@ class Turns extends Recorded {
     return this.run === this.whole;
   }
 
+  reason() {
+    return this.scene.getAttribute("turns");
+  }
+
   below() {
     this.next = make("div", { class: "play-does", role: "group", "aria-label": _("Who goes on") });
     this.told = make("span", { role: "status" });
@@ -89,7 +95,7 @@ class Turns extends Recorded {
     this.controls.pause();
     this.told.textContent = "";
     try {
-      this.program ??= await program();
+      if (!this.program && !(await this.#load())) return undefined;
       const done = await this.program.run({ args: [this.name, turns.join(" ")] }, PATIENCE);
       if (done.code !== 0)
         throw new Error(done.late ? _("it did not end") : done.fell || done.said);
@@ -97,6 +103,25 @@ class Turns extends Recorded {
     } catch ({ message }) {
       this.told.textContent = _("The program can't run here ({message}).", { message });
       return undefined;
+    }
+  }
+
+  /** Has the program built and fetches it. False if an earlier click is already waiting for it. */
+  async #load() {
+    if (this.status) return false;
+    this.status = new BuildStatus();
+    try {
+      await this.status.run(_("Compiling the program for this page …"), (onProgress) =>
+        needCurrent("threads", (step) => {
+          if (!this.status.box.isConnected) this.next.after(this.status.box);
+          onProgress(step);
+        }),
+      );
+      this.program = await program();
+      return true;
+    } finally {
+      this.status.box.remove();
+      this.status = undefined;
     }
   }
 

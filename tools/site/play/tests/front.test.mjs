@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import { asLines, latestOf, numberIn } from "../js/front/clients.js";
+import { END, Replay, record, script } from "../js/front/replay.js";
 import { show } from "../js/front/show.js";
 import { stage } from "../js/front/view.js";
 import { SENTENCES, STATES, linked, spoken } from "../js/front/words.js";
@@ -149,4 +150,35 @@ test("the same moment is drawn the same, and in both languages every word is the
     linked("[Followers|follower] ask"),
     '<a href="docs/glossary.html#term-follower">Followers</a> ask',
   );
+});
+
+const RECORDING = readFileSync(new URL("../js/front/recording.json", import.meta.url), "utf8");
+
+test("the committed recording matches a run of the module", () => {
+  assert.ok(
+    record(core()) === RECORDING,
+    "if the new run is right: node tools/site/play/front.mjs --record build/play/core.wasm",
+  );
+});
+
+test("a replay draws the same stage as the module, before and after the module takes over", () => {
+  for (const moment of [5000, 12000, END]) {
+    const replay = new Replay(JSON.parse(RECORDING));
+    const [recorded, real] = [show(replay), show(core())];
+    const runUntil = (time) => {
+      for (const each of [recorded, real]) each.cluster.run(time);
+      assert.equal(stage(recorded), stage(real));
+    };
+    for (const each of [recorded, real]) script(each);
+    runUntil(moment);
+    replay.handOver(core());
+    runUntil(END + 5000);
+  }
+});
+
+test("the recording shows an election and the old leader's return", () => {
+  const replayed = show(new Replay(JSON.parse(RECORDING)));
+  script(replayed);
+  const told = watch(replayed, END - replayed.cluster.now - 100);
+  for (const name of ["leaderOff", "elected", "back"]) assert.ok(told.includes(name), `${told}`);
 });

@@ -3,19 +3,30 @@
 
 import { load } from "../core.js";
 import { fetched } from "../fetched.js";
+import { needCurrent } from "../products.js";
 import { Planted } from "./node.js";
 
 let all;
 
 /** {make, list, text}, fetched once: whoever does not ask for them has no use for them. */
-const there = () =>
-  (all ??= Promise.all([
+async function there(onProgress) {
+  await needCurrent("broken", onProgress);
+  all ??= Promise.all([
     fetched("broken.wasm", "arrayBuffer").then(load),
     fetched("bugs.json", "json"),
     fetched("scenes/free_cluster.txt", "text"),
-  ]).then(([make, list, text]) => ({ make, list, text })));
+  ]).then(
+    ([make, list, text]) => ({ make, list, text }),
+    (error) => {
+      all = undefined;
+      throw error;
+    },
+  );
+  return all;
+}
 
-export const bugs = async () => (await there()).list;
+/** `onProgress` is called while the server builds the module. */
+export const bugs = async (onProgress) => (await there(onProgress)).list;
 
 /** The playground's scenario file for a bug: its number stands there, and in all that is saved. */
 export const begun = (text, number) => text.replace("\n", `\n# bug: ${number}\n`);

@@ -4,7 +4,9 @@
 // The module with the bugs is fetched when the panel is opened, or when a link names one of them.
 
 import { _, inTurn, pgettext } from "../../../../drawing/language.js";
+import { BuildStatus } from "../build_status.js";
 import { button, make } from "../dom.js";
+import { stateOf } from "../products.js";
 import { bugs, nodeOf, numberIn } from "./bugs.js";
 import { PROMISES, betrayal, historyOf } from "./judge.js";
 import { found } from "./found.js";
@@ -76,19 +78,17 @@ class Panel {
 
   /** A link, or a button, asks for a bug. */
   async find(asked) {
-    const node = await nodeOf(asked);
-    this.box.open = Boolean(node) || this.box.open;
-    return node;
+    if (asked.startsWith("bug-")) this.box.open = true; // the panel shows the build's progress
+    return nodeOf(asked);
   }
 
   async #opened() {
-    if (!this.box.open || this.list) return this.show();
-    try {
-      this.list = await bugs();
-    } catch (error) {
-      this.choice.replaceChildren(_("The nodes with bugs did not come ({message}).", error));
-      return undefined;
-    }
+    if (!this.box.open || this.status) return this.show();
+    this.status = new BuildStatus();
+    this.choice.replaceChildren(this.status.box);
+    if ((await stateOf("broken")) === "absent")
+      return this.status.say(_("This copy of the book does not include the nodes with bugs."));
+    this.list = await this.status.run(_("Compiling the nodes with bugs …"), bugs);
     this.choice.replaceChildren(
       ...this.list.map((bug, i) =>
         button(_("Bug {number}", { number: i + 1 }), () => this.#begin(i + 1)),

@@ -2,23 +2,16 @@
 // costs. Nothing is fetched for it; the editor and the compiler come when the button is pressed.
 
 import { _, inTurn } from "../../../../drawing/language.js";
+import { BuildStatus } from "../build_status.js";
 import { button, make } from "../dom.js";
+import { manifest, need } from "../products.js";
 import { inTheTerminal } from "./texts.js";
 
 export class Offer {
   /** accepted() is called once, and may fail. */
   constructor(place, card, accepted) {
     Object.assign(this, { place, card, accepted });
-    const { compiler, pack } = card.exercise.sizes;
-    const file =
-      card.exercise.kind === "hunt" ? _("The page opens the file that the bug is in.") : "";
-    const size = Math.round((compiler + pack) / 1e6);
-    this.cost = inTurn(
-      _("Downloads the compiler once, {size} MB; kept for all exercises.", { size }),
-      file,
-    );
-    this.here = inTurn(_("The compiler is here already."), file);
-    this.words = make("span", { class: "ex-small", role: "status" }, this.cost);
+    this.words = make("span", { class: "ex-small", role: "status" });
     this.take = button(card.begun ? _("Go on here") : _("Solve it here"), () => this.#taken(), {
       class: "ex-main",
     });
@@ -29,17 +22,39 @@ export class Offer {
   }
 
   async #showCost() {
-    const kept = await isKept();
-    if (kept) this.words.textContent = this.here;
-    else
-      this.words.textContent = navigator.onLine
-        ? this.cost
-        : _("You are offline, and the compiler is not here yet.");
+    const { id, kind } = this.card.exercise;
+    const [kept, listed] = await Promise.all([isKept(), manifest()]);
+    if (this.take.disabled) return;
+    const { compiler, [`exercise/${id}`]: pack } = listed?.products ?? {};
+    const file = kind === "hunt" ? _("The page opens the file that the bug is in.") : "";
+    let cost = "";
+    if (listed?.on_demand && !(compiler && pack))
+      cost = _("Builds this exercise first, which can take a minute or two.");
+    else if (kept) cost = _("The compiler is here already.");
+    else if (!navigator.onLine) cost = _("You are offline, and the compiler is not here yet.");
+    else if (compiler && pack)
+      cost = _("Downloads the compiler once, {size} MB; kept for all exercises.", {
+        size: Math.round((compiler + pack) / 1e6),
+      });
+    this.words.textContent = inTurn(cost, file);
+  }
+
+  /** Waits for the editor's bundle, with a progress bar if the server has to build it. */
+  async #editorBuilt() {
+    const status = new BuildStatus();
+    await status.run(_("Building the editor (first time only) …"), (onProgress) =>
+      need("scripts", (step) => {
+        if (!status.box.isConnected) this.words.replaceWith(status.box);
+        onProgress(step);
+      }),
+    );
+    status.box.replaceWith(this.words);
   }
 
   async #taken() {
     this.take.disabled = true;
     this.words.textContent = _("Fetching the editor …");
+    await this.#editorBuilt();
     try {
       await this.accepted();
       this.box.remove();

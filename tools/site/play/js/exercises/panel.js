@@ -6,9 +6,11 @@
 import { N_, _, inTurn, translated } from "../../../../drawing/language.js";
 import { button, make } from "../dom.js";
 import { keep } from "../offline.js";
+import { BuildError } from "../products.js";
 import { chosen, download } from "../save.js";
 import { CAME } from "./marks.js";
 import { Report } from "./report.js";
+import { prepare } from "./supplies.js";
 import { inTheTerminal, textOf } from "./texts.js";
 import { FILE } from "../../../../judge/verdict.js";
 
@@ -72,6 +74,7 @@ export class Panel {
       this.checking = true;
       progress({ step: _("Checking") });
       await this.#prepared(progress);
+      if (stopped()) return;
       const files = this.editor.files;
       const verdict = await this.referee.verdict(files, progress);
       if (!stopped()) this.#tell(verdict, files);
@@ -86,9 +89,19 @@ export class Panel {
     this.report.show(_("Stopped."));
   }
 
-  #prepared(progress = () => {}) {
+  /** The preparation may have begun silently, when the reader entered the editor. */
+  #prepared(progress) {
+    this.progress = progress ?? this.progress;
+    if (progress && this.step) progress(this.step);
+    const report = (step) => {
+      this.step = step;
+      this.progress?.(step);
+    };
     this.preparing ??= keep()
-      .then(() => this.referee.prepare(progress))
+      .then(() => prepare(this.exercise, this.referee, report))
+      .finally(() => {
+        this.step = undefined;
+      })
       .catch((error) => {
         this.preparing = undefined;
         throw error;
@@ -109,9 +122,16 @@ export class Panel {
         if (!stopped()) this.report.step(step);
       }, stopped);
     } catch (error) {
-      if (!stopped()) this.report.show(this.#cannot(error));
+      if (!stopped()) this.#failed(error);
     }
     if (!stopped()) this.#idle();
+  }
+
+  #failed(error) {
+    if (!(error instanceof BuildError)) return this.report.show(this.#cannot(error));
+    const words = _("This exercise could not be built. Press Check to try again.");
+    const lines = error.message.split("\n");
+    return this.report.show(inTurn(words, inTheTerminal(this.exercise)), { lines });
   }
 
   #cannot({ message }) {

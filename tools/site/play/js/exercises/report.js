@@ -57,7 +57,7 @@ export class Report {
   /**
    * A step of what is under way; its words are told when they change, the amounts are only shown.
    */
-  step({ step, done, total } = {}) {
+  step({ step, done, total, what = "" } = {}) {
     if (this.outcome.textContent !== `${step} …`) this.show(`${step} …`);
     this.busy.hidden = false;
     if (total > 0) this.bar.value = Math.min(done / total, 1);
@@ -65,7 +65,7 @@ export class Report {
     this.amount.textContent =
       total >= LARGE
         ? _("{done} of {total} MB", { done: megabytes(done), total: megabytes(total) })
-        : "";
+        : what;
   }
 
   show(outcome, { lines = [], fold, said = "", diagnostics = [], order } = {}) {

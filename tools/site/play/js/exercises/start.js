@@ -8,6 +8,7 @@ import { Panel } from "./panel.js";
 import { Card } from "./card.js";
 import { Offer } from "./offer.js";
 import { Audience, Player, Reader } from "./referee.js";
+import { isUnavailable } from "./supplies.js";
 import { TextEditor } from "./text_editor.js";
 import { inTheTerminal } from "./texts.js";
 import { WorkBox } from "./work_box.js";
@@ -35,13 +36,18 @@ class RaftExercise extends HTMLElement {
     const exercise = JSON.parse(this.querySelector("script").textContent);
     if (exercise.kind !== "predict" && !(globalThis.Worker && globalThis.WebAssembly))
       return this.classList.add("still");
-    if (exercise.threads && !canChangeStacks) return this.#hasNoThreads(exercise);
+    if (exercise.threads && !canChangeStacks)
+      return this.#refer(_("This browser can't run programs with threads."), exercise);
     const card = new Card(this.closest("article.exercise"), exercise);
     if (exercise.kind in REFEREES)
       new Panel(this, card, REFEREES[exercise.kind](exercise), TextEditor);
     else if (location.protocol === "file:") this.#hasNoServer();
     else new Offer(this, card, () => compilerPanel(this, card));
     this.classList.add("alive");
+    isUnavailable(exercise).then((unavailable) => {
+      if (unavailable)
+        this.#refer(_("This copy of the book cannot grade this exercise in the page."), exercise);
+    });
   }
 
   #hasNoServer() {
@@ -54,12 +60,10 @@ class RaftExercise extends HTMLElement {
     this.append(make("p", { class: "ex-small ex-unserved" }, ...among(words, blanks)));
   }
 
-  #hasNoThreads(exercise) {
-    const words = inTurn(
-      _("This browser can't run programs with threads."),
-      inTheTerminal(exercise),
-    );
-    this.append(make("p", { class: "ex-small" }, words));
+  /** Replaces the editor with a reason and the command for the terminal. */
+  #refer(reason, exercise) {
+    const words = make("p", { class: "ex-small" }, inTurn(reason, inTheTerminal(exercise)));
+    this.replaceChildren(this.querySelector("script"), words);
     this.classList.add("alive");
   }
 }

@@ -2,6 +2,7 @@
 
 import { _, inTurn, listed, ngettext } from "../../../../drawing/language.js";
 import { button, make } from "../dom.js";
+import { need, stateOf } from "../products.js";
 import { chosen, download } from "../save.js";
 import { CAME, keep, kept } from "./marks.js";
 import { entriesOf, filesOf, isWork, joined } from "./work.js";
@@ -12,7 +13,8 @@ const WORDS = _(
 );
 
 /** It comes when it is needed. */
-async function zipper() {
+async function zipper(onProgress) {
+  await need("scripts", onProgress);
   try {
     return await import("../zip.js");
   } catch {
@@ -29,22 +31,27 @@ export class WorkBox extends HTMLElement {
     ];
     this.append(make("div", { class: "ex-does" }, ...does), this.words);
     this.classList.add("alive");
+    stateOf("scripts").then((state) => {
+      if (state === "absent") this.remove();
+    });
   }
 
   async #does(what) {
     try {
-      this.words.textContent = await what();
+      this.words.textContent = await what(() => {
+        this.words.textContent = _("Building the zip library (first time only) …");
+      });
     } catch ({ message }) {
       this.words.textContent = _("{message}; nothing was changed.", { message });
     }
   }
 }
 
-async function save() {
+async function save(onProgress) {
   const entries = kept();
   const begun = Object.values(entries).filter((entry) => entry?.files);
   if (!begun.length) return _("You have written nothing in this browser yet.");
-  const { zip } = await zipper();
+  const { zip } = await zipper(onProgress);
   download(NAME, zip(filesOf(entries)), "application/zip");
   return ngettext(
     "{count} exercise saved. In the terminal: ./book import {name}",
@@ -54,9 +61,9 @@ async function save() {
   );
 }
 
-async function open() {
+async function open(onProgress) {
   const { name, bytes } = await chosen(".zip,application/zip");
-  const { unzip } = await zipper();
+  const { unzip } = await zipper(onProgress);
   const known = await (await fetch(new URL("ids.json", import.meta.url))).json();
   const theirs = entriesOf(unzip(name, bytes, isWork), known);
   const ids = Object.keys(theirs);

@@ -7,6 +7,7 @@ import { _ } from "../../../../drawing/language.js";
 import { drawing } from "../dom.js";
 import { column, cargo, kindOf } from "./paper.js";
 import { PACE } from "./cluster.js";
+import { END, Replay, script } from "./replay.js";
 import { show } from "./show.js";
 import * as view from "./view.js";
 
@@ -32,11 +33,11 @@ export class Stage {
   #last = 0;
   #timer = 0;
 
-  constructor(element, make) {
-    this.element = element;
-    this.make = make;
+  /** `make` creates instances of core.wasm. Without it, the stage plays `recording` in a loop. */
+  constructor(element, { make, recording }) {
+    Object.assign(this, { element, make, recording });
     element.addEventListener("click", ({ target }) => {
-      const button = target.closest("button");
+      const button = target.closest("button[data-does]");
       if (button) this.pressed(button);
     });
     new IntersectionObserver((entries) => {
@@ -47,7 +48,30 @@ export class Stage {
     this.#begin();
   }
 
+  /** Continues the recorded run on the real module, from the moment that is on the screen. */
+  goLive(make) {
+    this.make = make;
+    this.replay.handOver(make());
+    this.#enableCards();
+  }
+
+  /** The reader cannot change a recording. */
+  #enableCards() {
+    for (const button of this.element.querySelectorAll(".front-does button"))
+      button.disabled = !this.make;
+  }
+
+  /** Lets time pass. Returns false if the recording has ended and started again instead. */
+  #advance(milliseconds) {
+    const { cluster } = this.show;
+    const hasEnded = !this.make && cluster.now + milliseconds > END;
+    if (hasEnded) this.#begin();
+    else cluster.run(cluster.now + milliseconds);
+    return !hasEnded;
+  }
+
   pressed(button) {
+    if (button.disabled) return;
     this.#touched = performance.now();
     const id = Number(button.closest("[data-node]")?.dataset.node);
     this.#does[button.dataset.does](id);
@@ -99,10 +123,15 @@ export class Stage {
   }
 
   #begin() {
-    this.show = show(this.make());
+    this.replay = this.make ? undefined : new Replay(this.recording);
+    this.show = show(this.replay ?? this.make());
     const { cluster, story, paper } = this.show;
-    cluster.shuffle(Math.random);
-    story.invites();
+    if (this.replay) script(this.show, () => !this.make);
+    else {
+      cluster.shuffle(Math.random);
+      story.invites();
+    }
+    this.#enableCards();
     cluster.listen(({ sent }) => sent && this.#fly(sent));
     paper.takeNews();
     this.marks = new Map();
@@ -129,8 +158,7 @@ export class Stage {
     const now = performance.now();
     const passed = Math.min(now - this.#last, LONGEST) * (this.#slow ? SLOW : 1);
     this.#last = now;
-    const { cluster } = this.show;
-    cluster.run(cluster.now + passed);
+    if (!this.#advance(passed)) return; // #begin has scheduled the next frame
     this.#look();
     if (now - this.#touched > UNTOUCHED) {
       this.#paused = true;
@@ -149,7 +177,7 @@ export class Stage {
       view.writes(clients.history);
     const before = looks();
     for (let i = 0; i < 100 && looks() === before && !story.moves(); i += 1)
-      cluster.run(cluster.now + STEP);
+      if (!this.#advance(STEP)) return;
   }
 
   #look() {

@@ -1,12 +1,15 @@
-// On the front page, and only there: brings the stage to life as soon as the node has come.
+// Animates the front page's stage. The stage runs on core.wasm if the site has that module, and
+// plays a recording until the module has been built otherwise.
 //
-// Until then, and without it, the stage is a picture. A click that comes earlier is kept.
+// Before this script has loaded what it needs, the stage is a picture, and clicks are queued.
 
+import { BuildStatus, waitForNode } from "../build_status.js";
 import { load } from "../core.js";
 import { fetched } from "../fetched.js";
+import { stateOf } from "../products.js";
 import { Stage } from "./stage.js";
 
-const module = fetched("core.wasm", "arrayBuffer").then(load);
+const module = () => fetched("core.wasm", "arrayBuffer").then(load);
 
 class FrontStage extends HTMLElement {
   async connectedCallback() {
@@ -14,13 +17,25 @@ class FrontStage extends HTMLElement {
     const keep = ({ target }) => early.push(target.closest("button"));
     this.addEventListener("click", keep);
     try {
-      const stage = new Stage(this, await module);
+      const isLive = (await stateOf("node")) === "ready";
+      const stage = isLive
+        ? new Stage(this, { make: await module() })
+        : new Stage(this, { recording: await fetched("front/recording.json", "json") });
       this.removeEventListener("click", keep);
       for (const button of early) if (button) stage.pressed(button);
+      if (!isLive) await this.#goLive(stage);
     } catch (error) {
       this.classList.add("is-still"); // an old browser, or a file that did not come
       console.warn("the cluster can't run here:", error.message);
     }
+  }
+
+  async #goLive(stage) {
+    const status = new BuildStatus();
+    this.querySelector(".front-cards").after(status.box);
+    if (!(await waitForNode(status))) return;
+    stage.goLive(await status.run("", module));
+    status.box.remove();
   }
 }
 

@@ -1,0 +1,99 @@
+"""What `book.site.player` copies into a site, and what the manifest says about it."""
+
+import base64
+import json
+import shutil
+from pathlib import Path
+
+import pytest
+
+from book.common.paths import EXERCISES
+from book.site import player
+
+EXERCISE = "elections/four-voters-no-leader"
+PACK = "compiler/exercises/elections.four-voters-no-leader.tar.gz"
+FACTS = json.dumps({part: {"pressed": 10} for part in player.COMPILER_PARTS})
+
+
+def write(folder: Path, *names: str, text: str = "data") -> None:
+    for name in names:
+        (folder / name).parent.mkdir(parents=True, exist_ok=True)
+        (folder / name).unlink(missing_ok=True)
+        (folder / name).write_text(text)
+
+
+@pytest.fixture
+def root(tmp_path: Path) -> Path:
+    """A repository with a few scripts, one scene and one exercise, in which nothing is built."""
+    write(tmp_path / "tools/site/play", "sw.js", "play.css", "js/compiler/runner.js")
+    write(tmp_path / "tools/site/play/js", "start.js", text='import "../../../drawing/a.js";')
+    write(tmp_path / "tools/site/play/js", "broken/b.js", text='import("../../../../judge/c.js");')
+    write(tmp_path, "tools/drawing/a.js", "diagrams/traces/one.json", "diagrams/scenarios/one.txt")
+    shutil.copytree(EXERCISES / EXERCISE, tmp_path / "exercises" / EXERCISE)
+    return tmp_path
+
+
+def placed(root: Path, exercises: bool = True) -> dict[str, bytes]:
+    player.place(root / "site", root, exercises)
+    there = root / "site" / player.FOLDER
+    return {str(p.relative_to(there)): p.read_bytes() for p in there.rglob("*") if p.is_file()}
+
+
+def products(root: Path, exercises: bool = True) -> dict[str, int]:
+    written = json.loads(placed(root, exercises)["manifest.json"])
+    assert written == player.manifest(root / "site", on_demand=False)
+    return dict(written["products"])
+
+
+def test_a_site_without_products_has_scripts_and_recordings(root: Path) -> None:
+    files = placed(root)
+    assert set(files) == {
+        *("start.js", "broken/b.js", "play.css", "drawing/a.js", "exercises/ids.json"),
+        *("scenes/one.json", "scenes/one.txt", "manifest.json"),
+    }
+    assert files["start.js"] == b'import "./drawing/a.js";'
+    assert files["broken/b.js"] == b'import("../judge/c.js");'
+    assert (root / "site" / "sw.js").exists()
+    assert player.manifest(root / "site", on_demand=True) == {"on_demand": True, "products": {}}
+
+
+def test_a_product_is_listed_only_when_all_its_files_exist(root: Path) -> None:
+    built = root / "build" / "play"
+    write(built, "core.wasm", "broken.wasm", PACK, "compiler/llvm.wasm", "compiler/x.1.draft")
+    assert products(root) == {"node": 4}
+    write(built / "compiler", "runner.js", "worker.js", "sysroot.tar.gz", "gtest.tar.gz")
+    write(built, "compiler/compiler.json", text=FACTS)
+    assert products(root) == {"node": 4, "compiler": 30, f"exercise/{EXERCISE}": 4}
+    assert "compiler/x.1.draft" not in placed(root)
+
+
+def test_changed_files_are_replaced_and_stale_files_are_removed(root: Path) -> None:
+    built, there = root / "build" / "play", root / "site" / player.FOLDER
+    write(built, "core.wasm", "zip.js", "compiler/exercises/log.deleted.tar.gz")
+    placed(root)
+    unchanged = (there / "start.js").stat()
+    write(built, "core.wasm", text="a newer module")
+    (built / "zip.js").unlink()
+    files = placed(root)
+    assert files["core.wasm"] == b"a newer module" and "zip.js" not in files
+    assert not [name for name in files if "deleted" in name]
+    assert (there / "core.wasm").samefile(built / "core.wasm")
+    assert (there / "start.js").stat().st_mtime_ns == unchanged.st_mtime_ns
+
+
+def test_fetched_files_are_wrapped_for_the_disk_except_the_compiler(root: Path) -> None:
+    built = root / "build" / "play"
+    write(built, "core.wasm", "compiler/llvm.wasm", PACK, "disk/pages.js", "disk/exercises/w.js")
+    files = placed(root)
+    assert {name.removeprefix("disk/") for name in files if name.startswith("disk/")} == {
+        *("pages.js", "exercises/w.js.js", "core.wasm.js", "manifest.json.js", f"{PACK}.js"),
+        *("scenes/one.json.js", "scenes/one.txt.js", "exercises/ids.json.js"),
+    }
+    assert base64.b64decode(files["disk/manifest.json.js"].split(b'"')[1]) == files["manifest.json"]
+
+
+def test_a_handout_gets_no_compiled_solutions(root: Path) -> None:
+    write(root / "build/play", "core.wasm", PACK, "compiler/threads.tar.gz", "compiler/runner.js")
+    write(root / "build/play", "disk/pages.js")
+    assert products(root, exercises=False) == {"node": 4}
+    assert not [name for name in placed(root, exercises=False) if name.count(".tar.gz")]
