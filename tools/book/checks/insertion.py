@@ -14,16 +14,15 @@ import sys
 from collections.abc import Iterator
 from pathlib import Path
 
-from book.checks import pypi
+from book.checks import copies, pypi
 from book.checks.outcome import Context, Outcome
-from book.common import process, sources
+from book.common import process
 from book.common.paths import BUILD, ROOT
 from book.site import build
 from weave import story
 from weave.story import STORY, Story
 
 COPY = BUILD / "insertion"
-SHARED = ("pictures", "weave")  # kept by content, or read only
 TEMPLATES = Path("docs") / "contributing" / "templates"
 NEXT = "replication"  # the chapter before which the new one is put
 SLUG, EXERCISE = "inserted", "inserted/a-name"
@@ -114,7 +113,7 @@ IN_NAVIGATION = re.compile(
 
 def check(_: Context) -> Outcome:
     before = story.load()
-    _copy()
+    copies.of_sources(COPY)
     insert(COPY)
     after = story.load(COPY)
     site = COPY / "build" / "site"
@@ -131,18 +130,6 @@ def check(_: Context) -> Outcome:
         log += judge_site(site, before, after)
     wrong = [text for text in log if text]
     return Outcome(len(log) - len(wrong), len(wrong), "\n".join(wrong))
-
-
-def _copy() -> None:
-    shutil.rmtree(COPY, ignore_errors=True)
-    for path in sources.files():
-        target = COPY / path.relative_to(ROOT)
-        target.parent.mkdir(parents=True, exist_ok=True)
-        shutil.copy2(path, target)
-    (COPY / "build").mkdir()
-    for name in SHARED:
-        (BUILD / name).mkdir(exist_ok=True)
-        (COPY / "build" / name).symlink_to(BUILD / name)
 
 
 def insert(root: Path) -> None:

@@ -18,12 +18,7 @@ from contextlib import redirect_stdout
 from pathlib import Path
 from typing import Any
 
-from sphinx.application import Sphinx
-from sphinx.util.console import nocolor
-from sphinx.util.docutils import docutils_namespace, patch_docutils
-
 from book.common.paths import ROOT
-from weave.sphinx_ext import base
 
 MAX_DEPENDENT_PAGES = 2  # if more pages depend on a file, only those open in a browser are rendered
 
@@ -58,8 +53,6 @@ def render(app: Any, page: str) -> None:
 def _answer(app: Any, request: dict[str, list[str]], warnings: io.StringIO) -> dict[str, list[str]]:
     warnings.seek(0)
     warnings.truncate()
-    if any(Path(file).is_relative_to(ROOT / "code") for file in request["changed"]):
-        base.begin(app.srcdir, app.builder)  # discards the cached source trees
     pages = affected(app.env, request["changed"], request["open"])
     for page in pages:
         render(app, page)
@@ -67,6 +60,13 @@ def _answer(app: Any, request: dict[str, list[str]], warnings: io.StringIO) -> d
 
 
 def main() -> None:
+    # Every module of this package must be importable before Sphinx has been installed.
+    from sphinx.application import Sphinx
+    from sphinx.util.console import nocolor
+    from sphinx.util.docutils import docutils_namespace, patch_docutils
+
+    from weave.sphinx_ext import base
+
     doctrees, out = sys.argv[1:]
     answers, warnings = sys.stdout, io.StringIO()
     nocolor()
@@ -77,7 +77,10 @@ def main() -> None:
         for stage in history.story.stages:  # loaded now, so that the first edit does not wait
             history.index(stage)
         for line in sys.stdin:
-            print(json.dumps(_answer(app, json.loads(line), warnings)), file=answers, flush=True)
+            request = json.loads(line)
+            if any(Path(file).is_relative_to(ROOT / "code") for file in request["changed"]):
+                base.begin(app.srcdir, app.builder)  # discards the cached source trees
+            print(json.dumps(_answer(app, request, warnings)), file=answers, flush=True)
 
 
 if __name__ == "__main__":

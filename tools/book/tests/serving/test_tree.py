@@ -9,6 +9,7 @@ from book.common.refusal import Refusal
 from book.exercises import workspace
 from book.own import commands, folder, holes
 from book.serving import server, tree
+from book.serving.live import LiveSite
 from book.tests.serving.test_server import start
 
 __all__ = ["start"]
@@ -45,7 +46,7 @@ def test_a_tree_that_is_gone_or_damaged_says_nothing(own):
 
 def test_only_the_reading_server_answers(own, start):
     ask = "/__book/tree/chapters/channels.html"
-    with urllib.request.urlopen(start(server.Version()) + ask, timeout=20) as answer:
+    with urllib.request.urlopen(start(LiveSite()) + ask, timeout=20) as answer:
         assert answer.read().endswith(b" to write")
     with pytest.raises(urllib.error.HTTPError):
         urllib.request.urlopen(start() + ask, timeout=20)
