@@ -1,9 +1,8 @@
-"""The layout of RST, so that a change of prose can be read in a diff: no line is wider than 100
-columns, and no sentence begins in the middle of a line. And the length of a chapter, so that it can
-be read in one go; and that no step begins with code, before a sentence has said why it is there.
+"""The check `prose`: the line format of RST files, which keeps diffs of prose readable.
 
-What can't be broken may be wider: tables, literal blocks, commands, an address or a piece of inline
-markup that fills a line.
+No line may be wider than 100 columns, and every sentence starts on a new line. Text that cannot be
+wrapped may be wider: tables, literal blocks, commands, and a URL or inline markup that fills a
+line. In a chapter, an excerpt must not directly follow a heading, because it needs an introduction.
 """
 
 from __future__ import annotations
@@ -15,10 +14,8 @@ from pathlib import Path
 from book.common.paths import ROOT
 
 WIDTH = 100
-WORDS = 3800  # of a chapter, without directives, outputs and code
 # Directives whose content is no prose.
 LITERAL = re.compile(r"^\s*\.\. (?:code-block|run|break-it|literalinclude|raw|math)::")
-DIRECTIVE = re.compile(r"^\s*\.\. (?:(?P<name>[\w-]+)::|_)")
 MARKUP = re.compile(r"^\s*(?:\.\. |:[\w-]+:)")  # a directive, a comment, a target, an option
 HEADING = re.compile(r"([=^~-])\1{3,}$")
 EXCERPT = re.compile(r"\.\. (?:newborn|grow|retire|recall)::")
@@ -37,51 +34,28 @@ def lint(paths: Sequence[Path], _: bool = False) -> list[str]:
 
 def _complaints(path: Path) -> Iterator[tuple[int, str]]:
     text = (ROOT / path).read_text(encoding="utf-8")
-    yield from judge(text, limit=_limit(path))
+    yield from judge(text)
     if path.parent.name == "chapters":
         yield from unannounced(text)
 
 
 def unannounced(text: str) -> Iterator[tuple[int, str]]:
-    """Code that stands right below a heading."""
+    """Yields a line number and a message for each excerpt that directly follows a heading."""
     below = False
     for number, line in enumerate(text.splitlines(), 1):
         if below and EXCERPT.match(line):
-            yield number, "code right below a heading: say first why it is there"
+            yield number, "an excerpt directly follows a heading; first say what the code does"
         if line.strip():
             below = bool(HEADING.match(line))
 
 
-def _limit(path: Path) -> int | None:
-    return WORDS if path.parent.name == "chapters" else None
-
-
-def judge(text: str, limit: int | None = None) -> Iterator[tuple[int, str]]:
-    """What is wrong in a page: numbers of lines, and words."""
-    if limit is not None and (count := words(text)) > limit:
-        yield 1, f"{count} words; {limit} are a chapter's limit: cut, fold, or move some elsewhere"
+def judge(text: str) -> Iterator[tuple[int, str]]:
+    """Yields a line number and a message for each violation of the line format."""
     for number, line in _prose(text):
         if len(line) > WIDTH and not _unbreakable(line):
             yield number, f"{len(line)} columns; {WIDTH} is the limit"
         if not MARKUP.match(line) and (begins := _second_sentence(line)):
             yield number, f"a sentence begins in the middle of a line: {begins}"
-
-
-def words(text: str) -> int:
-    """How many words a page has, its directives' arguments and options not counted. What stands in
-    a directive is, as an answer or a card is; of arguments, a question's are."""
-    count = 0
-    head: int | None = None  # the line that the head of a directive has come to
-    for number, line in _prose(text):
-        directive = DIRECTIVE.match(line)
-        if directive and directive["name"] != "question":
-            head = number
-        elif head is not None and number == head + 1:
-            head = number
-        else:
-            head = None
-            count += len(line.removeprefix(".. question::").split())
-    return count
 
 
 def _prose(text: str) -> Iterator[tuple[int, str]]:

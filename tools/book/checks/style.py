@@ -148,7 +148,7 @@ LINTERS = (
            after=("prettier",)),
     Linter("prettier", "JavaScript and CSS: layout", prettier,
            (".js", ".mjs", ".css"), SCRIPTS, package="prettier", rules=("package.json",)),
-    Linter("prose", "RST: sentences on lines of their own, lines of 100, chapters of 3,800 words",
+    Linter("prose", "RST: each sentence starts a line, and lines have at most 100 columns",
            prose.lint, (".rst",), ("chapters", "docs", "exercises", "index.rst")),
 )  # fmt: skip
 REWRITING = {"clang-format", "ruff", "eslint", "prettier"}

@@ -137,35 +137,11 @@ def test_the_rules_of_prose(text, wrong):
     assert len(list(prose.judge(text))) == wrong
 
 
-def test_a_chapter_that_is_too_long_is_refused_in_one_line():
-    page = "A word.\n\n" + "word\n" * 8
-    assert list(prose.judge(page, limit=10)) == []
-    assert list(prose.judge(page + "word\n", limit=10)) == [
-        (1, "11 words; 10 are a chapter's limit: cut, fold, or move some elsewhere")
-    ]
-    assert list(prose.judge(page + "word\n")) == [], "only chapters have a limit"
-
-
-def test_words_are_those_that_a_reader_reads():
-    page = """.. question:: Two words?
-   And a third.
-
-   An answer.
-
-.. scene:: name
-   :alt: What the picture says,
-      in two lines.
-
-   Four words of content.
-
-.. newborn:: a::Symbol
-             another::Symbol
-
-.. run:: a command
-
-   its output
-"""
-    assert prose.words(page) == 5 + 2 + 4
+def test_prose_accepts_a_long_chapter_and_still_checks_its_last_line(tmp_path):
+    page = tmp_path / "chapters" / "long.rst"
+    page.parent.mkdir()
+    page.write_text("This sentence has five words.\n" * 2000 + "One. Two.\n")
+    assert prose.lint([page]) == [f"{page}:2001: a sentence begins in the middle of a line: Two."]
 
 
 def test_a_linter_that_could_not_run_has_not_found_nothing(tmp_path):
