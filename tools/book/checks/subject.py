@@ -1,40 +1,67 @@
-"""A commit's message: a subject of at most 72 characters without a full stop, then a blank line.
+"""Git's commit-msg hook: requires a subject of the form `area: imperative summary`.
 
-python3 tools/book/checks/subject.py FILE    as git's hook commit-msg calls it
+    python3 tools/book/checks/subject.py FILE
+
+The rules are in docs/contributing/commits.rst. Tested by tests/checks/test_subject.py.
 """
 
 from __future__ import annotations
 
+import re
 import sys
 from pathlib import Path
 
-LONGEST = 72
-GENERATED = ("Merge ", "Revert ", "fixup! ", "squash! ")
+MAX_SUBJECT_CHARACTERS = 72
+EXAMPLE = "wal: reject a record with a bad checksum"
+GENERATED_BY_GIT = ("Merge ", "Revert ", "Reapply ", "fixup! ", "squash! ", "amend! ")
+# `git commit --verbose` appends the diff below this line.
+SCISSORS = "# ------------------------ >8 ------------------------"
+SUBJECT = re.compile(r"[a-z0-9][a-z0-9_./-]*: (?P<first_word>\S+)")
+# The hook cannot parse English, so it rejects only the usual mistakes: an article, or an inflected
+# form of a common verb. A rule on suffixes alone would reject "embed", "bring" and "pass".
+NOT_IMPERATIVE = re.compile(
+    r"a|an|the|(?:add|fix)(?:e?s|ed|ing)"
+    r"|(?:chang|creat|delet|implement|improv|mov|remov|renam|replac|updat|us)(?:e?s|ed|ing)",
+    re.IGNORECASE,
+)
 
 
 def judge(message: str) -> list[str]:
-    """What is wrong with a message; git's comments are no part of it."""
-    lines = [line.rstrip() for line in message.splitlines() if not line.startswith("#")]
+    """Returns one error for each rule that the message breaks, ignoring git's comments."""
+    written = message.partition(SCISSORS)[0]
+    lines = [line.rstrip() for line in written.splitlines() if not line.startswith("#")]
     subject = lines[0] if lines else ""
-    if subject.startswith(GENERATED):
+    if subject.startswith(GENERATED_BY_GIT):
         return []
-    wrong = []
-    if not subject:
-        wrong.append("the first line is empty; say there what changed")
-    if len(subject) > LONGEST:
-        wrong.append(f"the subject has {len(subject)} characters; {LONGEST} is the limit")
+    errors = []
+    parts = SUBJECT.match(subject)
+    if not parts:
+        errors.append(
+            'the first line must have the form "area: imperative summary", with the area in '
+            f'lower case; for example "{EXAMPLE}"'
+        )
+    elif NOT_IMPERATIVE.fullmatch(parts["first_word"]):
+        errors.append(
+            f'the summary starts with "{parts["first_word"]}"; start it with an imperative verb, '
+            'such as "add" or "fix"'
+        )
+    if len(subject) > MAX_SUBJECT_CHARACTERS:
+        errors.append(
+            f"the subject has {len(subject)} characters; shorten it to at most "
+            f"{MAX_SUBJECT_CHARACTERS} and move the details to the body"
+        )
     if subject.endswith("."):
-        wrong.append("the subject ends with a full stop; leave it out")
+        errors.append("the subject ends with a full stop; remove it")
     if any(lines[1:2]):
-        wrong.append("the second line is not empty; the body begins behind a blank line")
-    return wrong
+        errors.append("the second line is not empty; put a blank line before the body")
+    return errors
 
 
 def main() -> int:
-    wrong = judge(Path(sys.argv[1]).read_text(encoding="utf-8"))
-    for line in wrong:
-        print(f"commit message: {line}", file=sys.stderr)
-    return 1 if wrong else 0
+    errors = judge(Path(sys.argv[1]).read_text(encoding="utf-8"))
+    for error in errors:
+        print(f"commit message: {error}", file=sys.stderr)
+    return 1 if errors else 0
 
 
 if __name__ == "__main__":
