@@ -1,11 +1,11 @@
-// The exercise's title: what is tested, in a few words.
+// The exercise's title: say which behaviour these tests check.
 #include <gtest/gtest.h>
 
 namespace {
 
 // INV-ELECTION-2
 TEST(Name, SaysWhatMustHold) {
-  EXPECT_TRUE(true) << "what the test says, in words, when it fails";
+  FAIL() << "replace this assertion, and say what was expected and what happened";
 }
 
 }  // namespace

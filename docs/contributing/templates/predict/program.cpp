@@ -1,4 +1,4 @@
-// Prints the same in every run.
+// This program must print the same output in every run.
 #include <cstdio>
 
 int main() {

@@ -12,6 +12,7 @@ EXT = Path(__file__).resolve().parents[1]
 ROOT = EXT.parents[2]
 sys.path[:0] = [str(EXT), str(ROOT / "tools")]
 
+from book.checks import subject  # noqa: E402
 from book.exercises import model  # noqa: E402
 from bookext import build  # noqa: E402
 from weave import sphinx_ext  # noqa: E402
@@ -111,3 +112,22 @@ def test_the_template_of_a_page_uses_what_there_is(registered):
             set(re.findall(r"^ +:([\w-]+):", options, re.MULTILINE)) <= registered.directives[name]
         )
     assert {"chapter", "map", "proofs", "exercises", "card", "for-teachers"} <= dict(used).keys()
+
+
+def test_template_sections_are_documented_in_the_same_order() -> None:
+    template = (TEMPLATES / "chapter.rst").read_text(encoding="utf-8")
+    anatomy = (PAGES / "page-anatomy.rst").read_text(encoding="utf-8")
+    headings = re.findall(r"^([^:\n]+).*\n-{3,}$", template, re.MULTILINE)
+    documented = re.findall(r"^(\w.*)\n {3}\S", anatomy, re.MULTILINE)
+    without_heading = {"Title and opening", "Opening scene", "Summary card", "Notes for teachers"}
+    assert "Build it" in headings
+    assert headings == [section for section in documented if section not in without_heading]
+
+
+def test_commit_hook_agrees_with_the_documented_examples() -> None:
+    text = (PAGES / "commits.rst").read_text(encoding="utf-8")
+    examples = re.findall(r"\* - ``(.+)``\n +- ``(.+)``", text)
+    assert examples
+    for poor, good in examples:
+        assert subject.judge(poor), poor
+        assert subject.judge(good) == [], good
