@@ -29,7 +29,7 @@ repos:
         pass_filenames: false
         files: \.rst$
       - id: subject
-        name: the subject says what changed, in 72 characters
+        name: "the subject is `area: imperative summary`, in at most 72 characters"
         entry: python3 tools/book/checks/subject.py
         language: system
         stages: [commit-msg]

@@ -129,6 +129,7 @@ def build_site(
         before, after = stamp(), Stamp(level, everything_digest(), extensions_digest())
         fresh = before.extensions != after.extensions
         if before.level < Level.PAGES or before.sources != after.sources:
+            _write_stamp(Stamp(extensions=before.extensions))  # in case the build is interrupted
             if not background:
                 index_symbols(step_kind)
             _build_pages(SITE, DOCTREES, step_kind, fresh, None, level == Level.TEXT, background)

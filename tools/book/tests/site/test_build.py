@@ -58,11 +58,13 @@ def test_a_toolchain_that_is_installed_later_makes_the_site_outdated(steps, monk
     assert not build.up_to_date()
 
 
-def test_a_failed_build_is_repeated(steps, monkeypatch):
+def test_a_failed_build_does_not_count_as_a_site(steps, monkeypatch):
+    build.build_site(Quiet, Level.PAGES)
+    monkeypatch.setenv("BOOK_REPOSITORY", "https://github.com/somebody/book")
     monkeypatch.setattr(build, "sphinx", lambda *_, **__: Done(1, "a.rst:1: ERROR: wrong", 0.0))
     with pytest.raises(Refusal, match="a.rst:1"):
         build.build_site(Quiet, Level.PAGES)
-    assert not build.up_to_date(Level.TEXT)
+    assert build.stamp().level == Level.NOTHING
 
 
 def test_a_page_that_is_marked_as_outdated_is_read_again(steps, tmp_path):
