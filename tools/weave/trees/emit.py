@@ -61,7 +61,9 @@ def _clean(text: str, number: int, names: tuple[str, ...], file: str, root: Path
 
 
 @lru_cache(maxsize=4096)
-def _lines(text: str, number: int, names: tuple[str, ...], file: str, root: Path) -> tuple[int, ...]:
+def _lines(
+    text: str, number: int, names: tuple[str, ...], file: str, root: Path
+) -> tuple[int, ...]:
     """The result of `_unifdef`, cached on disk because all stages need hundreds of runs."""
     place = kept.entry(root, "lines", (_own_source(), text, str(number), " ".join(names)))
     try:
