@@ -14,9 +14,10 @@ from pathlib import Path
 
 from book.common import process
 from book.common.paths import BUILD
-from book.cpp import headers
+from book.cpp import headers, includes
 from weave.files import write_if_changed
 from weave.locks import exclusive
+from weave.trees import emit
 from weave.trees.cmake import same_everywhere
 
 JOBS = max(2, min(os.cpu_count() or 2, 8))
@@ -36,6 +37,7 @@ ARCHIVE = "-DCMAKE_CXX_CREATE_STATIC_LIBRARY=rm -f <TARGET> && <CMAKE_AR> qcs <T
 SWITCHES = Path(__file__).with_name("switches.cmake")  # what the options BOOK_… do
 # They compile in half of g++'s time. Whoever tests the book has the first, who reads it the second.
 QUICK = ("clang++-16", "clang++-19")
+LLD = "ld.lld-19"
 WARNING = re.compile(r"^.+:\d+:(?:\d+:)? warning: ", re.MULTILINE)
 
 
@@ -118,7 +120,8 @@ def options(
         given.append(f"-DCMAKE_TOOLCHAIN_FILE={toolchain}")
     else:
         given.append(ARCHIVE)
-        given += ["-DCMAKE_EXE_LINKER_FLAGS=-fuse-ld=gold"] if shutil.which("ld.gold") else []
+        if linker := _linker_flags(compiler, kind):
+            given.append(f"-DCMAKE_EXE_LINKER_FLAGS={linker}")
     if compiler:
         # By its whole path: when this seems to have changed, CMake forgets the rest.
         given.append(f"-DCMAKE_CXX_COMPILER={shutil.which(compiler) or compiler}")
@@ -129,6 +132,17 @@ def options(
     if shutil.which("ccache"):
         given.append("-DCMAKE_CXX_COMPILER_LAUNCHER=ccache")
     return given
+
+
+def _linker_flags(compiler: str, kind: str) -> str:
+    """Selects the fastest installed linker that works for this build.
+
+    lld is for clang only, because g++ 12 cannot be given a linker's path. Release builds use
+    link-time optimisation, and lld cannot read the intermediate code of g++ or of a newer clang.
+    lld gets one thread because grading sandboxes limit threads and address space."""
+    if "clang" in Path(compiler).name and kind != "Release" and (lld := shutil.which(LLD)):
+        return f"--ld-path={lld} -Wl,--threads=1"
+    return "-fuse-ld=gold" if shutil.which("ld.gold") else ""
 
 
 def configure(tree: Path, build: Path, tests: bool = True, **how: str | bool) -> process.Done:
@@ -157,11 +171,24 @@ def _configure(command: list[str], tree: Path, build: Path, rules: str) -> proce
     # Ninja looks at all that CMake has read, also in a sandbox that holds nothing but the tree.
     write_if_changed(build / SWITCHES.name, switches)
     copy = f"-DBOOK_SWITCHES={build / SWITCHES.name}"
+    _scan_includes(command, build)
     done = process.run([*command, copy], env=cache_env(), timeout=300)
     if done.ok:
         same_everywhere(tree, build)
         stamp.write_text(wanted)
     return done
+
+
+def _scan_includes(command: Sequence[str], build: Path) -> None:
+    """Updates the table that lets each target link only the modules that it includes.
+
+    Only the book's own stage trees get a table. Exercise and grading builds keep all lower modules:
+    a reader's code may use any of them, and a sandbox runs Ninja without updating the table."""
+    tree = Path(command[2])
+    defined = dict(word[2:].split("=", 1) for word in command if re.match(r"-D\w+=", word))
+    if (tree / emit.MARKER).exists() and not defined.get("BOOK_EXERCISE"):
+        page = defined.get("BOOK_PAGE")
+        includes.write_table(tree, build, [Path(page)] if page else [])
 
 
 def build(
@@ -203,10 +230,12 @@ def _share_again(where: Path, env: dict[str, str]) -> None:
     stamp, made = where / "configured.json", where / "build.ninja"
     if not stamp.exists():
         return
+    command = json.loads(stamp.read_text())
+    _scan_includes(command, where)
     before = made.stat().st_mtime_ns
     process.run(["ninja", "-C", where, made.name], env=env, timeout=300)
     if made.exists() and made.stat().st_mtime_ns != before:
-        same_everywhere(Path(json.loads(stamp.read_text())[2]), where)
+        same_everywhere(Path(command[2]), where)
 
 
 def warned(output: str) -> str:
