@@ -36,12 +36,17 @@ def cluster(
         2379, "--client-port", min=1, max=2700, help="port of the first member; 2379 is etcd's, too"
     ),
     etcd: bool = typer.Option(False, "--etcd", help="members of raftetcd, for etcdctl"),
+    optimised: bool = typer.Option(
+        False,
+        "--optimised",
+        help="run an optimised program, for measuring; its first build takes several minutes",
+    ),
 ) -> None:
     """Start a key-value store on this machine, and watch it: kill members, and see who leads."""
     from book.cluster import show
 
     usual = Path("practice/cluster-etcd" if etcd else "practice/cluster")
-    show.run(nodes, folder or usual, port, first, etcd)
+    show.run(nodes, folder or usual, port, first, etcd, optimised)
 
 
 @command()

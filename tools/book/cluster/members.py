@@ -60,6 +60,12 @@ def program(name: str = "raftkv", tell: cmake.Tell | None = None) -> Path:
     return programs.build(tree, tree / "t-simulate", name, tell, kind="Release", tests=False)
 
 
+def unoptimised_program(name: str, tell: cmake.Tell | None = None) -> Path:
+    """Builds a program of the last stage in the shortest time. Do not use it for measurements."""
+    tree = stage_tree()
+    return programs.build(tree, tree / "t-cluster", name, tell, precompiled=False, tests=False)
+
+
 @dataclass
 class Member:
     name: str

@@ -37,16 +37,21 @@ TYPES = {
 }
 
 
-def run(nodes: int, folder: Path, port: int | None, first: int, of_etcd: bool = False) -> None:
+def run(
+    nodes: int,
+    folder: Path,
+    port: int | None,
+    first: int,
+    of_etcd: bool = False,
+    optimised: bool = False,
+) -> None:
     """Until Ctrl-C. What was written is there the next time."""
     clients = members.usual(nodes, first)
     members.must_be_free(clients)
     watch = Watch([], of_etcd)
     server = ports.open_at(port, PORT, partial(_listen, watch))
-    install.ensure("stage")
-    name = "raftetcd" if of_etcd else "raftkv"
-    with terminal.Step(f"Building {name}") as step:
-        program = members.program(name, step.at)
+    _install("cluster-etcd" if of_etcd else "cluster")
+    program = _build("raftetcd" if of_etcd else "raftkv", optimised)
     lines = _with_etcdctl if of_etcd else _with_curl
     cluster = members.of(program, [*map(members.Place, clients)], folder.resolve())
     watch.members = cluster
@@ -64,9 +69,35 @@ def run(nodes: int, folder: Path, port: int | None, first: int, of_etcd: bool = 
     terminal.line(f"All have stopped. What they keep is in {shown(folder)}.")
 
 
+def _install(group: str) -> None:
+    """Installs the build tools and the client. The cluster starts even without the client."""
+    try:
+        install.ensure(group)
+    except Refusal:
+        missing = install.missing(group)
+        if any(need.needed for need in missing):
+            raise
+        names = " ".join(need.name for need in missing)
+        terminal.warn(f"could not install {names}; starting the cluster without a client")
+
+
+def _build(name: str, optimised: bool) -> Path:
+    build = members.program if optimised else members.unoptimised_program
+    with terminal.Step(f"Building {name}") as step:
+        program = build(name, step.at)
+    if not optimised:
+        terminal.line(f"This {name} is built without optimisation. For measuring, add --optimised.")
+    return program
+
+
+def _install_hint(command: str, package: str) -> list[str]:
+    return [] if shutil.which(command) else [f"sudo apt-get install {package}"]
+
+
 def _with_curl(cluster: list[members.Member]) -> list[str]:
     one, other = cluster[0].client, cluster[-1].client
     return [
+        *_install_hint("curl", "curl"),
         f"curl -X PUT -d blue {one}/kv/color",
         f"curl {other}/kv/color",
         f"curl {one}/status",
@@ -74,9 +105,8 @@ def _with_curl(cluster: list[members.Member]) -> list[str]:
 
 
 def _with_etcdctl(cluster: list[members.Member]) -> list[str]:
-    install_it = [] if shutil.which("etcdctl") else ["sudo apt-get install etcd-client"]
     return [
-        *install_it,
+        *_install_hint("etcdctl", "etcd-client"),
         f"export ETCDCTL_ENDPOINTS={','.join(member.client for member in cluster)}",
         "etcdctl put colour blue",
         "etcdctl put colour red",

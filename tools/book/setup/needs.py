@@ -106,6 +106,24 @@ STORE = (
         "code, which no page can show.",
     ),
 )
+# The tools run Ninja, so a cluster does not need make.
+CLUSTER = (*(need for need in COMPILE if need.name != "make"), *HTTP, *STORE)
+CURL = (
+    _need(
+        "curl",
+        "sends requests to the members of `./book cluster`",
+        "the cluster runs, but you need another HTTP client",
+        command="curl",
+    ),
+)
+ETCDCTL = (
+    _need(
+        "etcd-client",
+        "provides etcdctl, the client for `./book cluster --etcd`",
+        "the cluster runs, but you need another etcd client",
+        command="etcdctl",
+    ),
+)
 SYMBOLS = (
     _need(
         "doxygen",
@@ -399,6 +417,8 @@ CHECKED = STAGES + SYMBOLS + PAGES + WASM + NODE + NPM + TEST
 GROUPS: dict[str, tuple[Need, ...]] = {
     "stage": COMPILE + HTTP + STORE + GTEST,
     "picture": COMPILE + HTTP + STORE + GTEST + NODE,
+    "cluster": CLUSTER + CURL,
+    "cluster-etcd": CLUSTER + ETCDCTL,
     "exercise": COMPILE + HTTP + STORE + SYMBOLS + GTEST + NODE,
     "handout": COMPILE + HTTP + STORE + SYMBOLS + GTEST + PAGES + NODE + QUICKER,
     "own": COMPILE + HTTP + STORE + GTEST + NODE + GIT,
