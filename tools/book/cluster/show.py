@@ -82,11 +82,11 @@ def _install(group: str) -> None:
 
 
 def _build(name: str, optimised: bool) -> Path:
-    build = members.program if optimised else members.unoptimised_program
     with terminal.Step(f"Building {name}") as step:
-        program = build(name, step.at)
-    if not optimised:
-        terminal.line(f"This {name} is built without optimisation. For measuring, add --optimised.")
+        if optimised:
+            return members.program(name, step.at)
+        program = members.unoptimised_program(name, step.at)
+    terminal.line(f"This {name} is built without optimisation. For measuring, add --optimised.")
     return program
 
 

@@ -30,7 +30,7 @@ def modules_by_source(tree: Path, extra: Iterable[Path] = ()) -> dict[Path, set[
     def included_by(file: str) -> tuple[str, ...] | None:
         found = []
         for quoted, angled in INCLUDE.findall(Path(file).read_text("utf-8", "replace")):
-            folders = (os.path.dirname(file), code) if quoted else (code,)
+            folders = (str(Path(file).parent), code) if quoted else (code,)
             candidates = (os.path.normpath(f"{folder}/{quoted or angled}") for folder in folders)
             if header := next(filter(os.path.isfile, candidates), None):
                 found.append(header)
