@@ -232,7 +232,8 @@ class Picture(Boxed):
                 f"picture {name} has no :alt: — say in a sentence or two what it shows"
             )
         path = Path(self.env.srcdir) / "diagrams" / f"{name}.dot"
-        self.env.note_dependency(str(path))
+        for file in (path, *path.with_name("rendered").glob(f"{name}.*.svg")):
+            self.env.note_dependency(str(file))
         try:
             alt = text(self.options["alt"], f"picture {name}, for those who can't see it")
             svg = dot.svg(path, alt, self.serial(f"picture-{name}"))
