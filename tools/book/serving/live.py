@@ -13,7 +13,7 @@ import time
 from contextlib import suppress
 from pathlib import Path
 
-from book.common import sources, terminal
+from book.common import process, sources, terminal
 from book.common.paths import BUILD, ROOT, SITE
 from book.common.refusal import Refusal
 from book.serving import mirror
@@ -75,7 +75,7 @@ class LiveSite:
         mirror.update(SITE, self.folder)
         self.place_player()
         self.complete = build.stamp().level >= Level.PAGES
-        self._preview = Preview(build.DOCTREES)
+        self._preview = Preview(build.DOCTREES, lambda: self.changes.closed)
         self._outdated.set()
         threading.Thread(target=self._watch, args=(before,), daemon=True).start()
 
@@ -85,6 +85,7 @@ class LiveSite:
 
     def close(self) -> None:
         self.changes.close()
+        process.end_all()
         if self._preview:
             self._preview.close()
 
@@ -148,11 +149,11 @@ class LiveSite:
         if needed:
             build.build_site(terminal.Quiet, Level.PAGES, background=True)
         self._publish(self.complete)
-        if needed:
-            self._replace_preview()
         if not self.complete:
             self.complete = True
-            terminal.good("The API reference, the source browser and the slides are ready.")
+            terminal.good("The API reference, the source browser and the slides: ready")
+        if needed:
+            self._replace_preview()
 
     def _publish(self, reload: bool) -> None:
         with self._lock:
@@ -169,7 +170,7 @@ class LiveSite:
 
     def _replace_preview(self) -> None:
         """Starts a worker that knows the new build. The old one serves until the new one is ready."""
-        fresh = Preview(build.DOCTREES)
+        fresh = Preview(build.DOCTREES, lambda: self.changes.closed)
         fresh.wait_until_loaded()
         with self._lock:
             old, self._preview = self._preview, fresh

@@ -6,7 +6,7 @@ import shutil
 import sys
 import tempfile
 import threading
-from collections.abc import Collection
+from collections.abc import Callable, Collection
 from contextlib import ExitStack
 from pathlib import Path
 
@@ -18,7 +18,9 @@ from book.site import build
 class Preview:
     """One worker process, which works on its own copy of the last build's doctrees."""
 
-    def __init__(self, doctrees: Path) -> None:
+    def __init__(self, doctrees: Path, closing: Callable[[], bool]) -> None:
+        """`closing` returns whether the command is ending, in which case the worker may be killed."""
+        self._closing = closing
         self._resources, self._lock = ExitStack(), threading.Lock()
         self._working = True
         scratch = tempfile.TemporaryDirectory(dir=BUILD, prefix="preview-")
@@ -41,9 +43,10 @@ class Preview:
                 return []
             answer = self._worker.ask({"changed": list(changed), "open": list(open_pages)})
             if answer is None:
+                if self._working and not self._closing():
+                    reason = self._worker.complaint()
+                    terminal.warn(f"the preview stopped ({reason}); edits wait for the full build")
                 self._working = False
-                reason = self._worker.complaint()
-                terminal.warn(f"the preview stopped ({reason}); edits appear after the next build")
                 return []
         for warning in answer["warnings"][:10]:
             terminal.warn(warning)
