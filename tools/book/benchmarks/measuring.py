@@ -15,7 +15,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from book.common import process, terminal
-from book.common.paths import BUILD, ROOT
+from book.common.paths import CACHE, ROOT
 from book.common.refusal import Refusal
 
 ROUNDS = 5
@@ -77,7 +77,7 @@ def run_go(ours: Rows, place: Path = GO, options: tuple[str, ...] = ()) -> Rows:
     env = {
         "GOTOOLCHAIN": "local",
         "GO111MODULE": "on",
-        "GOCACHE": str(BUILD / "gocache"),
+        "GOCACHE": str(CACHE / "gocache"),
         **modules,
     }
     names = "|".join(sorted({row.split()[0] for row in ours}))

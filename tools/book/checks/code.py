@@ -14,7 +14,7 @@ from book.checks import reading
 from book.checks.outcome import Context, Outcome, broken, of_junit
 from book.common import process
 from book.common.paths import BUILD, peer_scenarios
-from book.cpp import cmake, programs
+from book.cpp import cmake, programs, shared_build
 from book.cpp.stage_trees import stage_tree
 from book.exercises.build_tree import replaced
 from weave import story
@@ -51,6 +51,11 @@ def _built(
     """Configures and builds everything, or the targets, if strict without a warning; what went
     wrong, or nothing."""
     done = cmake.configure(tree, where, werror=strict, **how)  # type: ignore[arg-type]
+    return _compiled(done, where, strict, targets)
+
+
+def _compiled(done: process.Done, where: Path, strict: bool, targets: tuple[str, ...]) -> str:
+    """Builds a directory whose configuration ended with `done`; returns the error, or ""."""
     if not done.ok:
         return "CMake could not configure the tree:\n" + done.output
     done = cmake.build(where, targets, keep_going=True)
@@ -155,16 +160,11 @@ def whole_stage(name: str, context: Context) -> Outcome:
 def _built_stage(name: str, whole: bool) -> tuple[Path, str]:
     """Where a stage is built, and what went wrong. What its exercises replace is compiled alone, as
     they do it."""
-    tree, where = stage_tree(name), stage_tree(name) / "t"
-    stage = _history().story.stage(name)
-    complaint = _built(
-        tree,
-        where,
-        alone=replaced(name),
-        only_tests=_tests(stage),
-        targets=() if _has_programs(stage) or whole else (TESTS, *_rooms(tree)),
-    )
-    return where, complaint
+    tree, stage = stage_tree(name), _history().story.stage(name)
+    where = shared_build.directory(tree)
+    configured = shared_build.configure(tree, replaced(name), _tests(stage))
+    targets = () if _has_programs(stage) or whole else (TESTS, *_rooms(tree))
+    return where, _compiled(configured, where, True, targets)
 
 
 def every_source(_: Context) -> Outcome:

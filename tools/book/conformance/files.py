@@ -8,7 +8,7 @@ from pathlib import Path
 
 from book.common import process
 from book.conformance import peers
-from book.cpp import programs
+from book.cpp import shared_build
 from book.cpp.stage_trees import stage_tree
 
 
@@ -18,8 +18,7 @@ def etcd() -> Path:
 
 
 def ours() -> Path:
-    tree = stage_tree()
-    return programs.build(tree, tree / "t", "files", werror=True)
+    return shared_build.program(stage_tree(), "files")
 
 
 def story(seed: int) -> str:

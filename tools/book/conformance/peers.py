@@ -7,10 +7,10 @@ import shutil
 from pathlib import Path
 
 from book.common import process
-from book.common.paths import BUILD, ROOT, in_repository
+from book.common.paths import BUILD, CACHE, ROOT, in_repository
 from book.common.refusal import Refusal
 from book.conformance.players import Program
-from book.cpp import cmake
+from book.cpp import cmake, shared_build
 from book.cpp.stage_trees import stage_tree
 
 GO = ROOT / "code" / "conformance"
@@ -19,7 +19,7 @@ ENV = {
     "GOFLAGS": "-mod=readonly",
     "GOTOOLCHAIN": "local",
     "GO111MODULE": "on",
-    "GOCACHE": str(BUILD / "gocache"),
+    "GOCACHE": str(CACHE / "gocache"),
 }
 
 
@@ -60,14 +60,4 @@ def built(source: Path, program: Path, module: str, versions: str = "", package:
 
 def ours(tell: cmake.Tell | None = None) -> Program:
     """The program `scenario` of the last stage."""
-    tree = stage_tree()
-    where = tree / "t"
-    done = cmake.configure(tree, where, werror=True)
-    if done.ok:
-        done = cmake.build(where, ["scenario"], tell)
-    if not done.ok:
-        raise Refusal(
-            "the program `scenario` does not build:\n" + cmake.complaints(done.output)[-3000:],
-            "mend the code",
-        )
-    return Program((where / "scenario", "--rewrite"))
+    return Program((shared_build.program(stage_tree(), "scenario", tell), "--rewrite"))

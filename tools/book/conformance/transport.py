@@ -7,14 +7,13 @@ import subprocess
 from pathlib import Path
 
 from book.common import process
-from book.cpp import programs
+from book.cpp import shared_build
 from book.cpp.stage_trees import stage_tree
 
 
 def talk(theirs: Path, count: int) -> str:
     """What did not come back as it was; or nothing."""
-    tree = stage_tree()
-    ours = programs.build(tree, tree / "t", "talk", werror=True)
+    ours = shared_build.program(stage_tree(), "talk")
     own, peer = (f"http://127.0.0.1:{port}" for port in _free(2))
     with subprocess.Popen([theirs, peer, own]) as other:
         try:

@@ -14,7 +14,7 @@ from pathlib import Path
 from book.common import process
 from book.common.paths import ROOT, SCENES
 from book.common.refusal import Refusal
-from book.cpp import cmake
+from book.cpp import cmake, shared_build
 from book.scenes import scenario_files
 from weave import story
 from weave.files import write_if_changed
@@ -36,8 +36,11 @@ def build_programs(
     somebody waits: see `scenario_files.build_player`, which builds in the same place. Some that
     are built `ahead` of all others stand where those will."""
     few = bool(only) and not ahead
-    where = tree / ("t" if strict else "play" if few else "drawn")  # b/ is for the pages' commands
-    done = cmake.configure(tree, where, werror=strict, tests=strict, precompiled=not few)
+    if strict:
+        where, done = shared_build.directory(tree), shared_build.configure(tree)
+    else:
+        where = tree / ("play" if few else "drawn")  # b/ is for the pages' commands
+        done = cmake.configure(tree, where, tests=False, precompiled=not few)
     if not done.ok:
         raise Refusal("CMake could not configure the code:\n" + done.tail(20), "mend what it says")
     scenes = scene_names(tree)

@@ -1,0 +1,46 @@
+"""The build directory `t/` of a stage's tree, which several checks and commands share.
+
+`cmake.configure` deletes a build directory that was configured with other options. Every user of
+`t/` therefore configures it through this module.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from pathlib import Path
+
+from book.common import process
+from book.common.refusal import Refusal
+from book.cpp import cmake
+from weave import story
+
+
+def directory(tree: Path) -> Path:
+    return tree / "t"
+
+
+def configure(tree: Path, alone: str = "", only_tests: Sequence[str] = ()) -> process.Done:
+    """Configures `t/` with warnings as errors. `alone` and `only_tests` (see `cmake.options`) apply
+    to earlier stages only, whose `t/` has a single user. The last stage has one configuration."""
+    if tree.name == story.load().last.name:
+        alone, only_tests = "", ()
+    return cmake.configure(
+        tree,
+        directory(tree),
+        werror=True,
+        alone=alone,
+        only_tests=only_tests,  # type: ignore[arg-type]
+    )
+
+
+def program(tree: Path, target: str, tell: cmake.Tell | None = None) -> Path:
+    """Builds one program of the last stage's tree and returns its path."""
+    done = configure(tree)
+    if done.ok:
+        done = cmake.build(directory(tree), [target], tell)
+    if not done.ok:
+        raise Refusal(
+            f"the program {target} does not build:\n" + cmake.complaints(done.output)[-3000:],
+            "fix the code",
+        )
+    return directory(tree) / target
