@@ -1,3 +1,4 @@
-"""What `./book test` runs. A check is a function that returns how many things passed and failed,
-and a log; `registry` lists them, `engine` runs them, two at once or more, `display` shows how far
-they are, `outcome` is the vocabulary."""
+"""What `./book test` runs; docs/contributing/testing.rst describes the three depths.
+
+`registry` lists the checks, `selection` chooses those of one run, `engine` runs them, and `display`
+reports the results. `outcome` defines the shared types."""

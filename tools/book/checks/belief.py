@@ -1,4 +1,4 @@
-"""What `--quick` believes: verdicts, each kept by a digest of all that it depends on.
+"""Passing results that `--quick` and `--all` reuse, stored under a digest of all their inputs.
 
 A verdict belongs to the files that the check reads, to the tools that give it, and to the versions
 of the packages that these need. Where less than the files decides, a check says what does: the
@@ -13,7 +13,8 @@ from __future__ import annotations
 import inspect
 import json
 import time
-from collections.abc import Collection, Iterable, Iterator
+from collections.abc import Iterable, Iterator, Sequence
+from contextlib import suppress
 from functools import partial
 from pathlib import Path
 
@@ -59,26 +60,35 @@ def _given_by(check: Check) -> str:
     return digest(told, modules.digest_of(module.__name__ if module else ""))
 
 
-def known(check: Check) -> Outcome | None:
-    passed = next((found for key in keys(check) if (found := passed_by(key)) is not None), None)
-    return None if passed is None else Outcome(passed, 0, cached=True)
-
-
-def passed_by(key: str) -> int | None:
-    """How many things passed in the run that had this key; nothing if none had, or one failed."""
-    for place in (HERE, SHARED):
-        try:
-            return int(json.loads((place / f"{key}.json").read_text("utf-8"))["passed"])
-        except (OSError, ValueError, KeyError, TypeError):
-            continue
+def known(check: Check, shared: bool = True) -> Outcome | None:
+    """The stored passing result for the check's current inputs. Without `shared`, only results
+    from this clone count."""
+    for key in keys(check):
+        for place in (HERE, SHARED) if shared else (HERE,):
+            with suppress(OSError, ValueError, KeyError, TypeError):
+                passed = json.loads((place / f"{key}.json").read_text("utf-8"))["passed"]
+                return Outcome(int(passed), 0, cached=True)
     return None
 
 
-def keep(check: Check, outcome: Outcome, before: Collection[str]) -> None:
-    """`before` are the keys that the check began with: who writes in a file meanwhile gets another
-    one, and what was judged may be either text."""
-    if not outcome.failed and not outcome.skipped:
-        remember(check.name, outcome.passed, [key for key in keys(check) if key in before])
+def keep(check: Check, outcome: Outcome, before: Sequence[str]) -> None:
+    """Stores a pass under the keys `before` the run, unless an input was edited during the run. A
+    failure removes an earlier pass, so that resuming does not hide it."""
+    if outcome.failed:
+        _remove(before, HERE, SHARED)
+    elif not outcome.skipped and next(keys(check)) in before:
+        remember(check.name, outcome.passed, before)
+
+
+def discard(check: Check) -> None:
+    """Removes this clone's result for the check's current inputs."""
+    _remove([*keys(check)], HERE)
+
+
+def _remove(keys: Sequence[str], *places: Path) -> None:
+    for place in places:
+        for key in keys:
+            (place / f"{key}.json").unlink(missing_ok=True)
 
 
 def remember(name: str, passed: int, keys: Iterable[str]) -> None:

@@ -122,15 +122,15 @@ def threaded(tree: Path) -> list[str]:
 
 
 @cache
-def _history() -> History:
+def history() -> History:
     return History()
 
 
 def of_stage(name: str) -> list[str]:
     """All that a stage's verdict belongs to: what is compiled of its clean tree."""
-    stage = _history().story.stage(name)
+    stage = history().story.stage(name)
     tests = _tests(stage)
-    texts = [text for file in tried.compiled(_history(), stage, tests) for text in file]
+    texts = [text for file in tried.compiled(history(), stage, tests) for text in file]
     switches = cmake.SWITCHES.read_text(encoding="utf-8")
     return [*texts, switches, replaced(name), *tests, str(_has_programs(stage))]
 
@@ -138,7 +138,7 @@ def of_stage(name: str) -> list[str]:
 def _tests(stage: Stage) -> tuple[str, ...]:
     """The files of tests that a stage compiles; the last one has all of them."""
     last = stage.name == story.load().stages[-1].name
-    return () if last else tried.files(_history(), stage)
+    return () if last else tried.files(history(), stage)
 
 
 def _has_programs(stage: Stage) -> bool:
@@ -157,10 +157,16 @@ def whole_stage(name: str, context: Context) -> Outcome:
     return outcome
 
 
+def last_build(_: Context) -> Outcome:
+    """Compiles the last stage. Other checks wait for its objects, but not for its tests."""
+    _where, complaint = _built_stage(story.load().last.name, whole=True)
+    return broken(complaint) if complaint else Outcome(1)
+
+
 def _built_stage(name: str, whole: bool) -> tuple[Path, str]:
     """Where a stage is built, and what went wrong. What its exercises replace is compiled alone, as
     they do it."""
-    tree, stage = stage_tree(name), _history().story.stage(name)
+    tree, stage = stage_tree(name), history().story.stage(name)
     where = shared_build.directory(tree)
     configured = shared_build.configure(tree, replaced(name), _tests(stage))
     targets = () if _has_programs(stage) or whole else (TESTS, *_rooms(tree))
@@ -189,6 +195,14 @@ def _programs(where: Path) -> list[str]:
 
 def _rooms(tree: Path) -> list[str]:
     return [room for room in LIBRARIES if list(tree.glob(f"code/{room}/*.cpp"))]
+
+
+def optimised_build(_: Context) -> Outcome:
+    """Compiles the last stage's libraries with g++ -O2, for the checks that run real programs."""
+    tree = stage_tree()
+    rooms = tuple(_rooms(tree))
+    complaint = _built(tree, tree / "t-optimised", targets=rooms, kind="RelWithDebInfo")
+    return broken(complaint) if complaint else Outcome(len(rooms))
 
 
 def optimised(_: Context) -> Outcome:

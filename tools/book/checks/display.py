@@ -3,17 +3,21 @@
 from __future__ import annotations
 
 import re
+import textwrap
 import time
+from collections.abc import Sequence
 
 from rich.progress import Progress, SpinnerColumn, TextColumn, TimeElapsedColumn
 
+from book.checks import costs
 from book.checks.outcome import Check, Outcome
+from book.checks.selection import GROUPS, Selection
 from book.common import terminal
 from book.common.tables import aligned, for_terminal
 
 TAIL = 40
 FAILED = re.compile(r"not ok |FAILED")  # how a log's line begins that tells of a failure
-HEAD = ("check", "passed", "failed", "seconds", "")
+HEAD = ("check", "passed", "failed", "seconds", "CPU s", "")
 
 
 class Display:
@@ -73,8 +77,64 @@ class Display:
             )
 
 
-def summary(checks: list[Check], results: dict[str, tuple[Outcome, float]], took: float) -> int:
-    """The tails of the logs that failed, the table, and as the very last line the two numbers."""
+def listing(checks: Sequence[Check]) -> None:
+    rows = [(c.name, c.depth.value, f"{c.cost:.0f}", c.what) for c in checks]
+    for text in aligned([("check", "depth", "CPU s", "what it protects"), *rows], left=(0, 1, 3)):
+        terminal.line(text)
+    terminal.line()
+    terminal.line("test: in every ./book test. deep: in every --deep. all: only in --all.")
+    terminal.line("turns: in --deep at some commits; --plan shows the selection for this commit.")
+    terminal.line(f"--only also accepts the groups {', '.join(GROUPS)} and chapter-SLUG.")
+
+
+def plan(checks: Sequence[Check], selected: Selection, notes: Sequence[str]) -> None:
+    rows = [(c.name, f"{c.cost:.0f}", selected.reasons[c.name]) for c in checks]
+    for text in aligned([("check", "CPU s", "why it runs"), *rows], left=(0, 2)):
+        terminal.line(text)
+    _notes(notes)
+    minutes = sum(check.cost for check in checks) / 60
+    terminal.line(f"{len(checks)} checks, about {minutes:.0f} CPU minutes with empty caches")
+
+
+def left_out(checks: Sequence[Check], selected: Selection) -> list[str]:
+    """Names the checks that a run omits, with those of single chapters grouped by kind."""
+    omitted = set(selected.left_out)
+    whole = [check.name for check in checks if not check.chapter and check.name in omitted]
+    lines = [f"Left out: {', '.join(whole)}."] if whole else []
+    for kind in dict.fromkeys(c.name.partition("-")[0] for c in checks if c.chapter):
+        names = [c.name for c in checks if c.chapter and c.name.startswith(f"{kind}-")]
+        out = [name.partition("-")[2] for name in names if name in omitted]
+        kept = [name.partition("-")[2] for name in names if name not in omitted]
+        if len(out) > len(kept):
+            lines.append(f"Left out: all {kind}-* checks{' except ' * bool(kept)}{', '.join(kept)}.")
+        elif out:
+            lines.append(f"Left out: the {kind}-* checks of {', '.join(out)}.")
+    return [*lines, "./book test --all runs every check."] if lines else []
+
+
+def _notes(notes: Sequence[str]) -> None:
+    terminal.line()
+    for note in notes:
+        for text in textwrap.wrap(note, 100, subsequent_indent="  ", break_on_hyphens=False):
+            terminal.line(text)
+
+
+def _overruns(checks: list[Check], results: dict[str, tuple[Outcome, float]]) -> list[str]:
+    slow = ", ".join(
+        f"{check.name} ({used:.0f} s instead of {check.cost:.0f} s)"
+        for check in checks
+        if costs.is_overrun(check.cost, used := results[check.name][0].cpu)
+    )
+    return [f"Used far more CPU time than recorded: {slow}."] if slow else []
+
+
+def summary(
+    checks: list[Check],
+    results: dict[str, tuple[Outcome, float]],
+    took: float,
+    notes: Sequence[str] = (),
+) -> int:
+    """Prints the ends of the failed logs, the table, the notes, and last the two totals."""
     for check in checks:
         outcome, _ = results[check.name]
         if not outcome.ok:
@@ -90,12 +150,13 @@ def summary(checks: list[Check], results: dict[str, tuple[Outcome, float]], took
         _coloured(checks, results)
     else:
         rows = [_row(check, *results[check.name]) for check in checks]
-        for text in aligned([HEAD, *rows], left=(0, 4)):
+        for text in aligned([HEAD, *rows], left=(0, 5)):
             terminal.line(text)
     passed = sum(results[c.name][0].passed for c in checks)
     failed = sum(results[c.name][0].failed for c in checks)
-    terminal.line()
-    terminal.line(f"all checks took {terminal.seconds(took)}", "dim")
+    cpu = sum(outcome.cpu for outcome, _ in results.values())
+    _notes([*_overruns(checks, results), *notes])
+    terminal.line(f"all checks took {terminal.seconds(took)} and {cpu:.0f} CPU seconds", "dim")
     terminal.line(f"{passed} passed, {failed} failed")
     return 1 if failed else 0
 
@@ -112,11 +173,12 @@ def _row(check: Check, outcome: Outcome, seconds: float) -> tuple[str, ...]:
     note = (
         "unchanged" if outcome.cached else f"skipped: {outcome.skipped}" if outcome.skipped else ""
     )
-    return check.name, str(outcome.passed), str(outcome.failed), f"{seconds:.1f}", note
+    times = f"{seconds:.1f}", f"{outcome.cpu:.1f}"
+    return check.name, str(outcome.passed), str(outcome.failed), *times, note
 
 
 def _coloured(checks: list[Check], results: dict[str, tuple[Outcome, float]]) -> None:
-    table = for_terminal(HEAD, right=(1, 2, 3))
+    table = for_terminal(HEAD, right=(1, 2, 3, 4))
     for check in checks:
         outcome, seconds = results[check.name]
         table.add_row(

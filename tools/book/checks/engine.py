@@ -1,75 +1,36 @@
-"""Runs the checks two at a time, more where that leaves processors idle, shows how far they are,
-and ends with one table and one line."""
+"""Runs checks two at a time, or more while processors are idle, and records their results."""
 
 from __future__ import annotations
 
+import threading
 import time
 import traceback
 from concurrent.futures import FIRST_COMPLETED, Future, ThreadPoolExecutor, wait
 
-from book.checks import belief, registry, style
-from book.checks.display import Display, summary
+from book.checks import belief, costs, cpu
+from book.checks.display import Display
 from book.checks.idle import PATIENCE, Idle
 from book.checks.outcome import Check, Context, Outcome, broken
-from book.common import process, terminal
+from book.common import process
 from book.common.paths import BUILD
 from book.common.refusal import Refusal
-from book.setup import install
-from weave.errors import WeaveError, WeaveErrors, did_you_mean
+from weave.errors import WeaveError, WeaveErrors
 
 LOGS = BUILD / "test"
 SLOTS = 2  # checks that run at once
 MOST = 4  # where some of them wait more than they compute: for a browser, or for a cluster's clocks
 IDLE = 0.3  # of the processors' time: enough for one more
-REWRITING = {"scenes", "outputs", "exercises", "conformance", "exam", "incidents", "hashkv"}
-REWRITING |= style.REWRITING
-
-
-def run(
-    quick: bool, only: list[str], listed: bool, rewrite: bool = False, deep: bool = False
-) -> int:
-    everything = registry.checks()
-    if listed:
-        for check in everything:
-            terminal.line(f"{check.name:<20} {check.what}" + ("  (--deep)" if check.deep else ""))
-        return 0
-    chosen = _chosen(everything, deep, only)
-    if rewrite and (others := [c.name for c in chosen if c.name not in REWRITING]):
-        names = ", ".join(f"`{name}`" for name in sorted(REWRITING))
-        raise Refusal(
-            f"`{others[0]}` has nothing to rewrite",
-            f"add --only for each check that is to: {names}",
-        )
-    install.ensure("deep" if any(check.tools == "deep" for check in chosen) else "test")
-    LOGS.mkdir(parents=True, exist_ok=True)
-    started = time.monotonic()
-    context = Context(quick=quick and not only, rewrite=rewrite, named=bool(only))
-    results = Run(chosen, context).all()
-    return summary(chosen, results, time.monotonic() - started)
-
-
-def _chosen(everything: list[Check], deep: bool, only: list[str]) -> list[Check]:
-    names = [check.name for check in everything]
-    for name in only:
-        if name not in names:
-            raise Refusal(
-                f"there is no check {name}",
-                did_you_mean(name, names, "./book test --list names them"),
-            )
-    if only:
-        return [check for check in everything if check.name in only]
-    return [check for check in everything if check.deep == deep]
 
 
 def urgency(checks: list[Check]) -> dict[str, float]:
-    """Of each check, the minutes until the last that waits for it, or for one that does, is done.
-    When the longest way starts first, both slots are busy to the end."""
+    """For each check, the cost of the longest chain of checks that begins with it. Starting the
+    longest chain first keeps both slots busy until the end."""
     found: dict[str, float] = {}
 
     def of(check: Check) -> float:
         if check.name not in found:
-            later = [of(other) for other in checks if check.name in other.after]
-            found[check.name] = check.weight + max(later, default=0.0)
+            later = [of(other) for other in checks if check.name in other.after + other.needs]
+            found[check.name] = check.cost + max(later, default=0.0)
         return found[check.name]
 
     for check in checks:
@@ -85,23 +46,24 @@ class Run:
         self.results: dict[str, tuple[Outcome, float]] = {}
         self._display = Display()
         self._idle = Idle()
+        self._interrupted = threading.Event()
+        self._failed: set[str] = set()  # includes the checks that a failure kept from running
 
     def all(self) -> dict[str, tuple[Outcome, float]]:
+        LOGS.mkdir(parents=True, exist_ok=True)
         urgent = urgency(self.checks)
         waiting = sorted(self.checks, key=lambda c: -urgent[c.name])
-        names = {check.name for check in self.checks}
         running: dict[Future[tuple[Outcome, float]], Check] = {}
         pool = ThreadPoolExecutor(MOST)
-        with self._display:
+        with self._display, cpu.metering():
             try:
-                if self.context.quick:  # so that nothing waits for a verdict that is known
-                    waiting = [check for check in waiting if not self._believed(check)]
+                if self.context.quick or self.context.resume:
+                    waiting = [check for check in waiting if not self._reused(check)]
                 while waiting or running:
-                    for check in list(waiting):
-                        blocked = any(
-                            name in names and name not in self.results for name in check.after
-                        )
-                        if not blocked and self._room(len(running)):
+                    for check in filter(self._is_ready, list(waiting)):
+                        if self._blocked(check):
+                            waiting.remove(check)
+                        elif self._room(len(running)):
                             waiting.remove(check)
                             self._idle.start()
                             self._display.start(check.name)
@@ -109,36 +71,60 @@ class Run:
                     done, _ = wait(running, timeout=PATIENCE, return_when=FIRST_COMPLETED)
                     self._display.beat()
                     for future in done:
-                        check = running.pop(future)
-                        self.results[check.name] = future.result()
-                        self._display.finish(check.name, *self.results[check.name])
+                        self._finish(running.pop(future), *future.result())
             except KeyboardInterrupt:
+                self._interrupted.set()
                 process.end_all()
                 pool.shutdown(wait=False, cancel_futures=True)
                 raise
         return self.results
 
+    def _is_ready(self, check: Check) -> bool:
+        earlier = {*check.after, *check.needs}
+        return all(other.name in self.results for other in self.checks if other.name in earlier)
+
     def _room(self, running: int) -> bool:
         return running < SLOTS or (running < MOST and self._idle.share() > IDLE)
 
-    def _believed(self, check: Check) -> bool:
-        """Is its verdict known? Then it is its result."""
-        started = time.monotonic()
-        if known := belief.known(check):
+    def _finish(self, check: Check, outcome: Outcome, seconds: float) -> None:
+        self.results[check.name] = outcome, seconds
+        if not outcome.ok:
+            self._failed.add(check.name)
+        elif not (outcome.cached or outcome.skipped or self.context.quick):
+            costs.note(check.name, outcome.cpu)
+        self._display.finish(check.name, outcome, seconds)
+
+    def _blocked(self, check: Check) -> bool:
+        """Skips a check whose prerequisite failed: it would examine stale or partial files."""
+        failed = [name for name in check.needs if name in self._failed]
+        if failed:
+            self._failed.add(check.name)
             self._display.start(check.name)
-            self.results[check.name] = known, time.monotonic() - started
-            self._display.finish(check.name, *self.results[check.name])
+            self._finish(check, Outcome(skipped=f"it needs {failed[0]}, which did not pass"), 0.0)
+        return bool(failed)
+
+    def _reused(self, check: Check) -> bool:
+        """Takes the check's result from an earlier run with the same inputs, if there was one."""
+        started = time.monotonic()
+        if known := belief.known(check, shared=self.context.quick):
+            self._display.start(check.name)
+            self._finish(check, known, time.monotonic() - started)
         return known is not None
 
     def _one(self, check: Check) -> tuple[Outcome, float]:
-        started = time.monotonic()
-        before = [*belief.keys(check)]
-        try:
-            outcome = check.run(self.context)
-        except (Refusal, WeaveError, WeaveErrors) as refusal:
-            outcome = broken(str(refusal))
-        except Exception:
-            outcome = broken("this check itself is broken:\n" + traceback.format_exc())
+        started, account = time.monotonic(), cpu.Account()
+        before: list[str] = []
+        with cpu.charged_to(account):
+            try:
+                before = [*belief.keys(check)]
+                outcome = check.run(self.context)
+            except (Refusal, WeaveError, WeaveErrors) as refusal:
+                outcome = broken(str(refusal))
+            except Exception:
+                outcome = broken("this check itself is broken:\n" + traceback.format_exc())
+        outcome.cpu = account.seconds
         (LOGS / f"{check.name}.log").write_text(outcome.log.rstrip() + "\n", encoding="utf-8")
-        belief.keep(check, outcome, before)
+        # An interrupt kills child processes, which a check may mistake for an expected failure.
+        if not self._interrupted.is_set():
+            belief.keep(check, outcome, before)
         return outcome, time.monotonic() - started

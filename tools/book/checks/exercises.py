@@ -1,54 +1,42 @@
-"""What readers are given to solve holds what it promises."""
+"""Checks of the exercises: their acceptance, one chapter at a time, and their edits to the code."""
 
 from __future__ import annotations
 
-from concurrent.futures import ThreadPoolExecutor
-from typing import TypeVar
-
-from book.checks.outcome import Context, Outcome, broken
+from book.checks.outcome import Context, Outcome, broken, of_errors
 from book.common.refusal import Refusal
-from book.exercises import acceptance, model
+from book.exercises import acceptance, judge, model, solutions, workspace
+from weave import story
+from weave.errors import WeaveError
 
-Stage = TypeVar("Stage")
 
-
-def from_both_ends(row: list[Stage]) -> list[Stage]:
-    """The first, the last, the second, the last but one … Neighbouring stages have most files in
-    common, and what is compiled at the same moment is compiled twice."""
-    return [
-        row[number // 2] if number % 2 == 0 else row[-1 - number // 2] for number in range(len(row))
+def of_chapter(slug: str, context: Context) -> Outcome:
+    """Builds and grades a chapter's exercises. Only `--quick` reuses an exercise's earlier result.
+    With `--rewrite`, the output of each prediction's program is written to its solution."""
+    results = [
+        acceptance.accept(exercise, context.quick, context.rewrite)
+        for exercise in model.load_all()
+        if exercise.chapter == slug
     ]
+    if not results:
+        return broken(f"the chapter {slug} has no exercises")
+    log = []
+    for result in results:
+        reused = " (unchanged)" if result.cached else ""
+        log += [f"{'ok' if result.passed else 'FAILED'} {result.id}{reused}", result.message]
+    passed = sum(result.passed for result in results)
+    return Outcome(passed, len(results) - passed, "\n".join(filter(None, log)))
 
 
-def exercises(context: Context) -> Outcome:
-    """Every exercise is accepted; in a full run nothing kept from earlier is believed. A rewriting
-    run writes down what the predictions' programs print.
-    """
-    try:
-        everything = model.load_all()
-    except Refusal as refusal:
-        return broken(str(refusal))
-    # Two stages at a time: a test that hangs until its limit leaves the processors idle.
-    stages = from_both_ends(
-        [
-            [e for e in everything if e.stage == stage]
-            for stage in dict.fromkeys(e.stage for e in everything)
-        ]
-    )
-    with ThreadPoolExecutor(2) as pool:
-        done = pool.map(
-            lambda some: [acceptance.accept(e, context.quick, context.rewrite) for e in some],
-            stages,
-        )
-    outcome, log = Outcome(), []
-    for exercise in (exercise for some in done for exercise in some):
-        outcome.passed += exercise.passed
-        outcome.failed += not exercise.passed
-        log.append(
-            f"{'ok' if exercise.passed else 'FAILED'} {exercise.id}"
-            f"{' (unchanged)' if exercise.cached else ''}"
-        )
-        if exercise.message:
-            log.append(exercise.message)
-    outcome.log = "\n".join(log)
-    return outcome
+def edits(_: Context) -> Outcome:
+    """Cuts every hole and applies every bug and mutant, without compiling anything."""
+    everything, wrong = model.load_all(), []
+    for exercise in everything:
+        try:
+            story.load().chapter(exercise.chapter)  # or no chapter's check would grade it
+            workspace.starter(exercise)
+            solutions.solution(exercise)
+            for mutant in exercise.mutants:
+                judge.changed(exercise, mutant)
+        except (Refusal, WeaveError) as error:
+            wrong.append(f"FAILED {exercise.id}: {error}")
+    return of_errors(len(everything), wrong, "\n".join(wrong))

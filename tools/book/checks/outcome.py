@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Iterable
-from dataclasses import dataclass, field
+from dataclasses import dataclass
+from enum import Enum
 from pathlib import Path
 from xml.etree import ElementTree
 
@@ -18,6 +19,7 @@ class Outcome:
     log: str = ""
     skipped: str = ""  # why it was not run
     cached: bool = False
+    cpu: float = 0.0  # seconds, child processes included
 
     @property
     def ok(self) -> bool:
@@ -31,6 +33,16 @@ class Context:
     quick: bool = False
     rewrite: bool = False
     named: bool = False  # by --only: whoever asks for a check has time for all of it
+    resume: bool = False  # reuse the results that passed in this clone with the same inputs
+
+
+class Depth(Enum):
+    """When a check runs. `--all` runs the checks of every depth."""
+
+    TEST = "test"  # in every `./book test`
+    DEEP = "deep"  # in every `./book test --deep`
+    TURNS = "turns"  # in `./book test --deep`, at some commits
+    ALL = "all"  # only in `./book test --all`
 
 
 @dataclass(frozen=True)
@@ -39,11 +51,15 @@ class Check:
     what: str  # what it protects, in one line
     run: Callable[[Context], Outcome]
     inputs: tuple[str, ...]  # files and folders that its verdict depends on
-    deep: bool = False  # left to `./book test --deep`
-    after: tuple[str, ...] = field(default=())
-    weight: float = 1.0  # minutes it may take; the longest way starts first
+    depth: Depth = Depth.TURNS
+    quick: bool = True  # belongs to `--quick`; otherwise to `--deep --quick`
+    needs: tuple[str, ...] = ()  # checks whose products it uses: selected with it, and must pass
+    after: tuple[str, ...] = ()  # checks that go first if they are in the same run
     counts: Callable[[], Iterable[str]] | None = None  # what decides in the inputs, if not all does
-    tools: str = "test"  # the needs whose versions may change the verdict
+    tools: str = "test"  # its package group, whose versions may change the verdict
+    chapter: str = ""  # the slug, if it checks a single chapter
+    own: tuple[str, ...] = ()  # a change to these files or folders moves it ahead of its turn
+    cost: float = 1.0  # expected CPU seconds; the registry reads them from .ci/costs.json
 
 
 def of_errors(things: int, lines: list[str], log: str) -> Outcome:

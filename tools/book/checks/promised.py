@@ -1,110 +1,145 @@
-"""`./book test`: what the book promises to everybody who reads it."""
+"""The checks of what readers use: stages, exercises and pages. `--quick` considers all of them."""
 
 from __future__ import annotations
 
+from dataclasses import replace
 from functools import partial
 from itertools import pairwise
 
 from book.checks import code, exercises, pages, style, weave_commands
-from book.checks.outcome import Check
+from book.checks.outcome import Check, Depth
 from book.checks.places import BOOK, DRAWS, JUDGES, TREE, WEAVE
+from weave.story import Chapter, Story
+
+_test = partial(Check, depth=Depth.TEST)
+LAST_BUILD = "last-build"
 
 
-def checks(stages: list[str]) -> list[Check]:
+def checks(story: Story) -> list[Check]:
+    per_chapter = [
+        *_of_stages(story),
+        *(check for chapter in story.chapters for check in _of_chapter(story, chapter)),
+    ]
+    first = next((c.chapter for c in per_chapter if c.name.startswith("exercises-")), "")
     return [
-        Check(
+        _test(
             "lint",
             "rooms, guards, names and words keep the book's rules",
             weave_commands.lint,
             BOOK + ("README.md", "CONTRIBUTING.md"),
-            weight=0.2,
         ),
         *style.checks(deep=False),
-        *_of_stages(stages),
-        Check(
+        _test(
+            LAST_BUILD,
+            "the last stage compiles without a warning",
+            code.last_build,
+            TREE + WEAVE,
+            tools="stages",
+        ),
+        *(
+            replace(check, depth=Depth.TEST)
+            if check.chapter == first and not check.name.startswith("breaks-")
+            else check
+            for check in per_chapter
+        ),
+        _test(
             "coverage",
-            "every line that a chapter changes is on its page",
+            "every changed line is on its chapter's page, and every break-it finds its line",
             weave_commands.coverage,
             TREE + WEAVE + ("chapters",),
-            weight=0.5,
             counts=weave_commands.of_excerpts,
         ),
-        Check(
-            "outputs",
-            "every command on a page prints what the page says",
-            weave_commands.outputs,
-            TREE + WEAVE + ("chapters", "exercises", "tools", "book"),
-            after=tuple(f"stage-{name}" for name in stages),  # whose objects it shares
-            weight=2.2,
-            counts=weave_commands.of_commands,
+        _test(
+            "exercise-edits",
+            "the holes, bugs and mutants of all exercises find their lines",
+            exercises.edits,
+            TREE + WEAVE + ("exercises",),
         ),
-        Check(
-            "exercises",
-            "starters fail as stated, solutions pass, wrong versions die",
-            exercises.exercises,
-            TREE + WEAVE + ("exercises",) + JUDGES,
-            after=tuple(f"stage-{name}" for name in stages),  # whose objects it shares
-            weight=4.7,
-        ),
-        Check(
+        _test(
             "scenes",
             "pictures show what the code does, the same in every run",
             pages.scenes,
             TREE + WEAVE + ("tools/site/ext",) + DRAWS,
-            after=(f"stage-{stages[-1]}",),
-            weight=0.3,
+            needs=(LAST_BUILD,),
         ),
-        Check(
-            "book",
-            "all pages are built without a warning",
-            pages.book,
-            BOOK,
-            after=("scenes",),
-            weight=2,
-        ),
-        Check(
+        _test("book", "all pages are built without a warning", pages.book, BOOK),
+        _test(
             "links",
             "links and anchors inside the book lead somewhere",
             pages.links,
             BOOK,
-            after=("book",),
-            weight=0.1,
+            needs=("book",),
         ),
-        Check(
+        _test(
             "glance",
             "three pages play in a browser",
             pages.glance,
             BOOK,
-            after=("book",),
-            weight=0.5,
+            needs=("book",),
+            after=(LAST_BUILD,),  # it builds the scenario player from the same objects
         ),
     ]
 
 
-def _before(stages: list[str]) -> dict[str, tuple[str, ...]]:
-    """After which stage each is compiled. First the last one, which has most of what others need;
-    then two rows of neighbours, downwards. Two neighbours at a time would compile the same files at
-    the same moment, each for itself."""
-    *others, last = stages
+def _before(stages: list[str]) -> dict[str, str]:
+    """The check that each stage waits for. The last stage is compiled first, because it has most of
+    the objects that the others need. The others follow in two descending rows: neighbours that ran
+    at the same time would both compile the files that they share."""
+    *others, _ = stages
     middle = len(others) // 2
-    rows = ([last, *reversed(row)] for row in (others[:middle], others[middle:]))
-    return {last: ()} | {
-        stage: (f"stage-{before}",) for row in rows for before, stage in pairwise(row)
+    rows = (others[:middle], others[middle:])
+    return dict.fromkeys(stages, LAST_BUILD) | {
+        stage: f"stage-{later}" for row in rows for stage, later in pairwise(row)
     }
 
 
-def _of_stages(stages: list[str]) -> list[Check]:
-    before = _before(stages)
+def _of_stages(story: Story) -> list[Check]:
+    before = _before(story.names)
     return [
         Check(
-            f"stage-{name}",
+            f"stage-{stage.name}",
             "it is built without a warning, and passes its tests",
-            partial(code.whole_stage, name),
+            partial(code.whole_stage, stage.name),
             TREE + WEAVE + ("chapters", "exercises"),
-            after=before[name],
-            weight=0.3 if before[name] else 2.7,
-            counts=partial(code.of_stage, name),
+            depth=Depth.TEST if stage is story.last else Depth.DEEP,
+            needs=(LAST_BUILD,) if stage is story.last else (),
+            after=(before[stage.name],),
+            counts=partial(code.of_stage, stage.name),
             tools="stages",
+            chapter=stage.chapter,
         )
-        for name in stages
+        for stage in story.stages
     ]
+
+
+def _of_chapter(story: Story, chapter: Chapter) -> list[Check]:
+    slug = chapter.slug
+    stages = tuple(f"stage-{stage.name}" for stage in story.stages_of(chapter))
+    check = partial(Check, needs=stages, tools="chapters", chapter=slug)
+    found = [
+        check(
+            f"{prefix}-{slug}",
+            what,
+            partial(weave_commands.run_directives, kind, slug),
+            TREE + WEAVE + ("chapters", "exercises", "tools", "book"),
+            counts=partial(weave_commands.of_directives, kind, slug),
+            own=(chapter.page,),
+            quick=kind == "run",
+        )
+        for prefix, kind, what in (
+            ("outputs", "run", "each command prints what the page says"),
+            ("breaks", "break-it", "each broken line fails its test"),
+        )
+        if weave_commands.has_directive(kind, story.root / chapter.page)
+    ]
+    if any(story.root.glob(f"exercises/{slug}/*/exercise.toml")):
+        found.append(
+            check(
+                f"exercises-{slug}",
+                "starters fail as stated, solutions pass, wrong versions fail",
+                partial(exercises.of_chapter, slug),
+                TREE + WEAVE + ("exercises",) + JUDGES,
+                own=(f"exercises/{slug}",),
+            )
+        )
+    return found

@@ -1,12 +1,51 @@
-"""All checks, in the order of the summary: what is promised to readers, then the rest."""
+"""All checks, in the order of the summary, completed with their costs and their own files."""
 
 from __future__ import annotations
 
-from book.checks import promised, proven
-from book.checks.outcome import Check
+import inspect
+from dataclasses import replace
+from functools import partial
+from pathlib import Path
+
+from book.checks import budget, costs, promised, proven, selection
+from book.checks.outcome import Check, Context, Depth, Outcome, of_errors
+from book.checks.places import BOOK, TREE, WEAVE
+from book.common.paths import in_repository
 from weave import story
 
 
 def checks() -> list[Check]:
-    stages = [stage.name for stage in story.load().stages]
-    return [*promised.checks(stages), *proven.checks(stages)]
+    book, expected = story.load(), costs.expected()
+    budgets = Check(
+        "budget",
+        "the recorded costs of the checks fit the budgets of their depths",
+        within_budget,
+        (*BOOK, in_repository(costs.EXPECTED)),
+        depth=Depth.TEST,
+    )
+    for_readers = promised.checks(book)
+    exercises = tuple(c.name for c in for_readers if c.name.startswith("exercises-"))
+    return [
+        replace(check, cost=expected.get(check.name, costs.default(check.name)), own=_own(check))
+        for check in (budgets, *for_readers, *proven.checks(book.names, exercises))
+    ]
+
+
+def _own(check: Check) -> tuple[str, ...]:
+    """Adds the check's module, and those of its inputs below tools/ that not all checks share."""
+    if check.chapter:
+        return check.own
+    module = inspect.getfile(check.run.func if isinstance(check.run, partial) else check.run)
+    tools = [p for p in check.inputs if p.startswith("tools/") and p not in TREE + WEAVE]
+    return (*check.own, in_repository(Path(module)), *tools)
+
+
+def within_budget(_: Context) -> Outcome:
+    every = checks()
+    pool = selection.rotating(every)
+    limits = budget.limits(every, story.load(), [pool.cost(t) for t in pool.turns(budget.TURN)])
+    lines = [
+        f"{'FAILED' if cost > limit else 'ok'} {what}: {cost:.0f} of {limit:.0f} CPU seconds"
+        for what, cost, limit in sorted(limits, key=lambda row: row[1] > row[2])
+    ]
+    return of_errors(len(lines), [t for t in lines if t.startswith("FAILED")], "\n".join(lines))

@@ -19,7 +19,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from book.checks import prose, tidy
-from book.checks.outcome import Check, Context, Outcome, of_errors
+from book.checks.outcome import Check, Context, Depth, Outcome, of_errors
 from book.common import process, sources
 from book.common.paths import ROOT
 from book.common.refusal import Refusal
@@ -93,7 +93,9 @@ class Linter:
     program: str = ""  # on the PATH
     package: str = ""  # of npm
     rules: tuple[str, ...] = ()  # files that its verdict depends on, besides those it reads
-    deep: bool = False
+    deep: bool = False  # too slow for `--quick`
+    depth: Depth = Depth.DEEP
+    tools: str = "lint"  # its package group
     after: tuple[str, ...] = ()  # who rewrites the same files first
 
     def files(self) -> list[Path]:
@@ -123,10 +125,11 @@ class Linter:
             self.what,
             self.run,
             self.places + self.rules,
-            deep=self.deep,
+            depth=self.depth,
+            quick=not self.deep,
             after=self.after,
-            weight=1.5 if self.deep else 0.2,
-            tools="deep" if self.deep else "test",
+            tools=self.tools,
+            own=self.rules[:1],
         )
 
 
@@ -139,7 +142,7 @@ LINTERS = (
            (".cpp", ".hpp"), CPP, "clang-format-16", rules=(".clang-format",)),
     Linter("clang-tidy", "likely bugs in the node's C++", tidy.lint,
            (".cpp",), ("code",), "clang-tidy-16", rules=(".clang-tidy", "chapters/story.toml"),
-           deep=True),
+           deep=True, depth=Depth.TURNS, tools="tidy"),
     Linter("ruff", "Python: layout, imports, likely bugs", ruff,
            (".py",), PYTHON, package=RUFF_PACKAGE, rules=("pyproject.toml",)),
     Linter("mypy", "Python: types", mypy, (".py",), PYTHON, "mypy", rules=("pyproject.toml",)),
@@ -149,7 +152,8 @@ LINTERS = (
     Linter("prettier", "JavaScript and CSS: layout", prettier,
            (".js", ".mjs", ".css"), SCRIPTS, package="prettier", rules=("package.json",)),
     Linter("prose", "RST: sentences on lines of their own, lines of 100, chapters of 3,800 words",
-           prose.lint, (".rst",), ("chapters", "docs", "exercises", "index.rst")),
+           prose.lint, (".rst",), ("chapters", "docs", "exercises", "index.rst"),
+           depth=Depth.TEST, tools="test"),
 )  # fmt: skip
 REWRITING = {"clang-format", "ruff", "eslint", "prettier"}
 

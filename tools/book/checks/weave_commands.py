@@ -6,20 +6,19 @@ import re
 import shlex
 import sys
 from collections.abc import Iterator
+from pathlib import Path
 
-from book.checks import belief
+from book.checks import code
 from book.checks.outcome import Context, Outcome, broken, of_errors
 from book.checks.places import TREE, WEAVE
-from book.common import modules, process, sources
+from book.common import process, sources
 from book.common.paths import ROOT
 from book.cpp import cmake
 from book.exercises.build_tree import replaced
-from book.setup import versions
 from weave import story
-from weave.digests import digest
 from weave.errors import WeaveError
 from weave.pages import coverage as coverage_of
-from weave.pages import rst, tried
+from weave.pages import orders, rst, tried
 from weave.story import Chapter
 from weave.trees.history import History
 
@@ -67,15 +66,6 @@ def coverage(_: Context) -> Outcome:
     return _judged(_count("chapters/*.rst"), "coverage")
 
 
-def outputs(context: Context) -> Outcome:
-    """Whoever asks for it by name has the broken lines with it, as `--rewrite` writes both."""
-    return _run_again(("run", "break-it") if context.named else ("run",), context)
-
-
-def breaks(context: Context) -> Outcome:
-    return _run_again(("break-it",), context)
-
-
 def of_excerpts() -> Iterator[str]:
     """What decides whether the lines of a chapter are on its page: directives, and the code."""
     yield sources.digest(TREE + WEAVE)
@@ -83,53 +73,37 @@ def of_excerpts() -> Iterator[str]:
         yield f"{found.file} {found.name} {found.argument} {sorted(found.options.items())}"
 
 
-def of_commands() -> Iterator[str]:
-    """What decides what a page's commands print. Some call the repository's own tools."""
-    yield sources.digest(TREE + ("exercises", "tools", "book"))
-    for found in _directives():
-        if found.name in ("run", "break-it"):
-            options = sorted(found.options.items())
-            yield "\n".join([found.file, found.argument, str(options), *found.content])
-
-
 def _directives() -> Iterator[rst.Directive]:
     for page in sorted(ROOT.glob("chapters/*.rst")):
         yield from rst.read(page, ROOT).directives
 
 
-def _run_again(kinds: tuple[str, ...], context: Context) -> Outcome:
-    """The pages' commands; with `--quick`, those of chapters for which something has changed."""
-    before = of_chapters(kinds)
-    known = {slug for slug, key in before.items() if belief.passed_by(key) is not None}
-    slugs = [slug for slug in before if not (context.quick and slug in known)]
-    things = sum(found.name in kinds for found in _directives())
-    if not slugs:
-        return Outcome(things)
+def has_directive(kind: str, page: Path) -> bool:
+    """A fast test that may also match inside a literal block, but never misses a directive."""
+    return page.is_file() and f"{kind}::" in page.read_text(encoding="utf-8")
+
+
+def run_directives(kind: str, slug: str, context: Context) -> Outcome:
+    """Runs a chapter's `run` or `break-it` directives and compares the results with its page."""
     alone = {
         f"WEAVE_CMAKE_{stage}": shlex.quote(f"-DBOOK_ALONE={replaced(stage)}")
         for stage in story.load().names
     }
     how = ["--rewrite"] if context.rewrite else []
-    how += ["--only", *kinds] if len(kinds) == 1 else []
-    outcome = _judged(things, "outputs", *slugs, *how, **alone)
-    if outcome.ok:
-        after = of_chapters(kinds)
-        keys = [after[slug] for slug in slugs if after.get(slug) == before[slug]]
-        belief.remember("+".join(kinds), things, keys)
-    return outcome
+    return _judged(len(_on_page(kind, slug)), "outputs", slug, "--only", kind, *how, **alone)
 
 
-def of_chapters(kinds: tuple[str, ...]) -> dict[str, str]:
-    """Of each chapter that has some, what decides what its commands print: them, and their trees
+def of_directives(kind: str, slug: str) -> Iterator[str]:
+    """What the result of `run_directives` depends on: the directives, and their stages' trees
     without the tests that are not compiled for them."""
-    history, own = History(), (*kinds, sources.digest(WEAVE), versions.digest_of("stages"))
-    found: dict[str, str] = {}
-    for path, chapter in history.pages().items():
-        said = [at for at in rst.read(path, ROOT).directives if at.name in kinds]
-        texts = [text for at in said for text in _of_command(history, chapter, at)]
-        if said:
-            found[chapter.slug] = digest(modules.digest_of(__name__), *own, *texts)
-    return found
+    yield sources.digest(WEAVE)
+    for directive in _on_page(kind, slug):
+        yield from _of_command(code.history(), story.load().chapter(slug), directive)
+
+
+def _on_page(kind: str, slug: str) -> list[rst.Directive]:
+    page = rst.read(ROOT / story.load().chapter(slug).page, ROOT)
+    return [directive for directive in page.directives if directive.name == kind]
 
 
 def _of_command(history: History, chapter: Chapter, at: rst.Directive) -> Iterator[str]:
@@ -141,6 +115,8 @@ def _of_command(history: History, chapter: Chapter, at: rst.Directive) -> Iterat
         stage = coverage_of.stage_of(history, at.options.get("stage", ""), chapter)
     except WeaveError:
         return  # whoever runs the command tells it, and where
+    if order := at.options.get("order"):
+        yield sources.digest((f"{orders.FOLDER}/{order}.json",))
     yield replaced(stage.name)
     for file in tried.compiled(history, stage, tried.files(history, stage)):
         yield from file

@@ -93,35 +93,67 @@ def epub(
 
 @command()
 def test(
-    quick: bool = typer.Option(
-        False,
-        "--quick",
-        help="the inner loop: what did not change since it passed is not run again",
-    ),
     deep: bool = typer.Option(
         False,
         "--deep",
-        help="the rest: sanitizers, clusters, every page in a browser",
+        help="run the rest of CI: every stage, linters, sanitizers, a cluster, changed chapters, "
+        "and the checks whose turn it is",
+    ),
+    everything: bool = typer.Option(
+        False, "--all", help="run every check; reuse results that passed in this clone"
+    ),
+    quick: bool = typer.Option(
+        False,
+        "--quick",
+        help="run the stages, exercises, pages and linters that changed since they last passed; "
+        "with --deep, the other checks that changed",
     ),
     only: Optional[List[str]] = typer.Option(
         None,
         "--only",
         metavar="NAME",
         show_default=False,
-        help="this check only; may be repeated",
+        help="run only this check or group, such as chapter-log; may be repeated",
     ),
-    listed: bool = typer.Option(False, "--list", help="name the checks, run none"),
+    since: Optional[str] = typer.Option(
+        None,
+        metavar="REF",
+        show_default=False,
+        help="with --deep: changes after this commit count as recent; default: 40 commits back",
+    ),
+    shard: Optional[str] = typer.Option(
+        None, metavar="I/N", show_default=False, help="with --all: run part I of N, such as 2/8"
+    ),
+    restart: bool = typer.Option(False, "--restart", help="with --all: discard earlier results"),
+    listed: bool = typer.Option(False, "--list", help="list all checks with their depth and cost"),
+    plan: bool = typer.Option(False, "--plan", help="print the selected checks; run none"),
     rewrite: bool = typer.Option(
         False,
         "--rewrite",
-        help="with --only scenes, outputs, exercises, exam, incidents or conformance: write down "
-        "what the run says; with a linter: mend what it can",
+        help="with --only scenes, outputs, exercises, exam, incidents or conformance: update the "
+        "expected output; with a linter: fix what it can",
+    ),
+    record_costs: bool = typer.Option(
+        False, "--record-costs", help="copy the measured CPU seconds to .ci/costs.json; run nothing"
     ),
 ) -> None:
-    """Check what the book promises: its stages, exercises and pages. With --deep, all the rest."""
-    from book.checks import engine
+    """Test the finished node, the pages and two chapters. --deep and --all test more."""
+    from book.checks.command import Options, run
 
-    raise typer.Exit(engine.run(quick, list(only or []), listed, rewrite, deep))
+    options = Options(
+        quick=quick,
+        deep=deep,
+        everything=everything,
+        only=only or (),
+        since=since,
+        shard=shard,
+        restart=restart,
+        rewrite=rewrite,
+        listed=listed,
+        plan=plan,
+        record_costs=record_costs,
+    )
+    raise typer.Exit(run(options))
 
 
 @command()

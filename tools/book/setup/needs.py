@@ -394,8 +394,15 @@ PROOFS = (
     _need("poppler-utils", "reads a PDF", "the check `paper` is skipped", command="pdftotext"),
 )
 
+
+def _without(needs: tuple[Need, ...], *names: str) -> tuple[Need, ...]:
+    return tuple(need for need in needs if need.name not in names)
+
+
 STAGES = COMPILE + HTTP + STORE + GTEST + BENCH
 CHECKED = STAGES + SYMBOLS + PAGES + WASM + NODE + NPM + TEST
+LIGHT = _without(DEEP, "clang-tidy-16", "firefox-esr")
+TOOLS = CHECKED + EDITOR + SANDBOX + GETTEXT + LIGHT
 GROUPS: dict[str, tuple[Need, ...]] = {
     "stage": COMPILE + HTTP + STORE + GTEST,
     "picture": COMPILE + HTTP + STORE + GTEST + NODE,
@@ -410,7 +417,14 @@ GROUPS: dict[str, tuple[Need, ...]] = {
     "package": COMPILE + HTTP + STORE + PACKING,
     "bare": BROWSER + NPM + DEBOOTSTRAP,
     "bench": COMPILE + HTTP + STORE + BENCH + PEER,
-    "stages": STAGES + ORACLE + QUICKER,  # whose versions a stage's verdict belongs to
-    "test": CHECKED,
+    # The groups of the checks. A stored result is valid for the versions of its check's group.
+    "stages": STAGES + SYMBOLS + QUICKER,
+    "chapters": STAGES + SYMBOLS + QUICKER + NODE,
+    "test": _without(CHECKED, "clang-format-16", "mypy", "python3-pytest"),
+    "lint": NODE + NPM + _without(TEST, "ccache", "clang-16", "chromium-headless-shell"),
+    "sanitizers": STAGES + QUICKER + LIGHT,
+    "tools": TOOLS,
+    "tidy": TOOLS + _without(DEEP, "firefox-esr"),
+    "firefox": TOOLS + _without(DEEP, "clang-tidy-16"),
     "deep": CHECKED + EDITOR + SANDBOX + GETTEXT + DEEP + PAPER + PROOFS,
 }

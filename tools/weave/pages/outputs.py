@@ -17,10 +17,12 @@ import subprocess
 import textwrap
 from collections.abc import Iterable
 from concurrent.futures import ThreadPoolExecutor
+from contextlib import ExitStack
 from dataclasses import dataclass
 from pathlib import Path
 
 from weave.errors import WeaveError
+from weave.files import write_if_changed
 from weave.locks import exclusive
 from weave.pages import coverage, orders, rst, tried
 from weave.story import Chapter, Stage
@@ -58,14 +60,17 @@ def check(
     say: bool = True,
 ) -> list[WeaveError]:
     """Runs every command and every break of the chapters; returns what does not hold."""
-    with exclusive(history.root / "build/stages/.lock"):  # the trees are shared
-        return _check(history, slugs, rewrite, only, say)
+    jobs, errors = _jobs(history, slugs, only)
+    with ExitStack() as locks:
+        # Other runs may use other stages' trees meanwhile. A fixed order prevents deadlocks.
+        for name in sorted({job.stage.name for job in jobs}):
+            locks.enter_context(exclusive(history.root / f"build/stages/.{name}.pages.lock"))
+        return _check(history, jobs, errors, rewrite, say)
 
 
 def _check(
-    history: History, slugs: list[str] | None, rewrite: bool, only: str | None, say: bool
+    history: History, jobs: list[Job], errors: list[WeaveError], rewrite: bool, say: bool
 ) -> list[WeaveError]:
-    jobs, errors = _jobs(history, slugs, only)
     stages = {
         job.stage.name: job.stage for job in jobs if job.directive.options.get("in") != "repo"
     }
@@ -347,7 +352,7 @@ def _rewrite(page: Path, changes: list[tuple[rst.Directive, list[str]]]) -> None
         pad = " " * (directive.indent + 3)
         body = [pad + line if line else "" for line in output]
         lines[options : directive.end_line] = ["", *body] if body else []
-    page.write_text("\n".join(lines) + "\n", encoding="utf-8")
+    write_if_changed(page, "\n".join(lines) + "\n")  # atomic, because other runs read all pages
 
 
 # Breaks.

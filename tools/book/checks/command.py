@@ -1,0 +1,128 @@
+"""`./book test`: validates the options, selects the checks, installs their packages, runs them."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Sequence
+from dataclasses import dataclass
+
+from book.checks import belief, commit, costs, display, engine, registry, selection, style
+from book.checks.outcome import Check, Context
+from book.checks.selection import Selection
+from book.common import terminal
+from book.common.paths import in_repository
+from book.common.refusal import Refusal
+from book.setup import install, needs, npm
+from weave import story
+
+REWRITING = {"scenes", "conformance", "exam", "incidents", "hashkv"}
+REWRITING |= {*style.REWRITING, *selection.GROUPS}
+
+
+@dataclass(frozen=True)
+class Options:
+    quick: bool = False
+    deep: bool = False
+    everything: bool = False
+    only: Sequence[str] = ()
+    since: str | None = None
+    shard: str | None = None
+    restart: bool = False
+    rewrite: bool = False
+    listed: bool = False
+    plan: bool = False
+    record_costs: bool = False
+
+
+def run(options: Options) -> int:
+    _validate(options)
+    everything = registry.checks()
+    if options.listed:
+        display.listing(everything)
+        return 0
+    if options.record_costs:
+        count = costs.record([check.name for check in everything])
+        terminal.line(f"Wrote the CPU seconds of {count} checks to {in_repository(costs.EXPECTED)}.")
+        return 0
+    selected = select(everything, options)
+    chosen = selection.runnable(everything, selected.reasons)
+    if options.rewrite:
+        _validate_rewrite(chosen)
+    notes = [*selected.notes, *_without_cost(everything), *display.left_out(everything, selected)]
+    if options.plan:
+        display.plan(chosen, selected, notes)
+        return 0
+    _install(chosen)
+    if options.restart:
+        for check in chosen:
+            belief.discard(check)
+    context = Context(
+        quick=options.quick and not options.only,
+        rewrite=options.rewrite,
+        named=bool(options.only),
+        resume=options.everything and not options.restart,
+    )
+    started = time.monotonic()
+    results = engine.Run(chosen, context).all()
+    if context.resume and (reused := sum(outcome.cached for outcome, _ in results.values())):
+        notes.append(
+            f"Reused {reused} of {len(chosen)} results that passed earlier with the same sources; "
+            "add --restart to run those checks again."
+        )
+    return display.summary(chosen, results, time.monotonic() - started, notes)
+
+
+def select(checks: Sequence[Check], options: Options) -> Selection:
+    if options.only:
+        return selection.by_name(checks, options.only)
+    if options.everything:
+        return selection.for_all(checks, options.shard)
+    if options.quick:
+        return selection.for_quick(checks, options.deep)
+    head = commit.current(options.since)
+    choose = selection.for_deep if options.deep else selection.for_test
+    selected = choose(checks, story.load(), head)
+    if head.caveat:
+        selected.notes.insert(0, head.caveat)
+    return selected
+
+
+def _validate(options: Options) -> None:
+    if options.everything and (options.deep or options.only):
+        raise Refusal("--all cannot be combined with --deep or --only", "give one of them")
+    if (options.shard is not None or options.restart) and not options.everything:
+        raise Refusal("--shard and --restart are options of --all", "add --all")
+    if options.restart and options.quick:
+        raise Refusal("--restart reuses no results, but --quick does", "give one of them")
+    if options.since is not None and (not options.deep or options.quick or options.only):
+        raise Refusal("--since is an option of --deep alone", "run ./book test --deep --since REF")
+
+
+def _validate_rewrite(chosen: Sequence[Check]) -> None:
+    for check in chosen:
+        if (check.name.partition("-")[0] if check.chapter else check.name) not in REWRITING:
+            names = ", ".join(f"`{name}`" for name in sorted(REWRITING))
+            raise Refusal(
+                f"`{check.name}` has nothing to rewrite",
+                f"add --only for each check that should rewrite its files: {names}",
+            )
+
+
+def _without_cost(checks: Sequence[Check]) -> list[str]:
+    expected = costs.expected()
+    names = ", ".join(f"{c.name} ({c.cost:.0f} s)" for c in checks if c.name not in expected)
+    advice = "Run them, then ./book test --record-costs."
+    return [f"No recorded cost, so a default is assumed: {names}. {advice}"] if names else []
+
+
+def _install(chosen: Sequence[Check]) -> None:
+    """Installs the largest package group first, since it usually contains the others."""
+    groups = sorted({check.tools for check in chosen}, key=lambda g: (-len(needs.GROUPS[g]), g))
+    covered: set[str] = set()
+    for group in groups:
+        packages = {need.name for need in needs.GROUPS[group]}
+        if not packages <= covered:
+            install.ensure(group)
+            covered |= packages
+    if any(need.name in covered for need in needs.NPM):
+        npm.install(npm.OPTIONS["test"])

@@ -1,0 +1,48 @@
+"""Divides checks into groups of similar cost: the turns of `--deep` and the shards of `--all`."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from itertools import count
+
+from book.checks.outcome import Check
+
+
+class Pool:
+    """Checks to divide. A prerequisite outside the pool runs anyway, so it costs nothing here."""
+
+    def __init__(self, checks: Sequence[Check]) -> None:
+        self.checks = {check.name: check for check in checks}
+
+    def cost(self, names: Iterable[str]) -> float:
+        return sum(self.checks[name].cost for name in sorted(names))
+
+    def with_prerequisites(self, name: str) -> set[str]:
+        needs = (need for need in self.checks[name].needs if need in self.checks)
+        return {name}.union(*map(self.with_prerequisites, needs))
+
+    def divide(self, parts: int) -> list[set[str]]:
+        """Every check is in at least one part, together with its prerequisites.
+
+        The most expensive check is placed first. The cost that a check adds to a part counts twice,
+        so that checks with a common prerequisite tend to share a part instead of repeating it."""
+        groups: list[set[str]] = [set() for _ in range(parts)]
+        bundles = [self.with_prerequisites(name) for name in self.checks]
+        for bundle in sorted(bundles, key=self.cost, reverse=True):
+            if not any(bundle <= group for group in groups):
+                scores = [self.cost(group) + 2 * self.cost(bundle - group) for group in groups]
+                groups[scores.index(min(scores))] |= bundle
+        return groups
+
+    def turns(self, seconds: float) -> list[set[str]]:
+        """A prime number of parts that cost about `seconds` or less on average; see `turn_of`."""
+        least = max(2, round(self.cost(self.checks) / seconds))
+        return self.divide(next(n for n in count(least) if all(n % d for d in range(2, n))))
+
+
+def turn_of(commit: int, turns: int) -> int:
+    """The turn, from 0, of the commit with this number.
+
+    Because `turns` is prime, a CI that sees every n-th commit still meets every turn, unless n is a
+    multiple of `turns`. Skipping one turn every `turns`² commits covers that case too."""
+    return (commit + commit // turns**2) % turns
