@@ -15,18 +15,18 @@ jobs:
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends git ca-certificates
       - uses: actions/checkout@v4
-        with: { fetch-depth: 0 } # the check `update` runs an earlier commit's program
+        with: { fetch-depth: 0 } # the history selects the checks, and `update` builds an old commit
       # git tells the commit only where it trusts a folder of another user.
       - run: git config --global --add safe.directory "$PWD"
       - uses: actions/cache@v4
         with:
           path: |
             ~/.cache/ccache
+            ~/.cache/raft-step-by-step/gocache
             ~/.cache/raft-step-by-step/objects
           key: compiled-${{ github.sha }}
           restore-keys: compiled-
-      - run: ./book test
-      - run: ./book test --deep
+      - run: .ci/run
       - run: ./book read --no-serve --language zh
       - run: ./book pdf
       - run: ./book epub

@@ -42,7 +42,9 @@ def run(options: Options) -> int:
         return 0
     if options.record_costs:
         count = costs.record([check.name for check in everything])
-        terminal.line(f"Wrote the CPU seconds of {count} checks to {in_repository(costs.EXPECTED)}.")
+        terminal.line(
+            f"Wrote the CPU seconds of {count} checks to {in_repository(costs.EXPECTED)}."
+        )
         return 0
     selected = select(everything, options)
     chosen = selection.runnable(everything, selected.reasons)

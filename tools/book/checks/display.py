@@ -106,7 +106,9 @@ def left_out(checks: Sequence[Check], selected: Selection) -> list[str]:
         out = [name.partition("-")[2] for name in names if name in omitted]
         kept = [name.partition("-")[2] for name in names if name not in omitted]
         if len(out) > len(kept):
-            lines.append(f"Left out: all {kind}-* checks{' except ' * bool(kept)}{', '.join(kept)}.")
+            lines.append(
+                f"Left out: all {kind}-* checks{' except ' * bool(kept)}{', '.join(kept)}."
+            )
         elif out:
             lines.append(f"Left out: the {kind}-* checks of {', '.join(out)}.")
     return [*lines, "./book test --all runs every check."] if lines else []

@@ -99,7 +99,9 @@ def for_all(checks: Sequence[Check], shard: str | None = None) -> Selection:
         return Selection({check.name: "all" for check in checks})
     given = re.fullmatch(r"([0-9]{1,3})/([0-9]{1,3})", shard)
     if not given or not 1 <= int(given[1]) <= int(given[2]):
-        raise Refusal(f"--shard {shard} is not a shard", "write I/N with 1 ≤ I ≤ N ≤ 999, as in 2/8")
+        raise Refusal(
+            f"--shard {shard} is not a shard", "write I/N with 1 ≤ I ≤ N ≤ 999, as in 2/8"
+        )
     names = Pool(checks).divide(int(given[2]))[int(given[1]) - 1]
     left_out = [check.name for check in checks if check.name not in names]
     return Selection(dict.fromkeys(names, f"shard {shard}"), left_out)

@@ -9,7 +9,7 @@ import sys
 
 import pytest
 
-from book.checks import belief, promised
+from book.checks import belief, registry
 from book.checks.outcome import Outcome
 from book.common.paths import ROOT
 from book.setup import versions
@@ -35,15 +35,15 @@ FAULTS = {  # file, text, what stands there then; who has to look, who need not
     ),
     "a sentence": (
         "chapters/channels.rst", "Channels\n========\n", "Channels\n========\n\nNo such thing.\n",
-        "book", "outputs",
+        "book", "outputs-channels",
     ),
     "an output": (
         "chapters/channels.rst", " PASSED ", " PERISHED ",
-        "outputs", "coverage",
+        "outputs-channels", "coverage",
     ),
     "an exercise": (
         "exercises/majorities/bars-and-blanks/solution.txt", "1", "2",
-        "exercises", "stage-CHANNEL",
+        "exercises-majorities", "stage-CHANNEL",
     ),
     "a picture": (
         "diagrams/scenarios/one_entry.txt", "propose 1", "propose 2",
@@ -95,8 +95,9 @@ def test_a_planted_fault_is_looked_at(clone, before, kind):
 
 COMMANDS = """
 import json
-from book.checks import weave_commands
-print(json.dumps(weave_commands.of_chapters(("run",))))
+from book.checks import belief, registry
+outputs = [check for check in registry.checks() if check.name.startswith("outputs-")]
+print(json.dumps({check.chapter: belief.digest(*check.counts()) for check in outputs}))
 """
 
 
@@ -146,7 +147,7 @@ def stores(monkeypatch, tmp_path):
 
 @pytest.mark.parametrize("clean", [True, False])
 def test_other_clones_believe_a_clean_one_alone(stores, monkeypatch, clean):
-    check = next(check for check in promised.checks(["TOUR"]) if check.name == "prose")
+    check = next(check for check in registry.checks() if check.name == "prose")
     monkeypatch.setattr(belief, "is_clean", lambda: clean)
     belief.keep(check, Outcome(3), [*belief.keys(check)])
     assert belief.known(check).passed == 3
@@ -155,7 +156,7 @@ def test_other_clones_believe_a_clean_one_alone(stores, monkeypatch, clean):
 
 
 def test_who_writes_while_it_is_judged_gets_no_verdict(stores):
-    check = next(check for check in promised.checks(["TOUR"]) if check.name == "prose")
+    check = next(check for check in registry.checks() if check.name == "prose")
     belief.keep(check, Outcome(3), ["what it was before"])
     belief.keep(check, Outcome(3, 1), [*belief.keys(check)])
     assert belief.known(check) is None

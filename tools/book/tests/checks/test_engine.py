@@ -4,20 +4,12 @@ import threading
 
 import pytest
 
-from book.checks import belief, engine, exercises, idle, promised, registry
+from book.checks import belief, display, engine, idle, promised, registry
 from book.checks.outcome import Check, Context, Outcome, counted, of_junit
 from book.common import process, sources
 from book.common.paths import ROOT
 from book.common.refusal import Refusal
 from book.exercises import acceptance
-
-
-@pytest.fixture
-def here(monkeypatch, tmp_path):
-    monkeypatch.setattr(engine, "LOGS", tmp_path)
-    monkeypatch.setattr(belief, "HERE", tmp_path / "verdicts")
-    monkeypatch.setattr(belief, "SHARED", tmp_path / "shared")
-    return tmp_path
 
 
 def make(name, run, **more):
@@ -26,7 +18,7 @@ def make(name, run, **more):
 
 def test_the_last_line_alone_has_the_numbers(here, capsys):
     checks = [make("good", lambda c: Outcome(3, 0)), make("bad", lambda c: Outcome(1, 2, "why\n"))]
-    code = engine.summary(checks, engine.Run(checks, Context()).all(), 1.0)
+    code = display.summary(checks, engine.Run(checks, Context()).all(), 1.0)
     lines = capsys.readouterr().out.rstrip("\n").splitlines()
     assert code == 1 and lines[-1] == "4 passed, 2 failed"
     assert "bad failed (the whole log: build/test/bad.log)" in lines and "  why" in lines
@@ -40,9 +32,9 @@ def test_a_check_waits_for_those_it_comes_after(here):
         return lambda c: order.append(name) or Outcome(1)
 
     checks = [
-        make("b", run("b"), after=("a",), weight=9),
+        make("b", run("b"), after=("a",), cost=9),
         make("a", run("a")),
-        make("c", run("c"), after=("b", "absent"), weight=9),
+        make("c", run("c"), after=("b", "absent"), cost=9),
     ]
     engine.Run(checks, Context()).all()
     assert order == ["a", "b", "c"]
@@ -79,28 +71,19 @@ def test_idle_time_is_measured(monkeypatch):
 
 def test_the_longest_way_starts_first():
     checks = [
-        make("alone", None, weight=3),
-        make("a", None, weight=1),
-        make("b", None, weight=1, after=("a",)),
-        make("c", None, weight=2, after=("b", "absent")),
+        make("alone", None, cost=3),
+        make("a", None, cost=1),
+        make("b", None, cost=1, after=("a",)),
+        make("c", None, cost=2, after=("b", "absent")),
     ]
     assert engine.urgency(checks) == {"alone": 3, "a": 4, "b": 3, "c": 2}
 
 
 def test_the_last_stage_is_compiled_first_and_neighbours_one_after_the_other():
-    after = {check.name: check.after for check in promised._of_stages(list("abcdefg"))}
-    assert {name[-1]: before[0][-1] if before else "" for name, before in after.items()} == {
-        **{"g": "", "f": "g", "e": "f", "d": "e"},
-        **{"c": "g", "b": "c", "a": "b"},
+    assert promised._before(list("abcdefg")) == {
+        **{"g": "last-build", "f": "last-build", "e": "stage-f", "d": "stage-e"},
+        **{"c": "last-build", "b": "stage-c", "a": "stage-b"},
     }
-
-
-def test_neighbours_are_not_compiled_together():
-    assert exercises.from_both_ends([1, 2, 3, 4, 5]) == [1, 5, 2, 4, 3]
-    assert (
-        exercises.from_both_ends([1, 2, 3, 4]) == [1, 4, 2, 3]
-        and exercises.from_both_ends([]) == []
-    )
 
 
 def test_quick_runs_again_only_what_failed_or_changed(here):
@@ -133,30 +116,53 @@ def test_a_check_that_breaks_is_a_failure_with_its_reason(here):
     assert results["c"][0].failed == 1 and "this check itself is broken" in results["c"][0].log
 
 
-def test_an_unknown_name_gets_a_suggestion():
-    with pytest.raises(Refusal, match="there is no check lnt — did you mean lint"):
-        engine._chosen(registry.checks(), False, ["lnt"])
+def test_a_failed_prerequisite_keeps_its_dependents_from_passing(here):
+    checks = [
+        make("build", lambda c: Outcome(0, 1)),
+        make("links", lambda c: Outcome(1), needs=("build",)),
+        make("later", lambda c: Outcome(1), needs=("links",)),
+        make("ordered", lambda c: Outcome(1), after=("build",)),
+    ]
+    results = engine.Run(checks, Context()).all()
+    assert [results[check.name][0].passed for check in checks] == [0, 0, 0, 1]
+    assert "needs build" in results["links"][0].skipped
+    assert belief.known(checks[1]) is None
 
 
-def test_a_check_that_rewrites_nothing_is_named():
-    with pytest.raises(Refusal, match="`coverage` has nothing to rewrite"):
-        engine.run(False, ["clang-format", "coverage"], False, rewrite=True)
+def test_a_check_that_ends_after_an_interrupt_is_not_stored(here, monkeypatch):
+    started, killed = threading.Event(), threading.Event()
+    workers = []
+
+    def survivor(_):
+        workers.append(threading.current_thread())
+        started.set()
+        killed.wait(20)
+        return Outcome(1)
+
+    def interrupt(*_, **__):
+        started.wait(20)
+        raise KeyboardInterrupt
+
+    monkeypatch.setattr(engine, "wait", interrupt)
+    monkeypatch.setattr(process, "end_all", killed.set)
+    check = make("x", survivor)
+    with pytest.raises(KeyboardInterrupt):
+        engine.Run([check], Context()).all()
+    workers[0].join(20)
+    assert (here / "x.log").exists() and belief.known(check) is None
 
 
-def test_each_check_has_one_depth_and_says_what_it_protects():
+def test_each_check_has_its_own_name_and_says_what_it_protects():
     checks = registry.checks()
-    promised, deep = ({c.name for c in engine._chosen(checks, how, [])} for how in (False, True))
-    assert {"lint", "coverage", "exercises", "book", "links", "glance", "stage-TOUR"} <= promised
-    assert {"pages", "tsan", "asan", "insertion"} <= deep and not promised & deep
-    assert promised | deep == {check.name for check in checks}
+    assert len({check.name for check in checks}) == len(checks)
     assert all(check.what and "\n" not in check.what for check in checks)
 
 
 def test_every_input_and_predecessor_exists():
     checks = registry.checks()
     names = {check.name for check in checks}
-    assert all(name in names for check in checks for name in check.after)
-    inputs = {place for check in checks for place in check.inputs}
+    assert all(name in names for check in checks for name in check.after + check.needs)
+    inputs = {place for check in checks for place in check.inputs + check.own}
     inputs |= {*sources.SOURCES, *sources.TOP, *acceptance.SCRIPTS}
     assert [place for place in inputs if not (ROOT / place).exists()] == []
 

@@ -1,0 +1,104 @@
+"""`./book test` from its options to its last line, with fake checks."""
+
+import json
+
+import pytest
+
+from book.checks import belief, command, commit, costs, registry
+from book.checks.command import Options
+from book.checks.outcome import Check, Depth, Outcome
+from book.common.refusal import Refusal
+
+
+class Fakes:
+    """Three checks that count their runs."""
+
+    def __init__(self):
+        self.ran, self.failing, self.installed = [], set(), []
+        self.checks = [
+            self._check("first", Depth.TEST, "stages"),
+            self._check("second", Depth.DEEP, "lint"),
+            self._check("third", Depth.ALL, "deep"),
+        ]
+
+    def _check(self, name, depth, tools):
+        def run(_):
+            self.ran.append(name)
+            return Outcome(0, 1) if name in self.failing else Outcome(1)
+
+        return Check(name, "", run, (), depth=depth, tools=tools)
+
+    def run(self, **options):
+        self.ran.clear()
+        command.run(Options(**options))
+        return sorted(self.ran)
+
+
+@pytest.fixture
+def fakes(here, monkeypatch):
+    made = Fakes()
+    monkeypatch.setattr(registry, "checks", lambda: made.checks)
+    monkeypatch.setattr(belief, "keys", lambda check: iter([check.name]))
+    monkeypatch.setattr(belief, "is_clean", lambda: True)
+    monkeypatch.setattr(commit, "current", lambda since: commit.Commit(1))
+    monkeypatch.setattr(command.install, "ensure", made.installed.append)
+    monkeypatch.setattr(command.npm, "install", lambda _: None)
+    monkeypatch.setattr(costs, "EXPECTED", here / "costs.json")
+    costs.EXPECTED.write_text('{"first": 500, "second": 7, "gone": 1}')
+    return made
+
+
+def test_all_reuses_what_the_other_depths_passed_and_says_so(fakes, capsys):
+    assert fakes.run() == ["first"] and fakes.run(deep=True) == ["second"]
+    assert fakes.run(everything=True) == ["third"]
+    output = capsys.readouterr().out
+    assert "Reused 2 of 3 results" in output and output.endswith("\n3 passed, 0 failed\n")
+    assert fakes.run(everything=True, restart=True) == ["first", "second", "third"]
+
+
+def test_all_does_not_reuse_the_results_of_other_clones(fakes, here, monkeypatch):
+    fakes.run()
+    monkeypatch.setattr(belief, "HERE", here / "another clone")
+    assert "first" in fakes.run(everything=True)
+
+
+def test_a_later_failure_removes_a_stored_pass(fakes):
+    fakes.run(everything=True)
+    fakes.failing.add("first")
+    fakes.run()
+    assert fakes.run(everything=True) == ["first"]
+
+
+def test_a_run_names_what_it_left_out_and_what_has_no_cost(fakes, capsys):
+    fakes.run(deep=True)
+    output = capsys.readouterr().out
+    assert "Left out: third.\n" in output and "a default is assumed: third (" in output
+    assert output.endswith("\n1 passed, 0 failed\n")
+
+
+def test_only_the_packages_of_selected_checks_are_installed(fakes):
+    assert fakes.run(plan=True) == [] and fakes.installed == []
+    fakes.run()
+    assert fakes.installed == ["stages"]
+
+
+def test_recording_costs_keeps_those_of_checks_that_did_not_run(fakes):
+    with pytest.raises(Refusal, match="no check has been measured"):
+        fakes.run(record_costs=True)
+    fakes.run()
+    fakes.run(record_costs=True)
+    assert json.loads(costs.EXPECTED.read_text()) == {"first": 1, "second": 7}
+
+
+def test_an_overrun_is_a_notice_and_not_a_failure(capsys):
+    checks = [Check(name, "", None, (), cost=50) for name in ("slow", "usual")]
+    results = {"slow": (Outcome(1, cpu=120), 1.0), "usual": (Outcome(1, cpu=60), 1.0)}
+    assert command.display.summary(checks, results, 1.0) == 0
+    assert "than recorded: slow (120 s instead of 50 s).\n" in capsys.readouterr().out
+
+
+def test_a_check_that_rewrites_nothing_is_named():
+    with pytest.raises(Refusal, match="`coverage` has nothing to rewrite"):
+        command.run(Options(only=["clang-format", "coverage"], rewrite=True))
+    allowed = Options(only=["outputs", "exercises-log"], rewrite=True, plan=True)
+    assert command.run(allowed) == 0
