@@ -62,7 +62,7 @@ def _account() -> Account | None:
 
 def _start_with_account(thread: threading.Thread) -> None:
     if account := _account():
-        thread.run = charged_to(account)(thread.run)  # type: ignore[method-assign]
+        thread.run = charged_to(account)(thread.run)  # type: ignore[assignment]
     _start(thread)
 
 

@@ -35,7 +35,8 @@ def _own(check: Check) -> tuple[str, ...]:
     """Adds the check's module, and those of its inputs below tools/ that not all checks share."""
     if check.chapter:
         return check.own
-    module = inspect.getfile(check.run.func if isinstance(check.run, partial) else check.run)
+    run = check.run
+    module = inspect.getfile(run.func if isinstance(run, partial) else run)
     tools = [p for p in check.inputs if p.startswith("tools/") and p not in TREE + WEAVE]
     return (*check.own, in_repository(Path(module)), *tools)
 

@@ -65,7 +65,8 @@ def check(
         # Other runs may use other stages' trees meanwhile. A fixed order prevents deadlocks.
         for name in sorted({job.stage.name for job in jobs}):
             locks.enter_context(exclusive(history.root / f"build/stages/.{name}.pages.lock"))
-        return _check(history, jobs, errors, rewrite, say)
+        errors = _check(history, jobs, errors, rewrite, say)
+    return errors
 
 
 def _check(

@@ -21,7 +21,7 @@ def grandchild():
 
 def child_of_a_pool():
     with ThreadPoolExecutor(2) as pool:
-        pool.submit(subprocess.run, BURN).result()
+        pool.submit(lambda: subprocess.run(BURN)).result()
 
 
 def polled_child():

@@ -1,5 +1,6 @@
 """Users of one build directory must configure it identically, or they delete each other's build."""
 
+from collections.abc import Callable
 from contextlib import suppress
 
 import pytest
@@ -31,7 +32,7 @@ def configured(monkeypatch):
 
 
 def test_all_users_of_the_last_stage_configure_it_identically(configured):
-    users = [
+    users: list[Callable[[], object]] = [
         lambda: code.whole_stage(story.load().last.name, Context()),
         lambda: pictures.build_programs(stage_tree(), strict=True),
         peers.ours,
