@@ -54,6 +54,7 @@ def checks(story: Story) -> list[Check]:
             "the holes, bugs and mutants of all exercises find their lines",
             exercises.edits,
             TREE + WEAVE + ("exercises",),
+            after=("coverage",),  # which fills the symbol index
         ),
         _test(
             "scenes",
@@ -62,7 +63,13 @@ def checks(story: Story) -> list[Check]:
             TREE + WEAVE + ("tools/site/ext",) + DRAWS,
             needs=(LAST_BUILD,),
         ),
-        _test("book", "all pages are built without a warning", pages.book, BOOK),
+        _test(
+            "book",
+            "all pages are built without a warning",
+            pages.book,
+            BOOK,
+            after=("coverage",),  # which fills the symbol index
+        ),
         _test(
             "links",
             "links and anchors inside the book lead somewhere",

@@ -85,12 +85,16 @@ def has_directive(kind: str, page: Path) -> bool:
 
 def run_directives(kind: str, slug: str, context: Context) -> Outcome:
     """Runs a chapter's `run` or `break-it` directives and compares the results with its page."""
+    directives, book = _on_page(kind, slug), story.load()
+    stages = {stage.name for stage in book.stages_of(slug)}
+    stages |= {directive.options.get("stage", "") for directive in directives}
     alone = {
         f"WEAVE_CMAKE_{stage}": shlex.quote(f"-DBOOK_ALONE={replaced(stage)}")
-        for stage in story.load().names
+        for stage in book.names
+        if stage in stages
     }
     how = ["--rewrite"] if context.rewrite else []
-    return _judged(len(_on_page(kind, slug)), "outputs", slug, "--only", kind, *how, **alone)
+    return _judged(len(directives), "outputs", slug, "--only", kind, *how, **alone)
 
 
 def of_directives(kind: str, slug: str) -> Iterator[str]:
