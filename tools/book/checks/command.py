@@ -15,7 +15,7 @@ from book.common.refusal import Refusal
 from book.setup import install, needs, npm
 from weave import story
 
-REWRITING = {"scenes", "conformance", "exam", "incidents", "hashkv"}
+REWRITING = {"scenes", "state-pictures", "conformance", "exam", "incidents", "hashkv"}
 REWRITING |= {*style.REWRITING, *selection.GROUPS}
 
 

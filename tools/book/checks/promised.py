@@ -64,6 +64,12 @@ def checks(story: Story) -> list[Check]:
             needs=(LAST_BUILD,),
         ),
         _test(
+            "state-pictures",
+            "the committed Graphviz pictures belong to their sources",
+            state_pictures.check,
+            WEAVE + ("diagrams", "locale", "chapters", "docs", "index.rst"),
+        ),
+        _test(
             "book",
             "all pages are built without a warning",
             pages.book,

@@ -18,6 +18,7 @@ from book.checks import (
     incidents,
     insertion,
     installed,
+    live_reading,
     own,
     pages,
     paper,
@@ -26,6 +27,7 @@ from book.checks import (
     python_tests,
     simulation,
     style,
+    symbols,
     verdicts,
     wasm,
     weave_commands,
@@ -36,7 +38,8 @@ from book.checks.promised import LAST_BUILD
 
 _deep = partial(Check, quick=False, tools="tools")
 OPTIMISED = "optimised-build"
-IN_BROWSERS = ("glance", "pages", "firefox", "chinese", "paper", "compiled", "player", "verdicts")
+IN_BROWSERS = ("glance", "pages", "firefox", "chinese", "paper", "reading")
+IN_BROWSERS += ("compiled", "player", "verdicts")
 PAGES_COMPILER = ("exercises", "tools/book/wasm", *PLAYS, "package-lock.json")
 
 
@@ -61,6 +64,13 @@ def _of_tools() -> list[Check]:
             "guarded and clean trees preprocess to the same text",
             weave_commands.equal,
             TREE + WEAVE,
+        ),
+        _deep(
+            "symbols",
+            "the incremental symbol index equals a Doxygen run over each whole stage",
+            symbols.check,
+            TREE + WEAVE,
+            own=("tools/weave/cpp", "tools/weave/trees"),
         ),
         _deep(
             "weave-tests",
@@ -365,7 +375,6 @@ def _of_pages() -> list[Check]:
             insertion.check,
             BOOK,
             needs=("pypi",),
-            after=("scenes",),
         ),
         _deep(
             "pages",
@@ -375,6 +384,13 @@ def _of_pages() -> list[Check]:
             needs=("compiler",),
             after=("links", "glance"),  # which read the pages that it rebuilds
             own=("tools/site/pages_test",),
+        ),
+        _deep(
+            "reading",
+            "./book read serves the text first, previews an edit and compiles on request",
+            live_reading.check,
+            BOOK + ("book",),
+            own=("tools/book/serving", "tools/book/site"),
         ),
         _deep(
             "catalogues",
