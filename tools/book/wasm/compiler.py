@@ -226,7 +226,8 @@ def _llvm(exact: bool) -> dict[str, int]:
             return {"raw": known["raw"], "pressed": known["pressed"]}
     data = objects.LLVM.read_bytes()
     archive.place(path, data)
-    starts = range(0, size, SAMPLE_BYTES * SAMPLE_STRIDE)
+    step = SAMPLE_BYTES * SAMPLE_STRIDE
+    starts = range(step // 2, size, step)
     sample = data if exact else b"".join(data[at : at + SAMPLE_BYTES] for at in starts)
     sizes = {"raw": size, "pressed": len(archive.pressed(sample, 6)) * size // len(sample)}
     archive.place(note, json.dumps({"version": objects.version(), "exact": exact, **sizes}).encode())

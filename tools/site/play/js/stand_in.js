@@ -26,7 +26,10 @@ class StandIn {
     scene.classList.add("stand-in");
     scene.append(this.#status.box);
     this.player = new Recorded(scene, recording);
-    if (isOpen) this.player.begin(recording.length);
+    if (isOpen) {
+      this.player.begin(recording.length);
+      scene.prepend(this.#status.box); // the text above refers to buttons that are still missing
+    }
     this.#goLive().catch((error) => console.warn("this scene stays a recording:", error.message));
   }
 
