@@ -46,7 +46,7 @@ def _bundle(what: Path | str, out: Path, sources: list[Path]) -> None:
     with exclusive(stamp.with_suffix(".lock")):  # a handout may be made while the site is
         if out.exists() and stamp.exists() and stamp.read_text() == known:
             return
-        # A site that is being served has hard links to the bundles, so they are replaced atomically.
+        # A served site has hard links to the bundles, so they must be replaced atomically.
         with tempfile.TemporaryDirectory(prefix="bundle-", dir=stamp.parent) as scratch:
             command = ["node", str(PROGRAM), str(what), str(Path(scratch, out.name))]
             done = process.run(command, cwd=ROOT, timeout=600)

@@ -230,5 +230,6 @@ def _llvm(exact: bool) -> dict[str, int]:
     starts = range(step // 2, size, step)
     sample = data if exact else b"".join(data[at : at + SAMPLE_BYTES] for at in starts)
     sizes = {"raw": size, "pressed": len(archive.pressed(sample, 6)) * size // len(sample)}
-    archive.place(note, json.dumps({"version": objects.version(), "exact": exact, **sizes}).encode())
+    noted = {"version": objects.version(), "exact": exact, **sizes}
+    archive.place(note, json.dumps(noted).encode())
     return sizes
