@@ -14,11 +14,13 @@ from bookext import (
     pictures,
     play,
     practice,
+    reading_order,
     reference,
     report,
     sidebar,
     slides,
     teaching,
+    text_only,
 )
 
 MODULES = (
@@ -35,11 +37,13 @@ MODULES = (
     play,
     onward,
     practice,
+    reading_order,
     reference,
     report,
     sidebar,
     slides,
     teaching,
+    text_only,
 )
 
 
