@@ -17,7 +17,7 @@ from pathlib import Path
 from book.checks import copies, pypi
 from book.checks.outcome import Context, Outcome
 from book.common import process
-from book.common.paths import BUILD, ROOT
+from book.common.paths import BUILD
 from book.site import build
 from weave import story
 from weave.story import STORY, Story

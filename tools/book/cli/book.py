@@ -130,8 +130,8 @@ def test(
     rewrite: bool = typer.Option(
         False,
         "--rewrite",
-        help="with --only scenes, outputs, exercises, exam, incidents or conformance: update the "
-        "expected output; with a linter: fix what it can",
+        help="with --only scenes, state-pictures, outputs, exercises, exam, incidents or "
+        "conformance: update the expected output; with a linter: fix what it can",
     ),
     record_costs: bool = typer.Option(
         False, "--record-costs", help="copy the measured CPU seconds to .ci/costs.json; run nothing"

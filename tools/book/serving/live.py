@@ -165,11 +165,13 @@ class LiveSite:
         # would interrupt the reader's scene or exercise.
         if reload:
             self.changes.announce(replaced)
-            if any(name.startswith("_static/") and name.endswith((".css", ".js")) for name in replaced):
+            if any(
+                name.startswith("_static/") and name.endswith((".css", ".js")) for name in replaced
+            ):
                 self.changes.announce_all()
 
     def _replace_preview(self) -> None:
-        """Starts a worker that knows the new build. The old one serves until the new one is ready."""
+        """Starts a worker for the new build. The old worker serves until the new one is ready."""
         fresh = Preview(build.DOCTREES, lambda: self.changes.closed)
         fresh.wait_until_loaded()
         with self._lock:

@@ -43,5 +43,7 @@ def replace(source: Path, target: Path) -> None:
 
 
 def _files(folder: Path) -> set[str]:
-    found = (path.relative_to(folder).as_posix() for path in folder.rglob("[!.]*") if path.is_file())
+    found = (
+        path.relative_to(folder).as_posix() for path in folder.rglob("[!.]*") if path.is_file()
+    )
     return {name for name in found if not name.startswith(PLAYER)}

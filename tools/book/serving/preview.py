@@ -19,7 +19,7 @@ class Preview:
     """One worker process, which works on its own copy of the last build's doctrees."""
 
     def __init__(self, doctrees: Path, closing: Callable[[], bool]) -> None:
-        """`closing` returns whether the command is ending, in which case the worker may be killed."""
+        """`closing` returns whether the command is ending, which also ends the worker."""
         self._closing = closing
         self._resources, self._lock = ExitStack(), threading.Lock()
         self._working = True

@@ -1,4 +1,4 @@
-"""`./book read`: serves the chapters as early as possible, and builds the rest in the background."""
+"""`./book read`: serves the chapters early, and builds the rest in the background."""
 
 from __future__ import annotations
 

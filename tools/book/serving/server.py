@@ -109,7 +109,12 @@ class Handler(SimpleHTTPRequestHandler):
             page += "/index.html"
         # The version is read before the file, so that no change between the two is missed.
         reloads = _script(page, self.live.changes.version(page)) if self.live else b""
-        if self.live and not path.is_file() and page.endswith(".html") and self.live.is_coming(page):
+        if (
+            self.live
+            and not path.is_file()
+            and page.endswith(".html")
+            and self.live.is_coming(page)
+        ):
             status, path = 503, COMING
         if not path.is_file():
             status, path = 404, Path(self.directory) / "404.html"

@@ -8,7 +8,7 @@ import pytest
 from book.common.refusal import Refusal
 from book.exercises import workspace
 from book.own import commands, folder, holes
-from book.serving import server, tree
+from book.serving import tree
 from book.serving.live import LiveSite
 from book.tests.serving.test_server import start
 

@@ -61,10 +61,7 @@ def gallery(srcdir):
             [
                 {"what": "legend"},
                 {"what": "rooms", "states": STATES, "ident": IDENT, "description": DESCRIPTION},
-                *(
-                    drawing.question(f"{TRACES}/{name}.json", text)
-                    for name, text in traces.items()
-                ),
+                *(drawing.question(f"{TRACES}/{name}.json", text) for name, text in traces.items()),
             ],
             words,
         )
