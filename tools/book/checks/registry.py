@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import inspect
 from dataclasses import replace
-from functools import partial
 from pathlib import Path
 
 from book.checks import budget, costs, promised, proven, selection
@@ -35,8 +34,7 @@ def _own(check: Check) -> tuple[str, ...]:
     """Adds the check's module, and those of its inputs below tools/ that not all checks share."""
     if check.chapter:
         return check.own
-    run = check.run
-    module = inspect.getfile(run.func if isinstance(run, partial) else run)
+    module = inspect.getfile(getattr(check.run, "func", check.run))  # unwraps a partial
     tools = [p for p in check.inputs if p.startswith("tools/") and p not in TREE + WEAVE]
     return (*check.own, in_repository(Path(module)), *tools)
 
