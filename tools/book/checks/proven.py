@@ -38,8 +38,10 @@ from book.checks.promised import LAST_BUILD
 
 _deep = partial(Check, quick=False, tools="tools")
 OPTIMISED = "optimised-build"
-IN_BROWSERS = ("glance", "pages", "firefox", "chinese", "paper", "reading")
-IN_BROWSERS += ("compiled", "player", "verdicts")
+IN_BROWSERS = (
+    *("glance", "pages", "firefox", "chinese", "paper", "reading"),
+    *("compiled", "player", "verdicts"),
+)
 PAGES_COMPILER = ("exercises", "tools/book/wasm", *PLAYS, "package-lock.json")
 
 

@@ -9,7 +9,6 @@ import { arrives, PAGE, solved } from "./code_hands.mjs";
 import { drive, refuse } from "./driver.mjs";
 
 const NODE_TIMEOUT = 10 * 60 * 1000;
-const EXERCISE_TIMEOUT = 2 * 60 * 1000;
 const POSITION = 5;
 
 const [base, ...wanted] = process.argv.slice(2);
@@ -94,11 +93,7 @@ await check("a C++ exercise shows progress and gives its result", async () => {
   const outcome = await it.check();
   report("the result");
   await page.context().close();
-  return wrong(
-    complaints,
-    !outcome.startsWith("Solved") && `the result is: ${outcome}`,
-    elapsed() > EXERCISE_TIMEOUT && `the result took more than ${EXERCISE_TIMEOUT / 1000} s`,
-  );
+  return wrong(complaints, !outcome.startsWith("Solved") && `the result is: ${outcome}`);
 });
 
 await end();

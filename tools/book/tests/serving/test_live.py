@@ -6,6 +6,7 @@ import threading
 import urllib.error
 import urllib.request
 from types import SimpleNamespace
+from typing import Any
 
 import pytest
 
@@ -36,7 +37,7 @@ class FakePreview:
 @pytest.fixture
 def site(monkeypatch, tmp_path):
     """A served site after its text-only build. `site.on_build` stands in for Sphinx."""
-    one = live.LiveSite(tmp_path / "served")
+    one: Any = live.LiveSite(tmp_path / "served")
     one.built, one.marked = tmp_path / "site", []
     for name in (PAGE, "index.html", "_static/book.css"):
         write(one.built, name, "first")
