@@ -36,6 +36,8 @@ DOCTREES = BUILD / "doctrees"
 TEXT_ONLY = "BOOK_TEXT_ONLY"  # the environment variable that bookext/text_only.py reads
 EXTENSIONS = ("bookext.build", "bookext.edition", "weave.sphinx_ext")
 TEMPLATES = ("conf.py", "chapters/story.toml", "tools/site/templates")
+# Linux may schedule each session as a group, and `nice` alone has no effect between groups.
+LOWEST_PRIORITY = ("sh", "-c", '(echo 19 >/proc/self/autogroup) 2>&-; exec nice -n 19 "$@"', "sh")
 
 
 class Level(enum.IntEnum):
@@ -71,7 +73,7 @@ def sphinx(
 ) -> process.Done:
     """Runs Sphinx on the book, or on the pages for the students of a `course`. A `background` run
     has the lowest CPU priority."""
-    command = ["nice", "-n", "19"] if background else []
+    command = list(LOWEST_PRIORITY) if background else []
     command += [python, "-m", "sphinx", "-b", "html", "-d", str(doctrees), "-j", "auto"]
     command += ["-W", "--keep-going"] if strict else []
     command += ["-E"] if fresh else []
