@@ -17,6 +17,8 @@ jobs:
       - uses: actions/checkout@v4
         with: { fetch-depth: 0 } # the check `update` builds an earlier commit
       - run: git config --global --add safe.directory "$PWD"
+      - uses: actions/setup-go@v5 # without Go, the comparisons with etcd are skipped
+        with: { go-version: stable, cache: false }
       - run: ./book test --all --shard ${{ matrix.shard }}/${{ strategy.job-total }}
       - if: always()
         uses: actions/upload-artifact@v4

@@ -47,6 +47,7 @@ class LiveSite:
     def __init__(self, folder: Path = SERVED) -> None:
         self.folder, self.changes = folder, Changes()
         self.maker = Maker(self.place_player)
+        self.opened = False  # whether the chapters and docs have been published
         self.complete = False  # whether the pages of Level.PAGES have been published
         self._preview: Preview | None = None
         self._previewed: set[str] = set()  # pages rendered since the running build began
@@ -57,6 +58,8 @@ class LiveSite:
 
     def is_coming(self, page: str) -> bool:
         """Returns whether a page that does not exist yet is being built in the background."""
+        if not self.opened:
+            return True
         edition = os.environ.get(editions.ASKED)
         if edition and page.startswith(f"{edition}/"):
             return not (self.folder / edition / "index.html").exists()
@@ -75,6 +78,8 @@ class LiveSite:
         mirror.update(SITE, self.folder)
         self.place_player()
         self.complete = build.stamp().level >= Level.PAGES
+        self.opened = True
+        self.changes.announce_all()
         self._preview = Preview(build.DOCTREES, lambda: self.changes.closed)
         self._outdated.set()
         threading.Thread(target=self._watch, args=(before,), daemon=True).start()

@@ -33,9 +33,11 @@ def read(serve: bool, port: int | None) -> None:
     site = LiveSite()
     with ports.open_at(port, PORT, lambda at: server.listen(at, site.folder, site)) as listening:
         try:
+            # A dev container opens the browser as soon as the port is bound.
+            site.folder.mkdir(parents=True, exist_ok=True)
+            threading.Thread(target=listening.serve_forever, daemon=True).start()
             install.ensure("text")
             site.open()
-            threading.Thread(target=listening.serve_forever, daemon=True).start()
             address = f"http://127.0.0.1:{listening.server_port}/"
             terminal.line()
             terminal.line(f"Read it at {address}   (Ctrl-C ends it)", "bold")

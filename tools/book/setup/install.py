@@ -30,7 +30,7 @@ def _met_without_apt(need: Need) -> bool:
 
 
 def missing(group: str) -> list[Need]:
-    needs = GROUPS[group]
+    needs = dict.fromkeys(GROUPS[group])  # a group may be composed of overlapping ones
     absent = [need for need in needs if not _met_without_apt(need)]
     if absent and apt.has_apt():
         installed = apt.installed([p for need in absent for p in need.packages])

@@ -43,7 +43,7 @@ def site(monkeypatch, tmp_path):
         write(one.built, name, "first")
         write(one.folder, name, "first")
     one._preview = FakePreview(tmp_path / "preview")
-    one.on_build = lambda: None
+    one.on_build, one.opened = lambda: None, True
     monkeypatch.setattr(live, "SITE", one.built)
     monkeypatch.setattr(build, "up_to_date", lambda _: False)
     monkeypatch.setattr(build, "build_site", lambda *_, **__: one.on_build())
@@ -83,6 +83,13 @@ def test_an_api_page_is_announced_until_the_background_build_has_written_it(site
     site.rebuild()
     assert "the reference" in get(site, API)[1] and version(site, API) != before
     assert get(site, "docs/reference/api/misspelt.html")[0] == 404
+
+
+def test_a_browser_that_arrives_before_the_first_build_gets_a_notice(site):
+    (site.folder / "index.html").unlink()
+    site.opened = False
+    status, text = get(site, "")
+    assert status == 503 and f'data-changes="{server.CHANGES}index.html"' in text
 
 
 def test_the_first_background_build_does_not_reload_a_chapter(site):
