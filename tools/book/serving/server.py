@@ -95,18 +95,16 @@ class Handler(SimpleHTTPRequestHandler):
 
     def _file(self, body: bool) -> None:
         path = Path(self.translate_path(self.path))
-        if path.is_dir():
-            if not self.path.split("?")[0].split("#")[0].endswith("/"):
-                self.send_response(301)
-                self.send_header("Location", self.path.split("?")[0] + "/")
-                self.send_header("Content-Length", "0")
-                self.end_headers()
-                return
+        if self.path.split("?")[0].split("#")[0].endswith("/"):
             path = path / "index.html"
+        elif path.is_dir():
+            self.send_response(301)
+            self.send_header("Location", self.path.split("?")[0] + "/")
+            self.send_header("Content-Length", "0")
+            self.end_headers()
+            return
         status = 200
         page = path.relative_to(self.directory).as_posix()
-        if not path.exists() and self.path.partition("?")[0].endswith("/"):
-            page += "/index.html"
         # The version is read before the file, so that no change between the two is missed.
         reloads = _script(page, self.live.changes.version(page)) if self.live else b""
         if (
