@@ -15,7 +15,7 @@ import urllib.request
 from collections.abc import Callable
 from pathlib import Path
 
-from book.checks import copies
+from book.checks import copies, subreaper
 from book.checks.outcome import Context, Outcome, counted
 from book.common import process
 from book.common.paths import BUILD, ROOT
@@ -107,9 +107,8 @@ class _Session:
 
     def plays_in_a_browser(self) -> str:
         script = ROOT / "tools" / "site" / "pages_test" / "arriving.mjs"
-        done = process.run(
-            ["node", script, self.address], cwd=ROOT, env=environment(), timeout=TIMEOUT_SECONDS
-        )
+        command = subreaper.around(["node", script, self.address])
+        done = process.run(command, cwd=ROOT, env=environment(), timeout=TIMEOUT_SECONDS)
         _require(done.ok and counted(done.output), f"in the browser:\n{done.tail(30)}")
         return done.output
 

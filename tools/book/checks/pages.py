@@ -7,6 +7,7 @@ import shutil
 from pathlib import Path
 
 from book.checks import links as link_check
+from book.checks import subreaper
 from book.checks.outcome import Context, Outcome, broken, counted
 from book.common import process
 from book.common.paths import BUILD, ROOT
@@ -109,9 +110,10 @@ def driven(
             return Outcome(skipped=f"{command} is not installed")
     if not (ROOT / "node_modules" / driver).exists():
         return Outcome(skipped=f"npm could not bring {driver}: see build/setup/npm.log")
+    script = ROOT / "tools" / "site" / "pages_test" / name
     with serving(site) as address:
         done = process.run(
-            ["node", ROOT / "tools" / "site" / "pages_test" / name, address, *which],
+            subreaper.around(["node", script, address, *which]),
             cwd=ROOT,
             timeout=timeout,
             env=environment()

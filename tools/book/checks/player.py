@@ -8,6 +8,7 @@ import shutil
 import tempfile
 from pathlib import Path
 
+from book.checks import subreaper
 from book.checks.outcome import Context, Outcome, broken
 from book.checks.wasm import STOPPED, random_text
 from book.common import process
@@ -62,14 +63,9 @@ def absent() -> str:
 def under_node(tests: list[Path], env: dict[str, str], patience: float = 300) -> Outcome:
     """Runs the scripts' tests of some folders, with the module that the pages load."""
     core.place(stage_tree())
+    files = sorted(file for folder in tests for file in folder.glob("*.test.mjs"))
     done = process.run(
-        [
-            "node",
-            "--no-warnings",
-            "--test",
-            "--test-reporter=tap",
-            *sorted(file for folder in tests for file in folder.glob("*.test.mjs")),
-        ],
+        subreaper.around(["node", "--no-warnings", "--test", "--test-reporter=tap", *files]),
         cwd=ROOT,
         timeout=patience,
         env=env | environment() | {"BOOK_MODULE": str(core.MODULE)},
