@@ -110,8 +110,8 @@ CLUSTER = (*(need for need in COMPILE if need.name != "make"), *HTTP, *STORE)
 CURL = (
     _need(
         "curl",
-        "sends requests to the members of `./book cluster`",
-        "the cluster runs, but you need another HTTP client",
+        "sends requests to the members of `./book cluster`, and in the commands of some chapters",
+        "the cluster needs another HTTP client, and the outputs of those chapters fail",
         command="curl",
     ),
 )
@@ -443,12 +443,12 @@ GROUPS: dict[str, tuple[Need, ...]] = {
     "bench": COMPILE + HTTP + STORE + BENCH + PEER,
     # The groups of the checks. A stored result is valid for the versions of its check's group.
     "stages": STAGES + SYMBOLS + QUICKER,
-    "chapters": STAGES + SYMBOLS + QUICKER + NODE,
+    "chapters": STAGES + SYMBOLS + QUICKER + NODE + CURL,
     "test": _without(CHECKED, "clang-format-16", "mypy", "python3-pytest"),
     "lint": NODE + NPM + _without(TEST, "ccache", "clang-16", "chromium-headless-shell"),
     "sanitizers": STAGES + QUICKER + LIGHT,
     "tools": TOOLS,
     "tidy": TOOLS + _without(DEEP, "firefox-esr"),
     "firefox": TOOLS + _without(DEEP, "clang-tidy-16"),
-    "deep": CHECKED + GRAPHVIZ + EDITOR + SANDBOX + GETTEXT + DEEP + PAPER + PROOFS,
+    "deep": CHECKED + CURL + GRAPHVIZ + EDITOR + SANDBOX + GETTEXT + DEEP + PAPER + PROOFS,
 }

@@ -1,4 +1,4 @@
-// Prints the front page's stage as it looks when the page opens, drawn from the committed recording:
+// Prints the front page's stage as it looks when the page opens, from the committed recording:
 //
 //   node front.mjs < WORDS.json
 //

@@ -3,8 +3,8 @@
 // question tells, and all of it if the player can't be had.
 //
 // A scene plays on the node, or from a recording; one of threads plays its recording until the
-// reader says who goes on. Each fetches what it needs, and nothing of the others. While the node has
-// not been built, stand_in.js plays the recordings of its scenes.
+// reader says who goes on. Each fetches what it needs, and nothing of the others. While the node
+// has not been built, stand_in.js plays the recordings of its scenes.
 
 import { showBefore } from "./before.js";
 import { keep } from "./offline.js";
