@@ -16,7 +16,9 @@ command = panel("The book")
 
 @command()
 def read(
-    serve: bool = typer.Option(True, "--serve/--no-serve", help="serve it, or only build it"),
+    serve: bool = typer.Option(
+        True, "--serve/--no-serve", help="serve it, or build all for publishing"
+    ),
     port: Optional[int] = typer.Option(
         None, show_default=False, help="of the local address; default: 8000, or the next free one"
     ),
@@ -24,7 +26,7 @@ def read(
         "en", metavar="CODE", help="zh builds the Chinese edition too, at /zh/"
     ),
 ) -> None:
-    """Build the node and the book, serve it with live reload, print the address."""
+    """Serve the book with live reload. Compiled parts are built in the background."""
     from book.serving import reading
     from book.site import editions
 
