@@ -52,6 +52,8 @@ class LiveSite:
         self._preview: Preview | None = None
         self._previewed: set[str] = set()  # pages rendered since the running build began
         self._lock = threading.Lock()  # guards the two fields above, and the pages in `folder`
+        self._workers: set[Preview] = set()  # includes a preview that is still loading
+        self._starting = threading.Lock()  # guards `_workers`
         self._placing = threading.Lock()
         self._outdated = threading.Event()
         self._last_edit = 0.0
@@ -80,7 +82,7 @@ class LiveSite:
         self.complete = build.stamp().level >= Level.PAGES
         self.opened = True
         self.changes.announce_all()
-        self._preview = Preview(build.DOCTREES, lambda: self.changes.closed)
+        self._preview = self._start_preview()
         self._outdated.set()
         threading.Thread(target=self._watch, args=(before,), daemon=True).start()
 
@@ -89,10 +91,21 @@ class LiveSite:
         threading.Thread(target=self._rebuild_when_outdated, daemon=True).start()
 
     def close(self) -> None:
+        """Ends all child processes and deletes their temporary files."""
         self.changes.close()
-        process.end_all()
-        if self._preview:
-            self._preview.close()
+        with self._starting:
+            process.end_all()
+            while self._workers:
+                self._workers.pop().close()
+
+    def _start_preview(self) -> Preview | None:
+        """Starts a worker that `close` will end. Returns None if the site is already closed."""
+        with self._starting:
+            if self.changes.closed:
+                return None
+            preview = Preview(build.DOCTREES, lambda: self.changes.closed)
+            self._workers.add(preview)
+            return preview
 
     def _watch(self, before: dict[str, int]) -> None:
         while not self.changes.closed:
@@ -177,9 +190,13 @@ class LiveSite:
 
     def _replace_preview(self) -> None:
         """Starts a worker for the new build. The old worker serves until the new one is ready."""
-        fresh = Preview(build.DOCTREES, lambda: self.changes.closed)
+        fresh = self._start_preview()
+        if not fresh:
+            return
         fresh.wait_until_loaded()
         with self._lock:
             old, self._preview = self._preview, fresh
-        if old:
-            old.close()
+        with self._starting:
+            if old and old in self._workers:
+                self._workers.remove(old)
+                old.close()

@@ -148,6 +148,26 @@ def test_a_removed_page_is_no_longer_served_but_a_product_stays(site):
     assert get(site, PAGE)[0] == 404 and get(site, "_static/play/core.wasm")[0] == 200
 
 
+def test_closing_ends_a_preview_that_is_still_loading_and_starts_no_other(monkeypatch, tmp_path):
+    one, events = live.LiveSite(tmp_path), []
+
+    class Loading:
+        def __init__(self, *_):
+            events.append("started")
+
+        def wait_until_loaded(self):
+            one.close()
+
+        def close(self):
+            events.append("closed")
+
+    monkeypatch.setattr(live, "Preview", Loading)
+    monkeypatch.setattr(live.process, "end_all", lambda: None)
+    one._replace_preview()
+    one._replace_preview()
+    assert events == ["started", "closed"]
+
+
 def post(site, name, **headers):
     request = urllib.request.Request(site.address + server.MAKE + name, b"", headers)
     return urllib.request.urlopen(request, timeout=5)
