@@ -169,7 +169,7 @@ server::Server& Process::start(server::Application& application) {
 
   // If an address is taken, nothing shall have begun. The door is held: they may be one.
   door_.emplace(flags);
-  listenToClients(flags, [](Call) {});
+  checkClientPorts(flags);
 
   server_ = startServer(flags, *directory_, application, signal_, log_, *door_);
   log_->knows([&server = *server_, first = log_->members()] {
