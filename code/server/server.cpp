@@ -75,7 +75,7 @@ bool Server::isOurs(const Member& member) const {
   const rafthttp::Config& peer = options_.peer;
   const auto members = membersAfter(*member.config().storage, cluster_.save());
   const auto self = std::ranges::find(members, peer.id, &MemberInfo::id);
-  if (self == members.end() || self->peerUrls == peer.urls) return true;
+  if (self == members.end() || isOwnMember(*self, peer)) return true;
   const auto told = askWhoWeAre(members, peer);
   return told && told->id == peer.id;
 }
