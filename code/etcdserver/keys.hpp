@@ -17,13 +17,10 @@
 
 namespace etcdserver {
 
-/// Decodes a client's request for a Job. The request must be one level shallower than
-/// the codec allows, because its log entry wraps it in one more message.
+/// The request of this kind in a client's bytes, for a Job.
 template <class Kind>
 Result<pb::Request> decode(std::string_view bytes) {
-  constexpr pb::Rules kRules{.mostMessages = 65'536, .maxDepth = pb::kDeepest - 1};
-  auto request = pb::unmarshal<Kind>(bytes, kRules);
-  if (request.error() == base::Errc::NestedTooDeep) return Error(pb::Errc::TooManyOps);
+  auto request = pb::unmarshal<Kind>(bytes, {.mostMessages = 65'536});
   if (!request) return request.error();
   return pb::Request(*std::move(request));
 }

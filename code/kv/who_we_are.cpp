@@ -177,11 +177,9 @@ void mustBeNew(const Flags& flags, const std::vector<MemberInfo>& members,
 
 std::string ownPeerUrl(const Flags& flags, const std::vector<MemberInfo>& members) {
   const auto self = std::ranges::find(members, flags.name, &MemberInfo::name);
-  if (self == members.end()) return flags.advertisePeerUrl;
-  const auto same = std::ranges::find_if(self->peerUrls, [&](const std::string& url) {
-    return isSameAddress(flags.advertisePeerUrl, url);
-  });
-  return same == self->peerUrls.end() ? flags.advertisePeerUrl : *same;
+  const bool isSame = self != members.end() && self->peerUrls.size() == 1 &&
+                      isSameAddress(flags.advertisePeerUrl, self->peerUrls.front());
+  return isSame ? self->peerUrls.front() : flags.advertisePeerUrl;
 }
 
 Identity whoWeAre(const Flags& flags, fs::Directory& directory,
