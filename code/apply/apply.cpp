@@ -52,11 +52,15 @@ struct Dispatch {
   Outcome operator()(const pb::AlarmRequest& r) { return {.response = alarm(state, r)}; }
 };
 
+// Earlier releases accepted requests of depth kDeepest, and an entry adds one level. A
+// log that contains such an entry must remain readable.
+constexpr pb::Rules kEntryRules{.isStrict = true, .maxDepth = pb::kDeepest + 1};
+
 // Up to 3.5, members tell their names and the cluster's version to an older store, which
 // has none of our keys. Such a request has a field 2, and what follows it means other
 // things: its field 4 would pass for a put.
 Result<pb::InternalRaftRequest> requestIn(const raftpb::Entry& entry) {
-  auto request = pb::unmarshal<pb::InternalRaftRequest>(entry.data, {.isStrict = true});
+  auto request = pb::unmarshal<pb::InternalRaftRequest>(entry.data, kEntryRules);
   raftpb::Reader in(entry.data);
   while (!request && in.more()) {
     const raftpb::Tag tag = in.tag();

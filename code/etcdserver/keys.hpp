@@ -17,10 +17,13 @@
 
 namespace etcdserver {
 
-/// The request of this kind in a client's bytes, for a Job.
+/// Decodes a client's request for a Job. The request must be one level shallower than
+/// the codec allows, because its log entry wraps it in one more message.
 template <class Kind>
 Result<pb::Request> decode(std::string_view bytes) {
-  auto request = pb::unmarshal<Kind>(bytes, {.mostMessages = 65'536});
+  constexpr pb::Rules kRules{.mostMessages = 65'536, .maxDepth = pb::kDeepest - 1};
+  auto request = pb::unmarshal<Kind>(bytes, kRules);
+  if (request.error() == base::Errc::NestedTooDeep) return Error(pb::Errc::TooManyOps);
   if (!request) return request.error();
   return pb::Request(*std::move(request));
 }

@@ -17,6 +17,22 @@ std::int64_t secondsLeft(Etcds& etcds, NodeId at, std::int64_t id) {
   return etcds.ask<pb::LeaseTimeToLiveResponse>(at, kLeaseTimeToLive, r).ttl;
 }
 
+TEST(LeaseQuota, GrantsRaiseTheAlarmAndRevocationsFreeSpace) {
+  Etcds etcds(1, {.quotaBytes = 2000});
+  const auto grantLease = [&](std::int64_t id) {
+    return etcds.status(1, kLeaseGrant, pb::LeaseGrantRequest{600, id}).code;
+  };
+  grant(etcds, 1, 1, 600);
+  std::int64_t granted = 1;
+  while (granted < 100 && grantLease(granted + 1) == Code::Ok) ++granted;
+  EXPECT_EQ(granted, 28) << "28 * 64 bytes, and 261 bytes for the next request";
+  EXPECT_EQ(grantLease(100), Code::ResourceExhausted);
+  EXPECT_EQ(etcds.status(1, kLeaseRevoke, pb::LeaseRevokeRequest{1}), Status());
+  const pb::AlarmRequest disarm{pb::AlarmAction::Deactivate, 1, pb::AlarmType::NoSpace};
+  EXPECT_EQ(etcds.ask<pb::AlarmResponse>(1, kAlarm, disarm).alarms.size(), 1U);
+  EXPECT_EQ(grantLease(100), Code::Ok);
+}
+
 // INV-LEASE-1, INV-LEASE-2
 TEST(Leases, AreKeptAliveThroughAFollowerAndEndWhoeverLeads) {
   Etcds etcds(3);

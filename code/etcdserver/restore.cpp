@@ -6,11 +6,13 @@
 #include <filesystem>
 #include <fstream>
 #include <string>
+#include <string_view>
+#include <vector>
 
 #include "backend/backend.hpp"
 #include "base/text.hpp"
 #include "bolt/error.hpp"
-#include "etcdserver/sha256.hpp"
+#include "etcdserver/backup_file.hpp"
 #include "fs/posix.hpp"
 #include "kv/process.hpp"
 #include "kv/refusal.hpp"
@@ -55,28 +57,36 @@ class ReadOnly final : public fs::File {
   std::uint64_t size_;
 };
 
-// Pages are multiples of 512 bytes, so a file's length tells whether a sum is behind
-// them.
-Error checkSum(const fs::File& file) {
-  constexpr std::uint64_t kPiece = 1U << 20U;
-  const std::uint64_t size = *file.size();
-  if (size % 512 != Sha256::kSize) return {};
-  const std::uint64_t end = size - Sha256::kSize;
-  Sha256 sum;
-  for (std::uint64_t at = 0; at < end; at += kPiece) {
-    const Result<std::string> piece = file.read(at, std::min(kPiece, end - at));
-    if (!piece) return piece.error();
-    sum.add(*piece);
-  }
-  const bool fits = file.read(end, Sha256::kSize) == Result<std::string>(sum.take());
-  return fits ? Error() : bolt::Errc::Damaged;
-}
-
-Error readFile(const std::string& path, backend::Backend& backend) {
+// A backup that has lost its checksum looks exactly like a member's own database file, so
+// only the file's name or the operator can tell them apart.
+Error readFile(const std::string& path, bool skipsHashCheck, backend::Backend& backend) {
   const ReadOnly file(path);
   if (file.error) return file.error;
-  if (const Error error = checkSum(file)) return error;
-  return backend.restoreFile(file);
+  const Result<Checksum> checksum = verifyBackup(file);
+  if (!checksum) return checksum.error();
+  if (const Error error = backend.restoreFile(file)) return error;
+  if (*checksum == Checksum::Verified) return {};
+  if (!skipsHashCheck && !isMemberDatabase(path)) {
+    fail(text(path, " has no checksum, so it may be a truncated or damaged backup"),
+         "use another backup; if it is a copy of a member's database file, add "
+         "--skip-hash-check");
+  }
+  std::fprintf(stderr, "warning: %s has no checksum, so its content was not verified\n",
+               path.c_str());
+  return {};
+}
+
+// Removes --skip-hash-check, which is not a flag of a member, and returns its value.
+bool takeSkipHashCheck(std::vector<char*>& arguments) {
+  bool isSet = false;
+  std::erase_if(arguments, [&](std::string_view argument) {
+    const bool isOn =
+        argument == "--skip-hash-check" || argument == "--skip-hash-check=true";
+    if (!isOn && argument != "--skip-hash-check=false") return false;
+    isSet = isOn;
+    return true;
+  });
+  return isSet;
 }
 
 // The lock is the one that a running member has.
@@ -88,11 +98,11 @@ Error readDirectory(const std::string& path, backend::Backend& backend) {
   return lock ? server::readMember(**directory, backend).error() : lock.error();
 }
 
-void read(const std::string& source, backend::Backend& backend) {
+void read(const std::string& source, bool skipsHashCheck, backend::Backend& backend) {
   std::error_code ignored;
   const Error why = std::filesystem::is_directory(source, ignored)
                         ? readDirectory(source, backend)
-                        : readFile(source, backend);
+                        : readFile(source, skipsHashCheck, backend);
   if (!why) return;
   std::string mend =
       "give what `etcdctl snapshot save` has written, or raftetcd's --data-dir";
@@ -131,9 +141,14 @@ int runSnapshotCommand(int argc, char** argv, const kv::Flags& defaults) {
          "write: raftetcd snapshot restore FILE --name NAME "
          "--initial-cluster NAME=http://host:port");
   }
-  backend::Backend backend;
-  read(argv[3], backend);
-  const kv::Process process(argc - 3, argv + 3, defaults);
+  std::vector<char*> arguments(argv + 3, argv + argc);  // the source, then the flags
+  backend::Backend backend([](raft::Index entry, Error why) {
+    fail(text("entry ", entry, " can't be applied: ", why.message()),
+         "restore with the newest raftetcd that any member has run");
+  });
+  read(argv[3], takeSkipHashCheck(arguments), backend);
+  const kv::Process process(static_cast<int>(arguments.size()), arguments.data(),
+                            defaults);
   const std::string& directory = process.flags.dataDir;
   const auto names = process.directory().names();
   if (!names || names->size() > 2) {  // the lock, and whose it is

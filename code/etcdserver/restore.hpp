@@ -4,7 +4,8 @@
 //   raftetcd snapshot restore SOURCE --name one --initial-cluster one=http://host:2380
 //
 // SOURCE is what `etcdctl snapshot save` has written, the member/snap/db of an etcd that
-// has stopped, or the directory of a raftetcd that has.
+// has stopped, or the directory of a raftetcd that has. Any other file without a checksum
+// needs --skip-hash-check.
 //
 // etcd: etcdutl/snapshot/v3_snapshot.go. Tested by `./book test --only api`.
 #pragma once

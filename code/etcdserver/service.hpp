@@ -28,6 +28,9 @@ using base::Result;
 /// For a desk: room for every call that there can be, so that nobody waits to add one.
 inline constexpr std::size_t kRoom = 2 * grpc::Limits().calls + kv::kConnections;
 
+/// The bytes that one lease counts against the quota. etcd uses the same estimate.
+inline constexpr std::size_t kLeaseBytes = 64;
+
 /// A call at a desk. It waits as it came, in bytes: read, it might take many times as
 /// much.
 struct Job {
@@ -63,16 +66,17 @@ struct Service {
   Primary* primary = nullptr;  ///< knows what only the leader does
 #endif
 
-  /// What all revisions may take; 0 means no limit.
+  /// Returns the limit on size() in bytes; 0 means no limit.
   std::int64_t quota() const {
     return flags.quotaBytes == 0 ? std::int64_t{2} << 30U
                                  : std::max<std::int64_t>(flags.quotaBytes, 0);
   }
 
-  /// What they take now.
+  /// Returns the bytes that count against the quota: all revisions and all leases.
   std::int64_t size() const {
-    const auto bytes =
-        backend.read([](auto& state) { return state.kv.bucket().bytes(); });
+    const auto bytes = backend.read([](const apply::State& state) {
+      return state.kv.bucket().bytes() + kLeaseBytes * state.leases.size();
+    });
     return static_cast<std::int64_t>(bytes);
   }
 

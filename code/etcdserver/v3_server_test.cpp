@@ -1,8 +1,10 @@
 // Clients of etcd's API, and members that answer them.
 #include <gtest/gtest.h>
 
+#include "etcdserver/json.hpp"
 #include "etcdserver/members_test.hpp"
 #include "etcdserverpb/maintenance.hpp"
+#include "rafthttp/http.hpp"
 
 namespace etcdserver {
 namespace {
@@ -58,6 +60,47 @@ TEST(V3, WhatWeCantApplyIsNeverProposed) {
   const std::string ofANewerClient = pb::marshal(putOf("b", "2")) + "\x38\x01";
   EXPECT_EQ(etcds.client(1)->call(kPut, ofANewerClient).status, Status());
   EXPECT_EQ(etcds.get(1), "a=1 b=2 ");
+}
+
+// Each wrapper adds two messages: a transaction and its only step.
+pb::TxnRequest wrapped(pb::TxnRequest txn, int wrappers) {
+  for (int i = 0; i < wrappers; ++i) txn = txnOf({}, {{std::move(txn)}});
+  return txn;
+}
+
+// INV-API-4
+TEST(V3, ATransactionIsAcceptedOnlyIfItsEntryCanBeDecoded) {
+  Etcds etcds(1, {.maxTxnOps = 10'000});
+  etcds.put(1, "a", "1");
+  httplib::Client curl("127.0.0.1", etcds.port(1));
+  const Status tooDeep{Code::InvalidArgument,
+                       "etcdserver: too many operations in txn request"};
+  const std::vector<std::pair<pb::TxnRequest, int>> innermostAndDepth = {
+      {txnOf({}, {}), 1},
+      {txnOf({valueIs("a", "1")}, {}), 2},
+      {txnOf({}, {{pb::RangeRequest{.key = "a"}}}), 3}};
+  for (const auto& [innermost, depth] : innermostAndDepth) {
+    for (const int wrappers : {130, 131, 132}) {
+      SCOPED_TRACE(2 * wrappers + depth);
+      const bool fits = 2 * wrappers + depth + 1 <= pb::kDeepest;
+      const pb::TxnRequest txn = wrapped(innermost, wrappers);
+      EXPECT_EQ(etcds.status(1, kTxn, txn), fits ? Status() : tooDeep);
+      const auto response = curl.Post("/v3/kv/txn", toJson(txn).dump(), "text/plain");
+      ASSERT_TRUE(response);
+      EXPECT_EQ(response->status, fits ? 200 : 400);
+    }
+  }
+  EXPECT_EQ(etcds.get(1), "a=1 ");
+}
+
+TEST(V3, TheDeepestEntryOfAnOlderReleaseIsApplied) {
+  const pb::TxnRequest txn = wrapped(txnOf({valueIs("a", "1")}, {}), 131);
+  const std::string entry = pb::marshal(pb::InternalRaftRequest{.request = txn});
+  ASSERT_EQ(pb::unmarshal<pb::InternalRaftRequest>(entry).error(),
+            base::Errc::NestedTooDeep);
+  apply::State state;
+  EXPECT_FALSE(apply::applyEntry(state, {.index = 1, .data = entry}).error());
+  EXPECT_EQ(state.consistentIndex, 1U);
 }
 
 TEST(V3, AFullDatabaseRaisesAnAlarmWhichStaysUntilItIsEnded) {

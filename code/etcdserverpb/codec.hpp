@@ -37,6 +37,8 @@ struct Rules {
 
   /// Two bytes can be a message, which takes a hundred in memory.
   std::size_t mostMessages = std::numeric_limits<std::size_t>::max();
+
+  int maxDepth = kDeepest;  ///< Maximum nesting of messages; the outermost counts as 1.
 };
 
 /// Writes fields behind each other.
@@ -110,7 +112,7 @@ class Decoder {
   template <class Message>
   Error fields(std::string_view bytes, Message& m) {
     if (rules_.mostMessages-- == 0) return Errc::TooManyOps;
-    if (++depth_ > kDeepest) return base::Errc::NestedTooDeep;
+    if (++depth_ > rules_.maxDepth) return base::Errc::NestedTooDeep;
     raftpb::Reader in(bytes);
     while (in.more()) {
       const raftpb::Tag tag = in.tag();

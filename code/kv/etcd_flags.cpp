@@ -2,7 +2,6 @@
 #include "kv/etcd_flags.hpp"
 
 #include <algorithm>
-#include <array>
 #include <cctype>
 #if STAGE >= WATCH
 #include <charconv>
@@ -12,46 +11,10 @@
 #include <sstream>
 
 #include "base/text.hpp"
+#include "kv/flag_table.hpp"
 #include "rafthttp/http.hpp"
 
 namespace kv {
-namespace {
-
-struct Instead {
-  std::string_view begin;  // of the flag
-  std::string_view todo;
-};
-
-constexpr std::string_view kNameThem = "name the members in --initial-cluster";
-#if STAGE >= API
-constexpr std::string_view kNoHistory =
-    "leave it out: raftkv keeps no old values, raftetcd's go by `etcdctl compaction`";
-#else
-constexpr std::string_view kMakeThem =
-    "give the files of certificates that you have made";
-constexpr std::string_view kNoHistory = "leave it out: no old values are kept";
-#endif
-
-constexpr std::array kInstead = {
-    Instead{"--force-new-cluster", "stop the member, and see `raftkv snapshot restore`"},
-    Instead{"--config-file", "give flags, or ETCD_ variables"},
-    Instead{"--discovery", kNameThem},
-#if STAGE >= API
-#else
-    Instead{"--auto-tls", kMakeThem},
-    Instead{"--peer-auto-tls", kMakeThem},
-#endif
-    Instead{"--wal-dir", "leave it out: the log lies in --data-dir"},
-    Instead{"--unsafe-no-fsync", "leave it out: acknowledged writes would be lost"},
-    Instead{"--auto-compaction", kNoHistory},
-    Instead{"--compaction", kNoHistory},
-    Instead{"--feature-gates", "leave it out: nothing here is behind a gate"},
-    Instead{"--auth-token", "leave it out: clients have no names"},
-    Instead{"--listen-metrics-urls", "ask --listen-client-urls for /metrics and /health"},
-    Instead{"--listen-client-http-urls", "write them into --listen-client-urls"},
-    Instead{"--log-format", "leave it out: lines have a time, a level and a text"}};
-
-}  // namespace
 
 std::vector<std::string> withTwoDashes(int argc, char** argv) {
   std::vector<std::string> words(argv + 1, argv + argc);
@@ -72,9 +35,10 @@ std::string environmentName(std::string_view flag) {
 }
 
 std::string_view insteadOf(std::string_view flag) {
-  const auto isIt = [flag](const Instead& each) { return flag.starts_with(each.begin); };
-  const auto* const found = std::ranges::find_if(kInstead, isIt);
-  return found == kInstead.end() ? std::string_view() : found->todo;
+  if (!flag.starts_with("--")) return {};
+  flag.remove_prefix(2);
+  const EtcdFlag* const found = findEtcdFlag(flag.substr(0, flag.find('=')));
+  return found == nullptr ? std::string_view() : found->advice.remedy;
 }
 
 std::vector<std::string> urlsIn(const std::string& list) {

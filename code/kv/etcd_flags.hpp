@@ -1,7 +1,7 @@
 // EtcdFlags: a line of flags that was written for etcd, and ways to write it.
 //
 // Go takes a flag with one dash or two. etcd takes each from the environment, too, and
-// has many that would mean nothing here: those are refused with what to do instead.
+// has many that we do not implement: kv/flag_table.hpp says what happens to those.
 //
 // etcd: pkg/flags/flag.go and server/etcdmain/help.go. Tested by kv/flags_test.cpp.
 #pragma once
@@ -22,7 +22,7 @@ std::vector<std::string> withTwoDashes(int argc, char** argv);
 /// The flag data-dir can stand in the environment as ETCD_DATA_DIR.
 std::string environmentName(std::string_view flag);
 
-/// What to do instead of giving this flag of etcd's, or nothing: it is not one of those.
+/// Returns the remedy for a rejected flag such as "--wal-dir=x", or else an empty text.
 std::string_view insteadOf(std::string_view flag);
 
 /// The URLs in a list with commas.

@@ -5,12 +5,15 @@
 #include <algorithm>
 #include <array>
 #include <cerrno>
+#include <cstdio>
 #include <cstdlib>
 #include <nlohmann/json.hpp>
 #include <utility>
 
 #include "base/text.hpp"
 #include "kv/etcd_flags.hpp"
+#include "kv/log_lines.hpp"
+#include "kv/settings.hpp"
 
 namespace kv {
 namespace {
@@ -66,7 +69,7 @@ void addNumbers(CLI::App& app, Flags& flags) {
 #if STAGE >= API
   app.add_option("--quota-backend-bytes", flags.quotaBytes,
                  flags.servesEtcd()
-                     ? "What all revisions may take; -1 for no limit [2 GiB]"
+                     ? "Maximum bytes of revisions and leases; -1 for no limit [2 GiB]"
                      : "What keys and values may take [no limit]");
   if (!flags.servesEtcd()) return;
   app.add_option("--max-txn-ops", flags.maxTxnOps, "Steps of a transaction")
@@ -84,10 +87,7 @@ void addNumbers(CLI::App& app, Flags& flags) {
 // What is said for etcd, and is no choice here.
 struct Others {
   bool clientCertAuth = false;
-  bool peerClientCertAuth = true;
-  bool preVote = true;
-  std::string logger = "zap";
-  std::string logOutputs = "stderr";
+  bool peerClientCertAuth = false;  // as in etcd, a trusted CA implies true
   std::string logLevel = "info";
 };
 
@@ -117,9 +117,6 @@ void addLog(CLI::App& app, Others& others) {
   app.add_option("--log-level", others.logLevel, "What is told: debug, info, warn, error")
       ->check(CLI::IsMember({"debug", "info", "warn", "error", "panic", "fatal"}))
       ->capture_default_str();
-  app.add_option("--logger", others.logger)->group("");
-  app.add_option("--log-outputs", others.logOutputs)->group("");
-  app.add_flag("--pre-vote", others.preVote)->group("");
 }
 
 #if STAGE >= WATCH
@@ -175,6 +172,7 @@ void complete(Flags& flags, const std::string& program) {
        {&flags.initialCluster, &flags.listenClientUrl, &flags.advertiseClientUrl}) {
     *list = withoutBlanks(*list);
   }
+  std::erase(flags.tls.allowedCn, "");  // an empty list allows every name
   if (flags.limits.snapshotCount == 0) {
     flags.limits.snapshotCount = server::Limits().snapshotCount;
   }
@@ -245,8 +243,6 @@ void checkSecurity(const Flags& flags, const Others& others) {
   if (isSecret(flags.listenPeerUrl) && !flags.tls.isOn()) {
     refuse("--listen-peer-urls", "has https://, which needs --peer-cert-file");
   }
-  if (!others.peerClientCertAuth) refuse("--peer-client-cert-auth", "can't be false");
-  if (!others.preVote) refuse("--pre-vote", "can't be false");
 }
 
 void check(const Flags& flags, const Others& others) {
@@ -259,9 +255,52 @@ void check(const Flags& flags, const Others& others) {
   }
   checkUrls(flags);
   checkSecurity(flags, others);
-  if (others.logger != "zap") refuse("--logger", "can only be zap");
-  if (others.logOutputs != "stderr" && others.logOutputs != "default") {
-    refuse("--log-outputs", "can only be stderr");
+}
+
+// Parses the command line and the environment, and logs the settings that have no effect.
+// Exits if a setting is rejected, but only after --help and --version had their turn.
+void readSettings(CLI::App& app, const std::vector<std::string>& arguments,
+                  const Others& others) {
+  const auto hasFlag = [&app](std::string_view name) {
+    return app.get_option_no_throw(base::text("--", name)) != nullptr;
+  };
+  CheckedSettings settings = checkSettings(arguments, etcdVariables(), hasFlag);
+  std::ranges::reverse(settings.arguments);  // the library reads them from the back
+  app.parse(std::move(settings.arguments));
+  const LogLines log(levelOf(others.logLevel));
+  for (const std::string& line : settings.warnings) log(raft::Level::Warning, line);
+  for (const std::string& line : settings.errors) {
+    std::fprintf(stderr, "%s: %s\n", app.get_name().c_str(), line.c_str());
+  }
+  if (!settings.errors.empty()) std::exit(1);
+}
+
+// Some TLS flags have an effect only in combination with others. etcd starts in these
+// cases too, so they are warnings and not errors.
+void warnAboutUnusedTls(const CLI::App& app, const Flags& flags) {
+  const LogLines log(flags.logLevel);
+  const auto warnIfSet = [&](const char* flag, const char* reason) {
+    const CLI::Option* option = app.get_option_no_throw(flag);
+    if (option == nullptr || option->count() == 0) return;
+    const bool isBoolean = option->get_expected_max() == 0;
+    if (isBoolean ? !option->as<bool>() : option->results().back().empty()) return;
+    log(raft::Level::Warning, base::text("ignoring ", flag, ": ", reason));
+  };
+  if (!flags.clientTls.isOn()) {
+    for (const char* flag : {"--key-file", "--trusted-ca-file", "--auto-tls"}) {
+      warnIfSet(flag, "--listen-client-urls has no https:// URL");
+    }
+  }
+  if (!flags.tls.isOn()) {
+    for (const char* flag :
+         {"--peer-key-file", "--peer-trusted-ca-file", "--peer-auto-tls"}) {
+      warnIfSet(flag, "--listen-peer-urls is not an https:// URL");
+    }
+  }
+  if (!flags.tls.isOn() || flags.tls.trustedCaFile.empty()) {
+    for (const char* flag : {"--peer-client-cert-auth", "--peer-cert-allowed-cn"}) {
+      warnIfSet(flag, "peers are not authenticated without TLS and a trusted CA");
+    }
   }
 }
 
@@ -287,19 +326,14 @@ Flags parseFlags(int argc, char** argv, Flags flags) {
   app.set_version_flag("--version",
                        base::text(program, " Version: ", rafthttp::kVersion));
   try {
-    std::vector<std::string> words = withTwoDashes(argc, argv);
-    for (const std::string& word : words) {
-      if (const auto todo = insteadOf(word); !todo.empty())
-        refuse(word, std::string(todo));
-    }
-    std::ranges::reverse(words);  // as the library wants them
-    app.parse(std::move(words));
+    readSettings(app, withTwoDashes(argc, argv), others);
     flags.logLevel = levelOf(others.logLevel);
     complete(flags, program);
 #if STAGE >= API
     completeTls(flags);
 #endif
     check(flags, others);
+    warnAboutUnusedTls(app, flags);
   } catch (const CLI::ParseError& error) {
     std::exit(app.exit(error) == 0 ? 0 : 1);
   }

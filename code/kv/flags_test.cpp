@@ -9,7 +9,9 @@
 #include <utility>
 #include <vector>
 
+#include "base/text.hpp"
 #include "kv/etcd_flags.hpp"
+#include "kv/flag_table.hpp"
 
 namespace kv {
 namespace {
@@ -85,6 +87,7 @@ TEST(Flags, LeaveWhatTheyDoNotSay) {
 TEST(Flags, AreTakenAsEtcdTakesThem) {
   Flags defaults;
   defaults.limits.catchUpEntries = 7;
+  defaults.tls = {.certFile = "peer.crt", .trustedCaFile = "ca.crt"};
   const Flags flags =
       parse({"-name=one", "-snapshot-count", "0", "--quota-backend-bytes=8589934592",
              "--pre-vote", "--peer-client-cert-auth=true", "--logger=zap",
@@ -119,7 +122,10 @@ TEST(Flags, StandInTheEnvironmentUnlessTheLineHasThem) {
   ::setenv("ETCD_INITIAL_CLUSTER_TOKEN", "t", 1);
   EXPECT_EQ(parse({}).name, "two");
   EXPECT_EQ(parse({}).initialClusterToken, "t");
+  testing::internal::CaptureStderr();
   EXPECT_EQ(parse({"--name", "one"}).name, "one");
+  EXPECT_TRUE(testing::internal::GetCapturedStderr().ends_with(
+      "ignoring ETCD_NAME: --name takes precedence\n"));
   ::unsetenv("ETCD_NAME");
   ::unsetenv("ETCD_INITIAL_CLUSTER_TOKEN");
 }
@@ -128,9 +134,8 @@ TEST(FlagsDeathTest, SayWhatToDoInsteadOfOnesThatEtcdHas) {
   GTEST_FLAG_SET(death_test_style, "threadsafe");
   const auto fails = [](int status) { return WIFEXITED(status) && WEXITSTATUS(status); };
   const std::vector<std::pair<std::vector<std::string>, const char*>> cases = {
-      {{"--force-new-cluster"}, "raftkv snapshot restore"},
-      {{"-wal-dir=x"}, "--wal-dir=x: leave it out"},
-      {{"--feature-gates=A=true"}, "nothing here is behind a gate"},
+      {{"--force-new-cluster"}, "run `snapshot restore`"},
+      {{"-wal-dir=x"}, "--wal-dir is not supported: .* — remove the setting"},
       {{"--advertise-client-urls", "nonsense"}, "advertise-client-urls: has nonsense"},
       {{"--advertise-client-urls", "http://\xff:1"}, "plain UTF-8"},
       {{"--listen-peer-urls", "http://a:1,http://b:1"}, "takes one URL"},
@@ -139,9 +144,7 @@ TEST(FlagsDeathTest, SayWhatToDoInsteadOfOnesThatEtcdHas) {
       {{"--listen-peer-urls", "https://a:1"}, "needs --peer-cert-file"},
       {{"--snapshot-count", "-1"}, "snapshot-count"},
       {{"--log-level", "loud"}, "log-level"},
-      {{"--enable-pprof"}, ": .*: --enable-pprof — see --help\n$"},
-      {{"--log-outputs", "stdout"}, "--log-outputs: can only be stderr"},
-      {{"--pre-vote=false"}, "can't be false"}};
+      {{"--no-such-flag"}, ": .*: --no-such-flag — see --help\n$"}};
   for (const auto& [flags, says] : cases) EXPECT_EXIT(parse(flags), fails, says);
   const auto ends = [](int status) { return WIFEXITED(status) && !WEXITSTATUS(status); };
   const auto ask = [] {
@@ -149,6 +152,45 @@ TEST(FlagsDeathTest, SayWhatToDoInsteadOfOnesThatEtcdHas) {
     (void)parse({"--version"});
   };
   EXPECT_EXIT(ask(), ends, "Version: 3");
+}
+
+TEST(FlagsDeathTest, AVariableIsRejectedLikeItsFlag) {
+  GTEST_FLAG_SET(death_test_style, "threadsafe");
+  ::setenv("ETCD_CLIENT_CRL_FILE", "ca.crl", 1);
+  EXPECT_EXIT(parse({}), testing::ExitedWithCode(1),
+              "ETCD_CLIENT_CRL_FILE is not supported: certificate revocation lists");
+  const auto askForHelp = [] {
+    ::dup2(STDERR_FILENO, STDOUT_FILENO);
+    (void)parse({"--help"});
+  };
+  EXPECT_EXIT(askForHelp(), testing::ExitedWithCode(0), "--data-dir");
+  ::unsetenv("ETCD_CLIENT_CRL_FILE");
+}
+
+// Returns what parsing writes to the log.
+std::string warningsOf(std::vector<std::string> words) {
+  testing::internal::CaptureStderr();
+  (void)parse(std::move(words));
+  return testing::internal::GetCapturedStderr();
+}
+
+TEST(Flags, WithoutEffectAreLoggedAsWarnings) {
+  const auto isLogged = [](const char* flag, const char* line) {
+    return warningsOf({flag}).find(line) != std::string::npos;
+  };
+  EXPECT_TRUE(isLogged("--pre-vote=false", "WARN  ignoring --pre-vote: "));
+  EXPECT_TRUE(isLogged("--max-txn-ops=5", "this program does not have the feature"));
+  EXPECT_TRUE(isLogged("--peer-client-cert-auth", "peers are not authenticated"));
+  EXPECT_TRUE(isLogged("--trusted-ca-file=ca.crt", "has no https:// URL"));
+  EXPECT_EQ(warningsOf({"--peer-client-cert-auth=false", "--pre-vote"}), "");
+}
+
+TEST(Flags, AnEmptyValueDoesNotConsumeTheNextFlag) {
+  const Flags flags =
+      parse({"--initial-cluster-token=", "--name=one", "--peer-cert-allowed-cn="});
+  EXPECT_TRUE(flags.tls.allowedCn.empty());
+  EXPECT_EQ(flags.initialClusterToken, "");
+  EXPECT_EQ(flags.name, "one");
 }
 
 TEST(FlagsDeathTest, SayWhatIsWrongWithThem) {
@@ -162,6 +204,26 @@ TEST(FlagsDeathTest, SayWhatIsWrongWithThem) {
 }
 
 #if STAGE >= WATCH
+TEST(FlagsDeathTest, RaftetcdHasEveryFlagThatTheTableCallsImplemented) {
+  GTEST_FLAG_SET(death_test_style, "threadsafe");
+  const auto parseAll = [] {
+    std::vector<std::string> words;
+    for (const EtcdFlag& flag : etcdFlags()) {
+      if (flag.support != Support::Implemented) continue;
+      std::string value = flag.type == FlagType::Boolean ? "true" : "1";
+      if (flag.name.ends_with("-urls")) value = "https://a:1";
+      if (flag.name.ends_with("-state")) value = "new";
+      if (flag.name.ends_with("-level")) value = "warn";
+      if (flag.name == "election-timeout") value = "10";
+      if (flag.name == "watch-progress-notify-interval") value = "1s";
+      words.push_back(base::text("--", flag.name, "=", value));
+    }
+    (void)parse(std::move(words), {.data = "+raftetcd"});
+    std::exit(0);
+  };
+  EXPECT_EXIT(parseAll(), testing::ExitedWithCode(0), "^$") << "no warning is expected";
+}
+
 TEST(Flags, TakeTimesAsGoWritesThem) {
   const auto intervalOf = [](const char* time) {
     return parse({"--watch-progress-notify-interval", time}, {.data = "+raftetcd"})

@@ -2,6 +2,8 @@
 // `./book test --only cluster`.
 #include "kv/ports.hpp"
 
+#include <unistd.h>
+
 #include <string>
 #include <tuple>
 #include <utility>
@@ -10,6 +12,7 @@
 #include "kv/certificates.hpp"
 #include "kv/etcd_flags.hpp"
 #include "kv/refusal.hpp"
+#include "kv/sockets.hpp"
 #include "server/identity.hpp"
 
 namespace kv {
@@ -37,7 +40,26 @@ T orFail(const std::string& flag, const std::string& url, base::Result<T> listen
   return *std::move(listener);
 }
 
+void checkClientCertificate(const Flags& flags) {
+  if (flags.clientTls.isOn() && !Certificates::open(flags.clientTls)) {
+    fail(base::text("--cert-file ", flags.clientTls.certFile,
+                    " is of no use with its key and CA"),
+         kSeeThem);
+  }
+}
+
 }  // namespace
+
+// A bare socket never reads from a client. An HTTP server would, and libmicrohttpd can
+// crash if it is stopped while it rejects a request, such as the preface of gRPC.
+void checkClientPorts(const Flags& flags) {
+  checkClientCertificate(flags);
+  std::vector<int> sockets;
+  for (const std::string& url : urlsIn(flags.listenClientUrl)) {
+    sockets.push_back(orFail("--listen-client-urls", url, listenAt(url)));
+  }
+  for (const int socket : sockets) ::close(socket);
+}
 
 std::unique_ptr<rafthttp::Listener> listenToPeers(
     const Flags& flags, std::unique_ptr<httplib::Server> server) {
@@ -48,11 +70,7 @@ std::unique_ptr<rafthttp::Listener> listenToPeers(
 
 std::vector<std::unique_ptr<HttpServer>> listenToClients(
     const Flags& flags, const HttpServer::Handle& handle) {
-  if (flags.clientTls.isOn() && !Certificates::open(flags.clientTls)) {
-    fail(base::text("--cert-file ", flags.clientTls.certFile,
-                    " is of no use with its key and CA"),
-         kSeeThem);
-  }
+  checkClientCertificate(flags);
   std::vector<std::unique_ptr<HttpServer>> ports;
   for (const std::string& url : urlsIn(flags.listenClientUrl)) {
     ports.push_back(orFail("--listen-client-urls", url,

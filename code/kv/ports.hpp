@@ -1,6 +1,6 @@
 // Ports: where peers and clients reach this process, or why they can't.
 //
-// Tested by `./book test --only cluster`.
+// Tested by kv/ports_test.cpp and `./book test --only cluster`.
 #pragma once
 
 #include <memory>
@@ -12,6 +12,10 @@
 #include "rafthttp/listener.hpp"
 
 namespace kv {
+
+/// Ends the program if the client certificate is unusable or a client address cannot be
+/// bound. It serves no client, and the addresses are free again when it returns.
+void checkClientPorts(const Flags& flags);
 
 /// Peers call here. Ends the program if nothing can listen there.
 std::unique_ptr<rafthttp::Listener> listenToPeers(

@@ -26,6 +26,7 @@
 #if STAGE >= SEAT
 #include "server/cluster_version.hpp"
 #endif
+#include "server/recovery.hpp"
 
 namespace kv {
 namespace {
@@ -103,6 +104,11 @@ std::unique_ptr<server::Server> startServer(const Flags& flags, fs::Directory& d
   if (options.members.empty()) options.others = askForOthers(members, options.peer);
   auto started = server::Server::start(directory, std::move(options), application);
   if (!started) {
+    const auto found = server::diagnose(directory, identity.id, flags.limits.segmentSize);
+    if (found && found->damage) {
+      fail(describe(*found->damage, flags.dataDir),
+           server::remedyFor(directory, flags.dataDir));
+    }
     fail(text(flags.dataDir, ": ", started.error().message()),
          mendOfDirectory(started.error(), begunAnew(members.size() == 1)));
   }
@@ -163,7 +169,7 @@ server::Server& Process::start(server::Application& application) {
 
   // If an address is taken, nothing shall have begun. The door is held: they may be one.
   door_.emplace(flags);
-  listenToClients(flags, [](Call) {});
+  checkClientPorts(flags);
 
   server_ = startServer(flags, *directory_, application, signal_, log_, *door_);
   log_->knows([&server = *server_, first = log_->members()] {

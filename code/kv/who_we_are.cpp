@@ -177,9 +177,11 @@ void mustBeNew(const Flags& flags, const std::vector<MemberInfo>& members,
 
 std::string ownPeerUrl(const Flags& flags, const std::vector<MemberInfo>& members) {
   const auto self = std::ranges::find(members, flags.name, &MemberInfo::name);
-  const bool isSame = self != members.end() && self->peerUrls.size() == 1 &&
-                      isSameAddress(flags.advertisePeerUrl, self->peerUrls.front());
-  return isSame ? self->peerUrls.front() : flags.advertisePeerUrl;
+  if (self == members.end()) return flags.advertisePeerUrl;
+  const auto same = std::ranges::find_if(self->peerUrls, [&](const std::string& url) {
+    return isSameAddress(flags.advertisePeerUrl, url);
+  });
+  return same == self->peerUrls.end() ? flags.advertisePeerUrl : *same;
 }
 
 Identity whoWeAre(const Flags& flags, fs::Directory& directory,

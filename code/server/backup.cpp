@@ -8,8 +8,10 @@
 #include "raft/confchange/entry.hpp"
 #include "rafthttp/format.hpp"
 #include "raftpb/codec.hpp"
+#include "server/dry_run.hpp"
 #include "server/formats.hpp"
 #include "server/member.hpp"
+#include "server/recovery.hpp"
 #include "server/state.hpp"
 
 namespace server {
@@ -55,9 +57,14 @@ Result<raftpb::Snapshot> readMember(fs::Directory& directory, Application& appli
   if (std::ranges::none_of(*names, isLog)) {  // else one would begin here
     return make_error_code(std::errc::no_such_file_or_directory);
   }
+  const Result<Diagnosis> found = diagnose(directory, identity->id, wal::kSegmentSize);
+  if (!found) return found.error();
+  if (found->damage) return found->damage->error;
+  // The directory may be the only copy of the data, so nothing in it is repaired.
+  DryRunDirectory source(directory, found->log.segment, found->log.validBytes);
   Cluster cluster;
   State state(cluster, application);
-  Result<Member> member = Member::open(directory, identity->id, state);
+  Result<Member> member = Member::open(source, identity->id, state);
   if (!member) return member.error();
   if (const Error error = Formats(application.newestFormat()).open(*member)) return error;
   const auto log = member->config().storage;

@@ -1,6 +1,7 @@
 // A cluster is lost, and its state begins another one.
 #include "server/backup.hpp"
 
+#include "server/recovery_test.hpp"
 #include "server/servers_test.hpp"
 
 namespace server {
@@ -81,6 +82,27 @@ TEST(ReadMember, KeepsEntriesThatItDoesNotKnowToBeCommitted) {
   ASSERT_TRUE(state);
   EXPECT_EQ(lines.save(), "tea ");
   EXPECT_EQ(state->metadata.index, 2U);
+}
+
+// The last sector of the log is a torn tail, and the second is a hole.
+TEST(ReadMember, DoesNotChangeTheDirectoryThatItReads) {
+  for (const bool isTorn : {true, false}) {
+    fs::MemoryDisk disk;
+    ASSERT_FALSE(saveIdentity(disk, {.id = 1, .clusterId = 7}));
+    {
+      auto storage = *snap::DiskStorage::create(disk, "member 1", 8192);
+      for (raft::Index i = 1; i <= 4; ++i) {
+        const raftpb::Entry entry{.term = 1, .index = i, .data = std::string(1000, 'x')};
+        ASSERT_FALSE(storage.save({.term = 1, .commit = i - 1}, {entry}));
+      }
+    }
+    const std::string zeros(fs::kSector, '\0');
+    ASSERT_FALSE((*disk.open(disk.names()->front()))->write(isTorn ? 4096 : 512, zeros));
+    const auto before = recovery_test::filesOf(disk);
+    Lines lines;
+    EXPECT_EQ(static_cast<bool>(readMember(disk, lines)), isTorn);
+    EXPECT_TRUE(recovery_test::filesOf(disk) == before);
+  }
 }
 
 TEST(ReadBackup, NoticesAnyDamage) {

@@ -6,6 +6,7 @@
 
 #include "rafthttp/format.hpp"
 #include "rafthttp/http.hpp"
+#include "server/identity.hpp"
 #include "server/state.hpp"
 
 namespace server {
@@ -25,7 +26,7 @@ std::vector<std::string> askVersions(const std::vector<MemberInfo>& members,
                                      const rafthttp::Config& config) {
   std::vector<std::string> versions;
   for (const MemberInfo& other : members) {
-    if (other.peerUrls.empty() || other.peerUrls == config.urls) continue;
+    if (other.peerUrls.empty() || isOwnMember(other, config)) continue;
     std::string& version = versions.emplace_back();
     const auto answer =
         rafthttp::newClient(other.peerUrls.front(), config.tls)->Get("/version");

@@ -31,7 +31,7 @@ std::vector<Answer> ask(const std::vector<MemberInfo>& members,
                         const rafthttp::Config& config) {
   std::vector<Answer> answers;
   for (const MemberInfo& other : members) {
-    if (other.peerUrls.empty() || other.peerUrls == config.urls) continue;
+    if (other.peerUrls.empty() || isOwnMember(other, config)) continue;
     const auto answer =
         rafthttp::newClient(other.peerUrls.front(), config.tls)->Get("/members");
     if (!answer) continue;
@@ -100,6 +100,12 @@ Result<Identity> identityOf(std::string_view name,
   return identity;
 }
 
+bool isOwnMember(const MemberInfo& member, const rafthttp::Config& config) {
+  const std::vector<std::string>& known = member.peerUrls;
+  return known == config.urls ||
+         std::ranges::find_first_of(known, config.urls) != known.end();
+}
+
 Result<Identity> askWhoWeAre(const std::vector<MemberInfo>& members,
                              const rafthttp::Config& config) {
   Error last = rafthttp::Errc::Unreachable;
@@ -107,7 +113,7 @@ Result<Identity> askWhoWeAre(const std::vector<MemberInfo>& members,
     if (known.empty()) continue;
     last = rafthttp::Errc::MemberNotFound;
     for (const MemberInfo& member : known) {
-      if (member.peerUrls == config.urls) return Identity{member.id, clusterId};
+      if (isOwnMember(member, config)) return Identity{member.id, clusterId};
     }
   }
   return last;

@@ -46,6 +46,10 @@ Result<std::vector<MemberInfo>> initialCluster(std::string_view text,
 Result<Identity> identityOf(std::string_view name,
                             const std::vector<MemberInfo>& members);
 
+/// Returns whether `config` describes `member`, judging by the peer URLs. The cluster may
+/// know more URLs of a member than the member's own configuration lists.
+bool isOwnMember(const MemberInfo& member, const rafthttp::Config& config);
+
 /// Asks the others who we are: the one with our address. Errc::MemberNotFound: nobody has
 /// added it.
 Result<Identity> askWhoWeAre(const std::vector<MemberInfo>& members,

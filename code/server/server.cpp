@@ -16,6 +16,7 @@
 #include "server/formats.hpp"
 #include "server/identity.hpp"
 #include "server/reconfig.hpp"
+#include "server/recovery.hpp"
 
 namespace server {
 
@@ -48,6 +49,9 @@ Server::Server(Options options, Application& application)
 
 Result<std::unique_ptr<Server>> Server::start(fs::Directory& directory, Options options,
                                               Application& application) {
+  const Error failure = recover(directory, options.peer.id, options.limits.segmentSize,
+                                options.peer.logger);
+  if (failure) return failure;
   std::unique_ptr<Server> server(new Server(std::move(options), application));
   server->disk_.emplace(directory, server->metrics_);
   auto member = Member::open(*server->disk_, server->options_.peer.id, server->state_,
@@ -71,7 +75,7 @@ bool Server::isOurs(const Member& member) const {
   const rafthttp::Config& peer = options_.peer;
   const auto members = membersAfter(*member.config().storage, cluster_.save());
   const auto self = std::ranges::find(members, peer.id, &MemberInfo::id);
-  if (self == members.end() || self->peerUrls == peer.urls) return true;
+  if (self == members.end() || isOwnMember(*self, peer)) return true;
   const auto told = askWhoWeAre(members, peer);
   return told && told->id == peer.id;
 }

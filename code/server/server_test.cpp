@@ -154,6 +154,24 @@ TEST_F(Servers, RefuseTheDirectoryOfAMemberAtAnotherAddress) {
   cancel();
 }
 
+TEST_F(Servers, StartAgainAfterGettingASecondPeerUrl) {
+  const NodeId updated = follower();
+  listen(4);
+  const MemberInfo both = {.id = updated, .peerUrls = {urls_[updated], urls_[4]}};
+  const auto [ctx, cancel] = csp::withTimeout({}, kLong);
+  ASSERT_FALSE(
+      server(updated).changeMembers(ctx, ConfChangeType::ConfChangeUpdateNode, both));
+  cancel();
+  kill(updated);
+  for (const std::string& url : both.peerUrls) {
+    Lines lines;
+    const Options options{.peer = {.id = updated, .clusterId = 7, .urls = {url}},
+                          .limits = {.segmentSize = 8192}};
+    EXPECT_TRUE(eventually([&] { return bool(askWhoWeAre(founders_, options.peer)); }));
+    EXPECT_FALSE(Server::start(disks_[updated], options, lines).error()) << url;
+  }
+}
+
 // Its first read has been forgotten when there is somebody who could answer it.
 TEST_F(Servers, TellWhereTheyAreHoweverLateTheOthersCome) {
   for (const NodeId id : {1U, 2U, 3U}) kill(id);
