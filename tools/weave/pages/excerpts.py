@@ -18,7 +18,7 @@ from weave.trees.diff import ADDED, ELIDED, KEPT, REMOVED, Row, counts
 from weave.trees.history import History
 
 VERBS = ("newborn", "grow", "recall", "retire")
-LIMIT = 30  # new lines in one excerpt
+LIMIT = 70  # new lines in one unfolded excerpt: as many as a function may have
 FAR = 3  # context lines kept beside a change
 Ranges = list[tuple[int, int]]
 

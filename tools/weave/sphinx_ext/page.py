@@ -36,6 +36,7 @@ class ChapterDirective(base.WeaveDirective):
         "read": directives.positive_int,
         "build": directives.positive_int,
         "needs": directives.unchanged,
+        "terms": directives.unchanged,
     }
 
     def make(self) -> list[nodes.Node]:

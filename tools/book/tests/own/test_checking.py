@@ -7,7 +7,7 @@ from book.exercises.judge import Verdict
 from book.own import folder, needed, steps, telling, trying
 from weave import story
 
-HOLE = "yours to write: Whichever comes first, csp::{}"
+HOLE = "yours to write: select: whichever comes first, csp::{}"
 
 
 @pytest.fixture(scope="module")
@@ -74,7 +74,7 @@ def test_an_error_of_the_compiler_is_told_alone(own, capsys):
 
 def test_a_stage_that_passes_leads_to_the_next(own, capsys):
     heard = told(own, capsys, Verdict(True, ["✓ A.A"], ran=1))
-    assert "SELECT is done: Whichever comes first." in heard and "./book own next" in heard
+    assert "SELECT is done: select: whichever comes first." in heard and "./book own next" in heard
 
 
 def test_what_the_readers_program_prints_is_heard_and_no_hole(own, capsys):
