@@ -10,6 +10,7 @@ LAYERS = {
     "cpp": "the clean trees of the stages, configured and compiled",
     "scenes": "scene programs and scenario files: built, run, told, drawn",
     "conformance": "random conversations, ours against etcd's own raft",
+    "etcd_source": "etcd's source at the pinned commits, to verify what pages say about it",
     "simulation": "clusters under faults: seeds played, a failure made short",
     "exploration": "threads in every order: programs, an order played again, planted bugs",
     "cluster": "members of a raftkv cluster on this machine, and a page that shows them",

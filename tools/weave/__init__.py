@@ -13,6 +13,7 @@ LAYERS = {
     "cpp": "C++ text: tokens, braces, symbols by way of Doxygen, tests",
     "trees": "guards, the clean tree of each stage by way of unifdef, its symbols, its history",
     "pages": "what stands on a page, the excerpts it shows, what it leaves out, its outputs",
+    "etcd": "what pages state about etcd's source: links to lines, call paths and names",
     "lint": "what a machine can judge about code, pages and tools",
     "sphinx_ext": "the directives and roles of the pages",
     "cli": "the commands of `python3 -m weave`",

@@ -295,10 +295,10 @@ def _beside_etcd() -> list[Check]:
         ),
         _deep(
             "etcd-names",
-            "files, functions and tests of etcd's that pages name are in its Go modules",
+            "the lines, functions, calls and names that pages attribute to etcd are in its source",
             etcd_names.check,
             BOOK,
-            needs=("conformance",),
+            depth=Depth.DEEP,
         ),
     ]
 

@@ -14,6 +14,7 @@ from pathlib import Path
 
 from weave.cpp import lexer
 from weave.errors import WeaveError, did_you_mean
+from weave.etcd import facts
 from weave.pages import rst
 from weave.story import Story
 from weave.trees.history import History
@@ -36,19 +37,40 @@ PAGES = (
 
 def check(history: History) -> Iterator[WeaveError]:
     root = history.root
-    known = ours(root, history.story) | others(root)
-    for pattern in PAGES:
-        for path in sorted(root.glob(pattern)):
-            for literal in rst.read(path, root).literals:
-                for name in names(literal.text):
-                    if name not in known:
-                        yield WeaveError(
-                            path.relative_to(root).as_posix(),
-                            literal.line,
-                            f"``{literal.text}``: nothing in the code is called {name}",
-                            did_you_mean(name, known, "mend it")
-                            + f" or, if it is somebody else's, add it to {OTHERS}",
-                        )
+    verified = facts.recorded(root)
+    unknown = [name for name in foreign_names(root, history.story) if str(name) not in verified]
+    known = ours(root, history.story) if unknown else set()
+    for name in unknown:
+        yield WeaveError(
+            name.file,
+            name.line,
+            f"nothing in the code is called {name.words[1]}",
+            did_you_mean(name.words[1], known, "check the spelling.")
+            + f" For a name of etcd's, run {facts.REWRITE}; add any other name to {OTHERS}",
+        )
+
+
+def pages(root: Path) -> list[Path]:
+    return [path for pattern in PAGES for path in sorted(root.glob(pattern))]
+
+
+def foreign_names(root: Path, story: Story) -> Iterator[facts.Fact]:
+    """The names on pages that are neither ours nor listed in OTHERS, and so must be etcd's."""
+    known = ours(root, story) | others(root)
+    for path in pages(root):
+        page = rst.read(path, root)
+        unparsed = [
+            rst.Literal(text, number)
+            for directive in page.directives
+            if directive.name in ("etcd-walk", "supporting")
+            for number, line in enumerate(directive.content, directive.content_line)
+            for text in re.findall(r"``(.+?)``", line)
+        ]
+        for literal in (*page.literals, *unparsed):
+            for name in names(literal.text):
+                if name not in known:
+                    file = path.relative_to(root).as_posix()
+                    yield facts.Fact(("name", name), file, literal.line)
 
 
 def names(text: str) -> list[str]:

@@ -6,7 +6,7 @@ from itertools import groupby
 
 from weave.cpp.symbols import Symbol, SymbolIndex
 from weave.errors import WeaveError
-from weave.pages import breaks, excerpts, rst
+from weave.pages import breaks, excerpts, rst, supporting
 from weave.story import PROOFS, Chapter, Stage
 from weave.trees.diff import REMOVED
 from weave.trees.history import History
@@ -80,8 +80,15 @@ def check(chapter: Chapter, history: History) -> list[WeaveError]:
     page = rst.read(path, history.root)
     errors: list[WeaveError] = []
     shown: dict[tuple[str, str], set[Line]] = {}
+    listed: set[str] = set()
     for directive in page.directives:
-        if directive.name in excerpts.VERBS:
+        if directive.name == "supporting":
+            try:
+                rows = supporting.rows(directive.content, history, history.stages_of(chapter))
+                listed.update(file for row in rows for file in row.files)
+            except WeaveError as error:
+                errors.append(error.at(directive.file, directive.line))
+        elif directive.name in excerpts.VERBS:
             try:
                 excerpt = excerpt_of(history, directive, chapter)
             except WeaveError as error:
@@ -97,7 +104,7 @@ def check(chapter: Chapter, history: History) -> list[WeaveError]:
     errors += _unknown_symbols(page.roles, chapter, history)
     for stage in history.stages_of(chapter):
         for file in history.changed_files(stage):
-            if not exempt(file):
+            if not exempt(file) and file not in listed:
                 errors += _uncovered(
                     history, stage, file, shown.get((stage.name, file), set()), chapter
                 )

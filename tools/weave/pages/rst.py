@@ -33,6 +33,7 @@ except ImportError:
 # Directives whose content is no markup, or has a grammar of its own.
 LITERAL = (
     "code-block",
+    "etcd-walk",
     "glossary",
     "highlight",
     "literalinclude",
@@ -40,13 +41,14 @@ LITERAL = (
     "parsed-literal",
     "raw",
     "run",
+    "supporting",
     "toctree",
 )
 TITLED = re.compile(r"^(?P<title>.*?)\s*<(?P<target>[^<>]+)>$", re.DOTALL)
 INLINE = (nodes.inline, nodes.literal, nodes.reference)
 BEGIN = (nodes.container, nodes.paragraph)
 ERROR = 3  # docutils' level of what it could not read
-FORMAT = "1"  # of the kept pages; a new number sets the old ones aside
+FORMAT = "2"  # of the kept pages; a new number sets the old ones aside
 _one_page = threading.Lock()
 
 
@@ -69,6 +71,12 @@ class Role:
     text: str
     file: str
     line: int
+
+    @property
+    def title(self) -> str:
+        """The text before `<target>`; empty if the role has only a target."""
+        titled = TITLED.match(self.text)
+        return titled["title"] if titled else ""
 
     @property
     def target(self) -> str:

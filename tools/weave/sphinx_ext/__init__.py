@@ -4,6 +4,8 @@ newborn grow recall retire   excerpts of the code, by symbol
 chapter map proofs measured  what a page says about its stage, generated
 run break-it                 commands and breaks, re-run by `weave outputs`
 invariant, :inv:             a named invariant, and links to it
+etcd-walk                    a call path through etcd
+supporting                   files that a chapter lists instead of teaching
 rules                        what a node does with each message
 :sym: :stage: :etcd: :issue: :paper:   links that are checked, or pinned
 """
@@ -19,7 +21,7 @@ from sphinx.errors import SphinxError
 
 from weave.errors import WeaveError, WeaveErrors
 from weave.pages import excerpts, render, withheld, words
-from weave.sphinx_ext import base, folds, page, roles, rules, source
+from weave.sphinx_ext import base, etcd_walk, folds, page, roles, rules, source, supporting
 
 
 class WeaveFailed(SphinxError):
@@ -93,12 +95,15 @@ def setup(app: Any) -> dict[str, Any]:
     app.add_config_value("weave_source_pages", True, "html")  # or another build writes them
     for verb in excerpts.VERBS:
         app.add_directive(verb, ExcerptDirective)
+    app.add_directive("etcd-walk", etcd_walk.WalkDirective)
+    app.add_directive("supporting", supporting.SupportingDirective)
     page.setup(app)
     roles.setup(app)
     rules.setup(app)
     folds.setup(app)
     source.setup(app)
     app.add_css_file("weave.css")
+    app.add_css_file("walk.css")
     app.add_js_file("weave.js", loading_method="defer")
     app.connect("builder-inited", _begin)
     app.connect("env-purge-doc", base.purge)

@@ -10,14 +10,12 @@ from sphinx import addnodes
 from sphinx.util.docutils import SphinxRole
 
 from weave.errors import WeaveError
+from weave.etcd import links
 from weave.pages import rst, words
 from weave.pages.words import _
 from weave.sphinx_ext import base
 from weave.story import STORY
 
-# Pinned: a link shows what the book describes, whatever upstream does next.
-PINNED = {"raft": ("etcd-io/raft", "cdfbeed"), "etcd": ("etcd-io/etcd", "c34dc7e")}
-ETCD_ROOMS = ("server/", "client/", "api/", "etcdctl/", "etcdutl/", "pkg/", "tests/", "contrib/")
 PAPER = "https://raft.github.io/raft.pdf"
 
 
@@ -99,21 +97,11 @@ class ChapterRole(WeaveRole):
 
 class EtcdRole(WeaveRole):
     def make(self) -> nodes.Node:
-        title, path = self.titled()
-        where = "etcd" if path.startswith(ETCD_ROOMS) else "raft"
-        repo, commit = PINNED[where]
-        path = path.removeprefix("raft/") if where == "raft" else path
-        if not re.fullmatch(r"[\w./-]+(#L\d+(-L\d+)?)?", path):
-            raise WeaveError(
-                "", None, f"`{path}` is not a path in {repo}", "write :etcd:`name <file.go>`"
-            )
-        text = title or path.split("#")[0]
-        return nodes.reference(
-            "",
-            "",
-            nodes.literal(text, text),
-            refuri=f"https://github.com/{repo}/blob/{commit}/{path}",
-        )
+        title, target = self.titled()
+        link = links.parse(target)
+        text = " ".join(title.split()) or link.path
+        shown = nodes.literal(text, text) if links.is_code(text) else nodes.Text(text)
+        return nodes.reference("", "", shown, refuri=link.url)
 
 
 class IssueRole(WeaveRole):
@@ -125,7 +113,7 @@ class IssueRole(WeaveRole):
         return nodes.reference(
             "",
             title or target,
-            refuri=(f"https://github.com/{PINNED[match[1]][0]}/issues/{match[2]}"),
+            refuri=(f"https://github.com/{links.PINNED[match[1]][0]}/issues/{match[2]}"),
         )
 
 

@@ -94,7 +94,8 @@ def test_refusals(tree):
     )
 
 
-def test_an_excerpt_that_is_too_long(tree):
+def test_an_excerpt_that_is_too_long(tree, monkeypatch):
+    monkeypatch.setattr(excerpts, "LIMIT", 30)
     assert "new lines in one excerpt; at most 30 — split it" in refusal(
         tree, "newborn", "code/base/counter.hpp", "ALPHA"
     )

@@ -79,6 +79,34 @@ def build(tree, builder="html", *options, conf="") -> subprocess.CompletedProces
     )
 
 
+def test_a_walk_and_supporting_code_are_drawn(tree):
+    more = """
+.. etcd-walk:: One ``Put``
+
+   goroutine: caller
+   node.Propose node.go#L3: Starts.
+     node.stepWait node.go#L9: *Waits*.
+   hand-off: ``propc``
+   goroutine: loop
+   node.run node.go#L20: Receives.
+
+.. supporting::
+
+   code/base/old.hpp: Is old.
+"""
+    tree.write("chapters/first.rst", PAGE + more)
+    done = build(tree, "html", *STRICT)
+    assert (done.returncode, done.stderr) == (0, "")
+    html = tree.read("out/chapters/first.html")
+    assert re.findall(r'class="(walk-(?:leg|hand-off)[^"]*?)(?: docutils container)?"', html) == [
+        "walk-leg lane-0",
+        "walk-hand-off lane-0 to-right span-1",
+        "walk-leg lane-1",
+    ]
+    assert re.search(r"Starts\.</p>\s*<ul.*?blob/cdfbeed/node.go#L9.*?<em>Waits", html, re.DOTALL)
+    assert re.search(r'ALPHA.html#code-base-old-hpp".*?Is old', html, re.DOTALL)
+
+
 def test_pages_build(tree):
     tree.write("chapters/first.rst", PAGE)
     done = build(tree, "html", *STRICT)

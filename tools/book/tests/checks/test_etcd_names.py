@@ -1,48 +1,125 @@
-"""Names of etcd's, looked for in a module that is made here."""
+"""The check `etcd-names`, against a small repository that imitates etcd's."""
 
 from __future__ import annotations
+
+import shutil
+import subprocess
 
 import pytest
 
 from book.checks import etcd_names
+from book.etcd_source import checkouts, source
+from weave.etcd import facts
+from weave.pages import rst
+
+NODE = """package raft
+
+func (n *node) Propose() error {
+	// stepLeader() is mentioned here, but not called.
+	return n.stepWait()
+}
+
+func (n *node) stepWait() error {
+	return n.step(maxBatch)
+}
+
+func stepLeader() {}
+"""
+WALK = """.. etcd-walk:: A proposal
+
+   goroutine: caller
+   node.Propose node.go#L3: Starts.
+     node.stepWait node.go#L9: Waits.
+       stepLeader node.go#L12 via step: Appends.
+"""
 
 
 @pytest.fixture
-def module(tmp_path):
-    (tmp_path / "quorum").mkdir()
-    (tmp_path / "quorum" / "joint.go").write_text("type JointConfig [2]MajorityConfig\n")
-    return tmp_path
+def etcd(tmp_path):
+    if not shutil.which("go"):
+        pytest.skip("Go is not installed")
+    (tmp_path / "node.go").write_text(NODE)
+    (tmp_path / "node_test.go").write_text("package raft\nfunc TestPropose() {}\n")
+    return source.Source({"raft": tmp_path, "etcd": tmp_path / "empty"}, source.parser())
+
+
+def stated(text):
+    return list(facts.of_page(rst.parse(text, "a.rst"), "a.rst"))
+
+
+def problems(etcd, text):
+    return [problem for fact in stated(text) if (problem := etcd.problem(fact))]
+
+
+def test_true_facts_are_accepted(etcd):
+    text = WALK + (
+        "\n:etcd:`node.Propose <node.go#L3>`, :etcd:`the use of maxBatch <node.go#L8-L10>`,\n"
+        ":etcd:`node.go`, :etcd:`Propose, stepWait <node.go>` and ``TestPropose``.\n"
+    )
+    assert len(stated(text)) == 10
+    assert problems(etcd, text) == []
 
 
 @pytest.mark.parametrize(
-    "text, target, wrong",
+    "text, problem",
     [
-        ("JointConfig <quorum/joint.go>", "quorum/joint.go", ""),
-        ("quorum/joint.go", "quorum/joint.go", ""),
-        ("JointConfig, Majority <quorum/joint.go>", "quorum/joint.go", "has no Majority"),
-        ("JointConfig <quorum/join.go>", "quorum/join.go", "etcd has no quorum"),
-        ("JointConfig <quorum>", "quorum", "etcd has no quorum"),
+        (":etcd:`Propose <node.go#L4>`", "node.go#L4 has no Propose; see line 3"),
+        (":etcd:`the use of maxBatch <node.go#L3-L6>`", "has no maxBatch; see line 9"),
+        (":etcd:`a branch <node.go#L3-L60>`", "has only 12 lines"),
+        (":etcd:`Propose <server/node.go#L3>`", "etcd has no file server/node.go"),
+        ("``TestCampaign``", "etcd has no test TestCampaign"),
+        (WALK.replace("#L9", "#L5"), "node.stepWait is in lines 8 to 10"),
+        (WALK.replace("node.Propose", "raft.Propose"), "it has node.Propose"),
+        (WALK.replace(" via step", ""), "node.stepWait does not call stepLeader directly"),
+        (
+            WALK.replace("  stepLeader", "stepLeader").replace(" via step", ""),
+            "node.Propose does not call stepLeader directly",
+        ),
     ],
 )
-def test_a_link_names_what_is_there(module, text, target, wrong):
-    said = etcd_names.of_link(module, "a.rst:1", text, target)
-    assert (wrong in said and said.startswith("a.rst:1: ")) if wrong else said == ""
+def test_false_facts_are_rejected(etcd, text, problem):
+    assert problem in problems(etcd, text)[0]
 
 
-def test_a_link_leads_into_the_module_that_has_it(monkeypatch, tmp_path):
-    places = {begin: tmp_path / str(n) for n, begin in enumerate(etcd_names.MODULES)}
-    for place in places.values():
-        place.mkdir()
-    (places["server/"] / "etcdserver").mkdir()
-    (places["server/"] / "etcdserver" / "raft.go").write_text("func start() {}\n")
+def test_names_are_looked_up_in_the_source(etcd):
+    assert not etcd.problem(facts.Fact(("name", "maxBatch"), "a.rst", 1))
+    assert etcd.problem(facts.Fact(("name", "minBatch"), "a.rst", 1))
+
+
+def test_without_the_source_only_verified_facts_pass(etcd, tmp_path):
     (tmp_path / "chapters").mkdir()
-    (tmp_path / "chapters" / "a.rst").write_text(
-        ":etcd:`start <server/etcdserver/raft.go>`, :etcd:`stop <server/etcdserver/raft.go>`,\n"
-        ":etcd:`start <raft.go>`, :etcd:`tests/e2e.go`\n"
+    wrong = stated(WALK + "\n:etcd:`Propose <node.go#L4>`\n")
+    assert etcd_names.judge(tmp_path, wrong, etcd, rewrite=True).failed == 1
+    assert etcd_names.judge(tmp_path, stated(WALK), None).ok
+    outcome = etcd_names.judge(tmp_path, wrong, None)
+    assert (
+        outcome.failed == 1 and "a.rst:8: `link node.go#L4 Propose` is not recorded" in outcome.log
     )
-    monkeypatch.setattr(etcd_names, "ROOT", tmp_path)
-    assert list(etcd_names.judge(places)) == [
-        "",
-        "chapters/a.rst:1: etcdserver/raft.go has no stop",
-        "chapters/a.rst:2: etcd has no raft.go",
-    ]
+
+
+def test_a_record_of_other_commits_counts_for_nothing(tmp_path, monkeypatch):
+    (tmp_path / "chapters").mkdir()
+    facts.record(tmp_path, map(str, stated(WALK)))
+    monkeypatch.setattr(facts, "HEADER", [*facts.HEADER[:-1], "# etcd-io/etcd 1234567"])
+    assert etcd_names.judge(tmp_path, stated(WALK), None).passed == 0
+
+
+def test_checkout_fetches_the_pinned_commit_or_leaves_nothing(tmp_path):
+    upstream = tmp_path / "upstream"
+    upstream.mkdir()
+
+    def git(*arguments):
+        command = ["git", "-c", "user.name=a", "-c", "user.email=a@example.org", *arguments]
+        return subprocess.check_output(command, cwd=upstream, text=True).strip()
+
+    git("init", "--quiet")
+    for version in ("pinned", "later"):
+        (upstream / "node.go").write_text(version)
+        git("add", ".")
+        git("commit", "--quiet", "--no-verify", "-m", version)
+    cache = tmp_path / "cache"
+    with pytest.raises(checkouts.Unavailable):
+        checkouts.checkout(upstream.as_uri(), "1" * 40, cache / "raft")
+    assert list(cache.iterdir()) == []
+    found = checkouts.checkout(upstream.as_uri(), git("rev-parse", "HEAD~"), cache / "raft")
+    assert (found / "node.go").read_text() == "pinned"

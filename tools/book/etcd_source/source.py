@@ -1,0 +1,118 @@
+"""Verifies facts against etcd's source.
+
+Go's own parser finds the functions and their calls. Calls are matched by name, without type
+information, so a call through an interface counts as a call of every method with that name.
+"""
+
+from __future__ import annotations
+
+import json
+import re
+import shutil
+from dataclasses import dataclass
+from functools import cached_property
+from pathlib import Path
+
+from book.common import process
+from book.common.paths import BUILD
+from book.conformance import peers
+from book.etcd_source.checkouts import Unavailable
+from weave.etcd import links
+from weave.etcd.facts import Fact
+
+SEARCHED = (".go", ".proto", ".tla", ".txt")  # files in which a name may occur
+
+
+@dataclass(frozen=True)
+class Function:
+    name: str
+    first: int
+    last: int
+    calls: list[str]
+
+
+def parser() -> Path:
+    """Builds the Go program that lists a file's functions."""
+    if not shutil.which("go"):
+        raise Unavailable("Go is not installed")
+    program = BUILD / "etcd-source" / "functions"
+    folder = Path(__file__).with_name("functions")
+    done = process.run(
+        ["go", "build", "-buildvcs=false", "-o", program, "."], cwd=folder, env=peers.ENV
+    )
+    if not done.ok:
+        raise RuntimeError(f"cannot build {folder}:\n{done.output}")
+    return program
+
+
+class Source:
+    """The repositories, by their keys in `links.PINNED`, and the program that `parser` built."""
+
+    def __init__(self, repositories: dict[str, Path], program: Path) -> None:
+        self.repositories, self.program = repositories, program
+        self._functions: dict[Path, list[Function]] = {}
+
+    def problem(self, fact: Fact) -> str:
+        """Says what is wrong with a fact. Returns an empty string if the fact is true."""
+        kind, subject, *names = fact.words
+        if kind == "name":
+            return "" if subject in self._words else f"neither our code nor etcd has {subject}"
+        if kind == "test":
+            return "" if f"func {subject}" in self._tests else f"etcd has no test {subject}"
+        link = links.parse(subject)
+        path = self.repositories[link.repository] / link.path
+        if not path.is_file():
+            return f"etcd has no file {link.path}"
+        if kind == "link":
+            return _link_problem(path, link, names)
+        return self._function_problem(path, link, *names)
+
+    def _function_problem(self, path: Path, link: links.Link, name: str, callee: str = "") -> str:
+        functions = self._functions_of(path)
+        function = next((f for f in functions if f.name == name), None)
+        if not function:
+            near = [f.name for f in functions if f.name.endswith("." + name.rpartition(".")[2])]
+            return f"{link.path} declares no {name}" + (f"; it has {near[0]}" if near else "")
+        if not function.first <= link.first <= link.last <= function.last:
+            return f"{name} is in lines {function.first} to {function.last}, not at {link}"
+        if callee and callee not in function.calls:
+            return f"{name} does not call {callee} directly"
+        return ""
+
+    def _functions_of(self, path: Path) -> list[Function]:
+        if path not in self._functions:
+            done = process.run([self.program, path])
+            if not done.ok:
+                raise RuntimeError(f"cannot parse {path}:\n{done.output}")
+            self._functions[path] = [Function(**f) for f in json.loads(done.output)[str(path)]]
+        return self._functions[path]
+
+    @cached_property
+    def _words(self) -> set[str]:
+        found: set[str] = set()
+        for repository in self.repositories.values():
+            for path in repository.rglob("*"):
+                if path.suffix in SEARCHED and path.is_file():
+                    found.update(re.findall(r"\w+", f"{path.name} {_text(path)}"))
+        return found
+
+    @cached_property
+    def _tests(self) -> str:
+        return "\n".join(map(_text, self.repositories["raft"].rglob("*_test.go")))
+
+
+def _text(path: Path) -> str:
+    return path.read_text(encoding="utf-8", errors="replace")
+
+
+def _link_problem(path: Path, link: links.Link, names: list[str]) -> str:
+    lines = _text(path).splitlines()
+    if link.last > len(lines):
+        return f"{link.path} has only {len(lines)} lines"
+    target = "\n".join(lines[link.first - 1 : link.last] if link.first else [link.path, *lines])
+    for name in names:
+        word = re.compile(rf"\b{re.escape(name)}\b")
+        if not word.search(target) and not (name.endswith(".go") and link.path.endswith(name)):
+            found = [str(n) for n, line in enumerate(lines, 1) if word.search(line)][:6]
+            return f"{link} has no {name}" + (f"; see line {', '.join(found)}" if found else "")
+    return ""

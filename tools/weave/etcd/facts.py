@@ -1,0 +1,82 @@
+"""The checkable statements that a page makes about etcd's source, and the list of verified ones.
+
+The check `etcd-names` verifies facts against the source and records them in RECORD. With that file,
+a machine without Go or a network still detects a fact that has never been verified.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Iterator
+from dataclasses import dataclass
+from pathlib import Path
+
+from weave.errors import WeaveError
+from weave.etcd import links, walk
+from weave.pages import rst
+
+RECORD = "chapters/etcd-facts.txt"
+REWRITE = "./book test --only etcd-names --rewrite"
+TEST = re.compile(r"\bTest[A-Z]\w*")
+HEADER = [
+    f"# Verified against these commits. Do not edit; run {REWRITE}",
+    *(f"# {name} {commit}" for name, commit in links.PINNED.values()),
+]
+
+
+@dataclass(frozen=True)
+class Fact:
+    """`words` is one of these tuples:
+
+    link TARGET NAME…            the file or its lines exist and contain the names
+    function TARGET NAME         the line is inside the function of this name
+    call TARGET NAME CALLEE      that function contains a call of CALLEE
+    test NAME                    etcd-io/raft has a test whose name starts like this
+    name NAME                    the identifier occurs in the source
+    """
+
+    words: tuple[str, ...]
+    file: str
+    line: int
+
+    def __str__(self) -> str:
+        return " ".join(self.words)
+
+
+def of_page(page: rst.Page, file: str) -> Iterator[Fact]:
+    """The facts in a page's links, walks and test names. Raises WeaveError for bad syntax."""
+    for role in page.roles:
+        if role.name == "etcd":
+            try:
+                link = links.parse(role.target)
+            except WeaveError as error:
+                raise error.at(file, role.line) from None
+            yield Fact(("link", str(link), *links.names(role.title)), file, role.line)
+    for literal in page.literals:
+        for name in TEST.findall(literal.text):
+            yield Fact(("test", name), file, literal.line)
+    for step in steps(page):
+        yield Fact(("function", str(step.link), step.function), file, step.line)
+        if caller := step.caller:
+            callee = step.via or step.function.rpartition(".")[2]
+            yield Fact(("call", str(caller.link), caller.function, callee), file, step.line)
+
+
+def steps(page: rst.Page) -> Iterator[walk.Step]:
+    """The steps of all walks on a page."""
+    for directive in page.directives:
+        if directive.name == "etcd-walk":
+            for leg in walk.parse(directive.content, directive.file, directive.content_line):
+                yield from leg.steps
+
+
+def recorded(root: Path) -> set[str]:
+    """The verified facts; none if they were verified against other commits."""
+    path = root / RECORD
+    lines = path.read_text(encoding="utf-8").splitlines() if path.exists() else []
+    return set(lines[len(HEADER) :]) if lines[: len(HEADER)] == HEADER else set()
+
+
+def record(root: Path, verified: Iterable[str]) -> None:
+    lines = [*HEADER, *sorted(set(verified))]
+    (root / RECORD).write_text("\n".join(lines) + "\n", encoding="utf-8")

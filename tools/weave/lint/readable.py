@@ -1,0 +1,117 @@
+"""Rules that keep prose readable: standard terms, explained excerpts and a walk through etcd.
+
+docs/contributing/voice.rst gives the reasons. The rules apply to every chapter that is not in one
+of PENDING_PARTS, to its exercises, and (the words only) to DOCS.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+from pathlib import Path
+
+from weave.errors import WeaveError
+from weave.etcd import links
+from weave.pages import coverage, excerpts, rst
+from weave.story import Chapter
+from weave.trees.history import History
+
+PENDING_PARTS = (4, 5)  # their chapters do not follow these rules yet
+DOCS = ("README.md", "CONTRIBUTING.md", "index.rst", "docs/**/*.rst")
+STYLE_GUIDE = "docs/contributing/voice.rst"  # quotes the words as examples
+MIN_TERMS = 5
+INSTEAD = {
+    r"whoever": "the caller, a client, any node that",
+    r"(?:no|some|any|every)body": "no node, a thread, all members, a user",
+    r"mend(?:s|ed|ing)?": "fix",
+    r"anew": "again",
+    r"under\s+way": "in flight, in progress",
+    r"by\s+halves": "binary search",
+    r"changes?\s+of\s+the\s+members": "membership change",
+    r"forced\s+writes?": "fsync, durable write",
+}
+# Code, link targets, commands with their output, and the options that quote code.
+NOT_PROSE = re.compile(
+    r"``.+?``|<[^<>\n]+>`|^( *)\.\. (?:run|code-block)::.*(?:\n(?:\1 +.*)?$)*"
+    r"|^ *:(?:find|replace|dies|run|clue):.*"
+    r"|^(?:find|replace|fails_with|name) = (?:'''[\s\S]*?'''|.*)",
+    re.MULTILINE,
+)
+EXCERPT = re.compile(rf"^( *)\.\. (?:{'|'.join(excerpts.VERBS)})::.*(?:\n\1 +\S.*)*", re.MULTILINE)
+TERMS_OPTION = re.compile(r"^( *):terms:.*(?:\n\1 +\S.*)*", re.MULTILINE)
+
+
+def check(history: History) -> Iterator[WeaveError]:
+    for chapter in history.pages().values():
+        if chapter.part not in PENDING_PARTS:
+            yield from of_chapter(history, chapter)
+    for pattern in DOCS:
+        for path in sorted(history.root.glob(pattern)):
+            if path != history.root / STYLE_GUIDE:
+                yield from dialect(path, history.root)
+
+
+def of_chapter(history: History, chapter: Chapter) -> Iterator[WeaveError]:
+    path = history.root / chapter.page
+    exercises = history.root / "exercises" / chapter.slug
+    for file in (path, *sorted(exercises.glob("*/brief.rst")), *sorted(exercises.glob("*/*.toml"))):
+        yield from dialect(file, history.root)
+    page, text = rst.read(path, history.root), path.read_text(encoding="utf-8")
+    yield from missing_terms(page, text)
+    yield from unnamed_excerpts(history, chapter, page)
+    yield from links_without_lines(page)
+
+
+def dialect(path: Path, root: Path) -> Iterator[WeaveError]:
+    """Words that hide the standard term or the actor."""
+    text = NOT_PROSE.sub(lambda code: "\n" * code[0].count("\n"), path.read_text(encoding="utf-8"))
+    for pattern, better in INSTEAD.items():
+        for word in re.finditer(rf"(?<![\w-])(?:{pattern})(?![\w-])", text, re.IGNORECASE):
+            line = text.count("\n", 0, word.start()) + 1
+            problem = f"“{' '.join(word[0].split())}” is not the term that readers expect"
+            yield WeaveError(path.relative_to(root).as_posix(), line, problem, f"write: {better}")
+
+
+def missing_terms(page: rst.Page, text: str) -> Iterator[WeaveError]:
+    """A chapter declares its key terms, and its text uses each of them."""
+    body = " ".join(EXCERPT.sub("", TERMS_OPTION.sub("", text)).split())
+    body = re.sub(r"[`*]", "", body)
+    for opening in (d for d in page.directives if d.name == "chapter"):
+        terms = [" ".join(t.split()) for t in opening.options.get("terms", "").split(",")]
+        terms = [term for term in terms if term]
+        if len(terms) < MIN_TERMS:
+            remedy = f"list at least {MIN_TERMS} terms that readers search for in :terms:"
+            yield WeaveError(opening.file, opening.line, "the chapter lacks key terms", remedy)
+        for term in terms:
+            if not re.search(rf"(?<!\w){re.escape(term)}", body, re.IGNORECASE):
+                problem = f"the text never uses its key term “{term}”"
+                yield WeaveError(opening.file, opening.line, problem, "define and use the term")
+
+
+def unnamed_excerpts(history: History, chapter: Chapter, page: rst.Page) -> Iterator[WeaveError]:
+    """The prose names every function and type that an unfolded excerpt is asked to show."""
+    code = [literal.text for literal in page.literals]
+    code += [role.text for role in page.roles if role.name == "sym"]
+    named = set(re.findall(r"\w+", " ".join(code)))
+    folds = [range(d.line, d.end_line + 1) for d in page.directives if d.name == "fold"]
+    for directive in page.directives:
+        folded = "fold" in directive.options or any(directive.line in fold for fold in folds)
+        if directive.name not in ("newborn", "grow") or folded:
+            continue
+        excerpt = coverage.excerpt_of(history, directive, chapter)
+        logic = [s for s in excerpt.symbols if s.kind in ("function", "class", "struct")]
+        for name in dict.fromkeys(symbol.name.lstrip("~") for symbol in logic):
+            if name.isidentifier() and name not in named:
+                problem = f"the prose never names {name}, which this excerpt shows"
+                remedy = f"explain ``{name}``, or fold the excerpt if it is routine code"
+                yield WeaveError(directive.file, directive.line, problem, remedy)
+
+
+def links_without_lines(page: rst.Page) -> Iterator[WeaveError]:
+    """A link that names a function of etcd leads to the function's line."""
+    for role in page.roles:
+        if role.name == "etcd" and role.target.endswith(".go"):
+            names = [name for name in links.names(role.title) if not name.endswith(".go")]
+            if names:
+                problem = f"the link to {names[0]} has no line"
+                yield WeaveError(role.file, role.line, problem, f"write <{role.target}#L10>")

@@ -1,0 +1,60 @@
+"""The directive `etcd-walk`: draws a call path through etcd, with one lane per goroutine.
+
+The picture consists of ordinary paragraphs and links, so it can be searched, translated, printed
+and read aloud. static/walk.css draws the lanes and arrows from the classes set here.
+"""
+
+from __future__ import annotations
+
+from docutils import nodes
+
+from weave.etcd import walk
+from weave.pages.words import _
+from weave.sphinx_ext import base
+
+
+class WalkDirective(base.WeaveDirective):
+    required_arguments = 1
+    final_argument_whitespace = True
+    has_content = True
+
+    def make(self) -> list[nodes.Node]:
+        legs = walk.parse(list(self.content), self.page, self.content_offset + 1)
+        lanes = walk.goroutines(legs)
+        picture = nodes.container(classes=["b-walk", f"lanes-{len(lanes)}"])
+        title = self.inline(" ".join(self.arguments[0].split()), "title of a call path")
+        picture += nodes.paragraph("", "", *title, classes=["walk-title"])
+        previous = 0
+        for leg in legs:
+            lane = lanes.index(leg.goroutine)
+            if leg.hand_off:
+                picture += self._hand_off(leg.hand_off, previous, lane)
+            picture += self._leg(leg, lane)
+            previous = lane
+        key = _("Each bar is a goroutine. Indentation shows which function calls which.")
+        picture += nodes.paragraph("", key, classes=["walk-key"])
+        return [picture]
+
+    def _hand_off(self, text: str, source: int, target: int) -> nodes.Node:
+        direction = "right" if target > source else "left" if target < source else "same"
+        classes = ["walk-hand-off", f"lane-{min(source, target)}", f"to-{direction}"]
+        label = nodes.emphasis("", _("Hand-off: "))
+        words = self.inline(text, "hand-off between goroutines")
+        classes.append(f"span-{abs(target - source)}")
+        return nodes.paragraph("", "", label, *words, classes=classes)
+
+    def _leg(self, leg: walk.Leg, lane: int) -> nodes.Node:
+        box = nodes.container(classes=["walk-leg", f"lane-{lane}"])
+        name = self.inline(leg.goroutine, "name of a goroutine")
+        box += nodes.paragraph("", "", *name, classes=["walk-goroutine"])
+        lists = [nodes.bullet_list()]
+        box += lists[0]
+        for step in leg.steps:
+            if step.depth == len(lists):
+                lists.append(nodes.bullet_list())
+                lists[-2][-1] += lists[-1]
+            del lists[step.depth + 1 :]
+            link = nodes.reference("", "", nodes.literal("", step.function), refuri=step.link.url)
+            words = self.inline(step.text, "step of a call path")
+            lists[-1] += nodes.list_item("", nodes.paragraph("", "", link, nodes.Text(" "), *words))
+        return box
