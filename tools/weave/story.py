@@ -37,6 +37,7 @@ class Chapter:
     slug: str
     title: str
     planned: tuple[str, ...] = ()  # of one that is not written: the stages that it will bring
+    formerly: tuple[str, ...] = ()  # its titles in earlier releases
 
     @property
     def page(self) -> str:
@@ -200,6 +201,7 @@ def _read(root: Path, data: dict[str, Any], lines: tuple[str, ...]) -> Story:
                 _need(table, "slug", str, where),
                 _need(table, "title", str, where),
                 _names(table, "planned", where),
+                _names(table, "formerly", where),
             )
             chapters.append(chapter)
             stages += [

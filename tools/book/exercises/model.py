@@ -350,7 +350,8 @@ def find(name: str, all_of_them: list[Exercise] | None = None) -> Exercise:
 
 def _refuse_a_chapter(wanted: str, exercises: list[Exercise]) -> None:
     for chapter in story.load().chapters:
-        if wanted in (chapter.slug, str(chapter.number), chapter.title.lower()):
+        titles = [title.lower() for title in (chapter.title, *chapter.formerly)]
+        if wanted in (chapter.slug, str(chapter.number), *titles):
             names = [e.id for e in exercises if e.chapter == chapter.slug]
             mend = f"name one of its exercises: {', '.join(names)}" if names else "it has none"
             raise Refusal(f"{chapter.slug} is a chapter", mend)

@@ -23,7 +23,7 @@ def _words(told: Story, slug: str) -> str:
     if not chapter or not stages or stages[0] is told.stages[0]:
         return ""  # the first has nothing to build
     own = folder.read(folder.last())
-    left = own.holes_of(chapter.title)
+    left = sum(map(own.holes_of, (chapter.title, *chapter.formerly)))
     if own.stage.number < stages[0].number:
         return "Your tree: not here yet"
     return f"Your tree: {f'{left} to write' if left else 'all written'}"

@@ -35,6 +35,14 @@ def test_a_chapter_says_how_far_the_tree_is_there(own):
     assert tree.words("channels") == "Your tree: all written"
 
 
+def test_stubs_written_under_an_earlier_title_still_count(own):
+    count = len(own.holes())
+    for path, text in own.sources().items():
+        own.write(path, text.replace(f'"{own.chapter}"', '"Channels"'))
+    assert own.holes_of(own.chapter) == 0
+    assert tree.words("channels") == f"Your tree: {count} to write"
+
+
 def test_a_tree_that_is_gone_or_damaged_says_nothing(own):
     (own.place / folder.STATE).write_text("{")
     with pytest.raises(Refusal):
