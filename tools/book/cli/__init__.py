@@ -28,7 +28,7 @@ def main() -> None:
     try:
         Path.cwd()
     except FileNotFoundError:
-        terminal.refuse("the folder you stand in is gone — cd to one that is there")
+        terminal.refuse("the current directory no longer exists — cd to an existing directory")
         sys.exit(1)
     try:
         _main()
@@ -41,7 +41,7 @@ def _main() -> None:
         sys.exit(app(sys.argv[1:] or ["--help"], prog_name="./book", standalone_mode=False) or 0)
     except UsageError as error:
         name = error.ctx.command_path if error.ctx else "./book"
-        terminal.refuse(f"{error.format_message().rstrip('.')} — {name} --help says what there is")
+        terminal.refuse(f"{error.format_message().rstrip('.')} — run {name} --help for usage")
         sys.exit(2)
     except typer.Abort:
         sys.exit(130)
@@ -60,6 +60,6 @@ def _main() -> None:
     except OSError as error:
         what = f"{error.filename}: " if error.filename else ""
         terminal.refuse(
-            f"{what}{error.strerror or error} — free some space or mend the permissions"
+            f"{what}{error.strerror or error} — check the free disk space and the file permissions"
         )
         sys.exit(1)

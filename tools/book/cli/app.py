@@ -23,8 +23,8 @@ app = typer.Typer(
     pretty_exceptions_enable=False,
     rich_markup_mode=None,
     context_settings=CONTEXT,
-    help="Raft, Step by Step: one command for the whole book. It installs what is "
-    "missing, then does what you ask. Begin with ./book read.",
+    help='Read, build and test the book "Raft, Step by Step". Each command first installs the '
+    "packages that it needs. Start with ./book read.",
 )
 
 

@@ -17,13 +17,19 @@ command = panel("The book")
 @command()
 def read(
     serve: bool = typer.Option(
-        True, "--serve/--no-serve", help="serve it, or build all for publishing"
+        True,
+        "--serve/--no-serve",
+        help="Serve the book locally, or build the complete site for publishing and exit.",
     ),
     port: Optional[int] = typer.Option(
-        None, show_default=False, help="of the local address; default: 8000, or the next free one"
+        None,
+        show_default=False,
+        help="Local port to serve the book on. Default: 8000, or the next free port.",
     ),
     language: str = typer.Option(
-        "en", metavar="CODE", help="zh builds the Chinese edition too, at /zh/"
+        "en",
+        metavar="CODE",
+        help="Language to build: en, or zh to add the Chinese edition at /zh/.",
     ),
 ) -> None:
     """Serve the book with live reload. Compiled parts are built in the background."""
@@ -37,11 +43,18 @@ def read(
 @command()
 def translate(
     files: Optional[List[Path]] = typer.Argument(
-        None, metavar="[FILE]...", show_default=False, help="catalogues to check; default: all"
+        None,
+        metavar="[FILE]...",
+        show_default=False,
+        help="Translation catalogues (.po files) to check. Default: all.",
     ),
-    check: bool = typer.Option(False, "--check", help="only check and tidy them; read no page"),
+    check: bool = typer.Option(
+        False,
+        "--check",
+        help="Only check and format the catalogues; do not update them from the pages.",
+    ),
 ) -> None:
-    """Bring the catalogues below locale/ up to the English, and check the translations."""
+    """Update the translation catalogues in locale/ from the English text, and check them."""
     from book.setup import install
     from book.translation import editions, report
 
@@ -55,17 +68,25 @@ def translate(
 
 
 PARTS = typer.Option(
-    None, "--part", metavar="N", show_default=False, help="this part only; may be repeated"
+    None,
+    "--part",
+    metavar="N",
+    show_default=False,
+    help="Build only part N; may be repeated. Default: all parts.",
 )
 LANGUAGE = typer.Option(
-    None, metavar="CODE", show_default=False, help="en or zh; default: every one that is built"
+    None,
+    metavar="CODE",
+    show_default=False,
+    help="Language of the edition: en or zh. Default: every edition that is built.",
 )
 PAGES = typer.Option(
     None,
     "--site",
     metavar="DIR",
     show_default=False,
-    help="built pages to take as they are; default: build/site, which is built first",
+    help="Directory of an already built site to convert. Default: build/site, which is built "
+    "first.",
 )
 
 
@@ -75,7 +96,7 @@ def pdf(
     language: Optional[str] = LANGUAGE,
     site: Optional[Path] = PAGES,
 ) -> None:
-    """Make the book for paper: a PDF of each part, in build/site/paper."""
+    """Build a printable PDF of each part of the book, in build/site/paper."""
     from book.paper import commands
 
     commands.make("pdf", parts or [], language, site)
@@ -87,7 +108,7 @@ def epub(
     language: Optional[str] = LANGUAGE,
     site: Optional[Path] = PAGES,
 ) -> None:
-    """Make the book for e-readers: an EPUB of each part, in build/site/paper."""
+    """Build an EPUB of each part of the book, in build/site/paper."""
     from book.paper import commands
 
     commands.make("epub", parts or [], language, site)
@@ -98,45 +119,51 @@ def test(
     deep: bool = typer.Option(
         False,
         "--deep",
-        help="run the rest of CI: every stage, linters, sanitizers, a cluster, changed chapters, "
-        "and the checks whose turn it is",
+        help="Run the rest of CI: every stage, linters, sanitizers, a cluster, changed chapters, "
+        "and a rotating selection of the other checks.",
     ),
     everything: bool = typer.Option(
-        False, "--all", help="run every check; reuse results that passed in this clone"
+        False, "--all", help="Run every check, reusing results that already passed in this clone."
     ),
     quick: bool = typer.Option(
         False,
         "--quick",
-        help="run the stages, exercises, pages and linters that changed since they last passed; "
-        "with --deep, the other checks that changed",
+        help="Run the stages, exercises, pages and linters that changed since they last passed. "
+        "With --deep, run the other checks that changed.",
     ),
     only: Optional[List[str]] = typer.Option(
         None,
         "--only",
         metavar="NAME",
         show_default=False,
-        help="run only this check or group, such as chapter-log; may be repeated",
+        help="Run only this check or group, such as chapter-log; may be repeated.",
     ),
     since: Optional[str] = typer.Option(
         None,
         metavar="REF",
         show_default=False,
-        help="with --deep: changes after this commit count as recent; default: 40 commits back",
+        help="With --deep: treat changes after this commit as recent. Default: 40 commits back.",
     ),
     shard: Optional[str] = typer.Option(
-        None, metavar="I/N", show_default=False, help="with --all: run part I of N, such as 2/8"
+        None, metavar="I/N", show_default=False, help="With --all: run shard I of N, such as 2/8."
     ),
-    restart: bool = typer.Option(False, "--restart", help="with --all: discard earlier results"),
-    listed: bool = typer.Option(False, "--list", help="list all checks with their depth and cost"),
-    plan: bool = typer.Option(False, "--plan", help="print the selected checks; run none"),
+    restart: bool = typer.Option(False, "--restart", help="With --all: discard earlier results."),
+    listed: bool = typer.Option(
+        False, "--list", help="List all checks with their depth and their cost in CPU seconds."
+    ),
+    plan: bool = typer.Option(
+        False, "--plan", help="Print the selected checks without running them."
+    ),
     rewrite: bool = typer.Option(
         False,
         "--rewrite",
-        help="with --only scenes, state-pictures, outputs, exercises, exam, incidents or "
-        "conformance: update the expected output; with a linter: fix what it can",
+        help="With --only scenes, state-pictures, outputs, exercises, exam, incidents or "
+        "conformance: update the expected output. With a linter: apply its automatic fixes.",
     ),
     record_costs: bool = typer.Option(
-        False, "--record-costs", help="copy the measured CPU seconds to .ci/costs.json; run nothing"
+        False,
+        "--record-costs",
+        help="Copy the measured CPU seconds to .ci/costs.json without running any check.",
     ),
 ) -> None:
     """Test the finished node, the pages and two chapters. --deep and --all test more."""
@@ -161,11 +188,15 @@ def test(
 @command()
 def package(
     tried: bool = typer.Option(
-        False, "--try", help="and try them, FetchContent and find_package in a bare Debian 12"
+        False,
+        "--try",
+        help="Also test the packages, FetchContent and find_package on a minimal Debian 12.",
     ),
-    language: str = typer.Option("en", metavar="CODE", help="zh packs the Chinese edition too"),
+    language: str = typer.Option(
+        "en", metavar="CODE", help="Language to package: en, or zh to add the Chinese edition."
+    ),
 ) -> None:
-    """Make a .deb and a tarball of the programs, the libraries and the book."""
+    """Build a .deb package and a tarball of the programs, the libraries and the book."""
     from book.packing import command
     from book.site import editions
 
@@ -176,13 +207,19 @@ def package(
 @command()
 def stage(
     name: str = typer.Argument(
-        ..., metavar="NAME", show_default=False, help="as FRONT_DOOR or front-door"
+        ...,
+        metavar="NAME",
+        show_default=False,
+        help="Name of the stage, such as FRONT_DOOR or front-door.",
     ),
     directory: Optional[Path] = typer.Argument(
-        None, metavar="[DIR]", show_default=False, help="default: practice/stages/NAME"
+        None,
+        metavar="[DIR]",
+        show_default=False,
+        help="Directory to write to; must be new or empty. Default: practice/stages/NAME.",
     ),
 ) -> None:
-    """Write the clean tree of a stage, buildable on its own with CMake."""
+    """Write the source code of one stage as a standalone CMake project."""
     from book.cpp import stage_trees
 
     stage_trees.write_for_reader(name, directory)
@@ -194,13 +231,17 @@ def scene(
         ...,
         metavar="NAME",
         show_default=False,
-        help="as a page's recording names it: rendezvous, figure_8_committed",
+        help="Name of the scene, such as rendezvous or figure_8_committed.",
     ),
     svg: Optional[Path] = typer.Option(
-        None, "--svg", metavar="OUT.svg", show_default=False, help="draw its picture here"
+        None,
+        "--svg",
+        metavar="OUT.svg",
+        show_default=False,
+        help="Write the scene's diagram to this SVG file.",
     ),
 ) -> None:
-    """Run the program behind a picture, and tell what happened in it."""
+    """Run the program behind one of the book's diagrams and print its events."""
     from book.scenes import commands
     from book.setup import install
 
@@ -211,21 +252,30 @@ def scene(
 @command()
 def scenario(
     file: Path = typer.Argument(
-        ..., metavar="FILE", show_default=False, help="a conversation with a cluster"
+        ...,
+        metavar="FILE",
+        show_default=False,
+        help="Scenario file: commands for a simulated cluster, each with its expected output.",
     ),
     trace: Optional[Path] = typer.Option(
         None,
         "--trace",
         metavar="OUT.json",
         show_default=False,
-        help="write the events of its picture here",
+        help="Write the scenario's events to this JSON file.",
     ),
     svg: Optional[Path] = typer.Option(
-        None, "--svg", metavar="OUT.svg", show_default=False, help="draw its picture here"
+        None,
+        "--svg",
+        metavar="OUT.svg",
+        show_default=False,
+        help="Write the scenario's diagram to this SVG file.",
     ),
-    rewrite: bool = typer.Option(False, "--rewrite", help="write what was heard into the file"),
+    rewrite: bool = typer.Option(
+        False, "--rewrite", help="Replace the expected output in FILE with the actual output."
+    ),
 ) -> None:
-    """Play a scenario file; exits 1 if the nodes say something other than the file."""
+    """Run a scenario file. Exits with 1 if the output differs from the expected output."""
     from book.scenes import commands
     from book.setup import install
 

@@ -17,13 +17,13 @@ EXERCISE = typer.Argument(
     None,
     metavar="[EXERCISE]",
     show_default=False,
-    help="as ./book list names it; without one, the one touched last",
+    help="Exercise ID, as shown by ./book list. Default: the most recently used exercise.",
 )
 
 
 @command("list")
 def list_() -> None:
-    """List the exercises: kind, stars, minutes, and how far you are."""
+    """List the exercises with their kind, difficulty, estimated time and your progress."""
     from book.exercises import loop
 
     loop.list_exercises()
@@ -42,10 +42,10 @@ def _ready(name: Optional[str]):  # type: ignore[no-untyped-def]
 @command()
 def start(
     exercise: str = typer.Argument(
-        ..., metavar="EXERCISE", show_default=False, help="as ./book list names it"
+        ..., metavar="EXERCISE", show_default=False, help="Exercise ID, as shown by ./book list."
     ),
 ) -> None:
-    """Put an exercise's starter into practice/."""
+    """Copy an exercise's starter files into practice/."""
     from book.exercises import loop
 
     loop.start(_ready(exercise))
@@ -55,14 +55,19 @@ def start(
 def check(
     exercise: Optional[str] = EXERCISE,
     only: str = typer.Option(
-        "", "--filter", help="run only the tests whose names match, as 'Suite.*'; sets no mark"
+        "",
+        "--filter",
+        help="Run only the tests that match this pattern, such as 'Suite.*'. Your progress is not "
+        "updated.",
     ),
-    gdb: bool = typer.Option(False, "--gdb", help="start the first test that fails in a debugger"),
+    gdb: bool = typer.Option(False, "--gdb", help="Run the first failing test in gdb."),
     for_editor: bool = typer.Option(
-        False, "--for-editor", help="build it for the debugger that .vscode/launch.json starts"
+        False,
+        "--for-editor",
+        help="Build the exercise for the debugger configured in .vscode/launch.json.",
     ),
 ) -> None:
-    """Judge your files: what passes, what fails, and why."""
+    """Check your answer to an exercise and explain any failures."""
     from book.exercises import loop
 
     chosen = _ready(exercise)
@@ -72,7 +77,7 @@ def check(
 
 @command()
 def watch(exercise: Optional[str] = EXERCISE) -> None:
-    """Check at every save."""
+    """Check an exercise every time you save one of its files."""
     from book.exercises import loop
 
     loop.watch(_ready(exercise))
@@ -81,9 +86,9 @@ def watch(exercise: Optional[str] = EXERCISE) -> None:
 @command()
 def hint(
     exercise: Optional[str] = EXERCISE,
-    everything: bool = typer.Option(False, "--all", help="every hint at once"),
+    everything: bool = typer.Option(False, "--all", help="Show all hints at once."),
 ) -> None:
-    """Show the next hint."""
+    """Show the next hint for an exercise."""
     from book.exercises import loop
 
     loop.hint(loop.pick(exercise), everything)
@@ -92,9 +97,9 @@ def hint(
 @command()
 def reset(
     exercise: Optional[str] = EXERCISE,
-    yes: bool = typer.Option(False, "--yes", "-y", help="do not ask"),
+    yes: bool = typer.Option(False, "--yes", "-y", help="Do not ask for confirmation."),
 ) -> None:
-    """Put the starter back; your files are kept as .bak."""
+    """Restore an exercise's starter files. Your files are kept as .bak."""
     from book.exercises import loop
 
     loop.reset(_ready(exercise), yes)
@@ -103,9 +108,11 @@ def reset(
 @command()
 def solution(
     exercise: Optional[str] = EXERCISE,
-    print_only: bool = typer.Option(False, "--print", help="print it, change nothing"),
+    print_only: bool = typer.Option(
+        False, "--print", help="Print the solution without changing any file."
+    ),
 ) -> None:
-    """Put the solution in place; your files are kept as .bak."""
+    """Replace your answer with the solution. Your files are kept as .bak."""
     from book.exercises import loop
 
     loop.solution(_ready(exercise), print_only)
@@ -114,10 +121,13 @@ def solution(
 @command()
 def export(
     file: Optional[Path] = typer.Argument(
-        None, metavar="[FILE.zip]", show_default=False, help="default: practice/raft-work.zip"
+        None,
+        metavar="[FILE.zip]",
+        show_default=False,
+        help="Zip file to write. Default: practice/raft-work.zip.",
     ),
 ) -> None:
-    """Save your exercises and marks in one zip, for the pages or to hand in."""
+    """Save your answers and progress as a zip file, to open in the browser or to submit."""
     from book.setup import install
     from book.work import carried
 
@@ -128,10 +138,13 @@ def export(
 @command("import")
 def import_(
     file: Path = typer.Argument(
-        ..., metavar="FILE.zip", show_default=False, help="saved on a page, or by export"
+        ...,
+        metavar="FILE.zip",
+        show_default=False,
+        help="Zip file saved from a page of the book or by ./book export.",
     ),
 ) -> None:
-    """Take exercises and marks from a saved zip; what differs here is kept as .bak."""
+    """Load answers and progress from a zip file. Local files that differ are kept as .bak."""
     from book.setup import install
     from book.work import carried
 

@@ -17,32 +17,38 @@ command = panel("The node")
 
 @command()
 def cluster(
-    nodes: int = typer.Option(3, "--nodes", min=1, max=7, help="how many members"),
+    nodes: int = typer.Option(3, "--nodes", min=1, max=7, help="Number of cluster members."),
     folder: Optional[Path] = typer.Option(
         None,
         "--dir",
         metavar="DIR",
         show_default=False,
-        help="their files; used again the next time; default: practice/cluster, or "
-        "practice/cluster-etcd",
+        help="Directory for the members' data, which the next run reuses. Default: "
+        "practice/cluster, or practice/cluster-etcd with --etcd.",
     ),
     port: Optional[int] = typer.Option(
         None,
         "--port",
         show_default=False,
-        help="of the page that shows them; default: 8008, or the next free one",
+        help="Port of the web page that shows the cluster. Default: 8008, or the next free port.",
     ),
     first: int = typer.Option(
-        2379, "--client-port", min=1, max=2700, help="port of the first member; 2379 is etcd's, too"
+        2379,
+        "--client-port",
+        min=1,
+        max=2700,
+        help="Client port of the first member. etcd also uses 2379 by default.",
     ),
-    etcd: bool = typer.Option(False, "--etcd", help="members of raftetcd, for etcdctl"),
+    etcd: bool = typer.Option(
+        False, "--etcd", help="Run raftetcd, which works with etcdctl, instead of raftkv."
+    ),
     optimised: bool = typer.Option(
         False,
         "--optimised",
-        help="run an optimised program, for measuring; its first build takes several minutes",
+        help="Use an optimised build, for benchmarks. The first build takes several minutes.",
     ),
 ) -> None:
-    """Start a key-value store on this machine, and watch it: kill members, and see who leads."""
+    """Run a local key-value cluster, with a web page to watch elections and kill members."""
     from book.cluster import show
 
     usual = Path("practice/cluster-etcd" if etcd else "practice/cluster")
@@ -51,30 +57,28 @@ def cluster(
 
 @command()
 def endure(
-    minutes: float = typer.Option(1, "--minutes", min=0, help="how long"),
+    minutes: float = typer.Option(1, "--minutes", min=0, help="Duration of the test, in minutes."),
     faults: str = typer.Option(
         "kill,pause",
         "--faults",
-        help="kill, pause, wipe (a directory), cut (off the network), power, full (a disk); the "
-        "last three need root",
+        help="Comma-separated faults to inject: kill, pause, wipe (delete a data directory), cut "
+        "(network partition), power (power cut), full (full disk). The last three need root.",
     ),
-    seed: int = typer.Option(1, "--seed", help="another seed, other faults"),
-    etcd: bool = typer.Option(False, "--etcd", help="hurt members of etcd instead of ours"),
-    raftetcd: bool = typer.Option(
-        False, "--raftetcd", help="hurt members of raftetcd instead of raftkv"
-    ),
+    seed: int = typer.Option(1, "--seed", help="Random seed that selects the sequence of faults."),
+    etcd: bool = typer.Option(False, "--etcd", help="Test etcd instead of raftkv."),
+    raftetcd: bool = typer.Option(False, "--raftetcd", help="Test raftetcd instead of raftkv."),
     robustness: bool = typer.Option(
-        False, "--robustness", help="let etcd's own suite hurt and judge raftetcd; needs Go"
+        False, "--robustness", help="Run etcd's robustness test suite against raftetcd. Needs Go."
     ),
 ) -> None:
-    """Hurt a cluster while clients write, and judge whether it told them the truth."""
+    """Inject faults into a cluster while clients write, and check the responses they get."""
     from book.api import robustness as of_etcd
     from book.cluster import endure as enduring
     from book.setup import install
 
     names = enduring.faults(faults)
     if robustness and etcd:
-        raise Refusal("--robustness hurts raftetcd", "leave out --etcd")
+        raise Refusal("--robustness tests only raftetcd", "omit --etcd")
     install.ensure("stage")
     if robustness:
         of_etcd.run(minutes)
@@ -84,26 +88,42 @@ def endure(
 
 @command()
 def simulate(
-    seeds: str = typer.Argument("1..1000", metavar="[SEEDS]", help="one, 7, or a range, 1..1000"),
-    events: int = typer.Option(3000, "--events", min=1, help="how many before the faults end"),
-    jobs: Optional[int] = typer.Option(
-        None, "--jobs", min=1, show_default=False, help="processes; default: one a processor"
+    seeds: str = typer.Argument(
+        "1..1000",
+        metavar="[SEEDS]",
+        help="Random seeds to simulate: one seed, such as 7, or a range, such as 1..1000.",
     ),
-    as_json: bool = typer.Option(False, "--json", help="print one line of totals, for --total"),
+    events: int = typer.Option(
+        3000, "--events", min=1, help="Number of events per seed before fault injection stops."
+    ),
+    jobs: Optional[int] = typer.Option(
+        None,
+        "--jobs",
+        min=1,
+        show_default=False,
+        help="Number of parallel processes. Default: one per CPU.",
+    ),
+    as_json: bool = typer.Option(
+        False, "--json", help="Print the totals as one line of JSON, which --total can read."
+    ),
     total: Optional[Path] = typer.Option(
-        None, "--total", metavar="FILE", show_default=False, help="add up a file of such lines"
+        None,
+        "--total",
+        metavar="FILE",
+        show_default=False,
+        help="Add up the lines of --json output in FILE instead of simulating.",
     ),
     trace: Optional[Path] = typer.Option(
         None,
         "--trace",
         metavar="FILE",
         show_default=False,
-        help="write one seed's run for etcd's specification in TLA+; what that can't express is "
-        "left out",
+        help="Write one seed's trace to FILE, for validation against etcd's TLA+ specification. "
+        "Events that the specification cannot express are omitted.",
     ),
-    lines: int = typer.Option(300, "--lines", min=1, help="how many --trace writes"),
+    lines: int = typer.Option(300, "--lines", min=1, help="Number of lines that --trace writes."),
 ) -> None:
-    """Play clusters that crash and lose messages, and judge what Raft promises."""
+    """Simulate clusters with crashes and message loss, and check Raft's guarantees."""
     from book.setup import install
     from book.simulation import runs
 
@@ -120,44 +140,64 @@ def simulate(
 
 @command()
 def explore(
-    test: str = typer.Argument("", metavar="[TEST]", help="its name; default: all"),
-    order: str = typer.Option("", "--order", help="play this order again, and tell it"),
-    preemptions: int = typer.Option(2, "--preemptions", min=0, max=9, help="how many in one order"),
-    svg: Optional[Path] = typer.Option(
-        None, "--svg", metavar="OUT.svg", show_default=False, help="draw the order's picture here"
+    test: str = typer.Argument(
+        "", metavar="[TEST]", help="Name of the test to run. Default: all tests."
     ),
-    rewrite: bool = typer.Option(False, "--rewrite", help="put the table on the pages"),
+    order: str = typer.Option(
+        "",
+        "--order",
+        help="Replay this thread interleaving, as printed by a failed test, and show its steps.",
+    ),
+    preemptions: int = typer.Option(
+        2, "--preemptions", min=0, max=9, help="Maximum number of preemptions in one interleaving."
+    ),
+    svg: Optional[Path] = typer.Option(
+        None,
+        "--svg",
+        metavar="OUT.svg",
+        show_default=False,
+        help="Write a diagram of the interleaving to this SVG file.",
+    ),
+    rewrite: bool = typer.Option(False, "--rewrite", help="Update the results table in the book."),
 ) -> None:
-    """Test channels, select and the node's loop in every order of their threads."""
+    """Test channels, select and the node's event loop under every thread interleaving."""
     from book.exploration import runs
     from book.setup import install
 
     if rewrite and (test or order):
-        raise Refusal("--rewrite writes the tables of all tests", "name no test and no order")
+        raise Refusal("--rewrite updates the tables of all tests", "omit TEST and --order")
     install.ensure("picture")
     runs.run(test, order, preemptions, svg, rewrite)
 
 
 @command()
 def conformance(
-    seed: int = typer.Option(1, "--seed", help="another seed, other conversations"),
-    count: int = typer.Option(2000, "--count", min=1, help="how many"),
-    api: bool = typer.Option(
-        False, "--api", help="raftetcd beside etcd instead: its clients, files and own tests"
+    seed: int = typer.Option(
+        1, "--seed", help="Random seed that selects the generated test cases."
     ),
-    e2e: bool = typer.Option(False, "--e2e", help="etcd's end-to-end tests on raftetcd instead"),
+    count: int = typer.Option(
+        2000, "--count", min=1, help="Number of random test cases to generate."
+    ),
+    api: bool = typer.Option(
+        False,
+        "--api",
+        help="Compare raftetcd with etcd instead, using etcd's clients, data files and tests.",
+    ),
+    e2e: bool = typer.Option(
+        False, "--e2e", help="Run etcd's end-to-end tests against raftetcd instead."
+    ),
     save: bool = typer.Option(
-        False, "--save", help="with --api or --e2e: put the table on the pages"
+        False, "--save", help="With --api or --e2e: update the results table in the book."
     ),
 ) -> None:
-    """Play random conversations on our core and on etcd's, and compare; needs Go."""
+    """Run random interaction tests on the book's Raft core and etcd's, and compare. Needs Go."""
     from book.api import comparison as of_api
     from book.api import e2e as whole_tests
     from book.conformance import comparison
     from book.setup import install
 
     if save and not (api or e2e):
-        raise Refusal("conversations have no table on the pages", "add --api, or leave out --save")
+        raise Refusal("--save needs --api or --e2e", "add one of them, or omit --save")
     install.ensure("stage")
     if e2e:
         whole_tests.run(save)
@@ -170,19 +210,23 @@ def conformance(
 @command()
 def bugs(
     threads: bool = typer.Option(
-        False, "--threads", help="where threads meet, instead of in the core"
+        False, "--threads", help="Inject concurrency bugs instead of bugs in the Raft core."
     ),
-    disk: bool = typer.Option(False, "--disk", help="where log and snapshots are written, instead"),
-    rewrite: bool = typer.Option(False, "--rewrite", help="put the table on the pages"),
+    disk: bool = typer.Option(
+        False, "--disk", help="Inject bugs into the code that writes the log and snapshots instead."
+    ),
+    rewrite: bool = typer.Option(False, "--rewrite", help="Update the results table in the book."),
 ) -> None:
-    """Plant bugs in the core, one at a time, and see what notices each."""
+    """Inject bugs into the Raft core, one at a time, and report which tests detect each."""
     from book.exploration import bugs as threaded
     from book.setup import install
     from book.simulation import bugs as planted
     from book.simulation import disk_bugs
 
     if threads and disk:
-        raise Refusal("--threads and --disk are two tables", "ask for one after the other")
+        raise Refusal(
+            "--threads and --disk cannot be combined", "run the command once with each option"
+        )
     install.ensure("stage")
     (threaded if threads else disk_bugs if disk else planted).run(rewrite)
 
@@ -193,13 +237,14 @@ def bench(
         None,
         metavar="[NAME]",
         show_default=False,
-        help="csp, node, codec, quorum, log, raft, database, api, streams or pages; default: all",
+        help="Benchmark to run: csp, node, codec, quorum, log, raft, database, api, streams or "
+        "pages. Default: all.",
     ),
     save: bool = typer.Option(
-        False, "--save", help="put the table on the pages: chapters/measured/"
+        False, "--save", help="Update the results tables in the book (chapters/measured/)."
     ),
 ) -> None:
-    """Run the benchmarks, beside Go's and C's where these are installed."""
+    """Run the benchmarks, and compare with the Go and C equivalents if they are installed."""
     from book.benchmarks import command
 
     command.run(name, save)

@@ -14,7 +14,8 @@ from book.common.refusal import Refusal
 
 own = typer.Typer(
     cls=AsWritten,
-    help="Write the node yourself: a folder of code with holes, which grows stage by stage.",
+    help="Write the node yourself, stage by stage, in a source tree whose function bodies are "
+    "left for you to implement.",
     context_settings=CONTEXT,
     no_args_is_help=True,
 )
@@ -25,20 +26,28 @@ IN = typer.Option(
     "--in",
     metavar="DIR",
     show_default=False,
-    help="default: the tree you stand in, else the one touched last",
+    help="Directory of your source tree. Default: the tree that contains the current directory, "
+    "or else the most recently used tree.",
 )
 
 
 @own.command("start")
 def own_start(
     directory: Optional[Path] = typer.Argument(
-        None, metavar="[DIR]", show_default=False, help="default: practice/own"
+        None,
+        metavar="[DIR]",
+        show_default=False,
+        help="Directory to create the tree in. Default: practice/own.",
     ),
     stage: str = typer.Option(
-        "", "--stage", metavar="STAGE", help="begin later; what comes before is the book's"
+        "",
+        "--stage",
+        metavar="STAGE",
+        help="Stage to start at; earlier stages use the book's code. Default: the first stage "
+        "with code.",
     ),
 ) -> None:
-    """Begin a tree whose functions are yours to write."""
+    """Create a source tree with function stubs for you to implement."""
     from book.own import commands, folder
 
     _own_ready()
@@ -48,9 +57,11 @@ def own_start(
 @own.command("next")
 def own_next(
     place: Optional[Path] = IN,
-    anyway: bool = typer.Option(False, "--anyway", help="even if tests of this stage fail"),
+    anyway: bool = typer.Option(
+        False, "--anyway", help="Advance even if tests of the current stage fail."
+    ),
 ) -> None:
-    """Bring the tree to the next stage; what you have written stays."""
+    """Advance your tree to the next stage, keeping the code that you wrote."""
     from book.own import commands, folder
 
     _own_ready()
@@ -60,10 +71,12 @@ def own_next(
 @own.command("check")
 def own_check(
     place: Optional[Path] = IN,
-    everything: bool = typer.Option(False, "--all", help="the tests of earlier stages too"),
-    only: str = typer.Option("", "--filter", help="only the tests whose names match, as 'Suite.*'"),
+    everything: bool = typer.Option(False, "--all", help="Also run the tests of earlier stages."),
+    only: str = typer.Option(
+        "", "--filter", help="Run only the tests that match this pattern, such as 'Suite.*'."
+    ),
 ) -> None:
-    """Build the tree and run the stage's tests."""
+    """Build your tree and run the tests of its current stage."""
     from book.own import commands, folder
 
     _own_ready()
@@ -72,10 +85,14 @@ def own_check(
 
 @own.command("diff")
 def own_diff(
-    symbol: str = typer.Argument("", metavar="[SYMBOL]", help="one function, line by line"),
+    symbol: str = typer.Argument(
+        "",
+        metavar="[SYMBOL]",
+        help="Function to compare line by line. Default: list all differences.",
+    ),
     place: Optional[Path] = IN,
 ) -> None:
-    """Show where your tree and the book differ."""
+    """Show how your code differs from the book's."""
     from book.own import commands, folder
 
     _own_ready()
@@ -85,11 +102,11 @@ def own_diff(
 @own.command("give")
 def own_give(
     symbol: str = typer.Argument(
-        ..., metavar="SYMBOL", show_default=False, help="a function, a class, or a file"
+        ..., metavar="SYMBOL", show_default=False, help="Name of a function, a class or a file."
     ),
     place: Optional[Path] = IN,
 ) -> None:
-    """Take the book's text for a function, a class or a file; `status` remembers it."""
+    """Copy the book's version of a function, class or file. `status` lists what you copied."""
     from book.own import commands, folder
 
     _own_ready()
@@ -98,7 +115,7 @@ def own_give(
 
 @own.command("status")
 def own_status(place: Optional[Path] = IN) -> None:
-    """Show the stage, the functions left to write, and what the book gave."""
+    """Show the current stage, the functions left to write, and the code copied from the book."""
     from book.own import commands, folder
 
     _own_ready()
@@ -111,39 +128,58 @@ def own_mark(
         None,
         metavar="[DIR]",
         show_default=False,
-        help="a tree or its .zip; default: the tree you stand in, else the one touched last",
+        help="Source tree to grade, or a .zip of it. Default: the tree that contains the current "
+        "directory, or else the most recently used tree.",
     ),
-    stage: str = typer.Option("", "--stage", metavar="STAGE", help="default: the tree's own"),
+    stage: str = typer.Option(
+        "", "--stage", metavar="STAGE", help="Stage to grade. Default: the tree's current stage."
+    ),
     first: str = typer.Option(
-        "", "--from", metavar="STAGE", help="the tests count from this earlier stage on"
+        "",
+        "--from",
+        metavar="STAGE",
+        help="Also count the tests of earlier stages, starting at this stage.",
     ),
     seeds: str = typer.Option(
-        "", "--seeds", metavar="SEEDS", help="how many, or which: 501..600; default: 100"
+        "",
+        "--seeds",
+        metavar="SEEDS",
+        help="Seeds for fault injection: a count, or a range such as 501..600. Default: 100.",
     ),
     seed: Optional[int] = typer.Option(
-        None, "--seed", min=1, show_default=False, help="play this one, and show what is printed"
+        None, "--seed", min=1, show_default=False, help="Replay only this seed and show its output."
     ),
     submissions: Optional[Path] = typer.Option(
         None,
         "--submissions",
         metavar="DIR",
         show_default=False,
-        help="mark a class: a folder or a .zip for each student",
+        help="Grade a class. DIR contains one folder or .zip file per student.",
     ),
     out: Optional[Path] = typer.Option(
-        None, "--out", metavar="DIR", show_default=False, help="where a class's marks are written"
+        None,
+        "--out",
+        metavar="DIR",
+        show_default=False,
+        help="With --submissions: directory to write the grades to.",
     ),
 ) -> None:
-    """Give points for the book's tests and for random faults, as a teacher does."""
+    """Grade a tree with the book's tests and randomized fault injection."""
     from book.project import commands, milestone
     from book.setup import install
 
     if submissions and (directory or seed):
-        raise Refusal("DIR and --seed are for one tree", "leave them out, or --submissions")
+        raise Refusal(
+            "DIR and --seed cannot be combined with --submissions",
+            "omit them, or omit --submissions",
+        )
     if out and not submissions:
-        raise Refusal("--out is for --submissions", "name the folder of them")
+        raise Refusal("--out requires --submissions", "add --submissions DIR")
     if seed and seeds:
-        raise Refusal("--seed plays one seed, --seeds marks by many", "leave one out")
+        raise Refusal(
+            "--seed and --seeds cannot be combined",
+            "use --seed to replay one seed, or --seeds to grade",
+        )
     install.ensure("grade")
     if submissions:
         from book.project import everybody

@@ -18,13 +18,16 @@ command = panel("For teachers")
 @command()
 def course(
     name: str = typer.Argument(
-        ..., metavar="NAME", show_default=False, help="of a syllabus: six-weeks, part-2, …"
+        ...,
+        metavar="NAME",
+        show_default=False,
+        help="Name of the syllabus, such as six-weeks or part-2.",
     ),
     directory: Path = typer.Argument(
-        ..., metavar="DIR", show_default=False, help="a new directory"
+        ..., metavar="DIR", show_default=False, help="Directory to write to; must be new or empty."
     ),
 ) -> None:
-    """Write a syllabus as files to hand out and to mark by: a course.toml, and its sheets."""
+    """Generate the files for teaching a syllabus: a course.toml and its worksheets."""
     from book.grading import plans
     from book.setup import install
 
@@ -35,13 +38,16 @@ def course(
 @command()
 def handout(
     course: Path = typer.Argument(
-        ..., metavar="FILE", show_default=False, help="course.toml, as grade takes it"
+        ...,
+        metavar="FILE",
+        show_default=False,
+        help="The course.toml file that defines the course.",
     ),
     directory: Path = typer.Argument(
-        ..., metavar="DIR", show_default=False, help="a new directory"
+        ..., metavar="DIR", show_default=False, help="Directory to write to; must be new or empty."
     ),
 ) -> None:
-    """Write a folder for students: a course's pages and exercises, without the answers."""
+    """Create a folder for students with a course's pages and exercises, without solutions."""
     from book.grading import handout as handing_out
     from book.site import build
 
@@ -51,57 +57,70 @@ def handout(
 @command()
 def grade(
     exercises: Optional[List[str]] = typer.Argument(
-        None, metavar="[EXERCISE]...", show_default=False, help="default: all of them"
+        None,
+        metavar="[EXERCISE]...",
+        show_default=False,
+        help="IDs of the exercises to grade. Default: all.",
     ),
     form: str = typer.Option(
         "table",
         "--format",
         metavar="FORMAT",
-        help="table, gradescope (results.json), junit (results.xml), github",
+        help="Output format: table, gradescope (results.json), junit (results.xml) or github.",
     ),
     out: Optional[Path] = typer.Option(
-        None, "--out", show_default=False, help="write the results here instead"
+        None,
+        "--out",
+        show_default=False,
+        help="Write the results to this file (with --submissions, to this directory) instead of "
+        "the default location.",
     ),
     hidden: Optional[Path] = typer.Option(
-        None, "--hidden", metavar="DIR", show_default=False, help="a directory of hidden tests"
+        None,
+        "--hidden",
+        metavar="DIR",
+        show_default=False,
+        help="Directory of hidden tests, laid out as CHAPTER/EXERCISE/test.cpp.",
     ),
     submissions: Optional[Path] = typer.Option(
         None,
         "--submissions",
         metavar="DIR",
         show_default=False,
-        help="what was handed in: a folder or a .zip for each student",
+        help="Grade a class. DIR contains one folder or .zip file per student.",
     ),
     course: Optional[Path] = typer.Option(
         None,
         "--course",
         metavar="FILE",
         show_default=False,
-        help="course.toml: what counts, for how much, until when",
+        help="With --submissions: the course.toml file that sets exercises, points and deadlines.",
     ),
     jobs: Optional[int] = typer.Option(
         None,
         "--jobs",
         min=1,
         show_default=False,
-        help="submissions at a time; default: one a processor",
+        help="With --submissions: number of submissions to grade in parallel. Default: one per "
+        "CPU.",
     ),
     moodle: Optional[Path] = typer.Option(
         None,
         "--moodle",
         metavar="FILE",
         show_default=False,
-        help="the grading worksheet of an assignment in Moodle, to be filled in",
+        help="With --submissions: a Moodle assignment's grading worksheet (CSV) to fill in.",
     ),
     similarity: Optional[Path] = typer.Option(
         None,
         "--similarity",
         metavar="DIR",
         show_default=False,
-        help="a directory for the answers, as JPlag and Moss compare them",
+        help="With --submissions: directory to export the answers to, for the plagiarism checkers "
+        "JPlag and Moss.",
     ),
 ) -> None:
-    """Grade practice/, or a class. Exits 0 when it graded, whatever the marks."""
+    """Grade the exercises in practice/, or a class. Exits with 0 regardless of the scores."""
     from book.exercises import grading
     from book.grading import batch
 
@@ -113,8 +132,8 @@ def grade(
         raise typer.Exit(not judged)
     if course or jobs or moodle or similarity:
         raise Refusal(
-            "--course, --jobs, --moodle and --similarity are for --submissions",
-            "name the folder of them",
+            "--course, --jobs, --moodle and --similarity require --submissions",
+            "add --submissions DIR",
         )
     grading.run(list(exercises or []), form, out, hidden)
 
@@ -122,18 +141,26 @@ def grade(
 @command()
 def exam(
     directory: Path = typer.Argument(
-        ..., metavar="DIR", show_default=False, help="a new directory"
+        ..., metavar="DIR", show_default=False, help="Directory to write to; must be new or empty."
     ),
     questions: Optional[List[str]] = typer.Argument(
-        None, metavar="[QUESTION]...", show_default=False, help="by name; default: drawn"
+        None,
+        metavar="[QUESTION]...",
+        show_default=False,
+        help="Names of the questions to include. Default: a random selection.",
     ),
-    seed: int = typer.Option(1, "--seed", min=0, help="which are drawn, and the numbers in them"),
-    count: int = typer.Option(6, "--count", min=1, help="how many are drawn"),
+    seed: int = typer.Option(
+        1, "--seed", min=0, help="Random seed that selects the questions and the numbers in them."
+    ),
+    count: int = typer.Option(6, "--count", min=1, help="Number of questions to select at random."),
     chapters: Optional[List[str]] = typer.Option(
-        None, "--chapter", metavar="CHAPTER", help="only from these; name it once for each"
+        None,
+        "--chapter",
+        metavar="CHAPTER",
+        help="Select questions only from this chapter; may be repeated.",
     ),
 ) -> None:
-    """Write a sheet of exam questions, and one with the answers and what earns points."""
+    """Generate an exam paper, and an answer key with a grading rubric."""
     from book.setup import install
 
     install.ensure("stage")
@@ -145,11 +172,16 @@ def exam(
 @command()
 def quiz(
     chapters: Optional[List[str]] = typer.Argument(
-        None, metavar="[CHAPTER]...", show_default=False, help="default: all of them"
+        None,
+        metavar="[CHAPTER]...",
+        show_default=False,
+        help="Chapters whose questions to export. Default: all.",
     ),
-    out: Path = typer.Option(Path("questions.txt"), "--out", metavar="FILE", help="in GIFT"),
+    out: Path = typer.Option(
+        Path("questions.txt"), "--out", metavar="FILE", help="File to write, in GIFT format."
+    ),
 ) -> None:
-    """Write the questions of chapters for Moodle's question bank."""
+    """Export the chapters' questions for Moodle's question bank."""
     from book.quiz import command
 
     command.write(list(chapters or []), out)
@@ -158,21 +190,31 @@ def quiz(
 @command()
 def gradescope(
     course: Path = typer.Argument(
-        ..., metavar="FILE", show_default=False, help="course.toml, as grade takes it"
+        ...,
+        metavar="FILE",
+        show_default=False,
+        help="The course.toml file that defines the course.",
     ),
     archive: Path = typer.Argument(
-        ..., metavar="ZIP", show_default=False, help="a new file: autograder.zip"
+        ...,
+        metavar="ZIP",
+        show_default=False,
+        help="New zip file to write, such as autograder.zip.",
     ),
 ) -> None:
-    """Write a course's autograder for Gradescope."""
+    """Build a Gradescope autograder for a course."""
     from book.grading import gradescope as there
 
     there.write(course, archive)
 
 
 @command(hidden=True)
-def autograder(prepare: bool = typer.Option(False, "--prepare")) -> None:
-    """What that autograder does, at Gradescope."""
+def autograder(
+    prepare: bool = typer.Option(
+        False, "--prepare", help="Build the exercises in advance instead of grading."
+    ),
+) -> None:
+    """Grade one submission inside Gradescope. The generated autograder runs this command."""
     from book.grading import gradescope as here
 
     (here.prepare if prepare else here.judge)()

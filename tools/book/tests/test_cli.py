@@ -5,6 +5,7 @@ import re
 import shlex
 import shutil
 import subprocess
+from collections.abc import Iterator
 from typing import Any
 
 import pytest
@@ -14,6 +15,7 @@ from book.cli import UsageError, app
 from book.common.paths import ROOT
 
 BOOK: Any = typer.main.get_command(app)
+DIALECT = re.compile(r"\b(whoever|nobody|somebody|mend(s|ed|ing)?|anew|under\s+way)\b", re.I)
 TYPED = re.compile(r"^(?: *\$ )?\./book\b((?:[^\\\n>|&]|\\\n)*)", re.MULTILINE)
 
 
@@ -31,29 +33,30 @@ def book(*arguments, cwd=ROOT, called=ROOT / "book", letters="utf-8", **environm
 @pytest.mark.parametrize(
     "arguments, code, words",
     [
-        (["xyzzy"], 2, "No such command 'xyzzy' — ./book --help says what there is"),
-        (["read", "--port"], 2, "ption '--port' requires an argument — ./book"),
-        (["stage"], 2, "Missing argument 'NAME' — ./book stage --help says what there is"),
+        (["xyzzy"], 2, "No such command 'xyzzy' — run ./book --help for usage"),
+        (["read", "--port"], 2, "ption '--port' requires an argument — run ./book"),
+        (["stage"], 2, "Missing argument 'NAME' — run ./book stage --help for usage"),
         (["stage", "nowhere"], 1, "there is no stage nowhere — the stages are TOUR, CHANNEL"),
         (["test", "--only", "coverge"], 1, "there is no check coverge — did you mean coverage?"),
         (["test", "--deep", "--since", "no-such-ref"], 1, "book: --since "),
-        (["test", "--since", "HEAD"], 1, "--since is an option of --deep alone"),
+        (["test", "--since", "HEAD"], 1, "--since requires --deep"),
         (["test", "--all", "--shard", "9/8"], 1, "--shard 9/8 is not a shard — write I/N"),
-        (["test", "--shard", "1/8"], 1, "--shard and --restart are options of --all"),
+        (["test", "--shard", "1/8"], 1, "--shard and --restart require --all"),
         (["test", "--all", "--deep"], 1, "--all cannot be combined with --deep or --only"),
         (["check", "no/such"], 1, "there is no exercise no/such — "),
         (["scenario", "no/such.txt"], 1, "there is no file no/such.txt — "),
         (["scene", "rendevous"], 1, "there is no scene rendevous — did you mean rendezvous?"),
-        (["grade", "--format", "xls"], 1, "there is no format xls — one of table, gradescope"),
+        (["grade", "--format", "xls"], 1, "there is no format xls — use one of table, gradescope"),
         (
             ["grade", "--jobs", "2"],
             1,
-            "--course, --jobs, --moodle and --similarity are for --submissions — name the folder",
+            "--course, --jobs, --moodle and --similarity require --submissions — add "
+            "--submissions DIR",
         ),
         (["grade", "--submissions", "no/such"], 1, "no/such is not a directory — --submissions"),
         (["handout", "no/such.toml", "x"], 1, "no/such.toml can't be read: No such file"),
         (["bench", "nod"], 1, "there is no benchmark nod — did you mean node?"),
-        (["read", "--port", "99999"], 1, "99999 is not a port — name one from 1 to 65535"),
+        (["read", "--port", "99999"], 1, "99999 is not a port — use a number from 1 to 65535"),
     ],
 )
 def test_a_mistake_is_one_clear_line(arguments, code, words):
@@ -92,10 +95,24 @@ def test_what_pages_tell_to_type_can_be_typed():
             pytest.fail(f"{page}: {words}: {error.format_message()}")
 
 
-def test_every_command_has_help():
+def help_texts(command: Any, path: str) -> Iterator[tuple[str, str]]:
+    """Yields the name and help text of a command, its parameters and its subcommands."""
+    yield path, command.help or ""
+    for parameter in command.params:
+        yield f"{path} {parameter.opts[0]}", parameter.help or ""
+    for name, subcommand in getattr(command, "commands", {}).items():
+        yield from help_texts(subcommand, f"{path} {name}")
+
+
+def test_every_command_and_option_has_help() -> None:
     assert book("--help").returncode == 0
-    for name, command in BOOK.commands.items():
-        assert command.help, name
+    texts = dict(help_texts(BOOK, "./book"))
+    assert "./book own mark --seeds" in texts
+    assert [name for name, text in texts.items() if not text.strip()] == []
+
+
+def test_help_avoids_dialect_words() -> None:
+    assert [name for name, text in help_texts(BOOK, "./book") if DIALECT.search(text)] == []
 
 
 def test_the_shell_part_is_posix():
@@ -131,7 +148,7 @@ def test_any_letters_and_any_width_will_do(letters, environment):
     done = book("list", letters=letters, **environment)
     assert done.returncode == 0 and "./book start EXERCISE" in done.stdout and not done.stderr
     refused = book("xyzzy", letters=letters, **environment)
-    assert refused.returncode == 2 and "./book --help says" in refused.stderr
+    assert refused.returncode == 2 and "./book --help for usage" in refused.stderr
     assert len(refused.stderr.strip().splitlines()) == 1
 
 
@@ -166,7 +183,9 @@ def test_a_folder_that_is_gone_is_one_line(tmp_path):
         ["sh", "-c", command, ROOT / "book", gone], capture_output=True, text=True
     )
     assert done.returncode == 1 and "Traceback" not in done.stderr
-    assert done.stderr.endswith("book: the folder you stand in is gone — cd to one that is there\n")
+    assert done.stderr.endswith(
+        "book: the current directory no longer exists — cd to an existing directory\n"
+    )
 
 
 def test_the_command_may_be_reached_by_a_link(tmp_path):
