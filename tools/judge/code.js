@@ -109,7 +109,7 @@ async function tested(program, world, times) {
   }
   if (!cases.length) {
     const why = world.only
-      ? _("no test's name is like {only}", { only: world.only })
+      ? _("no test matches {only}", { only: world.only })
       : _("there is no test: write TEST(Suite, Name) { … }");
     return { parts: [part(_("tests"), false, [why])] };
   }
@@ -227,7 +227,7 @@ async function disagrees(name, exercise, world) {
 
 function misbuilt(title, said, world) {
   return part(title, false, [
-    _("the wrong node does not compile; the exercise has to be mended"),
+    _("the buggy variant does not compile; this is an error in the exercise itself"),
     ...compiler(renamed(said, world.names)),
   ]);
 }

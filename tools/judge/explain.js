@@ -25,7 +25,9 @@ export function compiler(output, most = 4) {
   });
   if (count > most)
     found.push(
-      _("… and {count} more; mend the first, the others often go with it", { count: count - most }),
+      _("… and {count} more; fix the first error, which often causes the others", {
+        count: count - most,
+      }),
     );
   if (found.length) return found;
   const undefineds = [...output.matchAll(/undefined (?:symbol: (.*)|reference to `(.*)')$/gm)].map(

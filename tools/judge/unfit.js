@@ -40,11 +40,14 @@ export function unfit(files, starter = files) {
     if (!found) continue;
     return refused(
       BRINGS.test(found)
-        ? _("{path} has `{found}` — no file of your own is read; move its text into this one", {
-            path,
-            found,
-          })
-        : _("{path} has `{found}` — no answer needs that; write it without", { path, found }),
+        ? _(
+            "{path} has `{found}` — you cannot include your own files; move that code into this file",
+            {
+              path,
+              found,
+            },
+          )
+        : _("{path} has `{found}` — that is not allowed in an answer; remove it", { path, found }),
     );
   }
   return undefined;

@@ -205,7 +205,7 @@ class Talk:
         """What the program said on its error output, in a line."""
         self._errors.seek(0)
         lines = self._errors.read().decode("utf-8", "replace").splitlines()
-        return next((text for text in lines if re.match(r"\w*Error\b", text)), "it said nothing")
+        return next((text for text in lines if re.match(r"\w*Error\b", text)), "no output")
 
 
 @contextmanager

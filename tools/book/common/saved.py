@@ -10,7 +10,7 @@ from book.common.refusal import Refusal
 WIDE = (codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE)
 OTHERS = {
     b"{\\rtf": "is rich text",
-    b"PK\x03\x04": "is a workbook, a document or a zip",
+    b"PK\x03\x04": "is a spreadsheet, a document or a zip file",
     b"%PDF-": "is a PDF",
 }
 

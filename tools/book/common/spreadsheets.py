@@ -28,7 +28,7 @@ def read(file: Path) -> list[list[str]]:
     try:
         rows = list(csv.reader(io.StringIO(text), delimiter=separator))
     except csv.Error as error:
-        raise Refusal(f"{shown(file)} is no table: {error}", "save it as CSV") from None
+        raise Refusal(f"{shown(file)} is not a valid CSV file: {error}", "save it as CSV") from None
     return [row for row in rows if any(cell.strip() for cell in row)]
 
 

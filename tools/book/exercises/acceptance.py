@@ -126,11 +126,11 @@ def _starter(exercise: Exercise, said: Said) -> str:
     if said["broken"]:
         return f"the starter does not build:\n{text}"
     if said["passed"]:
-        return "the starter passes: the hole, the bug or the tests are too small"
+        return "the starter already passes: the missing code, the bug or the tests are too small"
     if not re.search(exercise.fails_with, text, re.MULTILINE):
         return (
-            f"the starter fails, but not with `fails_with` = {exercise.fails_with!r}; "
-            f"it says:\n{text}"
+            "the starter fails, but its output does not match `fails_with` = "
+            f"{exercise.fails_with!r}:\n{text}"
         )
     return ""
 
@@ -145,7 +145,7 @@ def _printed(exercise: Exercise) -> str:
         return ""
     said = {judge.run_program(exercise) for _ in range(3)}
     if len(said) > 1:
-        return "the program does not say the same in every run"
+        return "the program's output differs between runs"
     pairs = enumerate(
         zip_longest(solutions.predicted(exercise).splitlines(), said.pop().splitlines()), 1
     )
@@ -153,7 +153,7 @@ def _printed(exercise: Exercise) -> str:
         if kept != now:
             return (
                 f"{in_repository(exercise.path / solutions.PREDICTED)}:{number}: committed "
-                f"`{kept or ''}`, the program prints `{now or ''}`; if it is right: "
+                f"`{kept or ''}`, the program prints `{now or ''}`; if the new output is correct, "
                 f"{solutions.REWRITE}"
             )
     return ""
@@ -184,5 +184,7 @@ def _two_on_a_line(exercise: Exercise) -> str:
         joined = [*steps[:at], f"{steps[at]} {steps[at + 1]}", *steps[at + 2 :]]
         verdict = judge.judge(exercise, {"answer.txt": "\n".join(joined)})
         if f"`{steps[at + 1]}` is left over" not in verdict.text():
-            return f"`{joined[at]}`, one line, is played without a word:\n{verdict.text()}"
+            return (
+                f"`{joined[at]}` on a single line is accepted without an error:\n{verdict.text()}"
+            )
     return ""

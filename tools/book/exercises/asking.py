@@ -38,21 +38,25 @@ class Verdict:
 
 
 def _unasked(name: str) -> Answer:
-    raise Refusal(f"a program {name!r} was asked for, and nothing is to be built")
+    raise Refusal(
+        f"the checker requested the program {name!r}, but this exercise builds no program"
+    )
 
 
 def asked(question: Answer, build: Builder = _unasked) -> Verdict:
     """Asks the script, and builds what it wants."""
     if not shutil.which("node"):
-        raise Refusal("node is not installed, and it gives the verdicts", "apt-get install nodejs")
+        raise Refusal(
+            "the exercise checker needs Node.js, which is not installed", "apt-get install nodejs"
+        )
     with process.talk(["node", SCRIPT]) as talk:
         answer = talk.ask(question)
         while answer and "build" in answer:
             answer = talk.ask(build(answer["build"]))
         if not answer:
             raise Refusal(
-                f"{in_repository(SCRIPT)} gave no verdict: {talk.complaint()}",
-                "is Node 18 or newer installed? node --version",
+                f"{in_repository(SCRIPT)} returned no result: {talk.complaint()}",
+                "check with node --version that Node.js 18 or newer is installed",
             )
     verdict = answer["verdict"]
     fold = verdict.get("fold")

@@ -81,7 +81,7 @@ class BuildTree:
             raise Refusal(
                 f"{in_repository(self.exercise.path)}/{name} does not compile:\n"
                 f"{cmake.complaints(done.output)[:2000]}",
-                "mend the exercise",
+                "fix the exercise",
             )
         return program
 

@@ -24,9 +24,9 @@ FOR_EDITORS = BUILD / "debugged"
 def refuse(exercise: Exercise) -> None:
     """One line where nothing can be debugged."""
     if exercise.kind in ("predict", "compose"):
-        raise Refusal(f"{exercise.id} asks for no C++", "leave --gdb out")
+        raise Refusal(f"{exercise.id} has no C++ code to debug", "omit --gdb")
     if not shutil.which("gdb"):
-        raise Refusal("gdb is not installed", "apt-get install gdb, or leave --gdb out")
+        raise Refusal("gdb is not installed", "apt-get install gdb, or omit --gdb")
 
 
 def program(exercise: Exercise, files: dict[str, str]) -> Path:
@@ -41,7 +41,7 @@ def program(exercise: Exercise, files: dict[str, str]) -> Path:
     with tree.alone():
         done, place = tree.build(recipe)
     if not done.ok:
-        raise Refusal(cmake.complaints(done.output)[:4000], "mend what it says")
+        raise Refusal(cmake.complaints(done.output)[:4000], "fix the reported errors")
     return place
 
 
@@ -63,7 +63,7 @@ def prepare(place: Path, exercise: Exercise, test: str) -> None:
     """Where .vscode/launch.json looks: the program, which test it runs, and where the reader's
     files are that it was built from copies of."""
     if exercise.plays:
-        raise Refusal(f"{exercise.id} plays a scenario", f"./book check {exercise.id} --gdb")
+        raise Refusal(f"{exercise.id} runs a scenario", f"./book check {exercise.id} --gdb")
     source = "answer.cpp" if exercise.kind == "kill" else "test.cpp"
     theirs = {path: path for path in workspace.starter(exercise)} | {SOURCE: source}
     roots = BuildTree(exercise, debugged=True).roots()

@@ -36,7 +36,7 @@ def grade(exercises: list[Exercise], hidden: Path | None = None) -> list[Grade]:
     if hidden is not None and not hidden.is_dir():
         raise Refusal(
             f"{shown(hidden)} is not a directory",
-            "--hidden names one with <chapter>/<exercise>/test.cpp in it",
+            "give --hidden a directory that contains <chapter>/<exercise>/test.cpp",
         )
     found = []
     for exercise in exercises:
@@ -74,7 +74,7 @@ def judged_by(exercise: Exercise, hidden: Path) -> tuple[str | None, tuple[Edit,
     source = hidden / ("judge.cpp" if exercise.kind == "compose" else "test.cpp")
     if exercise.kind == "predict" or not source.is_file():
         raise Refusal(
-            f"{shown(hidden)} has nothing that a {exercise.kind} exercise can use",
+            f"{shown(hidden)} contains no hidden tests for a {exercise.kind} exercise",
             "see the teaching pages",
         )
     return source.read_text("utf-8"), None
@@ -88,7 +88,7 @@ def _mutants(hidden: Path) -> tuple[Edit, ...]:
     except (OSError, tomllib.TOMLDecodeError, KeyError, TypeError) as error:
         raise Refusal(
             f"{shown(path)} is not a list of [[mutant]]: {error}",
-            "each needs name, file, find, replace",
+            "each entry needs name, file, find and replace",
         ) from None
 
 
@@ -172,7 +172,7 @@ def show(grades: list[Grade]) -> None:
 def run(names: list[str], form: str, out: Path | None, hidden: Path | None) -> None:
     """`./book grade`, for what lies in practice/."""
     if form not in FORMATS:
-        raise Refusal(f"there is no format {form}", "one of " + ", ".join(FORMATS))
+        raise Refusal(f"there is no format {form}", "use one of " + ", ".join(FORMATS))
     everything = model.load_all()
     chosen = [model.find(name, everything) for name in names] or everything
     if not chosen:
@@ -185,7 +185,7 @@ def run(names: list[str], form: str, out: Path | None, hidden: Path | None) -> N
         show(grades)
     else:
         _write(out or FILES[form], gradescope(grades) if form == "gradescope" else junit(grades))
-        terminal.line(f"{total(grades)} points, in {shown(out or FILES[form])}")
+        terminal.line(f"{total(grades)} points; results written to {shown(out or FILES[form])}")
 
 
 def tell_github(grades: list[Grade], out: Path | None, folder: str = "") -> None:

@@ -37,7 +37,7 @@ def judge(
     whose names match it are run on the right node, and nothing else is judged. `build` makes the
     programs, if not those of the stage's own tree are meant."""
     if only and (exercise.kind in ("predict", "compose") or exercise.plays):
-        raise Refusal(f"{exercise.id} has no tests to choose from", "leave --filter out")
+        raise Refusal(f"{exercise.id} has no tests to filter", "omit --filter")
     if exercise.kind == "predict":
         return asked(question_of(exercise) | {"files": files})
     if exercise.kind == "compose":
@@ -85,7 +85,9 @@ def _composed(
 def _hidden(tree: BuildTree, source: str) -> Path:
     done, program = tree.build(Recipe(source))
     if not done.ok:
-        raise Refusal(f"the hidden judge.cpp does not compile:\n{done.tail(12)}", "mend it")
+        raise Refusal(
+            f"the hidden judge.cpp does not compile:\n{done.tail(12)}", "fix the reported errors"
+        )
     return program
 
 
@@ -169,7 +171,7 @@ def run_program(exercise: Exercise) -> str:
         if not ran.ok:
             raise Refusal(
                 f"{in_repository(exercise.path)}/{scenario_files.complaint(ran)}",
-                "mend the exercise",
+                "fix the exercise",
             )
         return exercise.text(SCENARIO)
     tree = BuildTree(exercise)
@@ -177,5 +179,5 @@ def run_program(exercise: Exercise) -> str:
         ran = process.run([tree.own("program.cpp")], timeout=LIMIT, errors_too=False)
     if not ran.ok:
         why = "did not finish" if ran.timed_out else f"ended with exit code {ran.code}"
-        raise Refusal(f"{in_repository(exercise.path)}/program.cpp {why}", "mend the exercise")
+        raise Refusal(f"{in_repository(exercise.path)}/program.cpp {why}", "fix the exercise")
     return ran.output

@@ -30,9 +30,9 @@ def pick(name: str | None) -> Exercise:
         return progress.latest(exercises)
     chosen, old = model.find(name, exercises), model.meant(name)
     if chosen.id == earlier.successor(old):
-        terminal.line(f"{old} is no more: {chosen.id} took its place.")
+        terminal.line(f"{old} has been replaced by {chosen.id}.")
         for place in earlier.left(model.PRACTICE, chosen.id):
-            terminal.line(f"What you wrote for it is still in {shown(place)}.")
+            terminal.line(f"Your work on the old exercise is still in {shown(place)}.")
     return chosen
 
 
@@ -66,20 +66,21 @@ def list_exercises() -> None:
             terminal.line(f"{kind:<8} {model.ASKS[kind]}", "dim")
     solved = sum(progress.state(e, data) == "passed" for e in exercises)
     terminal.line(
-        f"\n{solved} of {len(exercises)} solved. ./book start EXERCISE begins one.", "dim"
+        f"\n{solved} of {len(exercises)} solved. Start an exercise with ./book start EXERCISE.",
+        "dim",
     )
 
 
 def start(exercise: Exercise) -> None:
     if exercise.workspace.exists():
-        terminal.line(f"{exercise.id} is started already, in {shown(exercise.workspace)}.")
+        terminal.line(f"{exercise.id} is already started, in {shown(exercise.workspace)}.")
         terminal.line(
-            f"Go on with ./book check {exercise.id}, or begin afresh with "
-            f"./book reset {exercise.id}."
+            f"Continue with ./book check {exercise.id}, or start over with ./book reset "
+            f"{exercise.id}."
         )
         progress.note(exercise)
         return
-    with terminal.Step(f"Cutting {exercise.id} out of the stage {exercise.stage}"):
+    with terminal.Step(f"Creating the starter of {exercise.id} from stage {exercise.stage}"):
         files = workspace.starter(exercise)
         others = workspace.companions(exercise)
     workspace.write(exercise.workspace, files | others)
@@ -95,8 +96,8 @@ def start(exercise: Exercise) -> None:
     for path in files:
         terminal.line(f"  edit   {shown(exercise.workspace / path)}")
     terminal.line(
-        f"  then   ./book check {exercise.id}      (./book watch {exercise.id} checks at "
-        "every save)"
+        f"  then   ./book check {exercise.id}      (./book watch {exercise.id} checks on every "
+        "save)"
     )
 
 
@@ -111,7 +112,10 @@ def check(exercise: Exercise, only: str = "") -> bool:
         terminal.line()
         _lines(verdict.said)
         heard(verdict)
-        terminal.line(f"\nOnly tests like {only} were run: ./book check {exercise.id} judges it.")
+        terminal.line(
+            f"\nOnly tests that match {only} were run. For the full check, run ./book check "
+            f"{exercise.id}."
+        )
         return verdict.passed
     progress.tried(exercise, verdict.passed)
     _tell(exercise, verdict, untouched=files == workspace.starter(exercise))
@@ -124,22 +128,27 @@ def debug(exercise: Exercise, only: str = "", for_editor: bool = False) -> bool:
     debugger.refuse(exercise)
     files = workspace.readers_files(exercise)
     if not only:
-        with terminal.Step(f"Looking for what fails in {exercise.id}") as step:
+        with terminal.Step(f"Finding the first failing test of {exercise.id}") as step:
             verdict = judge.judge(exercise, files, exercise.workspace)
             step.ok = verdict.passed
         if verdict.broken:
             _lines(verdict.said)
             return False
         if not verdict.failed and not for_editor:
-            terminal.line("No test fails on the right node; --filter NAME --gdb starts one.")
+            terminal.line(
+                "No test fails on the correct implementation. To debug one, use --filter NAME "
+                "--gdb."
+            )
             return True
         only = verdict.failed[0] if verdict.failed else "*"
-    with terminal.Step("Building it for the debugger"):
+    with terminal.Step("Building the test program for the debugger"):
         place = debugger.program(exercise, files)
     if for_editor:
         debugger.prepare(place, exercise, only)
         return True
-    terminal.line(f"{only}, in gdb: `up` and `down` go through the calls, `quit` leaves.")
+    terminal.line(
+        f"Running {only} in gdb: `up` and `down` move through the call stack, `quit` exits."
+    )
     return debugger.start(place, exercise, only) == 0
 
 
@@ -152,7 +161,7 @@ def _tell(exercise: Exercise, verdict: judge.Verdict, untouched: bool) -> None:
     if verdict.passed:
         shown_before = progress.state(exercise) == "shown"
         terminal.line(
-            "That is the solution's way." if shown_before else f"Solved: {exercise.title}.",
+            "The book's solution passes." if shown_before else f"Solved: {exercise.title}.",
             "bold green",
         )
         _invariant(exercise.invariant)
@@ -169,7 +178,7 @@ def _tell(exercise: Exercise, verdict: judge.Verdict, untouched: bool) -> None:
         return
     if untouched:
         why = "" if exercise.kind == "hunt" else f" {exercise.why_it_fails}"  # it names the bug
-        terminal.line(f"This is the starter as it came.{why}")
+        terminal.line(f"You have not changed the starter yet.{why}")
     if exercise.kind != "hunt":
         _invariant(broken_invariant(exercise, verdict))
     edit = next(iter(workspace.starter(exercise)))
@@ -189,7 +198,9 @@ def _brief(said: list[str]) -> list[str]:
     first = next((at for at, text in enumerate(said[1:], 1) if text[:1] in "✗✓"), len(said))
     kept = said[: min(first, BRIEF)]
     left = len(said) - len(kept)
-    return [*kept, f"    … {left} lines more, once you have begun"] if left > 0 else kept
+    return (
+        [*kept, f"    … {left} more lines, shown after you edit the starter"] if left > 0 else kept
+    )
 
 
 def _folded(verdict: judge.Verdict) -> list[str]:
@@ -197,7 +208,7 @@ def _folded(verdict: judge.Verdict) -> list[str]:
     if not verdict.fold or not verdict.failed:
         return verdict.said
     begin, end, count = verdict.fold
-    more = f"    … and {count} more; --filter '*' tells of each"
+    more = f"    … and {count} more; use --filter '*' to show all failures"
     return [*verdict.said[:begin], more, *verdict.said[end:]]
 
 
@@ -211,7 +222,7 @@ def heard(verdict: judge.Verdict) -> None:
 
 def _bounded(printed: list[str]) -> list[str]:
     left = len(printed) - PRINTED
-    return printed if left <= 0 else [*printed[:PRINTED], f"… {left} lines more"]
+    return printed if left <= 0 else [*printed[:PRINTED], f"… {left} more lines"]
 
 
 def _unheard(exercise: Exercise) -> None:
@@ -220,14 +231,14 @@ def _unheard(exercise: Exercise) -> None:
     beside.pop(workspace.BRIEF)
     for path in changed(exercise, beside):
         terminal.line(
-            f"{shown(exercise.workspace / path)} was edited: the exercise's own decides, and not "
-            "this copy of it.",
+            f"{shown(exercise.workspace / path)} was edited, but the check uses the exercise's "
+            "original file and ignores this copy.",
             "yellow",
         )
     if edited := _edited_code():
         terminal.line(
-            f"{edited} of the book itself was edited: starters and verdicts are made of it as it "
-            "is now. If that was by mistake, git checkout code puts it back.",
+            f"The book's own file {edited} was edited, which affects starters and results. If "
+            "that was a mistake, restore the file with git checkout code.",
             "yellow",
         )
 
@@ -274,7 +285,7 @@ def watch(exercise: Exercise, interval: float = 0.5) -> None:
     """Checks now and at every save, until Ctrl-C."""
     workspace.readers_files(exercise)  # not started, or not to be read: said at once
     seen = None
-    terminal.line(f"Watching {shown(exercise.workspace)}; Ctrl-C ends it.")
+    terminal.line(f"Watching {shown(exercise.workspace)}; press Ctrl-C to stop.")
     try:
         while True:
             now = _present(exercise)
@@ -305,9 +316,7 @@ def hint(exercise: Exercise, everything: bool = False) -> None:
     for number in range(1 if everything else count, count + 1):
         terminal.line(f"Hint {number} of {len(exercise.hints)}: {exercise.hints[number - 1]}")
     if given >= len(exercise.hints) and not everything:
-        terminal.line(
-            f"That was the last one. ./book solution {exercise.id} shows the way we took."
-        )
+        terminal.line(f"There are no more hints. ./book solution {exercise.id} shows the solution.")
     progress.hinted(exercise, count)
 
 
@@ -318,19 +327,19 @@ def reset(exercise: Exercise, sure: bool) -> None:
     beside = workspace.companions(exercise)
     edited = changed(exercise, fresh | beside)
     if edited and not sure:
-        terminal.line("These differ from the starter: " + ", ".join(edited))
+        terminal.line("These files differ from the starter: " + ", ".join(edited))
         if not sys.stdin.isatty():
             raise Refusal(
                 "nothing was reset",
-                f"./book reset --yes {exercise.id} does it; your files are kept as .bak",
+                f"confirm with ./book reset --yes {exercise.id}; your files are kept as .bak",
             )
         if terminal.console.input(
-            "Put the starter back? Your files are kept as .bak. [y/N] "
+            "Restore the starter? Your files are kept as .bak. [y/N] "
         ).strip().lower() not in ("y", "yes"):
             raise Refusal("nothing was reset")
     put(exercise, fresh | beside, edited)
     progress.note(exercise, state="started", hints=0)
-    terminal.line(f"{exercise.id} is as it was at the start.")
+    terminal.line(f"{exercise.id} has been reset to the starter.")
 
 
 def solution(exercise: Exercise, print_only: bool) -> None:
@@ -352,7 +361,7 @@ def solution(exercise: Exercise, print_only: bool) -> None:
     progress.seen(exercise)
     for path in right:
         terminal.line(f"The solution is in {shown(exercise.workspace / path)}.")
-    terminal.line(f"./book check {exercise.id} runs it.")
+    terminal.line(f"Run it with ./book check {exercise.id}.")
 
 
 def changed(exercise: Exercise, files: dict[str, str]) -> list[str]:

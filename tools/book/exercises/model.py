@@ -31,10 +31,10 @@ KINDS = {
 # What a reader does in each.
 ASKS = {
     "fill": "write the function that is missing from the node",
-    "hunt": "find the planted bug, mend it, and name the invariant that it broke",
-    "kill": "write a test that passes on the right node, and fails on each wrong one",
-    "predict": "write what the program will print, or what the nodes will say",
-    "compose": "write a scenario that forces a named outcome",
+    "hunt": "find and fix the injected bug, and name the invariant that it broke",
+    "kill": "write a test that passes on the correct node and fails on each buggy variant",
+    "predict": "predict the output of a program or a cluster",
+    "compose": "write a scenario that produces a given outcome",
 }
 TABLES = {
     "fill": ("hole", "mutant"),
@@ -76,7 +76,7 @@ class Edit:
         if (times := text.count(self.find)) != 1:
             raise Refusal(
                 f"{where}: `find` occurs {times} times in {self.file}, not once",
-                "copy the text from the file again, with enough around it",
+                "copy the text from the file again, with enough context to make it unique",
             )
         return text.replace(self.find, self.replace)
 
@@ -163,12 +163,12 @@ def _tables(
     for number, table in enumerate(tables, 1):
         for field in fields:
             if not isinstance(table.get(field), str):
-                raise _bad(path, key, f"number {number} lacks `{field}`", f'write {field} = "…"')
+                raise _bad(path, key, f"entry {number} lacks `{field}`", f'write {field} = "…"')
         if extra := sorted(set(table) - set(fields) - set(optional)):
             raise _bad(
                 path,
                 key,
-                f"number {number} has an unknown key `{extra[0]}`",
+                f"entry {number} has an unknown key `{extra[0]}`",
                 did_you_mean(extra[0], fields + optional),
             )
     return tables
@@ -181,7 +181,7 @@ def load(path: Path) -> Exercise:
     except FileNotFoundError:
         raise _bad(path, "", "is missing", "write it, or remove the directory") from None
     except (tomllib.TOMLDecodeError, UnicodeDecodeError) as error:
-        raise _bad(path, "", f"is not TOML: {error}", "mend the syntax") from None
+        raise _bad(path, "", f"is not TOML: {error}", "fix the syntax") from None
     known = tuple(KEYS) + ("hole", "bug", "mutant", "expect")
     if extra := sorted(set(data) - set(known)):
         raise _bad(path, extra[0], "is unknown", did_you_mean(extra[0], known))
@@ -237,7 +237,7 @@ def _refuse_what_does_not_fit(path: Path, data: dict[str, Any]) -> None:
         raise _bad(
             path,
             "hints",
-            "is not a list of three texts",
+            "is not a list of three strings",
             'write hints = ["a nudge", "where to look", "almost"]',
         )
     if not 1 <= data["stars"] <= 5:
@@ -249,7 +249,7 @@ def _refuse_what_does_not_fit(path: Path, data: dict[str, Any]) -> None:
             path,
             "fails_with",
             f"is not a regular expression: {error}",
-            "escape ( ) [ ] . * + ? where they stand for themselves",
+            "escape ( ) [ ] . * + ? to match them literally",
         ) from None
     names = [stage.name for stage in story.load().stages]
     if data["stage"] not in names:
@@ -274,7 +274,9 @@ def _refuse_what_does_not_fit(path: Path, data: dict[str, Any]) -> None:
             )
     if (path / CONVERSATION).is_file() and (kind != "hunt" or not (path / SCENARIO).is_file()):
         raise Refusal(
-            f"{in_repository(path / CONVERSATION)} is for a hunt with a {SCENARIO}", "remove it"
+            f"{in_repository(path / CONVERSATION)} is valid only in a hunt exercise that has a "
+            f"{SCENARIO}",
+            "remove it",
         )
     _refuse_an_unfit_scenario(path, data)
 
@@ -286,7 +288,7 @@ def _refuse_an_unfit_scenario(path: Path, data: dict[str, Any]) -> None:
         raise _bad(
             path,
             "stage",
-            f"is {data['stage']}, where nothing plays scenarios yet",
+            f"is {data['stage']}, a stage that cannot run scenarios yet",
             'write stage = "SCENARIO"',
         )
     for expect in data.get("expect", []):
@@ -298,7 +300,7 @@ def _refuse_an_unfit_scenario(path: Path, data: dict[str, Any]) -> None:
                     path,
                     "expect",
                     f"has a `{key}` that is not a regular expression: {error}",
-                    "escape ( ) [ ] . * + ? where they stand for themselves",
+                    "escape ( ) [ ] . * + ? to match them literally",
                 ) from None
 
 

@@ -131,7 +131,7 @@ def every_size(compiler: Path = PAGE_COMPILER) -> dict[str, Any]:
         return {"compiler": 0, "threads": 0, "exercises": {}}
     except (ValueError, KeyError, TypeError) as error:
         raise Refusal(
-            f"{path}: is not JSON as it should be ({error})", "delete build/play/compiler"
+            f"{path}: is not valid JSON ({error})", "delete build/play/compiler"
         ) from None
 
 
@@ -143,7 +143,7 @@ def expression(exercise: Exercise, python: str) -> list[str]:
     flags = set(found[1]) if found else set()
     if not flags <= SHARED:
         raise Refusal(
-            f"{exercise.toml}: `{python}` has flags that a page does not know",
-            "(?s) and (?i) are known everywhere",
+            f"{exercise.toml}: `{python}` has flags that the in-browser checker does not support",
+            "use only (?s) and (?i)",
         )
     return [python[found.end() :] if found else python, "m" + "".join(sorted(flags))]

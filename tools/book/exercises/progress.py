@@ -52,8 +52,9 @@ def _read() -> Marks:
         return data
     spare = workspace.keep(PROGRESS)
     terminal.warn(
-        f"{shown(PROGRESS)} holds no marks; it is kept as {shown(spare or PROGRESS)}, and the "
-        "marks begin anew. Your work is where it was."
+        f"{shown(PROGRESS)} is not a valid progress file. It was saved as "
+        f"{shown(spare or PROGRESS)}, and your progress has been reset. Your exercise files "
+        "are unchanged."
     )
     return {"exercises": {}}
 
@@ -158,5 +159,8 @@ def latest(exercises: list[Exercise]) -> Exercise:
     marks = load()["exercises"]
     started = [e for e in exercises if e.workspace.exists()]
     if not started:
-        raise Refusal("no exercise is started", "./book list shows them, ./book start begins one")
+        raise Refusal(
+            "no exercise is started",
+            "run ./book list to see the exercises, then ./book start EXERCISE",
+        )
     return max(started, key=lambda e: marks.get(e.id, {}).get("touched", 0))

@@ -8,7 +8,7 @@ from book.exercises import workspace
 from book.exercises.model import SCENARIO, Exercise
 
 PREDICTED = "solution.txt"  # what the program of a prediction prints
-REWRITE = "./book test --only exercises --rewrite writes it down"
+REWRITE = "run ./book test --only exercises --rewrite"
 
 
 def solution(exercise: Exercise) -> dict[str, str]:
@@ -34,5 +34,6 @@ def predicted(exercise: Exercise) -> str:
         return exercise.text(name)
     except FileNotFoundError:
         raise Refusal(
-            f"{in_repository(exercise.path / name)} is missing: what the program prints", REWRITE
+            f"{in_repository(exercise.path / name)}, the program's expected output, is missing",
+            REWRITE,
         ) from None

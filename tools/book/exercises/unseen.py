@@ -37,7 +37,7 @@ def complaint(exercise: Exercise) -> str:
         if _said(exercise, tree) != exercise.text(CONVERSATION):
             place = in_repository(exercise.path / CONVERSATION)
             return (
-                f"{place}: the nodes with the bug say something else; if it is right: "
+                f"{place}: the output of the buggy nodes has changed; if that is intended, run "
                 "./book test --only exercises --rewrite"
             )
         return _seen(exercise, tree)
@@ -58,7 +58,7 @@ def _seen(exercise: Exercise, tree: BuildTree) -> str:
         how = ["--gtest_brief=1", "--gtest_color=no"]
         done = process.run([program, *how], env=SHORT | peer_scenarios(), timeout=LIMIT)
         if not done.ok:
-            return f"{program.name} sees the bug, which it is to miss:\n{done.tail(20)}"
+            return f"{program.name} detects the bug, but is expected to miss it:\n{done.tail(20)}"
     return ""
 
 
@@ -69,6 +69,6 @@ def _built(exercise: Exercise, tree: BuildTree, target: str) -> Path:
         raise Refusal(
             f"{exercise.toml}: with the bug, {target} does not compile:\n"
             f"{cmake.complaints(done.output)[:2000]}",
-            "mend the bug",
+            "fix the exercise's bug definition",
         )
     return program

@@ -66,7 +66,7 @@ def _with_holes(exercise: Exercise) -> dict[str, str]:
             )
         except ValueError as error:
             raise Refusal(
-                f"{exercise.toml}: {hole.symbol} can't be cut: {error}",
+                f"{exercise.toml}: cannot remove the body of {hole.symbol}: {error}",
                 "name a function's definition",
             ) from None
     return made
@@ -101,8 +101,8 @@ def brief(exercise: Exercise) -> str:
     text = rst.plain(exercise.text("brief.rst"))
     edit = "".join(f"    {path}\n" for path in starter(exercise))
     return (
-        f"{head}{text}\nEdit, below this directory:\n\n{edit}\nThen:\n\n"
-        f"    ./book check {exercise.id}\n    ./book hint {exercise.id}\n"
+        f"{head}{text}\nEdit these files, relative to this directory:\n\n{edit}\nThen run:\n\n    "
+        f"./book check {exercise.id}\n    ./book hint {exercise.id}\n"
     )
 
 
@@ -141,13 +141,15 @@ def readers_files(exercise: Exercise, where: Path | None = None) -> dict[str, st
             if where in place.parents
         ):
             raise Refusal(
-                f"{shown(where / path)} is a link, and leads out of the exercise",
-                "put a file of its own there",
+                f"{shown(where / path)} is a symbolic link that points outside the exercise",
+                "replace it with a regular file",
             )
         try:
             text = saved.text((where / path).read_bytes(), shown(where / path))
         except FileNotFoundError:
-            raise Refusal(f"{shown(where / path)} is gone", f"./book reset {exercise.id}") from None
+            raise Refusal(
+                f"{shown(where / path)} is missing", f"./book reset {exercise.id}"
+            ) from None
         found[path] = text
     return found
 

@@ -28,7 +28,7 @@ def write(out: Path | None) -> None:
     texts = {exercise.id: _written(exercise) for exercise in started}
     count = sum(bool(files) for files in texts.values())
     if not count:
-        raise Refusal("nothing is written yet", "./book start begins an exercise")
+        raise Refusal("there is no work to export", "start an exercise with ./book start")
     place = out or PRACTICE / NAME
     place = place / NAME if place.is_dir() else place
     entries = progress.load()["exercises"]
@@ -40,10 +40,12 @@ def write(out: Path | None) -> None:
                 archive.writestr(f"practice/{name}/{path}", text)
         archive.writestr(f"practice/{MARKS}", json.dumps({"exercises": marks}, indent=1) + "\n")
     if spare := workspace.keep(place):
-        terminal.line(f"What was there is kept as {shown(spare)}.")
+        terminal.line(f"The previous file is kept as {shown(spare)}.")
     draft.replace(place)
     terminal.line(f"{_many(count)} in {shown(place)}.")
-    terminal.line(f"Open a zip, below the exercises of any page, or {command()} import takes it.")
+    terminal.line(
+        f'To load it, use "Open a zip" below the exercises on any page, or run {command()} import.'
+    )
 
 
 def _written(exercise: Exercise) -> dict[str, str]:
@@ -51,7 +53,7 @@ def _written(exercise: Exercise) -> dict[str, str]:
     try:
         files = workspace.readers_files(exercise)
     except Refusal as refusal:
-        terminal.warn(f"{exercise.id} is left out: {refusal.message}")
+        terminal.warn(f"{exercise.id} was skipped: {refusal.message}")
         return {}
     return {} if files == workspace.starter(exercise) else files
 
@@ -59,22 +61,27 @@ def _written(exercise: Exercise) -> dict[str, str]:
 def read(file: Path) -> None:
     """Brings the exercises of a zip into practice/."""
     if not file.exists():
-        raise Refusal(f"{shown(file)} is not there", "name the zip that a page has saved")
+        raise Refusal(
+            f"{shown(file)} does not exist", "give a zip file saved from a page or by ./book export"
+        )
     exercises = model.load_all()
     with tempfile.TemporaryDirectory(prefix="book-") as scratch:
         if file.is_file() and file.suffix != ".zip":
-            raise Refusal(f"{shown(file)} is no zip", "name the one that a page has saved")
+            raise Refusal(
+                f"{shown(file)} is not a zip file",
+                "give a zip file saved from a page or by ./book export",
+            )
         with Submission(file.stem, file).opened(Path(scratch), exercises) as practice:
             if practice is None:
-                raise Refusal(f"{shown(file)} holds no exercise of this book")
+                raise Refusal(f"{shown(file)} contains no exercise of this book")
             marks = _marks(practice, file)
             there = [each for each in exercises if (practice / each.id).is_dir()]
             came = [_come(each, practice, marks.get(each.id, {})) for each in there]
     if any(came):
-        terminal.line(f"{_many(sum(came))} came from {shown(file)}.")
+        terminal.line(f"Imported {_many(sum(came))} from {shown(file)}.")
     else:
-        terminal.line(f"{shown(file)} has no text that is not here.")
-    terminal.line(f"{command()} list shows the marks.")
+        terminal.line(f"{shown(file)} contains nothing new.")
+    terminal.line(f"{command()} list shows your progress.")
 
 
 def _marks(practice: Path, file: Path) -> dict[str, Marks]:
@@ -85,7 +92,9 @@ def _marks(practice: Path, file: Path) -> dict[str, Marks]:
         marks = json.loads(place.read_text(encoding="utf-8-sig"))["exercises"]
         return {name: entry for name, entry in marks.items() if isinstance(entry, dict)}
     except (ValueError, KeyError, TypeError, AttributeError, OSError):
-        raise Refusal(f"{MARKS} in {shown(file)} holds no marks", "take it out") from None
+        raise Refusal(
+            f"{MARKS} in {shown(file)} is not a valid progress file", "remove it from the zip file"
+        ) from None
 
 
 def _come(exercise: Exercise, practice: Path, marks: Marks) -> bool:
@@ -94,7 +103,7 @@ def _come(exercise: Exercise, practice: Path, marks: Marks) -> bool:
     try:
         files = submissions.files(exercise, practice)
     except Unfit as unfit:
-        terminal.warn(f"{exercise.id} did not come: {unfit.message}")
+        terminal.warn(f"{exercise.id} was not imported: {unfit.message}")
         return False
     starter, solved = workspace.starter(exercise), progress.state(exercise) == "passed"
     other = loop.changed(exercise, files)
@@ -119,7 +128,9 @@ def _beside(place: Path, text: str) -> None:
     if text.encode() not in known:
         spare = workspace.spare(place)
         spare.write_text(text, encoding="utf-8")
-        terminal.line(f"Yours is solved and stays; what came is in {typed(spare)}.")
+        terminal.line(
+            f"Your solved version is unchanged; the imported version is in {typed(spare)}."
+        )
 
 
 def _many(count: int) -> str:

@@ -26,7 +26,10 @@ test("more than four are counted", () => {
     "\n",
   );
   assert.equal(compiler(many).length, 5);
-  assert.equal(compiler(many)[4], "… and 2 more; mend the first, the others often go with it");
+  assert.equal(
+    compiler(many)[4],
+    "… and 2 more; fix the first error, which often causes the others",
+  );
 });
 
 test("a body that is missing is one line, however often it is used", () => {

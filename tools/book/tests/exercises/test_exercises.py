@@ -94,7 +94,7 @@ def test_start_writes_the_starter_the_brief_and_the_test(hunt):
 def test_the_list_says_what_each_kind_asks(hunt, capsys):
     loop.list_exercises()
     said = capsys.readouterr().out
-    assert "hunt     find the planted bug" in said and "compose" not in said
+    assert "hunt     find and fix the injected bug" in said and "compose" not in said
 
 
 def test_the_invariant_that_is_explained_is_that_of_the_failing_test(capsys):
@@ -124,10 +124,10 @@ def test_what_was_written_for_a_replaced_exercise_is_named(places, monkeypatch, 
     hunt = make(places)
     monkeypatch.setattr(earlier, "replaced", lambda: {"life-of-a-put/old": hunt.id})
     loop.pick("old")
-    assert capsys.readouterr().out == f"old is no more: {hunt.id} took its place.\n"
+    assert capsys.readouterr().out == f"old has been replaced by {hunt.id}.\n"
     (hunt.workspace.parent / "old").mkdir(parents=True)
     loop.pick("life-of-a-put/old")
-    assert "What you wrote for it is still in" in capsys.readouterr().out
+    assert "Your work on the old exercise is still in" in capsys.readouterr().out
 
 
 def test_hints_come_one_at_a_time(hunt, capsys):
@@ -139,14 +139,14 @@ def test_hints_come_one_at_a_time(hunt, capsys):
         loop.hint(hunt)
     said = capsys.readouterr().out
     assert [f"Hint {n} of 3" in said for n in (1, 2, 3)] == [True] * 3
-    assert "That was the last one" in said
+    assert "There are no more hints" in said
 
 
 def test_reset_keeps_the_readers_work(hunt):
     loop.start(hunt)
     mine = hunt.workspace / "code/base/check.hpp"
     mine.write_text("my work")
-    with pytest.raises(Refusal, match="nothing was reset — ./book reset --yes"):
+    with pytest.raises(Refusal, match="nothing was reset — confirm with ./book reset --yes"):
         loop.reset(hunt, sure=False)
     assert mine.read_text() == "my work"
     loop.reset(hunt, sure=True)
@@ -194,7 +194,7 @@ def test_a_damaged_progress_file_is_set_aside_in_one_line(hunt, capsys, damaged)
 
 def test_a_starters_failures_are_told_in_brief():
     said = ["✗ One   no", *["    why"] * 40, "✗ Two   no", "    why"]
-    assert loop._brief(said) == [*said[:6], "    … 37 lines more, once you have begun"]
+    assert loop._brief(said) == [*said[:6], "    … 37 more lines, shown after you edit the starter"]
     assert loop._brief(["✗ One   no"]) == ["✗ One   no"]
 
 
@@ -264,7 +264,7 @@ def test_a_link_is_no_answer(hunt, tmp_path, linked):
     elsewhere = tmp_path / "elsewhere"
     place.rename(elsewhere)
     place.symlink_to(elsewhere)
-    with pytest.raises(Refusal, match="is a link, and leads out of the exercise"):
+    with pytest.raises(Refusal, match="is a symbolic link that points outside the exercise"):
         workspace.readers_files(hunt)
 
 
@@ -296,7 +296,7 @@ def test_lines_may_end_as_anywhere(hunt, end):
 def test_a_deleted_file_is_not_taken_for_a_solution(hunt):
     loop.start(hunt)
     (hunt.workspace / "code/base/check.hpp").unlink()
-    with pytest.raises(Refusal, match="is gone — ./book reset"):
+    with pytest.raises(Refusal, match="is missing — ./book reset"):
         loop.check(hunt)
 
 
@@ -310,12 +310,14 @@ def test_a_hunt_from_start_to_solution(hunt, capsys):
     said = capsys.readouterr().out
     assert "✗ Checking life-of-a-put/say-why (not yet)" in said
     assert "✗ Check.Stops" in said and "it should stop" in said
-    assert "This is the starter as it came." in said and "lets everything pass" not in said
+    assert "You have not changed the starter yet." in said and "lets everything pass" not in said
     assert "INV-TOUR-9" not in said  # naming it is part of the exercise
     # The copy of the test in the workspace decides nothing, and that is said.
     (hunt.workspace / "test.cpp").write_text("TEST(Check, Stops) {}")
     assert not loop.check(hunt)
-    assert "test.cpp was edited: the exercise's own decides" in capsys.readouterr().out
+    assert (
+        "test.cpp was edited, but the check uses the exercise's original" in capsys.readouterr().out
+    )
     # Mended, but the invariant is not named yet.
     code = hunt.workspace / "code/base/check.hpp"
     code.write_text(code.read_text().replace(" || true", ""))
@@ -343,7 +345,7 @@ def test_what_is_accepted_is_kept(hunt):
 @compiled
 def test_no_acceptance_for_a_starter_that_fails_for_another_reason(places):
     e = make(places, toml=TOML.replace('"should stop"', '"no such words"'))
-    assert "but not with `fails_with`" in acceptance.accept(e).message
+    assert "does not match `fails_with`" in acceptance.accept(e).message
 
 
 @compiled
@@ -399,10 +401,10 @@ def test_one_test_can_be_run_alone_and_sets_no_mark(hunt, capsys):
     assert loop.check(hunt, only="*.GoesOn")
     said = capsys.readouterr().out
     assert "✓ Check.GoesOn" in said and "Check.Stops" not in said
-    assert "Only tests like *.GoesOn were run" in said
+    assert "Only tests that match *.GoesOn were run" in said
     assert progress.load()["exercises"][hunt.id]["tries"] == 0
     assert not loop.check(hunt, only="No.Such")
-    assert "no test's name is like No.Such" in capsys.readouterr().out
+    assert "no test matches No.Such" in capsys.readouterr().out
     assert not loop.check(hunt, only="Check.St*")
 
 
@@ -424,7 +426,7 @@ def test_the_first_failing_test_is_started_in_a_debugger(hunt, capfd):
     loop.start(hunt)
     loop.debug(hunt)
     said = capfd.readouterr().out
-    assert "Check.Stops, in gdb" in said and "exercise.cpp:3" in said
+    assert "Check.Stops in gdb" in said and "exercise.cpp:3" in said
 
 
 @compiled
@@ -467,7 +469,7 @@ def test_many_failures_are_told_by_the_first(hunt, capsys, monkeypatch):
     capsys.readouterr()
     loop.check(hunt)
     said = capsys.readouterr().out
-    assert "✗ A\n    why\n    … and 5 more; --filter '*' tells of each\n✓ 1 of 7" in said
+    assert "✗ A\n    why\n    … and 5 more; use --filter '*' to show all failures\n✓ 1 of 7" in said
     loop.check(hunt, only="*")
     assert capsys.readouterr().out.count("✗ B") == 5
 
@@ -534,7 +536,7 @@ def test_a_prediction_is_compared_without_giving_it_away(places):
         program_cpp='#include <cstdio>\nint main() { std::puts("one\\ntwo  2\\nthree"); }\n',
     )
     assert (
-        "solution.txt is missing: what the program prints — ./book test"
+        "solution.txt, the program's expected output, is missing — run ./book test"
         in acceptance.accept(e).message
     )
     assert acceptance.accept(e, rewrite=True).passed
@@ -551,8 +553,8 @@ def test_a_prediction_is_compared_without_giving_it_away(places):
     assert acceptance.accept(e).passed
     (e.path / "solution.txt").write_text("one\ntwo  2\n")
     assert (
-        "solution.txt:3: committed ``, the program prints `three`; if it is right: ./book test"
-        in acceptance.accept(e).message
+        "solution.txt:3: committed ``, the program prints `three`; if the new output is correct, "
+        "run" in acceptance.accept(e).message
     )
 
 
@@ -672,7 +674,7 @@ def test_a_predicted_scenario_is_compared_line_by_line(places, player):
 
 
 def test_scenarios_need_a_stage_that_plays_them(places):
-    with pytest.raises(Refusal, match="is TOUR, where nothing plays scenarios yet"):
+    with pytest.raises(Refusal, match="is TOUR, a stage that cannot run scenarios yet"):
         make(places, toml=COMPOSE.replace('"SCENARIO"', '"TOUR"'), answer_txt="", solution_txt="")
     with pytest.raises(Refusal, match="a `finds` that is not a regular expression"):
         make(
@@ -687,7 +689,9 @@ def test_scenarios_need_a_stage_that_plays_them(places):
 def test_without_node_there_is_one_line(places, monkeypatch):
     e = make(places, toml=COMPOSE, answer_txt="", solution_txt="")
     monkeypatch.setenv("PATH", "/nowhere")
-    with pytest.raises(Refusal, match="node is not installed.* — apt-get install nodejs"):
+    with pytest.raises(
+        Refusal, match="needs Node.js, which is not installed — apt-get install nodejs"
+    ):
         judge.judge(e, {"answer.txt": "campaign 1\n----\n"})
 
 
@@ -696,7 +700,7 @@ def test_a_script_that_breaks_is_one_line(places, monkeypatch, tmp_path):
     script.write_text("throw new TypeError('what');")
     monkeypatch.setattr(asking, "SCRIPT", script)
     e = make(places, toml=COMPOSE, answer_txt="", solution_txt="")
-    with pytest.raises(Refusal, match="gave no verdict: TypeError: what"):
+    with pytest.raises(Refusal, match="returned no result: TypeError: what"):
         judge.judge(e, {"answer.txt": "campaign 1\n----\n"})
 
 

@@ -60,13 +60,13 @@ def test_reads_a_good_one(exercise):
         ('"TOUR"', '"TOOR"', r"`stage` names the unknown stage TOOR — did you mean TOUR"),
         ("stars = 2", 'stars = "2"', r"`stars` is not of type int"),
         ("stars = 2", "stars = 9", r"`stars` is 9 — write a number from 1 to 5"),
-        ('hints = ["a", "b", "c"]', "hints = []", r"`hints` is not a list of three texts"),
+        ('hints = ["a", "b", "c"]', "hints = []", r"`hints` is not a list of three strings"),
         ('"went wrong"', '"went (wrong"', r"`fails_with` is not a regular expression"),
-        ('body = "return;"', "", r"`hole` number 1 lacks `body`"),
+        ('body = "return;"', "", r"`hole` entry 1 lacks `body`"),
         ("minutes = 10", "minuts = 10", r"`minuts` is unknown — did you mean minutes"),
         ("[[mutant]]", "[[bug]]", r"is missing|has no meaning"),
         ('title = "One"', 'title = "One', r"is not TOML: .*line 2"),
-        ('name = "m"', "", r"`mutant` number 1 lacks `name`"),
+        ('name = "m"', "", r"`mutant` entry 1 lacks `name`"),
     ],
 )
 def test_refuses_a_bad_one_in_one_line(exercise, old, new, words):
@@ -161,5 +161,8 @@ def test_an_exercise_may_be_named_by_a_path(monkeypatch, place, name):
 
 def test_a_conversation_with_a_bug_is_for_hunts(exercise):
     (exercise / "conversation.txt").write_text("")
-    with pytest.raises(Refusal, match=r"conversation\.txt is for a hunt with a scenario\.txt"):
+    with pytest.raises(
+        Refusal,
+        match=r"conversation\.txt is valid only in a hunt exercise that has a scenario\.txt",
+    ):
         load(exercise)

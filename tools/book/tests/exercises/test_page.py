@@ -15,7 +15,9 @@ def test_an_expression_is_as_javascript_takes_it():
     assert page.expression(HERE, "") == []
     assert page.expression(HERE, r"^1: \d+$") == [r"^1: \d+$", "m"]
     assert page.expression(HERE, "(?si)^1: .*3") == ["^1: .*3", "mis"]
-    with pytest.raises(Refusal, match="exercise.toml: .* has flags that a page does not know"):
+    with pytest.raises(
+        Refusal, match="exercise.toml: .* has flags that the in-browser checker does not"
+    ):
         page.expression(HERE, "(?x)a b")
 
 
@@ -45,5 +47,7 @@ def test_a_page_is_told_what_to_fetch(tmp_path):
     assert told["pack"] == "compiler/exercises/log.entries-nobody-applied.tar.gz"
     assert page.sizes(hunt, tmp_path) == {"compiler": 25_000_000, "pack": 70_000}
     (tmp_path / "sizes.json").write_text("{")
-    with pytest.raises(Refusal, match="sizes.json: is not JSON .* — delete build/play/compiler"):
+    with pytest.raises(
+        Refusal, match="sizes.json: is not valid JSON .* — delete build/play/compiler"
+    ):
         page.sizes(hunt, tmp_path)

@@ -52,4 +52,4 @@ def test_a_stage_without_tests_proves_nothing(tests):
 def test_the_conversation_is_what_the_nodes_say(tests, monkeypatch):
     tests(raft=0)
     monkeypatch.setattr(unseen.scenario_files, "answered", lambda player, text: "ok\n")
-    assert "the nodes with the bug say something else" in unseen.complaint(model.find(HUNT))
+    assert "the output of the buggy nodes has changed" in unseen.complaint(model.find(HUNT))

@@ -60,7 +60,7 @@ def test_a_page_s_work_comes_with_its_marks(hunt, tmp_path):
 
 def test_what_is_exported_comes_back_the_same_and_can_be_graded(hunt, tmp_path, capsys):
     loop.start(hunt)
-    with pytest.raises(Refusal, match="nothing is written yet"):
+    with pytest.raises(Refusal, match="there is no work to export"):
         carried.write(None)
     (hunt.workspace / CODE).write_text("// mine\n")
     progress.tried(hunt, True)
@@ -72,7 +72,7 @@ def test_what_is_exported_comes_back_the_same_and_can_be_graded(hunt, tmp_path, 
     before = {p: p.read_bytes() for p in hunt.workspace.rglob("*") if p.is_file()}
     capsys.readouterr()
     carried.read(handed / "ann.zip")
-    assert "has no text that is not here" in capsys.readouterr().out
+    assert "contains nothing new" in capsys.readouterr().out
     assert {p: p.read_bytes() for p in hunt.workspace.rglob("*") if p.is_file()} == before
 
 
@@ -109,14 +109,14 @@ def test_a_file_that_can_t_be_taken_changes_nothing(hunt, tmp_path, capsys):
         archive.writestr(f"practice/{ID}/answer.txt", "x")
         archive.writestr("practice/progress.json", "{")
     for name, words in {
-        "gone.zip": "is not there",
+        "gone.zip": "does not exist",
         "no.zip": "can't be unpacked",
-        "empty.zip": "holds no exercise",
-        "broken.zip": "holds no marks",
+        "empty.zip": "contains no exercise",
+        "broken.zip": "is not a valid progress file",
     }.items():
         with pytest.raises(Refusal, match=words):
             carried.read(tmp_path / name)
     page(tmp_path / "half.zip", answer="broken invariant: X\n")
     carried.read(tmp_path / "half.zip")
-    assert "did not come" in capsys.readouterr().err
+    assert "was not imported" in capsys.readouterr().err
     assert not hunt.workspace.exists()
