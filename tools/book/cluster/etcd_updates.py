@@ -43,7 +43,7 @@ def follow(versions: Mapping[str, str], program: Path, etcdctl: str) -> list[str
             writer.stop()
             story.expect("all that was written", lambda: str(_missing(both[0], writer)), "[]")
             if not guest.is_up:
-                story.wrong.append("the witness has ended")
+                story.wrong.append("the witness process has exited")
             return story.wrong
         except Refusal as refusal:
             return [str(refusal)]

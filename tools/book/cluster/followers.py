@@ -44,11 +44,16 @@ class Watcher:
             self.findings.counts["watches compacted"] += 1
             self.seen = int(said["compact_revision"]) - 1
         elif "events" not in said and "created" not in said and now != self.seen:
-            self.findings.wrong.append(f"a watcher at {self.seen} is told that it is at {now}")
+            self.findings.wrong.append(
+                f"a watcher at revision {self.seen} received a progress notification for revision "
+                f"{now}"
+            )
         for number, group in groupby(said.get("events", []), lambda e: e["kv"]["mod_revision"]):
             revision, events = int(number), list(group)
             if revision != self.seen + 1:
-                self.findings.wrong.append(f"a watcher hears of {revision} after {self.seen}")
+                self.findings.wrong.append(
+                    f"a watcher received revision {revision} after revision {self.seen}"
+                )
             elif self.findings.revisions.setdefault(revision, events) != events:
                 self.findings.wrong.append(f"two watchers disagree about revision {revision}")
             self.findings.counts["events"] += len(events)
@@ -84,7 +89,7 @@ class Holder:
             return
         if told < self.promised:
             early = self.promised - told
-            self.findings.wrong.append(f"lease {self.lease} has ended {early:.3f} seconds early")
+            self.findings.wrong.append(f"lease {self.lease} expired {early:.3f} seconds early")
         self.findings.counts["leases ended"] += 1
         self.lease, self.promised = "", 0
 

@@ -59,4 +59,6 @@ def compare(etcd: str, etcdctl: str, rewrite: bool) -> list[str]:
         HISTORY.write_text(f"{before}{BEGIN}{lines}{END}{after}", encoding="utf-8")
         return []
     pairs = zip(told.splitlines(), theirs, strict=True)
-    return [f"the test says {ours}, etcd says {line}" for ours, line in pairs if ours != line]
+    return [
+        f"the test expects {ours}, but etcd returns {line}" for ours, line in pairs if ours != line
+    ]

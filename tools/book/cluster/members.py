@@ -146,7 +146,7 @@ def must_be_free(ports: list[int]) -> None:
         except OSError as error:
             raise Refusal(
                 f"port {port} can't be used: {os.strerror(error.errno or 0)}",
-                "take others with ./book cluster --client-port 2400",
+                "choose other ports with ./book cluster --client-port 2400",
             ) from None
 
 
@@ -194,21 +194,21 @@ def await_leader(members: list[Member]) -> None:
         if all(status and status["lead"] != "0" for status in said):
             return
         time.sleep(0.05)
-    raise Refusal("nobody leads after 15 seconds", f"see {shown(members[0].log)}")
+    raise Refusal("no leader was elected within 15 seconds", f"see {shown(members[0].log)}")
 
 
 def last_words(member: Member) -> str:
     lines = member.log.read_text(encoding="utf-8", errors="replace").splitlines()
     said = [found[1] for text in lines if (found := re.search(r"raft(?:kv|etcd): (.*)", text))]
-    words = said[-1] if said else "it has ended"
+    words = said[-1] if said else "the process has exited"
     code = member.child.returncode if member.child else None
     if code == -signal.SIGKILL and not said:
-        words = "it was killed before its first line"
+        words = "the process was killed before it logged anything"
     elif code and code < 0 and -code != signal.SIGKILL:  # it had no time for a line of its own
         words = f"{signal.Signals(-code).name} after: {''.join(lines[-1:])}"
     words = words.replace(
         "give another --data-dir, or the flags of its first start",
-        "give another --dir, or the --client-port and --nodes of its first start",
+        "use another --dir, or the same --client-port and --nodes as in the first run",
     )
     return f"{member.name}: {words}"
 

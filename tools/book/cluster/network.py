@@ -19,8 +19,8 @@ def _ip(*words: str) -> None:
     done = process.run(["ip", *words], timeout=30)
     if not done.ok:
         raise Refusal(
-            f"`ip {' '.join(words)}` says: {done.tail(1)}",
-            "networks are made by root only, with the package iproute2",
+            f"`ip {' '.join(words)}` failed: {done.tail(1)}",
+            "creating networks requires root and the iproute2 package",
         )
 
 

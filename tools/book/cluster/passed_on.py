@@ -44,7 +44,7 @@ def take(etcd: str, program: Path, etcdctl: str) -> list[str]:
             own_id = story.status()["id"]
             sent = {event["from"] for event in witness.ask("/events") if event["text"] == "MsgSnap"}
             if own_id not in sent:
-                story.wrong.append("the witness has sent no database")
+                story.wrong.append("the witness did not send a database")
             return story.wrong
         except Refusal as refusal:
             return [str(refusal)]

@@ -103,7 +103,7 @@ class Story:
         raftkv, *flags = self.witness.command
         done = process.run([Path(raftkv).with_name("raftkv"), *flags], timeout=20)
         if done.code != 1 or "keep other data" not in done.output:
-            self.wrong.append(f"raftkv does not stay away: {done.tail(3)}")
+            self.wrong.append(f"raftkv did not refuse to start: {done.tail(3)}")
         self.sits_down()
 
     def is_added(self) -> None:

@@ -66,7 +66,7 @@ def run(
         terminal.line()
     finally:
         members.end(cluster)
-    terminal.line(f"All have stopped. What they keep is in {shown(folder)}.")
+    terminal.line(f"All members have stopped. Their data is in {shown(folder)}.")
 
 
 def _install(group: str) -> None:
@@ -120,7 +120,7 @@ def _with_etcdctl(cluster: list[members.Member]) -> list[str]:
 
 def _greet(cluster: list[members.Member], port: int, lines: list[str]) -> None:
     terminal.line()
-    terminal.line(f"Watch it at http://127.0.0.1:{port}/   (Ctrl-C ends it)", "bold")
+    terminal.line(f"Watch the cluster at http://127.0.0.1:{port}/   (press Ctrl-C to stop)", "bold")
     terminal.line()
     for text in lines:
         terminal.line(f"  {text}")
@@ -136,10 +136,10 @@ def _listen(watch: Watch, port: int) -> ThreadingHTTPServer:
         return ThreadingHTTPServer(("127.0.0.1", port), handler)
     except OSError as error:
         raise Refusal(
-            f"port {port} can't be used: {error.strerror}", "name another one with --port"
+            f"port {port} can't be used: {error.strerror}", "choose another port with --port"
         ) from None
     except OverflowError:
-        raise Refusal(f"{port} is not a port", "name one from 1 to 65535") from None
+        raise Refusal(f"{port} is not a port", "use a number from 1 to 65535") from None
 
 
 class _Handler(BaseHTTPRequestHandler):

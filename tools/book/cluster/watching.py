@@ -87,7 +87,7 @@ class Watch:
                 rows.append({"kind": kind, "lane": lane, "id": ident, "text": event["text"]})
         last = _last(rows)
         return {
-            "title": "What the members say",
+            "title": "Messages between the members",
             "lanes": [self._lane(member, last) for member in self.members],
             "channels": [],
             "events": [row | {"seq": seq} for seq, row in enumerate(last, 1)],

@@ -220,7 +220,9 @@ def build(
         done = process.run(command, env=env, on_line=hear, timeout=PATIENCE)
     if not done.timed_out:
         return done
-    why = f"it was stopped after {PATIENCE // 60} minutes; run it again: what is compiled is kept"
+    why = (
+        f"the build was stopped after {PATIENCE // 60} minutes; run the command again to resume it"
+    )
     return replace(done, output=f"{done.output.rstrip()}\n{why}\n")
 
 

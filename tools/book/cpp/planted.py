@@ -45,8 +45,8 @@ def plant(tree: Path, bugs: list[Bug]) -> None:
         text = path.read_text("utf-8")
         if text.count(line) != 1 or line.count(right) != 1:
             raise Refusal(
-                f"of the bugs planted in {file}, `{line}` is not there once",
-                f"mend the bug {bugs[numbers[0] - 1].name!r}",
+                f"cannot inject bugs into {file}: `{line}` does not occur exactly once",
+                f"fix the definition of the bug {bugs[numbers[0] - 1].name!r}",
             )
         choice = right if right.endswith(";") else f"({right})"
         for number in reversed(numbers):

@@ -18,6 +18,6 @@ def build(
     if not done.ok:
         raise Refusal(
             f"the program {target} does not build:\n" + cmake.complaints(done.output)[-3000:],
-            "mend the code",
+            "fix the code",
         )
     return where / target

@@ -51,7 +51,7 @@ def write_for_reader(name: str, directory: Path | None) -> None:
     install.ensure("stage")
     emit.emit(wanted, place)
     where = typed(place)
-    terminal.line(f"{wanted} is in {shown(place)}. It builds on its own:")
+    terminal.line(f"Wrote stage {wanted} to {shown(place)}. To build and test it:")
     terminal.line(
         f"  cmake -S {where} -B {where}/b && cmake --build {where}/b && ctest --test-dir {where}/b"
     )

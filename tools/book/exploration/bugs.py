@@ -57,11 +57,11 @@ def row(bug: Bug, found: runs.Run, seconds: float) -> tuple[str, ...]:
 
 def run(rewrite: bool) -> None:
     bugs = catalogue()
-    with terminal.Step(f"Building {len(bugs)} bugs into one explorer") as step:
+    with terminal.Step(f"Building the explorer with {len(bugs)} injected bugs") as step:
         explorer = build(bugs, step.at)
     rows = []
     living = []
-    with terminal.Step("Looking for each of them") as step:
+    with terminal.Step("Testing each bug") as step:
         for number, bug in enumerate(bugs, 1):
             step.at(number, len(bugs), bug.name)
             start = time.monotonic()
@@ -75,4 +75,4 @@ def run(rewrite: bool) -> None:
     if rewrite:
         TABLE.write_text(text + "\n", "utf-8")
     if living:
-        raise Refusal(f"not as the catalogue says: {'; '.join(living)}")
+        raise Refusal(f"these results differ from the bug catalogue: {'; '.join(living)}")

@@ -77,7 +77,7 @@ def explore(binary: Path, test: str = "", **asked: object) -> Run:
     filters = [f"--gtest_filter={test or f'-{OTHERS}'}", "--gtest_fail_fast", "--gtest_color=no"]
     done = process.run([binary, *filters], timeout=LIMIT, env=env)
     if done.timed_out:
-        raise Refusal(f"the tests did not finish in {LIMIT:.0f} s", "ask for fewer preemptions")
+        raise Refusal(f"the tests did not finish in {LIMIT:.0f} s", "use a lower --preemptions")
     return read(done.output)
 
 
@@ -102,7 +102,7 @@ def run(test: str, order: str, preemptions: int, svg: Path | None, rewrite: bool
     if test and test.rpartition(".")[2] not in names:
         raise Refusal(
             f"there is no test {test}",
-            did_you_mean(test, names, "./book explore without a name lists them"),
+            did_you_mean(test, names, "run ./book explore without a name to list the tests"),
         )
     wanted = test if not test or "." in test else f"*.{test}"
     asked: dict[str, object] = {"order": order}
@@ -114,12 +114,12 @@ def run(test: str, order: str, preemptions: int, svg: Path | None, rewrite: bool
         print(picture.transcript, end="")
         if svg:
             svg.write_text(picture.standalone(), encoding="utf-8")
-            terminal.line(f"The picture is in {shown(svg)}.")
+            terminal.line(f"Wrote the diagram to {shown(svg)}.")
     if found.failure:
         last = found.tests[-1] if found.tests else None
-        again = f"./book explore {last.test} --order {last.order}" if last else "mend the code"
+        again = f"./book explore {last.test} --order {last.order}" if last else "fix the code"
         raise Refusal(found.failure, again)
-    terminal.line("It goes well in this order." if order else table(found.tests))
+    terminal.line("The test passes with this interleaving." if order else table(found.tests))
     if rewrite:
         for name, suites in CHAPTERS.items():
             some = [e for e in found.tests if re.match(suites, e.test)]

@@ -52,5 +52,5 @@ def _without(code: Path) -> None:
 def _instructions(code: Path, source: str) -> str:
     done = process.run([*COMPILE, source], cwd=code, timeout=120)
     if not done.ok:
-        raise Refusal(f"{source} does not compile:\n{done.tail(12)}", "mend the code")
+        raise Refusal(f"{source} does not compile:\n{done.tail(12)}", "fix the code")
     return done.output

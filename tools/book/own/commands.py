@@ -28,9 +28,9 @@ def start(place: Path, name: str) -> None:
     chosen = next((stage for stage in stages if stage.name == wanted), None)
     if not chosen:
         known = [stage.name for stage in stages]
-        raise Refusal(f"no tree begins at {name}", did_you_mean(wanted, known))
+        raise Refusal(f"cannot start a tree at stage {name}", did_you_mean(wanted, known))
     refuse_filled(place)
-    with terminal.Step(f"Writing the stage {chosen}, with holes in it"):
+    with terminal.Step(f"Writing stage {chosen} with function stubs"):
         own, news = steps.begin(place, chosen)
         folder.remember(place)
     terminal.line()
@@ -42,19 +42,24 @@ def start(place: Path, name: str) -> None:
 def advance(own: Folder, anyway: bool) -> None:
     stages = story.load().stages
     if own.stage is stages[-1]:
-        raise Refusal(f"{own.stage} is the last stage that is written", "your node is whole")
+        raise Refusal(
+            f"{own.stage} is the last stage that is written",
+            "there is no further stage to advance to",
+        )
     _refuse_conflicts(own)
     if not anyway:
         _refuse_undone(own, _tried(own))
-    with terminal.Step(f"Bringing {shown(own.place)} to {stages[own.stage.number]}"):
+    with terminal.Step(f"Advancing {shown(own.place)} to {stages[own.stage.number]}"):
         news = steps.advance(own)
     terminal.line()
     terminal.line(f"{own.chapter}: {news.fresh} more functions are yours to write.", "bold")
-    terminal.line(f"{news.files} files came or changed; what you have written stayed.")
+    terminal.line(f"{news.files} files were added or changed; your code was preserved.")
     for path in news.kept:
-        terminal.line(f"The book has no more what you wrote there; it is kept in {path}.")
+        terminal.line(
+            f"The book no longer has a place for some of your code; that code is saved in {path}."
+        )
     for path in news.back:
-        terminal.line(f"{path} was gone, and is back: the book has changed it.")
+        terminal.line(f"{path} was missing and has been restored, because this stage changes it.")
     telling.conflicts(own)
     telling.holes_left(own)
     terminal.line("Next: ./book own check")
@@ -74,7 +79,7 @@ def status(own: Folder) -> None:
     telling.holes_left(own, most=10_000)
     for path in workspace.tree(own.stage.name):
         if own.text(path) is None:
-            terminal.line(f"gone     {path}   ./book own give {path} puts it back")
+            terminal.line(f"missing  {path}   restore it with ./book own give {path}")
     for name in own.given:
         terminal.line(f"given    {name}")
 
@@ -86,18 +91,18 @@ def diff(own: Folder, name: str) -> None:
         pairs = symbols.find(own, name)
         written = [pair for pair in pairs if not holes.untouched(pair.yours.body)]
         if not written:
-            mend = "./book own give takes the book's text"
+            mend = "write it first, or copy the book's version with ./book own give"
             raise Refusal(f"{pairs[0].name} is yours to write", mend)
         for pair in written:
             rows = list(_difference(pair.yours.body, pair.book.body, f"the book, {own.stage}"))
-            for text in rows or [f"{pair.name} is the book's text."]:
+            for text in rows or [f"{pair.name} is identical to the book's version."]:
                 terminal.line(text, {"-": "red", "+": "green"}.get(text[:1]))
         return
     found = [row for path in workspace.tree(own.stage.name) for row in _parted(own, path)]
     for text in aligned(found, left=(0, 1)) if found else []:
         terminal.line(text)
     if not found:
-        terminal.line("What is written is as the book has it.")
+        terminal.line("Your code does not differ from the book's.")
 
 
 def give(own: Folder, name: str) -> None:
@@ -124,7 +129,7 @@ def _put(own: Folder, path: str, text: str, names: list[str], mine: bool) -> Non
     """The book's text for these names in a file; the reader's, if there was any, is kept."""
     place, what = own.place / path, ", ".join(names)
     if text == own.text(path):
-        terminal.line(f"The book's text is there already: {what}.")
+        terminal.line(f"Already identical to the book's version: {what}.")
         return
     if mine:
         spare = workspace.spare(place)
@@ -133,7 +138,7 @@ def _put(own: Folder, path: str, text: str, names: list[str], mine: bool) -> Non
     own.write(path, text)
     own.given = list(dict.fromkeys([*own.given, *names]))
     own.save()
-    terminal.line(f"The book's text is in {shown(place)} now: {what}.")
+    terminal.line(f"Copied the book's version into {shown(place)}: {what}.")
 
 
 def _tried(own: Folder, everything: bool = False, only: str = "") -> list[Verdict]:
@@ -146,19 +151,20 @@ def _tried(own: Folder, everything: bool = False, only: str = "") -> list[Verdic
 
 def _refuse_undone(own: Folder, verdicts: list[Verdict]) -> None:
     failed = [name for verdict in verdicts for name in verdict.failed]
-    why = f"{telling.many(len(failed), 'test')} to pass, the first is {failed[0]}" if failed else ""
+    why = f"{telling.many(len(failed), 'test')} failed, starting with {failed[0]}" if failed else ""
     if any(verdict.broken for verdict in verdicts):
         why = "it does not compile"
     if why:
-        mend = "./book own check says more; ./book own next --anyway goes on"
+        mend = "run ./book own check for details, or ./book own next --anyway to advance"
         raise Refusal(f"{own.stage} is not done: {why}", mend)
 
 
 def _refuse_conflicts(own: Folder) -> None:
     for path, line in own.conflicts():
         raise Refusal(
-            f"{shown(own.place / path)}:{line} holds a conflict, yours above, the book's below",
-            "make one text of the two, and take the three marks out",
+            f"{shown(own.place / path)}:{line} has a merge conflict (your version above, the "
+            "book's below)",
+            "merge the two versions and remove the three conflict markers",
         )
 
 
@@ -174,7 +180,7 @@ def _parted(own: Folder, path: str) -> Iterator[tuple[str, str, str]]:
     yours = without([(pair.yours.begin, pair.yours.end) for pair in pairs], text)
     theirs = without([(pair.book.begin, pair.book.end) for pair in pairs], book)
     if not layout.same(yours, theirs):
-        yield path, "around the functions" if pairs else "", _size(yours, theirs)
+        yield path, "outside functions" if pairs else "", _size(yours, theirs)
 
 
 def without(spans: list[tuple[int, int]], text: str) -> str:

@@ -124,13 +124,13 @@ def last() -> Path:
 
 
 def read(place: Path) -> Folder:
-    start = "./book own start begins one"
+    start = "create one with ./book own start"
     if not place.is_dir():
         raise Refusal(f"there is no tree of your own in {shown(place)}", start)
     try:
         state = json.loads((place / STATE).read_text(encoding="utf-8-sig"))
     except FileNotFoundError:
-        raise Refusal(f"{shown(place)} is no tree of your own", start) from None
+        raise Refusal(f"{shown(place)} is not a source tree of your own", start) from None
     except ValueError:
         state = None
     kept = shown(place / STATE)
@@ -139,7 +139,9 @@ def read(place: Path) -> Folder:
         mend = f'write {{"format": {FORMAT}, "stage": "{names[1]}"}} there, with your stage'
         raise Refusal(f"{kept} can't be read", mend)
     if state.get("format") != FORMAT:
-        raise Refusal(f"{kept} is of another version of the book", "take that version's ./book")
+        raise Refusal(
+            f"{kept} was written by another version of the book", "use that version's ./book"
+        )
     if state["stage"] not in names:
         raise Refusal(
             f"{kept} names the stage {state['stage']}, which this book does not have",

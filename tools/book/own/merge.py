@@ -124,7 +124,7 @@ def _lines(before: str, yours: str, after: str, book: str, unite: bool = False) 
         done = process.run(command, cwd=room, errors_too=False)
     if not 0 <= done.code < 127:  # it is the number of conflicts
         raise Refusal(
-            f"git merge-file gave no answer: {done.tail(1)}", "is git 2.35 or newer installed?"
+            f"git merge-file failed: {done.tail(1)}", "check that git 2.35 or newer is installed"
         )
     return _without_base(done.output, unite)
 

@@ -108,7 +108,9 @@ def _merged(folder: Folder, path: str, before: str, yours: str, after: str) -> M
     try:
         return merge(before, yours, after, side, path.endswith(SOURCES))
     except ValueError as error:
-        raise Refusal(f"{shown(folder.place / path)} can't be read: {error}", "mend it") from None
+        raise Refusal(
+            f"{shown(folder.place / path)} can't be read: {error}", "fix the file"
+        ) from None
 
 
 def _is_written(yours: str, book: str) -> bool:

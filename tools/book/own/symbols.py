@@ -85,7 +85,7 @@ def _at(folder: Folder, path: str, line: int) -> Pair:
         if pair.yours.line <= line <= text.count("\n", 0, pair.yours.end) + 1:
             return pair
     raise Refusal(
-        f"no function of the book stands at {path}:{line}", "./book own status lists them"
+        f"there is no function of the book at {path}:{line}", "./book own status lists them"
     )
 
 
@@ -95,7 +95,7 @@ def _pair(folder: Folder, symbol: Symbol, tree: dict[str, str]) -> Pair:
             return pair
     raise Refusal(
         f"{shown(folder.place / symbol.file)} has no {symbol.qualified}",
-        f"declare it there again, or ./book own give {symbol.file} takes the whole file",
+        f"declare it there again, or restore the whole file with ./book own give {symbol.file}",
     )
 
 
@@ -105,5 +105,7 @@ def pairs(folder: Folder, path: str, book: str) -> list[Pair]:
     try:
         right, mine = by_name([book, text or ""])
     except ValueError as error:
-        raise Refusal(f"{shown(folder.place / path)} can't be read: {error}", "mend it") from None
+        raise Refusal(
+            f"{shown(folder.place / path)} can't be read: {error}", "fix the file"
+        ) from None
     return [Pair(path, name, one, mine[name]) for name, one in right.items() if name in mine]

@@ -28,7 +28,9 @@ def verdicts(own: Folder, heard: list[Verdict], whole: bool) -> None:
     failed = _failures(said, [name for _, _, name in left])
     _lines(failed[0] if failed else [])
     if failed[1:]:
-        terminal.line(f"    … and {many(len(failed) - 1, 'test')} more; --filter '*' tells of each")
+        terminal.line(
+            f"    … and {many(len(failed) - 1, 'test')} more; use --filter '*' to show all failures"
+        )
     terminal.line(f"✓ {ran - len(failed)} of {many(ran, 'test')} pass", "green")
     _printed(heard)
     terminal.line()
@@ -37,7 +39,7 @@ def verdicts(own: Folder, heard: list[Verdict], whole: bool) -> None:
             terminal.line(f"{many(len(left), 'function')} to write: ./book own status lists them.")
         met = _met(failed[0], [name for _, _, name in left])
         if met is None or met == len(left):
-            terminal.line("Next: mend what this says, then ./book own check")
+            terminal.line("Next: fix this failure, then run ./book own check")
         else:
             path, line, name = left[met]
             terminal.line(f"Next: {name} in {shown(own.place / path)}:{line}")
@@ -81,7 +83,9 @@ def _met(failure: list[str], holes: list[str]) -> int | None:
 def _still_open(own: Folder, names: list[str]) -> None:
     """The tests of a stage pass without some functions, which others will come to."""
     if names:
-        terminal.line(f"{many(len(names), 'function')} still open, which these tests don't reach:")
+        terminal.line(
+            f"{many(len(names), 'function')} still to write, which these tests do not call:"
+        )
     for name in names[:FEW]:
         terminal.line(f"  {name}   {needed.why(own, name)}".rstrip())
     if len(names) > FEW:
@@ -101,13 +105,14 @@ def holes_left(own: Folder, most: int = FEW) -> None:
     if len(left) > most:
         terminal.line(f"         … and {len(left) - most} more: ./book own status")
     if whole := steps.whole(own.stage):
-        terminal.line(f"whole    {', '.join(whole)}: the compiler needs the body")
+        terminal.line(f"provided {', '.join(whole)}: the compiler needs the body")
 
 
 def conflicts(own: Folder) -> None:
     for path, line in own.conflicts():
         terminal.line(
-            f"conflict {shown(own.place / path)}:{line}   yours above, the book's below", "yellow"
+            f"conflict {shown(own.place / path)}:{line}   your version above, the book's below",
+            "yellow",
         )
 
 

@@ -40,9 +40,9 @@ def suites(own: Folder, everything: bool = False, only: str = "") -> dict[str, l
                 if any(fnmatchcase(test.name, each) for each in wanted):
                     found.setdefault(room_of(path), {})[test.name.split(".")[0]] = None
     if not found:
-        why = f"with a name like {only}" if only else f"of {own.stage}"
+        why = f"that matches {only}" if only else f"of {own.stage}"
         raise Refusal(
-            f"{shown(own.place)} has no test {why}", "./book own status says what is gone"
+            f"{shown(own.place)} has no test {why}", "./book own status lists the missing files"
         )
     return {room: list(found[room]) for room in ROOMS if room in found}
 

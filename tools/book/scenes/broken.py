@@ -45,7 +45,7 @@ def catalogue() -> list[Bug]:
         if not own and name not in simulated:
             raise Refusal(
                 f"the bug {name!r} has no patch",
-                f"write one, or a name of {planted.CATALOGUE.name}",
+                f"write a patch, or use a bug name from {planted.CATALOGUE.name}",
             )
         bugs.append(Bug(planted.Bug(name, **own) if own else simulated[name], **row))
     return bugs

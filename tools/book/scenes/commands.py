@@ -16,10 +16,12 @@ from weave.errors import did_you_mean
 def play_scenario(file: Path, trace: Path | None, svg: Path | None, rewrite: bool) -> int:
     """Plays a file. 0 if the conversation is as the file has it."""
     if not file.is_file():
-        raise Refusal(f"there is no file {file}", f"{shown(scenario_files.FOLDER)} has some")
+        raise Refusal(
+            f"there is no file {file}", f"see the examples in {shown(scenario_files.FOLDER)}"
+        )
     bug = broken.number_in(file.read_text(encoding="utf-8", errors="replace"))
     what = f", with bug {bug} of the playground" if bug else ""
-    with terminal.step_before_output()(f"Building the program that plays scenarios{what}") as step:
+    with terminal.step_before_output()(f"Building the scenario runner{what}") as step:
         if bug:
             program = broken.build_player(tell=step.at)
         else:
@@ -33,7 +35,7 @@ def play_scenario(file: Path, trace: Path | None, svg: Path | None, rewrite: boo
         name = f"./{file}" if str(file).startswith("-") else str(file)  # or it would be an option
         code = _play(program, [*options, name], bug)
         if svg and code:
-            terminal.line(f"There is no picture yet: {file} has to play to its end first.")
+            terminal.line(f"No diagram was written, because {file} did not run to its end.")
         elif svg and trace:
             _save(_drawn(trace.name, trace.read_text(encoding="utf-8")), svg)
     return code
@@ -46,15 +48,15 @@ def show_scene(name: str, svg: Path | None) -> None:
     if name not in names:
         raise Refusal(
             f"there is no scene {name}",
-            did_you_mean(name, names, "diagrams/scenes and diagrams/scenarios hold them"),
+            did_you_mean(name, names, "the scenes are in diagrams/scenes and diagrams/scenarios"),
         )
-    with terminal.step_before_output()("Building the scenes' programs") as step:
+    with terminal.step_before_output()("Building the scene programs") as step:
         programs = pictures.build_programs(tree, step.at, only=[name])
     picture = _drawn(name, pictures.run(programs, name))
     print(picture.transcript, end="")
     if name in scenario_files.names():
         file = scenario_files.FOLDER / f"{name}.txt"
-        terminal.line(f"\nThe conversation: ./book scenario {typed(file)}", "dim")
+        terminal.line(f"\nTo run the scenario: ./book scenario {typed(file)}", "dim")
     if svg:
         _save(picture, svg)
 
@@ -80,4 +82,4 @@ def _drawn(name: str, trace: str) -> drawing.Scene:
 
 def _save(picture: drawing.Scene, svg: Path) -> None:
     svg.write_text(picture.standalone(), encoding="utf-8")
-    terminal.line(f"The picture is in {shown(svg)}.")
+    terminal.line(f"Wrote the diagram to {shown(svg)}.")

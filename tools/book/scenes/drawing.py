@@ -89,7 +89,7 @@ def draw(questions: Sequence[Mapping[str, Any]], words: Words = None) -> list[di
             (line for line in done.stderr.splitlines() if "Error" in line),
             done.stderr.strip() or f"exit code {done.returncode}",
         )
-        raise PictureError(f"node: {said} — mend tools/drawing")
+        raise PictureError(f"node: {said} — fix the script in tools/drawing")
     return [json.loads(line) for line in done.stdout.split("\n")[len(first) : -1]]
 
 

@@ -41,7 +41,9 @@ def build_programs(
         where = tree / ("play" if few else "drawn")  # b/ is for the pages' commands
         done = cmake.configure(tree, where, tests=False, precompiled=not few)
     if not done.ok:
-        raise Refusal("CMake could not configure the code:\n" + done.tail(20), "mend what it says")
+        raise Refusal(
+            "CMake could not configure the code:\n" + done.tail(20), "fix the errors above"
+        )
     scenes = scene_names(tree)
     targets = [f"scene_{name}" for name in scenes if name in only or not only]
     if scenario_files.names() and (not only or set(only) - set(scenes)):
@@ -50,8 +52,8 @@ def build_programs(
         done = cmake.build(where, targets, tell)
         if not done.ok:
             raise Refusal(
-                "the pictures' programs do not compile:\n" + cmake.complaints(done.output)[:4000],
-                "mend the code",
+                "the scene programs do not compile:\n" + cmake.complaints(done.output)[:4000],
+                "fix the code",
             )
     return where
 
@@ -80,7 +82,7 @@ def run_program(program: Path) -> str:
     done = process.run([program], timeout=60, errors_too=False)
     if done.timed_out:
         raise Refusal(
-            f"{program.name} did not finish in 60 s", "it waits for something that never comes"
+            f"{program.name} did not finish in 60 s", "look for a deadlock or an endless loop"
         )
     try:
         json.loads(done.output)
@@ -88,7 +90,7 @@ def run_program(program: Path) -> str:
         said = process.run([program], timeout=60).tail(5)
         raise Refusal(
             f"{program.name} did not print a trace (exit code {done.code}): {said}",
-            "run it by hand",
+            "run the program directly to see its output",
         ) from None
     return done.output
 

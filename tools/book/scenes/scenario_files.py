@@ -32,7 +32,8 @@ def trace(program: Path, file: Path) -> str:
         done = process.run([program, "--quiet", "--trace", out, shown(file)], timeout=PATIENCE)
         if not done.ok:
             raise Refusal(
-                complaint(done), f"./book scenario {typed(file)} --rewrite, if it is right now"
+                complaint(done),
+                f"if the new output is correct, run ./book scenario {typed(file)} --rewrite",
             )
         return out.read_text(encoding="utf-8")
 
@@ -62,11 +63,13 @@ def build_player(stage: str | None = None, tell: cmake.Tell | None = None) -> Pa
     where = tree / "play"  # b/ is where the pages' commands run, perhaps at this moment
     done = cmake.configure(tree, where, precompiled=False)
     if not done.ok:
-        raise Refusal("CMake could not configure the code:\n" + done.tail(20), "mend what it says")
+        raise Refusal(
+            "CMake could not configure the code:\n" + done.tail(20), "fix the errors above"
+        )
     done = cmake.build(where, [PLAYER], tell)
     if not done.ok:
         raise Refusal(
             "the program does not compile:\n" + cmake.complaints(done.output)[:4000],
-            "mend the code",
+            "fix the code",
         )
     return where / PLAYER

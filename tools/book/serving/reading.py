@@ -40,7 +40,7 @@ def read(serve: bool, port: int | None) -> None:
             site.open()
             address = f"http://127.0.0.1:{listening.server_port}/"
             terminal.line()
-            terminal.line(f"Read it at {address}   (Ctrl-C ends it)", "bold")
+            terminal.line(f"Read it at {address}   (press Ctrl-C to stop)", "bold")
             _serve(site, address)
         finally:
             site.close()
@@ -50,7 +50,7 @@ def _serve(site: LiveSite, address: str) -> None:
     """Installs and builds what the pages can do without, then waits for Ctrl-C."""
     try:
         if not site.complete:
-            terminal.line("All chapters and docs are there. The rest is built while you read.")
+            terminal.line("All chapters and docs are ready. The rest is built while you read.")
         site.maker.start(_install_toolchain())
         site.start_rebuilding()
         for name, title in IN_BACKGROUND.items() if site.maker.available else ():
@@ -70,6 +70,6 @@ def _install_toolchain() -> str:
     try:
         install.ensure("read")
     except Refusal as refusal:
-        terminal.warn(f"scenes play their recordings only: {refusal}")
+        terminal.warn(f"scenes can only replay their recordings: {refusal}")
         return str(refusal)
     return core.absent()

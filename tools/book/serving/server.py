@@ -185,10 +185,10 @@ def listen(port: int, directory: Path = SITE, live: LiveSite | None = None) -> S
                 f"port {port} is taken by another program", f"./book read --port {port + 1}"
             ) from None
         raise Refusal(
-            f"port {port} can't be used: {error.strerror}", "name another one with --port"
+            f"port {port} can't be used: {error.strerror}", "choose another port with --port"
         ) from None
     except OverflowError:
-        raise Refusal(f"{port} is not a port", "name one from 1 to 65535") from None
+        raise Refusal(f"{port} is not a port", "use a number from 1 to 65535") from None
 
 
 @contextmanager

@@ -25,5 +25,5 @@ def _words(told: Story, slug: str) -> str:
     own = folder.read(folder.last())
     left = own.holes_of(chapter.title)
     if own.stage.number < stages[0].number:
-        return "Your tree: not here yet"
+        return "Your tree: has not reached this chapter"
     return f"Your tree: {f'{left} to write' if left else 'all written'}"

@@ -87,9 +87,9 @@ def _row(bug: Bug, caught: Caught) -> tuple[str, ...]:
 
 def run(rewrite: bool) -> None:
     bugs = catalogue()
-    with terminal.Step(f"Building {len(bugs)} bugs into one program") as step:
+    with terminal.Step(f"Building one program with {len(bugs)} injected bugs") as step:
         simulate, tests = build(bugs, step.at)
-    with terminal.Step("Looking for each of them") as step, ThreadPoolExecutor(cmake.JOBS) as pool:
+    with terminal.Step("Testing each bug") as step, ThreadPoolExecutor(cmake.JOBS) as pool:
 
         def look(number: int) -> Caught:
             step.at(number, len(bugs), bugs[number - 1].name)
@@ -103,4 +103,4 @@ def run(rewrite: bool) -> None:
         TABLE.write_text(text + "\n", "utf-8")
     living = [b.name for b, caught in zip(bugs, found) if caught.seed is None and not caught.test]
     if living:
-        raise Refusal(f"{len(living)} of {len(bugs)} bugs live: " + "; ".join(living))
+        raise Refusal(f"{len(living)} of {len(bugs)} bugs were not detected: " + "; ".join(living))

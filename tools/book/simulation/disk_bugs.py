@@ -17,13 +17,13 @@ ROOMS = ("fs", "wal", "snap", "server")  # the lowest first: its tests know best
 
 def run(rewrite: bool) -> None:
     planted = bugs.catalogue(CATALOGUE)
-    with terminal.Step(f"Building {len(planted)} bugs into four programs") as step:
+    with terminal.Step(f"Building four programs with {len(planted)} injected bugs") as step:
         bugs.prepare(planted)
         tests = [
             programs.build(bugs.TREE, bugs.TREE / "t", f"{room}_test", step.at) for room in ROOMS
         ]
     found = []
-    with terminal.Step("Looking for each of them") as step:
+    with terminal.Step("Testing each bug") as step:
         for number, bug in enumerate(planted, 1):
             step.at(number, len(planted), bug.name)
             failures = (bugs.first_failure(program, number) for program in tests)
@@ -33,4 +33,6 @@ def run(rewrite: bool) -> None:
     if rewrite:
         TABLE.write_text(text + "\n", "utf-8")
     if living := [name for name, test in found if test == "nobody notices"]:
-        raise Refusal(f"{len(living)} of {len(planted)} bugs live: " + "; ".join(living))
+        raise Refusal(
+            f"{len(living)} of {len(planted)} bugs were not detected: " + "; ".join(living)
+        )

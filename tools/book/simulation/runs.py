@@ -32,10 +32,16 @@ def seeds(text: str) -> range:
     """`7`, or `1..1000` with both ends."""
     found = re.fullmatch(r"(\d+)(?:\.\.(\d+))?", text.strip())
     if not found:
-        raise Refusal(f"{text!r} names no seeds", "write one, 7, or a range, 1..1000")
+        raise Refusal(
+            f"{text!r} is not a seed or a range of seeds",
+            "give one seed, such as 7, or a range, such as 1..1000",
+        )
     first, last = int(found[1]), int(found[2] or found[1])
     if not 0 < first <= last < MOST:
-        raise Refusal(f"{text} holds no seeds", "begin with 1, and end behind the beginning")
+        raise Refusal(
+            f"{text} is not a valid range of seeds",
+            "seeds start at 1, and the last must not be less than the first",
+        )
     return range(first, last + 1)
 
 
@@ -60,7 +66,10 @@ def play(
         done = process.run([simulate, str(part[0]), str(part[-1]), str(events)], timeout=LIMIT)
         lines = [line for line in done.output.splitlines() if line.startswith("{")]
         if not lines:
-            raise Refusal(f"seeds {part[0]}..{part[-1]} ended without a word", "play fewer")
+            raise Refusal(
+                f"the simulator printed no result for seeds {part[0]}..{part[-1]}",
+                "try fewer seeds",
+            )
         return Totals.read(lines[-1])
 
     with ThreadPoolExecutor(jobs) as pool:
@@ -89,29 +98,31 @@ def run(wanted: range, events: int, jobs: int, as_json: bool) -> None:
         with terminal.Step("Building the simulator") as step:
             simulate = program(step.at)
         started = time.monotonic()
-        with terminal.Step(f"Playing {len(wanted):,} seeds of {events:,} events") as step:
+        with terminal.Step(f"Simulating {len(wanted):,} seeds of {events:,} events") as step:
 
             def tell(totals: Totals) -> None:
                 rate = totals.seeds / max(time.monotonic() - started, 0.001)
-                step.at(totals.seeds, len(wanted), f"seeds, {rate:,.0f} a second")
+                step.at(totals.seeds, len(wanted), f"seeds, {rate:,.0f} per second")
 
             totals = play(simulate, wanted, events, jobs, tell)
-            step.note = f"{totals.seeds:,} played, {totals.committed:,} entries committed"
+            step.note = f"{totals.seeds:,} simulated, {totals.committed:,} entries committed"
         terminal.line()
         terminal.line(totals.table())
     if totals.failed is None:
         return
     file = in_repository(short(program(), totals.failed, events))
     raise Refusal(
-        f"seed {totals.failed} breaks a promise: {totals.complaint}",
-        f"the shortest way there is in {file}: play it with ./book scenario {file}",
+        f"seed {totals.failed} violates a guarantee: {totals.complaint}",
+        f"a minimal reproduction is in {file}; run it with ./book scenario {file}",
     )
 
 
 def trace(wanted: range, lines: int, file: Path) -> None:
     """What one seed does, in the lines of etcd's state_trace."""
     if len(wanted) != 1:
-        raise Refusal("a trace is of one seed", f"./book simulate {wanted[0]} --trace {file}")
+        raise Refusal(
+            "--trace needs exactly one seed", f"./book simulate {wanted[0]} --trace {file}"
+        )
     with terminal.Step("Building the simulator") as step:
         simulate = program(step.at)
     done = process.run([simulate, "--trace", str(wanted[0]), str(lines)], timeout=LIMIT)
@@ -122,9 +133,9 @@ def trace(wanted: range, lines: int, file: Path) -> None:
         raise Refusal(f"{file} can't be written: {error.strerror}", "name another file") from None
     if not done.ok:
         raise Refusal(
-            f"the core stopped itself after {len(told)} lines", f"./book simulate {wanted[0]}"
+            f"the Raft core aborted after {len(told)} lines", f"./book simulate {wanted[0]}"
         )
-    terminal.line(f"{len(told)} lines in {file}")
+    terminal.line(f"Wrote {len(told)} lines to {file}.")
 
 
 def add_up(file: Path) -> None:
@@ -136,14 +147,15 @@ def add_up(file: Path) -> None:
                 totals.add(Totals.read(line))
     except (ValueError, TypeError):
         raise Refusal(
-            f"{file} has a line that is no total", "write them with ./book simulate SEEDS --json"
+            f"{file} contains a line that is not a valid total",
+            "generate the lines with ./book simulate SEEDS --json",
         ) from None
     terminal.line(f"{totals.seeds:,} seeds, {totals.events:,} events")
     terminal.line(totals.table())
     if totals.failed is not None:
         raise Refusal(
-            f"seed {totals.failed} breaks a promise: {totals.complaint}",
-            f"./book simulate {totals.failed} makes it short",
+            f"seed {totals.failed} violates a guarantee: {totals.complaint}",
+            f"run ./book simulate {totals.failed} to get a minimal reproduction",
         )
 
 

@@ -20,4 +20,4 @@ def test_a_build_that_is_stopped_says_so(tmp_path, monkeypatch):
     assert cmake.configure(tmp_path, build, tests=False).ok
     monkeypatch.setattr(cmake, "PATIENCE", 1)
     done = cmake.build(build)
-    assert not done.ok and "it was stopped after" in cmake.complaints(done.output)
+    assert not done.ok and "the build was stopped after" in cmake.complaints(done.output)

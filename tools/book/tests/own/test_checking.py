@@ -28,7 +28,7 @@ def test_the_stages_tests_are_run_and_the_readers_own(own):
 def test_a_filter_chooses_among_all_tests(own):
     assert trying.suites(own, only="Lock.*") == {"csp": ["Lock"]}
     assert "csp" in trying.suites(own, only="-Lock.*")
-    with pytest.raises(Refusal, match="has no test with a name like Nobody"):
+    with pytest.raises(Refusal, match="has no test that matches Nobody"):
         trying.suites(own, only="Nobody.*")
 
 
@@ -41,7 +41,7 @@ def test_what_is_written_and_wrong_is_told_before_any_hole(own, capsys):
     said = [f"✗ A.A   {HOLE.format('b')}", "✗ B.B   it is 1", "    but", "✓ 1 of 3 pass: C.C"]
     heard = told(own, capsys, Verdict(False, said, failed=["A.A", "B.B"], ran=3))
     assert heard.startswith("✗ B.B   it is 1\n    but\n    … and 1 test more")
-    assert "✓ 1 of 3 tests pass" in heard and "\nNext: mend" in heard
+    assert "✓ 1 of 3 tests pass" in heard and "\nNext: fix" in heard
 
 
 def test_of_the_holes_the_first_in_the_story_is_told_first(own, capsys):
@@ -56,12 +56,12 @@ def test_next_is_what_the_first_failure_met(own, capsys):
     heard = told(own, capsys, Verdict(False, [f"✗ A.A   {HOLE.format(last[5:])}"], ran=1))
     assert f"\nNext: {last} in " in heard
     heard = told(own, capsys, Verdict(False, ["✗ A.A   it is 1"], ran=1))
-    assert "\nNext: mend what this says, then " in heard
+    assert "\nNext: fix this failure, then " in heard
 
 
 def test_what_is_open_though_all_pass_says_who_needs_it(own, capsys):
     heard = told(own, capsys, Verdict(True, ["✓ A.A"], ran=1))
-    assert "still open, which these tests don't reach:\n" in heard
+    assert "still to write, which these tests do not call:\n" in heard
     assert needed.why(own, "csp::yield").endswith(" calls it")
     assert "no test needs" not in heard
 
@@ -79,7 +79,7 @@ def test_a_stage_that_passes_leads_to_the_next(own, capsys):
 
 def test_what_the_readers_program_prints_is_heard_and_no_hole(own, capsys):
     heard = told(own, capsys, Verdict(True, ["✓ A.A"], ran=1, printed=["here", HOLE] * 99))
-    assert heard.count("    here\n") == 30 and "… 69 lines more" in heard
+    assert heard.count("    here\n") == 30 and "… 69 more lines" in heard
 
 
 def test_a_tree_without_tests_does_not_pass(own, tmp_path):

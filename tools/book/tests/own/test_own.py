@@ -42,7 +42,7 @@ def test_start_leaves_holes_and_brings_tests_whole(own):
     assert (LOCK, "csp::Lock::lock") in {(path, name) for path, _, name in own.holes()}
     assert own.text("code/csp/lock_test.cpp") == workspace.tree("CHANNEL")["code/csp/lock_test.cpp"]
     assert "yoursToWrite" not in own.text("code/base/check.cpp")  # of the stage before
-    assert "never the body" in (own.place / "AGENTS.md").read_text().lower()
+    assert "never give a function's body" in (own.place / "AGENTS.md").read_text().lower()
 
 
 def test_a_place_that_is_not_empty_is_left_alone(tmp_path, own):
@@ -53,7 +53,7 @@ def test_a_place_that_is_not_empty_is_left_alone(tmp_path, own):
 
 @pytest.mark.parametrize("name", ["TOUR", "channels", "Ä"])
 def test_a_tree_begins_at_a_stage_with_something_to_build(tmp_path, name):
-    with pytest.raises(Refusal, match="no tree begins at"):
+    with pytest.raises(Refusal, match="cannot start a tree at stage"):
         commands.start(tmp_path / "new", name)
     assert not (tmp_path / "new").exists()
 
@@ -74,9 +74,11 @@ def test_a_conflict_is_marked_told_and_settled_first(own, capsys):
     text = own.text(QUEUE)
     assert path == QUEUE and text.splitlines()[line - 1] == f"{CONFLICT}yours"
     assert "return mine;" in text and ">>>>>>> the book, SELECT\n" in text
-    assert f"wait_queue.hpp:{line}   yours above, the book's below" in capsys.readouterr().out
+    assert (
+        f"wait_queue.hpp:{line}   your version above, the book's below" in capsys.readouterr().out
+    )
     for command in (lambda: commands.advance(own, True), lambda: commands.check(own, False, "")):
-        with pytest.raises(Refusal, match=rf"wait_queue.hpp:{line} holds a conflict"):
+        with pytest.raises(Refusal, match=rf"wait_queue.hpp:{line} has a merge conflict"):
             command()
 
 
@@ -101,7 +103,7 @@ def test_a_deleted_file_stays_away_until_it_is_asked_for(own, capsys):
     commands.advance(own, anyway=True)
     assert own.text(LOCK) is None
     commands.status(own)
-    assert f"gone     {LOCK}" in capsys.readouterr().out
+    assert f"missing  {LOCK}" in capsys.readouterr().out
     commands.give(own, LOCK)
     assert own.text(LOCK) == workspace.tree("SELECT_NAIVE")[LOCK]
 
@@ -110,7 +112,9 @@ def test_a_deleted_file_comes_back_if_the_book_changes_it(own, capsys):
     commands.advance(own, anyway=True)
     (own.place / QUEUE).unlink()
     commands.advance(own, anyway=True)
-    assert own.text(QUEUE) and f"{QUEUE} was gone, and is back" in capsys.readouterr().out
+    assert (
+        own.text(QUEUE) and f"{QUEUE} was missing and has been restored" in capsys.readouterr().out
+    )
 
 
 def test_lines_keep_the_ends_that_an_editor_gave_them(own):
@@ -176,7 +180,7 @@ def test_give_takes_every_name_that_is_printed(own, name, given, capsys):
     assert len(before) - len(own.holes()) == given
     for printed in folder.read(own.place).given:
         commands.give(own, printed)
-    assert capsys.readouterr().out.count("is there already") == len(own.given)
+    assert capsys.readouterr().out.count("Already identical") == len(own.given)
 
 
 def test_a_tree_that_an_editor_has_formatted_has_no_conflict(own):
@@ -199,7 +203,7 @@ def test_diff_shows_where_you_and_the_book_part(own, capsys):
         commands.diff(own, "WaitQueue::pop")
     capsys.readouterr()
     commands.diff(own, "")
-    assert "as the book has it" in capsys.readouterr().out
+    assert "does not differ from the book's" in capsys.readouterr().out
     edit(own, QUEUE, POP, "return mine;")
     commands.diff(own, "")
     assert f"{QUEUE}  csp::WaitQueue::pop  -1 +" in capsys.readouterr().out
@@ -220,7 +224,7 @@ def test_an_unknown_name_is_one_clear_line(own, name):
         ("", "can't be read"),
         ("[1]", "can't be read"),
         ('{"format": 1}', "can't be read"),
-        ('{"format": 99, "stage": "CHANNEL"}', "of another version of the book"),
+        ('{"format": 99, "stage": "CHANNEL"}', "by another version of the book"),
         ('{"format": 1, "stage": "NOWHERE"}', "names the stage NOWHERE"),
     ],
 )
@@ -249,7 +253,7 @@ def test_the_tree_is_found_from_inside_and_as_the_last_one(own, monkeypatch, tmp
     assert folder.find(None).place == own.place
     monkeypatch.chdir(tmp_path)
     assert folder.find(None).place == own.place
-    with pytest.raises(Refusal, match="no tree of your own"):
+    with pytest.raises(Refusal, match="not a source tree of your own"):
         folder.find(tmp_path)
 
 

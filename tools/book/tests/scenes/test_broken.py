@@ -21,7 +21,7 @@ def test_a_line_that_has_changed_stops_the_build(tmp_path, monkeypatch):
     (tmp_path / "bugs.toml").write_text(rows, "utf-8")
     monkeypatch.setattr(broken, "CATALOGUE", tmp_path / "bugs.toml")
     monkeypatch.setattr(broken, "TREES", tmp_path)
-    with pytest.raises(Refusal, match="is not there once"):
+    with pytest.raises(Refusal, match="does not occur exactly once"):
         broken.planted_tree("planted", planted.HEADER)
 
 

@@ -47,4 +47,4 @@ def test_there_is_no_picture_of_what_did_not_play_to_its_end(tmp_path, monkeypat
     (tmp_path / "a.txt").write_text("")
     svg = tmp_path / "a.svg"
     assert commands.play_scenario(tmp_path / "a.txt", None, svg, False) == 1
-    assert "no picture yet" in capfd.readouterr().out and not svg.exists()
+    assert "No diagram was written" in capfd.readouterr().out and not svg.exists()

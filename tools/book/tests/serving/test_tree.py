@@ -27,7 +27,7 @@ def own(tmp_path, monkeypatch):
 def test_a_chapter_says_how_far_the_tree_is_there(own):
     count = len(own.holes())
     assert tree.words("channels") == f"Your tree: {count} to write"
-    assert tree.words("elections") == "Your tree: not here yet"
+    assert tree.words("elections") == "Your tree: has not reached this chapter"
     assert tree.words("life-of-a-put") == tree.words("no-such-chapter") == ""
     for path, book in workspace.tree(own.stage.name).items():
         if path.endswith((".cpp", ".hpp")):

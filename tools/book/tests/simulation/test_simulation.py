@@ -52,7 +52,7 @@ def test_a_failure_stops_what_has_not_begun(tmp_path):
 def test_a_file_without_totals_is_named(tmp_path):
     file = tmp_path / "all.json"
     file.write_text("{oops\n")
-    with pytest.raises(Refusal, match="no total"):
+    with pytest.raises(Refusal, match="not a valid total"):
         runs.add_up(file)
 
 
