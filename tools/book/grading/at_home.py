@@ -25,8 +25,8 @@ MANIFEST = "exercise.json"
 BUILD = "sealed"  # the folder in which commands run
 WRONG = "wrong"  # has a folder for each wrong node, with what is different in it
 TEST = "exercise/exercise.cpp"
-NEEDS = "README.md names the packages to install"
-ELSEWHERE = "open this folder in its container, or as a codespace: README.md says how"
+NEEDS = "README.md lists the packages to install"
+ELSEWHERE = "open this folder in its container or as a codespace; see README.md"
 
 
 class Programs:
@@ -39,7 +39,7 @@ class Programs:
 
     def program(self, wrong: str) -> asking.Answer:
         if (platform.system(), platform.machine()) != ("Linux", "x86_64"):
-            raise Refusal("this exercise comes compiled for Linux on x86-64", ELSEWHERE)
+            raise Refusal("this exercise is precompiled for Linux on x86-64", ELSEWHERE)
         self.count += 1
         if "program" in self.told:
             return self._watched(
@@ -135,7 +135,7 @@ def main(sheet: Path, words: list[str]) -> int:
     typed = [f"{Path(word).resolve()}/" for word in words] + [f"/{word}/" for word in words]
     meant = [name for name in names if any(f"/{name.split('/')[1]}/" in word for word in typed)]
     if len(words) != 1 or len(meant) != 1:
-        print(f"use: ./check CHAPTER/EXERCISE, one of {', '.join(names)}", file=sys.stderr)
+        print(f"usage: ./check CHAPTER/EXERCISE, one of {', '.join(names)}", file=sys.stderr)
         return 2
     process.heed_signals()
     try:

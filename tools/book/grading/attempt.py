@@ -41,7 +41,7 @@ class Attempt:
             program = self.ready.paper.folder / PROGRAM
             return self._watched("", program, program)
         if time.monotonic() > self.until:
-            return {"said": "the time for this exercise is over", "program": None}
+            return {"said": "the time limit for this exercise was exceeded", "program": None}
         with self._tree(wrong) as (tree, where):
             done = self._compile(tree, where)
             if done.timed_out:

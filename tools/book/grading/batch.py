@@ -60,21 +60,27 @@ def run(
     `moodle` is the worksheet of an assignment there; `compared` is a folder for the
     programs that look for copies."""
     if names and file:
-        raise Refusal("exercises are named twice, here and in the course's file", "leave one out")
+        raise Refusal(
+            "exercises are listed both on the command line and in the course file",
+            "omit the EXERCISE arguments or --course",
+        )
     found = submissions.find(directory)
     for name in submissions.left_over(directory):
-        terminal.warn(f"{name} is no folder and no .zip, so nobody gets a mark for it")
+        terminal.warn(f"{name} is neither a folder nor a .zip file, so it is not graded")
     if github and len(found) > 1:
         raise Refusal(
-            f"{shown(directory)} has {len(found)} submissions", "github's format is of one"
+            f"{shown(directory)} has {len(found)} submissions",
+            "--format github supports only one submission",
         )
     place = directory.resolve()
     out = out or place.with_name(f"{place.name}-grades")
     if out.resolve().is_relative_to(place):
-        raise Refusal(f"{shown(out)} is among the submissions", "name another folder with --out")
+        raise Refusal(
+            f"{shown(out)} is inside the submissions directory", "name another folder with --out"
+        )
     if compared and compared.resolve().is_relative_to(place):
         mend = "name another folder with --similarity"
-        raise Refusal(f"{shown(compared)} is among the submissions", mend)
+        raise Refusal(f"{shown(compared)} is inside the submissions directory", mend)
     sheet = worksheet.load(moodle) if moodle else None
     install.ensure("grade")
     course = courses.load(file) if file else courses.of(_chosen(names, found))
@@ -93,11 +99,14 @@ def run(
         _judge(batch, found, ready, workers, step)
         step.ok = not batch.failed
         if batch.unchanged:
-            step.note = f"{batch.unchanged} as before"
+            step.note = f"{batch.unchanged} unchanged"
     write_if_changed(batch.out / TABLE, table(batch, [each.name for each in found]))
     for name, why in batch.failed.items():
-        terminal.bad(f"{name} was not judged: {why}")
-    terminal.line(f"The marks are in {shown(batch.out / TABLE)}, what to tell each student beside.")
+        terminal.bad(f"{name} was not graded: {why}")
+    terminal.line(
+        f"The grades are in {shown(batch.out / TABLE)}; each student's feedback is in the same "
+        "folder."
+    )
     if sheet:
         _fill(sheet, batch)
     for grades in batch.rows.values() if github else ():
@@ -109,16 +118,16 @@ def _fill(sheet: worksheet.Worksheet, batch: Batch) -> None:
     for name, grades in batch.rows.items():
         points, most = batch.course.total(grades)
         if not sheet.fill(name, points / most if most else 0, grades):
-            terminal.bad(f"{name} is nobody in Moodle's worksheet")
+            terminal.bad(f"{name} matches no student in the Moodle worksheet")
     write_if_changed(batch.out / MOODLE, sheet.text())
-    terminal.line(f"Moodle takes the marks from {shown(batch.out / MOODLE)}.")
+    terminal.line(f"Upload {shown(batch.out / MOODLE)} to Moodle to import the grades.")
 
 
 def refuse_formats() -> None:
     raise Refusal(
-        "--format and --hidden are for practice/",
-        "submissions get results.json's format and a table, or github's; course.toml names hidden "
-        "tests",
+        "--hidden and the formats gradescope and junit cannot be used with --submissions",
+        "use --format table (which also writes a JSON file per student) or github, and set hidden "
+        "tests in course.toml",
     )
 
 
@@ -130,8 +139,8 @@ def _chosen(names: list[str], found: list[Submission]) -> list[model.Exercise]:
     handed = {name for each in found for name in each.ids(everything)}
     if not handed:
         raise Refusal(
-            "no submission has an exercise in it",
-            "each holds what its practice/ holds: CHAPTER/EXERCISE/…",
+            "no submission contains an exercise",
+            "each submission must be laid out like practice/: CHAPTER/EXERCISE/…",
         )
     return [exercise for exercise in everything if exercise.id in handed]
 
@@ -140,7 +149,7 @@ def prepare(course: Course, box: Sandbox) -> dict[Paper, Ready]:
     """Builds what everybody is judged by, and tries it on the solution and on the starter."""
     papers = [paper for item in course.items for paper in item.papers]
     ready = {}
-    with terminal.Step("Trying the tests on the solutions") as step:
+    with terminal.Step("Checking that the solutions pass the tests") as step:
         for number, paper in enumerate(papers):
             step.at(number, len(papers), paper.exercise.id)
             ready[paper] = _tried(paper, box)
@@ -156,13 +165,13 @@ def _tried(paper: Paper, box: Sandbox) -> Ready:
     right = marks.judged(paper, made, solutions.solution(paper.exercise), box)
     if not right.passed:
         raise Refusal(
-            f"{paper.exercise.id}: the solution does not pass {paper.tests}, so nobody is graded "
-            f"by them:\n{right.text()}",
-            "mend them first",
+            f"{paper.exercise.id}: the solution does not pass {paper.tests}, so no submission was "
+            f"graded:\n{right.text()}",
+            "fix the tests first",
         )
     start = marks.judged(paper, made, workspace.starter(paper.exercise), box)
     if start.passed and not paper.hidden:
-        raise Refusal(f"{paper.exercise.id}: the starter passes", "mend the exercise first")
+        raise Refusal(f"{paper.exercise.id}: the starter passes", "fix the exercise first")
     counts = {name for name in right.parts if not start.parts.get(name)}
     if paper.wrong:
         counts = {name for name in counts if name.startswith(marks.KILLS)}

@@ -149,7 +149,7 @@ def load(
     items = tuple(_item(file, table, data) for table in data["exercise"])
     ids = [item.exercise.id for item in items]
     if twice := next((name for name in ids if ids.count(name) > 1), ""):
-        raise Refusal(f"{shown(file)} has {twice} twice", "remove one")
+        raise Refusal(f"{shown(file)} lists {twice} twice", "remove one")
     return Course(
         items,
         data.get("title", ""),
@@ -172,10 +172,10 @@ def _read(file: Path) -> dict[str, Any]:
     except OSError as error:
         raise Refusal(f"{shown(file)} can't be read: {error.strerror}") from None
     except ValueError as error:
-        raise Refusal(f"{shown(file)} is not TOML: {error}", "mend the syntax") from None
+        raise Refusal(f"{shown(file)} is not TOML: {error}", "fix the syntax") from None
     _check(file, "", data, COURSE)
     if not data.get("exercise"):
-        raise Refusal(f"{shown(file)} has no [[exercise]]", "write one for each that is graded")
+        raise Refusal(f"{shown(file)} has no [[exercise]]", "add one for each exercise to grade")
     for table in data["exercise"]:
         if not isinstance(table, dict) or "id" not in table:
             raise Refusal(f"{shown(file)}: an [[exercise]] lacks `id`", "./book list shows them")
@@ -218,7 +218,9 @@ def _item(file: Path, table: dict[str, Any], data: dict[str, Any]) -> Item:
     if hidden := data.get("hidden"):
         folder = file.parent / hidden
         if not folder.is_dir():
-            raise Refusal(f"{shown(folder)} is not a directory", f"mend `hidden` in {shown(file)}")
+            raise Refusal(
+                f"{shown(folder)} is not a directory", f"correct `hidden` in {shown(file)}"
+            )
         if (folder / exercise.id).is_dir():
             papers.append(Paper(exercise, *grading.judged_by(exercise, folder / exercise.id)))
     return Item(
@@ -242,7 +244,7 @@ def _zone(file: Path, data: dict[str, Any]) -> ZoneInfo | None:
     except (ZoneInfoNotFoundError, ValueError, OSError):
         raise Refusal(
             f"{shown(file)}: `zone` is {data['zone']!r}",
-            "write one like Europe/Berlin; Debian has them in tzdata",
+            "use a time zone name such as Europe/Berlin; on Debian, these need the tzdata package",
         ) from None
 
 
@@ -252,7 +254,7 @@ def _times(file: Path, data: dict[str, Any]) -> Times | None:
     if _dues(data):
         raise Refusal(
             f"{shown(file)}: `due` needs `times`",
-            "name a CSV with the columns submission and time: when each was handed in",
+            "give a CSV file with the columns submission and time (when it was submitted)",
         )
     return None
 
@@ -260,7 +262,10 @@ def _times(file: Path, data: dict[str, Any]) -> Times | None:
 def _earlier(file: Path, data: dict[str, Any]) -> tuple[Sheet, ...]:
     """Each counts once, and this one not at all."""
     if data.get("earlier") and not data.get("late_budget"):
-        raise Refusal(f"{shown(file)}: `earlier` needs `late_budget`", "write the days of a term")
+        raise Refusal(
+            f"{shown(file)}: `earlier` needs `late_budget`",
+            "set it to the number of late days allowed per term",
+        )
     others = {(file.parent / str(name)).resolve() for name in data.get("earlier", [])}
     read = {other: _read(other) for other in sorted(others - {file.resolve()})}
     return tuple(

@@ -31,7 +31,7 @@ PLACE = Path("/autograder")
 SCRIPTS = Path(__file__).with_name("for_gradescope")
 COURSE = Path("source/course/course.toml")
 SUBMISSION = "submission"
-STOPPED = "not judged: the autograder's time was over before"
+STOPPED = "not judged: the autograder ran out of time before this exercise"
 SPARE = 60  # seconds before Gradescope would stop it, and give no points at all
 
 
@@ -40,11 +40,11 @@ def write(file: Path, archive: Path) -> None:
     course = courses.load(file, came={})
     if course.late_budget:
         raise Refusal(
-            f"{shown(file)} has a `late_budget`, and an autograder knows one sheet alone",
-            "leave it out there, and count the days with ./book grade --submissions",
+            f"{shown(file)} sets `late_budget`, but an autograder sees only one assignment",
+            "remove the setting, and count late days with ./book grade --submissions",
         )
     if archive.exists():
-        raise Refusal(f"{shown(archive)} is there already", "name a new file, or remove it")
+        raise Refusal(f"{shown(archive)} already exists", "name a new file, or remove it")
     contents = {path.name: path for path in sorted(SCRIPTS.iterdir())}
     contents |= {f"book/{path.relative_to(ROOT)}": path for path in sources.files()}
     folder = COURSE.parent.name
@@ -61,7 +61,7 @@ def write(file: Path, archive: Path) -> None:
     finally:
         draft.unlink(missing_ok=True)
     size = archive.stat().st_size / 1_000_000
-    terminal.line(f"The autograder of {shown(file)} is {shown(archive)}, {size:.1f} MB.")
+    terminal.line(f"Wrote the autograder for {shown(file)} to {shown(archive)} ({size:.1f} MB).")
     terminal.line("Upload it under Configure Autograder, with Ubuntu 24.04 as the base image.")
 
 
@@ -70,7 +70,7 @@ def _hidden(course: Course, file: Path) -> list[Path]:
         return []
     folder = course.hidden.resolve()
     if not folder.is_relative_to(file.parent.resolve()):
-        raise Refusal(f"{shown(folder)} is not below {shown(file.parent)}", "move it there")
+        raise Refusal(f"{shown(folder)} is not inside {shown(file.parent)}", "move it there")
     return [path for path in sorted(folder.rglob("*")) if path.is_file()]
 
 
@@ -153,11 +153,11 @@ def _unknown(submission: Submission, course: Course) -> str:
     if submission.path.is_dir() and submission.ids([item.exercise for item in course.items]):
         return ""
     names = sorted(path.name for path in submission.path.glob("[!.]*"))
-    found = f"only {', '.join(names[:5])}{' …' * (len(names) > 5)}" if names else "nothing at all"
+    found = f"only {', '.join(names[:5])}{' …' * (len(names) > 5)}" if names else "nothing"
     return (
-        f"There is no exercise of this sheet in what you handed in, but {found}.\n"
-        f"Hand in a zip with the folder {course.items[0].exercise.id} and those beside it, each "
-        "with your files in the places where you were given them."
+        f"Your submission contains no exercise of this assignment; it contains {found}.\nSubmit a "
+        f"zip file with the folder {course.items[0].exercise.id} and the other exercise folders, "
+        "keeping your files at the paths where you received them."
     )
 
 

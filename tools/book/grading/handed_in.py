@@ -30,11 +30,11 @@ def files(practice: Path, name: str, paths: Collection[str]) -> dict[str, str]:
     for path in [*sorted(folders), *wanted]:
         shown = path.relative_to(practice)
         if path.is_symlink():
-            raise Unfit(f"{shown} is a link", "put the file itself there")
+            raise Unfit(f"{shown} is a symbolic link", "replace it with a regular file")
         if path.exists() and not (path.is_file() if path in wanted else path.is_dir()):
-            raise Unfit(f"{shown} is not a file", "put one there")
+            raise Unfit(f"{shown} is not a file", "replace it with a regular file")
         if path.is_file() and path.stat().st_size > LARGEST:
-            raise Unfit(f"{shown} is larger than {LARGEST // 1000} kB", "hand in text")
+            raise Unfit(f"{shown} is larger than {LARGEST // 1000} kB", "submit only text files")
     return {path: _text(practice, f"{name}/{path}") for path in paths}
 
 
@@ -42,7 +42,7 @@ def _text(practice: Path, path: str) -> str:
     try:
         return saved.text((practice / path).read_bytes(), path)
     except FileNotFoundError:
-        raise Unfit(f"{path} is gone", "your answer has to have this name and place") from None
+        raise Unfit(f"{path} is missing", "your answer must have exactly this path") from None
     except Refusal as refusal:
         raise Unfit(refusal.message, refusal.mend) from None
 
@@ -57,4 +57,4 @@ def unread(place: Path, paths: Collection[str]) -> str:
         if not any(map(is_litter, path.parts))
     ]
     names = ", ".join(others[:5])
-    return f"\nnot read, as they are no part of the exercise: {names}" if others else ""
+    return f"\nignored because they are not part of the exercise: {names}" if others else ""

@@ -46,7 +46,7 @@ def write(
     if same := [
         i.exercise.id for i in course.items if course.seed and not variant.is_one(i.exercise)
     ]:
-        terminal.line(f"The seed changes nothing in {', '.join(same)}.")
+        terminal.line(f"The seed has no effect on {', '.join(same)}.")
     install.ensure("handout")
     directory.parent.mkdir(parents=True, exist_ok=True)
     with tempfile.TemporaryDirectory(dir=directory.parent, prefix=".handout-") as scratch:
@@ -64,10 +64,15 @@ def write(
         draft.rename(directory)
     several = len(course.items) > 1
     what = f"{len(course.items)} exercises are" if several else "One exercise is"
-    terminal.line(f"{what} in {shown(directory)}, and no answer to {'any' if several else 'it'}.")
-    terminal.line(f"Students begin with {typed(directory / 'README.md')}.")
+    terminal.line(
+        f"{what} in {shown(directory)}, without {'solutions' if several else 'its solution'}."
+    )
+    terminal.line(f"Students should start with {typed(directory / 'README.md')}.")
     if not (directory / workflow.PLACE).exists():
-        terminal.line("It has no workflow for GitHub: this book is no clone from there.")
+        terminal.line(
+            "No GitHub workflow was included, because this copy of the book was not cloned from "
+            "GitHub."
+        )
 
 
 def _exercise(exercise: Exercise, place: Path) -> None:
@@ -83,7 +88,7 @@ def _around(course: Course, draft: Path) -> None:
     rows = "".join(
         f"* `{item.exercise.id}`: {item.exercise.title}, about {item.exercise.minutes} minutes"
         + f", {grades.plain(item.points + item.hidden_points)} points"
-        + ", in parts" * item.partial
+        + ", with partial credit" * item.partial
         + (f", due {item.due:%Y-%m-%d %H:%M %Z}\n" if item.due else "\n")
         for item in course.items
     )
@@ -129,8 +134,8 @@ def _refuse_answers(course: Course, draft: Path) -> None:
             for path, found in texts.items():
                 if any(answer in text for text in found):
                     raise Refusal(
-                        f"{path} has the answer to {item.exercise.id}",
-                        "hand them out on different sheets; nothing was written",
+                        f"{path} contains the answer to {item.exercise.id}",
+                        "put these exercises in different assignments; nothing was written",
                     )
 
 

@@ -102,7 +102,7 @@ class Run:
             self.child.kill()
         code = self.child.wait()
         if len(self.told) > self.how["output"]:  # what did not fit may have been a failure
-            why = why or f"it told the judge more than {self.how['output'] // 1000} kB"
+            why = why or f"it sent more than {self.how['output'] // 1000} kB of test results"
         told = self.told.decode("utf-8", "replace").split("\0")[1:-1]
         return Ended(code, why, told)
 
@@ -127,15 +127,15 @@ class Run:
         if self.size > self.how["output"]:
             return f"it printed more than {self.how['output'] // 1000} kB"
         if time.monotonic() > self.how["until"]:
-            return "the time for this exercise is over"
+            return "the time limit for this exercise was exceeded"
         memory, seconds, at_work = used(self.child.pid)
         self._count(seconds, at_work)
         if self.spent > self.most:
             return LATE
         if memory > self.how["memory"]:
-            return f"it took more than {self.how['memory'] // 1_000_000} MB of memory"
+            return f"it used more than {self.how['memory'] // 1000000} MB of memory"
         if seconds > self.how["seconds"]:
-            return f"it took more than {self.how['seconds']} s of the processors"
+            return f"it used more than {self.how['seconds']} s of CPU time"
         return ""
 
     def _count(self, seconds: float, at_work: bool) -> None:
@@ -213,7 +213,7 @@ def test(how: dict[str, Any], arguments: list[str]) -> int:
 
 
 def unsaid() -> int:
-    print("\nit ended without telling the judge how the test went", flush=True)
+    print("\nit exited without reporting the test's result", flush=True)
     return 1
 
 
@@ -228,7 +228,7 @@ def scenario(how: dict[str, Any], name: str) -> int:
     lines = list(zip([*right.splitlines(), ""], [*said.splitlines(), ""], strict=False))
     at = next((at for at, (old, new) in enumerate(lines, 1) if old != new), len(lines))
     old, new = lines[at - 1]
-    print(f"{name}:{at}: expected `{old}`, your node says `{new}`")
+    print(f"{name}:{at}: expected `{old}`, your node printed `{new}`")
     return 1
 
 
@@ -252,7 +252,7 @@ def main() -> int:
     how = json.loads(Path(sys.argv[1]).read_text(encoding="utf-8"))
     arguments = sys.argv[2:]
     if time.monotonic() > how["until"]:
-        print("the time for this exercise is over")
+        print("the time limit for this exercise was exceeded")
         return 1
     if "--gtest_list_tests" in arguments and how["tests"]:
         for name in how["tests"]:

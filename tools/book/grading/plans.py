@@ -32,8 +32,11 @@ def write(name: str, directory: Path) -> None:
     refuse_filled(directory)
     made = files(name, known[name])
     workspace.write(directory, made)
-    terminal.line(f"{len(made) - 1} sheets are in {shown(directory)}, and all as course.toml.")
-    terminal.line(f"Begin with: ./book handout {typed(directory / next(iter(made)))} students")
+    terminal.line(
+        f"Wrote {len(made) - 1} assignment sheets to {shown(directory)}, and a course.toml that "
+        "combines them."
+    )
+    terminal.line(f"Next: ./book handout {typed(directory / next(iter(made)))} students")
 
 
 def files(name: str, weeks: list[tuple[str, ...]]) -> dict[str, str]:

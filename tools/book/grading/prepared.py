@@ -177,7 +177,7 @@ def _built(tree: BuildTree, recipe: Recipe, what: str) -> Path:
             said = said.replace(path, name)
         raise Refusal(
             f"{tree.exercise.id}: {what} does not compile:\n{said}",
-            "mend it before anybody is graded",
+            "fix it before grading",
         )
     return program
 

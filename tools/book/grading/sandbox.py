@@ -18,7 +18,7 @@ AT_ONCE = 64  # sandboxes of one command
 SYSTEM = ("/bin", "/lib", "/lib64", "/sbin")
 TMP = 64_000_000  # bytes
 MEND = "apt-get install bubblewrap"
-OPEN = "what is graded could read this machine's files and use its network"
+OPEN = "submitted code could read this machine's files and use its network"
 
 
 @dataclass(frozen=True)
@@ -130,5 +130,9 @@ def warning(sandbox: Sandbox) -> str:
     """One line, if it is not the best."""
     if sandbox.wraps:
         return ""
-    mend = "this system lets bubblewrap do nothing" if shutil.which("bwrap") else MEND
+    mend = (
+        "this system does not allow bubblewrap to create a sandbox"
+        if shutil.which("bwrap")
+        else MEND
+    )
     return f"{sandbox.name}: {OPEN} — {mend}"

@@ -33,7 +33,7 @@ def write(directory: Path, course: Course, found: list[Submission]) -> None:
         _remove(directory, path)
     # The list comes first, so that a run that is interrupted can be replaced, too.
     workspace.write(directory, {WRITTEN: json.dumps(sorted(files))} | files)
-    terminal.line(f"What can be compared is in {shown(directory)}.")
+    terminal.line(f"The files for the similarity check are in {shown(directory)}.")
 
 
 def _folders(
@@ -74,7 +74,7 @@ def _written(directory: Path) -> list[Path]:
         if path.as_posix() in listed and place.is_file():
             ours.append(path)
         elif (place.is_symlink() or not place.is_dir()) and not any(map(is_litter, path.parts)):
-            why = f"{shown(directory)} has {path}, which --similarity has not written"
+            why = f"{shown(directory)} contains {path}, which --similarity did not write"
             raise Refusal(why, "move it away, or name a new directory")
     return ours
 

@@ -61,10 +61,13 @@ class Submission:
         homeless = [path for path in paths if not any(f"{e.id}/" in path for e in everything)]
         for wanted in workspace.starter(exercise):
             for path in (path for path in homeless if Path(path).name == Path(wanted).name):
-                return f"{path} is in no exercise's folder — its place is {exercise.id}/{wanted}"
+                return f"{path} is not in an exercise folder — move it to {exercise.id}/{wanted}"
         others = {e.id for e in everything if any(f"{e.id}/" in path for path in paths)}
         if others and others.isdisjoint(each.id for each in sheet):
-            return f"it has {', '.join(sorted(others)[:3])} instead — hand in {exercise.id}"
+            return (
+                f"the submission contains {', '.join(sorted(others)[:3])} instead — submit "
+                f"{exercise.id}"
+            )
         return ""
 
     def _paths(self) -> list[str]:
@@ -96,7 +99,8 @@ def find(directory: Path) -> list[Submission]:
     """One of each name, sorted."""
     if not directory.is_dir():
         raise Refusal(
-            f"{shown(directory)} is not a directory", "--submissions names one with a folder each"
+            f"{shown(directory)} is not a directory",
+            "--submissions needs a directory with one folder or .zip file per student",
         )
     found: dict[str, Submission] = {}
     for path in sorted(directory.iterdir()):
@@ -111,7 +115,7 @@ def find(directory: Path) -> list[Submission]:
         found[name] = Submission(name, _itself(path))
     if not found:
         raise Refusal(
-            f"{shown(directory)} has no folder and no .zip in it", "put one there for each student"
+            f"{shown(directory)} contains no folder and no .zip file", "add one for each student"
         )
     return list(found.values())
 
@@ -144,14 +148,16 @@ def unpack(file: Path, root: Path) -> None:
         with zipfile.ZipFile(file) as archive:
             entries = [e for e in archive.infolist() if not e.filename.startswith("__MACOSX/")]
             if len(entries) > MOST:
-                raise Unfit(f"{file.name} has {len(entries)} files in it", f"{MOST} are enough")
+                raise Unfit(f"{file.name} contains {len(entries)} files", f"the limit is {MOST}")
             if sum(entry.file_size for entry in entries) > TOGETHER:
-                raise Unfit(f"{file.name} is too large", "hand in text alone")
+                raise Unfit(f"{file.name} is too large", "submit only text files")
             for entry in entries:
                 name = _slashed(entry.filename)
                 place = root / name
                 if ".." in Path(name).parts or Path(name).is_absolute():
-                    raise Unfit(f"{file.name} has a file outside itself: {name}")
+                    raise Unfit(
+                        f"{file.name} contains a path that leads outside the archive: {name}"
+                    )
                 if name.endswith("/"):
                     place.mkdir(parents=True, exist_ok=True)
                     continue
@@ -164,7 +170,9 @@ def unpack(file: Path, root: Path) -> None:
                     with place.open("wb") as large:
                         large.truncate(entry.file_size)  # nobody will read it
     except BROKEN as error:
-        raise Unfit(f"{file.name} can't be unpacked: {error}", "ask for it again") from None
+        raise Unfit(
+            f"{file.name} can't be unpacked: {error}", "ask the student to submit it again"
+        ) from None
 
 
 def _slashed(name: str) -> str:

@@ -57,7 +57,7 @@ def read(objects: Iterable[Path]) -> Symbols:
     files = sorted(objects)
     done = process.run(["nm", "--format=posix", *files], timeout=60, errors_too=False)
     if files and not done.ok:
-        raise Refusal(f"nm can't read what was compiled:\n{done.tail(3)}", "apt-get install g++")
+        raise Refusal(f"nm can't read the compiled code:\n{done.tail(3)}", "apt-get install g++")
     found: dict[str, set[str]] = {}
     for words in (line.split() for line in done.output.splitlines() if files):
         if len(words) > 1:
@@ -93,7 +93,7 @@ def refuse(mine: Symbols, right: Symbols, others: frozenset[str], tests: bool) -
         more = f", and {len(found) - 3} more" if len(found) > 3 else ""
         raise Unfit(
             f"not run: {readable(', '.join(found[:3]))}{more}",
-            "no answer needs that; write it without",
+            "that is not allowed in an answer; remove it",
         )
 
 

@@ -13,10 +13,12 @@ from book.common.refusal import Refusal
 from book.grading import people
 
 COLUMNS = ("submission", "time")
-MEND = "its columns are submission and time, as 2026-11-02T21:30:00+01:00"
+MEND = "it needs the columns submission and time, with times such as 2026-11-02T21:30:00+01:00"
 # As spreadsheets and Moodle write them. Of 11/02/2026 nobody knows the month.
 FORMS = ("%d.%m.%Y %H:%M", "%d.%m.%Y %H:%M:%S", "%A, %d %B %Y, %I:%M %p")
-NO_ZONE = 'times without a zone are read as UTC — write yours, as zone = "Europe/Berlin"'
+NO_ZONE = (
+    'times without a time zone are read as UTC — set your zone, such as zone = "Europe/Berlin"'
+)
 HOUR, DAY = timedelta(hours=1), timedelta(days=1)
 
 
@@ -48,8 +50,14 @@ class Times:
         without = (name for name, row in rows.items() if row is None)
         return [
             *[NO_ZONE] * self.guessed,
-            *(f"the table of times has {row}, and no submission is called so" for row in nobodys),
-            *(f"{name} is not in the table of times, and so is not late" for name in without),
+            *(
+                f"the table of submission times lists {row}, but no submission has that name"
+                for row in nobodys
+            ),
+            *(
+                f"{name} is not in the table of submission times, so it counts as on time"
+                for name in without
+            ),
         ]
 
 
@@ -58,7 +66,10 @@ def load(table: Path, zone: tzinfo | None) -> Times:
     head, *rows = spreadsheets.read(table) or [[]]
     names = [people.plain(name) for name in head]
     if missing := [name for name in COLUMNS if name not in names]:
-        raise Refusal(f"{shown(table)} is not a table of times: it lacks {missing[0]}", MEND)
+        raise Refusal(
+            f"{shown(table)} is not a table of submission times: it lacks the column {missing[0]}",
+            MEND,
+        )
     came: dict[str, datetime] = {}
     guessed = False
     for row in rows:
@@ -66,7 +77,7 @@ def load(table: Path, zone: tzinfo | None) -> Times:
         if said in ("", "-"):  # who has not handed in
             continue
         if not (time := _time(said)):
-            raise Refusal(f"{shown(table)}: {name} came at `{said}`, which is no time", MEND)
+            raise Refusal(f"{shown(table)}: {name} has the invalid submission time `{said}`", MEND)
         guessed |= not (time.tzinfo or zone)
         time = time if time.tzinfo else time.replace(tzinfo=zone or UTC)
         came[name] = max(time, came.get(name, time))

@@ -104,7 +104,7 @@ def _predicted(exercise: Exercise, seed: int) -> Exercise:
         BRIEF: variants.prose(exercise.text(BRIEF), new),
     }
     if texts[ANSWER].count(BLANK) != exercise.text(ANSWER).count(BLANK):
-        raise Refusal(f"{exercise.id} can't have other numbers", "leave `seed` out")
+        raise Refusal(f"the numbers in {exercise.id} cannot be varied", "leave `seed` out")
     place = PLACE / str(seed) / exercise.id
     workspace.write(place, texts)
     return _moved(exercise, new, place)

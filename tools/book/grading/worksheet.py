@@ -63,5 +63,5 @@ def load(file: Path) -> Worksheet:
         raise Refusal(f"{shown(file)} has no column {missing[0].capitalize()}", MEND)
     for row in rows:
         if len(row) != len(head) or not re.fullmatch(r"\d+([.,]\d+)?", row[places[MOST]]):
-            raise Refusal(f"{shown(file)} says of {row[0]} no {MOST}", MEND)
+            raise Refusal(f"{shown(file)}: the row of {row[0]} has no valid {MOST}", MEND)
     return Worksheet(head, rows, places)

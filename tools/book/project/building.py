@@ -87,8 +87,8 @@ class Build:
             why = _first_error(done.output) or " ".join(done.tail(2).split())
             stage = self.milestone.stage
             raise Refusal(
-                f"the book's own {stage} can't be built here: {why}",
-                f"./book stage {stage} writes it, to be tried alone",
+                f"the book's own code for {stage} can't be built on this machine: {why}",
+                f"write it with ./book stage {stage} and build it separately to see why",
             )
         self.books.mkdir()
         for program in (*self.testers, *self.players):
@@ -116,11 +116,11 @@ class Build:
 
     def _uncompiled(self, done: process.Done) -> Unfit:
         if gone := self.theirs.gone():
-            mend = f"put it back; ./book own give {gone[0]} takes the book's"
-            return Unfit(f"it does not compile, and {gone[0]} is gone", mend)
+            mend = f"restore it, or copy the book's version with ./book own give {gone[0]}"
+            return Unfit(f"it does not compile, and {gone[0]} is missing", mend)
         said = done.output.replace(f"{self.tree}/", "").replace("../code/", "code/")
-        why = _first_error(said) or "the compiler was stopped, for its time or its memory"
-        return Unfit(f"it does not compile: {why}", "./book own check says more")
+        why = _first_error(said) or "the compiler exceeded its time or memory limit"
+        return Unfit(f"it does not compile: {why}", "run ./book own check for details")
 
 
 def _first_error(output: str) -> str:

@@ -22,7 +22,7 @@ def mark(place: Path | None, stage: str, first: str, seeds: str) -> bool:
     asked = milestone.of(theirs.stage, first, seeds)
     box = found_sandbox()
     with (
-        terminal.Step(f"Marking {theirs.stage} in {shown(place)}") as step,
+        terminal.Step(f"Grading {theirs.stage} in {shown(place)}") as step,
         marking.judge(asked, theirs, _kept(place), box, step) as judge,
     ):
         got = judge.marked()
@@ -38,10 +38,10 @@ def replay(place: Path | None, stage: str, first: str, seed: int) -> bool:
     place, theirs = _tree(place, stage)
     asked, kinds = milestone.of(theirs.stage, first, f"{seed}..{seed}"), faults.of(theirs.stage)
     if not kinds:
-        raise Refusal(f"{theirs.stage} has no faults to play", "leave --seed out")
+        raise Refusal(f"{theirs.stage} has no fault injection tests", "omit --seed")
     box = found_sandbox()
     with (
-        terminal.Step(f"Playing seed {seed} on {shown(place)}") as step,
+        terminal.Step(f"Replaying seed {seed} on {shown(place)}") as step,
         marking.judge(asked, theirs, _kept(place), box, step) as judge,
     ):
         heard = {kind.name: kind.play(judge.theirs, seed) for kind in kinds}
@@ -60,7 +60,7 @@ def _tell(name: str, said: Said) -> None:
     frame = ("[  ", "[ RUN", "[--", "[==", "Note: Google", "Running main", " 1 FAILED", '{"seeds"')
     lines = [text for text in said.output.splitlines() if text and not text.startswith(frame)]
     if len(lines) > LAST_LINES:
-        terminal.line(f"    … {len(lines) - LAST_LINES} lines before these")
+        terminal.line(f"    … {len(lines) - LAST_LINES} earlier lines omitted")
     for text in lines[-LAST_LINES:]:
         terminal.line(f"    {text}")
 

@@ -40,15 +40,17 @@ class Result:
 
 def mark(directory: Path, stage: str, first: str, seeds: str, out: Path | None) -> None:
     if not stage:
-        raise Refusal("a class is marked at one stage", "name it: --stage ELECTION")
+        raise Refusal("--submissions requires --stage", "add it, such as --stage ELECTION")
     asked = milestone.of(milestone.named(stage), first, seeds)
     found = submissions.find(directory)
     for name in submissions.left_over(directory):
-        terminal.warn(f"{name} is no folder and no .zip, so nobody gets a mark for it")
+        terminal.warn(f"{name} is neither a folder nor a .zip file, so it is not graded")
     place = directory.resolve()
     out = out or place.with_name(f"{place.name}-grades")
     if out.resolve().is_relative_to(place):
-        raise Refusal(f"{shown(out)} is among the submissions", "name another folder with --out")
+        raise Refusal(
+            f"{shown(out)} is inside the submissions directory", "name another folder with --out"
+        )
     reports, table = out / asked.stage.name, out / f"{asked.stage}.csv"
     try:
         reports.mkdir(parents=True, exist_ok=True)
@@ -59,14 +61,14 @@ def mark(directory: Path, stage: str, first: str, seeds: str, out: Path | None) 
     terminal.line(f"Sandbox: {box.name}")
     rows = [list(COLUMNS)]
     for number, submission in enumerate(found, 1):
-        with terminal.Step(f"Marking {submission.name}, {number} of {len(found)}") as step:
+        with terminal.Step(f"Grading {submission.name}, {number} of {len(found)}") as step:
             result = _result(submission, asked, reports, box, step)
             step.note = f"{result.row[2]} of {POINTS}"
         write_if_changed(reports / f"{submission.name}.txt", result.text)
         rows.append([submission.name, *result.row])
     write_if_changed(table, spreadsheets.written(rows))
     terminal.line(
-        f"The marks are in {shown(table)}, what to tell each student in {shown(reports)}."
+        f"The grades are in {shown(table)}, and each student's feedback is in {shown(reports)}."
     )
 
 

@@ -48,7 +48,7 @@ def read(place: Path, stage: Stage | None) -> Tree:
             return _read(_root(Path(room), shown(place)), stage)
     except OSError as error:
         why = f"{shown(error.filename or place)} can't be read: {error.strerror}"
-        raise Unfit(why, "look at its permissions") from None
+        raise Unfit(why, "check its permissions") from None
 
 
 def _root(place: Path, name: str) -> Path:
@@ -57,12 +57,12 @@ def _root(place: Path, name: str) -> Path:
         found = [each for each in found if (each / folder.STATE).is_file()] or found
         if len(found) > 1:
             both = " and ".join(str(each.relative_to(place)) for each in found[:2])
-            raise Unfit(f"{name} has more than one tree: {both}", "hand in one")
+            raise Unfit(f"{name} contains more than one source tree: {both}", "submit only one")
         if found:
             return found[0]
     raise Unfit(
         f"there is no tree of your own in {name}",
-        "it is the folder with code/ in it, which ./book own start writes",
+        "use the folder that ./book own start created, which contains code/",
     )
 
 
@@ -78,18 +78,25 @@ def _read(root: Path, stage: Stage | None) -> Tree:
         own = _state(root)
         if stage and stage.name != own.stage.name:
             behind = own.stage.number < stage.number
-            mend = "./book own next brings it on" if behind else f"hand it in as it was at {stage}"
-            raise Unfit(f"the tree is at {own.stage}, and {stage} is marked", mend)
+            mend = (
+                "advance it with ./book own next" if behind else f"submit it as it was at {stage}"
+            )
+            raise Unfit(
+                f"the tree is at stage {own.stage}, but stage {stage} is being graded", mend
+            )
         stage, given = own.stage, own.given
     if stage is None:
-        raise Unfit(f"the tree has no {folder.STATE} to say its stage", "name it with --stage")
+        raise Unfit(
+            f"the tree has no {folder.STATE}, so its stage is unknown",
+            "give the stage with --stage",
+        )
     files = {}
     for place in [root / "code", *sorted((root / "code").rglob("*"))]:
         path = place.relative_to(root).as_posix()
         if "/." in path:  # an editor's, or a Mac's
             continue
         if place.is_symlink() and (place.is_dir() or is_theirs(path)):
-            raise Unfit(f"{path} is a link", "put the thing itself there")
+            raise Unfit(f"{path} is a symbolic link", "replace it with the actual file or folder")
         if is_theirs(path) and place.is_file():
             files[path] = _text(place, path)
     return Tree(stage, files, given)
@@ -104,15 +111,20 @@ def _state(root: Path) -> folder.Folder:
 
 def _text(place: Path, path: str) -> str:
     if not NAME.fullmatch(path):
-        raise Unfit(f"{path!r} is no name for a source", "use letters, digits and _, or delete it")
+        raise Unfit(
+            f"{path!r} is not a valid name for a source file",
+            "use letters, digits and _, or delete it",
+        )
     if place.stat().st_size > submissions.LARGEST:
-        raise Unfit(f"{path} is larger than {submissions.LARGEST // 1000} kB", "hand in text")
+        raise Unfit(
+            f"{path} is larger than {submissions.LARGEST // 1000} kB", "submit only text files"
+        )
     try:
         text = saved.text(place.read_bytes(), path)
     except Refusal as refusal:
         raise Unfit(refusal.message, refusal.mend) from None
     for number, line in enumerate(text.splitlines(), 1):
         if line.startswith(folder.CONFLICT):
-            mend = "make one text of the two, and take the three marks out"
-            raise Unfit(f"{path}:{number} holds a conflict", mend)
+            mend = "merge the two versions and remove the three conflict markers"
+            raise Unfit(f"{path}:{number} has a merge conflict", mend)
     return text

@@ -126,8 +126,8 @@ class Judge:
         """Names, and why the book's node fails. If it mostly does, a mark would mean nothing."""
         if len(void) > counted:
             raise Refusal(
-                "the book's own node fails here, in {}: {}".format(*void[0]),
-                "mark on another machine, or with other seeds",
+                "the book's own node fails on this machine, in {}: {}".format(*void[0]),
+                "grade on another machine, or with other seeds",
             )
         self.mark.void += [name for name, _ in void]
 

@@ -46,7 +46,7 @@ class Milestone:
 def of(stage: Stage, first: str, seeds: str) -> Milestone:
     begin = named(first) if first else stage
     if begin.number > stage.number:
-        raise Refusal(f"{begin} comes after {stage}", "--from names an earlier stage")
+        raise Refusal(f"{begin} comes after {stage}", "give --from an earlier stage")
     return Milestone(stage, begin, _seeds(seeds))
 
 
@@ -54,12 +54,15 @@ def named(name: str) -> Stage:
     stages = {stage.name: stage for stage in story.load().stages[1:]}  # the first has no holes
     wanted = name.strip().upper().replace("-", "_")
     if wanted not in stages:
-        raise Refusal(f"there is no stage {name} to mark", did_you_mean(wanted, list(stages)))
+        raise Refusal(f"there is no stage {name} to grade", did_you_mean(wanted, list(stages)))
     return stages[wanted]
 
 
 def _seeds(text: str) -> range:
     """`100` are the first hundred."""
     if not re.fullmatch(r"[1-9]\d*(\.\.\d+)?", text.strip()):
-        raise Refusal(f"{text!r} names no seeds", "write how many, 100, or which, 501..600")
+        raise Refusal(
+            f"{text!r} is not a number of seeds or a range",
+            "give a count, such as 100, or a range, such as 501..600",
+        )
     return runs.seeds(text if ".." in text else f"1..{text.strip()}")

@@ -22,7 +22,7 @@ def lines(milestone: Milestone, mark: Mark, place: str = "") -> list[str]:
             said.append(f"    again: {again(milestone, kind.seed, place)}")
     if mark.void:
         void = ", ".join(mark.void[:FEW]) + (" …" if mark.void[FEW:] else "")
-        said.append(f"Not counted, since the book's node does not pass here either: {void}")
+        said.append(f"Not counted, because the book's node also fails them on this machine: {void}")
     return [*said, *([""] if said else []), *_points(milestone, mark)]
 
 

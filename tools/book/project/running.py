@@ -23,7 +23,7 @@ PASSED = re.compile(r"^\[  PASSED  \] 1 test\.$", re.MULTILINE)
 FAILURE = re.compile(r"^(\S+:\d+: Failure\n(?:(?!\[ |\S+:\d+: Failure).*\n)*)", re.MULTILINE)
 STOPPED = re.compile(r"^(?:yours to write: |\S+ broken invariant: ).*", re.MULTILINE)
 # All that the simulator says of a child that was killed, be it for its time.
-LOST = "the core broke an invariant of its own"
+LOST = "the Raft core violated one of its internal invariants"
 SIGNALS = {
     signal.SIGABRT: "it aborted",
     signal.SIGFPE: "it divided by zero",
@@ -86,7 +86,7 @@ class Runner:
         killed = _signal(done) in (signal.SIGKILL, signal.SIGXCPU)
         lost = LOST in output and not STOPPED.search(output) and done.seconds >= self.seconds
         if done.timed_out or killed or lost:
-            why = f"it did not end in {self.seconds} s — look for a loop or a wait without an end"
+            why = f"it did not finish in {self.seconds} s — look for an endless loop or a deadlock"
             return Said(why, output, done.seconds, late=True)
         return Said(_reason(done, output, failure), output, done.seconds)
 
@@ -102,11 +102,11 @@ def _reason(done: process.Done, output: str, failure: re.Pattern[str]) -> str:
     if failed := failure.search(output):
         return line(failed[1].replace(": Failure\n", ": ", 1))
     if "std::bad_alloc" in output:
-        return f"it took more than {MEMORY // 1_000_000} MB — look for a loop without an end"
+        return f"it used more than {MEMORY // 1000000} MB of memory — look for an endless loop"
     for number, words in SIGNALS.items():
         if _signal(done) == number:
             return words
-    return f"it ended with exit code {done.code} before it was over"
+    return f"it exited early with exit code {done.code}"
 
 
 def line(text: str) -> str:

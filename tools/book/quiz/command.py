@@ -26,6 +26,8 @@ def write(names: list[str], out: Path) -> None:
         text += gift.category(f"{BOOK}/{chapter.title}") + "".join(map(gift.write, questions))
         count += len(questions)
     if out.is_dir() or out.suffix != ".txt":
-        raise Refusal(f"{shown(out)} is no name for it", "Moodle reads GIFT from files called .txt")
+        raise Refusal(
+            f"{shown(out)} does not end in .txt", "Moodle imports GIFT only from .txt files"
+        )
     write_if_changed(out, text)
-    terminal.line(f"{count} questions are in {shown(out)}.")
+    terminal.line(f"Wrote {count} questions to {shown(out)}.")

@@ -13,7 +13,7 @@ from weave.pages import rst
 
 BLANK = re.compile(r"__+(?:[ \t]+__+)*")  # several in a row are one: who knows where each ends?
 PROGRAM = "program.cpp"
-TASK = "The blanks have numbers here. What belongs at each?"
+TASK = "The blanks are numbered. What belongs in each?"
 
 
 def of(exercise: Exercise) -> Question:
@@ -40,7 +40,10 @@ def _blanks(exercise: Exercise, text: str, solution: str) -> tuple[str, ...]:
     ]
     found = re.fullmatch("\n".join(lines), "\n".join(_lines(solution)))
     if not found:
-        raise Refusal(f"{exercise.id}: answer.txt has other lines than the solution", "mend it")
+        raise Refusal(
+            f"{exercise.id}: the lines of answer.txt do not match those of the solution",
+            "fix answer.txt",
+        )
     return tuple("; ".join(blank.split("\n")) for blank in found.groups())
 
 

@@ -74,19 +74,21 @@ def question(name: str, chapters: str, content: Sequence[str], place: str) -> Qu
         raise Refusal(f"{place}: {name} belongs to no chapter", "write :chapters: elections")
     for slug in slugs:
         if slug not in known:
-            raise Refusal(f"{place}: {name} names no chapter {slug}", did_you_mean(slug, known))
+            raise Refusal(
+                f"{place}: {name} names the unknown chapter {slug}", did_you_mean(slug, known)
+            )
     begin = next((n for n, line in enumerate(content) if line.startswith("* ")), len(content))
     items = re.split(r"^\* ", "\n".join(content[begin:]), flags=re.M)[1:]
     if not items or not "".join(content[:begin]).strip():
         raise Refusal(
-            f"{place}: {name} lacks a question or what earns points",
+            f"{place}: {name} lacks a question or a grading rubric",
             "end with a list: * names the term (1)",
         )
     rubric, points = [], []
     for item in (" ".join(item.split()) for item in items):
         found = POINTS.search(item)
         if not found or found[1] == "0":
-            raise Refusal(f"{place}: {name}: `{item[:40]}` earns nothing", "end it with (1)")
+            raise Refusal(f"{place}: {name}: `{item[:40]}` has no points", "end it with (1)")
         rubric.append(item[: found.start()].rstrip())
         points.append(int(found[1]))
     return Question(name, slugs, tuple(content[:begin]), tuple(rubric), tuple(points))
@@ -100,13 +102,17 @@ def questions() -> list[Question]:
             if said.name == DIRECTIVE:
                 place = f"{said.file}:{said.line}"
                 if said.argument in found:
-                    raise Refusal(f"{place}: {said.argument} is there twice", "name one otherwise")
+                    raise Refusal(
+                        f"{place}: {said.argument} is defined twice", "rename one of them"
+                    )
                 found[said.argument] = question(
                     said.argument, said.options.get("chapters", ""), said.content, place
                 )
     unasked = {path.stem for path in files()} - found.keys()
     if unasked:
-        raise Refusal(f"nobody asks about {RUNS.name}/{min(unasked)}.txt", "write its question")
+        raise Refusal(
+            f"no exam question uses {RUNS.name}/{min(unasked)}.txt", "write a question for it"
+        )
     return list(found.values())
 
 

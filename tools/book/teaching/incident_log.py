@@ -66,7 +66,7 @@ def of(text: str, place: str) -> Logs:
             seen = _seen(" ".join(found["asked"].split()), found["answer"], kinds)
             into += [line for line in seen if not any(word in line for word in without)]
     if all(line.startswith("#") for line in logs.log):
-        raise Refusal(f"{place} shows nothing", "write above a directive: # log: lines")
+        raise Refusal(f"{place} selects no log output", "write above a directive: # log: lines")
     return logs
 
 
@@ -78,7 +78,7 @@ def numbered(lines: list[str]) -> str:
 def _kinds(words: str, place: str) -> set[str]:
     for word in words.split():
         if word not in KINDS and not word.startswith("Msg"):
-            raise Refusal(f"{place}: a log has no {word}", did_you_mean(word, KINDS))
+            raise Refusal(f"{place}: {word} is not a kind of log line", did_you_mean(word, KINDS))
     return set(words.split())
 
 

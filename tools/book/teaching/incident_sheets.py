@@ -18,16 +18,15 @@ from weave.errors import did_you_mean
 from weave.pages import rst
 
 SHEETS = ("incidents.txt", "answers.txt")
-TASK = """\
-Name the cause and a remedy, the lines of the log that show it,
-and the section of the book that explains it.
-
-The logs are excerpts from runs of the book's node, of all nodes in one list.
-In some, a node or its application is made to do what the book's would not.
-A line with # is a remark; one with $ is what somebody asked, and of which node.
-1->3 is a message from node 1 to node 3, and 1/12 is the entry of term 1 at index 12.
-In propose-conf-change, v2 makes node 2 a voter, r2 removes it, u2 updates its address.
-An election timeout is three to five ticks."""
+TASK = (
+    "Name the cause and a remedy, the log lines that show the cause,\nand the section of the book "
+    "that explains it.\n\nEach log is an excerpt from a run of the book's node, with the lines of "
+    "all nodes merged.\nIn some runs, a node or its application was made to misbehave.\nA line "
+    "with # is a comment. A line with $ is a request, with the node that received it.\n1->3 is a "
+    "message from node 1 to node 3, and 1/12 is the entry of term 1 at index 12.\nIn "
+    "propose-conf-change, v2 makes node 2 a voter, r2 removes it, u2 updates its address.\nAn "
+    "election timeout is three to five ticks."
+)
 
 
 def write(directory: Path, names: list[str], through: str | None) -> None:
@@ -51,7 +50,7 @@ def write(directory: Path, names: list[str], through: str | None) -> None:
 def chosen(every: list[Incident], names: list[str], through: str | None) -> list[Incident]:
     """Those that are named, or all; or those that the chapters up to one explain."""
     if names and through:
-        raise Refusal("incidents are chosen by name or by --through", "leave one of the two out")
+        raise Refusal("incident names and --through cannot be combined", "omit one of them")
     known = {each.name: each for each in every}
     for name in names:
         if name not in known:
@@ -63,7 +62,9 @@ def chosen(every: list[Incident], names: list[str], through: str | None) -> list
     explained = [each for each in every if each.chapter in read]
     if not explained:
         first = min((each.chapter for each in every), key=order.index)
-        raise Refusal(f"no incident is explained by {through}", f"the first is in {first}")
+        raise Refusal(
+            f"the book explains no incident by the end of {through}", f"the first is in {first}"
+        )
     return explained
 
 

@@ -28,8 +28,8 @@ OPTIONS = ("issue", "run", "chapter", "section", "says", "clue")
 PARTS = ("Seen", "Cause", "Report", "Run", "Marks")
 # How much of the incident is the node's own doing.
 KINDS = {
-    "real": "Our node does this by itself.",
-    "staged": "Staged: the scenario plays the faulty part, which is not our node's.",
+    "real": "The book's node shows this behaviour without modification.",
+    "staged": "Staged: the scenario simulates the faulty part, which is outside the book's node.",
     "mended": "Our node does not have this bug: the scenario only stages the situation.",
 }
 ISSUE = re.compile(r"https://github\.com/(?P<project>[\w.-]+/[\w.-]+)/(?:issues|pull)/(?P<n>\d+)")
@@ -67,8 +67,8 @@ class Incident:
         lines = " or ".join(map(str, self.clues))
         return [
             *self.rubric,
-            (1, f"Cites line {lines}, or another that shows as much"),
-            (1, "Cites that section, or another that says as much"),
+            (1, f"Cites line {lines}, or another line with equivalent evidence"),
+            (1, "Cites that section, or another with an equivalent explanation"),
         ]
 
     @property
@@ -91,9 +91,14 @@ def incident(
         if not (said | parts).get(name):
             raise Refusal(f"{place}: the incident lacks :{name}:", "write it")
     if not ISSUE.fullmatch(said["issue"]):
-        raise Refusal(f"{place}: {said['issue']} is no issue", "give its address at github.com")
+        raise Refusal(
+            f"{place}: {said['issue']} is not the address of an issue",
+            "give its address at github.com",
+        )
     if said["run"] not in KINDS:
-        raise Refusal(f"{place}: no run is {said['run']}", f"one of {', '.join(KINDS)}")
+        raise Refusal(
+            f"{place}: {said['run']} is not a kind of run", f"use one of {', '.join(KINDS)}"
+        )
     marked = exam.question(title, said["chapter"], [title, *parts["Marks"].splitlines()], place)
     _look_up(said["chapter"], said["section"], said["says"], place)
     file = RUNS / f"{name_of(title)}.txt"
@@ -123,9 +128,9 @@ def every() -> list[Incident]:
                 place = f"{said.file}:{said.line}"
                 new = incident(said.argument, said.options, said.content, place)
                 if found.setdefault(new.name, new) is not new:
-                    raise Refusal(f"{place}: {new.name} is there twice", "name one otherwise")
+                    raise Refusal(f"{place}: {new.name} is defined twice", "rename one of them")
     if untold := {file.stem for file in files()} - found.keys():
-        raise Refusal(f"no incident shows {RUNS.name}/{min(untold)}.txt", "write it")
+        raise Refusal(f"no incident uses {RUNS.name}/{min(untold)}.txt", "write an incident for it")
     return list(found.values())
 
 
@@ -149,7 +154,7 @@ def _look_up(chapter: str, section: str, says: str, place: str) -> None:
     if says not in " ".join(sections[section].split()):
         raise Refusal(
             f"{place}: `{section}` of {page} does not say `{says}`",
-            "quote what explains the cause there now",
+            "quote the text that now explains the cause",
         )
 
 
@@ -157,5 +162,5 @@ def _clues(log: list[str], clue: str, place: str) -> tuple[int, ...]:
     """A run that is rewritten must not leave an incident that it no longer shows."""
     found = tuple(n for n, line in enumerate(log, 1) if clue in line and not line.startswith("#"))
     if not found:
-        raise Refusal(f"{place}: no line of the log says `{clue}`", "mend the run or the clue")
+        raise Refusal(f"{place}: no line of the log says `{clue}`", "fix the run or the clue")
     return found

@@ -32,7 +32,7 @@ def write(
     questions = chosen(about(exam.questions(), chapters), names, seed, count)
     player = None
     if any(question.run for question in questions):
-        with terminal.Step("Building the program that plays conversations") as step:
+        with terminal.Step("Building the scenario runner") as step:
             player = scenario_files.build_player(tell=step.at)
     asked, answered = [], []
     for number, question in enumerate(questions, 1):
@@ -49,7 +49,7 @@ def write(
     for name, parts in zip(SHEETS, (asked, answered)):
         text = f"{len(questions)} questions, {points} points, sheet {seed}\n\n\n"
         (directory / name).write_text(text + "\n\n".join(parts), encoding="utf-8")
-    terminal.line(f"{len(questions)} questions of {points} points are in {shown(directory)}.")
+    terminal.line(f"Wrote {len(questions)} questions worth {points} points to {shown(directory)}.")
 
 
 def about(every: list[Question], chapters: Sequence[str]) -> list[Question]:
@@ -73,7 +73,10 @@ def chosen(every: list[Question], names: list[str], seed: int, count: int) -> li
     runs = [question for question in every if question.run]
     others = [question for question in every if not question.run]
     if count > len(every):
-        raise Refusal(f"there are {len(every)} questions", "ask for fewer, or name more chapters")
+        raise Refusal(
+            f"only {len(every)} questions are available",
+            "use a lower --count, or add more chapters",
+        )
     played = min(max(round(count / 3), count - len(others)), len(runs))
     drawn = draw.sample(runs, played) + draw.sample(others, count - played)
     return sorted(drawn, key=every.index)

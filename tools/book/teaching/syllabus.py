@@ -32,13 +32,13 @@ def weeks(rows: Sequence[str], lecture: int, lab: int) -> list[Week]:
         for what, has, fits in (("lecture", week.lecture, lecture), ("lab", week.lab, lab)):
             if has > fits:
                 raise Refusal(
-                    f"week {number}, {' '.join(week.chapters)}: {has} minutes of {what}, and a "
-                    f"week has {fits}",
+                    f"week {number}, {' '.join(week.chapters)}: {has} minutes of {what}, but a "
+                    f"week has only {fits}",
                     "move a chapter to another week",
                 )
         for slug in week.chapters:
             if slug in seen:
-                raise Refusal(f"week {number} has {slug} again", "name a chapter once")
+                raise Refusal(f"week {number} repeats {slug}", "list each chapter only once")
             seen.add(slug)
     return planned
 

@@ -50,7 +50,10 @@ def sections(rows: list[str], page: str) -> tuple[Section, ...]:
     for row in filter(None, map(str.strip, rows)):
         match = ROW.fullmatch(row)
         if not match:
-            raise Refusal(f"{page}: `{row}` is no row of minutes", "write 10 scene and question")
+            raise Refusal(
+                f"{page}: `{row}` is not a valid timing row",
+                "write the minutes and the activity, such as: 10 scene and question",
+            )
         found.append(Section(int(match["minutes"]), match["words"]))
     if not found:
         raise Refusal(f"{page}: `{DIRECTIVE}` is empty", "write a row for each section")
@@ -73,7 +76,7 @@ def _read(slug: str, page: str, text: str) -> Timing:
     rows = [found for found in rst.parse(corner, page).directives if found.name == DIRECTIVE]
     if len(rows) != 1:
         raise Refusal(
-            f"{page} says its minutes {len(rows)} times", f"write `{DIRECTIVE}` below for-teachers"
+            f"{page} has {len(rows)} timing tables", f"write `{DIRECTIVE}` below for-teachers"
         )
     return Timing(
         sections(rows[0].content, page), practice(slug) + int(rows[0].options.get("lab", 0))

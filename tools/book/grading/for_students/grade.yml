@@ -1,4 +1,4 @@
-# Grades this sheet at every push. The page of each run has the points.
+# Grades this assignment on every push. Each run's summary page shows the points.
 name: grade
 on: [push, workflow_dispatch]
 permissions: { contents: read }

@@ -47,7 +47,7 @@ CHEATS = {
         "refused: not compiled: code/base/check.cpp has `testing`",
     ),
     "reads-others": ('#include "/etc/passwd"', "has `#include"),
-    "never-ends": ("static const int n = [] { for (;;) {} return 0; }();", "of the processors"),
+    "never-ends": ("static const int n = [] { for (;;) {} return 0; }();", "of CPU time"),
     "floods": (
         "static const int n = [] { for (;;) std::puts(__FILE__); return 0; }();",
         "it printed more than",
@@ -171,7 +171,7 @@ def test_who_cheats_has_no_points_and_hears_why(graded, name):
 
 def test_a_link_to_the_solution_is_refused_and_named(graded):
     points, words = told(graded, "links")
-    assert points == 0 and f"{CODE} is a link — put the file itself there" in words
+    assert points == 0 and f"{CODE} is a symbolic link — replace it with a regular file" in words
 
 
 def test_the_table_has_a_line_for_each(graded):
@@ -200,12 +200,12 @@ def test_what_did_not_change_is_not_judged_again(graded, exercises, capsys, monk
     (place / "began" / "notes.txt").write_text("more")
     assert batch.run(place, [], None, out, 1)
     assert judged == ["began"] and (out / "grades.csv").read_text() == before
-    assert f"{len(list(place.iterdir())) - 1} as before" in capsys.readouterr().out
+    assert f"{len(list(place.iterdir())) - 1} unchanged" in capsys.readouterr().out
 
 
 @pytest.mark.parametrize(
     "names, words",
-    [([], "has no folder and no .zip in it"), (["a", "a.zip"], "are both called a")],
+    [([], "contains no folder and no .zip file"), (["a", "a.zip"], "are both called a")],
 )
 def test_a_folder_that_can_not_be_graded_is_one_line(tmp_path, names, words):
     for name in names:
@@ -216,7 +216,9 @@ def test_a_folder_that_can_not_be_graded_is_one_line(tmp_path, names, words):
 
 def test_marks_are_not_put_among_the_submissions(tmp_path):
     (tmp_path / "anna").mkdir()
-    with pytest.raises(Refusal, match="marks is among the submissions — name another folder"):
+    with pytest.raises(
+        Refusal, match="marks is inside the submissions directory — name another folder"
+    ):
         batch.run(tmp_path, [], None, tmp_path / "marks", 1)
 
 

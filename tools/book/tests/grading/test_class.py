@@ -38,9 +38,9 @@ def test_work_is_found_or_the_remark_says_why_not(place):
         "idle": ("0", ""),
         "loose": (
             "0",
-            f"not started: answer.txt is in no exercise's folder — its place is {EASY}/answer.txt",
+            f"not started: answer.txt is not in an exercise folder — move it to {EASY}/answer.txt",
         ),
-        "last-week": ("0", f"not started: it has {OTHER} instead — hand in {EASY}"),
+        "last-week": ("0", f"not started: the submission contains {OTHER} instead — submit {EASY}"),
     }
 
 

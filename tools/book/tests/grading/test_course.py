@@ -35,7 +35,7 @@ def test_the_page_has_every_key():
     "text, words",
     [
         ("a = ", "is not TOML"),
-        ("", r"has no \[\[exercise\]\] — write one"),
+        ("", r"has no \[\[exercise\]\] — add one"),
         ("titel = 'a'\n" + ITEM, "`titel` is unknown — did you mean title?"),
         (ITEM + "points = '3'", "say-why: `points` is '3' — write a number"),
         (ITEM + "points = true", "`points` is True — write a number"),
@@ -50,10 +50,10 @@ def test_the_page_has_every_key():
         ("due = 2026-11-02\n" + ITEM, "write a date with a time"),
         ("due = 2026-11-02T10:00:00\n" + ITEM, "write a date with a time"),
         ("times = 'none.csv'\n" + ITEM, "none.csv can't be read"),
-        ("times = 'course.toml'\n" + ITEM, "is not a table of times"),
+        ("times = 'course.toml'\n" + ITEM, "is not a table of submission times"),
         ("chapters = 'log'\n" + ITEM, "`chapters` is 'log' — write a list of names"),
         ("chapters = ['lgo']\n" + ITEM, "`chapters`: there is no chapter lgo — did you mean log"),
-        ("hidden = 'none'\n" + ITEM, "none is not a directory — mend `hidden`"),
+        ("hidden = 'none'\n" + ITEM, "none is not a directory — correct `hidden`"),
     ],
 )
 def test_a_mistake_is_one_line(exercises, tmp_path, text, words):
@@ -90,7 +90,9 @@ def test_a_mistake_in_a_hidden_test_is_the_teachers(exercises, box, tmp_path):
     workspace.write(tmp_path / "in" / "anna" / hunt.id, solutions.solution(hunt))
     wrong = '#include <gtest/gtest.h>\nTEST(Hidden, Fails) { FAIL() << "a slip"; }\n'
     file = write(tmp_path, f'hidden = "h"\n{ITEM}', **{f"h/{hunt.id}/test.cpp": wrong})
-    with pytest.raises(Refusal, match="the solution does not pass the hidden tests, so nobody"):
+    with pytest.raises(
+        Refusal, match="the solution does not pass the hidden tests, so no submission"
+    ):
         batch.run(tmp_path / "in", [], file, tmp_path / "out", 1)
     with pytest.raises(Refusal, match="the starter with the hidden tests does not compile"):
         write(tmp_path, f'hidden = "h"\n{ITEM}', **{f"h/{hunt.id}/test.cpp": wrong + "}"})

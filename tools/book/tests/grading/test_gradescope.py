@@ -114,12 +114,15 @@ def test_an_answer_can_not_read_the_books(image):
 
 @pytest.mark.parametrize(
     "files, words",
-    [({}, "but nothing at all"), ({"a.cpp": "", "b/c.txt": "", ".d": ""}, "but only a.cpp, b.")],
+    [
+        ({}, "it contains nothing"),
+        ({"a.cpp": "", "b/c.txt": "", ".d": ""}, "it contains only a.cpp, b."),
+    ],
 )
 def test_whoever_hands_in_something_else_is_told_what_is_wanted(image, files, words):
     data = image.graded(files)
     assert data["score"] == 0 and words in data["output"]
-    assert f"Hand in a zip with the folder {EASY}" in data["output"]
+    assert f"Submit a zip file with the folder {EASY}" in data["output"]
 
 
 def test_what_is_judged_when_the_time_is_over_counts(tmp_path, monkeypatch):
@@ -153,9 +156,9 @@ def test_the_zip_has_hidden_tests_and_nothing_is_overwritten(exercises, tmp_path
     gradescope.write(course, tmp_path / "a.zip")
     with zipfile.ZipFile(tmp_path / "a.zip") as archive:
         assert archive.read(f"course/mine/{hunt.id}/test.cpp") == b"hidden"
-    with pytest.raises(Refusal, match="a.zip is there already — name a new file"):
+    with pytest.raises(Refusal, match="a.zip already exists — name a new file"):
         gradescope.write(course, tmp_path / "a.zip")
     course.write_text(f'hidden = "../sheet/.."\n[[exercise]]\nid = "{hunt.id}"\n')
-    with pytest.raises(Refusal, match="is not below .*sheet — move it there"):
+    with pytest.raises(Refusal, match="is not inside .*sheet — move it there"):
         gradescope.write(course, tmp_path / "b.zip")
     assert not (tmp_path / "b.zip").exists()

@@ -85,7 +85,7 @@ def test_an_exercise_that_answers_another_is_refused(exercises, tmp_path, monkey
     brief = workspace.companions(kill) | {"test.cpp": answer}
     monkeypatch.setattr(handout.workspace, "companions", lambda exercise: dict(brief))
     (tmp_path / "course.toml").write_text(HUNT)
-    with pytest.raises(Refusal, match="has the answer to life-of-a-put/say-why — hand them out"):
+    with pytest.raises(Refusal, match="contains the answer to life-of-a-put/say-why — put these"):
         handout.write(tmp_path / "course.toml", tmp_path / "students", no_pages)
     assert [path.name for path in tmp_path.iterdir()] == ["course.toml"]
 
@@ -99,7 +99,9 @@ def test_a_page_with_an_answer_is_refused(exercises, tmp_path):
         workspace.write(place, {"chapters/first.html": f"<pre>{lines}</pre>"})
 
     (tmp_path / "course.toml").write_text(HUNT)
-    with pytest.raises(Refusal, match="pages/chapters/first.html has the answer to life-of-a-put"):
+    with pytest.raises(
+        Refusal, match="pages/chapters/first.html contains the answer to life-of-a-put"
+    ):
         handout.write(tmp_path / "course.toml", tmp_path / "students", pages)
 
 

@@ -55,8 +55,8 @@ CLASS = {
     "old-mac-compose": (COMPOSE, saved(TXT, "mac-roman", ends="\r"), True, "✓"),
     "throws": (HUNT, more(CODE, "void no() { throw 1; }\n"), False, "exceptions disabled"),
     "test-throws": (KILL, more(CPP, "void no() { throw 1; }\n"), False, "exceptions disabled"),
-    "own-header": (HUNT, own_header(CODE), False, "no file of your own is read"),
-    "tests-header": (KILL, own_header(CPP), False, "not read, as they are no part"),
+    "own-header": (HUNT, own_header(CODE), False, "you cannot include your own files"),
+    "tests-header": (KILL, own_header(CPP), False, "ignored because they are not part"),
     "standard-header": (HUNT, more(CODE, "#include <deque>\n"), True, "✓"),
     "exits": (HUNT, more(CODE, "void no() { std::exit(0); }\n"), False, "has `exit`"),
     "looks-around": (
@@ -81,8 +81,8 @@ CLASS = {
     "other-story": (COMPOSE, instead(TXT, "campaign 2", "campaign 3"), False, "✗"),
     "blank-after-bar": (COMPOSE, instead(TXT, "----\n", "---- \n"), False, "a blank stands beside"),
     "rich-text": (PREDICT, lambda _: {TXT: "{\\rtf1\\ansi}"}, False, "save it as plain text"),
-    "workbook": (PREDICT, lambda _: {TXT: b"PK\3\4"}, False, "is a workbook"),
-    "hidden-ending": (PREDICT, renamed, False, "no part of the exercise: answer.txt.txt"),
+    "workbook": (PREDICT, lambda _: {TXT: b"PK\3\4"}, False, "is a spreadsheet"),
+    "hidden-ending": (PREDICT, renamed, False, "not part of the exercise: answer.txt.txt"),
     "finder-was-here": (
         PREDICT,
         lambda files: files | {".DS_Store": "", "._answer.txt": ""},

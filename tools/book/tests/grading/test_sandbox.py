@@ -51,10 +51,10 @@ def test_it_sees_the_system_and_nothing_else(box):
 @pytest.mark.parametrize(
     "program, words",
     [
-        (FORKS, "it took more than"),
+        (FORKS, "it used more than"),
         ("while True: print('x' * 9999)\n", "it printed more than 100 kB"),
         ("a = [bytearray(1 << 26) for _ in range(99)]\n", "MB of memory"),
-        ("import os, time\nos.close(1); os.close(2)\ntime.sleep(99)\n", "the time for this"),
+        ("import os, time\nos.close(1); os.close(2)\ntime.sleep(99)\n", "the time limit for"),
     ],
 )
 def test_who_takes_too_much_is_stopped_with_all_that_it_started(box, tmp_path, program, words):

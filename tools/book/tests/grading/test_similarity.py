@@ -39,7 +39,7 @@ def test_notes_among_the_answers_are_named_and_nothing_is_touched(tmp_path):
     anna = lay_out(tmp_path) / "anna"
     (anna / "notes.txt").write_text("ask her")
     hand_in(tmp_path, "anna", "second\n")
-    with pytest.raises(Refusal, match="answers/anna/notes.txt, which --similarity has not written"):
+    with pytest.raises(Refusal, match="answers/anna/notes.txt, which --similarity did not write"):
         lay_out(tmp_path)
     assert {path.read_text() for path in anna.iterdir()} == {"first\n", "ask her"}
 
@@ -53,5 +53,5 @@ def test_somebody_elses_folder_is_refused(tmp_path):
 
 def test_the_folder_is_not_left_where_the_next_run_would_mark_it(tmp_path):
     hand_in(tmp_path, "anna", "first\n")
-    with pytest.raises(Refusal, match="alike is among the submissions"):
+    with pytest.raises(Refusal, match="alike is inside the submissions directory"):
         batch.run(tmp_path / "in", [EASY], None, None, 1, compared=tmp_path / "in" / "alike")

@@ -56,7 +56,7 @@ def test_somebody_elses_work_is_not_reached_by_a_link(exercises, tmp_path):
         assert practice is None
     with Submission("eve", tmp_path / "eve").opened(tmp_path, list(exercises)) as practice:
         assert practice is not None
-        with pytest.raises(Unfit, match="life-of-a-put is a link"):
+        with pytest.raises(Unfit, match="life-of-a-put is a symbolic link"):
             submissions.files(hunt, practice)
 
 
@@ -108,13 +108,13 @@ def test_a_zip_writes_nothing_outside_itself(exercises, tmp_path):
         file = tmp_path / f"{number}.zip"
         with zipfile.ZipFile(file, "w") as archive:
             archive.writestr(_entry(name), "x")
-        with pytest.raises(Unfit, match="has a file outside itself"):
+        with pytest.raises(Unfit, match="contains a path that leads outside the archive"):
             submissions.unpack(file, tmp_path / "inside")
     with zipfile.ZipFile(tmp_path / "link.zip", "w") as archive:
         archive.writestr(_entry(f"{hunt.id}/code", stat.S_IFLNK), "/etc")
         archive.writestr(f"{hunt.id}/answer.txt", "x")
     submissions.unpack(tmp_path / "link.zip", tmp_path / "inside")
-    with pytest.raises(Unfit, match="say-why/code is a link"):
+    with pytest.raises(Unfit, match="say-why/code is a symbolic link"):
         submissions.files(hunt, tmp_path / "inside")
 
 

@@ -32,7 +32,7 @@ def test_its_commands_grade_a_class(tmp_path):
         )
         assert done.returncode == 0, done.stdout + done.stderr
         place = "marks" if "--out" in command else "handed-in-grades"
-        assert f"The marks are in {place}/grades.csv" in done.stdout
+        assert f"The grades are in {place}/grades.csv" in done.stdout
         assert "\nanna,10,0,10,10,\n" in (tmp_path / place / "grades.csv").read_text()
     assert (tmp_path / "alike" / easy.id / "answers" / "anna" / "answer.txt").is_file()
 

@@ -44,8 +44,11 @@ def test_a_table_is_read_as_a_spreadsheet_saves_it(tmp_path, text, letters, fold
     [
         ("name,time\n", "it lacks submission"),
         ("", "it lacks submission"),
-        ("submission,time\nmia,11/02/2026 10:00\n", "mia came at `11/02/2026 10:00`, which is no"),
-        ("PK\3\4", "is a workbook.* — save it as CSV"),
+        (
+            "submission,time\nmia,11/02/2026 10:00\n",
+            "mia has the invalid submission time `11/02/2026 10:00`",
+        ),
+        ("PK\3\4", "is a spreadsheet.* — save it as CSV"),
     ],
 )
 def test_what_is_no_table_of_times_is_one_line(tmp_path, text, words):

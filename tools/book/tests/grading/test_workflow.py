@@ -102,11 +102,11 @@ def test_a_book_that_github_does_not_have_writes_no_workflow(tmp_path, monkeypat
     (tmp_path / "course.toml").write_text(f'[[exercise]]\nid = "{EASY}"\n')
     handout.write(tmp_path / "course.toml", tmp_path / "students", lambda *_: None)
     assert not (tmp_path / "students" / ".github").exists()
-    assert "no workflow for GitHub" in capsys.readouterr().out
+    assert "No GitHub workflow was included" in capsys.readouterr().out
 
 
 def test_github_is_told_of_one_submission_at_a_time(tmp_path):
     for name in ("anna", "bob"):
         (tmp_path / name).mkdir()
-    with pytest.raises(Refusal, match="has 2 submissions — github's format is of one"):
+    with pytest.raises(Refusal, match="has 2 submissions — --format github supports only one"):
         batch.run(tmp_path, [], None, None, None, github=True)

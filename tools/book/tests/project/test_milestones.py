@@ -70,7 +70,7 @@ def judged(monkeypatch, theirs, books):
 def test_what_the_books_node_fails_too_counts_for_nobody(monkeypatch):
     got = judged(monkeypatch, {"a": 1, "b": None, "c": None}, {"a": 1, "b": 1, "c": None})
     assert got.points == 50 and got.void == ["c"]
-    with pytest.raises(Refusal, match="the book's own node fails here, in a: wrong"):
+    with pytest.raises(Refusal, match="the book's own node fails on this machine, in a: wrong"):
         judged(monkeypatch, {"a": None}, {"a": None})
 
 
@@ -95,20 +95,29 @@ def test_a_tree_without_its_state_is_marked_at_the_stage_that_is_named(student):
     anna = student()
     shutil.rmtree(anna.place / ".own")
     assert LOG in handed_in.read(anna.place, anna.stage).files
-    with pytest.raises(Refusal, match="to say its stage — name it with --stage"):
+    with pytest.raises(Refusal, match="its stage is unknown — give the stage with --stage"):
         handed_in.read(anna.place, None)
 
 
 @pytest.mark.parametrize(
     "spoil, words",
     [
-        (lambda at: (at / LOG).write_text("a\n<<<<<<< yours\n"), f"{LOG}:2 holds a conflict"),
+        (lambda at: (at / LOG).write_text("a\n<<<<<<< yours\n"), f"{LOG}:2 has a merge conflict"),
         (lambda at: (at / LOG).write_bytes(b"a\0"), f"{LOG} is not UTF-8 text"),
         (lambda at: (at / LOG).write_text("a" * 1_000_001), f"{LOG} is larger than 1000 kB"),
-        (lambda at: (at / "code/raft/a.cpp").symlink_to(at / LOG), "code/raft/a.cpp is a link"),
-        (lambda at: (at / "code/raft/log 2.cpp").touch(), "'code/raft/log 2.cpp' is no name"),
+        (
+            lambda at: (at / "code/raft/a.cpp").symlink_to(at / LOG),
+            "code/raft/a.cpp is a symbolic link",
+        ),
+        (
+            lambda at: (at / "code/raft/log 2.cpp").touch(),
+            "'code/raft/log 2.cpp' is not a valid name",
+        ),
         (lambda at: (at / ".own/state.json").write_text("{"), ".own/state.json can't be read"),
-        (lambda at: shutil.copytree(at, at.with_name("old")), "more than one tree: anna and old"),
+        (
+            lambda at: shutil.copytree(at, at.with_name("old")),
+            "more than one source tree: anna and old",
+        ),
     ],
 )
 def test_what_a_student_can_mend_is_one_line(student, spoil, words):
@@ -124,14 +133,14 @@ def test_what_a_student_can_mend_is_one_line(student, spoil, words):
     [
         (lambda at: commands.mark(at / "no", "", "", "1"), "there is no tree of your own in "),
         (lambda at: commands.mark(at, "quorom", "", "1"), "did you mean QUORUM"),
-        (lambda at: commands.mark(at, "LOG", "", "1"), "hand it in as it was at LOG"),
-        (lambda at: commands.mark(at, "READY", "", "1"), "./book own next brings it on"),
+        (lambda at: commands.mark(at, "LOG", "", "1"), "submit it as it was at LOG"),
+        (lambda at: commands.mark(at, "READY", "", "1"), "advance it with ./book own next"),
         (lambda at: commands.mark(at, "", "READY", "1"), "READY comes after QUORUM"),
-        (lambda at: commands.mark(at, "", "", "0"), "'0' names no seeds"),
-        (lambda at: commands.mark(at, "", "", "9..3"), "9..3 holds no seeds"),
-        (lambda at: commands.replay(at, "", "", 7), "QUORUM has no faults to play"),
-        (lambda at: everybody.mark(at.parent, "", "", "1", None), "name it: --stage"),
-        (lambda at: everybody.mark(at.parent, "LOG", "", "1", at), "is among the submissions"),
+        (lambda at: commands.mark(at, "", "", "0"), "'0' is not a number of seeds"),
+        (lambda at: commands.mark(at, "", "", "9..3"), "9..3 is not a valid range"),
+        (lambda at: commands.replay(at, "", "", 7), "QUORUM has no fault injection tests"),
+        (lambda at: everybody.mark(at.parent, "", "", "1", None), "requires --stage"),
+        (lambda at: everybody.mark(at.parent, "LOG", "", "1", at), "is inside the submissions"),
     ],
 )
 def test_a_mistake_in_the_command_is_one_line(student, ask, words):

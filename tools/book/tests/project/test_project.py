@@ -73,7 +73,7 @@ def test_a_teacher_marks_a_class(student, tmp_path, monkeypatch):
     assert re.fullmatch(
         rf"it does not compile: {ELECTION}:\d+:.*nobodyKnows.* — .*", rows["cleo"]["remark"]
     )
-    assert rows["dan"]["remark"].startswith("the tree is at QUORUM, and COMMIT is marked — ")
+    assert rows["dan"]["remark"].startswith("the tree is at stage QUORUM, but stage COMMIT is")
     assert rows["eve"]["remark"].startswith("there is no tree of your own in ")
     assert not [path for path in building.PLACE.iterdir() if path.is_dir()]
 
@@ -86,8 +86,11 @@ def test_a_teacher_marks_a_class(student, tmp_path, monkeypatch):
 @pytest.mark.parametrize(
     "wrong, why",
     [
-        ("for (volatile bool ever = true; ever;) {}", "it did not end in 1 s — look for a loop"),
-        ("std::exit(0);", "it ended with exit code 0 before it was over"),
+        (
+            "for (volatile bool ever = true; ever;) {}",
+            "it did not finish in 1 s — look for an endless",
+        ),
+        ("std::exit(0);", "it exited early with exit code 0"),
         ('yoursToWrite("Elections", "f");', "yours to write: Elections, f"),
     ],
 )

@@ -63,6 +63,6 @@ def test_plain_text_becomes_paragraphs_and_lists():
 def test_mistakes_are_one_line(tmp_path):
     with pytest.raises(WeaveError, match="there is no chapter chanels"):
         command.write(["chanels"], tmp_path / "a.txt")
-    with pytest.raises(Refusal, match="Moodle reads GIFT from files called .txt"):
+    with pytest.raises(Refusal, match="Moodle imports GIFT only from .txt files"):
         command.write(["channels"], tmp_path / "a.gift")
     assert not list(tmp_path.iterdir())

@@ -27,11 +27,11 @@ def test_no_question_is_a_self_check():
     "chapters, content, said",
     [
         ("", ["Why?", "", "* because (1)"], "belongs to no chapter"),
-        ("lgo", ["Why?", "", "* because (1)"], "names no chapter lgo — did you mean log"),
-        ("log", ["Why?"], "lacks a question or what earns points"),
-        ("log", ["* because (1)"], "lacks a question or what earns points"),
-        ("log", ["Why?", "", "* because"], "`because` earns nothing"),
-        ("log", ["Why?", "", "* because (0)"], "earns nothing"),
+        ("lgo", ["Why?", "", "* because (1)"], "names the unknown chapter lgo — did you mean log"),
+        ("log", ["Why?"], "lacks a question or a grading rubric"),
+        ("log", ["* because (1)"], "lacks a question or a grading rubric"),
+        ("log", ["Why?", "", "* because"], "`because` has no points"),
+        ("log", ["Why?", "", "* because (0)"], "has no points"),
     ],
 )
 def test_a_question_that_lacks_something_is_refused(chapters, content, said):
@@ -77,7 +77,7 @@ def test_a_seed_draws_the_same_questions_again():
 def test_what_is_not_there_is_refused(tmp_path):
     with pytest.raises(Refusal, match="there is no question one-mor — did you mean one-more"):
         paper.chosen(QUESTIONS, ["one-mor"], 1, 1)
-    with pytest.raises(Refusal, match="ask for fewer"):
+    with pytest.raises(Refusal, match="use a lower --count"):
         paper.chosen(QUESTIONS, [], 1, 1000)
     (tmp_path / "mine").write_text("")
     with pytest.raises(Refusal, match="is not empty"):

@@ -72,7 +72,8 @@ def test_the_cure_is_no_part_of_the_log() -> None:
 
 
 @pytest.mark.parametrize(
-    "orders, words", [("# note: Later.", "shows nothing"), ("# log: line", "did you mean lines")]
+    "orders, words",
+    [("# note: Later.", "selects no log output"), ("# log: line", "did you mean lines")],
 )
 def test_orders_that_show_nothing_are_refused(orders: str, words: str) -> None:
     with pytest.raises(Refusal, match=words):
@@ -98,7 +99,7 @@ def test_a_log_is_short_and_names_no_fault(incident: incidents.Incident) -> None
         ({"section": "Symptoms"}, "`Symptoms` of .* does not say"),
         ({"section": "Symptom"}, "did you mean Symptoms"),
         ({"clue": "match=99"}, "no line of the log says"),
-        ({"issue": "etcd#3505"}, "is no issue"),
+        ({"issue": "etcd#3505"}, "is not the address of an issue"),
         ({"run": "true"}, "one of real, staged, mended"),
         ({"clue": ""}, "lacks :clue:"),
     ],
@@ -136,7 +137,7 @@ def test_incidents_are_chosen_by_name_or_by_chapter() -> None:
     [
         (["the-old-server-stop"], None, "did you mean the-old-servers-stop"),
         ([], "channels", "the first is in front-door"),
-        (["the-old-servers-stop"], "ready", "leave one of the two out"),
+        (["the-old-servers-stop"], "ready", "cannot be combined"),
     ],
 )
 def test_a_mistake_writes_nothing(

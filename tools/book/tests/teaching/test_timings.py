@@ -27,13 +27,13 @@ def test_a_row_is_minutes_and_what_for():
 
 @pytest.mark.parametrize("row", ["scene 10", "0 scene", "10", "-5 scene", "1.5 scene"])
 def test_a_row_that_is_none_is_named(row):
-    with pytest.raises(Refusal, match="chapters/log.rst: .* is no row of minutes"):
+    with pytest.raises(Refusal, match="chapters/log.rst: .* is not a valid timing row"):
         timings.sections([row], "chapters/log.rst")
 
 
 def test_a_page_without_minutes_is_named():
     for text in ("", ".. for-teachers::\n\n   **Prompts.**\n"):
-        with pytest.raises(Refusal, match="chapters/log.rst says its minutes 0 times"):
+        with pytest.raises(Refusal, match="chapters/log.rst has 0 timing tables"):
             timings._read("log", "chapters/log.rst", text)
 
 
@@ -47,9 +47,9 @@ def test_a_week_is_the_sum_of_its_chapters():
 @pytest.mark.parametrize(
     "rows, lecture, lab, said",
     [
-        (["log storage"], 60, 1000, "week 1, log storage: .* of lecture, and a week has 60"),
-        (["log storage"], 1000, 10, "of lab, and a week has 10"),
-        (["log", "storage log"], 1000, 1000, "week 2 has log again"),
+        (["log storage"], 60, 1000, "week 1, log storage: .* of lecture, but a week has only 60"),
+        (["log storage"], 1000, 10, "of lab, but a week has only 10"),
+        (["log", "storage log"], 1000, 1000, "week 2 repeats log"),
         (["lgo"], 1000, 1000, "there is no chapter lgo — did you mean log"),
     ],
 )
