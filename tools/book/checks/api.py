@@ -19,7 +19,7 @@ def check(_: Context) -> Outcome:
     Debian's restores, etcd 3.6 and later don't start from."""
     found = etcds.programs()
     if not found:
-        return Outcome(skipped="there is no etcd, and Debian's package of it can't be had")
+        return Outcome(skipped="etcd is not installed, and its Debian package is unavailable")
     etcd, etcdctl = found
     raftetcd, replay = code.program("raftetcd"), code.program("replay")
     outcome = Outcome()
@@ -49,7 +49,7 @@ def clients_check(context: Context) -> Outcome:
         try:
             wrong = comparison.differences(partial(libraries.differences, fetch(), raftetcd))
         except peers.Absent as reason:
-            outcome.log += f"skipped: {name} can't be had: {reason}\n"
+            outcome.log += f"skipped: {name} is unavailable: {reason}\n"
             continue
         outcome.passed += not wrong
         outcome.failed += len(wrong)
@@ -66,6 +66,6 @@ def faults_check(_: Context) -> Outcome:
     judge = code.program("linearizable")
     with endurance.struggle(system, ("kill", "pause", "wipe"), 1, judge) as a_round:
         report = a_round()
-    told = [*report.wrong, *([] if report.acknowledged else ["nobody could write"])]
+    told = [*report.wrong, *([] if report.acknowledged else ["no write succeeded"])]
     told += [f"no {name}" for name in ("events", "keep-alives") if not report.followed[name]]
     return Outcome(0 if told else report.blows, len(told), "\n".join([report.line(), *told]))

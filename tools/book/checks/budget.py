@@ -38,7 +38,7 @@ def limits(
     return [
         ("what ./book test always runs", test, of_test(story)),
         ("what ./book test --deep always runs", deep, of_deep(story)),
-        ("the most expensive turn", max(turns), TURN_LIMIT),
+        ("the most expensive rotation of --deep", max(turns), TURN_LIMIT),
         *(
             (f"chapter {slug}", sum(c.cost for c in checks if c.chapter == slug), CHAPTER)
             for slug in (chapter.slug for chapter in story.chapters)

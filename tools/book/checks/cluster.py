@@ -49,7 +49,7 @@ def check(_: Context) -> Outcome:
         *backups.wrong(raftkv),
     ]
     report = _endured(endurance.System(raftkv), ("kill", "pause"), code.program("linearizable"))
-    told = [*wrong, *report.wrong, *([] if report.acknowledged else ["nobody could write"])]
+    told = [*wrong, *report.wrong, *([] if report.acknowledged else ["no write succeeded"])]
     return Outcome(report.blows if not told else 0, len(told), "\n".join([report.line(), *told]))
 
 
@@ -95,7 +95,10 @@ def update_check(_: Context) -> Outcome:
     """Members of the first program become members of this one."""
     old = older.program()
     if not old:
-        return Outcome(skipped=f"this clone lacks commit {older.FIRST[:8]}, whose program it runs")
+        return Outcome(
+            skipped=f"this clone lacks commit {older.FIRST[:8]}, which is needed to build the "
+            "older program"
+        )
     wrong = update.wrong(old, code.program("raftkv"))
     return Outcome(0 if wrong else 1, len(wrong), "\n".join(wrong))
 
@@ -105,7 +108,7 @@ def seat_check(_: Context) -> Outcome:
     from one to the next."""
     found = etcds.programs()
     if not found:
-        return Outcome(skipped="there is no etcd, and Debian's package of it can't be had")
+        return Outcome(skipped="etcd is not installed, and its Debian package is unavailable")
     etcd, etcdctl = found
     witness = code.program("raftwitness")
     code.program("raftkv")  # which has to stay away
@@ -132,7 +135,7 @@ def hashkv_check(context: Context) -> Outcome:
     """What our tests expect of a store's hash was said by a real etcd."""
     found = etcds.programs()
     if not found:
-        return Outcome(skipped="there is no etcd, and Debian's package of it can't be had")
+        return Outcome(skipped="etcd is not installed, and its Debian package is unavailable")
     wrong = hashkv.compare(*found, context.rewrite)
     return Outcome(0 if wrong else 1, len(wrong), "\n".join(wrong))
 
@@ -231,7 +234,10 @@ def _mistakes(raftkv: Path) -> list[str]:
                 said = [text for text in done.output.splitlines() if word in text]
                 if done.code in (0, 134, 139) or done.timed_out or not said:
                     wrong.append(f"{flags[-2:]}: exit {done.code}, {done.tail(2)!r}")
-        wrong += [f"{log} has begun by mistake" for log in Path(folder).glob("*/*.wal")]
+        wrong += [
+            f"{log} was created although the start should have failed"
+            for log in Path(folder).glob("*/*.wal")
+        ]
     return wrong
 
 
@@ -279,9 +285,9 @@ def _called_while_it_asks(raftkv: Path) -> list[str]:
                     with suppress(OSError):
                         if (before, _term_at_the_door(member)) == (None, "0"):
                             return []
-            return ["a member that waits for the others does not say that it is new"]
+            return ["a member that waits for its peers does not log that it is new"]
         except OSError as error:
-            return [f"a member that starts is called: {error}"]
+            return [f"a starting member was reported as failed: {error}"]
         finally:
             member.end(signal.SIGKILL)
 
@@ -308,7 +314,11 @@ def _slow_stranger(raftkv: Path) -> list[str]:
                     with suppress(ConnectionError):
                         stranger.sendall(b"x")
                     time.sleep(0.5)
-            return [] if not member.is_up else ["a slow stranger keeps a member from ending"]
+            return (
+                []
+                if not member.is_up
+                else ["a slow client connection prevents a member from shutting down"]
+            )
         except Refusal as refusal:
             return [str(refusal)]
         finally:

@@ -62,7 +62,7 @@ def _compiled(done: process.Done, where: Path, strict: bool, targets: tuple[str,
     if not done.ok:
         return "the build failed:\n" + cmake.complaints(done.output)
     warnings = cmake.warned(done.output) if strict else ""
-    return "the build warns:\n" + warnings if warnings else ""
+    return "the build has warnings:\n" + warnings if warnings else ""
 
 
 def _report(name: str) -> Path:
@@ -290,10 +290,10 @@ def asan(_: Context) -> Outcome:
     if not outcome.ok and NO_PTRACE in outcome.log:
         env["ASAN_OPTIONS"] = _with_names("detect_leaks=0")
         outcome = _tested(where, "asan", programs, env)
-        outcome.log = "leaks are not looked for: this system forbids ptrace\n" + outcome.log
+        outcome.log = "leak detection is off: this system forbids ptrace\n" + outcome.log
     if not found:
         outcome.log = (
-            "built by g++: no clang++-16 or newer with its runtime is here\n" + outcome.log
+            "built with g++: clang++-16 or newer with its runtime is not installed\n" + outcome.log
         )
     return outcome
 

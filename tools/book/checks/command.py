@@ -91,13 +91,13 @@ def select(checks: Sequence[Check], options: Options) -> Selection:
 
 def _validate(options: Options) -> None:
     if options.everything and (options.deep or options.only):
-        raise Refusal("--all cannot be combined with --deep or --only", "give one of them")
+        raise Refusal("--all cannot be combined with --deep or --only", "use only one of them")
     if (options.shard is not None or options.restart) and not options.everything:
-        raise Refusal("--shard and --restart are options of --all", "add --all")
+        raise Refusal("--shard and --restart require --all", "add --all")
     if options.restart and options.quick:
-        raise Refusal("--restart reuses no results, but --quick does", "give one of them")
+        raise Refusal("--restart reuses no results, but --quick does", "use only one of them")
     if options.since is not None and (not options.deep or options.quick or options.only):
-        raise Refusal("--since is an option of --deep alone", "run ./book test --deep --since REF")
+        raise Refusal("--since requires --deep", "run ./book test --deep --since REF")
 
 
 def _validate_rewrite(chosen: Sequence[Check]) -> None:

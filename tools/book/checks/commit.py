@@ -25,7 +25,7 @@ def current(since: str | None = None, root: Path = ROOT) -> Commit:
     head = _git(root, "rev-parse", "--verify", "HEAD") if (root / ".git").exists() else None
     if not head:
         if since is not None:
-            raise Refusal("--since needs git and a clone with history", "leave --since out")
+            raise Refusal("--since needs git and a clone with history", "omit --since")
         caveat = "No git history: the sources' hash selects the checks; no file counts as changed."
         return Commit(int(sources.digest()[:8], 16), (), caveat)
     line = (_git(root, "rev-list", "--first-parent", "HEAD") or head).split()

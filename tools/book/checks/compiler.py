@@ -19,7 +19,7 @@ def check(_: Context) -> Outcome:
     compiler.place()
     sizes = page.every_size()
     complaints = [
-        f"{name}: {size} bytes are more than {limit}"
+        f"{name}: {size} bytes exceed the limit of {limit}"
         for name, size, limit in [
             ("the compiler", sizes["compiler"], limits.COMPILER),
             ("the pictures of threads", sizes["threads"], limits.THREADS),
@@ -54,4 +54,4 @@ def _made_anew() -> list[str]:
         objects.make(pack.then.values(), compiler.SYSROOT)
         if pack.data() == wanted:
             return []
-    return [f"{smallest.id}: made again, its parts are other bytes"]
+    return [f"{smallest.id}: a second build produced different bytes"]

@@ -23,9 +23,9 @@ def check(context: Context) -> Outcome:
     ours = peers.ours()
     result = comparison.compare_conversations(SEED, COUNT, etcd, ours)
     if (played := result.same + result.different) != COUNT:
-        return broken(f"{played} of {COUNT} conversations were played")
+        return broken(f"only {played} of {COUNT} test cases were run")
     wrong = _scripts(Path(ours.command[0]), context.rewrite)
-    wrong += [f"no conversation met {word}" for word in met.missing(result.met)]
+    wrong += [f"no test case covered {word}" for word in met.missing(result.met)]
     log = "\n".join([result.report, *wrong, met.table(result.met)]).strip()
     return Outcome(result.same, result.different + len(wrong), log)
 
@@ -35,7 +35,7 @@ def files_check(_: Context) -> Outcome:
     try:
         theirs = files.etcd()
     except peers.Absent as why:
-        return Outcome(skipped=f"{why}, so there are no files of etcd's to compare with")
+        return Outcome(skipped=f"{why}, so there are no etcd files to compare with")
     ours = files.ours()
     wrong = {seed: files.compare(seed, theirs, ours) for seed in range(STORIES)}
     told = [f"story {seed}: {what}" for seed, what in wrong.items() if what]
@@ -47,7 +47,7 @@ def transport_check(_: Context) -> Outcome:
     try:
         theirs = peers.of_server("peer")
     except peers.Absent as why:
-        return Outcome(skipped=f"{why}, so there is no peer of etcd's to talk to")
+        return Outcome(skipped=f"{why}, so there is no etcd peer to connect to")
     wrong = transport.talk(theirs, LETTERS)
     return Outcome(1 - bool(wrong), int(bool(wrong)), wrong)
 

@@ -79,11 +79,13 @@ class Display:
 
 def listing(checks: Sequence[Check]) -> None:
     rows = [(c.name, c.depth.value, f"{c.cost:.0f}", c.what) for c in checks]
-    for text in aligned([("check", "depth", "CPU s", "what it protects"), *rows], left=(0, 1, 3)):
+    for text in aligned([("check", "depth", "CPU s", "what it checks"), *rows], left=(0, 1, 3)):
         terminal.line(text)
     terminal.line()
-    terminal.line("test: in every ./book test. deep: in every --deep. all: only in --all.")
-    terminal.line("turns: in --deep at some commits; --plan shows the selection for this commit.")
+    terminal.line(
+        "test: runs in every ./book test. deep: runs in every --deep. all: runs only in --all."
+    )
+    terminal.line("turns: runs in --deep in rotation; --plan shows the selection for this commit.")
     terminal.line(f"--only also accepts the groups {', '.join(GROUPS)} and chapter-SLUG.")
 
 

@@ -121,7 +121,7 @@ class Run:
             except (Refusal, WeaveError, WeaveErrors) as refusal:
                 outcome = broken(str(refusal))
             except Exception:
-                outcome = broken("this check itself is broken:\n" + traceback.format_exc())
+                outcome = broken("the check itself crashed:\n" + traceback.format_exc())
         outcome.cpu = account.seconds
         (LOGS / f"{check.name}.log").write_text(outcome.log.rstrip() + "\n", encoding="utf-8")
         # An interrupt kills child processes, which a check may mistake for an expected failure.

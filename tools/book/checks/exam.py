@@ -13,7 +13,7 @@ from book.scenes import scenario_files
 from book.teaching import exam, variants
 
 SEEDS = range(1, 6)
-MEND = "if it is right now: ./book test --only exam --rewrite"
+MEND = "if the new output is correct, run ./book test --only exam --rewrite"
 
 
 def check(context: Context) -> Outcome:
@@ -43,5 +43,5 @@ def _depends_on_names(player: Path, file: Path) -> str:
         except Refusal as refusal:
             return str(refusal)
         if not variants.same(exam.Run(text).answer, played.answer, new):
-            return f"with the seed {seed} something else happens:\n{played.answer}"
+            return f"seed {seed} gives a different result:\n{played.answer}"
     return ""

@@ -11,7 +11,11 @@ from book.exploration import runs, seam
 
 def check(_: Context) -> Outcome:
     if dearer := seam.costs():
-        return Outcome(0, len(dearer), f"with {seam.SEAM}, other instructions: {', '.join(dearer)}")
+        return Outcome(
+            0,
+            len(dearer),
+            f"with {seam.SEAM}, the generated instructions differ: {', '.join(dearer)}",
+        )
     found = runs.explore(runs.program(), preemptions=2, seconds=runs.EACH)
     if not found.failure:
         return Outcome(len(found.tests), 0, runs.table(found.tests))

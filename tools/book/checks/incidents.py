@@ -9,7 +9,7 @@ from book.common.refusal import Refusal
 from book.scenes import scenario_files
 from book.teaching import incidents
 
-MEND = "if it is right now: ./book test --only incidents --rewrite"
+MEND = "if the new output is correct, run ./book test --only incidents --rewrite"
 
 
 def check(context: Context) -> Outcome:

@@ -151,7 +151,9 @@ def _edit(source: Path, target: Path, words: dict[str, str]) -> None:
     text = source.read_text(encoding="utf-8")
     for old, new in words.items():
         if old not in text:
-            raise ValueError(f"{source} has no {old!r}: mend tools/book/checks/insertion.py")
+            raise ValueError(
+                f"{source} does not contain {old!r}: update tools/book/checks/insertion.py"
+            )
         text = text.replace(old, new)
     target.write_text(text, encoding="utf-8")
 

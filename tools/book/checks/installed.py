@@ -64,4 +64,4 @@ def _is_last_stage(clean: Path) -> None:
     files = [path.relative_to(clean) for path in clean.rglob("*.?pp")]
     other = [f for f in files if not (code / f).exists() or lines(clean / f) != lines(code / f)]
     if other or not files:
-        raise Refusal(f"not as in the last stage's tree: {' '.join(map(str, other))}")
+        raise Refusal(f"these files differ from the last stage's tree: {' '.join(map(str, other))}")

@@ -78,7 +78,7 @@ def _follow(
             place = place.lstrip("/")
             found = site / place
         else:
-            return "starts with /, so it breaks when the site stands below a path"
+            return "starts with /, so it breaks when the site is served from a subdirectory"
     else:
         base = site if page.base else path.parent
         found = (base / place) if place else path
@@ -89,7 +89,7 @@ def _follow(
         return "there is no such file"
     if parts.fragment and found.suffix == ".html":
         if unquote(parts.fragment) not in pages(found).anchors:
-            return f"there is no #{parts.fragment} there"
+            return f"the target has no anchor #{parts.fragment}"
     return ""
 
 

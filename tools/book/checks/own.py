@@ -33,7 +33,9 @@ def check(_: Context) -> Outcome:
         for name in COMPILED:
             own, _news = steps.begin(Path(room) / name, story.load().stage(name))
             if complaint := _uncompiled(own):
-                return broken(f"{name} with its holes does not compile:\n{complaint}", len(stages))
+                return broken(
+                    f"{name} does not compile with its function stubs:\n{complaint}", len(stages)
+                )
     return Outcome(2 * len(stages) + len(COMPILED) - len(log), len(log), "\n".join(log))
 
 
@@ -54,7 +56,7 @@ def _walk(place: Path, stages: Sequence[Stage], write: Callable[[str], str]) -> 
                 others.append(path)
         others += [path for path in own.sources() if path not in tree]
         if others:
-            wrong.append(f"{stage}: not the book's are {', '.join(others)}")
+            wrong.append(f"{stage}: these files differ from the book's: {', '.join(others)}")
     return wrong
 
 

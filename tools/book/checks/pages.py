@@ -109,7 +109,7 @@ def driven(
         if not shutil.which(command):
             return Outcome(skipped=f"{command} is not installed")
     if not (ROOT / "node_modules" / driver).exists():
-        return Outcome(skipped=f"npm could not bring {driver}: see build/setup/npm.log")
+        return Outcome(skipped=f"npm could not install {driver}: see build/setup/npm.log")
     script = ROOT / "tools" / "site" / "pages_test" / name
     with serving(site) as address:
         done = process.run(
@@ -126,7 +126,7 @@ def driven(
         )
     numbers = counted(done.output)
     if numbers is None:
-        return broken("the page tests did not come to an end:\n" + done.output)
+        return broken("the page tests did not finish:\n" + done.output)
     passed, failed = numbers
     if not done.ok and not failed:
         failed = 1

@@ -80,7 +80,7 @@ def check(_: Context) -> Outcome:
 def judge_pdf(volume: Volume, file: Path) -> Verdicts:
     printed = read(file)
     left = min(box[0] for box, _ in printed[0].words)
-    yield left > TITLE, "something is wider than its page, so Chromium has shrunk all of them"
+    yield left > TITLE, "some content is wider than its page, so Chromium scaled down all pages"
     yield from page_numbers(printed)
     yield from filled(printed)
     yield from _complete(volume, " ".join(page.text for page in printed), "PDF")
@@ -95,7 +95,7 @@ def judge_epub(volume: Volume, file: Path) -> Verdicts:
     yield done.ok, f"epubcheck says:\n{done.output}"
     with zipfile.ZipFile(file) as archive:
         texts = "".join(archive.read(n).decode() for n in archive.namelist() if ".xhtml" in n)
-    yield not re.search("<(details|script|button)", texts), "the EPUB has what only a screen has"
+    yield not re.search("<(details|script|button)", texts), "the EPUB contains web-only content"
     yield from _complete(volume, unescape(re.sub("<[^>]*>", "", texts)), "EPUB")
 
 

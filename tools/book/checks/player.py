@@ -77,7 +77,7 @@ def judged(done: process.Done) -> Outcome:
     """What Node's TAP says: its counts, and of the log what failed."""
     counts = dict(re.findall(r"^# (pass|fail) (\d+)$", done.output, re.MULTILINE))
     if not {"pass", "fail"} <= counts.keys():
-        return broken("the player's tests did not come to an end:\n" + done.output)
+        return broken("the player's tests did not finish:\n" + done.output)
     failed = int(counts["fail"]) or int(not done.ok)
     return Outcome(int(counts["pass"]), failed, _failures(done.output))
 

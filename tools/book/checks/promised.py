@@ -24,7 +24,7 @@ def checks(story: Story) -> list[Check]:
     return [
         _test(
             "lint",
-            "rooms, guards, names and words keep the book's rules",
+            "modules, stage guards, names and prose follow the book's lint rules",
             weave_commands.lint,
             BOOK + ("README.md", "CONTRIBUTING.md"),
         ),
@@ -51,21 +51,21 @@ def checks(story: Story) -> list[Check]:
         ),
         _test(
             "exercise-edits",
-            "the holes, bugs and mutants of all exercises find their lines",
+            "the stubs, bugs and mutants of all exercises match the source code",
             exercises.edits,
             TREE + WEAVE + ("exercises",),
             after=("coverage",),  # which fills the symbol index
         ),
         _test(
             "scenes",
-            "pictures show what the code does, the same in every run",
+            "diagrams match what the code does and are deterministic",
             scenes.check,
             TREE + WEAVE + ("tools/site/ext",) + DRAWS,
             needs=(LAST_BUILD,),
         ),
         _test(
             "state-pictures",
-            "the committed Graphviz pictures belong to their sources",
+            "the committed Graphviz diagrams match their sources",
             state_pictures.check,
             WEAVE + ("diagrams", "locale", "chapters", "docs", "index.rst"),
         ),
@@ -78,14 +78,14 @@ def checks(story: Story) -> list[Check]:
         ),
         _test(
             "links",
-            "links and anchors inside the book lead somewhere",
+            "all links and anchors inside the book resolve",
             pages.links,
             BOOK,
             needs=("book",),
         ),
         _test(
             "glance",
-            "three pages play in a browser",
+            "three interactive pages work in a browser",
             pages.glance,
             BOOK,
             needs=("book",),
@@ -111,7 +111,7 @@ def _of_stages(story: Story) -> list[Check]:
     return [
         Check(
             f"stage-{stage.name}",
-            "it is built without a warning, and passes its tests",
+            "the stage builds without warnings and passes its tests",
             partial(code.whole_stage, stage.name),
             TREE + WEAVE + ("chapters", "exercises"),
             depth=Depth.TEST if stage is story.last else Depth.DEEP,
@@ -140,8 +140,8 @@ def _of_chapter(story: Story, chapter: Chapter) -> list[Check]:
             quick=kind == "run",
         )
         for prefix, kind, what in (
-            ("outputs", "run", "each command prints what the page says"),
-            ("breaks", "break-it", "each broken line fails its test"),
+            ("outputs", "run", "each command prints the output that the page shows"),
+            ("breaks", "break-it", "each break-it change makes its test fail"),
         )
         if weave_commands.has_directive(kind, story.root / chapter.page)
     ]

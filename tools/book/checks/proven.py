@@ -76,14 +76,14 @@ def _of_tools() -> list[Check]:
         ),
         _deep(
             "weave-tests",
-            "the story mechanism cuts stages and excerpts where it should",
+            "unit tests of weave, which extracts stages and excerpts",
             python_tests.weave_tests,
             WEAVE,
             depth=Depth.DEEP,
         ),
         _deep(
             "command-tests",
-            "./book does what its help says, and refuses with a reason",
+            "./book does what its help says and reports errors clearly",
             python_tests.command_tests,
             BOOK + ("book", "README.md", "CONTRIBUTING.md"),
             tools="deep",
@@ -92,7 +92,7 @@ def _of_tools() -> list[Check]:
         ),
         _deep(
             "installed",
-            "FetchContent, find_package, the .deb and the tarball each do their job",
+            "FetchContent, find_package, the .deb and the tarball all work",
             installed.check,
             BOOK,
             needs=("book",),
@@ -101,14 +101,14 @@ def _of_tools() -> list[Check]:
         ),
         _deep(
             "site-tests",
-            "the pages' extensions draw and refuse what they should",
+            "the Sphinx extensions render valid input and reject invalid input",
             python_tests.site_tests,
             BOOK,
             depth=Depth.DEEP,
         ),
         _deep(
             "grading",
-            "submissions of all kinds, honest and not, are marked as they should be",
+            "honest and cheating submissions are graded correctly",
             python_tests.grading,
             BOOK + ("book",),
             after=(LAST_BUILD,),
@@ -116,7 +116,8 @@ def _of_tools() -> list[Check]:
         ),
         _deep(
             "own",
-            "a tree of one's own becomes the book's at every stage, and compiles with its holes",
+            "a ./book own tree compiles with stubs and, once filled in, matches the book at every "
+            "stage",
             own.check,
             TREE + WEAVE + ("tools/book/own", "exercises"),
             after=(LAST_BUILD,),
@@ -129,7 +130,7 @@ def _of_the_node(stages: list[str]) -> list[Check]:
     return [
         _deep(
             "every-source",
-            "at every stage, the tests and programs of earlier ones compile without a warning, too",
+            "every stage also compiles the tests and programs of earlier stages without warnings",
             code.every_source,
             TREE + WEAVE + ("chapters", "exercises"),
             needs=tuple(f"stage-{name}" for name in stages),
@@ -144,14 +145,14 @@ def _of_the_node(stages: list[str]) -> list[Check]:
         ),
         _deep(
             "optimised",
-            f"{last} by g++: its rooms optimised, every source read without a warning",
+            f"{last} with g++: the libraries build optimised, and no source file has a warning",
             code.optimised,
             TREE + WEAVE,
             needs=(OPTIMISED,),
         ),
         _deep(
             "asan",
-            f"{last} touches no memory that is not its own, and does nothing undefined",
+            f"{last} has no memory errors and no undefined behaviour",
             code.asan,
             TREE + WEAVE,
             depth=Depth.DEEP,
@@ -159,7 +160,7 @@ def _of_the_node(stages: list[str]) -> list[Check]:
         ),
         _deep(
             "fuzz",
-            "the readers of messages, streams, files and texts stand bytes of all kinds",
+            "the parsers of messages, streams, files and text survive fuzzing",
             code.fuzz,
             TREE + WEAVE,
             needs=("asan",),
@@ -167,7 +168,7 @@ def _of_the_node(stages: list[str]) -> list[Check]:
         ),
         _deep(
             "tsan",
-            f"{last} has no data race, also when its threads are pressed",
+            f"{last} has no data races, even under stress tests",
             code.tsan,
             TREE + WEAVE,
             depth=Depth.DEEP,
@@ -175,13 +176,13 @@ def _of_the_node(stages: list[str]) -> list[Check]:
         ),
         _deep(
             "exploration",
-            "small programs of threads hold in every order with two preemptions",
+            "small concurrent programs pass in every interleaving with up to two preemptions",
             exploration.check,
             TREE + WEAVE + ("tools/book/exploration",),
         ),
         _deep(
             "simulation",
-            "10,000 clusters under faults keep what Raft promises",
+            "10,000 simulated clusters keep Raft's guarantees under faults",
             simulation.check,
             TREE + WEAVE + ("tools/book/simulation",),
             needs=(OPTIMISED,),
@@ -193,14 +194,14 @@ def _of_members() -> list[Check]:
     return [
         _deep(
             "power-cuts",
-            f"after {code.POWER_CUTS:,} power cuts, every member comes back",
+            f"every member recovers after each of {code.POWER_CUTS:,} simulated power cuts",
             code.power_cuts,
             TREE + WEAVE,
             needs=(OPTIMISED,),
         ),
         _deep(
             "cluster",
-            f"three processes, killed {cluster.BLOWS} times while clients write, lose nothing",
+            f"three processes, killed {cluster.BLOWS} times while clients write, lose no data",
             cluster.check,
             TREE + WEAVE + ("tools/book/cluster",),
             depth=Depth.DEEP,
@@ -209,7 +210,7 @@ def _of_members() -> list[Check]:
         ),
         _deep(
             "outages",
-            "nor do members whose disks lose their power, or that are cut off",
+            "members lose no data in power cuts or network partitions",
             cluster.outages_check,
             TREE + WEAVE + ("tools/book/cluster",),
             needs=(OPTIMISED,),
@@ -218,7 +219,7 @@ def _of_members() -> list[Check]:
         ),
         _deep(
             "update",
-            "members are updated one by one from an earlier program, and then refuse that one",
+            "a rolling upgrade from an older version works, and a downgrade is then rejected",
             cluster.update_check,
             TREE + WEAVE + ("tools/book/cluster",),
             needs=(OPTIMISED,),
@@ -226,7 +227,7 @@ def _of_members() -> list[Check]:
         ),
         _deep(
             "seat",
-            "a witness votes among real etcds, leads, dies, comes back, and saves one of them",
+            "a witness in an etcd cluster votes, leads, restarts, and restores a member",
             cluster.seat_check,
             TREE + WEAVE + ("tools/book/cluster",),
             needs=(OPTIMISED,),
@@ -234,7 +235,7 @@ def _of_members() -> list[Check]:
         ),
         _deep(
             "hashkv",
-            "a real etcd has the hashes that the tests of a store with revisions expect",
+            "etcd computes the same hashes that the MVCC store's tests expect",
             cluster.hashkv_check,
             ("code/mvcc/hashes_test.hpp", "tools/book/cluster"),
         ),
@@ -245,14 +246,15 @@ def _of_the_api() -> list[Check]:
     return [
         _deep(
             "api",
-            "raftetcd answers as real etcds do, reads their logs, and exchanges files with them",
+            "raftetcd responds like etcd, reads etcd's logs, and exchanges data files with etcd",
             api.check,
             TREE + WEAVE + ("tools/book/api", "tools/book/cluster"),
             needs=(OPTIMISED, "seat"),  # `seat` builds the etcds
         ),
         _deep(
             "api-clients",
-            "clients for Python and Node, and Patroni, work with it; by name, Kubernetes' too",
+            "Python and Node clients and Patroni work with raftetcd; with --only, so does "
+            "Kubernetes' client",
             api.clients_check,
             TREE + WEAVE + ("tools/book/api", "tools/book/cluster"),
             needs=(OPTIMISED,),
@@ -260,7 +262,7 @@ def _of_the_api() -> list[Check]:
         ),
         _deep(
             "api-faults",
-            "members of raftetcd that are killed, paused and wiped lose no write, event or lease",
+            "raftetcd loses no write, event or lease when members are killed, paused or wiped",
             api.faults_check,
             TREE + WEAVE + ("tools/book/cluster",),
             needs=(OPTIMISED,),
@@ -273,14 +275,15 @@ def _beside_etcd() -> list[Check]:
     return [
         _deep(
             "conformance",
-            "in 2,000 random conversations, our node says what etcd's raft says",
+            "the node's output equals that of etcd's raft in 2,000 random interaction tests",
             conformance.check,
             TREE + WEAVE + ("tools/book/conformance", "docs/reference"),
             needs=(LAST_BUILD,),
         ),
         _deep(
             "etcd-files",
-            f"{conformance.STORIES} logs with snapshots: etcd's packages and ours write the same",
+            f"etcd's packages and the book's write identical files for {conformance.STORIES} logs "
+            "with snapshots",
             conformance.files_check,
             TREE + WEAVE + ("tools/book/conformance",),
             needs=(LAST_BUILD,),
@@ -288,14 +291,15 @@ def _beside_etcd() -> list[Check]:
         ),
         _deep(
             "etcd-peers",
-            f"{conformance.LETTERS:,} messages reach a peer with etcd's transport, and come back",
+            f"{conformance.LETTERS:,} messages make a round trip to a peer that uses etcd's "
+            "transport",
             conformance.transport_check,
             TREE + WEAVE + ("tools/book/conformance",),
             needs=("etcd-files",),
         ),
         _deep(
             "etcd-names",
-            "files, functions and tests of etcd's that pages name are in its Go modules",
+            "the etcd files, functions and tests that pages name exist in etcd's Go modules",
             etcd_names.check,
             BOOK,
             needs=("conformance",),
@@ -307,35 +311,35 @@ def _in_webassembly(exercises: tuple[str, ...]) -> list[Check]:
     return [
         _deep(
             "wasm",
-            "the pure core in WebAssembly says what it says natively",
+            "the Raft core gives the same output in WebAssembly as natively",
             wasm.check,
             TREE + WEAVE + ("tools/book/wasm", "tools/book/conformance"),
             needs=(LAST_BUILD,),
         ),
         _deep(
             "player",
-            "what plays on pages plays the same runs, pictures and files under Node",
+            "the in-page player produces the expected runs, diagrams and files under Node",
             player.check,
             TREE + WEAVE + ("tools/book/wasm", *PLAYS),
             needs=("wasm",),
         ),
         _deep(
             "verdicts",
-            "an exercise in the page gets the terminal's verdict",
+            "an exercise gets the same result in the browser as in the terminal",
             verdicts.check,
             TREE + WEAVE + ("exercises", "tools/book/exercises", *PLAYS),
             needs=("wasm",),
         ),
         _deep(
             "compiler",
-            "the pages' compiler and the parts of exercises: the same each time, and small",
+            "the in-page compiler and the exercise packs are reproducible and within size limits",
             compiler.check,
             TREE + WEAVE + PAGES_COMPILER,
             after=("book",),  # which copies the files that it writes
         ),
         _deep(
             "compiled",
-            "exercises in C++ in the page: its compiler leads to the terminal's verdict",
+            "C++ exercises compiled in the browser get the same result as in the terminal",
             verdicts.compiled,
             TREE + WEAVE + PAGES_COMPILER,
             needs=("compiler",),
@@ -348,14 +352,15 @@ def _of_words() -> list[Check]:
     return [
         _deep(
             "exam",
-            "the nodes answer the exam's questions, whatever numbers they have",
+            "the exam's answers match the nodes' behaviour when the numbers vary",
             exam.check,
             TREE + WEAVE + ("docs/teaching/exam", "tools/book/teaching", *JUDGES),
             after=("scenes",),
         ),
         _deep(
             "incidents",
-            "the lab's logs are what the nodes say, and chapters say what it quotes",
+            "the incident lab's logs match the nodes' output, and its quotations match the "
+            "chapters",
             incidents.check,
             TREE + WEAVE + ("chapters", "docs/teaching/incidents", "tools/book/teaching", *DRAWS),
             after=("exam",),  # which builds the same program
@@ -367,13 +372,14 @@ def _of_pages() -> list[Check]:
     return [
         _deep(
             "pypi",
-            "current Sphinx, Breathe and Furo can be had",
+            "current Sphinx, Breathe and Furo can be installed from PyPI",
             pypi.check,
             ("tools/book", "requirements.txt"),
         ),
         _deep(
             "insertion",
-            "a chapter inserted in the middle builds with PyPI's Sphinx, and numbers follow",
+            "a chapter inserted in the middle builds with PyPI's Sphinx and renumbers later "
+            "chapters",
             insertion.check,
             BOOK,
             needs=("pypi",),
@@ -396,13 +402,13 @@ def _of_pages() -> list[Check]:
         ),
         _deep(
             "catalogues",
-            "translations keep the code, links and numbers of their English",
+            "translations preserve the code, links and numbers of the English text",
             chinese.catalogues,
             ("locale", "tools/book/translation", *WEAVE),
         ),
         _deep(
             "chinese",
-            "the Chinese pages are built, linked, searched and played in Chromium",
+            "the Chinese pages build, and their links, search and scenes work in Chromium",
             chinese.check,
             (*BOOK, "locale"),
             needs=("pages",),
@@ -411,7 +417,7 @@ def _of_pages() -> list[Check]:
         ),
         _deep(
             "firefox",
-            "a scene and an exercise play in another browser",
+            "a scene and an exercise work in Firefox",
             pages.firefox,
             BOOK,
             needs=("pages",),  # which adds the compiler to the pages
@@ -419,7 +425,8 @@ def _of_pages() -> list[Check]:
         ),
         _deep(
             "paper",
-            "a chapter as PDF and EPUB: true page numbers, every hint and line, no empty page",
+            "a chapter's PDF and EPUB have correct page numbers, all hints and code, and no empty "
+            "page",
             paper.check,
             BOOK,
             needs=("book",),

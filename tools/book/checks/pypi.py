@@ -25,7 +25,7 @@ def check(_: Context) -> Outcome:
     done = process.run(
         [python(), "-m", "book", "xyzzy"], timeout=60, env={"PYTHONPATH": str(ROOT / "tools")}
     )
-    if done.code == 2 and "No such command 'xyzzy' — ./book --help" in done.output:
+    if done.code == 2 and "No such command 'xyzzy' — run ./book --help" in done.output:
         return Outcome(1, 0, done.output)
     return broken("$ ./book xyzzy\n" + done.output)
 
@@ -48,7 +48,9 @@ def _install() -> Outcome | None:
     shutil.rmtree(PLACE, ignore_errors=True)
     done = process.run([sys.executable, "-m", "venv", PLACE], timeout=300)
     if not done.ok:
-        return Outcome(skipped="Python's venv is not there (python3-venv)", log=done.output)
+        return Outcome(
+            skipped="Python's venv module is not installed (python3-venv)", log=done.output
+        )
     options = "install --quiet --retries 1 --disable-pip-version-check -r requirements.txt"
     pip = str(PLACE / "bin" / "pip")
     done = process.run([pip, *options.split()], cwd=ROOT, timeout=900)

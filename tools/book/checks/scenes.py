@@ -19,7 +19,7 @@ from weave.files import write_if_changed
 
 RUNS = 3
 TRANSCRIPTS = ROOT / "diagrams" / "scenes"
-REMEDY = "if the run is right: ./book test --only scenes --rewrite"
+REMEDY = "if the new output is correct, run ./book test --only scenes --rewrite"
 
 
 def check(context: Context) -> Outcome:

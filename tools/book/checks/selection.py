@@ -73,7 +73,7 @@ def for_deep(checks: Sequence[Check], story: Story, commit: Commit) -> Selection
     turns = pool.turns(budget.TURN)
     number = turn_of(commit.number, len(turns))
     turn = turns[number].difference(done, chosen.reasons)
-    chosen.add(turn, f"turn {number + 1} of {len(turns)}")
+    chosen.add(turn, f"rotation {number + 1} of {len(turns)}")
 
     # These go ahead of their turn but never displace it, or a check could wait forever.
     spare = max(budget.CHANGED, budget.ROTATION - pool.cost(turn))
@@ -87,7 +87,7 @@ def for_deep(checks: Sequence[Check], story: Story, commit: Commit) -> Selection
 
     chosen.reasons = {name: why for name, why in chosen.reasons.items() if name not in done}
     chosen.left_out = [c.name for c in checks if c.name not in done | chosen.reasons]
-    chosen.notes.append(f"This commit has turn {number + 1} of {len(turns)}.")
+    chosen.notes.append(f"This commit selects rotation {number + 1} of {len(turns)}.")
     if late := [c.name for c in changed if c.name in chosen.left_out and not c.chapter]:
         chosen.notes.append(f"Changed, but over this run's budget: {', '.join(late)}.")
     return chosen
@@ -126,7 +126,7 @@ def by_name(checks: Sequence[Check], only: Sequence[str]) -> Selection:
         if name not in known:
             raise Refusal(
                 f"there is no check {name}",
-                did_you_mean(name, list(known), "./book test --list names them"),
+                did_you_mean(name, list(known), "./book test --list shows all checks"),
             )
         chosen.add(known[name], f"--only {name}")
     return chosen

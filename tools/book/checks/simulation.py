@@ -12,7 +12,7 @@ SEEDS, EVENTS = range(1, 10_001), 3000
 def check(_: Context) -> Outcome:
     simulate = code.program("simulate")
     totals = runs.play(simulate, SEEDS, EVENTS, runs.workers())
-    wrong = [f"never came up: {name}" for name in totals.never_seen()]
+    wrong = [f"never occurred in the simulation: {name}" for name in totals.never_seen()]
     if totals.failed is not None:
         file = runs.short(simulate, totals.failed, EVENTS)
         wrong.append(f"seed {totals.failed}: {totals.complaint}\n{file.read_text()}")

@@ -72,7 +72,7 @@ def prettier(paths: Sequence[Path], rewrite: bool = False) -> list[str]:
     how = ["--write", "--log-level", "warn"] if rewrite else ["--list-different"]
     rules = ["--config", str(ROOT / "package.json")]
     named = _said(process.run(["node", program, *rules, *how, *paths], cwd=ROOT), "^.+$")
-    return [f"{line}: is not formatted as prettier does it" for line in named]
+    return [f"{line}: is not formatted according to prettier" for line in named]
 
 
 def _said(done: process.Done, pattern: str, code: int = 1) -> list[str]:
@@ -138,18 +138,18 @@ PYTHON = ("conf.py", "tools")
 SCRIPTS = ("eslint.config.mjs", "tools")
 RUFF_PACKAGE = "@astral-sh/ruff-wasm-nodejs"
 LINTERS = (
-    Linter("clang-format", "C++ is laid out as .clang-format says", clang_format,
+    Linter("clang-format", "C++ is formatted according to .clang-format", clang_format,
            (".cpp", ".hpp"), CPP, "clang-format-16", rules=(".clang-format",)),
     Linter("clang-tidy", "likely bugs in the node's C++", tidy.lint,
            (".cpp",), ("code",), "clang-tidy-16", rules=(".clang-tidy", "chapters/story.toml"),
            deep=True, depth=Depth.TURNS, tools="tidy"),
-    Linter("ruff", "Python: layout, imports, likely bugs", ruff,
+    Linter("ruff", "Python: formatting, imports, likely bugs", ruff,
            (".py",), PYTHON, package=RUFF_PACKAGE, rules=("pyproject.toml",)),
     Linter("mypy", "Python: types", mypy, (".py",), PYTHON, "mypy", rules=("pyproject.toml",)),
-    Linter("eslint", "JavaScript: likely bugs, lines of 100", eslint,
+    Linter("eslint", "JavaScript: likely bugs, lines of at most 100 columns", eslint,
            (".js", ".mjs"), SCRIPTS, package="eslint", rules=("package-lock.json",),
            after=("prettier",)),
-    Linter("prettier", "JavaScript and CSS: layout", prettier,
+    Linter("prettier", "JavaScript and CSS: formatting", prettier,
            (".js", ".mjs", ".css"), SCRIPTS, package="prettier", rules=("package.json",)),
     Linter("prose", "RST: each sentence starts a line, and lines have at most 100 columns",
            prose.lint, (".rst",), ("chapters", "docs", "exercises", "index.rst"),

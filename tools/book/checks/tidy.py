@@ -72,5 +72,5 @@ def _run(path: Path, *more: str) -> list[str]:
     )
     found = re.findall(r"^(.+?:\d+:\d+: error: .+)$", done.output, re.MULTILINE)
     if not done.ok and not found:
-        raise Refusal(f"clang-tidy could not judge {path}:\n{done.tail()}")
+        raise Refusal(f"clang-tidy could not analyse {path}:\n{done.tail()}")
     return [line.removeprefix(f"{ROOT}/") for line in found]

@@ -101,12 +101,12 @@ def _undefined(where: Path) -> list[str]:
 
 def judge_symbols(names: list[str]) -> Outcome:
     if not names:
-        return broken("what the core's archives ask for could not be read")
+        return broken("could not read the undefined symbols of the core's archives")
     wrong = [name for name in names if not ALLOWED.fullmatch(name)]
     return Outcome(
         len(names) - len(wrong),
         len(wrong),
-        "".join(f"the pure core asks for {name}\n" for name in wrong),
+        "".join(f"the pure core depends on the external symbol {name}\n" for name in wrong),
     )
 
 
@@ -159,11 +159,11 @@ def differs(native: Played, web: Played | None) -> str:
     """What is not the same, or nothing. Where both stopped, both said why in the same words; only
     a process can say where, too."""
     if web is None:
-        return "was not played in WebAssembly"
+        return "was not run in WebAssembly"
     if (native.code in STOPPED) != (web.code in STOPPED) or not (
         native.code in STOPPED or native.code == web.code
     ):
-        return f"natively it ends with {native.code}, in WebAssembly with {web.code}"
+        return f"the exit code is {native.code} natively, but {web.code} in WebAssembly"
     printed = "\n".join(
         text
         for text in native.printed.splitlines()

@@ -113,7 +113,7 @@ def test_a_check_that_breaks_is_a_failure_with_its_reason(here):
 
     results = engine.Run([make("r", refuse), make("c", crash)], Context()).all()
     assert results["r"][0].failed == 1 and "no compiler — install one" in results["r"][0].log
-    assert results["c"][0].failed == 1 and "this check itself is broken" in results["c"][0].log
+    assert results["c"][0].failed == 1 and "the check itself crashed" in results["c"][0].log
 
 
 def test_a_failed_prerequisite_keeps_its_dependents_from_passing(here):

@@ -78,5 +78,5 @@ def test_a_story_without_the_new_chapter_is_noticed(book):
 
 def test_a_template_that_lost_a_word_is_noticed(tmp_path):
     (tmp_path / "page").write_text("One.\n")
-    with pytest.raises(ValueError, match="has no 'Two': mend"):
+    with pytest.raises(ValueError, match="does not contain 'Two': update"):
         insertion._edit(tmp_path / "page", tmp_path / "page", {"Two": "Three"})

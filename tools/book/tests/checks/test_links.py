@@ -28,7 +28,7 @@ def test_a_missing_file_is_told_with_page_and_line(tmp_path):
 
 def test_a_missing_anchor(tmp_path):
     root = site(tmp_path, index='<a href="b.html#nope">x</a>', b="<p id='yes'>")
-    assert check(root)[1] == ["index.html:1: b.html#nope: there is no #nope there"]
+    assert check(root)[1] == ["index.html:1: b.html#nope: the target has no anchor #nope"]
 
 
 def test_pictures_and_scripts_are_links_too(tmp_path):

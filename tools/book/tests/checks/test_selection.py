@@ -153,7 +153,7 @@ def test_order_is_kept_across_checks_that_do_not_run():
     [
         ("book", "what ./book test always runs"),
         ("asan", "what ./book test --deep always runs"),
-        ("pages", "the most expensive turn"),
+        ("pages", "the most expensive rotation of --deep"),
         ("exercises-log", "chapter log"),
     ],
 )

@@ -34,7 +34,7 @@ def test_clocks_threads_and_files_are_not():
     ]
     outcome = wasm.judge_symbols(names)
     assert (outcome.passed, outcome.failed) == (0, len(names))
-    assert "the pure core asks for fopen\n" in outcome.log
+    assert "the pure core depends on the external symbol fopen\n" in outcome.log
 
 
 def test_no_symbols_at_all_is_a_failure():
@@ -51,8 +51,8 @@ def test_a_difference_is_told_with_both_lines():
     assert told == "the transcript is natively `ok`, in WebAssembly `no`"
     assert "trace" in wasm.differs(SAME, Played(SAME.said, "[1]", "", 0))
     assert "complaint" in wasm.differs(SAME, Played(SAME.said, "[]", "a.txt:1: what?", 0))
-    assert "ends with 0" in wasm.differs(SAME, Played(SAME.said, "[]", "", 1))
-    assert "not played" in wasm.differs(SAME, None)
+    assert "the exit code is 0" in wasm.differs(SAME, Played(SAME.said, "[]", "", 1))
+    assert "not run" in wasm.differs(SAME, None)
 
 
 def test_a_longer_text_differs_from_its_beginning():
@@ -64,7 +64,7 @@ def test_where_both_stop_the_reason_is_the_same():
     native = Played("", "", "1 != 2: why\na.txt:3: this is where the node stopped\n", -6)
     assert wasm.differs(native, Played("", "", "1 != 2: why\n", 134)) == ""
     assert "complaint" in wasm.differs(native, Played("", "", "2 != 3: why\n", 134))
-    assert "ends with" in wasm.differs(native, SAME)
+    assert "the exit code is" in wasm.differs(native, SAME)
 
 
 def test_what_is_missing_is_one_line(monkeypatch):
