@@ -67,7 +67,7 @@ def _lint(args: argparse.Namespace, story: Story) -> list[WeaveError]:
 
     errors = every_rule.check(History(story.root))
     if not errors:
-        print("lint: nothing to mend")
+        print("lint: no problems found")
     return errors
 
 
@@ -81,7 +81,7 @@ def _check(args: argparse.Namespace, story: Story) -> list[WeaveError]:
     history = History(story.root)
     errors = every_rule.check(history) + equal.check(story) + coverage.check_pages(history)
     if not errors:
-        print("lint, both trees equal, every line shown: nothing to mend")
+        print("lint, equal and coverage: no problems found")
     return errors
 
 
@@ -95,7 +95,9 @@ def _outputs(args: argparse.Namespace, story: Story) -> list[WeaveError]:
 
 def parser() -> argparse.ArgumentParser:
     top = argparse.ArgumentParser(prog="weave", description=weave.__doc__.splitlines()[0])
-    top.add_argument("--root", help="the book's tree (default: the one weave lies in)")
+    top.add_argument(
+        "--root", help="root of the book's source tree (default: the tree that contains weave)"
+    )
     commands = top.add_subparsers(dest="command", required=True, metavar="COMMAND")
 
     def add(name: str, run: Callable[..., list[WeaveError]], what: str) -> argparse.ArgumentParser:
@@ -106,23 +108,37 @@ def parser() -> argparse.ArgumentParser:
     cmake = add("cmake", _cmake, "write files.cmake and stages.hpp for CMake")
     cmake.add_argument("--out", required=True, help="directory to write to")
     cmake.add_argument("stage", nargs="?", default="", help="default: the last stage")
-    emit = add("emit", _emit, "write the clean tree of a stage")
+    emit = add("emit", _emit, "write the source tree of a stage, without stage guards")
     emit.add_argument("stage")
     emit.add_argument("dest")
-    emit.add_argument("--force", action="store_true", help="overwrite files edited there")
-    equal = add("equal", _equal, "guarded and clean trees preprocess to the same text")
+    emit.add_argument(
+        "--force", action="store_true", help="overwrite files that were edited in the destination"
+    )
+    equal = add("equal", _equal, "check that guarded and clean trees preprocess to the same text")
     equal.add_argument("stages", nargs="*", metavar="STAGE", help="default: every stage")
     symbols = add("symbols", _symbols, "list the symbols of a stage, or find one")
     symbols.add_argument("stage")
     symbols.add_argument("name", nargs="?", default="")
-    add("lint", _lint, "judge the code by its rules")
-    coverage = add("coverage", _coverage, "every line that a chapter changes is on its page")
-    coverage.add_argument("chapters", nargs="*", metavar="CHAPTER", help="default: all written")
-    add("check", _check, "lint, equal and coverage together")
-    outputs = add("outputs", _outputs, "run the pages' commands again and compare")
-    outputs.add_argument("chapters", nargs="*", metavar="CHAPTER", help="default: all written")
-    outputs.add_argument("--rewrite", action="store_true", help="write the real output back")
-    outputs.add_argument("--only", choices=("run", "break-it"), help="only one of the two kinds")
+    add("lint", _lint, "check the code and pages against the lint rules")
+    coverage = add(
+        "coverage", _coverage, "check that every line that a chapter changes appears on its page"
+    )
+    coverage.add_argument(
+        "chapters", nargs="*", metavar="CHAPTER", help="default: all written chapters"
+    )
+    add("check", _check, "run lint, equal and coverage")
+    outputs = add("outputs", _outputs, "rerun the commands on the pages and compare their output")
+    outputs.add_argument(
+        "chapters", nargs="*", metavar="CHAPTER", help="default: all written chapters"
+    )
+    outputs.add_argument(
+        "--rewrite",
+        action="store_true",
+        help="replace the output on the pages with the actual output",
+    )
+    outputs.add_argument(
+        "--only", choices=("run", "break-it"), help="check only run blocks or only break-it blocks"
+    )
     return top
 
 

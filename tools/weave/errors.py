@@ -39,5 +39,5 @@ def did_you_mean(word: str, known: Iterable[str], otherwise: str = "") -> str:
         near = [k for k in known if k.split("::")[-1].lower() == tail][:2]
     if near:
         return "did you mean " + " or ".join(near) + "?"
-    few = "it knows " + ", ".join(known) if len(known) < 12 else "check the spelling"
+    few = "known names: " + ", ".join(known) if len(known) < 12 else "check the spelling"
     return otherwise or few

@@ -175,7 +175,7 @@ def _judged(root: Path, text: str) -> Story:
     except tomllib.TOMLDecodeError as error:
         line = re.search(r"line (\d+)", str(error))
         raise WeaveError(
-            STORY, int(line[1]) if line else None, f"not TOML: {error}", "mend the syntax"
+            STORY, int(line[1]) if line else None, f"not TOML: {error}", "fix the syntax"
         ) from None
     story = _read(root, data, tuple(text.splitlines()))
     _judge(story)
@@ -254,14 +254,14 @@ def _judge(story: Story) -> None:
             raise WeaveError(
                 STORY,
                 line,
-                f"{stage.name} cannot be a stage's name",
+                f"{stage.name} is not a valid stage name",
                 "use capitals, digits and underscores, and not STAGE",
             )
         if stage.name in seen:
             raise WeaveError(
                 STORY,
                 line,
-                f"the stage {stage.name} is there twice",
+                f"the stage {stage.name} is defined twice",
                 "give one of them another name",
             )
         seen.add(stage.name)
@@ -277,14 +277,14 @@ def _judge_chapters(story: Story) -> None:
             raise WeaveError(
                 STORY,
                 line,
-                f"{chapter.slug} cannot be a chapter's slug",
-                "use small letters, digits and hyphens: it is a file's name",
+                f"{chapter.slug} is not a valid chapter slug",
+                "use lower-case letters, digits and hyphens, because the slug is a file name",
             )
         if chapter.slug in slugs:
             raise WeaveError(
                 STORY,
                 line,
-                f"the chapter {chapter.slug} is there twice",
+                f"the chapter {chapter.slug} is defined twice",
                 "give one of them another slug",
             )
         slugs.add(chapter.slug)
@@ -293,22 +293,22 @@ def _judge_chapters(story: Story) -> None:
                 STORY,
                 line,
                 f"the chapter {chapter.slug} has stages and `planned`",
-                "drop `planned`: it is written",
+                "remove `planned`, because the chapter is written",
             )
         if chapter in story.coming and not chapter.planned:
             raise WeaveError(
                 STORY,
                 line,
                 f"the chapter {chapter.slug} has no stage",
-                "add a [[part.chapter.stage]], or name those to come in `planned`",
+                "add a [[part.chapter.stage]], or list its future stages in `planned`",
             )
     if story.coming and min(c.number for c in story.coming) < story.chapters[-1].number:
         first = min(story.coming, key=lambda c: c.number)
         raise WeaveError(
             STORY,
             story.line_of(f'"{first.slug}"'),
-            f"the planned chapter {first.slug} stands before written ones",
-            "move it behind them: stages follow each other",
+            f"the planned chapter {first.slug} comes before written chapters",
+            "move it after them, because stages must be consecutive",
         )
 
 
@@ -346,4 +346,6 @@ def _judge_lives(story: Story) -> None:
                     "retire it at a later stage, or drop it",
                 )
             if story.retirements[file] is not stage:
-                raise WeaveError(STORY, line, f"{file} retires twice", "leave one of the two")
+                raise WeaveError(
+                    STORY, line, f"{file} retires twice", "remove one of the two entries"
+                )

@@ -66,7 +66,7 @@ def _run(command: list[str], cwd: Path | None, stdin: str) -> str:
         ) from None
     if done.returncode:
         raise WeaveError(
-            "doxygen", None, f"it failed: {done.stderr.strip()[-200:]}", "mend what it names"
+            "doxygen", None, f"it failed: {done.stderr.strip()[-200:]}", "fix the reported error"
         )
     return done.stdout
 

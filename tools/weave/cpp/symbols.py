@@ -147,7 +147,7 @@ class SymbolIndex:
                 if outer.holds(s.first_line) and s is not outer
             ]
             raise self._refuse(
-                f"{outer.qualified} holds no symbol {spec} at {self.stage}",
+                f"{outer.qualified} contains no symbol {spec} at {self.stage}",
                 did_you_mean(name, within),
             )
         return found

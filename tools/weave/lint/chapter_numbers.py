@@ -68,7 +68,7 @@ def judge(file: str, text: str, story: Story) -> Iterator[WeaveError]:
         yield WeaveError(
             file,
             text.count("\n", 0, found.start()) + 1,
-            f"{said} is a number by hand",
+            f"{said} is a hard-coded number",
             _mend(file, int(found["number"]), story),
         )
 

@@ -29,7 +29,7 @@ def check(history: History) -> Iterator[WeaveError]:
                         file.relative_to(history.root).as_posix(),
                         None,
                         f"{what} changes {line[1]}:{line[2]} ({line[0]}), as {shown[line]} does",
-                        "break another line on the page, or plant something else",
+                        "break another line on the page, or inject a different bug in the exercise",
                     )
 
 

@@ -46,7 +46,7 @@ def check(root: Path) -> Iterator[WeaveError]:
         yield WeaveError(
             first.file,
             first.imports[circle[1]],
-            "imports go in a circle: " + " → ".join(circle),
+            "circular import: " + " → ".join(circle),
             "move what both need into a module below them",
         )
 
@@ -65,7 +65,7 @@ def _above(module: Module, modules: dict[str, Module], layers: list[str]) -> Ite
         yield WeaveError(
             module.file,
             None,
-            f"{module.layer} has no place among the layers of {module.package}",
+            f"{module.layer} is not listed among the layers of {module.package}",
             f"add it to LAYERS in {module.package}/__init__.py",
         )
         return
@@ -78,8 +78,8 @@ def _above(module: Module, modules: dict[str, Module], layers: list[str]) -> Ite
             yield WeaveError(
                 module.file,
                 line,
-                f"{ours} imports {name} from a layer above it",
-                f"the order is {' '.join(order)}; move what is needed down",
+                f"{ours} imports {name} from a higher layer",
+                f"the order is {' '.join(order)}; move the shared code to a lower layer",
             )
 
 

@@ -31,7 +31,10 @@ def births(story: Story) -> Iterator[WeaveError]:
             golden = path.suffix == ".txt"
             if path.is_file() and wanted and not golden and file not in story.births:
                 yield WeaveError(
-                    file, None, "is born at no stage", f"add it to `born` of its stage in {STORY}"
+                    file,
+                    None,
+                    "is not introduced by any stage",
+                    f"add it to `born` of its stage in {STORY}",
                 )
 
 
@@ -71,7 +74,7 @@ def invariants(history: History) -> list[WeaveError]:
                             test.file,
                             line,
                             f"{test.name} names {name}, which no page states",
-                            "state it with `.. invariant::`, or mend the name",
+                            "state it with `.. invariant::`, or correct the name",
                         )
                     )
                     stated[name] = (test.file, line)
@@ -116,7 +119,7 @@ def pasted(history: History) -> Iterator[WeaveError]:
                     d.file,
                     d.content_line,
                     f"{d.name} takes no content",
-                    "the lines come from the code; put words before or after it",
+                    "the excerpt comes from the code; put prose before or after the directive",
                 )
 
 
@@ -129,5 +132,5 @@ def headings(history: History) -> Iterator[WeaveError]:
                 chapter.page,
                 1,
                 f"the heading is “{heading}”, the chapter's title “{chapter.title}”",
-                f"mend one of the two; the title stands in {STORY}",
+                f"make them equal; the title is set in {STORY}",
             )

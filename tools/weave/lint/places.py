@@ -26,8 +26,8 @@ from weave.trees.history import History
 MAX_VARIANTS = 3
 SCOPES, LISTS = ("file", "namespace", "class"), ("enum", "list")
 GROW = (
-    "let a list grow (a field, a row of a table, a case that is one call), or let what differs "
-    "be a function of its own"
+    "extend a list instead (a field, a table row, a case with one call), or move the differing "
+    "code into its own function"
 )
 
 
@@ -99,8 +99,8 @@ def find(file: str, text: str, read: tuple[Guard, ...], story: Story) -> Places:
                 WeaveError(
                     file,
                     guard.begin,
-                    f"the guard {guard.stage} cuts a declaration or a block in two",
-                    "guard the whole, and what it replaces behind #else",
+                    f"the guard {guard.stage} splits a declaration or a block",
+                    "guard the whole declaration or block, and put the old version after #else",
                 )
             )
         elif free[guard] == "row":
@@ -186,7 +186,7 @@ def variants(history: History) -> list[WeaveError]:
             file,
             places[file, name, args],
             f"{name} has {len(found)} variants; at most {MAX_VARIANTS}",
-            "let what differs be a function of its own",
+            "move the differing code into its own function",
         )
         for (file, name, args), found in texts.items()
         if len(found) > MAX_VARIANTS

@@ -72,8 +72,11 @@ def folders(root: Path) -> Iterator[WeaveError]:
             yield WeaveError(
                 f"code/{path.name}",
                 None,
-                "is not a room",
-                "the rooms are " + ", ".join(ROOMS) + "; beside them " + ", ".join(BESIDE),
+                "is not a module",
+                "the modules are "
+                + ", ".join(ROOMS)
+                + "; other allowed directories: "
+                + ", ".join(BESIDE),
             )
 
 
@@ -82,7 +85,9 @@ def check(file: str, text: str) -> Iterator[WeaveError]:
     if not room:
         return
     if room not in ROOMS:
-        yield WeaveError(file, None, f"{room} is not a room", "the rooms are " + ", ".join(ROOMS))
+        yield WeaveError(
+            file, None, f"{room} is not a module", "the modules are " + ", ".join(ROOMS)
+        )
         return
     test = file.endswith(PROOFS)
     pure = room in PURE and not test and not file.endswith("_main.cpp")
@@ -97,8 +102,8 @@ def check(file: str, text: str) -> Iterator[WeaveError]:
                 yield WeaveError(
                     file,
                     number,
-                    f"the pure room {room} uses {word[1]}",
-                    "bring it in through Config, step or tick, or do it in node/",
+                    f"the pure module {room} uses {word[1]}",
+                    "pass it in through Config, step or tick, or move the code to node/",
                 )
 
 
@@ -110,26 +115,28 @@ def _include(
             yield WeaveError(
                 file,
                 number,
-                f"the pure room {room} includes <{name}>",
-                "bring it in through Config, step or tick, or do it in node/",
+                f"the pure module {room} includes <{name}>",
+                "pass it in through Config, step or tick, or move the code to node/",
             )
         return
     other = name.split("/")[0]
     if "/" not in name:
-        yield WeaveError(file, number, f'"{name}" names no room', f'write "{room}/{name}"')
+        yield WeaveError(
+            file, number, f'"{name}" does not start with a module name', f'write "{room}/{name}"'
+        )
     elif other not in ROOMS:
-        yield WeaveError(file, number, f"{other} is not a room", "use <> for other libraries")
+        yield WeaveError(file, number, f"{other} is not a module", "use <> for other libraries")
     elif ROOMS.index(other) > ROOMS.index(room):
         yield WeaveError(
             file,
             number,
-            f"{room} includes {name} from a room above it",
-            "the order is " + " ".join(ROOMS) + "; move what is needed down",
+            f"{room} includes {name} from a higher module",
+            "the order is " + " ".join(ROOMS) + "; move the shared code to a lower module",
         )
     elif pure and other == "csp":
         yield WeaveError(
             file,
             number,
-            f"the pure room {room} includes {name}",
-            "threads and channels live in csp/ and node/ only",
+            f"the pure module {room} includes {name}",
+            "threads and channels are allowed only in csp/ and node/",
         )

@@ -102,6 +102,6 @@ def check(history: History) -> Iterator[WeaveError]:
                     yield WeaveError(
                         file,
                         history.origins(stage, file)[line - 1],
-                        f"std::{name} is used, and nothing here brings it",
+                        f"std::{name} is used, but no included header provides it",
                         f"#include <{wanted[0]}>",
                     )

@@ -27,7 +27,7 @@ def sizes(history: History) -> list[WeaveError]:
                     file,
                     history.origins(stage, file)[first - 1],
                     f"{name} has {last - first + 1} lines at {stage}; at most {MAX_FUNCTION}",
-                    "give its parts names",
+                    "split it into smaller functions",
                 )
     return list(errors.values())
 
@@ -60,7 +60,7 @@ def documented(history: History) -> list[WeaveError]:
                 s.file,
                 history.origins(stage, s.file)[s.line - 1],
                 f"{s.qualified} has no /// comment",
-                "say what it is for, above it or ///< behind it",
+                "describe its purpose with /// above it or ///< after it",
             ),
         )
     return [error for name, error in open_.items() if name not in documented]

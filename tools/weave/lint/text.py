@@ -16,7 +16,10 @@ def check(file: str, text: str) -> Iterator[WeaveError]:
     lines = text.splitlines()
     if len(lines) > MAX_LINES:
         yield WeaveError(
-            file, MAX_LINES + 1, f"{len(lines)} lines; at most {MAX_LINES}", "split it by idea"
+            file,
+            MAX_LINES + 1,
+            f"{len(lines)} lines; at most {MAX_LINES}",
+            "split the file by responsibility",
         )
     for number, line in enumerate(lines, 1):
         if len(line) > MAX_COLUMNS:
@@ -28,8 +31,8 @@ def check(file: str, text: str) -> Iterator[WeaveError]:
             yield WeaveError(
                 file,
                 number,
-                f"{left[1]} is left over",
-                f"do it, or say whose it is: {left[1]}(name)",
+                f"unresolved {left[1]} comment",
+                f"resolve it, or name its owner: {left[1]}(name)",
             )
         if line != line.rstrip() or "\t" in line:
             yield WeaveError(
@@ -47,6 +50,6 @@ def leftovers_of_pages(history: History) -> Iterator[WeaveError]:
                 yield WeaveError(
                     path.relative_to(history.root).as_posix(),
                     number,
-                    f"{left[1]} is left over",
-                    "do it",
+                    f"unresolved {left[1]} comment",
+                    "resolve it",
                 )

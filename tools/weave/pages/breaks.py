@@ -28,7 +28,7 @@ class Break:
 def build(history: History, file: str, find: str, replace: str, dies: str, stage: Stage) -> Break:
     """Judges the directive: one place to break, one test that exists."""
     if not find.strip():
-        raise WeaveError("", None, "break-it lacks :find:", "write the line as it stands")
+        raise WeaveError("", None, "break-it lacks :find:", "copy the line exactly from the source")
     if not history.alive(stage, file):
         raise WeaveError(
             "",
@@ -57,12 +57,12 @@ def build(history: History, file: str, find: str, replace: str, dies: str, stage
         places = [n for n, line in enumerate(lines) if wanted[0] in line]
         inside = True
     if len(places) != 1 or inside and lines[places[0]].count(wanted[0]) != 1:
-        times = "not there" if not places else "there more than once"
+        times = "not found" if not places else "found more than once"
         raise WeaveError(
             "",
             None,
             f"`{wanted[0]}` is {times} in {file} at {stage}",
-            "copy one line that stands there once",
+            "copy a line that occurs exactly once",
         )
     at = places[0]
     before = tuple(lines[at : at + size])
@@ -72,6 +72,8 @@ def build(history: History, file: str, find: str, replace: str, dies: str, stage
         indent = before[0][: len(before[0]) - len(before[0].lstrip())]
         after = tuple(indent + line if line.strip() else "" for line in replace.splitlines())
     if before == after:
-        raise WeaveError("", None, "the replacement changes nothing", "write a wrong :replace:")
+        raise WeaveError(
+            "", None, "the replacement changes nothing", "write a :replace: that introduces a bug"
+        )
     room = tests[dies].file.split("/")[1]
     return Break(file, stage, at + 1, before, after, dies, f"{room}_test")

@@ -117,7 +117,7 @@ def _uncovered(
         for first, last in _runs([n for _, n in lines]):
             where = f"{first}-{last}" if last > first else str(first)
             at = stage if side == "new" else history.previous(stage)
-            what = "not shown" if side == "new" else "removed, but not shown so,"
+            what = "not shown" if side == "new" else "removed, but the removal is not shown"
             errors.append(
                 WeaveError(
                     f"{file}:{where} ({at})",

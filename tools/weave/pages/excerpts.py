@@ -86,12 +86,12 @@ def build(
     """The excerpt that a directive asks for, or a WeaveError."""
     targets = [_resolve(history, verb, name, stage) for name in split(argument)]
     if not targets:
-        raise WeaveError("", None, f"{verb} names nothing", "name a symbol or a file")
+        raise WeaveError("", None, f"{verb} has no argument", "name a symbol or a file")
     file = targets[0].file
     other = next((t.file for t in targets if t.file != file), None)
     if other:
         raise WeaveError(
-            "", None, f"one excerpt of two files, {file} and {other}", "write two directives"
+            "", None, f"one excerpt spans two files, {file} and {other}", "write two directives"
         )
     _agree(history, verb, targets, stage)
     rows = _rows(history, verb, file, stage, targets)
@@ -141,7 +141,7 @@ def _resolve(history: History, verb: str, name: str, stage: Stage) -> _Target:
         return _resolve_file(history, verb, path, part, stage)
     if part:
         raise WeaveError(
-            "", None, f"#{part} goes with a file, not with {path}", "write code/room/file.hpp#frame"
+            "", None, f"#{part} applies to a file, not to {path}", "write code/room/file.hpp#frame"
         )
     before = history.previous(stage)
     if re.fullmatch(r"\w+\.\w+", name):
@@ -233,7 +233,7 @@ def _agree(history: History, verb: str, targets: list[_Target], stage: Stage) ->
             else False
         )
         if verb == "retire" and still:
-            raise WeaveError("", None, f"{what} is still there at {stage}", "use grow")
+            raise WeaveError("", None, f"{what} still exists at {stage}", "use grow")
 
 
 # Lines to rows.

@@ -109,7 +109,8 @@ def _check(
     if say and not errors:
         done = f", {sum(map(len, new_text.values()))} rewritten" if rewrite else ""
         print(
-            f"{len(runs)} commands print what the pages say{done}, {len(planted)} breaks are caught"
+            f"{len(runs)} commands print the output that the pages show{done}, {len(planted)} "
+            "breaks are caught"
         )
     return errors
 
@@ -280,14 +281,16 @@ def _run(history: History, job: Job) -> list[str]:
     """What a command prints now, normalised."""
     where = job.directive.options.get("in", "")
     if where not in ("", "repo"):
-        raise job.refuse(f":in: {where} is no place", "write :in: repo, or leave it out")
+        raise job.refuse(
+            f":in: {where} is not a valid location", "write :in: repo, or leave it out"
+        )
     tree = history.root if where else history.root / "build/stages" / job.stage.name
     command = job.directive.argument
     code, out = _call(command, tree, PATIENCE)
     if code is None:
         raise job.refuse(
             f"`{job.directive.argument}` did not end within {PATIENCE} s",
-            "mend the code or the command",
+            "fix the code or the command",
         )
     if code == 127 or code == 126:
         raise job.refuse(
@@ -297,7 +300,7 @@ def _run(history: History, job: Job) -> list[str]:
     if str(code) != wanted:
         raise job.refuse(
             f"`{job.directive.argument}` exits with {code}, not {wanted}: {_last(out)}",
-            "mend it, or say :exit: if the page means to show a failure",
+            "fix the command, or add :exit: if the page is meant to show a failure",
         )
     return _normal(out.splitlines(), history, tree)
 
@@ -338,8 +341,8 @@ def _differs(history: History, job: Job, output: list[str]) -> WeaveError:
         f"{'prints' if c[0] == '+' else 'the page has'} `{c[2:].strip()}`" for c in changes[:2]
     )
     return job.refuse(
-        f"`{job.directive.argument}` prints something else: {shown}",
-        "run ./book test --only outputs --rewrite and read the change",
+        f"`{job.directive.argument}` prints different output: {shown}",
+        "run ./book test --only outputs --rewrite and review the change",
     )
 
 
@@ -389,13 +392,13 @@ def _break(history: History, job: Job, tree: Path, rewrite: bool) -> WeaveError 
         )
     program = next((p for p in (tree / "b").rglob(broken.program) if p.is_file()), None)
     if program is None:
-        return job.refuse(f"there is no program {broken.program}", "check where the test lies")
+        return job.refuse(f"there is no program {broken.program}", "check the test's location")
     names = f"{broken.dies}:*/{broken.dies}/*"
     code, out = _call([str(program), f"--gtest_filter={names}", "--gtest_brief=1"], tree, HANG)
     if code == 0:
         return job.refuse(
             f"{broken.dies} passes although {broken.file} is broken",
-            "name a test that dies of it, or write one",
+            "name a test that this change makes fail, or write one",
         )
     if name := job.directive.options.get("order", ""):
         return _order(history, job, name, out, rewrite)
@@ -406,7 +409,9 @@ def _order(history: History, job: Job, name: str, out: str, rewrite: bool) -> We
     """The order of threads in which the test fails is kept as a trace, and drawn from it."""
     told = re.search(r"^order: (\{.*\})$", out, re.MULTILINE)
     if not told:
-        return job.refuse("the test tells no order", "name one that is written with EXPLORE")
+        return job.refuse(
+            "the test prints no thread interleaving", "name a test that is written with EXPLORE"
+        )
     trace = orders.readable(told[1])
     place = history.root / orders.FOLDER / f"{name}.json"
     if rewrite:
@@ -414,6 +419,6 @@ def _order(history: History, job: Job, name: str, out: str, rewrite: bool) -> We
     if place.exists() and place.read_text(encoding="utf-8") == trace:
         return None
     return job.refuse(
-        f"{orders.FOLDER}/{name}.json is not the order in which the test fails now",
-        "run ./book test --only outputs --rewrite and read the change",
+        f"{orders.FOLDER}/{name}.json is not the interleaving in which the test now fails",
+        "run ./book test --only outputs --rewrite and review the change",
     )

@@ -167,7 +167,7 @@ def _parsed(text: str, file: str) -> tuple[Page, nodes.document]:
                     file,
                     message.get("line"),
                     " ".join(message.children[0].astext().split()),
-                    "mend the markup",
+                    "fix the markup",
                 )
             )
 

@@ -70,11 +70,15 @@ def rules(history: History, part: str) -> list[Rule]:
     told = [message for key in words for message in key.split()]
     for message in cases.keys() - set(told):
         table = f"[{part}.{message}]"
-        raise WeaveError(WORDS, None, f"{message} has a case and no words", f"write {table}")
+        raise WeaveError(
+            WORDS, None, f"{message} has a case in the code, but no description", f"write {table}"
+        )
     for message in told:
         if message not in cases:
-            mend = did_you_mean(message, cases, "take its words out")
-            raise WeaveError(WORDS, None, f"{part}: {message} has words and no case", mend)
+            mend = did_you_mean(message, cases, "remove its description")
+            raise WeaveError(
+                WORDS, None, f"{part}: {message} has a description, but no case in the code", mend
+            )
     found = []
     for key, said in words.items():
         messages = tuple(key.split())
@@ -87,7 +91,7 @@ def _words(history: History) -> dict[str, dict[str, dict[str, str]]]:
     try:
         return tomllib.loads((history.root / WORDS).read_text(encoding="utf-8"))
     except tomllib.TOMLDecodeError as error:
-        raise WeaveError(WORDS, None, f"not TOML: {error}", "mend the syntax") from None
+        raise WeaveError(WORDS, None, f"not TOML: {error}", "fix the syntax") from None
 
 
 def _said(

@@ -47,7 +47,7 @@ def test_a_whole_book_passes(tree, capsys):
             "second",
             ".. grow:: base::Counter::add\n",
             [
-                "code/base/counter.hpp:46 (BETA_NAIVE): removed, but not shown so, in "
+                "code/base/counter.hpp:46 (BETA_NAIVE): removed, but the removal is not shown in "
                 "chapters/second.rst — add `.. grow:: base::Counter::add`",
                 "code/base/counter.hpp:46 (BETA): not shown in chapters/second.rst — add "
                 "`.. grow:: base::Counter::add`",
@@ -78,7 +78,7 @@ def test_a_whole_book_passes(tree, capsys):
             "second",
             ".. retire:: code/base/slow.hpp\n",
             [
-                "code/base/slow.hpp:1-8 (BETA_NAIVE): removed, but not shown so, in "
+                "code/base/slow.hpp:1-8 (BETA_NAIVE): removed, but the removal is not shown in "
                 "chapters/second.rst "
                 "— add `.. retire:: code/base/slow.hpp`"
             ],
@@ -120,7 +120,7 @@ def test_lint_births(tree):
     tree.edit("chapters/story.toml", '"code/base/fast.hpp"', '"code/base/fsat.hpp"')
     told = linted(tree)
     assert (
-        "code/base/stray.hpp: is born at no stage — add it to `born` of its stage in "
+        "code/base/stray.hpp: is not introduced by any stage — add it to `born` of its stage in "
         "chapters/story.toml" in told
     )
     assert any(
@@ -131,10 +131,10 @@ def test_lint_births(tree):
 def test_lint_finds_a_folder_that_is_no_room(tree):
     tree.write("code/attic/notes.txt", "old\n")
     tree.write("code/conformance/play.go", "package main\n")
-    told = [line for line in linted(tree) if "room" in line]
+    told = [line for line in linted(tree) if "module" in line]
     assert told == [
-        f"code/attic: is not a room — the rooms are {', '.join(rooms.ROOMS)}; "
-        "beside them conformance"
+        f"code/attic: is not a module — the modules are {', '.join(rooms.ROOMS)}; "
+        "other allowed directories: conformance"
     ]
 
 
@@ -145,14 +145,18 @@ def test_lint_finds_a_folder_that_is_no_room(tree):
         (
             "/// Numbers.",
             "/// Numbers. TODO more",
-            "code/base/counter.hpp:12: TODO is left over — ",
+            "code/base/counter.hpp:12: unresolved TODO comment — ",
         ),
         ("/// Numbers.\n", "", "code/base/counter.hpp:12: base::Number has no /// comment — "),
         ("  b += 6;\n", "  b += 6;\n" * 70, "base::fill has 79 lines at BETA; at most 70 — "),
-        ("  b += 6;\n", "  b += 6;\n" * 400, "477 lines; at most 400 — split it by idea"),
-        ("#include <string>", "#include <mutex>", "the pure room base includes <mutex> — "),
-        ("#include <string>", '#include "node/node.hpp"', "from a room above it — the order is"),
-        ("  b += 5;", "  throw b;", "the pure room base uses throw — "),
+        (
+            "  b += 6;\n",
+            "  b += 6;\n" * 400,
+            "477 lines; at most 400 — split the file by responsibility",
+        ),
+        ("#include <string>", "#include <mutex>", "the pure module base includes <mutex> — "),
+        ("#include <string>", '#include "node/node.hpp"', "from a higher module — the order is"),
+        ("  b += 5;", "  throw b;", "the pure module base uses throw — "),
         ("  b += 5;", "  std::unordered_map<int, int> m;", "uses std::unordered_map — "),
         ("  b += 5;", "#if STAGE >= GAMMA\n  b += 5;\n#endif", "unknown stage GAMMA"),
         ("  b += 5;", "#if STAGE >= ALPHA\n  b += 5;\n#endif", "always true: the file is born at"),
@@ -188,7 +192,7 @@ def test_a_page_is_headed_by_the_title_of_its_chapter(tree):
     tree.edit("chapters/first.rst", "First\n", "The first\n")
     assert linted(tree) == [
         "chapters/first.rst:1: the heading is “The first”, the chapter's title “First” — "
-        "mend one of the two; the title stands in chapters/story.toml"
+        "make them equal; the title is set in chapters/story.toml"
     ]
 
 
@@ -196,7 +200,7 @@ def test_lint_invariants_both_ways(tree):
     tree.edit("code/base/counter_test.cpp", "INV-ALPHA-1", "INV-ALPHA-2")
     assert linted(tree) == [
         "code/base/counter_test.cpp:4: Counter.Counts names INV-ALPHA-2, which no page states — "
-        "state it with `.. invariant::`, or mend the name",
+        "state it with `.. invariant::`, or correct the name",
         "chapters/first.rst:4: no test names INV-ALPHA-1 — write `// INV-ALPHA-1` right above "
         "the TEST that proves it",
     ]
@@ -211,8 +215,8 @@ def test_breaks_want_one_line_and_one_test(tree):
     assert found.program == "base_test" and found.after == ("  n_ += 2;",)
     assert "  n_ += 2;\n" in found.apply(history.text(beta, found.file))
     for find, dies, told in (
-        ("nowhere;", "Counter.Counts", "is not there in"),
-        ("b", "Counter.Counts", "is there more than once"),
+        ("nowhere;", "Counter.Counts", "is not found in"),
+        ("b", "Counter.Counts", "is found more than once"),
         ("n_ += 1;", "Counter.Conuts", "did you mean Counter.Counts"),
     ):
         with pytest.raises(WeaveError, match=told):
@@ -238,7 +242,7 @@ After.
     told = said(outputs.check(tree.history(), say=False))
     assert told[0].startswith(
         "chapters/second.rst:15: `printf 'one (3 ms)\\n\\n  two\\n'` prints "
-        "something else: the page has `zero`; prints `one (… ms)` — run"
+        "different output: the page has `zero`; prints `one (… ms)` — run"
     )
     assert outputs.check(tree.history(), rewrite=True, say=False) == []
     page = tree.read("chapters/second.rst")
@@ -257,8 +261,8 @@ def test_an_output_that_cannot_be_had(tree):
     tree.edit("chapters/second.rst", "no-such-program", "echo no; exit 3")
     told = said(outputs.check(tree.history(), rewrite=True, say=False))
     assert told == [
-        "chapters/second.rst:15: `echo no; exit 3` exits with 3, not 0: no — mend "
-        "it, or say :exit: if the page means to show a failure"
+        "chapters/second.rst:15: `echo no; exit 3` exits with 3, not 0: no — fix the command, "
+        "or add :exit: if the page is meant to show a failure"
     ]
     tree.edit("chapters/second.rst", "echo no;", "echo '[  FAILED  ] Two.Come'; echo no;")
     assert ": [  FAILED  ] Two.Come — mend" in said(outputs.check(tree.history(), say=False))[0]

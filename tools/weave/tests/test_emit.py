@@ -69,7 +69,7 @@ def test_a_file_of_the_story_that_is_missing(tree):
 @pytest.mark.parametrize(
     "text, line, what",
     [
-        ("#if STAGE >= GAMMA\n#endif\n", 1, "unknown stage GAMMA — it knows ALPHA"),
+        ("#if STAGE >= GAMMA\n#endif\n", 1, "unknown stage GAMMA — known names: ALPHA"),
         ("a\n#if STAGE > BETA\n#endif\n", 2, "`#if STAGE > BETA` is not a guard"),
         ("#if STAGE >= BETA && STAGE >= ALPHA\n#endif\n", 1, "is not a guard"),
         ("#ifdef NDEBUG\n#endif\n", 1, "`#ifdef NDEBUG` is not a guard"),

@@ -81,12 +81,12 @@ def test_refusals(tree):
     assert "nothing changes in base::Kind at BETA — use recall" in refusal(
         tree, "grow", "base::Kind"
     )
-    assert "is still there at BETA — use grow" in refusal(tree, "retire", "base::Kind")
-    assert "one excerpt of two files" in refusal(tree, "recall", "base::Kind base::fast")
+    assert "still exists at BETA — use grow" in refusal(tree, "retire", "base::Kind")
+    assert "one excerpt spans two files" in refusal(tree, "recall", "base::Kind base::fast")
     assert "there is no file code/base/slow.hpp at BETA" in refusal(
         tree, "recall", "code/base/slow.hpp"
     )
-    assert "holds no symbol cuont at ALPHA — did you mean count" in refusal(
+    assert "contains no symbol cuont at ALPHA — did you mean count" in refusal(
         tree, "newborn", "base::Counter", "ALPHA", without="cuont"
     )
     assert "there is no test Counter.Count at ALPHA — did you mean Counter.Counts" in refusal(

@@ -19,7 +19,7 @@ def found(tree, file: str, text: str) -> list[str]:
 )
 def test_where_roles_are_read_the_role_is_named(tree, file):
     assert found(tree, file, f"One.\nSee chapter {2}.\n") == [
-        f"{file}:2: chapter {2} is a number by hand — write :chapter:`second`"
+        f"{file}:2: chapter {2} is a hard-coded number — write :chapter:`second`"
     ]
 
 
@@ -38,12 +38,12 @@ def test_where_roles_are_read_the_role_is_named(tree, file):
 def test_elsewhere_the_subject_is(tree, file, text, line):
     [told] = found(tree, file, text)
     assert told.startswith(f"{file}:{line}: ")
-    assert told.endswith(f"{1} is a number by hand — name the subject instead, first")
+    assert told.endswith(f"{1} is a hard-coded number — name the subject instead, first")
 
 
 def test_a_number_that_no_chapter_has(tree):
     assert found(tree, "README.md", f"chapter {99}") == [
-        f"README.md:1: chapter {99} is a number by hand — name the subject instead"
+        f"README.md:1: chapter {99} is a hard-coded number — name the subject instead"
     ]
     assert found(tree, "docs/a.rst", f"chapter {99}")[0].endswith("write :chapter:`slug`")
 

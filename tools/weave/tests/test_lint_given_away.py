@@ -37,7 +37,7 @@ def test_a_mutant_of_a_kill_is_not_shown(tree):
     assert error == (
         "exercises/first/one/exercise.toml: the mutant “it counts too much” changes "
         "code/base/counter.hpp:46 (ALPHA), as chapters/first.rst:19 does — break another line on "
-        "the page, or plant something else"
+        "the page, or inject a different bug in the exercise"
     )
     assert error in [str(e) for e in every_rule.check(tree.history())]
 

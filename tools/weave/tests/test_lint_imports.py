@@ -37,7 +37,7 @@ def test_imports_that_go_down(tree):
 )
 def test_a_circle(tree, back):
     assert linted(tree, weave__a="import re\n\nfrom weave.b import c\n", weave__b=back) == [
-        "tools/weave/a.py:3: imports go in a circle: weave.a → weave.b → weave.a — move what both "
+        "tools/weave/a.py:3: circular import: weave.a → weave.b → weave.a — move what both "
         "need into a module below them"
     ]
 
@@ -61,15 +61,15 @@ def test_a_circle_is_told_once_and_as_short_as_it_is(tree):
 def test_a_package_is_a_module_too(tree):
     tree.write("tools/book/checks/__init__.py", "from book.checks import one\n")
     assert linted(tree, book__checks__one="from book.checks import CONSTANT\n") == [
-        "tools/book/checks/__init__.py:1: imports go in a circle: book.checks → book.checks.one → "
+        "tools/book/checks/__init__.py:1: circular import: book.checks → book.checks.one → "
         "book.checks — move what both need into a module below them"
     ]
 
 
 def test_a_layer_above(tree):
     assert linted(tree, weave__a="def f():\n    from book import say\n", book__say="") == [
-        "tools/weave/a.py:2: weave imports book.say from a layer above it — the order is weave "
-        "book bookext; move what is needed down"
+        "tools/weave/a.py:2: weave imports book.say from a higher layer — the order is weave "
+        "book bookext; move the shared code to a lower layer"
     ]
 
 
@@ -85,8 +85,8 @@ def test_a_layer_above_in_its_package(tree):
         book__high__b="from book import low\nfrom book.high import a\n",
         book__tests__test_a="from book import high, low\n",
     ) == [
-        "tools/book/low.py:2: low imports book.high.a from a layer above it — the order is low "
-        "high; move what is needed down"
+        "tools/book/low.py:2: low imports book.high.a from a higher layer — the order is low "
+        "high; move the shared code to a lower layer"
     ]
 
 
@@ -94,7 +94,7 @@ def test_a_layer_without_a_place(tree):
     tree.write("tools/book/__init__.py", LAYERS)
     tree.write("tools/book/__main__.py", "")
     assert linted(tree, book__new="") == [
-        "tools/book/new.py: new has no place among the layers of book — add it to LAYERS in "
+        "tools/book/new.py: new is not listed among the layers of book — add it to LAYERS in "
         "book/__init__.py"
     ]
 

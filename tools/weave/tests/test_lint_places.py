@@ -103,7 +103,7 @@ def test_a_guard_may_stand(text):
     assert found(text) == []
 
 
-LONELY = "the body of {} has 2 guards, with line {}; at most 1 — let a list grow"
+LONELY = "the body of {} has 2 guards, with line {}; at most 1 — extend a list instead"
 
 
 @pytest.mark.parametrize(
@@ -166,12 +166,12 @@ LONELY = "the body of {} has 2 guards, with line {}; at most 1 — let a list gr
             "void f() {\n"
             + guarded("  if (a) {", "    b();", "#else", "  {")
             + "    c();\n  }\n}\n",
-            "f.cpp:2: the guard BETA cuts a declaration or a block in two — guard the whole",
+            "f.cpp:2: the guard BETA splits a declaration or a block — guard the whole",
         ),
-        ("struct S : A,\n" + guarded("  B,") + "  C {\n};\n", "cuts a declaration"),
-        ("void f(int a,\n" + guarded("       int b,") + "       int c);\n", "cuts a declaration"),
-        ("int a =\n" + guarded("  1 +") + "  2;\n", "cuts a declaration"),
-        ("constexpr int kRows[] = {1\n" + guarded("  , 2") + "};\n", "cuts a declaration"),
+        ("struct S : A,\n" + guarded("  B,") + "  C {\n};\n", "splits a declaration"),
+        ("void f(int a,\n" + guarded("       int b,") + "       int c);\n", "splits a declaration"),
+        ("int a =\n" + guarded("  1 +") + "  2;\n", "splits a declaration"),
+        ("constexpr int kRows[] = {1\n" + guarded("  , 2") + "};\n", "splits a declaration"),
         (guarded("int a;", "#else", ""), "f.cpp:3: the #else replaces nothing — remove it"),
         (guarded("int a;", "#else", "  int a;"), "f.cpp:1: the guard BETA changes nothing — "),
         (guarded(""), "f.cpp:1: the guard BETA changes nothing — remove it"),
@@ -217,8 +217,8 @@ def test_texts_of_a_function_are_counted(tree):
         "".join(f"#if STAGE >= {n}\n  b += {k};\n#endif\n" for k, n in enumerate(names)),
     )
     assert variants(tree) == [
-        "code/base/counter.hpp:67: base::fill has 4 variants; at most 3 — let what differs be a "
-        "function of its own"
+        "code/base/counter.hpp:67: base::fill has 4 variants; at most 3 — move the differing code "
+        "into its own function"
     ]
 
 

@@ -23,6 +23,6 @@ def test_a_name_that_nothing_brings_is_found_at_its_line(tree):
     assert list(check(tree.history())) == []
     tree.edit("code/base/counter.hpp", "using Number = int;", "using Number = std::uint64_t;")
     assert [str(error) for error in check(tree.history())][0] == (
-        "code/base/counter.hpp:13: std::uint64_t is used, and nothing here brings it — "
+        "code/base/counter.hpp:13: std::uint64_t is used, but no included header provides it — "
         "#include <cstdint>"
     )

@@ -121,7 +121,7 @@ def test_a_page_that_docutils_cannot_read_is_refused():
     with pytest.raises(
         WeaveError,
         match=r"^p\.rst:3: Error in \"run\" directive: invalid option "
-        r"data: duplicate option \"in\"\. — mend the markup$",
+        r"data: duplicate option \"in\"\. — fix the markup$",
     ):
         rst.parse(page, "p.rst")
 

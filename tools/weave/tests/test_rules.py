@@ -48,8 +48,8 @@ def _early(words: dict[str, Any]) -> None:
 @pytest.mark.parametrize(
     "change, says",
     [
-        (_without, "MsgApp has a case and no words"),
-        (_unknown, "MsgBeat has words and no case"),
+        (_without, "MsgApp has a case in the code, but no description"),
+        (_unknown, "MsgBeat has a description, but no case"),
         (_early, "MsgSnap has no case at ELECTION"),
     ],
 )

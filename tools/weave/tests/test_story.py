@@ -94,11 +94,11 @@ def test_a_planned_chapter_has_a_number_and_no_page(tree):
     tree.write(
         "chapters/story.toml", good + third.replace("third", "first") + 'planned = ["GAMMA"]\n'
     )
-    assert "the chapter first is there twice" in refusal(tree)
+    assert "the chapter first is defined twice" in refusal(tree)
     tree.write(
         "chapters/story.toml", good + third.replace('"third"', '"3rd"') + 'planned = ["GAMMA"]\n'
     )
-    assert "3rd cannot be a chapter's slug" in refusal(tree)
+    assert "3rd is not a valid chapter slug" in refusal(tree)
     tree.write(
         "chapters/story.toml",
         good.replace('title = "First"', 'title = "First"\nplanned = ["GAMMA"]'),
@@ -111,7 +111,7 @@ def test_a_planned_chapter_has_a_number_and_no_page(tree):
             third + 'planned = ["GAMMA"]\n\n[[part.chapter]]\nslug = "second"',
         ),
     )
-    assert "the planned chapter third stands before written ones" in refusal(tree)
+    assert "the planned chapter third comes before written chapters" in refusal(tree)
 
 
 def test_references_in_a_terminal_are_spoken(tree):
@@ -134,7 +134,7 @@ def test_references_in_a_terminal_are_spoken(tree):
 def test_a_stage_twice_and_no_toml(tree):
     good = tree.read("chapters/story.toml")
     tree.write("chapters/story.toml", good.replace("BETA_NAIVE", "BETA"))
-    assert "the stage BETA is there twice" in refusal(tree)
+    assert "the stage BETA is defined twice" in refusal(tree)
     tree.write("chapters/story.toml", "[[part\n")
     assert refusal(tree).startswith("chapters/story.toml:1: not TOML")
     (tree.root / "chapters/story.toml").unlink()
@@ -152,7 +152,7 @@ def test_a_wrong_type_is_named(tree):
 def test_the_command_says_one_line_and_exits_1(tree, capsys):
     assert main(["--root", str(tree.root), "emit", "GAMMA", str(tree.root / "x")]) == 1
     assert capsys.readouterr().err == (
-        "chapters/story.toml: there is no stage GAMMA — it knows ALPHA, BETA_NAIVE, BETA\n"
+        "chapters/story.toml: there is no stage GAMMA — known names: ALPHA, BETA_NAIVE, BETA\n"
     )
 
 

@@ -85,7 +85,7 @@ def read(text: str, file: str, story: Story) -> tuple[list[Guard], list[WeaveErr
             refuse(
                 number,
                 f"`{line.strip()}` is not allowed",
-                "use #else and a guard of its own after #endif",
+                "use #else, and a separate guard after #endif",
             )
     if begin:
         refuse(begin[1], "the guard is never closed", "add #endif")
