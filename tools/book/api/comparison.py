@@ -53,14 +53,19 @@ def differences(story: Story) -> list[str]:
 def run(seed: int, count: int, save: bool) -> None:
     debians = etcds.programs()
     if not debians:
-        raise Refusal("there is no etcd, and Debian's can't be had", "put one into your PATH")
+        raise Refusal(
+            "etcd is not installed, and its Debian package is unavailable",
+            "put an etcd binary on your PATH",
+        )
     with terminal.Step("Building raftetcd, and etcd's servers and tools") as step:
         raftetcd, replay = (members.program(name, step.at) for name in ("raftetcd", "replay"))
         try:
             tools = etcds.tool("etcdctl"), etcds.tool("etcdutl")
             later = [Etcd(version, etcds.of_go(version), *tools) for version in etcds.LATER]
         except peers.Absent as reason:
-            raise Refusal(str(reason), "`./book test --only api` needs Debian's alone") from None
+            raise Refusal(
+                str(reason), "`./book test --only api` needs only Debian's etcd"
+            ) from None
     every = [Etcd("3.4", *debians, debians[1]), *later]
     wrong = []
     for etcd in every:
@@ -76,7 +81,7 @@ def run(seed: int, count: int, save: bool) -> None:
         raise Refusal(
             "\n".join(wrong), f"logs of etcd's tests are in {shown(peers.PROGRAM.parent)}"
         )
-    terminal.good("raftetcd has said what etcd says.")
+    terminal.good("raftetcd's responses match etcd's.")
 
 
 def _own_tests(raftetcd: Path, etcdctl: str, save: bool) -> list[str]:
@@ -89,5 +94,5 @@ def _own_tests(raftetcd: Path, etcdctl: str, save: bool) -> list[str]:
         terminal.line(text)
     if save:
         TABLE.write_text("\n".join(lines) + "\n", encoding="utf-8")
-        terminal.line(f"kept in {in_repository(TABLE)}", "dim")
+        terminal.line(f"saved in {in_repository(TABLE)}", "dim")
     return [f"{name} fails" for name, passed in rows["all"].items() if not passed]

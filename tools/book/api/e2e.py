@@ -80,7 +80,7 @@ def run(save: bool) -> None:
         terminal.line(text)
     if save:
         TABLE.write_text("\n".join(lines) + "\n", encoding="utf-8")
-        terminal.line(f"kept in {in_repository(TABLE)}", "dim")
+        terminal.line(f"saved in {in_repository(TABLE)}", "dim")
     failed = [name for name, passed in cases.items() if not passed and not why_not(name)]
     if failed or not cases:
         raise Refusal(f"{', '.join(failed) or 'no test ran'}", f"logs are in {shown(LOGS)}")

@@ -79,7 +79,10 @@ def differences(etcd: str, etcdctl: str, restorer: str, raftetcd: Path, seed: in
             ours = _in_ours(raftetcd, source, folder / what)
             with running([ours]):
                 if _all(etcdctl, ours) != wanted:
-                    yield f"raftetcd has other keys than the etcd whose {what} it began with"
+                    yield (
+                        f"raftetcd's keys differ from those of the etcd whose {what} it started "
+                        "from"
+                    )
 
         with running([ours]):
             histories.fill(ours, seed + 1, 50, leases=False)
@@ -90,10 +93,10 @@ def differences(etcd: str, etcdctl: str, restorer: str, raftetcd: Path, seed: in
         with running([theirs, survivor]):
             for who, member in (("etcd", theirs), ("a second raftetcd", survivor)):
                 if _all(etcdctl, member) != wanted:
-                    yield f"{who} has other keys than the raftetcd that it began with"
+                    yield f"the keys of {who} differ from those of the raftetcd it started from"
                 _thin(member)
             if _all(etcdctl, theirs) != _all(etcdctl, survivor):
-                yield "etcd goes on otherwise with our file than raftetcd does"
+                yield "etcd and raftetcd behave differently after starting from raftetcd's file"
         yield from _damaged(raftetcd, folder / "ours")
 
 

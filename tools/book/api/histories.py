@@ -56,8 +56,8 @@ def answers(etcd: str, etcdctl: str, raftetcd: Path, seed: int, count: int) -> I
                     said = [hash_of(etcdctl, member, revision) for member in (theirs, ours)]
                 if said[0] != said[1]:
                     yield (
-                        f"seed {seed}, request {number}, {path} {json.dumps(request)}: "
-                        f"etcd says {said[0]}, raftetcd {said[1]}"
+                        f"seed {seed}, request {number}, {path} {json.dumps(request)}: etcd "
+                        f"returns {said[0]}, raftetcd {said[1]}"
                     )
                     return
 
@@ -81,4 +81,4 @@ def log(etcd: str, etcdctl: str, replay: Path, seed: int, count: int) -> Iterato
             theirs.end(signal.SIGTERM)
         said = process.run([replay, theirs.folder / "member" / "wal"], timeout=60).output.strip()
         if not said.endswith(f"hash {wanted}"):
-            yield f"seed {seed}: etcd has the hash {wanted}, and of its log replay says: {said}"
+            yield f"seed {seed}: etcd has the hash {wanted}, but replaying its log gives: {said}"

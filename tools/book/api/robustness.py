@@ -93,7 +93,9 @@ def _as_etcd(raftetcd: Path) -> Iterator[str]:
             try:
                 server = stack.enter_context(_server_at(port))
             except OSError:
-                raise Refusal(f"etcd's suite needs the port {port}", "end what has it") from None
+                raise Refusal(
+                    f"etcd's suite needs the port {port}", "stop the process that uses it"
+                ) from None
             threading.Thread(target=server.serve_forever, daemon=True).start()
             stack.callback(server.shutdown)
         # The suite reads the log where etcd has it, and tunes a compaction that ours doesn't have.
@@ -114,7 +116,7 @@ def rounds(raftetcd: Path, only: str = "") -> Iterator[Report]:
                 done = process.run(command, cwd=home, env=env, timeout=600)
             (RESULTS / "last.log").write_text(done.output, encoding="utf-8")
             if done.timed_out:
-                raise Refusal("etcd's suite has got stuck", f"see {shown(RESULTS / 'last.log')}")
+                raise Refusal("etcd's suite timed out", f"see {shown(RESULTS / 'last.log')}")
             is_explained = report.take(done.output)
             if not (done.ok or is_explained or report.wrong):
                 report.wrong.append(re.sub(r"\s+", " ", done.tail(2)))
@@ -134,5 +136,5 @@ def run(minutes: float) -> None:
         step.ok = not report.wrong
     terminal.line(report.line())
     if report.wrong:
-        raise Refusal("; ".join(report.wrong), f"what it has seen is in {shown(RESULTS)}")
-    terminal.good("etcd's model explains every answer and every event.")
+        raise Refusal("; ".join(report.wrong), f"its results are in {shown(RESULTS)}")
+    terminal.good("All responses and events are consistent with etcd's model.")

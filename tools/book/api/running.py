@@ -56,7 +56,7 @@ def _await(member: Member) -> None:
                 return
         time.sleep(0.05)
     last = member.log.read_text(encoding="utf-8", errors="replace").splitlines()[-3:]
-    raise Refusal(f"{member.command[0]} does not answer: " + " | ".join(last))
+    raise Refusal(f"{member.command[0]} does not respond: " + " | ".join(last))
 
 
 def post(member: Member, path: str, request: Said) -> Said:
@@ -82,5 +82,5 @@ def hash_of(etcdctl: str, member: Member, revision: int = 0) -> str:
     said = ctl(etcdctl, member, "endpoint", "hashkv", "--rev", str(revision), "-w", "json").output
     found = re.search(r'"hash":(\d+)|mvcc: [a-z ]+', said)
     if not found:
-        raise Refusal(f"etcdctl endpoint hashkv says: {said}")
+        raise Refusal(f"etcdctl endpoint hashkv printed: {said}")
     return found[1] or found[0]

@@ -147,13 +147,16 @@ def _slow_leader(raftetcd: Path, load: Path) -> list[str]:
 def table() -> list[str]:
     found = etcds.programs()
     if not found:
-        raise Refusal("there is no etcd, and Debian's can't be had", "put one into your PATH")
+        raise Refusal(
+            "etcd is not installed, and its Debian package is unavailable",
+            "put an etcd binary on your PATH",
+        )
     with terminal.Step("Building the programs") as step:
         raftetcd, etcdload, raftkv, load = (
             members.program(name, step.at) for name in ("raftetcd", "etcdload", "raftkv", "load")
         )
     etcd = Path(found[0])
-    with terminal.Step("Measuring, for some eight minutes"):
+    with terminal.Step("Measuring (about eight minutes)"):
         columns = [_loads(etcd, etcdload), _loads(raftetcd, etcdload), _loads(raftkv, load)]
         slow = _slow_leader(raftetcd, etcdload)
         memory = [_filled(program, etcdload) for program in (etcd, raftetcd)]

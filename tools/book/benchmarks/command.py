@@ -23,7 +23,7 @@ def refuse_unknown(name: str | None) -> None:
     if name and name not in SUITES:
         raise Refusal(
             f"there is no benchmark {name}",
-            did_you_mean(name, SUITES, "they are " + ", ".join(SUITES)),
+            did_you_mean(name, SUITES, "the benchmarks are " + ", ".join(SUITES)),
         )
 
 
@@ -45,7 +45,7 @@ def run(name: str | None, save: bool) -> None:
             MEASURED.mkdir(exist_ok=True)
             place = MEASURED / f"{suite}.txt"
             place.write_text("\n".join(lines) + "\n", encoding="utf-8")
-            terminal.line(f"\nkept in {in_repository(place)}", "dim")
+            terminal.line(f"\nsaved in {in_repository(place)}", "dim")
 
 
 def _reports(suites: list[str], programs: dict[str, Path]) -> Iterator[tuple[str, list[str]]]:

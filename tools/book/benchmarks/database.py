@@ -20,5 +20,8 @@ def table() -> list[str]:
     with terminal.Step("Measuring"), tempfile.TemporaryDirectory(prefix="book-bench-") as folder:
         done = process.run([program, Path(folder, "db"), str(KEYS), str(BYTES)], timeout=600)
     if not done.ok:
-        raise Refusal(f"database says: {done.tail(2)}", "it needs 2 GB of memory, and 2 GB of disk")
+        raise Refusal(
+            f"the database benchmark failed: {done.tail(2)}",
+            "it needs 2 GB of memory, and 2 GB of disk",
+        )
     return [*measuring.conditions(with_go=False), "", *done.output.strip().split("; ")]

@@ -37,12 +37,12 @@ def measure() -> dict[str, Any]:
     """What the browser's script found."""
     for command in ("node", chromium()):
         if not shutil.which(command):
-            raise Refusal(f"{command} is not installed", "./book test sets it up")
+            raise Refusal(f"{command} is not installed", "./book test installs it")
     build.build_site()
     if not (SITE / "_static" / "play" / "core.wasm").exists():
         raise Refusal(
-            "the node was not built for pages here, so nothing plays on it",
-            "./book read says what is missing",
+            "the node was not built for WebAssembly, so the pages cannot run it",
+            "run ./book read to see what is missing",
         )
     with terminal.Step("Measuring pages in a browser"), serving(SITE) as address:
         done = process.run(

@@ -26,7 +26,7 @@ def _said(load: Path, what: str, count: int, seconds: int, cluster: list[Member]
     urls = [member.client for member in cluster]
     done = process.run([load, what, str(count), str(seconds), *urls], timeout=600)
     if not done.ok:
-        raise Refusal(f"streamload says: {done.tail(2)}")
+        raise Refusal(f"streamload failed: {done.tail(2)}")
     return done.output
 
 
@@ -48,10 +48,13 @@ def _column(program: Path, load: Path) -> list[int]:
 def table() -> list[str]:
     found = etcds.programs()
     if not found:
-        raise Refusal("there is no etcd, and Debian's can't be had", "put one into your PATH")
+        raise Refusal(
+            "etcd is not installed, and its Debian package is unavailable",
+            "put an etcd binary on your PATH",
+        )
     with terminal.Step("Building the programs") as step:
         raftetcd, load = (members.program(name, step.at) for name in ("raftetcd", "streamload"))
-    with terminal.Step("Measuring, for some three minutes"):
+    with terminal.Step("Measuring (about three minutes)"):
         columns = [_column(program, load) for program in (Path(found[0]), raftetcd)]
     version = process.run([found[0], "--version"]).output.split()[2]
     names = [name for name, _, _ in RATES] + [f"MB more for {n:,} {what}" for what, n in SIZES]

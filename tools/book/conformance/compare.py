@@ -24,11 +24,11 @@ class Difference:
 
     def report(self) -> str:
         lines = [
-            "the shortest conversation in which the two differ:",
+            "the shortest test case on which the two implementations differ:",
             "",
             *self.lines,
             "",
-            f"and what they say to `{self.lines[-1]}`:",
+            f"and their output for `{self.lines[-1]}`:",
             "",
         ]
         lines += list(

@@ -69,9 +69,11 @@ def run(seed: int, count: int) -> None:
         try:
             theirs = peers.etcd()
         except peers.Absent as why:
-            raise Refusal(str(why), "install Go, and let it reach its module proxy") from None
+            raise Refusal(
+                str(why), "install Go, and make sure that it can reach its module proxy"
+            ) from None
         mine = peers.ours(step.at)
-    with terminal.Step(f"Playing {count} conversations on both") as step:
+    with terminal.Step(f"Running {count} test cases on both implementations") as step:
         result = compare_conversations(seed, count, theirs, mine, step.at)
         step.note = f"{result.same} are the same, {result.different} differ"
     terminal.line()
@@ -80,6 +82,6 @@ def run(seed: int, count: int) -> None:
         terminal.line()
         terminal.line(result.report.rstrip())
         raise Refusal(
-            f"{result.different} of {count} conversations differ",
-            f"play {in_repository(PLACE / 'difference1.txt')} with ./book scenario",
+            f"{result.different} of {count} test cases differ",
+            f"run {in_repository(PLACE / 'difference1.txt')} with ./book scenario",
         )

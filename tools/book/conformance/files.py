@@ -70,7 +70,7 @@ def compare(seed: int, theirs: Path, own: Path) -> str:
                 log.mkdir()
             done = process.run([writer, "write", log, snapshots, script])
             if not done.ok:
-                return f"{name} writes nothing: {done.tail(3)}"
+                return f"{name} wrote no output: {done.tail(3)}"
             written[name] = {
                 path.name: path.read_bytes()
                 for path in [*log.iterdir(), *snapshots.iterdir()]

@@ -54,7 +54,7 @@ def built(source: Path, program: Path, module: str, versions: str = "", package:
         r"module lookup disabled|TLS handshake|certificate",
         done.output,
     ):
-        raise Absent(f"the module {module} can't be had")
+        raise Absent(f"the Go module {module} could not be downloaded")
     raise Refusal(f"{in_repository(source)} does not build:\n{done.tail(12)}")
 
 

@@ -58,7 +58,7 @@ class Program:
                 start = self._blame(files, scenarios, start)
                 if start == len(files):
                     break
-                why = "it did not end" if done.timed_out else done.tail(1) or f"exit {done.code}"
+                why = "it did not finish" if done.timed_out else done.tail(1) or f"exit {done.code}"
                 deaths[start] = why
                 start += 1
             return [

@@ -26,15 +26,15 @@ def package(tried: bool) -> None:
         made = packages.make(SITE, tell=step.at)
     if tried:
         _try(made)
-    terminal.line(f"They are {shown(made.deb)} and {shown(made.tarball)}.")
+    terminal.line(f"Wrote {shown(made.deb)} and {shown(made.tarball)}.")
 
 
 def _try(made: packages.Packages) -> None:
     with tempfile.TemporaryDirectory(dir=BUILD) as folder:
-        with terminal.Step("Making a bare Debian 12"):
+        with terminal.Step("Creating a minimal Debian 12 system"):
             machine = machines.Bare(Path(folder) / "debian")
         for name, story in stories.every(machine, made, browse).items():
-            with terminal.Step(f"Trying {name} there"):
+            with terminal.Step(f"Testing {name} on that system"):
                 story()
 
 
@@ -42,4 +42,4 @@ def browse(book: Path) -> None:
     """Its scenes play from the disk, in this machine's browser."""
     done = process.run(["node", FROM_DISK, book], cwd=ROOT, env=browsers.environment(), timeout=900)
     if not done.ok:
-        raise Refusal(f"the book does not play from {book}:\n{done.tail(20)}")
+        raise Refusal(f"the book's interactive pages do not work from {book}:\n{done.tail(20)}")

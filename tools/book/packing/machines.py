@@ -77,9 +77,13 @@ class Bare(Here):
 
 def must_allow_a_bare_one() -> None:
     if os.geteuid() != 0:
-        raise Refusal("only root can make a bare Debian", "run it with sudo, or without --try")
+        raise Refusal(
+            "creating a minimal Debian system requires root", "run it with sudo, or without --try"
+        )
 
 
 def _went(done: process.Done) -> None:
     if not done.ok:
-        raise Refusal(f"no bare Debian could be made:\n{done.tail(10)}", "mend what it says")
+        raise Refusal(
+            f"could not create a minimal Debian system:\n{done.tail(10)}", "fix the errors above"
+        )

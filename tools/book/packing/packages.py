@@ -43,4 +43,4 @@ def make(
 def _went(done: process.Done) -> None:
     if not done.ok:
         said = cmake.complaints(done.output)[-4000:]
-        raise Refusal(f"the packages were not made:\n{said}", "mend what it says")
+        raise Refusal(f"the packages could not be built:\n{said}", "fix the errors above")

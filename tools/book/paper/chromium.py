@@ -38,9 +38,9 @@ def render(volume: Volume, css: str, body: list[Element], flag: str, *more: str)
         command = [browsers.chromium(), *QUIET, EXACT, f"--user-data-dir={folder}/profile", *more]
         done = process.run([*command, f"{flag}={made}", page.as_uri()], timeout=PATIENCE)
         if not done.ok or not made.exists():
-            said = done.tail(1).strip() or "it said nothing"
+            said = done.tail(1).strip() or "no output"
             raise Refusal(
                 f"Chromium did not print {volume.name}: {said}",
-                "see that it starts, and has memory enough",
+                "check that Chromium starts and has enough memory",
             )
         return made.read_bytes()

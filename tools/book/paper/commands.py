@@ -58,7 +58,7 @@ def _refuse_unknown(parts: Sequence[int]) -> None:
     written = sorted({chapter.part for chapter in story.load().chapters})
     for part in parts:
         if part not in written:
-            raise Refusal(f"the book has no part {part}", f"name one of 1 to {written[-1]}")
+            raise Refusal(f"the book has no part {part}", f"choose a part from 1 to {written[-1]}")
 
 
 def chosen(site: Path, parts: Sequence[int], language: str | None) -> list[Volume]:
@@ -70,5 +70,7 @@ def chosen(site: Path, parts: Sequence[int], language: str | None) -> list[Volum
     for part in parts:
         if part not in numbers:
             built = ", ".join(map(str, numbers))
-            raise Refusal(f"{shown(site)} has no part {part}{within}", f"it has {built}")
+            raise Refusal(
+                f"{shown(site)} has no part {part}{within}", f"the available parts are {built}"
+            )
     return [volume for volume in there if not parts or volume.part in parts]

@@ -47,7 +47,10 @@ def write(volume: Volume, file: Path) -> str:
             if pages == written:
                 _bind(document, volume, [piece.heading for piece in pieces], file)
                 return f"{len(document.pages)} pages"
-    raise Refusal(f"the page numbers of {volume.name} change with every print", "report it")
+    raise Refusal(
+        f"the page numbers of {volume.name} did not stabilise between print passes",
+        "please report this bug",
+    )
 
 
 def _keep_together(piece: Element) -> None:

@@ -14,11 +14,11 @@ PAGE = N_("page {number}")
 SUBTITLE = N_("etcd’s consensus engine, rebuilt and explained in C++")
 MADE = N_("Made from the book’s pages on {date}.")
 ONLINE = N_(
-    "On those pages the pictures play and exercises get a verdict. "
-    "The other parts, the reference and the whole source are there, too."
+    "In the online edition, the diagrams are interactive and exercises are checked. It also has "
+    "the other parts, the API reference and the complete source code."
 )
 MARKS = N_(
-    "In code, a plus marks a line that the chapter adds, and a minus one that it removes. "
-    "A line that is too long goes on further to the right."
+    "In code listings, a plus marks a line that the chapter adds, and a minus marks a line that "
+    "it removes. Long lines wrap with an indent."
 )
-PICTURES = N_("Time runs down. Every column is a thread or a node, and every row is one event.")
+PICTURES = N_("Time runs downward. Each column is a thread or a node, and each row is one event.")

@@ -46,15 +46,15 @@ def install(absent: list[Need]) -> str:
     with terminal.Step("Reading package lists") as step:
         refreshed = _apt(root, ["update"], log, step)
         if not refreshed:
-            step.note = "some could not be refreshed; going on with those there are"
+            step.note = "some could not be refreshed; continuing with the existing lists"
     choice = {need: _available(need) for need in absent}
     packages = [name for name in choice.values() if name]
     if not packages:
         return "" if refreshed else _cause(log)
-    with terminal.Step(f"Installing {len(packages)} packages and what they depend on") as step:
+    with terminal.Step(f"Installing {len(packages)} packages and their dependencies") as step:
         if failed := _install(root, packages, log, step):
             step.ok = False
-            step.note = f"not {' '.join(failed)}; see {shown(log)}"
+            step.note = f"could not install {' '.join(failed)}; see {shown(log)}"
     return _cause(log) if failed else ""
 
 
@@ -63,7 +63,7 @@ def _install(root: list[str], packages: list[str], log: Path, step: terminal.Ste
     if _apt(root, INSTALL + packages, log, step):
         return []
     if interrupted := _is_interrupted(log):
-        step.at(0, 100, "finishing what was interrupted")
+        step.at(0, 100, "finishing an interrupted installation")
         _as_asked([*root, *QUIETLY, *FINISH.split()], FINISH, log)
     _apt(root, ["-f", "install", "-y"], log, step)
     if interrupted and _apt(root, INSTALL + packages, log, step):
@@ -90,7 +90,7 @@ def _as_root(names: list[str]) -> list[str]:
         # It asks for a password here, where the reader sees it.
         if subprocess.run(["sudo", "-v"], check=False).returncode == 0:
             return ["sudo"]
-        raise Refusal("packages are missing, and sudo refuses", f"as root: {_by_hand(names)}")
+        raise Refusal("packages are missing, and sudo was denied", f"as root: {_by_hand(names)}")
     terminal.line(f"Missing: {' '.join(names)}. Only root can install them, and there is no sudo.")
     terminal.line("As root, run:")
     terminal.line(f"  {_by_hand(names)}")
@@ -132,7 +132,10 @@ def _apt(root: list[str], arguments: list[str], log: Path, step: terminal.Step) 
 def _as_asked(command: list[str], name: str, log: Path) -> bool:
     """Runs a package manager to its own end, and writes down what it says."""
     done = process.run(
-        command, patient=lambda: terminal.warn("apt-get is at work; it stops where it may")
+        command,
+        patient=lambda: terminal.warn(
+            "apt-get is still running; it will stop at the next safe point"
+        ),
     )
     with log.open("a") as out:
         out.write(f"$ {name}\n{done.output}\n")

@@ -50,8 +50,8 @@ def ensure(group: str) -> None:
             why = apt.install(absent)
         else:
             terminal.line(
-                "This system has no apt; these are missing and have to come from its own "
-                "package manager:"
+                "This system has no apt. Install these missing packages with its own package "
+                "manager:"
             )
             for need in absent:
                 terminal.line(f"  {need.command or need.name}: {need.use}")
@@ -64,18 +64,20 @@ def _report(still: list[Need], why: str = "") -> None:
     """What is missing, and the cause, if there is one, last."""
     lost = dict.fromkeys(need.without for need in still)
     if why and len(lost) > FEW:
-        terminal.warn(f"{len(still)} packages can't be had; what needs them is left out")
+        terminal.warn(
+            f"{len(still)} packages could not be installed; the features that need them are skipped"
+        )
     else:
         for without in lost:
             names = ", ".join(f"{n.name} ({n.use})" for n in still if n.without == without)
-            terminal.warn(f"{names} can't be had: {without}")
+            terminal.warn(f"{names} could not be installed: {without}")
     if any(need.needed for need in still):
         names = " ".join(need.name for need in still if need.needed)
         raise Refusal(
-            f"can't go on without {names}" + (f": {why}" if why else ""),
-            "mend that, then run the command again"
+            f"can't continue without {names}" + (f": {why}" if why else ""),
+            "fix that error, then run the command again"
             if why
-            else "install it by hand, then run the command again",
+            else "install it manually, then run the command again",
         )
     if why and still:
-        terminal.warn(f"the package manager said: {why}")
+        terminal.warn(f"the package manager reported: {why}")

@@ -34,11 +34,11 @@ CMAKE = (
 UNIFDEF = (
     _need(
         "unifdef",
-        "cuts the clean tree of a stage",
+        "extracts the source tree of a stage",
         "no stage can be written",
         command="unifdef",
         needed=True,
-        why="Small, exact, thirty years old.",
+        why="It is small, exact and stable.",
     ),
 )
 COMPILE = (
@@ -56,16 +56,16 @@ HTTP = (
     _need(
         "libcpp-httplib-dev",
         "HTTP between the members of a cluster",
-        "the members' network is not built",
+        "the peer transport is not built",
         header="httplib.h",
         needed=True,
-        why="A call takes a thread, and reads like a function. Boost.Beast has timeouts for "
-        "asynchronous calls only.",
+        why="Each call blocks one thread, so it reads like a function call. Boost.Beast has "
+        "timeouts for asynchronous calls only.",
     ),
     _need(
         "libssl-dev",
-        "TLS between them",
-        "the members' network is not built",
+        "TLS between the members of a cluster",
+        "the peer transport is not built",
         header="openssl/ssl.h",
         needed=True,
     ),
@@ -77,13 +77,12 @@ STORE = (
         "the key-value store is not built",
         header="microhttpd.h",
         needed=True,
-        why="One thread serves a thousand connections, and an answer may come from any other. "
-        "Its header is C, and costs the compiler next to nothing. TLS is by GnuTLS, which "
-        "comes with it.",
+        why="One thread serves a thousand connections, and any other thread may send a response. "
+        "Its C header compiles quickly. It uses GnuTLS, which is installed with it.",
     ),
     _need(
         "nlohmann-json3-dev",
-        "JSON of a cluster's members",
+        "JSON encoding of cluster members",
         "the key-value store is not built",
         header="nlohmann/json.hpp",
         needed=True,
@@ -101,8 +100,8 @@ STORE = (
         "raftetcd is not built",
         header="nghttp2/nghttp2.h",
         needed=True,
-        why="It has no sockets or threads of its own. gRPC's library would bring generated "
-        "code, which no page can show.",
+        why="It has no sockets or threads of its own. The gRPC library would add generated code, "
+        "which the book cannot show.",
     ),
 )
 # The tools run Ninja, so a cluster does not need make.
@@ -127,7 +126,7 @@ SYMBOLS = (
     _need(
         "doxygen",
         "finds where a symbol begins and ends",
-        "no excerpt and no exercise",
+        "excerpts and exercises can't be built",
         command="doxygen",
         needed=True,
     ),
@@ -135,14 +134,14 @@ SYMBOLS = (
 GTEST = (
     _need(
         "libgtest-dev",
-        "the tests' framework",
+        "the test framework",
         "no test can be compiled",
         header="gtest/gtest.h",
         needed=True,
     ),
     _need(
         "libgmock-dev",
-        "the tests' framework",
+        "the test framework",
         "no test can be compiled",
         header="gmock/gmock.h",
         needed=True,
@@ -171,15 +170,15 @@ PAGES = (
     ),
     _need(
         "python3-breathe",
-        "carries Doxygen's text into the reference",
+        "imports Doxygen's output into the API reference",
         "no page can be built",
         module="breathe",
         needed=True,
     ),
-    _need("furo", "the look's base", "no page can be built", module="furo", needed=True),
+    _need("furo", "the base theme of the site", "no page can be built", module="furo", needed=True),
     _need(
         "python3-sphinx-copybutton",
-        "copies code without its marks",
+        "adds a button that copies code without diff markers",
         "no page can be built",
         module="sphinx_copybutton",
         needed=True,
@@ -188,13 +187,18 @@ PAGES = (
 BENCH = (
     _need(
         "libbenchmark-dev",
-        "runs the benchmarks' loops",
+        "runs the microbenchmarks",
         "the benchmarks are not built",
         header="benchmark/benchmark.h",
     ),
 )
 PEER = (
-    _need("libraft-dev", "canonical/raft, a peer in C", "its columns stay empty", header="raft.h"),
+    _need(
+        "libraft-dev",
+        "canonical/raft, a C implementation to compare with",
+        "its benchmark columns stay empty",
+        header="raft.h",
+    ),
 )
 STILL = (
     "scenes and exercises can't be played on the pages; the checks `wasm`, `player` and "
@@ -203,15 +207,16 @@ STILL = (
 WASM = (
     _need(
         "clang-19",
-        "compiles WebAssembly",
+        "compiles to WebAssembly",
         STILL,
         command="clang++-19",
-        why="The oldest that reads the headers of the pages' own compiler, so one serves scenes "
-        "and exercises. Emscripten's package is of 2022, and needs 800 MB.",
+        why="It is the oldest version that can read the headers of the in-page compiler, so one "
+        "compiler serves scenes and exercises. Emscripten's package dates from 2022 and needs "
+        "800 MB.",
     ),
     _need("lld-19", "links WebAssembly", STILL, command="wasm-ld-19"),
     *(
-        _need(package, "the libraries of C and C++ for WebAssembly", STILL)
+        _need(package, "the C and C++ standard libraries for WebAssembly", STILL)
         for package in (
             "wasi-libc",
             "libc++-19-dev-wasm32",
@@ -224,35 +229,47 @@ IN_PAGE = "exercises in C++ can't be solved on the pages, only in the terminal"
 NODE = (
     _need(
         "nodejs",
-        "draws the pictures, judges the exercises",
-        "no picture can be drawn and no exercise be judged",
+        "draws the diagrams and checks the exercises",
+        "diagrams can't be drawn and exercises can't be checked",
         command="node",
         needed=True,
-        why="It does both with the pages' own scripts.",
+        why="It runs the same scripts as the pages.",
     ),
 )
 GIT = (
-    _need("git", "merges your text and the book's", "no tree goes on", command="git", needed=True),
+    _need(
+        "git",
+        "merges your code with the book's",
+        "./book own next can't advance a tree",
+        command="git",
+        needed=True,
+    ),
 )
 GETTEXT = (
-    _need("gettext", "finds the tools' words", "no catalogue", command="xgettext", needed=True),
+    _need(
+        "gettext",
+        "extracts translatable messages from the tools",
+        "translation catalogues can't be updated",
+        command="xgettext",
+        needed=True,
+    ),
 )
 NPM = (
     _need(
         "node-registry-url",
-        "says where npm's packages come from",
+        "provides the address of the npm registry",
         IN_PAGE,
         command="npm",
-        why="Debian's npm brings more than 300 packages. Where there is no npm, its makers' own "
-        "archive is fetched from there to build/npm.",
+        why="Debian's npm depends on more than 300 packages. If npm is missing, the official "
+        "archive is downloaded from the registry to build/npm.",
     ),
-    _need("ca-certificates", "tells a registry from whoever poses as one", IN_PAGE, command="npm"),
+    _need("ca-certificates", "verifies the registry's TLS certificate", IN_PAGE, command="npm"),
 )
 EDITOR = (*NPM, _need("googletest", "the exercises' tests, for the pages' compiler", IN_PAGE))
 BROWSER = (
     _need(
         "chromium-headless-shell|chromium",
-        "opens the pages",
+        "runs the browser tests",
         "the check `pages` is skipped",
         command="chromium-headless-shell|chromium",
     ),
@@ -260,62 +277,69 @@ BROWSER = (
 TEST = (
     _need(
         "ccache",
-        "shares objects between the stages",
+        "shares object files between the stages",
         "the tests take minutes longer",
         command="ccache",
     ),
     _need(
         "clang-16|clang-17|clang-18|clang-19|clang-20",
         "the second compiler",
-        "the sanitizers are g++'s; nothing compiles with clang",
+        "the sanitizers use g++, and nothing is compiled with clang",
         command="clang++-16",
     ),
     _need(
         "clang-format-16",
-        "lays out C++",
+        "formats C++",
         "the check `clang-format` is skipped",
         command="clang-format-16",
-        why="One version only, because each lays out a few lines differently.",
+        why="The version is pinned, because versions format some lines differently.",
     ),
-    _need(
-        "mypy", "judges the types of the Python here", "the check `mypy` is skipped", command="mypy"
-    ),
+    _need("mypy", "type-checks the Python code", "the check `mypy` is skipped", command="mypy"),
     _need(
         "python3-pytest",
-        "tests the machinery, and tells mypy what tests are",
+        "runs the tools' tests, and provides pytest's types to mypy",
         "mypy, weave-tests and command-tests fail",
         module="pytest",
     ),
     _need(
-        "python3-lxml", "reads built pages", "the check `links` fails", module="lxml", needed=True
+        "python3-lxml",
+        "parses the built pages",
+        "the check `links` fails",
+        module="lxml",
+        needed=True,
     ),
     *BROWSER,
 )
 ORACLE = (
     _need(
         "libprotobuf-dev",
-        "judges our codec",
+        "the reference for testing the book's codec",
         "the codec is not compared with protobuf",
         header="google/protobuf/message.h",
-        why="Ours is written by hand, because it is taught and because the pure core does "
-        "without exceptions. Protobuf is no part of the node.",
+        why="The book's codec is handwritten, because a chapter teaches it and because the pure "
+        "core does not use exceptions. The node does not link protobuf.",
     ),
     _need(
         "protobuf-compiler",
-        "judges our codec",
+        "the reference for testing the book's codec",
         "the codec is not compared with protobuf",
         command="protoc",
     ),
 )
 PACKING = (
-    _need("dpkg-dev", "finds what a .deb depends on", "no package", command="dpkg-shlibdeps"),
-    _need("file", "tells programs from other files", "no package", command="file"),
+    _need(
+        "dpkg-dev",
+        "finds what a .deb depends on",
+        "packages can't be built",
+        command="dpkg-shlibdeps",
+    ),
+    _need("file", "identifies executable files", "packages can't be built", command="file"),
 )
 DEBOOTSTRAP = (
     _need(
         "debootstrap",
-        "makes a bare Debian",
-        "packages can't be tried",
+        "creates a minimal Debian system",
+        "packages can't be tested",
         command="debootstrap",
         needed=True,
     ),
@@ -326,15 +350,15 @@ DEEP = (
     *GIT,
     _need(
         "llvm-19",
-        "lists what the pure core asks of its system; names functions in sanitizers' reports",
+        "lists the pure core's external symbols, and names functions in sanitizer reports",
         "the checks `wasm` and `tsan` fail",
         command="llvm-nm-19",
     ),
     _need(
         "libclang-rt-16-dev|libclang-rt-17-dev|libclang-rt-18-dev|libclang-rt-19-dev",
         "clang's sanitizers and fuzzer",
-        "the sanitizers are g++'s; the check `fuzz` is skipped",
-        why="Debian keeps their runtimes apart from clang.",
+        "the sanitizers use g++, and the check `fuzz` is skipped",
+        why="Debian packages these runtimes separately from clang.",
     ),
     _need(
         "clang-tidy-16",
@@ -344,19 +368,19 @@ DEEP = (
     ),
     _need(
         "python3-venv",
-        "a Python of its own for PyPI's packages",
+        "a virtual environment for packages from PyPI",
         "the check `pypi` is skipped",
         module="ensurepip",
     ),
     _need(
         "iproute2",
-        "makes networks that members are cut off from",
+        "creates the networks for partition tests",
         "the check `outages` is skipped",
         command="ip",
     ),
     _need(
         "firefox-esr",
-        "opens the pages, too",
+        "runs the browser tests in a second browser",
         "the check `firefox` is skipped",
         command="firefox-esr",
     ),
@@ -365,10 +389,11 @@ DEEP = (
 SANDBOX = (
     _need(
         "bubblewrap",
-        "keeps what is graded away from this machine",
+        "isolates submitted code from this machine",
         "submissions run as another user, or unprotected",
         command="bwrap",
-        why="Small, and made for this. systemd-run needs a systemd, which containers lack.",
+        why="It is small and designed for sandboxing. systemd-run needs systemd, which containers "
+        "lack.",
     ),
 )
 # Right answers to five exercises take 13 seconds of a processor with g++ alone, 7 with these.
@@ -379,26 +404,28 @@ QUICKER = (
         "grading takes longer",
         command="clang++-16",
     ),
-    _need("ccache", "compiles nothing twice", "grading takes longer", command="ccache"),
+    _need("ccache", "caches compilation results", "grading takes longer", command="ccache"),
 )
 
 NO_VOLUME = "no PDF and no EPUB can be made"
 PAPER = (
     _need(
         "python3-cssselect2",
-        "writes their colours into pictures",
+        "inlines CSS colours into diagrams",
         NO_VOLUME,
         module="cssselect2",
         needed=True,
     ),
-    _need("python3-pikepdf", "reads and binds a PDF", NO_VOLUME, module="pikepdf", needed=True),
-    _need("fonts-dejavu-core", "signs that the book's fonts lack", "a PDF may lack them"),
+    _need(
+        "python3-pikepdf", "reads and merges PDF files", NO_VOLUME, module="pikepdf", needed=True
+    ),
+    _need("fonts-dejavu-core", "glyphs that the book's fonts lack", "a PDF may lack them"),
 )
 PRESS = (  # the tests have these two already
-    _need("python3-lxml", "reads built pages", NO_VOLUME, module="lxml", needed=True),
+    _need("python3-lxml", "parses the built pages", NO_VOLUME, module="lxml", needed=True),
     _need(
         "chromium-headless-shell|chromium|chromium-browser",  # the last brings Ubuntu's snap
-        "prints pages and covers",
+        "renders pages and covers for print",
         NO_VOLUME,
         command="chromium-headless-shell|chromium",
         needed=True,
@@ -406,10 +433,10 @@ PRESS = (  # the tests have these two already
 )
 CHINESE = (
     _need("python3-babel", "reads translations", NO_VOLUME, module="babel", needed=True),
-    _need("fonts-lxgw-wenkai", "Chinese in print", "Chinese is set in whatever font is here"),
+    _need("fonts-lxgw-wenkai", "Chinese fonts for print", "Chinese text uses a fallback font"),
 )
 PROOFS = (
-    _need("epubcheck", "judges an EPUB", "the check `paper` is skipped"),
+    _need("epubcheck", "validates EPUB files", "the check `paper` is skipped"),
     _need("default-jre-headless", "runs epubcheck", "the check `paper` is skipped", command="java"),
     _need("poppler-utils", "reads a PDF", "the check `paper` is skipped", command="pdftotext"),
 )

@@ -45,7 +45,9 @@ def _registry() -> str:
         done = process.run(["node", "-e", script, ASKING], cwd=ROOT, errors_too=False)
         named = done.output.strip() if done.ok else ""
     if not named:
-        raise Refusal("there is no npm, and nothing says where to get one", "install npm")
+        raise Refusal(
+            "npm is not installed, and no registry is configured to download it from", "install npm"
+        )
     return named.rstrip("/")
 
 
@@ -54,10 +56,12 @@ def _download(address: str) -> bytes:
         with urllib.request.urlopen(address, timeout=120) as answer:
             data: bytes = answer.read()
     except (OSError, ValueError, http.client.HTTPException) as error:
-        mend = "see to the network, or install npm"
+        mend = "check the network connection, or install npm"
         raise Refusal(f"{address} can't be fetched: {error}", mend) from None
     if base64.b64encode(hashlib.sha512(data).digest()).decode() != SHA512:
-        raise Refusal(f"{address} is not the npm that its makers published", "install npm")
+        raise Refusal(
+            f"{address} does not match the checksum of the official npm release", "install npm"
+        )
     return data
 
 

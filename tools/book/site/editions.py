@@ -49,7 +49,7 @@ def _warnings(done: process.Done) -> list[str]:
     found = [line for line in done.output.splitlines() if re.search("WARNING|ERROR", line)]
     if not done.ok:
         said = "\n".join(found[:20]) or done.tail(20)
-        raise Refusal(f"the edition's pages were not built:\n{said}", "mend what it says")
+        raise Refusal(f"the edition's pages were not built:\n{said}", "fix the errors above")
     return found
 
 
@@ -86,7 +86,7 @@ def update_pages(edition: Edition) -> list[str]:
     for page in edition.pages:
         if not (edition.root / f"{page}.rst").exists():
             raise Refusal(
-                f"{edition.home / editions.FILE}: there is no page {page}", "mend its name"
+                f"{edition.home / editions.FILE}: there is no page {page}", "correct the page name"
             )
     with tempfile.TemporaryDirectory() as folder:
         _warnings(_sphinx(edition, "messages", Path(folder), Path(folder) / "doctrees"))
@@ -99,7 +99,7 @@ def update_pages(edition: Edition) -> list[str]:
 def update_all() -> None:
     """All catalogues of all editions."""
     for edition in editions.every():
-        with Step(f"Reading the English for the catalogues of {edition.language}"):
+        with Step(f"Extracting the English text for the {edition.language} catalogues"):
             scenes = update_pages(edition)
             _update(edition, INTERFACE, sources.interface())
             _update(edition, SCRIPTS, sources.scripts())

@@ -80,7 +80,7 @@ def read(path: Path) -> list[Entry]:
     try:
         return parse(path.read_text(encoding="utf-8"), str(path)) if path.exists() else []
     except UnicodeDecodeError:
-        raise Refusal(f"{path}: is not UTF-8", "save it as that") from None
+        raise Refusal(f"{path}: is not UTF-8", "save it as UTF-8") from None
 
 
 def parse(text: str, name: str) -> list[Entry]:
@@ -92,7 +92,7 @@ def parse(text: str, name: str) -> list[Entry]:
     except (PoFileError, ValueError) as error:
         raise Refusal(f"{name}: {error}", PAIRS) from None
     if len(found) < count:
-        raise Refusal(f"{name}: a msgid stands twice", "keep one of them")
+        raise Refusal(f"{name}: a msgid occurs twice", "keep one of them")
     entries = []
     for message in found:
         if not message.id:
@@ -124,8 +124,8 @@ def _well_formed(text: str, name: str) -> int:
     for number, line in enumerate(text.split("\n"), 1):
         if not LINE.fullmatch(line.strip()):
             raise Refusal(
-                f"{name}:{number}: is no line of a catalogue",
-                'a text stands between two ", and has \\" for one inside',
+                f"{name}:{number}: is not a valid catalogue line",
+                'enclose each text in double quotes, and escape a quote inside it as \\"',
             )
         if line.startswith(("msgid ", "msgstr")):
             order += line[3]

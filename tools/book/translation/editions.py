@@ -63,7 +63,7 @@ def named(name: str, root: Path = ROOT) -> Edition:
         if name.lower() in (edition.folder, edition.language.lower(), edition.tag.lower()):
             return edition
     names = ", ".join(["en", *(edition.folder for edition in known)])
-    raise Refusal(f"there is no edition in the language {name}", f"there are {names}")
+    raise Refusal(f"there is no edition in the language {name}", f"the languages are {names}")
 
 
 def of(catalogue: Path) -> Edition:

@@ -40,7 +40,7 @@ def terms(edition: Edition) -> list[Term]:
     for number, line in enumerate(lines[1:], 2):
         english, *cells = line.split("\t")
         if not cells:
-            raise Refusal(f"{file}:{number}: has one column", "put tabs between them")
+            raise Refusal(f"{file}:{number}: has one column", "separate the columns with tabs")
         words, never = (tuple(filter(None, cell.split("、"))) for cell in [*cells, ""][:2])
         found.append(Term(english, words, never))
     return found

@@ -24,7 +24,7 @@ class Report:
 def examine(path: Path, tidy: bool = False) -> Report:
     """`tidy` lays the file out anew."""
     if path.suffix != ".po" or not path.is_file():
-        raise Refusal(f"{path} is no catalogue", "name a .po file below locale/")
+        raise Refusal(f"{path} is not a translation catalogue", "name a .po file below locale/")
     edition, report = editions.of(path), Report()
     try:
         entries = catalogues.read(path)
@@ -39,11 +39,13 @@ def examine(path: Path, tidy: bool = False) -> Report:
         if entry.done:
             report.faults += [f"{place}: {fault}" for fault in faults.faults(entry, terms)]
             if doubts := "; ".join(faults.doubts(entry, terms)):
-                report.remarks.append(f"{place}: if it is the term: {doubts}")
+                report.remarks.append(f"{place}: check the terminology: {doubts}")
         elif entry.older:
             report.remarks.append(f"{place}: the English has changed")
         elif entry.translation:
-            report.remarks.append(f"{place}: is still English; if it is meant to be, flag it same")
+            report.remarks.append(
+                f"{place}: is still English; if that is intended, add the flag `same`"
+            )
     older = sum(entry.older for entry in entries)
     missing = sum(not entry.done for entry in entries) - older
     report.state = f"{shown(path)}: {catalogues.share(entries)} %"

@@ -52,7 +52,7 @@ def scripts() -> Iterator[Entry]:
     command += ["--add-comments=Translators", "--add-location=file"]
     done = process.run([*command, *(path.relative_to(TOOLS) for path in files)], cwd=TOOLS)
     if not done.ok:
-        raise Refusal(f"xgettext says: {done.tail(3)}", "mend what it names")
+        raise Refusal(f"xgettext failed: {done.tail(3)}", "fix the reported error")
     # Its warnings stand before the catalogue; the first file of a message becomes a note on it.
     text = done.output[done.output.index('msgid ""') :].replace("charset=CHARSET", "charset=UTF-8")
     text = re.sub(r"(?m)^#: (\S+).*\n(?:#: .*\n)*", r"#. \1\n", text)

@@ -55,13 +55,14 @@ def build(
     )
     if not done.ok:
         raise Refusal(
-            "CMake could not configure WebAssembly's build:\n" + done.tail(20), "mend what it says"
+            "CMake could not configure WebAssembly's build:\n" + done.tail(20),
+            "fix the errors above",
         )
     done = cmake.build(where, targets, tell)
     if not done.ok:
         raise Refusal(
             "the core does not build for wasm32-wasi:\n" + cmake.complaints(done.output)[:4000],
-            "mend the code",
+            "fix the code",
         )
     return where
 

@@ -165,9 +165,8 @@ def make(orders: Iterable[Order], sysroot: Path, tell: cmake.Tell | None = None)
         thread.join()
     if crew.complaints:
         raise Refusal(
-            "WebAssembly's compiler does not take a part of an exercise:\n"
-            + crew.complaints[0][:4000],
-            "mend the code",
+            "part of an exercise does not compile to WebAssembly:\n" + crew.complaints[0][:4000],
+            "fix the code",
         )
 
 
@@ -205,7 +204,7 @@ class _Crew:
                 self._hear(order, {"code": 0} if made else compiler.ask(order.asked()))
 
     def _hear(self, order: Order, answer: dict[str, Any] | None) -> None:
-        said = answer or {"code": 1, "said": "the compiler's process ended"}
+        said = answer or {"code": 1, "said": "the compiler process exited"}
         if said["code"] != 0:
             self.complaints.append(f"{order.how} {order.source}\n{said.get('said', '')}")
         self.done += 1

@@ -32,9 +32,9 @@ def test_a_watcher_goes_on_behind_a_compaction():
 @pytest.mark.parametrize(
     ("then", "complaint"),
     [
-        (events(4), "hears of 4 after 2"),
-        (events(2), "hears of 2 after 2"),
-        (progress(3), "at 2 is told that it is at 3"),
+        (events(4), "received revision 4 after revision 2"),
+        (events(2), "received revision 2 after revision 2"),
+        (progress(3), "at revision 2 received a progress notification for revision 3"),
     ],
 )
 def test_a_gap_a_double_and_an_early_notice_are_noticed(then, complaint):

@@ -178,7 +178,7 @@ def test_a_program_that_dies_or_hangs_costs_one_conversation(tmp_path):
     assert told[0] == [("a", "ok")]
     assert told[1] == [("", "fatal: it broke an invariant")]
     assert told[2] == [("b", "ok"), ("c", "ok")]
-    assert told[3] == [("", "fatal: it did not end")]
+    assert told[3] == [("", "fatal: it did not finish")]
     assert told[4] == [("d", "ok")]
 
 

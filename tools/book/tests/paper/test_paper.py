@@ -167,8 +167,8 @@ def test_old_pages_are_built_first_and_keep_their_translation(site, monkeypatch)
 @pytest.mark.parametrize(
     "parts, language, words",
     [
-        ([9], None, "the book has no part 9 — name one of 1 to "),
-        ([2], "en", "has no part 2 in en — it has 1"),
+        ([9], None, "the book has no part 9 — choose a part from 1 to "),
+        ([2], "en", "has no part 2 in en — the available parts are 1"),
         ([], "zh_CN", "has no part of the book in zh — ./book read --no-serve --language zh"),
         ([], "tlh", "there is no edition in the language tlh"),
     ],

@@ -92,15 +92,15 @@ def test_what_can_not_be_had_is_named_with_what_stops_working(capsys):
     optional = [need for need in needs.TEST if "chromium" in need.packages]
     install._report(optional)
     assert (
-        "chromium-headless-shell (opens the pages) can't be had: the check `pages` is skipped"
-        in capsys.readouterr().err
+        "chromium-headless-shell (runs the browser tests) could not be installed: the check "
+        "`pages` is skipped" in capsys.readouterr().err
     )
 
 
 def test_without_npm_one_line_says_what_the_pages_lack(capsys):
     install._report([need for need in needs.EDITOR if need.without == needs.IN_PAGE])
     said = capsys.readouterr().err
-    assert said.count("can't be had") == 1 and "only in the terminal" in said
+    assert said.count("could not be installed") == 1 and "only in the terminal" in said
 
 
 def test_a_reader_fetches_what_pages_need_and_no_more(monkeypatch, tmp_path):
@@ -120,7 +120,7 @@ def test_a_reader_fetches_what_pages_need_and_no_more(monkeypatch, tmp_path):
 
 
 def test_what_is_indispensable_ends_the_command():
-    with pytest.raises(Refusal, match="can't go on without g\\+\\+"):
+    with pytest.raises(Refusal, match="can't continue without g\\+\\+"):
         install._report([need for need in needs.COMPILE if need.name == "g++"])
 
 
@@ -155,7 +155,9 @@ def test_a_sudo_that_refuses_is_one_line_with_what_to_type(monkeypatch):
     monkeypatch.setattr(apt.os, "geteuid", lambda: 1000)
     monkeypatch.setattr(apt.shutil, "which", lambda name: "/usr/bin/" + name)
     monkeypatch.setattr(apt.subprocess, "run", lambda *a, **k: SimpleNamespace(returncode=1))
-    with pytest.raises(Refusal, match="sudo refuses — as root: apt-get update && apt-get install"):
+    with pytest.raises(
+        Refusal, match="sudo was denied — as root: apt-get update && apt-get install"
+    ):
         apt._as_root(["g++"])
 
 
@@ -218,7 +220,7 @@ def test_one_that_can_not_be_finished_is_said_last_and_once(interrupted, capsys)
     with pytest.raises(Refusal, match=r"g\+\+ .*: dpkg was interrupted, .*'dpkg --configure -a'"):
         install.ensure("test")
     heard = capsys.readouterr()
-    assert len(heard.err.splitlines()) == 1 and "what needs them is left out" in heard.err
+    assert len(heard.err.splitlines()) == 1 and "that need them are skipped" in heard.err
     assert "dpkg was interrupted" not in heard.out
 
 
@@ -226,7 +228,7 @@ def test_the_cause_is_said_last_also_where_the_command_goes_on(capsys):
     optional = [need for need in needs.TEST if not need.needed]
     install._report(optional, "no space left")
     lines = capsys.readouterr().err.splitlines()
-    assert lines[-1] == "book: the package manager said: no space left" and len(lines) == 2
+    assert lines[-1] == "book: the package manager reported: no space left" and len(lines) == 2
 
 
 PYTHON = """#!/bin/sh
@@ -302,7 +304,7 @@ def test_ctrl_c_asks_apt_to_stop_and_waits_for_it(tmp_path):
         time.sleep(0.1)
     _, said = command.communicate(timeout=10)
     assert left.read_text() == "whole\n"
-    assert said.count("apt-get is at work; it stops where it may") == 1
+    assert said.count("apt-get is still running; it will stop at the next safe point") == 1
 
 
 def test_every_command_begins_before_anything_is_installed():

@@ -34,7 +34,7 @@ def test_it_is_fetched_once(monkeypatch, registry):
 
 
 def test_another_archive_is_not_unpacked(registry):
-    with pytest.raises(Refusal, match="not the npm that its makers published"):
+    with pytest.raises(Refusal, match="does not match the checksum of the official npm"):
         npm.command()
     assert not npm.OWN.exists()
 

@@ -111,11 +111,11 @@ def test_faults(english, chinese, fault):
 @pytest.mark.parametrize(
     "text, complaint",
     [
-        ('msgid "One"\nmsgstr "一\n', "page.po:2: is no line of a catalogue"),
-        ('msgid "One"\n<<<<<<< HEAD\nmsgstr "一"\n', "page.po:2: is no line of a catalogue"),
+        ('msgid "One"\nmsgstr "一\n', "page.po:2: is not a valid catalogue line"),
+        ('msgid "One"\n<<<<<<< HEAD\nmsgstr "一"\n', "page.po:2: is not a valid catalogue line"),
         ('"One"\nmsgstr "一"\n', "each msgid needs its msgstr"),
         ('msgid "One"\n\nmsgid "Two"\nmsgstr "二"\n', "each msgid needs its msgstr"),
-        ('msgid "One"\nmsgstr "一"\n\nmsgid "One"\nmsgstr "壹"\n', "stands twice"),
+        ('msgid "One"\nmsgstr "一"\n\nmsgid "One"\nmsgstr "壹"\n', "occurs twice"),
     ],
 )
 def test_a_broken_catalogue_is_refused(text, complaint):
