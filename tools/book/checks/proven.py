@@ -299,10 +299,10 @@ def _beside_etcd() -> list[Check]:
         ),
         _deep(
             "etcd-names",
-            "the etcd files, functions and tests that pages name exist in etcd's Go modules",
+            "the lines, functions, calls and names that pages attribute to etcd are in its source",
             etcd_names.check,
             BOOK,
-            needs=("conformance",),
+            depth=Depth.DEEP,
         ),
     ]
 
