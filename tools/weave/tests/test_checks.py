@@ -265,7 +265,7 @@ def test_an_output_that_cannot_be_had(tree):
         "or add :exit: if the page is meant to show a failure"
     ]
     tree.edit("chapters/second.rst", "echo no;", "echo '[  FAILED  ] Two.Come'; echo no;")
-    assert ": [  FAILED  ] Two.Come — mend" in said(outputs.check(tree.history(), say=False))[0]
+    assert ": [  FAILED  ] Two.Come — fix" in said(outputs.check(tree.history(), say=False))[0]
     tree.edit("chapters/second.rst", "echo '[  FAILED  ] Two.Come'; ", "")
     tree.edit(
         "chapters/second.rst",

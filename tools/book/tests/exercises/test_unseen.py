@@ -42,7 +42,7 @@ def test_a_bug_that_no_test_sees_is_accepted(tests):
 def test_a_test_that_sees_the_bug_is_named(tests):
     tests(raft=0, rafttest=1)
     said = unseen.complaint(model.find(HUNT))
-    assert said.startswith("rafttest_test sees the bug") and "rafttest speaks" in said
+    assert said.startswith("rafttest_test detects the bug") and "rafttest speaks" in said
 
 
 def test_a_stage_without_tests_proves_nothing(tests):

@@ -73,7 +73,7 @@ def _large(place):
 @pytest.mark.parametrize(
     "spoil, words",
     [
-        (lambda place: place.unlink(), "check.cpp is gone"),
+        (lambda place: place.unlink(), "check.cpp is missing"),
         (lambda place: place.write_bytes(b"a\0"), "check.cpp is not UTF-8 text"),
         (_pipe, "check.cpp is not a file"),
         (_large, "check.cpp is larger than 1000 kB"),

@@ -42,8 +42,8 @@ def test_a_table_is_read_as_a_spreadsheet_saves_it(tmp_path, text, letters, fold
 @pytest.mark.parametrize(
     "text, words",
     [
-        ("name,time\n", "it lacks submission"),
-        ("", "it lacks submission"),
+        ("name,time\n", "lacks the column submission"),
+        ("", "lacks the column submission"),
         (
             "submission,time\nmia,11/02/2026 10:00\n",
             "mia has the invalid submission time `11/02/2026 10:00`",
@@ -58,7 +58,7 @@ def test_what_is_no_table_of_times_is_one_line(tmp_path, text, words):
 
 def test_a_row_that_is_nobodys_is_told_and_so_is_who_has_none(tmp_path):
     doubts = table(tmp_path, "submission,time\njoerg,2026-10-26T18:00Z\n").doubts(["jörg"])
-    assert "has joerg, and no submission" in doubts[0] and "jörg is not in the table" in doubts[1]
+    assert "lists joerg, but no submission" in doubts[0] and "jörg is not in the table" in doubts[1]
 
 
 @pytest.mark.parametrize(
