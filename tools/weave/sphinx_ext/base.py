@@ -167,9 +167,12 @@ class WeaveDirective(SphinxDirective):
     def source_uri(self, stage: Stage, file: str = "", line: int = 0) -> str:
         return stage_uri(_building["builder"], self.env.docname, stage, file, line)
 
+    def page_uri(self, docname: str) -> str:
+        return _building["builder"].get_relative_uri(self.env.docname, docname)
+
     def yours(self, task: Task, code: str = "") -> nodes.Node:
         """What stands in the place of code that students are to write."""
-        page = _building["builder"].get_relative_uri(self.env.docname, task.page)
+        page = self.page_uri(task.page)
         link = nodes.reference("", task.title, refuri=f"{page}#{task.anchor}", internal=True)
         name = [nodes.literal("", code), nodes.Text(" · ")] if code else []
         words = nodes.Text(f"{task.says}: ")

@@ -13,7 +13,7 @@ from weave.cpp import lexer
 from weave.cpp.symbols import Symbol, brief
 from weave.errors import WeaveError, did_you_mean
 from weave.lint.rooms import ROOMS
-from weave.pages import breaks, withheld
+from weave.pages import breaks, times, withheld
 from weave.pages.render import highlighted
 from weave.pages.words import N_, _
 from weave.sphinx_ext import base
@@ -24,6 +24,7 @@ from weave.trees.diff import ADDED, REMOVED
 ENDING = re.compile(r"(_test)?\.[ch]pp$")
 # Translators: what a chapter does to a file
 IS_BORN, CHANGES, RETIRES = N_("is born"), N_("changes"), N_("retires")
+TIMES_PAGE = "docs/reference/chapter-times"
 AT_A_GLANCE = 12  # so many rows of the map stand open
 
 
@@ -33,7 +34,7 @@ class ChapterDirective(base.WeaveDirective):
     required_arguments = 1
     option_spec = {
         "promise": directives.unchanged,
-        "read": directives.positive_int,
+        "read": directives.positive_int,  # ignored, like "build": both times are computed
         "build": directives.positive_int,
         "needs": directives.unchanged,
         "terms": directives.unchanged,
@@ -51,6 +52,8 @@ class ChapterDirective(base.WeaveDirective):
             )
         stages = history.stages_of(chapter)
         opening = nodes.container(classes=["chapter-opening"])
+        terms = (" ".join(term.split()) for term in self.options.get("terms", "").split(","))
+        opening["terms"] = [term for term in terms if term]  # for the search index
         opening += base.raw(
             f'<p class="chapter-number"><span class="chapter-part">Part '
             f'{chapter.part}</span> <span class="chapter-n">{chapter.number}'
@@ -77,10 +80,7 @@ class ChapterDirective(base.WeaveDirective):
 
     def _strip(self, stages: list[Stage]) -> str:
         history = base.history()
-        facts: list[tuple[str, str]] = []
-        for name, unit in (("read", _("To read")), ("build", _("To build"))):
-            if name in self.options:
-                facts.append((unit, _("{count} min", count=self.options[name])))
+        facts = self._times()
         if stages:
             last, before = stages[-1], history.previous(stages[0])
             facts.append(
@@ -103,6 +103,19 @@ class ChapterDirective(base.WeaveDirective):
                 )
         inner = "".join(f"<div><dt>{name}</dt> <dd>{value}</dd></div>" for name, value in facts)
         return f'<dl class="b-strip chapter-strip">{inner}</dl>'
+
+    def _times(self) -> list[tuple[str, str]]:
+        assert self.chapter
+        effort = times.effort(base.history(), self.chapter)
+        facts = [(_("To read"), times.duration(effort.minutes_to_read))]
+        if effort.typed_lines:
+            time, lines = times.duration(effort.minutes_to_build), f"{effort.typed_lines:,}"
+            typing = _("{time} if you type its {lines} lines", time=time, lines=lines)
+            facts.append((_("To build"), typing))
+        if TIMES_PAGE in self.env.found_docs:
+            uri = escape(self.page_uri(TIMES_PAGE))
+            facts.append((_("Times"), f'<a href="{uri}">{_("how they are estimated")}</a>'))
+        return facts
 
     def _note(self, stages: list[Stage]) -> None:
         history = base.history()

@@ -17,8 +17,6 @@ PAGE = """First
 
 .. chapter:: first
    :promise: It *counts*.
-   :read: 5
-   :build: 10
    :needs: nothing
 
 .. invariant:: INV-ALPHA-1

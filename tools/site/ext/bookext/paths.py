@@ -1,5 +1,5 @@
-"""Ways through the book: pages in an order, how long each takes to read, and what it needs. Both
-stand in the opening of each chapter.
+"""Ways through the book: pages in an order, how long each takes to read, and what it needs, as
+the opening of each chapter states them.
 """
 
 from docutils import nodes
@@ -8,11 +8,9 @@ from sphinx.util.docutils import SphinxDirective
 from bookext.nodes import own, words
 from weave import story
 from weave.errors import WeaveError
-from weave.pages import rst
+from weave.pages import rst, times
 from weave.pages.words import _
 from weave.sphinx_ext import base
-
-FIRST = "\n.. scene::"  # behind the opening; what follows it need not be read
 
 
 class ReadingPath(SphinxDirective):
@@ -43,7 +41,7 @@ class ReadingPath(SphinxDirective):
         ]
         found = [base.table([_("Page"), _("To read"), _("What it needs")], rows, "reading-path")]
         if self.arguments:
-            minutes = sum(int(options["read"]) for options in openings)
+            minutes = sum(options["read"] for options in openings)
             found.append(
                 nodes.paragraph(
                     "", _("Together that is {count} minutes of reading.", count=minutes)
@@ -52,10 +50,12 @@ class ReadingPath(SphinxDirective):
         return found
 
     def opening(self, chapter):
-        base.note_files(self.env, chapter.page)
-        text = (base.history().root / chapter.page).read_text(encoding="utf-8").partition(FIRST)[0]
-        found = next(d for d in rst.parse(text, chapter.page).directives if d.name == "chapter")
-        return {name: " ".join(found.options.get(name, "").split()) for name in ("read", "needs")}
+        history = base.history()
+        effort = times.effort(history, chapter)
+        base.note_files(self.env, chapter.page, *effort.files)
+        directives = rst.read(history.root / chapter.page, history.root).directives
+        needs = next(d for d in directives if d.name == "chapter").options.get("needs", "")
+        return {"read": effort.minutes_to_read, "needs": " ".join(needs.split())}
 
     def own(self, text):
         return own(self.state, text, self.lineno)

@@ -1,0 +1,81 @@
+"""Estimates how long a chapter takes. docs/reference/chapter-times.rst explains the formulas."""
+
+from __future__ import annotations
+
+import math
+import re
+from dataclasses import dataclass
+
+from weave.errors import WeaveError
+from weave.pages import coverage, excerpts, rst
+from weave.pages.words import _
+from weave.story import Chapter
+from weave.trees.diff import ADDED, ELIDED
+from weave.trees.history import History
+
+WORDS_READ_PER_MINUTE = 200
+LINES_READ_PER_MINUTE = 20
+LINES_TYPED_PER_MINUTE = 5
+MINUTES_PER_COMMAND = 2
+ROUNDING_MINUTES = 5
+NOT_PROSE = (*excerpts.VERBS, "run", "for-teachers")
+WORD = re.compile(r"\S*[A-Za-z]\S*")
+
+
+@dataclass(frozen=True)
+class Effort:
+    """What a chapter asks of its reader."""
+
+    words: int
+    unfolded_lines: int
+    typed_lines: int
+    commands: int
+    files: frozenset[str] = frozenset()  # the source files of its excerpts
+
+    @property
+    def minutes_to_read(self) -> int:
+        prose = self.words / WORDS_READ_PER_MINUTE
+        return _rounded_up(prose + self.unfolded_lines / LINES_READ_PER_MINUTE)
+
+    @property
+    def minutes_to_build(self) -> int:
+        typing = self.typed_lines / LINES_TYPED_PER_MINUTE
+        return _rounded_up(typing + self.commands * MINUTES_PER_COMMAND)
+
+
+def _rounded_up(minutes: float) -> int:
+    return math.ceil(minutes / ROUNDING_MINUTES) * ROUNDING_MINUTES
+
+
+def duration(minutes: int) -> str:
+    """Formats less than two hours as minutes, and a longer time to the nearest half hour."""
+    if minutes < 120:
+        return _("{count} min", count=minutes)
+    return _("{count} h", count=f"{round(minutes / 30) / 2:g}")
+
+
+def effort(history: History, chapter: Chapter) -> Effort:
+    path = history.root / chapter.page
+    directives = rst.read(path, history.root).directives
+    lines = path.read_text(encoding="utf-8").splitlines()
+    unfolded = typed = 0
+    files = set()
+    for directive in directives:
+        if directive.name in NOT_PROSE:
+            for index in range(directive.line - 1, min(directive.end_line, len(lines))):
+                lines[index] = ""
+        if directive.name not in excerpts.VERBS:
+            continue
+        try:
+            excerpt = coverage.excerpt_of(history, directive, chapter)
+        except WeaveError:
+            continue  # the excerpt's own directive reports the error
+        rows = [row for row in excerpt.rows if row.kind != ELIDED and row.text.strip()]
+        files.add(excerpt.file)
+        if excerpt.fold is None:
+            unfolded += len(rows)
+        if excerpt.verb != "recall":
+            typed += sum(row.kind == ADDED for row in rows)
+    words = len(WORD.findall("\n".join(lines)))
+    commands = sum(directive.name == "run" for directive in directives)
+    return Effort(words, unfolded, typed, commands, frozenset(files))
