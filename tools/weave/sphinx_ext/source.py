@@ -5,6 +5,8 @@ from __future__ import annotations
 import gzip
 import io
 import itertools
+import posixpath
+import re
 import tarfile
 from base64 import b64decode, b64encode
 from collections.abc import Callable, Iterator
@@ -19,9 +21,20 @@ from weave.sphinx_ext import base
 from weave.story import ROOT, Stage
 
 SHOWN = (".hpp", ".cpp")  # what a stage's page lists
+INCLUDED = re.compile(r'(?<=<span class="cpf">")[\w./-]+(?="</span>)')
 
 
-def _listing(file: str, text: str) -> str:
+def _with_include_links(html: str, file: str, uris: dict[str, str]) -> str:
+    """Links each #include "..." of the highlighted `file` to the included file's listing."""
+
+    def link(found: re.Match[str]) -> str:
+        uri = uris.get(f"code/{found[0]}") or uris.get(f"{posixpath.dirname(file)}/{found[0]}")
+        return f'<a href="{escape(uri)}">{found[0]}</a>' if uri else found[0]
+
+    return INCLUDED.sub(link, html)
+
+
+def _listing(file: str, text: str, uris: dict[str, str]) -> str:
     name = base.anchor(file)
     lines = highlighted(text)
     if lines and not lines[-1]:
@@ -30,10 +43,12 @@ def _listing(file: str, text: str) -> str:
         f'<span class="x-line x-ctx" id="{name}-L{n}" data-n="{n}">{line}\n</span>'
         for n, line in enumerate(lines, 1)
     )
+    body = _with_include_links(body, file, uris)
     return (
         f'<section id="{name}"><h2>{escape(file)}</h2>'
         f'<figure class="excerpt x-recall" id="x-{name}"><figcaption><span class="x-where">'
-        f'<span class="x-file">{escape(file)}</span> · {len(lines)} lines</span></figcaption>'
+        f'<span class="x-file">{escape(file)}</span> · {len(lines)} lines · '
+        '<a href="#files">all files</a></span></figcaption>'
         f'<section class="x-code highlight"><pre tabindex="0" role="group" '
         f'aria-label="{escape(file)}"><code>{body}</code></pre></section></figure></section>'
     )
@@ -49,25 +64,39 @@ def page(stage: Stage, pathto_archive: str, uri: Callable[[str], str]) -> str:
     }
     since = {file: base.history().since(stage, file) for file in files}
     own = [file for file in files if since[file] == stage]
-    others = [file for file in files if since[file] != stage]
+    uris = {file: f"#{base.anchor(file)}" if file in own else uri(file) for file in files}
+    entries = {file: _entry(file, since[file], stage, uris[file]) for file in files}
     chapter = base.history().story.chapter(stage.chapter)
     return (
         f"<h1>The source at {stage.name}</h1><p>Every file as it stands at the end of this "
         f"stage of chapter {chapter.number}, “{escape(chapter.title)}”. "
         f'<a href="{pathto_archive}" download>Download the tree</a>, which builds on its own, '
         f"or write it with <code>./book stage {stage.name} DIR</code>.</p>"
-        f"<p>This stage wrote {len(own)} of the {len(files)} files; each of the others is as the "
-        "stage beside its name left it.</p>"
-        f'<ul class="source-files">'
-        + "".join(_entry(file, since[file], stage, uri(file)) for file in own + others)
-        + "</ul>"
-        + "".join(_listing(file, files[file]) for file in own)
+        f"<p>This stage wrote {len(own)} of the {len(files)} files. They are highlighted in the "
+        "tree and listed below it. Every other file links to the stage that last changed it.</p>"
+        f'<nav id="files" class="source-files" aria-label="Files">{_tree(entries, set(own))}</nav>'
+        + "".join(_listing(file, files[file], uris) for file in own)
     )
 
 
 def _entry(file: str, since: Stage, stage: Stage, uri: str) -> str:
-    by = "" if since == stage else f" · {since.name}"
-    return f'<li><a href="{escape(uri)}"><code>{escape(file)}</code></a>{by}</li>'
+    link = f'<a href="{escape(uri)}">{escape(posixpath.basename(file))}</a>'
+    return f"<li><mark>{link}</mark></li>" if since == stage else f"<li>{link} · {since.name}</li>"
+
+
+def _tree(entries: dict[str, str], own: set[str], folder: str = "") -> str:
+    """Returns the files below `folder` as nested lists. Folders with a file in `own` are open."""
+    names = sorted(file.removeprefix(folder) for file in entries if file.startswith(folder))
+    items = []
+    for name in dict.fromkeys(name.partition("/")[0] for name in names if "/" in name):
+        inner = f"{folder}{name}/"
+        state = " open" if any(file.startswith(inner) for file in own) else ""
+        items.append(
+            f'<li class="source-folder"><details{state}><summary>{escape(name)}/</summary>'
+            f"{_tree(entries, own, inner)}</details></li>"
+        )
+    items += [entries[folder + name] for name in names if "/" not in name]
+    return f"<ul>{''.join(items)}</ul>"
 
 
 def _wanted(app: Any) -> bool:
