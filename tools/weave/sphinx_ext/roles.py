@@ -104,17 +104,18 @@ class EtcdRole(WeaveRole):
         return nodes.reference("", "", shown, refuri=link.url)
 
 
+def issue_url(issue: str) -> str:
+    """Returns the address of an issue such as etcd#8144 or raft#8."""
+    project, _mark, number = issue.partition("#")
+    return f"https://github.com/{links.PINNED[project][0]}/issues/{number}"
+
+
 class IssueRole(WeaveRole):
     def make(self) -> nodes.Node:
         title, target = self.titled()
-        match = re.fullmatch(r"(etcd|raft)#(\d+)", target)
-        if not match:
+        if not re.fullmatch(r"(etcd|raft)#\d+", target):
             raise WeaveError("", None, f"`{target}` is not an issue", "write etcd#8144 or raft#8")
-        return nodes.reference(
-            "",
-            title or target,
-            refuri=(f"https://github.com/{links.PINNED[match[1]][0]}/issues/{match[2]}"),
-        )
+        return nodes.reference("", title or target, refuri=issue_url(target))
 
 
 class PaperRole(WeaveRole):

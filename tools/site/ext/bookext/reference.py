@@ -12,6 +12,7 @@ import re
 import shutil
 import subprocess
 import xml.etree.ElementTree as ET
+from collections.abc import Iterable
 from functools import lru_cache
 from html import escape
 from pathlib import Path
@@ -21,7 +22,7 @@ from sphinx.errors import ExtensionError
 from sphinx.util import logging
 from sphinx.util.docutils import SphinxDirective
 
-from bookext import text_only
+from bookext import api_links, text_only
 from bookext.nodes import make, raw, words
 from bookext.pictures import ROOMS
 from weave.digests import digest
@@ -181,6 +182,17 @@ def page_name(header):
     return header.removesuffix(".hpp").replace("/", "-").replace("_", "-")
 
 
+def module_page(module: str, headers: Iterable[str]) -> str:
+    """Returns the page under which the sidebar groups the headers of one module."""
+    title = f"{module}/"
+    pages = "".join(f"   {page_name(h)}\n" for h in sorted(headers) if h.startswith(title))
+    return (
+        f"{title}\n{'=' * len(title)}\n\n"
+        f"The API reference of the module ``{module}`` has one page for each header.\n\n"
+        f".. toctree::\n   :maxdepth: 1\n\n{pages}"
+    )
+
+
 def write_pages(root, headers):
     folder = root / GENERATED
     folder.mkdir(parents=True, exist_ok=True)
@@ -190,6 +202,8 @@ def write_pages(root, headers):
         wanted[folder / f"{page_name(header)}.rst"] = (
             f"{header}\n{line}\n\n{to_rst(preface(text))}\n\n.. api:: {header}\n"
         )
+    for module in {header.split("/")[0] for header in headers}:
+        wanted[folder / f"{text_only.MODULE_PAGE}{module}.rst"] = module_page(module, headers)
     for old in set(folder.glob("*.rst")) - set(wanted):
         old.unlink()
     for path, text in wanted.items():
@@ -357,5 +371,6 @@ def projects(root):
 
 def setup(app):
     app.connect("builder-inited", generate)
+    api_links.setup(app)
     app.add_directive("api", Api)
     app.add_directive("api-index", ApiIndex)

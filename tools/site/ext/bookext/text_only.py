@@ -17,6 +17,8 @@ from book.site.build import TEXT_ONLY
 from bookext.titles import title_alone
 from weave.files import GENERATED
 
+MODULE_PAGE = "module-"  # starts the name of an API page that lists the headers of a module
+
 
 def active() -> bool:
     """Returns whether this build leaves out the API reference, the sources and the slides."""
@@ -47,7 +49,7 @@ def _leave_out_sources(app: Sphinx, config: Config) -> None:
 
 def _read_title_only(app: Sphinx, docname: str, source: list[str]) -> None:
     """Keeps an API page in the navigation, and makes the next build read it in full."""
-    if _is_api_page(docname):
+    if _is_api_page(docname) and not docname.startswith(f"{GENERATED}/{MODULE_PAGE}"):
         source[0] = title_alone(source[0])
         app.env.note_reread()
 
