@@ -12,7 +12,7 @@ from book.paper.tree import Element
 
 SCREEN = (
     *("a.headerlink", "div.x-tabs", "details.transcript", "button", "input", "label"),
-    *("a.other-language", "script", "raft-exercise", "raft-work"),
+    *("a.other-language", "script", "raft-exercise", "raft-work", "nav.glossary-letters"),
 )
 KEPT = {"id", "class", "href", "lang", "colspan", "rowspan", "start", "value"}
 GLOSSARY = "docs/glossary"
