@@ -9,7 +9,7 @@ import shutil
 from html import escape, unescape
 from pathlib import Path
 
-from bookext import deck, pictures, text_only, theme
+from bookext import deck, descriptions, pictures, text_only, theme
 from bookext.nodes import make, raw
 from weave.pages.words import _
 from weave.sphinx_ext import base
@@ -142,14 +142,14 @@ def _size(html):
     return f"--lines:{len(lines)};--columns:{max(map(len, lines), default=1)}"
 
 
-def page(title, body, sprites):
+def page(title, body, sprites, metatags):
     """The whole file, below slides/."""
     sheets = "".join(f'<link rel="stylesheet" href="../_static/{s}">' for s in (*SHEETS, *OWN))
     scripts = "".join(f'<script src="../_static/{name}"></script>' for name in SCRIPTS)
     return (
         '<!doctype html><html lang="en"><head><meta charset="utf-8">'
         '<meta name="viewport" content="width=device-width, initial-scale=1">'
-        f"<title>{escape(title)}: slides</title>"
+        f"<title>{escape(title)}: slides</title>{metatags}"
         f'<link rel="icon" href="../_static/favicon.svg">{sheets}</head><body>'
         f'<div class="reveal"><div class="slides">{body}</div></div>'
         f'<svg class="st sprites" aria-hidden="true">{"".join(sprites)}</svg>{scripts}'
@@ -168,7 +168,9 @@ def write(app, pagename, templatename, context, doctree):
     body = LOCAL.sub(r"\1../chapters/", body)
     file = Path(app.outdir) / FOLDER / f"{chapter.slug}.html"
     file.parent.mkdir(exist_ok=True)
-    file.write_text(page(chapter.title, body, writer.sprites), encoding="utf-8")
+    summary = descriptions.description(context["body"])
+    metatags = descriptions.tags(f"{chapter.title}: slides", summary, app.config.html_title)
+    file.write_text(page(chapter.title, body, writer.sprites, metatags), encoding="utf-8")
 
 
 def place(app):

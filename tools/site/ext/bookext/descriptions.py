@@ -1,0 +1,66 @@
+"""Gives every page a meta description, and the Open Graph and Twitter tags for link previews."""
+
+from __future__ import annotations
+
+import re
+from html import escape, unescape
+from typing import Any
+
+from sphinx.application import Sphinx
+
+MAX_LENGTH = 300  # characters
+MIN_LENGTH = 40  # a shorter paragraph, such as a label, does not describe a page
+DEFAULT = "A book that rebuilds etcd's Raft library and server in C++, step by step."
+META = re.compile(r'<meta (?=[^>]*name="description")[^>]*?content="([^"]*)"[^>]*>\n?')
+PROMISE = re.compile(r'<p class="chapter-promise[^>]*>(.*?)</p>', re.DOTALL)
+PARAGRAPH = re.compile(r'<p(?: class="(?:older|untranslated)"[^>]*)?>(.*?)</p>', re.DOTALL)
+
+
+def _plain(html: str) -> str:
+    return " ".join(unescape(re.sub(r"<[^>]*>", "", html)).split())
+
+
+def _shortened(text: str) -> str:
+    """Cuts a long text after a sentence, or else after a word."""
+    if len(text) <= MAX_LENGTH:
+        return text
+    sentences = re.match(r".+(?:[.?!](?= )|。)", text[:MAX_LENGTH])
+    return sentences[0] if sentences else text[: MAX_LENGTH - 1].rsplit(" ", 1)[0] + "…"
+
+
+def description(body: str, metatags: str = "") -> str:
+    """Returns the page's own `meta` description, its promise, or its first paragraph."""
+    if stated := META.search(metatags) or PROMISE.search(body):
+        return _shortened(_plain(stated[1]))
+    paragraphs = (_plain(found[1]) for found in PARAGRAPH.finditer(body))
+    return _shortened(next((text for text in paragraphs if len(text) >= MIN_LENGTH), DEFAULT))
+
+
+def tags(title: str, text: str, site: str) -> str:
+    values = (
+        ("name", "description", text),
+        ("property", "og:type", "website"),
+        ("property", "og:site_name", site),
+        ("property", "og:title", title),
+        ("property", "og:description", text),
+        ("name", "twitter:card", "summary"),
+    )
+    return "".join(
+        f'<meta {key}="{name}" content="{escape(value)}">\n' for key, name, value in values
+    )
+
+
+def _add_tags(
+    app: Sphinx, pagename: str, templatename: str, context: dict[str, Any], doctree: Any
+) -> None:
+    metatags, site = context.get("metatags", ""), app.config.html_title
+    if pagename == app.config.root_doc:  # its first paragraph is the caption of a picture
+        title, text = site, description("", metatags)
+    else:
+        title = _plain(context.get("title", ""))
+        text = description(context.get("body", ""), metatags)
+    context["metatags"] = META.sub("", metatags) + tags(title or site, text, site)
+
+
+def setup(app: Sphinx) -> None:
+    app.connect("html-page-context", _add_tags)

@@ -1,0 +1,25 @@
+"""Where a page's description comes from, and how it is written into the page."""
+
+from bookext import descriptions
+
+FIRST = "<p>Short.</p><p>The <em>first</em> paragraph that is long enough\nfor a preview.</p>"
+PROMISE = '<p class="chapter-promise">Keys &amp; their <code>TTL</code>.</p>'
+
+
+def test_a_meta_field_takes_precedence_over_the_promise_and_the_first_paragraph() -> None:
+    meta = '<meta content="From meta." name="description" />\n'
+    assert descriptions.description(FIRST + PROMISE, meta) == "From meta."
+    assert descriptions.description(FIRST + PROMISE) == "Keys & their TTL."
+    assert descriptions.description(FIRST).startswith("The first paragraph that is long enough for")
+    assert descriptions.description("") == descriptions.DEFAULT
+
+
+def test_a_long_paragraph_is_cut_after_a_sentence() -> None:
+    text = descriptions.description(f"<p>{'The leader appends an entry. ' * 30}</p>")
+    assert len(text) <= descriptions.MAX_LENGTH and text.endswith("entry.")
+
+
+def test_tags_escape_their_values() -> None:
+    tags = descriptions.tags("A <b>", 'Say "hi"', "Book")
+    assert '<meta property="og:title" content="A &lt;b&gt;">' in tags
+    assert tags.count('content="Say &quot;hi&quot;"') == 2 and "twitter:card" in tags
