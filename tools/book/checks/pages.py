@@ -9,6 +9,7 @@ from pathlib import Path
 from book.checks import links as link_check
 from book.checks import subreaper
 from book.checks.outcome import Context, Outcome, broken, counted
+from book.checks.player import judged
 from book.common import process
 from book.common.paths import BUILD, ROOT
 from book.common.refusal import Refusal
@@ -81,6 +82,14 @@ def links(_: Context) -> Outcome:
     ensure_pages()
     good, wrong = link_check.check(PAGES)
     return Outcome(good, len(wrong), "\n".join(wrong))
+
+
+def search(_: Context) -> Outcome:
+    """Runs the tests of the search under Node, on the index of the built pages."""
+    ensure_pages()
+    files = sorted((ROOT / "tools" / "site" / "search_test").glob("*.test.mjs"))
+    command = ["node", "--test", "--test-reporter=tap", *map(str, files)]
+    return judged(process.run(command, cwd=ROOT, timeout=300, env={"BOOK_SITE": str(PAGES)}))
 
 
 def glance(_: Context) -> Outcome:

@@ -84,6 +84,13 @@ def checks(story: Story) -> list[Check]:
             needs=("book",),
         ),
         _test(
+            "search",
+            "a search for a standard term lists the chapter that teaches it first",
+            pages.search,
+            BOOK,
+            needs=("book",),
+        ),
+        _test(
             "glance",
             "three pages play in a browser",
             pages.glance,

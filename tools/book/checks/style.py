@@ -25,6 +25,7 @@ from book.common.paths import ROOT
 from book.common.refusal import Refusal
 
 NPM = ROOT / "node_modules"
+VENDORED = ROOT / "tools" / "site" / "static" / "vendor"  # libraries that we do not edit
 RUFF = Path(__file__).with_name("ruff.mjs")
 
 
@@ -100,7 +101,7 @@ class Linter:
 
     def files(self) -> list[Path]:
         found = [p for p in sources.files(self.places) if p.suffix in self.suffixes]
-        return [p.relative_to(ROOT) for p in found]
+        return [p.relative_to(ROOT) for p in found if p.parent != VENDORED]
 
     def absent(self) -> str:
         for program in filter(None, (self.program, self.package and "node")):

@@ -34,6 +34,13 @@ const VISITS = [
     },
   },
   {
+    name: "search finds a chapter",
+    path: "search.html?q=write+ahead+log",
+    async does(page) {
+      await said(page, "#search-results li > a", "WAL");
+    },
+  },
+  {
     name: "a recording plays",
     path: "chapters/what-is-committed.html#play=figure_8_overwritten&at=16",
     async does(page) {

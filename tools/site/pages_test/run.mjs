@@ -276,24 +276,27 @@ later("chapters are counted through all parts", async () => {
   return reset.includes("chapter") ? "" : `.sidebar-tree has counter-reset: ${reset}`;
 });
 
-later("search lists a page once that has the word in its own place", async () => {
-  const { page, close } = await open("search.html?q=majority");
-  await page.waitForSelector("#search-results .search-summary");
-  await page.waitForFunction(() => document.querySelectorAll("#search-results li").length > 5);
-  const found = await page
-    .locator("#search-results li > a")
-    .evaluateAll((links) => links.map((link) => new URL(link.href).pathname.split("/").at(-1)));
+later("search lists the chapter, then the glossary, then the API reference", async () => {
+  const { page, complaints, close } = await open("search.html?q=majority");
+  const firsts = await page
+    .locator("#search-results section > ul > li:first-child > a")
+    .evaluateAll((links) => links.map((link) => link.getAttribute("href")).join(" "));
   await close();
-  const times = found.filter((name) => name === "glossary.html").length;
-  return times === 1 ? "" : `the glossary is there ${times} times`;
+  const wanted =
+    /^chapters\/majorities.html docs\/glossary.html#term-majority docs\/reference\/api/;
+  return wanted.test(firsts) ? complaints.join("; ") : `the lists start with ${firsts}`;
 });
 
-later("search finds", async () => {
-  const { page, close } = await open("search.html?q=rendezvous");
-  await page.waitForSelector("#search-results li a");
-  const hits = await page.locator("#search-results li a").count();
+later("search follows typing and updates the address", async () => {
+  const { page, close } = await open("search.html");
+  await page.locator(".search-field input").fill("tombstone");
+  await page
+    .locator("#search-results mark", { hasText: /tombstone/i })
+    .first()
+    .waitFor();
+  const address = page.url();
   await close();
-  return hits ? "" : "nothing found for rendezvous";
+  return address.endsWith("?q=tombstone") ? "" : `the address is ${address}`;
 });
 
 later("404 at any depth", async () => {

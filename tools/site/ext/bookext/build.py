@@ -1,10 +1,12 @@
 """What Sphinx is told: directives, generated pages, the files that go with them."""
 
 from bookext import (
+    descriptions,
     directives,
     exam,
     exercises,
     front,
+    glossary,
     incidents,
     needs,
     nodes,
@@ -17,6 +19,7 @@ from bookext import (
     reading_order,
     reference,
     report,
+    search,
     sidebar,
     slides,
     teaching,
@@ -26,10 +29,12 @@ from bookext import (
 MODULES = (
     nodes,
     pictures,
+    descriptions,
     directives,
     exam,
     exercises,
     front,
+    glossary,
     incidents,
     needs,
     pages,
@@ -40,6 +45,7 @@ MODULES = (
     reading_order,
     reference,
     report,
+    search,
     sidebar,
     slides,
     teaching,

@@ -1,8 +1,5 @@
-"""What Chinese pages need beside their words: a style sheet, emphasis without italics, a glossary
-in the order of pinyin, and a search that needs no dictionary.
-
-Sphinx finds Chinese words only with a dictionary, and never splits what a reader types. Here every
-character and every two neighbours are a word, so 提交索引 is found by 提交, 交索 and 索引.
+"""What Chinese pages need beside their words: a style sheet, emphasis without italics, and a
+glossary in the order of pinyin.
 """
 
 from __future__ import annotations
@@ -13,36 +10,11 @@ from typing import Any
 from docutils import nodes
 from sphinx import addnodes
 from sphinx.application import Sphinx
-from sphinx.search.en import SearchEnglish
 from sphinx.transforms import SphinxTransform
 
 HAN = "\u3400-\u9fff"
 RUN = re.compile(f"[{HAN}]+")
 DOTTED = 8  # so many characters at most are stressed by dots below them
-
-
-class Pairs(SearchEnglish):
-    """Names of code are found as on English pages."""
-
-    lang = "zh"
-    js_splitter_code = r"""
-function splitQuery(query) {
-  const parts = query.match(/[\u3400-\u9fff]+|[A-Za-z0-9_]+/g) ?? [];
-  return parts.flatMap((part) =>
-    /^\w/.test(part) || part.length < 3
-      ? [part]
-      : Array.from(part.slice(1), (second, i) => part[i] + second),
-  );
-}
-"""
-
-    def split(self, input: str) -> list[str]:
-        runs = RUN.findall(input)
-        pairs = [run[i : i + 2] for run in runs for i in range(len(run) - 1)]
-        return [*"".join(runs), *pairs, *re.findall(r"\w+", input, re.ASCII)]
-
-    def word_filter(self, word: str) -> bool:
-        return bool(RUN.match(word)) or super().word_filter(word)
 
 
 def emphasis(app: Sphinx, doctree: nodes.document) -> None:
@@ -80,7 +52,6 @@ class Glossary(SphinxTransform):
 
 def begin(app: Sphinx, config: Any) -> None:
     if config.language.startswith("zh"):
-        app.add_search_language(Pairs)
         app.add_css_file("zh.css", priority=900)
         app.connect("doctree-read", emphasis)
         app.add_transform(Glossary)

@@ -15,7 +15,6 @@ sys.path[:0] = [str(EXT), str(ROOT / "tools")]
 from book.common.terminal import Quiet  # noqa: E402
 from book.site import editions as sites  # noqa: E402
 from book.translation import catalogues, editions  # noqa: E402
-from bookext import chinese  # noqa: E402
 
 CONF = f"""
 import os, sys
@@ -108,6 +107,8 @@ def test_the_edition_stands_beside_the_english_pages_and_leaves_no_trace(book, m
     assert '取<em class="dotted">中间</em>的那个。' in page
     assert "<summary>一半够吗？</summary>" in page
     assert re.findall(r'<dt id="term-(\w+)">(\w+)', page) == [("log", "日志"), ("voter", "投票者")]
+    index = (site / "zh" / "searchindex.js").read_text("utf-8")
+    assert "领导者有五个数字" in index and "docs/later.html" not in index
     # What is not translated is the English site's.
     assert 'href="../docs/later.html#deep"><span>Deep down' in page
     assert 'href="../_static/zh.css' in page
@@ -144,8 +145,3 @@ def test_an_older_translation_that_names_what_is_gone_gives_way_to_the_english(b
     (book.root / "index.rst").write_text(re.sub(r"\bvoter\b", "member", INDEX))
     [paragraph] = marked(built(book))
     assert paragraph.startswith('<p class="untranslated" lang="en">Any two majorities')
-
-
-def test_chinese_is_found_without_a_dictionary():
-    words = chinese.Pairs({}).split("提交索引 of MsgApp")
-    assert {"提交", "交索", "索引", "引", "MsgApp"} <= set(words)

@@ -1,0 +1,167 @@
+"""Writes the search page and searchindex.js, in place of Sphinx's own search.
+
+The index is a list of records: one for each page, glossary entry and API symbol. The scripts in
+tools/site/static/search rank them in the browser. Each page's records are also stored beside its
+doctree, so that an incremental build extracts only the pages that it writes.
+"""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterator
+from pathlib import Path
+from typing import Any
+from urllib.parse import urljoin
+
+from docutils import nodes
+from sphinx import addnodes
+from sphinx.application import Sphinx
+
+from bookext import symbols
+from weave.files import GENERATED, write_if_changed
+from weave.pages.words import _
+from weave.sphinx_ext import base
+
+Record = dict[str, Any]
+
+SYNONYMS = Path(__file__).parents[2] / "static" / "search" / "synonyms.txt"
+# Nodes without text of the page. Glossary entries and symbols have their own records.
+SKIPPED = (
+    nodes.raw,
+    nodes.comment,
+    nodes.system_message,
+    nodes.substitution_definition,
+    nodes.section,
+    addnodes.glossary,
+    addnodes.desc,
+)
+# A result must not give away an answer, and lists of links say nothing about the page itself.
+SKIPPED_CLASSES = {
+    *("answer", "hint", "solution", "for-teachers"),
+    *("toctree-wrapper", "api-index", "api-contents", "chapter-needs"),
+}
+MAX_SUMMARY = 160  # characters of a symbol's comment
+
+
+def _fragments(node: nodes.Node) -> Iterator[str]:
+    if isinstance(node, nodes.Text):
+        yield node.astext()
+        return
+    classes = {*node["classes"], *node.get("attrs", {}).get("class", "").split()}
+    if isinstance(node, SKIPPED) or classes & SKIPPED_CLASSES:
+        return
+    for child in node.children:
+        yield from _fragments(child)
+    if not isinstance(node, nodes.Inline):
+        yield " · " if isinstance(node, nodes.entry) else " "
+
+
+def _text(children: list[nodes.Node]) -> str:
+    return " ".join("".join(part for child in children for part in _fragments(child)).split())
+
+
+def _sections(doctree: nodes.document) -> Iterator[dict[str, str]]:
+    """Yields each section's own text. The first section is the top of the page."""
+    for number, section in enumerate(doctree.findall(nodes.section)):
+        title = section.next_node(nodes.title)
+        text = _text([child for child in section.children if child is not title])
+        if number == 0:
+            yield {"heading": "", "text": text}
+        else:
+            yield {"heading": title.astext(), "anchor": section["ids"][0], "text": text}
+
+
+def _page(docname: str, title: str, url: str, doctree: nodes.document) -> Record:
+    record = {"kind": "doc", "title": title, "url": url, "sections": list(_sections(doctree))}
+    if chapter := base.chapter_of(docname):
+        terms = [term for box in doctree.findall(nodes.container) for term in box.get("terms", ())]
+        label = _("chapter {number}", number=chapter.number)
+        return record | {"kind": "chapter", "terms": terms, "label": label}
+    return record | {"kind": "header"} if docname.startswith(f"{GENERATED}/") else record
+
+
+def _teaching_chapter(definition: nodes.Element, url: str) -> str:
+    """Returns the address of the first chapter that a glossary entry at `url` links to."""
+    for link in definition.findall(nodes.reference):
+        if "chapters/" in link.get("refuri", ""):
+            return urljoin(url, link["refuri"])
+    return ""
+
+
+def _glossary_entries(url: str, doctree: nodes.document) -> Iterator[Record]:
+    for glossary in doctree.findall(addnodes.glossary):
+        for entry in glossary.findall(nodes.definition_list_item):
+            *terms, definition = entry.children
+            yield {
+                "kind": "term",
+                "title": terms[0].astext(),
+                "url": f"{url}#{terms[0]['ids'][0]}",
+                "terms": [term.astext() for term in terms[1:]],
+                "chapter": _teaching_chapter(definition, url),
+                "sections": [{"heading": "", "text": _text([definition])}],
+            }
+
+
+def _symbols(header: str, url: str, doctree: nodes.document) -> Iterator[Record]:
+    for symbol in symbols.described(doctree):
+        for each in (symbol, *symbol.named_members):
+            record: Record = {"kind": "symbol", "title": each.qualified, "label": header}
+            if each.summary:
+                record["sections"] = [{"heading": "", "text": each.summary[:MAX_SUMMARY]}]
+            yield record | {"url": f"{url}#{each.anchor}"}
+
+
+def records(docname: str, title: str, url: str, doctree: nodes.document) -> list[Record]:
+    """Returns the records of a page, of its glossary entries and of its symbols."""
+    return [
+        _page(docname, title, url, doctree),
+        *_glossary_entries(url, doctree),
+        *_symbols(title, url, doctree),
+    ]
+
+
+def synonyms() -> list[list[str]]:
+    lines = SYNONYMS.read_text(encoding="utf-8").splitlines()
+    return [line.split(", ") for line in lines if line and not line.startswith("#")]
+
+
+def _is_written(app: Sphinx, docname: str) -> bool:
+    """A translated edition reads every page's title, but writes only some of the pages."""
+    return app.builder.format == "html" and getattr(app.builder, "writes", bool)(docname)
+
+
+def _stored(app: Sphinx, docname: str) -> Path:
+    return Path(app.doctreedir, "search", f"{docname}.json")
+
+
+def _store(app: Sphinx, doctree: nodes.document, docname: str) -> None:
+    if _is_written(app, docname):
+        url = app.builder.get_target_uri(docname)
+        found = records(docname, app.env.titles[docname].astext(), url, doctree)
+        lines = (json.dumps(one, ensure_ascii=False, separators=(",", ":")) for one in found)
+        write_if_changed(_stored(app, docname), ",\n".join(lines))
+
+
+def _write_index(app: Sphinx, exception: Exception | None) -> None:
+    if exception is not None or app.builder.format != "html":
+        return
+    files = [_stored(app, name) for name in sorted(app.env.found_docs) if _is_written(app, name)]
+    listed = ",\n".join(file.read_text(encoding="utf-8") for file in files if file.exists())
+    index = f'{{"synonyms":{json.dumps(synonyms())},"records":[\n{listed}\n]}}'
+    write_if_changed(Path(app.outdir, "searchindex.js"), f"globalThis.SEARCH_INDEX = {index};\n")
+
+
+def _disable_sphinx_search(app: Sphinx) -> None:
+    app.builder.search = False
+
+
+def _search_page(app: Sphinx) -> Iterator[tuple[str, dict[str, Any], str]]:
+    yield "search", {"title": _("Search")}, "search.html"
+
+
+def setup(app: Sphinx) -> None:
+    app.add_css_file("search.css")
+    app.connect("builder-inited", _disable_sphinx_search)
+    app.connect("doctree-resolved", _store)
+    app.connect("html-collect-pages", _search_page)
+    app.connect("build-finished", _write_index)

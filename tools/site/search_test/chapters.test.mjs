@@ -1,0 +1,30 @@
+// Requires the right chapter as the first result for 90 % of each set in queries.json. A query
+// lists several chapters if each of them teaches the topic. To test any built site:
+//
+//   BOOK_SITE=build/site node tools/site/search_test/chapters.test.mjs
+import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
+import test from "node:test";
+import { searchOf } from "./engine.mjs";
+
+const REQUIRED_SHARE = 0.9;
+const sets = JSON.parse(readFileSync(new URL("queries.json", import.meta.url), "utf8"));
+const engine = searchOf(process.env.BOOK_SITE ?? "build/site");
+
+for (const [name, queries] of Object.entries(sets))
+  test(`the right chapter comes first: ${name}`, (t) => {
+    const misses = Object.entries(queries).flatMap(([query, wanted]) => {
+      const first = engine.search(query).pages[0]?.record.url ?? "nothing";
+      const right = [wanted].flat().some((slug) => first === `chapters/${slug}.html`);
+      return right ? [] : [`"${query}" finds ${first} instead of ${wanted}`];
+    });
+    const total = Object.keys(queries).length;
+    for (const line of [`${total - misses.length} of ${total}`, ...misses]) t.diagnostic(line);
+    assert.ok(total - misses.length >= REQUIRED_SHARE * total, misses.join("\n"));
+  });
+
+test("a method has a result in the API reference, and its parameter has none", () => {
+  const titles = engine.search("node::Node::readIndex").api.map(({ record }) => record.title);
+  assert.match(titles[0], /\bNode::readIndex$/);
+  assert.ok(!titles.some((title) => title.includes("readIndex::")));
+});

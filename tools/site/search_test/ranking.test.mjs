@@ -1,0 +1,88 @@
+// The rules of the ranking, on a few made-up pages.
+import assert from "node:assert/strict";
+import test from "node:test";
+import { SiteSearch } from "./engine.mjs";
+
+const page = (url, { kind = "chapter", title = "Untitled", terms, heading = "", text = "" }) => ({
+  url,
+  kind,
+  title,
+  terms,
+  sections: [{ heading, text }],
+});
+
+function found(query, records, synonyms = []) {
+  const { pages } = new SiteSearch({ records, synonyms }).search(query);
+  return pages.map(({ record }) => record.url);
+}
+
+test("a title counts more than a key term, a heading, and a mention, in that order", () => {
+  const records = [
+    page("mention", { text: "quorum" }),
+    page("heading", { heading: "Quorum" }),
+    page("term", { terms: ["quorum"] }),
+    page("title", { title: "Quorums" }),
+    page("other", { text: "lease" }),
+  ];
+  assert.deepEqual(found("quorum", records), ["title", "term", "heading", "mention"]);
+});
+
+test("a page that uses a word often comes first", () => {
+  const records = [page("once", { text: "lease" }), page("often", { text: "lease ".repeat(9) })];
+  assert.deepEqual(found("lease", records), ["often", "once"]);
+});
+
+test("a chapter comes before a page of the docs with the same words", () => {
+  const records = [page("doc", { kind: "doc", text: "lease" }), page("chapter", { text: "lease" })];
+  assert.deepEqual(found("lease", records), ["chapter", "doc"]);
+});
+
+test("a chapter is found by the terms of the glossary that link to it", () => {
+  const entry = { kind: "term", title: "split brain", terms: [], chapter: "teaches" };
+  const records = [page("mentions", { text: "split brain" }), page("teaches", {}), entry];
+  assert.deepEqual(found("split brain", records), ["teaches", "mentions"]);
+});
+
+test("adjacent words rank higher, and are required inside quotes", () => {
+  const records = [page("apart", { text: "index read" }), page("phrase", { text: "read index" })];
+  assert.deepEqual(found("read index", records), ["phrase", "apart"]);
+  assert.deepEqual(found('"read index"', records), ["phrase"]);
+});
+
+test("every spelling of a term finds every other", () => {
+  const groups = [
+    ["PreVote", "pre-vote", "prevote", "pre votes"],
+    ["B+tree", "b-tree", "B+ tree"],
+    ["checksum", "check sum", "Checksums"],
+    ["gRPC", "grpc", "GRPC"],
+    ["linearizable", "linearizability", "linearisable"],
+  ];
+  for (const spellings of groups)
+    for (const text of spellings)
+      for (const query of spellings)
+        assert.deepEqual(found(query, [page("it", { text })]), ["it"], `${query} in ${text}`);
+});
+
+test("a synonym is found, after the word that was typed", () => {
+  const records = [page("long", { text: "write-ahead log" }), page("short", { text: "WAL" })];
+  assert.deepEqual(found("wal", records, [["WAL", "write-ahead log"]])[0], "short");
+  assert.deepEqual(found("wal", records.slice(0, 1), [["WAL", "write-ahead log"]]), ["long"]);
+});
+
+test("a prefix and a typing mistake are repaired", () => {
+  for (const query of ["tomb", "tombstine"])
+    assert.deepEqual(found(query, [page("it", { text: "tombstone" })]), ["it"]);
+});
+
+test("Chinese words are found inside a sentence", () => {
+  const records = [
+    page("it", { text: "领导者推进提交索引。" }),
+    page("other", { text: "选举超时" }),
+  ];
+  for (const query of ["提交索引", "索引", "提"]) assert.deepEqual(found(query, records), ["it"]);
+});
+
+test("a query without a known word finds nothing", () => {
+  for (const query of ["", "  ", "the", '"', "(*+[", "zzzzqq", "constructor", "__proto__"])
+    assert.deepEqual(found(query, [page("it", { text: "lease" })]), [], query);
+});

@@ -1,0 +1,58 @@
+// Turns text into the tokens that search compares. Pages and queries go through the same steps, so
+// "PreVote", "pre-vote" and "pre votes" all become the two tokens "pre" and "vot".
+(() => {
+  "use strict";
+
+  const PIECE = /[\u3400-\u9fff]+|[A-Za-z0-9]+/g;
+  const HAN = /^[\u3400-\u9fff]/;
+  // Splits "ReadIndex" and "HashKVRequest", but neither "gRPC" nor "TTLs".
+  const CAMEL_CASE_PART = /^[a-z][A-Z]+(?![a-z])|[A-Z]+s?(?![a-z])\d*|[A-Z]?[a-z0-9]+/g;
+  const STOP_WORDS = new Set(
+    `a an and are as at be by can do does for from how i if in into is it its my of on or s that the
+     their there this to vs was we what when where which who why will with you your`.split(/\s+/),
+  );
+
+  /** Removes common English endings: "elects", "elected" and "election" all become "elect". */
+  function stem(word) {
+    if (word.length < 4) return word;
+    return word
+      .replace(/([^su])s$/, "$1")
+      .replace(/(.{3})is(e|ed|ing|ation|able|ability)$/, "$1iz$2")
+      .replace(/^(.{3,}?)(?:ability|able|ion|ing|ed|e)$/, "$1")
+      .replace(/([^aeiouls])\1$/, "$1")
+      .replace(/y$/, "i");
+  }
+
+  /** Chinese has no spaces between words, so each pair of adjacent characters is a token. */
+  const pairs = (run) =>
+    run.length < 3 ? [run] : Array.from(run.slice(1), (second, i) => run[i] + second);
+
+  const cache = new Map();
+
+  function tokensOfPiece(piece) {
+    if (HAN.test(piece)) return pairs(piece);
+    if (!cache.has(piece)) {
+      const parts = (piece.match(CAMEL_CASE_PART) ?? []).map((part) => part.toLowerCase());
+      cache.set(piece, parts.filter((part) => !STOP_WORDS.has(part)).map(stem));
+    }
+    return cache.get(piece);
+  }
+
+  const pieces = (text) => text.match(PIECE) ?? [];
+
+  function tokens(text) {
+    const all = [];
+    for (const piece of pieces(text)) all.push(...tokensOfPiece(piece));
+    return all;
+  }
+
+  /** Maps each mixed-case name seen so far to its tokens: "readindex" to "read" and "index". */
+  const compounds = () =>
+    new Map(
+      [...cache]
+        .filter(([, parts]) => parts.length > 1)
+        .map(([piece, parts]) => [stem(piece.toLowerCase()), parts]),
+    );
+
+  globalThis.SearchWords = { PIECE, compounds, pieces, stem, tokens };
+})();
