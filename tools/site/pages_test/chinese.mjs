@@ -5,12 +5,13 @@ import { oneOfEachWord } from "./axe.mjs";
 import { hasProduct } from "./manifest.mjs";
 
 const HAN = /[\u3400-\u9fff]/;
+// These are terms of the glossary, so they find their chapter even if its translation is outdated.
 const SEARCHES = {
   提交索引: "chapters/what-is-committed.html",
   选举超时: "chapters/elections.html",
   会合: "chapters/channels.html",
   多数派: "chapters/majorities.html",
-  "Ready 落盘": "chapters/ready.html",
+  任期: "chapters/elections.html",
 };
 const LOOKED_AT = ["index.html", "chapters/storage.html", "docs/glossary.html"];
 
