@@ -16,7 +16,7 @@ const parts = () => [
         path("M34 9L44 14L34 19L36.5 14z", "head") + path("M6 14H36", "arrow"),
         pgettext("legend", "Hand-off"),
         _(
-          "A value goes from one thread to another at one moment. Above the arrow the channel, below it the value.",
+          "One thread passes a value directly to another. The channel is named above the arrow, and the value below it.",
         ),
       ],
       [
@@ -24,7 +24,7 @@ const parts = () => [
           rect(20, 2, 11, 24, { rx: 2, class: "bar", fill: "url(#legend-hatch)" }),
         pgettext("legend", "Waiting"),
         _(
-          "The thread is blocked. The words beside the bar name the channels it waits on; a torn end says that it still waits when the picture ends.",
+          "The thread is blocked on the channels that are named beside the bar. A torn end means that the thread is still blocked when the picture ends.",
         ),
       ],
       [
@@ -32,7 +32,7 @@ const parts = () => [
           rect(9.5, 9.5, 9, 9, { class: "value" }) +
           path("M25 14H45", "track"),
         pgettext("legend", "Buffer"),
-        _("A value lies in a channel's buffer until somebody takes it."),
+        _("A value stays in a channel's buffer until a thread receives it."),
       ],
       [
         path("M17 11.5h16M17 16.5h16", "shut") + path("M34 14H48", "ray"),
@@ -65,38 +65,40 @@ const parts = () => [
       [
         badge("candidate", 26, 14, 9),
         pgettext("legend", "Candidate"),
-        _("A diamond; hollow while it only asks whether it could win (PreVote)."),
+        _(
+          "A diamond. It is hollow for a pre-candidate, which only asks whether it could win (PreVote).",
+        ),
       ],
       [badge("follower", 26, 14, 9), pgettext("legend", "Follower"), _("A disc.")],
       [
         badge("learner", 26, 14, 9),
         pgettext("legend", "Learner"),
-        _("A hollow triangle: it receives, it does not vote."),
+        _("A hollow triangle. A learner receives the log but does not vote."),
       ],
       [
         badge("down", 26, 14, 9),
         pgettext("legend", "Down"),
-        _("A cross; the column breaks off until the restart."),
+        _("A cross. The node's column is interrupted until the node restarts."),
       ],
       [
         logStrip(1, 3, [1, 1, 2], 1, 2),
         pgettext("legend", "Log"),
         _(
-          "One box an entry, tinted by term, the term written in it. The line below reaches to the last committed entry.",
+          "Each box is one entry. Its number and its colour give the entry's term. Committed entries are underlined.",
         ),
       ],
       [
         logStrip(1, 3, [2, 2], 5, 5, 15, true),
         pgettext("legend", "Snapshot"),
         _(
-          "Everything up to that entry, as one state; this log goes on behind it. On an arrow, it is sent to another node.",
+          "The state after all entries up to that index; the log continues after it. On an arrow, the snapshot is being sent to another node.",
         ),
       ],
       [
         path("M42 17L47 25L38 23.5L40.5 20.5z", "head") + path("M6 4L41 20.5", "arrow"),
         pgettext("legend", "Message"),
         _(
-          "It leaves in one row and arrives in a later one. The words below its tip are its type and what it is about. Two numbers with a stroke between them, 1/11, are the term and the index of an entry, as etcd writes them; +2 says that two entries follow it, t2 that the message is of term 2.",
+          "A message is sent in one row and arrives in a later one. Its label starts with its type. A pair such as 1/11 is an entry's term and index, in etcd's order. MsgApp 1/11 +2 carries the two entries after entry 1/11, whereas MsgApp [3/2] carries entry 3/2 itself. A number after t is always a term: t2 is term 2, and 4/t2 is the entry at index 4 with term 2.",
         ),
       ],
     ],

@@ -68,8 +68,13 @@ function formOf(text) {
   return at < 0 ? undefined : { form: FORMS[at], values: patterns[at].exec(text).groups ?? {} };
 }
 
+// In `MsgApp 1/11 +2`, the pair names the entry before the new ones. A bare pair names the entry
+// that the message carries, so it is shown in brackets, as etcd prints a message's entries.
+const CARRIED = /^MsgApp (\d+\/\d+)$/;
+
 /** A text of a trace. */
 export function told(text) {
+  if (CARRIED.test(text)) return text.replace(CARRIED, "MsgApp [$1]");
   if (!globalThis.BOOK_WORDS) return text;
   const whole = translated(text);
   const { form, values } = (whole === text && formOf(text)) || {};

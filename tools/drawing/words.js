@@ -37,9 +37,12 @@ function loss(it) {
 }
 
 function logWords({ who, log, first, commit }) {
-  const empty = first > 1 ? _("(empty behind {index})", { index: first - 1 }) : _("(empty)");
-  const entries = log.map((term, i) => `${first + i}/t${term}`).join(" ") || empty;
-  return _("{who} has the log {entries}, committed to {commit}", { who, entries, commit });
+  const facts = { who, first, commit, terms: log.join(" "), index: first - 1 };
+  if (log.length)
+    return _("{who} has a log with terms {terms} from index {first}, committed to {commit}", facts);
+  return first > 1
+    ? _("{who} has an empty log after index {index}, committed to {commit}", facts)
+    : _("{who} has an empty log, committed to {commit}", facts);
 }
 
 /** One event of a trace, without its number. */

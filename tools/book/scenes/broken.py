@@ -28,6 +28,8 @@ NAMED = re.compile(r"^# bug: (\d+)\s*$", re.MULTILINE)
 @dataclass(frozen=True)
 class Bug:
     patch: planted.Bug
+    title: str
+    hints: list[str]
     breaks: str
     why: str
     chapter: str
@@ -81,6 +83,8 @@ def on_the_page() -> str:
     rows = [
         {
             "name": bug.patch.name,
+            "title": bug.title,
+            "hints": bug.hints,
             "file": bug.patch.file,
             "line": bug.patch.line,
             "right": bug.patch.right,

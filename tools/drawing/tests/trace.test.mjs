@@ -1,6 +1,7 @@
 // What a trace says of its own beginning, and whose cards stand beside it.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { told } from "../texts.js";
 import { opening, standing } from "../trace.js";
 
 const kinds = (...all) => all.map((kind) => ({ kind, lane: kind === "note" ? "" : "1" }));
@@ -20,4 +21,9 @@ test("whoever has a state or a log has a card", () => {
     standing({ lanes, events }).map(({ id }) => id),
     ["1", "2"],
   );
+});
+
+test("a MsgApp that names the entry it carries differs from one that names the entry before", () => {
+  assert.equal(told("MsgApp 3/2"), "MsgApp [3/2]");
+  assert.equal(told("MsgApp 1/11 +2"), "MsgApp 1/11 +2");
 });

@@ -43,7 +43,7 @@ await check("a scene plays", async () => {
 });
 
 await check("the front page moves", async () => {
-  const moved = () => document.querySelector(".front-paper").style.transform;
+  const moved = () => document.querySelector(".front-says").textContent;
   await front.page.waitForFunction(`(${moved})() !== "${await front.page.evaluate(moved)}"`);
   return wrong(front.errors);
 });

@@ -69,7 +69,35 @@ const movedBy = (scene) =>
     return Math.max(...heights.map((height) => Math.abs(height - before)));
   });
 
+/** Whether an element is inside the window, and not scrolled out of the picture's box. */
+const isInSight = (element) => {
+  const { top, bottom } = element.getBoundingClientRect();
+  const box = element.closest(".play-view").getBoundingClientRect();
+  return top >= Math.max(0, box.top) - 1 && bottom <= Math.min(innerHeight, box.bottom) + 1;
+};
+
+/** Presses a button of a long scene while only the buttons are on the screen. */
+async function showsRows({ open }, button, selector) {
+  const { page, close } = await open("chapters/what-is-committed.html");
+  const scene = page.locator("raft-scene[name=figure_8_overwritten]");
+  await scene.scrollIntoViewIfNeeded();
+  const pressed = scene.getByRole("button", { name: button, exact: true });
+  await pressed.evaluate((element) => element.scrollIntoView({ block: "end" }));
+  await pressed.click();
+  const wanted = selector(await scene.getAttribute("until"));
+  const isSeen = await scene.locator(`${wanted}:visible`).first().evaluate(isInSight);
+  await close();
+  return isSeen ? "" : `${wanted} is out of sight`;
+}
+
 export async function checkBefore({ check, open, browser, root }) {
+  await check("player: Play scrolls the picture into sight", () =>
+    showsRows({ open }, "Play", () => ".play-view"),
+  );
+  await check("player: Show the rest keeps the question's row in sight", () =>
+    showsRows({ open }, "Show the rest", (row) => `.play-view .ev[data-seq="${row}"]`),
+  );
+
   for (const [kind, path] of Object.entries(PAGES)) {
     await check(
       `player: before it plays a scene tells what its question does, ${kind}`,

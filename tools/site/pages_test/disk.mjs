@@ -28,9 +28,9 @@ const VISITS = [
     path: "index.html",
     async does(page) {
       await page.locator(".front-card.s-leader [data-does=power]").click();
-      await said(page, ".front-card.s-down", "Switch on");
-      await press(page, "Go on"); // it begins paused for who asks for less motion
-      await said(page, ".front-card.s-leader", "leads");
+      await said(page, ".front-card.s-down", "Restart");
+      await press(page, "Play"); // it begins paused for who asks for less motion
+      await said(page, ".front-card.s-leader", "leader");
     },
   },
   {
@@ -43,14 +43,19 @@ const VISITS = [
     },
   },
   {
-    name: "the playground's nodes do as they are told, and can have a bug",
+    name: "the playground's nodes do as they are told",
     path: "docs/playground.html",
     async does(page) {
       await press(page, "Crash node 1");
       await said(page, ".play-node", "down");
-      await page.locator(".broken > summary").click();
-      await press(page, "Bug 1");
-      await said(page, ".broken-strip", "Bug 1: all promises hold");
+    },
+  },
+  {
+    name: "the nodes of Break it have a bug",
+    path: "docs/break-it.html",
+    async does(page) {
+      await press(page, "Bug 2");
+      await said(page, ".broken-strip", "Bug 2: all guarantees hold");
     },
   },
   {

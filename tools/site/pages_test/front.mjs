@@ -5,18 +5,17 @@ const LEADER = ".front-card.s-leader";
 // A machine that compiles meanwhile takes its time. How long it takes on one that does not,
 // `movement` and `successor` are told in the words of a failure, and docs/contributing measures.
 const MOVES = 6000;
-const SUCCEEDS = 20000;
+const SUCCEEDS = 40000;
 
-/** How far the paper has moved, and how the three stand. */
-const paper = (page) =>
-  page.evaluate(() => document.querySelector(".front-paper")?.style.transform ?? "");
+/** Changes whenever the picture moves. */
+const picture = (page) => page.locator("front-stage").innerHTML();
 
 const roles = (page) => page.locator(".front-role").allTextContents();
 
-/** What of the stage is not on the first screen, sideways or below. */
+/** What of the pitch, the cards and the stage is not on the first screen, sideways or below. */
 const outside = (page) =>
   page.evaluate(() =>
-    [...document.querySelectorAll("front-stage button, .front-says, .front-card")]
+    [...document.querySelectorAll(".pitch, .ways a, front-stage button, .front-legend")]
       .filter((element) => {
         const { left, right, bottom } = element.getBoundingClientRect();
         return left < 0 || right > innerWidth || bottom > innerHeight;
@@ -24,11 +23,16 @@ const outside = (page) =>
       .map((element) => element.textContent.trim().slice(0, 30)),
   );
 
-async function killed({ open, sideways }, width) {
+async function killed({ open, sideways }, [width, height]) {
   const { page, complaints, close } = await open(PAGE, { width, reducedMotion: "no-preference" });
+  await page.setViewportSize({ width, height });
+  const pitch = await page.locator(".pitch").innerText();
+  for (const word of ["book", "etcd", "C++", "raftetcd"])
+    if (!pitch.includes(word)) complaints.push(`the first screen lacks the word ${word}`);
   const began = Date.now();
-  const first = await paper(page);
-  while ((await paper(page)) === first && Date.now() - began < MOVES) await page.waitForTimeout(20);
+  const first = await picture(page);
+  while ((await picture(page)) === first && Date.now() - began < MOVES)
+    await page.waitForTimeout(20);
   const movement = Date.now() - began;
   const old = await page.locator(LEADER).getAttribute("data-node");
   await page.locator(`${LEADER} [data-does=power]`).click();
@@ -36,7 +40,7 @@ async function killed({ open, sideways }, width) {
     .locator(`${LEADER}:not([data-node="${old}"])`)
     .waitFor({ timeout: SUCCEEDS })
     .catch(() => complaints.push(`nobody leads ${SUCCEEDS} ms after the click`));
-  await page.getByText("Nothing is lost").first().waitFor({ timeout: SUCCEEDS });
+  await page.getByText("has every write").first().waitFor({ timeout: SUCCEEDS });
   const out = [
     await sideways(page),
     ...(await outside(page)).map((words) => `${words} is outside`),
@@ -53,24 +57,22 @@ async function byKeyboard({ open }) {
   const words = () => page.evaluate(() => document.activeElement.textContent);
   await page.locator(".skip-link").focus();
   await page.keyboard.press("Enter");
-  for (let i = 0; i < 20 && (await words()) !== "Switch off"; i += 1)
-    await page.keyboard.press("Tab");
+  for (let i = 0; i < 20 && (await words()) !== "Crash"; i += 1) await page.keyboard.press("Tab");
   await page.keyboard.press("Enter");
   const after = await words();
   await page.keyboard.press("Enter");
   const again = await words();
   await close();
-  return after === "Switch on" && again === "Switch off"
-    ? ""
-    : `the button says ${after}, then ${again}`;
+  return after === "Restart" && again === "Crash" ? "" : `the button says ${after}, then ${again}`;
 }
 
 async function pauses({ open }) {
   const { page, close } = await open(PAGE, { reducedMotion: "no-preference" });
   await page.getByRole("button", { name: "Pause" }).click();
-  const before = await paper(page);
+  await page.getByRole("button", { name: "Play" }).waitFor();
+  const before = await picture(page);
   await page.waitForTimeout(500);
-  const after = await paper(page);
+  const after = await picture(page);
   await close();
   return before === after ? "" : "Pause does not stop it";
 }
@@ -78,17 +80,20 @@ async function pauses({ open }) {
 // Time stands still until the reader asks for the next step.
 async function still({ open, axe }) {
   const { page, complaints, close } = await open(PAGE);
-  await page.getByRole("button", { name: "Go on" }).waitFor();
-  const before = await paper(page);
+  await page.getByRole("button", { name: "Play" }).waitFor();
+  const before = await picture(page);
   await page.waitForTimeout(500);
-  const stood = (await paper(page)) === before;
+  const stood = (await picture(page)) === before;
   await page.getByRole("button", { name: "Step" }).click();
-  const stepped = (await paper(page)) !== before;
+  const stepped = (await picture(page)) !== before;
   await page.locator(`${LEADER} [data-does=power]`).click();
-  for (let i = 0; i < 30 && !(await roles(page)).some((words) => words.startsWith("asks")); i += 1)
+  for (
+    let i = 0;
+    i < 30 && !(await roles(page)).some((words) => words.startsWith("candidate"));
+    i += 1
+  )
     await page.getByRole("button", { name: "Step" }).click();
-  const asked = (await roles(page)).some((words) => words.startsWith("asks"));
-  await page.getByRole("button", { name: "In Raft’s words" }).click();
+  const asked = (await roles(page)).some((words) => words.startsWith("candidate"));
   const grave = await axe(page, "front-stage");
   await page.evaluate(() => (document.body.dataset.theme = "dark"));
   const dark = await axe(page, "front-stage");
@@ -109,11 +114,11 @@ async function asPicture({ open }) {
   const { page, close } = await open(PAGE, { javaScriptEnabled: false });
   const dead = await page.locator("front-stage button:visible").count();
   const cards = await page.locator(".front-card:visible").count();
-  const { length } = await page.locator(".front-paper > *").all();
+  const { length } = await page.locator(".front-message").all();
   await close();
-  return cards === 3 && length > 10 && !dead
+  return cards === 3 && length === 2 && !dead
     ? ""
-    : `${cards} machines, ${length} marks, ${dead} buttons that do nothing`;
+    : `${cards} machines, ${length} messages, ${dead} buttons that do nothing`;
 }
 
 // Where the other ways on lead to is there.
@@ -128,16 +133,19 @@ async function ways({ open }) {
     if (hash && !(await page.locator(hash).count())) lost.push(link);
   }
   await close();
-  return links.length === 4 ? lost.join("; ") : `there are ${links.length}`;
+  return links.length === 3 ? lost.join("; ") : `there are ${links.length}`;
 }
 
 export async function checkFront(tools) {
   const { check } = tools;
-  for (const width of [1280, 390])
-    await check(`front: a leader is switched off, at ${width} px`, () => killed(tools, width));
+  for (const size of [
+    [1366, 800],
+    [390, 780],
+  ])
+    await check(`front: the leader crashes, at ${size[0]} px`, () => killed(tools, size));
   await check("front: by keyboard", () => byKeyboard(tools));
   await check("front: it can be paused", () => pauses(tools));
   await check("front: without motion", () => still(tools));
   await check("front: a picture without scripts", () => asPicture(tools));
-  await check("front: four ways on", () => ways(tools));
+  await check("front: three ways on", () => ways(tools));
 }

@@ -92,7 +92,7 @@ export async function checkPlayground({ check, open, axe, sideways, browser, roo
     return [
       ...opened.complaints,
       held === "Reconnect node 3" ? "" : `the focus is on ${held}`,
-      /^Node 3 hears no leader, and waits/.test(why) ? "" : `it says: ${why}`,
+      /^Node 3 receives no heartbeats, and waits/.test(why) ? "" : `it says: ${why}`,
     ]
       .filter(Boolean)
       .join("; ");

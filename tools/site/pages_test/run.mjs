@@ -150,6 +150,8 @@ const pages = {
   "source of a stage": source,
   glossary: "docs/glossary.html",
   playground: "docs/playground.html",
+  "opening page": "docs/what-raft-is-for.html",
+  "Break it": "docs/break-it.html",
   teaching: "docs/teaching/index.html",
   contributing: "docs/contributing/index.html",
   search: "search.html?q=channel",

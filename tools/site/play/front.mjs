@@ -19,8 +19,8 @@ if (option && (option !== "--record" || !module)) {
 // As in a page, the translations are set before the scripts that contain texts are loaded.
 if (!option) speak(JSON.parse(readFileSync(0, "utf8")));
 const { Replay, record } = await import("./js/front/replay.js");
-const { show } = await import("./js/front/show.js");
+const { Show } = await import("./js/front/show.js");
 const { stage } = await import("./js/front/view.js");
 
 if (option) writeFileSync(RECORDING, record((await load(readFileSync(module)))()));
-else process.stdout.write(stage(show(new Replay(JSON.parse(readFileSync(RECORDING, "utf8"))))));
+else process.stdout.write(stage(new Show(new Replay(JSON.parse(readFileSync(RECORDING, "utf8"))))));

@@ -16,9 +16,10 @@ from docutils.statemachine import StringList
 from sphinx.application import Sphinx
 from sphinx.util.docutils import SphinxDirective
 
+from book.scenes import drawing
 from bookext import play
-from bookext.directives import Boxed
-from bookext.nodes import make, own, raw, summary, words
+from bookext.directives import Boxed, Scene
+from bookext.nodes import make, own, raw, words
 from weave.pages.words import N_, _, text
 from weave.story import STORY, load
 
@@ -32,7 +33,7 @@ def part_number(number):
 
 
 class FloorPlan(SphinxDirective):
-    """The parts of the story as rooms of one house. A part with no chapter yet says so."""
+    """The parts in reading order, each with its chapters and those still to be written."""
 
     def run(self):
         story = load(self.env.srcdir)
@@ -41,31 +42,24 @@ class FloorPlan(SphinxDirective):
 
     def room(self, story, part):
         chapters = [chapter for chapter in story.chapters if chapter.part == part.number]
+        coming = [
+            make("li", nodes.Text(text(chapter.title, "a chapter to come")))
+            for chapter in story.coming
+            if chapter.part == part.number
+        ]
         number = make("span", nodes.Text(part_number(part.number)), class_="part-number")
-        head = make("h3", number, nodes.Text(text(part.title, "title of a part")))
-        here = bool(chapters)
-        rows = [self.chapter(chapter) for chapter in chapters]
-        if not here:
-            rows = [
-                make("li", nodes.Text(text(chapter.title, "a chapter to come")))
-                for chapter in story.coming
-                if chapter.part == part.number
-            ]
-        status = raw(
-            f'<p class="part-status">{_("Here") if here else _("Still to be written")}</p>'
-        )
         promise = nodes.Text(text(part.promise, "what a part is about"))
-        body = [head, status, make("p", promise, class_="part-promise")]
-        if here:
+        body = [
+            make("h3", number, nodes.Text(text(part.title, "title of a part"))),
+            make("p", promise, class_="part-promise"),
+        ]
+        if chapters:
+            rows = [self.chapter(chapter) for chapter in chapters]
             body.append(make("ol", *rows, class_="part-chapters", start=str(chapters[0].number)))
-        elif rows:
-            listing = make("ul", *rows, class_="part-chapters")
-            body.append(make("details", summary(_("What it will cover")), listing))
-        return make(
-            "section",
-            *body,
-            class_=f"plan-room plan-{part.number} " + ("here" if here else "coming"),
-        )
+        if coming:
+            body.append(make("p", nodes.Text(_("Still to be written")), class_="part-status"))
+            body.append(make("ul", *coming, class_="part-chapters"))
+        return make("section", *body, class_="plan-room" + ("" if chapters else " coming"))
 
     def chapter(self, chapter):
         docname = f"chapters/{chapter.slug}"
@@ -120,6 +114,16 @@ class FrontStage(SphinxDirective):
         return [raw(f"<front-stage>{drawn.stdout}</front-stage>")]
 
 
+class BugHunt(Scene):
+    """A scene that the reader controls, with the panel of *Break it*."""
+
+    option_spec = {name: Scene.option_spec[name] for name in ("alt", "caption")}
+
+    def played(self, scene: drawing.Scene, ident: str) -> str:
+        view = f'<div class="scene-view">{scene.view(ident, self.options["alt"])}</div>'
+        return play.element(self.env.srcdir, self.arguments[0], scene.threads, view, has_bugs=True)
+
+
 class Door(Boxed):
     """One of the ways in: a title, what is behind it, where it leads."""
 
@@ -162,6 +166,7 @@ def page(
 ) -> None:
     if "<front-stage" not in context.get("body", ""):
         return
+    app.add_css_file("front-page.css", priority=900)
     app.add_css_file(f"play/{FOLDER}/front.css")
     app.add_js_file(f"play/{FOLDER}/start.js", type="module")
     home = Path(app.outdir, app.config.book_english, "_static", "play").resolve()
@@ -180,6 +185,7 @@ def setup(app):
     app.add_directive("floor-plan", FloorPlan)
     app.add_directive("front-stage", FrontStage)
     app.add_directive("story-tree", StoryTree)
+    app.add_directive("bug-hunt", BugHunt)
     app.add_directive("door", Door)
     app.add_directive("block", Block)
     app.connect("html-page-context", page)

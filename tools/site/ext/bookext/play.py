@@ -18,11 +18,9 @@ from weave.pages.words import N_, _
 SCRIPTS = ("tools", "site", "play")
 
 # Why there is a recording and no more, and how to run what was recorded.
-THREADS = N_("A recording of the real program, which runs on threads; a page has none.")
-TURNS = N_("A recording of the real program, until you say which thread goes on.")
-PROGRAM = N_(
-    "A recording of a program that calls the real code itself: to be watched, not to be changed."
-)
+THREADS = N_("This is a recording of the real program, whose threads cannot run in a page.")
+TURNS = N_("This is a recording of the real program until you choose which thread runs next.")
+PROGRAM = N_("This is a recording of a program that calls the real code. You cannot change it.")
 
 
 def scenario(srcdir, name):
@@ -36,13 +34,13 @@ def by_turns(srcdir: Path | str, name: str) -> bool:
     return trace.exists() and '"turns":' in trace.read_text(encoding="utf-8")
 
 
-def element(srcdir, name, threads, view, is_open=False, before=""):
+def element(srcdir, name, threads, view, is_open=False, before="", has_bugs=False):
     """The picture of a scene, and around it what the player needs to know; `threads`: is it about
-    threads? `before`: what before.py says of it.
+    threads? `before`: what before.py says of it. `has_bugs` adds the panel of *Break it*.
     """
     before = f" {before}" if before else ""
     if scenario(srcdir, name).exists():
-        how = " open" if is_open else before
+        how = " open bugs" if has_bugs else " open" if is_open else before
         command = f"./book scenario diagrams/scenarios/{name}.txt"
     else:
         # `turns` replaces the text of `recorded` where threads.wasm can run.

@@ -166,7 +166,7 @@ export class Panel {
           "p",
           { class: "play-small" },
           _(
-            "Choose a node or a message above; what you do happens after the event that is shown. Or:",
+            "Select a node or a message above, or use the controls below. Your step follows the event that is shown.",
           ),
         ),
         make(

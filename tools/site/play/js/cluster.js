@@ -117,7 +117,7 @@ export class Cluster {
     this.under = make("span", { class: "play-small" });
     this.flight = make("ul", {
       class: "play-flight",
-      "aria-label": _("Messages under way, oldest first"),
+      "aria-label": _("Messages in flight, oldest first"),
     });
     this.box = make("div", { class: "play-cluster" }); // threads leave it empty
   }
@@ -147,8 +147,8 @@ export class Cluster {
       element: this.#underWay(message),
     }));
     const isLed = [...moment.nodes.values()].some(({ state }) => state === "leader");
-    const none = isPassing && isLed ? _("Under way: heartbeats.") : _("Nothing is under way.");
-    this.under.textContent = flight.length ? _("Under way:") : none;
+    const none = isPassing && isLed ? _("In flight: heartbeats.") : _("No messages in flight.");
+    this.under.textContent = flight.length ? _("In flight:") : none;
     this.flight.hidden = !flight.length;
   }
 

@@ -32,16 +32,14 @@ export function nodeDetails(node) {
       {},
       line(
         _("State"),
-        down
-          ? _("down: its memory is lost, and this is on its disk")
-          : standing(node.state, node.term),
+        down ? _("down; this is the state on its disk") : standing(node.state, node.term),
       ),
       down ? line(_("Term"), String(node.term)) : null,
       line(_("Voted for"), who(node.vote)),
-      down ? null : line(_("Leader, as it knows"), who(node.lead)),
+      down ? null : line(_("Known leader"), who(node.lead)),
       line(_("Committed, applied"), `${node.commit}, ${node.applied}`),
       line(_("Log on disk, from entry {first}", { first: node.first }), log),
-      progress ? line(_("Progress of each"), progress) : null,
+      progress ? line(_("Progress of each node"), progress) : null,
     ),
   ];
 }
@@ -64,14 +62,14 @@ export function recordedNode({ label, state, term, entries, commit, logged }) {
     ? make("pre", { tabindex: "0" }, entries.map((entry) => entry.text).join("\n"))
     : logged
       ? _("empty")
-      : _("not told yet");
+      : _("not recorded yet");
   return [
     make("p", { class: "play-title" }, label),
     make(
       "dl",
       {},
       state ? line(_("State"), term ? standing(state, term) : translated(state)) : null,
-      line(_("Committed"), logged ? String(commit) : _("not told yet")),
+      line(_("Committed"), logged ? String(commit) : _("not recorded yet")),
       line(_("Log, as index/term"), log),
     ),
   ];

@@ -1,5 +1,5 @@
 // The picture of a run of the node: it is drawn anew as it grows, because the reader's own run has
-// no other picture, and because messages are under way.
+// no other picture, and because messages are in flight.
 
 import { _ } from "../../../drawing/language.js";
 import { NARROW, WIDE, svg } from "../../../drawing/picture.js";

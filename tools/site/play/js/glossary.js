@@ -4,49 +4,49 @@ import { _ } from "../../../drawing/language.js";
 
 const MESSAGES = {
   MsgApp: _(
-    "The leader's entries. It names the entry that they follow, by term and index, and the leader's commit index.",
+    "AppendEntries: the leader sends entries, the term and index of the entry before them, and its commit index.",
   ),
   MsgAppResp: _(
-    "The answer to MsgApp: up to which index the log is the leader's, or no, and where it might be.",
+    "The response to MsgApp: the index up to which the follower's log matches the leader's, or a rejection with a hint where the logs may match.",
   ),
   MsgHeartbeat: _(
-    "The leader is there. It tells how much is committed of what the follower is known to have.",
+    "A heartbeat shows that the leader is alive. It carries the commit index, limited to the entries that the follower is known to have.",
   ),
-  MsgHeartbeatResp: _("The answer to a heartbeat: so am I."),
-  MsgProp: _("Something to be written, on its way to the leader."),
-  MsgSnap: _(
-    "The state that a log has led to, for a follower that needs entries which are no longer there.",
-  ),
+  MsgHeartbeatResp: _("A follower's response to a heartbeat."),
+  MsgProp: _("A proposal that is being forwarded to the leader."),
+  MsgSnap: _("A snapshot, for a follower that needs entries which the leader has compacted."),
   MsgStorageAppendResp: _(
-    "The node's own disk has written up to this entry. The term is the one in which it was told to.",
+    "The node's storage thread has written the log up to this entry. The term is the one in which the write was requested.",
   ),
   MsgStorageApplyResp: _("The application has applied these entries."),
-  MsgTimeoutNow: _("The leader hands over: campaign, now."),
-  MsgTransferLeader: _(
-    "A request to hand over, on its way to the leader. Its sender is the node that is to lead.",
+  MsgTimeoutNow: _(
+    "The leader transfers leadership: the receiver must start an election immediately.",
   ),
-  MsgVote: _("A candidate asks for a vote. It tells its term and where its log ends."),
-  MsgVoteResp: _("The vote: yes, or no."),
+  MsgTransferLeader: _(
+    "A request to the leader to transfer leadership. The sender field names the intended new leader.",
+  ),
+  MsgVote: _("RequestVote: a candidate sends its term, and the term and index of its last entry."),
+  MsgVoteResp: _("The response to MsgVote, which grants or rejects the vote."),
 };
 
 const ROWS = {
   call: _("The thread begins to call a function."),
-  return: _("The call is over, and this is what it gave."),
-  park: _("The thread leaves a note in each of these channels, and sleeps."),
-  wake: _("The thread goes on: somebody has found its note."),
+  return: _("The function returns this result."),
+  park: _("The thread joins the wait queue of each of these channels, and blocks."),
+  wake: _("Another thread has woken this thread."),
   handoff: _(
-    "The value goes from one thread to the other and lies nowhere in between. Whoever comes second does the work.",
+    "The value passes directly between the threads, without a buffer. The thread that arrives second moves it.",
   ),
-  buffer: _("The value lies in the channel now, and its sender need not wait."),
+  buffer: _("The value is now in the channel's buffer, so the sender does not block."),
   take: _("The oldest value leaves the channel's buffer."),
-  close: _("Nothing will come through this channel any more. Whoever waits for it is woken."),
-  drop: _("It will not arrive, and nobody is told."),
-  send: _("It is on its way, and not there yet."),
-  arrive: _("It is there, and is dealt with."),
-  state: _("Its part in the cluster is another one from here on."),
-  log: _("A log: the index and the term of each entry."),
-  crash: _("It is gone, with all that was in memory only."),
-  restart: _("It is back, with what lies on its disk."),
+  close: _("The channel is closed, which wakes every thread that is waiting on it."),
+  drop: _("The message is lost. Neither the sender nor the receiver is notified."),
+  send: _("The message has been sent and is in flight."),
+  arrive: _("The message arrives and is processed."),
+  state: _("The node changes its role or its term."),
+  log: _("A log, with the term of each entry."),
+  crash: _("The node crashes and loses everything that was only in memory."),
+  restart: _("The node restarts from the state on its disk."),
 };
 
 export const rowMeaning = (kind) => ROWS[kind] ?? "";

@@ -55,7 +55,7 @@ export async function addPanels(player) {
 class Live extends Player {
   /** `book` makes instances of the book's node; `text` is the scene's scenario file. */
   constructor(scene, book, text) {
-    super(scene, _("On the real node, in this page."));
+    super(scene, _("Runs the book's real code in this page."));
     Object.assign(this, { book, text, core: "", ears: [] });
     this.session = new Session(book, text);
     if (!scene.hasAttribute("open")) this.wait();
@@ -186,11 +186,12 @@ class Live extends Player {
     }
     const { said } = this.session;
     const gone = together(before.slice(this.session.lines.length - lines.length));
-    const undone = _("No more, for it came after this event: {lines}", { lines: listed(gone) });
+    const undone = _("Discarded the steps after this event: {lines}", { lines: listed(gone) });
     this.panel.show(this.session, (gone.length ? `${undone}\n` : "") + said.trimEnd());
     this.notice = null;
     this.#follow(this.session.lengthBefore(lines.length));
-    if (said.includes("proposal dropped")) this.say(_("Dropped: that node knows no leader."));
+    if (said.includes("proposal dropped"))
+      this.say(_("The proposal was dropped, because that node knows no leader."));
     return true;
   }
 

@@ -30,7 +30,7 @@ export class Passing {
     this.#go((time) => time.pass(ms));
     if (performance.now() - this.#touched < UNTOUCHED) return;
     this.player.controls.pause();
-    this.player.say(_("Nobody has touched this for five minutes, so time stands still."));
+    this.player.say(_("Paused after five minutes without input."));
   }
 
   step() {

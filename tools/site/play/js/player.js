@@ -29,12 +29,28 @@ export class Player {
       (answer, all) => {
         this.answer = answer;
         this.begin(all ? this.run.length : hides ? this.until : 0);
-        if (!all) this.controls.start();
+        if (all) this.#showAllRows();
+        else this.#play();
         this.controls.play.focus({ preventScroll: true });
       },
     );
     scene.prepend(this.question, this.now);
     scene.classList.add("alive");
+  }
+
+  /** Plays where the reader can see it: the whole scene if it fits, and at least the picture. */
+  #play() {
+    for (const part of [this.scene, this.box]) part.scrollIntoView({ block: "nearest" });
+    this.controls.start();
+  }
+
+  /** Makes the box as tall as the picture, and keeps the last row of the question in sight. */
+  #showAllRows() {
+    const { box } = this;
+    box.style.height = `${box.scrollHeight + box.offsetHeight - box.clientHeight}px`;
+    box.querySelector(".play-names")?.remove();
+    const row = this.picture.rows.find(({ dataset }) => Number(dataset.seq) === this.until);
+    row?.scrollIntoView({ block: "center" });
   }
 
   /** So many events are shown before it plays. The last one would show how everything ends. */
@@ -52,11 +68,11 @@ export class Player {
     const { length } = this.run;
     if (this.until < length)
       this.now.textContent = this.until
-        ? _("Here are {count} of {length} lines. The rest comes when it plays.", {
+        ? _("Showing {count} of {length} lines. Press Play to see the rest.", {
             count: this.until,
             length,
           })
-        : _("Here are none of {length} lines. The rest comes when it plays.", { length });
+        : _("This run has {length} lines. Press Play to see them.", { length });
     const tell = ({ target }) => {
       const row = this.controls ? null : target.closest(".ev[data-seq]");
       if (row) this.now.textContent = row.getAttribute("aria-label");
@@ -180,7 +196,7 @@ export class Player {
   /** What became of a message by now. */
   fate({ number }) {
     const { position } = this.controls;
-    if (this.run.moments[position].flight.has(number)) return _("under way");
+    if (this.run.moments[position].flight.has(number)) return _("in flight");
     const last = this.run.events
       .slice(0, position)
       .findLast((event) => event.id === String(number));

@@ -1,11 +1,11 @@
 // What other modules put beside the playground's cluster.
 //
-// A module of PANELS exports `mount(playground)`. It is fetched in the playground, and nowhere
-// else; what it throws costs the page that panel and no more.
+// A module of PANELS exports `mount(playground)`. It is fetched only for a scene that has the
+// attribute of the same name. If it throws, the scene plays without that panel.
 
 import { _ } from "../../../drawing/language.js";
 
-export const PANELS = [() => import("./broken/start.js")];
+export const PANELS = { bugs: () => import("./broken/start.js") };
 
 /** What a panel may do with the playground. */
 export class Playground {
@@ -36,9 +36,14 @@ export class Playground {
     this.#player.ears.push(ear);
   }
 
-  /** Puts an element below the picture, above *Go on yourself from here*. */
-  place(element) {
-    this.#player.panel.box.before(element);
+  /** Puts an element above the player's controls. */
+  placeFirst(element) {
+    this.#player.scene.prepend(element);
+  }
+
+  /** Puts an element between the nodes' cards and the picture. */
+  placeBelowCards(element) {
+    this.#player.cluster.box.after(element);
   }
 
   /** Does directives after all that has happened; false: they were refused. */
@@ -66,7 +71,8 @@ export class Playground {
 /** All panels, in their order. */
 export async function furnish(player) {
   const playground = new Playground(player);
-  for (const panel of PANELS) {
+  for (const [attribute, panel] of Object.entries(PANELS)) {
+    if (!player.scene.hasAttribute(attribute)) continue;
     try {
       (await panel()).mount(playground);
     } catch (error) {

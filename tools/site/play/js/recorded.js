@@ -76,7 +76,7 @@ export class Recorded extends Player {
   restore({ at, lines }) {
     this.begin(Math.min(at, this.run.length));
     this.said.textContent = lines.length
-      ? _("This is a recording: what the link's reader did can't be done here.")
+      ? _("This is a recording, so the steps in the link cannot be replayed here.")
       : "";
   }
 

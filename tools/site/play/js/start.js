@@ -6,6 +6,7 @@
 // reader says who goes on. Each fetches what it needs, and nothing of the others. While the node
 // has not been built, stand_in.js plays the recordings of its scenes.
 
+import { addressOf } from "../../../drawing/language.js";
 import { showBefore } from "./before.js";
 import { keep } from "./offline.js";
 import { stateOf } from "./products.js";
@@ -32,6 +33,11 @@ class RaftScene extends HTMLElement {
   async called() {
     const asked = await shared(location.hash);
     if (asked?.scene !== this.getAttribute("name")) return;
+    if (asked.core.startsWith("bug-") && this.matches("[open]:not([bugs])")) {
+      // Older links to a run with a bug lead to the playground.
+      location.replace(`../${addressOf("docs/break-it")}${location.hash}`);
+      return;
+    }
     const player = await this.player();
     player?.restore(asked);
     this.scrollIntoView();

@@ -71,7 +71,7 @@ class Turns extends Recorded {
     const held = this.next.contains(document.activeElement);
     const others = this.run.others(position);
     this.next.replaceChildren(
-      ...(others.length ? [_("Or let another go on:"), " "] : []),
+      ...(others.length ? [_("Or run another thread next:"), " "] : []),
       ...others.map((id) => button(this.run.nameOf(id), () => this.take(id))),
       ...(this.isWhole() ? [] : [button(_("As in the book"), () => this.#become(this.whole, 0))]),
       this.told,
@@ -85,7 +85,7 @@ class Turns extends Recorded {
     const run = await this.#played([...this.run.trace.turns.slice(0, position), lane]);
     if (run?.trace.turns[position] === lane) await this.#become(run, position + 1);
     else if (run)
-      this.told.textContent = _("{who} has nothing to do before somebody else has.", {
+      this.told.textContent = _("{who} cannot continue until another thread has run.", {
         who: this.run.nameOf(lane),
       });
   }

@@ -31,12 +31,12 @@ export function why(run, isPassing) {
   const patient = waiting(now, up, leader);
   if (patient) return patient;
   if (old)
-    return _("Node {id} still leads term {term}: nobody has told it of term {newer}.", {
+    return _("Node {id} still leads term {term}: it has not yet learned of term {newer}.", {
       ...old,
       newer: leader.term,
     });
   if (!isPassing || !leader) return _("Nothing moves until a clock ticks.");
-  return _("Node {id} leads. Heartbeats go round, and nobody has anything else to do.", leader);
+  return _("Node {id} leads. The cluster is idle, apart from heartbeats.", leader);
 }
 
 /** Are all nodes voters, and is that so for ever? Else we don't know who makes a majority. */
@@ -48,13 +48,13 @@ function withoutMajority(now, count, up) {
   const needs = Math.floor(count / 2) + 1;
   const off = count - up.length;
   if (up.length < needs)
-    return _("{some} of {all} are down: nobody can get a majority.", {
+    return _("{some} of {all} are down: no node can get a majority.", {
       some: COUNTS[off],
       all: COUNTS[count].toLowerCase(),
     });
   const sizes = up.map(({ id }) => up.filter((other) => reach(now, id, other.id)).length);
   if (Math.max(...sizes) >= needs) return "";
-  return _("No {some} nodes reach each other: nobody can get a majority.", {
+  return _("No {some} nodes reach each other: no node can get a majority.", {
     some: COUNTS[needs].toLowerCase(),
   });
 }
@@ -64,14 +64,14 @@ function atWork({ flight }, up) {
   const ready = up.filter((node) => node.ready || node.appends || node.applies);
   if (ready.length)
     return ngettext(
-      "Node {ids} has a Ready to carry out.",
-      "Nodes {ids} have a Ready to carry out.",
+      "Node {ids} has a Ready to process.",
+      "Nodes {ids} have a Ready to process.",
       ready.length,
       { ids: all(ready.map(({ id }) => id)) },
     );
   const { length } = [...flight.values()].filter(({ type }) => !/^MsgHeartbeat/.test(type));
   if (!length) return "";
-  return ngettext("A message is under way.", "{count} messages are under way.", length);
+  return ngettext("A message is in flight.", "{count} messages are in flight.", length);
 }
 
 /** Who will ask for votes next, if anybody hears no leader. */
@@ -88,9 +88,12 @@ function waiting(now, up, leader) {
       ? ngettext("{count} tick", "{count} ticks", most)
       : _("{least} to {most} ticks", { least, most });
   return leader
-    ? _("Node {id} hears no leader, and waits for its election timeout: {ticks} more.", {
+    ? _("Node {id} receives no heartbeats, and waits for its election timeout: {ticks} more.", {
         id,
         ticks,
       })
-    : _("Nobody leads. Node {id} waits for its election timeout: {ticks} more.", { id, ticks });
+    : _("There is no leader. Node {id} waits for its election timeout: {ticks} more.", {
+        id,
+        ticks,
+      });
 }

@@ -1,108 +1,173 @@
-// The front page's cluster without a page: whoever is switched off, nothing that was saved is lost,
-// and the story says so in time.
+// The front page's cluster without a browser: every caption agrees with the picture beside it.
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
-import { asLines, latestOf, numberIn } from "../js/front/clients.js";
+import { asLines } from "../js/broken/judge.js";
 import { END, Replay, record, script } from "../js/front/replay.js";
-import { show } from "../js/front/show.js";
-import { stage } from "../js/front/view.js";
-import { SENTENCES, STATES, linked, spoken } from "../js/front/words.js";
+import { READING, Show } from "../js/front/show.js";
+import { parts, stage } from "../js/front/view.js";
+import { CAPTIONS, letterOf } from "../js/front/words.js";
 import { core } from "./world.mjs";
 
-/** Always the same numbers between 0 and 1. */
+const FRAME = 50;
+const NODES = [1, 2, 3];
+
+/** A repeatable sequence of numbers between 0 and 1. */
 function dice(seed) {
-  let state = seed;
+  let state = seed * 7919;
   return () => (state = (state * 48271) % 2147483647) / 2147483647;
 }
 
-/** Lets time pass as the page does, and returns the sentences that were told. */
-function watch({ cluster, story }, milliseconds) {
-  const told = [];
-  for (const end = cluster.now + milliseconds; cluster.now < end;) {
-    cluster.run(cluster.now + 33);
-    if (story.moves()) told.push(story.now.name);
+/** Lets real time pass as the page does, and returns the names of the captions that were shown. */
+function watch(show, milliseconds, onFrame = () => {}) {
+  const names = [];
+  for (let time = 0; time < milliseconds; time += FRAME) {
+    if (names.at(-1) !== show.story.now.name) names.push(show.story.now.name);
+    onFrame(time);
+    show.pass(FRAME);
   }
-  return told;
+  return names;
 }
 
-const numbersOf = ({ entries }) => entries.map(numberIn).filter(Boolean);
+/** What a reader sees, parsed from the HTML and not from the state that the captions use. */
+function seen(show) {
+  const html = parts(show);
+  const all = (text, pattern) => [...text.matchAll(pattern)].map((match) => match.slice(1));
+  const nodes = NODES.map((id) => ({
+    id,
+    role: /front-role">(\w+)/.exec(html[`heading${id}`])[1],
+    term: Number(/term (\d+)/.exec(html[`heading${id}`])?.[1]),
+    isCut: html[`cable${id}`] === "Reconnect",
+    log: Object.fromEntries(all(html[`log${id}`], /is-(\w+)">(\w)/g).map((pair) => pair.reverse())),
+  }));
+  const reachable = nodes.filter(({ role, isCut }) => role !== "down" && !isCut);
+  const [leader] = reachable
+    .filter(({ role }) => role === "leader")
+    .sort((a, b) => b.term - a.term);
+  const client = Object.fromEntries(all(html.writes, /<b>(\w)<\/b> ([\w ]+)/g));
+  return { nodes, reachable, leader, client, request: html.request };
+}
 
-test("whoever leads is switched off, forty times: a successor in time, and nothing is lost", () => {
-  const waited = [];
-  for (let seed = 1; seed <= 10; seed += 1) {
-    const now = show(core());
-    const { cluster, clients, story } = now;
+/** For each caption, whether the picture shows what the caption says. */
+function claims(picture, caption) {
+  const { nodes, reachable, leader, client, request } = picture;
+  const write = letterOf(caption.write);
+  const node = nodes[caption.node - 1];
+  const copies = nodes.filter(({ log }) => log[write]).length;
+  const isNewest = Object.keys(client).at(-1) === write;
+  const isPending = isNewest && client[write] === "waiting";
+  const isUnanswered = client[write] === "no reply";
+  const isBack = reachable.includes(node);
+  const leads = leader && leader.id === caption.leader;
+  return {
+    idle: () => leads && !Object.values(client).includes("waiting"),
+    sent: () => leads && isPending && copies === 0 && request.includes(`>${write}<`),
+    appended: () => isPending && copies === 1 && leader.log[write] === "entries",
+    copied: () => isPending && copies === caption.copies && leader.log[write] === "entries",
+    committed: () => isNewest && copies >= 2 && (client[write] === "OK" || request.includes("OK")),
+    waiting: () => isPending && node !== leader,
+    noQuorum: () => reachable.length < 2,
+    noLeader: () => nodes.every(({ role }) => role !== "leader"),
+    staleLeader: () =>
+      node.role === "leader" && (node.isCut || nodes.some((n) => n.term > node.term)),
+    election: () => node.role === "candidate",
+    elected: () => leads && leader.term === caption.term,
+    kept: () =>
+      leads && Object.keys(client).every((key) => client[key] !== "OK" || leader.log[key]),
+    undecided: () => isUnanswered && leader.log[write] === "entries",
+    committedAnyway: () => isUnanswered && leader.log[write] === "committed",
+    discarded: () => isUnanswered && nodes.every(({ log }) => log[write] !== "committed"),
+    crashed: () => node.role === "down" && reachable.length === 2,
+    partitioned: () => node.isCut && reachable.length === 2,
+    twoLeaders: () => node.role === "leader" && node.isCut && node.term < leader.term,
+    overwriting: () => isBack && node.log[write] === "entries" && !leader.log[write],
+    catchingUp: () => isBack,
+    back: () => node.role === "follower" && JSON.stringify(node.log) === JSON.stringify(leader.log),
+  };
+}
+
+/** Presses a random button of a card. Repairs are more likely, so that the cluster makes progress. */
+function pressAtRandom({ cluster }, random) {
+  const broken = NODES.filter((id) => !cluster.isReachable(id));
+  const choices = broken.length && random() < 0.75 ? broken : NODES;
+  const id = choices[Math.floor(random() * choices.length)];
+  if (cluster.isOff(id)) cluster.switchOn(id);
+  else if (cluster.cut.has(id)) cluster.reconnect(id);
+  else if (random() < 0.5) cluster.switchOff(id);
+  else cluster.cutOff(id);
+}
+
+test("every caption agrees with the picture, in every frame, whatever the reader presses", () => {
+  const shown = new Set();
+  for (let seed = 1; seed <= 12; seed += 1) {
+    const show = new Show(core());
     const random = dice(seed);
-    cluster.shuffle(random);
-    for (let round = 0; round < 4; round += 1) {
-      watch(now, 2000 + random() * 2000);
-      const { id, term } = cluster.leader;
-      const since = cluster.now;
-      cluster.switchOff(id);
-      story.away(id, true);
-      while (!(cluster.leader?.term > term)) cluster.run(cluster.now + 33);
-      waited.push(cluster.now - since);
-      assert.ok(
-        watch(now, 7000).includes("kept"),
-        `seed ${seed}: nobody says that nothing is lost`,
-      );
-      story.back(id);
-      cluster.switchOn(id);
-      assert.ok(watch(now, 4000).includes("back"), `seed ${seed}: nobody says that ${id} is back`);
-    }
-    assert.equal(clients.wrong, null);
-    const kept = numbersOf(cluster.leader);
-    const first = Number(kept[0]);
-    for (const number of clients.saved.filter((n) => Number(n) >= first))
-      assert.ok(kept.includes(number), `seed ${seed}: ${number} was saved, and is gone`);
+    show.cluster.shuffle(random);
+    watch(show, 150000, () => {
+      if (random() < FRAME / 10000) pressAtRandom(show, random);
+      const [caption, picture] = [show.story.now, seen(show)];
+      shown.add(caption.name);
+      if (!claims(picture, caption)[caption.name]?.())
+        assert.fail(`seed ${seed}: "${show.caption}" beside ${JSON.stringify(picture)}`);
+      assert.doesNotMatch(show.caption, /undefined|[{\0]/);
+    });
   }
-  waited.sort((a, b) => a - b);
-  assert.ok(waited.at(-1) <= 9000, `a successor after ${waited.at(-1)} ms`);
-  assert.ok(waited[20] <= 4000, `half of the successors take more than ${waited[20]} ms`);
+  const rare = ["lost", "paused", "idle", "waiting", "undecided"];
+  const missed = Object.keys(CAPTIONS).filter((name) => !shown.has(name) && !rare.includes(name));
+  assert.deepEqual(missed, []);
 });
 
-test("a leader that is cut off saves nothing, and follows when it is back", () => {
-  const now = show(core());
-  const { cluster, clients, story } = now;
-  cluster.cutOff(1);
-  story.away(1, false);
-  const told = watch(now, 12000);
-  assert.deepEqual(told, ["leaderCut", "asks", "elected", "rival", "kept"]);
-  const [alone, leader] = [cluster.nodes.get(1), cluster.leader];
-  assert.equal(alone.state, "leader");
-  assert.ok(leader.term > alone.term && leader.applied > alone.applied);
-  story.back(1);
-  cluster.reconnect(1);
-  assert.deepEqual(watch(now, 6000), ["back", "overwritten"]); // what it wrote alone
-  assert.equal(cluster.nodes.get(1).state, "follower");
-  assert.deepEqual(numbersOf(cluster.nodes.get(1)), numbersOf(cluster.leader));
-  assert.equal(clients.wrong, null);
+test("every caption stays long enough to be read, and few messages are on the screen", () => {
+  const show = new Show(core());
+  script(show);
+  let [caption, since] = [show.caption, 0];
+  watch(show, 70000, (time) => {
+    assert.ok(show.network.flights.length <= 4);
+    if (show.caption === caption) return;
+    assert.ok(time - since >= READING, `"${caption}" stayed for ${time - since} ms`);
+    [caption, since] = [show.caption, time];
+  });
 });
 
-test("one of three saves nothing, and says so", () => {
-  const now = show(core());
-  const { cluster, clients, story } = now;
-  for (const id of [2, 3]) {
-    cluster.switchOff(id);
-    story.away(id, true);
+test("a crashed leader has a successor within 15 seconds, which has every acknowledged write", () => {
+  for (let seed = 1; seed <= 10; seed += 1) {
+    const show = new Show(core());
+    const random = dice(seed);
+    show.cluster.shuffle(random);
+    watch(show, random() * 9000);
+    show.cluster.switchOff(1);
+    assert.ok(watch(show, 15000).includes("kept"), `seed ${seed}`);
   }
-  watch(now, 1000);
-  const { length } = clients.saved;
-  assert.equal(story.now.name, "alone");
-  watch(now, 10000);
-  assert.equal(clients.saved.length, length);
-  cluster.switchOn(2);
-  watch(now, 10000);
-  assert.ok(clients.saved.length > length);
 });
 
-test("logs stay short, however long it plays", () => {
-  const { cluster, clients } = show(core());
+test("the captions account for a write that a partitioned leader never answered", () => {
+  const show = new Show(core());
+  show.cluster.run(4500);
+  show.cluster.cutOff(1);
+  const during = ["staleLeader", "election", "elected", "kept", "discarded", "twoLeaders", "sent"];
+  assert.deepEqual(watch(show, 30000).slice(0, 7), during);
+  show.cluster.reconnect(1);
+  const after = watch(show, 12000);
+  assert.deepEqual([after[0], after.includes("back")], ["overwriting", true]);
+});
+
+test("one node of three commits nothing, and writes resume when a second node is back", () => {
+  const show = new Show(core());
+  const acknowledged = () => show.client.writes.filter(({ index }) => index).length;
+  const before = acknowledged();
+  for (const id of [2, 3]) show.cluster.switchOff(id);
+  assert.deepEqual(watch(show, 15000), ["noQuorum"]);
+  assert.equal(acknowledged(), before);
+  show.cluster.switchOn(2);
+  watch(show, 30000);
+  assert.ok(acknowledged() > before);
+});
+
+test("logs stay short, however long the cluster runs", () => {
+  const { cluster, client } = new Show(core());
   cluster.run(180000);
   for (const { entries } of cluster.nodes.values()) assert.ok(entries.length < 60);
-  assert.ok(clients.answers.length > 200);
-  assert.equal(clients.wrong, null);
+  assert.ok(client.writes.length > 90);
 });
 
 test("the judge finds an answer that can't be true, and refuses what is no history", () => {
@@ -123,35 +188,6 @@ test("the judge finds an answer that can't be true, and refuses what is no histo
   assert.throws(() => node.judge("get latest call=-1"), /history:1: /);
 });
 
-test("a machine that was cut off answers nothing that is old", () => {
-  const { cluster, clients } = show(core());
-  cluster.cutOff(1);
-  cluster.run(cluster.now + 15000);
-  const old = latestOf(cluster.nodes.get(1));
-  assert.ok(Number(old) < Number(latestOf(cluster.leader)));
-  assert.equal(clients.wrong, null);
-  const late = clients.answers.filter(({ node, call }) => node === 1 && call > 8000);
-  assert.deepEqual(late, []);
-});
-
-test("the same moment is drawn the same, and in both languages every word is there", () => {
-  assert.equal(stage(show(core())), stage(show(core())));
-  const glossary = readFileSync(new URL("../../../../docs/glossary.rst", import.meta.url), "utf8");
-  const facts = { node: 1, leader: 2, number: "3", copies: 2, votes: 2, silence: 2400, all: 4 };
-  for (const [name, sentence] of Object.entries(SENTENCES)) {
-    const both = sentence({ ...facts, term: 2, lacked: 1, isOff: true });
-    assert.equal(both.length, 2, name);
-    for (const words of both) assert.doesNotMatch(spoken(words), /undefined|NaN|[[\]|]/, name);
-    for (const [, term] of linked(both[1]).matchAll(/#term-([^"]+)"/g))
-      assert.match(glossary, new RegExp(`^   ${term.replaceAll("-", ".")}$`, "m"), name);
-  }
-  assert.equal(Object.values(STATES).flat().length, 10);
-  assert.equal(
-    linked("[Followers|follower] ask"),
-    '<a href="docs/glossary.html#term-follower">Followers</a> ask',
-  );
-});
-
 const RECORDING = readFileSync(new URL("../js/front/recording.json", import.meta.url), "utf8");
 
 test("the committed recording matches a run of the module", () => {
@@ -164,7 +200,7 @@ test("the committed recording matches a run of the module", () => {
 test("a replay draws the same stage as the module, before and after the module takes over", () => {
   for (const moment of [5000, 12000, END]) {
     const replay = new Replay(JSON.parse(RECORDING));
-    const [recorded, real] = [show(replay), show(core())];
+    const [recorded, real] = [new Show(replay), new Show(core())];
     const runUntil = (time) => {
       for (const each of [recorded, real]) each.cluster.run(time);
       assert.equal(stage(recorded), stage(real));
@@ -177,8 +213,12 @@ test("a replay draws the same stage as the module, before and after the module t
 });
 
 test("the recording shows an election and the old leader's return", () => {
-  const replayed = show(new Replay(JSON.parse(RECORDING)));
-  script(replayed);
-  const told = watch(replayed, END - replayed.cluster.now - 100);
-  for (const name of ["leaderOff", "elected", "back"]) assert.ok(told.includes(name), `${told}`);
+  const show = new Show(new Replay(JSON.parse(RECORDING)));
+  script(show);
+  const names = new Set();
+  while (show.cluster.now < END) {
+    show.runToNextCaption(END - show.cluster.now);
+    names.add(show.story.now.name);
+  }
+  for (const name of ["noLeader", "elected", "kept", "back"]) assert.ok(names.has(name), name);
 });

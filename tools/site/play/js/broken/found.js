@@ -1,14 +1,15 @@
-// What a reader is told of a bug: nothing, until it has betrayed a promise.
+// What a reader learns about a bug: hints on request, and the explanation once a guarantee is
+// violated.
 
 import { _, addressOf, translated } from "../../../../drawing/language.js";
 import { among, button, make } from "../dom.js";
 
-/** The line as it is in the book, and what stands there instead. */
+/** The book's line, with the part that the bug replaces. */
 function change({ file, line, right, wrong }) {
   const [before, after] = line.split(right);
   return make(
     "pre",
-    { tabindex: "0", "aria-label": _("The line that is wrong") },
+    { tabindex: "0", "aria-label": _("The line with the bug") },
     make("span", { class: "play-small" }, `${file}\n`),
     before,
     make("del", {}, right),
@@ -17,32 +18,43 @@ function change({ file, line, right, wrong }) {
   );
 }
 
-/** `bug` is none on the book's node. `does.again` plays the same there, `does.give` gives up. */
-export function found(bug, number, broken, does) {
-  if (!broken)
-    return bug ? [button(_("Show me how it breaks"), does.give, { class: "play-quiet" })] : [];
-  const wrong = make("p", {}, make("strong", {}, _("A promise is broken."), " "), broken.words);
-  if (!bug) return [wrong];
+/** A list, and one button that adds the next hint to it. After the last hint, it calls `solve`. */
+export function hints(bug, solve) {
+  const list = make("ol", { "aria-live": "polite" });
+  const next = button(
+    _("Show a hint"),
+    () => {
+      const hint = bug.hints[list.children.length];
+      if (!hint) return solve();
+      list.append(make("li", {}, translated(hint)));
+      const isLast = list.children.length === bug.hints.length;
+      next.textContent = isLast ? _("Play the solution") : _("Show another hint");
+    },
+    { class: "play-quiet" },
+  );
+  return [list, next];
+}
+
+/** The explanation of a bug. `again` repeats the reader's steps on the correct nodes. */
+export function found(bug, number, again) {
   const { slug, title } = bug.chapter;
   const chapter = make("a", { href: "../" + addressOf(`chapters/${slug}`) }, translated(title));
   return [
-    wrong,
     make(
       "p",
       { class: "play-title" },
-      _("Bug {number}: {name}", { number, name: translated(bug.name) }),
+      _("Bug {number}: {name}", { number, name: translated(bug.title) }),
     ),
     change(bug),
     make("p", {}, translated(bug.why)),
     make(
       "p",
       {},
-      ...among(_("{chapter} explains it."), { chapter }),
-      " ",
       ...(bug.known
-        ? [translated(bug.known), " ", make("a", { href: bug.at }, _("Read the issue."))]
+        ? [translated(bug.known), " ", make("a", { href: bug.at }, _("Read the issue.")), " "]
         : []),
+      ...among(_("The chapter {chapter} explains the rule."), { chapter }),
     ),
-    make("div", { class: "play-does" }, button(_("Do the same to the book's nodes"), does.again)),
+    make("div", { class: "play-does" }, button(_("Repeat these steps without the bug"), again)),
   ];
 }

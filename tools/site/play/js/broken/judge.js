@@ -5,16 +5,28 @@
 // says, findContradiction.
 
 import { _ } from "../../../../drawing/language.js";
-import { asLines } from "../front/clients.js";
 import { STOPS } from "./node.js";
 
 /** In the order in which they are shown. */
 export const PROMISES = {
-  answers: _("Whoever reads gets the latest that was written."),
-  kept: _("What is committed stays, the same on every node."),
-  leader: _("A term has one leader at most."),
-  stops: _("No node stops itself."),
+  answers: _("A read returns the latest completed write."),
+  kept: _("A committed entry is never lost or changed."),
+  leader: _("A term has at most one leader."),
+  stops: _("No node aborts on a failed internal check."),
 };
+
+/** A history in the text format of the linearizability checker. */
+export const asLines = (history) =>
+  history
+    .map(({ what, value, call, end }) =>
+      [
+        `${what} latest`,
+        value === undefined ? "" : ` value=${value}`,
+        ` call=${Math.round(call)}`,
+        end === undefined ? "" : ` end=${Math.round(end)}`,
+      ].join(""),
+    )
+    .join("\n");
 
 const dataIn = ({ text }) => /"([^"]+)"/.exec(text)?.[1];
 const entryAt = ({ entries, first }, index) => entries[index - first];
@@ -62,7 +74,7 @@ function stopped(event) {
   const facts = { id: event.lane, why: /[.?]$/.test(why) ? why : `${why}.` };
   return {
     promise: "stops",
-    words: _("Node {id} stopped itself, because this must hold: {why}", facts),
+    words: _("Node {id} aborted because this check failed: {why}", facts),
   };
 }
 
@@ -130,14 +142,14 @@ function wrongAnswer(run, judge) {
   const words =
     what === "get" && saved
       ? stale({ node, value, saved: saved.value })
-      : _("What node {node} answered contradicts what others were told.", { node });
+      : _("The reply of node {node} contradicts the replies to other requests.", { node });
   return { promise: "answers", words, position: end / 2 };
 }
 
 const stale = (facts) =>
   facts.value
-    ? _("Node {node} answered “{value}”. “{saved}” was written before.", facts)
-    : _("Node {node} answered that there is nothing. “{saved}” was written before.", facts);
+    ? _("Node {node} returned “{value}” after the write of “{saved}” had completed.", facts)
+    : _("Node {node} returned no value after the write of “{saved}” had completed.", facts);
 
 const asked = ({ what, value }) => (what === "put" ? value : undefined);
 

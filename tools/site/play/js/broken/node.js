@@ -61,7 +61,7 @@ export class Planted {
   }
 
   get #over() {
-    return _("a node has stopped itself, and with it this cluster; take that back, or begin anew");
+    return _("a node has aborted, which ends this run; undo the last step or start over");
   }
 }
 

@@ -1,7 +1,5 @@
-// *Break it*, a panel of the playground: its nodes get a bug, and the reader has to make them break
-// a promise. Until then they know a number, and no more.
-//
-// The module with the bugs is fetched when the panel is opened, or when a link names one of them.
+// The panel of the page *Break it*: the nodes get a bug, and the reader has to make them violate a
+// guarantee. Until then the reader sees only the bug's number, and hints on request.
 
 import { _, inTurn, pgettext } from "../../../../drawing/language.js";
 import { BuildStatus } from "../build_status.js";
@@ -9,92 +7,79 @@ import { button, make } from "../dom.js";
 import { stateOf } from "../products.js";
 import { bugs, nodeOf, numberIn } from "./bugs.js";
 import { PROMISES, betrayal, historyOf } from "./judge.js";
-import { found } from "./found.js";
+import { found, hints } from "./found.js";
 
 const STYLE = new URL("broken.css", import.meta.url);
-const TOLD = 4; // answers to clients that are in sight
+const TOLD = 4; // how many client requests are listed
 const name = (number) => (number ? `bug-${number}` : "");
+const group = (label, ...children) =>
+  make("div", { class: "play-does", role: "group", "aria-label": label }, ...children);
 
 export function mount(playground) {
   document.head.append(make("link", { rel: "stylesheet", href: STYLE }));
   const panel = new Panel(playground);
-  playground.name((asked) => panel.find(asked));
+  playground.name(nodeOf);
   playground.listen(() => panel.show());
-  playground.place(panel.strip);
-  playground.place(panel.box);
+  playground.placeFirst(panel.head);
+  playground.placeBelowCards(panel.game);
+  panel.load();
 }
 
 class Panel {
   #asked = 0;
-  #judged = {}; // the run that was looked at last, how long it was, and what came of it
+  #judged = {}; // the run that was checked last, its length, and the result
 
   constructor(playground) {
     this.playground = playground;
-    this.choice = make("div", { class: "play-does", role: "group", "aria-label": _("Which bug") });
-    this.promises = make("ul", { class: "broken-promises" });
-    this.clients = make("span", {
-      class: "broken-read",
-      role: "group",
-      "aria-label": _("Clients"),
-    });
-    this.answer = make("span", { class: "play-small" });
-    this.told = make("ol", { class: "broken-told", "aria-label": _("What clients were told") });
+    this.choice = group(_("Choose a bug"));
+    this.hints = make("div", { class: "broken-hints" });
+    this.head = make("div", { class: "broken" }, this.choice, this.hints);
+
+    this.says = make("p", { class: "broken-strip", role: "status" });
+    this.promises = make("ul", { class: "broken-promises", "aria-label": _("Guarantees") });
+    this.told = make("ol", { class: "broken-told", "aria-label": _("Client requests") });
     this.found = make("div", { class: "broken-found" });
-    // It stays in sight while the reader looks at the nodes above.
-    this.says = make("span", { role: "status" });
-    this.see = button(_("What is the bug?"), () => this.found.scrollIntoView({ block: "center" }));
-    this.strip = make(
-      "div",
-      { class: "broken-strip", hidden: true },
-      this.says,
-      this.see,
-      this.clients,
-    );
     this.game = make(
       "div",
-      { hidden: true },
-      make("div", { class: "broken-game" }, this.promises, this.told),
+      { class: "broken", hidden: true },
+      this.#tools(),
+      this.says,
       this.found,
-    );
-    this.box = make(
-      "details",
-      { class: "broken", ontoggle: () => this.#opened() },
-      make("summary", {}, _("Break it: these nodes can have a bug")),
-      make(
-        "div",
-        { class: "play-inside" },
-        make(
-          "p",
-          {},
-          _(
-            "Choose a number, and all three nodes have that bug. What it is, you learn when you have made them betray a promise.",
-          ),
-        ),
-        this.choice,
-        this.game,
-      ),
+      make("div", { class: "broken-game" }, this.promises, this.told),
     );
   }
 
-  /** A link, or a button, asks for a bug. */
-  async find(asked) {
-    if (asked.startsWith("bug-")) this.box.open = true; // the panel shows the build's progress
-    return nodeOf(asked);
+  #tools() {
+    const { playground } = this;
+    const reader = (id) => {
+      const read = () => playground.act([`read-index ${id} r${(this.#asked += 1)}`]);
+      return button(String(id), read, { "aria-label": _("Read at node {id}", { id }) });
+    };
+    return make(
+      "div",
+      { class: "broken-tools" },
+      button(_("Deliver all messages"), () => playground.act(["stabilize"])),
+      group(_("Clients"), _("Read at node"), ...[...playground.run.now.nodes.keys()].map(reader)),
+      button(_("Start over"), () => this.#begin(numberIn(playground.run))),
+    );
   }
 
-  async #opened() {
-    if (!this.box.open || this.status) return this.show();
-    this.status = new BuildStatus();
-    this.choice.replaceChildren(this.status.box);
+  /** Fetches the bugs, and starts with the first one unless the address contains a shared run. */
+  async load() {
+    const status = new BuildStatus();
+    this.choice.replaceChildren(status.box);
     if ((await stateOf("broken")) === "absent")
-      return this.status.say(_("This copy of the book does not include the nodes with bugs."));
-    this.list = await this.status.run(_("Compiling the nodes with bugs …"), bugs);
+      return status.say(_("This copy of the book does not include the nodes with bugs."));
+    const list = await status.run(_("Compiling the nodes with bugs …"), bugs);
+    if (!location.hash.includes("play=")) await this.playground.restart(name(1));
+    this.list = list;
     this.choice.replaceChildren(
-      ...this.list.map((bug, i) =>
+      ...list.map((bug, i) =>
         button(_("Bug {number}", { number: i + 1 }), () => this.#begin(i + 1)),
       ),
       button(_("No bug"), () => this.#begin(0)),
     );
+    this.game.hidden = false;
     return this.show();
   }
 
@@ -105,14 +90,12 @@ class Panel {
   }
 
   show() {
-    this.strip.hidden = true;
-    if (!this.box.open || !this.list) return;
+    if (!this.list) return;
     const { run } = this.playground;
     const number = numberIn(run);
     [...this.choice.children].forEach((each, i) =>
       each.setAttribute("aria-pressed", String(i + 1 === (number || this.list.length + 1))),
     );
-    this.game.hidden = !number && !this.playground.lines.length;
     const wrong = this.#betrayal(run);
     const broken = wrong?.position <= this.playground.position ? wrong : null;
     this.promises.replaceChildren(
@@ -120,23 +103,29 @@ class Panel {
         make("li", { class: promise === broken?.promise ? "is-broken" : null }, words),
       ),
     );
-    this.#showClients(run);
+    this.#showHints(number);
+    this.#showClients();
     this.#showFound(number, broken);
-    this.#showStrip(number, broken);
+    this.#showStatus(number, broken);
   }
 
-  #showStrip(number, broken) {
+  #showHints(number) {
+    if (number === this.hinted) return;
+    this.hinted = number;
+    const bug = this.list[number - 1];
+    this.hints.replaceChildren(...(bug ? hints(bug, () => this.#begin(number, bug.run)) : []));
+  }
+
+  #showStatus(number, broken) {
     const who = number ? _("Bug {number}", { number }) : _("No bug");
     const words = broken
-      ? inTurn(_("{who} broke a promise.", { who }), broken.words)
-      : _("{who}: all promises hold.", { who });
-    this.strip.hidden = this.game.hidden;
-    this.strip.classList.toggle("is-broken", Boolean(broken));
-    this.see.hidden = !broken || !number;
+      ? inTurn(_("{who}: a guarantee is violated.", { who }), broken.words)
+      : _("{who}: all guarantees hold so far.", { who });
+    this.says.classList.toggle("is-broken", Boolean(broken));
     if (this.says.textContent !== words) this.says.textContent = words;
   }
 
-  /** A run is judged when it has grown. */
+  /** A run is checked again only when it has grown. */
   #betrayal(run) {
     const { length } = run;
     if (this.#judged.run !== run || this.#judged.length !== length) {
@@ -146,43 +135,26 @@ class Panel {
     return this.#judged.wrong;
   }
 
-  #reader(id) {
-    const read = () => this.playground.act([`read-index ${id} r${(this.#asked += 1)}`]);
-    return button(String(id), read, { "aria-label": _("Read at node {id}", { id }) });
-  }
-
-  #showClients(run) {
-    const ids = [...run.now.nodes.keys()];
-    if (this.clients.children.length !== ids.length + 1)
-      this.clients.replaceChildren(
-        _("Read at node"),
-        ...ids.map((id) => this.#reader(id)),
-        this.answer,
-      );
+  #showClients() {
     const shown = this.playground.position;
     const told = this.#judged.history.map(({ what, node, value, end }) => {
-      const read = value ? `“${value}”` : _("nothing there");
+      const read = value ? `“${value}”` : _("no value");
       const over = what === "put" ? pgettext("a write", "done") : read;
-      const answer = end / 2 <= shown ? over : _("no answer yet");
+      const answer = end / 2 <= shown ? over : _("no reply yet");
       return what === "put"
-        ? _("Write “{value}” at {node}: {answer}", { value, node, answer })
-        : _("Read at {node}: {answer}", { node, answer });
+        ? _("Write “{value}” at node {node}: {answer}", { value, node, answer })
+        : _("Read at node {node}: {answer}", { node, answer });
     });
-    this.answer.textContent = told.at(-1) ?? "";
     this.told.start = Math.max(0, told.length - TOLD) + 1;
     this.told.replaceChildren(...told.slice(-TOLD).map((words) => make("li", {}, words)));
   }
 
-  /** What is told once, is not told again at each event: a reader may be in the middle of it. */
+  /** The explanation is replaced only when it changes, because the reader may be reading it. */
   #showFound(number, broken) {
-    const key = `${number} ${broken?.words}`;
-    if (key === this.key) return;
-    this.key = key;
-    const { lines } = this.playground;
-    const does = {
-      again: () => this.#begin(0, lines),
-      give: () => this.#begin(number, this.list[number - 1].run),
-    };
-    this.found.replaceChildren(...found(this.list[number - 1], number, broken, does));
+    const bug = broken && this.list[number - 1];
+    if (bug === this.explained) return;
+    this.explained = bug;
+    const again = () => this.#begin(0, this.playground.lines);
+    this.found.replaceChildren(...(bug ? found(bug, number, again) : []));
   }
 }

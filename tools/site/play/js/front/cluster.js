@@ -44,11 +44,12 @@ export class Cluster {
     this.#ears.push(ear);
   }
 
-  /** The leader of the latest term that is on; nodes cut off may believe that they lead, too. */
+  /** The leader that a majority can follow, if there is one. Other nodes may act as leaders too. */
   get leader() {
-    return [...this.nodes.values()]
-      .filter(({ state }) => state === "leader")
-      .sort((a, b) => b.term - a.term)[0];
+    const reachable = [...this.nodes.values()].filter(({ id }) => this.isReachable(id));
+    if (reachable.length < 2) return undefined;
+    const newest = Math.max(...reachable.map(({ term }) => term));
+    return reachable.find(({ state, term }) => state === "leader" && term === newest);
   }
 
   /** Something to be done after so many milliseconds. */
@@ -84,6 +85,10 @@ export class Cluster {
 
   isOff(id) {
     return this.nodes.get(id).state === "down";
+  }
+
+  isReachable(id) {
+    return !this.isOff(id) && !this.cut.has(id);
   }
 
   switchOff(id) {

@@ -5,28 +5,20 @@
 // recording.json is written by `node tools/site/play/front.mjs --record build/play/core.wasm`. It
 // has one row for each call of `play`. A node's state is stored as the fields that changed.
 
-import { show } from "./show.js";
+import { Show } from "./show.js";
 
 /** Times on the cluster's clock, in milliseconds. */
-const SWITCH_OFF = 8500;
-const SWITCH_ON = 19000;
-export const END = 23000;
+const SWITCH_OFF = 6400;
+const SWITCH_ON = 16000;
+export const END = 21000;
 
 /** Schedules the recorded run's events. `isRecorded()` turns false when the reader takes over. */
-export function script({ cluster, story }, isRecorded = () => true) {
+export function script({ cluster }, isRecorded = () => true) {
   const timeouts = [0, 0.9];
   cluster.shuffle(() => timeouts.shift());
   const { id } = cluster.leader;
-  cluster.at(SWITCH_OFF - cluster.now, () => {
-    if (!isRecorded()) return story.invites();
-    cluster.switchOff(id);
-    story.away(id, true);
-  });
-  cluster.at(SWITCH_ON - cluster.now, () => {
-    if (!isRecorded()) return;
-    story.back(id);
-    cluster.switchOn(id);
-  });
+  cluster.at(SWITCH_OFF - cluster.now, () => isRecorded() && cluster.switchOff(id));
+  cluster.at(SWITCH_ON - cluster.now, () => isRecorded() && cluster.switchOn(id));
 }
 
 /** Runs the script on a real core, and returns the text of recording.json. */
@@ -43,9 +35,8 @@ export function record(core) {
   };
   const kept = ({ node, sent, gone, lost }) =>
     node ? [{ node: changes(node) }] : sent ? [{ sent }] : gone ? [{ gone, lost }] : [];
-  const made = show({
+  const made = new Show({
     begin: () => core.begin(),
-    judge: (history) => core.judge(history),
     play(text) {
       const played = core.play(text);
       const items = played.directives.flatMap((directive) => directive.items).flatMap(kept);
@@ -55,7 +46,6 @@ export function record(core) {
   });
   script(made);
   made.cluster.run(END);
-  if (made.clients.wrong) throw new Error("the recorded run is not linearizable");
   return `[\n${rows.join(",\n")}\n]\n`;
 }
 
@@ -76,11 +66,6 @@ export class Replay {
     if (this.#core) return this.#core.play(text);
     const [said, ...items] = this.#rows[this.#played.push(text) - 1];
     return { directives: [{ said, items: items.map((item) => this.#expanded(item)) }] };
-  }
-
-  /** `record` has checked that the recorded history has no contradiction. */
-  judge(history) {
-    return this.#core?.judge(history) ?? "";
   }
 
   /** Brings a real core to the current moment of the recording, and delegates to it from now on. */

@@ -1,21 +1,51 @@
-// The show: a cluster, its clients, the paper and the story, at the moment when the page opens.
+// The front page's simulation: a cluster, its client, the messages to draw, and the caption.
 //
-// It begins with some seconds that nobody has seen, so that there is something on the paper. They
-// are the same every time: the build prints that moment as the picture that stands until the node
-// has come.
+// The simulation starts in the middle of the third write, at the same moment every time. The build
+// prints that moment as the picture that is shown until the scripts have loaded.
 
-import { Clients } from "./clients.js";
+import { Client } from "./client.js";
 import { Cluster } from "./cluster.js";
-import { Paper } from "./paper.js";
-import { Story } from "./story.js";
+import { Network } from "./network.js";
+import { STEP, Story } from "./story.js";
+import { sentence } from "./words.js";
 
-const BEFORE = 4700;
+const FIRST_FRAME = 3700;
+/** The cluster's clock stops for so many real milliseconds when a new caption appears. */
+export const READING = 1300;
+/** The speed of the cluster's clock while a message is on the screen. */
+const SLOW_MOTION = 0.2;
 
-export function show(core) {
-  const cluster = new Cluster(core);
-  const paper = new Paper(cluster);
-  const clients = new Clients(cluster, (history) => core.judge(history));
-  cluster.run(BEFORE);
-  const story = new Story(cluster, clients);
-  return { cluster, clients, paper, story };
+export class Show {
+  #hold = 0; // real milliseconds until the cluster's clock continues
+  #held = ""; // the caption for which the clock was last stopped
+
+  constructor(core) {
+    this.cluster = new Cluster(core);
+    this.network = new Network(this.cluster);
+    this.client = new Client(this.cluster);
+    this.story = new Story(this.cluster, this.client);
+    this.cluster.run(FIRST_FRAME);
+  }
+
+  get caption() {
+    return sentence(this.story.now);
+  }
+
+  /** Lets real time pass, at a pace at which every caption can be read. */
+  pass(milliseconds) {
+    if (this.caption !== this.#held) [this.#held, this.#hold] = [this.caption, READING];
+    const held = Math.min(this.#hold, milliseconds);
+    this.#hold -= held;
+    const isMoving =
+      this.network.flights.length || ["sent", "replied"].includes(this.client.current?.status);
+    this.runToNextCaption((milliseconds - held) * (isMoving ? SLOW_MOTION : 1));
+  }
+
+  /** Runs the cluster for at most `limit` milliseconds, and stops when the caption changes. */
+  runToNextCaption(limit) {
+    const { cluster, caption } = this;
+    const end = cluster.now + limit;
+    while (cluster.now < end && this.caption === caption)
+      cluster.run(Math.min(end, (Math.floor(cluster.now / STEP) + 1) * STEP));
+  }
 }

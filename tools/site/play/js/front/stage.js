@@ -1,32 +1,27 @@
-// The stage in the page: lets time pass, shows what has changed, and does what its buttons say.
+// Animates the front page's cluster and handles its buttons.
 //
-// Nothing runs that nobody sees: time stands still while the stage is out of sight, and after five
-// minutes without a touch. For readers who ask for less motion it begins paused.
+// The animation stops while the stage is out of sight, and after five minutes without input. It
+// starts paused for readers who prefer reduced motion.
 
 import { _ } from "../../../../drawing/language.js";
-import { drawing } from "../dom.js";
-import { column, cargo, kindOf } from "./paper.js";
-import { PACE } from "./cluster.js";
 import { END, Replay, script } from "./replay.js";
-import { show } from "./show.js";
-import * as view from "./view.js";
+import { Show } from "./show.js";
+import { cardClass, parts } from "./view.js";
+import { sentence } from "./words.js";
 
-/**
- * Milliseconds: between two pictures, in which the paper moves by two whole pixels; the longest
- * pause that is made up for; and of patience.
- */
-const FRAME = 1000 / 12;
-const LONGEST = 250;
+/** Milliseconds. */
+const FRAME = 1000 / 30;
+const LONGEST_FRAME = 250;
+const LONGEST_STEP = 10000;
 const UNTOUCHED = 5 * 60 * 1000;
-const STEP = 100;
-const SLOW = 0.25;
+
+/** Captions that repeat for every write. A screen reader announces them only after Step. */
+const ROUTINE = ["idle", "sent", "appended", "copied", "committed"];
 
 const isStill = matchMedia("(prefers-reduced-motion: reduce)");
 
 export class Stage {
-  #shown = new Map(); // element -> its HTML as we wrote it
-  #raft = false;
-  #slow = false;
+  #shown = new Map(); // data-part -> the HTML that was last written
   #paused = isStill.matches;
   #seen = true;
   #touched = performance.now();
@@ -46,6 +41,8 @@ export class Stage {
     }).observe(element);
     document.addEventListener("visibilitychange", () => this.#go());
     this.#begin();
+    this.#draw();
+    this.#go();
   }
 
   /** Continues the recorded run on the real module, from the moment that is on the screen. */
@@ -61,85 +58,50 @@ export class Stage {
       button.disabled = !this.make;
   }
 
-  /** Lets time pass. Returns false if the recording has ended and started again instead. */
-  #advance(milliseconds) {
-    const { cluster } = this.show;
-    const hasEnded = !this.make && cluster.now + milliseconds > END;
-    if (hasEnded) this.#begin();
-    else cluster.run(cluster.now + milliseconds);
-    return !hasEnded;
-  }
-
   pressed(button) {
     if (button.disabled) return;
     this.#touched = performance.now();
     const id = Number(button.closest("[data-node]")?.dataset.node);
     this.#does[button.dataset.does](id);
-    this.#look();
+    if (id) this.#paused &&= isStill.matches;
+    this.#draw();
     this.#go();
   }
 
   #does = {
     power: (id) => {
-      const { cluster, story } = this.show;
-      if (cluster.isOff(id)) {
-        story.back(id);
-        cluster.switchOn(id);
-      } else {
-        cluster.switchOff(id);
-        story.away(id, true);
-      }
-      this.#paused &&= isStill.matches;
+      const { cluster } = this.show;
+      if (cluster.isOff(id)) cluster.switchOn(id);
+      else cluster.switchOff(id);
     },
     cable: (id) => {
-      const { cluster, story } = this.show;
-      if (cluster.cut.has(id)) {
-        story.back(id);
-        cluster.reconnect(id);
-      } else {
-        cluster.cutOff(id);
-        story.away(id, false);
-      }
-      this.#paused &&= isStill.matches;
+      const { cluster } = this.show;
+      if (cluster.cut.has(id)) cluster.reconnect(id);
+      else cluster.cutOff(id);
     },
     pause: () => {
       this.#paused = !this.#paused;
     },
     step: () => {
       this.#paused = true;
-      this.#step();
-    },
-    slow: () => {
-      this.#slow = !this.#slow;
+      this.#advance(LONGEST_STEP, (time) => this.show.runToNextCaption(time));
     },
     again: () => this.#begin(),
-    words: () => {
-      this.#raft = !this.#raft;
-    },
   };
-
-  #find(selector) {
-    return this.element.querySelector(selector);
-  }
 
   #begin() {
     this.replay = this.make ? undefined : new Replay(this.recording);
-    this.show = show(this.replay ?? this.make());
-    const { cluster, story, paper } = this.show;
+    this.show = new Show(this.replay ?? this.make());
     if (this.replay) script(this.show, () => !this.make);
-    else {
-      cluster.shuffle(Math.random);
-      story.invites();
-    }
+    else this.show.cluster.shuffle(Math.random);
     this.#enableCards();
-    cluster.listen(({ sent }) => sent && this.#fly(sent));
-    paper.takeNews();
-    this.marks = new Map();
-    this.#find(".front-paper").replaceChildren();
-    this.#shown.clear();
-    for (const [name, svg] of paper.all) this.#mark(name, svg);
-    this.#look();
-    this.#go();
+  }
+
+  /** Calls `run` with at most the time that the recording has left, or restarts the recording. */
+  #advance(milliseconds, run) {
+    const left = this.make ? Infinity : END - this.show.cluster.now;
+    if (left > 0) run(Math.min(milliseconds, left));
+    else this.#begin();
   }
 
   get #runs() {
@@ -156,101 +118,31 @@ export class Stage {
     this.#timer = 0;
     if (!this.#runs) return;
     const now = performance.now();
-    const passed = Math.min(now - this.#last, LONGEST) * (this.#slow ? SLOW : 1);
-    this.#last = now;
-    if (!this.#advance(passed)) return; // #begin has scheduled the next frame
-    this.#look();
-    if (now - this.#touched > UNTOUCHED) {
-      this.#paused = true;
-      this.#write(".front-says span", view.sentence({ name: "stopped" }, this.#raft));
-      this.#labels();
-      return;
+    this.#advance(Math.min(now - this.#last, LONGEST_FRAME), (time) => this.show.pass(time));
+    this.#paused = now - this.#touched > UNTOUCHED;
+    this.#draw();
+    if (this.#paused) this.#write("caption", sentence({ name: "paused" }));
+    this.#go();
+  }
+
+  #draw() {
+    const { cluster, story } = this.show;
+    const contents = parts(this.show);
+    for (const [name, html] of Object.entries(contents)) this.#write(name, html);
+    if (this.#paused || !ROUTINE.includes(story.now.name)) this.#write("news", contents.caption);
+    for (const node of cluster.nodes.values()) {
+      const card = this.element.querySelector(`[data-node="${node.id}"]`);
+      const classes = cardClass(node, cluster);
+      if (card.className !== classes) card.className = classes;
     }
-    this.#timer = setTimeout(() => this.#frame(), FRAME);
+    const pause = this.element.querySelector("[data-does=pause]");
+    const words = this.#paused ? _("Play") : _("Pause");
+    if (pause.textContent !== words) pause.textContent = words;
   }
 
-  // To the next change that a card or a sentence shows; signs of life are none.
-  #step() {
-    const { cluster, clients, story } = this.show;
-    const looks = () =>
-      [...cluster.nodes.values()].map((n) => n.state + n.term + view.list(n)).join() +
-      view.writes(clients.history);
-    const before = looks();
-    for (let i = 0; i < 100 && looks() === before && !story.moves(); i += 1)
-      if (!this.#advance(STEP)) return;
-  }
-
-  #look() {
-    const { cluster, clients, paper, story } = this.show;
-    story.moves();
-    this.#write(".front-says span", view.sentence(story.now, this.#raft));
-    if (story.now.isNews) this.#write(".front-aloud", view.aloud(story.now, this.#raft));
-    for (const [name, svg] of paper.takeNews()) this.#mark(name, svg);
-    this.#find(".front-paper").style.transform = `translateY(${-paper.moved}px)`;
-    for (const node of cluster.nodes.values()) this.#card(node);
-    this.#write(".front-writes", view.writes(clients.history, this.#raft));
-    this.#write(".front-reads", view.reads(clients.history, this.#raft));
-    this.#write(".front-score", view.score(clients, this.#raft));
-    this.#labels();
-  }
-
-  #labels() {
-    const label = (does, words, pressed) => {
-      const button = this.#find(`[data-does=${does}]`);
-      if (button.textContent !== words) button.textContent = words;
-      if (pressed !== undefined) button.setAttribute("aria-pressed", pressed);
-    };
-    label("pause", this.#paused ? _("Go on") : _("Pause"));
-    label("slow", _("Slow"), this.#slow);
-    label("words", _("In Raft’s words"), this.#raft);
-  }
-
-  #card(node) {
-    const { cluster } = this.show;
-    const card = `[data-node="${node.id}"]`;
-    const isCut = cluster.cut.has(node.id);
-    const isOff = node.state === "down";
-    const element = this.#find(card);
-    const looks = `front-card s-${node.state}${isCut ? " is-cut" : ""}`;
-    if (element.className !== looks) element.className = looks;
-    this.#write(`${card} .front-name`, view.role(node, isCut, this.#raft));
-    this.#write(`${card} .front-list`, view.list(node));
-    this.#write(`${card} [data-does=power]`, isOff ? _("Switch on") : _("Switch off"));
-    this.#write(`${card} [data-does=cable]`, isCut ? _("Reconnect") : _("Cut off"));
-  }
-
-  // Writes what has changed, and leaves alone what has not.
-  #write(selector, html) {
-    if (this.#shown.get(selector) === html) return;
-    this.#shown.set(selector, html);
-    this.#find(selector).innerHTML = html;
-  }
-
-  #mark(name, svg) {
-    this.marks.get(name)?.remove();
-    this.marks.delete(name);
-    if (!svg) return;
-    const mark = drawing(`<svg>${svg}</svg>`).firstElementChild;
-    this.marks.set(name, mark);
-    this.#find(".front-paper").append(mark);
-  }
-
-  // What travels is seen to travel: a box with its number, or a vote.
-  #fly(sent) {
-    if (!this.#runs || isStill.matches) return;
-    const kind = kindOf(sent);
-    const load = kind === "numbers" ? cargo(sent).at(-1) : {};
-    if (!load || !kind || kind === "pulse") return;
-    const from = column(Number(sent.from));
-    const flyer = document.createElement("div");
-    flyer.className = `front-flyer is-${kind} t${(load.term ?? 0) % 6}`;
-    flyer.style.left = `${from}%`;
-    flyer.innerHTML = `<span>${load.number ?? ""}</span>`;
-    this.#find(".front-air").append(flyer);
-    const way = flyer.animate(
-      { transform: ["translateX(0)", `translateX(${column(sent.to) - from}%)`] },
-      { duration: PACE.flight / (this.#slow ? SLOW : 1), easing: "ease-in-out" },
-    );
-    way.onfinish = () => flyer.remove();
+  #write(name, html) {
+    if (this.#shown.get(name) === html) return;
+    this.#shown.set(name, html);
+    this.element.querySelector(`[data-part=${name}]`).innerHTML = html;
   }
 }

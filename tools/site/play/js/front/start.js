@@ -32,7 +32,7 @@ class FrontStage extends HTMLElement {
 
   async #goLive(stage) {
     const status = new BuildStatus();
-    this.querySelector(".front-cards").after(status.box);
+    this.querySelector(".front-client").after(status.box);
     if (!(await waitForNode(status))) return;
     stage.goLive(await status.run("", module));
     status.box.remove();

@@ -1,132 +1,147 @@
-// The stage as HTML: three cards below the paper, and what the clients know.
+// The front page's cluster as HTML: the caption, the network, three nodes, the client, a legend.
 //
-// The build of the pages prints it once, for readers without scripts and for the moment until the
-// node has come; the page then changes only what has changed. So it is drawn in one place.
+// The build prints `stage` once, for readers without JavaScript and for the time until the scripts
+// have loaded. stage.js then replaces the `parts` that have changed.
 
-import { _, addressOf, pgettext } from "../../../../drawing/language.js";
+import { _ } from "../../../../drawing/language.js";
 import { badge, escape } from "../../../../drawing/shapes.js";
-import { numberIn } from "./clients.js";
-import { SPEED } from "./paper.js";
-import { LABELS, SENTENCES, STATES, linked, spoken } from "./words.js";
+import { writeIn } from "./client.js";
+import { PACE } from "./cluster.js";
+import { letterOf, roleOf } from "./words.js";
 
-/** Numbers on a card, and requests of the writer that are shown. */
-const SHOWN = 7;
-const ASKED = 4;
-const JUDGE = addressOf("chapters/three-processes") + "#prove-it";
+/** How many entries a node shows, and how many writes the client shows. */
+const ENTRIES = 7;
+const WRITES = 5;
+const LINKS = [
+  [1, 2],
+  [2, 3],
+  [1, 3],
+];
 
-/** `raft`: in Raft's words? */
-const say = (pair, raft) => pair[raft ? 1 : 0];
+/** The centre of a node's card, in percent of the width. */
+const column = (id) => (100 * (2 * id - 1)) / 6;
 
-export const nameOf = (id, raft) => say(LABELS.machine(id), raft);
-
-export function sentence({ name, facts }, raft) {
-  return linked(say(SENTENCES[name](facts), raft));
+/** A point on the arc between two nodes, in percent from the top left corner. */
+function onArc(from, to, progress) {
+  const height = Math.abs(to - from) === 1 ? 45 : 85;
+  const x = column(from) + (column(to) - column(from)) * progress;
+  return [x, 100 - 4 * height * progress * (1 - progress)].map((value) => value.toFixed(1));
 }
 
-export const aloud = ({ name, facts }, raft) => spoken(say(SENTENCES[name](facts), raft));
-
-/** Its state, as a shape and in words. */
-export function role({ id, state, term }, isCut, raft) {
-  const isUp = state !== "down";
-  const named = say(STATES[state], raft);
-  const stands = raft && isUp ? _("{state}, term {term}", { state: named, term }) : named;
-  const words = isCut && isUp ? _("{state}, cut off", { state: stands }) : stands;
-  const shape = `<svg width="22" height="22" aria-hidden="true">${badge(state, 11, 11, 8)}</svg>`;
-  return `${shape}<b>${nameOf(id, raft)}</b> <span class="front-role">${words}</span>`;
+function links(cluster) {
+  const arcs = LINKS.map(([from, to]) => {
+    const points = Array.from({ length: 25 }, (none, i) => onArc(from, to, i / 24)).join(" ");
+    const isUp = cluster.isReachable(from) && cluster.isReachable(to);
+    return `<polyline points="${points}"${isUp ? "" : ' class="is-broken"'}/>`;
+  });
+  return `<svg viewBox="0 0 100 100" preserveAspectRatio="none">${arcs.join("")}</svg>`;
 }
 
-/** The newest numbers of its list; a line below those that it knows to be saved. */
-export function list({ entries, first, applied }) {
-  return entries
-    .map((entry, i) => ({ number: numberIn(entry), term: entry.term, index: first + i }))
+const chip = (kind, words) => `<span class="front-chip is-${kind}">${words}</span>`;
+
+function label({ kind, writes }) {
+  if (kind !== "entries") return { ack: _("ack"), vote: _("vote"), voteRequest: _("vote?") }[kind];
+  return [...new Set([writes[0], writes.at(-1)])].map(letterOf).join("–");
+}
+
+const moving = (direction, [x, y], body) =>
+  `<span class="front-message goes-${direction}" style="left:${x}%;top:${y}%">${body}</span>`;
+
+/** A message that will not arrive stops halfway and becomes a cross. */
+function message(flight) {
+  const { from, to, lost } = flight;
+  const progress = 0.12 + 0.76 * flight.progress; // clear of the cards at both ends
+  if (lost && progress > 0.5) return moving("nowhere", onArc(from, to, 0.5), chip("lost", "✕"));
+  const body = chip(flight.kind, label(flight));
+  return moving(to > from ? "right" : "left", onArc(from, to, progress), body);
+}
+
+/** The client's request on its way up to a node, or the reply on its way down. */
+function request({ cluster, client }) {
+  const { number, node, status, since } = client.current ?? {};
+  const done = Math.round((100 * (cluster.now - since)) / PACE.flight);
+  const x = column(node).toFixed(1);
+  if (status === "sent") return moving("up", [x, 100 - done], chip("entries", letterOf(number)));
+  return status === "replied" ? moving("down", [x, done], chip("ack", _("OK"))) : "";
+}
+
+function heading({ id, state, term }, isCut) {
+  const drawn = state === "pre-candidate" ? "candidate" : state;
+  const shape = `<svg width="20" height="20" aria-hidden="true">${badge(drawn, 10, 10, 8)}</svg>`;
+  const role = roleOf(state);
+  const words = state === "down" ? role : _("{state}, term {term}", { state: role, term });
+  const cut = isCut ? ` <span class="front-aloud">${_("partitioned")}</span>` : "";
+  return `${shape}<b>${_("Node {id}", { id })}</b> <span class="front-role">${words}</span>${cut}`;
+}
+
+const log = ({ entries, first, commit }) =>
+  entries
+    .map((entry, i) => ({ number: writeIn(entry), isCommitted: first + i <= commit }))
     .filter(({ number }) => number)
-    .slice(-SHOWN)
-    .map(
-      ({ number, term, index }) =>
-        `<li class="t${term % 6}${index <= applied ? " is-saved" : ""}">${number}</li>`,
-    )
+    .slice(-ENTRIES)
+    .map(({ number, isCommitted }) => chip(isCommitted ? "committed" : "entries", letterOf(number)))
+    .map((entry) => `<li>${entry}</li>`)
     .join("");
+
+function outcome({ number, status }) {
+  const words = { acknowledged: _("OK"), unanswered: _("no reply") }[status] ?? _("waiting");
+  return `<li class="is-${status}"><b>${letterOf(number)}</b> ${words}</li>`;
 }
 
-/** What the writer was told. */
-export function writes(history, raft) {
-  return history
-    .filter(({ what }) => what === "put")
-    .slice(-ASKED)
-    .map(({ value, end, lost }) => {
-      if (end !== undefined) return `<li class="is-saved">${say(LABELS.saved(value), raft)}</li>`;
-      const words = lost ? _("{value} no answer", { value }) : _("{value} asked", { value });
-      const doubt = escape(_("It may have been saved: nobody knows."));
-      return lost ? `<li class="is-lost" title="${doubt}">${words}</li>` : `<li>${words}</li>`;
-    })
-    .join("");
-}
+export const cardClass = ({ id, state }, { cut }) =>
+  `front-card s-${state}${cut.has(id) ? " is-cut" : ""}`;
 
-export function reads(history, raft) {
-  const last = history.findLast(({ what, end }) => what === "get" && end !== undefined);
-  if (!last) return "";
-  return say(
-    LABELS.says({ node: last.node, value: last.value ?? pgettext("value", "nothing") }),
-    raft,
-  );
-}
-
-/** What the judge says of all answers. */
-export function score({ answers, wrong }, raft) {
-  if (wrong) {
-    const facts = { who: nameOf(wrong.node, raft), value: wrong.value };
-    const words = _("{who} answered {value}: that can’t be true.", facts);
-    return `<b class="is-wrong">${words}</b>`;
+/** The contents of every element that changes, by the element's `data-part`. */
+export function parts(show) {
+  const { cluster, client, network } = show;
+  const found = {
+    caption: escape(show.caption),
+    links: links(cluster),
+    messages: network.flights.map(message).join(""),
+    request: request(show),
+    writes: client.writes.slice(-WRITES).map(outcome).join(""),
+  };
+  for (const node of cluster.nodes.values()) {
+    const isCut = cluster.cut.has(node.id);
+    found[`heading${node.id}`] = heading(node, isCut);
+    found[`log${node.id}`] = log(node);
+    found[`power${node.id}`] = node.state === "down" ? _("Restart") : _("Crash");
+    found[`cable${node.id}`] = isCut ? _("Reconnect") : _("Cut off");
   }
-  const words = say(LABELS.right({ count: `<b>${answers.length}</b>` }), raft);
-  return words.replace("<a>", `<a href="${JUDGE}">`);
+  return found;
 }
 
-const does = (what, words, more = "") =>
-  `<button type="button" data-does="${what}"${more}>${words}</button>`;
-const UNPRESSED = ' aria-pressed="false"';
-
-function card(node) {
-  const named = escape(_("Its list"));
-  const buttons = [does("power", _("Switch off")), does("cable", _("Cut off"))];
-  return `<div class="front-card s-${node.state}" role="group" data-node="${node.id}"
-  aria-label="${escape(nameOf(node.id, false))}">
-<p class="front-name">${role(node, false, false)}</p>
-<ol class="front-list" aria-label="${named}">${list(node)}</ol>
-<div class="front-does">${buttons.join("\n")}</div>
-</div>`;
-}
-
-function ago(seconds) {
-  const words = _("{seconds} s ago", { seconds });
-  return `<span class="front-ago" style="bottom:${seconds * 1000 * SPEED}px">${words}</span>`;
-}
-
-/** Everything. */
-export function stage({ cluster, clients, paper, story }) {
-  const writer = _("A client writes {numbers}", {
-    numbers: `<ol class="front-writes">${writes(clients.history, false)}</ol>`,
-  });
-  const reader = _("Another reads the latest: {number}", {
-    number: `<span class="front-reads">${reads(clients.history)}</span>`,
-  });
-  const buttons = [
-    does("pause", _("Pause")),
-    does("step", _("Step")),
-    does("slow", _("Slow"), UNPRESSED),
-    does("again", _("Start again")),
-    does("words", _("In Raft’s words"), UNPRESSED),
+function legend() {
+  const items = [
+    [chip("entries", "A"), _("uncommitted")],
+    [chip("committed", "A"), _("committed")],
+    [chip("lost", "✕"), _("lost message")],
   ];
-  return `<p class="front-says"><span>${sentence(story.now, false)}</span></p>
-<div class="front-sky" aria-hidden="true">
-<svg class="front-paper" style="transform:translateY(${-paper.moved}px)">${paper.all.map(([, svg]) => svg).join("")}</svg>
-${ago(2)}${ago(4)}${ago(6)}<div class="front-air"></div></div>
-<div class="front-cards">${[...cluster.nodes.values()].map(card).join("\n")}</div>
-<div class="front-clients">
-<div>${writer}</div>
-<div>${reader}</div>
-<div class="front-score">${score(clients)}</div>
+  return items.map(([mark, words]) => `<li><span aria-hidden="true">${mark}</span> ${words}</li>`);
+}
+
+/** The whole stage. */
+export function stage(show) {
+  const contents = parts(show);
+  const part = (tag, name, attributes = "") =>
+    `<${tag} data-part="${name}" ${attributes}>${contents[name]}</${tag}>`;
+  const action = (does, id) => part("button", does + id, `type="button" data-does="${does}"`);
+  const control = (does, words) => `<button type="button" data-does="${does}">${words}</button>`;
+  const card = (node) => `<div class="${cardClass(node, show.cluster)}" role="group"
+  data-node="${node.id}" aria-label="${escape(_("Node {id}", node))}">
+${part("p", `heading${node.id}`, 'class="front-name"')}
+${part("ol", `log${node.id}`, `class="front-list" aria-label="${escape(_("Log"))}"`)}
+<div class="front-does">${action("power", node.id)}${action("cable", node.id)}</div>
+</div>`;
+  return `${part("p", "caption", 'class="front-says"')}
+<div class="front-network" aria-hidden="true">${part("div", "links")}${part("div", "messages")}</div>
+<div class="front-cards">${[...show.cluster.nodes.values()].map(card).join("\n")}</div>
+${part("div", "request", 'class="front-request" aria-hidden="true"')}
+<div class="front-client"><b>${_("Client")}</b>${part("ol", "writes", 'class="front-writes"')}</div>
+<div class="front-foot">
+<ul class="front-legend" aria-label="${escape(_("Legend"))}">${legend().join("")}</ul>
+<div class="front-bar">${control("pause", _("Pause"))}${control("step", _("Step"))}
+${control("again", _("Start again"))}</div>
 </div>
-<div class="front-bar">${buttons.join("\n")}</div>
-<p class="front-aloud" aria-live="polite"></p>`;
+<p class="front-aloud" data-part="news" aria-live="polite"></p>`;
 }
