@@ -49,7 +49,7 @@ function playedBy(run, lines, own) {
     if (complaint) return complaint;
   }
   return run.directives.at(-1).said.trim() === "unknown command"
-    ? _("{line}: unknown command; the book's chapter on the language lists what there is", {
+    ? _("{line}: unknown command; the chapter on interaction tests lists all commands", {
         line: lines.at(-1),
       })
     : "";

@@ -86,7 +86,7 @@ function claims(picture, caption) {
   };
 }
 
-/** Presses a random button of a card. Repairs are more likely, so that the cluster makes progress. */
+/** Presses a random button of a card. Repairs are more likely, so that writes can continue. */
 function pressAtRandom({ cluster }, random) {
   const broken = NODES.filter((id) => !cluster.isReachable(id));
   const choices = broken.length && random() < 0.75 ? broken : NODES;

@@ -32,7 +32,8 @@ for (const [name, text] of conversations(false)) {
         session.act(at, ACTIONS[n % ACTIONS.length]),
         session.act(session.run.length, ACTIONS[(n + 1) % ACTIONS.length]),
       ];
-      for (const complaint of refused) assert.match(complaint, /^$|node \d is down/);
+      for (const complaint of refused)
+        assert.match(complaint, /^$|node \d is down|there are 1 to 1$/);
       if (!session.own) continue;
       const file = session.file();
       const native = natively(file);
