@@ -245,7 +245,7 @@ export async function checkPlayer({ check, open, axe, sideways, browser, root })
       await scene.locator(".play-node").first().click();
       await at(scene, 1, "Crash");
       const details = await scene.locator(".play-details").innerText();
-      if (!details.includes("down: its memory is lost"))
+      if (!details.includes("down; this is the state on its disk"))
         return `of a node that is down it says: ${details.slice(0, 80)}`;
       if (await scene.getByRole("button", { name: "Propose node 1" }).isEnabled())
         return "who is down can propose";

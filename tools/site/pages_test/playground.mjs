@@ -164,7 +164,7 @@ export async function checkPlayground({ check, open, axe, sideways, browser, roo
         refused[0].startsWith("wobble 3: unknown command") && refused[1] === quick
           ? ""
           : `a word that is none: ${refused.join(" / ")}`,
-        back[0].startsWith("No more, for it came after this event: ") &&
+        back[0].startsWith("Discarded the steps after this event: ") &&
         back[1].endsWith("tick-heartbeat 1")
           ? ""
           : `after going back: ${back.join(" / ")}`,

@@ -16,7 +16,7 @@ process.env.BOOK_CHROMIUM ??= "/usr/bin/chromium-headless-shell";
 const { browser, check, end } = await drive([]);
 await check("the screenshot is written", async () => {
   // With reduced motion, the cluster stays at its first frame, so every run gives the same picture.
-  const viewport = { width: 1180, height: 740 };
+  const viewport = { width: 1180, height: 700 };
   const page = await (await browser.newContext({ viewport, reducedMotion: "reduce" })).newPage();
   await page.goto(address);
   await page.getByRole("button", { name: "Play" }).waitFor();
