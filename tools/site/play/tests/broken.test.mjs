@@ -61,7 +61,7 @@ test("whoever is stopped stays so, until that is taken back", () => {
   const number = bugs.findIndex(({ breaks }) => breaks === "stops") + 1;
   const session = played(number, run);
   const { length } = session.run;
-  assert.match(session.act(length, ["campaign 2"]), /a node has stopped itself/);
+  assert.match(session.act(length, ["campaign 2"]), /a node has aborted/);
   assert.equal(session.run.length, length);
   session.undo();
   assert.equal(judged(session), null);
