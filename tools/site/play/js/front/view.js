@@ -50,7 +50,7 @@ const moving = (direction, [x, y], body) =>
 /** A message that will not arrive stops halfway and becomes a cross. */
 function message(flight) {
   const { from, to, lost } = flight;
-  const progress = 0.12 + 0.76 * flight.progress; // clear of the cards at both ends
+  const progress = 0.27 + 0.5 * flight.progress; // messages would overlap nearer to a card
   if (lost && progress > 0.5) return moving("nowhere", onArc(from, to, 0.5), chip("lost", "✕"));
   const body = chip(flight.kind, label(flight));
   return moving(to > from ? "right" : "left", onArc(from, to, progress), body);
