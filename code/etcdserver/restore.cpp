@@ -1,4 +1,4 @@
-// From a database to a directory. Tested by `./book test --only api`.
+// From a database to a directory. Tested by `./book test --only remedies`.
 #include "etcdserver/restore.hpp"
 
 #include <algorithm>
@@ -13,9 +13,10 @@
 #include "base/text.hpp"
 #include "bolt/error.hpp"
 #include "etcdserver/backup_file.hpp"
-#include "fs/posix.hpp"
-#include "kv/process.hpp"
+#include "kv/program.hpp"
 #include "kv/refusal.hpp"
+#include "kv/restore_steps.hpp"
+#include "kv/snapshot_usage.hpp"
 #include "kv/who_we_are.hpp"
 #include "server/backup.hpp"
 #include "server/state.hpp"
@@ -27,6 +28,16 @@ using base::Error;
 using base::Result;
 using base::text;
 using kv::fail;
+
+constexpr kv::SnapshotHelp kHelp{
+    .program = "raftetcd",
+    .sources =
+        "  a backup written by `etcdctl snapshot save`, from raftetcd or etcd\n"
+        "  the data directory of a stopped raftetcd, or a .snap.db file in it\n"
+        "  the file member/snap/db of a stopped etcd\n",
+    .options =
+        "\nAdd --skip-hash-check after SOURCE to accept any other database file\n"
+        "that has no checksum. A wrong checksum is never accepted.\n"};
 
 // A backup may lie where nothing can be written, and is nobody's alone.
 class ReadOnly final : public fs::File {
@@ -89,78 +100,107 @@ bool takeSkipHashCheck(std::vector<char*>& arguments) {
   return isSet;
 }
 
-// The lock is the one that a running member has.
-Error readDirectory(const std::string& path, backend::Backend& backend) {
-  const auto directory = fs::openDirectory(path);
-  if (!directory) return directory.error();
-  if (!(*directory)->open("program")) return bolt::Errc::Invalid;
-  const auto lock = (*directory)->open("lock");
-  return lock ? server::readMember(**directory, backend).error() : lock.error();
+// etcdutl's flags for changing the revision would otherwise be reported as misspelt.
+void rejectRevisionFlags(const std::vector<char*>& arguments) {
+  for (const std::string_view argument : arguments) {
+    const std::string_view flag = argument.substr(0, argument.find('='));
+    if (flag != "--bump-revision" && flag != "--mark-compacted") continue;
+    fail(text(flag, " is not supported: a restore keeps the revision of its source"),
+         "remove the flag, and restart the clients that cache revisions");
+  }
 }
 
-void read(const std::string& source, bool skipsHashCheck, backend::Backend& backend) {
-  std::error_code ignored;
-  const Error why = std::filesystem::is_directory(source, ignored)
-                        ? readDirectory(source, backend)
-                        : readFile(source, skipsHashCheck, backend);
-  if (!why) return;
-  std::string mend =
-      "give what `etcdctl snapshot save` has written, or raftetcd's --data-dir";
-  if (why == bolt::Errc::Damaged) mend = "take another backup";
-  if (why == bolt::Errc::AuthEnabled) mend = "save it after `etcdctl auth disable`";
-  if (why == std::errc::device_or_resource_busy) mend = "stop the member first";
-  fail(text(source, ": ", why.message()), mend);
+[[noreturn]] void rejectFile(const std::string& path, Error why) {
+  if (why.category() == std::generic_category()) kv::failToRead(path, why);
+  std::string remedy = "use another backup";
+  if (why == bolt::Errc::Invalid) {
+    remedy =
+        "give a file written by `etcdctl snapshot save`, or a stopped raftetcd's "
+        "--data-dir";
+  }
+  if (why == bolt::Errc::AuthEnabled) {
+    remedy = "run `etcdctl auth disable`, and save another backup";
+  }
+  fail(text(path, ": ", why.message()), remedy);
 }
 
-// The log goes on where the old one ended: the state skips what it thinks it has.
-Error begin(const kv::Process& process, backend::Backend& backend) {
-  server::Cluster nobody;
-  raftpb::Snapshot state{.data = server::State(nobody, backend).save()};
-  backend.read([&](const apply::State& old) {
-    state.metadata.index = std::max<raft::Index>(old.consistentIndex, 1);
-    state.metadata.term = std::max<raft::Term>(old.term, 1);
+// The index and term of the last entry that the database contains.
+raftpb::SnapshotMetadata lastApplied(backend::Backend& backend) {
+  return backend.read([](const apply::State& state) {
+    return raftpb::SnapshotMetadata{.index = state.consistentIndex, .term = state.term};
   });
-  const kv::Flags& flags = process.flags;
+}
+
+// Loads the source into `backend`, and returns the position of its last entry.
+raftpb::SnapshotMetadata read(const kv::SnapshotArguments& arguments,
+                              const kv::Flags& flags, bool skipsHashCheck,
+                              backend::Backend& backend) {
+  const std::string& source = arguments.source;
+  const std::string_view command = arguments.isRestore ? "restore" : "status";
+  std::error_code ignored;
+  if (std::filesystem::is_directory(source, ignored)) {
+    return kv::readDataDirectory(source, flags, command, backend).metadata;
+  }
+  kv::rejectForeignBackup(flags, source, command);
+  if (const Error why = readFile(source, skipsHashCheck, backend))
+    rejectFile(source, why);
+  return lastApplied(backend);
+}
+
+std::string describeKeys(backend::Backend& backend) {
+  return backend.read([](const apply::State& state) {
+    const std::string zero(1, '\0');  // as a range's start and end, it means every key
+    const auto all = state.kv.rangeKeys({zero, zero}, 0, 1);
+    return text(all->count, " keys at revision ", state.kv.currentRev());
+  });
+}
+
+// The new log continues after the database's last entry, because the store skips every
+// entry with a lower index.
+void restore(const std::string& source, const kv::Flags& flags,
+             backend::Backend& backend) {
+  server::Cluster noMembers;
+  raftpb::Snapshot state{.data = server::State(noMembers, backend).save(),
+                         .metadata = lastApplied(backend)};
+  state.metadata.index = std::max<raft::Index>(state.metadata.index, 1);
+  state.metadata.term = std::max<raft::Term>(state.metadata.term, 1);
   const std::string token = text(flags.initialClusterToken, " ", *backend.stateHash());
   const auto members =
       kv::readCluster(flags, server::membersFor(state, flags.initialCluster, token));
   const server::Identity identity =
       kv::toldByFlags(flags, members, {.urls = {kv::ownPeerUrl(flags, members)}});
-  const Error error =
-      snap::saveState(process.directory(), state.metadata, backend.saveFile());
-  return error
-             ? error
-             : server::beginWith(state, members, identity, process.directory(), backend);
+  const auto write = [&](fs::Directory& directory) {
+    const Error error = snap::saveState(directory, state.metadata, backend.saveFile());
+    return error ? error
+                 : server::beginWith(state, members, identity, directory, backend);
+  };
+  kv::writeDataDirectory(source, flags, describeKeys(backend), write);
 }
 
 }  // namespace
 
 int runSnapshotCommand(int argc, char** argv, const kv::Flags& defaults) {
-  if (argc < 4 || std::string_view(argv[2]) != "restore" || *argv[3] == '-') {
-    fail("this is no command",
-         "write: raftetcd snapshot restore FILE --name NAME "
-         "--initial-cluster NAME=http://host:port");
-  }
-  std::vector<char*> arguments(argv + 3, argv + argc);  // the source, then the flags
+  kv::SnapshotArguments arguments = kv::parseSnapshotArguments(argc, argv, kHelp);
+  std::vector<char*>& words = arguments.flags;
+  const bool skipsHashCheck = takeSkipHashCheck(words);
+  kv::rejectFlagsOfStatus(arguments);
+  rejectRevisionFlags(words);
+  const kv::Flags flags =
+      arguments.isRestore
+          ? kv::parseFlags(static_cast<int>(words.size()), words.data(), defaults)
+          : defaults;
   backend::Backend backend([](raft::Index entry, Error why) {
     fail(text("entry ", entry, " can't be applied: ", why.message()),
-         "restore with the newest raftetcd that any member has run");
+         "use the newest raftetcd that any member has run");
   });
-  read(argv[3], takeSkipHashCheck(arguments), backend);
-  const kv::Process process(static_cast<int>(arguments.size()), arguments.data(),
-                            defaults);
-  const std::string& directory = process.flags.dataDir;
-  const auto names = process.directory().names();
-  if (!names || names->size() > 2) {  // the lock, and whose it is
-    fail(text("--data-dir ", directory, " is not empty"), "give a new one");
+  const auto last = read(arguments, flags, skipsHashCheck, backend);
+  if (arguments.isRestore) {
+    restore(arguments.source, flags, backend);
+    return 0;
   }
-  if (const Error error = begin(process, backend)) {
-    fail(text("--data-dir ", directory, ": ", error.message()),
-         "delete it, and try again");
-  }
-  const auto revision = backend.read([](auto& state) { return state.kv.currentRev(); });
-  std::puts(text(process.flags.name, " begins at revision ", revision,
-                 ": start it with these flags and --initial-cluster-state existing")
+  std::puts(text(arguments.source, ": ", describeKeys(backend), ", up to entry ",
+                 last.index, " of term ", last.term, ", hash ",
+                 raft::hex(*backend.stateHash()))
                 .c_str());
   return 0;
 }

@@ -2,12 +2,13 @@
 // one, which may have been etcd's.
 //
 //   raftetcd snapshot restore SOURCE --name one --initial-cluster one=http://host:2380
+//   raftetcd snapshot status SOURCE
 //
 // SOURCE is what `etcdctl snapshot save` has written, the member/snap/db of an etcd that
 // has stopped, or the directory of a raftetcd that has. Any other file without a checksum
 // needs --skip-hash-check.
 //
-// etcd: etcdutl/snapshot/v3_snapshot.go. Tested by `./book test --only api`.
+// etcd: etcdutl/snapshot/v3_snapshot.go. Tested by `./book test --only remedies`.
 #pragma once
 
 #include "kv/flags.hpp"

@@ -18,6 +18,7 @@
 #include "kv/program.hpp"
 #endif
 #include "kv/refusal.hpp"
+#include "kv/restore_steps.hpp"
 #if STAGE >= API
 #include "kv/self_signed.hpp"
 #endif
@@ -62,6 +63,9 @@ csp::RecvChannel<csp::Unit> onSignal() {
 std::string mendOfDirectory(Error why, const std::string& otherwise) {
   if (why == std::errc::device_or_resource_busy) {
     return "it runs already: stop it, or give another --data-dir";
+  }
+  if (why == std::errc::not_a_directory) {
+    return "give a directory; to use a backup file, run `snapshot restore` on it first";
   }
   if (why == wal::Errc::MetadataConflict) {
     return "it is another member's: give this one its own --data-dir; or this one has "
@@ -116,6 +120,22 @@ std::unique_ptr<server::Server> startServer(const Flags& flags, fs::Directory& d
   return *std::move(started);
 }
 
+// The log has a lock of its own, but does not exist yet when two new members start at
+// once. No lock file is created in a directory that is rejected.
+base::Result<fs::FilePtr> lockDirectory(const Flags& flags, fs::Directory& directory) {
+  auto lock = directory.open("lock");
+  rejectIncompleteRestore(directory, flags.dataDir);
+  if (lock.error() != std::errc::no_such_file_or_directory) return lock;
+#if STAGE >= API
+  rejectForeignDirectory(flags, directory, flags.dataDir, "");
+#endif
+  lock = directory.create("lock");
+  if (lock.error() == std::errc::file_exists) return directory.open("lock");
+  return lock;
+}
+
+}  // namespace
+
 // With all above it that are not there. Each has its name in the one above, which has to
 // be on the disk, too.
 base::Result<std::unique_ptr<fs::Directory>> makeDirectory(const std::string& path) {
@@ -131,8 +151,6 @@ base::Result<std::unique_ptr<fs::Directory>> makeDirectory(const std::string& pa
   return fs::openDirectory(whole);
 }
 
-}  // namespace
-
 Process::Process(int argc, char** argv, Flags defaults)
     : flags(parseFlags(argc, argv, std::move(defaults))),
       signal_(onSignal()),
@@ -146,10 +164,7 @@ Process::Process(int argc, char** argv, Flags defaults)
     return *std::move(found);
   };
   directory_ = orFail(makeDirectory(flags.dataDir));
-  // The log has a lock of its own, but is not there yet when two begin at the same time.
-  auto lock = directory_->create("lock");
-  if (lock.error() == std::errc::file_exists) lock = directory_->open("lock");
-  lock_ = orFail(std::move(lock));
+  lock_ = orFail(lockDirectory(flags, *directory_));
 #if STAGE >= API
   mustBeOfThisProgram(flags, *directory_);
   csp::Bed::useAlways();

@@ -25,6 +25,9 @@
 
 namespace kv {
 
+/// Opens the directory `path`, after creating it and its parents durably if necessary.
+base::Result<std::unique_ptr<fs::Directory>> makeDirectory(const std::string& path);
+
 /// One for each program, at the beginning of its main().
 class Process {
  public:

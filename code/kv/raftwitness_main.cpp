@@ -8,9 +8,15 @@
 // --help has all flags. It answers GET /status, /members, /events and /metrics.
 #include "kv/api.hpp"
 #include "kv/process.hpp"
+#include "kv/refusal.hpp"
+#include "kv/snapshot_command.hpp"
 #include "server/witness.hpp"
 
 int main(int argc, char** argv) {
+  if (kv::isSnapshotCommand(argc, argv)) {
+    kv::fail("a witness has no store, and therefore no snapshot command",
+             "use raftetcd for the data of etcd or raftetcd, and raftkv for its own");
+  }
   server::Witness witness;
   kv::Process process(argc, argv,
                       {.limits = server::Witness::limits(), .data = "", .version = [&] {

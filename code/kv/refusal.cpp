@@ -23,14 +23,14 @@ struct Mend {
   const char* mend;
 };
 
-constexpr const char* kRoom = "make room and start it again: nothing is lost";
-constexpr const char* kSize = "allow larger files (ulimit -f) and start it again";
-constexpr const char* kWrite = "let this user write there";
-constexpr const char* kFiles = "allow more open files (ulimit -n) and start it again";
-constexpr const char* kMemory = "give it more memory and start it again: nothing is lost";
-constexpr const char* kNewer = "start a newer one: nothing is lost";
+constexpr const char* kRoom = "free some disk space and start again; no data is lost";
+constexpr const char* kSize = "raise the file size limit (ulimit -f) and start again";
+constexpr const char* kWrite = "give this user write access to the directory";
+constexpr const char* kFiles = "allow more open files (ulimit -n) and start again";
+constexpr const char* kMemory = "provide more memory and start again; no data is lost";
+constexpr const char* kNewer = "use a newer release of this program; no data is lost";
 constexpr const char* kThreads =
-    "allow more threads (ulimit -u) or memory and start it again: nothing is lost";
+    "allow more threads (ulimit -u) or memory and start again; no data is lost";
 
 constexpr std::array kMends = {Mend{ENOSPC, kRoom},   Mend{EDQUOT, kRoom},
                                Mend{EFBIG, kSize},    Mend{EACCES, kWrite},
@@ -69,22 +69,25 @@ std::string mendOf(base::Error why, const std::string& otherwise) {
 }
 
 std::string begunAnew(bool isAlone) {
-  const std::string anew = "remove the member and add it anew, with an empty directory";
-  return isAlone ? anew + "; if it is alone, keep this one: nobody else has its data"
-                 : anew;
+  const std::string replace =
+      "remove the member and add it again with an empty directory";
+  if (!isAlone) return replace;
+  return replace +
+         "; if it is the only member, keep its directory and run `snapshot "
+         "restore` on that directory or on a backup";
 }
 
 void failWithoutMemoryOrThreads() {
   std::signal(SIGXFSZ, SIG_IGN);  // a file that is too large is an error like others
   std::signal(SIGPIPE, SIG_IGN);  // and so is a client that has gone
-  std::set_new_handler([] { say("there is no memory left", kMemory); });
+  std::set_new_handler([] { say("out of memory", kMemory); });
   static const std::terminate_handler before = std::get_terminate();
   std::set_terminate([] {
     try {
       if (const auto thrown = std::current_exception()) std::rethrow_exception(thrown);
     } catch (const std::system_error& error) {  // of a thread that could not begin
       if (error.code() == std::errc::resource_unavailable_try_again) {
-        say("there is no thread left", kThreads);
+        say("cannot create a thread", kThreads);
       }
     } catch (...) {  // a bug
     }

@@ -19,9 +19,9 @@ std::string mendOf(int why) {
 
 TEST(Refusal, SaysWhatHelps) {
   const std::pair<int, const char*> cases[] = {
-      {ENOSPC, "make room"},     {EDQUOT, "make room"},    {EFBIG, "ulimit -f"},
-      {EACCES, "let this user"}, {EROFS, "let this user"}, {EMFILE, "ulimit -n"},
-      {ENOMEM, "more memory"},   {EAGAIN, "ulimit -u"},    {EIO, "otherwise"},
+      {ENOSPC, "disk space"},   {EDQUOT, "disk space"},  {EFBIG, "ulimit -f"},
+      {EACCES, "write access"}, {EROFS, "write access"}, {EMFILE, "ulimit -n"},
+      {ENOMEM, "more memory"},  {EAGAIN, "ulimit -u"},   {EIO, "otherwise"},
   };
   for (const auto& [why, words] : cases) {
     EXPECT_NE(mendOf(why).find(words), std::string::npos) << why;
@@ -35,7 +35,7 @@ TEST(Refusal, AdvisesNothingThatLosesData) {
   for (const bool isAlone : {false, true}) {
     const std::string mend = begunAnew(isAlone);
     EXPECT_EQ(mend.find("copy"), std::string::npos);
-    EXPECT_EQ(mend.find("keep this one") != std::string::npos, isAlone);
+    EXPECT_EQ(mend.find("keep its directory") != std::string::npos, isAlone);
   }
 }
 
@@ -46,9 +46,9 @@ TEST(RefusalDeathTest, ComesInsteadOfACrashWithoutMemoryOrThreads) {
     std::thread(of).join();
   };
   EXPECT_EXIT(die([] { std::get_new_handler()(); }), testing::ExitedWithCode(1),
-              "no memory left — give it more");
+              "out of memory — provide more");
   EXPECT_EXIT(die([] { throw std::system_error(EAGAIN, std::generic_category()); }),
-              testing::ExitedWithCode(1), "no thread left — allow more");
+              testing::ExitedWithCode(1), "cannot create a thread — allow more");
 }
 
 }  // namespace

@@ -1,6 +1,7 @@
-// Tested by `./book test --only cluster`.
+// Tested by `./book test --only remedies`.
 #include "kv/snapshot_command.hpp"
 
+#include <cerrno>
 #include <cstdio>
 #include <filesystem>
 #include <fstream>
@@ -9,11 +10,15 @@
 #include <string_view>
 
 #include "base/text.hpp"
-#include "fs/posix.hpp"
-#include "kv/process.hpp"
+#if STAGE >= API
+#include "kv/program.hpp"
+#endif
 #include "kv/refusal.hpp"
+#include "kv/restore_steps.hpp"
+#include "kv/snapshot_usage.hpp"
 #include "kv/store.hpp"
 #include "kv/who_we_are.hpp"
+#include "rafthttp/format.hpp"
 #include "server/backup.hpp"
 #include "server/state.hpp"
 
@@ -22,91 +27,66 @@ namespace {
 
 using base::text;
 
-constexpr const char* kUsage =
-    "write: raftkv snapshot status FILE, or: raftkv snapshot restore FILE --name NAME "
-    "--initial-cluster NAME=http://host:port";
+constexpr SnapshotHelp kHelp{.program = "raftkv",
+                             .sources =
+                                 "  a backup, as returned by GET /snapshot\n"
+                                 "  the data directory of a stopped raftkv\n"};
 
-[[noreturn]] void refuse(const std::string& source, base::Error why) {
-  const std::string mend = "give what GET /snapshot has sent, or a member's --data-dir";
-  if (why == std::errc::invalid_argument) fail(text(source, " is no backup"), mend);
-  if (why == std::errc::illegal_byte_sequence) {
-    fail(text(source, " is damaged, or not whole"), "take another backup");
+raftpb::Snapshot read(const std::string& source, std::string_view command) {
+  std::error_code ignored;
+  if (std::filesystem::is_directory(source, ignored)) {
+    Store store;
+    return readDataDirectory(source, Flags(), command, store);
   }
-  if (why == std::errc::device_or_resource_busy) {
-    fail(text(source, " is in use"), "stop the member first");
+#if STAGE >= API
+  rejectForeignBackup(Flags(), source, command);
+#endif
+  const std::ifstream file(source, std::ios::binary);
+  if (!file) failToRead(source, {errno, std::generic_category()});
+  std::ostringstream bytes;
+  bytes << file.rdbuf();
+  const auto state = server::readBackup(bytes.str());
+  if (state) return *state;
+  if (state.error() == std::errc::invalid_argument) {
+    fail(text(source, " is not a backup"),
+         "give a file saved from GET /snapshot, or a stopped member's --data-dir");
   }
-  fail(text(source, ": ", why.message()), mendOf(why, mend));
+  fail(text(source, " is damaged or truncated"), "use another backup");
 }
 
-// The lock is the one that a running member has.
-base::Result<raftpb::Snapshot> readDirectory(const std::string& path) {
-  const auto directory = fs::openDirectory(path);
-  if (!directory) return directory.error();
-  const auto lock = (*directory)->open("lock");
-  if (!lock) return lock.error();
-  Store store;
-  return server::readMember(**directory, store);
-}
-
-raftpb::Snapshot read(const std::string& source) {
-  std::error_code why;
-  const bool isDirectory = std::filesystem::is_directory(source, why);
-  if (!isDirectory && !std::filesystem::exists(source, why)) {
-    refuse(source, why ? why : make_error_code(std::errc::no_such_file_or_directory));
+void load(const std::string& source, const raftpb::Snapshot& state, Store& store) {
+  const unsigned format = server::formatOfState(state.data);
+  if (format > store.newestFormat()) {
+    const base::Error newer = rafthttp::newerFormat(format);
+    fail(text(source, ": ", newer.message()), mendOf(newer, ""));
   }
-  base::Result<raftpb::Snapshot> state = make_error_code(std::errc::invalid_argument);
-  if (isDirectory) {
-    state = readDirectory(source);
-  } else {
-    std::ostringstream bytes;
-    bytes << std::ifstream(source, std::ios::binary).rdbuf();
-    state = server::readBackup(bytes.str());
-  }
-  if (!state) refuse(source, state.error());
-  return *state;
-}
-
-int status(const std::string& source) {
-  const raftpb::Snapshot state = read(source);
-  Store store;
   server::Cluster cluster;
   server::State(cluster, store).restore(state.data);
-  const Store::Size size = store.size();
-  std::printf(
-      "%s is whole: %s\n", source.c_str(),
-      text(size.keys, " keys, ", size.bytes, " bytes, up to entry ", state.metadata.index,
-           " of term ", state.metadata.term, ", hash ", raft::hex(*store.stateHash()))
-          .c_str());
-  return 0;
 }
 
-int restore(const std::string& source, int argc, char** argv) {
-  const raftpb::Snapshot state = read(source);
-  const Process process(argc, argv);
-  const Flags& flags = process.flags;
-  const auto names = process.directory().names();
-  if (!names || names->size() > 1) {  // the lock is there
-    fail(text("--data-dir ", flags.dataDir, " is not empty"), "give a new one");
-  }
+void status(const std::string& source) {
+  const raftpb::Snapshot state = read(source, "status");
+  Store store;
+  load(source, state, store);
+  const Store::Size size = store.size();
+  std::puts(text(source, ": ", size.keys, " keys, ", size.bytes, " bytes, up to entry ",
+                 state.metadata.index, " of term ", state.metadata.term, ", hash ",
+                 raft::hex(*store.stateHash()))
+                .c_str());
+}
+
+void restore(const std::string& source, const Flags& flags) {
+  const raftpb::Snapshot state = read(source, "restore");
+  Store store;
+  load(source, state, store);
   const auto members = readCluster(
       flags, server::membersFor(state, flags.initialCluster, flags.initialClusterToken));
   const server::Identity identity =
       toldByFlags(flags, members, {.urls = {ownPeerUrl(flags, members)}});
-  Store store;
-  const base::Error error =
-      server::beginWith(state, members, identity, process.directory(), store);
-  if (error) {
-    fail(text("--data-dir ", flags.dataDir, ": ", error.message()),
-         "delete it, and try again");
-  }
-  std::printf(
-      "%s begins with %s keys: start it with these flags and "
-      "--initial-cluster-state existing\n"
-      "If %s has begun a cluster before, delete %s, and give all members of this one "
-      "another --initial-cluster-token\n",
-      flags.name.c_str(), text(store.size().keys).c_str(), source.c_str(),
-      flags.dataDir.c_str());
-  return 0;
+  writeDataDirectory(
+      source, flags, text(store.size().keys, " keys"), [&](fs::Directory& directory) {
+        return server::beginWith(state, members, identity, directory, store);
+      });
 }
 
 }  // namespace
@@ -116,11 +96,15 @@ bool isSnapshotCommand(int argc, char** argv) {
 }
 
 int runSnapshotCommand(int argc, char** argv) {
-  const bool hasSource = argc > 3 && *argv[3] != '-';  // the flags come after it
-  const std::string_view verb = hasSource ? argv[2] : "";
-  if (verb == "status" && argc == 4) return status(argv[3]);
-  if (verb == "restore") return restore(argv[3], argc - 3, argv + 3);
-  fail("this is no command", kUsage);
+  SnapshotArguments arguments = parseSnapshotArguments(argc, argv, kHelp);
+  rejectFlagsOfStatus(arguments);
+  if (arguments.isRestore) {
+    auto& flags = arguments.flags;
+    restore(arguments.source, parseFlags(static_cast<int>(flags.size()), flags.data()));
+  } else {
+    status(arguments.source);
+  }
+  return 0;
 }
 
 }  // namespace kv

@@ -5,10 +5,14 @@
 #include <chrono>
 #include <cstdlib>
 #include <optional>
+#include <tuple>
 
 #include "base/text.hpp"
 #include "csp/select.hpp"
 #include "csp/timer.hpp"
+#if STAGE >= API
+#include "kv/program.hpp"
+#endif
 #include "kv/refusal.hpp"
 #include "kv/sockets.hpp"
 #include "rafthttp/format.hpp"
@@ -16,6 +20,7 @@
 #include "server/cluster_version.hpp"
 #endif
 #include "server/formats.hpp"
+#include "server/restored.hpp"
 
 namespace kv {
 namespace {
@@ -25,8 +30,8 @@ using server::Identity;
 using server::MemberInfo;
 
 constexpr std::chrono::milliseconds kAskAgain{100};
-constexpr const char* kRightOne =  // whoever was added or restored did not begin by flags
-    "; if it is the right one, say --initial-cluster-state existing";
+constexpr const char* kRightOne =  // the IDs of an added or restored member differ
+    "; if the member was added or restored, pass --initial-cluster-state existing";
 constexpr int kPatience = 20;  // questions; then somebody may wonder what is going on
 
 // One that has a log or a snapshot knows what it has promised.
@@ -41,7 +46,7 @@ bool isEmpty(const fs::Directory& directory) {
 void mustBeApart(const std::vector<MemberInfo>& members) {
   if (const auto url = findDuplicateUrl(members)) {
     fail(text("--initial-cluster has two members at ", *url),
-         "give each its own address");
+         "give each member its own peer URL");
   }
 }
 
@@ -50,7 +55,7 @@ void mustBeApart(const std::vector<MemberInfo>& members) {
 std::vector<MemberInfo> readCluster(const Flags& flags,
                                     base::Result<std::vector<MemberInfo>> members) {
   if (members) return *std::move(members);
-  fail(text("--initial-cluster ", flags.initialCluster, " can't be read"),
+  fail(text("cannot parse --initial-cluster ", flags.initialCluster),
        "write NAME=http://host:port, with commas between the members");
 }
 
@@ -60,7 +65,7 @@ Identity toldByFlags(const Flags& flags, const std::vector<MemberInfo>& members,
   const auto told = identityOf(flags.name, members);
   if (!told) {
     fail(text("--initial-cluster has no member ", flags.name),
-         "add it, or say --name as it is there");
+         "add this member to the list, or set --name to a name in the list");
   }
   mustBeApart(members);
   const auto self = std::ranges::find(members, flags.name, &MemberInfo::name);
@@ -69,9 +74,9 @@ Identity toldByFlags(const Flags& flags, const std::vector<MemberInfo>& members,
   };
   const auto other = std::ranges::find_if(self->peerUrls, isElsewhere);
   if (other != self->peerUrls.end()) {
-    fail(text("--initial-cluster has ", flags.name, " at ", *other, ", and we are at ",
-              peer.urls.front()),
-         "give each member its own --name, and its address as it is there");
+    fail(text("--initial-cluster has ", flags.name, " at ", *other,
+              ", but this member's peer URL is ", peer.urls.front()),
+         "correct --name, or set --initial-advertise-peer-urls to the URL in the list");
   }
   return *told;
 }
@@ -96,11 +101,12 @@ Identity toldByOthers(const std::vector<MemberInfo>& members,
   }
   if (told) return *told;
   if (told.error() == rafthttp::Errc::Unreachable) {
-    fail("none of the others in --initial-cluster answers",
-         "start it when one of them runs, or correct their addresses");
+    fail("no other member in --initial-cluster responds",
+         "start one of them first, or correct their URLs; if this member should have "
+         "been restored, run the restore again");
   }
-  fail(text("the cluster does not know ", peer.urls.front()),
-       "add a member with this address first");
+  fail(text("the cluster has no member with the peer URL ", peer.urls.front()),
+       "add the member to the cluster before you start it");
 }
 
 // The others would not talk to us: they have entries that we can't read.
@@ -130,15 +136,17 @@ void mustBeOfOneCluster(const Identity& known, const std::vector<MemberInfo>& me
                         const rafthttp::Config& peer, const std::string& otherwise) {
   const auto told = askWhoWeAre(members, peer);
   if (!told || told->clusterId == known.clusterId) return;
-  fail(otherwise, "give another --data-dir, or stop the others if this one was restored");
+  fail(otherwise,
+       "give another --data-dir; if this member was restored, stop the members of the "
+       "old cluster");
 }
 
 void mustNotHaveBeenAdded(const Identity& told, const std::vector<MemberInfo>& members,
                           const rafthttp::Config& peer) {
   const auto added = askWhoWeAre(members, peer);
   if (!added || *added == told) return;
-  fail("the others have begun, and have added this one",
-       "say --initial-cluster-state existing");
+  fail("this member was added to a cluster that is already running",
+       "pass --initial-cluster-state existing");
 }
 
 // An empty directory is what a new member has, and what an old one has that lost
@@ -159,18 +167,35 @@ void mustBeNew(const Flags& flags, const std::vector<MemberInfo>& members,
     if (asked == kPatience) {
       peer.logger(raft::Level::Info,
                   text(flags.name,
-                       " has an empty directory, and begins when a majority of "
-                       "the others has said that it never had another"));
+                       " is waiting for the other members: its directory is empty, so a "
+                       "majority must confirm that it is a new member"));
     }
     waitToAskAgain(signal);
   }
   if (asked > 1) door.say("");  // that is about to end
 #if STAGE >= SEAT
   if (!flags.data.empty() && haveOtherData(members, peer, flags.data)) {
-    fail("these members keep other data, and would be sent ours",
-         "start raftwitness with the same flags, or remove the member");
+    fail("the other members run a different program, which stores incompatible data",
+         "start their program or raftwitness with the same flags, or remove this member");
   }
 #endif
+}
+
+// Two restores of one backup with the same flags give clusters with the same IDs.
+void mustBeOfOneRestore(const Flags& flags, fs::Directory& directory,
+                        const Identity& identity, const rafthttp::Config& peer) {
+  const auto conflict = server::findRestoreConflict(directory, identity, peer);
+  if (conflict == server::RestoreConflict::PeersAreOlder) {
+    fail(text(flags.dataDir,
+              " was restored again, but the other members are from an earlier restore"),
+         text("to join them, ", begunAnew(false),
+              "; to replace them, restore every member with another "
+              "--initial-cluster-token"));
+  }
+  if (conflict == server::RestoreConflict::PeersAreNewer) {
+    fail(text(flags.dataDir, " is from an earlier restore than the other members"),
+         begunAnew(false));
+  }
 }
 
 }  // namespace
@@ -195,6 +220,7 @@ Identity whoWeAre(const Flags& flags, fs::Directory& directory,
       text(flags.dataDir, " belongs to another member, or to another cluster");
   if (known && !isNew && !isFirst) {
     mustBeOfOneCluster(*known, members, peer, isAnothers);
+    mustBeOfOneRestore(flags, directory, *known, peer);
     return *known;
   }
 
@@ -205,8 +231,9 @@ Identity whoWeAre(const Flags& flags, fs::Directory& directory,
                           isFirst ? "" : kRightOne));
   }
   if (isFirst && known && members.size() == 1) {
-    fail(text(flags.dataDir, " has lost its log, and nobody else has its data"),
-         text("find it; to begin with nothing, delete ", flags.dataDir, "/identity"));
+    fail(text(flags.dataDir, " has lost its log, and the cluster has no other member"),
+         "put the .wal files back, or run `snapshot restore` on a backup; to start with "
+         "no data, give a new --data-dir");
   }
   if (isFirst && isNew) mustNotHaveBeenAdded(told, members, peer);
   if (isFirst) mustBeNew(flags, members, told, peer, signal, door);
@@ -214,9 +241,13 @@ Identity whoWeAre(const Flags& flags, fs::Directory& directory,
 }
 
 void remember(const Identity& identity, const Flags& flags, fs::Directory& directory) {
+#if STAGE >= API
+  // The member can run without the owner file, and the next start tries again.
+  std::ignore = claimDirectory(flags, directory);
+#endif
   if (server::loadIdentity(directory) == base::Result<Identity>(identity)) return;
   if (const base::Error error = saveIdentity(directory, identity)) {
-    fail(text(flags.dataDir, ": ", error.message()), mendOf(error, "see its disk"));
+    fail(text(flags.dataDir, ": ", error.message()), mendOf(error, "check the disk"));
   }
 }
 

@@ -2,6 +2,7 @@
 #include "server/backup.hpp"
 
 #include <algorithm>
+#include <charconv>
 
 #include "base/crc32c.hpp"
 #include "base/text.hpp"
@@ -45,26 +46,41 @@ Result<raftpb::Snapshot> readBackup(std::string_view file) {
   return state;
 }
 
+Result<raft::NodeId> memberIdOf(fs::Directory& directory) {
+  const Result<Identity> identity = loadIdentity(directory);
+  if (identity) return identity->id;
+  if (rafthttp::isNewerFormat(identity.error())) return identity.error();
+  const Result<LogScan> log = scanLog(directory);
+  if (!log) return log.error();
+  const std::string& metadata = log->metadata;  // it ends with "member ID"
+  const std::string_view digits =
+      std::string_view(metadata).substr(metadata.rfind(' ') + 1);
+  raft::NodeId id = raft::kNone;
+  std::from_chars(digits.data(), digits.data() + digits.size(), id);
+  if (id == raft::kNone) return identity.error();
+  return id;
+}
+
 // Entries that we don't know to be committed count, too. The leader may have told a
 // client that they are, and died before it told us. (etcd's --force-new-cluster drops
 // them.)
 Result<raftpb::Snapshot> readMember(fs::Directory& directory, Application& application) {
-  const Result<Identity> identity = loadIdentity(directory);
-  if (!identity) return identity.error();
+  const Result<raft::NodeId> id = memberIdOf(directory);
+  if (!id) return id.error();
   const auto names = directory.names();
   if (!names) return names.error();
   const auto isLog = [](const std::string& name) { return name.ends_with(".wal"); };
   if (std::ranges::none_of(*names, isLog)) {  // else one would begin here
     return make_error_code(std::errc::no_such_file_or_directory);
   }
-  const Result<Diagnosis> found = diagnose(directory, identity->id, wal::kSegmentSize);
+  const Result<Diagnosis> found = diagnose(directory, *id, wal::kSegmentSize);
   if (!found) return found.error();
   if (found->damage) return found->damage->error;
   // The directory may be the only copy of the data, so nothing in it is repaired.
   DryRunDirectory source(directory, found->log.segment, found->log.validBytes);
   Cluster cluster;
   State state(cluster, application);
-  Result<Member> member = Member::open(source, identity->id, state);
+  Result<Member> member = Member::open(source, *id, state);
   if (!member) return member.error();
   if (const Error error = Formats(application.newestFormat()).open(*member)) return error;
   const auto log = member->config().storage;
@@ -93,7 +109,7 @@ Result<std::vector<MemberInfo>> membersFor(const raftpb::Snapshot& state,
 // The identity goes first: with it and without a log, nobody begins.
 Error beginWith(const raftpb::Snapshot& state, const std::vector<MemberInfo>& members,
                 const Identity& identity, fs::Directory& directory,
-                Application& application) {
+                Application& application, std::uint64_t segmentSize) {
   const unsigned format = formatOfState(state.data);
   if (format > rafthttp::kNewestFormat) return rafthttp::newerFormat(format);
   Cluster cluster;
@@ -113,7 +129,8 @@ Error beginWith(const raftpb::Snapshot& state, const std::vector<MemberInfo>& me
   const raftpb::Snapshot snapshot{.data = begun.save(), .metadata = at};
 
   if (const Error error = saveIdentity(directory, identity)) return error;
-  Result<Member> member = Member::open(directory, identity.id, begun);
+  Result<Member> member =
+      Member::open(directory, identity.id, begun, {.segmentSize = segmentSize});
   if (!member) return member.error();
   if (!member->isNew()) return make_error_code(std::errc::file_exists);
   const raft::Ready rd{.hardState = raft::HardState{.term = at.term, .commit = at.index},

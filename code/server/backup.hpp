@@ -12,12 +12,14 @@
 // server/backup_test.cpp and `./book test --only cluster`.
 #pragma once
 
+#include <cstdint>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "server/application.hpp"
 #include "server/identity.hpp"
+#include "wal/wal.hpp"
 
 namespace server {
 
@@ -27,6 +29,10 @@ std::string backupOf(const raftpb::Snapshot& state);
 /// The state in such a file. std::errc::invalid_argument: it is another kind of file;
 /// illegal_byte_sequence: it is damaged, or not whole.
 Result<raftpb::Snapshot> readBackup(std::string_view file);
+
+/// Returns the ID of the member that wrote `directory`. If the file `identity` is missing
+/// or damaged, the ID is taken from the log.
+Result<raft::NodeId> memberIdOf(fs::Directory& directory);
 
 /// The state of a member that is not running. The application has to be as new.
 Result<raftpb::Snapshot> readMember(fs::Directory& directory, Application& application);
@@ -41,6 +47,6 @@ Result<std::vector<MemberInfo>> membersFor(const raftpb::Snapshot& state,
 /// The application has to be as new.
 Error beginWith(const raftpb::Snapshot& state, const std::vector<MemberInfo>& members,
                 const Identity& identity, fs::Directory& directory,
-                Application& application);
+                Application& application, std::uint64_t segmentSize = wal::kSegmentSize);
 
 }  // namespace server

@@ -10,6 +10,7 @@
 #include "base/text.hpp"
 #include "fs/replace.hpp"
 #include "server/dry_run.hpp"
+#include "server/shell_quote.hpp"
 #include "snap/disk_storage.hpp"
 #include "wal/files.hpp"
 
@@ -271,8 +272,11 @@ std::string remedyFor(fs::Directory& directory, const std::string& path) {
     const std::string database = text(file.name, snap::kBeside);
     const bool hasDatabase = static_cast<bool>(directory.open(database));
     if (!hasDatabase || !loadIfValid(directory, file)) continue;
-    return text(remedy, ", or on ", path, "/", database,
-                ", which lacks the writes after ", "entry ", file.index);
+    return text(remedy, ", or run `raftetcd snapshot restore ",
+                shellQuote(text(path, "/", database)),
+                "` with the member's flags and a new --data-dir, which loses the writes "
+                "after entry ",
+                file.index);
   }
   return remedy;
 }

@@ -132,9 +132,10 @@ TEST_F(Recovery, RemedyNamesTheNewestDatabaseFileThatIsIntact) {
   EXPECT_THAT(remedyFor(disk_, "dir"), testing::EndsWith("on a backup"));
   writeSnapshot(snapshotOf(90, {kSelf}));
   writeSnapshot(snapshotOf(95, {kSelf}));
-  EXPECT_THAT(remedyFor(disk_, "dir"), HasSubstr("5f.snap.db, which lacks"));
+  EXPECT_THAT(remedyFor(disk_, "dir"), HasSubstr("5f.snap.db` with"));
   ASSERT_FALSE((*disk_.open(newest(filesOf(disk_), ".db")))->write(0, "?"));
-  EXPECT_THAT(remedyFor(disk_, "dir"), HasSubstr("5a.snap.db, which lacks"));
+  EXPECT_THAT(remedyFor(disk_, "dir"), HasSubstr("5a.snap.db` with"));
+  EXPECT_THAT(remedyFor(disk_, "Al's dir"), HasSubstr(R"(restore 'Al'\''s dir/0)"));
 }
 
 TEST_F(Recovery, DoesNotRepairTheDirectoryOfAnotherMember) {

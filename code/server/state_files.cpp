@@ -135,9 +135,14 @@ bool StateFiles::isWanted(const raftpb::Message& m) const {
 void StateFiles::tell(std::uint64_t size, Error why) {
   const std::lock_guard lock(lock_);
   if (std::exchange(told_, why) == why || !why) return;
-  logger_(raft::Level::Failure, base::text("the leader's database of ", size >> 20U,
-                                           " MB can't be kept: ", why.message(),
-                                           " — make room, and it comes by itself"));
+  constexpr std::uint64_t kMegabyte = 1U << 20U;
+  const std::uint64_t databaseMb = (size + kMegabyte - 1) / kMegabyte;
+  const std::uint64_t logMb = kRoomForTheLog / kMegabyte;
+  logger_(raft::Level::Failure,
+          base::text("cannot store the leader's database: ", why.message(), " — ",
+                     databaseMb + logMb, " MB of disk space must be free (", databaseMb,
+                     " MB for the database and ", logMb,
+                     " MB for the log); the leader retries automatically"));
 }
 
 }  // namespace server

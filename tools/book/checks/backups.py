@@ -53,12 +53,12 @@ class _Story:
         with urllib.request.urlopen(self.old[1].client + "/snapshot", timeout=10) as answer:
             self.backup.write_bytes(answer.read())
         directories.ask(self.old[0], "PUT", "/kv/colour", b"red")
-        self._expect("its status", self._run("status", self.backup), "is whole: 1 keys")
+        self._expect("its status", self._run("status", self.backup), "backup: 1 keys")
         damaged = self.backup.with_name("damaged")
         damaged.write_bytes(self.backup.read_bytes()[:-1])
-        self._expect("a damaged one", self._run("status", damaged), "take another backup")
+        self._expect("a damaged one", self._run("status", damaged), "use another backup")
         turned = self._run("restore", Path("--name"), ["one", self.backup])
-        self._expect("flags in front", turned, "write: raftkv snapshot status FILE")
+        self._expect("flags in front", turned, "raftkv snapshot restore --help")
         busy = self._run("restore", self.old[2].folder, self.new[0].command[1:])
         self._expect("a member that runs", busy, "stop the member first")
         for member in self.old:
@@ -71,7 +71,7 @@ class _Story:
             self._expect("a restore", said, "--initial-cluster-state existing")
             self._expect("a restore", said, "another --initial-cluster-token")
             refused = process.run(member.command, timeout=PATIENCE).output
-            self._expect("the first flags", refused, "say --initial-cluster-state existing")
+            self._expect("the first flags", refused, "pass --initial-cluster-state existing")
             member.command += directories.JOINS
         again = self._run("restore", self.backup, self.new[0].command[1:])
         self._expect("a second restore", again, "is not empty")

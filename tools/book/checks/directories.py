@@ -78,12 +78,12 @@ class _Story:
         self.two.log.unlink()
         self.three.start()
         self.two.start()
-        self._await("says for whom it waits", lambda: "empty directory" in _log(self.two))
+        self._await("says for whom it waits", lambda: "is waiting for" in _log(self.two))
         if (self.three.ask("/status") or {}).get("lead", "0") != "0":
             self.wrong.append("a wiped member votes for one that lags")
         self.one.start()
         self._await("a wiped member stays away", lambda: not self.two.is_up)
-        self._expect("a wiped member", _log(self.two), "remove the member and add it anew")
+        self._expect("a wiped member", _log(self.two), "remove the member and add it again")
 
     def comes_back(self) -> None:
         """As its last line says."""
@@ -141,7 +141,7 @@ def _joins_wrongly(raftkv: Path, folder: Path) -> list[str]:
         members.begin([alone])
         ask(alone, "POST", "/members", json.dumps({"peerURLs": [two.peer]}).encode())
         done = process.run(two.command, timeout=PATIENCE)
-        if "say --initial-cluster-state existing" not in done.output:
+        if "pass --initial-cluster-state existing" not in done.output:
             told.append(f"joins as if it began: {done.tail(2)!r}")
         members.begin([other])
         other.end(signal.SIGKILL)
@@ -219,7 +219,7 @@ def _short_of_something(raftkv: Path, folder: Path) -> list[str]:
         # Another check's lock may be inherited as 3, which the loader needs.
         ("exec 3>&- && ulimit -n 4", folder / "files", "open files"),
         ("ulimit -v 100000", folder / "memory", "or memory"),  # a stack has 8 MB
-        ("true", Path("/sys/raftkv"), "let this user write there"),
+        ("true", Path("/sys/raftkv"), "write access"),
     ]
     told = []
     for limit, place, mend in cases:

@@ -102,7 +102,7 @@ class Story:
         self.is_added()
         raftkv, *flags = self.witness.command
         done = process.run([Path(raftkv).with_name("raftkv"), *flags], timeout=20)
-        if done.code != 1 or "keep other data" not in done.output:
+        if done.code != 1 or "incompatible data" not in done.output:
             self.wrong.append(f"raftkv does not stay away: {done.tail(3)}")
         self.sits_down()
 
