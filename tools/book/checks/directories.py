@@ -78,7 +78,10 @@ class _Story:
         self.two.log.unlink()
         self.three.start()
         self.two.start()
-        self._await("says for whom it waits", lambda: "is waiting for" in _log(self.two))
+        # The third member's log may already prove that the second one has run.
+        self._await(
+            "waits or exits", lambda: "is waiting for" in _log(self.two) or not self.two.is_up
+        )
         if (self.three.ask("/status") or {}).get("lead", "0") != "0":
             self.wrong.append("a wiped member votes for one that lags")
         self.one.start()

@@ -25,6 +25,7 @@ from book.checks import (
     player,
     pypi,
     python_tests,
+    remedies,
     simulation,
     style,
     symbols,
@@ -265,6 +266,14 @@ def _of_the_api() -> list[Check]:
             TREE + WEAVE + ("tools/book/cluster",),
             needs=(OPTIMISED,),
             after=("api",),
+        ),
+        _deep(
+            "remedies",
+            "the recovery commands in error messages and in the manual bring the keys back",
+            remedies.check,
+            TREE + WEAVE + ("tools/book/api", "tools/book/cluster", *remedies.PAGES),
+            needs=(OPTIMISED,),
+            after=("cluster",),
         ),
     ]
 

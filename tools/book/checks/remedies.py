@@ -1,0 +1,75 @@
+"""The check `remedies`: the advice in error messages and in the manual brings the keys back."""
+
+from __future__ import annotations
+
+import tempfile
+from collections.abc import Callable, Mapping
+from contextlib import closing
+from functools import partial
+from pathlib import Path
+
+from book.checks import code, manual_remedies, message_remedies
+from book.checks.outcome import Context, Outcome
+from book.checks.remedy_sandbox import Sandbox
+from book.cluster import etcds
+from book.common.refusal import Refusal
+
+PAGES = (manual_remedies.OPERATORS, manual_remedies.RAFTETCD)
+Scenario = Callable[[Sandbox], None]
+
+
+def scenarios() -> dict[str, Scenario]:
+    once: list[Scenario] = [
+        message_remedies.witness_directory,
+        message_remedies.etcd_directory,
+        message_remedies.program_file,
+        message_remedies.damaged_log,
+        message_remedies.backup_without_checksum,
+        manual_remedies.raftkv_backup,
+        manual_remedies.raftetcd_backup,
+        manual_remedies.database_file,
+        manual_remedies.lost_disk,
+        manual_remedies.quota_alarm,
+    ]
+    for_each_store: list[Callable[[Sandbox, str], None]] = [
+        message_remedies.other_programs_data,
+        message_remedies.lost_log,
+        message_remedies.damaged_identity,
+        message_remedies.interrupted_restore,
+        message_remedies.two_restores,
+        message_remedies.help_texts,
+        manual_remedies.lost_majority,
+    ]
+    found = {scenario.__name__: scenario for scenario in once}
+    for each in for_each_store:
+        for program in message_remedies.STORES:
+            found[f"{each.__name__} ({program})"] = partial(_with_program, each, program)
+    return found
+
+
+def _with_program(scenario: Callable[[Sandbox, str], None], program: str, box: Sandbox) -> None:
+    scenario(box, program)
+
+
+def run(programs: Mapping[str, Path], selected: Mapping[str, Scenario]) -> Outcome:
+    outcome = Outcome()
+    for name, scenario in selected.items():
+        with (
+            tempfile.TemporaryDirectory(prefix="book-remedies-") as folder,
+            closing(Sandbox(programs, Path(folder))) as box,
+        ):
+            try:
+                scenario(box)
+                outcome.passed += 1
+            except (Refusal, OSError) as failure:
+                outcome.failed += 1
+                outcome.log += f"{name}: {failure}\n"
+    return outcome
+
+
+def check(_: Context) -> Outcome:
+    found = etcds.programs()
+    if not found:
+        return Outcome(skipped="etcd is not installed, and Debian's package is not available")
+    programs = {name: code.program(name) for name in message_remedies.PROGRAMS}
+    return run(programs | {"etcd": Path(found[0]), "etcdctl": Path(found[1])}, scenarios())
