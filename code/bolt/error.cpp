@@ -15,9 +15,9 @@ class BoltCategory final : public std::error_category {
       case Errc::Invalid:
         return "invalid database";
       case Errc::Damaged:
-        return "the database is damaged, or not whole";
+        return "the database is damaged or truncated";
       case Errc::Unknown:
-        return "the database is not of etcd 3.4 to 3.7";
+        return "the database has an unsupported format (supported: etcd 3.4 to 3.7)";
       case Errc::AuthEnabled:
         return "the database has authentication enabled";
     }

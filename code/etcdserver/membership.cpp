@@ -166,8 +166,8 @@ void answerMoveLeader(const Service& service, grpc::Call& call) {
 
 void answerDowngrade(const Service& /*service*/, grpc::Call& call) {
   call.end({Code::FailedPrecondition,
-            "raftetcd has one format, and no older one to go back to; for an older etcd, "
-            "save a snapshot and restore it there"});
+            "raftetcd does not support downgrades; to move to an older etcd, save a "
+            "snapshot and restore it there"});
 }
 
 void answerHealthCheck(const Service& /*service*/, grpc::Call& call) {

@@ -54,7 +54,8 @@ TEST(Cluster, TakesALearnerAndLetsItGoTwice) {
   const pb::MemberRequest last{1};
   EXPECT_EQ(said(kMemberPromote, last), "etcdserver: can only promote a learner member");
   EXPECT_THAT(said(kMemberRemove, last), testing::EndsWith("not enough started members"));
-  EXPECT_THAT(said(kDowngrade, last), testing::StartsWith("raftetcd has one format"));
+  EXPECT_THAT(said(kDowngrade, last),
+              testing::StartsWith("raftetcd does not support downgrades"));
 }
 
 TEST(Cluster, HandsOverAndKeepsItsMajority) {

@@ -86,7 +86,7 @@ void Ports::answer(kv::Call call) {
 std::string Ports::metrics() const {
   std::string lines = kv::metricsOf(service_.flags, service_.server);
   const auto gauge = [&](const char* name, std::int64_t value) {
-    lines += text("# TYPE ", name, " gauge\n", name, " ", value, "\n");
+    lines += text(kv::metricHeader("gauge", name), name, " ", value, "\n");
   };
   gauge("etcd_mvcc_db_total_size_in_bytes", service_.size());
   gauge("etcd_mvcc_db_total_size_in_use_in_bytes", service_.size());

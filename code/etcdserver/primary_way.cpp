@@ -74,12 +74,13 @@ void Primary::handle(httplib::Server& peers) {
     const bool isOurs = request.get_header_value("X-Etcd-Cluster-ID") ==
                         raft::hex(service_.server.peer().clusterId);
     if (!isOurs || !body || !questions) {
-      return rafthttp::answer(response, 400, "no question of a member");
+      return rafthttp::answer(response, 400,
+                              "invalid lease request, or cluster ID mismatch");
     }
     const auto [ctx, cancel] = csp::withTimeout({}, service_.electionTimeout());
     const auto answers = askHere(ctx, *questions);
     cancel();
-    if (!answers) return rafthttp::answer(response, 503, "ask the leader");
+    if (!answers) return rafthttp::answer(response, 503, "this member is not the leader");
     response.set_content(pb::marshal(*answers), kProtobuf);
   });
 }

@@ -13,6 +13,7 @@
 #include "base/text.hpp"
 #include "etcdserver/ports.hpp"
 #include "etcdserver/restore.hpp"
+#include "etcdserver/store_log.hpp"
 #include "kv/api.hpp"
 #include "kv/process.hpp"
 #include "kv/refusal.hpp"
@@ -61,5 +62,8 @@ int main(int argc, char** argv) {
     return std::make_shared<etcdserver::Ports>(service, others);
   };
 #endif
+  etcdserver::StoreLog storeLog(backend, server.peer().logger);
+  csp::Thread logging([&] { storeLog.run(server.done()); });
   process.run(kv::newMemberApi(process.flags, server));
+  logging.join();
 }

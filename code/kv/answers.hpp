@@ -36,7 +36,7 @@ inline HttpResponse json(int status, const std::string& text) {
 
 /// What is said of paths and methods that mean nothing here.
 inline HttpResponse nobody() {
-  return line(404, "nobody answers this; GET / names all that can be asked");
+  return line(404, "unknown path or method; GET / lists the routes");
 }
 
 /// 204, or 503 and why nobody could do it in time.

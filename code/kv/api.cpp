@@ -27,19 +27,23 @@ constexpr std::size_t kTogether = 1U << 20U;  // bytes; one more request may com
 constexpr std::size_t kAlone = 0;
 
 constexpr const char* kPaths =
-    R"(PUT, DELETE /kv/KEY          the body is the value
-GET /kv/KEY                  with ?serializable, what this member has
-GET /keys                    with ?prefix=P, &after=KEY, &limit=N
-GET /snapshot                a backup, for raftkv snapshot restore
+    R"(PUT /kv/KEY                  set the key to the request body
+DELETE /kv/KEY               delete the key
+GET /kv/KEY                  read the key; ?serializable reads locally and may be stale
+GET /keys                    list keys; optional: ?prefix=P&after=KEY&limit=N
+GET /snapshot                download a backup for `raftkv snapshot restore`
 )";
 constexpr const char* kMemberPaths =
-    R"(GET /members
-POST /members                {"name": "four", "peerURLs": ["http://host:port"]}
-                             and "isLearner": true, which is safer
-PUT /members/ID              {"peerURLs": ["http://host:port"]}, if it moves
-DELETE /members/ID
-POST /members/ID/promote     a learner gets a vote
-GET /status, /health, /metrics, /events?since=N
+    R"(GET /members                 list the members
+POST /members                add a member: {"name": "four", "peerURLs": ["http://h:2380"]}
+                             with "isLearner": true, it does not vote until promoted
+PUT /members/ID              change a member's URL: {"peerURLs": ["http://h:2380"]}
+DELETE /members/ID           remove a member
+POST /members/ID/promote     promote a learner to a voting member
+GET /status                  show this member's Raft state
+GET /health                  check that this member can serve requests
+GET /metrics                 show metrics in the Prometheus text format
+GET /events?since=N          list recent Raft messages and role changes after event N
 )";
 
 // Clerks: while some wait for the disks, others gather what comes. There is room for all
@@ -158,7 +162,7 @@ std::optional<HttpResponse> refusalOf(const Call& call, const Flags& flags,
   if (flags.quotaBytes <= 0 || call.request().method != "PUT") return std::nullopt;
   const auto most = static_cast<std::uint64_t>(flags.quotaBytes);
   if (store.size().bytes + call.size() <= most) return std::nullopt;
-  return line(507, "there is no more room: delete keys, or raise --quota-backend-bytes");
+  return line(507, "storage quota exceeded: delete keys, or raise --quota-backend-bytes");
 }
 
 }  // namespace

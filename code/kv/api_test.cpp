@@ -89,7 +89,7 @@ TEST_F(Api, NamesAllThatCanBeAsked) {
   for (const char* path : {"/kv/KEY", "/keys", "/snapshot", "/members/ID", "/health"}) {
     EXPECT_NE(all.find(path), std::string::npos) << path;
   }
-  EXPECT_NE(get("/nothing").find("GET / names all"), std::string::npos);
+  EXPECT_NE(get("/nothing").find("GET / lists the routes"), std::string::npos);
 }
 
 TEST_F(Api, TakesKeysOfThirtyThousandBytes) {
@@ -207,7 +207,8 @@ TEST_F(Api, GivesNoAddressToASecondMember) {
     return std::to_string(answer->status) + ' ' + answer->body;
   };
   EXPECT_EQ(add(R"("http://127.0.0.1:9", "http://127.0.0.1:1")"),
-            "409 a member has this address\n");
+            "409 another member already uses this peer URL: choose another URL, or "
+            "remove that member\n");
   EXPECT_TRUE(add(R"("http://127.0.0.1:9", "ftp://a")").starts_with("400 "));
   EXPECT_EQ(client().Post("/members", R"({"peerURLs": ["http://a:1"]}, {})", "")->status,
             400);

@@ -62,11 +62,13 @@ std::string withoutBlanks(const std::string& list) {
 
 std::string whyNoUrls(const std::string& list) {
   if (!nlohmann::json::accept('"' + list + '"')) {
-    return "takes plain UTF-8, without quotes";
+    return "must be valid UTF-8 without quotes, backslashes or control characters";
   }
   for (const std::string& url : urlsIn(list)) {
     if (rafthttp::addressOf(url)) continue;
-    return base::text("has ", url, ": write http://host:port, with commas in between");
+    return base::text(
+        "invalid URL \"", url,
+        "\"; expected http://HOST:PORT or https://HOST:PORT, with commas between URLs");
   }
   return {};
 }

@@ -1,4 +1,4 @@
-// Flags and their help. Tested by kv/flags_test.cpp and `./book test --only cluster`.
+// Parses the flags. Tested by kv/flags_test.cpp and `./book test --only cluster`.
 #include "kv/flags.hpp"
 
 #include <CLI/CLI.hpp>
@@ -12,75 +12,43 @@
 
 #include "base/text.hpp"
 #include "kv/etcd_flags.hpp"
+#include "kv/help.hpp"
 #include "kv/log_lines.hpp"
 #include "kv/settings.hpp"
 
 namespace kv {
 namespace {
 
+// kv/help.cpp has the description of each flag.
 void addAddresses(CLI::App& app, Flags& flags) {
-  app.add_option("--listen-peer-urls", flags.listenPeerUrl, "Where peers reach us")
-      ->capture_default_str();
-  app.add_option("--initial-advertise-peer-urls", flags.advertisePeerUrl,
-                 "What peers are told of that [the same]");
-  app.add_option("--listen-client-urls", flags.listenClientUrl,
-                 "Where clients reach us; several with commas")
-      ->capture_default_str();
-#if STAGE >= SEAT
-  app.add_option("--advertise-client-urls", flags.advertiseClientUrl,
-                 base::text("What the other members are told of that [",
-                            flags.data.empty() ? "nothing" : "the same", "]"));
-#else
-  app.add_option("--advertise-client-urls", flags.advertiseClientUrl,
-                 "What the other members are told of that [the same]");
-#endif
+  app.add_option("--listen-peer-urls", flags.listenPeerUrl);
+  app.add_option("--initial-advertise-peer-urls", flags.advertisePeerUrl);
+  app.add_option("--listen-client-urls", flags.listenClientUrl);
+  app.add_option("--advertise-client-urls", flags.advertiseClientUrl);
 }
 
 void addCluster(CLI::App& app, Flags& flags) {
-  app.add_option("--initial-cluster", flags.initialCluster,
-                 "All members: one=http://host:2380,two=... [we alone]");
-  app.add_option("--initial-cluster-state", flags.initialClusterState,
-                 "'existing' if we were added to a cluster that is there")
-      ->check(CLI::IsMember({"new", "existing"}))
-      ->capture_default_str();
-  app.add_option("--initial-cluster-token", flags.initialClusterToken,
-                 "Keeps clusters apart that have the same addresses")
-      ->capture_default_str();
-  app.add_option("--max-learners", flags.maxLearners,
-                 "How many may learn at a time; the same for all members")
-      ->check(CLI::Range(1, 1'000'000))
-      ->capture_default_str();
-  app.add_flag("--strict-reconfig-check", flags.strictReconfigCheck,
-               "Refuse changes of the members that leave no majority; =false takes them");
+  app.add_option("--initial-cluster", flags.initialCluster);
+  app.add_option("--initial-cluster-state", flags.initialClusterState)
+      ->check(CLI::IsMember({"new", "existing"}));
+  app.add_option("--initial-cluster-token", flags.initialClusterToken);
+  app.add_option("--max-learners", flags.maxLearners)->check(CLI::Range(1, 1'000'000));
+  app.add_flag("--strict-reconfig-check", flags.strictReconfigCheck);
 }
 
 void addNumbers(CLI::App& app, Flags& flags) {
-  app.add_option("--heartbeat-interval", flags.heartbeatInterval, "Milliseconds")
-      ->check(CLI::Range(1, 10'000))
-      ->capture_default_str();
-  app.add_option("--election-timeout", flags.electionTimeout,
-                 "Milliseconds; five heartbeats or more")
-      ->check(CLI::Range(5, 50'000))
-      ->capture_default_str();
-  app.add_option("--snapshot-count", flags.limits.snapshotCount,
-                 "Entries from one snapshot to the next; 0 means 10000")
-      ->check(CLI::Range(0, 1'000'000'000))
-      ->capture_default_str();
+  app.add_option("--heartbeat-interval", flags.heartbeatInterval)
+      ->check(CLI::Range(1, 10'000));
+  app.add_option("--election-timeout", flags.electionTimeout)
+      ->check(CLI::Range(5, 50'000));
+  app.add_option("--snapshot-count", flags.limits.snapshotCount)
+      ->check(CLI::Range(0, 1'000'000'000));
+  app.add_option("--quota-backend-bytes", flags.quotaBytes);
 #if STAGE >= API
-  app.add_option("--quota-backend-bytes", flags.quotaBytes,
-                 flags.servesEtcd()
-                     ? "Maximum bytes of revisions and leases; -1 for no limit [2 GiB]"
-                     : "What keys and values may take [no limit]");
   if (!flags.servesEtcd()) return;
-  app.add_option("--max-txn-ops", flags.maxTxnOps, "Steps of a transaction")
-      ->check(CLI::Range(1, 10'000))
-      ->capture_default_str();
-  app.add_option("--max-request-bytes", flags.maxRequestBytes, "Of a request")
-      ->check(CLI::Range(1, 10 << 20))
-      ->capture_default_str();
-#else
-  app.add_option("--quota-backend-bytes", flags.quotaBytes,
-                 "What keys and values may take [no limit]");
+  app.add_option("--max-txn-ops", flags.maxTxnOps)->check(CLI::Range(1, 10'000));
+  app.add_option("--max-request-bytes", flags.maxRequestBytes)
+      ->check(CLI::Range(1, 10 << 20));
 #endif
 }
 
@@ -92,31 +60,24 @@ struct Others {
 };
 
 void addSecurity(CLI::App& app, Flags& flags, Others& others) {
-  app.add_option("--cert-file", flags.clientTls.certFile, "What clients see at https://");
-  app.add_option("--key-file", flags.clientTls.keyFile, "Its key");
-  app.add_option("--trusted-ca-file", flags.clientTls.trustedCaFile,
-                 "Who signs the certificates that clients need then [they need none]");
-  app.add_flag("--client-cert-auth", others.clientCertAuth)->group("");
-  app.add_option("--peer-cert-file", flags.tls.certFile, "Our certificate, for TLS");
-  app.add_option("--peer-key-file", flags.tls.keyFile, "Its key");
-  app.add_option("--peer-trusted-ca-file", flags.tls.trustedCaFile,
-                 "Who signs our peers'");
-  app.add_option("--peer-cert-allowed-cn", flags.tls.allowedCn,
-                 "The names that peers may have [any, at its own address]")
-      ->delimiter(',');
-  app.add_flag("--peer-client-cert-auth", others.peerClientCertAuth)->group("");
+  app.add_option("--cert-file", flags.clientTls.certFile);
+  app.add_option("--key-file", flags.clientTls.keyFile);
+  app.add_option("--trusted-ca-file", flags.clientTls.trustedCaFile);
+  app.add_flag("--client-cert-auth", others.clientCertAuth);
+  app.add_option("--peer-cert-file", flags.tls.certFile);
+  app.add_option("--peer-key-file", flags.tls.keyFile);
+  app.add_option("--peer-trusted-ca-file", flags.tls.trustedCaFile);
+  app.add_option("--peer-cert-allowed-cn", flags.tls.allowedCn)->delimiter(',');
+  app.add_flag("--peer-client-cert-auth", others.peerClientCertAuth);
 #if STAGE >= API
-  app.add_flag("--auto-tls", flags.autoTls,
-               "Make a certificate for https://, if none is given");
-  app.add_flag("--peer-auto-tls", flags.peerAutoTls,
-               "The same for peers, of whom then nobody is checked");
+  app.add_flag("--auto-tls", flags.autoTls);
+  app.add_flag("--peer-auto-tls", flags.peerAutoTls);
 #endif
 }
 
 void addLog(CLI::App& app, Others& others) {
-  app.add_option("--log-level", others.logLevel, "What is told: debug, info, warn, error")
-      ->check(CLI::IsMember({"debug", "info", "warn", "error", "panic", "fatal"}))
-      ->capture_default_str();
+  app.add_option("--log-level", others.logLevel)
+      ->check(CLI::IsMember({"debug", "info", "warn", "error", "panic", "fatal"}));
 }
 
 #if STAGE >= WATCH
@@ -125,18 +86,16 @@ void addWatch(CLI::App& app, Flags& flags) {
     const auto millis = millisIn(text);
     if (!millis) {
       throw CLI::ValidationError("--watch-progress-notify-interval",
-                                 "write a time with its unit, such as 5s or 1m30s");
+                                 "expected a duration with a unit, such as 5s or 1m30s");
     }
     if (*millis > 0)
       flags.watchProgressNotifyInterval = std::max<std::int64_t>(*millis, 100);
   };
   app.add_option_function<std::string>(
       "--watch-progress-notify-interval,--experimental-watch-progress-notify-interval",
-      take, "How often quiet watchers are told the revision, if they ask for that [10m]");
-  app.add_option("--snapshot-catchup-entries", flags.limits.catchUpEntries,
-                 "So many entries stay behind a snapshot, for slow followers")
-      ->check(CLI::Range(1, 1'000'000'000))
-      ->capture_default_str();
+      take);
+  app.add_option("--snapshot-catchup-entries", flags.limits.catchUpEntries)
+      ->check(CLI::Range(1, 1'000'000'000));
 }
 
 #endif
@@ -149,6 +108,26 @@ void addOthers(CLI::App& app, Flags& flags, Others& others) {
 #endif
   addSecurity(app, flags, others);
   addLog(app, others);
+}
+
+Program programOf([[maybe_unused]] const Flags& flags) {
+#if STAGE >= SEAT
+  if (flags.data.empty()) return Program::Witness;
+  if (flags.data != Flags().data) return Program::Etcd;  // the default is raftkv's
+#endif
+  return Program::Kv;
+}
+
+void addHelp(CLI::App& app, Program program) {
+  app.formatter_fn([program](const CLI::App* parser, const std::string&, auto) {
+    const auto defaultOf = [parser](std::string_view flag) -> std::optional<std::string> {
+      const CLI::Option* option = parser->get_option_no_throw(base::text("--", flag));
+      if (option == nullptr) return std::nullopt;
+      return option->get_default_str();
+    };
+    return helpText(program, parser->get_name(), defaultOf);
+  });
+  app.set_version_flag("--version", versionText(app.get_name()));
 }
 
 raft::Level levelOf(const std::string& name) {
@@ -218,7 +197,8 @@ void checkUrls(const Flags& flags) {
     if (const std::string why = whyNoUrls(list); !why.empty()) refuse(flag, why);
     const bool isOfPeers = std::string_view(flag).find("peer") != std::string_view::npos;
     if (isOfPeers && list.find(',') != std::string::npos) {
-      refuse(flag, "takes one URL; http://0.0.0.0:2380 listens at all addresses");
+      refuse(flag,
+             "accepts only one URL; to listen on all addresses, use the host 0.0.0.0");
     }
   }
 }
@@ -230,28 +210,29 @@ void checkSecurity(const Flags& flags, const Others& others) {
   const rafthttp::TlsInfo& tls = flags.clientTls;
   const bool hasFiles = tls.isOn() && !tls.keyFile.empty();
   if (isSecret(flags.listenClientUrl) && !hasFiles) {
-    refuse("--listen-client-urls",
-           "has https://, which needs --cert-file and --key-file");
+    refuse("--listen-client-urls", "an https:// URL needs --cert-file and --key-file");
   }
   if (!isSecret(flags.listenClientUrl) && (tls.isOn() || others.clientCertAuth)) {
     refuse("--listen-client-urls",
-           "has no https://, and certificates are for nothing else");
+           "has no https:// URL, so --cert-file and --client-cert-auth would have no "
+           "effect; add such a URL or remove these flags");
   }
   if (others.clientCertAuth && tls.trustedCaFile.empty()) {
     refuse("--client-cert-auth", "needs --trusted-ca-file");
   }
   if (isSecret(flags.listenPeerUrl) && !flags.tls.isOn()) {
-    refuse("--listen-peer-urls", "has https://, which needs --peer-cert-file");
+    refuse("--listen-peer-urls", "an https:// URL needs --peer-cert-file");
   }
 }
 
 void check(const Flags& flags, const Others& others) {
   if (flags.electionTimeout < 5 * flags.heartbeatInterval) {
-    refuse("--election-timeout", "is less than five heartbeats");
+    refuse("--election-timeout", "must be at least 5 times --heartbeat-interval");
   }
   for (const std::string& names : {flags.name, flags.initialCluster}) {  // told in JSON
     if (nlohmann::json::accept('"' + names + '"')) continue;
-    refuse("--name and --initial-cluster", "take plain UTF-8, without quotes");
+    refuse("--name and --initial-cluster",
+           "must be valid UTF-8 without quotes, backslashes or control characters");
   }
   checkUrls(flags);
   checkSecurity(flags, others);
@@ -308,23 +289,21 @@ void warnAboutUnusedTls(const CLI::App& app, const Flags& flags) {
 
 Flags parseFlags(int argc, char** argv, Flags flags) {
   const std::string program = program_invocation_short_name;
-  CLI::App app("One member of a cluster. Its flags are etcd's.", program);
+  CLI::App app("", program);
   app.option_defaults()->take_last();  // as Go does
+  app.option_defaults()->always_capture_default();
   app.failure_message([program](const CLI::App*, const CLI::Error& error) {
     return base::text(program, ": ", error.what(), " — see --help\n");
   });
   Others others;
-  app.add_option("--name", flags.name, "Our name in --initial-cluster")
-      ->capture_default_str();
-  app.add_option("--data-dir", flags.dataDir,
-                 "Where everything is kept [NAME." + program + "]");
+  app.add_option("--name", flags.name);
+  app.add_option("--data-dir", flags.dataDir);
   addOthers(app, flags, others);
   for (CLI::Option* option : app.get_options()) {
     const std::string& name = option->get_lnames().front();
     if (name != "help") option->envname(environmentName(name));
   }
-  app.set_version_flag("--version",
-                       base::text(program, " Version: ", rafthttp::kVersion));
+  addHelp(app, programOf(flags));
   try {
     readSettings(app, withTwoDashes(argc, argv), others);
     flags.logLevel = levelOf(others.logLevel);

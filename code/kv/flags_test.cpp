@@ -136,9 +136,9 @@ TEST(FlagsDeathTest, SayWhatToDoInsteadOfOnesThatEtcdHas) {
   const std::vector<std::pair<std::vector<std::string>, const char*>> cases = {
       {{"--force-new-cluster"}, "run `snapshot restore`"},
       {{"-wal-dir=x"}, "--wal-dir is not supported: .* — remove the setting"},
-      {{"--advertise-client-urls", "nonsense"}, "advertise-client-urls: has nonsense"},
-      {{"--advertise-client-urls", "http://\xff:1"}, "plain UTF-8"},
-      {{"--listen-peer-urls", "http://a:1,http://b:1"}, "takes one URL"},
+      {{"--advertise-client-urls", "nonsense"}, "advertise-client-urls: invalid URL"},
+      {{"--advertise-client-urls", "http://\xff:1"}, "valid UTF-8"},
+      {{"--listen-peer-urls", "http://a:1,http://b:1"}, "only one URL"},
       {{"--listen-client-urls", "https://a:1"}, "needs --cert-file and --key-file"},
       {{"--cert-file", "c", "--key-file", "k"}, "has no https"},
       {{"--listen-peer-urls", "https://a:1"}, "needs --peer-cert-file"},
@@ -197,8 +197,8 @@ TEST(FlagsDeathTest, SayWhatIsWrongWithThem) {
   GTEST_FLAG_SET(death_test_style, "threadsafe");
   const auto fails = [](int status) { return WIFEXITED(status) && WEXITSTATUS(status); };
   EXPECT_EXIT(parse({"--heartbeat-interval", "100", "--election-timeout", "499"}), fails,
-              "less than five heartbeats");
-  EXPECT_EXIT(parse({"--name", "a\"b"}), fails, "plain UTF-8");
+              "at least 5 times --heartbeat-interval");
+  EXPECT_EXIT(parse({"--name", "a\"b"}), fails, "valid UTF-8");
   EXPECT_EXIT(parse({"--max-learners", "0"}), fails, "max-learners");
   EXPECT_EXIT(parse({"--initial-cluster-state", "old"}), fails, "existing");
 }

@@ -80,9 +80,29 @@ std::vector<server::MemberInfo> LogLines::members() const {
   return members_();
 }
 
+// Raft logs its configuration for every membership entry that it applies, including the
+// old entries that a start replays. Only the result of the replay is of interest, so the
+// line is held back until the first election or leader.
 void LogLines::operator()(raft::Level level, const std::string& line) const {
   if (level < least_) return;
   const std::lock_guard lock(lock_);
+  if (least_ == raft::Level::Debug) return write(level, line);
+  const auto has = [&line](const char* words) {
+    return line.find(words) != std::string::npos;
+  };
+  if (has(" switched to configuration ")) {
+    const bool hasChanged = std::exchange(configuration_, line) != line;
+    if (hasChanged && !isStarting_) write(level, line);
+    return;
+  }
+  if (isStarting_ && (has(" is starting a new election ") || has(" elected leader "))) {
+    isStarting_ = false;
+    if (!configuration_.empty()) write(raft::Level::Info, configuration_);
+  }
+  write(level, line);
+}
+
+void LogLines::write(raft::Level level, const std::string& line) const {
   std::fprintf(stderr, "%s %s %s\n", stampOf(std::chrono::system_clock::now()).data(),
                nameOf(level), withNames(line, members_()).c_str());
 }

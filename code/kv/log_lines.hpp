@@ -38,13 +38,18 @@ class LogLines {
   void knows(Members members);                      ///< who is a member, from now on
   std::vector<server::MemberInfo> members() const;  ///< as far as it knows
 
-  /// Writes one, unless it matters less than what is asked for.
+  /// Writes a line unless its level is too low. Unless debug lines are enabled, it omits
+  /// the configurations that Raft replays at a start, and those that change nothing.
   void operator()(raft::Level level, const std::string& line) const;
 
  private:
+  void write(raft::Level level, const std::string& line) const;
+
   const raft::Level least_;
   mutable csp::Mutex lock_;
   Members members_ = [] { return std::vector<server::MemberInfo>(); };
+  mutable bool isStarting_ = true;     // no election and no leader has been logged yet
+  mutable std::string configuration_;  // the latest "switched to configuration" line
 };
 
 }  // namespace kv

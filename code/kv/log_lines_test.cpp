@@ -2,6 +2,12 @@
 
 #include <gtest/gtest.h>
 
+#include <algorithm>
+
+#include "fs/memory_disk.hpp"
+#include "fs/replace.hpp"
+#include "kv/snapshot_log.hpp"
+
 namespace kv {
 namespace {
 
@@ -46,6 +52,37 @@ TEST(LogLines, LeaveOutWhatMattersLess) {
   EXPECT_EQ(said(raft::Level::Warning).find("INFO"), std::string::npos);
   EXPECT_NE(said(raft::Level::Failure).find("Z ERROR d\n"), std::string::npos);
   EXPECT_EQ(said(raft::Level::Failure).find("WARN"), std::string::npos);
+}
+
+TEST(LogLines, OmitReplayedAndUnchangedConfigurations) {
+  const auto outputAt = [](raft::Level least) {
+    testing::internal::CaptureStderr();
+    const LogLines log(least);
+    const auto switchTo = [&log](const std::string& voters) {
+      log(raft::Level::Info, "1 switched to configuration voters=" + voters);
+    };
+    for (const char* voters : {"()", "(1)", "(1 2)", "(1 2)"}) switchTo(voters);
+    log(raft::Level::Info, "raft.node: 1 elected leader 2 at term 2");
+    for (const char* voters : {"(1 2)", "(1 2 3)", "(1 2 3)"}) switchTo(voters);
+    return testing::internal::GetCapturedStderr();
+  };
+  const std::string output = outputAt(raft::Level::Info);
+  EXPECT_EQ(std::ranges::count(output, '\n'), 3) << output;
+  EXPECT_LT(output.find("voters=(1 2)\n"), output.find("elected leader"));
+  EXPECT_TRUE(output.ends_with("voters=(1 2 3)\n"));
+  EXPECT_EQ(std::ranges::count(outputAt(raft::Level::Debug), '\n'), 8);
+}
+
+TEST(LogLines, ReportEachSavedSnapshot) {
+  const auto directory = withSnapshotLog(std::make_unique<fs::MemoryDisk>(),
+                                         std::make_shared<LogLines>(raft::Level::Info));
+  testing::internal::CaptureStderr();
+  for (const char* name : {"identity", "2-64.snap.db", "2-64.snap"}) {
+    EXPECT_FALSE(fs::replaceFile(*directory, name, "bytes"));
+  }
+  EXPECT_TRUE(directory->rename("missing", "2-65.snap"));
+  const std::string output = testing::internal::GetCapturedStderr();
+  EXPECT_EQ(output.substr(output.find(' ')), " INFO  saved snapshot 2-64.snap\n");
 }
 
 }  // namespace

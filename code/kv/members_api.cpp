@@ -42,7 +42,8 @@ HttpResponse change(const HttpRequest& request, server::Server& server,
                     ConfChangeType type, const MemberInfo& member) {
   if (!server.keepsQuorum(type, member)) {
     return line(412,
-                "too few would be left who answer: start or remove those that are down");
+                "the change would leave too few reachable voters for a quorum: start or "
+                "remove the members that are down");
   }
   const Deadline deadline(request);
   return done(server.changeMembers(deadline.ctx, type, member));
@@ -64,7 +65,9 @@ std::optional<MemberInfo> wishOf(const HttpRequest& request, const server::Serve
   for (const MemberInfo& other : server.members()) {
     const auto taken = std::ranges::find_first_of(other.peerUrls, wish.peerUrls);
     if (other.id == id || taken == other.peerUrls.end()) continue;
-    refusal = line(409, "a member has this address");
+    refusal = line(409,
+                   "another member already uses this peer URL: choose another URL, or "
+                   "remove that member");
     return std::nullopt;
   }
   return wish;
@@ -82,7 +85,9 @@ HttpResponse add(const HttpRequest& request, server::Server& server) {
   const auto type = member.isLearner ? ConfChangeType::ConfChangeAddLearnerNode
                                      : ConfChangeType::ConfChangeAddNode;
   if (!server.allows(type, member)) {
-    return line(409, "enough are learning: promote or remove one first");
+    return line(409,
+                "cannot add a learner: the cluster has reached --max-learners; promote "
+                "or remove a learner first");
   }
   const HttpResponse response = change(request, server, type, member);
   return response.status == 204 ? json(201, asJson(member).dump()) : response;
@@ -100,7 +105,9 @@ HttpResponse update(const HttpRequest& request, MemberInfo member,
 HttpResponse promote(const HttpRequest& request, const MemberInfo& member,
                      server::Server& server) {
   if (!server.isReadyToPromote(member.id)) {
-    return line(412, "not yet: ask the leader, when the learner has caught up");
+    return line(412,
+                "cannot promote the learner: send the request to the leader, after the "
+                "learner has caught up");
   }
   return change(request, server, ConfChangeType::ConfChangeAddNode, member);
 }
@@ -110,7 +117,7 @@ HttpResponse remove(const HttpRequest& request, const MemberInfo& member,
   const auto isVoter = [](const MemberInfo& each) { return !each.isLearner; };
   const auto members = server.members();
   if (isVoter(member) && std::ranges::count_if(members, isVoter) == 1) {
-    return line(409, "nobody would be left to vote");
+    return line(409, "cannot remove the last voting member: add another voter first");
   }
   return change(request, server, ConfChangeType::ConfChangeRemoveNode, member);
 }

@@ -4,6 +4,7 @@
 #include <sys/resource.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <array>
 #include <chrono>
 #include <filesystem>
@@ -19,6 +20,47 @@ namespace {
 using base::text;
 using server::Histogram;
 using server::Metrics;
+
+struct MetricHelp {
+  std::string_view name;
+  std::string_view description;
+};
+
+constexpr MetricHelp kMetricHelp[] = {
+    {"etcd_server_has_leader", "1 if this member knows a leader, otherwise 0."},
+    {"etcd_server_is_leader", "1 if this member is the leader, otherwise 0."},
+    {"etcd_server_proposals_committed_total", "Index of the last committed log entry."},
+    {"etcd_server_proposals_applied_total", "Index of the last applied log entry."},
+    {"etcd_server_proposals_pending", "Proposals that are waiting to be applied."},
+    {"etcd_server_proposals_failed_total", "Proposals that failed or timed out."},
+    {"etcd_server_leader_changes_seen_total",
+     "Leader changes since this member started."},
+    {"etcd_server_request_duration_seconds", "Latency of client requests, by type."},
+    {"etcd_server_quota_backend_bytes", "Storage quota in bytes."},
+    {"etcd_disk_wal_fsync_duration_seconds", "Latency of fsync on the write-ahead log."},
+    {"etcd_disk_wal_write_bytes_total", "Bytes written to the write-ahead log."},
+    {"etcd_snap_fsync_duration_seconds", "Latency of fsync on snapshot files."},
+    {"etcd_network_active_peers", "1 if the peer is reachable, otherwise 0."},
+    {"etcd_network_peer_sent_failures_total", "Failed attempts to send to the peer."},
+    {"etcd_network_peer_round_trip_time_seconds",
+     "Round-trip time of probes to the peer."},
+    {"etcd_mvcc_db_total_size_in_bytes", "Bytes that count against the storage quota."},
+    {"etcd_mvcc_db_total_size_in_use_in_bytes",
+     "Equal to etcd_mvcc_db_total_size_in_bytes."},
+    {"etcd_debugging_mvcc_keys_total", "Number of keys in the store."},
+    {"etcd_debugging_mvcc_current_revision", "Current revision of the store."},
+    {"etcd_debugging_mvcc_compact_revision", "Revision of the last compaction, or -1."},
+    {"etcd_debugging_mvcc_watch_stream_total", "Number of open watch streams."},
+    {"etcd_debugging_mvcc_watcher_total", "Number of watchers."},
+    {"etcd_debugging_mvcc_slow_watcher_total", "Number of watchers that lag behind."},
+    {"raftkv_disk_used_bytes", "Size of the files in the data directory."},
+    {"raftkv_disk_free_bytes", "Free space on the data directory's file system."},
+    {"process_virtual_memory_bytes", "Virtual memory of the process."},
+    {"process_resident_memory_bytes", "Resident memory of the process."},
+    {"process_cpu_seconds_total", "User and system CPU time of the process."},
+    {"process_open_fds", "Number of open file descriptors."},
+    {"process_max_fds", "Limit on open file descriptors."},
+};
 
 /// Lines of one answer.
 class Lines {
@@ -39,7 +81,7 @@ class Lines {
 
   // For those that have labels.
   void begin(const std::string& type, const std::string& name) {
-    out_ += text("# TYPE ", name, " ", type, "\n");
+    out_ += metricHeader(type, name);
   }
   void more(const std::string& lines) { out_ += lines; }
 
@@ -147,6 +189,13 @@ void addProcess(Lines& lines) {
 }
 
 }  // namespace
+
+std::string metricHeader(std::string_view type, std::string_view name) {
+  const std::string typeLine = text("# TYPE ", name, " ", type, "\n");
+  const auto* const help = std::ranges::find(kMetricHelp, name, &MetricHelp::name);
+  if (help == std::ranges::end(kMetricHelp)) return typeLine;
+  return text("# HELP ", name, " ", help->description, "\n", typeLine);
+}
 
 std::string metricsOf(const Flags& flags, server::Server& server) {
   Lines lines;

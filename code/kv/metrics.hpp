@@ -7,12 +7,16 @@
 #pragma once
 
 #include <string>
+#include <string_view>
 
 #include "kv/flags.hpp"
 #include "kv/store.hpp"
 #include "server/server.hpp"
 
 namespace kv {
+
+/// Returns the HELP and TYPE lines that precede the values of a metric.
+std::string metricHeader(std::string_view type, std::string_view name);
 
 /// Of a member, its disk and its process.
 std::string metricsOf(const Flags& flags, server::Server& server);

@@ -1,5 +1,7 @@
 #include "kv/metrics.hpp"
 
+#include <sstream>
+
 #include "kv/api_test.hpp"
 
 namespace kv {
@@ -41,6 +43,18 @@ TEST_F(MeasuredApi, TellsWhatIsSlowAndWhatIsLarge) {
   EXPECT_GT(valueOf("process_open_fds"), 2);
   EXPECT_GE(valueOf("process_max_fds"), valueOf("process_open_fds"));
   EXPECT_GE(valueOf("process_cpu_seconds_total"), 0);
+}
+
+TEST_F(MeasuredApi, DescribesEveryMetric) {
+  std::istringstream lines(get("/metrics"));
+  std::string previous;
+  int metrics = 0;
+  for (std::string line; std::getline(lines, line); previous = line) {
+    if (!line.starts_with("# TYPE ")) continue;
+    ++metrics;
+    EXPECT_TRUE(previous.starts_with("# HELP ")) << line;
+  }
+  EXPECT_GT(metrics, 20);
 }
 
 TEST_F(MeasuredApi, CountsWhatFails) {

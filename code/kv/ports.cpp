@@ -19,16 +19,18 @@ namespace kv {
 namespace {
 
 constexpr const char* kSeeThem =
-    "see that all of these files are there, in PEM, and belong together";
+    "check that the files exist and are in PEM format, and that the key matches the "
+    "certificate";
 
 std::string mendOfAddress(base::Error why) {
-  if (why == std::errc::invalid_argument) return "write http://host:port";
-  if (why == std::errc::address_not_available) return "take an address of this machine";
-  if (why == std::errc::permission_denied) return "take a port from 1024 on";
+  if (why == std::errc::invalid_argument) return "use the form http://HOST:PORT";
+  if (why == std::errc::address_not_available)
+    return "use an address that belongs to this machine";
+  if (why == std::errc::permission_denied) return "use port 1024 or higher";
   if (why == std::errc::resource_unavailable_try_again) {  // of what, nobody says
-    return "allow more open files (ulimit -n), threads (ulimit -u) or memory";
+    return "raise the limit on open files (ulimit -n), threads (ulimit -u) or memory";
   }
-  return mendOf(why, "take another port");
+  return mendOf(why, "stop the process that uses the port, or choose another port");
 }
 
 template <class T>
@@ -43,7 +45,7 @@ T orFail(const std::string& flag, const std::string& url, base::Result<T> listen
 void checkClientCertificate(const Flags& flags) {
   if (flags.clientTls.isOn() && !Certificates::open(flags.clientTls)) {
     fail(base::text("--cert-file ", flags.clientTls.certFile,
-                    " is of no use with its key and CA"),
+                    " cannot be loaded with --key-file and --trusted-ca-file"),
          kSeeThem);
   }
 }

@@ -14,6 +14,7 @@
 #include "csp/timer.hpp"
 #include "fs/posix.hpp"
 #include "kv/etcd_flags.hpp"
+#include "kv/help.hpp"
 #if STAGE >= API
 #include "kv/program.hpp"
 #endif
@@ -21,6 +22,7 @@
 #if STAGE >= API
 #include "kv/self_signed.hpp"
 #endif
+#include "kv/snapshot_log.hpp"
 #include "kv/sockets.hpp"
 #include "kv/who_we_are.hpp"
 #if STAGE >= SEAT
@@ -171,11 +173,13 @@ server::Server& Process::start(server::Application& application) {
   door_.emplace(flags);
   checkClientPorts(flags);
 
+  directory_ = withSnapshotLog(std::move(directory_), log_);
   server_ = startServer(flags, *directory_, application, signal_, log_, *door_);
   log_->knows([&server = *server_, first = log_->members()] {
     auto members = server.members();  // nobody, until that is applied
     return members.empty() ? first : members;
   });
+  (*log_)(raft::Level::Info, startLine(flags.dataDir));
   server_->handle(*peers_);
   return *server_;
 }
@@ -207,6 +211,7 @@ void Process::run(HttpServer::Handle api) {
                   csp::recv(server_->ended(), [](Error ended) { return ended; }),
                   csp::recv(peerPort->ended(), deaf));
   const bool isAlone = server_->members().size() == 1;
+  if (!why) (*log_)(raft::Level::Info, "received SIGTERM or SIGINT; shutting down");
   if (!why) server_->tryTransferLeadershipOnShutdown();
   server_->stop();
   const auto leave = [&] {

@@ -93,7 +93,9 @@ void makeCertificates(const Flags& flags, fs::Directory& directory) {
   if (flags.peerAutoTls && !error)
     error = make(flags.tls, flags.advertisePeerUrl, directory);
   if (!error) return;
-  fail(base::text(flags.dataDir, ": ", error.message()), mendOf(error, "see its disk"));
+  fail(
+      base::text(flags.dataDir, ": ", error.message()),
+      mendOf(error, "check the disk, or supply certificates instead of generating them"));
 }
 
 }  // namespace kv

@@ -48,7 +48,8 @@ HttpResponse answerKeys(const HttpRequest& request, server::Server& server,
   const std::string prefix = wordIn(request, "prefix");
   const std::string limit = wordIn(request, "limit");
   std::optional<std::size_t> left = numberIn(limit.empty() ? "-" : limit);
-  if (!limit.empty() && !left) return line(400, "limit takes a number");
+  if (!limit.empty() && !left)
+    return line(400, "the limit parameter must be a non-negative integer");
   const Deadline deadline(request);
   const auto error = server.linearizableReadNotify(deadline.ctx);
   if (error) return done(error);

@@ -29,7 +29,8 @@ class RaftHttpCategory final : public std::error_category {
       case Errc::UnexpectedStatus:
         return "unexpected http status";
       case Errc::CertificateRefused:
-        return "our certificate is for another address, or its name is not allowed";
+        return "the peer rejected this member's certificate: its address or common name "
+               "is not allowed";
     }
     return "unknown error " + std::to_string(code);
   }

@@ -180,10 +180,10 @@ TEST_F(Refused, SaysOnceWhatIsWrongWithACertificate) {
   const auto good = ours.sign("two", kHere);
   const auto late = ours.issue("late", {.name = "two", .address = kHere, .seconds = -10});
   EXPECT_EQ(timesSaid(" alert certificate expired", late, {one.url()}), 1);
-  EXPECT_EQ(
-      timesSaid("our certificate is for another address, or its name is not allowed",
-                ours.sign("far", "IP:10.0.0.2"), {one.url()}),
-      1);
+  EXPECT_EQ(timesSaid("the peer rejected this member's certificate: its address or "
+                      "common name is not allowed",
+                      ours.sign("far", "IP:10.0.0.2"), {one.url()}),
+            1);
   ours.issue("one", {.name = "one", .address = "IP:10.0.0.2"});
   EXPECT_EQ(timesSaid("IP address mismatch", good, {one.url()}), 1);
   ours.issue("one", {.name = "one", .address = kHere, .seconds = -10});

@@ -49,8 +49,8 @@ void askForAVote(const Server& server) {
   for (const MemberInfo& member : server.members()) {
     if (member.id != self || !member.isLearner) continue;
     server.peer().logger(raft::Level::Info,
-                         base::text("all is here: let this learner vote, with etcdctl "
-                                    "member promote ",
+                         base::text("this learner has caught up; to make it a voter, "
+                                    "run: etcdctl member promote ",
                                     raft::hex(self)));
   }
 }

@@ -1,0 +1,69 @@
+// Tested by etcdserver/store_log_test.cpp.
+#include "etcdserver/store_log.hpp"
+
+#include <chrono>
+#include <utility>
+
+#include "base/text.hpp"
+#include "csp/select.hpp"
+#include "csp/timer.hpp"
+#include "etcdserverpb/names.hpp"
+
+namespace etcdserver {
+namespace {
+
+using base::text;
+using raft::Level;
+
+constexpr std::chrono::milliseconds kPollInterval{100};
+
+std::string describe(const etcdserverpb::AlarmMember& alarm) {
+  return text("alarm ", nameOf(alarm.alarm), " of member ", raft::hex(alarm.memberId));
+}
+
+const char* remedyFor(etcdserverpb::AlarmType type) {
+  if (type != etcdserverpb::AlarmType::NoSpace) {
+    return "check that member's data, then run `etcdctl alarm disarm`";
+  }
+  return "writes that add data are rejected; run `etcdctl compaction` or raise "
+         "--quota-backend-bytes, then run `etcdctl alarm disarm`";
+}
+
+}  // namespace
+
+StoreLog::StoreLog(backend::Backend& backend, raft::Logger logger)
+    : backend_(backend), logger_(std::move(logger)) {
+  const auto [revision, compactRev] = backend_.read([](const apply::State& state) {
+    return std::pair(state.kv.currentRev(), state.kv.compactRev());
+  });
+  compactRev_ = compactRev;
+  logger_(Level::Info, text("loaded the store at revision ", revision,
+                            "; newer log entries may still be applied"));
+}
+
+void StoreLog::poll() {
+  auto [alarms, compactRev] = backend_.read([](const apply::State& state) {
+    return std::pair(state.alarms, state.kv.compactRev());
+  });
+  if (std::exchange(compactRev_, compactRev) != compactRev) {
+    logger_(Level::Info, text("compacted the history before revision ", compactRev));
+  }
+  for (const auto& alarm : alarms_) {
+    if (!alarms.contains(alarm)) logger_(Level::Info, describe(alarm) + " is cleared");
+  }
+  for (const auto& alarm : alarms) {
+    if (alarms_.contains(alarm)) continue;
+    logger_(Level::Warning,
+            text(describe(alarm), " is raised: ", remedyFor(alarm.alarm)));
+  }
+  alarms_ = std::move(alarms);
+}
+
+void StoreLog::run(const csp::RecvChannel<csp::Unit>& done) {
+  while (csp::select(csp::recv(csp::after(kPollInterval), [] { return true; }),
+                     csp::recv(done, [] { return false; }))) {
+    poll();
+  }
+}
+
+}  // namespace etcdserver
