@@ -27,12 +27,20 @@ def own(tmp_path, monkeypatch):
 def test_a_chapter_says_how_far_the_tree_is_there(own):
     count = len(own.holes())
     assert tree.words("channels") == f"Your tree: {count} to write"
-    assert tree.words("elections") == "Your tree: not here yet"
+    assert tree.words("elections") == "Your tree: has not reached this chapter"
     assert tree.words("life-of-a-put") == tree.words("no-such-chapter") == ""
     for path, book in workspace.tree(own.stage.name).items():
         if path.endswith((".cpp", ".hpp")):
             own.write(path, holes.filled(own.text(path), book))
     assert tree.words("channels") == "Your tree: all written"
+
+
+def test_stubs_written_under_an_earlier_title_still_count(own):
+    count = len(own.holes())
+    for path, text in own.sources().items():
+        own.write(path, text.replace(f'"{own.chapter}"', '"Channels"'))
+    assert own.holes_of(own.chapter) == 0
+    assert tree.words("channels") == f"Your tree: {count} to write"
 
 
 def test_a_tree_that_is_gone_or_damaged_says_nothing(own):
