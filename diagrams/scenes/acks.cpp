@@ -39,7 +39,7 @@ class Scene {
              "\""));
 
     const Index committed = kVoters.committedIndex([&](NodeId id) { return acked_[id]; });
-    add(text(R"("kind":"note","text":"the leader's row: )", row(), "\""));
+    add(text(R"("kind":"note","text":"sorted match indexes: )", row(), "\""));
     if (committed == committed_) return;
     committed_ = committed;
     holds(kLeader, acked_[kLeader]);
@@ -47,7 +47,7 @@ class Scene {
 
   void print() const {
     std::printf(
-        "{\"title\":\"Five voters: the commit index is the middle of the row\",\n");
+        "{\"title\":\"Five voters: the commit index is the median match index\",\n");
     std::printf("\"lanes\":[");
     for (const NodeId id : kVoters) {
       const char* const role = id == kLeader ? "leader" : "follower";

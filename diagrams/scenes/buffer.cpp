@@ -24,7 +24,7 @@ void play(scenes::Recorder& recorder) {
 
 const scenes::Known scene({
     .name = "buffer",
-    .title = "A buffer of one: the first value, the second, and who moves it",
+    .title = "A channel of capacity one: the second send waits for a receive",
     .lanes = {{"sender", "sender"}, {"receiver", "receiver"}},
     .turns =
         "sender sender sender sender sender receiver receiver receiver sender sender "

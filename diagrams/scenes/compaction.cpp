@@ -47,7 +47,7 @@ int main() {
   play.log("leader", log);
 
   (void)storage->createSnapshot(4, std::nullopt, "the state at 4");
-  play.note("leader", "createSnapshot(4): nothing is gone");
+  play.note("leader", "createSnapshot(4): the log is unchanged");
   play.log("leader", log);
   (void)storage->compact(4);
   play.note("leader", text("compact(4): firstIndex ", storage->firstIndex(),

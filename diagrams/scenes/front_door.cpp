@@ -20,15 +20,15 @@ void play(scenes::Recorder& recorder) {
   const scenes::Thread loop("loop", [&] {
     recorder.call("recv(propc)");
     const node::Proposal taken = *doors.propc.recv();
-    recorder.note("loop", "Raft appends the entry: no refusal");
+    recorder.note("loop", "Raft appends the entry");
     taken.result.send({});
-    recorder.note("loop", "on to the next message");
+    recorder.note("loop", "waits for the next message");
   });
 }
 
 const scenes::Known scene({
     .name = "front_door",
-    .title = "The front door: a proposal goes in, a verdict comes out",
+    .title = "One proposal and its verdict",
     .lanes = {{"proposer", "proposer"}, {"loop", "loop"}},
     .turns = "proposer proposer loop loop proposer loop loop proposer proposer loop",
     .play = &play,

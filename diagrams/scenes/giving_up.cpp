@@ -35,7 +35,7 @@ void play(scenes::Recorder& recorder) {
 
 const scenes::Known scene({
     .name = "giving_up",
-    .title = "Giving up: the client hangs up, the proposer leaves, nothing stays behind",
+    .title = "The client cancels, and the blocked proposer returns",
     .lanes = {{"client", "client"}, {"proposer", "proposer"}, {"loop", "loop"}},
     .turns = "proposer proposer client client proposer proposer client loop loop",
     .play = &play,

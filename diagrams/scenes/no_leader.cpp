@@ -27,7 +27,7 @@ void play(scenes::Recorder& recorder) {
 
 const scenes::Known scene({
     .name = "no_leader",
-    .title = "No leader: the proposal waits at a door that the loop does not look at",
+    .title = "Without a leader, the event loop does not receive from propc",
     .lanes = {{"proposer", "proposer"}, {"loop", "loop"}, {"application", "application"}},
     .turns = "loop proposer proposer application application loop loop loop application "
              "application loop loop application application application loop loop loop "

@@ -16,7 +16,7 @@ void play(scenes::Recorder& recorder) {
 
   scenes::Thread client("client", [&] {
     node.propose("color=blue");
-    recorder.note("client", "appended, and no more");
+    recorder.note("client", "appended in memory only");
   });
   scenes::Thread application("application", [&] {
     node.takeReady();

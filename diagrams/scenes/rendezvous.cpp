@@ -20,7 +20,7 @@ void play(scenes::Recorder& recorder) {
 
 const scenes::Known scene({
     .name = "rendezvous",
-    .title = "A rendezvous: the sender comes first",
+    .title = "An unbuffered channel: the sender arrives first",
     .lanes = {{"sender", "sender"}, {"receiver", "receiver"}},
     .turns = "sender sender receiver receiver sender sender receiver",
     .play = &play,

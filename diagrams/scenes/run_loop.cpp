@@ -27,7 +27,7 @@ void play(scenes::Recorder& recorder) {
 
 const scenes::Known scene({
     .name = "run_loop",
-    .title = "The loop: one turn for whatever comes first",
+    .title = "The event loop handles one event per iteration",
     .lanes = {{"clock", "clock"},
               {"proposer", "proposer"},
               {"loop", "loop"},

@@ -22,7 +22,7 @@ void play(scenes::Recorder& recorder) {
         csp::select(recv(propc, keep), recv(recvc, keep), recv(stop, keep));
     RAFT_CHECK(recvc.waitingReceivers() + stop.waitingReceivers() == 0,
                "a select leaves no note behind");
-    recorder.note("loop", "takes back its notes in recvc and stop");
+    recorder.note("loop", "removes its waiters from recvc and stop");
     recorder.returns(value);
   });
   const scenes::Thread proposer("proposer", [&] {
@@ -34,7 +34,7 @@ void play(scenes::Recorder& recorder) {
 
 const scenes::Known scene({
     .name = "select",
-    .title = "A select: three notes, one claim",
+    .title = "A select registers three waiters, and one is claimed",
     .lanes = {{"proposer", "proposer"}, {"loop", "loop"}},
     .turns = "loop loop proposer proposer loop loop loop proposer",
     .play = &play,

@@ -23,7 +23,7 @@ void play(scenes::Recorder& recorder) {
     recorder.call("send(propc, x=1)");
     propc.send("x=1");
     if (recvc.waitingSenders() == 1 && recvc.waitingReceivers() == 0)
-      recorder.note("peer", "the loop's note in recvc was claimed already: thrown away");
+      recorder.note("peer", "discards the loop's stale waiter in recvc");
     recorder.returns();
   });
   const scenes::Thread peer("peer", [&] {
@@ -37,7 +37,7 @@ void play(scenes::Recorder& recorder) {
 // other door, where the loop's note is worth nothing any more.
 const scenes::Known scene({
     .name = "select_race",
-    .title = "Two hands, one sleeper",
+    .title = "Two senders race for one blocked select",
     .lanes = {{"proposer", "proposer"}, {"loop", "loop"}, {"peer", "network peer"}},
     .turns =
         "loop loop proposer proposer peer peer proposer loop loop proposer loop loop "

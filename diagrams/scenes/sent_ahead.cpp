@@ -2,7 +2,7 @@
 #include "two_nodes.hpp"
 
 int main() {
-  scenes::TwoNodes scene("Sent ahead, and the first is lost", {1}, {1}, 2);
+  scenes::TwoNodes scene("The first pipelined append is lost", {1}, {1}, 2);
   scenes::Strips& play = scene.play;
   // The logs are known to be equal when the picture begins.
   for (auto m : scene.sent) {

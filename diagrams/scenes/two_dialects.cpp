@@ -33,7 +33,7 @@ class Story {
     add({{"kind", "arrive"}, {"lane", lane(m.to)}, {"text", now}, {"id", id}});
     Message read;
     const base::Error error = unmarshal(arrived, read);
-    note(m.to, error ? text("refuses them: ", error.message())
+    note(m.to, error ? text("rejects them: ", error.message())
                      : text("reads ", describeMessage(read)));
   }
 
@@ -109,13 +109,13 @@ int main() {
   const Message beat = {
       .type = MessageType::MsgHeartbeat, .to = 2, .from = 3, .term = 6, .commit = 302};
   const std::string future = marshal(beat, Dialect::SetFields) + "\x78\x2a";
-  story.note(3, "adds a field 15 that nobody else knows");
+  story.note(3, "adds a field 15 that node 2 does not know");
   story.exchange(beat, future, future);
 
   Message answer = {.type = MessageType::MsgHeartbeatResp, .to = 3, .from = 2, .term = 6};
   answer.context = "read 7";
   const std::string whole = marshal(answer, Dialect::SetFields);
-  story.note(2, "answers, and the network loses the last two bytes");
+  story.note(2, "responds, and the network loses the last two bytes");
   story.exchange(answer, whole, whole.substr(0, whole.size() - 2));
 
   story.print("An old node, a new one and a newer one read each other");

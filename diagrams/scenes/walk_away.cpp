@@ -22,7 +22,7 @@ void play(scenes::Recorder& recorder) {
   const scenes::Thread loop("loop", [&] {
     recorder.call("recv(propc)");
     const node::Proposal taken = *doors.propc.recv();
-    recorder.note("loop", "Raft appends the entry: no refusal");
+    recorder.note("loop", "Raft appends the entry");
     taken.result.send({});
     recorder.call("recv(propc)");
     doors.propc.recv()->result.send({});
@@ -36,7 +36,7 @@ void play(scenes::Recorder& recorder) {
 
 const scenes::Known scene({
     .name = "walk_away",
-    .title = "Walking away: nobody waits for the verdict any more",
+    .title = "The proposer gives up before its verdict arrives",
     .lanes = {{"client", "client"}, {"proposer", "proposer"}, {"loop", "loop"}},
     .turns = "proposer proposer loop loop proposer proposer client client proposer "
              "proposer client loop loop proposer proposer loop loop proposer loop "
