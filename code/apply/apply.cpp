@@ -16,17 +16,20 @@ namespace {
 // A request without a function here does not compile.
 struct Dispatch {
   State& state;
+  ResponseBudget* budget;
 
   Outcome operator()(std::monostate) { return {}; }
-  Outcome operator()(const pb::RangeRequest& r) { return outcomeOf(range(state.kv, r)); }
+  Outcome operator()(const pb::RangeRequest& r) {
+    return outcomeOf(range(state.kv, r, budget));
+  }
   Outcome operator()(const pb::PutRequest& r) {
     if (const Error error = checkPut(state, r)) return {.refusal = error};
-    return {.response = put(state, r)};
+    return {.response = put(state, r, budget)};
   }
   Outcome operator()(const pb::DeleteRangeRequest& r) {
-    return {.response = deleteRange(state, r)};
+    return {.response = deleteRange(state, r, budget)};
   }
-  Outcome operator()(const pb::TxnRequest& r) { return outcomeOf(txn(state, r)); }
+  Outcome operator()(const pb::TxnRequest& r) { return outcomeOf(txn(state, r, budget)); }
   Outcome operator()(const pb::CompactionRequest& r) {
 #if STAGE >= API
     const auto before = std::make_shared<const Compacted>(
@@ -72,29 +75,26 @@ Result<pb::InternalRaftRequest> requestIn(const raftpb::Entry& entry) {
 
 }  // namespace
 
-Outcome applyRequest(State& state, const pb::Request& request) {
+Outcome applyRequest(State& state, const pb::Request& request, ResponseBudget* budget) {
   if (const Error error = checkAlarms(state, request)) return {.refusal = error};
-  return std::visit(Dispatch{state}, request);
+  return std::visit(Dispatch{state, budget}, request);
 }
 
-Result<Applied> applyEntry(State& state, const raftpb::Entry& entry) {
+Result<Applied> applyEntry(State& state, const raftpb::Entry& entry,
+                           const BudgetFor& budgetFor) {
   if (entry.index <= state.consistentIndex) return Applied();
-#if STAGE >= LEASE
   Result<pb::InternalRaftRequest> r = requestIn(entry);
   if (!r) return r.error();
   state.consistentIndex = entry.index;
   state.term = entry.term;
-  return Applied{.id = r->id != 0 ? r->id : r->header.id,
-                 .outcome = applyRequest(state, r->request),
-                 .request = std::move(r->request)};
-#else
-  const Result<pb::InternalRaftRequest> r = requestIn(entry);
-  if (!r) return r.error();
-  state.consistentIndex = entry.index;
-  state.term = entry.term;
-  return Applied{.id = r->id != 0 ? r->id : r->header.id,
-                 .outcome = applyRequest(state, r->request)};
+  Applied applied{.id = r->id != 0 ? r->id : r->header.id};
+  auto budget = budgetFor ? budgetFor(applied.id) : nullptr;
+  applied.outcome = applyRequest(state, r->request, budget.get());
+  applied.outcome.budget = std::move(budget);
+#if STAGE >= LEASE
+  applied.request = std::move(r->request);
 #endif
+  return applied;
 }
 
 }  // namespace apply

@@ -11,11 +11,11 @@
 #pragma once
 
 #include <cstdint>
-#if STAGE >= API
+#include <functional>
 #include <memory>
-#endif
 #include <utility>
 
+#include "apply/response_budget.hpp"
 #include "apply/state.hpp"
 #include "etcdserverpb/raft_internal.hpp"
 
@@ -37,6 +37,9 @@ struct Outcome {
 #if STAGE >= API
   std::shared_ptr<const Compacted> compacted = {};
 #endif
+
+  /// Holds the memory for `response`, which is incomplete if the budget is exhausted.
+  std::shared_ptr<ResponseBudget> budget = {};
 };
 
 /// Of a response, or a refusal.
@@ -56,10 +59,15 @@ struct Applied {
 };
 
 /// Does what is asked, or refuses it and changes nothing.
-Outcome applyRequest(State& state, const pb::Request& request);
+Outcome applyRequest(State& state, const pb::Request& request,
+                     ResponseBudget* budget = nullptr);
+
+/// Returns the budget for the response to the request with this ID.
+using BudgetFor = std::function<std::shared_ptr<ResponseBudget>(std::uint64_t id)>;
 
 /// Applies an entry that is no change of the members, unless it is in the state already.
 /// After an Error the state is as it was, and no later entry may be applied.
-Result<Applied> applyEntry(State& state, const raftpb::Entry& entry);
+Result<Applied> applyEntry(State& state, const raftpb::Entry& entry,
+                           const BudgetFor& budgetFor = {});
 
 }  // namespace apply

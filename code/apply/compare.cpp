@@ -47,10 +47,10 @@ bool holdsFor(const mvcc::KeyValue& kv, const Compare& c) {
 // A key that is not there has the version 0, and was created at 0. But it has no value,
 // not even an empty one: nothing is true of that.
 bool holds(const mvcc::Store& kv, const Compare& c) {
-  const std::vector<mvcc::KeyValue> found = *kv.range({c.key, c.rangeEnd});
+  const auto found = kv.view({c.key, c.rangeEnd})->kvs;
   if (found.empty()) return c.target != CompareTarget::Value && holdsFor({}, c);
   return std::all_of(found.begin(), found.end(),
-                     [&](const mvcc::KeyValue& each) { return holdsFor(each, c); });
+                     [&](const mvcc::KeyValue* each) { return holdsFor(*each, c); });
 }
 
 }  // namespace apply

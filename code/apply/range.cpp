@@ -3,7 +3,6 @@
 
 #include <algorithm>
 #include <limits>
-#include <utility>
 
 namespace apply {
 namespace {
@@ -47,32 +46,31 @@ bool isBefore(SortTarget target, const KeyValue& a, const KeyValue& b) {
 }
 
 // Equals stay in the order of their keys.
-void sort(std::vector<KeyValue>& kvs, SortTarget target, SortOrder order) {
+void sort(std::vector<const KeyValue*>& kvs, SortTarget target, SortOrder order) {
   const bool descends = order == SortOrder::Descend;
   if (target == SortTarget::Key && !descends) return;
-  std::stable_sort(kvs.begin(), kvs.end(), [&](const KeyValue& a, const KeyValue& b) {
-    return descends ? isBefore(target, b, a) : isBefore(target, a, b);
+  std::stable_sort(kvs.begin(), kvs.end(), [&](const KeyValue* a, const KeyValue* b) {
+    return descends ? isBefore(target, *b, *a) : isBefore(target, *a, *b);
   });
 }
 
 }  // namespace
 
-Result<pb::RangeResponse> range(const mvcc::Store& kv, const pb::RangeRequest& r) {
-  auto found = kv.rangeKeys({r.key, r.rangeEnd}, r.revision, toFetch(r));
+Result<pb::RangeResponse> range(const mvcc::Store& kv, const pb::RangeRequest& r,
+                                ResponseBudget* budget) {
+  if (budget != nullptr && budget->isExhausted()) return pb::RangeResponse();
+  auto found = kv.view({r.key, r.rangeEnd}, r.revision, toFetch(r));
   if (!found) return found.error();
-  std::vector<KeyValue>& kvs = found->kvs;
-  std::erase_if(kvs, [&](const KeyValue& each) {
-    return !isWithin(each.modRevision, r.minModRevision, r.maxModRevision) ||
-           !isWithin(each.createRevision, r.minCreateRevision, r.maxCreateRevision);
+  std::vector<const KeyValue*>& kvs = found->kvs;
+  std::erase_if(kvs, [&](const KeyValue* each) {
+    return !isWithin(each->modRevision, r.minModRevision, r.maxModRevision) ||
+           !isWithin(each->createRevision, r.minCreateRevision, r.maxCreateRevision);
   });
   sort(kvs, r.sortTarget, r.sortOrder);
   const bool more = r.limit > 0 && std::ssize(kvs) > r.limit;
   if (more) kvs.resize(static_cast<std::size_t>(r.limit));
-  if (r.keysOnly) {
-    for (KeyValue& each : kvs) each.value = {};
-  }
   return pb::RangeResponse{.header = {.revision = kv.currentRev()},
-                           .kvs = std::move(kvs),
+                           .kvs = copyWithin(budget, kvs, r.keysOnly),
                            .more = more,
                            .count = found->count};
 }

@@ -6,12 +6,15 @@
 // etcd: server/etcdserver/txn/range.go. Tested by apply/range_test.cpp.
 #pragma once
 
+#include "apply/response_budget.hpp"
 #include "apply/state.hpp"
 #include "etcdserverpb/kv.hpp"
 
 namespace apply {
 
 /// mvcc::Errc::Compacted, mvcc::Errc::FutureRev: this revision can't be read.
-Result<pb::RangeResponse> range(const mvcc::Store& kv, const pb::RangeRequest& r);
+/// If the budget is already exhausted, returns an empty response without reading.
+Result<pb::RangeResponse> range(const mvcc::Store& kv, const pb::RangeRequest& r,
+                                ResponseBudget* budget = nullptr);
 
 }  // namespace apply

@@ -49,19 +49,20 @@ Error check(const State& state, const pb::TxnRequest& r, const Path& path) {
   return {};
 }
 
-pb::TxnResponse execute(State& state, const pb::TxnRequest& r, const Path& path) {
+pb::TxnResponse execute(State& state, const pb::TxnRequest& r, const Path& path,
+                        ResponseBudget* budget) {
   pb::TxnResponse response;
   response.succeeded = path.at(&r);
   for (const auto& [step] : stepsOf(r, path)) {
     auto& answer = response.responses.emplace_back().response;
     if (const auto* read = std::get_if<pb::RangeRequest>(&step)) {
-      answer = *range(state.kv, *read);
+      answer = *range(state.kv, *read, budget);
     } else if (const auto* write = std::get_if<pb::PutRequest>(&step)) {
-      answer = put(state, *write);
+      answer = put(state, *write, budget);
     } else if (const auto* erase = std::get_if<pb::DeleteRangeRequest>(&step)) {
-      answer = deleteRange(state, *erase);
+      answer = deleteRange(state, *erase, budget);
     } else if (const auto* inner = std::get_if<pb::TxnRequest>(&step)) {
-      answer = execute(state, *inner, path);
+      answer = execute(state, *inner, path, budget);
     }
   }
   return response;
@@ -69,12 +70,13 @@ pb::TxnResponse execute(State& state, const pb::TxnRequest& r, const Path& path)
 
 }  // namespace
 
-Result<pb::TxnResponse> txn(State& state, const pb::TxnRequest& r) {
+Result<pb::TxnResponse> txn(State& state, const pb::TxnRequest& r,
+                            ResponseBudget* budget) {
   Path path;
   choose(state, r, path);
   if (const Error error = check(state, r, path)) return error;
   pb::TxnResponse response;
-  state.kv.together([&] { response = execute(state, r, path); });
+  state.kv.together([&] { response = execute(state, r, path, budget); });
   response.header.revision = state.kv.currentRev();
   return response;
 }

@@ -9,13 +9,15 @@
 // etcd: server/etcdserver/txn/txn.go. Tested by apply/txn_test.cpp.
 #pragma once
 
+#include "apply/response_budget.hpp"
 #include "apply/state.hpp"
 #include "etcdserverpb/txn.hpp"
 
 namespace apply {
 
 /// After an Error the state is as it was.
-Result<pb::TxnResponse> txn(State& state, const pb::TxnRequest& r);
+Result<pb::TxnResponse> txn(State& state, const pb::TxnRequest& r,
+                            ResponseBudget* budget = nullptr);
 
 /// Is there a put in it, on whichever path?
 bool hasPut(const pb::TxnRequest& r);

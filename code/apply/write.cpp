@@ -20,6 +20,11 @@ void detach(State& state, const mvcc::KeyValue& kv) {
   if (lease != state.leases.end()) lease->second.keys.erase(kv.key);
 }
 
+bool fits(ResponseBudget* budget, const mvcc::KeyValue& kv) {
+  return budget == nullptr ||
+         budget->reserve(responseCost(kv.key.size() + kv.value.size()));
+}
+
 }  // namespace
 
 Error checkPut(const State& state, const pb::PutRequest& r) {
@@ -28,7 +33,7 @@ Error checkPut(const State& state, const pb::PutRequest& r) {
   return keeps && !find(state, r.key) ? pb::Errc::KeyNotFound : Error();
 }
 
-pb::PutResponse put(State& state, const pb::PutRequest& r) {
+pb::PutResponse put(State& state, const pb::PutRequest& r, ResponseBudget* budget) {
   const bool matters = r.prevKv || r.ignoreValue || !state.leases.empty();
   const auto before = matters ? find(state, r.key) : std::nullopt;
   const base::Bytes& value = r.ignoreValue && before ? before->value : r.value;
@@ -36,16 +41,20 @@ pb::PutResponse put(State& state, const pb::PutRequest& r) {
   if (before) detach(state, *before);
   const auto lease = state.leases.find(id);
   if (lease != state.leases.end()) lease->second.keys.insert(r.key);
+  const bool returnsPrevious = r.prevKv && before && fits(budget, *before);
   return {.header = {.revision = state.kv.put(r.key, value, id)},
-          .prevKv = r.prevKv ? before : std::nullopt};
+          .prevKv = returnsPrevious ? before : std::nullopt};
 }
 
-pb::DeleteRangeResponse deleteRange(State& state, const pb::DeleteRangeRequest& r) {
+pb::DeleteRangeResponse deleteRange(State& state, const pb::DeleteRangeRequest& r,
+                                    ResponseBudget* budget) {
   const mvcc::KeyRange keys{r.key, r.rangeEnd};
   pb::DeleteRangeResponse response;
-  if (r.prevKv || !state.leases.empty()) response.prevKvs = *state.kv.range(keys);
-  for (const mvcc::KeyValue& kv : response.prevKvs) detach(state, kv);
-  if (!r.prevKv) response.prevKvs = {};
+  if (r.prevKv || !state.leases.empty()) {
+    const auto previous = state.kv.view(keys);
+    for (const mvcc::KeyValue* kv : previous->kvs) detach(state, *kv);
+    if (r.prevKv) response.prevKvs = copyWithin(budget, previous->kvs);
+  }
   response.deleted = state.kv.deleteRange(keys);
   response.header.revision = state.kv.currentRev();
   return response;

@@ -4,6 +4,7 @@
 // etcd: put.go and delete.go in server/etcdserver/txn. Tested by apply/txn_test.cpp.
 #pragma once
 
+#include "apply/response_budget.hpp"
 #include "apply/state.hpp"
 #include "etcdserverpb/kv.hpp"
 
@@ -13,9 +14,11 @@ namespace apply {
 Error checkPut(const State& state, const pb::PutRequest& r);
 
 /// Makes a put that was checked.
-pb::PutResponse put(State& state, const pb::PutRequest& r);
+pb::PutResponse put(State& state, const pb::PutRequest& r,
+                    ResponseBudget* budget = nullptr);
 
 /// There is no reason to refuse a deletion.
-pb::DeleteRangeResponse deleteRange(State& state, const pb::DeleteRangeRequest& r);
+pb::DeleteRangeResponse deleteRange(State& state, const pb::DeleteRangeRequest& r,
+                                    ResponseBudget* budget = nullptr);
 
 }  // namespace apply

@@ -9,10 +9,30 @@
 #endif
 
 namespace backend {
+namespace {
 
+apply::BudgetFor budgetsOf([[maybe_unused]] Backend& backend) {
+#if STAGE >= API
+  return [&backend](std::uint64_t id) { return backend.budgetFor(id); };
+#else
+  return {};  // responses are unlimited
+#endif
+}
+
+}  // namespace
+
+#if STAGE >= API
+std::shared_ptr<Reservation> Backend::budgetFor(std::uint64_t id) {
+  auto reservation = newReservation();
+  if (!applied.has(id)) reservation->exhaust();
+  return reservation;
+}
+
+#endif
 Result<apply::Applied> Backend::applyUnderLock(const raftpb::Entry& entry) {
   const std::lock_guard lock(lock_);
-  Result<apply::Applied> done = apply::applyEntry(contents_.state, entry);
+  Result<apply::Applied> done =
+      apply::applyEntry(contents_.state, entry, budgetsOf(*this));
 #if STAGE >= LEASE
   if (done) announce(*done);
 #endif
@@ -22,7 +42,7 @@ Result<apply::Applied> Backend::applyUnderLock(const raftpb::Entry& entry) {
 void Backend::apply(const raftpb::Entry& entry) {
   Result<apply::Applied> done = applyUnderLock(entry);
   if (!done && stop_) stop_(entry.index, done.error());
-  RAFT_CHECK(done, "nobody goes on behind an entry that was not applied");
+  RAFT_CHECK(done, "a member must stop at an entry that it cannot apply");
 #if STAGE >= API
   if (done->outcome.compacted) {
     csp::select(csp::recv(compactions, [] {}), csp::otherwise([] {}));

@@ -18,6 +18,9 @@
 #endif
 
 #include "apply/apply.hpp"
+#if STAGE >= API
+#include "backend/response_memory.hpp"
+#endif
 #include "backend/schema.hpp"
 #include "csp/machine.hpp"
 #if STAGE >= LEASE
@@ -80,6 +83,15 @@ class Backend final : public server::Application {
   server::WaitsFor<apply::Outcome> applied;  ///< for the ids of requests
 #if STAGE >= API
 
+  /// Returns an empty share of the memory that this member has for responses.
+  std::shared_ptr<Reservation> newReservation() const {
+    return std::make_shared<Reservation>(responseMemory_);
+  }
+
+  /// Returns the budget for the response to the entry with this request ID. The budget is
+  /// already exhausted if no client on this member is waiting for that entry.
+  std::shared_ptr<Reservation> budgetFor(std::uint64_t id);
+
   /// The last compaction, until somebody takes it.
   const csp::Channel<std::shared_ptr<const apply::Compacted>> compactions =
       csp::Channel<std::shared_ptr<const apply::Compacted>>::make(1, "compactions");
@@ -100,6 +112,10 @@ class Backend final : public server::Application {
 #endif
 
   const Stop stop_;
+#if STAGE >= API
+  const std::shared_ptr<ResponseMemory> responseMemory_ =
+      std::make_shared<ResponseMemory>();
+#endif
   mutable csp::Mutex lock_;
   Contents contents_;
 #if STAGE >= LEASE

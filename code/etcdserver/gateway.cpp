@@ -34,7 +34,7 @@ struct Route {
   std::string_view path;  // behind /v3
   const char* method;
   bool (*request)(const Json& json, std::string& bytes, std::string& wrong);
-  Json (*response)(std::string_view bytes);
+  std::string (*response)(std::string_view bytes);  // returns JSON
 };
 
 template <class Request, class Response>
@@ -46,7 +46,11 @@ constexpr Route route(std::string_view path, const char* method) {
     return isOne;
   };
   const auto response = [](std::string_view bytes) {
-    return toJson(*pb::unmarshal<Response>(bytes));
+    const auto message = pb::unmarshal<Response>(bytes);
+    std::string json;
+    json.reserve(jsonLengthOf(*message) + 1);  // a newline follows
+    appendJson(json, *message);
+    return json;
   };
   return {path, method, request, response};
 }
@@ -138,6 +142,12 @@ kv::HttpResponse responseOf(int status, const Json& json) {
   return kv::json(status, json.dump(-1, ' ', false, Json::error_handler_t::replace));
 }
 
+// Unlike kv::json, this does not copy the text, which may be very large.
+kv::HttpResponse successOf(std::string json, std::shared_ptr<void> held = {}) {
+  json += '\n';
+  return {.body = std::move(json), .type = "application/json", .held = std::move(held)};
+}
+
 // Clients of etcd 3.4 and 3.5 look for "error", later ones for "message".
 kv::HttpResponse refusalOf(const grpc::Status& status) {
   return responseOf(
@@ -155,8 +165,9 @@ class JsonCall final : public grpc::Call {
 
   const grpc::Request& request() const override { return request_; }
   void answer(std::string_view message) override {
-    call_.answer(responseOf(200, route_.response(message)));
+    call_.answer(successOf(route_.response(message), std::move(held_)));
   }
+  void holdUntilSent(const std::shared_ptr<void>& resource) override { held_ = resource; }
   void end(grpc::Status status) override { call_.answer(refusalOf(status)); }
   bool send(std::string_view) override { return false; }
   bool isOver() const override { return false; }
@@ -166,6 +177,7 @@ class JsonCall final : public grpc::Call {
   const Route& route_;
   kv::Call call_;
   const grpc::Request request_;
+  std::shared_ptr<void> held_;
 };
 
 #if STAGE >= LEASE
@@ -181,10 +193,10 @@ class JsonStream final : public grpc::Call {
 
   const grpc::Request& request() const override { return request_; }
   void answer(std::string_view message) override {
-    call_.answer(responseOf(200, route_.response(message)));
+    call_.answer(successOf(route_.response(message)));
   }
   bool send(std::string_view message) override {
-    chunks_.write(responseOf(200, {{"result", route_.response(message)}}).body);
+    chunks_.write(R"({"result":)" + route_.response(message) + "}\n");
     return true;
   }
   void end(grpc::Status status) override {
@@ -248,7 +260,7 @@ std::variant<grpc::Request, grpc::Status> translate(const kv::HttpRequest& reque
   std::string wrong;
   if (route->request(parsed(request.body), call.message, wrong)) return call;
   if (wrong.empty())
-    return grpc::Status{Code::InvalidArgument, "the body is no request in JSON"};
+    return grpc::Status{Code::InvalidArgument, "the body is not a valid JSON request"};
   return grpc::Status{Code::InvalidArgument,
                       "invalid value for " + wrong + "; keys and values are base64"};
 }

@@ -96,7 +96,7 @@ TEST(Gateway, SaysWhatIsWrong) {
   for (const std::string& body :
        {std::string("key=a"), std::string("[]"), manyNames + "\"\":1}",
         "{\"x\":" + std::string(10'000, '[') + std::string(10'000, ']') + "}"}) {
-    EXPECT_EQ(translated("/v3/kv/txn", body), "the body is no request in JSON");
+    EXPECT_EQ(translated("/v3/kv/txn", body), "the body is not a valid JSON request");
   }
 }
 

@@ -56,6 +56,60 @@ Json toJson(const T& value) {
   return json;
 }
 
+/// Estimates the length of a message in JSON from above, unless texts need escaping.
+template <class T>
+std::size_t jsonLengthOf(const T& value) {
+  namespace pb = etcdserverpb;
+  std::size_t length = 2;  // quotes or brackets
+  if constexpr (pb::Number<T>) {
+    length += value == T() ? 0 : 20;
+  } else if constexpr (pb::Bytes<T>) {
+    length += (value.size() + 2) / 3 * 4;
+  } else if constexpr (pb::Repeated<T>) {
+    for (const auto& each : value) length += jsonLengthOf(each) + 1;
+  } else if constexpr (pb::Maybe<T>) {
+    if (value) length = jsonLengthOf(*value);
+  } else {
+    pb::visitFields(value, [&](int, std::string_view name, const auto& member) {
+      length += name.size() + 4 + jsonLengthOf(member);
+    });
+  }
+  return length;
+}
+
+/// Appends the text of toJson(value) without building the tree, which would take several
+/// times the memory. Appends nothing and returns false for a field that is left out.
+template <class T>
+bool appendJson(std::string& out, const T& value) {
+  namespace pb = etcdserverpb;
+  const auto close = [&out](char bracket) {
+    if (out.back() == ',') out.pop_back();
+    out += bracket;
+  };
+  if constexpr (pb::Number<T> || pb::Bytes<T>) {
+    const Json json = toJson(value);
+    if (json.is_null()) return false;
+    out += json.dump(-1, ' ', false, Json::error_handler_t::replace);
+  } else if constexpr (pb::Repeated<T>) {
+    if (value.empty()) return false;
+    out += '[';
+    for (const auto& each : value) out += appendJson(out, each) ? "," : "null,";
+    close(']');
+  } else if constexpr (pb::Maybe<T>) {
+    return value && appendJson(out, *value);
+  } else {
+    out += '{';
+    pb::visitFields(value, [&](int, const char* name, const auto& member) {
+      const std::size_t before = out.size();
+      out.append("\"").append(name).append("\":");
+      if (!appendJson(out, member)) return out.resize(before);
+      out += ',';
+    });
+    close('}');
+  }
+  return true;
+}
+
 /// A number, a truth or an enumerator. False: it is none of this kind.
 template <class T>
 bool numberFromJson(const Json& json, T& value) {

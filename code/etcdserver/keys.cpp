@@ -1,4 +1,4 @@
-// Three desks. Tested by etcdserver/v3_server_test.cpp.
+// Tested by etcdserver/v3_server_test.cpp and etcdserver/responses_test.cpp.
 #include "etcdserver/keys.hpp"
 
 #include <optional>
@@ -12,6 +12,7 @@
 #include "etcdserver/leases.hpp"
 #endif
 #include "etcdserver/methods.hpp"
+#include "etcdserver/responses.hpp"
 #include "server/propose.hpp"
 
 namespace etcdserver {
@@ -30,11 +31,12 @@ std::string entryOf(std::uint64_t id, pb::Request request) {
 }
 
 // A read changes nothing, so it needs no entry, and no alarm forbids it.
-apply::Outcome read(apply::State& state, const pb::Request& request) {
+apply::Outcome read(apply::State& state, const pb::Request& request,
+                    apply::ResponseBudget& budget) {
   if (const auto* r = std::get_if<pb::RangeRequest>(&request)) {
-    return apply::outcomeOf(apply::range(state.kv, *r));
+    return apply::outcomeOf(apply::range(state.kv, *r, &budget));
   }
-  return apply::outcomeOf(apply::txn(state, std::get<pb::TxnRequest>(request)));
+  return apply::outcomeOf(apply::txn(state, std::get<pb::TxnRequest>(request), &budget));
 }
 
 std::optional<RequestType> typeOf(const grpc::Request& request) {
@@ -55,6 +57,7 @@ struct Keys::Proposed {
 Keys::Keys(Service service)
     : service_(service),
       ids_(service.server.peer().id),
+      large_(1, 0, kRoom, [this](auto jobs) { readLarge(jobs.front()); }),
       local_(2, kTogether, kRoom, [this](auto jobs) { readAll(jobs); }),
       readers_(kClerks, kTogether, kRoom,
                [this](auto jobs) { confirmAndRead(std::move(jobs)); }),
@@ -87,26 +90,57 @@ Result<pb::Request> Keys::requestOf(const Job& job) const {
 }
 
 void Keys::finish(grpc::Call& call, apply::Outcome outcome) {
+  const bool isOmitted = outcome.budget && outcome.budget->isExhausted();
   if (const auto type = typeOf(call.request())) {
     const csp::Duration took = csp::Clock::now() - call.request().came;
-    service_.server.metrics().answered(*type, !outcome.refusal, took);
+    service_.server.metrics().answered(*type, !outcome.refusal && !isOmitted, took);
   }
   const auto answer = [&](auto& response) {
-    if constexpr (requires { response.header; })
-      service_.answer(call, std::move(response));
+    if constexpr (requires { response.header; }) {
+      answerWithin(service_, call, std::move(response), outcome.budget);
+    }
   };
-  outcome.refusal ? call.end(statusOf(outcome.refusal))
-                  : std::visit(answer, outcome.response);
+  if (outcome.refusal) return call.end(statusOf(outcome.refusal));
+  if (isOmitted) return call.end(statusOfOmitted(outcome.response));
+  std::visit(answer, outcome.response);
 }
 
 void Keys::readAll(std::vector<Job>& jobs) {
   for (Job& job : jobs) {
     if (job.call->isOver() || job.call->postpone()) continue;
     const Result<pb::Request> request = requestOf(job);
-    const auto fromState = [&](apply::State& state) { return read(state, *request); };
-    finish(*job.call, request ? service_.backend.read(fromState)
-                              : apply::Outcome{.refusal = request.error()});
+    if (!request) {
+      finish(*job.call, {.refusal = request.error()});
+      continue;
+    }
+    const auto budget = service_.backend.newReservation();
+    apply::Outcome outcome = service_.backend.read(
+        [&](apply::State& state) { return read(state, *request, *budget); });
+    outcome.budget = budget;
+    if (!budget->isExhausted()) {
+      finish(*job.call, std::move(outcome));
+    } else if (budget->isTooLarge()) {
+      job.call->end(statusOfTooLarge());
+    } else {
+      large_.add(std::move(job));  // waiting here would delay the small reads
+    }
   }
+}
+
+// A linearizable read was confirmed before it came here, so a later state serves it too.
+void Keys::readLarge(Job& job) {
+  if (job.call->isOver() || job.call->postpone()) return;
+  const Result<pb::Request> request = requestOf(job);
+  apply::Outcome outcome;
+  const auto build = [&](apply::ResponseBudget& budget) {
+    outcome = service_.backend.read(
+        [&](apply::State& state) { return read(state, *request, budget); });
+    if (budget.isExhausted()) outcome = {};  // frees the records before the wait
+  };
+  const auto budget = buildOrReject(service_, *job.call, build);
+  if (!budget) return;
+  outcome.budget = budget;
+  finish(*job.call, std::move(outcome));
 }
 
 void Keys::confirmAndRead(std::vector<Job> jobs) {

@@ -42,6 +42,7 @@ class Keys {
   Result<pb::Request> requestOf(const Job& job) const;
   void finish(grpc::Call& call, apply::Outcome outcome);
   void readAll(std::vector<Job>& jobs);
+  void readLarge(Job& job);
   void confirmAndRead(std::vector<Job> jobs);
   std::vector<Proposed> admit(const csp::Context& ctx, std::vector<Job> jobs,
                               raftpb::Entries& entries);
@@ -50,6 +51,7 @@ class Keys {
 
   const Service service_;
   server::RequestIds ids_;
+  kv::Desk<Job> large_;  // reads that wait for memory; local_ and readers_ add to it
   kv::Desk<Job> local_;
   kv::Desk<Job> readers_;
   kv::Desk<Job> writers_;

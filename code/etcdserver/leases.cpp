@@ -5,11 +5,23 @@
 #include <limits>
 #include <variant>
 
+#include "etcdserver/responses.hpp"
+
 namespace etcdserver {
 namespace {
 
 constexpr std::size_t kMostKeepAlives =
     20'000;  // keep-alives; and one more for each stream
+
+// The leader supplies the keys, so this member's copy of the lease is only an estimate.
+std::size_t costOfKeys(const apply::State& state, const pb::LeaseTimeToLiveRequest& r) {
+  const auto lease = state.leases.find(r.id);
+  if (!r.keys || lease == state.leases.end()) return 0;
+  std::size_t bytes = 0;
+  for (const std::string& key : lease->second.keys)
+    bytes += apply::responseCost(key.size());
+  return bytes;
+}
 
 }  // namespace
 
@@ -27,18 +39,27 @@ void complete(pb::Request& request, std::uint64_t id, const kv::Flags& flags) {
 void answerTimeToLive(const Service& service, grpc::Call& call) {
   const auto request = pb::unmarshal<pb::LeaseTimeToLiveRequest>(call.request().message);
   if (!request) return call.end(statusOf(request.error()));
+  const auto reservation = buildOrReject(service, call, [&](auto& budget) {
+    budget.reserve(
+        service.backend.read([&](auto& state) { return costOfKeys(state, *request); }));
+  });
+  if (!reservation) return;
   auto answers = service.primary->ask(Deadline(call).ctx, {.timeToLive = *request});
   if (!answers) return call.end(statusOf(answers.error()));
   answers->timeToLive.header.revision = service.revision();
-  service.answer(call, std::move(answers->timeToLive));
+  answerWithin(service, call, std::move(answers->timeToLive), reservation);
 }
 
 void answerLeases(const Service& service, grpc::Call& call) {
-  service.answer(call, service.backend.read([](const apply::State& state) {
-    pb::LeaseLeasesResponse response{.header = {.revision = state.kv.currentRev()}};
-    for (const auto& [id, lease] : state.leases) response.leases.push_back({id});
-    return response;
-  }));
+  pb::LeaseLeasesResponse response;
+  const auto reservation = buildOrReject(service, call, [&](auto& budget) {
+    service.backend.read([&](const apply::State& state) {
+      if (!budget.reserve(state.leases.size() * apply::responseCost(0))) return;
+      response.header.revision = state.kv.currentRev();
+      for (const auto& [id, lease] : state.leases) response.leases.push_back({id});
+    });
+  });
+  if (reservation) answerWithin(service, call, std::move(response), reservation);
 }
 
 void KeepAlives::run() {

@@ -103,9 +103,7 @@ class Etcds {
 #endif
   }
   void kill(NodeId id) { up_.erase(id); }
-#if STAGE >= LEASE
   backend::Backend& store(NodeId id) { return up_.at(id)->backend; }
-#endif
   server::Server& server(NodeId id) { return *up_.at(id)->server; }
   int port(NodeId id) { return up_.at(id)->ports->port(); }
   std::unique_ptr<grpc::Client> client(NodeId id) {

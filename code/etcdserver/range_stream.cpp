@@ -5,6 +5,7 @@
 // etcdserver/watches_test.cpp.
 #include "apply/range.hpp"
 #include "etcdserver/checks.hpp"
+#include "etcdserver/responses.hpp"
 #include "etcdserver/watches.hpp"
 
 namespace etcdserver {
@@ -51,9 +52,14 @@ void answerRangeStream(const Service& service, grpc::Call& call) {
     error = service.server.linearizableReadNotify(Deadline(call).ctx);
   }
   if (error) return call.end(statusOf(error));
-  auto all =
-      service.backend.read([&](auto& state) { return apply::range(state.kv, *r); });
+  Result<pb::RangeResponse> all = pb::RangeResponse();
+  const auto reservation = buildOrReject(service, call, [&](auto& budget) {
+    all = service.backend.read(
+        [&](auto& state) { return apply::range(state.kv, *r, &budget); });
+  });
+  if (!reservation) return;
   if (!all) return call.end(statusOf(all.error()));
+  reservation->markEncoded();  // only one piece at a time is encoded
 
   RangeStreamResponse next;
   std::size_t bytes = 0;

@@ -47,6 +47,10 @@ class Call {
   /// If the client has not read what it was told before, the call ends here, and comes
   /// again when it has. Only for calls that have changed nothing.
   virtual bool postpone() = 0;
+
+  /// Keeps `resource` alive until the response has been sent or the client has gone. Call
+  /// it before answer().
+  virtual void holdUntilSent(const std::shared_ptr<void>& /*resource*/) {}
 #if STAGE >= LEASE
 
   /// The client's next message after the first, if one has come.

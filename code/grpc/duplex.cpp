@@ -32,7 +32,7 @@ std::optional<Status> Duplex::cut() {
   while (const std::optional<Prefix> prefix = prefixOf(rest)) {
     const auto [isCompressed, length] = *prefix;
     if (isCompressed) {
-      return Status{Code::Unimplemented, "grpc: messages can't be compressed here"};
+      return Status{Code::Unimplemented, "grpc: compression is not supported"};
     }
     if (length > limits.message) {
       return Status{Code::ResourceExhausted,

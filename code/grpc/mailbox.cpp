@@ -25,13 +25,16 @@ class StreamCall final : public Call {
   const Request& request() const override { return exchange_->request; }
   bool isOver() const override { return exchange_->isOver; }
   void end(Status status) override { post({}, std::move(status)); }
+  void holdUntilSent(const std::shared_ptr<void>& resource) override {
+    exchange_->held = resource;
+  }
 
   // What was written can't be postponed. Unavailable says that it may have been done.
   void answer(std::string_view message) override {
     if (account().answers <= account().totals->limits.lost) {
       return post(framed(message), Status());
     }
-    end({Code::Unavailable, "the client does not read its answers"});
+    end({Code::Unavailable, "the connection has too many unread responses"});
   }
 
   bool send(std::string_view message) override {

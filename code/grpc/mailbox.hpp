@@ -28,6 +28,7 @@ struct Exchange {
   Charge charge;  ///< for the request
   Request request = {};
   csp::Atomic<bool> isOver = false;  ///< the stream has ended
+  std::shared_ptr<void> held = {};   ///< Set by Call::holdUntilSent, and never read.
 #if STAGE >= LEASE
   Duplex duplex{charge.account()};  ///< for all that comes, and what is pushed
 #endif

@@ -162,7 +162,7 @@ void Session::takeData(Stream& stream, std::string_view bytes) {
   const std::optional<Prefix> prefix = prefixOf(message);
   if (!prefix) return;
   if (prefix->isCompressed) {
-    return end(stream, {Code::Unimplemented, "grpc: messages can't be compressed here"});
+    return end(stream, {Code::Unimplemented, "grpc: compression is not supported"});
   }
   if (prefix->length > limits_.message) {
     return end(stream, {Code::ResourceExhausted,
@@ -189,11 +189,11 @@ bool Session::takeFrame(const nghttp2_frame& frame) {
   if ((frame.hd.flags & NGHTTP2_FLAG_END_STREAM) != 0) stream->exchange->duplex.close();
 #endif
   if (!stream->isGrpc) {
-    end(*stream, {Code::InvalidArgument, "what is not gRPC is answered by HTTP/1.1"});
+    end(*stream, {Code::InvalidArgument, "use HTTP/1.1 for requests other than gRPC"});
   } else if (account_->totals->isFull() && !stream->isWhole) {
     end(*stream, {Code::ResourceExhausted, kTooMany});
   } else if ((frame.hd.flags & NGHTTP2_FLAG_END_STREAM) != 0 && !stream->isWhole) {
-    end(*stream, {Code::Internal, "grpc: the request ends before its message does"});
+    end(*stream, {Code::Internal, "grpc: the request's message is truncated"});
   }
   return true;
 }

@@ -1,13 +1,17 @@
-// What GNU libmicrohttpd calls, and when. Tested by kv/api_test.cpp.
+// What GNU libmicrohttpd calls, and when. Tested by kv/api_test.cpp and
+// kv/http_test.cpp.
 #include "kv/http.hpp"
 
 #include <microhttpd.h>
+#include <sys/socket.h>
 #include <unistd.h>
 
 #include <algorithm>
+#include <array>
 #include <cstring>
 #include <mutex>
 #include <optional>
+#include <set>
 #include <string_view>
 #include <utility>
 
@@ -35,6 +39,18 @@ std::string unescaped(std::string text) {
   return text;
 }
 
+int socketOf(MHD_Connection* connection) {
+  return MHD_get_connection_info(connection, MHD_CONNECTION_INFO_CONNECTION_FD)
+      ->connect_fd;
+}
+
+// Bytes that arrived before the shutdown would still be readable.
+void discardInput(int socket) {
+  ::shutdown(socket, SHUT_RDWR);
+  std::array<char, 4096> buffer{};
+  while (::recv(socket, buffer.data(), buffer.size(), MSG_DONTWAIT) > 0) continue;
+}
+
 }  // namespace
 
 // A request and its answer, from the first header to the last byte sent.
@@ -47,12 +63,17 @@ struct Exchange {
 };
 
 struct HttpServer::Daemon {
+  // libmicrohttpd 0.9.75 crashes if it rejects a malformed request while it is being
+  // stopped. So all connections are closed first, and later ones deliver no input.
   ~Daemon() {
     if (library == nullptr) return;
     {
       std::unique_lock locked(lock);
       isOver = true;
       changed.wait(locked, [this] { return calls == 0; });
+      isClosing = true;
+      for (const int socket : sockets) ::shutdown(socket, SHUT_RDWR);
+      changed.wait(locked, [this] { return sockets.empty(); });
     }
     handle = nullptr;  // whoever gave the last answers may still be waking the library
     MHD_stop_daemon(library);
@@ -154,9 +175,18 @@ struct HttpServer::Daemon {
 
   static void onConnection(void* self, MHD_Connection* connection, void**,
                            MHD_ConnectionNotificationCode code) {
-    const auto& certificates = static_cast<Daemon*>(self)->certificates;
-    if (certificates && code == MHD_CONNECTION_NOTIFY_STARTED) {
-      certificates->use(connection);
+    auto& daemon = *static_cast<Daemon*>(self);
+    const bool hasStarted = code == MHD_CONNECTION_NOTIFY_STARTED;
+    if (daemon.certificates && hasStarted) daemon.certificates->use(connection);
+    const int socket = socketOf(connection);
+    const std::lock_guard locked(daemon.lock);
+    if (!hasStarted) {
+      daemon.sockets.erase(socket);  // the library closes the socket after this call
+      daemon.changed.notify_all();
+    } else if (daemon.isClosing) {
+      discardInput(socket);
+    } else {
+      daemon.sockets.insert(socket);
     }
   }
 
@@ -167,6 +197,8 @@ struct HttpServer::Daemon {
   csp::Condition changed;
   std::size_t calls = 0;  // not answered yet, or not sent
   bool isOver = false;
+  std::set<int> sockets;  // of the open connections
+  bool isClosing = false;
 #if STAGE >= API
   std::size_t mostBytes = kMaxRequestBytes;
 #endif
@@ -182,8 +214,7 @@ std::size_t Call::size() const {
 
 #if STAGE >= LEASE
 int Call::socket() const {
-  return MHD_get_connection_info(exchange_->connection, MHD_CONNECTION_INFO_CONNECTION_FD)
-      ->connect_fd;
+  return socketOf(exchange_->connection);
 }
 
 #endif

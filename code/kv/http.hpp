@@ -41,6 +41,9 @@ struct HttpResponse {
   int status = 200;
   std::string body = {};
   const char* type = "text/plain";
+#if STAGE >= API
+  std::shared_ptr<void> held = {};  ///< Released when the body has been sent.
+#endif
 };
 
 struct Exchange;
@@ -50,7 +53,7 @@ struct Exchange;
 class Call {
  public:
   explicit Call(Exchange* exchange = nullptr) : exchange_(exchange) {}
-  ~Call() { answer({.status = 503, .body = "not now\n"}); }  // nobody has
+  ~Call() { answer({.status = 503, .body = "the member is not serving requests\n"}); }
   Call(Call&& other) noexcept : exchange_(std::exchange(other.exchange_, nullptr)) {}
   Call& operator=(Call&& other) noexcept {
     std::swap(exchange_, other.exchange_);

@@ -35,8 +35,6 @@ using base::text;
 using server::Error;
 
 constexpr std::chrono::seconds kLastAnswers{5};  // for those that are under way
-constexpr const char* kGone =
-    "delete its directory and all copies: none may ever run again";
 
 // Signals come to a thread that waits for them, and to no other. The first asks for a
 // stop, which may take a while; whoever sends a second does not want to wait.
@@ -61,13 +59,45 @@ csp::RecvChannel<csp::Unit> onSignal() {
 // What helps if a directory can't be taken.
 std::string mendOfDirectory(Error why, const std::string& otherwise) {
   if (why == std::errc::device_or_resource_busy) {
-    return "it runs already: stop it, or give another --data-dir";
+    return "another process is using this directory: stop it, or use another --data-dir";
   }
   if (why == wal::Errc::MetadataConflict) {
-    return "it is another member's: give this one its own --data-dir; or this one has "
-           "moved: tell the others first";
+    return "if the directory belongs to another member, use this member's own "
+           "--data-dir; "
+           "if this member's peer URL has changed, update the URL in the cluster first";
   }
   return mendOf(why, otherwise);
+}
+
+// A restart can help only if the cause lies outside the data, as with a full disk.
+[[noreturn]] void failOnDirectory(const std::string& what, Error why,
+                                  const std::string& remedyForDamage) {
+  const std::string line = text(what, ": ", why.message());
+  const std::string remedy = mendOfDirectory(why, "");
+  if (remedy.empty()) failPermanently(line, remedyForDamage);
+  fail(line, remedy);
+}
+
+[[noreturn]] void failOnLostEntries(const std::string& what, fs::Directory& directory) {
+  const auto evidence = server::recordedLoss(directory);
+  failPermanently(
+      text(what, ": ", server::lostEntriesError().message(),
+           evidence ? text(" (", *evidence, ")") : ""),
+      "if the other members have a quorum, remove this member and add it again with an "
+      "empty directory; otherwise keep all directories and run `snapshot restore` on "
+      "the directory of an intact member");
+}
+
+[[noreturn]] void failAfterStop(const Flags& flags, fs::Directory& directory, Error why,
+                                bool isAlone) {
+  const std::string what = text(flags.name, " has stopped");
+  if (why == server::lostEntriesError()) failOnLostEntries(what, directory);
+  if (why == rafthttp::Errc::MemberRemoved) {
+    failPermanently(
+        text(what, ": ", why.message()),
+        "delete its directory and all copies, which must never be started again");
+  }
+  failOnDirectory(what, why, "replace the disk, then " + begunAnew(isAlone));
 }
 
 std::unique_ptr<server::Server> startServer(const Flags& flags, fs::Directory& directory,
@@ -106,11 +136,10 @@ std::unique_ptr<server::Server> startServer(const Flags& flags, fs::Directory& d
   if (!started) {
     const auto found = server::diagnose(directory, identity.id, flags.limits.segmentSize);
     if (found && found->damage) {
-      fail(describe(*found->damage, flags.dataDir),
-           server::remedyFor(directory, flags.dataDir));
+      failPermanently(describe(*found->damage, flags.dataDir),
+                      server::remedyFor(directory, flags.dataDir));
     }
-    fail(text(flags.dataDir, ": ", started.error().message()),
-         mendOfDirectory(started.error(), begunAnew(members.size() == 1)));
+    failOnDirectory(flags.dataDir, started.error(), begunAnew(members.size() == 1));
   }
   remember(identity, flags, directory);
   return *std::move(started);
@@ -139,9 +168,12 @@ Process::Process(int argc, char** argv, Flags defaults)
       log_(std::make_shared<LogLines>(flags.logLevel)) {
   openManyFiles();
   const auto orFail = [this](auto found) {
+    if (found.error() == std::errc::io_error) {
+      failOnDirectory("--data-dir " + flags.dataDir, found.error(), "check the disk");
+    }
     if (!found) {
       fail(text("--data-dir ", flags.dataDir, ": ", found.error().message()),
-           mendOfDirectory(found.error(), "give one that can be written"));
+           mendOfDirectory(found.error(), "use a directory that this user can write to"));
     }
     return *std::move(found);
   };
@@ -157,14 +189,17 @@ Process::Process(int argc, char** argv, Flags defaults)
 }
 
 server::Server& Process::start(server::Application& application) {
+  if (server::recordedLoss(*directory_)) {
+    failOnLostEntries(text(flags.dataDir, "/", server::kLostEntriesFile), *directory_);
+  }
 #if STAGE >= API
   makeCertificates(flags, *directory_);
 #endif
   peers_ = rafthttp::newServer(flags.tls);
   if (!peers_->is_valid()) {
     fail(text("--peer-cert-file ", flags.tls.certFile,
-              " is of no use with its key and CA"),
-         "see that all three files are there, in PEM, and belong together");
+              " cannot be loaded with its key and CA"),
+         "check that all three files exist, are in PEM format, and match each other");
   }
 
   // If an address is taken, nothing shall have begun. The door is held: they may be one.
@@ -199,7 +234,7 @@ void Process::run(HttpServer::Handle api) {
   failWithTheTime();
 
   const auto deaf = [this](Error why) -> Error {
-    fail(text(flags.name, " can't take connections: ", why.message()),
+    fail(text(flags.name, " cannot accept connections: ", why.message()),
          mendOf(why, "start it again"));
   };
   const Error why =
@@ -211,10 +246,7 @@ void Process::run(HttpServer::Handle api) {
   server_->stop();
   const auto leave = [&] {
     if (!why) std::_Exit(0);
-    const std::string mend = why == rafthttp::Errc::MemberRemoved
-                                 ? kGone
-                                 : "replace the disk, then " + begunAnew(isAlone);
-    fail(text(flags.name, " has stopped: ", why.message()), mendOf(why, mend));
+    failAfterStop(flags, *directory_, why, isAlone);
   };
   // Somebody may send a byte a second, and never have done.
   const csp::Timer late(csp::fromNow(kLastAnswers), leave);

@@ -41,18 +41,22 @@ constexpr std::array kMends = {Mend{ENOSPC, kRoom},   Mend{EDQUOT, kRoom},
 csp::Atomic<bool> hasTime = false;
 
 // There may be no memory for a text.
-[[noreturn]] void say(const char* what, const char* mend) {
+[[noreturn]] void say(const char* what, const char* mend, int status = 1) {
   if (hasTime) {
     std::fprintf(stderr, "%s ERROR ", stampOf(std::chrono::system_clock::now()).data());
   }
   std::fprintf(stderr, "%s: %s — %s\n", program_invocation_short_name, what, mend);
-  std::_Exit(1);
+  std::_Exit(status);
 }
 
 }  // namespace
 
 void fail(const std::string& what, const std::string& mend) {
   say(what.c_str(), mend.c_str());
+}
+
+void failPermanently(const std::string& what, const std::string& remedy) {
+  say(what.c_str(), remedy.c_str(), kPermanentFailure);
 }
 
 void failWithTheTime() {

@@ -15,6 +15,13 @@ namespace kv {
 /// Says it, and ends the program: nothing is torn down under threads that are at work.
 [[noreturn]] void fail(const std::string& what, const std::string& mend);
 
+/// The exit status for a failure that a restart cannot fix (EX_DATAERR in sysexits.h).
+/// The systemd unit lists it in RestartPreventExitStatus.
+inline constexpr int kPermanentFailure = 65;
+
+/// Like fail, but exits with kPermanentFailure instead of 1.
+[[noreturn]] void failPermanently(const std::string& what, const std::string& remedy);
+
 /// From now on a refusal begins with the time, like all that the log says.
 void failWithTheTime();
 

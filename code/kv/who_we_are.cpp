@@ -118,7 +118,7 @@ std::optional<Identity> remembered(const Flags& flags, fs::Directory& directory,
   if (known) return *known;
   if (known.error() == std::errc::no_such_file_or_directory) return std::nullopt;
   if (known.error() == std::errc::illegal_byte_sequence) {
-    fail(text(flags.dataDir, "/identity is damaged"), begunAnew(isAlone));
+    failPermanently(text(flags.dataDir, "/identity is damaged"), begunAnew(isAlone));
   }
   fail(text(flags.dataDir, "/identity: ", known.error().message()),
        mendOf(known.error(), begunAnew(isAlone)));

@@ -52,6 +52,12 @@ struct RangeResult {
   std::int64_t count = 0;
 };
 
+/// A RangeResult that points into the store. It is valid until the store changes.
+struct RangeView {
+  std::vector<const KeyValue*> kvs = {};
+  std::int64_t count = 0;
+};
+
 #endif
 /// Several versions of each key.
 class Store {
@@ -79,6 +85,10 @@ class Store {
   /// The same, but no more than `limit` of them are fetched.
   Result<RangeResult> rangeKeys(const KeyRange& keys, std::int64_t atRev,
                                 std::size_t limit) const;
+
+  /// Finds the same keys as rangeKeys, but copies none of them.
+  Result<RangeView> view(const KeyRange& keys, std::int64_t atRev = 0,
+                         std::size_t limit = SIZE_MAX) const;
 
   /// All changes that `write` makes have one revision. Its reads see them.
   void together(const std::function<void()>& write);

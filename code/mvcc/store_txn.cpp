@@ -23,15 +23,24 @@ Revision Store::takeRevision() {
 
 Result<RangeResult> Store::rangeKeys(const KeyRange& keys, std::int64_t atRev,
                                      std::size_t limit) const {
+  const auto found = view(keys, atRev, limit);
+  if (!found) return found.error();
+  RangeResult copies{.count = found->count};
+  for (const KeyValue* kv : found->kvs) copies.kvs.push_back(*kv);
+  return copies;
+}
+
+Result<RangeView> Store::view(const KeyRange& keys, std::int64_t atRev,
+                              std::size_t limit) const {
   const auto revision = readable(atRev);
   if (!revision) return revision.error();
-  RangeResult found;
+  RangeView found;
   for (auto i = index_.lower_bound(keys.key); i != index_.end(); ++i) {
     if (!keys.has(i->first)) break;
     const auto at = i->second.get(*revision);
     if (!at) continue;
     ++found.count;
-    if (found.kvs.size() < limit) found.kvs.push_back(bucket_.at(*at));
+    if (found.kvs.size() < limit) found.kvs.push_back(&bucket_.at(*at));
   }
   return found;
 }

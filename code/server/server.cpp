@@ -49,6 +49,7 @@ Server::Server(Options options, Application& application)
 
 Result<std::unique_ptr<Server>> Server::start(fs::Directory& directory, Options options,
                                               Application& application) {
+  if (recordedLoss(directory)) return lostEntriesError();
   const Error failure = recover(directory, options.peer.id, options.limits.segmentSize,
                                 options.peer.logger);
   if (failure) return failure;
@@ -82,6 +83,7 @@ bool Server::isOurs(const Member& member) const {
 
 void Server::begin(Member member) {
   member_.emplace(std::move(member));
+  lossDetector_.emplace(member_->config().storage);
 #if STAGE >= DATABASE_FILE
   if (options_.limits.streamsFiles) {
     states_.emplace(*disk_, member_->config().storage, options_.peer.logger);
@@ -180,6 +182,7 @@ void Server::run() {
   };
   while (isRunning) {
     select(recv(node_->ready(), work), recv(readers_, read), recv(retry, askAgain),
+           recv(lost_, [&](const std::string& evidence) { end(recordLoss(evidence)); }),
            recv(leave, [&] { end(rafthttp::Errc::MemberRemoved); }),
            recv(until_.context.done(), [&] { isRunning = false; }));
   }
@@ -196,19 +199,18 @@ Error Server::carryOut(const raft::Ready& rd) {
     const raft::NodeId before = std::exchange(lead_, rd.softState->lead);
     if (lead_ != raft::kNone && lead_ != before) ++metrics_.leaderChanges;
   }
+  lossDetector_->onReady(lead_ == options_.peer.id ? term_ : 0, rd.entries);
   const auto send = [this](const raftpb::Message& m) {
+    lossDetector_->onSend(m);
     events_.sent(m);
     transport_.send(m);
   };
-  const Error error =
-      member_->carryOut(rd, send, [this](const raftpb::ConfChangeV2& change) {
-        raftpb::ConfState members =
-            state_.applyConfChange(change, [this](const raftpb::ConfChangeV2& allowed) {
-              return node_->applyConfChange(allowed);
-            });
-        connect();
-        return members;
-      });
+  const Error error = member_->carryOut(rd, send, [this](const auto& change) {
+    raftpb::ConfState members = state_.applyConfChange(
+        change, [this](const auto& allowed) { return node_->applyConfChange(allowed); });
+    connect();
+    return members;
+  });
   if (error) return error;
   if (rd.snapshot) meet();
   takeHash();
@@ -325,6 +327,10 @@ Error Server::process(const csp::Context& ctx, raftpb::Message m) {
     return rafthttp::Errc::IncompatibleVersion;
   }
 #endif
+  if (const auto evidence = lossDetector_->check(m)) {
+    select(send(lost_, *evidence, [] {}), csp::otherwise([] {}));
+    return base::Errc::Stopped;
+  }
   events_.received(m);
   return node_->step(ctx, std::move(m));
 }

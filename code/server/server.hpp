@@ -26,6 +26,7 @@
 #endif
 #include "server/events.hpp"
 #include "server/formats.hpp"
+#include "server/lost_entries.hpp"
 #include "server/measured_directory.hpp"
 #include "server/member.hpp"
 #include "server/metrics.hpp"
@@ -67,6 +68,7 @@ class Server final : public rafthttp::Raft {
  public:
   /// Opens the directory, and takes part. Both outlive the server.
   /// wal::Errc::MetadataConflict: it belongs to another member.
+  /// lostEntriesError(): an earlier run found that the log has lost committed entries.
   static Result<std::unique_ptr<Server>> start(fs::Directory& directory, Options options,
                                                Application& application);
   ~Server() override { stop(); }
@@ -153,7 +155,8 @@ class Server final : public rafthttp::Raft {
   /// Closed when it stops.
   csp::RecvChannel<csp::Unit> done() const { return until_.context.done(); }
 
-  /// Why it has ended by itself: the disk has failed, or it was removed.
+  /// Why it has ended by itself: the disk has failed, it was removed, or its log has lost
+  /// committed entries (see server/lost_entries.hpp).
   csp::RecvChannel<Error> ended() const { return ended_; }
 
   /// A leader hands over before it stops, so that nobody has to wait for an election.
@@ -184,6 +187,7 @@ class Server final : public rafthttp::Raft {
   Error readThen(const csp::Context& ctx, const Reads::Reader& use);
   void run();
   Error carryOut(const raft::Ready& rd);
+  Error recordLoss(const std::string& evidence);
   void meet();
   void connect();
   void reconnect();
@@ -225,6 +229,8 @@ class Server final : public rafthttp::Raft {
 #if STAGE >= LEASE
   csp::Atomic<bool> isLearner_ = false;
 #endif
+  std::optional<LossDetector> lossDetector_;
+  const csp::Channel<std::string> lost_ = csp::Channel<std::string>::make(1, "lost");
   std::unique_ptr<node::Node> node_;
   rafthttp::Transport transport_;
   const csp::Cancellable until_ = csp::withCancel({});

@@ -33,6 +33,14 @@ class WaitsFor {
     waiting_.erase(id);
   }
 
+#if STAGE >= API
+  /// Returns whether a caller on this member is waiting for `id`.
+  bool has(std::uint64_t id) {
+    const std::lock_guard lock(lock_);
+    return waiting_.contains(id);
+  }
+
+#endif
   /// It has happened. Most often nobody here waits for it.
   void trigger(std::uint64_t id, T result = {}) {
     std::unique_lock lock(lock_);

@@ -253,7 +253,7 @@ def _two_in_one_folder(raftkv: Path) -> list[str]:
             done = process.run(second.command, timeout=3)
         finally:
             first.end(signal.SIGKILL)
-    return [] if "it runs already" in done.output else [f"two in one folder: {done.tail(2)!r}"]
+    return [] if "another process" in done.output else [f"two in one folder: {done.tail(2)!r}"]
 
 
 def _called_while_it_asks(raftkv: Path) -> list[str]:

@@ -15,6 +15,7 @@ from pathlib import Path
 from book.cluster import endurance, members, replacing
 from book.cluster.members import Member
 from book.common import process
+from book.common.paths import ROOT
 from book.common.refusal import Refusal
 
 PATIENCE = 20.0  # seconds
@@ -27,7 +28,14 @@ def wrong(raftkv: Path) -> list[str]:
         story = _Story(raftkv, Path(name))
         try:
             story.begins()
-            for step in (story.is_copied, story.is_wiped, story.comes_back):
+            for step in (
+                story.is_copied,
+                story.is_wiped,
+                story.comes_back,
+                story.is_rolled_back,
+                story.comes_back,
+                story.is_removed,
+            ):
                 step()
                 if story.wrong:
                     break
@@ -67,8 +75,8 @@ class _Story:
         own = self.three.folder.rename(self.three.folder.with_name("own"))
         shutil.copytree(self.two.folder, self.three.folder)
         done = process.run([*self.three.command, *JOINS], timeout=PATIENCE)
-        self._expect("a copy of another's directory", done.output, "another member's: give")
-        self._expect("a member that has moved", done.output, "this one has moved: tell the others")
+        self._expect("a copy of another's directory", done.output, "belongs to another member")
+        self._expect("a member that has moved", done.output, "peer URL has changed")
         shutil.rmtree(self.three.folder)
         own.rename(self.three.folder)
 
@@ -88,15 +96,53 @@ class _Story:
     def comes_back(self) -> None:
         """As its last line says."""
         members.await_leader([self.one, self.three])
-        listed = (self.one.ask("/status") or {"members": []})["members"]
-        [number] = [each["id"] for each in listed if each.get("name") == self.two.name]
-        ask(self.one, "DELETE", f"/members/{number:x}")
+        self._remove_two()
         ask(self.one, "POST", "/members", json.dumps({"peerURLs": [self.two.peer]}).encode())
         shutil.rmtree(self.two.folder)
         self.two.command += JOINS
         self.two.start()
         members.await_leader(self.all)
         self._expect("what was written", ask(self.two, "GET", "/kv/colour"), "blue")
+
+    def is_rolled_back(self) -> None:
+        """The second member starts from an older copy of its directory."""
+        self.two.end(signal.SIGTERM)  # so that another member leads from now on
+        old = shutil.copytree(self.two.folder, self.two.folder.with_name("old"))
+        members.await_leader([self.one, self.three])
+        self.two.start()
+        for key in ("shape", "size"):
+            ask(self.two, "PUT", f"/kv/{key}", b"1")
+        self._await("the leader knows the member's log", self._has_acknowledged_all)
+        self.two.end(signal.SIGKILL)
+        shutil.rmtree(self.two.folder)
+        old.rename(self.two.folder)
+        for start, wanted in (("first", "has stopped"), ("second", "/lost-entries")):
+            done = process.run(self.two.command, timeout=PATIENCE)
+            what = f"the {start} start of an old copy"
+            self._expect(what, done.tail(1), f"{wanted}: the log has lost committed entries")
+            self._expect(what, done.tail(1), "remove this member and add it again")
+            self._expect_no_restart(what, done.code)
+
+    def is_removed(self) -> None:
+        self._await("the new member has published its name", self._are_known)
+        self._remove_two()
+        self._await("a removed member exits", lambda: not self.two.is_up)
+        assert self.two.child
+        self._expect_no_restart("a removed member", self.two.child.returncode)
+
+    def _remove_two(self) -> None:
+        listed = (self.one.ask("/status") or {"members": []})["members"]
+        [number] = [each["id"] for each in listed if each.get("name") == self.two.name]
+        ask(self.one, "DELETE", f"/members/{number:x}")
+
+    def _has_acknowledged_all(self) -> bool:
+        statuses = [member.ask("/status") or {} for member in (self.one, self.three)]
+        matches = [{peer["match"] for peer in s.get("progress", {}).values()} for s in statuses]
+        return any(len(each) == 1 for each in matches)
+
+    def _expect_no_restart(self, what: str, code: int | None) -> None:
+        unit = (ROOT / "tools/package/member.service.in").read_text(encoding="utf-8")
+        self._expect(what, unit, f"\nRestartPreventExitStatus={code}\n")
 
     def _are_known(self) -> bool:
         said = [member.ask("/status") or {"members": [{}]} for member in self.all]

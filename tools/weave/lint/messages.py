@@ -21,7 +21,7 @@ ERROR = r"case Errc::\w+:\s*return "
 WARNING = r"logger_?\(\s*(?:raft::)?Level::(?:Warning|Failure),"
 # Where messages are, and what stands before them.
 SAID = (
-    ("code/kv/*.cpp", r"\b(?:fail|say)\("),
+    ("code/kv/*.cpp", r"\b(?:fail|failPermanently|say)\("),
     ("code/kv/*.cpp", r"\blogger\(raft::Level::\w+,"),
     ("code/server/*.cpp", r"\blogger_?\(\s*raft::Level::\w+,"),
     ("code/kv/*.[ch]pp", r"\bline\(\d+,|\.body = (?=\")"),
