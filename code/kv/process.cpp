@@ -249,7 +249,7 @@ void Process::run(HttpServer::Handle api) {
 #endif
   api = nullptr;
   (*log_)(raft::Level::Info, text(program_invocation_short_name, ": ", flags.name,
-                                  " is at ", flags.listenClientUrl));
+                                  " serves clients at ", flags.listenClientUrl));
   failWithTheTime();
 
   const auto deaf = [this](Error why) -> Error {

@@ -159,9 +159,9 @@ void mustBeNew(const Flags& flags, const std::vector<MemberInfo>& members,
     const auto hasBegun = isMemberBootstrapped(members, identity, peer);
     if (hasBegun && !*hasBegun) break;
     if (hasBegun) {
-      fail(text(flags.name, " has been a member before, and ", flags.dataDir,
-                " has no log"),
-           begunAnew(false));
+      failPermanently(text(flags.name, " has been a member before, and ", flags.dataDir,
+                           " has no log"),
+                      begunAnew(false));
     }
     if (asked == 1) door.say("0");  // others may wait for us
     if (asked == kPatience) {
@@ -231,9 +231,10 @@ Identity whoWeAre(const Flags& flags, fs::Directory& directory,
                           isFirst ? "" : kRightOne));
   }
   if (isFirst && known && members.size() == 1) {
-    fail(text(flags.dataDir, " has lost its log, and the cluster has no other member"),
-         "put the .wal files back, or run `snapshot restore` on a backup; to start with "
-         "no data, give a new --data-dir");
+    failPermanently(
+        text(flags.dataDir, " has lost its log, and the cluster has no other member"),
+        "put the .wal files back, or run `snapshot restore` on a backup; to start with "
+        "no data, give a new --data-dir");
   }
   if (isFirst && isNew) mustNotHaveBeenAdded(told, members, peer);
   if (isFirst) mustBeNew(flags, members, told, peer, signal, door);

@@ -31,7 +31,7 @@ void Server::monitorFormats() {
 void Server::reconnect() {
   options_.peer.logger(
       raft::Level::Info,
-      base::text("format ", formats_.now(), " begins: older programs are refused"));
+      base::text("format ", formats_.now(), " is active: older programs are rejected"));
   for (const MemberInfo& each : cluster_.members()) transport_.removePeer(each.id);
   connect();
 }

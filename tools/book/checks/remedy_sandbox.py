@@ -119,7 +119,8 @@ class Sandbox:
         before = fingerprint(unchanged)
         done = process.run(command, timeout=TIMEOUT)
         shown = " ".join(map(str, command[:4]))
-        require(done.code == 1 and words in done.tail(1), f"{shown}: {done.code}, {done.tail(2)}")
+        is_rejected = done.code in (1, os.EX_DATAERR) and words in done.tail(1)
+        require(is_rejected, f"{shown}: {done.code}, {done.tail(2)}")
         require(fingerprint(unchanged) == before, f"{shown} has changed {unchanged}")
         return done.tail(1)
 
