@@ -10,6 +10,7 @@
 #include "rafthttp/format.hpp"
 #include "server/alone.hpp"
 #include "server/identity.hpp"
+#include "server/recovery.hpp"
 #include "server/state.hpp"
 
 namespace kv {
@@ -39,6 +40,7 @@ class FirstDirectory : public testing::Test {
     server::Cluster cluster;
     Store store;
     server::State state(cluster, store);
+    ASSERT_FALSE(server::recover(disk_, kId, server::Limits().segmentSize, {}));
     auto member = server::Member::open(disk_, kId, state, {.snapshotCount = 5});
     ASSERT_TRUE(member) << member.error().message();
     server::Alone alone(*std::move(member));

@@ -25,13 +25,17 @@ from book.cluster import (
     members,
     older,
     passed_on,
+    release_update,
     seat,
     update,
 )
+from book.cluster.clients import Door
 from book.common import process
 from book.common.paths import BUILD
 from book.common.refusal import Refusal
 from book.conformance import peers
+from book.cpp import shared_build
+from book.cpp.stage_trees import stage_tree
 
 BLOWS = 50
 DEBIANS = "3.4"
@@ -98,6 +102,19 @@ def update_check(_: Context) -> Outcome:
         return Outcome(skipped=f"this clone lacks commit {older.FIRST[:8]}, whose program it runs")
     wrong = update.wrong(old, code.program("raftkv"))
     return Outcome(0 if wrong else 1, len(wrong), "\n".join(wrong))
+
+
+def release_update_check(_: Context) -> Outcome:
+    """Today's raftkv and raftetcd take over the clusters and directories of the second release."""
+    wrong = []
+    programs = {"raftkv": Door, "raftetcd": etcds.EtcdDoor}
+    for name, opener in programs.items():
+        old = older.unoptimised_program(older.SECOND, name)
+        if not old:
+            return Outcome(skipped=f"this clone lacks commit {older.SECOND[:8]}")
+        new = shared_build.program(stage_tree(), name)
+        wrong += release_update.wrong(old, new, opener)
+    return Outcome(0 if wrong else len(programs), len(wrong), "\n".join(wrong))
 
 
 def seat_check(_: Context) -> Outcome:

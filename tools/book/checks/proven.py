@@ -225,6 +225,13 @@ def _of_members() -> list[Check]:
             after=("cluster",),
         ),
         _deep(
+            "release-update",
+            "raftkv and raftetcd take over the clusters and directories of release a0ba98ca",
+            cluster.release_update_check,
+            TREE + WEAVE + ("tools/book/cluster",),
+            after=("cluster",),
+        ),
+        _deep(
             "seat",
             "a witness votes among real etcds, leads, dies, comes back, and saves one of them",
             cluster.seat_check,

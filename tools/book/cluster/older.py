@@ -12,10 +12,23 @@ from book.cpp import programs
 from weave.trees import emit
 
 FIRST = "57a97df4a2e68be85b593a0c85e8dd3ed4b39151"  # its raftkv knows no formats
+SECOND = "a0ba98ca1623dae51739f6ae6897fee302007338"  # the first release with raftetcd
 
 
 def program(commit: str = FIRST) -> Path | None:
     """Its raftkv; None, if this clone does not reach back so far."""
+    tree = _tree(commit)
+    return tree and programs.build(tree, tree / "b", "raftkv", kind="RelWithDebInfo", tests=False)
+
+
+def unoptimised_program(commit: str, name: str) -> Path | None:
+    """Builds a program with the stages' flags, so that ccache has the objects of unchanged code.
+    Returns None if this clone lacks the commit."""
+    tree = _tree(commit)
+    return tree and programs.build(tree, tree / "t", name)
+
+
+def _tree(commit: str) -> Path | None:
     place = BUILD / "older" / commit[:8]
     tree = place / "tree"
     if not (tree / emit.MARKER).exists():
@@ -26,4 +39,4 @@ def program(commit: str = FIRST) -> Path | None:
         with tarfile.open(fileobj=io.BytesIO(done.stdout)) as archive:
             archive.extractall(place / "source")
         emit.emit(None, tree, place / "source")
-    return programs.build(tree, tree / "b", "raftkv", kind="RelWithDebInfo", tests=False)
+    return tree
