@@ -55,8 +55,8 @@ def endure(
     faults: str = typer.Option(
         "kill,pause",
         "--faults",
-        help="kill, pause, wipe (a directory), cut (off the network), power, full (a disk); the "
-        "last three need root",
+        help="kill, pause, wipe (a directory), damage (a file), cut (off the network), power, "
+        "full (a disk), or all; cut, power and full need root",
     ),
     seed: int = typer.Option(1, "--seed", help="another seed, other faults"),
     etcd: bool = typer.Option(False, "--etcd", help="hurt members of etcd instead of ours"),

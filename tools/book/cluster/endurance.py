@@ -16,7 +16,7 @@ from contextlib import ExitStack, contextmanager, suppress
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 
-from book.cluster import followers, members
+from book.cluster import damage, followers, members
 from book.cluster.clients import Client, Door, Opener
 from book.cluster.disks import Disks
 from book.cluster.faults import Cut, Fault, Full, Kill, Pause, Power, Wipe
@@ -28,7 +28,7 @@ from book.common.refusal import Refusal
 
 # In this order they are mended: a disk has its power back before room is made on it, and whoever
 # has lost everything needs the others.
-FAULTS = ("kill", "pause", "cut", "power", "full", "wipe")
+FAULTS = ("kill", "pause", "cut", "power", "full", "wipe", "damage")
 SOON = "20"  # entries, and a snapshot needs room
 FAST = ("--heartbeat-interval", "10", "--election-timeout", "100", "--snapshot-count", "500")
 PROGRESS = ("--watch-progress-notify-interval", "100ms")
@@ -58,10 +58,14 @@ class Report:
     faults: Counter[str] = field(default_factory=Counter)
     wrong: list[str] = field(default_factory=list)
     followed: Counter[str] = field(default_factory=Counter)
+    damaged: Counter[str] = field(default_factory=Counter)  # starts after damage, by outcome
 
     def line(self) -> str:
         told = ", ".join(f"{name} {self.faults[name]:,}" for name in FAULTS if self.faults[name])
         more = "".join(f", {count:,} {name}" for name, count in sorted(self.followed.items()))
+        if self.damaged:
+            counts = (f"{name} {count:,}" for name, count in sorted(self.damaged.items()))
+            more += f"; after damage: {', '.join(counts)}"
         return f"{self.blows:,} blows ({told}), {self.acknowledged:,} acknowledged writes{more}"
 
 
@@ -84,7 +88,10 @@ def struggle(
             stack.callback(disks.remove)
             places = [replace(place, inside=place.inside + disks.inside) for place in places]
             faults += [Power(disks), Full(disks)]
-        faults.append(Wipe(disks))
+        report = Report()
+        # A wipe must not hide a directory that the member would have refused.
+        faults.append(Wipe(disks, damage.must_start if damage.Damage.name in names else None))
+        faults.append(damage.Damage(disks, report.damaged))
         faults = [fault for fault in faults if fault.name in names]
         flags: tuple[str, ...] = (*FAST[:-1], SOON) if Full.name in names else FAST
         flags += PROGRESS if system.is_followed else ()
@@ -93,7 +100,7 @@ def struggle(
             for member in cluster:
                 disks.add(member.folder)
         stack.callback(_end, cluster)
-        trial = _Trial(system.opener, cluster, faults, random.Random(seed), judge)
+        trial = _Trial(system.opener, cluster, faults, random.Random(seed), judge, report)
         if system.is_followed:
             findings = followers.Findings(trial.report.followed, trial.report.wrong)
             stack.enter_context(followers.following(cluster, findings))
@@ -112,7 +119,7 @@ class _Trial:
     faults: Sequence[Fault]
     chance: random.Random
     judge: Path
-    report: Report = field(default_factory=Report)
+    report: Report
 
     def round(self) -> Report:
         """Fresh clients and keys, so that what is judged stays small."""

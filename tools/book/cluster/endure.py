@@ -7,6 +7,7 @@ from pathlib import Path
 
 from book.cluster import endurance, etcds, members
 from book.cluster.clients import Door
+from book.cluster.damage import Damage
 from book.cluster.faults import Wipe
 from book.common import terminal
 from book.common.refusal import Refusal
@@ -14,6 +15,8 @@ from weave.errors import did_you_mean
 
 
 def faults(text: str) -> list[str]:
+    if text == "all":
+        return list(endurance.FAULTS)
     names = [name.strip() for name in text.split(",") if name.strip()]
     for name in names:
         if name not in endurance.FAULTS:
@@ -32,8 +35,10 @@ def run(
     """Until the time is over, or something is wrong."""
     if of_etcd and of_raftetcd:
         raise Refusal("--etcd and --raftetcd are two clusters", "hurt one after the other")
-    if of_etcd and Wipe.name in names:
-        raise Refusal("members of etcd are not replaced here", "leave out wipe, or --etcd")
+    if of_etcd and {Wipe.name, Damage.name} & set(names):
+        raise Refusal(
+            "members of etcd are not replaced here", "leave out wipe and damage, or --etcd"
+        )
     with terminal.Step("Building the programs") as step:
         judge = members.program("linearizable", step.at)
         ours = members.program("raftetcd" if of_raftetcd else "raftkv", step.at)

@@ -131,14 +131,17 @@ class Wipe:
 
     name = "wipe"
 
-    def __init__(self, disks: Disks | None) -> None:
+    def __init__(self, disks: Disks | None, inspect: Callable[[Member], object] | None) -> None:
         self.disks = disks
+        self.inspect = inspect  # gets the stopped member before its directory is emptied
 
     def strike(self, cluster: Sequence[Member], chance: random.Random) -> Callable[[], None]:
         lost = chance.choice(cluster)
         lost.end(signal.SIGKILL)
 
         def mend() -> None:
+            if self.inspect:
+                self.inspect(lost)
             folder = self.disks.seen(lost.folder) if self.disks else lost.folder
             others = [member for member in cluster if member is not lost]
             replacing.replace(lost, folder, others)

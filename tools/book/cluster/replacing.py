@@ -18,9 +18,10 @@ JOINS = ("--initial-cluster-state", "existing")
 PATIENCE = 30.0  # seconds
 
 
-def replace(lost: Member, folder: Path, others: Sequence[Member]) -> None:
-    """Started with nothing, the member has to refuse. Then each step begins with a look, because
-    what was not answered may have been done."""
+def replace(lost: Member, folder: Path, others: Sequence[Member], must_refuse: bool = True) -> None:
+    """With `must_refuse`, the member is first started with an empty directory and has to refuse.
+    Each step starts by listing the members, because a request without a response may have been
+    applied."""
     old, end = None, time.monotonic() + PATIENCE
     lost.end(signal.SIGKILL)
     empty(folder)
@@ -39,6 +40,8 @@ def replace(lost: Member, folder: Path, others: Sequence[Member]) -> None:
             empty(folder)
             wish = {"name": lost.name, "peerURLs": [lost.peer], "isLearner": True}
             other.ask("/members", "POST", json.dumps(wish))
+        elif seat["id"] == old and not must_refuse:
+            other.ask(f"/members/{old}", "DELETE")
         elif seat["id"] == old:
             lost.start()
             if "has been a member before" in members.last_words(lost):
