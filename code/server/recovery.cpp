@@ -57,12 +57,18 @@ bool logContains(const LogScan& log, const SnapshotFile& file) {
          (entry != log.uncommitted.end() && entry->second == file.term);
 }
 
-// Old snapshots are purged only after the log has fsynced the record of a new one.
+raft::Index newestCommittedSnapshot(const LogScan& log) {
+  return log.snapshots.empty() ? 0 : log.snapshots.rbegin()->first;
+}
+
+// Old snapshots are purged only after the log has fsynced the record of a new one, and
+// the hard state that commits it.
 bool wasPurged(const std::vector<SnapshotFile>& files, const LogScan& log) {
   std::size_t kept = 0;
   for (const SnapshotFile& file : files) {
-    if (file.index < log.end.newestSnapshot) return false;
-    if (file.index == log.end.newestSnapshot) ++kept;
+    if (file.isSetAside && !log.snapshots.contains(file.index)) continue;
+    if (file.index < newestCommittedSnapshot(log)) return false;
+    if (file.index == newestCommittedSnapshot(log)) ++kept;
   }
   const std::size_t written = log.wasReleased ? snap::kKept : log.snapshots.size();
   return kept < std::min(written, snap::kKept);
@@ -82,7 +88,7 @@ Error checkSnapshots(fs::Directory& directory, const std::vector<SnapshotFile>& 
   const bool wasTruncated = log.endsInRecord && log.fileBytes < segmentSize;
   for (const SnapshotFile& file : files) {
     if (file.isSetAside) continue;
-    if (file.index > log.end.newestSnapshot && wasPurged(files, log)) {
+    if (file.index > newestCommittedSnapshot(log) && wasPurged(files, log)) {
       found.damage = lostEnd(log, file);
     }
     if (logContains(log, file)) continue;

@@ -40,6 +40,18 @@ class Recovery : public testing::Test {
     ASSERT_FALSE(snap::Snapshotter(disk_).saveSnap(snapshot));
   }
 
+  // The log records the snapshots 2 and 4, but the files are those of 4 and 90.
+  void writeLogThatLostAPurge() {
+    writeLog(5);
+    snap::Found found;
+    auto storage = *snap::DiskStorage::open(disk_, found, kSegmentBytes);
+    ASSERT_FALSE(storage.save({}, {}, snapshotOf(2, {1, 2, 3})));
+    const std::string purged = disk_.names()->back();
+    ASSERT_FALSE(storage.save({}, {}, snapshotOf(4, {1, 2, 3})));
+    ASSERT_FALSE(disk_.remove(purged));
+    writeSnapshot(snapshotOf(90, {1, 2, 3}));
+  }
+
   void zeroSector(std::size_t at) {
     ASSERT_FALSE((*disk_.open(kFirstSegment))->write(at, std::string(fs::kSector, '\0')));
   }
@@ -126,6 +138,22 @@ TEST_F(Recovery, RefusesALogThatEndsBeforeTwoSnapshots) {
   writeSnapshot(snapshotOf(90, {1, 2, 3}));
   writeSnapshot(snapshotOf(95, {1, 2, 3}));
   EXPECT_THAT(refusal(), HasSubstr("5f.snap proves that it was longer"));
+}
+
+TEST_F(Recovery, OldBrokenSnapshotDoesNotHideThatTheLogLostItsEnd) {
+  writeLogThatLostAPurge();
+  ASSERT_TRUE(disk_.create(wal::hex(1) + "-" + wal::hex(1) + ".snap.broken"));
+  EXPECT_THAT(refusal(), HasSubstr("5a.snap"));
+}
+
+TEST_F(Recovery, RefusesALogThatLostTheCommitOfASnapshotAfterAPurge) {
+  writeLogThatLostAPurge();
+  {  // Closes the log again.
+    wal::Contents contents;
+    auto log = *wal::Wal::open(disk_, {}, contents, kSegmentBytes);
+    ASSERT_FALSE(log.saveSnapshot({90, 1, raftpb::ConfState{.voters = {1, 2, 3}}}));
+  }
+  EXPECT_THAT(refusal(), HasSubstr("5a.snap"));
 }
 
 TEST_F(Recovery, RemedyNamesTheNewestDatabaseFileThatIsIntact) {
