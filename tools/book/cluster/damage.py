@@ -36,8 +36,9 @@ class State:
 
 
 def start_alone(member: Member) -> State | None:
-    """Starts a stopped member on a port that no client knows, and kills it again. Returns its
-    state, or None if it refuses to start."""
+    """Restarts a member on a port that no client knows, and kills it again. Returns its state, or
+    None if it refuses to start."""
+    member.end(signal.SIGKILL)
     client = f"{member.client.rpartition(':')[0]}:{members.free(1)[0]}"
     command = [client if word == member.client else word for word in member.command]
     hidden = replace(member, client=client, command=command, child=None)
@@ -80,9 +81,11 @@ def judge(fault: DiskFault, before: Files, after: Files, owed: State, found: Sta
     if found == owed and segment in after and len(after[segment].used) >= len(before[segment].used):
         return COMPLETE
     # A crash can leave a shorter log, and one later snapshot that the leader had just sent.
+    # Until the oldest of three snapshots is purged, a second one may be the member's own.
     has_lost_end = fault.name == segment and fault.kind in ("truncate", "delete", "older")
-    later = [index for index in data_files.snapshot_indexes(before) if index > found.commit]
-    if has_lost_end and len(later) <= 1:
+    snapshots = data_files.snapshot_indexes(before)
+    later = [index for index in snapshots if index > found.commit]
+    if has_lost_end and len(later) <= max(1, len(snapshots) - 1):
         return UNDETECTABLE
     raise Refusal(f"a member starts without acknowledged writes after {fault}: {found}, not {owed}")
 

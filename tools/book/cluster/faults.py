@@ -133,7 +133,7 @@ class Wipe:
 
     def __init__(self, disks: Disks | None, inspect: Callable[[Member], object] | None) -> None:
         self.disks = disks
-        self.inspect = inspect  # gets the stopped member before its directory is emptied
+        self.inspect = inspect  # gets the member before its directory is emptied
 
     def strike(self, cluster: Sequence[Member], chance: random.Random) -> Callable[[], None]:
         lost = chance.choice(cluster)
