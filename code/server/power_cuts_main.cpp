@@ -17,6 +17,9 @@
 #include "fs/memory_disk.hpp"
 #include "server/alone.hpp"
 #include "server/notes.hpp"
+#if STAGE >= SERVER
+#include "server/recovery.hpp"
+#endif
 
 namespace {
 
@@ -64,6 +67,10 @@ class Life {
   }
 
   void comeBack(MemoryDisk& disk) {
+#if STAGE >= SERVER
+    const auto refusal = server::recover(disk, 1, limits_.segmentSize, {});
+    if (refusal) fail("recovery refuses the directory: " + refusal.message());
+#endif
     server::Notes application;
     auto member = server::Member::open(disk, 1, application, limits_);
     if (!member) fail(member.error().message());

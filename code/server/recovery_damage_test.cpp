@@ -8,104 +8,33 @@
 #include <map>
 #include <set>
 #include <string>
-#include <utility>
-#include <vector>
 
 #include "base/rounds_test.hpp"
 #include "server/recovery_test.hpp"
-#include "wal/files.hpp"
-#include "wal/record.hpp"
 
 namespace server::recovery_test {
 namespace {
 
-std::vector<std::size_t> recordOffsets(const std::string& segment) {
-  wal::Decoder decoder;
-  decoder.open(segment, true);
-  std::vector<std::size_t> offsets;
-  for (std::size_t at = 0; *decoder.decode(); at = decoder.lastOffset()) {
-    offsets.push_back(at);
-  }
-  return offsets;
-}
-
-raft::Index indexIn(const std::string& snapshot) {
-  return *wal::readHex(snapshot.substr(17, 16));
-}
-
-// A segment that was repaired once is no longer preallocated in earlier releases, so the
-// zeros at the end of a file are no evidence.
-Files withoutFinalZeros(Files files) {
-  for (auto& [name, bytes] : files) bytes.resize(bytes.find_last_not_of('\0') + 1);
-  return files;
-}
-
-// Decides from the recorded history, without the code under test, whether a crash could
-// have left a directory.
-class CrashOracle {
- public:
-  explicit CrashOracle(const History& history) : isAlone_(history.isAlone) {
-    for (const auto& [files, acknowledged] : history.powerCuts) {
-      images_.insert(withoutFinalZeros(files));
-    }
-  }
-
-  bool isPowerCut(const Files& files) const {
-    return images_.contains(withoutFinalZeros(files));
-  }
-
-  // In another history, the leader would have sent a snapshot beyond the log's end, or
-  // the member would have taken one while its commit index was still buffered.
-  bool isPowerCutWithSnapshot(Files files, raft::Index lastIndex) const {
-    const std::string snapshot = newest(files, ".snap");
-    if (snapshot.empty()) return false;
-    files.erase(snapshot);
-    files.erase(snapshot + ".db");
-    return (!isAlone_ || indexIn(snapshot) <= lastIndex) && isPowerCut(files);
-  }
-
-  // A record of the last write could have had other bytes where it has a sector of zeros.
-  static bool looksTorn(const Checkpoint& before, const std::string& name,
-                        std::size_t record) {
-    if (name != newest(before.files, ".wal") || record < before.lastWrite) return false;
-    const std::string& bytes = before.files.at(name);
-    const std::size_t zeros = bytes.find(std::string(fs::kSector, '\0'), record);
-    return zeros < bytes.find_last_not_of('\0');
-  }
-
-  // In another history, the last write would have started in or before the zeroed sector.
-  static bool precedesOnlyLastWrite(const Checkpoint& before, const std::string& name,
-                                    std::size_t sector) {
-    if (name != newest(before.files, ".wal") || sector == 0) return false;
-    return std::ranges::none_of(
-        recordOffsets(before.files.at(name)), [&](std::size_t at) {
-          return at >= sector + fs::kSector && at < before.lastWrite;
-        });
-  }
-
- private:
-  bool isAlone_;
-  std::set<Files> images_;
-};
+using oracle::DiskFault;
+using oracle::indexIn;
 
 class DamageRun {
  public:
-  explicit DamageRun(const History& history) : history_(history), oracle_(history) {}
+  explicit DamageRun(const History& history) : history_(history) {}
 
   void damageCheckpoint(std::size_t step) {
+    using enum DiskFault::Kind;
     step_ = step;
     for (const auto& [name, bytes] : before().files) {
-      zeroEachSector(name, bytes);
-      flipBits(name, bytes);
       for (std::size_t at = 0; at < bytes.size(); at += fs::kSector) {
-        tryWith(name, bytes.substr(0, at), base::text("truncated at ", at));
+        inject({ZeroSector, name, at});
+        inject({Truncate, name, at});
       }
+      flipBits(name, bytes);
       for (const std::string& older : olderCopiesOf(name)) {
-        tryWith(name, older, "replaced by an older copy");
+        inject({.kind = OlderCopy, .file = name, .older = older});
       }
-      Files rest = before().files;
-      rest.erase(name);
-      count(rest, name + " deleted", false);
+      inject({Delete, name});
     }
   }
 
@@ -114,61 +43,38 @@ class DamageRun {
  private:
   const Checkpoint& before() const { return history_.checkpoints[step_]; }
 
-  void zeroEachSector(const std::string& name, const std::string& bytes) {
-    for (std::size_t at = 0; at < bytes.size(); at += fs::kSector) {
-      std::string changed = bytes;
-      const std::size_t size = std::min(fs::kSector, bytes.size() - at);
-      changed.replace(at, size, size, '\0');
-      tryWith(name, changed, base::text("zeroed at ", at),
-              CrashOracle::precedesOnlyLastWrite(before(), name, at));
-    }
-  }
-
   // In each record: the length, each bit of the type, the checksum and the data.
   void flipBits(const std::string& name, const std::string& bytes) {
-    const auto flip = [&](std::size_t bit, bool mayBeTorn) {
-      std::string changed = bytes;
-      changed.at(bit / 8) = static_cast<char>(changed.at(bit / 8) ^ (1 << bit % 8));
-      tryWith(name, changed, base::text("bit ", bit % 8, " flipped at ", bit / 8),
-              mayBeTorn);
+    const auto flip = [&](std::size_t bit) {
+      inject({DiskFault::Kind::FlipBit, name, bit / 8, static_cast<unsigned>(bit % 8)});
     };
     if (!name.ends_with(".wal")) {
-      for (std::size_t bit = 0; bit < 8 * bytes.size(); bit += 61) flip(bit, false);
+      for (std::size_t bit = 0; bit < 8 * bytes.size(); bit += 61) flip(bit);
       return;
     }
-    for (const std::size_t at : recordOffsets(bytes)) {
-      for (const std::size_t bit : {3U, 72U, 73U, 74U}) flip(8 * at + bit, false);
-      for (const std::size_t bit : {88U, 160U}) {
-        flip(8 * at + bit, CrashOracle::looksTorn(before(), name, at));
-      }
+    for (const std::size_t at : oracle::recordOffsets(bytes)) {
+      for (const std::size_t bit : {3U, 72U, 73U, 74U, 88U, 160U}) flip(8 * at + bit);
     }
   }
 
-  // A snapshot's files never change, so their older copies are those of older snapshots.
   std::set<std::string> olderCopiesOf(const std::string& name) const {
-    const std::string kind = name.ends_with(".wal") ? name : name.substr(name.find('.'));
     std::set<std::string> copies;
     for (std::size_t step = 0; step < step_; ++step) {
-      const Files& files = history_.checkpoints[step].files;
-      const std::string older = newest(files, kind);
-      if (!older.empty() && older <= name) copies.insert(files.at(older));
+      for (const auto& [older, bytes] : history_.checkpoints[step].files) {
+        if (oracle::isVersionOf(older, name)) copies.insert(bytes);
+      }
     }
     return copies;
   }
 
-  void tryWith(const std::string& name, const std::string& bytes, const std::string& how,
-               bool mayBeTorn = false) {
-    Files files = before().files;
-    if (std::exchange(files[name], bytes) == bytes) return;
-    count(files, base::text(name, " ", how), mayBeTorn);
+  void inject(const DiskFault& fault) {
+    const Files files = withFault(before().files, fault);
+    if (files == before().files) return;
+    SCOPED_TRACE(base::text("step ", step_, ": ", describe(fault)));
+    ++outcomes[outcomeOf(files, fault)];
   }
 
-  void count(const Files& files, const std::string& fault, bool mayBeTorn) {
-    SCOPED_TRACE(base::text("step ", step_, ": ", fault));
-    ++outcomes[outcomeOf(files, mayBeTorn)];
-  }
-
-  std::string outcomeOf(const Files& files, bool mayBeTorn) const {
+  std::string outcomeOf(const Files& files, const DiskFault& fault) const {
     fs::MemoryDisk disk = diskWith(files);
     const Restart result = restart(disk);
     if (result.error) {
@@ -179,11 +85,9 @@ class DamageRun {
     }
     expectRepairsWereSafe(files, filesOf(disk), result);
     if (result.found.includes(before().acknowledged)) return "all writes present";
-    if (oracle_.isPowerCut(files)) return "a power cut left exactly these bytes";
-    if (oracle_.isPowerCutWithSnapshot(files, result.lastIndex)) {
-      return "a power cut, plus a snapshot whose record a crash could have lost";
-    }
-    if (mayBeTorn) return "a sector of zeros followed only by the last write";
+    const auto reason = history_.crashOracle.whyUndetectable(
+        before().files, fault, {result.lastIndex, history_.isAlone});
+    if (reason) return std::string(*reason);
     ADD_FAILURE() << "acknowledged writes were lost; warnings: " << result.warnings;
     return "lost";
   }
@@ -200,7 +104,6 @@ class DamageRun {
   }
 
   const History& history_;
-  const CrashOracle oracle_;
   std::size_t step_ = 0;
 };
 

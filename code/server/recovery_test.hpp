@@ -17,11 +17,15 @@
 #include "fs/memory_disk.hpp"
 #include "raft/confchange/entry.hpp"
 #include "server/alone.hpp"
+#include "server/oracle/crash_oracle.hpp"
 #include "server/recovery.hpp"
 
 namespace server::recovery_test {
 
-using Files = std::map<std::string, std::string>;
+using oracle::diskWith;
+using oracle::Files;
+using oracle::filesOf;
+using oracle::newest;
 
 inline constexpr raft::NodeId kSelf = 1;
 inline constexpr std::size_t kSegmentBytes = 4096;
@@ -47,33 +51,6 @@ class Digests final : public Application {
 
   std::string all;
 };
-
-inline Files filesOf(fs::Directory& disk) {
-  Files files;
-  for (const std::string& name : *disk.names()) {
-    files[name] = *(*disk.open(name))->read(0, 1U << 20U);
-  }
-  return files;
-}
-
-inline fs::MemoryDisk diskWith(const Files& files) {
-  fs::MemoryDisk disk;
-  for (const auto& [name, bytes] : files) {
-    const fs::FilePtr file = *disk.create(name);
-    EXPECT_FALSE(file->write(0, bytes) || file->sync());
-  }
-  EXPECT_FALSE(disk.sync());
-  return disk;
-}
-
-// The last name that ends with `suffix`, or an empty string.
-inline std::string newest(const Files& files, std::string_view suffix) {
-  std::string found;
-  for (const auto& [name, bytes] : files) {
-    if (name.ends_with(suffix)) found = name;
-  }
-  return found;
-}
 
 // What a member has acknowledged to clients and peers.
 struct Acknowledged {
@@ -120,7 +97,6 @@ inline Restart restart(fs::Directory& disk) {
 struct Checkpoint {
   Files files;
   Acknowledged acknowledged;
-  std::size_t lastWrite = 0;  // no record of the last write starts before this offset
 };
 
 // Runs a member and records its directory: after each step, and as every power cut after
@@ -146,6 +122,7 @@ class History final : private snap::Aside {
   const bool isAlone;  // the only voter, or a follower in a cluster of three
   std::vector<Checkpoint> checkpoints;
   std::map<Files, Acknowledged> powerCuts;
+  oracle::CrashOracle crashOracle;
 
  private:
   static constexpr std::size_t kSteps = 30;
@@ -216,35 +193,24 @@ class History final : private snap::Aside {
 
   void acknowledge(const std::string& digests) {
     acknowledged_ = {digests, log_->initialState().hardState};
-    checkpoints.push_back({recordPowerCuts(), acknowledged_, lastWrite_});
+    checkpoints.push_back({recordPowerCuts(), acknowledged_});
   }
 
-  // Returns the last image. The first image contains only what has been fsynced.
+  // Returns the last image, in which every write has survived.
   Files recordPowerCuts() {
     Files files;
-    disk_.powerCuts([&, isFirst = true](fs::MemoryDisk& after) mutable {
+    disk_.powerCuts([&](fs::MemoryDisk& after) {
       files = filesOf(after);
       powerCuts[files] = acknowledged_;
-      if (std::exchange(isFirst, false)) noteSynced(files);
+      crashOracle.addPowerCut(files);
     });
     return files;
-  }
-
-  void noteSynced(const Files& files) {
-    const std::string name = newest(files, ".wal");
-    if (name.empty()) return;
-    if (std::exchange(segment_, name) != name) synced_ = 0;
-    const std::size_t size = files.at(name).find_last_not_of('\0') + 1;
-    if (size != synced_) lastWrite_ = std::exchange(synced_, size);
   }
 
   fs::MemoryDisk disk_;
   Digests digests_;
   std::shared_ptr<const raft::Storage> log_;
   Acknowledged acknowledged_;
-  std::string segment_;
-  std::size_t synced_ = 0;
-  std::size_t lastWrite_ = 0;
 };
 
 inline const History& historyOf(bool isAlone) {

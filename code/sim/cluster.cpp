@@ -225,6 +225,10 @@ bool Cluster::carryOutNow(const Op& op) {
       return true;
     case What::Restart:
       return restart(op.node, op.number);
+#if STAGE >= THREE_PROCESSES
+    case What::Damage:
+      return damageDisk(op.node, op.number);
+#endif
     case What::Deliver:
     case What::Lose:
     case What::Repeat:

@@ -61,6 +61,7 @@ struct Shape {
   bool async = false;  ///< storage on threads
 #if STAGE >= THREE_PROCESSES
   std::optional<server::Limits> members = {};  ///< nodes are members, as users run them
+  bool damagesDisks = false;                   ///< What::Damage can hit these members
 #endif
 };
 
@@ -99,6 +100,7 @@ class Cluster {
   std::span<const raftpb::Entry> writesNext(NodeId id) const;  ///< not on its disk yet
 #if STAGE >= THREE_PROCESSES
   bool hasMembers() const { return nodes_[0].process != nullptr; }  ///< as users run them
+  bool canDamageDisk(NodeId id) const;  ///< Returns whether What::Damage can hit it now.
 #endif
   std::size_t onTheWay(NodeId to) const { return node(to).inbox.size(); }  ///< messages
 
@@ -205,6 +207,7 @@ class Cluster {
   void stopFull(NodeId id, const raft::Ready& rd);
   void endProcess(NodeId id);
   bool crashProcess(NodeId id, std::uint64_t chance);
+  bool damageDisk(NodeId id, std::uint64_t chance);
   bool tickProcess(NodeId id);
 
   bool isRefused(const Letter& letter);

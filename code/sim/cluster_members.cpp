@@ -38,6 +38,7 @@ void Cluster::beginProcess(NodeId id, const Shape& shape, Index begin) {
   Node& own = node(id);
   const bool hasFile = shape.voters % 2 == 0;  // so both kinds are played
   own.process = std::make_unique<Process>(id, *shape.members, hasFile);
+  if (shape.damagesDisks) own.process->disk.keepHistory();
   witnesses_[id - 1].id = id;
   beganAlone_ = shape.voters == 1;
   if (id <= shape.voters) {
@@ -90,6 +91,7 @@ bool Cluster::restartProcess(NodeId id, std::uint64_t how) {
   Process& process = *node(id).process;
   if (how == kOldCopy) {
     if (!isForgotten(id) || !process.disk.restoreCopy()) return false;
+    process.disk.forgetHistory();
     endTale("Node ", id, " comes back from an old copy of its disk.");
     oldCopy_ = id;
     judge_.dismissed(id);

@@ -11,7 +11,8 @@ namespace sim {
 // A file that has to find room on the disk.
 class Disk::Handle final : public fs::File {
  public:
-  Handle(fs::FilePtr file, Disk& disk) : file_(std::move(file)), disk_(disk) {}
+  Handle(fs::FilePtr file, Disk& disk, const std::string& name)
+      : file_(std::move(file)), disk_(disk), isLog_(name.find(".snap") == name.npos) {}
 
   fs::Result<std::uint64_t> size() const override { return file_->size(); }
   fs::Result<std::string> read(std::uint64_t at, std::size_t most) const override {
@@ -25,11 +26,15 @@ class Disk::Handle final : public fs::File {
     if (const fs::Error full = disk_.findRoom()) return full;
     return file_->resize(size);
   }
-  fs::Error sync() override { return file_->sync(); }
+  fs::Error sync() override {
+    if (isLog_) disk_.record();  // a snapshot's file counts only when it is renamed
+    return file_->sync();
+  }
 
  private:
   fs::FilePtr file_;
   Disk& disk_;
+  bool isLog_;
 };
 
 fs::Error Disk::findRoom() {
@@ -42,11 +47,13 @@ void Disk::cutPower(std::uint32_t changes, std::uint64_t chance) {
   random_ = base::Random(chance);
   disk_->afterEachChange([this, changes]() mutable {
     if (isOff() || changes-- > 0) return;
+    record();
     left_ = std::make_unique<fs::MemoryDisk>(disk_->powerCut(random_));
   });
 }
 
 void Disk::restart() {
+  record();
   if (!isOff()) left_ = std::make_unique<fs::MemoryDisk>(disk_->powerCut(random_));
   disk_ = std::move(left_);
   fits_.reset();
@@ -60,28 +67,41 @@ bool Disk::restoreCopy() {
 
 // Disks share their files when they are copied as values.
 Disk::DiskPtr Disk::copied(fs::Directory& from) {
-  auto to = std::make_unique<fs::MemoryDisk>();
-  for (const std::string& name : *from.names()) {
-    const fs::FilePtr file = *from.open(name);
-    const fs::FilePtr copy = *to->create(name);
-    RAFT_CHECK(!copy->write(0, *file->read(0, *file->size())) && !copy->sync(),
-               "a disk in memory takes everything");
-  }
-  RAFT_CHECK(!to->sync(), "a disk in memory takes everything");
-  return to;
+  return std::make_unique<fs::MemoryDisk>(
+      server::oracle::diskWith(server::oracle::filesOf(from)));
+}
+
+void Disk::replaceFiles(const server::oracle::Files& files) {
+  disk_ = std::make_unique<fs::MemoryDisk>(server::oracle::diskWith(files));
+}
+
+// Just before an fsync, the power cuts include all that were possible since the last one.
+void Disk::record() {
+  if (history_ && !isOff()) history_->record(*disk_);
+}
+
+const DiskHistory& Disk::history() {
+  RAFT_CHECK(history_, "the disk is recording");
+  record();
+  return *history_;
+}
+
+fs::Error Disk::sync() {
+  record();
+  return disk_->sync();
 }
 
 fs::Result<fs::FilePtr> Disk::open(const std::string& name) {
   auto file = disk_->open(name);
   if (!file) return file.error();
-  return fs::FilePtr(std::make_unique<Handle>(*std::move(file), *this));
+  return fs::FilePtr(std::make_unique<Handle>(*std::move(file), *this, name));
 }
 
 fs::Result<fs::FilePtr> Disk::create(const std::string& name) {
   if (const fs::Error full = findRoom()) return full;
   auto file = disk_->create(name);
   if (!file) return file.error();
-  return fs::FilePtr(std::make_unique<Handle>(*std::move(file), *this));
+  return fs::FilePtr(std::make_unique<Handle>(*std::move(file), *this, name));
 }
 
 }  // namespace sim

@@ -15,6 +15,7 @@
 
 #include "base/random.hpp"
 #include "fs/memory_disk.hpp"
+#include "sim/damage.hpp"
 
 namespace sim {
 
@@ -38,6 +39,16 @@ class Disk final : public fs::Directory {
   void saveCopy() { copy_ = copied(*disk_); }
   bool restoreCopy();  ///< false: there is none
 
+  /// Replaces all files with `files`, fsynced. No file may be open.
+  void replaceFiles(const server::oracle::Files& files);
+
+  void keepHistory() { history_.emplace(); }  ///< Starts to record what is written.
+  void forgetHistory() { history_.reset(); }  ///< Stops recording.
+  bool keepsHistory() const { return history_.has_value(); }  ///< Is it recording?
+
+  /// Returns the history up to now. The disk must be recording.
+  const DiskHistory& history();
+
   fs::Result<std::vector<std::string>> names() const override { return disk_->names(); }
   fs::Result<fs::FilePtr> open(const std::string& name) override;
   fs::Result<fs::FilePtr> create(const std::string& name) override;
@@ -45,17 +56,19 @@ class Disk final : public fs::Directory {
     return disk_->rename(from, to);
   }
   fs::Error remove(const std::string& name) override { return disk_->remove(name); }
-  fs::Error sync() override { return disk_->sync(); }
+  fs::Error sync() override;
 
  private:
   class Handle;
   using DiskPtr = std::unique_ptr<fs::MemoryDisk>;
   fs::Error findRoom();
+  void record();
   static DiskPtr copied(fs::Directory& from);
 
   DiskPtr disk_ = std::make_unique<fs::MemoryDisk>();
   DiskPtr left_;  // by a power cut, until the power is back
   DiskPtr copy_;
+  std::optional<DiskHistory> history_;
   base::Random random_ = base::Random(0);
   std::optional<std::uint64_t> fits_;  // changes, until one does not
 };

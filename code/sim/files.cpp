@@ -10,6 +10,9 @@
 #include "base/random.hpp"
 #include "base/text.hpp"
 #include "server/member.hpp"
+#if STAGE >= SERVER
+#include "server/recovery.hpp"
+#endif
 
 namespace sim {
 
@@ -35,6 +38,9 @@ class NoApplication final : public server::Application {
 
 // The log that a member starts with.
 base::Result<MemoryStorage> logOn(fs::Directory& disk) {
+#if STAGE >= SERVER
+  if (const auto refusal = server::recover(disk, kOwner, kSegment, {})) return refusal;
+#endif
   NoApplication application;
   const auto member =
       server::Member::open(disk, kOwner, application, {.segmentSize = kSegment});

@@ -4,6 +4,14 @@
 #include <algorithm>
 
 namespace sim {
+#if STAGE >= THREE_PROCESSES
+namespace {
+
+constexpr std::uint32_t kDamagedRunsOneIn = 16;  // recording a disk's history is slow
+constexpr std::uint32_t kDamageOneIn = 8;        // of the events of a stopped member
+
+}  // namespace
+#endif
 
 Nemesis::Nemesis(std::uint64_t seed)
     : random_(seed * 0x9e3779b97f4a7c15U + 1), others_(seed) {
@@ -13,6 +21,9 @@ Nemesis::Nemesis(std::uint64_t seed)
   clients_ = 40 + random_.below(120);
   late_ = kDelays[random_.below(4)];
   ticks_ = 1 + random_.below(5);
+#if STAGE >= THREE_PROCESSES
+  damage_ = base::Random(~seed);
+#endif
 }
 
 Shape Nemesis::shape() {
@@ -28,6 +39,9 @@ Shape Nemesis::shape() {
   limit(shape);
 #if STAGE >= THREE_PROCESSES
   if (!shape.async) shape = ofMembers(shape);
+  shape.damagesDisks = shape.members && damage_.below(kDamagedRunsOneIn) == 0;
+  // A fault inside a segment needs a segment of several sectors.
+  if (shape.damagesDisks) shape.members->segmentSize <<= damage_.below(4);
 #endif
   return shape;
 }
@@ -81,6 +95,9 @@ Op Nemesis::next(const Cluster& cluster) {
   const NodeId id = 1 + others_.below(static_cast<std::uint32_t>(cluster.size()));
   if (losesPower(cluster, id)) return {What::Crash, id, 1 + others_.next() / 2};
 #if STAGE >= THREE_PROCESSES
+  if (cluster.canDamageDisk(id) && damage_.below(kDamageOneIn) == 0) {
+    return {What::Damage, id, damage_.next()};
+  }
   if (cluster.hasMembers() && others_.below(1000) < machines_)
     return machine(cluster, id);
 #endif

@@ -44,6 +44,7 @@ class Nemesis {
   base::Random others_;       // for what a traced run leaves out, and is the same without
   std::uint32_t spared_ = 0;  // a bit for each What
 #if STAGE >= THREE_PROCESSES
+  base::Random damage_{0};      // separate, so that it changes no run without damage
   std::uint32_t machines_ = 0;  // in a thousand Ops
 #endif
   std::uint32_t faults_ = 0;   // likewise

@@ -35,7 +35,8 @@ enum class What : std::uint8_t {
   Report,       ///< its transport tells how sending a snapshot ended
   Forget,       ///< it is told to forget its leader
 #if STAGE >= THREE_PROCESSES
-  Fill,  ///< its disk has no room for what needs some next
+  Fill,    ///< its disk has no room for what needs some next
+  Damage,  ///< while it is stopped, a fault that `number` selects hits one of its files
 #endif
 };
 

@@ -5,6 +5,7 @@
 
 #include "base/check.hpp"
 #include "base/text.hpp"
+#include "server/recovery.hpp"
 
 namespace sim {
 
@@ -53,6 +54,8 @@ void Process::begin(const std::vector<raft::NodeId>& voters, raft::Index index) 
 }
 
 server::Error Process::start(std::chrono::milliseconds now) {
+  const server::Error refusal = server::recover(disk, id_, limits_.segmentSize, {});
+  if (refusal) return refusal;
   memory_ = std::make_unique<Memory>(id_, now, hasFile_);
   auto member = server::Member::open(disk, id_, memory_->state, limits_);
   if (!member) {

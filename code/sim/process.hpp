@@ -98,10 +98,16 @@ class Process final : public snap::Aside {
   /// Its state may lie in a file; in one cluster, all do it the same way.
   Process(raft::NodeId id, server::Limits limits, bool hasFile);
 
+  /// Returns a stopped member with the same ID and settings, for a trial start.
+  std::unique_ptr<Process> withEmptyDisk() const {
+    return std::make_unique<Process>(id_, limits_, hasFile_);
+  }
+
   /// Writes the snapshot with which a cluster begins that was there before.
   void begin(const std::vector<raft::NodeId>& voters, raft::Index index);
 
-  /// Reads what is on the disk. The clock decides what it calls its questions.
+  /// Recovers and opens the directory as server::Server::start does. The request IDs of
+  /// reads depend on `now`.
   server::Error start(std::chrono::milliseconds now);
   void stop();                                             ///< its memory is gone
   bool isUp() const { return memory_ != nullptr; }         ///< does it run?

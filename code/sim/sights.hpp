@@ -55,6 +55,10 @@ enum class Sight : std::uint8_t {
   ChangeRefused,
   RemovedCameBack,
   StartCutOff,
+  DamageRefused,
+  DamageSurvived,
+  DamageRepaired,
+  DamageUndetectable,
 #endif
 #if STAGE >= LEASE
   LeaseRenewed,
@@ -115,6 +119,10 @@ constexpr std::array<std::string_view, static_cast<std::size_t>(Sight::Count)> k
     "the members refused a change",
     "a removed member came back from an old copy",
     "the power failed while a member started",
+    "a member refused a damaged directory",
+    "a damaged directory still had every write",
+    "a member went on with a repaired directory",
+    "damage could not be told from a crash",
 #endif
 #if STAGE >= LEASE
     "a lease was kept alive",
