@@ -134,12 +134,12 @@ def damaged_log(box: Sandbox) -> None:
         file.seek(offset)
         file.write(b"?")
     words = f"{segment} at offset"
-    message = box.rejected(member.command, words, member.folder)
+    message = box.rejected_permanently(member, words)
     same = _rejected_as_source(box, "raftetcd", member.folder, words)
     require(suggested(same) == suggested(message), f"two remedies: {message}, {same}")
     box.restore_by(suggested(message), "raftetcd")
     segment.unlink()
-    box.restore_by(suggested(box.rejected(member.command, "is missing", member.folder)), "raftetcd")
+    box.restore_by(suggested(box.rejected_permanently(member, "is missing")), "raftetcd")
 
 
 def lost_log(box: Sandbox, program: str) -> None:
@@ -149,7 +149,7 @@ def lost_log(box: Sandbox, program: str) -> None:
     segment = min(member.folder.glob("*.wal"))
     moved = segment.rename(box.folder / segment.name)
     _rejected_as_source(box, program, member.folder, "contains no write-ahead log")
-    command = suggested(box.rejected(member.command, "put the .wal files back", member.folder))
+    command = suggested(box.rejected_permanently(member, "put the .wal files back"))
     box.restore_by(f"{program} {command} {backup.name}", program)
     moved.rename(segment)
     members.begin([member])
@@ -164,7 +164,7 @@ def damaged_identity(box: Sandbox, program: str) -> None:
     [member] = box.filled(program)
     box.close()
     (member.folder / "identity").write_text("garbled", encoding="utf-8")
-    command = suggested(box.rejected(member.command, "identity is damaged", member.folder))
+    command = suggested(box.rejected_permanently(member, "identity is damaged"))
     box.restore_by(f"{program} {command} {shlex.quote(str(member.folder))}", program)
 
 

@@ -114,15 +114,21 @@ class Sandbox:
     def snapshot(self, program: str, *words: str | Path) -> list[str | Path]:
         return [self.programs[program], "snapshot", *words]
 
-    def rejected(self, command: Sequence[str | Path], words: str, unchanged: Path) -> str:
-        """Runs a command that must fail with `words`, and returns its last line."""
+    def rejected(
+        self, command: Sequence[str | Path], words: str, unchanged: Path, status: int = 1
+    ) -> str:
+        """Runs a command that must exit with `status` and `words`, and returns its last line."""
         before = fingerprint(unchanged)
         done = process.run(command, timeout=TIMEOUT)
         shown = " ".join(map(str, command[:4]))
-        is_rejected = done.code in (1, os.EX_DATAERR) and words in done.tail(1)
+        is_rejected = done.code == status and words in done.tail(1)
         require(is_rejected, f"{shown}: {done.code}, {done.tail(2)}")
         require(fingerprint(unchanged) == before, f"{shown} has changed {unchanged}")
         return done.tail(1)
+
+    def rejected_permanently(self, member: Member, words: str) -> str:
+        """Starts a member that must exit with the status on which systemd does not restart it."""
+        return self.rejected(member.command, words, member.folder, os.EX_DATAERR)
 
     def environment(self) -> dict[str, str]:
         """Makes the programs available by name, and replaces their default addresses."""
