@@ -29,7 +29,7 @@ PATIENCE = 10.0  # seconds
 def _do(*command: str | Path) -> str:
     done = process.run(command, timeout=60)
     if not done.ok:
-        raise Refusal(f"`{' '.join(map(str, command))}` says: {done.tail(1)}", "be root")
+        raise Refusal(f"`{' '.join(map(str, command))}` failed: {done.tail(1)}", "run it as root")
     return done.output.strip()
 
 
@@ -45,7 +45,7 @@ class Disks:
         )
         assert self._holder.stdout is not None
         if not self._holder.stdout.readline():
-            raise Refusal("this system makes no rooms for mounts", "power is cut by root only")
+            raise Refusal("cannot create a mount namespace", "run power cuts as root")
         self._room = Path("/proc") / str(self._holder.pid)
         self.inside = ("nsenter", f"--mount={self._room}/ns/mnt")  # what starts programs there
         self._files: dict[Path, Path] = {}
@@ -90,7 +90,7 @@ class Disks:
         end = time.monotonic() + PATIENCE
         while _do("losetup", "-j", self._files[folder]):
             if time.monotonic() > end:
-                raise Refusal(f"somebody holds {self._files[folder]}", "see losetup -a")
+                raise Refusal(f"{self._files[folder]} is still in use", "see losetup -a")
             time.sleep(0.01)
         self._mount(folder)
         self.make_room(folder)  # that may have been forgotten, too

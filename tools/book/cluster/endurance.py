@@ -66,7 +66,7 @@ class Report:
         if self.damaged:
             counts = (f"{name} {count:,}" for name, count in sorted(self.damaged.items()))
             more += f"; after damage: {', '.join(counts)}"
-        return f"{self.blows:,} blows ({told}), {self.acknowledged:,} acknowledged writes{more}"
+        return f"{self.blows:,} faults ({told}), {self.acknowledged:,} acknowledged writes{more}"
 
 
 @contextmanager

@@ -34,10 +34,10 @@ def run(
 ) -> None:
     """Until the time is over, or something is wrong."""
     if of_etcd and of_raftetcd:
-        raise Refusal("--etcd and --raftetcd are two clusters", "hurt one after the other")
+        raise Refusal("--etcd and --raftetcd cannot be combined", "run them one after the other")
     if of_etcd and {Wipe.name, Damage.name} & set(names):
         raise Refusal(
-            "members of etcd are not replaced here", "leave out wipe and damage, or --etcd"
+            "the faults wipe and damage do not support etcd", "omit these faults, or omit --etcd"
         )
     with terminal.Step("Building the programs") as step:
         judge = members.program("linearizable", step.at)
@@ -48,7 +48,7 @@ def run(
         )
     started, seconds = time.monotonic(), minutes * 60
     with (
-        terminal.Step(f"Hurting {endurance.MEMBERS} members") as step,
+        terminal.Step(f"Injecting faults into {endurance.MEMBERS} members") as step,
         endurance.struggle(system, names, seed, judge) as a_round,
     ):
         report = a_round()  # one at least, however short the time is
@@ -58,8 +58,8 @@ def run(
         step.ok = not report.wrong
     terminal.line(report.line())
     if report.wrong:
-        raise Refusal("; ".join(report.wrong), f"--seed {seed} hurts them in the same way again")
-    terminal.good("Nobody was told what no order of the requests explains.")
+        raise Refusal("; ".join(report.wrong), f"--seed {seed} repeats the same faults")
+    terminal.good("No violation: the clients' history is linearizable.")
 
 
 def _etcd() -> endurance.System:

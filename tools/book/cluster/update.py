@@ -181,7 +181,7 @@ class _Story:
         while not is_so():
             if time.monotonic() > end:
                 said = "; ".join(f"{_version(each)} {_hash(each)}" for each in self.all)
-                raise Refusal(f"not in {PATIENCE:.0f} seconds: {what}", said)
+                raise Refusal(f"timed out after {PATIENCE:.0f} seconds: {what}", said)
             time.sleep(0.05)
 
 
