@@ -15,7 +15,7 @@ namespace {
 using base::text;
 using raft::Level;
 
-constexpr std::chrono::milliseconds kPollInterval{100};
+constexpr std::chrono::milliseconds kStoreLogInterval{100};
 
 std::string describe(const etcdserverpb::AlarmMember& alarm) {
   return text("alarm ", nameOf(alarm.alarm), " of member ", raft::hex(alarm.memberId));
@@ -60,7 +60,7 @@ void StoreLog::poll() {
 }
 
 void StoreLog::run(const csp::RecvChannel<csp::Unit>& done) {
-  while (csp::select(csp::recv(csp::after(kPollInterval), [] { return true; }),
+  while (csp::select(csp::recv(csp::after(kStoreLogInterval), [] { return true; }),
                      csp::recv(done, [] { return false; }))) {
     poll();
   }

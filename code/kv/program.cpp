@@ -24,7 +24,7 @@ constexpr const char* kFile = "program";
 constexpr std::string_view kFormat = "raftetcd 1";
 constexpr std::size_t kHeaderBytes = 64;  // enough to identify any of these files
 
-std::string_view programOf(const Flags& flags) {
+std::string_view programNameOf(const Flags& flags) {
   if (flags.servesEtcd()) return "raftetcd";
   return flags.data.empty() ? "raftwitness" : "raftkv";
 }
@@ -137,7 +137,7 @@ void rejectForeignDirectory(const Flags& flags, fs::Directory& directory,
   }
   const bool mayBeWitness =
       owner == Owner::RaftetcdOrWitness || owner == Owner::RaftkvOrWitness;
-  const std::string_view other = otherProgram(owner, programOf(flags));
+  const std::string_view other = otherProgram(owner, programNameOf(flags));
   if (!other.empty()) {
     const char* alternative = mayBeWitness ? " or raftwitness" : "";
     fail(text(path, " belongs to ", other, alternative),
@@ -171,7 +171,7 @@ void mustBeOfThisProgram(const Flags& flags, fs::Directory& directory) {
 
 base::Error claimDirectory(const Flags& flags, fs::Directory& directory) {
   if (const base::Error error = updateProgramFile(flags, directory)) return error;
-  return saveOwner(directory, programOf(flags));
+  return saveOwner(directory, programNameOf(flags));
 }
 
 }  // namespace kv
