@@ -14,13 +14,16 @@
 #include "csp/timer.hpp"
 #include "fs/posix.hpp"
 #include "kv/etcd_flags.hpp"
+#include "kv/help.hpp"
 #if STAGE >= API
 #include "kv/program.hpp"
 #endif
 #include "kv/refusal.hpp"
+#include "kv/restore_steps.hpp"
 #if STAGE >= API
 #include "kv/self_signed.hpp"
 #endif
+#include "kv/snapshot_log.hpp"
 #include "kv/sockets.hpp"
 #include "kv/who_we_are.hpp"
 #if STAGE >= SEAT
@@ -35,8 +38,6 @@ using base::text;
 using server::Error;
 
 constexpr std::chrono::seconds kLastAnswers{5};  // for those that are under way
-constexpr const char* kGone =
-    "delete its directory and all copies: none may ever run again";
 
 // Signals come to a thread that waits for them, and to no other. The first asks for a
 // stop, which may take a while; whoever sends a second does not want to wait.
@@ -61,13 +62,48 @@ csp::RecvChannel<csp::Unit> onSignal() {
 // What helps if a directory can't be taken.
 std::string mendOfDirectory(Error why, const std::string& otherwise) {
   if (why == std::errc::device_or_resource_busy) {
-    return "it runs already: stop it, or give another --data-dir";
+    return "another process is using this directory: stop it, or use another --data-dir";
+  }
+  if (why == std::errc::not_a_directory) {
+    return "give a directory; to use a backup file, run `snapshot restore` on it first";
   }
   if (why == wal::Errc::MetadataConflict) {
-    return "it is another member's: give this one its own --data-dir; or this one has "
-           "moved: tell the others first";
+    return "if the directory belongs to another member, use this member's own "
+           "--data-dir; "
+           "if this member's peer URL has changed, update the URL in the cluster first";
   }
   return mendOf(why, otherwise);
+}
+
+// A restart can help only if the cause lies outside the data, as with a full disk.
+[[noreturn]] void failOnDirectory(const std::string& what, Error why,
+                                  const std::string& remedyForDamage) {
+  const std::string line = text(what, ": ", why.message());
+  const std::string remedy = mendOfDirectory(why, "");
+  if (remedy.empty()) failPermanently(line, remedyForDamage);
+  fail(line, remedy);
+}
+
+[[noreturn]] void failOnLostEntries(const std::string& what, fs::Directory& directory) {
+  const auto evidence = server::recordedLoss(directory);
+  failPermanently(
+      text(what, ": ", server::lostEntriesError().message(),
+           evidence ? text(" (", *evidence, ")") : ""),
+      "if the other members have a quorum, remove this member and add it again with an "
+      "empty directory; otherwise keep all directories and run `snapshot restore` on "
+      "the directory of an intact member");
+}
+
+[[noreturn]] void failAfterStop(const Flags& flags, fs::Directory& directory, Error why,
+                                bool isAlone) {
+  const std::string what = text(flags.name, " has stopped");
+  if (why == server::lostEntriesError()) failOnLostEntries(what, directory);
+  if (why == rafthttp::Errc::MemberRemoved) {
+    failPermanently(
+        text(what, ": ", why.message()),
+        "delete its directory and all copies, which must never be started again");
+  }
+  failOnDirectory(what, why, "replace the disk, then " + begunAnew(isAlone));
 }
 
 std::unique_ptr<server::Server> startServer(const Flags& flags, fs::Directory& directory,
@@ -106,15 +142,30 @@ std::unique_ptr<server::Server> startServer(const Flags& flags, fs::Directory& d
   if (!started) {
     const auto found = server::diagnose(directory, identity.id, flags.limits.segmentSize);
     if (found && found->damage) {
-      fail(describe(*found->damage, flags.dataDir),
-           server::remedyFor(directory, flags.dataDir));
+      failPermanently(describe(*found->damage, flags.dataDir),
+                      server::remedyFor(directory, flags.dataDir));
     }
-    fail(text(flags.dataDir, ": ", started.error().message()),
-         mendOfDirectory(started.error(), begunAnew(members.size() == 1)));
+    failOnDirectory(flags.dataDir, started.error(), begunAnew(members.size() == 1));
   }
   remember(identity, flags, directory);
   return *std::move(started);
 }
+
+// The log has a lock of its own, but does not exist yet when two new members start at
+// once. No lock file is created in a directory that is rejected.
+base::Result<fs::FilePtr> lockDirectory(const Flags& flags, fs::Directory& directory) {
+  auto lock = directory.open("lock");
+  rejectIncompleteRestore(directory, flags.dataDir);
+  if (lock.error() != std::errc::no_such_file_or_directory) return lock;
+#if STAGE >= API
+  rejectForeignDirectory(flags, directory, flags.dataDir, "");
+#endif
+  lock = directory.create("lock");
+  if (lock.error() == std::errc::file_exists) return directory.open("lock");
+  return lock;
+}
+
+}  // namespace
 
 // With all above it that are not there. Each has its name in the one above, which has to
 // be on the disk, too.
@@ -131,25 +182,23 @@ base::Result<std::unique_ptr<fs::Directory>> makeDirectory(const std::string& pa
   return fs::openDirectory(whole);
 }
 
-}  // namespace
-
 Process::Process(int argc, char** argv, Flags defaults)
     : flags(parseFlags(argc, argv, std::move(defaults))),
       signal_(onSignal()),
       log_(std::make_shared<LogLines>(flags.logLevel)) {
   openManyFiles();
   const auto orFail = [this](auto found) {
+    if (found.error() == std::errc::io_error) {
+      failOnDirectory("--data-dir " + flags.dataDir, found.error(), "check the disk");
+    }
     if (!found) {
       fail(text("--data-dir ", flags.dataDir, ": ", found.error().message()),
-           mendOfDirectory(found.error(), "give one that can be written"));
+           mendOfDirectory(found.error(), "use a directory that this user can write to"));
     }
     return *std::move(found);
   };
   directory_ = orFail(makeDirectory(flags.dataDir));
-  // The log has a lock of its own, but is not there yet when two begin at the same time.
-  auto lock = directory_->create("lock");
-  if (lock.error() == std::errc::file_exists) lock = directory_->open("lock");
-  lock_ = orFail(std::move(lock));
+  lock_ = orFail(lockDirectory(flags, *directory_));
 #if STAGE >= API
   mustBeOfThisProgram(flags, *directory_);
   csp::Bed::useAlways();
@@ -157,25 +206,30 @@ Process::Process(int argc, char** argv, Flags defaults)
 }
 
 server::Server& Process::start(server::Application& application) {
+  if (server::recordedLoss(*directory_)) {
+    failOnLostEntries(text(flags.dataDir, "/", server::kLostEntriesFile), *directory_);
+  }
 #if STAGE >= API
   makeCertificates(flags, *directory_);
 #endif
   peers_ = rafthttp::newServer(flags.tls);
   if (!peers_->is_valid()) {
     fail(text("--peer-cert-file ", flags.tls.certFile,
-              " is of no use with its key and CA"),
-         "see that all three files are there, in PEM, and belong together");
+              " cannot be loaded with its key and CA"),
+         "check that all three files exist, are in PEM format, and match each other");
   }
 
   // If an address is taken, nothing shall have begun. The door is held: they may be one.
   door_.emplace(flags);
   checkClientPorts(flags);
 
+  directory_ = withSnapshotLog(std::move(directory_), log_);
   server_ = startServer(flags, *directory_, application, signal_, log_, *door_);
   log_->knows([&server = *server_, first = log_->members()] {
     auto members = server.members();  // nobody, until that is applied
     return members.empty() ? first : members;
   });
+  (*log_)(raft::Level::Info, startLine(flags.dataDir));
   server_->handle(*peers_);
   return *server_;
 }
@@ -195,11 +249,11 @@ void Process::run(HttpServer::Handle api) {
 #endif
   api = nullptr;
   (*log_)(raft::Level::Info, text(program_invocation_short_name, ": ", flags.name,
-                                  " is at ", flags.listenClientUrl));
+                                  " serves clients at ", flags.listenClientUrl));
   failWithTheTime();
 
   const auto deaf = [this](Error why) -> Error {
-    fail(text(flags.name, " can't take connections: ", why.message()),
+    fail(text(flags.name, " cannot accept connections: ", why.message()),
          mendOf(why, "start it again"));
   };
   const Error why =
@@ -207,14 +261,12 @@ void Process::run(HttpServer::Handle api) {
                   csp::recv(server_->ended(), [](Error ended) { return ended; }),
                   csp::recv(peerPort->ended(), deaf));
   const bool isAlone = server_->members().size() == 1;
+  if (!why) (*log_)(raft::Level::Info, "received SIGTERM or SIGINT; shutting down");
   if (!why) server_->tryTransferLeadershipOnShutdown();
   server_->stop();
   const auto leave = [&] {
     if (!why) std::_Exit(0);
-    const std::string mend = why == rafthttp::Errc::MemberRemoved
-                                 ? kGone
-                                 : "replace the disk, then " + begunAnew(isAlone);
-    fail(text(flags.name, " has stopped: ", why.message()), mendOf(why, mend));
+    failAfterStop(flags, *directory_, why, isAlone);
   };
   // Somebody may send a byte a second, and never have done.
   const csp::Timer late(csp::fromNow(kLastAnswers), leave);

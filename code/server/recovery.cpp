@@ -10,6 +10,7 @@
 #include "base/text.hpp"
 #include "fs/replace.hpp"
 #include "server/dry_run.hpp"
+#include "server/shell_quote.hpp"
 #include "snap/disk_storage.hpp"
 #include "wal/files.hpp"
 
@@ -57,12 +58,18 @@ bool logContains(const LogScan& log, const SnapshotFile& file) {
          (entry != log.uncommitted.end() && entry->second == file.term);
 }
 
-// Old snapshots are purged only after the log has fsynced the record of a new one.
+raft::Index newestCommittedSnapshot(const LogScan& log) {
+  return log.snapshots.empty() ? 0 : log.snapshots.rbegin()->first;
+}
+
+// Old snapshots are purged only after the log has fsynced the record of a new one, and
+// the hard state that commits it.
 bool wasPurged(const std::vector<SnapshotFile>& files, const LogScan& log) {
   std::size_t kept = 0;
   for (const SnapshotFile& file : files) {
-    if (file.index < log.end.newestSnapshot) return false;
-    if (file.index == log.end.newestSnapshot) ++kept;
+    if (file.isSetAside && !log.snapshots.contains(file.index)) continue;
+    if (file.index < newestCommittedSnapshot(log)) return false;
+    if (file.index == newestCommittedSnapshot(log)) ++kept;
   }
   const std::size_t written = log.wasReleased ? snap::kKept : log.snapshots.size();
   return kept < std::min(written, snap::kKept);
@@ -82,7 +89,7 @@ Error checkSnapshots(fs::Directory& directory, const std::vector<SnapshotFile>& 
   const bool wasTruncated = log.endsInRecord && log.fileBytes < segmentSize;
   for (const SnapshotFile& file : files) {
     if (file.isSetAside) continue;
-    if (file.index > log.end.newestSnapshot && wasPurged(files, log)) {
+    if (file.index > newestCommittedSnapshot(log) && wasPurged(files, log)) {
       found.damage = lostEnd(log, file);
     }
     if (logContains(log, file)) continue;
@@ -271,8 +278,11 @@ std::string remedyFor(fs::Directory& directory, const std::string& path) {
     const std::string database = text(file.name, snap::kBeside);
     const bool hasDatabase = static_cast<bool>(directory.open(database));
     if (!hasDatabase || !loadIfValid(directory, file)) continue;
-    return text(remedy, ", or on ", path, "/", database,
-                ", which lacks the writes after ", "entry ", file.index);
+    return text(remedy, ", or run `raftetcd snapshot restore ",
+                shellQuote(text(path, "/", database)),
+                "` with the member's flags and a new --data-dir, which loses the writes "
+                "after entry ",
+                file.index);
   }
   return remedy;
 }

@@ -25,6 +25,7 @@ from book.checks import (
     player,
     pypi,
     python_tests,
+    remedies,
     simulation,
     style,
     symbols,
@@ -226,6 +227,13 @@ def _of_members() -> list[Check]:
             after=("cluster",),
         ),
         _deep(
+            "release-update",
+            "raftkv and raftetcd take over the clusters and directories of release a0ba98ca",
+            cluster.release_update_check,
+            TREE + WEAVE + ("tools/book/cluster",),
+            after=("cluster",),
+        ),
+        _deep(
             "seat",
             "a witness in an etcd cluster votes, leads, restarts, and restores a member",
             cluster.seat_check,
@@ -267,6 +275,14 @@ def _of_the_api() -> list[Check]:
             TREE + WEAVE + ("tools/book/cluster",),
             needs=(OPTIMISED,),
             after=("api",),
+        ),
+        _deep(
+            "remedies",
+            "the recovery commands in error messages and in the manual bring the keys back",
+            remedies.check,
+            TREE + WEAVE + ("tools/book/api", "tools/book/cluster", *remedies.PAGES),
+            needs=(OPTIMISED,),
+            after=("cluster",),
         ),
     ]
 

@@ -61,8 +61,9 @@ def endure(
     faults: str = typer.Option(
         "kill,pause",
         "--faults",
-        help="Comma-separated faults to inject: kill, pause, wipe (delete a data directory), cut "
-        "(network partition), power (power cut), full (full disk). The last three need root.",
+        help="Comma-separated faults to inject: kill, pause, wipe (delete a data directory), "
+        "damage (corrupt a file), cut (network partition), power (power cut), full (full disk), "
+        "or all. The faults cut, power and full need root.",
     ),
     seed: int = typer.Option(1, "--seed", help="Random seed that selects the sequence of faults."),
     etcd: bool = typer.Option(False, "--etcd", help="Test etcd instead of raftkv."),
