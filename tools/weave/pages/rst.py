@@ -48,7 +48,7 @@ TITLED = re.compile(r"^(?P<title>.*?)\s*<(?P<target>[^<>]+)>$", re.DOTALL)
 INLINE = (nodes.inline, nodes.literal, nodes.reference)
 BEGIN = (nodes.container, nodes.paragraph)
 ERROR = 3  # docutils' level of what it could not read
-FORMAT = "2"  # of the kept pages; a new number sets the old ones aside
+FORMAT = "3"  # of the kept pages; a new number sets the old ones aside
 _one_page = threading.Lock()
 
 
@@ -253,6 +253,7 @@ class _Noted(rst.Directive):
         )
         self.page.directives.append(found)
         inside = nodes.container()
+        inside.source, inside.line = self.file, self.lineno  # docutils would give it a later line
         for value in [argument, *self.options.values()]:
             if "`" in value:
                 inside += self.state.inline_text(value, self.lineno)[0]

@@ -174,3 +174,9 @@ def test_chapters_are_spoken_in_a_brief():
     ) == (f"Chapter {number}, chapter {planned.number}, x and\n{number}.\n")
     with pytest.raises(WeaveError, match="there is no chapter relpication — did you mean repl"):
         rst.plain(":chapter:`relpication`")
+
+
+def test_a_literal_in_a_title_does_not_hide_later_literals():
+    text = ".. etcd-walk:: From ``a``\n\n   one\n   two\n\nSee ``b``.\n\nAgain ``a`` and ``c``.\n"
+    found = [(literal.text, literal.line) for literal in rst.parse(text, "a.rst").literals]
+    assert found == [("a", 1), ("b", 6), ("a", 8), ("c", 8)]
