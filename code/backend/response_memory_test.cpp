@@ -58,8 +58,8 @@ TEST_F(SharedMemory, OnlyTheMemberWithAWaitingClientBuildsTheResponse) {
   const auto waiter = backend_.applied.add(101);
   backend_.apply(entry);
   const apply::Outcome outcome = *waiter.recv();
-  const auto& steps = std::get<pb::TxnResponse>(outcome.response).responses;
-  EXPECT_EQ(wordsOf(std::get<pb::RangeResponse>(steps[1].response).kvs), "a=1 ");
+  const auto& steps = std::get<apply::pb::TxnResponse>(outcome.response).responses;
+  EXPECT_EQ(wordsOf(std::get<apply::pb::RangeResponse>(steps[1].response).kvs), "a=1 ");
 
   Backend follower;
   follower.apply(entry);
