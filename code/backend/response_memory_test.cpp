@@ -54,7 +54,7 @@ TEST_F(SharedMemory, AnEncodedResponseKeepsAThirdOfItsShare) {
 
 TEST_F(SharedMemory, OnlyTheMemberWithAWaitingClientBuildsTheResponse) {
   const auto entry =
-      entryOf(1, txnOf({}, {{putOf("a", "1")}, {pb::RangeRequest{.key = "a"}}}));
+      entryOf(1, txnOf({}, {{putOf("a", "1")}, {apply::pb::RangeRequest{.key = "a"}}}));
   const auto waiter = backend_.applied.add(101);
   backend_.apply(entry);
   const apply::Outcome outcome = *waiter.recv();
