@@ -218,6 +218,7 @@ def two_restores(box: Sandbox, program: str) -> None:
     first, second = (_restored_cluster(box, program, backup, run) for run in ("first", "second"))
     box.start_restored(*first)
     _await_publication(first)
+    put(first[2], "k0", "value0")  # this write also saves the commit index of the publications
     first[0].end(signal.SIGKILL)
     start = [*second[0].command, *directories.JOINS]
     box.rejected(start, "was restored again", second[0].folder)
