@@ -22,7 +22,11 @@ from book.cluster import members
 from book.cluster.members import Member
 from book.common.paths import ROOT
 
-OPERATORS, RAFTETCD = "docs/reference/operators.rst", "docs/reference/raftetcd.rst"
+BACKUP = "docs/reference/backup.rst"
+MAINTENANCE = "docs/reference/maintenance.rst"
+RAFTETCD = "docs/reference/raftetcd.rst"
+RECOVERY = "docs/reference/recovery.rst"
+PAGES = (BACKUP, MAINTENANCE, RAFTETCD, RECOVERY)
 
 
 def _commands(box: Sandbox, page: str, title: str) -> list[str]:
@@ -50,7 +54,7 @@ def _start(box: Sandbox, command: str, name: str) -> Member:
 
 def raftkv_backup(box: Sandbox) -> None:
     box.filled("raftkv")
-    save, status, restore = _commands(box, OPERATORS, "A backup, and a cluster from it")
+    save, status, restore = _commands(box, BACKUP, "Backing up and restoring raftkv")
     box.shell(save)
     require(f"backup: {KEYS} keys" in box.shell(status), "the status has the wrong key count")
     box.close()
@@ -63,7 +67,7 @@ def raftkv_backup(box: Sandbox) -> None:
 
 def raftetcd_backup(box: Sandbox) -> None:
     box.filled("raftetcd")
-    save, status, restore, start = _commands(box, RAFTETCD, "Keys in and out")
+    save, status, restore, start = _commands(box, RAFTETCD, "Backing up and restoring raftetcd")
     box.shell(save)
     said = box.shell(status)
     require(f"{KEYS} keys at revision {KEYS + 1}," in said, f"wrong status: {said}")
@@ -78,7 +82,7 @@ def lost_majority(box: Sandbox, program: str) -> None:
     box.close()
     said = box.shell(f"{program} snapshot status", survivor.folder)
     require(re.search(rf"{KEYS} keys.* entry \d+ of term \d+", said), f"wrong status: {said}")
-    commands = _commands(box, OPERATORS, "A majority is lost for good")
+    commands = _commands(box, RECOVERY, "Recovering from a lost quorum")
     [restore] = [command for command in commands if command.startswith(program)]
     box.shell(restore)
     box.start_restored(box.member(program, "three", "three.new"))
@@ -90,15 +94,15 @@ def database_file(box: Sandbox) -> None:
     while len(set(member.folder.glob("*.snap")) - before) < 2:
         put(member, "filler", "x")
     box.close()
-    [restore] = _commands(box, OPERATORS, "Damage that stops the start")
+    [restore] = _commands(box, RECOVERY, "Damage that stops the start")
     box.shell(re.sub(r"[0-9a-f-]{33}\.snap", max(member.folder.glob("*.snap")).name, restore))
     box.start_restored(box.member("raftetcd", "one", "one.new"))
 
 
 def lost_disk(box: Sandbox) -> None:
     one, two, three = box.filled("raftkv", size=3)
-    [remove] = _commands(box, OPERATORS, "A member has lost its disk")
-    add, start, promote = _commands(box, OPERATORS, "One more member")
+    [remove] = _commands(box, RECOVERY, "Replacing a member")
+    add, start, promote = _commands(box, MAINTENANCE, "Adding a member")
 
     def listed(name: str) -> list[dict[str, str]]:
         return [each for each in one.ask("/members") or [] if each.get("name") == name]
@@ -129,6 +133,6 @@ def quota_alarm(box: Sandbox) -> None:
     full = "database space exceeded"
     wait_until(lambda: full in str(running.post(member, "kv/put", request)), "the quota is reached")
     require("NOSPACE" in box.shell("etcdctl alarm list"), "there is no alarm")
-    box.shell("\n".join(_commands(box, OPERATORS, "The alarm NOSPACE")))
+    box.shell("\n".join(_commands(box, MAINTENANCE, "The NOSPACE alarm")))
     require("header" in running.post(member, "kv/put", request), "puts still fail")
     require_keys(member)

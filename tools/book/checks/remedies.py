@@ -14,7 +14,7 @@ from book.checks.remedy_sandbox import Sandbox
 from book.cluster import etcds
 from book.common.refusal import Refusal
 
-PAGES = (manual_remedies.OPERATORS, manual_remedies.RAFTETCD)
+PAGES = manual_remedies.PAGES
 Scenario = Callable[[Sandbox], None]
 
 

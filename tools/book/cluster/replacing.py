@@ -1,4 +1,4 @@
-"""A member that has lost its directory is removed and added anew, as docs/reference/operators.rst
+"""A member that has lost its directory is removed and added anew, as docs/reference/recovery.rst
 says."""
 
 from __future__ import annotations

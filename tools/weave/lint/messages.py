@@ -1,4 +1,4 @@
-"""What the programs of Parts IV and V say to their operators stands on the page for operators.
+"""Checks that the operator's guide explains every message of the programs of Parts IV and V.
 
 A message is found where the last stage says it: in a call that ends the program, refuses a request
 or warns, and in the texts of errors. On the page it is a literal, with other words in place of what
@@ -16,7 +16,11 @@ from weave.errors import WeaveError
 from weave.pages import rst
 from weave.trees.history import History
 
-PAGE = "docs/reference/operators.rst"
+PAGE = "docs/reference/messages.rst"
+# The other pages of the guide, which explain the messages that belong to their topics.
+OTHER_PAGES = tuple(
+    f"docs/reference/{name}.rst" for name in ("operators", "maintenance", "backup", "recovery")
+)
 ERROR = r"case Errc::\w+:\s*return "
 WARNING = r"logger_?\(\s*(?:raft::)?Level::(?:Warning|Failure),"
 # Where messages are, and what stands before them.
@@ -37,10 +41,11 @@ SAID = (
 
 
 def check(history: History) -> Iterator[WeaveError]:
-    path = history.root / PAGE
-    if not path.exists():
+    paths = [history.root / page for page in (PAGE, *OTHER_PAGES)]
+    pages = [rst.read(path, history.root) for path in paths if path.exists()]
+    if not pages:
         return
-    literals = [literal.text for literal in rst.read(path, history.root).literals]
+    literals = [literal.text for page in pages for literal in page.literals]
     for file, text in history.tree(history.story.stages[-1]).items():
         for message in said(file, text):
             form = re.compile(".+".join(map(re.escape, message)))
