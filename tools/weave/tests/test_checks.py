@@ -92,7 +92,7 @@ def test_a_deleted_directive_is_missed(tree, page, directive, told):
 
 def test_a_new_file_longer_than_an_excerpt_is_shown_in_parts(tree):
     for file in ("slow", "fast"):
-        tree.edit(f"code/base/{file}.hpp", "#pragma once\n", "#pragma once\n" + "\n// More." * 30)
+        tree.edit(f"code/base/{file}.hpp", "#pragma once\n", "#pragma once\n" + "\n// More." * 70)
     tree.edit("chapters/second.rst", ".. newborn:: code/base/slow.hpp\n   :stage: BETA_NAIVE\n", "")
     assert any(
         line.endswith("add `.. newborn:: code/base/slow.hpp#frame` with :stage: BETA_NAIVE")

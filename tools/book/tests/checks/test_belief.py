@@ -34,7 +34,7 @@ FAULTS = {  # file, text, what stands there then; who has to look, who need not
         "coverage", "stage-CHANNEL",
     ),
     "a sentence": (
-        "chapters/channels.rst", "Channels\n========\n", "Channels\n========\n\nNo such thing.\n",
+        "chapters/channels.rst", "\nMap\n---\n", "\nMap\n---\n\nNo such thing.\n",
         "book", "outputs-channels",
     ),
     "an output": (

@@ -13,7 +13,8 @@ from weave import story
 
 LOCK = "code/csp/lock.hpp"
 QUEUE = "code/csp/wait_queue.hpp"  # SELECT changes WaitQueue::pop
-POP = 'yoursToWrite("Channels", "csp::WaitQueue::pop");'
+TITLE = story.load().chapter("channels").title
+POP = f'yoursToWrite("{TITLE}", "csp::WaitQueue::pop");'
 
 
 @pytest.fixture
@@ -59,7 +60,7 @@ def test_a_tree_begins_at_a_stage_with_something_to_build(tmp_path, name):
 
 
 def test_next_keeps_what_is_written_and_brings_holes(own):
-    edit(own, LOCK, 'yoursToWrite("Channels", "csp::Lock::lock");', "mine();")
+    edit(own, LOCK, f'yoursToWrite("{TITLE}", "csp::Lock::lock");', "mine();")
     commands.advance(own, anyway=True)
     assert own.stage.name == folder.read(own.place).stage.name == "SELECT_NAIVE"
     assert "mine();" in own.text(LOCK)
