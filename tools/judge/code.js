@@ -110,7 +110,7 @@ async function tested(program, world, times) {
   if (!cases.length) {
     const why = world.only
       ? _("no test matches {only}", { only: world.only })
-      : _("there is no test: write TEST(Suite, Name) { … }");
+      : _("the file contains no test: write TEST(Suite, Name) { … }");
     return { parts: [part(_("tests"), false, [why])] };
   }
   const heard = cases.map((one) => one.said).join("");
@@ -132,14 +132,14 @@ async function tested(program, world, times) {
 function stepByStep(order) {
   if (!order || order.events.length < 2) return [];
   const steps = linesOf(transcript(order)).slice(-order.events.length);
-  return [_("In this order:"), ...steps.map((line) => `  ${line}`)];
+  return [_("The threads ran in this order:"), ...steps.map((line) => `  ${line}`)];
 }
 
 const explained = (how, message) => (how === "failed" ? failure(message) : linesOf(message));
 
 /** The reader's node has to say what the right one says. */
 async function played(program, scenario, world) {
-  world.tell(_("Playing the scenario"), 0, 0);
+  world.tell(_("Running the scenario"), 0, 0);
   const done = await program.run({ args: [SCENARIO], files: { [SCENARIO]: scenario } }, PATIENCE);
   const passed = done.code === 0;
   const words = done.late
@@ -148,7 +148,7 @@ async function played(program, scenario, world) {
   return {
     parts: [
       part(
-        _("the conversation of {file}", { file: SCENARIO }),
+        _("the output of {file}", { file: SCENARIO }),
         passed,
         passed
           ? []
@@ -166,9 +166,9 @@ async function played(program, scenario, world) {
  */
 async function killed(right, { runs, wrong, strict }, passed, world, run) {
   if (!passed) return verdict(right, unfit(run));
-  const parts = [part(_("passes on the right node"), true)];
+  const parts = [part(_("passes on the correct code"), true)];
   for (const [at, name] of wrong.entries()) {
-    world.tell(_("Running it on the wrong nodes"), at, wrong.length);
+    world.tell(_("Running your test on the buggy variants"), at, wrong.length);
     parts.push(await dies(name, world));
   }
   // Who gives marks tries them in an order that nobody knows, and tells of them in one.
@@ -182,18 +182,21 @@ async function killed(right, { runs, wrong, strict }, passed, world, run) {
   return verdict(
     parts,
     alive
-      ? _("{alive} of {all} wrong ones survive your test: it passes on them too.", {
-          alive,
-          all: wrong.length,
-        })
+      ? _(
+          "{alive} of {all} wrong ones survive your test: the test also passes on these buggy variants.",
+          {
+            alive,
+            all: wrong.length,
+          },
+        )
       : "",
   );
 }
 
 const unfit = (run) =>
   run
-    ? _("Your test must pass on the right node every time; in run {run} it did not:", { run })
-    : _("Your test must pass on the right node, and does not:");
+    ? _("Your test must pass on the correct code every time, but it failed in run {run}:", { run })
+    : _("Your test must pass on the correct code, but it fails:");
 
 const kills = (name) => _("kills: {name}", { name: translated(name) });
 const survived = (name) => _("survived: {name}", { name: translated(name) });
@@ -239,9 +242,9 @@ function named(invariant, answer, hide = (name) => name) {
   if (hide(given).toUpperCase() === invariant.toUpperCase())
     return part(_("the invariant is named"), true);
   const why = given
-    ? _("{given} is not the one that the bug broke first", { given })
+    ? _("{given} is not the first invariant that the bug violates", { given })
     : _(
-        "the code is right; now write in answer.txt, after the colon, which invariant the bug broke",
+        "the code is correct; now name the invariant that the bug violated, after the colon in answer.txt",
       );
   return part(_("the invariant is named"), false, [why]);
 }

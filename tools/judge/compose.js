@@ -51,7 +51,7 @@ async function conversation(node, file) {
   if (file === "")
     return {
       text: "",
-      complaint: _("{file}: is empty, or can't be read; is the name right?", { file: FILE }),
+      complaint: _("{file} is empty or cannot be read; check the file name", { file: FILE }),
     };
   try {
     const { text = "", complaint = "" } = await node.rewrite(file);
@@ -64,7 +64,7 @@ async function conversation(node, file) {
 
 /** A program that came with the exercise reads the reader's text, and judges it. */
 export async function performed(program, { [FILE]: answer }) {
-  const name = _("your play");
+  const name = _("your answer");
   const done = await program.run(
     { args: [FILE], files: { [FILE]: answer }, env: { BOOK_ANSWER: FILE } },
     LIMIT,
@@ -73,7 +73,9 @@ export async function performed(program, { [FILE]: answer }) {
   if (done.late)
     return verdict([
       part(name, false, [
-        _("did not finish in {seconds} s: probably waiting for ever", { seconds: LIMIT }),
+        _("did not finish in {seconds} s: probably a deadlock or an infinite loop", {
+          seconds: LIMIT,
+        }),
       ]),
     ]);
   const said = linesOf(done.said).filter((line) => line.trim());

@@ -97,7 +97,10 @@ function reworded(text) {
   const order = /^Expected: (.*), actual: (.*)/.exec(text);
   if (order)
     return [
-      _("{code} should hold; seen: {was}", { code: order[1].replace(/[()]/g, ""), was: order[2] }),
+      _("{code} should be true; actual values: {was}", {
+        code: order[1].replace(/[()]/g, ""),
+        was: order[2],
+      }),
       ...words(text.slice(order[0].length)),
     ];
   return words(text);
@@ -105,10 +108,9 @@ function reworded(text) {
 
 function unequal(code, seen, wanted) {
   const was = readable(seen);
-  if (was === "")
-    return _("`{code}` is something else, but should equal {wanted}", { code, wanted });
+  if (was === "") return _("`{code}` should equal {wanted}, but does not", { code, wanted });
   return was === undefined
-    ? _("it is {code}, but should equal {wanted}", { code, wanted })
+    ? _("the value is {code}, but should equal {wanted}", { code, wanted })
     : _("`{code}` is {was}, but should equal {wanted}", { code, was, wanted });
 }
 

@@ -2,7 +2,7 @@
 
 import { N_, _, translated } from "../drawing/language.js";
 
-export const TOO_DEEP = N_("its calls went too deep");
+export const TOO_DEEP = N_("stack overflow");
 const DEEP = 16; // so often among the last calls is no accident
 // The libraries' functions, the test itself, and what tells of the fall.
 const OTHERS = /^(\?\?|_|(\S+ )?(std|__gnu_cxx|testing)::|(main|fell)$)|::TestBody$/;

@@ -55,19 +55,19 @@ export function predict({ says, whose }, files, hide = (line) => line) {
     message.push(
       given[right].includes("__")
         ? _("line {line}: `{text}`: a blank is left", here)
-        : _("line {line}: `{text}`: {who} says something else", here),
+        : _("line {line}: `{text}`: {who} prints something else", here),
     );
   } else if (right < wanted.length) {
     message.push(
       ngettext(
-        "after line {line} {who} goes on; one more line is to be predicted",
-        "after line {line} {who} goes on; {count} more lines are to be predicted",
+        "after line {line}, {who} prints one more line that you must predict",
+        "after line {line}, {who} prints {count} more lines that you must predict",
         wanted.length - right,
         { who, line: (places.at(-1)?.at ?? -1) + 1 },
       ),
     );
   } else {
-    message.push(_("line {line}: `{text}`: {who} ended before that", here));
+    message.push(_("line {line}: `{text}`: the output of {who} ends before this line", here));
   }
   return {
     ...verdict([part(_("your prediction"), false, message)]),

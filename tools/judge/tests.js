@@ -71,7 +71,9 @@ async function runOne(program, name, limit) {
     return {
       name,
       how: "hung",
-      message: _("did not finish in {seconds} s: probably waiting for ever", { seconds: limit }),
+      message: _("did not finish in {seconds} s: probably a deadlock or an infinite loop", {
+        seconds: limit,
+      }),
       said,
     };
   const failures = messagesOf(done);

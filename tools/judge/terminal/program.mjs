@@ -16,7 +16,7 @@ const SIGNALS = {
   SIGABRT: "it aborted",
   SIGFPE: "it divided by zero",
   SIGKILL: "it was killed",
-  SIGSEGV: "it touched memory that is not its own",
+  SIGSEGV: "invalid memory access",
 };
 // How a watched program ends when its time is over; tools/book/grading/launcher.py watches it.
 const OVER = 124;

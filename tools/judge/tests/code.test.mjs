@@ -41,7 +41,7 @@ for (const failing of [0, 1, 2, 3, 4, 5]) {
     assert.equal(verdict.passed, false);
     assert.match(
       verdict.lines[0],
-      failing ? new RegExp(`every time; in run ${failing + 1} it`) : /, and does not:$/,
+      failing ? new RegExp(`every time, but it failed in run ${failing + 1}:`) : /, but it fails:$/,
     );
   });
 }

@@ -95,7 +95,7 @@ for (const [what, said, lines] of [
   [
     "an order",
     "a.cpp:3\nExpected: (a) < (b), actual: 3 vs 2",
-    ["a.cpp:3", "a < b should hold; seen: 3 vs 2"],
+    ["a.cpp:3", "a < b should be true; actual values: 3 vs 2"],
   ],
   ["the test's own words", "a.cpp:3\nFailed\nnobody answered", ["a.cpp:3", "nobody answered"]],
   [
@@ -106,7 +106,7 @@ for (const [what, said, lines] of [
   [
     "bytes in a list",
     "a.cpp:3\nExpected equality of these values:\n  f()\n    Which is: { 4-byte object <01-00 00-00> }\n  wanted\n    Which is: { 4-byte object <02-00 00-00> }\nanother entry",
-    ["a.cpp:3", "`f()` is something else, but should equal `wanted`", "another entry"],
+    ["a.cpp:3", "`f()` should equal `wanted`, but does not", "another entry"],
   ],
   [
     "several failures",

@@ -8,7 +8,7 @@ import { predict } from "../predict.js";
 speak({
   "your prediction": "你的预测",
   "the cluster": "集群",
-  "line {line}: `{text}`: {who} says something else": "第 {line} 行：`{text}`：{who}说的不是这个",
+  "line {line}: `{text}`: {who} prints something else": "第 {line} 行：`{text}`：{who}说的不是这个",
   "node 2 leads": "节点 2 是领导者",
 });
 

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { fellIn } from "../place.js";
 
-const FELL = "it touched memory that is not its own";
+const FELL = "invalid memory access";
 
 test("the last call that is the reader's is named", () => {
   for (const [calls, place] of [
@@ -18,5 +18,5 @@ test("the last call that is the reader's is named", () => {
 
 test("who calls without end is told so", () => {
   const turns = Array.from({ length: 60 }, (_, i) => (i % 2 ? "a::one(int)" : "a::two()"));
-  assert.equal(fellIn(FELL, turns), "its calls went too deep, in a::two");
+  assert.equal(fellIn(FELL, turns), "stack overflow, in a::two");
 });

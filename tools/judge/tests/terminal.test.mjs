@@ -36,7 +36,7 @@ test("it gets arguments, files and surroundings, and both its outputs are heard"
 test("a signal is said in words", async () => {
   for (const [sign, words] of [
     ["ABRT", "it aborted"],
-    ["SEGV", "it touched memory that is not its own"],
+    ["SEGV", "invalid memory access"],
     ["USR1", "it was ended by SIGUSR1"],
   ]) {
     assert.equal(
@@ -50,7 +50,7 @@ test("a signal is said in words", async () => {
 test("an address that nobody knows is not shown", async () => {
   const falls = program("falls", "echo before; echo; echo 'fell at 12 ab' >&2; kill -SEGV $$");
   const { fell, said } = await falls.run({ args: [] }, 10);
-  assert.deepEqual([fell, said.trim()], ["it touched memory that is not its own", "before"]);
+  assert.deepEqual([fell, said.trim()], ["invalid memory access", "before"]);
 });
 
 test("one that does not end is ended, with all that it has started", async () => {
@@ -86,8 +86,8 @@ test("each test has its own verdict", async () => {
     [
       "",
       "a.cpp:1\nFailed\nwhy",
-      "crashed: it touched memory that is not its own\nbefore",
-      "did not finish in 1 s: probably waiting for ever",
+      "crashed: invalid memory access\nbefore",
+      "did not finish in 1 s: probably a deadlock or an infinite loop",
     ],
   );
   assert.equal(await oneFails(program("again", TESTS), PATIENT), true);

@@ -50,7 +50,7 @@ async function solves({ check }, { page, it, asked, complaints }) {
         `the offer says ${offer}`,
       ),
       unless(
-        starter[0].startsWith("Not yet. This is the starter as it came."),
+        starter[0].startsWith("Not yet. You have not changed the starter yet."),
         `to the starter it says ${starter[0]}`,
       ),
       unless(
@@ -83,7 +83,7 @@ async function solves({ check }, { page, it, asked, complaints }) {
       complaints.splice(0),
       unless((await it.mark()) === "✓ solved" && (await it.text()) === text, "they are not"),
       unless(
-        offer === "Go on here" && again.startsWith("Solved"),
+        offer === "Continue here" && again.startsWith("Solved"),
         `it offers "${offer}", then says ${again}`,
       ),
     );
@@ -148,7 +148,7 @@ async function goesWrong({ check }, { page, it, complaints }) {
     [
       "a loop without end is ended, in one clear line",
       "for (;;);",
-      /✗ TheVote\.\w+ {3}did not finish in \d+ s: probably waiting for ever/,
+      /✗ TheVote\.\w+ {3}did not finish in \d+ s: probably a deadlock or an infinite loop/,
     ],
     [
       "a broken invariant is told with its words",
@@ -158,7 +158,7 @@ async function goesWrong({ check }, { page, it, complaints }) {
     [
       "calls without end are told with the function's name",
       "volatile bool mine = true; const auto next = voteResult(voters, yes + 1, missing); mine = !mine; return next;",
-      /✗ TheVote\.\w+ {3}crashed: its calls went too deep, in raft::quorum::voteResult/,
+      /✗ TheVote\.\w+ {3}crashed: stack overflow, in raft::quorum::voteResult/,
     ],
     [
       "ten megabytes of output are cut",
@@ -314,7 +314,7 @@ async function hasNoCompiler({ check, browser }, door) {
     await page.context().setOffline(true);
     await page.waitForFunction(
       (id) =>
-        /You are offline, and the compiler is not here yet\./.test(
+        /You are offline, and the compiler has not been downloaded yet\./.test(
           document.querySelector(`#${id} .ex-offer`)?.textContent,
         ),
       ID,

@@ -160,12 +160,12 @@ export async function checkExercises({ check, open, axe, sideways, root }) {
     return wrong(
       opened.complaints,
       unless(
-        untouched[0].includes("This is the starter as it came.") &&
+        untouched[0].includes("You have not changed the starter yet.") &&
           untouched[2].includes("a blank is left"),
         `to the starter it says ${untouched.join(" / ")}`,
       ),
       unless(
-        almost.length === 2 && almost[1].endsWith("inflight=2`: the cluster says something else"),
+        almost.length === 2 && almost[1].endsWith("inflight=2`: the cluster prints something else"),
         `to one wrong number it says ${almost.join(" / ")}`,
       ),
       unless(
@@ -239,7 +239,7 @@ export async function checkExercises({ check, open, axe, sideways, root }) {
         `to nonsense it says ${lines.join(" / ")}`,
       ),
       unless(
-        outcome === "That is the solution's way." &&
+        outcome === "The book's solution passes." &&
           passed.every((line) => line.startsWith("✓")) &&
           passed.length === 4,
         `to the solution it says ${outcome} ${passed.join(" / ")}`,
@@ -273,12 +273,12 @@ export async function checkExercises({ check, open, axe, sideways, root }) {
     return wrong(
       opened.complaints,
       unless(
-        starter[0].startsWith("Not yet. This is the starter") &&
-          starter[1].startsWith("✗ your play"),
+        starter[0].startsWith("Not yet. You have not changed the starter") &&
+          starter[1].startsWith("✗ your answer"),
         `to the starter it says ${starter.join(" / ")}`,
       ),
       unless(
-        right[0].startsWith("Solved: ") && right[1] === "✓ your play",
+        right[0].startsWith("Solved: ") && right[1] === "✓ your answer",
         `to the solution it says ${right.join(" / ")}`,
       ),
     );
@@ -339,7 +339,7 @@ async function twoTabs(open) {
   await second.text.focus();
   await hands(first, PREDICT).write("an hour of work\n");
   await second.write("x");
-  await second.article.getByRole("button", { name: "Put my text back" }).click();
+  await second.article.getByRole("button", { name: "Restore my text" }).click();
   const back = await second.text.inputValue();
   await first.close();
   return wrong(
@@ -374,7 +374,7 @@ async function carried(open) {
   await theirs.write("theirs\n");
   const came = await opens("Open a zip", zips, zip);
   const [now, mark] = [await theirs.text.inputValue(), await theirs.mark()];
-  await theirs.article.getByRole("button", { name: "Put my text back" }).click();
+  await theirs.article.getByRole("button", { name: "Restore my text" }).click();
   const back = await theirs.text.inputValue();
   await opens("Open", theirs.article, text);
   const again = await theirs.text.inputValue();
@@ -393,7 +393,7 @@ async function carried(open) {
       `saved is ${text.name} with ${text.buffer}`,
     ),
     unless(
-      came.startsWith("1 exercise came from raft-work.zip. Where both had a text"),
+      came.startsWith("Imported 1 exercise from raft-work.zip. The zip replaced your text"),
       `to a zip it says ${came}`,
     ),
     unless(now === "mine\n" && mark === "started", `then there is ${now}, ${mark}`),
@@ -401,7 +401,7 @@ async function carried(open) {
     unless(again === "mine\n" && after === again, `an opened file gives ${again}, then ${after}`),
     unless(
       refused ===
-        "photo.txt is not text in UTF-8; nothing was changed. / no.zip is no zip, or not all of one; nothing was changed.",
+        "photo.txt is not text in UTF-8; nothing was changed. / no.zip is not a zip file, or is incomplete; nothing was changed.",
       `to bad files it says ${refused}`,
     ),
   );

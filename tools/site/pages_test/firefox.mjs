@@ -93,7 +93,7 @@ await check("firefox: a composition has its verdict, and the page is kept", asyn
   const kept = await firefox.run(
     async () => (await navigator.serviceWorker.getRegistrations()).length,
   );
-  return words.startsWith("Not yet. This is the starter") &&
+  return words.startsWith("Not yet. You have not changed the starter") &&
     told.startsWith("✗ node 2 leads") &&
     kept === 1
     ? ""
@@ -108,7 +108,7 @@ await check("firefox: C++ is compiled, and has its verdict", async () => {
   await firefox.run(press, `${exercise} .ex-offer button`);
   await firefox.until(exists, PATIENCE, `${exercise} .cm-content`);
   const { words, lines: told } = await verdict(exercise);
-  return words.startsWith("Not yet. This is the starter") && told.startsWith("✗ ")
+  return words.startsWith("Not yet. You have not changed the starter") && told.startsWith("✗ ")
     ? ""
     : `it says ${words} ${told}`;
 });

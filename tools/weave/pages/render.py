@@ -87,7 +87,7 @@ def code(excerpt: Excerpt, history: History) -> str:
 def scope(excerpt: Excerpt) -> str:
     names = brief([name for name in excerpt.scopes if name != "frame"])
     if "frame" in excerpt.scopes:
-        names.insert(0, _("the frame"))
+        names.insert(0, _("file skeleton"))
     if len(names) > 3:
         names = names[:2] + [_("{count} more", count=len(names) - 2)]
     return ", ".join(names)

@@ -30,7 +30,7 @@ def gather(app: Any, doctree: nodes.document) -> None:
 
 def _wrap(section: nodes.section, row: list[nodes.Node]) -> None:
     first = section.index(row[0])
-    rest = _("Everything else of this step, in {count} pieces", count=len(row))
+    rest = _("The remaining code of this step, in {count} excerpts", count=len(row))
     title = f"<summary>{rest}</summary>"
     begin = base.raw(f'<details class="x-fold x-rest">{title}<div class="folded">')
     section[first : first + len(row)] = [begin, *row, base.raw("</div></details>")]

@@ -23,7 +23,7 @@ from weave.trees.diff import ADDED, REMOVED
 
 ENDING = re.compile(r"(_test)?\.[ch]pp$")
 # Translators: what a chapter does to a file
-IS_BORN, CHANGES, RETIRES = N_("is born"), N_("changes"), N_("retires")
+IS_BORN, CHANGES, RETIRES = N_("added"), N_("changed"), N_("removed")
 TIMES_PAGE = "docs/reference/chapter-times"
 AT_A_GLANCE = 12  # so many rows of the map stand open
 
@@ -71,7 +71,7 @@ class ChapterDirective(base.WeaveDirective):
             needs = nodes.paragraph(
                 "",
                 "",
-                nodes.strong("", _("Before this: ")),
+                nodes.strong("", _("Prerequisites: ")),
                 *self.inline(self.options["needs"], "what the chapter needs"),
                 classes=["chapter-needs"],
             )
@@ -167,9 +167,9 @@ class MapDirective(base.WeaveDirective):
             if room in here | lit
         )
         rooms = base.raw(
-            f'<ol class="b-rooms" aria-label="Rooms of code/, lowest first">{items}</ol>'
+            f'<ol class="b-rooms" aria-label="Modules of code/, lowest layer first">{items}</ol>'
         )
-        head = [_("File"), _("What happens"), _("Symbols"), _("Lines")]
+        head = [_("File"), _("Change"), _("Symbols"), _("Lines")]
         if len(stages) > 1:
             head.insert(1, _("Stage"))
         together: dict[tuple[Stage, str], list[str]] = {}
@@ -360,7 +360,7 @@ class BreakItDirective(base.WeaveDirective):
         box = nodes.container(classes=["b-break"])
         box += base.raw(self._figure(found))
         box += nodes.paragraph(
-            "", "", nodes.Text(_("The test that dies: ")), code, classes=["b-where"]
+            "", "", nodes.Text(_("The test that fails: ")), code, classes=["b-where"]
         )
         return [self.nested(box)]
 

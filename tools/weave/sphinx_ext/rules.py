@@ -14,8 +14,8 @@ from weave.sphinx_ext import base
 from weave.story import Stage
 
 WHO = {
-    "later": N_("of a later term"),
-    "over": N_("of a term that is over"),
+    "later": N_("from a later term"),
+    "over": N_("from an earlier term"),
     "everybody": N_("any node"),
     "follower": N_("follower"),
     "precandidate": N_("pre-candidate"),
@@ -41,7 +41,9 @@ class RulesDirective(base.WeaveDirective):
         if not found:
             raise WeaveError("", None, "this chapter adds no rule", "take the directive out")
         rows = [[self._name(rule, _(WHO[rule.part])), self._words(rule, False)] for rule in found]
-        rest = nodes.paragraph("", "", *self.own(_("All of them: :doc:`/docs/reference/rules`.")))
+        rest = nodes.paragraph(
+            "", "", *self.own(_("For all rules, see :doc:`/docs/reference/rules`."))
+        )
         return [base.table(head, rows, "b-rules"), rest]
 
     def _files(self) -> list[str]:

@@ -135,7 +135,7 @@ def test_students_do_not_see_what_they_are_to_write(tree):
     box = 'Yours to write: <a class="reference internal" href="%s#two">'
     assert first.count(box % "second.html") == 2  # an excerpt, and a line to be broken
     assert second.count(box % "") == 1 and ">base::Counter::add<" in second
-    assert "Counter.Counts" in first and "The test that dies" not in first
+    assert "Counter.Counts" in first and "The test that fails" not in first
     assert ">hidden<" in first and ">other<" not in first and ">n_<" not in second
     assert not list(tree.root.glob("out/source/*")) + list(tree.root.glob("out/**/*.tar.gz"))
 
@@ -245,6 +245,6 @@ def test_folds_in_a_row_are_one() -> None:
     page[0] += nodes.paragraph("", "Between.")
     page[0] += nodes.raw("", folds.FOLD, format="html")
     folds.gather(None, page)
-    assert "in 3 pieces" in page[0][0].astext()
+    assert "in 3 excerpts" in page[0][0].astext()
     assert [type(child) for child in page[0]][-2:] == [nodes.paragraph, nodes.raw]
     assert len(page[0]) == 3 + 2 + 2

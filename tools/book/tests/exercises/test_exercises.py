@@ -323,7 +323,7 @@ def test_a_hunt_from_start_to_solution(hunt, capsys):
     code.write_text(code.read_text().replace(" || true", ""))
     capsys.readouterr()
     assert not loop.check(hunt)
-    assert "now write in answer.txt, after the colon, which invariant" in capsys.readouterr().out
+    assert "now name the invariant that the bug violated" in capsys.readouterr().out
     loop.solution(hunt, print_only=False)
     assert loop.check(hunt) and progress.state(hunt) == "shown"
     assert "✓ Checking life-of-a-put/say-why (passed)" in capsys.readouterr().out
@@ -368,7 +368,7 @@ def test_a_kill_says_which_wrong_nodes_survive(places):
     assert "survived: it never stops" in verdict.text()
     assert judge.judge(e, solutions.solution(e)).passed
     nothing = judge.judge(e, {"answer.cpp": "#include <gtest/gtest.h>\n"})
-    assert not nothing.passed and "there is no test" in nothing.text()
+    assert not nothing.passed and "the file contains no test" in nothing.text()
 
 
 @compiled
@@ -391,7 +391,7 @@ def test_a_test_that_fails_by_chance_kills_nothing(places, tmp_path):
         )
         verdict = judge.judge(e, {"answer.cpp": chance})
         assert not verdict.passed, f"every {period}th"
-        assert "must pass on the right node every time" in verdict.text()
+        assert "must pass on the correct code every time" in verdict.text()
 
 
 @compiled
@@ -478,10 +478,10 @@ def test_many_failures_are_told_by_the_first(hunt, capsys, monkeypatch):
 @pytest.mark.parametrize(
     "line, how",
     [
-        ("return n < 0 ? n : deep(n + 1) + n;", "its calls went too deep"),
+        ("return n < 0 ? n : deep(n + 1) + n;", "stack overflow"),
         (
             "volatile int* none = nullptr; return *none + n;",
-            "it touched memory that is not its own",
+            "invalid memory access",
         ),
     ],
 )
@@ -543,11 +543,11 @@ def test_a_prediction_is_compared_without_giving_it_away(places):
     verdict = judge.judge(e, workspace.starter(e))
     assert "line 3: `____`: a blank is left" in verdict.text() and "two" not in verdict.text()
     assert (
-        "the program goes on; one more line is"
+        "the program prints one more line that"
         in judge.judge(e, {"answer.txt": "one\ntwo 2\n"}).text()
     )
     assert (
-        "the program ended before that"
+        "the output of the program ends before this line"
         in judge.judge(e, {"answer.txt": "one\ntwo 2\nthree\nfour\n"}).text()
     )
     assert acceptance.accept(e).passed
@@ -581,7 +581,7 @@ def test_a_test_that_hangs_is_told_and_the_others_still_count(places):
     hang = TEST + "#include <thread>\nTEST(Check, Waits) { for (;;) std::this_thread::yield(); }\n"
     e = make(places, test_cpp=hang)
     text = judge.judge(e, solutions.solution(e)).text()
-    assert "✗ Check.Waits   did not finish in 20 s: probably waiting for ever" in text
+    assert "✗ Check.Waits   did not finish in 20 s: probably a deadlock or an infinite loop" in text
     assert "✓ 2 of 3 pass" in text
 
 

@@ -107,7 +107,7 @@ KILLERS = {
             "  EXPECT_LT(now.time_since_epoch().count() / 10 % 5, 3);\n}\n"
             for n in range(12)
         ),
-        "Your test must pass on the right node",
+        "Your test must pass on the correct code",
     ),
     "looks-at-the-node": (
         'asm(".section .rodata\\nnode: .incbin \\"../code/base/check.cpp\\"\\n");',

@@ -29,7 +29,7 @@ def until(scene: Scene, question: str, said: str = "") -> int:
     length, told = len(scene.sentences), named(question)
     if not question:
         if said:
-            raise ValueError("without a question all is shown — take :until: away")
+            raise ValueError("a scene without a question is shown in full — remove :until:")
         return length
     if said == "all":
         return length

@@ -48,7 +48,9 @@ class Exercises(exercises.Exercises):
     """Those of the course. They are solved in the students' folder, so a page judges none."""
 
     def run(self):
-        return super().run() or [nodes.paragraph("", "Your course has none from this chapter.")]
+        return super().run() or [
+            nodes.paragraph("", "Your course has no exercises from this chapter.")
+        ]
 
     def chosen(self, slug):
         return [item.exercise for item in course().items if item.exercise.chapter == slug]
@@ -79,7 +81,7 @@ def task(exercise):
     tests = [file for file in workspace.tree(exercise.stage) if file.endswith("_test.cpp")]
     return Task(
         exercise.title,
-        "A bug to find is in your copy" if exercise.bugs else "Yours to write",
+        "Your copy contains a bug for you to find" if exercise.bugs else "Yours to write",
         f"chapters/{exercise.chapter}",
         f"exercise-{exercise.path.name}",
         functions=tuple(index.find(hole.symbol).qualified for hole in exercise.holes),

@@ -51,7 +51,7 @@ def _inside(section, planted):
     invariants = [n for n in section.children if _has(n, "b-invariant")]
     if invariants:
         found.append(Slide("question", _last_emphasis(section), [], _words(section)))
-        found.append(Slide("invariants", [nodes.Text("What must hold")], invariants))
+        found.append(Slide("invariants", [nodes.Text("Invariants")], invariants))
     elif limits := _limits(section):
         found.append(Slide("limits", _title(section), limits, _words(section)))
     elif shown := _most_telling(section, planted):
@@ -66,7 +66,7 @@ def _inside(section, planted):
         elif _is(part, "details", "question"):
             found.append(Slide("check", part[0].children, [], part.children[1:]))
         elif _is(part, "section", "card"):
-            found.append(Slide("card", [nodes.Text("On one card")], part.children[1:]))
+            found.append(Slide("card", [nodes.Text("Summary")], part.children[1:]))
     return found
 
 

@@ -102,7 +102,7 @@ class Card(Boxed):
         return [
             make(
                 "section",
-                make("p", *own(self.state, _("On one card"), self.lineno), class_="card-title"),
+                make("p", *own(self.state, _("Summary"), self.lineno), class_="card-title"),
                 *self.body(),
                 class_="card",
                 aria_label=_("Summary card"),

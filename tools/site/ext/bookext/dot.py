@@ -22,7 +22,7 @@ def svg(path: Path, alt: str, ident: str) -> str:
     if not path.exists():
         raise DotError(
             f"{path.name}: there is no such file in {path.parent.name}/ — "
-            "write it, or mend the name"
+            "create it, or correct the name"
         )
 
     def drawing_of(source: str, _layout: str) -> str:

@@ -206,7 +206,8 @@ def into_page(
     context["_"] = _
     note = _(
         "This edition was translated by a language model and read again by one; no person has "
-        "checked it. Where it differs from the English, the English holds."
+        "checked it. Where it differs from the English edition, the English edition is "
+        "authoritative."
     )
     note += f'<a href="{context["report_mistake"]}">{_("Please tell us what to correct.")}</a>'
     if doctree is None:
@@ -216,7 +217,7 @@ def into_page(
     share = app.env.metadata[pagename]["translated"]
     note += _("{share} % of this page is translated.", share=share)
     if share < 100:
-        note += _("Paragraphs that are not, or whose English has changed, have a line beside them.")
+        note += _("A line in the margin marks untranslated and outdated paragraphs.")
     note = f'<p class="edition-note" data-translated="{share}">{note}</p>'
     # The front page begins with its stage.
     end = "</front-stage>" if "</front-stage>" in context["body"] else "</h1>"

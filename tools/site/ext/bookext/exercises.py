@@ -23,13 +23,16 @@ from weave.pages.words import N_, _
 from weave.trees import emit, symbol_index
 
 KINDS = {
-    "fill": (N_("Fill"), N_("Fill: write the body that is missing from the real node.")),
+    "fill": (N_("Fill"), N_("Fill: write a function body that is missing from the real code.")),
     "predict": (N_("Predict"), N_("Predict: say what the program will print before you run it.")),
-    "compose": (N_("Compose"), N_("Compose: write the situation that leads to a named outcome.")),
-    "hunt": (N_("Hunt"), N_("Hunt: one bug is planted. Find it, mend it, name what it breaks.")),
+    "compose": (N_("Compose"), N_("Compose: write a scenario that leads to a given outcome.")),
+    "hunt": (
+        N_("Hunt"),
+        N_("Hunt: one bug is planted. Find it, fix it, and name the invariant that it violates."),
+    ),
     "kill": (
         N_("Kill"),
-        N_("Kill: write a test that passes on the right node and fails on every wrong one."),
+        N_("Kill: write a test that passes on the correct code and fails on every buggy variant."),
     ),
 }
 HINTS = (
@@ -211,12 +214,12 @@ class Exercises(SphinxDirective):
         for bug in exercise.bugs:
             if planted := bug.replace.strip("\n"):
                 shown += [
-                    self.say(_("The planted lines stand in ``{file}``:", file=bug.file)),
+                    self.say(_("The planted bug is in these lines of ``{file}``:", file=bug.file)),
                     self.code(planted),
-                    self.say(_("The right ones are:")),
+                    self.say(_("The correct lines are:")),
                 ]
             else:
-                shown.append(self.say(_("What is missing in ``{file}`` is:", file=bug.file)))
+                shown.append(self.say(_("These lines are missing from ``{file}``:", file=bug.file)))
             shown.append(self.code(bug.find.strip("\n")))
         broken = _("The broken invariant is :inv:`{name}`.", name=exercise.invariant)
         return [*shown, self.say(broken)]

@@ -132,7 +132,7 @@ class Door(Boxed):
 
     def run(self):
         if "to" not in self.options:
-            raise self.error("door leads nowhere — add :to: with a page")
+            raise self.error("door has no target — add :to: with a page")
         link = f":doc:`{self.options.get('label', self.arguments[0])} <{self.options['to']}>`"
         go = make("p", *words(self.state, link, self.lineno), class_="door-link")
         return [make("section", make("h3", *self.title()), *self.body(), go, class_="way-in")]

@@ -39,13 +39,11 @@ class ReadingPath(SphinxDirective):
             ]
             for chapter, options in zip(chapters, openings)
         ]
-        found = [base.table([_("Page"), _("To read"), _("What it needs")], rows, "reading-path")]
+        found = [base.table([_("Page"), _("To read"), _("Prerequisites")], rows, "reading-path")]
         if self.arguments:
             minutes = sum(options["read"] for options in openings)
             found.append(
-                nodes.paragraph(
-                    "", _("Together that is {count} minutes of reading.", count=minutes)
-                )
+                nodes.paragraph("", _("The total reading time is {count} minutes.", count=minutes))
             )
         return found
 

@@ -137,7 +137,7 @@ def _run(work):
         if ("warning:" in line or "error:" in line) and "Internal inconsistency" not in line:
             logger.warning("%s", line.replace(f"{work}/", ""))
     if done.returncode:
-        raise ExtensionError(f"doxygen stopped with {done.returncode} — mend what it names above")
+        raise ExtensionError(f"doxygen stopped with {done.returncode} — fix the errors above")
 
 
 def simplify(path):

@@ -12,13 +12,18 @@ def described(lit, there):
     named = ", ".join(room for room in ROOMS if room in lit)
     said = [
         _(
-            "The node: clients reach the loop through the doors propc, recvc, tickc, status and "
-            "stop; the loop drives RawNode and meets the application at readyc and advancec."
+            "The node: clients reach the loop through the channels propc, recvc, tickc, status and "
+            "stop; the loop drives RawNode and communicates with the application through readyc "
+            "and advancec."
         ),
-        _("Below, the rooms {rooms} and {last}.", rooms=", ".join(ROOMS[:-1]), last=ROOMS[-1]),
+        _(
+            "Below the node are the modules {rooms} and {last}.",
+            rooms=", ".join(ROOMS[:-1]),
+            last=ROOMS[-1],
+        ),
     ]
     if named:
-        said.append(_("Lit in this chapter: {rooms}.", rooms=named))
+        said.append(_("Highlighted in this chapter: {rooms}.", rooms=named))
     if missing:
         said.append(_("Not built yet: {rooms}.", rooms=", ".join(missing)))
     return " ".join(said)

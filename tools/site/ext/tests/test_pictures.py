@@ -363,7 +363,7 @@ def test_room_map_lights_what_is_asked():
         root = ET.fromstring(svg)
         assert (
             root.get("role") == "img"
-            and "Lit in this chapter: csp." in svg
+            and "Highlighted in this chapter: csp." in svg
             and f"Not built yet: {', '.join(dark)}." in svg
         )
         assert svg.count("floor lit") == 1

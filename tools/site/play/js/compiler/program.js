@@ -4,9 +4,9 @@ import { N_, _, withWords } from "../../../../drawing/language.js";
 import { fellIn, TOO_DEEP } from "../../../../judge/place.js";
 
 const TRAPS = [
-  [/unreachable/, N_("it aborted, or looked through a null pointer")],
+  [/unreachable/, N_("it aborted or dereferenced a null pointer")],
   [/divide by zero/, N_("it divided by zero")],
-  [/out of bounds/, N_("it touched memory that is not its own")],
+  [/out of bounds/, N_("invalid memory access")],
   [/call stack|recursion/i, TOO_DEEP],
 ];
 

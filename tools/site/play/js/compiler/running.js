@@ -39,7 +39,7 @@ class Ear {
   }
 
   get said() {
-    const more = _("… and {count} bytes more, which are not kept", { count: this.lost });
+    const more = _("… {count} more bytes of output are left out", { count: this.lost });
     return this.lost ? `${this.kept}\n${more}\n` : this.kept;
   }
 }

@@ -76,7 +76,7 @@ export class Card {
     const seen = () => ["passed", "shown"].includes(this.marks.entry.state);
     askFirst(
       this.article.querySelector("details.solution"),
-      _("Show the solution? The exercise's mark will say so."),
+      _("Show the solution? The exercise will be marked “solution shown”."),
       seen,
       () => this.note({ state: "shown" }),
     );

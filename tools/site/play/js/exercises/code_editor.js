@@ -68,7 +68,7 @@ export class CodeEditor {
           onclick: () => this.#select(name),
         },
         name.split("/").at(-1),
-        ...(name in this.reads ? [make("span", { class: "ex-small" }, " ", _("to read"))] : []),
+        ...(name in this.reads ? [make("span", { class: "ex-small" }, " ", _("read-only"))] : []),
       ),
     );
     this.box.setAttribute("role", "tabpanel");

@@ -12,7 +12,7 @@ export class Offer {
   constructor(place, card, accepted) {
     Object.assign(this, { place, card, accepted });
     this.words = make("span", { class: "ex-small", role: "status" });
-    this.take = button(card.begun ? _("Go on here") : _("Solve it here"), () => this.#taken(), {
+    this.take = button(card.begun ? _("Continue here") : _("Solve it here"), () => this.#taken(), {
       class: "ex-main",
     });
     this.box = make("div", { class: "ex-offer" }, this.take, this.words);
@@ -30,8 +30,9 @@ export class Offer {
     let cost = "";
     if (listed?.on_demand && !(compiler && pack))
       cost = _("Builds this exercise first, which can take a minute or two.");
-    else if (kept) cost = _("The compiler is here already.");
-    else if (!navigator.onLine) cost = _("You are offline, and the compiler is not here yet.");
+    else if (kept) cost = _("The compiler is already downloaded.");
+    else if (!navigator.onLine)
+      cost = _("You are offline, and the compiler has not been downloaded yet.");
     else if (compiler && pack)
       cost = _("Downloads the compiler once, {size} MB; kept for all exercises.", {
         size: Math.round((compiler + pack) / 1e6),

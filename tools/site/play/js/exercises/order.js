@@ -28,7 +28,7 @@ export function orderShown(trace, uid) {
   return make(
     "figure",
     { class: "ex-order" },
-    make("figcaption", {}, _("The order of threads that breaks it")),
+    make("figcaption", {}, _("The thread interleaving that fails the test")),
     controls.bar,
     now,
     box,

@@ -16,9 +16,11 @@ import { FILE } from "../../../../judge/verdict.js";
 
 const CANNOT = {
   compose: N_("The node can't run here ({message})."),
-  predict: N_("This can't be judged here ({message})."),
+  predict: N_("This answer cannot be checked in the page ({message})."),
   code: N_("The compiler can't run here ({message})."),
-  offline: N_("You are offline, and not all that judges this exercise is here yet ({message})."),
+  offline: N_(
+    "You are offline, and some files needed to check this exercise have not been downloaded yet ({message}).",
+  ),
 };
 
 export class Panel {
@@ -45,7 +47,7 @@ export class Panel {
       hidden: true,
     });
     this.again = button(_("Start again"), () => this.#reset(), { class: "ex-quiet" });
-    this.back = button(_("Put my text back"), () => this.#putBack(), { class: "ex-quiet" });
+    this.back = button(_("Restore my text"), () => this.#putBack(), { class: "ex-quiet" });
     this.back.hidden = !this.card.others.length;
     const save = button(_("Save"), () => this.#save(), {
       class: "ex-quiet",
@@ -154,11 +156,11 @@ export class Panel {
     const { passed, at, diagnostics = [] } = verdict;
     this.card.tried(passed);
     const untouched = this.card.isStarter(files)
-      ? inTurn(_("This is the starter as it came."), translated(this.exercise.why))
+      ? inTurn(_("You have not changed the starter yet."), translated(this.exercise.why))
       : "";
     const solved =
       this.card.marks.entry.state === "shown"
-        ? _("That is the solution's way.")
+        ? _("The book's solution passes.")
         : _("Solved: {title}.", { title: translated(this.exercise.title) });
     this.report.show(passed ? solved : inTurn(_("Not yet."), untouched), verdict);
     this.editor.mark(diagnostics);
@@ -209,7 +211,7 @@ export class Panel {
       const { name, bytes } = await chosen(".txt,.cpp,.hpp,text/*");
       this.card.replace(files, { ...files, [shown]: textOf(name, bytes) });
       this.#show();
-      this.report.show(_("{name} is open. What stood there is kept.", { name }));
+      this.report.show(_("Opened {name}. Your previous text is saved.", { name }));
     } catch (error) {
       this.report.show(_("{message}; nothing was changed.", error));
     }

@@ -13,7 +13,7 @@ const tooLong = (files, name) =>
   files[FILE].length > LARGEST &&
   refused(
     name,
-    _("answer.txt has {count} letters; a page reads {most} at most", {
+    _("answer.txt has {count} characters; the page accepts at most {most}", {
       count: files[FILE].length,
       most: LARGEST,
     }),
@@ -103,7 +103,7 @@ export class Audience {
 
   async verdict(files) {
     await this.prepare();
-    return tooLong(files, _("your play")) || this.performer.verdict(files);
+    return tooLong(files, _("your answer")) || this.performer.verdict(files);
   }
 
   cancel() {

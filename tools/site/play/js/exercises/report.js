@@ -13,7 +13,7 @@ export class Report {
   constructor(exercise, goTo) {
     const { pack, files, reads = {} } = exercise;
     const title = translated(exercise.title);
-    const said = pack ? _("What the program printed") : _("What the nodes said");
+    const said = pack ? _("What the program printed") : _("Output of the nodes");
     Object.assign(this, { goTo, known: Object.keys({ ...files, ...reads }) });
     this.outcome = make("p", { class: "ex-outcome", role: "status" });
     this.bar = make("progress", { "aria-label": title, max: 1 });
@@ -28,7 +28,7 @@ export class Report {
     });
     this.rest = make("pre", {
       role: "region",
-      "aria-label": _("The rest: {title}", { title }),
+      "aria-label": _("Remaining failures: {title}", { title }),
       tabindex: "0",
     });
     this.count = make("summary", {});
@@ -76,11 +76,7 @@ export class Report {
     this.lines.hidden = open.length === 0;
     this.lines.replaceChildren(...this.#coloured(open));
     Object.assign(this.fold, { hidden: !fold, open: false });
-    this.count.textContent = ngettext(
-      "{count} more that does not pass",
-      "{count} more that do not pass",
-      count,
-    );
+    this.count.textContent = ngettext("{count} more failure", "{count} more failures", count);
     this.rest.replaceChildren(...this.#coloured(lines.slice(from, to)));
     this.#draw(order);
     this.heard.hidden = said === "";

@@ -49,7 +49,7 @@ function marksIn(path, text) {
   try {
     return JSON.parse(text).exercises ?? {};
   } catch {
-    throw new Error(_("{path} holds no marks", { path }));
+    throw new Error(_("{path} contains no exercise progress", { path }));
   }
 }
 

@@ -9,7 +9,7 @@ import { entriesOf, filesOf, isWork, joined } from "./work.js";
 
 const NAME = "raft-work.zip";
 const WORDS = _(
-  "What you write, in all chapters, stays in this browser. A zip takes it to another, or to the terminal.",
+  "Your answers for all chapters are stored in this browser. Save them as a zip file to move them to another browser or to the terminal.",
 );
 
 /** It comes when it is needed. */
@@ -18,7 +18,7 @@ async function zipper(onProgress) {
   try {
     return await import("../zip.js");
   } catch {
-    throw new Error(_("What reads and writes a zip can't be fetched"));
+    throw new Error(_("The zip library could not be downloaded"));
   }
 }
 
@@ -67,22 +67,26 @@ async function open(onProgress) {
   const known = await (await fetch(new URL("ids.json", import.meta.url))).json();
   const theirs = entriesOf(unzip(name, bytes, isWork), known);
   const ids = Object.keys(theirs);
-  if (!ids.length) throw new Error(_("{name} holds no exercise of this book", { name }));
+  if (!ids.length) throw new Error(_("{name} contains no exercise of this book", { name }));
   const mine = kept();
   const both = ids.map((id) => [id, joined(mine[id] ?? {}, theirs[id])]);
-  if (!keep(Object.fromEntries(both))) throw new Error(_("This browser has no room for it"));
+  if (!keep(Object.fromEntries(both)))
+    throw new Error(_("This browser's local storage is full or unavailable"));
   dispatchEvent(new Event(CAME));
   const parted = both.filter(
     ([id, { others }]) => others?.length > (mine[id]?.others?.length ?? 0),
   );
   const where = parted.length
-    ? _("Where both had a text, yours is one press away, on Put my text back: {ids}.", {
-        ids: listed(parted.map(([id]) => id)),
-      })
+    ? _(
+        "The zip replaced your text in these exercises: {ids}. Press “Restore my text” to get it back.",
+        {
+          ids: listed(parted.map(([id]) => id)),
+        },
+      )
     : "";
   const came = ngettext(
-    "{count} exercise came from {name}.",
-    "{count} exercises came from {name}.",
+    "Imported {count} exercise from {name}.",
+    "Imported {count} exercises from {name}.",
     ids.length,
     { name },
   );

@@ -22,7 +22,7 @@ export function unzip(name, bytes, wanted) {
       },
     });
   } catch {
-    throw new Error(_("{name} is no zip, or not all of one", { name }));
+    throw new Error(_("{name} is not a zip file, or is incomplete", { name }));
   }
   if (large) refuseLarge(large.name, large.originalSize);
   return Object.fromEntries(

@@ -59,7 +59,7 @@ test("a text without end is refused in one line, and plays nowhere", async () =>
   const [all, start] = workers(() => null);
   const { passed, lines } = await new Player(exercise, start).verdict(huge);
   assert.deepEqual([passed, lines.length, all.length], [false, 1, 0]);
-  assert.match(lines[0], /65537 letters; a page reads 65536 at most/);
+  assert.match(lines[0], /65537 characters; the page accepts at most 65536/);
 });
 
 test("a node that does not come is an error, and is asked for again", async () => {
@@ -93,6 +93,6 @@ test("a prediction is read here, and nothing is started for it", async () => {
   assert.equal((await reader.verdict({ "answer.txt": "1: yes\n\n2: yes" })).at, 2);
   assert.match(
     (await reader.verdict(huge)).lines[0],
-    /^✗ your prediction {3}answer.txt has 65537 letters/,
+    /^✗ your prediction {3}answer.txt has 65537 characters/,
   );
 });

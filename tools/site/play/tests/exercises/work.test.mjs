@@ -45,7 +45,10 @@ test("marks that are none count nothing", () => {
   const none = { state: "", hints: 0, tries: 0 };
   for (const value of [null, 7, { state: "best", hints: -1, tries: "x" }, { state: ["passed"] }])
     assert.deepEqual(marks(value), none);
-  assert.throws(() => entriesOf({ "progress.json": "{" }, []), /progress.json holds no marks/);
+  assert.throws(
+    () => entriesOf({ "progress.json": "{" }, []),
+    /progress.json contains no exercise progress/,
+  );
 });
 
 test("where two texts meet, none is lost, and what is solved stays in its place", () => {
@@ -71,7 +74,7 @@ test("a file that is no zip, is cut short or holds no text is refused in words",
   ])
     assert.throws(
       () => unzip("x.zip", bytes, isWork),
-      /^Error: x.zip is no zip, or not all of one$/,
+      /^Error: x.zip is not a zip file, or is incomplete$/,
     );
   assert.throws(
     () => unzip("x.zip", zip({ "log/one/answer.txt": "a".repeat(1_000_001) }), isWork),
