@@ -62,7 +62,7 @@ TEST(WayOut, IsLeftToWhoeverAskedForThat) {
   const Index first = app.storage->lastIndex() + 1;
   propose(app, {voter(4), gone(3)}, kExplicit);
   agree(app, {2});
-  EXPECT_EQ(kinds(app, first), (Kinds{"change"})) << "nobody told the leader to leave";
+  EXPECT_EQ(kinds(app, first), (Kinds{"change"})) << "leaving was not requested";
 }
 
 }  // namespace

@@ -43,7 +43,7 @@ TEST(WhichWay, WhoeverNamesATransitionGetsIt) {
       << "one change, and the long way was asked for";
   EXPECT_EQ(after({{.transition = kExplicit, .changes = {voter(4), gone(3)}}}),
             "voters=(1 2 4)&&(1 2 3)")
-      << "whoever asks for the explicit transition says when it is over";
+      << "with an explicit transition, the application decides when to leave";
 }
 
 TEST(WhichWay, NoChangeIsTheWayOut) {

@@ -28,7 +28,7 @@ TEST(DeliveredOrClosed, ASenderThatWasClosedOutStopsTheProcess) {
     channel.close();
   });
   EXPECT_EQ(verdict.failure, "send on closed channel")
-      << "nobody took the value, and its sender went on as if somebody had";
+      << "no receiver took the value, but the send returned as if it had succeeded";
 }
 
 TEST(DeliveredOrClosed, ALateSendStopsTheProcess) {

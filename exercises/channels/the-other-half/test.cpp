@@ -22,7 +22,7 @@ struct ParkedSender {
   Waiter note{.parking = &parking, .slot = &offered};
 };
 
-// If nobody wakes it, the test goes on without it.
+// If no thread wakes it, the test continues without it.
 bool isAwake(ParkedSender& sender) {
   bool woke = false;
   csp::Thread([&] {
@@ -33,13 +33,13 @@ bool isAwake(ParkedSender& sender) {
 }
 
 void put(Core<int>& core, int value) {
-  ASSERT_TRUE(core.trySend(value)) << "there was room for " << value;
+  ASSERT_TRUE(core.trySend(value)) << "the buffer had capacity for " << value;
 }
 
 std::optional<int> take(Core<int>& core) {
   std::optional<int> value;
   EXPECT_TRUE(core.tryRecv(value))
-      << "there was an answer, and tryRecv said that one must wait";
+      << "a result was available, but tryRecv reported that the caller must wait";
   return value;
 }
 
@@ -84,7 +84,7 @@ EXPLORE(TheOtherHalf, AParkedSenderMovesUpIntoTheFreePlace) {
   put(core, 1);
   ParkedSender sender(core, 2);
   take(core);
-  EXPECT_EQ(core.buffer.size(), 1U) << "there is room, and a sender waits for room";
+  EXPECT_EQ(core.buffer.size(), 1U) << "a sender waits despite a free slot";
   EXPECT_EQ(core.senders.size(), 0U) << "the sender is still parked beside a free place";
   EXPECT_TRUE(sender.note.delivered)
       << "the sender will not learn that its value was buffered";

@@ -1,4 +1,4 @@
-// Deaf to candidates: when a voter hears a request, and when it does not.
+// Deaf to candidates: when a voter handles a vote request, and when it ignores one.
 #include <gtest/gtest.h>
 
 #include "raft/votes_test.hpp"
@@ -17,7 +17,7 @@ using test::voteRequest;
 
 constexpr int kElectionTick = 10;
 
-// Node 1, which has just heard from node 2, its leader in term 1.
+// Node 1, which has just received a message from node 2, its leader in term 1.
 class Voter : public testing::Test {
  protected:
   explicit Voter(bool checkQuorum = true)
@@ -28,7 +28,7 @@ class Voter : public testing::Test {
     voter.raft.setRandomizedElectionTimeout(2 * kElectionTick - 1);
   }
 
-  // Does it answer node 3, whose log is better, and who campaigns in term 5?
+  // Does node 1 respond to node 3, which has a newer log and campaigns in term 5?
   bool answers(MessageType type) {
     Message request = voteRequest(3, 1, 5, {.term = 4, .index = 42});
     request.type = type;
@@ -67,11 +67,11 @@ TEST_F(Voter, HoldsForTheWholeLeaseAndNoLonger) {
 
 TEST_F(Voter, HasNobodyToHoldToWithoutALeader) {
   step(voter, {.type = MessageType::MsgForgetLeader});
-  EXPECT_TRUE(answers(MessageType::MsgPreVote)) << "it has no leader, and holds to it";
+  EXPECT_TRUE(answers(MessageType::MsgPreVote)) << "no leader, so it must respond";
 }
 
 TEST_F(Careless, HearsEverybody) {
-  EXPECT_TRUE(answers(MessageType::MsgVote)) << "nobody has switched checkQuorum on";
+  EXPECT_TRUE(answers(MessageType::MsgVote)) << "checkQuorum is off";
 }
 
 TEST(Leader, KeepsItsSeat) {
@@ -79,7 +79,7 @@ TEST(Leader, KeepsItsSeat) {
   cluster.campaign(1);
   cluster.campaign(3);
   EXPECT_EQ(cluster[1].state(), StateType::StateLeader)
-      << "all have just heard from node 1, and it lost its seat";
+      << "node 1 has just contacted every node, but it lost the leadership";
 }
 
 }  // namespace

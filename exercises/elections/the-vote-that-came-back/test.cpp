@@ -66,7 +66,7 @@ TEST(Vote, IsFreeInTheNextTerm) {
 TEST(OneTerm, HasOneLeaderAlsoWhenAVoterRestarts) {
   Cluster cluster(3);
   cluster.cut(1, 2);
-  cluster.ignore(MessageType::MsgHeartbeat);  // 3 never hears that 1 has won
+  cluster.ignore(MessageType::MsgHeartbeat);  // 3 never learns that 1 has won
   cluster.campaign(1);
   ASSERT_EQ(cluster[1].state(), StateType::StateLeader);
   cluster.crashAndRestart(3);

@@ -18,7 +18,7 @@ using test::voteRequest;
 TEST(Voter, GivesItsVoteToTheFirstWhoAsks) {
   Machine p = machineOf(1, {1, 2, 3});
   EXPECT_FALSE(answerTo(p, voteRequest(2, 1, 1)).reject)
-      << "it has not voted and knows no leader: there is no reason to refuse";
+      << "it has not voted and knows no leader: it should grant the vote";
   EXPECT_EQ(p.raft.hardState().vote, 2u)
       << "what is not in the hard state is not written";
 }
@@ -38,7 +38,7 @@ TEST(Voter, AnswersTheSameCandidateTheSame) {
   Machine p = machineOf(1, {1, 2, 3});
   EXPECT_FALSE(answerTo(p, voteRequest(2, 1, 1)).reject);
   EXPECT_FALSE(answerTo(p, voteRequest(2, 1, 1)).reject)
-      << "2 has the vote already: its first answer was lost, and it asks again";
+      << "2 has the vote already: the first response was lost, and 2 retries";
 }
 
 TEST(Voter, GivesNoVoteInATermWhoseLeaderItKnows) {
@@ -73,8 +73,8 @@ TEST(Voter, RefusesACandidateWhoseLogIsBehind) {
 TEST(Voter, SaysTheVoteOnlyWhenItIsWritten) {
   Machine p = machineOf(1, {1, 2, 3});
   step(p, voteRequest(2, 1, 1));
-  EXPECT_TRUE(p.raft.msgs().empty()) << "the answer must not leave at once";
-  ASSERT_EQ(p.raft.msgsAfterAppend().size(), 1u) << "no answer, or more than one";
+  EXPECT_TRUE(p.raft.msgs().empty()) << "the response must wait for fsync";
+  ASSERT_EQ(p.raft.msgsAfterAppend().size(), 1u) << "expected one response";
   EXPECT_EQ(p.raft.msgsAfterAppend()[0].term, 1u);
 }
 
@@ -87,7 +87,7 @@ TEST(Voter, GivesTimeToTheCandidateThatGotTheVote) {
     p.raft.tick();
     EXPECT_EQ(p.raft.state() == StateType::StateCandidate, !good)
         << (good ? "it has just voted: now 2 needs time to win"
-                 : "it refused: 2 is no reason to wait any longer");
+                 : "it rejected 2, so it must not reset its timer");
   }
 }
 
@@ -95,7 +95,7 @@ TEST(Voter, GivesTimeToTheCandidateThatGotTheVote) {
 TEST(Cluster, OfThreeElectsOneLeader) {
   Cluster cluster(3);
   cluster.campaign(2);
-  EXPECT_EQ(cluster[2].state(), StateType::StateLeader) << "nobody votes for 2";
+  EXPECT_EQ(cluster[2].state(), StateType::StateLeader) << "2 got no majority";
   EXPECT_EQ(cluster[1].lead(), 2u);
 }
 

@@ -30,7 +30,7 @@ TEST(Varint, ComesBackFromItsBytes) {
       const std::uint64_t read = in.varint();
       ASSERT_EQ(read, value) << value << ", in " << bytes.size()
                              << " bytes, comes back as " << read;
-      ASSERT_FALSE(in.error()) << value << " was refused: " << in.error().message();
+      ASSERT_FALSE(in.error()) << value << " was rejected: " << in.error().message();
       ASSERT_FALSE(in.more()) << "bytes are left behind " << value;
     }
   }

@@ -2,7 +2,7 @@
 // order of the threads.
 //
 // A call that never returns must fail its test, not hold it: calls run on threads of
-// their own that nobody joins.
+// their own that is never joined.
 #include "explore/test.hpp"
 
 #include <gtest/gtest.h>
@@ -35,7 +35,7 @@ EXPLORE_F(OneAnswer, AWaitingProposerReturnsWithTheVerdict) {
     const Proposal taken = *doors.propc.recv();
     ASSERT_TRUE(taken.result)
         << "propose waits for a verdict, but the loop has nowhere to send the verdict";
-    ASSERT_GE(taken.result.capacity(), 1u) << "how much room does one verdict need?";
+    ASSERT_GE(taken.result.capacity(), 1u) << "the channel must buffer one verdict";
     taken.result.send(said);
     ASSERT_TRUE(returned(answer)) << "the verdict was given, and propose still waits";
     EXPECT_EQ(words(answer.get()), words(said))
@@ -89,7 +89,7 @@ EXPLORE_F(OneAnswer, TheStopEndsTheWaitForTheVerdict) {
 EXPLORE_F(OneAnswer, ARefusalAtTheDoorIsTheAnswer) {
   const auto [ctx, cancel] = csp::withCancel(csp::background());
   cancel();
-  const auto answer = propose(ctx);  // nobody is there to take it
+  const auto answer = propose(ctx);  // the loop is not receiving
   ASSERT_TRUE(returned(answer)) << "its context has ended, and propose still waits";
   EXPECT_EQ(words(answer.get()), "context canceled")
       << "the proposal was never handed over, and propose does not say so";
@@ -99,7 +99,7 @@ EXPLORE_F(OneAnswer, ARefusalAtTheDoorIsTheAnswer) {
 EXPLORE_F(OneAnswer, WithoutWaitThereIsNoResultChannelAndNoWait) {
   const auto answer = stepProposal();
   const Proposal taken = *doors.propc.recv();
-  EXPECT_FALSE(taken.result) << "step does not wait, so the loop has nobody to answer";
+  EXPECT_FALSE(taken.result) << "step does not wait, so it needs no result channel";
   ASSERT_TRUE(returned(answer)) << "step should return at the hand-off, and still waits";
   EXPECT_EQ(words(answer.get()), "nil");
 }

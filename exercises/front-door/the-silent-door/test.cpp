@@ -1,7 +1,7 @@
 // The silent door: who comes home when the node stops, and who when its context ends?
 //
 // The test plays the loop, and runs in every order of the threads. Calls run on threads
-// that nobody joins, so that a call that never returns fails its test.
+// that is never joined, so that a call that never returns fails its test.
 #include "explore/test.hpp"
 
 #include <gtest/gtest.h>
@@ -38,8 +38,8 @@ struct SilentDoor : node::test::AtTheDoors {
       EXPECT_EQ(words(caller.get()), reason) << who << " came home with the wrong reason";
     };
     check(message, "the one that offered a heartbeat");
-    check(offered, "the one whose proposal nobody had taken");
-    check(answered, "the one whose proposal was taken and not answered");
+    check(offered, "the caller whose proposal was not received");
+    check(answered, "the caller whose proposal was received but has no result");
   }
 
   Proposal taken;

@@ -1,4 +1,4 @@
-// What the caller hears: eight short stories, in which the main thread plays the loop.
+// What the caller receives: eight short cases, in which the main thread plays the loop.
 #include <cstdio>
 #include <future>
 #include <string>
@@ -41,7 +41,7 @@ void a() {
   std::printf("A: %s\n", text(answer.get()).c_str());
 }
 
-// Raft refuses.
+// Raft rejects the proposal.
 void b() {
   Doors doors;
   Node node(doors);
@@ -89,7 +89,7 @@ void e() {
   std::printf("E: %s\n", text(answer.get()).c_str());
 }
 
-// The network delivers a message that only a node's own timer may send. Nobody receives
+// The network delivers a message that only a node's own timer may send. No thread reads
 // on any door.
 void f() {
   Doors doors;
@@ -114,7 +114,7 @@ void g() {
   std::printf("G: %s, verdicts left: %zu\n", text(said).c_str(), taken.result.size());
 }
 
-// The node has stopped before anybody asks.
+// The node has stopped before the call is made.
 void h() {
   Doors doors;
   Node node(doors);

@@ -1,4 +1,4 @@
-// A context that is made from one that has ended must end too: nobody comes back for it.
+// The child of an ended context must end at once, because nothing cancels it later.
 #include "explore/test.hpp"
 
 #include <gtest/gtest.h>
@@ -53,8 +53,7 @@ EXPLORE(ChildOfTheEnded, NoneIsLostAtTheMomentOfTheEnd) {
   const explore::Thread births("births", [&server = server] {
     const auto [request, cancel] = csp::withCancel(server);
     const bool heard = csp::soon([&request = request] { return bool(request.err()); });
-    EXPECT_TRUE(heard)
-        << "a request that was made during the shutdown did not hear of it";
+    EXPECT_TRUE(heard) << "a request that was made during the shutdown was not cancelled";
   });
   stop();
 }

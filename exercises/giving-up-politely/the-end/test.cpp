@@ -65,7 +65,7 @@ EXPLORE(TheEnd, GivesItsReasonToThoseBelow) {
   ASSERT_TRUE(csp::soon([&helper = helper] { return closed(helper); }))
       << "the parent's deadline has passed, and the child lives on";
   EXPECT_EQ(helper.err(), Errc::DeadlineExceeded)
-      << "the child should be told the same reason";
+      << "the child should get the same error";
 }
 
 // INV-CONTEXT-2

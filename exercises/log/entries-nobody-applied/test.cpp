@@ -1,4 +1,4 @@
-// Entries that nobody applied: an application takes pages until there are no more.
+// Entries that are never applied: an application takes pages until there are no more.
 #include <gtest/gtest.h>
 
 #include <memory>
@@ -79,7 +79,7 @@ TEST_F(Pages, WhatIsOutDoesNotComeAgain) {
   unlimited.commitTo(7);
   unlimited.acceptApplying(7, kSize * 7, true);
   EXPECT_FALSE(unlimited.hasNextCommittedEnts(true))
-      << "all seven are out, nobody has applied them yet, and they come again";
+      << "all seven entries are being applied, but they were handed out again";
 }
 
 TEST_F(Pages, APageThatWasCutIsAPause) {

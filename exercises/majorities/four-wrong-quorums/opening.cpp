@@ -17,7 +17,7 @@ using raft::quorum::test::in;
 using raft::quorum::test::Votes;
 using enum raft::quorum::VoteResult;
 
-// What has been heard: in(Acks{{1, 5}, {2, 3}}) knows nothing of the others.
+// Acknowledged indexes: in(Acks{{1, 5}, {2, 3}}) has none for the other voters.
 TEST(Quorum, ThreeVotersCommitWhatTwoOfThemHold) {
   const MajorityConfig voters = {1, 2, 3};
   EXPECT_EQ(voters.committedIndex(in(Acks{{1, 5}, {2, 3}, {3, 1}})), 3U);

@@ -1,7 +1,7 @@
 // A clock that never waits: the tests hold the real loop still and tick. Each runs in
 // many orders of the threads.
 //
-// Whoever ticks does so on a thread that nobody joins: a tick that waits must fail its
+// The ticks run on a thread that is never joined: a tick that waits must fail its
 // test, not hold it.
 #include "explore/test.hpp"
 
@@ -63,7 +63,7 @@ EXPLORE_F(Clock, TicksWaitInTheChannelWhileTheLoopIsBusy) {
       << "five ticks, and the loop is busy: a tick was lost "
          "though there was room for it, or one counted "
          "twice";
-  EXPECT_EQ(warnings.size(), 0u) << "there was room: no reason for a warning";
+  EXPECT_EQ(warnings.size(), 0u) << "the buffer was not full: do not warn";
   goOn.send({});
 }
 
@@ -93,7 +93,7 @@ EXPLORE_F(Clock, AStoppedNodeNeitherWaitsNorWarns) {
   start(1000);
   node->stop();
   ASSERT_TRUE(ticked(200)) << "the node has stopped, and tick waits for it";
-  EXPECT_EQ(warnings.size(), 0u) << "the node has stopped: nobody misses a tick";
+  EXPECT_EQ(warnings.size(), 0u) << "the node has stopped and needs no ticks";
 }
 
 }  // namespace

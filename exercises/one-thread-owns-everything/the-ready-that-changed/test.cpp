@@ -60,7 +60,7 @@ TEST_F(QuietAfternoon, AReadyThatNobodyTookGrows) {
   loop.openDoors();
   ASSERT_TRUE(loop.rd);
   EXPECT_EQ(loop.rd->entries.size(), 2u)
-      << "nobody has taken the Ready: the one on offer should hold both entries";
+      << "the application has not taken a Ready yet: it should get both entries";
 }
 
 TEST_F(QuietAfternoon, TheNextReadyComesAfterTheAdvance) {
@@ -95,7 +95,7 @@ TEST_F(BusyAfternoon, OnlyWhatTheApplicationWroteIsCommitted) {
   loop.handOver();
   propose("b");
   loop.openDoors();
-  loop.advance();  // `a` is written; nobody has seen `b`
+  loop.advance();  // `a` is written; `b` has not been handed out
 
   loop.openDoors();
   ASSERT_TRUE(loop.rd);

@@ -24,7 +24,7 @@ class Leader : public testing::Test {
     std::ignore = app.node->propose("blue");
     app.settle();
   }
-  // Asks, and lets node 2 answer whatever heartbeat there is. "": no answer.
+  // Requests a read and lets node 2 respond to any heartbeat. "" means no result.
   std::string read() {
     app.node->readIndex("x");
     std::string answers;
@@ -63,7 +63,7 @@ TEST_F(Leader, DoesNotMakeReadersWaitForWhatIsNotCommitted) {
 TEST_F(Leader, AsksBeforeItAnswers) {
   std::ignore = app.node->step(acknowledges(2, 2));
   reachable = false;
-  EXPECT_EQ(read(), "") << "nobody has said that it still leads";
+  EXPECT_EQ(read(), "") << "no follower has confirmed its leadership";
 }
 
 }  // namespace

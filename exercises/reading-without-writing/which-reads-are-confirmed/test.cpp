@@ -41,8 +41,8 @@ TEST_F(Reads, AreConfirmedByAMajority) {
   EXPECT_EQ(confirmed(), "") << "two of five are no majority";
   answer({5}, reads.heartbeatCtx());
   EXPECT_EQ(confirmed(), "a") << "a majority has answered, and nobody is told";
-  EXPECT_EQ(confirmed(), "") << "a read is answered once";
-  EXPECT_FALSE(reads.isWaiting()) << "what is answered waits no more";
+  EXPECT_EQ(confirmed(), "") << "a read is confirmed only once";
+  EXPECT_FALSE(reads.isWaiting()) << "a confirmed read is no longer pending";
 }
 
 // INV-READ_INDEX-3

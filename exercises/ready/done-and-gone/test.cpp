@@ -1,4 +1,4 @@
-// Done, and gone: what a client is told, and what is on the disk at that moment.
+// Done, and gone: which result a client gets, and what is on the disk at that moment.
 #include <gtest/gtest.h>
 
 #include <string>

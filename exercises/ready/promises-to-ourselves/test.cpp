@@ -37,7 +37,8 @@ TEST(Promises, ANodeCountsItsOwnCopyWhenTheReadyIsAdvanced) {
   EXPECT_LE(app.node->status().hardState.commit, 1u) << "the entry is not written yet";
   app.write(write);
   app.node->advance(write);
-  EXPECT_EQ(app.node->status().hardState.commit, 2u) << "it never heard its own copy";
+  EXPECT_EQ(app.node->status().hardState.commit, 2u)
+      << "it did not count its own acknowledgement";
 }
 
 // What a follower has written, seen from outside: which of its entries leave the unstable
@@ -71,7 +72,7 @@ TEST_F(Written, AReportFromATermThatIsOverIsNotBelieved) {
   EXPECT_TRUE(
       said("ignored entry appends from a MsgStorageAppendResp message with lower "
            "term [term: 1]"))
-      << "a report of term 1 was believed in term 2";
+      << "a report from term 1 was accepted in term 2";
 }
 
 TEST_F(Written, TheNextReportSpeaksForEntriesOfEarlierReadies) {

@@ -1,4 +1,4 @@
-// Older than the match: refusals that come late, and refusals that don't.
+// Older than the match: stale rejections and current rejections.
 #include <gtest/gtest.h>
 
 #include "raft/replication_test.hpp"
@@ -8,7 +8,7 @@ namespace {
 using namespace raft;
 using namespace raft::test;
 
-// Two MsgApps overtake each other. The refusal of the second is kept back until the
+// Two MsgApps overtake each other. The rejection of the second is delayed until the
 // follower has acknowledged the first and is probed again.
 // INV-REPLICATION-3
 TEST(LateRefusal, SendsNothingBelowTheMatch) {
@@ -37,10 +37,10 @@ TEST(LateRefusal, ChangesNothingWhileReplicating) {
   leader.propose();
   const tracker::Progress before = leader.of(2);
   EXPECT_EQ(appends(leader.refused(2, {.term = 1, .index = 1})), "");
-  EXPECT_EQ(leader.of(2), before) << "it has entry 2: this refusal is an old one";
+  EXPECT_EQ(leader.of(2), before) << "it has entry 2: this rejection is stale";
 }
 
-// And one that is not late: the leader must believe it, also when something matches.
+// A rejection that is not stale: the leader must act on it, even if entries match.
 TEST(ARefusal, StillMovesTheProbeDown) {
   LeadingNode leader({1, 1, 1, 1, 1, 1});
   leader.acked(2);

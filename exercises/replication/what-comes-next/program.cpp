@@ -32,16 +32,16 @@ int main() {
   // It has just been elected.
   print('A', leader.elected);
 
-  // The follower's log has the terms 1 1 2 3 3 3. It refuses.
+  // The follower's log has the terms 1 1 2 3 3 3. It rejects the MsgApp.
   print('B', leader.refused(5, {.term = 3, .index = 5}));
 
-  // Before it answers, a client proposes.
+  // Before the follower responds, a client proposes.
   print('C', leader.propose("x"));
 
   // It has everything up to entry 5.
   print('D', leader.acked(5));
 
-  // It has entry 6 as well. Then a client proposes three times, and nobody answers.
+  // It has entry 6 as well. Then a client proposes three times, with no response.
   leader.acked(6);
   print('E', leader.propose("y"));
   leader.propose("z");
@@ -56,12 +56,12 @@ int main() {
   // The transport reports that follower 2 is unreachable.
   print('I', leader.unreachable());
 
-  // A heartbeat is answered after all.
+  // A heartbeat response finally arrives.
   print('J', leader.heard());
 
-  // An old refusal arrives, of entry 6.
+  // A stale rejection of entry 6 arrives.
   print('K', leader.refused(6, {.term = 5, .index = 5}));
 
-  // It has entry 8, says an answer from before it was unreachable.
+  // An acknowledgement of entry 8 arrives, sent before the follower was unreachable.
   print('L', leader.acked(8));
 }

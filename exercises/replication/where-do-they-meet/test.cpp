@@ -88,7 +88,7 @@ TEST(Meet, TermsThatTakeTurnsCostOneRefusalEach) {
   EXPECT_TRUE(found.equal) << "after a proposal the follower's log is the leader's";
 }
 
-// Refused in the middle of sending ahead, the leader probes again: one message, and no
+// After a rejection while pipelining, the leader probes again: one message, and no
 // more until it is answered.
 TEST(Meet, ARefusalEndsTheSendingAhead) {
   LeadingNode leader({1, 1});
@@ -97,7 +97,7 @@ TEST(Meet, ARefusalEndsTheSendingAhead) {
   leader.refused(4, {.term = 1, .index = 2});
   EXPECT_EQ(leader.of(2).state(), tracker::StateType::StateProbe)
       << "the leader was wrong about this log, and goes on sending ahead";
-  EXPECT_EQ(appends(leader.propose()), "") << "one probe is under way";
+  EXPECT_EQ(appends(leader.propose()), "") << "one probe is in flight";
 }
 
 }  // namespace

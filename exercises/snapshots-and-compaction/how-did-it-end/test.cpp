@@ -1,4 +1,4 @@
-// How did it end? A leader that has sent a snapshot, and what it hears afterwards.
+// How did it end? A leader that has sent a snapshot, and what it receives next.
 #include <gtest/gtest.h>
 
 #include <optional>
@@ -50,18 +50,18 @@ TEST(HowDidItEnd, ASuccessIsFollowedByAQuestionAfterTheSnapshot) {
   Sent sent;
   sent.reported(false);
   EXPECT_EQ(appends(sent.leader.propose()), "")
-      << "nothing is sent before a heartbeat is answered, not even a new entry";
+      << "nothing is sent before a heartbeat response, not even a new entry";
   EXPECT_EQ(appends(sent.leader.heard()), "5-6")
-      << "a heartbeat is answered: ask whether the log goes on behind 4";
+      << "after a heartbeat response, the leader should probe after index 4";
 }
 
 TEST(HowDidItEnd, AFailureIsFollowedByAnotherSnapshot) {
   Sent sent;
   sent.reported(true);
   EXPECT_TRUE(pick(sent.leader.propose(), MsgSnap, 2).empty())
-      << "a snapshot is dear: nothing before a heartbeat is answered";
+      << "a snapshot is expensive: send nothing before a heartbeat response";
   EXPECT_EQ(pick(sent.leader.heard(), MsgSnap, 2).size(), 1u)
-      << "nobody has the first one, so begin anew";
+      << "the first snapshot was not delivered, so send another";
 }
 
 TEST(HowDidItEnd, AReportThatComesLateChangesNothing) {

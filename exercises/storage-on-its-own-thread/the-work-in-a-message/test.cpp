@@ -51,7 +51,7 @@ TEST_F(Work, AFollowersWriteCarriesItsAnswer) {
   EXPECT_EQ(work->from, 1u) << "the thread has to know whose work it is";
   EXPECT_EQ(work->entries.size(), 1u) << "the entry is missing";
   EXPECT_EQ(work->term, 1u) << "the new term is missing";
-  ASSERT_EQ(work->responses.size(), 2u) << "an answer to the leader, and a report";
+  ASSERT_EQ(work->responses.size(), 2u) << "a response to the leader, and a report";
   EXPECT_EQ(work->responses[0].type, MsgAppResp) << "promises come first";
   EXPECT_EQ(work->responses[1].type, MsgStorageAppendResp) << "the report comes last";
 }
@@ -63,9 +63,9 @@ TEST_F(Work, APromiseWithoutAWriteIsWorkToo) {
   hear(1, {}, {entry(1, 1, "a")});
   const auto work = write();
   ASSERT_TRUE(work)
-      << "the second answer is lost, or was sent before the entry is written";
+      << "the second response is lost, or was sent before the entry is written";
   EXPECT_TRUE(work->entries.empty()) << "the entry is handed out already";
-  EXPECT_EQ(work->responses[0].type, MsgAppResp) << "the second answer is missing";
+  EXPECT_EQ(work->responses[0].type, MsgAppResp) << "no second response";
   EXPECT_EQ(work->term + work->vote + work->commit, 0u)
       << "the hard state did not change, and would be written again";
 }
@@ -75,7 +75,7 @@ TEST_F(Work, WhoHasNothingToWriteNorToPromiseLeavesTheThreadAlone) {
   while (node.hasReady()) std::ignore = write();
   EXPECT_EQ(node.step({.type = MsgHeartbeat, .to = 1, .from = 2, .term = 1}),
             raft::Error());
-  EXPECT_FALSE(write()) << "an answer to a heartbeat promises nothing";
+  EXPECT_FALSE(write()) << "a heartbeat response needs no write";
 }
 
 }  // namespace

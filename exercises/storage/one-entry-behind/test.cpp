@@ -63,7 +63,7 @@ TEST_F(Compacted, AFollowerThatHasItAllAgrees) {
                                   .entries = *leader.entries(6, raft::kNoLimit)},
                                  5),
             6u)
-      << "the follower has all that was compacted, and refuses what comes next: the term "
+      << "the follower has all that was compacted, but rejects what comes next: the term "
          "changed with the compaction";
 }
 

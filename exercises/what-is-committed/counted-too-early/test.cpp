@@ -13,7 +13,7 @@ using raftpb::Message;
 using raftpb::MessageType;
 
 // Node 1 leads term 4 and has an entry of term 2 at index 2, and its own, empty one at
-// index 3. What the others have is told to it, message by message.
+// index 3. It learns what the others have, message by message.
 class TermFour : public testing::Test {
  protected:
   TermFour() : cluster({}, {{1, 2}, {1, 2}, {1}, {1}, {1}}) {

@@ -1,4 +1,4 @@
-// Who has not heard: what followers know of a commit, and what it costs to tell them.
+// When followers learn of a commit, and how many messages the leader needs for that.
 #include <gtest/gtest.h>
 
 #include <string>

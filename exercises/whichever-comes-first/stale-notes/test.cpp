@@ -23,7 +23,7 @@ TEST(StaleNotes, AFreshNoteIsClaimedAndReturned) {
 
   ASSERT_EQ(queue.pop(), &note) << "the only note is fresh: it should come back";
   EXPECT_EQ(sleeper.claimed(), &note)
-      << "the note came back, but nobody claimed its thread";
+      << "the note was returned, but its thread was not claimed";
   EXPECT_EQ(queue.size(), 0U) << "the note that was won should have left the queue";
 }
 

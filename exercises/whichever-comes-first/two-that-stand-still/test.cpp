@@ -31,7 +31,7 @@ EXPLORE(TwoOrders, AChannelThatIsNamedTwiceIsLockedOnce) {
   const auto came = [] { return true; };
   const bool any = csp::select(recv(left, came), recv(right, came), recv(left, came),
                                csp::otherwise([] { return false; }));
-  EXPECT_FALSE(any) << "nobody has sent anything";
+  EXPECT_FALSE(any) << "no value has been sent";
 }
 
 }  // namespace
