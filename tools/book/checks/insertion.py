@@ -94,6 +94,8 @@ PAGE = {
     ".. newborn:: raft::Name\n": (
         ".. newborn:: code/raft/name.hpp\n\n.. newborn:: code/raft/name.cpp\n"
     ),
+    "``Name::function``": "``Name::hear``",
+    "code/raft/helper.hpp code/raft/helper.cpp:": "code/raft/name.hpp:",
     ".. grow:: raft::Raft::existing\n": f"See :chapter:`{NEXT}`.\n",
 }
 PREDICT = {
