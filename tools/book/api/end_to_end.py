@@ -1,4 +1,7 @@
-"""etcd's own end-to-end tests, with raftetcd in etcd's place. They take the ports from 20000 on."""
+"""Runs etcd's test package tests/common against raftetcd, and builds etcd's other test packages.
+
+The tests use the ports from 20000 on. e2e.py runs the package tests/e2e.
+"""
 
 from __future__ import annotations
 

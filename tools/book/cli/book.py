@@ -157,8 +157,9 @@ def test(
     rewrite: bool = typer.Option(
         False,
         "--rewrite",
-        help="With --only scenes, state-pictures, outputs, exercises, exam, incidents or "
-        "conformance: update the expected output. With a linter: apply its automatic fixes.",
+        help="With --only scenes, state-pictures, outputs, exercises, exam, incidents, hashkv or "
+        "conformance: update the expected output. With --only etcd-names: record the verified "
+        "facts. With a linter: apply its automatic fixes.",
     ),
     record_costs: bool = typer.Option(
         False,
