@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import hashlib
 import json
 import os
 import re
@@ -17,6 +16,7 @@ from book.cluster import members
 from book.cluster.members import Member
 from book.common import process
 from book.common.refusal import Refusal
+from weave.digests import digest
 
 TIMEOUT = 30.0  # seconds
 KEYS = 12
@@ -36,10 +36,10 @@ def wait_until(condition: Callable[[], object], what: str) -> None:
         time.sleep(0.05)
 
 
-def fingerprint(path: Path) -> dict[Path, bytes]:
+def fingerprint(path: Path) -> dict[Path, str]:
     """Returns a checksum of each file at or below `path`."""
     return {
-        each: hashlib.sha1(each.read_bytes()).digest() if each.is_file() else b""
+        each: digest(each.read_bytes()) if each.is_file() else ""
         for each in [path, *path.rglob("*")]
     }
 

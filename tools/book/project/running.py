@@ -27,7 +27,7 @@ LOST = "the Raft core violated one of its internal invariants"
 SIGNALS = {
     signal.SIGABRT: "it aborted",
     signal.SIGFPE: "it divided by zero",
-    signal.SIGSEGV: "it touched memory that is not its own",
+    signal.SIGSEGV: "it accessed invalid memory",
 }
 
 

@@ -16,6 +16,7 @@ from weave.lint import (
     messages,
     names,
     places,
+    readable,
     rooms,
     standard_headers,
     symbols,
@@ -43,23 +44,24 @@ OF_TREES: tuple[Rule, ...] = (
     names.tests,
     given_away.check,
     messages.check,
+    readable.check,
 )
 
 
 def check(history: History) -> list[WeaveError]:
     errors = list(names.births(history.story))
-    readable = all((history.root / file).is_file() for file in history.story.births)
+    has_trees = all((history.root / file).is_file() for file in history.story.births)
     for file in sorted(history.story.births):
         if file.endswith(SOURCES) and (history.root / file).is_file():
             guarded = source(file, history.story)
             read, refusals = guards.read(guarded, file, history.story)
-            readable = readable and not refusals
+            has_trees = has_trees and not refusals
             errors += refusals or places.check(file, guarded, read, history.story)
             errors += text.check(file, guarded)
             errors += rooms.check(file, guarded)
     errors += places.births(history)
     errors += rooms.folders(history.root)
-    for rule in (*OF_TREES, *OF_PAGES) if readable else OF_PAGES:
+    for rule in (*OF_TREES, *OF_PAGES) if has_trees else OF_PAGES:
         errors += _findings(rule, history)
     errors += imports.check(history.root)
     return list({str(error): error for error in errors}.values())

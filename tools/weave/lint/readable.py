@@ -18,7 +18,11 @@ from weave.trees.history import History
 
 PENDING_PARTS = (4, 5)  # their chapters do not follow these rules yet
 DOCS = ("README.md", "CONTRIBUTING.md", "index.rst", "docs/**/*.rst")
-STYLE_GUIDE = "docs/contributing/voice.rst"  # quotes the words as examples
+EXEMPT = (
+    "docs/contributing/voice.rst",  # quotes the words as examples
+    "docs/glossary.rst",  # keeps former headwords, so that links to them work
+    "docs/reference/api/",  # generated from the comments in the code
+)
 MIN_TERMS = 5
 INSTEAD = {
     r"whoever": "the caller, a client, any node that",
@@ -30,10 +34,11 @@ INSTEAD = {
     r"changes?\s+of\s+the\s+members": "membership change",
     r"forced\s+writes?": "fsync, durable write",
 }
-# Code, link targets, commands with their output, and the options that quote code.
+# Code, link targets, commands with their output, options that quote code, and arguments that are
+# identifiers.
 NOT_PROSE = re.compile(
     r"``.+?``|<[^<>\n]+>`|^( *)\.\. (?:run|code-block)::.*(?:\n(?:\1 +.*)?$)*"
-    r"|^ *:(?:find|replace|dies|run|clue):.*"
+    r"|^ *:(?:find|replace|dies|run|clue):.*|^\.\. (?:incident|rules)::.*"
     r"|^(?:find|replace|fails_with|name) = (?:'''[\s\S]*?'''|.*)",
     re.MULTILINE,
 )
@@ -47,7 +52,7 @@ def check(history: History) -> Iterator[WeaveError]:
             yield from of_chapter(history, chapter)
     for pattern in DOCS:
         for path in sorted(history.root.glob(pattern)):
-            if path != history.root / STYLE_GUIDE:
+            if not path.relative_to(history.root).as_posix().startswith(EXEMPT):
                 yield from dialect(path, history.root)
 
 

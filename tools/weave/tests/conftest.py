@@ -177,7 +177,7 @@ PAGE_1 = """First
 
 .. newborn:: code/base/old.hpp
 
-See :sym:`base::Counter::add`.
+See :sym:`base::Counter::add`, ``hidden`` and ``make``.
 """
 
 PAGE_2 = """Second
@@ -193,6 +193,8 @@ PAGE_2 = """Second
 .. newborn:: code/base/fast.hpp
 
 .. grow:: base::Counter::add
+
+``add`` changes.
 """
 
 FILES = {

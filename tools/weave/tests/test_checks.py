@@ -241,7 +241,7 @@ After.
     )
     told = said(outputs.check(tree.history(), say=False))
     assert told[0].startswith(
-        "chapters/second.rst:15: `printf 'one (3 ms)\\n\\n  two\\n'` prints "
+        "chapters/second.rst:17: `printf 'one (3 ms)\\n\\n  two\\n'` prints "
         "different output: the page has `zero`; prints `one (… ms)` — run"
     )
     assert outputs.check(tree.history(), rewrite=True, say=False) == []
@@ -257,11 +257,11 @@ def test_an_output_that_cannot_be_had(tree):
         tree.read("chapters/second.rst") + "\n.. run:: no-such-program\n   :in: repo\n",
     )
     told = said(outputs.check(tree.history(), say=False))
-    assert told[0].startswith("chapters/second.rst:15: `no-such-program` can't be run")
+    assert told[0].startswith("chapters/second.rst:17: `no-such-program` can't be run")
     tree.edit("chapters/second.rst", "no-such-program", "echo no; exit 3")
     told = said(outputs.check(tree.history(), rewrite=True, say=False))
     assert told == [
-        "chapters/second.rst:15: `echo no; exit 3` exits with 3, not 0: no — fix the command, "
+        "chapters/second.rst:17: `echo no; exit 3` exits with 3, not 0: no — fix the command, "
         "or add :exit: if the page is meant to show a failure"
     ]
     tree.edit("chapters/second.rst", "echo no;", "echo '[  FAILED  ] Two.Come'; echo no;")
