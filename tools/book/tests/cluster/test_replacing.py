@@ -63,7 +63,10 @@ def test_a_lost_member_goes_comes_as_a_learner_and_gets_its_vote(tmp_path):
 
 def test_a_member_that_begins_anew_with_nothing_is_found_out(tmp_path, monkeypatch):
     monkeypatch.setattr(replacing, "PATIENCE", 0.01)
-    lost, other = Lost(tmp_path / "one", "raftkv: one serves clients at http://127.0.0.1:2379"), Other()
+    lost, other = (
+        Lost(tmp_path / "one", "raftkv: one serves clients at http://127.0.0.1:2379"),
+        Other(),
+    )
     with pytest.raises(Refusal, match="one is at"):
         replacing.replace(lost, lost.folder, [other])
     assert not other.asked
