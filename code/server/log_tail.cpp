@@ -46,7 +46,7 @@ std::optional<Survivor> frameAt(std::string_view tail, std::size_t begin) {
     const raftpb::Tag tag = in.tag();
     return tag.number == number && tag.type == type;
   };
-  Survivor found{.begin = begin, .end = body + size + padding};
+  Survivor found{.begin = begin, .end = body + static_cast<std::size_t>(size) + padding};
   if (!hasField(1, raftpb::WireType::Varint)) return std::nullopt;
   found.type = static_cast<RecordType>(in.varint());
   if (!hasField(2, raftpb::WireType::Varint)) return std::nullopt;
