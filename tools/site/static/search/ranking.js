@@ -19,6 +19,7 @@
   };
   const BOOST = { title: 2, terms: 2, defined: 1, headings: 1.2, text: 1.5 };
   const EXACT_WEIGHT = 3; // the query is a whole term, or a whole part of the title
+  const SUBJECT_WEIGHT = 3; // the query is the part of the title before its colon
   const WORDS_WEIGHT = 4; // of the best BM25 score
   const PAIR_WEIGHT = 0.4; // of two adjacent words of a longer query
   const CUTOFF = 0.04; // results below this share of the best score are dropped
@@ -39,6 +40,7 @@
       id,
       record,
       names: new Set(names.map((name) => spaced(tokens(name)))),
+      subject: spaced(tokens(title.split(": ")[0])),
       title: normalized([title]),
       terms: normalized(terms),
       defined: normalized(defined),
@@ -56,6 +58,7 @@
   function phraseScore(entry, list) {
     const phrase = spaced(list);
     let score = entry.names.has(phrase) ? EXACT_WEIGHT : 0;
+    if (entry.subject === phrase) score += SUBJECT_WEIGHT;
     for (const [field, { weight, half }] of Object.entries(FIELDS)) {
       const count = occurrences(entry[field], phrase);
       if (count) score += (weight * count) / (count + half);
