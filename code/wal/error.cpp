@@ -1,4 +1,4 @@
-// The texts of the log's refusals. Tested by wal/wal_test.cpp.
+// The messages of the WAL's error codes. Tested by wal/wal_test.cpp.
 #include "wal/error.hpp"
 
 #include <string>

@@ -1,7 +1,7 @@
-// What a log on disk refuses, in etcd's words. Tested by wal/wal_test.cpp.
+// The WAL's error codes, with etcd's messages. Tested by wal/wal_test.cpp.
 //
-// What the disk itself refuses comes through unchanged, as errno has it; a record that
-// ends too early is base::Errc::UnexpectedEof.
+// Disk errors are passed through unchanged as errno values. An incomplete record is
+// reported as base::Errc::UnexpectedEof.
 #pragma once
 
 #include <system_error>
@@ -12,15 +12,15 @@ namespace wal {
 
 using base::Error;
 
-/// The refusals. etcd: the Err… variables of wal.go and of walpb/record.go.
+/// The errors of the WAL. etcd: the Err… variables of wal.go and of walpb/record.go.
 enum class Errc {
-  CrcMismatch = 1,   ///< bytes have changed since they were written
-  MetadataConflict,  ///< two files say that they belong to different nodes
-  FileNotFound,      ///< no file of the log reaches back so far, or one is missing
-  SnapshotMismatch,  ///< the snapshot asked for has another term here
-  SnapshotNotFound,  ///< the log has no record of the snapshot asked for
-  SliceOutOfRange,   ///< an entry is missing in between
-  UnexpectedType,    ///< a record of a type that we do not know
+  CrcMismatch = 1,   ///< The data changed after it was written.
+  MetadataConflict,  ///< Two metadata records disagree, as for different nodes.
+  FileNotFound,      ///< No segment covers the requested index, or one is missing.
+  SnapshotMismatch,  ///< The WAL records another term for the requested snapshot.
+  SnapshotNotFound,  ///< The WAL has no record of the requested snapshot.
+  SliceOutOfRange,   ///< There is a gap in the entry indexes.
+  UnexpectedType,    ///< A record has an unknown type.
 };
 
 /// Makes `Errc` usable wherever an Error is expected.

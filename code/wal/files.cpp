@@ -47,14 +47,15 @@ base::Result<std::vector<Segment>> segmentsIn(const fs::Directory& directory) {
   for (const std::string& name : *names) {
     if (const auto segment = read(name)) found.push_back(*segment);
   }
-  return found;  // in order, because so are the names, and all are as long
+  return found;  // sorted, because the names are sorted and have a fixed width
 }
 
 base::Result<std::vector<Segment>> segmentsFrom(const fs::Directory& directory,
                                                 raft::Index index) {
   base::Result<std::vector<Segment>> segments = segmentsIn(directory);
   if (!segments) return segments;
-  auto behind = segments->end();  // names need not rise: a new leader may cut a log
+  // Search backwards: indexes in names can decrease if a new leader truncated the log.
+  auto behind = segments->end();
   while (behind != segments->begin() && (behind - 1)->index > index) --behind;
   if (behind == segments->begin()) return make_error_code(Errc::FileNotFound);
   segments->erase(segments->begin(), behind - 1);

@@ -1,4 +1,4 @@
-// The files of a log, by their names. Tested by wal/files_test.cpp.
+// The names of the WAL's segment files. Tested by wal/files_test.cpp.
 #pragma once
 
 #include <compare>
@@ -13,26 +13,29 @@
 
 namespace wal {
 
-/// A number as etcd has it in names of files: sixteen digits.
+/// Formats a number as 16 hexadecimal digits, as etcd does in file names.
 std::string hex(std::uint64_t number);
-std::optional<std::uint64_t> readHex(std::string_view digits);  ///< and back
+/// Parses hexadecimal digits. Returns nullopt if `digits` is not a valid number.
+std::optional<std::uint64_t> readHex(std::string_view digits);
 
-/// What a file's name says.
+/// The two numbers in the name of a segment file.
 struct Segment {
-  std::uint64_t number = 0;  ///< the first file has 0
-  raft::Index index = 0;     ///< no entry in it is older, but for those written again
+  std::uint64_t number = 0;  ///< The sequence number, starting at 0.
+  /// The index of the segment's first entry. The segment contains a lower index only if
+  /// an earlier entry was overwritten.
+  raft::Index index = 0;
 
   auto operator<=>(const Segment&) const = default;
 };
 
-/// "0000000000000001-00000000000186a1.wal"
+/// Returns the segment's file name, such as "0000000000000001-00000000000186a1.wal".
 std::string nameOf(const Segment& segment);
 
-/// The log's files in their order; what has another name is none of them.
+/// Returns the directory's segments in order, ignoring files with other names.
 base::Result<std::vector<Segment>> segmentsIn(const fs::Directory& directory);
 
-/// Those from the last one on that begins at or before the index. Errc::FileNotFound if
-/// there is none, or a gap after it.
+/// Returns the last segment that starts at or before `index` and all later segments.
+/// Returns Errc::FileNotFound if there is no such segment or a later one is missing.
 base::Result<std::vector<Segment>> segmentsFrom(const fs::Directory& directory,
                                                 raft::Index index);
 

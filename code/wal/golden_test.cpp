@@ -1,5 +1,5 @@
-// The same calls as etcd's package wal was given, v3.6.7, and its files: by their names
-// and the sums of all their bytes.
+// Makes the same calls that were made to etcd v3.6.7's package wal, and compares the
+// names and checksums of the resulting files with those of etcd's files.
 #include <gtest/gtest.h>
 
 #include <map>

@@ -1,4 +1,4 @@
-// Reading a log, and mending its end. Tested by wal/wal_test.cpp.
+// Reading a WAL and repairing a torn last record. Tested by wal/wal_test.cpp.
 #include <algorithm>
 #include <functional>
 #include <utility>
@@ -17,13 +17,14 @@ Result<std::string> contentOf(const fs::File& file) {
   return size ? file.read(0, *size) : size.error();
 }
 
-// The sum fits the data. If it can't be read all the same, the type has changed.
+// Parses a record's data. The checksum has already been verified, so a parse error means
+// that the record's type, which the checksum does not cover, is corrupt.
 template <typename Message>
 Error readMessage(std::string_view data, Message& message) {
   return unmarshal(data, message) ? make_error_code(Errc::CrcMismatch) : Error();
 }
 
-// Puts together what the records say.
+// Rebuilds the WAL's Contents by replaying its records in order.
 class Reader {
  public:
   Reader(const Snapshot& from, Contents& contents) : from_(from), contents_(contents) {}
@@ -37,15 +38,15 @@ class Reader {
       case RecordType::StateType:
         return readMessage(record.data, contents_.state);
       case RecordType::CrcType:
-        return {};  // the decoder has compared it
+        return {};  // the decoder has verified the checksum
       case RecordType::SnapshotType:
         return takeSnapshot(record.data);
     }
     return Errc::UnexpectedType;
   }
 
-  bool found() const { return found_; }           // the snapshot to begin with?
-  Index lastIndex() const { return lastIndex_; }  // of what was written last
+  bool found() const { return found_; }  // whether the starting snapshot was seen
+  Index lastIndex() const { return lastIndex_; }  // of the last entry or snapshot written
 
  private:
   Error takeMetadata(std::string_view data) {
@@ -60,7 +61,7 @@ class Reader {
     return {};
   }
 
-  // An index that comes again has replaced that entry, and all after it (§5.3).
+  // An entry with a repeated index replaces the old entry and all later entries (§5.3).
   Error takeEntry(std::string_view data) {
     raftpb::Entry entry;
     if (const Error error = readMessage(data, entry)) return error;
@@ -77,8 +78,8 @@ class Reader {
     return {};
   }
 
-  // A snapshot of an entry that the log has is our own, and the log goes on after it.
-  // Any other came from a leader, and replaced the log (§7).
+  // If the log contains the snapshot's last entry, this node took the snapshot and the
+  // later entries remain valid. Otherwise a leader sent it, and it replaced the log (§7).
   Error takeSnapshot(std::string_view data) {
     Snapshot snapshot;
     if (const Error error = readMessage(data, snapshot)) return error;
@@ -97,7 +98,8 @@ class Reader {
   Index lastIndex_ = 0;
 };
 
-// Reads file after file. The last one is returned, for the log to go on in.
+// Passes every record of `segments` to `take`. Returns the last file, still open, so that
+// the caller can append to it.
 Result<fs::FilePtr> readAll(fs::Directory& directory,
                             const std::vector<Segment>& segments, Decoder& decoder,
                             const std::function<Error(const Record&)>& take) {
@@ -141,19 +143,20 @@ Result<Wal> Wal::open(fs::Directory& directory, const Snapshot& from, Contents& 
   wal.offset_ = decoder.lastOffset();
   wal.encoder_ = Encoder(decoder.lastCrc());
   wal.metadata_ = found.metadata;
-  // What a snapshot holds is committed, whatever was written down last.
+  // Everything in a snapshot is committed, even if the saved commit index is lower.
   found.state.commit = std::max(found.state.commit, from.index);
   wal.state_ = found.state;
   wal.lastIndex_ = reader.lastIndex();
   contents = std::move(found);
   if (const Error error = wal.clearEnd()) return error;
-  // Whoever gave the file its name may have ended before the name could stay.
+  // The process that renamed the last segment may have crashed before syncing the name.
   if (const Error error = directory.sync()) return error;
   return wal;
 }
 
-// After a length that was lost there may be sectors that were not. New records would be
-// written over a part of them, and the rest would be read as the records after those.
+// Zeroes the file after the last valid record. A power cut may lose a length field but
+// keep later sectors. New records would overwrite only some of that stale data, and the
+// decoder would read the remainder as further records.
 Error Wal::clearEnd() {
   const Result<std::uint64_t> size = file_->size();
   if (!size) return size.error();
@@ -179,7 +182,7 @@ Result<std::vector<Snapshot>> validSnapshotEntries(fs::Directory& directory) {
   return found;
 }
 
-// The oldest first: whenever the power fails, those that are left follow on each other.
+// Removes the oldest segment first, so that a power cut never leaves a gap.
 Error releaseTo(fs::Directory& directory, Index index) {
   const Result<std::vector<Segment>> all = segmentsIn(directory);
   const Result<std::vector<Segment>> needed = segmentsFrom(directory, index);
@@ -207,7 +210,7 @@ Error repair(fs::Directory& directory) {
   decoder.open(*bytes, true);
   auto record = decoder.decode();
   while (record && *record) record = decoder.decode();
-  if (record) return {};  // nothing is torn
+  if (record) return {};  // the file has no torn record
   if (record.error() != base::Errc::UnexpectedEof) return record.error();
   if (const Error error = fs::replaceFile(directory, name + ".broken", *bytes))
     return error;

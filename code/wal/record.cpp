@@ -1,5 +1,5 @@
-// Frames, sums, and how a torn record is told from a damaged one. Tested by
-// wal/record_test.cpp.
+// Record framing and checksums, and how the decoder distinguishes a torn write from
+// corruption. Tested by wal/record_test.cpp.
 #include "wal/record.hpp"
 
 #include <algorithm>
@@ -15,12 +15,12 @@ namespace {
 
 using raftpb::WireType;
 
-constexpr std::size_t kLength = 8;    // bytes in front of each record
-constexpr std::size_t kSector = 512;  // what a disk writes whole or not at all
-constexpr unsigned kTop = 56;         // the top byte tells the zeros, if there are any
-constexpr std::uint64_t kPadded = 0x80U;  // ... and then has this bit
+constexpr std::size_t kLength = 8;    // bytes in a record's length field
+constexpr std::size_t kSector = 512;  // bytes that a disk writes atomically
+constexpr unsigned kTop = 56;  // shift of the top byte, which holds the padding size
+constexpr std::uint64_t kPadded = 0x80U;  // set in the top byte if there is padding
 
-// Records begin at multiples of eight.
+// Returns the number of padding bytes that align the next record to eight bytes.
 constexpr std::uint64_t zerosAfter(std::uint64_t size) {
   return (kLength - size % kLength) % kLength;
 }
@@ -29,7 +29,7 @@ std::string lengthField(std::uint64_t size, std::uint64_t zeros) {
   std::uint64_t length = size;
   if (zeros != 0) length |= (kPadded | zeros) << kTop;
   std::string bytes(kLength, '\0');
-  for (char& byte : bytes) {  // the lowest first
+  for (char& byte : bytes) {  // little-endian
     byte = static_cast<char>(length & 0xffU);
     length >>= 8U;
   }
@@ -102,7 +102,7 @@ Result<std::optional<Record>> Decoder::decode() {
   if (rest.empty()) return std::optional<Record>();
   if (rest.size() < kLength) return cutShort();
   const std::uint64_t length = readLength(rest);
-  if (length == 0 && !isLengthWrong()) return std::optional<Record>();  // never used
+  if (length == 0 && !isLengthWrong()) return std::optional<Record>();  // unused space
 
   const std::uint64_t size = length & ~(std::uint64_t{0xff} << kTop);
   const std::uint64_t zeros = length >> kTop & kPadded ? length >> kTop & 0x7U : 0;
@@ -120,8 +120,8 @@ Result<std::optional<Record>> Decoder::decode() {
   return std::optional(*record);
 }
 
-// The first file that is read may not be the log's first: there the sum has to be
-// believed.
+// Verifies a record's checksum. Reading may start at a later segment, whose initial
+// checksum cannot be verified and must be trusted.
 Error Decoder::check(const Record& record) const {
   const bool isSum = record.type == RecordType::CrcType;
   if (isSum && crc_ == 0) return {};
@@ -130,14 +130,14 @@ Error Decoder::check(const Record& record) const {
   return Errc::CrcMismatch;
 }
 
-// No sum covers the length in front of a record. But the record itself says where its
-// data end. If it is good as it stands, and its length another, that has changed since:
-// eight bytes are in one sector, and can't be torn.
+// Detects a corrupt length field, which no checksum covers. A record's protobuf fields
+// also determine its size, so if they pass the checksum but the length field differs, the
+// field is corrupt. It cannot be torn, because its eight bytes are in one sector.
 bool Decoder::isLengthWrong() const {
   const std::string_view length = std::string_view(bytes_).substr(offset_, kLength);
   const std::size_t begin = offset_ + kLength;
   const bool isWritten = length.find_first_not_of('\0') != length.npos;
-  if (!isWritten && begin % kSector == 0) return false;  // its sector never was
+  if (!isWritten && begin % kSector == 0) return false;  // sector never written
   raftpb::Reader in(std::string_view(bytes_).substr(begin));
   const auto isNext = [&](std::uint32_t number, WireType type) {
     const raftpb::Tag tag = in.tag();
@@ -155,14 +155,15 @@ bool Decoder::isLengthWrong() const {
   return !again.take().starts_with(length);
 }
 
-// A new file is begun when the one before is complete.
+// Returns the error for an incomplete record. Only the last segment can be torn, because
+// a segment is synced before the next one is created.
 Error Decoder::cutShort() const {
   return isLast_ ? make_error_code(base::Errc::UnexpectedEof)
                  : make_error_code(Errc::CrcMismatch);
 }
 
-// A file is all zeros before it is written, and a disk writes whole sectors. So a part of
-// the frame that is a sector's and zero was never written.
+// A segment is preallocated with zeros and a disk writes whole sectors. If the part of
+// the frame in any one sector is all zeros, that sector is taken to be unwritten.
 bool Decoder::isTornEntry(std::size_t frame) const {
   if (!isLast_) return false;
   const std::size_t end = offset_ + frame;

@@ -1,17 +1,16 @@
-// Record: one thing that the log remembers, as bytes that can be checked.
+// Record: the checksummed unit in which the WAL stores data.
 //
-// A record is a message of three fields, in a frame:
+// A record is a protobuf message of three fields. Its frame adds a length and padding:
 //
-//   19 00 00 00 00 00 00 87   0x19 bytes, and then 7 zeros: a multiple of eight
-//   08 02                     field 1, its type: an entry
-//   10 f0 dd f9 88 07         field 2, its sum
+//   19 00 00 00 00 00 00 87   length: 0x19 bytes, followed by 7 bytes of padding
+//   08 02                     field 1, the type: an entry
+//   10 f0 dd f9 88 07         field 2, the checksum
 //   1a 0f ......              field 3, 15 bytes of data
-//   00 00 00 00 00 00 00      the zeros
+//   00 00 00 00 00 00 00      padding to a multiple of eight bytes
 //
-// So every length begins where eight divides the offset, lies in one sector, and is there
-// whole or not at all. The sum is that of all data since the log began, not of this
-// record's: whoever takes a record out, or brings one from another log, changes every sum
-// after it.
+// The padding aligns every length field to eight bytes, so the field never spans sectors
+// and is written atomically. The checksum covers all data since the start of the WAL, so
+// removing a record, or inserting one from another WAL, invalidates the later checksums.
 //
 // etcd: encoder.go and decoder.go in server/storage/wal. Tested by wal/record_test.cpp.
 #pragma once
@@ -29,49 +28,53 @@ namespace wal {
 using base::Error;
 using base::Result;
 
-/// What a record's data is. The numbers are etcd's.
+/// The kind of data in a record. The values match etcd's.
 enum class RecordType : std::int64_t {
-  MetadataType = 1,  ///< whose log this is: bytes that the application chose
-  EntryType,         ///< a raftpb::Entry
-  StateType,         ///< a raftpb::HardState
-  CrcType,           ///< nothing; its sum is the one with which a file begins
-  SnapshotType,      ///< a Snapshot
+  MetadataType = 1,  ///< Application-defined bytes that identify the WAL's owner.
+  EntryType,         ///< A raftpb::Entry.
+  StateType,         ///< A raftpb::HardState.
+  CrcType,           ///< No data; carries the running checksum into a new segment.
+  SnapshotType,      ///< A wal::Snapshot.
 };
 
-/// A record, out of its frame.
+/// A decoded record, without its length field and padding.
 struct Record {
-  RecordType type = RecordType();  // none
+  RecordType type = RecordType();  // zero is not a valid type
   std::uint32_t crc = 0;
-  std::string_view data = {};  ///< lies in the bytes that it was decoded from
+  std::string_view data = {};  ///< Points into the Decoder's buffer.
 };
 
-/// Puts records one after the other.
+/// Encodes records into a buffer and maintains the running checksum.
 class Encoder {
  public:
-  /// `crc` is the sum of what stands in the files before.
+  /// `crc` is the running checksum of all records written earlier.
   explicit Encoder(std::uint32_t crc = 0) : crc_(crc) {}
 
-  void encode(RecordType type, std::string_view data = {});  ///< one more
-  std::string take();  ///< those bytes; the next record goes on with their sum
+  /// Appends one framed record to the buffer.
+  void encode(RecordType type, std::string_view data = {});
+  /// Returns the buffered bytes and clears the buffer. The running checksum is kept.
+  std::string take();
 
  private:
   std::uint32_t crc_;
   std::string frames_;
 };
 
-/// Takes records out of files, one file after the other.
+/// Decodes and verifies the records of consecutive segment files.
 class Decoder {
  public:
-  /// Goes on with the next file. Only the last one may end in the middle of a write.
+  /// Starts decoding the next segment. Only the last segment may end in a torn record.
   void open(std::string bytes, bool isLast);
 
-  /// The next record of this file, or nothing where nothing more was written.
-  /// base::Errc::UnexpectedEof: it is torn, a power cut came while it was written.
-  /// Errc::CrcMismatch: it is damaged, or belongs elsewhere.
+  /// Returns the segment's next record, or nullopt at the end of the written data.
+  /// Returns base::Errc::UnexpectedEof if a power cut tore the record, and
+  /// Errc::CrcMismatch if the record is corrupt or out of sequence.
   Result<std::optional<Record>> decode();
 
-  std::size_t lastOffset() const { return offset_; }  ///< after the last good record
-  std::uint32_t lastCrc() const { return crc_; }      ///< the sum up to there
+  /// Returns the offset in bytes just past the last valid record.
+  std::size_t lastOffset() const { return offset_; }
+  /// Returns the running checksum up to the last valid record.
+  std::uint32_t lastCrc() const { return crc_; }
 
  private:
   Error check(const Record& record) const;

@@ -17,7 +17,7 @@ std::string encoded(std::initializer_list<std::string> data) {
   return encoder.take();
 }
 
-// The data of all records, and why there are no more.
+// The concatenated data of the decoded records, and the error that ended decoding.
 struct Found {
   std::string data;
   Error error = {};
@@ -96,7 +96,7 @@ TEST(Torn, IsARecordThatTheFileDoesNotHold) {
 TEST(Damage, WithinARecordIsNotTorn) {
   const std::string bytes = encoded({"some data"});
   for (std::size_t at = 8; at < bytes.size(); ++at) {
-    if (bytes[at] == '\0') continue;  // the zeros behind the record
+    if (bytes[at] == '\0') continue;  // padding
     std::string changed = bytes;
     changed[at] = static_cast<char>(changed[at] ^ 0x40);
     EXPECT_NE(decoded(changed).error, base::Errc::UnexpectedEof) << "byte " << at;
@@ -105,9 +105,9 @@ TEST(Damage, WithinARecordIsNotTorn) {
 
 TEST(Record, SaysNoMoreThanItsFileHolds) {
   std::string bytes(64, '\0');
-  bytes[0] = 64;  // eight more than there are
+  bytes[0] = 64;  // eight bytes more than the file contains
   EXPECT_EQ(decoded(bytes).error, base::Errc::UnexpectedEof);
-  bytes[6] = 0x7f;  // 2^55 and more
+  bytes[6] = 0x7f;  // a length of about 2^55 bytes
   EXPECT_EQ(decoded(bytes).error, base::Errc::UnexpectedEof);
 }
 

@@ -1,4 +1,4 @@
-// Which snapshots a log knows, and what is left of it when old files go.
+// Listing the snapshots that a WAL records, and removing old segments.
 #include <gtest/gtest.h>
 
 #include "fs/memory_disk.hpp"
@@ -36,7 +36,7 @@ TEST(ValidSnapshots, AreThoseThatWereCommittedByTheEnd) {
   EXPECT_EQ(known(), (std::vector<Index>{0, 2, 3}));
 }
 
-// They are read before anybody has mended the log.
+// At startup the snapshot records are read before the WAL is repaired.
 TEST(ValidSnapshots, AreFoundThoughTheEndIsTorn) {
   fs::MemoryDisk disk;
   Wal wal = *Wal::create(disk, "node 1", kOfFewEntries);

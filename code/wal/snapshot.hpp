@@ -1,7 +1,7 @@
-// What the log remembers of a snapshot: which one, not what is in it.
+// The WAL's record of a snapshot, which identifies the snapshot but omits its data.
 //
-// The snapshot itself lies in a file of its own. Its record here says that it is
-// complete, and a log is read from a record on.
+// The data is in a separate file. The record confirms that this file is complete, and
+// marks a point from which the WAL can be replayed.
 //
 // etcd: Snapshot in walpb/record.proto. Tested by wal/record_test.cpp.
 #pragma once
@@ -16,16 +16,18 @@
 
 namespace wal {
 
-/// The last entry that a snapshot stands for, and the members then.
+/// The index and term of a snapshot's last entry, and the configuration at that entry.
 struct Snapshot {
   raft::Index index = 0;
   raft::Term term = 0;
-  std::optional<raftpb::ConfState> confState = {};  ///< since etcd v3.5
+  std::optional<raftpb::ConfState> confState = {};  ///< Recorded since etcd v3.5.
 
   bool operator==(const Snapshot&) const = default;
 };
 
-std::string marshal(const Snapshot& snapshot);                      ///< as etcd's bytes
-base::Error unmarshal(std::string_view bytes, Snapshot& snapshot);  ///< and back
+/// Serializes a snapshot record in etcd's wire format.
+std::string marshal(const Snapshot& snapshot);
+/// Parses a snapshot record. On error, `snapshot` is left unchanged.
+base::Error unmarshal(std::string_view bytes, Snapshot& snapshot);
 
 }  // namespace wal

@@ -1,4 +1,4 @@
-// Writing a log. Tested by wal/wal_test.cpp.
+// Writing a WAL. Tested by wal/wal_test.cpp.
 #include "wal/wal.hpp"
 
 #include <algorithm>
@@ -13,7 +13,7 @@
 namespace wal {
 namespace {
 
-constexpr auto kDialect = raftpb::Dialect::EveryField;  // which all versions of etcd read
+constexpr auto kDialect = raftpb::Dialect::EveryField;  // every etcd version reads it
 const std::string kDraft = "0.tmp";
 
 }  // namespace
@@ -29,14 +29,14 @@ Result<Wal> Wal::create(fs::Directory& directory, std::string metadata,
   return wal;
 }
 
-// A file gets its name when its beginning is on the disk: whatever has the name can be
-// read.
+// Starts a new segment. The file is renamed only after its first records are synced, so
+// every file with a segment's name is readable.
 Error Wal::begin(std::uint64_t number, std::string_view snapshot) {
   RAFT_CHECK(number == (file_ ? number_ + 1 : 0), "segments are numbered without gaps");
   std::ignore = directory_->remove(kDraft);  // a crash may have left one
   Result<fs::FilePtr> file = directory_->create(kDraft);
   if (!file) return file.error();
-  // The file before stays locked until the new one has its name.
+  // Keep the previous segment locked until the new segment has its final name.
   const fs::FilePtr before = std::exchange(file_, *std::move(file));
   if (const Error error = file_->resize(segmentSize_)) return error;
   encoder_.encode(RecordType::CrcType);
@@ -88,7 +88,8 @@ Error Wal::saveMetadata(std::string metadata) {
 }
 
 #endif
-// The old file keeps no room that it does not need, and ends with its last record.
+// Truncates the current segment after its last record, to free the unused preallocated
+// space, and starts the next segment.
 Error Wal::cut() {
   if (!failed_) failed_ = file_->resize(offset_);
   if (const Error error = sync()) return error;

@@ -1,19 +1,21 @@
-// Wal: Raft's log on a disk. What a node tells others has to be in it first.
+// Wal: the write-ahead log, which persists Raft's entries and hard state. A node must
+// save them here before it sends messages that depend on them.
 //
-// Records go one after the other into files of 64 MB, each of which takes its room before
-// it is used, so that only the last writes change the file's length. A file is called
-// after its number and the first index that it may hold:
+// Records are appended to segment files of 64 MB. Each segment is preallocated, so only
+// its last writes change the file's length. A segment's name consists of its sequence
+// number and the index of its first entry:
 //
-//   0000000000000000-0000000000000000.wal    the first one
+//   0000000000000000-0000000000000000.wal    the first segment
 //   0000000000000001-00000000000186a1.wal    the second, from entry 100,001 on
 //
-// Each begins with the sum of what came before, the metadata and the last hard state; the
-// first one has a record of an empty snapshot. Nothing is ever overwritten: a log that is
-// cut by a new leader is a log that goes on with the same index again.
+// Each segment starts with the running checksum, the metadata and the latest hard state;
+// the first also records an empty snapshot. Records are never overwritten: when a new
+// leader truncates the log, the WAL appends entries that repeat earlier indexes.
 //
-// etcd: wal.go in server/storage/wal. Up to v3.6 its files are ours, byte for byte,
-// unless a save of more than 128 KiB fills one: then etcd begins the next file a save
-// earlier. Later ones can be read by both. Tested by wal/wal_test.cpp.
+// etcd: wal.go in server/storage/wal. Up to v3.6, etcd writes byte-identical files,
+// except that etcd starts the next segment one save earlier if a save of more than 128
+// KiB fills a segment. Files of later versions can be read by both implementations.
+// Tested by wal/wal_test.cpp.
 #pragma once
 
 #include <cstdint>
@@ -33,45 +35,50 @@ namespace wal {
 
 using raft::Index;
 
-/// A file is full when it holds so many bytes.
+/// The size in bytes at which a segment is full and the WAL starts a new one.
 inline constexpr std::uint64_t kSegmentSize = 64'000'000;
 
-/// What was read from a log.
+/// The data that Wal::open recovers from a WAL.
 struct Contents {
   std::string metadata = {};
   raftpb::HardState state = {};
-  raftpb::Entries entries = {};  ///< after the snapshot that was asked for
+  raftpb::Entries entries = {};  ///< The entries after the requested snapshot.
 };
 
-/// A log that can be written. One object at a time has it, in whatever process.
+/// A write-ahead log that is open for appending. A file lock keeps every other Wal
+/// object, in any process, from opening the same log.
 class Wal {
  public:
-  /// Begins a log. std::errc::file_exists if there is one in the directory. The directory
-  /// has to outlive what is returned.
+  /// Creates a new WAL. Returns std::errc::file_exists if the directory already has one.
+  /// The directory must outlive the returned Wal.
   static Result<Wal> create(fs::Directory& directory, std::string metadata,
                             std::uint64_t segmentSize = kSegmentSize);
 
-  /// Reads a log from the snapshot on that the application begins with, and goes on
-  /// where it ends. base::Errc::UnexpectedEof: the end is torn; see repair().
+  /// Reads the WAL into `contents`, starting at the snapshot `from`, and opens it for
+  /// appending. Returns base::Errc::UnexpectedEof if the last record is torn; see
+  /// repair().
   static Result<Wal> open(fs::Directory& directory, const Snapshot& from,
                           Contents& contents, std::uint64_t segmentSize = kSegmentSize);
 
-  /// Writes what a Ready asks for. On the disk when it returns, if raft::mustSync says
-  /// so. After an Error nothing more is taken: nobody knows what is on the disk.
+  /// Appends the hard state and entries of a Ready. They are durable on return if
+  /// raft::mustSync requires it. After an error every later write fails, because the
+  /// state of the disk is unknown.
   Error save(const raftpb::HardState& state, const raftpb::Entries& entries);
 
-  /// Notes that there is a snapshot, which the disk must have by now. etcd refuses one
-  /// without members, but for the first.
+  /// Appends and syncs a snapshot record. The snapshot's file must already be durable.
+  /// etcd rejects a record without a ConfState, except for the initial empty snapshot.
   Error saveSnapshot(const Snapshot& snapshot);
 
-  /// Everything that was saved is on the disk when it returns, a lone commit index, too.
+  /// Makes everything saved so far durable, including a change of only the commit index.
   Error sync();
 #if STAGE >= SERVER
 
-  /// Words may come before the metadata that it began with. Who knows only the old ones
-  /// can't open the log any more: Errc::MetadataConflict.
+  /// Durably replaces the metadata. The new value must end with the old value, so it can
+  /// only add a prefix. A program that requires the metadata to stay the same can no
+  /// longer open the WAL and gets Errc::MetadataConflict.
   Error saveMetadata(std::string metadata);
-  const std::string& metadata() const { return metadata_; }  ///< as it is now
+  /// Returns the current metadata.
+  const std::string& metadata() const { return metadata_; }
 #endif
 
  private:
@@ -85,10 +92,10 @@ class Wal {
 
   fs::Directory* directory_;
   std::uint64_t segmentSize_;
-  fs::FilePtr file_;  // the last one
+  fs::FilePtr file_;  // the last segment
   std::uint64_t number_ = 0;
-  std::uint64_t offset_ = 0;  // where its next record goes
-  Encoder encoder_;           // records that are not written yet
+  std::uint64_t offset_ = 0;  // of the next record in `file_`, in bytes
+  Encoder encoder_;           // buffers the records that are not written yet
   std::string metadata_;
   raftpb::HardState state_;
   Index lastIndex_ = 0;
@@ -96,17 +103,17 @@ class Wal {
 };
 
 #if STAGE >= SNAPSHOT_FILES
-/// The snapshots of which the log has a record, and which it had committed by its end.
-/// The first stands for the beginning, with an index of 0, as long as that is there.
+/// Returns the WAL's snapshot records whose index is at most its last commit index. While
+/// the first segment exists, the result starts with the empty snapshot at index 0.
 Result<std::vector<Snapshot>> validSnapshotEntries(fs::Directory& directory);
 
-/// Removes the files that are not needed to read from a snapshot of this index on.
+/// Removes the segments that are not needed to replay the WAL from a snapshot at `index`.
 Error releaseTo(fs::Directory& directory, Index index);
 
 #endif
-/// Cuts off what a power cut left of a last record, once Wal::open has complained about
-/// it. The file as it was stays as NAME.broken. It was never acknowledged: the node did
-/// not get as far as to say that it is written.
+/// Truncates a torn last record. Call it after Wal::open has returned
+/// base::Errc::UnexpectedEof. A copy of the original segment is kept as NAME.broken.
+/// Dropping the record is safe, because the node never acknowledged it.
 Error repair(fs::Directory& directory);
 
 }  // namespace wal

@@ -1,4 +1,4 @@
-// A node writes a log, and the power fails: after each step, in every way.
+// A node writes a WAL, and every possible power cut is simulated after each step.
 #include <gtest/gtest.h>
 
 #include <string>
@@ -16,7 +16,8 @@ using raftpb::HardState;
 
 constexpr std::uint64_t kSmall = 2048;
 
-// What the application was told that is written, and what it has asked for besides.
+// What the WAL has acknowledged (`written`, `state`) and what the application has asked
+// it to save so far (`asked`, `next`).
 struct Told {
   Entries written, asked;
   HardState state, next;
@@ -29,7 +30,7 @@ Result<Wal> openMended(MemoryDisk& disk, Contents& contents) {
   return Wal::open(disk, {}, contents, kSmall);
 }
 
-// Everything that was written, some of what was asked for, and nothing else.
+// Checks that `contents` has all acknowledged data, and only data that was submitted.
 testing::AssertionResult holds(const Contents& contents, const Told& told) {
   const auto failure = testing::AssertionFailure();
   if (contents.entries.size() < told.written.size()) {
@@ -59,7 +60,7 @@ TEST(PowerCut, LeavesEverythingThatWasAcknowledged) {
       Contents contents;
       Entries next = raft::entriesAt(told.written.size() + 1, {99});
       next.front().data =
-          std::string(600, 'y');  // to where old sectors may have survived
+          std::string(600, 'y');  // reaches sectors that may hold stale data
       {
         Result<Wal> found = openMended(after, contents);
         ASSERT_TRUE(found) << found.error().message();
@@ -85,8 +86,8 @@ TEST(PowerCut, LeavesEverythingThatWasAcknowledged) {
   RecordProperty("cuts", std::to_string(cuts));
 }
 
-// The log was mended after the first, and goes on with a record that ends where sectors
-// may have survived of the one that was torn.
+// The WAL is repaired after the first power cut. Its next record ends where sectors of
+// the torn record may have survived.
 // INV-WAL-3
 TEST(PowerCut, MayComeASecondTimeWhereTheFirstTookARecord) {
   MemoryDisk disk;
@@ -117,7 +118,7 @@ TEST(PowerCut, MayComeASecondTimeWhereTheFirstTookARecord) {
   RecordProperty("cuts", std::to_string(cuts));
 }
 
-// Whoever looks for the mistake wants to see what the power cut had left.
+// The copy lets an operator investigate what the power cut left.
 TEST(PowerCut, LeavesACopyOfWhatWasTorn) {
   MemoryDisk disk;
   Wal wal = *Wal::create(disk, "node 1", kSmall);

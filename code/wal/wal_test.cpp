@@ -15,7 +15,7 @@ using fs::MemoryDisk;
 using raft::entriesAt;
 using raftpb::HardState;
 
-constexpr std::uint64_t kSegment = 4096;  // a file's size, so that there are several
+constexpr std::uint64_t kSegment = 4096;  // bytes; small, to get several segments
 
 const std::string kFirst = "0000000000000000-0000000000000000.wal";
 
@@ -41,7 +41,7 @@ TEST(Wal, GivesBackWhatWasSaved) {
   EXPECT_EQ(contents.entries, entriesAt(1, {1, 1, 1, 1}));
 }
 
-// A voter that forgets may vote again. INV-WAL-1
+// A node that loses its vote could vote twice in one term. INV-WAL-1
 TEST(Wal, KeepsAVoteThatComesWithoutEntries) {
   MemoryDisk disk;
   Wal wal = *Wal::create(disk, "node 1", kSegment);
@@ -141,7 +141,7 @@ TEST(Wal, TakesNothingMoreOnceTheDiskHasFailed) {
   EXPECT_EQ(wal.save({}, {}), std::errc::io_error);
 }
 
-// A disk that may have no room left: for more bytes, or for another file.
+// A disk that can run out of space, either for writes or for preallocating a file.
 class FullDisk final : public fs::Directory {
  public:
   Result<std::vector<std::string>> names() const override { return disk_.names(); }
@@ -197,7 +197,7 @@ TEST(Wal, SaysThatTheDiskIsFull) {
   EXPECT_EQ(wal.save({}, entriesAt(2, {1})), std::errc::no_space_on_device);
 }
 
-// What it would take then, it would write into a file that nobody finds.
+// Otherwise later records would go into the temporary file, which recovery never reads.
 TEST(Wal, TakesNothingMoreOnceItCouldNotBeginAFile) {
   FullDisk disk;
   Wal wal = *Wal::create(disk, "node 1", kSegment);
@@ -250,8 +250,8 @@ TEST(Wal, BeginsAnewAfterALeadersSnapshot) {
   EXPECT_EQ(contents.state.commit, 2U) << "what a snapshot holds is committed";
 }
 
-// A file is found by the index in its name, and a follower may be elected, or take its
-// time, long before it has another entry.
+// Recovery finds a segment by the index in its name. After a leader's snapshot, elections
+// can fill a segment with hard states before the node receives another entry.
 TEST(Wal, NamesAFileAfterTheLeadersSnapshotThoughItWasOpenedAnew) {
   MemoryDisk disk;
   const Snapshot leaders = {.index = 100, .term = 2};
@@ -271,7 +271,7 @@ TEST(Wal, NamesAFileAfterTheLeadersSnapshotThoughItWasOpenedAnew) {
   EXPECT_EQ(read(disk, leaders).state.commit, 100U);
 }
 
-// A snapshot of our own is of entries that were applied a while ago.
+// A local snapshot covers only applied entries, so it can be behind the last entry.
 TEST(Wal, NamesAFileAfterItsFirstEntryThoughASnapshotIsOlder) {
   MemoryDisk disk;
   Wal wal = *Wal::create(disk, "node 1", kSegment);
@@ -282,7 +282,7 @@ TEST(Wal, NamesAFileAfterItsFirstEntryThoughASnapshotIsOlder) {
   EXPECT_EQ(disk.names()->at(1), nameOf({.number = 1, .index = 5}));
 }
 
-// Once the files before are gone, nothing else tells whom the node has voted for.
+// Once the earlier segments are removed, no other record holds the node's vote.
 TEST(Wal, BeginsEachFileWithTheLastHardState) {
   const HardState vote = {.term = 3, .vote = 2, .commit = 1};
   for (const bool isOpenedAnew : {false, true}) {
@@ -318,7 +318,7 @@ TEST(Wal, IsFoundThoughALaterFileBeginsAtAnEarlierEntry) {
     raftpb::Entries large = entriesAt(91, {2});
     large.front().data = std::string(2 * kSegment, 'x');
     ASSERT_FALSE(wal.save({}, large));
-    ASSERT_FALSE(wal.save({}, entriesAt(92, {2})));  // the last one in that file
+    ASSERT_FALSE(wal.save({}, entriesAt(92, {2})));  // last entry of the segment
     ASSERT_FALSE(wal.save({}, entriesAt(93, {2, 2, 2, 3})));
     ASSERT_FALSE(wal.saveSnapshot(at));
   }
@@ -332,7 +332,7 @@ TEST(Wal, SyncsTheNameOfAFileThatAnotherProcessMade) {
   ASSERT_TRUE(Wal::create(disk, "node 1", kSegment));
   ASSERT_FALSE(disk.rename(kFirst, "0.tmp"));
   ASSERT_FALSE(disk.sync());
-  ASSERT_FALSE(disk.rename("0.tmp", kFirst));  // and there that process was killed
+  ASSERT_FALSE(disk.rename("0.tmp", kFirst));  // the process dies before syncing
   Contents contents;
   Wal wal = *Wal::open(disk, {}, contents, kSegment);
   ASSERT_FALSE(wal.save({}, entriesAt(1, {1})));
