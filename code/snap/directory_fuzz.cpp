@@ -1,9 +1,9 @@
-// A fuzzer for a member's directory: a good one, in which bytes have changed. Whatever
-// they are, it is opened or refused; and what could be opened can be written to, and
-// opened again.
+// A fuzzer that corrupts bytes in a valid data directory. DiskStorage::open must either
+// succeed or return an error. If it succeeds and an entry is then saved, opening the
+// directory again must return that entry too.
 //
-// The input is a list of changes: a file, a place in it, and what happens to that byte.
-// To run it, see raftpb/codec_fuzz.cpp.
+// The input is a list of changes, each with a file, an offset and a mask to XOR there. To
+// run the fuzzer, see raftpb/codec_fuzz.cpp.
 #include <cstddef>
 #include <cstdint>
 #include <map>
@@ -18,13 +18,13 @@ namespace {
 using Files = std::map<std::string, std::string>;
 
 constexpr std::uint64_t kSegment = 1024;
-constexpr std::size_t kChange = 4;  // bytes of the input
+constexpr std::size_t kChange = 4;  // input bytes per change
 
 raftpb::Entry entry(raft::Index index) {
   return {.term = 1, .index = index, .data = "x"};
 }
 
-// Two snapshots, and a log in several files.
+// Returns the files of a valid directory: two snapshots and several WAL segments.
 Files begin() {
   fs::MemoryDisk disk;
   {

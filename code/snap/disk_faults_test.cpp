@@ -123,7 +123,7 @@ TEST(SnapshotFaults, FailedReadAtStartupIsReportedAndCondemnsNoFile) {
   fs::withEachCallFailing([](fs::FlakyDisk& disk) {
     storageWithTwoSnapshots(disk);
     const std::vector<std::string> names = *disk.names();
-    // A crash has left a snapshot that the log does not know.
+    // A crash has left a snapshot file that the WAL has no record of.
     ASSERT_FALSE(saveState(disk, ownSnapshot(25).metadata, writeText("25")));
     ASSERT_FALSE(Snapshotter(disk).saveSnap(ownSnapshot(25)));
     Found found;

@@ -18,8 +18,8 @@ Result<wal::Wal> openMended(fs::Directory& directory, const wal::Snapshot& from,
   return wal::Wal::open(directory, from, contents, segmentSize);
 }
 
-// A damaged snapshot can be done without if it was our own: then the log has the entries
-// that it stands for. A leader's stands for entries that never were here.
+// Returns whether `entries` contains the snapshot's last entry. If so, the entries can
+// replace a corrupt snapshot. A leader's snapshot covers entries that this node lacks.
 bool reaches(const raftpb::Entries& entries, const wal::Snapshot& snapshot) {
   const auto isLast = [&](const raftpb::Entry& entry) {
     return entry.index == snapshot.index && entry.term == snapshot.term;
@@ -34,7 +34,7 @@ Result<DiskStorage> DiskStorage::create(fs::Directory& directory, std::string me
   const Result<std::vector<std::string>> names = directory.names();
   if (!names) return names.error();
   const auto isSnapshot = [](const std::string& name) { return name.ends_with(kEnd); };
-  if (std::ranges::any_of(*names, isSnapshot)) {  // whose log is gone
+  if (std::ranges::any_of(*names, isSnapshot)) {  // snapshots without their WAL
     return std::make_error_code(std::errc::file_exists);
   }
   Result<wal::Wal> log = wal::Wal::create(directory, std::move(metadata), segmentSize);
@@ -52,7 +52,7 @@ Result<DiskStorage> DiskStorage::open(fs::Directory& directory, Found& found,
   if (*isShort) return make_error_code(base::Errc::UnexpectedEof);
   Result<raftpb::Snapshot> snapshot = Snapshotter(directory).loadNewestAvailable(*known);
   if (!snapshot && snapshot.error() != Errc::NoSnapshot) return snapshot.error();
-  if (!snapshot) snapshot = raftpb::Snapshot();  // then the log has to be there from 1 on
+  if (!snapshot) snapshot = raftpb::Snapshot();  // replay the WAL from index 1
 
   const wal::Snapshot from = {snapshot->metadata.index, snapshot->metadata.term};
   wal::Contents contents;
@@ -81,14 +81,14 @@ Error DiskStorage::save(const raftpb::HardState& state, const raftpb::Entries& e
   return saveAfter(snapshot.metadata, state, entries);
 }
 
-// The file is there. From here on it counts.
+// Records a snapshot whose file is already durable. This makes the snapshot valid.
 Error DiskStorage::saveAfter(const raftpb::SnapshotMetadata& snapshot,
                              const raftpb::HardState& state,
                              const raftpb::Entries& entries) {
   const auto& [members, index, term] = snapshot;
   if (const Error error = log_.saveSnapshot({index, term, members})) return error;
   raftpb::HardState counts = state;
-  if (!entries.empty()) counts.commit = index;  // they are not there yet
+  if (!entries.empty()) counts.commit = index;  // the later entries are not saved yet
   if (const Error error = log_.save(counts, {})) return error;
   if (const Error error = log_.sync()) return error;
   if (!entries.empty()) {

@@ -1,14 +1,14 @@
-// DiskStorage: all that a member has on its disk, and the order in which it is written.
+// DiskStorage: a member's persistent state, and the order in which it is written.
 //
-// Its log is a Wal, its snapshots are a Snapshotter's, and each is of no use without the
-// other: a log whose beginning is gone needs a snapshot, and a snapshot needs the entries
-// after it. So whatever replaces something is there before the old is gone:
+// A Wal stores the log and a Snapshotter stores the snapshots. Recovery needs both: a WAL
+// whose old segments are gone needs a snapshot, and a snapshot needs the entries after
+// it. New data is therefore made durable before the data it replaces is removed:
 //
-//   1. the snapshot's file
-//   2. the log's record of it
-//   3. a leader's comes with a hard state, and a sync: from now on the snapshot counts
-//   4. the entries after it, which mean nothing without it
-//   5. older snapshots go, and the log's files that nobody reads any more
+//   1. write the snapshot file
+//   2. append the snapshot record to the WAL
+//   3. append the hard state of a leader's snapshot, and sync: the snapshot is now valid
+//   4. append the entries after the snapshot, which are meaningless without it
+//   5. remove older snapshots and the WAL segments that are no longer needed
 //
 // etcd: storage in server/storage/storage.go; openWALFromSnapshot in bootstrap.go. Tested
 // by snap/disk_storage_test.cpp.
@@ -34,57 +34,61 @@
 
 namespace snap {
 
-/// So many snapshots are kept, with the log since the oldest of them: if the newest turns
-/// out to be damaged, there is another way to the same state.
+/// The number of snapshots to keep. The WAL is kept back to the oldest of them, so
+/// recovery can fall back to an older snapshot if the newest is corrupt.
 inline constexpr std::size_t kKept = 2;
 
-/// What a member comes back with.
+/// The state that a member recovers from its disk at startup.
 struct Found {
   std::string metadata = {};
-  raftpb::Snapshot snapshot = {};  ///< index 0: none
+  raftpb::Snapshot snapshot = {};  ///< Has index 0 if there is no snapshot.
   raftpb::HardState state = {};
-  raftpb::Entries entries = {};  ///< after the snapshot
+  raftpb::Entries entries = {};  ///< The entries after the snapshot.
 };
 
-/// The disk of one member.
+/// The WAL and the snapshots of one member.
 class DiskStorage {
  public:
-  /// Begins with nothing but the metadata. std::errc::file_exists if there is a log or a
-  /// snapshot. The directory has to outlive what is returned.
+  /// Creates a storage that holds only the metadata. Returns std::errc::file_exists if
+  /// the directory has a WAL or a snapshot. The directory must outlive the result.
   static Result<DiskStorage> create(fs::Directory& directory, std::string metadata,
                                     std::uint64_t segmentSize = wal::kSegmentSize);
 
-  /// Reads what is there, from the newest good snapshot on. A torn end of the log is cut
-  /// off, see wal::repair. Errc::NoSnapshot: a leader's snapshot is damaged, and nothing
-  /// here replaces it. wal::Errc::FileNotFound: the log is gone, or its beginning.
+  /// Reads the newest intact snapshot and the WAL after it into `found`. Truncates a torn
+  /// last record; see wal::repair. Returns Errc::NoSnapshot if a leader's snapshot is
+  /// corrupt and no other data can replace it, and wal::Errc::FileNotFound if the WAL or
+  /// its first needed segment is missing.
   static Result<DiskStorage> open(fs::Directory& directory, Found& found,
                                   std::uint64_t segmentSize = wal::kSegmentSize);
 
-  /// Writes what a Ready asks for; or the application's own snapshot, of entries which a
-  /// state that was saved before says are committed. On the disk when it returns, except
-  /// for a commit index that comes alone. After an Error nothing more is taken,
-  /// unless only old files could not be removed.
+  /// Saves the hard state, entries and snapshot of a Ready. Also saves a local snapshot,
+  /// whose index must not exceed a previously saved commit index. The data is durable on
+  /// return, except for a change of only the commit index. After an error every later
+  /// save fails, unless the error came from removing old files.
   Error save(const raftpb::HardState& state, const raftpb::Entries& entries,
              const raftpb::Snapshot& snapshot = {});
 #if STAGE >= SERVER
 
-  /// Like save(), but returns at once, because a big snapshot takes seconds. It counts
-  /// from the first save() after it is written, which returns an Error if it is not. Not
-  /// while another one is under way. Its state goes first, if it has a file.
+  /// Saves a local snapshot in the background, because a large snapshot takes seconds.
+  /// The first save() after the write has finished records the snapshot in the WAL, or
+  /// returns the write's error. If `state` is set, the state file is written first. Must
+  /// not be called while isSavingAside() is true.
   void saveAside(const raftpb::Snapshot& snapshot, Aside* aside = nullptr,
                  WriteState state = nullptr);
-  bool isSavingAside() const { return aside_ != nullptr; }  ///< or it does not count yet
+  /// Returns true from saveAside() until a save() has collected the result.
+  bool isSavingAside() const { return aside_ != nullptr; }
 
-  /// As wal::Wal has them.
+  /// Replaces the WAL's metadata; see wal::Wal::saveMetadata.
   Error saveMetadata(std::string metadata) {
     return log_.saveMetadata(std::move(metadata));
   }
-  const std::string& metadata() const { return log_.metadata(); }  ///< likewise
+  /// Returns the WAL's current metadata.
+  const std::string& metadata() const { return log_.metadata(); }
 
-  /// The file with the state of a snapshot that save() gets next: see state_file.hpp.
+  /// Writes the state file of the snapshot that save() receives next; see state_file.hpp.
   Error saveState(const raftpb::SnapshotMetadata& snapshot, const WriteState& write);
 
-  /// The same, to be read; null if there is none.
+  /// Opens a snapshot's state file for reading. Returns null if there is none.
   Result<fs::FilePtr> openState(const raftpb::SnapshotMetadata& snapshot) const {
     return snap::openState(*directory_, snapshot);
   }
@@ -104,7 +108,7 @@ class DiskStorage {
   fs::Directory* directory_;
   Snapshotter snapshotter_;
   wal::Wal log_;
-  Error failed_;  // to write a snapshot; the log knows its own
+  Error failed_;  // a failed snapshot write; the WAL tracks its own errors
 #if STAGE >= SERVER
   std::unique_ptr<SnapshotThread> aside_;
 #endif

@@ -1,5 +1,5 @@
-// A member writes its log and its snapshots, and the power fails: after each step, in
-// every way.
+// A member writes its WAL and snapshots, and every possible power cut is simulated after
+// each step.
 #include "snap/disk_storage.hpp"
 
 #include <gtest/gtest.h>
@@ -19,7 +19,7 @@ using raft::entriesAt;
 using raft::Index;
 using raftpb::HardState;
 
-constexpr std::uint64_t kSmall = 2048;  // a file's size, so that old ones can go
+constexpr std::uint64_t kSmall = 2048;  // bytes per segment; old ones get removed
 
 raftpb::Snapshot stateAt(Index index, raft::Term term = 1) {
   return {.data = base::text("state ", index),
@@ -28,7 +28,7 @@ raftpb::Snapshot stateAt(Index index, raft::Term term = 1) {
 
 raftpb::Entries entryAt(Index index) {
   raftpb::Entries one = entriesAt(index, {1});
-  one.front().data = std::string(index % 4 * 300, 'x');  // over one sector, or several
+  one.front().data = std::string(index % 4 * 300, 'x');  // spans one or more sectors
   return one;
 }
 
@@ -43,7 +43,7 @@ Found openAgain(MemoryDisk& disk) {
   return found;
 }
 
-// Saves entries up to the index, one by one, and a snapshot after every tenth.
+// Saves the entries `from` to `to` one by one, and a snapshot after every tenth.
 void fill(DiskStorage& storage, Index from, Index to) {
   for (Index i = from; i <= to; ++i) {
     ASSERT_FALSE(storage.save({.term = 1, .vote = 1, .commit = i}, entryAt(i)));
@@ -53,10 +53,11 @@ void fill(DiskStorage& storage, Index from, Index to) {
   }
 }
 
-// What a member was told that is written, and how much of it power cuts leave.
+// A member's storage, which checks that acknowledged writes survive every power cut.
 class Member {
  public:
-  // The longer the metadata, the later every record begins: each may lie in two sectors.
+  // The metadata's length shifts all later records, so that a test can make any record
+  // span two sectors.
   explicit Member(std::size_t metadata = 0)
       : storage(*DiskStorage::create(disk, std::string(metadata, 'm'), kSmall)) {}
 
@@ -73,7 +74,7 @@ class Member {
   std::size_t cuts = 0;
 
  private:
-  // Nothing that was acknowledged is missing, and Raft can begin with what there is.
+  // Checks that no acknowledged entry is lost and that Raft can start from the state.
   void expectAllOf(MemoryDisk& after) const {
     const Found found = openAgain(after);
     const auto& [members, snapshot, term] = found.snapshot.metadata;
@@ -102,7 +103,7 @@ TEST(PowerCut, LeavesASnapshotAndWhatFollowsIt) {
   EXPECT_LT(member.disk.names()->size(), 10U) << "old files go";
 }
 
-// A follower that was away: a leader's snapshot replaces what it has. etcd#10219.
+// A leader's snapshot replaces the log of a follower that fell behind. etcd#10219.
 // INV-SNAPSHOT_FILES-1
 TEST(PowerCut, LeavesTheOldStateOrTheLeaders) {
   const std::size_t places = base::rounds(32U);
@@ -116,7 +117,7 @@ TEST(PowerCut, LeavesTheOldStateOrTheLeaders) {
         ASSERT_FALSE(member.storage.save(state, {}));
       }
       member.watch();
-      state.commit = 90;  // if the term is known, nothing else asks for a sync
+      state.commit = 90;  // if the term is unchanged, only the snapshot forces a sync
       ASSERT_FALSE(member.storage.save(state, {}, stateAt(90, 2)));
       member.disk.powerCuts([](MemoryDisk& after) {
         EXPECT_EQ(openAgain(after).snapshot, stateAt(90, 2)) << "the leader counts on it";
@@ -125,8 +126,9 @@ TEST(PowerCut, LeavesTheOldStateOrTheLeaders) {
   }
 }
 
-// Entries 8 to 12 were never committed, and a leader's snapshot of 10 replaces them, with
-// two entries behind it. Those two behind our old ones would look like its log.
+// Entries 8 to 12 were never committed. A leader's snapshot at index 10 and two new
+// entries replace them. If the new entries survived without the snapshot, the mix of old
+// and new entries would be mistaken for the leader's log.
 // INV-SNAPSHOT_FILES-1
 TEST(PowerCut, LeavesNothingAfterASnapshotThatDoesNotCountYet) {
   for (std::size_t metadata = 0; metadata < 512; metadata += 16) {
@@ -172,8 +174,8 @@ TEST(DiskStorage, KeepsTheWholeLogWhileThereIsOneSnapshot) {
   EXPECT_EQ(openAgain(disk).entries.size(), 19U);
 }
 
-// The committed entries up to 90 were never here. Once the old log reaches further, with
-// entries that nobody committed, and once new entries follow behind a gap.
+// This node never had the committed entries up to 90. The cases include an old log that
+// extends past 90 with uncommitted entries, and new entries that follow a gap.
 TEST(DiskStorage, CanNotDoWithoutALeadersSnapshot) {
   for (const Index old : {15U, 120U}) {
     for (const bool goesOn : {false, true}) {

@@ -1,4 +1,4 @@
-// The texts of the refusals. Tested by snap/snapshotter_test.cpp.
+// The messages of the snapshot error codes. Tested by snap/snapshotter_test.cpp.
 #include "snap/error.hpp"
 
 #include <string>

@@ -1,4 +1,4 @@
-// What a file with a snapshot is refused for, in etcd's words. Tested by
+// The error codes for snapshot files, with etcd's messages. Tested by
 // snap/snapshotter_test.cpp.
 #pragma once
 
@@ -10,11 +10,11 @@ namespace snap {
 
 using base::Error;
 
-/// The refusals. etcd: the Err… variables of snapshotter.go.
+/// The errors of loading a snapshot. etcd: the Err… variables of snapshotter.go.
 enum class Errc {
-  NoSnapshot = 1,  ///< there is none that the log knows
-  EmptySnapshot,   ///< the file has nothing in it, or no sum
-  CrcMismatch,     ///< bytes have changed since they were written
+  NoSnapshot = 1,  ///< No intact snapshot file matches a record in the WAL.
+  EmptySnapshot,   ///< The file has no data or no checksum.
+  CrcMismatch,     ///< The data changed after it was written.
 };
 
 /// Makes `Errc` usable wherever an Error is expected.

@@ -1,12 +1,15 @@
-// files: writes and reads the files of a log and its snapshots.
+// files: writes and reads a WAL and its snapshot files.
 //
-//   files read LOG SNAPSHOTS           prints what a member would begin with
-//   files write LOG SNAPSHOTS STORY    does what the file STORY says, line by line:
-//     save TERM VOTE COMMIT FIRST TERM:SIZE ...    a hard state, and entries from FIRST
-//     on snapshot INDEX TERM VOTER ...
+//   files read LOG SNAPSHOTS           prints the state that a member would recover
+//   files write LOG SNAPSHOTS STORY    runs the commands in the file STORY
 //
-// LOG and SNAPSHOTS are directories that exist. The log's files are small, 4096 bytes, so
-// that there are several.
+// STORY has one command per line:
+//
+//   save TERM VOTE COMMIT FIRST TERM:SIZE ...   saves a hard state and entries from FIRST
+//   snapshot INDEX TERM VOTER ...               saves a snapshot
+//
+// LOG and SNAPSHOTS are existing directories. Segments have only 4096 bytes, so that a
+// short STORY produces several.
 #include <cstdio>
 #include <fstream>
 #include <sstream>

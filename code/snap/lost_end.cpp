@@ -20,7 +20,8 @@ Index indexOf(const std::string& name) {
   return wal::readHex(name.substr(name.find('-') + 1, 16)).value_or(0);
 }
 
-// The last entry that a file says the log has. What can't be read, others complain about.
+// Returns the log's last index according to one segment. Ignores unreadable records,
+// which Wal::open reports.
 Index endOf(const wal::Segment& segment, const std::string& bytes) {
   Index end = segment.index == 0 ? 0 : segment.index - 1;
   wal::Decoder decoder;
@@ -61,7 +62,7 @@ base::Result<bool> hasLostItsEnd(fs::Directory& directory,
   };
   const auto newest = std::ranges::max_element(known, {}, &wal::Snapshot::index);
   if (segments->empty() || newest == known.end() || isAfter(newest->index) == 0) {
-    return false;  // as nearly always: nothing has to be read
+    return false;  // the common case, which needs no read of the WAL
   }
   const std::string last = wal::nameOf(segments->back());
   const auto file = directory.open(last);
@@ -71,7 +72,7 @@ base::Result<bool> hasLostItsEnd(fs::Directory& directory,
   const auto bytes = (*file)->read(0, *size);
   if (!bytes) return bytes.error();
 
-  // The log shortens its own files, too, but only to the end of a record.
+  // The WAL truncates its own segments too, but only at a record boundary.
   const bool isCut = *size < segmentSize && endsInARecord(*bytes);
   return isCut && isAfter(endOf(segments->back(), *bytes)) > 0;
 }

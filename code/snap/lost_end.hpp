@@ -1,9 +1,10 @@
-// Lost end: a log that is shorter than it was.
+// Detects a WAL that has lost acknowledged records through truncation.
 //
-// A log that was cut off looks like one of which the last writes never came. But the
-// snapshots beside it name entries that were there. That alone proves nothing: each
-// power cut may leave a leader's, of which the record was not written any more. It does
-// beside a file that is shorter than it was made, and ends in the middle of a record.
+// A truncated WAL looks like a WAL whose last writes never completed. A snapshot file
+// with an index beyond the WAL's end hints at a loss but does not prove it, because a
+// power cut can come between writing a leader's snapshot and recording it in the WAL. The
+// loss is proven if the last segment is also shorter than its preallocated size and ends
+// in the middle of a record.
 //
 // Tested by snap/lost_end_test.cpp.
 #pragma once
@@ -16,8 +17,8 @@
 
 namespace snap {
 
-/// Whether the snapshots in a directory prove that its log had more. Those in `known` are
-/// in the log; `segmentSize` is that of wal::Wal::open.
+/// Returns whether the directory's snapshot files prove that its WAL was truncated.
+/// `known` lists the WAL's snapshot records; `segmentSize` is as for wal::Wal::open.
 base::Result<bool> hasLostItsEnd(fs::Directory& directory,
                                  const std::vector<wal::Snapshot>& known,
                                  std::uint64_t segmentSize);

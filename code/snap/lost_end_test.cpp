@@ -1,5 +1,5 @@
-// Somebody has copied a directory to a disk that was full, or a file system has lost a
-// file's length.
+// A WAL can be truncated when its directory is copied to a full disk, or when the file
+// system loses a file's length.
 #include "snap/lost_end.hpp"
 
 #include <gtest/gtest.h>
@@ -15,14 +15,14 @@
 namespace snap {
 namespace {
 
-constexpr std::uint64_t kSize = 16'384;  // of a file: all entries find room in one
+constexpr std::uint64_t kSize = 16'384;  // bytes; all entries fit in one segment
 
 raftpb::Snapshot keptAt(raft::Index index, raft::Term term = 1) {
   return {.data = base::text("state ", index),
           .metadata = {.confState = {.voters = {1}}, .index = index, .term = term}};
 }
 
-// Twenty entries, and a snapshot of every fifth but the last.
+// Saves 20 entries, and snapshots at indexes 5, 10 and 15.
 void fill(fs::Directory& disk) {
   DiskStorage storage = *DiskStorage::create(disk, "node 1", kSize);
   for (raft::Index i = 1; i <= 20; ++i) {
@@ -58,7 +58,7 @@ TEST(LostEnd, IsNoticedByTheSnapshotsBesideIt) {
   }
 }
 
-// A leader's snapshot, and then the power failed: nobody was told that it is here.
+// The power failed after a leader's snapshot was written but before it was acknowledged.
 TEST(LostEnd, IsNotWhatInterruptedSnapshotsMean) {
   fs::MemoryDisk disk;
   fill(disk);
@@ -69,7 +69,7 @@ TEST(LostEnd, IsNotWhatInterruptedSnapshotsMean) {
   EXPECT_FALSE(openError(disk));
 }
 
-// The end was torn when the power failed, and was cut off.
+// A power cut tore the last record, and the repair truncated it.
 TEST(LostEnd, IsNotWhatAMendedLogMeans) {
   fs::MemoryDisk disk;
   fill(disk);

@@ -1,6 +1,6 @@
-// SnapshotThread: writes one snapshot's file, while its owner goes on.
+// SnapshotThread: writes one snapshot file in the background.
 //
-// The snapshot never changes, so nobody has to wait for a lock.
+// The snapshot is immutable, so no lock is needed.
 // Tested by server/big_snapshot_test.cpp.
 #pragma once
 
@@ -16,18 +16,18 @@
 
 namespace snap {
 
-/// Who does such work. A simulator has its own, because with a thread no run would be
-/// like another.
+/// An executor for background work. A simulator supplies its own implementation, because
+/// a real thread would make runs nondeterministic.
 class Aside {
  public:
   virtual ~Aside() = default;
 
-  /// Begins it, now or later. Whoever lets go of what this returns waits for the end of
-  /// what has begun; nothing begins after that.
+  /// Schedules `work` and returns a handle. Releasing the handle waits for the work if it
+  /// has started; the work never starts after the handle is released.
   virtual std::shared_ptr<void> begin(std::function<void()> work) = 0;
 };
 
-/// A thread for each piece of work.
+/// An executor that starts a new thread for each piece of work.
 class OnAThread final : public Aside {
  public:
   std::shared_ptr<void> begin(std::function<void()> work) override {
@@ -38,10 +38,11 @@ class OnAThread final : public Aside {
   }
 };
 
-/// For the thread that has made it.
+/// Writes one snapshot in the background. Only the creating thread may use this object.
 class SnapshotThread {
  public:
-  /// Begins. The directory has to outlive it. Without anybody aside, a thread writes.
+  /// Starts writing on the executor `aside`, or on a new thread if `aside` is null. The
+  /// directory must outlive this object.
   SnapshotThread(fs::Directory& directory, raftpb::Snapshot snapshot,
                  Aside* aside = nullptr, WriteState state = nullptr)
       : snapshot_(std::move(snapshot)), state_(std::move(state)) {
@@ -53,18 +54,19 @@ class SnapshotThread {
     });
   }
 
-  bool isDone() const { return isDone_; }             ///< written, or failed
-  Error error() const { return error_; }              ///< when it is done
-  const raftpb::SnapshotMetadata& metadata() const {  ///< of what it writes
-    return snapshot_.metadata;
-  }
+  /// Returns whether the write has finished, successfully or not.
+  bool isDone() const { return isDone_; }
+  /// Returns the result of the write. Call it only after isDone() has returned true.
+  Error error() const { return error_; }
+  /// Returns the metadata of the snapshot that is being written.
+  const raftpb::SnapshotMetadata& metadata() const { return snapshot_.metadata; }
 
  private:
   const raftpb::Snapshot snapshot_;
   const WriteState state_;
   Error error_;
   csp::Atomic<bool> isDone_ = false;
-  std::shared_ptr<void> work_;  // the last, because it uses the others
+  std::shared_ptr<void> work_;  // declared last, because the work uses the other fields
 };
 
 }  // namespace snap

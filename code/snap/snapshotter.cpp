@@ -19,7 +19,7 @@ namespace {
 
 using raftpb::WireType;
 
-constexpr std::string_view kDraft = ".snap.tmp";  // as fs::replaceFile calls it
+constexpr std::string_view kDraft = ".snap.tmp";  // fs::replaceFile's temporary file
 
 std::string withSum(std::string_view data) {
   const std::uint32_t crc = base::crc32c(0, data);
@@ -32,7 +32,7 @@ std::string withSum(std::string_view data) {
   return file.take();
 }
 
-// The data, if its sum fits.
+// Returns the data of a snapshot file after verifying its checksum.
 Result<std::string_view> checked(std::string_view bytes) {
   std::string_view data;
   std::uint32_t crc = 0;
@@ -78,7 +78,7 @@ Result<raftpb::Snapshot> Snapshotter::loadNewestAvailable(
   for (const std::string& name : *names) {
     const Result<raftpb::Snapshot> snapshot = loadSnap(name);
     if (!snapshot && snapshot.error().category() == std::generic_category()) {
-      return snapshot.error();  // the disk's: the file may be good
+      return snapshot.error();  // a disk error: the file itself may be intact
     }
     const auto isThis = [&](const wal::Snapshot& record) {
       return record.index == snapshot->metadata.index &&
@@ -109,7 +109,8 @@ Result<raftpb::Snapshot> Snapshotter::loadSnap(const std::string& name) {
   return snapshot;
 }
 
-// The newest first. Terms come first in the names, and never fall from one to the next.
+// Returns the names that end with `end`, newest first. Names sort by term and then by
+// index, and a later snapshot never has a lower term.
 Result<std::vector<std::string>> Snapshotter::snapNames(std::string_view end) const {
   Result<std::vector<std::string>> names = directory_->names();
   if (!names) return names;
@@ -124,7 +125,7 @@ Result<raft::Index> Snapshotter::purge(std::size_t keep) {
   for (; names->size() > keep; names->pop_back()) {
     if (const Error error = directory_->remove(names->back())) return error;
 #if STAGE >= SERVER
-    std::ignore = directory_->remove(base::text(names->back(), kBeside));  // if any
+    std::ignore = directory_->remove(base::text(names->back(), kBeside));  // if it exists
 #endif
   }
   if (names->size() < keep) return raft::Index{0};

@@ -1,13 +1,13 @@
-// Snapshotter: snapshots on a disk, each in a file of its own.
+// Snapshotter: stores each snapshot in a separate file.
 //
 //   0000000000000007-0000000000000096.snap    the state at entry 150, of term 7
 //
-// In the file is a message of two fields: the bytes of a raftpb::Snapshot, and their sum.
-// It counts when the log has a record of it, and has committed up to it: see
-// disk_storage.hpp for the order.
+// The file holds a protobuf message of two fields: a serialized raftpb::Snapshot and its
+// checksum. A snapshot is valid once the WAL has a record of it and a commit index at or
+// above its index. See disk_storage.hpp for the order of the writes.
 //
-// etcd: Snapshotter in server/etcdserver/api/snap; v3.7 is the last that writes these
-// files. Tested by snap/snapshotter_test.cpp.
+// etcd: Snapshotter in server/etcdserver/api/snap; v3.7 is the last version that writes
+// these files. Tested by snap/snapshotter_test.cpp.
 #pragma once
 
 #include <cstddef>
@@ -25,26 +25,26 @@ namespace snap {
 
 using base::Result;
 
-/// What the names of all snapshots end with.
+/// The file name extension of snapshot files.
 inline constexpr std::string_view kEnd = ".snap";
 
-/// The snapshots of one member. The directory has to outlive this object.
+/// Saves and loads the snapshot files of one member. The directory must outlive this
+/// object.
 class Snapshotter {
  public:
   explicit Snapshotter(fs::Directory& directory) : directory_(&directory) {}
 
-  /// Writes the file, which stays, and so does its name, when this returns without an
-  /// Error.
+  /// Writes a snapshot file. On success, both its contents and its name are durable.
   Error saveSnap(const raftpb::Snapshot& snapshot);
 
-  /// The newest snapshot among those that the log knows. On the way to it, a file that
-  /// the log does not know is removed, because somebody got no further; and a damaged one
-  /// is called NAME.broken. Errc::NoSnapshot: there is none. An error of the disk's comes
-  /// through, and says nothing about the files.
+  /// Returns the newest intact snapshot that is listed in `known`, the WAL's snapshot
+  /// records, or Errc::NoSnapshot if there is none. Newer files that are not listed come
+  /// from interrupted saves and are removed; corrupt files are renamed to NAME.broken. A
+  /// disk error is returned unchanged and does not mark a file as corrupt.
   Result<raftpb::Snapshot> loadNewestAvailable(const std::vector<wal::Snapshot>& known);
 
-  /// Removes all but the newest ones. @return the index of the oldest that is left; 0 if
-  /// there are not so many yet
+  /// Removes all but the newest `keep` snapshots.
+  /// @return the index of the oldest remaining snapshot, or 0 if fewer than `keep` exist
   Result<raft::Index> purge(std::size_t keep);
 
  private:

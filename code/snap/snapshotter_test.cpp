@@ -23,7 +23,7 @@ Result<raftpb::Snapshot> load(MemoryDisk& disk, const std::vector<wal::Snapshot>
   return Snapshotter(disk).loadNewestAvailable(known);
 }
 
-// What etcd's package snap, v3.6.7, writes for the same snapshot.
+// The expected bytes are what etcd v3.6.7's package snap writes for the same snapshot.
 TEST(Snapshotter, WritesEtcdsFile) {
   MemoryDisk disk;
   ASSERT_FALSE(Snapshotter(disk).saveSnap(snapshotAt(150, 7)));

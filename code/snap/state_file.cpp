@@ -16,8 +16,8 @@ namespace {
 
 using raftpb::WireType;
 
-constexpr std::uint32_t kSum = 15;         // a field that raftpb::Snapshot does not have
-constexpr std::size_t kPiece = 1U << 20U;  // of a file that may be larger than memory
+constexpr std::uint32_t kSum = 15;         // a field number unused by raftpb::Snapshot
+constexpr std::size_t kPiece = 1U << 20U;  // bytes per read; a file may exceed memory
 
 std::string nameOf(const raftpb::SnapshotMetadata& snapshot) {
   return base::text(wal::hex(snapshot.term), "-", wal::hex(snapshot.index), kEnd,
@@ -30,7 +30,7 @@ Result<fs::FilePtr> openIfThere(fs::Directory& directory, const std::string& nam
   return file;
 }
 
-// Of a snapshot's file; none, if it has no such file.
+// The checksum of a snapshot's state file, or nullopt if there is no state file.
 using Sum = std::optional<std::uint32_t>;
 
 Result<Sum> sumOf(fs::Directory& directory, const std::string& snapshot) {
@@ -63,8 +63,8 @@ Sum sumIn(std::string_view bytes) {
 
 }  // namespace
 
-// Its name is synced with the snapshot's. Somebody who got no further may have left a
-// file that has it.
+// The directory is synced later, when the snapshot file is saved. An interrupted attempt
+// may have left a file with the same name, which is removed first.
 Error saveState(fs::Directory& directory, const raftpb::SnapshotMetadata& snapshot,
                 const WriteState& write) {
   const std::string name = nameOf(snapshot);
@@ -99,7 +99,7 @@ Error checkState(fs::Directory& directory, const std::string& snapshot,
   return *sum == sumIn(bytes) ? Error() : make_error_code(Errc::CrcMismatch);
 }
 
-// A damaged snapshot may be looked at by somebody, and so may its state.
+// The state file of a corrupt snapshot is kept, so that an operator can inspect both.
 Error removeStrayStates(fs::Directory& directory) {
   const Result<std::vector<std::string>> names = directory.names();
   if (!names) return names.error();

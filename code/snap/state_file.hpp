@@ -1,11 +1,11 @@
-// StateFile: a state too large for its snapshot lies in a file beside it.
+// State files: a state that is too large for a snapshot file is stored next to it.
 //
-//   0000000000000007-0000000000000096.snap       the snapshot, and the sum of the next
-//   0000000000000007-0000000000000096.snap.db    the state, as its application writes it
+//   0000000000000007-0000000000000096.snap       the snapshot, with the state's checksum
+//   0000000000000007-0000000000000096.snap.db    the state, in the application's format
 //
-// The state comes first, and goes last. So whatever a power cut leaves, a snapshot has
-// its state, or counts as damaged; and a state without a snapshot is of no use to
-// anybody.
+// The state file is written before its snapshot and removed after it. After a power cut,
+// a snapshot therefore either has its state file or is treated as corrupt, and a state
+// file without a snapshot can be deleted.
 //
 // etcd: SaveDBFrom in server/etcdserver/api/snap/db.go. Tested by
 // snap/state_file_test.cpp.
@@ -23,41 +23,43 @@ namespace snap {
 
 using base::Result;
 
-/// What the name of such a file adds to its snapshot's.
+/// The suffix that turns the name of a snapshot file into the name of its state file.
 inline constexpr std::string_view kBeside = ".db";
 
-/// Writes a state into an empty file. It has all that it needs, because it may be called
-/// on another thread, while the application goes on.
+/// A function that writes the application's state to an empty file. It must own all the
+/// data it needs, because it may run on another thread while the application continues.
 using WriteState = std::function<Error(fs::File& file)>;
 
-/// Writes the state of a snapshot that is to be written next. The bytes stay when this
-/// returns without an Error; the name, when the snapshot's does.
+/// Writes the state file for the snapshot that is saved next. On success the contents are
+/// durable; the file's name becomes durable when the snapshot file is saved.
 Error saveState(fs::Directory& directory, const raftpb::SnapshotMetadata& snapshot,
                 const WriteState& write);
 
-/// The state of a snapshot, or null if it has no file.
+/// Opens a snapshot's state file. Returns null if the snapshot has none.
 Result<fs::FilePtr> openState(fs::Directory& directory,
                               const raftpb::SnapshotMetadata& snapshot);
 
-/// Adds the sum of its state, if it has a file, to the bytes of the snapshot of that
-/// name.
+/// If the snapshot file named `snapshot` has a state file, appends the state's checksum
+/// to the serialized snapshot `bytes`.
 Error addSumOfState(fs::Directory& directory, const std::string& snapshot,
                     std::string& bytes);
 
-/// Is there the state that these bytes speak of? Errc::CrcMismatch: no, or another one.
+/// Verifies a state file against the checksum in the serialized snapshot `bytes`. Returns
+/// Errc::CrcMismatch if the state file is missing, unexpected or different.
 Error checkState(fs::Directory& directory, const std::string& snapshot,
                  std::string_view bytes);
 
-/// Removes the states that no snapshot has.
+/// Removes the state files that belong to no snapshot file.
 Error removeStrayStates(fs::Directory& directory);
 #if STAGE >= SEAT
 
-/// Makes a file that has been synced the state of a snapshot that is to be written next.
-/// If that one has a state, it keeps it, because somebody may be reading it.
+/// Renames the synced `file` to the state file of the snapshot that is saved next. If
+/// that state file already exists, removes `file` instead, because the existing file may
+/// be open for reading.
 Error adoptState(fs::Directory& directory, const std::string& file,
                  const raftpb::SnapshotMetadata& snapshot);
 
-/// Removes the states of all snapshots before this one.
+/// Removes the state files of all snapshots older than `snapshot`.
 Error removeStatesBefore(fs::Directory& directory,
                          const raftpb::SnapshotMetadata& snapshot);
 #endif

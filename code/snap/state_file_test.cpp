@@ -1,4 +1,4 @@
-// A state in a file of its own, and the power fails: after each step, in every way.
+// Snapshots with state files. Every possible power cut is simulated after each step.
 #include "snap/state_file.hpp"
 
 #include <gtest/gtest.h>
@@ -14,14 +14,14 @@ namespace {
 using fs::MemoryDisk;
 using raft::Index;
 
-constexpr std::uint64_t kSegment = 2048;  // a log's file, so that old ones can go
+constexpr std::uint64_t kSegment = 2048;  // bytes; small, so old segments get removed
 
 raftpb::Snapshot snapshotAt(Index index) {
   return {.data = base::text("before ", index),
           .metadata = {.confState = {.voters = {1}}, .index = index, .term = 1}};
 }
 
-// Two sectors, of which the second is written first, as a database may do it.
+// Returns a function that writes two sectors, the second one first, as a database may.
 WriteState writing(Index index) {
   return [index](fs::File& file) -> Error {
     if (const Error error = file.write(512, base::text("state ", index))) return error;
@@ -35,7 +35,7 @@ std::string stateIn(fs::Directory& disk, const raftpb::Snapshot& snapshot) {
   return *file ? *(*file)->read(512, 100) : "none";
 }
 
-// Entries one by one, and a snapshot after every fifth.
+// Saves entries one by one, and a snapshot with a state file after every fifth.
 void fillBeside(DiskStorage& storage, Index to) {
   for (Index i = 1; i <= to; ++i) {
     ASSERT_FALSE(
@@ -78,7 +78,7 @@ TEST(PowerCut, LeavesEachSnapshotItsState) {
   EXPECT_EQ(states(disk), 2U) << "old ones go";
 }
 
-// It replaces what a follower has, and no log could stand in for it.
+// A leader's snapshot replaces the follower's log, so the WAL cannot rebuild its state.
 TEST(PowerCut, LeavesALeadersSnapshotItsState) {
   MemoryDisk disk;
   auto storage = *DiskStorage::create(disk, "node 1", kSegment);
@@ -109,7 +109,7 @@ class StateFile : public testing::Test {
   const std::string newest_ = "0000000000000001-000000000000000a.snap.db";
 };
 
-// Any one of them.
+// The checksum covers the whole state file.
 TEST_F(StateFile, IsNotBelievedIfABitHasChanged) {
   ASSERT_FALSE((*disk_.open(newest_))->write(100, "t"));
   const Found found = reopened(disk_);
