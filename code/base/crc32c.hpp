@@ -1,11 +1,11 @@
-// CRC-32C: a number of 32 bits by which bytes can be told from damaged ones.
+// CRC-32C: a 32-bit checksum that detects corrupted data.
 //
-// The polynomial is Castagnoli's, which finds more of the mistakes of disks and networks
-// than the one of zip files; iSCSI, ext4 and etcd use it. The sum can be extended: that
-// of two texts is the second's, begun where the first one ended. It proves nothing
-// against somebody who wants to deceive.
+// It uses Castagnoli's polynomial, which detects more disk and network errors than the
+// polynomial of zip files; iSCSI, ext4 and etcd use it. The checksum is incremental: pass
+// the checksum of one string as the initial value for the next to get the checksum of
+// their concatenation. It does not protect against deliberate tampering.
 //
-// Eight tables take eight bytes at a time. Tested by base/crc32c_test.cpp.
+// Eight lookup tables process eight bytes at a time. Tested by base/crc32c_test.cpp.
 #pragma once
 
 #include <array>
@@ -15,12 +15,13 @@
 
 namespace base {
 
-/// What each of 256 bytes does to the sum, with so many zero bytes behind it.
+/// Lookup tables for CRC-32C. `tables[n][b]` is the contribution to the checksum of the
+/// byte `b` followed by `n` zero bytes.
 using Crc32cTables = std::array<std::array<std::uint32_t, 256>, 8>;
 
-/// Works them out, while this is compiled.
+/// Computes the CRC-32C lookup tables at compile time.
 consteval Crc32cTables crc32cTables() {
-  constexpr std::uint32_t kCastagnoli = 0x82f63b78U;  // its bits from last to first
+  constexpr std::uint32_t kCastagnoli = 0x82f63b78U;  // the polynomial, bit-reversed
   Crc32cTables tables{};
   for (std::uint32_t byte = 0; byte < 256; ++byte) {
     std::uint32_t sum = byte;
@@ -36,8 +37,8 @@ consteval Crc32cTables crc32cTables() {
   return tables;
 }
 
-/// The sum of some bytes, and of those before them, whose sum is `crc`; 0 if there are
-/// none.
+/// Extends the checksum `crc` with `bytes` and returns the result. Pass 0 to start a new
+/// checksum.
 inline std::uint32_t crc32c(std::uint32_t crc, std::string_view bytes) {
   static constexpr Crc32cTables kTables = crc32cTables();
   const auto byteAt = [&](std::size_t i) {
