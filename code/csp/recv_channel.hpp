@@ -1,9 +1,9 @@
-// RecvChannel: a channel seen by somebody who may only listen.
+// RecvChannel: a receive-only handle to a channel.
 //
-// Whoever is handed the end of a context, a timeout or a node's Readies has no business
-// closing that channel or putting anything in. Go writes such a direction into the type,
-// <-chan T; here it is a handle without the other half. A Channel turns into one by
-// itself, and nothing turns it back.
+// Code that receives from a context's done channel, a timeout or a node's Ready channel
+// must not close that channel or send on it. Go expresses this restriction with the type
+// <-chan T; RecvChannel does so by omitting send and close. A Channel converts implicitly
+// to a RecvChannel, but there is no conversion back.
 //
 // Tested by csp/recv_channel_test.cpp.
 #pragma once
@@ -17,28 +17,30 @@
 
 namespace csp {
 
-/// The receiving half of a channel of T, or nil.
+/// A receive-only handle to a channel of T. The handle may be nil.
 template <class T>
 class RecvChannel {
  public:
-  /// The nil channel.
+  /// Constructs a nil handle.
   RecvChannel() = default;
   RecvChannel(Channel<T> channel) : channel_(std::move(channel)) {}
 
-  /// False for nil.
+  /// Returns false if the handle is nil.
   explicit operator bool() const { return static_cast<bool>(channel_); }
 
-  /// Whether both are handles to one channel, or both nil.
+  /// Returns whether both handles refer to the same channel or are both nil.
   friend bool operator==(const RecvChannel&, const RecvChannel&) = default;
 
-  /// Takes the next value, as Channel does.
+  /// Receives the next value; see Channel::recv.
   std::optional<T> recv() const { return channel_.recv(); }
 
-  /// What a Channel says of itself.
+  /// Returns the number of buffered values.
   std::size_t size() const { return channel_.size(); }
-  std::size_t capacity() const { return channel_.capacity(); }  ///< 0 for nil
-  const char* name() const { return channel_.name(); }          ///< "nil" for nil
-  /// How many receivers wait here, for tests and pictures.
+  /// Returns the capacity of the buffer, or 0 for a nil handle.
+  std::size_t capacity() const { return channel_.capacity(); }
+  /// Returns the channel's name, or "nil" for a nil handle.
+  const char* name() const { return channel_.name(); }
+  /// Returns the number of blocked receivers, for tests and diagrams.
   std::size_t waitingReceivers() const { return channel_.waitingReceivers(); }
 
  private:
@@ -48,7 +50,7 @@ class RecvChannel {
   Channel<T> channel_;
 };
 
-/// Makes a case that receives from a channel on which others send.
+/// Returns a select case that receives from `channel` and then runs `body`.
 template <class T, class Body>
 RecvCase<T, Body> recv(const RecvChannel<T>& channel, Body body) {
   return {channel.channel_, std::move(body)};
