@@ -1,4 +1,4 @@
-// Files that are written, read, and damaged in between.
+// Tests that write bbolt files and read them back, intact or corrupted.
 #include <gtest/gtest.h>
 
 #include <map>
@@ -113,7 +113,7 @@ TEST(Bolt, AFileThatIsCutOffOrNoneAtAllIsRefused) {
 }
 
 TEST(Bolt, PagesThatAreNotWhatTheirParentSaysAreRefused) {
-  // Page 3 and 4 are leaves, 5 is the branch over them.
+  // Pages 3 and 4 are leaves, and page 5 is their parent branch.
   const MemoryFile whole = written({{"b", numbered(2, 0, 3000)}});
   constexpr std::size_t kFirstChild = 5 * kPageSize + sizeof(Page);
   const std::vector<std::function<void(MemoryFile&)>> harms = {

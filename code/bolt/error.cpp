@@ -1,4 +1,4 @@
-// The texts of the reasons. Tested by bolt/bolt_test.cpp.
+// The messages of the database file's error codes. Tested by bolt/bolt_test.cpp.
 #include "bolt/error.hpp"
 
 #include <string>

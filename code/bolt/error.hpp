@@ -1,4 +1,4 @@
-// Why a database file can't be used. Tested by bolt/bolt_test.cpp.
+// The error codes for reading a database file. Tested by bolt/bolt_test.cpp.
 #pragma once
 
 #include <system_error>
@@ -9,12 +9,12 @@ namespace bolt {
 
 using base::Error;
 
-/// The reasons.
+/// The reasons why a database file cannot be used.
 enum class Errc {
-  Invalid = 1,  ///< neither meta is whole: it is no database, or was one
-  Damaged,      ///< a page is not what its parent says
-  Unknown,      ///< it holds something of which we don't know what it means
-  AuthEnabled,  ///< its keys are not for everybody, and we would show them to anybody
+  Invalid = 1,  ///< Neither meta page is valid: not a database, or a corrupt one.
+  Damaged,      ///< A page is corrupt or the file is truncated.
+  Unknown,      ///< The file contains data in an unsupported format.
+  AuthEnabled,  ///< The file has authentication enabled, which we cannot enforce.
 };
 
 /// Makes `Errc` usable wherever an Error is expected.

@@ -1,5 +1,5 @@
-// MemoryFile: a file that is a string, for whoever wants to look at its bytes, or damage
-// them.
+// MemoryFile: a file stored in a string, so that callers can inspect or corrupt its
+// bytes.
 #pragma once
 
 #include <algorithm>
@@ -10,7 +10,7 @@
 
 namespace bolt {
 
-/// It never fails, and never loses its power.
+/// An in-memory file whose operations never fail. It does not simulate power cuts.
 struct MemoryFile final : fs::File {
   explicit MemoryFile(std::string content = {}) : bytes(std::move(content)) {}
 
@@ -30,7 +30,7 @@ struct MemoryFile final : fs::File {
   }
   fs::Error sync() override { return {}; }
 
-  std::string bytes;  ///< all of them
+  std::string bytes;  ///< The file's contents.
 };
 
 }  // namespace bolt

@@ -1,4 +1,4 @@
-// Down the trees. Tested by bolt/bolt_test.cpp.
+// Traverses the B+ trees of a database file. Tested by bolt/bolt_test.cpp.
 #include "bolt/reader.hpp"
 
 #include <optional>
@@ -8,7 +8,7 @@ namespace {
 
 constexpr std::uint32_t kSmallestPage = 1024;
 constexpr std::uint32_t kLargestPage = 65'536;
-constexpr int kHighestTree = 64;  // a branch has two children at least
+constexpr int kHighestTree = 64;  // enough, as a branch has at least two children
 
 std::optional<Meta> wholeMeta(std::string_view page) {
   const auto meta = structAt<Meta>(page, sizeof(Page));
@@ -26,7 +26,7 @@ class Walk {
   Walk(const fs::File& file, const Meta& meta)
       : file_(file), meta_(meta), unread_(meta.pages) {}
 
-  // `rest` is what follows the Bucket in its parent.
+  // Visits a bucket's keys. `rest`, the bytes after its header, holds an inline leaf.
   Error bucket(const Bucket& where, std::string_view rest, const Take& take) {
     std::string last;
     const Take inOrder = [&](bool isBucket, std::string_view key,
@@ -39,8 +39,8 @@ class Walk {
   }
 
  private:
-  // No page is in two places of a tree. So whoever has read more than there are is going
-  // in circles.
+  // Visits a page's subtree. Each page occurs only once in a valid file, so reading more
+  // pages than the file has proves a cycle.
   Error page(PageId id, int depth, const Take& take) {
     if (id >= meta_.pages || depth > kHighestTree) return Errc::Damaged;
     Result<std::string> bytes = file_.read(id * meta_.pageSize, meta_.pageSize);
@@ -84,7 +84,8 @@ class Walk {
 
 }  // namespace
 
-// Where the second one lies depends on the size of a page, which only a meta can say.
+// The second meta page's offset is the page size, which only a meta page records. If the
+// first is invalid, every possible page size is tried.
 Result<Meta> readMeta(const fs::File& file) {
   std::optional<Meta> newest;
   for (std::uint32_t at = 0; at <= kLargestPage; at = at == 0 ? kSmallestPage : 2 * at) {
@@ -111,7 +112,7 @@ Error readAll(const fs::File& file, const Visit& visit) {
     const auto where = structAt<Bucket>(value, 0);
     if (!isBucket || !where) return Error(Errc::Damaged);
     const auto show = [&](bool isInner, std::string_view key, std::string_view its) {
-      return isInner ? Errc::Unknown : visit(name, key, its);  // etcd has none in another
+      return isInner ? Errc::Unknown : visit(name, key, its);  // etcd never nests buckets
     };
     return walk.bucket(*where, value.substr(sizeof(Bucket)), show);
   };

@@ -1,7 +1,8 @@
-// Reader: all keys of a database file, bucket by bucket, in their order.
+// Reads all keys of a database file in order, bucket by bucket.
 //
-// It has one page of each level in memory, however large the file is. And it believes no
-// number: a page may name itself as its child, or a key that lies outside it.
+// The reader keeps one page per tree level in memory, however large the file is. It
+// validates every page number and offset, because a corrupt page may point to itself as a
+// child, or to a key outside the page.
 //
 // Tested by bolt/bolt_test.cpp and backend/database_fuzz.cpp.
 #pragma once
@@ -18,14 +19,15 @@ namespace bolt {
 
 using base::Result;
 
-/// Gets a key and its value, which are gone when it returns. An Error ends the reading.
+/// A callback that receives one key and its value. The views are valid only during the
+/// call. Returning an error stops the traversal.
 using Visit = std::function<Error(std::string_view bucket, std::string_view key,
                                   std::string_view value)>;
 
-/// The newer one of the metas that are whole.
+/// Returns the newer of the valid meta pages, or Errc::Invalid if neither is valid.
 Result<Meta> readMeta(const fs::File& file);
 
-/// Shows everything that is in the file. After an Error, what was shown is not all.
+/// Calls `visit` for every key in the file. After an error, some keys may be unvisited.
 Error readAll(const fs::File& file, const Visit& visit);
 
 }  // namespace bolt

@@ -1,4 +1,4 @@
-// Up the trees. Tested by bolt/bolt_test.cpp.
+// Builds B+ trees from the leaves up. Tested by bolt/bolt_test.cpp.
 #include "bolt/writer.hpp"
 
 #include <utility>
@@ -8,7 +8,7 @@
 namespace bolt {
 namespace {
 
-constexpr std::size_t kAtATime = 1U << 20U;  // bytes that go to the file
+constexpr std::size_t kAtATime = 1U << 20U;  // bytes buffered before each write
 
 std::uint32_t narrow(std::size_t size) {
   return static_cast<std::uint32_t>(size);
@@ -40,7 +40,7 @@ std::string Writer::pageOf(PageId id, Kind kind, const Elements& elements) {
   return page;
 }
 
-// Returns what its parent has to know of the page.
+// Writes one page and returns the element that its parent branch needs.
 Writer::Element Writer::write(Kind kind, const Elements& elements) {
   const PageId id = next_;
   const std::string page = pageOf(id, kind, elements);
@@ -71,8 +71,8 @@ void Writer::put(Element element) {
   leaf_.push_back(std::move(element));
 }
 
-// bbolt stops the program when it deletes below a branch that has only one child. So the
-// last child never gets a branch to itself, even if the one before runs over.
+// Writes one level of branch pages. bbolt panics when it deletes under a branch with only
+// one child, so the last child joins the previous branch even if that branch overflows.
 Writer::Elements Writer::branchesOver(const Elements& children) {
   Elements branches;
   Elements branch;

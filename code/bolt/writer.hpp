@@ -1,11 +1,12 @@
-// Writer: a whole database file, from its front to its end.
+// Writer: writes a complete database file in one pass.
 //
-// bbolt changes a file: it splits pages, frees them and finds them again. We only ever
-// write a new one, of keys that come in their order. So we fill a leaf, write it, and
-// note its first key; when a bucket ends, those keys fill branches in the same way, until
-// one page is left. The metas come last, when it is known where the root is.
+// bbolt updates a file in place, so it must split, free and reuse pages. Writer only
+// creates new files from sorted keys. It fills a leaf, writes the leaf and records its
+// first key. At the end of a bucket, those keys fill branch pages in the same way, level
+// by level, until one page remains. The meta pages are written last, when the root page
+// is known.
 //
-// Tested by bolt/bolt_test.cpp; that bbolt agrees, the check `api` sees.
+// Tested by bolt/bolt_test.cpp. The check `api` verifies that bbolt accepts the files.
 #pragma once
 
 #include <cstdint>
@@ -20,26 +21,31 @@
 
 namespace bolt {
 
-inline constexpr std::uint32_t kPageSize = 4096;  ///< of the files that we write
+/// The page size in bytes of the files that Writer creates.
+inline constexpr std::uint32_t kPageSize = 4096;
 
-/// Writes to an empty file, which outlives it. An Error is told by finish().
+/// Writes a database to an empty file, which must outlive the Writer. finish() reports
+/// write errors.
 class Writer {
  public:
   explicit Writer(fs::File& file) : file_(file) {}
 
-  /// A key of the bucket at hand: not empty, and greater than those before.
+  /// Adds a key to the current bucket. The key must be non-empty and greater than the
+  /// bucket's earlier keys.
   void add(std::string key, std::string value);
 
-  /// What was added since the last call is a bucket, and has this name.
+  /// Ends the current bucket, which holds the keys added since the last call, and names
+  /// it.
   void endBucket(const std::string& name);
 
-  Error error() const { return error_; }  ///< so far; then more is of no use
+  /// Returns the first write error so far. After an error, adding more keys is pointless.
+  Error error() const { return error_; }
 
-  /// Makes it a database. It does not sync.
+  /// Writes the root and the meta pages, which completes the database. Does not sync.
   Error finish();
 
  private:
-  // Of a leaf, or of a branch.
+  // An element of a leaf page or of a branch page.
   struct Element {
     std::string key = {};
     std::string value = {};
@@ -56,15 +62,15 @@ class Writer {
   PageId endTree();
   void flush();
 
-  static constexpr PageId kFirst = 3;  // behind two metas, and an empty freelist
+  static constexpr PageId kFirst = 3;  // after two meta pages and an empty freelist
 
   fs::File& file_;
   Error error_;
-  Elements leaf_;                             // that is being filled
+  Elements leaf_;                             // the leaf being filled
   std::size_t leafSize_ = sizeof(Page);       // in bytes
-  Elements leaves_;                           // of this bucket, which are written
-  std::map<std::string, std::string> roots_;  // of the buckets that have ended
-  std::string unwritten_;                     // pages, up to the next
+  Elements leaves_;                           // this bucket's written leaves
+  std::map<std::string, std::string> roots_;  // each finished bucket's value, by name
+  std::string unwritten_;                     // buffered pages before `next_`
   PageId next_ = kFirst;
 };
 
