@@ -1,4 +1,4 @@
-// One directive at a time, for tests that speak to a cluster.
+// Helpers for tests that run directives on an InteractionEnv one at a time.
 #pragma once
 
 #include <gtest/gtest.h>
@@ -11,13 +11,13 @@
 
 namespace rafttest {
 
-/// What a directive brings about: its answer, or the complaint about it.
+/// The result of a directive: its output, or the error that rejected it.
 struct Answer {
   std::string said;
   std::string complaint;
 };
 
-/// Does one directive. What it reads on follows in lines of its own.
+/// Runs one directive. Any further lines in `lines` are the directive's input.
 inline Answer ask(InteractionEnv& env, const std::string& lines) {
   const Script script = parse("f.txt", lines + "\n----\n");
   EXPECT_EQ(script.complaint, "") << lines;
@@ -26,7 +26,7 @@ inline Answer ask(InteractionEnv& env, const std::string& lines) {
   return {std::move(said), d.complaint};
 }
 
-/// The same, where it must be possible.
+/// Runs one directive, expects it to be accepted, and returns its output.
 inline std::string say(InteractionEnv& env, const std::string& lines) {
   const Answer answer = ask(env, lines);
   EXPECT_EQ(answer.complaint, "") << lines;

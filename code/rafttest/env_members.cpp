@@ -1,5 +1,5 @@
-// Proposing changes of the members: "v4 l5 r1", under the directive. Tested by
-// rafttest/env_members_test.cpp.
+// The propose-conf-change directive, whose input lists changes such as "v4 l5 r1". Tested
+// by rafttest/env_members_test.cpp.
 #include <optional>
 
 #include "base/text.hpp"
@@ -18,7 +18,7 @@ using raftpb::ConfChangeTransition;
 
 namespace {
 
-// Nothing for a word that we do not know.
+// Returns nullopt for an unknown name.
 std::optional<ConfChangeTransition> transitionNamed(std::string_view word) {
   if (word == "auto") return ConfChangeTransition::ConfChangeTransitionAuto;
   if (word == "implicit") return ConfChangeTransition::ConfChangeTransitionJointImplicit;
@@ -26,13 +26,13 @@ std::optional<ConfChangeTransition> transitionNamed(std::string_view word) {
   return std::nullopt;
 }
 
-// How a change is proposed.
+// The options of a propose-conf-change directive.
 struct Manner {
   bool asV1 = false;
   ConfChangeTransition transition = ConfChangeTransition::ConfChangeTransitionAuto;
 };
 
-// Reads one key of the directive. What is wrong with it belongs to the transcript.
+// Parses one argument into `manner`. Returns an error for the transcript, or "".
 std::string readInto(Manner& manner, std::string_view key, std::string_view value) {
   if (key == "v1") {
     const std::optional<bool> asV1 = parseBool(value);

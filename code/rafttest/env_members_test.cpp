@@ -1,4 +1,4 @@
-// How a change of the members is proposed. What it does is in testdata/interaction.
+// The syntax of propose-conf-change. testdata/interaction tests its effects.
 #include <gtest/gtest.h>
 
 #include <string>
@@ -9,7 +9,7 @@ namespace {
 
 using rafttest::InteractionEnv;
 
-// What the directive answers, or the complaint about it.
+// Returns the directive's output, or its error if it was rejected.
 std::string reply(InteractionEnv& env, const std::string& lines) {
   const rafttest::Answer answer = rafttest::ask(env, lines);
   return answer.complaint.empty() ? answer.said : answer.complaint;

@@ -1,7 +1,7 @@
-// The application of a cluster's nodes, as far as it has a state: every entry's data, one
-// behind the other. The state lies on the disk, as the storage's snapshot, and is written
-// anew with each entry. So whoever needs a snapshot gets the newest, and whoever restarts
-// finds what it had applied.
+// The state machine of the simulated nodes. Its state is the concatenated data of all
+// applied entries. The state is stored as the storage's snapshot and rewritten after each
+// entry, so a follower always receives the newest snapshot and a restarted node keeps
+// what it had applied.
 //
 // etcd: processAppend and processApply of rafttest. Tested by
 // rafttest/env_snapshot_test.cpp.
@@ -31,8 +31,8 @@ void InteractionEnv::write(EnvNode& node, const raft::HardState& hardState,
   if (hardState != raft::HardState()) node.storage->setHardState(hardState);
 }
 
-// An entry that is in the state already does nothing: it was applied before a crash, or a
-// snapshot has overtaken it.
+// Skips entries that the state already includes, because they were applied before a crash
+// or are covered by a snapshot.
 void InteractionEnv::apply(EnvNode& node, const raftpb::Entries& entries) {
   for (const raftpb::Entry& entry : entries) {
     const raftpb::Snapshot state = *node.storage->snapshot();
@@ -45,7 +45,7 @@ void InteractionEnv::apply(EnvNode& node, const raftpb::Entries& entries) {
 }
 
 #if STAGE >= MEMBERSHIP
-// A change of the members counts for the data that came with it.
+// For a configuration change, the change's context is appended to the state.
 InteractionEnv::Applied InteractionEnv::applyOne(EnvNode& node,
                                                  const raftpb::Entry& entry) {
   const auto change = raft::confchange::changeIn(entry);
@@ -58,9 +58,10 @@ InteractionEnv::Applied InteractionEnv::applyOne(EnvNode&, const raftpb::Entry& 
 }
 #endif
 
-// Raft believes nothing to be applied that it does not know to be committed. What is
-// compacted was applied, so it was committed, whether that was written or not. Of the
-// rest Raft is told the lower of the two, and hands out again what lies between.
+// Returns the applied index for a restart, which Raft requires to be at most the commit
+// index. Compacted entries were applied and therefore committed, so the stored commit
+// index is raised to cover them. If the state is still ahead, Raft delivers the entries
+// between the two indexes again.
 raft::Index InteractionEnv::appliedOnDisk(raft::MemoryStorage& disk) {
   raft::HardState state = disk.initialState().hardState;
   const raft::Index compacted = disk.firstIndex() - 1;
@@ -71,8 +72,8 @@ raft::Index InteractionEnv::appliedOnDisk(raft::MemoryStorage& disk) {
   return std::min(disk.snapshot()->metadata.index, state.commit);
 }
 
-// The message goes the way of all others. Whoever sends it does not know of it, and
-// whoever gets it takes the sender for the leader, as it would in etcd.
+// Queues a MsgSnap like any other message, but without involving the sender's Raft. The
+// receiver treats the sender as the leader, as in etcd.
 std::string InteractionEnv::sendSnapshot(Directive& d) {
   const NodeId from = runningNodeIn(d, 0);
   const NodeId to = nodeIn(d, 1);
@@ -88,8 +89,8 @@ std::string InteractionEnv::sendSnapshot(Directive& d) {
   return "";
 }
 
-// What a transport has to tell its node of every MsgSnap. etcd's language has no word for
-// it, and nobody says it by itself.
+// Reports the outcome of a MsgSnap, as a transport must. etcd's test language has no such
+// directive, and the environment never reports an outcome automatically.
 std::string InteractionEnv::reportSnapshot(Directive& d) {
   const NodeId from = runningNodeIn(d, 0);
   const NodeId to = nodeIn(d, 1);

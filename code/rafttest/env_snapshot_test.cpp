@@ -1,5 +1,5 @@
-// The application's state: how it comes to a node, and that it is the same everywhere.
-// How it looks in a conversation is in testdata/interaction.
+// Tests how the state machine's state reaches a node, and that all nodes agree on it.
+// testdata/interaction has the corresponding interaction tests.
 #include <gtest/gtest.h>
 
 #include <array>
@@ -17,12 +17,12 @@ using base::text;
 using rafttest::EnvNode;
 using rafttest::InteractionEnv;
 
-// A cluster that is spoken to line by line.
+// A cluster that the test drives one directive at a time.
 class State : public testing::Test {
  protected:
   rafttest::Answer ask(const std::string& line) { return rafttest::ask(env_, line); }
   std::string say(const std::string& line) { return rafttest::say(env_, line); }
-  // Three nodes, of which the first leads. Their applications begin with "old,".
+  // Creates three nodes with the initial state "old," and elects node 1.
   void elect() {
     say("log-level none");
     say("add-nodes 3 voters=(1,2,3) index=10 content=old,");
@@ -78,7 +78,7 @@ TEST_F(State, IsSentByHandWithoutItsSendersKnowledge) {
   EXPECT_EQ(stateOf(3), "old,red,");
 }
 
-// As in etcd. A core has no way to see that it is not its leader who speaks.
+// As in etcd, the core cannot detect that the sender is not the leader.
 TEST_F(State, IsSentByWhomeverTheFileNamesWhoThenPassesForTheLeader) {
   elect();
   say("send-snapshot 2 3");
@@ -103,8 +103,8 @@ TEST_F(State, IsKeptThroughACrash) {
   EXPECT_EQ(stateOf(2), "old,red,blue");
 }
 
-// The disk need not be forced for a commit index alone, so after a power cut the state
-// may be ahead of it. What lies between is handed out again, and is in the state already.
+// A change of only the commit index needs no fsync, so after a power cut the state may be
+// ahead of that index. Raft then delivers entries that the state already includes.
 TEST_F(State, IsNotAppliedToTwice) {
   elect();
   say("propose 1 red,");
@@ -143,7 +143,7 @@ TEST_F(State, AReportSaysHowItEnded) {
   EXPECT_NE(answer.complaint.find("node 1 is down"), std::string::npos);
 }
 
-// Losses, copies, crashes, and logs that lose their beginning at any time.
+// Random message loss, duplication, crashes and log compaction.
 class AnyHistory : public State, public testing::WithParamInterface<std::uint64_t> {
  protected:
   static constexpr std::uint32_t kNodes = 3;
@@ -169,7 +169,7 @@ class AnyHistory : public State, public testing::WithParamInterface<std::uint64_
     if (random_.below(100) < 10) report(someone(), someone(), "failure");
     look();
   }
-  // Whoever is sent one takes its sender for the leader.
+  // Only a leader may send a snapshot, because the receiver treats the sender as leader.
   std::string snapshotOfALeader() {
     const std::uint32_t from = someone(), to = someone();
     const bool leads = node(from).raw && node(from).raw->lead() == from;
@@ -184,7 +184,7 @@ class AnyHistory : public State, public testing::WithParamInterface<std::uint64_
     ask(text("report-snapshot ", from, " ", to, " status=", how));
   }
 
-  // Two states at one index are one state.
+  // Checks that all states with the same applied index are equal.
   void look() {
     for (const auto& each : env_.nodes()) {
       const raftpb::Snapshot state = *each->storage->snapshot();

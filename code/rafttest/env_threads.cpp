@@ -1,5 +1,5 @@
-// The two storage threads of each node. They do nothing by themselves either: a directive
-// lets one of them take the next piece of its work.
+// The append thread and the apply thread of each node. Both are simulated: a directive
+// makes one of them process its next work item.
 //
 // etcd: rafttest, process_append_thread and process_apply_thread. Tested by
 // rafttest/env_threads_test.cpp.
@@ -16,7 +16,7 @@ using base::text;
 using raftpb::Message;
 using raftpb::MessageType;
 
-// A Ready's messages go to the network, or to a thread.
+// Routes each message of a Ready to a storage thread or to the network.
 void InteractionEnv::handOut(EnvNode& own, raft::Ready rd) {
   std::vector<Message> toOthers;
   for (Message& m : rd.messages) {
@@ -54,7 +54,7 @@ std::string InteractionEnv::processThread(Directive& d, Work work,
   return "";
 }
 
-// Does the work, and sends what it has earned.
+// Processes one work item and then sends the responses attached to it.
 void InteractionEnv::processOne(NodeId id, Work work, std::string_view name) {
   EnvNode& own = node(id);
   if ((own.*work).empty()) {
@@ -80,19 +80,20 @@ void InteractionEnv::processOne(NodeId id, Work work, std::string_view name) {
   changed(id);
 }
 
-// From a node's threads to the node, or from itself to itself.
+// Returns whether a message stays within one node: from its storage threads or itself.
 bool InteractionEnv::isInside(const Message& m) {
   return m.from == m.to || raft::isLocalMsgTarget(m.from);
 }
 
-// What its threads had to tell a node that crashed, nobody tells.
+// Drops the pending local messages of a node that has crashed.
 void InteractionEnv::forgetInside(NodeId id) {
   std::erase_if(underWay_, [id](const UnderWay& each) {
     return each.message.to == id && isInside(each.message);
   });
 }
 
-// For stabilize: everybody's writes, then everybody's applying. False: there was nothing.
+// For stabilize: runs all append work, then all apply work. Returns false if there is
+// none.
 bool InteractionEnv::processAll(const std::vector<NodeId>& ids) {
   bool any = false;
   const auto all = [&](Work work, std::string_view name) {

@@ -1,5 +1,5 @@
-// What a storage thread of the conversation language says, and what a crash takes from
-// it. Its everyday work is played by etcd's own files, in interaction_test.cpp.
+// The output of the storage thread directives, and the work that a crash discards. etcd's
+// own test files cover normal operation; see interaction_test.cpp.
 #include <gtest/gtest.h>
 
 #include <string>
@@ -39,7 +39,7 @@ TEST_F(EnvThreads, DoOnePieceOfWorkWhenTheyAreTold) {
   EXPECT_EQ(written(1), 12u);
 }
 
-// No network is between a node and its threads.
+// Messages between a node and its storage threads do not cross the network.
 TEST_F(EnvThreads, TheirAnswersAreNeverLost) {
   say("propose 1 a");
   say("process-ready 1");
@@ -63,7 +63,7 @@ TEST_F(EnvThreads, ACrashTakesWhatIsNotWritten) {
   EXPECT_EQ(written(1), 11u);
 }
 
-// The entry was applied, and neither the node nor the disk's commit index knows it yet.
+// The entry is applied, but neither the node nor the stored commit index reflects that.
 TEST_F(EnvThreads, WhatWasAppliedIsNotAppliedAgainAfterACrash) {
   say("propose 1 a");
   for (const char* id : {"1", "2", "1"}) {
@@ -84,7 +84,8 @@ TEST_F(EnvThreads, WhatWasAppliedIsNotAppliedAgainAfterACrash) {
   EXPECT_EQ(env.nodes()[1]->raw->status().applied, 12u);
 }
 
-// The threads have no columns, so their node's tells what they do.
+// The storage threads have no columns in a diagram, so the node's column shows their
+// work.
 TEST_F(EnvThreads, PicturesNoteWhatTheyDo) {
   say("propose 1 a");
   say("process-ready 1");

@@ -1,4 +1,4 @@
-// Looking for an order. Tested by rafttest/linearizable_test.cpp.
+// The search for a linearization. Tested by rafttest/linearizable_test.cpp.
 #include "rafttest/linearizable.hpp"
 
 #include <algorithm>
@@ -12,8 +12,8 @@ namespace {
 
 using Value = std::optional<std::string>;
 
-// How far an order has come: all operations before `first` are in it, some behind, and
-// the key has this value. What comes next depends on nothing else.
+// A state of the search: the operations before `first` and those in `behind` have been
+// ordered, and the key has `value`. The rest of the search depends only on these fields.
 struct Place {
   std::size_t first = 0;
   std::set<std::size_t> behind = {};
@@ -31,7 +31,7 @@ struct Place {
   }
 };
 
-// Operations of one key, by the times at which they were asked.
+// Searches for a valid order of one key's operations, which it sorts by call time.
 class Search {
  public:
   explicit Search(std::vector<Operation> operations) : all_(std::move(operations)) {
@@ -58,7 +58,8 @@ class Search {
   }
 
  private:
-  // Whoever was asked before the first answer came may be the next.
+  // Returns the candidates for the next operation: those that were called no later than
+  // the earliest response among the remaining operations.
   std::vector<std::size_t> next(const Place& place) const {
     std::vector<std::size_t> found;
     std::uint64_t end = Operation::kNever;
@@ -70,7 +71,7 @@ class Search {
     return found;
   }
 
-  // What was never answered may never have happened.
+  // An operation without a response may never have taken effect, so it may be left out.
   bool isComplete(const Place& place) const {
     for (std::size_t i = place.first; i < all_.size(); ++i) {
       if (!place.has(i) && all_[i].end != Operation::kNever) return false;
@@ -84,8 +85,8 @@ class Search {
 
 }  // namespace
 
-// What was never answered says something only if somebody has read it. A store that is
-// killed leaves many such writes, and each could stand anywhere in the order, or nowhere.
+// An operation without a response matters only if it wrote a value that was read. The
+// others are dropped, because a killed store leaves many and each enlarges the search.
 std::optional<std::string> findContradiction(const std::vector<Operation>& history) {
   std::set<std::pair<std::string, Value>> read;
   for (const Operation& operation : history) {

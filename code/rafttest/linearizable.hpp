@@ -1,14 +1,14 @@
-// Linearizable: was there an order?
+// A linearizability checker for histories of reads and writes.
 //
-// Clients write and read at the same time, and each knows when it asked and when it was
-// answered. A store is linearizable if all of that could have happened one after the
-// other: each request at one moment between its question and its answer. To find such an
-// order is a search, and no order at all is a proof that the store has lied.
+// Concurrent clients record when they sent each request and when the response arrived. A
+// history is linearizable if its operations can be ordered so that each takes effect at
+// one instant between its request and its response. The checker searches for such an
+// order; if none exists, the store has returned a wrong result.
 //
 //   one  |--write blue--|
-//   two        |--read blue--|   |--read nothing--|      no order: blue was there before
+//   two        |--read blue--|   |--read nothing--|      invalid: blue was already read
 //
-// Keys know nothing of each other, so each has a search of its own. That keeps it short.
+// Keys are independent, so each key is checked separately, which keeps the search small.
 //
 // J. Wing and C. Gong, Testing and Verifying Concurrent Objects, 1993; G. Lowe, Testing
 // for linearizability, 2017. Tested by rafttest/linearizable_test.cpp.
@@ -22,19 +22,20 @@
 
 namespace rafttest {
 
-/// A request for one key, as its client saw it.
+/// A read or write of one key, as its client observed it.
 struct Operation {
   static constexpr std::uint64_t kNever = std::numeric_limits<std::uint64_t>::max();
 
   bool isWrite = false;
   std::string key = {};
-  std::optional<std::string> value = {};  ///< written or read; none: the key is not there
-  std::uint64_t call = 0;                 ///< when it was asked, on one clock for all
-  std::uint64_t end = kNever;  ///< when the answer came; never: nobody knows if
+  /// The value that was written or read; nullopt means that the key is absent.
+  std::optional<std::string> value = {};
+  std::uint64_t call = 0;      ///< Request time, on a clock shared by all.
+  std::uint64_t end = kNever;  ///< Response time; kNever if there was none.
 };
 
-/// A key for which there is no order; nothing, if there is one for each. All keys are
-/// absent at the beginning.
+/// Returns a key whose operations are not linearizable, or nullopt if there is none. All
+/// keys are initially absent.
 std::optional<std::string> findContradiction(const std::vector<Operation>& history);
 
 }  // namespace rafttest

@@ -1,9 +1,9 @@
-// linearizable: judges what the clients of a store have seen.
+// linearizable: checks a recorded history of client operations.
 //
-//   linearizable FILE    "linearizable", or the key that is not; 1 then
+//   linearizable FILE    prints "linearizable", or a violating key with exit status 1
 //
-// A line for each request: when it was asked, when it was answered or -, put or get, the
-// key, and the value or -.
+// Each line of FILE is one operation: the request time, the response time or -, put or
+// get, the key, and the value or -.
 //
 //   17 29 put colour blue
 //   21 35 get colour -

@@ -29,10 +29,10 @@ TEST(Linearizable, HasAnOrder) {
       {},
       {read(1, 2, "")},
       {write(1, 2, "a"), read(3, 4, "a")},
-      {write(1, 5, "a"), read(2, 3, ""), read(4, 6, "a")},  // in the middle of the write
-      {write(1, 4, "a"), write(2, 3, "b"), read(5, 6, "a")},     // b was first
-      {write(1, kNever, "a"), read(2, 3, ""), read(8, 9, "a")},  // it came late
-      {write(1, kNever, "a"), read(8, 9, "")},                   // or never
+      {write(1, 5, "a"), read(2, 3, ""), read(4, 6, "a")},    // reads overlap the write
+      {write(1, 4, "a"), write(2, 3, "b"), read(5, 6, "a")},  // b took effect first
+      {write(1, kNever, "a"), read(2, 3, ""), read(8, 9, "a")},  // applied late
+      {write(1, kNever, "a"), read(8, 9, "")},                   // never applied
   };
   for (const auto& history : histories)
     EXPECT_EQ(findContradiction(history), std::nullopt);
@@ -40,16 +40,16 @@ TEST(Linearizable, HasAnOrder) {
 
 TEST(Linearizable, HasNone) {
   const std::vector<std::vector<Operation>> histories = {
-      {read(1, 2, "a")},                                      // nobody wrote it
-      {write(1, 2, "a"), read(3, 4, "")},                     // lost
-      {write(1, 2, "a"), write(3, 4, "b"), read(5, 6, "a")},  // old
-      {write(1, 9, "a"), read(2, 3, "a"), read(4, 5, "")},    // there, and gone again
-      {read(1, 2, "a"), write(3, kNever, "a")},               // before it was asked for
+      {read(1, 2, "a")},                                      // never written
+      {write(1, 2, "a"), read(3, 4, "")},                     // lost write
+      {write(1, 2, "a"), write(3, 4, "b"), read(5, 6, "a")},  // stale read
+      {write(1, 9, "a"), read(2, 3, "a"), read(4, 5, "")},  // the value disappears again
+      {read(1, 2, "a"), write(3, kNever, "a")},             // read before the write began
   };
   for (const auto& history : histories) EXPECT_EQ(findContradiction(history), "k");
 }
 
-// All orders, one after the other: slow, and hard to get wrong.
+// A reference checker that tries every permutation: slow, but obviously correct.
 bool hasAnOrder(const std::vector<Operation>& history) {
   std::vector<std::size_t> order(history.size());
   std::iota(order.begin(), order.end(), 0);
@@ -58,7 +58,7 @@ bool hasAnOrder(const std::vector<Operation>& history) {
     std::uint64_t now = 0;
     const bool isGood = std::ranges::all_of(order, [&](std::size_t i) {
       const Operation& each = history[i];
-      now = std::max(now, each.call);  // as early as it can be
+      now = std::max(now, each.call);  // the earliest possible instant
       if (now > each.end) return false;
       if (each.isWrite) value = each.value;
       return each.value == value;
@@ -93,7 +93,7 @@ TEST(Linearizable, TakesNoLongerForALongHistory) {
   std::vector<Operation> history;
   base::Random random(1);
   for (std::uint64_t i = 0; i < base::rounds(20'000u);
-       i += 4) {  // four at a time, and the last one wins
+       i += 4) {  // three concurrent writes, then a read of one of them
     for (std::uint64_t j = 0; j < 3; ++j) {
       history.push_back(write(10 * i + j, 10 * i + 20 + j, std::to_string(i + j)));
     }

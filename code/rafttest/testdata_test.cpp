@@ -1,5 +1,5 @@
-// Where the tree stands. CMake tells it to this file alone: no other has to be compiled
-// again when the tree is moved.
+// Returns the root of the source tree. CMake defines BOOK_ROOT only for this file, so
+// that moving the tree recompiles no other file.
 #include "rafttest/testdata_test.hpp"
 
 namespace rafttest {
