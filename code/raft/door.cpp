@@ -1,4 +1,4 @@
-// What is asked of a message from outside. Tested by raft/door_test.cpp.
+// Validation of incoming messages. Tested by raft/door_test.cpp.
 #include "raft/door.hpp"
 
 #include <algorithm>
@@ -21,18 +21,18 @@ using raftpb::MessageType;
 
 namespace {
 
-// Term 0 counts as the present one, whichever that is: only what means the same in every
-// term may have it.
+// Raft treats term 0 as the current term, so only message types whose meaning does not
+// depend on the term may have term 0.
 bool hasItsTerm(const Message& m) {
 #if STAGE >= TRANSFER
-  if (m.type == MessageType::MsgTransferLeader) return true;  // with, if it was forwarded
+  if (m.type == MessageType::MsgTransferLeader) return true;  // has a term if forwarded
 #endif
   return isForAnyTerm(m.type) == (m.term == 0);
 }
 #if STAGE >= SNAPSHOT
 
-// No leader can have made it. Whoever restored it would write it down, and stop at it
-// again at every start.
+// Detects a snapshot that no leader could have created. A node that restored it would
+// persist it and then abort at every start.
 bool hasFalseSnapshot(const Message& m) {
   if (!m.snapshot) return false;
   const raftpb::SnapshotMetadata& at = m.snapshot->metadata;
@@ -40,7 +40,7 @@ bool hasFalseSnapshot(const Message& m) {
 }
 #endif
 
-// Says what no node says to another.
+// Detects message contents that no correct node sends.
 bool isAbsurd(const Message& m, NodeId self) {
   switch (m.type) {
     case MessageType::MsgApp:
@@ -61,7 +61,7 @@ bool isAbsurd(const Message& m, NodeId self) {
 
 Error mayEnter(const Message& m, NodeId self) {
   if (isLocalMsg(m.type)) return Errc::StepLocalMsg;
-  // A proposal of the application is for nobody yet.
+  // A proposal from the local application has no recipient yet.
   if (m.to != kNone && m.to != self) return Errc::StepMisdelivered;
   if (!hasItsTerm(m) || isAbsurd(m, self)) return Errc::StepMalformed;
 #if STAGE >= SNAPSHOT

@@ -1,12 +1,12 @@
-// The core's door to other nodes: what of their messages is let in.
+// Validates messages from other nodes before the core processes them.
 //
-// A message from outside is somebody's word. Most of it can't be checked: whether it is
-// of the node that it names, whether the leader's log is what the entries say. What can
-// be seen in the message alone, and costs nothing, is looked at here, before it moves a
-// term or a log. docs/reference/what-the-core-trusts says who must see to the rest.
+// Most claims in a message cannot be verified, such as who sent it or whether its entries
+// match the leader's log. This file makes the cheap checks that need only the message,
+// before the message can change the term or the log. docs/reference/what-the-core-trusts
+// says which component is responsible for the rest.
 //
-// etcd refuses local types here (rawnode.go) and a wrong `to` in its server
-// (server.go, since etcd#17078). The other two it lets in.
+// etcd rejects local message types at this point (rawnode.go) and a wrong `to` in its
+// server (server.go, since etcd#17078). It accepts invalid terms and malformed contents.
 //
 // Tested by raft/door_test.cpp.
 #pragma once
@@ -16,14 +16,15 @@
 
 namespace raft {
 
-/// May node `self` take this message from another node? Nil if so. Errc::StepLocalMsg: no
-/// other node may say this. Errc::StepMisdelivered: it is for somebody else.
-/// Errc::StepMalformed: no node says this, such as entries that do not follow each other.
+/// Checks a message that node `self` received from another node, and returns no error if
+/// it is acceptable. Returns Errc::StepLocalMsg for a local message type,
+/// Errc::StepMisdelivered if the message is addressed to another node, and
+/// Errc::StepMalformed if no correct node sends it, as with non-consecutive entries.
 base::Error mayEnter(const raftpb::Message& m, NodeId self);
 #if STAGE >= ASYNC_STORAGE
 
-/// Is this what a storage thread of node `self` answers? Only the application can know
-/// whether it is true: a transport must let no such message in.
+/// Returns whether `m` has the form of a response from a storage thread of node `self`.
+/// The core cannot verify its origin, so the transport must reject such messages.
 bool isStorageAnswer(const raftpb::Message& m, NodeId self);
 #endif
 

@@ -30,14 +30,14 @@ TEST(Door, LocalTypesStayOutside) {
   }
 }
 
-// A message of this type with nothing wrong in it.
+// Returns a valid message of the given type.
 Message harmless(raftpb::MessageType type) {
   Message m{.type = type, .to = 1, .from = 2, .term = isForAnyTerm(type) ? 0U : 1U};
   if (type == MsgProp) m.entries = {{.data = "a"}};
   return m;
 }
 
-// etcd#17081: a proxy on the way mixed up two nodes.
+// etcd#17081: a proxy delivered messages to the wrong node.
 TEST(Door, AMessageForAnotherNodeStaysOutside) {
   for (const raftpb::MessageType type : test::everyType()) {
     if (isLocalMsg(type)) continue;
@@ -54,7 +54,7 @@ TEST(Door, OnlyWhatIsForAnyTermHasNone) {
     Message m = harmless(type);
     m.term = 1 - m.term;
 #if STAGE >= TRANSFER
-    const bool enters = type == MsgTransferLeader;  // it may have one or not
+    const bool enters = type == MsgTransferLeader;  // valid with or without a term
 #else
     const bool enters = false;
 #endif
@@ -62,7 +62,7 @@ TEST(Door, OnlyWhatIsForAnyTermHasNone) {
   }
 }
 
-// Each of these stopped the node, and stops one of etcd's.
+// Without validation, each of these messages aborts the node, as it does in etcd.
 TEST(Door, WhatNobodySaysStaysOutside) {
   Application app({.id = 1}, disk({1, 2, 3}));
   EXPECT_EQ(app.node->step({.type = MsgProp, .to = 1, .from = 2}), Errc::StepMalformed)
@@ -79,7 +79,7 @@ TEST(Door, WhatNobodySaysStaysOutside) {
 }
 
 #if STAGE >= SNAPSHOT
-// Restored, most of these would stop the node, and some of them at every start.
+// Restoring most of these snapshots would abort the node, in some cases at every start.
 TEST(Door, ASnapshotIsOfATermAndOfMembersThatCanBe) {
   const auto enters = [](Term term, raftpb::ConfState members) {
     Message m{.type = MsgSnap, .to = 1, .from = 2, .term = 5};
@@ -98,7 +98,7 @@ TEST(Door, ASnapshotIsOfATermAndOfMembersThatCanBe) {
 TEST(Door, EntriesFollowEachOther) {
   struct Case {
     const char* name;
-    raftpb::Entries entries;  // behind entry 4 of term 2, from the leader of term 5
+    raftpb::Entries entries;  // after entry 4 of term 2, from the leader of term 5
     bool enter;
   };
   const auto at = [](Term term, Index index) {
@@ -132,7 +132,7 @@ TEST(Door, EntriesFollowEachOther) {
   EXPECT_EQ(mayEnter(ahead, 1), Errc::StepMalformed) << "the entry before, above it";
 }
 
-// A type of a later version, whatever it is about, is taken, and then nothing happens.
+// A message type from a later version is accepted, and only its term has an effect.
 TEST(Door, TypesFromTheFutureEnterAndDoNothing) {
   for (const int number : {24, 25, 256, -1}) {
     Application app({.id = 1}, disk({1, 2, 3}));
@@ -143,7 +143,6 @@ TEST(Door, TypesFromTheFutureEnterAndDoNothing) {
   }
 }
 
-// What is refused leaves the node as it was.
 TEST(Door, ARefusalChangesNothing) {
   Application app({.id = 1}, disk({1, 2, 3}));
   const Message refused[] = {
@@ -165,7 +164,7 @@ TEST(Door, ARefusalChangesNothing) {
   }
 }
 
-// Taken in, a heartbeat of term 0 would make a candidate a follower of term 0.
+// If accepted, a heartbeat of term 0 would turn a candidate into a follower of term 0.
 TEST(Door, NoMessageLowersTheTerm) {
   Application app({.id = 1}, disk({1, 2, 3}));
   std::ignore = app.node->campaign();

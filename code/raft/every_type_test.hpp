@@ -1,4 +1,4 @@
-// Every type that a message can have, for tests that ask something of each.
+// Returns all message types, for tests that check a property of each.
 #pragma once
 
 #include <vector>

@@ -1,4 +1,4 @@
-// For the tests of joint changes: proposing them, and a leader in between.
+// Helpers for tests of joint consensus.
 #pragma once
 
 #include <algorithm>
@@ -38,7 +38,8 @@ inline void proposeWayOut(Application& app) {
   EXPECT_EQ(app.node->proposeConfChange(raftpb::ConfChangeV2{.context = "now"}), Error());
 }
 
-// Node 1 leads in voters=(1 4 5)&&(1 2 3), and waits to be told the way out.
+// Returns node 1 as the leader of the joint configuration voters=(1 4 5)&&(1 2 3), which
+// it leaves only on an explicit proposal.
 inline Application leaderInBetween(Config config = {}) {
   Application app = leaderOf({1, 2, 3}, {}, std::move(config));
   propose(app, {voter(4), voter(5), gone(2), gone(3)}, kExplicit);

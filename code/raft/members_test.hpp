@@ -1,4 +1,4 @@
-// For the tests of changing members: a leader, whose followers the test plays.
+// Helpers for tests of membership changes, in which the test simulates the followers.
 #pragma once
 
 #include <initializer_list>
@@ -16,7 +16,7 @@ inline std::string members(const Application& app) {
   return toString(app.node->members());
 }
 
-// These followers of node 1 have everything that it has.
+// Makes `followers` acknowledge the whole log of the leader, node 1.
 inline void agree(Application& app, std::initializer_list<NodeId> followers) {
   app.settle();
   const Index last = app.storage->lastIndex();
@@ -26,7 +26,8 @@ inline void agree(Application& app, std::initializer_list<NodeId> followers) {
   app.settle();
 }
 
-// Node 1 leads these voters and learners, and its empty entry is applied.
+// Returns node 1 as the leader of these voters and learners, with its empty entry
+// applied.
 inline Application leaderOf(std::vector<NodeId> voters, std::vector<NodeId> learners = {},
                             Config config = {}) {
   config.id = 1;
@@ -45,7 +46,7 @@ inline Application leaderOf(std::vector<NodeId> voters, std::vector<NodeId> lear
   return app;
 }
 
-// The types of the entries from `first` on: "change", "empty" or their data.
+// Describes each entry from index `first` on as "change", "empty" or its data.
 inline std::vector<std::string> kinds(const Application& app, Index first) {
   std::vector<std::string> found;
   for (const Entry& e :

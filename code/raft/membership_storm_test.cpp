@@ -1,5 +1,5 @@
-// Members come and go while machines crash, messages are lost, and the network falls in
-// two. Whatever happens, no two nodes apply different entries at one index, and no term
+// A randomized test of membership changes under crashes, message loss and partitions. It
+// checks that no two nodes apply different entries at the same index, and that no term
 // has two leaders.
 #include <gtest/gtest.h>
 
@@ -22,8 +22,8 @@ namespace {
 
 using raftpb::ConfChangeType;
 
-// Five machines, of which the first three are members at the beginning. Node 1 always
-// stays, so that there is somebody.
+// Five machines, of which the first three are the initial members. Node 1 is never
+// removed, so that there is always a voter.
 class MembershipStorm {
  public:
   static constexpr std::uint32_t kSize = 5;
@@ -33,13 +33,13 @@ class MembershipStorm {
       Config config = usual;
       config.id = id;
       config.electionTick = 5;
-      config.maxCommittedSizePerReady = 1;  // applied one by one, with time in between
+      config.maxCommittedSizePerReady = 1;  // apply one entry per Ready
       config.seed = seed;
       machines_[id - 1].emplace(config, disk({1, 2, 3}));
     }
   }
 
-  // How it ends: nothing, or what went wrong.
+  // Runs `steps` random steps. Returns a description of the violation, or "".
   std::string blow(int steps) {
     for (int i = 0; i < steps && wrong_.empty(); ++i) anything();
     return wrong_;
@@ -82,7 +82,7 @@ class MembershipStorm {
     return {.type = kTypes[random_.below(3)], .nodeId = 2 + random_.below(kSize - 1)};
   }
 
-  // An application's turn.
+  // Processes one Ready of node `id`, if it has one.
   void work(NodeId id) {
     Application& app = machine(id);
     if (!app.node->hasReady()) return;
@@ -98,7 +98,7 @@ class MembershipStorm {
   void deliver() {
     if (network_.empty()) return;
     const std::size_t place = random_.below(static_cast<std::uint32_t>(
-        std::min<std::size_t>(network_.size(), 12)));  // about in order
+        std::min<std::size_t>(network_.size(), 12)));  // limited reordering
     const Message m = network_[place];
     network_.erase(network_.begin() + static_cast<std::ptrdiff_t>(place));
     if (side_.contains(m.from) != side_.contains(m.to)) return;
@@ -118,7 +118,7 @@ class MembershipStorm {
   base::Random random_;
   std::array<std::optional<Application>, kSize> machines_;
   std::deque<Message> network_;
-  std::set<NodeId> side_;  // of a network that is cut in two
+  std::set<NodeId> side_;  // one side of the network partition
   std::map<Index, Entry> applied_;
   std::map<Term, NodeId> leaders_;
   std::string wrong_;
@@ -136,8 +136,8 @@ TEST(MembershipStorm, NothingThatWasAppliedIsContradicted) {
   }
 }
 
-// The same storms show what waiting is for. About one in a hundred of them finds two
-// majorities that do not know of each other.
+// Shows why a change must wait for the previous one: without that rule, about one seed in
+// a hundred produces two disjoint majorities.
 TEST(MembershipStorm, ChangesThatDoNotWaitForEachOtherAreFoundOut) {
   std::uint64_t seed = 1;
   while (seed <= 1000 && blow(seed, {.disableConfChangeValidation = true}).empty()) {

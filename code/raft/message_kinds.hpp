@@ -1,5 +1,5 @@
-// Sorting messages for whoever sends them: which name a term of their own, which have
-// none, and which must wait for the disk.
+// Classifies message types for sending: which carry an explicit term, which carry no
+// term, and which must wait for fsync.
 //
 // Tested by raft/message_kinds_test.cpp.
 #pragma once
@@ -8,13 +8,16 @@
 
 namespace raft {
 
-/// Asks for a vote or gives one, in a term that the message names itself.
+/// Returns whether `type` is a vote or pre-vote request or response. The sender sets the
+/// term of these messages explicitly.
 bool isAboutVotes(raftpb::MessageType type);
 
-/// Means the same in every term, and names none: it is for or about whoever leads.
+/// Returns whether messages of `type` carry no term, because they concern the current
+/// leader in any term.
 bool isForAnyTerm(raftpb::MessageType type);
 
-/// Promises what a crash must not take back.
+/// Returns whether `type` is a promise: a response that may be sent only after the node's
+/// pending writes are durable.
 bool isPromise(raftpb::MessageType type);
 
 }  // namespace raft

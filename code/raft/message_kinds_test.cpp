@@ -11,7 +11,7 @@ namespace {
 using raftpb::MessageType;
 using enum raftpb::MessageType;
 
-/// Compares a predicate with the types for which it holds.
+/// Checks that `predicate` is true for exactly the given types.
 void expectOnly(bool (*predicate)(MessageType), const std::set<MessageType>& types) {
   for (const MessageType type : raft::test::everyType()) {
     EXPECT_EQ(predicate(type), types.contains(type)) << raftpb::name(type);

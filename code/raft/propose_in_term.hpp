@@ -1,11 +1,11 @@
-// A proposal that holds for one term only.
+// Proposals that are valid in only one term.
 //
-// Raft passes a proposal on to whoever leads. That is right for a client's, and wrong for
-// one that a leader has concluded from what it knew as the leader: its successor knows
-// better. Only the thread that owns the node can see that the term is the same *and*
-// propose, with nothing in between.
+// Raft forwards a proposal to the current leader. That is right for a client's request,
+// but wrong for a decision that a leader made from leader-only state, because its
+// successor has newer state. Only the thread that owns the node can check the term and
+// propose atomically.
 //
-// etcd's raft has no such thing. Tested by lease/terms_test.cpp.
+// etcd's raft has no equivalent. Tested by lease/terms_test.cpp.
 #pragma once
 
 #include <utility>
@@ -14,7 +14,8 @@
 
 namespace raft {
 
-/// Steps a MsgProp, unless it has a term in which the node doesn't lead now.
+/// Steps the MsgProp `m`. If `m.term` is nonzero and the node is not currently the leader
+/// of that term, returns base::Errc::ProposalDropped instead.
 inline Error proposeInTerm(RawNode& node, raftpb::Message m) {
   const Term term = std::exchange(m.term, 0);
   const bool leads = node.lead() == node.id() && node.term() == term;

@@ -1,13 +1,13 @@
-// A leader that nobody hears goes, and a leader that is heard stays (§6, thesis §6.2).
+// CheckQuorum and the leader lease (§6, thesis §6.2).
 //
-// Once in an election timeout a leader asks itself whether a majority has answered since
-// the last time. If not, it steps down: a majority may have elected another one, and
-// whoever still asks this one would wait for nothing.
+// Once per election timeout, the leader checks whether a majority has responded since the
+// previous check. If not, the leader steps down, because the majority may have elected
+// another leader and clients of this one would wait in vain.
 //
-// The other half of the bargain is the followers'. Whoever has heard the leader within
-// the shortest election timeout ignores candidates, and does not even enter their terms:
-// the leader holds a lease. It does not know to the tick how long. An answer counts until
-// the check after next, and by then the others may have had another leader for a timeout.
+// In return, a follower that has received a message from the leader within the minimum
+// election timeout ignores candidates and does not adopt their terms. This gives the
+// leader a lease, but an imprecise one: a response counts until the check after next, and
+// by then another leader may have been in office for a whole timeout.
 //
 // Tested by raft/raft_check_quorum_test.cpp.
 #include "raft/raft.hpp"
@@ -18,13 +18,13 @@ using base::text;
 using raftpb::Message;
 using raftpb::MessageType;
 
-// An election timeout in office is over. Do we lead on?
+// Runs on the leader after each election timeout. Returns whether it is still the leader.
 bool Raft::passElectionTimeout() {
   if (config_.checkQuorum) {
     std::ignore = step({.type = MessageType::MsgCheckQuorum, .from = id()});
   }
 #if STAGE >= TRANSFER
-  // Whoever was to follow us has not made it in time, so we take proposals again.
+  // Abort a leadership transfer that has timed out, and accept proposals again.
   if (auto* leader = std::get_if<Leader>(&role_)) leader->leadTransferee = kNone;
 #endif
   return state() == StateType::StateLeader;
@@ -42,10 +42,10 @@ void Raft::handleCheckQuorum() {
   }
 }
 
-// Do we ignore this request for a vote, because we have just heard from our leader?
+// Returns whether to ignore a vote request because the leader's lease has not expired.
 bool Raft::holdsToLeader(const Message& m) const {
 #if STAGE >= TRANSFER
-  if (isTransfer(m)) return false;  // the leader wants it so
+  if (isTransfer(m)) return false;  // the leader requested this election
 #endif
   const std::int64_t left = config_.electionTick - electionElapsed_;
   if (!config_.checkQuorum || lead() == kNone || left <= 0) return false;
@@ -54,16 +54,16 @@ bool Raft::holdsToLeader(const Message& m) const {
   return true;
 }
 
-// Somebody campaigns for a later term.
+// Handles a vote request of a higher term. Returns false if the request is ignored.
 bool Raft::enterElection(const Message& m) {
   return holdsToLeader(m) ? false : enterTerm(m, kNone);
 }
 
-// The application may know that the leader is dead before our clock does.
+// The application may learn that the leader is dead before the election timeout expires.
 void Raft::forgetLeader() {
 #if STAGE >= READ_INDEX
   if (config_.readOnlyOption == ReadOnlyOption::ReadOnlyLeaseBased) {
-    // The leader answers reads because we hold to it.
+    // Lease-based reads rely on followers not voting before the lease expires.
     config_.logger(Level::Failure, "ignoring MsgForgetLeader due to ReadOnlyLeaseBased");
     return;
   }

@@ -1,4 +1,4 @@
-// A leader that nobody hears goes, one that is heard stays; and who may let it go.
+// Tests of CheckQuorum, the leader lease and MsgForgetLeader.
 #include <gtest/gtest.h>
 
 #include <vector>
@@ -36,7 +36,7 @@ Message heartbeatAnswer(NodeId from, Term term) {
   return {.type = MessageType::MsgHeartbeatResp, .to = 1, .from = from, .term = term};
 }
 
-// The leader.
+// The leader's quorum check.
 
 // INV-PREVOTE-3
 TEST(CheckQuorum, ALeaderThatAMajorityAnswersStays) {
@@ -95,7 +95,7 @@ TEST(CheckQuorum, WithoutItALeaderNeverDoubts) {
   EXPECT_EQ(p.raft.state(), StateLeader);
 }
 
-// The voters.
+// The lease, as voters enforce it.
 
 // INV-PREVOTE-4
 TEST(CheckQuorum, WhoeverHearsItsLeaderIgnoresCandidates) {
@@ -140,7 +140,7 @@ TEST(CheckQuorum, ALeaderIsReplacedWhenAMajorityHasWaitedLongEnough) {
 }
 
 TEST(CheckQuorum, AVoterThatMayNotStandHearsTheLeaderAllTheSame) {
-  // Node 2 believes that it is no member. Its clock goes on, and no lease is in the way.
+  // Node 2 is not in its own configuration. Its timer still runs, so no lease blocks it.
   Machine p({.id = 2, .electionTick = kElectionTick, .checkQuorum = true}, disk({1}));
   tick(p.raft, kElectionTick);
   EXPECT_FALSE(test::answerTo(p, voteRequest(1, 2, 1)).reject);
@@ -149,8 +149,8 @@ TEST(CheckQuorum, AVoterThatMayNotStandHearsTheLeaderAllTheSame) {
   EXPECT_EQ(p.raft.lead(), 1u);
 }
 
-// What it costs without preVote: whoever was cut off has a later term, which nobody
-// enters, and can follow nobody. So it deposes the leader by an answer.
+// Without preVote, a partitioned node returns with a higher term. The others ignore its
+// vote requests and it cannot follow their leader, so its response deposes the leader.
 TEST(CheckQuorum, WithoutPreVoteWhoeverComesBackDeposesTheLeader) {
   Cluster cluster(3, {.checkQuorum = true});
   cluster.campaign(1);
@@ -168,11 +168,11 @@ TEST(CheckQuorum, WithoutPreVoteWhoeverComesBackDeposesTheLeader) {
   EXPECT_EQ(cluster[3].state(), StateLeader);
 }
 
-// The leader's side of the lease is the weaker one: an answer counts until the check
-// after next, and the voters wait for one timeout only.
+// The leader's view of the lease outlasts the voters': a response counts until the check
+// after next, but the voters wait for only one timeout.
 TEST(CheckQuorum, ALeaderMayBeReplacedForATimeoutBeforeItKnows) {
   Cluster cluster(3, {.electionTick = kElectionTick, .checkQuorum = true});
-  cluster.campaign(1);  // all clocks begin here, and all have answered
+  cluster.campaign(1);  // all timers start now, and all nodes have responded
   cluster.isolate(1);
   cluster[2].setRandomizedElectionTimeout(kElectionTick);
   cluster[3].setRandomizedElectionTimeout(2 * kElectionTick - 1);
@@ -186,7 +186,7 @@ TEST(CheckQuorum, ALeaderMayBeReplacedForATimeoutBeforeItKnows) {
   EXPECT_EQ(cluster[1].state(), StateFollower);
 }
 
-// Forgetting.
+// MsgForgetLeader.
 
 void forget(Cluster& cluster, NodeId id) {
   step(cluster.machine(id), {.type = MessageType::MsgForgetLeader});

@@ -1,5 +1,5 @@
-// Where logs may meet: the hint of a follower that refuses, and what its leader makes of
-// it (§5.3).
+// Tests of the hint in a follower's rejection of a MsgApp, and of how the leader uses the
+// hint to find where the logs match (§5.3).
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -22,8 +22,8 @@ Term lastTerm(const Terms& log) {
   return log.empty() ? 0 : log.back();
 }
 
-// Two logs; what the follower hints when the leader probes at its own end, and where the
-// leader probes next.
+// Two logs, the follower's hint when the leader probes at its last entry, and the
+// leader's next probe.
 struct Hint {
   const char* name;
   Terms leader;
@@ -93,8 +93,8 @@ TEST(Append, HintsWhereTheLogsMayMeet) {
   }
 }
 
-// raft#36: the place asked for, and all below it, may be compacted away. The hint then
-// has no term, and the leader goes back by one.
+// raft#36: the probed index and all lower indexes may be compacted. The hint then has no
+// term, and the leader goes back by one entry.
 TEST(Append, AHintFromACompactedLogHasNoTerm) {
   FollowingNode follower(3, {1, 1, 3, 3, 3});
   ASSERT_EQ(follower.machine.storage->compact(5), base::Error());
@@ -110,7 +110,7 @@ TEST(Append, AHintFromACompactedLogHasNoTerm) {
   EXPECT_EQ(probes[0].logTerm, 1u);
 }
 
-// Two logs that history can produce: equal up to a place, and no term in both after it.
+// Two logs that Raft can produce: equal up to `meet`, with no common term after it.
 struct History {
   Terms leader, follower;
   Index meet = 0;
@@ -128,7 +128,7 @@ History randomHistory(base::Random& random) {
   }
   history.follower = history.leader;
   history.meet = history.leader.size();
-  // One of the two may have more of the term in which they part.
+  // One log may have more entries of the last common term.
   if (history.meet > 0 && random.below(2) == 0) {
     Terms& longer = random.below(2) == 0 ? history.leader : history.follower;
     longer.insert(longer.end(), 1 + random.below(4), term - 1);
@@ -141,8 +141,8 @@ History randomHistory(base::Random& random) {
 }
 
 // INV-REPLICATION-1
-// Hints skip what can't match, and nothing else: every walk ends at the very entry where
-// the logs meet. It takes at most one refusal for each term of the leader's.
+// Hints skip only entries that cannot match, so probing ends exactly at the last common
+// entry. It takes at most one rejection per term in the leader's log.
 TEST(Append, HintsNeverSkipThePlaceWhereTheLogsMeet) {
   base::Random random(12);
   for (int turn = 0; turn < base::rounds(3000); ++turn) {
@@ -165,7 +165,7 @@ TEST(Append, HintsNeverSkipThePlaceWhereTheLogsMeet) {
     const Index meet = std::min<Index>(history.meet, history.leader.size());
     EXPECT_EQ(probe.index, meet) << "the logs are equal up to " << meet;
 
-    // And from there on the follower takes the leader's entries for its own.
+    // From that index on, the follower replaces its entries with the leader's.
     for (const Message& more : pick(leader.step(answer), MessageType::MsgApp, 2)) {
       follower.step(more);
     }
@@ -176,7 +176,7 @@ TEST(Append, HintsNeverSkipThePlaceWhereTheLogsMeet) {
   }
 }
 
-// A log whose readers are counted.
+// A Storage that counts the calls of term().
 class CountedLog final : public Storage {
  public:
   explicit CountedLog(std::shared_ptr<MemoryStorage> log) : log_(std::move(log)) {}
@@ -200,7 +200,7 @@ class CountedLog final : public Storage {
   std::shared_ptr<MemoryStorage> log_;
 };
 
-// It can be sent by anybody who was a follower once, as often as the network likes.
+// Any former follower can send a stale rejection, and the network can duplicate it.
 TEST(Append, ALateRefusalCostsNoSearch) {
   const std::vector<Term> fives(1000, 5);
   const auto counted =

@@ -1,8 +1,8 @@
-// Changing any number of members at once (§6).
+// Joint consensus: changing any number of members at once (§6).
 //
-// One step leads into a joint configuration, in which the old voters and the new ones
-// both have to agree, and one leads out of it. Each is an entry. When the first is
-// applied, the leader may propose the second by itself; or it waits to be told.
+// One entry enters a joint configuration, in which decisions need a majority of both the
+// old and the new voters, and a second entry leaves it. After applying the first entry,
+// the leader either proposes the second automatically or waits for the application.
 //
 // Tested by raft/raft_joint_test.cpp and raft/raft_joint_quorum_test.cpp.
 #include <utility>
@@ -17,9 +17,9 @@ using raftpb::Message;
 using raftpb::MessageType;
 using enum raftpb::ConfChangeTransition;
 
-// No change at all is the way out. One alone is made at once, unless it is told to take
-// the long way; whether two would be safe at once depends on the members, so they never
-// are.
+// With the automatic transition, an empty change leaves the joint configuration and a
+// single change is applied directly. Several changes always use joint consensus, because
+// whether they are safe without it depends on the current members.
 base::Result<tracker::ProgressTracker> Raft::changed(const confchange::Changer& changer,
                                                      const ConfChangeV2& change) {
   switch (change.transition) {
@@ -32,11 +32,11 @@ base::Result<tracker::ProgressTracker> Raft::changed(const confchange::Changer& 
     case ConfChangeTransitionJointExplicit:
       return changer.enterJoint(false, change.changes);
   }
-  return base::Errc::UnexpectedConfType;  // nobody may guess what a later version means
+  return base::Errc::UnexpectedConfType;  // never guess what a later version means
 }
 
-// Tried anew with every entry that is applied: while leadership is handed over, the
-// proposal is dropped.
+// Proposes leaving the joint configuration. Retried whenever entries are applied, because
+// the proposal is dropped during a leadership transfer.
 void Raft::maybeLeaveJoint() {
   const Leader* const leader = std::get_if<Leader>(&role_);
   if (leader == nullptr || !trk_.config.autoLeave ||

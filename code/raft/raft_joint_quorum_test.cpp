@@ -1,4 +1,4 @@
-// Between two sets of voters: nothing is decided without a majority of each.
+// In a joint configuration, every decision needs a majority of both sets of voters.
 #include <gtest/gtest.h>
 
 #include <memory>
@@ -88,9 +88,10 @@ TEST(Joint, ALeaderThatOneHalfDoesNotAnswerStepsDown) {
   }
 }
 
-// Before, in between, after: two neighbours share a voter, the first and the last need
-// not. The way out comes only after somebody has applied the change, and with the news
-// that it is committed; and nobody campaigns before it has applied what is.
+// The old and the joint configuration have overlapping quorums, as do the joint and the
+// new one, but old and new need not. The leave entry is proposed only after the change is
+// applied, so it arrives with a commit index that covers the change. A node does not
+// campaign until it has applied its committed changes.
 // INV-JOINT-1
 TEST(Joint, WhoeverHasTheWayOutDoesNotCampaignAmongTheOldVoters) {
   Application app({.id = 2}, diskOf({1, 2, 3}, {}));
@@ -115,7 +116,7 @@ TEST(Joint, WhoeverHasTheWayOutDoesNotCampaignAmongTheOldVoters) {
   EXPECT_EQ(app.node->term(), 2U);
 }
 
-// Sets of the nodes 1 to 5, as numbers of five bits.
+// Subsets of the nodes 1 to 5, as five-bit masks.
 constexpr unsigned kSets = 1U << 5U;
 
 bool isIn(unsigned set, NodeId id) {
@@ -136,8 +137,8 @@ bool decides(unsigned set, const Voters& voters) {
   return voters.voteResult(vote) == quorum::VoteResult::VoteWon;
 }
 
-// For all pairs of sets of voters, and whoever agrees. Without the step in between two
-// groups could decide beside each other.
+// Checks every pair of voter sets and every group of agreeing nodes. Without the joint
+// configuration, two disjoint groups could both decide.
 // INV-JOINT-1
 TEST(JointProperty, WhoeverDecidesInBetweenLeavesNoMajorityOfEitherHalf) {
   int besideEachOther = 0;

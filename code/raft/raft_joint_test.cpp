@@ -1,5 +1,5 @@
-// Changing several members at once: which way a change goes, and how it ends. Who has to
-// agree meanwhile: raft/raft_joint_quorum_test.cpp.
+// Tests of entering and leaving a joint configuration. For its quorums, see
+// raft/raft_joint_quorum_test.cpp.
 #include <gtest/gtest.h>
 
 #include <string>
@@ -17,7 +17,7 @@ using enum raftpb::MessageType;
 
 using Kinds = std::vector<std::string>;
 
-// ---- which way ----
+// ---- simple or joint change ----
 
 // etcd: TestRawNodeProposeAndConfChange.
 TEST(Joint, OneChangeIsMadeAtOnceAndSeveralGoTheLongWay) {
@@ -57,7 +57,7 @@ TEST(Joint, OneChangeIsMadeAtOnceAndSeveralGoTheLongWay) {
   }
 }
 
-// ---- nothing else meanwhile ----
+// ---- no other change while joint ----
 
 // INV-JOINT-2
 TEST(Joint, InBetweenOnlyTheWayOutIsTaken) {
@@ -74,7 +74,7 @@ TEST(Joint, InBetweenOnlyTheWayOutIsTaken) {
   EXPECT_EQ(members(app), "voters=(1 4 5)");
 }
 
-// It would enter what we are in already.
+// Such a change would enter a joint configuration a second time.
 // etcd: TestLeaveJoint.
 // INV-JOINT-2
 TEST(Joint, AnEmptyChangeThatNamesATransitionIsNoWayOut) {
@@ -94,7 +94,8 @@ TEST(JointDeathTest, WhoeverAppliesItStops) {
                "config is already joint");
 }
 
-// A later version may know a fourth. Whoever guessed would count other majorities.
+// A later version may add a fourth transition. A node that guessed its meaning could
+// compute different quorums.
 TEST(JointDeathTest, NobodyGuessesWhatATransitionMeans) {
   Application app = leaderOf({1, 2, 3});
   const auto unknown = static_cast<ConfChangeTransition>(7);
@@ -112,7 +113,7 @@ TEST(Joint, OutsideOfAChangeThereIsNothingToLeave) {
   EXPECT_EQ(kinds(app, first), (Kinds{"empty", "empty"}));
 }
 
-// ---- the way out ----
+// ---- leaving the joint configuration ----
 
 // INV-JOINT-3
 TEST(Joint, TheWayOutIsProposedOnceAndSentAtOnce) {
@@ -139,8 +140,8 @@ TEST(Joint, TheWayOutIsProposedOnceAndSentAtOnce) {
   EXPECT_EQ(app.storage->lastIndex(), first + 3);
 }
 
-// The leader that entered was replaced before it could propose the way out, and every
-// node had applied the change by the next election. etcd was stuck then (etcd#12136).
+// The leader is replaced before it can propose leaving, and every node applies the change
+// before the next election. etcd used to get stuck in this case (etcd#12136).
 // etcd: TestRawNodeJointAutoLeave.
 // INV-JOINT-3
 TEST(Joint, WhoeverLeadsNextLeavesWhatAnotherEntered) {
@@ -179,7 +180,7 @@ TEST(Joint, ANodeThatCrashesInBetweenIsInBetweenWhenItStarts) {
   EXPECT_EQ(members(app), inBetween);
 }
 
-// A leader that hands over takes no proposal, not even its own.
+// During a leadership transfer the leader drops all proposals, including its own.
 TEST(Joint, TheWayOutWaitsWhileLeadershipIsHandedOver) {
   Application app = leaderOf({1, 2, 3});
   const Index first = app.storage->lastIndex() + 1;
@@ -197,7 +198,7 @@ TEST(Joint, TheWayOutWaitsWhileLeadershipIsHandedOver) {
       << "node 3 didn't take over, and the next entry that is applied reminds the leader";
 }
 
-// ---- whoever leaves ----
+// ---- removed and demoted voters ----
 
 // INV-JOINT-4
 TEST(Joint, AVoterThatIsDemotedCountsUntilTheWayOut) {
@@ -229,8 +230,8 @@ TEST(Joint, ALeaderThatLeavesLeadsUntilTheWayOut) {
   EXPECT_EQ(app.node->propose("b"), make_error_code(Errc::ProposalDropped));
 }
 
-// The other way round it could not be done: after the way out the leader takes nothing,
-// and before the change the next leader is no voter.
+// The transfer must happen in the joint configuration: afterwards the old leader accepts
+// no proposals, and beforehand the next leader is not a voter.
 TEST(Joint, ALeaderThatLeavesHandsOverToWhoeverComes) {
   Application app = leaderOf({1, 2, 3}, {4});
   propose(app, {voter(4), gone(1)}, kExplicit);

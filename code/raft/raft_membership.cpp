@@ -1,13 +1,12 @@
-// Changing who belongs to the cluster, while it works (§6, thesis §4).
+// Membership changes in a running cluster (§6, thesis §4).
 //
-// A change is an entry like any other, and every node makes it when it applies that
-// entry. So at any moment some nodes have the old members and some the new ones. That is
-// safe as long as a majority of the one and a majority of the other share a node, which
-// one voter more or less can't break; a second change has to wait for the first.
+// A change is a log entry, and takes effect on each node when that node applies it. Some
+// nodes may therefore use the old configuration while others use the new one. This is
+// safe if every old majority overlaps every new majority, which holds when one voter is
+// added or removed. A second change must wait until the first is applied.
 //
-// The leader keeps that order. It can't refuse one entry of a proposal, so an entry that
-// comes too early becomes an empty one: it takes its place in the log and changes
-// nothing.
+// The leader enforces this rule. It cannot reject a single entry of a proposal, so it
+// replaces a premature change with an empty entry, which has no effect.
 //
 // Tested by raft/raft_membership_test.cpp and raft/membership_storm_test.cpp.
 #include <string>
@@ -27,13 +26,13 @@ using raftpb::ConfChangeV2;
 using raftpb::Entry;
 using raftpb::Message;
 
-// A leader that was removed leads on until its successor is found, and appends nothing.
+// A removed leader remains leader until it is replaced, but accepts no proposals.
 bool Raft::isNoMember(Message&) {
   return trk_.find(id()) == nullptr;
 }
 
-// The proposal may still be refused for its size. Then changes wait all the same, until
-// another entry in that place is applied; in etcd, too.
+// The proposal may still be dropped for its size after pendingConfIndex is set. Later
+// changes then wait until another entry at that index is applied, as in etcd.
 bool Raft::blanksConfChanges(Message& proposal) {
   Index index = raftLog_.lastIndex();
   for (Entry& entry : proposal.entries) {
@@ -52,7 +51,7 @@ bool Raft::blanksConfChanges(Message& proposal) {
   return false;
 }
 
-// Why it comes at the wrong moment; nothing if it does not.
+// Returns the reason why the change cannot be accepted now, or "" if it can.
 std::string Raft::objectionTo(const ConfChangeV2& change) const {
   const Index pending = std::get<Leader>(role_).pendingConfIndex;
   if (pending > raftLog_.applied()) {
@@ -60,8 +59,8 @@ std::string Raft::objectionTo(const ConfChangeV2& change) const {
                 raftLog_.applied(), ")");
   }
 #if STAGE >= JOINT
-  // An empty change with a transition of its own would enter what we are in already. etcd
-  // lets it pass here, and stops where it is applied.
+  // An empty change with an explicit or implicit transition would enter a joint
+  // configuration twice. etcd accepts it here and panics when applying it.
   const bool isJoint = trk_.config.voters.isJoint();
   const bool isEmpty = change.changes.empty();
   const bool isAuto =
@@ -92,7 +91,7 @@ base::Result<Members> Raft::changed(const Changer& changer, const ConfChangeV2& 
 }
 
 #endif
-// What a leader does once the members are others.
+// Updates the leader's state after a configuration change.
 void Raft::leadNewMembers() {
   const tracker::Progress* const own = trk_.find(id());
   if (own == nullptr || own->isLearner()) {
@@ -100,9 +99,9 @@ void Raft::leadNewMembers() {
     return;
   }
   if (maybeCommit()) {
-    bcastAppend();  // fewer voters may need fewer copies
+    bcastAppend();  // a smaller quorum may already have the entries
   } else {
-    // Whoever is new need not wait for the next heartbeat.
+    // Probe new members now instead of at the next heartbeat.
     for (auto& [member, pr] : trk_.progress) {
       if (member != id()) maybeSendAppend(member, pr, false);
     }

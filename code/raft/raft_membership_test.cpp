@@ -1,5 +1,4 @@
-// Who belongs to the cluster, while it works: when a change is taken, and what it does to
-// a leader.
+// Tests of when a membership change is accepted and how it affects the leader.
 #include <gtest/gtest.h>
 
 #include <string>
@@ -54,8 +53,8 @@ TEST(Membership, ASecondChangeWaitsUntilTheFirstIsApplied) {
   EXPECT_EQ(members(app), "voters=(1 2 3 4 5)");
 }
 
-// Several entries may come in one proposal. Which of them is pending is counted by the
-// place of each.
+// A proposal may have several entries. The pending index must be that of the change, not
+// that of the proposal's first entry.
 TEST(Membership, TheChangeThatIsWaitedForIsFoundByItsPlace) {
   Application app = leaderOf({1, 2, 3});
   Message m{.type = MsgProp};
@@ -72,8 +71,8 @@ TEST(Membership, TheChangeThatIsWaitedForIsFoundByItsPlace) {
   EXPECT_EQ(kinds(app, 7), (std::vector<std::string>{"empty"}));
 }
 
-// A change may be among the entries that it found, and somebody may have applied it. To
-// take another one now is how two changes come to be under way at once.
+// The new leader's log may contain a change that another node has already applied.
+// Accepting a second change now would put two changes in flight.
 // etcd: TestNewLeaderPendingConfig.
 // INV-MEMBERSHIP-2
 TEST(Membership, ANewLeaderTakesNoChangeBeforeItHasAppliedWhatItFound) {
@@ -98,8 +97,8 @@ TEST(Membership, ANewLeaderTakesNoChangeBeforeItHasAppliedWhatItFound) {
   }
 }
 
-// Whoever has the second change was told with it that the first is committed. So nobody
-// stands for election with members that are two changes old.
+// The second change arrives with a commit index that covers the first. A node therefore
+// never campaigns with a configuration that is two changes old.
 // INV-MEMBERSHIP-3
 TEST(Membership, NobodyCampaignsWithAChangeToApply) {
   const auto append = [](EntryId before, Entry entry, Index commit) {
@@ -127,9 +126,9 @@ TEST(Membership, NobodyCampaignsWithAChangeToApply) {
   EXPECT_EQ(app.node->term(), 2U);
 }
 
-// The storage's part in it: of one Ready it keeps everything or nothing. Node 3 was sent
-// the second change, and with it that the first is committed. Its disk kept the entry and
-// lost the news, so it counts three voters where the others count five.
+// The storage must persist a Ready atomically. Node 3 received the second change with a
+// commit index that covers the first. Its disk kept the entry but lost the commit index,
+// so node 3 counts three voters while the others count five.
 TEST(Membership, WhoeverLosesTheNewsOfACommitMayLeadBesideAnother) {
   std::vector<Entry> changes{entryOf(add(4)), entryOf(add(5))};
   changes[0].term = changes[1].term = 1;
@@ -200,7 +199,7 @@ TEST(MembershipDeathTest, TheLastVoterStays) {
                "removed all voters");
 }
 
-// How etcd's server refuses a change that is committed already.
+// etcd's server cancels an already committed change by setting its node ID to 0.
 TEST(Membership, AChangeThatNamesNobodyChangesNothing) {
   Application app = leaderOf({1, 2, 3});
   std::ignore = app.node->applyConfChange(removeNode(kNone));
@@ -219,7 +218,7 @@ TEST(Membership, TheSameNodeMayBeAddedTwice) {
   EXPECT_EQ(kinds(app, 3), (std::vector<std::string>{"change", "change", "change"}));
 }
 
-// Nobody else would tell it for up to a heartbeat interval.
+// Otherwise the new member would wait for up to one heartbeat interval.
 TEST(Membership, WhoeverIsNewIsSpokenToAtOnce) {
   Application app = leaderOf({1, 2, 3});
   EXPECT_EQ(app.node->proposeConfChange(addLearner(4)), Error());
@@ -235,7 +234,7 @@ TEST(Membership, WhoeverIsNewIsSpokenToAtOnce) {
   EXPECT_EQ(sent[0].type, MsgApp);
 }
 
-// It had no time to answer yet. etcd: TestAddNodeCheckQuorum.
+// A new member has had no time to respond yet. etcd: TestAddNodeCheckQuorum.
 TEST(Membership, WhoeverIsNewHasAnElectionTimeoutToAnswer) {
   Application app = leaderOf({1}, {}, {.checkQuorum = true});
   const int timeout = static_cast<int>(Config().electionTick);
@@ -279,7 +278,7 @@ TEST(Membership, ALearnerCampaignsWhenItWasPromotedAndKnowsIt) {
   EXPECT_EQ(app.node->term(), 1U);
 }
 
-// ---- whoever leaves ----
+// ---- removed members ----
 
 // etcd: TestCommitAfterRemoveNode.
 TEST(Membership, FewerVotersNeedFewerCopies) {
@@ -296,7 +295,7 @@ TEST(Membership, FewerVotersNeedFewerCopies) {
   EXPECT_EQ(app.applied.back().data, "hello") << "node 2 has not acknowledged it";
 }
 
-// It brings to an end what it has begun, without a vote of its own.
+// The removed leader commits its pending entries, but does not count towards the quorum.
 // INV-MEMBERSHIP-4
 TEST(Membership, ARemovedLeaderLeadsOnAndCountsForNothing) {
   Application app = leaderOf({1, 2, 3});

@@ -1,13 +1,12 @@
-// Asking before campaigning (thesis §9.6): would you vote for me, if I asked?
+// PreVote: a node checks that it could win before it starts an election (thesis §9.6).
 //
-// A node that was cut off campaigns again and again, and each campaign is a new term.
-// When it comes back its term is the highest, and the leader that everybody hears has to
-// go, for nothing. A pre-candidate keeps its term and asks first. It begins a term only
-// when a majority would vote for it. Whoever hears its leader would not, if it is told to
-// hold to it: that is the other half, in raft_check_quorum.cpp.
+// A partitioned node campaigns repeatedly and increments its term each time. When it
+// rejoins, its higher term forces a healthy leader to step down. A pre-candidate instead
+// keeps its term and increments it only after a majority has granted a pre-vote. With
+// checkQuorum, a node that has a live leader grants none; see raft_check_quorum.cpp.
 //
-// Nobody promises anything here: no term changes, no vote is written down. A MsgPreVote
-// names the term that would begin, one above the sender's own.
+// Granting a pre-vote changes no term and persists no vote. A MsgPreVote carries the term
+// that the election would have, which is the sender's term plus one.
 //
 // Tested by raft/raft_prevote_test.cpp.
 #include "raft/raft.hpp"
@@ -18,7 +17,7 @@ using quorum::VoteResult;
 using raftpb::Message;
 using raftpb::MessageType;
 
-// No reset: term, vote and timeout stay, because nothing has begun.
+// Keeps the term, the vote and the timeout, because no new term has started.
 void Raft::becomePreCandidate() {
   RAFT_CHECK(state() != StateType::StateLeader, "a leader does not campaign");
   role_ = Candidate{.asksFirst = true};
@@ -32,25 +31,25 @@ Ballot Raft::standForPreElection() {
           .response = MessageType::MsgPreVoteResp};
 }
 
-// Like a candidate, but for the answers that count.
+// Like stepCandidate, but counts pre-vote responses instead of vote responses.
 Error Raft::stepPreCandidate(Message& m) {
   switch (m.type) {
     case MessageType::MsgPreVoteResp:
       handlePreVoteResp(m);
       return {};
     case MessageType::MsgVoteResp:
-      return {};  // late: of an election that we have given up
+      return {};  // a late response from an abandoned election
     default:
       return stepCandidate(m);
   }
 }
 
-// For a term that has not begun we may vote, whomever we voted for in this one.
+// A node may grant a pre-vote for a future term regardless of its vote in this term.
 void Raft::handlePreVote(const Message& m) {
   answerVote(m, MessageType::MsgPreVoteResp, canVoteFor(m.from) || m.term > term_);
 }
 
-// A majority would vote for us: now we ask in earnest.
+// Counts a pre-vote, and starts the real election once a majority has granted one.
 void Raft::handlePreVoteResp(const Message& m) {
   switch (poll(m)) {
     case VoteResult::VoteWon:
@@ -64,26 +63,26 @@ void Raft::handlePreVoteResp(const Message& m) {
   }
 }
 
-// A question about a later term leaves ours as it is.
+// A MsgPreVote with a higher term does not change this node's term.
 bool Raft::considerPreVote(const Message& m) const {
   return !holdsToLeader(m);
 }
 
-// A yes names the term that we asked for, which has not begun. A no names the sender's,
-// and if that is higher than ours, it is news.
+// A granted pre-vote carries the requested term, which has not started. A rejection
+// carries the sender's own term, which this node adopts because it is higher.
 bool Raft::considerPreVoteResp(const Message& m) {
   return m.reject ? enterTerm(m, kNone) : true;
 }
 
-// A leader of an older term. It can't be told by a vote request, which would be ignored,
-// so it is told by an answer, whose term makes it step down.
+// Responds to a leader of an older term. That leader would ignore this node's vote
+// requests, so this node sends a MsgAppResp, whose term makes the leader step down.
 void Raft::tellOfOurTerm(const Message& m) {
   if (!config_.checkQuorum && !config_.preVote) return ignoreLowerTerm(m);
   send({.type = MessageType::MsgAppResp, .to = m.from});
 }
 
-// Somebody asks for a term that is over, and may be the only one whose log can win. In
-// silence it would ask for ever. So it learns our term, and asks for the next.
+// Rejects a pre-vote for a past term. The sender may be the only node whose log can win,
+// and would retry forever if ignored. The rejection gives it this node's term.
 void Raft::rejectPreVote(const Message& m) {
   info(describeVote(" rejected ", m, " from "));
   send(

@@ -1,7 +1,7 @@
-// Asking before campaigning: who says yes, who wins, and whom it disturbs.
+// Tests of PreVote: who grants a pre-vote, who wins, and whether the leader is disrupted.
 //
-// preVote alone asks about logs. That a voter hears its leader counts only with
-// checkQuorum; both together are what etcd's server uses.
+// With only preVote, voters compare logs. They consider a live leader only with
+// checkQuorum. etcd's server enables both.
 #include <gtest/gtest.h>
 
 #include <map>
@@ -49,13 +49,13 @@ Message preVoteAnswer(NodeId voter, NodeId candidate, Term term, bool granted) {
   return m;
 }
 
-// What the node answers; the promises are kept first.
+// Steps a request, completes the node's writes, and returns its responses.
 std::vector<Message> answersTo(Machine& machine, Message request) {
   step(machine, std::move(request));
   return machine.write();
 }
 
-// Asking.
+// Requesting pre-votes.
 
 // INV-PREVOTE-1
 TEST(PreVote, AskingBeginsNoTermAndSpendsNoVote) {
@@ -89,7 +89,7 @@ TEST(PreVote, ALeaderDoesNotAsk) {
   EXPECT_EQ(cluster[1].term(), 1u);
 }
 
-// Answering.
+// Responding to pre-vote requests.
 
 // INV-PREVOTE-1
 TEST(PreVote, AnsweringChangesNothingInAnyRole) {
@@ -118,8 +118,8 @@ TEST(PreVote, AnsweringDoesNotCalmTheVoter) {
   EXPECT_EQ(p.raft.state(), StatePreCandidate) << "nothing was promised to 2";
 }
 
-// The voter is in term 2, has voted in it, and its log ends with 2/3. A yes names the
-// term that was asked for, a no the voter's own.
+// The voter has voted in term 2, and its log ends with 2/3. A grant carries the requested
+// term, and a rejection carries the voter's term.
 TEST(PreVote, ForTheNextTermOnlyTheLogCounts) {
   struct Case {
     EntryId last;
@@ -137,7 +137,7 @@ TEST(PreVote, ForTheNextTermOnlyTheLogCounts) {
   }
 }
 
-// Somebody who is a term behind asks for the term that we are in.
+// A node that is one term behind requests a pre-vote for the voter's current term.
 TEST(PreVote, ForTheVotersOwnTermItsVoteCountsToo) {
   Machine p = askingMachine({}, {.term = 2, .vote = 3});
   EXPECT_EQ(answersTo(p, preVoteRequest(2, 1, 2)),
@@ -146,7 +146,7 @@ TEST(PreVote, ForTheVotersOwnTermItsVoteCountsToo) {
             (std::vector<Message>{preVoteAnswer(1, 3, 2, true)}));
 }
 
-// Winning.
+// Winning a pre-election.
 
 TEST(PreVote, OnlyWhoeverReachesAMajorityBeginsATerm) {
   struct Case {
@@ -186,7 +186,7 @@ TEST(PreVote, EveryNodeCanBeLeaderInItsTurn) {
 }
 
 TEST(PreVote, ItsOwnYesIsNoVote) {
-  // It is still on its way to the disk when the others have said yes.
+  // The node's own pre-vote is still waiting for the disk when the others grant theirs.
   Machine p = askingMachine();
   step(p, hup(1));
   const std::vector<Message> late = std::exchange(p.raft.msgsAfterAppend(), {});
@@ -206,7 +206,7 @@ TEST(PreVote, AVoteThatComesLateIsNoYes) {
   step(p, preVoteAnswer(2, 1, 1, true));
   step(p, preVoteAnswer(3, 1, 1, true));
   ASSERT_EQ(p.raft.state(), StateCandidate);
-  step(p, hup(1));  // nobody has answered in time: it asks again
+  step(p, hup(1));  // the election times out, so a new pre-election starts
   ASSERT_EQ(p.raft.state(), StatePreCandidate);
   step(p, voteAnswer(2, 1, 1, true));
   step(p, voteAnswer(3, 1, 1, true));
@@ -238,7 +238,7 @@ TEST(PreVote, BothMayHearYesAndThenSplitTheVotes) {
   EXPECT_EQ(cluster[3].lead(), 2u);
 }
 
-// Losing.
+// Losing a pre-election.
 
 TEST(PreVote, WhoeverWouldLoseBeginsNoTerm) {
   Cluster cluster(asking(), {{1, 1}, {1, 1}, {1}});
@@ -250,7 +250,7 @@ TEST(PreVote, WhoeverWouldLoseBeginsNoTerm) {
 }
 
 TEST(PreVote, ADuelIsLostWithoutHarm) {
-  // 1 and 3 don't reach each other; 2 hears 1 first.
+  // Nodes 1 and 3 cannot reach each other. Node 2 receives node 1's request first.
   Cluster cluster(3, asking());
   cluster.cut(1, 3);
   cluster.campaign(1);
@@ -263,7 +263,7 @@ TEST(PreVote, ADuelIsLostWithoutHarm) {
   EXPECT_EQ(cluster[3].term(), 1u);
 }
 
-// Coming back.
+// Rejoining after a partition.
 
 // INV-PREVOTE-2
 TEST(PreVote, WhoeverComesBackDeposesNobody) {
@@ -277,7 +277,7 @@ TEST(PreVote, WhoeverComesBackDeposesNobody) {
     tick(cluster[3], 100);
     cluster.settle();
     cluster.heal();
-    tick(cluster[3], 20);  // it asks again, and now they hear it
+    tick(cluster[3], 20);  // this time its pre-vote requests are delivered
     cluster.settle();
     EXPECT_EQ(cluster[3].state(), StatePreCandidate);
     cluster.beat(1);
@@ -287,7 +287,7 @@ TEST(PreVote, WhoeverComesBackDeposesNobody) {
   }
 }
 
-// 1, 2 and 3 hear one another. 4 and 5 are cut off now and then, from everybody.
+// Nodes 1, 2 and 3 stay connected. Nodes 4 and 5 are isolated at random times.
 // INV-PREVOTE-2
 TEST(PreVote, NothingThatAMinorityGoesThroughMovesTheLeader) {
   int asked = 0;
@@ -312,7 +312,7 @@ TEST(PreVote, NothingThatAMinorityGoesThroughMovesTheLeader) {
   EXPECT_GT(asked, 100) << "weather in which nobody asks shows little";
 }
 
-// The same without checkQuorum: nobody asks the voters whether they hear a leader.
+// Without checkQuorum, voters grant pre-votes even if they have a live leader.
 TEST(PreVote, AloneItStopsOnlyTheOneWhoseLogIsBehind) {
   for (const bool wroteMeanwhile : {false, true}) {
     Cluster cluster(3, asking());

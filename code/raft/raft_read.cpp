@@ -1,14 +1,13 @@
-// Reads that are up to date, without an entry in the log (§8, thesis §6.4).
+// ReadIndex: linearizable reads without a log entry (§8, thesis §6.4).
 //
-// A leader knows what is committed. It does not know that it still leads: another may
-// have been elected, and have committed more. So it remembers how far the log was
-// committed when the read came, and asks everybody. Once a majority has answered to a
-// heartbeat that was sent after the read, no other leader can have committed anything
-// before it.
+// A leader knows its commit index, but another leader may have been elected and have
+// committed more. The leader therefore records its commit index when a read arrives, and
+// sends heartbeats. Once a majority has responded to a heartbeat sent after the read, no
+// newer leader can have committed anything before the read arrived.
 //
-// Two more rules. A new leader may not know how far its predecessor committed, so reads
-// wait until it has committed an entry of its own term. And a leader that is told to
-// trust its lease does not ask: it may answer with an old index (raft#166).
+// A new leader may not know how far its predecessor committed, so reads wait until it has
+// committed an entry of its own term. With ReadOnlyLeaseBased the leader skips the
+// heartbeats, and may return a stale index (raft#166).
 //
 // Tested by raft/raft_read_test.cpp.
 #include <utility>
@@ -22,7 +21,7 @@ using raftpb::Message;
 using raftpb::MessageType;
 
 void Raft::handleReadIndex(Message& m) {
-  if (m.entries.empty()) return;  // it has no context, and the answer would be nobody's
+  if (m.entries.empty()) return;  // no context to match a response with
   if (!committedEntryInCurrentTerm()) {
     as<Leader>().pendingReadIndexMessages.push_back(std::move(m));
     return;
@@ -33,12 +32,12 @@ void Raft::handleReadIndex(Message& m) {
   }
   ReadOnly& readOnly = as<Leader>().readOnly;
   readOnly.addRequest(raftLog_.committed(), std::move(m));
-  // The first to say that we lead are we. Alone, that is a majority, and nobody is asked.
+  // The leader acknowledges first. If it is the only voter, no heartbeat is needed.
   confirmReads(id(), readOnly.heartbeatCtx());
   if (readOnly.isWaiting()) bcastHeartbeat();
 }
 
-// The answer goes to whoever asked: our own application, or a follower.
+// Sends the read index to the requester: the local application or a follower.
 void Raft::answerRead(Message& request, Index index) {
   if (request.from == kNone || request.from == id()) {
     readStates_.push_back({.index = index, .requestCtx = request.entries.front().data});
@@ -50,7 +49,7 @@ void Raft::answerRead(Message& request, Index index) {
         .entries = std::move(request.entries)});
 }
 
-// An answer to a heartbeat says which reads it is about.
+// Records a heartbeat response, whose context says which reads it confirms.
 void Raft::confirmReads(NodeId from, const base::Bytes& context) {
   ReadOnly& readOnly = as<Leader>().readOnly;
   readOnly.recvAck(from, context);
@@ -63,14 +62,14 @@ bool Raft::committedEntryInCurrentTerm() const {
   return raftLog_.zeroTermOnOutOfBounds(raftLog_.term(raftLog_.committed())) == term_;
 }
 
-// Our term has its first committed entry: the reads that came before it begin now.
+// Starts the reads that were waiting for the first committed entry of this term.
 void Raft::releasePendingReads() {
   auto& pending = as<Leader>().pendingReadIndexMessages;
   if (pending.empty() || !committedEntryInCurrentTerm()) return;
   for (Message& m : std::exchange(pending, {})) handleReadIndex(m);
 }
 
-// What a follower asked its leader for.
+// Passes the leader's response to a forwarded read on to the follower's application.
 void Raft::handleReadIndexResp(const Message& m) {
   if (m.entries.size() != 1) {
     config_.logger(Level::Failure,

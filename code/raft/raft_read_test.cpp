@@ -1,4 +1,4 @@
-// What whoever reads is told, and when. The thesis, §6.4.
+// Tests of which index a ReadIndex request returns, and when. The thesis, §6.4.
 #include <gtest/gtest.h>
 
 #include <string>
@@ -24,7 +24,7 @@ void ask(Cluster& cluster, NodeId id, const std::string& context) {
   cluster.send({question(context, id)});
 }
 
-// "x@12 y@12": the answers that this node has for its application.
+// Formats read states as context@index, for example "x@12 y@12".
 std::string answers(std::vector<ReadState> readStates) {
   std::string out;
   for (const ReadState& state : readStates) {
@@ -82,7 +82,7 @@ TEST(Read, IsAnsweredWithTheCommitIndexWhoeverAsks) {
   }
 }
 
-// One voter and one learner: nobody has to be asked, and the learner gets its answer.
+// With one voter no heartbeat is needed, and the learner still gets a response.
 TEST(Read, ALearnerMayAskAndIsNotAsked) {
   Machine leader({.id = 1}, diskOf({1}, {2}));
   Machine learner({.id = 2}, diskOf({1}, {2}));
@@ -105,8 +105,8 @@ TEST(Read, ALearnerMayAskAndIsNotAsked) {
 
 // INV-READ_INDEX-2
 TEST(Read, ANewLeaderWaitsForTheFirstCommitOfItsTerm) {
-  // Entry 2 is committed, and a client was told so. Node 2 has it, and does not know
-  // that.
+  // Entry 2 is committed and acknowledged to a client. Node 2 has the entry but does not
+  // know that it is committed.
   Cluster cluster(3);
   cluster.campaign(1);
   cluster.drops = [](const Message& m) { return m.type == MsgApp && m.commit == 2; };
@@ -129,8 +129,8 @@ TEST(Read, ANewLeaderWaitsForTheFirstCommitOfItsTerm) {
 }
 
 // INV-READ_INDEX-2
-// raft#105: entry 2 was committed and answered for, and the power went before the new
-// commit index was on the disk. etcd's single voter would say 1.
+// raft#105: entry 2 was committed and acknowledged, and the power failed before the new
+// commit index was durable. A single etcd voter would return index 1.
 TEST(Read, ASingleVoterWaitsForItTooAfterARestart) {
   Application app({.id = 1},
                   disk({1}, logOf({1, 1}), {.term = 1, .vote = 1, .commit = 1}));
@@ -143,8 +143,8 @@ TEST(Read, ASingleVoterWaitsForItTooAfterARestart) {
   EXPECT_EQ(told, "x@3");
 }
 
-// etcd#20418. Question A is asked twice, and the answers to its first heartbeats are
-// late. They reach a leader that was replaced meanwhile, and that has been asked B.
+// etcd#20418. Read A is sent twice, and the responses to its first heartbeats are
+// delayed. They reach a leader that has since been replaced and has received read B.
 TEST(Read, ALateAnswerConfirmsNoReadThatCameAfterIt) {
   Cluster cluster(3);
   cluster.campaign(1);
@@ -195,7 +195,7 @@ TEST(Read, OneRoundOfHeartbeatsConfirmsManyReads) {
   EXPECT_EQ(answers(cluster, 1), "a@1 b@1 c@1") << "the last question is about all three";
 }
 
-// The thread that asks may not know that its node leads no more.
+// The requesting thread may not know that its node is no longer the leader.
 TEST(Read, AnOldLeaderPassesQuestionsOn) {
   Cluster cluster(3);
   cluster.campaign(1);
@@ -269,13 +269,13 @@ TEST(Read, ALeaseAnswersAtOnce) {
   EXPECT_EQ(answers(cluster, 1), "x@1") << "nobody was asked";
 }
 
-// raft#166. All clocks agree, to the tick. The leader looks every ten ticks whether a
-// majority has answered since it looked last, and that may have been at once; followers
-// count their ten from then on.
+// raft#166. There is no clock drift. Every ten ticks the leader checks whether a majority
+// has responded since the previous check. The responses may have come right after that
+// check, and the followers' ten ticks start at that point.
 TEST(Read, ALeaseMayAnswerWithAnOldIndexForTenTicks) {
   Cluster cluster(3, leaseBased());
   cluster.campaign(1);
-  tickAll(cluster, 10);  // it looks, and they answer the heartbeat that follows
+  tickAll(cluster, 10);  // a quorum check, then a heartbeat that all acknowledge
   cluster.isolate(1);
   cluster[2].setRandomizedElectionTimeout(10);
   cluster[3].setRandomizedElectionTimeout(19);
@@ -293,7 +293,7 @@ TEST(Read, ALeaseMayAnswerWithAnOldIndexForTenTicks) {
   EXPECT_EQ(wrong, 10);
 }
 
-// Whoever forgets its leader votes at once, and the lease is built on its patience.
+// A follower that forgets its leader can vote at once, which would break the lease.
 TEST(Read, WithALeaseNobodyForgetsItsLeader) {
   Cluster cluster(3, leaseBased());
   cluster.campaign(1);

@@ -1,5 +1,5 @@
-// A follower receives a snapshot: its log, its members and its state are replaced, or it
-// has no need of it.
+// A follower that receives a snapshot either ignores it or replaces its log,
+// configuration and state with it.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -19,7 +19,7 @@ using enum MessageType;
 
 const raftpb::ConfState kThree{.voters = {1, 2, 3}};
 
-// What leader 1 of this term sends to node 2.
+// Returns a MsgSnap from leader 1 to node 2.
 Message snapshotAt(EntryId at, raftpb::ConfState members = kThree, Term term = 7) {
   auto snapshot = std::make_shared<raftpb::Snapshot>();
   snapshot->data = "the state";
@@ -37,7 +37,7 @@ Message appendAt(EntryId prev, Index commit, Term term = 7) {
   return m;
 }
 
-// Node 2 of three, with this log on its disk, of which this much is committed.
+// Returns node 2 of three, with the given log and commit index on its disk.
 Application followerWith(const std::vector<Term>& log, Index commit) {
   const HardState state{.term = log.empty() ? 0 : log.back(), .commit = commit};
   return Application({.id = 2, .applied = commit}, disk({1, 2, 3}, logOf(log), state));
@@ -71,7 +71,7 @@ TEST(RestoreSnapshot, PutsTheSnapshotInThePlaceOfTheLog) {
   EXPECT_EQ(answerOf(app.turn()).index, 12u) << "the log goes on behind it";
 }
 
-// The answer is a promise: it leaves in the Ready that asks for the write.
+// The acknowledgement is in the Ready that requests the write, and is sent after it.
 TEST(RestoreSnapshot, IsAcknowledgedWhenTheSnapshotIsWritten) {
   Application app = followerWith({1}, 1);
   std::ignore = app.node->step(snapshotAt({.term = 6, .index = 11}));
@@ -83,7 +83,7 @@ TEST(RestoreSnapshot, IsAcknowledgedWhenTheSnapshotIsWritten) {
   EXPECT_EQ(answerOf(app.turn()).index, 11u) << "it is as if it had never come";
 }
 
-// etcd: TestRestoreIgnoreSnapshot. A copy that comes late must not take the log back.
+// etcd: TestRestoreIgnoreSnapshot. A late duplicate must not roll the log back.
 // INV-SNAPSHOT-2
 TEST(RestoreSnapshot, IgnoresWhatItHasCommittedLongAgo) {
   Application app = followerWith({1, 1, 2, 2}, 3);
@@ -100,7 +100,8 @@ TEST(RestoreSnapshot, IgnoresWhatItHasCommittedLongAgo) {
   EXPECT_EQ(answerOf(app.turn()).index, 3u) << "a MsgSnap without a snapshot";
 }
 
-// The paper's Figure 13, step 6. Entries 4 and 5 may be acknowledged, and counted.
+// The paper's Figure 13, step 6. Entries 4 and 5 must be kept, because the leader may
+// have counted their acknowledgements.
 // INV-SNAPSHOT-2
 TEST(RestoreSnapshot, KeepsALogThatHoldsTheSnapshotsLastEntry) {
   Application app = followerWith({1, 1, 2, 2, 2}, 1);
@@ -121,7 +122,7 @@ TEST(RestoreSnapshot, DropsALogThatHoldsAnotherEntryThere) {
   EXPECT_EQ(app.storage->lastIndex(), 3u);
 }
 
-// What follows is handed out when the state is there that it is to be applied to.
+// Later entries are delivered for applying only after the snapshot has been applied.
 // INV-SNAPSHOT-4
 TEST(RestoreSnapshot, HoldsBackTheEntriesAfterIt) {
   Application app = followerWith({1}, 1);
@@ -139,8 +140,8 @@ TEST(RestoreSnapshot, HoldsBackTheEntriesAfterIt) {
   EXPECT_THAT(next.committedEntries, SizeIs(2));
 }
 
-// It does not know who its voters are, until it has the state that says so. etcd:
-// TestRestore and TestRestoreWithVotersOutgoing, at their ends.
+// The node's configuration is not settled until the snapshot is applied. etcd: the ends
+// of TestRestore and TestRestoreWithVotersOutgoing.
 // INV-SNAPSHOT-4
 TEST(RestoreSnapshot, KeepsANodeFromCampaigningUntilItIsWritten) {
   Application app = followerWith({1}, 1);
@@ -157,7 +158,7 @@ TEST(RestoreSnapshot, KeepsANodeFromCampaigningUntilItIsWritten) {
   EXPECT_EQ(app.node->term(), 8u);
 }
 
-// etcd#18055: the second arrives while the application is busy with the first.
+// etcd#18055: a second snapshot arrives while the application is writing the first.
 TEST(RestoreSnapshot, ASecondSnapshotIsNotWrittenWithTheFirst) {
   Application app = followerWith({1}, 1);
   std::ignore = app.node->step(snapshotAt({.term = 6, .index = 11}));
@@ -172,8 +173,8 @@ TEST(RestoreSnapshot, ASecondSnapshotIsNotWrittenWithTheFirst) {
   EXPECT_EQ(app.node->status().applied, 20u);
 }
 
-// The report of the write is of an older term, and is ignored as far as it speaks of
-// entries. A snapshot that it forgot would hold back every entry for ever.
+// The storage response has an older term, so its entries are ignored. If its snapshot
+// were ignored too, the pending snapshot would block all later entries forever.
 TEST(RestoreSnapshot, IsOverEvenIfTheTermEndsWhileTheDiskWrites) {
   Application app = followerWith({1}, 1);
   std::ignore = app.node->step(snapshotAt({.term = 6, .index = 11}));
@@ -186,7 +187,7 @@ TEST(RestoreSnapshot, IsOverEvenIfTheTermEndsWhileTheDiskWrites) {
   EXPECT_EQ(app.node->term(), 9u) << "it would wait for its snapshot for ever";
 }
 
-// A snapshot may leap over several changes of the members. etcd: TestRestoreWithLearner,
+// A snapshot may skip several membership changes. etcd: TestRestoreWithLearner,
 // TestRestoreWithVotersOutgoing, TestRestoreVoterToLearner, TestRestoreLearnerPromotion.
 TEST(RestoreSnapshot, TellsWhoTheMembersAre) {
   struct Case {
@@ -234,7 +235,7 @@ TEST(RestoreSnapshot, RefusesTheStateOfAClusterWithoutUs) {
             "voters:3 auto_leave:false; should never happen");
 }
 
-// Whoever campaigns has lost, and takes the snapshot as a follower would.
+// A candidate that receives a snapshot has lost the election and becomes a follower.
 TEST(RestoreSnapshot, EndsACampaign) {
   Application app = followerWith({1}, 1);
   std::ignore = app.node->campaign();
@@ -257,7 +258,7 @@ TEST(Restart, BeginsAfterTheSnapshotOnTheDisk) {
   EXPECT_FALSE(app.node->hasReady());
 }
 
-// A storage whose snapshot takes its time.
+// A Storage whose snapshot is temporarily unavailable while `busy` is set.
 class Busy final : public Storage {
  public:
   explicit Busy(std::shared_ptr<MemoryStorage> below) : below_(std::move(below)) {}
@@ -297,7 +298,7 @@ TEST(SnapshotInTheMaking, IsAskedForWithEveryHeartbeatsAnswer) {
   std::ignore = leader.step({.type = MsgVoteResp, .to = 1, .from = 3, .term = 2});
   turn();
   Message m{.type = MsgAppResp, .to = 1, .from = 2, .term = 2};
-  m.index = 2;  // it refuses what follows on 2, because its log is empty
+  m.index = 2;  // the follower's log is empty, so it rejects the probe at index 2
   m.reject = true;
   std::ignore = leader.step(m);
   EXPECT_FALSE(leader.hasReady()) << "there is none yet, and no entry to send instead";

@@ -1,10 +1,11 @@
-// Snapshots (§7): for a follower whose next entries are compacted away.
+// Snapshots (§7): catching up a follower whose next entries have been compacted.
 //
-// The leader sends the application's whole state, and nothing more until the follower has
-// it. The follower forgets its log for it; the snapshot says who the members are, too.
+// The leader sends the application's whole state, and pauses replication until the
+// follower has it. The follower replaces its log and its configuration with the snapshot.
 //
-// Any snapshot will do that the log can go on from: the application may send a newer one
-// than it was asked for, or none, if the follower got it in another way (raft#110).
+// The leader accepts any snapshot from which its log can continue. The application may
+// send a newer snapshot than requested, or none if the follower obtained one in another
+// way (raft#110).
 //
 // Tested by raft/raft_snapshot_test.cpp and raft/raft_restore_test.cpp.
 #include <algorithm>
@@ -25,7 +26,7 @@ using ProgressState = tracker::StateType;
 
 namespace {
 
-// etcd leaves these words to protobuf: "voters:1 voters:2 auto_leave:false".
+// Formats as protobuf does in etcd's log: "voters:1 voters:2 auto_leave:false".
 std::string inProtobufsWords(const raftpb::ConfState& members) {
   std::string out;
   const auto add = [&out](std::string_view field, const std::vector<NodeId>& ids) {
@@ -40,9 +41,9 @@ std::string inProtobufsWords(const raftpb::ConfState& members) {
 
 }  // namespace
 
-// Whoever has not answered lately would not get it: a snapshot is large. And whoever
-// claims to have more than there is may need one before there is any: then nothing is
-// sent. (etcd stops.)
+// Snapshots are large, so none is sent to a follower that has not responded recently. A
+// follower that acknowledged an index beyond the log may appear to need a snapshot before
+// one exists. Nothing is sent in that case; etcd panics.
 bool Raft::maybeSendSnapshot(NodeId to, tracker::Progress& pr) {
   if (!pr.recentActive()) {
     debug("ignore sending snapshot to ", hex(to), " since it is not recently active");
@@ -57,7 +58,7 @@ bool Raft::maybeSendSnapshot(NodeId to, tracker::Progress& pr) {
     return false;
   }
   const raftpb::SnapshotMetadata& at = (*snapshot)->metadata;
-  const bool isFalse = pr.match() > raftLog_.lastIndex();  // it has what nobody has
+  const bool isFalse = pr.match() > raftLog_.lastIndex();  // an impossible index
   if (at.index == 0 && isFalse) return false;
   RAFT_CHECK(at.index != 0, "what is compacted is in a snapshot");
   debug(hex(id()), " [firstindex: ", raftLog_.firstIndex(),
@@ -70,8 +71,8 @@ bool Raft::maybeSendSnapshot(NodeId to, tracker::Progress& pr) {
   return true;
 }
 
-// The application says how sending it ended. Either way we ask before we send more: what
-// the follower has will be known from its next answer.
+// Handles the application's report on sending a snapshot. In both cases the leader probes
+// before sending more, because only the follower's next response shows what it has.
 void Raft::handleSnapStatus(const Message& m, tracker::Progress& pr) {
   if (pr.state() != ProgressState::StateSnapshot) return;
   if (m.reject) {
@@ -85,8 +86,8 @@ void Raft::handleSnapStatus(const Message& m, tracker::Progress& pr) {
   pr.pause();
 }
 
-// It has answered. Can it go on from our log? Whether it took the snapshot that we sent
-// makes no difference.
+// Resumes replication if the follower's acknowledged index connects to the leader's log,
+// whether or not the follower used the snapshot that the leader sent.
 void Raft::leaveSnapshot(NodeId from, tracker::Progress& pr) {
   if (pr.match() + 1 < raftLog_.firstIndex()) return;
   debug(hex(id()), " recovered from needing snapshot, resumed sending replication ",
@@ -109,7 +110,7 @@ void Raft::handleSnapshot(const Message& m) {
         .index = restored ? raftLog_.lastIndex() : raftLog_.committed()});
 }
 
-// False: we have no need of it, and keep our log.
+// Returns false if the snapshot is ignored and the node keeps its log.
 bool Raft::restore(const SnapshotPtr& snapshot) {
   const raftpb::SnapshotMetadata& at = snapshot->metadata;
   if (at.index <= raftLog_.committed() || !isOurs(at.confState)) return false;
@@ -125,7 +126,8 @@ bool Raft::restore(const SnapshotPtr& snapshot) {
   return true;
 }
 
-// Are we among its members? If not, it was made before we came, or is not for us.
+// Returns whether this node is in the snapshot's configuration. If not, the snapshot
+// predates the node's addition or is meant for another node.
 bool Raft::isOurs(const raftpb::ConfState& members) const {
   const auto has = [this](const std::vector<NodeId>& ids) {
     return std::ranges::find(ids, id()) != ids.end();
@@ -148,7 +150,8 @@ void Raft::sayWhatBecomesOf(const raftpb::SnapshotMetadata& at,
        ", term: ", at.term, "]");
 }
 
-// What changed the members stood in entries that we will never see.
+// Takes the configuration from the snapshot, because the node never receives the entries
+// that changed it.
 void Raft::restoreMembers(const raftpb::ConfState& members) {
   const confchange::Changer nobody{
       .members = {},
@@ -167,7 +170,7 @@ void Raft::switchToConfig(tracker::ProgressTracker members) {
 #endif
 }
 
-// The application has it: the entries after it may follow.
+// Records that the application has applied the snapshot, so later entries can follow.
 void Raft::appliedSnap(const SnapshotPtr& snapshot) {
   const Index index = snapshot->metadata.index;
   raftLog_.stableSnapTo(index);

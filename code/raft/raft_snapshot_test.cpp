@@ -1,4 +1,5 @@
-// A leader sends snapshots, and stops sending anything else until it knows more.
+// Tests of how a leader sends a snapshot and pauses replication until it knows the
+// result.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -16,8 +17,8 @@ using testing::SizeIs;
 using enum MessageType;
 using State = tracker::StateType;
 
-// Node 1 leads term 2, and its log is 1 to 5. Of these 1 to 3 are compacted away, and the
-// application's state at 4 is its snapshot. The test plays follower 2.
+// Node 1 leads term 2 with entries 1 to 5. Entries 1 to 3 are compacted, and the snapshot
+// is at index 4. The test simulates follower 2.
 class SnapshotSender : public testing::Test {
  protected:
   SnapshotSender() {
@@ -28,7 +29,7 @@ class SnapshotSender : public testing::Test {
   MemoryStorage& storage() { return *leader.machine.storage; }
   const tracker::Progress& follower() const { return leader.of(2); }
 
-  // Its log ends at 1, and it says so.
+  // The follower rejects a probe and reports that its log ends at index 1.
   std::vector<Message> needsASnapshot() {
     return leader.refused(4, {.term = 1, .index = 1});
   }
@@ -69,7 +70,7 @@ TEST_F(SnapshotSender, SendsNothingElseMeanwhile) {
   EXPECT_EQ(follower().state(), State::StateSnapshot);
 }
 
-// etcd: TestSnapshotAbort. The entries behind the snapshot follow at once.
+// etcd: TestSnapshotAbort. The entries after the snapshot follow at once.
 // INV-SNAPSHOT-3
 TEST_F(SnapshotSender, GoesOnWhenTheFollowerSaysThatItHasIt) {
   needsASnapshot();
@@ -77,8 +78,8 @@ TEST_F(SnapshotSender, GoesOnWhenTheFollowerSaysThatItHasIt) {
   EXPECT_EQ(toString(follower()), "StateReplicate match=4 next=6 inflight=1");
 }
 
-// etcd#10308: with nothing behind the snapshot there is no MsgApp whose answer would end
-// the probing, so there must be no probing.
+// etcd#10308: without entries after the snapshot, no MsgApp response would end the probe
+// state, so the leader must go directly to StateReplicate.
 TEST_F(SnapshotSender, NeedsNoEntryToKnowThatTheLogsMeet) {
   ASSERT_TRUE(storage().createSnapshot(5, std::nullopt, "the state at 5"));
   needsASnapshot();
@@ -86,7 +87,7 @@ TEST_F(SnapshotSender, NeedsNoEntryToKnowThatTheLogsMeet) {
   EXPECT_EQ(toString(follower()), "StateReplicate match=5 next=6");
 }
 
-// raft#110: the state may have come from somebody else, and be another one.
+// raft#110: the follower may have obtained a different snapshot from another node.
 TEST_F(SnapshotSender, TakesAnyAnswerFromWhichItsLogGoesOn) {
   needsASnapshot();
   EXPECT_EQ(appends(leader.acked(2)), "") << "entry 3 is gone";
@@ -122,7 +123,7 @@ TEST_F(SnapshotSender, IgnoresAReportAboutASnapshotThatNobodyWaitsFor) {
   EXPECT_EQ(follower(), before);
 }
 
-// etcd#3778: a snapshot is dear, and was made anew every second for a node that was down.
+// etcd#3778: an expensive snapshot was created every second for a node that was down.
 // etcd: TestIgnoreProvidingSnap.
 TEST(SnapshotToTheSilent, IsNotSentBeforeTheyAnswer) {
   std::string said;

@@ -1,5 +1,5 @@
-// Pre-elections between nodes whose terms have drifted apart: everybody learns, and
-// somebody can win.
+// Pre-elections between nodes whose terms have diverged: the nodes must learn the highest
+// term, so that one of them can win.
 #include <gtest/gtest.h>
 
 #include "raft/votes_test.hpp"
@@ -20,15 +20,15 @@ TEST(PreVote, ANodeThatMissedTermsLearnsOfThemByARefusal) {
   ASSERT_EQ(cluster[2].term(), 2u);
   cluster.heal();
   cluster.isolate(2);
-  cluster.campaign(3);  // asks for term 1, which is over
+  cluster.campaign(3);  // requests a pre-vote for term 1, which is in the past
   EXPECT_EQ(cluster[3].state(), StateFollower);
   EXPECT_EQ(cluster[3].term(), 2u);
   cluster.campaign(1);
   EXPECT_EQ(cluster[1].state(), StateLeader);
 }
 
-// Node 3 campaigned without asking, as all did before an upgrade. It is terms ahead, and
-// its log is behind.
+// Node 3 campaigned without PreVote, as all nodes did before an upgrade. Its term is
+// ahead and its log is behind.
 class Upgrade : public testing::Test {
  protected:
   Upgrade() : cluster(asking(), {{1, 1}, {1, 1}, {1}}) {
@@ -61,7 +61,7 @@ TEST_F(Upgrade, ANodeThatIsAheadTellsTheLeaderThatItCantFollow) {
 }
 
 TEST(PreVote, NewerLogsOfAFailedLeaderAreNotInTheWay) {
-  // 3 led term 2 with the votes of 4 and 5, and only its own log has the entry of it.
+  // Node 3 won term 2 with the votes of 4 and 5. Only its log has that term's entry.
   Cluster cluster(asking(), {{1}, {1}, {2}, {}, {}});
   for (const NodeId voter : {4u, 5u}) {
     cluster.machine(voter).storage->setHardState({.term = 2, .vote = 3});

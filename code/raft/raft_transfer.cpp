@@ -1,10 +1,11 @@
-// Handing leadership over to a node of one's choice (thesis §3.10).
+// Leadership transfer to a chosen node (thesis §3.10).
 //
-// The next leader needs the whole log, so the present one stops taking proposals, sends
-// what is missing, and then says: campaign, now. The candidate's request says why it
-// comes, so that nobody ignores it for the sake of a leader that wants to go.
+// The transferee needs the whole log, so the leader stops accepting proposals, sends the
+// missing entries, and then sends MsgTimeoutNow to start an election. The transferee
+// marks its vote requests as a transfer, so that voters disregard the leader's lease.
 //
-// It has one election timeout for that. If it fails, the leader takes proposals again.
+// If the transfer does not finish within one election timeout, the leader accepts
+// proposals again.
 //
 // Tested by raft/raft_transfer_test.cpp.
 #include "raft/describe.hpp"
@@ -18,7 +19,7 @@ using raftpb::MessageType;
 
 namespace {
 
-constexpr std::string_view kCampaignTransfer = "CampaignTransfer";  // as etcd writes it
+constexpr std::string_view kCampaignTransfer = "CampaignTransfer";  // the same as in etcd
 
 }  // namespace
 
@@ -27,7 +28,7 @@ NodeId Raft::leadTransferee() const {
   return leader == nullptr ? kNone : leader->leadTransferee;
 }
 
-// `m.from` is who is to lead, whoever asked for it.
+// `m.from` is the transferee, not the node that requested the transfer.
 void Raft::handleTransferLeader(const Message& m, tracker::Progress& pr) {
   if (pr.isLearner()) {
     debug(hex(id()), " is learner. Ignored transferring leadership");
@@ -64,7 +65,7 @@ void Raft::startTransfer(NodeId to, tracker::Progress& pr) {
        " already has up-to-date log");
 }
 
-// Has the next leader everything by now?
+// Sends MsgTimeoutNow once the transferee has acknowledged the whole log.
 void Raft::finishTransfer(NodeId from, const tracker::Progress& pr) {
   if (from != as<Leader>().leadTransferee || pr.match() != raftLog_.lastIndex()) return;
   info(hex(id()), " sent MsgTimeoutNow to ", hex(from), " after received MsgAppResp");
@@ -75,7 +76,7 @@ void Raft::sendTimeoutNow(NodeId to) {
   send({.type = MessageType::MsgTimeoutNow, .to = to});
 }
 
-// Another entry would have to be sent first, and after it perhaps another.
+// Drops proposals during a transfer, because each new entry would delay it further.
 bool Raft::handsOver(Message&) {
   const NodeId to = as<Leader>().leadTransferee;
   if (to == kNone) return false;
@@ -84,20 +85,20 @@ bool Raft::handsOver(Message&) {
   return true;
 }
 
-// A follower is asked in place of its leader. The term is set anew when it is sent on.
+// Forwards a transfer request to the leader. send() fills in the term again.
 void Raft::forwardTransfer(Message& m) {
   m.term = 0;
   forward(m, "leader transfer msg");
 }
 
-// The leader lets us: there is nobody whom we could disturb, so we do not ask first.
+// Campaigns without a pre-election, because the leader itself requested the election.
 void Raft::handleTimeoutNow(const Message& m) {
   info(hex(id()), " [term ", term_, "] received MsgTimeoutNow from ", hex(m.from),
        " and starts an election to get leadership.");
   hup(CampaignType::CampaignTransfer);
 }
 
-// We campaign already.
+// A candidate ignores MsgTimeoutNow, because it is already campaigning.
 void Raft::ignoreTimeoutNow(const Message& m) const {
   debug(hex(id()), " [term ", term_, " state ", name(state()),
         "] ignored MsgTimeoutNow from ", hex(m.from));

@@ -1,5 +1,5 @@
-// Handing over: who may follow a leader, when it is told, and what becomes of it if
-// nobody does.
+// Tests of leadership transfer: which nodes are eligible, when MsgTimeoutNow is sent, and
+// what happens if the transfer fails.
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -14,13 +14,13 @@ namespace {
 using base::Errc;
 using enum raftpb::MessageType;
 
-// "Hand over to `to`", said to node `at`, and everything that follows from it.
+// Asks node `at` to transfer leadership to `to`, and delivers all resulting messages.
 void transfer(Cluster& cluster, NodeId at, NodeId to) {
   std::ignore = cluster[at].step({.type = MsgTransferLeader, .from = to});
   cluster.settle();
 }
 
-// "MsgApp MsgTimeoutNow": what node 1 said to `to`, in order.
+// Returns the types of the messages from node 1 to `to`, such as "MsgApp MsgTimeoutNow".
 std::string saidTo(const Cluster& cluster, NodeId to) {
   std::string out;
   for (const Message& m : cluster.seen) {
@@ -30,7 +30,7 @@ std::string saidTo(const Cluster& cluster, NodeId to) {
   return out;
 }
 
-// Three nodes of which 1 leads.
+// Returns a cluster of three nodes, led by node 1.
 Cluster ledByOne(const Config& config = {}) {
   Cluster cluster(3, config);
   cluster.campaign(1);
@@ -39,7 +39,7 @@ Cluster ledByOne(const Config& config = {}) {
   return cluster;
 }
 
-// The same, and node 3 is to lead, which can't hear it.
+// Returns a cluster in which node 1 is transferring leadership to the isolated node 3.
 Cluster handingOverToNobody(const Config& config = {}) {
   Cluster cluster = ledByOne(config);
   cluster.isolate(3);
@@ -53,7 +53,7 @@ void expectLeader(Cluster& cluster, NodeId lead) {
   EXPECT_EQ(cluster[1].leadTransferee(), kNone);
 }
 
-// Whoever has the whole log.
+// The transferee needs the whole log.
 
 TEST(Transfer, GoesAtOnceToWhoHasTheWholeLog) {
   Cluster cluster = ledByOne();
@@ -87,7 +87,7 @@ TEST(Transfer, WaitsUntilTheNextLeaderHasWhatItLacks) {
   EXPECT_EQ(terms(cluster[3]), (std::vector<Term>{1, 1, 1, 2}));
 }
 
-// redpanda#2606: what nodes 1 and 2 have counts in their votes, committed or not.
+// redpanda#2606: nodes 1 and 2 compare their whole logs when voting, committed or not.
 TEST(Transfer, WaitsForWhatIsNotCommittedToo) {
   Cluster cluster = ledByOne();
   cluster.drops = [](const Message& m) { return m.to == 3 || m.type == MsgAppResp; };
@@ -99,7 +99,7 @@ TEST(Transfer, WaitsForWhatIsNotCommittedToo) {
   expectLeader(cluster, 3);
 }
 
-// Its first answer tells that it has all that is committed, and two entries are missing.
+// The transferee's first response covers all committed entries, but two more are missing.
 TEST(Transfer, WaitsForTheLastOfManyMessages) {
   Cluster cluster = ledByOne({.maxSizePerMsg = 0, .maxInflightMsgs = 1});
   cluster.drops = [](const Message& m) { return m.to == 3 || m.type == MsgAppResp; };
@@ -111,7 +111,7 @@ TEST(Transfer, WaitsForTheLastOfManyMessages) {
     return m.from == 2;  // so nothing more is committed meanwhile
   };
   transfer(cluster, 1, 3);
-  cluster.beat(1);  // what was sent to it before is lost
+  cluster.beat(1);  // the earlier messages to node 3 were lost
   EXPECT_EQ(ofType(cluster.seen, MsgTimeoutNow).size(), 1u);
 }
 
@@ -133,7 +133,7 @@ TEST(Transfer, AFollowerPassesTheRequestOn) {
 // INV-TRANSFER-3
 TEST(Transfer, NobodyHoldsToALeaderThatWantsToGo) {
   Cluster cluster = ledByOne({.checkQuorum = true, .preVote = true});
-  cluster.campaign(2);  // they have just heard from their leader, and ignore it
+  cluster.campaign(2);  // ignored, because the leader's lease has not expired
   cluster.beat(1);
   expectLeader(cluster, 1);
 
@@ -146,11 +146,10 @@ TEST(Transfer, NobodyHoldsToALeaderThatWantsToGo) {
   }
 }
 
-// Nobody, or somebody else.
+// Transfers that fail or are superseded.
 
 TEST(Transfer, WhoMayNotLeadIsNotAsked) {
-  for (const NodeId to :
-       {NodeId{1}, NodeId{4}, NodeId{0}}) {  // itself, a stranger, nobody
+  for (const NodeId to : {NodeId{1}, NodeId{4}, NodeId{0}}) {  // self, unknown, none
     Cluster cluster = ledByOne();
     transfer(cluster, 1, to);
     expectLeader(cluster, 1);
@@ -220,7 +219,7 @@ TEST(Transfer, AnotherElectionEndsIt) {
   EXPECT_EQ(cluster[1].leadTransferee(), kNone);
 }
 
-// As long as nobody reports the loss, the time has to run out.
+// Unless the transport reports the loss, the transfer has to time out.
 TEST(Transfer, AMsgTimeoutNowThatIsLostIsNotSaidAgain) {
   Cluster cluster = ledByOne();
   cluster.ignore(MsgTimeoutNow);
@@ -236,7 +235,7 @@ TEST(Transfer, AMsgTimeoutNowThatIsLostIsNotSaidAgain) {
   EXPECT_EQ(cluster.propose(1, "x"), Error());
 }
 
-// Whoever can't be reached is probed, and its answer says once more that it has the log.
+// The leader probes an unreachable follower, whose response confirms its log again.
 TEST(Transfer, AMsgTimeoutNowWhoseLossIsReportedIsSaidAgain) {
   Cluster cluster = ledByOne();
   cluster.ignore(MsgTimeoutNow);
@@ -248,7 +247,7 @@ TEST(Transfer, AMsgTimeoutNowWhoseLossIsReportedIsSaidAgain) {
   expectLeader(cluster, 2);
 }
 
-// "Campaign, now."
+// Receiving MsgTimeoutNow.
 
 TEST(TimeoutNow, IsForFollowersOfThisTermWhoMayLead) {
   const Message now{.type = MsgTimeoutNow, .to = 1, .from = 2, .term = 5};
@@ -278,7 +277,7 @@ TEST(TimeoutNow, IsForFollowersOfThisTermWhoMayLead) {
   EXPECT_EQ(learner.raft.state(), StateType::StateFollower) << "it is a learner";
 }
 
-// Until a change of the members is applied, the next leader may count the wrong votes.
+// Until a membership change is applied, the transferee could count the wrong voters.
 TEST(TimeoutNow, WaitsForAChangeOfTheMembersToBeApplied) {
   for (const auto type :
        {raftpb::EntryType::EntryConfChange, raftpb::EntryType::EntryConfChangeV2}) {
@@ -294,14 +293,13 @@ TEST(TimeoutNow, WaitsForAChangeOfTheMembersToBeApplied) {
   }
 }
 
-// What it does not keep.
+// What a transfer does not guarantee.
 
-// etcd-io/raft#99. Node 3 votes for the next leader before the lease is over that it has
-// given the old one.
+// etcd-io/raft#99. Node 3 votes for the transferee before the old leader's lease expires.
 TEST(Transfer, AReadByLeaseMayBeOldBehindIt) {
   Cluster cluster = ledByOne(
       {.checkQuorum = true, .readOnlyOption = ReadOnlyOption::ReadOnlyLeaseBased});
-  cluster.drops = [](const Message& m) { return m.to == 1; };  // it hears of nothing
+  cluster.drops = [](const Message& m) { return m.to == 1; };  // node 1 receives nothing
   transfer(cluster, 1, 2);
   ASSERT_EQ(cluster[2].state(), StateType::StateLeader);
   ASSERT_EQ(cluster.propose(2, "new"), Error());

@@ -1,13 +1,13 @@
-// Storage on threads of its own: a Ready's work as messages.
+// Asynchronous storage writes: a Ready's work is sent to storage threads as messages.
 //
-// Without Advance, nobody waits. A Ready holds two more messages, one for the thread that
-// writes and one for the thread that applies, and what each of them earns is inside: the
-// responses, to be sent when the work is done. So promises still follow the write that
-// they promise, and the next Ready can come at once.
+// The application does not call advance(). A Ready has up to two extra messages, one for
+// the append thread and one for the apply thread. Each carries the responses to send when
+// its work is done, so acknowledgements still follow the writes that they depend on, and
+// the next Ready is available at once.
 //
-// Each thread does its work in order, and none is lost. What was written may have been
-// replaced meanwhile; that is why the answer says in which term it was asked for, and
-// which entry was the last (see storageAppendResp).
+// Each thread must process all its messages, in order. Written entries may have been
+// replaced in the meantime, so the response carries the term of the request and
+// identifies the last entry (see storageAppendResp).
 //
 // etcd: newStorageAppendMsg and newStorageApplyMsg in rawnode.go. Tested by
 // raft/rawnode_async_test.cpp.
@@ -26,7 +26,8 @@ Ready RawNode::withWork(Ready rd) const {
   return rd;
 }
 
-// Also when there are only promises: they may depend on writes that are on their way.
+// A message is needed even if there are only responses to send, because they may depend
+// on earlier writes that are still in flight.
 std::optional<Message> RawNode::storageAppend(const Ready& rd) const {
   const std::vector<Message>& promises = raft_.msgsAfterAppend();
   if (rd.entries.empty() && !rd.hardState && !rd.snapshot && promises.empty()) {
@@ -46,7 +47,7 @@ std::optional<Message> RawNode::storageAppend(const Ready& rd) const {
   return m;
 }
 
-// Committed entries belong to no term: no later one can take them back.
+// The message needs no term, because no later term can replace committed entries.
 std::optional<Message> RawNode::storageApply(const Ready& rd) const {
   if (rd.committedEntries.empty()) return std::nullopt;
   Message m{.type = MessageType::MsgStorageApply,

@@ -1,4 +1,4 @@
-// Ready's work as messages, carried out by two threads that a test moves by hand.
+// Tests of asynchronous storage writes, with two simulated threads that the test steps.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -16,7 +16,7 @@ using testing::IsEmpty;
 using testing::SizeIs;
 using enum raftpb::MessageType;
 
-// A node, its disk, and what lies in front of its two threads.
+// A node, its storage, and the queues of its append and apply threads.
 struct Threads {
   explicit Threads(Config config, std::shared_ptr<MemoryStorage> onDisk = disk({1}))
       : storage(std::move(onDisk)), node(withThreads(std::move(config), storage)) {}
@@ -27,7 +27,7 @@ struct Threads {
     return config;
   }
 
-  // Takes a Ready and returns what may be sent at once.
+  // Takes a Ready, queues its storage work, and returns the messages to send at once.
   std::vector<Message> take() {
     std::vector<Message> now;
     for (Message& m : node.ready().messages) {
@@ -39,8 +39,7 @@ struct Threads {
     return now;
   }
 
-  // The first write in the queue is done. What it has earned, but for what is to others,
-  // is not told yet.
+  // Performs the first queued write and returns its responses without delivering them.
   std::vector<Message> write() {
     const Message work = next(appends);
     storage->append(work.entries);
@@ -109,8 +108,8 @@ TEST(Async, AFollowersAnswerIsAResponseOfItsWrite) {
   EXPECT_EQ(earned[1].type, MsgStorageAppendResp);
 }
 
-// The leader says the same once more while the disk still writes it. The second answer
-// promises the same entry, so it has to wait for the same write.
+// The leader resends an entry while the follower is still writing it. The second response
+// acknowledges the same entry, so it must wait for the same write.
 // INV-ASYNC_STORAGE-1
 TEST(Async, AnAnswerWithoutAWriteOfItsOwnWaitsForTheWritesBefore) {
   Threads one({.id = 1}, disk({1, 2, 3}));
@@ -154,9 +153,9 @@ TEST(Async, OnlyWhatIsOnTheOwnDiskIsApplied) {
   EXPECT_EQ(one.node.status().applied, 1u);
 }
 
-// Entry 1 of term 1 is written, and the report is late. A leader of term 2 replaces it,
-// one of term 3 brings it back. Then the report comes, and the disk has what was in
-// between.
+// Entry 1 of term 1 is written, but the storage response is delayed. A leader of term 2
+// replaces the entry, and a leader of term 3 restores it. When the response arrives, the
+// disk holds the entry of term 2.
 // INV-ASYNC_STORAGE-2
 TEST(Async, ALateReportIsNotBelieved) {
   Threads one({.id = 1}, disk({1, 2, 3, 4, 5}));
@@ -172,15 +171,15 @@ TEST(Async, ALateReportIsNotBelieved) {
   one.tell(late);
   ASSERT_EQ(*one.storage->term(1), 2u);
 
-  // Does the node have the entry? The leader asks, and the answer waits for the write.
+  // The leader probes for the entry. The node must accept, and respond after the write.
   takes(append(4, 3, {.term = 1, .index = 1}, {}));
   EXPECT_FALSE(one.appends.back().responses.front().reject) << "it looked at its disk";
   one.settle();
   EXPECT_EQ(*one.storage->term(1), 1u);
 }
 
-// A report that was ignored must not keep entries in memory for ever. The next one speaks
-// for all, also if its own write has no entries.
+// An ignored storage response must not leave entries in memory forever. The next response
+// covers all earlier writes, even if its own write has no entries.
 // INV-ASYNC_STORAGE-2
 TEST(Async, AReportSpeaksForAllWritesBefore) {
   Threads one({.id = 1}, disk({1, 2, 3}));
@@ -228,7 +227,8 @@ TEST(Async, ApplyingPausesAtItsLimitUntilTheThreadAnswers) {
   EXPECT_THAT(one.applied, SizeIs(4));
 }
 
-// Of all that is local, two answers are let in: from threads of ours, if there are any.
+// The only local messages that step() accepts are the two responses of the node's own
+// storage threads, and only with asyncStorageWrites.
 TEST(Async, OnlyOwnThreadsAreHeard) {
   const Message answer{
       .type = MsgStorageAppendResp, .to = 1, .from = kLocalAppendThread, .term = 1};

@@ -1,5 +1,5 @@
-// What happens between a Ready taken and that Ready advanced: the disk writes, and the
-// world goes on.
+// Tests of messages and ticks that arrive between ready() and advance(), while the
+// application is writing to disk.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -16,9 +16,9 @@ using testing::HasSubstr;
 using testing::IsEmpty;
 using enum raftpb::MessageType;
 
-// Our entry 3 of term 1 is being written when two elections pass: term 2 replaces entry
-// 2, and in term 3 we lead again and put another entry at 3. What is reported then is the
-// write of an entry that is gone.
+// While node 1 writes entry 3 of term 1, two elections take place: term 2 replaces entry
+// 2, and in term 3 node 1 leads again and appends another entry 3. The completed write
+// then refers to an entry that no longer exists.
 // INV-READY-2
 TEST(Meanwhile, OurAcknowledgementOfAReplacedEntryIsNotTakenForItsSuccessor) {
   Application app = leaderOfThree();
@@ -44,8 +44,8 @@ TEST(Meanwhile, OurAcknowledgementOfAReplacedEntryIsNotTakenForItsSuccessor) {
   EXPECT_EQ(app.node->status().hardState.commit, 3u) << "and now on two";
 }
 
-// A leader of term 3 sends what older terms have left. The report of the write names the
-// term of the last entry, by which it is recognized.
+// A leader of term 3 sends entries of older terms. The storage response must identify the
+// last entry by that entry's own term.
 TEST(Meanwhile, AWriteOfOlderTermsEntriesIsRecognized) {
   std::vector<std::string> lines;
   Application app(
@@ -91,7 +91,7 @@ TEST(Meanwhile, AVoteThatIsAskedForWaitsForItsOwnWrite) {
   EXPECT_TRUE(next.mustSync);
 }
 
-// What a leader asked to apply counts as applied whoever leads when it is done.
+// Applied entries count as applied even if the leader changes before advance().
 TEST(Meanwhile, LeadershipMayBeLostBeforeWhatIsAppliedIsReported) {
   Application app = leaderOfThree({.maxUncommittedEntriesSize = 8});
   EXPECT_EQ(app.node->propose("12345678"), Error());
@@ -107,7 +107,7 @@ TEST(Meanwhile, LeadershipMayBeLostBeforeWhatIsAppliedIsReported) {
   EXPECT_THAT(app.turn().committedEntries, IsEmpty());
 }
 
-// The clock does not wait for the disk.
+// Ticks continue while the disk writes.
 TEST(Meanwhile, TimePassesAndHeartbeatsWaitForTheNextReady) {
   Application app = leaderOfThree();
   EXPECT_EQ(app.node->propose("a"), Error());

@@ -1,4 +1,5 @@
-// A group that rests: who finds out that it may, and what time does to it meanwhile.
+// Tests of quiescing an idle group: how a leader detects that its followers are caught
+// up, and what tickQuiesced does.
 #include <gtest/gtest.h>
 
 #include <string>
@@ -17,7 +18,7 @@ void rest(RawNode& node, int ticks) {
   for (; ticks > 0; --ticks) node.tickQuiesced();
 }
 
-// Node 1 follows leader 2 of three, and has just heard from it.
+// Returns node 1 of three, which has just received a heartbeat from leader 2.
 Application resting() {
   Application app({.id = 1, .electionTick = kElectionTick, .checkQuorum = true},
                   disk({1, 2, 3}));

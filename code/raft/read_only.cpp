@@ -1,4 +1,4 @@
-// Counting reads. Tested by raft/read_only_test.cpp.
+// Tracks the reads that await confirmation. Tested by raft/read_only_test.cpp.
 #include "raft/read_only.hpp"
 
 #include <algorithm>
@@ -9,7 +9,7 @@
 namespace raft {
 namespace {
 
-constexpr std::size_t kWidth = 8;  // bytes of a number on the wire, the lowest first
+constexpr std::size_t kWidth = 8;  // bytes in a heartbeat context, little-endian
 
 std::string encoded(std::uint64_t number) {
   std::string bytes;

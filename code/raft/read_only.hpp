@@ -1,13 +1,14 @@
-// ReadOnly: the reads that wait until a majority has said that we still lead.
+// ReadOnly: the queue of reads that wait for a majority to confirm the leadership.
 //
-// Reads are numbered as they come. A heartbeat carries the number of reads so far, and a
-// follower says it back: "when I answered, you led, and these reads had been asked". So
-// the number that a majority has said back confirms every read up to it, and it is found
-// as a commit index is found: quorum::JointConfig::committedIndex.
+// Reads are numbered in order of arrival. A heartbeat carries the number of reads so far,
+// and the follower echoes that number, which proves that it still accepted the leader
+// after those reads arrived. The highest number that a majority has echoed confirms all
+// reads up to it. It is computed like a commit index, by
+// quorum::JointConfig::committedIndex.
 //
-// The number has to be new for each read. Until v3.7 etcd sent the caller's own context
-// instead. Callers ask again with the same one, and then a late answer to the first
-// question confirmed the second, and whatever read had come between them (etcd#20418).
+// Each read needs a new number. Until v3.7 etcd sent the caller's context instead.
+// Callers retry with the same context, so a late response for the first attempt confirmed
+// the retry and every read that had arrived in between (etcd#20418).
 //
 // etcd: read_only.go. The paper, §8; thesis §6.4. Tested by raft/read_only_test.cpp.
 #pragma once
@@ -23,38 +24,42 @@
 
 namespace raft {
 
-/// How many reads a heartbeat speaks of, or the answer to it; 0 if it speaks of none.
+/// Decodes the number of reads in the context of a heartbeat or its response. Returns 0
+/// if the context holds no such number.
 std::uint64_t readsIn(const base::Bytes& context);
 
-/// A read that waits, and how far the log was committed when it was asked for.
+/// A pending read, and the commit index at the time it arrived.
 struct ReadIndexRequest {
   raftpb::Message request;
   Index index;
 };
 
-/// A leader's reads, oldest first.
+/// A leader's unconfirmed reads, oldest first.
 class ReadOnly {
  public:
-  /// A read was asked for while everything up to `committed` was committed.
+  /// Queues a read that arrived when the commit index was `committed`.
   void addRequest(Index committed, raftpb::Message request);
 
-  /// `from` has said this context back. One that no heartbeat of ours had is ignored.
+  /// Records that node `from` has echoed `context`. Ignores a context that is malformed
+  /// or counts more reads than have arrived.
   void recvAck(NodeId from, const base::Bytes& context);
 
-  /// The reads that `voters` have confirmed by now, which wait no more.
+  /// Removes and returns the reads that a quorum of `voters` has confirmed.
   std::vector<ReadIndexRequest> maybeAdvance(const quorum::JointConfig& voters);
 
-  /// What a heartbeat says to confirm every read that waits; nothing if none does.
+  /// Returns the heartbeat context that covers all pending reads, or empty bytes if there
+  /// are none.
   base::Bytes heartbeatCtx() const;
 
-  bool isWaiting() const { return !unconfirmedReads_.empty(); }  ///< does any read wait?
+  /// Returns whether any read is waiting for confirmation.
+  bool isWaiting() const { return !unconfirmedReads_.empty(); }
 
  private:
   std::uint64_t asked() const { return confirmedReads_ + unconfirmedReads_.size(); }
 
   std::deque<ReadIndexRequest> unconfirmedReads_;
-  std::uint64_t confirmedReads_ = 0;      // so many have left the queue
-  std::map<NodeId, std::uint64_t> acks_;  // the highest number that each has said back
+  std::uint64_t confirmedReads_ = 0;      // the number of reads that have left the queue
+  std::map<NodeId, std::uint64_t> acks_;  // the highest number that each node has echoed
 };
 
 }  // namespace raft

@@ -15,7 +15,7 @@ raftpb::Message question(const std::string& context) {
   return m;
 }
 
-// "a@11 b@12": the reads that are confirmed now.
+// Returns the newly confirmed reads as context@index, for example "a@11 b@12".
 std::string confirmed(ReadOnly& reads, const quorum::JointConfig& voters = kThree) {
   std::string out;
   for (const ReadIndexRequest& read : reads.maybeAdvance(voters)) {
@@ -78,7 +78,7 @@ TEST(ReadOnly, BothHalvesOfAJointConfigurationMustConfirm) {
   EXPECT_EQ(confirmed(reads, joint), "a@11");
 }
 
-// A leader that was removed leads until somebody else does, and has no say.
+// A removed leader remains leader until it is replaced, but is not part of the quorum.
 TEST(ReadOnly, WhoeverIsNoVoterConfirmsNothing) {
   const quorum::JointConfig other{.incoming = {2}};
   ReadOnly reads;
@@ -98,7 +98,7 @@ TEST(ReadOnly, AHeartbeatSaysEightBytesTheLowestFirst) {
   EXPECT_EQ(readsIn(reads.heartbeatCtx()), 0x0102u);
 }
 
-// Until v3.7 etcd's heartbeats had contexts of other lengths, and anybody may send one.
+// Until v3.7 etcd's heartbeat contexts had other lengths, and a peer can send any bytes.
 TEST(ReadOnly, ContextsThatWeNeverSentConfirmNothing) {
   const std::string strange[] = {
       "", "a", "nine byte", std::string("\x02\0\0\0\0\0\0\0", 8), std::string(8, '\xff')};

@@ -1,8 +1,8 @@
-// ReadState: the answer to "from which index on is a read up to date?"
+// ReadState: the result of a ReadIndex request.
 //
-// Whoever asks gives a context along, and finds it here again: answers may come in
-// another order, late, or never. The read is up to date when the application has applied
-// everything up to `index`.
+// The caller passes a context with the request and finds it again in the result, because
+// results may arrive out of order, late or never. The read is linearizable once the
+// application has applied all entries up to `index`.
 //
 // etcd: ReadState in read_only.go. Tested by raft/read_only_test.cpp.
 #pragma once
@@ -12,10 +12,10 @@
 
 namespace raft {
 
-/// One answer to RawNode::readIndex.
+/// The result of one call of RawNode::readIndex.
 struct ReadState {
-  Index index = 0;              ///< apply so far, then read
-  base::Bytes requestCtx = {};  ///< what was given to readIndex
+  Index index = 0;              ///< Apply up to this index before reading.
+  base::Bytes requestCtx = {};  ///< The context that was passed to readIndex.
 
   bool operator==(const ReadState&) const = default;
 };

@@ -1,9 +1,9 @@
-// Reads in storms: whatever anybody knew to be committed when a read was asked for is
-// covered by its answer.
+// A randomized test of ReadIndex: each result must be at least the highest index that any
+// node had committed when the read was requested.
 //
-// A storm loses, doubles and delays messages, replaces leaders and crashes nodes. Whoever
-// asks gives up now and then, and asks again with the same context: that is how etcd's
-// server came to read old values (etcd#20418).
+// The test drops, duplicates and delays messages, replaces leaders and crashes nodes.
+// Clients sometimes retry with the same context, which is how etcd's server came to
+// return stale values (etcd#20418).
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -46,7 +46,7 @@ class ReadStorm {
     for (Message& m : nodes_[id - 1]->write()) network_.push_back(std::move(m));
   }
 
-  // Of 100 times: a message arrives in 60, and so on down.
+  // Performs one random action. The thresholds are cumulative percentages.
   void act() {
     const std::uint32_t what = random_.below(100);
     const NodeId who = 1 + random_.below(kNodes);
@@ -69,11 +69,11 @@ class ReadStorm {
     }
   }
 
-  // Some messages are lost, and some come again. What is for or from a node that is cut
-  // off is late: it arrives when the next cut begins.
+  // Delivers, drops or duplicates one message. Messages to or from the partitioned node
+  // are delayed until the partition changes.
   void deliver() {
     if (random_.below(200) == 0) {
-      cutOff_ = random_.below(kNodes + 1);  // or nobody
+      cutOff_ = random_.below(kNodes + 1);  // 0 means no partition
       for (Message& m : std::exchange(late_, {})) network_.push_back(std::move(m));
     }
     if (network_.empty()) return;
@@ -110,9 +110,9 @@ class ReadStorm {
   std::deque<Message> network_;
   std::deque<Message> late_;
   NodeId cutOff_ = kNone;
-  Index known_ = 0;                       // the highest index that anybody has committed
-  int question_ = 0;                      // the last
-  std::map<std::string, Index> askedAt_;  // what was known when a context was new
+  Index known_ = 0;                       // the highest commit index of any node
+  int question_ = 0;                      // the most recent context
+  std::map<std::string, Index> askedAt_;  // `known_` at each context's first use
 };
 
 // INV-READ_INDEX-1

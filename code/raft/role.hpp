@@ -1,11 +1,10 @@
-// Follower, candidate, leader: what each of them remembers.
+// The state that belongs to each role: follower, candidate and leader.
 //
-// A role begins with an empty memory. It is assigned whole when the role changes, so
-// there is nothing of an older role that somebody has to remember to forget. Term and
-// vote outlive the role; they are Raft's own.
+// A role change assigns a whole new struct, so no state of the previous role can be left
+// over by mistake. The term and the vote outlive a role and are fields of Raft.
 //
-// etcd keeps these as fields of type raft, in raft.go, and clears them in reset. Tested
-// by raft/raft_election_test.cpp.
+// etcd keeps this state in fields of type raft, in raft.go, and clears them in reset.
+// Tested by raft/raft_election_test.cpp.
 #pragma once
 
 #include <cstdint>
@@ -24,60 +23,61 @@
 
 namespace raft {
 
-/// Why a node campaigns.
+/// The kind of campaign that a node starts.
 enum class CampaignType : std::uint8_t {
-  CampaignElection,  ///< its time is up, or it was told to
+  CampaignElection,  ///< An election, after a timeout or on request.
 #if STAGE >= PREVOTE
-  CampaignPreElection,  ///< the same, but it asks first whether anybody would vote for it
+  CampaignPreElection,  ///< A pre-election, which does not increment the term.
 #endif
 #if STAGE >= TRANSFER
-  CampaignTransfer,  ///< its leader hands over to it
+  CampaignTransfer,  ///< An election that the leader requested for a transfer.
 #endif
 };
 
-/// What a campaign asks the voters.
+/// The parameters of a campaign's vote requests.
 struct Ballot {
-  Term term;                     ///< the one it wants to lead in
-  raftpb::MessageType request;   ///< MsgVote
-  raftpb::MessageType response;  ///< MsgVoteResp
-  base::Bytes context = {};      ///< said with the request
+  Term term;                     ///< The term that the candidate wants to lead.
+  raftpb::MessageType request;   ///< MsgVote, or MsgPreVote in a pre-election.
+  raftpb::MessageType response;  ///< The matching response type.
+  base::Bytes context = {};      ///< Sent with each request.
 };
 
-/// Hears the leader of its term, or waits for one.
+/// The state of a follower: the leader of its term, or kNone if the leader is unknown.
 struct Follower {
   NodeId lead = kNone;
 };
 
-/// Asks for votes, and counts them.
+/// The state of a candidate: the votes that it has received.
 struct Candidate {
   tracker::Votes votes = {};
 #if STAGE >= PREVOTE
-  bool asksFirst = false;  // a pre-candidate: they are no votes yet
+  bool asksFirst = false;  // true for a pre-candidate, whose `votes` are pre-votes
 #endif
 };
 
-/// Sends its log, and is heard.
+/// The state that only a leader has.
 struct Leader {
   int heartbeatElapsed = 0;  // ticks since its last heartbeat
 #if STAGE >= TRANSFER
-  NodeId leadTransferee = kNone;  // to whom it hands over
+  NodeId leadTransferee = kNone;  // the target of a leadership transfer
 #endif
 #if STAGE >= MEMBERSHIP
-  Index pendingConfIndex = 0;  // no change of the members comes before this is applied
+  Index pendingConfIndex = 0;  // must be applied before the next membership change
 #endif
 #if STAGE >= READY
   std::uint64_t uncommittedSize = 0;  // bytes of data not yet applied
 #endif
 #if STAGE >= READ_INDEX
-  ReadOnly readOnly = {};                                      // reads to be confirmed
-  std::vector<raftpb::Message> pendingReadIndexMessages = {};  // ... to be begun
+  ReadOnly readOnly = {};  // reads that await confirmation
+  // Reads that wait for the first committed entry of this term.
+  std::vector<raftpb::Message> pendingReadIndexMessages = {};
 #endif
 };
 
-/// A node is one of them at any time.
+/// A node's current role, with that role's state.
 using Role = std::variant<Follower, Candidate, Leader>;
 
-/// The role's name, as others ask for it.
+/// Returns the StateType that corresponds to a role.
 constexpr StateType stateOf(const Follower&) {
   return StateType::StateFollower;
 }

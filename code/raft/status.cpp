@@ -1,5 +1,5 @@
-// A node's status for whoever watches it: etcd's server shows the same JSON, as
-// raft.status, below /debug/vars. Tested by raft/status_test.cpp.
+// Formats a node's status as JSON. etcd's server publishes the same JSON as raft.status
+// under /debug/vars. Tested by raft/status_test.cpp.
 #include "raft/status.hpp"
 
 #include "base/text.hpp"
@@ -12,7 +12,7 @@ using base::text;
 
 namespace {
 
-// A name or an id: there is nothing in them to escape.
+// Quotes a name or an ID, neither of which needs escaping.
 std::string quoted(std::string_view word) {
   return text("\"", word, "\"");
 }

@@ -1,5 +1,5 @@
-// A status as JSON. The texts are what etcd's Status.MarshalJSON (raft v3.7.0) makes of
-// the same status; its map has no order, ours is that of the ids.
+// The expected strings are the output of etcd's Status.MarshalJSON (raft v3.7.0) for the
+// same status. etcd's progress map is unordered, while ours is sorted by ID.
 #include "raft/status.hpp"
 
 #include <gtest/gtest.h>
@@ -9,7 +9,7 @@
 namespace raft::test {
 namespace {
 
-// The followers' part of a status, by what they answer to node 1a, whose log ends at 12.
+// Returns the progress of three members, as tracked by leader 1a, whose log ends at 12.
 tracker::ProgressMap threeMembers() {
   const auto one = [](Index next, Index match) {
     tracker::Progress pr(next, tracker::Inflights(8), false);

@@ -1,4 +1,5 @@
-// What a node believes that it can't check: docs/reference/what-the-core-trusts.
+// Tests of the claims that a node trusts because it cannot verify them. See
+// docs/reference/what-the-core-trusts.
 #include <gtest/gtest.h>
 
 #include <limits>
@@ -93,7 +94,8 @@ TEST(TrustDeathTest, AHeartbeatThatCommitsTooMuchStopsTheNode) {
                "nothing is committed that is not in the log");
 }
 
-// A message that begins before it is answered, and not looked at.
+// A MsgApp that starts below the commit index gets a response, but its entries are
+// ignored.
 TEST(Trust, WhatIsCommittedNoMessageReplaces) {
   for (Index before = 0; before < 3; ++before) {
     Application app({.id = 1}, disk({1, 2, 3}, logOf({1, 1, 1}),
@@ -124,7 +126,8 @@ TEST(Trust, ASnapshotReplacesWhatIsCommittedToo) {
 }
 #endif
 
-// Terms can be used up, by one message.
+// A single message can raise the term to its maximum, after which no election is
+// possible.
 TEST(TrustDeathTest, NobodyCampaignsAfterTheLastTerm) {
   Application app({.id = 1}, disk({1, 2, 3}));
   std::ignore = app.node->step({.type = MsgHeartbeat, .to = 1, .from = 2, .term = kMost});

@@ -1,4 +1,5 @@
-// Changes as bytes. Tested by raft/confchange/entry_test.cpp.
+// Encoding and decoding of configuration changes. Tested by
+// raft/confchange/entry_test.cpp.
 #include "raft/confchange/entry.hpp"
 
 #include <string_view>
@@ -37,7 +38,7 @@ bool isChange(const Entry& entry) {
          entry.type == EntryType::EntryConfChangeV2;
 }
 
-// Of an entry that is a change.
+// Decodes an entry for which isChange is true.
 base::Result<ConfChangeV2> read(const Entry& entry) {
   ConfChangeV2 change;
   ConfChange older;

@@ -1,7 +1,7 @@
-// A change of the members on its way through the log: as an entry, and back.
+// Converts configuration changes to log entries and back.
 //
-// There are two kinds. ConfChange is the older one and changes one member; ConfChangeV2
-// can say all that it says. So both are read as the second.
+// There are two formats. The older ConfChange changes one member. ConfChangeV2 can
+// express every ConfChange, so both formats are decoded as ConfChangeV2.
 //
 // etcd: raftpb/confchange.go. Tested by raft/confchange/entry_test.cpp.
 #pragma once
@@ -14,21 +14,23 @@
 
 namespace raft::confchange {
 
-/// The entry that proposes this change.
+/// Returns the log entry that proposes a ConfChange.
 raftpb::Entry entryOf(const raftpb::ConfChange& change);
-raftpb::Entry entryOf(const raftpb::ConfChangeV2& change);  ///< the same
+/// Returns the log entry that proposes a ConfChangeV2.
+raftpb::Entry entryOf(const raftpb::ConfChangeV2& change);
 
-/// The same change in the newer words.
+/// Converts a ConfChange to the equivalent ConfChangeV2.
 raftpb::ConfChangeV2 asV2(const raftpb::ConfChange& change);
 
-/// The change that an entry holds; nothing if it is of another type. Stops the process if
-/// its bytes are none: every other node would read something else.
+/// Returns the configuration change in `entry`, or nullopt for other entry types. Aborts
+/// if the data cannot be decoded, because continuing could make the nodes diverge.
 std::optional<raftpb::ConfChangeV2> changeIn(const raftpb::Entry& entry);
 
-/// Whether changeIn can read it.
+/// Returns whether changeIn can process `entry` without aborting.
 bool isReadable(const raftpb::Entry& entry);
 
-/// "transition:ConfChangeTransitionAuto changes:{type:ConfChangeAddNode node_id:4}".
+/// Formats a change for log lines, for example "transition:ConfChangeTransitionAuto
+/// changes:{type:ConfChangeAddNode node_id:4}".
 std::string describe(const raftpb::ConfChangeV2& change);
 
 }  // namespace raft::confchange

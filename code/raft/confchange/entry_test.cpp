@@ -30,7 +30,8 @@ TEST(ConfChangeEntry, AnyOtherEntryHoldsNone) {
   EXPECT_EQ(changeIn({.data = marshal(kNewer)}), std::nullopt);
 }
 
-// The older kind without bytes adds nobody; the newer one has nothing to change.
+// An empty ConfChange adds node 0, which is ignored; an empty ConfChangeV2 has no
+// changes.
 TEST(ConfChangeEntry, NoBytesAreAChangeOfNothing) {
   EXPECT_EQ(changeIn({.type = EntryType::EntryConfChange}),
             (ConfChangeV2{.changes = {{ConfChangeAddNode, 0}}}));

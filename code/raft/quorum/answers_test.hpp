@@ -1,4 +1,4 @@
-// What voters have answered, as tests write it.
+// Helpers with which tests specify the voters' acknowledgements and votes.
 #pragma once
 
 #include <map>
@@ -12,7 +12,8 @@ namespace raft::quorum::test {
 using Acks = std::map<NodeId, Index>;
 using Votes = std::map<NodeId, bool>;
 
-/// What a quorum asks: in(Acks{{1, 5}, {2, 3}}) knows nothing of other voters.
+/// Returns the lookup function that a quorum calls. For example, in(Acks{{1, 5}, {2, 3}})
+/// returns nullopt for every voter except 1 and 2.
 template <class Answer>
 auto in(std::map<NodeId, Answer> answers) {
   return [answers = std::move(answers)](NodeId id) -> std::optional<Answer> {

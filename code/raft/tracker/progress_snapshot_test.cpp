@@ -1,4 +1,4 @@
-// A follower that waits for a snapshot, as its leader sees it.
+// Tests of the leader's Progress for a follower that waits for a snapshot.
 #include <gtest/gtest.h>
 
 #include "raft/tracker/progress.hpp"
@@ -6,7 +6,7 @@
 namespace raft::tracker {
 namespace {
 
-// What it has is known up to 1; a snapshot that ends at 10 is on its way.
+// Returns a Progress with match index 1 and a pending snapshot at index 10.
 Progress waiting() {
   Progress progress(5, Inflights(256), false);
   progress.maybeUpdate(1);
@@ -36,7 +36,7 @@ TEST(ProgressSnapshot, IsProbedAfterTheSnapshotOrAfterTheMatch) {
   EXPECT_EQ(toString(failed), "StateProbe match=1 next=2 inactive");
 }
 
-// A newer state than the one that was sent: from there on.
+// The follower acknowledges a newer index than the snapshot's; replication resumes there.
 TEST(ProgressSnapshot, GoesOnAfterWhatTheFollowerHas) {
   Progress progress = waiting();
   EXPECT_TRUE(progress.maybeUpdate(14));
