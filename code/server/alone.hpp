@@ -1,6 +1,6 @@
-// Alone: a cluster of one member. It elects itself, and commits what it has written.
+// Alone: a single-member cluster, which elects itself and commits what it has written.
 //
-// Everything about a disk can be tried with it, and a small service may want no more.
+// It exercises all of the storage code, and may be enough for a small service.
 //
 // Tested by server/member_test.cpp.
 #pragma once
@@ -11,13 +11,13 @@
 
 namespace server {
 
-/// A member with a node of its own, and nobody to send to.
+/// A Member with its own RawNode and no peers.
 class Alone {
  public:
   explicit Alone(Member member) : member_(std::move(member)), node_(member_.config()) {}
 
-  /// Begins the cluster, or comes back to it, and leads. Everything that was ever applied
-  /// is applied when it returns without an Error.
+  /// Bootstraps or restarts the cluster and becomes its leader. On success, every entry
+  /// that was applied before the restart has been applied again.
   Error start() {
     if (member_.isNew()) node_.bootstrap({{.id = node_.id()}});
     if (const Error error = work()) return error;
@@ -25,7 +25,7 @@ class Alone {
     return work();
   }
 
-  /// The same for one proposal.
+  /// Proposes `data`. On success, the entry has been written, committed and applied.
   Error add(base::Bytes data) {
     if (const Error error = node_.propose(std::move(data))) return error;
     return work();

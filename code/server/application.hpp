@@ -1,8 +1,8 @@
-// Application: what a cluster agrees about.
+// Application: the state machine that a cluster replicates.
 //
-// Raft makes the members apply the same entries in the same order. So their states are
-// the same, if an application does one thing: decide by nothing but its state and the
-// entry. The clock, a random number or the name of the machine would be other things.
+// Raft makes all members apply the same entries in the same order. Their states are
+// therefore equal if the application is deterministic: the next state may depend only on
+// the current state and the entry, never on the clock, a random number or the host.
 //
 // Tested by server/member_test.cpp.
 #pragma once
@@ -21,42 +21,45 @@
 
 namespace server {
 
-/// The state of one member. It lives in memory, and is made again at each start.
+/// One member's state machine. It is kept in memory and rebuilt at each start.
 class Application {
  public:
   virtual ~Application() = default;
 
-  /// A proposal is committed, and not empty. They come in order, each once.
+  /// Applies a committed, non-empty entry. Entries arrive in log order, each once.
   virtual void apply(const raftpb::Entry& entry) = 0;
 
-  /// All of the state, as bytes that another member can restore.
+  /// Serializes the whole state, so that any member can restore it.
   virtual std::string save() const = 0;
 
-  /// Forgets the state for one that save() has returned.
+  /// Replaces the current state with one that save() has returned.
   virtual void restore(std::string_view state) = 0;
 #if STAGE >= SERVER
 
-  /// A state that is too large for a string lies in a file, and save() says only what is
-  /// to stand before it, or nothing. What this returns writes the state as it is now: the
-  /// call takes no time, and the writing does. Null: save() says everything.
+  /// Returns a function that writes the current state to a file, for a state that is too
+  /// large for a string. save() then returns only the part that precedes the file, if
+  /// any. This call must be fast, and the writing may be slow. Returns null if save()
+  /// returns the whole state.
   virtual snap::WriteState saveFile() const { return nullptr; }
 
-  /// The file of such a state. restore() was called before, with what save() had said.
+  /// Loads a file that saveFile() has produced. restore() has already been called with
+  /// the matching result of save().
   virtual base::Error restoreFile(const fs::File& /*state*/) {
     return std::make_error_code(std::errc::not_supported);
   }
 
-  /// A leader sends a state in one piece: what save() says, and the file. This is its end
-  /// that belongs in the file. A Server calls this on the transport's threads, so it must
-  /// not use the state. It calls the other functions from one thread at a time.
+  /// Returns the suffix of a leader's snapshot data that belongs in the state file. The
+  /// leader sends the result of save() followed by the file. A Server calls this function
+  /// on the transport's threads, so it must not use the state. A Server calls the other
+  /// functions from one thread at a time.
   virtual std::string_view fileIn(std::string_view /*state*/) const { return {}; }
 
-  /// The same number for the same state, whichever way it came about. It is asked for
-  /// after each batch of entries, so it has to be at hand. None: nobody compares.
+  /// Returns a hash that is equal for equal states, however they were reached, or nothing
+  /// if states are not compared. It is called after each batch, so it must be fast.
   virtual std::optional<std::uint64_t> stateHash() const { return std::nullopt; }
 
-  /// The newest format of entries that it reads: see rafthttp/format.hpp. 0: its entries
-  /// have no such numbers.
+  /// Returns the newest entry format that the application reads (see
+  /// rafthttp/format.hpp), or 0 if its entries have no format numbers.
   virtual unsigned newestFormat() const { return 0; }
 
   /// Returns the approximate size in bytes of a snapshot of the current state, in
@@ -66,7 +69,7 @@ class Application {
 #endif
 #if STAGE >= DATABASE_FILE
 
-  /// Before so many entries more, another snapshot of this state is not worth its cost.
+  /// Returns the minimum number of entries that justifies another snapshot of this state.
   virtual raftpb::Index snapshotCount() const { return 0; }
 #endif
 };

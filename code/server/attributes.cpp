@@ -1,4 +1,4 @@
-// Requests of etcd's, field by field. Tested by server/attributes_test.cpp.
+// Encodes etcd's requests field by field. Tested by server/attributes_test.cpp.
 #include "server/attributes.hpp"
 
 #include <nlohmann/json.hpp>
@@ -33,7 +33,7 @@ std::string field(std::uint32_t number, std::string_view bytes) {
 std::string attributesOf(const MemberInfo& member, std::uint64_t request,
                          std::string_view version) {
   const auto known = rafthttp::versionOf(version);
-  if (known && *known < rafthttp::Version{.major = 3, .minor = 5}) {  // a Request
+  if (known && *known < rafthttp::Version{.major = 3, .minor = 5}) {  // a v2 Request
     const nlohmann::json file = {{"name", member.name},
                                  {"clientURLs", member.clientUrls}};
     return field(1, request) + field(2, "PUT") +
@@ -42,7 +42,7 @@ std::string attributesOf(const MemberInfo& member, std::uint64_t request,
   }
   std::string attributes = field(1, member.name);
   for (const std::string& url : member.clientUrls) attributes += field(2, url);
-  constexpr std::uint32_t kClusterMemberAttrSet = 1301;  // of an InternalRaftRequest
+  constexpr std::uint32_t kClusterMemberAttrSet = 1301;  // InternalRaftRequest field
   return field(1, request) +
          field(kClusterMemberAttrSet, field(1, member.id) + field(2, attributes));
 }

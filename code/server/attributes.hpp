@@ -1,10 +1,10 @@
-// Attributes: a member's name, as etcd's members learn it.
+// Attributes: publishes a member's name and client URLs to etcd members.
 //
-// Whoever is added is a number and an address. Its name, and where its clients reach it,
-// it says itself: by a proposal, like any other. Until then, etcdctl calls it unstarted.
+// A newly added member has only an ID and peer URLs. It publishes its name and client
+// URLs itself, in an ordinary proposal. Until then, etcdctl lists it as unstarted.
 //
-// Versions before 3.5 read that in the words of etcd's first API, as a file to be
-// written; later ones have a request for it.
+// Versions before 3.5 expect a PUT request of etcd's v2 API. Later versions have a
+// dedicated request type.
 //
 // etcd: publish and publishV3 in server/etcdserver/server.go. Tested by
 // server/attributes_test.cpp.
@@ -17,7 +17,8 @@
 
 namespace server {
 
-/// The proposal of a request with this id, for a cluster of this version.
+/// Encodes the proposal that publishes the attributes of `member`, with the request ID
+/// `request`, for a cluster of the given version.
 std::string attributesOf(const MemberInfo& member, std::uint64_t request,
                          std::string_view version);
 

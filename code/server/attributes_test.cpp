@@ -15,7 +15,7 @@ TEST(Attributes, AreAFileForOldMembers) {
             "\"&{\"clientURLs\":[\"http://w\"],\"name\":\"w\"}");
 }
 
-// As `publishV3` of etcd 3.6 proposes them.
+// The bytes that `publishV3` of etcd 3.6 proposes.
 TEST(Attributes, AreARequestForNewOnes) {
   EXPECT_EQ(attributesOf(kWitness, 7, "3.5.0"),
             "\x08\x07\xaa\x51\x12\x08\xab\x01\x12\x0d\x0a\x01w\x12\x08http://w"s);

@@ -1,4 +1,4 @@
-// From a state to a file, and to a member. Tested by server/backup_test.cpp.
+// Writes, reads and restores backups. Tested by server/backup_test.cpp.
 #include "server/backup.hpp"
 
 #include <algorithm>
@@ -20,7 +20,7 @@ namespace {
 
 constexpr std::string_view kFirstWords = "raftkv backup ";
 
-// Says all that can be checked, so whoever reads a file writes this line once more.
+// The header has the size and the checksum, so a reader verifies by recomputing it.
 std::string headOf(std::string_view bytes) {
   const std::string sum = raft::hex(base::crc32c(0, bytes));
   return base::text(kFirstWords, "1: ", bytes.size(), " bytes, sum ", sum, "\n");
@@ -61,16 +61,16 @@ Result<raft::NodeId> memberIdOf(fs::Directory& directory) {
   return id;
 }
 
-// Entries that we don't know to be committed count, too. The leader may have told a
-// client that they are, and died before it told us. (etcd's --force-new-cluster drops
-// them.)
+// Entries beyond the local commit index are applied too. The leader may have acknowledged
+// them to a client and failed before this member learned that they were committed.
+// (etcd's --force-new-cluster drops them.)
 Result<raftpb::Snapshot> readMember(fs::Directory& directory, Application& application) {
   const Result<raft::NodeId> id = memberIdOf(directory);
   if (!id) return id.error();
   const auto names = directory.names();
   if (!names) return names.error();
   const auto isLog = [](const std::string& name) { return name.ends_with(".wal"); };
-  if (std::ranges::none_of(*names, isLog)) {  // else one would begin here
+  if (std::ranges::none_of(*names, isLog)) {  // or a new log would be created
     return make_error_code(std::errc::no_such_file_or_directory);
   }
   const Result<Diagnosis> found = diagnose(directory, *id, wal::kSegmentSize);
@@ -106,7 +106,8 @@ Result<std::vector<MemberInfo>> membersFor(const raftpb::Snapshot& state,
   return initialCluster(cluster, base::text(token, " ", sum));
 }
 
-// The identity goes first: with it and without a log, nobody begins.
+// The identity is saved first, because a member with an identity but no log refuses to
+// start.
 Error beginWith(const raftpb::Snapshot& state, const std::vector<MemberInfo>& members,
                 const Identity& identity, fs::Directory& directory,
                 Application& application, std::uint64_t segmentSize) {

@@ -1,12 +1,12 @@
-// Backup: a state in one file, from which a new cluster can begin.
+// Backup: a member's state in one file, from which a new cluster can be started.
 //
 //   raftkv backup 1: 96 bytes, sum 8f3a12cd
 //   ...                                      a raftpb::Snapshot, of 96 bytes
 //
-// An old copy of a member's directory must never be started: the member has promised
-// things since then of which the copy knows nothing. A state alone has promised nothing.
-// Whoever begins with it is another member, of another cluster, and nobody who belonged
-// to the old one can take part.
+// An old copy of a member's directory must never be started, because the copy lacks the
+// votes and acknowledgements that the member has sent since. A backup contains only the
+// state. A member that is restored from it gets a new member ID and a new cluster ID, so
+// no member of the old cluster can take part.
 //
 // etcd: Restore in etcdutl/snapshot/v3_snapshot.go, --force-new-cluster. Tested by
 // server/backup_test.cpp and `./book test --only cluster`.
@@ -23,28 +23,28 @@
 
 namespace server {
 
-/// The file for what Server::backup returns.
+/// Returns the contents of the backup file for a result of Server::backup.
 std::string backupOf(const raftpb::Snapshot& state);
 
-/// The state in such a file. std::errc::invalid_argument: it is another kind of file;
-/// illegal_byte_sequence: it is damaged, or not whole.
+/// Parses the contents of a backup file. Returns std::errc::invalid_argument if it is
+/// another kind of file, and illegal_byte_sequence if it is damaged or incomplete.
 Result<raftpb::Snapshot> readBackup(std::string_view file);
 
 /// Returns the ID of the member that wrote `directory`. If the file `identity` is missing
 /// or damaged, the ID is taken from the log.
 Result<raft::NodeId> memberIdOf(fs::Directory& directory);
 
-/// The state of a member that is not running. The application has to be as new.
+/// Reads the state of a stopped member from its directory. `application` must be empty.
 Result<raftpb::Snapshot> readMember(fs::Directory& directory, Application& application);
 
-/// The members of a new cluster, as initialCluster has them. Their numbers are new, and
-/// the same for all who begin with this state.
+/// Returns the members of a restored cluster, as initialCluster does. Their IDs are new,
+/// and are the same on all members that restore `state`.
 Result<std::vector<MemberInfo>> membersFor(const raftpb::Snapshot& state,
                                            std::string_view cluster,
                                            std::string_view token);
 
-/// Makes an empty directory that of one of them. It starts like a member that was away.
-/// The application has to be as new.
+/// Initializes an empty directory with `state` for one of `members`. The member then
+/// starts as it would after a restart. `application` must be empty.
 Error beginWith(const raftpb::Snapshot& state, const std::vector<MemberInfo>& members,
                 const Identity& identity, fs::Directory& directory,
                 Application& application, std::uint64_t segmentSize = wal::kSegmentSize);

@@ -1,4 +1,4 @@
-// A cluster is lost, and its state begins another one.
+// Restoring a new cluster from the state of a lost one.
 #include "server/backup.hpp"
 
 #include "server/recovery_test.hpp"
@@ -20,7 +20,7 @@ class Backup : public Servers {
     EXPECT_TRUE(state);
     return *state;
   }
-  // What a cluster of one has that begins with it.
+  // Restores a single-member cluster from `state`, adds one line, and returns all lines.
   std::string beginOne(const raftpb::Snapshot& state) {
     const auto members = *membersFor(state, "new=http://127.0.0.1:1", "t");
     const Identity identity = *identityOf("new", members);
@@ -66,7 +66,7 @@ TEST_F(Backup, CanBeMadeOfTheDirectoryOfTheLastOneThatIsLeft) {
   EXPECT_EQ(beginOne(*state), before + "new ");
 }
 
-// The leader may have told a client that they are, and died before it told anybody else.
+// The leader may have acknowledged them to a client and failed before telling a follower.
 TEST(ReadMember, KeepsEntriesThatItDoesNotKnowToBeCommitted) {
   fs::MemoryDisk disk;
   ASSERT_FALSE(saveIdentity(disk, {.id = 1, .clusterId = 7}));

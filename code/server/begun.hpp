@@ -18,7 +18,7 @@
 
 namespace server {
 
-/// Any thread may call members().
+/// Tracks which members have ever started. Any thread may call members().
 class StartedMembers {
  public:
   explicit StartedMembers(const Cluster& applied) : applied_(applied) {}

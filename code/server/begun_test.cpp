@@ -27,7 +27,7 @@ TEST(StartedMembers, IsWhoeverHasSaidWhereClientsReachIt) {
   EXPECT_EQ(begun.members(), (std::vector<MemberInfo>{{.id = 3, .isPromoted = true}}));
 }
 
-// It is proposed, and may never be committed.
+// A removal that is only in the log may never be committed.
 TEST(StartedMembers, IsForgottenWhenItsRemovalIsApplied) {
   const MemberInfo three = {
       .id = 3, .peerUrls = {"http://three"}, .clientUrls = {"http://clients"}};
@@ -45,8 +45,8 @@ class ServersWithWholeLogs : public Servers {
   ServersWithWholeLogs() : Servers(10'000) {}
 };
 
-// On a busy machine it is proposed twice, and the second tells that the first is
-// committed. To write the first once more ends the log there.
+// On a busy machine the promotion is proposed twice, and the second entry proves that the
+// first is committed. Writing the first entry again truncates the log after it.
 raftpb::Entry firstPromotionIn(const raft::Storage& log) {
   const auto entries = log.entries(1, log.lastIndex() + 1, raft::kNoLimit);
   return *std::ranges::find_if(*entries, [](const raftpb::Entry& entry) {
@@ -55,8 +55,8 @@ raftpb::Entry firstPromotionIn(const raft::Storage& log) {
   });
 }
 
-// INV-SERVER-1: all were killed, and nobody leads yet. The last that they knew to be
-// committed is older than the promotion of the fourth, which loses its disk and asks.
+// INV-SERVER-1: all members were killed, and there is no leader yet. Their commit index
+// precedes the promotion of member 4, which loses its disk and asks whether it has run.
 TEST_F(ServersWithWholeLogs, KnowWhoHasBegunBeforeTheyHaveAppliedIt) {
   invite(4);
   ASSERT_FALSE(change(kAdd, infoOf(leader(), 4)));

@@ -1,4 +1,4 @@
-// A snapshot that takes long to write: the member goes on meanwhile.
+// A member continues to work while a snapshot is being written.
 #include <gtest/gtest.h>
 
 #include <filesystem>
@@ -17,8 +17,8 @@ namespace {
 
 const Error kFull = std::make_error_code(std::errc::no_space_on_device);
 
-// The system's disk, but each snapshot's file waits for a word, and fails if it is an
-// Error. There is no room for those of term 9.
+// A real directory in which creating a snapshot file waits for a value on `word`, and
+// fails if that value is an Error. Snapshots of term 9 fail with a full disk.
 class SlowForSnapshots final : public fs::Directory {
  public:
   explicit SlowForSnapshots(const std::string& path) : disk_(*fs::openDirectory(path)) {}
@@ -41,7 +41,7 @@ class SlowForSnapshots final : public fs::Directory {
   const csp::Channel<Error> word = csp::Channel<Error>::make(100, "word");
 
  private:
-  // Whoever holds up the member by this fails its test.
+  // The timeout fails the test if this call blocks the member.
   Error hear() {
     return csp::select(csp::recv(word, [](Error said) { return said; }),
                        csp::recv(csp::after(std::chrono::seconds(20)), [] {
@@ -84,7 +84,7 @@ TEST_F(BigSnapshot, HoldsNothingUpAndCountsWhenItIsWritten) {
     for (int i = 0; i < 100; ++i) disk.word.send({});
     for (int i = 0; i < 2000 && files() >= before; ++i) {
       add();
-      (void)csp::after(std::chrono::milliseconds(i / 10)).recv();  // the writer's turn
+      (void)csp::after(std::chrono::milliseconds(i / 10)).recv();  // let the writer run
     }
     EXPECT_LT(files(), before) << "the log's old files go";
   }

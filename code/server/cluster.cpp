@@ -1,4 +1,4 @@
-// Members as JSON, and changes of them. Tested by server/cluster_test.cpp.
+// JSON encoding and membership changes. Tested by server/cluster_test.cpp.
 #include "server/cluster.hpp"
 
 #include <algorithm>
@@ -18,8 +18,8 @@ using raftpb::ConfChangeType;
 
 namespace {
 
-constexpr const char* kIsPromote = "isPromote";  // a learner that is there may vote now
-constexpr const char* kMaxLearners = "maxLearners";  // so many may learn with this one
+constexpr const char* kIsPromote = "isPromote";      // the change promotes a learner
+constexpr const char* kMaxLearners = "maxLearners";  // the proposer's learner limit
 
 json asJson(const MemberInfo& member) {
   json out = {{"id", member.id}, {"peerURLs", member.peerUrls}};
@@ -30,7 +30,7 @@ json asJson(const MemberInfo& member) {
   return out;
 }
 
-// What is missing or of another kind counts as empty: others may write more or less.
+// A missing or mistyped field counts as empty, because other versions write other fields.
 std::vector<std::string> textsIn(const json& in, const char* name) {
   std::vector<std::string> texts;
   const auto list = in.find(name);
@@ -117,9 +117,9 @@ std::string Cluster::contextOf(ConfChangeType type, const MemberInfo& member) co
   return out.dump();
 }
 
-// A number that was removed never comes back, an address is one member's, only a few
-// learn at a time, who is there already can only be promoted, and somebody has to be left
-// to vote.
+// A removed ID is never reused, a peer URL belongs to one member, the number of learners
+// is limited, an existing member can be promoted but not added, and one voter must
+// remain.
 bool Cluster::allows(const raftpb::ConfChangeSingle& change,
                      std::string_view context) const {
   const json said = json::parse(context, nullptr, false);
@@ -161,7 +161,7 @@ bool Cluster::has(ConfChangeType type, const MemberInfo& member) const {
            (member.name.empty() || found->second.name == member.name) &&
            (member.clientUrls.empty() || found->second.clientUrls == member.clientUrls);
   }
-  // A learner that was promoted meanwhile was added, too.
+  // A learner that has since been promoted still counts as added.
   return type == ConfChangeType::ConfChangeAddLearnerNode || !found->second.isLearner;
 }
 
@@ -169,7 +169,7 @@ void Cluster::apply(const raftpb::ConfChangeV2& change) {
   const MemberInfo said = memberIn(json::parse(change.context.view(), nullptr, false));
   const csp::MutexLock lock(lock_);
   for (const auto& [type, id] : change.changes) {
-    if (id == raft::kNone) continue;  // it was not allowed
+    if (id == raft::kNone) continue;  // the change was rejected
     if (type == ConfChangeType::ConfChangeRemoveNode) {
       members_.erase(id);
       removed_.insert(id);
@@ -184,7 +184,7 @@ void Cluster::apply(const raftpb::ConfChangeV2& change) {
                         (known.isLearner && type == ConfChangeType::ConfChangeAddNode);
     if (type != ConfChangeType::ConfChangeUpdateNode) continue;
     member.isLearner = known.isLearner;
-    // `etcdctl member update` says where peers reach it, and nothing else.
+    // `etcdctl member update` sends only the peer URLs, so keep the other attributes.
     if (said.name.empty()) member.name = known.name;
     if (said.clientUrls.empty()) member.clientUrls = known.clientUrls;
   }

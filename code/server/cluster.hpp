@@ -1,14 +1,13 @@
-// Cluster: who the members are, where they are, and who is one no longer.
+// Cluster: the current members with their addresses, and the IDs of removed members.
 //
-// Raft knows members by their numbers. Everything else about them travels with the change
-// that brings them in, as JSON, so that all members learn it at the same place in the
-// log.
+// Raft knows only member IDs. All other attributes are stored as JSON in the context of
+// the membership change, so all members learn them at the same log index.
 //
-// A number that was removed never comes back. Whoever has it may have old votes and
-// entries, and is told to go.
+// A removed ID is never reused. A process that still uses it may have stale votes and
+// entries, so its peers reject it as removed.
 //
-// etcd: RaftCluster and Member in server/etcdserver/api/membership, whose JSON this is.
-// Tested by server/cluster_test.cpp.
+// etcd: RaftCluster and Member in server/etcdserver/api/membership, which define the JSON
+// format. Tested by server/cluster_test.cpp.
 #pragma once
 
 #include <functional>
@@ -26,51 +25,54 @@
 
 namespace server {
 
-/// What the others know of a member.
+/// The replicated attributes of one member.
 struct MemberInfo {
   raft::NodeId id = raft::kNone;
   std::string name = {};
-  std::vector<std::string> peerUrls = {};    ///< where its peers reach it
-  std::vector<std::string> clientUrls = {};  ///< and its clients; none: it never started
+  std::vector<std::string> peerUrls = {};    ///< The URLs at which peers reach it.
+  std::vector<std::string> clientUrls = {};  ///< Empty if the member never started.
   bool isLearner = false;
-  bool isPromoted = false;  ///< it has learned, so it has been at work
+  bool isPromoted = false;  ///< It was promoted from learner, so it has run.
 
   bool operator==(const MemberInfo&) const = default;
 };
 
-std::string toJson(const MemberInfo& member);                ///< one member
-std::string toJson(const std::vector<MemberInfo>& members);  ///< a list of them
+std::string toJson(const MemberInfo& member);  ///< Encodes one member as a JSON object.
+/// Encodes members as a JSON array.
+std::string toJson(const std::vector<MemberInfo>& members);
 
-/// The members in a JSON list; an error, if it is none.
+/// Parses a JSON array of members. Returns an error if `json` is not an array.
 base::Result<std::vector<MemberInfo>> membersIn(std::string_view json);
 
-/// The members at one place in the log. Any thread may call it.
+/// The membership at one log index. Any thread may call it.
 class Cluster {
  public:
-  /// So many may learn at a time. A change that adds a learner says it, and all members
-  /// go by that. Those of a real etcd don't: among them the number has to be theirs.
+  /// `maxLearners` limits the number of learners. A change that adds a learner carries
+  /// the proposer's limit, and all members enforce that limit. Changes from real etcd
+  /// members carry none, so in a mixed cluster `maxLearners` must equal etcd's setting.
   explicit Cluster(int maxLearners = 1) : maxLearners_(maxLearners) {}
 
-  std::vector<MemberInfo> members() const;  ///< by their numbers
-  bool isIdRemoved(raft::NodeId id) const;  ///< was it one, once?
+  std::vector<MemberInfo> members() const;  ///< Returns the members, sorted by ID.
+  bool isIdRemoved(raft::NodeId id) const;  ///< Returns whether `id` was removed.
 
-  std::set<raft::NodeId> removed() const;  ///< who was one, once
+  std::set<raft::NodeId> removed() const;  ///< Returns the IDs of all removed members.
 
-  /// Is it as if this change had been made?
+  /// Returns whether the membership already reflects the given change.
   bool has(raftpb::ConfChangeType type, const MemberInfo& member) const;
 
-  /// What goes with a change of a member, as etcd has it, and the limit for a learner.
+  /// Returns the context for a membership change: the member in etcd's JSON format, plus
+  /// the learner limit if the change adds a learner.
   std::string contextOf(raftpb::ConfChangeType type, const MemberInfo& member) const;
 
-  /// May this be done now? What was proposed can be out of date when it is applied: all
-  /// members refuse it then, at the same place in the log.
+  /// Returns whether `change` is valid for the current membership. A change can become
+  /// invalid before it is applied, and all members then reject it at the same log index.
   bool allows(const raftpb::ConfChangeSingle& change, std::string_view context) const;
 
-  /// Follows a change that is committed and allowed.
+  /// Applies a committed change that allows() has accepted.
   void apply(const raftpb::ConfChangeV2& change);
 
-  std::string save() const;              ///< all of it, for a snapshot
-  void restore(std::string_view state);  ///< what save() has returned
+  std::string save() const;              ///< Serializes the membership for a snapshot.
+  void restore(std::string_view state);  ///< Restores a result of save().
 
  private:
   const int maxLearners_;
@@ -79,12 +81,12 @@ class Cluster {
   std::set<raft::NodeId> removed_ RAFT_GUARDED_BY(lock_);
 };
 
-/// Calls `use` for each change of the members in a log, up to this entry.
+/// Calls `use` for each membership change in `log`, up to and including index `last`.
 void forEachChange(const raft::Storage& log, raft::Index last,
                    const std::function<void(const raftpb::ConfChangeV2&)>& use);
 
-/// The members after all that is committed in a log, whose snapshot Cluster::save()
-/// gives.
+/// Returns the members after all committed changes in `log`. `snapshot` is the result of
+/// Cluster::save() at the log's snapshot.
 std::vector<MemberInfo> membersAfter(const raft::Storage& log, std::string_view snapshot);
 
 }  // namespace server

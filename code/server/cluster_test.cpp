@@ -26,13 +26,13 @@ TEST(Cluster, KnowsWhereItsMembersAre) {
   cluster.apply(change(kAdd, kOne));
   EXPECT_EQ(cluster.members(), std::vector{kOne});
 
-  MemberInfo moved = {.id = 1, .peerUrls = {"http://b:2380"}};  // as etcdctl says it
+  MemberInfo moved = {.id = 1, .peerUrls = {"http://b:2380"}};  // as etcdctl sends it
   cluster.apply(change(kUpdate, moved));
   moved.name = "one";
   EXPECT_EQ(cluster.members(), std::vector{moved});
 }
 
-// Whoever has proposed a change waits until the cluster has it.
+// The proposer of a change waits until has() returns true.
 TEST(Cluster, HasWhatItWasTold) {
   Cluster cluster;
   MemberInfo member = {
@@ -69,8 +69,8 @@ TEST(Cluster, PromotesALearnerAndKeepsItsAddress) {
   EXPECT_EQ(cluster.members(), std::vector{promoted});
 }
 
-// It has a vote before it says where clients reach it, and must not come back with
-// nothing.
+// A promoted learner can vote before it publishes its client URLs, so it must not restart
+// with an empty directory.
 TEST(Cluster, RemembersWhoHasLearned) {
   Cluster cluster;
   cluster.apply(change(kAddLearner, kOne));
@@ -93,7 +93,7 @@ TEST(Cluster, RemembersWhomItHasRemoved) {
   EXPECT_TRUE(other.isIdRemoved(1)) << "after a snapshot, too";
 }
 
-// A leader's snapshot comes to a member that has had others.
+// A leader's snapshot arrives at a member that has a different membership.
 TEST(Cluster, ForgetsWhatItKnewWhenItIsRestored) {
   Cluster leaders;
   leaders.apply(change(kAddLearner, kOne));
@@ -131,7 +131,7 @@ TEST(Cluster, SaysWhetherALearnerVotesByNow) {
   EXPECT_TRUE(cluster.has(kAdd, kOne));
 }
 
-// Two requests at the same time: what the second one wants may be out of date.
+// Of two concurrent requests, the second may be invalid by the time it is applied.
 TEST(Cluster, RefusesWhatIsOutOfDate) {
   Cluster cluster;
   cluster.apply(change(kAdd, kOne));
@@ -169,7 +169,7 @@ TEST(Cluster, KeepsItsLastVoterWhileOthersLearn) {
   EXPECT_TRUE(cluster.allows({.type = kRemove, .nodeId = 1}, "{}")) << "2 votes now";
 }
 
-// The transport asks for each message, and clients at any time, on threads of their own.
+// The transport and the clients query the Cluster from their own threads.
 TEST(Cluster, IsAskedWhileItChanges) {
   constexpr raft::NodeId kMany = 20'000;
   Cluster cluster;
@@ -193,7 +193,7 @@ TEST(Cluster, IsAskedWhileItChanges) {
   EXPECT_EQ(wrong, 0);
 }
 
-TEST(Cluster, TakesOneLearnerAtATime) {  // as etcd does, unless it is told another number
+TEST(Cluster, TakesOneLearnerAtATime) {  // etcd's default limit
   Cluster cluster;
   cluster.apply(change(kAdd, kOne));
   EXPECT_TRUE(cluster.allows({.type = kAddLearner, .nodeId = 2}, "{}"));
@@ -206,7 +206,7 @@ TEST(Cluster, TakesOneLearnerAtATime) {  // as etcd does, unless it is told anot
   EXPECT_TRUE(two.allows({.type = kAddLearner, .nodeId = 3}, "{}"));
 }
 
-// At each start a member applies its log anew, and its flags may be others.
+// A member replays its log at each start, possibly with different flags.
 TEST(Cluster, GoesByTheLimitThatAChangeBrings) {
   Cluster one(1);
   Cluster two(2);
@@ -218,7 +218,7 @@ TEST(Cluster, GoesByTheLimitThatAChangeBrings) {
   }
 }
 
-// They come over the network, and whoever stopped here would stop at every start.
+// The JSON comes from the network, and a crash here would repeat at every restart.
 TEST(Cluster, IsNotStoppedByWordsOfAnotherKind) {
   Cluster cluster;
   cluster.apply(change(kAddLearner, kOne));
@@ -228,7 +228,7 @@ TEST(Cluster, IsNotStoppedByWordsOfAnotherKind) {
   }
 }
 
-// As etcd 3.6 answers a GET of /members.
+// The response of etcd 3.6 to a GET of /members.
 TEST(Members, AreReadFromEtcd) {
   const auto members =
       membersIn(R"([{"id":10276657743932975437,"peerURLs":["http://localhost:2380"],)"

@@ -24,7 +24,7 @@ bool haveOtherData(const std::vector<MemberInfo>& members, const rafthttp::Confi
   std::vector<std::string> versions = askVersions(members, config);
   std::erase(versions, "");
   const auto isOurs = [&](const std::string& version) {
-    return version.find(data) != std::string::npos;  // a format may follow
+    return version.find(data) != std::string::npos;  // a format suffix may follow
   };
   return !versions.empty() && std::ranges::none_of(versions, isOurs);
 }

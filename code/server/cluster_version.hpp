@@ -1,7 +1,8 @@
-// Cluster version: the oldest among the members.
+// Cluster version: the oldest version among the members.
 //
-// Nobody may use what an old member does not understand, so all of them go by the version
-// of the oldest. Whoever comes to a cluster that is there says no more than it does.
+// No member may use a feature that an older member does not understand, so all members
+// follow the oldest version. A member that joins an existing cluster reports no newer
+// version than that.
 //
 // etcd: decideClusterVersion in server/etcdserver/version/monitor.go. Tested by
 // server/cluster_version_test.cpp.
@@ -17,12 +18,13 @@
 
 namespace server {
 
-/// Asks the others. Nothing, while one of them does not answer: it could be the oldest.
+/// Queries the other members and returns the oldest version, including this member's.
+/// Returns nothing if a member does not respond, because it could be the oldest.
 std::optional<std::string> decideClusterVersion(const std::vector<MemberInfo>& members,
                                                 const rafthttp::Config& config);
 
-/// Whether members answer, and none has `data` behind its version: then they keep
-/// something else, and snapshots of ours would harm them.
+/// Returns whether some members respond and none has `data` in its version string. Such
+/// members store a different kind of state, which our snapshots would corrupt.
 bool haveOtherData(const std::vector<MemberInfo>& members, const rafthttp::Config& config,
                    std::string_view data);
 

@@ -7,7 +7,7 @@
 namespace server {
 namespace {
 
-// Somebody who says only which version it is.
+// A fake member that serves only /version.
 class Old {
  public:
   explicit Old(std::string answer) {

@@ -13,7 +13,7 @@ namespace {
 using raftpb::MessageType;
 
 constexpr std::string_view kMark = "still there? ";  // longer than the node's contexts
-constexpr std::size_t kMostWaiting = 4096;           // reads without a quorum
+constexpr std::size_t kMostWaiting = 4096;           // max. unconfirmed reads
 
 }  // namespace
 

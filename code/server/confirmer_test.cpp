@@ -1,4 +1,4 @@
-// Reads that go past the leader's disk, and when they may not.
+// Reads that bypass the leader's disk, and the cases in which they must not.
 #include "server/confirmer.hpp"
 
 #include <gtest/gtest.h>
@@ -11,7 +11,7 @@ namespace {
 using raftpb::Message;
 using raftpb::MessageType;
 
-// Member 1 leads three in term 5, and entry 10 is committed.
+// Member 1 leads a cluster of three in term 5, and entry 10 is committed.
 class Confirms : public testing::Test {
  protected:
   Confirms() { confirmer_.open(5, 10, {1, 2, 3}); }
@@ -19,7 +19,7 @@ class Confirms : public testing::Test {
   bool ask() {
     return confirmer_.ask([this](raft::Index index) { confirmed_.push_back(index); });
   }
-  // As any follower does.
+  // Responds to a heartbeat as a follower does.
   bool answer(const Message& heartbeat, raft::Term term = 5) {
     return confirmer_.take({.type = MessageType::MsgHeartbeatResp,
                             .to = 1,

@@ -1,4 +1,4 @@
-// A disk that is wearing out changes one bit, any one.
+// A failing disk flips one arbitrary bit.
 #include <gtest/gtest.h>
 
 #include <map>
@@ -32,8 +32,8 @@ Files read(fs::Directory& disk) {
   return files;
 }
 
-// A record's type is the one thing in a log that nothing vouches for: in etcd's format,
-// no sum covers it, and a hard state looks much like an entry.
+// Returns the offsets of the record types. They are the only unprotected bytes: in etcd's
+// format no checksum covers them, and a hard state looks much like an entry.
 std::set<std::size_t> typesIn(const std::string& log) {
   constexpr std::size_t kAfterLengthAndTag = 9;
   std::set<std::size_t> places;
@@ -47,7 +47,7 @@ std::set<std::size_t> typesIn(const std::string& log) {
   return places;
 }
 
-// What a member has after a start from these files; or nothing, if it refuses them.
+// Returns the notes after a start from `files`, or nothing if the member rejects them.
 std::optional<std::string> notesIn(const Files& files) {
   fs::MemoryDisk disk;
   write(disk, files);
@@ -70,7 +70,7 @@ TEST(Damage, OfAnyBitIsNoticedOrHarmless) {
   }
   Files files = read(disk);
   ASSERT_EQ(notesIn(files), notes.save());
-  // Every bit, or some: of one byte this one, of the next another.
+  // Short runs flip every 11th bit, so the position varies from byte to byte.
   const std::size_t stride = base::rounds(100) < 100 ? 11 : 1;
   std::size_t noticed = 0;
   for (auto& [name, bytes] : files) {

@@ -62,7 +62,7 @@ Driver::Driver(Member& member, Cluster& cluster, State& state, const Limits& lim
 }
 
 Error Driver::process(const raft::Ready& rd) {
-  advancedIndex_ = member_.applied();  // or the node would not have sent another Ready
+  advancedIndex_ = member_.applied();  // the node has seen the last Ready advanced
   hasSavedSinceReady_ = false;
 #if STAGE >= API
   updateConfirmer(rd);

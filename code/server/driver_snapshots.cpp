@@ -78,7 +78,7 @@ Error Driver::advanceSnapshot() {
   if (isCapturing_ || awaitsSnapshot_ || member_.isSavingSnapshot()) return {};
   const ApplyProgress progress = applier_.progress();
   if (progress.applied < newestSnapshot_.index) return {};  // the size is the old state's
-  // A new member needs a snapshot that lists it, once the log has lost its beginning.
+  // Once the log is compacted, a new member needs a snapshot that lists it.
   const bool lacksMembers =
       member_.members() != newestSnapshot_.confState && log_->firstIndex() > 1;
   if (!hasSavedSinceReady_ && (lacksMembers || policy_.isDue(progress.size))) {

@@ -17,7 +17,7 @@ namespace {
 
 constexpr std::size_t kKept = 400;
 
-// "MsgApp 7" has entries up to the seventh.
+// "MsgApp 7" means that the message's last entry has index 7.
 std::string words(const Message& m) {
   const bool hasPlace =
       m.type == MessageType::MsgApp || m.type == MessageType::MsgAppResp;

@@ -1,7 +1,7 @@
-// Events: what a member has lately said, heard and become, for whoever watches.
+// Events: a member's recent messages and role changes, for observers.
 //
-// The last few hundred are kept. Heartbeats and their answers are left out: there are
-// twenty a second, and they say that nothing has happened.
+// Only the last few hundred events are kept. Heartbeats and their responses are omitted,
+// because there are twenty per second and they carry no news.
 //
 // Tested by server/events_test.cpp.
 #pragma once
@@ -17,26 +17,26 @@
 
 namespace server {
 
-/// Any thread may call it.
+/// A bounded history of events. Any thread may call it.
 class Events {
  public:
-  /// A message to a peer, which may get lost.
+  /// Records a message that was sent to a peer, whether or not it arrives.
   void sent(const raftpb::Message& m) { add({.kind = "send", .message = head(m)}); }
-  /// A message of a peer.
+  /// Records a message that was received from a peer.
   void received(const raftpb::Message& m) { add({.kind = "arrive", .message = head(m)}); }
-  /// It follows, campaigns or leads from now on.
+  /// Records that this member has become a follower, a candidate or the leader.
   void became(raft::StateType state, raft::Term term) {
     add({.kind = "state", .message = {.term = term}, .state = state});
   }
 
-  /// A JSON list of what came after the event with this number; 0: all that is left. `at`
-  /// is in microseconds since 1970.
+  /// Returns a JSON array of the retained events whose number is greater than `number`.
+  /// The field `at` is in microseconds since the Unix epoch.
   std::string since(std::uint64_t number) const;
 
  private:
   struct Event {
     const char* kind = "";
-    raftpb::Message message = {};  // without what it carries
+    raftpb::Message message = {};  // without its payload
     raft::StateType state = raft::StateType::StateFollower;
     std::uint64_t number = 0;
     std::int64_t at = 0;

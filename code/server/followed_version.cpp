@@ -8,7 +8,7 @@ namespace server {
 namespace {
 
 constexpr std::chrono::seconds kFirst{1};
-constexpr std::chrono::seconds kInterval{4};  // etcd's leader asks as often
+constexpr std::chrono::seconds kInterval{4};  // the same interval as in etcd's leader
 
 }  // namespace
 
@@ -23,12 +23,12 @@ std::optional<std::string> FollowedVersion::known() const {
 
 void FollowedVersion::ask(const std::vector<MemberInfo>& members,
                           rafthttp::Config config) {
-  if (members.size() < 2) return;  // it has not heard yet who they are
+  if (members.size() < 2) return;  // the peers are not known yet
   config.version = kNewestHost;
   const auto version = decideClusterVersion(members, config);
   if (!version) return;
-  const csp::MutexLock lock(lock_);  // not before: somebody may take long to answer
-  known_ = version->substr(0, version->find_first_of("-+"));  // the rest is theirs alone
+  const csp::MutexLock lock(lock_);  // only now, because a peer may respond slowly
+  known_ = version->substr(0, version->find_first_of("-+"));  // drop the peer's suffix
 }
 
 void FollowedVersion::follow(const Server& server) {

@@ -1,8 +1,9 @@
-// FollowedVersion: a guest says that it is as old as the oldest of its hosts.
+// FollowedVersion: a guest in an etcd cluster reports the oldest version of its peers.
 //
-// A leader of etcd's raises the cluster's version when every member says that it is new
-// enough. A guest understands none of what the versions differ in, so nobody should have
-// to wait for it: when the last of the others is updated, it says so, too.
+// An etcd leader raises the cluster version when every member reports a new enough
+// version. A guest uses none of the features in which versions differ, so it should not
+// delay an upgrade: when the last peer is upgraded, the guest reports the new version
+// too.
 //
 // Tested by server/followed_version_test.cpp and `./book test --only seat`.
 #pragma once
@@ -17,23 +18,25 @@
 
 namespace server {
 
-/// The newest version that a guest says. Later ones of etcd no longer tell in a snapshot
-/// who the members are.
+/// The newest version that a guest reports. Later versions of etcd no longer list the
+/// members in a snapshot.
 inline constexpr const char* kNewestHost = "3.7.0";
 
-/// Any thread may ask.
+/// Tracks the oldest version among the peers. Any thread may call it.
 class FollowedVersion {
  public:
-  /// What peers are told: until all of them have been heard, the lowest that they accept.
+  /// Returns the version to report to peers. Until all peers have responded, it is the
+  /// lowest version that they accept.
   std::string said() const;
 
-  /// The same; nothing, as long as it is not certain.
+  /// Returns the version to report, or nothing until all peers have responded.
   std::optional<std::string> known() const;
 
-  /// Asks the others. If one is away, nothing changes: it may be the oldest.
+  /// Queries the peers' versions. If a peer does not respond, nothing changes, because
+  /// that peer may be the oldest.
   void ask(const std::vector<MemberInfo>& members, rafthttp::Config config);
 
-  void follow(const Server& server);  ///< asks again and again, until the server stops
+  void follow(const Server& server);  ///< Calls ask() periodically until `server` stops.
 
  private:
   mutable csp::AnnotatedMutex lock_;

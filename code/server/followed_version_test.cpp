@@ -7,7 +7,7 @@
 namespace server {
 namespace {
 
-// A member that is updated while others watch.
+// A fake member whose version can be changed.
 class Host {
  public:
   explicit Host(std::string version) : version_(std::move(version)) {
@@ -18,7 +18,7 @@ class Host {
     server->Get("/version", tell);
     listener_ = *rafthttp::Listener::open("http://127.0.0.1:0", std::move(server));
   }
-  void becomes(const std::string& version) { version_ = version; }  // nobody asks now
+  void becomes(const std::string& version) { version_ = version; }  // between requests
   MemberInfo member() const {
     return {.peerUrls = {"http://127.0.0.1:" + std::to_string(listener_->port())}};
   }

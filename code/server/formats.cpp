@@ -1,4 +1,4 @@
-// Numbers that only rise. Tested by server/formats_test.cpp.
+// Tested by server/formats_test.cpp.
 #include "server/formats.hpp"
 
 #include <algorithm>

@@ -1,15 +1,15 @@
-// Formats: when a member may write what older programs can't read.
+// Formats: decides when a member may write data that older programs cannot read.
 //
-// They would skip it, and have another state from there on. So the leader asks all
-// members what they read. When everybody reads the newest format, it proposes an entry
-// that is a mark and nothing else. Whoever is about to write that, or anything else of a
-// new format,
+// An older program would skip such an entry, and its state would diverge. The leader
+// therefore asks all members which formats they read. When all of them read the newest
+// format, it proposes an entry that contains only the format's mark. Before a member
+// writes that entry, or any other data in a new format, it
 //
-//   1. notes it in its log, which older programs refuse to open from then on
-//   2. refuses older programs that call, and has them refuse its own calls
+//   1. records the format in its log, which older programs then refuse to open
+//   2. rejects connections from older programs, and makes them reject its own
 //
-// and only then writes and sends. So no old program ever hears that such an entry is
-// committed, even if one has come back after all had answered.
+// and only then writes and sends. An old program thus never learns that such an entry is
+// committed, even if it was started after all members had responded.
 //
 // etcd: monitorClusterVersions in server/etcdserver/server.go, and the cluster version.
 // Tested by server/formats_test.cpp and `./book test --only update`.
@@ -25,21 +25,25 @@
 
 namespace server {
 
-/// Of one member. Any thread may ask now().
+/// Tracks the format of one member's log. Any thread may call now().
 class Formats {
  public:
-  /// `newest`: see Application::newestFormat.
+  /// `newest` is the result of Application::newestFormat.
   explicit Formats(unsigned newest) : newest_(newest) {}
 
-  unsigned now() const { return now_; }            ///< the newest that is in the log
-  unsigned newest() const { return newest_; }      ///< that this program reads
-  bool mayRise() const { return now_ < newest_; }  ///< is there a newer one?
+  unsigned now() const { return now_; }  ///< Returns the newest format in the log.
+  /// Returns the newest format that this program reads.
+  unsigned newest() const { return newest_; }
+  /// Returns whether this program reads a newer format than the log uses.
+  bool mayRise() const { return now_ < newest_; }
 
-  /// A member that was opened looks at what it has. An Error, if we can't read it.
+  /// Determines the format of a member that was just opened. Returns an Error if this
+  /// program cannot read that format.
   Error open(Member& member);
 
-  /// Before anything of this Ready is written or sent. An Error, if we can't read it;
-  /// true, if older programs have to go.
+  /// Records a new format in `rd`. Call it before any part of `rd` is written or sent.
+  /// Returns true if older programs must now be disconnected, or an Error if this program
+  /// cannot read the format.
   Result<bool> take(const raft::Ready& rd, Member& member);
 
  private:
@@ -49,18 +53,19 @@ class Formats {
   std::atomic<unsigned> now_{1};
 };
 
-/// What the others say of their versions; "" of those who don't answer.
+/// Returns the version that each other member reports, or "" if it does not respond.
 std::vector<std::string> askVersions(const std::vector<MemberInfo>& members,
                                      const rafthttp::Config& config);
 
 /// Returns whether all `versions` read `format`. An empty version reads none.
 bool allRead(unsigned format, const std::vector<std::string>& versions);
 
-/// Asks the others. False, while one does not answer: it could be the old one.
+/// Queries the other members and returns whether all of them read `format`. Returns false
+/// if a member does not respond, because it could run an old program.
 bool allRead(unsigned format, const std::vector<MemberInfo>& members,
              const rafthttp::Config& config);
 
-/// The newest format that one of them has; 0, if none answers.
+/// Returns the newest format that another member uses, or 0 if none responds.
 unsigned newestFormatOf(const std::vector<MemberInfo>& members,
                         const rafthttp::Config& config);
 

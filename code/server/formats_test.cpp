@@ -1,4 +1,4 @@
-// Three members are updated one after the other, and what one of them does alone.
+// Rolling upgrades of three members, and the format checks of a single member.
 #include "server/formats.hpp"
 
 #include "rafthttp/format.hpp"
@@ -10,18 +10,19 @@ namespace {
 using rafthttp::markOf;
 
 constexpr unsigned kNewest = rafthttp::kNewestFormat;
-constexpr std::chrono::milliseconds kAWhile{500};  // in which a leader asks a few times
+constexpr std::chrono::milliseconds kAWhile{500};  // enough for several version checks
 
 class Updates : public Servers {
  protected:
-  // Another program goes on with the same directory.
+  // Restarts the member from the same directory as a different program version.
   void restart(NodeId id, const char* version, unsigned newestFormat) {
     kill(id);
     version_ = version;
     newestFormat_ = newestFormat;
     start(id);
   }
-  // Whoever leads may have to go, and takes along what it was sent: so it is said again.
+  // Retries the proposal, because a leader that is disconnected loses the ones it
+  // received.
   void insist(const std::string& line) {
     EXPECT_TRUE(eventually([&] {
       const auto [soon, cancel] = csp::withTimeout({}, kAWhile / 5);
@@ -39,7 +40,7 @@ TEST_F(Updates, BringANewFormatWhenAllMembersReadIt) {
   for (const NodeId id : {1U, 2U, 3U}) startOld(id);
   startNew(1);
   startNew(2);
-  startOld(1);  // somebody has doubts
+  startOld(1);  // a rollback
   startNew(1);
   (void)csp::after(kAWhile).recv();
   EXPECT_EQ(server(1).format(), 1U);
@@ -49,7 +50,7 @@ TEST_F(Updates, BringANewFormatWhenAllMembersReadIt) {
     EXPECT_TRUE(eventually([&] { return server(id).format() == kNewest; }));
   }
 
-  startOld(3);  // too late
+  startOld(3);  // too late for a rollback
   insist("tea");
   (void)csp::after(kAWhile).recv();
   EXPECT_EQ(lines(3).find("tea"), std::string::npos);
@@ -69,7 +70,7 @@ TEST_F(Updates, KeepTheOldFormatWhileAMemberIsDown) {
   EXPECT_TRUE(eventually([&] { return server(1).format() == kNewest; }));
 }
 
-// Whenever the power fails.
+// The order must hold after every power cut.
 TEST_F(Updates, NoteANewFormatBeforeTheyWriteIt) {
   kill(1);
   base::Random random(1);
@@ -98,7 +99,7 @@ TEST_F(Updates, NoteANewFormatBeforeTheyWriteIt) {
   disks_[1].afterEachChange([] {});
 }
 
-// It was connected, and did not hear that the others have risen.
+// The old member is already connected when the others activate the new format.
 TEST_F(Updates, EndConnectionsWithOldMembers) {
   startOld(3);
   startNew(1);
@@ -128,7 +129,7 @@ TEST(Formats, RiseAndStayWithTheLog) {
     EXPECT_EQ(formats.now(), 1U);
     EXPECT_TRUE(*formats.take(readyWith(markOf(2) + "tea"), member));
     EXPECT_FALSE(*formats.take(readyWith(markOf(2) + "milk"), member)) << "it knows";
-    const std::string large(1000, 'x');  // a file for each
+    const std::string large(1000, 'x');  // each entry fills a segment
     for (int i = 0; i < 3; ++i) ASSERT_FALSE(member.write(readyWith(large)));
   }
   Lines lines;
@@ -148,7 +149,7 @@ TEST(Formats, StopAMemberAtOneThatItCantRead) {
   EXPECT_EQ(Formats(kNewest).take(rd, member).error(), newer);
   EXPECT_EQ(member.format(), 1U) << "it has taken nothing";
 
-  ASSERT_FALSE(member.write(rd));  // as a program does that does not look
+  ASSERT_FALSE(member.write(rd));  // like a program that does not check formats
   EXPECT_EQ(Formats(kNewest).open(member), newer);
   ASSERT_FALSE(member.saveFormat(kNewest + 1));
   EXPECT_EQ(Formats(kNewest).open(member), newer);

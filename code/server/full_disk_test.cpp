@@ -1,4 +1,4 @@
-// A disk that is full: after each change, and with some sectors of the last write.
+// The disk fills up at each operation in turn, and the last write is only partly stored.
 #include <gtest/gtest.h>
 
 #include <string>
@@ -17,7 +17,7 @@ constexpr Limits kSmallFiles = {
 constexpr int kEnough = 1'000'000;
 constexpr std::uint64_t kSector = 512;
 
-// Room for so many writes and new files.
+// The number of writes and file creations that still succeed.
 struct Room {
   int left = kEnough;
   bool isFull() { return left == 0 || left-- == 0; }
@@ -77,7 +77,7 @@ class FullDisk final : public fs::Directory {
   Room& room_;
 };
 
-// Adds notes until there is no room, or there are thirty. What was acknowledged.
+// Adds up to thirty notes until the disk is full. Returns the acknowledged notes.
 std::string fill(fs::Directory& disk) {
   Notes notes;
   auto member = Member::open(disk, 1, notes, kSmallFiles);
@@ -105,7 +105,7 @@ TEST(FullDisk, LosesNothingOnceThereIsRoomAgain) {
     Room left = {.left = room};
     FullDisk full(disk, left);
     const std::string acknowledged = fill(full);
-    if (left.left > 0) changes = room;  // that was enough for all
+    if (left.left > 0) changes = room;  // the disk never filled up
     Notes notes;
     auto again = Member::open(disk, 1, notes, kSmallFiles);
     ASSERT_TRUE(again) << again.error().message() << " after " << room << " changes";

@@ -9,7 +9,7 @@
 namespace server {
 namespace {
 
-// As short as it can be told from others, and with a point in every country.
+// Formats the shortest decimal that round-trips, independently of the locale.
 std::string inSeconds(std::chrono::duration<double> time) {
   std::array<char, 32> text{};
   const auto end =

@@ -1,7 +1,7 @@
-// Histogram: how long something took, each time, as Prometheus wants to read it.
+// Histogram: a distribution of durations, exported in the Prometheus text format.
 //
-// Each bucket reaches twice as far as the one before, and counts what the one before had
-// no room for. Whoever works adds to two numbers; whoever asks does the sums.
+// Each bucket's upper bound is twice that of the previous bucket. add() increments only
+// one bucket and the sum, and text() computes the cumulative counts.
 //
 // Tested by server/metrics_test.cpp.
 #pragma once
@@ -16,17 +16,19 @@
 
 namespace server {
 
-/// Any thread may call it.
+/// A latency histogram with exponential buckets. Any thread may call it.
 class Histogram {
  public:
-  /// The first bucket reaches up to `first`. The numbers are those of most of etcd's.
+  /// `first` is the first bucket's upper bound. The defaults match most of etcd's
+  /// histograms.
   explicit Histogram(std::chrono::microseconds first = std::chrono::milliseconds(1),
                      std::size_t buckets = 14)
       : first_(first), buckets_(buckets) {}
 
-  void add(csp::Duration took);  ///< once more
+  void add(csp::Duration took);  ///< Records one duration.
 
-  /// Its lines, without the type. The labels are as `To="one"`, or empty.
+  /// Returns the Prometheus sample lines, without the TYPE line. `labels` is empty or has
+  /// the form `To="one"`.
   std::string text(const std::string& name, const std::string& labels = "") const;
 
  private:
@@ -34,7 +36,7 @@ class Histogram {
 
   const std::chrono::microseconds first_;
   const std::size_t buckets_;
-  std::array<csp::Atomic<std::uint64_t>, kMost + 1> counts_ = {};  // the last: all others
+  std::array<csp::Atomic<std::uint64_t>, kMost + 1> counts_ = {};  // the last is +Inf
   csp::Atomic<std::uint64_t> nanoseconds_ = 0;
 };
 

@@ -1,4 +1,4 @@
-// Numbers from addresses, from others, and from a file. Tested by
+// Computes, requests and stores member IDs and cluster IDs. Tested by
 // server/identity_test.cpp.
 #include "server/identity.hpp"
 
@@ -20,11 +20,11 @@ constexpr const char* kFile = "identity";
 
 constexpr raft::Term kFirstTerm = 1;
 
-// What one of the others says of the cluster.
+// One peer's response to `/members`.
 struct Answer {
   std::uint64_t clusterId = 0;
-  std::vector<MemberInfo> members;  // none: it knows of none yet
-  std::string term;                 // of ours only
+  std::vector<MemberInfo> members;  // empty if the peer knows none yet
+  std::string term;                 // empty from a real etcd member
 };
 
 std::vector<Answer> ask(const std::vector<MemberInfo>& members,
@@ -45,13 +45,13 @@ std::vector<Answer> ask(const std::vector<MemberInfo>& members,
     said.members = *known;
 #if STAGE >= SEAT
     if (said.term.empty()) continue;
-    for (MemberInfo& member : said.members) member.name = {};  // said by who added it
+    for (MemberInfo& member : said.members) member.name = {};  // `member add` set it
 #endif
   }
   return answers;
 }
 
-// It has heard of no leader. So it has acknowledged nothing.
+// A peer that has seen no leader yet has acknowledged nothing.
 bool isAsNew(const Answer& answer) {
   const auto term = rafthttp::idFromString(answer.term);
   return term && *term <= kFirstTerm;
@@ -138,8 +138,8 @@ Result<bool> isMemberBootstrapped(const std::vector<MemberInfo>& members,
                                   const Identity& identity,
                                   const rafthttp::Config& config) {
 #if STAGE >= SEAT
-  // Whoever was added to etcd's members has no name until it has begun. It need not have
-  // an address for clients.
+  // A member that was added to an etcd cluster has no name until it has started. It may
+  // have no client URLs even then.
   const bool isFounder =
       std::ranges::find(members, identity.id, &MemberInfo::id) != members.end();
   const auto hasBegun = [&](const MemberInfo& member) {
@@ -158,14 +158,14 @@ Result<bool> isMemberBootstrapped(const std::vector<MemberInfo>& members,
     others = otherVoters(answer.members, identity.id);  // flags may be out of date
   }
   std::size_t answered = 0;
-  std::size_t asNew = 1;  // we
+  std::size_t asNew = 1;  // this member
   for (const Answer& answer : ask(others, config)) {
     if (std::ranges::any_of(answer.members, hasBegun)) return true;
     if (answer.clusterId == identity.clusterId) ++answered;
     if (isAsNew(answer)) ++asNew;
   }
-  // A majority knew that we had begun, and we may have been one of them. Among so many of
-  // the others there is one that still knows.
+  // If this member has run, a majority recorded that, possibly including this member. Any
+  // majority of the other voters then contains a member that still has the record.
   const bool isKnown = others.empty() || answered > others.size() / 2;
   const bool isBeginning = asNew > (others.size() + 1) / 2;
   if (isKnown || isBeginning) return false;
@@ -187,7 +187,7 @@ Result<Identity> loadIdentity(fs::Directory& directory) {
   if (!file) return file.error();
   auto text = (*file)->read(0, 100);
   if (!text) return text.error();
-  text->resize(text->find_last_not_of(" \r\n") + 1);  // an editor adds some
+  text->resize(text->find_last_not_of(" \r\n") + 1);  // editors add whitespace
   const unsigned format = rafthttp::formatOf(*text);
   if (format > rafthttp::kNewestFormat) return rafthttp::newerFormat(format);
   const std::string_view numbers = rafthttp::contentOf(*text);

@@ -1,9 +1,8 @@
-// Identity: which member of which cluster a directory belongs to.
+// Identity: the member ID and the cluster ID that a data directory belongs to.
 //
-// Those who begin a cluster are told all addresses, and work out the same numbers.
-// Whoever joins later was given a number when it was added, and asks the others which.
-// Both write it down, and never ask again: from then on the directory decides, not the
-// flags.
+// The initial members are given all peer URLs and compute the same IDs from them. A
+// member that joins later got its ID when it was added, and asks its peers for it. Both
+// save their identity, and from then on the directory takes precedence over the flags.
 //
 // etcd: the metadata of its log, and GetClusterFromRemotePeers in
 // server/etcdserver/cluster_util.go. Tested by server/identity_test.cpp.
@@ -24,11 +23,11 @@ namespace server {
 using base::Error;
 using base::Result;
 
-/// Where a member says with `/members` which term it is in. Those who begin a cluster are
-/// in term 1, until the first leader is elected.
+/// The header of a `/members` response that contains the member's term. The initial
+/// members are in term 1 until the first leader is elected.
 inline constexpr const char* kTermHeader = "X-Raft-Term";
 
-/// Two numbers that never change.
+/// A member ID and a cluster ID, which never change.
 struct Identity {
   raft::NodeId id = raft::kNone;
   std::uint64_t clusterId = 0;
@@ -36,13 +35,13 @@ struct Identity {
   bool operator==(const Identity&) const = default;
 };
 
-/// The members in "one=http://a:2380,two=http://b:2380", with their numbers. An error, if
-/// something in it is not of that form.
+/// Parses a list such as "one=http://a:2380,two=http://b:2380" and computes the member
+/// IDs. Returns an error if an item is malformed.
 Result<std::vector<MemberInfo>> initialCluster(std::string_view text,
                                                std::string_view token);
 
-/// The one with this name, in the cluster that they begin. std::errc::invalid_argument:
-/// there is none.
+/// Returns the identity of the initial member called `name`, or
+/// std::errc::invalid_argument if `members` has no such member.
 Result<Identity> identityOf(std::string_view name,
                             const std::vector<MemberInfo>& members);
 
@@ -50,27 +49,29 @@ Result<Identity> identityOf(std::string_view name,
 /// know more URLs of a member than the member's own configuration lists.
 bool isOwnMember(const MemberInfo& member, const rafthttp::Config& config);
 
-/// Asks the others who we are: the one with our address. Errc::MemberNotFound: nobody has
-/// added it.
+/// Asks the peers for the identity of the member that has this member's peer URL. Returns
+/// Errc::MemberNotFound if no such member has been added.
 Result<Identity> askWhoWeAre(const std::vector<MemberInfo>& members,
                              const rafthttp::Config& config);
 
-/// All members but us, as the first one of our cluster that answers knows them.
+/// Returns all other members, as listed by the first peer of this cluster that responds.
 std::vector<MemberInfo> askForOthers(const std::vector<MemberInfo>& members,
                                      const rafthttp::Config& config);
 
-/// Has a member with our number been at work before? Then it has voted and written, and
-/// an empty directory has forgotten it: it must not begin again. Errc::Unreachable: too
-/// few of the others have answered to know that.
+/// Returns whether a member with this ID has run before. If so, it must not start from an
+/// empty directory, because it would have lost its votes and entries. Returns
+/// Errc::Unreachable if too few peers have responded to decide.
 Result<bool> isMemberBootstrapped(const std::vector<MemberInfo>& members,
                                   const Identity& identity,
                                   const rafthttp::Config& config);
 
-/// An address that two of the members have; or nothing.
+/// Returns a peer URL that occurs twice in `members`, or nothing.
 std::optional<std::string> findDuplicateUrl(const std::vector<MemberInfo>& members);
 
-/// What a directory says. std::errc::no_such_file_or_directory: nothing yet.
+/// Reads the identity from `directory`. Returns std::errc::no_such_file_or_directory if
+/// none has been saved.
 Result<Identity> loadIdentity(fs::Directory& directory);
-Error saveIdentity(fs::Directory& directory, const Identity& identity);  ///< for ever
+/// Writes the identity to `directory` atomically and durably.
+Error saveIdentity(fs::Directory& directory, const Identity& identity);
 
 }  // namespace server

@@ -7,7 +7,7 @@
 namespace server {
 namespace {
 
-// A member that is started without any flags is the same as etcd's.
+// With the default flags, the IDs equal those that etcd computes.
 TEST(Identity, IsThatOfEtcd) {
   const auto members = initialCluster("default=http://localhost:2380", "etcd-cluster");
   ASSERT_TRUE(members);

@@ -39,7 +39,7 @@ class MeasuredFile final : public fs::File {
 
 }  // namespace
 
-// What is no snapshot is the log: its files have other names while they are made.
+// Every file but a snapshot counts as log, because new segments have temporary names.
 fs::Result<fs::FilePtr> MeasuredDirectory::measured(const std::string& name,
                                                     fs::Result<fs::FilePtr> file) {
   if (!file) return file;

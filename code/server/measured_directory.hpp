@@ -1,7 +1,7 @@
-// MeasuredDirectory: a disk that is measured. Whoever uses it notices nothing.
+// MeasuredDirectory: a transparent wrapper that records fsync latency and bytes written.
 //
-// How long a sync takes is the first thing to look at when a cluster is slow: whatever is
-// acknowledged waits for one.
+// The fsync latency is the first thing to check when a cluster is slow, because every
+// acknowledged write waits for an fsync.
 //
 // Tested by server/metrics_test.cpp.
 #pragma once
@@ -11,7 +11,7 @@
 
 namespace server {
 
-/// Passes everything on. Both parts outlive it.
+/// Forwards every call to `directory` and updates `metrics`. Both must outlive it.
 class MeasuredDirectory final : public fs::Directory {
  public:
   MeasuredDirectory(fs::Directory& directory, Metrics& metrics)

@@ -20,8 +20,8 @@ bool contains(const raftpb::ConfState& members, raft::NodeId id) {
   return has(members.voters) || has(members.learners) || has(members.votersOutgoing);
 }
 
-// A leader appends a change of the members when it has applied the last one, never
-// before. So all but the newest are committed.
+// A leader appends a membership change only after it has applied the previous one, so all
+// changes but the newest are committed.
 raft::Index committedChanges(const raftpb::Entries& entries) {
   raft::Index newest = 0;
   raft::Index before = 0;
@@ -31,8 +31,8 @@ raft::Index committedChanges(const raftpb::Entries& entries) {
   return before;
 }
 
-// The entries are written first. If the power fails then, they are without the hard state
-// that came with them, and have to tell what was in it.
+// Entries are written before their hard state, so a power cut can leave them without it.
+// This function infers the lost term and commit index from the entries.
 raftpb::HardState completed(raftpb::HardState state, const raftpb::Entries& entries) {
   const raft::Term term = entries.empty() ? 0 : entries.back().term;
   if (term > state.term) state = {.term = term, .commit = state.commit};
@@ -41,8 +41,9 @@ raftpb::HardState completed(raftpb::HardState state, const raftpb::Entries& entr
 }
 
 #if STAGE >= SERVER
-// To hear that an entry is committed earns an answer, too, which says once more what was
-// said when it was written. If that one was lost, the leader asks at its next heartbeat.
+// A follower also responds to a new commit index, but that response only repeats an
+// earlier acknowledgement. If the earlier one was lost, the leader's next heartbeat
+// recovers it.
 bool repeatsItself(const raft::Ready& rd) {
   const auto isKnown = [&](const raftpb::Message& m) {
     return m.type == raftpb::MessageType::MsgAppResp && !m.reject &&
@@ -71,14 +72,14 @@ Result<Member> Member::open(fs::Directory& directory, raft::NodeId id,
   Member member(id, application, limits, *std::move(disk));
   raft::MemoryStorage log;
   if (found.snapshot.metadata.index != 0) {
-    std::ignore = log.applySnapshot(found.snapshot);  // nothing is there that is newer
+    std::ignore = log.applySnapshot(found.snapshot);  // cannot fail: the log is empty
     member.restore(found.snapshot);
 #if STAGE >= SERVER
     const Error error = member.restoreFile(found.snapshot.metadata);
     if (error) return error;
 #endif
   }
-  // Entries without a hard state are of a first start that was cut off.
+  // Entries without a hard state come from an interrupted first start.
   if (found.state != raftpb::HardState()) {
     const raftpb::HardState state = completed(found.state, found.entries);
     if (state != found.state) {
@@ -121,9 +122,9 @@ Error Member::apply(const raft::Ready& rd, const ApplyConfChange& applyConfChang
   for (const raftpb::Entry& entry : rd.committedEntries) {
     if (const auto change = raft::confchange::changeIn(entry)) {
       raftpb::ConfState members = applyConfChange(*change);
-      if (members.voters.empty()) return {};  // the next Ready replaces all of this
+      if (members.voters.empty()) return {};  // the next Ready has a snapshot
       setMembers(std::move(members));
-    } else if (!entry.data.empty()) {  // a new leader begins with an empty one
+    } else if (!entry.data.empty()) {  // a new leader's first entry is empty
       application_->apply(entry);
     }
     applied_ = entry.index;
@@ -145,11 +146,10 @@ void Member::setMembers(raftpb::ConfState members) {
   members_ = std::move(members);
 }
 
-// A new member can't be sent a log without its beginning, nor a snapshot that does not
-// name it.
+// A new member can use neither a compacted log nor a snapshot that does not list it.
 bool Member::needsSnapshot() const {
 #if STAGE >= SERVER
-  if (disk_.isSavingAside()) return false;  // the next Ready asks again
+  if (disk_.isSavingAside()) return false;  // the next Ready checks again
 #endif
   const auto snapshot = log_->snapshot();
   const auto& [members, index, term] = snapshot->metadata;
@@ -157,8 +157,8 @@ bool Member::needsSnapshot() const {
   return isIncomplete || applied_ - index >= limits_.snapshotCount;
 }
 
-// Memory keeps some entries for followers that are a little behind. Whoever is further
-// behind is sent the snapshot.
+// Some entries stay in memory for followers that are slightly behind. A follower that is
+// further behind receives the snapshot.
 Error Member::makeSnapshot() {
   const auto snapshot = log_->createSnapshot(applied_, members_, application_->save());
   RAFT_CHECK(snapshot, "a snapshot is of what was applied since the last one");
@@ -175,7 +175,8 @@ Error Member::makeSnapshot() {
 }
 
 #if STAGE >= SERVER
-// A write may earn a hundred acknowledgements. The last one speaks for those before it.
+// One Ready may hold a hundred acknowledgements. Only the last, which implies the earlier
+// ones, is sent.
 void Member::sendAll(const std::vector<raftpb::Message>& messages, const Send& send) {
   const auto isAnswer = [](const raftpb::Message& m) {
     return m.type == raftpb::MessageType::MsgAppResp;
@@ -184,15 +185,15 @@ void Member::sendAll(const std::vector<raftpb::Message>& messages, const Send& s
   for (const raftpb::Message& m : messages) {
     if (isAnswer(m) && &m != &*last) continue;
     if (m.type == raftpb::MessageType::MsgSnap) {
-      snapshots_.push_back(m);  // its state may lie in a file
+      snapshots_.push_back(m);  // its state may be in a file
     } else {
       send(m);
     }
   }
 }
 
-// A leader's entries are on their way while its own disk is at work, and its own copy
-// counts only when it is written.
+// A leader sends its entries while it writes them. That is safe because its own copy
+// counts towards the quorum only after the write.
 Error Member::persist(const raft::Ready& rd, const Send& send) {
   if (rd.softState) {
     isLeader_ = rd.softState->raftState == raft::StateType::StateLeader;
@@ -200,7 +201,7 @@ Error Member::persist(const raft::Ready& rd, const Send& send) {
   if (isLeader_) sendAll(rd.messages, send);
   if (const Error error = write(rd)) return error;
   if (!isLeader_ && !repeatsItself(rd)) sendAll(rd.messages, send);
-  if (rd.snapshot) snapshots_.clear();  // they are of an old term, and may have no file
+  if (rd.snapshot) snapshots_.clear();  // from an old term; files may be gone
   return sendSnapshots(send);
 }
 

@@ -1,15 +1,15 @@
 // Member: one member of a cluster, with its disk and its application.
 //
-// What Raft wants done stands in a Ready, and is done in this order:
+// Raft returns its pending work in a Ready, which is processed in this order:
 //
 //   1. write     entries, hard state, a leader's snapshot
-//   2. send      what others hear is true from now on, whatever happens to us
-//   3. apply     committed entries, and changes of the members
-//   4. advance   Raft may say more
+//   2. send      messages, whose claims now survive a crash of this member
+//   3. apply     committed entries, including membership changes
+//   4. advance   Raft may return the next Ready
 //
-// After a crash there is the disk. The application begins with the last snapshot, and
-// Raft hands out the entries after it once more, as soon as it knows that they are
-// committed. A member of which the first start was cut off is new once more.
+// After a crash, only the disk remains. The application starts from the last snapshot,
+// and Raft returns the later entries again as soon as it knows that they are committed. A
+// member whose first start was interrupted counts as new again.
 //
 // etcd: raftNode.start in server/etcdserver/raft.go; applyEntries, snapshot and
 // compactRaftLog in server.go. Tested by server/member_test.cpp.
@@ -37,25 +37,29 @@ namespace server {
 using base::Error;
 using base::Result;
 
-/// When a snapshot is made, and what stays. The numbers are etcd's.
+/// When snapshots are taken, and how much of the log is kept. The defaults for the
+/// numbers of entries and the segment size are etcd's.
 struct Limits {
-  raft::Index snapshotCount = 10'000;  ///< entries from one snapshot to the next; not 0
-  raft::Index catchUpEntries = 5'000;  ///< so many stay in memory for slow followers
-  std::uint64_t segmentSize = wal::kSegmentSize;  ///< of the log's files
+  raft::Index snapshotCount = 10'000;  ///< Entries between snapshots; must not be 0.
+  raft::Index catchUpEntries = 5'000;  ///< Entries kept in memory for slow followers.
+  std::uint64_t segmentSize = wal::kSegmentSize;  ///< Size of a log segment, in bytes.
 #if STAGE >= SERVER
-  bool savesAside = false;  ///< snapshots are written while the loop goes on
+  bool savesAside = false;  ///< Whether snapshots are written in the background.
 #endif
 #if STAGE >= SEAT
-  bool makesSnapshots = true;  ///< or keeps the whole log: see server/witness.hpp
+  /// If false, the whole log is kept: see server/witness.hpp.
+  bool makesSnapshots = true;
 #endif
 #if STAGE >= SERVER
-  snap::Aside* aside = nullptr;  ///< who writes them then; nobody: a thread does
+  snap::Aside* aside = nullptr;  ///< Runs the background writes. If null, a thread does.
 #endif
 #if STAGE >= DATABASE_FILE
-  bool streamsFiles = false;  ///< states go from file to file: see server/state_files.hpp
+  /// Whether state files are streamed to peers: see server/state_files.hpp.
+  bool streamsFiles = false;
 #endif
 #if STAGE >= API
-  bool readsAside = false;  ///< reads don't wait for the disk: see server/confirmer.hpp
+  /// Whether reads may bypass the disk: see server/confirmer.hpp.
+  bool readsAside = false;
 #endif
 #if STAGE >= SERVER
 
@@ -66,59 +70,64 @@ struct Limits {
   /// A Server keeps fewer than catchUpEntries in memory if they are larger than this.
   std::uint64_t catchUpBytes = 32U << 20U;
 
-  /// While so many bytes of committed entries wait for the application, a Server rejects
-  /// proposals and drops the leader's appends.
+  /// While this many bytes of committed entries wait for the application, a Server
+  /// rejects proposals and drops the leader's appends.
   std::uint64_t maxApplyQueueBytes = 256U << 20U;
 
-  /// While its log has so many bytes of uncommitted entries, a leader drops proposals.
+  /// While its log has this many bytes of uncommitted entries, a leader drops proposals.
   std::uint64_t maxUncommittedBytes = 256U << 20U;
 #endif
 };
 
-/// For one thread at a time.
+/// Persists and applies one member's Readies. Only one thread may call it at a time.
 class Member {
  public:
-  /// Opens what this member has in the directory, or begins there. The application must
-  /// be as new, and gets its last snapshot back. Directory and application have to
-  /// outlive what is returned. wal::Errc::MetadataConflict: the directory belongs to
-  /// another member.
+  /// Opens the member's storage in `directory`, or creates it. `application` must be
+  /// empty, and is restored from the last snapshot. Both must outlive the Member. Returns
+  /// wal::Errc::MetadataConflict if the directory belongs to another member.
   static Result<Member> open(fs::Directory& directory, raft::NodeId id,
                              Application& application, Limits limits = {});
 
-  raft::Config config() const;  ///< for its RawNode; more may be set in it
+  /// Returns a Config with the ID and the storage for this member's RawNode.
+  raft::Config config() const;
 
-  /// Nothing was written yet. In a new cluster RawNode::bootstrap comes next. Whoever
-  /// joins one that is there must not call it, and waits for its leader.
+  /// Returns whether nothing has been written yet. In a new cluster, call
+  /// RawNode::bootstrap next. A member that joins an existing cluster must not call it,
+  /// and waits for the leader instead.
   bool isNew() const;
 
-  /// The cluster goes on without it: it has applied that since it was opened.
+  /// Returns whether the member has applied its own removal since it was opened.
   bool isRemoved() const { return isRemoved_; }
 #if STAGE >= SERVER
 
-  raft::Index applied() const { return applied_; }  ///< up to this entry, the last one
+  /// Returns the index of the last applied entry.
+  raft::Index applied() const { return applied_; }
 
-  unsigned format() const;            ///< the newest in its log: see server/formats.hpp
-  Error saveFormat(unsigned format);  ///< older programs refuse the log from then on
+  /// Returns the newest format in the log: see server/formats.hpp.
+  unsigned format() const;
+  /// Records `format` in the log, which older programs then refuse to open.
+  Error saveFormat(unsigned format);
 #endif
 
-  /// Puts on the disk what the Ready asks for. When it returns, the messages may leave.
-  /// After an Error stop: nobody knows what is on the disk.
+  /// Persists the Ready's entries, hard state and snapshot, after which its messages may
+  /// be sent. After an Error the member must stop, because the disk's state is unknown.
   Error write(const raft::Ready& rd);
 
-  /// What Raft answers to a committed change: RawNode::applyConfChange. Nobody: the next
-  /// Ready has a leader's snapshot.
+  /// Passes a committed change to Raft, like RawNode::applyConfChange. A result without
+  /// voters means that the next Ready contains a leader's snapshot.
   using ApplyConfChange =
       std::function<raftpb::ConfState(const raftpb::ConfChangeV2& change)>;
 
-  /// Applies what the Ready says is committed, and makes a snapshot when it is time:
-  /// after snapshotCount entries, and for new members, who may need one that names them.
+  /// Applies the Ready's snapshot and committed entries. Takes a snapshot after
+  /// snapshotCount entries, or when a new member may need a snapshot that lists it.
   Error apply(const raft::Ready& rd, const ApplyConfChange& applyConfChange);
 #if STAGE >= SERVER
 
-  using Send = std::function<void(const raftpb::Message&)>;  ///< to another member
+  /// Sends a message to another member.
+  using Send = std::function<void(const raftpb::Message&)>;
 
-  /// Everything that a Ready asks for, in its order, up to `advance`. A leader sends
-  /// first. After an Error stop.
+  /// Writes, sends and applies a Ready, but does not advance the node. A leader sends
+  /// before it writes. After an Error the member must stop.
   Error carryOut(const raft::Ready& rd, const Send& send,
                  const ApplyConfChange& applyConfChange);
 
@@ -185,20 +194,20 @@ class Member {
   snap::DiskStorage disk_;
   std::shared_ptr<Log> log_;
   raft::Index applied_ = 0;
-  raftpb::ConfState members_;  // when applied_ was applied
+  raftpb::ConfState members_;  // the configuration at applied_
   bool isRemoved_ = false;
 #if STAGE >= SERVER
   bool isLeader_ = false;
-  raft::Index fileAside_ = 0;               // of a snapshot that is written aside
-  std::vector<raftpb::Message> snapshots_;  // that are to be sent
+  raft::Index fileAside_ = 0;               // snapshot whose file is being written
+  std::vector<raftpb::Message> snapshots_;  // MsgSnap messages waiting to be sent
 #endif
 #if STAGE >= DATABASE_FILE
-  raft::Index leastCount_ = limits_.snapshotCount;  // as it was given
+  raft::Index leastCount_ = limits_.snapshotCount;  // the configured value
 #endif
 };
 
-/// Carries out Readies until there is none. `send` gets the messages to others, and has
-/// to report a snapshot that does not arrive. Answers to readIndex are not looked at.
+/// Processes Readies until `node` has none. `send` receives the outgoing messages, and
+/// must report a snapshot that is not delivered. Responses to readIndex are ignored.
 Error carryOut(raft::RawNode& node, Member& member,
                const std::function<void(const raftpb::Message&)>& send);
 

@@ -1,7 +1,7 @@
 // A member whose application keeps its state in a file: see Application::saveFile.
 //
-// The snapshot in memory has only what stands before the file. Whoever sends it puts the
-// file behind it, and whoever gets it takes them apart. Tested by
+// The in-memory snapshot holds only the data that precedes the file. The sender appends
+// the file to it, and the receiver splits the two again. Tested by
 // server/member_files_test.cpp.
 #if STAGE >= DATABASE_FILE
 #include <algorithm>
@@ -13,7 +13,7 @@
 
 namespace server {
 
-// Both parts are of this moment. What is written later, nothing changes any more.
+// The snapshot and the file capture the same state, even if the file is written later.
 Error Member::writeSnapshot(const raftpb::Snapshot& snapshot) {
   snap::WriteState state = application_->saveFile();
 #if STAGE >= DATABASE_FILE
@@ -45,8 +45,8 @@ Error Member::restoreFile(const raftpb::SnapshotMetadata& snapshot) {
   return *state ? application_->restoreFile(**state) : Error();
 }
 
-// The disk keeps two snapshots, so the one that Raft chose a moment ago is still there:
-// if it has no file now, it never had one.
+// The disk keeps two snapshots, so the snapshot that Raft has just chosen still exists.
+// If it has no state file now, it never had one.
 Result<raft::SnapshotPtr> Member::withFile(const raft::SnapshotPtr& snapshot) const {
 #if STAGE >= SEAT
   if (!limits_.makesSnapshots) return snapshot;  // the transport reads the file itself
@@ -71,7 +71,7 @@ Error Member::sendSnapshots(const Send& send) {
       continue;
     }
 #if STAGE >= DATABASE_FILE
-    if (limits_.streamsFiles) {  // the transport reads it, piece by piece
+    if (limits_.streamsFiles) {  // the transport streams the file
       send(m);
       continue;
     }

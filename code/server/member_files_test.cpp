@@ -20,8 +20,8 @@ using fs::MemoryDisk;
 using raft::Index;
 using raftpb::Message;
 
-// All notes, in a file, line by line. A note never changes, so a list of them is all that
-// a cut through the state needs.
+// Keeps all notes in a file, one per line. Notes are immutable, so a copy of the list is
+// a consistent snapshot.
 class BigNotes final : public Application {
  public:
   void apply(const raftpb::Entry& entry) override { notes_.push_back(entry.data); }
@@ -65,7 +65,7 @@ class BigNotes final : public Application {
   }
 
  private:
-  static constexpr std::size_t kPiece = 1000;  // never all of it
+  static constexpr std::size_t kPiece = 1000;  // bytes per read or write
 
   std::vector<base::Bytes> notes_;
 };
@@ -88,7 +88,7 @@ std::uint64_t largest(MemoryDisk& disk, const std::string& end) {
   return size;
 }
 
-// Writes when it is told, or never.
+// Runs a background write only when the test calls write().
 class Later final : public snap::Aside {
  public:
   std::shared_ptr<void> begin(std::function<void()> work) override {
@@ -128,7 +128,8 @@ TEST(StateInAFile, IsThereHoweverOftenItsMemberStarts) {
   EXPECT_LT(disk.names()->size(), 12U) << "old files go";
 }
 
-// What is written later is the state as it was, whatever was applied meanwhile.
+// The file holds the state at the snapshot's index, even if it is written after later
+// entries were applied.
 TEST(StateInAFile, SurvivesPowerCutsWhileItIsWrittenAside) {
   Later later;
   Limits limits = kFew;
@@ -162,7 +163,7 @@ TEST(StateInAFile, StopsTheMemberIfItCanNotBeRead) {
     AtWork member(disk);
     for (Index i = 1; i <= 7; ++i) member.add(lineOf(i));
   }
-  class Other final : public Application {  // which knows no files
+  class Other final : public Application {  // does not support state files
     void apply(const raftpb::Entry&) override {}
     std::string save() const override { return {}; }
     void restore(std::string_view) override {}
@@ -170,7 +171,7 @@ TEST(StateInAFile, StopsTheMemberIfItCanNotBeRead) {
   EXPECT_EQ(Member::open(disk, 1, other, kFew).error(), std::errc::not_supported);
 }
 
-// A member, and its node; its cluster's members stand before the file.
+// A member with its node. In a snapshot, the membership precedes the file.
 struct One {
   One(raft::NodeId id, Limits limits) : member(*Member::open(disk, id, state, limits)) {
     raft::Config config = member.config();
@@ -199,7 +200,7 @@ class TwoMembers : public testing::Test {
     work();
   }
 
-  // All messages arrive, until there are none.
+  // Processes Readies and delivers messages until none is left.
   void work() {
     for (bool any = true; any;) {
       any = false;
@@ -232,8 +233,8 @@ class TwoMembers : public testing::Test {
   Later later_;
   Limits limits_ = kFew;
   std::optional<One> first_, second_;
-  bool writesAtOnce_ = true;  // snapshots, or when it is told
-  int snapshots_ = 0;         // that were sent
+  bool writesAtOnce_ = true;  // if false, the test triggers the snapshot writes
+  int snapshots_ = 0;         // the number of MsgSnap messages sent
 };
 
 TEST_F(TwoMembers, SendTheFileWhenItIsWritten) {

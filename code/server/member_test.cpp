@@ -1,4 +1,4 @@
-// A cluster of one member, and the power fails: after each step, in every way.
+// A single-member cluster, with every possible power cut after each disk operation.
 #include "server/member.hpp"
 
 #include <gtest/gtest.h>
@@ -18,7 +18,7 @@ using raft::Index;
 
 constexpr Limits kSmall = {.snapshotCount = 5, .catchUpEntries = 2, .segmentSize = 2048};
 
-// A member that keeps notes, and is watched while it does.
+// A started single-member cluster whose notes the test can inspect.
 struct Running {
   explicit Running(MemoryDisk& disk) : alone(*Member::open(disk, 1, notes, kSmall)) {
     EXPECT_FALSE(alone.start());
@@ -29,7 +29,7 @@ struct Running {
   Alone alone;
 };
 
-// A note, over one sector of the disk or several.
+// Returns a note that spans one or several disk sectors.
 std::string note(Index i) {
   return std::to_string(i) + std::string(i % 3 * 300, '.');
 }
@@ -76,8 +76,8 @@ TEST(PowerCut, TakesNoNoteThatWasApplied) {
   EXPECT_GT(cuts, 400U);
 }
 
-// The longer the address, the later the hard state begins: once in a sector of its own,
-// and then the entry can be there without it.
+// The address length shifts the hard state's offset. When the hard state starts in its
+// own sector, a power cut can keep the entry without it.
 TEST(PowerCut, LetsAFirstStartBeginAgain) {
   for (std::size_t address = 0; address < 512; address += 8) {
     MemoryDisk disk;
@@ -96,7 +96,7 @@ TEST(PowerCut, LetsAFirstStartBeginAgain) {
   }
 }
 
-// Entry `id` adds that member.
+// Returns the entry at index `id`, which adds member `id`.
 raftpb::Entry adding(raft::NodeId id, std::size_t address = 0) {
   raftpb::Entry entry = raft::confchange::entryOf(
       raftpb::ConfChange{.nodeId = id, .context = std::string(address, 'a')});
@@ -105,8 +105,8 @@ raftpb::Entry adding(raft::NodeId id, std::size_t address = 0) {
   return entry;
 }
 
-// Two changes of the members come with the news that the first is committed. A member
-// that has both, and missed the news, could be elected by those of before.
+// Two membership changes arrive with a commit index that covers the first. A member that
+// kept both but lost the commit index could be elected by the outdated voters.
 TEST(PowerCut, LeavesNoOlderMembersThanTheLastButOne) {
   std::size_t both = 0;
   for (std::size_t address = 0; address < 256; address += 4) {
@@ -132,8 +132,8 @@ TEST(PowerCut, LeavesNoOlderMembersThanTheLastButOne) {
   EXPECT_GT(both, 0U);
 }
 
-// The same torn write, and the member has applied it and made its snapshots. They count
-// only if the disk knows that what they hold is committed.
+// After the same torn write, the member applies the entries and takes snapshots. The
+// snapshots are valid only if the commit index on disk covers them.
 TEST(PowerCut, LeavesTheSnapshotsOfWhatATornWriteHadCommitted) {
   constexpr Limits kEachEntry = {.snapshotCount = 1, .segmentSize = 512};
   MemoryDisk disk;
@@ -146,7 +146,7 @@ TEST(PowerCut, LeavesTheSnapshotsOfWhatATornWriteHadCommitted) {
   {
     Member member = *Member::open(disk, 3, notes, kEachEntry);
     raft::Config config = member.config();
-    config.maxSizePerMsg = 0;  // an entry a Ready, and a snapshot of each
+    config.maxSizePerMsg = 0;  // one entry per Ready, and a snapshot after each
     raft::RawNode node(config);
     ASSERT_FALSE(carryOut(node, member, [](const raftpb::Message&) {}));
   }
@@ -163,7 +163,7 @@ TEST(Member, RefusesTheDirectoryOfAnother) {
   EXPECT_EQ(Member::open(disk, 2, notes).error(), wal::Errc::MetadataConflict);
 }
 
-// It comes back, is sent both changes at once, and has to go all the same.
+// The member receives its removal and a later change together, and must stay removed.
 TEST(Member, StaysRemovedWhenTheOthersChangeAgain) {
   MemoryDisk disk;
   Notes notes;
@@ -179,7 +179,7 @@ TEST(Member, StaysRemovedWhenTheOthersChangeAgain) {
   EXPECT_TRUE(member.isRemoved());
 }
 
-// It would wait for its first vote for ever.
+// Otherwise a removed learner would wait for its promotion forever.
 TEST(Member, IsRemovedThoughItHasOnlyLearned) {
   MemoryDisk disk;
   Notes notes;
@@ -194,7 +194,7 @@ TEST(Member, IsRemovedThoughItHasOnlyLearned) {
   }
 }
 
-// The power failed before the hard state was there that came with the entry.
+// The power failed after the entry was written, but before its hard state was.
 TEST(Member, HasVotedForNobodyInATermThatOnlyAnEntryTells) {
   MemoryDisk disk;
   {
@@ -210,7 +210,7 @@ TEST(Member, HasVotedForNobodyInATermThatOnlyAnEntryTells) {
             (raftpb::HardState{.term = 2, .commit = 1}));
 }
 
-// Members come and go in two steps then, and until the second it votes.
+// A joint change has two steps, and the outgoing member votes until the second.
 TEST(Member, IsRemovedWhenAJointChangeIsOver) {
   const raftpb::ConfState leaving = {.voters = {1, 2}, .votersOutgoing = {1, 2, 3}};
   for (const raftpb::ConfState& before :

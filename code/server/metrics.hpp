@@ -1,5 +1,5 @@
-// Metrics: what a member counts while it works. What there is to measure at the moment,
-// such as who leads, is asked for when somebody wants to know it.
+// Metrics: the counters and histograms that a member updates as it runs. Current values,
+// such as the leader's ID, are not stored here but queried on demand.
 //
 // etcd: metrics.go in server/etcdserver, in its api/rafthttp and in server/storage/wal.
 // Tested by server/metrics_test.cpp and kv/metrics_test.cpp.
@@ -14,35 +14,35 @@
 
 namespace server {
 
-/// What clients ask for, by the names that etcd has for it.
+/// The types of client requests, with etcd's names.
 enum class RequestType : std::uint8_t { Range, Put, DeleteRange };
 
-/// Any thread may add to it.
+/// The counters and histograms of one member. Any thread may update them.
 struct Metrics {
   using Count = csp::Atomic<std::uint64_t>;
 
-  Histogram walSync;       ///< how long the disk takes for the log
-  Histogram snapshotSync;  ///< and for a snapshot, which nobody waits for
-  Count walBytes = 0;      ///< written
+  Histogram walSync;       ///< The fsync latency of the write-ahead log.
+  Histogram snapshotSync;  ///< The fsync latency of snapshot files.
+  Count walBytes = 0;      ///< The bytes written to the write-ahead log.
   Count leaderChanges = 0;
-  Count proposalsPending = 0;  ///< somebody waits until they are applied
+  Count proposalsPending = 0;  ///< Proposals whose callers are waiting.
   Count proposalsFailed = 0;
 
-  /// What clients have waited for, by type, and whether they got it.
+  /// Request latency, indexed by RequestType and then by success (1) or failure (0).
   std::array<std::array<Histogram, 2>, 3> requests;
 
-  /// One more was answered.
+  /// Records the latency of a finished request. `isGranted` is true if it succeeded.
   void answered(RequestType type, bool isGranted, csp::Duration took) {
     requests[static_cast<std::size_t>(type)][isGranted ? 1 : 0].add(took);
   }
 
-  /// Of each peer.
+  /// The metrics of one peer.
   struct OfPeer {
     std::uint64_t sendFailures = 0;
     Histogram roundTrip{std::chrono::microseconds(100), 16};
   };
 
-  /// Does something with what is known of a peer.
+  /// Calls `use` with the metrics of `peer` under a lock, and returns its result.
   template <class Use>
   auto with(raft::NodeId peer, Use use) {
     const csp::MutexLock lock(lock_);

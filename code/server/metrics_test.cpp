@@ -20,7 +20,7 @@ TEST(Histogram, CountsInBucketsThatReachTwiceAsFar) {
             "t_bucket{To=\"2\",le=\"+Inf\"} 0\nt_sum{To=\"2\"} 0\nt_count{To=\"2\"} 0\n");
 }
 
-// As in etcd, whose alerts ask for some of them.
+// The buckets match etcd's, because its alerts refer to some of them.
 TEST(Histogram, ReachesUpToEightSeconds) {
   const std::string text = Histogram().text("t");
   EXPECT_NE(text.find("{le=\"0.512\"}"), std::string::npos) << text;

@@ -10,7 +10,7 @@
 
 namespace server {
 
-/// Lines, in the order in which they were committed.
+/// A state machine that stores lines in commit order.
 class Notes final : public Application {
  public:
   void apply(const raftpb::Entry& entry) override {

@@ -1,9 +1,9 @@
-// notes: keeps notes in a directory, by way of Raft.
+// notes: stores notes in a directory through Raft.
 //
 //   notes DIR [TEXT]        adds a note, if one is given, and prints all of them
 //
-// A cluster of one member, whose log is on the disk. Kill it at any moment: what it has
-// printed once, it prints again.
+// The program is a single-member cluster with its log on disk. It can be killed at any
+// moment: every note that it has printed once is printed again by the next run.
 #include <cstdio>
 
 #include "fs/posix.hpp"

@@ -1,12 +1,11 @@
-// power_cuts: members that keep notes, and a power that fails whenever it can do harm.
+// power_cuts: simulates a power cut after every disk operation of a member.
 //
-//   power_cuts COUNT [SEED]      at least so many power cuts; the seed is 1 if none is
-//   given
+//   power_cuts COUNT [SEED]      runs at least COUNT power cuts; the default seed is 1
 //
-// Each member has other notes, other limits and other places where its records lie. After
-// every change on its disk the power fails, in each way that the disk allows; and now and
-// then a second time, while the member comes back. It must have every note that was
-// applied, no other, and take another one. A member that fails prints its seed.
+// Each seed gives a member different notes, limits and record offsets. After every disk
+// operation the program tries each outcome of a power cut, and occasionally cuts the
+// power again during recovery. The member must then have every applied note, have no
+// other note, and accept a new one. On a failure, the program prints the seed.
 #include <cstdio>
 #include <cstdlib>
 #include <string>
@@ -26,7 +25,7 @@ namespace {
 using fs::MemoryDisk;
 
 constexpr std::string_view kOneMore = "one more\n";
-constexpr std::uint32_t kAgain = 3000;  // so rarely the power fails a second time
+constexpr std::uint32_t kAgain = 3000;  // 1 in kAgain recoveries loses power again
 
 class Life {
  public:
@@ -40,7 +39,7 @@ class Life {
     }
   }
 
-  // How many power cuts there were.
+  // Runs the member and returns the number of power cuts.
   std::size_t live() {
     MemoryDisk disk;
     disk.afterEachChange([&] { cut(disk, true); });
@@ -83,8 +82,8 @@ class Life {
     if (application.save() != found + std::string(kOneMore)) fail("it takes no notes");
   }
 
-  // The notes up to one of them; after a second power cut perhaps the one that was added
-  // after the first.
+  // Accepts a prefix of the notes. After a second power cut, the note that was added
+  // after the first one may follow.
   bool wasWritten(std::string_view found) const {
     if (found.ends_with(kOneMore)) found.remove_suffix(kOneMore.size());
     return all_.starts_with(found);
@@ -99,7 +98,7 @@ class Life {
   base::Random random_;
   server::Limits limits_;
   std::vector<std::string> notes_;
-  std::string all_;  // of them, a line each
+  std::string all_;  // all notes, one per line
   std::string applied_;
   std::size_t cuts_ = 0;
 };

@@ -42,7 +42,7 @@ void Prober::probe(const MemberInfo& peer) {
   }
   std::ignore = caller.call([&](httplib::Client& client, const httplib::Headers&) {
     client.set_keep_alive(true);
-    auto answer = client.Get(kProbing);  // which had to connect first
+    auto answer = client.Get(kProbing);  // not timed, because it has to connect
     if (!answer) return answer;
     const auto begin = csp::Clock::now();
     answer = client.Get(kProbing);

@@ -1,8 +1,8 @@
-// Prober: how far away the peers are.
+// Prober: measures the round-trip time to each peer.
 //
-// Each is asked for the time, every few seconds. It answers without its disk and without
-// Raft, so this is the network alone: if the way is short and the peer is slow all the
-// same, look at its disk.
+// It sends a probe to each peer every few seconds. The peer responds without using its
+// disk or Raft, so the result is the network latency alone. If a peer is slow although
+// its round-trip time is short, check its disk.
 //
 // etcd: probing_status.go in server/etcdserver/api/rafthttp. Tested by
 // server/metrics_test.cpp.
@@ -17,7 +17,8 @@
 
 namespace server {
 
-/// At work until it is stopped. All that it is given outlives it.
+/// Probes the peers on its own thread until it is stopped. The constructor's arguments
+/// must outlive it.
 class Prober {
  public:
   Prober(const rafthttp::Config& config, const Cluster& cluster, Metrics& metrics,
@@ -25,7 +26,7 @@ class Prober {
   ~Prober() { stop(); }
   Prober(const Prober&) = delete;
 
-  void stop();  ///< may be called again
+  void stop();  ///< Stops probing and joins the thread. It may be called repeatedly.
 
  private:
   void run();
@@ -37,8 +38,7 @@ class Prober {
   const csp::Duration interval_;
   const csp::Cancellable until_ = csp::withCancel({});
   csp::AnnotatedMutex lock_;
-  rafthttp::Caller* caller_ RAFT_GUARDED_BY(lock_) =
-      nullptr;  // of the peer that is being asked
+  rafthttp::Caller* caller_ RAFT_GUARDED_BY(lock_) = nullptr;  // for the probe in flight
   csp::Thread thread_;
 };
 

@@ -1,4 +1,4 @@
-// Whoever asks hears what has become of it.
+// A proposer receives the result of its entry.
 #include "server/propose.hpp"
 
 #include <gtest/gtest.h>
@@ -9,7 +9,7 @@
 namespace server {
 namespace {
 
-// Three seats. Whoever comes is told which one is his, or 0: all are taken.
+// Allocates three seats. Each request gets a seat number, or 0 if all are taken.
 class Seats final : public Application {
  public:
   void apply(const raftpb::Entry& entry) override {
@@ -59,7 +59,7 @@ TEST_F(ProposeAndWait, BringsWhatTheApplicationSays) {
     static std::uint64_t id = 0;
     EXPECT_EQ(ask(++id, kLong), Result<int>(seat));
   }
-  ASSERT_FALSE(server_->linearizableReadNotify({}));  // the hash follows the batch
+  ASSERT_FALSE(server_->linearizableReadNotify({}));  // the hash is updated per batch
   const auto state = server_->stateHash();
   EXPECT_EQ(state->hash, 3U);
   EXPECT_GE(state->applied, 5U);

@@ -1,4 +1,4 @@
-// Questions and answers. Tested by server/reads_test.cpp.
+// ReadIndex requests and responses. Tested by server/reads_test.cpp.
 #include "server/reads.hpp"
 
 #include <algorithm>
@@ -16,12 +16,13 @@ std::optional<base::Bytes> Reads::ask() {
 }
 
 std::optional<base::Bytes> Reads::askAgain() {
-  if (asked_.size() == kMostQuestions) waiting_.clear();  // nobody is there any more
+  if (asked_.size() == kMostQuestions) waiting_.clear();  // the clients have timed out
   if (waiting_.empty()) return ask();
   return asked_.emplace_back(base::text(names_.next()));
 }
 
-// Whoever waits was there before the first of the questions, so any answer will do.
+// All waiting reads began before the first attempt, so a response to any attempt is
+// valid.
 void Reads::confirm(const raft::ReadState& answer) {
   if (std::ranges::find(asked_, answer.requestCtx) == asked_.end()) return;
   for (Reader& reader : std::exchange(waiting_, {})) {

@@ -1,11 +1,11 @@
-// Reads: clients that want to see everything that was ever acknowledged.
+// Reads: pending linearizable reads, which must see every acknowledged write.
 //
-// Our own state may be old, and whoever leads may not lead any more. So Raft is asked
-// from which entry on a read is up to date, and the read waits until that is applied
-// (readIndex). One question serves all who were there when it was asked. Whoever comes
-// later waits for the next one: the answer to the last could be too old for them.
+// The local state may be stale, and a leader may have been replaced without knowing it. A
+// read therefore gets a read index from Raft (ReadIndex) and waits until that index is
+// applied. One request serves all reads that were waiting when it was sent. A later read
+// waits for the next request, because the earlier read index could be too old for it.
 //
-// This is the bookkeeping, for one thread. etcd: linearizableReadLoop in
+// This class only does the bookkeeping, on one thread. etcd: linearizableReadLoop in
 // server/etcdserver/read/read.go. Tested by server/reads_test.cpp.
 #pragma once
 
@@ -22,37 +22,39 @@
 
 namespace server {
 
-/// Who waits to read, and for what.
+/// Tracks the reads that wait for a read index, or for that index to be applied.
 class Reads {
  public:
   explicit Reads(raft::NodeId member) : names_(member) {}
   Reads(raft::NodeId member, std::chrono::milliseconds now) : names_(member, now) {}
 
-  using Reader = std::function<void()>;  ///< called when it may read
+  using Reader = std::function<void()>;  ///< Called when the read may proceed.
 
-  /// Somebody wants to read.
+  /// Queues a read for the next ReadIndex request.
   void add(Reader reader) { next_.push_back(std::move(reader)); }
 
-  /// The question to ask Raft now; nothing, if nobody waits for one, or one is out.
+  /// Returns the context of a new ReadIndex request for the queued reads. Returns nothing
+  /// if no read is queued or a request is in flight.
   std::optional<base::Bytes> ask();
 
-  /// No answer has come. The same question under another name (etcd#20418), or the next
-  /// one; nothing, if nobody waits. Whoever has waited for kMostQuestions is forgotten.
+  /// Returns a new context with which to retry the request in flight (etcd#20418), or
+  /// else the result of ask(). Reads are dropped after kMostQuestions attempts.
   std::optional<base::Bytes> askAgain();
 
-  static constexpr std::size_t kMostQuestions = 14;  ///< in seven seconds, as in etcd
+  /// The maximum number of attempts for one read: seven seconds, as in etcd.
+  static constexpr std::size_t kMostQuestions = 14;
 
-  /// Raft has answered.
+  /// Handles Raft's response to a ReadIndex request. Stale responses are ignored.
   void confirm(const raft::ReadState& answer);
 
-  /// So much is applied: whoever waited for no more may read.
+  /// Calls and removes the readers whose read index is at most `applied`.
   void apply(raft::Index applied);
 
  private:
   RequestIds names_;
-  std::vector<base::Bytes> asked_;  // the last question's names
-  std::vector<Reader> next_;        // come since
-  std::vector<Reader> waiting_;     // for its answer; none: no question is out
+  std::vector<base::Bytes> asked_;  // the contexts of the last request's attempts
+  std::vector<Reader> next_;        // added after that request was sent
+  std::vector<Reader> waiting_;     // for its response; empty if none is in flight
   std::multimap<raft::Index, Reader> confirmed_;
 };
 

@@ -7,7 +7,7 @@
 namespace server {
 namespace {
 
-// Counts how often it may read.
+// Counts how often its read is released.
 struct Reader {
   Reads::Reader call() {
     return [this] { ++reads; };
@@ -27,7 +27,7 @@ TEST(Reads, WaitForWhatWasCommittedBefore) {
   EXPECT_EQ(one.reads, 1);
 }
 
-// The answer could be older than a write that the second reader has seen.
+// The read index could precede a write that the second reader has seen.
 // INV-SERVER-3, INV-THREE_PROCESSES-2
 TEST(Reads, DoNotTakeAnAnswerToAnEarlierQuestion) {
   Reads reads(1);
@@ -46,7 +46,7 @@ TEST(Reads, DoNotTakeAnAnswerToAnEarlierQuestion) {
   EXPECT_EQ(two.reads, 1);
 }
 
-// An answer may take longer than we wait before we ask again.
+// A response may arrive after its request has been retried.
 TEST(Reads, TakeAnyAnswerToTheirQuestion) {
   Reads reads(1);
   Reader one;
@@ -61,7 +61,7 @@ TEST(Reads, TakeAnyAnswerToTheirQuestion) {
   EXPECT_FALSE(reads.askAgain()) << "nobody waits";
 }
 
-// etcd#20418: an answer that was on its way through a pause.
+// etcd#20418: a response that was delayed by a pause.
 TEST(Reads, TakeNoAnswerToAQuestionOfOthers) {
   Reads reads(1);
   Reader one;
@@ -77,7 +77,7 @@ TEST(Reads, TakeNoAnswerToAQuestionOfOthers) {
   EXPECT_EQ(two.reads, 0);
 }
 
-// Their clients have gone. Without a majority they would pile up.
+// Their clients have timed out. Without a quorum, the reads would accumulate.
 TEST(Reads, AreForgottenWhenNobodyAnswers) {
   Reads reads(1);
   const auto waits = std::make_shared<bool>(true);
@@ -89,7 +89,7 @@ TEST(Reads, AreForgottenWhenNobodyAnswers) {
   EXPECT_EQ(waits.use_count(), 1);
 }
 
-// Both answers to a question that was asked twice may come.
+// Both the original request and its retry may get a response.
 TEST(Reads, AreToldOnce) {
   Reads reads(1);
   Reader one;
@@ -103,7 +103,7 @@ TEST(Reads, AreToldOnce) {
   EXPECT_EQ(one.reads, 1);
 }
 
-// The second outage is as long as the first.
+// A later read gets as many attempts as the first one.
 TEST(Reads, OfThoseWhoCameLaterWaitAsLong) {
   Reads reads(1);
   Reader one;

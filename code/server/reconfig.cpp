@@ -1,4 +1,4 @@
-// Counting those who answer. Tested by server/reconfig_test.cpp.
+// Tested by server/reconfig_test.cpp.
 #include "server/reconfig.hpp"
 
 #include <algorithm>
@@ -16,7 +16,7 @@ bool keepsQuorum(std::vector<MemberInfo> members, ConfChangeType type,
   const auto found = std::ranges::find_if(members, isChanged);
   const bool isKnown = found != members.end();
   const bool isVoter = isKnown && !found->isLearner;
-  if (!isAdded && !(isRemoved && isVoter)) return true;  // the same members vote
+  if (!isAdded && !(isRemoved && isVoter)) return true;  // the voters do not change
 
   std::erase_if(members, isLearner);
   std::erase_if(members, isChanged);

@@ -1,8 +1,8 @@
-// Reconfig: what a change of the members leaves behind.
+// Reconfig: checks that a membership change leaves a quorum of active members.
 //
-// Three members, one of them down: two are a majority. Add a fourth that does not run
-// yet, and two are none. Nothing can be written then, and the change can't be undone:
-// that would be a write.
+// If one of three members is down, the other two are a quorum. After adding a fourth that
+// is not running yet, two are no longer a quorum. Nothing can be committed then, not even
+// a change that would undo the addition.
 //
 // etcd: --strict-reconfig-check; mayAddMember, mayPromoteMember and mayRemoveMember in
 // server/etcdserver/server.go. Tested by server/reconfig_test.cpp.
@@ -15,11 +15,11 @@
 
 namespace server {
 
-/// Does this member answer, now?
+/// Returns whether the member `id` is currently reachable.
 using IsActive = std::function<bool(raft::NodeId id)>;
 
-/// Are those who answer a majority after this change, too? A cluster of one may add a
-/// second all the same: it can't grow in another way.
+/// Returns whether the active voters are still a majority after the change. A cluster
+/// with one voter may always add a second, because it could not grow otherwise.
 bool keepsQuorum(std::vector<MemberInfo> members, raftpb::ConfChangeType type,
                  const MemberInfo& changed, const IsActive& isActive);
 

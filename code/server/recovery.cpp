@@ -23,7 +23,7 @@ using base::text;
 
 constexpr std::string_view kBroken = ".broken";
 
-// What the name of a snapshot file says.
+// The fields encoded in the name of a snapshot file.
 struct SnapshotFile {
   std::string name;
   raft::Term term = 0;
@@ -31,7 +31,7 @@ struct SnapshotFile {
   bool isSetAside = false;  // the name ends with kBroken
 };
 
-// Oldest first.
+// Returns the snapshot files, oldest first.
 Result<std::vector<SnapshotFile>> snapshotFilesIn(const fs::Directory& directory) {
   const auto names = directory.names();
   if (!names) return names.error();
@@ -189,7 +189,7 @@ Error rehearse(fs::Directory& directory, const std::vector<SnapshotFile>& files,
   DryRunDirectory dryRun(directory, log.segment, log.validBytes);
   snap::Found stored;
   const Error error = snap::DiskStorage::open(dryRun, stored, segmentSize).error();
-  if (error && error.category() == std::generic_category()) return error;  // the disk's
+  if (error && error.category() == std::generic_category()) return error;  // I/O error
   const std::optional<std::string> missing = missingSnapshot(files, log);
   const raft::Index last = stored.snapshot.metadata.index + stored.entries.size();
   if (error) {

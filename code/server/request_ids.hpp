@@ -1,7 +1,8 @@
-// RequestIds: names for requests, different on all members, and after each restart.
+// RequestIds: request IDs that are unique across members and restarts.
 //
-// Two bytes of the member's number, five of the time in milliseconds, one that counts. It
-// may count on into the time: nobody makes 256 requests a millisecond for long.
+// An ID consists of two bytes of the member ID, five bytes of the start time in
+// milliseconds, and a one-byte counter. The counter may overflow into the time, which is
+// safe because no member sustains 256 requests per millisecond.
 //
 // etcd: Generator in pkg/idutil/id.go. Tested by server/waits_test.cpp.
 #pragma once
@@ -14,7 +15,7 @@
 
 namespace server {
 
-/// Any thread may call it.
+/// Generates request IDs. Any thread may call it.
 class RequestIds {
  public:
   explicit RequestIds(raftpb::NodeId member,
@@ -23,7 +24,8 @@ class RequestIds {
                               std::chrono::system_clock::now().time_since_epoch()))
       : next_(member << 48U | (static_cast<std::uint64_t>(now.count()) << 8U & kLow)) {}
 
-  std::uint64_t next() { return next_.fetch_add(1) + 1; }  ///< never 0
+  /// Returns a new ID, which is never 0.
+  std::uint64_t next() { return next_.fetch_add(1) + 1; }
 
  private:
   static constexpr std::uint64_t kLow = (std::uint64_t{1} << 48U) - 1;

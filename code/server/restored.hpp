@@ -28,8 +28,7 @@ bool isRestoreIncomplete(const fs::Directory& directory);
 enum class RestoreConflict {
   None,           ///< No conflict was found, or too few peers responded.
   PeersAreOlder,  ///< This directory is unused, but a peer has seen the member run.
-  PeersAreNewer,  ///< The member has run, but a majority of its peers has no record of
-                  ///< it.
+  PeersAreNewer,  ///< The member has run, but most of its peers have no record of that.
 };
 
 /// Compares the log in `directory` with what the reachable peers report. Changes nothing,

@@ -32,7 +32,7 @@ constexpr std::size_t kAtTheDoor = 1024;
 constexpr std::uint64_t kMaxSizePerMsg = 1U << 20U;
 constexpr std::size_t kMaxInflightMsgs = 512;
 constexpr double kReadyPercent = 0.9;
-constexpr int kProbes = 4;  // election timeouts from one to the next
+constexpr int kProbes = 4;  // election timeouts between two probes
 
 }  // namespace
 
@@ -73,8 +73,9 @@ Result<std::unique_ptr<Server>> Server::start(fs::Directory& directory, Options 
   return server;
 }
 
-// Flags may name the directory of another member, or a copy of it. The log says where its
-// member is to be reached; if that has changed meanwhile, the others know.
+// The flags may name another member's directory, or a copy of it. The log records the
+// peer URLs of its member. If the URLs have changed since then, the peers know the new
+// ones.
 bool Server::isOurs(const Member& member) const {
   const rafthttp::Config& peer = options_.peer;
   const auto members = membersAfter(*member.config().storage, cluster_.save());
@@ -107,9 +108,9 @@ void Server::begin() {
     peers.push_back({.id = each.id, .context = toJson(each)});
   }
   const bool isFirst = member_->isNew() && !peers.empty();
-  // Peers need not wait until the loop has time for each message. Whoever proposes stands
-  // at the door: if he gives up while nobody leads, he takes his proposal with him, and
-  // nobody makes it an hour later.
+  // recvc is buffered so that peers need not wait for the node's loop. The proposal
+  // channel stays unbuffered: if a caller gives up while there is no leader, its proposal
+  // must not stay queued and be committed an hour later.
   node::Doors doors;
   doors.recvc = csp::Channel<raftpb::Message>::make(kAtTheDoor, "recvc");
   doors.advancec = csp::Channel<csp::Unit>::make(1, "advancec");
@@ -117,7 +118,7 @@ void Server::begin() {
       isFirst ? node::startNode(config, peers, doors) : node::restartNode(config, doors);
   for (const MemberInfo& each : options_.others)
     transport_.addPeer(each.id, each.peerUrls);
-  connect();  // others come with the log
+  connect();  // the log adds further peers later
   readyThread_ = csp::Thread([this] { run(); });
   applyThread_ = csp::Thread([this] { runApplier(); });
   ticker_ = csp::Thread([this] { tick(); });
@@ -166,15 +167,15 @@ void Server::tick() {
   }
 }
 
-// So the others know, too, that we have begun: see isMemberBootstrapped. What we know of
-// ourselves may be old, until we have asked.
+// Publishing also tells the peers that this member has started: see isMemberBootstrapped.
+// The linearizable read comes first, because the local membership may be stale.
 void Server::publish() {
   const auto again = [] { return true; };
   const auto stop = [] { return false; };
   do {
     const auto [soon, cancel] =
         csp::withTimeout(until_.context, options_.electionTimeout);
-    if (linearizableReadNotify(soon)) continue;  // nobody leads yet
+    if (linearizableReadNotify(soon)) continue;  // there is no leader yet
     for (MemberInfo member : cluster_.members()) {
       if (member.id != options_.peer.id) continue;
       member.clientUrls = options_.clientUrls;
@@ -187,8 +188,8 @@ void Server::publish() {
                   recv(until_.context.done(), stop)));
 }
 
-// While another change is under way, Raft drops ours and says nothing. So it is proposed
-// again, until it is seen in the cluster.
+// Raft silently drops a membership change while another one is pending, so the change is
+// proposed again until the Cluster reflects it.
 Error Server::changeMembers(const csp::Context& ctx, ConfChangeType type,
                             const MemberInfo& member) {
   const auto yes = [] { return true; };
@@ -197,7 +198,7 @@ Error Server::changeMembers(const csp::Context& ctx, ConfChangeType type,
     if (cluster_.isIdRemoved(member.id)) return rafthttp::Errc::MemberRemoved;
     if (ctx.err()) return ctx.err();
     if (until_.context.err()) return base::Errc::Stopped;
-    // In the older words: a real etcd among us knows no others.
+    // Use the old ConfChange type, because real etcd members do not support ConfChangeV2.
     const raftpb::Entry change = raft::confchange::entryOf(raftpb::ConfChange{
         .type = type, .nodeId = member.id, .context = cluster_.contextOf(type, member)});
     const Error error =
@@ -293,7 +294,8 @@ void Server::tryTransferLeadershipOnShutdown() {
   }
 }
 
-// Our own threads first: what they have begun, they finish with a node and with peers.
+// The server's threads stop first, because they need the node and the transport to
+// finish.
 void Server::stop() {
   until_.cancel();
   isStopping_ = true;

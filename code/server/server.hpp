@@ -1,4 +1,4 @@
-// Server: one member of a cluster at work, with its disk, its network and its clients.
+// Server: a running member of a cluster, with its disk, its network and its clients.
 //
 //   clients ──> node ──Ready──> Ready thread ──queue──> apply thread ──> application
 //                 ^                  ├──> disk
@@ -43,49 +43,53 @@
 
 namespace server {
 
-/// How it takes part. The numbers are etcd's.
+/// The configuration of a Server. The defaults for timeouts and learners are etcd's.
 struct Options {
-  rafthttp::Config peer = {};  ///< who we are, and where peers reach us
+  rafthttp::Config peer = {};  ///< This member's ID, cluster ID and peer URLs.
 
-  /// Who begins a new cluster, us included: the same on all of them. None: it is there.
+  /// The initial members of a new cluster, including this one. The list must be the same
+  /// on all of them. It is empty if the cluster already exists.
   std::vector<MemberInfo> members = {};
 
   /// The URLs at which clients reach this member. It publishes them to all members.
   std::vector<std::string> clientUrls = {};
-  std::string name = {};  ///< The member publishes it too, unless it is empty.
+  std::string name = {};  ///< The member's name, which it publishes unless it is empty.
 
   std::chrono::milliseconds heartbeatInterval{100};
   std::chrono::milliseconds electionTimeout{1000};
-  std::chrono::milliseconds readIndexRetry{500};  ///< so long a read waits for its answer
+  /// The time after which a ReadIndex request without a response is retried.
+  std::chrono::milliseconds readIndexRetry{500};
   Limits limits = {};
-  int maxLearners = 1;              ///< who learn at a time: see Cluster
-  bool strictReconfigCheck = true;  ///< refuse changes that leave no majority
+  int maxLearners = 1;              ///< The maximum number of learners: see Cluster.
+  bool strictReconfigCheck = true;  ///< Whether to reject changes that lose the quorum.
 
-  /// Called at once, before the log names them. Until there are streams, each message
-  /// takes a connection, and the heartbeats of a busy leader crowd out its snapshot.
+  /// Peers to connect to at the start, before the log lists them. Without streams, each
+  /// message needs its own connection, and a busy leader's heartbeats crowd out its
+  /// snapshot.
   std::vector<MemberInfo> others = {};
 };
 
-/// Any thread may call it.
+/// A running cluster member. Any thread may call it.
 class Server final : public rafthttp::Raft {
  public:
-  /// Opens the directory, and takes part. Both outlive the server.
-  /// wal::Errc::MetadataConflict: it belongs to another member.
-  /// lostEntriesError(): an earlier run found that the log has lost committed entries.
+  /// Opens `directory` and starts the member. `directory` and `application` must outlive
+  /// the server. Returns wal::Errc::MetadataConflict if the directory belongs to another
+  /// member, and lostEntriesError() if an earlier run found that the log has lost
+  /// committed entries.
   static Result<std::unique_ptr<Server>> start(fs::Directory& directory, Options options,
                                                Application& application);
   ~Server() override { stop(); }
 
-  /// Proposes an entry: see node::Node. That it is applied, the application will hear.
-  /// Returns ProposalDropped while the apply queue is full.
+  /// Proposes an entry, as node::Node does, without waiting until it is applied. Returns
+  /// ProposalDropped while the apply queue is full.
   Error propose(const csp::Context& ctx, std::string data) {
     if (!driver_->acceptsProposals()) return base::Errc::ProposalDropped;
     return node_->propose(ctx, std::move(data));
   }
 
 #if STAGE >= API
-  /// Several in one message: they stand in the log behind each other, or not at all. That
-  /// the node has dropped them, nobody is told.
+  /// Proposes several entries in one message, so they are appended consecutively or not
+  /// at all. The caller is not notified if the node drops them.
   Error proposeAll(const csp::Context& ctx, raftpb::Entries entries);
 
   /// Returns the term as of the last Ready, without asking the node.
@@ -96,8 +100,9 @@ class Server final : public rafthttp::Raft {
 
 #endif
 #if STAGE >= LEASE
-  /// The same for what we have decided as the leader of this term. If that is over, the
-  /// node ignores it, and does not pass it on to whoever leads now.
+  /// Like proposeAll, but for entries that this member created as the leader of `term`.
+  /// If that term has ended, the node ignores them and does not forward them to the new
+  /// leader.
   Error proposeInTerm(const csp::Context& ctx, raft::Term term, raftpb::Entries entries);
 
   /// Waits until a quorum has confirmed that this member leads, but not for the
@@ -110,45 +115,51 @@ class Server final : public rafthttp::Raft {
   /// Returns an index up to which the application has applied all entries.
   raft::Index applied() const { return driver_->applier().progress().applied; }
 
-  /// Hands over to this member, and waits until it leads.
+  /// Transfers leadership to `transferee`, and waits until it is the leader.
   Error moveLeader(const csp::Context& ctx, raft::NodeId transferee);
 
-  /// Has this member answered all the time since then?
+  /// Returns whether the member `id` has been reachable continuously since `then`.
   bool isActiveSince(raft::NodeId id, csp::TimePoint then) const;
 
-  bool isLearner() const { return isLearner_; }  ///< are we one? Costs nothing
+  /// Returns whether this member is a learner, without taking a lock.
+  bool isLearner() const { return isLearner_; }
 
 #endif
-  /// Closed when an entry of the next leader is applied. What was proposed before this
-  /// call, and is not applied by then, is lost, unless a message still brings it, or a
-  /// leader's snapshot has.
+  /// Returns a channel that is closed when an entry of a later leader is applied. An
+  /// entry that was proposed before this call and is not applied by then is lost, unless
+  /// a delayed message still delivers it or a leader's snapshot contained it.
   csp::RecvChannel<csp::Unit> termIsOver() { return driver_->termIsOver(); }
 
-  /// Waits until the application has every write that any client was told is done before
-  /// this call. Set a deadline: whoever waits for very long is forgotten, and not told.
+  /// Waits until the application has applied every write that was acknowledged before
+  /// this call. Give `ctx` a deadline, because a read that gets no response is eventually
+  /// dropped without notice.
   Error linearizableReadNotify(const csp::Context& ctx);
 
-  /// Changes the members, and waits until that is applied here.
+  /// Proposes a membership change, and waits until this member has applied it.
   Error changeMembers(const csp::Context& ctx, raftpb::ConfChangeType type,
                       const MemberInfo& member);
 
-  /// Would the members take this change now? If not, nobody answers it.
+  /// Returns whether the change is valid for the current membership. An invalid change is
+  /// skipped without a response, so changeMembers would wait until its context ends.
   bool allows(raftpb::ConfChangeType type, const MemberInfo& member) const;
 
-  /// Would those who are there be a majority after this change? If not, nobody could undo
-  /// it.
+  /// Returns whether the reachable voters would still be a quorum after the change. If
+  /// not, the change could not be undone. Always true without strictReconfigCheck.
   bool keepsQuorum(raftpb::ConfChangeType type, const MemberInfo& member) const;
 
-  /// A learner that has nearly all of the leader's log may vote. Only the leader knows.
+  /// Returns whether `learner` has at least 90% of the leader's log. Only the leader
+  /// tracks that, so other members return false.
   bool isReadyToPromote(raft::NodeId learner) const;
 
   /// Returns the node's status, in which `applied` is the application's last entry.
   raft::Status status() const;
 
-  std::vector<MemberInfo> members() const { return cluster_.members(); }  ///< all of them
+  /// Returns the current members, sorted by ID.
+  std::vector<MemberInfo> members() const { return cluster_.members(); }
 
 #if STAGE >= SEAT
-  const rafthttp::Config& peer() const { return options_.peer; }  ///< what peers see
+  /// Returns this member's transport configuration.
+  const rafthttp::Config& peer() const { return options_.peer; }
 #endif
 
   /// The application's hash of its state, as it was after one entry.
@@ -156,35 +167,41 @@ class Server final : public rafthttp::Raft {
     raft::Index applied = 0;
     std::uint64_t hash = 0;
   };
-  std::optional<StateHash> stateHash() const;  ///< none: it has no hash
+  /// Returns the application's state hash, or nothing if it provides none.
+  std::optional<StateHash> stateHash() const;
 
-  /// What clients' requests are to be written in: see server/formats.hpp.
+  /// Returns the format in which to encode client requests: see server/formats.hpp.
   unsigned format() const { return driver_->format(); }
 
-  const Events& events() const { return events_; }  ///< what has happened lately
-  Metrics& metrics() { return metrics_; }           ///< and how often
-  bool isActive(raft::NodeId id) const;             ///< does this member answer?
+  /// Returns the recent messages and role changes.
+  const Events& events() const { return events_; }
+  /// Returns this member's counters and histograms.
+  Metrics& metrics() { return metrics_; }
+  /// Returns whether the member `id` is currently reachable.
+  bool isActive(raft::NodeId id) const;
 
-  /// A copy of the state, with all that any client was told is done before this call, and
-  /// the entry after which it was so. See server/backup.hpp.
+  /// Returns a copy of the state that includes every write acknowledged before this call,
+  /// with the index and term of its last entry. See server/backup.hpp.
   Result<raftpb::Snapshot> backup(const csp::Context& ctx);
 
-  /// Adds what peers ask to a server: see rafthttp/handler.hpp.
+  /// Registers the peer endpoints on an HTTP server: see rafthttp/handler.hpp.
   void handle(httplib::Server& peers);
 
-  /// Closed when it stops.
+  /// Returns a channel that is closed when stop() is called.
   csp::RecvChannel<csp::Unit> done() const { return until_.context.done(); }
 
-  /// Why it has ended by itself: the disk has failed, it was removed, or its log has lost
-  /// committed entries (see server/lost_entries.hpp).
+  /// Returns a channel that delivers the reason if the server ends by itself: its disk
+  /// has failed, it was removed, or its log has lost committed entries (see
+  /// server/lost_entries.hpp).
   csp::RecvChannel<Error> ended() const { return ended_; }
 
-  /// A leader hands over before it stops, so that nobody has to wait for an election.
+  /// If this member leads, transfers leadership to the most up-to-date reachable voter,
+  /// so that clients need not wait for an election timeout after the shutdown.
   void tryTransferLeadershipOnShutdown();
 
-  void stop();  ///< may be called again
+  void stop();  ///< Stops the server and joins its threads. It may be called repeatedly.
 
-  // For the transport.
+  // The transport calls the following functions.
   Error process(const csp::Context& ctx, raftpb::Message m) override;
   bool isIdRemoved(raft::NodeId id) override { return cluster_.isIdRemoved(id); }
   void reportUnreachable(raft::NodeId id) override;
@@ -236,7 +253,7 @@ class Server final : public rafthttp::Raft {
   std::optional<Member> member_;  // only the Ready thread uses it
   std::unique_ptr<Driver> driver_;
 #if STAGE >= SEAT
-  std::optional<StateFiles> states_;  // of a member that makes no snapshots itself
+  std::optional<StateFiles> states_;  // for state files that are streamed
 #endif
 #if STAGE >= LEASE
   csp::Atomic<bool> isLearner_ = false;

@@ -13,7 +13,8 @@ void Server::monitorFormats() {
   if (entry) proposeOwnEntry(*entry);
 }
 
-// Older programs may be connected. Whoever may come in calls again.
+// Drops all connections, because older programs may be connected. Compatible peers
+// reconnect.
 void Server::reconnect() {
   options_.peer.logger(
       raft::Level::Info,
@@ -22,7 +23,7 @@ void Server::reconnect() {
   connect();
 }
 
-// What we say of our version changes when a new format comes.
+// The version that this member reports changes when a new format is activated.
 rafthttp::Config Server::peerConfig() const {
   rafthttp::Config config = options_.peer;
   if (state_.newestFormat() == 0) return config;

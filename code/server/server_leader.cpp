@@ -1,4 +1,4 @@
-// What a server does because it leads, or to begin or end that. Tested by
+// Leader-only proposals, leadership checks, campaigns and transfers. Tested by
 // etcdserver/leases_test.cpp and etcdserver/membership_test.cpp.
 #include <tuple>
 #include <utility>
@@ -10,7 +10,7 @@
 
 namespace server {
 
-// The node looks at the term: see raft/propose_in_term.hpp.
+// The node checks the term: see raft/propose_in_term.hpp.
 Error Server::proposeInTerm(const csp::Context& ctx, raft::Term term,
                             raftpb::Entries entries) {
   return node_->step(ctx, {.type = raftpb::MessageType::MsgProp,
@@ -25,8 +25,9 @@ Error Server::confirmLeadership(const csp::Context& ctx) {
   return linearizableReadNotify(ctx);
 }
 
-// An election timeout keeps rivals apart, and the only voter has none. A candidate is
-// left alone: its disk may need more than a tick for the vote.
+// The only voter has no competing candidates, so it need not wait for an election
+// timeout. A candidate does not campaign again, because its vote's fsync may outlast a
+// tick.
 void Server::campaignIfAlone() {
   auto voters = members();
   std::erase_if(voters, [](const MemberInfo& each) { return each.isLearner; });

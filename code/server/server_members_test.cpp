@@ -1,4 +1,4 @@
-// Members that come and go while others are away, or are asked something.
+// Membership changes and leadership transfers while members are down or busy.
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -17,8 +17,8 @@ using test::kLong;
 using test::Lines;
 using test::Servers;
 
-// The third was away when the fourth was added, and is sent a snapshot in place of the
-// log. When it leads, it has to call the fourth, which knows nobody yet.
+// Member 3 was down when member 4 was added, and learns of it only from a snapshot. As
+// the leader, it must connect to member 4, which knows no peers yet.
 TEST_F(Servers, CallThoseWhomOnlyASnapshotHasNamed) {
   kill(3);
   invite(4);
@@ -33,7 +33,7 @@ TEST_F(Servers, CallThoseWhomOnlyASnapshotHasNamed) {
   EXPECT_TRUE(eventually([&] { return lines(4) == lines(3); })) << lines(4);
 }
 
-// Nobody leads, so no entry can tell it whom to call.
+// There is no leader, so the new member cannot learn its peers from the log.
 TEST_F(Servers, HaveStreamsWithANewcomerBeforeItHasALog) {
   invite(4);
   ASSERT_TRUE(eventually([&] { return infoOf(3, 4).id == 4; }));
@@ -46,7 +46,7 @@ TEST_F(Servers, HaveStreamsWithANewcomerBeforeItHasALog) {
   EXPECT_TRUE(server(4).members().empty());
 }
 
-// It has the highest number, and all of the log, so a voter in its place would be chosen.
+// The learner has the highest ID and the whole log, so it would be chosen if it voted.
 TEST_F(Servers, HandOverToNobodyWhoLearns) {
   join(4);
   const NodeId first = leader();
@@ -56,7 +56,7 @@ TEST_F(Servers, HandOverToNobodyWhoLearns) {
   }));
 }
 
-// In its last snapshot it has the old one, and it has something new to say of itself.
+// The member's last snapshot has its old peer URL, and it publishes a new client URL.
 TEST_F(Servers, KeepTheAddressThatAMemberWasGivenWhileItWasAway) {
   const NodeId moved = follower();
   for (int i = 0; i < 25; ++i) add(moved, "line" + std::to_string(i));
@@ -72,8 +72,8 @@ TEST_F(Servers, KeepTheAddressThatAMemberWasGivenWhileItWasAway) {
   EXPECT_EQ(infoOf(other, moved).peerUrls, std::vector{urls_[moved]});
 }
 
-// Nobody took what it still proposed when it was alone. With a new leader that is
-// committed together with the first entry of its term.
+// The isolated leader's last proposals were not replicated. A new leader commits them
+// together with the first entry of its own term.
 TEST_F(Servers, KnowThatATermIsOverThoughItsLastEntriesComeWithTheNext) {
   const NodeId last = leader();
   const NodeId other = follower();
@@ -124,7 +124,7 @@ TEST_F(Servers, CallNobodyWhoWasRemoved) {
   }));
 }
 
-// The third has the highest number, and its disk is still at work on the last line.
+// Member 3 has the highest ID, but it is still writing the last entry.
 TEST_F(Servers, HandOverToWhoeverHasMost) {
   kill(3);
   csp::Atomic<bool> isSlow = false;
@@ -147,7 +147,7 @@ TEST_F(Servers, HandOverToWhoeverHasMost) {
   kill(3);
 }
 
-// Whoever watches sees one leader a term.
+// An observer of the events must see one leader per term.
 TEST_F(Servers, TellInWhichTermTheyHaveLed) {
   for (int time = 0; time < 2; ++time) {
     const NodeId first = leader();
@@ -168,8 +168,8 @@ TEST_F(Servers, TellInWhichTermTheyHaveLed) {
   EXPECT_NE(all.find(R"("kind":"arrive")"), std::string::npos);
 }
 
-// Two readers, one a little after the other: the second has to wait for a question of its
-// own. It is asked when the first is answered, not when somebody asks again.
+// The second of two overlapping reads needs its own ReadIndex request. That request must
+// be sent when the first one is answered, without waiting for the retry timer.
 TEST(Server, AsksForThoseWhoCameWhileOthersWaited) {
   constexpr std::chrono::seconds kRetry{2};
   const std::string here = "http://127.0.0.1:1";
@@ -187,7 +187,7 @@ TEST(Server, AsksForThoseWhoCameWhileOthersWaited) {
     EXPECT_FALSE(alone->linearizableReadNotify(ctx));
     cancel();
   };
-  read();  // nobody led when the first question was asked
+  read();  // the first request is sent before there is a leader
   const auto isSlow = [&] {
     const auto start = csp::Clock::now();
     csp::Thread other(read);
@@ -198,7 +198,7 @@ TEST(Server, AsksForThoseWhoCameWhileOthersWaited) {
   for (int pair = 0; pair < 1000; ++pair) ASSERT_FALSE(isSlow()) << pair;
 }
 
-// It would have nobody left who could take it in again.
+// No member would be left that could add it again.
 TEST(Server, StaysInAClusterOfItsOwn) {
   const MemberInfo self = {.id = 1, .peerUrls = {"http://127.0.0.1:1"}};
   fs::MemoryDisk disk;

@@ -65,7 +65,7 @@ TEST_F(Servers, ReadNothingWithoutAMajority) {
   EXPECT_EQ(server(last).linearizableReadNotify(ctx), base::Errc::DeadlineExceeded);
 }
 
-// It would undo what others have written since.
+// A late commit would overwrite what other clients have written since.
 TEST_F(Servers, DoNotMakeUpLaterForWhatTimedOutWithoutALeader) {
   const NodeId last = follower();
   for (const NodeId id : {1U, 2U, 3U}) {
@@ -172,14 +172,14 @@ TEST_F(Servers, StartAgainAfterGettingASecondPeerUrl) {
   }
 }
 
-// Its first read has been forgotten when there is somebody who could answer it.
+// The member's first read has been dropped by the time there is a quorum.
 TEST_F(Servers, TellWhereTheyAreHoweverLateTheOthersCome) {
   for (const NodeId id : {1U, 2U, 3U}) kill(id);
   clientUrl_ = "http://elsewhere";
   readIndexRetry_ = std::chrono::milliseconds(1);
   start(1);
   (void)csp::after(std::chrono::milliseconds(200)).recv();
-  readIndexRetry_ = std::chrono::milliseconds(500);  // or they drown a slow machine
+  readIndexRetry_ = std::chrono::milliseconds(500);  // or retries swamp a slow machine
   for (const NodeId id : {2U, 3U}) start(id);
   EXPECT_TRUE(eventually([&] {
     const auto all = server(2).members();
@@ -201,7 +201,7 @@ TEST_F(Servers, HandOverBeforeTheyStop) {
   }));
 }
 
-// Its log is as long as the other's, so nothing else tells them apart.
+// The stopped member's log is as long as the other's, so only reachability differs.
 TEST_F(Servers, HandOverToNobodyWhoIsAway) {
   const NodeId first = leader();
   const NodeId gone = first == 3 ? 2 : 3;
@@ -226,22 +226,22 @@ TEST_F(Servers, PromiseNothingThatTheirDiskHasNotTaken) {
   expectNoPromiseOf(ill, isIll);
 }
 
-// A leader may send before it writes. When it follows again, it must not.
+// A leader may send before it writes, but must stop doing so when it becomes a follower.
 TEST_F(Servers, PromiseNoMoreWhenTheyHaveLed) {
   std::atomic<bool> isIll = false;
   restartWithADiskThatMayFail(3, isIll);
   for (const bool leads : {true, false}) {
     EXPECT_TRUE(eventually([&] {
       if ((leader() == 3) == leads) return true;
-      server(leader()).tryTransferLeadershipOnShutdown();  // to the highest number
+      server(leader()).tryTransferLeadershipOnShutdown();  // to the highest ID
       return false;
     }));
   }
   expectNoPromiseOf(3, isIll);
 }
 
-// Entry 3 is being applied when a leader's snapshot comes, in which there is a member 4.
-// Whoever loses its power before that is written must not know 4 already. INV-RESTART-2
+// Entry 3 is being applied when a leader's snapshot that contains member 4 arrives. After
+// a power cut before that snapshot is written, member 4 must be unknown. INV-RESTART-2
 TEST(Member, PutsNobodyInItsSnapshotWhoCameLater) {
   raftpb::Message m{.type = raftpb::MessageType::MsgApp, .to = 1, .from = 2, .term = 1};
   for (const NodeId id : {1U, 2U, 3U}) {

@@ -1,4 +1,4 @@
-// Three members on this machine that talk by HTTP, and what a test does to them.
+// A test fixture with three local members that communicate over HTTP.
 #pragma once
 
 #include <gtest/gtest.h>
@@ -26,7 +26,7 @@ using raftpb::ConfChangeType;
 
 inline constexpr std::chrono::seconds kLong{60};
 
-// Lines, of which any thread may ask.
+// A thread-safe application that concatenates its entries.
 class Lines final : public Application {
  public:
   void apply(const raftpb::Entry& entry) override {
@@ -47,7 +47,7 @@ class Lines final : public Application {
   // Blocks every call of the application until the result is unlocked.
   std::unique_lock<csp::Mutex> block() { return std::unique_lock(lock_); }
 
-  unsigned newest = 0;  // formats are nothing to it
+  unsigned newest = 0;  // 0 means that it has no formats
 
  private:
   mutable csp::Mutex lock_;
@@ -64,7 +64,7 @@ bool eventually(Condition condition) {
   return true;
 }
 
-// Members on this machine, with disks in memory. Member i is at url(i).
+// Local members with in-memory disks. Member i listens at urls_[i].
 class Servers : public testing::Test {
  protected:
   struct Running {
@@ -82,14 +82,14 @@ class Servers : public testing::Test {
       founders_.push_back({.id = id, .peerUrls = {urls_[id]}});
     }
     for (const NodeId id : {1U, 2U, 3U}) start(id, founders_);
-    EXPECT_TRUE(eventually([&] {  // all are published, and no change is under way
+    EXPECT_TRUE(eventually([&] {  // all have published, and no change is pending
       return std::ranges::none_of(server(1).members(), [](const MemberInfo& member) {
         return member.clientUrls.empty();
       });
     }));
   }
-  // Any free port; it stays the member's, also while it is away: connections from here
-  // leave by 127.0.0.1, and other tests have other numbers.
+  // Picks a free port, which stays available while the member is down: outgoing
+  // connections use 127.0.0.1, and other test processes use other loopback addresses.
   void listen(NodeId id) {
     const int pid = getpid();
     const std::string host = "http://127.1." + std::to_string(pid / 250 % 250) + '.' +
@@ -117,7 +117,7 @@ class Servers : public testing::Test {
     running->server = *std::move(server);
     auto peers = rafthttp::newServer({});
     running->server->handle(*peers);
-    ports_.erase(id);  // so late that nobody else takes it
+    ports_.erase(id);  // released late, so that no other socket takes the port
     auto listener = rafthttp::Listener::open(urls_[id], std::move(peers));
     ASSERT_TRUE(listener) << listener.error().message();
     running->peers = *std::move(listener);
@@ -132,7 +132,8 @@ class Servers : public testing::Test {
     start(id);
     EXPECT_TRUE(eventually([&] { return lines(id) == lines(leader()); }));
   }
-  // The leader and this one are a majority, and one disk fails: nothing is committed.
+  // Leaves only the leader and `ill` running, fails the disk of `ill`, and expects that
+  // nothing is committed.
   void expectNoPromiseOf(NodeId ill, std::atomic<bool>& isIll) {
     const NodeId lead = leader();
     kill(1 + 2 + 3 - lead - ill);
@@ -140,17 +141,17 @@ class Servers : public testing::Test {
     EXPECT_FALSE(server(lead).propose({}, "beer"));
     EXPECT_EQ(server(ill).ended().recv(),
               Error(std::make_error_code(std::errc::io_error)));
-    (void)csp::after(std::chrono::milliseconds(50)).recv();  // as long as an answer takes
+    (void)csp::after(std::chrono::milliseconds(50)).recv();  // time for a response
     EXPECT_EQ(lines(lead).find("beer"), std::string::npos);
     kill(ill);
   }
-  // The cluster knows a learner more, which has not begun yet.
+  // Adds `id` as a learner without starting it.
   void invite(NodeId id) {
     listen(id);
     ASSERT_FALSE(change(ConfChangeType::ConfChangeAddLearnerNode,
                         {.id = id, .peerUrls = {urls_[id]}, .isLearner = true}));
   }
-  // The same, and it has what the others have when this returns.
+  // Adds and starts the learner `id`, and waits until it has caught up.
   void join(NodeId id) {
     invite(id);
     start(id);
@@ -167,7 +168,7 @@ class Servers : public testing::Test {
   }
   Server& server(NodeId id) { return *up_.at(id)->server; }
   std::string lines(NodeId id) { return up_.at(id)->lines.save(); }
-  // What `by` knows of `id`.
+  // Returns the attributes of member `id` as member `by` knows them.
   MemberInfo infoOf(NodeId by, NodeId id) {
     const auto all = server(by).members();
     const auto found = std::ranges::find(all, id, &MemberInfo::id);
@@ -191,7 +192,7 @@ class Servers : public testing::Test {
     }
     return raft::kNone;
   }
-  // Until it is in: a leader may go while it is asked.
+  // Retries until the proposal is accepted, because the leader may change meanwhile.
   void add(NodeId by, const std::string& line) {
     const auto [ctx, cancel] = csp::withTimeout({}, kLong);
     while (server(by).propose(ctx, line)) {
@@ -204,7 +205,7 @@ class Servers : public testing::Test {
   raft::Index snapshotCount_;
   std::map<NodeId, fs::MemoryDisk> disks_;
   std::map<NodeId, std::string> urls_;
-  std::map<NodeId, std::unique_ptr<rafthttp::Listener>> ports_;  // held for later
+  std::map<NodeId, std::unique_ptr<rafthttp::Listener>> ports_;  // reserved ports
   std::vector<MemberInfo> founders_;
   std::string clientUrl_ = "http://clients";
   std::string version_ = std::string(rafthttp::kVersion);

@@ -1,10 +1,10 @@
-// shared_notes: notes that three members keep together, each in a process of its own.
+// shared_notes: notes that are replicated by three members, each in its own process.
 //
 //   shared_notes DIR 1|2|3          prints all notes, and takes those that you type
 //   shared_notes DIR 1|2|3 TEXT     adds one, prints all up to it, and ends
 //
-// Whatever is written at one member comes out of all, in the same order. Kill any of
-// them at any moment, and start it again: it has what it had, and is told the rest.
+// A note that is added at any member is printed by all, in the same order. Any member can
+// be killed and restarted at any moment: it keeps its notes and receives the missed ones.
 #include <cstdio>
 #include <filesystem>
 #include <iostream>
@@ -21,7 +21,7 @@ namespace {
 
 using base::text;
 
-// Each entry is a request's id, and a line.
+// Each entry consists of a request ID and a line of text.
 class SharedNotes final : public server::Application {
  public:
   void apply(const raftpb::Entry& entry) override {
@@ -46,7 +46,8 @@ class SharedNotes final : public server::Application {
   std::string notes_;
 };
 
-// Members that keep their notes in one directory find each other by its name.
+// The cluster ID and the addresses are derived from the directory's name, so members that
+// share a directory find each other.
 server::Options optionsOf(const std::string& place, raft::NodeId id) {
   const std::uint32_t sum = base::crc32c(0, place);
   server::Options options{.peer = {.id = id, .clusterId = sum}};
@@ -59,12 +60,12 @@ server::Options optionsOf(const std::string& place, raft::NodeId id) {
   return options;
 }
 
-// One member at work.
+// One running member.
 class Notebook {
  public:
   explicit Notebook(raft::NodeId id) : id_(id), requests_(id) {}
   ~Notebook() {
-    if (server_) server_->stop();  // before its door closes
+    if (server_) server_->stop();  // before the listener is destroyed
   }
 
   server::Error open(const std::string& place) {
@@ -85,7 +86,7 @@ class Notebook {
     return {};
   }
 
-  // When it returns without an Error, the note is on a majority of disks, and printed.
+  // On success, the note is stored on a majority of the members and has been printed.
   server::Error add(const std::string& note) {
     const std::uint64_t id = requests_.next();
     std::string entry;
@@ -96,7 +97,7 @@ class Notebook {
     return done ? server::Error() : done.error();
   }
 
-  server::Error ended() { return *server_->ended().recv(); }  // waits for it
+  server::Error ended() { return *server_->ended().recv(); }  // blocks until the end
 
  private:
   const raft::NodeId id_;

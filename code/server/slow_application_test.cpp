@@ -62,7 +62,7 @@ TEST_F(BlockedApplications, MakeTheServerRejectProposalsUntilTheQueueHasRoom) {
   }
 }
 
-// The followers drop appends but answer heartbeats, so the leader stays in office.
+// The followers drop appends but answer heartbeats, so the leader does not step down.
 TEST_F(BlockedApplications, OnTheFollowersDoNotLetTheLeadersLogGrowForever) {
   const auto restart = [&](NodeId id) {
     kill(id);

@@ -10,13 +10,13 @@
 namespace server {
 namespace {
 
-// What follows the members, who are a frame.
+// Returns the data after the length-prefixed membership.
 std::string_view afterMembers(std::string_view state) {
   constexpr std::size_t kLength = 8;
   rafthttp::Incoming in;
   in.add(state.substr(0, kLength));
   const auto size = in.number();
-  if (!size || *size > state.size() - kLength) return {};  // restore() will look at it
+  if (!size || *size > state.size() - kLength) return {};  // restore() checks this
   return state.substr(kLength + *size);
 }
 
@@ -62,7 +62,7 @@ void State::restoreApplication(std::string_view state) {
   application_.restore(rafthttp::contentOf(afterMembers(state)));
 }
 
-// The members stay in the snapshot, and so does the mark.
+// The membership and the format mark stay in the snapshot.
 std::string_view State::fileIn(std::string_view state) const {
   return application_.fileIn(rafthttp::contentOf(afterMembers(state)));
 }

@@ -1,4 +1,4 @@
-// State: what the members of a cluster agree about: who they are, and the application's
+// State: the replicated state, which consists of the membership and the application's
 // state. A snapshot holds both.
 //
 // Tested by server/server_test.cpp.
@@ -13,10 +13,11 @@
 
 namespace server {
 
-/// The format of what State::save() has returned.
+/// Returns the format number of a result of State::save().
 unsigned formatOfState(std::string_view state);
 
-/// What a member that belongs to a cluster applies. Both parts outlive it.
+/// An Application that adds the membership to another application's snapshots. `cluster`
+/// and `application` must outlive it.
 class State final : public Application {
  public:
   State(Cluster& cluster, Application& application)
@@ -48,14 +49,15 @@ class State final : public Application {
   void restoreMembers(std::string_view state);      ///< Restores only the Cluster.
   void restoreApplication(std::string_view state);  ///< Restores everything else.
 
-  /// Has Raft make what the members allow of a committed change, and follows it.
+  /// Cancels the parts of a committed change that the Cluster rejects, and applies the
+  /// rest to Raft and to the Cluster. Returns Raft's new configuration.
   raftpb::ConfState applyConfChange(raftpb::ConfChangeV2 change,
                                     const Member::ApplyConfChange& ofRaft);
 
  private:
   Cluster& cluster_;
   Application& application_;
-  unsigned format_ = 1;  // the newest that was applied, and the one of the next snapshot
+  unsigned format_ = 1;  // the newest applied format, which the next snapshot uses
 };
 
 }  // namespace server

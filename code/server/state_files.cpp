@@ -17,9 +17,9 @@ using rafthttp::ArrivingState;
 
 namespace {
 
-constexpr const char* kArriving = "arriving.db";  // until all of it is there
+constexpr const char* kArriving = "arriving.db";  // the name during the transfer
 constexpr std::uint64_t kRoomForTheLog = 128U << 20U;
-constexpr std::chrono::seconds kPause{1};  // or etcd would try again at once
+constexpr std::chrono::seconds kPause{1};  // or etcd would retry immediately
 
 std::uint64_t numberIn(std::string_view bytes, std::size_t at, std::size_t size) {
   std::uint64_t number = 0;
@@ -31,8 +31,8 @@ std::uint64_t numberIn(std::string_view bytes, std::size_t at, std::size_t size)
 
 }  // namespace
 
-// A page has a head of 16 bytes. On the first one follow, among other things, a magic
-// number, the size of a page, and how many pages there are.
+// A page has a 16-byte header. In the first page, the fields after it include a magic
+// number, the page size and the number of pages.
 std::optional<std::uint64_t> databaseSize(std::string_view beginning) {
   constexpr std::uint64_t kMagic = 0xed0cdaedU;
   if (beginning.size() < 64 || numberIn(beginning, 16, 4) != kMagic) return std::nullopt;
@@ -61,7 +61,7 @@ class StateFiles::Arriving final : public ArrivingState {
   Error finish() override {
     if (const Error error = file_->sync()) return error;
     if (!files_.isWanted(m_)) return std::make_error_code(std::errc::operation_canceled);
-    file_.reset();  // the member's loop reads it next
+    file_.reset();  // the Ready thread opens it next
     files_.tell(size_, {});
     const Error error =
         snap::adoptState(files_.directory_, kArriving, m_.snapshot->metadata);
@@ -72,7 +72,7 @@ class StateFiles::Arriving final : public ArrivingState {
  private:
   static constexpr std::size_t kBeginning = 64;
 
-  // The log needs some, too, or the member would stop.
+  // The log needs free space too, or the member would stop.
   Error makeRoom() {
     const Result<std::string> beginning = file_->read(0, kBeginning);
     if (!beginning) return beginning.error();
@@ -87,17 +87,17 @@ class StateFiles::Arriving final : public ArrivingState {
   fs::FilePtr file_;
   bool isKept_ = false;
   std::uint64_t end_ = 0;
-  std::uint64_t size_ = 0;  // 0: not known yet
+  std::uint64_t size_ = 0;  // in bytes; 0 until it is known
 };
 
 StateFiles::StateFiles(fs::Directory& directory, std::shared_ptr<const raft::Storage> log,
                        raft::Logger logger)
     : directory_(directory), log_(std::move(log)), logger_(std::move(logger)) {
-  std::ignore = directory_.remove(kArriving);  // of somebody who got no further
+  std::ignore = directory_.remove(kArriving);  // left by an interrupted transfer
 }
 
-// A state without the entries after it is of no use, and those after the last one's are
-// gone since there is a newer one.
+// Older state files can be removed: a state is useless without the entries that follow
+// it, and those entries were discarded when a newer snapshot was installed.
 Result<std::unique_ptr<ArrivingState>> StateFiles::receive(const raftpb::Message& m) {
   if (m.snapshot->data.empty()) return Error(rafthttp::Errc::IncompatibleVersion);
   if (!isWanted(m)) return std::make_error_code(std::errc::operation_canceled);
@@ -126,7 +126,7 @@ Result<fs::FilePtr> StateFiles::open(const raftpb::SnapshotMetadata& snapshot) {
 #endif
 }
 
-// Raft would ignore it, and nobody would ever remove the file.
+// Raft would ignore a stale snapshot, and its file would never be removed.
 bool StateFiles::isWanted(const raftpb::Message& m) const {
   const raftpb::HardState known = log_->initialState().hardState;
   return m.term >= known.term && m.snapshot->metadata.index > known.commit;

@@ -1,11 +1,11 @@
-// StateFiles: the databases that leaders send, in files.
+// StateFiles: stores the databases that leaders send with their snapshots.
 //
-// A witness never looks into one, so it need not have it in memory. It writes what comes,
-// and gives the file its name when all of it is on the disk: snap/state_file.hpp says
-// which, and what a power cut leaves.
+// A witness never interprets a database, so it streams the data to a temporary file and
+// renames the file when it is complete and fsynced. snap/state_file.hpp describes the
+// names and the effect of a power cut.
 //
-// How large a database is, etcd does not say before it sends it. But the first page of
-// the file does. So room is made for all of it at once, or it is refused.
+// etcd does not announce a database's size, but the file's first page contains it. The
+// disk space is therefore reserved at the start, or the transfer is rejected.
 //
 // Tested by server/state_files_test.cpp.
 #pragma once
@@ -22,25 +22,27 @@
 
 namespace server {
 
-/// How large the file is that begins so; nothing, if it is none of bbolt's.
+/// Returns the size in bytes of the bbolt file that starts with `beginning`, or nothing
+/// if it is not a bbolt file.
 std::optional<std::uint64_t> databaseSize(std::string_view beginning);
 
-/// Of one member, whose directory outlives it.
+/// Receives and opens the state files of one member, whose directory must outlive it.
 class StateFiles final : public rafthttp::States {
  public:
-  /// `log` is the member's, which knows what counts already.
+  /// `log` is the member's log, whose hard state decides which snapshots are stale.
   StateFiles(fs::Directory& directory, std::shared_ptr<const raft::Storage> log,
              raft::Logger logger);
 
-  /// One after the other: std::errc::device_or_resource_busy.
+  /// Starts to receive the state file of the snapshot in `m`. Returns
+  /// std::errc::device_or_resource_busy while another file is being received.
   base::Result<std::unique_ptr<rafthttp::ArrivingState>> receive(
       const raftpb::Message& m) override;
 
   base::Result<fs::FilePtr> open(const raftpb::SnapshotMetadata& snapshot) override;
 #if STAGE >= DATABASE_FILE
 
-  /// For a member that makes snapshots itself, and removes them. Its newest may not be
-  /// written yet, and one that waits to be sent may be gone.
+  /// Declares that the member creates and deletes snapshots itself. Its newest snapshot
+  /// may not be written yet, and a snapshot that waits to be sent may have been deleted.
   void makesItsOwn() { makesItsOwn_ = true; }
 #endif
 
@@ -55,7 +57,7 @@ class StateFiles final : public rafthttp::States {
   const raft::Logger logger_;
   csp::AnnotatedMutex lock_;
   base::Error told_
-      RAFT_GUARDED_BY(lock_);  // etcd tries again and again, and the log has it once
+      RAFT_GUARDED_BY(lock_);  // last logged error; etcd's retries do not repeat it
 #if STAGE >= DATABASE_FILE
   bool makesItsOwn_ = false;
 #endif

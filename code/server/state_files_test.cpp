@@ -15,7 +15,7 @@ using rafthttp::Errc;
 
 constexpr std::size_t kPage = 4096;
 
-// As bbolt begins a file of so many pages.
+// Returns a file of `pages` pages that starts with a bbolt header.
 std::string databaseOf(unsigned char pages) {
   std::string bytes(kPage * pages, 'x');
   bytes.replace(0, 64, 64, '\0');
@@ -34,7 +34,7 @@ raftpb::Message snapshotAt(raft::Index index, raft::Term term = 2) {
           .snapshot = std::make_shared<const raftpb::Snapshot>(snapshot)};
 }
 
-// A disk on which nothing large finds room.
+// A disk on which resizing a file fails while `isFull` is set.
 class Cramped final : public fs::Directory {
  public:
   Result<std::vector<std::string>> names() const override { return disk.names(); }
@@ -77,7 +77,7 @@ class Cramped final : public fs::Directory {
   };
 };
 
-// One that has committed ten entries, in term 2.
+// A member in term 2 that has committed ten entries.
 class LeadersDatabase : public testing::Test {
  protected:
   LeadersDatabase() { log_->setHardState({.term = 2, .commit = 10}); }
@@ -122,7 +122,7 @@ TEST_F(LeadersDatabase, IsKeptIfItArrivesWhole) {
   EXPECT_EQ(disk_.names()->size(), 2U);
 }
 
-// Whoever has no room says so with the first piece, once in the log, and takes it later.
+// A full disk rejects the first chunk and logs one message. A later retry succeeds.
 TEST_F(LeadersDatabase, IsRefusedAtItsHeadWithoutRoom) {
   disk_.isFull = true;
   for (int i = 0; i < 2; ++i) {
@@ -142,7 +142,7 @@ TEST_F(LeadersDatabase, ComesOneAtATime) {
   EXPECT_EQ(files_.receive(snapshotAt(21)).error(), std::errc::device_or_resource_busy);
 }
 
-// Nobody would remove the file of a snapshot that Raft ignores.
+// The file of a snapshot that Raft ignores would never be removed.
 TEST_F(LeadersDatabase, IsRefusedIfRaftWouldIgnoreIt) {
   EXPECT_EQ(files_.receive(snapshotAt(10)).error(), std::errc::operation_canceled);
   EXPECT_EQ(files_.receive(snapshotAt(20, 1)).error(), std::errc::operation_canceled);
@@ -157,7 +157,7 @@ TEST_F(LeadersDatabase, IsRefusedWithoutMembersBeforeItComes) {
   EXPECT_EQ(files_.receive(m).error(), make_error_code(Errc::IncompatibleVersion));
 }
 
-// The first one is being read, and its sum is in the snapshot.
+// The first file may be in use, and the snapshot contains its checksum.
 TEST_F(LeadersDatabase, StaysAsItIsIfItIsThere) {
   ASSERT_FALSE(arrive(20, "first"));
   ASSERT_FALSE(arrive(20, "second"));

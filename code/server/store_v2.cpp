@@ -1,4 +1,4 @@
-// From a tree to a list. Tested by server/store_v2_test.cpp.
+// Converts etcd's v2 store to a member list. Tested by server/store_v2_test.cpp.
 #include "server/store_v2.hpp"
 
 #include <nlohmann/json.hpp>
@@ -10,7 +10,7 @@ namespace {
 
 using nlohmann::json;
 
-// What a name stands for; an empty object, where nothing does.
+// Returns the field `name`, or an empty object if it is missing or null.
 json find(const json& in, const std::string& name) {
   const auto found = in.is_object() ? in.find(name) : in.end();
   return found == in.end() || found->is_null() ? json::object() : *found;
@@ -20,12 +20,12 @@ json childrenOf(const json& folder) {
   return find(folder, "Children");
 }
 
-// A member is spread over two files, and its folder's name is its number.
+// A member's attributes are split over two keys in a directory named after its ID.
 json memberOf(const std::string& id, const json& folder) {
   json member = {{"id", rafthttp::idFromString(id).value_or(0)}};
   for (const char* const file : {"raftAttributes", "attributes"}) {
     const json text = find(find(childrenOf(folder), file), "Value");
-    if (!text.is_string()) continue;  // it has not said yet what it is called
+    if (!text.is_string()) continue;  // the member has not published its name yet
     const json said = json::parse(text.get<std::string>(), nullptr, false);
     if (said.is_object()) member.update(said);
   }

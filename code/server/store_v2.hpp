@@ -1,7 +1,7 @@
-// Store v2: where etcd's snapshots have the members.
+// Store v2: reads the membership from etcd's snapshots.
 //
-// Its first API was a tree of files. Clients have left it long ago, but until version 3.7
-// every snapshot still brings that tree, and the members live in it:
+// etcd's v2 API stored a tree of keys. Clients no longer use it, but until version 3.7
+// every snapshot still contains that tree, which holds the members:
 //
 //   /0/members/8e9e05c52164694d/raftAttributes   {"peerURLs": ["http://..."]}
 //   /0/members/8e9e05c52164694d/attributes       {"name": "...", "clientURLs": [...]}
@@ -15,8 +15,8 @@
 
 namespace server {
 
-/// The members of etcd's tree, as Cluster::save() has them. What is no such tree comes
-/// back as it was.
+/// Converts the members in etcd's v2 store to the format of Cluster::save(). Returns
+/// `state` unchanged if it is not a v2 store.
 std::string membersInStore(std::string_view state);
 
 }  // namespace server

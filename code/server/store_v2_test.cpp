@@ -7,7 +7,7 @@
 namespace server {
 namespace {
 
-// As etcd 3.4 writes it, without the numbers and times that nobody here reads.
+// A v2 store as etcd 3.4 writes it, without the indexes and times that we do not read.
 const char* const kTree = R"({"Root":{"Path":"/","Children":{
   "0":{"Path":"/0","Children":{
     "members":{"Children":{

@@ -1,4 +1,4 @@
-// States that go from file to file, between members that make snapshots themselves.
+// Streamed state files on members that take their own snapshots.
 #include <gtest/gtest.h>
 
 #include "fs/memory_disk.hpp"
@@ -9,7 +9,8 @@
 namespace server {
 namespace {
 
-// Its log names the snapshot at 20, which is being written; the one at 10 is on the disk.
+// The log has the snapshot at index 20, whose file is still being written. The file for
+// index 10 is on the disk.
 class StreamedFiles : public testing::Test {
  protected:
   StreamedFiles() {

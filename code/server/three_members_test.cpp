@@ -1,4 +1,4 @@
-// Three members, their disks, and a network that loses what is for somebody who is away.
+// Three members, their disks, and a network that drops messages to stopped members.
 #include <gtest/gtest.h>
 
 #include <map>
@@ -49,7 +49,7 @@ class ThreeMembers : public testing::Test {
     EXPECT_FALSE(node(1).propose(note));
     settle();
   }
-  // Everybody carries out Readies, until nobody has one.
+  // Processes Readies and delivers messages until no member has a Ready.
   void settle() {
     std::vector<Message> waiting;
     do {
@@ -90,7 +90,7 @@ TEST_F(ThreeMembers, AcknowledgeAnEntryOnceUnlessThatIsLost) {
   work(1);
   const std::vector<Message> appends = said;
   tell(appends, 3);
-  EXPECT_EQ(said.size(), 1U);  // and it is lost
+  EXPECT_EQ(said.size(), 1U);  // this acknowledgement is lost
   tell(appends, 2);
   tell(said, 1);
   tell(said, 3);
@@ -135,7 +135,7 @@ TEST_F(ThreeMembers, WhoWasAwayForLongIsSentTheState) {
       << "its own disk has the leader's snapshot";
 }
 
-// The last snapshot does not name it, and it takes no other.
+// The last snapshot does not list the new member, which would therefore reject it.
 TEST_F(ThreeMembers, TakeAFourthOneThoughTheirLogHasNoBeginning) {
   using enum raftpb::ConfChangeType;
   for (const auto type : {ConfChangeAddLearnerNode, ConfChangeAddNode}) {
@@ -185,7 +185,7 @@ TEST_F(ThreeMembers, ComeBackWithTheMembersThatTheLogNames) {
   EXPECT_FALSE(node(1).proposeConfChange(raftpb::ConfChange{
       .type = raftpb::ConfChangeType::ConfChangeRemoveNode, .nodeId = 3}));
   settle();
-  for (int i = 0; i < 25; ++i) add("x");  // up to a snapshot, and behind it
+  for (int i = 0; i < 25; ++i) add("x");  // a snapshot, and entries after it
   for (const NodeId id : {1U, 2U}) {
     crash(id);
     start(id);

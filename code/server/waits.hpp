@@ -1,7 +1,7 @@
-// Waits: clients that wait until something with a name has happened.
+// Waits: lets callers wait for the result of a request ID, or for the end of a term.
 //
-// Whoever proposes something learns here that it was applied. The name is in the entry,
-// so it comes by again, on all members; only on one of them somebody waits for it.
+// A proposer learns here that its entry was applied. The entry contains the request ID,
+// so every member triggers that ID, but only one member has a caller waiting for it.
 //
 // etcd: wait.go and wait_time.go in pkg/wait. Tested by server/waits_test.cpp.
 #pragma once
@@ -16,17 +16,18 @@
 
 namespace server {
 
-/// Whoever waits gets a T: what became of it. Any thread may call it.
+/// Delivers a result of type T to the caller that waits for an ID. Any thread may call
+/// it.
 template <class T>
 class WaitsFor {
  public:
-  /// A channel that gets one T when `id` is triggered.
+  /// Registers `id`, and returns a channel that receives one T when `id` is triggered.
   csp::Channel<T> add(std::uint64_t id) {
     const csp::MutexLock lock(lock_);
     return waiting_[id] = csp::Channel<T>::make(1, "applied");
   }
 
-  /// Nobody waits for it any more.
+  /// Unregisters `id`, because its caller has stopped waiting.
   void remove(std::uint64_t id) {
     const csp::MutexLock lock(lock_);
     waiting_.erase(id);
@@ -40,11 +41,11 @@ class WaitsFor {
   }
 
 #endif
-  /// It has happened. Most often nobody here waits for it.
+  /// Delivers `result` to the caller that waits for `id`. Does nothing if there is none.
   void trigger(std::uint64_t id, T result = {}) {
     csp::MutexLock lock(lock_);
     const auto node = waiting_.extract(id);
-    lock.unlock();  // who wakes up may come here at once
+    lock.unlock();  // the woken thread may need the lock immediately
     if (node) node.mapped().send(std::move(result));
   }
 
@@ -53,13 +54,13 @@ class WaitsFor {
   std::map<std::uint64_t, csp::Channel<T>> waiting_ RAFT_GUARDED_BY(lock_);
 };
 
-using Waits = WaitsFor<csp::Unit>;  ///< that it has happened is all they want to know
+using Waits = WaitsFor<csp::Unit>;  ///< A WaitsFor that only signals, without a result.
 
-/// The same for terms, of which each is over when an entry of a later one is applied. Any
-/// thread may call it.
+/// Lets callers wait for the end of a term. A term is over when an entry of a later term
+/// is applied. Any thread may call it.
 class TermWaits {
  public:
-  /// A channel that is closed when `term` is over, or closed already.
+  /// Returns a channel that is closed when `term` is over, which may already be the case.
   csp::RecvChannel<csp::Unit> add(std::uint64_t term) {
     const csp::MutexLock lock(lock_);
     auto& over = waiting_[term];
@@ -69,7 +70,7 @@ class TermWaits {
     return answer;
   }
 
-  /// An entry of this term is applied.
+  /// Records that an entry of `term` has been applied, which ends all earlier terms.
   void trigger(std::uint64_t term) {
     const csp::MutexLock lock(lock_);
     applied_ = term;

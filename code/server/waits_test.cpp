@@ -19,7 +19,7 @@ TEST(Waits, AreOverWhenItHasHappened) {
   waits.trigger(2);
   EXPECT_EQ(one.size(), 0U);
   EXPECT_EQ(two.size(), 1U);
-  waits.trigger(2);  // nobody waits for it
+  waits.trigger(2);  // no caller is waiting any more
   waits.remove(1);
   waits.trigger(1);
   EXPECT_EQ(one.size(), 0U);
@@ -30,14 +30,14 @@ bool isOver(const csp::RecvChannel<csp::Unit>& term) {
                      csp::otherwise([] { return false; }));
 }
 
-// Whoever asks for a colour of his own is told which one is left.
+// Each caller receives the result for its own ID.
 TEST(Waits, BringWhatBecameOfIt) {
   WaitsFor<std::string> waits;
   const auto one = waits.add(1);
   const auto two = waits.add(2);
   waits.trigger(2, "red");
   waits.trigger(1, "blue");
-  waits.trigger(3, "green");  // asked for on another member
+  waits.trigger(3, "green");  // requested on another member
   EXPECT_EQ(one.recv(), "blue");
   EXPECT_EQ(two.recv(), "red");
 }

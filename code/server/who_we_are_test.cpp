@@ -1,4 +1,4 @@
-// A member asks the others who it is. Some are away, and not all know the same.
+// A member asks its peers for its identity while some are down or out of date.
 #include <gtest/gtest.h>
 
 #include <string>
@@ -9,7 +9,7 @@
 namespace server {
 namespace {
 
-// Somebody who says only who is a member.
+// A fake member that serves only /members.
 class Knows {
  public:
   explicit Knows(const std::vector<MemberInfo>& members, const char* clusterId = "7") {
@@ -35,7 +35,7 @@ const MemberInfo kOther = {
 const MemberInfo kWe = {.id = 9, .peerUrls = {"http://us"}};
 const rafthttp::Config kOurs = {.urls = kWe.peerUrls};
 
-// Whoever was away when we were added does not know us yet.
+// A peer that was down when this member was added does not know it yet.
 TEST(WhoWeAre, KnowsWhoeverHasHeardOfUs) {
   const Knows old({kOther});
   const Knows informed({kOther, kWe});
@@ -61,7 +61,7 @@ TEST(WhoWeAre, IsKnownToHaveBegunIfOneSaysSo) {
   EXPECT_TRUE(isMemberBootstrapped({kAway, old.member(), voter.member()}, we, kOurs));
 }
 
-// It has just started, and has applied nothing.
+// The peer has just started and has applied nothing.
 TEST(WhoWeAre, IsNotSaidByWhoeverKnowsOfNobody) {
   const Knows started({});
   EXPECT_EQ(isMemberBootstrapped({started.member()}, {.id = 9, .clusterId = 7}, kOurs),
@@ -69,7 +69,7 @@ TEST(WhoWeAre, IsNotSaidByWhoeverKnowsOfNobody) {
 }
 
 #if STAGE >= SEAT
-// etcd gives whoever is added no name. A founder has one before it has begun.
+// In etcd, an added member has no name until it starts, but an initial member has one.
 TEST(WhoWeAre, IsKnownToHaveBegunByItsNameIfItHasNoClients) {
   MemberInfo named = kWe;
   named.name = "witness";

@@ -33,7 +33,8 @@ void Witness::apply(const raftpb::Entry& entry) {
   if (!proposal_.empty() && entry.data == proposal_) isKnown_ = true;
 }
 
-// An old member that can't read an entry stops, and stops again whenever it is started.
+// The proposal must suit the oldest version, because a member that cannot read an entry
+// stops, and stops again at every restart.
 std::string Witness::proposalOf(const Server& server, MemberInfo self) {
   const csp::MutexLock lock(lock_);
   if (!proposal_.empty()) return proposal_;  // it was lost, or is not applied yet

@@ -1,11 +1,11 @@
-// Witness: a member that votes, stores and acknowledges, and understands nothing.
+// Witness: a member that votes, stores and acknowledges entries, but does not run them.
 //
-// Two machines with data can't outlive the loss of one: there is no majority of two. A
-// third vote is enough, and it needs no third database. What a witness has is a log: the
-// last snapshot that a leader has sent it, and every entry since.
+// A cluster of two cannot survive the loss of one member, because one is not a majority.
+// A third voter solves that, and it needs no running database. A witness keeps only a
+// log: the last snapshot that a leader has sent it, and every entry since.
 //
-// So it leads only while nobody else can. A leader has more to do than Raft knows of:
-// etcd's renews leases, for one.
+// A witness leads only while no other member can, because a leader has duties beyond
+// Raft. An etcd leader renews leases, for example.
 //
 // Tested by server/witness_test.cpp and `./book test --only seat`.
 #pragma once
@@ -16,23 +16,23 @@
 
 namespace server {
 
-/// What it would apply, it leaves in the log. It looks for one entry only, its own.
+/// An Application without state. It ignores every entry except its own proposal.
 class Witness final : public Application {
  public:
-  /// It makes no snapshots, and keeps its log.
+  /// Returns the Limits of a witness, which takes no snapshots and keeps its whole log.
   static Limits limits() { return {.makesSnapshots = false}; }
 
   void apply(const raftpb::Entry& entry) override;
-  std::string save() const override { return {}; }  // never asked: see limits
+  std::string save() const override { return {}; }  // never called: see limits()
   void restore(std::string_view) override {}
   Error restoreFile(const fs::File&) override { return {}; }
 
-  /// What it does besides, until the server stops: it gives way whenever it leads and
-  /// somebody else could, and says what it is called, until that is in the log. If it is
-  /// given no address for clients, they leave it alone.
+  /// Runs until the server stops. Transfers leadership whenever another member could
+  /// lead, and proposes the witness's name until that entry is applied. If `clientUrls`
+  /// is empty, clients do not contact the witness.
   void work(Server& server, const std::string& name, const std::string& clientUrls);
 
-  /// What peers are told of its version.
+  /// Returns the version that the witness reports to its peers.
   std::string version() const { return version_.said(); }
 
  private:
@@ -41,15 +41,15 @@ class Witness final : public Application {
   FollowedVersion version_;
   csp::AnnotatedMutex lock_;
   std::string proposal_
-      RAFT_GUARDED_BY(lock_);  // what it is called, in words that all members understand
-  bool isKnown_ RAFT_GUARDED_BY(lock_) = false;  // applied
+      RAFT_GUARDED_BY(lock_);  // publishes the name, in a format that all members read
+  bool isKnown_ RAFT_GUARDED_BY(lock_) = false;  // proposal_ has been applied
 };
 
-/// Says in the log how a learner that has everything gets its vote.
+/// If this member is a learner, logs the command that promotes it to a voter.
 void askForAVote(const Server& server);
 
-/// Is there a voter that has all that is committed, besides the leader whose status this
-/// is? Nobody, if it does not lead.
+/// Returns whether a voter other than the leader has all committed entries. Returns false
+/// if `leader` is not the status of a leader.
 bool isReplaceable(const raft::Status& leader);
 
 }  // namespace server

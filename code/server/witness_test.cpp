@@ -11,7 +11,7 @@
 namespace server {
 namespace {
 
-// A leader of three whose log is committed up to 5; the others have so much of it.
+// Returns the status of a leader with commit index 5 and its followers' match indexes.
 raft::Status leaderOf(raft::Index second, raft::Index third) {
   raft::Status status{.id = 1, .hardState = {.term = 1, .vote = 1, .commit = 5}};
   const raft::Index matches[] = {5, second, third};
@@ -66,7 +66,7 @@ TEST(Witness, KeepsEveryEntryAndTheLeadersSnapshot) {
   EXPECT_EQ(storage->snapshot()->data, sent.data);
 }
 
-// Whoever has stopped, and not ended, takes connections and says nothing.
+// A suspended process accepts connections but never responds.
 TEST(Witness, AppliesWhileItAsksTheOthersWhoTheyAre) {
   const auto asked = csp::Channel<csp::Unit>::make(100, "asked");
   const auto answered = csp::Channel<csp::Unit>::make(0, "answered");
