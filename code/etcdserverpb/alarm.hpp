@@ -1,5 +1,4 @@
-// Alarms: how a member tells all others, through the log, that something is wrong with
-// it.
+// Alarm messages. A member reports a problem to all other members through the log.
 //
 // etcd: api/etcdserverpb/rpc.proto. Tested by apply/apply_test.cpp.
 #pragma once
@@ -12,13 +11,13 @@
 
 namespace etcdserverpb {
 
-/// What is wrong.
+/// The problem that an alarm reports.
 enum class AlarmType : std::int32_t { None, NoSpace, Corrupt };
 
-/// What is to be done about alarms.
+/// The operation that an AlarmRequest performs.
 enum class AlarmAction : std::int32_t { Get, Activate, Deactivate };
 
-/// Lists alarms, raises one, or ends it.
+/// A request to list the alarms, or to raise or clear one alarm.
 struct AlarmRequest {
   AlarmAction action = {};
   std::uint64_t memberId = 0;
@@ -31,7 +30,7 @@ struct AlarmRequest {
   }
 };
 
-/// An alarm, and who has raised it.
+/// An alarm and the ID of the member that it concerns.
 struct AlarmMember {
   std::uint64_t memberId = 0;
   AlarmType alarm = {};
@@ -44,7 +43,7 @@ struct AlarmMember {
   }
 };
 
-/// The alarms that were listed, raised or ended.
+/// The alarms that an AlarmRequest listed, raised or cleared.
 struct AlarmResponse {
   ResponseHeader header = {};
   std::vector<AlarmMember> alarms = {};

@@ -1,4 +1,4 @@
-// Changes of the members, and of who leads.
+// Messages for membership changes and leadership transfer.
 //
 // etcd: the service Cluster in api/etcdserverpb/rpc.proto. Tested by
 // etcdserver/membership_test.cpp.
@@ -11,7 +11,7 @@
 
 namespace etcdserverpb {
 
-/// One more, which is to be started afterwards.
+/// A request to add a member, which the operator starts afterwards.
 struct MemberAddRequest {
   std::vector<Text> peerUrls = {};
   bool isLearner = false;
@@ -22,7 +22,8 @@ struct MemberAddRequest {
   }
 };
 
-/// It, with its number, and all of them. The other changes are answered with a list.
+/// The new member with its ID, and the list of all members. The other membership changes
+/// return a MemberListResponse.
 struct MemberAddResponse {
   ResponseHeader header = {};
   Member member = {};
@@ -35,10 +36,10 @@ struct MemberAddResponse {
   }
 };
 
-/// To remove one, to promote it, or to update it.
+/// A request to remove, promote or update the member with the given ID.
 struct MemberRequest {
   std::uint64_t id = 0;
-  std::vector<Text> peerUrls = {};  ///< of an update
+  std::vector<Text> peerUrls = {};  ///< The new URLs; used only by an update.
 
   static void fields(auto& m, auto field) {
     field(1, "ID", m.id);
@@ -46,14 +47,14 @@ struct MemberRequest {
   }
 };
 
-/// The leader is to hand over.
+/// A request that the leader transfer its leadership to the member `targetId`.
 struct MoveLeaderRequest {
   std::uint64_t targetId = 0;
 
   static void fields(auto& m, auto field) { field(1, "targetID", m.targetId); }
 };
 
-/// For answers that need no more words.
+/// A response that contains only a header.
 struct EmptyResponse {
   ResponseHeader header = {};
 

@@ -1,4 +1,4 @@
-// Numbers and lengths. Tested by etcdserverpb/codec_test.cpp.
+// Encodes varints, tags and length prefixes. Tested by etcdserverpb/codec_test.cpp.
 #include "etcdserverpb/codec.hpp"
 
 namespace etcdserverpb {
@@ -25,8 +25,8 @@ std::size_t Encoder::open(std::uint32_t number) {
   return out_.size();
 }
 
-// A length stands before what it measures. To move that by a byte or two costs less than
-// to go through all fields a second time.
+// The length precedes the content but is known only afterwards. Shifting the content by a
+// byte or two is cheaper than a second pass over all fields.
 void Encoder::close(std::size_t begin) {
   std::string length;
   append(length, out_.size() - begin);

@@ -1,11 +1,11 @@
-// The codec: any message that has a table of its fields, to bytes and back.
+// The protobuf codec. It encodes and decodes any message that has a field table.
 //
-// These messages are of protobuf's third version: a number that is 0 and bytes that are
-// empty are not written at all. raftpb/wire.hpp says what the bytes mean.
+// The messages use proto3, which omits numbers that are 0 and byte strings that are
+// empty. raftpb/wire.hpp describes the wire format.
 //
-// Protobuf steps over fields that it doesn't know, so that old programs can read what new
-// ones write. For a client's request that is right. For an entry it is not: whoever
-// wrote the field does something because of it, and we would not.
+// Protobuf skips unknown fields, so that old programs can read what new programs write.
+// Skipping is right for a client's request, but not for a log entry: the member that
+// wrote the field acts on it, and a member that skipped the field would diverge.
 //
 // Tested by etcdserverpb/codec_test.cpp and apply/entries_fuzz.cpp.
 #pragma once
@@ -28,23 +28,25 @@ namespace etcdserverpb {
 
 using base::Result;
 
-/// So many messages may lie in each other: two for each of 128 transactions, and a few.
+/// The maximum nesting depth of messages: two levels for each of 128 nested transactions,
+/// and a few more.
 inline constexpr int kDeepest = 264;
 
-/// How a message is read.
+/// The options and limits for decoding a message.
 struct Rules {
-  bool isStrict = false;  ///< a field that we don't know is an error
+  bool isStrict = false;  ///< Treats an unknown field as an error.
 
-  /// Two bytes can be a message, which takes a hundred in memory.
+  /// The maximum number of messages, including nested ones. The limit bounds memory: a
+  /// message of two encoded bytes can take a hundred bytes when it is decoded.
   std::size_t mostMessages = std::numeric_limits<std::size_t>::max();
 
   int maxDepth = kDeepest;  ///< Maximum nesting of messages; the outermost counts as 1.
 };
 
-/// Writes fields behind each other.
+/// Encodes fields into a buffer, one after another.
 class Encoder {
  public:
-  /// All fields of a message.
+  /// Appends all fields of the message `m`.
   template <class Message>
   void fields(const Message& m) {
     visitFields(m, [this](std::uint32_t number, const char*, const auto& member) {
@@ -52,7 +54,7 @@ class Encoder {
     });
   }
 
-  std::string take() { return std::move(out_); }  ///< what was written
+  std::string take() { return std::move(out_); }  ///< Moves the encoded bytes out.
 
  private:
   template <class T>
@@ -71,7 +73,7 @@ class Encoder {
   }
 
 #if STAGE >= WATCH
-  // Numbers are packed: one field has them all.
+  // Repeated numbers are packed: one length-delimited field holds all the varints.
   template <Number T>
   void field(std::uint32_t number, const std::vector<T>& all) {
     if (all.empty()) return;
@@ -103,12 +105,13 @@ class Encoder {
   std::string out_;
 };
 
-/// Fills messages from bytes that nobody vouches for.
+/// Decodes messages from untrusted bytes.
 class Decoder {
  public:
   explicit Decoder(Rules rules) : rules_(rules) {}
 
-  /// What comes twice is added to what was there, or replaces it.
+  /// Decodes `bytes` into `m`. A field that occurs twice is appended to if it is
+  /// repeated, merged if it is a message, and otherwise replaced.
   template <class Message>
   Error fields(std::string_view bytes, Message& m) {
     if (rules_.mostMessages-- == 0) return Errc::TooManyOps;
@@ -148,7 +151,7 @@ class Decoder {
   }
 
 #if STAGE >= WATCH
-  // Packed, or one by one as older programs write them.
+  // Accepts packed numbers, and also one field per number, which older programs write.
   template <Number T>
   void field(raftpb::Reader& in, raftpb::WireType type, std::vector<T>& all) {
     if (type != raftpb::WireType::Bytes) return field(in, type, all.emplace_back());
@@ -162,7 +165,7 @@ class Decoder {
   int depth_ = 0;
 };
 
-/// A message's bytes.
+/// Returns the protobuf encoding of `m`.
 template <class Message>
 std::string marshal(const Message& m) {
   Encoder encoder;
@@ -170,7 +173,8 @@ std::string marshal(const Message& m) {
   return encoder.take();
 }
 
-/// The message that these bytes are.
+/// Decodes `bytes` as a `Message`. Returns an error if they are malformed or break
+/// `rules`.
 template <class Message>
 Result<Message> unmarshal(std::string_view bytes, Rules rules = {}) {
   Message m;

@@ -1,4 +1,4 @@
-// Messages to bytes and back. That real etcds understand the same, the check `api` sees.
+// Tests of encoding and decoding. The check `api` tests compatibility with real etcd.
 #include "etcdserverpb/codec.hpp"
 
 #include <gtest/gtest.h>

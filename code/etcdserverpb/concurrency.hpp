@@ -1,4 +1,4 @@
-// Locks and elections, for clients whose library has none.
+// Lock and election messages, for clients whose library does not implement either.
 //
 // etcd: v3lock.proto and v3election.proto in server/etcdserver/api. Tested by
 // etcdserver/concurrency_test.cpp.
@@ -43,7 +43,7 @@ struct CampaignRequest {
   }
 };
 
-/// The lock is the client's for as long as this key is there.
+/// The response to a LockRequest. The client holds the lock as long as `key` exists.
 struct LockResponse {
   ResponseHeader header = {};
   std::string key = {};
@@ -54,18 +54,18 @@ struct LockResponse {
   }
 };
 
-/// The key is to go.
+/// A request to release a lock by deleting its key.
 struct UnlockRequest {
   std::string key = {};
 
   static void fields(auto& m, auto field) { field(1, "key", m.key); }
 };
 
-/// A place in the line.
+/// A candidate's key in the queue of an election.
 struct LeaderKey {
   std::string name = {};
   std::string key = {};
-  std::int64_t rev = 0;  ///< at which the key was created
+  std::int64_t rev = 0;  ///< The revision at which the key was created.
   std::int64_t lease = 0;
 
   static void fields(auto& m, auto field) {
@@ -76,7 +76,7 @@ struct LeaderKey {
   }
 };
 
-/// It is the first.
+/// The response that a candidate receives when it has become the leader.
 struct CampaignResponse {
   ResponseHeader header = {};
   LeaderKey leader = {};
@@ -87,7 +87,7 @@ struct CampaignResponse {
   }
 };
 
-/// To say something else in that place, or to resign from it.
+/// A request by the leader of an election to publish a new value, or to resign.
 struct ProclaimRequest {
   std::optional<LeaderKey> leader = {};
   base::Bytes value = {};
@@ -98,7 +98,7 @@ struct ProclaimRequest {
   }
 };
 
-/// What the first one says.
+/// The key and the published value of an election's current leader.
 struct LeaderResponse {
   ResponseHeader header = {};
   KeyValue kv = {};

@@ -1,4 +1,4 @@
-// The texts of the refusals. Tested by etcdserverpb/codec_test.cpp.
+// The error texts. Tested by etcdserverpb/codec_test.cpp.
 #include "etcdserverpb/error.hpp"
 
 #include <string>

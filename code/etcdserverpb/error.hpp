@@ -1,4 +1,5 @@
-// What etcd's clients are refused, in etcd's words: they know a refusal by its text.
+// The errors that etcd's clients receive. The texts are identical to etcd's, because
+// clients recognize an error by its text.
 //
 // etcd: api/v3rpc/rpctypes/error.go. Tested by etcdserverpb/codec_test.cpp.
 #pragma once
@@ -12,31 +13,31 @@ namespace etcdserverpb {
 
 using base::Error;
 
-/// The refusals.
+/// The reasons for which the server rejects a request.
 enum class Errc {
-  TooManyOps = 1,    ///< in one transaction
-  KeyNotFound,       ///< whose value or lease was to stay
-  LeaseNotFound,     ///< it was never granted, or is gone
-  LeaseExists,       ///< with this id
-  LeaseTtlTooLarge,  ///< more than 285 years
-  NoSpace,           ///< the alarm NOSPACE is on
-  Corrupt,           ///< the alarm CORRUPT is on
+  TooManyOps = 1,    ///< A transaction has too many operations.
+  KeyNotFound,       ///< The key whose value or lease a put should keep is missing.
+  LeaseNotFound,     ///< The lease was never granted, or has been revoked.
+  LeaseExists,       ///< A lease with this ID already exists.
+  LeaseTtlTooLarge,  ///< The TTL exceeds 285 years.
+  NoSpace,           ///< The NOSPACE alarm is active.
+  Corrupt,           ///< The CORRUPT alarm is active.
 #if STAGE >= API
 
-  EmptyKey,           ///< every key has a byte at least
-  ValueProvided,      ///< with a put that is to keep the old one
-  LeaseProvided,      ///< likewise
-  DuplicateKey,       ///< a transaction writes a key twice
-  InvalidSortOption,  ///< no such order or target
-  RequestTooLarge,    ///< for an entry
-  NoLeader,           ///< and the client has asked not to wait for one
+  EmptyKey,           ///< The key is empty; a key needs at least one byte.
+  ValueProvided,      ///< A put has a value although `ignoreValue` is set.
+  LeaseProvided,      ///< A put has a lease although `ignoreLease` is set.
+  DuplicateKey,       ///< A transaction writes the same key twice.
+  InvalidSortOption,  ///< The sort order or the sort target is unknown.
+  RequestTooLarge,    ///< The request is too large for a log entry.
+  NoLeader,           ///< The member knows no leader, and the client cannot wait.
 #endif
 };
 
 /// Makes `Errc` usable wherever an Error is expected.
 Error make_error_code(Errc code) noexcept;
 
-/// A message has a field of this number, and we don't know what it means.
+/// Returns the error for a message that has an unknown field with this number.
 Error unknownField(std::uint32_t number);
 
 }  // namespace etcdserverpb

@@ -1,12 +1,12 @@
-// Fields: each message names its own once, in a table, for whoever reads or writes it.
+// Field tables. Each message lists its fields once, for all encoders and decoders.
 //
 //   static void fields(auto& m, auto field) {
-//     field(1, "key", m.key);        its number, its name, and where it is kept
+//     field(1, "key", m.key);        the field's number, name and data member
 //     field(3, "lease", m.lease);
 //   }
 //
-// The type of a member says how it is written: a number, an enumeration, bytes, a Text,
-// another message, an optional one, a vector of these, or one of several.
+// The type of a data member determines its encoding. It may be a number, an enumeration,
+// bytes, a Text, another message, an optional or a vector of these types, or a oneof.
 //
 // Tested by etcdserverpb/codec_test.cpp.
 #pragma once
@@ -23,46 +23,52 @@ namespace etcdserverpb {
 
 using mvcc::KeyValue;
 
-/// Bytes that are meant for people. On the wire they are like any others.
+/// A human-readable string. Protobuf encodes it like any other bytes.
 struct Text : std::string {
   using std::string::string;
   Text(std::string text) : std::string(std::move(text)) {}
 };
 
-/// One kind of a variant, with the looks of an optional: protobuf's `oneof`.
+/// One alternative of a variant, with the interface of an optional: protobuf's `oneof`.
 template <class Kind, class Variant>
 struct OneOf {
   Variant& all;
 
-  /// Is it this one?
+  /// Returns whether the variant holds this alternative.
   explicit operator bool() const { return std::holds_alternative<Kind>(all); }
-  auto& operator*() const { return *std::get_if<Kind>(&all); }    ///< if it is this one
-  Kind& emplace() const { return all.template emplace<Kind>(); }  ///< it is from now on
+
+  /// Returns the value. The variant must hold this alternative.
+  auto& operator*() const { return *std::get_if<Kind>(&all); }
+
+  /// Switches the variant to this alternative and returns the new value.
+  Kind& emplace() const { return all.template emplace<Kind>(); }
 };
 
-/// For a table: `field(2, "request_put", oneOf<PutRequest>(m.request))`.
+/// Wraps an alternative of a variant for a field table, as in `field(2, "request_put",
+/// oneOf<PutRequest>(m.request))`.
 template <class Kind, class Variant>
 OneOf<Kind, Variant> oneOf(Variant& all) {
   return {all};
 }
 
-/// What is written as a number.
+/// A type that is encoded as a varint.
 template <class T>
 concept Number = std::integral<T> || std::is_enum_v<T>;
 
-/// What is written as it is.
+/// A type that is encoded as a string of bytes.
 template <class T>
 concept Bytes = std::derived_from<T, std::string> || std::same_as<T, base::Bytes>;
 
-/// What has a length and may grow: a repeated field.
+/// A container that is encoded as a repeated field.
 template <class T>
 concept Repeated = requires(T all) { all.emplace_back(); };
 
-/// What may be missing: an optional, or one of several.
+/// A type whose value may be absent: an optional or a OneOf.
 template <class T>
 concept Maybe = requires(T one) { one.emplace(); };
 
-/// Calls `field` for each row of a message's table. A KeyValue is older than tables.
+/// Calls `field` for each row of a message's field table. The table of KeyValue is here
+/// because the mvcc module, which defines KeyValue, has no field tables.
 template <class Message, class Field>
 void visitFields(Message& m, Field field) {
   if constexpr (std::same_as<std::remove_const_t<Message>, KeyValue>) {

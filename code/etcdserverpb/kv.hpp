@@ -1,7 +1,7 @@
-// What clients ask about keys, and what they are told.
+// The requests and responses of the KV service.
 //
-// etcd: the service KV in api/etcdserverpb/rpc.proto, whose numbers and names these are.
-// Tested by etcdserverpb/codec_test.cpp.
+// etcd: the service KV in api/etcdserverpb/rpc.proto, which defines the field numbers and
+// names. Tested by etcdserverpb/codec_test.cpp.
 #pragma once
 
 #include <cstdint>
@@ -13,7 +13,7 @@
 
 namespace etcdserverpb {
 
-/// Who answers, and how far its store has come.
+/// The identity of the responding member, its store's revision and its Raft term.
 struct ResponseHeader {
   std::uint64_t clusterId = 0;
   std::uint64_t memberId = 0;
@@ -28,21 +28,22 @@ struct ResponseHeader {
   }
 };
 
-/// In which direction keys are sorted.
+/// The direction in which a range is sorted.
 enum class SortOrder : std::int32_t { None, Ascend, Descend };
 
-/// By what.
+/// The field by which a range is sorted.
 enum class SortTarget : std::int32_t { Key, Version, Create, Mod, Value };
 
-/// A read. Numbers that are 0 ask for nothing.
+/// A request to read a key or a range. A limit or revision filter of 0 is ignored, and
+/// revision 0 means the current revision.
 struct RangeRequest {
   std::string key = {};
-  std::string rangeEnd = {};  ///< as in mvcc::KeyRange
+  std::string rangeEnd = {};  ///< The end of the range; see mvcc::KeyRange.
   std::int64_t limit = 0;
   std::int64_t revision = 0;
   SortOrder sortOrder = {};
   SortTarget sortTarget = {};
-  bool serializable = false;  ///< whatever this member has will do
+  bool serializable = false;  ///< Reads the member's local state, which may be stale.
   bool keysOnly = false;
   bool countOnly = false;
   std::int64_t minModRevision = 0;
@@ -67,12 +68,12 @@ struct RangeRequest {
   }
 };
 
-/// What was found.
+/// The key-value pairs that a RangeRequest found.
 struct RangeResponse {
   ResponseHeader header = {};
   std::vector<KeyValue> kvs = {};
-  bool more = false;       ///< the limit has left some out
-  std::int64_t count = 0;  ///< of all in the range, whatever limit and filters say
+  bool more = false;       ///< Whether the limit excluded some keys.
+  std::int64_t count = 0;  ///< The keys in the range, ignoring limit and filters.
 
   static void fields(auto& m, auto field) {
     field(1, "header", m.header);
@@ -82,14 +83,14 @@ struct RangeResponse {
   }
 };
 
-/// A write.
+/// A request to write one key.
 struct PutRequest {
   std::string key = {};
   base::Bytes value = {};
   std::int64_t lease = 0;
-  bool prevKv = false;       ///< tell what was there
-  bool ignoreValue = false;  ///< the key keeps its own
-  bool ignoreLease = false;  ///< likewise
+  bool prevKv = false;       ///< Returns the previous key-value pair.
+  bool ignoreValue = false;  ///< Keeps the key's current value.
+  bool ignoreLease = false;  ///< Keeps the key's current lease.
 
   static void fields(auto& m, auto field) {
     field(1, "key", m.key);
@@ -101,7 +102,7 @@ struct PutRequest {
   }
 };
 
-/// It is written.
+/// The response to a PutRequest, with the previous key-value pair if it was requested.
 struct PutResponse {
   ResponseHeader header = {};
   std::optional<KeyValue> prevKv = {};
@@ -112,7 +113,7 @@ struct PutResponse {
   }
 };
 
-/// Keys are to go.
+/// A request to delete a key or a range of keys.
 struct DeleteRangeRequest {
   std::string key = {};
   std::string rangeEnd = {};
@@ -125,7 +126,7 @@ struct DeleteRangeRequest {
   }
 };
 
-/// They are gone.
+/// The number of deleted keys, and their last key-value pairs if they were requested.
 struct DeleteRangeResponse {
   ResponseHeader header = {};
   std::int64_t deleted = 0;
@@ -138,7 +139,7 @@ struct DeleteRangeResponse {
   }
 };
 
-/// The past before a revision is to go.
+/// A request to discard the history before a revision.
 struct CompactionRequest {
   std::int64_t revision = 0;
   bool physical = false;  ///< Respond only after the records have been removed.
@@ -149,7 +150,7 @@ struct CompactionRequest {
   }
 };
 
-/// It is gone.
+/// The response to a successful CompactionRequest.
 struct CompactionResponse {
   ResponseHeader header = {};
 

@@ -1,5 +1,5 @@
-// Leases, as far as the log knows them: they are granted and revoked. When one runs out
-// is no business of the log's.
+// The lease messages that go through the log: grants, revocations and checkpoints. Expiry
+// times are not replicated.
 //
 // etcd: api/etcdserverpb/rpc.proto. Tested by apply/apply_test.cpp.
 #pragma once
@@ -11,9 +11,9 @@
 
 namespace etcdserverpb {
 
-/// A lease is to begin.
+/// A request to create a lease.
 struct LeaseGrantRequest {
-  std::int64_t ttl = 0;  ///< seconds
+  std::int64_t ttl = 0;  ///< The time to live, in seconds.
   std::int64_t id = 0;
 
   static void fields(auto& m, auto field) {
@@ -22,7 +22,7 @@ struct LeaseGrantRequest {
   }
 };
 
-/// It has begun.
+/// The ID of the new lease and its TTL in seconds.
 struct LeaseGrantResponse {
   ResponseHeader header = {};
   std::int64_t id = 0;
@@ -35,21 +35,21 @@ struct LeaseGrantResponse {
   }
 };
 
-/// It is to end, and its keys with it.
+/// A request to revoke a lease and delete its keys.
 struct LeaseRevokeRequest {
   std::int64_t id = 0;
 
   static void fields(auto& m, auto field) { field(1, "ID", m.id); }
 };
 
-/// It has ended.
+/// The response to a successful LeaseRevokeRequest.
 struct LeaseRevokeResponse {
   ResponseHeader header = {};
 
   static void fields(auto& m, auto field) { field(1, "header", m.header); }
 };
 
-/// What a leader had left of a lease.
+/// The remaining TTL of a lease in seconds, as the leader measured it.
 struct LeaseCheckpoint {
   std::int64_t id = 0;
   std::int64_t remainingTtl = 0;
@@ -60,7 +60,7 @@ struct LeaseCheckpoint {
   }
 };
 
-/// The same of several.
+/// A request to record the remaining TTLs of several leases.
 struct LeaseCheckpointRequest {
   std::vector<LeaseCheckpoint> checkpoints = {};
 

@@ -1,4 +1,4 @@
-// What clients ask about leases, and never gets into the log.
+// The lease messages that never enter the log.
 //
 // etcd: the service Lease in api/etcdserverpb/rpc.proto. Tested by
 // etcdserver/leases_test.cpp.
@@ -12,18 +12,18 @@
 
 namespace etcdserverpb {
 
-/// Its time is to begin again.
+/// A request to renew a lease, which restarts its TTL.
 struct LeaseKeepAliveRequest {
   std::int64_t id = 0;
 
   static void fields(auto& m, auto field) { field(1, "ID", m.id); }
 };
 
-/// It has.
+/// The result of renewing a lease.
 struct LeaseKeepAliveResponse {
   ResponseHeader header = {};
   std::int64_t id = 0;
-  std::int64_t ttl = 0;  ///< 0: there is no such lease
+  std::int64_t ttl = 0;  ///< The new TTL in seconds; 0 if the lease does not exist.
 
   static void fields(auto& m, auto field) {
     field(1, "header", m.header);
@@ -32,10 +32,10 @@ struct LeaseKeepAliveResponse {
   }
 };
 
-/// How long does it have?
+/// A request for the remaining TTL of a lease.
 struct LeaseTimeToLiveRequest {
   std::int64_t id = 0;
-  bool keys = false;  ///< and which keys?
+  bool keys = false;  ///< Also returns the keys that are attached to the lease.
 
   static void fields(auto& m, auto field) {
     field(1, "ID", m.id);
@@ -43,11 +43,11 @@ struct LeaseTimeToLiveRequest {
   }
 };
 
-/// So many whole seconds.
+/// The remaining TTL and the granted TTL of a lease, in whole seconds.
 struct LeaseTimeToLiveResponse {
   ResponseHeader header = {};
   std::int64_t id = 0;
-  std::int64_t ttl = 0;  ///< -1: there is no such lease
+  std::int64_t ttl = 0;  ///< The remaining TTL; -1 if the lease does not exist.
   std::int64_t grantedTtl = 0;
   std::vector<std::string> keys = {};
 
@@ -60,14 +60,14 @@ struct LeaseTimeToLiveResponse {
   }
 };
 
-/// One that is there.
+/// The ID of an existing lease.
 struct LeaseStatus {
   std::int64_t id = 0;
 
   static void fields(auto& m, auto field) { field(1, "ID", m.id); }
 };
 
-/// All that a member knows.
+/// The list of all leases in the responding member's state.
 struct LeaseLeasesResponse {
   ResponseHeader header = {};
   std::vector<LeaseStatus> leases = {};

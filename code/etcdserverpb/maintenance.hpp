@@ -1,4 +1,4 @@
-// What operators ask of one member, and who the members are.
+// The maintenance messages that operators send to one member, and the member list.
 //
 // etcd: the services Maintenance and Cluster in api/etcdserverpb/rpc.proto. Tested by
 // etcdserver/maintenance_test.cpp.
@@ -12,19 +12,19 @@
 
 namespace etcdserverpb {
 
-/// For calls that need no words.
+/// A request without fields.
 struct EmptyRequest {
   static void fields(auto&, auto) {}
 };
 
-/// Whether the cluster is on its way to an older version.
+/// Whether a downgrade of the cluster to an older version is in progress.
 struct DowngradeInfo {
   bool enabled = false;
 
   static void fields(auto& m, auto field) { field(1, "enabled", m.enabled); }
 };
 
-/// How a member is.
+/// The status of one member: its version, database size, Raft state and errors.
 struct StatusResponse {
   ResponseHeader header = {};
   Text version = {};
@@ -57,14 +57,14 @@ struct StatusResponse {
   }
 };
 
-/// See mvcc::Store::hashByRev.
+/// A request for the hash of the store at a revision; see mvcc::Store::hashByRev.
 struct HashKVRequest {
   std::int64_t revision = 0;
 
   static void fields(auto& m, auto field) { field(1, "revision", m.revision); }
 };
 
-/// The hash, and of which revisions it is.
+/// The hash of the store, and the range of revisions that the hash covers.
 struct HashKVResponse {
   ResponseHeader header = {};
   std::uint32_t hash = 0;
@@ -79,14 +79,14 @@ struct HashKVResponse {
   }
 };
 
-/// What was free is given back.
+/// The response to Defragment, which returns free memory to the operating system.
 struct DefragmentResponse {
   ResponseHeader header = {};
 
   static void fields(auto& m, auto field) { field(1, "header", m.header); }
 };
 
-/// A piece of the database file; the last one is its SHA-256.
+/// A chunk of the database file. The last chunk is the file's SHA-256 checksum.
 struct SnapshotResponse {
   std::uint64_t remainingBytes = 0;
   std::string blob = {};
@@ -99,7 +99,7 @@ struct SnapshotResponse {
   }
 };
 
-/// One of them.
+/// A member of the cluster, as clients see it.
 struct Member {
   std::uint64_t id = 0;
   Text name = {};
@@ -116,14 +116,14 @@ struct Member {
   }
 };
 
-/// Who are the members?
+/// A request for the list of members.
 struct MemberListRequest {
   bool linearizable = false;
 
   static void fields(auto& m, auto field) { field(1, "linearizable", m.linearizable); }
 };
 
-/// These.
+/// The list of the cluster's members.
 struct MemberListResponse {
   ResponseHeader header = {};
   std::vector<Member> members = {};

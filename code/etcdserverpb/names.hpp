@@ -1,4 +1,4 @@
-// The names of enumerators, as JSON and people have them.
+// The names of enumerators, for JSON and for human-readable messages.
 //
 // Tested by etcdserver/gateway_test.cpp.
 #pragma once
@@ -16,7 +16,7 @@
 
 namespace etcdserverpb {
 
-/// All that an enumeration has, from 0 on.
+/// Returns the names of all enumerators of `Enum`, indexed by value.
 template <class Enum>
 std::vector<std::string_view> namesOf() {
   if constexpr (std::same_as<Enum, SortOrder>) {
@@ -36,20 +36,20 @@ std::vector<std::string_view> namesOf() {
 }
 
 #if STAGE >= WATCH
-/// Of changes.
+/// Returns the names of the event types.
 template <>
 inline std::vector<std::string_view> namesOf<EventType>() {
   return {"PUT", "DELETE"};
 }
 
-/// Of filters.
+/// Returns the names of the watch filters.
 template <>
 inline std::vector<std::string_view> namesOf<FilterType>() {
   return {"NOPUT", "NODELETE"};
 }
 
 #endif
-/// Of one; its number, if it has no name.
+/// Returns the name of an enumerator, or its number if it has no name.
 template <class Enum>
 std::string nameOf(Enum value) {
   const auto names = namesOf<Enum>();

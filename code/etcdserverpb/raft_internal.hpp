@@ -1,7 +1,7 @@
-// InternalRaftRequest: what stands in an entry of etcd's log, from 3.4 to 3.7.
+// InternalRaftRequest: the payload of an entry in etcd's log, from version 3.4 to 3.7.
 //
-// Users and permissions have the numbers from 1000 to 1204. They are missing here, and so
-// they are unknown.
+// The fields 1000 to 1204 manage users and permissions. They are omitted here, so the
+// decoder treats them as unknown fields.
 //
 // etcd: api/etcdserverpb/raft_internal.proto. Tested by apply/apply_test.cpp.
 #pragma once
@@ -17,9 +17,9 @@
 
 namespace etcdserverpb {
 
-/// Who has asked.
+/// The ID of a request and the user who sent it.
 struct RequestHeader {
-  std::uint64_t id = 0;  ///< somebody waits for it under this number
+  std::uint64_t id = 0;  ///< The request ID under which the proposer awaits the result.
   Text username = {};
   std::uint64_t authRevision = 0;
 
@@ -30,24 +30,25 @@ struct RequestHeader {
   }
 };
 
-/// What can be asked for.
+/// Any request that a log entry can contain.
 using Request = std::variant<std::monostate, RangeRequest, PutRequest, DeleteRangeRequest,
                              TxnRequest, CompactionRequest, LeaseGrantRequest,
                              LeaseRevokeRequest, AlarmRequest, LeaseCheckpointRequest>;
 
-/// And what is answered.
+/// Any response that applying a Request can produce.
 using Response = std::variant<std::monostate, RangeResponse, PutResponse,
                               DeleteRangeResponse, TxnResponse, CompactionResponse,
                               LeaseGrantResponse, LeaseRevokeResponse, AlarmResponse>;
 
-/// One request. What members say of themselves changes no key, and is not looked into.
+/// The payload of one log entry. The fields for cluster metadata, such as versions and
+/// member attributes, change no key and therefore stay encoded.
 struct InternalRaftRequest {
-  std::uint64_t id = 0;  ///< if there is none in the header
+  std::uint64_t id = 0;  ///< The request ID, if the header has none.
   RequestHeader header = {};
-  std::string clusterVersionSet = {};     ///< since 3.5
-  std::string clusterMemberAttrSet = {};  ///< likewise
-  std::string downgradeInfoSet = {};      ///< likewise
-  std::string downgradeVersionTest = {};  ///< since 3.6
+  std::string clusterVersionSet = {};     ///< Exists since etcd 3.5.
+  std::string clusterMemberAttrSet = {};  ///< Exists since etcd 3.5.
+  std::string downgradeInfoSet = {};      ///< Exists since etcd 3.5.
+  std::string downgradeVersionTest = {};  ///< Exists since etcd 3.6.
   Request request = {};
 
   static void fields(auto& m, auto field) {

@@ -1,5 +1,5 @@
-// A transaction: if all of these compares hold, do this; else do that. What it does may
-// be transactions again.
+// Transaction messages. If all comparisons hold, a transaction runs one list of
+// operations, and otherwise the other list. An operation may be a nested transaction.
 //
 // etcd: api/etcdserverpb/rpc.proto. Tested by etcdserverpb/codec_test.cpp.
 #pragma once
@@ -13,13 +13,13 @@
 
 namespace etcdserverpb {
 
-/// How the key's side stands to the client's.
+/// The operator that compares a key's field (left) with the client's operand (right).
 enum class CompareResult : std::int32_t { Equal, Greater, Less, NotEqual };
 
-/// What of a key is looked at.
+/// The field of a key that a comparison examines.
 enum class CompareTarget : std::int32_t { Version, Create, Mod, Value, Lease };
 
-/// A question to a key, or to all in a range. The target says which field counts.
+/// A condition on a key, or on every key in a range. `target` selects the operand field.
 struct Compare {
   CompareResult result = {};
   CompareTarget target = {};
@@ -47,7 +47,7 @@ struct Compare {
 struct RequestOp;
 struct ResponseOp;
 
-/// If, then, else.
+/// A transaction, which runs `success` if all comparisons hold and `failure` otherwise.
 struct TxnRequest {
   std::vector<Compare> compare;
   std::vector<RequestOp> success;
@@ -60,7 +60,7 @@ struct TxnRequest {
   }
 };
 
-/// Which of the two it was, and an answer for each of its steps.
+/// The branch that a transaction took, and one response for each of its operations.
 struct TxnResponse {
   ResponseHeader header = {};
   bool succeeded = false;
@@ -73,7 +73,7 @@ struct TxnResponse {
   }
 };
 
-/// A step of a transaction.
+/// One operation of a transaction.
 struct RequestOp {
   std::variant<std::monostate, RangeRequest, PutRequest, DeleteRangeRequest, TxnRequest>
       request = {};
@@ -86,7 +86,7 @@ struct RequestOp {
   }
 };
 
-/// The answer to a step.
+/// The response to one operation of a transaction.
 struct ResponseOp {
   std::variant<std::monostate, RangeResponse, PutResponse, DeleteRangeResponse,
                TxnResponse>

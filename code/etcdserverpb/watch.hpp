@@ -1,4 +1,4 @@
-// What a client says in a stream of watchers, and what it hears.
+// The requests and responses of a watch stream.
 //
 // etcd: the service Watch in api/etcdserverpb/rpc.proto, Event in api/mvccpb/kv.proto.
 // Tested by watch/watchable_store_test.cpp and etcdserver/watches_test.cpp.
@@ -14,16 +14,16 @@
 
 namespace etcdserverpb {
 
-/// What has happened to a key.
+/// The kind of change that an Event reports.
 enum class EventType : std::int32_t { Put, Delete };
 
-/// What a watcher doesn't want to hear of.
+/// A kind of event that a watcher filters out.
 enum class FilterType : std::int32_t { NoPut, NoDelete };
 
 /// One change of one key.
 struct Event {
   EventType type = {};
-  KeyValue kv = {};  ///< of a deletion: the key, and the revision
+  KeyValue kv = {};  ///< For a deletion, only the key and the revision are set.
   std::optional<KeyValue> prevKv = {};
 
   static void fields(auto& m, auto field) {
@@ -33,16 +33,16 @@ struct Event {
   }
 };
 
-/// One watcher more.
+/// A request to create a watcher on the stream.
 struct WatchCreateRequest {
   std::string key = {};
-  std::string rangeEnd = {};       ///< as in mvcc::KeyRange
-  std::int64_t startRevision = 0;  ///< the first to be told of; 0: the next
-  bool progressNotify = false;     ///< say now and then that nothing has happened
+  std::string rangeEnd = {};       ///< The end of the range; see mvcc::KeyRange.
+  std::int64_t startRevision = 0;  ///< The first revision to report; 0 means the next.
+  bool progressNotify = false;     ///< Requests periodic progress notifications.
   std::vector<FilterType> filters = {};
   bool prevKv = false;
-  std::int64_t watchId = 0;  ///< 0: choose one
-  bool fragment = false;     ///< a large revision may come in pieces
+  std::int64_t watchId = 0;  ///< The watcher's ID; 0 lets the server choose.
+  bool fragment = false;     ///< Allows a large revision to span several responses.
 
   static void fields(auto& m, auto field) {
     field(1, "key", m.key);
@@ -56,19 +56,19 @@ struct WatchCreateRequest {
   }
 };
 
-/// One less.
+/// A request to cancel a watcher.
 struct WatchCancelRequest {
   std::int64_t watchId = 0;
 
   static void fields(auto& m, auto field) { field(1, "watch_id", m.watchId); }
 };
 
-/// How far have all of them come?
+/// A request for a progress notification that covers all watchers of the stream.
 struct WatchProgressRequest {
   static void fields(auto&, auto) {}
 };
 
-/// One of the three.
+/// A message from the client of a watch stream: a create, cancel or progress request.
 struct WatchRequest {
   std::variant<std::monostate, WatchCreateRequest, WatchCancelRequest,
                WatchProgressRequest>
@@ -81,15 +81,16 @@ struct WatchRequest {
   }
 };
 
-/// One that says nothing else is a progress notice: all up to its revision was told.
+/// A message from the server of a watch stream. A response without events or flags is a
+/// progress notification: all events up to the header's revision have been sent.
 struct WatchResponse {
   ResponseHeader header = {};
-  std::int64_t watchId = 0;  ///< -1: all of the stream, or none
+  std::int64_t watchId = 0;  ///< The watcher's ID; -1 means all watchers, or none.
   bool created = false;
   bool canceled = false;
-  std::int64_t compactRevision = 0;  ///< it was canceled, because its past is gone
+  std::int64_t compactRevision = 0;  ///< Set if a compaction cancelled the watcher.
   Text cancelReason = {};
-  bool fragment = false;  ///< the next one belongs to this one
+  bool fragment = false;  ///< Whether the next response continues this response.
   std::vector<Event> events = {};
 
   static void fields(auto& m, auto field) {
