@@ -55,11 +55,12 @@ struct Limits {
 #endif
   /// Further short calls of a connection wait while this many are in progress.
   std::size_t maxShortCallsPerConnection = 1000;
-  /// One address has at most this many connections; idle ones make room for new ones.
+  /// The maximum number of connections per address. Idle ones are closed to admit new
+  /// ones.
   std::size_t maxConnections = 10'000;
 };
 
-/// The resources that all connections of a server use together. Any thread may use it.
+/// The resources that all connections of a server share. Any thread may use this object.
 struct Totals {
   const Limits limits;
   /// Counts all buffered bytes, except those of reserved responses.
@@ -86,7 +87,7 @@ struct Totals {
   bool isFull() const { return bytes > limits.all; }
 };
 
-/// The buffered bytes of one connection. Any thread may use it.
+/// The buffered bytes of one connection. Any thread may use an account.
 struct Account {
   const std::shared_ptr<Totals> totals;
   /// Identifies the connection, and is never reused.

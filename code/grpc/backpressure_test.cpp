@@ -10,8 +10,8 @@ using namespace test;
 
 constexpr std::size_t kLargeBytes = 200'000;  // more than the window of a stream
 
-// Responds as a handler does that limits the memory itself. The result expires when the
-// server releases that memory.
+// Responds like a handler that limits response memory itself. The returned pointer
+// expires when the server releases that memory.
 std::weak_ptr<void> answerReserved(ScriptedSession& client) {
   const auto memory = std::make_shared<int>();
   const CallPtr call = client.start();

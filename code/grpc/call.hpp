@@ -77,11 +77,11 @@ class Call {
   /// Sends one message of many without waiting. Check hasRoom() before building it.
   virtual void push(std::string_view message) { send(message); }
 
-  /// Returns whether the client has read most of the messages that were pushed.
+  /// Returns whether the client has read enough for the caller to push another message.
   virtual bool hasRoom() { return true; }
 
   /// Registers a function that the server's thread calls when a message arrives, when the
-  /// client closes its side, and when the stream has room again.
+  /// client closes its side, and when hasRoom() becomes true again.
   virtual void wakeWith(const std::function<void()>& /*wake*/) {}
 #endif
 };

@@ -1,5 +1,5 @@
-// Client: the other side, for tests and for measuring. It makes calls on one connection,
-// without TLS, on the thread that asks it to.
+// Client: a gRPC client for tests and benchmarks. It makes calls on one connection
+// without TLS, and does all its I/O on the caller's thread.
 //
 // Tested by grpc/server_test.cpp.
 #pragma once
@@ -20,43 +20,51 @@
 
 namespace grpc {
 
-/// All that came back.
+/// The status and the messages that the server returned for a call.
 struct Reply {
   Status status = {Code::Unavailable, "the stream has ended without a status"};
   std::vector<std::string> messages = {};
 };
 
-/// For one thread at a time.
+/// A gRPC client with one connection. Only one thread may use it at a time.
 class Client {
  public:
-  using Headers = std::map<std::string, std::string>;  ///< besides gRPC's own
-  using Replied = std::function<void(Reply)>;          ///< is called once for each call
+  using Headers = std::map<std::string, std::string>;  ///< Extra request headers.
+  using Replied = std::function<void(Reply)>;          ///< Runs once, when a call ends.
 
-  static base::Result<std::unique_ptr<Client>> open(
-      const std::string& url);  ///< connects
+  /// Connects to the server at `url`.
+  static base::Result<std::unique_ptr<Client>> open(const std::string& url);
 
-  /// Begins a call, which goes out with the next write().
+  /// Starts a call. The next write() sends the request.
   void ask(const std::string& method, std::string_view message, Replied replied,
            const Headers& headers = {});
 
-  /// What has come. False: the connection has ended, and all calls with it.
+  /// Processes the bytes that have arrived. Returns false if the connection has closed,
+  /// which ends all calls.
   bool read();
-  bool write();           ///< what waits; likewise
-  pollfd waited() const;  ///< for poll(), until one of the two has something to do
+  bool write();  ///< Sends pending bytes. Returns false if the connection has closed.
+  pollfd waited() const;  ///< Returns the events to poll() for before read() or write().
 
-  /// A call, and all that is to be done until it has ended.
+  /// Makes a call and blocks until the call has ended.
   Reply call(const std::string& method, std::string_view message,
              const Headers& headers = {});
 
 #if STAGE >= LEASE
-  using Heard = std::function<void(std::string_view)>;  ///< gets each message at once
+  /// Receives each message as soon as it arrives.
+  using Heard = std::function<void(std::string_view)>;
 
-  /// Begins a call in which we go on talking, and returns its stream.
+  /// Starts a call in which the client can send further messages. Returns the stream ID.
   std::int32_t begin(const std::string& method, std::string_view message, Heard heard,
                      Replied replied, const Headers& headers = {});
-  void say(std::int32_t stream, std::string_view message);  ///< one more
-  void finish(std::int32_t stream);                         ///< that was all
-  bool work(int milliseconds);  ///< writes, waits so long at most, and reads
+
+  /// Queues another message on the stream.
+  void say(std::int32_t stream, std::string_view message);
+
+  void finish(std::int32_t stream);  ///< Closes the client's side of the stream.
+
+  /// Writes, waits at most `milliseconds` for the socket, and reads. Returns false if the
+  /// connection has closed.
+  bool work(int milliseconds);
 
 #endif
  private:

@@ -1,4 +1,4 @@
-// Bytes from one side to the other. Tested by grpc/server_test.cpp.
+// Moves bytes between a socket and its protocol. Tested by grpc/server_test.cpp.
 #include "grpc/connection.hpp"
 
 #include <poll.h>
@@ -35,14 +35,14 @@ bool Connection::read() {
   }
   if (!mayRead()) return true;
   const std::optional<std::string_view> bytes = client_.read();
-  if (!bytes) {  // in HTTP/1.1 one may ask, say that this is all, and wait
+  if (!bytes) {  // an HTTP/1.1 client may half-close and still await its response
     if (http_) http_->endWriting();
     return hasSaidAll_ = http_.has_value();
   }
   hasReceived_ = hasReceived_ || !bytes->empty();
   if (!tls_) return take(*bytes);
   const std::optional<std::string> plain = tls_->decrypt(*bytes, client_.out);
-  if (!plain) end();  // it is told why
+  if (!plain) end();  // sends the TLS alert before closing
   return !plain || take(*plain);
 }
 
@@ -65,7 +65,7 @@ bool Connection::choose(std::string_view plain) {
     http_.emplace(ends[0]);
     handlers_.http(ends[1]);
   } else {
-    return true;  // it may become either
+    return true;  // too few bytes to identify the protocol
   }
   return take(std::exchange(first_, {}));
 }
@@ -81,7 +81,7 @@ void Connection::end() {
 }
 
 bool Connection::write(int epoll) {
-  if (http_ && !http_->flush()) http_->out.clear();  // its answer can still be read
+  if (http_ && !http_->flush()) http_->out.clear();  // the response is still readable
   if (!client_.flush()) return false;
   while (session_ && !isEnding_ && client_.out.empty()) {
     std::string plain;

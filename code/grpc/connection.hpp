@@ -32,8 +32,8 @@ struct Handlers {
   std::function<void()> closeIdleHttp = [] {};
 };
 
-/// Only the server's thread uses it. If read(), write() or expire() returns false, the
-/// server destroys the connection.
+/// One client's connection, which only the server's thread uses. If read(), write() or
+/// expire() returns false, the server destroys the connection.
 class Connection {
  public:
   /// `tls` is null for plain text. `tls` and `handlers` must outlive the connection.
@@ -56,7 +56,7 @@ class Connection {
   /// responses and has read nothing for Limits::stall. Otherwise it returns 0.
   std::size_t stalls(csp::TimePoint now) const;
 
-  /// Returns the time from which the connection may be closed to make room for a new one.
+  /// Returns the time from which the connection may be closed to admit a new connection.
   /// The result is based on the last call of expire().
   csp::TimePoint evictableAt() const;
 
@@ -76,14 +76,14 @@ class Connection {
   const std::shared_ptr<Account> account_;
   const std::shared_ptr<Mailbox> mailbox_;
   const Handlers& handlers_;
-  std::string first_;  // bytes, until they say which of the next two it is
+  std::string first_;  // the first bytes, until they identify the protocol
   std::optional<Session> session_;
   std::optional<Socket> http_;
-  bool hasSaidAll_ = false;  // the client
-  bool isEnding_ = false;    // when what waits is written
+  bool hasSaidAll_ = false;  // the client has closed its side
+  bool isEnding_ = false;    // close once the pending output is written
   std::uint64_t written_ = 0;
-  csp::TimePoint moved_ = csp::Clock::now();  // when it last read, or had nothing to read
-  csp::TimePoint usedAt_ = moved_;            // when it last had a call
+  csp::TimePoint moved_ = csp::Clock::now();  // when the client last read or was idle
+  csp::TimePoint usedAt_ = moved_;            // when the client last had a call
   bool hasReceived_ = false;
 };
 

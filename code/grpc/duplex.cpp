@@ -9,7 +9,7 @@
 namespace grpc {
 namespace {
 
-constexpr std::size_t kOfAMessage = 96;  // bytes that an empty one takes
+constexpr std::size_t kOfAMessage = 96;  // memory overhead per message, in bytes
 
 }  // namespace
 
@@ -23,8 +23,8 @@ std::optional<Status> Duplex::add(std::string_view bytes) {
   return refusal;
 }
 
-// A length is refused when it is announced, and counted as it comes: to announce two
-// megabytes costs a client five bytes.
+// An excessive length is rejected as soon as the prefix arrives. Memory is charged only
+// as bytes arrive, because a five-byte prefix can announce two megabytes.
 std::optional<Status> Duplex::cut() {
   const Limits& limits = account_->totals->limits;
   std::string_view rest = bytes_;
@@ -94,7 +94,7 @@ bool Duplex::hasRoom() {
   return !wantsRoom_;
 }
 
-// Each stream has its own limit, so that an unread stream leaves room for the others on
+// Each stream has its own limit, so that an unread stream does not block the others on
 // its connection. When the connection has many unread bytes, only streams that have sent
 // everything continue. Reserved responses do not count, however large they are.
 bool Duplex::fits() const {

@@ -3,8 +3,8 @@
 //   frames ──add──> [ messages ] ──take──> the call's owner
 //   frames <──sent── [ responses ] <──pushed──┘
 //
-// No function blocks. The owner is woken when a message has arrived or the stream has
-// room again, so one thread can serve any number of streams.
+// No function blocks. The owner is woken when a message has arrived or the stream can
+// accept output again, so one thread can serve any number of streams.
 //
 // Tested by grpc/duplex_test.cpp and grpc/session_fuzz.cpp.
 #pragma once
@@ -23,7 +23,8 @@
 
 namespace grpc {
 
-/// The server's thread calls add(), close() and sent(); the call's owner calls the rest.
+/// The buffers and counters of a bidirectional stream. The server's thread calls add(),
+/// close() and sent(); the call's owner calls the rest.
 class Duplex {
  public:
   explicit Duplex(const std::shared_ptr<Account>& account)
@@ -35,7 +36,7 @@ class Duplex {
   /// Records that the client has closed its side, and wakes the owner.
   void close();
 
-  /// Records that response bytes were sent, and wakes an owner that waits for room.
+  /// Records that response bytes were sent, and wakes an owner that is waiting to push.
   void sent(std::size_t bytes);
 
   /// Returns the number of bytes that were added and not yet taken.
@@ -69,8 +70,8 @@ class Duplex {
   bool fits() const RAFT_REQUIRES(lock_);
 
   const std::shared_ptr<Account> account_;
-  std::string bytes_;           // of a message that is not whole; the server's alone
-  std::optional<Charge> part_;  // for them
+  std::string bytes_;           // an incomplete message; server's thread only
+  std::optional<Charge> part_;  // accounts for bytes_
   mutable csp::AnnotatedMutex lock_;
   std::list<Message> messages_ RAFT_GUARDED_BY(lock_);
   std::size_t unheard_ RAFT_GUARDED_BY(lock_) = 0;

@@ -1,4 +1,4 @@
-// Calls in which both sides go on talking.
+// Tests of bidirectional streaming calls.
 #include "grpc/duplex.hpp"
 
 #include <gtest/gtest.h>

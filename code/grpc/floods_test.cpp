@@ -1,5 +1,5 @@
-// Clients that ask for too much, or never read: what they cost has an end, and others are
-// served meanwhile.
+// Clients that send too many requests or never read use bounded resources, and the server
+// keeps serving other clients.
 #include <gtest/gtest.h>
 
 #include "grpc/served_test.hpp"
@@ -13,7 +13,7 @@ void expectToBeServed(const Served& served) {
   EXPECT_EQ(served.client()->call("/echo", "still there?").status, Status());
 }
 
-// Sends the same again and again, until the server hangs up; 100,000 times at most.
+// Sends `next(i)` up to 100,000 times. Returns whether the server closed the connection.
 template <class Next>
 bool isHungUpOn(const ByHand& client, Next next) {
   for (std::uint32_t i = 0; i < 100'000; ++i) {

@@ -27,7 +27,7 @@ std::optional<Prefix> prefixOf(std::string_view bytes) {
   return prefix;
 }
 
-// Eight digits of hours are more than a clock can count. A year is as good as for ever.
+// Eight digits of hours would overflow the clock, so a timeout is capped at one year.
 std::optional<std::chrono::nanoseconds> timeoutOf(std::string_view text) {
   using namespace std::chrono_literals;
   constexpr std::string_view kUnits = "HMSmun";

@@ -1,11 +1,11 @@
 // gRPC is HTTP/2 with three conventions:
 //
 //   POST /etcdserverpb.KV/Put          the path names the method
-//   00 00 00 00 06 0a 01 6b 12 01 76   each message has a flag and its length before it
-//   grpc-status: 0                     headers behind the body say how it has ended
+//   00 00 00 00 06 0a 01 6b 12 01 76   a flag and a length precede each message
+//   grpc-status: 0                     trailers after the body carry the status
 //
-// HTTP/2 cuts a body into frames wherever it likes: a message may come in many, and one
-// frame may bring several.
+// HTTP/2 splits a body into frames at arbitrary points, so a message may span many frames
+// and a frame may contain several messages.
 //
 // gRPC: doc/PROTOCOL-HTTP2.md. Tested by grpc/framing_test.cpp.
 #pragma once
@@ -18,24 +18,25 @@
 
 namespace grpc {
 
-inline constexpr std::size_t kPrefix = 5;  ///< bytes before a message
+inline constexpr std::size_t kPrefix = 5;  ///< The size of a message's prefix, in bytes.
 
-/// A message with its prefix.
+/// Returns `message` preceded by its five-byte prefix.
 std::string framed(std::string_view message);
 
-/// What a prefix says.
+/// A decoded message prefix: the compression flag and the message's length in bytes.
 struct Prefix {
   bool isCompressed = false;
   std::size_t length = 0;
 };
 
-/// The prefix with which these bytes begin, if all of it has come.
+/// Decodes the prefix at the start of `bytes`. Returns nullopt if the prefix is
+/// incomplete.
 std::optional<Prefix> prefixOf(std::string_view bytes);
 
-/// The value of the header grpc-timeout, such as "500m"; nothing, if it is none.
+/// Parses a grpc-timeout header, such as "500m". Returns nullopt if the text is invalid.
 std::optional<std::chrono::nanoseconds> timeoutOf(std::string_view text);
 
-/// A status's words as a header can have them.
+/// Percent-encodes a status message for the grpc-message header.
 std::string percentEncoded(std::string_view text);
 
 }  // namespace grpc

@@ -1,4 +1,4 @@
-// gRPC's three conventions.
+// Tests of message prefixes, timeouts and status messages.
 #include "grpc/framing.hpp"
 
 #include <gtest/gtest.h>

@@ -1,7 +1,7 @@
-// Http2: what both sides of a connection do with nghttp2.
+// Http2: the nghttp2 helpers that the client and the server share.
 //
-// The library knows frames, windows and the compression of headers, and touches no
-// socket: bytes go in, it calls back, and bytes come out.
+// nghttp2 implements frames, flow control and header compression, but does no I/O. It
+// consumes input bytes, invokes callbacks and produces output bytes.
 //
 // Tested by grpc/server_test.cpp.
 #pragma once
@@ -16,17 +16,19 @@
 
 namespace grpc {
 
-using Http2 = std::unique_ptr<nghttp2_session, decltype(&nghttp2_session_del)>;  ///< one
+/// An owning pointer to an nghttp2 session.
+using Http2 = std::unique_ptr<nghttp2_session, decltype(&nghttp2_session_del)>;
 
-/// So many bytes the other side may send before it hears from us.
+/// The flow-control window: how many bytes the peer may send before a window update.
 inline constexpr std::int32_t kWindow = 4 << 20;
 
-/// The library's bytes, as ours.
+/// Returns a string view of a buffer that nghttp2 provided.
 inline std::string_view viewOf(const std::uint8_t* bytes, std::size_t size) {
   return {reinterpret_cast<const char*>(bytes), size};
 }
 
-/// A header for the library, which copies it.
+/// Returns an nghttp2 header that points to `name` and `value`. nghttp2 copies both when
+/// the header is submitted.
 inline nghttp2_nv header(std::string_view name, std::string_view value) {
   const auto bytes = [](std::string_view text) {
     return reinterpret_cast<std::uint8_t*>(const_cast<char*>(text.data()));
@@ -34,13 +36,15 @@ inline nghttp2_nv header(std::string_view name, std::string_view value) {
   return {bytes(name), bytes(value), name.size(), value.size(), NGHTTP2_NV_FLAG_NONE};
 }
 
-/// Bytes have come. False: the other side breaks the rules.
+/// Passes received bytes to nghttp2. Returns false if the connection must be closed, for
+/// example after a protocol violation.
 inline bool take(const Http2& http2, std::string_view bytes) {
   const auto* data = reinterpret_cast<const std::uint8_t*>(bytes.data());
   return nghttp2_session_mem_recv(http2.get(), data, bytes.size()) >= 0;
 }
 
-/// Adds what is to be sent, until it is enough for one write. False: that is the end.
+/// Appends pending output to `out` until it holds about 64 KiB, enough for one write.
+/// Returns false if the session has ended.
 inline bool give(const Http2& http2, std::string& out) {
   constexpr std::size_t kEnough = 1U << 16U;
   while (out.size() < kEnough) {

@@ -1,4 +1,4 @@
-// Letters, and the calls that write them. Tested by grpc/server_test.cpp.
+// The response queue, and the calls that post to it. Tested by grpc/server_test.cpp.
 #include "grpc/mailbox.hpp"
 
 #include <sys/eventfd.h>
@@ -119,7 +119,7 @@ void Mailbox::ring() {
   ::eventfd_write(bell(), 1);
 }
 
-// The eventfd is cleared first, so a concurrent letter is taken or signals it again.
+// The eventfd is cleared first, so a concurrent post is either taken or signals it again.
 std::vector<Letter> Mailbox::take() {
   eventfd_t rings = 0;
   ::eventfd_read(bell(), &rings);

@@ -1,7 +1,7 @@
 // Mailbox: the queue that carries responses to the one thread that uses the connections.
 //
-// A call's owner posts each response as a Letter. The first letter wakes the server's
-// thread, which takes all queued letters together. A hundred responses thus cost one
+// A call's owner posts each response as a Letter. The first queued response wakes the
+// server's thread, which takes the whole queue at once. A hundred responses thus cost one
 // wake-up, and one write for each connection.
 //
 // Tested by grpc/server_test.cpp.
@@ -49,14 +49,14 @@ struct Letter {
   bool isPostponed;              ///< The call must start again; see Call::postpone.
 };
 
-/// Any thread may post.
+/// The queue of responses for the server's thread. Any thread may post to it.
 class Mailbox {
  public:
   Mailbox();
 
-  void post(Letter letter);    ///< Queues a letter without blocking.
-  std::vector<Letter> take();  ///< Removes and returns all letters, oldest first.
-  void ring();                 ///< Wakes the server's thread without a letter.
+  void post(Letter letter);    ///< Queues a response without blocking.
+  std::vector<Letter> take();  ///< Removes and returns all responses, oldest first.
+  void ring();                 ///< Wakes the server's thread without a response.
 
   /// Returns a file descriptor that is readable when take() should be called.
   int bell() const { return bell_.get(); }

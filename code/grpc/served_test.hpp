@@ -1,4 +1,4 @@
-// A server whose calls come to the test, and clients that write their frames by hand.
+// A server that passes its calls to the test, and a client that writes raw HTTP/2 frames.
 #pragma once
 
 #include <gtest/gtest.h>
@@ -36,8 +36,8 @@ inline std::shared_ptr<Totals> totalsOf(const Limits& limits) {
   return std::shared_ptr<Totals>(new Totals{.limits = limits, .kindOf = kindOf});
 }
 
-// "/echo" answers at once, "/large" with a megabyte; all other calls are kept, and so
-// are the sockets of HTTP/1.1.
+// "/echo" responds with the request and "/large" with 1 MiB. All other calls go to the
+// channel `kept`, and HTTP/1.1 sockets go to `sockets`.
 struct Served {
   explicit Served(Limits limits = {}, const rafthttp::TlsInfo& tls = {})
       : totals(totalsOf(limits)) {
@@ -64,7 +64,7 @@ struct Served {
   std::string url;
 };
 
-// It does what it is told, and nothing else: it doesn't even read.
+// A client that sends raw frames and reads only when the test calls readUntil().
 struct ByHand {
   enum Type : char {
     Data = 0,
@@ -116,7 +116,7 @@ struct ByHand {
   bool send(std::string_view bytes) const {
     return ::send(socket.get(), bytes.data(), bytes.size(), MSG_NOSIGNAL) > 0;
   }
-  // All that comes, until these words have come or the server hangs up.
+  // Returns all bytes received until `words` arrives or the server closes the connection.
   std::string readUntil(std::string_view words = "nobody says this") const {
     std::string all;
     std::array<char, 65'536> part;

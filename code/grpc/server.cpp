@@ -1,4 +1,4 @@
-// The loop around epoll. Tested by grpc/server_test.cpp and grpc/floods_test.cpp.
+// The server's epoll loop. Tested by grpc/server_test.cpp and grpc/floods_test.cpp.
 #include "grpc/server.hpp"
 
 #include <fcntl.h>
@@ -19,11 +19,11 @@
 namespace grpc {
 namespace {
 
-constexpr std::uint64_t kListener = 0;  // the names that no connection has
+constexpr std::uint64_t kListener = 0;  // epoll IDs that no connection uses
 constexpr std::uint64_t kBell = 1;
-constexpr std::chrono::milliseconds kSweep{100};  // so late a deadline may be noticed
+constexpr std::chrono::milliseconds kSweep{100};  // the resolution of deadlines
 
-// The system finds out when a client's machine is gone.
+// TCP keep-alive lets the kernel detect that a client's machine has disappeared.
 void setUp(int socket) {
   const int yes = 1;
   const int seconds = 60;
@@ -75,7 +75,7 @@ Server::~Server() {
 }
 
 int Server::port() const {
-  sockaddr_in6 address{};  // the port lies at the same place for both protocols
+  sockaddr_in6 address{};  // the port has the same offset in IPv4 and IPv6
   socklen_t size = sizeof(address);
   ::getsockname(listener_.fd(), reinterpret_cast<sockaddr*>(&address), &size);
   return ntohs(address.sin6_port);

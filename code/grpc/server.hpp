@@ -17,11 +17,11 @@
 
 namespace grpc {
 
-/// Serves clients from the moment it is created.
+/// A gRPC and HTTP/1.1 server, which serves clients from the moment it is created.
 class Server {
  public:
-  /// At the address in `url`, as raftnet::listenAt; https:// needs `tls`. Servers that
-  /// share their `totals` share their limits.
+  /// Starts a server at `url`, which has the format of raftnet::listenAt. An https:// URL
+  /// needs `tls`. Servers that share `totals` share their limits.
   static base::Result<std::unique_ptr<Server>> open(const std::string& url,
                                                     Handlers handlers,
                                                     std::shared_ptr<Totals> totals,
@@ -32,7 +32,7 @@ class Server {
   int port() const;  ///< Returns the port on which the server listens.
 
  private:
-  using Name = std::uint64_t;  // of a connection
+  using Name = std::uint64_t;  // a connection's ID
 
   Server(int socket, std::unique_ptr<TlsContext> tls, Handlers handlers,
          std::shared_ptr<Totals> totals);
@@ -50,7 +50,7 @@ class Server {
   const std::shared_ptr<Mailbox> mailbox_ = std::make_shared<Mailbox>();
   const Descriptor epoll_;
   std::map<Name, Connection> connections_;
-  std::set<Name> touched_;  // they may have something to write
+  std::set<Name> touched_;  // connections that may have output to write
   Name last_;
   bool isAcceptPaused_ = false;  // a limit on connections or files was reached
   csp::Atomic<bool> isOver_ = false;

@@ -1,4 +1,4 @@
-// Calls over a real socket: how they are answered, and how they end otherwise.
+// Tests of calls over a real socket: responses, errors, deadlines and disconnects.
 #include "grpc/server.hpp"
 
 #include <gtest/gtest.h>
@@ -11,7 +11,7 @@ namespace {
 using namespace test;
 using Messages = std::vector<std::string>;
 
-// A client on a thread of its own, while the test plays the server's side.
+// Runs a client on its own thread while `serve` handles the client's call.
 Reply whileServing(Served& served, const std::function<void(CallPtr)>& serve,
                    const Client::Headers& headers = {}) {
   Reply reply;

@@ -1,4 +1,4 @@
-// From frames to calls. Tested by grpc/server_test.cpp and grpc/floods_test.cpp.
+// Turns frames into calls. Tested by grpc/server_test.cpp and grpc/floods_test.cpp.
 #include "grpc/session.hpp"
 
 #include <array>
@@ -16,7 +16,7 @@ extern "C" [[gnu::weak]] void nghttp2_option_set_stream_reset_rate_limit(
 namespace grpc {
 namespace {
 
-constexpr std::size_t kOfAStream = 1024;  // bytes that it takes before it has said a word
+constexpr std::size_t kOfAStream = 1024;  // memory overhead per stream, in bytes
 constexpr std::size_t kMaxUnsentFrames = 512;
 
 // The library's default of 33 cancellations a second would override Limits::resets.
@@ -27,7 +27,7 @@ void disableResetLimit(nghttp2_option* options) {
 
 }  // namespace
 
-// The library is written in C, and calls functions without an object.
+// nghttp2 is a C library, so its callbacks are static and receive the session as `self`.
 struct Session::Callbacks {
   using Bytes = const std::uint8_t*;
 
@@ -57,7 +57,7 @@ struct Session::Callbacks {
   static int onFrame(nghttp2_session*, const nghttp2_frame* frame, void* self) {
     return of(self).takeFrame(*frame) ? 0 : NGHTTP2_ERR_CALLBACK_FAILURE;
   }
-  // A client that still writes when we have ended is told to stop.
+  // If the response is complete but the client is still sending, RST_STREAM stops it.
   static int onSent(nghttp2_session* http2, const nghttp2_frame* frame, void*) {
     const auto& [length, id, type, flags, reserved] = frame->hd;
     const bool isLast = type == NGHTTP2_HEADERS && (flags & NGHTTP2_FLAG_END_STREAM) != 0;
@@ -89,8 +89,8 @@ Session::Session(std::shared_ptr<Account> account, std::shared_ptr<Mailbox> mail
   nghttp2_session_callbacks_set_on_stream_close_callback(calls, Callbacks::onClose);
   nghttp2_option* options = nullptr;
   nghttp2_option_new(&options);
-  nghttp2_option_set_no_closed_streams(options, 1);  // they are kept for priorities
-  // etcdctl 3.4 names us as "http://host:port", which by the rules of HTTP is no host.
+  nghttp2_option_set_no_closed_streams(options, 1);  // only priorities need them
+  // etcdctl 3.4 sends "http://host:port" as :authority, which HTTP validation rejects.
   nghttp2_option_set_no_http_messaging(options, 1);
   disableResetLimit(options);
   nghttp2_session* http2 = nullptr;
@@ -117,7 +117,7 @@ bool Session::take(std::string_view bytes) {
 bool Session::give(std::string& out) {
   handOut();
   const bool goesOn = grpc::give(http2_, out);
-  handOut();  // what was sent has made room
+  handOut();  // sending may have lifted the backpressure
   return goesOn;
 }
 
@@ -147,7 +147,7 @@ void Session::begin(std::int32_t id) {
 }
 
 bool Session::takeHeader(Stream& stream, std::string_view name, std::string_view value) {
-  constexpr std::size_t kOfAHeader = 32;  // as HTTP/2 counts
+  constexpr std::size_t kOfAHeader = 32;  // HTTP/2's overhead per header, in bytes
   Request& request = stream.exchange->request;
   if (name == ":path") {
     request.method = value;
@@ -180,8 +180,8 @@ void Session::takeData(Stream& stream, std::string_view bytes) {
 }
 
 #else
-// A length is refused when it is announced, and counted as it comes: to announce two
-// megabytes costs a client five bytes.
+// An excessive length is rejected as soon as the prefix arrives. Memory is charged only
+// as bytes arrive, because a five-byte prefix can announce two megabytes.
 void Session::takeData(Stream& stream, std::string_view bytes) {
   if (stream.isWhole || stream.status) return;
   std::string& message = stream.exchange->request.message;

@@ -23,10 +23,10 @@
 
 namespace grpc {
 
-/// The server's side.
+/// The server's side of one HTTP/2 connection.
 class Session {
  public:
-  /// `handle` outlives it.
+  /// `handle` receives each call and must outlive the session.
   Session(std::shared_ptr<Account> account, std::shared_ptr<Mailbox> mailbox,
           const Handle& handle);
   Session(const Session&) = delete;
@@ -66,12 +66,12 @@ class Session {
     std::shared_ptr<Exchange> exchange;
     std::size_t headerBytes = 0;
     bool isGrpc = false;
-    bool isWhole = false;  // its message; it is no longer ours to change
+    bool isWhole = false;  // the first message is complete and now read-only
     csp::TimePoint deadline = csp::TimePoint::max();
     std::list<Letter> unsent = {};
-    std::size_t sent = 0;               // of the first of them
-    bool hasBegun = false;              // our headers are on their way
-    std::optional<Status> status = {};  // nothing comes after what is unsent
+    std::size_t sent = 0;               // bytes sent of unsent.front()
+    bool hasBegun = false;              // the response headers were submitted
+    std::optional<Status> status = {};  // ends the stream after `unsent`
     std::array<Slot, 2> slots = {};     // held by a stream that is not a short call
     bool isShortCall = false;           // counted in shortCalls_
     bool isReset = false;

@@ -1,4 +1,4 @@
-// From letters to frames. Tested by grpc/server_test.cpp.
+// Turns queued responses into frames. Tested by grpc/server_test.cpp.
 #include <algorithm>
 #include <utility>
 #include <vector>
@@ -10,7 +10,7 @@
 namespace grpc {
 namespace {
 
-// How a call has ended, as headers. They point into this object.
+// A call's status as HTTP/2 trailers. The returned headers point into this object.
 struct Trailers {
   explicit Trailers(const Status& status)
       : code(base::text(static_cast<int>(status.code))),
@@ -30,7 +30,7 @@ struct Trailers {
 
 void Session::deliver(Letter letter) {
   Stream* stream = find(letter.exchange->stream);
-  if (stream == nullptr || stream->status) return;  // too late
+  if (stream == nullptr || stream->status) return;  // the stream has already ended
   if (letter.isPostponed || letter.status) releaseShortCall(*stream);
   if (letter.isPostponed) return postponed_.push_back(letter.exchange->stream);
   stream->status = letter.status;
@@ -58,7 +58,7 @@ void Session::reset(Stream& stream) {
       new Exchange{.stream = id, .charge = Charge(account_, &Account::requests, 0)});
 }
 
-// An end without a message is said in the first headers, and there are no others.
+// A call that ends without a message sends its status in the first and only header block.
 void Session::respond(Stream& stream) {
   const std::int32_t id = stream.exchange->stream;
   if (std::exchange(stream.hasBegun, true)) {
@@ -84,8 +84,8 @@ void Session::respond(Stream& stream) {
   nghttp2_submit_response(http2_.get(), id, headers.data(), headers.size(), &body);
 }
 
-// The library asks when the client's window has room. So a letter stays on its account
-// until the client has made room for it.
+// nghttp2 calls this function only while the client's flow-control window is open. A
+// response therefore stays charged to its account until the client can accept it.
 ssize_t Session::fill(Stream& stream, char* buffer, std::size_t room,
                       std::uint32_t& flags) {
   if (stream.isReset) return NGHTTP2_ERR_DEFERRED;
@@ -112,7 +112,7 @@ ssize_t Session::fill(Stream& stream, char* buffer, std::size_t room,
     const std::vector all = trailers.behind({});
     nghttp2_submit_trailer(http2_.get(), stream.exchange->stream, all.data(), all.size());
   } else if (filled == 0) {
-    return NGHTTP2_ERR_DEFERRED;  // until respond() has more
+    return NGHTTP2_ERR_DEFERRED;  // respond() resumes the stream
   }
   return static_cast<ssize_t>(filled);
 }

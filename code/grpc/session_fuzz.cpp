@@ -1,5 +1,5 @@
-// Whatever frames come behind a request's headers: nothing falls, and nothing stays on an
-// account when the session is gone.
+// Fuzzes a session with arbitrary frames. The session must not crash, and no bytes may
+// remain charged after it is destroyed.
 #include <cstddef>
 #include <cstdint>
 #include <string>
@@ -12,8 +12,8 @@ namespace {
 
 using namespace std::string_literals;
 
-// A frame in few bytes: its type, its flags, its stream, its length, and so many bytes.
-// Headers begin with those of a call.
+// Builds a frame from four input bytes (type, flags, stream ID and length) and a payload.
+// A HEADERS frame starts with the headers of a valid call.
 std::string nextFrame(std::string_view& rest) {
   const char type = static_cast<char>(static_cast<unsigned char>(rest[0]) % 10);
   const std::string_view more = rest.substr(4, static_cast<unsigned char>(rest[3]) % 32);

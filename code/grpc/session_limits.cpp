@@ -144,7 +144,7 @@ void Session::expireResponse(Stream& stream, csp::TimePoint now, bool connection
   if (unreadFor < limits_.stall) return;
   const Totals& totals = *account_->totals;
   // A full server closes the connections that read nothing at all. Resetting their
-  // streams would only make room for their next calls.
+  // streams would only let their next calls start.
   const bool resetHelps =
       connectionHasSent || (waitingShort_.empty() && postponed_.empty());
   const bool isMemoryNeeded = exchange.isReserved ? totals.isReservedMemoryNeeded()

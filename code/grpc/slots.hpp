@@ -17,7 +17,7 @@
 
 namespace grpc {
 
-/// Says how long the calls of a method last, and so how much of a limit they may take.
+/// How long the calls of a method last, which determines their share of a limit.
 enum class CallKind {
   Short,      ///< The call ends within the request timeout, and may take any slot.
   KeepAlive,  ///< The call stays open but is urgent; it may fill nine tenths of a limit.

@@ -1,5 +1,5 @@
-// The limits on streams, calls, connections and cancellations: each one applies, leaves
-// room for short calls, and recovers.
+// Tests that the limits on streams, calls, connections and cancellations apply, leave
+// capacity for short calls, and recover.
 #include "grpc/slots.hpp"
 
 #include <gtest/gtest.h>

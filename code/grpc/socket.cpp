@@ -1,4 +1,4 @@
-// The system's calls. Tested by grpc/server_test.cpp.
+// The system calls behind Socket. Tested by grpc/server_test.cpp.
 #include "grpc/socket.hpp"
 
 #include <sys/epoll.h>
@@ -30,7 +30,7 @@ void Socket::endWriting() {
   ::shutdown(fd(), SHUT_WR);
 }
 
-// A socket of which nothing is asked is taken out: or its end would be told for ever.
+// A socket without events is removed, because epoll would report its hang-up endlessly.
 void Socket::watch(int epoll, std::uint64_t name, bool reads) {
   const std::uint32_t events = (reads ? EPOLLIN : 0U) | (out.empty() ? 0U : EPOLLOUT);
   if (events == events_) return;

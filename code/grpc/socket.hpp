@@ -1,4 +1,4 @@
-// Socket: one end of a connection that never makes its thread wait.
+// Socket: a non-blocking socket with an output buffer.
 //
 // Tested by grpc/server_test.cpp.
 #pragma once
@@ -13,7 +13,7 @@
 
 namespace grpc {
 
-/// An open file of any kind, which is closed with this object.
+/// Owns a file descriptor and closes it on destruction.
 class Descriptor {
  public:
   explicit Descriptor(int fd) : fd_(fd) {}
@@ -22,37 +22,40 @@ class Descriptor {
     if (fd_ >= 0) ::close(fd_);
   }
 
-  int get() const { return fd_; }  ///< negative: it could not be opened
+  /// Returns the descriptor, which is negative if opening the file failed.
+  int get() const { return fd_; }
 
  private:
   int fd_;
 };
 
-/// With what waits to be written.
+/// A non-blocking socket and the bytes that are waiting to be written to it.
 class Socket {
  public:
   explicit Socket(int fd) : fd_(fd) {}
 
-  /// What has come, perhaps nothing, until this thread reads again. None: that was all.
+  /// Returns the available bytes, which may be empty, or nullopt at the end of the stream
+  /// or after an error. The view is valid until this thread's next read of any socket.
   std::optional<std::string_view> read();
 
-  /// Writes as much of `out` as the system takes. False: nobody reads any more.
+  /// Writes as much of `out` as the kernel accepts. Returns false if the connection
+  /// failed.
   bool flush();
 
-  void endWriting();  ///< the other side reads to its end
+  void endWriting();  ///< Shuts down the sending side, so the peer reads end-of-file.
 
-  /// Has `epoll` tell `name` when there is room for what waits; and when something has
-  /// come, if `reads`.
+  /// Registers the socket with `epoll` under the ID `name`: for writing if `out` is not
+  /// empty, and for reading if `reads` is true.
   void watch(int epoll, std::uint64_t name, bool reads);
 
-  int fd() const { return fd_.get(); }  ///< for whoever waits otherwise
+  int fd() const { return fd_.get(); }  ///< Returns the file descriptor.
 
-  std::string out;            ///< waits to be written
-  std::uint64_t written = 0;  ///< bytes, since it was opened
+  std::string out;            ///< The bytes that are waiting to be written.
+  std::uint64_t written = 0;  ///< The total number of bytes written.
 
  private:
   Descriptor fd_;
-  std::uint32_t events_ = 0;  // that epoll tells
+  std::uint32_t events_ = 0;  // the events that are registered with epoll
 };
 
 }  // namespace grpc

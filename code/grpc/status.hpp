@@ -1,5 +1,5 @@
-// Status: how a call has ended. Clients decide by the code whether to try again, so it
-// has to say what they can't know otherwise: whether something may have been done.
+// Status: the result of a call. Clients use the code to decide whether to retry, so the
+// code must say whether the request may have taken effect.
 //
 // gRPC: doc/statuscodes.md. Tested by etcdserver/rpctypes_test.cpp.
 #pragma once
@@ -8,24 +8,24 @@
 
 namespace grpc {
 
-/// Those that we say, with gRPC's numbers.
+/// The gRPC status codes that this server returns.
 enum class Code {
   Ok = 0,
   Canceled = 1,
   Unknown = 2,
   InvalidArgument = 3,
-  DeadlineExceeded = 4,  ///< it may have been done
+  DeadlineExceeded = 4,  ///< The request may have taken effect.
   NotFound = 5,
   ResourceExhausted = 8,
   FailedPrecondition = 9,
   OutOfRange = 11,
   Unimplemented = 12,
   Internal = 13,
-  Unavailable = 14,  ///< it may have been done
+  Unavailable = 14,  ///< The request may have taken effect.
   DataLoss = 15,
 };
 
-/// A code, and words for people.
+/// A gRPC status code and a human-readable message.
 struct Status {
   Code code = Code::Ok;
   std::string message = {};

@@ -1,4 +1,4 @@
-// OpenSSL on two buffers instead of a socket. Tested by grpc/tls_test.cpp.
+// Runs OpenSSL on two memory buffers instead of a socket. Tested by grpc/tls_test.cpp.
 #include "grpc/tls.hpp"
 
 #include <openssl/err.h>
@@ -12,7 +12,7 @@ namespace {
 
 int chooseProtocol(SSL*, const unsigned char** chosen, unsigned char* size,
                    const unsigned char* offered, unsigned offeredSize, void*) {
-  static constexpr std::string_view kOurs = "\x08http/1.1\x02h2";  // the better one first
+  static constexpr std::string_view kOurs = "\x08http/1.1\x02h2";  // preferred first
   const int found =
       SSL_select_next_proto(const_cast<unsigned char**>(chosen), size,
                             reinterpret_cast<const unsigned char*>(kOurs.data()),
@@ -34,7 +34,7 @@ base::Result<std::unique_ptr<TlsContext>> TlsContext::open(
     return make_error_code(std::errc::invalid_argument);
   rafthttp::showLatest(context, files);
   SSL_CTX_set_alpn_select_cb(&context, chooseProtocol, nullptr);
-  // Whoever comes again shows a certificate again: it may have run out meanwhile.
+  // Session resumption is off, because a client's certificate may have expired since.
   SSL_CTX_set_options(&context, SSL_OP_NO_TICKET | SSL_OP_NO_RENEGOTIATION);
   SSL_CTX_set_num_tickets(&context, 0);
   SSL_CTX_set_session_cache_mode(&context, SSL_SESS_CACHE_OFF);
@@ -47,7 +47,7 @@ Tls::Tls(const TlsContext& context) : ssl_(SSL_new(context.context_.get()), &SSL
 }
 
 std::optional<std::string> Tls::decrypt(std::string_view secret, std::string& out) {
-  ERR_clear_error();  // of this thread's other connections
+  ERR_clear_error();  // other connections share this thread's error queue
   BIO_write(SSL_get_rbio(ssl_.get()), secret.data(), static_cast<int>(secret.size()));
   std::string plain;
   std::array<char, 1U << 14U> record;

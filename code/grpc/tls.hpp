@@ -1,8 +1,8 @@
-// TLS for clients: secret bytes in and plain ones out, and the other way round.
+// TLS for client connections: decrypts input and encrypts output.
 //
-// While they shake hands, a client says which protocols it speaks (ALPN), and gRPC's
-// refuse a server that doesn't answer "h2". curl offers that too, besides HTTP/1.1: it
-// gets the older one, in which /health and JSON are served.
+// During the handshake, a client lists its protocols (ALPN). gRPC clients reject a server
+// that does not select "h2". curl offers both "h2" and HTTP/1.1, and the server selects
+// HTTP/1.1, over which it serves /health and JSON.
 //
 // Tested by grpc/tls_test.cpp.
 #pragma once
@@ -19,12 +19,12 @@
 
 namespace grpc {
 
-/// A server's certificate, which is read again for each connection; and whose it
-/// believes.
+/// A server's TLS configuration: its certificate, which is reloaded for each connection,
+/// and the CA that it trusts.
 class TlsContext {
  public:
-  /// With a CA, clients have to show a certificate that it has signed.
-  /// std::errc::invalid_argument: the files are of no use.
+  /// Loads `files`. If they include a CA, clients must present a certificate that the CA
+  /// has signed. Returns std::errc::invalid_argument if the files cannot be used.
   static base::Result<std::unique_ptr<TlsContext>> open(const rafthttp::TlsInfo& files);
 
  private:
@@ -34,16 +34,19 @@ class TlsContext {
   const std::unique_ptr<SSL_CTX, decltype(&SSL_CTX_free)> context_;
 };
 
-/// Of one connection. What is to be sent is added to `out`.
+/// The TLS state of one connection. Each function appends the bytes to send to `out`.
 class Tls {
  public:
   explicit Tls(const TlsContext& context);
 
-  /// What these bytes bring, perhaps nothing yet. None: that is the end, good or bad.
+  /// Decrypts received bytes and returns the plaintext, which may be empty. Returns
+  /// nullopt if the client has closed the TLS session or an error has occurred.
   std::optional<std::string> decrypt(std::string_view secret, std::string& out);
 
-  void encrypt(std::string_view plain, std::string& out);  ///< once hands are shaken
-  void close(std::string& out);                            ///< says that this is all
+  /// Encrypts `plain`. The handshake must be complete.
+  void encrypt(std::string_view plain, std::string& out);
+
+  void close(std::string& out);  ///< Sends the close_notify alert.
 
  private:
   void drain(std::string& out);

@@ -1,4 +1,4 @@
-// Clients at https://: which protocol they get, and who is let in.
+// Tests of TLS clients: protocol selection and certificate checks.
 #include "grpc/tls.hpp"
 
 #include <gtest/gtest.h>
