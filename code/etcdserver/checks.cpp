@@ -19,7 +19,7 @@ using Steps = std::vector<pb::RequestOp>;
 struct Check {
   std::size_t ops;
 
-  Error operator()(std::monostate) const { return Errc::KeyNotFound; }  // so says etcd
+  Error operator()(std::monostate) const { return Errc::KeyNotFound; }  // as in etcd
   Error operator()(const pb::RangeRequest& r) const {
     const bool hasName =
         r.sortOrder >= pb::SortOrder::None && r.sortOrder <= pb::SortOrder::Descend &&
@@ -51,12 +51,13 @@ struct Check {
   Error operator()(const auto&) const { return {}; }
 };
 
-// What steps may write, on whichever path.
+// The keys that a list of operations may put or delete, in any branch.
 struct Writes {
   std::set<std::string_view> puts;
   std::vector<const pb::DeleteRangeRequest*> deletes;
 
-  // Like etcd we take an end of "\0" for a key here, so "all from here on" has none.
+  // Returns false if `key` is already put or deleted. As in etcd, a range end of "\0" is
+  // compared as an ordinary key here, so an open-ended range matches no key.
   bool add(std::string_view key) {
     const auto has = [key](const pb::DeleteRangeRequest* r) {
       return r->rangeEnd.empty() ? key == r->key : key >= r->key && key < r->rangeEnd;
@@ -65,8 +66,8 @@ struct Writes {
   }
 };
 
-// Nothing, if a key may be put twice, or put and deleted. Both branches of an inner
-// transaction may have the same key: only one of them is taken.
+// Returns nullopt if a key may be put twice, or both put and deleted. The two branches of
+// a nested transaction may write the same key, because only one branch runs.
 std::optional<Writes> writesOf(const Steps& steps) {
   Writes all;
   for (const auto& [step] : steps) {
@@ -107,8 +108,8 @@ Error check(const pb::Request& request, std::size_t maxTxnOps) {
   return isClear ? Error() : Errc::DuplicateKey;
 }
 
-// A transaction goes the longest way that one of its steps needs. As in etcd, one that
-// has nothing but compares is serializable.
+// A transaction takes the strictest path that any of its operations needs. As in etcd, a
+// transaction that has only comparisons is serializable.
 Way wayOf(const pb::Request& request) {
   const auto* txn = std::get_if<pb::TxnRequest>(&request);
   if (txn == nullptr) return wayOf(std::get_if<pb::RangeRequest>(&request));

@@ -1,4 +1,4 @@
-// What is wrong with a request, whatever the store holds. Such a one is never proposed.
+// Validates requests without reading the store. An invalid request is never proposed.
 //
 // etcd: server/etcdserver/api/v3rpc/key.go. Tested by etcdserver/checks_test.cpp.
 #pragma once
@@ -10,16 +10,19 @@
 
 namespace etcdserver {
 
-/// A transaction may have `maxTxnOps` steps; what it takes of them, its inner ones lack.
+/// Returns the error for an invalid request. A transaction may have `maxTxnOps`
+/// operations; the number that it uses is subtracted from the limit of its nested
+/// transactions.
 base::Error check(const etcdserverpb::Request& request, std::size_t maxTxnOps);
 
-/// How a request has to be answered.
+/// The path on which a request is served.
 enum class Way {
-  Serializable,  ///< from what this member has
-  Linearizable,  ///< the same, when that is up to date
-  ByTheLog,      ///< it may change something
+  Serializable,  ///< Reads this member's state at once.
+  Linearizable,  ///< Reads this member's state once that state is up to date.
+  ByTheLog,      ///< Goes through the log, because the request may write.
 };
 
-Way wayOf(const etcdserverpb::Request& request);  ///< of this one
+/// Returns the path on which `request` must be served.
+Way wayOf(const etcdserverpb::Request& request);
 
 }  // namespace etcdserver

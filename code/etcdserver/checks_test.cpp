@@ -1,4 +1,4 @@
-// What is refused before it is proposed, and which way the rest goes.
+// Tests of request validation, and of the path that a valid request takes.
 #include "etcdserver/checks.hpp"
 
 #include <gtest/gtest.h>

@@ -1,7 +1,7 @@
-// Chunks: an answer of HTTP/1.1 that goes on for as long as its client listens.
+// Chunks: a chunked HTTP/1.1 response that lasts as long as its client stays connected.
 //
-// The library for HTTP doesn't look at a connection whose answer it waits for, so it
-// would never notice that the client has gone. These are written past it.
+// The HTTP library does not monitor a connection while its response is pending, so it
+// would never detect a disconnect. Chunks therefore writes directly to the socket.
 //
 // Tested by etcdserver/leases_test.cpp.
 #pragma once
@@ -18,12 +18,12 @@
 
 namespace etcdserver {
 
-/// For one thread at a time.
+/// A streaming HTTP/1.1 response. Only one thread may use it at a time.
 class Chunks {
  public:
   explicit Chunks(int socket) : socket_(::dup(socket)) {}
 
-  /// One line more. It does not wait.
+  /// Sends `line` as one chunk without blocking. The first call also sends the headers.
   void write(std::string_view line) {
     if (!std::exchange(hasBegun_, true)) {
       socket_.out =
@@ -34,18 +34,20 @@ class Chunks {
     flush();
   }
 
-  /// What still waits then is lost, and the client sees that the end is missing.
+  /// Sends the final chunk and shuts down the sending side. Bytes that the socket does
+  /// not accept at once are lost, and the client then sees a truncated response.
   void end() {
     write({});
     socket_.endWriting();
   }
 
-  bool hasBegun() const { return hasBegun_; }  ///< is it too late for another answer?
+  /// Returns whether the response has started, which rules out any other response.
+  bool hasBegun() const { return hasBegun_; }
 
-  /// Writes what waits. Was that all?
+  /// Writes pending bytes, and returns whether all of them were written.
   bool flush() { return socket_.flush() && socket_.out.empty(); }
 
-  /// Has the client hung up?
+  /// Returns whether the client has disconnected.
   bool isOver() {
     flush();
     pollfd one{.fd = socket_.fd(), .events = POLLRDHUP, .revents = 0};

@@ -18,7 +18,8 @@ namespace etcdserver {
 /// wait for the allocator meanwhile.
 void releaseFreeMemory();
 
-/// While it exists, the backend defers compactions to it. Any thread may call it.
+/// Removes compacted records in the background. While a Compactor exists, the backend
+/// defers compactions to it. Any thread may call it.
 class Compactor {
  public:
   /// Starts the thread. The backend must outlive the Compactor. The thread calls

@@ -1,4 +1,4 @@
-// Clients in a line.
+// Tests of the Lock and Election services.
 #include "etcdserverpb/concurrency.hpp"
 
 #include <gmock/gmock.h>
@@ -45,7 +45,7 @@ TEST(Lock, GoesToEachInTurnAndPassesThoseWhoHaveLeft) {
               testing::HasSubstr("key"));
 }
 
-// The member notices a tenth of a second later that a call has gone.
+// The member takes up to 100 ms to detect that a client has abandoned its call.
 TEST(Lock, IsNotLostByWhoeverGivesUpAndAsksAgain) {
   Line line;
   using Contender = Talk<pb::LockResponse>;
@@ -62,7 +62,7 @@ TEST(Lock, IsNotLostByWhoeverGivesUpAndAsksAgain) {
   EXPECT_EQ(line.get(1), "l/2= ");
 }
 
-// If the key has gone first, the other call is told so. But it is never granted in vain.
+// If the key is deleted first, the waiting call fails. It never succeeds without a key.
 TEST(Lock, IsNotTakenAwayByALaterCallThatGivesUp) {
   Line line;
   using Contender = Talk<pb::CampaignResponse>;

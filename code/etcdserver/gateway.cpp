@@ -1,4 +1,4 @@
-// JSON to calls, and back. Tested by etcdserver/gateway_test.cpp.
+// Converts between JSON and gRPC calls. Tested by etcdserver/gateway_test.cpp.
 #include "etcdserver/gateway.hpp"
 
 #include <poll.h>
@@ -35,7 +35,7 @@ namespace pb = etcdserverpb;
 using grpc::Code;
 
 struct Route {
-  std::string_view path;  // behind /v3
+  std::string_view path;  // the part after /v3
   const char* method;
   bool (*request)(const RequestJson& json, std::string& bytes, std::string& wrong);
   // Returns JSON, or nothing if the bytes cannot be decoded.
@@ -107,7 +107,7 @@ constexpr std::array kRoutes = {
                                                          kMemberList)};
 
 #if STAGE >= LEASE
-// The others are answered within seconds.
+// Calls of all other methods end within seconds.
 bool staysOpen(std::string_view method) {
   return method == kLeaseKeepAlive || method.starts_with("/etcdserverpb.Watch/") ||
          method.starts_with("/v3lockpb.") || method.starts_with("/v3electionpb.");
@@ -116,7 +116,7 @@ bool staysOpen(std::string_view method) {
 #endif
 const Route* routeOf(std::string_view path) {
 #if STAGE >= LEASE
-  constexpr std::string_view kOlder = "/kv/lease/";  // as Patroni writes them
+  constexpr std::string_view kOlder = "/kv/lease/";  // older prefix, used by Patroni
   if (path.substr(path.find('/', 1)).starts_with(kOlder)) {
     path.remove_prefix(path.find('/', 1));
   }
@@ -156,7 +156,7 @@ raftnet::HttpResponse successOf(std::string json, std::shared_ptr<void> held = {
   return {.body = std::move(json), .type = "application/json", .held = std::move(held)};
 }
 
-// Clients of etcd 3.4 and 3.5 look for "error", later ones for "message".
+// Clients of etcd 3.4 and 3.5 read "error"; later clients read "message".
 raftnet::HttpResponse refusalOf(const grpc::Status& status) {
   return responseOf(
       httpStatusOf(status.code),
@@ -227,7 +227,7 @@ class JsonCall final : public grpc::Call {
 };
 
 #if STAGE >= LEASE
-// For calls that may take long, or have many answers: one line for each.
+// A call that may last long or have many responses. Each response is one line of JSON.
 class JsonStream final : public grpc::Call {
  public:
   JsonStream(raftnet::HttpCall call, grpc::Request request)

@@ -1,9 +1,9 @@
-// The gateway: the same API for whoever has only curl.
+// The gateway: etcd's API as JSON over HTTP/1.1, for clients without gRPC, such as curl.
 //
 //   POST /v3/kv/put   {"key": "Y29sb3Vy", "value": "Ymx1ZQ=="}
 //
-// It makes a call of the JSON, and JSON of the answer. Nobody behind it knows the
-// difference.
+// The gateway converts a JSON request to a grpc::Call, and the response back to JSON. The
+// services handle such a call like any gRPC call.
 //
 // etcd: api/etcdserverpb/gw. Tested by etcdserver/gateway_test.cpp.
 #pragma once
@@ -19,13 +19,14 @@
 
 namespace etcdserver {
 
-/// Is this path the gateway's?
+/// Returns whether the gateway serves `path`.
 bool isOfGateway(std::string_view path);
 
-/// The call that this asks for, or why there is none.
+/// Converts a JSON request to a gRPC request, or returns the status that rejects it.
 std::variant<grpc::Request, grpc::Status> translate(const raftnet::HttpRequest& request);
 
-/// Hands it on as a call, or refuses it. It does not wait.
+/// Converts `call` and passes it to `handle`, or responds with an error. It does not
+/// block.
 void passOn(raftnet::HttpCall call, const grpc::Handle& handle);
 
 /// Returns a slot for a call that may occupy its connection for a long time, or null if

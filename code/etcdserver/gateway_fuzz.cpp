@@ -1,4 +1,4 @@
-// Whatever is posted to the gateway: it is refused, or a message that can be checked.
+// Fuzzes the gateway. Every body must be rejected or converted to a valid message.
 #include <cstddef>
 #include <cstdint>
 #include <string>
@@ -20,7 +20,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
         {.method = "POST", .path = "/v3/kv/txn", .query = {}, .body = std::move(body)});
   };
   (void)asked(text);
-  // Few texts are JSON, and fewer are transactions. So they are made of messages, too.
+  // Random input is rarely a JSON transaction, so the input is also decoded as protobuf.
   const auto txn = pb::unmarshal<pb::TxnRequest>(text);
   if (!txn) return 0;
   std::ignore = etcdserver::check(*txn, 128);

@@ -1,4 +1,4 @@
-// The same port, for curl.
+// Tests of the JSON gateway and the other HTTP routes on the client port.
 #include "etcdserver/gateway.hpp"
 
 #include <gtest/gtest.h>
@@ -45,7 +45,7 @@ TEST(Gateway, PutsReadsAndRefusesInJson) {
             R"("message":"etcdserver: key is not provided"})"
             "\n");
   EXPECT_TRUE(post("/v3/auth/enable", "{}").starts_with("501 "));
-  // Under a sanitizer, so much JSON would take longer than a request may.
+  // Under a sanitizer, the largest request would exceed the request timeout.
   const std::size_t most = 1'570'000;
   const auto largest = toBase64(std::string(std::min(most, base::rounds(most)), 'x'));
   EXPECT_TRUE(post("/v3/kv/put", R"({"key":"YQ","value":")" + largest + "\"}")

@@ -17,14 +17,15 @@
 
 namespace etcdserver {
 
-/// Any thread may call it.
+/// Serves HashKV calls on its own thread. Any thread may call it.
 class Hashes {
  public:
   explicit Hashes(Service service);
   ~Hashes();
   Hashes(const Hashes&) = delete;
 
-  void ask(grpc::CallPtr call) { calls_.send(std::move(call)); }  ///< a HashKVRequest
+  /// Queues a call whose message is a HashKVRequest.
+  void ask(grpc::CallPtr call) { calls_.send(std::move(call)); }
 
  private:
   void run();

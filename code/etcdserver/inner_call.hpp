@@ -1,7 +1,7 @@
-// InnerCall: a member asks itself, on behalf of a client.
+// InnerCall: a call that a member makes to its own services on behalf of a client.
 //
-// Whatever is made of other calls needs no thread to wait on: each step is a function
-// that gets an answer, and makes the next call.
+// An operation that consists of several calls needs no waiting thread: each step is a
+// callback that receives a response and makes the next call.
 //
 // etcd: server/etcdserver/api/v3client. Tested by etcdserver/concurrency_test.cpp.
 #pragma once
@@ -15,13 +15,14 @@
 
 namespace etcdserver {
 
-/// It is over when its client's call is, and a refusal goes to that client.
+/// A call that a member makes to itself for a client's call, the outer call. It ends when
+/// the outer call ends, and it forwards any error to the outer call.
 class InnerCall final : public grpc::Call {
  public:
-  /// Gets each answer, and says whether it wants another.
+  /// Receives each response, and returns whether it wants another response.
   using Next = std::function<bool(std::string_view message)>;
 
-  /// Without a client it is done for its own sake.
+  /// `outer` is null for a call that no client is waiting for.
   InnerCall(std::shared_ptr<grpc::Call> outer, const char* method, std::string message,
             Next next, std::function<bool()> isSlow = {})
       : outer_(std::move(outer)),
@@ -33,26 +34,33 @@ class InnerCall final : public grpc::Call {
   /// Returns whether `next` would now do work that grows with the store.
   bool isSlow() const { return next_ && isSlow_ && isSlow_(); }
 
-  const grpc::Request& request() const override { return request_; }  ///< the inner one
-  void answer(std::string_view message) override { send(message); }   ///< the only one
-  bool postpone() override { return false; }                          ///< never
+  /// Returns the request of the inner call.
+  const grpc::Request& request() const override { return request_; }
 
-  /// Once it wants no more, the client's call is somebody else's.
+  /// Passes the only response to `next`.
+  void answer(std::string_view message) override { send(message); }
+
+  /// Returns false, because an inner call is never postponed.
+  bool postpone() override { return false; }
+
+  /// Passes a response to `next`. Once `next` returns false, this object releases the
+  /// outer call, which the next step then owns.
   bool send(std::string_view message) override {
     if (!next_) return false;
     if (!next_(message)) letGo();
     return true;
   }
 
-  /// The client is told.
+  /// Ends the outer call with `status`.
   void end(grpc::Status status) override {
     if (outer_) outer_->end(std::move(status));
     letGo();
   }
 
-  bool hasRoom() override { return !outer_ || outer_->hasRoom(); }  ///< as the client
+  /// Returns whether the outer call, if there is one, can accept another message.
+  bool hasRoom() override { return !outer_ || outer_->hasRoom(); }
 
-  /// Likewise.
+  /// Returns whether `next` wants no more responses or the outer call has ended.
   bool isOver() const override { return !next_ || (outer_ && outer_->isOver()); }
 
  private:

@@ -14,7 +14,7 @@ namespace {
 template <class Convert>
 std::optional<std::string> converted(std::string_view from, std::size_t most,
                                      Convert convert) {
-  std::string to(most + 1, '\0');  // one of the two writes a zero behind it
+  std::string to(most + 1, '\0');  // EVP_EncodeBlock appends a null byte
   const int size = convert(reinterpret_cast<unsigned char*>(to.data()),
                            reinterpret_cast<const unsigned char*>(from.data()),
                            static_cast<int>(from.size()));
@@ -77,10 +77,10 @@ std::string toBase64(std::string_view bytes) {
   return *converted(bytes, (bytes.size() + 2) / 3 * 4, EVP_EncodeBlock);
 }
 
-// OpenSSL wants four letters at a time, and counts the padding as bytes.
+// OpenSSL needs groups of four characters, and counts the padding as decoded bytes.
 std::optional<std::string> fromBase64(std::string text) {
   std::erase_if(text,
-                [](char c) { return c == '\n' || c == '\r'; });  // of the program base64
+                [](char c) { return c == '\n' || c == '\r'; });  // base64(1) wraps lines
   text.erase(text.find_last_not_of('=') + 1);
   std::ranges::replace(text, '-', '+');
   std::ranges::replace(text, '_', '/');

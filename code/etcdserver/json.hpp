@@ -1,10 +1,10 @@
-// Messages as JSON, by the same tables: for clients that have no gRPC.
+// Converts messages to and from JSON with their field tables, for clients without gRPC.
 //
-// Bytes are base64. Numbers of 64 bits are written in quotes, because JavaScript would
-// round them, and are read with or without. What is 0 or empty is left out, as on the
-// wire.
+// Bytes are base64. 64-bit numbers are written in quotes, because JavaScript would round
+// them, and are accepted with or without quotes. Fields that are 0 or empty are omitted,
+// as in the protobuf encoding.
 //
-// Protobuf's mapping, with the names as they stand in rpc.proto. Tested by
+// The format is protobuf's JSON mapping, with the field names of rpc.proto. Tested by
 // etcdserver/gateway_test.cpp and etcdserver/gateway_fuzz.cpp.
 #pragma once
 
@@ -20,7 +20,7 @@
 
 namespace etcdserver {
 
-using Json = nlohmann::ordered_json;  ///< fields stay in their order
+using Json = nlohmann::ordered_json;  ///< JSON that keeps the order of its fields.
 
 /// The JSON of a request. An object of type Json copies all its nested values whenever it
 /// grows, which would make parsing quadratic.
@@ -30,15 +30,17 @@ using RequestJson = nlohmann::json;
 /// the body is invalid, or has more values, fields or nesting than any request can have.
 RequestJson parseRequest(std::string_view body);
 
-std::string toBase64(std::string_view bytes);  ///< with padding
+std::string toBase64(std::string_view bytes);  ///< Encodes `bytes` as padded base64.
 
-/// Of either alphabet, with padding or without; nothing, if it is none.
+/// Decodes standard or URL-safe base64, with or without padding. Returns nullopt if
+/// `text` is invalid.
 std::optional<std::string> fromBase64(std::string text);
 
-/// Is it that name, perhaps written as rangeEnd instead of range_end?
+/// Returns whether `written` equals `name` or its camel-case form, such as rangeEnd for
+/// range_end.
 bool isName(std::string_view written, std::string_view name);
 
-/// A message, or one of its fields; null for one that is left out.
+/// Converts a message or a field to JSON. Returns null for a field that is omitted.
 template <class T>
 Json toJson(const T& value) {
   namespace pb = etcdserverpb;
@@ -118,7 +120,8 @@ bool appendJson(std::string& out, const T& value) {
   return true;
 }
 
-/// A number, a truth or an enumerator. False: it is none of this kind.
+/// Parses a number, a Boolean or an enumerator. Returns false if `json` is not a valid
+/// `T`.
 template <class T, class Tree = Json>
 bool numberFromJson(const Tree& json, T& value) {
   if (json.is_structured()) return false;
@@ -141,8 +144,8 @@ bool numberFromJson(const Tree& json, T& value) {
   }
 }
 
-/// Fills a request, or one of its fields; names that it doesn't have are ignored. False:
-/// `wrong` is the name of a field that can't have what it was given.
+/// Fills a request or a field from `json`, ignoring unknown names. Returns false if a
+/// value is invalid, and sets `wrong` to the name of that value's field.
 template <class T, class Tree = Json>
 bool fromJson(const Tree& json, T& value, std::string& wrong) {
   namespace pb = etcdserverpb;

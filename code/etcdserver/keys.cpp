@@ -210,7 +210,7 @@ bool Keys::isCompacting() const {
 }
 
 // Compacted records count until they are removed. Waiting for their removal makes the
-// result independent of how far this member has come with it. Updates `stored`.
+// result independent of this member's progress in removing them. Updates `stored`.
 Error Keys::checkQuota(AtQuota atQuota, const csp::Context& ctx, std::int64_t& stored,
                        std::int64_t added) {
   if (stored + added < service_.quota()) return {};
@@ -225,7 +225,8 @@ Error Keys::checkQuota(AtQuota atQuota, const csp::Context& ctx, std::int64_t& s
   return stored + added < service_.quota() ? Error() : pb::Errc::NoSpace;
 }
 
-// Rejects the requests that must not be proposed, and makes an entry for each other one.
+// Rejects the requests that must not be proposed, and makes an entry for each of the
+// rest.
 std::vector<Keys::Proposed> Keys::admit(AtQuota atQuota, const csp::Context& ctx,
                                         std::vector<Job> jobs, raftpb::Entries& entries) {
   std::vector<Proposed> proposed;
@@ -285,7 +286,7 @@ void Keys::finishWrite(Proposed& write, apply::Outcome outcome) {
 }
 
 // The last entry is applied last, so one wait serves the batch. A call that has no
-// outcome by then gets an error that means that it may or may not be applied.
+// outcome by then gets an error meaning that the write may or may not be applied.
 void Keys::writeAll(AtQuota atQuota, const csp::Context& ctx, std::vector<Job> jobs) {
   server::Server& server = service_.server;
   raftpb::Entries entries;

@@ -34,7 +34,7 @@ Result<pb::Request> decode(std::string_view bytes) {
   return pb::Request(*std::move(request));
 }
 
-/// Any thread may call it.
+/// Serves the KV service and alarms. Any thread may call it.
 class Keys {
  public:
   explicit Keys(Service service);
@@ -71,8 +71,8 @@ class Keys {
   Compactor compactor_;
   WriteResponses writeResponses_;        // overQuota_ and writers_ add to it
   raftnet::Batcher<Job> overQuota_;      // writers_ adds to it
-  raftnet::Batcher<Job> waitingLarge_;   // the next four add to it
-  raftnet::Batcher<Job> waitingMedium_;  // the next three add to it
+  raftnet::Batcher<Job> waitingLarge_;   // the next four queues add to it
+  raftnet::Batcher<Job> waitingMedium_;  // the next three queues add to it
   raftnet::Batcher<Job> large_;          // local_ and readers_ add to it
   raftnet::Batcher<Job> local_;
   raftnet::Batcher<Job> readers_;

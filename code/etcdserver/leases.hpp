@@ -32,7 +32,7 @@ void answerLeases(const Service& service, grpc::Call& call);
 class KeepAlives {
  public:
   explicit KeepAlives(Service service);
-  ~KeepAlives();  ///< The member must have stopped.
+  ~KeepAlives();  ///< The member must have stopped before the destructor runs.
 
   /// Takes over a stream. It does not block.
   void add(grpc::CallPtr call) { streams_.add(std::move(call)); }

@@ -61,7 +61,7 @@ void answerDefragment(const Service& service, grpc::Call& call) {
                   csp::recv(service.server.done(), [] { return false; }));
   if (!isCompacted) return call.end(statusOf(base::Errc::Stopped));
   releaseFreeMemory();
-  call.answer("");  // etcd's has no header either
+  call.answer("");  // etcd's response has no header either
 }
 
 }  // namespace etcdserver

@@ -1,4 +1,4 @@
-// Maintenance: what operators ask of one member. Each of these may take its time.
+// The Maintenance service: operators' requests to one member. Each function may block.
 //
 // etcd: server/etcdserver/api/v3rpc/maintenance.go and member.go. Tested by
 // etcdserver/maintenance_test.cpp.
@@ -9,17 +9,21 @@
 
 namespace etcdserver {
 
-void answerStatus(const Service& service, grpc::Call& call);      ///< how the member is
-void answerMemberList(const Service& service, grpc::Call& call);  ///< who the members are
+/// Answers Status with this member's version, database size, Raft state and alarms.
+void answerStatus(const Service& service, grpc::Call& call);
 
-pb::Member memberOf(const server::MemberInfo& member);  ///< as clients are told of it
+/// Answers MemberList, after a ReadIndex round if the request is linearizable.
+void answerMemberList(const Service& service, grpc::Call& call);
+
+/// Converts a member's description to the message that clients receive.
+pb::Member memberOf(const server::MemberInfo& member);
 
 /// Waits for a compaction in progress, and returns free memory to the operating system.
 /// Our database file has no free pages to remove.
 void answerDefragment(const Service& service, grpc::Call& call);
 
-/// The database file as it is now, piece by piece, and its SHA-256. It takes no room on
-/// the disk, and little in memory.
+/// Streams the current database file in chunks, followed by its SHA-256 checksum. The
+/// function uses no disk space and little memory.
 void answerSnapshot(const Service& service, grpc::Call& call);
 
 }  // namespace etcdserver

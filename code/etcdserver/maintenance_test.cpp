@@ -1,4 +1,4 @@
-// What operators ask.
+// Tests of the Maintenance service.
 #include "etcdserverpb/maintenance.hpp"
 
 #include <gtest/gtest.h>

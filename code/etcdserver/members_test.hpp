@@ -1,5 +1,4 @@
-// Members of raftetcd in one process, with disks that a test can hold up, and their
-// clients.
+// A raftetcd cluster in one process, with clients and with disks that a test can block.
 #pragma once
 
 #include <gtest/gtest.h>
@@ -43,7 +42,7 @@ struct Running {
 
 class Etcds {
  public:
-  // With `files`, on real disks: snapshots are read and written by several threads.
+  // `files` selects real disks, because several threads read and write snapshot files.
   explicit Etcds(NodeId count, raftdaemon::Flags flags = {}, bool files = false,
                  std::chrono::milliseconds patience = 0ms)
       : flags_(std::move(flags)),
@@ -138,7 +137,7 @@ class Etcds {
     return reply.messages.empty() ? Response()
                                   : *pb::unmarshal<Response>(reply.messages[0]);
   }
-  // Until it is in: a leader may go while it is asked.
+  // Retries until the put succeeds, because the leader may change during the request.
   void put(NodeId id, const char* key, const std::string& value) {
     const pb::PutRequest r{.key = key, .value = value};
     ASSERT_TRUE(eventually([&] { return status(id, kPut, r) == Status(); }));
@@ -148,7 +147,7 @@ class Etcds {
     return wordsOf(ask<pb::RangeResponse>(id, kRange, all).kvs);
   }
 
-  csp::Atomic<NodeId> isHeldUp = raft::kNone;  // its disk does not come back from a write
+  csp::Atomic<NodeId> isHeldUp = raft::kNone;  // this member's disk writes block
 
  private:
   const raftdaemon::Flags flags_;

@@ -31,7 +31,8 @@ std::optional<MemberInfo> memberWith(raft::NodeId id, const server::Server& serv
   return found == all.end() ? std::nullopt : std::optional(*found);
 }
 
-// The request, when we know the members as well as anybody. Otherwise the call has ended.
+// Decodes the request and waits until this member's view of the membership is up to date.
+// On an error, ends the call and returns nullopt.
 template <class Request>
 std::optional<Request> requestOf(const Service& service, grpc::Call& call) {
   Result<Request> request = pb::unmarshal<Request>(call.request().message);
@@ -42,7 +43,8 @@ std::optional<Request> requestOf(const Service& service, grpc::Call& call) {
   return std::nullopt;
 }
 
-// Likewise the member that it names, with the addresses that it gives.
+// Like requestOf(), but returns the member that the request names. For an update, the
+// result has the request's peer URLs.
 std::optional<MemberInfo> memberIn(const Service& service, grpc::Call& call) {
   const auto request = requestOf<pb::MemberRequest>(service, call);
   if (!request) return std::nullopt;
@@ -62,7 +64,8 @@ Refusal checkUrls(const MemberInfo& member, const server::Server& server) {
   return refusal("given member URLs are invalid", Code::InvalidArgument);
 }
 
-// A member that comes and goes must not pass for one that is there.
+// A member counts as active only if it has been connected for the duration `since`, so
+// that a member with an unstable connection does not count toward the quorum.
 Refusal checkQuorum(const Service& service, ConfChangeType type, const MemberInfo& member,
                     csp::Duration since = kHealthInterval) {
   if (!service.flags.strictReconfigCheck) return std::nullopt;
@@ -100,7 +103,7 @@ void answerMemberAdd(const Service& service, grpc::Call& call) {
                     .isLearner = request->isLearner};
   if (const Refusal no = checkUrls(member, service.server)) return call.end(*no);
   member.id = raftdaemon::newMemberId(member.peerUrls, service.server);
-  const auto asVoter = ConfChangeType::ConfChangeAddNode;  // a learner is to become one
+  const auto asVoter = ConfChangeType::ConfChangeAddNode;  // a learner will vote later
   if (const Refusal no = checkQuorum(service, asVoter, member)) return call.end(*no);
   const auto type = member.isLearner ? ConfChangeType::ConfChangeAddLearnerNode : asVoter;
   if (!service.server.allows(type, member)) {
@@ -116,7 +119,7 @@ void answerMemberRemove(const Service& service, grpc::Call& call) {
   if (!service.server.allows(type, *member)) {
     return call.end(refusal("re-configuration failed due to not enough started members"));
   }
-  const bool isDown = !service.server.isActive(member->id);  // it is no loss
+  const bool isDown = !service.server.isActive(member->id);  // so the quorum is safe
   const Refusal no = isDown ? std::nullopt : checkQuorum(service, type, *member);
   if (no) return call.end(*no);
   change(service, call, type, *member);

@@ -1,8 +1,8 @@
-// The service Cluster, and what else operators ask about the members.
+// The Cluster service, and the other calls that concern members.
 //
-// All of it is decided by server::Cluster when the change is applied. What is checked
-// here gives a client the reason in etcd's words, and keeps a change out of the log that
-// would leave no majority.
+// server::Cluster decides whether a membership change is valid when the change is
+// applied. The checks here give the client etcd's error text, and keep a change out of
+// the log if it would leave the cluster without a quorum.
 //
 // etcd: server/etcdserver/api/v3rpc/member.go. Tested by etcdserver/membership_test.cpp.
 #pragma once
@@ -11,15 +11,29 @@
 
 namespace etcdserver {
 
-void answerMemberAdd(const Service& service, grpc::Call& call);      ///< gives it an id
-void answerMemberRemove(const Service& service, grpc::Call& call);   ///< for ever
-void answerMemberUpdate(const Service& service, grpc::Call& call);   ///< its peer URLs
-void answerMemberPromote(const Service& service, grpc::Call& call);  ///< at any member
-void answerMoveLeader(const Service& service, grpc::Call& call);     ///< at the leader
-void answerDowngrade(const Service& service, grpc::Call& call);      ///< with a refusal
-void answerHealthCheck(const Service& service, grpc::Call& call);    ///< we serve
+/// Answers MemberAdd: assigns an ID to the new member and adds the member.
+void answerMemberAdd(const Service& service, grpc::Call& call);
 
-/// What a learner says to this, which may be far behind; nothing, if it serves it.
+/// Answers MemberRemove. The removal is permanent.
+void answerMemberRemove(const Service& service, grpc::Call& call);
+
+/// Answers MemberUpdate, which replaces a member's peer URLs.
+void answerMemberUpdate(const Service& service, grpc::Call& call);
+
+/// Answers MemberPromote, which makes a learner a voter. Any voter can serve the call.
+void answerMemberPromote(const Service& service, grpc::Call& call);
+
+/// Answers MoveLeader, which transfers leadership. Only the leader can serve the call.
+void answerMoveLeader(const Service& service, grpc::Call& call);
+
+/// Rejects Downgrade, which raftetcd does not support.
+void answerDowngrade(const Service& service, grpc::Call& call);
+
+/// Answers gRPC's health check with the status SERVING.
+void answerHealthCheck(const Service& service, grpc::Call& call);
+
+/// Returns the error with which a learner rejects `request`, or nullopt if a learner may
+/// serve it. A learner serves few methods, because it may be far behind the leader.
 std::optional<grpc::Status> refusalOfLearner(const grpc::Request& request);
 
 }  // namespace etcdserver

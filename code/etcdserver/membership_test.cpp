@@ -1,4 +1,4 @@
-// Members come and go, in etcd's words.
+// Tests of membership changes and their error texts, which must match etcd's.
 #include "etcdserver/membership.hpp"
 
 #include <gmock/gmock.h>
@@ -11,10 +11,10 @@ namespace {
 
 using namespace test;
 
-// Nobody is there: a port that only root could open, at an address of this machine.
+// A loopback URL at which no server listens, because only root could open its port.
 constexpr const char* kNowhere = "http://127.3.0.1:1";
 
-// Its disk needs several ticks for a vote.
+// The member's disk is so slow that persisting a vote takes several ticks.
 TEST(Cluster, OfOneWaitsForNoElectionTimeout) {
   fs::MemoryDisk disk;
   disk.afterEachChange([] { (void)csp::after(10ms).recv(); });
@@ -65,7 +65,7 @@ TEST(Cluster, HandsOverAndKeepsItsMajority) {
   const pb::MoveLeaderRequest move{next};
   EXPECT_EQ(etcds.status(next, kMoveLeader, move).message, "etcdserver: not leader");
   NodeId asked = first;
-  ASSERT_TRUE(eventually([&] {  // on a busy machine, Raft may give a handover up
+  ASSERT_TRUE(eventually([&] {  // on a busy machine, Raft may abort the transfer
     asked = etcds.leader();
     return etcds.status(asked, kMoveLeader, move) == Status();
   }));

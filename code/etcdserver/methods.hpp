@@ -1,77 +1,77 @@
-// The methods of etcd's API that are served, by their paths.
+// The gRPC paths of the methods of etcd's API that raftetcd serves.
 //
 // etcd: api/etcdserverpb/rpc.proto.
 #pragma once
 
 namespace etcdserver {
 
-/// Reads.
+/// The method that reads a key or a range of keys.
 inline constexpr const char* kRange = "/etcdserverpb.KV/Range";
-/// Writes.
+/// The method that writes a key.
 inline constexpr const char* kPut = "/etcdserverpb.KV/Put";
-/// Deletes.
+/// The method that deletes a key or a range of keys.
 inline constexpr const char* kDeleteRange = "/etcdserverpb.KV/DeleteRange";
-/// If, then, else.
+/// The method that runs a transaction.
 inline constexpr const char* kTxn = "/etcdserverpb.KV/Txn";
-/// Gives up the past.
+/// The method that discards the history before a revision.
 inline constexpr const char* kCompact = "/etcdserverpb.KV/Compact";
-/// Lists, raises, ends.
+/// The method that lists, raises or clears alarms.
 inline constexpr const char* kAlarm = "/etcdserverpb.Maintenance/Alarm";
-/// Of one member.
+/// The method that returns the status of one member.
 inline constexpr const char* kStatus = "/etcdserverpb.Maintenance/Status";
-/// Of its records.
+/// The method that returns the hash of one member's records.
 inline constexpr const char* kHashKV = "/etcdserverpb.Maintenance/HashKV";
-/// Frees memory.
+/// The method that returns free memory to the operating system.
 inline constexpr const char* kDefragment = "/etcdserverpb.Maintenance/Defragment";
-/// Its database file.
+/// The method that streams a member's database file.
 inline constexpr const char* kSnapshot = "/etcdserverpb.Maintenance/Snapshot";
-/// Who the members are.
+/// The method that lists the members.
 inline constexpr const char* kMemberList = "/etcdserverpb.Cluster/MemberList";
 #if STAGE >= LEASE
-/// One more.
+/// The method that adds a member.
 inline constexpr const char* kMemberAdd = "/etcdserverpb.Cluster/MemberAdd";
-/// One less.
+/// The method that removes a member.
 inline constexpr const char* kMemberRemove = "/etcdserverpb.Cluster/MemberRemove";
-/// One has moved.
+/// The method that changes a member's peer URLs.
 inline constexpr const char* kMemberUpdate = "/etcdserverpb.Cluster/MemberUpdate";
-/// A learner is to vote.
+/// The method that promotes a learner to a voter.
 inline constexpr const char* kMemberPromote = "/etcdserverpb.Cluster/MemberPromote";
-/// Another is to lead.
+/// The method that transfers leadership to another member.
 inline constexpr const char* kMoveLeader = "/etcdserverpb.Maintenance/MoveLeader";
-/// Is refused.
+/// The method that downgrades the cluster, which raftetcd always rejects.
 inline constexpr const char* kDowngrade = "/etcdserverpb.Maintenance/Downgrade";
-/// A lease begins.
+/// The method that creates a lease.
 inline constexpr const char* kLeaseGrant = "/etcdserverpb.Lease/LeaseGrant";
-/// It ends.
+/// The method that revokes a lease and deletes its keys.
 inline constexpr const char* kLeaseRevoke = "/etcdserverpb.Lease/LeaseRevoke";
-/// A stream of renewals.
+/// The streaming method that renews leases.
 inline constexpr const char* kLeaseKeepAlive = "/etcdserverpb.Lease/LeaseKeepAlive";
-/// What is left of it.
+/// The method that returns the remaining TTL of a lease.
 inline constexpr const char* kLeaseTimeToLive = "/etcdserverpb.Lease/LeaseTimeToLive";
-/// All of them.
+/// The method that lists all leases.
 inline constexpr const char* kLeaseLeases = "/etcdserverpb.Lease/LeaseLeases";
-/// gRPC's own question whether anybody is there.
+/// The standard health check method of gRPC.
 inline constexpr const char* kHealthCheck = "/grpc.health.v1.Health/Check";
 #endif
 
 #if STAGE >= WATCH
-/// A read whose answer comes in pieces.
+/// The method that reads a range and streams the result in chunks.
 inline constexpr const char* kRangeStream = "/etcdserverpb.KV/RangeStream";
-/// A stream of watchers, and of their events.
+/// The streaming method that creates watchers and delivers their events.
 inline constexpr const char* kWatch = "/etcdserverpb.Watch/Watch";
-/// Waits for a lock.
+/// The method that waits for a lock and acquires it.
 inline constexpr const char* kLock = "/v3lockpb.Lock/Lock";
-/// Gives it back.
+/// The method that releases a lock.
 inline constexpr const char* kUnlock = "/v3lockpb.Lock/Unlock";
-/// Waits until a client is the first.
+/// The method that waits until the client leads an election.
 inline constexpr const char* kCampaign = "/v3electionpb.Election/Campaign";
-/// The first one says something else.
+/// The method with which the leader of an election publishes a new value.
 inline constexpr const char* kProclaim = "/v3electionpb.Election/Proclaim";
-/// Who is the first?
+/// The method that returns the current leader of an election.
 inline constexpr const char* kLeader = "/v3electionpb.Election/Leader";
-/// The same at each change.
+/// The method that streams each change of an election's leader or its value.
 inline constexpr const char* kObserve = "/v3electionpb.Election/Observe";
-/// The first one goes.
+/// The method with which the leader of an election resigns.
 inline constexpr const char* kResign = "/v3electionpb.Election/Resign";
 
 #endif

@@ -15,7 +15,7 @@
 
 namespace etcdserver {
 
-/// Belongs to one thread.
+/// Makes a loop sleep at regular intervals. Only one thread may use a pacer.
 class Pacer {
  public:
   /// The thread sleeps for this long, after it has worked for at least this long.

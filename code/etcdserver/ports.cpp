@@ -18,7 +18,8 @@ namespace {
 
 using base::text;
 
-// A request that is a little too large is told so in etcd's words, and not in gRPC's.
+// The gRPC size limit is this many bytes above the request limit, so that a slightly
+// oversized request gets etcd's error text instead of gRPC's.
 constexpr std::size_t kSlack = 512U << 10U;
 
 raftnet::HttpResponse objectResponse(int status, const nlohmann::ordered_json& object) {
@@ -45,7 +46,7 @@ Ports::Ports(Service service, raftnet::HttpServer::Handle others)
   const raftdaemon::Flags& flags = service.flags;
   auto http = raftnet::HttpServer::withoutPort(
       [this](raftnet::HttpCall call) { take(std::move(call)); },
-      totals_->limits.message / 3 * 4);  // base64
+      totals_->limits.message / 3 * 4);  // base64 expands 3 bytes to 4
   if (!http) raftdaemon::failToListen(flags.listenClientUrl, http.error());
   http_ = *std::move(http);
   longLivedHttp_.emplace(http_->maxConnections());
@@ -138,8 +139,8 @@ std::string Ports::metrics() const {
   return lines;
 }
 
-// Scripts wait for these words of etcd's: somebody leads, and the members know where we
-// are.
+// Logs etcd's readiness message, for which scripts wait, once a leader exists and this
+// member has published its client URLs.
 void Ports::announce() const {
   server::Server& server = service_.server;
   const auto isKnown = [&](const server::MemberInfo& member) {

@@ -1,9 +1,9 @@
-// Ports: everything that clients can ask of raftetcd, at each of its addresses.
+// Ports: the protocols and routes that raftetcd serves at each of its client addresses.
 //
-//   gRPC                          etcd's API
-//   POST /v3/...                  the same in JSON
-//   GET /health, /version, /metrics    as etcd's
-//   /members, /status, /events    as raftkv's: see kv/api.hpp
+//   gRPC                               etcd's API
+//   POST /v3/...                       etcd's API in JSON
+//   GET /health, /version, /metrics    as in etcd
+//   /members, /status, /events         as in raftkv; see kv/api.hpp
 //
 // etcd: server/embed/serve.go. Tested by etcdserver/v3_server_test.cpp and
 // etcdserver/gateway_test.cpp.
@@ -19,15 +19,17 @@
 
 namespace etcdserver {
 
-/// Answers from the moment it is made.
+/// The client ports of a member, which serve requests from construction on.
 class Ports {
  public:
-  /// `others` gets what is raftkv's. Ends the program if an address can't be had.
+  /// `others` receives the HTTP requests for the routes that raftetcd shares with raftkv.
+  /// Exits the program if it cannot listen at an address.
   Ports(Service service, raftnet::HttpServer::Handle others);
-  ~Ports();  ///< the member has to have stopped
+  ~Ports();  ///< The member must have stopped before the destructor runs.
   Ports(const Ports&) = delete;
 
-  int port() const { return servers_.front()->port(); }  ///< the first
+  /// Returns the port of the first client URL.
+  int port() const { return servers_.front()->port(); }
 
  private:
   void take(raftnet::HttpCall call);

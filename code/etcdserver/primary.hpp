@@ -61,7 +61,7 @@ class Primary {
   /// Registers a handler with `peers`. That server must not be listening yet, and must
   /// stop listening before this object is destroyed.
   Primary(Service service, httplib::Server& peers, Clock clock = steadyMillis);
-  ~Primary();  ///< The member must have stopped.
+  ~Primary();  ///< The member must have stopped before the destructor runs.
 
   /// Sends `questions` to the leader and waits for the answers. The requests are
   /// idempotent, so it retries with the current leader until `ctx` ends.
@@ -89,8 +89,8 @@ class Primary {
   const Service service_;
   const Clock clock_;
   const csp::Channel<Queued> queue_ = csp::Channel<Queued>::make(256, "primary");
-  // Only thread_ uses the next two. The flipped bit keeps these IDs apart from the IDs of
-  // client requests, which start with the member's own ID.
+  // Only thread_ uses ids_ and rounds_. The flipped bit keeps these IDs apart from the
+  // IDs of client requests, which start with the member's own ID.
   server::RequestIds ids_{service_.server.peer().id ^ 0x8000U};
   lease::Rounds rounds_{service_.electionTimeout().count()};
   csp::Thread thread_;

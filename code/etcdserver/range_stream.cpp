@@ -1,5 +1,5 @@
-// A range whose answer is never whole in memory: its values are the store's own until
-// their piece is sent.
+// RangeStream: a range whose response is never encoded as a whole. The values share the
+// store's memory until their chunk is sent.
 //
 // etcd: RangeStream in server/etcdserver/v3_server.go. Tested by
 // etcdserver/watches_test.cpp.
@@ -11,9 +11,9 @@
 namespace etcdserver {
 namespace {
 
-constexpr std::size_t kBytesOfAPiece = 1U << 20U;  // and one key more
+constexpr std::size_t kBytesOfAPiece = 1U << 20U;  // exceeded by at most one record
 
-// Only the last one has a header, a count, and `more`.
+// One chunk of the response. Only the last chunk has a header, a count and `more`.
 struct RangePiece {
   std::optional<pb::ResponseHeader> header = {};
   std::vector<pb::KeyValue> kvs = {};
@@ -29,7 +29,8 @@ struct RangeStreamResponse {
   static void fields(auto& m, auto field) { field(1, "range_response", m.piece); }
 };
 
-// Ours could do these. Clients are to learn from us what holds for etcd, too.
+// raftetcd could support these options, but rejects them as etcd does, so that a client
+// that works with raftetcd also works with etcd.
 const char* unsupportedIn(const pb::RangeRequest& r) {
   const bool isAscending =
       r.sortTarget == pb::SortTarget::Key && r.sortOrder == pb::SortOrder::Ascend;

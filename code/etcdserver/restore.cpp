@@ -1,4 +1,4 @@
-// From a database to a directory. Tested by `./book test --only remedies`.
+// Builds a data directory from a database. Tested by `./book test --only remedies`.
 #include "etcdserver/restore.hpp"
 
 #include <algorithm>
@@ -39,7 +39,8 @@ constexpr raftdaemon::SnapshotHelp kHelp{
         "\nAdd --skip-hash-check after SOURCE to accept any other database file\n"
         "that has no checksum. A wrong checksum is never accepted.\n"};
 
-// A backup may lie where nothing can be written, and is nobody's alone.
+// Opens a file without write access or a lock, because a backup may be on read-only
+// storage and other processes may be reading it.
 class ReadOnly final : public fs::File {
  public:
   explicit ReadOnly(const std::string& path)

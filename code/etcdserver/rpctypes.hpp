@@ -1,7 +1,8 @@
-// From an Error to what a client is told: etcd's code, and etcd's words.
+// Maps an Error to the gRPC status code and text that etcd returns for it.
 //
-// The code says whether a write may have been done. Unavailable and DeadlineExceeded mean
-// that nobody knows; every other one, that it was not.
+// The code says whether a write may have been applied. With Unavailable and
+// DeadlineExceeded the outcome is unknown. Every other code that statusOf() returns means
+// that the write was not applied.
 //
 // etcd: togRPCError in server/etcdserver/api/v3rpc/util.go. Tested by
 // etcdserver/rpctypes_test.cpp.
@@ -12,7 +13,7 @@
 
 namespace etcdserver {
 
-/// What is said for this.
+/// Returns the gRPC status that a client receives for the error `why`.
 grpc::Status statusOf(base::Error why);
 
 }  // namespace etcdserver

@@ -1,4 +1,4 @@
-// Codes and words.
+// Tests of the status codes and texts of errors.
 #include "etcdserver/rpctypes.hpp"
 
 #include <gtest/gtest.h>

@@ -1,4 +1,4 @@
-// What all services have in common: the member that they speak for, and how they answer.
+// The parts that all services share: their member, and the functions that send responses.
 //
 // Tested by etcdserver/v3_server_test.cpp.
 #pragma once
@@ -58,7 +58,7 @@ struct Service {
   server::Server& server;
   backend::Backend& backend;
 #if STAGE >= LEASE
-  Primary* primary = nullptr;  ///< knows what only the leader does
+  Primary* primary = nullptr;  ///< Serves the requests that only the leader can answer.
 #endif
   /// The threads for all calls. Copies of a Service share the pool; give it to a
   /// raftnet::Batcher to have a kind of call served.
@@ -77,12 +77,13 @@ struct Service {
     return static_cast<std::int64_t>(bytes + kLeaseBytes * backend.summary().leaseCount);
   }
 
-  /// Of the store, now.
+  /// Returns the current revision of the store.
   std::int64_t revision() const {
     return backend.readKeys([](const mvcc::Store& kv) { return kv.currentRev(); });
   }
 
-  /// Says who answers, and ends the call.
+  /// Sets the cluster ID, member ID and term in the header, and ends `call` with
+  /// `response`.
   template <class Response>
   void answer(grpc::Call& call, Response response) const {
     response.header.clusterId = server.peer().clusterId;
@@ -92,12 +93,12 @@ struct Service {
   }
 #if STAGE >= LEASE
 
-  /// Who answers, for messages that are pushed.
+  /// Returns a complete header for a streamed message at `atRevision`.
   pb::ResponseHeader header(std::int64_t atRevision) const {
     return {server.peer().clusterId, server.peer().id, atRevision, server.term()};
   }
 
-  /// So long a member may be silent.
+  /// Returns the member's election timeout.
   std::chrono::milliseconds electionTimeout() const {
     return std::chrono::milliseconds(flags.electionTimeout);
   }

@@ -1,5 +1,5 @@
-// SHA-256, by OpenSSL: what stands behind a database that `etcdctl snapshot save` has
-// written. Tested by etcdserver/maintenance_test.cpp.
+// SHA-256, computed by OpenSSL. `etcdctl snapshot save` writes this checksum after the
+// database. Tested by etcdserver/maintenance_test.cpp.
 #pragma once
 
 #include <openssl/evp.h>
@@ -10,19 +10,19 @@
 
 namespace etcdserver {
 
-/// Of bytes that come piece by piece.
+/// Computes a SHA-256 checksum incrementally.
 class Sha256 {
  public:
-  static constexpr std::size_t kSize = 32;  ///< bytes
+  static constexpr std::size_t kSize = 32;  ///< The size of a checksum, in bytes.
 
   Sha256() { EVP_DigestInit(sum_.get(), EVP_sha256()); }
 
-  /// The next piece.
+  /// Adds `bytes` to the checksum.
   void add(std::string_view bytes) {
     EVP_DigestUpdate(sum_.get(), bytes.data(), bytes.size());
   }
 
-  /// That was all.
+  /// Returns the checksum of all added bytes. Call it only once.
   std::string take() {
     std::string sum(kSize, '\0');
     EVP_DigestFinal(sum_.get(), reinterpret_cast<unsigned char*>(sum.data()), nullptr);

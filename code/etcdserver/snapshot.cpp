@@ -1,7 +1,8 @@
-// A database file that is written to a client instead of a disk.
+// Streams a database file to a client without writing the file to disk.
 //
-// A file begins with its metas, which a writer knows last. So it is written twice: once
-// to nowhere, to learn them, and once to the client.
+// The file starts with its meta pages, which the writer produces last. The file is
+// therefore generated twice: the first pass keeps only the meta pages and the size, and
+// the second pass sends the remaining pages.
 //
 // Tested by etcdserver/maintenance_test.cpp.
 #include <functional>
@@ -14,9 +15,9 @@
 namespace etcdserver {
 namespace {
 
-constexpr std::size_t kPiece = 32U << 10U;  // as etcd's
+constexpr std::size_t kPiece = 32U << 10U;  // bytes per message, as in etcd
 
-// All that a bolt::Writer asks of a file.
+// A file that supports only write(), which is all that a bolt::Writer needs.
 class Sink final : public fs::File {
  public:
   using Write = std::function<Error(std::uint64_t at, std::string_view bytes)>;

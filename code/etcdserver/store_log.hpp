@@ -1,7 +1,8 @@
 // StoreLog: writes a log line when an alarm is raised or cleared, and after a compaction.
 //
-// It compares the store with its previous look at it, so it also reports changes that
-// arrive in a snapshot. An alarm that comes and goes between two looks is not logged.
+// StoreLog polls the store and compares the result with the previous poll, so it also
+// reports changes that arrive in a snapshot. An alarm that is raised and cleared between
+// two polls is not logged.
 //
 // Tested by etcdserver/store_log_test.cpp.
 #pragma once
@@ -15,7 +16,8 @@
 
 namespace etcdserver {
 
-/// Only one thread may use it. The backend must outlive it.
+/// Logs alarms and compactions. Only one thread may use it, and the backend must outlive
+/// it.
 class StoreLog {
  public:
   /// Logs the revision that the store has now.

@@ -56,8 +56,8 @@ std::optional<Streams::News> Streams::wait(const csp::RecvChannel<csp::Unit>& ot
   return news;
 }
 
-// A member that is cut off hears of no change, and its clients would never notice. Those
-// that have asked for a leader are sent elsewhere.
+// A partitioned member receives no changes, and its clients would never notice. Streams
+// that require a leader are therefore ended, so that their clients try another member.
 void Streams::sweep(News& news) {
   tick_ = csp::after(kBetweenSweeps);
   const csp::TimePoint now = csp::Clock::now();

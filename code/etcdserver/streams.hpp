@@ -1,10 +1,10 @@
 // Streams: calls that stay open, and the one thread that serves them all.
 //
-// It sleeps until a stream has a message, or room again. Ten times a second it looks at
-// all of them, and drops those whose clients have gone.
+// The thread sleeps until a stream has a message or can accept output again. Every 100 ms
+// it checks all streams and drops those whose clients have disconnected.
 //
-// etcd has goroutines for each; monitorLeader in server/etcdserver/api/v3rpc ends them.
-// Tested by etcdserver/leases_test.cpp.
+// etcd uses goroutines for each stream, and monitorLeader in server/etcdserver/api/v3rpc
+// ends the streams. Tested by etcdserver/leases_test.cpp.
 #pragma once
 
 #include <cstdint>
@@ -20,33 +20,45 @@
 
 namespace etcdserver {
 
-/// Any thread may add one. All the rest is for the thread that waits.
+/// A set of open streams. Any thread may call add() and wake(); only the thread that
+/// calls wait() may use the other functions.
 class Streams {
  public:
-  using Id = std::uint64_t;  ///< never used twice
+  using Id = std::uint64_t;  ///< The ID of a stream, which is never reused.
 
-  /// What has happened since the last wait.
+  /// The streams that have started, been woken or ended since the last wait().
   struct News {
     std::vector<Id> begun = {};
-    std::set<Id> woken = {};  ///< those that have begun, too
+    std::set<Id> woken = {};  ///< Includes the streams in `begun`.
     std::vector<Id> gone = {};
   };
 
   explicit Streams(Service service) : service_(service) {}
 
-  void add(grpc::CallPtr call);  ///< it does not wait
+  void add(grpc::CallPtr call);  ///< Takes over a call without blocking.
 
-  /// Until there is news, or something comes through `other`, or a tenth of a second has
-  /// passed. Nothing: the member has stopped, and all have ended.
+  /// Waits until a stream needs attention, `other` delivers a value, or 100 ms have
+  /// passed. Returns nullopt if the member has stopped, which ends all streams.
   std::optional<News> wait(const csp::RecvChannel<csp::Unit>& other = {});
 
-  /// Its call, if that is there and has room. Otherwise it is woken later.
+  /// Returns the stream's call if the stream exists and can accept output, and otherwise
+  /// null. A stream that cannot accept output is woken later.
   grpc::Call* withRoom(Id id);
-  grpc::Call* find(Id id);                    ///< likewise, with room or without
-  std::optional<std::string> receive(Id id);  ///< its next message, the first one too
-  bool hasSaidAll(Id id) const;  ///< is it there, and was all received that it will say?
-  void wake(Id id) { inbox_->notify(id); }      ///< there is more to do for it
-  void end(Id id, const grpc::Status& status);  ///< it is told of as gone
+
+  /// Returns the stream's call, or null if the stream has ended or its call is lent.
+  grpc::Call* find(Id id);
+
+  /// Returns the stream's next message, starting with the call's first message.
+  std::optional<std::string> receive(Id id);
+
+  /// Returns whether the client has closed its side and all messages were received.
+  bool hasSaidAll(Id id) const;
+
+  /// Makes the next wait() report the stream as woken.
+  void wake(Id id) { inbox_->notify(id); }
+
+  /// Ends the stream with `status`. The next wait() reports the stream as gone.
+  void end(Id id, const grpc::Status& status);
 
   /// Hands the call over, for use on another thread. Until giveBack(), the stream is not
   /// found and does not end.
@@ -79,7 +91,7 @@ class Streams {
   std::vector<Id> gone_;
   Id last_ = 0;
   csp::RecvChannel<csp::TimePoint> tick_ = csp::after({});
-  csp::TimePoint led_ = csp::Clock::now();  // when we last knew a leader
+  csp::TimePoint led_ = csp::Clock::now();  // when a leader was last known
 };
 
 }  // namespace etcdserver

@@ -1,4 +1,4 @@
-// A client's side of a call that stays open. It reads only when it is told to.
+// The client's side of a streaming call. It reads only when the test asks it to.
 #pragma once
 
 #include <deque>
@@ -54,7 +54,7 @@ class Talk {
   std::optional<Status> ended_;
 };
 
-// Until it is in: a leader may go while it is asked.
+// Retries until the grant has a known result, because the leader may change meanwhile.
 inline void grant(Etcds& etcds, NodeId at, std::int64_t id, std::int64_t seconds) {
   ASSERT_TRUE(eventually([&] {
     return etcds.status(at, kLeaseGrant, pb::LeaseGrantRequest{seconds, id}).code !=

@@ -1,7 +1,7 @@
-// V3Server: etcd's API, whichever way a call has come.
+// V3Server: dispatches the calls of etcd's API, whether they arrived as gRPC or as JSON.
 //
-// What has no row in its table is refused, and so nothing is ever proposed that members
-// could not apply, such as users and their permissions.
+// A method that is not in the table is rejected. A request that members could not apply,
+// such as a change of users or permissions, is therefore never proposed.
 //
 // etcd: server/etcdserver/api/v3rpc/grpc.go. Tested by etcdserver/v3_server_test.cpp.
 #pragma once
@@ -28,12 +28,12 @@ namespace etcdserver {
 /// Returns how long the calls of a gRPC method last.
 grpc::CallKind kindOf(std::string_view method);
 
-/// Any thread may call it.
+/// Dispatches each call to the service for its method. Any thread may call it.
 class V3Server {
  public:
   explicit V3Server(Service service);
 
-  void take(grpc::CallPtr call);  ///< it does not wait
+  void take(grpc::CallPtr call);  ///< Dispatches or rejects `call` without blocking.
 
  private:
   using Answer = void (*)(const Service&, grpc::Call&);
@@ -50,7 +50,7 @@ class V3Server {
 #endif
   std::map<std::string, grpc::Handle> methods_;
 #if STAGE >= WATCH
-  // It calls all the others, so it goes first.
+  // concurrency_ calls the other services, so it must be destroyed before them.
   Concurrency concurrency_{service_, [this](auto call) { take(std::move(call)); }};
   const grpc::Handle inLine_ = [this](auto call) { concurrency_.take(std::move(call)); };
 #endif

@@ -1,4 +1,4 @@
-// Clients of etcd's API, and members that answer them.
+// Tests of etcd's API on running members.
 #include <gtest/gtest.h>
 
 #include "etcdserver/json.hpp"
@@ -29,7 +29,7 @@ TEST(V3, OfManyAtOnceEachIsToldItsOwnOutcome) {
   std::set<std::int64_t> revisions;
   int refused = 0;
   for (int i = 0; i < 300; ++i) {
-    const auto r = putOf(i % 3 == 2 ? "" : "a", "1", i % 3);  // fine, no lease, no key
+    const auto r = putOf(i % 3 == 2 ? "" : "a", "1", i % 3);  // valid, bad lease, no key
     client->ask(kPut, pb::marshal(r), [&, i](const grpc::Reply& reply) {
       const std::array codes = {Code::Ok, Code::NotFound, Code::InvalidArgument};
       ASSERT_EQ(reply.status.code, codes.at(static_cast<std::size_t>(i % 3)));
@@ -122,7 +122,7 @@ TEST(V3, AFullDatabaseRaisesAnAlarmWhichStaysUntilItIsEnded) {
 
 // INV-API-2
 TEST(V3, ReadsAreAnsweredWhileTheLeadersDiskWrites) {
-  // Between two reads the followers hear nothing, and must not elect somebody else.
+  // Followers get no messages between the reads, so the election timeout must be long.
   Etcds etcds(3, {}, false, 3s);
   const NodeId lead = etcds.leader();
   etcds.put(lead, "a", "1");
@@ -160,7 +160,7 @@ TEST(V3, ALeaderThatIsLeftAloneAnswersOnlyThoseWhoDontMind) {
             (Status{Code::Unavailable, "etcdserver: no leader"}));
 }
 
-// Snapshots' files take as long as the test likes.
+// Delays the writing of snapshot files while `areHeldUp` is set.
 struct SlowFiles final : snap::Aside {
   std::shared_ptr<void> begin(std::function<void()> work) override {
     return snap::OnAThread().begin([this, work] {
@@ -189,7 +189,7 @@ TEST(V3, AMemberThatComesBackWhileTheFileIsWrittenGetsItAfterwards) {
       return etcds.server(lead).status().progress.at(away).state() ==
              raft::tracker::StateType::StateSnapshot;
     }));
-    etcds.put(lead, "b", value);  // the Ready with the snapshot is over
+    etcds.put(lead, "b", value);  // the Ready with the snapshot has been processed
     files.areHeldUp = false;
     EXPECT_TRUE(eventually([&] {
       return etcds.get(away, true) == base::text("a=", value, " b=", value, " ");

@@ -113,7 +113,7 @@ void Watches::serve(Streams::Id id, bool mayBeLarge) {
   for (const std::string& message : delivery.messages) call->push(message);
   if (delivery.share) {
     shares_[id] = std::move(delivery.share);
-    streams_.wake(id);  // the next call releases the share, once the stream has room
+    streams_.wake(id);  // the next serve() releases the share once the client has read
   }
   if (!hasMore) return;
   streams_.wake(id);

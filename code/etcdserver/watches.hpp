@@ -4,9 +4,9 @@
 // client keeps up. What it sends at one time is a slice, which is small, medium or large.
 //
 // Invariants:
-// - Medium and large slices count as unread until their stream has room again. Each of
-//   the two kinds has its own total, and no new slice of a kind is built while its total
-//   is at the limit. Small slices never wait for memory.
+// - Medium and large slices count as unread until their stream can accept output again.
+//   Each of the two kinds has its own total, and no new slice of a kind is built while
+//   its total is at the limit. Small slices never wait for memory.
 // - The thread does no work that grows with the store. It lends the stream's call to a
 //   worker instead, and only that stream pauses.
 //
@@ -39,13 +39,14 @@ struct WatchLimits {
   std::chrono::milliseconds maxUnreadTime = grpc::Limits().patience;
 };
 
-/// Any thread may call it.
+/// Serves all watch streams of a member. Any thread may call it.
 class Watches {
  public:
   explicit Watches(Service service, WatchLimits limits = {});
-  ~Watches() { thread_.join(); }  ///< the member has to have stopped
+  ~Watches() { thread_.join(); }  ///< Joins the thread. The member must have stopped.
 
-  void add(grpc::CallPtr call) { streams_.add(std::move(call)); }  ///< it does not wait
+  /// Takes over a watch stream without blocking.
+  void add(grpc::CallPtr call) { streams_.add(std::move(call)); }
 
  private:
   struct Totals {
@@ -94,7 +95,8 @@ class Watches {
   csp::Thread thread_;
 };
 
-/// A range in pieces, all of one revision. It waits for its client.
+/// Answers RangeStream: sends a range in chunks, all read at one revision. Blocks while
+/// the client is not reading.
 void answerRangeStream(const Service& service, grpc::Call& call);
 
 }  // namespace etcdserver

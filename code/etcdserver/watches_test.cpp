@@ -1,4 +1,4 @@
-// Watchers of members that run.
+// Tests of watchers and RangeStream on running members.
 #include "etcdserver/watches.hpp"
 
 #include <gmock/gmock.h>
@@ -20,7 +20,7 @@ watch::Census censusOf(Etcds& etcds) {
   return etcds.store(1).withWatchers([](auto& all, auto&) { return all.census(); });
 }
 
-// Reads until it has all that `at` has now, and returns the last revision.
+// Reads events up to the current revision of member `at`. Returns the last revision read.
 std::int64_t readOn(Events& events, std::int64_t seen, Etcds& etcds, NodeId at) {
   const auto now =
       etcds.store(at).read([](auto& state) { return state.kv.currentRev(); });

@@ -25,7 +25,8 @@ namespace etcdserver {
 /// Deletions do not count, because all deletions together return each record only once.
 bool mayReturnManyRecords(const pb::Request& request);
 
-/// Any thread may call it.
+/// Applies backpressure to writes whose responses contain records. Any thread may call
+/// it.
 class WriteResponses {
  public:
   /// Proposes the jobs, and passes each outcome to finish().
