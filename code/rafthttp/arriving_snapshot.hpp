@@ -1,7 +1,8 @@
-// ArrivingSnapshot: a message, and the state behind it, in whatever pieces they come.
+// ArrivingSnapshot: parses the body of a snapshot request, which is a MsgSnap followed by
+// the application's state. The body may arrive in pieces of any size.
 //
-// Whoever keeps states in files has no more of one in memory than a piece. For all others
-// both become one snapshot: see merge.hpp.
+// A member that stores states in files holds only one piece in memory at a time. For any
+// other member, the message and the state are merged into one snapshot: see merge.hpp.
 //
 // etcd: snapshotHandler in server/etcdserver/api/rafthttp/http.go. Tested by
 // rafthttp/big_states_test.cpp.
@@ -17,15 +18,17 @@
 
 namespace rafthttp {
 
-/// For one request.
+/// Receives the body of one snapshot request.
 class ArrivingSnapshot {
  public:
-  /// A state in memory has at most `limit` bytes.
+  /// `limit` is the maximum size, in bytes, of a state that is kept in memory.
   ArrivingSnapshot(Raft& raft, std::size_t limit) : raft_(raft), limit_(limit) {}
 
-  bool add(std::string_view bytes);  ///< the next ones; false: it wants no more
+  /// Consumes the next bytes. Returns false once the snapshot has been rejected.
+  bool add(std::string_view bytes);
 
-  /// The message for Raft, unless something is missing or was refused.
+  /// Returns the message for Raft, or an error if the body is incomplete or was rejected.
+  /// `isWhole` says whether the whole request body was received.
   base::Result<Message> finish(bool isWhole);
 
  private:
@@ -37,7 +40,7 @@ class ArrivingSnapshot {
   Incoming in_;
   std::optional<Message> message_;
   std::unique_ptr<ArrivingState> file_;
-  std::string state_;  // without a file
+  std::string state_;  // used if there is no file
   Error error_;
 };
 

@@ -1,4 +1,4 @@
-// Snapshots whose states lie in files, on their way from one member to another.
+// Sending and receiving snapshots whose states are stored in files.
 #include <gtest/gtest.h>
 
 #include <utility>
@@ -12,7 +12,7 @@
 namespace rafthttp {
 namespace {
 
-// One file, which is what it has and what it gets.
+// A States that sends its one file, and records the state that it receives.
 class OneFile final : public States {
  public:
   explicit OneFile(std::string_view state = {}) {
@@ -77,7 +77,7 @@ Message snapshotOf(const Halves& halves) {
           .snapshot = std::make_shared<const raftpb::Snapshot>(snapshot)};
 }
 
-// Larger than a piece, so that it comes in several.
+// Larger than one piece, so that the state is sent in several pieces.
 const std::string kState = std::string(3U << 20U, 'a') + "the end";
 
 base::Result<Message> pass(LeavingSnapshot& from, ArrivingSnapshot& to) {
@@ -140,7 +140,7 @@ TEST(BigStates, ThatAreCutAreNotKept) {
   EXPECT_EQ(target.arrived, "");
 }
 
-// Whoever has no room says so when the message has come, and not after the state.
+// A member without disk space rejects the request after the message, before the state.
 TEST(BigStates, ForWhichThereIsNoRoomAreRefusedAtTheirHead) {
   OneFile target;
   target.isFull = true;

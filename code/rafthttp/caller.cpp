@@ -1,4 +1,4 @@
-// A connection for each request. Tested by rafthttp/peer_test.cpp.
+// Opens a new connection for each request. Tested by rafthttp/peer_test.cpp.
 #include "rafthttp/caller.hpp"
 
 #include <utility>
@@ -14,7 +14,7 @@ Error Caller::call(const Request& request) {
   if (urls_.empty()) return Errc::Unreachable;
   const std::string& url = urls_[picked_];
   const std::size_t next = (picked_ + 1) % urls_.size();
-  if (!addressOf(url)) {  // one that we can't call, such as unix://
+  if (!addressOf(url)) {  // an unsupported URL, such as unix://
     picked_ = next;
     return Errc::Unreachable;
   }

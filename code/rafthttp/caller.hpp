@@ -1,6 +1,7 @@
-// Caller: one request after the other to a peer, from one thread.
+// Caller: sends HTTP requests to one peer, one at a time.
 //
-// A peer may have several addresses. One is used until it fails; then comes the next.
+// A peer may have several URLs. The Caller uses one URL until a request fails, and then
+// moves on to the next URL.
 //
 // etcd: urlpick.go. Tested by rafthttp/peer_test.cpp.
 #pragma once
@@ -17,7 +18,7 @@
 
 namespace rafthttp {
 
-/// For one thread; but any thread may stop it.
+/// Sends requests to one peer. One thread makes the calls; any thread may call stop().
 class Caller {
  public:
   Caller(const Config& config, raft::NodeId peer, std::vector<std::string> urls);
@@ -25,13 +26,13 @@ class Caller {
   using Request = std::function<httplib::Result(httplib::Client& client,
                                                 const httplib::Headers& headers)>;
 
-  /// Does a request with a connection of its own. No Error: the peer has answered, and
-  /// has not refused.
+  /// Runs `request` on a new connection. Returns an error if the peer could not be
+  /// reached or rejected the request.
   Error call(const Request& request);
 
-  /// Ends the call that is under way, and all later ones.
+  /// Cancels the call in flight, and makes all later calls fail.
   void stop();
-  bool isStopped();  ///< was stop() called?
+  bool isStopped();  ///< Returns whether stop() has been called.
 
  private:
   const Config& config_;

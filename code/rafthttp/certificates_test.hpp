@@ -1,4 +1,4 @@
-// Certificates for tests: an authority, and what it signs, in files of PEM.
+// A certificate authority for tests, which writes certificates and keys to PEM files.
 #pragma once
 
 #include <openssl/pem.h>
@@ -12,7 +12,7 @@
 
 namespace rafthttp {
 
-/// Somebody who signs. Its files go when it goes.
+/// A certificate authority. Its destructor deletes all files that it has written.
 class Authority {
  public:
   explicit Authority(const std::string& name) : key_(EVP_EC_gen("P-256")) {
@@ -25,16 +25,16 @@ class Authority {
   }
   Authority(const Authority&) = delete;
 
-  /// What a certificate says.
+  /// The contents of a certificate to issue.
   struct Certificate {
     std::string name;
-    std::string address = {};  ///< such as "IP:127.0.0.1", or none
-    long seconds = 3600;       ///< how long it is good
-    bool isEdwards = false;    ///< another kind of key
-    std::string second = {};   ///< one more name, behind the first
+    std::string address = {};  ///< Such as "IP:127.0.0.1"; may be empty.
+    long seconds = 3600;       ///< The time until it expires.
+    bool isEdwards = false;    ///< Selects an Ed25519 key instead of P-256.
+    std::string second = {};   ///< A second common name, after `name`.
   };
 
-  /// A certificate in the files of that name. If there are some, it is renewed.
+  /// Issues a certificate into `files`.crt and `files`.key, overwriting existing files.
   TlsInfo issue(const std::string& files, const Certificate& wanted) const {
     EVP_PKEY* key = wanted.isEdwards ? EVP_PKEY_Q_keygen(nullptr, nullptr, "ED25519")
                                      : EVP_EC_gen("P-256");

@@ -1,4 +1,4 @@
-// Writing and reading both streams. Tested by rafthttp/codec_test.cpp.
+// Encodes and decodes both stream formats. Tested by rafthttp/codec_test.cpp.
 #include "rafthttp/codec.hpp"
 
 #include <utility>
@@ -16,7 +16,7 @@ constexpr std::uint8_t kTypeLinkHeartbeat = 0;
 constexpr std::uint8_t kTypeAppEntries = 1;
 constexpr std::uint8_t kTypeApp = 2;
 
-// A frame's message or entry.
+// Decodes the next frame as a message or an entry.
 template <class T>
 std::optional<T> decodeFrame(Incoming& in) {
   const auto frame = in.frame();
@@ -89,7 +89,7 @@ std::optional<Message> MsgAppV2Codec::decode(Incoming& in) {
   return m;
 }
 
-// The count is what a stranger says: it makes no room, it only says when to stop.
+// The entry count is untrusted input, so it only ends the loop and reserves no memory.
 std::optional<Message> MsgAppV2Codec::decodeEntries(Incoming& in) {
   if (!missing_) missing_ = in.number();
   if (!missing_) return std::nullopt;

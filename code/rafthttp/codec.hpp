@@ -1,15 +1,15 @@
-// The codecs of the two streams: what a peer's messages look like on their way.
+// The wire formats of the two streams between peers.
 //
-// The stream of messages is plain: a length, and the message in protobuf. The stream of
-// MsgApp has a shorter form for the message that a leader sends all day. It says nothing
-// that both sides know already: from whom and to whom, in which term, behind which entry.
+// The message stream carries a length and then the message in protobuf. The MsgApp stream
+// has a short form for a leader's most frequent message. The short form omits what both
+// sides already know: the sender, the receiver, the term and the previous index.
 //
-//   00                                    still here
-//   01  count  (length entry)*  commit    the entries that follow what was last sent
-//   02  length message                    anything else; what follows builds on it
+//   00                                    a link heartbeat
+//   01  count  (length entry)*  commit    entries that directly follow the last ones sent
+//   02  length message                    any other MsgApp, in full
 //
-// Numbers have eight bytes, the highest first. Both sides keep the term and the index
-// that the last message has led to. Whoever opens a stream begins with new codecs.
+// Numbers are 8 bytes, big-endian. Both sides remember the term and the last index of the
+// previous message, so every new connection starts with new codecs.
 //
 // etcd: msg_codec.go and msgappv2_codec.go in server/etcdserver/api/rafthttp.
 // Tested by rafthttp/codec_test.cpp, and beside etcd's by
@@ -27,32 +27,34 @@ namespace rafthttp {
 
 using raftpb::Message;
 
-/// Says "still here" on a quiet connection. Raft has no such message: its own heartbeats
-/// are from somebody.
+/// Returns the message that keeps an idle connection alive. Its sender and receiver are
+/// 0, which distinguishes it from Raft's heartbeats.
 Message linkHeartbeat();
 
-/// Is it that one?
+/// Returns whether `m` is a link heartbeat.
 bool isLinkHeartbeat(const Message& m);
 
-/// One end of a stream: it writes, or it reads.
+/// The encoder or the decoder of one stream.
 class Codec {
  public:
   virtual ~Codec() = default;
 
-  virtual void encode(const Message& m, std::string& out) = 0;  ///< appends it
+  /// Appends the encoding of `m` to `out`.
+  virtual void encode(const Message& m, std::string& out) = 0;
 
-  /// The next message; nothing, if it has not arrived, or if `in` has an error.
+  /// Returns the next message, or nothing if the message is incomplete or `in` has
+  /// failed.
   virtual std::optional<Message> decode(Incoming& in) = 0;
 };
 
-/// Messages of all kinds.
+/// The codec of the message stream, which carries any type of message.
 class MessageCodec final : public Codec {
  public:
   void encode(const Message& m, std::string& out) override;
   std::optional<Message> decode(Incoming& in) override;
 };
 
-/// MsgApp from one member to another.
+/// The codec of the stream that carries MsgApp from one member to another.
 class MsgAppV2Codec final : public Codec {
  public:
   MsgAppV2Codec(raftpb::NodeId from, raftpb::NodeId to) : from_(from), to_(to) {}
@@ -69,9 +71,9 @@ class MsgAppV2Codec final : public Codec {
   raftpb::Term term_ = 0;
   raftpb::Index index_ = 0;
 
-  // A message of which a part has arrived.
+  // The state of a partly received message.
   std::optional<std::uint8_t> type_;
-  std::optional<std::uint64_t> missing_;  // entries
+  std::optional<std::uint64_t> missing_;  // entries that have yet to arrive
   raftpb::Entries entries_;
 };
 

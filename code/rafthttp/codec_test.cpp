@@ -27,7 +27,7 @@ Message append(raftpb::Term term, raftpb::Index index, int count, raftpb::Term l
   return m;
 }
 
-// Sends all, in pieces of at most `most` bytes, and reads them again.
+// Encodes all messages, and decodes them from pieces of at most `most` bytes.
 std::vector<Message> sent(const std::vector<Message>& all, Codec& writer, Codec& reader,
                           std::uint32_t most) {
   std::string bytes;
@@ -66,7 +66,7 @@ TEST(Codec, SaysOnlyWhatIsNewOnceBothSidesKnowThePlace) {
   std::string first;
   codec.encode(append(7, 10, 3, 7), first);
   EXPECT_EQ(first[0], 2);
-  for (const raftpb::Index index : {13U, 15U}) {  // two more each time
+  for (const raftpb::Index index : {13U, 15U}) {  // two more entries each time
     std::string next;
     codec.encode(append(7, index, 2, 7), next);
     std::string expected("\x01", 1);
@@ -80,7 +80,7 @@ TEST(Codec, SaysOnlyWhatIsNewOnceBothSidesKnowThePlace) {
   }
 }
 
-// Another leader's entries may have the same place, and another term.
+// Another leader's entries may have the same index but a different term.
 TEST(Codec, SaysEverythingWhenTheTermIsAnother) {
   MsgAppV2Codec codec(1, 2);
   std::string bytes;
@@ -118,7 +118,7 @@ TEST(Codec, CountsAllEntriesOfAMessageAgainstTheLimit) {
   EXPECT_EQ(in.error(), Errc::ExceedSizeLimit);
 }
 
-// The limit is for one message, not for all that a stream ever brings.
+// The limit applies to each message, not to the whole stream.
 TEST(Codec, CountsEachMessageAnewAgainstTheLimit) {
   Message large = append(1, 0, 1, 0);
   large.entries[0].data = std::string(kMessageLimit / 2, 'x');

@@ -1,4 +1,4 @@
-// Config: what a member says of itself to its peers, and how it proves it.
+// Config: the identity that a member presents to its peers, and its TLS files.
 //
 // Tested by rafthttp/transport_test.cpp and rafthttp/tls_test.cpp.
 #pragma once
@@ -13,41 +13,41 @@
 
 namespace rafthttp {
 
-/// Files in PEM. Without a certificate there is no TLS, and everybody who reaches the
-/// port may speak. With one, both sides have to show theirs.
+/// Paths of PEM files. Without a certificate, TLS is off and any host that reaches the
+/// port may send messages. With a certificate, both sides must present theirs.
 struct TlsInfo {
   std::string certFile = {};
   std::string keyFile = {};
-  std::string trustedCaFile = {};  ///< who has signed the peers' certificates
+  std::string trustedCaFile = {};  ///< The CA that signed the peers' certificates.
 
-  /// Common names that callers may have; all, if it is empty. Their certificates have to
-  /// be for the hosts that they call from, too.
+  /// The common names that connecting peers may have; an empty list allows all names. A
+  /// peer's certificate must also match the host that the peer connects from.
   std::vector<std::string> allowedCn = {};
 #if STAGE >= API
 
-  /// The other side's certificate is not looked at. Nobody can listen in, but anybody may
-  /// speak, or sit in between.
+  /// Disables the verification of the other side's certificate. Traffic is still
+  /// encrypted, but any host may connect or act as a man in the middle.
   bool trustsAnybody = false;
 #endif
 
-  bool isOn() const { return !certFile.empty(); }  ///< is there one?
+  bool isOn() const { return !certFile.empty(); }  ///< Returns whether TLS is on.
 };
 
-/// Of this member.
+/// The transport configuration of the local member.
 struct Config {
   raft::NodeId id = raft::kNone;
   std::uint64_t clusterId = 0;
   std::vector<std::string> urls =
-      {};  ///< where peers reach it, such as http://10.0.0.1:2380
+      {};  ///< This member's peer URLs, such as http://10.0.0.1:2380.
   TlsInfo tls = {};
-  raft::Logger logger = {};  ///< nowhere by default
+  raft::Logger logger = {};  ///< Discards all lines by default.
   std::string version = std::string(kVersion);
 
-  /// Asked each time instead of `version`, by any thread, if a member may come to say
-  /// another one while it runs.
+  /// If set, overrides `version` for a member whose version can change at run time. Any
+  /// thread may call it.
   std::function<std::string()> versionNow = {};
 
-  /// What the others are told.
+  /// Returns the version that this member reports to its peers.
   std::string saidVersion() const { return versionNow ? versionNow() : version; }
 };
 

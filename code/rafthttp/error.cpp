@@ -1,4 +1,4 @@
-// The texts of what peers refuse. Tested by rafthttp/handler_test.cpp.
+// The messages of the transport's errors. Tested by rafthttp/handler_test.cpp.
 #include "rafthttp/error.hpp"
 
 #include <string>

@@ -1,6 +1,7 @@
-// What peers refuse each other, in etcd's words. Tested by rafthttp/handler_test.cpp.
+// The errors of the peer protocol, with etcd's messages. Tested by
+// rafthttp/handler_test.cpp.
 //
-// What the network itself refuses has no table of its own: see Caller.
+// Network failures have no separate codes: see Caller.
 #pragma once
 
 #include <system_error>
@@ -11,18 +12,18 @@ namespace rafthttp {
 
 using base::Error;
 
-/// The refusals. etcd: the err… variables of rafthttp's http.go, msg_codec.go and
-/// peer.go.
+/// The transport's error codes. etcd: the err… variables of rafthttp's http.go,
+/// msg_codec.go and peer.go.
 enum class Errc {
-  IncompatibleVersion = 1,  ///< one of the two is too old for the other
-  ClusterIdMismatch,        ///< the peer belongs to another cluster
-  MemberRemoved,            ///< we were removed from the cluster, for good
-  MemberNotFound,           ///< the peer has not heard of us yet
-  ExceedSizeLimit,          ///< a length that no honest peer sends
-  UnknownFrame,             ///< a stream says something that we don't know
-  Unreachable,              ///< no connection, or one that broke
-  UnexpectedStatus,         ///< an answer that no member gives
-  CertificateRefused,       ///< ours is good, but not for where we are, or who
+  IncompatibleVersion = 1,  ///< One member is too old for the other.
+  ClusterIdMismatch,        ///< The peer belongs to another cluster.
+  MemberRemoved,            ///< This member was permanently removed from the cluster.
+  MemberNotFound,           ///< The peer does not know this member yet.
+  ExceedSizeLimit,          ///< A message or a state exceeds its size limit.
+  UnknownFrame,             ///< A frame has an unknown or unexpected type.
+  Unreachable,              ///< The connection failed or broke.
+  UnexpectedStatus,         ///< The HTTP status is not part of the protocol.
+  CertificateRefused,       ///< The peer rejected this member's address or name.
 };
 
 /// Makes `Errc` usable wherever an Error is expected.

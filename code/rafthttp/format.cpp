@@ -1,4 +1,5 @@
-// Marks, and numbers in versions. Tested by rafthttp/format_test.cpp.
+// Parses and writes format marks, and the format numbers in version strings. Tested by
+// rafthttp/format_test.cpp.
 #include "rafthttp/format.hpp"
 
 #include <charconv>

@@ -1,16 +1,17 @@
-// Formats: how members write what outlives their program, and what they say of it.
+// Data formats: how members mark the data that they persist, and how they announce which
+// formats they can read.
 //
-//   1   as the first raftkv did, without a number
-//   2   the same behind a mark, "raftkv.2 "
+//   1   the format of the first raftkv, which has no mark
+//   2   the same data, preceded by the mark "raftkv.2 "
 //
-// Entries, a snapshot's state and a log's metadata begin with the mark; the file
-// `identity` would, if it changed. Whoever needs another format adds a row here.
+// Entries, a snapshot's state and a log's metadata begin with the mark. The file
+// `identity` would get a mark if its format changed. Add a row here for each new format.
 //
-// Members say in their version what they read, and what their log has:
+// A member's version string says which formats it reads and which format its log has:
 //
-//   3.6.0+raftkv              a program that knows format 1
-//   3.6.0-reads.2+raftkv      a newer one; nothing is there yet that the other can't read
-//   3.6.0-reads.2+raftkv.2    now there is
+//   3.6.0+raftkv              reads only format 1
+//   3.6.0-reads.2+raftkv      reads format 2, but its log still has only format 1
+//   3.6.0-reads.2+raftkv.2    its log has format 2
 //
 // Tested by rafthttp/format_test.cpp.
 #pragma once
@@ -22,18 +23,24 @@
 
 namespace rafthttp {
 
-/// What this program reads and writes, with all before it.
+/// The newest format that this program reads and writes. All older formats work too.
 inline constexpr unsigned kNewestFormat = 2;
 
-std::string markOf(unsigned format);                ///< format 1 has none
-unsigned formatOf(std::string_view text);           ///< as its mark says
-std::string_view contentOf(std::string_view text);  ///< without the mark
-Error newerFormat(unsigned format);                 ///< why a program stops at it
-inline bool isNewerFormat(Error why) {              ///< is it that?
+/// Returns the mark of `format`, which is empty for format 1.
+std::string markOf(unsigned format);
+/// Returns the format that the mark of `text` names, or 1 if there is no mark.
+unsigned formatOf(std::string_view text);
+/// Returns `text` without its mark.
+std::string_view contentOf(std::string_view text);
+/// Returns the error for data whose `format` is too new for this program.
+Error newerFormat(unsigned format);
+/// Returns whether `why` was created by newerFormat().
+inline bool isNewerFormat(Error why) {
   return why && why == newerFormat(static_cast<unsigned>(why.value()));
 }
 
-/// Of one member. 0: it knows none, as a witness, which reads nothing.
+/// The newest format that a member reads, and the format of its log. Both are 0 for a
+/// member that reads no application data, such as a witness.
 struct Formats {
   unsigned reads = 0;
   unsigned has = 0;
@@ -41,16 +48,20 @@ struct Formats {
   bool operator==(const Formats&) const = default;
 };
 
-Formats formatsIn(std::string_view version);  ///< as a version says them
+/// Parses the formats in a version string.
+Formats formatsIn(std::string_view version);
 
-/// What a member says from now on, if it reads all that we do, and has this format.
+/// Returns `version`, changed to say that the member reads kNewestFormat and that its log
+/// has format `has`.
 std::string withFormats(std::string_view version, unsigned has);
 
-/// The oldest version that may talk to whoever says this one. With a new format it is one
-/// that programs without formats can't read: then they refuse it.
+/// Returns the oldest version that may communicate with a member of version `said`. From
+/// format 2 on, programs that predate formats cannot parse the result, so they reject the
+/// member.
 std::string minClusterVersion(std::string_view said);
 
-/// As checkVersionCompatibility, and whether each of the two reads what the other has.
+/// Like checkVersionCompatibility, but also checks that each member can read the format
+/// of the other member's log.
 Error checkFormats(std::string_view ours, std::string_view theirs,
                    std::string_view minCluster);
 

@@ -33,12 +33,12 @@ TEST(Format, IsSaidInTheVersion) {
   const Formats ours{.reads = kNewestFormat, .has = 1};
   EXPECT_EQ(formatsIn(withFormats("3.6.0+raftkv", 1)), ours);
   EXPECT_EQ(formatsIn(withFormats("3.6.0", 2)), (Formats{kNewestFormat, 2}));
-  // The first raftkv asks whether it ends so, before it joins.
+  // The first raftkv checks for this suffix before it joins a cluster.
   EXPECT_TRUE(withFormats("3.6.0+raftkv", 1).ends_with("+raftkv"));
   EXPECT_FALSE(withFormats("3.6.0+raftkv", 2).ends_with("+raftkv"));
 }
 
-// What a member says in a request, and whether another one takes it.
+// Checks a request from a member of version `theirs` at a member of version `ours`.
 Error take(const std::string& ours, const std::string& theirs) {
   return checkClusterCompatibility({.version = ours}, headersOf({.version = theirs}, 1));
 }
@@ -60,7 +60,7 @@ TEST(Format, KeepsAwayWhoeverCantReadIt) {
   EXPECT_TRUE(fit(witness, risen)) << "it reads nothing";
 }
 
-// The first raftkv looks at two headers, and at nothing else in them.
+// The first raftkv checks only the version numbers in these two headers.
 TEST(Format, HasOldProgramsRefuseIt) {
   const auto refuses = [](const std::string& version) {
     const auto headers = headersOf({.version = version}, 1);

@@ -1,4 +1,4 @@
-// Five endpoints. Tested by rafthttp/handler_test.cpp.
+// The five peer endpoints. Tested by rafthttp/handler_test.cpp.
 #include "rafthttp/handler.hpp"
 
 #include <algorithm>
@@ -22,7 +22,7 @@ using httplib::Response;
 
 namespace {
 
-constexpr std::size_t kStateLimit = 1U << 30U;  // of a snapshot; all of it is in memory
+constexpr std::size_t kStateLimit = 1U << 30U;  // bytes of a snapshot's state in memory
 
 void refuse(Response& response, Error why) {
   if (why == Errc::IncompatibleVersion || why == Errc::ClusterIdMismatch) {
@@ -34,8 +34,9 @@ void refuse(Response& response, Error why) {
   }
 }
 
-// Says who we are, and looks at who asks. Somebody whom we don't know may be a member all
-// the same: we may be far behind. It says where it can be answered.
+// Adds this member's identity to the response, and checks the sender's version and
+// cluster. An unknown sender may be a new member, because this member's log may be far
+// behind. Its URLs are therefore recorded, so that Raft can respond.
 Error enter(const Request& request, Response& response, Transport& transport) {
   const Config& config = transport.config();
   response.set_header("X-Server-Version", config.saidVersion());
@@ -53,7 +54,8 @@ Error enter(const Request& request, Response& response, Transport& transport) {
   return {};
 }
 
-// 204 comes when Raft has the message: so the sender knows what became of a snapshot.
+// Responds with 204 only after Raft has the message, so that the sender learns whether a
+// snapshot was delivered.
 void take(Transport& transport, Message m, Response& response) {
   const bool isRemoved = transport.raft().isIdRemoved(m.from);
   const Error refused =
@@ -71,7 +73,7 @@ void takeMessage(const ContentReader& read, Response& response, Transport& trans
 }
 
 #if STAGE >= SEAT
-// What can't be taken is refused as soon as that is known: nobody waits for the rest.
+// Rejects a snapshot at the first error, without reading the rest of the body.
 void takeSnapshot(const ContentReader& read, Response& response, Transport& transport) {
   ArrivingSnapshot snapshot(transport.raft(), kStateLimit);
   const bool isWhole = read([&](const char* data, std::size_t size) {
@@ -161,7 +163,8 @@ void handle(httplib::Server& server, Transport& transport) {
                          "application/json");
   });
   server.Get("/version", [&](const Request&, Response& response) {
-    // A cluster has no third number. Whoever joins it takes it for the oldest member's.
+    // A cluster version has no patch number. A joining member treats it as the version of
+    // the oldest member.
     const std::string version = transport.config().saidVersion();
     const Version cluster = versionOf(version).value_or(Version());
     response.set_content(base::text(R"({"etcdserver":")", version, R"(","etcdcluster":")",

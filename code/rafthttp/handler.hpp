@@ -1,10 +1,10 @@
-// The handler: what a member answers at its peer address.
+// The HTTP endpoints that a member serves at its peer URL.
 //
-//   POST /raft                      takes a message
-//   POST /raft/snapshot             takes a message with a snapshot, and the state behind
-//   GET  /raft/stream/message/<id>  an answer that never ends: messages for that member
-//   GET  /raft/stream/msgapp/<id>   the same, for what a leader appends
-//   GET  /raft/probing, /version    say that somebody is here, and who
+//   POST /raft                      receives one message
+//   POST /raft/snapshot             receives a MsgSnap, followed by the state
+//   GET  /raft/stream/message/<id>  an endless response with messages for that member
+//   GET  /raft/stream/msgapp/<id>   the same for MsgApp
+//   GET  /raft/probing, /version    report that the member is up, and its version
 //
 // etcd: http.go in server/etcdserver/api/rafthttp. Tested by rafthttp/handler_test.cpp.
 #pragma once
@@ -14,8 +14,8 @@
 
 namespace rafthttp {
 
-/// Adds the endpoints to a server, which has to end before the transport does. Stop the
-/// transport first: its streams end with it.
+/// Adds the peer endpoints to `server`. The transport must outlive the server. Stop the
+/// transport before the server, because the streams end only when the transport stops.
 void handle(httplib::Server& server, Transport& transport);
 
 }  // namespace rafthttp

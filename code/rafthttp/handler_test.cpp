@@ -55,7 +55,7 @@ TEST_F(Handler, RefusesWhatNoPeerMaySay) {
   };
   EXPECT_EQ(refusal({.type = MessageType::MsgHup, .to = 1, .from = 2}),
             "raft: cannot step raft local message\n");
-  // So a storage thread of ours would say that an entry is on the disk.
+  // This member's storage thread uses such a message to report that an entry is durable.
   EXPECT_EQ(refusal({.type = MessageType::MsgAppResp, .to = 1, .from = 1, .term = 1}),
             "raft: cannot step raft local message\n");
   EXPECT_EQ(member.heard.messages.size(), 0U);
@@ -81,7 +81,7 @@ TEST_F(Handler, TakesNothingFromAMemberThatWasRemoved) {
   EXPECT_EQ(member.heard.messages.size(), 0U);
 }
 
-// Ours, and etcd's.
+// Covers the responses of this transport and of etcd's.
 TEST(Answer, SaysWhyARequestIsRefused) {
   const auto error = [](int status, const std::string& body) {
     auto response = std::make_unique<httplib::Response>();
@@ -138,7 +138,7 @@ TEST_F(Handler, ReadsNoMoreThanItMay) {
   EXPECT_EQ(post("/raft", kHeartbeat)->status, 204);
 }
 
-// Opens a connection, and says nothing.
+// Opens a connection and sends nothing.
 class Stranger {
  public:
   explicit Stranger(int port) : socket_(::socket(AF_INET, SOCK_STREAM, 0)) {
@@ -182,7 +182,7 @@ TEST(Version, ChangesWhileAMemberRuns) {
   EXPECT_EQ(headersOf(config, 1).find("X-Server-Version")->second, "3.5.0");
 }
 
-// Others have taken all threads, and give them back. Nobody tells us.
+// Thread creation fails for a while, and nothing signals when it can succeed again.
 TEST(ConnectionThreads, TriesAgainWhenTheMachineHasNoThread) {
   ConnectionThreads threads(1);
   const auto room = csp::Channel<csp::Unit>::make(0, "room");
@@ -245,7 +245,7 @@ TEST(Listener, SaysWhyItCanNotListen) {
   }
 }
 
-// After some errors of accept() the library closes its port. Whoever is connected stays.
+// After some accept() errors, the library closes its port but keeps open connections.
 TEST(Listener, SaysWhenItTakesNoMoreConnections) {
   struct Server final : httplib::Server {
     int socket() const { return svr_sock_; }

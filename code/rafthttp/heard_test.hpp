@@ -1,4 +1,4 @@
-// Heard: a Raft that writes down what it hears, for tests and pictures.
+// Heard: a fake Raft that records what the transport delivers, for tests and figures.
 #pragma once
 
 #include <atomic>
@@ -14,7 +14,7 @@
 
 namespace rafthttp {
 
-/// What a Raft hears.
+/// Records the messages and reports that the transport passes to Raft.
 class Heard final : public Raft {
  public:
   Error process(const csp::Context& ctx, Message m) override {
@@ -33,14 +33,14 @@ class Heard final : public Raft {
   }
   void reportRemoved() override { wasRemoved = true; }
 
-  /// The next message; none if there is none for ten seconds.
+  /// Returns the next message, or nothing if no message arrives within 20 seconds.
   std::optional<Message> next() const {
     return csp::select(csp::recv(messages, [](std::optional<Message> m) { return m; }),
                        csp::recv(csp::after(std::chrono::seconds(20)),
                                  [] { return std::optional<Message>(); }));
   }
 
-  /// What became of a snapshot, in the same way.
+  /// Returns the next snapshot report, or nothing if none arrives within 20 seconds.
   std::optional<raft::SnapshotStatus> nextReport() const {
     return csp::select(csp::recv(snapshots, [](auto status) { return status; }),
                        csp::recv(csp::after(std::chrono::seconds(20)),
@@ -51,7 +51,7 @@ class Heard final : public Raft {
   const csp::Channel<raft::SnapshotStatus> snapshots =
       csp::Channel<raft::SnapshotStatus>::make(1000);
   std::atomic<bool> leaderless = false;
-  std::atomic<bool> isWriting = false;  // to its disk; what comes has to wait
+  std::atomic<bool> isWriting = false;  // simulates a slow disk: process() blocks
   std::atomic<raft::NodeId> removed = 0;
   std::atomic<int> unreachable = 0;
   std::atomic<bool> wasRemoved = false;

@@ -15,7 +15,7 @@ namespace rafthttp {
 namespace {
 
 constexpr std::size_t kLongestUrl = 300;
-constexpr std::size_t kThreads = 1000;  // a peer needs two, and a silent stranger one
+constexpr std::size_t kThreads = 1000;  // a peer needs two, any other connection one
 
 std::string valueOf(const httplib::Headers& headers, const std::string& name) {
   const auto found = headers.find(name);
@@ -27,7 +27,7 @@ std::string valueOf(const httplib::Headers& headers, const std::string& name) {
 std::optional<Address> addressOf(const std::string& url) {
   static const std::regex form(
       R"(https?://(?:\[([0-9a-fA-F:]+)\]|([^\[\]:/?#@]+)):(\d{1,5}))");
-  std::smatch parts;  // std::regex needs a stack frame for each letter
+  std::smatch parts;  // std::regex needs a stack frame for each character
   if (url.size() > kLongestUrl || !std::regex_match(url, parts, form))
     return std::nullopt;
   const int port = std::stoi(parts[3]);
@@ -81,7 +81,7 @@ Error errorOf(const httplib::Result& answer) {
       return Errc::CertificateRefused;
     case 410:
       return Errc::MemberRemoved;
-    case 403:  // etcd says so, too, to whom it does not know
+    case 403:  // etcd also sends 403 to members that it does not know
       return answer->body.find("removed") != std::string::npos ? Errc::MemberRemoved
                                                                : Errc::UnexpectedStatus;
     case 404:
@@ -101,8 +101,8 @@ void answer(httplib::Response& response, int status, const std::string& text) {
   response.set_content(text + "\n", "text/plain");
 }
 
-// Whoever still writes when the answer comes does not hear it. So a little more than the
-// limit is read, and forgotten.
+// A client that is still writing does not see the response. So up to 1 MiB beyond the
+// limit is read and discarded.
 std::optional<std::string> bodyOf(const httplib::ContentReader& read, std::size_t limit) {
   constexpr std::size_t kForgotten = 1U << 20U;
   std::string body;
@@ -128,22 +128,22 @@ namespace {
 
 std::unique_ptr<httplib::Client> newTlsClient(const Address& address,
                                               const TlsInfo& tls) {
-  // The library's pattern for URLs knows no letters in an address of IPv6. So it gets a
-  // name, and the address for it.
+  // The library's URL pattern rejects IPv6 addresses that contain letters. The client
+  // therefore gets a placeholder host name, which is mapped to the address.
   const bool isV6 = address.host.find(':') != std::string::npos;
   const std::string name = isV6 ? "peer" : address.host;
   auto client = std::make_unique<httplib::Client>(
       "https://" + name + ':' + std::to_string(address.port), tls.certFile, tls.keyFile);
   if (isV6) client->set_hostname_addr_map({{name, address.host}});
   client->enable_server_certificate_verification(
-      false);  // OpenSSL does, and says why not
+      false);  // OpenSSL verifies instead, and reports the reason for a failure
   if (client->is_valid() && setUp(*client->ssl_context(), tls)) {
     expect(*client->ssl_context(), address.host);
   }
   return client;
 }
 
-// Its files are there as long as it reads them, whatever handlers it is given.
+// Owns a copy of the TlsInfo, so that the copy outlives any handler of the server.
 class TlsServer final : public httplib::SSLServer {
  public:
   explicit TlsServer(const TlsInfo& tls)
@@ -167,7 +167,7 @@ std::unique_ptr<httplib::Server> newTlsServer(const TlsInfo& tls) {
         if (certificate && isAllowed(*certificate, request.remote_addr, files)) {
           return Answer::Unhandled;
         }
-        response.status = 401;  // 403 would say that it was removed
+        response.status = 401;  // 403 would mean that the peer was removed
         return Answer::Handled;
       });
   return server;
@@ -176,7 +176,7 @@ std::unique_ptr<httplib::Server> newTlsServer(const TlsInfo& tls) {
 }  // namespace
 
 std::unique_ptr<httplib::Client> newClient(const std::string& url, const TlsInfo& tls) {
-  ERR_clear_error();  // what OpenSSL says from now on is of this client
+  ERR_clear_error();  // later errors in OpenSSL's queue then belong to this client
   const Address address = addressOf(url).value_or(Address());
   auto client = url.starts_with("https:")
                     ? newTlsClient(address, tls)
@@ -188,8 +188,8 @@ std::unique_ptr<httplib::Client> newClient(const std::string& url, const TlsInfo
   return client;
 }
 
-// One request for each connection: then nothing of a request that was refused can be
-// taken for the next one, and no thread waits for one that never comes.
+// Each connection serves one request. The unread rest of a rejected request then cannot
+// be parsed as the next request, and no thread waits on an idle connection.
 std::unique_ptr<httplib::Server> newServer(const TlsInfo& tls) {
   auto server = tls.isOn() ? newTlsServer(tls) : std::make_unique<httplib::Server>();
   server->new_task_queue = [] { return new ConnectionThreads(kThreads); };

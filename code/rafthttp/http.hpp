@@ -1,13 +1,13 @@
-// HTTP between members: the headers that each request has, and how TLS is set up.
+// HTTP between members: the headers of every request, and clients and servers with TLS.
 //
-// The library is cpp-httplib: a call takes a thread, and reads like a function. Its
-// header is included here, and nowhere else.
+// The library is cpp-httplib, whose calls block their thread. Only this file includes its
+// header.
 //
 // etcd: util.go and http.go in rafthttp, client/pkg/transport. Tested by
 // rafthttp/handler_test.cpp and rafthttp/tls_test.cpp.
 #pragma once
 
-#define CPPHTTPLIB_OPENSSL_SUPPORT  ///< as Debian has built it
+#define CPPHTTPLIB_OPENSSL_SUPPORT  ///< Matches Debian's build of the library.
 #include <httplib.h>
 
 #include <chrono>
@@ -20,42 +20,44 @@
 
 namespace rafthttp {
 
-/// A connection on which nothing comes or goes for so long is given up.
+/// A connection is closed if a read or a write makes no progress for this long.
 inline constexpr std::chrono::seconds kConnTimeout{5};
 
-/// Where a URL leads.
+/// The host and the port of a URL.
 struct Address {
   std::string host;
   int port = 0;
 };
 
-/// The address in a URL; nothing, unless it is http:// or https://, a host and a port.
+/// Parses `url`. Returns nothing unless it is http:// or https://, a host and a port.
 std::optional<Address> addressOf(const std::string& url);
 
-/// Who asks whom. Every request to a peer has these headers.
+/// Returns the headers that identify the sender and the receiver of every peer request.
 httplib::Headers headersOf(const Config& config, raft::NodeId peer);
 
-/// May somebody with these headers talk to this member?
+/// Returns an error if `headers` name another cluster or an incompatible version.
 Error checkClusterCompatibility(const Config& config, const httplib::Headers& headers);
 
-/// What an answer says: nothing, if the request was granted.
+/// Converts a response to an error, which is empty if the request succeeded.
 Error errorOf(const httplib::Result& answer);
 
-/// Answers with a line of text.
+/// Sets the response's status, and its body to one line of text.
 void answer(httplib::Response& response, int status, const std::string& text);
 
-/// What came with a request; nothing, if it is longer than `limit`.
+/// Reads a request's body. Returns nothing if the body is incomplete or longer than
+/// `limit` bytes.
 std::optional<std::string> bodyOf(const httplib::ContentReader& read, std::size_t limit);
 
-/// Whatever is sent to a path that nobody handles is read and thrown away. The library
-/// would keep all of it, however much. To be called when all other handlers are there.
+/// Makes `server` discard the bodies of requests for unknown paths, which the library
+/// would buffer without limit. Call this function after adding all other handlers.
 void ignoreTheRest(httplib::Server& server);
 
-/// A client for one address, with our certificate if there is one.
+/// Returns a client for `url`. For https://, the client presents the certificate in
+/// `tls`.
 std::unique_ptr<httplib::Client> newClient(const std::string& url, const TlsInfo& tls);
 
-/// A server for peers. If we have a certificate, it lets nobody in without one; and if
-/// our files are of no use, it is not valid().
+/// Returns a server for peers. If `tls` has a certificate, the server requires client
+/// certificates. If the files cannot be loaded, the server's is_valid() returns false.
 std::unique_ptr<httplib::Server> newServer(const TlsInfo& tls);
 
 }  // namespace rafthttp

@@ -1,4 +1,4 @@
-// Ids are the first eight bytes of a SHA-1. Tested by rafthttp/ids_test.cpp.
+// An ID is the first eight bytes of a SHA-1 hash. Tested by rafthttp/ids_test.cpp.
 #include "rafthttp/ids.hpp"
 
 #include <openssl/sha.h>

@@ -1,9 +1,9 @@
-// Who is who: members and clusters have numbers that everybody can work out.
+// Member IDs and cluster IDs, which every member computes for itself.
 //
-// Nobody hands out the first numbers. Three members that begin a cluster have the same
-// list of addresses, so each computes the same three numbers, and from them the
-// cluster's. A member that is told another list gets another cluster, and is refused at
-// the door.
+// No coordinator assigns the first IDs. The founding members have the same list of URLs,
+// so each computes the same member IDs, and from those the same cluster ID. A member that
+// is started with a different list gets a different cluster ID, and its requests are
+// rejected.
 //
 // etcd: computeMemberID and genID in server/etcdserver/api/membership.
 // Tested by rafthttp/ids_test.cpp.
@@ -21,16 +21,16 @@ namespace rafthttp {
 
 using raftpb::NodeId;
 
-/// A member's id, from the addresses at which peers reach it and the cluster's token.
-/// Whoever joins later has `now` in it, too, in seconds since 1970: an address may come
-/// back, a member may not.
+/// Computes a member's ID from its peer URLs and the cluster token. For a member that
+/// joins later, pass `now` in seconds since 1970, because a URL may be reused but an ID
+/// must not be.
 NodeId memberId(std::vector<std::string> peerUrls, std::string_view clusterToken,
                 std::optional<std::int64_t> now = {});
 
-/// A cluster's id, from those of its first members.
+/// Computes a cluster's ID from the IDs of its founding members.
 std::uint64_t clusterId(std::vector<NodeId> members);
 
-/// An id from its text, which is hexadecimal: see raft::hex.
+/// Parses a hexadecimal ID, as raft::hex writes it. Returns nothing if `text` is invalid.
 std::optional<std::uint64_t> idFromString(std::string_view text);
 
 }  // namespace rafthttp

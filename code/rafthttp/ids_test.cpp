@@ -8,7 +8,7 @@
 namespace rafthttp {
 namespace {
 
-// An etcd that is started without any options says so in its first lines.
+// etcd logs these IDs when it is started without flags.
 TEST(Ids, AreThoseThatEtcdWorksOut) {
   const NodeId alone = memberId({"http://localhost:2380"}, "etcd-cluster");
   EXPECT_EQ(raft::hex(alone), "8e9e05c52164694d");

@@ -1,4 +1,4 @@
-// Taking numbers and frames from a stream. Tested by rafthttp/codec_test.cpp.
+// Reads numbers and frames from a stream. Tested by rafthttp/codec_test.cpp.
 #include "rafthttp/incoming.hpp"
 
 #include "base/check.hpp"

@@ -1,11 +1,11 @@
-// Incoming: bytes of a stream, in whatever pieces the network brings them.
+// Incoming: buffers the bytes of a stream, which arrive in pieces of any size.
 //
-// TCP keeps the order of bytes, and knows of no messages. Three may arrive in one piece,
-// and one in a hundred. So everything here is taken whole or not at all: what is not
-// there yet is asked for again when more has come.
+// TCP preserves the order of bytes but not message boundaries. Each read therefore
+// consumes a whole item or nothing, and the caller retries after more bytes have arrived.
 //
-// A length is what a stranger says. It is compared with a limit at once, and no room is
-// made for it: memory grows with what has arrived, and no further than one message may.
+// A length field is untrusted input. It is checked against the limit at once, and no
+// memory is reserved for it. The buffer grows only with the bytes that have arrived, up
+// to the size limit of one message.
 //
 // Tested by rafthttp/codec_test.cpp.
 #pragma once
@@ -20,29 +20,31 @@
 
 namespace rafthttp {
 
-/// The largest message that is read: 64 MiB. The state of a snapshot is not in it.
-/// (etcd: 512 MB on the stream of messages, 64 MiB for those that bring a snapshot.)
+/// The maximum size of a message: 64 MiB, not counting a snapshot's state. (etcd: 512 MB
+/// on the message stream, and 64 MiB for a message with a snapshot.)
 inline constexpr std::uint64_t kMessageLimit = 64U << 20U;
 
-/// Bytes that have arrived and were not taken yet.
+/// A buffer of bytes that have been received but not yet consumed.
 class Incoming {
  public:
-  void add(std::string_view bytes);  ///< what the connection brings
+  void add(std::string_view bytes);  ///< Appends bytes from the connection.
 
-  std::optional<std::uint8_t> byte();     ///< the next one
-  std::optional<std::uint64_t> number();  ///< eight bytes, the highest first
+  /// Consumes one byte, if one has arrived.
+  std::optional<std::uint8_t> byte();
+  /// Consumes an 8-byte big-endian number, if it has arrived completely.
+  std::optional<std::uint64_t> number();
 
-  /// A length, and as many bytes, which are there until the next add().
+  /// Consumes a length and that many bytes. The result is valid until the next add().
   std::optional<std::string_view> frame();
 
-  /// A message begins: what it may take of the limit is counted from here.
+  /// Starts a new message, whose frames together may have kMessageLimit bytes.
   void begin() { left_ = kMessageLimit; }
 
-  /// All that has not been taken, until the next add().
+  /// Returns the unconsumed bytes, which are valid until the next add().
   std::string_view rest() const { return std::string_view(bytes_).substr(taken_); }
 
-  void fail(Error why) { error_ = why; }  ///< nothing more can be understood
-  Error error() const { return error_; }  ///< why that is so, or nothing
+  void fail(Error why) { error_ = why; }  ///< Marks the stream as undecodable.
+  Error error() const { return error_; }  ///< Returns the decoding error, if any.
 
  private:
   std::string bytes_;
@@ -51,10 +53,10 @@ class Incoming {
   Error error_;
 };
 
-/// Appends eight bytes, the highest first.
+/// Appends `number` as 8 bytes, big-endian.
 void putNumber(std::string& out, std::uint64_t number);
 
-/// Appends a length and the bytes.
+/// Appends a frame: the length of `bytes`, and then `bytes`.
 void putFrame(std::string& out, std::string_view bytes);
 
 }  // namespace rafthttp

@@ -1,4 +1,4 @@
-// A thread that takes connections. Tested by rafthttp/handler_test.cpp.
+// The thread that accepts connections. Tested by rafthttp/handler_test.cpp.
 #include "rafthttp/listener.hpp"
 
 #include <sys/socket.h>
@@ -10,17 +10,18 @@
 namespace rafthttp {
 namespace {
 
-// The library's own choice is SO_REUSEPORT: two processes could have one port, and each
-// would get half of what is said.
+// The library's default is SO_REUSEPORT, with which two processes could bind the same
+// port and each receive half of the connections.
 void reuseAddress(int socket) {
   const int yes = 1;
   setsockopt(socket, SOL_SOCKET, SO_REUSEADDR, &yes, sizeof(yes));
 }
 
-constexpr int kBacklog = 1024;  // who may call at the same moment; the library's is 5
+constexpr int kBacklog = 1024;  // pending connections; the library's default is 5
 
-// A server's threads. The library asks for their end as soon as it takes no more
-// connections, and tells nobody else before the last has ended. A stream may never end.
+// Wraps a server's task queue to detect when the server stops accepting connections. The
+// library calls shutdown() at once, but returns from listening only after the last
+// connection has ended, and a stream may never end.
 class Watched final : public httplib::TaskQueue {
  public:
   Watched(httplib::TaskQueue* threads, std::function<void()> over)
@@ -80,8 +81,8 @@ void Listener::listen() {
 }
 
 Listener::~Listener() {
-  while (!server_->is_running() && !isOver_) csp::yield();  // or stop() would be in vain
-  if (!isOver_) server_->stop();  // else its socket may be somebody else's by now
+  while (!server_->is_running() && !isOver_) csp::yield();  // an early stop() is ignored
+  if (!isOver_) server_->stop();  // otherwise the descriptor may have been reused
   thread_.join();
 }
 

@@ -1,4 +1,4 @@
-// Listener: a server at work on an address. Tested by rafthttp/handler_test.cpp.
+// Listener: runs an HTTP server on an address. Tested by rafthttp/handler_test.cpp.
 #pragma once
 
 #include <memory>
@@ -11,19 +11,20 @@
 
 namespace rafthttp {
 
-/// Answers from the moment it is made, on threads of its own.
+/// Serves requests on its own threads, from its creation until its destruction.
 class Listener {
  public:
-  /// At the address in `url`; port 0 means any that is free. std::errc::address_in_use:
-  /// somebody else has it.
+  /// Starts `server` at `url`; port 0 selects a free port. Fails with
+  /// std::errc::address_in_use if the port is taken.
   static base::Result<std::unique_ptr<Listener>> open(
       const std::string& url, std::unique_ptr<httplib::Server> server);
 
-  ~Listener();  ///< waits for answers that are under way
+  ~Listener();  ///< Waits for the responses that are in flight.
 
-  int port() const { return port_; }  ///< the one it has
+  int port() const { return port_; }  ///< Returns the port that the server listens on.
 
-  /// Why it takes no more connections: the machine has refused one. It does not recover.
+  /// Returns a channel that receives the error when accept() fails permanently. The
+  /// listener does not recover from that error.
   csp::RecvChannel<Error> ended() const { return ended_; }
 
  private:

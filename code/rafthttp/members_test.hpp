@@ -1,5 +1,5 @@
-// Members for tests: each has a transport and an address on this machine, and writes down
-// what its Raft would hear.
+// Members for tests. Each has a transport and a local port, and records what its Raft
+// would receive.
 #pragma once
 
 #include <gtest/gtest.h>
@@ -15,7 +15,7 @@
 
 namespace rafthttp {
 
-/// Tries until it is so, for at most ten seconds.
+/// Polls `condition` for at most 20 seconds, and returns whether it became true.
 template <class Condition>
 bool eventually(Condition condition) {
   const auto end = csp::fromNow(std::chrono::seconds(20));
@@ -26,12 +26,12 @@ bool eventually(Condition condition) {
   return true;
 }
 
-/// Of cluster 7, unless another one is wanted.
+/// Returns the configuration of a member, by default in cluster 7.
 inline Config member(raft::NodeId id, std::uint64_t cluster = 7) {
   return {.id = id, .clusterId = cluster};
 }
 
-/// From one member to another.
+/// Returns a heartbeat from one member to another.
 inline Message heartbeat(raft::NodeId from, raft::NodeId to, raft::Index commit = 0) {
   return {.type = raftpb::MessageType::MsgHeartbeat,
           .to = to,
@@ -40,7 +40,7 @@ inline Message heartbeat(raft::NodeId from, raft::NodeId to, raft::Index commit 
           .commit = commit};
 }
 
-/// One of them.
+/// A transport with a listener and a fake Raft.
 class TestMember {
  public:
   explicit TestMember(Config config, const std::string& url = "http://127.0.0.1:0")
@@ -70,7 +70,7 @@ class TestMember {
   std::unique_ptr<Listener> listener;
 };
 
-/// Both know each other, and hear each other.
+/// Makes the two members peers of each other, and waits until their streams are open.
 inline void connect(TestMember& one, TestMember& other) {
   const raft::NodeId first = one.transport.config().id;
   const raft::NodeId second = other.transport.config().id;

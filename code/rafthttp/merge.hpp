@@ -1,8 +1,8 @@
-// Merge: a snapshot's two halves, which travel apart.
+// Merges and splits the two parts of a snapshot, which are sent separately.
 //
-// The first is small, and travels in the message: who the members are. The application's
-// state comes behind it. Raft knows of one snapshot, so here they are one again: a frame,
-// and the rest.
+// The membership is small and is sent inside the message. The application's state follows
+// the message. Raft handles a snapshot as one value, so the merged form is a frame with
+// the membership, followed by the state.
 //
 // etcd: createMergedSnapshotMessage in server/etcdserver/snapshot_merge.go. Tested by
 // rafthttp/merge_test.cpp.
@@ -13,16 +13,16 @@
 
 namespace rafthttp {
 
-/// What a snapshot holds.
+/// The two parts of a snapshot's data.
 struct Halves {
-  std::string_view members;  ///< empty, if they are not in it
-  std::string_view state;    ///< of the application
+  std::string_view members;  ///< The encoded membership; may be empty.
+  std::string_view state;    ///< The application's state.
 };
 
-/// Both, as one. Without members, it is the state alone.
+/// Joins both parts. If the membership is empty, the result is the state alone.
 std::string merge(const Halves& halves);
 
-/// And back. They are there as long as `data` is.
+/// Reverses merge(). The results point into `data`.
 Halves split(std::string_view data);
 
 }  // namespace rafthttp

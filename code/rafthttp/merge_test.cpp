@@ -14,7 +14,7 @@ TEST(Merge, BringsBothHalvesBack) {
   }
 }
 
-// A state without members before it may begin with zeros, as etcd's does, or with words.
+// A state without a membership may begin with zeros, as etcd's does, or with text.
 TEST(Merge, TakesNoLengthForWhatIsNotThere) {
   for (const std::string& data :
        {std::string(8, '\xff'), std::string(20, '\0'), std::string("\0\0\0\0\0\0\0\5", 8),

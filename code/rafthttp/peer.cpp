@@ -1,4 +1,5 @@
-// Choosing a way, and keeping the streams open. Tested by rafthttp/peer_test.cpp.
+// Picks a route for each message, and keeps the streams open. Tested by
+// rafthttp/peer_test.cpp.
 #include "rafthttp/peer.hpp"
 
 #include <system_error>
@@ -33,7 +34,7 @@ Peer::Peer(const Config& config, Raft& raft, raft::NodeId id,
     for (StreamReader* reader : {&msgAppV2Reader_, &reader_}) {
       listeners_.emplace_back([this, reader] { listen(*reader); });
     }
-  } catch (const std::system_error&) {  // as in Pipeline
+  } catch (const std::system_error&) {  // no thread could be created
     stop();
     throw;
   }
@@ -68,7 +69,7 @@ csp::Channel<Message> Peer::pick(const Message& m) const {
 void Peer::attachOutgoingConn(StreamType type, const StreamWriter::Write& write) {
   const auto codec = newCodec(type, config_.id, id_);
   (type == StreamType::MsgAppV2 ? msgAppV2Writer_ : writer_).writeTo(write, *codec);
-  // What was on its way is lost, unless it arrived in the last moment.
+  // Messages in flight on the closed connection have probably been lost.
   if (!until_.context.err()) raft_.reportUnreachable(id_);
 }
 

@@ -1,8 +1,8 @@
-// Peer: another member, and the ways there.
+// Peer: the connections to one other member.
 //
-// A MsgApp goes by the stream that is made for it, the rest by the other one. While there
-// is no stream, and for snapshots, there is the pipeline. Whatever finds its way full is
-// dropped: Raft sends again what is missing, but it can't wait.
+// MsgApp uses its own stream, and other messages use the message stream. Snapshots use
+// the pipeline, as do all messages while no stream is open. A message is dropped if its
+// queue is full, because Raft retransmits lost messages but must never block.
 //
 // etcd: peer.go. Tested by rafthttp/peer_test.cpp.
 #pragma once
@@ -16,29 +16,33 @@
 
 namespace rafthttp {
 
-/// Any thread may call it.
+/// Sends messages to one member and receives its streams. Any thread may call it.
 class Peer {
  public:
   Peer(const Config& config, Raft& raft, raft::NodeId id, std::vector<std::string> urls,
        const StreamReader::Deliver& deliver);
   ~Peer() { stop(); }
 
-  /// Never waits, and promises nothing. If the message can't be taken, Raft hears of it.
+  /// Queues `m` without blocking; delivery is not guaranteed. If the queue is full, drops
+  /// the message and reports the peer to Raft as unreachable.
   void send(const Message& m);
 
-  /// Writes to a connection that the peer has opened, until it ends.
+  /// Writes messages to a connection that the peer has opened, until the connection ends.
   void attachOutgoingConn(StreamType type, const StreamWriter::Write& write);
 
-  const std::vector<std::string>& urls() const { return urls_; }  ///< where it is
-  bool isActive() const { return status_.isActive(); }            ///< do we hear it?
+  /// Returns the peer's URLs.
+  const std::vector<std::string>& urls() const { return urls_; }
+  /// Returns whether the peer responded to the last request for a stream.
+  bool isActive() const { return status_.isActive(); }
 #if STAGE >= LEASE
-  const PeerStatus& status() const { return status_; }  ///< and since when
+  /// Returns the status, which also records since when the peer has been active.
+  const PeerStatus& status() const { return status_; }
 #endif
 
-  /// Does it listen to both streams?
+  /// Returns whether the peer has opened both streams.
   bool hasStreams() const { return msgAppV2Writer_.messages() && writer_.messages(); }
 
-  void stop();  ///< ends all connections; may be called again
+  void stop();  ///< Closes all connections. May be called more than once.
 
  private:
   csp::Channel<Message> pick(const Message& m) const;

@@ -1,4 +1,4 @@
-// One line in the log for each change. Tested by rafthttp/peer_test.cpp.
+// Logs one line for each change of status. Tested by rafthttp/peer_test.cpp.
 #include "rafthttp/peer_status.hpp"
 
 #include <utility>
@@ -8,7 +8,7 @@
 namespace rafthttp {
 namespace {
 
-constexpr int kIntroduction = 40;  // two seconds, with both streams
+constexpr int kIntroduction = 40;  // failures; about 2 s of retries on two streams
 
 }  // namespace
 
@@ -26,7 +26,7 @@ void PeerStatus::activate() {
 void PeerStatus::deactivate(Error reason) {
   const csp::MutexLock lock(lock_);
   isActive_ = false;
-  if (reason == base::Errc::Canceled) return;  // it was ended here
+  if (reason == base::Errc::Canceled) return;  // this member closed the connection
   const bool isBeginning =
       reason == Errc::MemberNotFound || reason == Errc::UnexpectedStatus;
   if (isBeginning && ++unknown_ < kIntroduction) return;

@@ -1,8 +1,9 @@
-// PeerStatus: can we hear a peer? The log says so when it changes, and why we can't.
+// PeerStatus: tracks whether a peer is reachable, and logs each change with its reason.
 //
-// A peer that is away is called ten times a second, and may refuse us at each address for
-// another reason. Each reason is said once, until the peer is heard again. Whoever has
-// just begun knows nobody yet, and that is said only if it stays so.
+// An unreachable peer is retried ten times a second, and each of its URLs may fail for a
+// different reason. Each reason is logged once, until the peer is active again. A peer
+// that has just started does not know the other members yet, so that error is logged only
+// if it persists.
 //
 // etcd: peer_status.go. Tested by rafthttp/peer_test.cpp.
 #pragma once
@@ -16,17 +17,18 @@
 
 namespace rafthttp {
 
-/// Of one peer. Any thread may call it.
+/// The connection status of one peer. Any thread may call it.
 class PeerStatus {
  public:
   PeerStatus(const raft::Logger& logger, raft::NodeId peer)
       : logger_(logger), peer_(peer) {}
 
-  void activate();                ///< it has answered
-  void deactivate(Error reason);  ///< it has not, or no longer
-  bool isActive() const;          ///< did it answer, last time?
+  void activate();                ///< Records that the peer has responded.
+  void deactivate(Error reason);  ///< Records that a connection failed or broke.
+  bool isActive() const;          ///< Returns whether the last attempt succeeded.
 #if STAGE >= LEASE
-  bool isActiveSince(csp::Clock::time_point then) const;  ///< and each time since then?
+  /// Returns whether the peer has been active without interruption since `then`.
+  bool isActiveSince(csp::Clock::time_point then) const;
 #endif
 
  private:

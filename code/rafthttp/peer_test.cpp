@@ -10,7 +10,7 @@ namespace {
 using raft::SnapshotStatus;
 using raftpb::MessageType;
 
-const std::string kNobody = "http://127.0.0.1:1";  // a port that nobody has
+const std::string kNobody = "http://127.0.0.1:1";  // no process listens on this port
 
 Message to2(MessageType type) {
   Message m{.type = type, .to = 2, .from = 1, .term = 3};
@@ -18,7 +18,7 @@ Message to2(MessageType type) {
   return m;
 }
 
-// Peers that take a call, and give no answer.
+// A peer that accepts requests and never responds.
 class Silent {
  public:
   Silent() {
@@ -53,7 +53,7 @@ class PeerOfOne : public testing::Test {
   Heard heard;
 };
 
-// Raft waits for the report of each, and sends that member nothing meanwhile.
+// Raft sends a member no entries while it waits for the report of a snapshot.
 TEST_F(PeerOfOne, ReportsEverySnapshotThatIsStillQueuedWhenItGoes) {
   const Silent there;
   auto pipeline = std::make_unique<Pipeline>(config, heard, 2, std::vector{there.url()});
@@ -66,7 +66,7 @@ TEST_F(PeerOfOne, ReportsEverySnapshotThatIsStillQueuedWhenItGoes) {
   }
 }
 
-// Nobody answers, and a snapshot's sender has all the time in the world.
+// The peer never responds, and a snapshot request has practically no timeout.
 TEST_F(PeerOfOne, GoesAtOnceWhateverACallIsDoing) {
   const Silent there;
   for (int i = 0; i < 100; ++i) {
@@ -102,12 +102,12 @@ TEST_F(PeerOfOne, SendsEachMessageItsOwnWay) {
     connections.emplace_back([&] {
       peer->attachOutgoingConn(stream.type, [&](std::string_view bytes) {
         stream.bytes += bytes;
-        return false;  // the first thing that is said is the last
+        return false;  // the connection breaks after the first write
       });
     });
   }
   ASSERT_TRUE(eventually([&] { return peer->hasStreams(); }));
-  peer->send(to2(MessageType::MsgSnap));  // by the pipeline, or nobody would report it
+  peer->send(to2(MessageType::MsgSnap));  // only the pipeline reports snapshots
   EXPECT_EQ(heard.nextReport(), SnapshotStatus::SnapshotFailure);
   peer->send(to2(MessageType::MsgApp));
   peer->send(to2(MessageType::MsgVote));
@@ -142,7 +142,7 @@ TEST_F(PeerOfOne, HasStreamsWhenThePeerListensToBoth) {
   }
 }
 
-// The new connection's other end has not heard what the old one's has.
+// The decoder of a new connection does not have the state of the old decoder.
 TEST_F(PeerOfOne, SaysEverythingAgainOnANewConnection) {
   const auto peer = peerAt(kNobody);
   Message append = to2(MessageType::MsgApp);
@@ -155,7 +155,7 @@ TEST_F(PeerOfOne, SaysEverythingAgainOnANewConnection) {
         return false;
       });
     });
-    // While there is no stream, it goes by the pipeline.
+    // Until the stream is attached, the message uses the pipeline.
     append.index = index;
     append.entries = {{.term = append.term, .index = index + 1}};
     while (said.size() == 0) {
@@ -169,7 +169,7 @@ TEST_F(PeerOfOne, SaysEverythingAgainOnANewConnection) {
   }
 }
 
-// It has not heard of us yet, and need not hear a thousand times a second.
+// A peer that does not know this member yet must not be flooded with retries.
 TEST_F(PeerOfOne, WaitsAMomentBeforeItCallsAgain) {
   std::atomic<int> called = 0;
   auto server = newServer({});
@@ -186,7 +186,7 @@ TEST_F(PeerOfOne, WaitsAMomentBeforeItCallsAgain) {
   EXPECT_LE(calls, 2 * (tenths + 1));
 }
 
-// A leader that is told so asks where the follower stands.
+// After this report, a leader probes the follower's log again.
 TEST_F(PeerOfOne, ReportsEachConnectionThatEndsThoughNothingWasSent) {
   const auto peer = peerAt(kNobody);
   const auto connect = [&] {
@@ -196,7 +196,7 @@ TEST_F(PeerOfOne, ReportsEachConnectionThatEndsThoughNothingWasSent) {
     });
   };
   std::vector<csp::Thread> connections;
-  for (int ended = 0; ended < 3; ++ended) {  // each takes the place of the last one
+  for (int ended = 0; ended < 3; ++ended) {  // each connection replaces the last
     EXPECT_TRUE(eventually([&] { return heard.unreachable == std::max(0, ended - 1); }));
     connections.push_back(connect());
   }
@@ -228,7 +228,7 @@ TEST(PeerStatus, SaysEachChangeOnceAndEachReason) {
   }
 }
 
-// It knows nobody yet, and each start would begin with a warning.
+// A peer that has just started knows no members, so every start would log a warning.
 TEST(PeerStatus, GivesWhoeverHasJustBegunAMoment) {
   std::vector<std::string> log;
   const raft::Logger logger(
@@ -243,7 +243,7 @@ TEST(PeerStatus, GivesWhoeverHasJustBegunAMoment) {
   EXPECT_EQ(log.back(), "peer 2 became inactive: member not found");
 }
 
-// Somebody who answers each call with a name.
+// Starts a server that responds to every request with `name`.
 std::unique_ptr<Listener> listenAs(const std::string& name, int port = 0) {
   auto server = newServer({});
   server->Get("/", [name](const httplib::Request&, httplib::Response& response) {

@@ -27,8 +27,8 @@ httplib::Result postMessage(httplib::Client& client, const httplib::Headers& hea
   return client.Post("/raft", headers, raftpb::marshal(m), "application/protobuf");
 }
 
-// A member writes a snapshot to its disk before it answers, and may say nothing for
-// minutes. So it is the system that asks whether the machine is still there.
+// A member writes a snapshot to disk before it responds, which may take minutes. TCP
+// keepalive therefore replaces the timeouts for detecting a dead peer.
 void waitForTheDisk(httplib::Client& client) {
   constexpr std::chrono::hours kForever{24};
   client.set_read_timeout(kForever);
@@ -46,7 +46,7 @@ void waitForTheDisk(httplib::Client& client) {
 httplib::Result postSnapshot(Caller& caller, httplib::Client& client,
                              const httplib::Headers& headers, LeavingSnapshot snapshot) {
   const auto write = [&](std::size_t offset, std::size_t, httplib::DataSink& sink) {
-    if (caller.isStopped()) return false;  // which a connection that began later missed
+    if (caller.isStopped()) return false;  // stop() misses a later connection
     const std::string_view piece = snapshot.from(offset);
     return !piece.empty() && sink.write(piece.data(), piece.size());
   };
@@ -55,7 +55,7 @@ httplib::Result postSnapshot(Caller& caller, httplib::Client& client,
                      "application/octet-stream");
 }
 #else
-// The message first, then the state, which can be large: it is not copied.
+// Sends the message and then the state, which is not copied because it can be large.
 httplib::Result postSnapshot(Caller& caller, httplib::Client& client,
                              const httplib::Headers& headers, Message m) {
   raftpb::Snapshot snapshot = *m.snapshot;
@@ -65,7 +65,7 @@ httplib::Result postSnapshot(Caller& caller, httplib::Client& client,
   std::string head;
   MessageCodec().encode(m, head);
   const auto write = [&](std::size_t offset, std::size_t, httplib::DataSink& sink) {
-    if (caller.isStopped()) return false;  // which a connection that began later missed
+    if (caller.isStopped()) return false;  // stop() misses a later connection
     const std::string_view rest = offset < head.size()
                                       ? std::string_view(head).substr(offset)
                                       : state.substr(offset - head.size());
@@ -87,7 +87,7 @@ Pipeline::Pipeline(const Config& config, Raft& raft, raft::NodeId peer,
       Caller& caller = callers_.emplace_back(config, peer, urls);
       threads_.emplace_back([this, &caller] { handle(caller); });
     }
-  } catch (const std::system_error&) {  // the machine has no thread for the next one
+  } catch (const std::system_error&) {  // no further thread could be created
     stop();
     throw;
   }
@@ -101,7 +101,7 @@ void Pipeline::stop() {
 
 Pipeline::~Pipeline() {
   stop();
-  while (messages_.size() > 0) {  // or Raft would wait for a snapshot that nobody sends
+  while (messages_.size() > 0) {  // Raft waits for a report on every snapshot
     const Message m = *messages_.recv();
     if (m.type != MessageType::MsgSnap) continue;
     raft_.reportSnapshot(m.to, raft::SnapshotStatus::SnapshotFailure);

@@ -1,8 +1,8 @@
-// Pipeline: a request for each message, when there is no stream, and for snapshots.
+// Pipeline: sends one HTTP request per message. It carries snapshots, and all messages
+// while no stream is open.
 //
-// The first messages to a peer come before any stream does, and so do all those to a
-// member that does not know us yet. A snapshot would block a stream for as long as it
-// takes.
+// No stream exists yet for the first messages to a peer, or for a member that does not
+// know this member. A snapshot would block a stream for the whole transfer.
 //
 // etcd: pipeline.go and snapshot_sender.go. Tested by rafthttp/peer_test.cpp.
 #pragma once
@@ -19,15 +19,15 @@
 
 namespace rafthttp {
 
-/// To one peer. Four messages may be on their way at the same time, so they may overtake
-/// each other.
+/// Posts messages to one peer. Up to four requests are in flight at a time, so messages
+/// may be reordered.
 class Pipeline {
  public:
   Pipeline(const Config& config, Raft& raft, raft::NodeId peer,
            const std::vector<std::string>& urls);
   ~Pipeline();
 
-  /// What is put in here is sent, and Raft hears of it if it can't be.
+  /// Returns the queue of messages to send. Each failure is reported to Raft.
   const csp::Channel<Message>& messages() const { return messages_; }
 
  private:

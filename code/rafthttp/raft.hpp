@@ -1,4 +1,5 @@
-// Raft: whom the transport works for. Tested by rafthttp/transport_test.cpp.
+// Raft: the interface through which the transport calls its member. Tested by
+// rafthttp/transport_test.cpp.
 #pragma once
 
 #include "csp/context.hpp"
@@ -10,31 +11,35 @@
 
 namespace rafthttp {
 
-/// Takes what peers send, and hears how sending went. All functions are called by many
-/// threads. etcd: the interface Raft in transport.go.
+/// Receives the peers' messages and the results of sending. Many threads call these
+/// functions concurrently. etcd: the interface Raft in transport.go.
 class Raft {
  public:
   virtual ~Raft() = default;
 
-  /// A message has come. This may wait; a proposal does, while there is no leader.
+  /// Handles a received message. May block, as a proposal does while there is no leader.
   virtual Error process(const csp::Context& ctx, raftpb::Message m) = 0;
 
-  /// Was that member removed from the cluster? Then it is told so.
+  /// Returns whether member `id` was removed. The transport rejects that member's
+  /// requests.
   virtual bool isIdRemoved(raft::NodeId id) = 0;
 
-  virtual void reportUnreachable(raft::NodeId id) = 0;  ///< see RawNode
-  virtual void reportSnapshot(raft::NodeId id, raft::SnapshotStatus status) = 0;  ///< too
+  /// Reports that a message to `id` may have been lost: see RawNode::reportUnreachable.
+  virtual void reportUnreachable(raft::NodeId id) = 0;
+  /// Reports the result of sending a snapshot to `id`: see RawNode::reportSnapshot.
+  virtual void reportSnapshot(raft::NodeId id, raft::SnapshotStatus status) = 0;
 
-  /// A peer says that we were removed, for good.
+  /// Reports that, according to a peer, this member was permanently removed.
   virtual void reportRemoved() = 0;
 #if STAGE >= SEAT
 
-  /// Where it keeps the states of snapshots; null: in memory, with the messages.
+  /// Returns the storage for the states of snapshots, or null if the states are kept in
+  /// memory, inside the messages.
   virtual States* states() { return nullptr; }
 #endif
 #if STAGE >= API
 
-  /// Sees each message before process() does. True: it has dealt with it.
+  /// Is called for each message before process(). Returns true to consume the message.
   virtual bool intercept(const raftpb::Message& /*m*/) { return false; }
 #endif
 };

@@ -1,5 +1,5 @@
-// States: for a member that keeps the states of snapshots in files, because they may be
-// larger than its memory. They come and go piece by piece.
+// States: the interface of a member that stores the states of snapshots in files, because
+// they may not fit in memory. States are sent and received in pieces.
 //
 // etcd: SaveDBFrom in server/etcdserver/api/snap/db.go. Tested by
 // rafthttp/big_states_test.cpp.
@@ -15,26 +15,29 @@
 
 namespace rafthttp {
 
-/// A state on its way in. Unless finish() has said that it stays, it goes with this
-/// object.
+/// A state that is being received. The destructor discards the state unless finish() has
+/// succeeded.
 class ArrivingState {
  public:
   virtual ~ArrivingState() = default;
 
-  virtual base::Error add(std::string_view piece) = 0;  ///< an error: send no more
-  virtual base::Error finish() = 0;                     ///< that was all of it
+  /// Appends `piece`. After an error, the caller must add no more pieces.
+  virtual base::Error add(std::string_view piece) = 0;
+  /// Marks the state as complete and keeps it.
+  virtual base::Error finish() = 0;
 };
 
-/// Any thread may call it.
+/// The files that hold the states of snapshots. Any thread may call it.
 class States {
  public:
   virtual ~States() = default;
 
-  /// A leader begins to send the state of the snapshot in this message.
+  /// Starts to receive the state of the snapshot in `m`.
   virtual base::Result<std::unique_ptr<ArrivingState>> receive(
       const raftpb::Message& m) = 0;
 
-  /// What follows a snapshot that is to be sent; null: all of it is in the message.
+  /// Opens the state of a snapshot for sending. Returns null if the message contains the
+  /// whole state.
   virtual base::Result<fs::FilePtr> open(const raftpb::SnapshotMetadata& snapshot) = 0;
 };
 

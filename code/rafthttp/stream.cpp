@@ -37,7 +37,7 @@ void StreamWriter::writeTo(const Write& write, Codec& codec) {
   std::string bytes;
   csp::RecvChannel<csp::TimePoint> heartbeat = csp::after(kLinkHeartbeat);
 
-  // Nobody else takes from this channel, so what is in it will still be there.
+  // Only this thread receives from the channel, so recv() cannot block after size() > 0.
   const auto take = [&](const Message& m) {
     codec.encode(m, bytes);
     while (mine.messages.size() > 0 && bytes.size() < kBatch) {
@@ -112,7 +112,7 @@ Error StreamReader::listen() {
     return answer;
   });
   if (in.error()) error = in.error();
-  if (error) status_.deactivate(error);  // a peer may also end a stream in good order
+  if (error) status_.deactivate(error);  // a peer may also close a stream cleanly
   return error;
 }
 

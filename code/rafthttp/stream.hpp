@@ -1,12 +1,12 @@
-// Streams: answers that never end, in which one member writes to another.
+// Streams: endless HTTP responses in which one member sends messages to another.
 //
-// Whoever wants to hear asks for it, with a GET. The other side answers 200, and writes
-// messages until the connection breaks. Then the listener asks again. So both members
-// write on connections that the other has opened, and a message has no answer to wait
-// for.
+// The receiver opens a stream with a GET request. The sender responds with 200 and writes
+// messages until the connection breaks, and then the receiver reconnects. Each member
+// therefore writes on connections that its peer has opened, and never waits for a
+// response to a message.
 //
-// A quiet connection and a dead one look the same. So something is said on each every
-// 1.7 seconds; whoever hears nothing for five has lost it.
+// An idle connection looks the same as a dead one. The writer therefore sends a link
+// heartbeat every 1.7 seconds, and the reader gives up after 5 seconds without data.
 //
 // etcd: stream.go. Tested by rafthttp/stream_test.cpp.
 #pragma once
@@ -24,25 +24,25 @@
 
 namespace rafthttp {
 
-/// Which of the two streams.
+/// Selects the general message stream or the MsgApp stream.
 enum class StreamType : std::uint8_t { Message, MsgAppV2 };
 
-/// The codec of one end, for messages from one member to another.
+/// Returns a new codec for a stream that carries messages from `from` to `to`.
 std::unique_ptr<Codec> newCodec(StreamType type, raft::NodeId from, raft::NodeId to);
 
-/// The side that writes. One connection counts: the last one.
+/// The sending side of a stream. Only the most recent connection is used.
 class StreamWriter {
  public:
   explicit StreamWriter(csp::Context until) : until_(std::move(until)) {}
 
-  /// What is put in here is written. Nil while nobody listens.
+  /// Returns the queue of the current connection, or a nil channel if there is none.
   csp::Channel<Message> messages() const;
 
-  /// Puts bytes on the connection; false when it is broken.
+  /// Writes bytes to the connection. Returns false if the connection is broken.
   using Write = std::function<bool(std::string_view bytes)>;
 
-  /// Writes until the connection breaks, or another one takes its place. What has not
-  /// been written by then is lost.
+  /// Writes queued messages until the connection breaks or a newer one replaces it.
+  /// Messages that are still queued then are dropped.
   void writeTo(const Write& write, Codec& codec);
 
  private:
@@ -58,7 +58,7 @@ class StreamWriter {
   std::optional<Connection> last_ RAFT_GUARDED_BY(lock_);
 };
 
-/// The side that listens: it asks for a stream, again and again.
+/// The receiving side of a stream. Each call of listen() opens a new connection.
 class StreamReader {
  public:
   using Deliver = std::function<void(Message m)>;
@@ -66,10 +66,12 @@ class StreamReader {
   StreamReader(const Config& config, StreamType type, raft::NodeId peer,
                std::vector<std::string> urls, PeerStatus& status, Deliver deliver);
 
-  /// Hands over what comes in, until the connection ends. Says why it did.
+  /// Opens the stream and delivers its messages until the connection ends. Returns the
+  /// reason, which is empty if the peer closed the stream cleanly.
   Error listen();
 
-  void stop() { caller_.stop(); }  ///< listen() ends now, and whenever it is called
+  /// Makes the current and all later calls of listen() return.
+  void stop() { caller_.stop(); }
 
  private:
   const Config& config_;

@@ -1,8 +1,8 @@
-// A fuzzer for the streams. Whatever comes, a codec reads messages, or stops and says
-// why. What the stream of messages has brought can be said and read again.
+// A fuzzer for the stream codecs. For any input, a codec must decode messages or report
+// an error. Messages from the message stream must survive encoding and decoding again.
 //
-// The first byte says in which pieces the others arrive. To run it, see
-// raftpb/codec_fuzz.cpp.
+// The first byte sets the size of the pieces in which the other bytes arrive. To run the
+// fuzzer, see raftpb/codec_fuzz.cpp.
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>

@@ -11,7 +11,7 @@ using raftpb::MessageType;
 
 const Message kVote{.type = MessageType::MsgVote, .to = 1, .from = 2, .term = 4};
 
-// A peer that hears what a StreamWriter says, on a connection of its own.
+// Attaches a connection to a StreamWriter and records the messages written to it.
 class Ear {
  public:
   explicit Ear(StreamWriter& writer)
@@ -39,7 +39,7 @@ class Ear {
   csp::Thread thread_;
 };
 
-// A peer calls again, because its connection is broken. We learn that later.
+// A peer reconnects before the writer has noticed that the old connection is broken.
 TEST(StreamWriter, KeepsTheNewConnectionWhenTheOldOneEnds) {
   const auto until = csp::withCancel({});
   StreamWriter writer(until.context);
@@ -66,7 +66,7 @@ TEST(StreamWriter, HasNoConnectionAnyMoreWhenTheLastOneEnds) {
   }
 }
 
-// Whoever hears nothing for five seconds gives the connection up.
+// A reader closes a connection that is silent for 5 seconds.
 TEST(StreamWriter, SaysAgainAndAgainThatItIsThere) {
   const auto patience = csp::withTimeout({}, kConnTimeout);
   StreamWriter writer(patience.context);
@@ -83,7 +83,7 @@ TEST(StreamWriter, SaysAgainAndAgainThatItIsThere) {
   EXPECT_EQ(heard, 2);
 }
 
-// A peer that says on each stream what it was told to, and then ends it.
+// A peer that sends the given bytes on each stream and then closes the stream.
 class Speaker {
  public:
   explicit Speaker(std::vector<std::string> streams) : streams_(std::move(streams)) {
@@ -103,10 +103,10 @@ class Speaker {
   std::unique_ptr<Listener> listener_;
 };
 
-// What a StreamReader hands over, and what the log says.
+// Records the messages that a StreamReader delivers, and its log lines.
 class Reader : public testing::Test {
  protected:
-  // Listens once to each stream.
+  // Calls listen() once for each stream.
   Error listenTo(const std::vector<std::string>& streams, StreamType type) {
     const Speaker speaker(streams);
     StreamReader reader(config, type, 2, {speaker.url()}, status,
@@ -132,7 +132,7 @@ TEST_F(Reader, SaysWhyItCanNotReadAStream) {
                      "peer 2 became inactive: failed to parse type in msgappv2 stream"}));
 }
 
-// What was there of a message when the connection broke belongs to no other.
+// A partial message from a broken connection must not affect the next connection.
 TEST_F(Reader, BeginsAnewWithEachConnection) {
   const Message append{.type = MessageType::MsgApp,
                        .to = 1,
@@ -148,7 +148,7 @@ TEST_F(Reader, BeginsAnewWithEachConnection) {
   EXPECT_EQ(heard, (std::vector<Message>{append, append}));
 }
 
-// "Still here" is no message of Raft's.
+// Link heartbeats are not Raft messages.
 TEST_F(Reader, HandsOverWhatOthersSayAndNoHeartbeatOfTheConnection) {
   std::string said;
   for (const Message& m : {linkHeartbeat(), kVote, linkHeartbeat(), kVote}) {

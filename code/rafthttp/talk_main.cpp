@@ -1,10 +1,10 @@
-// talk: sends made-up messages to a peer that sends them back, and looks whether they
-// come as they went.
+// talk: sends random messages to a peer that echoes them, and checks that they return
+// unchanged.
 //
 //   talk COUNT                   the peer is another member in this process
-//   talk COUNT URL THEIR-URL     it is another program: we are member 1, it is member 2
+//   talk COUNT URL THEIR-URL     the peer is another program, member 2; talk is member 1
 //
-// code/conformance/etcd/peer is such a program, with etcd's own transport in it.
+// code/conformance/etcd/peer is such a program, built on etcd's own transport.
 #include <array>
 #include <charconv>
 #include <cstdio>
@@ -25,7 +25,7 @@ namespace {
 using raftpb::Message;
 using raftpb::MessageType;
 
-constexpr int kAtOnce = 50;  // on their way; without a stream there is room for 64
+constexpr int kAtOnce = 50;  // messages in flight; the pipeline's queue holds 64
 
 constexpr std::array kTypes = {
     MessageType::MsgApp,        MessageType::MsgApp,           MessageType::MsgApp,
@@ -34,7 +34,7 @@ constexpr std::array kTypes = {
     MessageType::MsgProp,       MessageType::MsgHeartbeatResp, MessageType::MsgReadIndex,
     MessageType::MsgTimeoutNow, MessageType::MsgReadIndexResp, MessageType::MsgSnap};
 
-// What a leader could say to member 2. Mostly, it goes on where it was.
+// Generates a leader's messages to member 2. Most appends continue the previous one.
 class Leader {
  public:
   Message next() {
@@ -76,7 +76,7 @@ Message turned(Message m) {
   return m;
 }
 
-// A member without a Raft. Member 2 sends back what it hears.
+// A member without Raft. Member 2 echoes every message that it receives.
 class Member final : public rafthttp::Raft {
  public:
   explicit Member(raft::NodeId id) : transport_({.id = id, .clusterId = 7}, *this) {}
@@ -95,7 +95,7 @@ class Member final : public rafthttp::Raft {
   void connect(raft::NodeId peer, const std::string& url) {
     transport_.addPeer(peer, {url});
   }
-  // So that all are used, and the slow way is not asked for too much.
+  // Waiting ensures that the streams are exercised and the pipeline is not overloaded.
   void waitForStreams() const {
     const auto peer = transport_.find(2);
     for (int i = 0; i < 1000 && !(peer->hasStreams() && peer->isActive()); ++i) {
@@ -103,7 +103,7 @@ class Member final : public rafthttp::Raft {
     }
   }
 
-  // How many do not come back as they went, or not within ten seconds.
+  // Sends `count` messages, and returns how many did not return unchanged within 10 s.
   int talk(Leader& leader, int count) {
     std::map<std::string, int> missing;
     for (int i = 0; i < count; ++i) {

@@ -1,4 +1,4 @@
-// Certificates and names. Tested by rafthttp/tls_test.cpp.
+// Verifies certificates and host names. Tested by rafthttp/tls_test.cpp.
 #include "rafthttp/tls.hpp"
 
 #include <netdb.h>
@@ -15,8 +15,8 @@
 namespace rafthttp {
 namespace {
 
-// What is wrong with a certificate has numbers of its own. They get a place among
-// OpenSSL's other errors.
+// Certificate verification has its own error codes. Registering them as a library lets
+// OpenSSL's error queue hold them.
 int certificateErrors() {
   static const int library = ERR_get_next_error_library();
   return library;
@@ -36,7 +36,7 @@ class TlsCategory final : public std::error_category {
   }
 };
 
-// OpenSSL goes on to say that the certificate is not good. Here it is known why.
+// OpenSSL would report only that verification failed, so this callback queues the reason.
 int verify(X509_STORE_CTX* chain, void*) {
   const int isGood = X509_verify_cert(chain);
   if (isGood == 1) return 1;
@@ -50,7 +50,8 @@ int useCurrentCertificate(SSL* connection, void* reloader) {
   return pair && useKeyPair(*connection, *pair) ? 1 : 0;
 }
 
-// All of it: a C string would end at a zero byte, and "member\0.evil" would be a member.
+// Returns the whole string. A C string would end at a zero byte, so that "member\0.evil"
+// would be accepted as "member".
 std::string textOf(const ASN1_STRING* value) {
   unsigned char* text = nullptr;
   const int size = ASN1_STRING_to_UTF8(&text, value);
@@ -59,7 +60,7 @@ std::string textOf(const ASN1_STRING* value) {
   return size < 0 ? std::string() : std::string(text, text + size);
 }
 
-// If there are several, the last one counts, as in Go.
+// If there are several common names, returns the last one, as Go does.
 std::string commonNameOf(const X509& certificate) {
   const X509_NAME* subject = X509_get_subject_name(&certificate);
   std::string name;
@@ -70,7 +71,7 @@ std::string commonNameOf(const X509& certificate) {
   }
 }
 
-// For which hosts a certificate is.
+// The subject alternative names of a certificate.
 struct Hosts {
   std::vector<std::string> names;
   bool hasAddresses = false;
@@ -90,10 +91,10 @@ Hosts hostsOf(const X509& certificate) {
   return hosts;
 }
 
-// The addresses that a name has, with NI_NUMERICHOST; the names of an address, with
-// NI_NAMEREQD.
+// Returns the addresses of a name if `wanted` is NI_NUMERICHOST, or the names of an
+// address if it is NI_NAMEREQD.
 std::vector<std::string> lookUp(const std::string& host, int wanted) {
-  constexpr std::string_view kInNoName("*\0", 2);  // though certificates may have them
+  constexpr std::string_view kInNoName("*\0", 2);  // possible only in certificates
   std::vector<std::string> found;
   if (host.find_first_of(kInNoName) != std::string::npos) return found;
   addrinfo hints{};
@@ -119,7 +120,7 @@ bool contains(const std::vector<std::string>& all, const std::string& one) {
 bool isAllowed(X509& certificate, std::string address, const TlsInfo& tls) {
   const bool isListed = contains(tls.allowedCn, commonNameOf(certificate));
   if (!isListed && !tls.allowedCn.empty()) return false;
-  if (address.starts_with("::ffff:")) address.erase(0, 7);  // IPv4, at a port of both
+  if (address.starts_with("::ffff:")) address.erase(0, 7);  // IPv4 on a dual-stack port
   if (X509_check_ip_asc(&certificate, address.c_str(), 0) == 1) return true;
 
   const Hosts hosts = hostsOf(certificate);

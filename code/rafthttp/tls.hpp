@@ -1,10 +1,11 @@
-// TLS between members: what we show, whom we let in, and why there is no connection.
+// TLS between members: loading certificates, authorizing peers and reporting errors.
 //
-// A signature alone says little: whoever has signed our peers may have signed clients,
-// too. So a certificate has to be for the host that its owner calls from. A list of names
-// can be asked for besides.
+// A valid signature is not enough, because the peers' CA may also have signed client
+// certificates. A certificate must therefore match the host that the peer connects from.
+// A list of allowed common names can be required in addition.
 //
-// Certificates are renewed while members run. So ours is read for each connection.
+// Certificates are renewed while members run, so a member reads its certificate again for
+// each connection.
 //
 // etcd: listener.go and listener_tls.go in client/pkg/transport. Tested by
 // rafthttp/tls_test.cpp.
@@ -20,22 +21,24 @@
 
 namespace rafthttp {
 
-/// Reads our certificate, and whose we believe. False: the files are of no use.
+/// Loads the certificate, the key and the trusted CA into `context`. Returns false if a
+/// file cannot be loaded.
 bool setUp(SSL_CTX& context, const TlsInfo& tls);
 
 /// Makes a server get its certificate for each connection from a CertificateReloader.
 void showLatest(SSL_CTX& context, const TlsInfo& tls);
 
-/// Has a client refuse whoever has no certificate for that host.
+/// Makes a client reject any server whose certificate is not valid for `host`.
 void expect(SSL_CTX& context, const std::string& host);
 
-/// May somebody with this certificate call from this address?
+/// Returns whether a peer with this certificate may connect from `address`.
 bool isAllowed(X509& certificate, std::string address, const TlsInfo& tls);
 
-/// Does a certificate for this name mean that host? *.example.org means many.
+/// Returns whether a certificate's `name` matches `host`. A wildcard such as
+/// *.example.org matches every subdomain.
 bool means(std::string_view name, std::string_view host);
 
-/// Why this thread's last connection has failed, if TLS knows: its own words.
+/// Returns OpenSSL's error for this thread's last connection, if TLS caused the failure.
 Error tlsError();
 
 }  // namespace rafthttp

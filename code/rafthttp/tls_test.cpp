@@ -16,7 +16,7 @@ const std::string kHere = "IP:127.0.0.1";
 
 class Tls : public testing::Test {
  protected:
-  // What a member answers to somebody who comes with these files, or without any.
+  // Returns the HTTP status that a client with these files gets, or 0 for no response.
   int statusFor(const TlsInfo& files) const {
     const auto answer = newClient(one.url(), files)->Get("/version");
     return answer ? answer->status : 0;
@@ -51,7 +51,7 @@ TEST_F(Tls, LetsNobodyInWhoIsNotAPeer) {
   EXPECT_EQ(statusFor(ours.sign("two", "IP:10.0.0.2")), 401) << "another's address";
 }
 
-// Whose address is the caller's, as somebody whom we can reach by both protocols sees it.
+// A dual-stack socket reports an IPv4 client's address in the form ::ffff:a.b.c.d.
 TEST_F(Tls, LetsInAPeerOfIPv4AtAPortOfBothProtocols) {
   const TestMember both(withTls(3, ours.sign("three", kHere)), "https://[::]:0");
   const auto answer = newClient(both.url(), ours.sign("two", kHere))->Get("/version");
@@ -59,7 +59,7 @@ TEST_F(Tls, LetsInAPeerOfIPv4AtAPortOfBothProtocols) {
   EXPECT_EQ(answer->status, 200);
 }
 
-// The list is asked besides the address, not in its place.
+// The list of names is checked in addition to the address, not instead of it.
 TEST_F(Tls, LetsInTheNamesThatAreAllowedAtTheirOwnAddress) {
   TlsInfo files = ours.sign("two", kHere);
   files.allowedCn = {"member", "other member"};
@@ -80,7 +80,7 @@ TEST_F(Tls, LetsInTheNamesThatAreAllowedAtTheirOwnAddress) {
   EXPECT_EQ(statusOf("member", kHere, "client"), 401);
 }
 
-// Names are looked up in both directions: one of them finds these, on every machine.
+// On every machine, the forward or the reverse lookup matches these names.
 TEST_F(Tls, LetsInAPeerWhoseNameLeadsToItsAddress) {
   const auto statusOf = [&](const std::string& address) {
     return statusFor(ours.sign("two", address));
@@ -91,7 +91,7 @@ TEST_F(Tls, LetsInAPeerWhoseNameLeadsToItsAddress) {
   EXPECT_EQ(statusOf("DNS:10.0.0.2"), 401);
   EXPECT_EQ(statusOf("DNS:*.localhost"), 401);
   EXPECT_EQ(statusOf(""), 401) << "for nobody";
-  // It is "localhost", a zero byte, ".org".
+  // The name is "localhost", a zero byte, and ".org".
   EXPECT_EQ(statusOf("DER:3010820E6C6F63616C686F7374002E6F7267"), 401);
 }
 
@@ -105,7 +105,7 @@ TEST(Certificate, MeansAHostOrAllOfADomain) {
   EXPECT_FALSE(means("*.example.org", "m1.badexample.org"));
 }
 
-// The second address is 127.0.0.1 in other words, and has letters.
+// The second address is 127.0.0.1 mapped to IPv6, and it contains letters.
 TEST_F(Tls, ReachesAPeerAtAnAddressOfIPv6) {
   if (!Listener::open("http://[::1]:0", newServer({}))) GTEST_SKIP() << "no IPv6 here";
   const TlsInfo files = ours.sign("six", "IP:::1,IP:::ffff:7f00:1,IP:127.0.0.1");
@@ -119,7 +119,7 @@ TEST_F(Tls, ReachesAPeerAtAnAddressOfIPv6) {
   }
 }
 
-// Nobody restarts a member because its certificate is renewed.
+// Renewing a certificate must not require a restart.
 TEST_F(Tls, ShowsARenewedCertificateFromThenOn) {
   for (const bool isEdwards : {false, true}) {
     ours.issue(
@@ -131,7 +131,7 @@ TEST_F(Tls, ShowsARenewedCertificateFromThenOn) {
   }
 }
 
-// Before a member begins, it answers everybody that it is not ready.
+// While a member starts, another handler responds to every request with 503.
 TEST_F(Tls, ShowsItsCertificateWhateverItAnswers) {
   const TlsInfo files = ours.sign("three", kHere);
   auto server = newServer(files);
@@ -154,11 +154,11 @@ TEST_F(Tls, TalksToNobodyElseThanThePeer) {
       << "the server is signed by somebody whom we don't trust";
 }
 
-// A member calls ten times a second. What is wrong is to be found in its log, once.
+// A member retries ten times a second, but must log each reason only once.
 class Refused : public Tls {
  protected:
-  // How often the log says why member 1 can't be reached, some calls after the first
-  // time.
+  // Returns how often the log gives `reason` for member 1 being unreachable, counted a
+  // few retries after the first occurrence.
   static int timesSaid(const std::string& reason, const TlsInfo& files,
                        const std::vector<std::string>& urls) {
     std::atomic<int> said = 0;

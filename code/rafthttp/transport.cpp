@@ -1,4 +1,5 @@
-// Peers come and go; messages find theirs. Tested by rafthttp/transport_test.cpp.
+// Adds and removes peers, and routes messages to them. Tested by
+// rafthttp/transport_test.cpp.
 #include "rafthttp/transport.hpp"
 
 #include <algorithm>
@@ -16,7 +17,7 @@ using raftpb::MessageType;
 namespace {
 
 constexpr std::size_t kMaxPendingProposals = 4096;
-constexpr std::size_t kMostRemotes = 16;  // each has threads, and anybody may be one
+constexpr std::size_t kMostRemotes = 16;  // any sender can become one and cost threads
 
 }  // namespace
 
@@ -43,7 +44,8 @@ void Transport::addPeer(raft::NodeId id, std::vector<std::string> urls) {
   peers_[id] = std::move(peer);
 }
 
-// A connection that is being made can't be ended at once, and nobody has time to wait.
+// A connection attempt cannot be cancelled at once, and the caller must not block, so a
+// background thread stops the peer.
 void Transport::removePeer(raft::NodeId id) {
   const csp::MutexLock lock(lock_);
   const auto remote = std::ranges::find(remotes_, id, &Remote::id);
@@ -57,9 +59,10 @@ void Transport::removePeer(raft::NodeId id) {
   }
 }
 
-// The oldest may be nobody. If it is somebody, it calls again.
+// At the limit, evicts the oldest remote. A real member is added again by its next
+// request.
 void Transport::addRemote(raft::NodeId id, const std::vector<std::string>& urls) {
-  Remote oldest;  // ends after the lock: whoever calls has time to wait
+  Remote oldest;  // destroyed after the lock is released, because that may block
   const csp::MutexLock lock(lock_);
   const bool isKnown = std::ranges::find(remotes_, id, &Remote::id) != remotes_.end();
   if (isKnown || peers_.contains(id)) return;
@@ -77,12 +80,13 @@ std::shared_ptr<Peer> Transport::find(raft::NodeId id) const {
   return found == peers_.end() ? nullptr : found->second;
 }
 
-// While there is no leader, proposals wait. Nothing else may wait behind them, least of
-// all the votes that make one.
+// Proposals block while there is no leader, so they get their own queue. Otherwise they
+// would delay other messages, including the votes that elect a leader.
 Error Transport::process(Message m) {
   if (m.to != config_.id) return base::Errc::StepMisdelivered;
   if (const Error refused = raft::mayEnter(m, config_.id)) return refused;
-  // What we answer ourselves counts as written, and comes from our own disk.
+  // A response from this member itself confirms a write, so only its storage may send
+  // one.
   if (raft::isResponseMsg(m.type) && m.from == config_.id)
     return base::Errc::StepLocalMsg;
 #if STAGE >= API

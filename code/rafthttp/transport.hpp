@@ -1,8 +1,8 @@
-// Transport: messages between members, by etcd's peer protocol.
+// Transport: exchanges Raft messages between members, using etcd's peer protocol.
 //
-// Every message is a letter, not a call: it may get lost, and nobody waits for an answer.
-// Raft was made for that. What it has to be told is which member can't be reached, and
-// what became of a snapshot.
+// Messages are one-way: they may be lost, and the sender does not wait for a response.
+// Raft tolerates that. The transport only has to report which members are unreachable,
+// and whether each snapshot was delivered.
 //
 // etcd: transport.go in server/etcdserver/api/rafthttp. Tested by
 // rafthttp/transport_test.cpp, and with etcd's own by `./book test --only etcd-peers`.
@@ -21,34 +21,34 @@
 
 namespace rafthttp {
 
-/// Of one member. Any thread may call it.
+/// The transport of one member. Any thread may call it.
 class Transport {
  public:
-  /// `raft` has to outlive it.
+  /// `raft` must outlive the transport.
   Transport(Config config, Raft& raft);
   ~Transport() { stop(); }
 
-  /// Sends a message to the member that it names, or drops it. Never waits.
+  /// Sends `m` to member `m.to`, or drops the message. Never blocks.
   void send(const Message& m);
 
-  /// A member of the cluster, and where it can be reached. Nothing changes if that is
-  /// known.
+  /// Adds a peer, or replaces its URLs. Does nothing if the peer already has these URLs.
   void addPeer(raft::NodeId id, std::vector<std::string> urls);
-  void removePeer(raft::NodeId id);  ///< if there is one
+  void removePeer(raft::NodeId id);  ///< Removes the peer or remote `id`, if any.
 
-  /// Somebody who is a member, and of whom we have not heard yet: so he says. He gets
-  /// answers, and is not listened to.
+  /// Adds a remote: a sender that claims to be a member, but is not yet known to this
+  /// member. The transport sends messages to a remote, but opens no streams to it.
   void addRemote(raft::NodeId id, const std::vector<std::string>& urls);
 
-  std::shared_ptr<Peer> find(raft::NodeId id) const;  ///< or null
+  /// Returns the peer `id`, or null if there is none.
+  std::shared_ptr<Peer> find(raft::NodeId id) const;
 
-  /// What a peer sends comes in here. A proposal is not waited for.
+  /// Validates a message from a peer and passes it to Raft. A proposal is only queued.
   Error process(Message m);
 
-  void stop();  ///< sends nothing more, and hears nobody
+  void stop();  ///< Stops sending, and closes the connections to all peers.
 
-  const Config& config() const { return config_; }  ///< what it was made with
-  Raft& raft() const { return raft_; }              ///< whom it works for
+  const Config& config() const { return config_; }  ///< Returns the configuration.
+  Raft& raft() const { return raft_; }              ///< Returns the receiver of messages.
 
  private:
   struct Remote {

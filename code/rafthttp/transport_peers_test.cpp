@@ -1,4 +1,4 @@
-// Members come, move, are away, and are removed.
+// Adding, moving and removing peers.
 #include <gtest/gtest.h>
 #include <pthread.h>
 #include <sys/resource.h>
@@ -30,7 +30,7 @@ TEST(Transport, KeepsItsConnectionsToAPeerThatHasNotMoved) {
   EXPECT_EQ(one.transport.find(2), peer);
 }
 
-// It had called before we heard of it, so it was a stranger once.
+// Member 2 sent a request before it was added as a peer, so it was first a remote.
 TEST(Transport, SendsNothingMoreToAPeerThatWasRemoved) {
   TestMember one(member(1));
   TestMember two(member(2));
@@ -40,13 +40,13 @@ TEST(Transport, SendsNothingMoreToAPeerThatWasRemoved) {
   EXPECT_FALSE(one.transport.find(2));
   EXPECT_TRUE(eventually([&] { return !two.transport.find(1)->hasStreams(); }));
   one.transport.send(heartbeat(1, 2, 1));
-  connect(one, two);  // and again, it is one
+  connect(one, two);  // member 2 becomes a peer again
   one.transport.send(heartbeat(1, 2, 2));
   EXPECT_EQ(two.heard.next(), heartbeat(1, 2, 2));
 }
 
-// A member that was away when another joined hears from it, and has to answer, however
-// many strangers have said that they joined, before and since.
+// A member that was down while another joined must respond to the new member, however
+// many unknown senders have become remotes before and since.
 TEST(Transport, AnswersAMemberOfWhichItHasNotHeard) {
   TestMember old(member(1));
   const auto meetStrangers = [&old](raft::NodeId first, raft::NodeId last) {
@@ -62,7 +62,7 @@ TEST(Transport, AnswersAMemberOfWhichItHasNotHeard) {
   its.addPeer(1, {old.url()});
   its.send(heartbeat(9, 1));
   ASSERT_EQ(old.heard.next(), heartbeat(9, 1));
-  its.stop();  // or it would call again, and be met again
+  its.stop();  // otherwise its retries would add the remote again
   meetStrangers(40, 54);
   EXPECT_TRUE(eventually([&] {
     old.transport.send(heartbeat(1, 9));
@@ -70,8 +70,8 @@ TEST(Transport, AnswersAMemberOfWhichItHasNotHeard) {
   }));
 }
 
-// While it is there, the machine has room for so many more threads: each takes a
-// gigabyte.
+// While this object exists, only `count` more threads can be created. It limits the
+// address space and gives each new thread a 1 GiB stack.
 class FewThreads {
  public:
   explicit FewThreads(std::size_t count) {
@@ -100,9 +100,9 @@ class FewThreads {
   rlimit all_{};
 };
 
-// A peer needs six.
+// A peer needs six threads.
 TEST(Transport, GivesThreadsBackIfTheyAreTooFew) {
-  (void)csp::after({}).recv();  // the clock has one, too, from now on
+  (void)csp::after({}).recv();  // starts the timer's thread in advance
   Heard heard;
   const Config config = member(1);
   const auto connect = [&] {
@@ -115,7 +115,7 @@ TEST(Transport, GivesThreadsBackIfTheyAreTooFew) {
   connect();
 }
 
-// Each request says who sends it, so everybody is met again and again.
+// Every request names its sender, so addRemote() is called repeatedly for each member.
 TEST(Transport, TakesNoMoreThreadsForWhomItKnows) {
   TestMember one(member(1));
   one.transport.addPeer(2, {"http://127.0.0.1:1"});
@@ -134,7 +134,7 @@ TEST(Transport, TellsAMemberThatItWasRemoved) {
   EXPECT_TRUE(eventually([&] { return one.heard.wasRemoved.load(); }));
 }
 
-// One that has no streams yet sends its messages as requests.
+// A member that has no streams yet sends its messages through the pipeline.
 TEST(Transport, TellsAMemberThatItWasRemovedWhenItSendsARequest) {
   TestMember two(member(2));
   two.heard.removed = 1;

@@ -55,7 +55,7 @@ TEST(Transport, BringsASnapshotWithItsStateAndSaysSo) {
   TestMember one(member(1));
   TestMember two(member(2));
   one.transport.addPeer(2, {two.url()});
-  for (int i = 0; i < 5; ++i) {  // one more than are sent at the same time
+  for (int i = 0; i < 5; ++i) {  // one more than the pipeline's connections
     const Message m = snapshotMessage(std::string(1'000'000, static_cast<char>('a' + i)));
     one.transport.send(m);
     EXPECT_EQ(two.heard.next(), m);
@@ -63,7 +63,7 @@ TEST(Transport, BringsASnapshotWithItsStateAndSaysSo) {
   }
 }
 
-// Its streams are open, and nothing comes. So it is with a machine that has no power.
+// A peer whose streams stay open but carry no data, like a machine that has lost power.
 class Dead {
  public:
   Dead() {
@@ -89,8 +89,8 @@ class Dead {
   std::unique_ptr<Listener> listener_;
 };
 
-// Nobody has anything to say. Member 2 writes a large snapshot to its disk, and answers
-// when it has done.
+// All streams are idle. Member 2 is writing a large snapshot to disk, and responds only
+// when it has finished.
 TEST(Transport, TellsAQuietPeerFromADeadOne) {
   TestMember one(member(1));
   TestMember two(member(2));
@@ -111,7 +111,7 @@ TEST(Transport, TellsAQuietPeerFromADeadOne) {
 
 TEST(Transport, TellsRaftWhomItCanNotReach) {
   TestMember one(member(1));
-  one.transport.addPeer(2, {"http://127.0.0.1:1"});  // nobody has this port
+  one.transport.addPeer(2, {"http://127.0.0.1:1"});  // no process listens here
   one.transport.send(heartbeat(1, 2));
   one.transport.send(snapshotMessage("state"));
   EXPECT_EQ(one.heard.nextReport(), raft::SnapshotStatus::SnapshotFailure);
@@ -128,7 +128,7 @@ TEST(Transport, TriesTheNextAddressOfAPeer) {
   }));
 }
 
-// What has no room is dropped. INV-TRANSPORT-4
+// Messages that do not fit in the queue are dropped. INV-TRANSPORT-4
 TEST(Transport, NeverWaitsForAPeer) {
   TestMember one(member(1));
   one.transport.addPeer(2, {"http://127.0.0.1:1"});

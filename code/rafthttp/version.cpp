@@ -17,7 +17,7 @@ std::optional<Version> versionOf(std::string_view text) {
     if (error != std::errc() || numbers[i] < 0) return std::nullopt;
     at = next;
   }
-  // What may follow, as in 3.7.0-rc.1, doesn't count.
+  // A suffix, as in 3.7.0-rc.1, is ignored.
   if (at != end && *at != '-' && *at != '+') return std::nullopt;
   return Version{.major = numbers[0], .minor = numbers[1]};
 }

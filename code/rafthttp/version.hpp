@@ -1,7 +1,8 @@
-// Which members may talk to each other: those whose versions are close enough.
+// Checks whether two members have compatible versions.
 //
-// A cluster is updated one member at a time, so old and new ones talk for a while. Each
-// request says two versions: the sender's own, and the oldest that it still understands.
+// A cluster is upgraded one member at a time, so old and new versions must communicate
+// for a while. Each request carries two versions: the sender's own, and the oldest that
+// the sender supports.
 //
 // etcd: checkVersionCompatibility in rafthttp's util.go. Tested by rafthttp/ids_test.cpp.
 #pragma once
@@ -14,11 +15,12 @@
 
 namespace rafthttp {
 
-/// The etcd whose protocol this is, and the oldest that it gets on with.
+/// The version of etcd whose peer protocol this transport implements.
 inline constexpr std::string_view kVersion = "3.6.0";
-inline constexpr std::string_view kMinClusterVersion = "3.0.0";  ///< see kVersion
+/// The oldest version of etcd that this transport accepts as a peer.
+inline constexpr std::string_view kMinClusterVersion = "3.0.0";
 
-/// What counts of a version: "3.6.7" is 3 and 6.
+/// The parts of a version that decide compatibility: "3.6.7" has major 3 and minor 6.
 struct Version {
   int major = 0;
   int minor = 0;
@@ -26,10 +28,11 @@ struct Version {
   auto operator<=>(const Version&) const = default;
 };
 
-/// The version that a text names, which is three numbers; or nothing.
+/// Parses a version of three numbers, such as "3.6.7". Returns nothing for other text.
 std::optional<Version> versionOf(std::string_view text);
 
-/// May a member with these two versions talk to us? No, if one is not a version.
+/// Returns an error unless a peer of version `server`, which supports versions from
+/// `minCluster` on, is compatible with this member. A malformed version is incompatible.
 Error checkVersionCompatibility(std::string_view server, std::string_view minCluster);
 
 }  // namespace rafthttp
