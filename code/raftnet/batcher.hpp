@@ -37,7 +37,8 @@ struct BatchOptions {
   std::size_t maxWaitingJobs = SIZE_MAX;
 };
 
-/// `T` needs a function size() that returns its bytes. Any thread may add jobs.
+/// A queue of jobs of type `T`, which needs a function size() that returns the job's size
+/// in bytes. Any thread may add jobs.
 template <class T>
 class Batcher : private WorkerPool::Queue {
  public:

@@ -1,4 +1,4 @@
-// Clients at https://.
+// Serving clients over HTTPS.
 #include "raftnet/certificates.hpp"
 
 #include <gtest/gtest.h>
@@ -16,14 +16,15 @@ const std::string kHere = "IP:127.0.0.1";
 
 class Https : public testing::Test {
  protected:
-  Https() { std::signal(SIGPIPE, SIG_IGN); }  // whoever is refused writes to nobody
+  // A rejected client writes to a closed socket.
+  Https() { std::signal(SIGPIPE, SIG_IGN); }
 
   void listen(rafthttp::TlsInfo tls) {
     http_ = *HttpServer::open(
         "https://127.0.0.1:0", [](HttpCall call) { call.answer({.body = "hello"}); },
         tls);
   }
-  // What it says to a client that has these certificates, or none.
+  // Returns the response body that a client with these certificates gets, or "nothing".
   std::string ask(const rafthttp::TlsInfo& client = {}) {
     httplib::Client asks("https://127.0.0.1:" + std::to_string(http_->port()),
                          client.certFile, client.keyFile);

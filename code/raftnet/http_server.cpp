@@ -1,4 +1,4 @@
-// What GNU libmicrohttpd calls, and when. Tested by kv/api_test.cpp and
+// The callbacks of GNU libmicrohttpd. Tested by kv/api_test.cpp and
 // raftnet/http_server_test.cpp.
 #include "raftnet/http_server.hpp"
 
@@ -27,14 +27,14 @@
 namespace raftnet {
 namespace {
 
-constexpr unsigned kIdleSeconds = 5;  // without a word, and the connection ends
+constexpr unsigned kIdleSeconds = 5;  // a silent connection is closed after this time
 
-// Each connection is an open file, and the log needs some, too.
+// Each connection uses a file descriptor, and the write-ahead log needs some too.
 unsigned mostConnections() {
   return std::min(kMaxConnections, static_cast<unsigned>(::sysconf(_SC_OPEN_MAX)) / 3);
 }
 
-// The library would hand over a text that ends at the first %00.
+// Disables the library's unescaping, which would truncate the text at the first %00.
 std::size_t asItCame(void*, MHD_Connection*, char* text) {
   return std::strlen(text);
 }
@@ -58,13 +58,13 @@ void discardInput(int socket) {
 
 }  // namespace
 
-// A request and its answer, from the first header to the last byte sent.
+// A request and its response, from the first header to the last byte sent.
 struct Exchange {
   MHD_Connection* connection;
   HttpRequest request;
-  std::size_t length = 0;                     // of the body, with what was thrown away
-  std::optional<HttpResponse> response = {};  // when there is one
-  bool isCall = false;                        // somebody had to answer
+  std::size_t length = 0;                     // of the body, including discarded bytes
+  std::optional<HttpResponse> response = {};  // empty until the handler responds
+  bool isCall = false;                        // the request was passed to the handler
 };
 
 struct HttpServer::Daemon {
@@ -83,11 +83,11 @@ struct HttpServer::Daemon {
     }
     if (evictor.joinable()) evictor.join();
     for (const int socket : unadopted) ::close(socket);
-    handle = nullptr;  // whoever gave the last answers may still be waking the library
+    handle = nullptr;  // joins the workers, which may still be waking the library
     MHD_stop_daemon(library);
   }
 
-  // At the first header, whenever some of the body has come, and when all of it is there.
+  // Called after the headers, for each part of the body, and when the body is complete.
   static MHD_Result onRequest(void* self, MHD_Connection* connection, const char* url,
                               const char* method, const char*, const char* data,
                               std::size_t* size, void** state) {
@@ -103,7 +103,7 @@ struct HttpServer::Daemon {
       const std::string_view part(data, std::exchange(*size, 0));
       exchange.length += part.size();
       if (exchange.length <= most) exchange.request.body += part;
-      return MHD_YES;  // whoever still writes would not hear that it is too much
+      return MHD_YES;  // a client that is still writing would miss the 413
     }
     if (exchange.length > most) {
       exchange.response = {.status = 413, .body = "the request is too large\n"};
@@ -113,7 +113,7 @@ struct HttpServer::Daemon {
       const std::string_view part(data, std::exchange(*size, 0));
       exchange.length += part.size();
       if (exchange.length <= kMaxRequestBytes) exchange.request.body += part;
-      return MHD_YES;  // whoever still writes would not hear that it is too much
+      return MHD_YES;  // a client that is still writing would miss the 413
     }
     if (exchange.length > kMaxRequestBytes) {
       exchange.response = {.status = 413, .body = "the request is too large\n"};
@@ -128,7 +128,7 @@ struct HttpServer::Daemon {
     auto* exchange = new Exchange{
         .connection = connection,
         .request = {.method = method, .path = unescaped(url), .query = {}, .body = {}}};
-    // Whoever asks for the headers only gets no body: the library sees to it.
+    // HEAD is handled as GET, and the library omits the body.
     std::string& asked = exchange->request.method;
     if (asked == MHD_HTTP_METHOD_HEAD) asked = MHD_HTTP_METHOD_GET;
     const auto add = [](void* query, MHD_ValueKind, const char* name, const char* value) {
@@ -151,7 +151,7 @@ struct HttpServer::Daemon {
     connections.markUsed(socketOf(connection), csp::Clock::now());
   }
 
-  // The connection sleeps until somebody answers.
+  // Suspends the connection until the handler responds.
   MHD_Result call(Exchange& exchange) {
     {
       const csp::MutexLock locked(lock);
@@ -173,11 +173,11 @@ struct HttpServer::Daemon {
     MHD_add_response_header(response, "Content-Type", exchange.response->type);
     const auto status = static_cast<unsigned>(exchange.response->status);
     const MHD_Result result = MHD_queue_response(exchange.connection, status, response);
-    MHD_destroy_response(response);  // when it is sent
+    MHD_destroy_response(response);  // the library frees it after sending
     return result;
   }
 
-  // The answer is sent, or the client has gone.
+  // Called when the response has been sent or the client has disconnected.
   static void onEnd(void* self, MHD_Connection* connection, void** state,
                     MHD_RequestTerminationCode) {
     const std::unique_ptr<Exchange> exchange(static_cast<Exchange*>(*state));
@@ -258,7 +258,7 @@ struct HttpServer::Daemon {
   }
 
   Handle handle;
-  std::unique_ptr<Certificates> certificates;  // none: no TLS
+  std::unique_ptr<Certificates> certificates;  // null without TLS
   MHD_Daemon* library = nullptr;
   const unsigned maxConnections = mostConnections();
   csp::Thread evictor;  // started under the lock, and only before isOver is set
@@ -269,7 +269,7 @@ struct HttpServer::Daemon {
   bool isOver RAFT_GUARDED_BY(lock) = false;
   bool isClosing RAFT_GUARDED_BY(lock) = false;
   ConnectionTable connections RAFT_GUARDED_BY(lock);
-  std::deque<int> unadopted RAFT_GUARDED_BY(lock);  // sockets that wait for room
+  std::deque<int> unadopted RAFT_GUARDED_BY(lock);  // waiting for a free slot
 #if STAGE >= API
   std::size_t mostBytes = kMaxRequestBytes;
 #endif
@@ -293,7 +293,7 @@ void HttpCall::answer(HttpResponse response) {
   Exchange* exchange = std::exchange(exchange_, nullptr);
   if (exchange == nullptr) return;
   exchange->response = std::move(response);
-  MHD_resume_connection(exchange->connection);  // and it may be gone
+  MHD_resume_connection(exchange->connection);  // may destroy `exchange`
 }
 
 base::Result<std::unique_ptr<HttpServer>> HttpServer::open(const std::string& url,

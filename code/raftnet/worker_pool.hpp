@@ -43,7 +43,7 @@ struct PoolLimits {
 template <class T>
 class Batcher;
 
-/// Any thread may use it. Jobs are added through a Batcher.
+/// Runs the jobs of all Batchers that share the pool. Any thread may use it.
 class WorkerPool {
  public:
   explicit WorkerPool(PoolLimits limits = {});
