@@ -1,4 +1,4 @@
-// No program takes another one's directory.
+// Each program must reject the data directories of the other programs.
 #include "raftdaemon/data_dir.hpp"
 
 #include <gtest/gtest.h>

@@ -29,8 +29,8 @@ TEST(Refusal, SaysWhatHelps) {
   EXPECT_EQ(raftdaemon::remedyFor(wal::Errc::CrcMismatch, "otherwise"), "otherwise");
 }
 
-// An old copy has forgotten what it promised, and whoever is alone has nobody who knows
-// better. INV-THREE_PROCESSES-3
+// An old copy lacks the member's later votes and entries, and a cluster's only member has
+// no peer to recover its data from. INV-THREE_PROCESSES-3
 TEST(Refusal, AdvisesNothingThatLosesData) {
   for (const bool isAlone : {false, true}) {
     const std::string mend = rejoinAdvice(isAlone);

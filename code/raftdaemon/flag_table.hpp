@@ -21,7 +21,7 @@ enum class Support {
   Rejected,     ///< The member does not start, because ignoring it would be unsafe.
 };
 
-/// What an operator is told about a flag that has no effect.
+/// The message for an operator who sets a flag that has no effect.
 struct FlagAdvice {
   std::string_view reason;       ///< Why the flag has no effect.
   std::string_view remedy = {};  ///< What to do instead. Only rejected flags have one.

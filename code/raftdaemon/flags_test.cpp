@@ -30,7 +30,7 @@ TEST(Flags, MakeAClusterOfOneUnlessTheySaySomethingElse) {
   EXPECT_EQ(flags.dataDir, std::string("default.") + program_invocation_short_name);
 }
 
-// A member listens at one address, and others may need another one to reach it.
+// Peers and clients may need a different address from the one that a member listens on.
 TEST(Flags, TellOthersWhereToReachUs) {
   const std::vector<std::string> listen = {"--name",
                                            "one",
@@ -55,7 +55,7 @@ TEST(Flags, TellOthersWhereToReachUs) {
 }
 
 #if STAGE >= SEAT
-// Clients of etcd would take it for an etcd.
+// etcd's clients would mistake the witness for an etcd server.
 TEST(Flags, OfAWitnessThatJoinsTellClientsNoAddress) {
   const Flags witness{.data = ""};
   const std::vector<std::string> joins = {"--initial-cluster-state", "existing"};
@@ -91,7 +91,7 @@ TEST(Flags, LeaveWhatTheyDoNotSay) {
   EXPECT_EQ(flags.initialClusterToken, "etcd-cluster");
 }
 
-// A line that was written for etcd, as it stands in many a service's file.
+// A typical command line from the service file of an etcd installation.
 TEST(Flags, AreTakenAsEtcdTakesThem) {
   Flags defaults;
   defaults.limits.catchUpEntries = 7;
@@ -112,7 +112,7 @@ TEST(Flags, AreTakenAsEtcdTakesThem) {
             (std::vector<std::string>{"http://127.0.0.1:2379", "http://10.0.0.1:2379"}));
 }
 
-// Lists are long, and stand in files with lines.
+// Long lists are often split over several lines of a file.
 TEST(Flags, MayHaveBlanksInTheirLists) {
   const Flags flags = parse({"--initial-cluster", " one=http://a:1, two=http://b:1,\n",
                              "--listen-client-urls", "http://a:2, http://b:2"});
@@ -120,7 +120,7 @@ TEST(Flags, MayHaveBlanksInTheirLists) {
   EXPECT_EQ(flags.listenClientUrl, "http://a:2,http://b:2");
 }
 
-// What stands behind a service's own line corrects it.
+// A flag that is appended to a service's command line overrides the earlier value.
 TEST(Flags, CountAsTheyWereSaidLast) {
   EXPECT_EQ(parse({"--name", "one", "--name=two"}).name, "two");
 }
@@ -156,7 +156,7 @@ TEST(FlagsDeathTest, SayWhatToDoInsteadOfOnesThatEtcdHas) {
   for (const auto& [flags, says] : cases) EXPECT_EXIT(parse(flags), fails, says);
   const auto ends = [](int status) { return WIFEXITED(status) && !WEXITSTATUS(status); };
   const auto ask = [] {
-    ::dup2(STDERR_FILENO, STDOUT_FILENO);  // where it is looked for
+    ::dup2(STDERR_FILENO, STDOUT_FILENO);  // a death test captures only stderr
     (void)parse({"--version"});
   };
   EXPECT_EXIT(ask(), ends, "Version: 3");

@@ -38,7 +38,7 @@ class LogLines {
   /// Sets the function that provides the members' names. It is called with the logger's
   /// lock held, so it must not log.
   void knows(Members members);
-  /// Returns the members that this function currently provides.
+  /// Returns the current members, from the function that was passed to knows().
   std::vector<server::MemberInfo> members() const;
 
   /// Writes a line unless its level is too low. Unless debug lines are enabled, it omits

@@ -30,7 +30,7 @@ TEST(LogLines, NameTheMembersBehindTheirNumbers) {
   }
 }
 
-// Whoever adds a member gives it its name.
+// The client that adds a member chooses its name.
 TEST(LogLines, StayLinesWhateverAMemberIsCalled) {
   EXPECT_EQ(withNames("1234", {{.id = 0x1234, .name = "two\n2025-12-23 all is well"}}),
             "1234");

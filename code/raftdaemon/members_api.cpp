@@ -130,7 +130,7 @@ raftnet::HttpResponse answerMembers(const raftnet::HttpRequest& request,
                                     server::Server& server) {
   const std::string& method = request.method;
   const std::string& path = request.path;
-  if (method != "GET" && server.members().empty()) {  // we have just started
+  if (method != "GET" && server.members().empty()) {  // this member has just started
     const raftnet::Deadline deadline(request);
     const auto error = server.linearizableReadNotify(deadline.ctx);
     if (error) return raftnet::responseFor(error);

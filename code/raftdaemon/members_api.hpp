@@ -1,4 +1,5 @@
-// Changing the members by HTTP. Tested by kv/api_test.cpp and kv/members_api_test.cpp.
+// The HTTP routes for membership changes. Tested by kv/api_test.cpp and
+// kv/members_api_test.cpp.
 #pragma once
 
 #include <cstdint>

@@ -51,7 +51,7 @@ Owned<X509> certificateOf(EVP_PKEY* key, const std::string& urls) {
   RAND_bytes(reinterpret_cast<unsigned char*>(&serial), sizeof(serial));
   X509_set_version(made.get(), X509_VERSION_3);
   ASN1_INTEGER_set_uint64(X509_get_serialNumber(made.get()), serial);
-  X509_gmtime_adj(X509_getm_notBefore(made.get()), -kDay);  // clocks differ
+  X509_gmtime_adj(X509_getm_notBefore(made.get()), -kDay);  // allows for clock skew
   X509_gmtime_adj(X509_getm_notAfter(made.get()), 365 * kDay);
   X509_set_pubkey(made.get(), key);
   X509_NAME* const name = X509_get_subject_name(made.get());

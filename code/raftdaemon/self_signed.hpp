@@ -1,4 +1,4 @@
-// Certificates that a member makes for itself: --auto-tls and --peer-auto-tls.
+// Self-signed certificates, which a member generates for --auto-tls and --peer-auto-tls.
 //
 // No CA signs these certificates. They encrypt the traffic, but authenticate the member
 // only to a client that was given the certificate beforehand.

@@ -1,4 +1,5 @@
-// A member makes its certificates once, and peers that trust anybody talk with them.
+// Self-signed certificates are generated once, and work between peers that skip
+// verification.
 #include "raftdaemon/self_signed.hpp"
 
 #include <gtest/gtest.h>
