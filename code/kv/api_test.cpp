@@ -14,7 +14,7 @@
 namespace kv {
 namespace {
 
-// One that lets its members be changed as anybody likes.
+// A member that accepts any membership change, even one that loses the quorum.
 struct LenientApi : Api {
   LenientApi() : Api({.strictReconfigCheck = false}) {}
 };
@@ -29,7 +29,7 @@ TEST_F(Api, KeepsValues) {
 
 TEST_F(Api, SaysWhichStateItHas) {
   const auto state = [this] {
-    get("/kv/color");  // so the loop is through with what was written
+    get("/kv/color");  // waits until earlier writes have been applied
     return nlohmann::json::parse(get("/status"))["stateHash"];
   };
   const auto before = state();
@@ -100,7 +100,7 @@ TEST_F(Api, TakesKeysOfThirtyThousandBytes) {
 }
 
 TEST_F(Api, AnswersThoseWhoWaitWhenTheMemberStops) {
-  // A second member, who never answers: nothing is committed from now on.
+  // The second member never responds, so no entry can be committed from now on.
   ASSERT_EQ(
       client().Post("/members", R"({"peerURLs": ["http://127.0.0.1:2"]})", "")->status,
       201);
@@ -108,12 +108,12 @@ TEST_F(Api, AnswersThoseWhoWaitWhenTheMemberStops) {
     httplib::Client waits("127.0.0.1", port());
     EXPECT_EQ(waits.Put("/kv/color", "blue", "text/plain")->status, 503);
   });
-  (void)csp::after(std::chrono::milliseconds(100)).recv();  // until it waits
+  (void)csp::after(std::chrono::milliseconds(100)).recv();  // lets the put arrive
   server().stop();
   late.join();
 }
 
-// So long as the changes of members wait for a second one, who never answers.
+// The membership changes block, because the second member never responds.
 TEST_F(LenientApi, SaysHowItIsWhileNothingCanBeChanged) {
   std::vector<csp::Thread> clients;
   for (int i = 2; i < 12; ++i) {
@@ -123,7 +123,7 @@ TEST_F(LenientApi, SaysHowItIsWhileNothingCanBeChanged) {
     });
   }
   while (server().members().size() != 2) csp::yield();
-  (void)csp::after(std::chrono::milliseconds(100)).recv();  // until the others wait, too
+  (void)csp::after(std::chrono::milliseconds(100)).recv();  // lets the others block too
   client().set_read_timeout(raftnet::kRequestTimeout / 2);
   EXPECT_TRUE(client().Get("/status"));
   server().stop();
@@ -235,7 +235,7 @@ TEST_F(Api, TellsOnlyWhatIsNew) {
   EXPECT_NE(later.find(R"({"number":2,)"), std::string::npos) << later;
 }
 
-// A client keeps its connection, and asks for one thing after the other.
+// A client sends many requests on one keep-alive connection.
 TEST_F(Api, AnswersEachRequestOfAConnection) {
   client().set_keep_alive(true);
   for (int i = 0; i < 20; ++i) {
@@ -246,7 +246,7 @@ TEST_F(Api, AnswersEachRequestOfAConnection) {
   }
 }
 
-// Each try opens a socket, and a member may be started again and again.
+// Each attempt opens a socket, which must not leak if the attempt is repeated.
 TEST(ListenAt, LeavesNothingOpenWhereSomebodyElseIs) {
   const int first = *raftnet::listenAt("http://127.0.0.1:0");
   sockaddr_in address{};
@@ -271,7 +271,8 @@ TEST(Sockets, KnowTheirAddressByEachName) {
   EXPECT_FALSE(raftnet::isSameAddress("http://127.0.0.1:1", "http://127.0.0.2:1"));
 }
 
-// Whoever answers wakes its thread, which has to be there until they have all gone.
+// A worker that responds wakes the server's thread, so that thread must outlive the
+// handler's workers.
 TEST(HttpServer, EndsAfterItsHandler) {
   std::string url = "http://127.0.0.1:";
   bool isThere = false;

@@ -1,4 +1,4 @@
-// A directory that users have, written by the first raftkv, is there for ever.
+// A data directory that the first raftkv wrote must remain readable.
 #include "kv/first_directory_test.hpp"
 
 #include <gtest/gtest.h>
@@ -35,7 +35,7 @@ class FirstDirectory : public testing::Test {
       EXPECT_FALSE((*disk_.create(name))->write(0, bytesOf(hex)));
     }
   }
-  // What a member has that comes back there, before it does what it is asked.
+  // Opens the directory as a restarted member, checks the store, and then calls `then`.
   void open(const std::function<void(server::Alone&, const Store&)>& then) {
     server::Cluster cluster;
     Store store;
@@ -63,7 +63,7 @@ TEST_F(FirstDirectory, OpensWhole) {
   open([](server::Alone&, const Store&) {});
 }
 
-// Both formats stand in one log, and a snapshot follows on each entry.
+// One log contains both formats, and later snapshots cover those entries.
 TEST_F(FirstDirectory, GoesOnInANewFormat) {
   const auto put = [](server::Alone& alone, unsigned format, const std::string& key) {
     const Request request{.id = 1, .changes = {{key, std::to_string(format)}}};

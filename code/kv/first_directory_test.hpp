@@ -1,11 +1,12 @@
-// What the first raftkv left behind, the program of commit 57a97df4: a cluster of one,
-// with
-// --snapshot-count 5. It was told these, and then the power failed in its last write.
+// The data directory of the first raftkv (commit 57a97df4): a cluster of one, with
+// --snapshot-count 5. It received these requests, and the power failed during the last
+// write.
 //
-//   PUT colour=blue, key0=0 ... key6=6    DELETE key3    PUT colour=red, empty=,
-//   last=torn
+//   PUT colour=blue, key0=0 ... key6=6
+//   DELETE key3
+//   PUT colour=red, empty=, last=torn
 //
-// The log is without the zeros that end its file.
+// The zeros at the end of the log file are omitted.
 #pragma once
 
 #include <string_view>

@@ -1,4 +1,4 @@
-// Whoever sends clients to members asks this.
+// The health check that load balancers use.
 #include "raftdaemon/health.hpp"
 
 #include "kv/api_test.hpp"

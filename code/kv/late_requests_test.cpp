@@ -1,4 +1,4 @@
-// Requests that nobody can do in time, and what their clients are told.
+// Requests that cannot complete before their deadline, and the responses to them.
 #include <gtest/gtest.h>
 
 #include <chrono>
@@ -17,8 +17,8 @@ using std::chrono::system_clock;
 
 constexpr raft::NodeId kOne = 0xabc;
 
-// A member whose only peer never comes, so nobody leads. Its clients have waited for
-// long: of their time, so many milliseconds are left as "?left=" says.
+// A member whose only peer never starts, so there is no leader. Each request is backdated
+// so that "?left=" milliseconds remain until its deadline.
 class LateRequests : public testing::Test {
  protected:
   LateRequests() {
@@ -51,7 +51,7 @@ class LateRequests : public testing::Test {
   std::string metrics() const {
     return httplib::Client("127.0.0.1", http_->port()).Get("/metrics?left=7000")->body;
   }
-  // The other one leads in this term, and has an entry committed.
+  // Simulates the peer as the leader of `term`, which appends and commits one entry.
   void lead(raft::Term term) {
     EXPECT_FALSE(
         server_->process({}, {.type = raftpb::MessageType::MsgApp,
@@ -64,8 +64,8 @@ class LateRequests : public testing::Test {
                               .commit = last_.index + 1}));
     last_ = {.term = term, .index = last_.index + 1};
   }
-  // What happens when the first write is applied. Its number has the time in it at which
-  // the API was made.
+  // Signals that the first write was applied. Its request ID contains the time at which
+  // the API was created, so every possible time is tried.
   void applyTheFirst() {
     for (milliseconds at = before_; at <= after_; ++at) {
       store_.applied.trigger(server::RequestIds(kOne, at).next());
@@ -98,7 +98,7 @@ TEST_F(LateRequests, AreDoneIfTheyAreAppliedAtTheLastMoment) {
   EXPECT_EQ(status, 204);
 }
 
-// Counts those who are told that their write is applied.
+// Counts the notifications that a write was applied.
 class Told final : public csp::Observer {
  public:
   Told() { csp::observe(this); }
@@ -118,7 +118,7 @@ TEST_F(LateRequests, AreForgottenWithTheirClients) {
 
 TEST_F(LateRequests, AreExplainedByTheMetrics) {
   EXPECT_NE(metrics().find("\netcd_server_has_leader 0\n"), std::string::npos);
-  lead(2);  // the node hears of it soon
+  lead(2);  // processed asynchronously
   const auto hasLeader = [this] {
     return metrics().find("\netcd_server_has_leader 1\n") != std::string::npos;
   };
@@ -128,7 +128,7 @@ TEST_F(LateRequests, AreExplainedByTheMetrics) {
   EXPECT_TRUE(hasLeader());
 }
 
-// Whoever led has taken it along, and the next leader's first entry comes without it.
+// The proposal was lost with the old leader, which the next leader's first entry reveals.
 TEST_F(LateRequests, AreLostWithTheirLeaderAndTheirClientsAreToldAtOnce) {
   csp::Atomic<int> status = 0;
   lead(2);
@@ -150,7 +150,7 @@ TEST_F(LateRequests, AreAnsweredInTimeThoughOthersCameWithThem) {
   for (const char* const method : {"PUT", "GET"}) {
     const auto add = [&](const char* left) {
       clients.emplace_back([=, this] { EXPECT_EQ(ask(method, left), 503); });
-      (void)csp::after(milliseconds(30)).recv();  // until a worker has it, or it waits
+      (void)csp::after(milliseconds(30)).recv();  // lets the request be queued
     };
     for (int worker = 0; worker < 4; ++worker) add("400");
     const auto start = csp::Clock::now();

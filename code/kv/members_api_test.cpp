@@ -1,4 +1,4 @@
-// What is printed of a member can be pasted.
+// The routes for members accept the IDs and the JSON that they print.
 #include "raftdaemon/members_api.hpp"
 
 #include <nlohmann/json.hpp>
@@ -27,7 +27,7 @@ TEST_F(Api, TakesANumberInEachFormThatItPrints) {
   }
 }
 
-// A member that was removed is added again as it was listed. It has not begun yet.
+// A removed member may be added again with its old JSON, although it has not started yet.
 TEST_F(Api, TakesNoWordForItThatAMemberHasBegun) {
   ASSERT_EQ(put("color", "blue"), 204);
   const std::string listed =

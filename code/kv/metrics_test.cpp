@@ -10,7 +10,7 @@ namespace {
 struct MeasuredApi : Api {
   MeasuredApi() : Api({.dataDir = "/"}) {}
 
-  // The value behind a name.
+  // Returns the value of the metric `name`, or -1 if the metric is missing.
   double valueOf(const std::string& name) {
     const std::string all = "\n" + get("/metrics");
     const std::size_t at = all.find("\n" + name + " ");

@@ -1,4 +1,4 @@
-// Everything at once: the names of all keys, and a file with the state.
+// The routes that read the whole store: the list of keys and the backup.
 #include "kv/state_api.hpp"
 
 #include "kv/api_test.hpp"

@@ -67,7 +67,7 @@ TEST(Store, TellsWhoWaitsThatItIsApplied) {
   EXPECT_EQ(applied.size(), 1U);
 }
 
-// Reads at the moment at which somebody is told that a write is applied.
+// Reads the store at the moment when a waiter is notified that its write was applied.
 class ReadsAtOnce final : public csp::Observer {
  public:
   explicit ReadsAtOnce(const Store& store) : store_(store) { csp::observe(this); }
@@ -100,7 +100,7 @@ TEST(Store, ComesBackFromASnapshot) {
   EXPECT_EQ(other.get("old"), std::nullopt);
 }
 
-// As a message, a snapshot may be as large as it likes; its values may not.
+// The message size limit applies to each pair in a snapshot, not to the whole snapshot.
 TEST(Store, ComesBackThoughItIsLargerThanAnyMessage) {
   const std::string value(8U << 20U, 'x');
   Store store;
@@ -112,7 +112,7 @@ TEST(Store, ComesBackThoughItIsLargerThanAnyMessage) {
   EXPECT_EQ(other.get("i"), value);
 }
 
-// A part of a state would be another state.
+// Restoring a truncated state would silently lose keys.
 TEST(StoreDeathTest, TakesNoStateThatWasCutOff) {
   Store store;
   store.apply(entryOf({.id = 1, .changes = {{"colour", "blue"}, {"drink", "tea"}}}));
@@ -130,7 +130,7 @@ TEST(Store, HasOneHashForOneState) {
   const auto both = store.stateHash();
   EXPECT_NE(both, empty);
 
-  Store other;  // the same keys, by another way
+  Store other;  // reaches the same contents by different changes
   other.apply(entryOf({.id = 1, .changes = {{"drink", "coffee"}}}));
   other.apply(entryOf({.id = 2, .changes = {{"colour", "blue"}, {"old", "value"}}}));
   EXPECT_NE(other.stateHash(), both);

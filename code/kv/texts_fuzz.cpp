@@ -1,6 +1,6 @@
-// A fuzzer for all texts that others send a member, or type: members, addresses, names,
-// versions, etcd's snapshots. Each is read or refused. To run it, see
-// raftpb/codec_fuzz.cpp.
+// A fuzzer for the parsers of text from peers, clients and operators: member lists, URLs,
+// IDs, versions and etcd's snapshots. Each input must be parsed or rejected. To run the
+// fuzzer, see raftpb/codec_fuzz.cpp.
 #include <cstddef>
 #include <cstdint>
 #include <string>
