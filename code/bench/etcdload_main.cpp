@@ -2,8 +2,10 @@
 //
 //   etcdload WHAT CLIENTS SECONDS PAUSE URL...
 //
-//   put     256 bytes to one of 100,000 keys      get     one of these keys
-//   fill    a million keys, and ends then         range   a hundred of them
+//   put     writes 256 bytes to one of 100,000 keys
+//   get     reads one of these keys
+//   fill    writes a million keys, and then exits
+//   range   reads a hundred consecutive keys
 //
 // A client waits PAUSE milliseconds between a response and its next call. Ten clients
 // share a connection.

@@ -34,7 +34,8 @@ inline int numberIn(std::string_view argument) {
 
 /// The results of the requests of one run.
 struct Results {
-  std::vector<csp::Clock::duration> latencies;  ///< Of the requests that succeeded.
+  /// The latencies of the requests that succeeded.
+  std::vector<csp::Clock::duration> latencies;
   std::size_t failed = 0;
 
   /// Returns the latency in milliseconds that `percent` of the successful requests did

@@ -29,7 +29,7 @@ constexpr std::uint32_t kKeys = 100'000;
 constexpr std::size_t kValueSize = 256;
 constexpr std::chrono::milliseconds kRetry{100};
 
-// One client: it puts, waits for the answer, and puts again.
+// A client that sends a put, waits for the response, and repeats.
 class Client {
  public:
   Client(std::string url, int epoll) : url_(std::move(url)), epoll_(epoll) {}
@@ -59,7 +59,7 @@ class Client {
   std::optional<Clock::duration> finish() {
     const bool isDone = std::exchange(answer_, {}).starts_with("HTTP/1.1 204");
     if (isDone) return Clock::now() - start_;
-    hangUp();  // there may be more of the answer
+    hangUp();  // part of the response may still be unread
     return std::nullopt;
   }
 
@@ -101,10 +101,10 @@ int main(int argc, char** argv) {
   const int epoll = ::epoll_create1(0);
   base::Random dice(1);
   std::vector<Client> clients;
-  clients.reserve(static_cast<std::size_t>(count));  // epoll knows where they are
+  clients.reserve(static_cast<std::size_t>(count));  // epoll holds their addresses
   for (int i = 0; i < count; ++i) clients.emplace_back(argv[3 + i % (argc - 3)], epoll);
 
-  std::vector<Client*> idle;  // who will try again soon
+  std::vector<Client*> idle;  // clients that wait to reconnect
   for (Client& client : clients) idle.push_back(&client);
   bench::Results results;
   std::array<epoll_event, 64> events;

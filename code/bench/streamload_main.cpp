@@ -2,10 +2,10 @@
 //
 //   streamload WHAT COUNT SECONDS URL...
 //
-//   alive      so many clients keep a lease alive each, as fast as they are answered
-//   watch      so many watch all keys, while a hundred others put 256 bytes
-//   leases     grants so many, and ends
-//   watchers   so many watch a key each, and say when they all do
+//   alive      COUNT clients each renew a lease, as fast as the responses arrive
+//   watch      COUNT clients watch all keys, while a hundred others put 256 bytes
+//   leases     grants COUNT leases, and exits
+//   watchers   COUNT clients each watch one key; prints a line when all are watching
 //
 // Each client has its own stream, and a hundred clients share a connection.
 #include <cstdio>
