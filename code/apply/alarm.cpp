@@ -37,7 +37,7 @@ bool grows(const pb::Request& request) {
          std::holds_alternative<pb::LeaseGrantRequest>(request);
 }
 
-// Without room one can still delete and compact: that is how room is made.
+// NOSPACE still permits deletions and compactions, because they free space.
 Error checkAlarms(const State& state, const pb::Request& request) {
   const bool isOfKeys = !std::holds_alternative<pb::AlarmRequest>(request) &&
                         !std::holds_alternative<pb::LeaseCheckpointRequest>(request);

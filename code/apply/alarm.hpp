@@ -1,8 +1,8 @@
-// Alarms: what one member has found out counts when it stands in the log.
+// Alarms: a condition that one member detects takes effect through an entry in the log.
 //
-// Whether a database is full depends on a flag, which is each member's own. So no member
-// refuses an entry because its database is full. It proposes an alarm, and from that
-// entry on all members refuse the same requests.
+// Whether a database is full depends on a flag that each member sets for itself. A member
+// therefore never rejects an entry because its own database is full. The member proposes
+// an alarm instead, and from that entry on, all members reject the same requests.
 //
 // etcd: capped.go and corrupt.go in server/etcdserver/apply. Tested by
 // apply/apply_test.cpp.
@@ -13,13 +13,13 @@
 
 namespace apply {
 
-/// Lists alarms, raises one, or ends it.
+/// Lists, activates or deactivates alarms, as `r.action` requests.
 pb::AlarmResponse alarm(State& state, const pb::AlarmRequest& r);
 
-/// Does it need room?
+/// Returns whether `request` needs space: a put, a transaction with a put, or a grant.
 bool grows(const pb::Request& request);
 
-/// Why an alarm forbids this; or nothing.
+/// Returns the error with which an active alarm rejects `request`, or no error.
 Error checkAlarms(const State& state, const pb::Request& request);
 
 }  // namespace apply

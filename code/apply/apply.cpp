@@ -14,7 +14,7 @@
 namespace apply {
 namespace {
 
-// A request without a function here does not compile.
+// Adding a request type without an overload here is a compile error.
 struct Dispatch {
   State& state;
   ResponseBudget* budget;
@@ -62,9 +62,9 @@ constexpr pb::Rules kEntryRules{.isStrict = true, .maxDepth = pb::kDeepest + 1};
 
 }  // namespace
 
-// Up to 3.5, members tell their names and the cluster's version to an older store, which
-// has none of our keys. Such a request has a field 2, and what follows it means other
-// things: its field 4 would pass for a put.
+// Up to etcd 3.5, members publish their names and the cluster version to the old v2
+// store, which holds none of the v3 keys. A v2 request has a field 2, and its other
+// fields have different meanings: its field 4 would be mistaken for a put.
 Result<pb::InternalRaftRequest> requestIn(const raftpb::Entry& entry) {
   auto request = pb::unmarshal<pb::InternalRaftRequest>(entry.data, kEntryRules);
   raftpb::Reader in(entry.data);

@@ -2,11 +2,11 @@
 //
 // Applying can fail in two ways, which must not be confused:
 //
-// - A *refusal* is part of the Outcome. Every member rejects the same entry for the same
-//   reason, the entry changes no key, and the member goes on with the next entry.
+// - A *rejection* is part of the Outcome (`refusal`). Every member rejects the same entry
+//   for the same reason, the entry changes no key, and the member applies the next entry.
 // - An *Error* from applyEntry means that this member cannot decode the entry, although
-//   other members may have applied it. If the member went on, its state could differ from
-//   theirs without any sign of that, so the member must stop.
+//   other members may have applied it. If the member continued, its state could silently
+//   diverge from the state of the other members, so the member must stop.
 //
 // etcd: server/etcdserver/apply/uber_applier.go. Tested by apply/apply_test.cpp.
 #pragma once
@@ -23,19 +23,19 @@
 namespace apply {
 
 #if STAGE >= API
-/// A store as it was before a compaction, whose hash etcd remembers.
+/// The store as it was before a compaction. etcd remembers the hash of that state.
 struct Compacted {
   mvcc::Bucket bucket;
   std::int64_t compactRev;
-  std::int64_t revision;   ///< of that compaction
+  std::int64_t revision;   ///< The revision of the new compaction.
   mvcc::Store store = {};  ///< The same records, together with their index.
 };
 
 #endif
-/// What has become of a request.
+/// The result of a request: an error that rejects the request, or a response.
 struct Outcome {
   Error refusal = {};
-  pb::Response response = {};  ///< if there is none
+  pb::Response response = {};  ///< Set only if `refusal` is empty.
 #if STAGE >= API
   std::shared_ptr<const Compacted> compacted = {};
 #endif
@@ -44,31 +44,32 @@ struct Outcome {
   std::shared_ptr<ResponseBudget> budget = {};
 };
 
-/// Of a response, or a refusal.
+/// Converts a response or an error into an Outcome.
 template <class Response>
 Outcome outcomeOf(Result<Response> result) {
   if (!result) return {.refusal = result.error()};
   return {.response = *std::move(result)};
 }
 
-/// An outcome, and who waits for it.
+/// The outcome of an applied entry, with the ID of its request.
 struct Applied {
-  std::uint64_t id = 0;  ///< 0: nobody
+  std::uint64_t id = 0;  ///< The request ID that a client may wait for, or 0.
   Outcome outcome = {};
 #if STAGE >= LEASE
-  pb::Request request = {};  ///< what it was
+  pb::Request request = {};  ///< The decoded request of the entry.
 #endif
 };
 
-/// Does what is asked, or refuses it and changes nothing.
+/// Applies `request` to `state`. A rejected request leaves the state unchanged.
 Outcome applyRequest(State& state, const pb::Request& request,
                      ResponseBudget* budget = nullptr);
 
 /// Returns the budget for the response to the request with this ID.
 using BudgetFor = std::function<std::shared_ptr<ResponseBudget>(std::uint64_t id)>;
 
-/// Applies an entry that is no change of the members, unless it is in the state already.
-/// After an Error the state is as it was, and no later entry may be applied.
+/// Applies an entry that is not a configuration change, or skips the entry if the state
+/// already includes it. After an Error the state is unchanged, and the caller must not
+/// apply any later entry.
 Result<Applied> applyEntry(State& state, const raftpb::Entry& entry,
                            const BudgetFor& budgetFor = {});
 

@@ -1,4 +1,4 @@
-// Entries: who is told, what is refused, and where a member has to stop.
+// Tests the outcomes of entries, rejected requests, and entries that must stop a member.
 #include "apply/apply.hpp"
 
 #include <gtest/gtest.h>

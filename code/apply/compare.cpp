@@ -24,7 +24,7 @@ std::strong_ordering orderOf(const mvcc::KeyValue& kv, const Compare& c) {
     case CompareTarget::Lease:
       return kv.lease <=> c.lease;
   }
-  return std::strong_ordering::equal;  // what etcd makes of a target without a name
+  return std::strong_ordering::equal;  // as in etcd, for an unknown target
 }
 
 bool holdsFor(const mvcc::KeyValue& kv, const Compare& c) {
@@ -39,13 +39,13 @@ bool holdsFor(const mvcc::KeyValue& kv, const Compare& c) {
     case CompareResult::NotEqual:
       return order != 0;
   }
-  return true;  // likewise
+  return true;  // as in etcd, for an unknown comparison operator
 }
 
 }  // namespace
 
-// A key that is not there has the version 0, and was created at 0. But it has no value,
-// not even an empty one: nothing is true of that.
+// A missing key compares as if its version and revisions were 0. It has no value, not
+// even an empty value, so every comparison of its value is false.
 bool holds(const mvcc::Store& kv, const Compare& c) {
   const auto found = kv.view({c.key, c.rangeEnd})->kvs;
   if (found.empty()) return c.target != CompareTarget::Value && holdsFor({}, c);

@@ -1,4 +1,4 @@
-// Compare: the question that a transaction asks before it does anything.
+// Compare: a condition that a transaction evaluates to choose its branch.
 //
 // etcd: applyCompare in server/etcdserver/txn/txn.go. Tested by apply/txn_test.cpp.
 #pragma once
@@ -8,7 +8,7 @@
 
 namespace apply {
 
-/// Is it true now, of every key in its range?
+/// Returns whether `c` holds for every key in its range, at the current revision.
 bool holds(const mvcc::Store& kv, const etcdserverpb::Compare& c);
 
 }  // namespace apply

@@ -1,5 +1,5 @@
-// Whatever stands in entries: nothing falls, what is refused changes nothing, and what we
-// have read we write so that we read it again.
+// Applies arbitrary entries. Checks that nothing crashes, that a rejected entry changes
+// nothing, and that a decoded request can be encoded and decoded again.
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>

@@ -1,5 +1,5 @@
-// Leases in the log: a lease is there from one entry to another, and its keys go with it.
-// No clock is asked.
+// Leases in the state machine: a lease exists from the entry that grants it to the entry
+// that revokes it, and its keys are deleted with it. This code never reads a clock.
 //
 // etcd: Grant, Revoke and Checkpoint in server/lease/lessor.go. Tested by
 // apply/apply_test.cpp.
@@ -10,13 +10,13 @@
 
 namespace apply {
 
-/// Whoever proposes it has chosen the id.
+/// Creates a lease. The member that proposes the request must already have chosen the ID.
 Result<pb::LeaseGrantResponse> grant(State& state, const pb::LeaseGrantRequest& r);
 
-/// Deletes its keys, all in one revision.
+/// Removes a lease and deletes all of its keys in one revision.
 Result<pb::LeaseRevokeResponse> revoke(State& state, const pb::LeaseRevokeRequest& r);
 
-/// Notes what is left of those leases that are still there.
+/// Records the remaining TTL of each listed lease that still exists.
 void checkpoint(State& state, const pb::LeaseCheckpointRequest& r);
 
 }  // namespace apply

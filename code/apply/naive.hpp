@@ -1,8 +1,8 @@
-// A saving that nobody can object to, and that lets members drift apart: reads are for
-// whoever waits for the answer, so the other members leave them out.
+// An optimization that looks harmless but lets members diverge: only the member with the
+// waiting client needs the results of reads, so the other members skip the reads.
 //
-// etcd did this until 3.7 (etcd#18667). Tested by apply/txn_test.cpp, which shows the
-// harm.
+// etcd did so until 3.7 (etcd#18667). Tested by apply/txn_test.cpp, which shows the
+// divergence.
 #pragma once
 
 #include <variant>
@@ -12,7 +12,7 @@
 
 namespace apply {
 
-/// A transaction, as cheaply as this member can have it.
+/// Runs a transaction, but skips its reads if no client is waiting (`isAsked` is false).
 inline Result<pb::TxnResponse> naiveTxn(State& state, pb::TxnRequest r, bool isAsked) {
   const auto isRead = [](const pb::RequestOp& step) {
     return std::holds_alternative<pb::RangeRequest>(step.request);

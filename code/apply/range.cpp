@@ -1,4 +1,4 @@
-// Filters, orders and limits. Tested by apply/range_test.cpp.
+// Filters, sorts and limits the result of a read. Tested by apply/range_test.cpp.
 #include "apply/range.hpp"
 
 #include <algorithm>
@@ -15,8 +15,8 @@ bool isWithin(std::int64_t revision, std::int64_t least, std::int64_t most) {
   return (least == 0 || revision >= least) && (most == 0 || revision <= most);
 }
 
-// One more than the limit tells whether there are more. Like etcd we take a target
-// without an order for no reason to fetch all: the first keys are sorted, and no others.
+// Fetching one key more than the limit shows whether more keys exist. As in etcd, a sort
+// target without a sort order does not fetch all keys, so only the first keys are sorted.
 std::size_t toFetch(const pb::RangeRequest& r) {
   const bool isFiltered = r.minModRevision != 0 || r.maxModRevision != 0 ||
                           r.minCreateRevision != 0 || r.maxCreateRevision != 0;
@@ -45,7 +45,7 @@ bool isBefore(SortTarget target, const KeyValue& a, const KeyValue& b) {
   }
 }
 
-// Equals stay in the order of their keys.
+// The sort is stable, so records that compare equal stay in key order.
 void sort(std::vector<const KeyValue*>& kvs, SortTarget target, SortOrder order) {
   const bool descends = order == SortOrder::Descend;
   if (target == SortTarget::Key && !descends) return;

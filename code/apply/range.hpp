@@ -1,7 +1,7 @@
-// Range: a read, with all that a client may ask of it.
+// Range: a read, with all options that a client can set.
 //
-// The order is: find, filter, sort, cut. So "the three newest keys" are the newest of
-// all, and cost what all of them cost.
+// The steps are: find, filter, sort, limit. A request for the three newest keys therefore
+// considers all keys of the range, and costs as much as reading all of them.
 //
 // etcd: server/etcdserver/txn/range.go. Tested by apply/range_test.cpp.
 #pragma once
@@ -12,8 +12,9 @@
 
 namespace apply {
 
-/// mvcc::Errc::Compacted, mvcc::Errc::FutureRev: this revision can't be read.
-/// If the budget is already exhausted, returns an empty response without reading.
+/// Executes a range request. Fails with mvcc::Errc::Compacted or mvcc::Errc::FutureRev if
+/// the requested revision cannot be read. If the budget is already exhausted, returns an
+/// empty response without reading.
 Result<pb::RangeResponse> range(const mvcc::Store& kv, const pb::RangeRequest& r,
                                 ResponseBudget* budget = nullptr);
 

@@ -1,4 +1,4 @@
-// Reads with limits, filters and orders.
+// Tests range requests with limits, filters and sort orders.
 #include "apply/range.hpp"
 
 #include <gtest/gtest.h>

@@ -1,8 +1,8 @@
-// replay: applies the log of a real etcd from its first entry on, and says the hash.
+// replay: applies the log of a real etcd from its first entry, and prints the hash.
 //
 //   replay DATA-DIR/member/wal [REVISION]
 //
-// Stop that etcd first. `etcdctl endpoint hashkv` has to say the same number.
+// Stop that etcd first. `etcdctl endpoint hashkv` must report the same hash.
 #include <cstdio>
 #include <cstdlib>
 #include <string>

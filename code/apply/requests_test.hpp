@@ -1,4 +1,4 @@
-// Requests, as short as tests like to write them.
+// Helpers that build requests and describe results in tests.
 #pragma once
 
 #include <string>
@@ -30,7 +30,7 @@ inline raftpb::Entry entryOf(raftpb::Index index, pb::Request request) {
   return {.term = 1, .index = index, .data = pb::marshal(whole)};
 }
 
-// "a=1 b=2 "
+// Formats keys and values as "a=1 b=2 ".
 inline std::string wordsOf(const std::vector<mvcc::KeyValue>& kvs) {
   std::string words;
   for (const auto& kv : kvs) words += kv.key + "=" + std::string(kv.value) + " ";

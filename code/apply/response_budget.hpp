@@ -1,8 +1,8 @@
 // ResponseBudget: limits the memory of one response while the response is being built.
 //
 // Invariant: a budget decides only which records are copied into the response. It never
-// affects the state or a refusal of a write, so members may use different budgets for the
-// same entry.
+// affects the state or whether a write is rejected, so members may use different budgets
+// for the same entry.
 //
 // etcd has no such limit. Tested by apply/response_budget_test.cpp.
 #pragma once

@@ -12,7 +12,7 @@ namespace {
 
 using namespace test;
 
-// Has room for this many records with a one-byte key and a one-byte value.
+// A budget for `count` records with a one-byte key and a one-byte value.
 class Records final : public ResponseBudget {
  public:
   explicit Records(std::size_t count) : leftBytes_(count * responseCost(2)) {}

@@ -1,5 +1,6 @@
-// State: everything that the log decides. Nothing else may decide what an entry does: no
-// clock, no flag, no disk, and not whether somebody waits for the answer.
+// State: everything that the log determines. The effect of an entry must be
+// deterministic: it must not depend on a clock, a flag, the disk, or whether a client is
+// waiting for the response.
 //
 // Tested by apply/apply_test.cpp.
 #pragma once
@@ -19,22 +20,25 @@ namespace pb = etcdserverpb;
 using base::Error;
 using base::Result;
 
-/// Keys that go when it does.
+/// A lease and its attached keys, which are deleted when the lease is revoked.
 struct Lease {
-  std::int64_t ttl = 0;             ///< seconds
-  std::int64_t remainingTtl = 0;    ///< as a leader has last written down; 0: all
-  std::set<std::string> keys = {};  ///< in their order, so that all delete them alike
+  std::int64_t ttl = 0;  ///< The granted TTL, in seconds.
+  /// The remaining seconds at the last checkpoint; 0 means the whole TTL.
+  std::int64_t remainingTtl = 0;
+  /// The attached keys, sorted so that all members delete them in the same order.
+  std::set<std::string> keys = {};
 };
 
-/// The same on all members after the same entry.
+/// The replicated state, which is the same on all members after the same entry.
 struct State {
   mvcc::Store kv = {};
-  std::map<std::int64_t, Lease> leases = {};  ///< by their ids
+  std::map<std::int64_t, Lease> leases = {};  ///< The leases by ID.
   std::set<pb::AlarmMember> alarms = {};
-  raftpb::Index consistentIndex = 0;  ///< of the last entry that is in all of this
-  raftpb::Term term = 0;              ///< of that entry
+  raftpb::Index consistentIndex = 0;  ///< The index of the last applied entry.
+  raftpb::Term term = 0;              ///< The term of the last applied entry.
 
-  bool has(pb::AlarmType alarm) const;  ///< has any member raised it?
+  /// Returns whether any member has raised `alarm`.
+  bool has(pb::AlarmType alarm) const;
 };
 
 }  // namespace apply

@@ -1,4 +1,5 @@
-// Choose, check, execute. Tested by apply/txn_test.cpp.
+// Runs a transaction in three phases: choose, check and execute. Tested by
+// apply/txn_test.cpp.
 #include "apply/txn.hpp"
 
 #include <algorithm>
@@ -14,7 +15,7 @@
 namespace apply {
 namespace {
 
-// Whether its compares hold, for each transaction that is come by.
+// Records, for each transaction that execution will reach, whether its compares hold.
 using Path = std::map<const pb::TxnRequest*, bool>;
 
 const std::vector<pb::RequestOp>& stepsOf(const pb::TxnRequest& r, const Path& path) {

@@ -1,10 +1,10 @@
-// Txn: several steps, of which all are done or none.
+// Txn: a transaction, which executes either all of its steps or none.
 //
-// The store can't take a change back. So whatever could go wrong is found out first:
+// The store cannot roll a change back, so all errors are detected before the first write:
 //
-//   1. choose    all compares, also of inner transactions, on the store as it is
-//   2. check     every step on that path, reads too
-//   3. execute   in one revision; nothing can be refused any more
+//   1. choose    evaluate the compares, including nested ones, on the unchanged store
+//   2. check     validate every step of the chosen branches, including reads
+//   3. execute   run the steps in one revision; no step can fail now
 //
 // etcd: server/etcdserver/txn/txn.go. Tested by apply/txn_test.cpp.
 #pragma once
@@ -15,7 +15,7 @@
 
 namespace apply {
 
-/// After an Error the state is as it was.
+/// Runs a transaction atomically. After an Error the state is unchanged.
 Result<pb::TxnResponse> txn(State& state, const pb::TxnRequest& r,
                             ResponseBudget* budget = nullptr);
 
@@ -23,7 +23,7 @@ Result<pb::TxnResponse> txn(State& state, const pb::TxnRequest& r,
 Result<pb::TxnResponse> readOnlyTxn(const mvcc::Store& kv, const pb::TxnRequest& r,
                                     ResponseBudget* budget = nullptr);
 
-/// Is there a put in it, on whichever path?
+/// Returns whether any branch of `r`, or of a nested transaction, contains a put.
 bool hasPut(const pb::TxnRequest& r);
 
 }  // namespace apply

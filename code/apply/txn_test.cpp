@@ -1,4 +1,4 @@
-// Transactions: all of it or nothing, and the same on every member.
+// Tests that transactions are atomic and have the same result on every member.
 #include "apply/txn.hpp"
 
 #include <gtest/gtest.h>

@@ -1,4 +1,4 @@
-// Keys, and the leases that they belong to. Tested by apply/txn_test.cpp.
+// Writes keys and updates the key sets of their leases. Tested by apply/txn_test.cpp.
 #include "apply/write.hpp"
 
 #include <optional>

@@ -1,5 +1,5 @@
-// Writes, in two halves: one that may refuse and changes nothing, and one that changes
-// things and can't refuse.
+// Writes have two phases: a check that may reject the request and changes nothing, and an
+// execution that changes the state and cannot fail.
 //
 // etcd: put.go and delete.go in server/etcdserver/txn. Tested by apply/txn_test.cpp.
 #pragma once
@@ -10,14 +10,14 @@
 
 namespace apply {
 
-/// Why this put can't be made; or nothing.
+/// Returns the error that rejects this put, or no error if the put is valid.
 Error checkPut(const State& state, const pb::PutRequest& r);
 
-/// Makes a put that was checked.
+/// Executes a put that checkPut has accepted.
 pb::PutResponse put(State& state, const pb::PutRequest& r,
                     ResponseBudget* budget = nullptr);
 
-/// There is no reason to refuse a deletion.
+/// Deletes the keys of a range. A deletion cannot fail, so it needs no check.
 pb::DeleteRangeResponse deleteRange(State& state, const pb::DeleteRangeRequest& r,
                                     ResponseBudget* budget = nullptr);
 
