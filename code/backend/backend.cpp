@@ -108,7 +108,7 @@ snap::WriteState Backend::saveFile() const {
   return [now = database()](fs::File& file) { return backend::save(now, file); };
 }
 
-// Readers see the old state until the new one is whole: never one in between.
+// Readers see the old state until the new state is complete, and never a mixture.
 Error Backend::restoreFile(const fs::File& state) {
   Result<Database> loaded = load(state);
   if (!loaded) return loaded.error();
@@ -118,7 +118,7 @@ Error Backend::restoreFile(const fs::File& state) {
   contents->state.kv.deferRemoval(maxRecordsPerSlice_.has_value());
   {
     const csp::MutexLock keysLock(keysLock_);
-    std::swap(contents_, *contents);  // the old one is freed without the locks
+    std::swap(contents_, *contents);  // the old state is freed without the locks
   }
   publishSummary();
   wakeCompactionWaiters();
@@ -128,10 +128,11 @@ Error Backend::restoreFile(const fs::File& state) {
   return {};
 }
 
-// A file costs what all records cost. If the next one waits for half as many entries,
-// each record is written three times on average, however large the store gets. A
-// compaction keeps the tombstones of its own revision, which must not postpone the
-// snapshots of a store that was just emptied.
+// The cost of a snapshot file is proportional to the number of records. If the next
+// snapshot waits for half as many entries as there are records, each record is written
+// three times on average, however large the store gets. A compaction keeps the tombstones
+// of its own revision, which must not postpone the snapshots of a store that was just
+// emptied.
 raftpb::Index Backend::snapshotCount() const {
   return readKeys(
       [](const mvcc::Store& kv) { return (kv.size() - recordsAtCompaction(kv)) / 2; });

@@ -48,10 +48,11 @@
 
 namespace backend {
 
-/// Any thread may call it.
+/// The state machine that holds etcd's store. All methods are thread-safe.
 class Backend final : public server::Application {
  public:
-  /// Ends the program, because this entry can't be applied. It does not return.
+  /// A callback that ends the program because an entry cannot be applied. It must not
+  /// return.
   using Stop = std::function<void(raftpb::Index entry, Error why)>;
 
   explicit Backend(Stop stop = {}) : stop_(std::move(stop)) {}
@@ -72,7 +73,7 @@ class Backend final : public server::Application {
     return use(*visible_);
   }
 
-  /// The small parts of the state.
+  /// The parts of the state that are cheap to copy.
   struct Summary {
     std::set<apply::pb::AlarmMember> alarms = {};
     std::size_t leaseCount = 0;
@@ -81,7 +82,7 @@ class Backend final : public server::Application {
   /// Returns the summary after the last applied entry. It never waits for a large entry.
   Summary summary() const;
 
-  /// Returns a copy of the keys, which the caller may read for as long as it likes.
+  /// Returns a copy of the key-value store, which later entries do not change.
   mvcc::Store view() const;
 
   /// Runs a range or a read-only transaction, of any size.
@@ -136,7 +137,8 @@ class Backend final : public server::Application {
   }
 
 #endif
-  Database database() const;  ///< as it is now
+  /// Returns the current state in the form that is saved to a file.
+  Database database() const;
 
   void apply(const raftpb::Entry& entry) override;
 
@@ -146,14 +148,15 @@ class Backend final : public server::Application {
   raftpb::Index snapshotCount() const override;
   std::optional<std::uint64_t> stateBytes() const override;
 
-  // All of the state is in the file.
+  // The whole state is in the database file, so the snapshot's own data is empty.
   std::string save() const override { return {}; }
   void restore(std::string_view /*nothing*/) override {}
   snap::WriteState saveFile() const override;
   Error restoreFile(const fs::File& state) override;
   std::string_view fileIn(std::string_view state) const override { return state; }
 
-  server::WaitsFor<apply::Outcome> applied;  ///< for the ids of requests
+  /// Delivers the outcome of each applied request to the waiter for its request ID.
+  server::WaitsFor<apply::Outcome> applied;
 #if STAGE >= API
 
   /// Returns the memory that this member has for responses.
@@ -168,13 +171,13 @@ class Backend final : public server::Application {
   /// already exhausted if no client on this member is waiting for that entry.
   std::shared_ptr<Reservation> budgetFor(std::uint64_t id);
 
-  /// The last compaction, until somebody takes it.
+  /// Holds the store as it was before the latest compaction, until a thread receives it.
   const csp::Channel<std::shared_ptr<const apply::Compacted>> compactions =
       csp::Channel<std::shared_ptr<const apply::Compacted>>::make(1, "compactions");
 #endif
 #if STAGE >= WATCH
 
-  /// Has something in it when a stream of watchers is ready.
+  /// Receives a value when a watch stream has responses to send.
   const csp::Channel<csp::Unit> watched = csp::Channel<csp::Unit>::make(1, "watched");
 #endif
 

@@ -18,7 +18,7 @@ namespace {
 
 using namespace apply::test;
 
-// A cluster of one.
+// A single-member cluster.
 struct Alone {
   explicit Alone(fs::Directory& disk)
       : member(*server::Member::open(disk, 1, backend,

@@ -1,4 +1,4 @@
-// Records to leaves, and back. Tested by backend/database_test.cpp.
+// Saves a Database in bbolt's format, and loads it. Tested by backend/database_test.cpp.
 #include "backend/database.hpp"
 
 #include <utility>

@@ -1,7 +1,7 @@
-// Database: what is in etcd's database file, at one moment.
+// Database: the contents of etcd's database file at one point in time.
 //
-// One bucket is large: `key`, with a record for each revision. The others have a few
-// rows. schema.hpp says what they mean; here they are bytes.
+// Only the bucket `key` is large: it has a record for each change. The other buckets have
+// a few rows, which this file treats as bytes. schema.hpp describes their meaning.
 //
 // Tested by backend/database_test.cpp.
 #pragma once
@@ -17,18 +17,19 @@ namespace backend {
 using base::Error;
 using base::Result;
 
-using Rows = std::map<std::string, std::string>;  ///< of a small bucket
+/// The keys and values of a small bucket.
+using Rows = std::map<std::string, std::string>;
 
-/// A copy shares nearly all records: see mvcc::Bucket.
+/// All buckets of a database. A copy shares nearly all records: see mvcc::Bucket.
 struct Database {
   mvcc::Bucket keys = {};
-  std::map<std::string, Rows> buckets = {};  ///< all others, by their names
+  std::map<std::string, Rows> buckets = {};  ///< All buckets except `key`, by name.
 };
 
-/// Writes it to an empty file, and takes a megabyte or two of memory for that.
+/// Writes `database` to an empty file, using one or two megabytes of additional memory.
 Error save(const Database& database, fs::File& file);
 
-/// What a file holds. Its empty buckets are left out.
+/// Reads a database file. Empty buckets are omitted from the result.
 Result<Database> load(const fs::File& file);
 
 }  // namespace backend

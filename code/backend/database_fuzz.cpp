@@ -1,5 +1,5 @@
-// A database file with bytes changed all over it: it is refused, or it is a state that we
-// can write and read again.
+// Changes arbitrary bytes of a database file. The file must either be rejected, or load
+// as a state that can be saved and loaded again.
 #include <cstddef>
 #include <cstdint>
 #include <tuple>
@@ -34,7 +34,7 @@ base::Result<backend::Contents> contentsIn(const fs::File& file) {
 
 }  // namespace
 
-// Three bytes of the input are a page, a place near its beginning, and what comes there.
+// Each three bytes of the input give a page, an offset near its start, and the new byte.
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   static const std::string whole = aDatabase();
   bolt::MemoryFile file(whole);

@@ -1,7 +1,7 @@
-// database: looks into one of etcd's database files, or measures how long one takes.
+// database: inspects an etcd database file, or measures how long writing a file takes.
 //
-//   database FILE                   its metas and buckets, and the hash of its keys
-//   database FILE KEYS BYTES        writes so many keys with such values to a new file
+//   database FILE              prints its meta data, buckets and the hash of its keys
+//   database FILE KEYS BYTES   writes KEYS keys with values of BYTES bytes to a new file
 #include <sys/resource.h>
 
 #include <chrono>

@@ -1,4 +1,4 @@
-// A state goes to a file, and comes back.
+// Tests that a state survives being saved to a file and loaded again.
 #include <gtest/gtest.h>
 
 #include "apply/requests_test.hpp"

@@ -1,11 +1,12 @@
-// The same database on LMDB, the library after which bbolt was made.
+// The same database on LMDB, the library on which bbolt's design is based.
 //
-// Our file is written anew each time. A database that is changed in place pays only for
-// what is new, and so can be saved ten times a second, as etcd's is. The price is one
-// rule: the records and the index of their last entry go in one transaction.
+// backend::save rewrites the whole file each time. A database that is updated in place
+// writes only the changes, so it can be saved ten times a second, as etcd's is. In return
+// it must follow one rule: the records and the index of their last entry are written in
+// the same transaction.
 //
-// No program uses it: it is the way for whoever has more keys than memory, and an
-// exercise. Tested by backend/on_lmdb_test.cpp.
+// No program uses this file. It is an exercise, and shows the approach for a store that
+// is larger than memory. Tested by backend/on_lmdb_test.cpp.
 #pragma once
 
 #include <lmdb.h>
@@ -23,35 +24,37 @@
 
 namespace backend {
 
-/// A transaction. Nothing of it counts before commit(), and after an error nothing at
-/// all.
+/// An LMDB transaction. Its changes take effect only at commit(), and after an error they
+/// are all discarded.
 class LmdbTxn {
  public:
-  /// Gets a key and its value.
+  /// A callback that receives a key and its value.
   using Visit = std::function<void(std::string_view key, std::string_view value)>;
 
   explicit LmdbTxn(MDB_env* env) { error_ = mdb_txn_begin(env, nullptr, 0, &txn_); }
   ~LmdbTxn() { mdb_txn_abort(txn_); }
   LmdbTxn(const LmdbTxn&) = delete;
 
-  /// The bucket is made if it isn't there; "" is the list of all buckets.
+  /// Sets the value of `key`, and creates the bucket if necessary. The bucket named ""
+  /// lists all buckets.
   void put(const std::string& bucket, std::string_view key, std::string_view value) {
     MDB_val k = valOf(key), v = valOf(value);
     if (open(bucket)) error_ = mdb_put(txn_, bucket_, &k, &v, 0);
   }
 
-  /// A key that is there.
+  /// Deletes `key`, which must exist.
   void erase(const std::string& bucket, std::string_view key) {
     MDB_val k = valOf(key);
     if (open(bucket)) error_ = mdb_del(txn_, bucket_, &k, nullptr);
   }
 
-  /// All keys of a bucket.
+  /// Deletes all keys of a bucket.
   void clear(const std::string& bucket) {
     if (open(bucket)) error_ = mdb_drop(txn_, bucket_, 0);
   }
 
-  /// Shows a bucket's keys in their order. `visit` must not use this transaction.
+  /// Calls `visit` for each key of a bucket, in key order. `visit` must not use this
+  /// transaction.
   void forEach(const std::string& bucket, const Visit& visit) {
     MDB_cursor* cursor = nullptr;
     if (!open(bucket) || (error_ = mdb_cursor_open(txn_, bucket_, &cursor)) != 0) return;
@@ -62,7 +65,7 @@ class LmdbTxn {
     mdb_cursor_close(cursor);
   }
 
-  /// It is on the disk when this returns without an Error.
+  /// Commits the transaction. Unless an Error is returned, the changes are durable.
   Error commit() {
     if (error_ == 0) error_ = mdb_txn_commit(std::exchange(txn_, nullptr));
     if (error_ == 0) return {};
@@ -85,10 +88,10 @@ class LmdbTxn {
   int error_ = 0;
 };
 
-/// A database in a folder that is there.
+/// An LMDB database in an existing directory.
 class OnLmdb {
  public:
-  /// It can't grow beyond `mostBytes`.
+  /// Opens or creates the database in `folder`, with a maximum size of `mostBytes`.
   static Result<OnLmdb> open(const std::string& folder, std::size_t mostBytes) {
     MDB_env* env = nullptr;
     if (mdb_env_create(&env) != 0) return make_error_code(std::errc::not_enough_memory);
@@ -100,8 +103,8 @@ class OnLmdb {
     return lmdb;
   }
 
-  /// Makes it what `now` is, a later state of the same store. After an Error it is as it
-  /// was. Records that it has are not written again.
+  /// Updates the database to `now`, a later state of the same store. Records that are
+  /// already stored are not written again. After an Error the database is unchanged.
   Error save(const Database& now) {
     LmdbTxn txn(env_.get());
     std::vector<std::string> there;
@@ -120,7 +123,7 @@ class OnLmdb {
     return txn.commit();
   }
 
-  /// What was saved last.
+  /// Returns the state that was saved last.
   Result<Database> load() {
     LmdbTxn txn(env_.get());
     Database found;

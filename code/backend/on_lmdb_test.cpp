@@ -1,4 +1,4 @@
-// The store is saved to LMDB again and again, and comes back.
+// Saves a store to LMDB repeatedly, and loads it after each save.
 #include "backend/on_lmdb.hpp"
 
 #include <gtest/gtest.h>

@@ -80,7 +80,7 @@ bool Reservation::releaseAndPoll() {
   return !isWaiting_;
 }
 
-// An oversized list that now fits into the total makes room for the next oversized list.
+// If the oversized list now fits into the total, another response may become oversized.
 void Reservation::markEncoded() {
   if (pooledBytes_ == 0 && !isOversized_) return;
   firstBytes_ /= kCostPerEncodedByte;

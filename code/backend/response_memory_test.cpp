@@ -1,4 +1,4 @@
-// The memory that responses share, and which members build a response at all.
+// Tests the memory that responses share, and which members build a response.
 #include "backend/response_memory.hpp"
 
 #include <gtest/gtest.h>

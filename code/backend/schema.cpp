@@ -1,4 +1,4 @@
-// Rows and their meaning. Tested by backend/database_test.cpp.
+// Converts between the state and the buckets' rows. Tested by backend/database_test.cpp.
 #include "backend/schema.hpp"
 
 #include <algorithm>
@@ -33,7 +33,7 @@ struct StoredLease {
   }
 };
 
-// Eight bytes, the highest first: so a revision begins, too.
+// Encodes a number as eight big-endian bytes. An encoded revision starts the same way.
 std::string bytesOf(std::uint64_t number) {
   std::string bytes(8, '\0');
   for (std::size_t i = 8; i-- > 0; number >>= 8U) bytes[i] = static_cast<char>(number);
@@ -102,7 +102,7 @@ Database databaseOf(const Contents& contents) {
   Rows& meta = database.buckets["meta"];
   meta[kIndex] = bytesOf(state.consistentIndex);
   meta[kTerm] = bytesOf(state.term);
-  // If these two differ, the member that loads the file finishes the compaction.
+  // If the two revisions differ, the member that loads the file finishes the compaction.
   for (const auto& [name, main] : {std::pair(kScheduled, state.kv.compactRev()),
                                    std::pair(kFinished, state.kv.finishedCompactRev())}) {
     if (main >= 0) meta[name] = mvcc::BucketKey{.revision = {.main = main}}.encode();

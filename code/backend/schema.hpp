@@ -1,12 +1,12 @@
-// The schema: which part of the state stands in which bucket.
+// The schema: which part of the state is stored in which bucket.
 //
 //   key       revision -> KeyValue
-//   meta      consistent_index, term: the last entry that is in this file
+//   meta      consistent_index, term: the last entry that this file includes
 //             scheduledCompactRev, finishedCompactRev
-//   lease     id -> its time to live; which keys it has, the keys say
-//   alarm     who has raised which
-//   auth, authUsers, authRoles          kept as they came, for whoever can use them
-//   members, members_removed, cluster   empty: our snapshots name the members themselves
+//   lease     ID -> TTL; the keys' records name the lease that they are attached to
+//   alarm     the active alarms, each with the member that raised it
+//   auth, authUsers, authRoles          not used, but preserved unchanged
+//   members, members_removed, cluster   empty, because our snapshots list the members
 //
 // etcd: server/storage/schema. Tested by backend/database_test.cpp.
 #pragma once
@@ -16,16 +16,18 @@
 
 namespace backend {
 
-/// A state, and what came with it that we have no use for.
+/// The state, together with the buckets of the file that are preserved but not used.
 struct Contents {
   apply::State state = {};
-  std::map<std::string, Rows> auth = {};  ///< users and roles, by bucket
+  std::map<std::string, Rows> auth = {};  ///< The users and roles, by bucket name.
 };
 
-/// Takes no time to speak of, however many keys there are.
+/// Converts `contents` to buckets. The result shares the records, so the call is fast
+/// even with many keys.
 Database databaseOf(const Contents& contents);
 
-/// bolt::Errc::Unknown, bolt::Errc::AuthEnabled: we would not do with it what etcd does.
+/// Converts buckets to a state. Fails with bolt::Errc::Unknown or bolt::Errc::AuthEnabled
+/// if the database uses a feature of etcd that is not implemented here.
 Result<Contents> contentsOf(Database database);
 
 }  // namespace backend

@@ -1,4 +1,4 @@
-// Reads: small ones under the lock, large ones on a view. Tested by
+// Runs small reads under the lock and large reads on a view. Tested by
 // backend/views_test.cpp.
 #include <utility>
 #include <variant>
