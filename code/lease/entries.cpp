@@ -1,4 +1,4 @@
-// From what a round has decided to a proposal. Tested by lease/terms_test.cpp.
+// Encodes the requests of a round as log entries. Tested by lease/terms_test.cpp.
 #include "etcdserverpb/codec.hpp"
 #include "lease/lessor.hpp"
 

@@ -1,4 +1,4 @@
-// A leader alone with its store, as short as tests like to write it.
+// A test fixture: a leader's lessor and state machine, without Raft.
 #pragma once
 
 #include <string>
@@ -23,8 +23,8 @@ struct Leader {
     round({.began = now});
   }
 
-  // What it decides, such as "revoke 7 " or "7 has 300 ". It is applied, unless it is
-  // lost.
+  // Runs a round and describes its decisions, such as "revoke 7 " or "7 has 300 ". The
+  // decisions are applied unless `isLost` is true.
   std::string round(const Round& gathered, bool isLost = false) {
     std::string words;
     for (const pb::Request& request : lessor.decide(state.leases, gathered)) {

@@ -10,9 +10,9 @@ namespace lease {
 namespace {
 
 constexpr Millis kSecond = 1000;
-constexpr std::size_t kInOneEntry = 1000;  // checkpoints
+constexpr std::size_t kInOneEntry = 1000;  // maximum checkpoints per log entry
 
-// A file of somebody else's may say anything.
+// Clamps the TTL, because a database file from another program may contain any value.
 Millis millisOf(std::int64_t seconds) {
   return kSecond * std::clamp<std::int64_t>(seconds, 0, 9'000'000'000);
 }
@@ -34,8 +34,8 @@ void Lessor::note(const pb::Request& request) {
   if (const auto* r = std::get_if<pb::LeaseRevokeRequest>(&request)) forget(r->id);
 }
 
-// A lease that is over stays in the queue until its revocation is applied. If that gets
-// lost, the next round finds it again.
+// An expired lease stays in the queue until its revocation is applied. If the proposal is
+// lost, the next round therefore revokes the lease again.
 std::vector<pb::Request> Lessor::decide(const Leases& leases, const Round& round) {
   RAFT_CHECK(term_ != 0, "only the leader counts");
   follow(leases, round.now);
@@ -63,7 +63,7 @@ void Lessor::follow(const Leases& leases, Millis now) {
   }
 }
 
-// The next leader would believe a checkpoint, so it is taken back.
+// A renewal clears the lease's checkpoint, or the next leader would use the shorter TTL.
 void Lessor::renew(const Leases& leases, Id id, Millis now, Checkpoints& checkpoints) {
   const auto lease = leases.find(id);
   if (lease == leases.end()) return;
@@ -71,8 +71,8 @@ void Lessor::renew(const Leases& leases, Id id, Millis now, Checkpoints& checkpo
   if (lease->second.remainingTtl > 0) checkpoints.push_back({id, 0});
 }
 
-// Only of leases that have been left alone for an interval: the others would take theirs
-// back at once. Seconds are rounded up, because late is allowed and early is not.
+// Skips leases that were renewed within the last interval, because their next keep-alive
+// would clear the checkpoint. Seconds are rounded up: a lease may expire late, not early.
 void Lessor::checkpoint(const Leases& leases, Millis now, Checkpoints& checkpoints) {
   if (now < checkpointed_ + kCheckpointInterval) return;
   checkpointed_ = now;

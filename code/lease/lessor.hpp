@@ -1,20 +1,20 @@
-// Lessor: the leader's clock for each lease.
+// Lessor: the lease manager, which tracks the expiry time of each lease on the leader.
 //
-// The log says which leases there are. It can't say when one is over: no two members
-// apply an entry at the same time, and one that starts again applies it once more. So the
-// leader alone counts, in its memory, and what it concludes becomes an entry.
+// The log determines which leases exist, but not when a lease expires: members apply an
+// entry at different times, and a restarted member applies the entry again. Only the
+// leader therefore tracks expiry times, in memory, and proposes its decisions as entries.
 //
-// It works in rounds, and lease/rounds.hpp enforces three rules:
+// The lessor works in rounds, and lease/rounds.hpp enforces three rules:
 //
-//   1. Before a round that promotes it or has keep-alives, a majority confirms that we
-//      still lead, so whoever leads next begins to count later. That is good for a short
-//      time, the grace, because every leader lets leases end later by as much.
-//   2. What a round decides is proposed in the lessor's term, or not at all.
-//   3. Keep-alives are answered, and the next round begins, when all of it is applied.
-//      So no lease is renewed while its end is on the way.
+//   1. Before a round that promotes the lessor or has keep-alives, a majority confirms
+//      the leadership, so any later leader starts its timers later. A confirmation stays
+//      valid for the short grace period, by which every leader delays revocations.
+//   2. A round's decisions are proposed in the lessor's term, or not at all.
+//   3. Keep-alives are answered, and the next round begins, only after those decisions
+//      are applied. No lease is therefore renewed while its revocation is in flight.
 //
-// It has no clock of its own. etcd: server/lease/lessor.go. Tested by
-// lease/lessor_test.cpp and lease/terms_test.cpp, and played by the simulator.
+// The lessor never reads a clock. etcd: server/lease/lessor.go. Tested by
+// lease/lessor_test.cpp and lease/terms_test.cpp, and run by the simulator.
 #pragma once
 
 #include <cstddef>
@@ -31,37 +31,45 @@
 namespace lease {
 
 namespace pb = etcdserverpb;
-using Id = std::int64_t;                    ///< of a lease
-using Millis = std::int64_t;                ///< on a clock that never goes back
-using Leases = std::map<Id, apply::Lease>;  ///< as the log has them
+using Id = std::int64_t;      ///< The ID of a lease.
+using Millis = std::int64_t;  ///< A time in milliseconds on a monotonic clock.
+using Leases = std::map<Id, apply::Lease>;  ///< The replicated leases, by ID.
 
-inline constexpr Millis kCheckpointInterval = 300'000;  ///< five minutes, as in etcd
-inline constexpr std::size_t kMostRevoked = 1000;       ///< in one round
+/// The time between two checkpoints of remaining TTLs: five minutes, as in etcd.
+inline constexpr Millis kCheckpointInterval = 300'000;
+/// The maximum number of leases that one round revokes.
+inline constexpr std::size_t kMostRevoked = 1000;
 
-/// What has gathered since the last one.
+/// The input of one round: the keep-alives collected since the previous round.
 struct Round {
   std::vector<Id> keepAlives = {};
-  Millis began = 0;    ///< whatever had come by then is among them; less the grace
-  Millis now = began;  ///< when it is decided
+  /// The time up to which all keep-alives are included, minus the grace period. Only
+  /// leases that expired before this time are revoked.
+  Millis began = 0;
+  Millis now = began;  ///< The time at which the round is decided.
 };
 
-/// Each member has one. Only the leader's does anything.
+/// Tracks when leases expire. Each member has a lessor, but only the leader's is active.
 class Lessor {
  public:
-  /// Nobody knows when the last keep-alives came. So all leases begin again at `from`,
-  /// with their whole time, or with what their last checkpoint says.
+  /// Activates the lessor for `term`. A new leader cannot know when the last keep-alives
+  /// arrived, so every lease restarts at `from`, with the remaining TTL of its last
+  /// checkpoint or else with its whole TTL.
   void promote(const Leases& leases, raftpb::Term term, Millis from);
 
-  void demote() { *this = Lessor(); }          ///< it forgets all
-  raftpb::Term term() const { return term_; }  ///< in which it was promoted, or 0
+  /// Deactivates the lessor and discards all expiry times.
+  void demote() { *this = Lessor(); }
+  /// Returns the term in which the lessor was promoted, or 0.
+  raftpb::Term term() const { return term_; }
 
-  /// This was applied. A lease that it grants is counted from the next round on.
+  /// Notifies the lessor of an applied request. The TTL of a newly granted lease starts
+  /// in the next round.
   void note(const pb::Request& request);
 
-  /// Renews leases, and says what has to go into the log.
+  /// Renews the round's leases, and returns the revocations and checkpoints to propose.
   std::vector<pb::Request> decide(const Leases& leases, const Round& round);
 
-  /// What a client is told, after a round.
+  /// Returns the response to a TTL query. Call it after a round.
   pb::LeaseTimeToLiveResponse timeToLive(const Leases& leases,
                                          const pb::LeaseTimeToLiveRequest& r,
                                          Millis now) const;
@@ -77,12 +85,13 @@ class Lessor {
 
   raftpb::Term term_ = 0;
   std::map<Id, Millis> expiries_;
-  std::set<std::pair<Millis, Id>> queue_;  // the same, the next to end first
+  std::set<std::pair<Millis, Id>> queue_;  // expiries_, sorted by expiry time
   std::set<Id> noted_;
   Millis checkpointed_ = 0;
 };
 
-/// An entry for each. Whoever waits for the last one does so under `id`.
+/// Returns one log entry for each request. Only the last entry carries the request ID
+/// `id`, for which the caller can wait.
 raftpb::Entries entriesOf(const std::vector<pb::Request>& requests, std::uint64_t id);
 
 }  // namespace lease

@@ -1,4 +1,4 @@
-// The leader's clocks, with a time that the test makes.
+// Tests the expiry of leases with a simulated clock.
 #include "lease/lessor.hpp"
 
 #include <gtest/gtest.h>
@@ -59,7 +59,7 @@ TEST(Lessor, DoesNotHoldASlowRoundAgainstThoseWhoWaitForTheNext) {
 TEST(Lessor, CountsAnIdAnewThatIsGrantedAgain) {
   Leader leader;
   leader.grant(-7, 10, 0);
-  leader.grant(-7, 99, 5'000);  // refused
+  leader.grant(-7, 99, 5'000);  // rejected: the ID exists
   EXPECT_EQ(leader.at(10'001), "revoke -7 ");
   leader.grant(-7, 20, 11'000);
   leader.commit(pb::LeaseRevokeRequest{-7});

@@ -46,8 +46,9 @@ struct MemberView {
   const Leases& leases;
   raftpb::Term leaderTerm = 0;  ///< The term in which the member leads, or 0.
   Millis now = 0;
-  bool isCorrupt = false;              ///< The CORRUPT alarm is active.
-  const raft::Storage* log = nullptr;  ///< It may be null if all entries are applied.
+  bool isCorrupt = false;  ///< The CORRUPT alarm is active.
+  /// The member's log. May be null if all entries are applied.
+  const raft::Storage* log = nullptr;
   raftpb::Index applied =
       0;  ///< `leases` reflects at least the entries up to this index.
 };
@@ -71,7 +72,8 @@ class Rounds {
   /// Starts a round. The previous round must be over.
   [[nodiscard]] Action begin(Batch batch, const MemberView& member);
 
-  /// Continues after Action::Confirm. `isConfirmed` says whether it succeeded.
+  /// Continues after Action::Confirm. `isConfirmed` is true if the confirmation
+  /// succeeded.
   [[nodiscard]] Action afterConfirm(bool isConfirmed, const MemberView& member);
 
   /// Continues after a proposal. `isApplied` says whether the member applied the last of

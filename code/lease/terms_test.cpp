@@ -1,4 +1,4 @@
-// A leader's disk hangs, and its clock goes on: etcd#15247.
+// Tests a leader whose disk hangs while its clock keeps running: etcd#15247.
 #include <gtest/gtest.h>
 
 #include "apply/requests_test.hpp"
@@ -7,7 +7,8 @@
 namespace lease {
 namespace {
 
-// The client has renewed its lease at the new leader. The old one knows of neither.
+// The client has renewed its lease at the new leader. The old leader knows about neither
+// the election nor the renewal.
 struct StuckLeader : Trio {
   StuckLeader() {
     elect(1, 0);
@@ -29,7 +30,7 @@ TEST(Naive, WhoeverWasLeaderRevokes) {
   StuckLeader trio;
   trio.work();
   trio.propose(1, trio.revocations);
-  EXPECT_EQ(trio.keys(), "");  // at 11 seconds, and it was promised 19
+  EXPECT_EQ(trio.keys(), "");  // deleted at 11 s, but the lease was valid until 19 s
 }
 
 // INV-LEASE-1
@@ -45,7 +46,7 @@ TEST(Terms, NorIsItCommittedIfItsNodeStillThinksThatItLeads) {
   StuckLeader trio;
   trio.stuck = 1;
   trio.propose(1, trio.revocations, trio.members.at(1).lessor.term());
-  EXPECT_TRUE(trio.members.at(1).node->hasReady());  // it has appended it
+  EXPECT_TRUE(trio.members.at(1).node->hasReady());  // it has appended the entry
   trio.stuck = raft::kNone;
   trio.work();
   EXPECT_EQ(trio.keys(), "lock=Ada ");

@@ -1,5 +1,5 @@
-// Trio: three members with a store and a lessor each, on one thread, for stories about
-// terms. One of them can be stuck: it does nothing, and its messages wait for it.
+// Trio: three members on one thread, each with a store and a lessor, for tests that span
+// several terms. One member can be stuck: it does no work, and its messages are queued.
 #pragma once
 
 #include <deque>
@@ -16,10 +16,10 @@
 
 namespace lease {
 
-/// Members 1, 2 and 3. Nobody leads yet.
+/// A cluster of the members 1, 2 and 3, initially without a leader.
 class Trio {
  public:
-  /// One of them.
+  /// The state of one member.
   struct Member {
     std::shared_ptr<raft::MemoryStorage> log = std::make_shared<raft::MemoryStorage>();
     std::optional<raft::RawNode> node = {};
@@ -37,7 +37,7 @@ class Trio {
     }
   }
 
-  /// It wins an election, and begins to count.
+  /// Makes member `id` win an election, and promotes its lessor at time `now`.
   void elect(raft::NodeId id, Millis now) {
     Member& its = members.at(id);
     std::ignore = its.node->campaign();
@@ -45,7 +45,7 @@ class Trio {
     its.lessor.promote(its.state.leases, its.node->term(), now);
   }
 
-  /// Hands requests to its node, in this term only; with 0, in any.
+  /// Proposes `requests` at member `id`, in `term` only; 0 allows any term.
   void propose(raft::NodeId id, const std::vector<pb::Request>& requests,
                raft::Term term = 0) {
     const raftpb::Message m{.type = raftpb::MessageType::MsgProp,
@@ -56,20 +56,20 @@ class Trio {
     work();
   }
 
-  /// A round of its lessor.
+  /// Runs one round of the lessor of member `id`, and returns its decisions.
   std::vector<pb::Request> decide(raft::NodeId id, const Round& round) {
     return members.at(id).lessor.decide(members.at(id).state.leases, round);
   }
 
-  /// All who are not stuck, until nothing is left to do.
+  /// Runs all members except the stuck member until no work is left.
   void work() {
     for (bool isBusy = true; std::exchange(isBusy, false);) {
       for (auto& [id, its] : members) isBusy |= id != stuck && workAt(its);
     }
   }
 
-  std::map<raft::NodeId, Member> members;  ///< by their ids
-  raft::NodeId stuck = raft::kNone;        ///< who is
+  std::map<raft::NodeId, Member> members;  ///< The members by ID.
+  raft::NodeId stuck = raft::kNone;        ///< The ID of the stuck member, if any.
 
  private:
   bool workAt(Member& its) {
