@@ -10,8 +10,8 @@
 namespace watch {
 namespace {
 
-// The records that are collected for several watchers together. One watcher may need
-// more.
+// The maximum number of records collected for all watchers together. A single watcher may
+// exceed the limit.
 constexpr std::size_t kMaxCollectedRecords = 1U << 16U;
 
 using Collected = std::map<Watcher*, std::vector<const Record*>, ByName>;

@@ -1,7 +1,8 @@
-// The first thing that comes to mind: a queue for each watcher.
+// The naive design: one queue for each watcher.
 //
-// It has to have a limit, and whoever applies entries can't wait for a client. So what
-// finds no room is lost, and nobody is told.
+// The queue needs a size limit, and the thread that applies entries cannot wait for a
+// client. An event that does not fit is therefore dropped, and the client is not
+// notified.
 //
 // Tested by watch/watchable_store_test.cpp.
 #pragma once
@@ -13,17 +14,17 @@
 
 namespace watch {
 
-/// Of all keys.
+/// A watcher of all keys that drops events when its queue is full.
 class NaiveWatcher {
  public:
   explicit NaiveWatcher(std::size_t room) : room_(room) {}
 
-  /// The store has changed.
+  /// Queues a new revision of the store, or drops the revision if the queue is full.
   void notify(std::int64_t revision) {
     if (queue_.size() < room_) queue_.push_back(revision);
   }
 
-  /// The client reads.
+  /// Removes and returns the queued revisions.
   std::vector<std::int64_t> take() { return std::exchange(queue_, {}); }
 
  private:

@@ -6,7 +6,8 @@
 namespace watch {
 namespace {
 
-constexpr std::size_t kOfNumbers = kMinEventBytes;  // a header counts the same
+// estimated bytes of a record's numeric fields, or of a response's header
+constexpr std::size_t kOfNumbers = kMinEventBytes;
 
 std::size_t sizeOf(const mvcc::KeyValue& kv) {
   return kOfNumbers + kv.key.size() + kv.value.size();
@@ -60,7 +61,7 @@ Responses Outbox::take() {
   return out;
 }
 
-// All pieces but the last say that they are pieces. Each has one event at least.
+// Every fragment but the last has `fragment` set. Each fragment has at least one event.
 void Outbox::cut(pb::WatchResponse whole, Responses& out) const {
   std::vector<pb::Event> events = std::exchange(whole.events, {});
   out.push_back(whole);

@@ -1,4 +1,4 @@
-// Watchers come and go, and ask how far they are. Tested by
+// Creates and cancels watchers, and sends progress notifications. Tested by
 // watch/watchable_store_test.cpp.
 #include <algorithm>
 #include <variant>
@@ -9,7 +9,7 @@ namespace watch {
 namespace {
 
 constexpr std::size_t kOfAWatcher =
-    400;  // bytes, with its places in a stream and a group
+    400;  // bytes, including its entries in a stream and a group
 
 std::size_t costOf(const mvcc::KeyRange& keys) {
   return kOfAWatcher + 2 * keys.key.size() + keys.end.size();
@@ -84,7 +84,7 @@ void WatchableStore::create(const mvcc::Store& kv, StreamId id,
   stream.outbox.say({.header = now, .watchId = watcher.id, .created = true});
 }
 
-// The last word always has room: a watcher must never end without it.
+// The cancellation ignores the outbox's capacity, because the client must receive it.
 void WatchableStore::cancel(const mvcc::Store& kv, Watcher& watcher,
                             std::int64_t compactRevision) {
   streams_.at(watcher.stream)
@@ -102,8 +102,8 @@ void WatchableStore::forget(Watcher& watcher) {
   stream.watchers.erase(std::int64_t{watcher.id});
 }
 
-// The answer speaks for all watchers of the stream, so it waits until none is behind. One
-// that begins in the future would be sent back by it: then there is none, as in etcd.
+// The response covers all watchers of the stream, so it waits until all are synced. As in
+// etcd, none is sent if a watcher starts in the future, which it would move backwards.
 void WatchableStore::answerProgress(const mvcc::Store& kv, Stream& stream) {
   if (!stream.unsynced.isEmpty() || !std::exchange(stream.wantsProgress, false)) return;
   for (const auto& [id, watcher] : stream.watchers) {

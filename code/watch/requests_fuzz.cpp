@@ -1,5 +1,5 @@
-// Whatever a stream of watchers is sent, between changes of the store: nothing falls, and
-// nothing is left when it is closed.
+// Sends arbitrary requests to a watch stream between changes of the store. Checks that
+// nothing crashes, and that no watcher remains after the stream is closed.
 #include <cstddef>
 #include <cstdint>
 #include <string_view>

@@ -1,4 +1,4 @@
-// From changes to events. Tested by watch/watchable_store_test.cpp.
+// Delivers the store's changes to watchers. Tested by watch/watchable_store_test.cpp.
 #include "watch/watchable_store.hpp"
 
 #include <algorithm>
@@ -89,7 +89,7 @@ void WatchableStore::fallBehind(Watcher& watcher, std::int64_t minRev) {
   ready_.insert(watcher.stream);
 }
 
-// The revision at which the store was compacted is still there, with its deletions.
+// The compaction revision itself is still readable, including its tombstones.
 std::optional<LargeRevision> WatchableStore::catchUp(const mvcc::Store& kv,
                                                      Stream& stream) {
   std::int64_t next = kv.currentRev() + 1;
@@ -115,7 +115,7 @@ std::optional<LargeRevision> WatchableStore::catchUp(const mvcc::Store& kv,
     ++next;
   }
   if (next <= kv.currentRev() && kv.bucket().from(next) == kv.bucket().end()) {
-    next = kv.currentRev() + 1;  // a file of an older etcd lacks its last deletion
+    next = kv.currentRev() + 1;  // an older etcd's file lacks its last tombstone
   }
   for (Watcher* each : stream.unsynced.all()) {
     each->minRev = std::max(each->minRev, next);

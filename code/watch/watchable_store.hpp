@@ -1,13 +1,13 @@
-// WatchableStore: tells each watcher every change of its keys, once and in order.
+// WatchableStore: delivers every change of a watcher's keys, exactly once and in order.
 //
 //              its outbox is full
-//     synced ─────────────────────> unsynced ──> canceled, if its past is compacted
-//   told by notify() <───────────── told by take(), from the store's history
-//                      it has all
+//     synced ─────────────────────> unsynced ──> canceled, if minRev is compacted
+//   served by notify() <─────────── served by take(), from the store's history
+//                    it has caught up
 //
 // The store keeps every change until it is compacted, so a slow watcher needs no queue.
-// It is only a revision, minRev, from which it reads on when its client does. The thread
-// that applies entries therefore never waits for a client.
+// The watcher only records a revision, minRev, and resumes there when its client reads
+// again. The thread that applies entries therefore never waits for a client.
 //
 // Two more limits make a watcher unsynced:
 // - The events in all outboxes together have reached their limit. Clients that still read
@@ -16,7 +16,7 @@
 //   events are built without the caller's lock: see large_revision.hpp.
 //
 // etcd: server/storage/mvcc/watchable_store.go. Tested by watch/watchable_store_test.cpp,
-// and played by the simulator.
+// and run by the simulator.
 #pragma once
 
 #include <cstddef>
@@ -33,8 +33,10 @@
 
 namespace watch {
 
-inline constexpr std::int64_t kAll = -1;  ///< the id of no watcher, or of all of a stream
-inline constexpr std::size_t kMostBytes = 256U << 20U;  ///< that all watchers may take
+/// The watch ID of a response that concerns no watcher, or all watchers of a stream.
+inline constexpr std::int64_t kAll = -1;
+/// The maximum memory of all watchers together, in bytes, not counting their events.
+inline constexpr std::size_t kMostBytes = 256U << 20U;
 
 /// notify() adds no events while the outboxes of all streams hold this many bytes.
 inline constexpr std::size_t kMaxQueuedEventBytes = 64U << 20U;
@@ -42,38 +44,44 @@ inline constexpr std::size_t kMaxQueuedEventBytes = 64U << 20U;
 /// The result of WatchableStore::takeSlice.
 struct Slice {
   Responses responses = {};
-  std::optional<LargeRevision> large = {};  ///< Its responses follow the others.
+  /// A large revision, whose responses must be sent after `responses`.
+  std::optional<LargeRevision> large = {};
 };
 
-/// How many there are, for operators.
+/// The numbers of streams and watchers, for monitoring.
 struct Census {
   std::size_t streams = 0;
   std::size_t watchers = 0;
   std::size_t unsynced = 0;
 };
 
-/// For one thread at a time. Each call gets the same store, of which notify() has heard.
+/// Manages the watch streams of one store. Not thread-safe. Every call must receive the
+/// same store, and notify() must have been called since the store's last change.
 class WatchableStore {
  public:
   WatchableStore() = default;
 
-  /// Uses another limit than kMaxQueuedEventBytes.
+  /// Uses `maxQueuedEventBytes` as the limit instead of kMaxQueuedEventBytes.
   explicit WatchableStore(std::size_t maxQueuedEventBytes)
       : maxQueuedEventBytes_(maxQueuedEventBytes) {}
 
-  void open(StreamId id, Sizes sizes = {});  ///< a stream without watchers
-  void close(StreamId id);                   ///< with all that it has
+  void open(StreamId id, Sizes sizes = {});  ///< Opens a stream without watchers.
+  /// Closes a stream, and discards its watchers and its unsent responses.
+  void close(StreamId id);
 
-  /// Does what a stream asks for. The answer is the next that is taken.
+  /// Handles a create, cancel or progress request of a stream. A later take() returns the
+  /// response.
   void ask(const mvcc::Store& kv, StreamId id, const pb::WatchRequest& request);
 
-  /// To be called after each entry, and after a snapshot. Is any stream ready?
+  /// Delivers new changes to the synced watchers, and returns whether any stream is ready
+  /// for take(). Call it after each entry and after restoring a snapshot.
   bool notify(const mvcc::Store& kv);
 
-  /// It is time to tell those who want it, and had no event, that there was none.
+  /// Queues a progress notification for each synced watcher that requested them and has
+  /// had no event since the previous call. Call it periodically.
   void notifyProgress(const mvcc::Store& kv);
 
-  /// What a stream is to be told next. Call it when its client has room.
+  /// Returns the next responses of a stream. Call it when the client can receive more.
   Responses take(const mvcc::Store& kv, StreamId id);
 
   /// Like take(), but does a bounded amount of work. If the slice has a large revision,
@@ -84,16 +92,16 @@ class WatchableStore {
   /// become a Slice::large instead, so the caller decides when they use memory.
   void limitOutboxes(std::size_t maxBytes) { maxOutboxBytes_ = maxBytes; }
 
-  /// Is there more to take than was in its outbox?
+  /// Returns whether the stream has unsynced watchers, for which take() has more work.
   bool isBehind(StreamId id) const { return !streams_.at(id).unsynced.isEmpty(); }
 
-  /// The streams that notify() or notifyProgress() have had news for, since the last
-  /// call.
+  /// Returns the streams for which notify() or notifyProgress() has produced work since
+  /// the previous call.
   std::set<StreamId> takeReady() { return std::exchange(ready_, {}); }
 
-  Census census() const;  ///< as it is now
+  Census census() const;  ///< Returns the current numbers of streams and watchers.
 
-  /// Returns the size of the events in the outboxes of all streams.
+  /// Returns the size in bytes of the events in the outboxes of all streams.
   std::size_t queuedEventBytes() const { return queuedEventBytes_; }
 
  private:
@@ -102,7 +110,7 @@ class WatchableStore {
     std::map<std::int64_t, Watcher> watchers = {};
     WatcherGroup unsynced = {};
     std::int64_t nextId = 0;
-    bool wantsProgress = false;  // it has asked, and somebody was behind
+    bool wantsProgress = false;  // a progress request waits for unsynced watchers
     std::size_t queuedEventBytes = 0;
   };
 
@@ -118,9 +126,9 @@ class WatchableStore {
 
   std::map<StreamId, Stream> streams_;
   WatcherGroup synced_;
-  std::int64_t notified_ = 1;  // the revision up to which they were told
+  std::int64_t notified_ = 1;  // the last revision that notify() has processed
   std::set<StreamId> ready_;
-  std::size_t bytes_ = 0;  // of the watchers themselves
+  std::size_t bytes_ = 0;  // the memory of the watchers, without their events
   std::size_t queuedEventBytes_ = 0;
   std::size_t maxQueuedEventBytes_ = kMaxQueuedEventBytes;
   std::size_t maxOutboxBytes_ = SIZE_MAX;

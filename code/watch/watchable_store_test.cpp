@@ -1,4 +1,4 @@
-// Watchers that keep up, that don't, and that come too late.
+// Tests synced watchers, slow watchers, and watchers whose revision is compacted.
 #include "watch/watchable_store.hpp"
 
 #include <gtest/gtest.h>
@@ -23,7 +23,7 @@ TEST(Naive, AQueueThatIsFullLosesWhatComes) {
   for (const std::int64_t revision : {2, 3, 4}) watcher.notify(revision);
   EXPECT_EQ(watcher.take(), (std::vector<std::int64_t>{2, 3}));
   watcher.notify(5);
-  EXPECT_EQ(watcher.take(), std::vector<std::int64_t>{5});  // and 4?
+  EXPECT_EQ(watcher.take(), std::vector<std::int64_t>{5});  // revision 4 was lost
 }
 
 // INV-WATCH-1
@@ -185,7 +185,8 @@ TEST(Filters, ArePackedOrNot) {
   EXPECT_FALSE(pb::unmarshal<pb::WatchCreateRequest>("\x2a\x01\x80"));
 }
 
-// What a client knows of one watcher: all up to `seen`. `keys` has each revision's.
+// Checks that `r` continues without a gap after `seen`, the last revision that the client
+// has received for the watcher of `key`. `keys` holds the key changed at each revision.
 void expectNoGap(const pb::WatchResponse& r, const std::string& keys, char key,
                  std::int64_t& seen) {
   const auto next = [&] { return keys.find(key, static_cast<std::size_t>(seen) + 1); };

@@ -1,4 +1,4 @@
-// A store with one stream of watchers, as short as tests like to write it.
+// A test fixture: a store with one watch stream.
 #pragma once
 
 #include <string>
@@ -8,9 +8,10 @@
 
 namespace watch::test {
 
-inline const std::string kEnd(1, '\0');  // of all keys
+inline const std::string kEnd(1, '\0');  // the range end that means "no upper bound"
 
-// "0: a=1@2 -b@3; 0 at 3; ": events of watcher 0, and then a progress notice.
+// Describes responses as text. For example, "0: a=1@2 -b@3; 0 at 3; " means two events of
+// watcher 0, followed by a progress notification.
 inline std::string wordsOf(const Responses& responses) {
   std::string words;
   for (const pb::WatchResponse& r : responses) {
@@ -33,7 +34,7 @@ inline std::string wordsOf(const Responses& responses) {
 }
 
 struct Watched {
-  // A room of 200 holds two small events.
+  // A capacity (`room`) of 200 bytes holds two small events.
   explicit Watched(Sizes sizes = {}) { watchable.open(1, sizes); }
 
   void put(const char* key, const char* value) {

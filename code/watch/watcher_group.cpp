@@ -6,7 +6,7 @@
 namespace watch {
 namespace {
 
-// "All from here on" has no second end, and so no beginning in common.
+// Returns the prefix that all keys of a range share. It is empty for an unbounded range.
 std::string beginningOf(const mvcc::KeyRange& keys) {
   const auto& [key, end] = keys;
   if (end.empty()) return key;

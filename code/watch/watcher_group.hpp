@@ -1,8 +1,8 @@
-// Watchers, and how those of a key are found without asking all.
+// Watchers, and an index that finds the watchers of a key without scanning all watchers.
 //
-// All keys of a range begin as its two ends do: those from "pods/a" to "pods/k" with
-// "pods/". A watcher is filed under that beginning, so a key has to look under its own
-// beginnings only.
+// All keys of a range share the common prefix of its two ends: every key from "pods/a" to
+// "pods/k" starts with "pods/". A watcher is indexed under that prefix, so a search only
+// has to look up the prefixes of the changed key.
 //
 // etcd has an interval tree: server/storage/mvcc/watcher_group.go. Tested by
 // watch/watcher_group_test.cpp.
@@ -20,44 +20,50 @@
 
 namespace watch {
 
-using StreamId = std::uint64_t;  ///< a client's stream, which may have many watchers
+/// The ID of a client's watch stream, which may have many watchers.
+using StreamId = std::uint64_t;
 
-/// A place in the store's history, and what is wanted from there on.
+/// A subscription to a range of keys: its position in the history, and its options.
 struct Watcher {
   StreamId stream = 0;
-  std::int64_t id = 0;  ///< in its stream
+  std::int64_t id = 0;  ///< The watch ID, unique within the stream.
   mvcc::KeyRange keys = {};
-  std::int64_t startRev = 0;  ///< as it was asked for
-  std::int64_t minRev = 0;    ///< all before this one is in its stream's outbox, or sent
+  std::int64_t startRev = 0;  ///< The start revision that the client requested.
+  /// The next revision to deliver. All earlier events are in the outbox or have been
+  /// sent.
+  std::int64_t minRev = 0;
   bool wantsPuts = true;
   bool wantsDeletions = true;
   bool wantsPrevKv = false;
   bool wantsFragments = false;
   bool wantsProgress = false;
-  bool isQuiet = true;  ///< it had no event since it was last time for a progress notice
+  bool isQuiet = true;  ///< No event has occurred since the last notifyProgress() call.
 };
 
-/// The same order in every run, wherever they lie.
+/// Orders watchers independently of their addresses, so that runs are deterministic.
 struct ByName {
-  /// By their streams, and then by their ids.
+  /// Compares by stream ID, and then by watch ID.
   bool operator()(const Watcher* a, const Watcher* b) const {
     return a->stream != b->stream ? a->stream < b->stream : a->id < b->id;
   }
 };
 
-/// It owns none of them.
+/// A set of watchers that can be searched by key. The group does not own the watchers.
 class WatcherGroup {
  public:
-  void add(Watcher* watcher);    ///< one that is not in it
-  bool erase(Watcher* watcher);  ///< was it?
+  void add(Watcher* watcher);  ///< Adds a watcher that is not yet in the group.
+  /// Removes a watcher, and returns whether it was in the group.
+  bool erase(Watcher* watcher);
 
-  std::vector<Watcher*> of(std::string_view key) const;  ///< whose ranges have it
-  std::vector<Watcher*> all() const;                     ///< likewise, of any key
-  bool isEmpty() const { return filed_.empty(); }        ///< nobody is in it
+  /// Returns the watchers whose ranges contain `key`.
+  std::vector<Watcher*> of(std::string_view key) const;
+  std::vector<Watcher*> all() const;  ///< Returns all watchers of the group.
+  /// Returns whether the group has no watchers.
+  bool isEmpty() const { return filed_.empty(); }
 
  private:
   std::map<std::string, std::set<Watcher*, ByName>, std::less<>> filed_;
-  std::map<std::size_t, std::size_t> lengths_;  // so many are filed under so many bytes
+  std::map<std::size_t, std::size_t> lengths_;  // the number of watchers by prefix length
 };
 
 }  // namespace watch

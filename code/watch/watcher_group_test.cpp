@@ -1,4 +1,4 @@
-// Whose key is it?
+// Tests the search for the watchers of a key.
 #include "watch/watcher_group.hpp"
 
 #include <gtest/gtest.h>
