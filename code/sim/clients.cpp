@@ -11,14 +11,14 @@ namespace {
 using rafttest::Operation;
 using Value = std::optional<std::string>;
 
-// A value was there at some time between the first answer that speaks of it and the last
-// question after which somebody still saw it.
+// A value was current at some time between the first response to an operation on that
+// value and the last request that still observed the value.
 struct Span {
-  std::uint64_t written = 0;                   // when its write was asked for
-  std::uint64_t answered = Operation::kNever;  // first
-  std::uint64_t asked = 0;                     // last
+  std::uint64_t written = 0;                   // when its write was requested
+  std::uint64_t answered = Operation::kNever;  // the time of the first response
+  std::uint64_t asked = 0;                     // the time of the last request
   bool isRead = false;
-  bool isKept() const { return answered < asked; }  // all the time in between
+  bool isKept() const { return answered < asked; }  // current throughout the span
   std::uint64_t begin() const { return std::min(answered, asked); }
   std::uint64_t end() const { return std::max(answered, asked); }
 };
@@ -41,7 +41,7 @@ bool contradict(const std::map<Value, Span>& spans) {
 
 std::optional<std::string> Clients::contradiction() const {
   std::map<std::string, std::map<Value, Span>> keys;
-  for (const Operation& each : history_) {  // nothing is there at the beginning
+  for (const Operation& each : history_) {  // every key starts without a value
     keys[each.key].try_emplace(std::nullopt, Span{.answered = 0});
     if (each.isWrite) keys[each.key][each.value].written = each.call;
   }
@@ -54,7 +54,7 @@ std::optional<std::string> Clients::contradiction() const {
     span.asked = std::max(span.asked, each.call);
   }
   for (auto& [key, spans] : keys) {
-    std::erase_if(spans, [](const auto& each) {  // it may never have happened
+    std::erase_if(spans, [](const auto& each) {  // a write that may never have applied
       return !each.second.isRead && each.second.answered == Operation::kNever;
     });
     if (contradict(spans)) return key;

@@ -1,9 +1,10 @@
-// Clients: what they asked of members, and what they were told.
+// Clients: records the clients' requests and responses, and checks linearizability.
 //
-// To look for an order of all requests takes long where many go on at the same time. But
-// here no value is written twice, so whoever reads one says whose write he saw. Then it
-// is enough to look at the time during which each value must have been there: no two of
-// them may overlap. P. Gibbons and E. Korach, Testing Shared Memories, 1997.
+// Searching for a valid order of all requests is slow when many are concurrent. Here,
+// however, no value is written twice, so each read identifies the write that it observed.
+// It is then enough to compute the interval during which each value must have been
+// current: no two intervals may overlap. P. Gibbons and E. Korach, Testing Shared
+// Memories, 1997.
 //
 // Tested by sim/process_test.cpp.
 #pragma once
@@ -18,24 +19,24 @@
 
 namespace sim {
 
-/// Requests for keys, in the order in which they were made.
+/// The history of reads and writes, in the order in which clients sent them.
 class Clients {
  public:
-  /// Somebody asks. @return the request's number
+  /// Records a new request, and returns its number.
   std::size_t ask(rafttest::Operation request) {
     history_.push_back(std::move(request));
     return history_.size() - 1;
   }
 
-  /// ... and is told at that time.
+  /// Records that the client received the response to `request` at time `now`.
   void tell(std::size_t request, std::uint64_t now) { history_[request].end = now; }
   void tell(std::size_t request, std::optional<std::string> value, std::uint64_t now) {
     history_[request].value = std::move(value);
     tell(request, now);
   }
 
-  /// A key whose answers contradict each other, if there is one. Each write has to have a
-  /// value of its own.
+  /// Returns a key whose history is not linearizable, if there is such a key. Every write
+  /// must have a unique value.
   std::optional<std::string> contradiction() const;
 
  private:

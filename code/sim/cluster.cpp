@@ -1,4 +1,4 @@
-// Carrying out Ops. Tested by sim/sim_test.cpp.
+// Executes Ops. Tested by sim/sim_test.cpp.
 #include "sim/cluster.hpp"
 
 #include <algorithm>
@@ -14,8 +14,8 @@ using raft::StateType;
 
 namespace {
 
-constexpr Index kBegin = 10;    // every node finds a snapshot that ends there
-constexpr int kPatience = 400;  // rounds until a healthy cluster must have agreed
+constexpr Index kBegin = 10;    // the index of the initial snapshot
+constexpr int kPatience = 400;  // rounds within which a healthy cluster must recover
 
 std::string options(const Shape& shape) {
   std::string out;
@@ -124,7 +124,7 @@ bool Cluster::leads(NodeId id) const {
   return isUp(id) && node(id).raw->status().softState.raftState == StateType::StateLeader;
 }
 
-// A log that conflicts with another one is where most goes wrong, so it counts for more.
+// Conflicting logs expose the most bugs, so they weigh more than differing terms.
 std::size_t Cluster::disagreements() const {
   std::size_t found = 0;
   for (std::size_t n = 1; n < witnesses_.size(); ++n) {
@@ -170,7 +170,7 @@ void Cluster::look(NodeId id) {
   seen.applied = own.disk->snapshot()->metadata.index;
 #endif
   seen.raw = own.raw ? &*own.raw : nullptr;
-  if (own.raw) seen.voters = own.raw->members().voters;  // while it is down, the last
+  if (own.raw) seen.voters = own.raw->members().voters;  // else keep the last known
   if (std::ranges::all_of(witnesses_,
                           [](const Witness& w) { return w.disk != nullptr; })) {
     judge_.changed(witnesses_, id);
@@ -178,7 +178,7 @@ void Cluster::look(NodeId id) {
   }
 }
 
-// What is rare enough to be counted.
+// Counts the rare situations that the node has just entered.
 void Cluster::notice(NodeId id) {
   Node& own = node(id);
   const raft::Status now = own.raw->status();
@@ -198,7 +198,7 @@ void Cluster::notice(NodeId id) {
   }
 }
 
-// Time passes when something happens: a run without what did not is the same run.
+// Time advances only if the Op takes effect, so removing the other Ops changes no run.
 bool Cluster::carryOut(const Op& op) {
   ++now_;
   const bool happens = carryOutNow(op);
@@ -312,7 +312,7 @@ bool Cluster::client(const Op& op) {
   return true;
 }
 
-// Ticks all, and lets whatever follows from it happen.
+// Ticks every node, and then processes the resulting work and messages.
 void Cluster::round() {
   for (NodeId id = 1; id <= size(); ++id) carryOut({What::Tick, id});
   for (int pass = 0; pass < 12; ++pass) {
@@ -352,7 +352,7 @@ bool Cluster::recover() {
     round();
     const NodeId leader = newestLeader();
     if (leader == 0) continue;
-    if (!raw(leader).hasProgress(leader)) {  // it was removed: whoever runs it stops it
+    if (!raw(leader).hasProgress(leader)) {  // it was removed, so its operator stops it
       carryOut({What::Crash, leader});
       continue;
     }
@@ -360,11 +360,11 @@ bool Cluster::recover() {
       const Index before = raw(leader).raftLog().lastIndex();
       carryOut({What::Propose, leader});
       index = raw(leader).raftLog().lastIndex();
-      if (index == before) continue;  // refused: it is asked again
+      if (index == before) continue;  // rejected; the next round retries
       term = raw(leader).term();
     }
     for (const auto& [member, progress] : raw(leader).progress()) {
-      carryOut({What::Restart, member});  // it was removed, stopped, and is wanted again
+      carryOut({What::Restart, member});  // restart a member that was added again
     }
     if (!everybodyHas(index, leader)) continue;
     if (reads_.size() > asked && lastRead_ >= asked) return true;

@@ -1,12 +1,13 @@
-// Cluster: nodes, their disks and threads, and a network, carrying out Ops.
+// Cluster: simulated nodes with their disks, threads and network, driven by Ops.
 //
-// It does what rafttest::InteractionEnv does, and says nothing. Every Op but a power cut
-// is one directive of the conversation language; a Scribe, if there is one, writes them
-// down. So the same run can be played again there, told, and drawn.
+// A Cluster behaves like rafttest::InteractionEnv, but prints nothing. Every Op except a
+// power cut corresponds to one directive of a scenario file, which an optional Scribe
+// writes. InteractionEnv can then replay, describe and draw the same run.
 //
-// An application has one duty that a conversation's has not. With its storage on threads,
-// a Ready's messages may say things of a term that is on no disk yet; they wait until it
-// is written, and a crash before that takes them along.
+// The simulated application has one duty that InteractionEnv's application does not have.
+// With asynchronous storage writes, a Ready's messages may carry a term that is not on
+// disk yet. Those messages wait until the term is written, and an earlier crash drops
+// them.
 //
 // Tested by sim/sim_test.cpp.
 #pragma once
@@ -46,33 +47,40 @@
 
 namespace sim {
 
-/// How a cluster begins: `add-nodes` takes the same.
+/// The initial configuration of a cluster. The `add-nodes` directive has the same
+/// options.
 struct Shape {
   std::uint8_t nodes = 3;
-  std::uint8_t voters = 3;    ///< the first ones; the others join later, if at all
-  std::uint8_t inflight = 0;  ///< MsgApps on their way to one follower; 0: any number
-  std::uint64_t maxSizePerMsg = raft::kNoLimit;  ///< as in raft::Config; so are the next
+  /// The first `voters` nodes are voters; others may join later.
+  std::uint8_t voters = 3;
+  /// The maximum MsgApps in flight to one follower; 0: no limit.
+  std::uint8_t inflight = 0;
+  /// This limit and the following options are those of raft::Config.
+  std::uint64_t maxSizePerMsg = raft::kNoLimit;
   std::uint64_t maxCommittedSizePerReady = 0;
   std::uint64_t maxUncommittedEntriesSize = 0;
   std::uint64_t maxInflightBytes = 0;
   bool preVote = false;
   bool checkQuorum = false;
   bool stepDownOnRemoval = false;
-  bool async = false;  ///< storage on threads
+  bool async = false;  ///< Enables asynchronous storage writes.
 #if STAGE >= THREE_PROCESSES
-  std::optional<server::Limits> members = {};  ///< nodes are members, as users run them
-  bool damagesDisks = false;                   ///< What::Damage can hit these members
+  /// If set, each node is a full server member (see Process) with these limits.
+  std::optional<server::Limits> members = {};
+  bool damagesDisks = false;  ///< Allows What::Damage to corrupt the members' files.
 #endif
 };
 
-/// Writes down what happens, as the directives of a scenario file without answers.
+/// Writes a run as the directives of a scenario file, without expected output.
 class Scribe {
  public:
   using Paper = std::function<void(const std::string& text)>;
-  Scribe(const Shape& shape, Paper paper);  ///< begins with how the cluster is made
-  void say(std::string line);               ///< one directive
+  /// Writes the directives that create the cluster.
+  Scribe(const Shape& shape, Paper paper);
+  void say(std::string line);  ///< Writes one directive.
 
-  /// A conversation has no words for what happens now. It ends, and the rest is comment.
+  /// Ends the scenario, because no directive can express the next event. All later
+  /// directives are written as comments.
   void end(const std::string& why);
 
  private:
@@ -84,53 +92,61 @@ class Scribe {
 class Tale;
 
 #endif
-/// A cluster that does as it is told, and a judge who looks on.
+/// A simulated cluster that executes Ops, while a Judge checks the invariants.
 class Cluster {
  public:
   explicit Cluster(const Shape& shape, Scribe* scribe = nullptr);
 
-  /// False: it could not happen, and nothing did.
+  /// Executes `op`. Returns false, and changes nothing, if `op` is not possible now.
   bool carryOut(const Op& op);
 
-  /// Everybody who is still a member runs, hears the others, and works; until a leader
-  /// has written something that all of them applied, and answered a read. False if that
-  /// takes too long.
+  /// Runs all remaining members without faults, until they have all applied a new entry
+  /// and a read has completed. Returns false if recovery takes too many rounds.
   bool recover();
 
-  std::size_t size() const { return nodes_.size(); }               ///< nodes, up or down
-  bool isUp(NodeId id) const { return node(id).raw.has_value(); }  ///< does it run?
-  bool leads(NodeId id) const;                                     ///< does it think so?
-  bool hasReady(NodeId id) const;                                  ///< and does it run?
-  std::span<const raftpb::Entry> writesNext(NodeId id) const;  ///< not on its disk yet
+  /// Returns the number of nodes, including stopped nodes.
+  std::size_t size() const { return nodes_.size(); }
+  /// Returns whether the node is running.
+  bool isUp(NodeId id) const { return node(id).raw.has_value(); }
+  /// Returns whether the node is running and in the leader state.
+  bool leads(NodeId id) const;
+  /// Returns whether the node is running and has work for What::Ready.
+  bool hasReady(NodeId id) const;
+  /// Returns the entries that the node will write to its disk next.
+  std::span<const raftpb::Entry> writesNext(NodeId id) const;
 #if STAGE >= THREE_PROCESSES
-  bool hasMembers() const { return nodes_[0].process != nullptr; }  ///< as users run them
-  bool canDamageDisk(NodeId id) const;  ///< Returns whether What::Damage can hit it now.
+  /// Returns whether the nodes are full server members.
+  bool hasMembers() const { return nodes_[0].process != nullptr; }
+  /// Returns whether What::Damage can be applied to the node now.
+  bool canDamageDisk(NodeId id) const;
 #endif
-  std::size_t onTheWay(NodeId to) const { return node(to).inbox.size(); }  ///< messages
+  /// Returns the number of messages in flight to the node `to`.
+  std::size_t onTheWay(NodeId to) const { return node(to).inbox.size(); }
 
-  /// What delivering the place-th of them would hand to the node, if anything.
+  /// Returns the message that the node would receive from a delivery at position `place`
+  /// of its inbox, if any.
   std::optional<raftpb::Message> arriving(NodeId to, std::size_t place) const;
 
 #if STAGE >= THREE_PROCESSES
-  /// Looks whether what clients were told could have happened.
+  /// Checks that the history of the clients' requests is linearizable.
   void judgeClients();
 
 #endif
-  const Judge& judge() const { return judge_; }  ///< who looks on
+  const Judge& judge() const { return judge_; }  ///< Returns the invariant checker.
 
-  /// How much the nodes disagree: about the log, and about the term.
+  /// Returns a score for how much the nodes' logs and terms differ.
   std::size_t disagreements() const;
-  const Sights& sights() const { return sights_; }  ///< what came up
-  const raft::RawNode& raw(NodeId id) const {
-    return *node(id).raw;
-  }  ///< of one that is up
-  const raft::MemoryStorage& disk(NodeId id) const { return *node(id).disk; }  ///< of any
+  /// Returns the counts of the rare situations that have occurred.
+  const Sights& sights() const { return sights_; }
+  const raft::RawNode& raw(NodeId id) const { return *node(id).raw; }
+  /// Returns the storage of a node, which may be running or stopped.
+  const raft::MemoryStorage& disk(NodeId id) const { return *node(id).disk; }
 
  private:
   struct Letter {
     raftpb::Message message;
-    NodeId sender = 0;           // message.from may be somebody whom it is about
-    std::uint64_t waitsFor = 0;  // a write of the sender's
+    NodeId sender = 0;           // may differ from message.from
+    std::uint64_t waitsFor = 0;  // the sender's write that must finish first
     std::uint64_t sentAt = 0;
   };
   struct Sent {
@@ -140,19 +156,19 @@ class Cluster {
   struct Node {
     std::shared_ptr<raft::MemoryStorage> disk;
 #if STAGE >= RESTART
-    Files files;  // the same, as a member has it
+    Files files;  // the same data, in a member's file formats
 #endif
 #if STAGE >= THREE_PROCESSES
-    std::unique_ptr<Process> process;  // a member, which needs none of the above
+    std::unique_ptr<Process> process;  // if set, replaces `disk` and `files`
 #endif
     raft::Config config;
     std::optional<raft::RawNode> raw;
     std::deque<raftpb::Message> appendWork, applyWork;
-    std::uint64_t handedOut = 0, written = 0;  // pieces of append work
-    std::uint64_t stateWrite = 0;              // the last with a new term or vote
-    std::deque<Letter> inbox;                  // most are taken from its front
-    std::deque<Sent> snapshots;  // whose fate its transport knows, and has not told
-    raft::StateType state = raft::StateType::StateFollower;  // as we last saw it
+    std::uint64_t handedOut = 0, written = 0;  // append tasks queued and completed
+    std::uint64_t stateWrite = 0;  // the last append task with a new term or vote
+    std::deque<Letter> inbox;      // messages in flight, oldest first
+    std::deque<Sent> snapshots;    // results of snapshot transfers, not yet reported
+    raft::StateType state = raft::StateType::StateFollower;  // last observed
     Index commit = 0;
   };
 
@@ -161,7 +177,7 @@ class Cluster {
   bool carryOutNow(const Op& op);
   void beginNode(NodeId id, const raftpb::Snapshot& begin);
   void start(NodeId id);
-  void look(NodeId id);  // the judge does
+  void look(NodeId id);  // passes the node's current state to the judge
   void notice(NodeId id);
   void ready(NodeId id);
   void handOut(NodeId id, raft::Ready& rd);
@@ -186,7 +202,7 @@ class Cluster {
   bool client(const Op& op);
   bool change(NodeId id, const Change& change);
   void learn(const Letter& letter, bool arrived);
-  static bool isInside(const raftpb::Message& m);  // no network is between them
+  static bool isInside(const raftpb::Message& m);  // true if `m` bypasses the network
   bool report(NodeId id);
   bool compact(NodeId id, std::uint64_t keep);
   NodeId newestLeader() const;
@@ -194,10 +210,10 @@ class Cluster {
   void round();
 #if STAGE >= THREE_PROCESSES
 
-  // Members as users run them.
+  // Full server members: see sim/process.hpp.
   friend class Tale;
   template <class... Parts>
-  void endTale(const Parts&... why) {  // from here on a conversation has no words
+  void endTale(const Parts&... why) {  // no directive can express what follows
     if (scribe_ != nullptr) scribe_->end(base::text(why...));
   }
   void beginProcess(NodeId id, const Shape& shape, Index begin);
@@ -226,7 +242,7 @@ class Cluster {
   void compareMembers(NodeId id);
   void stopFull(NodeId id, const raft::Ready& rd, server::Error error);
 
-  // And what their clients want.
+  // The requests of the members' clients.
   void put(NodeId id);
   void get(NodeId id);
   void read(NodeId id, std::function<void()> onReadable);
@@ -254,34 +270,34 @@ class Cluster {
   void hear(NodeId id, const etcdserverpb::WatchResponse& response);
 #endif
   template <class... Parts>
-  void say(const Parts&... parts) {  // composed only if somebody writes it down
+  void say(const Parts&... parts) {  // formats the line only if there is a scribe
     if (scribe_ != nullptr) scribe_->say(base::text(parts...));
   }
 
   std::vector<Node> nodes_;
   std::vector<Witness> witnesses_;
-  std::vector<std::uint64_t> cuts_;  // of each, who is on one side
-  std::vector<Index> reads_;         // what each has to see, by number
-  std::size_t lastRead_ = 0;         // of those that were answered
+  std::vector<std::uint64_t> cuts_;  // for each partition, a bit mask of one side
+  std::vector<Index> reads_;         // by read number, the lowest index it may return
+  std::size_t lastRead_ = 0;         // the number of the last completed read
   std::uint64_t proposals_ = 0;
   std::uint64_t now_ = 0;
 #if STAGE >= THREE_PROCESSES
   Clients clients_;
-  Tale* tale_ = nullptr;  // of the Ready that is being processed
-  NodeId oldCopy_ = 0;    // who came back from one
+  Tale* tale_ = nullptr;  // set while a Ready is being processed
+  NodeId oldCopy_ = 0;    // the member that restarted from an old copy of its disk
   bool beganAlone_ = false;
-  std::unordered_map<Index, std::uint64_t> states_;  // hashes, by the last entry
+  std::unordered_map<Index, std::uint64_t> states_;  // state hashes, by applied index
 #endif
 #if STAGE >= LEASE
   struct Promise {
     lease::Millis until = 0;
-    Index from = 0;  // whoever has applied this has the lease
+    Index from = 0;  // the lease must exist on members that have applied this index
   };
   std::map<lease::Id, Promise> promises_;
 #endif
 #if STAGE >= WATCH
-  std::map<NodeId, std::int64_t> seen_;  // by the watcher at each member, a revision
-  std::map<std::int64_t, std::string> heard_;  // by any of them, of each revision
+  std::map<NodeId, std::int64_t> seen_;  // the last revision of each member's watcher
+  std::map<std::int64_t, std::string> heard_;  // the first events seen for each revision
 #endif
   Judge judge_;
   Sights sights_;

@@ -1,5 +1,5 @@
-// The nodes' applications: they carry out Readies, on threads or not, and lose with a
-// crash what no disk has. Tested by sim/sim_test.cpp.
+// The nodes' applications. They process Readies, synchronously or on storage threads, and
+// a crash loses everything that is not on disk. Tested by sim/sim_test.cpp.
 #include <algorithm>
 #include <array>
 #include <string_view>
@@ -22,7 +22,7 @@ using raftpb::MessageType;
 #if STAGE >= RESTART
 namespace {
 
-// Is some of it on the disk, and some not?
+// Returns whether only a part of `write` has reached the disk.
 bool isHalf(const raft::MemoryStorage& disk, const Write& write) {
   if (write.entries.empty()) return false;
   const auto has = [&disk](const raftpb::Entry& entry) {
@@ -35,7 +35,8 @@ bool isHalf(const raft::MemoryStorage& disk, const Write& write) {
 }  // namespace
 
 #endif
-// A Ready, carried out whole; or handed out, where threads do it.
+// Processes a whole Ready, or passes it to the storage threads if writes are
+// asynchronous.
 void Cluster::ready(NodeId id) {
   Node& own = node(id);
   raft::Ready rd = own.raw->ready();
@@ -86,7 +87,7 @@ void Cluster::write(NodeId id, const raft::HardState& hardState,
 }
 #if STAGE >= RESTART
 
-// What a node that crashes was about to write.
+// Returns the write that a crashing node was about to make.
 Write Cluster::begun(const Node& own) {
   if (own.config.asyncStorageWrites) {
     if (own.appendWork.empty()) return {};
@@ -98,8 +99,8 @@ Write Cluster::begun(const Node& own) {
   return {rd.hardState.value_or(raft::HardState()), rd.entries, rd.snapshot};
 }
 
-// The power fails in the middle of the next write. The node comes back with what a member
-// finds then: entries without the news that came with them, and its last snapshot.
+// Cuts the power during the next write. The node restarts with what a member would
+// recover: its last snapshot, and possibly entries without their hard state.
 void Cluster::losePower(NodeId id, std::uint64_t chance) {
   Node& own = node(id);
   if (scribe_ != nullptr)
@@ -112,7 +113,7 @@ void Cluster::losePower(NodeId id, std::uint64_t chance) {
 }
 #endif
 
-// After a crash some come again: the state has them already.
+// After a crash, Raft delivers some entries again. Those already applied are skipped.
 void Cluster::apply(NodeId id, const raftpb::Entries& entries) {
   if (entries.empty()) return;
   Node& own = node(id);
@@ -163,8 +164,8 @@ void Cluster::answerReads(const std::vector<raft::ReadState>& readStates) {
   }
 }
 
-// While a snapshot is on its way to the disk, nothing older is applied: its members are
-// Raft's already, and an old change would be made on top of them (etcd#11510).
+// No older entry is applied while a snapshot is being written. Raft already uses the
+// snapshot's configuration, and an old change would be applied on top of it (etcd#11510).
 bool Cluster::work(NodeId id, std::deque<Message> Node::*queue) {
   Node& own = node(id);
   const bool isOvertaken = queue == &Node::applyWork && own.raw->isRestoring();
@@ -186,8 +187,8 @@ bool Cluster::work(NodeId id, std::deque<Message> Node::*queue) {
   return true;
 }
 
-// What no disk has is gone: the node's memory, its threads' work, what it has said of a
-// term that was not written.
+// A crash loses everything that is not on disk: the node's memory, the queues of its
+// threads, and its messages that wait for an unwritten term.
 bool Cluster::crash(NodeId id, [[maybe_unused]] std::uint64_t chance) {
   Node& own = node(id);
   for (NodeId to = 1; to <= size(); ++to) {
@@ -274,7 +275,7 @@ bool Cluster::compact(NodeId id, std::uint64_t keep) {
 #if STAGE >= RESTART
   const auto snapshot = std::make_shared<raftpb::Snapshot>(*own.disk->snapshot());
   if (snapshot->metadata.index <= own.disk->initialState().hardState.commit) {
-    own.files.save({.snapshot = snapshot});  // which makes the log's beginning needless
+    own.files.save({.snapshot = snapshot});  // supersedes the start of the log
   }
 #endif
   sights_.saw(Sight::Compacted);

@@ -1,5 +1,5 @@
-// Clients of members as users run them: they write, read and change who belongs to the
-// cluster. Tested by sim/process_test.cpp.
+// The clients of full server members, which write, read and change the membership. Tested
+// by sim/process_test.cpp.
 #include <memory>
 #include <tuple>
 #include <utility>
@@ -15,15 +15,15 @@ using raftpb::ConfChangeType;
 
 namespace {
 
-constexpr unsigned kFarewell = 10;  // ticks that a removed member stays, as in Server
-constexpr unsigned kRetry = 5;      // ticks that a question waits for its answer
+constexpr unsigned kFarewell = 10;  // ticks until a removed member stops, as in Server
+constexpr unsigned kRetry = 5;      // ticks until a ReadIndex request is retried
 constexpr unsigned kMonitor = 3;    // ticks between the rounds of Server::monitor
 constexpr std::uint64_t kKeys = 6;
 
 }  // namespace
 
 #if STAGE >= DATABASE_FILE
-// As a client's request does it: its id is in the entry.
+// Proposes a write as the server does, with the request ID in the entry.
 void Cluster::put(NodeId id) {
   Memory& memory = node(id).process->memory();
   if (!memory.driver->acceptsProposals()) return sights_.saw(Sight::ProposalRefused);
@@ -43,7 +43,7 @@ void Cluster::put(NodeId id) {
 }
 
 #else
-// As kv::change does it: the request's id is in the entry.
+// Proposes a write as kv::change does, with the request ID in the entry.
 void Cluster::put(NodeId id) {
   Memory& memory = node(id).process->memory();
   if (!memory.driver->acceptsProposals()) return sights_.saw(Sight::ProposalRefused);
@@ -77,8 +77,8 @@ void Cluster::get(NodeId id) {
   });
 }
 
-// As Server::linearizableReadNotify does it. If a fast read has no result at the next
-// tick, the member also asks Raft, and the first result counts.
+// Reads as Server::linearizableReadNotify does. If a fast read has no result at the next
+// tick, the member also sends a ReadIndex request, and uses the first result.
 void Cluster::read(NodeId id, std::function<void()> onReadable) {
   Memory& memory = node(id).process->memory();
   const auto pending = std::make_shared<std::function<void()>>(std::move(onReadable));
@@ -161,15 +161,15 @@ bool Cluster::tickProcess(NodeId id) {
   return true;
 }
 
-// Of two voters, none can be removed without a risk: if it hears that it is gone, and the
-// other one does not, neither can ever lead again. etcd's answer is to have three. Others
-// may know less of the members, so only the leader is asked.
+// Removing one of two voters is unsafe: if only the removed voter learns of the removal,
+// neither can be elected again. etcd's remedy is to run three members. Only the leader
+// receives removals, because a follower's configuration may be out of date.
 bool Cluster::mayRemove(NodeId leader) const {
   return leads(leader) && raw(leader).members().voters.ids().size() != 2;
 }
 
-// One member at a time, as Server::changeMembers proposes it. Whether it is allowed is
-// decided when it is applied.
+// Proposes a change of one member, as Server::changeMembers does. The members validate
+// the change when they apply it.
 bool Cluster::changeMembers(NodeId id, const Change& change) {
   const NodeId who = change.node[0];
   if (who == 0 || who > size()) return false;

@@ -1,4 +1,4 @@
-// Damages the files of a stopped member, and judges how the member starts from them.
+// Damages the files of a stopped member, and checks how the member starts from them.
 //
 // A trial start runs on a copy of the disk. The cluster continues with that copy only if
 // the member has repaired it and lost nothing; otherwise the damage is undone, because
@@ -18,7 +18,7 @@ namespace {
 
 using server::oracle::DiskFault;
 
-// What a member makes of a directory.
+// The result of starting a member from a directory.
 struct TrialStart {
   server::Error error = {};
   server::oracle::Files left = {};  // the directory afterwards
@@ -44,7 +44,7 @@ TrialStart startFrom(const server::oracle::Files& files, const Process& original
   return trial;
 }
 
-// A commit index is no promise: a crash may lose it too.
+// The commit index is not compared, because a crash may lose it too.
 bool hasAllWrites(const TrialStart& found, const TrialStart& owed) {
   return found.state.term == owed.state.term && found.state.vote == owed.state.vote &&
          found.last.term == owed.last.term && found.last.index == owed.last.index &&
@@ -88,7 +88,7 @@ bool Cluster::damageDisk(NodeId id, std::uint64_t chance) {
     process.disk.replaceFiles(found.left);
     process.disk.forgetHistory();
     sights_.saw(Sight::DamageRepaired);
-    if (startProcess(id)) process.stop();  // the judge sees what is left
+    if (startProcess(id)) process.stop();  // lets the judge check the repaired log
   }
   return true;
 }

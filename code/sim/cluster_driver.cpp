@@ -220,7 +220,7 @@ void Cluster::monitor(NodeId id) {
   propose(*entry);
 }
 
-// A removed member must detect its removal, because no peer may ever tell it.
+// A removed member must detect its own removal, because no peer may ever notify it.
 void Cluster::lookForItself(NodeId id) {
   Memory& memory = node(id).process->memory();
   const bool isMember = learnersIn(raw(id).members()).contains(id);

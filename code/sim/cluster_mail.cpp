@@ -1,5 +1,5 @@
-// The network: what is on its way, what arrives, and what a transport has to tell. Tested
-// by sim/sim_test.cpp.
+// The simulated network: messages in flight, their delivery, and the transport's reports.
+// Tested by sim/sim_test.cpp.
 #include <algorithm>
 #include <tuple>
 #include <utility>
@@ -17,9 +17,9 @@ using raftpb::MessageType;
 
 namespace {
 
-constexpr std::uint64_t kLate = 200;  // Ops; whatever takes longer is an old message
+constexpr std::uint64_t kLate = 200;  // Ops; a message that takes longer counts as late
 
-// As the other one reads it.
+// Encodes and decodes `m`, so that the receiver gets what a real network would deliver.
 Message overTheWire(const Message& m) {
   Message read;
   RAFT_CHECK(!raftpb::unmarshal(raftpb::marshal(m), read), "a message can be read");
@@ -50,8 +50,8 @@ bool Cluster::isCut(const Message& m) const {
   });
 }
 
-// What a node and its threads tell each other arrives in its order: then it is the first
-// of those whose turn it is.
+// Messages between a node and its own threads are never reordered. If `place` holds such
+// a message, the oldest such message is delivered instead.
 std::size_t Cluster::turnOf(NodeId to, std::size_t place) const {
   const std::deque<Letter>& inbox = node(to).inbox;
   const auto inside = [](const Letter& each) { return isInside(each.message); };
@@ -119,7 +119,7 @@ bool Cluster::letter(NodeId to, std::size_t place, What what) {
 }
 
 #if STAGE >= THREE_PROCESSES
-// Whoever was removed is told so, and ends.
+// Rejects a message from a removed member, which then stops.
 bool Cluster::isRefused(const Letter& letter) {
   const Message& m = letter.message;
   if (!node(m.to).process->memory().cluster.isIdRemoved(letter.sender)) return false;
@@ -129,7 +129,7 @@ bool Cluster::isRefused(const Letter& letter) {
 }
 
 #endif
-// A transport knows what became of a snapshot, and has to tell.
+// Records the result of a snapshot transfer, which the transport must report to Raft.
 void Cluster::learn(const Letter& letter, bool arrived) {
   if (letter.message.type != MessageType::MsgSnap || !isUp(letter.sender)) return;
   node(letter.sender).snapshots.push_back({letter.message.to, arrived});

@@ -1,4 +1,4 @@
-// Members as users run them: see sim/process.hpp. Tested by sim/process_test.cpp.
+// Runs full server members: see sim/process.hpp. Tested by sim/process_test.cpp.
 #include <numeric>
 #include <tuple>
 #include <utility>
@@ -13,13 +13,13 @@ using std::chrono::milliseconds;
 
 namespace {
 
-constexpr std::uint32_t kChanges = 12;  // of the disk, until the power is gone
+constexpr std::uint32_t kChanges = 12;  // a power cut comes within this many disk changes
 
 }  // namespace
 
 void Cluster::beginProcess(NodeId id, const Shape& shape, Index begin) {
   Node& own = node(id);
-  const bool hasFile = shape.voters % 2 == 0;  // so both kinds are played
+  const bool hasFile = shape.voters % 2 == 0;  // so that runs cover both kinds of store
   own.process = std::make_unique<Process>(id, *shape.members, hasFile);
   own.process->hooks = driverHooks(id);
   if (shape.damagesDisks) own.process->disk.keepHistory();
@@ -33,11 +33,11 @@ void Cluster::beginProcess(NodeId id, const Shape& shape, Index begin) {
   if (startProcess(id)) start(id);
 }
 
-// What a member finds on its disk is all that it remembers.
+// Starts a member from the contents of its disk alone.
 bool Cluster::startProcess(NodeId id) {
   Node& own = node(id);
   if (const server::Error error = own.process->start(milliseconds(now_))) {
-    if (error == std::errc::no_space_on_device) return false;  // and tries again later
+    if (error == std::errc::no_space_on_device) return false;  // retried later
     judge_.complain(text("DK: node ", id, " does not start: ", error.message()));
     return false;
   }
@@ -51,10 +51,11 @@ bool Cluster::startProcess(NodeId id) {
   return true;
 }
 
-// An old copy of a disk may come back only where nobody counts on what it has forgotten.
-// That its member was removed is not enough: its own disk may have been needed for that,
-// and whoever has not heard of it would still ask for its vote. Nor may there be a quorum
-// of old copies: they would be a cluster of their own, and answer clients.
+// An old copy of a disk may be restored only if no member depends on the writes that the
+// copy lacks. Removing its member is not enough: the removal may have needed that disk to
+// commit, and a member that has not learned of the removal would still request its vote.
+// Old copies must not form a quorum either, or they would serve clients as a separate
+// cluster.
 bool Cluster::isForgotten(NodeId removed) const {
   if (beganAlone_ || (oldCopy_ != 0 && oldCopy_ != removed)) return false;
   const auto knows = [this](NodeId id, NodeId who) {
@@ -70,7 +71,7 @@ bool Cluster::isForgotten(NodeId removed) const {
   return known;
 }
 
-// The power may fail meanwhile.
+// Restarts a member. `how` can select an old copy of the disk, or a power cut at startup.
 bool Cluster::restartProcess(NodeId id, std::uint64_t how) {
   Process& process = *node(id).process;
   if (how == kOldCopy) {
@@ -95,8 +96,8 @@ bool Cluster::restartProcess(NodeId id, std::uint64_t how) {
   return true;
 }
 
-// What a client, a machine or its operator wants of a member. Nothing: what it does then
-// is Raft's business alone.
+// Executes an Op on a full member. Returns nothing if the Op concerns only Raft, so that
+// the caller executes it as for a plain node.
 std::optional<bool> Cluster::askProcess(const Op& op) {
   const NodeId id = op.node;
   switch (op.what) {
@@ -130,7 +131,7 @@ std::optional<bool> Cluster::askProcess(const Op& op) {
     case What::Change:
       return changeMembers(id, Change::unpacked(op.number));
     case What::AppendWork:
-    case What::Compact:  // it does that itself
+    case What::Compact:  // a member compacts its log by itself
       return false;
     default:
       return std::nullopt;
@@ -139,7 +140,7 @@ std::optional<bool> Cluster::askProcess(const Op& op) {
   return true;
 }
 
-// What no disk has is gone.
+// Stops a member, which loses everything that is not on its disk.
 void Cluster::endProcess(NodeId id) {
   Node& own = node(id);
   own.snapshots.clear();
@@ -148,7 +149,7 @@ void Cluster::endProcess(NodeId id) {
   look(id);
 }
 
-// The power fails in the middle of what comes next: a Ready, or a snapshot.
+// Unless `chance` is 0, the power fails during the next Ready or snapshot write.
 bool Cluster::crashProcess(NodeId id, std::uint64_t chance) {
   Node& own = node(id);
   Process& process = *own.process;
@@ -161,11 +162,11 @@ bool Cluster::crashProcess(NodeId id, std::uint64_t chance) {
     runDriver(id);
   }
   say("crash ", id);
-  if (own.raw) endProcess(id);  // or its disk was full
+  if (own.raw) endProcess(id);  // unless a full disk has already stopped it
   if (chance != 0) {
     process.disk.restart();
     sights_.saw(Sight::WriteTorn);
-    if (startProcess(id)) process.stop();  // the judge sees what is left
+    if (startProcess(id)) process.stop();  // lets the judge check the recovered log
   }
   if (now_ % 4 == 0) process.disk.saveCopy();
   return true;

@@ -1,7 +1,7 @@
-// Watchers in a simulated cluster: one of all keys at each member, with little room, and
-// a client that reads now and then.
+// Watchers in a simulated cluster. Each member has one watcher of all keys, with a small
+// outbox and a client that reads only occasionally.
 //
-//   WA   it hears of every revision once and in order, and the same as all others
+//   WA   each watcher receives every revision once, in order, and with the same events
 //
 // Tested by sim/process_test.cpp.
 #include <utility>
@@ -16,7 +16,7 @@ constexpr watch::StreamId kStream = 1;
 
 }  // namespace
 
-// At a member that has just started, the client of its neighbour goes on.
+// On a member that has just started, the watcher resumes at its neighbour's revision.
 void Cluster::follow(NodeId id) {
   namespace pb = etcdserverpb;
   backend::Backend& store = *node(id).process->memory().store.etcds();
@@ -41,12 +41,12 @@ void Cluster::follow(NodeId id) {
   });
 }
 
-// Each revision changes a key, so the next event is of the next revision.
+// Each revision changes a key, so the events must have consecutive revisions.
 void Cluster::hear(NodeId id, const etcdserverpb::WatchResponse& response) {
   std::int64_t& seen = seen_.at(id);
   if (response.canceled) {
     sights_.saw(Sight::WatcherCompacted);
-    seen = response.header.revision;  // its client reads all keys anew
+    seen = response.header.revision;  // the client reads all keys again
   }
   bool isRight = true;
   for (auto event = response.events.begin(); event != response.events.end();) {

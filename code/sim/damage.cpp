@@ -56,7 +56,7 @@ std::optional<DiskFault> DiskHistory::chooseFault(const server::oracle::Files& f
   const server::oracle::Files data = dataIn(files);
   std::string name = server::oracle::newest(data, ".wal");
   if (name.empty()) return std::nullopt;
-  // Damage to the newest segment is the hardest to tell from a crash.
+  // Damage to the newest segment is the hardest to distinguish from a crash.
   if (random.below(2) == 0) name = anyOf(data, random).first;
 
   constexpr std::uint32_t kKinds = 5;

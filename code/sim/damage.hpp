@@ -1,5 +1,5 @@
 // DiskHistory: records what a member has written, so that the simulator can damage the
-// files of the stopped member and judge what the member makes of them.
+// files of the stopped member and check how the member recovers.
 //
 // The faults, and the rule that says which of them are undetectable, are those of the
 // exhaustive test of recovery: see server/oracle/.
@@ -18,7 +18,7 @@
 
 namespace sim {
 
-/// The past of one member's disk.
+/// The recorded history of one member's disk.
 class DiskHistory {
  public:
   /// Records every way in which a power cut could leave `disk` now.
@@ -28,7 +28,7 @@ class DiskHistory {
   std::optional<server::oracle::DiskFault> chooseFault(const server::oracle::Files& files,
                                                        base::Random& random) const;
 
-  /// Returns whether a crash could have left what `fault` makes of `files`.
+  /// Returns whether a crash alone could have produced `files` as damaged by `fault`.
   bool isUndetectable(const server::oracle::Files& files,
                       const server::oracle::DiskFault& fault,
                       const server::oracle::Started& started) const;

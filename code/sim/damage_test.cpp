@@ -1,5 +1,5 @@
-// Damage to the files of stopped members: what the simulator injects, and what it
-// excuses.
+// Tests which faults the simulator injects into the files of stopped members, and which
+// faults it accepts as undetectable.
 #include "sim/damage.hpp"
 
 #include <gtest/gtest.h>

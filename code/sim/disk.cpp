@@ -8,7 +8,7 @@
 
 namespace sim {
 
-// A file that has to find room on the disk.
+// A file whose writes fail when the disk is full.
 class Disk::Handle final : public fs::File {
  public:
   Handle(fs::FilePtr file, Disk& disk, const std::string& name)
@@ -27,7 +27,7 @@ class Disk::Handle final : public fs::File {
     return file_->resize(size);
   }
   fs::Error sync() override {
-    if (isLog_) disk_.record();  // a snapshot's file counts only when it is renamed
+    if (isLog_) disk_.record();  // a snapshot file matters only after its rename
     return file_->sync();
   }
 
@@ -65,7 +65,7 @@ bool Disk::restoreCopy() {
   return true;
 }
 
-// Disks share their files when they are copied as values.
+// Makes a deep copy, because copying a MemoryDisk by value would share its files.
 Disk::DiskPtr Disk::copied(fs::Directory& from) {
   return std::make_unique<fs::MemoryDisk>(
       server::oracle::diskWith(server::oracle::filesOf(from)));

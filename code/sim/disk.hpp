@@ -1,8 +1,8 @@
-// Disk: a member's disk, which loses its power or runs out of room when it is told to.
+// Disk: a member's simulated disk, which can lose power or run out of space on demand.
 //
-// A power cut comes in the middle of something. So it is ordered beforehand: after so
-// many more changes the power is gone. Whoever writes does not notice; what it does from
-// then on happens nowhere, and isOff() says so to everybody else.
+// A power cut must interrupt an operation, so it is scheduled in advance, to occur after
+// a given number of changes. The writer gets no error, but its later changes are
+// discarded. The simulator detects that state with isOff().
 //
 // Tested by sim/process_test.cpp.
 #pragma once
@@ -19,32 +19,36 @@
 
 namespace sim {
 
-/// Has to outlive the member that writes to it.
+/// A simulated directory with fault injection. It must outlive the member that uses it.
 class Disk final : public fs::Directory {
  public:
-  /// The power fails after so many more changes.
+  /// Schedules a power cut after `changes` more changes. `chance` seeds the choice of the
+  /// unsynced data that survives.
   void cutPower(std::uint32_t changes, std::uint64_t chance);
 
-  /// The power fails now, unless it has failed already, and comes back. Nobody may have a
-  /// file open.
+  /// Cuts the power, unless it is already off, and restores it. No file may be open.
   void restart();
 
-  bool isOff() const { return left_ != nullptr; }  ///< what is done now, is not done
+  /// Returns whether the power is off, in which case all changes are discarded.
+  bool isOff() const { return left_ != nullptr; }
 
-  /// After so many more changes that need room, one finds none; then there is room again.
+  /// Lets `changes` more changes that need space succeed, and fails the next change once
+  /// with ENOSPC.
   void fill(std::uint64_t changes = 0) { fits_ = changes; }
-  void makeRoom() { fits_.reset(); }  ///< unless it was looked for already
+  void makeRoom() { fits_.reset(); }  ///< Cancels a pending fill().
 
-  /// What is there now becomes the old copy, or takes its place, while nobody writes.
+  /// Saves a copy of the current files, replacing any earlier copy. No write may be in
+  /// progress.
   void saveCopy() { copy_ = copied(*disk_); }
-  bool restoreCopy();  ///< false: there is none
+  bool restoreCopy();  ///< Restores the saved copy. Returns false if there is none.
 
   /// Replaces all files with `files`, fsynced. No file may be open.
   void replaceFiles(const server::oracle::Files& files);
 
   void keepHistory() { history_.emplace(); }  ///< Starts to record what is written.
   void forgetHistory() { history_.reset(); }  ///< Stops recording.
-  bool keepsHistory() const { return history_.has_value(); }  ///< Is it recording?
+  /// Returns whether the disk is recording its history.
+  bool keepsHistory() const { return history_.has_value(); }
 
   /// Returns the history up to now. The disk must be recording.
   const DiskHistory& history();
@@ -66,11 +70,11 @@ class Disk final : public fs::Directory {
   static DiskPtr copied(fs::Directory& from);
 
   DiskPtr disk_ = std::make_unique<fs::MemoryDisk>();
-  DiskPtr left_;  // by a power cut, until the power is back
+  DiskPtr left_;  // the files that survived a power cut, until restart()
   DiskPtr copy_;
   std::optional<DiskHistory> history_;
   base::Random random_ = base::Random(0);
-  std::optional<std::uint64_t> fits_;  // changes, until one does not
+  std::optional<std::uint64_t> fits_;  // changes that succeed before the disk is full
 };
 
 }  // namespace sim

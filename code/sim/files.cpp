@@ -1,4 +1,4 @@
-// Writing, and what a power cut leaves. Tested by sim/files_test.cpp.
+// Writes a node's files, and checks them after a power cut. Tested by sim/files_test.cpp.
 #include "sim/files.hpp"
 
 #include <algorithm>
@@ -25,10 +25,10 @@ using raftpb::HardState;
 
 namespace {
 
-constexpr std::uint64_t kSegment = 512;  // so that a log is several files now and then
-constexpr raft::NodeId kOwner = 1;       // of all these disks; nobody mixes them up
+constexpr std::uint64_t kSegment = 512;  // bytes; small, so that some logs span files
+constexpr raft::NodeId kOwner = 1;       // the member ID on every simulated disk
 
-// What is applied is the simulator's business.
+// An empty state machine, because the simulator applies entries itself.
 class NoApplication final : public server::Application {
  public:
   void apply(const raftpb::Entry&) override {}
@@ -47,7 +47,7 @@ base::Result<MemoryStorage> logOn(fs::Directory& disk) {
   if (!member) return member.error();
   const auto found = member->config().storage;
   MemoryStorage log;
-  std::ignore = log.applySnapshot(*found->snapshot());  // an empty log takes any
+  std::ignore = log.applySnapshot(*found->snapshot());  // an empty log accepts any
   log.setHardState(found->initialState().hardState);
   const Index end = found->lastIndex() + 1;
   if (found->firstIndex() < end) {
@@ -56,7 +56,7 @@ base::Result<MemoryStorage> logOn(fs::Directory& disk) {
   return log;
 }
 
-// A disk that has a snapshot knows its term.
+// Returns the hard state, with a term that is at least the term of the snapshot.
 HardState stateOf(const MemoryStorage& told) {
   HardState state = told.initialState().hardState;
   state.term = std::max(state.term, told.snapshot()->metadata.term);
@@ -76,13 +76,13 @@ bool has(const MemoryStorage& told, const raftpb::Entry& entry) {
   return has(*told.entries(entry.index, entry.index + 1, raft::kNoLimit), entry);
 }
 
-// Between the disk as it was and the disk as it should have become lies all that begins
-// as the one or the other does.
+// Checks that the recovered data is the old contents of the disk, plus at most a prefix
+// of the interrupted write `next`. Returns a description of the violation, or "".
 std::string contradiction(const snap::Found& found, const MemoryStorage& told,
                           const Write& next) {
   const HardState had = stateOf(told);
   const bool isNext = next.state != HardState() && isSameVote(found.state, next.state);
-  // A member takes the term of entries whose hard state is gone.
+  // If entries survived without their hard state, a member adopts their term.
   const Term last = found.entries.empty() ? 0 : found.entries.back().term;
   const bool isTaken = last > had.term && isSameVote(found.state, {.term = last});
   if (!isSameVote(found.state, had) && !isNext && !isTaken) {
@@ -126,8 +126,8 @@ void Files::save(const Write& write) {
   RAFT_CHECK(!error, "a disk in memory takes everything");
 }
 
-// A disk tears a write where a sector ends, and that is seldom between two records. Here
-// it often is: some entries are written before the others.
+// A disk tears a write at a sector boundary, which is rarely between two records. To make
+// that case frequent, this function writes a random prefix of the entries first.
 Write Files::begun(const Write& next, base::Random& random) {
   if (next.snapshot) return next;
   const auto size = static_cast<std::uint32_t>(next.entries.size());
@@ -141,7 +141,7 @@ std::string Files::powerCut(MemoryStorage& told, const Write& next,
   base::Random random(chance);
   const Write rest = begun(next, random);
   auto left = std::make_unique<fs::MemoryDisk>(disk_->powerCut(random));
-  std::uint32_t moments = 1;  // now, and after each change: all are as likely
+  std::uint32_t moments = 1;  // picks uniformly among now and after each change
   disk_->afterEachChange([&] {
     if (random.below(++moments) == 0) *left = disk_->powerCut(random);
   });
@@ -156,7 +156,7 @@ std::string Files::powerCut(MemoryStorage& told, const Write& next,
   const std::string wrong = contradiction(found, told, next);
   told = *log;
   applied_ = found.snapshot.metadata.index;
-  save({.state = told.initialState().hardState});  // as a member does that completes it
+  save({.state = told.initialState().hardState});  // as a recovering member does
   return wrong;
 }
 

@@ -1,9 +1,9 @@
-// Files: what a node has on its disk, in the files that a member would have there.
+// Files: a node's durable state, stored in the same files that a member would use.
 //
-// While the power is on, the simulator's own account of a disk counts: it is fast, and
-// all that a scenario file can say. What it is told is written here, too, by what a
-// member writes with, onto a disk that can lose its power in the middle of a write. From
-// then on counts what a member finds there.
+// While the power is on, the simulator uses a MemoryStorage as the node's disk, because
+// that is fast and is all that a scenario file can express. Every write is also made
+// here, with a member's storage code, on a disk that can lose power during a write. After
+// a power cut, the node continues with what a member would recover from these files.
 //
 // Tested by sim/files_test.cpp.
 #pragma once
@@ -21,7 +21,7 @@
 
 namespace sim {
 
-/// What a Ready asks for, or a storage thread is told.
+/// One write to stable storage, as requested by a Ready or sent to a storage thread.
 struct Write {
   raftpb::HardState state = {};
   raftpb::Entries entries = {};
@@ -31,25 +31,26 @@ struct Write {
 /// The files of one node.
 class Files {
  public:
-  /// Begins with what the simulator says is on the disk; what was there is gone.
+  /// Replaces all files with the contents of `told`, the simulator's view of the disk.
   void begin(const raft::MemoryStorage& told);
 
-  /// Carries out a write.
+  /// Appends `write` to the files.
   void save(const Write& write);
 
-  /// The power fails while `next` is being written; `chance` says when, and what is left.
-  /// `told`, what the simulator says is on the disk, becomes what a member starts with.
-  /// @return how that contradicts what was there before, or nothing
+  /// Cuts the power while `next` is being written; `chance` seeds the moment and the data
+  /// that survives. Replaces `told`, the simulator's view of the disk, with the recovered
+  /// log. Returns how the recovered log contradicts earlier writes, or "" if it does not.
   std::string powerCut(raft::MemoryStorage& told, const Write& next,
                        std::uint64_t chance);
 
  private:
   Write begun(const Write& next, base::Random& random);
 
-  std::unique_ptr<fs::MemoryDisk> disk_;  // stays where it is: its storage knows it
+  std::unique_ptr<fs::MemoryDisk> disk_;  // storage_ refers to it, so it must not move
   std::optional<snap::DiskStorage> storage_;
-  // Of the newest snapshot. The simulator's application may be ahead of the commit index
-  // that its disk knows; a member's is not, because it writes that first.
+  // The index of the newest snapshot. The simulator's application may be ahead of the
+  // commit index on its disk. A member never is, because it writes the commit index
+  // first.
   raft::Index applied_ = 0;
 };
 

@@ -21,7 +21,7 @@ MemoryStorage disk() {
   return storage;
 }
 
-// A leader of term 2 replaces the last entry, and asks for a vote that was given.
+// In term 2 the node votes for node 3, and the new leader replaces the last entry.
 const Write kNext = {{.term = 2, .vote = 3, .commit = 2}, entriesAt(3, {2, 2})};
 
 TEST(Files, HaveWhatWasWrittenAfterAnyPowerCut) {
@@ -34,7 +34,7 @@ TEST(Files, HaveWhatWasWrittenAfterAnyPowerCut) {
   }
 }
 
-// As a member does: it takes the term of entries whose hard state is gone.
+// Like a member, the node adopts the term of entries whose hard state was lost.
 TEST(Files, SayWhatAMemberGoesOnWith) {
   std::set<std::pair<raft::NodeId, raft::Index>> found;
   for (std::uint64_t chance = 1; chance <= 200; ++chance) {
@@ -47,10 +47,10 @@ TEST(Files, SayWhatAMemberGoesOnWith) {
     found.emplace(state.vote, told.lastIndex());
   }
   const std::set<std::pair<raft::NodeId, raft::Index>> ways = {
-      {2, 3},  // nothing of it
+      {2, 3},  // nothing was written
       {0, 3},  // one entry, or both, without the vote
       {0, 4},
-      {3, 4},  // all
+      {3, 4},  // the whole write
   };
   EXPECT_EQ(found, ways);
 }
@@ -59,7 +59,7 @@ TEST(Files, TellWhenAnEntryIsMissing) {
   Files files;
   files.begin(disk());
   MemoryStorage told = disk();
-  told.append(entriesAt(4, {1}));  // and nobody wrote it
+  told.append(entriesAt(4, {1}));  // never written to the files
   EXPECT_EQ(files.powerCut(told, {}, 1), "finds entries up to 3 of 4");
 }
 

@@ -1,4 +1,4 @@
-// The promises, one by one. Tested by sim/sim_test.cpp.
+// The checks of the individual invariants. Tested by sim/sim_test.cpp.
 #include "sim/judge.hpp"
 
 #include <algorithm>
@@ -32,14 +32,14 @@ std::uint64_t pair(std::uint64_t high, std::uint64_t low) {
   return high << 32U | low;
 }
 
-// Is that entry on the disk, itself or in a snapshot?
+// Returns whether the entry is on the disk, in the log or covered by a snapshot.
 bool has(const raft::Storage& disk, Index i, Term term) {
   if (i < disk.firstIndex()) return true;
   const auto found = disk.term(i);
   return found && *found == term;
 }
 
-// Changes of the members, up to an entry, that the application has not made.
+// Counts the configuration changes up to index `to` that the node has not applied.
 std::ptrdiff_t changesAhead(const Witness& node, Index to) {
   const raft::Storage& disk = *node.disk;
   const Index from = std::max(node.applied + 1, disk.firstIndex());
@@ -51,7 +51,8 @@ std::ptrdiff_t changesAhead(const Witness& node, Index to) {
   });
 }
 
-// Whoever knows that such a change is committed makes it before it campaigns.
+// A node must apply the configuration changes that it knows are committed before it
+// campaigns.
 bool waits(const Witness& node) {
   return changesAhead(node, node.disk->initialState().hardState.commit) > 0;
 }
@@ -97,7 +98,7 @@ void Judge::wrote(const Witness& node, Index from) {
   const Index first = node.disk->firstIndex();
   const Index end = node.disk->lastIndex() + 1;
   if (from <= first || seen.prefix.size() < first) {
-    // It begins behind a snapshot: what is before is known by index and term.
+    // The log starts after a snapshot, so look up the prefix's hash by index and term.
     const auto term = node.disk->term(first - 1);
     const auto known = prefixes_.find(pair(first - 1, term ? *term : 0));
     seen.prefix.assign(first, 0);
@@ -179,7 +180,8 @@ void Judge::lead(const Witness& node, Term term) {
     complain(text("ES: nodes ", known->second, " and ", node.id, " lead in term ", term));
   }
   vote(node.id, term, node.id);
-  // Late votes may make a leader of a term that is over. It owes nothing of later ones.
+  // Late votes may elect a leader of an old term, which need not have later terms'
+  // entries.
   const auto later = std::ranges::lower_bound(committedIn_, term);
   const auto i = static_cast<Index>(later - committedIn_.begin());
   if (i == 0 || committed_[i - 1] == 0 ||
@@ -189,7 +191,7 @@ void Judge::lead(const Witness& node, Term term) {
       text("LC: node ", node.id, " leads without entry ", i, ", which is committed"));
 }
 
-// Two changes back, its majority and that of the others may have nobody in common.
+// Quorums of configurations that are two changes apart may have no node in common.
 void Judge::campaign(const Witness& node) {
   if (changesAhead(node, node.disk->lastIndex()) < 2) return;
   complain(text("CM: node ", node.id, " campaigns among the members of two changes ago"));
@@ -207,7 +209,7 @@ void Judge::commit(const std::vector<Witness>& nodes, const Witness& node, Index
   checkCouldWin(nodes, to);
 }
 
-// If the last is there, so are those before it: the logs are equal up to it.
+// Checking the last entry is enough, because logs that share it are equal up to it.
 void Judge::checkDurable(const std::vector<Witness>& nodes, const Witness& node,
                          Index i) {
   const Term term = committed_[i - 1];
@@ -222,7 +224,7 @@ void Judge::checkDurable(const std::vector<Witness>& nodes, const Witness& node,
 void Judge::checkCouldWin(const std::vector<Witness>& nodes, Index i) {
   const Term term = committed_[i - 1];
   for (const Witness& candidate : nodes) {
-    if (seen_[candidate.id].isDismissed) continue;  // nobody listens to it
+    if (seen_[candidate.id].isDismissed) continue;  // the other members ignore it
     if (!candidate.voters.contains(candidate.id) || has(*candidate.disk, i, term)) {
       continue;
     }

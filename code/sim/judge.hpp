@@ -1,19 +1,19 @@
-// Judge: what must hold in every run, looked at after every event.
+// Judge: checks the invariants that must hold in every run, after every event.
 //
-//   ES   a term has one leader
-//   VO   a node votes for one candidate a term, over all its restarts
-//   LM   the same index and term mean the same log up to there
+//   ES   a term has at most one leader
+//   VO   a node votes for at most one candidate per term, even across restarts
+//   LM   logs that have an entry with the same index and term are equal up to that entry
 //   LC   a new leader has every entry that was committed in terms before its own
-//   SM   an index is applied with the same entry everywhere, and leaves the same members
+//   SM   all nodes apply the same entry at an index, and reach the same configuration
 //        and the same state
-//   CD   what is committed is on the disks of a quorum
-//   CW   nobody who lacks a committed entry could win an election now
-//   CM   whoever campaigns has applied all changes of the members in its log but the last
+//   CD   every committed entry is on the disks of a quorum
+//   CW   no node that lacks a committed entry could win an election now
+//   CM   a candidate has at most one unapplied configuration change in its log
 //   MO   terms and commit indexes only grow
-//   RD   a read is told of everything that was applied before it was asked for
+//   RD   a read reflects every entry that was applied before the read was requested
 //
-// CW is the strong one. The others notice a wrong cluster when the harm is done, which
-// takes luck; CW notices that it could be done.
+// CW is the strongest check. The other checks detect a bug only after it has caused harm,
+// which takes an unlucky schedule. CW detects that the harm has become possible.
 //
 // The paper, Figure 3. Tested by sim/sim_test.cpp.
 #pragma once
@@ -33,36 +33,48 @@ using raft::Index;
 using raft::NodeId;
 using raft::Term;
 
-/// What the judge sees of a node. The disk outlives the memory.
+/// The judge's view of one node. `disk` remains valid while the node is down.
 struct Witness {
   NodeId id = 0;
   const raft::Storage* disk = nullptr;
-  const raft::RawNode* raw = nullptr;     ///< null while it is down
-  raft::quorum::JointConfig voters = {};  ///< as it last applied them
-  Index applied = 0;                      ///< up to there
+  const raft::RawNode* raw = nullptr;  ///< Null while the node is down.
+  /// The voters of the last applied configuration.
+  raft::quorum::JointConfig voters = {};
+  Index applied = 0;  ///< The index of the last applied entry.
 };
 
-/// Remembers what was promised, and notices when a promise is broken.
+/// Records the events of a run, and reports the first violation of an invariant.
 class Judge {
  public:
   explicit Judge(std::size_t nodes);
 
-  void sent(const raftpb::Message& m);          ///< it left its sender
-  void wrote(const Witness& node, Index from);  ///< its log changed from there on
-  void applied(const Witness& node, const raftpb::Entry& entry);  ///< by its application
-  void joined(const Witness& node, Index i);  ///< its members changed with that entry
-  void changed(const std::vector<Witness>& nodes, NodeId id);  ///< anything about it
-  void restarted(const Witness& node);  ///< it remembers what is on its disk
-  void dismissed(NodeId id);  ///< it was removed, and whatever it promised is void
+  void sent(const raftpb::Message& m);  ///< Records that a node has sent `m`.
+  /// Records that the node's log has changed, starting at index `from`.
+  void wrote(const Witness& node, Index from);
+  /// Records that the node has applied `entry`.
+  void applied(const Witness& node, const raftpb::Entry& entry);
+  /// Records the node's configuration after it has applied the change at index `i`.
+  void joined(const Witness& node, Index i);
+  /// Checks node `id` after any change of its state.
+  void changed(const std::vector<Witness>& nodes, NodeId id);
+  /// Checks that a restarted node has kept its vote, and resets its volatile state.
+  void restarted(const Witness& node);
+  /// Exempts a removed node from the checks of votes and elections.
+  void dismissed(NodeId id);
 
-  Index mustSee() const { return applied_.size(); }  ///< what a read from now on is owed
-  void read(Index owed, Index told);                 ///< ... and what it got
+  /// Returns the lowest index that a read that starts now may return.
+  Index mustSee() const { return applied_.size(); }
+  /// Checks that a read's index `told` is at least `owed`, the earlier result of
+  /// mustSee().
+  void read(Index owed, Index told);
 
-  Index committed() const { return committed_.size(); }  ///< the highest known anywhere
+  /// Returns the highest commit index that any node has reached.
+  Index committed() const { return committed_.size(); }
 
-  /// The first broken promise, "CW: node 3 could win and lacks entry 14"; "" if none is.
+  /// Returns the first violation, such as "CW: node 3 could win and lacks entry 14", or
+  /// "".
   const std::string& complaint() const { return complaint_; }
-  void complain(std::string what);  ///< only the first is kept
+  void complain(std::string what);  ///< Records a violation. Only the first is kept.
 
  private:
   struct Seen {
@@ -72,8 +84,8 @@ class Judge {
     struct {
       Term term = 0;
       NodeId candidate = 0;
-    } vote = {};                             // the last that anybody was told of
-    std::vector<std::uint64_t> prefix = {};  // of its log, up to each index
+    } vote = {};  // the latest vote that the node has announced
+    std::vector<std::uint64_t> prefix = {};  // the hash of its log up to each index
     bool isDismissed = false;
   };
   void vote(NodeId node, Term term, NodeId candidate);
@@ -84,15 +96,16 @@ class Judge {
   void checkCouldWin(const std::vector<Witness>& nodes, Index i);
   std::uint64_t prefixOf(const Seen& seen, Index i) const;
 
-  std::vector<Seen> seen_;  // by id; the first is nobody's
+  std::vector<Seen> seen_;  // by node ID; element 0 is unused
   std::unordered_map<Term, NodeId> leaders_;
-  std::unordered_map<std::uint64_t, NodeId> votes_;            // by term and node
-  std::unordered_map<std::uint64_t, std::uint64_t> prefixes_;  // by index and term
-  std::unordered_map<Index, std::string> members_;             // by the last change
-  std::vector<Term> committed_;                                // from index 1
-  std::vector<Term> committedIn_;                              // whose leader did it
-  std::vector<std::uint64_t> applied_;                         // what, from index 1
-  bool isWritten_ = false;                                     // a log, since we looked
+  std::unordered_map<std::uint64_t, NodeId> votes_;  // by term and node
+  // hashes, by index and term
+  std::unordered_map<std::uint64_t, std::uint64_t> prefixes_;
+  std::unordered_map<Index, std::string> members_;  // by the index of the change
+  std::vector<Term> committed_;         // the term of each committed entry, from index 1
+  std::vector<Term> committedIn_;       // the term in which each entry was committed
+  std::vector<std::uint64_t> applied_;  // the hash of each applied entry, from index 1
+  bool isWritten_ = false;              // a log has changed since the last check
   std::string complaint_;
 };
 

@@ -1,4 +1,4 @@
-// How often what. Tested by sim/sim_test.cpp.
+// The probabilities of the events of a run. Tested by sim/sim_test.cpp.
 #include "sim/nemesis.hpp"
 
 #include <algorithm>
@@ -46,8 +46,8 @@ Shape Nemesis::shape() {
   return shape;
 }
 
-// Small enough to be met: an entry has about ten bytes on the wire, and three of data.
-// Whoever meets one has less to do, so every second cluster has none.
+// The limits are small enough to be reached: an entry has about ten encoded bytes, three
+// of them data. A cluster at a limit does less work, so half of the clusters have none.
 void Nemesis::limit(Shape& shape) {
   if (others_.below(2) == 0) return;
   const auto sometimes = [this](std::uint32_t most) {
@@ -62,8 +62,8 @@ void Nemesis::limit(Shape& shape) {
   }
 }
 
-// A run in which everything can go wrong is seldom one in which one thing goes wrong
-// again and again. A. Groce and others, Swarm Testing, 2012.
+// Disables a random subset of the event kinds, because a run with all kinds of fault
+// rarely repeats any single kind often. A. Groce and others, Swarm Testing, 2012.
 void Nemesis::spare() {
   constexpr What kinds[] = {What::Crash, What::Lose,        What::Repeat,
                             What::Cut,   What::Campaign,    What::Transfer,
@@ -81,7 +81,7 @@ NodeId Nemesis::anybody(const Cluster& cluster) {
   return 1 + random_.below(static_cast<std::uint32_t>(cluster.size()));
 }
 
-// Rather the leader than not.
+// Chooses a random node, with a bias toward the leader.
 NodeId Nemesis::victim(const Cluster& cluster) {
   const NodeId id = anybody(cluster);
   if (often(400)) return id;
@@ -108,8 +108,8 @@ Op Nemesis::next(const Cluster& cluster) {
   return isSpared(op) ? work(cluster) : op;
 }
 
-// Of so many writes one is torn, and of those that change the members more: a node that
-// has one of these, and not the news that came with it, may count the wrong votes.
+// Tears one write in 200, and one in 8 if it has a configuration change. A node that has
+// such an entry without the accompanying commit index may count the wrong votes.
 bool Nemesis::losesPower(const Cluster& cluster, NodeId id) {
   const auto entries = cluster.writesNext(id);
   if (entries.empty()) return false;
@@ -151,7 +151,7 @@ Op Nemesis::change(const Cluster& cluster) {
     change.node[n] = static_cast<std::uint8_t>(anybody(cluster));
     constexpr std::uint8_t kTypes[] = {0, 0, 0, 1, 3};
     change.type[n] = kTypes[random_.below(5)];
-    if (change.node[n] <= 2) change.type[n] = 0;  // somebody has to stay
+    if (change.node[n] <= 2) change.type[n] = 0;  // nodes 1 and 2 always stay voters
   }
   if (often(200)) change.transition = static_cast<std::uint8_t>(1 + random_.below(2));
   return {What::Change, victim(cluster), change.packed()};

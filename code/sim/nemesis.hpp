@@ -1,8 +1,8 @@
-// Nemesis: chooses what happens next, from a seed.
+// Nemesis: the fault injector, which chooses the next event of a run from a seed.
 //
-// Most of the time it lets the cluster work. It knows who leads, and prefers to harm that
-// one, because a fault that hits a follower is rarely noticed; and it keeps old messages
-// and lets them arrive when they mean something else.
+// Most events let the cluster make progress. Faults target the leader more often than a
+// follower, because a follower's fault rarely exposes a bug. The nemesis also delays
+// messages, so that they arrive after the cluster's state has changed.
 //
 // Tested by sim/sim_test.cpp.
 #pragma once
@@ -17,14 +17,14 @@
 
 namespace sim {
 
-/// One run's bad luck.
+/// Generates the events and faults of one run.
 class Nemesis {
  public:
   explicit Nemesis(std::uint64_t seed);
 
-  Shape shape();  ///< of the cluster that it plays with; to be asked once
-  void spare();   ///< some kinds of faults, which this run is without
-  Op next(const Cluster& cluster);  ///< what to do to it now
+  Shape shape();  ///< Chooses the cluster's configuration. Call it once.
+  void spare();   ///< Disables a random subset of the kinds of fault for this run.
+  Op next(const Cluster& cluster);  ///< Chooses the next event for `cluster`.
 
  private:
   bool often(std::uint32_t inThousand) { return random_.below(1000) < inThousand; }
@@ -46,19 +46,20 @@ class Nemesis {
 #endif
 
   base::Random random_;
-  base::Random others_;       // for what a traced run leaves out, and is the same without
-  std::uint32_t spared_ = 0;  // a bit for each What
+  // for choices that a traced run omits, so that they do not affect its other events
+  base::Random others_;
+  std::uint32_t spared_ = 0;  // one bit for each disabled What
 #if STAGE >= THREE_PROCESSES
   base::Random damage_{0};         // separate, so that it changes no run without damage
-  std::uint32_t machines_ = 0;     // in a thousand Ops
+  std::uint32_t machines_ = 0;     // machine and operator events per 1,000 Ops
   NodeId slowApplier_ = 0;         // the member whose apply thread rarely runs, if any
-  bool hasSlowSnapshots_ = false;  // their files take long to write
+  bool hasSlowSnapshots_ = false;  // snapshot files take long to write
   bool addsLearners_ = false;      // the operator adds every spare node as a learner
 #endif
-  std::uint32_t faults_ = 0;   // likewise
-  std::uint32_t clients_ = 0;  // likewise
-  std::uint32_t late_ = 0;     // deliveries out of turn, in a thousand
-  std::uint32_t ticks_ = 0;    // of the work, in a hundred
+  std::uint32_t faults_ = 0;   // faults per 1,000 Ops
+  std::uint32_t clients_ = 0;  // client requests per 1,000 Ops
+  std::uint32_t late_ = 0;     // reordered messages per 1,000 deliveries
+  std::uint32_t ticks_ = 0;    // ticks per 100 work events
 };
 
 }  // namespace sim

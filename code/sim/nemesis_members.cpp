@@ -4,7 +4,7 @@
 
 namespace sim {
 
-// As server::Server has it, whose limits are too large to be met here.
+// Uses the Raft options of server::Server, whose size limits are too large to reach here.
 Shape Nemesis::ofMembers(const Shape& shape) {
   constexpr std::uint32_t kMachines[] = {1, 5, 30};
   machines_ = kMachines[others_.below(3)];
@@ -22,7 +22,7 @@ Shape Nemesis::ofMembers(const Shape& shape) {
           .members = limits()};
 }
 
-// So small that a short run has many snapshots, and a log of several files.
+// The limits are so small that a short run has many snapshots and several log segments.
 server::Limits Nemesis::limits() {
   server::Limits limits{.snapshotCount = 2 + others_.below(20),
                         .catchUpEntries = others_.below(8),
@@ -61,7 +61,7 @@ std::optional<Op> Nemesis::ofMember(const Cluster& cluster, NodeId id,
   return std::nullopt;
 }
 
-// What befalls a member's machine, and whoever looks after it.
+// Chooses a machine or operator event: a full disk, a membership change or a restart.
 Op Nemesis::machine(const Cluster& cluster, NodeId id) {
   if (cluster.isUp(id)) {
     if (others_.below(4) == 0) return {What::Fill, id, others_.below(12)};
@@ -72,7 +72,7 @@ Op Nemesis::machine(const Cluster& cluster, NodeId id) {
   return {What::Restart, id, how < 3 ? kHow[how] : 2 + others_.next() / 2};
 }
 
-// Anybody may go, also whoever leads, and the last voter, too, if the members let it.
+// May try to remove any member, including the leader and the last voter.
 Op Nemesis::changeOfMember(const Cluster& cluster, NodeId id) {
   for (NodeId other = 1; other <= cluster.size(); ++other) {
     if (cluster.leads(other)) id = other;

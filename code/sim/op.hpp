@@ -1,7 +1,7 @@
-// Op: one thing that happens to a cluster in a simulated run.
+// Op: one event in a simulated run of a cluster.
 //
-// A run is a list of these. The same list always gives the same run, so a run that went
-// wrong can be played again, made shorter, and written down as a conversation.
+// A run is a list of Ops. The same list always produces the same run, so a failed run can
+// be replayed, shrunk, and written as a scenario file.
 //
 // Tested by sim/sim_test.cpp.
 #pragma once
@@ -12,36 +12,36 @@
 
 namespace sim {
 
-/// What can happen. What needs something that is not there just does not happen.
+/// The kinds of event. An event whose precondition does not hold has no effect.
 enum class What : std::uint8_t {
-  Tick,         ///< the node's clock moves
-  Ready,        ///< its application takes a Ready, and carries it out if it can
-  AppendWork,   ///< its writing thread does the next piece of its work
-  ApplyWork,    ///< its applying thread does, or the one that writes a snapshot aside
-  Deliver,      ///< the number-th message on its way to the node arrives
-  Lose,         ///< ... is lost
-  Repeat,       ///< ... arrives, and will arrive again
-  Crash,        ///< its memory is gone; unless `number` is 0, its disk loses power, too
-  Restart,      ///< it comes back with what is on its disk; see kOldCopy
-  Cut,          ///< the nodes whose bits are set in number are on their own
-  Heal,         ///< all can hear each other again
-  Campaign,     ///< it is told to stand for election
-  Propose,      ///< a client wants something written
-  Read,         ///< a client wants something read
-  Transfer,     ///< it is asked to hand over to node `number`
-  Change,       ///< a change of the members is proposed: see Change
-  Compact,      ///< it discards what is applied, but for the last `number` entries
-  Unreachable,  ///< its transport can't reach node `number`
-  Report,       ///< its transport tells how sending a snapshot ended
-  Forget,       ///< it is told to forget its leader
+  Tick,         ///< The node's clock advances by one tick.
+  Ready,        ///< The node's application processes a Ready, if there is one.
+  AppendWork,   ///< The node's append thread runs its next task.
+  ApplyWork,    ///< The apply thread runs a task, or a member writes a snapshot file.
+  Deliver,      ///< The message at position `number` of the node's inbox arrives.
+  Lose,         ///< The message at position `number` is lost.
+  Repeat,       ///< The message at position `number` arrives, and a duplicate is queued.
+  Crash,        ///< The node crashes. Unless `number` is 0, its disk also loses power.
+  Restart,      ///< The node restarts from its disk; see kOldCopy.
+  Cut,          ///< The nodes in the bit mask `number` are partitioned from the others.
+  Heal,         ///< All partitions end.
+  Campaign,     ///< The node starts an election.
+  Propose,      ///< A client sends a write to the node.
+  Read,         ///< A client sends a read to the node.
+  Transfer,     ///< The node is asked to transfer leadership to node `number`.
+  Change,       ///< The node proposes a configuration change: see Change.
+  Compact,      ///< The node discards all applied entries except the last `number`.
+  Unreachable,  ///< The transport reports that node `number` is unreachable.
+  Report,       ///< The transport reports the result of a snapshot transfer.
+  Forget,       ///< The node forgets its leader.
 #if STAGE >= THREE_PROCESSES
-  Fill,    ///< its disk has no room for what needs some next
-  Damage,  ///< while it is stopped, a fault that `number` selects hits one of its files
-  ApplyQueued,  ///< a member's apply thread runs `number` tasks; 0 means all
+  Fill,         ///< The node's disk becomes full after `number` more changes.
+  Damage,       ///< A fault that `number` selects damages a file of the stopped node.
+  ApplyQueued,  ///< A member's apply thread runs `number` tasks; 0 means all.
 #endif
 };
 
-/// One thing that happens to one node.
+/// One event: its kind, the affected node, and an argument that depends on the kind.
 struct Op {
   What what = What::Tick;
   raft::NodeId node = 0;
@@ -51,24 +51,24 @@ struct Op {
 };
 
 #if STAGE >= THREE_PROCESSES
-/// As the number of a Restart: a member that was removed comes back from an old copy. Any
-/// other but 0: the power fails while it starts.
+/// The `number` of a Restart that restores a removed member from an old copy of its disk.
+/// Any other nonzero `number` cuts the power while the member starts.
 inline constexpr std::uint64_t kOldCopy = 1;
 
 #endif
-/// How Op::number tells a change of the members: two digits a member, the lowest first.
-/// Each pair is a node and what happens to it; the fifth pair is the transition.
+/// A configuration change, as packed into Op::number. From the lowest byte up, each of
+/// two changes has a node byte and a type byte. The fifth byte is the transition.
 struct Change {
-  std::uint8_t node[2] = {};  ///< 0: nobody
-  std::uint8_t type[2] = {};  ///< a raftpb::ConfChangeType
+  std::uint8_t node[2] = {};  ///< The affected nodes; 0 means no change.
+  std::uint8_t type[2] = {};  ///< The raftpb::ConfChangeType for each node.
   std::uint8_t transition = 0;
 
-  /// As Op::number.
+  /// Encodes the change as an Op::number.
   std::uint64_t packed() const {
     return node[0] | std::uint64_t{type[0]} << 8U | std::uint64_t{node[1]} << 16U |
            std::uint64_t{type[1]} << 24U | std::uint64_t{transition} << 32U;
   }
-  /// And back.
+  /// Decodes the result of packed().
   static Change unpacked(std::uint64_t number) {
     const auto byte = [number](unsigned n) {
       return static_cast<std::uint8_t>(number >> (8 * n));

@@ -78,7 +78,7 @@ void Process::stop() {
   memory_.reset();
 }
 
-// What was begun is forgotten when its owner is: a process that has ended writes nothing.
+// Destroying the returned handle cancels the work, so a stopped process writes nothing.
 std::shared_ptr<void> Process::begin(std::function<void()> work) {
   work_ = std::move(work);
   return {this, [](Process* self) { self->work_ = nullptr; }};

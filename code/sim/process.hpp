@@ -1,4 +1,4 @@
-// Process: a member as users run it, without threads, clock and network.
+// Process: a full server member, without threads, clock or network.
 //
 // It consists of the same server::Driver and server::Member as a server::Server. A server
 // runs them on threads, whereas here each takes one step per event, so that a seed
@@ -40,13 +40,13 @@ struct Scheduling {
 };
 
 #if STAGE >= DATABASE_FILE
-/// A client's write that is on its way.
+/// A client's write that is in flight.
 struct ClientWrite {
-  std::function<bool()> isDone;  ///< has it been applied here?
-  std::size_t request = 0;       ///< see Clients
+  std::function<bool()> isDone;  ///< Returns whether this member has applied the write.
+  std::size_t request = 0;       ///< The number that Clients::ask returned.
 };
 
-/// What a process has in its memory. Its state is raftkv's, or etcd's in a database file.
+/// The volatile state of a process. Its store is either raftkv's or etcd's.
 struct Memory : Scheduling {
   Memory(raft::NodeId id, std::chrono::milliseconds now, bool hasFile)
       : store(hasFile), state(cluster, store.application()), reads(id, now) {}
@@ -61,19 +61,20 @@ struct Memory : Scheduling {
   std::optional<server::Member> member = {};
   std::unique_ptr<server::Driver> driver = {};
   std::vector<ClientWrite> writes = {};
-  unsigned sinceQuestion = 0;  ///< ticks
-  unsigned sinceRemoval = 0;   ///< likewise
-  bool wasMember = false;      ///< since it was started
+  unsigned sinceQuestion = 0;  ///< Ticks since the last ReadIndex request.
+  unsigned sinceRemoval = 0;   ///< Ticks since the member was removed.
+  bool wasMember = false;  ///< The node has been in the configuration since it started.
 };
 
 #else
-/// A client's write that is on its way.
+/// A client's write that is in flight.
 struct ClientWrite {
-  csp::Channel<csp::Unit> applied;  ///< gets a Unit when it is
-  std::size_t request = 0;          ///< see Clients
+  csp::Channel<csp::Unit> applied;  ///< Receives a value when the write is applied.
+  std::size_t request = 0;          ///< The number that Clients::ask returned.
 };
 
-/// The same store with its state in a file, as one has it that is too large for a string.
+/// Wraps a kv::Store to save its state in a file, as a store that is too large for a
+/// string would.
 class StoreInAFile final : public server::Application {
  public:
   explicit StoreInAFile(kv::Store& store) : store_(store) {}
@@ -90,7 +91,7 @@ class StoreInAFile final : public server::Application {
   kv::Store& store_;
 };
 
-/// What a process has in its memory.
+/// The volatile state of a process.
 struct Memory : Scheduling {
   Memory(raft::NodeId /*id*/, std::chrono::milliseconds /*now*/, bool hasFile)
       : state(cluster, hasFile ? static_cast<server::Application&>(inAFile) : store) {}
@@ -105,16 +106,17 @@ struct Memory : Scheduling {
   std::optional<server::Member> member = {};
   std::unique_ptr<server::Driver> driver = {};
   std::vector<ClientWrite> writes = {};
-  unsigned sinceQuestion = 0;  ///< ticks
-  unsigned sinceRemoval = 0;   ///< likewise
-  bool wasMember = false;      ///< since it was started
+  unsigned sinceQuestion = 0;  ///< Ticks since the last ReadIndex request.
+  unsigned sinceRemoval = 0;   ///< Ticks since the member was removed.
+  bool wasMember = false;  ///< The node has been in the configuration since it started.
 };
 
 #endif
-/// A machine with a disk, on which a member runs or not.
+/// A simulated machine: a disk, and a member that may be running or stopped.
 class Process final : public snap::Aside {
  public:
-  /// Its state may lie in a file; in one cluster, all do it the same way.
+  /// `hasFile` selects a store that saves its snapshots in separate files. All members of
+  /// a cluster must use the same value.
   Process(raft::NodeId id, server::Limits limits, bool hasFile);
 
   /// Returns a stopped member with the same ID and settings, for a trial start.
@@ -122,22 +124,25 @@ class Process final : public snap::Aside {
     return std::make_unique<Process>(id_, limits_, hasFile_);
   }
 
-  /// Writes the snapshot with which a cluster begins that was there before.
+  /// Writes the initial snapshot, as if the cluster had already run up to `index`.
   void begin(const std::vector<raft::NodeId>& voters, raft::Index index);
 
   /// Recovers and opens the directory as server::Server::start does. The request IDs of
   /// reads depend on `now`.
   server::Error start(std::chrono::milliseconds now);
-  void stop();                                             ///< its memory is gone
-  bool isUp() const { return memory_ != nullptr; }         ///< does it run?
-  Memory& memory() const { return *memory_; }              ///< while it does
-  const raft::Storage* log() const { return log_.get(); }  ///< as it is on the disk
+  void stop();  ///< Stops the member and discards its volatile state.
+  /// Returns whether the member is running.
+  bool isUp() const { return memory_ != nullptr; }
+  /// Returns the volatile state. The member must be running.
+  Memory& memory() const { return *memory_; }
+  /// Returns the log as it is stored on disk, even while the member is stopped.
+  const raft::Storage* log() const { return log_.get(); }
 
-  /// Writes the snapshot that waits for that. False: none does.
+  /// Writes the pending background snapshot. Returns false if there is none.
   bool writeAside();
   std::shared_ptr<void> begin(std::function<void()> work) override;
 
-  Disk disk;                         ///< outlives its memory
+  Disk disk;                         ///< The disk, which survives restarts.
   server::Driver::Hooks hooks = {};  ///< The driver of each start gets a copy.
 
  private:
@@ -149,7 +154,7 @@ class Process final : public snap::Aside {
   std::shared_ptr<const raft::Storage> log_;
 };
 
-/// What the members know of one of them.
+/// Returns the name and peer URL of the simulated member `id`.
 server::MemberInfo infoOf(raft::NodeId id);
 
 }  // namespace sim

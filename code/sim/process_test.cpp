@@ -1,4 +1,4 @@
-// Members as users run them, in the simulator: their disks, and what it would notice.
+// Tests full server members in the simulator, their disks, and the checks of their runs.
 #include "sim/process.hpp"
 
 #include <gmock/gmock.h>
@@ -21,7 +21,7 @@ using sim::What;
 constexpr server::Limits kSmall = {
     .snapshotCount = 5, .catchUpEntries = 2, .segmentSize = 512, .savesAside = true};
 
-// Three members, of which the first leads.
+// Three members, of which member 1 is the leader.
 class Members : public testing::Test {
  protected:
   Members() {
@@ -29,7 +29,7 @@ class Members : public testing::Test {
     work();
   }
 
-  // Whatever follows from what was asked. Snapshots wait.
+  // Runs the members until they are idle, but does not write background snapshots.
   void work() {
     for (bool any = true; any;) {
       any = false;
@@ -58,7 +58,7 @@ class Members : public testing::Test {
 };
 
 #if STAGE >= WATCH
-// With an even number of voters the store is etcd's. The leader's clock alone ticks.
+// An even number of voters selects etcd's store. Only the leader's clock ticks.
 TEST(Etcds, RenewAndEndLeasesWhileAWatcherFollows) {
   Cluster cluster({.nodes = 2, .voters = 2, .members = kSmall});
   cluster.carryOut({What::Campaign, 1});
@@ -93,7 +93,7 @@ TEST_F(Members, WriteSnapshotsWhenTheyAreTold) {
   EXPECT_FALSE(cluster_.carryOut({What::ApplyWork, 2})) << "one is enough for now";
 }
 
-// It is no member yet, and has nothing on its disk. The leader sends all that it needs.
+// Node 4 starts with an empty disk, so the leader must send it the whole state.
 TEST_F(Members, TakeInSomebodyNew) {
   put(12);
   cluster_.carryOut(
@@ -150,7 +150,7 @@ TEST_F(Members, SurvivePowerCutsAnywhere) {
   }
 }
 
-// Until something happens for which a conversation has no words.
+// Compares only runs that a scenario file can express completely.
 TEST(MembersInAConversation, DoTheSame) {
   int compared = 0;
   for (std::uint64_t seed = 1; seed <= base::rounds(60u); ++seed) {

@@ -1,4 +1,4 @@
-// Playing, playing again, and making short. Tested by sim/sim_test.cpp.
+// Runs, replays and shrinks simulations. Tested by sim/sim_test.cpp.
 #include "sim/run.hpp"
 
 #include <algorithm>
@@ -10,11 +10,13 @@
 namespace sim {
 namespace {
 
-// A run goes half of its way, and then on from where the nodes disagreed most.
+// A run uses half of its events, and then branches this many times from the point at
+// which the nodes disagreed most.
 constexpr std::uint64_t kBranches = 2;
-constexpr std::size_t kLook = 8;  // events between two looks
+constexpr std::size_t kLook = 8;  // events between two measurements of disagreement
 
-// Harmed or not, it is now left alone, if there is nothing to complain of yet.
+// Ends a run. If `recovers` is set and no invariant has failed, first checks that the
+// cluster recovers without faults.
 Outcome ended(Cluster& cluster, std::vector<Op> ops, bool recovers) {
   const bool lives =
       !recovers || !cluster.judge().complaint().empty() || cluster.recover();
@@ -32,7 +34,7 @@ Outcome ended(Cluster& cluster, std::vector<Op> ops, bool recovers) {
   return outcome;
 }
 
-// Goes on where `ops` end, until there are so many events.
+// Replays `begin`, and then adds random events until the run has `events` events.
 Outcome goOn(const Shape& shape, const std::vector<Op>& begin, std::uint64_t luck,
              std::size_t events, const Hear& hear) {
   Nemesis nemesis(luck);

@@ -1,7 +1,8 @@
-// A run: a seed's cluster, what happened to it, and how it ended.
+// A run: the cluster that a seed selects, its events, and its outcome.
 //
-// First faults, and the judge's rules must hold. Then the faults stop, and the cluster
-// must do something useful: a cluster that never answers breaks no promise.
+// The first phase injects faults and checks the safety invariants. The second phase has
+// no faults and checks liveness, because a cluster that never responds would satisfy
+// every safety invariant.
 //
 // Tested by sim/sim_test.cpp.
 #pragma once
@@ -15,38 +16,41 @@
 
 namespace sim {
 
-/// What came of a run.
+/// The result of a run.
 struct Outcome {
-  std::string complaint = {};  ///< the broken promise; "" if none
-  std::vector<Op> ops = {};    ///< what had happened by then
-  std::size_t events = 0;      ///< that were played, ways that were left included
+  std::string complaint = {};  ///< The violated invariant, or "" if there is none.
+  std::vector<Op> ops = {};  ///< The events up to the violation or the end of the faults.
+  std::size_t events = 0;    ///< The number of events executed, including all branches.
   Sights sights = {};
-  std::uint64_t committed = 0;  ///< entries
-  std::ptrdiff_t worst = 0;     ///< events, until the nodes disagreed most
+  std::uint64_t committed = 0;  ///< The highest commit index.
+  std::ptrdiff_t worst = 0;     ///< The number of events before the nodes disagreed most.
 };
 
-/// Told of each event before it happens: a core that stops itself says nothing after it.
-/// With kAnew all that was told is void, and another run begins.
+/// A callback that receives each event before it is executed, because a failed assertion
+/// in the core ends the process. kAnew means that a new run begins and replaces all
+/// earlier events.
 using Hear = std::function<void(const Op& op)>;
-inline constexpr Op kAnew = {};  ///< no event: nobody is node 0
+/// Marks the start of a new run. No real tick has node 0.
+inline constexpr Op kAnew = {};
 
-/// Plays a seed, for so many events, and then without faults. Half of them are spent on
-/// going on again, with other luck, from where the nodes disagreed most.
+/// Runs `seed` for `events` events, and then without faults. Half of the events are spent
+/// on branches, with other random choices, from the point where the nodes disagreed most.
 Outcome play(std::uint64_t seed, std::size_t events, const Hear& hear = {});
 
-/// The cluster that a seed plays with.
+/// Returns the cluster configuration that `seed` selects.
 Shape shapeOf(std::uint64_t seed);
 
-/// A cluster for which a conversation has words, as like to this one as possible.
+/// Returns the configuration closest to `shape` that a scenario file can express.
 Shape sayable(Shape shape);
 
-/// Plays these events, and if `recovers` goes on without faults. What can't happen any
-/// more is left out.
+/// Executes `ops`, skipping events that are no longer possible. If `recovers` is set,
+/// then continues without faults.
 Outcome replay(const Shape& shape, const std::vector<Op>& ops, bool recovers,
                Scribe* scribe = nullptr);
 
-/// Leaves out events for as long as the rest still `fails`, and power cuts where a crash
-/// does as well: a conversation has no words for what they leave.
+/// Removes events for as long as the remaining list still `fails`. Also replaces power
+/// cuts with plain crashes where possible, because a scenario file cannot express a power
+/// cut.
 std::vector<Op> shrink(std::vector<Op> ops,
                        const std::function<bool(const std::vector<Op>&)>& fails);
 

@@ -1,4 +1,5 @@
-// Sights: how often each rare situation came up. What never came up was not tested.
+// Sights: counts how often each rare situation occurred. A situation that never occurred
+// has not been tested.
 //
 // Tested by sim/sim_test.cpp.
 #pragma once
@@ -79,7 +80,7 @@ enum class Sight : std::uint8_t {
   Count,
 };
 
-/// What they are called.
+/// The description of each Sight, in the order of the enumerators.
 constexpr std::array<std::string_view, static_cast<std::size_t>(Sight::Count)> kNames = {
     "a leader crashed",
     "a follower crashed",
@@ -146,18 +147,18 @@ constexpr std::array<std::string_view, static_cast<std::size_t>(Sight::Count)> k
 #endif
 };
 
-/// Counts them.
+/// A counter for each Sight.
 class Sights {
  public:
-  /// Once more.
+  /// Counts one occurrence of `sight`.
   void saw(Sight sight) { ++counts_[static_cast<std::size_t>(sight)]; }
-  /// Of the situation with that place in kNames.
+  /// Returns the count of the situation at index `place` of kNames.
   std::uint64_t count(std::size_t place) const { return counts_[place]; }
-  /// How many of the situations came up at all.
+  /// Returns how many different situations have occurred.
   std::size_t kinds() const {
     return kNames.size() - static_cast<std::size_t>(std::ranges::count(counts_, 0u));
   }
-  /// What another run saw.
+  /// Adds the counts of another run.
   void add(const Sights& other) {
     for (std::size_t n = 0; n < counts_.size(); ++n) counts_[n] += other.counts_[n];
   }

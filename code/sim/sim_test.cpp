@@ -1,5 +1,4 @@
-// The simulator's own tests: it has to notice what is wrong, and to say the same as a
-// conversation does.
+// Tests that the simulator detects violations, and behaves like a replayed scenario file.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -30,7 +29,7 @@ TEST(Simulation, TheSameSeedIsTheSameRun) {
   }
 }
 
-// What is on a node's disk, and how far it knows it to be committed.
+// Describes a node's log and commit index, and the terms of the entries on its disk.
 std::string described(const raft::MemoryStorage& disk, const raft::RawNode* raw) {
   std::string out = raw == nullptr ? "down" : toString(raw->raftLog());
   for (raft::Index i = disk.firstIndex(); i <= disk.lastIndex(); ++i) {
@@ -39,7 +38,7 @@ std::string described(const raft::MemoryStorage& disk, const raft::RawNode* raw)
   return out;
 }
 
-// A run is a conversation, and ends in the same logs.
+// Replaying a run as a scenario file produces the same logs.
 TEST(Simulation, AConversationDoesTheSame) {
   for (std::uint64_t seed = 1; seed <= base::rounds(60u); ++seed) {
     const sim::Shape shape = sim::sayable(sim::shapeOf(seed));
@@ -66,8 +65,8 @@ TEST(Simulation, AConversationDoesTheSame) {
   }
 }
 
-// Node 3 has not applied yet that node 4 joins, and is sent a snapshot in which it has
-// left again. Joining then would be for ever.
+// Node 3 has not yet applied the addition of node 4 when it receives a snapshot in which
+// node 4 has been removed again. Applying the addition now would keep node 4 forever.
 TEST(Simulation, NoOldChangeIsMadeOnTopOfASnapshot) {
   Cluster cluster({.nodes = 4, .async = true});
   const auto settle = [&](const auto& until) {
@@ -104,8 +103,8 @@ TEST(Simulation, NoOldChangeIsMadeOnTopOfASnapshot) {
   EXPECT_EQ(cluster.judge().complaint(), "");
 }
 
-// Nodes 3 and 4 vote for node 2 in term 1, and for node 1 in term 2. Node 2 hears of the
-// first votes when node 1 has committed an entry: it leads a term that is over.
+// Nodes 3 and 4 vote for node 2 in term 1, and for node 1 in term 2. Node 2 receives its
+// votes after node 1 has committed an entry, and so becomes the leader of an old term.
 TEST(Simulation, ALateLeaderOwesNothingOfLaterTerms) {
   Cluster cluster({.nodes = 5, .voters = 5});
   const auto work = [&](raft::NodeId id) {
@@ -127,7 +126,7 @@ TEST(Simulation, ALateLeaderOwesNothingOfLaterTerms) {
 }
 
 #if STAGE >= RESTART
-// It has no words for half a write. What it could say can still be played.
+// A scenario file cannot express a torn write, but its earlier directives remain valid.
 TEST(Simulation, AConversationEndsWithAPowerCut) {
   std::string text;
   sim::Scribe scribe({}, [&](const std::string& part) { text += part; });
@@ -142,7 +141,7 @@ TEST(Simulation, AConversationEndsWithAPowerCut) {
 }
 
 #endif
-// Of two crashes, one has to lose power.
+// The failure needs both crashes, but only the second needs its power cut.
 TEST(Simulation, LeavesOutWhatDoesNotMatter) {
   std::vector<Op> ops(100, Op{What::Tick, 1});
   ops[31] = {What::Crash, 2, 5};

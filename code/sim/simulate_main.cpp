@@ -1,12 +1,12 @@
-// simulate: plays seeds, and says how many held; `./book simulate` calls it.
+// simulate: runs seeds and reports how many passed. `./book simulate` calls it.
 //
-//   simulate FIRST LAST [EVENTS]      plays them, and prints one line of JSON
-//   simulate --shrink SEED [EVENTS]   plays one, and prints the shortest conversation in
-//                                     which the same promise is broken
-//   simulate --trace SEED [LINES]     prints what happens, for etcd's specification
+//   simulate FIRST LAST [EVENTS]      runs the seeds, and prints one line of JSON
+//   simulate --shrink SEED [EVENTS]   runs one seed, and prints a minimized scenario that
+//                                     violates the same invariant
+//   simulate --trace SEED [LINES]     prints a trace for etcd's TLA+ specification
 //
-// A broken invariant of the core itself ends a process, so seeds are played in a child,
-// which says in shared memory how far it is.
+// A failed assertion in the core ends the process, so the seeds run in a child process,
+// which records its progress in shared memory.
 #include <sys/mman.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -28,7 +28,7 @@ constexpr std::size_t kEvents = 3000;
 constexpr std::size_t kLines = 300;
 constexpr const char* kStopped = "the core broke an invariant of its own, and stopped";
 
-// What a child tells.
+// The results that a child process writes to shared memory.
 struct Report {
   std::uint64_t seed = 0;
   std::uint64_t seeds = 0;
@@ -45,7 +45,7 @@ Report& shared() {
   return *new (place) Report;
 }
 
-// False: the child stopped.
+// Runs `work` in a child process. Returns false if the child did not exit successfully.
 template <class Work>
 bool inChild(const Work& work) {
   std::fflush(stdout);
@@ -96,13 +96,13 @@ int playAll(std::uint64_t first, std::uint64_t last, std::size_t events) {
   return failed ? 1 : 0;
 }
 
-// The same promise: the letters before the colon.
+// Returns whether two violations name the same invariant: the letters before the colon.
 bool isSame(std::string_view one, std::string_view other) {
   return one.substr(0, 3) == other.substr(0, 3);
 }
 
-// The events of a seed, up to the one that ended it. The core may stop at that one, so a
-// child passes them on one by one.
+// Returns the events of a seed, up to the event that failed. The core may abort at that
+// event, so a child process sends each event through a pipe before executing it.
 std::vector<sim::Op> opsOf(std::uint64_t seed, std::size_t events,
                            std::string& complaint) {
   int ends[2] = {};
@@ -146,9 +146,10 @@ int shrinkOne(std::uint64_t seed, std::size_t events) {
         inChild([&] { complain(report, sim::replay(shape, some, recovers).complaint); });
     return isSame(lived ? report.complaint : kStopped, complaint);
   };
-  recovers = !fails(ops);  // it went wrong when the faults were over
+  recovers = !fails(ops);  // the failure occurred during recovery
   ops = sim::shrink(std::move(ops), fails);
-  // A conversation has words for all of it, if the core alone is wrong.
+  // If the bug is in the core, plain nodes reproduce it, and a scenario can express the
+  // run.
   const sim::Shape whole = std::exchange(shape, sim::sayable(shape));
   if (fails(ops)) {
     ops = sim::shrink(std::move(ops), fails);
@@ -170,7 +171,7 @@ int shrinkOne(std::uint64_t seed, std::size_t events) {
 int traceOne(std::uint64_t seed, std::size_t lines) {
   sim::trace(seed, lines, [](const std::string& line) {
     std::puts(line.c_str());
-    std::fflush(stdout);  // the core may stop itself
+    std::fflush(stdout);  // the core may abort at the next event
   });
   return 0;
 }

@@ -1,4 +1,4 @@
-// Reading events off a step. Tested by sim/state_trace_test.cpp.
+// Derives trace events from a node's step. Tested by sim/state_trace_test.cpp.
 #include "sim/state_trace.hpp"
 
 #include <algorithm>
@@ -19,26 +19,26 @@ using raftpb::Message;
 using raftpb::MessageType;
 using rafttest::quoted;
 
-// A node between two steps.
+// The state of a node between two steps.
 struct StateTrace::View {
   NodeId id = 0;
   raft::HardState hardState = {};
   StateType role = StateType::StateFollower;
   Index lastIndex = 0;
   raft::quorum::JointConfig voters = {};
-  raftpb::Entries entries = {};  // the last ones, which no Ready has held yet
-  std::vector<Message> promises = {}, messages = {};  // likewise
+  raftpb::Entries entries = {};  // entries that no Ready has included yet
+  std::vector<Message> promises = {}, messages = {};  // not yet in a Ready either
   Index match = 0, next = 0;                          // a leader's own progress
 };
 
 namespace {
 
 constexpr std::uint64_t kFirstLine =
-    1'000'000;  // all numbers are equally wide: see write
+    1'000'000;  // keeps all line numbers equally wide: see write()
 constexpr std::array<std::string_view, 4> kRoles = {"StateFollower", "StateCandidate",
                                                     "StateLeader", "StatePreCandidate"};
 
-// The values are written already; what is empty is left out.
+// Builds a JSON object from values that are already encoded, and omits empty values.
 std::string object(
     std::initializer_list<std::pair<std::string_view, std::string>> members) {
   std::string out;
@@ -58,8 +58,8 @@ std::string idsOf(const raft::quorum::MajorityConfig& voters) {
   return "[" + out + "]";
 }
 
-// A leader tells all that is committed, also what this message does not reach. A follower
-// takes no more than it reaches, and the specification sends no more.
+// A leader sends its whole commit index, even beyond the message's last entry. A follower
+// commits only up to that entry, and the specification sends only that lower index.
 Index commitOf(const Message& m) {
   return m.type == MessageType::MsgApp ? std::min(m.commit, m.index + m.entries.size())
                                        : m.commit;
@@ -82,7 +82,7 @@ std::string messageOf(const Message& m) {
   });
 }
 
-// What sending such a message is called; receiving it is the next in the list.
+// Returns the event for sending a message type. The next enumerator is for receiving it.
 std::optional<Event> sending(MessageType type) {
   switch (type) {
     case MessageType::MsgApp:
@@ -97,7 +97,7 @@ std::optional<Event> sending(MessageType type) {
     case MessageType::MsgVoteResp:
       return Event::SendRequestVoteResponse;
     default:
-      return std::nullopt;  // the specification does not know it
+      return std::nullopt;  // the specification has no such message
   }
 }
 
@@ -134,7 +134,7 @@ StateTrace::View StateTrace::viewOf(const raft::RawNode& raw) {
 }
 
 bool StateTrace::carryOut(const Op& op) {
-  if (op.node == 0) return cluster_.carryOut(op);  // it is about the network
+  if (op.node == 0) return cluster_.carryOut(op);  // a network event
   const View was = cluster_.isUp(op.node) ? viewOf(cluster_.raw(op.node)) : View();
   std::optional<Message> arrived;
   if (op.what == What::Deliver) arrived = cluster_.arriving(op.node, op.number);
@@ -159,8 +159,8 @@ void StateTrace::tell(const View& was, const Message* arrived, const View& is) {
           object({{"cc", object({{"newconf", idsOf(is.voters.incoming)}})}}));
   }
   tellEntries(then, is);
-  // Also when nothing new is committed: the specification says whether it had to be. A
-  // leader that was removed does not count anew by itself.
+  // Commit is traced even if the commit index did not move, so that the specification can
+  // check that too. A removed leader does not recompute its commit index by itself.
   const bool acknowledged =
       arrived != nullptr && !arrived->reject && arrived->type == MessageType::MsgAppResp;
   const bool recounts = is.voters != was.voters && is.voters.contains(is.id);
@@ -182,8 +182,8 @@ void StateTrace::tellArrived(const View& was, const Message& m) {
   write(static_cast<Event>(static_cast<std::uint8_t>(*sent) + 1), was, messageOf(m));
 }
 
-// The node in its new role, before it does anything in it. Nobody steps down and
-// campaigns in one step: only MsgTimeoutNow could make it.
+// Traces a role change, and returns the node's state just after it. No node steps down
+// and campaigns in one step, because only MsgTimeoutNow could cause that.
 StateTrace::View StateTrace::tellRole(const View& was, const View& is) {
   const bool isNewTerm = is.hardState.term != was.hardState.term;
   View then = was;
@@ -202,7 +202,7 @@ StateTrace::View StateTrace::tellRole(const View& was, const View& is) {
     case StateType::StateLeader:
       write(Event::BecomeLeader, then);
       break;
-    default:  // it asks first, and has not changed its term yet
+    default:  // a pre-candidate has not changed its term yet
       break;
   }
   return then;
@@ -240,8 +240,8 @@ void StateTrace::tellSent(const View& is, const Message& m) {
   write(*event, is, messageOf(m), properties);
 }
 
-// In the layout of zap, the logger that etcd uses. etcd's validate.sh sorts the lines by
-// what stands behind the second colon, so that is the line's number.
+// Uses the layout of zap, etcd's logger. etcd's validate.sh sorts the lines by the text
+// after the second colon, so that field holds the line number.
 void StateTrace::write(Event event, const View& view, const std::string& message,
                        const std::string& properties) {
   const raft::HardState& hardState = view.hardState;

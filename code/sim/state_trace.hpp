@@ -1,11 +1,12 @@
-// StateTrace: what a cluster does, in the lines that etcd's specification reads.
+// StateTrace: writes a cluster's events in the format that etcd's specification reads.
 //
-// etcd can write down each step of a node, for a specification in TLA+ to judge. Its core
-// does so itself, where things happen. Ours says nothing: an Op is one step of one node,
-// so what happened can be read off the messages, the term and the log, before and after.
-// Of one step the lines stand in the order in which the core must act:
+// etcd can log each step of a node, so that a TLA+ specification can validate the trace.
+// etcd's core writes those lines itself. Our core has no tracing code: an Op is one step
+// of one node, so the events can be derived by comparing the node's messages, term and
+// log before and after the Op. The lines of one step follow the order in which the core
+// acts:
 //
-//   what arrived, the new role, the new members, new entries, the commit, what is sent
+//   received message, new role, new configuration, new entries, commit, sent messages
 //
 // etcd: state_trace.go, and tla/Traceetcdraft.tla, which reads it. Tested by
 // sim/state_trace_test.cpp.
@@ -22,8 +23,8 @@
 
 namespace sim {
 
-/// What a line can tell, in etcd's order. Snapshots go as AppendEntriesRequests, so etcd
-/// never writes the last two.
+/// The kinds of trace event, in etcd's order. Snapshots are traced as
+/// AppendEntriesRequests, so etcd never writes SendSnapshot or ReceiveSnapshot.
 enum class Event : std::uint8_t {
   InitState,
   BecomeCandidate,
@@ -47,7 +48,7 @@ enum class Event : std::uint8_t {
   Count,
 };
 
-/// Their names.
+/// The name of each Event, as it appears in a trace.
 constexpr std::array<std::string_view, static_cast<std::size_t>(Event::Count)> kEvents = {
     "InitState",
     "BecomeCandidate",
@@ -70,14 +71,14 @@ constexpr std::array<std::string_view, static_cast<std::size_t>(Event::Count)> k
     "ReceiveSnapshot",
 };
 
-/// Carries out Ops, and writes a line for each event.
+/// Executes Ops, and writes a trace line for each event.
 class StateTrace {
  public:
   using Paper = std::function<void(const std::string& line)>;
-  StateTrace(Cluster& cluster, Paper paper);  ///< begins with how each node stands
+  StateTrace(Cluster& cluster, Paper paper);  ///< Writes the initial state of each node.
 
-  /// As Cluster::carryOut. The storage must be on threads: then each promise that a node
-  /// makes to itself arrives as a step of its own.
+  /// Like Cluster::carryOut. The cluster must use asynchronous storage writes, so that
+  /// each response that a node sends to itself arrives in a separate step.
   bool carryOut(const Op& op);
 
  private:

@@ -1,5 +1,5 @@
-// The lines that etcd's specification reads: their fields, and their order. Whether they
-// tell the truth, the specification says; docs/reference/simulation.rst has the commands.
+// Tests the fields and the order of trace lines. etcd's specification validates their
+// content; docs/reference/simulation.rst has the commands.
 #include "sim/state_trace.hpp"
 
 #include <gmock/gmock.h>
@@ -32,7 +32,7 @@ Lines traced(std::uint64_t seed) {
   return lines;
 }
 
-// What etcd's TracingEvent declares. A field in brackets may be missing.
+// A field of etcd's TracingEvent. A field whose name is in brackets is optional.
 struct Field {
   std::string name;
   std::string value;  // a regular expression
@@ -118,23 +118,23 @@ TEST(StateTrace, TheSameSeedWritesTheSame) {
   EXPECT_NE(traced(7), traced(8));
 }
 
-// "BecomeLeader 2": what happened, and to whom.
+// Returns the event's name and node, such as "BecomeLeader 2".
 std::string headline(const std::string& line) {
   std::smatch found;
   std::regex_search(line, found, std::regex(R"re("name":"(\w+)","nid":"(\d+)")re"));
   return found.str(1) + " " + found.str(2);
 }
 
-// Three nodes, and what one of them does.
+// A traced cluster of three nodes.
 class Story : public testing::Test {
  protected:
-  // The lines that these Ops add.
+  // Executes `ops`, and returns the trace lines that they add.
   Lines does(const std::vector<sim::Op>& ops) {
     lines_.clear();
     for (const sim::Op& op : ops) trace_.carryOut(op);
     return lines_;
   }
-  // A Ready with all that it asks for.
+  // Processes a Ready, including its append and apply work.
   void works(sim::NodeId id) {
     does({{What::Ready, id}, {What::AppendWork, id}, {What::ApplyWork, id}});
   }
@@ -191,7 +191,7 @@ TEST_F(Story, WhatTheNetworkLosesIsNotReceived) {
   EXPECT_THAT(does({{What::Deliver, 3}}), ElementsAre());
 }
 
-// The runs do get somewhere: entries are committed, candidates lose, nodes come back.
+// The runs must cover commits, lost elections and restarts.
 TEST(StateTrace, TellsOfMoreThanQuietRuns) {
   Lines names;
   for (std::uint64_t seed = 1; seed <= kRuns; ++seed) {

@@ -12,7 +12,7 @@ server::Application& Store::application() {
   return ours_;
 }
 
-// In each of the ways that there are to write a key.
+// Alternates between all request types and formats that can write a key.
 std::string Store::entryOf(std::uint64_t number, const std::string& key,
                            const std::string& value, unsigned newestFormat) const {
   if (!isEtcds_) {

@@ -1,5 +1,5 @@
-// Store: what the members of a simulated cluster agree about, whichever of the two it is
-// that users run: raftkv's, or etcd's with its database file.
+// Store: the state machine of a simulated member. It is either raftkv's store, or etcd's
+// store with its database file.
 //
 // Tested by sim/process_test.cpp.
 #pragma once
@@ -24,49 +24,55 @@ namespace sim {
 #if STAGE >= LEASE
 /// The simulator's progress in performing the actions that lease::Rounds requests.
 struct LessorsRound {
-  /// In their order.
+  /// The steps of a round, in order.
   enum class Step : std::uint8_t { None, Asked, Confirmed, Decided, Proposed };
 
-  Step step = Step::None;  ///< the last that it has made
+  Step step = Step::None;  ///< The last step that the round has completed.
   raftpb::Term term = 0;
   lease::Millis began = 0;
   lease::Round gathered = {};
   std::vector<etcdserverpb::Request> requests = {};
   std::function<bool()> isApplied = {};
-  unsigned ticks = 0;           ///< since that step
+  unsigned ticks = 0;           ///< Ticks since the round began or last proposed.
   std::uint64_t requestId = 0;  ///< The ID of the proposal, or 0 if it needs a new ID.
   bool hasReads = false;        ///< The batch needs a confirmation of its own.
 };
 
 #endif
-/// Of one member.
+/// The state machine of one member.
 class Store {
  public:
   explicit Store(bool isEtcds) : isEtcds_(isEtcds) {}
 
-  server::Application& application();  ///< for the member
+  /// Returns the selected store as the member's application.
+  server::Application& application();
 
-  /// The entry of the proposal with this number: a write of one key, in a format no
+  /// Returns the entry data for proposal `number`: a write of one key, in a format no
   /// newer than `newestFormat`.
   std::string entryOf(std::uint64_t number, const std::string& key,
                       const std::string& value,
                       unsigned newestFormat = rafthttp::kNewestFormat) const;
 
-  /// Now and then there is another entry to propose instead: a compaction.
+  /// Returns a compaction to propose instead of write `number`, for every eleventh
+  /// proposal to etcd's store. Otherwise returns nothing.
   std::optional<std::string> chore(std::uint64_t number);
 
-  /// What this returns says whether that entry has been applied here.
+  /// Returns a function that reports whether this member has applied proposal `number`.
   std::function<bool()> waitFor(std::uint64_t number);
 
-  std::optional<std::string> get(const std::string& key);  ///< as it is here
-  std::optional<std::uint64_t> stateHash() const;          ///< see server::Application
+  /// Returns this member's current value of `key`, if any.
+  std::optional<std::string> get(const std::string& key);
+  /// Returns the hash of the state: see server::Application.
+  std::optional<std::uint64_t> stateHash() const;
 
 #if STAGE >= LEASE
-  backend::Backend* etcds() { return isEtcds_ ? &etcds_ : nullptr; }  ///< if it is that
+  /// Returns etcd's store, or null if the member uses raftkv's store.
+  backend::Backend* etcds() { return isEtcds_ ? &etcds_ : nullptr; }
 
   lease::Rounds rounds{0};  ///< Adds no election timeout, which would hide errors.
-  LessorsRound round;       ///< that is under way
-  std::pair<raftpb::Term, lease::Millis> confirmed;  ///< the last that asked a majority
+  LessorsRound round;       ///< The round that is in progress.
+  /// The term and start time of the last round that a majority confirmed.
+  std::pair<raftpb::Term, lease::Millis> confirmed;
 
 #endif
  private:

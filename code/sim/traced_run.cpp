@@ -1,4 +1,4 @@
-// Leaving out what can't be said. Tested by sim/state_trace_test.cpp.
+// Omits events that the specification cannot express. Tested by sim/state_trace_test.cpp.
 #include "sim/traced_run.hpp"
 
 #include <algorithm>
@@ -11,7 +11,7 @@
 namespace sim {
 namespace {
 
-constexpr std::uint8_t kMostNodes = 5;  // TLC looks at all quorums, in every state
+constexpr std::uint8_t kMostNodes = 5;  // TLC enumerates all quorums in every state
 
 Shape traceable(Shape shape) {
   shape = sayable(std::move(shape));
@@ -23,7 +23,7 @@ Shape traceable(Shape shape) {
   shape.maxCommittedSizePerReady = 0;
   shape.maxUncommittedEntriesSize = 0;
   shape.maxInflightBytes = 0;
-  shape.async = true;  // StateTrace wants it
+  shape.async = true;  // required by StateTrace
   return shape;
 }
 
@@ -47,9 +47,10 @@ bool isSayable(What what) {
   }
 }
 
-// Who knows the term's leader gives nobody a vote in it any more; that is etcd's rule. By
-// the paper's, which the specification follows, a vote that is left may still be given.
-// It can elect nobody, but the two would go on differently. So that request is lost.
+// In etcd, a node that knows the term's leader grants no vote in that term. The
+// specification follows the paper, in which an unused vote may still be granted. That
+// vote cannot elect a leader, but the two states would diverge, so the request is
+// dropped.
 bool isJudgedOtherwise(const Cluster& cluster, const Op& op) {
   if (op.what != What::Deliver) return false;
   const auto arriving = cluster.arriving(op.node, op.number);
@@ -76,15 +77,16 @@ class TracedRun {
   }
 
  private:
-  // All that a Ready asks for, at once.
+  // Completes all append and apply work of a Ready at once.
   void work(NodeId id) {
     written_[id - 1] = cluster_.raw(id).members().voters;
     while (trace_.carryOut({What::AppendWork, id})) continue;
     while (trace_.carryOut({What::ApplyWork, id})) continue;
   }
 
-  // One member goes, and stays away. The specification does not forget what a leader knew
-  // of a member that comes back, nor a change that its leader did not see through.
+  // Removes one member, at most once per run. The specification keeps a leader's progress
+  // for a member that is added again, and keeps a change that its leader did not
+  // complete.
   void removeOne(NodeId leader) {
     if (hasChanged_ || !cluster_.leads(leader)) return;
     hasChanged_ = true;
@@ -93,8 +95,8 @@ class TracedRun {
     trace_.carryOut({What::Change, leader, change.packed()});
   }
 
-  // Our disk has the members as soon as they are applied, the specification's only with
-  // the next Ready.
+  // The simulated disk stores a configuration as soon as it is applied, whereas the
+  // specification stores it only with the next Ready.
   bool forgets(const Op& crash) const {
     const NodeId id = crash.node;
     return crash.number != 0 ||

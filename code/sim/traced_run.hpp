@@ -1,11 +1,10 @@
-// A traced run: bad luck, as far as etcd's specification has words for it.
+// A traced run: a random run with only the faults that etcd's specification can express.
 //
-// The specification knows elections, replication, restarts, changes of one member, and a
-// network that loses messages, delays them and lets them overtake each other. It knows
-// less than etcd does. What it has no words for does not happen here, so that whatever it
-// rejects is wrong:
+// The specification models elections, replication, restarts, single-member changes, and a
+// network that loses, delays and reorders messages. It models less than etcd implements.
+// A traced run omits the following, so that every rejected trace indicates a bug:
 //
-//   a message that arrives twice, PreVote, CheckQuorum, a transfer of leadership, reads,
+//   duplicated messages, PreVote, CheckQuorum, leadership transfers, reads,
 //   snapshots, joint changes; and a crash between the writes of one Ready
 //
 // Tested by sim/state_trace_test.cpp.
@@ -17,7 +16,7 @@
 
 namespace sim {
 
-/// Plays a seed under these rules, until so many lines are written.
+/// Runs `seed` under these restrictions until `lines` trace lines have been written.
 void trace(std::uint64_t seed, std::size_t lines, const StateTrace::Paper& paper);
 
 }  // namespace sim
