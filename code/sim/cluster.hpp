@@ -138,6 +138,7 @@ class Cluster {
   std::size_t disagreements() const;
   /// Returns the counts of the rare situations that have occurred.
   const Sights& sights() const { return sights_; }
+  /// Returns the RawNode of a node, which must be running.
   const raft::RawNode& raw(NodeId id) const { return *node(id).raw; }
   /// Returns the storage of a node, which may be running or stopped.
   const raft::MemoryStorage& disk(NodeId id) const { return *node(id).disk; }
