@@ -1,9 +1,9 @@
-// RecvChannel: a receive-only handle to a channel.
+// RecvChannel: a channel seen by somebody who may only listen.
 //
-// Code that receives from a context's done channel, a timeout or a node's Ready channel
-// must not close that channel or send on it. Go expresses this restriction with the type
-// <-chan T; RecvChannel does so by omitting send and close. A Channel converts implicitly
-// to a RecvChannel, but there is no conversion back.
+// Whoever is handed the end of a context, a timeout or a node's Readies has no business
+// closing that channel or putting anything in. Go writes such a direction into the type,
+// <-chan T; here it is a handle without the other half. A Channel turns into one by
+// itself, and nothing turns it back.
 //
 // Tested by csp/recv_channel_test.cpp.
 #pragma once
@@ -17,30 +17,28 @@
 
 namespace csp {
 
-/// A receive-only handle to a channel of T. The handle may be nil.
+/// The receiving half of a channel of T, or nil.
 template <class T>
 class RecvChannel {
  public:
-  /// Constructs a nil handle.
+  /// The nil channel.
   RecvChannel() = default;
   RecvChannel(Channel<T> channel) : channel_(std::move(channel)) {}
 
-  /// Returns false if the handle is nil.
+  /// False for nil.
   explicit operator bool() const { return static_cast<bool>(channel_); }
 
-  /// Returns whether both handles refer to the same channel or are both nil.
+  /// Whether both are handles to one channel, or both nil.
   friend bool operator==(const RecvChannel&, const RecvChannel&) = default;
 
-  /// Receives the next value; see Channel::recv.
+  /// Takes the next value, as Channel does.
   std::optional<T> recv() const { return channel_.recv(); }
 
-  /// Returns the number of buffered values.
+  /// What a Channel says of itself.
   std::size_t size() const { return channel_.size(); }
-  /// Returns the capacity of the buffer, or 0 for a nil handle.
-  std::size_t capacity() const { return channel_.capacity(); }
-  /// Returns the channel's name, or "nil" for a nil handle.
-  const char* name() const { return channel_.name(); }
-  /// Returns the number of blocked receivers, for tests and diagrams.
+  std::size_t capacity() const { return channel_.capacity(); }  ///< 0 for nil
+  const char* name() const { return channel_.name(); }          ///< "nil" for nil
+  /// How many receivers wait here, for tests and pictures.
   std::size_t waitingReceivers() const { return channel_.waitingReceivers(); }
 
  private:
@@ -50,7 +48,7 @@ class RecvChannel {
   Channel<T> channel_;
 };
 
-/// Returns a select case that receives from `channel` and then runs `body`.
+/// Makes a case that receives from a channel on which others send.
 template <class T, class Body>
 RecvCase<T, Body> recv(const RecvChannel<T>& channel, Body body) {
   return {channel.channel_, std::move(body)};

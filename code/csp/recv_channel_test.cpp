@@ -32,7 +32,7 @@ concept OnlyReceives =
 
 TEST(RecvChannel, HasNeitherSendNorCloseNorAWayBack) {
   static_assert(OnlyReceives<RecvChannel<int>, int>);
-  static_assert(Closes<Channel<int>> && Sends<Channel<int>, int>);  // unlike Channel
+  static_assert(Closes<Channel<int>> && Sends<Channel<int>, int>);  // the whole has
   static_assert(SendsInASelect<Channel<int>, int>);
 }
 
