@@ -181,7 +181,8 @@ def _tell(exercise: Exercise, verdict: judge.Verdict, untouched: bool) -> None:
         terminal.line(f"You have not changed the starter yet.{why}")
     if exercise.kind != "hunt":
         _invariant(broken_invariant(exercise, verdict))
-    edit = next(iter(workspace.starter(exercise)))
+    fixed = exercise.kind == "hunt" and verdict.ran and not verdict.failed
+    edit = "answer.txt" if fixed else next(iter(workspace.starter(exercise)))
     terminal.line(f"Next: edit {shown(exercise.workspace / edit)}, then ./book check {exercise.id}")
     terminal.line(f"Stuck? ./book hint {exercise.id}")
 
@@ -272,10 +273,11 @@ def _invariant(name: str) -> None:
 def _statement(name: str) -> str:
     """The statement of an invariant, from the page that names it."""
     stages = story.load(ROOT)
-    page = stages.chapter(stages.stage(name.split("-")[1]).chapter).page  # INV-STAGE-1
+    chapters = stages.chapters_of(stages.stage(name.split("-")[1]))  # INV-STAGE-1
     found = [
         d
-        for d in rst.read(ROOT / page, ROOT).directives
+        for chapter in chapters
+        for d in rst.read(ROOT / chapter.page, ROOT).directives
         if (d.name, d.argument) == ("invariant", name)
     ]
     return " ".join(rst.plain("\n".join(found[0].content)).split()) if found else ""
@@ -316,6 +318,9 @@ def hint(exercise: Exercise, everything: bool = False) -> None:
     for number in range(1 if everything else count, count + 1):
         terminal.line(f"Hint {number} of {len(exercise.hints)}: {exercise.hints[number - 1]}")
     if given >= len(exercise.hints) and not everything:
+        if exercise.kind == "kill":
+            for number, mutant in enumerate(exercise.mutants, 1):
+                terminal.line(f"Buggy variant {number}: {mutant.name}")
         terminal.line(f"There are no more hints. ./book solution {exercise.id} shows the solution.")
     progress.hinted(exercise, count)
 

@@ -30,7 +30,7 @@ def text_of(edition: Edition, name: str) -> Element:
         slides.drop_tree()
     for note in page.xpath(".//p[@data-translated='100']"):
         note.drop_tree()  # the imprint says who has translated; a chapter says what is missing
-    for scene in tree.every(page, "raft-scene"):
+    for scene in tree.every(page, "raft-scene", "raft-figure"):
         scene.drop_tag()
     if name == GLOSSARY:
         _legend(page, edition)
@@ -94,5 +94,6 @@ def plain(page: Element) -> None:
             continue  # in a narrow column a name has to break
         chance.drop_tag()
     for element in page.xpath("descendant-or-self::*[not(ancestor-or-self::svg or self::col)]"):
-        for name in set(element.keys()) - KEPT:
+        kept = KEPT | {"style"} if element.get("class") == "measured-bar" else KEPT  # its length
+        for name in set(element.keys()) - kept:
             del element.attrib[name]
