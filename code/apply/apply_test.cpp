@@ -17,7 +17,7 @@ Error refusalOf(State& state, const pb::Request& request) {
   return applyRequest(state, request).refusal;
 }
 
-TEST(Apply, TellsWhoeverWaitsWhatHasBecomeOfIt) {
+TEST(Apply, ReturnsTheRequestIdAndTheOutcome) {
   State state;
   const Applied done = *applyEntry(state, entryOf(5, putOf("a", "1")));
   EXPECT_EQ(done.id, 105U);
@@ -29,7 +29,7 @@ TEST(Apply, TellsWhoeverWaitsWhatHasBecomeOfIt) {
 }
 
 // INV-APPLY-3
-TEST(Apply, AnEntryThatComesAgainIsLeftOut) {
+TEST(Apply, SkipsAnEntryThatWasAlreadyApplied) {
   State state;
   for (const raftpb::Index index : {1U, 2U, 1U, 2U, 3U}) {
     ASSERT_TRUE(applyEntry(state, entryOf(index, putOf("a", "1"))));
@@ -38,7 +38,7 @@ TEST(Apply, AnEntryThatComesAgainIsLeftOut) {
 }
 
 // INV-APPLY-4
-TEST(Apply, StopsAtWhatItDoesNotKnow) {
+TEST(Apply, FailsOnUnknownFieldsAndTruncatedEntries) {
   const std::vector<std::pair<std::string, std::string>> unknown = {
       {"\xc2\x3e\x00"s, "field 1000 is unknown"},            // AuthEnable
       {"\x22\x05\x0a\x01k\x38\x01"s, "field 7 is unknown"},  // in a put
@@ -51,7 +51,7 @@ TEST(Apply, StopsAtWhatItDoesNotKnow) {
   }
 }
 
-TEST(Apply, WhatMembersSayOfThemselvesChangesNoKey) {
+TEST(Apply, V2AndClusterVersionEntriesChangeNoKey) {
   State state;
   const std::string toTheOldStore = "\x08\x07\x12\x03PUT\x1a\x02/0\x22\x03\x0a\x01k";
   const std::string clusterVersion =
@@ -64,7 +64,7 @@ TEST(Apply, WhatMembersSayOfThemselvesChangesNoKey) {
 }
 
 // INV-APPLY-1
-TEST(Alarm, FromItsEntryOnNothingIsPutAndRoomCanBeMade) {
+TEST(Alarm, NoSpaceRejectsPutsButAllowsDeletesAndCompactions) {
   State state;
   state.kv.put("a", "1");
   applyRequest(state, pb::AlarmRequest{AlarmAction::Activate, 1, AlarmType::NoSpace});
@@ -82,7 +82,7 @@ TEST(Alarm, FromItsEntryOnNothingIsPutAndRoomCanBeMade) {
   EXPECT_FALSE(refusalOf(state, putOf("b", "2")));
 }
 
-TEST(Alarm, ACorruptClusterAnswersNothingButAboutAlarms) {
+TEST(Alarm, CorruptRejectsKeyRequestsButListsAlarms) {
   State state;
   applyRequest(state, pb::AlarmRequest{AlarmAction::Activate, 1, AlarmType::Corrupt});
   EXPECT_EQ(refusalOf(state, pb::RangeRequest{.key = "a"}), pb::Errc::Corrupt);
@@ -96,7 +96,7 @@ TEST(Alarm, ACorruptClusterAnswersNothingButAboutAlarms) {
 }
 
 // INV-APPLY-1
-TEST(Lease, ItsKeysGoInOneRevisionAndInTheirOrder) {
+TEST(Lease, RevokeDeletesKeysInOneRevisionInKeyOrder) {
   State state, byHand;
   for (State* each : {&state, &byHand}) {
     ASSERT_FALSE(refusalOf(*each, pb::LeaseGrantRequest{60, 7}));
@@ -114,7 +114,7 @@ TEST(Lease, ItsKeysGoInOneRevisionAndInTheirOrder) {
   EXPECT_EQ(refusalOf(state, pb::LeaseRevokeRequest{7}), pb::Errc::LeaseNotFound);
 }
 
-TEST(Lease, IsGrantedOnceAndRemembersWhatIsLeft) {
+TEST(Lease, RejectsInvalidGrantsAndStoresCheckpoints) {
   State state;
   EXPECT_FALSE(refusalOf(state, pb::LeaseGrantRequest{60, -7}));
   EXPECT_EQ(refusalOf(state, pb::LeaseGrantRequest{5, -7}), pb::Errc::LeaseExists);

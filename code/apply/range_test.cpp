@@ -48,7 +48,7 @@ TEST(Range, SortsByEachOfFiveTargets) {
   EXPECT_EQ(by(SortTarget::Value, SortOrder::Descend), "b= a= c= of 3");
 }
 
-TEST(Range, CutsAfterItHasFilteredAndSorted) {
+TEST(Range, AppliesTheLimitAfterFilteringAndSorting) {
   EXPECT_EQ(found({.limit = 2}), "a=y b=z and more of 3");
   EXPECT_EQ(found({.limit = 3}), "a=y b=z c=x of 3");
   EXPECT_EQ(found({.limit = 1, .sortOrder = SortOrder::Descend}), "c=x and more of 3");
@@ -59,13 +59,13 @@ TEST(Range, ATargetWithoutAnOrderSortsTheFirstKeysOnlyAsInEtcd) {
   EXPECT_EQ(found({.limit = 1, .sortTarget = SortTarget::Value}), "a=y and more of 3");
 }
 
-TEST(Range, FiltersIncludeTheirBorders) {
+TEST(Range, RevisionFiltersAreInclusive) {
   EXPECT_EQ(found({.minModRevision = 5}), "a=y c=x of 3");
   EXPECT_EQ(found({.maxModRevision = 5}), "b=z c=x of 3");
   EXPECT_EQ(found({.minCreateRevision = 3, .maxCreateRevision = 3}), "a=y of 3");
 }
 
-TEST(Range, CountsWithoutFetchingAndReadsThePast) {
+TEST(Range, SupportsCountOnlyAndEarlierRevisions) {
   EXPECT_EQ(found({.limit = 1, .countOnly = true}), "of 3");
   EXPECT_EQ(found({.revision = 3}), "a=- c=- of 2");
   EXPECT_EQ(found({.revision = 8}), "mvcc: required revision is a future revision");

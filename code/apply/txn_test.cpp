@@ -20,7 +20,7 @@ pb::TxnRequest putAndReadTheFuture() {
   return txnOf({}, {{putOf("a", "1")}, {pb::RangeRequest{.key = "a", .revision = 99}}});
 }
 
-TEST(Naive, OneMemberRefusesWhatTheOthersWrite) {
+TEST(Naive, SkippingReadsMakesMembersDiverge) {
   State asked, other;
   EXPECT_EQ(naiveTxn(asked, putAndReadTheFuture(), true).error(), mvcc::Errc::FutureRev);
   EXPECT_TRUE(naiveTxn(other, putAndReadTheFuture(), false));
@@ -28,7 +28,7 @@ TEST(Naive, OneMemberRefusesWhatTheOthersWrite) {
   EXPECT_EQ(keysOf(other), "a=1 ");
 }
 
-TEST(Txn, DoesOneThingOrTheOther) {
+TEST(Txn, RunsTheBranchThatTheComparesSelect) {
   State state;
   const auto swap = txnOf({valueIs("lock", "free")}, {{putOf("lock", "mine")}},
                           {{pb::RangeRequest{.key = "lock"}}});
@@ -42,7 +42,7 @@ TEST(Txn, DoesOneThingOrTheOther) {
 }
 
 // INV-APPLY-2
-TEST(Txn, AllStepsHaveOneRevisionAndReadsSeeThoseBefore) {
+TEST(Txn, StepsShareOneRevisionAndReadsSeeEarlierWrites) {
   State state;
   const pb::RangeRequest all{.key = "a", .rangeEnd = "z"};
   const auto r = txnOf({}, {{all}, {putOf("a", "1")}, {all}, {putOf("b", "2")}});
@@ -54,7 +54,7 @@ TEST(Txn, AllStepsHaveOneRevisionAndReadsSeeThoseBefore) {
 }
 
 // INV-APPLY-2
-TEST(Txn, ARefusalOfTheLastStepLeavesTheFirstUndone) {
+TEST(Txn, AnInvalidLastStepPreventsAllWrites) {
   const std::vector<std::pair<pb::RequestOp, Error>> wrong = {
       {{pb::RangeRequest{.key = "a", .revision = 4}}, mvcc::Errc::FutureRev},
       {{pb::RangeRequest{.key = "a", .revision = 2}}, mvcc::Errc::Compacted},
@@ -144,7 +144,7 @@ TEST(Txn, InnerComparesSeeTheStoreAsItWasBefore) {
   EXPECT_EQ(keysOf(state), "a=1 saw=old ");
 }
 
-TEST(Txn, APutMayKeepWhatTheKeyHasAndTellWhatItHad) {
+TEST(Txn, PutSupportsIgnoreValueIgnoreLeaseAndPrevKv) {
   State state;
   state.leases[7] = {};
   ASSERT_FALSE(applyRequest(state, putOf("a", "1", 7)).refusal);
@@ -158,7 +158,7 @@ TEST(Txn, APutMayKeepWhatTheKeyHasAndTellWhatItHad) {
   EXPECT_TRUE(state.leases[7].keys.empty());
 }
 
-TEST(Compare, AKeyThatIsNotThereHasZerosButNoValue) {
+TEST(Compare, AMissingKeyHasZeroRevisionsAndNoValue) {
   const mvcc::Store kv;
   EXPECT_TRUE(holds(kv, {.target = CompareTarget::Create, .key = "a"}));
   EXPECT_TRUE(holds(kv, {.result = CompareResult::Less, .key = "a", .version = 1}));

@@ -51,7 +51,7 @@ struct Alone {
 };
 
 // INV-DATABASE_FILE-2
-TEST(Backend, TheFileIsOfTheMomentAtWhichItWasAskedFor) {
+TEST(Backend, SaveFileCapturesTheStateAtTheTimeOfTheCall) {
   Backend backend, restored;
   backend.apply(entryOf(1, putOf("a", "1")));
   backend.apply(entryOf(2, putOf("a", "2")));
@@ -67,7 +67,7 @@ TEST(Backend, TheFileIsOfTheMomentAtWhichItWasAskedFor) {
   EXPECT_EQ(restored.read([](const auto& state) { return state.consistentIndex; }), 2U);
 }
 
-TEST(Backend, ReadersKeepTheOldStateUntilTheNewOneIsWhole) {
+TEST(Backend, AFailedRestoreKeepsTheOldState) {
   Backend backend;
   backend.apply(entryOf(1, putOf("a", "1")));
   backend.restore("");
@@ -75,7 +75,7 @@ TEST(Backend, ReadersKeepTheOldStateUntilTheNewOneIsWhole) {
   EXPECT_EQ(backend.read(keysOf), "a=1 ");
 }
 
-TEST(Backend, FilesGetRarerAsTheStoreGrows) {
+TEST(Backend, SnapshotsGetRarerAsTheStoreGrows) {
   fs::MemoryDisk disk;
   Alone alone(disk);
   std::set<raft::Index> snapshots;
@@ -87,7 +87,7 @@ TEST(Backend, FilesGetRarerAsTheStoreGrows) {
 }
 
 // INV-DATABASE_FILE-3
-TEST(Backend, AFlippedBitIsNoticedAndTheLogMakesUpForTheFile) {
+TEST(Backend, RecoversFromTheLogIfTheSnapshotFileIsCorrupt) {
   fs::MemoryDisk disk;
   Alone(disk).put(25);
   std::string newest;
@@ -105,7 +105,7 @@ TEST(Backend, AFlippedBitIsNoticedAndTheLogMakesUpForTheFile) {
   for (const auto& [at, kv] : database.keys) ASSERT_EQ(kv.value, "precious");
 }
 
-TEST(Backend, StopsWithALineAtAnEntryThatItDoesNotKnow) {
+TEST(Backend, ExitsWithAMessageAtAnUnknownEntry) {
   GTEST_FLAG_SET(death_test_style, "threadsafe");
   Backend backend([](raftpb::Index entry, Error why) {
     std::fputs(base::text("entry ", entry, ": ", why.message()).c_str(), stderr);

@@ -22,7 +22,7 @@ Result<Contents> throughAFile(const Database& database) {
 }
 
 // INV-DATABASE_FILE-1
-TEST(Database, HasAllThatTheLogHasDecided) {
+TEST(Database, RoundTripPreservesTheWholeReplicatedState) {
   Contents before;
   raftpb::Index index = 0;
   for (const pb::Request& request : std::vector<pb::Request>{
@@ -60,7 +60,7 @@ TEST(Database, ACompactionThatWasOnlyScheduledIsFinished) {
   EXPECT_EQ(throughAFile(database)->state.kv.size(), 1U);
 }
 
-TEST(Database, UsersAndRolesAreKeptThoughNobodyUsesThem) {
+TEST(Database, PreservesUnusedUsersAndRoles) {
   Database database;
   database.buckets["authUsers"]["ada"] = "whatever";
   database.buckets["auth"]["authEnabled"] = std::string(1, '\0');
@@ -68,7 +68,7 @@ TEST(Database, UsersAndRolesAreKeptThoughNobodyUsesThem) {
 }
 
 // INV-DATABASE_FILE-4
-TEST(Database, WhatWeWouldGetWrongIsRefused) {
+TEST(Database, RejectsUnsupportedOrDamagedContents) {
   const auto refusal = [](const char* bucket, const char* key, const char* value) {
     return throughAFile({.buckets = {{bucket, {{key, value}}}}}).error();
   };
@@ -81,7 +81,7 @@ TEST(Database, WhatWeWouldGetWrongIsRefused) {
   EXPECT_FALSE(refusal("members", "8e9e05c52164694d", "{}"));
 }
 
-TEST(Database, AKeyThatIsNoRevisionIsDamage) {
+TEST(Database, ReportsAnInvalidRevisionKeyAsDamage) {
   bolt::MemoryFile file;
   bolt::Writer writer(file);
   writer.add("seventeen letters", mvcc::KeyValue{.key = "a"}.encode());

@@ -11,7 +11,7 @@
 namespace backend {
 namespace {
 
-TEST(Lmdb, HasTheLastStateThatFitted) {
+TEST(Lmdb, KeepsTheLastSavedStateIfTheMapIsFull) {
   const fs::TestFolder folder;
   Contents now;
   const auto saveAndOpenAgain = [&](std::size_t bytes) {

@@ -60,7 +60,7 @@ std::vector<Page> pagesOf(const MemoryFile& file) {
   return pages;
 }
 
-TEST(Bolt, SmallBucketsLieInTheRoot) {
+TEST(Bolt, SmallBucketsAreInlinedInTheRootPage) {
   const Buckets buckets = {{"colours", {{"sky", "blue"}}}, {"sizes", {{"ant", ""}}}};
   const MemoryFile file = written(buckets);
   EXPECT_EQ(file.bytes.size(), 4 * kPageSize) << "two metas, the freelist, the root";
@@ -69,7 +69,7 @@ TEST(Bolt, SmallBucketsLieInTheRoot) {
 }
 
 // INV-DATABASE_FILE-1
-TEST(Bolt, WhatIsWrittenIsReadHoweverHighTheTree) {
+TEST(Bolt, TreesOfAnyHeightAreReadBack) {
   base::Random dice(1);
   for (int round = 0; round < 20; ++round) {
     const Buckets buckets = {
@@ -90,7 +90,7 @@ TEST(Bolt, NoBranchHasOnlyOneChild) {
 }
 
 // INV-DATABASE_FILE-1
-TEST(Bolt, TheNewerMetaCountsIfItIsWhole) {
+TEST(Bolt, NewerMetaPageIsUsedOnlyIfItIsIntact) {
   MemoryFile file = written({{"b", {{"k", "v"}}}});
   EXPECT_EQ(readMeta(file)->txid, 1U);
   change<Meta>(file, sizeof(Page), [](Meta& meta) {
@@ -105,14 +105,14 @@ TEST(Bolt, TheNewerMetaCountsIfItIsWhole) {
   EXPECT_EQ(contentOf(file).error().message(), "invalid database");
 }
 
-TEST(Bolt, AFileThatIsCutOffOrNoneAtAllIsRefused) {
+TEST(Bolt, TruncatedOrEmptyFileIsRejected) {
   MemoryFile file = written({{"b", numbered(100, 0, 100)}});
   file.bytes.pop_back();
   EXPECT_EQ(contentOf(file).error(), Errc::Damaged);
   EXPECT_EQ(contentOf(MemoryFile()).error(), Errc::Invalid);
 }
 
-TEST(Bolt, PagesThatAreNotWhatTheirParentSaysAreRefused) {
+TEST(Bolt, CorruptPagesAndChildPointersAreRejected) {
   // Pages 3 and 4 are leaves, and page 5 is their parent branch.
   const MemoryFile whole = written({{"b", numbered(2, 0, 3000)}});
   constexpr std::size_t kFirstChild = 5 * kPageSize + sizeof(Page);
@@ -132,7 +132,7 @@ TEST(Bolt, PagesThatAreNotWhatTheirParentSaysAreRefused) {
   }
 }
 
-TEST(Naive, AFlippedBitInAValueIsReadAsIfNothingHadHappened) {
+TEST(Naive, FlippedBitInAValueGoesUndetected) {
   MemoryFile file = written({{"accounts", {{"ada", "100"}}}});
   file.bytes[file.bytes.find("ada100") + 3] ^= 8;
   EXPECT_EQ(contentOf(file)->at("accounts").at("ada"), "900");

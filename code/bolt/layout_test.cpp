@@ -151,7 +151,7 @@ TEST(BoltFaults, FailedWriteIsReportedEvenIfLaterWritesSucceed) {
   });
 }
 
-TEST(BoltFaults, FailedReadIsReportedAndNotTakenForDamage) {
+TEST(BoltFaults, FailedReadIsNotMistakenForCorruption) {
   fs::withEachCallFailing([](fs::FlakyDisk& disk) {
     const fs::FilePtr file = *disk.create("db");
     ASSERT_FALSE(writeValues(*file, {kFullLeaf, kFullLeaf + 1}));

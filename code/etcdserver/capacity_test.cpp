@@ -87,7 +87,7 @@ TEST(Capacity, SilentConnectionsOfEitherProtocolDoNotKeepHealthChecksOut) {
 }
 #if STAGE >= WATCH
 
-TEST(Capacity, ThousandsOfWatchersAndLockWaitersLeaveRoomForAnUnlock) {
+TEST(Capacity, ThousandsOfWatchersAndLockWaitersDoNotBlockAnUnlock) {
   Etcds etcds(1);
   const auto client = etcds.client(1);
   const std::string lock = pb::marshal(pb::CampaignRequest{.name = "lock"});

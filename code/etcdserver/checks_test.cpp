@@ -13,7 +13,7 @@ using namespace apply::test;
 using pb::Errc;
 
 // INV-API-4
-TEST(Checks, RefuseWhatNoStoreCouldDo) {
+TEST(Checks, InvalidRequestsAreRejected) {
   const pb::DeleteRangeRequest aToC{.key = "a", .rangeEnd = "c"};
   const pb::RequestOp a{putOf("a", "1")};
   const std::vector<std::pair<pb::Request, base::Error>> table = {
@@ -46,7 +46,7 @@ TEST(Checks, RefuseWhatNoStoreCouldDo) {
   }
 }
 
-TEST(Checks, InnerTransactionsHaveWhatTheOuterOneLeaves) {
+TEST(Checks, NestedTransactionsShareTheOperationLimit) {
   const pb::RequestOp read{pb::RangeRequest{.key = "a"}};
   const auto r = txnOf({}, {read, {txnOf({}, {read, read, read})}});
   EXPECT_FALSE(check(r, 5));
@@ -55,7 +55,7 @@ TEST(Checks, InnerTransactionsHaveWhatTheOuterOneLeaves) {
   EXPECT_EQ(check(txnOf({valueIs("a", ""), valueIs("a", "")}, {}), 1), Errc::TooManyOps);
 }
 
-TEST(Checks, OnlyWhatMayWriteGoesThroughTheLog) {
+TEST(Checks, OnlyRequestsThatMayWriteGoThroughTheLog) {
   const pb::RangeRequest fresh{.key = "a"}, any{.key = "a", .serializable = true};
   EXPECT_EQ(wayOf(any), Way::Serializable);
   EXPECT_EQ(wayOf(fresh), Way::Linearizable);

@@ -19,7 +19,7 @@ struct Line : Etcds {
   }
 };
 
-TEST(Lock, GoesToEachInTurnAndPassesThoseWhoHaveLeft) {
+TEST(Lock, IsGrantedInOrderAndSkipsWaitersThatLeft) {
   Line line;
   using Contender = Talk<pb::LockResponse>;
   Contender first(line.client(1), kLock, pb::LockRequest{"l", 1});
@@ -46,7 +46,7 @@ TEST(Lock, GoesToEachInTurnAndPassesThoseWhoHaveLeft) {
 }
 
 // The member takes up to 100 ms to detect that a client has abandoned its call.
-TEST(Lock, IsNotLostByWhoeverGivesUpAndAsksAgain) {
+TEST(Lock, ClientKeepsItsPositionWhenItCancelsAndRetries) {
   Line line;
   using Contender = Talk<pb::LockResponse>;
   EXPECT_EQ(line.status(1, kLock, pb::LockRequest{"l", 1}), Status());
@@ -63,7 +63,7 @@ TEST(Lock, IsNotLostByWhoeverGivesUpAndAsksAgain) {
 }
 
 // If the key is deleted first, the waiting call fails. It never succeeds without a key.
-TEST(Lock, IsNotTakenAwayByALaterCallThatGivesUp) {
+TEST(Lock, IsNotRevokedByALaterCallThatIsCancelled) {
   Line line;
   using Contender = Talk<pb::CampaignResponse>;
   for (int round = 0; round < 3; ++round) {

@@ -26,7 +26,7 @@ std::string translated(const char* path, std::string body) {
   return call ? call->message : std::get<Status>(asked).message;
 }
 
-TEST(Gateway, PutsReadsAndRefusesInJson) {
+TEST(Gateway, ServesPutsRangesAndErrorsInJson) {
   Etcds etcds(1);
   httplib::Client curl("127.0.0.1", etcds.port(1));
   curl.set_keep_alive(true);
@@ -69,7 +69,7 @@ TEST(Gateway, HealthVersionAndMetricsAreAtTheSamePort) {
   EXPECT_EQ(curl.Get("/health?exclude=NOSPACE")->status, 200);
 }
 
-TEST(Gateway, TakesJsonAsPeopleWriteIt) {
+TEST(Gateway, AcceptsAlternativeJsonSpellings) {
   const std::string wanted =
       pb::marshal(pb::RangeRequest{.key = "\xfb\xff",
                                    .rangeEnd = "b",
@@ -83,7 +83,7 @@ TEST(Gateway, TakesJsonAsPeopleWriteIt) {
   }
 }
 
-TEST(Gateway, SaysWhatIsWrong) {
+TEST(Gateway, ErrorNamesTheInvalidFieldOrBody) {
   const auto wrong = [](const char* name) {
     return base::text("invalid value for ", name, "; keys and values are base64");
   };

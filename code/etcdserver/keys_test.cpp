@@ -207,7 +207,7 @@ TEST(Compaction, APutThatWaitsForTheQuotaDoesNotDelayItsBatch) {
   EXPECT_EQ(put.recv(), Status());
 }
 
-TEST(Compaction, DefragmentWaitsForIt) {
+TEST(Compaction, DefragmentWaitsUntilTheRecordsAreRemoved) {
   DirectKeys member;
   member.fill();
   backend::Backend& store = member.etcds.store(1);

@@ -137,7 +137,7 @@ TEST(Leases, AreRenewedThroughAFollowerAndExpireUnderTheNextLeader) {
 
 // INV-LEASE-1: the leader gets a second voter that never responds. The election timeout
 // is so long that the leader does not step down during the test.
-TEST(Leases, AreNotRenewedByALeaderThatNobodyFollows) {
+TEST(Leases, AreNotRenewedByALeaderWithoutAQuorum) {
   const auto silent =
       *rafthttp::Listener::open("http://127.0.0.1:0", rafthttp::newServer({}));
   const server::MemberInfo voter{
@@ -233,7 +233,7 @@ TEST(Leases, ExpireOneGracePeriodAfterTheirTtl) {
 }
 
 // INV-LEASE-1
-TEST(Leases, GetAnElectionTimeoutOnTopFromEachNewLeader) {
+TEST(Leases, AreExtendedByAnElectionTimeoutByEachNewLeader) {
   Etcds etcds(1, {}, false, 20s);
   grantNow(etcds, 1, 7, 100);
   for (int restart = 0; restart < 2; ++restart) {
@@ -281,7 +281,7 @@ TEST(Leases, ExpireSoonAfterAFailedLeadershipTransfer) {
 }
 
 // INV-LEASE-2, INV-LEASE-3
-TEST(Leases, TakeTheirKeysAlongAlsoAfterARestart) {
+TEST(Leases, DeleteTheirKeysWhenTheyEndEvenAfterARestart) {
   Etcds etcds(1);
   grantNow(etcds, 1, 7, 600);
   etcds.put(1, "a", "1");

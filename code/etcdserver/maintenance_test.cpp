@@ -12,7 +12,7 @@ namespace {
 
 using namespace test;
 
-TEST(Maintenance, StatusAndMembers) {
+TEST(Maintenance, ReportsStatusAndMemberList) {
   Etcds etcds(1);
   etcds.put(1, "a", "1");
   etcds.status(1, kAlarm,
@@ -28,7 +28,7 @@ TEST(Maintenance, StatusAndMembers) {
   EXPECT_EQ(etcds.status(1, kDefragment, pb::EmptyRequest()), Status());
 }
 
-TEST(Maintenance, TheHashAtACompactionIsTheOneFromBeforeIt) {
+TEST(Maintenance, HashAtACompactedRevisionPredatesTheCompaction) {
   Etcds etcds(1);
   const auto hash = [&](std::int64_t revision) {
     return etcds.ask<pb::HashKVResponse>(1, kHashKV, pb::HashKVRequest{revision});
@@ -49,7 +49,7 @@ TEST(Maintenance, TheHashAtACompactionIsTheOneFromBeforeIt) {
   EXPECT_EQ(etcds.status(1, kHashKV, pb::HashKVRequest{2}).code, Code::OutOfRange);
 }
 
-TEST(Maintenance, ASnapshotIsTheDatabaseFileAndItsSum) {
+TEST(Maintenance, SnapshotIsTheDatabaseFileAndItsChecksum) {
   Etcds etcds(1);
   for (const char* key : {"a", "b", "c"}) etcds.put(1, key, std::string(500'000, *key));
   const grpc::Reply reply = etcds.client(1)->call(kSnapshot, "");

@@ -15,7 +15,7 @@ using namespace test;
 constexpr const char* kNowhere = "http://127.3.0.1:1";
 
 // The member's disk is so slow that persisting a vote takes several ticks.
-TEST(Cluster, OfOneWaitsForNoElectionTimeout) {
+TEST(Cluster, SingleMemberLeadsWithoutAnElectionTimeout) {
   fs::MemoryDisk disk;
   disk.afterEachChange([] { (void)csp::after(10ms).recv(); });
   const server::Options options{.peer = {.id = 1, .clusterId = 7, .urls = {kNowhere}},
@@ -30,7 +30,7 @@ TEST(Cluster, OfOneWaitsForNoElectionTimeout) {
   }
 }
 
-TEST(Cluster, TakesALearnerAndLetsItGoTwice) {
+TEST(Cluster, AddsUpdatesAndRemovesALearnerTwice) {
   Etcds etcds(1);
   const auto said = [&](const char* method, const auto& request) {
     return etcds.status(1, method, request).message;
@@ -58,7 +58,7 @@ TEST(Cluster, TakesALearnerAndLetsItGoTwice) {
               testing::StartsWith("raftetcd does not support downgrades"));
 }
 
-TEST(Cluster, HandsOverAndKeepsItsMajority) {
+TEST(Cluster, TransfersLeadershipAndProtectsItsQuorum) {
   Etcds etcds(3, {}, false, 2s);
   const NodeId first = etcds.leader();
   const NodeId next = first % 3 + 1;
@@ -79,7 +79,7 @@ TEST(Cluster, HandsOverAndKeepsItsMajority) {
   EXPECT_EQ(etcds.status(next, kMemberRemove, pb::MemberRequest{first}), Status());
 }
 
-TEST(Cluster, ALearnerAnswersOnlyWhatMayBeOld) {
+TEST(Cluster, LearnerServesOnlyRequestsThatAllowStaleData) {
   const auto serves = [](const char* method, bool serializable) {
     const pb::RangeRequest r{.key = "a", .serializable = serializable};
     return !refusalOfLearner({.method = method, .message = pb::marshal(r)});

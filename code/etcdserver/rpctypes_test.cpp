@@ -13,14 +13,14 @@ using grpc::Code;
 using grpc::Status;
 
 // INV-API-1
-TEST(Rpctypes, WhatMayHaveBeenDoneIsUnavailable) {
+TEST(Rpctypes, UnknownOutcomeMapsToUnavailable) {
   for (const auto why :
        {base::Errc::DeadlineExceeded, base::Errc::ProposalDropped, base::Errc::Stopped}) {
     EXPECT_EQ(statusOf(why).code, Code::Unavailable);
   }
 }
 
-TEST(Rpctypes, RefusalsHaveEtcdsCodesAndWords) {
+TEST(Rpctypes, ErrorsHaveEtcdsCodesAndTexts) {
   using etcdserverpb::Errc;
   EXPECT_EQ(statusOf(mvcc::Errc::Compacted),
             (Status{Code::OutOfRange,

@@ -11,7 +11,7 @@ namespace {
 
 using namespace test;
 
-TEST(V3, WhatIsPutAtOneMemberIsReadAtAnother) {
+TEST(V3, WriteAtOneMemberIsReadAtAnother) {
   Etcds etcds(3);
   etcds.put(1, "a", "1");
   const auto swap = txnOf({valueIs("a", "1")}, {{putOf("a", "2")}, {putOf("b", "3")}});
@@ -23,7 +23,7 @@ TEST(V3, WhatIsPutAtOneMemberIsReadAtAnother) {
   EXPECT_EQ(etcds.get(3), "a=2 b=3 ");
 }
 
-TEST(V3, OfManyAtOnceEachIsToldItsOwnOutcome) {
+TEST(V3, ConcurrentRequestsEachGetTheirOwnResult) {
   Etcds etcds(1);
   const auto client = etcds.client(1);
   std::set<std::int64_t> revisions;
@@ -44,7 +44,7 @@ TEST(V3, OfManyAtOnceEachIsToldItsOwnOutcome) {
 }
 
 // INV-API-4
-TEST(V3, WhatWeCantApplyIsNeverProposed) {
+TEST(V3, UnsupportedOrInvalidRequestsAreNeverProposed) {
   Etcds etcds(1, {.maxRequestBytes = 1000});
   etcds.put(1, "a", "1");
   const raft::Index before = etcds.server(1).status().hardState.commit;
@@ -103,7 +103,7 @@ TEST(V3, TheDeepestEntryOfAnOlderReleaseIsApplied) {
   EXPECT_EQ(state.consistentIndex, 1U);
 }
 
-TEST(V3, AFullDatabaseRaisesAnAlarmWhichStaysUntilItIsEnded) {
+TEST(V3, FullDatabaseRaisesAnAlarmThatStaysUntilDisarmed) {
   Etcds etcds(1, {.quotaBytes = 10'000});
   const pb::PutRequest large{.key = "a", .value = std::string(3000, 'x')};
   for (int round = 0; round < 2; ++round) {
@@ -143,7 +143,7 @@ TEST(V3, ReadsAreAnsweredWhileTheLeadersDiskWrites) {
 }
 
 // INV-API-2
-TEST(V3, ALeaderThatIsLeftAloneAnswersOnlyThoseWhoDontMind) {
+TEST(V3, LeaderWithoutAQuorumServesOnlySerializableReads) {
   Etcds etcds(3);
   const NodeId lead = etcds.leader();
   etcds.put(lead, "a", "1");
@@ -171,7 +171,7 @@ struct SlowFiles final : snap::Aside {
   csp::Atomic<bool> areHeldUp = false;
 };
 
-TEST(V3, AMemberThatComesBackWhileTheFileIsWrittenGetsItAfterwards) {
+TEST(V3, RestartedMemberGetsTheSnapshotOnceItIsWritten) {
   SlowFiles files;
   const server::Limits limits{
       .snapshotCount = 5, .catchUpEntries = 1, .savesAside = true, .aside = &files};
@@ -197,7 +197,7 @@ TEST(V3, AMemberThatComesBackWhileTheFileIsWrittenGetsItAfterwards) {
   }
 }
 
-TEST(V3, AMemberThatWasAwayIsSentTheFileEachTime) {
+TEST(V3, LaggingMemberGetsASnapshotAfterEachRestart) {
   Etcds etcds(
       3, {.limits = {.snapshotCount = 5, .catchUpEntries = 1, .savesAside = true}}, true);
   for (const char* key : {"a", "b"}) {

@@ -32,7 +32,7 @@ std::int64_t readOn(Events& events, std::int64_t seen, Etcds& etcds, NodeId at) 
 }
 
 // INV-WATCH-1
-TEST(Watches, GoOnAtAnotherMemberWithoutAGap) {
+TEST(Watches, ResumeAtAnotherMemberWithoutAGap) {
   Etcds etcds(3);
   std::int64_t seen = 1;
   for (const NodeId id : {1U, 2U, 3U}) {
@@ -50,7 +50,7 @@ TEST(Watches, GoOnAtAnotherMemberWithoutAGap) {
 }
 
 // INV-WATCH-1, INV-WATCH-4
-TEST(Watches, OfAClientThatDoesNotReadFallBehindAndHoldNobodyUp) {
+TEST(Watches, SlowWatcherFallsBehindWithoutBlockingOthers) {
   Etcds etcds(1);
   {
     Events slow(etcds.client(1), kWatch, from(0));
@@ -72,7 +72,7 @@ TEST(Watches, OfAClientThatDoesNotReadFallBehindAndHoldNobodyUp) {
 }
 
 // INV-WATCH-2
-TEST(Watches, ThatWantALeaderEndWhenThereIsNone) {
+TEST(Watches, StreamThatRequiresALeaderEndsWithoutOne) {
   Etcds etcds(3);
   etcds.put(1, "a", "1");
   Events events(etcds.client(1), kWatch, from(0), {{"hasleader", "true"}});
@@ -83,7 +83,7 @@ TEST(Watches, ThatWantALeaderEndWhenThereIsNone) {
 }
 
 // INV-WATCH-3
-TEST(Watches, TellHowFarTheyAreInJsonUntilTheirClientGoes) {
+TEST(Watches, JsonWatchReportsProgressUntilTheClientDisconnects) {
   Etcds etcds(1, {.watchProgressNotifyInterval = 100});
   etcds.put(1, "a", "1");
   for (int round = 0; round < 2; ++round) {
@@ -105,7 +105,7 @@ TEST(Watches, TellHowFarTheyAreInJsonUntilTheirClientGoes) {
   }
 }
 
-TEST(Watches, ReceiveALargeDeleteWholeAndThenGoOn) {
+TEST(Watches, ReceiveALargeDeleteInOneResponseAndContinue) {
   Etcds etcds(1);
   for (int first = 0; first < 1250; first += 125) {
     pb::TxnRequest puts;
@@ -122,7 +122,7 @@ TEST(Watches, ReceiveALargeDeleteWholeAndThenGoOn) {
   EXPECT_EQ(events.next().events.at(0).kv.modRevision, 13);
 }
 
-TEST(RangeStream, BringsPiecesThatMakeTheRange) {
+TEST(RangeStream, MergedChunksEqualTheRangeResponse) {
   Etcds etcds(1);
   for (const char* key : {"a", "b", "c", "d"})
     etcds.put(1, key, std::string(600'000, 'x'));

@@ -16,20 +16,20 @@ TxnRequest nested(int times) {
   return r;
 }
 
-TEST(Tables, APutIsItsFieldsWithoutThoseThatAreZero) {
+TEST(Tables, EncodingOmitsZeroFields) {
   EXPECT_EQ(marshal(PutRequest{.key = "k", .value = "vv", .prevKv = true}),
             "\x0a\x01k\x12\x02vv\x20\x01");
   EXPECT_EQ(marshal(PutRequest()), "");
   EXPECT_EQ(marshal(PutResponse()), "\x0a\x00"s) << "but a message is there, if empty";
 }
 
-TEST(Tables, AKeyValueIsWhatTheHashIsMadeOf) {
+TEST(Tables, KeyValueEncodingMatchesTheStoresEncoding) {
   const KeyValue kv{"k", 2, 300, 4, std::string(200, 'v'), -7};
   EXPECT_EQ(marshal(kv), kv.encode());
   EXPECT_EQ(*unmarshal<KeyValue>(kv.encode()), kv);
 }
 
-TEST(Tables, WhatIsWrittenIsRead) {
+TEST(Tables, NestedRequestSurvivesARoundTrip) {
   const PutRequest large{.key = "k", .value = std::string(20'000, 'v'), .lease = -1};
   const TxnRequest txn{{{.target = CompareTarget::Mod, .key = "k", .rangeEnd = "l"}},
                        {{large}, {nested(2)}},
@@ -45,20 +45,20 @@ TEST(Tables, WhatIsWrittenIsRead) {
   EXPECT_EQ(marshal(*read), bytes);
 }
 
-TEST(Tables, OfSeveralKindsTheLastOneCounts) {
+TEST(Tables, LastAlternativeOfAOneofWins) {
   const auto op = unmarshal<RequestOp>(marshal(RequestOp{PutRequest{.key = "a"}}) +
                                        marshal(RequestOp{RangeRequest{.key = "b"}}));
   EXPECT_EQ(std::get<RangeRequest>(op->request).key, "b");
 }
 
 // INV-APPLY-4
-TEST(Tables, AnUnknownFieldIsSteppedOverUnlessWeAreStrict) {
+TEST(Tables, UnknownFieldIsSkippedUnlessDecodingIsStrict) {
   const std::string bytes = "\x38\x01\x0a\x01k";
   EXPECT_EQ(unmarshal<PutRequest>(bytes)->key, "k");
   EXPECT_EQ(unmarshal<PutRequest>(bytes, {.isStrict = true}).error(), unknownField(7));
 }
 
-TEST(Tables, RefuseWhatIsNoMessageOrWouldTakeAllMemory) {
+TEST(Tables, RejectsMalformedInputAndInputOverTheLimits) {
   EXPECT_EQ(unmarshal<PutRequest>("\x08\x01").error(), base::Errc::WrongWireType);
   EXPECT_EQ(unmarshal<PutRequest>("\x0a\x05k").error(), base::Errc::UnexpectedEof);
   EXPECT_TRUE(unmarshal<TxnRequest>(marshal(nested(128))));

@@ -20,7 +20,7 @@ std::set<std::string> outcomes(const MemoryDisk& disk, const std::string& name) 
 }
 
 // INV-DISK-1
-TEST(PowerCut, TakesAllThatNoSyncHasCovered) {
+TEST(PowerCut, MayLoseAnythingThatWasNotSynced) {
   MemoryDisk disk;
   const FilePtr file = *disk.create("log");
   ASSERT_FALSE(file->write(0, "one"));
@@ -44,7 +44,7 @@ TEST(PowerCut, TearsAWriteBetweenSectors) {
   EXPECT_TRUE(found.contains(middleLost)) << "the middle can be what is lost";
 }
 
-TEST(PowerCut, CanLeaveAFileLongerAndEmpty) {
+TEST(PowerCut, CanLeaveAnExtendedFileFullOfZeros) {
   MemoryDisk disk;
   const FilePtr file = *disk.create("log");
   ASSERT_FALSE(disk.sync());
@@ -53,7 +53,7 @@ TEST(PowerCut, CanLeaveAFileLongerAndEmpty) {
             (std::set<std::string>{"", std::string(3, '\0'), "abc"}));
 }
 
-TEST(PowerCut, KeepsNamesInTheOrderInWhichTheyChanged) {
+TEST(PowerCut, KeepsAPrefixOfTheDirectoryChanges) {
   MemoryDisk disk;
   ASSERT_TRUE(disk.create("a"));
   ASSERT_FALSE(disk.rename("a", "b"));
@@ -63,7 +63,7 @@ TEST(PowerCut, KeepsNamesInTheOrderInWhichTheyChanged) {
   EXPECT_EQ(found, (std::set<std::vector<std::string>>{{}, {"a"}, {"b"}, {"b", "c"}}));
 }
 
-TEST(PowerCut, CanBeOneOfThemByChance) {
+TEST(PowerCut, RandomCutReachesEveryPossibleState) {
   MemoryDisk disk;
   ASSERT_TRUE(disk.create("a"));
   ASSERT_TRUE(disk.create("b"));
@@ -73,7 +73,7 @@ TEST(PowerCut, CanBeOneOfThemByChance) {
   EXPECT_EQ(found, (std::set<std::vector<std::string>>{{}, {"a"}, {"a", "b"}}));
 }
 
-TEST(PowerCut, ComesInManyWaysAfterALongWrite) {
+TEST(PowerCut, StatesAreSampledAfterALongWrite) {
   MemoryDisk disk;
   const FilePtr file = *disk.create("log");
   ASSERT_FALSE(disk.sync());
@@ -81,7 +81,7 @@ TEST(PowerCut, ComesInManyWaysAfterALongWrite) {
   EXPECT_EQ(disk.powerCuts([](MemoryDisk&) {}), 2 * 102 + 256U);
 }
 
-TEST(Disk, ForgetsWhatAFailedSyncShouldHaveCovered) {
+TEST(Disk, LosesTheWritesOfAFailedSync) {
   MemoryDisk disk;
   const FilePtr file = *disk.create("log");
   ASSERT_FALSE(disk.sync());
@@ -102,7 +102,7 @@ TEST(Disk, GivesAFileToOneOwnerAtATime) {
   EXPECT_TRUE(disk.open("log"));
 }
 
-TEST(Disk, RefusesWhatIsNotThereOrThereAlready) {
+TEST(Disk, RejectsMissingFilesAndDuplicateNames) {
   MemoryDisk disk;
   EXPECT_EQ(disk.open("log").error(), std::errc::no_such_file_or_directory);
   EXPECT_EQ(disk.remove("log"), std::errc::no_such_file_or_directory);

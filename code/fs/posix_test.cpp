@@ -19,7 +19,7 @@ class PosixDisk : public testing::Test {
   const std::unique_ptr<Directory> disk_ = *openDirectory(path_);
 };
 
-TEST_F(PosixDisk, KeepsFilesWithTheirNames) {
+TEST_F(PosixDisk, WritesReadsRenamesAndRemovesFiles) {
   {
     const FilePtr file = *disk_->create("b");
     ASSERT_FALSE(file->write(2, "xyz"));
@@ -38,7 +38,7 @@ TEST_F(PosixDisk, KeepsFilesWithTheirNames) {
   EXPECT_EQ(disk_->open("a").error(), std::errc::no_such_file_or_directory);
 }
 
-TEST_F(PosixDisk, TakesTheRoomForALongerFile) {
+TEST_F(PosixDisk, ResizeExtendsWithZerosAndTruncates) {
   const FilePtr file = *disk_->create("log");
   ASSERT_FALSE(file->resize(100'000));
   EXPECT_EQ(*file->size(), 100'000U);
@@ -47,7 +47,7 @@ TEST_F(PosixDisk, TakesTheRoomForALongerFile) {
   EXPECT_EQ(*file->size(), 3U);
 }
 
-TEST_F(PosixDisk, KeepsWhatIsInAFileThatGrows) {
+TEST_F(PosixDisk, ExtendingAFileKeepsItsContents) {
   const FilePtr file = *disk_->create("log");
   ASSERT_FALSE(file->write(0, "abc"));
   ASSERT_FALSE(file->resize(100));
@@ -56,14 +56,14 @@ TEST_F(PosixDisk, KeepsWhatIsInAFileThatGrows) {
 }
 
 // Every write to /dev/full fails with ENOSPC.
-TEST(PosixFile, SaysThatThereIsNoRoomLeft) {
+TEST(PosixFile, ReportsAFullDisk) {
   const FilePtr full = *(*openDirectory("/dev"))->open("full");
   EXPECT_EQ(full->write(0, "abc"), std::errc::no_space_on_device);
 }
 
 // A server lists the directory whenever it starts a file, and runs for months, so a
 // leaked descriptor would add up.
-TEST_F(PosixDisk, LeavesNoFileOpen) {
+TEST_F(PosixDisk, LeaksNoFileDescriptor) {
   const auto openFiles = [] {
     const std::filesystem::directory_iterator all("/proc/self/fd");
     return std::distance(begin(all), end(all));
@@ -93,7 +93,7 @@ TEST_F(PosixDisk, ReplacesAFile) {
   EXPECT_EQ(*(*disk_->open("state"))->read(0, 10), "new");
 }
 
-TEST(OpenDirectory, SaysWhatIsWrongWithAPath) {
+TEST(OpenDirectory, ReportsAMissingPath) {
   EXPECT_EQ(openDirectory("/no/such/place").error(),
             std::errc::no_such_file_or_directory);
 }

@@ -32,14 +32,14 @@ TEST(ReplaceFile, LeavesTheOldFileOrTheNewOneWheneverThePowerFails) {
 }
 
 // INV-DISK-1
-TEST(ReplaceFile, HasReplacedItOnceItReturns) {
+TEST(ReplaceFile, NewContentsAreDurableOnReturn) {
   MemoryDisk disk;
   ASSERT_FALSE(replaceFile(disk, "state", kOld));
   ASSERT_FALSE(replaceFile(disk, "state", kNew));
   disk.powerCuts([](MemoryDisk& after) { EXPECT_EQ(contentOf(after), kNew); });
 }
 
-TEST(ReplaceFile, GoesOnWhereSomebodyWasCutOff) {
+TEST(ReplaceFile, RemovesATemporaryFileLeftByACrash) {
   MemoryDisk disk;
   ASSERT_FALSE(replaceFile(disk, "state", kOld));
   *disk.create("state.tmp");

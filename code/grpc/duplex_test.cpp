@@ -32,7 +32,7 @@ struct Talking {
   CallPtr call;
 };
 
-TEST(Duplex, BringsMessagesInTheirOrderAndThenTheEnd) {
+TEST(Duplex, DeliversMessagesInOrderAndThenTheHalfClose) {
   Talking talk;
   EXPECT_EQ(talk.call->request().message, "first");
   for (const std::string& message : {std::string(), std::string(100'000, 'x')}) {
@@ -52,7 +52,7 @@ TEST(Duplex, BringsMessagesInTheirOrderAndThenTheEnd) {
   EXPECT_EQ(talk.ended, Status());
 }
 
-TEST(Duplex, HasNoRoomUntilItsClientReadsTwice) {
+TEST(Duplex, PausesAfterEachLargePushUntilTheClientReads) {
   Talking talk({.unread = 64U << 20U});
   const std::string large(2 * kWindow, 'x');
   for (std::size_t round = 1; round <= 2; ++round) {
@@ -65,7 +65,7 @@ TEST(Duplex, HasNoRoomUntilItsClientReadsTwice) {
   }
 }
 
-TEST(Duplex, GetsAWordInBetweenLargeAnswers) {
+TEST(Duplex, MayPushBesideUnreadResponsesUpToALimit) {
   Talking talk({.unread = kWindow, .lost = 16 * kWindow});
   const auto answerAnother = [&](std::size_t bytes) {
     talk.client->begin(
@@ -79,7 +79,7 @@ TEST(Duplex, GetsAWordInBetweenLargeAnswers) {
   EXPECT_FALSE(talk.call->hasRoom()) << "nor is more kept for one who may never read";
 }
 
-TEST(Duplex, EndsWhenItsClientSaysMoreThanIsTaken) {
+TEST(Duplex, EndsWhenUnprocessedMessagesExceedTheLimit) {
   const auto totals = test::totalsOf({.unheard = 10'000});
   test::ScriptedSession client(totals);
   CallPtr call = client.start();
@@ -109,7 +109,7 @@ TEST(Duplex, MessagesThatWereTakenNoLongerCount) {
   EXPECT_EQ(error.value_or(Status()).code, Code::ResourceExhausted);
 }
 
-TEST(Duplex, EachMessageEachRoomAndTheCloseWakeTheOwner) {
+TEST(Duplex, MessagesFreedCapacityAndCloseWakeTheOwner) {
   Duplex duplex = newDuplex({.pushed = 100});
   int wakes = 0;
   duplex.wakeWith([&] { ++wakes; });
@@ -142,7 +142,7 @@ TEST(Duplex, AnOpenStreamGoesOnWhileRequestsAndResponsesFillTheMemory) {
   EXPECT_TRUE(watch->isOver()) << "only small messages are exempt";
 }
 
-TEST(Duplex, AReservedResponseOfAnySizeLeavesRoom) {
+TEST(Duplex, AReservedResponseDoesNotPauseOtherStreams) {
   test::ScriptedSession client(test::totalsOf({.unread = 1000, .lost = 1000}));
   const CallPtr watch = client.start("/long");
   const CallPtr range = client.start();

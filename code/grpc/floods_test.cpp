@@ -28,7 +28,7 @@ std::string manyCalls(std::uint32_t count, const char* method) {
   return bytes;
 }
 
-TEST(Naive, WithoutALimitAClientThatNeverReadsHasAllItsAnswersMade) {
+TEST(Naive, WithoutALimitUnreadResponsesAreAllBuffered) {
   const Served served({.unread = SIZE_MAX});
   const ByHand client(served);
   client.send(manyCalls(50, "/large"));
@@ -46,7 +46,7 @@ TEST(Floods, CallsOfAClientThatNeverReadsWait) {
   EXPECT_LT(served.totals->bytes, 6U << 20U);
 }
 
-TEST(Floods, TheyGoOnWhenItReads) {
+TEST(Floods, DelayedCallsResumeWhenTheClientReads) {
   const Served served;
   const auto client = served.client();
   int answered = 0;
@@ -61,7 +61,7 @@ TEST(Floods, TheyGoOnWhenItReads) {
 }
 
 // INV-API-3
-TEST(Floods, CallsThatWereHandedOutArePostponed) {
+TEST(Floods, StartedCallIsPostponedWhileResponsesAreUnread) {
   Served served({.unread = 1000});
   const ByHand client(served);
   client.send(manyCalls(2, "/kept"));
@@ -77,7 +77,7 @@ TEST(Floods, CallsThatWereHandedOutArePostponed) {
 }
 
 // INV-API-3
-TEST(Floods, OfManyThatNeverReadThoseGoWhoHaveMost) {
+TEST(Floods, StalledConnectionsAreClosedWhenMemoryIsFull) {
   const Served served({.all = 10U << 20U, .stall = 50ms});
   std::list<ByHand> clients;
   for (int i = 0; i < 10; ++i)
@@ -88,7 +88,7 @@ TEST(Floods, OfManyThatNeverReadThoseGoWhoHaveMost) {
       eventually([&] { return served.client()->call("/echo", "").status == Status(); }));
 }
 
-TEST(Floods, WhoeverNeverReadsOrNeverSpeaksGoesInTheEnd) {
+TEST(Floods, ClientsThatNeverReadOrNeverSendAreDisconnected) {
   const Served served({.patience = 200ms});
   const auto idle = served.client();
   EXPECT_EQ(idle->call("/echo", "").status, Status());
@@ -100,7 +100,7 @@ TEST(Floods, WhoeverNeverReadsOrNeverSpeaksGoesInTheEnd) {
 }
 
 // INV-API-3
-TEST(Floods, OfStreamsAreRefused) {
+TEST(Floods, StreamsOverTheLimitAreRejected) {
   const Served served({.streams = 10, .calls = 15});
   const ByHand one(served), two(served);
   for (const ByHand* client : {&one, &two}) {
@@ -111,7 +111,7 @@ TEST(Floods, OfStreamsAreRefused) {
 }
 
 // INV-API-3
-TEST(Floods, OfResetsEndTheConnection) {
+TEST(Floods, TooManyResetsCloseTheConnection) {
   const Served served({.resets = 100});
   const ByHand client(served);
   client.send(ByHand::preface());
@@ -124,7 +124,7 @@ TEST(Floods, OfResetsEndTheConnection) {
 }
 
 // INV-API-3
-TEST(Floods, OfHeadersEndTheConnection) {
+TEST(Floods, OversizedHeadersCloseTheConnection) {
   const Served served;
   const ByHand client(served);
   client.send(ByHand::preface() + ByHand::headers(1, "/echo", 0));
@@ -136,7 +136,7 @@ TEST(Floods, OfHeadersEndTheConnection) {
 }
 
 // INV-API-3
-TEST(Floods, OfPingsWhoseAnswersNobodyReadsEndTheConnection) {
+TEST(Floods, UnreadPingAcknowledgementsCloseTheConnection) {
   const Served served({.patience = 200ms});
   const ByHand client(served);
   client.send(ByHand::preface());

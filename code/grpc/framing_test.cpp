@@ -9,7 +9,7 @@ namespace {
 using namespace std::chrono_literals;
 using namespace std::string_literals;
 
-TEST(Framing, AMessageHasItsLengthBeforeIt) {
+TEST(Framing, PrefixHoldsTheCompressionFlagAndTheLength) {
   EXPECT_EQ(framed("hi"), "\0\0\0\0\2hi"s);
   EXPECT_EQ(prefixOf(framed(std::string(70'000, 'x')))->length, 70'000U);
   EXPECT_EQ(prefixOf("\1\xff\xff\xff\xff")->length, 0xffffffffU);
@@ -27,7 +27,7 @@ TEST(Framing, ATimeoutIsEightDigitsAtMostAndAUnit) {
   }
 }
 
-TEST(Framing, WordsBecomeWhatAHeaderCanHave) {
+TEST(Framing, StatusMessageIsPercentEncoded) {
   EXPECT_EQ(percentEncoded("100% \xc3\xa9\n"), "100%25 %C3%A9%0A");
 }
 

@@ -32,7 +32,7 @@ TEST(Grpc, ACallIsAnsweredHoweverManyFramesItTakes) {
   }
 }
 
-TEST(Grpc, BytesMayComeOneByOne) {
+TEST(Grpc, RequestMayArriveOneByteAtATime) {
   const Served served;
   const ByHand client(served);
   std::string bytes = ByHand::preface() + ByHand::headers(1, "/echo");
@@ -45,7 +45,7 @@ TEST(Grpc, BytesMayComeOneByOne) {
   EXPECT_TRUE(client.readUntil("slowly").find(framed("slowly")) != std::string::npos);
 }
 
-TEST(Grpc, AnswersComeInTheOrderInWhichTheyAreGiven) {
+TEST(Grpc, ResponsesArriveInCompletionOrder) {
   Served served;
   const auto client = served.client();
   Messages told;
@@ -74,7 +74,7 @@ TEST(Grpc, ACallEndsOnceAndEndsEvenIfItIsDropped) {
       eventually([&] { return served.totals->bytes + served.totals->calls == 0; }));
 }
 
-TEST(Grpc, WhenItsTimeIsOverTheClientIsToldAndSoIsWhoeverHasTheCall) {
+TEST(Grpc, DeadlineEndsTheCallForClientAndHandler) {
   Served served;
   const Reply reply =
       whileServing(served,
@@ -87,7 +87,7 @@ TEST(Grpc, WhenItsTimeIsOverTheClientIsToldAndSoIsWhoeverHasTheCall) {
 }
 
 // INV-API-3
-TEST(Grpc, ManyMessagesWaitForTheirReader) {
+TEST(Grpc, SendBlocksUntilTheClientReads) {
   Served served({.unread = 1000});
   const Reply reply = whileServing(served, [&](CallPtr call) {
     for (int i = 0; i < 50; ++i) {
@@ -100,7 +100,7 @@ TEST(Grpc, ManyMessagesWaitForTheirReader) {
   EXPECT_EQ(reply.messages.size(), 51U);
 }
 
-TEST(Grpc, WhoeverSendsToAClientThatHasGoneIsTold) {
+TEST(Grpc, SendFailsAfterTheClientDisconnects) {
   Served served({.unread = 1000});
   std::optional<ByHand> client(served);
   client->send(ByHand::preface() + ByHand::call(1, "/kept"));
@@ -110,7 +110,7 @@ TEST(Grpc, WhoeverSendsToAClientThatHasGoneIsTold) {
   EXPECT_FALSE(call->send("more"));
 }
 
-TEST(Grpc, WhatCantBeAMessageIsRefusedAndTheConnectionStays) {
+TEST(Grpc, OversizedMessageIsRejectedAndConnectionStaysOpen) {
   const Served served({.message = 100});
   const auto client = served.client();
   EXPECT_EQ(client->call("/echo", std::string(1U << 23U, 'x')).status,
@@ -119,7 +119,7 @@ TEST(Grpc, WhatCantBeAMessageIsRefusedAndTheConnectionStays) {
   EXPECT_EQ(client->call("/echo", std::string(100, 'x')).status, Status());
 }
 
-TEST(Grpc, Http1IsHandedOnAndMayEndBeforeItsAnswer) {
+TEST(Grpc, Http1IsForwardedAndMayHalfCloseBeforeTheResponse) {
   Served served;
   for (const char* request : {"GET / HTTP/1.0\r\n\r\n", "PRIVATE"}) {
     const ByHand client(served);

@@ -25,7 +25,7 @@ std::vector<CallPtr> fill(ScriptedSession& client, const char* method) {
   return calls;
 }
 
-TEST(Slots, LongLivedCallsLeaveRoomForKeepAlivesAndShortCalls) {
+TEST(Slots, LongLivedCallsLeaveSlotsForKeepAlivesAndShortCalls) {
   for (const Limits& limits : {Limits{.streams = 20}, Limits{.calls = 20}}) {
     ScriptedSession client(totalsOf(limits));
     for (int round = 0; round < 2; ++round) {
@@ -116,7 +116,7 @@ TEST(Slots, OldStreamsMayAllBeCancelledTogether) {
 }
 
 // Without eviction the new client would wait for `patience`, and so miss the deadline.
-TEST(Slots, SilentAndIdleConnectionsMakeRoomButBusyOnesStay) {
+TEST(Slots, SilentAndIdleConnectionsAreEvictedButBusyOnesStay) {
   Served served({.patience = 1h, .maxConnections = 3});
   const ByHand busy(served);
   busy.send(ByHand::preface() + ByHand::call(1, "/kept"));

@@ -56,7 +56,7 @@ struct Secret {
   const std::unique_ptr<SSL, decltype(&SSL_free)> ssl{SSL_new(context.get()), &SSL_free};
 };
 
-TEST(Secrets, GrpcGetsH2AndCurlTheOlderOne) {
+TEST(Secrets, AlpnSelectsH2ForGrpcAndHttp1ForCurl) {
   rafthttp::Authority authority("ca");
   rafthttp::TlsInfo files = authority.sign("server", "IP:127.0.0.1");
   files.trustedCaFile.clear();
@@ -68,7 +68,7 @@ TEST(Secrets, GrpcGetsH2AndCurlTheOlderOne) {
   EXPECT_EQ(served.client()->call("/echo", "plain").status.code, Code::Unavailable);
 }
 
-TEST(Secrets, WithACaOnlyThoseComeInWhomItHasSigned) {
+TEST(Secrets, OnlyClientCertificatesSignedByTheCaAreAccepted) {
   rafthttp::Authority authority("ca"), another("another");
   const Served served({}, authority.sign("server", "IP:127.0.0.1"));
   EXPECT_FALSE(Secret(served, "\x02h2").isAnswered());
@@ -76,7 +76,7 @@ TEST(Secrets, WithACaOnlyThoseComeInWhomItHasSigned) {
   EXPECT_TRUE(Secret(served, "\x02h2", authority.sign("client", "")).isAnswered());
 }
 
-TEST(Secrets, ARenewedCertificateIsShownToWhoeverComesNext) {
+TEST(Secrets, RenewedCertificateIsUsedForTheNextConnection) {
   rafthttp::Authority authority("ca");
   const Served served({}, authority.issue("server", {.name = "old"}));
   EXPECT_EQ(Secret(served, "\x02h2").nameOfServer(), "old");

@@ -19,7 +19,7 @@ struct LenientApi : Api {
   LenientApi() : Api({.strictReconfigCheck = false}) {}
 };
 
-TEST_F(Api, KeepsValues) {
+TEST_F(Api, PutsGetsAndDeletesAKey) {
   EXPECT_EQ(client().Put("/kv/color", "blue", "text/plain")->status, 204);
   EXPECT_EQ(get("/kv/color"), "blue");
   EXPECT_EQ(get("/kv/color?serializable"), "blue");
@@ -38,7 +38,7 @@ TEST_F(LenientApi, SerializableFalseAsksForALinearizableRead) {
   EXPECT_FALSE(response && response->status == 200);
 }
 
-TEST_F(Api, SaysWhichStateItHas) {
+TEST_F(Api, StatusReportsTheStateHash) {
   const auto state = [this] {
     get("/kv/color");  // waits until earlier writes have been applied
     return nlohmann::json::parse(get("/status"))["stateHash"];
@@ -52,7 +52,7 @@ TEST_F(Api, SaysWhichStateItHas) {
   EXPECT_EQ(state()["hash"], before["hash"]);
 }
 
-TEST_F(Api, TakesAnyKeyAndAnyValue) {
+TEST_F(Api, AcceptsBinaryAndEmptyData) {
   const std::string value("a\0b\r\n", 5);
   EXPECT_EQ(client().Put("/kv/a%2Fb%0A%C3%A9", value, "application/octet-stream")->status,
             204);
@@ -73,7 +73,7 @@ TEST_F(Api, ServesManyClientsAtOnce) {
   for (csp::Thread& client : clients) client.join();
 }
 
-TEST_F(Api, SendsOnlyTheHeadersToWhoeverAsksForThem) {
+TEST_F(Api, HeadReturnsOnlyTheHeaders) {
   ASSERT_EQ(client().Put("/kv/color", "blue", "text/plain")->status, 204);
   const auto answer = client().Head("/kv/color");
   EXPECT_EQ(answer->status, 200);
@@ -86,7 +86,7 @@ TEST_F(Api, KeepsAZeroInAKey) {
   EXPECT_EQ(get("/kv/a%00b"), "blue");
 }
 
-TEST_F(Api, SaysThatNobodyAnswersThis) {
+TEST_F(Api, Returns404ForUnknownRoutes) {
   for (const char* path : {"/kv", "/members/abc", "/nothing"}) {
     EXPECT_EQ(client().Get(path)->status, 404) << path;
     EXPECT_EQ(client().Patch(path, "", "")->status, 404) << path;
@@ -95,7 +95,7 @@ TEST_F(Api, SaysThatNobodyAnswersThis) {
   EXPECT_EQ(client().Post("/members/promote")->status, 404) << "whom?";
 }
 
-TEST_F(Api, NamesAllThatCanBeAsked) {
+TEST_F(Api, RootListsTheRoutes) {
   const std::string all = get("/");
   for (const char* path : {"/kv/KEY", "/keys", "/snapshot", "/members/ID", "/health"}) {
     EXPECT_NE(all.find(path), std::string::npos) << path;
@@ -110,7 +110,7 @@ TEST_F(Api, TakesKeysOfThirtyThousandBytes) {
   EXPECT_EQ(client().Get("/kv/" + longest + longest)->status, 414);
 }
 
-TEST_F(Api, AnswersThoseWhoWaitWhenTheMemberStops) {
+TEST_F(Api, PendingRequestsFailWhenTheMemberStops) {
   // The second member never responds, so no entry can be committed from now on.
   ASSERT_EQ(
       client().Post("/members", R"({"peerURLs": ["http://127.0.0.1:2"]})", "")->status,
@@ -125,7 +125,7 @@ TEST_F(Api, AnswersThoseWhoWaitWhenTheMemberStops) {
 }
 
 // The membership changes block, because the second member never responds.
-TEST_F(LenientApi, SaysHowItIsWhileNothingCanBeChanged) {
+TEST_F(LenientApi, ServesStatusWhileMembershipChangesBlock) {
   std::vector<csp::Thread> clients;
   for (int i = 2; i < 12; ++i) {
     clients.emplace_back([this, port = std::to_string(i)] {
@@ -141,7 +141,7 @@ TEST_F(LenientApi, SaysHowItIsWhileNothingCanBeChanged) {
   for (csp::Thread& client : clients) client.join();
 }
 
-TEST_F(Api, RefusesWhatIsTooLarge) {
+TEST_F(Api, RejectsAnOversizedBody) {
   EXPECT_EQ(client().Put("/kv/large", std::string(2'000'000, 'x'), "text/plain")->status,
             413);
   const auto inChunks = [sent = 0](std::size_t, httplib::DataSink& sink) mutable {
@@ -154,14 +154,14 @@ TEST_F(Api, RefusesWhatIsTooLarge) {
   EXPECT_EQ(client().Get("/kv/large")->status, 404);
 }
 
-TEST_F(Api, KeepsAValueThatIsAsLargeAsItMayBe) {
+TEST_F(Api, AcceptsAValueOfExactlyTheSizeLimit) {
   const std::string large(raftnet::kMaxRequestBytes, 'x');
   ASSERT_EQ(client().Put("/kv/large", large, "text/plain")->status, 204);
   EXPECT_EQ(get("/kv/large").size(), large.size());
   EXPECT_EQ(client().Put("/kv/large", large + 'x', "text/plain")->status, 413);
 }
 
-TEST_F(Api, SaysWhoLeadsAndHowFarItIs) {
+TEST_F(Api, StatusReportsTheLeaderAndTheMembers) {
   ASSERT_EQ(client().Put("/kv/color", "blue", "text/plain")->status, 204);
   const std::string status = get("/status");
   for (const char* part :
@@ -191,7 +191,7 @@ TEST_F(Api, AddsAMemberAndRemovesIt) {
 }
 
 // INV-THREE_PROCESSES-4
-TEST_F(Api, TakesNoThirdMemberBeforeTheSecondRuns) {
+TEST_F(Api, RejectsAThirdMemberBeforeTheSecondRuns) {
   const auto add = [this](const std::string& port) {
     return client().Post("/members",
                          R"({"peerURLs": ["http://127.0.0.1:)" + port + "\"]}", "");
@@ -201,7 +201,7 @@ TEST_F(Api, TakesNoThirdMemberBeforeTheSecondRuns) {
   EXPECT_EQ(third->status, 412) << third->body;
 }
 
-TEST_F(Api, SaysWhatIsWrongWithAMember) {
+TEST_F(Api, RejectsMalformedPeerUrls) {
   for (const char* body :
        {"", "{}", R"({"peerURLs": []})", R"({"peerURLs": ["ftp://a"]})",
         R"({"peerURLs": ["http://a b:1"]})", R"({"peerURLs": ["http://a\n:1"]})"}) {
@@ -211,7 +211,7 @@ TEST_F(Api, SaysWhatIsWrongWithAMember) {
   }
 }
 
-TEST_F(Api, GivesNoAddressToASecondMember) {
+TEST_F(Api, RejectsAPeerUrlThatIsInUse) {
   ASSERT_EQ(client().Put("/kv/color", "blue", "text/plain")->status, 204);
   const auto add = [&](const std::string& urls) {
     const std::string body = R"({"isLearner": true, "peerURLs": [)" + urls + "]}";
@@ -227,7 +227,7 @@ TEST_F(Api, GivesNoAddressToASecondMember) {
   EXPECT_EQ(server().members().size(), 1U);
 }
 
-TEST_F(Api, KeepsTheLastVoterThoughSomebodyLearns) {
+TEST_F(Api, KeepsTheLastVoterEvenIfALearnerExists) {
   ASSERT_EQ(client().Put("/kv/color", "blue", "text/plain")->status, 204);
   const auto added = client().Post(
       "/members", R"({"peerURLs": ["http://127.0.0.1:2"], "isLearner": true})", "");
@@ -237,7 +237,7 @@ TEST_F(Api, KeepsTheLastVoterThoughSomebodyLearns) {
   EXPECT_EQ(client().Delete("/members/" + raft::hex(id))->status, 204);
 }
 
-TEST_F(Api, TellsOnlyWhatIsNew) {
+TEST_F(Api, EventsReturnsOnlyThoseAfterSince) {
   ASSERT_EQ(client().Put("/kv/color", "blue", "text/plain")->status, 204);
   const std::string all = get("/events");
   EXPECT_NE(all.find(R"({"number":1,)"), std::string::npos) << all;
@@ -258,7 +258,7 @@ TEST_F(Api, AnswersEachRequestOfAConnection) {
 }
 
 // Each attempt opens a socket, which must not leak if the attempt is repeated.
-TEST(ListenAt, LeavesNothingOpenWhereSomebodyElseIs) {
+TEST(ListenAt, ClosesItsSocketIfThePortIsInUse) {
   const int first = *raftnet::listenAt("http://127.0.0.1:0");
   sockaddr_in address{};
   socklen_t size = sizeof(address);
@@ -275,7 +275,7 @@ TEST(ListenAt, LeavesNothingOpenWhereSomebodyElseIs) {
   ::close(first);
 }
 
-TEST(Sockets, KnowTheirAddressByEachName) {
+TEST(Sockets, RecognizeTheSameAddressUnderDifferentNames) {
   EXPECT_TRUE(raftnet::isSameAddress("http://127.0.0.1:1", "http://localhost:1"));
   EXPECT_TRUE(raftnet::isSameAddress("http://0.0.0.0:1", "http://10.0.0.1:1"));
   EXPECT_FALSE(raftnet::isSameAddress("http://127.0.0.1:1", "http://127.0.0.1:2"));
@@ -284,7 +284,7 @@ TEST(Sockets, KnowTheirAddressByEachName) {
 
 // A worker that responds wakes the server's thread, so that thread must outlive the
 // handler's workers.
-TEST(HttpServer, EndsAfterItsHandler) {
+TEST(HttpServer, StopsAfterItsHandlerIsDestroyed) {
   std::string url = "http://127.0.0.1:";
   bool isThere = false;
   const auto look = [&](void*) {
@@ -300,7 +300,7 @@ TEST(HttpServer, EndsAfterItsHandler) {
 }
 
 // A Batcher needs the size, and a request's deadline counts from its arrival.
-TEST(HttpCall, KnowsHowLargeItIsAndWhenItCame) {
+TEST(HttpCall, ReportsItsSizeAndArrivalTime) {
   std::size_t size = 0;
   raftnet::HttpRequest request;
   const auto http = *raftnet::HttpServer::open("http://127.0.0.1:0",

@@ -57,14 +57,14 @@ class FirstDirectory : public testing::Test {
   fs::MemoryDisk disk_;
 };
 
-TEST_F(FirstDirectory, OpensWhole) {
+TEST_F(FirstDirectory, OpensWithAllItsData) {
   EXPECT_EQ(*server::loadIdentity(disk_),
             (server::Identity{.id = kId, .clusterId = 0x9c7d1ab7e21c2e2f}));
   open([](server::Alone&, const Store&) {});
 }
 
 // One log contains both formats, and later snapshots cover those entries.
-TEST_F(FirstDirectory, GoesOnInANewFormat) {
+TEST_F(FirstDirectory, AcceptsEntriesInANewFormat) {
   const auto put = [](server::Alone& alone, unsigned format, const std::string& key) {
     const Request request{.id = 1, .changes = {{key, std::to_string(format)}}};
     return alone.add(request.encode(format));

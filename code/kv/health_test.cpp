@@ -6,14 +6,14 @@
 namespace kv {
 namespace {
 
-TEST_F(Api, IsHealthyAsEtcdIs) {
+TEST_F(Api, ReportsHealthInEtcdsFormat) {
   ASSERT_EQ(put("color", "blue"), 204);
   const auto answer = client().Get("/health");
   EXPECT_EQ(answer->status, 200);
   EXPECT_EQ(answer->body, "{\"health\":\"true\",\"reason\":\"\"}\n");
 }
 
-TEST_F(Api, IsNotHealthyWhenNobodyLeads) {
+TEST_F(Api, IsUnhealthyWithoutALeader) {
   ASSERT_EQ(put("color", "blue"), 204);
   const std::string second = R"({"peerURLs": ["http://127.0.0.1:2"]})";  // never answers
   ASSERT_EQ(client().Post("/members", second, "")->status, 201);

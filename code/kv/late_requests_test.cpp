@@ -90,7 +90,7 @@ class LateRequests : public testing::Test {
 };
 
 // The entry is applied after the worker's deadline, but before the worker has responded.
-TEST_F(LateRequests, AreDoneIfTheyAreAppliedAtTheLastMoment) {
+TEST_F(LateRequests, SucceedIfAppliedAtTheLastMoment) {
   csp::Atomic<int> status = 0;
   csp::Thread client([&] { status = put("300"); });
   while (status == 0) applyTheFirst();
@@ -109,7 +109,7 @@ class Told final : public csp::Observer {
   csp::Atomic<int> count = 0;
 };
 
-TEST_F(LateRequests, AreForgottenWithTheirClients) {
+TEST_F(LateRequests, StopWaitingAfterTheirTimeout) {
   EXPECT_EQ(put("50"), 503);
   const Told told;
   applyTheFirst();
@@ -129,7 +129,7 @@ TEST_F(LateRequests, AreExplainedByTheMetrics) {
 }
 
 // The proposal was lost with the old leader, which the next leader's first entry reveals.
-TEST_F(LateRequests, AreLostWithTheirLeaderAndTheirClientsAreToldAtOnce) {
+TEST_F(LateRequests, FailPromptlyWhenTheLeaderChanges) {
   csp::Atomic<int> status = 0;
   lead(2);
   const auto start = csp::Clock::now();
@@ -145,7 +145,7 @@ TEST_F(LateRequests, AreLostWithTheirLeaderAndTheirClientsAreToldAtOnce) {
 
 // All workers are busy. One of them then takes the two requests that arrived meanwhile,
 // of which the first has the earlier deadline.
-TEST_F(LateRequests, AreAnsweredInTimeThoughOthersCameWithThem) {
+TEST_F(LateRequests, KeepTheirDeadlineWhenBatchedWithLaterOnes) {
   std::vector<csp::Thread> clients;
   for (const char* const method : {"PUT", "GET"}) {
     const auto add = [&](const char* left) {

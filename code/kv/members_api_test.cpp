@@ -11,7 +11,7 @@ namespace {
 constexpr const char* kNew = R"({"name": "two", "peerURLs": ["http://127.0.0.1:2"],
                                  "isLearner": true})";
 
-TEST_F(Api, TakesANumberInEachFormThatItPrints) {
+TEST_F(Api, AcceptsAMemberIdInEachPrintedForm) {
   ASSERT_EQ(put("color", "blue"), 204);
   for (const char* const form : {"id", "raftID"}) {
     const auto added = client().Post("/members", kNew, "");
@@ -28,7 +28,7 @@ TEST_F(Api, TakesANumberInEachFormThatItPrints) {
 }
 
 // A removed member may be added again with its old JSON, although it has not started yet.
-TEST_F(Api, TakesNoWordForItThatAMemberHasBegun) {
+TEST_F(Api, IgnoresFieldsThatOnlyARunningMemberMaySet) {
   ASSERT_EQ(put("color", "blue"), 204);
   const std::string listed =
       R"({"name": "two", "peerURLs": ["http://127.0.0.1:2"], "isLearner": true,)"
@@ -41,7 +41,7 @@ TEST_F(Api, TakesNoWordForItThatAMemberHasBegun) {
   }
 }
 
-TEST_F(Api, MovesAMember) {
+TEST_F(Api, UpdatesAMembersPeerUrl) {
   ASSERT_EQ(put("color", "blue"), 204);
   ASSERT_EQ(client().Post("/members", kNew, "")->status, 201);
   const auto move = [&](const std::string& id, const std::string& port) {

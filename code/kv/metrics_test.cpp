@@ -19,7 +19,7 @@ struct MeasuredApi : Api {
   }
 };
 
-TEST_F(MeasuredApi, TellsWhatIsSlowAndWhatIsLarge) {
+TEST_F(MeasuredApi, ReportsServerDiskStoreAndProcessMetrics) {
   ASSERT_EQ(put("color", "blue"), 204);
   ASSERT_EQ(get("/kv/color"), "blue");
   EXPECT_EQ(valueOf("etcd_server_has_leader"), 1);
@@ -57,7 +57,7 @@ TEST_F(MeasuredApi, DescribesEveryMetric) {
   EXPECT_GT(metrics, 20);
 }
 
-TEST_F(MeasuredApi, CountsWhatFails) {
+TEST_F(MeasuredApi, CountsFailedProposalsAndRequests) {
   ASSERT_EQ(put("color", "blue"), 204);
   const std::string second = R"({"peerURLs": ["http://127.0.0.1:2"]})";  // never answers
   ASSERT_EQ(client().Post("/members", second, "")->status, 201);

@@ -7,7 +7,7 @@
 namespace kv {
 namespace {
 
-TEST_F(Api, ListsKeysAsTheyStandInAnAddress) {
+TEST_F(Api, ListsKeysSortedAndPercentEncoded) {
   for (const char* key : {"b", "a/2", "a/1", "a%20%0A%C3%A9"})
     ASSERT_EQ(put(key, "x"), 204);
   EXPECT_EQ(get("/keys"), "a%20%0A%C3%A9\na/1\na/2\nb\n");
@@ -36,7 +36,7 @@ TEST_F(Api, ListsMoreKeysThanItCopiesAtATime) {
   EXPECT_EQ(get("/keys"), all);
 }
 
-TEST_F(Api, GivesABackupWithAllThatWasAcknowledged) {
+TEST_F(Api, BackupContainsAllAcknowledgedWrites) {
   ASSERT_EQ(put("color", "blue"), 204);
   const auto state = server::readBackup(get("/snapshot"));
   ASSERT_TRUE(state);
@@ -48,7 +48,7 @@ struct SmallApi : Api {
   SmallApi() : Api({.quotaBytes = 20}) {}
 };
 
-TEST_F(SmallApi, TakesNoMoreThanItsQuota) {
+TEST_F(SmallApi, RejectsPutsBeyondTheQuota) {
   ASSERT_EQ(put("color", "blue"), 204);
   EXPECT_EQ(put("colour", "ultramarine"), 507);
   EXPECT_EQ(client().Delete("/kv/color")->status, 204);

@@ -9,7 +9,7 @@ raftpb::Entry entryOf(const Request& request) {
   return {.data = request.encode()};
 }
 
-TEST(Request, IsReadAsItWasWritten) {
+TEST(Request, SurvivesEncodingAndDecoding) {
   for (const Request& request :
        {Request{.id = 7, .changes = {{.key = "colour", .value = "blue"}}},
         Request{.id = 8, .changes = {{.key = "colour"}, {.key = "", .value = "red"}}},
@@ -31,7 +31,7 @@ TEST(Store, HasTheLastValue) {
   EXPECT_EQ(store.get("colour"), std::nullopt);
 }
 
-TEST(Store, MakesAllChangesOfARequestInTheirOrder) {
+TEST(Store, AppliesTheChangesOfARequestInOrder) {
   Store store;
   store.apply(entryOf(
       {.id = 1, .changes = {{"a", "1"}, {"b", "1"}, {"a", "2"}, {"b"}, {"c", ""}}}));
@@ -60,7 +60,7 @@ TEST(Store, IsReadWhileOthersWrite) {
   EXPECT_EQ(lost, 0);
 }
 
-TEST(Store, TellsWhoWaitsThatItIsApplied) {
+TEST(Store, NotifiesTheWaiterOfAnAppliedRequest) {
   Store store;
   const auto applied = store.applied.add(7);
   store.apply(entryOf({.id = 7, .changes = {{"colour", "blue"}}}));
@@ -80,7 +80,7 @@ class ReadsAtOnce final : public csp::Observer {
   const Store& store_;
 };
 
-TEST(Store, HasAValueBeforeItsClientIsTold) {
+TEST(Store, StoresAValueBeforeItNotifiesTheWaiter) {
   Store store;
   const auto applied = store.applied.add(7);
   const ReadsAtOnce reader(store);
@@ -88,7 +88,7 @@ TEST(Store, HasAValueBeforeItsClientIsTold) {
   EXPECT_EQ(reader.found, "blue");
 }
 
-TEST(Store, ComesBackFromASnapshot) {
+TEST(Store, IsRestoredFromASnapshot) {
   Store store;
   store.apply(entryOf({.id = 1, .changes = {{"colour", "blue"}}}));
   store.apply(entryOf({.id = 2, .changes = {{"", ""}}}));
@@ -101,7 +101,7 @@ TEST(Store, ComesBackFromASnapshot) {
 }
 
 // The message size limit applies to each pair in a snapshot, not to the whole snapshot.
-TEST(Store, ComesBackThoughItIsLargerThanAnyMessage) {
+TEST(Store, RestoresASnapshotLargerThanTheMessageLimit) {
   const std::string value(8U << 20U, 'x');
   Store store;
   for (char key = 'a'; key < 'j'; ++key) {
@@ -113,7 +113,7 @@ TEST(Store, ComesBackThoughItIsLargerThanAnyMessage) {
 }
 
 // Restoring a truncated state would silently lose keys.
-TEST(StoreDeathTest, TakesNoStateThatWasCutOff) {
+TEST(StoreDeathTest, AbortsOnATruncatedState) {
   Store store;
   store.apply(entryOf({.id = 1, .changes = {{"colour", "blue"}, {"drink", "tea"}}}));
   const std::string whole = store.save();
@@ -123,7 +123,7 @@ TEST(StoreDeathTest, TakesNoStateThatWasCutOff) {
   }
 }
 
-TEST(Store, HasOneHashForOneState) {
+TEST(Store, EqualContentsHaveEqualHashes) {
   Store store;
   const auto empty = store.stateHash();
   store.apply(entryOf({.id = 1, .changes = {{"colour", "blue"}, {"drink", "tea"}}}));
@@ -145,7 +145,7 @@ TEST(Store, HasOneHashForOneState) {
   EXPECT_EQ(restored.stateHash(), empty);
 }
 
-TEST(Store, HasAnotherHashForAnotherState) {
+TEST(Store, DifferentContentsHaveDifferentHashes) {
   const auto hashOf = [](const std::string& key, const std::string& value) {
     Store store;
     store.apply(entryOf({.id = 1, .changes = {{key, value}}}));

@@ -13,7 +13,7 @@ namespace {
 using test::Leader;
 
 // INV-LEASE-1, INV-LEASE-2
-TEST(Lessor, EndsALeaseWhenItsTimeHasPassedSinceTheLastKeepAlive) {
+TEST(Lessor, RevokesALeaseOneTtlAfterItsLastKeepAlive) {
   Leader leader;
   leader.grant(7, 10, 0);
   leader.grant(8, 10, 0);
@@ -27,7 +27,7 @@ TEST(Lessor, EndsALeaseWhenItsTimeHasPassedSinceTheLastKeepAlive) {
 }
 
 // INV-LEASE-2: etcd#9935.
-TEST(Lessor, FindsALeaseAgainWhoseRevocationWasLost) {
+TEST(Lessor, RetriesALostRevocation) {
   Leader leader;
   leader.grant(7, 10, 0);
   EXPECT_EQ(leader.round({.began = 11'000}, true), "revoke 7 ");
@@ -36,7 +36,7 @@ TEST(Lessor, FindsALeaseAgainWhoseRevocationWasLost) {
 }
 
 // INV-LEASE-1
-TEST(Lessor, OfANewLeaderBeginsAgain) {
+TEST(Lessor, ANewLeaderRestartsEveryTtl) {
   Leader leader;
   leader.grant(7, 10, 0);
   leader.elect(9'000);
@@ -47,7 +47,7 @@ TEST(Lessor, OfANewLeaderBeginsAgain) {
 }
 
 // INV-LEASE-1
-TEST(Lessor, DoesNotHoldASlowRoundAgainstThoseWhoWaitForTheNext) {
+TEST(Lessor, DoesNotRevokeALeaseThatExpiresDuringASlowRound) {
   Leader leader;
   leader.grant(7, 10, 0);
   leader.commit(pb::LeaseGrantRequest{.ttl = 2, .id = 8});
@@ -56,7 +56,7 @@ TEST(Lessor, DoesNotHoldASlowRoundAgainstThoseWhoWaitForTheNext) {
   EXPECT_EQ(leader.at(14'001), "revoke 8 ");
 }
 
-TEST(Lessor, CountsAnIdAnewThatIsGrantedAgain) {
+TEST(Lessor, RestartsTheTtlOfAnIdThatIsGrantedAgain) {
   Leader leader;
   leader.grant(-7, 10, 0);
   leader.grant(-7, 99, 5'000);  // rejected: the ID exists
@@ -69,7 +69,7 @@ TEST(Lessor, CountsAnIdAnewThatIsGrantedAgain) {
 }
 
 // INV-LEASE-2
-TEST(Checkpoints, TellTheNextLeaderWhatIsLeft) {
+TEST(Checkpoints, GiveTheNextLeaderTheRemainingTtl) {
   Leader leader;
   leader.grant(7, 3600, 0);
   leader.grant(8, 3600, 0);
@@ -112,7 +112,7 @@ TEST(Checkpoints, AreSplitIntoEntriesOfAThousand) {
 }
 
 // INV-LEASE-1
-TEST(Checkpoints, AreTakenBackByAKeepAlive) {
+TEST(Checkpoints, AreClearedByAKeepAlive) {
   Leader leader;
   leader.grant(7, 3600, 0);
   EXPECT_EQ(leader.at(3'000'000), "7 has 600 ");
@@ -122,7 +122,7 @@ TEST(Checkpoints, AreTakenBackByAKeepAlive) {
   EXPECT_EQ(leader.lessor.timeToLive(leader.state.leases, {7}, 3'003'500).ttl, 3599);
 }
 
-TEST(Lessor, TellsWhatIsLeftAndWhichKeysGo) {
+TEST(Lessor, TimeToLiveReturnsTheRemainingTtlAndTheKeys) {
   Leader leader;
   leader.grant(7, 10, 0);
   leader.commit(pb::PutRequest{.key = "a", .lease = 7});
@@ -133,7 +133,7 @@ TEST(Lessor, TellsWhatIsLeftAndWhichKeysGo) {
   EXPECT_EQ(leader.lessor.timeToLive(leader.state.leases, {8}, 0).ttl, -1);
 }
 
-TEST(Lessor, EndsManyLeasesInSeveralRounds) {
+TEST(Lessor, RevokesAtMostAThousandLeasesPerRound) {
   Leader leader;
   for (Id id = 1; id <= 2500; ++id) leader.commit(pb::LeaseGrantRequest{1, id});
   leader.at(0);
@@ -144,7 +144,7 @@ TEST(Lessor, EndsManyLeasesInSeveralRounds) {
 }
 
 // INV-LEASE-1
-TEST(Lessor, KeepsEveryPromiseWhateverIsLostAndWhoeverLeads) {
+TEST(Lessor, NeverRevokesEarlyDespiteLostProposalsAndElections) {
   for (std::uint64_t seed = 1; seed <= base::rounds(100U); ++seed) {
     base::Random dice(seed);
     Leader leader;

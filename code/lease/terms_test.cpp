@@ -26,7 +26,7 @@ struct StuckLeader : Trio {
   std::vector<pb::Request> revocations;
 };
 
-TEST(Naive, WhoeverWasLeaderRevokes) {
+TEST(Naive, AnOldLeaderRevokesARenewedLease) {
   StuckLeader trio;
   trio.work();
   trio.propose(1, trio.revocations);
@@ -34,7 +34,7 @@ TEST(Naive, WhoeverWasLeaderRevokes) {
 }
 
 // INV-LEASE-1
-TEST(Terms, ARevocationOfAnOldLeaderIsNotPassedOn) {
+TEST(Terms, ARevocationOfAnOldLeaderIsNotForwarded) {
   StuckLeader trio;
   trio.work();
   trio.propose(1, trio.revocations, trio.members.at(1).lessor.term());
@@ -42,7 +42,7 @@ TEST(Terms, ARevocationOfAnOldLeaderIsNotPassedOn) {
 }
 
 // INV-LEASE-1
-TEST(Terms, NorIsItCommittedIfItsNodeStillThinksThatItLeads) {
+TEST(Terms, ARevocationAppendedByAStaleLeaderIsNotCommitted) {
   StuckLeader trio;
   trio.stuck = 1;
   trio.propose(1, trio.revocations, trio.members.at(1).lessor.term());
@@ -54,7 +54,7 @@ TEST(Terms, NorIsItCommittedIfItsNodeStillThinksThatItLeads) {
 }
 
 // INV-LEASE-2, INV-LEASE-3
-TEST(Terms, TheNewLeaderEndsItOnAllMembers) {
+TEST(Terms, TheNewLeaderRevokesTheLeaseOnAllMembers) {
   StuckLeader trio;
   trio.propose(2, trio.decide(2, {.began = 19'001}), trio.members.at(2).lessor.term());
   for (const auto& [id, its] : trio.members) {

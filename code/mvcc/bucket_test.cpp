@@ -23,7 +23,7 @@ std::map<BucketKey, KeyValue> recordsOf(const Bucket& bucket) {
 }
 
 // INV-DATABASE_FILE-2
-TEST(Bucket, ACopyStaysAsItWasWhileTheStoreGoesOn) {
+TEST(Bucket, ACopyIsUnaffectedByLaterWritesAndCompactions) {
   Store store;
   for (int i = 0; i < 1000; ++i) store.put("k" + std::to_string(i % 10), "old");
   const auto hash = store.hashByRev();
@@ -35,7 +35,7 @@ TEST(Bucket, ACopyStaysAsItWasWhileTheStoreGoesOn) {
   EXPECT_EQ(Store(copy, -1).hashByRev(), hash);
 }
 
-TEST(Bucket, IsWhatAMapWouldBe) {
+TEST(Bucket, MatchesAMapUnderRandomAppendsAndErases) {
   base::Random dice(1);
   Bucket bucket;
   std::map<BucketKey, KeyValue> model;
@@ -61,14 +61,14 @@ TEST(Bucket, IsWhatAMapWouldBe) {
   }
 }
 
-TEST(Bucket, AStoreKnowsItsRevisionThoughTheNewestRecordsAreGone) {
+TEST(Bucket, RestoredRevisionIsAtLeastTheCompactionRevision) {
   Bucket bucket;
   bucket.emplace({.revision = {.main = 2}}, {.key = "a"});
   EXPECT_EQ(Store(bucket, 9).currentRev(), 9);
   EXPECT_EQ(Store(Bucket(), -1).currentRev(), 1);
 }
 
-TEST(Bucket, AStoreFinishesACompactionThatWasBegun) {
+TEST(Bucket, RestoredStoreFinishesAnInterruptedCompaction) {
   Store whole;
   for (const char* value : {"1", "2", "3"}) whole.put("a", value);
   const Store restored(whole.bucket(), 3);

@@ -21,7 +21,7 @@ Store deferringStoreWith(int versions, const std::string& value = "v") {
   return store;
 }
 
-TEST(Slices, ReadsFailAtOnceAndRecordsGoLater) {
+TEST(Slices, CompactedReadsFailBeforeTheRecordsAreRemoved) {
   Store store = deferringStoreWith(10);
   ASSERT_FALSE(store.compact(11));
   EXPECT_EQ(store.range({.key = "a"}, 10).error(), Errc::Compacted);

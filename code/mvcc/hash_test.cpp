@@ -10,7 +10,7 @@ namespace mvcc {
 namespace {
 
 // INV-MVCC-4
-TEST(Hash, IsWhatARealEtcdHas) {
+TEST(Hash, MatchesTheHashesRecordedFromEtcd) {
   Store store;
   std::istringstream lines{std::string(kHistory)};
   std::string line;
@@ -34,7 +34,7 @@ TEST(Hash, IsWhatARealEtcdHas) {
 }
 
 // INV-MVCC-4
-TEST(Hash, IsTheSameForWhoeverCompactedLater) {
+TEST(Hash, DoesNotDependOnWhenTheCompactionRan) {
   Store early;
   Store late;
   for (Store* store : {&early, &late}) {
@@ -52,7 +52,7 @@ TEST(Hash, IsTheSameForWhoeverCompactedLater) {
   EXPECT_EQ(*early.hashByRev(), *late.hashByRev());
 }
 
-TEST(Hash, RefusesWhatARangeRefuses) {
+TEST(Hash, RejectsCompactedAndFutureRevisions) {
   Store store;
   for (const char* value : {"1", "2", "3"}) store.put("a", value);
   ASSERT_FALSE(store.compact(3));

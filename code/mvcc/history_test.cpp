@@ -33,7 +33,7 @@ void compareAll(const Store& store, const Copies& copies) {
 }
 
 // INV-MVCC-1, INV-MVCC-2
-TEST(History, IsWhatCopiesOfEverythingSay) {
+TEST(History, MatchesTheNaiveModelAtEveryRevision) {
   for (std::uint64_t seed = 1; seed <= 100; ++seed) {
     SCOPED_TRACE("seed " + std::to_string(seed));
     base::Random random(seed);

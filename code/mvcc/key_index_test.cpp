@@ -42,7 +42,7 @@ TEST(KeyIndex, HasTheLastPutUntilTheKeyIsDeleted) {
 }
 
 // etcd's keyIndex removes the same changes.
-TEST(KeyIndex, GivesUpWhatNobodyCanAskFor) {
+TEST(KeyIndex, CompactRemovesOnlyChangesThatNoReadNeeds) {
   const struct {
     std::int64_t at;
     std::vector<std::int64_t> gone;
@@ -61,7 +61,7 @@ TEST(KeyIndex, GivesUpWhatNobodyCanAskFor) {
 }
 
 // INV-MVCC-2
-TEST(KeyIndex, AnswersTheSameAfterACompaction) {
+TEST(KeyIndex, CompactDoesNotAffectReadsFromItsRevisionOn) {
   for (std::int64_t compacted = 0; compacted <= 10; ++compacted) {
     KeyIndex some = index();
     (void)some.compact(compacted);

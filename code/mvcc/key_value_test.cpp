@@ -6,7 +6,7 @@
 namespace mvcc {
 namespace {
 
-TEST(KeyValue, HasItsFieldsInOrder) {
+TEST(KeyValue, EncodesFieldsInFieldNumberOrder) {
   const KeyValue kv{.key = "hue",
                     .createRevision = 2,
                     .modRevision = 300,
@@ -22,7 +22,7 @@ TEST(KeyValue, HasItsFieldsInOrder) {
             "\x30\x05");
 }
 
-TEST(KeyValue, LeavesOutWhatIsZeroOrEmpty) {
+TEST(KeyValue, OmitsZeroAndEmptyFields) {
   EXPECT_EQ(KeyValue{.key = "hue"}.encode(), "\x0a\x03hue") << "a tombstone";
   EXPECT_EQ(KeyValue{}.encode(), "");
 }

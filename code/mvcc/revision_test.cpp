@@ -8,14 +8,14 @@ namespace {
 
 using namespace std::string_literals;
 
-TEST(Revision, SomeBytesAsEtcdHasThem) {
+TEST(Revision, EncodingMatchesEtcd) {
   EXPECT_EQ((BucketKey{.revision = {.main = 258, .sub = 3}}.encode()),
             "\0\0\0\0\0\0\1\2_\0\0\0\0\0\0\0\3"s);
   EXPECT_EQ((BucketKey{.revision = {.main = 2}, .isTombstone = true}.encode()),
             "\0\0\0\0\0\0\0\2_\0\0\0\0\0\0\0\0t"s);
 }
 
-TEST(Revision, BytesHaveTheOrderOfChanges) {
+TEST(Revision, EncodedKeysSortInRevisionOrder) {
   const BucketKey inOrder[] = {{.revision = {.main = 2}},
                                {.revision = {.main = 3}, .isTombstone = true},
                                {.revision = {.main = 3, .sub = 1}},

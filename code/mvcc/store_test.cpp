@@ -25,7 +25,7 @@ std::vector<std::string> pairs(const Store& store, const KeyRange& keys,
 }
 
 // INV-MVCC-1
-TEST(Store, SaysWhatAKeyWasBefore) {
+TEST(Store, ReadsAKeyAtAnEarlierRevision) {
   Store store;
   EXPECT_EQ(store.put("colour", "blue"), 2);
   EXPECT_EQ(store.put("colour", "red"), 3);
@@ -37,7 +37,7 @@ TEST(Store, SaysWhatAKeyWasBefore) {
   EXPECT_THAT(pairs(store, kAll, 1), IsEmpty());
 }
 
-TEST(Store, KnowsSinceWhenAKeyIsThereAndHowOftenItWasPut) {
+TEST(Store, TracksCreateRevisionAndVersion) {
   Store store;
   store.put("colour", "blue");
   store.put("size", "small");
@@ -70,7 +70,7 @@ TEST(Store, FindsTheKeysOfARange) {
 }
 
 // INV-MVCC-3
-TEST(Store, TakesOneRevisionForADeletion) {
+TEST(Store, DeleteRangeUsesOneRevision) {
   Store store;
   for (const char* key : {"a", "b", "c"}) store.put(key, "1");
   EXPECT_EQ(store.deleteRange({.key = "a", .end = "c"}), 2);
@@ -79,7 +79,7 @@ TEST(Store, TakesOneRevisionForADeletion) {
   EXPECT_EQ(store.currentRev(), 5) << "nothing has changed";
 }
 
-TEST(Store, RefusesWhatItCantKnow) {
+TEST(Store, RejectsCompactedAndFutureRevisions) {
   Store store;
   for (const char* value : {"1", "2", "3"}) store.put("a", value);
   EXPECT_EQ(store.compact(5).message(), "mvcc: required revision is a future revision");
@@ -92,7 +92,7 @@ TEST(Store, RefusesWhatItCantKnow) {
 }
 
 // INV-MVCC-3
-TEST(Store, GoesOnCountingWhenNothingIsLeft) {
+TEST(Store, RevisionKeepsRisingAfterAllKeysAreCompacted) {
   Store store;
   store.put("a", "1");
   store.put("b", "1");
@@ -101,7 +101,7 @@ TEST(Store, GoesOnCountingWhenNothingIsLeft) {
   EXPECT_EQ(store.put("a", "2"), 5) << "whoever has seen 4 must not see it again";
 }
 
-TEST(Store, KeepsWhatChangedAndNotWhatStayed) {
+TEST(Store, StoresOneRecordPerChange) {
   Store store;
   Copies copies;
   for (int i = 0; i < 1000; ++i) {

@@ -21,14 +21,14 @@ TEST(Together, ChangesHaveOneRevisionAndSeeEachOther) {
   EXPECT_EQ(store.put("c", "3"), 4) << "the next change is on its own again";
 }
 
-TEST(Together, WhatChangesNothingTakesNoRevision) {
+TEST(Together, UsesNoRevisionIfNothingChanges) {
   Store store;
   store.together([&] { store.deleteRange({.key = "nobody"}); });
   EXPECT_EQ(store.currentRev(), 1);
   EXPECT_EQ(store.put("a", "1"), 2);
 }
 
-TEST(Together, TheLastChangeOfAKeyCounts) {
+TEST(Together, TheLastChangeOfAKeyWins) {
   Store store;
   store.put("a", "1");
   store.together([&] {

@@ -19,7 +19,7 @@ using raft::test::disk;
 using raftpb::Message;
 using enum raftpb::MessageType;
 
-TEST(Door, LocalTypesStayOutside) {
+TEST(Door, LocalMessageTypesAreRejected) {
   const NodeId senders[] = {kNone, 1, 2, kLocalAppendThread, kLocalApplyThread};
   for (const raftpb::MessageType type : test::everyType()) {
     if (!isLocalMsg(type)) continue;
@@ -38,7 +38,7 @@ Message harmless(raftpb::MessageType type) {
 }
 
 // etcd#17081: a proxy delivered messages to the wrong node.
-TEST(Door, AMessageForAnotherNodeStaysOutside) {
+TEST(Door, MessageForAnotherNodeIsRejected) {
   for (const raftpb::MessageType type : test::everyType()) {
     if (isLocalMsg(type)) continue;
     Message m = harmless(type);
@@ -48,7 +48,7 @@ TEST(Door, AMessageForAnotherNodeStaysOutside) {
   }
 }
 
-TEST(Door, OnlyWhatIsForAnyTermHasNone) {
+TEST(Door, OnlyTermIndependentTypesMayHaveTermZero) {
   for (const raftpb::MessageType type : test::everyType()) {
     if (isLocalMsg(type)) continue;
     Message m = harmless(type);
@@ -63,7 +63,7 @@ TEST(Door, OnlyWhatIsForAnyTermHasNone) {
 }
 
 // Without validation, each of these messages aborts the node, as it does in etcd.
-TEST(Door, WhatNobodySaysStaysOutside) {
+TEST(Door, MalformedMessagesAreRejected) {
   Application app({.id = 1}, disk({1, 2, 3}));
   EXPECT_EQ(app.node->step({.type = MsgProp, .to = 1, .from = 2}), Errc::StepMalformed)
       << "a proposal of nothing";
@@ -80,7 +80,7 @@ TEST(Door, WhatNobodySaysStaysOutside) {
 
 #if STAGE >= SNAPSHOT
 // Restoring most of these snapshots would abort the node, in some cases at every start.
-TEST(Door, ASnapshotIsOfATermAndOfMembersThatCanBe) {
+TEST(Door, SnapshotNeedsAValidTermAndConfiguration) {
   const auto enters = [](Term term, raftpb::ConfState members) {
     Message m{.type = MsgSnap, .to = 1, .from = 2, .term = 5};
     auto snapshot = std::make_shared<raftpb::Snapshot>();
@@ -95,7 +95,7 @@ TEST(Door, ASnapshotIsOfATermAndOfMembersThatCanBe) {
 }
 #endif
 
-TEST(Door, EntriesFollowEachOther) {
+TEST(Door, AppendedEntriesMustBeConsecutive) {
   struct Case {
     const char* name;
     raftpb::Entries entries;  // after entry 4 of term 2, from the leader of term 5
@@ -133,7 +133,7 @@ TEST(Door, EntriesFollowEachOther) {
 }
 
 // A message type from a later version is accepted, and only its term has an effect.
-TEST(Door, TypesFromTheFutureEnterAndDoNothing) {
+TEST(Door, UnknownTypesOnlyUpdateTheTerm) {
   for (const int number : {24, 25, 256, -1}) {
     Application app({.id = 1}, disk({1, 2, 3}));
     const auto type = static_cast<raftpb::MessageType>(number);
@@ -143,7 +143,7 @@ TEST(Door, TypesFromTheFutureEnterAndDoNothing) {
   }
 }
 
-TEST(Door, ARefusalChangesNothing) {
+TEST(Door, RejectedMessageLeavesTheNodeUnchanged) {
   Application app({.id = 1}, disk({1, 2, 3}));
   const Message refused[] = {
       {.type = MsgHup, .to = 1, .from = kLocalAppendThread},

@@ -130,7 +130,7 @@ std::string blow(std::uint64_t seed, const Config& usual = {}) {
 }
 
 // INV-MEMBERSHIP-1
-TEST(MembershipStorm, NothingThatWasAppliedIsContradicted) {
+TEST(MembershipStorm, AppliedEntriesAndLeadersNeverConflict) {
   for (std::uint64_t seed = 1; seed <= base::rounds(150u); ++seed) {
     EXPECT_EQ(blow(seed), "") << "seed " << seed;
   }
@@ -138,7 +138,7 @@ TEST(MembershipStorm, NothingThatWasAppliedIsContradicted) {
 
 // Shows why a change must wait for the previous one: without that rule, about one seed in
 // a hundred produces two disjoint majorities.
-TEST(MembershipStorm, ChangesThatDoNotWaitForEachOtherAreFoundOut) {
+TEST(MembershipStorm, OverlappingChangesViolateSafety) {
   std::uint64_t seed = 1;
   while (seed <= 1000 && blow(seed, {.disableConfChangeValidation = true}).empty()) {
     ++seed;

@@ -39,7 +39,7 @@ Message heartbeatAnswer(NodeId from, Term term) {
 // The leader's quorum check.
 
 // INV-PREVOTE-3
-TEST(CheckQuorum, ALeaderThatAMajorityAnswersStays) {
+TEST(CheckQuorum, LeaderStaysIfAMajorityResponds) {
   Machine p = leaderOf(disk({1, 2, 3, 4, 5}));
   for (int ticks = 0; ticks < 10 * kElectionTick; ++ticks) {
     step(p, heartbeatAnswer(2, p.raft.term()));
@@ -51,7 +51,7 @@ TEST(CheckQuorum, ALeaderThatAMajorityAnswersStays) {
 }
 
 // INV-PREVOTE-3
-TEST(CheckQuorum, ALeaderThatAMinorityAnswersStepsDown) {
+TEST(CheckQuorum, LeaderStepsDownIfOnlyAMinorityResponds) {
   Machine p = leaderOf(disk({1, 2, 3, 4, 5}));
   const HardState before = p.raft.hardState();
   for (int ticks = 0; ticks < kElectionTick; ++ticks) {
@@ -66,7 +66,7 @@ TEST(CheckQuorum, ALeaderThatAMinorityAnswersStepsDown) {
 }
 
 // INV-PREVOTE-3
-TEST(CheckQuorum, AnswersFromBeforeTheLastCheckDoNotCount) {
+TEST(CheckQuorum, ResponsesBeforeTheLastCheckDoNotCount) {
   Machine p = leaderOf(disk({1, 2, 3}));
   step(p, heartbeatAnswer(2, p.raft.term()));
   tick(p.raft, 2 * kElectionTick - 1);
@@ -75,7 +75,7 @@ TEST(CheckQuorum, AnswersFromBeforeTheLastCheckDoNotCount) {
   EXPECT_EQ(p.raft.state(), StateFollower);
 }
 
-TEST(CheckQuorum, AnswersOfLearnersKeepNobodyInOffice) {
+TEST(CheckQuorum, LearnerResponsesDoNotCount) {
   Machine p = leaderOf(diskOf({1, 2}, {3}));
   step(p, heartbeatAnswer(3, p.raft.term()));
   tick(p.raft, kElectionTick);
@@ -88,7 +88,7 @@ TEST(CheckQuorum, ALeaderAloneIsItsOwnMajority) {
   EXPECT_EQ(p.raft.state(), StateLeader);
 }
 
-TEST(CheckQuorum, WithoutItALeaderNeverDoubts) {
+TEST(CheckQuorum, LeaderNeverStepsDownIfDisabled) {
   Machine p({.id = 1}, disk({1, 2, 3}));
   become(p, StateLeader);
   tick(p.raft, 10 * kElectionTick);
@@ -98,7 +98,7 @@ TEST(CheckQuorum, WithoutItALeaderNeverDoubts) {
 // The lease, as voters enforce it.
 
 // INV-PREVOTE-4
-TEST(CheckQuorum, WhoeverHearsItsLeaderIgnoresCandidates) {
+TEST(CheckQuorum, FollowerIgnoresCandidatesDuringTheLease) {
   for (const MessageType type : {MessageType::MsgVote, MessageType::MsgPreVote}) {
     Machine p({.id = 2, .electionTick = kElectionTick, .checkQuorum = true},
               disk({1, 2, 3}));
@@ -139,7 +139,7 @@ TEST(CheckQuorum, ALeaderIsReplacedWhenAMajorityHasWaitedLongEnough) {
   EXPECT_EQ(cluster[3].state(), StateLeader);
 }
 
-TEST(CheckQuorum, AVoterThatMayNotStandHearsTheLeaderAllTheSame) {
+TEST(CheckQuorum, NodeOutsideItsOwnConfigStillVotesAndFollows) {
   // Node 2 is not in its own configuration. Its timer still runs, so no lease blocks it.
   Machine p({.id = 2, .electionTick = kElectionTick, .checkQuorum = true}, disk({1}));
   tick(p.raft, kElectionTick);
@@ -151,7 +151,7 @@ TEST(CheckQuorum, AVoterThatMayNotStandHearsTheLeaderAllTheSame) {
 
 // Without preVote, a partitioned node returns with a higher term. The others ignore its
 // vote requests and it cannot follow their leader, so its response deposes the leader.
-TEST(CheckQuorum, WithoutPreVoteWhoeverComesBackDeposesTheLeader) {
+TEST(CheckQuorum, WithoutPreVoteARejoiningNodeDeposesTheLeader) {
   Cluster cluster(3, {.checkQuorum = true});
   cluster.campaign(1);
   cluster.isolate(3);
@@ -170,7 +170,7 @@ TEST(CheckQuorum, WithoutPreVoteWhoeverComesBackDeposesTheLeader) {
 
 // The leader's view of the lease outlasts the voters': a response counts until the check
 // after next, but the voters wait for only one timeout.
-TEST(CheckQuorum, ALeaderMayBeReplacedForATimeoutBeforeItKnows) {
+TEST(CheckQuorum, ReplacedLeaderMayRemainForOneTimeout) {
   Cluster cluster(3, {.electionTick = kElectionTick, .checkQuorum = true});
   cluster.campaign(1);  // all timers start now, and all nodes have responded
   cluster.isolate(1);
@@ -203,7 +203,7 @@ TEST(ForgetLeader, AMajorityThatForgetsElectsAtOnce) {
   EXPECT_EQ(cluster[3].state(), StateLeader) << "without a tick";
 }
 
-TEST(ForgetLeader, OneAloneDeposesNobody) {
+TEST(ForgetLeader, OneFollowerAloneCannotDeposeTheLeader) {
   Cluster cluster(3, careful());
   cluster.campaign(1);
   forget(cluster, 3);

@@ -32,7 +32,7 @@ struct Hint {
   EntryId next;
 };
 
-TEST(Append, HintsWhereTheLogsMayMeet) {
+TEST(Append, RejectionHintSelectsTheNextProbe) {
   const Hint cases[] = {
       {"the follower lacks the last entries",
        {1, 1, 1, 4, 5},
@@ -143,7 +143,7 @@ History randomHistory(base::Random& random) {
 // INV-REPLICATION-1
 // Hints skip only entries that cannot match, so probing ends exactly at the last common
 // entry. It takes at most one rejection per term in the leader's log.
-TEST(Append, HintsNeverSkipThePlaceWhereTheLogsMeet) {
+TEST(Append, HintsNeverSkipTheLastMatchingEntry) {
   base::Random random(12);
   for (int turn = 0; turn < base::rounds(3000); ++turn) {
     History history = randomHistory(random);
@@ -201,7 +201,7 @@ class CountedLog final : public Storage {
 };
 
 // Any former follower can send a stale rejection, and the network can duplicate it.
-TEST(Append, ALateRefusalCostsNoSearch) {
+TEST(Append, StaleRejectionDoesNotSearchTheLog) {
   const std::vector<Term> fives(1000, 5);
   const auto counted =
       std::make_shared<CountedLog>(disk({1, 2}, logOf(fives), {.term = 5}));

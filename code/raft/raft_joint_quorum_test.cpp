@@ -72,7 +72,7 @@ TEST(Joint, AReadIsConfirmedByBothHalves) {
   EXPECT_TRUE(confirmedBy(2));
 }
 
-TEST(Joint, ALeaderThatOneHalfDoesNotAnswerStepsDown) {
+TEST(Joint, LeaderStepsDownIfOneHalfDoesNotRespond) {
   for (const bool bothAnswer : {false, true}) {
     Application app = leaderInBetween({.checkQuorum = true});
     for (int i = 0; i < 3 * Config().electionTick; ++i) {
@@ -93,7 +93,7 @@ TEST(Joint, ALeaderThatOneHalfDoesNotAnswerStepsDown) {
 // applied, so it arrives with a commit index that covers the change. A node does not
 // campaign until it has applied its committed changes.
 // INV-JOINT-1
-TEST(Joint, WhoeverHasTheWayOutDoesNotCampaignAmongTheOldVoters) {
+TEST(Joint, NodeWithTheLeaveEntryNeverCampaignsInTheOldConfig) {
   Application app({.id = 2}, diskOf({1, 2, 3}, {}));
   Message m{.type = MsgApp, .to = 2, .from = 1, .term = 1, .logTerm = 1, .index = 1};
   const ConfChangeV2 change{.changes = {voter(4), voter(5), gone(2), gone(3)}};
@@ -140,7 +140,7 @@ bool decides(unsigned set, const Voters& voters) {
 // Checks every pair of voter sets and every group of agreeing nodes. Without the joint
 // configuration, two disjoint groups could both decide.
 // INV-JOINT-1
-TEST(JointProperty, WhoeverDecidesInBetweenLeavesNoMajorityOfEitherHalf) {
+TEST(JointProperty, JointQuorumIntersectsEveryMajorityOfEitherHalf) {
   int besideEachOther = 0;
   for (unsigned pair = 0; pair < kSets * kSets; ++pair) {
     const quorum::JointConfig voters = {votersOf(pair % kSets), votersOf(pair / kSets)};

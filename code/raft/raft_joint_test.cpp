@@ -20,7 +20,7 @@ using Kinds = std::vector<std::string>;
 // ---- simple or joint change ----
 
 // etcd: TestRawNodeProposeAndConfChange.
-TEST(Joint, OneChangeIsMadeAtOnceAndSeveralGoTheLongWay) {
+TEST(Joint, OneChangeIsSimpleAndSeveralUseJointConsensus) {
   struct Row {
     ConfChangeTransition transition;
     std::vector<ConfChangeSingle> changes;
@@ -60,7 +60,7 @@ TEST(Joint, OneChangeIsMadeAtOnceAndSeveralGoTheLongWay) {
 // ---- no other change while joint ----
 
 // INV-JOINT-2
-TEST(Joint, InBetweenOnlyTheWayOutIsTaken) {
+TEST(Joint, OnlyLeavingIsAcceptedWhileJoint) {
   Application app = leaderInBetween();
   const Index first = app.storage->lastIndex() + 1;
   propose(app, {voter(6)});
@@ -77,7 +77,7 @@ TEST(Joint, InBetweenOnlyTheWayOutIsTaken) {
 // Such a change would enter a joint configuration a second time.
 // etcd: TestLeaveJoint.
 // INV-JOINT-2
-TEST(Joint, AnEmptyChangeThatNamesATransitionIsNoWayOut) {
+TEST(Joint, EmptyChangeWithATransitionDoesNotLeave) {
   for (const ConfChangeTransition transition : {kImplicit, kExplicit}) {
     Application app = leaderInBetween();
     const Index first = app.storage->lastIndex() + 1;
@@ -88,7 +88,7 @@ TEST(Joint, AnEmptyChangeThatNamesATransitionIsNoWayOut) {
   }
 }
 
-TEST(JointDeathTest, WhoeverAppliesItStops) {
+TEST(JointDeathTest, EnteringAJointConfigTwiceAborts) {
   Application app = leaderInBetween();
   EXPECT_DEATH(std::ignore = app.node->applyConfChange({.transition = kImplicit}),
                "config is already joint");
@@ -96,7 +96,7 @@ TEST(JointDeathTest, WhoeverAppliesItStops) {
 
 // A later version may add a fourth transition. A node that guessed its meaning could
 // compute different quorums.
-TEST(JointDeathTest, NobodyGuessesWhatATransitionMeans) {
+TEST(JointDeathTest, UnknownTransitionAborts) {
   Application app = leaderOf({1, 2, 3});
   const auto unknown = static_cast<ConfChangeTransition>(7);
   EXPECT_DEATH(std::ignore = app.node->applyConfChange(
@@ -104,7 +104,7 @@ TEST(JointDeathTest, NobodyGuessesWhatATransitionMeans) {
                "unexpected conf type");
 }
 
-TEST(Joint, OutsideOfAChangeThereIsNothingToLeave) {
+TEST(Joint, EmptyChangeIsIgnoredWhenNotJoint) {
   Application app = leaderOf({1, 2, 3});
   const Index first = app.storage->lastIndex() + 1;
   proposeWayOut(app);
@@ -116,7 +116,7 @@ TEST(Joint, OutsideOfAChangeThereIsNothingToLeave) {
 // ---- leaving the joint configuration ----
 
 // INV-JOINT-3
-TEST(Joint, TheWayOutIsProposedOnceAndSentAtOnce) {
+TEST(Joint, LeaveEntryIsProposedOnceAndSentImmediately) {
   Application app = leaderOf({1, 2, 3});
   const Index first = app.storage->lastIndex() + 1;
   propose(app, {voter(4), gone(3)});
@@ -144,7 +144,7 @@ TEST(Joint, TheWayOutIsProposedOnceAndSentAtOnce) {
 // before the next election. etcd used to get stuck in this case (etcd#12136).
 // etcd: TestRawNodeJointAutoLeave.
 // INV-JOINT-3
-TEST(Joint, WhoeverLeadsNextLeavesWhatAnotherEntered) {
+TEST(Joint, NextLeaderLeavesTheJointConfig) {
   Application app = leaderOf({1, 2, 3});
   propose(app, {voter(4), gone(3)});
   app.settle();
@@ -169,7 +169,7 @@ TEST(Joint, WhoeverLeadsNextLeavesWhatAnotherEntered) {
 }
 
 // INV-JOINT-3
-TEST(Joint, ANodeThatCrashesInBetweenIsInBetweenWhenItStarts) {
+TEST(Joint, JointConfigSurvivesARestart) {
   Application app = leaderOf({1, 2, 3});
   propose(app, {voter(4), learner(3)});
   agree(app, {2});
@@ -181,7 +181,7 @@ TEST(Joint, ANodeThatCrashesInBetweenIsInBetweenWhenItStarts) {
 }
 
 // During a leadership transfer the leader drops all proposals, including its own.
-TEST(Joint, TheWayOutWaitsWhileLeadershipIsHandedOver) {
+TEST(Joint, AutoLeaveWaitsDuringALeadershipTransfer) {
   Application app = leaderOf({1, 2, 3});
   const Index first = app.storage->lastIndex() + 1;
   propose(app, {voter(4), gone(3)});
@@ -201,7 +201,7 @@ TEST(Joint, TheWayOutWaitsWhileLeadershipIsHandedOver) {
 // ---- removed and demoted voters ----
 
 // INV-JOINT-4
-TEST(Joint, AVoterThatIsDemotedCountsUntilTheWayOut) {
+TEST(Joint, DemotedVoterCountsUntilTheJointConfigIsLeft) {
   Application app = leaderOf({1, 2, 3});
   propose(app, {voter(4), learner(3)}, kExplicit);
   agree(app, {2});
@@ -218,7 +218,7 @@ TEST(Joint, AVoterThatIsDemotedCountsUntilTheWayOut) {
 }
 
 // INV-JOINT-4
-TEST(Joint, ALeaderThatLeavesLeadsUntilTheWayOut) {
+TEST(Joint, RemovedLeaderLeadsUntilTheJointConfigIsLeft) {
   Application app = leaderOf({1, 2, 3});
   propose(app, {voter(4), gone(1)}, kExplicit);
   agree(app, {2});
@@ -232,7 +232,7 @@ TEST(Joint, ALeaderThatLeavesLeadsUntilTheWayOut) {
 
 // The transfer must happen in the joint configuration: afterwards the old leader accepts
 // no proposals, and beforehand the next leader is not a voter.
-TEST(Joint, ALeaderThatLeavesHandsOverToWhoeverComes) {
+TEST(Joint, RemovedLeaderCanTransferToAnIncomingVoter) {
   Application app = leaderOf({1, 2, 3}, {4});
   propose(app, {voter(4), gone(1)}, kExplicit);
   agree(app, {2, 4});

@@ -55,7 +55,7 @@ TEST(Membership, ASecondChangeWaitsUntilTheFirstIsApplied) {
 
 // A proposal may have several entries. The pending index must be that of the change, not
 // that of the proposal's first entry.
-TEST(Membership, TheChangeThatIsWaitedForIsFoundByItsPlace) {
+TEST(Membership, PendingIndexIsTheChangesOwnIndexInABatch) {
   Application app = leaderOf({1, 2, 3});
   Message m{.type = MsgProp};
   m.entries = {{.data = "a"}, entryOf(add(4)), {.data = "b"}, entryOf(add(5))};
@@ -75,7 +75,7 @@ TEST(Membership, TheChangeThatIsWaitedForIsFoundByItsPlace) {
 // Accepting a second change now would put two changes in flight.
 // etcd: TestNewLeaderPendingConfig.
 // INV-MEMBERSHIP-2
-TEST(Membership, ANewLeaderTakesNoChangeBeforeItHasAppliedWhatItFound) {
+TEST(Membership, NewLeaderAcceptsNoChangeUntilItsLogIsApplied) {
   for (const std::vector<Term>& found : {std::vector<Term>{}, std::vector<Term>{1, 1}}) {
     Application app({.id = 1}, disk({1, 2, 3}, logOf(found)));
     std::ignore = app.node->step(heartbeat(2, 1, 1));
@@ -100,7 +100,7 @@ TEST(Membership, ANewLeaderTakesNoChangeBeforeItHasAppliedWhatItFound) {
 // The second change arrives with a commit index that covers the first. A node therefore
 // never campaigns with a configuration that is two changes old.
 // INV-MEMBERSHIP-3
-TEST(Membership, NobodyCampaignsWithAChangeToApply) {
+TEST(Membership, NodeDoesNotCampaignWithAnUnappliedChange) {
   const auto append = [](EntryId before, Entry entry, Index commit) {
     entry.term = 1;
     entry.index = before.index + 1;
@@ -129,7 +129,7 @@ TEST(Membership, NobodyCampaignsWithAChangeToApply) {
 // The storage must persist a Ready atomically. Node 3 received the second change with a
 // commit index that covers the first. Its disk kept the entry but lost the commit index,
 // so node 3 counts three voters while the others count five.
-TEST(Membership, WhoeverLosesTheNewsOfACommitMayLeadBesideAnother) {
+TEST(Membership, LostCommitIndexAllowsTwoLeadersInOneTerm) {
   std::vector<Entry> changes{entryOf(add(4)), entryOf(add(5))};
   changes[0].term = changes[1].term = 1;
   changes[0].index = 1;
@@ -148,7 +148,7 @@ TEST(Membership, WhoeverLosesTheNewsOfACommitMayLeadBesideAnother) {
   EXPECT_EQ(behind.node->term(), ahead.node->term());
 }
 
-TEST(Membership, WithoutValidationEveryChangeIsTaken) {
+TEST(Membership, WithoutValidationEveryChangeIsAccepted) {
   Application app = leaderOf({1, 2, 3}, {}, {.disableConfChangeValidation = true});
   EXPECT_EQ(app.node->proposeConfChange(add(4)), Error());
   EXPECT_EQ(app.node->proposeConfChange(add(5)), Error());
@@ -156,7 +156,7 @@ TEST(Membership, WithoutValidationEveryChangeIsTaken) {
   EXPECT_EQ(members(app), "voters=(1 2 3 4 5)");
 }
 
-TEST(Membership, WhatIsIgnoredIsToldWithItsReason) {
+TEST(Membership, IgnoredChangeIsLoggedWithItsReason) {
   std::string lines;
   const auto logger = [&](Level, const std::string& line) { lines += line + "\n"; };
   Application app = leaderOf({1, 2, 3}, {}, {.logger = logger});
@@ -172,7 +172,7 @@ TEST(Membership, WhatIsIgnoredIsToldWithItsReason) {
 // ---- what a change does ----
 
 // etcd: TestAddNode, TestAddLearner, TestRemoveNode, TestRemoveLearner.
-TEST(Membership, EveryKindOfChange) {
+TEST(Membership, EachChangeTypeYieldsTheExpectedConfig) {
   const std::vector<std::pair<ConfChangeV2, std::string>> kChanges = {
       {add(4), "voters=(1 2 3 4) learners=(9)"},
       {add(9), "voters=(1 2 3 9)"},
@@ -193,14 +193,14 @@ TEST(Membership, EveryKindOfChange) {
   }
 }
 
-TEST(MembershipDeathTest, TheLastVoterStays) {
+TEST(MembershipDeathTest, RemovingTheLastVoterAborts) {
   Application app = leaderOf({1}, {2});
   EXPECT_DEATH(std::ignore = app.node->applyConfChange(removeNode(1)),
                "removed all voters");
 }
 
 // etcd's server cancels an already committed change by setting its node ID to 0.
-TEST(Membership, AChangeThatNamesNobodyChangesNothing) {
+TEST(Membership, ChangeWithNodeIdZeroHasNoEffect) {
   Application app = leaderOf({1, 2, 3});
   std::ignore = app.node->applyConfChange(removeNode(kNone));
   EXPECT_EQ(members(app), "voters=(1 2 3)");
@@ -219,7 +219,7 @@ TEST(Membership, TheSameNodeMayBeAddedTwice) {
 }
 
 // Otherwise the new member would wait for up to one heartbeat interval.
-TEST(Membership, WhoeverIsNewIsSpokenToAtOnce) {
+TEST(Membership, NewMemberIsProbedImmediately) {
   Application app = leaderOf({1, 2, 3});
   EXPECT_EQ(app.node->proposeConfChange(addLearner(4)), Error());
   app.settle();
@@ -235,7 +235,7 @@ TEST(Membership, WhoeverIsNewIsSpokenToAtOnce) {
 }
 
 // A new member has had no time to respond yet. etcd: TestAddNodeCheckQuorum.
-TEST(Membership, WhoeverIsNewHasAnElectionTimeoutToAnswer) {
+TEST(Membership, NewMemberHasAnElectionTimeoutToRespond) {
   Application app = leaderOf({1}, {}, {.checkQuorum = true});
   const int timeout = static_cast<int>(Config().electionTick);
   for (int i = 0; i < timeout - 1; ++i) app.node->tick();
@@ -252,7 +252,7 @@ TEST(Membership, WhoeverIsNewHasAnElectionTimeoutToAnswer) {
 
 // etcd: TestLearnerPromotion.
 // INV-MEMBERSHIP-4
-TEST(Membership, ALearnerHasEverythingAndCountsForNothing) {
+TEST(Membership, LearnerDoesNotCountTowardsTheQuorum) {
   Application app = leaderOf({1, 2}, {3});
   std::ignore = app.node->propose("a");
   agree(app, {3});
@@ -269,7 +269,7 @@ TEST(Membership, ALearnerHasEverythingAndCountsForNothing) {
   EXPECT_EQ(app.applied.back().data, "b") << "two voters of three";
 }
 
-TEST(Membership, ALearnerCampaignsWhenItWasPromotedAndKnowsIt) {
+TEST(Membership, LearnerCampaignsOnlyAfterApplyingItsPromotion) {
   Application app({.id = 3}, diskOf({1, 2}, {3}));
   std::ignore = app.node->campaign();
   EXPECT_EQ(app.node->term(), 0U);
@@ -281,7 +281,7 @@ TEST(Membership, ALearnerCampaignsWhenItWasPromotedAndKnowsIt) {
 // ---- removed members ----
 
 // etcd: TestCommitAfterRemoveNode.
-TEST(Membership, FewerVotersNeedFewerCopies) {
+TEST(Membership, RemovingAVoterCanCommitPendingEntries) {
   Application app = leaderOf({1, 2});
   std::ignore = app.node->proposeConfChange(removeNode(2));
   app.settle();
@@ -297,7 +297,7 @@ TEST(Membership, FewerVotersNeedFewerCopies) {
 
 // The removed leader commits its pending entries, but does not count towards the quorum.
 // INV-MEMBERSHIP-4
-TEST(Membership, ARemovedLeaderLeadsOnAndCountsForNothing) {
+TEST(Membership, RemovedLeaderRemainsButIsNotInTheQuorum) {
   Application app = leaderOf({1, 2, 3});
   std::ignore = app.node->proposeConfChange(removeNode(1));
   app.settle();
@@ -316,7 +316,7 @@ TEST(Membership, ARemovedLeaderLeadsOnAndCountsForNothing) {
   EXPECT_EQ(app.applied.back().data, "before");
 }
 
-TEST(Membership, ALeaderStepsDownIfThatIsAskedFor) {
+TEST(Membership, LeaderStepsDownOnRemovalIfConfigured) {
   for (const ConfChangeV2& leaves : {removeNode(1), addLearner(1)}) {
     for (const bool stepsDown : {false, true}) {
       Application app = leaderOf({1, 2, 3}, {}, {.stepDownOnRemoval = stepsDown});
@@ -329,7 +329,7 @@ TEST(Membership, ALeaderStepsDownIfThatIsAskedFor) {
 }
 
 // etcd: TestLeaderTransferRemoveNode, TestLeaderTransferDemoteNode.
-TEST(Membership, NobodyHandsOverToWhoeverIsNoVoterAnyMore) {
+TEST(Membership, RemovingOrDemotingTheTransfereeAbortsTheTransfer) {
   for (const ConfChangeV2& leaves : {removeNode(3), addLearner(3)}) {
     Application app = leaderOf({1, 2, 3});
     app.node->transferLeader(3);

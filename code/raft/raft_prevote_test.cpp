@@ -58,7 +58,7 @@ std::vector<Message> answersTo(Machine& machine, Message request) {
 // Requesting pre-votes.
 
 // INV-PREVOTE-1
-TEST(PreVote, AskingBeginsNoTermAndSpendsNoVote) {
+TEST(PreVote, RequestChangesNeitherTermNorVote) {
   Machine p = askingMachine({1, 4}, {.term = 4, .vote = 2});
   const HardState before = p.raft.hardState();
   step(p, hup(1));
@@ -70,7 +70,7 @@ TEST(PreVote, AskingBeginsNoTermAndSpendsNoVote) {
 }
 
 // INV-PREVOTE-1
-TEST(PreVote, HoweverOftenANodeAsksItsTermStays) {
+TEST(PreVote, RepeatedRequestsDoNotIncreaseTheTerm) {
   Cluster cluster(3, asking());
   cluster.isolate(3);
   for (int ticks = 0; ticks < 1000; ++ticks) {
@@ -81,7 +81,7 @@ TEST(PreVote, HoweverOftenANodeAsksItsTermStays) {
   EXPECT_EQ(cluster[3].term(), 0u);
 }
 
-TEST(PreVote, ALeaderDoesNotAsk) {
+TEST(PreVote, LeaderDoesNotStartAPreElection) {
   Cluster cluster(3, asking());
   cluster.campaign(1);
   cluster.campaign(1);
@@ -109,7 +109,7 @@ TEST(PreVote, AnsweringChangesNothingInAnyRole) {
 }
 
 // INV-PREVOTE-1
-TEST(PreVote, AnsweringDoesNotCalmTheVoter) {
+TEST(PreVote, GrantingDoesNotResetTheElectionTimer) {
   Machine p = askingMachine();
   p.raft.setRandomizedElectionTimeout(10);
   tick(p.raft, 9);
@@ -148,7 +148,7 @@ TEST(PreVote, ForTheVotersOwnTermItsVoteCountsToo) {
 
 // Winning a pre-election.
 
-TEST(PreVote, OnlyWhoeverReachesAMajorityBeginsATerm) {
+TEST(PreVote, TermIncreasesOnlyWithAMajorityOfPreVotes) {
   struct Case {
     int size;
     std::vector<NodeId> down;
@@ -168,7 +168,7 @@ TEST(PreVote, OnlyWhoeverReachesAMajorityBeginsATerm) {
   }
 }
 
-TEST(PreVote, ASingleNodeLeadsWhenItsTwoAnswersAreWritten) {
+TEST(PreVote, SingleNodeLeadsAfterItsOwnResponsesAreWritten) {
   Machine p({.id = 1, .preVote = true}, disk({1}));
   step(p, hup(1));
   EXPECT_EQ(p.raft.state(), StatePreCandidate);
@@ -185,7 +185,7 @@ TEST(PreVote, EveryNodeCanBeLeaderInItsTurn) {
   EXPECT_EQ(cluster[1].term(), 4u);
 }
 
-TEST(PreVote, ItsOwnYesIsNoVote) {
+TEST(PreVote, OwnLatePreVoteDoesNotCountAsAVote) {
   // The node's own pre-vote is still waiting for the disk when the others grant theirs.
   Machine p = askingMachine();
   step(p, hup(1));
@@ -200,7 +200,7 @@ TEST(PreVote, ItsOwnYesIsNoVote) {
   EXPECT_EQ(votesOf(p.raft), (std::map<NodeId, bool>{{1, true}}));
 }
 
-TEST(PreVote, AVoteThatComesLateIsNoYes) {
+TEST(PreVote, LateVoteDoesNotCountAsAPreVote) {
   Machine p = askingMachine();
   step(p, hup(1));
   step(p, preVoteAnswer(2, 1, 1, true));
@@ -214,7 +214,7 @@ TEST(PreVote, AVoteThatComesLateIsNoYes) {
   EXPECT_TRUE(votesOf(p.raft).empty());
 }
 
-TEST(PreVote, ItsOwnAnswerOfALostPreElectionIsWorthNothing) {
+TEST(PreVote, OwnPreVoteIsIgnoredAfterALeaderAppears) {
   Machine p = askingMachine();
   step(p, hup(1));
   step(p, heartbeat(2, 1, 1));
@@ -223,7 +223,7 @@ TEST(PreVote, ItsOwnAnswerOfALostPreElectionIsWorthNothing) {
   EXPECT_EQ(p.raft.lead(), 2u);
 }
 
-TEST(PreVote, BothMayHearYesAndThenSplitTheVotes) {
+TEST(PreVote, TwoPreElectionWinnersCanSplitTheVote) {
   Cluster cluster(3, asking());
   cluster.campaign(1);
   cluster.isolate(1);
@@ -240,7 +240,7 @@ TEST(PreVote, BothMayHearYesAndThenSplitTheVotes) {
 
 // Losing a pre-election.
 
-TEST(PreVote, WhoeverWouldLoseBeginsNoTerm) {
+TEST(PreVote, LosingPreCandidateKeepsItsTerm) {
   Cluster cluster(asking(), {{1, 1}, {1, 1}, {1}});
   cluster.campaign(3);
   for (const NodeId id : {1u, 2u, 3u}) {
@@ -249,7 +249,7 @@ TEST(PreVote, WhoeverWouldLoseBeginsNoTerm) {
   }
 }
 
-TEST(PreVote, ADuelIsLostWithoutHarm) {
+TEST(PreVote, DuelingPreCandidateDoesNotDisruptTheLeader) {
   // Nodes 1 and 3 cannot reach each other. Node 2 receives node 1's request first.
   Cluster cluster(3, asking());
   cluster.cut(1, 3);
@@ -266,7 +266,7 @@ TEST(PreVote, ADuelIsLostWithoutHarm) {
 // Rejoining after a partition.
 
 // INV-PREVOTE-2
-TEST(PreVote, WhoeverComesBackDeposesNobody) {
+TEST(PreVote, RejoiningNodeDoesNotDeposeTheLeader) {
   for (const bool wroteMeanwhile : {false, true}) {
     Cluster cluster(3, careful());
     cluster.campaign(1);
@@ -289,7 +289,7 @@ TEST(PreVote, WhoeverComesBackDeposesNobody) {
 
 // Nodes 1, 2 and 3 stay connected. Nodes 4 and 5 are isolated at random times.
 // INV-PREVOTE-2
-TEST(PreVote, NothingThatAMinorityGoesThroughMovesTheLeader) {
+TEST(PreVote, FlappingMinorityNeverDeposesTheLeader) {
   int asked = 0;
   for (std::uint64_t seed = 1; seed <= 10; ++seed) {
     Config config = careful();
@@ -313,7 +313,7 @@ TEST(PreVote, NothingThatAMinorityGoesThroughMovesTheLeader) {
 }
 
 // Without checkQuorum, voters grant pre-votes even if they have a live leader.
-TEST(PreVote, AloneItStopsOnlyTheOneWhoseLogIsBehind) {
+TEST(PreVote, WithoutCheckQuorumOnlyAStaleLogIsRejected) {
   for (const bool wroteMeanwhile : {false, true}) {
     Cluster cluster(3, asking());
     cluster.campaign(1);
@@ -328,7 +328,7 @@ TEST(PreVote, AloneItStopsOnlyTheOneWhoseLogIsBehind) {
   }
 }
 
-TEST(PreVote, WhoeverAsksHasLetGoOfItsLeader) {
+TEST(PreVote, PreCandidateNoLongerHonoursTheLease) {
   Cluster cluster(3, careful());
   cluster.campaign(1);
   cluster.isolate(1);

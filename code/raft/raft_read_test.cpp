@@ -68,7 +68,7 @@ TEST(Read, ALeaderThatWasReplacedAnswersNoRead) {
   EXPECT_EQ(answers(cluster, 1), "y@3") << "the next goes to the new leader";
 }
 
-TEST(Read, IsAnsweredWithTheCommitIndexWhoeverAsks) {
+TEST(Read, ReturnsTheCommitIndexOnEveryNode) {
   for (const Config& config : {Config(), leaseBased()}) {
     Cluster cluster(3, config);
     cluster.campaign(1);
@@ -83,7 +83,7 @@ TEST(Read, IsAnsweredWithTheCommitIndexWhoeverAsks) {
 }
 
 // With one voter no heartbeat is needed, and the learner still gets a response.
-TEST(Read, ALearnerMayAskAndIsNotAsked) {
+TEST(Read, LearnerCanReadButDoesNotConfirmReads) {
   Machine leader({.id = 1}, diskOf({1}, {2}));
   Machine learner({.id = 2}, diskOf({1}, {2}));
   const auto tell = [](Machine& to, const std::vector<Message>& said) {
@@ -131,7 +131,7 @@ TEST(Read, ANewLeaderWaitsForTheFirstCommitOfItsTerm) {
 // INV-READ_INDEX-2
 // raft#105: entry 2 was committed and acknowledged, and the power failed before the new
 // commit index was durable. A single etcd voter would return index 1.
-TEST(Read, ASingleVoterWaitsForItTooAfterARestart) {
+TEST(Read, RestartedSingleVoterWaitsForItsFirstCommit) {
   Application app({.id = 1},
                   disk({1}, logOf({1, 1}), {.term = 1, .vote = 1, .commit = 1}));
   std::ignore = app.node->campaign();
@@ -145,7 +145,7 @@ TEST(Read, ASingleVoterWaitsForItTooAfterARestart) {
 
 // etcd#20418. Read A is sent twice, and the responses to its first heartbeats are
 // delayed. They reach a leader that has since been replaced and has received read B.
-TEST(Read, ALateAnswerConfirmsNoReadThatCameAfterIt) {
+TEST(Read, LateHeartbeatResponseConfirmsNoLaterRead) {
   Cluster cluster(3);
   cluster.campaign(1);
   std::vector<Message> late;
@@ -196,7 +196,7 @@ TEST(Read, OneRoundOfHeartbeatsConfirmsManyReads) {
 }
 
 // The requesting thread may not know that its node is no longer the leader.
-TEST(Read, AnOldLeaderPassesQuestionsOn) {
+TEST(Read, FormerLeaderForwardsRequests) {
   Cluster cluster(3);
   cluster.campaign(1);
   cluster.campaign(3);
@@ -205,7 +205,7 @@ TEST(Read, AnOldLeaderPassesQuestionsOn) {
   EXPECT_EQ(answers(cluster, 3), "y@2") << "even to the leader itself";
 }
 
-TEST(Read, WithoutALeaderAQuestionIsLost) {
+TEST(Read, RequestIsDroppedWithoutALeader) {
   std::string log;
   Config config{.id = 1};
   config.logger = [&](Level, const std::string& line) { log += line + "\n"; };
@@ -219,7 +219,7 @@ TEST(Read, WithoutALeaderAQuestionIsLost) {
   EXPECT_EQ(answers(machine.raft.readStates()), "");
 }
 
-TEST(Read, WhatHasNoContextIsNoQuestionAndNoAnswer) {
+TEST(Read, MessagesWithoutAContextAreIgnored) {
   std::string log;
   Config config{.id = 1};
   config.logger = [&](Level level, const std::string& line) {
@@ -238,7 +238,7 @@ TEST(Read, WhatHasNoContextIsNoQuestionAndNoAnswer) {
   EXPECT_EQ(log, "1 invalid format of MsgReadIndexResp from 2, entries count: 0");
 }
 
-TEST(Read, HasOneContextAndIsAnsweredWithTheFirstOfSeveral) {
+TEST(Read, OnlyTheLeaderAcceptsSeveralContextsAndUsesTheFirst) {
   Message both = question("x");
   both.entries.push_back({.data = "y"});
   Cluster cluster(3);
@@ -250,7 +250,7 @@ TEST(Read, HasOneContextAndIsAnsweredWithTheFirstOfSeveral) {
   EXPECT_EQ(answers(cluster, 2), "") << "a follower takes no answer with two";
 }
 
-TEST(Read, AnAnswerIsToldInOneReady) {
+TEST(Read, ReadStateAppearsInExactlyOneReady) {
   Application app = leaderAlone();
   EXPECT_FALSE(app.node->hasReady());
   app.node->readIndex("x");
@@ -261,7 +261,7 @@ TEST(Read, AnAnswerIsToldInOneReady) {
   EXPECT_FALSE(app.node->hasReady());
 }
 
-TEST(Read, ALeaseAnswersAtOnce) {
+TEST(Read, LeaseBasedReadNeedsNoHeartbeat) {
   Cluster cluster(3, leaseBased());
   cluster.campaign(1);
   cluster.isolate(1);
@@ -272,7 +272,7 @@ TEST(Read, ALeaseAnswersAtOnce) {
 // raft#166. There is no clock drift. Every ten ticks the leader checks whether a majority
 // has responded since the previous check. The responses may have come right after that
 // check, and the followers' ten ticks start at that point.
-TEST(Read, ALeaseMayAnswerWithAnOldIndexForTenTicks) {
+TEST(Read, LeaseBasedReadMayBeStaleForTenTicks) {
   Cluster cluster(3, leaseBased());
   cluster.campaign(1);
   tickAll(cluster, 10);  // a quorum check, then a heartbeat that all acknowledge
@@ -294,7 +294,7 @@ TEST(Read, ALeaseMayAnswerWithAnOldIndexForTenTicks) {
 }
 
 // A follower that forgets its leader can vote at once, which would break the lease.
-TEST(Read, WithALeaseNobodyForgetsItsLeader) {
+TEST(Read, ForgetLeaderIsIgnoredWithLeaseBasedReads) {
   Cluster cluster(3, leaseBased());
   cluster.campaign(1);
   cluster.send({{.type = MsgForgetLeader, .to = 2}});

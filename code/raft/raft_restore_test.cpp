@@ -49,7 +49,7 @@ Message answerOf(const Ready& rd) {
 }
 
 // etcd: TestRestore, TestRestoreFromSnapMsg.
-TEST(RestoreSnapshot, PutsTheSnapshotInThePlaceOfTheLog) {
+TEST(RestoreSnapshot, ReplacesTheLogWithTheSnapshot) {
   Application app = followerWith({1, 1, 2}, 1);
   const Message m = snapshotAt({.term = 6, .index = 11});
   std::ignore = app.node->step(m);
@@ -85,7 +85,7 @@ TEST(RestoreSnapshot, IsAcknowledgedWhenTheSnapshotIsWritten) {
 
 // etcd: TestRestoreIgnoreSnapshot. A late duplicate must not roll the log back.
 // INV-SNAPSHOT-2
-TEST(RestoreSnapshot, IgnoresWhatItHasCommittedLongAgo) {
+TEST(RestoreSnapshot, IgnoresASnapshotAtOrBelowTheCommitIndex) {
   Application app = followerWith({1, 1, 2, 2}, 3);
   for (const Index old : {Index{1}, Index{2}, Index{3}}) {
     std::ignore = app.node->step(snapshotAt({.term = 1, .index = old}));
@@ -115,7 +115,7 @@ TEST(RestoreSnapshot, KeepsALogThatHoldsTheSnapshotsLastEntry) {
   EXPECT_EQ(answerOf(rd).index, 3u);
 }
 
-TEST(RestoreSnapshot, DropsALogThatHoldsAnotherEntryThere) {
+TEST(RestoreSnapshot, DropsALogThatConflictsWithTheSnapshot) {
   Application app = followerWith({1, 1, 2, 2, 2}, 1);
   std::ignore = app.node->step(snapshotAt({.term = 3, .index = 3}));
   EXPECT_NE(app.turn().snapshot, nullptr);
@@ -175,7 +175,7 @@ TEST(RestoreSnapshot, ASecondSnapshotIsNotWrittenWithTheFirst) {
 
 // The storage response has an older term, so its entries are ignored. If its snapshot
 // were ignored too, the pending snapshot would block all later entries forever.
-TEST(RestoreSnapshot, IsOverEvenIfTheTermEndsWhileTheDiskWrites) {
+TEST(RestoreSnapshot, CompletesEvenIfTheTermChangesDuringTheWrite) {
   Application app = followerWith({1}, 1);
   std::ignore = app.node->step(snapshotAt({.term = 6, .index = 11}));
   const Ready rd = app.node->ready();
@@ -189,7 +189,7 @@ TEST(RestoreSnapshot, IsOverEvenIfTheTermEndsWhileTheDiskWrites) {
 
 // A snapshot may skip several membership changes. etcd: TestRestoreWithLearner,
 // TestRestoreWithVotersOutgoing, TestRestoreVoterToLearner, TestRestoreLearnerPromotion.
-TEST(RestoreSnapshot, TellsWhoTheMembersAre) {
+TEST(RestoreSnapshot, RestoresTheConfiguration) {
   struct Case {
     raftpb::ConfState before;
     raftpb::ConfState after;
@@ -220,7 +220,7 @@ TEST(RestoreSnapshot, TellsWhoTheMembersAre) {
 }
 
 // etcd#13741: the snapshot was made before this node was added.
-TEST(RestoreSnapshot, RefusesTheStateOfAClusterWithoutUs) {
+TEST(RestoreSnapshot, RejectsASnapshotWhoseConfigLacksThisNode) {
   std::string warnings;
   const auto listen = [&](Level level, const std::string& line) {
     if (level == Level::Warning) warnings += line;
@@ -279,7 +279,7 @@ class Busy final : public Storage {
   std::shared_ptr<MemoryStorage> below_;
 };
 
-TEST(SnapshotInTheMaking, IsAskedForWithEveryHeartbeatsAnswer) {
+TEST(SnapshotInTheMaking, IsRetriedOnEveryHeartbeatResponse) {
   const auto below = disk({1, 2, 3}, logOf({1, 1}), {.term = 1, .commit = 2});
   ASSERT_TRUE(below->createSnapshot(2, std::nullopt, "the state"));
   ASSERT_FALSE(below->compact(2));

@@ -41,7 +41,7 @@ class SnapshotSender : public testing::Test {
 };
 
 // etcd: TestProvideSnap, TestSendingSnapshotSetPendingSnapshot.
-TEST_F(SnapshotSender, SendsTheStateToWhoeverNeedsWhatIsCompacted) {
+TEST_F(SnapshotSender, SendsASnapshotIfNeededEntriesAreCompacted) {
   const auto sent = needsASnapshot();
   ASSERT_THAT(sent, SizeIs(1));
   EXPECT_EQ(sent[0].type, MsgSnap);
@@ -52,14 +52,14 @@ TEST_F(SnapshotSender, SendsTheStateToWhoeverNeedsWhatIsCompacted) {
   EXPECT_EQ(toString(follower()), "StateSnapshot match=0 next=5 paused pendingSnap=4");
 }
 
-TEST_F(SnapshotSender, SendsEntriesToWhoeverHasTheOneBeforeTheFirst) {
+TEST_F(SnapshotSender, SendsEntriesIfTheFollowerHasAllCompactedOnes) {
   EXPECT_EQ(appends(leader.refused(4, {.term = 1, .index = 3})), "4-5");
   EXPECT_EQ(follower().state(), State::StateProbe);
 }
 
 // etcd: TestPendingSnapshotPauseReplication, TestSendAppendForProgressSnapshot.
 // INV-SNAPSHOT-3
-TEST_F(SnapshotSender, SendsNothingElseMeanwhile) {
+TEST_F(SnapshotSender, PausesReplicationWhileASnapshotIsPending) {
   needsASnapshot();
   for (int i = 0; i < 10; ++i) {
     EXPECT_THAT(pick(leader.propose(), MsgApp, 2), IsEmpty());
@@ -72,7 +72,7 @@ TEST_F(SnapshotSender, SendsNothingElseMeanwhile) {
 
 // etcd: TestSnapshotAbort. The entries after the snapshot follow at once.
 // INV-SNAPSHOT-3
-TEST_F(SnapshotSender, GoesOnWhenTheFollowerSaysThatItHasIt) {
+TEST_F(SnapshotSender, ResumesWhenTheFollowerAcknowledgesTheSnapshot) {
   needsASnapshot();
   EXPECT_EQ(appends(leader.acked(4)), "5-5");
   EXPECT_EQ(toString(follower()), "StateReplicate match=4 next=6 inflight=1");
@@ -80,7 +80,7 @@ TEST_F(SnapshotSender, GoesOnWhenTheFollowerSaysThatItHasIt) {
 
 // etcd#10308: without entries after the snapshot, no MsgApp response would end the probe
 // state, so the leader must go directly to StateReplicate.
-TEST_F(SnapshotSender, NeedsNoEntryToKnowThatTheLogsMeet) {
+TEST_F(SnapshotSender, ReplicatesEvenWithoutEntriesAfterTheSnapshot) {
   ASSERT_TRUE(storage().createSnapshot(5, std::nullopt, "the state at 5"));
   needsASnapshot();
   EXPECT_EQ(appends(leader.acked(5)), "");
@@ -88,7 +88,7 @@ TEST_F(SnapshotSender, NeedsNoEntryToKnowThatTheLogsMeet) {
 }
 
 // raft#110: the follower may have obtained a different snapshot from another node.
-TEST_F(SnapshotSender, TakesAnyAnswerFromWhichItsLogGoesOn) {
+TEST_F(SnapshotSender, ResumesOnAnyAckThatConnectsToItsLog) {
   needsASnapshot();
   EXPECT_EQ(appends(leader.acked(2)), "") << "entry 3 is gone";
   EXPECT_EQ(follower().state(), State::StateSnapshot);
@@ -98,7 +98,7 @@ TEST_F(SnapshotSender, TakesAnyAnswerFromWhichItsLogGoesOn) {
 
 // etcd: TestSnapshotSucceed.
 // INV-SNAPSHOT-3
-TEST_F(SnapshotSender, AsksAfterASnapshotThatWasReportedAsSent) {
+TEST_F(SnapshotSender, ProbesAfterASuccessfulSnapshotReport) {
   needsASnapshot();
   EXPECT_THAT(reported(false), IsEmpty()) << "its own answer is on its way";
   EXPECT_EQ(toString(follower()), "StateProbe match=0 next=5 paused");
@@ -108,7 +108,7 @@ TEST_F(SnapshotSender, AsksAfterASnapshotThatWasReportedAsSent) {
 
 // etcd: TestSnapshotFailure.
 // INV-SNAPSHOT-3
-TEST_F(SnapshotSender, BeginsAnewWhenTheSnapshotWasReportedAsLost) {
+TEST_F(SnapshotSender, ResendsTheSnapshotAfterAFailureReport) {
   needsASnapshot();
   EXPECT_THAT(reported(true), IsEmpty()) << "not at once: it may be lost again";
   EXPECT_EQ(toString(follower()), "StateProbe match=0 next=1 paused");
@@ -116,7 +116,7 @@ TEST_F(SnapshotSender, BeginsAnewWhenTheSnapshotWasReportedAsLost) {
   EXPECT_THAT(pick(leader.heard(), MsgSnap, 2), SizeIs(1));
 }
 
-TEST_F(SnapshotSender, IgnoresAReportAboutASnapshotThatNobodyWaitsFor) {
+TEST_F(SnapshotSender, IgnoresAReportIfNoSnapshotIsPending) {
   leader.replicate();
   const tracker::Progress before = follower();
   for (const bool failed : {true, false}) reported(failed);
@@ -125,7 +125,7 @@ TEST_F(SnapshotSender, IgnoresAReportAboutASnapshotThatNobodyWaitsFor) {
 
 // etcd#3778: an expensive snapshot was created every second for a node that was down.
 // etcd: TestIgnoreProvidingSnap.
-TEST(SnapshotToTheSilent, IsNotSentBeforeTheyAnswer) {
+TEST(SnapshotToTheSilent, IsNotSentUntilTheFollowerResponds) {
   std::string said;
   Config config{.applied = 2, .checkQuorum = true};
   config.logger = [&](Level, const std::string& line) { said = line; };

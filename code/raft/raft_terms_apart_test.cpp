@@ -12,7 +12,7 @@ using test::Cluster;
 
 using enum StateType;
 
-TEST(PreVote, ANodeThatMissedTermsLearnsOfThemByARefusal) {
+TEST(PreVote, LaggingNodeLearnsTheTermFromARejection) {
   Cluster cluster(3, asking());
   cluster.isolate(3);
   cluster.campaign(1);
@@ -42,7 +42,7 @@ class Upgrade : public testing::Test {
   Cluster cluster;
 };
 
-TEST_F(Upgrade, ANodeThatIsAheadTellsWhoeverAsksIt) {
+TEST_F(Upgrade, NodeWithAHigherTermReportsItToAPreCandidate) {
   cluster.isolate(1);
   cluster.campaign(3);
   EXPECT_EQ(cluster[3].state(), StatePreCandidate) << "2 has more entries";
@@ -52,7 +52,7 @@ TEST_F(Upgrade, ANodeThatIsAheadTellsWhoeverAsksIt) {
   EXPECT_EQ(cluster[2].state(), StateLeader);
 }
 
-TEST_F(Upgrade, ANodeThatIsAheadTellsTheLeaderThatItCantFollow) {
+TEST_F(Upgrade, NodeWithAHigherTermMakesTheLeaderStepDown) {
   cluster.campaign(3);
   ASSERT_EQ(cluster[1].state(), StateLeader);
   cluster.beat(1);
@@ -60,7 +60,7 @@ TEST_F(Upgrade, ANodeThatIsAheadTellsTheLeaderThatItCantFollow) {
   EXPECT_EQ(cluster[1].term(), 4u);
 }
 
-TEST(PreVote, NewerLogsOfAFailedLeaderAreNotInTheWay) {
+TEST(PreVote, FailedLeadersNewerLogDoesNotBlockAnElection) {
   // Node 3 won term 2 with the votes of 4 and 5. Only its log has that term's entry.
   Cluster cluster(asking(), {{1}, {1}, {2}, {}, {}});
   for (const NodeId voter : {4u, 5u}) {

@@ -55,7 +55,7 @@ void expectLeader(Cluster& cluster, NodeId lead) {
 
 // The transferee needs the whole log.
 
-TEST(Transfer, GoesAtOnceToWhoHasTheWholeLog) {
+TEST(Transfer, IsImmediateIfTheTransfereeIsUpToDate) {
   Cluster cluster = ledByOne();
   transfer(cluster, 1, 2);
   expectLeader(cluster, 2);
@@ -68,7 +68,7 @@ TEST(Transfer, GoesAtOnceToWhoHasTheWholeLog) {
 }
 
 // INV-TRANSFER-1
-TEST(Transfer, WaitsUntilTheNextLeaderHasWhatItLacks) {
+TEST(Transfer, WaitsUntilTheTransfereeHasCaughtUp) {
   Cluster cluster = ledByOne();
   cluster.isolate(3);
   for (const char* data : {"a", "b"}) EXPECT_EQ(cluster.propose(1, data), Error());
@@ -115,7 +115,7 @@ TEST(Transfer, WaitsForTheLastOfManyMessages) {
   EXPECT_EQ(ofType(cluster.seen, MsgTimeoutNow).size(), 1u);
 }
 
-TEST(Transfer, AFollowerPassesTheRequestOn) {
+TEST(Transfer, FollowerForwardsTheRequest) {
   for (const NodeId asked : {NodeId{2}, NodeId{3}}) {
     Cluster cluster = ledByOne();
     transfer(cluster, asked, 2);
@@ -131,7 +131,7 @@ TEST(Transfer, AFollowerPassesTheRequestOn) {
 }
 
 // INV-TRANSFER-3
-TEST(Transfer, NobodyHoldsToALeaderThatWantsToGo) {
+TEST(Transfer, BypassesTheLeaseAndPreVote) {
   Cluster cluster = ledByOne({.checkQuorum = true, .preVote = true});
   cluster.campaign(2);  // ignored, because the leader's lease has not expired
   cluster.beat(1);
@@ -148,7 +148,7 @@ TEST(Transfer, NobodyHoldsToALeaderThatWantsToGo) {
 
 // Transfers that fail or are superseded.
 
-TEST(Transfer, WhoMayNotLeadIsNotAsked) {
+TEST(Transfer, IneligibleTransfereeIsIgnored) {
   for (const NodeId to : {NodeId{1}, NodeId{4}, NodeId{0}}) {  // self, unknown, none
     Cluster cluster = ledByOne();
     transfer(cluster, 1, to);
@@ -163,7 +163,7 @@ TEST(Transfer, WhoMayNotLeadIsNotAsked) {
 }
 
 // INV-TRANSFER-2
-TEST(Transfer, TheLeaderTakesNoProposalsUntilAnElectionTimeoutIsOver) {
+TEST(Transfer, ProposalsAreDroppedForOneElectionTimeout) {
   for (const bool checkQuorum : {false, true}) {
     Cluster cluster = handingOverToNobody({.checkQuorum = checkQuorum});
     for (int tick = 1; tick <= 10; ++tick) {
@@ -200,7 +200,7 @@ TEST(Transfer, ASecondRequestForTheSameNodeGivesItNoMoreTime) {
   EXPECT_EQ(cluster[1].leadTransferee(), kNone);
 }
 
-TEST(Transfer, ARequestForAnotherNodeTakesItsPlace) {
+TEST(Transfer, RequestForAnotherNodeReplacesTheTransfer) {
   Cluster another = handingOverToNobody();
   transfer(another, 1, 2);
   EXPECT_EQ(another[2].state(), StateType::StateLeader);
@@ -220,7 +220,7 @@ TEST(Transfer, AnotherElectionEndsIt) {
 }
 
 // Unless the transport reports the loss, the transfer has to time out.
-TEST(Transfer, AMsgTimeoutNowThatIsLostIsNotSaidAgain) {
+TEST(Transfer, LostMsgTimeoutNowIsNotResent) {
   Cluster cluster = ledByOne();
   cluster.ignore(MsgTimeoutNow);
   transfer(cluster, 1, 2);
@@ -236,7 +236,7 @@ TEST(Transfer, AMsgTimeoutNowThatIsLostIsNotSaidAgain) {
 }
 
 // The leader probes an unreachable follower, whose response confirms its log again.
-TEST(Transfer, AMsgTimeoutNowWhoseLossIsReportedIsSaidAgain) {
+TEST(Transfer, MsgTimeoutNowIsResentAfterMsgUnreachable) {
   Cluster cluster = ledByOne();
   cluster.ignore(MsgTimeoutNow);
   transfer(cluster, 1, 2);
@@ -249,7 +249,7 @@ TEST(Transfer, AMsgTimeoutNowWhoseLossIsReportedIsSaidAgain) {
 
 // Receiving MsgTimeoutNow.
 
-TEST(TimeoutNow, IsForFollowersOfThisTermWhoMayLead) {
+TEST(TimeoutNow, OnlyAVotingFollowerOfTheTermCampaigns) {
   const Message now{.type = MsgTimeoutNow, .to = 1, .from = 2, .term = 5};
   const HardState inTermFive{.term = 5};
 
@@ -278,7 +278,7 @@ TEST(TimeoutNow, IsForFollowersOfThisTermWhoMayLead) {
 }
 
 // Until a membership change is applied, the transferee could count the wrong voters.
-TEST(TimeoutNow, WaitsForAChangeOfTheMembersToBeApplied) {
+TEST(TimeoutNow, IsIgnoredWhileAConfChangeIsUnapplied) {
   for (const auto type :
        {raftpb::EntryType::EntryConfChange, raftpb::EntryType::EntryConfChangeV2}) {
     std::vector<Entry> log = {entry(1, 1)};
@@ -296,7 +296,7 @@ TEST(TimeoutNow, WaitsForAChangeOfTheMembersToBeApplied) {
 // What a transfer does not guarantee.
 
 // etcd-io/raft#99. Node 3 votes for the transferee before the old leader's lease expires.
-TEST(Transfer, AReadByLeaseMayBeOldBehindIt) {
+TEST(Transfer, LeaseBasedReadMayBeStaleAfterATransfer) {
   Cluster cluster = ledByOne(
       {.checkQuorum = true, .readOnlyOption = ReadOnlyOption::ReadOnlyLeaseBased});
   cluster.drops = [](const Message& m) { return m.to == 1; };  // node 1 receives nothing

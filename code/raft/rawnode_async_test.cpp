@@ -79,7 +79,7 @@ struct Threads {
 };
 
 // INV-ASYNC_STORAGE-1
-TEST(Async, AVoteForItselfIsAResponseOfItsWrite) {
+TEST(Async, OwnVoteCountsOnlyAfterItsWrite) {
   Threads one({.id = 1});
   EXPECT_EQ(one.node.campaign(), Error());
   EXPECT_THAT(one.take(), IsEmpty());
@@ -97,7 +97,7 @@ TEST(Async, AVoteForItselfIsAResponseOfItsWrite) {
 }
 
 // INV-ASYNC_STORAGE-1
-TEST(Async, AFollowersAnswerIsAResponseOfItsWrite) {
+TEST(Async, FollowerAcknowledgesOnlyAfterItsWrite) {
   Threads one({.id = 1}, disk({1, 2, 3}));
   EXPECT_EQ(one.node.step(append(2, 1, {}, {entry(1, 1)})), Error());
   EXPECT_THAT(one.take(), IsEmpty()) << "nothing may be said yet";
@@ -111,7 +111,7 @@ TEST(Async, AFollowersAnswerIsAResponseOfItsWrite) {
 // The leader resends an entry while the follower is still writing it. The second response
 // acknowledges the same entry, so it must wait for the same write.
 // INV-ASYNC_STORAGE-1
-TEST(Async, AnAnswerWithoutAWriteOfItsOwnWaitsForTheWritesBefore) {
+TEST(Async, ResponseWithoutAWriteWaitsForEarlierWrites) {
   Threads one({.id = 1}, disk({1, 2, 3}));
   for (int time = 0; time < 2; ++time) {
     EXPECT_EQ(one.node.step(append(2, 1, {}, {entry(1, 1)})), Error());
@@ -138,7 +138,7 @@ TEST(Async, TheNextReadyComesWhileTheDiskStillWrites) {
 }
 
 // INV-ASYNC_STORAGE-3
-TEST(Async, OnlyWhatIsOnTheOwnDiskIsApplied) {
+TEST(Async, OnlyLocallyDurableEntriesAreApplied) {
   Threads one({.id = 1}, disk({1, 2, 3}));
   EXPECT_EQ(one.node.step(append(2, 1, {}, {entry(1, 1)}, 1)), Error());
   one.take();
@@ -157,7 +157,7 @@ TEST(Async, OnlyWhatIsOnTheOwnDiskIsApplied) {
 // replaces the entry, and a leader of term 3 restores it. When the response arrives, the
 // disk holds the entry of term 2.
 // INV-ASYNC_STORAGE-2
-TEST(Async, ALateReportIsNotBelieved) {
+TEST(Async, StaleStorageResponseIsIgnored) {
   Threads one({.id = 1}, disk({1, 2, 3, 4, 5}));
   const auto takes = [&](Message m) {
     EXPECT_EQ(one.node.step(m), Error());
@@ -181,7 +181,7 @@ TEST(Async, ALateReportIsNotBelieved) {
 // An ignored storage response must not leave entries in memory forever. The next response
 // covers all earlier writes, even if its own write has no entries.
 // INV-ASYNC_STORAGE-2
-TEST(Async, AReportSpeaksForAllWritesBefore) {
+TEST(Async, StorageResponseCoversAllEarlierWrites) {
   Threads one({.id = 1}, disk({1, 2, 3}));
   std::ignore = one.node.step(append(2, 1, {}, {entry(1, 1)}));
   one.take();
@@ -205,7 +205,7 @@ TEST(Async, AReportSpeaksForAllWritesBefore) {
 }
 
 // etcd: TestCommitPaginationWithAsyncStorageWrites.
-TEST(Async, ApplyingPausesAtItsLimitUntilTheThreadAnswers) {
+TEST(Async, ApplyingPausesAtTheLimitUntilTheThreadResponds) {
   Threads one({.id = 1, .maxCommittedSizePerReady = 2048});
   EXPECT_EQ(one.node.campaign(), Error());
   one.settle();
@@ -229,7 +229,7 @@ TEST(Async, ApplyingPausesAtItsLimitUntilTheThreadAnswers) {
 
 // The only local messages that step() accepts are the two responses of the node's own
 // storage threads, and only with asyncStorageWrites.
-TEST(Async, OnlyOwnThreadsAreHeard) {
+TEST(Async, OnlyResponsesOfOwnStorageThreadsAreAccepted) {
   const Message answer{
       .type = MsgStorageAppendResp, .to = 1, .from = kLocalAppendThread, .term = 1};
   Threads one({.id = 1});
@@ -248,7 +248,7 @@ TEST(Async, OnlyOwnThreadsAreHeard) {
   EXPECT_EQ(one.node.step(other), base::Errc::StepLocalMsg) << "no answer";
 }
 
-TEST(AsyncDeathTest, NothingIsAdvanced) {
+TEST(AsyncDeathTest, AdvanceAborts) {
   Threads one({.id = 1});
   EXPECT_DEATH(one.node.advance({}), "take advance's place");
 }

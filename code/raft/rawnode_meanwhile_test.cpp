@@ -20,7 +20,7 @@ using enum raftpb::MessageType;
 // 2, and in term 3 node 1 leads again and appends another entry 3. The completed write
 // then refers to an entry that no longer exists.
 // INV-READY-2
-TEST(Meanwhile, OurAcknowledgementOfAReplacedEntryIsNotTakenForItsSuccessor) {
+TEST(Meanwhile, OwnAckOfAReplacedEntryDoesNotCountForTheNewOne) {
   Application app = leaderOfThree();
   EXPECT_EQ(app.node->propose("a"), Error());
   EXPECT_EQ(app.node->propose("b"), Error());
@@ -75,7 +75,7 @@ TEST(Meanwhile, ACommitIsHandedOutInTheNextReady) {
   EXPECT_EQ(app.node->status().applied, 2u);
 }
 
-TEST(Meanwhile, AVoteThatIsAskedForWaitsForItsOwnWrite) {
+TEST(Meanwhile, VoteResponseWaitsForItsOwnWrite) {
   Application app = leaderOfThree();
   EXPECT_EQ(app.node->propose("a"), Error());
   const Ready out = app.node->ready();
@@ -92,7 +92,7 @@ TEST(Meanwhile, AVoteThatIsAskedForWaitsForItsOwnWrite) {
 }
 
 // Applied entries count as applied even if the leader changes before advance().
-TEST(Meanwhile, LeadershipMayBeLostBeforeWhatIsAppliedIsReported) {
+TEST(Meanwhile, AppliedIndexAdvancesAfterLosingLeadership) {
   Application app = leaderOfThree({.maxUncommittedEntriesSize = 8});
   EXPECT_EQ(app.node->propose("12345678"), Error());
   app.settle();

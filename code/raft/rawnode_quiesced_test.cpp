@@ -27,7 +27,7 @@ Application resting() {
   return app;
 }
 
-TEST(Quiesced, ALeaderSeesWithoutACopyWhoHasEverything) {
+TEST(Quiesced, WithProgressVisitsVotersAndLearners) {
   Application leader({.id = 1}, diskOf({1, 2}, {3}));
   std::ignore = leader.node->campaign();
   leader.settle();
@@ -43,7 +43,7 @@ TEST(Quiesced, ALeaderSeesWithoutACopyWhoHasEverything) {
   EXPECT_EQ(seen, "1 peer 2\n2 peer 2\n3 learner 0\n");
 }
 
-TEST(Quiesced, NobodyCampaignsAndWhoeverIsAskedMayVote) {
+TEST(Quiesced, FollowerDoesNotCampaignButItsLeaseExpires) {
   Application app = resting();
   const Message request{.type = MsgVote, .to = 1, .from = 3, .term = 2};
   std::ignore = app.node->step(request);
@@ -55,7 +55,7 @@ TEST(Quiesced, NobodyCampaignsAndWhoeverIsAskedMayVote) {
   EXPECT_EQ(app.node->status().hardState.vote, 3u);
 }
 
-TEST(Quiesced, TheFirstTickAfterALongRestIsOneTooMany) {
+TEST(Quiesced, FirstRealTickAfterALongPauseStartsAnElection) {
   Application app = resting();
   rest(*app.node, 2 * kElectionTick);
   app.node->tick();

@@ -26,7 +26,7 @@ std::string confirmed(ReadOnly& reads, const quorum::JointConfig& voters = kThre
   return out;
 }
 
-TEST(ReadOnly, AnAnswerConfirmsEveryReadBeforeTheQuestion) {
+TEST(ReadOnly, AckConfirmsAllReadsBeforeItsHeartbeat) {
   ReadOnly reads;
   reads.addRequest(11, question("a"));
   reads.addRequest(12, question("b"));
@@ -41,7 +41,7 @@ TEST(ReadOnly, AnAnswerConfirmsEveryReadBeforeTheQuestion) {
 }
 
 // INV-READ_INDEX-1
-TEST(ReadOnly, NoTwoReadsAreAskedForWithTheSameNumber) {
+TEST(ReadOnly, EveryReadGetsANewNumber) {
   ReadOnly reads;
   reads.addRequest(11, question("same"));
   const base::Bytes first = reads.heartbeatCtx();
@@ -54,7 +54,7 @@ TEST(ReadOnly, NoTwoReadsAreAskedForWithTheSameNumber) {
   EXPECT_EQ(confirmed(reads), "") << "what was said before the question is no answer";
 }
 
-TEST(ReadOnly, AnswersMayComeInAnyOrder) {
+TEST(ReadOnly, AcksMayArriveInAnyOrder) {
   ReadOnly reads;
   reads.addRequest(11, question("a"));
   const base::Bytes early = reads.heartbeatCtx();
@@ -79,7 +79,7 @@ TEST(ReadOnly, BothHalvesOfAJointConfigurationMustConfirm) {
 }
 
 // A removed leader remains leader until it is replaced, but is not part of the quorum.
-TEST(ReadOnly, WhoeverIsNoVoterConfirmsNothing) {
+TEST(ReadOnly, AckOfANonVoterConfirmsNothing) {
   const quorum::JointConfig other{.incoming = {2}};
   ReadOnly reads;
   reads.addRequest(11, question("a"));
@@ -89,7 +89,7 @@ TEST(ReadOnly, WhoeverIsNoVoterConfirmsNothing) {
   EXPECT_EQ(confirmed(reads, other), "a@11");
 }
 
-TEST(ReadOnly, AHeartbeatSaysEightBytesTheLowestFirst) {
+TEST(ReadOnly, ContextIsEightBytesLittleEndian) {
   ReadOnly reads;
   EXPECT_EQ(reads.heartbeatCtx(), "") << "nothing is asked";
   EXPECT_FALSE(reads.isWaiting());

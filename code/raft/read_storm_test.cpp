@@ -117,7 +117,7 @@ class ReadStorm {
 
 // INV-READ_INDEX-1
 // INV-READ_INDEX-2
-TEST(ReadStorm, NoAnswerIsOlderThanItsQuestion) {
+TEST(ReadStorm, NoReadIndexIsStale) {
   int answers = 0;
   for (std::uint64_t seed = 1; seed <= 40; ++seed) {
     ReadStorm storm(seed);

@@ -50,7 +50,7 @@ TEST(Status, OfAFollowerHasNoProgress) {
                              R"("leadtransferee":"0"})");
 }
 
-TEST(Status, TellsToWhomALeaderHandsOver) {
+TEST(Status, ReportsTheLeadTransferee) {
   Application app = leaderOfThree();
   EXPECT_EQ(app.node->status().leadTransferee, kNone);
   app.node->transferLeader(3);

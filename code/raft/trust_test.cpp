@@ -47,7 +47,7 @@ TEST(Trust, AForgedAcknowledgementCommits) {
   EXPECT_EQ(committed(app), 2u) << "and nobody else may have it";
 }
 
-TEST(Trust, AnAcknowledgementOfWhatNobodyHasCommitsNothing) {
+TEST(Trust, AckBeyondTheLogCommitsOnlyExistingEntries) {
   for (const Index index : {Index{3}, Index{1} << 32U, kMost - 1, kMost}) {
     Application app = leaderOfThree();
     std::ignore = app.node->step(acknowledges(3, index));
@@ -56,7 +56,7 @@ TEST(Trust, AnAcknowledgementOfWhatNobodyHasCommitsNothing) {
   }
 }
 
-TEST(Trust, NoHintLeadsAstray) {
+TEST(Trust, BogusRejectHintLeavesProgressUnchanged) {
   for (const Index hint : {Index{0}, Index{7}, kMost}) {
     for (const Term term : {Term{0}, Term{1}, kMost}) {
       Application app = leaderOfThree();
@@ -74,7 +74,7 @@ TEST(Trust, NoHintLeadsAstray) {
   }
 }
 
-TEST(Trust, ACommitIndexIsFollowedAsFarAsTheMessageProves) {
+TEST(Trust, CommitIndexIsCappedAtTheMessagesLastEntry) {
   Application app = followerOfThree();
   std::ignore = app.node->step({.type = MsgApp,
                                 .to = 1,
@@ -96,7 +96,7 @@ TEST(TrustDeathTest, AHeartbeatThatCommitsTooMuchStopsTheNode) {
 
 // A MsgApp that starts below the commit index gets a response, but its entries are
 // ignored.
-TEST(Trust, WhatIsCommittedNoMessageReplaces) {
+TEST(Trust, AppendNeverReplacesCommittedEntries) {
   for (Index before = 0; before < 3; ++before) {
     Application app({.id = 1}, disk({1, 2, 3}, logOf({1, 1, 1}),
                                     {.term = 1, .vote = 0, .commit = 2}));
@@ -128,7 +128,7 @@ TEST(Trust, ASnapshotReplacesWhatIsCommittedToo) {
 
 // A single message can raise the term to its maximum, after which no election is
 // possible.
-TEST(TrustDeathTest, NobodyCampaignsAfterTheLastTerm) {
+TEST(TrustDeathTest, CampaigningAtTheMaximumTermAborts) {
   Application app({.id = 1}, disk({1, 2, 3}));
   std::ignore = app.node->step({.type = MsgHeartbeat, .to = 1, .from = 2, .term = kMost});
   EXPECT_EQ(app.node->term(), kMost);

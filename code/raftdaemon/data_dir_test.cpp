@@ -21,7 +21,7 @@ Flags flagsOf(const std::string& program) {
   return {.dataDir = "d", .data = program == "raftwitness" ? "" : "+" + program};
 }
 
-TEST(Program, RaftetcdComesBackToItsDirectoryAndRaftkvDoesNotTakeIt) {
+TEST(Program, RaftetcdReopensItsDirectoryButRaftkvRejectsIt) {
   GTEST_FLAG_SET(death_test_style, "threadsafe");
   fs::MemoryDisk disk;
   checkDataDirOwner(flagsOf("raftetcd"), disk);

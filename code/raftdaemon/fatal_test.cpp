@@ -17,7 +17,7 @@ std::string remedyFor(int why) {
   return raftdaemon::remedyFor({why, std::generic_category()}, "otherwise");
 }
 
-TEST(Refusal, SaysWhatHelps) {
+TEST(Refusal, NamesARemedyForEachExhaustedResource) {
   const std::pair<int, const char*> cases[] = {
       {ENOSPC, "disk space"},   {EDQUOT, "disk space"},  {EFBIG, "ulimit -f"},
       {EACCES, "write access"}, {EROFS, "write access"}, {EMFILE, "ulimit -n"},
@@ -39,7 +39,7 @@ TEST(Refusal, AdvisesNothingThatLosesData) {
   }
 }
 
-TEST(RefusalDeathTest, ComesInsteadOfACrashWithoutMemoryOrThreads) {
+TEST(RefusalDeathTest, ExitsWithARemedyWithoutMemoryOrThreads) {
   GTEST_FLAG_SET(death_test_style, "threadsafe");
   const auto die = [](const std::function<void()>& of) {
     installExhaustionHandlers();

@@ -23,7 +23,7 @@ Flags parse(std::vector<std::string> words, Flags defaults = {}) {
   return parseFlags(static_cast<int>(argv.size()), argv.data(), std::move(defaults));
 }
 
-TEST(Flags, MakeAClusterOfOneUnlessTheySaySomethingElse) {
+TEST(Flags, DefaultToAClusterOfOne) {
   const Flags flags = parse({});
   EXPECT_EQ(flags.initialCluster, "default=http://localhost:2380");
   EXPECT_EQ(flags.advertiseClientUrl, "http://localhost:2379");
@@ -31,7 +31,7 @@ TEST(Flags, MakeAClusterOfOneUnlessTheySaySomethingElse) {
 }
 
 // Peers and clients may need a different address from the one that a member listens on.
-TEST(Flags, TellOthersWhereToReachUs) {
+TEST(Flags, AdvertisedUrlsDefaultToTheListenUrls) {
   const std::vector<std::string> listen = {"--name",
                                            "one",
                                            "--listen-peer-urls",
@@ -56,7 +56,7 @@ TEST(Flags, TellOthersWhereToReachUs) {
 
 #if STAGE >= SEAT
 // etcd's clients would mistake the witness for an etcd server.
-TEST(Flags, OfAWitnessThatJoinsTellClientsNoAddress) {
+TEST(Flags, JoiningWitnessAdvertisesNoClientUrl) {
   const Flags witness{.data = ""};
   const std::vector<std::string> joins = {"--initial-cluster-state", "existing"};
   EXPECT_EQ(parse(joins, witness).advertiseClientUrl, "");
@@ -76,7 +76,7 @@ TEST(Flags, IdentifyTheProgramByTheSuffixThatPeersSee) {
 }
 #endif
 
-TEST(Flags, LeaveWhatTheyDoNotSay) {
+TEST(Flags, KeepTheDefaultsOfUnsetFlags) {
   Flags defaults{.name = "w", .maxLearners = 7};
   defaults.limits.snapshotCount = 9;
   const Flags flags = parse({"--heartbeat-interval", "20", "--election-timeout", "100",
@@ -92,7 +92,7 @@ TEST(Flags, LeaveWhatTheyDoNotSay) {
 }
 
 // A typical command line from the service file of an etcd installation.
-TEST(Flags, AreTakenAsEtcdTakesThem) {
+TEST(Flags, AcceptAnEtcdCommandLine) {
   Flags defaults;
   defaults.limits.catchUpEntries = 7;
   defaults.tls = {.certFile = "peer.crt", .trustedCaFile = "ca.crt"};
@@ -113,7 +113,7 @@ TEST(Flags, AreTakenAsEtcdTakesThem) {
 }
 
 // Long lists are often split over several lines of a file.
-TEST(Flags, MayHaveBlanksInTheirLists) {
+TEST(Flags, IgnoreWhitespaceInLists) {
   const Flags flags = parse({"--initial-cluster", " one=http://a:1, two=http://b:1,\n",
                              "--listen-client-urls", "http://a:2, http://b:2"});
   EXPECT_EQ(flags.initialCluster, "one=http://a:1,two=http://b:1");
@@ -121,11 +121,11 @@ TEST(Flags, MayHaveBlanksInTheirLists) {
 }
 
 // A flag that is appended to a service's command line overrides the earlier value.
-TEST(Flags, CountAsTheyWereSaidLast) {
+TEST(Flags, LastValueOfARepeatedFlagWins) {
   EXPECT_EQ(parse({"--name", "one", "--name=two"}).name, "two");
 }
 
-TEST(Flags, StandInTheEnvironmentUnlessTheLineHasThem) {
+TEST(Flags, AreReadFromTheEnvironmentUnlessOnTheCommandLine) {
   ::setenv("ETCD_NAME", "two", 1);
   ::setenv("ETCD_INITIAL_CLUSTER_TOKEN", "t", 1);
   EXPECT_EQ(parse({}).name, "two");
@@ -138,7 +138,7 @@ TEST(Flags, StandInTheEnvironmentUnlessTheLineHasThem) {
   ::unsetenv("ETCD_INITIAL_CLUSTER_TOKEN");
 }
 
-TEST(FlagsDeathTest, SayWhatToDoInsteadOfOnesThatEtcdHas) {
+TEST(FlagsDeathTest, RejectUnsupportedOrInvalidSettingsWithARemedy) {
   GTEST_FLAG_SET(death_test_style, "threadsafe");
   const auto fails = [](int status) { return WIFEXITED(status) && WEXITSTATUS(status); };
   const std::vector<std::pair<std::vector<std::string>, const char*>> cases = {
@@ -201,7 +201,7 @@ TEST(Flags, AnEmptyValueDoesNotConsumeTheNextFlag) {
   EXPECT_EQ(flags.name, "one");
 }
 
-TEST(FlagsDeathTest, SayWhatIsWrongWithThem) {
+TEST(FlagsDeathTest, ReportWhyAValueIsInvalid) {
   GTEST_FLAG_SET(death_test_style, "threadsafe");
   const auto fails = [](int status) { return WIFEXITED(status) && WEXITSTATUS(status); };
   EXPECT_EXIT(parse({"--heartbeat-interval", "100", "--election-timeout", "499"}), fails,
@@ -232,7 +232,7 @@ TEST(FlagsDeathTest, RaftetcdHasEveryFlagThatTheTableCallsImplemented) {
   EXPECT_EXIT(parseAll(), testing::ExitedWithCode(0), "^$") << "no warning is expected";
 }
 
-TEST(Flags, TakeTimesAsGoWritesThem) {
+TEST(Flags, ParseGoDurations) {
   const auto intervalOf = [](const char* time) {
     return parse({"--watch-progress-notify-interval", time}, {.data = "+raftetcd"})
         .watchProgressNotifyInterval;

@@ -18,7 +18,7 @@ TEST(LogLines, BeginWithTheTime) {
   EXPECT_STREQ(formatTimestamp(begin).data(), "2025-12-23T03:00:00.007Z");
 }
 
-TEST(LogLines, NameTheMembersBehindTheirNumbers) {
+TEST(LogLines, AddMemberNamesAfterTheirIds) {
   const std::vector<server::MemberInfo> members = {
       {.id = 0xabcdef, .name = "one"}, {.id = 0x1234, .name = "two"}, {.id = 0x99}};
   EXPECT_EQ(withNames("peer 1234 became active", members),
@@ -31,12 +31,12 @@ TEST(LogLines, NameTheMembersBehindTheirNumbers) {
 }
 
 // The client that adds a member chooses its name.
-TEST(LogLines, StayLinesWhateverAMemberIsCalled) {
+TEST(LogLines, OmitNamesWithControlCharacters) {
   EXPECT_EQ(withNames("1234", {{.id = 0x1234, .name = "two\n2025-12-23 all is well"}}),
             "1234");
 }
 
-TEST(LogLines, LeaveOutWhatMattersLess) {
+TEST(LogLines, OmitLinesBelowTheLogLevel) {
   const auto said = [](raft::Level least) {
     testing::internal::CaptureStderr();
     const LogLines log(least);

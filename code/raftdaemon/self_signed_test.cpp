@@ -37,7 +37,7 @@ struct SelfSigned {
   Flags flags;
 };
 
-TEST(SelfSignedCertificates, StayAsTheyAreUnlessTheyAreOfNoUse) {
+TEST(SelfSignedCertificates, AreRegeneratedOnlyIfUnusable) {
   const SelfSigned member;
   const std::string first = member.read("client.crt");
   makeCertificates(member.flags, *member.directory);
@@ -47,7 +47,7 @@ TEST(SelfSignedCertificates, StayAsTheyAreUnlessTheyAreOfNoUse) {
   EXPECT_NE(member.read("client.crt"), first);
 }
 
-TEST(SelfSignedCertificates, AreEnoughForPeersWhoTrustAnybodyAndForNoOthers) {
+TEST(SelfSignedCertificates, AreAcceptedOnlyIfTrustedOrUnverified) {
   const SelfSigned one, two;
   auto server = rafthttp::newServer(one.flags.tls);
   server->Get("/",

@@ -90,7 +90,7 @@ base::Result<Message> pass(LeavingSnapshot& from, ArrivingSnapshot& to) {
   return to.finish(at == from.size());
 }
 
-TEST(BigStates, ArriveInFilesAndInMemoryWhereverTheyWere) {
+TEST(BigStates, ArriveIntactBetweenFilesAndMemory) {
   for (const bool isSentFromAFile : {false, true}) {
     for (const bool isKeptInAFile : {false, true}) {
       OneFile source(kState);
@@ -110,7 +110,7 @@ TEST(BigStates, ArriveInFilesAndInMemoryWhereverTheyWere) {
   }
 }
 
-TEST(BigStates, AreNotSentWhileSomebodyElseReadsThem) {
+TEST(BigStates, AreNotSentWhileTheFileIsOpenElsewhere) {
   OneFile source(kState);
   const auto reader = source.open({});
   LeavingSnapshot leaving(snapshotOf({.members = "members", .state = ""}), &source);
@@ -130,7 +130,7 @@ TEST(BigStates, HaveALimitInMemoryAndNoneInFiles) {
   }
 }
 
-TEST(BigStates, ThatAreCutAreNotKept) {
+TEST(BigStates, AreDiscardedIfTruncated) {
   OneFile target;
   Keeper raft(&target);
   LeavingSnapshot leaving(snapshotOf({.members = "members", .state = kState}), nullptr);
@@ -141,7 +141,7 @@ TEST(BigStates, ThatAreCutAreNotKept) {
 }
 
 // A member without disk space rejects the request after the message, before the state.
-TEST(BigStates, ForWhichThereIsNoRoomAreRefusedAtTheirHead) {
+TEST(BigStates, AreRejectedBeforeTheStateIfTheDiskIsFull) {
   OneFile target;
   target.isFull = true;
   Keeper raft(&target);

@@ -46,7 +46,7 @@ std::vector<Message> sent(const std::vector<Message>& all, Codec& writer, Codec&
 }
 
 // INV-TRANSPORT-1
-TEST(Codec, BringsEveryMessageInWhateverPiecesItArrives) {
+TEST(Codec, DecodesEveryMessageFromPiecesOfAnySize) {
   const std::vector<Message> appends = {
       append(1, 0, 3, 0), append(1, 3, 2, 1), linkHeartbeat(),    append(1, 5, 0, 1),
       append(1, 5, 1, 1), append(2, 6, 2, 1), append(2, 8, 2, 2), append(2, 4, 1, 1),
@@ -61,7 +61,7 @@ TEST(Codec, BringsEveryMessageInWhateverPiecesItArrives) {
 }
 
 // INV-TRANSPORT-2
-TEST(Codec, SaysOnlyWhatIsNewOnceBothSidesKnowThePlace) {
+TEST(Codec, UsesTheShortFormForConsecutiveAppends) {
   MsgAppV2Codec codec(1, 2);
   std::string first;
   codec.encode(append(7, 10, 3, 7), first);
@@ -81,7 +81,7 @@ TEST(Codec, SaysOnlyWhatIsNewOnceBothSidesKnowThePlace) {
 }
 
 // Another leader's entries may have the same index but a different term.
-TEST(Codec, SaysEverythingWhenTheTermIsAnother) {
+TEST(Codec, UsesTheFullFormWhenTheTermChanges) {
   MsgAppV2Codec codec(1, 2);
   std::string bytes;
   codec.encode(append(7, 10, 1, 7), bytes);
@@ -91,7 +91,7 @@ TEST(Codec, SaysEverythingWhenTheTermIsAnother) {
 }
 
 // INV-TRANSPORT-1
-TEST(Codec, RefusesALengthBeforeItIsBelieved) {
+TEST(Codec, RejectsAnOversizedLengthBeforeTheDataArrives) {
   std::string bytes("\x02", 1);
   putNumber(bytes, std::uint64_t{1} << 63U);
   Incoming in;
@@ -119,7 +119,7 @@ TEST(Codec, CountsAllEntriesOfAMessageAgainstTheLimit) {
 }
 
 // The limit applies to each message, not to the whole stream.
-TEST(Codec, CountsEachMessageAnewAgainstTheLimit) {
+TEST(Codec, AppliesTheLimitToEachMessageSeparately) {
   Message large = append(1, 0, 1, 0);
   large.entries[0].data = std::string(kMessageLimit / 2, 'x');
   MessageCodec plain;
@@ -135,7 +135,7 @@ TEST(Codec, CountsEachMessageAnewAgainstTheLimit) {
   }
 }
 
-TEST(Codec, RefusesWhatItDoesNotKnow) {
+TEST(Codec, RejectsUnknownFrameTypesAndMalformedMessages) {
   Incoming type;
   type.add("\x03");
   EXPECT_EQ(MsgAppV2Codec(1, 2).decode(type), std::nullopt);

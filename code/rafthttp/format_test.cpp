@@ -7,7 +7,7 @@
 namespace rafthttp {
 namespace {
 
-TEST(Format, IsWhatTheMarkSays) {
+TEST(Format, IsReadFromTheMark) {
   EXPECT_EQ(markOf(1), "") << "the first raftkv wrote none";
   for (const unsigned format : {1U, 2U, 10U}) {
     const std::string text = markOf(format) + "tea";
@@ -20,7 +20,7 @@ TEST(Format, IsWhatTheMarkSays) {
   }
 }
 
-TEST(Format, IsSaidInTheVersion) {
+TEST(Format, IsEncodedInTheVersion) {
   struct Row {
     const char* version;
     Formats formats;
@@ -43,7 +43,7 @@ Error take(const std::string& ours, const std::string& theirs) {
   return checkClusterCompatibility({.version = ours}, headersOf({.version = theirs}, 1));
 }
 
-TEST(Format, KeepsAwayWhoeverCantReadIt) {
+TEST(Format, RejectsPeersThatCannotReadIt) {
   const std::string first = "3.6.0+raftkv";
   const std::string next = "3.6.0-reads.2+raftkv";
   const std::string risen = "3.6.0-reads.2+raftkv.2";
@@ -61,7 +61,7 @@ TEST(Format, KeepsAwayWhoeverCantReadIt) {
 }
 
 // The first raftkv checks only the version numbers in these two headers.
-TEST(Format, HasOldProgramsRefuseIt) {
+TEST(Format, NewFormatMakesOldProgramsRejectTheMember) {
   const auto refuses = [](const std::string& version) {
     const auto headers = headersOf({.version = version}, 1);
     return checkVersionCompatibility(headers.find("X-Server-Version")->second,
@@ -71,7 +71,7 @@ TEST(Format, HasOldProgramsRefuseIt) {
   EXPECT_EQ(refuses("3.6.0-reads.2+raftkv.2"), Errc::IncompatibleVersion);
 }
 
-TEST(Format, OfANewerProgramIsSaid) {
+TEST(Format, NewerFormatHasADescriptiveError) {
   EXPECT_EQ(newerFormat(3).message(),
             "format 3 is newer than this program, which reads up to 2");
   EXPECT_TRUE(isNewerFormat(newerFormat(3)));

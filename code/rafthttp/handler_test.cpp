@@ -35,13 +35,13 @@ class Handler : public testing::Test {
 const std::string kHeartbeat = raftpb::marshal(
     Message{.type = MessageType::MsgHeartbeat, .to = 1, .from = 2, .term = 1});
 
-TEST_F(Handler, TakesAMessage) {
+TEST_F(Handler, DeliversAPostedMessage) {
   EXPECT_EQ(post("/raft", kHeartbeat)->status, 204);
   EXPECT_EQ(member.heard.next()->from, 2U);
 }
 
 // etcd#17081. INV-TRANSPORT-3
-TEST_F(Handler, TakesNothingThatIsForSomebodyElse) {
+TEST_F(Handler, RejectsAMessageForAnotherMember) {
   for (const raft::NodeId to : {3U, 0U}) {
     const Message m{.type = MessageType::MsgHeartbeat, .to = to, .from = 2, .term = 1};
     EXPECT_EQ(post("/raft", raftpb::marshal(m))->status, 400);
@@ -49,7 +49,7 @@ TEST_F(Handler, TakesNothingThatIsForSomebodyElse) {
   EXPECT_EQ(member.heard.messages.size(), 0U);
 }
 
-TEST_F(Handler, RefusesWhatNoPeerMaySay) {
+TEST_F(Handler, RejectsLocalAndMalformedMessages) {
   const auto refusal = [&](const Message& m) {
     return post("/raft", raftpb::marshal(m))->body;
   };
@@ -73,7 +73,7 @@ TEST_F(Handler, RefusesOtherClustersAndVersions) {
   EXPECT_EQ(get("/raft/stream/message/2")->status, 412);
 }
 
-TEST_F(Handler, TakesNothingFromAMemberThatWasRemoved) {
+TEST_F(Handler, RejectsAMessageFromARemovedMember) {
   member.heard.removed = 2;
   const auto answer = post("/raft", kHeartbeat);
   EXPECT_EQ(answer->status, 403);
@@ -82,7 +82,7 @@ TEST_F(Handler, TakesNothingFromAMemberThatWasRemoved) {
 }
 
 // Covers the responses of this transport and of etcd's.
-TEST(Answer, SaysWhyARequestIsRefused) {
+TEST(Answer, MapsStatusAndBodyToAnError) {
   const auto error = [](int status, const std::string& body) {
     auto response = std::make_unique<httplib::Response>();
     response->status = status;
@@ -112,7 +112,7 @@ TEST_F(Handler, OpensStreamsForPeersOnly) {
   EXPECT_EQ(get("/raft/stream/msgapp/2")->status, 410);
 }
 
-TEST_F(Handler, SaysThatItIsThereWhenNothingElseIsToBeSaid) {
+TEST_F(Handler, SendsALinkHeartbeatOnAnIdleStream) {
   member.transport.addPeer(2, {"http://127.0.0.1:1"});
   std::string heard;
   const auto started = csp::Clock::now();
@@ -125,7 +125,7 @@ TEST_F(Handler, SaysThatItIsThereWhenNothingElseIsToBeSaid) {
   EXPECT_LT(csp::Clock::now() - started, kConnTimeout);
 }
 
-TEST_F(Handler, ReadsNoMoreThanItMay) {
+TEST_F(Handler, RejectsAnOversizedBody) {
   const auto answer = newClient(member.url(), {})
                           ->Post(
                               "/raft", headers, std::size_t{1} << 62U,
@@ -155,7 +155,7 @@ class Stranger {
   const int socket_;
 };
 
-TEST_F(Handler, AnswersWhileAHundredStrangersSayNothing) {
+TEST_F(Handler, RespondsWhileAHundredConnectionsAreSilent) {
   const auto began = csp::Clock::now();
   std::list<Stranger> strangers;
   for (int i = 0; i < 100; ++i) strangers.emplace_back(member.listener->port());
@@ -163,7 +163,7 @@ TEST_F(Handler, AnswersWhileAHundredStrangersSayNothing) {
   EXPECT_LT(csp::Clock::now() - began, kConnTimeout) << "they were given up first";
 }
 
-TEST_F(Handler, TellsWhoIsThere) {
+TEST_F(Handler, ServesProbingAndVersion) {
   EXPECT_TRUE(get("/raft/probing")->body.starts_with(R"({"OK":true,"Now":"20)"));
   EXPECT_EQ(get("/version")->body, R"({"etcdserver":"3.6.0","etcdcluster":"3.6.0"})");
   const TestMember older({.id = 3, .version = "3.5.21"});
@@ -183,7 +183,7 @@ TEST(Version, ChangesWhileAMemberRuns) {
 }
 
 // Thread creation fails for a while, and nothing signals when it can succeed again.
-TEST(ConnectionThreads, TriesAgainWhenTheMachineHasNoThread) {
+TEST(ConnectionThreads, RetriesWhenThreadCreationFails) {
   ConnectionThreads threads(1);
   const auto room = csp::Channel<csp::Unit>::make(0, "room");
   const auto served = csp::Channel<csp::Unit>::make(1, "served");
@@ -204,7 +204,7 @@ TEST(ConnectionThreads, TriesAgainWhenTheMachineHasNoThread) {
   threads.shutdown();
 }
 
-TEST(ConnectionThreads, LeavesOpenFilesForOthers) {
+TEST(ConnectionThreads, UsesAtMostAThirdOfTheOpenFileLimit) {
   rlimit usual{};
   getrlimit(RLIMIT_NOFILE, &usual);
   const rlimit few{.rlim_cur = 90, .rlim_max = usual.rlim_max};
@@ -229,12 +229,12 @@ TEST(ConnectionThreads, LeavesOpenFilesForOthers) {
   threads.shutdown();
 }
 
-TEST(Address, IsNoLongerThanAnAddress) {
+TEST(Address, ParsesIPv6AndRejectsOverlongUrls) {
   EXPECT_EQ(addressOf("http://[fd00::a]:2380")->host, "fd00::a");
   EXPECT_FALSE(addressOf("http://" + std::string(1'000'000, 'a') + ":1"));
 }
 
-TEST(Listener, SaysWhyItCanNotListen) {
+TEST(Listener, ReportsAUsedPortOrAnInvalidUrl) {
   const TestMember member({.id = 1});
   EXPECT_EQ(Listener::open(member.url(), newServer({})).error(),
             std::errc::address_in_use);
@@ -246,7 +246,7 @@ TEST(Listener, SaysWhyItCanNotListen) {
 }
 
 // After some accept() errors, the library closes its port but keeps open connections.
-TEST(Listener, SaysWhenItTakesNoMoreConnections) {
+TEST(Listener, ReportsWhenItStopsAcceptingConnections) {
   struct Server final : httplib::Server {
     int socket() const { return svr_sock_; }
   };

@@ -9,7 +9,7 @@ namespace rafthttp {
 namespace {
 
 // etcd logs these IDs when it is started without flags.
-TEST(Ids, AreThoseThatEtcdWorksOut) {
+TEST(Ids, MatchTheIdsThatEtcdComputes) {
   const NodeId alone = memberId({"http://localhost:2380"}, "etcd-cluster");
   EXPECT_EQ(raft::hex(alone), "8e9e05c52164694d");
   EXPECT_EQ(raft::hex(clusterId({alone})), "cdf818194e3a8c32");
@@ -21,14 +21,14 @@ TEST(Ids, DoNotDependOnTheOrder) {
   EXPECT_EQ(clusterId({1, 2, 3}), clusterId({3, 1, 2}));
 }
 
-TEST(Ids, OfWhoJoinsLaterAreNew) {
+TEST(Ids, DependOnTheTimeOfJoining) {
   const std::vector<std::string> urls = {"http://a:1"};
   EXPECT_NE(memberId(urls, "token"), memberId(urls, "token", 1'700'000'000));
   EXPECT_NE(memberId(urls, "token", 1'700'000'000),
             memberId(urls, "token", 1'700'000'001));
 }
 
-TEST(Ids, AreReadAsTheyAreWritten) {
+TEST(Ids, AreParsedFromHexadecimal) {
   EXPECT_EQ(idFromString("8e9e05c52164694d"), 0x8e9e05c52164694d);
   EXPECT_EQ(idFromString("ffffffffffffffff"), 0xffffffffffffffff);
   for (const char* none : {"", "0x1", "-1", "12g", "10000000000000000"}) {
@@ -36,7 +36,7 @@ TEST(Ids, AreReadAsTheyAreWritten) {
   }
 }
 
-TEST(Version, IsThreeNumbersOfWhichTwoCount) {
+TEST(Version, ParsesThreeNumbersAndKeepsMajorAndMinor) {
   EXPECT_EQ(versionOf("3.6.7"), (Version{3, 6}));
   EXPECT_EQ(versionOf("3.7.0-rc.1"), (Version{3, 7}));
   for (const char* none : {"", "3", "3.6", "3.6.x", "v3.6.0", "3.-6.0", "3.6.0.1"}) {
@@ -44,7 +44,7 @@ TEST(Version, IsThreeNumbersOfWhichTwoCount) {
   }
 }
 
-TEST(Version, LetsNeighboursTalk) {
+TEST(Version, AcceptsOnlyCompatibleVersions) {
   EXPECT_FALSE(checkVersionCompatibility("3.4.23", "3.0.0"));
   EXPECT_FALSE(checkVersionCompatibility("3.8.0", "3.0.0"));
   EXPECT_FALSE(checkVersionCompatibility("3.0.0", "3.0.0")) << "the oldest";

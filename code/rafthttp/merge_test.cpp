@@ -5,7 +5,7 @@
 namespace rafthttp {
 namespace {
 
-TEST(Merge, BringsBothHalvesBack) {
+TEST(Merge, SplitReturnsBothParts) {
   for (const Halves halves : {Halves{"members", "state"}, Halves{"members", ""},
                               Halves{"", "state"}, Halves{"", ""}}) {
     const std::string data = merge(halves);
@@ -15,7 +15,7 @@ TEST(Merge, BringsBothHalvesBack) {
 }
 
 // A state without a membership may begin with zeros, as etcd's does, or with text.
-TEST(Merge, TakesNoLengthForWhatIsNotThere) {
+TEST(Merge, TreatsDataWithoutAValidFrameAsState) {
   for (const std::string& data :
        {std::string(8, '\xff'), std::string(20, '\0'), std::string("\0\0\0\0\0\0\0\5", 8),
         std::string(7, '\0'), std::string("a state of words")}) {

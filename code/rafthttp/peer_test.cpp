@@ -54,7 +54,7 @@ class PeerOfOne : public testing::Test {
 };
 
 // Raft sends a member no entries while it waits for the report of a snapshot.
-TEST_F(PeerOfOne, ReportsEverySnapshotThatIsStillQueuedWhenItGoes) {
+TEST_F(PeerOfOne, ReportsEveryQueuedSnapshotWhenDestroyed) {
   const Silent there;
   auto pipeline = std::make_unique<Pipeline>(config, heard, 2, std::vector{there.url()});
   for (int i = 0; i < 60; ++i) pipeline->messages().send(to2(MessageType::MsgSnap));
@@ -67,7 +67,7 @@ TEST_F(PeerOfOne, ReportsEverySnapshotThatIsStillQueuedWhenItGoes) {
 }
 
 // The peer never responds, and a snapshot request has practically no timeout.
-TEST_F(PeerOfOne, GoesAtOnceWhateverACallIsDoing) {
+TEST_F(PeerOfOne, StopsPromptlyInAnyPhaseOfARequest) {
   const Silent there;
   for (int i = 0; i < 100; ++i) {
     const Pipeline pipeline(config, heard, 2, {there.url()});
@@ -78,7 +78,7 @@ TEST_F(PeerOfOne, GoesAtOnceWhateverACallIsDoing) {
   EXPECT_EQ(heard.snapshots.size(), 100U);
 }
 
-TEST_F(PeerOfOne, ReportsASnapshotForWhichThereIsNoRoom) {
+TEST_F(PeerOfOne, ReportsASnapshotThatFindsTheQueueFull) {
   const Silent there;
   const auto peer = peerAt(there.url());
   while (heard.unreachable == 0) peer->send(to2(MessageType::MsgHeartbeat));
@@ -89,7 +89,7 @@ TEST_F(PeerOfOne, ReportsASnapshotForWhichThereIsNoRoom) {
 }
 
 // INV-TRANSPORT-4
-TEST_F(PeerOfOne, SendsEachMessageItsOwnWay) {
+TEST_F(PeerOfOne, RoutesEachMessageByItsType) {
   const auto peer = peerAt(kNobody);
   struct Stream {
     StreamType type;
@@ -143,7 +143,7 @@ TEST_F(PeerOfOne, HasStreamsWhenThePeerListensToBoth) {
 }
 
 // The decoder of a new connection does not have the state of the old decoder.
-TEST_F(PeerOfOne, SaysEverythingAgainOnANewConnection) {
+TEST_F(PeerOfOne, SendsTheFullFormOnANewConnection) {
   const auto peer = peerAt(kNobody);
   Message append = to2(MessageType::MsgApp);
   append.logTerm = append.term;
@@ -170,7 +170,7 @@ TEST_F(PeerOfOne, SaysEverythingAgainOnANewConnection) {
 }
 
 // A peer that does not know this member yet must not be flooded with retries.
-TEST_F(PeerOfOne, WaitsAMomentBeforeItCallsAgain) {
+TEST_F(PeerOfOne, WaitsBetweenConnectionAttempts) {
   std::atomic<int> called = 0;
   auto server = newServer({});
   server->Get(".*", [&](const httplib::Request&, httplib::Response& response) {
@@ -187,7 +187,7 @@ TEST_F(PeerOfOne, WaitsAMomentBeforeItCallsAgain) {
 }
 
 // After this report, a leader probes the follower's log again.
-TEST_F(PeerOfOne, ReportsEachConnectionThatEndsThoughNothingWasSent) {
+TEST_F(PeerOfOne, ReportsEachClosedConnectionEvenIfNothingWasSent) {
   const auto peer = peerAt(kNobody);
   const auto connect = [&] {
     return csp::Thread([&] {
@@ -206,7 +206,7 @@ TEST_F(PeerOfOne, ReportsEachConnectionThatEndsThoughNothingWasSent) {
   EXPECT_EQ(heard.unreachable, 2) << "a peer that we leave is not missed";
 }
 
-TEST(PeerStatus, SaysEachChangeOnceAndEachReason) {
+TEST(PeerStatus, LogsEachChangeAndEachReasonOnce) {
   std::vector<std::string> log;
   const raft::Logger logger(
       [&](raft::Level, const std::string& line) { log.push_back(line); });
@@ -229,7 +229,7 @@ TEST(PeerStatus, SaysEachChangeOnceAndEachReason) {
 }
 
 // A peer that has just started knows no members, so every start would log a warning.
-TEST(PeerStatus, GivesWhoeverHasJustBegunAMoment) {
+TEST(PeerStatus, DelaysTheWarningForAPeerThatHasJustStarted) {
   std::vector<std::string> log;
   const raft::Logger logger(
       [&](raft::Level, const std::string& line) { log.push_back(line); });
@@ -252,7 +252,7 @@ std::unique_ptr<Listener> listenAs(const std::string& name, int port = 0) {
   return *Listener::open("http://127.0.0.1:" + std::to_string(port), std::move(server));
 }
 
-TEST(Caller, StaysAtAnAddressUntilItFailsAndComesRoundAgain) {
+TEST(Caller, KeepsAUrlUntilItFailsAndThenRotates) {
   auto first = listenAs("first");
   auto second = listenAs("second");
   const int port = first->port();

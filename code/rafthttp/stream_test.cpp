@@ -53,7 +53,7 @@ TEST(StreamWriter, KeepsTheNewConnectionWhenTheOldOneEnds) {
   until.cancel();
 }
 
-TEST(StreamWriter, HasNoConnectionAnyMoreWhenTheLastOneEnds) {
+TEST(StreamWriter, HasNoQueueAfterTheLastConnectionEnds) {
   StreamWriter writer({});
   const auto isBroken = [](std::string_view) { return false; };
   MessageCodec codec;
@@ -67,7 +67,7 @@ TEST(StreamWriter, HasNoConnectionAnyMoreWhenTheLastOneEnds) {
 }
 
 // A reader closes a connection that is silent for 5 seconds.
-TEST(StreamWriter, SaysAgainAndAgainThatItIsThere) {
+TEST(StreamWriter, SendsLinkHeartbeatsRepeatedly) {
   const auto patience = csp::withTimeout({}, kConnTimeout);
   StreamWriter writer(patience.context);
   MessageCodec codec;
@@ -124,7 +124,7 @@ class Reader : public testing::Test {
   PeerStatus status{config.logger, 2};
 };
 
-TEST_F(Reader, SaysWhyItCanNotReadAStream) {
+TEST_F(Reader, ReportsAndLogsADecodingError) {
   EXPECT_EQ(listenTo({"\x07"}, StreamType::MsgAppV2), Errc::UnknownFrame);
   EXPECT_FALSE(status.isActive());
   EXPECT_EQ(log, (std::vector<std::string>{
@@ -133,7 +133,7 @@ TEST_F(Reader, SaysWhyItCanNotReadAStream) {
 }
 
 // A partial message from a broken connection must not affect the next connection.
-TEST_F(Reader, BeginsAnewWithEachConnection) {
+TEST_F(Reader, ResetsTheDecoderForEachConnection) {
   const Message append{.type = MessageType::MsgApp,
                        .to = 1,
                        .from = 2,
@@ -149,7 +149,7 @@ TEST_F(Reader, BeginsAnewWithEachConnection) {
 }
 
 // Link heartbeats are not Raft messages.
-TEST_F(Reader, HandsOverWhatOthersSayAndNoHeartbeatOfTheConnection) {
+TEST_F(Reader, DeliversMessagesButNotLinkHeartbeats) {
   std::string said;
   for (const Message& m : {linkHeartbeat(), kVote, linkHeartbeat(), kVote}) {
     MessageCodec().encode(m, said);
@@ -158,7 +158,7 @@ TEST_F(Reader, HandsOverWhatOthersSayAndNoHeartbeatOfTheConnection) {
   EXPECT_EQ(heard, (std::vector<Message>{kVote, kVote}));
 }
 
-TEST_F(Reader, KeepsThePeerWhoseStreamEndsInOrder) {
+TEST_F(Reader, KeepsThePeerActiveIfItsStreamEndsCleanly) {
   EXPECT_FALSE(listenTo({"", "", ""}, StreamType::Message));
   EXPECT_TRUE(status.isActive());
   EXPECT_EQ(log, std::vector<std::string>{"peer 2 became active"});

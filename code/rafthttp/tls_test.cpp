@@ -26,7 +26,7 @@ class Tls : public testing::Test {
   TestMember one{withTls(1, ours.sign("one", kHere)), "https://127.0.0.1:0"};
 };
 
-TEST_F(Tls, BringsMessagesToAPeer) {
+TEST_F(Tls, DeliversMessagesToAPeer) {
   TestMember two(withTls(2, ours.sign("two", kHere)), "https://127.0.0.1:0");
   connect(one, two);
   const Message m{
@@ -35,7 +35,7 @@ TEST_F(Tls, BringsMessagesToAPeer) {
   EXPECT_EQ(two.heard.next(), m);
 }
 
-TEST_F(Tls, LetsNobodyInWhoIsNotAPeer) {
+TEST_F(Tls, RejectsClientsWithoutAValidPeerCertificate) {
   EXPECT_EQ(statusFor(ours.sign("two", kHere)), 200);
 
   const Authority others("others");
@@ -52,7 +52,7 @@ TEST_F(Tls, LetsNobodyInWhoIsNotAPeer) {
 }
 
 // A dual-stack socket reports an IPv4 client's address in the form ::ffff:a.b.c.d.
-TEST_F(Tls, LetsInAPeerOfIPv4AtAPortOfBothProtocols) {
+TEST_F(Tls, AcceptsAnIPv4PeerOnADualStackPort) {
   const TestMember both(withTls(3, ours.sign("three", kHere)), "https://[::]:0");
   const auto answer = newClient(both.url(), ours.sign("two", kHere))->Get("/version");
   ASSERT_TRUE(answer);
@@ -60,7 +60,7 @@ TEST_F(Tls, LetsInAPeerOfIPv4AtAPortOfBothProtocols) {
 }
 
 // The list of names is checked in addition to the address, not instead of it.
-TEST_F(Tls, LetsInTheNamesThatAreAllowedAtTheirOwnAddress) {
+TEST_F(Tls, RequiresAnAllowedNameAndAMatchingAddress) {
   TlsInfo files = ours.sign("two", kHere);
   files.allowedCn = {"member", "other member"};
   const TestMember two(withTls(2, files), "https://127.0.0.1:0");
@@ -81,7 +81,7 @@ TEST_F(Tls, LetsInTheNamesThatAreAllowedAtTheirOwnAddress) {
 }
 
 // On every machine, the forward or the reverse lookup matches these names.
-TEST_F(Tls, LetsInAPeerWhoseNameLeadsToItsAddress) {
+TEST_F(Tls, AcceptsAPeerWhoseNameResolvesToItsAddress) {
   const auto statusOf = [&](const std::string& address) {
     return statusFor(ours.sign("two", address));
   };
@@ -95,7 +95,7 @@ TEST_F(Tls, LetsInAPeerWhoseNameLeadsToItsAddress) {
   EXPECT_EQ(statusOf("DER:3010820E6C6F63616C686F7374002E6F7267"), 401);
 }
 
-TEST(Certificate, MeansAHostOrAllOfADomain) {
+TEST(Certificate, MatchesAnExactHostOrAWildcardDomain) {
   EXPECT_TRUE(means("m1.example.org", "m1.example.org"));
   EXPECT_FALSE(means("m1.example.org", "m2.example.org"));
   EXPECT_FALSE(means("example.org", "m1.example.org"));
@@ -106,7 +106,7 @@ TEST(Certificate, MeansAHostOrAllOfADomain) {
 }
 
 // The second address is 127.0.0.1 mapped to IPv6, and it contains letters.
-TEST_F(Tls, ReachesAPeerAtAnAddressOfIPv6) {
+TEST_F(Tls, ConnectsToAnIPv6Address) {
   if (!Listener::open("http://[::1]:0", newServer({}))) GTEST_SKIP() << "no IPv6 here";
   const TlsInfo files = ours.sign("six", "IP:::1,IP:::ffff:7f00:1,IP:127.0.0.1");
   const TestMember six(withTls(6, files), "https://[::]:0");
@@ -120,7 +120,7 @@ TEST_F(Tls, ReachesAPeerAtAnAddressOfIPv6) {
 }
 
 // Renewing a certificate must not require a restart.
-TEST_F(Tls, ShowsARenewedCertificateFromThenOn) {
+TEST_F(Tls, PresentsARenewedCertificateWithoutARestart) {
   for (const bool isEdwards : {false, true}) {
     ours.issue(
         "one",
@@ -132,7 +132,7 @@ TEST_F(Tls, ShowsARenewedCertificateFromThenOn) {
 }
 
 // While a member starts, another handler responds to every request with 503.
-TEST_F(Tls, ShowsItsCertificateWhateverItAnswers) {
+TEST_F(Tls, PresentsItsCertificateWithAnyHandler) {
   const TlsInfo files = ours.sign("three", kHere);
   auto server = newServer(files);
   server->set_pre_routing_handler([](const httplib::Request&, httplib::Response& answer) {
@@ -146,7 +146,7 @@ TEST_F(Tls, ShowsItsCertificateWhateverItAnswers) {
   EXPECT_EQ(answer->status, 503);
 }
 
-TEST_F(Tls, TalksToNobodyElseThanThePeer) {
+TEST_F(Tls, RejectsAServerFromAnUntrustedCa) {
   const Authority others("others");
   TlsInfo files = ours.sign("two", kHere);
   files.trustedCaFile = others.sign("x", kHere).trustedCaFile;
@@ -175,7 +175,7 @@ class Refused : public Tls {
   }
 };
 
-TEST_F(Refused, SaysOnceWhatIsWrongWithACertificate) {
+TEST_F(Refused, LogsEachCertificateErrorOnce) {
   one.transport.addPeer(2, {"http://127.0.0.1:1"});
   const auto good = ours.sign("two", kHere);
   const auto late = ours.issue("late", {.name = "two", .address = kHere, .seconds = -10});
@@ -192,7 +192,7 @@ TEST_F(Refused, SaysOnceWhatIsWrongWithACertificate) {
   EXPECT_EQ(timesSaid("no connection to the peer", good, both), 1) << "at the other one";
 }
 
-TEST_F(Tls, IsOfNoUseWithFilesThatAreNone) {
+TEST_F(Tls, ServerIsInvalidWithMissingOrMismatchedFiles) {
   EXPECT_FALSE(newServer({.certFile = "no.crt", .keyFile = "no.key"})->is_valid());
   TlsInfo mixed = ours.sign("two", kHere);
   mixed.keyFile = ours.sign("three", kHere).keyFile;

@@ -47,7 +47,7 @@ TEST(Transport, SendsNothingMoreToAPeerThatWasRemoved) {
 
 // A member that was down while another joined must respond to the new member, however
 // many unknown senders have become remotes before and since.
-TEST(Transport, AnswersAMemberOfWhichItHasNotHeard) {
+TEST(Transport, RespondsToAMemberThatItDoesNotKnowYet) {
   TestMember old(member(1));
   const auto meetStrangers = [&old](raft::NodeId first, raft::NodeId last) {
     for (raft::NodeId id = first; id <= last; ++id) {
@@ -101,7 +101,7 @@ class FewThreads {
 };
 
 // A peer needs six threads.
-TEST(Transport, GivesThreadsBackIfTheyAreTooFew) {
+TEST(Transport, StopsItsThreadsIfAPeerCannotStartAllOfThem) {
   (void)csp::after({}).recv();  // starts the timer's thread in advance
   Heard heard;
   const Config config = member(1);
@@ -116,7 +116,7 @@ TEST(Transport, GivesThreadsBackIfTheyAreTooFew) {
 }
 
 // Every request names its sender, so addRemote() is called repeatedly for each member.
-TEST(Transport, TakesNoMoreThreadsForWhomItKnows) {
+TEST(Transport, StartsNoThreadsForAKnownPeerOrRemote) {
   TestMember one(member(1));
   one.transport.addPeer(2, {"http://127.0.0.1:1"});
   one.transport.addRemote(3, {"http://127.0.0.1:1"});

@@ -32,7 +32,7 @@ TEST(Transport, KeepsTheOrderOfAStream) {
   }
 }
 
-TEST(Transport, BringsWhatALeaderAppends) {
+TEST(Transport, DeliversALeadersAppends) {
   TestMember one(member(1));
   TestMember two(member(2));
   connect(one, two);
@@ -51,7 +51,7 @@ TEST(Transport, BringsWhatALeaderAppends) {
 }
 
 // INV-TRANSPORT-2
-TEST(Transport, BringsASnapshotWithItsStateAndSaysSo) {
+TEST(Transport, DeliversASnapshotWithItsStateAndReportsSuccess) {
   TestMember one(member(1));
   TestMember two(member(2));
   one.transport.addPeer(2, {two.url()});
@@ -91,7 +91,7 @@ class Dead {
 
 // All streams are idle. Member 2 is writing a large snapshot to disk, and responds only
 // when it has finished.
-TEST(Transport, TellsAQuietPeerFromADeadOne) {
+TEST(Transport, DistinguishesAnIdlePeerFromADeadOne) {
   TestMember one(member(1));
   TestMember two(member(2));
   connect(one, two);
@@ -109,7 +109,7 @@ TEST(Transport, TellsAQuietPeerFromADeadOne) {
   EXPECT_EQ(two.heard.messages.size(), 1U) << "nobody else has said anything";
 }
 
-TEST(Transport, TellsRaftWhomItCanNotReach) {
+TEST(Transport, ReportsAnUnreachablePeerToRaft) {
   TestMember one(member(1));
   one.transport.addPeer(2, {"http://127.0.0.1:1"});  // no process listens here
   one.transport.send(heartbeat(1, 2));
@@ -136,7 +136,7 @@ TEST(Transport, NeverWaitsForAPeer) {
   EXPECT_GT(one.heard.unreachable, 18'000);
 }
 
-TEST(Transport, FindsAPeerAgainThatWasAway) {
+TEST(Transport, ReconnectsToARestartedPeer) {
   TestMember one(member(1));
   auto two = std::make_unique<TestMember>(member(2));
   connect(one, *two);
@@ -159,7 +159,7 @@ TEST(Transport, FindsAPeerAgainThatWasAway) {
 }
 
 // INV-TRANSPORT-4
-TEST(Transport, LetsNobodyWaitBehindAProposal) {
+TEST(Transport, BlockedProposalDoesNotDelayOtherMessages) {
   TestMember one(member(1));
   TestMember two(member(2));
   connect(one, two);
@@ -171,7 +171,7 @@ TEST(Transport, LetsNobodyWaitBehindAProposal) {
   EXPECT_EQ(two.heard.next(), vote);
 }
 
-TEST(Transport, TakesOneProposalAfterTheOther) {
+TEST(Transport, DeliversSuccessiveProposals) {
   TestMember one(member(1));
   for (const char* words : {"tea", "coffee", "milk"}) {
     const Message proposal{
@@ -181,7 +181,7 @@ TEST(Transport, TakesOneProposalAfterTheOther) {
   }
 }
 
-TEST(Transport, DropsAProposalForWhichThereIsNoRoom) {
+TEST(Transport, DropsAProposalIfTheQueueIsFull) {
   TestMember one(member(1));
   one.heard.leaderless = true;
   const Message proposal{
@@ -192,7 +192,7 @@ TEST(Transport, DropsAProposalForWhichThereIsNoRoom) {
 }
 
 // INV-TRANSPORT-3
-TEST(Transport, HearsNothingOfAnotherCluster) {
+TEST(Transport, DeliversNothingToAnotherCluster) {
   std::atomic<bool> isSaid = false;
   Config config = member(1);
   config.logger = [&](raft::Level, const std::string& line) {

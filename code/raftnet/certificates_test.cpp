@@ -41,7 +41,7 @@ class Https : public testing::Test {
   std::unique_ptr<HttpServer> http_;
 };
 
-TEST_F(Https, IsSpokenWithClients) {
+TEST_F(Https, ServesTlsClientsAndRejectsPlainHttp) {
   rafthttp::TlsInfo tls = ours.sign("server", kHere);
   tls.trustedCaFile.clear();
   listen(tls);
@@ -50,7 +50,7 @@ TEST_F(Https, IsSpokenWithClients) {
   EXPECT_FALSE(plain.Get("/")) << "no TLS";
 }
 
-TEST_F(Https, AsksForCertificatesWhereThereIsACa) {
+TEST_F(Https, RequiresClientCertificatesIfACaIsSet) {
   listen(ours.sign("server", kHere));
   EXPECT_EQ(ask(ours.sign("client", kHere)), "hello");
   EXPECT_EQ(ask(), "nothing");
@@ -59,7 +59,7 @@ TEST_F(Https, AsksForCertificatesWhereThereIsACa) {
   EXPECT_EQ(ask(ours.issue("old", {.name = "old", .seconds = -1})), "nothing");
 }
 
-TEST_F(Https, ShowsARenewedCertificateWithoutARestart) {
+TEST_F(Https, PresentsARenewedCertificateWithoutARestart) {
   rafthttp::TlsInfo tls = ours.issue("server", {.name = "s", .address = "IP:10.0.0.1"});
   tls.trustedCaFile.clear();
   listen(tls);
@@ -71,7 +71,7 @@ TEST_F(Https, ShowsARenewedCertificateWithoutARestart) {
   EXPECT_EQ(ask(), "hello") << "the last good one";
 }
 
-TEST(Certificates, AreThereAndBelongTogether) {
+TEST(Certificates, OpenRejectsMissingOrMismatchedFiles) {
   const rafthttp::Authority ours("ours");
   const rafthttp::TlsInfo one = ours.sign("one", kHere);
   rafthttp::TlsInfo mixed = one;

@@ -35,7 +35,7 @@ class ProposeConfChange : public testing::Test {
   InteractionEnv env_;
 };
 
-TEST_F(ProposeConfChange, IsAnEntryOfTheNewerKindUnlessV1IsAskedFor) {
+TEST_F(ProposeConfChange, ProposesConfChangeV2UnlessV1IsRequested) {
   EXPECT_EQ(propose("", "l3"), "ok");
   reply(env_, "stabilize");
   EXPECT_EQ(propose(" v1=true", "r3"), "ok");
@@ -44,7 +44,7 @@ TEST_F(ProposeConfChange, IsAnEntryOfTheNewerKindUnlessV1IsAskedFor) {
       "1/11 EntryNormal \"\"\n1/12 EntryConfChangeV2 l3\n1/13 EntryConfChange r3\n");
 }
 
-TEST_F(ProposeConfChange, SaysWhatIsWrong) {
+TEST_F(ProposeConfChange, ReportsInvalidArguments) {
   EXPECT_EQ(propose("", "v"), "unknown token v");
   EXPECT_EQ(propose(" transition=slow", "v"), "unknown transition slow");
   EXPECT_EQ(propose(" v1=true", "v4 v5"),
@@ -56,7 +56,7 @@ TEST_F(ProposeConfChange, SaysWhatIsWrong) {
 
 #if STAGE >= JOINT
 #else
-TEST_F(ProposeConfChange, OneAtATimeUntilJointChangesCome) {
+TEST_F(ProposeConfChange, RejectsJointChangesBeforeTheJointStage) {
   const std::string later =
       "f.txt:1: propose-conf-change: changing several members comes with the stage JOINT";
   EXPECT_EQ(propose("", "v4 v5"), later);

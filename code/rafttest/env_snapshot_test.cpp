@@ -47,7 +47,7 @@ TEST_F(State, IsEveryEntrysDataInOrder) {
   EXPECT_EQ(node(1).storage->snapshot()->metadata.index, 13u);
 }
 
-TEST_F(State, ComesWithASnapshotToWhoeverMissedTheEntries) {
+TEST_F(State, SnapshotCatchesUpALaggingFollower) {
   elect();
   say("partition 3");
   say("propose 1 red,");
@@ -61,7 +61,7 @@ TEST_F(State, ComesWithASnapshotToWhoeverMissedTheEntries) {
   EXPECT_EQ(say("status 1").find("StateSnapshot"), std::string::npos);
 }
 
-TEST_F(State, IsSentByHandWithoutItsSendersKnowledge) {
+TEST_F(State, SendSnapshotLeavesTheSendersStatusUnchanged) {
   elect();
   say("partition 3");
   say("propose 1 red,");
@@ -79,7 +79,7 @@ TEST_F(State, IsSentByHandWithoutItsSendersKnowledge) {
 }
 
 // As in etcd, the core cannot detect that the sender is not the leader.
-TEST_F(State, IsSentByWhomeverTheFileNamesWhoThenPassesForTheLeader) {
+TEST_F(State, ReceiverTreatsAnySnapshotSenderAsLeader) {
   elect();
   say("send-snapshot 2 3");
   say("send-snapshot 1 1");
@@ -105,7 +105,7 @@ TEST_F(State, IsKeptThroughACrash) {
 
 // A change of only the commit index needs no fsync, so after a power cut the state may be
 // ahead of that index. Raft then delivers entries that the state already includes.
-TEST_F(State, IsNotAppliedToTwice) {
+TEST_F(State, EntriesAreNotAppliedTwiceAfterARestart) {
   elect();
   say("propose 1 red,");
   say("propose 1 blue");
@@ -129,7 +129,7 @@ TEST_F(State, ANodeThatNeverWroteItsHardStateRestartsAfterItsSnapshot) {
   EXPECT_EQ(node(1).raw->status().applied, 10u);
 }
 
-TEST_F(State, AReportSaysHowItEnded) {
+TEST_F(State, ReportSnapshotNeedsAStatusAndARunningNode) {
   elect();
   for (const std::string line :
        {"report-snapshot 1 3", "report-snapshot 1 3 status=lost"}) {

@@ -27,7 +27,7 @@ struct EnvThreads : testing::Test {
   InteractionEnv env{&trace};
 };
 
-TEST_F(EnvThreads, DoOnePieceOfWorkWhenTheyAreTold) {
+TEST_F(EnvThreads, EachDirectiveProcessesOneWorkItem) {
   EXPECT_EQ(say("process-append-thread 1"), "ok");
   say("log-level info");
   EXPECT_EQ(say("process-append-thread 1"), "no append work to perform");
@@ -40,7 +40,7 @@ TEST_F(EnvThreads, DoOnePieceOfWorkWhenTheyAreTold) {
 }
 
 // Messages between a node and its storage threads do not cross the network.
-TEST_F(EnvThreads, TheirAnswersAreNeverLost) {
+TEST_F(EnvThreads, StorageResponsesAreNeverDropped) {
   say("propose 1 a");
   say("process-ready 1");
   say("process-append-thread 1");
@@ -53,7 +53,7 @@ TEST_F(EnvThreads, TheirAnswersAreNeverLost) {
   EXPECT_EQ(env.nodes()[0]->raw->status().hardState.commit, 12u);
 }
 
-TEST_F(EnvThreads, ACrashTakesWhatIsNotWritten) {
+TEST_F(EnvThreads, CrashDiscardsPendingWrites) {
   say("propose 1 a");
   say("process-ready 1");
   say("crash 1");
@@ -86,7 +86,7 @@ TEST_F(EnvThreads, WhatWasAppliedIsNotAppliedAgainAfterACrash) {
 
 // The storage threads have no columns in a diagram, so the node's column shows their
 // work.
-TEST_F(EnvThreads, PicturesNoteWhatTheyDo) {
+TEST_F(EnvThreads, TraceRecordsTheirWork) {
   say("propose 1 a");
   say("process-ready 1");
   const std::size_t before = trace.events().size();
@@ -97,7 +97,7 @@ TEST_F(EnvThreads, PicturesNoteWhatTheyDo) {
   EXPECT_NE(trace.events()[before + 1].find("report t1 1/12"), std::string::npos);
 }
 
-TEST(WorkLabel, NamesTheFirstAndTheLast) {
+TEST(WorkLabel, ShowsTheFirstAndLastEntry) {
   using raftpb::MessageType;
   raftpb::Message m{.type = MessageType::MsgStorageAppend};
   EXPECT_EQ(rafttest::workLabel(m), "writes nothing");

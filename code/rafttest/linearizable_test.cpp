@@ -24,7 +24,7 @@ Operation read(std::uint64_t call, std::uint64_t end, const std::string& value) 
 
 constexpr std::uint64_t kNever = Operation::kNever;
 
-TEST(Linearizable, HasAnOrder) {
+TEST(Linearizable, AcceptsValidHistories) {
   const std::vector<std::vector<Operation>> histories = {
       {},
       {read(1, 2, "")},
@@ -38,7 +38,7 @@ TEST(Linearizable, HasAnOrder) {
     EXPECT_EQ(findContradiction(history), std::nullopt);
 }
 
-TEST(Linearizable, HasNone) {
+TEST(Linearizable, RejectsInvalidHistories) {
   const std::vector<std::vector<Operation>> histories = {
       {read(1, 2, "a")},                                      // never written
       {write(1, 2, "a"), read(3, 4, "")},                     // lost write
@@ -68,7 +68,7 @@ bool hasAnOrder(const std::vector<Operation>& history) {
   return false;
 }
 
-TEST(Linearizable, IsWhatTryingAllOrdersSays) {
+TEST(Linearizable, AgreesWithBruteForce) {
   unsigned good = 0;
   const unsigned histories = base::rounds(3000u);
   for (std::uint64_t seed = 1; seed <= histories; ++seed) {
@@ -89,7 +89,7 @@ TEST(Linearizable, IsWhatTryingAllOrdersSays) {
   EXPECT_LT(good, histories * 9 / 10);
 }
 
-TEST(Linearizable, TakesNoLongerForALongHistory) {
+TEST(Linearizable, HandlesALongHistory) {
   std::vector<Operation> history;
   base::Random random(1);
   for (std::uint64_t i = 0; i < base::rounds(20'000u);

@@ -46,14 +46,14 @@ class Backup : public Servers {
   }
 };
 
-TEST_F(Backup, HasAllThatWasAcknowledgedAndBeginsAnotherCluster) {
+TEST_F(Backup, RestoresAcknowledgedWritesIntoANewCluster) {
   add(follower(), "tea");
   const auto state = readBackup(backupOf(take(follower())));
   ASSERT_TRUE(state);
   EXPECT_EQ(beginOne(*state), "tea new ");
 }
 
-TEST_F(Backup, CanBeMadeOfTheDirectoryOfTheLastOneThatIsLeft) {
+TEST_F(Backup, CanBeReadFromAStoppedMembersDirectory) {
   for (int i = 0; i < 30; ++i) add(leader(), std::to_string(i));  // with a snapshot
   const NodeId last = follower();
   const std::string before = lines(leader());

@@ -16,7 +16,7 @@ raftpb::Entries logOf(ConfChangeType type, const MemberInfo& member) {
       raftpb::ConfChange{.type = type, .nodeId = member.id, .context = toJson(member)})};
 }
 
-TEST(StartedMembers, IsWhoeverHasSaidWhereClientsReachIt) {
+TEST(StartedMembers, IncludeAMemberThatPublishedClientUrls) {
   const Cluster applied;
   StartedMembers begun(applied);
   begun.take(logOf(kAdd, {.id = 3, .peerUrls = {"http://three"}}));
@@ -28,7 +28,7 @@ TEST(StartedMembers, IsWhoeverHasSaidWhereClientsReachIt) {
 }
 
 // A removal that is only in the log may never be committed.
-TEST(StartedMembers, IsForgottenWhenItsRemovalIsApplied) {
+TEST(StartedMembers, DropAMemberOnlyWhenItsRemovalIsApplied) {
   const MemberInfo three = {
       .id = 3, .peerUrls = {"http://three"}, .clientUrls = {"http://clients"}};
   Cluster applied;
@@ -57,7 +57,7 @@ raftpb::Entry firstPromotionIn(const raft::Storage& log) {
 
 // INV-SERVER-1: all members were killed, and there is no leader yet. Their commit index
 // precedes the promotion of member 4, which loses its disk and asks whether it has run.
-TEST_F(ServersWithWholeLogs, KnowWhoHasBegunBeforeTheyHaveAppliedIt) {
+TEST_F(ServersWithWholeLogs, ReportStartedMembersFromUnappliedEntries) {
   invite(4);
   ASSERT_FALSE(change(kAdd, infoOf(leader(), 4)));
   const std::vector<NodeId> others = {1, 2, 3};

@@ -66,7 +66,7 @@ class BigSnapshot : public testing::Test {
   const std::string& path_ = folder_.path();
 };
 
-TEST_F(BigSnapshot, HoldsNothingUpAndCountsWhenItIsWritten) {
+TEST_F(BigSnapshot, DoesNotBlockWritesAndReleasesTheLogLater) {
   SlowForSnapshots disk(path_);
   std::string all;
   {
@@ -105,7 +105,7 @@ TEST_F(BigSnapshot, StopsTheMemberIfItCanNotBeWritten) {
   EXPECT_EQ(error, kFull);
 }
 
-TEST_F(BigSnapshot, StopsTheDiskForGoodIfItCanNotBeWritten) {
+TEST_F(BigSnapshot, FailedWriteMakesAllLaterSavesFail) {
   SlowForSnapshots disk(path_);
   auto storage = *snap::DiskStorage::create(disk, "member 1");
   ASSERT_FALSE(storage.save({.term = 1, .commit = 1}, {{.term = 1, .index = 1}}));
@@ -120,7 +120,7 @@ TEST_F(BigSnapshot, StopsTheDiskForGoodIfItCanNotBeWritten) {
   EXPECT_EQ(storage.save({.term = 3000, .commit = 1}, {}), kFull);
 }
 
-TEST_F(BigSnapshot, DoesNotMakeGoodWhatFailedMeanwhile) {
+TEST_F(BigSnapshot, SuccessDoesNotClearAnotherWritesError) {
   SlowForSnapshots disk(path_);
   auto storage = *snap::DiskStorage::create(disk, "member 1");
   ASSERT_FALSE(storage.save({.term = 1, .commit = 1}, {{.term = 1, .index = 1}}));

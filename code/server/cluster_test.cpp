@@ -21,7 +21,7 @@ ConfChangeV2 change(ConfChangeType type, const MemberInfo& member) {
   return {.changes = {{.type = type, .nodeId = member.id}}, .context = toJson(member)};
 }
 
-TEST(Cluster, KnowsWhereItsMembersAre) {
+TEST(Cluster, StoresAndUpdatesPeerUrls) {
   Cluster cluster;
   cluster.apply(change(kAdd, kOne));
   EXPECT_EQ(cluster.members(), std::vector{kOne});
@@ -33,7 +33,7 @@ TEST(Cluster, KnowsWhereItsMembersAre) {
 }
 
 // The proposer of a change waits until has() returns true.
-TEST(Cluster, HasWhatItWasTold) {
+TEST(Cluster, HasReportsWhetherAnUpdateWasApplied) {
   Cluster cluster;
   MemberInfo member = {
       .id = 1, .peerUrls = {"http://a:2380"}, .clientUrls = {"http://a:2379"}};
@@ -50,7 +50,7 @@ TEST(Cluster, HasWhatItWasTold) {
   EXPECT_FALSE(cluster.has(kUpdate, member));
 }
 
-TEST(Cluster, MovesALearnerThatGoesOnLearning) {
+TEST(Cluster, UpdateDoesNotPromoteALearner) {
   Cluster cluster;
   cluster.apply(change(kAddLearner, kOne));
   cluster.apply(change(kUpdate, {.id = 1, .peerUrls = {"http://b:2380"}}));
@@ -71,7 +71,7 @@ TEST(Cluster, PromotesALearnerAndKeepsItsAddress) {
 
 // A promoted learner can vote before it publishes its client URLs, so it must not restart
 // with an empty directory.
-TEST(Cluster, RemembersWhoHasLearned) {
+TEST(Cluster, PromotionSurvivesUpdatesAndSnapshots) {
   Cluster cluster;
   cluster.apply(change(kAddLearner, kOne));
   EXPECT_FALSE(cluster.members().front().isPromoted);
@@ -82,7 +82,7 @@ TEST(Cluster, RemembersWhoHasLearned) {
   EXPECT_TRUE(other.members().front().isPromoted);
 }
 
-TEST(Cluster, RemembersWhomItHasRemoved) {
+TEST(Cluster, RemovedIdsSurviveASnapshot) {
   Cluster cluster;
   cluster.apply(change(kAdd, kOne));
   cluster.apply(change(kRemove, kOne));
@@ -94,7 +94,7 @@ TEST(Cluster, RemembersWhomItHasRemoved) {
 }
 
 // A leader's snapshot arrives at a member that has a different membership.
-TEST(Cluster, ForgetsWhatItKnewWhenItIsRestored) {
+TEST(Cluster, RestoreReplacesTheWholeMembership) {
   Cluster leaders;
   leaders.apply(change(kAddLearner, kOne));
   leaders.apply(change(kRemove, {.id = 2}));
@@ -121,7 +121,7 @@ TEST(Cluster, GivesEachAddressToOneMember) {
   EXPECT_TRUE(isAllowed(kUpdate, two)) << "it may keep its own";
 }
 
-TEST(Cluster, SaysWhetherALearnerVotesByNow) {
+TEST(Cluster, HasReportsWhetherALearnerWasPromoted) {
   Cluster cluster;
   cluster.apply(change(kAddLearner, kOne));
   EXPECT_TRUE(cluster.has(kAddLearner, kOne));
@@ -132,7 +132,7 @@ TEST(Cluster, SaysWhetherALearnerVotesByNow) {
 }
 
 // Of two concurrent requests, the second may be invalid by the time it is applied.
-TEST(Cluster, RefusesWhatIsOutOfDate) {
+TEST(Cluster, RejectsChangesThatHaveBecomeInvalid) {
   Cluster cluster;
   cluster.apply(change(kAdd, kOne));
   const auto isAllowed = [&cluster](raftpb::ConfChangeType type, MemberInfo member) {
@@ -157,7 +157,7 @@ TEST(Cluster, RefusesWhatIsOutOfDate) {
   EXPECT_FALSE(isAllowed(kRemove, {.id = 2}));
 }
 
-TEST(Cluster, KeepsItsLastVoterWhileOthersLearn) {
+TEST(Cluster, KeepsItsLastVoterDespiteLearners) {
   Cluster cluster(2);
   cluster.apply(change(kAdd, kOne));
   for (const raft::NodeId id : {2U, 3U}) {
@@ -170,7 +170,7 @@ TEST(Cluster, KeepsItsLastVoterWhileOthersLearn) {
 }
 
 // The transport and the clients query the Cluster from their own threads.
-TEST(Cluster, IsAskedWhileItChanges) {
+TEST(Cluster, CanBeReadDuringConcurrentChanges) {
   constexpr raft::NodeId kMany = 20'000;
   Cluster cluster;
   cluster.apply(change(kAdd, kOne));
@@ -193,7 +193,7 @@ TEST(Cluster, IsAskedWhileItChanges) {
   EXPECT_EQ(wrong, 0);
 }
 
-TEST(Cluster, TakesOneLearnerAtATime) {  // etcd's default limit
+TEST(Cluster, AllowsOneLearnerByDefault) {  // etcd's default limit
   Cluster cluster;
   cluster.apply(change(kAdd, kOne));
   EXPECT_TRUE(cluster.allows({.type = kAddLearner, .nodeId = 2}, "{}"));
@@ -207,7 +207,7 @@ TEST(Cluster, TakesOneLearnerAtATime) {  // etcd's default limit
 }
 
 // A member replays its log at each start, possibly with different flags.
-TEST(Cluster, GoesByTheLimitThatAChangeBrings) {
+TEST(Cluster, UsesTheLearnerLimitInTheChange) {
   Cluster one(1);
   Cluster two(2);
   for (Cluster* cluster : {&one, &two}) cluster->apply(change(kAddLearner, kOne));
@@ -219,7 +219,7 @@ TEST(Cluster, GoesByTheLimitThatAChangeBrings) {
 }
 
 // The JSON comes from the network, and a crash here would repeat at every restart.
-TEST(Cluster, IsNotStoppedByWordsOfAnotherKind) {
+TEST(Cluster, ToleratesMalformedJson) {
   Cluster cluster;
   cluster.apply(change(kAddLearner, kOne));
   EXPECT_FALSE(cluster.allows({.type = kAdd, .nodeId = 1}, R"({"isPromote":1})"));
@@ -242,7 +242,7 @@ TEST(Members, AreReadFromEtcd) {
   EXPECT_EQ(*membersIn(toJson(*members)), *members);
 }
 
-TEST(Members, ThatAreNoneAreAnError) {
+TEST(Members, ParsingFailsUnlessTheJsonIsAnArray) {
   for (const char* text : {"", "{", "{}", "12"}) {
     EXPECT_EQ(membersIn(text).error(), std::errc::invalid_argument) << text;
   }

@@ -33,13 +33,13 @@ TEST(ClusterVersion, IsThatOfTheOldest) {
   EXPECT_EQ(decideClusterVersion({newer.member()}, {}), rafthttp::kVersion);
 }
 
-TEST(ClusterVersion, IsThatOfTheOldestWhoeverComesLast) {
+TEST(ClusterVersion, IsTheOldestRegardlessOfOrder) {
   const Old oldest(R"({"etcdserver":"3.4.23"})");
   const Old older(R"({"etcdserver":"3.5.1"})");
   EXPECT_EQ(decideClusterVersion({oldest.member(), older.member()}, {}), "3.4.23");
 }
 
-TEST(ClusterVersion, IsUnknownWhileOneIsAway) {
+TEST(ClusterVersion, IsUnknownWhileAMemberIsUnreachable) {
   const Old newer(R"({"etcdserver":"3.7.1","etcdcluster":"3.4.0"})");
   const Old strange("etcd");
   const Old silent(R"({"etcdserver":[]})");
@@ -49,7 +49,7 @@ TEST(ClusterVersion, IsUnknownWhileOneIsAway) {
   }
 }
 
-TEST(ClusterVersion, SaysWhoseDataItIs) {
+TEST(ClusterVersion, DetectsPeersWithAnotherKindOfData) {
   const Old etcd(R"({"etcdserver":"3.7.1+git","etcdcluster":"3.7.0"})");
   const Old ours(R"({"etcdserver":"3.6.0+raftkv","etcdcluster":"3.6.0"})");
   const MemberInfo absent{.peerUrls = {"http://127.0.0.1:1"}};

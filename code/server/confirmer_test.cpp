@@ -36,7 +36,7 @@ class Confirms : public testing::Test {
 using Indexes = std::vector<raft::Index>;
 
 // INV-API-2
-TEST_F(Confirms, WhenAMajorityHasAnsweredAfterTheReadCame) {
+TEST_F(Confirms, AReadAfterAQuorumAcksALaterHeartbeat) {
   ASSERT_TRUE(ask());
   ASSERT_EQ(sent_.size(), 2U);
   EXPECT_EQ(sent_[0].commit, 0U) << "it doesn't know what a follower has";
@@ -58,7 +58,7 @@ TEST_F(Confirms, EarlierReadsWithALaterOne) {
 }
 
 // INV-API-2
-TEST_F(Confirms, NothingByAnswersOfOtherTermsOrOfStrangers) {
+TEST_F(Confirms, NothingOnAcksFromOtherTermsOrNonVoters) {
   ask();
   answer(sent_[0], 6);
   Message toALearner = sent_[0];
@@ -92,7 +92,7 @@ TEST_F(Confirms, AFollowersRead) {
   EXPECT_FALSE(ask());
 }
 
-TEST_F(Confirms, AtOnceIfItIsAloneAndLeavesOtherHeartbeatsToTheNode) {
+TEST_F(Confirms, AtOnceAsSoleVoterAndIgnoresOtherHeartbeats) {
   EXPECT_FALSE(
       confirmer_.take({.type = MessageType::MsgHeartbeatResp, .context = "12345678"}));
   confirmer_.open(5, 11, {1});

@@ -8,7 +8,7 @@ namespace {
 using raftpb::Message;
 using raftpb::MessageType;
 
-TEST(Events, TellWhatHasHappenedSince) {
+TEST(Events, SinceReturnsOnlyLaterEvents) {
   Events events;
   events.became(raft::StateType::StateLeader, 3);
   events.sent({.type = MessageType::MsgApp,
@@ -24,14 +24,14 @@ TEST(Events, TellWhatHasHappenedSince) {
   EXPECT_EQ(events.since(2), "[]");
 }
 
-TEST(Events, LeaveOutWhatSaysNothing) {
+TEST(Events, OmitHeartbeats) {
   Events events;
   events.sent({.type = MessageType::MsgHeartbeat, .to = 2, .from = 1});
   events.received({.type = MessageType::MsgHeartbeatResp, .to = 1, .from = 2});
   EXPECT_EQ(events.since(0), "[]");
 }
 
-TEST(Events, ForgetTheOldest) {
+TEST(Events, DropTheOldestAboveTheLimit) {
   Events events;
   for (int i = 0; i < 1000; ++i) events.received({.type = MessageType::MsgVote});
   EXPECT_EQ(events.since(0).find(R"({"number":600,)"), std::string::npos);

@@ -54,7 +54,7 @@ TEST(FollowedVersion, RisesWhenTheLastOfTheOthersIsUpdated) {
   EXPECT_EQ(saidNow(), "3.6.0");
 }
 
-TEST(FollowedVersion, StaysWhileOneIsAway) {
+TEST(FollowedVersion, IsUnchangedWhileAPeerIsUnreachable) {
   Host one("3.5.37");
   const MemberInfo away = {.peerUrls = {"http://127.0.0.1:1"}};
   FollowedVersion version;

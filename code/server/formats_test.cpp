@@ -36,7 +36,7 @@ class Updates : public Servers {
   void startNew(NodeId id) { restart(id, "3.6.0+raftkv", kNewest); }
 };
 
-TEST_F(Updates, BringANewFormatWhenAllMembersReadIt) {
+TEST_F(Updates, ActivateANewFormatWhenAllMembersReadIt) {
   for (const NodeId id : {1U, 2U, 3U}) startOld(id);
   startNew(1);
   startNew(2);
@@ -71,7 +71,7 @@ TEST_F(Updates, KeepTheOldFormatWhileAMemberIsDown) {
 }
 
 // The order must hold after every power cut.
-TEST_F(Updates, NoteANewFormatBeforeTheyWriteIt) {
+TEST_F(Updates, RecordANewFormatBeforeWritingItsEntries) {
   kill(1);
   base::Random random(1);
   std::atomic<int> noted = 0;
@@ -118,7 +118,7 @@ raft::Ready readyWith(const std::string& data) {
   return rd;
 }
 
-TEST(Formats, RiseAndStayWithTheLog) {
+TEST(Formats, NewFormatSurvivesARestart) {
   fs::MemoryDisk disk;
   {
     Lines lines;
@@ -140,7 +140,7 @@ TEST(Formats, RiseAndStayWithTheLog) {
   EXPECT_EQ(again.now(), 2U);
 }
 
-TEST(Formats, StopAMemberAtOneThatItCantRead) {
+TEST(Formats, UnreadableFormatReturnsAnError) {
   const Error newer = rafthttp::newerFormat(kNewest + 1);
   const raft::Ready rd = readyWith(markOf(kNewest + 1) + "tea");
   fs::MemoryDisk disk;

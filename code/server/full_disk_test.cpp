@@ -98,7 +98,7 @@ std::string fill(fs::Directory& disk) {
 }
 
 // etcd#3591, etcd#4220. INV-THREE_PROCESSES-1
-TEST(FullDisk, LosesNothingOnceThereIsRoomAgain) {
+TEST(FullDisk, LosesNoAcknowledgedWrite) {
   int changes = kEnough;
   for (int room = 0; room < changes && !testing::Test::HasFailure(); ++room) {
     fs::MemoryDisk disk;

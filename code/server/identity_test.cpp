@@ -15,7 +15,7 @@ TEST(Identity, IsThatOfEtcd) {
             (Identity{.id = 0x8e9e05c52164694d, .clusterId = 0xcdf818194e3a8c32}));
 }
 
-TEST(Identity, IsTheSameForAllWhoBegin) {
+TEST(Identity, IsTheSameOnAllInitialMembers) {
   const auto here = initialCluster("a=http://a:1,b=http://b:1", "token");
   const auto there = initialCluster("b=http://b:1,a=http://a:1", "token");
   EXPECT_EQ(*here, *there);
@@ -23,14 +23,14 @@ TEST(Identity, IsTheSameForAllWhoBegin) {
   EXPECT_NE(identityOf("a", *here)->id, identityOf("b", *there)->id);
 }
 
-TEST(Identity, OfOneWithTwoAddressesIsOne) {
+TEST(Identity, RepeatedNameIsOneMemberWithTwoUrls) {
   const auto members = initialCluster("a=http://a:1,a=http://a:2", "token");
   ASSERT_EQ(members->size(), 1U);
   EXPECT_EQ(members->front().peerUrls,
             (std::vector<std::string>{"http://a:1", "http://a:2"}));
 }
 
-TEST(Identity, IsNotAnOthersAddress) {
+TEST(Identity, DuplicatePeerUrlsAreFound) {
   const auto duplicate = [](const char* text) {
     return findDuplicateUrl(*initialCluster(text, "token"));
   };
@@ -39,7 +39,7 @@ TEST(Identity, IsNotAnOthersAddress) {
   EXPECT_EQ(duplicate("a=http://a:1,b=http://b:1,b=http://a:1"), "http://a:1");
 }
 
-TEST(Identity, NeedsWhatCanBeRead) {
+TEST(Identity, MalformedInitialClusterIsRejected) {
   for (const char* text :
        {"http://a:1", "=http://a:1", "a=", "a=a:1", "a=http://a:1,,"}) {
     EXPECT_EQ(initialCluster(text, "token").error(), std::errc::invalid_argument) << text;
@@ -49,7 +49,7 @@ TEST(Identity, NeedsWhatCanBeRead) {
 }
 
 // INV-SERVER-1
-TEST(Identity, StaysWithItsDirectory) {
+TEST(Identity, IsSavedDurablyAndValidatedOnLoad) {
   fs::MemoryDisk disk;
   EXPECT_EQ(loadIdentity(disk).error(), std::errc::no_such_file_or_directory);
   const Identity identity{.id = 0xabc, .clusterId = 0xffffffffffffffff};

@@ -116,7 +116,7 @@ struct AtWork {
   Alone alone;
 };
 
-TEST(StateInAFile, IsThereHoweverOftenItsMemberStarts) {
+TEST(StateInAFile, SurvivesRepeatedRestarts) {
   MemoryDisk disk;
   for (Index i = 1; i <= 40; ++i) {
     AtWork member(disk);
@@ -130,7 +130,7 @@ TEST(StateInAFile, IsThereHoweverOftenItsMemberStarts) {
 
 // The file holds the state at the snapshot's index, even if it is written after later
 // entries were applied.
-TEST(StateInAFile, SurvivesPowerCutsWhileItIsWrittenAside) {
+TEST(StateInAFile, SurvivesPowerCutsDuringBackgroundWrites) {
   Later later;
   Limits limits = kFew;
   limits.savesAside = true;

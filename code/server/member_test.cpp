@@ -52,7 +52,7 @@ TEST(Member, HasEachNoteOnceHoweverOftenItStarts) {
 }
 
 // INV-RESTART-1
-TEST(PowerCut, TakesNoNoteThatWasApplied) {
+TEST(PowerCut, LosesNoAppliedNote) {
   MemoryDisk disk;
   std::string applied;
   std::size_t cuts = 0;
@@ -78,7 +78,7 @@ TEST(PowerCut, TakesNoNoteThatWasApplied) {
 
 // The address length shifts the hard state's offset. When the hard state starts in its
 // own sector, a power cut can keep the entry without it.
-TEST(PowerCut, LetsAFirstStartBeginAgain) {
+TEST(PowerCut, DuringTheFirstStartAllowsANewBootstrap) {
   for (std::size_t address = 0; address < 512; address += 8) {
     MemoryDisk disk;
     Notes notes;
@@ -107,7 +107,7 @@ raftpb::Entry adding(raft::NodeId id, std::size_t address = 0) {
 
 // Two membership changes arrive with a commit index that covers the first. A member that
 // kept both but lost the commit index could be elected by the outdated voters.
-TEST(PowerCut, LeavesNoOlderMembersThanTheLastButOne) {
+TEST(PowerCut, LeavesAllButTheLastConfChangeCommitted) {
   std::size_t both = 0;
   for (std::size_t address = 0; address < 256; address += 4) {
     MemoryDisk disk;
@@ -134,7 +134,7 @@ TEST(PowerCut, LeavesNoOlderMembersThanTheLastButOne) {
 
 // After the same torn write, the member applies the entries and takes snapshots. The
 // snapshots are valid only if the commit index on disk covers them.
-TEST(PowerCut, LeavesTheSnapshotsOfWhatATornWriteHadCommitted) {
+TEST(PowerCut, KeepsSnapshotsTakenAfterATornWrite) {
   constexpr Limits kEachEntry = {.snapshotCount = 1, .segmentSize = 512};
   MemoryDisk disk;
   {
@@ -180,7 +180,7 @@ TEST(Member, StaysRemovedWhenTheOthersChangeAgain) {
 }
 
 // Otherwise a removed learner would wait for its promotion forever.
-TEST(Member, IsRemovedThoughItHasOnlyLearned) {
+TEST(Member, DetectsItsRemovalAsALearner) {
   MemoryDisk disk;
   Notes notes;
   Member member = *Member::open(disk, 3, notes);
@@ -195,7 +195,7 @@ TEST(Member, IsRemovedThoughItHasOnlyLearned) {
 }
 
 // The power failed after the entry was written, but before its hard state was.
-TEST(Member, HasVotedForNobodyInATermThatOnlyAnEntryTells) {
+TEST(Member, HasNoVoteInATermInferredFromAnEntry) {
   MemoryDisk disk;
   {
     auto torn = *snap::DiskStorage::create(disk, "member 3");

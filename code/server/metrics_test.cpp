@@ -8,7 +8,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-TEST(Histogram, CountsInBucketsThatReachTwiceAsFar) {
+TEST(Histogram, BucketBoundsDouble) {
   Histogram times(1ms, 3);
   for (const auto took : {1us, 1000us, 1001us, 4000us, 4001us, 9'000'000us})
     times.add(took);
@@ -27,7 +27,7 @@ TEST(Histogram, ReachesUpToEightSeconds) {
   EXPECT_NE(text.find("{le=\"8.192\"} 0\nt_bucket{le=\"+Inf\"}"), std::string::npos);
 }
 
-TEST(MeasuredDirectory, TellsTheLogFromSnapshots) {
+TEST(MeasuredDirectory, MeasuresLogAndSnapshotsSeparately) {
   fs::MemoryDisk disk;
   Metrics metrics;
   MeasuredDirectory directory(disk, metrics);
@@ -46,7 +46,7 @@ TEST(MeasuredDirectory, TellsTheLogFromSnapshots) {
 using raft::NodeId;
 using test::Servers;
 
-TEST_F(Servers, MeasureTheWayToEachOther) {
+TEST_F(Servers, MeasureRoundTripTimesToPeers) {
   const auto tripsTo = [this](NodeId peer) {
     return server(1).metrics().with(peer, [](Metrics::OfPeer& its) {
       return its.roundTrip.text("t").find("t_count 0\n") == std::string::npos;
@@ -55,7 +55,7 @@ TEST_F(Servers, MeasureTheWayToEachOther) {
   EXPECT_TRUE(test::eventually([&] { return tripsTo(2) && tripsTo(3); }));
 }
 
-TEST_F(Servers, CountLeadersAndWhatDoesNotArrive) {
+TEST_F(Servers, CountLeaderChangesAndSendFailures) {
   const NodeId lead = leader();
   const NodeId other = follower();
   const auto changes = [&] { return server(other).metrics().leaderChanges.load(); };

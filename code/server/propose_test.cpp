@@ -53,7 +53,7 @@ class ProposeAndWait : public testing::Test {
   std::unique_ptr<Server> server_;
 };
 
-TEST_F(ProposeAndWait, BringsWhatTheApplicationSays) {
+TEST_F(ProposeAndWait, ReturnsTheApplicationsResult) {
   constexpr std::chrono::seconds kLong{60};
   for (const int seat : {1, 2, 3, 0, 0}) {
     static std::uint64_t id = 0;

@@ -29,7 +29,7 @@ TEST(Reads, WaitForWhatWasCommittedBefore) {
 
 // The read index could precede a write that the second reader has seen.
 // INV-SERVER-3, INV-THREE_PROCESSES-2
-TEST(Reads, DoNotTakeAnAnswerToAnEarlierQuestion) {
+TEST(Reads, DoNotShareARequestSentBeforeTheyBegan) {
   Reads reads(1);
   Reader one;
   Reader two;
@@ -47,7 +47,7 @@ TEST(Reads, DoNotTakeAnAnswerToAnEarlierQuestion) {
 }
 
 // A response may arrive after its request has been retried.
-TEST(Reads, TakeAnyAnswerToTheirQuestion) {
+TEST(Reads, AcceptAResponseToAnyAttempt) {
   Reads reads(1);
   Reader one;
   reads.add(one.call());
@@ -62,7 +62,7 @@ TEST(Reads, TakeAnyAnswerToTheirQuestion) {
 }
 
 // etcd#20418: a response that was delayed by a pause.
-TEST(Reads, TakeNoAnswerToAQuestionOfOthers) {
+TEST(Reads, IgnoreALateResponseToAnEarlierBatch) {
   Reads reads(1);
   Reader one;
   Reader two;
@@ -78,7 +78,7 @@ TEST(Reads, TakeNoAnswerToAQuestionOfOthers) {
 }
 
 // Their clients have timed out. Without a quorum, the reads would accumulate.
-TEST(Reads, AreForgottenWhenNobodyAnswers) {
+TEST(Reads, AreDroppedAfterTheLastAttempt) {
   Reads reads(1);
   const auto waits = std::make_shared<bool>(true);
   reads.add([waits] {});
@@ -90,7 +90,7 @@ TEST(Reads, AreForgottenWhenNobodyAnswers) {
 }
 
 // Both the original request and its retry may get a response.
-TEST(Reads, AreToldOnce) {
+TEST(Reads, AreReleasedOnlyOnce) {
   Reads reads(1);
   Reader one;
   reads.add(one.call());
@@ -104,7 +104,7 @@ TEST(Reads, AreToldOnce) {
 }
 
 // A later read gets as many attempts as the first one.
-TEST(Reads, OfThoseWhoCameLaterWaitAsLong) {
+TEST(Reads, LaterBatchGetsAllItsAttempts) {
   Reads reads(1);
   Reader one;
   Reader two;
@@ -123,7 +123,7 @@ TEST(Reads, OfThoseWhoCameLaterWaitAsLong) {
   EXPECT_EQ(two.reads, 1);
 }
 
-TEST(Reads, OfTwoMembersHaveNamesOfTheirOwn) {
+TEST(Reads, RequestContextsDifferBetweenMembers) {
   Reads one(1);
   Reads two(2);
   one.add([] {});

@@ -21,7 +21,7 @@ struct Change {
 };
 
 // etcd#10499. INV-SERVER-4
-TEST(Reconfig, LeavesAMajorityOfThoseWhoAnswer) {
+TEST(Reconfig, RequiresAQuorumOfActiveVoters) {
   using enum ConfChangeType;
   const std::vector<Change> changes = {
       {"a second one, or nobody could grow", {1}, {}, {1}, ConfChangeAddNode, 2, true},

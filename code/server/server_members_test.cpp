@@ -19,7 +19,7 @@ using test::Servers;
 
 // Member 3 was down when member 4 was added, and learns of it only from a snapshot. As
 // the leader, it must connect to member 4, which knows no peers yet.
-TEST_F(Servers, CallThoseWhomOnlyASnapshotHasNamed) {
+TEST_F(Servers, ConnectToMembersKnownOnlyFromASnapshot) {
   kill(3);
   invite(4);
   for (int i = 0; i < 40; ++i) add(leader(), "line" + std::to_string(i));
@@ -47,7 +47,7 @@ TEST_F(Servers, HaveStreamsWithANewcomerBeforeItHasALog) {
 }
 
 // The learner has the highest ID and the whole log, so it would be chosen if it voted.
-TEST_F(Servers, HandOverToNobodyWhoLearns) {
+TEST_F(Servers, DoNotTransferLeadershipToALearner) {
   join(4);
   const NodeId first = leader();
   EXPECT_TRUE(eventually([&] {
@@ -57,7 +57,7 @@ TEST_F(Servers, HandOverToNobodyWhoLearns) {
 }
 
 // The member's last snapshot has its old peer URL, and it publishes a new client URL.
-TEST_F(Servers, KeepTheAddressThatAMemberWasGivenWhileItWasAway) {
+TEST_F(Servers, KeepAPeerUrlUpdatedWhileTheMemberWasDown) {
   const NodeId moved = follower();
   for (int i = 0; i < 25; ++i) add(moved, "line" + std::to_string(i));
   kill(moved);
@@ -74,7 +74,7 @@ TEST_F(Servers, KeepTheAddressThatAMemberWasGivenWhileItWasAway) {
 
 // The isolated leader's last proposals were not replicated. A new leader commits them
 // together with the first entry of its own term.
-TEST_F(Servers, KnowThatATermIsOverThoughItsLastEntriesComeWithTheNext) {
+TEST_F(Servers, EndATermWhoseEntriesCommitWithTheNextTerm) {
   const NodeId last = leader();
   const NodeId other = follower();
   const auto [ctx, cancel] = csp::withTimeout({}, kLong);
@@ -94,7 +94,7 @@ TEST_F(Servers, KnowThatATermIsOverThoughItsLastEntriesComeWithTheNext) {
                           csp::recv(csp::after(kLong), [] { return false; })));
 }
 
-TEST_F(Servers, RefuseANumberThatWasRemoved) {
+TEST_F(Servers, RejectARemovedMemberId) {
   const NodeId gone = follower();
   kill(gone);
   ASSERT_FALSE(change(ConfChangeType::ConfChangeRemoveNode, {.id = gone}));
@@ -105,7 +105,7 @@ TEST_F(Servers, RefuseANumberThatWasRemoved) {
   }
 }
 
-TEST_F(Servers, CallNobodyWhoWasRemoved) {
+TEST_F(Servers, StopConnectingToARemovedMember) {
   const NodeId gone = follower();
   kill(gone);
   ASSERT_FALSE(change(ConfChangeType::ConfChangeRemoveNode, {.id = gone}));
@@ -125,7 +125,7 @@ TEST_F(Servers, CallNobodyWhoWasRemoved) {
 }
 
 // Member 3 has the highest ID, but it is still writing the last entry.
-TEST_F(Servers, HandOverToWhoeverHasMost) {
+TEST_F(Servers, TransferLeadershipToTheMostUpToDateVoter) {
   kill(3);
   csp::Atomic<bool> isSlow = false;
   disks_[3].afterEachChange([&] {
@@ -148,7 +148,7 @@ TEST_F(Servers, HandOverToWhoeverHasMost) {
 }
 
 // An observer of the events must see one leader per term.
-TEST_F(Servers, TellInWhichTermTheyHaveLed) {
+TEST_F(Servers, RecordTheTermInLeaderEvents) {
   for (int time = 0; time < 2; ++time) {
     const NodeId first = leader();
     EXPECT_TRUE(eventually([&] {
@@ -170,7 +170,7 @@ TEST_F(Servers, TellInWhichTermTheyHaveLed) {
 
 // The second of two overlapping reads needs its own ReadIndex request. That request must
 // be sent when the first one is answered, without waiting for the retry timer.
-TEST(Server, AsksForThoseWhoCameWhileOthersWaited) {
+TEST(Server, StartsQueuedReadsWithoutWaitingForARetry) {
   constexpr std::chrono::seconds kRetry{2};
   const std::string here = "http://127.0.0.1:1";
   fs::MemoryDisk disk;
@@ -199,7 +199,7 @@ TEST(Server, AsksForThoseWhoCameWhileOthersWaited) {
 }
 
 // No member would be left that could add it again.
-TEST(Server, StaysInAClusterOfItsOwn) {
+TEST(Server, OnlyMemberCannotRemoveItself) {
   const MemberInfo self = {.id = 1, .peerUrls = {"http://127.0.0.1:1"}};
   fs::MemoryDisk disk;
   Lines lines;

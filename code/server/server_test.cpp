@@ -22,7 +22,7 @@ using test::kLong;
 using test::Lines;
 using test::Servers;
 
-TEST_F(Servers, AgreeWhoeverIsAsked) {
+TEST_F(Servers, ReplicateProposalsFromAnyMember) {
   add(1, "bread");
   add(2, "milk");
   add(3, "tea");
@@ -32,7 +32,7 @@ TEST_F(Servers, AgreeWhoeverIsAsked) {
 }
 
 // INV-THREE_PROCESSES-1
-TEST_F(Servers, GoOnWithoutOneThatComesBack) {
+TEST_F(Servers, ContinueWithoutAMemberThatLaterCatchesUp) {
   add(1, "bread");
   const NodeId gone = leader();
   kill(gone);
@@ -66,7 +66,7 @@ TEST_F(Servers, ReadNothingWithoutAMajority) {
 }
 
 // A late commit would overwrite what other clients have written since.
-TEST_F(Servers, DoNotMakeUpLaterForWhatTimedOutWithoutALeader) {
+TEST_F(Servers, DiscardAProposalThatTimedOutWithoutALeader) {
   const NodeId last = follower();
   for (const NodeId id : {1U, 2U, 3U}) {
     if (id != last) kill(id);
@@ -82,7 +82,7 @@ TEST_F(Servers, DoNotMakeUpLaterForWhatTimedOutWithoutALeader) {
   EXPECT_EQ(lines(last).find("bread"), std::string::npos);
 }
 
-TEST_F(Servers, KnowThatALeaderMayHaveTakenAProposalAlong) {
+TEST_F(Servers, SignalTheEndOfATermAfterTheLeaderFails) {
   const NodeId last = leader();
   const auto over = server(follower()).termIsOver();
   kill(last);
@@ -90,7 +90,7 @@ TEST_F(Servers, KnowThatALeaderMayHaveTakenAProposalAlong) {
                           csp::recv(csp::after(kLong), [] { return false; })));
 }
 
-TEST_F(Servers, TakeInANewMember) {
+TEST_F(Servers, AddAndPromoteALearner) {
   add(1, "bread");
   listen(4);
   const MemberInfo fourth = {.id = 4, .peerUrls = {urls_[4]}, .isLearner = true};
@@ -119,7 +119,7 @@ TEST_F(Servers, TellAMemberThatItWasRemoved) {
 }
 
 // etcd#2706. INV-SERVER-1, INV-THREE_PROCESSES-3
-TEST_F(Servers, KnowWhoHasBegunAndMustNotBeginAgain) {
+TEST_F(Servers, ReportWhetherAMemberHasRunBefore) {
   const NodeId lost = follower();
   const rafthttp::Config config = {.urls = {urls_[lost]}};
   const auto hasBegun = [&](NodeId id) {
@@ -173,7 +173,7 @@ TEST_F(Servers, StartAgainAfterGettingASecondPeerUrl) {
 }
 
 // The member's first read has been dropped by the time there is a quorum.
-TEST_F(Servers, TellWhereTheyAreHoweverLateTheOthersCome) {
+TEST_F(Servers, PublishClientUrlsEvenIfPeersStartLate) {
   for (const NodeId id : {1U, 2U, 3U}) kill(id);
   clientUrl_ = "http://elsewhere";
   readIndexRetry_ = std::chrono::milliseconds(1);
@@ -187,7 +187,7 @@ TEST_F(Servers, TellWhereTheyAreHoweverLateTheOthersCome) {
   }));
 }
 
-TEST_F(Servers, HandOverBeforeTheyStop) {
+TEST_F(Servers, TransferLeadershipBeforeShutdown) {
   const NodeId first = leader();
   const auto leads = [&] { return server(first).status().softState.lead == first; };
   EXPECT_TRUE(eventually([&] {  // on a busy machine the first try may take too long
@@ -202,7 +202,7 @@ TEST_F(Servers, HandOverBeforeTheyStop) {
 }
 
 // The stopped member's log is as long as the other's, so only reachability differs.
-TEST_F(Servers, HandOverToNobodyWhoIsAway) {
+TEST_F(Servers, DoNotTransferLeadershipToAStoppedMember) {
   const NodeId first = leader();
   const NodeId gone = first == 3 ? 2 : 3;
   EXPECT_TRUE(eventually([&] {
@@ -219,7 +219,7 @@ TEST_F(Servers, HandOverToNobodyWhoIsAway) {
 }
 
 // INV-SERVER-2
-TEST_F(Servers, PromiseNothingThatTheirDiskHasNotTaken) {
+TEST_F(Servers, DoNotAcknowledgeAnEntryWhoseFsyncFailed) {
   const NodeId ill = follower();
   std::atomic<bool> isIll = false;
   restartWithADiskThatMayFail(ill, isIll);
@@ -227,7 +227,7 @@ TEST_F(Servers, PromiseNothingThatTheirDiskHasNotTaken) {
 }
 
 // A leader may send before it writes, but must stop doing so when it becomes a follower.
-TEST_F(Servers, PromiseNoMoreWhenTheyHaveLed) {
+TEST_F(Servers, FormerLeaderFsyncsBeforeAcknowledging) {
   std::atomic<bool> isIll = false;
   restartWithADiskThatMayFail(3, isIll);
   for (const bool leads : {true, false}) {
@@ -242,7 +242,7 @@ TEST_F(Servers, PromiseNoMoreWhenTheyHaveLed) {
 
 // Entry 3 is being applied when a leader's snapshot that contains member 4 arrives. After
 // a power cut before that snapshot is written, member 4 must be unknown. INV-RESTART-2
-TEST(Member, PutsNobodyInItsSnapshotWhoCameLater) {
+TEST(Member, SnapshotListsNoMemberAddedAfterItsIndex) {
   raftpb::Message m{.type = raftpb::MessageType::MsgApp, .to = 1, .from = 2, .term = 1};
   for (const NodeId id : {1U, 2U, 3U}) {
     m.entries.push_back(raft::confchange::entryOf(raftpb::ConfChange{.nodeId = id}));
@@ -283,7 +283,7 @@ TEST(Member, PutsNobodyInItsSnapshotWhoCameLater) {
 #if STAGE >= SEAT
 
 // INV-SEAT-2
-TEST_F(Servers, TakeNoSnapshotThatDoesNotNameTheMembers) {
+TEST_F(Servers, RejectASnapshotWithoutMembership) {
   const raftpb::Snapshot database{
       .data = std::string(100, '\0'),
       .metadata = {.confState = {.voters = {1, 2, 3}}, .index = 1000, .term = 9}};

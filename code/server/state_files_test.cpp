@@ -104,7 +104,7 @@ class LeadersDatabase : public testing::Test {
                     }};
 };
 
-TEST(DatabaseSize, StandsOnItsFirstPage) {
+TEST(DatabaseSize, IsReadFromTheFirstPage) {
   EXPECT_EQ(databaseSize(databaseOf(9)), 9 * kPage);
   EXPECT_EQ(databaseSize(databaseOf(9).substr(0, 63)), std::nullopt);
   EXPECT_EQ(databaseSize(std::string(100, 'x')), std::nullopt) << "another one's state";
@@ -123,7 +123,7 @@ TEST_F(LeadersDatabase, IsKeptIfItArrivesWhole) {
 }
 
 // A full disk rejects the first chunk and logs one message. A later retry succeeds.
-TEST_F(LeadersDatabase, IsRefusedAtItsHeadWithoutRoom) {
+TEST_F(LeadersDatabase, IsRejectedAtTheFirstChunkIfTheDiskIsFull) {
   disk_.isFull = true;
   for (int i = 0; i < 2; ++i) {
     const auto arriving = *files_.receive(snapshotAt(20));
@@ -136,7 +136,7 @@ TEST_F(LeadersDatabase, IsRefusedAtItsHeadWithoutRoom) {
   EXPECT_FALSE(arrive(20, databaseOf(9)));
 }
 
-TEST_F(LeadersDatabase, ComesOneAtATime) {
+TEST_F(LeadersDatabase, IsRejectedDuringAnotherTransfer) {
   const auto first = files_.receive(snapshotAt(20));
   ASSERT_TRUE(first);
   EXPECT_EQ(files_.receive(snapshotAt(21)).error(), std::errc::device_or_resource_busy);
@@ -151,14 +151,14 @@ TEST_F(LeadersDatabase, IsRefusedIfRaftWouldIgnoreIt) {
   EXPECT_EQ(late->finish(), std::errc::operation_canceled);
 }
 
-TEST_F(LeadersDatabase, IsRefusedWithoutMembersBeforeItComes) {
+TEST_F(LeadersDatabase, IsRejectedEarlyWithoutMembership) {
   raftpb::Message m = snapshotAt(20);
   m.snapshot = std::make_shared<const raftpb::Snapshot>();
   EXPECT_EQ(files_.receive(m).error(), make_error_code(Errc::IncompatibleVersion));
 }
 
 // The first file may be in use, and the snapshot contains its checksum.
-TEST_F(LeadersDatabase, StaysAsItIsIfItIsThere) {
+TEST_F(LeadersDatabase, DoesNotOverwriteAnExistingFile) {
   ASSERT_FALSE(arrive(20, "first"));
   ASSERT_FALSE(arrive(20, "second"));
   EXPECT_EQ(stateAt(20), "first");

@@ -35,12 +35,12 @@ TEST(StoreV2, HasTheMembersOfEtcd) {
   EXPECT_TRUE(cluster.isIdRemoved(7));
 }
 
-TEST(StoreV2, MayHoldNobody) {
+TEST(StoreV2, EmptyTreeHasNoMembers) {
   EXPECT_EQ(membersInStore(R"({"Root":{"Children":{}}})"),
             R"({"members":[],"removed":[]})");
 }
 
-TEST(StoreV2, LeavesOurOwnAlone) {
+TEST(StoreV2, LeavesTheNativeFormatUnchanged) {
   Cluster cluster;
   const std::string ours = cluster.save();
   EXPECT_EQ(membersInStore(ours), ours);

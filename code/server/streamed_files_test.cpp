@@ -27,7 +27,7 @@ class StreamedFiles : public testing::Test {
   StateFiles files_{disk_, log_, {}};
 };
 
-TEST_F(StreamedFiles, ALeadersStateDoesNotPushOutTheOnlyOneThatIsWritten) {
+TEST_F(StreamedFiles, ReceivingKeepsTheOnlyWrittenStateFile) {
   const raftpb::Snapshot newer{.data = "members", .metadata = {.index = 30, .term = 1}};
   ASSERT_TRUE(
       files_.receive({.term = 1, .snapshot = std::make_shared<raftpb::Snapshot>(newer)}));
@@ -35,7 +35,7 @@ TEST_F(StreamedFiles, ALeadersStateDoesNotPushOutTheOnlyOneThatIsWritten) {
   EXPECT_TRUE(older && *older);
 }
 
-TEST_F(StreamedFiles, ASnapshotWhoseFileIsGoneIsNotSentWithout) {
+TEST_F(StreamedFiles, OpeningADeletedStateFileFails) {
   EXPECT_EQ(files_.open({.index = 5, .term = 1}).error(),
             std::errc::no_such_file_or_directory);
 }

@@ -118,7 +118,7 @@ TEST_F(ThreeMembers, AgreeAfterAllHaveCrashed) {
 }
 
 // INV-RESTART-1
-TEST_F(ThreeMembers, WhoWasAwayForLongIsSentTheState) {
+TEST_F(ThreeMembers, LaggingMemberReceivesASnapshot) {
   crash(3);
   std::string all;
   for (int i = 0; i < 30; ++i) {
@@ -136,7 +136,7 @@ TEST_F(ThreeMembers, WhoWasAwayForLongIsSentTheState) {
 }
 
 // The last snapshot does not list the new member, which would therefore reject it.
-TEST_F(ThreeMembers, TakeAFourthOneThoughTheirLogHasNoBeginning) {
+TEST_F(ThreeMembers, AddAMemberAfterLogCompaction) {
   using enum raftpb::ConfChangeType;
   for (const auto type : {ConfChangeAddLearnerNode, ConfChangeAddNode}) {
     const NodeId next = type == ConfChangeAddNode ? 5 : 4;
@@ -153,7 +153,7 @@ TEST_F(ThreeMembers, TakeAFourthOneThoughTheirLogHasNoBeginning) {
 
 // A leader of a later term sends an entry, and the power fails while it is written: the
 // entry may be there without the term.
-TEST_F(ThreeMembers, GoOnInWhateverTermAPowerCutLeaves) {
+TEST_F(ThreeMembers, TermIsNotBelowTheLastEntrysAfterAPowerCut) {
   for (std::size_t size = 0; size < 512; size += 8) {
     crash(2);
     start(2);
@@ -181,7 +181,7 @@ TEST_F(ThreeMembers, GoOnInWhateverTermAPowerCutLeaves) {
 }
 
 // INV-RESTART-2
-TEST_F(ThreeMembers, ComeBackWithTheMembersThatTheLogNames) {
+TEST_F(ThreeMembers, RestoreTheMembershipAfterARestart) {
   EXPECT_FALSE(node(1).proposeConfChange(raftpb::ConfChange{
       .type = raftpb::ConfChangeType::ConfChangeRemoveNode, .nodeId = 3}));
   settle();
@@ -197,7 +197,7 @@ TEST_F(ThreeMembers, ComeBackWithTheMembersThatTheLogNames) {
   }
 }
 
-TEST_F(ThreeMembers, AreToldThatTheyWereRemovedIfTheyAreThere) {
+TEST_F(ThreeMembers, RunningMemberLearnsOfItsRemoval) {
   EXPECT_FALSE(node(1).proposeConfChange(raftpb::ConfChange{
       .type = raftpb::ConfChangeType::ConfChangeRemoveNode, .nodeId = 3}));
   settle();

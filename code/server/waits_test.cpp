@@ -12,7 +12,7 @@ namespace {
 
 using std::chrono::milliseconds;
 
-TEST(Waits, AreOverWhenItHasHappened) {
+TEST(Waits, TriggerWakesOnlyTheRegisteredWaiter) {
   Waits waits;
   const auto one = waits.add(1);
   const auto two = waits.add(2);
@@ -31,7 +31,7 @@ bool isOver(const csp::RecvChannel<csp::Unit>& term) {
 }
 
 // Each caller receives the result for its own ID.
-TEST(Waits, BringWhatBecameOfIt) {
+TEST(Waits, DeliverEachResultToItsWaiter) {
   WaitsFor<std::string> waits;
   const auto one = waits.add(1);
   const auto two = waits.add(2);

@@ -36,7 +36,7 @@ const MemberInfo kWe = {.id = 9, .peerUrls = {"http://us"}};
 const rafthttp::Config kOurs = {.urls = kWe.peerUrls};
 
 // A peer that was down when this member was added does not know it yet.
-TEST(WhoWeAre, KnowsWhoeverHasHeardOfUs) {
+TEST(WhoWeAre, IdentityComesFromAnyPeerThatListsIt) {
   const Knows old({kOther});
   const Knows informed({kOther, kWe});
   const std::vector<MemberInfo> all = {kAway, old.member(), informed.member()};
@@ -46,7 +46,7 @@ TEST(WhoWeAre, KnowsWhoeverHasHeardOfUs) {
   EXPECT_EQ(askWhoWeAre({kAway}, kOurs).error(), rafthttp::Errc::Unreachable);
 }
 
-TEST(WhoWeAre, IsKnownToHaveBegunIfOneSaysSo) {
+TEST(WhoWeAre, OnePeerSufficesToProveAnEarlierStart) {
   MemberInfo begun = kWe;
   begun.clientUrls = {"http://us:2379"};
   const Knows old({kOther, kWe});
@@ -63,7 +63,7 @@ TEST(WhoWeAre, IsKnownToHaveBegunIfOneSaysSo) {
 }
 
 // The peer has just started and has applied nothing.
-TEST(WhoWeAre, IsNotSaidByWhoeverKnowsOfNobody) {
+TEST(WhoWeAre, EmptyMemberListIsNoEvidence) {
   const Knows started({});
   EXPECT_EQ(isMemberBootstrapped({started.member()}, {.id = 9, .clusterId = 7}, kOurs),
             base::Result<bool>(rafthttp::Errc::Unreachable));
@@ -71,7 +71,7 @@ TEST(WhoWeAre, IsNotSaidByWhoeverKnowsOfNobody) {
 
 #if STAGE >= SEAT
 // In etcd, an added member has no name until it starts, but an initial member has one.
-TEST(WhoWeAre, IsKnownToHaveBegunByItsNameIfItHasNoClients) {
+TEST(WhoWeAre, NameProvesThatAnAddedMemberHasStarted) {
   MemberInfo named = kWe;
   named.name = "witness";
   const Knows etcd({named});
@@ -86,7 +86,7 @@ TEST(WhoWeAre, IsKnownToHaveBegunByItsNameIfItHasNoClients) {
 }
 #endif
 
-TEST(WhoWeAre, MayBeSaidInAnyOrder) {
+TEST(WhoWeAre, UrlsOfOneMemberNeedNotBeAdjacent) {
   const auto members = initialCluster("a=http://a:1,b=http://b:1,a=http://a:2", "token");
   ASSERT_TRUE(members);
   ASSERT_EQ(members->size(), 2U);

@@ -24,7 +24,7 @@ raft::Status leaderOf(raft::Index second, raft::Index third) {
 }
 
 // INV-SEAT-3
-TEST(Witness, LeadsOnlyWhileNobodyElseCan) {
+TEST(Witness, IsReplaceableOnlyByAnUpToDateVoter) {
   EXPECT_TRUE(isReplaceable(leaderOf(5, 3)));
   EXPECT_FALSE(isReplaceable(leaderOf(4, 3))) << "both would be too old to be elected";
   EXPECT_FALSE(isReplaceable({.id = 1})) << "it does not lead";
@@ -67,7 +67,7 @@ TEST(Witness, KeepsEveryEntryAndTheLeadersSnapshot) {
 }
 
 // A suspended process accepts connections but never responds.
-TEST(Witness, AppliesWhileItAsksTheOthersWhoTheyAre) {
+TEST(Witness, AppliesEntriesWhileAVersionRequestHangs) {
   const auto asked = csp::Channel<csp::Unit>::make(100, "asked");
   const auto answered = csp::Channel<csp::Unit>::make(0, "answered");
   auto other = rafthttp::newServer({});

@@ -35,7 +35,7 @@ TEST(Files, HaveWhatWasWrittenAfterAnyPowerCut) {
 }
 
 // Like a member, the node adopts the term of entries whose hard state was lost.
-TEST(Files, SayWhatAMemberGoesOnWith) {
+TEST(Files, RecoverTheSameStatesAsAMember) {
   std::set<std::pair<raft::NodeId, raft::Index>> found;
   for (std::uint64_t chance = 1; chance <= 200; ++chance) {
     MemoryStorage told = disk();
@@ -55,7 +55,7 @@ TEST(Files, SayWhatAMemberGoesOnWith) {
   EXPECT_EQ(found, ways);
 }
 
-TEST(Files, TellWhenAnEntryIsMissing) {
+TEST(Files, ReportAMissingEntry) {
   Files files;
   files.begin(disk());
   MemoryStorage told = disk();
@@ -63,7 +63,7 @@ TEST(Files, TellWhenAnEntryIsMissing) {
   EXPECT_EQ(files.powerCut(told, {}, 1), "finds entries up to 3 of 4");
 }
 
-TEST(Files, TellWhenAVoteIsForgotten) {
+TEST(Files, ReportALostVote) {
   Files files;
   files.begin(disk());
   MemoryStorage told = disk();
@@ -72,7 +72,7 @@ TEST(Files, TellWhenAVoteIsForgotten) {
             "finds term 1 and a vote for 2; it had term 2 and 1");
 }
 
-TEST(Files, TellWhenThereIsWhatNobodyWrote) {
+TEST(Files, ReportAnEntryThatWasNeverWritten) {
   Files files;
   files.begin(disk());
   MemoryStorage told = disk();

@@ -78,7 +78,7 @@ TEST(Etcds, RenewAndEndLeasesWhileAWatcherFollows) {
 }
 
 #endif
-TEST_F(Members, AgreeAndAnswer) {
+TEST_F(Members, ReplicateWritesAndServeLinearizableReads) {
   put(12);
   cluster_.carryOut({What::Read, 3});
   work();
@@ -87,14 +87,14 @@ TEST_F(Members, AgreeAndAnswer) {
   EXPECT_EQ(cluster_.judge().complaint(), "");
 }
 
-TEST_F(Members, WriteSnapshotsWhenTheyAreTold) {
+TEST_F(Members, WriteOneBackgroundSnapshotWhenScheduled) {
   put(12);
   EXPECT_TRUE(cluster_.carryOut({What::ApplyWork, 2}));
   EXPECT_FALSE(cluster_.carryOut({What::ApplyWork, 2})) << "one is enough for now";
 }
 
 // Node 4 starts with an empty disk, so the leader must send it the whole state.
-TEST_F(Members, TakeInSomebodyNew) {
+TEST_F(Members, AddALearnerWithAnEmptyDisk) {
   put(12);
   cluster_.carryOut(
       {What::Change, 1, changeOf(4, raftpb::ConfChangeType::ConfChangeAddLearnerNode)});
@@ -104,7 +104,7 @@ TEST_F(Members, TakeInSomebodyNew) {
   EXPECT_EQ(cluster_.judge().complaint(), "");
 }
 
-TEST_F(Members, EndWhenTheyAreRemoved) {
+TEST_F(Members, StopWhenTheyAreRemoved) {
   cluster_.carryOut(
       {What::Change, 1, changeOf(3, raftpb::ConfChangeType::ConfChangeRemoveNode)});
   work();
@@ -151,7 +151,7 @@ TEST_F(Members, SurvivePowerCutsAnywhere) {
 }
 
 // Compares only runs that a scenario file can express completely.
-TEST(MembersInAConversation, DoTheSame) {
+TEST(MembersInAConversation, ReplayedScenarioProducesTheSameLogs) {
   int compared = 0;
   for (std::uint64_t seed = 1; seed <= base::rounds(60u); ++seed) {
     const sim::Shape shape = sim::shapeOf(seed);
@@ -180,7 +180,7 @@ TEST(MembersInAConversation, DoTheSame) {
   EXPECT_GT(compared, 0);
 }
 
-TEST(PowerOfADisk, IsGoneAfterSoManyChanges) {
+TEST(PowerOfADisk, FailsAfterTheScheduledNumberOfChanges) {
   Disk disk;
   disk.cutPower(2, 7);
   ASSERT_TRUE(disk.create("a"));
@@ -195,14 +195,14 @@ TEST(PowerOfADisk, IsGoneAfterSoManyChanges) {
   EXPECT_FALSE(disk.open("c")) << "nobody wrote that any more";
 }
 
-TEST(RoomOnADisk, IsMissingOnce) {
+TEST(RoomOnADisk, FillFailsExactlyOneChange) {
   Disk disk;
   disk.fill();
   EXPECT_EQ(disk.create("a").error(), std::errc::no_space_on_device);
   EXPECT_TRUE(disk.create("a"));
 }
 
-TEST(OldCopy, ForgetsWhatCameLater) {
+TEST(OldCopy, RestoringItDiscardsLaterWrites) {
   Disk disk;
   EXPECT_FALSE(disk.restoreCopy());
   ASSERT_FALSE((*disk.create("a"))->write(0, "old"));
@@ -212,7 +212,7 @@ TEST(OldCopy, ForgetsWhatCameLater) {
   EXPECT_EQ(*(*disk.open("a"))->read(0, 9), "old");
 }
 
-TEST(ClientsOfMembers, NoticeAnOldAnswer) {
+TEST(ClientsOfMembers, DetectAStaleRead) {
   sim::Clients clients;
   const auto write = clients.ask({.isWrite = true, .key = "k", .value = "1", .call = 1});
   clients.tell(write, 2);

@@ -39,7 +39,7 @@ std::string described(const raft::MemoryStorage& disk, const raft::RawNode* raw)
 }
 
 // Replaying a run as a scenario file produces the same logs.
-TEST(Simulation, AConversationDoesTheSame) {
+TEST(Simulation, ReplayedScenarioProducesTheSameLogs) {
   for (std::uint64_t seed = 1; seed <= base::rounds(60u); ++seed) {
     const sim::Shape shape = sim::sayable(sim::shapeOf(seed));
     std::string text;
@@ -105,7 +105,7 @@ TEST(Simulation, NoOldChangeIsMadeOnTopOfASnapshot) {
 
 // Nodes 3 and 4 vote for node 2 in term 1, and for node 1 in term 2. Node 2 receives its
 // votes after node 1 has committed an entry, and so becomes the leader of an old term.
-TEST(Simulation, ALateLeaderOwesNothingOfLaterTerms) {
+TEST(Simulation, ALateLeaderMayLackEntriesOfLaterTerms) {
   Cluster cluster({.nodes = 5, .voters = 5});
   const auto work = [&](raft::NodeId id) {
     while (cluster.carryOut({What::Deliver, id})) continue;
@@ -127,7 +127,7 @@ TEST(Simulation, ALateLeaderOwesNothingOfLaterTerms) {
 
 #if STAGE >= RESTART
 // A scenario file cannot express a torn write, but its earlier directives remain valid.
-TEST(Simulation, AConversationEndsWithAPowerCut) {
+TEST(Simulation, AScenarioFileEndsAtAPowerCut) {
   std::string text;
   sim::Scribe scribe({}, [&](const std::string& part) { text += part; });
   Cluster cluster({}, &scribe);
@@ -142,7 +142,7 @@ TEST(Simulation, AConversationEndsWithAPowerCut) {
 
 #endif
 // The failure needs both crashes, but only the second needs its power cut.
-TEST(Simulation, LeavesOutWhatDoesNotMatter) {
+TEST(Simulation, ShrinkRemovesIrrelevantEventsAndPowerCuts) {
   std::vector<Op> ops(100, Op{What::Tick, 1});
   ops[31] = {What::Crash, 2, 5};
   ops[77] = {What::Crash, 3, 6};
@@ -153,7 +153,7 @@ TEST(Simulation, LeavesOutWhatDoesNotMatter) {
   EXPECT_EQ(short_, (std::vector<Op>{{What::Crash, 2}, {What::Crash, 3, 6}}));
 }
 
-TEST(JudgeOfRuns, NoticesAVoteForTwo) {
+TEST(JudgeOfRuns, DetectsTwoVotesInOneTerm) {
   Judge judge(3);
   judge.sent({.type = MessageType::MsgVoteResp, .to = 1, .from = 3, .term = 2});
   judge.sent(
@@ -163,7 +163,7 @@ TEST(JudgeOfRuns, NoticesAVoteForTwo) {
   EXPECT_THAT(judge.complaint(), StartsWith("VO: "));
 }
 
-TEST(JudgeOfRuns, NoticesAnotherEntryApplied) {
+TEST(JudgeOfRuns, DetectsDifferentEntriesAppliedAtOneIndex) {
   Judge judge(2);
   judge.applied({.id = 1}, {.term = 1, .index = 11, .data = "a"});
   judge.applied({.id = 2}, {.term = 1, .index = 11, .data = "a"});
@@ -172,7 +172,7 @@ TEST(JudgeOfRuns, NoticesAnotherEntryApplied) {
   EXPECT_THAT(judge.complaint(), StartsWith("SM: "));
 }
 
-TEST(JudgeOfRuns, NoticesOtherMembers) {
+TEST(JudgeOfRuns, DetectsDifferentConfigurationsAtOneIndex) {
   const auto among = [](std::vector<raft::NodeId> voters) {
     const auto disk = std::make_shared<raft::MemoryStorage>();
     disk->setConfState({.voters = std::move(voters)});
@@ -188,7 +188,7 @@ TEST(JudgeOfRuns, NoticesOtherMembers) {
   EXPECT_THAT(judge.complaint(), StartsWith("SM: "));
 }
 
-TEST(JudgeOfRuns, NoticesAnOldAnswer) {
+TEST(JudgeOfRuns, DetectsAStaleRead) {
   Judge judge(1);
   judge.read(5, 5);
   EXPECT_EQ(judge.complaint(), "");

@@ -113,7 +113,7 @@ TEST(StateTrace, OnlyLeadersAppendAndCommit) {
   }
 }
 
-TEST(StateTrace, TheSameSeedWritesTheSame) {
+TEST(StateTrace, TheSameSeedProducesTheSameTrace) {
   EXPECT_EQ(traced(7), traced(7));
   EXPECT_NE(traced(7), traced(8));
 }
@@ -161,7 +161,7 @@ TEST_F(Story, ACandidateVotesForItselfAndAsksTheOthers) {
                           "SendRequestVoteRequest 1", "SendRequestVoteRequest 1"));
 }
 
-TEST_F(Story, WhatArrivesComesBeforeWhatItCauses) {
+TEST_F(Story, AReceivedMessageIsTracedBeforeItsEffects) {
   does({{What::Campaign, 1}});
   works(1);
   EXPECT_THAT(does({{What::Deliver, 2}}),
@@ -169,7 +169,7 @@ TEST_F(Story, WhatArrivesComesBeforeWhatItCauses) {
                           "SendRequestVoteResponse 2"));
 }
 
-TEST_F(Story, ALeaderLeadsBeforeItAppends) {
+TEST_F(Story, BecomeLeaderIsTracedBeforeReplicate) {
   elect();
   EXPECT_THAT(does({{What::Deliver, 1}, {What::Deliver, 1}}),
               ElementsAre("ReceiveRequestVoteResponse 1", "BecomeLeader 1", "Replicate 1",
@@ -177,13 +177,13 @@ TEST_F(Story, ALeaderLeadsBeforeItAppends) {
                           "SendAppendEntriesRequest 1"));
 }
 
-TEST_F(Story, ACrashedNodeBeginsAnew) {
+TEST_F(Story, ARestartedNodeTracesInitState) {
   elect();
   EXPECT_THAT(does({{What::Crash, 1}, {What::Tick, 1}, {What::Restart, 1}}),
               ElementsAre("InitState 1"));
 }
 
-TEST_F(Story, WhatTheNetworkLosesIsNotReceived) {
+TEST_F(Story, LostMessagesAreNotTracedAsReceived) {
   does({{What::Campaign, 1}});
   works(1);
   EXPECT_THAT(does({{What::Lose, 2}}), ElementsAre());
@@ -192,7 +192,7 @@ TEST_F(Story, WhatTheNetworkLosesIsNotReceived) {
 }
 
 // The runs must cover commits, lost elections and restarts.
-TEST(StateTrace, TellsOfMoreThanQuietRuns) {
+TEST(StateTrace, RunsCoverElectionsCommitsAndRestarts) {
   Lines names;
   for (std::uint64_t seed = 1; seed <= kRuns; ++seed) {
     for (const std::string& line : traced(seed)) {

@@ -119,7 +119,7 @@ TEST(SnapshotFaults, FailedSaveOfALeadersSnapshotWithEntriesIsReported) {
 }
 
 // INV-SNAPSHOT_FILES-2
-TEST(SnapshotFaults, FailedReadAtStartupIsReportedAndCondemnsNoFile) {
+TEST(SnapshotFaults, FailedReadAtStartupIsReportedAndMarksNoFileBroken) {
   fs::withEachCallFailing([](fs::FlakyDisk& disk) {
     storageWithTwoSnapshots(disk);
     const std::vector<std::string> names = *disk.names();
@@ -135,7 +135,7 @@ TEST(SnapshotFaults, FailedReadAtStartupIsReportedAndCondemnsNoFile) {
   });
 }
 
-TEST(BackgroundSnapshot, CountsFromTheFirstSaveAfterItIsWrittenEachTime) {
+TEST(BackgroundSnapshot, TakesEffectAtTheFirstSaveAfterItIsWritten) {
   fs::MemoryDisk disk;
   DiskStorage storage = storageWithTwoSnapshots(disk);
   raft::Index last = 30;

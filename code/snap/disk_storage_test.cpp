@@ -105,7 +105,7 @@ TEST(PowerCut, LeavesASnapshotAndWhatFollowsIt) {
 
 // A leader's snapshot replaces the log of a follower that fell behind. etcd#10219.
 // INV-SNAPSHOT_FILES-1
-TEST(PowerCut, LeavesTheOldStateOrTheLeaders) {
+TEST(PowerCut, LeavesTheOldStateOrTheLeadersSnapshot) {
   const std::size_t places = base::rounds(32U);
   for (std::size_t metadata = 0; metadata < 512; metadata += 512 / places) {
     for (const bool knowsTheTerm : {true, false}) {
@@ -130,7 +130,7 @@ TEST(PowerCut, LeavesTheOldStateOrTheLeaders) {
 // entries replace them. If the new entries survived without the snapshot, the mix of old
 // and new entries would be mistaken for the leader's log.
 // INV-SNAPSHOT_FILES-1
-TEST(PowerCut, LeavesNothingAfterASnapshotThatDoesNotCountYet) {
+TEST(PowerCut, LeavesNoNewEntriesWithoutTheirSnapshot) {
   for (std::size_t metadata = 0; metadata < 512; metadata += 16) {
     Member member(metadata);
     ASSERT_FALSE(member.storage.save({.term = 1, .vote = 1, .commit = 7},
@@ -150,7 +150,7 @@ TEST(PowerCut, LeavesNothingAfterASnapshotThatDoesNotCountYet) {
 }
 
 // INV-SNAPSHOT_FILES-2
-TEST(DiskStorage, ComesBackThoughTheNewestSnapshotIsDamaged) {
+TEST(DiskStorage, FallsBackToTheOlderSnapshotIfTheNewestIsCorrupt) {
   MemoryDisk disk;
   {
     DiskStorage storage = *DiskStorage::create(disk, "node 1", kSmall);
@@ -176,7 +176,7 @@ TEST(DiskStorage, KeepsTheWholeLogWhileThereIsOneSnapshot) {
 
 // This node never had the committed entries up to 90. The cases include an old log that
 // extends past 90 with uncommitted entries, and new entries that follow a gap.
-TEST(DiskStorage, CanNotDoWithoutALeadersSnapshot) {
+TEST(DiskStorage, FailsToOpenIfALeadersSnapshotIsCorrupt) {
   for (const Index old : {15U, 120U}) {
     for (const bool goesOn : {false, true}) {
       MemoryDisk disk;
@@ -198,7 +198,7 @@ TEST(DiskStorage, CanNotDoWithoutALeadersSnapshot) {
   }
 }
 
-TEST(DiskStorage, TakesNothingMoreOnceASnapshotCouldNotBeWritten) {
+TEST(DiskStorage, RejectsAllSavesAfterAFailedSnapshotWrite) {
   MemoryDisk disk;
   DiskStorage storage = *DiskStorage::create(disk, "node 1", kSmall);
   fill(storage, 1, 15);
@@ -208,7 +208,7 @@ TEST(DiskStorage, TakesNothingMoreOnceASnapshotCouldNotBeWritten) {
   EXPECT_EQ(storage.save(state, {}), std::errc::io_error) << "committed, and not there";
 }
 
-TEST(DiskStorage, LeavesSnapshotsAloneWhoseLogIsGone) {
+TEST(DiskStorage, RejectsButKeepsSnapshotsWithoutAWal) {
   MemoryDisk disk;
   ASSERT_FALSE(Snapshotter(disk).saveSnap(stateAt(10)));
   EXPECT_EQ(DiskStorage::create(disk, "node 1").error(), std::errc::file_exists);
@@ -217,7 +217,7 @@ TEST(DiskStorage, LeavesSnapshotsAloneWhoseLogIsGone) {
   EXPECT_EQ(disk.names()->size(), 1U);
 }
 
-TEST(DiskStorage, RefusesALogWithoutItsSnapshots) {
+TEST(DiskStorage, RejectsAReleasedWalWithoutItsSnapshots) {
   MemoryDisk disk;
   {
     DiskStorage storage = *DiskStorage::create(disk, "node 1", kSmall);

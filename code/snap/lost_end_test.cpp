@@ -46,7 +46,7 @@ base::Error openError(fs::Directory& disk) {
 }
 
 // INV-SNAPSHOT_FILES-2
-TEST(LostEnd, IsNoticedByTheSnapshotsBesideIt) {
+TEST(LostEnd, IsDetectedFromNewerSnapshotFiles) {
   for (const std::uint64_t left : {2000U, 3500U, 5500U}) {
     fs::MemoryDisk disk;
     fill(disk);
@@ -59,7 +59,7 @@ TEST(LostEnd, IsNoticedByTheSnapshotsBesideIt) {
 }
 
 // The power failed after a leader's snapshot was written but before it was acknowledged.
-TEST(LostEnd, IsNotWhatInterruptedSnapshotsMean) {
+TEST(LostEnd, IsNotReportedForInterruptedSnapshots) {
   fs::MemoryDisk disk;
   fill(disk);
   ASSERT_FALSE(Snapshotter(disk).saveSnap(keptAt(90, 2)));
@@ -70,7 +70,7 @@ TEST(LostEnd, IsNotWhatInterruptedSnapshotsMean) {
 }
 
 // A power cut tore the last record, and the repair truncated it.
-TEST(LostEnd, IsNotWhatAMendedLogMeans) {
+TEST(LostEnd, IsNotReportedForARepairedWal) {
   fs::MemoryDisk disk;
   fill(disk);
   cutLog(disk, 9000);

@@ -24,7 +24,7 @@ Result<raftpb::Snapshot> load(MemoryDisk& disk, const std::vector<wal::Snapshot>
 }
 
 // The expected bytes are what etcd v3.6.7's package snap writes for the same snapshot.
-TEST(Snapshotter, WritesEtcdsFile) {
+TEST(Snapshotter, WritesTheSameBytesAsEtcd) {
   MemoryDisk disk;
   ASSERT_FALSE(Snapshotter(disk).saveSnap(snapshotAt(150, 7)));
   const std::string name = "0000000000000007-0000000000000096.snap";
@@ -37,7 +37,7 @@ TEST(Snapshotter, WritesEtcdsFile) {
                         39));
 }
 
-TEST(Snapshotter, GivesBackTheNewestThatTheLogKnows) {
+TEST(Snapshotter, LoadsTheNewestSnapshotRecordedInTheWal) {
   MemoryDisk disk;
   for (const raft::Index i : {10U, 20U, 30U}) {
     ASSERT_FALSE(Snapshotter(disk).saveSnap(snapshotAt(i, 1)));
@@ -48,7 +48,7 @@ TEST(Snapshotter, GivesBackTheNewestThatTheLogKnows) {
 }
 
 // INV-SNAPSHOT_FILES-2
-TEST(Snapshotter, BelievesNoFileOfWhichABitHasChanged) {
+TEST(Snapshotter, FlippedBitNeverYieldsADifferentSnapshot) {
   MemoryDisk whole;
   ASSERT_FALSE(Snapshotter(whole).saveSnap(snapshotAt(150, 7)));
   const std::string name = whole.names()->front();
@@ -66,7 +66,7 @@ TEST(Snapshotter, BelievesNoFileOfWhichABitHasChanged) {
   }
 }
 
-TEST(Snapshotter, RemovesWhatWasNeverFinished) {
+TEST(Snapshotter, RemovesLeftoverTemporaryFiles) {
   MemoryDisk disk;
   for (const char* index : {"0a", "14"}) {  // two crashes
     ASSERT_TRUE(disk.create(std::string("0000000000000001-00000000000000") + index +
@@ -76,7 +76,7 @@ TEST(Snapshotter, RemovesWhatWasNeverFinished) {
   EXPECT_EQ(*disk.names(), Names());
 }
 
-TEST(Snapshotter, CallsNoFileDamagedThatSomebodyHasOpen) {
+TEST(Snapshotter, DoesNotMarkALockedFileAsBroken) {
   MemoryDisk disk;
   ASSERT_FALSE(Snapshotter(disk).saveSnap(snapshotAt(150, 7)));
   const std::string name = disk.names()->front();
@@ -85,7 +85,7 @@ TEST(Snapshotter, CallsNoFileDamagedThatSomebodyHasOpen) {
   EXPECT_EQ(*disk.names(), Names{name});
 }
 
-TEST(Snapshotter, KeepsTheNewest) {
+TEST(Snapshotter, PurgeKeepsTheNewestSnapshots) {
   MemoryDisk disk;
   Snapshotter snapshots(disk);
   ASSERT_FALSE(snapshots.saveSnap(snapshotAt(9, 1)));

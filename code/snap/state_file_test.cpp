@@ -58,7 +58,7 @@ std::size_t states(const MemoryDisk& disk) {
       *disk.names(), [](const std::string& name) { return name.ends_with(".db"); }));
 }
 
-TEST(PowerCut, LeavesEachSnapshotItsState) {
+TEST(PowerCut, EverySnapshotKeepsItsStateFile) {
   MemoryDisk disk;
   auto storage = *DiskStorage::create(disk, "node 1", kSegment);
   std::size_t cuts = 0;
@@ -79,7 +79,7 @@ TEST(PowerCut, LeavesEachSnapshotItsState) {
 }
 
 // A leader's snapshot replaces the follower's log, so the WAL cannot rebuild its state.
-TEST(PowerCut, LeavesALeadersSnapshotItsState) {
+TEST(PowerCut, LeadersSnapshotKeepsItsStateFile) {
   MemoryDisk disk;
   auto storage = *DiskStorage::create(disk, "node 1", kSegment);
   fillBeside(storage, 7);
@@ -110,7 +110,7 @@ class StateFile : public testing::Test {
 };
 
 // The checksum covers the whole state file.
-TEST_F(StateFile, IsNotBelievedIfABitHasChanged) {
+TEST_F(StateFile, CorruptFileCausesFallbackToTheOlderSnapshot) {
   ASSERT_FALSE((*disk_.open(newest_))->write(100, "t"));
   const Found found = reopened(disk_);
   EXPECT_EQ(found.snapshot, snapshotAt(5));
@@ -118,19 +118,19 @@ TEST_F(StateFile, IsNotBelievedIfABitHasChanged) {
   EXPECT_EQ(states(disk_), 2U) << "somebody may want to look at it";
 }
 
-TEST_F(StateFile, IsMissedIfItIsGone) {
+TEST_F(StateFile, MissingFileCausesFallbackToTheOlderSnapshot) {
   ASSERT_FALSE(disk_.remove(newest_));
   EXPECT_EQ(reopened(disk_).snapshot, snapshotAt(5));
 }
 
-TEST_F(StateFile, GoesIfNoSnapshotHasIt) {
+TEST_F(StateFile, IsRemovedIfItHasNoSnapshot) {
   ASSERT_FALSE(saveState(disk_, snapshotAt(12).metadata, writing(12)));
   EXPECT_EQ(states(disk_), 3U);
   EXPECT_EQ(reopened(disk_).snapshot, snapshotAt(10));
   EXPECT_EQ(states(disk_), 2U);
 }
 
-TEST(StateFiles, AreNotMissedByASnapshotWithoutOne) {
+TEST(StateFiles, SnapshotWithoutAStateFileLoads) {
   MemoryDisk disk;
   ASSERT_FALSE(Snapshotter(disk).saveSnap(snapshotAt(5)));
   const auto found = Snapshotter(disk).loadNewestAvailable({{.index = 5, .term = 1}});
@@ -138,7 +138,7 @@ TEST(StateFiles, AreNotMissedByASnapshotWithoutOne) {
   EXPECT_EQ(stateIn(disk, *found), "none");
 }
 
-TEST(StateFiles, ThatCanNotBeWrittenStopTheStorage) {
+TEST(StateFiles, FailedWriteMakesLaterSavesFail) {
   MemoryDisk disk;
   DiskStorage storage = *DiskStorage::create(disk, "node 1", kSegment);
   disk.failNextSync();

@@ -24,7 +24,7 @@ TEST(Segments, AreFoundAmongOtherFiles) {
   EXPECT_EQ(*segmentsIn(disk), (std::vector<Segment>{{0, 0}, {1, 100'001}}));
 }
 
-TEST(Segments, AreOfNoUseWithAGapBetweenThem) {
+TEST(Segments, GapInTheSequenceNumbersIsRejected) {
   fs::MemoryDisk disk;
   for (const std::uint64_t number : {0U, 1U, 2U, 4U}) {
     ASSERT_TRUE(disk.create(nameOf({.number = number, .index = number * 10})));

@@ -44,12 +44,12 @@ TEST(Record, IsReadBackAndAlignedToEightBytes) {
   }
 }
 
-TEST(Record, EndsWhereNothingWasWritten) {
+TEST(Record, DecodingStopsAtUnwrittenSpace) {
   EXPECT_EQ(decoded(encoded({"a", "b"}) + std::string(100, '\0')), (Found{"ab"}));
 }
 
 // INV-WAL-2
-TEST(Record, OfAnotherPlaceIsRefused) {
+TEST(Record, OutOfSequenceRecordIsRejected) {
   const std::string both = encoded({"one", "two"});
   const std::string second = both.substr(both.size() / 2);
   EXPECT_EQ(decoded(second).error, Errc::CrcMismatch) << "its sum is of both";
@@ -59,7 +59,7 @@ TEST(Record, OfAnotherPlaceIsRefused) {
 }
 
 // INV-WAL-2
-TEST(Record, WithOneBitThatChangedIsNotBelieved) {
+TEST(Record, FlippedBitNeverSilentlyChangesTheData) {
   const std::string bytes = encoded({"some data", "and more"});
   std::size_t unnoticed = 0;
   for (std::size_t bit = 0; bit < bytes.size() * 8; ++bit) {
@@ -72,7 +72,7 @@ TEST(Record, WithOneBitThatChangedIsNotBelieved) {
 }
 
 // INV-WAL-3
-TEST(Torn, IsARecordOfWhichASectorIsMissing) {
+TEST(Torn, RecordWithAnUnwrittenSectorIsTorn) {
   const std::string before = encoded({"kept"});
   std::string bytes = encoded({"kept", std::string(2000, 'x')});
   const std::string whole = bytes;
@@ -85,7 +85,7 @@ TEST(Torn, IsARecordOfWhichASectorIsMissing) {
   EXPECT_EQ(decoded(bytes).error, Errc::CrcMismatch) << "all sectors were written";
 }
 
-TEST(Torn, IsARecordThatTheFileDoesNotHold) {
+TEST(Torn, RecordCutOffByTheEndOfTheFileIsTorn) {
   const std::string bytes = encoded({"kept", "the end"});
   for (std::size_t size = bytes.size() / 2 + 1; size < bytes.size(); ++size) {
     EXPECT_EQ(decoded(bytes.substr(0, size)).error, base::Errc::UnexpectedEof) << size;
@@ -93,7 +93,7 @@ TEST(Torn, IsARecordThatTheFileDoesNotHold) {
 }
 
 // INV-WAL-3
-TEST(Damage, WithinARecordIsNotTorn) {
+TEST(Damage, CorruptByteIsNotMistakenForATornWrite) {
   const std::string bytes = encoded({"some data"});
   for (std::size_t at = 8; at < bytes.size(); ++at) {
     if (bytes[at] == '\0') continue;  // padding
@@ -103,7 +103,7 @@ TEST(Damage, WithinARecordIsNotTorn) {
   }
 }
 
-TEST(Record, SaysNoMoreThanItsFileHolds) {
+TEST(Record, LengthBeyondTheEndOfTheFileIsUnexpectedEof) {
   std::string bytes(64, '\0');
   bytes[0] = 64;  // eight bytes more than the file contains
   EXPECT_EQ(decoded(bytes).error, base::Errc::UnexpectedEof);
@@ -111,7 +111,7 @@ TEST(Record, SaysNoMoreThanItsFileHolds) {
   EXPECT_EQ(decoded(bytes).error, base::Errc::UnexpectedEof);
 }
 
-TEST(Sum, GoesOnInTheNextFile) {
+TEST(Sum, RunningChecksumContinuesInTheNextSegment) {
   Encoder encoder;
   encoder.encode(RecordType::EntryType, "one");
   const std::string first = encoder.take();

@@ -17,7 +17,7 @@ Snapshot ownAt(Index index) {
   return {.index = index, .term = 1, .confState = {{.voters = {1}}}};
 }
 
-TEST(ValidSnapshots, AreThoseThatWereCommittedByTheEnd) {
+TEST(ValidSnapshots, IncludeOnlyCommittedSnapshots) {
   fs::MemoryDisk disk;
   Wal wal = *Wal::create(disk, "node 1", kOfFewEntries);
   const auto known = [&disk] {
@@ -37,7 +37,7 @@ TEST(ValidSnapshots, AreThoseThatWereCommittedByTheEnd) {
 }
 
 // At startup the snapshot records are read before the WAL is repaired.
-TEST(ValidSnapshots, AreFoundThoughTheEndIsTorn) {
+TEST(ValidSnapshots, AreFoundDespiteATornLastRecord) {
   fs::MemoryDisk disk;
   Wal wal = *Wal::create(disk, "node 1", kOfFewEntries);
   disk.afterEachChange([&] {
@@ -53,7 +53,7 @@ TEST(ValidSnapshots, AreFoundThoughTheEndIsTorn) {
 }
 
 // INV-WAL-1
-TEST(ReleaseTo, LeavesWhatIsReadFromThatIndexOn) {
+TEST(ReleaseTo, KeepsTheSegmentsNeededFromTheIndexOn) {
   fs::MemoryDisk disk;
   Wal wal = *Wal::create(disk, "node 1", kOfFewEntries);
   for (Index i = 1; i <= 200; ++i) {

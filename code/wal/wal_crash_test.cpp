@@ -89,7 +89,7 @@ TEST(PowerCut, LeavesEverythingThatWasAcknowledged) {
 // The WAL is repaired after the first power cut. Its next record ends where sectors of
 // the torn record may have survived.
 // INV-WAL-3
-TEST(PowerCut, MayComeASecondTimeWhereTheFirstTookARecord) {
+TEST(PowerCut, SecondCutAfterARepairIsRecoverable) {
   MemoryDisk disk;
   Wal wal = *Wal::create(disk, "node 1", kSmall);
   Entries large = raft::entriesAt(1, {1});
@@ -119,7 +119,7 @@ TEST(PowerCut, MayComeASecondTimeWhereTheFirstTookARecord) {
 }
 
 // The copy lets an operator investigate what the power cut left.
-TEST(PowerCut, LeavesACopyOfWhatWasTorn) {
+TEST(PowerCut, RepairKeepsACopyOfTheTornSegment) {
   MemoryDisk disk;
   Wal wal = *Wal::create(disk, "node 1", kSmall);
   Entries large = raft::entriesAt(1, {1});

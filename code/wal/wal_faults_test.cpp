@@ -142,7 +142,7 @@ TEST(WalEdges, OnlyTheLastFileMayEndInATornRecord) {
   EXPECT_EQ(recover(disk).error(), Errc::CrcMismatch);
 }
 
-TEST(WalEdges, FileThatIsExactlyFullIsTheLastButOneAfterTheNextSave) {
+TEST(WalEdges, ExactlyFullSegmentIsCutByTheNextSave) {
   fs::MemoryDisk measured;
   writeLog(measured, 1);
   const std::uint64_t used = decodeAll(*lastFile(measured)).lastOffset();
@@ -222,7 +222,7 @@ TEST(WalFaults, FailedReleaseIsReportedAndCanBeRepeated) {
   });
 }
 
-TEST(WalFaults, FailedReadIsNotTakenForALogWithoutSnapshots) {
+TEST(WalFaults, FailedReadOfSnapshotRecordsIsReported) {
   fs::withEachCallFailing([](fs::FlakyDisk& disk) {
     writeLog(disk, 7);
     disk.arm();

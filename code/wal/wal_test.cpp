@@ -27,7 +27,7 @@ Contents read(MemoryDisk& disk, const Snapshot& from = {}) {
 }
 
 // INV-WAL-1
-TEST(Wal, GivesBackWhatWasSaved) {
+TEST(Wal, ReadsBackWhatWasSaved) {
   MemoryDisk disk;
   {
     Wal wal = *Wal::create(disk, "node 1", kSegment);
@@ -53,7 +53,7 @@ TEST(Wal, KeepsAVoteThatComesWithoutEntries) {
   }
 }
 
-TEST(Wal, KeepsALoneCommitIndexOnceItIsSynced) {
+TEST(Wal, CommitOnlyChangeIsDurableOnlyAfterSync) {
   MemoryDisk disk;
   Wal wal = *Wal::create(disk, "node 1", kSegment);
   ASSERT_FALSE(wal.save({.term = 1, .vote = 1}, entriesAt(1, {1})));
@@ -63,7 +63,7 @@ TEST(Wal, KeepsALoneCommitIndexOnceItIsSynced) {
   disk.powerCuts([](MemoryDisk& after) { EXPECT_EQ(read(after).state.commit, 1U); });
 }
 
-TEST(Wal, ReplacesWhatANewLeaderHasCut) {
+TEST(Wal, RepeatedIndexReplacesTheLogSuffix) {
   MemoryDisk disk;
   {
     Wal wal = *Wal::create(disk, "node 1", kSegment);
@@ -73,7 +73,7 @@ TEST(Wal, ReplacesWhatANewLeaderHasCut) {
   EXPECT_EQ(read(disk).entries, entriesAt(1, {1, 2, 2})) << "entry 4 went with the old 3";
 }
 
-TEST(Wal, GoesOnInAnotherFileAndWhereItEnded) {
+TEST(Wal, AppendsAcrossReopensAndSegments) {
   MemoryDisk disk;
   ASSERT_TRUE(Wal::create(disk, "node 1", kSegment));
   raftpb::Entries all;
@@ -89,7 +89,7 @@ TEST(Wal, GoesOnInAnotherFileAndWhereItEnded) {
   EXPECT_EQ(read(disk).entries, all);
 }
 
-TEST(Wal, BeginsNoFileForNothing) {
+TEST(Wal, EmptySaveStartsNoSegment) {
   fs::MemoryDisk disk;
   Wal wal = *Wal::create(disk, "node 1", kSegment);
   raftpb::Entries large = entriesAt(1, {1});
@@ -102,7 +102,7 @@ TEST(Wal, BeginsNoFileForNothing) {
   EXPECT_EQ(disk.names()->size(), files + 1);
 }
 
-TEST(Wal, IsReadFromASnapshotOn) {
+TEST(Wal, ReplaysFromTheRequestedSnapshot) {
   MemoryDisk disk;
   const Snapshot at = {.index = 200, .term = 1, .confState = {{.voters = {1}}}};
   {
@@ -122,7 +122,7 @@ TEST(Wal, IsReadFromASnapshotOn) {
   EXPECT_EQ(Wal::open(disk, {}, contents).error(), Errc::FileNotFound);
 }
 
-TEST(Wal, BelongsToOneOwner) {
+TEST(Wal, CannotBeOpenedOrCreatedTwice) {
   MemoryDisk disk;
   const Wal wal = *Wal::create(disk, "node 1", kSegment);
   Contents contents;
@@ -131,7 +131,7 @@ TEST(Wal, BelongsToOneOwner) {
 }
 
 // INV-WAL-1
-TEST(Wal, TakesNothingMoreOnceTheDiskHasFailed) {
+TEST(Wal, RejectsAllWritesAfterAFailedSync) {
   MemoryDisk disk;
   Wal wal = *Wal::create(disk, "node 1", kSegment);
   ASSERT_FALSE(wal.save({}, entriesAt(1, {1})));
@@ -188,7 +188,7 @@ class FullDisk final : public fs::Directory {
   MemoryDisk disk_;
 };
 
-TEST(Wal, SaysThatTheDiskIsFull) {
+TEST(Wal, ReportsAFullDisk) {
   FullDisk disk;
   Wal wal = *Wal::create(disk, "node 1", kSegment);
   disk.isFull = true;
@@ -198,7 +198,7 @@ TEST(Wal, SaysThatTheDiskIsFull) {
 }
 
 // Otherwise later records would go into the temporary file, which recovery never reads.
-TEST(Wal, TakesNothingMoreOnceItCouldNotBeginAFile) {
+TEST(Wal, RejectsAllWritesAfterFailingToStartASegment) {
   FullDisk disk;
   Wal wal = *Wal::create(disk, "node 1", kSegment);
   disk.hasRoomForFiles = false;
@@ -210,7 +210,7 @@ TEST(Wal, TakesNothingMoreOnceItCouldNotBeginAFile) {
   EXPECT_EQ(wal.save({}, entriesAt(index + 1, {1})), std::errc::no_space_on_device);
 }
 
-TEST(Wal, RefusesFilesOfAnotherNode) {
+TEST(Wal, RejectsConflictingMetadata) {
   MemoryDisk disk;
   ASSERT_TRUE(Wal::create(disk, "node 1", kSegment));
   {
@@ -227,7 +227,7 @@ TEST(Wal, RefusesFilesOfAnotherNode) {
 }
 
 // etcd#22442. INV-WAL-1
-TEST(Wal, ForgetsWhatFollowedOnAnEntryBeforeTheSnapshot) {
+TEST(Wal, OverwriteAtTheSnapshotIndexDropsLaterEntries) {
   MemoryDisk disk;
   {
     Wal wal = *Wal::create(disk, "node 1", kSegment);
@@ -238,7 +238,7 @@ TEST(Wal, ForgetsWhatFollowedOnAnEntryBeforeTheSnapshot) {
   EXPECT_EQ(read(disk, {.index = 2, .term = 2}).entries, raftpb::Entries());
 }
 
-TEST(Wal, BeginsAnewAfterALeadersSnapshot) {
+TEST(Wal, LeadersSnapshotDiscardsTheOldEntries) {
   MemoryDisk disk;
   {
     Wal wal = *Wal::create(disk, "node 1", kSegment);
@@ -252,7 +252,7 @@ TEST(Wal, BeginsAnewAfterALeadersSnapshot) {
 
 // Recovery finds a segment by the index in its name. After a leader's snapshot, elections
 // can fill a segment with hard states before the node receives another entry.
-TEST(Wal, NamesAFileAfterTheLeadersSnapshotThoughItWasOpenedAnew) {
+TEST(Wal, SegmentNameFollowsTheLeadersSnapshotAfterReopen) {
   MemoryDisk disk;
   const Snapshot leaders = {.index = 100, .term = 2};
   {
@@ -272,7 +272,7 @@ TEST(Wal, NamesAFileAfterTheLeadersSnapshotThoughItWasOpenedAnew) {
 }
 
 // A local snapshot covers only applied entries, so it can be behind the last entry.
-TEST(Wal, NamesAFileAfterItsFirstEntryThoughASnapshotIsOlder) {
+TEST(Wal, OlderSnapshotDoesNotLowerTheNextSegmentsIndex) {
   MemoryDisk disk;
   Wal wal = *Wal::create(disk, "node 1", kSegment);
   ASSERT_FALSE(wal.save({.term = 1}, entriesAt(1, {1, 1, 1, 1})));
@@ -309,7 +309,7 @@ TEST(Wal, BeginsEachFileWithTheLastHardState) {
   }
 }
 
-TEST(Wal, IsFoundThoughALaterFileBeginsAtAnEarlierEntry) {
+TEST(Wal, OpensWhenALaterSegmentStartsAtALowerIndex) {
   MemoryDisk disk;
   const Snapshot at = {.index = 95, .term = 2};
   {

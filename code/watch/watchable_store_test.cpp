@@ -18,7 +18,7 @@ namespace {
 using test::kEnd;
 using test::Watched;
 
-TEST(Naive, AQueueThatIsFullLosesWhatComes) {
+TEST(Naive, AFullQueueSilentlyDropsEvents) {
   NaiveWatcher watcher(2);
   for (const std::int64_t revision : {2, 3, 4}) watcher.notify(revision);
   EXPECT_EQ(watcher.take(), (std::vector<std::int64_t>{2, 3}));
@@ -27,7 +27,7 @@ TEST(Naive, AQueueThatIsFullLosesWhatComes) {
 }
 
 // INV-WATCH-1
-TEST(Watcher, HearsOfItsKeysFromNowOn) {
+TEST(Watcher, ReceivesLaterChangesOfItsKeysUntilCanceled) {
   Watched store;
   store.put("a", "0");
   EXPECT_EQ(store.watch({.key = "a", .rangeEnd = "c"}), "0 created; ");
@@ -43,7 +43,7 @@ TEST(Watcher, HearsOfItsKeysFromNowOn) {
 }
 
 // INV-WATCH-1
-TEST(Watcher, BeginsInThePastOrInTheFuture) {
+TEST(Watcher, CanStartAtAPastOrFutureRevision) {
   Watched store;
   store.put("a", "1");
   store.put("a", "2");
@@ -55,7 +55,7 @@ TEST(Watcher, BeginsInThePastOrInTheFuture) {
 }
 
 // INV-WATCH-1, INV-WATCH-4
-TEST(Watcher, ThatIsSlowReadsOnFromTheStoreTwice) {
+TEST(Watcher, CatchesUpFromTheStoreEachTimeItFallsBehind) {
   Watched store({.room = 150});
   store.watch({.key = "a"});
   for (const char* value : {"1", "2", "3", "4", "5"}) store.put("a", value);
@@ -70,7 +70,7 @@ TEST(Watcher, ThatIsSlowReadsOnFromTheStoreTwice) {
 }
 
 // INV-WATCH-2: etcd#17529.
-TEST(Watcher, WhosePastIsCompactedIsToldSoThoughItHasNoRoom) {
+TEST(Watcher, CompactedWatcherIsCanceledEvenIfItsOutboxIsFull) {
   Watched store({.room = 150});
   store.watch({.key = "a"});
   for (const char* value : {"1", "2", "3", "4"}) store.put("a", value);
@@ -80,7 +80,7 @@ TEST(Watcher, WhosePastIsCompactedIsToldSoThoughItHasNoRoom) {
 }
 
 // INV-WATCH-2: etcd#18089.
-TEST(Watcher, HearsOfTheDeletionAtWhichTheStoreWasCompacted) {
+TEST(Watcher, ReceivesADeletionAtTheCompactionRevision) {
   Watched store;
   store.put("a", "1");
   store.erase({"a"});
@@ -90,7 +90,7 @@ TEST(Watcher, HearsOfTheDeletionAtWhichTheStoreWasCompacted) {
 }
 
 // INV-WATCH-1, INV-WATCH-2
-TEST(Watcher, GoesOnAfterASnapshotIfItCan) {
+TEST(Watcher, ResumesAfterASnapshotUnlessCompacted) {
   Watched store;
   store.watch({.key = "a"});
   for (const char* value : {"1", "2"}) store.kv.put("a", value);
@@ -102,7 +102,7 @@ TEST(Watcher, GoesOnAfterASnapshotIfItCan) {
   EXPECT_EQ(store.read(), "0 canceled before 5; ");
 }
 
-TEST(Watcher, FiltersAndTellsWhatWasThereBefore) {
+TEST(Watcher, AppliesFiltersAndReturnsPreviousValues) {
   Watched store;
   store.watch({.key = "a", .filters = {pb::FilterType::NoPut}});
   store.watch({.key = "a", .filters = {pb::FilterType::NoDelete}, .prevKv = true});
@@ -113,7 +113,7 @@ TEST(Watcher, FiltersAndTellsWhatWasThereBefore) {
   EXPECT_EQ(store.read(), "1: a=1@2 a=2@3(1) a=3@5; 0: -a@4; ");
 }
 
-TEST(Watcher, GetsALargeRevisionWholeOrInPieces) {
+TEST(Watcher, GetsALargeRevisionWholeOrInFragments) {
   Watched store({.room = 1, .fragment = 200});
   for (const char* key : {"a", "b", "c"}) store.put(key, "1");
   store.watch({.key = "a", .rangeEnd = kEnd});
@@ -123,7 +123,7 @@ TEST(Watcher, GetsALargeRevisionWholeOrInPieces) {
   EXPECT_EQ(store.read(), "1: -a@5 -b@5 ...; 1: -c@5; ");
 }
 
-TEST(Watcher, IsRefusedInEtcdsWords) {
+TEST(Watcher, InvalidRequestsAreRejectedWithEtcdsMessages) {
   Watched store;
   EXPECT_EQ(store.watch({.key = "a", .watchId = 1}), "1 created; ");
   EXPECT_EQ(store.watch({.key = "a"}), "0 created; ");
@@ -137,7 +137,7 @@ TEST(Watcher, IsRefusedInEtcdsWords) {
 }
 
 // INV-WATCH-4
-TEST(Watcher, IsRefusedWhileAllTakeTooMuch) {
+TEST(Watcher, IsRejectedAtTheMemoryLimitForWatchers) {
   Watched store;
   const pb::WatchCreateRequest large{.key = std::string(kMostBytes / 16, 'k')};
   for (int i = 0; i < 7; ++i) store.watch(large);
@@ -148,7 +148,7 @@ TEST(Watcher, IsRefusedWhileAllTakeTooMuch) {
 }
 
 // INV-WATCH-3: etcd#15220.
-TEST(Progress, WaitsForWhoeverIsBehind) {
+TEST(Progress, WaitsForUnsyncedWatchers) {
   Watched store({.room = 150});
   store.watch({.key = "a"});
   for (const char* value : {"1", "2", "3"}) store.put("a", value);
@@ -162,7 +162,7 @@ TEST(Progress, WaitsForWhoeverIsBehind) {
 }
 
 // INV-WATCH-3
-TEST(Progress, IsToldToTheQuietAndNoEventOvertakesIt) {
+TEST(Progress, IsSentToIdleWatchersInOrderWithEvents) {
   Watched store;
   store.watch({.key = "a", .progressNotify = true});
   store.watch({.key = "a", .filters = {pb::FilterType::NoPut}});
@@ -174,7 +174,7 @@ TEST(Progress, IsToldToTheQuietAndNoEventOvertakesIt) {
   EXPECT_EQ(store.read(), "0: a=1@2; 0 at 3; 0: a=3@4; ");
 }
 
-TEST(Filters, ArePackedOrNot) {
+TEST(Filters, DecodeFromPackedAndUnpackedEncodings) {
   const pb::WatchCreateRequest both{
       .filters = {pb::FilterType::NoPut, pb::FilterType::NoDelete}};
   using namespace std::string_literals;

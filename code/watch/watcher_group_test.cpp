@@ -9,7 +9,7 @@ namespace watch {
 namespace {
 
 // INV-WATCH-1
-TEST(WatcherGroup, FindsWhatAskingEachOneWouldFind) {
+TEST(WatcherGroup, FindsAsManyWatchersAsALinearScan) {
   using namespace std::string_literals;
   const std::vector<std::string> keys = {"\0"s, "\0a"s, "a", "a/",   "a/b",     "a/c",
                                          "a0",  "ab",   "b", "\xff", "\xff\xff"};

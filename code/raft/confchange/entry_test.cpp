@@ -18,27 +18,27 @@ const ConfChange kOlder = {
 const ConfChangeV2 kNewer = {.changes = {{ConfChangeAddLearnerNode, 4}},
                              .context = "an address"};
 
-TEST(ConfChangeEntry, BothKindsAreReadAsTheNewerOne) {
+TEST(ConfChangeEntry, BothFormatsDecodeAsConfChangeV2) {
   EXPECT_EQ(entryOf(kOlder).type, EntryType::EntryConfChange);
   EXPECT_EQ(entryOf(kNewer).type, EntryType::EntryConfChangeV2);
   EXPECT_EQ(changeIn(entryOf(kOlder)), kNewer);
   EXPECT_EQ(changeIn(entryOf(kNewer)), kNewer);
 }
 
-TEST(ConfChangeEntry, AnyOtherEntryHoldsNone) {
+TEST(ConfChangeEntry, NormalEntryContainsNoChange) {
   EXPECT_EQ(changeIn({}), std::nullopt);
   EXPECT_EQ(changeIn({.data = marshal(kNewer)}), std::nullopt);
 }
 
 // An empty ConfChange adds node 0, which is ignored; an empty ConfChangeV2 has no
 // changes.
-TEST(ConfChangeEntry, NoBytesAreAChangeOfNothing) {
+TEST(ConfChangeEntry, EmptyDataDecodesAsTheDefaultChange) {
   EXPECT_EQ(changeIn({.type = EntryType::EntryConfChange}),
             (ConfChangeV2{.changes = {{ConfChangeAddNode, 0}}}));
   EXPECT_EQ(changeIn({.type = EntryType::EntryConfChangeV2}), ConfChangeV2());
 }
 
-TEST(ConfChangeEntryDeathTest, NobodyGoesOnFromBytesThatAreNoChange) {
+TEST(ConfChangeEntryDeathTest, UndecodableChangeAborts) {
   const Entry broken = {.type = EntryType::EntryConfChangeV2, .data = "\x12\x7f"};
   EXPECT_FALSE(isReadable(broken));
   EXPECT_TRUE(isReadable(entryOf(kNewer)));

@@ -15,7 +15,7 @@ Progress waiting() {
 }
 
 // etcd: TestProgressString, TestProgressBecomeSnapshot, TestProgressIsPaused.
-TEST(ProgressSnapshot, WaitsWhateverHappens) {
+TEST(ProgressSnapshot, StaysPausedWhileTheSnapshotIsPending) {
   Progress progress = waiting();
   EXPECT_EQ(toString(progress),
             "StateSnapshot match=1 next=11 paused pendingSnap=10 inactive");
@@ -37,7 +37,7 @@ TEST(ProgressSnapshot, IsProbedAfterTheSnapshotOrAfterTheMatch) {
 }
 
 // The follower acknowledges a newer index than the snapshot's; replication resumes there.
-TEST(ProgressSnapshot, GoesOnAfterWhatTheFollowerHas) {
+TEST(ProgressSnapshot, ResumesAfterTheAcknowledgedIndex) {
   Progress progress = waiting();
   EXPECT_TRUE(progress.maybeUpdate(14));
   progress.becomeProbe();
@@ -45,7 +45,7 @@ TEST(ProgressSnapshot, GoesOnAfterWhatTheFollowerHas) {
   EXPECT_EQ(toString(progress), "StateReplicate match=14 next=15 inactive");
 }
 
-TEST(ProgressSnapshotDeathTest, GetsNoEntries) {
+TEST(ProgressSnapshotDeathTest, SendingEntriesAborts) {
   Progress progress = waiting();
   EXPECT_DEATH(progress.sentEntries(1, 1), "waits for a snapshot");
 }
