@@ -1,4 +1,4 @@
-// Clients in a line.
+// Tests of the Lock and Election services.
 #include "etcdserverpb/concurrency.hpp"
 
 #include <gmock/gmock.h>
@@ -19,7 +19,7 @@ struct Line : Etcds {
   }
 };
 
-TEST(Lock, GoesToEachInTurnAndPassesThoseWhoHaveLeft) {
+TEST(Lock, IsGrantedInOrderAndSkipsWaitersThatLeft) {
   Line line;
   using Contender = Talk<pb::LockResponse>;
   Contender first(line.client(1), kLock, pb::LockRequest{"l", 1});
@@ -45,8 +45,8 @@ TEST(Lock, GoesToEachInTurnAndPassesThoseWhoHaveLeft) {
               testing::HasSubstr("key"));
 }
 
-// The member notices a tenth of a second later that a call has gone.
-TEST(Lock, IsNotLostByWhoeverGivesUpAndAsksAgain) {
+// The member takes up to 100 ms to detect that a client has abandoned its call.
+TEST(Lock, ClientKeepsItsPositionWhenItCancelsAndRetries) {
   Line line;
   using Contender = Talk<pb::LockResponse>;
   EXPECT_EQ(line.status(1, kLock, pb::LockRequest{"l", 1}), Status());
@@ -62,8 +62,8 @@ TEST(Lock, IsNotLostByWhoeverGivesUpAndAsksAgain) {
   EXPECT_EQ(line.get(1), "l/2= ");
 }
 
-// If the key has gone first, the other call is told so. But it is never granted in vain.
-TEST(Lock, IsNotTakenAwayByALaterCallThatGivesUp) {
+// If the key is deleted first, the waiting call fails. It never succeeds without a key.
+TEST(Lock, IsNotRevokedByALaterCallThatIsCancelled) {
   Line line;
   using Contender = Talk<pb::CampaignResponse>;
   for (int round = 0; round < 3; ++round) {

@@ -1,4 +1,4 @@
-// The same port, for curl.
+// Tests of the JSON gateway and the other HTTP routes on the client port.
 #include "etcdserver/gateway.hpp"
 
 #include <gtest/gtest.h>
@@ -26,7 +26,7 @@ std::string translated(const char* path, std::string body) {
   return call ? call->message : std::get<Status>(asked).message;
 }
 
-TEST(Gateway, PutsReadsAndRefusesInJson) {
+TEST(Gateway, ServesPutsRangesAndErrorsInJson) {
   Etcds etcds(1);
   httplib::Client curl("127.0.0.1", etcds.port(1));
   curl.set_keep_alive(true);
@@ -45,7 +45,7 @@ TEST(Gateway, PutsReadsAndRefusesInJson) {
             R"("message":"etcdserver: key is not provided"})"
             "\n");
   EXPECT_TRUE(post("/v3/auth/enable", "{}").starts_with("501 "));
-  // Under a sanitizer, so much JSON would take longer than a request may.
+  // Under a sanitizer, the largest request would exceed the request timeout.
   const std::size_t most = 1'570'000;
   const auto largest = toBase64(std::string(std::min(most, base::rounds(most)), 'x'));
   EXPECT_TRUE(post("/v3/kv/put", R"({"key":"YQ","value":")" + largest + "\"}")
@@ -69,7 +69,7 @@ TEST(Gateway, HealthVersionAndMetricsAreAtTheSamePort) {
   EXPECT_EQ(curl.Get("/health?exclude=NOSPACE")->status, 200);
 }
 
-TEST(Gateway, TakesJsonAsPeopleWriteIt) {
+TEST(Gateway, AcceptsAlternativeJsonSpellings) {
   const std::string wanted =
       pb::marshal(pb::RangeRequest{.key = "\xfb\xff",
                                    .rangeEnd = "b",
@@ -83,7 +83,7 @@ TEST(Gateway, TakesJsonAsPeopleWriteIt) {
   }
 }
 
-TEST(Gateway, SaysWhatIsWrong) {
+TEST(Gateway, ErrorNamesTheInvalidFieldOrBody) {
   const auto wrong = [](const char* name) {
     return base::text("invalid value for ", name, "; keys and values are base64");
   };

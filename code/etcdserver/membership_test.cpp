@@ -1,4 +1,4 @@
-// Members come and go, in etcd's words.
+// Tests of membership changes and their error texts, which must match etcd's.
 #include "etcdserver/membership.hpp"
 
 #include <gmock/gmock.h>
@@ -11,11 +11,11 @@ namespace {
 
 using namespace test;
 
-// Nobody is there: a port that only root could open, at an address of this machine.
+// A loopback URL at which no server listens, because only root could open its port.
 constexpr const char* kNowhere = "http://127.3.0.1:1";
 
-// Its disk needs several ticks for a vote.
-TEST(Cluster, OfOneWaitsForNoElectionTimeout) {
+// The member's disk is so slow that persisting a vote takes several ticks.
+TEST(Cluster, SingleMemberLeadsWithoutAnElectionTimeout) {
   fs::MemoryDisk disk;
   disk.afterEachChange([] { (void)csp::after(10ms).recv(); });
   const server::Options options{.peer = {.id = 1, .clusterId = 7, .urls = {kNowhere}},
@@ -30,7 +30,7 @@ TEST(Cluster, OfOneWaitsForNoElectionTimeout) {
   }
 }
 
-TEST(Cluster, TakesALearnerAndLetsItGoTwice) {
+TEST(Cluster, AddsUpdatesAndRemovesALearnerTwice) {
   Etcds etcds(1);
   const auto said = [&](const char* method, const auto& request) {
     return etcds.status(1, method, request).message;
@@ -58,14 +58,14 @@ TEST(Cluster, TakesALearnerAndLetsItGoTwice) {
               testing::StartsWith("raftetcd does not support downgrades"));
 }
 
-TEST(Cluster, HandsOverAndKeepsItsMajority) {
+TEST(Cluster, TransfersLeadershipAndProtectsItsQuorum) {
   Etcds etcds(3, {}, false, 2s);
   const NodeId first = etcds.leader();
   const NodeId next = first % 3 + 1;
   const pb::MoveLeaderRequest move{next};
   EXPECT_EQ(etcds.status(next, kMoveLeader, move).message, "etcdserver: not leader");
   NodeId asked = first;
-  ASSERT_TRUE(eventually([&] {  // on a busy machine, Raft may give a handover up
+  ASSERT_TRUE(eventually([&] {  // on a busy machine, Raft may abort the transfer
     asked = etcds.leader();
     return etcds.status(asked, kMoveLeader, move) == Status();
   }));
@@ -79,7 +79,7 @@ TEST(Cluster, HandsOverAndKeepsItsMajority) {
   EXPECT_EQ(etcds.status(next, kMemberRemove, pb::MemberRequest{first}), Status());
 }
 
-TEST(Cluster, ALearnerAnswersOnlyWhatMayBeOld) {
+TEST(Cluster, LearnerServesOnlyRequestsThatAllowStaleData) {
   const auto serves = [](const char* method, bool serializable) {
     const pb::RangeRequest r{.key = "a", .serializable = serializable};
     return !refusalOfLearner({.method = method, .message = pb::marshal(r)});

@@ -1,4 +1,4 @@
-// Clients of etcd's API, and members that answer them.
+// Tests of etcd's API on running members.
 #include <gtest/gtest.h>
 
 #include "etcdserver/json.hpp"
@@ -11,7 +11,7 @@ namespace {
 
 using namespace test;
 
-TEST(V3, WhatIsPutAtOneMemberIsReadAtAnother) {
+TEST(V3, WriteAtOneMemberIsReadAtAnother) {
   Etcds etcds(3);
   etcds.put(1, "a", "1");
   const auto swap = txnOf({valueIs("a", "1")}, {{putOf("a", "2")}, {putOf("b", "3")}});
@@ -23,13 +23,13 @@ TEST(V3, WhatIsPutAtOneMemberIsReadAtAnother) {
   EXPECT_EQ(etcds.get(3), "a=2 b=3 ");
 }
 
-TEST(V3, OfManyAtOnceEachIsToldItsOwnOutcome) {
+TEST(V3, ConcurrentRequestsEachGetTheirOwnResult) {
   Etcds etcds(1);
   const auto client = etcds.client(1);
   std::set<std::int64_t> revisions;
   int refused = 0;
   for (int i = 0; i < 300; ++i) {
-    const auto r = putOf(i % 3 == 2 ? "" : "a", "1", i % 3);  // fine, no lease, no key
+    const auto r = putOf(i % 3 == 2 ? "" : "a", "1", i % 3);  // valid, bad lease, no key
     client->ask(kPut, pb::marshal(r), [&, i](const grpc::Reply& reply) {
       const std::array codes = {Code::Ok, Code::NotFound, Code::InvalidArgument};
       ASSERT_EQ(reply.status.code, codes.at(static_cast<std::size_t>(i % 3)));
@@ -44,7 +44,7 @@ TEST(V3, OfManyAtOnceEachIsToldItsOwnOutcome) {
 }
 
 // INV-API-4
-TEST(V3, WhatWeCantApplyIsNeverProposed) {
+TEST(V3, UnsupportedOrInvalidRequestsAreNeverProposed) {
   Etcds etcds(1, {.maxRequestBytes = 1000});
   etcds.put(1, "a", "1");
   const raft::Index before = etcds.server(1).status().hardState.commit;
@@ -103,7 +103,7 @@ TEST(V3, TheDeepestEntryOfAnOlderReleaseIsApplied) {
   EXPECT_EQ(state.consistentIndex, 1U);
 }
 
-TEST(V3, AFullDatabaseRaisesAnAlarmWhichStaysUntilItIsEnded) {
+TEST(V3, FullDatabaseRaisesAnAlarmThatStaysUntilDisarmed) {
   Etcds etcds(1, {.quotaBytes = 10'000});
   const pb::PutRequest large{.key = "a", .value = std::string(3000, 'x')};
   for (int round = 0; round < 2; ++round) {
@@ -122,7 +122,7 @@ TEST(V3, AFullDatabaseRaisesAnAlarmWhichStaysUntilItIsEnded) {
 
 // INV-API-2
 TEST(V3, ReadsAreAnsweredWhileTheLeadersDiskWrites) {
-  // Between two reads the followers hear nothing, and must not elect somebody else.
+  // Followers get no messages between the reads, so the election timeout must be long.
   Etcds etcds(3, {}, false, 3s);
   const NodeId lead = etcds.leader();
   etcds.put(lead, "a", "1");
@@ -143,7 +143,7 @@ TEST(V3, ReadsAreAnsweredWhileTheLeadersDiskWrites) {
 }
 
 // INV-API-2
-TEST(V3, ALeaderThatIsLeftAloneAnswersOnlyThoseWhoDontMind) {
+TEST(V3, LeaderWithoutAQuorumServesOnlySerializableReads) {
   Etcds etcds(3);
   const NodeId lead = etcds.leader();
   etcds.put(lead, "a", "1");
@@ -160,7 +160,7 @@ TEST(V3, ALeaderThatIsLeftAloneAnswersOnlyThoseWhoDontMind) {
             (Status{Code::Unavailable, "etcdserver: no leader"}));
 }
 
-// Snapshots' files take as long as the test likes.
+// Delays the writing of snapshot files while `areHeldUp` is set.
 struct SlowFiles final : snap::Aside {
   std::shared_ptr<void> begin(std::function<void()> work) override {
     return snap::OnAThread().begin([this, work] {
@@ -171,7 +171,7 @@ struct SlowFiles final : snap::Aside {
   csp::Atomic<bool> areHeldUp = false;
 };
 
-TEST(V3, AMemberThatComesBackWhileTheFileIsWrittenGetsItAfterwards) {
+TEST(V3, RestartedMemberGetsTheSnapshotOnceItIsWritten) {
   SlowFiles files;
   const server::Limits limits{
       .snapshotCount = 5, .catchUpEntries = 1, .savesAside = true, .aside = &files};
@@ -189,7 +189,7 @@ TEST(V3, AMemberThatComesBackWhileTheFileIsWrittenGetsItAfterwards) {
       return etcds.server(lead).status().progress.at(away).state() ==
              raft::tracker::StateType::StateSnapshot;
     }));
-    etcds.put(lead, "b", value);  // the Ready with the snapshot is over
+    etcds.put(lead, "b", value);  // the Ready with the snapshot has been processed
     files.areHeldUp = false;
     EXPECT_TRUE(eventually([&] {
       return etcds.get(away, true) == base::text("a=", value, " b=", value, " ");
@@ -197,7 +197,7 @@ TEST(V3, AMemberThatComesBackWhileTheFileIsWrittenGetsItAfterwards) {
   }
 }
 
-TEST(V3, AMemberThatWasAwayIsSentTheFileEachTime) {
+TEST(V3, LaggingMemberGetsASnapshotAfterEachRestart) {
   Etcds etcds(
       3, {.limits = {.snapshotCount = 5, .catchUpEntries = 1, .savesAside = true}}, true);
   for (const char* key : {"a", "b"}) {

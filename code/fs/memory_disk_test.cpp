@@ -8,7 +8,8 @@
 namespace fs {
 namespace {
 
-// What a file may hold after a power cut now; "-" where it is not there.
+// Returns every content that the file could have after a power cut now; "-" means that
+// the file does not exist.
 std::set<std::string> outcomes(const MemoryDisk& disk, const std::string& name) {
   std::set<std::string> found;
   disk.powerCuts([&](MemoryDisk& after) {
@@ -19,7 +20,7 @@ std::set<std::string> outcomes(const MemoryDisk& disk, const std::string& name) 
 }
 
 // INV-DISK-1
-TEST(PowerCut, TakesAllThatNoSyncHasCovered) {
+TEST(PowerCut, MayLoseAnythingThatWasNotSynced) {
   MemoryDisk disk;
   const FilePtr file = *disk.create("log");
   ASSERT_FALSE(file->write(0, "one"));
@@ -43,7 +44,7 @@ TEST(PowerCut, TearsAWriteBetweenSectors) {
   EXPECT_TRUE(found.contains(middleLost)) << "the middle can be what is lost";
 }
 
-TEST(PowerCut, CanLeaveAFileLongerAndEmpty) {
+TEST(PowerCut, CanLeaveAnExtendedFileFullOfZeros) {
   MemoryDisk disk;
   const FilePtr file = *disk.create("log");
   ASSERT_FALSE(disk.sync());
@@ -52,7 +53,7 @@ TEST(PowerCut, CanLeaveAFileLongerAndEmpty) {
             (std::set<std::string>{"", std::string(3, '\0'), "abc"}));
 }
 
-TEST(PowerCut, KeepsNamesInTheOrderInWhichTheyChanged) {
+TEST(PowerCut, KeepsAPrefixOfTheDirectoryChanges) {
   MemoryDisk disk;
   ASSERT_TRUE(disk.create("a"));
   ASSERT_FALSE(disk.rename("a", "b"));
@@ -62,7 +63,7 @@ TEST(PowerCut, KeepsNamesInTheOrderInWhichTheyChanged) {
   EXPECT_EQ(found, (std::set<std::vector<std::string>>{{}, {"a"}, {"b"}, {"b", "c"}}));
 }
 
-TEST(PowerCut, CanBeOneOfThemByChance) {
+TEST(PowerCut, RandomCutReachesEveryPossibleState) {
   MemoryDisk disk;
   ASSERT_TRUE(disk.create("a"));
   ASSERT_TRUE(disk.create("b"));
@@ -72,7 +73,7 @@ TEST(PowerCut, CanBeOneOfThemByChance) {
   EXPECT_EQ(found, (std::set<std::vector<std::string>>{{}, {"a"}, {"a", "b"}}));
 }
 
-TEST(PowerCut, ComesInManyWaysAfterALongWrite) {
+TEST(PowerCut, StatesAreSampledAfterALongWrite) {
   MemoryDisk disk;
   const FilePtr file = *disk.create("log");
   ASSERT_FALSE(disk.sync());
@@ -80,7 +81,7 @@ TEST(PowerCut, ComesInManyWaysAfterALongWrite) {
   EXPECT_EQ(disk.powerCuts([](MemoryDisk&) {}), 2 * 102 + 256U);
 }
 
-TEST(Disk, ForgetsWhatAFailedSyncShouldHaveCovered) {
+TEST(Disk, LosesTheWritesOfAFailedSync) {
   MemoryDisk disk;
   const FilePtr file = *disk.create("log");
   ASSERT_FALSE(disk.sync());
@@ -101,7 +102,7 @@ TEST(Disk, GivesAFileToOneOwnerAtATime) {
   EXPECT_TRUE(disk.open("log"));
 }
 
-TEST(Disk, RefusesWhatIsNotThereOrThereAlready) {
+TEST(Disk, RejectsMissingFilesAndDuplicateNames) {
   MemoryDisk disk;
   EXPECT_EQ(disk.open("log").error(), std::errc::no_such_file_or_directory);
   EXPECT_EQ(disk.remove("log"), std::errc::no_such_file_or_directory);

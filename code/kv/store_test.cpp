@@ -9,7 +9,7 @@ raftpb::Entry entryOf(const Request& request) {
   return {.data = request.encode()};
 }
 
-TEST(Request, IsReadAsItWasWritten) {
+TEST(Request, SurvivesEncodingAndDecoding) {
   for (const Request& request :
        {Request{.id = 7, .changes = {{.key = "colour", .value = "blue"}}},
         Request{.id = 8, .changes = {{.key = "colour"}, {.key = "", .value = "red"}}},
@@ -31,7 +31,7 @@ TEST(Store, HasTheLastValue) {
   EXPECT_EQ(store.get("colour"), std::nullopt);
 }
 
-TEST(Store, MakesAllChangesOfARequestInTheirOrder) {
+TEST(Store, AppliesTheChangesOfARequestInOrder) {
   Store store;
   store.apply(entryOf(
       {.id = 1, .changes = {{"a", "1"}, {"b", "1"}, {"a", "2"}, {"b"}, {"c", ""}}}));
@@ -60,14 +60,14 @@ TEST(Store, IsReadWhileOthersWrite) {
   EXPECT_EQ(lost, 0);
 }
 
-TEST(Store, TellsWhoWaitsThatItIsApplied) {
+TEST(Store, NotifiesTheWaiterOfAnAppliedRequest) {
   Store store;
   const auto applied = store.applied.add(7);
   store.apply(entryOf({.id = 7, .changes = {{"colour", "blue"}}}));
   EXPECT_EQ(applied.size(), 1U);
 }
 
-// Reads at the moment at which somebody is told that a write is applied.
+// Reads the store at the moment when a waiter is notified that its write was applied.
 class ReadsAtOnce final : public csp::Observer {
  public:
   explicit ReadsAtOnce(const Store& store) : store_(store) { csp::observe(this); }
@@ -80,7 +80,7 @@ class ReadsAtOnce final : public csp::Observer {
   const Store& store_;
 };
 
-TEST(Store, HasAValueBeforeItsClientIsTold) {
+TEST(Store, StoresAValueBeforeItNotifiesTheWaiter) {
   Store store;
   const auto applied = store.applied.add(7);
   const ReadsAtOnce reader(store);
@@ -88,7 +88,7 @@ TEST(Store, HasAValueBeforeItsClientIsTold) {
   EXPECT_EQ(reader.found, "blue");
 }
 
-TEST(Store, ComesBackFromASnapshot) {
+TEST(Store, IsRestoredFromASnapshot) {
   Store store;
   store.apply(entryOf({.id = 1, .changes = {{"colour", "blue"}}}));
   store.apply(entryOf({.id = 2, .changes = {{"", ""}}}));
@@ -100,8 +100,8 @@ TEST(Store, ComesBackFromASnapshot) {
   EXPECT_EQ(other.get("old"), std::nullopt);
 }
 
-// As a message, a snapshot may be as large as it likes; its values may not.
-TEST(Store, ComesBackThoughItIsLargerThanAnyMessage) {
+// The message size limit applies to each pair in a snapshot, not to the whole snapshot.
+TEST(Store, RestoresASnapshotLargerThanTheMessageLimit) {
   const std::string value(8U << 20U, 'x');
   Store store;
   for (char key = 'a'; key < 'j'; ++key) {
@@ -112,8 +112,8 @@ TEST(Store, ComesBackThoughItIsLargerThanAnyMessage) {
   EXPECT_EQ(other.get("i"), value);
 }
 
-// A part of a state would be another state.
-TEST(StoreDeathTest, TakesNoStateThatWasCutOff) {
+// Restoring a truncated state would silently lose keys.
+TEST(StoreDeathTest, AbortsOnATruncatedState) {
   Store store;
   store.apply(entryOf({.id = 1, .changes = {{"colour", "blue"}, {"drink", "tea"}}}));
   const std::string whole = store.save();
@@ -123,14 +123,14 @@ TEST(StoreDeathTest, TakesNoStateThatWasCutOff) {
   }
 }
 
-TEST(Store, HasOneHashForOneState) {
+TEST(Store, EqualContentsHaveEqualHashes) {
   Store store;
   const auto empty = store.stateHash();
   store.apply(entryOf({.id = 1, .changes = {{"colour", "blue"}, {"drink", "tea"}}}));
   const auto both = store.stateHash();
   EXPECT_NE(both, empty);
 
-  Store other;  // the same keys, by another way
+  Store other;  // reaches the same contents by different changes
   other.apply(entryOf({.id = 1, .changes = {{"drink", "coffee"}}}));
   other.apply(entryOf({.id = 2, .changes = {{"colour", "blue"}, {"old", "value"}}}));
   EXPECT_NE(other.stateHash(), both);
@@ -145,7 +145,7 @@ TEST(Store, HasOneHashForOneState) {
   EXPECT_EQ(restored.stateHash(), empty);
 }
 
-TEST(Store, HasAnotherHashForAnotherState) {
+TEST(Store, DifferentContentsHaveDifferentHashes) {
   const auto hashOf = [](const std::string& key, const std::string& value) {
     Store store;
     store.apply(entryOf({.id = 1, .changes = {{key, value}}}));

@@ -1,4 +1,4 @@
-// A leader's disk hangs, and its clock goes on: etcd#15247.
+// Tests a leader whose disk hangs while its clock keeps running: etcd#15247.
 #include <gtest/gtest.h>
 
 #include "apply/requests_test.hpp"
@@ -7,7 +7,8 @@
 namespace lease {
 namespace {
 
-// The client has renewed its lease at the new leader. The old one knows of neither.
+// The client has renewed its lease at the new leader. The old leader knows about neither
+// the election nor the renewal.
 struct StuckLeader : Trio {
   StuckLeader() {
     elect(1, 0);
@@ -25,15 +26,15 @@ struct StuckLeader : Trio {
   std::vector<pb::Request> revocations;
 };
 
-TEST(Naive, WhoeverWasLeaderRevokes) {
+TEST(Naive, AnOldLeaderRevokesARenewedLease) {
   StuckLeader trio;
   trio.work();
   trio.propose(1, trio.revocations);
-  EXPECT_EQ(trio.keys(), "");  // at 11 seconds, and it was promised 19
+  EXPECT_EQ(trio.keys(), "");  // deleted at 11 s, but the lease was valid until 19 s
 }
 
 // INV-LEASE-1
-TEST(Terms, ARevocationOfAnOldLeaderIsNotPassedOn) {
+TEST(Terms, ARevocationOfAnOldLeaderIsNotForwarded) {
   StuckLeader trio;
   trio.work();
   trio.propose(1, trio.revocations, trio.members.at(1).lessor.term());
@@ -41,11 +42,11 @@ TEST(Terms, ARevocationOfAnOldLeaderIsNotPassedOn) {
 }
 
 // INV-LEASE-1
-TEST(Terms, NorIsItCommittedIfItsNodeStillThinksThatItLeads) {
+TEST(Terms, ARevocationAppendedByAStaleLeaderIsNotCommitted) {
   StuckLeader trio;
   trio.stuck = 1;
   trio.propose(1, trio.revocations, trio.members.at(1).lessor.term());
-  EXPECT_TRUE(trio.members.at(1).node->hasReady());  // it has appended it
+  EXPECT_TRUE(trio.members.at(1).node->hasReady());  // it has appended the entry
   trio.stuck = raft::kNone;
   trio.work();
   EXPECT_EQ(trio.keys(), "lock=Ada ");
@@ -53,7 +54,7 @@ TEST(Terms, NorIsItCommittedIfItsNodeStillThinksThatItLeads) {
 }
 
 // INV-LEASE-2, INV-LEASE-3
-TEST(Terms, TheNewLeaderEndsItOnAllMembers) {
+TEST(Terms, TheNewLeaderRevokesTheLeaseOnAllMembers) {
   StuckLeader trio;
   trio.propose(2, trio.decide(2, {.began = 19'001}), trio.members.at(2).lessor.term());
   for (const auto& [id, its] : trio.members) {

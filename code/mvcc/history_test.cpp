@@ -1,5 +1,5 @@
-// Random histories: at each revision that can be read, the store says what a store that
-// copies everything says.
+// Runs random histories and compares the store with the naive model, Copies, at every
+// revision that is still readable.
 #include <gtest/gtest.h>
 
 #include <tuple>
@@ -33,7 +33,7 @@ void compareAll(const Store& store, const Copies& copies) {
 }
 
 // INV-MVCC-1, INV-MVCC-2
-TEST(History, IsWhatCopiesOfEverythingSay) {
+TEST(History, MatchesTheNaiveModelAtEveryRevision) {
   for (std::uint64_t seed = 1; seed <= 100; ++seed) {
     SCOPED_TRACE("seed " + std::to_string(seed));
     base::Random random(seed);

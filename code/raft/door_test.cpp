@@ -19,7 +19,7 @@ using raft::test::disk;
 using raftpb::Message;
 using enum raftpb::MessageType;
 
-TEST(Door, LocalTypesStayOutside) {
+TEST(Door, LocalMessageTypesAreRejected) {
   const NodeId senders[] = {kNone, 1, 2, kLocalAppendThread, kLocalApplyThread};
   for (const raftpb::MessageType type : test::everyType()) {
     if (!isLocalMsg(type)) continue;
@@ -30,15 +30,15 @@ TEST(Door, LocalTypesStayOutside) {
   }
 }
 
-// A message of this type with nothing wrong in it.
+// Returns a valid message of the given type.
 Message harmless(raftpb::MessageType type) {
   Message m{.type = type, .to = 1, .from = 2, .term = isForAnyTerm(type) ? 0U : 1U};
   if (type == MsgProp) m.entries = {{.data = "a"}};
   return m;
 }
 
-// etcd#17081: a proxy on the way mixed up two nodes.
-TEST(Door, AMessageForAnotherNodeStaysOutside) {
+// etcd#17081: a proxy delivered messages to the wrong node.
+TEST(Door, MessageForAnotherNodeIsRejected) {
   for (const raftpb::MessageType type : test::everyType()) {
     if (isLocalMsg(type)) continue;
     Message m = harmless(type);
@@ -48,13 +48,13 @@ TEST(Door, AMessageForAnotherNodeStaysOutside) {
   }
 }
 
-TEST(Door, OnlyWhatIsForAnyTermHasNone) {
+TEST(Door, OnlyTermIndependentTypesMayHaveTermZero) {
   for (const raftpb::MessageType type : test::everyType()) {
     if (isLocalMsg(type)) continue;
     Message m = harmless(type);
     m.term = 1 - m.term;
 #if STAGE >= TRANSFER
-    const bool enters = type == MsgTransferLeader;  // it may have one or not
+    const bool enters = type == MsgTransferLeader;  // valid with or without a term
 #else
     const bool enters = false;
 #endif
@@ -62,8 +62,8 @@ TEST(Door, OnlyWhatIsForAnyTermHasNone) {
   }
 }
 
-// Each of these stopped the node, and stops one of etcd's.
-TEST(Door, WhatNobodySaysStaysOutside) {
+// Without validation, each of these messages aborts the node, as it does in etcd.
+TEST(Door, MalformedMessagesAreRejected) {
   Application app({.id = 1}, disk({1, 2, 3}));
   EXPECT_EQ(app.node->step({.type = MsgProp, .to = 1, .from = 2}), Errc::StepMalformed)
       << "a proposal of nothing";
@@ -79,8 +79,8 @@ TEST(Door, WhatNobodySaysStaysOutside) {
 }
 
 #if STAGE >= SNAPSHOT
-// Restored, most of these would stop the node, and some of them at every start.
-TEST(Door, ASnapshotIsOfATermAndOfMembersThatCanBe) {
+// Restoring most of these snapshots would abort the node, in some cases at every start.
+TEST(Door, SnapshotNeedsAValidTermAndConfiguration) {
   const auto enters = [](Term term, raftpb::ConfState members) {
     Message m{.type = MsgSnap, .to = 1, .from = 2, .term = 5};
     auto snapshot = std::make_shared<raftpb::Snapshot>();
@@ -95,10 +95,10 @@ TEST(Door, ASnapshotIsOfATermAndOfMembersThatCanBe) {
 }
 #endif
 
-TEST(Door, EntriesFollowEachOther) {
+TEST(Door, AppendedEntriesMustBeConsecutive) {
   struct Case {
     const char* name;
-    raftpb::Entries entries;  // behind entry 4 of term 2, from the leader of term 5
+    raftpb::Entries entries;  // after entry 4 of term 2, from the leader of term 5
     bool enter;
   };
   const auto at = [](Term term, Index index) {
@@ -132,8 +132,8 @@ TEST(Door, EntriesFollowEachOther) {
   EXPECT_EQ(mayEnter(ahead, 1), Errc::StepMalformed) << "the entry before, above it";
 }
 
-// A type of a later version, whatever it is about, is taken, and then nothing happens.
-TEST(Door, TypesFromTheFutureEnterAndDoNothing) {
+// A message type from a later version is accepted, and only its term has an effect.
+TEST(Door, UnknownTypesOnlyUpdateTheTerm) {
   for (const int number : {24, 25, 256, -1}) {
     Application app({.id = 1}, disk({1, 2, 3}));
     const auto type = static_cast<raftpb::MessageType>(number);
@@ -143,8 +143,7 @@ TEST(Door, TypesFromTheFutureEnterAndDoNothing) {
   }
 }
 
-// What is refused leaves the node as it was.
-TEST(Door, ARefusalChangesNothing) {
+TEST(Door, RejectedMessageLeavesTheNodeUnchanged) {
   Application app({.id = 1}, disk({1, 2, 3}));
   const Message refused[] = {
       {.type = MsgHup, .to = 1, .from = kLocalAppendThread},
@@ -165,7 +164,7 @@ TEST(Door, ARefusalChangesNothing) {
   }
 }
 
-// Taken in, a heartbeat of term 0 would make a candidate a follower of term 0.
+// If accepted, a heartbeat of term 0 would turn a candidate into a follower of term 0.
 TEST(Door, NoMessageLowersTheTerm) {
   Application app({.id = 1}, disk({1, 2, 3}));
   std::ignore = app.node->campaign();

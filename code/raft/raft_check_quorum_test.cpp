@@ -1,4 +1,4 @@
-// A leader that nobody hears goes, one that is heard stays; and who may let it go.
+// Tests of CheckQuorum, the leader lease and MsgForgetLeader.
 #include <gtest/gtest.h>
 
 #include <vector>
@@ -36,10 +36,10 @@ Message heartbeatAnswer(NodeId from, Term term) {
   return {.type = MessageType::MsgHeartbeatResp, .to = 1, .from = from, .term = term};
 }
 
-// The leader.
+// The leader's quorum check.
 
 // INV-PREVOTE-3
-TEST(CheckQuorum, ALeaderThatAMajorityAnswersStays) {
+TEST(CheckQuorum, LeaderStaysIfAMajorityResponds) {
   Machine p = leaderOf(disk({1, 2, 3, 4, 5}));
   for (int ticks = 0; ticks < 10 * kElectionTick; ++ticks) {
     step(p, heartbeatAnswer(2, p.raft.term()));
@@ -51,7 +51,7 @@ TEST(CheckQuorum, ALeaderThatAMajorityAnswersStays) {
 }
 
 // INV-PREVOTE-3
-TEST(CheckQuorum, ALeaderThatAMinorityAnswersStepsDown) {
+TEST(CheckQuorum, LeaderStepsDownIfOnlyAMinorityResponds) {
   Machine p = leaderOf(disk({1, 2, 3, 4, 5}));
   const HardState before = p.raft.hardState();
   for (int ticks = 0; ticks < kElectionTick; ++ticks) {
@@ -66,7 +66,7 @@ TEST(CheckQuorum, ALeaderThatAMinorityAnswersStepsDown) {
 }
 
 // INV-PREVOTE-3
-TEST(CheckQuorum, AnswersFromBeforeTheLastCheckDoNotCount) {
+TEST(CheckQuorum, ResponsesBeforeTheLastCheckDoNotCount) {
   Machine p = leaderOf(disk({1, 2, 3}));
   step(p, heartbeatAnswer(2, p.raft.term()));
   tick(p.raft, 2 * kElectionTick - 1);
@@ -75,7 +75,7 @@ TEST(CheckQuorum, AnswersFromBeforeTheLastCheckDoNotCount) {
   EXPECT_EQ(p.raft.state(), StateFollower);
 }
 
-TEST(CheckQuorum, AnswersOfLearnersKeepNobodyInOffice) {
+TEST(CheckQuorum, LearnerResponsesDoNotCount) {
   Machine p = leaderOf(diskOf({1, 2}, {3}));
   step(p, heartbeatAnswer(3, p.raft.term()));
   tick(p.raft, kElectionTick);
@@ -88,17 +88,17 @@ TEST(CheckQuorum, ALeaderAloneIsItsOwnMajority) {
   EXPECT_EQ(p.raft.state(), StateLeader);
 }
 
-TEST(CheckQuorum, WithoutItALeaderNeverDoubts) {
+TEST(CheckQuorum, LeaderNeverStepsDownIfDisabled) {
   Machine p({.id = 1}, disk({1, 2, 3}));
   become(p, StateLeader);
   tick(p.raft, 10 * kElectionTick);
   EXPECT_EQ(p.raft.state(), StateLeader);
 }
 
-// The voters.
+// The lease, as voters enforce it.
 
 // INV-PREVOTE-4
-TEST(CheckQuorum, WhoeverHearsItsLeaderIgnoresCandidates) {
+TEST(CheckQuorum, FollowerIgnoresCandidatesDuringTheLease) {
   for (const MessageType type : {MessageType::MsgVote, MessageType::MsgPreVote}) {
     Machine p({.id = 2, .electionTick = kElectionTick, .checkQuorum = true},
               disk({1, 2, 3}));
@@ -139,8 +139,8 @@ TEST(CheckQuorum, ALeaderIsReplacedWhenAMajorityHasWaitedLongEnough) {
   EXPECT_EQ(cluster[3].state(), StateLeader);
 }
 
-TEST(CheckQuorum, AVoterThatMayNotStandHearsTheLeaderAllTheSame) {
-  // Node 2 believes that it is no member. Its clock goes on, and no lease is in the way.
+TEST(CheckQuorum, NodeOutsideItsOwnConfigStillVotesAndFollows) {
+  // Node 2 is not in its own configuration. Its timer still runs, so no lease blocks it.
   Machine p({.id = 2, .electionTick = kElectionTick, .checkQuorum = true}, disk({1}));
   tick(p.raft, kElectionTick);
   EXPECT_FALSE(test::answerTo(p, voteRequest(1, 2, 1)).reject);
@@ -149,9 +149,9 @@ TEST(CheckQuorum, AVoterThatMayNotStandHearsTheLeaderAllTheSame) {
   EXPECT_EQ(p.raft.lead(), 1u);
 }
 
-// What it costs without preVote: whoever was cut off has a later term, which nobody
-// enters, and can follow nobody. So it deposes the leader by an answer.
-TEST(CheckQuorum, WithoutPreVoteWhoeverComesBackDeposesTheLeader) {
+// Without preVote, a partitioned node returns with a higher term. The others ignore its
+// vote requests and it cannot follow their leader, so its response deposes the leader.
+TEST(CheckQuorum, WithoutPreVoteARejoiningNodeDeposesTheLeader) {
   Cluster cluster(3, {.checkQuorum = true});
   cluster.campaign(1);
   cluster.isolate(3);
@@ -168,11 +168,11 @@ TEST(CheckQuorum, WithoutPreVoteWhoeverComesBackDeposesTheLeader) {
   EXPECT_EQ(cluster[3].state(), StateLeader);
 }
 
-// The leader's side of the lease is the weaker one: an answer counts until the check
-// after next, and the voters wait for one timeout only.
-TEST(CheckQuorum, ALeaderMayBeReplacedForATimeoutBeforeItKnows) {
+// The leader's view of the lease outlasts the voters': a response counts until the check
+// after next, but the voters wait for only one timeout.
+TEST(CheckQuorum, ReplacedLeaderMayRemainForOneTimeout) {
   Cluster cluster(3, {.electionTick = kElectionTick, .checkQuorum = true});
-  cluster.campaign(1);  // all clocks begin here, and all have answered
+  cluster.campaign(1);  // all timers start now, and all nodes have responded
   cluster.isolate(1);
   cluster[2].setRandomizedElectionTimeout(kElectionTick);
   cluster[3].setRandomizedElectionTimeout(2 * kElectionTick - 1);
@@ -186,7 +186,7 @@ TEST(CheckQuorum, ALeaderMayBeReplacedForATimeoutBeforeItKnows) {
   EXPECT_EQ(cluster[1].state(), StateFollower);
 }
 
-// Forgetting.
+// MsgForgetLeader.
 
 void forget(Cluster& cluster, NodeId id) {
   step(cluster.machine(id), {.type = MessageType::MsgForgetLeader});
@@ -203,7 +203,7 @@ TEST(ForgetLeader, AMajorityThatForgetsElectsAtOnce) {
   EXPECT_EQ(cluster[3].state(), StateLeader) << "without a tick";
 }
 
-TEST(ForgetLeader, OneAloneDeposesNobody) {
+TEST(ForgetLeader, OneFollowerAloneCannotDeposeTheLeader) {
   Cluster cluster(3, careful());
   cluster.campaign(1);
   forget(cluster, 3);

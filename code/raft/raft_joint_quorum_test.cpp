@@ -1,4 +1,4 @@
-// Between two sets of voters: nothing is decided without a majority of each.
+// In a joint configuration, every decision needs a majority of both sets of voters.
 #include <gtest/gtest.h>
 
 #include <memory>
@@ -72,7 +72,7 @@ TEST(Joint, AReadIsConfirmedByBothHalves) {
   EXPECT_TRUE(confirmedBy(2));
 }
 
-TEST(Joint, ALeaderThatOneHalfDoesNotAnswerStepsDown) {
+TEST(Joint, LeaderStepsDownIfOneHalfDoesNotRespond) {
   for (const bool bothAnswer : {false, true}) {
     Application app = leaderInBetween({.checkQuorum = true});
     for (int i = 0; i < 3 * Config().electionTick; ++i) {
@@ -88,11 +88,12 @@ TEST(Joint, ALeaderThatOneHalfDoesNotAnswerStepsDown) {
   }
 }
 
-// Before, in between, after: two neighbours share a voter, the first and the last need
-// not. The way out comes only after somebody has applied the change, and with the news
-// that it is committed; and nobody campaigns before it has applied what is.
+// The old and the joint configuration have overlapping quorums, as do the joint and the
+// new one, but old and new need not. The leave entry is proposed only after the change is
+// applied, so it arrives with a commit index that covers the change. A node does not
+// campaign until it has applied its committed changes.
 // INV-JOINT-1
-TEST(Joint, WhoeverHasTheWayOutDoesNotCampaignAmongTheOldVoters) {
+TEST(Joint, NodeWithTheLeaveEntryNeverCampaignsInTheOldConfig) {
   Application app({.id = 2}, diskOf({1, 2, 3}, {}));
   Message m{.type = MsgApp, .to = 2, .from = 1, .term = 1, .logTerm = 1, .index = 1};
   const ConfChangeV2 change{.changes = {voter(4), voter(5), gone(2), gone(3)}};
@@ -115,7 +116,7 @@ TEST(Joint, WhoeverHasTheWayOutDoesNotCampaignAmongTheOldVoters) {
   EXPECT_EQ(app.node->term(), 2U);
 }
 
-// Sets of the nodes 1 to 5, as numbers of five bits.
+// Subsets of the nodes 1 to 5, as five-bit masks.
 constexpr unsigned kSets = 1U << 5U;
 
 bool isIn(unsigned set, NodeId id) {
@@ -136,10 +137,10 @@ bool decides(unsigned set, const Voters& voters) {
   return voters.voteResult(vote) == quorum::VoteResult::VoteWon;
 }
 
-// For all pairs of sets of voters, and whoever agrees. Without the step in between two
-// groups could decide beside each other.
+// Checks every pair of voter sets and every group of agreeing nodes. Without the joint
+// configuration, two disjoint groups could both decide.
 // INV-JOINT-1
-TEST(JointProperty, WhoeverDecidesInBetweenLeavesNoMajorityOfEitherHalf) {
+TEST(JointProperty, JointQuorumIntersectsEveryMajorityOfEitherHalf) {
   int besideEachOther = 0;
   for (unsigned pair = 0; pair < kSets * kSets; ++pair) {
     const quorum::JointConfig voters = {votersOf(pair % kSets), votersOf(pair / kSets)};

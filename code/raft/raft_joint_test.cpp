@@ -1,5 +1,5 @@
-// Changing several members at once: which way a change goes, and how it ends. Who has to
-// agree meanwhile: raft/raft_joint_quorum_test.cpp.
+// Tests of entering and leaving a joint configuration. For its quorums, see
+// raft/raft_joint_quorum_test.cpp.
 #include <gtest/gtest.h>
 
 #include <string>
@@ -17,10 +17,10 @@ using enum raftpb::MessageType;
 
 using Kinds = std::vector<std::string>;
 
-// ---- which way ----
+// ---- simple or joint change ----
 
 // etcd: TestRawNodeProposeAndConfChange.
-TEST(Joint, OneChangeIsMadeAtOnceAndSeveralGoTheLongWay) {
+TEST(Joint, OneChangeIsSimpleAndSeveralUseJointConsensus) {
   struct Row {
     ConfChangeTransition transition;
     std::vector<ConfChangeSingle> changes;
@@ -57,10 +57,10 @@ TEST(Joint, OneChangeIsMadeAtOnceAndSeveralGoTheLongWay) {
   }
 }
 
-// ---- nothing else meanwhile ----
+// ---- no other change while joint ----
 
 // INV-JOINT-2
-TEST(Joint, InBetweenOnlyTheWayOutIsTaken) {
+TEST(Joint, OnlyLeavingIsAcceptedWhileJoint) {
   Application app = leaderInBetween();
   const Index first = app.storage->lastIndex() + 1;
   propose(app, {voter(6)});
@@ -74,10 +74,10 @@ TEST(Joint, InBetweenOnlyTheWayOutIsTaken) {
   EXPECT_EQ(members(app), "voters=(1 4 5)");
 }
 
-// It would enter what we are in already.
+// Such a change would enter a joint configuration a second time.
 // etcd: TestLeaveJoint.
 // INV-JOINT-2
-TEST(Joint, AnEmptyChangeThatNamesATransitionIsNoWayOut) {
+TEST(Joint, EmptyChangeWithATransitionDoesNotLeave) {
   for (const ConfChangeTransition transition : {kImplicit, kExplicit}) {
     Application app = leaderInBetween();
     const Index first = app.storage->lastIndex() + 1;
@@ -88,14 +88,15 @@ TEST(Joint, AnEmptyChangeThatNamesATransitionIsNoWayOut) {
   }
 }
 
-TEST(JointDeathTest, WhoeverAppliesItStops) {
+TEST(JointDeathTest, EnteringAJointConfigTwiceAborts) {
   Application app = leaderInBetween();
   EXPECT_DEATH(std::ignore = app.node->applyConfChange({.transition = kImplicit}),
                "config is already joint");
 }
 
-// A later version may know a fourth. Whoever guessed would count other majorities.
-TEST(JointDeathTest, NobodyGuessesWhatATransitionMeans) {
+// A later version may add a fourth transition. A node that guessed its meaning could
+// compute different quorums.
+TEST(JointDeathTest, UnknownTransitionAborts) {
   Application app = leaderOf({1, 2, 3});
   const auto unknown = static_cast<ConfChangeTransition>(7);
   EXPECT_DEATH(std::ignore = app.node->applyConfChange(
@@ -103,7 +104,7 @@ TEST(JointDeathTest, NobodyGuessesWhatATransitionMeans) {
                "unexpected conf type");
 }
 
-TEST(Joint, OutsideOfAChangeThereIsNothingToLeave) {
+TEST(Joint, EmptyChangeIsIgnoredWhenNotJoint) {
   Application app = leaderOf({1, 2, 3});
   const Index first = app.storage->lastIndex() + 1;
   proposeWayOut(app);
@@ -112,10 +113,10 @@ TEST(Joint, OutsideOfAChangeThereIsNothingToLeave) {
   EXPECT_EQ(kinds(app, first), (Kinds{"empty", "empty"}));
 }
 
-// ---- the way out ----
+// ---- leaving the joint configuration ----
 
 // INV-JOINT-3
-TEST(Joint, TheWayOutIsProposedOnceAndSentAtOnce) {
+TEST(Joint, LeaveEntryIsProposedOnceAndSentImmediately) {
   Application app = leaderOf({1, 2, 3});
   const Index first = app.storage->lastIndex() + 1;
   propose(app, {voter(4), gone(3)});
@@ -139,11 +140,11 @@ TEST(Joint, TheWayOutIsProposedOnceAndSentAtOnce) {
   EXPECT_EQ(app.storage->lastIndex(), first + 3);
 }
 
-// The leader that entered was replaced before it could propose the way out, and every
-// node had applied the change by the next election. etcd was stuck then (etcd#12136).
+// The leader is replaced before it can propose leaving, and every node applies the change
+// before the next election. etcd used to get stuck in this case (etcd#12136).
 // etcd: TestRawNodeJointAutoLeave.
 // INV-JOINT-3
-TEST(Joint, WhoeverLeadsNextLeavesWhatAnotherEntered) {
+TEST(Joint, NextLeaderLeavesTheJointConfig) {
   Application app = leaderOf({1, 2, 3});
   propose(app, {voter(4), gone(3)});
   app.settle();
@@ -168,7 +169,7 @@ TEST(Joint, WhoeverLeadsNextLeavesWhatAnotherEntered) {
 }
 
 // INV-JOINT-3
-TEST(Joint, ANodeThatCrashesInBetweenIsInBetweenWhenItStarts) {
+TEST(Joint, JointConfigSurvivesARestart) {
   Application app = leaderOf({1, 2, 3});
   propose(app, {voter(4), learner(3)});
   agree(app, {2});
@@ -179,8 +180,8 @@ TEST(Joint, ANodeThatCrashesInBetweenIsInBetweenWhenItStarts) {
   EXPECT_EQ(members(app), inBetween);
 }
 
-// A leader that hands over takes no proposal, not even its own.
-TEST(Joint, TheWayOutWaitsWhileLeadershipIsHandedOver) {
+// During a leadership transfer the leader drops all proposals, including its own.
+TEST(Joint, AutoLeaveWaitsDuringALeadershipTransfer) {
   Application app = leaderOf({1, 2, 3});
   const Index first = app.storage->lastIndex() + 1;
   propose(app, {voter(4), gone(3)});
@@ -197,10 +198,10 @@ TEST(Joint, TheWayOutWaitsWhileLeadershipIsHandedOver) {
       << "node 3 didn't take over, and the next entry that is applied reminds the leader";
 }
 
-// ---- whoever leaves ----
+// ---- removed and demoted voters ----
 
 // INV-JOINT-4
-TEST(Joint, AVoterThatIsDemotedCountsUntilTheWayOut) {
+TEST(Joint, DemotedVoterCountsUntilTheJointConfigIsLeft) {
   Application app = leaderOf({1, 2, 3});
   propose(app, {voter(4), learner(3)}, kExplicit);
   agree(app, {2});
@@ -217,7 +218,7 @@ TEST(Joint, AVoterThatIsDemotedCountsUntilTheWayOut) {
 }
 
 // INV-JOINT-4
-TEST(Joint, ALeaderThatLeavesLeadsUntilTheWayOut) {
+TEST(Joint, RemovedLeaderLeadsUntilTheJointConfigIsLeft) {
   Application app = leaderOf({1, 2, 3});
   propose(app, {voter(4), gone(1)}, kExplicit);
   agree(app, {2});
@@ -229,9 +230,9 @@ TEST(Joint, ALeaderThatLeavesLeadsUntilTheWayOut) {
   EXPECT_EQ(app.node->propose("b"), make_error_code(Errc::ProposalDropped));
 }
 
-// The other way round it could not be done: after the way out the leader takes nothing,
-// and before the change the next leader is no voter.
-TEST(Joint, ALeaderThatLeavesHandsOverToWhoeverComes) {
+// The transfer must happen in the joint configuration: afterwards the old leader accepts
+// no proposals, and beforehand the next leader is not a voter.
+TEST(Joint, RemovedLeaderCanTransferToAnIncomingVoter) {
   Application app = leaderOf({1, 2, 3}, {4});
   propose(app, {voter(4), gone(1)}, kExplicit);
   agree(app, {2, 4});

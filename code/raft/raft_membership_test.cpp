@@ -1,5 +1,4 @@
-// Who belongs to the cluster, while it works: when a change is taken, and what it does to
-// a leader.
+// Tests of when a membership change is accepted and how it affects the leader.
 #include <gtest/gtest.h>
 
 #include <string>
@@ -54,9 +53,9 @@ TEST(Membership, ASecondChangeWaitsUntilTheFirstIsApplied) {
   EXPECT_EQ(members(app), "voters=(1 2 3 4 5)");
 }
 
-// Several entries may come in one proposal. Which of them is pending is counted by the
-// place of each.
-TEST(Membership, TheChangeThatIsWaitedForIsFoundByItsPlace) {
+// A proposal may have several entries. The pending index must be that of the change, not
+// that of the proposal's first entry.
+TEST(Membership, PendingIndexIsTheChangesOwnIndexInABatch) {
   Application app = leaderOf({1, 2, 3});
   Message m{.type = MsgProp};
   m.entries = {{.data = "a"}, entryOf(add(4)), {.data = "b"}, entryOf(add(5))};
@@ -72,11 +71,11 @@ TEST(Membership, TheChangeThatIsWaitedForIsFoundByItsPlace) {
   EXPECT_EQ(kinds(app, 7), (std::vector<std::string>{"empty"}));
 }
 
-// A change may be among the entries that it found, and somebody may have applied it. To
-// take another one now is how two changes come to be under way at once.
+// The new leader's log may contain a change that another node has already applied.
+// Accepting a second change now would put two changes in flight.
 // etcd: TestNewLeaderPendingConfig.
 // INV-MEMBERSHIP-2
-TEST(Membership, ANewLeaderTakesNoChangeBeforeItHasAppliedWhatItFound) {
+TEST(Membership, NewLeaderAcceptsNoChangeUntilItsLogIsApplied) {
   for (const std::vector<Term>& found : {std::vector<Term>{}, std::vector<Term>{1, 1}}) {
     Application app({.id = 1}, disk({1, 2, 3}, logOf(found)));
     std::ignore = app.node->step(heartbeat(2, 1, 1));
@@ -98,10 +97,10 @@ TEST(Membership, ANewLeaderTakesNoChangeBeforeItHasAppliedWhatItFound) {
   }
 }
 
-// Whoever has the second change was told with it that the first is committed. So nobody
-// stands for election with members that are two changes old.
+// The second change arrives with a commit index that covers the first. A node therefore
+// never campaigns with a configuration that is two changes old.
 // INV-MEMBERSHIP-3
-TEST(Membership, NobodyCampaignsWithAChangeToApply) {
+TEST(Membership, NodeDoesNotCampaignWithAnUnappliedChange) {
   const auto append = [](EntryId before, Entry entry, Index commit) {
     entry.term = 1;
     entry.index = before.index + 1;
@@ -127,10 +126,10 @@ TEST(Membership, NobodyCampaignsWithAChangeToApply) {
   EXPECT_EQ(app.node->term(), 2U);
 }
 
-// The storage's part in it: of one Ready it keeps everything or nothing. Node 3 was sent
-// the second change, and with it that the first is committed. Its disk kept the entry and
-// lost the news, so it counts three voters where the others count five.
-TEST(Membership, WhoeverLosesTheNewsOfACommitMayLeadBesideAnother) {
+// The storage must persist a Ready atomically. Node 3 received the second change with a
+// commit index that covers the first. Its disk kept the entry but lost the commit index,
+// so node 3 counts three voters while the others count five.
+TEST(Membership, LostCommitIndexAllowsTwoLeadersInOneTerm) {
   std::vector<Entry> changes{entryOf(add(4)), entryOf(add(5))};
   changes[0].term = changes[1].term = 1;
   changes[0].index = 1;
@@ -149,7 +148,7 @@ TEST(Membership, WhoeverLosesTheNewsOfACommitMayLeadBesideAnother) {
   EXPECT_EQ(behind.node->term(), ahead.node->term());
 }
 
-TEST(Membership, WithoutValidationEveryChangeIsTaken) {
+TEST(Membership, WithoutValidationEveryChangeIsAccepted) {
   Application app = leaderOf({1, 2, 3}, {}, {.disableConfChangeValidation = true});
   EXPECT_EQ(app.node->proposeConfChange(add(4)), Error());
   EXPECT_EQ(app.node->proposeConfChange(add(5)), Error());
@@ -157,7 +156,7 @@ TEST(Membership, WithoutValidationEveryChangeIsTaken) {
   EXPECT_EQ(members(app), "voters=(1 2 3 4 5)");
 }
 
-TEST(Membership, WhatIsIgnoredIsToldWithItsReason) {
+TEST(Membership, IgnoredChangeIsLoggedWithItsReason) {
   std::string lines;
   const auto logger = [&](Level, const std::string& line) { lines += line + "\n"; };
   Application app = leaderOf({1, 2, 3}, {}, {.logger = logger});
@@ -173,7 +172,7 @@ TEST(Membership, WhatIsIgnoredIsToldWithItsReason) {
 // ---- what a change does ----
 
 // etcd: TestAddNode, TestAddLearner, TestRemoveNode, TestRemoveLearner.
-TEST(Membership, EveryKindOfChange) {
+TEST(Membership, EachChangeTypeYieldsTheExpectedConfig) {
   const std::vector<std::pair<ConfChangeV2, std::string>> kChanges = {
       {add(4), "voters=(1 2 3 4) learners=(9)"},
       {add(9), "voters=(1 2 3 9)"},
@@ -194,14 +193,14 @@ TEST(Membership, EveryKindOfChange) {
   }
 }
 
-TEST(MembershipDeathTest, TheLastVoterStays) {
+TEST(MembershipDeathTest, RemovingTheLastVoterAborts) {
   Application app = leaderOf({1}, {2});
   EXPECT_DEATH(std::ignore = app.node->applyConfChange(removeNode(1)),
                "removed all voters");
 }
 
-// How etcd's server refuses a change that is committed already.
-TEST(Membership, AChangeThatNamesNobodyChangesNothing) {
+// etcd's server cancels an already committed change by setting its node ID to 0.
+TEST(Membership, ChangeWithNodeIdZeroHasNoEffect) {
   Application app = leaderOf({1, 2, 3});
   std::ignore = app.node->applyConfChange(removeNode(kNone));
   EXPECT_EQ(members(app), "voters=(1 2 3)");
@@ -219,8 +218,8 @@ TEST(Membership, TheSameNodeMayBeAddedTwice) {
   EXPECT_EQ(kinds(app, 3), (std::vector<std::string>{"change", "change", "change"}));
 }
 
-// Nobody else would tell it for up to a heartbeat interval.
-TEST(Membership, WhoeverIsNewIsSpokenToAtOnce) {
+// Otherwise the new member would wait for up to one heartbeat interval.
+TEST(Membership, NewMemberIsProbedImmediately) {
   Application app = leaderOf({1, 2, 3});
   EXPECT_EQ(app.node->proposeConfChange(addLearner(4)), Error());
   app.settle();
@@ -235,8 +234,8 @@ TEST(Membership, WhoeverIsNewIsSpokenToAtOnce) {
   EXPECT_EQ(sent[0].type, MsgApp);
 }
 
-// It had no time to answer yet. etcd: TestAddNodeCheckQuorum.
-TEST(Membership, WhoeverIsNewHasAnElectionTimeoutToAnswer) {
+// A new member has had no time to respond yet. etcd: TestAddNodeCheckQuorum.
+TEST(Membership, NewMemberHasAnElectionTimeoutToRespond) {
   Application app = leaderOf({1}, {}, {.checkQuorum = true});
   const int timeout = static_cast<int>(Config().electionTick);
   for (int i = 0; i < timeout - 1; ++i) app.node->tick();
@@ -253,7 +252,7 @@ TEST(Membership, WhoeverIsNewHasAnElectionTimeoutToAnswer) {
 
 // etcd: TestLearnerPromotion.
 // INV-MEMBERSHIP-4
-TEST(Membership, ALearnerHasEverythingAndCountsForNothing) {
+TEST(Membership, LearnerDoesNotCountTowardsTheQuorum) {
   Application app = leaderOf({1, 2}, {3});
   std::ignore = app.node->propose("a");
   agree(app, {3});
@@ -270,7 +269,7 @@ TEST(Membership, ALearnerHasEverythingAndCountsForNothing) {
   EXPECT_EQ(app.applied.back().data, "b") << "two voters of three";
 }
 
-TEST(Membership, ALearnerCampaignsWhenItWasPromotedAndKnowsIt) {
+TEST(Membership, LearnerCampaignsOnlyAfterApplyingItsPromotion) {
   Application app({.id = 3}, diskOf({1, 2}, {3}));
   std::ignore = app.node->campaign();
   EXPECT_EQ(app.node->term(), 0U);
@@ -279,10 +278,10 @@ TEST(Membership, ALearnerCampaignsWhenItWasPromotedAndKnowsIt) {
   EXPECT_EQ(app.node->term(), 1U);
 }
 
-// ---- whoever leaves ----
+// ---- removed members ----
 
 // etcd: TestCommitAfterRemoveNode.
-TEST(Membership, FewerVotersNeedFewerCopies) {
+TEST(Membership, RemovingAVoterCanCommitPendingEntries) {
   Application app = leaderOf({1, 2});
   std::ignore = app.node->proposeConfChange(removeNode(2));
   app.settle();
@@ -296,9 +295,9 @@ TEST(Membership, FewerVotersNeedFewerCopies) {
   EXPECT_EQ(app.applied.back().data, "hello") << "node 2 has not acknowledged it";
 }
 
-// It brings to an end what it has begun, without a vote of its own.
+// The removed leader commits its pending entries, but does not count towards the quorum.
 // INV-MEMBERSHIP-4
-TEST(Membership, ARemovedLeaderLeadsOnAndCountsForNothing) {
+TEST(Membership, RemovedLeaderRemainsButIsNotInTheQuorum) {
   Application app = leaderOf({1, 2, 3});
   std::ignore = app.node->proposeConfChange(removeNode(1));
   app.settle();
@@ -317,7 +316,7 @@ TEST(Membership, ARemovedLeaderLeadsOnAndCountsForNothing) {
   EXPECT_EQ(app.applied.back().data, "before");
 }
 
-TEST(Membership, ALeaderStepsDownIfThatIsAskedFor) {
+TEST(Membership, LeaderStepsDownOnRemovalIfConfigured) {
   for (const ConfChangeV2& leaves : {removeNode(1), addLearner(1)}) {
     for (const bool stepsDown : {false, true}) {
       Application app = leaderOf({1, 2, 3}, {}, {.stepDownOnRemoval = stepsDown});
@@ -330,7 +329,7 @@ TEST(Membership, ALeaderStepsDownIfThatIsAskedFor) {
 }
 
 // etcd: TestLeaderTransferRemoveNode, TestLeaderTransferDemoteNode.
-TEST(Membership, NobodyHandsOverToWhoeverIsNoVoterAnyMore) {
+TEST(Membership, RemovingOrDemotingTheTransfereeAbortsTheTransfer) {
   for (const ConfChangeV2& leaves : {removeNode(3), addLearner(3)}) {
     Application app = leaderOf({1, 2, 3});
     app.node->transferLeader(3);

@@ -1,4 +1,5 @@
-// A leader sends snapshots, and stops sending anything else until it knows more.
+// Tests of how a leader sends a snapshot and pauses replication until it knows the
+// result.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -16,8 +17,8 @@ using testing::SizeIs;
 using enum MessageType;
 using State = tracker::StateType;
 
-// Node 1 leads term 2, and its log is 1 to 5. Of these 1 to 3 are compacted away, and the
-// application's state at 4 is its snapshot. The test plays follower 2.
+// Node 1 leads term 2 with entries 1 to 5. Entries 1 to 3 are compacted, and the snapshot
+// is at index 4. The test simulates follower 2.
 class SnapshotSender : public testing::Test {
  protected:
   SnapshotSender() {
@@ -28,7 +29,7 @@ class SnapshotSender : public testing::Test {
   MemoryStorage& storage() { return *leader.machine.storage; }
   const tracker::Progress& follower() const { return leader.of(2); }
 
-  // Its log ends at 1, and it says so.
+  // The follower rejects a probe and reports that its log ends at index 1.
   std::vector<Message> needsASnapshot() {
     return leader.refused(4, {.term = 1, .index = 1});
   }
@@ -40,7 +41,7 @@ class SnapshotSender : public testing::Test {
 };
 
 // etcd: TestProvideSnap, TestSendingSnapshotSetPendingSnapshot.
-TEST_F(SnapshotSender, SendsTheStateToWhoeverNeedsWhatIsCompacted) {
+TEST_F(SnapshotSender, SendsASnapshotIfNeededEntriesAreCompacted) {
   const auto sent = needsASnapshot();
   ASSERT_THAT(sent, SizeIs(1));
   EXPECT_EQ(sent[0].type, MsgSnap);
@@ -51,14 +52,14 @@ TEST_F(SnapshotSender, SendsTheStateToWhoeverNeedsWhatIsCompacted) {
   EXPECT_EQ(toString(follower()), "StateSnapshot match=0 next=5 paused pendingSnap=4");
 }
 
-TEST_F(SnapshotSender, SendsEntriesToWhoeverHasTheOneBeforeTheFirst) {
+TEST_F(SnapshotSender, SendsEntriesIfTheFollowerHasAllCompactedOnes) {
   EXPECT_EQ(appends(leader.refused(4, {.term = 1, .index = 3})), "4-5");
   EXPECT_EQ(follower().state(), State::StateProbe);
 }
 
 // etcd: TestPendingSnapshotPauseReplication, TestSendAppendForProgressSnapshot.
 // INV-SNAPSHOT-3
-TEST_F(SnapshotSender, SendsNothingElseMeanwhile) {
+TEST_F(SnapshotSender, PausesReplicationWhileASnapshotIsPending) {
   needsASnapshot();
   for (int i = 0; i < 10; ++i) {
     EXPECT_THAT(pick(leader.propose(), MsgApp, 2), IsEmpty());
@@ -69,25 +70,25 @@ TEST_F(SnapshotSender, SendsNothingElseMeanwhile) {
   EXPECT_EQ(follower().state(), State::StateSnapshot);
 }
 
-// etcd: TestSnapshotAbort. The entries behind the snapshot follow at once.
+// etcd: TestSnapshotAbort. The entries after the snapshot follow at once.
 // INV-SNAPSHOT-3
-TEST_F(SnapshotSender, GoesOnWhenTheFollowerSaysThatItHasIt) {
+TEST_F(SnapshotSender, ResumesWhenTheFollowerAcknowledgesTheSnapshot) {
   needsASnapshot();
   EXPECT_EQ(appends(leader.acked(4)), "5-5");
   EXPECT_EQ(toString(follower()), "StateReplicate match=4 next=6 inflight=1");
 }
 
-// etcd#10308: with nothing behind the snapshot there is no MsgApp whose answer would end
-// the probing, so there must be no probing.
-TEST_F(SnapshotSender, NeedsNoEntryToKnowThatTheLogsMeet) {
+// etcd#10308: without entries after the snapshot, no MsgApp response would end the probe
+// state, so the leader must go directly to StateReplicate.
+TEST_F(SnapshotSender, ReplicatesEvenWithoutEntriesAfterTheSnapshot) {
   ASSERT_TRUE(storage().createSnapshot(5, std::nullopt, "the state at 5"));
   needsASnapshot();
   EXPECT_EQ(appends(leader.acked(5)), "");
   EXPECT_EQ(toString(follower()), "StateReplicate match=5 next=6");
 }
 
-// raft#110: the state may have come from somebody else, and be another one.
-TEST_F(SnapshotSender, TakesAnyAnswerFromWhichItsLogGoesOn) {
+// raft#110: the follower may have obtained a different snapshot from another node.
+TEST_F(SnapshotSender, ResumesOnAnyAckThatConnectsToItsLog) {
   needsASnapshot();
   EXPECT_EQ(appends(leader.acked(2)), "") << "entry 3 is gone";
   EXPECT_EQ(follower().state(), State::StateSnapshot);
@@ -97,7 +98,7 @@ TEST_F(SnapshotSender, TakesAnyAnswerFromWhichItsLogGoesOn) {
 
 // etcd: TestSnapshotSucceed.
 // INV-SNAPSHOT-3
-TEST_F(SnapshotSender, AsksAfterASnapshotThatWasReportedAsSent) {
+TEST_F(SnapshotSender, ProbesAfterASuccessfulSnapshotReport) {
   needsASnapshot();
   EXPECT_THAT(reported(false), IsEmpty()) << "its own answer is on its way";
   EXPECT_EQ(toString(follower()), "StateProbe match=0 next=5 paused");
@@ -107,7 +108,7 @@ TEST_F(SnapshotSender, AsksAfterASnapshotThatWasReportedAsSent) {
 
 // etcd: TestSnapshotFailure.
 // INV-SNAPSHOT-3
-TEST_F(SnapshotSender, BeginsAnewWhenTheSnapshotWasReportedAsLost) {
+TEST_F(SnapshotSender, ResendsTheSnapshotAfterAFailureReport) {
   needsASnapshot();
   EXPECT_THAT(reported(true), IsEmpty()) << "not at once: it may be lost again";
   EXPECT_EQ(toString(follower()), "StateProbe match=0 next=1 paused");
@@ -115,16 +116,16 @@ TEST_F(SnapshotSender, BeginsAnewWhenTheSnapshotWasReportedAsLost) {
   EXPECT_THAT(pick(leader.heard(), MsgSnap, 2), SizeIs(1));
 }
 
-TEST_F(SnapshotSender, IgnoresAReportAboutASnapshotThatNobodyWaitsFor) {
+TEST_F(SnapshotSender, IgnoresAReportIfNoSnapshotIsPending) {
   leader.replicate();
   const tracker::Progress before = follower();
   for (const bool failed : {true, false}) reported(failed);
   EXPECT_EQ(follower(), before);
 }
 
-// etcd#3778: a snapshot is dear, and was made anew every second for a node that was down.
+// etcd#3778: an expensive snapshot was created every second for a node that was down.
 // etcd: TestIgnoreProvidingSnap.
-TEST(SnapshotToTheSilent, IsNotSentBeforeTheyAnswer) {
+TEST(SnapshotToTheSilent, IsNotSentUntilTheFollowerResponds) {
   std::string said;
   Config config{.applied = 2, .checkQuorum = true};
   config.logger = [&](Level, const std::string& line) { said = line; };

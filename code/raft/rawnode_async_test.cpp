@@ -1,4 +1,4 @@
-// Ready's work as messages, carried out by two threads that a test moves by hand.
+// Tests of asynchronous storage writes, with two simulated threads that the test steps.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -16,7 +16,7 @@ using testing::IsEmpty;
 using testing::SizeIs;
 using enum raftpb::MessageType;
 
-// A node, its disk, and what lies in front of its two threads.
+// A node, its storage, and the queues of its append and apply threads.
 struct Threads {
   explicit Threads(Config config, std::shared_ptr<MemoryStorage> onDisk = disk({1}))
       : storage(std::move(onDisk)), node(withThreads(std::move(config), storage)) {}
@@ -27,7 +27,7 @@ struct Threads {
     return config;
   }
 
-  // Takes a Ready and returns what may be sent at once.
+  // Takes a Ready, queues its storage work, and returns the messages to send at once.
   std::vector<Message> take() {
     std::vector<Message> now;
     for (Message& m : node.ready().messages) {
@@ -39,8 +39,7 @@ struct Threads {
     return now;
   }
 
-  // The first write in the queue is done. What it has earned, but for what is to others,
-  // is not told yet.
+  // Performs the first queued write and returns its responses without delivering them.
   std::vector<Message> write() {
     const Message work = next(appends);
     storage->append(work.entries);
@@ -80,7 +79,7 @@ struct Threads {
 };
 
 // INV-ASYNC_STORAGE-1
-TEST(Async, AVoteForItselfIsAResponseOfItsWrite) {
+TEST(Async, OwnVoteCountsOnlyAfterItsWrite) {
   Threads one({.id = 1});
   EXPECT_EQ(one.node.campaign(), Error());
   EXPECT_THAT(one.take(), IsEmpty());
@@ -98,7 +97,7 @@ TEST(Async, AVoteForItselfIsAResponseOfItsWrite) {
 }
 
 // INV-ASYNC_STORAGE-1
-TEST(Async, AFollowersAnswerIsAResponseOfItsWrite) {
+TEST(Async, FollowerAcknowledgesOnlyAfterItsWrite) {
   Threads one({.id = 1}, disk({1, 2, 3}));
   EXPECT_EQ(one.node.step(append(2, 1, {}, {entry(1, 1)})), Error());
   EXPECT_THAT(one.take(), IsEmpty()) << "nothing may be said yet";
@@ -109,10 +108,10 @@ TEST(Async, AFollowersAnswerIsAResponseOfItsWrite) {
   EXPECT_EQ(earned[1].type, MsgStorageAppendResp);
 }
 
-// The leader says the same once more while the disk still writes it. The second answer
-// promises the same entry, so it has to wait for the same write.
+// The leader resends an entry while the follower is still writing it. The second response
+// acknowledges the same entry, so it must wait for the same write.
 // INV-ASYNC_STORAGE-1
-TEST(Async, AnAnswerWithoutAWriteOfItsOwnWaitsForTheWritesBefore) {
+TEST(Async, ResponseWithoutAWriteWaitsForEarlierWrites) {
   Threads one({.id = 1}, disk({1, 2, 3}));
   for (int time = 0; time < 2; ++time) {
     EXPECT_EQ(one.node.step(append(2, 1, {}, {entry(1, 1)})), Error());
@@ -139,7 +138,7 @@ TEST(Async, TheNextReadyComesWhileTheDiskStillWrites) {
 }
 
 // INV-ASYNC_STORAGE-3
-TEST(Async, OnlyWhatIsOnTheOwnDiskIsApplied) {
+TEST(Async, OnlyLocallyDurableEntriesAreApplied) {
   Threads one({.id = 1}, disk({1, 2, 3}));
   EXPECT_EQ(one.node.step(append(2, 1, {}, {entry(1, 1)}, 1)), Error());
   one.take();
@@ -154,11 +153,11 @@ TEST(Async, OnlyWhatIsOnTheOwnDiskIsApplied) {
   EXPECT_EQ(one.node.status().applied, 1u);
 }
 
-// Entry 1 of term 1 is written, and the report is late. A leader of term 2 replaces it,
-// one of term 3 brings it back. Then the report comes, and the disk has what was in
-// between.
+// Entry 1 of term 1 is written, but the storage response is delayed. A leader of term 2
+// replaces the entry, and a leader of term 3 restores it. When the response arrives, the
+// disk holds the entry of term 2.
 // INV-ASYNC_STORAGE-2
-TEST(Async, ALateReportIsNotBelieved) {
+TEST(Async, StaleStorageResponseIsIgnored) {
   Threads one({.id = 1}, disk({1, 2, 3, 4, 5}));
   const auto takes = [&](Message m) {
     EXPECT_EQ(one.node.step(m), Error());
@@ -172,17 +171,17 @@ TEST(Async, ALateReportIsNotBelieved) {
   one.tell(late);
   ASSERT_EQ(*one.storage->term(1), 2u);
 
-  // Does the node have the entry? The leader asks, and the answer waits for the write.
+  // The leader probes for the entry. The node must accept, and respond after the write.
   takes(append(4, 3, {.term = 1, .index = 1}, {}));
   EXPECT_FALSE(one.appends.back().responses.front().reject) << "it looked at its disk";
   one.settle();
   EXPECT_EQ(*one.storage->term(1), 1u);
 }
 
-// A report that was ignored must not keep entries in memory for ever. The next one speaks
-// for all, also if its own write has no entries.
+// An ignored storage response must not leave entries in memory forever. The next response
+// covers all earlier writes, even if its own write has no entries.
 // INV-ASYNC_STORAGE-2
-TEST(Async, AReportSpeaksForAllWritesBefore) {
+TEST(Async, StorageResponseCoversAllEarlierWrites) {
   Threads one({.id = 1}, disk({1, 2, 3}));
   std::ignore = one.node.step(append(2, 1, {}, {entry(1, 1)}));
   one.take();
@@ -206,7 +205,7 @@ TEST(Async, AReportSpeaksForAllWritesBefore) {
 }
 
 // etcd: TestCommitPaginationWithAsyncStorageWrites.
-TEST(Async, ApplyingPausesAtItsLimitUntilTheThreadAnswers) {
+TEST(Async, ApplyingPausesAtTheLimitUntilTheThreadResponds) {
   Threads one({.id = 1, .maxCommittedSizePerReady = 2048});
   EXPECT_EQ(one.node.campaign(), Error());
   one.settle();
@@ -228,8 +227,9 @@ TEST(Async, ApplyingPausesAtItsLimitUntilTheThreadAnswers) {
   EXPECT_THAT(one.applied, SizeIs(4));
 }
 
-// Of all that is local, two answers are let in: from threads of ours, if there are any.
-TEST(Async, OnlyOwnThreadsAreHeard) {
+// The only local messages that step() accepts are the two responses of the node's own
+// storage threads, and only with asyncStorageWrites.
+TEST(Async, OnlyResponsesOfOwnStorageThreadsAreAccepted) {
   const Message answer{
       .type = MsgStorageAppendResp, .to = 1, .from = kLocalAppendThread, .term = 1};
   Threads one({.id = 1});
@@ -248,7 +248,7 @@ TEST(Async, OnlyOwnThreadsAreHeard) {
   EXPECT_EQ(one.node.step(other), base::Errc::StepLocalMsg) << "no answer";
 }
 
-TEST(AsyncDeathTest, NothingIsAdvanced) {
+TEST(AsyncDeathTest, AdvanceAborts) {
   Threads one({.id = 1});
   EXPECT_DEATH(one.node.advance({}), "take advance's place");
 }

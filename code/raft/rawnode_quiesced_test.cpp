@@ -1,4 +1,5 @@
-// A group that rests: who finds out that it may, and what time does to it meanwhile.
+// Tests of quiescing an idle group: how a leader detects that its followers are caught
+// up, and what tickQuiesced does.
 #include <gtest/gtest.h>
 
 #include <string>
@@ -17,7 +18,7 @@ void rest(RawNode& node, int ticks) {
   for (; ticks > 0; --ticks) node.tickQuiesced();
 }
 
-// Node 1 follows leader 2 of three, and has just heard from it.
+// Returns node 1 of three, which has just received a heartbeat from leader 2.
 Application resting() {
   Application app({.id = 1, .electionTick = kElectionTick, .checkQuorum = true},
                   disk({1, 2, 3}));
@@ -26,7 +27,7 @@ Application resting() {
   return app;
 }
 
-TEST(Quiesced, ALeaderSeesWithoutACopyWhoHasEverything) {
+TEST(Quiesced, WithProgressVisitsVotersAndLearners) {
   Application leader({.id = 1}, diskOf({1, 2}, {3}));
   std::ignore = leader.node->campaign();
   leader.settle();
@@ -42,7 +43,7 @@ TEST(Quiesced, ALeaderSeesWithoutACopyWhoHasEverything) {
   EXPECT_EQ(seen, "1 peer 2\n2 peer 2\n3 learner 0\n");
 }
 
-TEST(Quiesced, NobodyCampaignsAndWhoeverIsAskedMayVote) {
+TEST(Quiesced, FollowerDoesNotCampaignButItsLeaseExpires) {
   Application app = resting();
   const Message request{.type = MsgVote, .to = 1, .from = 3, .term = 2};
   std::ignore = app.node->step(request);
@@ -54,7 +55,7 @@ TEST(Quiesced, NobodyCampaignsAndWhoeverIsAskedMayVote) {
   EXPECT_EQ(app.node->status().hardState.vote, 3u);
 }
 
-TEST(Quiesced, TheFirstTickAfterALongRestIsOneTooMany) {
+TEST(Quiesced, FirstRealTickAfterALongPauseStartsAnElection) {
   Application app = resting();
   rest(*app.node, 2 * kElectionTick);
   app.node->tick();

@@ -15,7 +15,7 @@ raftpb::Message question(const std::string& context) {
   return m;
 }
 
-// "a@11 b@12": the reads that are confirmed now.
+// Returns the newly confirmed reads as context@index, for example "a@11 b@12".
 std::string confirmed(ReadOnly& reads, const quorum::JointConfig& voters = kThree) {
   std::string out;
   for (const ReadIndexRequest& read : reads.maybeAdvance(voters)) {
@@ -26,7 +26,7 @@ std::string confirmed(ReadOnly& reads, const quorum::JointConfig& voters = kThre
   return out;
 }
 
-TEST(ReadOnly, AnAnswerConfirmsEveryReadBeforeTheQuestion) {
+TEST(ReadOnly, AckConfirmsAllReadsBeforeItsHeartbeat) {
   ReadOnly reads;
   reads.addRequest(11, question("a"));
   reads.addRequest(12, question("b"));
@@ -41,7 +41,7 @@ TEST(ReadOnly, AnAnswerConfirmsEveryReadBeforeTheQuestion) {
 }
 
 // INV-READ_INDEX-1
-TEST(ReadOnly, NoTwoReadsAreAskedForWithTheSameNumber) {
+TEST(ReadOnly, EveryReadGetsANewNumber) {
   ReadOnly reads;
   reads.addRequest(11, question("same"));
   const base::Bytes first = reads.heartbeatCtx();
@@ -54,7 +54,7 @@ TEST(ReadOnly, NoTwoReadsAreAskedForWithTheSameNumber) {
   EXPECT_EQ(confirmed(reads), "") << "what was said before the question is no answer";
 }
 
-TEST(ReadOnly, AnswersMayComeInAnyOrder) {
+TEST(ReadOnly, AcksMayArriveInAnyOrder) {
   ReadOnly reads;
   reads.addRequest(11, question("a"));
   const base::Bytes early = reads.heartbeatCtx();
@@ -78,8 +78,8 @@ TEST(ReadOnly, BothHalvesOfAJointConfigurationMustConfirm) {
   EXPECT_EQ(confirmed(reads, joint), "a@11");
 }
 
-// A leader that was removed leads until somebody else does, and has no say.
-TEST(ReadOnly, WhoeverIsNoVoterConfirmsNothing) {
+// A removed leader remains leader until it is replaced, but is not part of the quorum.
+TEST(ReadOnly, AckOfANonVoterConfirmsNothing) {
   const quorum::JointConfig other{.incoming = {2}};
   ReadOnly reads;
   reads.addRequest(11, question("a"));
@@ -89,7 +89,7 @@ TEST(ReadOnly, WhoeverIsNoVoterConfirmsNothing) {
   EXPECT_EQ(confirmed(reads, other), "a@11");
 }
 
-TEST(ReadOnly, AHeartbeatSaysEightBytesTheLowestFirst) {
+TEST(ReadOnly, ContextIsEightBytesLittleEndian) {
   ReadOnly reads;
   EXPECT_EQ(reads.heartbeatCtx(), "") << "nothing is asked";
   EXPECT_FALSE(reads.isWaiting());
@@ -98,7 +98,7 @@ TEST(ReadOnly, AHeartbeatSaysEightBytesTheLowestFirst) {
   EXPECT_EQ(readsIn(reads.heartbeatCtx()), 0x0102u);
 }
 
-// Until v3.7 etcd's heartbeats had contexts of other lengths, and anybody may send one.
+// Until v3.7 etcd's heartbeat contexts had other lengths, and a peer can send any bytes.
 TEST(ReadOnly, ContextsThatWeNeverSentConfirmNothing) {
   const std::string strange[] = {
       "", "a", "nine byte", std::string("\x02\0\0\0\0\0\0\0", 8), std::string(8, '\xff')};

@@ -1,4 +1,5 @@
-// What a node believes that it can't check: docs/reference/what-the-core-trusts.
+// Tests of the claims that a node trusts because it cannot verify them. See
+// docs/reference/what-the-core-trusts.
 #include <gtest/gtest.h>
 
 #include <limits>
@@ -46,7 +47,7 @@ TEST(Trust, AForgedAcknowledgementCommits) {
   EXPECT_EQ(committed(app), 2u) << "and nobody else may have it";
 }
 
-TEST(Trust, AnAcknowledgementOfWhatNobodyHasCommitsNothing) {
+TEST(Trust, AckBeyondTheLogCommitsOnlyExistingEntries) {
   for (const Index index : {Index{3}, Index{1} << 32U, kMost - 1, kMost}) {
     Application app = leaderOfThree();
     std::ignore = app.node->step(acknowledges(3, index));
@@ -55,7 +56,7 @@ TEST(Trust, AnAcknowledgementOfWhatNobodyHasCommitsNothing) {
   }
 }
 
-TEST(Trust, NoHintLeadsAstray) {
+TEST(Trust, BogusRejectHintLeavesProgressUnchanged) {
   for (const Index hint : {Index{0}, Index{7}, kMost}) {
     for (const Term term : {Term{0}, Term{1}, kMost}) {
       Application app = leaderOfThree();
@@ -73,7 +74,7 @@ TEST(Trust, NoHintLeadsAstray) {
   }
 }
 
-TEST(Trust, ACommitIndexIsFollowedAsFarAsTheMessageProves) {
+TEST(Trust, CommitIndexIsCappedAtTheMessagesLastEntry) {
   Application app = followerOfThree();
   std::ignore = app.node->step({.type = MsgApp,
                                 .to = 1,
@@ -93,8 +94,9 @@ TEST(TrustDeathTest, AHeartbeatThatCommitsTooMuchStopsTheNode) {
                "nothing is committed that is not in the log");
 }
 
-// A message that begins before it is answered, and not looked at.
-TEST(Trust, WhatIsCommittedNoMessageReplaces) {
+// A MsgApp that starts below the commit index gets a response, but its entries are
+// ignored.
+TEST(Trust, AppendNeverReplacesCommittedEntries) {
   for (Index before = 0; before < 3; ++before) {
     Application app({.id = 1}, disk({1, 2, 3}, logOf({1, 1, 1}),
                                     {.term = 1, .vote = 0, .commit = 2}));
@@ -124,8 +126,9 @@ TEST(Trust, ASnapshotReplacesWhatIsCommittedToo) {
 }
 #endif
 
-// Terms can be used up, by one message.
-TEST(TrustDeathTest, NobodyCampaignsAfterTheLastTerm) {
+// A single message can raise the term to its maximum, after which no election is
+// possible.
+TEST(TrustDeathTest, CampaigningAtTheMaximumTermAborts) {
   Application app({.id = 1}, disk({1, 2, 3}));
   std::ignore = app.node->step({.type = MsgHeartbeat, .to = 1, .from = 2, .term = kMost});
   EXPECT_EQ(app.node->term(), kMost);

@@ -17,7 +17,7 @@ std::string remedyFor(int why) {
   return raftdaemon::remedyFor({why, std::generic_category()}, "otherwise");
 }
 
-TEST(Refusal, SaysWhatHelps) {
+TEST(Refusal, NamesARemedyForEachExhaustedResource) {
   const std::pair<int, const char*> cases[] = {
       {ENOSPC, "disk space"},   {EDQUOT, "disk space"},  {EFBIG, "ulimit -f"},
       {EACCES, "write access"}, {EROFS, "write access"}, {EMFILE, "ulimit -n"},
@@ -29,8 +29,8 @@ TEST(Refusal, SaysWhatHelps) {
   EXPECT_EQ(raftdaemon::remedyFor(wal::Errc::CrcMismatch, "otherwise"), "otherwise");
 }
 
-// An old copy has forgotten what it promised, and whoever is alone has nobody who knows
-// better. INV-THREE_PROCESSES-3
+// An old copy lacks the member's later votes and entries, and a cluster's only member has
+// no peer to recover its data from. INV-THREE_PROCESSES-3
 TEST(Refusal, AdvisesNothingThatLosesData) {
   for (const bool isAlone : {false, true}) {
     const std::string mend = rejoinAdvice(isAlone);
@@ -39,7 +39,7 @@ TEST(Refusal, AdvisesNothingThatLosesData) {
   }
 }
 
-TEST(RefusalDeathTest, ComesInsteadOfACrashWithoutMemoryOrThreads) {
+TEST(RefusalDeathTest, ExitsWithARemedyWithoutMemoryOrThreads) {
   GTEST_FLAG_SET(death_test_style, "threadsafe");
   const auto die = [](const std::function<void()>& of) {
     installExhaustionHandlers();

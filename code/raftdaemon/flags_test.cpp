@@ -23,15 +23,15 @@ Flags parse(std::vector<std::string> words, Flags defaults = {}) {
   return parseFlags(static_cast<int>(argv.size()), argv.data(), std::move(defaults));
 }
 
-TEST(Flags, MakeAClusterOfOneUnlessTheySaySomethingElse) {
+TEST(Flags, DefaultToAClusterOfOne) {
   const Flags flags = parse({});
   EXPECT_EQ(flags.initialCluster, "default=http://localhost:2380");
   EXPECT_EQ(flags.advertiseClientUrl, "http://localhost:2379");
   EXPECT_EQ(flags.dataDir, std::string("default.") + program_invocation_short_name);
 }
 
-// A member listens at one address, and others may need another one to reach it.
-TEST(Flags, TellOthersWhereToReachUs) {
+// Peers and clients may need a different address from the one that a member listens on.
+TEST(Flags, AdvertisedUrlsDefaultToTheListenUrls) {
   const std::vector<std::string> listen = {"--name",
                                            "one",
                                            "--listen-peer-urls",
@@ -55,8 +55,8 @@ TEST(Flags, TellOthersWhereToReachUs) {
 }
 
 #if STAGE >= SEAT
-// Clients of etcd would take it for an etcd.
-TEST(Flags, OfAWitnessThatJoinsTellClientsNoAddress) {
+// etcd's clients would mistake the witness for an etcd server.
+TEST(Flags, JoiningWitnessAdvertisesNoClientUrl) {
   const Flags witness{.data = ""};
   const std::vector<std::string> joins = {"--initial-cluster-state", "existing"};
   EXPECT_EQ(parse(joins, witness).advertiseClientUrl, "");
@@ -76,7 +76,7 @@ TEST(Flags, IdentifyTheProgramByTheSuffixThatPeersSee) {
 }
 #endif
 
-TEST(Flags, LeaveWhatTheyDoNotSay) {
+TEST(Flags, KeepTheDefaultsOfUnsetFlags) {
   Flags defaults{.name = "w", .maxLearners = 7};
   defaults.limits.snapshotCount = 9;
   const Flags flags = parse({"--heartbeat-interval", "20", "--election-timeout", "100",
@@ -91,8 +91,8 @@ TEST(Flags, LeaveWhatTheyDoNotSay) {
   EXPECT_EQ(flags.initialClusterToken, "etcd-cluster");
 }
 
-// A line that was written for etcd, as it stands in many a service's file.
-TEST(Flags, AreTakenAsEtcdTakesThem) {
+// A typical command line from the service file of an etcd installation.
+TEST(Flags, AcceptAnEtcdCommandLine) {
   Flags defaults;
   defaults.limits.catchUpEntries = 7;
   defaults.tls = {.certFile = "peer.crt", .trustedCaFile = "ca.crt"};
@@ -112,20 +112,20 @@ TEST(Flags, AreTakenAsEtcdTakesThem) {
             (std::vector<std::string>{"http://127.0.0.1:2379", "http://10.0.0.1:2379"}));
 }
 
-// Lists are long, and stand in files with lines.
-TEST(Flags, MayHaveBlanksInTheirLists) {
+// Long lists are often split over several lines of a file.
+TEST(Flags, IgnoreWhitespaceInLists) {
   const Flags flags = parse({"--initial-cluster", " one=http://a:1, two=http://b:1,\n",
                              "--listen-client-urls", "http://a:2, http://b:2"});
   EXPECT_EQ(flags.initialCluster, "one=http://a:1,two=http://b:1");
   EXPECT_EQ(flags.listenClientUrl, "http://a:2,http://b:2");
 }
 
-// What stands behind a service's own line corrects it.
-TEST(Flags, CountAsTheyWereSaidLast) {
+// A flag that is appended to a service's command line overrides the earlier value.
+TEST(Flags, LastValueOfARepeatedFlagWins) {
   EXPECT_EQ(parse({"--name", "one", "--name=two"}).name, "two");
 }
 
-TEST(Flags, StandInTheEnvironmentUnlessTheLineHasThem) {
+TEST(Flags, AreReadFromTheEnvironmentUnlessOnTheCommandLine) {
   ::setenv("ETCD_NAME", "two", 1);
   ::setenv("ETCD_INITIAL_CLUSTER_TOKEN", "t", 1);
   EXPECT_EQ(parse({}).name, "two");
@@ -138,7 +138,7 @@ TEST(Flags, StandInTheEnvironmentUnlessTheLineHasThem) {
   ::unsetenv("ETCD_INITIAL_CLUSTER_TOKEN");
 }
 
-TEST(FlagsDeathTest, SayWhatToDoInsteadOfOnesThatEtcdHas) {
+TEST(FlagsDeathTest, RejectUnsupportedOrInvalidSettingsWithARemedy) {
   GTEST_FLAG_SET(death_test_style, "threadsafe");
   const auto fails = [](int status) { return WIFEXITED(status) && WEXITSTATUS(status); };
   const std::vector<std::pair<std::vector<std::string>, const char*>> cases = {
@@ -156,7 +156,7 @@ TEST(FlagsDeathTest, SayWhatToDoInsteadOfOnesThatEtcdHas) {
   for (const auto& [flags, says] : cases) EXPECT_EXIT(parse(flags), fails, says);
   const auto ends = [](int status) { return WIFEXITED(status) && !WEXITSTATUS(status); };
   const auto ask = [] {
-    ::dup2(STDERR_FILENO, STDOUT_FILENO);  // where it is looked for
+    ::dup2(STDERR_FILENO, STDOUT_FILENO);  // a death test captures only stderr
     (void)parse({"--version"});
   };
   EXPECT_EXIT(ask(), ends, "Version: 3");
@@ -201,7 +201,7 @@ TEST(Flags, AnEmptyValueDoesNotConsumeTheNextFlag) {
   EXPECT_EQ(flags.name, "one");
 }
 
-TEST(FlagsDeathTest, SayWhatIsWrongWithThem) {
+TEST(FlagsDeathTest, ReportWhyAValueIsInvalid) {
   GTEST_FLAG_SET(death_test_style, "threadsafe");
   const auto fails = [](int status) { return WIFEXITED(status) && WEXITSTATUS(status); };
   EXPECT_EXIT(parse({"--heartbeat-interval", "100", "--election-timeout", "499"}), fails,
@@ -232,7 +232,7 @@ TEST(FlagsDeathTest, RaftetcdHasEveryFlagThatTheTableCallsImplemented) {
   EXPECT_EXIT(parseAll(), testing::ExitedWithCode(0), "^$") << "no warning is expected";
 }
 
-TEST(Flags, TakeTimesAsGoWritesThem) {
+TEST(Flags, ParseGoDurations) {
   const auto intervalOf = [](const char* time) {
     return parse({"--watch-progress-notify-interval", time}, {.data = "+raftetcd"})
         .watchProgressNotifyInterval;

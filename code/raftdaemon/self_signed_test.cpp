@@ -1,4 +1,5 @@
-// A member makes its certificates once, and peers that trust anybody talk with them.
+// Self-signed certificates are generated once, and work between peers that skip
+// verification.
 #include "raftdaemon/self_signed.hpp"
 
 #include <gtest/gtest.h>
@@ -36,7 +37,7 @@ struct SelfSigned {
   Flags flags;
 };
 
-TEST(SelfSignedCertificates, StayAsTheyAreUnlessTheyAreOfNoUse) {
+TEST(SelfSignedCertificates, AreRegeneratedOnlyIfUnusable) {
   const SelfSigned member;
   const std::string first = member.read("client.crt");
   makeCertificates(member.flags, *member.directory);
@@ -46,7 +47,7 @@ TEST(SelfSignedCertificates, StayAsTheyAreUnlessTheyAreOfNoUse) {
   EXPECT_NE(member.read("client.crt"), first);
 }
 
-TEST(SelfSignedCertificates, AreEnoughForPeersWhoTrustAnybodyAndForNoOthers) {
+TEST(SelfSignedCertificates, AreAcceptedOnlyIfTrustedOrUnverified) {
   const SelfSigned one, two;
   auto server = rafthttp::newServer(one.flags.tls);
   server->Get("/",

@@ -1,4 +1,4 @@
-// Snapshots whose states lie in files, on their way from one member to another.
+// Sending and receiving snapshots whose states are stored in files.
 #include <gtest/gtest.h>
 
 #include <utility>
@@ -12,7 +12,7 @@
 namespace rafthttp {
 namespace {
 
-// One file, which is what it has and what it gets.
+// A States that sends its one file, and records the state that it receives.
 class OneFile final : public States {
  public:
   explicit OneFile(std::string_view state = {}) {
@@ -77,7 +77,7 @@ Message snapshotOf(const Halves& halves) {
           .snapshot = std::make_shared<const raftpb::Snapshot>(snapshot)};
 }
 
-// Larger than a piece, so that it comes in several.
+// Larger than one piece, so that the state is sent in several pieces.
 const std::string kState = std::string(3U << 20U, 'a') + "the end";
 
 base::Result<Message> pass(LeavingSnapshot& from, ArrivingSnapshot& to) {
@@ -90,7 +90,7 @@ base::Result<Message> pass(LeavingSnapshot& from, ArrivingSnapshot& to) {
   return to.finish(at == from.size());
 }
 
-TEST(BigStates, ArriveInFilesAndInMemoryWhereverTheyWere) {
+TEST(BigStates, ArriveIntactBetweenFilesAndMemory) {
   for (const bool isSentFromAFile : {false, true}) {
     for (const bool isKeptInAFile : {false, true}) {
       OneFile source(kState);
@@ -110,7 +110,7 @@ TEST(BigStates, ArriveInFilesAndInMemoryWhereverTheyWere) {
   }
 }
 
-TEST(BigStates, AreNotSentWhileSomebodyElseReadsThem) {
+TEST(BigStates, AreNotSentWhileTheFileIsOpenElsewhere) {
   OneFile source(kState);
   const auto reader = source.open({});
   LeavingSnapshot leaving(snapshotOf({.members = "members", .state = ""}), &source);
@@ -130,7 +130,7 @@ TEST(BigStates, HaveALimitInMemoryAndNoneInFiles) {
   }
 }
 
-TEST(BigStates, ThatAreCutAreNotKept) {
+TEST(BigStates, AreDiscardedIfTruncated) {
   OneFile target;
   Keeper raft(&target);
   LeavingSnapshot leaving(snapshotOf({.members = "members", .state = kState}), nullptr);
@@ -140,8 +140,8 @@ TEST(BigStates, ThatAreCutAreNotKept) {
   EXPECT_EQ(target.arrived, "");
 }
 
-// Whoever has no room says so when the message has come, and not after the state.
-TEST(BigStates, ForWhichThereIsNoRoomAreRefusedAtTheirHead) {
+// A member without disk space rejects the request after the message, before the state.
+TEST(BigStates, AreRejectedBeforeTheStateIfTheDiskIsFull) {
   OneFile target;
   target.isFull = true;
   Keeper raft(&target);

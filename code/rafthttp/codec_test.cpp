@@ -27,7 +27,7 @@ Message append(raftpb::Term term, raftpb::Index index, int count, raftpb::Term l
   return m;
 }
 
-// Sends all, in pieces of at most `most` bytes, and reads them again.
+// Encodes all messages, and decodes them from pieces of at most `most` bytes.
 std::vector<Message> sent(const std::vector<Message>& all, Codec& writer, Codec& reader,
                           std::uint32_t most) {
   std::string bytes;
@@ -46,7 +46,7 @@ std::vector<Message> sent(const std::vector<Message>& all, Codec& writer, Codec&
 }
 
 // INV-TRANSPORT-1
-TEST(Codec, BringsEveryMessageInWhateverPiecesItArrives) {
+TEST(Codec, DecodesEveryMessageFromPiecesOfAnySize) {
   const std::vector<Message> appends = {
       append(1, 0, 3, 0), append(1, 3, 2, 1), linkHeartbeat(),    append(1, 5, 0, 1),
       append(1, 5, 1, 1), append(2, 6, 2, 1), append(2, 8, 2, 2), append(2, 4, 1, 1),
@@ -61,12 +61,12 @@ TEST(Codec, BringsEveryMessageInWhateverPiecesItArrives) {
 }
 
 // INV-TRANSPORT-2
-TEST(Codec, SaysOnlyWhatIsNewOnceBothSidesKnowThePlace) {
+TEST(Codec, UsesTheShortFormForConsecutiveAppends) {
   MsgAppV2Codec codec(1, 2);
   std::string first;
   codec.encode(append(7, 10, 3, 7), first);
   EXPECT_EQ(first[0], 2);
-  for (const raftpb::Index index : {13U, 15U}) {  // two more each time
+  for (const raftpb::Index index : {13U, 15U}) {  // two more entries each time
     std::string next;
     codec.encode(append(7, index, 2, 7), next);
     std::string expected("\x01", 1);
@@ -80,8 +80,8 @@ TEST(Codec, SaysOnlyWhatIsNewOnceBothSidesKnowThePlace) {
   }
 }
 
-// Another leader's entries may have the same place, and another term.
-TEST(Codec, SaysEverythingWhenTheTermIsAnother) {
+// Another leader's entries may have the same index but a different term.
+TEST(Codec, UsesTheFullFormWhenTheTermChanges) {
   MsgAppV2Codec codec(1, 2);
   std::string bytes;
   codec.encode(append(7, 10, 1, 7), bytes);
@@ -91,7 +91,7 @@ TEST(Codec, SaysEverythingWhenTheTermIsAnother) {
 }
 
 // INV-TRANSPORT-1
-TEST(Codec, RefusesALengthBeforeItIsBelieved) {
+TEST(Codec, RejectsAnOversizedLengthBeforeTheDataArrives) {
   std::string bytes("\x02", 1);
   putNumber(bytes, std::uint64_t{1} << 63U);
   Incoming in;
@@ -118,8 +118,8 @@ TEST(Codec, CountsAllEntriesOfAMessageAgainstTheLimit) {
   EXPECT_EQ(in.error(), Errc::ExceedSizeLimit);
 }
 
-// The limit is for one message, not for all that a stream ever brings.
-TEST(Codec, CountsEachMessageAnewAgainstTheLimit) {
+// The limit applies to each message, not to the whole stream.
+TEST(Codec, AppliesTheLimitToEachMessageSeparately) {
   Message large = append(1, 0, 1, 0);
   large.entries[0].data = std::string(kMessageLimit / 2, 'x');
   MessageCodec plain;
@@ -135,7 +135,7 @@ TEST(Codec, CountsEachMessageAnewAgainstTheLimit) {
   }
 }
 
-TEST(Codec, RefusesWhatItDoesNotKnow) {
+TEST(Codec, RejectsUnknownFrameTypesAndMalformedMessages) {
   Incoming type;
   type.add("\x03");
   EXPECT_EQ(MsgAppV2Codec(1, 2).decode(type), std::nullopt);

@@ -7,7 +7,7 @@
 namespace rafthttp {
 namespace {
 
-TEST(Format, IsWhatTheMarkSays) {
+TEST(Format, IsReadFromTheMark) {
   EXPECT_EQ(markOf(1), "") << "the first raftkv wrote none";
   for (const unsigned format : {1U, 2U, 10U}) {
     const std::string text = markOf(format) + "tea";
@@ -20,7 +20,7 @@ TEST(Format, IsWhatTheMarkSays) {
   }
 }
 
-TEST(Format, IsSaidInTheVersion) {
+TEST(Format, IsEncodedInTheVersion) {
   struct Row {
     const char* version;
     Formats formats;
@@ -33,17 +33,17 @@ TEST(Format, IsSaidInTheVersion) {
   const Formats ours{.reads = kNewestFormat, .has = 1};
   EXPECT_EQ(formatsIn(withFormats("3.6.0+raftkv", 1)), ours);
   EXPECT_EQ(formatsIn(withFormats("3.6.0", 2)), (Formats{kNewestFormat, 2}));
-  // The first raftkv asks whether it ends so, before it joins.
+  // The first raftkv checks for this suffix before it joins a cluster.
   EXPECT_TRUE(withFormats("3.6.0+raftkv", 1).ends_with("+raftkv"));
   EXPECT_FALSE(withFormats("3.6.0+raftkv", 2).ends_with("+raftkv"));
 }
 
-// What a member says in a request, and whether another one takes it.
+// Checks a request from a member of version `theirs` at a member of version `ours`.
 Error take(const std::string& ours, const std::string& theirs) {
   return checkClusterCompatibility({.version = ours}, headersOf({.version = theirs}, 1));
 }
 
-TEST(Format, KeepsAwayWhoeverCantReadIt) {
+TEST(Format, RejectsPeersThatCannotReadIt) {
   const std::string first = "3.6.0+raftkv";
   const std::string next = "3.6.0-reads.2+raftkv";
   const std::string risen = "3.6.0-reads.2+raftkv.2";
@@ -60,8 +60,8 @@ TEST(Format, KeepsAwayWhoeverCantReadIt) {
   EXPECT_TRUE(fit(witness, risen)) << "it reads nothing";
 }
 
-// The first raftkv looks at two headers, and at nothing else in them.
-TEST(Format, HasOldProgramsRefuseIt) {
+// The first raftkv checks only the version numbers in these two headers.
+TEST(Format, NewFormatMakesOldProgramsRejectTheMember) {
   const auto refuses = [](const std::string& version) {
     const auto headers = headersOf({.version = version}, 1);
     return checkVersionCompatibility(headers.find("X-Server-Version")->second,
@@ -71,7 +71,7 @@ TEST(Format, HasOldProgramsRefuseIt) {
   EXPECT_EQ(refuses("3.6.0-reads.2+raftkv.2"), Errc::IncompatibleVersion);
 }
 
-TEST(Format, OfANewerProgramIsSaid) {
+TEST(Format, NewerFormatHasADescriptiveError) {
   EXPECT_EQ(newerFormat(3).message(),
             "format 3 is newer than this program, which reads up to 2");
   EXPECT_TRUE(isNewerFormat(newerFormat(3)));

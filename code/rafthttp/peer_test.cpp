@@ -10,7 +10,7 @@ namespace {
 using raft::SnapshotStatus;
 using raftpb::MessageType;
 
-const std::string kNobody = "http://127.0.0.1:1";  // a port that nobody has
+const std::string kNobody = "http://127.0.0.1:1";  // no process listens on this port
 
 Message to2(MessageType type) {
   Message m{.type = type, .to = 2, .from = 1, .term = 3};
@@ -18,7 +18,7 @@ Message to2(MessageType type) {
   return m;
 }
 
-// Peers that take a call, and give no answer.
+// A peer that accepts requests and never responds.
 class Silent {
  public:
   Silent() {
@@ -53,8 +53,8 @@ class PeerOfOne : public testing::Test {
   Heard heard;
 };
 
-// Raft waits for the report of each, and sends that member nothing meanwhile.
-TEST_F(PeerOfOne, ReportsEverySnapshotThatIsStillQueuedWhenItGoes) {
+// Raft sends a member no entries while it waits for the report of a snapshot.
+TEST_F(PeerOfOne, ReportsEveryQueuedSnapshotWhenDestroyed) {
   const Silent there;
   auto pipeline = std::make_unique<Pipeline>(config, heard, 2, std::vector{there.url()});
   for (int i = 0; i < 60; ++i) pipeline->messages().send(to2(MessageType::MsgSnap));
@@ -66,8 +66,8 @@ TEST_F(PeerOfOne, ReportsEverySnapshotThatIsStillQueuedWhenItGoes) {
   }
 }
 
-// Nobody answers, and a snapshot's sender has all the time in the world.
-TEST_F(PeerOfOne, GoesAtOnceWhateverACallIsDoing) {
+// The peer never responds, and a snapshot request has practically no timeout.
+TEST_F(PeerOfOne, StopsPromptlyInAnyPhaseOfARequest) {
   const Silent there;
   for (int i = 0; i < 100; ++i) {
     const Pipeline pipeline(config, heard, 2, {there.url()});
@@ -78,7 +78,7 @@ TEST_F(PeerOfOne, GoesAtOnceWhateverACallIsDoing) {
   EXPECT_EQ(heard.snapshots.size(), 100U);
 }
 
-TEST_F(PeerOfOne, ReportsASnapshotForWhichThereIsNoRoom) {
+TEST_F(PeerOfOne, ReportsASnapshotThatFindsTheQueueFull) {
   const Silent there;
   const auto peer = peerAt(there.url());
   while (heard.unreachable == 0) peer->send(to2(MessageType::MsgHeartbeat));
@@ -89,7 +89,7 @@ TEST_F(PeerOfOne, ReportsASnapshotForWhichThereIsNoRoom) {
 }
 
 // INV-TRANSPORT-4
-TEST_F(PeerOfOne, SendsEachMessageItsOwnWay) {
+TEST_F(PeerOfOne, RoutesEachMessageByItsType) {
   const auto peer = peerAt(kNobody);
   struct Stream {
     StreamType type;
@@ -102,12 +102,12 @@ TEST_F(PeerOfOne, SendsEachMessageItsOwnWay) {
     connections.emplace_back([&] {
       peer->attachOutgoingConn(stream.type, [&](std::string_view bytes) {
         stream.bytes += bytes;
-        return false;  // the first thing that is said is the last
+        return false;  // the connection breaks after the first write
       });
     });
   }
   ASSERT_TRUE(eventually([&] { return peer->hasStreams(); }));
-  peer->send(to2(MessageType::MsgSnap));  // by the pipeline, or nobody would report it
+  peer->send(to2(MessageType::MsgSnap));  // only the pipeline reports snapshots
   EXPECT_EQ(heard.nextReport(), SnapshotStatus::SnapshotFailure);
   peer->send(to2(MessageType::MsgApp));
   peer->send(to2(MessageType::MsgVote));
@@ -142,8 +142,8 @@ TEST_F(PeerOfOne, HasStreamsWhenThePeerListensToBoth) {
   }
 }
 
-// The new connection's other end has not heard what the old one's has.
-TEST_F(PeerOfOne, SaysEverythingAgainOnANewConnection) {
+// The decoder of a new connection does not have the state of the old decoder.
+TEST_F(PeerOfOne, SendsTheFullFormOnANewConnection) {
   const auto peer = peerAt(kNobody);
   Message append = to2(MessageType::MsgApp);
   append.logTerm = append.term;
@@ -155,7 +155,7 @@ TEST_F(PeerOfOne, SaysEverythingAgainOnANewConnection) {
         return false;
       });
     });
-    // While there is no stream, it goes by the pipeline.
+    // Until the stream is attached, the message uses the pipeline.
     append.index = index;
     append.entries = {{.term = append.term, .index = index + 1}};
     while (said.size() == 0) {
@@ -169,8 +169,8 @@ TEST_F(PeerOfOne, SaysEverythingAgainOnANewConnection) {
   }
 }
 
-// It has not heard of us yet, and need not hear a thousand times a second.
-TEST_F(PeerOfOne, WaitsAMomentBeforeItCallsAgain) {
+// A peer that does not know this member yet must not be flooded with retries.
+TEST_F(PeerOfOne, WaitsBetweenConnectionAttempts) {
   std::atomic<int> called = 0;
   auto server = newServer({});
   server->Get(".*", [&](const httplib::Request&, httplib::Response& response) {
@@ -186,8 +186,8 @@ TEST_F(PeerOfOne, WaitsAMomentBeforeItCallsAgain) {
   EXPECT_LE(calls, 2 * (tenths + 1));
 }
 
-// A leader that is told so asks where the follower stands.
-TEST_F(PeerOfOne, ReportsEachConnectionThatEndsThoughNothingWasSent) {
+// After this report, a leader probes the follower's log again.
+TEST_F(PeerOfOne, ReportsEachClosedConnectionEvenIfNothingWasSent) {
   const auto peer = peerAt(kNobody);
   const auto connect = [&] {
     return csp::Thread([&] {
@@ -196,7 +196,7 @@ TEST_F(PeerOfOne, ReportsEachConnectionThatEndsThoughNothingWasSent) {
     });
   };
   std::vector<csp::Thread> connections;
-  for (int ended = 0; ended < 3; ++ended) {  // each takes the place of the last one
+  for (int ended = 0; ended < 3; ++ended) {  // each connection replaces the last
     EXPECT_TRUE(eventually([&] { return heard.unreachable == std::max(0, ended - 1); }));
     connections.push_back(connect());
   }
@@ -206,7 +206,7 @@ TEST_F(PeerOfOne, ReportsEachConnectionThatEndsThoughNothingWasSent) {
   EXPECT_EQ(heard.unreachable, 2) << "a peer that we leave is not missed";
 }
 
-TEST(PeerStatus, SaysEachChangeOnceAndEachReason) {
+TEST(PeerStatus, LogsEachChangeAndEachReasonOnce) {
   std::vector<std::string> log;
   const raft::Logger logger(
       [&](raft::Level, const std::string& line) { log.push_back(line); });
@@ -228,8 +228,8 @@ TEST(PeerStatus, SaysEachChangeOnceAndEachReason) {
   }
 }
 
-// It knows nobody yet, and each start would begin with a warning.
-TEST(PeerStatus, GivesWhoeverHasJustBegunAMoment) {
+// A peer that has just started knows no members, so every start would log a warning.
+TEST(PeerStatus, DelaysTheWarningForAPeerThatHasJustStarted) {
   std::vector<std::string> log;
   const raft::Logger logger(
       [&](raft::Level, const std::string& line) { log.push_back(line); });
@@ -243,7 +243,7 @@ TEST(PeerStatus, GivesWhoeverHasJustBegunAMoment) {
   EXPECT_EQ(log.back(), "peer 2 became inactive: member not found");
 }
 
-// Somebody who answers each call with a name.
+// Starts a server that responds to every request with `name`.
 std::unique_ptr<Listener> listenAs(const std::string& name, int port = 0) {
   auto server = newServer({});
   server->Get("/", [name](const httplib::Request&, httplib::Response& response) {
@@ -252,7 +252,7 @@ std::unique_ptr<Listener> listenAs(const std::string& name, int port = 0) {
   return *Listener::open("http://127.0.0.1:" + std::to_string(port), std::move(server));
 }
 
-TEST(Caller, StaysAtAnAddressUntilItFailsAndComesRoundAgain) {
+TEST(Caller, KeepsAUrlUntilItFailsAndThenRotates) {
   auto first = listenAs("first");
   auto second = listenAs("second");
   const int port = first->port();

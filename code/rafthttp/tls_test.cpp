@@ -16,7 +16,7 @@ const std::string kHere = "IP:127.0.0.1";
 
 class Tls : public testing::Test {
  protected:
-  // What a member answers to somebody who comes with these files, or without any.
+  // Returns the HTTP status that a client with these files gets, or 0 for no response.
   int statusFor(const TlsInfo& files) const {
     const auto answer = newClient(one.url(), files)->Get("/version");
     return answer ? answer->status : 0;
@@ -26,7 +26,7 @@ class Tls : public testing::Test {
   TestMember one{withTls(1, ours.sign("one", kHere)), "https://127.0.0.1:0"};
 };
 
-TEST_F(Tls, BringsMessagesToAPeer) {
+TEST_F(Tls, DeliversMessagesToAPeer) {
   TestMember two(withTls(2, ours.sign("two", kHere)), "https://127.0.0.1:0");
   connect(one, two);
   const Message m{
@@ -35,7 +35,7 @@ TEST_F(Tls, BringsMessagesToAPeer) {
   EXPECT_EQ(two.heard.next(), m);
 }
 
-TEST_F(Tls, LetsNobodyInWhoIsNotAPeer) {
+TEST_F(Tls, RejectsClientsWithoutAValidPeerCertificate) {
   EXPECT_EQ(statusFor(ours.sign("two", kHere)), 200);
 
   const Authority others("others");
@@ -51,16 +51,16 @@ TEST_F(Tls, LetsNobodyInWhoIsNotAPeer) {
   EXPECT_EQ(statusFor(ours.sign("two", "IP:10.0.0.2")), 401) << "another's address";
 }
 
-// Whose address is the caller's, as somebody whom we can reach by both protocols sees it.
-TEST_F(Tls, LetsInAPeerOfIPv4AtAPortOfBothProtocols) {
+// A dual-stack socket reports an IPv4 client's address in the form ::ffff:a.b.c.d.
+TEST_F(Tls, AcceptsAnIPv4PeerOnADualStackPort) {
   const TestMember both(withTls(3, ours.sign("three", kHere)), "https://[::]:0");
   const auto answer = newClient(both.url(), ours.sign("two", kHere))->Get("/version");
   ASSERT_TRUE(answer);
   EXPECT_EQ(answer->status, 200);
 }
 
-// The list is asked besides the address, not in its place.
-TEST_F(Tls, LetsInTheNamesThatAreAllowedAtTheirOwnAddress) {
+// The list of names is checked in addition to the address, not instead of it.
+TEST_F(Tls, RequiresAnAllowedNameAndAMatchingAddress) {
   TlsInfo files = ours.sign("two", kHere);
   files.allowedCn = {"member", "other member"};
   const TestMember two(withTls(2, files), "https://127.0.0.1:0");
@@ -80,8 +80,8 @@ TEST_F(Tls, LetsInTheNamesThatAreAllowedAtTheirOwnAddress) {
   EXPECT_EQ(statusOf("member", kHere, "client"), 401);
 }
 
-// Names are looked up in both directions: one of them finds these, on every machine.
-TEST_F(Tls, LetsInAPeerWhoseNameLeadsToItsAddress) {
+// On every machine, the forward or the reverse lookup matches these names.
+TEST_F(Tls, AcceptsAPeerWhoseNameResolvesToItsAddress) {
   const auto statusOf = [&](const std::string& address) {
     return statusFor(ours.sign("two", address));
   };
@@ -91,11 +91,11 @@ TEST_F(Tls, LetsInAPeerWhoseNameLeadsToItsAddress) {
   EXPECT_EQ(statusOf("DNS:10.0.0.2"), 401);
   EXPECT_EQ(statusOf("DNS:*.localhost"), 401);
   EXPECT_EQ(statusOf(""), 401) << "for nobody";
-  // It is "localhost", a zero byte, ".org".
+  // The name is "localhost", a zero byte, and ".org".
   EXPECT_EQ(statusOf("DER:3010820E6C6F63616C686F7374002E6F7267"), 401);
 }
 
-TEST(Certificate, MeansAHostOrAllOfADomain) {
+TEST(Certificate, MatchesAnExactHostOrAWildcardDomain) {
   EXPECT_TRUE(means("m1.example.org", "m1.example.org"));
   EXPECT_FALSE(means("m1.example.org", "m2.example.org"));
   EXPECT_FALSE(means("example.org", "m1.example.org"));
@@ -105,8 +105,8 @@ TEST(Certificate, MeansAHostOrAllOfADomain) {
   EXPECT_FALSE(means("*.example.org", "m1.badexample.org"));
 }
 
-// The second address is 127.0.0.1 in other words, and has letters.
-TEST_F(Tls, ReachesAPeerAtAnAddressOfIPv6) {
+// The second address is 127.0.0.1 mapped to IPv6, and it contains letters.
+TEST_F(Tls, ConnectsToAnIPv6Address) {
   if (!Listener::open("http://[::1]:0", newServer({}))) GTEST_SKIP() << "no IPv6 here";
   const TlsInfo files = ours.sign("six", "IP:::1,IP:::ffff:7f00:1,IP:127.0.0.1");
   const TestMember six(withTls(6, files), "https://[::]:0");
@@ -119,8 +119,8 @@ TEST_F(Tls, ReachesAPeerAtAnAddressOfIPv6) {
   }
 }
 
-// Nobody restarts a member because its certificate is renewed.
-TEST_F(Tls, ShowsARenewedCertificateFromThenOn) {
+// Renewing a certificate must not require a restart.
+TEST_F(Tls, PresentsARenewedCertificateWithoutARestart) {
   for (const bool isEdwards : {false, true}) {
     ours.issue(
         "one",
@@ -131,8 +131,8 @@ TEST_F(Tls, ShowsARenewedCertificateFromThenOn) {
   }
 }
 
-// Before a member begins, it answers everybody that it is not ready.
-TEST_F(Tls, ShowsItsCertificateWhateverItAnswers) {
+// While a member starts, another handler responds to every request with 503.
+TEST_F(Tls, PresentsItsCertificateWithAnyHandler) {
   const TlsInfo files = ours.sign("three", kHere);
   auto server = newServer(files);
   server->set_pre_routing_handler([](const httplib::Request&, httplib::Response& answer) {
@@ -146,7 +146,7 @@ TEST_F(Tls, ShowsItsCertificateWhateverItAnswers) {
   EXPECT_EQ(answer->status, 503);
 }
 
-TEST_F(Tls, TalksToNobodyElseThanThePeer) {
+TEST_F(Tls, RejectsAServerFromAnUntrustedCa) {
   const Authority others("others");
   TlsInfo files = ours.sign("two", kHere);
   files.trustedCaFile = others.sign("x", kHere).trustedCaFile;
@@ -154,11 +154,11 @@ TEST_F(Tls, TalksToNobodyElseThanThePeer) {
       << "the server is signed by somebody whom we don't trust";
 }
 
-// A member calls ten times a second. What is wrong is to be found in its log, once.
+// A member retries ten times a second, but must log each reason only once.
 class Refused : public Tls {
  protected:
-  // How often the log says why member 1 can't be reached, some calls after the first
-  // time.
+  // Returns how often the log gives `reason` for member 1 being unreachable, counted a
+  // few retries after the first occurrence.
   static int timesSaid(const std::string& reason, const TlsInfo& files,
                        const std::vector<std::string>& urls) {
     std::atomic<int> said = 0;
@@ -175,7 +175,7 @@ class Refused : public Tls {
   }
 };
 
-TEST_F(Refused, SaysOnceWhatIsWrongWithACertificate) {
+TEST_F(Refused, LogsEachCertificateErrorOnce) {
   one.transport.addPeer(2, {"http://127.0.0.1:1"});
   const auto good = ours.sign("two", kHere);
   const auto late = ours.issue("late", {.name = "two", .address = kHere, .seconds = -10});
@@ -192,7 +192,7 @@ TEST_F(Refused, SaysOnceWhatIsWrongWithACertificate) {
   EXPECT_EQ(timesSaid("no connection to the peer", good, both), 1) << "at the other one";
 }
 
-TEST_F(Tls, IsOfNoUseWithFilesThatAreNone) {
+TEST_F(Tls, ServerIsInvalidWithMissingOrMismatchedFiles) {
   EXPECT_FALSE(newServer({.certFile = "no.crt", .keyFile = "no.key"})->is_valid());
   TlsInfo mixed = ours.sign("two", kHere);
   mixed.keyFile = ours.sign("three", kHere).keyFile;

@@ -32,7 +32,7 @@ TEST(Transport, KeepsTheOrderOfAStream) {
   }
 }
 
-TEST(Transport, BringsWhatALeaderAppends) {
+TEST(Transport, DeliversALeadersAppends) {
   TestMember one(member(1));
   TestMember two(member(2));
   connect(one, two);
@@ -51,11 +51,11 @@ TEST(Transport, BringsWhatALeaderAppends) {
 }
 
 // INV-TRANSPORT-2
-TEST(Transport, BringsASnapshotWithItsStateAndSaysSo) {
+TEST(Transport, DeliversASnapshotWithItsStateAndReportsSuccess) {
   TestMember one(member(1));
   TestMember two(member(2));
   one.transport.addPeer(2, {two.url()});
-  for (int i = 0; i < 5; ++i) {  // one more than are sent at the same time
+  for (int i = 0; i < 5; ++i) {  // one more than the pipeline's connections
     const Message m = snapshotMessage(std::string(1'000'000, static_cast<char>('a' + i)));
     one.transport.send(m);
     EXPECT_EQ(two.heard.next(), m);
@@ -63,7 +63,7 @@ TEST(Transport, BringsASnapshotWithItsStateAndSaysSo) {
   }
 }
 
-// Its streams are open, and nothing comes. So it is with a machine that has no power.
+// A peer whose streams stay open but carry no data, like a machine that has lost power.
 class Dead {
  public:
   Dead() {
@@ -89,9 +89,9 @@ class Dead {
   std::unique_ptr<Listener> listener_;
 };
 
-// Nobody has anything to say. Member 2 writes a large snapshot to its disk, and answers
-// when it has done.
-TEST(Transport, TellsAQuietPeerFromADeadOne) {
+// All streams are idle. Member 2 is writing a large snapshot to disk, and responds only
+// when it has finished.
+TEST(Transport, DistinguishesAnIdlePeerFromADeadOne) {
   TestMember one(member(1));
   TestMember two(member(2));
   connect(one, two);
@@ -109,9 +109,9 @@ TEST(Transport, TellsAQuietPeerFromADeadOne) {
   EXPECT_EQ(two.heard.messages.size(), 1U) << "nobody else has said anything";
 }
 
-TEST(Transport, TellsRaftWhomItCanNotReach) {
+TEST(Transport, ReportsAnUnreachablePeerToRaft) {
   TestMember one(member(1));
-  one.transport.addPeer(2, {"http://127.0.0.1:1"});  // nobody has this port
+  one.transport.addPeer(2, {"http://127.0.0.1:1"});  // no process listens here
   one.transport.send(heartbeat(1, 2));
   one.transport.send(snapshotMessage("state"));
   EXPECT_EQ(one.heard.nextReport(), raft::SnapshotStatus::SnapshotFailure);
@@ -128,7 +128,7 @@ TEST(Transport, TriesTheNextAddressOfAPeer) {
   }));
 }
 
-// What has no room is dropped. INV-TRANSPORT-4
+// Messages that do not fit in the queue are dropped. INV-TRANSPORT-4
 TEST(Transport, NeverWaitsForAPeer) {
   TestMember one(member(1));
   one.transport.addPeer(2, {"http://127.0.0.1:1"});
@@ -136,7 +136,7 @@ TEST(Transport, NeverWaitsForAPeer) {
   EXPECT_GT(one.heard.unreachable, 18'000);
 }
 
-TEST(Transport, FindsAPeerAgainThatWasAway) {
+TEST(Transport, ReconnectsToARestartedPeer) {
   TestMember one(member(1));
   auto two = std::make_unique<TestMember>(member(2));
   connect(one, *two);
@@ -159,7 +159,7 @@ TEST(Transport, FindsAPeerAgainThatWasAway) {
 }
 
 // INV-TRANSPORT-4
-TEST(Transport, LetsNobodyWaitBehindAProposal) {
+TEST(Transport, BlockedProposalDoesNotDelayOtherMessages) {
   TestMember one(member(1));
   TestMember two(member(2));
   connect(one, two);
@@ -171,7 +171,7 @@ TEST(Transport, LetsNobodyWaitBehindAProposal) {
   EXPECT_EQ(two.heard.next(), vote);
 }
 
-TEST(Transport, TakesOneProposalAfterTheOther) {
+TEST(Transport, DeliversSuccessiveProposals) {
   TestMember one(member(1));
   for (const char* words : {"tea", "coffee", "milk"}) {
     const Message proposal{
@@ -181,7 +181,7 @@ TEST(Transport, TakesOneProposalAfterTheOther) {
   }
 }
 
-TEST(Transport, DropsAProposalForWhichThereIsNoRoom) {
+TEST(Transport, DropsAProposalIfTheQueueIsFull) {
   TestMember one(member(1));
   one.heard.leaderless = true;
   const Message proposal{
@@ -192,7 +192,7 @@ TEST(Transport, DropsAProposalForWhichThereIsNoRoom) {
 }
 
 // INV-TRANSPORT-3
-TEST(Transport, HearsNothingOfAnotherCluster) {
+TEST(Transport, DeliversNothingToAnotherCluster) {
   std::atomic<bool> isSaid = false;
   Config config = member(1);
   config.logger = [&](raft::Level, const std::string& line) {

@@ -1,4 +1,4 @@
-// Clients at https://.
+// Serving clients over HTTPS.
 #include "raftnet/certificates.hpp"
 
 #include <gtest/gtest.h>
@@ -16,14 +16,15 @@ const std::string kHere = "IP:127.0.0.1";
 
 class Https : public testing::Test {
  protected:
-  Https() { std::signal(SIGPIPE, SIG_IGN); }  // whoever is refused writes to nobody
+  // A rejected client writes to a closed socket.
+  Https() { std::signal(SIGPIPE, SIG_IGN); }
 
   void listen(rafthttp::TlsInfo tls) {
     http_ = *HttpServer::open(
         "https://127.0.0.1:0", [](HttpCall call) { call.answer({.body = "hello"}); },
         tls);
   }
-  // What it says to a client that has these certificates, or none.
+  // Returns the response body that a client with these certificates gets, or "nothing".
   std::string ask(const rafthttp::TlsInfo& client = {}) {
     httplib::Client asks("https://127.0.0.1:" + std::to_string(http_->port()),
                          client.certFile, client.keyFile);
@@ -40,7 +41,7 @@ class Https : public testing::Test {
   std::unique_ptr<HttpServer> http_;
 };
 
-TEST_F(Https, IsSpokenWithClients) {
+TEST_F(Https, ServesTlsClientsAndRejectsPlainHttp) {
   rafthttp::TlsInfo tls = ours.sign("server", kHere);
   tls.trustedCaFile.clear();
   listen(tls);
@@ -49,7 +50,7 @@ TEST_F(Https, IsSpokenWithClients) {
   EXPECT_FALSE(plain.Get("/")) << "no TLS";
 }
 
-TEST_F(Https, AsksForCertificatesWhereThereIsACa) {
+TEST_F(Https, RequiresClientCertificatesIfACaIsSet) {
   listen(ours.sign("server", kHere));
   EXPECT_EQ(ask(ours.sign("client", kHere)), "hello");
   EXPECT_EQ(ask(), "nothing");
@@ -58,7 +59,7 @@ TEST_F(Https, AsksForCertificatesWhereThereIsACa) {
   EXPECT_EQ(ask(ours.issue("old", {.name = "old", .seconds = -1})), "nothing");
 }
 
-TEST_F(Https, ShowsARenewedCertificateWithoutARestart) {
+TEST_F(Https, PresentsARenewedCertificateWithoutARestart) {
   rafthttp::TlsInfo tls = ours.issue("server", {.name = "s", .address = "IP:10.0.0.1"});
   tls.trustedCaFile.clear();
   listen(tls);
@@ -70,7 +71,7 @@ TEST_F(Https, ShowsARenewedCertificateWithoutARestart) {
   EXPECT_EQ(ask(), "hello") << "the last good one";
 }
 
-TEST(Certificates, AreThereAndBelongTogether) {
+TEST(Certificates, OpenRejectsMissingOrMismatchedFiles) {
   const rafthttp::Authority ours("ours");
   const rafthttp::TlsInfo one = ours.sign("one", kHere);
   rafthttp::TlsInfo mixed = one;

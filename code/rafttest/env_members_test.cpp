@@ -1,4 +1,4 @@
-// How a change of the members is proposed. What it does is in testdata/interaction.
+// The syntax of propose-conf-change. testdata/interaction tests its effects.
 #include <gtest/gtest.h>
 
 #include <string>
@@ -9,7 +9,7 @@ namespace {
 
 using rafttest::InteractionEnv;
 
-// What the directive answers, or the complaint about it.
+// Returns the directive's output, or its error if it was rejected.
 std::string reply(InteractionEnv& env, const std::string& lines) {
   const rafttest::Answer answer = rafttest::ask(env, lines);
   return answer.complaint.empty() ? answer.said : answer.complaint;
@@ -35,7 +35,7 @@ class ProposeConfChange : public testing::Test {
   InteractionEnv env_;
 };
 
-TEST_F(ProposeConfChange, IsAnEntryOfTheNewerKindUnlessV1IsAskedFor) {
+TEST_F(ProposeConfChange, ProposesConfChangeV2UnlessV1IsRequested) {
   EXPECT_EQ(propose("", "l3"), "ok");
   reply(env_, "stabilize");
   EXPECT_EQ(propose(" v1=true", "r3"), "ok");
@@ -44,7 +44,7 @@ TEST_F(ProposeConfChange, IsAnEntryOfTheNewerKindUnlessV1IsAskedFor) {
       "1/11 EntryNormal \"\"\n1/12 EntryConfChangeV2 l3\n1/13 EntryConfChange r3\n");
 }
 
-TEST_F(ProposeConfChange, SaysWhatIsWrong) {
+TEST_F(ProposeConfChange, ReportsInvalidArguments) {
   EXPECT_EQ(propose("", "v"), "unknown token v");
   EXPECT_EQ(propose(" transition=slow", "v"), "unknown transition slow");
   EXPECT_EQ(propose(" v1=true", "v4 v5"),
@@ -56,7 +56,7 @@ TEST_F(ProposeConfChange, SaysWhatIsWrong) {
 
 #if STAGE >= JOINT
 #else
-TEST_F(ProposeConfChange, OneAtATimeUntilJointChangesCome) {
+TEST_F(ProposeConfChange, RejectsJointChangesBeforeTheJointStage) {
   const std::string later =
       "f.txt:1: propose-conf-change: changing several members comes with the stage JOINT";
   EXPECT_EQ(propose("", "v4 v5"), later);

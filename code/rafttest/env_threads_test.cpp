@@ -1,5 +1,5 @@
-// What a storage thread of the conversation language says, and what a crash takes from
-// it. Its everyday work is played by etcd's own files, in interaction_test.cpp.
+// The output of the storage thread directives, and the work that a crash discards. etcd's
+// own test files cover normal operation; see interaction_test.cpp.
 #include <gtest/gtest.h>
 
 #include <string>
@@ -27,7 +27,7 @@ struct EnvThreads : testing::Test {
   InteractionEnv env{&trace};
 };
 
-TEST_F(EnvThreads, DoOnePieceOfWorkWhenTheyAreTold) {
+TEST_F(EnvThreads, EachDirectiveProcessesOneWorkItem) {
   EXPECT_EQ(say("process-append-thread 1"), "ok");
   say("log-level info");
   EXPECT_EQ(say("process-append-thread 1"), "no append work to perform");
@@ -39,8 +39,8 @@ TEST_F(EnvThreads, DoOnePieceOfWorkWhenTheyAreTold) {
   EXPECT_EQ(written(1), 12u);
 }
 
-// No network is between a node and its threads.
-TEST_F(EnvThreads, TheirAnswersAreNeverLost) {
+// Messages between a node and its storage threads do not cross the network.
+TEST_F(EnvThreads, StorageResponsesAreNeverDropped) {
   say("propose 1 a");
   say("process-ready 1");
   say("process-append-thread 1");
@@ -53,7 +53,7 @@ TEST_F(EnvThreads, TheirAnswersAreNeverLost) {
   EXPECT_EQ(env.nodes()[0]->raw->status().hardState.commit, 12u);
 }
 
-TEST_F(EnvThreads, ACrashTakesWhatIsNotWritten) {
+TEST_F(EnvThreads, CrashDiscardsPendingWrites) {
   say("propose 1 a");
   say("process-ready 1");
   say("crash 1");
@@ -63,7 +63,7 @@ TEST_F(EnvThreads, ACrashTakesWhatIsNotWritten) {
   EXPECT_EQ(written(1), 11u);
 }
 
-// The entry was applied, and neither the node nor the disk's commit index knows it yet.
+// The entry is applied, but neither the node nor the stored commit index reflects that.
 TEST_F(EnvThreads, WhatWasAppliedIsNotAppliedAgainAfterACrash) {
   say("propose 1 a");
   for (const char* id : {"1", "2", "1"}) {
@@ -84,8 +84,9 @@ TEST_F(EnvThreads, WhatWasAppliedIsNotAppliedAgainAfterACrash) {
   EXPECT_EQ(env.nodes()[1]->raw->status().applied, 12u);
 }
 
-// The threads have no columns, so their node's tells what they do.
-TEST_F(EnvThreads, PicturesNoteWhatTheyDo) {
+// The storage threads have no columns in a diagram, so the node's column shows their
+// work.
+TEST_F(EnvThreads, TraceRecordsTheirWork) {
   say("propose 1 a");
   say("process-ready 1");
   const std::size_t before = trace.events().size();
@@ -96,7 +97,7 @@ TEST_F(EnvThreads, PicturesNoteWhatTheyDo) {
   EXPECT_NE(trace.events()[before + 1].find("report t1 1/12"), std::string::npos);
 }
 
-TEST(WorkLabel, NamesTheFirstAndTheLast) {
+TEST(WorkLabel, ShowsTheFirstAndLastEntry) {
   using raftpb::MessageType;
   raftpb::Message m{.type = MessageType::MsgStorageAppend};
   EXPECT_EQ(rafttest::workLabel(m), "writes nothing");

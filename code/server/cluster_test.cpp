@@ -21,19 +21,19 @@ ConfChangeV2 change(ConfChangeType type, const MemberInfo& member) {
   return {.changes = {{.type = type, .nodeId = member.id}}, .context = toJson(member)};
 }
 
-TEST(Cluster, KnowsWhereItsMembersAre) {
+TEST(Cluster, StoresAndUpdatesPeerUrls) {
   Cluster cluster;
   cluster.apply(change(kAdd, kOne));
   EXPECT_EQ(cluster.members(), std::vector{kOne});
 
-  MemberInfo moved = {.id = 1, .peerUrls = {"http://b:2380"}};  // as etcdctl says it
+  MemberInfo moved = {.id = 1, .peerUrls = {"http://b:2380"}};  // as etcdctl sends it
   cluster.apply(change(kUpdate, moved));
   moved.name = "one";
   EXPECT_EQ(cluster.members(), std::vector{moved});
 }
 
-// Whoever has proposed a change waits until the cluster has it.
-TEST(Cluster, HasWhatItWasTold) {
+// The proposer of a change waits until has() returns true.
+TEST(Cluster, HasReportsWhetherAnUpdateWasApplied) {
   Cluster cluster;
   MemberInfo member = {
       .id = 1, .peerUrls = {"http://a:2380"}, .clientUrls = {"http://a:2379"}};
@@ -50,7 +50,7 @@ TEST(Cluster, HasWhatItWasTold) {
   EXPECT_FALSE(cluster.has(kUpdate, member));
 }
 
-TEST(Cluster, MovesALearnerThatGoesOnLearning) {
+TEST(Cluster, UpdateDoesNotPromoteALearner) {
   Cluster cluster;
   cluster.apply(change(kAddLearner, kOne));
   cluster.apply(change(kUpdate, {.id = 1, .peerUrls = {"http://b:2380"}}));
@@ -69,9 +69,9 @@ TEST(Cluster, PromotesALearnerAndKeepsItsAddress) {
   EXPECT_EQ(cluster.members(), std::vector{promoted});
 }
 
-// It has a vote before it says where clients reach it, and must not come back with
-// nothing.
-TEST(Cluster, RemembersWhoHasLearned) {
+// A promoted learner can vote before it publishes its client URLs, so it must not restart
+// with an empty directory.
+TEST(Cluster, PromotionSurvivesUpdatesAndSnapshots) {
   Cluster cluster;
   cluster.apply(change(kAddLearner, kOne));
   EXPECT_FALSE(cluster.members().front().isPromoted);
@@ -82,7 +82,7 @@ TEST(Cluster, RemembersWhoHasLearned) {
   EXPECT_TRUE(other.members().front().isPromoted);
 }
 
-TEST(Cluster, RemembersWhomItHasRemoved) {
+TEST(Cluster, RemovedIdsSurviveASnapshot) {
   Cluster cluster;
   cluster.apply(change(kAdd, kOne));
   cluster.apply(change(kRemove, kOne));
@@ -93,8 +93,8 @@ TEST(Cluster, RemembersWhomItHasRemoved) {
   EXPECT_TRUE(other.isIdRemoved(1)) << "after a snapshot, too";
 }
 
-// A leader's snapshot comes to a member that has had others.
-TEST(Cluster, ForgetsWhatItKnewWhenItIsRestored) {
+// A leader's snapshot arrives at a member that has a different membership.
+TEST(Cluster, RestoreReplacesTheWholeMembership) {
   Cluster leaders;
   leaders.apply(change(kAddLearner, kOne));
   leaders.apply(change(kRemove, {.id = 2}));
@@ -121,7 +121,7 @@ TEST(Cluster, GivesEachAddressToOneMember) {
   EXPECT_TRUE(isAllowed(kUpdate, two)) << "it may keep its own";
 }
 
-TEST(Cluster, SaysWhetherALearnerVotesByNow) {
+TEST(Cluster, HasReportsWhetherALearnerWasPromoted) {
   Cluster cluster;
   cluster.apply(change(kAddLearner, kOne));
   EXPECT_TRUE(cluster.has(kAddLearner, kOne));
@@ -131,8 +131,8 @@ TEST(Cluster, SaysWhetherALearnerVotesByNow) {
   EXPECT_TRUE(cluster.has(kAdd, kOne));
 }
 
-// Two requests at the same time: what the second one wants may be out of date.
-TEST(Cluster, RefusesWhatIsOutOfDate) {
+// Of two concurrent requests, the second may be invalid by the time it is applied.
+TEST(Cluster, RejectsChangesThatHaveBecomeInvalid) {
   Cluster cluster;
   cluster.apply(change(kAdd, kOne));
   const auto isAllowed = [&cluster](raftpb::ConfChangeType type, MemberInfo member) {
@@ -157,7 +157,7 @@ TEST(Cluster, RefusesWhatIsOutOfDate) {
   EXPECT_FALSE(isAllowed(kRemove, {.id = 2}));
 }
 
-TEST(Cluster, KeepsItsLastVoterWhileOthersLearn) {
+TEST(Cluster, KeepsItsLastVoterDespiteLearners) {
   Cluster cluster(2);
   cluster.apply(change(kAdd, kOne));
   for (const raft::NodeId id : {2U, 3U}) {
@@ -169,8 +169,8 @@ TEST(Cluster, KeepsItsLastVoterWhileOthersLearn) {
   EXPECT_TRUE(cluster.allows({.type = kRemove, .nodeId = 1}, "{}")) << "2 votes now";
 }
 
-// The transport asks for each message, and clients at any time, on threads of their own.
-TEST(Cluster, IsAskedWhileItChanges) {
+// The transport and the clients query the Cluster from their own threads.
+TEST(Cluster, CanBeReadDuringConcurrentChanges) {
   constexpr raft::NodeId kMany = 20'000;
   Cluster cluster;
   cluster.apply(change(kAdd, kOne));
@@ -193,7 +193,7 @@ TEST(Cluster, IsAskedWhileItChanges) {
   EXPECT_EQ(wrong, 0);
 }
 
-TEST(Cluster, TakesOneLearnerAtATime) {  // as etcd does, unless it is told another number
+TEST(Cluster, AllowsOneLearnerByDefault) {  // etcd's default limit
   Cluster cluster;
   cluster.apply(change(kAdd, kOne));
   EXPECT_TRUE(cluster.allows({.type = kAddLearner, .nodeId = 2}, "{}"));
@@ -206,8 +206,8 @@ TEST(Cluster, TakesOneLearnerAtATime) {  // as etcd does, unless it is told anot
   EXPECT_TRUE(two.allows({.type = kAddLearner, .nodeId = 3}, "{}"));
 }
 
-// At each start a member applies its log anew, and its flags may be others.
-TEST(Cluster, GoesByTheLimitThatAChangeBrings) {
+// A member replays its log at each start, possibly with different flags.
+TEST(Cluster, UsesTheLearnerLimitInTheChange) {
   Cluster one(1);
   Cluster two(2);
   for (Cluster* cluster : {&one, &two}) cluster->apply(change(kAddLearner, kOne));
@@ -218,8 +218,8 @@ TEST(Cluster, GoesByTheLimitThatAChangeBrings) {
   }
 }
 
-// They come over the network, and whoever stopped here would stop at every start.
-TEST(Cluster, IsNotStoppedByWordsOfAnotherKind) {
+// The JSON comes from the network, and a crash here would repeat at every restart.
+TEST(Cluster, ToleratesMalformedJson) {
   Cluster cluster;
   cluster.apply(change(kAddLearner, kOne));
   EXPECT_FALSE(cluster.allows({.type = kAdd, .nodeId = 1}, R"({"isPromote":1})"));
@@ -228,7 +228,7 @@ TEST(Cluster, IsNotStoppedByWordsOfAnotherKind) {
   }
 }
 
-// As etcd 3.6 answers a GET of /members.
+// The response of etcd 3.6 to a GET of /members.
 TEST(Members, AreReadFromEtcd) {
   const auto members =
       membersIn(R"([{"id":10276657743932975437,"peerURLs":["http://localhost:2380"],)"
@@ -242,7 +242,7 @@ TEST(Members, AreReadFromEtcd) {
   EXPECT_EQ(*membersIn(toJson(*members)), *members);
 }
 
-TEST(Members, ThatAreNoneAreAnError) {
+TEST(Members, ParsingFailsUnlessTheJsonIsAnArray) {
   for (const char* text : {"", "{", "{}", "12"}) {
     EXPECT_EQ(membersIn(text).error(), std::errc::invalid_argument) << text;
   }

@@ -7,7 +7,7 @@
 namespace server {
 namespace {
 
-// Counts how often it may read.
+// Counts how often its read is released.
 struct Reader {
   Reads::Reader call() {
     return [this] { ++reads; };
@@ -27,9 +27,9 @@ TEST(Reads, WaitForWhatWasCommittedBefore) {
   EXPECT_EQ(one.reads, 1);
 }
 
-// The answer could be older than a write that the second reader has seen.
+// The read index could precede a write that the second reader has seen.
 // INV-SERVER-3, INV-THREE_PROCESSES-2
-TEST(Reads, DoNotTakeAnAnswerToAnEarlierQuestion) {
+TEST(Reads, DoNotShareARequestSentBeforeTheyBegan) {
   Reads reads(1);
   Reader one;
   Reader two;
@@ -46,8 +46,8 @@ TEST(Reads, DoNotTakeAnAnswerToAnEarlierQuestion) {
   EXPECT_EQ(two.reads, 1);
 }
 
-// An answer may take longer than we wait before we ask again.
-TEST(Reads, TakeAnyAnswerToTheirQuestion) {
+// A response may arrive after its request has been retried.
+TEST(Reads, AcceptAResponseToAnyAttempt) {
   Reads reads(1);
   Reader one;
   reads.add(one.call());
@@ -61,8 +61,8 @@ TEST(Reads, TakeAnyAnswerToTheirQuestion) {
   EXPECT_FALSE(reads.askAgain()) << "nobody waits";
 }
 
-// etcd#20418: an answer that was on its way through a pause.
-TEST(Reads, TakeNoAnswerToAQuestionOfOthers) {
+// etcd#20418: a response that was delayed by a pause.
+TEST(Reads, IgnoreALateResponseToAnEarlierBatch) {
   Reads reads(1);
   Reader one;
   Reader two;
@@ -77,8 +77,8 @@ TEST(Reads, TakeNoAnswerToAQuestionOfOthers) {
   EXPECT_EQ(two.reads, 0);
 }
 
-// Their clients have gone. Without a majority they would pile up.
-TEST(Reads, AreForgottenWhenNobodyAnswers) {
+// Their clients have timed out. Without a quorum, the reads would accumulate.
+TEST(Reads, AreDroppedAfterTheLastAttempt) {
   Reads reads(1);
   const auto waits = std::make_shared<bool>(true);
   reads.add([waits] {});
@@ -89,8 +89,8 @@ TEST(Reads, AreForgottenWhenNobodyAnswers) {
   EXPECT_EQ(waits.use_count(), 1);
 }
 
-// Both answers to a question that was asked twice may come.
-TEST(Reads, AreToldOnce) {
+// Both the original request and its retry may get a response.
+TEST(Reads, AreReleasedOnlyOnce) {
   Reads reads(1);
   Reader one;
   reads.add(one.call());
@@ -103,8 +103,8 @@ TEST(Reads, AreToldOnce) {
   EXPECT_EQ(one.reads, 1);
 }
 
-// The second outage is as long as the first.
-TEST(Reads, OfThoseWhoCameLaterWaitAsLong) {
+// A later read gets as many attempts as the first one.
+TEST(Reads, LaterBatchGetsAllItsAttempts) {
   Reads reads(1);
   Reader one;
   Reader two;
@@ -123,7 +123,7 @@ TEST(Reads, OfThoseWhoCameLaterWaitAsLong) {
   EXPECT_EQ(two.reads, 1);
 }
 
-TEST(Reads, OfTwoMembersHaveNamesOfTheirOwn) {
+TEST(Reads, RequestContextsDifferBetweenMembers) {
   Reads one(1);
   Reads two(2);
   one.add([] {});

@@ -7,7 +7,7 @@
 namespace server {
 namespace {
 
-// As etcd 3.4 writes it, without the numbers and times that nobody here reads.
+// A v2 store as etcd 3.4 writes it, without the indexes and times that we do not read.
 const char* const kTree = R"({"Root":{"Path":"/","Children":{
   "0":{"Path":"/0","Children":{
     "members":{"Children":{
@@ -35,12 +35,12 @@ TEST(StoreV2, HasTheMembersOfEtcd) {
   EXPECT_TRUE(cluster.isIdRemoved(7));
 }
 
-TEST(StoreV2, MayHoldNobody) {
+TEST(StoreV2, EmptyTreeHasNoMembers) {
   EXPECT_EQ(membersInStore(R"({"Root":{"Children":{}}})"),
             R"({"members":[],"removed":[]})");
 }
 
-TEST(StoreV2, LeavesOurOwnAlone) {
+TEST(StoreV2, LeavesTheNativeFormatUnchanged) {
   Cluster cluster;
   const std::string ours = cluster.save();
   EXPECT_EQ(membersInStore(ours), ours);

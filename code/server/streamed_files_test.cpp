@@ -1,4 +1,4 @@
-// States that go from file to file, between members that make snapshots themselves.
+// Streamed state files on members that take their own snapshots.
 #include <gtest/gtest.h>
 
 #include "fs/memory_disk.hpp"
@@ -9,7 +9,8 @@
 namespace server {
 namespace {
 
-// Its log names the snapshot at 20, which is being written; the one at 10 is on the disk.
+// The log has the snapshot at index 20, whose file is still being written. The file for
+// index 10 is on the disk.
 class StreamedFiles : public testing::Test {
  protected:
   StreamedFiles() {
@@ -26,7 +27,7 @@ class StreamedFiles : public testing::Test {
   StateFiles files_{disk_, log_, {}};
 };
 
-TEST_F(StreamedFiles, ALeadersStateDoesNotPushOutTheOnlyOneThatIsWritten) {
+TEST_F(StreamedFiles, ReceivingKeepsTheOnlyWrittenStateFile) {
   const raftpb::Snapshot newer{.data = "members", .metadata = {.index = 30, .term = 1}};
   ASSERT_TRUE(
       files_.receive({.term = 1, .snapshot = std::make_shared<raftpb::Snapshot>(newer)}));
@@ -34,7 +35,7 @@ TEST_F(StreamedFiles, ALeadersStateDoesNotPushOutTheOnlyOneThatIsWritten) {
   EXPECT_TRUE(older && *older);
 }
 
-TEST_F(StreamedFiles, ASnapshotWhoseFileIsGoneIsNotSentWithout) {
+TEST_F(StreamedFiles, OpeningADeletedStateFileFails) {
   EXPECT_EQ(files_.open({.index = 5, .term = 1}).error(),
             std::errc::no_such_file_or_directory);
 }

@@ -1,4 +1,4 @@
-// Three members, their disks, and a network that loses what is for somebody who is away.
+// Three members, their disks, and a network that drops messages to stopped members.
 #include <gtest/gtest.h>
 
 #include <map>
@@ -49,7 +49,7 @@ class ThreeMembers : public testing::Test {
     EXPECT_FALSE(node(1).propose(note));
     settle();
   }
-  // Everybody carries out Readies, until nobody has one.
+  // Processes Readies and delivers messages until no member has a Ready.
   void settle() {
     std::vector<Message> waiting;
     do {
@@ -90,7 +90,7 @@ TEST_F(ThreeMembers, AcknowledgeAnEntryOnceUnlessThatIsLost) {
   work(1);
   const std::vector<Message> appends = said;
   tell(appends, 3);
-  EXPECT_EQ(said.size(), 1U);  // and it is lost
+  EXPECT_EQ(said.size(), 1U);  // this acknowledgement is lost
   tell(appends, 2);
   tell(said, 1);
   tell(said, 3);
@@ -118,7 +118,7 @@ TEST_F(ThreeMembers, AgreeAfterAllHaveCrashed) {
 }
 
 // INV-RESTART-1
-TEST_F(ThreeMembers, WhoWasAwayForLongIsSentTheState) {
+TEST_F(ThreeMembers, LaggingMemberReceivesASnapshot) {
   crash(3);
   std::string all;
   for (int i = 0; i < 30; ++i) {
@@ -135,8 +135,8 @@ TEST_F(ThreeMembers, WhoWasAwayForLongIsSentTheState) {
       << "its own disk has the leader's snapshot";
 }
 
-// The last snapshot does not name it, and it takes no other.
-TEST_F(ThreeMembers, TakeAFourthOneThoughTheirLogHasNoBeginning) {
+// The last snapshot does not list the new member, which would therefore reject it.
+TEST_F(ThreeMembers, AddAMemberAfterLogCompaction) {
   using enum raftpb::ConfChangeType;
   for (const auto type : {ConfChangeAddLearnerNode, ConfChangeAddNode}) {
     const NodeId next = type == ConfChangeAddNode ? 5 : 4;
@@ -153,7 +153,7 @@ TEST_F(ThreeMembers, TakeAFourthOneThoughTheirLogHasNoBeginning) {
 
 // A leader of a later term sends an entry, and the power fails while it is written: the
 // entry may be there without the term.
-TEST_F(ThreeMembers, GoOnInWhateverTermAPowerCutLeaves) {
+TEST_F(ThreeMembers, TermIsNotBelowTheLastEntrysAfterAPowerCut) {
   for (std::size_t size = 0; size < 512; size += 8) {
     crash(2);
     start(2);
@@ -181,11 +181,11 @@ TEST_F(ThreeMembers, GoOnInWhateverTermAPowerCutLeaves) {
 }
 
 // INV-RESTART-2
-TEST_F(ThreeMembers, ComeBackWithTheMembersThatTheLogNames) {
+TEST_F(ThreeMembers, RestoreTheMembershipAfterARestart) {
   EXPECT_FALSE(node(1).proposeConfChange(raftpb::ConfChange{
       .type = raftpb::ConfChangeType::ConfChangeRemoveNode, .nodeId = 3}));
   settle();
-  for (int i = 0; i < 25; ++i) add("x");  // up to a snapshot, and behind it
+  for (int i = 0; i < 25; ++i) add("x");  // a snapshot, and entries after it
   for (const NodeId id : {1U, 2U}) {
     crash(id);
     start(id);
@@ -197,7 +197,7 @@ TEST_F(ThreeMembers, ComeBackWithTheMembersThatTheLogNames) {
   }
 }
 
-TEST_F(ThreeMembers, AreToldThatTheyWereRemovedIfTheyAreThere) {
+TEST_F(ThreeMembers, RunningMemberLearnsOfItsRemoval) {
   EXPECT_FALSE(node(1).proposeConfChange(raftpb::ConfChange{
       .type = raftpb::ConfChangeType::ConfChangeRemoveNode, .nodeId = 3}));
   settle();

@@ -1,4 +1,4 @@
-// A member asks the others who it is. Some are away, and not all know the same.
+// A member asks its peers for its identity while some are down or out of date.
 #include <gtest/gtest.h>
 
 #include <string>
@@ -9,7 +9,7 @@
 namespace server {
 namespace {
 
-// Somebody who says only who is a member.
+// A fake member that serves only /members.
 class Knows {
  public:
   explicit Knows(const std::vector<MemberInfo>& members, const char* clusterId = "7") {
@@ -35,8 +35,8 @@ const MemberInfo kOther = {
 const MemberInfo kWe = {.id = 9, .peerUrls = {"http://us"}};
 const rafthttp::Config kOurs = {.urls = kWe.peerUrls};
 
-// Whoever was away when we were added does not know us yet.
-TEST(WhoWeAre, KnowsWhoeverHasHeardOfUs) {
+// A peer that was down when this member was added does not know it yet.
+TEST(WhoWeAre, IdentityComesFromAnyPeerThatListsIt) {
   const Knows old({kOther});
   const Knows informed({kOther, kWe});
   const std::vector<MemberInfo> all = {kAway, old.member(), informed.member()};
@@ -46,7 +46,7 @@ TEST(WhoWeAre, KnowsWhoeverHasHeardOfUs) {
   EXPECT_EQ(askWhoWeAre({kAway}, kOurs).error(), rafthttp::Errc::Unreachable);
 }
 
-TEST(WhoWeAre, IsKnownToHaveBegunIfOneSaysSo) {
+TEST(WhoWeAre, OnePeerSufficesToProveAnEarlierStart) {
   MemberInfo begun = kWe;
   begun.clientUrls = {"http://us:2379"};
   const Knows old({kOther, kWe});
@@ -62,16 +62,16 @@ TEST(WhoWeAre, IsKnownToHaveBegunIfOneSaysSo) {
   EXPECT_TRUE(*isMemberBootstrapped({kAway, old.member(), voter.member()}, we, kOurs));
 }
 
-// It has just started, and has applied nothing.
-TEST(WhoWeAre, IsNotSaidByWhoeverKnowsOfNobody) {
+// The peer has just started and has applied nothing.
+TEST(WhoWeAre, EmptyMemberListIsNoEvidence) {
   const Knows started({});
   EXPECT_EQ(isMemberBootstrapped({started.member()}, {.id = 9, .clusterId = 7}, kOurs),
             base::Result<bool>(rafthttp::Errc::Unreachable));
 }
 
 #if STAGE >= SEAT
-// etcd gives whoever is added no name. A founder has one before it has begun.
-TEST(WhoWeAre, IsKnownToHaveBegunByItsNameIfItHasNoClients) {
+// In etcd, an added member has no name until it starts, but an initial member has one.
+TEST(WhoWeAre, NameProvesThatAnAddedMemberHasStarted) {
   MemberInfo named = kWe;
   named.name = "witness";
   const Knows etcd({named});
@@ -86,7 +86,7 @@ TEST(WhoWeAre, IsKnownToHaveBegunByItsNameIfItHasNoClients) {
 }
 #endif
 
-TEST(WhoWeAre, MayBeSaidInAnyOrder) {
+TEST(WhoWeAre, UrlsOfOneMemberNeedNotBeAdjacent) {
   const auto members = initialCluster("a=http://a:1,b=http://b:1,a=http://a:2", "token");
   ASSERT_TRUE(members);
   ASSERT_EQ(members->size(), 2U);

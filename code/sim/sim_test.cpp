@@ -1,5 +1,4 @@
-// The simulator's own tests: it has to notice what is wrong, and to say the same as a
-// conversation does.
+// Tests that the simulator detects violations, and behaves like a replayed scenario file.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -30,7 +29,7 @@ TEST(Simulation, TheSameSeedIsTheSameRun) {
   }
 }
 
-// What is on a node's disk, and how far it knows it to be committed.
+// Describes a node's log and commit index, and the terms of the entries on its disk.
 std::string described(const raft::MemoryStorage& disk, const raft::RawNode* raw) {
   std::string out = raw == nullptr ? "down" : toString(raw->raftLog());
   for (raft::Index i = disk.firstIndex(); i <= disk.lastIndex(); ++i) {
@@ -39,8 +38,8 @@ std::string described(const raft::MemoryStorage& disk, const raft::RawNode* raw)
   return out;
 }
 
-// A run is a conversation, and ends in the same logs.
-TEST(Simulation, AConversationDoesTheSame) {
+// Replaying a run as a scenario file produces the same logs.
+TEST(Simulation, ReplayedScenarioProducesTheSameLogs) {
   for (std::uint64_t seed = 1; seed <= base::rounds(60u); ++seed) {
     const sim::Shape shape = sim::sayable(sim::shapeOf(seed));
     std::string text;
@@ -66,8 +65,8 @@ TEST(Simulation, AConversationDoesTheSame) {
   }
 }
 
-// Node 3 has not applied yet that node 4 joins, and is sent a snapshot in which it has
-// left again. Joining then would be for ever.
+// Node 3 has not yet applied the addition of node 4 when it receives a snapshot in which
+// node 4 has been removed again. Applying the addition now would keep node 4 forever.
 TEST(Simulation, NoOldChangeIsMadeOnTopOfASnapshot) {
   Cluster cluster({.nodes = 4, .async = true});
   const auto settle = [&](const auto& until) {
@@ -104,9 +103,9 @@ TEST(Simulation, NoOldChangeIsMadeOnTopOfASnapshot) {
   EXPECT_EQ(cluster.judge().complaint(), "");
 }
 
-// Nodes 3 and 4 vote for node 2 in term 1, and for node 1 in term 2. Node 2 hears of the
-// first votes when node 1 has committed an entry: it leads a term that is over.
-TEST(Simulation, ALateLeaderOwesNothingOfLaterTerms) {
+// Nodes 3 and 4 vote for node 2 in term 1, and for node 1 in term 2. Node 2 receives its
+// votes after node 1 has committed an entry, and so becomes the leader of an old term.
+TEST(Simulation, ALateLeaderMayLackEntriesOfLaterTerms) {
   Cluster cluster({.nodes = 5, .voters = 5});
   const auto work = [&](raft::NodeId id) {
     while (cluster.carryOut({What::Deliver, id})) continue;
@@ -127,8 +126,8 @@ TEST(Simulation, ALateLeaderOwesNothingOfLaterTerms) {
 }
 
 #if STAGE >= RESTART
-// It has no words for half a write. What it could say can still be played.
-TEST(Simulation, AConversationEndsWithAPowerCut) {
+// A scenario file cannot express a torn write, but its earlier directives remain valid.
+TEST(Simulation, AScenarioFileEndsAtAPowerCut) {
   std::string text;
   sim::Scribe scribe({}, [&](const std::string& part) { text += part; });
   Cluster cluster({}, &scribe);
@@ -142,8 +141,8 @@ TEST(Simulation, AConversationEndsWithAPowerCut) {
 }
 
 #endif
-// Of two crashes, one has to lose power.
-TEST(Simulation, LeavesOutWhatDoesNotMatter) {
+// The failure needs both crashes, but only the second needs its power cut.
+TEST(Simulation, ShrinkRemovesIrrelevantEventsAndPowerCuts) {
   std::vector<Op> ops(100, Op{What::Tick, 1});
   ops[31] = {What::Crash, 2, 5};
   ops[77] = {What::Crash, 3, 6};
@@ -154,7 +153,7 @@ TEST(Simulation, LeavesOutWhatDoesNotMatter) {
   EXPECT_EQ(short_, (std::vector<Op>{{What::Crash, 2}, {What::Crash, 3, 6}}));
 }
 
-TEST(JudgeOfRuns, NoticesAVoteForTwo) {
+TEST(JudgeOfRuns, DetectsTwoVotesInOneTerm) {
   Judge judge(3);
   judge.sent({.type = MessageType::MsgVoteResp, .to = 1, .from = 3, .term = 2});
   judge.sent(
@@ -164,7 +163,7 @@ TEST(JudgeOfRuns, NoticesAVoteForTwo) {
   EXPECT_THAT(judge.complaint(), StartsWith("VO: "));
 }
 
-TEST(JudgeOfRuns, NoticesAnotherEntryApplied) {
+TEST(JudgeOfRuns, DetectsDifferentEntriesAppliedAtOneIndex) {
   Judge judge(2);
   judge.applied({.id = 1}, {.term = 1, .index = 11, .data = "a"});
   judge.applied({.id = 2}, {.term = 1, .index = 11, .data = "a"});
@@ -173,7 +172,7 @@ TEST(JudgeOfRuns, NoticesAnotherEntryApplied) {
   EXPECT_THAT(judge.complaint(), StartsWith("SM: "));
 }
 
-TEST(JudgeOfRuns, NoticesOtherMembers) {
+TEST(JudgeOfRuns, DetectsDifferentConfigurationsAtOneIndex) {
   const auto among = [](std::vector<raft::NodeId> voters) {
     const auto disk = std::make_shared<raft::MemoryStorage>();
     disk->setConfState({.voters = std::move(voters)});
@@ -189,7 +188,7 @@ TEST(JudgeOfRuns, NoticesOtherMembers) {
   EXPECT_THAT(judge.complaint(), StartsWith("SM: "));
 }
 
-TEST(JudgeOfRuns, NoticesAnOldAnswer) {
+TEST(JudgeOfRuns, DetectsAStaleRead) {
   Judge judge(1);
   judge.read(5, 5);
   EXPECT_EQ(judge.complaint(), "");

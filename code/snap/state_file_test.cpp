@@ -1,4 +1,4 @@
-// A state in a file of its own, and the power fails: after each step, in every way.
+// Snapshots with state files. Every possible power cut is simulated after each step.
 #include "snap/state_file.hpp"
 
 #include <gtest/gtest.h>
@@ -14,14 +14,14 @@ namespace {
 using fs::MemoryDisk;
 using raft::Index;
 
-constexpr std::uint64_t kSegment = 2048;  // a log's file, so that old ones can go
+constexpr std::uint64_t kSegment = 2048;  // bytes; small, so old segments get removed
 
 raftpb::Snapshot snapshotAt(Index index) {
   return {.data = base::text("before ", index),
           .metadata = {.confState = {.voters = {1}}, .index = index, .term = 1}};
 }
 
-// Two sectors, of which the second is written first, as a database may do it.
+// Returns a function that writes two sectors, the second one first, as a database may.
 WriteState writing(Index index) {
   return [index](fs::File& file) -> Error {
     if (const Error error = file.write(512, base::text("state ", index))) return error;
@@ -35,7 +35,7 @@ std::string stateIn(fs::Directory& disk, const raftpb::Snapshot& snapshot) {
   return *file ? *(*file)->read(512, 100) : "none";
 }
 
-// Entries one by one, and a snapshot after every fifth.
+// Saves entries one by one, and a snapshot with a state file after every fifth.
 void fillBeside(DiskStorage& storage, Index to) {
   for (Index i = 1; i <= to; ++i) {
     ASSERT_FALSE(
@@ -58,7 +58,7 @@ std::size_t states(const MemoryDisk& disk) {
       *disk.names(), [](const std::string& name) { return name.ends_with(".db"); }));
 }
 
-TEST(PowerCut, LeavesEachSnapshotItsState) {
+TEST(PowerCut, EverySnapshotKeepsItsStateFile) {
   MemoryDisk disk;
   auto storage = *DiskStorage::create(disk, "node 1", kSegment);
   std::size_t cuts = 0;
@@ -78,8 +78,8 @@ TEST(PowerCut, LeavesEachSnapshotItsState) {
   EXPECT_EQ(states(disk), 2U) << "old ones go";
 }
 
-// It replaces what a follower has, and no log could stand in for it.
-TEST(PowerCut, LeavesALeadersSnapshotItsState) {
+// A leader's snapshot replaces the follower's log, so the WAL cannot rebuild its state.
+TEST(PowerCut, LeadersSnapshotKeepsItsStateFile) {
   MemoryDisk disk;
   auto storage = *DiskStorage::create(disk, "node 1", kSegment);
   fillBeside(storage, 7);
@@ -109,8 +109,8 @@ class StateFile : public testing::Test {
   const std::string newest_ = "0000000000000001-000000000000000a.snap.db";
 };
 
-// Any one of them.
-TEST_F(StateFile, IsNotBelievedIfABitHasChanged) {
+// The checksum covers the whole state file.
+TEST_F(StateFile, CorruptFileCausesFallbackToTheOlderSnapshot) {
   ASSERT_FALSE((*disk_.open(newest_))->write(100, "t"));
   const Found found = reopened(disk_);
   EXPECT_EQ(found.snapshot, snapshotAt(5));
@@ -118,19 +118,19 @@ TEST_F(StateFile, IsNotBelievedIfABitHasChanged) {
   EXPECT_EQ(states(disk_), 2U) << "somebody may want to look at it";
 }
 
-TEST_F(StateFile, IsMissedIfItIsGone) {
+TEST_F(StateFile, MissingFileCausesFallbackToTheOlderSnapshot) {
   ASSERT_FALSE(disk_.remove(newest_));
   EXPECT_EQ(reopened(disk_).snapshot, snapshotAt(5));
 }
 
-TEST_F(StateFile, GoesIfNoSnapshotHasIt) {
+TEST_F(StateFile, IsRemovedIfItHasNoSnapshot) {
   ASSERT_FALSE(saveState(disk_, snapshotAt(12).metadata, writing(12)));
   EXPECT_EQ(states(disk_), 3U);
   EXPECT_EQ(reopened(disk_).snapshot, snapshotAt(10));
   EXPECT_EQ(states(disk_), 2U);
 }
 
-TEST(StateFiles, AreNotMissedByASnapshotWithoutOne) {
+TEST(StateFiles, SnapshotWithoutAStateFileLoads) {
   MemoryDisk disk;
   ASSERT_FALSE(Snapshotter(disk).saveSnap(snapshotAt(5)));
   const auto found = Snapshotter(disk).loadNewestAvailable({{.index = 5, .term = 1}});
@@ -138,7 +138,7 @@ TEST(StateFiles, AreNotMissedByASnapshotWithoutOne) {
   EXPECT_EQ(stateIn(disk, *found), "none");
 }
 
-TEST(StateFiles, ThatCanNotBeWrittenStopTheStorage) {
+TEST(StateFiles, FailedWriteMakesLaterSavesFail) {
   MemoryDisk disk;
   DiskStorage storage = *DiskStorage::create(disk, "node 1", kSegment);
   disk.failNextSync();

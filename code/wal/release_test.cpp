@@ -1,4 +1,4 @@
-// Which snapshots a log knows, and what is left of it when old files go.
+// Listing the snapshots that a WAL records, and removing old segments.
 #include <gtest/gtest.h>
 
 #include "fs/memory_disk.hpp"
@@ -17,7 +17,7 @@ Snapshot ownAt(Index index) {
   return {.index = index, .term = 1, .confState = {{.voters = {1}}}};
 }
 
-TEST(ValidSnapshots, AreThoseThatWereCommittedByTheEnd) {
+TEST(ValidSnapshots, IncludeOnlyCommittedSnapshots) {
   fs::MemoryDisk disk;
   Wal wal = *Wal::create(disk, "node 1", kOfFewEntries);
   const auto known = [&disk] {
@@ -36,8 +36,8 @@ TEST(ValidSnapshots, AreThoseThatWereCommittedByTheEnd) {
   EXPECT_EQ(known(), (std::vector<Index>{0, 2, 3}));
 }
 
-// They are read before anybody has mended the log.
-TEST(ValidSnapshots, AreFoundThoughTheEndIsTorn) {
+// At startup the snapshot records are read before the WAL is repaired.
+TEST(ValidSnapshots, AreFoundDespiteATornLastRecord) {
   fs::MemoryDisk disk;
   Wal wal = *Wal::create(disk, "node 1", kOfFewEntries);
   disk.afterEachChange([&] {
@@ -53,7 +53,7 @@ TEST(ValidSnapshots, AreFoundThoughTheEndIsTorn) {
 }
 
 // INV-WAL-1
-TEST(ReleaseTo, LeavesWhatIsReadFromThatIndexOn) {
+TEST(ReleaseTo, KeepsTheSegmentsNeededFromTheIndexOn) {
   fs::MemoryDisk disk;
   Wal wal = *Wal::create(disk, "node 1", kOfFewEntries);
   for (Index i = 1; i <= 200; ++i) {

@@ -15,7 +15,7 @@ using fs::MemoryDisk;
 using raft::entriesAt;
 using raftpb::HardState;
 
-constexpr std::uint64_t kSegment = 4096;  // a file's size, so that there are several
+constexpr std::uint64_t kSegment = 4096;  // bytes; small, to get several segments
 
 const std::string kFirst = "0000000000000000-0000000000000000.wal";
 
@@ -27,7 +27,7 @@ Contents read(MemoryDisk& disk, const Snapshot& from = {}) {
 }
 
 // INV-WAL-1
-TEST(Wal, GivesBackWhatWasSaved) {
+TEST(Wal, ReadsBackWhatWasSaved) {
   MemoryDisk disk;
   {
     Wal wal = *Wal::create(disk, "node 1", kSegment);
@@ -41,7 +41,7 @@ TEST(Wal, GivesBackWhatWasSaved) {
   EXPECT_EQ(contents.entries, entriesAt(1, {1, 1, 1, 1}));
 }
 
-// A voter that forgets may vote again. INV-WAL-1
+// A node that loses its vote could vote twice in one term. INV-WAL-1
 TEST(Wal, KeepsAVoteThatComesWithoutEntries) {
   MemoryDisk disk;
   Wal wal = *Wal::create(disk, "node 1", kSegment);
@@ -53,7 +53,7 @@ TEST(Wal, KeepsAVoteThatComesWithoutEntries) {
   }
 }
 
-TEST(Wal, KeepsALoneCommitIndexOnceItIsSynced) {
+TEST(Wal, CommitOnlyChangeIsDurableOnlyAfterSync) {
   MemoryDisk disk;
   Wal wal = *Wal::create(disk, "node 1", kSegment);
   ASSERT_FALSE(wal.save({.term = 1, .vote = 1}, entriesAt(1, {1})));
@@ -63,7 +63,7 @@ TEST(Wal, KeepsALoneCommitIndexOnceItIsSynced) {
   disk.powerCuts([](MemoryDisk& after) { EXPECT_EQ(read(after).state.commit, 1U); });
 }
 
-TEST(Wal, ReplacesWhatANewLeaderHasCut) {
+TEST(Wal, RepeatedIndexReplacesTheLogSuffix) {
   MemoryDisk disk;
   {
     Wal wal = *Wal::create(disk, "node 1", kSegment);
@@ -73,7 +73,7 @@ TEST(Wal, ReplacesWhatANewLeaderHasCut) {
   EXPECT_EQ(read(disk).entries, entriesAt(1, {1, 2, 2})) << "entry 4 went with the old 3";
 }
 
-TEST(Wal, GoesOnInAnotherFileAndWhereItEnded) {
+TEST(Wal, AppendsAcrossReopensAndSegments) {
   MemoryDisk disk;
   ASSERT_TRUE(Wal::create(disk, "node 1", kSegment));
   raftpb::Entries all;
@@ -89,7 +89,7 @@ TEST(Wal, GoesOnInAnotherFileAndWhereItEnded) {
   EXPECT_EQ(read(disk).entries, all);
 }
 
-TEST(Wal, BeginsNoFileForNothing) {
+TEST(Wal, EmptySaveStartsNoSegment) {
   fs::MemoryDisk disk;
   Wal wal = *Wal::create(disk, "node 1", kSegment);
   raftpb::Entries large = entriesAt(1, {1});
@@ -102,7 +102,7 @@ TEST(Wal, BeginsNoFileForNothing) {
   EXPECT_EQ(disk.names()->size(), files + 1);
 }
 
-TEST(Wal, IsReadFromASnapshotOn) {
+TEST(Wal, ReplaysFromTheRequestedSnapshot) {
   MemoryDisk disk;
   const Snapshot at = {.index = 200, .term = 1, .confState = {{.voters = {1}}}};
   {
@@ -122,7 +122,7 @@ TEST(Wal, IsReadFromASnapshotOn) {
   EXPECT_EQ(Wal::open(disk, {}, contents).error(), Errc::FileNotFound);
 }
 
-TEST(Wal, BelongsToOneOwner) {
+TEST(Wal, CannotBeOpenedOrCreatedTwice) {
   MemoryDisk disk;
   const Wal wal = *Wal::create(disk, "node 1", kSegment);
   Contents contents;
@@ -131,7 +131,7 @@ TEST(Wal, BelongsToOneOwner) {
 }
 
 // INV-WAL-1
-TEST(Wal, TakesNothingMoreOnceTheDiskHasFailed) {
+TEST(Wal, RejectsAllWritesAfterAFailedSync) {
   MemoryDisk disk;
   Wal wal = *Wal::create(disk, "node 1", kSegment);
   ASSERT_FALSE(wal.save({}, entriesAt(1, {1})));
@@ -141,7 +141,7 @@ TEST(Wal, TakesNothingMoreOnceTheDiskHasFailed) {
   EXPECT_EQ(wal.save({}, {}), std::errc::io_error);
 }
 
-// A disk that may have no room left: for more bytes, or for another file.
+// A disk that can run out of space, either for writes or for preallocating a file.
 class FullDisk final : public fs::Directory {
  public:
   Result<std::vector<std::string>> names() const override { return disk_.names(); }
@@ -188,7 +188,7 @@ class FullDisk final : public fs::Directory {
   MemoryDisk disk_;
 };
 
-TEST(Wal, SaysThatTheDiskIsFull) {
+TEST(Wal, ReportsAFullDisk) {
   FullDisk disk;
   Wal wal = *Wal::create(disk, "node 1", kSegment);
   disk.isFull = true;
@@ -197,8 +197,8 @@ TEST(Wal, SaysThatTheDiskIsFull) {
   EXPECT_EQ(wal.save({}, entriesAt(2, {1})), std::errc::no_space_on_device);
 }
 
-// What it would take then, it would write into a file that nobody finds.
-TEST(Wal, TakesNothingMoreOnceItCouldNotBeginAFile) {
+// Otherwise later records would go into the temporary file, which recovery never reads.
+TEST(Wal, RejectsAllWritesAfterFailingToStartASegment) {
   FullDisk disk;
   Wal wal = *Wal::create(disk, "node 1", kSegment);
   disk.hasRoomForFiles = false;
@@ -210,7 +210,7 @@ TEST(Wal, TakesNothingMoreOnceItCouldNotBeginAFile) {
   EXPECT_EQ(wal.save({}, entriesAt(index + 1, {1})), std::errc::no_space_on_device);
 }
 
-TEST(Wal, RefusesFilesOfAnotherNode) {
+TEST(Wal, RejectsConflictingMetadata) {
   MemoryDisk disk;
   ASSERT_TRUE(Wal::create(disk, "node 1", kSegment));
   {
@@ -227,7 +227,7 @@ TEST(Wal, RefusesFilesOfAnotherNode) {
 }
 
 // etcd#22442. INV-WAL-1
-TEST(Wal, ForgetsWhatFollowedOnAnEntryBeforeTheSnapshot) {
+TEST(Wal, OverwriteAtTheSnapshotIndexDropsLaterEntries) {
   MemoryDisk disk;
   {
     Wal wal = *Wal::create(disk, "node 1", kSegment);
@@ -238,7 +238,7 @@ TEST(Wal, ForgetsWhatFollowedOnAnEntryBeforeTheSnapshot) {
   EXPECT_EQ(read(disk, {.index = 2, .term = 2}).entries, raftpb::Entries());
 }
 
-TEST(Wal, BeginsAnewAfterALeadersSnapshot) {
+TEST(Wal, LeadersSnapshotDiscardsTheOldEntries) {
   MemoryDisk disk;
   {
     Wal wal = *Wal::create(disk, "node 1", kSegment);
@@ -250,9 +250,9 @@ TEST(Wal, BeginsAnewAfterALeadersSnapshot) {
   EXPECT_EQ(contents.state.commit, 2U) << "what a snapshot holds is committed";
 }
 
-// A file is found by the index in its name, and a follower may be elected, or take its
-// time, long before it has another entry.
-TEST(Wal, NamesAFileAfterTheLeadersSnapshotThoughItWasOpenedAnew) {
+// Recovery finds a segment by the index in its name. After a leader's snapshot, elections
+// can fill a segment with hard states before the node receives another entry.
+TEST(Wal, SegmentNameFollowsTheLeadersSnapshotAfterReopen) {
   MemoryDisk disk;
   const Snapshot leaders = {.index = 100, .term = 2};
   {
@@ -271,8 +271,8 @@ TEST(Wal, NamesAFileAfterTheLeadersSnapshotThoughItWasOpenedAnew) {
   EXPECT_EQ(read(disk, leaders).state.commit, 100U);
 }
 
-// A snapshot of our own is of entries that were applied a while ago.
-TEST(Wal, NamesAFileAfterItsFirstEntryThoughASnapshotIsOlder) {
+// A local snapshot covers only applied entries, so it can be behind the last entry.
+TEST(Wal, OlderSnapshotDoesNotLowerTheNextSegmentsIndex) {
   MemoryDisk disk;
   Wal wal = *Wal::create(disk, "node 1", kSegment);
   ASSERT_FALSE(wal.save({.term = 1}, entriesAt(1, {1, 1, 1, 1})));
@@ -282,7 +282,7 @@ TEST(Wal, NamesAFileAfterItsFirstEntryThoughASnapshotIsOlder) {
   EXPECT_EQ(disk.names()->at(1), nameOf({.number = 1, .index = 5}));
 }
 
-// Once the files before are gone, nothing else tells whom the node has voted for.
+// Once the earlier segments are removed, no other record holds the node's vote.
 TEST(Wal, BeginsEachFileWithTheLastHardState) {
   const HardState vote = {.term = 3, .vote = 2, .commit = 1};
   for (const bool isOpenedAnew : {false, true}) {
@@ -309,7 +309,7 @@ TEST(Wal, BeginsEachFileWithTheLastHardState) {
   }
 }
 
-TEST(Wal, IsFoundThoughALaterFileBeginsAtAnEarlierEntry) {
+TEST(Wal, OpensWhenALaterSegmentStartsAtALowerIndex) {
   MemoryDisk disk;
   const Snapshot at = {.index = 95, .term = 2};
   {
@@ -318,7 +318,7 @@ TEST(Wal, IsFoundThoughALaterFileBeginsAtAnEarlierEntry) {
     raftpb::Entries large = entriesAt(91, {2});
     large.front().data = std::string(2 * kSegment, 'x');
     ASSERT_FALSE(wal.save({}, large));
-    ASSERT_FALSE(wal.save({}, entriesAt(92, {2})));  // the last one in that file
+    ASSERT_FALSE(wal.save({}, entriesAt(92, {2})));  // last entry of the segment
     ASSERT_FALSE(wal.save({}, entriesAt(93, {2, 2, 2, 3})));
     ASSERT_FALSE(wal.saveSnapshot(at));
   }
@@ -332,7 +332,7 @@ TEST(Wal, SyncsTheNameOfAFileThatAnotherProcessMade) {
   ASSERT_TRUE(Wal::create(disk, "node 1", kSegment));
   ASSERT_FALSE(disk.rename(kFirst, "0.tmp"));
   ASSERT_FALSE(disk.sync());
-  ASSERT_FALSE(disk.rename("0.tmp", kFirst));  // and there that process was killed
+  ASSERT_FALSE(disk.rename("0.tmp", kFirst));  // the process dies before syncing
   Contents contents;
   Wal wal = *Wal::open(disk, {}, contents, kSegment);
   ASSERT_FALSE(wal.save({}, entriesAt(1, {1})));

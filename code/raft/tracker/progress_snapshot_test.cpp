@@ -1,4 +1,4 @@
-// A follower that waits for a snapshot, as its leader sees it.
+// Tests of the leader's Progress for a follower that waits for a snapshot.
 #include <gtest/gtest.h>
 
 #include "raft/tracker/progress.hpp"
@@ -6,7 +6,7 @@
 namespace raft::tracker {
 namespace {
 
-// What it has is known up to 1; a snapshot that ends at 10 is on its way.
+// Returns a Progress with match index 1 and a pending snapshot at index 10.
 Progress waiting() {
   Progress progress(5, Inflights(256), false);
   progress.maybeUpdate(1);
@@ -15,7 +15,7 @@ Progress waiting() {
 }
 
 // etcd: TestProgressString, TestProgressBecomeSnapshot, TestProgressIsPaused.
-TEST(ProgressSnapshot, WaitsWhateverHappens) {
+TEST(ProgressSnapshot, StaysPausedWhileTheSnapshotIsPending) {
   Progress progress = waiting();
   EXPECT_EQ(toString(progress),
             "StateSnapshot match=1 next=11 paused pendingSnap=10 inactive");
@@ -36,8 +36,8 @@ TEST(ProgressSnapshot, IsProbedAfterTheSnapshotOrAfterTheMatch) {
   EXPECT_EQ(toString(failed), "StateProbe match=1 next=2 inactive");
 }
 
-// A newer state than the one that was sent: from there on.
-TEST(ProgressSnapshot, GoesOnAfterWhatTheFollowerHas) {
+// The follower acknowledges a newer index than the snapshot's; replication resumes there.
+TEST(ProgressSnapshot, ResumesAfterTheAcknowledgedIndex) {
   Progress progress = waiting();
   EXPECT_TRUE(progress.maybeUpdate(14));
   progress.becomeProbe();
@@ -45,7 +45,7 @@ TEST(ProgressSnapshot, GoesOnAfterWhatTheFollowerHas) {
   EXPECT_EQ(toString(progress), "StateReplicate match=14 next=15 inactive");
 }
 
-TEST(ProgressSnapshotDeathTest, GetsNoEntries) {
+TEST(ProgressSnapshotDeathTest, SendingEntriesAborts) {
   Progress progress = waiting();
   EXPECT_DEATH(progress.sentEntries(1, 1), "waits for a snapshot");
 }
