@@ -69,7 +69,7 @@ bool wasPurged(const std::vector<SnapshotFile>& files, const LogScan& log) {
   for (const SnapshotFile& file : files) {
     if (file.isSetAside && !log.snapshots.contains(file.index)) continue;
     if (file.index < newestCommittedSnapshot(log)) return false;
-    if (file.index == newestCommittedSnapshot(log)) ++kept;
+    if (file.index == newestCommittedSnapshot(log)) kept = 1;  // it may have two files
   }
   const std::size_t written = log.wasReleased ? snap::kKept : log.snapshots.size();
   return kept < std::min(written, snap::kKept);

@@ -183,6 +183,13 @@ TEST_F(Recovery, OldBrokenSnapshotDoesNotHideThatTheLogLostItsEnd) {
   EXPECT_THAT(refusal(), HasSubstr("5a.snap"));
 }
 
+// The leader sends a snapshot again if a crash interrupted its first installation.
+TEST_F(Recovery, BrokenCopyOfTheNewestSnapshotDoesNotHideThatTheLogLostItsEnd) {
+  writeLogThatLostAPurge();
+  ASSERT_TRUE(disk_.create(wal::hex(1) + "-" + wal::hex(4) + ".snap.broken"));
+  EXPECT_THAT(refusal(), HasSubstr("5a.snap"));
+}
+
 TEST_F(Recovery, RefusesALogThatLostTheCommitOfASnapshotAfterAPurge) {
   writeLogThatLostAPurge();
   {  // Closes the log again.
