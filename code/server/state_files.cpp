@@ -7,6 +7,7 @@
 #include "base/text.hpp"
 #include "csp/timer.hpp"
 #include "rafthttp/error.hpp"
+#include "server/recovery.hpp"
 #include "snap/state_file.hpp"
 
 namespace server {
@@ -116,14 +117,25 @@ Result<std::unique_ptr<ArrivingState>> StateFiles::receive(const raftpb::Message
       std::make_unique<Arriving>(*this, m, *std::move(file)));
 }
 
+// The receiver computes its checksum from the bytes that arrive, so it would accept a
+// file that was damaged on this member's disk.
 Result<fs::FilePtr> StateFiles::open(const raftpb::SnapshotMetadata& snapshot) {
-#if STAGE >= DATABASE_FILE
+  const bool isIntact = !isDamaged(directory_, snapshot);
   Result<fs::FilePtr> state = snap::openState(directory_, snapshot);
-  if (!makesItsOwn_ || !state || *state) return state;
-  return std::make_error_code(std::errc::no_such_file_or_directory);
-#else
-  return snap::openState(directory_, snapshot);
+  if (state && *state && !isIntact) {
+    logger_(raft::Level::Failure,
+            base::text("not sending the snapshot at entry ", snapshot.index,
+                       " because its checksum is wrong; check the disk, and restart this "
+                       "member so that it sets the snapshot aside"));
+    (void)csp::after(kPause).recv();
+    return make_error_code(snap::Errc::CrcMismatch);
+  }
+#if STAGE >= DATABASE_FILE
+  if (makesItsOwn_ && state && !*state) {
+    return std::make_error_code(std::errc::no_such_file_or_directory);
+  }
 #endif
+  return state;
 }
 
 // Raft would ignore a stale snapshot, and its file would never be removed.
