@@ -5,7 +5,6 @@
 #include <cstddef>
 #include <string_view>
 #include <system_error>
-#include <tuple>
 #include <utility>
 
 #include "base/text.hpp"
@@ -272,15 +271,6 @@ Error recover(fs::Directory& directory, raft::NodeId id, std::uint64_t segmentSi
     if (const Error error = setAside(directory, name)) return error;
   }
   return {};
-}
-
-bool isDamaged(fs::Directory& directory, const raftpb::SnapshotMetadata& snapshot) {
-  DryRunDirectory dryRun(directory);
-  std::ignore =
-      snap::Snapshotter(dryRun).loadNewestAvailable({{snapshot.index, snapshot.term}});
-  const std::string name =
-      text(wal::hex(snapshot.term), "-", wal::hex(snapshot.index), snap::kEnd);
-  return std::ranges::count(dryRun.renamed, name) > 0;
 }
 
 std::string describe(const Damage& damage, const std::string& path) {

@@ -18,7 +18,6 @@
 
 #include "fs/directory.hpp"
 #include "raft/logger.hpp"
-#include "raftpb/snapshot.hpp"
 #include "server/log_scan.hpp"
 
 namespace server {
@@ -43,10 +42,6 @@ base::Result<Diagnosis> diagnose(fs::Directory& directory, raft::NodeId id,
 /// damage's Error and changes nothing; call diagnose for the details.
 base::Error recover(fs::Directory& directory, raft::NodeId id, std::uint64_t segmentSize,
                     const raft::Logger& logger);
-
-/// Returns true if the snapshot's file exists, but that file or its state file fails its
-/// checksum. Changes nothing.
-bool isDamaged(fs::Directory& directory, const raftpb::SnapshotMetadata& snapshot);
 
 /// Returns "PATH/FILE at offset N: REASON", where `path` is the name of the directory.
 std::string describe(const Damage& damage, const std::string& path);

@@ -7,7 +7,7 @@
 #include "base/text.hpp"
 #include "csp/timer.hpp"
 #include "rafthttp/error.hpp"
-#include "server/recovery.hpp"
+#include "snap/snapshotter.hpp"
 #include "snap/state_file.hpp"
 
 namespace server {
@@ -120,22 +120,21 @@ Result<std::unique_ptr<ArrivingState>> StateFiles::receive(const raftpb::Message
 // The receiver computes its checksum from the bytes that arrive, so it would accept a
 // file that was damaged on this member's disk.
 Result<fs::FilePtr> StateFiles::open(const raftpb::SnapshotMetadata& snapshot) {
-  const bool isIntact = !isDamaged(directory_, snapshot);
+  const Error error = snap::Snapshotter(directory_).verify(snapshot);
   Result<fs::FilePtr> state = snap::openState(directory_, snapshot);
-  if (state && *state && !isIntact) {
-    logger_(raft::Level::Failure,
-            base::text("not sending the snapshot at entry ", snapshot.index,
-                       " because its checksum is wrong; check the disk, and restart this "
-                       "member so that it sets the snapshot aside"));
-    (void)csp::after(kPause).recv();
-    return make_error_code(snap::Errc::CrcMismatch);
-  }
 #if STAGE >= DATABASE_FILE
   if (makesItsOwn_ && state && !*state) {
     return std::make_error_code(std::errc::no_such_file_or_directory);
   }
 #endif
-  return state;
+  if (!state || !*state) return state;
+  if (!error || error == std::errc::no_such_file_or_directory) return state;
+  if (error == std::errc::device_or_resource_busy) return error;  // another transfer
+  logger_(raft::Level::Failure,
+          base::text("not sending the snapshot at entry ", snapshot.index, ": ",
+                     error.message(), "; check the disk, and restart this member"));
+  (void)csp::after(kPause).recv();
+  return error;
 }
 
 // Raft would ignore a stale snapshot, and its file would never be removed.

@@ -168,9 +168,8 @@ TEST_F(LeadersDatabase, IsNotSentOnAfterItWasDamagedOnDisk) {
   const raftpb::Snapshot snapshot = *snapshotAt(20).snapshot;
   ASSERT_FALSE(arrive(20, databaseOf(3)));
   ASSERT_FALSE(snap::Snapshotter(disk_).saveSnap(snapshot));
-  const fs::FilePtr file = *files_.open(snapshot.metadata);
   const std::vector<std::string> names = *disk_.names();
-  ASSERT_FALSE(file->write(kPage, "y"));
+  ASSERT_FALSE((*files_.open(snapshot.metadata))->write(kPage, "y"));
   EXPECT_EQ(files_.open(snapshot.metadata).error(), snap::Errc::CrcMismatch);
   ASSERT_EQ(lines_.size(), 1U);
   EXPECT_NE(lines_.front().find("at entry 20"), std::string::npos);

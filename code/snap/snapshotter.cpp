@@ -92,6 +92,12 @@ Result<raftpb::Snapshot> Snapshotter::loadNewestAvailable(
   return make_error_code(Errc::NoSnapshot);
 }
 
+#if STAGE >= SEAT
+Error Snapshotter::verify(const raftpb::SnapshotMetadata& at) {
+  return loadSnap(base::text(wal::hex(at.term), "-", wal::hex(at.index), kEnd)).error();
+}
+
+#endif
 Result<raftpb::Snapshot> Snapshotter::loadSnap(const std::string& name) {
   const Result<fs::FilePtr> file = directory_->open(name);
   if (!file) return file.error();

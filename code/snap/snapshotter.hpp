@@ -46,6 +46,11 @@ class Snapshotter {
   /// Removes all but the newest `keep` snapshots.
   /// @return the index of the oldest remaining snapshot, or 0 if fewer than `keep` exist
   Result<raft::Index> purge(std::size_t keep);
+#if STAGE >= SEAT
+
+  /// Verifies the checksums of one snapshot and of its state file, and changes nothing.
+  Error verify(const raftpb::SnapshotMetadata& at);
+#endif
 
  private:
   Result<std::vector<std::string>> snapNames(std::string_view end) const;
