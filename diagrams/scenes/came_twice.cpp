@@ -1,5 +1,5 @@
-// Ada's put takes too long, and she sends it again. Meanwhile Bob has written. Both speak
-// gRPC to a real server; this program decides when their entries are applied.
+// Ada's put exceeds its deadline, Bob writes the same key, and Ada retries. Both clients
+// call a real gRPC server; this program decides when their requests are applied.
 #include <string>
 
 #include "apply/apply.hpp"
@@ -16,9 +16,9 @@ using base::text;
 
 class Play {
  public:
-  // A slow one is applied when its client has given up.
+  // If `isSlow` is set, the put is applied only after the client's deadline has passed.
   void put(const std::string& who, const char* value, bool isSlow = false) {
-    strips_.send(who, "member", text("put owner ", value));
+    strips_.send(who, "member", text("Put owner=", value));
     const std::string request =
         pb::marshal(pb::PutRequest{.key = "owner", .value = value});
     grpc::Reply reply;
@@ -31,7 +31,8 @@ class Play {
     if (isSlow) told(who, client, reply);
     apply::applyRequest(state_, *pb::unmarshal<pb::PutRequest>(call->request().message));
     const mvcc::KeyValue now = state_.kv.range({.key = "owner"})->front();
-    strips_.note("member", text("revision ", now.modRevision, ": ", now.value.view()));
+    strips_.note("member",
+                 text("revision ", now.modRevision, ": owner=", now.value.view()));
     call->answer({});
     if (!isSlow) told(who, client, reply);
   }
@@ -50,7 +51,7 @@ class Play {
       "http://127.0.0.1:0",
       {.call = [this](grpc::CallPtr call) { calls_.send(std::move(call)); }, .http = {}},
       std::shared_ptr<grpc::Totals>(new grpc::Totals{.limits = {}}));
-  scenes::Strips strips_{"One put, sent twice",
+  scenes::Strips strips_{"A put exceeds its deadline, and the client retries",
                          {{"ada", "Ada"}, {"member", "member"}, {"bob", "Bob"}}};
 };
 

@@ -1,4 +1,5 @@
-// A member of which the power fails, and what its application is told before and after.
+// A member crashes and restarts. The scene shows what the application receives before and
+// after the crash.
 #include <algorithm>
 #include <string>
 
@@ -13,11 +14,12 @@ namespace {
 using base::text;
 
 std::string inOneLine(std::string lines) {
+  if (lines.ends_with('\n')) lines.pop_back();
   std::ranges::replace(lines, '\n', ' ');
   return lines;
 }
 
-// Notes, and a word about everything that is done with them.
+// Wraps the application `Notes`, and draws each call to it.
 class Told final : public server::Application {
  public:
   explicit Told(scenes::Strips& play) : play_(play) {}
@@ -25,7 +27,7 @@ class Told final : public server::Application {
   void apply(const raftpb::Entry& entry) override {
     notes.apply(entry);
     play_.send("raft", "application",
-               text("apply ", entry.index, ": ", entry.data.view()));
+               text("apply entry ", entry.index, ": ", entry.data.view()));
   }
   std::string save() const override {
     play_.send("application", "disk", text("snapshot: ", inOneLine(notes.save())));
@@ -42,7 +44,7 @@ class Told final : public server::Application {
   scenes::Strips& play_;
 };
 
-// From a start to a crash.
+// One run of the member, from its start to its crash.
 class Life {
  public:
   Life(scenes::Strips& play, fs::MemoryDisk& disk)
@@ -55,7 +57,7 @@ class Life {
       node_.bootstrap({{.id = 1}});
     } else {
       const raft::Index last = member_.config().storage->lastIndex();
-      play.send("disk", "raft", text("the log, up to ", last));
+      play.send("disk", "raft", text("WAL entries up to ", last));
     }
     work();
     (void)node_.campaign();
@@ -66,7 +68,7 @@ class Life {
     work();
   }
   void sayWhatItHas() {
-    play_.note("application", text("has: ", inOneLine(application_.notes.save())));
+    play_.note("application", text("list = ", inOneLine(application_.notes.save())));
   }
 
  private:
@@ -74,7 +76,8 @@ class Life {
     if (!node_.hasReady()) return;
     for (const raftpb::Entry& entry : node_.readyWithoutAccept().entries) {
       if (entry.data.empty() || entry.type != raftpb::EntryType::EntryNormal) continue;
-      play_.send("raft", "disk", text("write ", entry.index, ": ", entry.data.view()));
+      play_.send("raft", "disk",
+                 text("write entry ", entry.index, ": ", entry.data.view()));
     }
     (void)carryOut(node_, member_, [](const raftpb::Message&) {});
   }
@@ -89,7 +92,7 @@ class Life {
 
 int main() {
   scenes::Strips play(
-      "A member comes back",
+      "A member recovers from its snapshot and its WAL",
       {{"raft", "Raft"}, {"application", "application"}, {"disk", "disk"}});
   fs::MemoryDisk disk;
   {

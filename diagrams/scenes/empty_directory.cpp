@@ -1,5 +1,5 @@
-// Three members, of which one comes back with an empty directory and its old name. It
-// votes for somebody who lacks an entry that it had acknowledged.
+// One of three members restarts with an empty data directory and its old member ID. The
+// member then votes for a candidate that lacks an entry that the member had acknowledged.
 #include <deque>
 #include <map>
 #include <optional>
@@ -15,7 +15,7 @@ namespace {
 
 using raft::NodeId;
 
-// Members whose messages arrive in order, or are lost.
+// Three members whose messages either arrive in order or are lost.
 class Three {
  public:
   explicit Three(scenes::Strips& play) : play_(play) {
@@ -54,7 +54,7 @@ class Three {
     work(id);
   }
 
-  // All that is under way, and the answers. What goes to `lost` does not arrive.
+  // Delivers all messages in flight and their responses, but drops those for node `lost`.
   void deliver(NodeId lost = raft::kNone) {
     while (!letters_.empty()) {
       const auto [m, letter] = letters_.front();
@@ -96,7 +96,7 @@ class Three {
     if (leads) leader_ = id;
     (void)carryOut(*at(id).node, *at(id).member, [this](const raftpb::Message& m) {
       const bool isNews = m.type == raftpb::MessageType::MsgApp && m.entries.empty();
-      if (isDrawn_ && isNews) return;  // of what is committed: the picture is long enough
+      if (isDrawn_ && isNews) return;  // omits commit updates to shorten the picture
       Sent sent{.message = m, .letter = {}};
       if (isDrawn_) {
         sent.letter =
@@ -116,25 +116,25 @@ class Three {
 }  // namespace
 
 int main() {
-  scenes::Strips play("A member comes back with an empty directory",
+  scenes::Strips play("A member restarts with an empty data directory",
                       {{"1", "node 1", "leader"},
                        {"2", "node 2", "follower"},
                        {"3", "node 3", "follower"}});
   Three three(play);
-  play.note("1", "a client writes: blue");
+  play.note("1", "proposes blue as entry 5");
   three.propose(1, "blue");
   three.deliver(3);
-  play.note("1", "the client is told: done");
+  play.note("1", "reports success to the client");
   three.drawLog(1);
   three.drawLog(2);
   three.crash(2);
   three.comeBackWithNothing(2);
-  play.note("2", "an empty directory, and its old name");
+  play.note("2", "empty data directory, same member ID");
   three.crash(1);
   three.campaign(3);
   three.deliver();
   three.drawLog(3);
   three.drawLog(2);
-  play.note("3", "entry 5 is another one: blue is gone");
+  play.note("3", "commits a different entry 5; blue is lost");
   play.print();
 }

@@ -1,5 +1,5 @@
-// A follower writes down a leader's snapshot. After each step: what would a power cut
-// leave?
+// A follower saves a snapshot from the leader. After each step, the scene shows what a
+// restart would find after a power cut.
 #include <set>
 #include <string>
 
@@ -16,7 +16,7 @@ using fs::MemoryDisk;
 
 constexpr std::uint64_t kSmall = 8192;
 
-// What a node comes back with, in every way that the disk allows.
+// Describes what recovery finds in each of the possible crash states of the disk.
 std::string left(const MemoryDisk& disk) {
   std::set<std::string> all;
   disk.powerCuts([&](MemoryDisk& after) {
@@ -35,7 +35,7 @@ std::string left(const MemoryDisk& disk) {
 }  // namespace
 
 int main() {
-  scenes::Strips play("A leader's snapshot is written down, and then it counts",
+  scenes::Strips play("A follower saves the leader's snapshot",
                       {{"leader", "leader"}, {"follower", "follower"}, {"disk", "disk"}});
   MemoryDisk disk;
   {
@@ -44,28 +44,28 @@ int main() {
                    raft::entriesAt(1, {1, 1, 1, 1, 1}));
   }
   const raftpb::Snapshot snapshot = {
-      .data = "the state at 90",
+      .data = "snapshot 90",
       .metadata = {.confState = {.voters = {1, 2, 3}}, .index = 90, .term = 1}};
 
   play.note("disk", left(disk));
-  play.send("leader", "follower", "MsgSnap: the state at 90");
-  play.send("follower", "disk", "the snapshot's file");
+  play.send("leader", "follower", "MsgSnap, index 90");
+  play.send("follower", "disk", "snapshot file");
   (void)snap::Snapshotter(disk).saveSnap(snapshot);
   play.note("disk", left(disk));
 
   wal::Contents contents;
   wal::Wal log = *wal::Wal::open(disk, {}, contents, kSmall);
-  play.send("follower", "disk", "in the log: there is a snapshot at 90");
+  play.send("follower", "disk", "WAL record: snapshot 90");
   (void)log.saveSnapshot({90, 1, snapshot.metadata.confState});
   play.note("disk", left(disk));
 
-  play.send("follower", "disk", "in the log: committed up to 90");
+  play.send("follower", "disk", "WAL record: commit 90");
   (void)log.save({.term = 1, .vote = 1, .commit = 90}, {});
   play.note("disk", left(disk));
 
-  play.send("follower", "disk", "sync");
+  play.send("follower", "disk", "fsync");
   (void)log.sync();
   play.note("disk", left(disk));
-  play.send("follower", "leader", "MsgAppResp: I have 90");
+  play.send("follower", "leader", "MsgAppResp, index 90");
   play.print();
 }

@@ -1,4 +1,5 @@
-// Two keys change, and a reader asks what they were. Then the past is compacted.
+// Two keys change, and a reader requests them at earlier revisions, before and after a
+// compaction.
 #include <string>
 
 #include "base/text.hpp"
@@ -19,23 +20,24 @@ class Play {
     strips_.note(key, text("revision ", store_.currentRev(), ": deleted"));
   }
   void ask(const std::string& key, std::int64_t atRev) {
-    strips_.send("reader", key, text("what were you at ", atRev, "?"));
+    strips_.send("reader", key, text("read at revision ", atRev));
     const auto found = store_.range({.key = key}, atRev);
     if (!found) return strips_.send(key, "reader", found.error().message());
     const bool isThere = !found->empty();
     strips_.send(key, "reader",
-                 isThere ? std::string(found->front().value) : "I was not there");
+                 isThere ? std::string(found->front().value) : "key not found");
   }
   void compact(std::int64_t atRev) {
     (void)store_.compact(atRev);
-    strips_.note("reader", text("compact ", atRev));
+    strips_.note("reader", text("compacts at revision ", atRev));
   }
   void print() const { strips_.print(); }
 
  private:
   mvcc::Store store_;
-  scenes::Strips strips_{"Two keys, and what they were",
-                         {{"colour", "colour"}, {"reader", "reader"}, {"size", "size"}}};
+  scenes::Strips strips_{
+      "Reads at past revisions, before and after a compaction",
+      {{"colour", "key: colour"}, {"reader", "reader"}, {"size", "key: size"}}};
 };
 
 }  // namespace

@@ -1,5 +1,5 @@
-// Three clients watch one key of a real store, with room for two events each. Ada reads
-// at once, Bob late, and Cy when the store has been compacted.
+// Three clients watch one key of a real store, and each outbox holds two events. Ada
+// reads at once, Bob reads late, and Cy reads only after a compaction.
 #include <string>
 
 #include "base/text.hpp"
@@ -26,21 +26,22 @@ class Play {
     const std::int64_t revision = kv_.put("a", "");
     watchable_.notify(kv_);
     const std::size_t more = watchable_.census().unsynced - before;
-    strips_.note("store", text("revision ", revision,
-                               more > 0 ? text(": ", more, " have no room") : ""));
+    strips_.note("store", text("writes revision ", revision,
+                               more > 0 ? text("; ", more, " buffers are full") : ""));
     read(1, "ada");
   }
   void compact() {
     (void)kv_.compact(kv_.currentRev());
-    strips_.note("store", text("compacted at ", kv_.compactRev()));
+    strips_.note("store", text("compacts at revision ", kv_.compactRev()));
   }
   void read(watch::StreamId id, const char* who) {
     do {
       for (const pb::WatchResponse& each : watchable_.take(kv_, id)) {
         std::string said =
-            each.canceled ? text("all before ", each.compactRevision, " is gone") : "";
+            each.canceled ? text("cancelled: compacted at ", each.compactRevision) : "";
+        const char* noun = each.events.size() == 1 ? "revision " : "revisions ";
         for (const pb::Event& event : each.events) {
-          said += text(said.empty() ? "" : " and ", event.kv.modRevision);
+          said += text(said.empty() ? noun : " and ", event.kv.modRevision);
         }
         strips_.send("store", who, said);
       }
@@ -52,7 +53,7 @@ class Play {
   mvcc::Store kv_;
   watch::WatchableStore watchable_;
   scenes::Strips strips_{
-      "Three watchers",
+      "One fast watcher and two slow watchers",
       {{"ada", "Ada"}, {"store", "member"}, {"bob", "Bob"}, {"cy", "Cy"}}};
 };
 

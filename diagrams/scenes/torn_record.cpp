@@ -1,5 +1,5 @@
-// A node writes its log, and the power fails in the middle of an entry. Then a bit of an
-// old entry changes.
+// A node appends to its WAL, and the power fails in the middle of an entry. Then one bit
+// of an earlier entry flips.
 #include <string>
 
 #include "base/text.hpp"
@@ -23,7 +23,7 @@ std::string read(MemoryDisk& disk) {
   return text(contents.entries.size(), " entries, term ", contents.state.term);
 }
 
-// Saves one entry of so many bytes.
+// Saves entry `i` with `size` bytes of data.
 void save(scenes::Strips& play, wal::Wal& log, raft::Index i, std::size_t size) {
   raftpb::Entries entries = raft::entriesAt(i, {1});
   entries.front().data = std::string(size, 'x');
@@ -34,21 +34,21 @@ void save(scenes::Strips& play, wal::Wal& log, raft::Index i, std::size_t size) 
 }  // namespace
 
 int main() {
-  scenes::Strips play("The power fails while an entry is written",
+  scenes::Strips play("A torn write and a corrupt record in the WAL",
                       {{"node", "node"}, {"disk", "disk"}});
   MemoryDisk disk;
   {
     wal::Wal log = *wal::Wal::create(disk, "node 1", kSmall);
     for (raft::Index i = 1; i <= 2; ++i) {
       save(play, log, i, 10);
-      play.send("disk", "node", "synced");
+      play.send("disk", "node", "fsync done");
     }
   }
   MemoryDisk torn;
   {
     wal::Contents contents;
     wal::Wal log = *wal::Wal::open(disk, {}, contents, kSmall);
-    disk.afterEachChange([&] {  // the last one that can't be read is kept
+    disk.afterEachChange([&] {  // keeps the last crash state with a torn write
       disk.powerCuts([&](MemoryDisk& after) {
         if (read(after) == "unexpected EOF") torn = after;
       });
@@ -65,9 +65,9 @@ int main() {
   {
     const fs::FilePtr file = *torn.open(kFile);
     const std::size_t inEntry1 = file->read(0, kSmall)->find("xxx");
-    (void)file->write(inEntry1, "y");  // one bit more than x
+    (void)file->write(inEntry1, "y");  // differs from x in one bit
   }
-  play.note("disk", "a bit of entry 1 changes");
+  play.note("disk", "one bit of entry 1 flips");
   play.send("node", "disk", "open");
   play.send("disk", "node", read(torn));
   play.send("node", "disk", "repair");

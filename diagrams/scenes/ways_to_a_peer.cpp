@@ -1,4 +1,5 @@
-// A leader writes to a follower, on loopback: what goes which way, in how many bytes.
+// A leader sends messages to a follower over the loopback interface. The scene shows the
+// route of each message and the size of each MsgApp.
 #include <set>
 #include <string>
 
@@ -16,12 +17,12 @@ using base::text;
 using raftpb::Message;
 using raftpb::MessageType;
 
-// As two members of an etcd would have them.
+// The member IDs that etcd would compute for these peer URLs.
 const raft::NodeId kLeader = rafthttp::memberId({"http://10.0.0.1:2380"}, "etcd-cluster");
 const raft::NodeId kFollower =
     rafthttp::memberId({"http://10.0.0.2:2380"}, "etcd-cluster");
 
-// A member with an address, which notes what it is asked.
+// A member that listens on a port and records the HTTP requests that it receives.
 struct Member {
   explicit Member(raft::NodeId id) : transport({.id = id, .clusterId = 7}, heard) {
     auto server = rafthttp::newServer({});
@@ -36,7 +37,7 @@ struct Member {
   ~Member() { transport.stop(); }
   std::string url() const { return text("http://127.0.0.1:", listener->port()); }
 
-  // Peers try again and again, and in any order.
+  // Waits for `request`. Peers retry their requests, which arrive in any order.
   std::string waitFor(const std::string& request) {
     while (!seen.contains(request)) seen.insert(*asked.recv());
     return request;
@@ -72,7 +73,7 @@ Message snapshotMessage() {
 }  // namespace
 
 int main() {
-  scenes::Strips play("A leader writes, and the follower asks for it",
+  scenes::Strips play("A leader sends entries by POST and on a stream",
                       {{"leader", "leader"}, {"follower", "follower"}});
   Member leader(kLeader);
   Member follower(kFollower);
@@ -85,7 +86,7 @@ int main() {
   leader.transport.addPeer(kFollower, {follower.url()});
   send(append(7),
        text("POST /raft: entry 8, ", raftpb::marshal(append(7)).size(), " bytes"));
-  play.note("follower", "asks for two streams");
+  play.note("follower", "opens two streams");
   follower.transport.addPeer(kLeader, {leader.url()});
   for (const std::string stream : {"message", "msgapp"}) {
     play.send("follower", "leader", leader.waitFor("GET /raft/stream/" + stream));
@@ -97,10 +98,9 @@ int main() {
     std::string bytes;
     codec.encode(append(index), bytes);
     send(append(index),
-         text("on the stream: entry ", index + 1, ", ", bytes.size(), " bytes"));
+         text("msgappv2: entry ", index + 1, ", ", bytes.size(), " bytes"));
   }
   leader.transport.send(snapshotMessage());
-  play.send("leader", "follower",
-            follower.waitFor("POST /raft/snapshot") + ": the state at entry 90");
+  play.send("leader", "follower", follower.waitFor("POST /raft/snapshot") + ": index 90");
   play.print();
 }

@@ -1,5 +1,6 @@
-// A database file is written while the store goes on, and compacts what the file is to
-// have. Then the member starts from that file, and its log gives it all entries again.
+// A copy of the store is written to the database file while the store applies more
+// entries and compacts the copied records. Then the member restarts from that file and
+// replays its log.
 #include <string>
 #include <vector>
 
@@ -25,7 +26,7 @@ class Play {
   }
   void copy() {
     copy_ = backend::databaseOf(store_);
-    strips_.send("store", "file", "a copy, to be written");
+    strips_.send("store", "file", "copy, to be written later");
   }
   void write() {
     (void)backend::save(copy_, file_);
@@ -33,12 +34,12 @@ class Play {
     std::string values;
     for (const auto& [at, kv] : found.state.kv.bucket())
       values += text(kv.value.view(), ", ");
-    strips_.note("file",
-                 text("written: ", values, "up to entry ", found.state.consistentIndex));
+    strips_.note(
+        "file", text("holds ", values, "consistent index ", found.state.consistentIndex));
   }
   void restart() {
     store_ = read();
-    strips_.send("file", "store", "a new start");
+    strips_.send("file", "store", "state loaded at restart");
     for (const Entry& entry : log_) apply(entry);
     strips_.print();
   }
@@ -54,7 +55,7 @@ class Play {
     strips_.send("log", "store", text("entry ", entry.index, ": ", words));
     const mvcc::Store& kv = store_.state.kv;
     strips_.note("store",
-                 isKnown ? "has it already"
+                 isKnown ? "skips the entry: already applied"
                          : text("revision ", kv.currentRev(), ", records: ", kv.size()));
   }
 
@@ -62,8 +63,8 @@ class Play {
   backend::Database copy_;
   bolt::MemoryFile file_;
   std::vector<Entry> log_;
-  scenes::Strips strips_{"A file, while the store goes on",
-                         {{"log", "log"}, {"store", "store"}, {"file", "file"}}};
+  scenes::Strips strips_{"The database file is written in the background",
+                         {{"log", "log"}, {"store", "store"}, {"file", "database file"}}};
 };
 
 }  // namespace

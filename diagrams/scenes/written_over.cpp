@@ -1,5 +1,5 @@
-// A program writes a small file over, twice in the obvious way and once with care, and
-// the power fails each time. A letter stands for a sector.
+// A program replaces the content of a small file in four ways, and the power fails each
+// time. Each letter represents one sector.
 #include <string>
 
 #include "base/text.hpp"
@@ -17,7 +17,7 @@ std::string sectors(char letter) {
   return std::string(kSectors * fs::kSector, letter);
 }
 
-// The file as somebody finds it, a letter for each sector.
+// Returns the content of the file `state`, with one letter for each sector.
 std::string letters(MemoryDisk& disk) {
   const auto file = disk.open("state");
   if (!file) return "no such file";
@@ -30,15 +30,15 @@ std::string letters(MemoryDisk& disk) {
   return found;
 }
 
-// The power fails, and of all that the disk may hold then it holds this, if it may.
+// Draws a power cut that leaves the content `wanted`, if such a crash state exists.
 void powerFails(scenes::Strips& play, const MemoryDisk& disk, const std::string& wanted) {
-  std::string found = "nothing of the kind";
+  std::string found = "no such crash state";
   disk.powerCuts([&](MemoryDisk& after) {
     if (letters(after) == wanted) found = wanted;
   });
   play.crash("memory");
   play.restart("memory");
-  play.send("disk", "program", text("read: ", found));
+  play.send("disk", "program", text("content: ", found));
 }
 
 MemoryDisk diskWith(char letter) {
@@ -53,38 +53,40 @@ MemoryDisk diskWith(char letter) {
 }  // namespace
 
 int main() {
-  scenes::Strips play("A file is written over, and the power fails",
-                      {{"program", "program"}, {"memory", "memory"}, {"disk", "disk"}});
+  scenes::Strips play(
+      "Four ways to overwrite a file, each with a power cut",
+      {{"program", "program"}, {"memory", "page cache"}, {"disk", "disk"}});
   const auto asks = [&](const char* what) { play.send("program", "memory", what); };
   for (const bool emptiesFirst : {false, true}) {
     MemoryDisk disk = diskWith('a');
-    play.note("disk", text("state: ", letters(disk)));
+    play.note("disk", text("file state = ", letters(disk)));
     const fs::FilePtr file = *disk.open("state");
     if (emptiesFirst) {
       (void)file->resize(0);
-      asks("empty state");
+      asks("truncate(state, 0)");
     }
     (void)file->write(0, sectors('b'));
-    asks("write bbb to state");
-    play.send("memory", "disk", emptiesFirst ? "state is empty" : "the second b");
+    asks("write(state, bbb)");
+    play.send("memory", "disk",
+              emptiesFirst ? "file length 0" : "only the second sector");
     powerFails(play, disk, emptiesFirst ? "an empty file" : "aba");
   }
   {
     MemoryDisk disk = diskWith('a');
-    play.note("disk", text("state: ", letters(disk)));
+    play.note("disk", text("file state = ", letters(disk)));
     const fs::FilePtr file = *disk.create("state.tmp");
     (void)file->write(0, sectors('b'));
-    asks("write bbb to state.tmp");
+    asks("write(state.tmp, bbb)");
     (void)file->sync();
-    asks("sync state.tmp");
-    play.send("memory", "disk", "bbb");
+    asks("fsync(state.tmp)");
+    play.send("memory", "disk", "all three sectors");
     (void)disk.rename("state.tmp", "state");
-    asks("call it state");
+    asks("rename(state.tmp, state)");
     powerFails(play, disk, "aaa");
     (void)disk.sync();
-    play.note("program", "the same once more, and then:");
-    asks("sync the directory");
-    play.send("memory", "disk", "its name is state");
+    play.note("program", "repeats write, fsync and rename");
+    asks("fsync(directory)");
+    play.send("memory", "disk", "the new directory entry");
     powerFails(play, disk, "bbb");
   }
   play.print();
