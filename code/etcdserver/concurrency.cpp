@@ -125,6 +125,16 @@ struct Waiter {
 void campaign(const MemberPtr& member, const Client& client,
               const pb::CampaignRequest& r);
 
+// Returns whether the call that put `key` at `revision` may have seen a predecessor, and
+// may therefore still delete the key. If that revision is compacted, the result is true.
+bool mayHaveWaited(const MemberPtr& member, const pb::LeaderKey& key,
+                   std::int64_t revision) {
+  pb::RangeRequest request = predecessorOf(key);
+  request.revision = revision;
+  const Result<pb::RangeResponse> before = member->read(request);
+  return !before || !before->kvs.empty();
+}
+
 // A local read is enough, because this member has applied the waiter's key and therefore
 // all older keys.
 void waitInLine(const std::shared_ptr<Waiter>& waiter) {
@@ -150,7 +160,8 @@ void waitInLine(const std::shared_ptr<Waiter>& waiter) {
     return client->end({grpc::Code::Unknown, "mutex: session is expired"});
   }
   if (!isHeld && client->isOver()) return;
-  if (!isHeld && ours->kvs.front().modRevision != putAt) {  // a later call owns the key
+  const std::int64_t lastPutAt = ours->kvs.front().modRevision;
+  if (lastPutAt != putAt && mayHaveWaited(member, key, lastPutAt)) {
     return campaign(member, client, {key.name, key.lease, ours->kvs.front().value});
   }
   isHeld = true;

@@ -4,6 +4,7 @@
 #include <gmock/gmock.h>
 
 #include "etcdserver/talk_test.hpp"
+#include "etcdserverpb/cluster.hpp"
 
 namespace etcdserver {
 namespace {
@@ -108,16 +109,21 @@ TEST(Election, IsObservedFromOneLeaderToTheNext) {
 }
 
 // Runs one call of a client. The test plays the Watch service, so it can delay or cancel
-// the call's watchers. The member answers the call's transactions.
+// the call's watchers. The member answers the call's transactions. `meanwhile` runs after
+// the first transaction is applied and before the call receives its result.
 class ScriptedWatch {
  public:
   template <class Request>
-  ScriptedWatch(Etcds& etcds, const char* method, const Request& request)
-      : concurrency_({flags_, etcds.server(1), etcds.store(1)}, [&](grpc::CallPtr call) {
+  ScriptedWatch(Etcds& etcds, const char* method, const Request& request,
+                std::function<void()> meanwhile = {})
+      : meanwhile_(std::move(meanwhile)),
+        concurrency_({flags_, etcds.server(1), etcds.store(1)}, [&](grpc::CallPtr call) {
           if (call->request().method == kWatch)
             return watchers.push_back(std::move(call));
           const grpc::Request& inner = call->request();
-          call->answer(etcds.client(1)->call(inner.method, inner.message).messages.at(0));
+          const grpc::Reply reply = etcds.client(1)->call(inner.method, inner.message);
+          if (meanwhile_) std::exchange(meanwhile_, {})();
+          call->answer(reply.messages.at(0));
         }) {
     concurrency_.take(std::make_unique<Recorder>(
         *this, grpc::Request{.method = method, .message = pb::marshal(request)}));
@@ -160,6 +166,7 @@ class ScriptedWatch {
   };
 
   const raftdaemon::Flags flags_{};
+  std::function<void()> meanwhile_;
   Concurrency concurrency_;
 };
 
@@ -215,6 +222,41 @@ TEST(Lock, WaiterChecksTheQueueAgainIfItsWatcherIsCompacted) {
   EXPECT_EQ(line.status(1, kUnlock, pb::UnlockRequest{"l/1"}), Status());
   waiter.send(kCompactedAway);
   EXPECT_EQ(waiter.responses.size(), 1U);
+}
+
+// The later retry puts the key last, sees a predecessor, and is then abandoned.
+TEST(Lock, GrantedRetryIsNotRevokedByTheCleanupOfAnOverlappingRetry) {
+  Line line;
+  const pb::LockRequest bob{"l", 2};
+  for (const bool compacts : {false, true}) {
+    EXPECT_EQ(line.status(1, kLock, pb::LockRequest{"l", 1}), Status());
+    const ScriptedWatch first(line, kLock, bob);
+    std::optional<ScriptedWatch> later;
+    const ScriptedWatch retry(line, kLock, bob, [&] {
+      later.emplace(line, kLock, bob);
+      const auto unlocked =
+          line.ask<pb::EmptyResponse>(1, kUnlock, pb::UnlockRequest{"l/1"});
+      const pb::CompactionRequest history{unlocked.header.revision};
+      EXPECT_TRUE(!compacts || line.status(1, kCompact, history) == Status());
+    });
+    EXPECT_EQ(retry.responses.size(), 1U);
+    later->watchers.clear();
+    EXPECT_EQ(line.get(1), "l/2= ");
+    EXPECT_EQ(line.status(1, kUnlock, pb::UnlockRequest{"l/2"}), Status());
+  }
+}
+
+// Otherwise two calls with the same lease could take the key from each other forever.
+TEST(Lock, KeyIsNotPutAgainIfTheLaterCallHadNoPredecessor) {
+  Line line;
+  const pb::LockRequest ada{"l", 1};
+  std::int64_t revision = 0;
+  const ScriptedWatch first(line, kLock, ada, [&] {
+    revision = line.ask<pb::LockResponse>(1, kLock, ada).header.revision;
+  });
+  ASSERT_EQ(first.responses.size(), 1U);
+  EXPECT_EQ(pb::unmarshal<pb::LockResponse>(first.responses[0])->header.revision,
+            revision);
 }
 
 TEST(Lock, CallsFailWithTheReasonIfTheirWatcherIsRejected) {
