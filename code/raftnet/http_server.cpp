@@ -29,6 +29,11 @@ namespace {
 
 constexpr unsigned kIdleSeconds = 5;  // a silent connection is closed after this time
 
+// The limit on the request bodies of all connections together. A small body is accepted
+// even above the limit, so that clients can still renew leases and release locks.
+constexpr std::size_t kMaxBufferedBodyBytes = 256U << 20U;
+constexpr std::size_t kMaxSmallBodyBytes = 16U << 10U;
+
 // Each connection uses a file descriptor, and the write-ahead log needs some too.
 unsigned mostConnections() {
   return std::min(kMaxConnections, static_cast<unsigned>(::sysconf(_SC_OPEN_MAX)) / 3);
@@ -65,6 +70,7 @@ struct Exchange {
   std::size_t length = 0;                     // of the body, including discarded bytes
   std::optional<HttpResponse> response = {};  // empty until the handler responds
   bool isCall = false;                        // the request was passed to the handler
+  std::size_t bufferedBytes = 0;              // its share of Daemon::bufferedBodyBytes
 };
 
 struct HttpServer::Daemon {
@@ -99,28 +105,35 @@ struct HttpServer::Daemon {
     auto& exchange = *static_cast<Exchange*>(*state);
 #if STAGE >= API
     const std::size_t most = static_cast<Daemon*>(self)->mostBytes;
+#else
+    const std::size_t most = kMaxRequestBytes;
+#endif
     if (*size != 0) {
       const std::string_view part(data, std::exchange(*size, 0));
       exchange.length += part.size();
-      if (exchange.length <= most) exchange.request.body += part;
-      return MHD_YES;  // a client that is still writing would miss the 413
+      if (exchange.length <= most) static_cast<Daemon*>(self)->buffer(exchange, part);
+      return MHD_YES;  // a client that is still writing would miss the error
     }
     if (exchange.length > most) {
       exchange.response = {.status = 413, .body = "the request is too large\n"};
     }
-#else
-    if (*size != 0) {
-      const std::string_view part(data, std::exchange(*size, 0));
-      exchange.length += part.size();
-      if (exchange.length <= kMaxRequestBytes) exchange.request.body += part;
-      return MHD_YES;  // a client that is still writing would miss the 413
-    }
-    if (exchange.length > kMaxRequestBytes) {
-      exchange.response = {.status = 413, .body = "the request is too large\n"};
-    }
-#endif
     if (!exchange.response) return static_cast<Daemon*>(self)->call(exchange);
     return send(exchange);
+  }
+
+  // Appends `part` to the request's body, or rejects the request and frees its body.
+  void buffer(Exchange& exchange, std::string_view part) {
+    if (exchange.response) return;
+    if (exchange.length > kMaxSmallBodyBytes &&
+        bufferedBodyBytes + part.size() > kMaxBufferedBodyBytes) {
+      exchange.response = {.status = 429, .body = "too many requests; retry later\n"};
+      bufferedBodyBytes -= std::exchange(exchange.bufferedBytes, 0);
+      std::string().swap(exchange.request.body);
+      return;
+    }
+    exchange.request.body += part;
+    exchange.bufferedBytes += part.size();
+    bufferedBodyBytes += part.size();
   }
 
   static Exchange* begin(MHD_Connection* connection, const char* url,
@@ -181,8 +194,9 @@ struct HttpServer::Daemon {
   static void onEnd(void* self, MHD_Connection* connection, void** state,
                     MHD_RequestTerminationCode) {
     const std::unique_ptr<Exchange> exchange(static_cast<Exchange*>(*state));
-    if (!exchange || !exchange->isCall) return;
     auto& daemon = *static_cast<Daemon*>(self);
+    if (exchange) daemon.bufferedBodyBytes -= exchange->bufferedBytes;
+    if (!exchange || !exchange->isCall) return;
     const csp::MutexLock locked(daemon.lock);
     daemon.connections.markUsed(socketOf(connection), csp::Clock::now());
     --daemon.calls;
@@ -261,6 +275,7 @@ struct HttpServer::Daemon {
   std::unique_ptr<Certificates> certificates;  // null without TLS
   MHD_Daemon* library = nullptr;
   const unsigned maxConnections = mostConnections();
+  std::size_t bufferedBodyBytes = 0;  // used only by the I/O thread
   csp::Thread evictor;  // started under the lock, and only before isOver is set
   csp::AnnotatedMutex lock;
   csp::Condition changed;  // a call or a connection has ended
