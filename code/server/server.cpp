@@ -168,7 +168,9 @@ void Server::tick() {
 }
 
 // Publishing also tells the peers that this member has started: see isMemberBootstrapped.
-// The linearizable read comes first, because the local membership may be stale.
+// The linearizable read comes first, because the local membership may be stale. Each
+// attempt reads the membership again, because the proposal includes the peer URLs, and
+// repeating an old proposal would undo a later update of those URLs.
 void Server::publish() {
   const auto again = [] { return true; };
   const auto stop = [] { return false; };
@@ -180,9 +182,9 @@ void Server::publish() {
       if (member.id != options_.peer.id) continue;
       member.clientUrls = options_.clientUrls;
       if (!options_.name.empty()) member.name = options_.name;
-      std::ignore =
-          changeMembers(until_.context, ConfChangeType::ConfChangeUpdateNode, member);
-      return;
+      const auto error =
+          changeMembers(soon, ConfChangeType::ConfChangeUpdateNode, member);
+      if (error != base::Errc::DeadlineExceeded) return;
     }
   } while (select(recv(csp::after(options_.heartbeatInterval), again),
                   recv(until_.context.done(), stop)));

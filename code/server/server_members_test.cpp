@@ -72,6 +72,40 @@ TEST_F(Servers, KeepAPeerUrlUpdatedWhileTheMemberWasDown) {
   EXPECT_EQ(infoOf(other, moved).peerUrls, std::vector{urls_[moved]});
 }
 
+// While its apply queue is full, the leader drops the proposals that followers forward,
+// so the update overtakes the restarted member's attempts to publish its client URL.
+TEST_F(Servers, KeepAPeerUrlUpdatedWhileTheMemberIsPublishing) {
+  const auto letItPropose = [&] { (void)csp::after(3 * electionTimeout_).recv(); };
+  maxApplyQueueBytes_ = 1;
+  for (const NodeId id : {1U, 2U, 3U}) {
+    kill(id);
+    start(id);
+  }
+  add(leader(), "bread");
+  const NodeId lead = leader();
+  const NodeId moved = follower();
+  kill(moved);
+  auto blocked = up_.at(lead)->lines.block();
+  const csp::Cancellable later = csp::withTimeout({}, kLong);
+  ASSERT_TRUE(eventually([&] { return !!server(lead).propose(later.context, "tea"); }));
+  maxApplyQueueBytes_ = Limits().maxApplyQueueBytes;
+  clientUrl_ = "http://elsewhere";
+  start(moved);
+  ASSERT_FALSE(server(moved).linearizableReadNotify(later.context));
+  letItPropose();
+
+  listen(4);
+  const std::vector urls{urls_[moved], urls_[4]};
+  ASSERT_FALSE(
+      change(ConfChangeType::ConfChangeUpdateNode, {.id = moved, .peerUrls = urls}));
+  ASSERT_TRUE(eventually([&] { return infoOf(moved, moved).peerUrls == urls; }));
+  letItPropose();
+  blocked.unlock();
+  ASSERT_TRUE(eventually(
+      [&] { return infoOf(lead, moved).clientUrls == std::vector{clientUrl_}; }));
+  EXPECT_EQ(infoOf(lead, moved).peerUrls, urls);
+}
+
 // The isolated leader's last proposals were not replicated. A new leader commits them
 // together with the first entry of its own term.
 TEST_F(Servers, EndATermWhoseEntriesCommitWithTheNextTerm) {
