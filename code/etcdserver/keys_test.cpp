@@ -207,6 +207,15 @@ TEST(Compaction, APutThatWaitsForTheQuotaDoesNotDelayItsBatch) {
   EXPECT_EQ(put.recv(), Status());
 }
 
+TEST(Writes, AreRejectedAsTooManyWhileTheApplyQueueIsFull) {
+  raftdaemon::Flags flags;
+  flags.limits.maxApplyQueueBytes = 0;  // even an empty queue is full
+  Etcds etcds(1, flags);
+  EXPECT_EQ(etcds.status(1, kPut, putOf("a", "1")),
+            (Status{Code::ResourceExhausted, "etcdserver: too many requests"}));
+  EXPECT_EQ(etcds.get(1), "");
+}
+
 TEST(Compaction, DefragmentWaitsUntilTheRecordsAreRemoved) {
   DirectKeys member;
   member.fill();

@@ -203,6 +203,20 @@ TEST(Responses, ATransactionWhoseResponseFitsOvertakesThoseThatAreHeld) {
   EXPECT_EQ(etcds.get(1), "applied=1 held=1 medium=1 small=1 ");
 }
 
+TEST(Responses, ATransactionWithTooManyOperationsIsRejectedWithoutATrialRun) {
+  Etcds etcds(1);
+  const pb::RangeRequest all = putLargeRange(etcds);
+  const auto held = occupyMemory(etcds.store(1), true);
+  Pending calls{etcds.client(1)};
+  pb::TxnRequest txn = readAndPut(all, "applied");
+  calls.ask(kTxn, txn);
+  ASSERT_TRUE(calls.until([&] { return etcds.store(1).responseMemory().hasWaiters(); }));
+  txn.success.resize(129, txn.success.front());
+  calls.ask(kTxn, txn);
+  ASSERT_TRUE(calls.until([&] { return !calls.replies.empty(); }));
+  EXPECT_EQ(calls.replies[0].status, statusOf(pb::Errc::TooManyOps));
+}
+
 TEST(Responses, WaitingJsonCallsLeaveConnectionsForShortCallsAndFreeTheirSlots) {
   // The member accepts 20 connections, of which 16 may wait.
   const auto etcds =

@@ -1,8 +1,11 @@
 // Tested by etcdserver/rpctypes_test.cpp.
 #include "etcdserver/rpctypes.hpp"
 
+#include <system_error>
+
 #include "etcdserverpb/error.hpp"
 #include "mvcc/error.hpp"
+#include "rafthttp/error.hpp"
 
 namespace etcdserver {
 namespace {
@@ -37,6 +40,12 @@ grpc::Status statusOf(base::Error why) {
   }
   if (why == mvcc::Errc::Compacted || why == mvcc::Errc::FutureRev) {
     return {Code::OutOfRange, "etcdserver: " + why.message()};
+  }
+  if (why == std::errc::no_buffer_space) {
+    return {Code::ResourceExhausted, "etcdserver: too many requests"};
+  }
+  if (why == rafthttp::Errc::MemberRemoved) {
+    return {Code::NotFound, "etcdserver: member not found"};
   }
   if (why == base::Errc::DeadlineExceeded) {
     return {Code::Unavailable, "etcdserver: request timed out"};

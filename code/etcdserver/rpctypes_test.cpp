@@ -5,6 +5,7 @@
 
 #include "etcdserverpb/error.hpp"
 #include "mvcc/error.hpp"
+#include "rafthttp/error.hpp"
 
 namespace etcdserver {
 namespace {
@@ -32,6 +33,11 @@ TEST(Rpctypes, ErrorsHaveEtcdsCodesAndTexts) {
             (Status{Code::InvalidArgument, "etcdserver: key is not provided"}));
   EXPECT_EQ(statusOf(Errc::LeaseNotFound).code, Code::NotFound);
   EXPECT_EQ(statusOf(base::Errc::UnexpectedEof).code, Code::Internal);
+}
+
+TEST(Rpctypes, RemovedMemberIsNotFound) {
+  EXPECT_EQ(statusOf(rafthttp::Errc::MemberRemoved),
+            (Status{Code::NotFound, "etcdserver: member not found"}));
 }
 
 }  // namespace

@@ -5,6 +5,7 @@
 #include <variant>
 
 #include "base/check.hpp"
+#include "etcdserver/checks.hpp"
 #include "etcdserver/responses.hpp"
 
 namespace etcdserver {
@@ -69,6 +70,7 @@ void WriteResponses::writeWithBackpressure(Job job) {
 bool WriteResponses::wouldFitNow(const Job& job) const {
   const Result<pb::Request> request = job.decode(job.call->request().message);
   RAFT_CHECK(request, "the caller has decoded the request before");
+  if (check(*request, service_.flags.maxTxnOps)) return true;  // write_ will reject it
   pb::TxnRequest ranges;
   forEachRange(std::get<pb::TxnRequest>(*request),
                [&](const pb::RangeRequest& range) { ranges.success.push_back({range}); });

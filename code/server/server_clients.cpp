@@ -1,5 +1,6 @@
 // What a server does for many clients at once: batches of proposals, and reads that do
 // not wait for the disk. Tested by etcdserver/v3_server_test.cpp.
+#include <system_error>
 #include <utility>
 
 #include "csp/select.hpp"
@@ -9,7 +10,7 @@
 namespace server {
 
 Error Server::proposeAll(const csp::Context& ctx, raftpb::Entries entries) {
-  if (!driver_->acceptsProposals()) return base::Errc::ProposalDropped;
+  if (!driver_->acceptsProposals()) return make_error_code(std::errc::no_buffer_space);
   return node_->step(
       ctx, {.type = raftpb::MessageType::MsgProp, .entries = std::move(entries)});
 }
