@@ -158,6 +158,16 @@ TEST(Txn, PutSupportsIgnoreValueIgnoreLeaseAndPrevKv) {
   EXPECT_TRUE(state.leases[7].keys.empty());
 }
 
+TEST(Txn, PutWithIgnoreValueOrIgnoreLeaseRejectsAMissingKey) {
+  for (const pb::PutRequest& put : {pb::PutRequest{.key = "a", .ignoreValue = true},
+                                    pb::PutRequest{.key = "a", .ignoreLease = true}}) {
+    State state;
+    EXPECT_EQ(applyRequest(state, put).refusal, pb::Errc::KeyNotFound);
+    EXPECT_EQ(applyRequest(state, txnOf({}, {{put}})).refusal, pb::Errc::KeyNotFound);
+    EXPECT_EQ(keysOf(state), "");
+  }
+}
+
 TEST(Compare, AMissingKeyHasZeroRevisionsAndNoValue) {
   const mvcc::Store kv;
   EXPECT_TRUE(holds(kv, {.target = CompareTarget::Create, .key = "a"}));

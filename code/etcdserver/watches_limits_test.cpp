@@ -216,6 +216,20 @@ TEST(SlowDelivery, OfALargeRevisionPausesOnlyItsStream) {
   EXPECT_EQ(large.revisions(), expected);
 }
 
+// Only one large slice is built at a time, so the next one depends on this one's end.
+TEST(SlowDelivery, OfALargeSliceToAClientThatLeavesDoesNotBlockTheNextSlice) {
+  Member member(kTight);
+  member.fill("k", 1100);
+  Client& leaving = member.watch(kPrefix);
+  leaving.blocksSender = true;
+  member.apply(kDeleteAll);
+  ASSERT_TRUE(eventually([&] { return leaving.hasBlockedSender.load(); }));
+  leaving.hasLeft = true;
+  leaving.blocksSender = false;
+  ASSERT_TRUE(eventually([&] { return leaving.status == Code::Canceled; }));
+  member.expectEvent(30'000);
+}
+
 // The Lock and Election services on top of the member's Watches.
 struct Queues : Member {
   Queues() : Member({}) {}

@@ -122,6 +122,17 @@ TEST(Checkpoints, AreClearedByAKeepAlive) {
   EXPECT_EQ(leader.lessor.timeToLive(leader.state.leases, {7}, 3'003'500).ttl, 3599);
 }
 
+// INV-LEASE-1: one second is the smallest remaining TTL that a checkpoint can store.
+TEST(Checkpoints, OfOneSecondAreUsedByTheNextLeaderUnlessTheLeaseIsRenewed) {
+  Leader leader;
+  leader.grant(7, 301, 0);
+  leader.grant(8, 301, 0);
+  EXPECT_EQ(leader.at(300'000), "7 has 1 8 has 1 ");
+  EXPECT_EQ(leader.keepAlive(7, 300'500), "7 has 0 ");
+  leader.elect(301'000);
+  EXPECT_EQ(leader.at(302'001), "revoke 8 ");
+}
+
 TEST(Lessor, TimeToLiveReturnsTheRemainingTtlAndTheKeys) {
   Leader leader;
   leader.grant(7, 10, 0);

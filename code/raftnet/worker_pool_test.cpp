@@ -75,6 +75,25 @@ TEST(WorkerPool, EveryQueueGetsOneWorkerAndThenTheNextSharedOne) {
   EXPECT_TRUE(backups.starts(1));
 }
 
+// Each queue's own worker stays busy, so further jobs need the one shared worker.
+TEST(WorkerPool, AQueueGetsTheFreedSharedWorkerEachTimeItIsBlocked) {
+  const auto pool = std::make_shared<WorkerPool>(PoolLimits{.maxSlowWorkers = 1});
+  BlockingQueue backups(pool, WorkClass::Slow, 2);
+  ASSERT_TRUE(backups.starts(2));
+  BlockingQueue changes(pool, WorkClass::Slow, 1);
+  ASSERT_TRUE(changes.starts(1));
+  const auto handOver = [](BlockingQueue& from, BlockingQueue& to) {
+    to.add(1);
+    EXPECT_TRUE(to.starts(0));
+    from.finishOne();
+    return to.starts(1);
+  };
+  for (int round = 0; round < 2; ++round) {
+    ASSERT_TRUE(handOver(backups, changes)) << round;
+    ASSERT_TRUE(handOver(changes, backups)) << round;
+  }
+}
+
 TEST(WorkerPool, AQueueStaysWithinItsOwnLimit) {
   const auto pool = std::make_shared<WorkerPool>();
   BlockingQueue queue(pool, WorkClass::Slow, 10, 2);

@@ -56,6 +56,27 @@ TEST_F(Servers, DoNotTransferLeadershipToALearner) {
   }));
 }
 
+#if STAGE >= LEASE
+// The client API rejects most requests while isLearner() is true.
+TEST_F(Servers, ReportBeingALearnerOnlyUntilThePromotion) {
+  const auto reportsLearner = [&](bool isLearner) {
+    return eventually([&] {
+      const MemberInfo self = infoOf(4, 4);
+      return self.id == 4 && self.isLearner == isLearner &&
+             server(4).isLearner() == isLearner;
+    });
+  };
+  join(4);
+  ASSERT_TRUE(reportsLearner(true));
+  EXPECT_FALSE(server(1).isLearner());
+  ASSERT_FALSE(change(ConfChangeType::ConfChangeAddNode, infoOf(leader(), 4)));
+  ASSERT_TRUE(reportsLearner(false));
+  kill(4);
+  start(4);
+  EXPECT_TRUE(reportsLearner(false)) << "after a restart";
+}
+
+#endif
 // The member's last snapshot has its old peer URL, and it publishes a new client URL.
 TEST_F(Servers, KeepAPeerUrlUpdatedWhileTheMemberWasDown) {
   const NodeId moved = follower();
@@ -200,6 +221,35 @@ TEST_F(Servers, RecordTheTermInLeaderEvents) {
             std::string::npos)
       << all.substr(event, led - event);
   EXPECT_NE(all.find(R"("kind":"arrive")"), std::string::npos);
+}
+
+// Member 1 follows a leader that never responds, and does not start an election.
+TEST_F(Servers, RetryAReadIndexRequestMoreThanOnce) {
+  for (const NodeId id : {1U, 2U, 3U}) kill(id);
+  electionTimeout_ = std::chrono::hours(1);
+  readIndexRetry_ = std::chrono::milliseconds(5);
+  start(1);
+  const raft::Term term = server(1).status().hardState.term + 1;
+  ASSERT_FALSE(server(1).process(
+      {}, {.type = raftpb::MessageType::MsgHeartbeat, .to = 1, .from = 2, .term = term}));
+  ASSERT_TRUE(eventually([&] { return server(1).status().softState.lead == 2; }));
+
+  const auto [ctx, cancel] = csp::withCancel({});
+  csp::Thread client([&follower = server(1), ctx = ctx] {
+    EXPECT_TRUE(follower.linearizableReadNotify(ctx)) << "no leader confirmed the read";
+  });
+  const auto requestsSent = [&] {
+    const std::string events = server(1).events().since(0);
+    int count = 0;
+    for (std::size_t at = 0; (at = events.find("MsgReadIndex", at)) != events.npos;
+         ++at) {
+      ++count;
+    }
+    return count;
+  };
+  EXPECT_TRUE(eventually([&] { return requestsSent() >= 4; })) << requestsSent();
+  cancel();
+  client.join();
 }
 
 // The second of two overlapping reads needs its own ReadIndex request. That request must

@@ -136,6 +136,18 @@ TEST_F(LeadersDatabase, IsRejectedAtTheFirstChunkIfTheDiskIsFull) {
   EXPECT_FALSE(arrive(20, databaseOf(9)));
 }
 
+// The data is still readable after the failed fsync, but a power cut would lose it.
+TEST_F(LeadersDatabase, IsDiscardedIfItsFsyncFails) {
+  for (const raft::Index index : {20U, 21U}) {
+    const std::vector<std::string> namesBefore = *disk_.names();
+    disk_.disk.failNextSync();
+    EXPECT_EQ(arrive(index, "first"), std::errc::io_error);
+    EXPECT_EQ(*disk_.names(), namesBefore);
+    ASSERT_FALSE(arrive(index, "second")) << "the leader's retry";
+    EXPECT_EQ(stateAt(index), "second");
+  }
+}
+
 TEST_F(LeadersDatabase, IsRejectedDuringAnotherTransfer) {
   const auto first = files_.receive(snapshotAt(20));
   ASSERT_TRUE(first);

@@ -123,6 +123,18 @@ TEST(Watcher, GetsALargeRevisionWholeOrInFragments) {
   EXPECT_EQ(store.read(), "1: -a@5 -b@5 ...; 1: -c@5; ");
 }
 
+TEST(Watcher, FillsEveryFragmentUpToTheLimit) {
+  Watched store({.fragment = 200});  // two small events fit
+  store.watch({.key = "a", .rangeEnd = kEnd, .fragment = true});
+  const std::string oversized(300, 'v');
+  store.put("a", oversized.c_str());
+  for (const char* key : {"b", "c", "d", "e"}) store.put(key, "1");
+  EXPECT_EQ(store.read(),
+            "0: a=" + oversized + "@2 ...; 0: b=1@3 c=1@4 ...; 0: d=1@5 e=1@6; ");
+  store.erase({"a", kEnd});
+  EXPECT_EQ(store.read(), "0: -a@7 -b@7 ...; 0: -c@7 -d@7 ...; 0: -e@7; ");
+}
+
 TEST(Watcher, InvalidRequestsAreRejectedWithEtcdsMessages) {
   Watched store;
   EXPECT_EQ(store.watch({.key = "a", .watchId = 1}), "1 created; ");
