@@ -42,6 +42,8 @@ OF_NETWORK = re.compile(
 # A page without threads uses nothing of these modules.
 THREADED = ("csp", "node", "raftnet", "raftdaemon", "kv", "sim", "programs")
 TESTED = f"{EXPLORER}test.cpp"  # linked with tests alone
+MUTEXES = "code/csp/thread_safety.hpp"
+NO_MUTEXES = ROOT / "tools" / "book" / "wasm" / "thread_safety.hpp"  # replaces MUTEXES in a page
 
 
 @dataclass
@@ -66,6 +68,7 @@ class Pack:
 
 def pack(exercise: Exercise) -> Pack:
     tree = dict(_tree(exercise.stage, page.threads(exercise)))
+    tree |= _without_mutexes(exercise)
     if exercise.kind == "kill":
         return _kill(exercise, tree)
     if exercise.kind == "compose":
@@ -77,6 +80,18 @@ def pack(exercise: Exercise) -> Pack:
 def _tree(stage: str, threads: bool) -> dict[str, str]:
     whole = workspace.tree(stage)
     return explored(whole) if threads else pure(whole)
+
+
+def _without_mutexes(exercise: Exercise) -> dict[str, str]:
+    """Returns the edited files that `pure` omits, with the headers that they include. Such a file
+    compiles in a page if it needs nothing from csp but a mutex, which one thread can do without."""
+    kept = _tree(exercise.stage, page.threads(exercise))
+    edited = {*workspace.starter(exercise), *(mutant.file for mutant in exercise.mutants)}
+    omitted = sorted(path for path in edited - kept.keys() if path.startswith("code/"))
+    if not omitted:
+        return {}
+    whole = workspace.tree(exercise.stage) | {MUTEXES: NO_MUTEXES.read_text(encoding="utf-8")}
+    return {name: text for path in omitted for name, text in closure(path, whole).items()}
 
 
 @cache
@@ -175,7 +190,8 @@ def _edited(stage: str, threads: bool) -> frozenset[str]:
 def at_once(exercise: Exercise, tree: dict[str, str], sources: list[str]) -> list[str]:
     """The same sources, those of a room in one text, which goes into the tree: it takes a fifth of
     the time. What exercises change stays alone, so that all of a stage share the rest."""
-    return by_library(tree, sources, _edited(exercise.stage, page.threads(exercise)))
+    edited = _edited(exercise.stage, page.threads(exercise))
+    return by_library(tree, sources, edited.union(_without_mutexes(exercise)))
 
 
 def by_library(tree: dict[str, str], sources: list[str], apart: frozenset[str]) -> list[str]:
