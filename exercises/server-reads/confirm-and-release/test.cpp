@@ -1,0 +1,101 @@
+// Confirm a batch of reads and release it: responses arrive late, twice or out of order.
+#include <gtest/gtest.h>
+
+#include <string>
+#include <utility>
+
+#include "server/reads.hpp"
+
+namespace {
+
+// A member whose reads are named by single letters.
+class Member : public testing::Test {
+ protected:
+  void addRead(char name) {
+    reads.add([this, name] { released_ += name; });
+  }
+
+  // Starts a batch, and returns its request ID.
+  base::Bytes ask() {
+    const auto id = reads.ask();
+    EXPECT_TRUE(id) << "the next batch cannot start: confirm() must empty waiting_";
+    return id.value_or(base::Bytes());
+  }
+
+  void respond(const base::Bytes& id, raft::Index readIndex) {
+    reads.confirm({.index = readIndex, .requestCtx = id});
+  }
+
+  // Returns the names of the reads that this call releases.
+  std::string apply(raft::Index applied) {
+    reads.apply(applied);
+    return std::exchange(released_, {});
+  }
+
+  server::Reads reads{2};
+
+ private:
+  std::string released_;
+};
+
+// INV-SERVER-3
+TEST_F(Member, ReleasesABatchOnceWhenItsReadIndexIsApplied) {
+  addRead('a');
+  addRead('b');
+  const base::Bytes id = ask();
+  EXPECT_EQ(apply(5), "") << "the reads have no read index yet";
+  respond(id, 7);
+  EXPECT_EQ(apply(6), "") << "the read index is 7, but only entry 6 is applied";
+  EXPECT_EQ(apply(7), "ab") << "entry 7 is applied, so both reads must proceed";
+  EXPECT_EQ(apply(8), "") << "a read must be called only once";
+}
+
+// INV-SERVER-3
+TEST_F(Member, KeepsAReadIndexForEachBatch) {
+  addRead('a');
+  respond(ask(), 7);
+  addRead('b');
+  respond(ask(), 9);
+  EXPECT_EQ(apply(8), "a") << "read a must proceed at index 7, and read b at index 9";
+  EXPECT_EQ(apply(12), "b") << "read b must proceed although apply() skipped index 9";
+}
+
+TEST_F(Member, AcceptsTheResponseToAnyAttempt) {
+  addRead('a');
+  const base::Bytes firstAttempt = ask();
+  ASSERT_TRUE(reads.askAgain()) << "an unconfirmed batch can be retried";
+  respond(firstAttempt, 7);
+  ASSERT_EQ(apply(7), "a") << "read a must proceed: its first attempt was only slow";
+
+  addRead('b');
+  ask();
+  respond(reads.askAgain().value_or(base::Bytes()), 8);
+  EXPECT_EQ(apply(8), "b") << "read b must proceed after the response to its retry";
+}
+
+// INV-SERVER-3
+TEST_F(Member, DoesNotConfirmAReadThatBeganAfterTheRequest) {
+  addRead('a');
+  const base::Bytes id = ask();
+  addRead('b');
+  respond(id, 7);
+  respond(id, 7);  // the network has duplicated the response
+  EXPECT_EQ(apply(7), "a") << "only read a must proceed: b began after the request";
+}
+
+// INV-SERVER-3
+TEST_F(Member, IgnoresADelayedResponseToAnEarlierBatch) {
+  addRead('a');
+  const base::Bytes delayed = ask();
+  respond(reads.askAgain().value_or(base::Bytes()), 7);
+  ASSERT_EQ(apply(7), "a") << "read a must proceed after the response to its retry";
+
+  addRead('b');
+  const base::Bytes current = ask();
+  respond(delayed, 7);
+  EXPECT_EQ(apply(7), "") << "that read index was requested before read b began";
+  respond(current, 8);
+  EXPECT_EQ(apply(8), "b") << "read b must proceed after the response to its own request";
+}
+
+}  // namespace
