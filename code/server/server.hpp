@@ -89,7 +89,8 @@ class Server final : public rafthttp::Raft {
 
 #if STAGE >= API
   /// Proposes several entries in one message, so they are appended consecutively or not
-  /// at all. The caller is not notified if the node drops them.
+  /// at all. The caller is not notified if the node drops them. Returns
+  /// std::errc::no_buffer_space while the apply queue is full.
   Error proposeAll(const csp::Context& ctx, raftpb::Entries entries);
 
   /// Returns the term as of the last Ready, without asking the node.

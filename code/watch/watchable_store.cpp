@@ -32,7 +32,7 @@ std::vector<Watcher*> WatchableStore::tell(const mvcc::Store& kv,
   std::vector<Watcher*> victims;
   for (const auto& [watcher, records] : batches) {
     Stream& stream = streams_.at(watcher->stream);
-    const bool isQueued = &group == &synced_;  // otherwise take() removes them at once
+    const bool isQueued = &group == &synced_;  // otherwise they are sent at once
     const bool areAllFull = isQueued && queuedEventBytes_ >= maxQueuedEventBytes_;
     if (!stream.outbox.hasRoom() || areAllFull) {
       victims.push_back(watcher);

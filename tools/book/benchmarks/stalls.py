@@ -97,7 +97,7 @@ def rows(theirs: Run, ours: Run) -> list[str]:
 def table() -> list[str]:
     programs = go_client.build()
     runs: dict[Path, list[Run]] = {programs.etcd: [], programs.raftetcd: []}
-    with terminal.Step("Measuring (about five minutes)"):
+    with terminal.Step("Measuring (about ten minutes)"):
         for _ in range(go_client.ROUNDS):
             for server, found in runs.items():
                 found.append(_run(server, programs.load))
