@@ -34,8 +34,8 @@ EXPLORER = "code/explore/"
 INSTEAD = ("machine/", "page/")  # of the explorer's files, those that take the place of others
 UNUSED = ("code/base/check.cpp", f"{EXPLORER}programs/")  # with it
 OF_SYSTEM = "code/fs/posix"  # calls that a page does not have
-# No exercise uses these files, and they would add the whole Raft core to each lease exercise.
-OF_SERVER = ("code/lease/backlog", "code/lease/rounds")
+# No page compiles these files, and they would add the whole Raft core to their modules' exercises.
+OF_SERVER = ("code/lease/backlog", "code/lease/rounds", "code/etcdserver/rpctypes")
 OF_NETWORK = re.compile(
     r'^#include (<(httplib\.h|openssl/|nghttp2/|nlohmann/|sys/epoll\.h)|"csp/)', re.MULTILINE
 )
