@@ -13,12 +13,15 @@ TEST(SharedNotes, RestoreReplacesTheExistingNotes) {
   SharedNotes notes;
   std::string entry;
   rafthttp::putNumber(entry, 1);
+  testing::internal::CaptureStdout();
   notes.apply({.data = entry + "bread"});
-  ASSERT_EQ(notes.save(), "bread\n");
+  EXPECT_EQ(notes.save(), "bread\n");
   for (const char* snapshot : {"bread\nmilk\n", "bread\nmilk\ntea\n"}) {
     notes.restore(snapshot);
     EXPECT_EQ(notes.save(), snapshot);
   }
+  EXPECT_EQ(testing::internal::GetCapturedStdout(),
+            "bread\nbread\nmilk\nbread\nmilk\ntea\n");
 }
 
 }  // namespace
