@@ -165,7 +165,9 @@ export async function checkExercises({ check, open, axe, sideways, root }) {
         `to the starter it says ${untouched.join(" / ")}`,
       ),
       unless(
-        almost.length === 2 && almost[1].endsWith("inflight=2`: the cluster prints something else"),
+        almost.length === 3 &&
+          almost[1].endsWith("inflight=2`: the cluster prints something else") &&
+          /lines .+ are right$/.test(almost[2]),
         `to one wrong number it says ${almost.join(" / ")}`,
       ),
       unless(
