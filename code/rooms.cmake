@@ -3,6 +3,14 @@ set(rooms base fs bolt csp raftpb mvcc etcdserverpb raft rafttest wal apply leas
     apiserver snap rafthttp raftnet grpc node server backend raftdaemon etcdserver kv sim)
 # No exceptions, no RTTI: they also run in a browser.
 set(pure_rooms base raftpb mvcc etcdserverpb raft rafttest apply lease watch apiserver)
+#if STAGE >= AUTH
+
+# The module auth is pure, and comes before apply, which checks permissions.
+list(FIND rooms apply position)
+list(INSERT rooms ${position} auth)
+list(FIND pure_rooms apply position)
+list(INSERT pure_rooms ${position} auth)
+#endif
 
 find_package(Threads)
 if(NOT Threads_FOUND)

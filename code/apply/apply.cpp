@@ -4,6 +4,9 @@
 #include <variant>
 
 #include "apply/alarm.hpp"
+#if STAGE >= AUTH
+#include "apply/auth.hpp"
+#endif
 #include "apply/lease.hpp"
 #include "apply/range.hpp"
 #include "apply/txn.hpp"
@@ -93,14 +96,28 @@ Result<Applied> applyEntry(State& state, const raftpb::Entry& entry,
 
 Result<Applied> applyDecoded(State& state, const raftpb::Entry& entry,
                              Result<pb::InternalRaftRequest> r,
+#if STAGE >= AUTH
+                             const BudgetFor& budgetFor,
+                             const auth::HashPassword& hashPassword) {
+#else
                              const BudgetFor& budgetFor) {
+#endif
   if (entry.index <= state.consistentIndex) return Applied();
   if (!r) return r.error();
+#if STAGE >= AUTH
+  if (!hashPassword && needsPasswordHash(r->auth)) {
+    return Error(auth::Errc::NoPasswordHash);
+  }
+#endif
   state.consistentIndex = entry.index;
   state.term = entry.term;
   Applied applied{.id = r->id != 0 ? r->id : r->header.id};
   auto budget = budgetFor ? budgetFor(applied.id) : nullptr;
+#if STAGE >= AUTH
+  applied.outcome = applyAuthorized(state, *r, budget.get(), hashPassword);
+#else
   applied.outcome = applyRequest(state, r->request, budget.get());
+#endif
   applied.outcome.budget = std::move(budget);
 #if STAGE >= LEASE
   applied.request = std::move(r->request);

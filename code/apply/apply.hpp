@@ -14,10 +14,17 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#if STAGE >= AUTH
+#include <optional>
+#endif
 #include <utility>
 
 #include "apply/response_budget.hpp"
 #include "apply/state.hpp"
+#if STAGE >= AUTH
+#include "auth/hooks.hpp"
+#include "etcdserverpb/auth_responses.hpp"
+#endif
 #include "etcdserverpb/raft_internal.hpp"
 
 namespace apply {
@@ -42,6 +49,11 @@ struct Outcome {
 
   /// Holds the memory for `response`, which is incomplete if the budget is exhausted.
   std::shared_ptr<ResponseBudget> budget = {};
+#if STAGE >= AUTH
+
+  pb::AuthResponse authResponse = {};  ///< Replaces `response` for the Auth service.
+  std::optional<auth::Event> authEvent = {};  ///< Set if the request affects tokens.
+#endif
 };
 
 /// Converts a response or an error into an Outcome.
@@ -77,8 +89,16 @@ Result<Applied> applyEntry(State& state, const raftpb::Entry& entry,
 Result<pb::InternalRaftRequest> requestIn(const raftpb::Entry& entry);
 
 /// Performs the second half of applyEntry. `r` must be the result of requestIn(entry).
+#if STAGE >= AUTH
+/// Without `hashPassword`, an entry that has a plain password causes an Error.
+Result<Applied> applyDecoded(State& state, const raftpb::Entry& entry,
+                             Result<pb::InternalRaftRequest> r,
+                             const BudgetFor& budgetFor,
+                             const auth::HashPassword& hashPassword = {});
+#else
 Result<Applied> applyDecoded(State& state, const raftpb::Entry& entry,
                              Result<pb::InternalRaftRequest> r,
                              const BudgetFor& budgetFor);
+#endif
 
 }  // namespace apply

@@ -40,9 +40,15 @@ TEST(Apply, SkipsAnEntryThatWasAlreadyApplied) {
 // INV-APPLY-4
 TEST(Apply, FailsOnUnknownFieldsAndTruncatedEntries) {
   const std::vector<std::pair<std::string, std::string>> unknown = {
+#if STAGE >= AUTH
+      {"\xca\x3e\x00"s, "field 1001 is unknown"},            // in no version of etcd
+      {"\x22\x05\x0a\x01k\x38\x01"s, "field 7 is unknown"},  // in a put
+      {"\x22\x05\x0a\x01k"s, "unexpected EOF"}};
+#else
       {"\xc2\x3e\x00"s, "field 1000 is unknown"},            // AuthEnable
       {"\x22\x05\x0a\x01k\x38\x01"s, "field 7 is unknown"},  // in a put
       {"\x22\x05\x0a\x01k"s, "unexpected EOF"}};
+#endif
   for (const auto& [data, why] : unknown) {
     State state;
     EXPECT_EQ(applyEntry(state, {.index = 1, .data = data}).error().message(), why);

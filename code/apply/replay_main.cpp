@@ -6,6 +6,9 @@
 #include <cstdio>
 #include <cstdlib>
 #include <string>
+#if STAGE >= AUTH
+#include <string_view>
+#endif
 
 #include "apply/apply.hpp"
 #include "base/text.hpp"
@@ -38,7 +41,14 @@ int main(int argc, char** argv) {
   std::size_t refused = 0;
   for (const raftpb::Entry& entry : log.entries) {
     if (entry.type != raftpb::EntryType::EntryNormal) continue;
+#if STAGE >= AUTH
+    // No key depends on a password, so the replay does not need real password hashes.
+    const auto skipHash = [](std::string_view /*password*/) { return std::string(); };
+    const auto applied =
+        apply::applyDecoded(state, entry, apply::requestIn(entry), {}, skipHash);
+#else
     const auto applied = apply::applyEntry(state, entry);
+#endif
     if (!applied) {
       return refuse(text("entry ", entry.index, ": ", applied.error().message()));
     }

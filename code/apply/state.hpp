@@ -7,9 +7,15 @@
 
 #include <cstdint>
 #include <map>
+#if STAGE >= AUTH
+#include <memory>
+#endif
 #include <set>
 #include <string>
 
+#if STAGE >= AUTH
+#include "auth/store.hpp"
+#endif
 #include "etcdserverpb/alarm.hpp"
 #include "mvcc/store.hpp"
 #include "raftpb/message.hpp"
@@ -36,6 +42,12 @@ struct State {
   std::set<pb::AlarmMember> alarms = {};
   raftpb::Index consistentIndex = 0;  ///< The index of the last applied entry.
   raftpb::Term term = 0;              ///< The term of the last applied entry.
+#if STAGE >= AUTH
+
+  /// The users and roles. An entry that changes them replaces the pointer, which is never
+  /// null.
+  std::shared_ptr<const auth::Store> auth = std::make_shared<const auth::Store>();
+#endif
 
   /// Returns whether any member has raised `alarm`.
   bool has(pb::AlarmType alarm) const;

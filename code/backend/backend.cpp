@@ -5,6 +5,9 @@
 #include <utility>
 
 #include "apply/cost.hpp"
+#if STAGE >= AUTH
+#include "apply/permissions.hpp"
+#endif
 #include "base/check.hpp"
 #if STAGE >= API
 #include "csp/select.hpp"
@@ -90,6 +93,19 @@ Result<apply::Applied> Backend::applyUnderLock(const raftpb::Entry& entry) {
   apply::State& state = contents_.state;
   const std::int64_t compactRev = state.kv.compactRev();
   Result<apply::Applied> done = apply::Applied();
+#if STAGE >= AUTH
+  const auth::HashPassword& hash = authHooks_.hashPassword;
+  if (!decoded || (apply::isSmallToApply(state, decoded->request) &&
+                   apply::isSmallToAuthorize(state, *decoded))) {
+    const csp::MutexLock keysLock(keysLock_);
+    done = apply::applyDecoded(state, entry, std::move(decoded), budgetsOf(*this), hash);
+  } else {
+    showReaders(before.emplace(state.kv));
+    done = apply::applyDecoded(state, entry, std::move(decoded), budgetsOf(*this), hash);
+    showReaders(state.kv);
+    if (done) publishAuth(state.auth, done->outcome.authEvent);  // auth entries are large
+  }
+#else
   if (!decoded || apply::isSmallToApply(state, decoded->request)) {
     const csp::MutexLock keysLock(keysLock_);
     done = apply::applyDecoded(state, entry, std::move(decoded), budgetsOf(*this));
@@ -98,6 +114,7 @@ Result<apply::Applied> Backend::applyUnderLock(const raftpb::Entry& entry) {
     done = apply::applyDecoded(state, entry, std::move(decoded), budgetsOf(*this));
     showReaders(state.kv);
   }
+#endif
   publishSummary();
   if (state.kv.compactRev() != compactRev) startRemoval();
 #if STAGE >= LEASE
@@ -136,6 +153,13 @@ Error Backend::restoreFile(const fs::File& state) {
   if (!contents) return contents.error();
   const csp::MutexLock lock(lock_);
   contents->state.kv.deferRemoval(maxRecordsPerSlice_.has_value());
+#if STAGE >= AUTH
+  // The new permissions take effect before any reader can see the new keys.
+  const apply::State& restored = contents->state;
+  publishAuth(restored.auth, auth::Event{.kind = auth::Event::Kind::Restored,
+                                         .index = restored.consistentIndex,
+                                         .store = restored.auth});
+#endif
   {
     const csp::MutexLock keysLock(keysLock_);
     std::swap(contents_, *contents);  // the old state is freed without the locks

@@ -24,6 +24,9 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#if STAGE >= AUTH
+#include <memory>
+#endif
 #include <optional>
 #include <set>
 #include <string>
@@ -148,6 +151,21 @@ class Backend final : public server::Application {
   }
 
 #endif
+#if STAGE >= AUTH
+  /// Sets the hooks, which must happen before the first entry is applied. They run under
+  /// the state's lock, so authStore() is the only method that they may call.
+  void setAuthHooks(auth::Hooks hooks);
+
+  /// Returns the users and roles after the last applied entry. Later entries do not
+  /// change the result, and the call never waits for a large entry.
+  std::shared_ptr<const auth::Store> authStore() const;
+
+  /// Returns an error unless the user has `access` to every key of the lease. It waits
+  /// for a large entry only if authentication is on and the user lacks the role root.
+  Error checkLease(const auth::AuthInfo& info, std::int64_t id,
+                   auth::Access access) const;
+
+#endif
   /// Returns the current state in the form that is saved to a file.
   Database database() const;
 
@@ -211,6 +229,10 @@ class Backend final : public server::Application {
 #if STAGE >= WATCH
   void notifyWatchers() RAFT_REQUIRES(lock_);
 #endif
+#if STAGE >= AUTH
+  void publishAuth(std::shared_ptr<const auth::Store> store,
+                   const std::optional<auth::Event>& event) RAFT_REQUIRES(lock_);
+#endif
 
   const Stop stop_;
 #if STAGE >= API
@@ -231,6 +253,9 @@ class Backend final : public server::Application {
 #if STAGE >= WATCH
   watch::WatchableStore watchable_ RAFT_GUARDED_BY(lock_);
 #endif
+#if STAGE >= AUTH
+  auth::Hooks authHooks_ RAFT_GUARDED_BY(lock_);
+#endif
 
   // While visible_ points to the store in contents_, changing that store takes both
   // locks.
@@ -238,6 +263,10 @@ class Backend final : public server::Application {
   const mvcc::Store* visible_ RAFT_GUARDED_BY(keysLock_) = &contents_.state.kv;
   Summary summary_ RAFT_GUARDED_BY(keysLock_);
   std::vector<Summary> summaries_ RAFT_GUARDED_BY(keysLock_);  // see takeSummaries()
+#if STAGE >= AUTH
+  std::shared_ptr<const auth::Store> visibleAuth_ RAFT_GUARDED_BY(keysLock_) =
+      contents_.state.auth;
+#endif
 };
 
 }  // namespace backend

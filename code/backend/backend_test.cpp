@@ -111,9 +111,15 @@ TEST(Backend, ExitsWithAMessageAtAnUnknownEntry) {
     std::fputs(base::text("entry ", entry, ": ", why.message()).c_str(), stderr);
     std::_Exit(1);
   });
+#if STAGE >= AUTH
+  const raftpb::Entry unknown{.index = 5, .data = std::string("\xca\x3e\x00", 3)};
+  EXPECT_EXIT(backend.apply(unknown), testing::ExitedWithCode(1),
+              "entry 5: field 1001 is unknown");
+#else
   const raftpb::Entry authEnable{.index = 5, .data = std::string("\xc2\x3e\x00", 3)};
   EXPECT_EXIT(backend.apply(authEnable), testing::ExitedWithCode(1),
               "entry 5: field 1000 is unknown");
+#endif
 }
 
 }  // namespace

@@ -60,19 +60,31 @@ TEST(Database, ACompactionThatWasOnlyScheduledIsFinished) {
   EXPECT_EQ(throughAFile(database)->state.kv.size(), 1U);
 }
 
+#if STAGE >= AUTH
+TEST(Database, PreservesUnknownRowsOfTheAuthBucket) {
+  Database database;
+  database.buckets["auth"]["new"] = "whatever";
+  EXPECT_EQ(databaseOf(*throughAFile(database)).buckets["auth"]["new"], "whatever");
+}
+#else
 TEST(Database, PreservesUnusedUsersAndRoles) {
   Database database;
   database.buckets["authUsers"]["ada"] = "whatever";
   database.buckets["auth"]["authEnabled"] = std::string(1, '\0');
   EXPECT_EQ(databaseOf(*throughAFile(database)).buckets["authUsers"]["ada"], "whatever");
 }
+#endif
 
 // INV-DATABASE_FILE-4
 TEST(Database, RejectsUnsupportedOrDamagedContents) {
   const auto refusal = [](const char* bucket, const char* key, const char* value) {
     return throughAFile({.buckets = {{bucket, {{key, value}}}}}).error();
   };
+#if STAGE >= AUTH
+  EXPECT_EQ(refusal("authUsers", "ada", "no user"), bolt::Errc::Damaged);
+#else
   EXPECT_EQ(refusal("auth", "authEnabled", "\x01"), bolt::Errc::AuthEnabled);
+#endif
   EXPECT_EQ(refusal("meta", "storageVersion", "3.8.0"), bolt::Errc::Unknown);
   EXPECT_EQ(refusal("meta", "something new", "1"), bolt::Errc::Unknown);
   EXPECT_EQ(refusal("a new bucket", "k", "v"), bolt::Errc::Unknown);

@@ -3,8 +3,14 @@
 
 #include <algorithm>
 #include <array>
+#if STAGE >= AUTH
+#include <memory>
+#endif
 #include <utility>
 
+#if STAGE >= AUTH
+#include "backend/auth_schema.hpp"
+#endif
 #include "bolt/error.hpp"
 #include "etcdserverpb/codec.hpp"
 
@@ -97,6 +103,9 @@ Database databaseOf(const Contents& contents) {
   const apply::State& state = contents.state;
   Database database{.keys = state.kv.bucket(), .buckets = contents.auth};
   for (const char* name : kOfAuth) database.buckets.try_emplace(name);
+#if STAGE >= AUTH
+  writeAuthStore(*state.auth, database.buckets);
+#endif
   for (const char* name : kOfMembers) database.buckets.try_emplace(name);
 
   Rows& meta = database.buckets["meta"];
@@ -125,10 +134,16 @@ Result<Contents> contentsOf(Database database) {
   Contents contents;
   for (const char* name : kOfMembers) take(name);
   for (const char* name : kOfAuth) contents.auth[name] = take(name);
+#if STAGE >= AUTH
+  Result<auth::Store> store = takeAuthStore(contents.auth);
+  if (!store) return store.error();
+  contents.state.auth = std::make_shared<const auth::Store>(*std::move(store));
+#else
   const Rows& auth = contents.auth["auth"];
   if (auth.contains("authEnabled") && auth.at("authEnabled") == "\x01") {
     return Error(Errc::AuthEnabled);
   }
+#endif
   Error error = readMeta(take("meta"), std::move(database.keys), contents.state);
   if (!error) error = readLeases(take("lease"), contents.state);
   if (!error) error = readAlarms(take("alarm"), contents.state);

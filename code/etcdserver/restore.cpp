@@ -114,9 +114,12 @@ void bumpRevision(std::uint64_t amount, backend::Backend& backend) {
         "give a file written by `etcdctl snapshot save`, or a stopped raftetcd's "
         "--data-dir";
   }
+#if STAGE >= AUTH
+#else
   if (why == bolt::Errc::AuthEnabled) {
     remedy = "run `etcdctl auth disable`, and save another backup";
   }
+#endif
   fail(text(path, ": ", why.message()), remedy);
 }
 

@@ -9,6 +9,9 @@
 #include <vector>
 
 #include "etcdserverpb/alarm.hpp"
+#if STAGE >= AUTH
+#include "etcdserverpb/authpb.hpp"
+#endif
 #include "etcdserverpb/txn.hpp"
 #if STAGE >= WATCH
 #include "etcdserverpb/watch.hpp"
@@ -46,6 +49,14 @@ inline std::vector<std::string_view> namesOf<EventType>() {
 template <>
 inline std::vector<std::string_view> namesOf<FilterType>() {
   return {"NOPUT", "NODELETE"};
+}
+
+#endif
+#if STAGE >= AUTH
+/// Returns the names of the permission types.
+template <>
+inline std::vector<std::string_view> namesOf<PermissionType>() {
+  return {"READ", "WRITE", "READWRITE"};
 }
 
 #endif

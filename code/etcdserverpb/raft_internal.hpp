@@ -1,7 +1,11 @@
 // InternalRaftRequest: the payload of an entry in etcd's log, from version 3.4 to 3.7.
 //
+#if STAGE >= AUTH
+// The fields 1000 to 1204 manage users and permissions: see auth_requests.hpp.
+#else
 // The fields 1000 to 1204 manage users and permissions. They are omitted here, so the
 // decoder treats them as unknown fields.
+#endif
 //
 // etcd: api/etcdserverpb/raft_internal.proto. Tested by apply/apply_test.cpp.
 #pragma once
@@ -11,6 +15,9 @@
 #include <variant>
 
 #include "etcdserverpb/alarm.hpp"
+#if STAGE >= AUTH
+#include "etcdserverpb/auth_requests.hpp"
+#endif
 #include "etcdserverpb/kv.hpp"
 #include "etcdserverpb/lease.hpp"
 #include "etcdserverpb/txn.hpp"
@@ -50,6 +57,9 @@ struct InternalRaftRequest {
   std::string downgradeInfoSet = {};      ///< Exists since etcd 3.5.
   std::string downgradeVersionTest = {};  ///< Exists since etcd 3.6.
   Request request = {};
+#if STAGE >= AUTH
+  AuthRequest auth = {};  ///< An entry has this request or `request`, but not both.
+#endif
 
   static void fields(auto& m, auto field) {
     field(1, "ID", m.id);
@@ -63,6 +73,9 @@ struct InternalRaftRequest {
     field(10, "alarm", oneOf<AlarmRequest>(m.request));
     field(11, "lease_checkpoint", oneOf<LeaseCheckpointRequest>(m.request));
     field(100, "header", m.header);
+#if STAGE >= AUTH
+    authRequestFields(m.auth, field);
+#endif
     field(1300, "cluster_version_set", m.clusterVersionSet);
     field(1301, "cluster_member_attr_set", m.clusterMemberAttrSet);
     field(1302, "downgrade_info_set", m.downgradeInfoSet);

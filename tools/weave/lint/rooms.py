@@ -15,9 +15,14 @@ CMAKE = Path(__file__).parents[3] / "code" / "rooms.cmake"
 
 def _listed(name: str) -> tuple[str, ...]:
     """A list of CMake's: a stage's clean tree is built without what is here."""
-    found = re.search(rf"^set\({name} (.*?)\)", CMAKE.read_text(encoding="utf-8"), re.M | re.S)
+    text = CMAKE.read_text(encoding="utf-8")
+    found = re.search(rf"^set\({name} (.*?)\)", text, re.M | re.S)
     assert found, f"{CMAKE} sets no {name}"
-    return tuple(found[1].split())
+    modules = found[1].split()
+    inserted = rf"^list\(FIND {name} (\w+) position\)\nlist\(INSERT {name} \S+ (\w+)\)"
+    for successor, module in re.findall(inserted, text, re.M):
+        modules.insert(modules.index(successor), module)
+    return tuple(modules)
 
 
 LIBRARIES = _listed("rooms")  # the lowest first
