@@ -11,6 +11,9 @@
 #include <cstdint>
 #include <optional>
 #endif
+#if STAGE >= JOIN_ETCD
+#include <map>
+#endif
 #include <string>
 #include <string_view>
 
@@ -21,6 +24,11 @@
 
 namespace server {
 
+#if STAGE >= JOIN_ETCD
+/// Rows of etcd's database file: keys and values, by the name of their bucket.
+using Buckets = std::map<std::string, std::map<std::string, std::string>>;
+
+#endif
 /// One member's state machine. It is kept in memory and rebuilt at each start.
 class Application {
  public:
@@ -71,6 +79,14 @@ class Application {
 
   /// Returns the minimum number of entries that justifies another snapshot of this state.
   virtual raftpb::Index snapshotCount() const { return 0; }
+#endif
+#if STAGE >= JOIN_ETCD
+
+  /// Like saveFile(). If the file is etcd's database, it also gets `rows`, which describe
+  /// the cluster: see server/etcd_snapshot.hpp.
+  virtual snap::WriteState saveFileWith(const Buckets& /*rows*/) const {
+    return saveFile();
+  }
 #endif
 };
 

@@ -36,9 +36,17 @@ void Applier::enqueueRestore(raft::SnapshotPtr snapshot, fs::FilePtr file) {
   enqueue({Restore{std::move(snapshot), std::move(file)}});
 }
 
+#if STAGE >= JOIN_ETCD
+void Applier::enqueueCapture(std::string members, OnCapture onCapture, csp::Context ctx,
+                             Buckets rows) {
+  enqueue({Capture{std::move(members), std::move(onCapture), std::move(ctx),
+                   std::move(rows)}});
+}
+#else
 void Applier::enqueueCapture(std::string members, OnCapture onCapture, csp::Context ctx) {
   enqueue({Capture{std::move(members), std::move(onCapture), std::move(ctx)}});
 }
+#endif
 
 void Applier::enqueueMeasure() {
   {
@@ -115,7 +123,12 @@ Error Applier::run(const Restore& restore) {
 
 Error Applier::run(const Capture& capture) {
   if (capture.ctx.err()) return {};
+#if STAGE >= JOIN_ETCD
+  CapturedState captured{state_.saveWith(capture.members),
+                         state_.saveFileWith(capture.rows)};
+#else
   CapturedState captured{state_.saveWith(capture.members), state_.saveFile()};
+#endif
   measure(captured.data.size());
   publish();  // the receiver of the capture decides by the new size
   capture.onCapture(std::move(captured));

@@ -66,7 +66,13 @@ class Applier {
 
   /// Enqueues a capture of the state. `members` is Cluster::save() at the same index.
   /// The capture is skipped if `ctx` ends before its turn.
+#if STAGE >= JOIN_ETCD
+  /// `rows` is passed to Application::saveFileWith.
+  void enqueueCapture(std::string members, OnCapture onCapture, csp::Context ctx = {},
+                      Buckets rows = {});
+#else
   void enqueueCapture(std::string members, OnCapture onCapture, csp::Context ctx = {});
+#endif
 
   /// Enqueues a new measurement of the state's size, unless other tasks are queued.
   void enqueueMeasure();
@@ -96,6 +102,9 @@ class Applier {
     std::string members;
     OnCapture onCapture;
     csp::Context ctx;
+#if STAGE >= JOIN_ETCD
+    Buckets rows;
+#endif
   };
   struct Measure {};
   struct Task {

@@ -7,6 +7,9 @@
 #include <utility>
 
 #include "raft/confchange/entry.hpp"
+#if STAGE >= AUTH
+#include "server/peer_version.hpp"
+#endif
 #if STAGE >= SEAT
 #include "server/store_v2.hpp"
 #endif
@@ -114,6 +117,11 @@ std::string Cluster::contextOf(ConfChangeType type, const MemberInfo& member) co
     out[kIsPromote] = true;
   }
   if (type == ConfChangeType::ConfChangeAddLearnerNode) out[kMaxLearners] = maxLearners_;
+#if STAGE >= JOIN_ETCD
+  if (proposesOneLearner_ && out.contains(kMaxLearners)) {
+    out[kMaxLearners] = std::min(maxLearners_, 1);
+  }
+#endif
   return out.dump();
 }
 
@@ -141,7 +149,12 @@ bool Cluster::allows(const raftpb::ConfChangeSingle& change,
       return !removed_.contains(change.nodeId) && found == members_.end();
     case ConfChangeType::ConfChangeAddLearnerNode:
       return !removed_.contains(change.nodeId) && found == members_.end() &&
+#if STAGE >= JOIN_ETCD
+             std::cmp_less(learners,
+                           numberIn(said, kMaxLearners).value_or(defaultMaxLearners()));
+#else
              std::cmp_less(learners, numberIn(said, kMaxLearners).value_or(maxLearners_));
+#endif
     case ConfChangeType::ConfChangeUpdateNode:
       return found != members_.end();
     case ConfChangeType::ConfChangeRemoveNode:
@@ -187,11 +200,22 @@ void Cluster::apply(const raftpb::ConfChangeV2& change) {
     // `etcdctl member update` sends only the peer URLs, so keep the other attributes.
     if (said.name.empty()) member.name = known.name;
     if (said.clientUrls.empty()) member.clientUrls = known.clientUrls;
+#if STAGE >= JOIN_ETCD
+    // etcd ignores this change, so the member must publish it in etcd's form too.
+    if (member.name != known.name || member.clientUrls != known.clientUrls) {
+      raftetcds_.erase(id);
+    }
+#endif
   }
 }
 
 std::string Cluster::save() const {
+#if STAGE >= AUTH
+  json out = {{"members", asJson(members())}, {"removed", removed()}};
+  if (version() != rafthttp::Version()) out["version"] = toString({version()});
+#else
   const json out = {{"members", asJson(members())}, {"removed", removed()}};
+#endif
   return out.dump();
 }
 

@@ -22,6 +22,9 @@
 #include "raft/bootstrap.hpp"
 #include "raft/storage.hpp"
 #include "raftpb/conf_change.hpp"
+#if STAGE >= AUTH
+#include "server/cluster_entries.hpp"
+#endif
 
 namespace server {
 
@@ -71,14 +74,48 @@ class Cluster {
   /// Applies a committed change that allows() has accepted.
   void apply(const raftpb::ConfChangeV2& change);
 
+#if STAGE >= AUTH
+  void applyEntry(const ClusterEntry& entry);  ///< Applies a committed cluster entry.
+
+  /// Returns the cluster version, or 0.0 if none has been recorded.
+  rafthttp::Version version() const;
+
+  /// Restores what cluster entries have recorded. Call it with the argument of restore().
+  void restoreRecords(std::string_view state);
+
+#endif
+#if STAGE >= JOIN_ETCD
+  /// Returns the version to which etcd is being downgraded, or 0.0.
+  rafthttp::Version downgradeTarget() const;
+
+  /// Returns the members whose attributes raftetcd has published in a cluster entry.
+  std::set<raft::NodeId> raftetcds() const;
+
+  /// Sets whether contextOf() allows at most one learner. etcd ignores the limit in a
+  /// change and enforces its own, which is 1 unless its operator has raised it.
+  void limitProposalsToOneLearner(bool isLimited);
+
+#endif
   std::string save() const;              ///< Serializes the membership for a snapshot.
   void restore(std::string_view state);  ///< Restores a result of save().
 
  private:
+#if STAGE >= JOIN_ETCD
+  int defaultMaxLearners() const RAFT_REQUIRES(lock_);
+
+#endif
   const int maxLearners_;
   mutable csp::AnnotatedMutex lock_;
   std::map<raft::NodeId, MemberInfo> members_ RAFT_GUARDED_BY(lock_);
   std::set<raft::NodeId> removed_ RAFT_GUARDED_BY(lock_);
+#if STAGE >= AUTH
+  rafthttp::Version version_ RAFT_GUARDED_BY(lock_);
+#endif
+#if STAGE >= JOIN_ETCD
+  rafthttp::Version downgradeTarget_ RAFT_GUARDED_BY(lock_);
+  std::set<raft::NodeId> raftetcds_ RAFT_GUARDED_BY(lock_);
+  bool proposesOneLearner_ RAFT_GUARDED_BY(lock_) = false;
+#endif
 };
 
 /// Calls `use` for each membership change in `log`, up to and including index `last`.

@@ -5,6 +5,9 @@
 
 #include "rafthttp/version.hpp"
 #include "server/formats.hpp"
+#if STAGE >= JOIN_ETCD
+#include "server/peer_version.hpp"
+#endif
 
 namespace server {
 
@@ -23,6 +26,14 @@ bool haveOtherData(const std::vector<MemberInfo>& members, const rafthttp::Confi
                    std::string_view data) {
   std::vector<std::string> versions = askVersions(members, config);
   std::erase(versions, "");
+#if STAGE >= JOIN_ETCD
+  if (data ==
+      kRaftetcdSuffix) {  // raftetcd shares its data with etcd, but not with raftkv
+    std::erase_if(versions, [](const std::string& version) {
+      return version.find("+raft") == std::string::npos;
+    });
+  }
+#endif
   const auto isOurs = [&](const std::string& version) {
     return version.find(data) != std::string::npos;  // a format suffix may follow
   };

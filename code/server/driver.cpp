@@ -99,6 +99,9 @@ Error Driver::processSteps(const raft::Ready& rd) {
 
 // Records what must be known before any part of the Ready is written, sent or applied.
 Error Driver::inspect(const raft::Ready& rd) {
+#if STAGE >= JOIN_ETCD
+  if (const Error error = checkEtcdSupport(rd)) return error;
+#endif
   const Result<bool> hasNewFormat = formats_.take(rd, member_);
   if (!hasNewFormat) return hasNewFormat.error();
   if (*hasNewFormat) hooks_.onNewFormat();
@@ -120,7 +123,11 @@ void Driver::applyCommitted(const raftpb::Entries& entries) {
     hooks_.onMembersChanged();
     return members;
   };
+#if STAGE >= AUTH
+  const std::ptrdiff_t count = applyToCluster(entries, applyConfChange);
+#else
   const std::ptrdiff_t count = member_.applyMembership(entries, applyConfChange);
+#endif
   if (count < std::ssize(entries)) awaitsSnapshot_ = true;
   if (count > 0) {
     raftpb::Entries applicable(entries.begin(), entries.begin() + count);

@@ -181,6 +181,14 @@ class Driver {
   void updateConfirmer(const raft::Ready& rd);
   void openConfirmer();
 #endif
+#if STAGE >= AUTH
+  std::ptrdiff_t applyToCluster(const raftpb::Entries& entries,
+                                const Member::ApplyConfChange& applyConfChange);
+#endif
+#if STAGE >= JOIN_ETCD
+  Error checkEtcdSupport(const raft::Ready& rd) const;
+  void enqueueSnapshot(const Applier::OnCapture& onCapture);
+#endif
 
   const Limits limits_;
   const Hooks hooks_;

@@ -104,7 +104,11 @@ void Driver::requestSnapshot(const StateSize& size) {
     }
     hooks_.wakeDriver();
   };
+#if STAGE >= JOIN_ETCD
+  enqueueSnapshot(onCapture);
+#else
   applier_.enqueueCapture(cluster_.save(), onCapture);
+#endif
 }
 
 // The node may still read the entries of the Ready that it has not seen advanced.

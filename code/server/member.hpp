@@ -77,6 +77,12 @@ struct Limits {
   /// While its log has this many bytes of uncommitted entries, a leader drops proposals.
   std::uint64_t maxUncommittedBytes = 256U << 20U;
 #endif
+#if STAGE >= AUTH
+
+  /// Whether the entries are etcd's, so that a Server keeps a cluster version in them:
+  /// see server/versions.hpp.
+  bool isEtcdMember = false;
+#endif
 };
 
 /// Persists and applies one member's Readies. Only one thread may call it at a time.

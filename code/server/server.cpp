@@ -178,6 +178,9 @@ void Server::publish() {
     const auto [soon, cancel] =
         csp::withTimeout(until_.context, options_.electionTimeout);
     if (linearizableReadNotify(soon)) continue;  // there is no leader yet
+#if STAGE >= JOIN_ETCD
+    if (publishesOnlyForEtcd()) return;
+#endif
     for (MemberInfo member : cluster_.members()) {
       if (member.id != options_.peer.id) continue;
       member.clientUrls = options_.clientUrls;
@@ -268,6 +271,9 @@ void Server::reportRemoved() {
 }
 
 void Server::handle(httplib::Server& peers) {
+#if STAGE >= AUTH
+  if (options_.limits.isEtcdMember) handleVersion(peers);
+#endif
   rafthttp::handle(peers, transport_);
   peers.Get("/members", [this](const httplib::Request&, httplib::Response& response) {
     response.set_header("X-Etcd-Cluster-ID", raft::hex(options_.peer.clusterId));
@@ -303,6 +309,9 @@ void Server::stop() {
   for (csp::Thread* thread : {&readyThread_, &applyThread_, &ticker_, &monitor_}) {
     if (thread->joinable()) thread->join();
   }
+#if STAGE >= AUTH
+  if (surveyor_.joinable()) surveyor_.join();  // monitor_ has started it
+#endif
   if (node_) node_->stop();
   transport_.stop();
 }

@@ -13,6 +13,9 @@
 
 #include <chrono>
 #include <functional>
+#if STAGE >= AUTH
+#include <map>
+#endif
 #include <memory>
 #include <optional>
 #include <string>
@@ -39,6 +42,9 @@
 #include "server/state.hpp"
 #if STAGE >= SEAT
 #include "server/state_files.hpp"
+#endif
+#if STAGE >= AUTH
+#include "server/versions.hpp"
 #endif
 #include "server/waits.hpp"
 
@@ -125,6 +131,20 @@ class Server final : public rafthttp::Raft {
 
   /// Returns whether this member is a learner, without taking a lock.
   bool isLearner() const { return isLearner_; }
+
+#endif
+#if STAGE >= AUTH
+  /// Returns what this member knows about its peers' programs, without asking them. The
+  /// result lists no peers unless Limits::isEtcdMember is set.
+  Versions versions() const;
+
+  /// Returns whether it is known that no member runs the first release of raftetcd, which
+  /// stops at the entries that manage users. It does not ask the peers.
+  bool allMembersAreUpdated() const { return versions().allAreUpdated(); }
+
+  /// Like allMembersAreUpdated(), but asks the peers before it returns false. That can
+  /// take a second for each peer that does not respond.
+  bool confirmAllMembersAreUpdated();
 
 #endif
   /// Returns a channel that is closed when an entry of a later leader is applied. An
@@ -261,9 +281,29 @@ class Server final : public rafthttp::Raft {
 #if STAGE >= LEASE
   void campaignIfAlone();
 #endif
+#if STAGE >= AUTH
+  enum class Survey { All, Unsettled };  // the latter skips the peers known to be updated
+  std::vector<MemberInfo> peersToSurvey() const;
+  bool askPeerVersions(Survey survey);
+  bool catchUpBriefly();
+  void updateClusterVersion(std::uint64_t request);
+  void surveyVersions();
+  void handleVersion(httplib::Server& peers);
+#endif
+#if STAGE >= JOIN_ETCD
+  bool publishesOnlyForEtcd() const;
+  void publishForEtcd(std::uint64_t request);
+  void endDowngrade(std::uint64_t request);
+  bool anEtcdIsDowngrading(const Versions& known) const;
+  void handleDowngrade(httplib::Server& peers);
+#endif
 
   const Options options_;
   Cluster cluster_;
+#if STAGE >= AUTH
+  mutable csp::AnnotatedMutex versionsLock_;
+  std::map<raft::NodeId, PeerVersion> peerVersions_ RAFT_GUARDED_BY(versionsLock_);
+#endif
   Events events_;
   Metrics metrics_;
   std::optional<MeasuredDirectory> disk_;
@@ -292,6 +332,9 @@ class Server final : public rafthttp::Raft {
   csp::Thread applyThread_;
   csp::Thread ticker_;
   csp::Thread monitor_;
+#if STAGE >= AUTH
+  csp::Thread surveyor_;
+#endif
   std::optional<Prober> prober_;
 };
 

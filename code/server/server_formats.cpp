@@ -26,6 +26,11 @@ void Server::reconnect() {
 // The version that this member reports changes when a new format is activated.
 rafthttp::Config Server::peerConfig() const {
   rafthttp::Config config = options_.peer;
+#if STAGE >= JOIN_ETCD
+  if (options_.limits.isEtcdMember) {
+    config.versionNow = [this] { return versions().serverVersionForPeers(); };
+  }
+#endif
   if (state_.newestFormat() == 0) return config;
   config.versionNow = [this] {
     return rafthttp::withFormats(options_.peer.version, format());

@@ -100,6 +100,9 @@ void Server::wakeApplier() {
 
 // Starts the periodic work. It may block, so it does not share the ticker's thread.
 void Server::monitor() {
+#if STAGE >= AUTH
+  if (options_.limits.isEtcdMember) surveyor_ = csp::Thread([this] { surveyVersions(); });
+#endif
   const auto isTime = [] { return true; };
   const auto stop = [] { return false; };
   while (select(recv(csp::after(options_.electionTimeout), isTime),

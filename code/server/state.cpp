@@ -54,6 +54,9 @@ void State::restoreMembers(std::string_view state) {
   const auto members = in.frame();
   RAFT_CHECK(members, "a snapshot begins with the members");
   cluster_.restore(*members);
+#if STAGE >= AUTH
+  cluster_.restoreRecords(*members);
+#endif
 }
 
 void State::restoreApplication(std::string_view state) {

@@ -41,6 +41,11 @@ class State final : public Application {
 #if STAGE >= DATABASE_FILE
   raft::Index snapshotCount() const override { return application_.snapshotCount(); }
 #endif
+#if STAGE >= JOIN_ETCD
+  snap::WriteState saveFileWith(const Buckets& rows) const override {
+    return application_.saveFileWith(rows);
+  }
+#endif
 
   /// Like save(), but with an earlier result of Cluster::save(), because the Driver
   /// changes the members before the application has reached the same entry.

@@ -1,0 +1,78 @@
+// What a server does for the etcds in its cluster: it publishes its attributes in their
+// format, and it takes part in their downgrades. Tested by
+// etcdserver/cluster_version_test.cpp.
+#include <algorithm>
+
+#include "rafthttp/dial.hpp"
+#include "server/server.hpp"
+
+namespace server {
+namespace {
+
+constexpr const char* kDowngradePath = "/downgrade/enabled";
+
+}  // namespace
+
+// etcd takes only the peer URLs and the learner flag from a ConfChangeUpdateNode. Before
+// 3.6, such a change that races with a promotion even turns the voter back into a
+// learner.
+bool Server::publishesOnlyForEtcd() const {
+  const Versions known = versions();
+  return known.cluster >= kOldestEtcd && !known.etcds().empty() &&
+         !known.hasFirstRelease();
+}
+
+// A cluster without an etcd publishes in this form too, because an etcd may join later
+// and replay the log. The entry must wait for the cluster version, which decides its
+// encoding.
+void Server::publishForEtcd(std::uint64_t request) {
+  const auto missingAttributes = [&]() -> std::optional<PublishedAttributes> {
+    const std::vector<MemberInfo> all = cluster_.members();
+    const auto self = std::ranges::find(all, options_.peer.id, &MemberInfo::id);
+    if (self == all.end() || cluster_.version() < kOldestEtcd) return std::nullopt;
+    const PublishedAttributes recorded{self->id, self->name, self->clientUrls,
+                                       cluster_.raftetcds().contains(self->id)};
+    const PublishedAttributes own{self->id,
+                                  options_.name.empty() ? self->name : options_.name,
+                                  options_.clientUrls, true};
+    return own == recorded ? std::nullopt : std::optional(own);
+  };
+  if (!missingAttributes() || !catchUpBriefly()) return;
+  if (const auto own = missingAttributes()) {
+    proposeOwnEntry(attributesEntry(*own, cluster_.version(), request));
+  }
+}
+
+void Server::endDowngrade(std::uint64_t request) {
+  if (lead() != options_.peer.id || !versions().isDowngradeFinished()) return;
+  if (!catchUpBriefly() || !askPeerVersions(Survey::All)) return;
+  if (versions().isDowngradeFinished()) proposeOwnEntry(downgradeEndEntry(request));
+}
+
+// etcd keeps a running downgrade only in its database, not in a snapshot's list of
+// members, so a member that has received etcd's snapshot may not know about the
+// downgrade.
+bool Server::anEtcdIsDowngrading(const Versions& known) const {
+  for (const MemberInfo& member : peersToSurvey()) {
+    const auto peer = std::ranges::find(known.peers, member.id, &KnownPeer::id);
+    const bool isEtcd = peer != known.peers.end() && peer->reported &&
+                        peer->reported->program == PeerProgram::Etcd;
+    if (!isEtcd) continue;
+    const auto response =
+        rafthttp::getFromPeer(member.peerUrls, options_.peer.tls, kDowngradePath);
+    if (!response || response->body == "true") return true;  // in doubt, do not raise
+  }
+  return false;
+}
+
+// etcd parses the body as a boolean, which must not end with a newline.
+void Server::handleDowngrade(httplib::Server& peers) {
+  peers.Get(kDowngradePath, [this](const httplib::Request&, httplib::Response& response) {
+    if (!catchUpBriefly()) return rafthttp::answer(response, 500, "no leader responds");
+    const bool isEnabled = cluster_.downgradeTarget() != rafthttp::Version();
+    response.set_header("X-Etcd-Cluster-ID", raft::hex(options_.peer.clusterId));
+    response.set_content(isEnabled ? "true" : "false", "text/plain");
+  });
+}
+
+}  // namespace server
