@@ -39,12 +39,13 @@ TEST(Apply, SkipsAnEntryThatWasAlreadyApplied) {
 
 // INV-APPLY-4
 TEST(Apply, FailsOnUnknownFieldsAndTruncatedEntries) {
-  const std::vector<std::pair<std::string, std::string>> unknown = {
 #if STAGE >= AUTH
+  const std::vector<std::pair<std::string, std::string>> unknown = {
       {"\xca\x3e\x00"s, "field 1001 is unknown"},            // in no version of etcd
       {"\x22\x05\x0a\x01k\x38\x01"s, "field 7 is unknown"},  // in a put
       {"\x22\x05\x0a\x01k"s, "unexpected EOF"}};
 #else
+  const std::vector<std::pair<std::string, std::string>> unknown = {
       {"\xc2\x3e\x00"s, "field 1000 is unknown"},            // AuthEnable
       {"\x22\x05\x0a\x01k\x38\x01"s, "field 7 is unknown"},  // in a put
       {"\x22\x05\x0a\x01k"s, "unexpected EOF"}};

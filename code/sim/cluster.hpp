@@ -32,6 +32,9 @@
 #include "base/text.hpp"
 #include "raft/memory_storage.hpp"
 #include "raft/rawnode.hpp"
+#if STAGE >= AUTH
+#include "sim/auth_model.hpp"
+#endif
 #if STAGE >= THREE_PROCESSES
 #include "sim/clients.hpp"
 #endif
@@ -68,6 +71,9 @@ struct Shape {
   /// If set, each node is a full server member (see Process) with these limits.
   std::optional<server::Limits> members = {};
   bool damagesDisks = false;  ///< Allows What::Damage to corrupt the members' files.
+#endif
+#if STAGE >= AUTH
+  bool authenticates = false;  ///< Adds users and roles; it requires etcd's store.
 #endif
 };
 
@@ -270,6 +276,13 @@ class Cluster {
   void follow(NodeId id);
   void hear(NodeId id, const etcdserverpb::WatchResponse& response);
 #endif
+#if STAGE >= AUTH
+  bool proposeAsUser(NodeId id);
+  bool manageUsers(NodeId id);
+  void putAsUser(NodeId id);
+  raftpb::Entry withUserIfPut(raftpb::Entry entry) const;
+  void compareAuth(NodeId id);
+#endif
   template <class... Parts>
   void say(const Parts&... parts) {  // formats the line only if there is a scribe
     if (scribe_ != nullptr) scribe_->say(base::text(parts...));
@@ -299,6 +312,9 @@ class Cluster {
 #if STAGE >= WATCH
   std::map<NodeId, std::int64_t> seen_;  // the last revision of each member's watcher
   std::map<std::int64_t, std::string> heard_;  // the first events seen for each revision
+#endif
+#if STAGE >= AUTH
+  std::optional<AuthModel> authModel_;  // set if the run uses authentication
 #endif
   Judge judge_;
   Sights sights_;

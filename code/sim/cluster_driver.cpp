@@ -144,6 +144,9 @@ void Cluster::readyOfProcess(NodeId id) {
   }
   for (const raftpb::Entry& entry : rd.committedEntries) {
     judge_.applied(witnesses_[id - 1], entry);
+#if STAGE >= AUTH
+    if (authModel_) authModel_->commit(entry, sights_);
+#endif
   }
   if (rd.snapshot && server::formatOfState(rd.snapshot->data) > memory.member->format()) {
     judge_.complain(text("FM: node ", id, " has a snapshot in an unrecorded format"));
@@ -165,6 +168,9 @@ bool Cluster::runApplier(NodeId id, std::uint64_t tasks) {
           text("SM: node ", id, " cannot restore: ", hasRun.error().message()));
     }
     memory.isApplierAwake = hasRun && *hasRun;
+#if STAGE >= AUTH
+    compareAuth(id);
+#endif
     compareStates(id);
   }
   tellClients(id);

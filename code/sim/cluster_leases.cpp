@@ -186,10 +186,17 @@ std::function<bool()> Cluster::proposeInTerm(NodeId id, Term term,
   for (const raftpb::Entry& entry : lease::entriesOf(requests, requestId)) {
     ++proposals_;
     if (leads(id) && term == raw(id).term()) say("propose ", id, " p", proposals_);
+#if STAGE >= AUTH
+    const raftpb::Message m{.type = raftpb::MessageType::MsgProp,
+                            .from = id,
+                            .term = term,
+                            .entries = {withUserIfPut(entry)}};
+#else
     const raftpb::Message m{.type = raftpb::MessageType::MsgProp,
                             .from = id,
                             .term = term,
                             .entries = {entry}};
+#endif
     if (raft::proposeInTerm(*node(id).raw, m)) return [] { return false; };
   }
   if (requestId == 0) return {};

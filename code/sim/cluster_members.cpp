@@ -22,6 +22,9 @@ void Cluster::beginProcess(NodeId id, const Shape& shape, Index begin) {
   const bool hasFile = shape.voters % 2 == 0;  // so that runs cover both kinds of store
   own.process = std::make_unique<Process>(id, *shape.members, hasFile);
   own.process->hooks = driverHooks(id);
+#if STAGE >= AUTH
+  if (hasFile && shape.authenticates) authModel_.emplace();
+#endif
   if (shape.damagesDisks) own.process->disk.keepHistory();
   witnesses_[id - 1].id = id;
   beganAlone_ = shape.voters == 1;
@@ -123,6 +126,9 @@ std::optional<bool> Cluster::askProcess(const Op& op) {
     case What::Tick:
       return tickProcess(id);
     case What::Propose:
+#if STAGE >= AUTH
+      if (authModel_ && proposeAsUser(id)) break;
+#endif
       put(id);
       break;
     case What::Read:

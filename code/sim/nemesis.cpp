@@ -24,6 +24,10 @@ Nemesis::Nemesis(std::uint64_t seed)
 #if STAGE >= THREE_PROCESSES
   damage_ = base::Random(~seed);
 #endif
+#if STAGE >= AUTH
+  // A separate generator leaves the events of the runs without users unchanged.
+  authenticates_ = base::Random(seed << 32U).below(3) == 0;
+#endif
 }
 
 Shape Nemesis::shape() {
@@ -42,6 +46,9 @@ Shape Nemesis::shape() {
   shape.damagesDisks = shape.members && damage_.below(kDamagedRunsOneIn) == 0;
   // A fault inside a segment needs a segment of several sectors.
   if (shape.damagesDisks) shape.members->segmentSize <<= damage_.below(4);
+#endif
+#if STAGE >= AUTH
+  shape.authenticates = authenticates_ && shape.members && shape.voters % 2 == 0;
 #endif
   return shape;
 }

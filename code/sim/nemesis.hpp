@@ -56,6 +56,9 @@ class Nemesis {
   bool hasSlowSnapshots_ = false;  // snapshot files take long to write
   bool addsLearners_ = false;      // the operator adds every spare node as a learner
 #endif
+#if STAGE >= AUTH
+  bool authenticates_ = false;  // the run has users, if it has etcd's store
+#endif
   std::uint32_t faults_ = 0;   // faults per 1,000 Ops
   std::uint32_t clients_ = 0;  // client requests per 1,000 Ops
   std::uint32_t late_ = 0;     // reordered messages per 1,000 deliveries

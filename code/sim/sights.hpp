@@ -77,6 +77,12 @@ enum class Sight : std::uint8_t {
   WatcherCompacted,
   WatcherMoved,
 #endif
+#if STAGE >= AUTH
+  WritePermitted,
+  WriteDenied,
+  AuthRevisionOld,
+  LeaseRevokedAsRoot,
+#endif
   Count,
 };
 
@@ -144,6 +150,12 @@ constexpr std::array<std::string_view, static_cast<std::size_t>(Sight::Count)> k
     "a watcher fell behind",
     "a watcher's past was compacted",
     "a watcher went on at another member",
+#endif
+#if STAGE >= AUTH
+    "a user's write was permitted",
+    "a user's write was denied",
+    "a write had an old auth revision",
+    "a lease expired while authentication was on",
 #endif
 };
 
