@@ -61,6 +61,15 @@ if(NOT WSLAY)
   message(STATUS "No raftetcd: it needs libwslay-dev")
 endif()
 #endif
+#if STAGE >= AUTH
+
+find_library(CRYPT crypt)
+list(APPEND etcdserver_links ${CRYPT})
+if(NOT CRYPT)
+  list(REMOVE_ITEM rooms etcdserver)
+  message(STATUS "No raftetcd: it needs libcrypt-dev")
+endif()
+#endif
 
 # The files that match a pattern, in a folder and below it.
 function(files_of out pattern)

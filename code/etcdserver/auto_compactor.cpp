@@ -16,11 +16,21 @@ namespace {
 // A Compact call that sends its status to a channel, exactly once.
 class CompactionCall final : public grpc::Call {
  public:
+#if STAGE >= AUTH
+  CompactionCall(std::int64_t revision, csp::Channel<grpc::Status> result)
+      : request_{.method = kCompact,
+                 .message = pb::marshal(pb::CompactionRequest{.revision = revision}),
+                 .came = csp::Clock::now(),
+                 .credentials =
+                 {.isMember = true }},
+        result_(std::move(result)) {}
+#else
   CompactionCall(std::int64_t revision, csp::Channel<grpc::Status> result)
       : request_{.method = kCompact,
                  .message = pb::marshal(pb::CompactionRequest{.revision = revision}),
                  .came = csp::Clock::now()},
         result_(std::move(result)) {}
+#endif
   ~CompactionCall() override { end(statusOf(base::Errc::Stopped)); }
 
   const grpc::Request& request() const override { return request_; }

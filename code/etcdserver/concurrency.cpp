@@ -9,6 +9,9 @@
 #include "apply/range.hpp"
 #include "base/check.hpp"
 #include "csp/thread_safety.hpp"
+#if STAGE >= AUTH
+#include "etcdserver/access.hpp"
+#endif
 #include "etcdserver/inner_call.hpp"
 #include "etcdserver/methods.hpp"
 #include "etcdserverpb/cluster.hpp"
@@ -89,6 +92,18 @@ pb::RangeRequest predecessorOf(const pb::LeaderKey& key) {
   return request;
 }
 
+#if STAGE >= AUTH
+// Member::read() bypasses the permissions, so a client must be allowed to read the queue.
+bool endIfForbidden(const MemberPtr& member, const Client& client,
+                    const std::string& name) {
+  const Error error =
+      checkRead(member->service, client->request().credentials, firstInQueue(name))
+          .error();
+  if (error) client->end(statusOf(error));
+  return static_cast<bool>(error);
+}
+
+#endif
 // Each response of a watcher leads to a scan of the whole queue. The returned function
 // tells Watches whether that scan needs a worker.
 std::function<bool()> isLongQueue(const MemberPtr& member, const std::string& name) {
@@ -206,6 +221,9 @@ void campaign(const MemberPtr& member, const Client& client,
     waiter->key.rev = ours.kvs.front().createRevision;
     waiter->putAt = ours.kvs.front().modRevision;
     waiter->isHeld = waiter->putAt != waiter->key.rev;
+#if STAGE >= AUTH
+    if (endIfForbidden(waiter->member, waiter->client, waiter->key.name)) return false;
+#endif
     waitInLine(waiter);
     return false;
   });
@@ -284,6 +302,9 @@ void watchQueue(const std::shared_ptr<Observer>& observer) {
 }
 
 void observe(const MemberPtr& member, const Client& client, const pb::LeaderRequest& r) {
+#if STAGE >= AUTH
+  if (endIfForbidden(member, client, r.name)) return;
+#endif
   watchQueue(std::make_shared<Observer>(Observer{member, client, r.name}));
 }
 

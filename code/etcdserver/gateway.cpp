@@ -9,6 +9,9 @@
 #include <optional>
 #include <utility>
 
+#if STAGE >= AUTH
+#include "etcdserver/http_access.hpp"
+#endif
 #include "etcdserver/json_routes.hpp"
 #if STAGE >= LEASE
 #include "etcdserver/json_stream.hpp"
@@ -18,6 +21,10 @@
 #include "etcdserver/websocket.hpp"
 #endif
 #include "etcdserverpb/auth.hpp"
+#if STAGE >= AUTH
+#include "etcdserverpb/auth_requests.hpp"
+#include "etcdserverpb/auth_responses.hpp"
+#endif
 #if STAGE >= LEASE
 #include "etcdserverpb/cluster.hpp"
 #endif
@@ -96,7 +103,36 @@ constexpr std::array kRoutes = {
     route<pb::ProclaimRequest, pb::EmptyResponse>("/election/resign", kResign),
 #endif
     route<pb::EmptyRequest, pb::AuthStatusResponse>("/auth/status", kAuthStatus),
+#if STAGE >= AUTH
+    route<pb::AuthenticateRequest, pb::AuthenticateResponse>("/auth/authenticate",
+                                                             kAuthenticate),
+    route<pb::AuthEnableRequest, pb::AuthChangeResponse>("/auth/enable", kAuthEnable),
+    route<pb::AuthDisableRequest, pb::AuthChangeResponse>("/auth/disable", kAuthDisable),
+    route<pb::AuthUserAddRequest, pb::AuthChangeResponse>("/auth/user/add", kUserAdd),
+    route<pb::AuthUserGetRequest, pb::AuthUserGetResponse>("/auth/user/get", kUserGet),
+    route<pb::AuthUserListRequest, pb::AuthUserListResponse>("/auth/user/list",
+                                                             kUserList),
+    route<pb::AuthUserDeleteRequest, pb::AuthChangeResponse>("/auth/user/delete",
+                                                             kUserDelete),
+    route<pb::AuthUserChangePasswordRequest, pb::AuthChangeResponse>(
+        "/auth/user/changepw", kUserChangePassword),
+    route<pb::AuthUserGrantRoleRequest, pb::AuthChangeResponse>("/auth/user/grant",
+                                                                kUserGrantRole),
+    route<pb::AuthUserRevokeRoleRequest, pb::AuthChangeResponse>("/auth/user/revoke",
+                                                                 kUserRevokeRole),
+    route<pb::AuthRoleAddRequest, pb::AuthChangeResponse>("/auth/role/add", kRoleAdd),
+    route<pb::AuthRoleGetRequest, pb::AuthRoleGetResponse>("/auth/role/get", kRoleGet),
+    route<pb::AuthRoleListRequest, pb::AuthRoleListResponse>("/auth/role/list",
+                                                             kRoleList),
+    route<pb::AuthRoleDeleteRequest, pb::AuthChangeResponse>("/auth/role/delete",
+                                                             kRoleDelete),
+    route<pb::AuthRoleGrantPermissionRequest, pb::AuthChangeResponse>(
+        "/auth/role/grant", kRoleGrantPermission),
+    route<pb::AuthRoleRevokePermissionRequest, pb::AuthChangeResponse>(
+        "/auth/role/revoke", kRoleRevokePermission),
+#else
     route<pb::EmptyRequest, pb::AuthStatusResponse>("/auth/authenticate", kAuthenticate),
+#endif
     route<pb::EmptyRequest, pb::HashKVResponse>("/maintenance/hash", kHash),
     route<pb::AlarmRequest, pb::AlarmResponse>("/maintenance/alarm", kAlarm),
     route<pb::EmptyRequest, pb::StatusResponse>("/maintenance/status", kStatus),
@@ -188,6 +224,11 @@ void passOnWebSocket(raftnet::HttpCall call, const grpc::Handle& handle,
                         .needsLeader = call.request().needsLeader,
                         .came = call.request().came,
                         .hasMessage = false};
+#endif
+#if STAGE >= AUTH
+  request.credentials = credentialsOf(call);
+#endif
+#if STAGE >= LEASE
   passOnStream(*route, std::move(call), std::move(request), handle, takeSlot);
 }
 
@@ -196,6 +237,9 @@ void passOnPost(raftnet::HttpCall call, const grpc::Handle& handle, TakeSlot tak
   auto asked = translate(call.request());
   auto* request = std::get_if<grpc::Request>(&asked);
   if (request == nullptr) return call.answer(jsonError(std::get<grpc::Status>(asked)));
+#if STAGE >= AUTH
+  request->credentials = credentialsOf(call);
+#endif
 #if STAGE >= LEASE
   if (staysOpen(request->method)) {
     const JsonRoute& route = *routeOf(call.request().path);
@@ -208,6 +252,12 @@ void passOnPost(raftnet::HttpCall call, const grpc::Handle& handle, TakeSlot tak
 
 }  // namespace
 
+#if STAGE >= AUTH
+std::span<const JsonRoute> jsonRoutes() {
+  return kRoutes;
+}
+
+#endif
 bool isOfGateway(std::string_view path) {
   return path.starts_with("/v3/") || path.starts_with("/v3beta/");
 }
@@ -215,8 +265,12 @@ bool isOfGateway(std::string_view path) {
 std::variant<grpc::Request, grpc::Status> translate(const raftnet::HttpRequest& request) {
   const JsonRoute* route = routeOf(request.path);
   if (route == nullptr || request.method != "POST") {
+#if STAGE >= AUTH
+    const bool exists = route != nullptr;
+#else
     // The paths for users and roles exist in etcd, so they are unimplemented here.
     const bool exists = route || request.path.find("/auth/") != std::string::npos;
+#endif
     return grpc::Status{exists ? Code::Unimplemented : Code::NotFound,
                         "raftetcd does not serve " + request.method + " " + request.path};
   }

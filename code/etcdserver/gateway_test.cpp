@@ -44,7 +44,11 @@ TEST(Gateway, ServesPutsRangesAndErrorsInJson) {
             R"(400 {"error":"etcdserver: key is not provided","code":3,)"
             R"("message":"etcdserver: key is not provided"})"
             "\n");
+#if STAGE >= AUTH
+  EXPECT_TRUE(post("/v3/auth/enable", "{}").ends_with("user does not exist\"}\n"));
+#else
   EXPECT_TRUE(post("/v3/auth/enable", "{}").starts_with("501 "));
+#endif
   // Under a sanitizer, the largest request would exceed the request timeout.
   const std::size_t most = 1'570'000;
   const auto largest = toBase64(std::string(std::min(most, base::rounds(most)), 'x'));

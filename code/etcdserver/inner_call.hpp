@@ -22,6 +22,16 @@ class InnerCall final : public grpc::Call {
   /// Receives each response, and returns whether it wants another response.
   using Next = std::function<bool(std::string_view message)>;
 
+#if STAGE >= AUTH
+  /// The call has the credentials of `outer`. If `outer` is null, no client is waiting,
+  /// and the call has the permissions of root.
+  InnerCall(std::shared_ptr<grpc::Call> outer, const char* method, std::string message,
+            Next next, std::function<bool()> isSlow = {})
+      : outer_(std::move(outer)),
+        request_{.method = method, .message = std::move(message), .needsLeader = outer_ && outer_->request().needsLeader, .came = csp::Clock::now(), .credentials = outer_ ? outer_->request().credentials : grpc::Credentials{.isMember = true}},
+        next_(std::move(next)),
+        isSlow_(std::move(isSlow)) {}
+#else
   /// `outer` is null for a call that no client is waiting for.
   InnerCall(std::shared_ptr<grpc::Call> outer, const char* method, std::string message,
             Next next, std::function<bool()> isSlow = {})
@@ -30,6 +40,7 @@ class InnerCall final : public grpc::Call {
                  csp::Clock::now()},
         next_(std::move(next)),
         isSlow_(std::move(isSlow)) {}
+#endif
 
   /// Returns whether `next` would now do work that grows with the store.
   bool isSlow() const { return next_ && isSlow_ && isSlow_(); }

@@ -13,6 +13,12 @@ int httpStatusOf(grpc::Code code) {
     case FailedPrecondition:
     case OutOfRange:
       return 400;
+#if STAGE >= AUTH
+    case Unauthenticated:
+      return 401;
+    case PermissionDenied:
+      return 403;
+#endif
     case NotFound:
       return 404;
     case ResourceExhausted:

@@ -5,6 +5,9 @@
 
 #include <memory>
 #include <optional>
+#if STAGE >= AUTH
+#include <span>
+#endif
 #include <string>
 #include <string_view>
 #include <variant>
@@ -25,6 +28,11 @@ struct JsonRoute {
   std::optional<std::string> (*response)(std::string_view bytes);
 };
 
+#if STAGE >= AUTH
+/// Returns all routes of the gateway.
+std::span<const JsonRoute> jsonRoutes();
+
+#endif
 /// Removes the first request from `body` and returns it as protobuf, or returns the
 /// status that rejects it.
 std::variant<std::string, grpc::Status> takeRequest(const JsonRoute& route,

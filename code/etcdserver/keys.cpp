@@ -9,6 +9,9 @@
 
 #include "apply/alarm.hpp"
 #include "base/check.hpp"
+#if STAGE >= AUTH
+#include "etcdserver/access.hpp"
+#endif
 #include "etcdserver/checks.hpp"
 #include "etcdserver/deadline_groups.hpp"
 #if STAGE >= LEASE
@@ -28,10 +31,18 @@ using server::RequestType;
 
 constexpr std::int64_t kOverhead = 256;  // etcd's estimate of a write's extra bytes
 
+#if STAGE >= AUTH
+std::string entryOf(std::uint64_t id, pb::RequestHeader header, pb::Request request) {
+  header.id = id;
+  return pb::marshal(pb::InternalRaftRequest{.header = std::move(header),
+                                             .request = std::move(request)});
+}
+#else
 std::string entryOf(std::uint64_t id, pb::Request request) {
   return pb::marshal(
       pb::InternalRaftRequest{.header = {.id = id}, .request = std::move(request)});
 }
+#endif
 
 bool isPhysicalCompaction(const pb::Request& request) {
   const auto* compaction = std::get_if<pb::CompactionRequest>(&request);
@@ -149,6 +160,14 @@ void Keys::readAll(std::vector<Job>& jobs) {
       finishRead(*job.call, {.refusal = request.error()});
       continue;
     }
+#if STAGE >= AUTH
+    const auto permitted = checkRead(service_, job.call->request().credentials, *request);
+    if (!permitted) {
+      finishRead(*job.call, {.refusal = permitted.error()});
+      continue;
+    }
+    job.authRevision = *permitted;
+#endif
     const auto budget = reserveWithoutWaiting(service_, *job.call);
     if (auto outcome = service_.backend.querySmall(*request, budget.get())) {
       finishOrWaitForMemory(job, *std::move(outcome), budget);
@@ -160,6 +179,11 @@ void Keys::readAll(std::vector<Job>& jobs) {
 
 void Keys::finishOrWaitForMemory(Job& job, apply::Outcome outcome,
                                  const std::shared_ptr<backend::Reservation>& budget) {
+#if STAGE >= AUTH
+  if (const Error error = recheckRead(service_, job.authRevision)) {
+    return finishRead(*job.call, {.refusal = error});
+  }
+#endif
   if (!budget->isExhausted()) {
     outcome.budget = budget;
     return finishRead(*job.call, std::move(outcome));
@@ -209,6 +233,11 @@ void Keys::readWhenMemoryIsFree(Job& job) {
   };
   const auto budget = buildOrReject(service_, *job.call, build);
   if (!budget) return;
+#if STAGE >= AUTH
+  if (const Error error = recheckRead(service_, job.authRevision)) {
+    return finishRead(*job.call, {.refusal = error});
+  }
+#endif
   outcome.budget = budget;
   finishRead(*job.call, std::move(outcome));
 }
@@ -251,6 +280,10 @@ std::vector<Keys::Proposed> Keys::admit(AtQuota atQuota, const csp::Context& ctx
     if (job.call->isOver()) continue;
     Result<pb::Request> request = requestOf(job);
     Error refusal = request.error();
+#if STAGE >= AUTH
+    const auto header = headerFor(service_, job.call->request().credentials);
+    if (!refusal) refusal = header.error();
+#endif
     if (!refusal && job.size() > service_.flags.maxRequestBytes)
       refusal = pb::Errc::RequestTooLarge;
     if (!refusal && service_.quota() > 0 && apply::grows(*request)) {
@@ -274,7 +307,11 @@ std::vector<Keys::Proposed> Keys::admit(AtQuota atQuota, const csp::Context& ctx
 #endif
     proposed.push_back({std::move(job.call), id, service_.backend.applied.add(id),
                         isPhysicalCompaction(*request)});
+#if STAGE >= AUTH
+    entries.push_back({.data = entryOf(id, *header, *std::move(request))});
+#else
     entries.push_back({.data = entryOf(id, *std::move(request))});
+#endif
   }
   return proposed;
 }
@@ -287,8 +324,14 @@ void Keys::raiseNoSpace(const csp::Context& ctx) {
     return;
   const std::uint64_t id = ids_.next();
   const pb::AlarmRequest alarm{pb::AlarmAction::Activate, ours.memberId, ours.alarm};
+#if STAGE >= AUTH
+  const auto asRoot = headerFor(service_, {.isMember = true});
+  std::ignore = server::proposeAndWait(ctx, service_.server, service_.backend.applied, id,
+                                       entryOf(id, *asRoot, alarm));
+#else
   std::ignore = server::proposeAndWait(ctx, service_.server, service_.backend.applied, id,
                                        entryOf(id, alarm));
+#endif
 }
 
 void Keys::finishWrite(Proposed& write, apply::Outcome outcome) {

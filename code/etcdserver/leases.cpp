@@ -8,6 +8,9 @@
 
 #include "base/check.hpp"
 #include "csp/select.hpp"
+#if STAGE >= AUTH
+#include "etcdserver/key_access.hpp"
+#endif
 #include "etcdserver/responses.hpp"
 
 namespace etcdserver {
@@ -48,11 +51,20 @@ void answerTimeToLive(const Service& service, grpc::Call& call) {
   if (!reservation) return;
   auto answers = service.primary->ask(Deadline(call).ctx, {.timeToLive = *request});
   if (!answers) return call.end(statusOf(answers.error()));
+#if STAGE >= AUTH
+  const Error error =  // the leader may know keys that this member does not have yet
+      checkKeys(service, call.request().credentials, answers->timeToLive.keys);
+  if (error) return call.end(statusOf(error));
+#endif
   answers->timeToLive.header.revision = service.revision();
   answerWithin(service, call, std::move(answers->timeToLive), reservation);
 }
 
 void answerLeases(const Service& service, grpc::Call& call) {
+#if STAGE >= AUTH
+  const Error error = checkAllLeases(service, call.request().credentials);
+  if (error) return call.end(statusOf(error));
+#endif
   pb::LeaseLeasesResponse response;
   const auto reservation = buildOrReject(service, call, [&](auto& budget) {
     service.backend.read([&](const apply::State& state) {
@@ -108,6 +120,11 @@ void KeepAlives::receive(Streams::Id id, Questions& batch) {
   while (const auto message = streams_.receive(id)) {
     const auto request = pb::unmarshal<pb::LeaseKeepAliveRequest>(*message);
     if (!request) return streams_.end(id, statusOf(request.error()));
+#if STAGE >= AUTH
+    const grpc::Credentials& credentials = streams_.find(id)->request().credentials;
+    const Error error = checkKeepAlive(service_, credentials, request->id);
+    if (error) return streams_.end(id, statusOf(error));
+#endif
     batch.keepAlives.push_back(*request);
     senders_.push_back(id);
     if (senders_.size() >= kMaxBatchKeepAlives) return;

@@ -88,7 +88,13 @@ class Etcds {
         .electionTimeout = patience_,
         .limits = limits};
     fs::Directory& disk = real_.contains(id) ? *real_[id] : disks_[id];
+#if STAGE >= AUTH
+    server::Options withLogger = options;
+    withLogger.peer.logger = logger;
+    its.server = *server::Server::start(disk, withLogger, its.backend);
+#else
     its.server = *server::Server::start(disk, options, its.backend);
+#endif
     auto peers = rafthttp::newServer({});
     its.server->handle(*peers);
     Service service{its.flags, *its.server, its.backend};
@@ -155,6 +161,9 @@ class Etcds {
   }
 
   csp::Atomic<NodeId> isHeldUp = raft::kNone;  // this member's disk writes block
+#if STAGE >= AUTH
+  raft::Logger logger;  // receives the lines of the members that start later
+#endif
 
  private:
   const raftdaemon::Flags flags_;

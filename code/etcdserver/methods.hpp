@@ -94,4 +94,40 @@ inline constexpr const char* kObserve = "/v3electionpb.Election/Observe";
 inline constexpr const char* kResign = "/v3electionpb.Election/Resign";
 
 #endif
+#if STAGE >= AUTH
+/// The method that turns authentication on.
+inline constexpr const char* kAuthEnable = "/etcdserverpb.Auth/AuthEnable";
+/// The method that turns authentication off.
+inline constexpr const char* kAuthDisable = "/etcdserverpb.Auth/AuthDisable";
+/// The method that adds a user.
+inline constexpr const char* kUserAdd = "/etcdserverpb.Auth/UserAdd";
+/// The method that returns the roles of a user.
+inline constexpr const char* kUserGet = "/etcdserverpb.Auth/UserGet";
+/// The method that lists the users.
+inline constexpr const char* kUserList = "/etcdserverpb.Auth/UserList";
+/// The method that deletes a user.
+inline constexpr const char* kUserDelete = "/etcdserverpb.Auth/UserDelete";
+/// The method that replaces the password of a user.
+inline constexpr const char* kUserChangePassword =
+    "/etcdserverpb.Auth/UserChangePassword";
+/// The method that gives a role to a user.
+inline constexpr const char* kUserGrantRole = "/etcdserverpb.Auth/UserGrantRole";
+/// The method that takes a role from a user.
+inline constexpr const char* kUserRevokeRole = "/etcdserverpb.Auth/UserRevokeRole";
+/// The method that adds a role.
+inline constexpr const char* kRoleAdd = "/etcdserverpb.Auth/RoleAdd";
+/// The method that returns the permissions of a role.
+inline constexpr const char* kRoleGet = "/etcdserverpb.Auth/RoleGet";
+/// The method that lists the roles.
+inline constexpr const char* kRoleList = "/etcdserverpb.Auth/RoleList";
+/// The method that deletes a role.
+inline constexpr const char* kRoleDelete = "/etcdserverpb.Auth/RoleDelete";
+/// The method that gives a permission to a role.
+inline constexpr const char* kRoleGrantPermission =
+    "/etcdserverpb.Auth/RoleGrantPermission";
+/// The method that takes a permission from a role.
+inline constexpr const char* kRoleRevokePermission =
+    "/etcdserverpb.Auth/RoleRevokePermission";
+
+#endif
 }  // namespace etcdserver

@@ -56,11 +56,19 @@ Ports::Ports(Service service, raftnet::HttpServer::Handle others)
   http_ = *std::move(http);
   http_->passRejections();
   longLivedHttp_.emplace(http_->maxConnections());
+#if STAGE >= AUTH
+  const grpc::Handlers handlers{
+      .call = [this](grpc::CallPtr call) { v3_.takeFromClient(std::move(call)); },
+      .http = [this](int socket) { http_->adopt(socket); },
+      .closeIdleHttp = [this] { http_->closeIdle(); },
+      .describeHttp = [this](int socket, bool tls) { access_.describe(socket, tls); }};
+#else
   const grpc::Handlers handlers{
       .call = [this](grpc::CallPtr call) { v3_.take(std::move(call)); },
       .http = [this](int socket) { http_->adopt(socket); },
       .closeIdleHttp = [this] { http_->closeIdle(); },
       .describeHttp = [this](int socket, bool tls) { access_.describe(socket, tls); }};
+#endif
   servers_ = openClientListeners(flags, handlers, totals_);
   metricsPorts_ =
       openMetricsPorts(flags, [this](raftnet::HttpCall call) { take(std::move(call)); });
@@ -73,12 +81,23 @@ Ports::~Ports() {
 
 void Ports::take(raftnet::HttpCall call) {
   const std::string& path = call.request().path;
+#if STAGE >= AUTH
+#else
   if (path == "/debug/vars") return metrics_.add(std::move(call));
+#endif
   if (isOfGateway(path) && service_.flags.enableGrpcGateway) {
     return passOn(
         std::move(call), [this](grpc::CallPtr its) { takeJson(std::move(its)); },
         [this] { return takeJsonSlot(); });
   }
+#if STAGE >= AUTH
+  guard_.take(std::move(call));
+}
+
+void Ports::route(raftnet::HttpCall call) {
+  const std::string& path = call.request().path;
+  if (path == "/debug/vars") return metrics_.add(std::move(call));
+#endif
   if (path == "/metrics") return metrics_.add(std::move(call));
   if (isProbePath(path)) return livezAndReadyz_.take(std::move(call));
   if (path == "/health" || path == "/version") return probes_.add(std::move(call));
@@ -103,7 +122,11 @@ void Ports::takeJson(grpc::CallPtr call) {
     }
     call->holdUntilSent(slot);
   }
+#if STAGE >= AUTH
+  v3_.takeFromClient(std::move(call));
+#else
   v3_.take(std::move(call));
+#endif
 }
 
 void Ports::answer(raftnet::HttpCall call) {

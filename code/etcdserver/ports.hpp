@@ -16,6 +16,9 @@
 #include <vector>
 
 #include "etcdserver/access_control.hpp"
+#if STAGE >= AUTH
+#include "etcdserver/http_access.hpp"
+#endif
 #include "etcdserver/probes.hpp"
 #include "etcdserver/v3_server.hpp"
 #include "grpc/server.hpp"
@@ -42,6 +45,9 @@ class Ports {
 
  private:
   void take(raftnet::HttpCall call);
+#if STAGE >= AUTH
+  void route(raftnet::HttpCall call);
+#endif
   grpc::Slot takeJsonSlot();
   void takeJson(grpc::CallPtr call);
   void answer(raftnet::HttpCall call);
@@ -57,6 +63,9 @@ class Ports {
   Probes livezAndReadyz_{service_};
   raftnet::Batcher<raftnet::HttpCall> metrics_;
   raftnet::Batcher<raftnet::HttpCall> probes_;  // /health and /version
+#if STAGE >= AUTH
+  RouteGuard guard_{service_, [this](auto call) { route(std::move(call)); }};
+#endif
   std::unique_ptr<raftnet::HttpServer> http_;
   std::vector<std::unique_ptr<grpc::Server>> servers_;
   std::vector<std::unique_ptr<raftnet::HttpServer>> metricsPorts_;

@@ -4,6 +4,9 @@
 // etcd: RangeStream in server/etcdserver/v3_server.go. Tested by
 // etcdserver/watches_test.cpp.
 #include "apply/range.hpp"
+#if STAGE >= AUTH
+#include "etcdserver/access.hpp"
+#endif
 #include "etcdserver/checks.hpp"
 #include "etcdserver/responses.hpp"
 #include "etcdserver/watches.hpp"
@@ -53,11 +56,19 @@ void answerRangeStream(const Service& service, grpc::Call& call) {
     error = service.server.linearizableReadNotify(Deadline(call).ctx);
   }
   if (error) return call.end(statusOf(error));
+#if STAGE >= AUTH
+  const auto authRevision = checkRead(service, call.request().credentials, *r);
+  if (!authRevision) return call.end(statusOf(authRevision.error()));
+#endif
   Result<pb::RangeResponse> all = pb::RangeResponse();
   const auto reservation = buildOrReject(service, call, [&](auto& budget) {
     all = apply::range(service.backend.view(), *r, &budget);
   });
   if (!reservation) return;
+#if STAGE >= AUTH
+  error = recheckRead(service, *authRevision);
+  if (error) return call.end(statusOf(error));
+#endif
   if (!all) return call.end(statusOf(all.error()));
   service.backend.statistics.countRead(pb::RangeResponse());
   reservation->markEncoded();  // only one piece at a time is encoded

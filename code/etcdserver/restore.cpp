@@ -13,6 +13,9 @@
 #include "backend/backend.hpp"
 #include "base/text.hpp"
 #include "bolt/error.hpp"
+#if STAGE >= AUTH
+#include "etcdserver/auth_service.hpp"
+#endif
 #include "etcdserver/backup_file.hpp"
 #include "etcdserver/restore_options.hpp"
 #include "raftdaemon/bootstrap.hpp"
@@ -200,6 +203,9 @@ int runSnapshotCommand(int argc, char** argv, const raftdaemon::Flags& defaults)
     fail(text("entry ", entry, " can't be applied: ", why.message()),
          "use the newest raftetcd that any member has run");
   });
+#if STAGE >= AUTH
+  backend.setAuthHooks(passwordHooks(flags.auth.bcryptCost));
+#endif
   const auto last = read(arguments, flags, options.skipHashCheck, backend);
   if (arguments.isRestore) {
     restore(arguments.source, flags, options.bumpRevision, backend);

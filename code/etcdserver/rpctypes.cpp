@@ -3,6 +3,9 @@
 
 #include <system_error>
 
+#if STAGE >= AUTH
+#include "auth/error.hpp"
+#endif
 #include "etcdserverpb/error.hpp"
 #include "mvcc/error.hpp"
 #include "rafthttp/error.hpp"
@@ -32,9 +35,36 @@ Code codeOf(Errc refusal) {
   }
 }
 
+#if STAGE >= AUTH
+Code codeOf(auth::Errc refusal) {
+  switch (refusal) {
+    case auth::Errc::PermissionDenied:
+      return Code::PermissionDenied;
+    case auth::Errc::InvalidAuthToken:
+      return Code::Unauthenticated;
+    case auth::Errc::NoPasswordUser:
+      return Code::Unknown;
+    case auth::Errc::UserEmpty:
+    case auth::Errc::RoleEmpty:
+    case auth::Errc::AuthFailed:
+    case auth::Errc::PermissionNotGiven:
+    case auth::Errc::InvalidAuthMgmt:
+    case auth::Errc::AuthOldRevision:
+      return Code::InvalidArgument;
+    default:
+      return Code::FailedPrecondition;
+  }
+}
+
+#endif
 }  // namespace
 
 grpc::Status statusOf(base::Error why) {
+#if STAGE >= AUTH
+  if (why.category() == make_error_code(auth::Errc::AuthFailed).category()) {
+    return {codeOf(static_cast<auth::Errc>(why.value())), why.message()};
+  }
+#endif
   if (why.category() == make_error_code(Errc::NoSpace).category()) {
     return {codeOf(static_cast<Errc>(why.value())), why.message()};
   }

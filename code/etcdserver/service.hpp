@@ -12,6 +12,9 @@
 #include "backend/backend.hpp"
 #include "csp/context.hpp"
 #include "etcdserver/rpctypes.hpp"
+#if STAGE >= AUTH
+#include "etcdserver/tokens.hpp"
+#endif
 #include "etcdserverpb/codec.hpp"
 #include "grpc/account.hpp"
 #include "grpc/call.hpp"
@@ -38,6 +41,9 @@ struct Job {
   grpc::CallPtr call;
   /// Decodes the request. It is null for calls that Keys does not serve.
   Result<pb::Request> (*decode)(std::string_view bytes) = nullptr;
+#if STAGE >= AUTH
+  std::uint64_t authRevision = 0;  ///< The result of checkRead(), for a read.
+#endif
 
   /// Returns the bytes that the job counts for in a batch.
   std::size_t size() const { return call->request().message.size() + 1; }
@@ -66,6 +72,11 @@ struct Service {
 
   /// Becomes true when the member is about to stop, which ends the open streams.
   std::shared_ptr<csp::Atomic<bool>> isDraining = std::make_shared<csp::Atomic<bool>>();
+#if STAGE >= AUTH
+
+  /// Issues and verifies tokens. Copies of a Service share the object.
+  std::shared_ptr<Tokens> tokens = newTokens(flags.auth);
+#endif
 
   /// Returns the limit on size() in bytes; 0 means no limit.
   std::int64_t quota() const {

@@ -72,6 +72,13 @@ std::string watchMetrics(const Service& service) {
 }
 
 #endif
+#if STAGE >= AUTH
+std::string authMetrics(const Service& service) {
+  return metricLines("gauge", "etcd_debugging_auth_revision",
+                     service.backend.authStore()->revision());
+}
+
+#endif
 constexpr std::string (*kMetricGroups[])(const Service&) = {
     versionMetrics,
 #if STAGE >= LEASE
@@ -79,6 +86,9 @@ constexpr std::string (*kMetricGroups[])(const Service&) = {
 #endif
 #if STAGE >= WATCH
     watchMetrics,
+#endif
+#if STAGE >= AUTH
+    authMetrics,
 #endif
     sizeMetrics,
 };

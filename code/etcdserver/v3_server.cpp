@@ -4,7 +4,11 @@
 #include <memory>
 #include <utility>
 
+#if STAGE >= AUTH
+#include "etcdserver/access.hpp"
+#else
 #include "etcdserver/auth.hpp"
+#endif
 #include "etcdserver/diagnostics.hpp"
 #include "etcdserver/maintenance.hpp"
 #if STAGE >= LEASE
@@ -108,8 +112,11 @@ V3Server::V3Server(Service service)
     {kObserve, inLine_},
     {kResign, inLine_},
 #endif
+#if STAGE >= AUTH
+#else
     {kAuthenticate, queueFor(answerAuthenticate, {WorkClass::Consensus, 4})},
     {kAuthStatus, queueFor(answerAuthStatus, {WorkClass::Consensus, 1})},
+#endif
     {kHash, queueFor(answerHash, {WorkClass::Slow, 1})},
     {kStatus, queueFor(answerStatus, {WorkClass::Short, 1})},
     {kDefragment, queueFor(answerDefragment, {WorkClass::Slow, 1})},
@@ -118,6 +125,12 @@ V3Server::V3Server(Service service)
                          queueFor(answerMemberList, {WorkClass::Consensus, 2}),
                          queueFor(answerMemberList, {WorkClass::Short, 1}))}
   };
+#if STAGE >= AUTH
+  methods_.merge(auth_.methods());
+  for (const auto& [method, handle] : methods_) {
+    RAFT_CHECK(findMethodRule(method) != nullptr, "every method has an access rule");
+  }
+#endif
 }
 
 // Each method has its own queue, and the pool gives every queue at least one worker.
@@ -131,6 +144,18 @@ grpc::Handle V3Server::queueFor(Answer answer, const raftnet::BatchOptions& opti
   return [queue](CallPtr call) { queue->add({std::move(call)}); };
 }
 
+#if STAGE >= AUTH
+void V3Server::takeFromClient(CallPtr call) {
+  const grpc::Request& request = call->request();
+  if (!tokenQueue_.mustWait(request.credentials.token)) return take(std::move(call));
+  const auto held = std::make_shared<CallPtr>(std::move(call));
+  tokenQueue_.add(request.credentials.token, request.came, [this, held](Error error) {
+    if (error) return (*held)->end(statusOf(error));
+    take(std::move(*held));
+  });
+}
+
+#endif
 void V3Server::take(CallPtr call) {
   const grpc::Request& request = call->request();
   const auto method = methods_.find(request.method);
@@ -150,6 +175,11 @@ void V3Server::take(CallPtr call) {
       service_.server.transferTimeLeft() == csp::Duration::zero()) {
     return call->end(statusOf(pb::Errc::NoLeader));
   }
+#if STAGE >= AUTH
+  if (const Error error = checkAccess(service_, request)) {
+    return call->end(statusOf(error));
+  }
+#endif
   method->second(std::move(call));
 }
 

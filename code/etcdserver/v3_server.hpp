@@ -1,7 +1,12 @@
 // V3Server: dispatches the calls of etcd's API, whether they arrived as gRPC or as JSON.
 //
+#if STAGE >= AUTH
+// A method that is not in the table is rejected, so a request that members could not
+// apply is never proposed. Every call must pass its rule in etcdserver/access.hpp.
+#else
 // A method that is not in the table is rejected. A request that members could not apply,
 // such as a change of users or permissions, is therefore never proposed.
+#endif
 //
 // etcd: server/etcdserver/api/v3rpc/grpc.go. Tested by etcdserver/v3_server_test.cpp.
 #pragma once
@@ -11,6 +16,9 @@
 #include <string>
 #include <string_view>
 
+#if STAGE >= AUTH
+#include "etcdserver/auth_service.hpp"
+#endif
 #if STAGE >= WATCH
 #include "etcdserver/auto_compactor.hpp"
 #include "etcdserver/concurrency.hpp"
@@ -22,6 +30,9 @@
 #include "etcdserver/keys.hpp"
 #if STAGE >= LEASE
 #include "etcdserver/leases.hpp"
+#endif
+#if STAGE >= AUTH
+#include "etcdserver/token_queue.hpp"
 #endif
 #if STAGE >= WATCH
 #include "etcdserver/watches.hpp"
@@ -38,6 +49,11 @@ class V3Server {
   explicit V3Server(Service service);
 
   void take(grpc::CallPtr call);  ///< Dispatches or rejects `call` without blocking.
+#if STAGE >= AUTH
+
+  /// Like take(), for a call whose token this member may not know yet: see TokenQueue.
+  void takeFromClient(grpc::CallPtr call);
+#endif
 
   /// Returns whether the member is still making calls to itself on behalf of a client.
 #if STAGE >= WATCH
@@ -53,6 +69,9 @@ class V3Server {
   const Service service_;
   Keys keys_;
   Hashes hashes_;
+#if STAGE >= AUTH
+  AuthService auth_{service_};
+#endif
 #if STAGE >= LEASE
   KeepAlives keepAlives_{service_};
   HealthWatches healthWatches_{service_};
@@ -69,6 +88,9 @@ class V3Server {
   // concurrency_ calls the other services, so it must be destroyed before them.
   Concurrency concurrency_{service_, [this](auto call) { take(std::move(call)); }};
   const grpc::Handle inLine_ = [this](auto call) { concurrency_.take(std::move(call)); };
+#endif
+#if STAGE >= AUTH
+  TokenQueue tokenQueue_{service_};  // calls all of the above, so it is destroyed first
 #endif
 };
 

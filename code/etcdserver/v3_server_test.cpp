@@ -48,9 +48,15 @@ TEST(V3, UnsupportedOrInvalidRequestsAreNeverProposed) {
   Etcds etcds(1, {.maxRequestBytes = 1000});
   etcds.put(1, "a", "1");
   const raft::Index before = etcds.server(1).status().hardState.commit;
+#if STAGE >= AUTH
+  EXPECT_EQ(
+      etcds.status(1, "/etcdserverpb.KV/Move", pb::EmptyRequest()),
+      (Status{Code::Unimplemented, "raftetcd does not serve /etcdserverpb.KV/Move"}));
+#else
   EXPECT_EQ(etcds.status(1, "/etcdserverpb.Auth/AuthEnable", pb::EmptyRequest()),
             (Status{Code::Unimplemented,
                     "raftetcd does not serve /etcdserverpb.Auth/AuthEnable"}));
+#endif
   EXPECT_EQ(etcds.status(1, kPut, pb::PutRequest{.key = std::string(1000, 'k')}).message,
             "etcdserver: request is too large");
   EXPECT_EQ(etcds.client(1)->call(kPut, "no message").status.code, Code::Internal);

@@ -6,6 +6,9 @@
 #include <vector>
 
 #include "etcdserver/inner_call.hpp"
+#if STAGE >= AUTH
+#include "etcdserver/key_access.hpp"
+#endif
 
 namespace etcdserver {
 namespace {
@@ -90,9 +93,23 @@ void Watches::serve(Streams::Id id, bool mayBeLarge) {
     requests.push_back(*std::move(request));
   }
   bool hasMore = requests.size() == kAskedAtATime;
+#if STAGE >= AUTH
+  const auto rejections =
+      watchRejections(service_, call->request().credentials, requests);
+#endif
   watch::Slice slice = service_.backend.withWatchers(
       [&](WatchableStore& watchable, const mvcc::Store& kv) {
+#if STAGE >= AUTH
+        for (std::size_t i = 0; i < requests.size(); ++i) {
+          if (rejections[i].empty()) {
+            watchable.ask(kv, id, requests[i]);
+          } else {
+            watchable.reject(kv, id, rejections[i]);
+          }
+        }
+#else
         for (const pb::WatchRequest& each : requests) watchable.ask(kv, id, each);
+#endif
         watchable.limitOutboxes(maxSliceBytes());
         watch::Slice taken = watchable.takeSlice(kv, id);
         hasMore = hasMore || (watchable.isBehind(id) && !taken.large);

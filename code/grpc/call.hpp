@@ -17,6 +17,9 @@
 #include <string_view>
 
 #include "csp/timer.hpp"
+#if STAGE >= AUTH
+#include "grpc/credentials.hpp"
+#endif
 #include "grpc/status.hpp"
 
 namespace grpc {
@@ -29,6 +32,9 @@ struct Request {
   csp::TimePoint came = {};  ///< The server's own timeout runs from this time.
 #if STAGE >= LEASE
   bool hasMessage = true;  ///< False if a stream starts without a message.
+#endif
+#if STAGE >= AUTH
+  Credentials credentials = {};  ///< Identifies the user.
 #endif
 };
 

@@ -62,6 +62,9 @@ bool Connection::choose(std::string_view plain) {
   first_ += plain;
   if (first_.starts_with(kOfHttp2)) {
     session_.emplace(account_, mailbox_, handlers_.call);
+#if STAGE >= AUTH
+    if (tls_) session_->setCommonName(tls_->commonName());
+#endif
   } else if (!kOfHttp2.starts_with(first_)) {
     std::array<int, 2> ends{};
     if (::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends.data()) != 0)

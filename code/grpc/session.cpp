@@ -147,6 +147,9 @@ void Session::begin(std::int32_t id) {
   lastId_ = id;
   streams_[id].exchange.reset(new Exchange{
       .stream = id, .charge = Charge(account_, &Account::requests, kOfAStream)});
+#if STAGE >= AUTH
+  streams_[id].exchange->request.credentials.commonName = commonName_;
+#endif
 }
 
 bool Session::takeHeader(Stream& stream, std::string_view name, std::string_view value) {
@@ -159,6 +162,12 @@ bool Session::takeHeader(Stream& stream, std::string_view name, std::string_view
     stream.isGrpc = value.starts_with("application/grpc");
   } else if (name == "hasleader") {
     request.needsLeader = value == "true";
+#if STAGE >= AUTH
+  } else if (name == "token" ||
+             (name == "authorization" && request.credentials.token.empty())) {
+    request.credentials.token = tokenIn(value);
+    stream.exchange->charge.add(value.size());
+#endif
   } else if (name == "grpc-timeout") {
     if (const auto timeout = timeoutOf(value)) stream.deadline = csp::fromNow(*timeout);
   }

@@ -60,6 +60,11 @@ class Session {
   /// Starts or continues a graceful close, which lets the calls in progress finish: see
   /// grpc/drain.cpp.
   void drain(csp::TimePoint now);
+#if STAGE >= AUTH
+
+  /// Sets the name from the client's certificate, which each later call carries.
+  void setCommonName(std::string_view name) { commonName_ = name; }
+#endif
 
  private:
   struct Stream {
@@ -144,6 +149,9 @@ class Session {
   std::uint64_t answeredAtExpiry_ = 0;
   std::int32_t lastIdAtExpiry_ = 0;
   bool isInUse_ = false;
+#if STAGE >= AUTH
+  std::string commonName_;
+#endif
   Http2 http2_{nullptr, &nghttp2_session_del};
 };
 

@@ -16,6 +16,9 @@ enum class Code {
   InvalidArgument = 3,
   DeadlineExceeded = 4,  ///< The request may have taken effect.
   NotFound = 5,
+#if STAGE >= AUTH
+  PermissionDenied = 7,
+#endif
   ResourceExhausted = 8,
   FailedPrecondition = 9,
   OutOfRange = 11,
@@ -23,6 +26,9 @@ enum class Code {
   Internal = 13,
   Unavailable = 14,  ///< The request may have taken effect.
   DataLoss = 15,
+#if STAGE >= AUTH
+  Unauthenticated = 16,
+#endif
 };
 
 /// A gRPC status code and a human-readable message.

@@ -68,6 +68,25 @@ void Tls::close(std::string& out) {
   drain(out);
 }
 
+#if STAGE >= AUTH
+// If there are several common names, the last one counts, as in Go.
+std::string Tls::commonName() const {
+  const X509* certificate = SSL_get0_peer_certificate(ssl_.get());
+  if (certificate == nullptr) return {};
+  const X509_NAME* subject = X509_get_subject_name(certificate);
+  for (int i = X509_NAME_entry_count(subject) - 1; i >= 0; --i) {
+    const X509_NAME_ENTRY* entry = X509_NAME_get_entry(subject, i);
+    if (OBJ_obj2nid(X509_NAME_ENTRY_get_object(entry)) != NID_commonName) continue;
+    unsigned char* text = nullptr;
+    const int size = ASN1_STRING_to_UTF8(&text, X509_NAME_ENTRY_get_data(entry));
+    std::string name = size < 0 ? std::string() : std::string(text, text + size);
+    OPENSSL_free(text);
+    return name;
+  }
+  return {};
+}
+
+#endif
 void Tls::drain(std::string& out) {
   BIO* const secret = SSL_get_wbio(ssl_.get());
   const std::size_t size = BIO_ctrl_pending(secret);

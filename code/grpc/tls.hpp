@@ -48,6 +48,12 @@ class Tls {
   void encrypt(std::string_view plain, std::string& out);
 
   void close(std::string& out);  ///< Sends the close_notify alert.
+#if STAGE >= AUTH
+
+  /// Returns the common name in the client's certificate, or an empty text. Only a server
+  /// that trusts a CA asks for a certificate, and it verifies that in the handshake.
+  std::string commonName() const;
+#endif
 
  private:
   void drain(std::string& out);

@@ -13,6 +13,9 @@
 #endif
 
 #include "base/text.hpp"
+#if STAGE >= AUTH
+#include "etcdserver/auth_service.hpp"
+#endif
 #include "etcdserver/ports.hpp"
 #include "etcdserver/restore.hpp"
 #include "etcdserver/store_log.hpp"
@@ -44,8 +47,14 @@ void catchUp(server::Server& server, const raftdaemon::Flags& flags) {
 }  // namespace
 
 int main(int argc, char** argv) {
+#if STAGE >= AUTH
+  const raftdaemon::Flags defaults{
+      .limits = {.streamsFiles = true, .readsAside = true, .isEtcdMember = true},
+      .data = versionSuffixOf(raftdaemon::Program::Etcd)};
+#else
   const raftdaemon::Flags defaults{.limits = {.streamsFiles = true, .readsAside = true},
                                    .data = versionSuffixOf(raftdaemon::Program::Etcd)};
+#endif
   if (raftdaemon::isSnapshotCommand(argc, argv)) {
     return etcdserver::runSnapshotCommand(argc, argv, defaults);
   }
@@ -55,8 +64,15 @@ int main(int argc, char** argv) {
         "start the newest raftetcd that any member has, with the same flags");
   });
   raftdaemon::Process process(argc, argv, defaults);
+#if STAGE >= AUTH
+  const auto tokens = etcdserver::newTokens(process.flags.auth);  // reads the key files
+  backend.setAuthHooks(etcdserver::passwordHooks(process.flags.auth.bcryptCost));
+#endif
   server::Server& server = process.start(backend);
   etcdserver::Service service{process.flags, server, backend};
+#if STAGE >= AUTH
+  service.tokens = tokens;
+#endif
 #if STAGE >= LEASE
   etcdserver::Primary primary(service, process.peers());
   for (const auto& peers : process.peerServers() | std::views::drop(1)) {

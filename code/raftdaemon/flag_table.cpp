@@ -206,9 +206,12 @@ constexpr EtcdFlag kEtcdFlags[] = {
     {"enable-v2", kBool, kIgnored, kNoV2, "false"},
     {"experimental-enable-v2v3", kText, kIgnored, kNoV2},
     {"v2-deprecation", kText, kIgnored, kNoV2, "write-only|write-only-drop-data|gone"},
+#if STAGE >= AUTH
+#else
     {"auth-token", kText, kIgnored, kNoUsers, "simple"},
     {"auth-token-ttl", kText, kIgnored, kNoUsers},
     {"bcrypt-cost", kText, kIgnored, kNoUsers},
+#endif
 
     // Flags that etcd accepts but omits from its help.
     {"cluster-active-size", kBool, kIgnored, kObsolete},
@@ -224,6 +227,13 @@ constexpr EtcdFlag kEtcdFlags[] = {
     {"snapshot", kBool, kIgnored, kObsolete},
     {"v", kBool, kIgnored, kObsolete},
     {"vv", kBool, kIgnored, kObsolete},
+#if STAGE >= AUTH
+
+    // Flags for users and tokens. Only raftkv and raftwitness print the advice.
+    EtcdFlag{"auth-token", kText, kImplemented, kNoUsers, "simple"},
+    EtcdFlag{"auth-token-ttl", kText, kImplemented, kNoUsers},
+    EtcdFlag{"bcrypt-cost", kText, kImplemented, kNoUsers},
+#endif
 };
 
 }  // namespace

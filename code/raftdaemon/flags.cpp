@@ -76,6 +76,9 @@ struct Others {
   std::string logLevel = "info";
   bool rotatesLog = false;
   std::string configFile;  // empty if the settings are not from a file
+#if STAGE >= AUTH
+  std::string authToken = "simple";
+#endif
 };
 
 // As in etcd, a repeated flag replaces the earlier list.
@@ -175,6 +178,14 @@ void addMetrics(CLI::App& app, Flags& flags) {
 }
 
 #endif
+#if STAGE >= AUTH
+void addAuth(CLI::App& app, Flags& flags, Others& others) {
+  app.add_option("--auth-token", others.authToken);
+  app.add_option("--auth-token-ttl", flags.auth.simpleTokenTtlSeconds);
+  app.add_option("--bcrypt-cost", flags.auth.bcryptCost);
+}
+
+#endif
 void addOthers(CLI::App& app, Flags& flags, Others& others) {
   addAddresses(app, flags);
   addCluster(app, flags);
@@ -182,6 +193,9 @@ void addOthers(CLI::App& app, Flags& flags, Others& others) {
 #if STAGE >= WATCH
   if (flags.servesEtcd()) addWatch(app, flags);
   if (flags.servesEtcd()) addMetrics(app, flags);
+#endif
+#if STAGE >= AUTH
+  if (flags.servesEtcd()) addAuth(app, flags, others);
 #endif
   addSecurity(app, flags, others);
   addLog(app, others);
@@ -243,6 +257,13 @@ void checkSecurity(Flags& flags, const Others& others) {
   if (!findings.errors.empty()) throw CLI::ValidationError(findings.errors.front());
   const LogLines log(flags.logLevel);
   for (const std::string& line : findings.warnings) log(raft::Level::Warning, line);
+#if STAGE >= AUTH
+  flags.auth.usesCommonName = others.certAuth.ofClients;
+  std::vector<std::string> warnings;
+  const std::string error = completeAuthFlags(flags.auth, others.authToken, warnings);
+  if (!error.empty()) reject("--auth-token", error);
+  for (const std::string& line : warnings) log(raft::Level::Warning, line);
+#endif
 }
 
 void check(Flags& flags, const Others& others) {

@@ -11,6 +11,9 @@
 #include <vector>
 
 #include "raft/logger.hpp"
+#if STAGE >= AUTH
+#include "raftdaemon/auth_flags.hpp"
+#endif
 #include "raftdaemon/program_kind.hpp"
 #include "rafthttp/config.hpp"
 #include "server/member.hpp"
@@ -75,6 +78,10 @@ struct Flags {
   /// The history that automatic compaction keeps. At most one of the two is not 0.
   std::int64_t autoCompactionMillis = 0;
   std::int64_t autoCompactionRevisions = 0;
+#endif
+#if STAGE >= AUTH
+
+  AuthFlags auth = {};  ///< The settings for tokens and passwords.
 #endif
 };
 

@@ -386,6 +386,9 @@ std::string helpText(Program program, const std::string& name,
   out += "\n" + wrap(summaryOf(program), 0) + "\n" + wrap(kAboutFlags, 0);
   if (hasCommands) out += commandsOf(program);
   for (const FlagGroup& group : kGroups) out += flagsOf(group, program, defaultOf);
+#if STAGE >= AUTH
+  if (program == Program::Etcd) out += authHelpText(wrap);
+#endif
   return out + "\nOther flags:\n" + item("-h, --help", "Print this help and exit.") +
          item("--version",
               "Print the etcd version that this program is compatible with and the "

@@ -28,5 +28,13 @@ std::string versionText(const std::string& name);
 
 /// Returns the log line that names the release and the data directory at a start.
 std::string startLine(const std::string& dataDir);
+#if STAGE >= AUTH
+
+/// Breaks a paragraph into lines with the given indentation.
+using WrapLines = std::string (*)(std::string_view paragraph, std::size_t indent);
+
+/// Returns the section of raftetcd's --help about authentication.
+std::string authHelpText(WrapLines wrapLines);
+#endif
 
 }  // namespace raftdaemon

@@ -88,6 +88,9 @@ TEST(HelpDeathTest, DescribesEveryFlagWithItsDefault) {
     const std::string raftetcdOrTls =
         "auto-compaction-mode auto-compaction-retention "
         "max-txn-ops max-request-bytes snapshot-catchup-entries metrics "
+#if STAGE >= AUTH
+        "auth-token auth-token-ttl bcrypt-cost "
+#endif
         "enable-grpc-gateway cors host-whitelist self-signed-cert-validity "
         "listen-client-http-urls listen-metrics-urls max-concurrent-streams "
         "watch-progress-notify-interval auto-tls peer-auto-tls";

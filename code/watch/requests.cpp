@@ -57,6 +57,16 @@ void WatchableStore::ask(const mvcc::Store& kv, StreamId id,
   }
 }
 
+#if STAGE >= AUTH
+void WatchableStore::reject(const mvcc::Store& kv, StreamId id, const pb::Text& reason) {
+  streams_.at(id).outbox.say({.header = {.revision = kv.currentRev()},
+                              .watchId = kAll,
+                              .created = true,
+                              .canceled = true,
+                              .cancelReason = reason});
+}
+
+#endif
 void WatchableStore::create(const mvcc::Store& kv, StreamId id,
                             const pb::WatchCreateRequest& r) {
   Stream& stream = streams_.at(id);

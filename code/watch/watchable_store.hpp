@@ -72,6 +72,12 @@ class WatchableStore {
   /// Handles a create, cancel or progress request of a stream. A later take() returns the
   /// response.
   void ask(const mvcc::Store& kv, StreamId id, const pb::WatchRequest& request);
+#if STAGE >= AUTH
+
+  /// Rejects a create request instead of passing it to ask(). The response keeps its
+  /// position, because clients match such responses to their requests by order.
+  void reject(const mvcc::Store& kv, StreamId id, const pb::Text& reason);
+#endif
 
   /// Delivers new changes to the synced watchers, and returns whether any stream is ready
   /// for take(). Call it after each entry and after restoring a snapshot.

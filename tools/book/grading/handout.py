@@ -29,7 +29,7 @@ TEMPLATES = Path(__file__).with_name("for_students")
 PACKAGES = (  # Debian's
     "python3 nodejs clang-16 libgtest-dev libgmock-dev libcpp-httplib-dev libssl-dev "
     "libmicrohttpd-dev nlohmann-json3-dev libcli11-dev libnghttp2-dev libwslay-dev liblmdb-dev "
-    "libyaml-dev"
+    "libyaml-dev libcrypt-dev"
 )
 PAGES = "pages"
 SCRIPTS = ("check", "read")

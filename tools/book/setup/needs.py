@@ -118,6 +118,13 @@ STORE = (
         header="wslay/wslay.h",
         needed=True,
     ),
+    _need(
+        "libcrypt-dev",
+        "bcrypt for passwords",
+        "raftetcd is not built",
+        header="crypt.h",
+        needed=True,
+    ),
 )
 # The tools run Ninja, so a cluster does not need make.
 CLUSTER = (*(need for need in COMPILE if need.name != "make"), *HTTP, *STORE)
