@@ -46,8 +46,9 @@ class RangeSet {
   std::vector<Interval> intervals_;
 };
 
-/// Returns whether every key of `wanted` is in at least one of `sets`. As in etcd, an
-/// interval that ends at or before its first key counts as that key alone.
+/// Returns whether every key of `wanted` is in at least one of `sets`. An interval that
+/// ends at or before its first key counts as that key alone. etcd does the same, but also
+/// rejects some reversed intervals, depending on the shape of its tree.
 bool covers(std::span<const RangeSet* const> sets, const Interval& wanted);
 
 }  // namespace auth

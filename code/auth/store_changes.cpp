@@ -106,6 +106,8 @@ Error Store::roleDelete(const pb::AuthRoleDeleteRequest& r) {
 
 // Like etcd, this compares the range with only the first permission that starts at the
 // same key. A later permission with the same range is duplicated instead of changed.
+// Permissions with equal keys stay in the order of their grants. etcd's sort guarantees
+// that order only for roles with at most 12 permissions.
 Error Store::roleGrantPermission(const pb::AuthRoleGrantPermissionRequest& r) {
   if (!r.perm) return Errc::PermissionNotGiven;
   const pb::Permission& perm = *r.perm;
