@@ -24,6 +24,7 @@ const says = () => ({
   kv: pgettext("room", "a store"),
   bolt: pgettext("room", "pages"),
   etcdserverpb: pgettext("room", "requests"),
+  auth: pgettext("room", "users"),
   apply: pgettext("room", "entries"),
   lease: pgettext("room", "clocks"),
   watch: pgettext("room", "watchers"),
