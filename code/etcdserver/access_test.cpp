@@ -139,7 +139,10 @@ class AccessTable : public testing::Test {
       if (has(kNoUser)) letter = 'e';
       if (has(kBadToken)) letter = 'i';
       if (has(kDenied)) letter = 'd';
-      if (response.empty() || has("does not serve") || has("timed out")) letter = '?';
+      if (response.empty() || has("raftetcd does not serve") ||
+          has("request timed out")) {
+        letter = '?';
+      }
       verdict += letter;
     }
     return verdict;

@@ -117,6 +117,42 @@ TEST(Logins, WithJwtAreOutdatedByAnyChangeOfPermissions) {
   EXPECT_EQ(etcds.read(etcds.logIn("both")), "");
 }
 
+// A call that keeps its worker busy until `gate` is closed.
+struct GatedCall final : grpc::Call {
+  GatedCall(csp::Channel<csp::Unit> itsGate, csp::Atomic<std::size_t>& itsRejected)
+      : gate(std::move(itsGate)), rejected(itsRejected) {}
+
+  const grpc::Request& request() const override { return empty; }
+  void answer(std::string_view) override {}
+  void end(Status status) override {
+    rejected += status.code == Code::ResourceExhausted ? 1 : 0;
+  }
+  bool send(std::string_view) override { return false; }
+  bool isOver() const override { return !gate.recv(); }
+  bool postpone() override { return false; }
+
+  const grpc::Request empty = {};
+  const csp::Channel<csp::Unit> gate;
+  csp::Atomic<std::size_t>& rejected;
+};
+
+TEST(Logins, HaveABoundedQueueOfTheirOwn) {
+  Etcds etcds(1);
+  const raftdaemon::Flags flags;
+  csp::Atomic<std::size_t> rejected = 0;
+  AuthService service({flags, etcds.server(1), etcds.store(1)});
+  const auto methods = service.methods();
+  const auto gate = csp::Channel<csp::Unit>::make(0, "gate");
+  for (std::size_t i = 0; i < kMaxWaitingAuthCalls + 10; ++i) {
+    methods.at(kAuthenticate)(std::make_unique<GatedCall>(gate, rejected));
+  }
+  const std::size_t logins = rejected;
+  EXPECT_THAT(logins, testing::AllOf(testing::Ge(6U), testing::Le(10U)));  // 4 workers
+  methods.at(kUserChangePassword)(std::make_unique<GatedCall>(gate, rejected));
+  EXPECT_EQ(rejected.load(), logins);
+  gate.close();
+}
+
 TEST(Permissions, OfAReadEndWithAChangeDuringTheRead) {
   Secured etcds;
   const raftdaemon::Flags flags;

@@ -6,6 +6,7 @@
 #include <openssl/pem.h>
 #include <openssl/rsa.h>
 
+#include <algorithm>
 #include <cstddef>
 
 #include "raftdaemon/etcd_flags.hpp"
@@ -135,7 +136,9 @@ JwtKey::Context JwtKey::begin(Purpose purpose) const {
 std::optional<std::string> JwtKey::sign(std::string_view text) const {
   if (!isPrivate_) return std::nullopt;
   const Context context = begin(Purpose::Sign);
-  auto size = static_cast<std::size_t>(EVP_PKEY_get_size(key_.get()));
+  const int maxBytes =  // OpenSSL reports no size for an HMAC key
+      std::max(EVP_PKEY_get_size(key_.get()), EVP_MAX_MD_SIZE);
+  auto size = static_cast<std::size_t>(maxBytes);
   std::string signature(size, '\0');
   const bool isSigned =
       context && EVP_DigestSign(context.get(), bufferOf(signature), &size, octetsOf(text),
