@@ -4,6 +4,9 @@
 #include <algorithm>
 #include <variant>
 
+#if STAGE >= JOIN_ETCD
+#include "apply/etcd34.hpp"
+#endif
 #include "apply/txn.hpp"
 #include "etcdserverpb/error.hpp"
 
@@ -42,6 +45,9 @@ Error checkAlarms(const State& state, const pb::Request& request) {
   const bool isOfKeys = !std::holds_alternative<pb::AlarmRequest>(request) &&
                         !std::holds_alternative<pb::LeaseCheckpointRequest>(request);
   if (state.has(pb::AlarmType::Corrupt) && isOfKeys) return pb::Errc::Corrupt;
+#if STAGE >= JOIN_ETCD
+  if (state.clusterVersion == "3.4.0" && hasOnlyNestedPuts(request)) return {};
+#endif
   if (state.has(pb::AlarmType::NoSpace) && grows(request)) return pb::Errc::NoSpace;
   return {};
 }

@@ -7,6 +7,9 @@
 #if STAGE >= AUTH
 #include "apply/auth.hpp"
 #endif
+#if STAGE >= JOIN_ETCD
+#include "apply/etcd34.hpp"
+#endif
 #include "apply/lease.hpp"
 #include "apply/range.hpp"
 #include "apply/txn.hpp"
@@ -61,7 +64,14 @@ struct Dispatch {
 
 // Earlier releases accepted requests of depth kDeepest, and an entry adds one level. A
 // log that contains such an entry must remain readable.
+#if STAGE >= JOIN_ETCD
+// etcd copies the unknown fields of a client's request into the log without acting on
+// them. A field that etcd does act on needs a newer cluster version, at which we stop.
+constexpr pb::Rules kEntryRules{
+    .isStrict = true, .maxDepth = pb::kDeepest + 1, .isLenientInside = true};
+#else
 constexpr pb::Rules kEntryRules{.isStrict = true, .maxDepth = pb::kDeepest + 1};
+#endif
 
 }  // namespace
 
@@ -73,7 +83,11 @@ Result<pb::InternalRaftRequest> requestIn(const raftpb::Entry& entry) {
   raftpb::Reader in(entry.data);
   while (!request && in.more()) {
     const raftpb::Tag tag = in.tag();
+#if STAGE >= JOIN_ETCD
+    if (tag.number == 2) return requestOfV2(entry.data);
+#else
     if (tag.number == 2) return pb::InternalRaftRequest();
+#endif
     in.skip(tag);
   }
   return request;

@@ -7,6 +7,9 @@
 #include <variant>
 
 #include "apply/alarm.hpp"
+#if STAGE >= JOIN_ETCD
+#include "apply/etcd34.hpp"
+#endif
 #include "apply/permissions.hpp"
 #include "auth/password.hpp"
 #include "auth/store.hpp"
@@ -150,6 +153,9 @@ Outcome applyAuthorized(State& state, const pb::InternalRaftRequest& entry,
     if (error) return {.refusal = error};
     return std::visit(AuthDispatch{state, hash}, entry.auth);
   }
+#if STAGE >= JOIN_ETCD
+  followClusterVersion(state, entry);
+#endif
   Error error = checkAlarms(state, entry.request);
   if (!error) error = checkPermissions(state, info, entry.request);
   if (error) return {.refusal = error};

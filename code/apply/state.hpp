@@ -48,6 +48,12 @@ struct State {
   /// null.
   std::shared_ptr<const auth::Store> auth = std::make_shared<const auth::Store>();
 #endif
+#if STAGE >= JOIN_ETCD
+
+  /// The cluster version, such as "3.4.0", or "" if the log has none: see
+  /// apply/etcd34.hpp.
+  std::string clusterVersion = {};
+#endif
 
   /// Returns whether any member has raised `alarm`.
   bool has(pb::AlarmType alarm) const;

@@ -181,6 +181,9 @@ class Backend final : public server::Application {
   std::string save() const override { return {}; }
   void restore(std::string_view /*nothing*/) override {}
   snap::WriteState saveFile() const override;
+#if STAGE >= JOIN_ETCD
+  snap::WriteState saveFileWith(const server::Buckets& rows) const override;
+#endif
   Error restoreFile(const fs::File& state) override;
   std::string_view fileIn(std::string_view state) const override { return state; }
 

@@ -10,6 +10,7 @@
 
 #if STAGE >= AUTH
 #include "backend/auth_schema.hpp"
+#include "backend/cluster_buckets.hpp"
 #endif
 #include "bolt/error.hpp"
 #include "etcdserverpb/codec.hpp"
@@ -132,13 +133,15 @@ Result<Contents> contentsOf(Database database) {
     return bucket ? std::move(bucket.mapped()) : Rows();
   };
   Contents contents;
-  for (const char* name : kOfMembers) take(name);
-  for (const char* name : kOfAuth) contents.auth[name] = take(name);
 #if STAGE >= AUTH
+  takeClusterBuckets(database, contents.state);
+  for (const char* name : kOfAuth) contents.auth[name] = take(name);
   Result<auth::Store> store = takeAuthStore(contents.auth);
   if (!store) return store.error();
   contents.state.auth = std::make_shared<const auth::Store>(*std::move(store));
 #else
+  for (const char* name : kOfMembers) take(name);
+  for (const char* name : kOfAuth) contents.auth[name] = take(name);
   const Rows& auth = contents.auth["auth"];
   if (auth.contains("authEnabled") && auth.at("authEnabled") == "\x01") {
     return Error(Errc::AuthEnabled);

@@ -41,6 +41,13 @@ struct Rules {
   std::size_t mostMessages = std::numeric_limits<std::size_t>::max();
 
   int maxDepth = kDeepest;  ///< Maximum nesting of messages; the outermost counts as 1.
+#if STAGE >= JOIN_ETCD
+
+  /// Inside the outermost message's fields, skips unknown fields even if `isStrict` is
+  /// set. Like etcd 3.7, it also treats a field with the wrong wire type as unknown
+  /// there.
+  bool isLenientInside = false;
+#endif
 };
 
 /// Encodes fields into a buffer, one after another.
@@ -120,6 +127,17 @@ class Decoder {
     while (in.more()) {
       const raftpb::Tag tag = in.tag();
       bool isKnown = false;
+#if STAGE >= JOIN_ETCD
+      const bool isLenient = rules_.isLenientInside && depth_ > 1;
+      visitFields(m, [&](std::uint32_t number, const char*, auto&& member) {
+        if (number != tag.number || (isLenient && tag.type != wireTypeOf(member))) return;
+        isKnown = true;
+        field(in, tag.type, member);
+      });
+      if (isKnown) continue;
+      if (rules_.isStrict && !isLenient) in.fail(unknownField(tag.number));
+      in.skip(tag);
+#else
       visitFields(m, [&](std::uint32_t number, const char*, auto&& member) {
         if (number != tag.number) return;
         isKnown = true;
@@ -127,12 +145,20 @@ class Decoder {
       });
       if (isKnown) continue;
       rules_.isStrict ? in.fail(unknownField(tag.number)) : in.skip(tag);
+#endif
     }
     --depth_;
     return in.error();
   }
 
  private:
+#if STAGE >= JOIN_ETCD
+  template <class T>
+  static raftpb::WireType wireTypeOf(const T& /*member*/) {
+    return Number<T> ? raftpb::WireType::Varint : raftpb::WireType::Bytes;
+  }
+
+#endif
   template <class T>
   void field(raftpb::Reader& in, raftpb::WireType type, T& member) {
     if (type != (Number<T> ? raftpb::WireType::Varint : raftpb::WireType::Bytes)) {

@@ -20,12 +20,24 @@ Millis millisOf(std::int64_t seconds) {
 }  // namespace
 
 void Lessor::promote(const Leases& leases, raftpb::Term term, Millis from) {
+#if STAGE >= JOIN_ETCD
+  const Policy policy = policy_;
+  demote();
+  policy_ = policy;
+  term_ = term;
+  checkpointed_ = from;
+  for (const auto& [id, lease] : leases) {
+    endAt(id,
+          from + millisOf(lease.remainingTtl > 0 ? lease.remainingTtl : ttlOf(lease)));
+  }
+#else
   demote();
   term_ = term;
   checkpointed_ = from;
   for (const auto& [id, lease] : leases) {
     endAt(id, from + millisOf(lease.remainingTtl > 0 ? lease.remainingTtl : lease.ttl));
   }
+#endif
 }
 
 void Lessor::note(const pb::Request& request) {
@@ -59,7 +71,11 @@ std::vector<pb::Request> Lessor::decide(const Leases& leases, const Round& round
 void Lessor::follow(const Leases& leases, Millis now) {
   for (const Id id : std::exchange(noted_, {})) {
     const auto lease = leases.find(id);
+#if STAGE >= JOIN_ETCD
+    if (lease != leases.end()) endAt(id, now + millisOf(ttlOf(lease->second)));
+#else
     if (lease != leases.end()) endAt(id, now + millisOf(lease->second.ttl));
+#endif
   }
 }
 
@@ -67,13 +83,21 @@ void Lessor::follow(const Leases& leases, Millis now) {
 void Lessor::renew(const Leases& leases, Id id, Millis now, Checkpoints& checkpoints) {
   const auto lease = leases.find(id);
   if (lease == leases.end()) return;
+#if STAGE >= JOIN_ETCD
+  endAt(id, now + millisOf(ttlOf(lease->second)));
+#else
   endAt(id, now + millisOf(lease->second.ttl));
+#endif
   if (lease->second.remainingTtl > 0) checkpoints.push_back({id, 0});
 }
 
 // Skips leases that were renewed within the last interval, because their next keep-alive
 // would clear the checkpoint. Seconds are rounded up: a lease may expire late, not early.
 void Lessor::checkpoint(const Leases& leases, Millis now, Checkpoints& checkpoints) {
+#if STAGE >= JOIN_ETCD
+  if (!policy_.writesCheckpoints) return clearCheckpoints(leases, checkpoints);
+  mayHaveCheckpoints_ = true;
+#endif
   if (now < checkpointed_ + kCheckpointInterval) return;
   checkpointed_ = now;
   for (const auto& [id, expiry] : expiries_) {
@@ -97,6 +121,9 @@ pb::LeaseTimeToLiveResponse Lessor::timeToLive(const Leases& leases,
   pb::LeaseTimeToLiveResponse response{.id = r.id,
                                        .ttl = std::max<Millis>(left - 1, 0) / kSecond,
                                        .grantedTtl = lease.ttl};
+#if STAGE >= JOIN_ETCD
+  response.grantedTtl = ttlOf(lease);
+#endif
   if (r.keys) response.keys.assign(lease.keys.begin(), lease.keys.end());
   return response;
 }

@@ -52,6 +52,23 @@ struct Round {
 /// Tracks when leases expire. Each member has a lessor, but only the leader's is active.
 class Lessor {
  public:
+#if STAGE >= JOIN_ETCD
+  /// The rules that differ in a cluster in which an etcd may lead.
+  struct Policy {
+    /// etcd does not clear a checkpoint when it renews a lease, so after the next change
+    /// of leader that lease would end early. If this is false, rounds clear all
+    /// checkpoints.
+    bool writesCheckpoints = true;
+
+    /// The minimum TTL in seconds. etcd logs the TTL that a client has requested, and
+    /// raises it to this minimum when it applies the entry.
+    std::int64_t minTtl = 0;
+  };
+
+  /// Sets the policy for the following calls, until demote() is called.
+  void setPolicy(const Policy& policy) { policy_ = policy; }
+
+#endif
   /// Activates the lessor for `term`. A new leader cannot know when the last keep-alives
   /// arrived, so every lease restarts at `from`, with the remaining TTL of its last
   /// checkpoint or else with its whole TTL.
@@ -82,12 +99,20 @@ class Lessor {
   void checkpoint(const Leases& leases, Millis now, Checkpoints& checkpoints);
   void endAt(Id id, Millis expiry);
   void forget(Id id);
+#if STAGE >= JOIN_ETCD
+  std::int64_t ttlOf(const apply::Lease& lease) const;
+  void clearCheckpoints(const Leases& leases, Checkpoints& checkpoints);
+#endif
 
   raftpb::Term term_ = 0;
   std::map<Id, Millis> expiries_;
   std::set<std::pair<Millis, Id>> queue_;  // expiries_, sorted by expiry time
   std::set<Id> noted_;
   Millis checkpointed_ = 0;
+#if STAGE >= JOIN_ETCD
+  Policy policy_;
+  bool mayHaveCheckpoints_ = true;
+#endif
 };
 
 /// Returns one log entry for each request. Only the last entry carries the request ID

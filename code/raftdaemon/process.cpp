@@ -32,6 +32,9 @@
 #if STAGE >= SEAT
 #include "server/cluster_version.hpp"
 #endif
+#if STAGE >= JOIN_ETCD
+#include "server/etcd_snapshot.hpp"
+#endif
 #include "server/recovery.hpp"
 
 namespace raftdaemon {
@@ -101,6 +104,11 @@ std::string remedyForDirectory(Error why, const std::string& otherwise) {
                                 bool isAlone) {
   const std::string what = text(flags.name, " has stopped");
   if (why == server::lostEntriesError()) failOnLostEntries(what, directory);
+#if STAGE >= JOIN_ETCD
+  if (const std::string remedy = server::remedyForUnsupported(why); !remedy.empty()) {
+    failPermanently(text(what, ": ", why.message()), remedy);
+  }
+#endif
   if (why == rafthttp::Errc::MemberRemoved) {
     failPermanently(
         text(what, ": ", why.message()),

@@ -173,12 +173,26 @@ class TlsServer final : public httplib::SSLServer {
   const TlsInfo files;
 };
 
+#if STAGE >= JOIN_ETCD
+// The library's request is a mutable object, which it only passes on as const.
+httplib::Server::HandlerResponse treatHashRequestAsPost(const httplib::Request& request,
+                                                        httplib::Response& /*response*/) {
+  if (request.method == "GET" && request.path == kHashPath) {
+    const_cast<httplib::Request&>(request).method = "POST";
+  }
+  return httplib::Server::HandlerResponse::Unhandled;
+}
+
+#endif
 std::unique_ptr<httplib::Server> newTlsServer(const TlsInfo& tls) {
   auto server = std::make_unique<TlsServer>(tls);
   using Answer = httplib::Server::HandlerResponse;
   server->set_pre_routing_handler(
       [&files = server->files](const httplib::Request& request,
                                httplib::Response& response) {
+#if STAGE >= JOIN_ETCD
+        treatHashRequestAsPost(request, response);
+#endif
         if (!verifiesClients(files)) return Answer::Unhandled;
         const std::unique_ptr<X509, decltype(&X509_free)> certificate(
             SSL_get1_peer_certificate(request.ssl), &X509_free);
@@ -214,6 +228,9 @@ void resetClient(httplib::Client& client) {
 // be parsed as the next request, and no thread waits on an idle connection.
 std::unique_ptr<httplib::Server> newServer(const TlsInfo& tls) {
   auto server = tls.isOn() ? newTlsServer(tls) : std::make_unique<httplib::Server>();
+#if STAGE >= JOIN_ETCD
+  if (!tls.isOn()) server->set_pre_routing_handler(treatHashRequestAsPost);
+#endif
   server->new_task_queue = [] { return new ConnectionThreads(kThreads); };
   server->set_keep_alive_max_count(1);
   server->set_read_timeout(kConnTimeout);

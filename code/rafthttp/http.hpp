@@ -23,6 +23,12 @@ namespace rafthttp {
 /// A connection is closed if a read or a write makes no progress for this long.
 inline constexpr std::chrono::seconds kConnTimeout{5};
 
+#if STAGE >= JOIN_ETCD
+/// etcd sends a GET with a body to this path, but the library reads no body for a GET. A
+/// server from newServer() therefore passes such a request to its handler for POST.
+inline constexpr const char* kHashPath = "/members/hashkv";
+
+#endif
 /// The host and the port of a URL.
 struct Address {
   std::string host;
