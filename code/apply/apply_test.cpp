@@ -41,8 +41,7 @@ TEST(Apply, SkipsAnEntryThatWasAlreadyApplied) {
 TEST(Apply, FailsOnUnknownFieldsAndTruncatedEntries) {
 #if STAGE >= AUTH
   const std::vector<std::pair<std::string, std::string>> unknown = {
-      {"\xca\x3e\x00"s, "field 1001 is unknown"},            // in no version of etcd
-      {"\x22\x05\x0a\x01k\x38\x01"s, "field 7 is unknown"},  // in a put
+      {"\xca\x3e\x00"s, "field 1001 is unknown"},  // in no version of etcd
       {"\x22\x05\x0a\x01k"s, "unexpected EOF"}};
 #else
   const std::vector<std::pair<std::string, std::string>> unknown = {

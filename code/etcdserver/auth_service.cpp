@@ -10,6 +10,10 @@
 #include "base/check.hpp"
 #include "base/text.hpp"
 #include "etcdserver/access.hpp"
+#if STAGE >= JOIN_ETCD
+#include "etcdserver/among_etcds.hpp"
+#include "etcdserver/etcd_differences.hpp"
+#endif
 #include "etcdserver/json.hpp"
 #include "etcdserver/methods.hpp"
 #include "etcdserver/passwords.hpp"
@@ -107,7 +111,14 @@ void AuthService::authenticate(grpc::Call& call) {
   const Result<apply::Outcome> outcome = logIn(call, *request);
   if (!outcome) return call.end(statusOf(outcome.error()));
   auto response = std::get<pb::AuthenticateResponse>(outcome->authResponse);
+#if STAGE >= JOIN_ETCD
+  auth::Event login = *outcome->authEvent;
+  // etcd 3.4 accepts a simple token only with an index that is one higher.
+  if (hasEtcd34(service_.server.versions())) ++login.index;
+  const std::optional<std::string> token = service_.tokens->issue(login);
+#else
   const std::optional<std::string> token = service_.tokens->issue(*outcome->authEvent);
+#endif
   if (!token) {
     return call.end({grpc::Code::Unknown,
                      "auth: cannot issue a token; --auth-token must be simple, or jwt "
@@ -154,7 +165,11 @@ void AuthService::hashAndSubmit(grpc::Call& call, Request request) {
                                 " bytes and no NUL byte; choose another password")});
   }
   request.hashedPassword = toBase64(*hash);
+#if STAGE >= JOIN_ETCD
+  if (!needsPlainPassword(service_.server.versions())) request.password.clear();
+#else
   request.password.clear();
+#endif
   submit(call, std::move(request));
 }
 
@@ -177,6 +192,10 @@ void AuthService::changePassword(grpc::Call& call) {
 
 // An older release stops at an entry of the Auth service, even at one that only reads.
 void AuthService::submit(grpc::Call& call, pb::AuthRequest request) {
+#if STAGE >= JOIN_ETCD
+  if (const auto rejection = rejectionForEtcd(service_, request))
+    return call.end(*rejection);
+#endif
   if (!service_.server.confirmAllMembersAreUpdated()) {
     return call.end({grpc::Code::FailedPrecondition,
                      "a member may be too old to manage users and roles; update every "

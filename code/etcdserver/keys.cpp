@@ -12,6 +12,9 @@
 #if STAGE >= AUTH
 #include "etcdserver/access.hpp"
 #endif
+#if STAGE >= JOIN_ETCD
+#include "etcdserver/among_etcds.hpp"
+#endif
 #include "etcdserver/checks.hpp"
 #include "etcdserver/deadline_groups.hpp"
 #if STAGE >= LEASE
@@ -108,6 +111,11 @@ void Keys::ask(Job job) {
     case Way::Linearizable:
       return readers_.add(std::move(job));
     case Way::ByTheLog:
+#if STAGE >= JOIN_ETCD
+      if (const auto rejection = rejectionForEtcd(service_, *request)) {
+        return job.call->end(*rejection);
+      }
+#endif
       if (!mayReturnManyRecords(*request)) return write(std::move(job));
       return writeResponses_.writeWithBackpressure(std::move(job));
   }
@@ -122,6 +130,12 @@ Result<pb::Request> Keys::requestOf(const Job& job) const {
   Result<pb::Request> request = job.decode(job.call->request().message);
   if (!request) return request;
   if (const Error error = check(*request, service_.flags.maxTxnOps)) return error;
+#if STAGE >= JOIN_ETCD
+  const grpc::Credentials& credentials = job.call->request().credentials;
+  if (const Error error = checkPermissionsForEtcd(service_, credentials, *request)) {
+    return error;
+  }
+#endif
   return request;
 }
 

@@ -4,6 +4,9 @@
 #include "base/text.hpp"
 #include "bolt/writer.hpp"
 #include "csp/select.hpp"
+#if STAGE >= JOIN_ETCD
+#include "etcdserver/among_etcds.hpp"
+#endif
 #include "etcdserver/compactor.hpp"
 #include "etcdserverpb/maintenance.hpp"
 #include "etcdserverpb/names.hpp"
@@ -23,6 +26,13 @@ void answerStatus(const Service& service, grpc::Call& call) {
                               .storageVersion = std::string(rafthttp::kVersion),
                               .dbSizeQuota = service.quota()};
   response.dbSize = response.dbSizeInUse = kOfAnEmptyFile + service.size();
+#if STAGE >= JOIN_ETCD
+  const ClientVersions versions = clientVersions(service.server);
+  response.version = versions.server;
+  response.storageVersion = versions.cluster;
+  response.downgradeInfo.enabled =
+      service.server.versions().downgradeTarget != rafthttp::Version();
+#endif
   if (response.leader == raft::kNone) {
     response.errors.emplace_back(make_error_code(pb::Errc::NoLeader).message());
   }

@@ -6,8 +6,14 @@
 #include <chrono>
 #include <utility>
 
+#if STAGE >= JOIN_ETCD
+#include "etcdserver/among_etcds.hpp"
+#endif
 #include "etcdserver/maintenance.hpp"
 #include "etcdserver/methods.hpp"
+#if STAGE >= JOIN_ETCD
+#include "etcdserver/peer_routes.hpp"
+#endif
 #include "etcdserver/primary.hpp"
 #include "etcdserverpb/cluster.hpp"
 #include "etcdserverpb/downgrade.hpp"
@@ -119,6 +125,23 @@ void change(const Service& service, grpc::Call& call, ConfChangeType type,
   service.answer(call, std::move(response));
 }
 
+#if STAGE >= JOIN_ETCD
+// Only the leader knows the learner's progress, and an etcd tells it to no other member.
+void forwardPromotion(const Service& service, grpc::Call& call,
+                      const MemberInfo& learner) {
+  const grpc::Status status = promoteAtEtcd(service.server, service.server.lead(),
+                                            learner.id, call.request().credentials.token);
+  if (status != grpc::Status()) return call.end(status);
+  const Error error = service.server.linearizableReadNotify(Deadline(call).ctx);
+  if (error) return call.end(statusOf(error));
+  pb::MemberListResponse response;
+  for (const MemberInfo& each : service.server.members()) {
+    response.members.push_back(memberOf(each));
+  }
+  service.answer(call, std::move(response));
+}
+
+#endif
 }  // namespace
 
 void answerMemberAdd(const Service& service, grpc::Call& call) {
@@ -134,6 +157,10 @@ void answerMemberAdd(const Service& service, grpc::Call& call) {
   if (!service.server.allows(type, member)) {
     return call.end(refusal("too many learner members in cluster"));
   }
+#if STAGE >= JOIN_ETCD
+  const Error error = prepareForNewMember(service, Deadline(call).ctx);
+  if (error) return call.end(statusOf(error));
+#endif
   change(service, call, type, member, pb::MemberAddResponse{.member = memberOf(member)});
 }
 
@@ -161,6 +188,11 @@ void answerMemberPromote(const Service& service, grpc::Call& call) {
   const auto member = memberIn(service, call);
   if (!member) return;
   if (!member->isLearner) return call.end(refusal("can only promote a learner member"));
+#if STAGE >= JOIN_ETCD
+  if (isEtcd(service.server, service.server.lead())) {
+    return forwardPromotion(service, call, *member);
+  }
+#endif
   const auto answers = service.primary->ask(Deadline(call).ctx, {.learner = member->id});
   if (!answers) return call.end(statusOf(answers.error()));
   if (!answers->isLearnerReady) {

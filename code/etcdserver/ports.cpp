@@ -6,6 +6,9 @@
 #include <nlohmann/json.hpp>
 
 #include "csp/select.hpp"
+#if STAGE >= JOIN_ETCD
+#include "etcdserver/among_etcds.hpp"
+#endif
 #include "etcdserver/call_metrics.hpp"
 #include "etcdserver/client_listeners.hpp"
 #include "etcdserver/diagnostics.hpp"
@@ -140,8 +143,14 @@ void Ports::answer(raftnet::HttpCall call) {
     return call.answer({.body = metrics(), .type = "text/plain; version=0.0.4"});
   }
   if (request.path == "/version") {
+#if STAGE >= JOIN_ETCD
+    const auto [server, cluster] = clientVersions(service_.server);
+    return call.answer(
+        objectResponse(200, {{"etcdserver", server}, {"etcdcluster", cluster}}));
+#else
     return call.answer(objectResponse(
         200, {{"etcdserver", rafthttp::kVersion}, {"etcdcluster", rafthttp::kVersion}}));
+#endif
   }
   for (const auto& [id, alarm] : service_.backend.summary().alarms) {
     const std::string name = nameOf(alarm);

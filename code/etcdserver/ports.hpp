@@ -60,6 +60,10 @@ class Ports {
   std::optional<grpc::SlotCounter> longLivedHttp_;
   AccessControl access_{service_.flags};
   V3Server v3_;
+#if STAGE >= JOIN_ETCD
+  LocalCalls::Attachment peers_{service_.localCalls,
+                                [this](auto call) { v3_.takeFromPeer(std::move(call)); }};
+#endif
   Probes livezAndReadyz_{service_};
   raftnet::Batcher<raftnet::HttpCall> metrics_;
   raftnet::Batcher<raftnet::HttpCall> probes_;  // /health and /version

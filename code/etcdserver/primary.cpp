@@ -114,12 +114,25 @@ lease::Action Primary::withView(
   const bool isCorrupt = std::ranges::any_of(
       service_.backend.summary().alarms,
       [](const auto& each) { return each.alarm == pb::AlarmType::Corrupt; });
+#if STAGE >= JOIN_ETCD
+  service_.backend.withLeaseTtls(
+      [now = policy()](lease::Lessor& lessor, auto&) { lessor.setPolicy(now); });
+#endif
   return service_.backend.withLeaseTtls([&](lease::Lessor& lessor, auto& leases) {
     return step(
         {lessor, leases, term, clock_(), isCorrupt, &service_.server.log(), applied});
   });
 }
 
+#if STAGE >= JOIN_ETCD
+// The minimum TTL is etcd's: one and a half election timeouts, rounded up to seconds.
+lease::Lessor::Policy Primary::policy() const {
+  return {.writesCheckpoints = clock_() >= noCheckpointsUntil_ &&
+                               !service_.server.versions().mayHaveEtcd(),
+          .minTtl = (service_.electionTimeout().count() * 3 / 2 + 999) / 1000};
+}
+
+#endif
 Answers Primary::answersTo(const Questions& questions) {
   Answers answers{.isLearnerReady = questions.learner != raft::kNone &&
                                     service_.server.isReadyToPromote(questions.learner)};

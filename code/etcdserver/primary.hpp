@@ -27,11 +27,17 @@ struct Questions {
   std::vector<pb::LeaseKeepAliveRequest> keepAlives = {};
   std::optional<pb::LeaseTimeToLiveRequest> timeToLive = {};
   raft::NodeId learner = raft::kNone;  ///< Asks whether this learner has caught up.
+#if STAGE >= JOIN_ETCD
+  bool clearsCheckpoints = false;  ///< Asks the leader to clear all lease checkpoints.
+#endif
 
   static void fields(auto& m, auto field) {
     field(1, "keepAlives", m.keepAlives);
     field(2, "timeToLive", m.timeToLive);
     field(3, "learner", m.learner);
+#if STAGE >= JOIN_ETCD
+    field(4, "clearsCheckpoints", m.clearsCheckpoints);
+#endif
   }
 };
 
@@ -93,6 +99,9 @@ class Primary {
                          const std::function<lease::Action(lease::MemberView)>& step);
   Answers answersTo(const Questions& questions);
   void countExpiries();
+#if STAGE >= JOIN_ETCD
+  lease::Lessor::Policy policy() const;
+#endif
 
   const Service service_;
   const Clock clock_;
@@ -103,6 +112,9 @@ class Primary {
   lease::Rounds rounds_{service_.electionTimeout().count()};
   csp::Atomic<std::uint64_t> renewals_ = 0;
   csp::Atomic<std::uint64_t> expiries_ = 0;
+#if STAGE >= JOIN_ETCD
+  csp::Atomic<lease::Millis> noCheckpointsUntil_ = 0;
+#endif
   csp::Thread thread_;
 };
 

@@ -2,6 +2,9 @@
 #include <chrono>
 
 #include "csp/select.hpp"
+#if STAGE >= JOIN_ETCD
+#include "etcdserver/peer_routes.hpp"
+#endif
 #include "etcdserver/primary.hpp"
 #include "rafthttp/http.hpp"
 
@@ -32,6 +35,10 @@ Result<Answers> Primary::ask(const csp::Context& ctx, const Questions& questions
 std::optional<Answers> Primary::askLocally(const csp::Context& ctx,
                                            const Questions& questions) {
   using Reply = std::optional<Answers>;
+#if STAGE >= JOIN_ETCD
+  // The pause lasts until the new member is in the cluster, and policy() can see it.
+  if (questions.clearsCheckpoints) noCheckpointsUntil_ = clock_() + 60'000;
+#endif
   const Queued queued{questions, csp::Channel<Answers>::make(1, "answers")};
   if (!csp::select(csp::send(queue_, queued, [] { return true; }),
                    csp::otherwise([] { return false; }))) {
@@ -54,6 +61,12 @@ std::optional<Answers> Primary::forward(raft::NodeId lead,
       const auto client = rafthttp::newClient(url, config.tls);
       client->set_connection_timeout(service_.electionTimeout());
       client->set_read_timeout(service_.electionTimeout());
+#if STAGE >= JOIN_ETCD
+      if (isEtcd(service_.server, lead)) {
+        if (auto answers = askEtcd(*client, questions)) return answers;
+        continue;
+      }
+#endif
       const httplib::Result result = client->Post(
           kPath, rafthttp::headersOf(config, lead), pb::marshal(questions), kProtobuf);
       if (!result || result->status != 200) continue;
@@ -68,6 +81,14 @@ std::optional<Answers> Primary::forward(raft::NodeId lead,
 
 // A follower rejects forwarded requests, so that a request cannot travel in a loop.
 void Primary::handle(httplib::Server& peers) {
+#if STAGE >= JOIN_ETCD
+  handleEtcdRoutes(peers, service_, [this](const Questions& questions) {
+    const auto [ctx, cancel] = csp::withTimeout({}, service_.electionTimeout());
+    auto answers = askLocally(ctx, questions);
+    cancel();
+    return answers;
+  });
+#endif
   peers.Post(kPath, [this](const httplib::Request& request, httplib::Response& response,
                            const httplib::ContentReader& read) {
     const auto body = rafthttp::bodyOf(read, kMaxForwardedBytes);

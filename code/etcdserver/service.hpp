@@ -11,6 +11,9 @@
 
 #include "backend/backend.hpp"
 #include "csp/context.hpp"
+#if STAGE >= JOIN_ETCD
+#include "etcdserver/local_calls.hpp"
+#endif
 #include "etcdserver/rpctypes.hpp"
 #if STAGE >= AUTH
 #include "etcdserver/tokens.hpp"
@@ -76,6 +79,11 @@ struct Service {
 
   /// Issues and verifies tokens. Copies of a Service share the object.
   std::shared_ptr<Tokens> tokens = newTokens(flags.auth);
+#endif
+#if STAGE >= JOIN_ETCD
+
+  /// Connects the peer port to the services. Copies of a Service share the object.
+  std::shared_ptr<LocalCalls> localCalls = std::make_shared<LocalCalls>();
 #endif
 
   /// Returns the limit on size() in bytes; 0 means no limit.

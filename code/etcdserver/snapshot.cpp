@@ -8,6 +8,9 @@
 #include <functional>
 #include <utility>
 
+#if STAGE >= JOIN_ETCD
+#include "backend/etcd_buckets.hpp"
+#endif
 #include "etcdserver/maintenance.hpp"
 #include "etcdserver/sha256.hpp"
 #include "etcdserverpb/maintenance.hpp"
@@ -45,7 +48,12 @@ std::string messageOf(std::string blob, std::uint64_t remaining) {
 }  // namespace
 
 void answerSnapshot(const Service& service, grpc::Call& call) {
+#if STAGE >= JOIN_ETCD
+  backend::Database database = service.backend.database();
+  clearCheckpoints(database);  // etcd may restore the backup
+#else
   const backend::Database database = service.backend.database();
+#endif
   const Error gone = base::Errc::Canceled;
   std::string head;
   std::uint64_t remaining = 0;

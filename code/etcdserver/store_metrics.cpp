@@ -2,6 +2,9 @@
 #include "etcdserver/store_metrics.hpp"
 
 #include "base/text.hpp"
+#if STAGE >= JOIN_ETCD
+#include "etcdserver/among_etcds.hpp"
+#endif
 #if STAGE >= LEASE
 #include "etcdserver/primary.hpp"
 #endif
@@ -14,6 +17,16 @@ namespace {
 using base::text;
 using raftdaemon::metricLines;
 
+#if STAGE >= JOIN_ETCD
+std::string versionMetrics(const Service& service) {
+  const auto [server, cluster] = clientVersions(service.server);
+  return metricLines("gauge", "etcd_server_version", 1,
+                     text("server_version=\"", server, "\"")) +
+         metricLines(
+             "gauge", "etcd_cluster_version", 1,
+             text("cluster_version=\"", cluster.substr(0, cluster.rfind('.')), "\""));
+}
+#else
 // All members report the same etcd version, so it is also the version of the cluster.
 std::string versionMetrics(const Service&) {
   const std::string_view version = rafthttp::kVersion;
@@ -23,6 +36,7 @@ std::string versionMetrics(const Service&) {
          metricLines("gauge", "etcd_cluster_version", 1,
                      text("cluster_version=\"", cluster, "\""));
 }
+#endif
 
 std::string sizeMetrics(const Service& service) {
   const std::int64_t size = service.size();

@@ -133,6 +133,14 @@ V3Server::V3Server(Service service)
 #endif
 }
 
+#if STAGE >= JOIN_ETCD
+// A learner rejects HashKV from a client, but etcd also compares its hash with learners.
+void V3Server::takeFromPeer(CallPtr call) {
+  if (call->request().method == kHashKV) return hashes_.ask(std::move(call));
+  takeFromClient(std::move(call));
+}
+
+#endif
 // Each method has its own queue, and the pool gives every queue at least one worker.
 grpc::Handle V3Server::queueFor(Answer answer, const raftnet::BatchOptions& options) {
   const auto queue = std::make_shared<raftnet::Batcher<Job>>(

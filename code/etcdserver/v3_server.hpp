@@ -16,6 +16,9 @@
 #include <string>
 #include <string_view>
 
+#if STAGE >= JOIN_ETCD
+#include "etcdserver/among_etcds.hpp"
+#endif
 #if STAGE >= AUTH
 #include "etcdserver/auth_service.hpp"
 #endif
@@ -54,6 +57,11 @@ class V3Server {
   /// Like take(), for a call whose token this member may not know yet: see TokenQueue.
   void takeFromClient(grpc::CallPtr call);
 #endif
+#if STAGE >= JOIN_ETCD
+
+  /// Like takeFromClient(), for a call of Service::localCalls.
+  void takeFromPeer(grpc::CallPtr call);
+#endif
 
   /// Returns whether the member is still making calls to itself on behalf of a client.
 #if STAGE >= WATCH
@@ -91,6 +99,11 @@ class V3Server {
 #endif
 #if STAGE >= AUTH
   TokenQueue tokenQueue_{service_};  // calls all of the above, so it is destroyed first
+#endif
+#if STAGE >= JOIN_ETCD
+  EtcdMonitor etcdMonitor_{service_, [this](auto call) {
+                             keys_.write({std::move(call), decode<pb::AlarmRequest>});
+                           }};
 #endif
 };
 

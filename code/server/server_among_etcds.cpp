@@ -1,6 +1,6 @@
 // What a server does for the etcds in its cluster: it publishes its attributes in their
 // format, and it takes part in their downgrades. Tested by
-// etcdserver/cluster_version_test.cpp.
+// etcdserver/peer_routes_test.cpp.
 #include <algorithm>
 
 #include "rafthttp/dial.hpp"

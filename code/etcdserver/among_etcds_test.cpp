@@ -1,0 +1,84 @@
+// Tests a member whose only peer is a learner that reports the version of an etcd.
+#include "etcdserver/among_etcds.hpp"
+
+#include <gmock/gmock.h>
+
+#include "etcdserver/members_test.hpp"
+#include "etcdserverpb/cluster.hpp"
+#include "server/fake_peer_test.hpp"
+
+namespace etcdserver::test {
+namespace {
+
+class AmongEtcds : public testing::Test {
+ protected:
+  AmongEtcds() {
+    EXPECT_TRUE(eventually([&] { return etcds_.server(1).versions().isRecorded(); }));
+  }
+
+  void addEtcd(const std::string& version) {
+    const pb::MemberAddRequest request{{etcd_.emplace(version).url()}, true};
+    EXPECT_EQ(etcds_.status(1, kMemberAdd, request).message, "");
+  }
+  void awaitEtcd() {
+    ASSERT_TRUE(eventually([&] { return !etcds_.server(1).versions().etcds().empty(); }));
+  }
+  // Proposes `request` as an etcd would, past this member's own checks.
+  void proposeAsEtcd(const pb::Request& request) {
+    ASSERT_FALSE(
+        etcds_.server(1).propose({}, std::string(entryOf(1, request).data.view())));
+  }
+
+  std::optional<server::test::FakePeer> etcd_;
+  Etcds etcds_{1,
+               {.strictReconfigCheck = false,
+                .limits = {.isEtcdMember = true},
+                .quotaBytes = 10'000}};
+};
+
+// INV-JOIN_ETCD-1
+TEST_F(AmongEtcds, TheLeaderRaisesTheVersionToThatOfTheEtcd) {
+  EXPECT_EQ(clientVersions(etcds_.server(1)).cluster, "3.6.0");
+  addEtcd("3.7.4");
+  EXPECT_TRUE(
+      eventually([&] { return clientVersions(etcds_.server(1)).cluster == "3.7.0"; }));
+  EXPECT_EQ(etcds_.ask<pb::StatusResponse>(1, kStatus, pb::HashKVRequest()).version,
+            "3.7.0");
+}
+
+// INV-JOIN_ETCD-3
+TEST_F(AmongEtcds, CheckpointsAreGoneBeforeAMemberIsAdded) {
+  const auto remainingTtl = [&] {
+    return etcds_.store(1).read(
+        [](auto& state) { return state.leases.at(7).remainingTtl; });
+  };
+  etcds_.ask<pb::LeaseGrantResponse>(1, kLeaseGrant, pb::LeaseGrantRequest{1000, 7});
+  proposeAsEtcd(pb::LeaseCheckpointRequest{{{7, 900}}});
+  ASSERT_TRUE(eventually([&] { return remainingTtl() == 900; }));
+  addEtcd("3.6.17");
+  EXPECT_EQ(remainingTtl(), 0);
+}
+
+// INV-JOIN_ETCD-4
+TEST_F(AmongEtcds, ARequestThatTheEtcdAppliesDifferentlyIsNotProposed) {
+  const pb::RangeRequest future{.key = "k", .revision = 99};
+  const pb::TxnRequest txn = txnOf({}, {{putOf("k", "1")}, {future}});
+  EXPECT_EQ(etcds_.status(1, kTxn, txn).code, Code::OutOfRange);
+  addEtcd("3.6.17");
+  awaitEtcd();
+  const Status status = etcds_.status(1, kTxn, txn);
+  EXPECT_EQ(status.code, Code::FailedPrecondition);
+  EXPECT_THAT(status.message, testing::HasSubstr("3.7.0"));
+}
+
+TEST_F(AmongEtcds, AWriteThatAnEtcdAdmittedRaisesTheAlarm) {
+  addEtcd("3.6.17");
+  awaitEtcd();
+  proposeAsEtcd(pb::PutRequest{.key = "k", .value = std::string(20'000, 'v')});
+  EXPECT_TRUE(eventually([&] {
+    return etcds_.store(1).summary().alarms.contains({1, pb::AlarmType::NoSpace});
+  }));
+}
+
+}  // namespace
+}  // namespace etcdserver::test

@@ -1,0 +1,58 @@
+// The routes on the peer port through which etcd's members use each other's services.
+//
+//   POST /leases              a follower forwards one keep-alive to the leader
+//   POST /leases/internal     a follower asks the leader for a lease's remaining TTL
+//   POST /members/promote/ID  a follower asks the leader to promote a learner
+//   GET  /members/hashkv      a member compares its hash with that of a peer
+//
+// raftetcd serves these routes for etcds, and calls the first three while an etcd leads.
+// On the lease routes, status 404 means that the lease is gone, and etcd passes that on
+// to its client. A member must never respond with 404 merely because it does not lead.
+//
+// etcd: server/lease/leasehttp/http.go, server/etcdserver/api/etcdhttp/peer.go, and
+// hashKVHandler in server/etcdserver/corrupt.go. Tested by
+// etcdserver/peer_routes_test.cpp.
+#pragma once
+
+#include <functional>
+#include <optional>
+
+#include "etcdserver/primary.hpp"
+
+namespace etcdserver {
+
+inline constexpr const char* kRenewPath = "/leases";  ///< The route for keep-alives.
+/// The route for remaining TTLs.
+inline constexpr const char* kTimeToLivePath = "/leases/internal";
+/// The route for promotions, which the learner's ID follows in decimal.
+inline constexpr const char* kPromotePath = "/members/promote/";
+
+/// The body with which the lease routes report that a lease does not exist.
+inline constexpr const char* kLeaseNotFoundText = "lease not found";
+
+/// The request or the response of `/leases/internal`: a message inside another.
+template <class Message>
+struct LeaseInternal {
+  Message message = {};
+
+  static void fields(auto& m, auto field) { field(1, "message", m.message); }
+};
+
+/// Returns the leader's answers, or nothing if this member does not lead.
+using AskAsLeader = std::function<std::optional<Answers>(const Questions&)>;
+
+/// Registers the four routes with `peers`.
+void handleEtcdRoutes(httplib::Server& peers, const Service& service, AskAsLeader ask);
+
+/// Returns whether the member `id` has reported that it is an etcd.
+bool isEtcd(const server::Server& server, raft::NodeId id);
+
+/// Sends the questions about leases to the etcd that `client` is connected to. Returns
+/// nothing if they must be retried.
+std::optional<Answers> askEtcd(httplib::Client& client, const Questions& questions);
+
+/// Asks the etcd `leader` to promote `learner`, on behalf of the user with `token`.
+grpc::Status promoteAtEtcd(const server::Server& server, raft::NodeId leader,
+                           raft::NodeId learner, const std::string& token);
+
+}  // namespace etcdserver
