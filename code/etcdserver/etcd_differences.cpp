@@ -95,7 +95,7 @@ struct HasReversedRange {
            hasStep(r, [this](auto& step) { return std::visit(*this, step.request); });
   }
   template <class Other>
-  bool operator()(const Other& r) const {
+  bool operator()([[maybe_unused]] const Other& r) const {
     if constexpr (requires { r.rangeEnd; }) {
       return !r.rangeEnd.empty() && r.rangeEnd != std::string(1, '\0') &&
              r.rangeEnd < r.key;
