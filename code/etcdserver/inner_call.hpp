@@ -28,7 +28,12 @@ class InnerCall final : public grpc::Call {
   InnerCall(std::shared_ptr<grpc::Call> outer, const char* method, std::string message,
             Next next, std::function<bool()> isSlow = {})
       : outer_(std::move(outer)),
-        request_{.method = method, .message = std::move(message), .needsLeader = outer_ && outer_->request().needsLeader, .came = csp::Clock::now(), .credentials = outer_ ? outer_->request().credentials : grpc::Credentials{.isMember = true}},
+        request_{.method = method,
+                 .message = std::move(message),
+                 .needsLeader = outer_ && outer_->request().needsLeader,
+                 .came = csp::Clock::now(),
+                 .credentials = outer_ ? outer_->request().credentials
+                                       : grpc::Credentials{.isMember = true}},
         next_(std::move(next)),
         isSlow_(std::move(isSlow)) {}
 #else
