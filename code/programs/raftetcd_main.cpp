@@ -16,6 +16,9 @@
 #if STAGE >= AUTH
 #include "etcdserver/auth_service.hpp"
 #endif
+#if STAGE >= JOIN_ETCD
+#include "etcdserver/convert/command.hpp"
+#endif
 #include "etcdserver/ports.hpp"
 #include "etcdserver/restore.hpp"
 #include "etcdserver/store_log.hpp"
@@ -54,6 +57,11 @@ int main(int argc, char** argv) {
 #else
   const raftdaemon::Flags defaults{.limits = {.streamsFiles = true, .readsAside = true},
                                    .data = versionSuffixOf(raftdaemon::Program::Etcd)};
+#endif
+#if STAGE >= JOIN_ETCD
+  if (etcdserver::convert::isCommand(argc, argv)) {
+    return etcdserver::convert::runCommand(argc, argv, defaults);
+  }
 #endif
   if (raftdaemon::isSnapshotCommand(argc, argv)) {
     return etcdserver::runSnapshotCommand(argc, argv, defaults);

@@ -128,6 +128,15 @@ void rejectForeignDirectory(const Flags& flags, fs::Directory& directory,
     const auto database = std::filesystem::path(path) / found->etcdDatabase;
     const std::string instead =
         snapshotCommand(Program::Etcd, command.empty() ? "restore" : command, database);
+#if STAGE >= JOIN_ETCD
+    const bool isWhole = found->etcdDatabase == "member/snap/db";
+    if (flags.servesEtcd() && command.empty() && isWhole) {
+      fail(text(path, " belongs to etcd"),
+           text("to continue as the same member, stop etcd and run `raftetcd convert ",
+                "from-etcd ", shellQuote(path), " --data-dir NEW`; to create a new ",
+                "cluster from etcd's keys, run ", instead));
+    }
+#endif
     fail(text(path, " belongs to etcd"),
          text(command.empty() ? "give another --data-dir; " : "",
               "to read etcd's keys, stop etcd and run ", instead));

@@ -12,6 +12,9 @@
 #if STAGE >= WATCH
 #include "raftdaemon/compaction_flags.hpp"
 #endif
+#if STAGE >= JOIN_ETCD
+#include "raftdaemon/convert_help.hpp"
+#endif
 #include "raftdaemon/etcd_flags.hpp"
 #if STAGE >= API
 #include "raftdaemon/gateway_flags.hpp"
@@ -208,7 +211,12 @@ void addHelp(CLI::App& app, Program program) {
       if (option == nullptr) return std::nullopt;
       return option->get_default_str();
     };
+#if STAGE >= JOIN_ETCD
+    return helpText(program, parser->get_name(), defaultOf) +
+           (program == Program::Etcd ? kConvertHelp : "");
+#else
     return helpText(program, parser->get_name(), defaultOf);
+#endif
   });
   app.set_version_flag("--version", versionText(app.get_name()));
 }

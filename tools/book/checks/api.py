@@ -6,7 +6,7 @@ from functools import partial
 
 from book.checks import cluster, code, configuration
 from book.checks.outcome import Context, Outcome
-from book.lab.api import comparison, libraries, monitoring, restarts
+from book.lab.api import comparison, converting, libraries, monitoring, restarts
 from book.lab.api.comparison import Etcd
 from book.lab.cluster import endurance, etcds
 from book.lab.conformance import peers
@@ -32,6 +32,8 @@ def check(_: Context) -> Outcome:
             outcome.log += f"skipped: no etcd {version}: {reason}\n"
     for seed, each in enumerate(versions, 1):
         stories = comparison.stories(each, raftetcd, replay, seed, REQUESTS)
+        converter = converting.Converter(each.server, each.etcdctl, raftetcd)
+        stories |= converting.stories(each.version, converter)
         if each is versions[0]:
             stories |= comparison.lines_of(each, raftetcd)
             stories["a restart"] = partial(restarts.differences, raftetcd)
