@@ -21,6 +21,7 @@ from book.checks import (
     installed,
     kubernetes,
     live_reading,
+    migration,
     own,
     pages,
     paper,
@@ -39,6 +40,7 @@ from book.checks import (
 from book.checks.default import LAST_BUILD
 from book.checks.outcome import Check, Depth
 from book.checks.places import BOOK, DRAWS, JUDGES, PLAYS, TREE, WEAVE
+from book.lab.cluster import etcds
 
 _deep = partial(Check, quick=False, tools="tools")
 OPTIMISED = "optimised-build"
@@ -56,6 +58,7 @@ def checks(stages: list[str], exercises: tuple[str, ...]) -> list[Check]:
         *_of_the_node(stages),
         *_of_members(),
         *_of_the_api(),
+        *_among_etcds(),
         *_under_kubernetes(),
         *_beside_etcd(),
         *_in_webassembly(exercises),
@@ -311,6 +314,41 @@ def _of_the_api() -> list[Check]:
             TREE + WEAVE + ("tools/book/lab/api", "tools/book/lab/cluster", *remedies.PAGES),
             needs=(OPTIMISED,),
             after=("cluster",),
+        ),
+    ]
+
+
+def _among_etcds() -> list[Check]:
+    inputs = TREE + WEAVE + ("tools/book/lab/cluster",)
+    after = ("cluster", "seat")  # `seat` builds the same etcds
+    return [
+        _deep(
+            "migrate-secure",
+            f"raftetcd replaces etcd {migration.NEWEST} live and back, with TLS and authentication",
+            partial(migration.there_and_back, migration.NEWEST, True),
+            inputs,
+            needs=(OPTIMISED,),
+            after=after,
+        ),
+        *(
+            _deep(
+                f"migrate-{version}",
+                f"raftetcd replaces etcd {version} live and back, and loses no write, event or lease",
+                partial(migration.there_and_back, version, False),
+                inputs,
+                depth=Depth.ALL,
+                needs=(OPTIMISED,),
+                after=(*after, "migrate-secure"),
+            )
+            for version in etcds.VERSIONS
+        ),
+        _deep(
+            "release-join",
+            "a cluster of release a0ba98ca is updated without downtime, and then admits an etcd",
+            migration.after_update,
+            inputs,
+            needs=("release-update",),  # which builds both programs
+            after=(*after, "migrate-secure"),
         ),
     ]
 

@@ -47,10 +47,27 @@ def cluster(
         "--optimised",
         help="Use an optimised build, for benchmarks. The first build takes several minutes.",
     ),
+    migrate: Optional[str] = typer.Option(
+        None,
+        "--migrate",
+        metavar="VERSION",
+        show_default=False,
+        help="Start three members of etcd 3.4, 3.5, 3.6 or 3.7, and replace them with raftetcd and "
+        "back while clients write. Versions after 3.4 need Go.",
+    ),
 ) -> None:
     """Run a local key-value cluster, with a web page to watch elections and kill members."""
-    from book.lab.cluster import show
+    from book.lab.cluster import etcds, members, show
 
+    if migrate is not None:
+        etcds.must_be_version(migrate)
+        if folder or (nodes, first) != (3, members.PORT):
+            raise Refusal(
+                "--migrate uses three members, a temporary directory and free ports",
+                "omit --nodes, --dir and --client-port",
+            )
+        show.migrate(migrate, port, optimised)
+        return
     usual = Path("practice/cluster-etcd" if etcd else "practice/cluster")
     show.run(nodes, folder or usual, port, first, etcd, optimised)
 
@@ -71,17 +88,41 @@ def endure(
     robustness: bool = typer.Option(
         False, "--robustness", help="Run etcd's robustness test suite against raftetcd. Needs Go."
     ),
+    mixed: Optional[str] = typer.Option(
+        None,
+        "--mixed",
+        metavar="VERSION",
+        show_default=False,
+        help="Test a cluster of raftetcd and etcd 3.4, 3.5, 3.6 or 3.7. Versions after 3.4 need "
+        "Go.",
+    ),
+    count: Optional[int] = typer.Option(
+        None,
+        "--etcd-members",
+        min=1,
+        max=2,
+        show_default=False,
+        help="With --mixed: how many of the three members run etcd. Default: 1.",
+    ),
 ) -> None:
     """Inject faults into a cluster while clients write, and check the responses they get."""
     from book.lab.api import robustness as of_etcd
-    from book.lab.cluster import endurance
+    from book.lab.cluster import endurance, etcds
     from book.setup import install
 
     names = endurance.parse_faults(faults)
     if robustness and etcd:
         raise Refusal("--robustness tests only raftetcd", "omit --etcd")
+    if mixed is not None:
+        etcds.must_be_version(mixed)
+        if etcd or raftetcd or robustness:
+            raise Refusal("--mixed selects both programs", "omit --etcd, --raftetcd and --robustness")
+    elif count:
+        raise Refusal("--etcd-members needs --mixed", "add --mixed 3.7, or omit --etcd-members")
     install.ensure("stage")
-    if robustness:
+    if mixed:
+        endurance.run_mixed(minutes, names, seed, mixed, count or 1)
+    elif robustness:
         of_etcd.run(minutes)
     else:
         endurance.run(minutes, names, seed, etcd, raftetcd)

@@ -13,8 +13,13 @@ async function order(what, name) {
   await look();
 }
 
-function card({ name, client, isUp, status }) {
-  const what = !isUp ? "killed" : !status ? "starting" : STATES[status.raftState];
+// Only the members of a migration have a `program`, and they cannot be killed from the page.
+function card({ name, client, isUp, status, program }) {
+  const role = program && status?.isLearner ? "learns" : STATES[status?.raftState];
+  const what = !isUp && !program ? "killed" : (role ?? "starting");
+  const action = isUp
+    ? button(`Kill ${name}`, () => order("kill", name))
+    : button(`Start ${name}`, () => order("start", name));
   const facts = status
     ? `term ${status.term}, committed ${status.commit}, applied ${status.applied}`
     : "";
@@ -25,9 +30,7 @@ function card({ name, client, isUp, status }) {
     make("span", {}, what),
     make("span", {}, facts || "—"),
     make("code", {}, client),
-    isUp
-      ? button(`Kill ${name}`, () => order("kill", name))
-      : button(`Start ${name}`, () => order("start", name)),
+    program ? make("span", { class: `program ${program.split(" ")[0]}` }, program) : action,
   );
 }
 
@@ -44,6 +47,19 @@ function sentence(members) {
   if (up <= members.length / 2)
     return `${up} of ${members.length} are up. That is no majority: nothing can be written.`;
   return leader ? `${leader.name} leads.` : "Nobody leads. An election is under way.";
+}
+
+function showMigration(migration) {
+  box("migration").hidden = !migration;
+  box("messages").hidden = Boolean(migration);
+  document.body.classList.toggle("migrating", Boolean(migration));
+  if (!migration) return;
+  const { replaced, replacements, writes, longestPause } = migration;
+  box("migration").replaceChildren(
+    make("progress", { max: replacements, value: replaced, "aria-hidden": "true" }),
+    ` ${replaced} of ${replacements} replacements are done. Acknowledged writes: ${writes}.`,
+    ` Longest pause between them: ${longestPause}\u00a0s.`,
+  );
 }
 
 function showStore(store) {
@@ -96,9 +112,10 @@ async function look() {
   const isPressed = box("members").querySelector("button:active"); // it has to be there till the end
   if (now === shown || isPressed) return;
   shown = now;
-  const { members, trace, store } = state;
+  const { members, trace, store, migration } = state;
   showStore(store);
-  const words = sentence(members);
+  showMigration(migration);
+  const words = migration ? `${migration.step}.` : sentence(members);
   if (box("now").textContent !== words) box("now").textContent = words;
   const held = document.activeElement?.closest("li");
   const place = held ? [...box("members").children].indexOf(held) : -1;

@@ -24,6 +24,8 @@ from book.lab.cluster.clients import Client, Door, Opener
 from book.lab.cluster.disks import Disks
 from book.lab.cluster.faults import Cut, Fault, Full, Kill, Pause, Power, Wipe
 from book.lab.cluster.members import Member, Place
+from book.lab.cluster.mixed import Program
+from book.lab.cluster.mixed_faults import Mix
 from book.lab.cluster.network import Network
 from weave.errors import did_you_mean
 
@@ -48,6 +50,7 @@ class System:
     of: Callable[..., list[Member]] = members.of
     opener: Opener = Door
     is_followed: bool = False  # it has watches and leases, and they are judged, too
+    verify: Callable[[Sequence[Member], Counter[str]], None] | None = None  # after each round
 
 
 @dataclass
@@ -101,7 +104,7 @@ def struggle(
             for member in cluster:
                 disks.add(member.folder)
         stack.callback(_end, cluster)
-        trial = _Trial(system.opener, cluster, faults, random.Random(seed), judge, report)
+        trial = _Trial(system, cluster, faults, random.Random(seed), judge, report)
         if system.is_followed:
             findings = followers.Findings(trial.report.followed, trial.report.wrong)
             stack.enter_context(followers.following(cluster, findings))
@@ -115,12 +118,16 @@ def _end(cluster: Sequence[Member]) -> None:
 
 @dataclass
 class _Trial:
-    opener: Opener
+    system: System
     cluster: Sequence[Member]
     faults: Sequence[Fault]
     chance: random.Random
     judge: Path
     report: Report
+
+    @property
+    def opener(self) -> Opener:
+        return self.system.opener
 
     def round(self) -> Report:
         """Fresh clients and keys, so that what is judged stays small."""
@@ -133,6 +140,8 @@ class _Trial:
             self._settle()
             said = [line for client in clients for line in client.history]
             self._judge(said + self._last_reads(number))
+            if self.system.verify:
+                self.system.verify(self.cluster, self.report.followed)
         except Refusal as refusal:
             self.report.wrong.append(f"{refusal}; the logs are in {shown(self._logs())}")
         return self.report
@@ -241,7 +250,7 @@ def parse_faults(text: str) -> list[str]:
 def run(
     minutes: float, names: list[str], seed: int, of_etcd: bool, of_raftetcd: bool = False
 ) -> None:
-    """Implements `./book endure`: runs rounds until the time is over or a round fails."""
+    """Implements `./book endure` for a cluster whose members all run the same program."""
     if of_etcd and of_raftetcd:
         raise Refusal("--etcd and --raftetcd cannot be combined", "run them one after the other")
     if of_etcd and {Wipe.name, damage.Damage.name} & set(names):
@@ -253,6 +262,26 @@ def run(
         ours = members.program("raftetcd" if of_raftetcd else "raftkv", step.at)
         opener = etcds.CompactingDoor if of_raftetcd else Door
         system = _etcd() if of_etcd else System(ours, opener=opener, is_followed=of_raftetcd)
+    endure(system, judge, minutes, names, seed)
+
+
+def run_mixed(minutes: float, names: list[str], seed: int, version: str, count: int) -> None:
+    """Implements `./book endure --mixed`: `count` members run etcd, and the others raftetcd."""
+    if {Wipe.name, damage.Damage.name} & set(names):
+        raise Refusal(
+            "the faults wipe and damage do not support etcd", "omit these faults, or omit --mixed"
+        )
+    etcd, etcdctl = etcds.for_command(version)
+    mix = Mix(Program(etcd, version), etcdctl, count)
+    with terminal.Step("Building the programs") as step:
+        judge = members.program("linearizable", step.at)
+        ours = members.program("raftetcd", step.at)
+    system = System(ours, mix.members, etcds.CompactingDoor, is_followed=True, verify=mix.verify)
+    endure(system, judge, minutes, names, seed)
+
+
+def endure(system: System, judge: Path, minutes: float, names: list[str], seed: int) -> None:
+    """Runs rounds until the time is over, and raises a Refusal if a round fails."""
     started, seconds = time.monotonic(), minutes * 60
     with (
         terminal.Step(f"Injecting faults into {MEMBERS} members") as step,

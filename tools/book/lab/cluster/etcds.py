@@ -9,8 +9,9 @@ from collections.abc import Sequence
 from pathlib import Path
 from typing import Any
 
-from book.common import process
+from book.common import process, terminal
 from book.common.paths import BUILD
+from book.common.refusal import Refusal
 from book.lab.cluster import members
 from book.lab.cluster.clients import Answer, Door
 from book.lab.conformance import peers
@@ -20,6 +21,7 @@ UNPACKED = BUILD / "conformance" / "debian"
 CLIENTS = peers.GO / "clients"
 MODULE = "go.etcd.io/etcd/server/v3"
 LATER = {"3.5": "etcd35.mod", "3.6": "etcd36.mod", "3.7": "go.mod"}  # which say the third number
+VERSIONS = ("3.4", *LATER)  # the first one is Debian's
 COMPACTED = 50  # revisions
 
 
@@ -42,6 +44,30 @@ def of_go(version: str) -> str:
     """etcd of a later version than Debian's, built once; or peers.Absent, with the reason."""
     program = peers.PROGRAM.with_name(f"etcd-{version}")
     return str(peers.built(peers.GO / "server", program, MODULE, LATER[version]))
+
+
+def of_version(version: str) -> tuple[Path, str]:
+    """Returns etcd of one of the VERSIONS and Debian's etcdctl, or raises peers.Absent."""
+    found = programs()
+    if not found:
+        raise peers.Absent("etcd is not installed, and its Debian package is unavailable")
+    return Path(of_go(version) if version in LATER else found[0]), found[1]
+
+
+def must_be_version(version: str) -> None:
+    """Checks the value of a command-line option."""
+    if version not in VERSIONS:
+        raise Refusal(f"etcd {version} is not supported", f"choose from {', '.join(VERSIONS)}")
+
+
+def for_command(version: str) -> tuple[Path, str]:
+    """As `of_version`, but shows its progress and raises a Refusal."""
+    with terminal.Step(f"Getting etcd {version}"):
+        try:
+            return of_version(version)
+        except peers.Absent as reason:
+            remedy = f"etcd {VERSIONS[0]} comes from Debian's packages, and later versions need Go"
+            raise Refusal(f"cannot get etcd {version}: {reason}", remedy) from None
 
 
 def tool(name: str) -> str:

@@ -7,6 +7,7 @@ import shutil
 import signal
 import threading
 import time
+from contextlib import suppress
 from functools import partial
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
@@ -14,7 +15,8 @@ from pathlib import Path
 from book.common import ports, terminal
 from book.common.paths import ROOT, shown
 from book.common.refusal import Refusal
-from book.lab.cluster import members
+from book.lab.cluster import etcds, members, mixed
+from book.lab.cluster.migration_page import MigrationWatch
 from book.lab.cluster.watching import Watch
 from book.scenes import colours, drawing
 from book.setup import install
@@ -69,6 +71,25 @@ def run(
     terminal.line(f"All members have stopped. Their data is in {shown(folder)}.")
 
 
+def migrate(version: str, port: int | None, optimised: bool = False) -> None:
+    """Implements `./book cluster --migrate`. The page stays open until Ctrl-C."""
+    _install("cluster-etcd")
+    etcd, etcdctl = etcds.for_command(version)
+    raftetcd = mixed.Program(_build("raftetcd", optimised))
+    with suppress(KeyboardInterrupt), mixed.temporary(etcdctl) as cluster:
+        watch = MigrationWatch(cluster)
+        server = ports.open_at(port, PORT, partial(_listen, watch))
+        threading.Thread(target=server.serve_forever, daemon=True).start()
+        _announce_page(server.server_port)
+        watch.migration.there_and_back(mixed.Program(etcd, version), raftetcd)
+        watch.announce(f"Back on etcd {version}, with every acknowledged write")
+        terminal.good(f"No violation: {watch.migration.load.summary()}.")
+        while True:
+            time.sleep(3600)
+    terminal.line()
+    terminal.line("All members have stopped, and their data is deleted.")
+
+
 def _install(group: str) -> None:
     """Installs the build tools and the client. The cluster starts even without the client."""
     try:
@@ -118,10 +139,14 @@ def _with_etcdctl(cluster: list[members.Member]) -> list[str]:
     ]
 
 
-def _greet(cluster: list[members.Member], port: int, lines: list[str]) -> None:
+def _announce_page(port: int) -> None:
     terminal.line()
     terminal.line(f"Watch the cluster at http://127.0.0.1:{port}/   (press Ctrl-C to stop)", "bold")
     terminal.line()
+
+
+def _greet(cluster: list[members.Member], port: int, lines: list[str]) -> None:
+    _announce_page(port)
     for text in lines:
         terminal.line(f"  {text}")
     terminal.line()

@@ -1,0 +1,115 @@
+"""What must hold in a cluster of etcd and raftetcd. Each function returns the violations in data
+that the caller has collected. Tested by tests/lab/cluster/test_invariants.py."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Collection, Mapping, Sequence
+from dataclasses import dataclass
+from itertools import pairwise
+
+from book.lab.cluster.bolt import Buckets
+from book.lab.cluster.followers import Findings
+from book.lab.cluster.gateway import Json, decode
+
+EXAMPLES = 3  # how many violations of one kind are reported
+PEERS_CHECKED = re.compile(r'finished peer corruption check.*"number-of-peers-checked":(\d+)')
+
+
+@dataclass(frozen=True)
+class Write:
+    """A value and the revision that stored it."""
+
+    key: str
+    value: str
+    revision: int
+
+    @staticmethod
+    def of(pair: Json) -> Write:
+        return Write(decode(pair["key"]), decode(pair.get("value", "")), int(pair["mod_revision"]))
+
+
+def lost_writes(member: str, acknowledged: Sequence[Write], stored: Sequence[Json]) -> list[str]:
+    """No acknowledged key is written twice, so each must be stored exactly as acknowledged."""
+    present = set(map(Write.of, stored))
+    lost = [write for write in acknowledged if write not in present]
+    return [f"{member} has lost the acknowledged {write}" for write in lost[:EXAMPLES]]
+
+
+def wrong_counter(member: str, increments: int, counter: Json | None) -> list[str]:
+    """Transactions increment the counter by compare-and-swap, so its value equals its version."""
+    value, version = (int(decode(counter["value"])), int(counter["version"])) if counter else (0, 0)
+    if value == version and value >= increments:
+        return []
+    return [f"{member}'s counter is {value} at version {version} after {increments} increments"]
+
+
+def watch_gaps(acknowledged: Sequence[Write], findings: Findings) -> list[str]:
+    """`followers.Watcher` checks that revisions are consecutive. This function checks that they
+    contain every write, and that no watcher had to skip compacted revisions."""
+    events = (event for each in list(findings.revisions.values()) for event in each)
+    delivered = {Write.of(event["kv"]) for event in events}
+    missed = [write for write in acknowledged if write not in delivered]
+    wrong = [f"no watcher received {write}" for write in missed[:EXAMPLES]]
+    if findings.counts["watches compacted"]:
+        wrong.append("a watch was cancelled as compacted, although its next revision was not")
+    return wrong
+
+
+def wrong_expiry(ttl: int, lived: float | None) -> list[str]:
+    """`lived` is the time from the request for a lease until its key was seen to be deleted, or
+    None if the key remained."""
+    if lived is None:
+        return [f"an abandoned lease of {ttl} seconds did not expire"]
+    return [f"a lease of {ttl} seconds expired after {lived:.2f} seconds"] if lived < ttl else []
+
+
+def unequal_hashes(hashes: Mapping[str, Json]) -> list[str]:
+    """`hashes` has each member's HashKV response for one revision."""
+    found = {name: (each["hash"], each.get("compact_revision")) for name, each in hashes.items()}
+    if len(set(found.values())) == 1:
+        return []
+    return [f"the members' hashes and compacted revisions differ: {found}"]
+
+
+def raised_alarms(response: Json) -> list[str]:
+    return [
+        f"member {int(alarm.get('memberID', 0)):x} has the alarm {alarm['alarm']}"
+        for alarm in response.get("alarms", [])
+    ]
+
+
+def has_checked_peers(log: str, peers: int) -> bool:
+    """Whether an etcd's corruption check got a hash from all its peers. The check also stays silent
+    about a peer that does not respond, which would prove nothing."""
+    return any(int(count) >= peers for count in PEERS_CHECKED.findall(log))
+
+
+def unequal_buckets(databases: Mapping[str, Buckets], names: Sequence[str]) -> list[str]:
+    """HashKV does not cover users and roles, so the members' buckets are compared row by row."""
+    wrong = [
+        f"{member} has no rows in the bucket {name}"
+        for member, buckets in databases.items()
+        for name in names
+        if not buckets.get(name)
+    ]
+    for (one, ones), (other, others) in pairwise(databases.items()):
+        for name in names:
+            rows = ones.get(name, {}).items() ^ others.get(name, {}).items()
+            if keys := sorted({key.decode() for key, _ in rows}):
+                wrong.append(f"{one} and {other} differ in the bucket {name} at {', '.join(keys)}")
+    return wrong
+
+
+def missing_snapshots(transfers: Collection[tuple[str, str]], *wanted: tuple[str, str]) -> list[str]:
+    """Each pair names the program that sent a snapshot and the program that received it."""
+    return [
+        f"no {receiver} caught up by a snapshot from {sender}"
+        for sender, receiver in wanted
+        if (sender, receiver) not in transfers
+    ]
+
+
+def downtime(times: Sequence[float]) -> float:
+    """Returns the longest interval between these moments, in seconds."""
+    return max((later - earlier for earlier, later in pairwise(sorted(times))), default=0)

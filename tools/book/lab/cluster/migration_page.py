@@ -1,0 +1,61 @@
+"""What the page of `./book cluster --migrate` shows."""
+
+from __future__ import annotations
+
+from contextlib import suppress
+from typing import Any
+
+from book.common import terminal
+from book.lab.cluster import migration, revisions
+from book.lab.cluster.gateway import Failed
+from book.lab.cluster.members import Member
+from book.lab.cluster.mixed import Cluster
+from book.lab.cluster.watching import Watch
+
+
+class MigrationWatch(Watch):
+    """Has no `members`, so that the page can kill none, and no trace, because etcd does not report
+    its messages."""
+
+    def __init__(self, cluster: Cluster) -> None:
+        super().__init__([])
+        self.migration = migration.Migration(cluster, self.announce)
+        self.step = ""
+
+    def announce(self, step: str) -> None:
+        self.step = step
+        terminal.line(f"  {step}")
+
+    def look(self) -> dict[str, Any]:
+        cluster, load = self.migration.cluster, self.migration.load
+        return {
+            "members": [self._card(member) for member in cluster.members],
+            "trace": self.trace(),
+            "store": revisions.newest(cluster.serving),
+            "migration": {
+                "step": self.step,
+                "replaced": self.migration.replaced,
+                "replacements": 2 * migration.MEMBERS,
+                "writes": len(load.acknowledged),
+                "longestPause": round(load.longest_pause(), 1),
+            },
+        }
+
+    def _card(self, member: Member) -> dict[str, Any]:
+        cluster, status = self.migration.cluster, None
+        with suppress(Failed):
+            status = status_shown(cluster.root.call(member.client, "maintenance/status", {}, 0.5))
+        card = {"name": member.name, "client": member.client, "isUp": member.is_up}
+        return card | {"program": str(cluster.programs[member.name]), "status": status}
+
+
+def status_shown(status: dict[str, Any]) -> dict[str, Any]:
+    """Converts the response of etcd's Status call to the fields of raftetcd's /status."""
+    leads = status.get("leader") == status["header"]["member_id"]
+    return {
+        "raftState": "StateLeader" if leads else "StateFollower",
+        "isLearner": status.get("isLearner", False),
+        "term": int(status.get("raftTerm", 0)),
+        "commit": int(status.get("raftIndex", 0)),
+        "applied": int(status.get("raftAppliedIndex", 0)),
+    }

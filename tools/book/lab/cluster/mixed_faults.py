@@ -1,0 +1,54 @@
+"""The cluster of `./book endure --mixed`: raftetcd beside etcd."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Sequence
+from dataclasses import dataclass
+from functools import partial
+from pathlib import Path
+
+from book.lab.cluster import etcds, invariants, mixed
+from book.lab.cluster.gateway import Gateway, Json, encode
+from book.lab.cluster.members import Member, Place
+from book.lab.cluster.mixed import Program, require, retry
+
+PROGRESS = "--watch-progress-notify-interval"
+
+
+@dataclass(frozen=True)
+class Mix:
+    """The first `count` members run etcd, and the others run raftetcd."""
+
+    etcd: Program
+    etcdctl: str
+    count: int = 1
+
+    def members(
+        self, raftetcd: Path, places: Sequence[Place], folder: Path, *flags: str
+    ) -> list[Member]:
+        """As `members.of`."""
+        theirs = etcds.of(self.etcd.path, places, folder, *self._flags_for_etcd(flags))
+        return theirs[: self.count] + etcds.of(raftetcd, places, folder, *flags)[self.count :]
+
+    def verify(self, cluster: Sequence[Member], counts: Counter[str]) -> None:
+        """Compares the hashes after a round, and counts which program leads."""
+
+        def call(path: str, request: Json) -> Json:
+            return retry(f"call {path}", partial(Gateway().call, cluster[0].client, path, request))
+
+        revision = int(call("kv/range", {"key": encode("ready")})["header"]["revision"])
+        mixed.compare_hashes([self.etcdctl], cluster, revision)
+        require(invariants.raised_alarms(call("maintenance/alarm", {"action": "GET"})))
+        counts["hash comparisons"] += 1
+        statuses = [member.ask("/v3/maintenance/status", "POST", "{}") for member in cluster]
+        for number, status in enumerate(statuses):
+            if status and status.get("leader") == status["header"]["member_id"]:
+                counts[f"rounds ended under {'etcd' if number < self.count else 'raftetcd'}"] += 1
+
+    def _flags_for_etcd(self, flags: Sequence[str]) -> list[str]:
+        """Debian's etcd 3.4 can send a progress notification before earlier events (etcd's issue
+        15220), so it keeps its default interval of ten minutes."""
+        at = flags.index(PROGRESS)
+        progress = [] if self.etcd.etcd == "3.4" else [self.etcd.flag(PROGRESS[2:]), flags[at + 1]]
+        return [*flags[:at], *progress, *flags[at + 2 :]]
