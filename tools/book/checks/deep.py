@@ -333,7 +333,7 @@ def _among_etcds() -> list[Check]:
         *(
             _deep(
                 f"migrate-{version}",
-                f"raftetcd replaces etcd {version} live and back, and loses no write, event or lease",
+                f"raftetcd replaces etcd {version} live and back, losing no write, event or lease",
                 partial(migration.there_and_back, version, False),
                 inputs,
                 depth=Depth.ALL,

@@ -116,7 +116,9 @@ def endure(
     if mixed is not None:
         etcds.must_be_version(mixed)
         if etcd or raftetcd or robustness:
-            raise Refusal("--mixed selects both programs", "omit --etcd, --raftetcd and --robustness")
+            raise Refusal(
+                "--mixed selects both programs", "omit --etcd, --raftetcd and --robustness"
+            )
     elif count:
         raise Refusal("--etcd-members needs --mixed", "add --mixed 3.7, or omit --etcd-members")
     install.ensure("stage")

@@ -101,7 +101,9 @@ def unequal_buckets(databases: Mapping[str, Buckets], names: Sequence[str]) -> l
     return wrong
 
 
-def missing_snapshots(transfers: Collection[tuple[str, str]], *wanted: tuple[str, str]) -> list[str]:
+def missing_snapshots(
+    transfers: Collection[tuple[str, str]], *wanted: tuple[str, str]
+) -> list[str]:
     """Each pair names the program that sent a snapshot and the program that received it."""
     return [
         f"no {receiver} caught up by a snapshot from {sender}"

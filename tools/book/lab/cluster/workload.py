@@ -139,7 +139,9 @@ class Workload:
         return (user or self.user).call(url, path, request, TIMEOUT)
 
     def _follow(self, client: Watcher | Holder) -> None:
-        with closing(self.user.connect(random.choice(self.cluster.serving).client, TIMEOUT)) as link:
+        with closing(
+            self.user.connect(random.choice(self.cluster.serving).client, TIMEOUT)
+        ) as link:
             client.follow(link, self._over)
 
     def _lease_key(self, key: str, ttl: int) -> str:

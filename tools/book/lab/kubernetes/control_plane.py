@@ -14,9 +14,9 @@ from pathlib import Path
 
 from book.common.refusal import Refusal
 from book.lab.cluster.members import Member
+from book.lab.cluster.pki import RSA, Authority
 from book.lab.kubernetes.binaries import Binaries
 from book.lab.kubernetes.https import Connection, Json
-from book.lab.cluster.pki import RSA, Authority
 from book.lab.kubernetes.store import Store, wait_for
 
 CORE = "/api/v1/namespaces/default"

@@ -15,8 +15,8 @@ from book.common.refusal import Refusal
 from book.lab.api.running import coded
 from book.lab.cluster import members
 from book.lab.cluster.members import Member, Place
-from book.lab.kubernetes.https import Connection, Json, Response
 from book.lab.cluster.pki import Authority
+from book.lab.kubernetes.https import Connection, Json, Response
 
 SIZE = 3
 PATIENCE = 180.0  # seconds; a control plane starts slowly on a busy machine

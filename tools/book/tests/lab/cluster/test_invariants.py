@@ -60,7 +60,9 @@ def test_an_abandoned_lease_must_expire_but_not_early():
     assert invariants.wrong_expiry(3, None) == ["an abandoned lease of 3 seconds did not expire"]
 
 
-@pytest.mark.parametrize(("change", "wrong"), [({}, 0), ({"hash": 8}, 1), ({"compact_revision": 4}, 1)])
+@pytest.mark.parametrize(
+    ("change", "wrong"), [({}, 0), ({"hash": 8}, 1), ({"compact_revision": 4}, 1)]
+)
 def test_every_member_must_have_the_same_hash(change, wrong):
     usual = {"hash": 7, "compact_revision": 3}
     assert len(invariants.unequal_hashes({"a": usual, "b": usual, "c": usual | change})) == wrong

@@ -18,8 +18,8 @@ import pytest
 from book.lab.api.running import coded
 from book.lab.cluster import members
 from book.lab.cluster.members import Member
-from book.lab.kubernetes.https import NETWORK_ERRORS, Connection, Json, Response
 from book.lab.cluster.pki import RSA, Authority
+from book.lab.kubernetes.https import NETWORK_ERRORS, Connection, Json, Response
 from book.lab.kubernetes.store import wait_for, without_etcd_variables
 
 NODE_ADDRESS = "127.0.0.2"
