@@ -133,7 +133,7 @@ class Converter:
     raftetcd: Path
 
     def command(self, member: Member, direction: str, target: Path) -> list[str | Path]:
-        wal_dir = [word for path in _wal_dir(member) for word in ("--wal-dir", path)]
+        wal_dir = [f"--wal-dir={path}" for path in _wal_dir(member)]
         return [self.raftetcd, "convert", direction, member.folder, "--data-dir", target, *wal_dir]
 
     def convert(self, member: Member, wal_dir: Path | None = None) -> str:
