@@ -72,11 +72,10 @@ def unequal_hashes(hashes: Mapping[str, Json]) -> list[str]:
     return [f"the members' hashes and compacted revisions differ: {found}"]
 
 
-def raised_alarms(response: Json) -> list[str]:
-    return [
-        f"member {int(alarm.get('memberID', 0)):x} has the alarm {alarm['alarm']}"
-        for alarm in response.get("alarms", [])
-    ]
+def raised_alarms(listed: str) -> list[str]:
+    """`listed` is the output of `etcdctl alarm list`."""
+    found = re.findall(r"memberID:(\d+) +alarm:(\w+)", listed)
+    return [f"member {int(member):x} has the alarm {alarm}" for member, alarm in found]
 
 
 def has_checked_peers(log: str, peers: int) -> bool:

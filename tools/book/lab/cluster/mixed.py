@@ -103,6 +103,11 @@ def compare_hashes(etcdctl: Sequence[str], cluster: Sequence[Member], revision: 
     retry(f"get equal hashes at revision {revision}", attempt, 15)
 
 
+def require_no_alarm(etcdctl: Sequence[str], cluster: Sequence[Member]) -> None:
+    listed = retry("list the alarms", lambda: run_etcdctl(etcdctl, cluster, "alarm", "list"))
+    require(invariants.raised_alarms(listed))
+
+
 class Cluster:
     """Its methods wait until their change has taken effect, or raise a Refusal."""
 

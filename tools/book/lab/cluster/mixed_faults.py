@@ -8,10 +8,10 @@ from dataclasses import dataclass
 from functools import partial
 from pathlib import Path
 
-from book.lab.cluster import etcds, invariants, mixed
-from book.lab.cluster.gateway import Gateway, Json, encode
+from book.lab.cluster import etcds, mixed
+from book.lab.cluster.gateway import Gateway, encode
 from book.lab.cluster.members import Member, Place
-from book.lab.cluster.mixed import Program, require, retry
+from book.lab.cluster.mixed import Program, retry
 
 PROGRESS = "--watch-progress-notify-interval"
 
@@ -33,13 +33,10 @@ class Mix:
 
     def verify(self, cluster: Sequence[Member], counts: Counter[str]) -> None:
         """Compares the hashes after a round, and counts which program leads."""
-
-        def call(path: str, request: Json) -> Json:
-            return retry(f"call {path}", partial(Gateway().call, cluster[0].client, path, request))
-
-        revision = int(call("kv/range", {"key": encode("ready")})["header"]["revision"])
+        read = partial(Gateway().call, cluster[0].client, "kv/range", {"key": encode("ready")})
+        revision = int(retry("read the revision", read)["header"]["revision"])
         mixed.compare_hashes([self.etcdctl], cluster, revision)
-        require(invariants.raised_alarms(call("maintenance/alarm", {"action": "GET"})))
+        mixed.require_no_alarm([self.etcdctl], cluster)
         counts["hash comparisons"] += 1
         statuses = [member.ask("/v3/maintenance/status", "POST", "{}") for member in cluster]
         for number, status in enumerate(statuses):

@@ -115,8 +115,7 @@ class Workload:
             mixed.compare_hashes(self.cluster.etcdctl, self.cluster.serving, revision)
         retry("receive all events", partial(self._require_watched, revision))
         require(self.findings.wrong + invariants.watch_gaps(acknowledged, self.findings))
-        alarms = partial(self._call, "maintenance/alarm", {"action": "GET"}, self.cluster.root)
-        require(invariants.raised_alarms(retry("list the alarms", alarms)))
+        mixed.require_no_alarm(self.cluster.etcdctl, self.cluster.serving)
 
     def _read_all(self, member: Member) -> dict[str, Json]:
         keys = {"key": encode(PREFIX), "range_end": encode(PREFIX + "~")}

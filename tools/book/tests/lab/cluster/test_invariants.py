@@ -69,8 +69,8 @@ def test_every_member_must_have_the_same_hash(change, wrong):
 
 
 def test_an_alarm_is_reported_with_its_member():
-    assert invariants.raised_alarms({"header": {}}) == []
-    alarms = {"alarms": [{"memberID": "255", "alarm": "CORRUPT"}]}
+    assert invariants.raised_alarms("") == []
+    alarms = "memberID:255 alarm:CORRUPT \n"
     assert invariants.raised_alarms(alarms) == ["member ff has the alarm CORRUPT"]
 
 
