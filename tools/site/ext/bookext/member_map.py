@@ -69,6 +69,7 @@ SUBJECTS = {
     "watch": {"watches"},
     "locks": {"store", "leases", "watches"},
     "kubernetes": {"store", "leases", "watches"},
+    "auth": {"apply", "file"},
 }
 
 

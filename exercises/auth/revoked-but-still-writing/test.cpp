@@ -1,0 +1,31 @@
+// Revoked but still writing: equal records must lead to equal decisions.
+#include <gtest/gtest.h>
+
+#include "auth/store.hpp"
+
+namespace {
+
+using etcdserverpb::Permission;
+using etcdserverpb::PermissionType;
+
+bool mayWrite(const auth::Store& store, const char* key) {
+  return !store.checkRange({"ada", store.revision()}, auth::Access::Write, key);
+}
+
+// INV-AUTH-2
+TEST(RevokedPermission, PermitsNothingOnAnyMember) {
+  const Permission first{PermissionType::Write, "a", "c"};
+  const Permission second{PermissionType::Write, "x"};
+  auth::Store store({.enabled = true,
+                     .users = {{.name = "ada", .roles = {"dev"}}},
+                     .roles = {{"dev", {first, second}}}});
+  ASSERT_TRUE(mayWrite(store, "b")) << "the role dev may write from a to c";
+  ASSERT_FALSE(store.roleRevokePermission({"dev", "a", "c"})) << "dev has this range";
+
+  const auth::Store fromSnapshot(store.records());
+  EXPECT_FALSE(mayWrite(fromSnapshot, "b")) << "the records lack the permission";
+  EXPECT_FALSE(mayWrite(store, "b")) << "the permission was revoked";
+  EXPECT_TRUE(mayWrite(store, "x")) << "the role keeps its other permission";
+}
+
+}  // namespace
