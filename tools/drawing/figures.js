@@ -11,6 +11,7 @@ import * as btreePages from "./figure_btree_pages.js";
 import * as keyRevisions from "./figure_key_revisions.js";
 import * as leaseCountdown from "./figure_lease_countdown.js";
 import * as revokedRole from "./figure_revoked_role.js";
+import * as plantedBug from "./figure_planted_bug.js";
 import * as slowWatchers from "./figure_slow_watchers.js";
 import * as walSectors from "./figure_wal_sectors.js";
 import { el, escape } from "./shapes.js";
@@ -22,6 +23,7 @@ export const FIGURES = {
   key_revisions: keyRevisions,
   lease_countdown: leaseCountdown,
   revoked_role: revokedRole,
+  planted_bug: plantedBug,
   slow_watchers: slowWatchers,
   wal_sectors: walSectors,
 };
