@@ -22,7 +22,11 @@ from weave import story
 # Flags that Python writes at the front of an expression, and JavaScript elsewhere.
 FLAGS = re.compile(r"^\(\?([a-zA-Z]+)\)")
 SHARED = set("is")
-LINKED = ("database-file/the-same-store-on-lmdb",)
+LINKED = (
+    "database-file/the-same-store-on-lmdb",
+    "simulation/check-liveness",  # the module sim links the whole server
+    "simulation/three-blind-checkers",
+)
 UNTHREADED = "MESSAGES"  # from this stage on, exercises are about code that starts no thread
 
 

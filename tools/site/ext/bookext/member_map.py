@@ -70,6 +70,7 @@ SUBJECTS = {
     "locks": {"store", "leases", "watches"},
     "kubernetes": {"store", "leases", "watches"},
     "auth": {"apply", "file"},
+    "simulation": {"raft", "ready", "wal", "snapshots", "apply", "store", "file", "leases"},
 }
 
 
