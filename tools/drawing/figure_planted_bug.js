@@ -1,4 +1,4 @@
-// Draws the search for a planted bug: the seeds, the failing run as it shrinks, and its last events.
+// Draws the search for a planted bug: the seeds, the shrinking run, and the events that remain.
 // diagrams/figures/planted_bug.cpp records the searches.
 
 import * as draws from "./figure_parts.js";
@@ -68,10 +68,9 @@ export function draw({ at, state, shared }, width) {
   ]);
   const list = key.height + 22;
   const lines = Math.max(...shared.searches.map((search) => search.shortest?.length ?? 0));
-  const events = shortest.map((words, index) => [
-    small(COUNT - 6, list + (index + 1) * LINE + 2, `${index + 1}.`, "f-muted", "end"),
+  const events = shortest.map((words, index) =>
     small(COUNT, list + (index + 1) * LINE + 2, words, "", "start"),
-  ]);
+  );
   const parts = [
     draws.title(1, SEEDS - 11, _("Seeds")),
     seedRow(seed, shared.seeds, width),
