@@ -28,6 +28,7 @@ LINKED = (
     "simulation/three-blind-checkers",
 )
 UNTHREADED = "MESSAGES"  # from this stage on, exercises are about code that starts no thread
+EXPLORER_STAGE = "EVERY_ORDER"  # the exception: its exercises are about the explorer itself
 
 
 def compares(exercise: Exercise) -> bool:
@@ -68,7 +69,8 @@ def pack_of(exercise: Exercise) -> str:
 def threads(exercise: Exercise) -> bool:
     """Is it about code that runs on threads?"""
     names = [stage.name for stage in story.load().stages]
-    return names.index(exercise.stage) < names.index(UNTHREADED)
+    is_early = names.index(exercise.stage) < names.index(UNTHREADED)
+    return is_early or exercise.stage == EXPLORER_STAGE
 
 
 def judges(exercise: Exercise) -> bool:

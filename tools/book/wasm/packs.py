@@ -31,6 +31,7 @@ TESTS = "test.cpp"
 JUDGE = "judge.cpp"
 PLAYS = ROOT / "tools" / "site" / "play" / "scenario.cpp"
 EXPLORER = "code/explore/"
+OF_EXPLORER = ("code/base/", "code/csp/", EXPLORER)  # the explorer and the modules that it includes
 INSTEAD = ("machine/", "page/")  # of the explorer's files, those that take the place of others
 UNUSED = ("code/base/check.cpp", f"{EXPLORER}programs/")  # with it
 OF_SYSTEM = "code/fs/posix"  # calls that a page does not have
@@ -79,6 +80,8 @@ def pack(exercise: Exercise) -> Pack:
 @cache
 def _tree(stage: str, threads: bool) -> dict[str, str]:
     whole = workspace.tree(stage)
+    if stage == page.EXPLORER_STAGE:  # the headers of all other modules would fill the pack
+        whole = {path: text for path, text in whole.items() if path.startswith(OF_EXPLORER)}
     return explored(whole) if threads else pure(whole)
 
 
