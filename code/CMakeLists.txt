@@ -159,6 +159,19 @@ if(explorer AND Threads_FOUND AND NOT BOOK_SANITIZE)
   endif()
 endif()
 #endif
+#if STAGE >= EVERY_ORDER
+
+# Two programs run under the explorer. The third, lease_race, runs on real threads.
+if(TARGET explorer)
+  set(libraries explorer)
+  files_of(mains code/explore/*_main.cpp)
+  list(FILTER mains EXCLUDE REGEX "/lease_race_main")
+  add_programs("${mains}")
+  set(libraries base book_includes)
+  files_of(mains code/explore/lease_race_main.cpp)
+  add_programs("${mains}")
+endif()
+#endif
 #if STAGE >= MESSAGES
 
 # The codec's oracle: protobuf itself, from a description of the same messages. What it generates

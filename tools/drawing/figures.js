@@ -12,6 +12,7 @@ import * as keyRevisions from "./figure_key_revisions.js";
 import * as leaseCountdown from "./figure_lease_countdown.js";
 import * as revokedRole from "./figure_revoked_role.js";
 import * as plantedBug from "./figure_planted_bug.js";
+import * as searchRuns from "./figure_search_runs.js";
 import * as slowWatchers from "./figure_slow_watchers.js";
 import * as walSectors from "./figure_wal_sectors.js";
 import { el, escape } from "./shapes.js";
@@ -24,6 +25,7 @@ export const FIGURES = {
   lease_countdown: leaseCountdown,
   revoked_role: revokedRole,
   planted_bug: plantedBug,
+  search_runs: searchRuns,
   slow_watchers: slowWatchers,
   wal_sectors: walSectors,
 };

@@ -56,6 +56,8 @@ const SENTENCES = [
   ["planted_bug", { bug: 0 }, /All 16 seeds pass/],
   ["planted_bug", { bug: 2, step: 0 }, /fails after 29 events.*without its vote\.$/],
   ["planted_bug", { bug: 2 }, /without its vote.*only 6 events remain/],
+  ["search_runs", { run: 0 }, /bound 0 and the schedule 0\. The handler returns the granted/],
+  ["search_runs", { run: 3 }, /Run 4 has the bound 1 and the schedule 1a\..*search stops/],
   ["slow_watchers", { revision: 17, kept: 6 }, /B is synced.*C was cancelled because revision 6/],
   ["slow_watchers", { revision: 17, kept: 4 }, /B was cancelled because revision 10/],
   ["slow_watchers", { revision: 17, kept: 0 }, /whole history.*C is unsynced/],

@@ -71,6 +71,7 @@ SUBJECTS = {
     "kubernetes": {"store", "leases", "watches"},
     "auth": {"apply", "file"},
     "simulation": {"raft", "ready", "wal", "snapshots", "apply", "store", "file", "leases"},
+    "every-order": {"propose", "raft"},
 }
 
 

@@ -1,0 +1,45 @@
+// The failure that passes on replay: a reported schedule must repeat its run.
+#include <gtest/gtest.h>
+
+#include <string>
+#include <vector>
+
+#include "base/check.hpp"
+#include "csp/machine.hpp"
+#include "explore/explore.hpp"
+#include "explore/order.hpp"
+
+namespace {
+
+// Fails only if the writer starts between two reads and is preempted between its writes.
+void seesAValueInPassing() {
+  csp::Atomic<int> value = 0;
+  csp::Thread writer([&] {
+    value.store(1);
+    value.store(2);
+  });
+  const int first = value.load();
+  const int second = value.load();
+  writer.join();
+  RAFT_CHECK(first != 0 || second != 1, "the reader never sees 0 and then 1");
+}
+
+// INV-EVERY_ORDER-1
+TEST(ReplayedSchedule, FailsAsInTheSearch) {
+  const explore::Verdict found = explore::explore(&seesAValueInPassing);
+  ASSERT_EQ(found.preemptions, 2) << "the search finds this failure with two preemptions";
+  EXPECT_EQ(explore::replay(&seesAValueInPassing, found.order).failure,
+            "the reader never sees 0 and then 1")
+      << "the search reported the schedule " << found.order;
+}
+
+// INV-EVERY_ORDER-1
+TEST(ReplayedSchedule, HasTheChoicesOfTheRun) {
+  const std::vector<std::vector<int>> runs = {{0, 0, 1}, {2}, {0, 1, 0, 0, 1}, {0, 2, 1}};
+  for (const std::vector<int>& choices : runs) {
+    const std::string schedule = explore::orderOf(choices);
+    EXPECT_EQ(explore::waysOf(schedule), choices) << "the string was " << schedule;
+  }
+}
+
+}  // namespace
