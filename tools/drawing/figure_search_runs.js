@@ -23,11 +23,12 @@ const endOf = ({ state, shared }) =>
 
 export const controls = ({ state, shared }) => ({
   run: {
-    label: _("Run"),
-    value: _("{program}: run {number}", {
-      program: titleOf(shared.variants[state.variant]),
-      number: state.number,
-    }),
+    label: _("Program and run"),
+    value: {
+      naive: _("naive, {number}", state),
+      fixed: _("fixed, {number}", state),
+      reelected: _("re-elected, {number}", state),
+    }[shared.variants[state.variant].name],
   },
 });
 
