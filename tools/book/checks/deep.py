@@ -32,6 +32,7 @@ from book.checks import (
     simulation,
     style,
     symbols,
+    traces,
     variants,
     verdicts,
     wasm,
@@ -402,6 +403,15 @@ def _beside_etcd() -> list[Check]:
             conformance.transport_check,
             TREE + WEAVE + ("tools/book/lab/conformance",),
             needs=("etcd-files",),
+        ),
+        _deep(
+            "traces",
+            "etcd's TLA+ specification accepts our core's traces, and rejects those of three bugs",
+            traces.check,
+            TREE + WEAVE + ("tools/book/lab/traces", "diagrams/recordings/trace_steps.json"),
+            depth=Depth.ALL,
+            after=(LAST_BUILD,),  # which compiles the same object files
+            tools="traces",
         ),
         _deep(
             "etcd-names",

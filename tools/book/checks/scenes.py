@@ -18,6 +18,7 @@ from book.scenes import drawing, pictures, scenario_files
 from weave.files import write_if_changed
 
 RUNS = 3
+RECORDED_BY_TLC = {"trace_steps"}  # the check `traces` compares these recordings
 TRANSCRIPTS = ROOT / "diagrams" / "scenes"
 FIGURES = ROOT / RECORDINGS
 REMEDY = "if the new output is correct, run ./book test --only scenes --rewrite"
@@ -52,7 +53,7 @@ def check(context: Context) -> Outcome:
 
 def _figures(programs: Path, names: list[str], rewrite: bool) -> dict[str, str]:
     """Returns for each interactive figure what is wrong with its recording, or an empty text."""
-    problems = orphans(FIGURES, set(names), rewrite)
+    problems = orphans(FIGURES, set(names) | RECORDED_BY_TLC, rewrite)
     for name in names:
         try:
             recording = _trace(programs, name, rewrite)

@@ -252,6 +252,80 @@ def conformance(
 
 
 @command()
+def traces(
+    seeds: Optional[str] = typer.Argument(
+        None,
+        metavar="[SEEDS]",
+        show_default=False,
+        help="Seeds whose traces to validate: one seed, such as 7, or a range. Default: 1..5.",
+    ),
+    file: Optional[Path] = typer.Option(
+        None,
+        "--file",
+        metavar="FILE",
+        show_default=False,
+        help="Validate the trace in FILE instead, in the format of etcd's state_trace.go.",
+    ),
+    lines: Optional[int] = typer.Option(
+        None,
+        "--lines",
+        min=1,
+        show_default=False,
+        help="Number of lines to validate per trace. Default: 300 of a seed, and all of a file.",
+    ),
+    jobs: Optional[int] = typer.Option(
+        None,
+        "--jobs",
+        min=1,
+        show_default=False,
+        help="Number of traces to validate in parallel. Default: one per CPU.",
+    ),
+    timeout: int = typer.Option(
+        600, "--timeout", min=1, help="Seconds after which TLC is stopped on one trace."
+    ),
+    jar: Optional[Path] = typer.Option(
+        None,
+        "--jar",
+        metavar="FILE",
+        show_default=False,
+        help="Run TLC from this tla2tools.jar. Default: download a pinned build with Maven.",
+    ),
+    planted: bool = typer.Option(
+        False, "--bugs", help="Plant bugs in the Raft core, and show where each trace is rejected."
+    ),
+    save: bool = typer.Option(
+        False, "--save", help="With --bugs: update the tables and the figure in the book."
+    ),
+) -> None:
+    """Validate traces of the Raft core against etcd's TLA+ specification. Needs Go.
+
+    The exit code is 0 if all traces are accepted, 1 if one is rejected, and 3 if TLC crashed or
+    timed out.
+    """
+    from book.lab.simulation import runs
+    from book.lab.traces import command as validation
+    from book.setup import install
+
+    if sum(map(bool, (seeds, file, planted))) > 1:
+        raise Refusal("SEEDS, --file and --bugs cannot be combined", "give one of them")
+    if save and not planted:
+        raise Refusal("--save needs --bugs", "add --bugs, or omit --save")
+    if planted and (lines or jobs):
+        raise Refusal("--lines and --jobs do not apply to --bugs", "omit them")
+    wanted = runs.seeds(seeds or "1..5")
+    given = validation.read_file(file, lines) if file else []
+    if not file:
+        install.ensure("stage")
+    install.ensure("java" if jar else "tlc")
+    tools = validation.fetch(jar)
+    if planted:
+        validation.planted_bugs(tools, save)
+        return
+    named = {str(file): lambda: given} if file else validation.of_seeds(wanted, lines or 300)
+    validation.validate_all(tools, named, jobs or runs.workers(), timeout)
+
+
+@command()
 def bugs(
     threads: bool = typer.Option(
         False, "--threads", help="Inject concurrency bugs instead of bugs in the Raft core."

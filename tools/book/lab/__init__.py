@@ -6,6 +6,7 @@ As in the package above, a module may import only from its own folder and from t
 LAYERS = {
     "conformance": "random interaction tests, files and peers, compared with etcd's packages",
     "simulation": "simulated clusters under faults: runs seeds and shrinks a failure",
+    "traces": "traces of the Raft core, validated by TLC against etcd's TLA+ specification",
     "exploration": "concurrent programs in every interleaving, and the bugs planted in them",
     "cluster": "real members on this machine: fault injection, upgrades and a status page",
     "api": "raftetcd compared with real etcd servers: requests, commands, files and test suites",

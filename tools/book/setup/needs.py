@@ -492,6 +492,23 @@ DATES = (
         needed=True,
     ),
 )
+JAVA = (
+    _need(
+        "default-jre-headless",
+        "runs TLC, the TLA+ model checker",
+        "`./book traces` fails, and the check `traces` is skipped",
+        command="java",
+    ),
+)
+MAVEN = (
+    _need(
+        "maven",
+        "downloads TLC",
+        "`./book traces` needs --jar, and the check `traces` is skipped",
+        command="mvn",
+        why="Debian does not package TLC.",
+    ),
+)
 
 
 def _without(needs: tuple[Need, ...], *names: str) -> tuple[Need, ...]:
@@ -523,6 +540,8 @@ GROUPS: dict[str, tuple[Need, ...]] = {
     "package": COMPILE + HTTP + STORE + PACKING,
     "bare": BROWSER + NPM + DEBOOTSTRAP,
     "bench": COMPILE + HTTP + STORE + BENCH + PEER,
+    "java": JAVA,
+    "tlc": JAVA + MAVEN,
     # The groups of the checks. A stored result is valid for the versions of its check's group.
     "stages": STAGES + SYMBOLS + QUICKER,
     "chapters": STAGES + SYMBOLS + QUICKER + NODE + CURL,
@@ -531,6 +550,7 @@ GROUPS: dict[str, tuple[Need, ...]] = {
     "sanitizers": STAGES + QUICKER + LIGHT,
     "tools": TOOLS,
     "grading": TOOLS + DATES,
+    "traces": STAGES + QUICKER + JAVA + MAVEN,
     "tidy": TOOLS + _without(DEEP, "firefox-esr"),
     "firefox": TOOLS + _without(DEEP, "clang-tidy-16"),
     "deep": CHECKED + CURL + GRAPHVIZ + EDITOR + SANDBOX + GETTEXT + DEEP + PAPER + PROOFS,

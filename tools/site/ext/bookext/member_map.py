@@ -72,6 +72,7 @@ SUBJECTS = {
     "auth": {"apply", "file"},
     "simulation": {"raft", "ready", "wal", "snapshots", "apply", "store", "file", "leases"},
     "every-order": {"propose", "raft"},
+    "trace-validation": {"raft"},
 }
 
 
