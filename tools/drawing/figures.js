@@ -14,6 +14,7 @@ import * as revokedRole from "./figure_revoked_role.js";
 import * as plantedBug from "./figure_planted_bug.js";
 import * as searchRuns from "./figure_search_runs.js";
 import * as slowWatchers from "./figure_slow_watchers.js";
+import * as traceSteps from "./figure_trace_steps.js";
 import * as walSectors from "./figure_wal_sectors.js";
 import { el, escape } from "./shapes.js";
 
@@ -27,6 +28,7 @@ export const FIGURES = {
   planted_bug: plantedBug,
   search_runs: searchRuns,
   slow_watchers: slowWatchers,
+  trace_steps: traceSteps,
   wal_sectors: walSectors,
 };
 

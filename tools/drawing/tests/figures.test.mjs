@@ -61,6 +61,10 @@ const SENTENCES = [
   ["slow_watchers", { revision: 17, kept: 6 }, /B is synced.*C was cancelled because revision 6/],
   ["slow_watchers", { revision: 17, kept: 4 }, /B was cancelled because revision 10/],
   ["slow_watchers", { revision: 17, kept: 0 }, /whole history.*C is unsynced/],
+  ["trace_steps", { run: 0, line: 31 }, /NoConflictAppendEntriesRequest and AppendEntriesAlready/],
+  ["trace_steps", { run: 1, line: 34 }, /skips this line/],
+  ["trace_steps", { run: 1, line: 39 }, /Rejected: .* no such message/],
+  ["trace_steps", { run: 2, line: 33 }, /Rejected: .* different commit index/],
 ];
 
 for (const [name, changes, expected] of SENTENCES)

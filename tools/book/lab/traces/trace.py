@@ -102,6 +102,9 @@ def _event(given: Any) -> dict[str, Any]:
         event["msg"] = _fields(given.get("msg"), MESSAGE)
     if event["name"] in ("ChangeConf", "ApplyConfChange"):
         event["prop"] = _fields(given.get("prop"), {"cc": dict})
+    if event["name"] == "ChangeConf":
+        for change in _fields(event["prop"]["cc"], {"changes": list})["changes"]:
+            _fields(change, {"nid": str, "action": str})
     literal(event)  # rejects values that TLA+ cannot represent
     return event
 
@@ -121,9 +124,9 @@ def literal(value: Any) -> str:
         return str(value)
     if isinstance(value, str) and WORD.fullmatch(value):
         return f'"{value}"'
-    if isinstance(value, list):
+    if isinstance(value, list) or value == {}:  # an empty record equals the empty sequence
         return "<<" + ",".join(map(literal, value)) + ">>"
-    if isinstance(value, dict) and value and all(name.isalpha() for name in value):
+    if isinstance(value, dict) and all(name.isascii() and name.isalpha() for name in value):
         return "[" + ",".join(f"{name}|->{literal(it)}" for name, it in value.items()) + "]"
     raise ValueError(f"TLC cannot represent the value {json.dumps(value)}")
 
@@ -156,7 +159,7 @@ def _nodes(lines: Sequence[Line]) -> list[str]:
     nodes = {line.node for line in lines}
     for line in lines:
         if line.name == "ChangeConf":
-            for change in line.event["prop"]["cc"].get("changes", [])[:1]:
+            for change in line.event["prop"]["cc"]["changes"][:1]:
                 if change["action"] != "RemoveServer":
                     nodes.add(change["nid"])
     return sorted(nodes)
