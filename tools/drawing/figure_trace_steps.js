@@ -120,5 +120,8 @@ function outcome(state) {
 
 export function sentence({ at, state, shared }) {
   const [node, event] = shared.runs[at.run].lines[at.line - 1];
-  return inTurn(_("Line {line} is {event} of node {node}.", { ...at, event, node }), outcome(state));
+  return inTurn(
+    _("Line {line} is {event} of node {node}.", { ...at, event, node }),
+    outcome(state),
+  );
 }
