@@ -119,7 +119,7 @@ void Judge::wrote(const Witness& node, Index from) {
 }
 
 void Judge::applied(const Witness& node, const Entry& entry) {
-  const std::uint64_t hash = hashOf(entry);
+  const std::uint64_t hash = hashOf(entry) | 1U;  // 0 marks an index without an entry
   if (applied_.size() < entry.index) applied_.resize(entry.index);
   std::uint64_t& known = applied_[entry.index - 1];
   if (known == 0) known = hash;

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "base/rounds_test.hpp"
+#include "sim/judge.hpp"
 #include "sim/mini_run.hpp"
 #include "sim/run.hpp"
 
@@ -110,6 +111,14 @@ TEST(ShrunkRun, LosesAnEventThatOnlyALaterRemovedEventNeeded) {
     return has(campaign) && (has(send) || !has(lose));
   };
   EXPECT_EQ(shrink({send, lose, campaign}, fails), std::vector{campaign});
+}
+
+// An empty entry whose term equals its index has the hash 0.
+TEST(Checker, ComparesAnEntryWhoseHashIsZero) {
+  Judge judge(2);
+  judge.applied({.id = 1}, {.term = 1, .index = 1});
+  judge.applied({.id = 2}, {.term = 2, .index = 1});
+  EXPECT_TRUE(judge.complaint().starts_with("SM: ")) << judge.complaint();
 }
 
 TEST(Swarm, SomeSeedsHaveNoPowerCut) {
