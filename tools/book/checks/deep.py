@@ -26,6 +26,7 @@ from book.checks import (
     pages,
     paper,
     player,
+    porcupine,
     pypi,
     python_tests,
     remedies,
@@ -412,6 +413,11 @@ def _beside_etcd() -> list[Check]:
             depth=Depth.ALL,
             after=(LAST_BUILD,),  # which compiles the same object files
             tools="traces",
+            "porcupine",
+            f"the linearizability checker and Porcupine agree on {porcupine.COUNT:,} histories",
+            porcupine.check,
+            TREE + WEAVE + ("tools/book/lab/conformance",),
+            needs=(LAST_BUILD,),
         ),
         _deep(
             "etcd-names",
