@@ -63,6 +63,18 @@ export function cross(x, y, classes = "f-lit", r = 4.5) {
   return el("path", "", { d, class: `f-line ${classes}` });
 }
 
+/** An invisible area that sets a slider to `value` when the reader drags to it or taps it. */
+export const handle = (control, value, x, y, width, height) =>
+  el("rect", "", {
+    x,
+    y,
+    width,
+    height,
+    class: "f-handle",
+    "data-control": control,
+    "data-value": value,
+  });
+
 /** Diagonal lines that fill a rectangle. An SVG pattern would need an ID that is unique. */
 export function hatched(x, y, width, height) {
   if (width <= 0) return "";

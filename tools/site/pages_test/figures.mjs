@@ -2,6 +2,18 @@
 
 import { axe } from "./axe.mjs";
 
+/** Drags from the first control's second handle to its first, if the figure has handles. */
+async function followsADrag(page, figure) {
+  const handles = figure.locator(".f-handle:visible");
+  if (!(await handles.count())) return true;
+  await handles.nth(1).hover();
+  const { x, y, width, height } = await handles.first().boundingBox();
+  await page.mouse.down();
+  await page.mouse.move(x + width / 2, y + height / 2, { steps: 3 });
+  await page.mouse.up();
+  return (await figure.locator("input").first().inputValue()) === "0";
+}
+
 /** Operates every control of the page's figures by keyboard, and returns what is wrong. */
 export async function operated(page) {
   const problems = [];
@@ -25,6 +37,8 @@ export async function operated(page) {
       await input.press(undo);
       if ((await shown())[1] !== sentence) problems.push(`${name}: ${undo} does not undo it`);
     }
+    if (!(await followsADrag(page, figure)))
+      problems.push(`${name}: a drag in the picture does not move the slider`);
   }
   return [...problems, await axe(page, "raft-figure")].filter(Boolean);
 }

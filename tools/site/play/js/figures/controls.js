@@ -3,6 +3,7 @@
 import { initialPosition, show } from "../../../../drawing/figures.js";
 import { make } from "../dom.js";
 import { fetched } from "../fetched.js";
+import { followDrags } from "./drag.js";
 
 /** A slider over the control's values. Returns its row, and a function that updates the row. */
 function slider({ name, values }, { label }, at, changed) {
@@ -18,6 +19,7 @@ function slider({ name, values }, { label }, at, changed) {
   return {
     row: make("label", { class: "figure-control" }, make("span", {}, label), shown, input),
     update({ value }) {
+      input.value = values.indexOf(at[name]); // a drag in the picture also changes the value
       shown.textContent = value;
       input.setAttribute("aria-valuetext", value);
     },
@@ -73,5 +75,6 @@ export async function addControls(element) {
     return { ...widget, name: control.name };
   });
   picture.after(make("div", { class: "figure-controls" }, ...widgets.map(({ row }) => row)));
+  followDrags(picture, (control, value) => at[control] !== value && changed(control, value));
   sentence.setAttribute("role", "status");
 }
