@@ -6,19 +6,21 @@ from book.checks import porcupine
 from book.checks.porcupine import INVALID, VALID
 from book.lab.conformance import histories, peers
 
-GENERATED = [histories.generate(seed) for seed in range(200)]
+# The invented results count only undamaged histories as valid, so they need more unknown outcomes.
+ALL = [histories.generate(seed) for seed in range(600)]
+GENERATED = ALL[:200] + [history for history in ALL[200:] if history.reads_an_unknown_write()]
 RESULTS = [INVALID if history.is_damaged else VALID for history in GENERATED]
 
 
 def test_equal_results_of_both_kinds_pass():
     outcome = porcupine.evaluate(GENERATED, RESULTS, RESULTS)
-    assert (outcome.passed, outcome.failed) == (200, 0)
+    assert (outcome.passed, outcome.failed) == (len(GENERATED), 0)
 
 
 def test_a_different_result_fails_and_prints_the_history():
     seed = RESULTS.index(INVALID)
     outcome = porcupine.evaluate(GENERATED, [*RESULTS[:seed], VALID, *RESULTS[seed + 1 :]], RESULTS)
-    assert (outcome.passed, outcome.failed) == (199, 1)
+    assert (outcome.passed, outcome.failed) == (len(GENERATED) - 1, 1)
     assert f"seed {seed} " in outcome.log and GENERATED[seed].text() in outcome.log
 
 
