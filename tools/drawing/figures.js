@@ -8,11 +8,13 @@
 //   sentence(view)      what the state shows, in words
 
 import * as btreePages from "./figure_btree_pages.js";
+import * as historyPoints from "./figure_history_points.js";
 import * as keyRevisions from "./figure_key_revisions.js";
 import * as leaseCountdown from "./figure_lease_countdown.js";
 import * as revokedRole from "./figure_revoked_role.js";
 import * as plantedBug from "./figure_planted_bug.js";
 import * as searchRuns from "./figure_search_runs.js";
+import * as searchSteps from "./figure_search_steps.js";
 import * as slowWatchers from "./figure_slow_watchers.js";
 import * as traceSteps from "./figure_trace_steps.js";
 import * as walSectors from "./figure_wal_sectors.js";
@@ -22,11 +24,13 @@ const WIDTHS = { wide: 600, narrow: 358 };
 
 export const FIGURES = {
   btree_pages: btreePages,
+  history_points: historyPoints,
   key_revisions: keyRevisions,
   lease_countdown: leaseCountdown,
   revoked_role: revokedRole,
   planted_bug: plantedBug,
   search_runs: searchRuns,
+  search_steps: searchSteps,
   slow_watchers: slowWatchers,
   trace_steps: traceSteps,
   wal_sectors: walSectors,

@@ -65,6 +65,13 @@ const SENTENCES = [
   ["trace_steps", { run: 1, line: 34 }, /skips this line/],
   ["trace_steps", { run: 1, line: 39 }, /Rejected: .* no such message/],
   ["trace_steps", { run: 2, line: 33 }, /Rejected: .* different commit index/],
+  ["history_points", {}, /not legal: E returned blue, but the key is green/],
+  ["history_points", { C: 3 }, /C never takes effect.*D returned green, but the key is red/],
+  ["history_points", { A: 2, B: 0, E: 0 }, /B at 11, A at 15, E at 29.*is a linearization/],
+  ["history_points", { A: 2, B: 0, E: 0, late: 1 }, /not legal: E returned blue/],
+  ["search_steps", { step: 10 }, /B, C, A.*skips/],
+  ["search_steps", { step: 17 }, /Step 14.*B, A, E, C, D.*is linearizable/],
+  ["search_steps", { step: 17, late: 1 }, /Step 17.*is not linearizable/],
 ];
 
 for (const [name, changes, expected] of SENTENCES)

@@ -9,6 +9,7 @@ from __future__ import annotations
 from collections.abc import Callable
 
 from book.grading.inputs import front_door, key_value, raft_core, server, simulation
+from book.grading.inputs import front_door, key_value, linearizability, raft_core, server
 from book.grading.inputs.draft import Draft
 
 # Keyed by exercise ID.
@@ -18,4 +19,5 @@ RECIPES: dict[str, Callable[[Draft], None]] = {
     **server.RECIPES,
     **key_value.RECIPES,
     **simulation.RECIPES,
+    **linearizability.RECIPES,
 }

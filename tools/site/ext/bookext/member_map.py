@@ -73,6 +73,7 @@ SUBJECTS = {
     "simulation": {"raft", "ready", "wal", "snapshots", "apply", "store", "file", "leases"},
     "every-order": {"propose", "raft"},
     "trace-validation": {"raft"},
+    "linearizability": {"propose", "raft", "ready", "wal", "apply"},
 }
 
 
