@@ -73,12 +73,10 @@ export function draw(view, width) {
     [draws.swatch(LOOKS.complete), _("complete")],
     [draws.swatch("f-lit"), _("current")],
   ]);
-  const parts = [
-    draws.title(1, TOP - 10, _("Orders tried, and the key’s value after each")),
-    nodes.map(edge),
-    nodes.map(state),
-    key.parts,
-  ];
+  const heading = view.at.late
+    ? _("Orders and values if E starts after D’s response")
+    : _("Orders and values if E overlaps D");
+  const parts = [draws.title(1, TOP - 10, heading), nodes.map(edge), nodes.map(state), key.parts];
   return { height: key.height, parts };
 }
 

@@ -1,4 +1,4 @@
-// Lets the reader set a figure's slider by dragging in the picture; see `handle` in figure_parts.js.
+// Sets a figure's slider by a drag in the picture; see `handle` in figure_parts.js.
 
 /** The value of the control's visible handle that is horizontally nearest to `x`. */
 function nearest(picture, control, x) {
