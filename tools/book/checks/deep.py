@@ -413,6 +413,8 @@ def _beside_etcd() -> list[Check]:
             depth=Depth.ALL,
             after=(LAST_BUILD,),  # which compiles the same object files
             tools="traces",
+        ),
+        _deep(
             "porcupine",
             f"the linearizability checker and Porcupine agree on {porcupine.COUNT:,} histories",
             porcupine.check,

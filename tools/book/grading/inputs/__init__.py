@@ -8,8 +8,14 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
-from book.grading.inputs import front_door, key_value, raft_core, server, simulation
-from book.grading.inputs import front_door, key_value, linearizability, raft_core, server
+from book.grading.inputs import (
+    front_door,
+    key_value,
+    linearizability,
+    raft_core,
+    server,
+    simulation,
+)
 from book.grading.inputs.draft import Draft
 
 # Keyed by exercise ID.
