@@ -47,6 +47,7 @@ std::optional<std::string> Clients::contradiction() const {
   }
   for (const Operation& each : history_) {
     if (each.end == Operation::kNever && !each.isWrite) continue;
+    if (!keys[each.key].contains(each.value)) return each.key;  // it was never written
     Span& span = keys[each.key][each.value];
     if (!each.isWrite && each.end < span.written) return each.key;
     span.isRead = span.isRead || !each.isWrite;

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "base/rounds_test.hpp"
+#include "sim/clients.hpp"
 #include "sim/judge.hpp"
 #include "sim/mini_run.hpp"
 #include "sim/run.hpp"
@@ -119,6 +120,12 @@ TEST(Checker, ComparesAnEntryWhoseHashIsZero) {
   judge.applied({.id = 1}, {.term = 1, .index = 1});
   judge.applied({.id = 2}, {.term = 2, .index = 1});
   EXPECT_TRUE(judge.complaint().starts_with("SM: ")) << judge.complaint();
+}
+
+TEST(Checker, RejectsAReadOfAValueThatWasNeverWritten) {
+  Clients clients;
+  clients.tell(clients.ask({.key = "k", .call = 1}), "invented", 2);
+  EXPECT_EQ(clients.contradiction(), "k");
 }
 
 TEST(Swarm, SomeSeedsHaveNoPowerCut) {
