@@ -318,6 +318,14 @@ def _judge_chapters(story: Story) -> None:
                 "add a [[part.chapter.stage]], name a neighbour's stage in `shares`, or list its "
                 "future stages in `planned`",
             )
+    if story.coming and min(c.number for c in story.coming) < story.chapters[-1].number:
+        first = min(story.coming, key=lambda c: c.number)
+        raise WeaveError(
+            STORY,
+            story.line_of(f'"{first.slug}"'),
+            f"the planned chapter {first.slug} comes before written chapters",
+            "move it after them, because stages must be consecutive",
+        )
 
 
 def _judge_sharing(story: Story) -> None:

@@ -111,9 +111,7 @@ def test_a_planned_chapter_has_a_number_and_no_page(tree):
             third + 'planned = ["GAMMA"]\n\n[[part.chapter]]\nslug = "second"',
         ),
     )
-    s = story.load(tree.root)
-    assert [(c.slug, c.number) for c in s.chapters] == [("first", 1), ("second", 3)]
-    assert [stage.number for stage in s.stages] == list(range(1, len(s.stages) + 1))
+    assert "the planned chapter third comes before written chapters" in refusal(tree)
 
 
 def test_references_in_a_terminal_are_spoken(tree):
