@@ -10,7 +10,7 @@ from pathlib import Path
 from book.lab.api import go_tests
 
 PACKAGE = "go.etcd.io/etcd/tests/v3/common"
-# All that need no users, but TestAuthority, which reads the log of Go's HTTP/2.
+# All tests except TestAuthority, which reads the log of Go's HTTP/2 library.
 SERVED = (
     "TestKV(Put|Get|Delete|GetNoQuorum)",
     "TestKVGetStream",
@@ -25,14 +25,22 @@ SERVED = (
     "TestMember.*",
     "TestLease.*",
     "TestWatch",
+    "TestAuth[A-Z].*",
+    "TestUser.*",
+    "Test(Root)?Role.*",
+    "Test.*With(No|Invalid|Root|User)Auth",
 )
 
 
-def run(raftetcd: Path, etcdctl: str) -> Iterator[tuple[str, dict[str, bool]]]:
-    """Yields each row of SERVED with its cases. A row that matches no test counts as failed."""
+def run(raftetcd: Path, etcdctl: str, etcd: str) -> Iterator[tuple[str, dict[str, bool]]]:
+    """Yields each row of SERVED with its cases. A row that matches no test counts as failed.
+
+    The suite takes `etcd` for the previous release, and therefore also runs its tests on clusters
+    in which that program is the minority or the majority."""
     program, home = go_tests.built(PACKAGE)
     with tempfile.TemporaryDirectory(prefix="book-api-") as folder:
         Path(folder, "etcd").symlink_to(raftetcd)
+        Path(folder, "etcd-last-release").symlink_to(etcd)
         Path(folder, "etcdctl").symlink_to(etcdctl)
         for tests in SERVED:
             log = program.with_name(re.sub(r"\W", "", tests) + ".log")

@@ -79,7 +79,7 @@ def run(seed: int, count: int, save: bool) -> None:
                 found = differences(story)
                 step.ok = not found
             wrong += [f"etcd {etcd.version}: {text}" for text in found]
-    wrong += _own_tests(raftetcd, tools[0], save)
+    wrong += _own_tests(raftetcd, tools[0], etcds.of_go("3.6"), save)
     if wrong:
         raise Refusal(
             "\n".join(wrong), f"logs of etcd's tests are in {shown(peers.PROGRAM.parent)}"
@@ -87,12 +87,12 @@ def run(seed: int, count: int, save: bool) -> None:
     terminal.good("raftetcd's responses match etcd's.")
 
 
-def _own_tests(raftetcd: Path, etcdctl: str, save: bool) -> list[str]:
+def _own_tests(raftetcd: Path, etcdctl: str, etcd: str, save: bool) -> list[str]:
     with terminal.Step("etcd's own tests"):
-        rows = dict(common_suite.run(raftetcd, etcdctl))
+        rows = dict(common_suite.run(raftetcd, etcdctl, etcd))
     rows["all"] = {name: passed for cases in rows.values() for name, passed in cases.items()}
-    lines = [f"{'tests/common of etcd 3.7.4':<36}{'cases':>6}{'passed':>8}"]
-    lines += [f"{name:<36}{len(its):>6}{sum(its.values()):>8}" for name, its in rows.items()]
+    lines = [f"{'tests/common of etcd 3.7.4':<40}{'cases':>6}{'passed':>8}"]
+    lines += [f"{name:<40}{len(its):>6}{sum(its.values()):>8}" for name, its in rows.items()]
     for text in lines:
         terminal.line(text)
     if save:

@@ -18,7 +18,7 @@ def test_a_failure_without_a_reason_is_listed_first(monkeypatch):
     assert lines[-1] == "  WatchDelay/TLS"
 
 
-def test_the_reason_about_users_does_not_cover_names_in_certificates():
-    assert "users" in e2e.why_not("TestCtlV3AuthSnapshot")
-    assert "users" not in e2e.why_not("TestEtcdPeerCNAuth")
+def test_the_tests_of_authentication_must_pass():
+    assert not e2e.why_not("TestCtlV3AuthSnapshot")
+    assert not e2e.why_not("TestEtcdPeerCNAuth")
     assert not e2e.why_not("TestWatchDelayForEvent")
