@@ -8,6 +8,7 @@
 //   sentence(view)      what the state shows, in words
 
 import * as btreePages from "./figure_btree_pages.js";
+import * as clusterVersion from "./figure_cluster_version.js";
 import * as historyPoints from "./figure_history_points.js";
 import * as keyRevisions from "./figure_key_revisions.js";
 import * as leaseCountdown from "./figure_lease_countdown.js";
@@ -24,6 +25,7 @@ const WIDTHS = { wide: 600, narrow: 358 };
 
 export const FIGURES = {
   btree_pages: btreePages,
+  cluster_version: clusterVersion,
   history_points: historyPoints,
   key_revisions: keyRevisions,
   lease_countdown: leaseCountdown,

@@ -39,6 +39,8 @@ for (const name of Object.keys(FIGURES))
   });
 
 const SENTENCES = [
+  ["cluster_version", { step: 3 }, /is 3.6, and etcd 3.5 is locked out.*is 3.5, and etcd 3.5 can/],
+  ["cluster_version", { step: 4, minor: 4 }, /only etcds count, the cluster version is 3.5/],
   ["wal_sectors", { sectors: 0b1001 }, /sectors 1 and 2 are lost.*unexpected EOF.*entry 1\./],
   ["wal_sectors", { sectors: 0b1110 }, /without an error and ends with entry 1\./],
   ["wal_sectors", { moment: 5, sectors: 0 }, /after the fsync.*entry 4\./],
