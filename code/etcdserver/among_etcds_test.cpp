@@ -59,6 +59,19 @@ TEST_F(AmongEtcds, CheckpointsAreGoneBeforeAMemberIsAdded) {
   EXPECT_EQ(remainingTtl(), 0);
 }
 
+// INV-JOIN_ETCD-3
+TEST_F(AmongEtcds, AClusterOfVersion35KeepsNoCheckpointsEvenWithoutAnEtcd) {
+  const auto remainingTtl = [&] {
+    return etcds_.store(1).read(
+        [](auto& state) { return state.leases.at(7).remainingTtl; });
+  };
+  etcds_.ask<pb::LeaseGrantResponse>(1, kLeaseGrant, pb::LeaseGrantRequest{1000, 7});
+  proposeAsEtcd(pb::LeaseCheckpointRequest{{{7, 900}}});
+  ASSERT_TRUE(eventually([&] { return remainingTtl() == 900; }));
+  ASSERT_FALSE(etcds_.server(1).propose({}, server::versionEntry({3, 5}, 1)));
+  EXPECT_TRUE(eventually([&] { return remainingTtl() == 0; }));
+}
+
 // INV-JOIN_ETCD-4
 TEST_F(AmongEtcds, ARequestThatTheEtcdAppliesDifferentlyIsNotProposed) {
   const pb::RangeRequest future{.key = "k", .revision = 99};

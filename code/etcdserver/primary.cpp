@@ -125,10 +125,14 @@ lease::Action Primary::withView(
 }
 
 #if STAGE >= JOIN_ETCD
-// The minimum TTL is etcd's: one and a half election timeouts, rounded up to seconds.
+// Below cluster version 3.6, etcd loads a snapshot's checkpoints at every start, but
+// clears them only in memory, so no snapshot may have any. The minimum TTL is etcd's: one
+// and a half election timeouts, rounded up to seconds.
 lease::Lessor::Policy Primary::policy() const {
-  return {.writesCheckpoints = clock_() >= noCheckpointsUntil_ &&
-                               !service_.server.versions().mayHaveEtcd(),
+  const server::Versions known = service_.server.versions();
+  const bool isBefore36 = known.isRecorded() && known.cluster <= server::kEtcd35;
+  return {.writesCheckpoints =
+              clock_() >= noCheckpointsUntil_ && !known.mayHaveEtcd() && !isBefore36,
           .minTtl = (service_.electionTimeout().count() * 3 / 2 + 999) / 1000};
 }
 

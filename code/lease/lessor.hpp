@@ -55,9 +55,9 @@ class Lessor {
 #if STAGE >= JOIN_ETCD
   /// The rules that differ in a cluster in which an etcd may lead.
   struct Policy {
-    /// etcd does not clear a checkpoint when it renews a lease, so after the next change
-    /// of leader that lease would end early. If this is false, rounds clear all
-    /// checkpoints.
+    /// By default, etcd never clears a checkpoint, and renews the lease by only the
+    /// checkpoint's seconds, so that the lease ends early. If this is false, rounds clear
+    /// all checkpoints.
     bool writesCheckpoints = true;
 
     /// The minimum TTL in seconds. etcd logs the TTL that a client has requested, and
