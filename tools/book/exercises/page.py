@@ -24,6 +24,7 @@ FLAGS = re.compile(r"^\(\?([a-zA-Z]+)\)")
 SHARED = set("is")
 LINKED = (
     "database-file/the-same-store-on-lmdb",
+    "joining-etcd/the-upgrade-that-never-ends",
     "simulation/check-liveness",  # the module sim links the whole server
     "simulation/three-blind-checkers",
 )
