@@ -105,31 +105,35 @@ Outcome applyRequest(State& state, const pb::Request& request, ResponseBudget* b
 
 Result<Applied> applyEntry(State& state, const raftpb::Entry& entry,
                            const BudgetFor& budgetFor) {
+#if STAGE >= AUTH
+  return applyDecoded(state, entry, requestIn(entry), {}, budgetFor);
+#else
   return applyDecoded(state, entry, requestIn(entry), budgetFor);
+#endif
 }
 
 Result<Applied> applyDecoded(State& state, const raftpb::Entry& entry,
                              Result<pb::InternalRaftRequest> r,
 #if STAGE >= AUTH
-                             const BudgetFor& budgetFor,
-                             const auth::HashPassword& hashPassword) {
-#else
-                             const BudgetFor& budgetFor) {
+                             const auth::HashPassword& hashPassword,
 #endif
+                             const BudgetFor& budgetFor) {
   if (entry.index <= state.consistentIndex) return Applied();
   if (!r) return r.error();
 #if STAGE >= AUTH
   if (!hashPassword && needsPasswordHash(r->auth)) {
     return Error(auth::Errc::NoPasswordHash);
   }
-#endif
   state.consistentIndex = entry.index;
   state.term = entry.term;
   Applied applied{.id = r->id != 0 ? r->id : r->header.id};
   auto budget = budgetFor ? budgetFor(applied.id) : nullptr;
-#if STAGE >= AUTH
   applied.outcome = applyAuthorized(state, *r, budget.get(), hashPassword);
 #else
+  state.consistentIndex = entry.index;
+  state.term = entry.term;
+  Applied applied{.id = r->id != 0 ? r->id : r->header.id};
+  auto budget = budgetFor ? budgetFor(applied.id) : nullptr;
   applied.outcome = applyRequest(state, r->request, budget.get());
 #endif
   applied.outcome.budget = std::move(budget);

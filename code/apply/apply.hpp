@@ -90,11 +90,11 @@ Result<pb::InternalRaftRequest> requestIn(const raftpb::Entry& entry);
 
 /// Performs the second half of applyEntry. `r` must be the result of requestIn(entry).
 #if STAGE >= AUTH
-/// Without `hashPassword`, an entry that has a plain password causes an Error.
+/// If `hashPassword` is empty, an entry that has a plain password causes an Error.
 Result<Applied> applyDecoded(State& state, const raftpb::Entry& entry,
                              Result<pb::InternalRaftRequest> r,
-                             const BudgetFor& budgetFor,
-                             const auth::HashPassword& hashPassword = {});
+                             const auth::HashPassword& hashPassword,
+                             const BudgetFor& budgetFor);
 #else
 Result<Applied> applyDecoded(State& state, const raftpb::Entry& entry,
                              Result<pb::InternalRaftRequest> r,

@@ -118,7 +118,7 @@ TEST(AuthEntries, APlainPasswordStopsAMemberThatCannotHashIt) {
   State state;
   EXPECT_EQ(applyEntry(state, entry).error(), auth::Errc::NoPasswordHash);
   const auto hash = [](std::string_view plain) { return "#" + std::string(plain); };
-  ASSERT_TRUE(applyDecoded(state, entry, requestIn(entry), {}, hash));
+  ASSERT_TRUE(applyDecoded(state, entry, requestIn(entry), hash, {}));
   EXPECT_EQ(state.auth->findUser("ada")->password, "#secret");
 }
 

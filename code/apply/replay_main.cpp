@@ -45,7 +45,7 @@ int main(int argc, char** argv) {
     // No key depends on a password, so the replay does not need real password hashes.
     const auto skipHash = [](std::string_view /*password*/) { return std::string(); };
     const auto applied =
-        apply::applyDecoded(state, entry, apply::requestIn(entry), {}, skipHash);
+        apply::applyDecoded(state, entry, apply::requestIn(entry), skipHash, {});
 #else
     const auto applied = apply::applyEntry(state, entry);
 #endif

@@ -67,7 +67,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     if (bytes.empty()) continue;
     const auto before = state.auth;
     const auto applied = apply::applyDecoded(
-        state, {.index = index}, requestOf(bytes, before->revision()), {}, hash);
+        state, {.index = index}, requestOf(bytes, before->revision()), hash, {});
     RAFT_CHECK(!applied->outcome.refusal || state.auth == before,
                "a rejected request changes nothing");
     RAFT_CHECK(!state.auth->checkAdmin({"root"}), "root can always manage the store");

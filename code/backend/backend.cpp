@@ -98,10 +98,10 @@ Result<apply::Applied> Backend::applyUnderLock(const raftpb::Entry& entry) {
   if (!decoded || (apply::isSmallToApply(state, decoded->request) &&
                    apply::isSmallToAuthorize(state, *decoded))) {
     const csp::MutexLock keysLock(keysLock_);
-    done = apply::applyDecoded(state, entry, std::move(decoded), budgetsOf(*this), hash);
+    done = apply::applyDecoded(state, entry, std::move(decoded), hash, budgetsOf(*this));
   } else {
     showReaders(before.emplace(state.kv));
-    done = apply::applyDecoded(state, entry, std::move(decoded), budgetsOf(*this), hash);
+    done = apply::applyDecoded(state, entry, std::move(decoded), hash, budgetsOf(*this));
     showReaders(state.kv);
     if (done) publishAuth(state.auth, done->outcome.authEvent);  // auth entries are large
   }

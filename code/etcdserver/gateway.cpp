@@ -164,8 +164,13 @@ class JsonCall final : public grpc::Call {
   JsonCall(raftnet::HttpCall call, grpc::Request request, TakeSlot takeSlot)
       : route_(*routeOf(call.request().path)),
         call_(std::move(call)),
+#if STAGE >= AUTH
+        request_(withCredentials(std::move(request), call_)),
+#else
         request_(std::move(request)),
-        takeSlot_(std::move(takeSlot)) {}
+#endif
+        takeSlot_(std::move(takeSlot)) {
+  }
 
   const grpc::Request& request() const override { return request_; }
   void answer(std::string_view message) override {
@@ -224,11 +229,6 @@ void passOnWebSocket(raftnet::HttpCall call, const grpc::Handle& handle,
                         .needsLeader = call.request().needsLeader,
                         .came = call.request().came,
                         .hasMessage = false};
-#endif
-#if STAGE >= AUTH
-  request.credentials = credentialsOf(call);
-#endif
-#if STAGE >= LEASE
   passOnStream(*route, std::move(call), std::move(request), handle, takeSlot);
 }
 
@@ -237,9 +237,6 @@ void passOnPost(raftnet::HttpCall call, const grpc::Handle& handle, TakeSlot tak
   auto asked = translate(call.request());
   auto* request = std::get_if<grpc::Request>(&asked);
   if (request == nullptr) return call.answer(jsonError(std::get<grpc::Status>(asked)));
-#if STAGE >= AUTH
-  request->credentials = credentialsOf(call);
-#endif
 #if STAGE >= LEASE
   if (staysOpen(request->method)) {
     const JsonRoute& route = *routeOf(call.request().path);

@@ -16,6 +16,13 @@ namespace etcdserver {
 /// Returns the credentials in the headers of `call`.
 grpc::Credentials credentialsOf(const raftnet::HttpCall& call);
 
+/// Returns `request` with the credentials of the HTTP call that carried it.
+inline grpc::Request withCredentials(grpc::Request request,
+                                     const raftnet::HttpCall& call) {
+  request.credentials = credentialsOf(call);
+  return request;
+}
+
 /// Applies the access rules to the routes outside the JSON gateway. Any thread may call
 /// it.
 class RouteGuard {

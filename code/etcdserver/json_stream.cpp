@@ -7,6 +7,9 @@
 #include <utility>
 
 #include "etcdserver/chunks.hpp"
+#if STAGE >= AUTH
+#include "etcdserver/http_access.hpp"
+#endif
 #include "etcdserver/methods.hpp"
 #include "etcdserver/websocket.hpp"
 
@@ -196,6 +199,9 @@ bool staysOpen(std::string_view method) {
 
 void passOnStream(const JsonRoute& route, raftnet::HttpCall call, grpc::Request request,
                   const grpc::Handle& handle, const TakeSlot& takeSlot) {
+#if STAGE >= AUTH
+  request = withCredentials(std::move(request), call);
+#endif
   const bool isWebSocket = asksForWebSocket(call);
   std::string_view laterRequests = call.request().body;
   takeJsonObject(laterRequests);

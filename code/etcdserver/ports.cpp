@@ -82,30 +82,40 @@ Ports::~Ports() {
   announcer_.join();
 }
 
+#if STAGE >= AUTH
 void Ports::take(raftnet::HttpCall call) {
   const std::string& path = call.request().path;
-#if STAGE >= AUTH
-#else
-  if (path == "/debug/vars") return metrics_.add(std::move(call));
-#endif
   if (isOfGateway(path) && service_.flags.enableGrpcGateway) {
     return passOn(
         std::move(call), [this](grpc::CallPtr its) { takeJson(std::move(its)); },
         [this] { return takeJsonSlot(); });
   }
-#if STAGE >= AUTH
   guard_.take(std::move(call));
 }
 
 void Ports::route(raftnet::HttpCall call) {
   const std::string& path = call.request().path;
   if (path == "/debug/vars") return metrics_.add(std::move(call));
-#endif
   if (path == "/metrics") return metrics_.add(std::move(call));
   if (isProbePath(path)) return livezAndReadyz_.take(std::move(call));
   if (path == "/health" || path == "/version") return probes_.add(std::move(call));
   others_(std::move(call));
 }
+#else
+void Ports::take(raftnet::HttpCall call) {
+  const std::string& path = call.request().path;
+  if (path == "/debug/vars") return metrics_.add(std::move(call));
+  if (isOfGateway(path) && service_.flags.enableGrpcGateway) {
+    return passOn(
+        std::move(call), [this](grpc::CallPtr its) { takeJson(std::move(its)); },
+        [this] { return takeJsonSlot(); });
+  }
+  if (path == "/metrics") return metrics_.add(std::move(call));
+  if (isProbePath(path)) return livezAndReadyz_.take(std::move(call));
+  if (path == "/health" || path == "/version") return probes_.add(std::move(call));
+  others_(std::move(call));
+}
+#endif
 
 // A long-lived JSON call occupies a whole connection, of the port and of the HTTP server.
 grpc::Slot Ports::takeJsonSlot() {

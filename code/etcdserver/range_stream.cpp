@@ -59,15 +59,19 @@ void answerRangeStream(const Service& service, grpc::Call& call) {
 #if STAGE >= AUTH
   const auto authRevision = checkRead(service, call.request().credentials, *r);
   if (!authRevision) return call.end(statusOf(authRevision.error()));
-#endif
   Result<pb::RangeResponse> all = pb::RangeResponse();
   const auto reservation = buildOrReject(service, call, [&](auto& budget) {
     all = apply::range(service.backend.view(), *r, &budget);
   });
   if (!reservation) return;
-#if STAGE >= AUTH
   error = recheckRead(service, *authRevision);
   if (error) return call.end(statusOf(error));
+#else
+  Result<pb::RangeResponse> all = pb::RangeResponse();
+  const auto reservation = buildOrReject(service, call, [&](auto& budget) {
+    all = apply::range(service.backend.view(), *r, &budget);
+  });
+  if (!reservation) return;
 #endif
   if (!all) return call.end(statusOf(all.error()));
   service.backend.statistics.countRead(pb::RangeResponse());

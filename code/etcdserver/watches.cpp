@@ -96,10 +96,8 @@ void Watches::serve(Streams::Id id, bool mayBeLarge) {
 #if STAGE >= AUTH
   const auto rejections =
       watchRejections(service_, call->request().credentials, requests);
-#endif
   watch::Slice slice = service_.backend.withWatchers(
       [&](WatchableStore& watchable, const mvcc::Store& kv) {
-#if STAGE >= AUTH
         for (std::size_t i = 0; i < requests.size(); ++i) {
           if (rejections[i].empty()) {
             watchable.ask(kv, id, requests[i]);
@@ -107,14 +105,21 @@ void Watches::serve(Streams::Id id, bool mayBeLarge) {
             watchable.reject(kv, id, rejections[i]);
           }
         }
-#else
-        for (const pb::WatchRequest& each : requests) watchable.ask(kv, id, each);
-#endif
         watchable.limitOutboxes(maxSliceBytes());
         watch::Slice taken = watchable.takeSlice(kv, id);
         hasMore = hasMore || (watchable.isBehind(id) && !taken.large);
         return taken;
       });
+#else
+  watch::Slice slice = service_.backend.withWatchers(
+      [&](WatchableStore& watchable, const mvcc::Store& kv) {
+        for (const pb::WatchRequest& each : requests) watchable.ask(kv, id, each);
+        watchable.limitOutboxes(maxSliceBytes());
+        watch::Slice taken = watchable.takeSlice(kv, id);
+        hasMore = hasMore || (watchable.isBehind(id) && !taken.large);
+        return taken;
+      });
+#endif
   if (slice.large && std::ranges::count(waitingForMemory_, id) > 0) slice.large.reset();
   Delivery delivery{.id = id, .revision = std::move(slice.large)};
   encode(std::move(slice.responses), false, delivery);

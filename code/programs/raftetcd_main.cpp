@@ -15,9 +15,7 @@
 #include "base/text.hpp"
 #if STAGE >= AUTH
 #include "etcdserver/auth_service.hpp"
-#endif
-#if STAGE >= JOIN_ETCD
-#include "etcdserver/convert/command.hpp"
+#include "etcdserver/offline_commands.hpp"
 #endif
 #include "etcdserver/ports.hpp"
 #include "etcdserver/restore.hpp"
@@ -54,15 +52,23 @@ int main(int argc, char** argv) {
   const raftdaemon::Flags defaults{
       .limits = {.streamsFiles = true, .readsAside = true, .isEtcdMember = true},
       .data = versionSuffixOf(raftdaemon::Program::Etcd)};
+  if (const auto status = etcdserver::runOfflineCommand(argc, argv, defaults)) {
+    return *status;
+  }
+  backend::Backend backend([](raft::Index entry, base::Error why) {
+    raftdaemon::fail(
+        base::text("entry ", entry, " can't be applied: ", why.message()),
+        "start the newest raftetcd that any member has, with the same flags");
+  });
+  raftdaemon::Process process(argc, argv, defaults);
+  const auto tokens = etcdserver::newTokens(process.flags.auth);  // reads the key files
+  backend.setAuthHooks(etcdserver::passwordHooks(process.flags.auth.bcryptCost));
+  server::Server& server = process.start(backend);
+  etcdserver::Service service{process.flags, server, backend};
+  service.tokens = tokens;
 #else
   const raftdaemon::Flags defaults{.limits = {.streamsFiles = true, .readsAside = true},
                                    .data = versionSuffixOf(raftdaemon::Program::Etcd)};
-#endif
-#if STAGE >= JOIN_ETCD
-  if (etcdserver::convert::isCommand(argc, argv)) {
-    return etcdserver::convert::runCommand(argc, argv, defaults);
-  }
-#endif
   if (raftdaemon::isSnapshotCommand(argc, argv)) {
     return etcdserver::runSnapshotCommand(argc, argv, defaults);
   }
@@ -72,14 +78,8 @@ int main(int argc, char** argv) {
         "start the newest raftetcd that any member has, with the same flags");
   });
   raftdaemon::Process process(argc, argv, defaults);
-#if STAGE >= AUTH
-  const auto tokens = etcdserver::newTokens(process.flags.auth);  // reads the key files
-  backend.setAuthHooks(etcdserver::passwordHooks(process.flags.auth.bcryptCost));
-#endif
   server::Server& server = process.start(backend);
   etcdserver::Service service{process.flags, server, backend};
-#if STAGE >= AUTH
-  service.tokens = tokens;
 #endif
 #if STAGE >= LEASE
   etcdserver::Primary primary(service, process.peers());

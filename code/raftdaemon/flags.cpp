@@ -197,9 +197,6 @@ void addOthers(CLI::App& app, Flags& flags, Others& others) {
   if (flags.servesEtcd()) addWatch(app, flags);
   if (flags.servesEtcd()) addMetrics(app, flags);
 #endif
-#if STAGE >= AUTH
-  if (flags.servesEtcd()) addAuth(app, flags, others);
-#endif
   addSecurity(app, flags, others);
   addLog(app, others);
 }
@@ -333,6 +330,9 @@ Flags parseFlags(int argc, char** argv, Flags flags) {
   app.add_option("--name", flags.name);
   app.add_option("--data-dir", flags.dataDir);
   addOthers(app, flags, others);
+#if STAGE >= AUTH
+  if (flags.servesEtcd()) addAuth(app, flags, others);
+#endif
   addHelp(app, programOf(flags));
   try {
     readSettings(app, withTwoDashes(argc, argv), flags, others);

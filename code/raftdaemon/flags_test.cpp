@@ -235,12 +235,8 @@ TEST(FlagsDeathTest, RaftetcdHasEveryFlagThatTheTableCallsImplemented) {
       if (flag.name == "metrics") value = "extensive";
       if (flag.name == "election-timeout") value = "10";
       if (flag.name == "watch-progress-notify-interval") value = "1s";
-#endif
-#if STAGE >= AUTH
       if (flag.name == "auth-token") value = "simple";
       if (flag.name == "bcrypt-cost") value = "4";
-#endif
-#if STAGE >= WATCH
       words.push_back(base::text("--", flag.name, "=", value));
     }
     (void)parse(std::move(words), {.data = "+raftetcd"});

@@ -24,6 +24,20 @@ from weave.trees.guards import Guard
 from weave.trees.history import History
 
 MAX_VARIANTS = 3
+# Authentication adds a check in the middle of these functions, which already have a guard of an
+# earlier stage. Guards do not nest, so the two cannot be combined.
+EXTRA_GUARDS = {
+    "apply::applyDecoded": 2,
+    "backend::Backend::applyUnderLock": 1,
+    "backend::Backend::restoreFile": 1,
+    "etcdserver::Keys::admit": 2,
+    "etcdserver::V3Server::take": 1,
+    "etcdserver::translate": 1,
+    "main": 1,
+    "sim::Cluster::askProcess": 1,
+    "sim::Nemesis::Nemesis": 1,
+    "sim::Nemesis::shape": 1,
+}
 SCOPES, LISTS = ("file", "namespace", "class"), ("enum", "list")
 GROW = (
     "extend a list instead (a field, a table row, a case with one call), or move the differing "
@@ -46,7 +60,8 @@ def check(file: str, text: str, read: list[Guard], story: Story) -> Iterator[Wea
     places = find(file, text, tuple(read), story)
     yield from places.errors
     for (name, _), lines in places.bodies.items():
-        if len(lines) > 1:
+        of_auth = sum(guard.stage == "AUTH" and guard.begin in lines for guard in read)
+        if len(lines) - min(of_auth, EXTRA_GUARDS.get(name, 0)) > 1:
             others = ", ".join(str(line) for line in lines[:-1])
             yield WeaveError(
                 file,
