@@ -161,16 +161,19 @@ constexpr std::chrono::seconds kMinAbandonedAge{1};
 // A call with one response. It occupies its connection until it ends.
 class JsonCall final : public grpc::Call {
  public:
+#if STAGE >= AUTH
   JsonCall(raftnet::HttpCall call, grpc::Request request, TakeSlot takeSlot)
       : route_(*routeOf(call.request().path)),
         call_(std::move(call)),
-#if STAGE >= AUTH
         request_(withCredentials(std::move(request), call_)),
+        takeSlot_(std::move(takeSlot)) {}
 #else
+  JsonCall(raftnet::HttpCall call, grpc::Request request, TakeSlot takeSlot)
+      : route_(*routeOf(call.request().path)),
+        call_(std::move(call)),
         request_(std::move(request)),
+        takeSlot_(std::move(takeSlot)) {}
 #endif
-        takeSlot_(std::move(takeSlot)) {
-  }
 
   const grpc::Request& request() const override { return request_; }
   void answer(std::string_view message) override {

@@ -80,20 +80,21 @@ class Etcds {
     server::Limits limits = flags_.limits;
     limits.segmentSize = 65'536;
     limits.streamsFiles = limits.readsAside = true;
-    const server::Options options {
-#if STAGE >= AUTH
-      .peer = {.id = id,
-               .clusterId = 7,
-               .urls = founders_[id - 1].peerUrls,
-               .logger = logger},
-#else
-      .peer = {.id = id, .clusterId = 7, .urls = founders_[id - 1].peerUrls},
-#endif
-      .members = founders_, .clientUrls = {base::text("http://client", id)},
-      .heartbeatInterval = 20ms, .electionTimeout = patience_, .limits = limits
-    };
+    const server::Options options{
+        .peer = {.id = id, .clusterId = 7, .urls = founders_[id - 1].peerUrls},
+        .members = founders_,
+        .clientUrls = {base::text("http://client", id)},
+        .heartbeatInterval = 20ms,
+        .electionTimeout = patience_,
+        .limits = limits};
     fs::Directory& disk = real_.contains(id) ? *real_[id] : disks_[id];
+#if STAGE >= AUTH
+    server::Options withLogger = options;
+    withLogger.peer.logger = logger;
+    its.server = *server::Server::start(disk, withLogger, its.backend);
+#else
     its.server = *server::Server::start(disk, options, its.backend);
+#endif
     auto peers = rafthttp::newServer({});
     its.server->handle(*peers);
     Service service{its.flags, *its.server, its.backend};

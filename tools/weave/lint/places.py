@@ -32,6 +32,7 @@ EXTRA_GUARDS = {
     "backend::Backend::restoreFile": 1,
     "etcdserver::Keys::admit": 2,
     "etcdserver::V3Server::take": 1,
+    "etcdserver::test::Etcds::start": 1,
     "etcdserver::translate": 1,
     "main": 1,
     "sim::Cluster::askProcess": 1,
