@@ -18,7 +18,7 @@ const stepAt = ({ step }) =>
     _("one etcd is replaced"),
     _("two etcds are replaced"),
     _("all etcds are replaced"),
-    _("a newer etcd has joined"),
+    _("a newer etcd is added"),
   ][step];
 
 export const controls = ({ at }) => ({
