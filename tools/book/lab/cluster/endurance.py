@@ -38,6 +38,7 @@ PROGRESS = ("--watch-progress-notify-interval", "100ms")
 MEMBERS, CLIENTS = 3, 4
 KEYS = [f"key{number}" for number in range(10)]
 ROUND = 25  # blows, and then what was said is judged
+REST = 0.5  # seconds
 HISTORIES = BUILD / "endure"
 PATIENCE = 30.0  # seconds until everybody must answer again
 
@@ -51,6 +52,7 @@ class System:
     opener: Opener = Door
     is_followed: bool = False  # it has watches and leases, and they are judged, too
     verify: Callable[[Sequence[Member], Counter[str]], None] | None = None  # after each round
+    rests: bool = False  # after every third fault, all members must serve before the next one
 
 
 @dataclass
@@ -137,6 +139,9 @@ class _Trial:
             with self._writing(number) as clients:
                 for _ in range(ROUND):
                     self._blow()
+                    if self.system.rests and self.report.blows % 3 == 0:
+                        self._settle()
+                        time.sleep(REST)
             self._settle()
             said = [line for client in clients for line in client.history]
             self._judge(said + self._last_reads(number))
@@ -276,7 +281,10 @@ def run_mixed(minutes: float, names: list[str], seed: int, version: str, count: 
     with terminal.Step("Building the programs") as step:
         judge = members.program("linearizable", step.at)
         ours = members.program("raftetcd", step.at)
-    system = System(ours, mix.members, etcds.CompactingDoor, is_followed=True, verify=mix.verify)
+    # Without rests, an etcd would often be killed again before it has rejoined the cluster.
+    system = System(
+        ours, mix.members, etcds.CompactingDoor, is_followed=True, verify=mix.verify, rests=True
+    )
     endure(system, judge, minutes, names, seed)
 
 

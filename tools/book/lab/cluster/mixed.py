@@ -16,6 +16,7 @@ import time
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass
+from functools import partial
 from pathlib import Path
 from typing import TypeVar
 
@@ -89,9 +90,13 @@ def run_etcdctl(etcdctl: Sequence[str], endpoints: Sequence[Member], *words: str
     return done.output
 
 
-def compare_hashes(etcdctl: Sequence[str], cluster: Sequence[Member], revision: int) -> None:
-    """Raises a Refusal unless all members have the same hash at `revision`. The caller must not
-    compact meanwhile. A member may still be applying an earlier compaction, hence the retries."""
+def compare_hashes(etcdctl: Sequence[str], user: Gateway, cluster: Sequence[Member]) -> int:
+    """Raises a Refusal unless all members have the same hash at a new revision, which it returns.
+
+    The revision is new because etcd has no hash for the revision of the last compaction. The caller
+    must not compact meanwhile. A member may still be applying a compaction, hence the retries."""
+    put = partial(user.call, cluster[0].client, "kv/put", {"key": encode("hashed")})
+    revision = int(retry("put a key", put)["header"]["revision"])
 
     def attempt() -> None:
         words = ("endpoint", "hashkv", "--rev", str(revision), "--write-out", "json")
@@ -101,6 +106,7 @@ def compare_hashes(etcdctl: Sequence[str], cluster: Sequence[Member], revision: 
             raise Failed(wrong[0])
 
     retry(f"get equal hashes at revision {revision}", attempt, 15)
+    return revision
 
 
 def require_no_alarm(etcdctl: Sequence[str], cluster: Sequence[Member]) -> None:

@@ -5,13 +5,12 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Sequence
 from dataclasses import dataclass
-from functools import partial
 from pathlib import Path
 
 from book.lab.cluster import etcds, mixed
-from book.lab.cluster.gateway import Gateway, encode
+from book.lab.cluster.gateway import Gateway
 from book.lab.cluster.members import Member, Place
-from book.lab.cluster.mixed import Program, retry
+from book.lab.cluster.mixed import Program
 
 PROGRESS = "--watch-progress-notify-interval"
 
@@ -33,9 +32,7 @@ class Mix:
 
     def verify(self, cluster: Sequence[Member], counts: Counter[str]) -> None:
         """Compares the hashes after a round, and counts which program leads."""
-        read = partial(Gateway().call, cluster[0].client, "kv/range", {"key": encode("ready")})
-        revision = int(retry("read the revision", read)["header"]["revision"])
-        mixed.compare_hashes([self.etcdctl], cluster, revision)
+        mixed.compare_hashes([self.etcdctl], Gateway(), cluster)
         mixed.require_no_alarm([self.etcdctl], cluster)
         counts["hash comparisons"] += 1
         statuses = [member.ask("/v3/maintenance/status", "POST", "{}") for member in cluster]

@@ -111,8 +111,8 @@ class Workload:
             require(invariants.wrong_counter(name, increments, stored.get(COUNTER)))
             require([] if HELD in stored else [f"{name} has lost the key of a renewed lease"])
         with self._compacting:
-            revision = self.cluster.await_ready(self.cluster.serving[0])
-            mixed.compare_hashes(self.cluster.etcdctl, self.cluster.serving, revision)
+            cluster = self.cluster
+            revision = mixed.compare_hashes(cluster.etcdctl, cluster.root, cluster.serving)
         retry("receive all events", partial(self._require_watched, revision))
         require(self.findings.wrong + invariants.watch_gaps(acknowledged, self.findings))
         mixed.require_no_alarm(self.cluster.etcdctl, self.cluster.serving)
