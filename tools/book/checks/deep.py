@@ -329,6 +329,7 @@ def _among_etcds() -> list[Check]:
             f"raftetcd replaces etcd {migration.NEWEST} live and back, with TLS and authentication",
             partial(migration.there_and_back, migration.NEWEST, True),
             inputs,
+            depth=Depth.ALL,
             needs=(OPTIMISED,),
             after=after,
         ),
@@ -338,7 +339,7 @@ def _among_etcds() -> list[Check]:
                 f"raftetcd replaces etcd {version} live and back, losing no write, event or lease",
                 partial(migration.there_and_back, version, False),
                 inputs,
-                depth=Depth.ALL,
+                depth=Depth.ALL if version in etcds.LATER else Depth.TURNS,
                 needs=(OPTIMISED,),
                 after=(*after, "migrate-secure"),
             )

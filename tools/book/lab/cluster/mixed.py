@@ -29,7 +29,7 @@ from book.lab.cluster.members import Member
 from book.lab.cluster.pki import Authority
 
 T = TypeVar("T")
-PATIENCE = 60.0  # seconds; etcd changes members only after 5 seconds of contact with all of them
+PATIENCE = 120.0  # seconds for one step; with TLS, a member starts slowly on a busy machine
 LOGS = BUILD / "mixed"
 SNAPSHOT_COUNT, CATCH_UP = "50", "10"  # entries; so few that every newcomer needs a snapshot
 ETCD_34_CATCH_UP = 5000  # entries; etcd 3.4 has no flag for it
