@@ -10,8 +10,13 @@ files_of(scenes diagrams/scenes/*.cpp)
 files_of(figures diagrams/figures/*.cpp)
 foreach(scene IN LISTS scenes figures)
   get_filename_component(name ${scene} NAME_WE)
-  add_executable(scene_${name} ${scene})
   file(READ ${scene} text)
+#if STAGE >= AUTH
+  if(text MATCHES "#include \"etcdserver/" AND NOT TARGET etcdserver)  # a library is missing
+    continue()
+  endif()
+#endif
+  add_executable(scene_${name} ${scene})
   if(text MATCHES "scenes::Known")
     target_link_libraries(scene_${name} PRIVATE scene)
     continue()

@@ -17,6 +17,7 @@ import * as plantedBug from "./figure_planted_bug.js";
 import * as searchRuns from "./figure_search_runs.js";
 import * as searchSteps from "./figure_search_steps.js";
 import * as slowWatchers from "./figure_slow_watchers.js";
+import * as tokenValidity from "./figure_token_validity.js";
 import * as traceSteps from "./figure_trace_steps.js";
 import * as walSectors from "./figure_wal_sectors.js";
 import { el, escape } from "./shapes.js";
@@ -34,6 +35,7 @@ export const FIGURES = {
   search_runs: searchRuns,
   search_steps: searchSteps,
   slow_watchers: slowWatchers,
+  token_validity: tokenValidity,
   trace_steps: traceSteps,
   wal_sectors: walSectors,
 };

@@ -24,6 +24,8 @@ FLAGS = re.compile(r"^\(\?([a-zA-Z]+)\)")
 SHARED = set("is")
 LINKED = (
     "database-file/the-same-store-on-lmdb",
+    "tokens/the-token-that-stayed",
+    "tokens/three-wrong-tokens",
     "joining-etcd/the-upgrade-that-never-ends",
     "simulation/check-liveness",  # the module sim links the whole server
     "simulation/three-blind-checkers",

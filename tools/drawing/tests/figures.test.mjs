@@ -63,6 +63,8 @@ const SENTENCES = [
   ["slow_watchers", { revision: 17, kept: 6 }, /B is synced.*C was cancelled because revision 6/],
   ["slow_watchers", { revision: 17, kept: 4 }, /B was cancelled because revision 10/],
   ["slow_watchers", { revision: 17, kept: 0 }, /whole history.*C is unsynced/],
+  ["token_validity", { change: 1 }, /simple token, a read gets “allowed”.*JWT.*store is old/],
+  ["token_validity", { change: 5 }, /“invalid auth token”.*JWT, a read gets “allowed”/],
   ["trace_steps", { run: 0, line: 31 }, /NoConflictAppendEntriesRequest and AppendEntriesAlready/],
   ["trace_steps", { run: 1, line: 34 }, /skips this line/],
   ["trace_steps", { run: 1, line: 39 }, /Rejected: .* no such message/],

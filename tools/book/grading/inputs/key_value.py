@@ -130,6 +130,25 @@ def which_resource_version(draft: Draft) -> None:
     )
 
 
+def whose_token_is_it(draft: Draft) -> None:
+    draft.shift(
+        draft.number(1, 99),
+        "table(<300>s, 2)",
+        "TTL of <300> seconds",
+        'use("b", <320>s)',
+        'use("a", <320>s)',
+        '"cat", <330>s)',
+        'use("a", <340>s)',
+        '"dan", <350>s)',
+        'use("c", <360>s)',
+        'use("d", <360>s)',
+        "At second <320>",
+        "at second <340>",
+    )
+    names = draft.pick(COLOURS, 4)
+    draft.replace({f'"{old}"': f'"{new}"' for old, new in zip(("ann", "bob", "cat", "dan"), names)})
+
+
 RECIPES = {
     "mvcc/what-did-it-say": what_did_it_say,
     "apply/then-or-else": then_or_else,
@@ -138,4 +157,5 @@ RECIPES = {
     "leases/when-does-it-end": when_does_it_end,
     "watch/who-hears-what": who_hears_what,
     "kubernetes/which-resource-version": which_resource_version,
+    "tokens/whose-token-is-it": whose_token_is_it,
 }
