@@ -70,6 +70,7 @@ SUBJECTS = {
     "locks": {"store", "leases", "watches"},
     "kubernetes": {"store", "leases", "watches"},
     "auth": {"apply", "file"},
+    "tokens": {"grpc", "workers"},
     "joining-etcd": {"transport", "snapshots", "leases"},
     "simulation": {"raft", "ready", "wal", "snapshots", "apply", "store", "file", "leases"},
     "every-order": {"propose", "raft"},
