@@ -65,7 +65,10 @@ export function sentence({ at, state }) {
   }));
   return inTurn(
     _("After the login, {change}.", { change: changeAt(at) }),
-    _("With the simple token, a read gets “{read}”, and an administrator’s call “{admin}”.", simple),
+    _(
+      "With the simple token, a read gets “{read}”, and an administrator’s call “{admin}”.",
+      simple,
+    ),
     _("With the JWT, a read gets “{read}”, and an administrator’s call “{admin}”.", jwt),
   );
 }
