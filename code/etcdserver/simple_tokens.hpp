@@ -43,9 +43,12 @@ class SimpleTokenTable {
  public:
   using Millis = std::chrono::milliseconds;  ///< A time on a clock that never goes back.
 
+  /// The default capacity of a table.
+  static constexpr std::size_t kMaxTokens = 100'000;
+
   /// A token expires when it has not been used for `ttl`. A full table drops the token
   /// that has been unused for longest.
-  explicit SimpleTokenTable(Millis ttl, std::size_t maxTokens = 100'000)
+  explicit SimpleTokenTable(Millis ttl, std::size_t maxTokens = kMaxTokens)
       : ttl_(ttl), maxTokens_(maxTokens) {}
   SimpleTokenTable(const SimpleTokenTable&) = delete;
 

@@ -5,8 +5,10 @@
 
 namespace raftdaemon {
 
-/// The last section of raftetcd's help. etcdserver/convert/options.cpp has the details.
-inline constexpr const char* kConvertHelp = R"(
+/// Returns the last section of raftetcd's help. etcdserver/convert/options.cpp has the
+/// details.
+inline const char* convertHelp() {
+  return R"(
 Converting the data directory of a stopped member:
   convert from-etcd SOURCE --data-dir DIRECTORY
       Create a directory for raftetcd from the directory of an etcd member.
@@ -14,5 +16,6 @@ Converting the data directory of a stopped member:
       Create a directory for etcd from the directory of a raftetcd member.
       For the details of both commands, run `convert --help`.
 )";
+}
 
 }  // namespace raftdaemon

@@ -210,7 +210,7 @@ void addHelp(CLI::App& app, Program program) {
     };
 #if STAGE >= JOIN_ETCD
     return helpText(program, parser->get_name(), defaultOf) +
-           (program == Program::Etcd ? kConvertHelp : "");
+           (program == Program::Etcd ? convertHelp() : "");
 #else
     return helpText(program, parser->get_name(), defaultOf);
 #endif
