@@ -9,4 +9,3 @@ namespace {
 using explore::kGrantedTtl;
 using explore::Thread;
 using Model = explore::LeaseModel<>;
-
