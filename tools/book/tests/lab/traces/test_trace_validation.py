@@ -1,6 +1,5 @@
 """Trace validation without Java or Go: reading traces, interpreting TLC, and pinning its jar."""
 
-import hashlib
 import json
 import re
 from pathlib import Path
@@ -11,6 +10,7 @@ from book.common import process
 from book.common.refusal import Refusal
 from book.cpp import planted
 from book.lab.traces import bugs, command, downloads, explanation, programs, tlc, trace
+from weave.digests import digest
 
 EVENT = {
     "name": "Commit",
@@ -144,7 +144,7 @@ def test_only_the_pinned_jar_is_used(monkeypatch, tmp_path, served):
     jar = tmp_path / "tlc.jar"
     jar.write_bytes(b"damaged")
     monkeypatch.setattr(downloads, "JAR", jar)
-    monkeypatch.setattr(downloads, "SHA256", hashlib.sha256(b"pinned").hexdigest())
+    monkeypatch.setattr(downloads, "SHA256", digest(b"pinned"))
     monkeypatch.setattr(downloads.shutil, "which", lambda name: name)
     monkeypatch.setattr(process, "run", maven)
     if served == b"pinned":
