@@ -26,8 +26,8 @@ Error Backend::checkLease(const auth::AuthInfo& info, std::int64_t id,
   return apply::checkLease(contents_.state, info, id, access);
 }
 
-// The event comes first. Otherwise a request could combine a token that the event is
-// about to invalidate with the new revision, and pass the check at apply.
+// The event comes first, so a thread that sees the new store also sees the event's effect
+// on the tokens.
 void Backend::publishAuth(std::shared_ptr<const auth::Store> store,
                           const std::optional<auth::Event>& event) {
   if (event && authHooks_.onEvent) authHooks_.onEvent(*event);

@@ -148,8 +148,8 @@ ClusterEntry clusterEntryIn(std::string_view data) {
   if (request->attributes) {
     // The detour through JSON replaces invalid UTF-8, which no snapshot could store.
     const auto& [name, clientUrls, isRaftetcd] = request->attributes->attributes;
-    const std::string json = attributesToJson(name, clientUrls, isRaftetcd);
-    return {.attributes = attributesInJson(request->attributes->id, json)};
+    const std::string text = attributesToJson(name, clientUrls, isRaftetcd);
+    return {.attributes = attributesInJson(request->attributes->id, text)};
   }
   if (request->downgrade) {
     if (!request->downgrade->isEnabled) return {.downgradeTarget = rafthttp::Version()};
