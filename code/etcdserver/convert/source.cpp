@@ -188,8 +188,9 @@ MaybeProblem readRaftetcd(const NamedDirectory& directory, Source& source,
                           std::uint64_t segmentSize) {
   const auto& [files, path] = directory;
   Result<fs::FilePtr> lock = files.open("lock");  // a copy may lack this file
-  if (lock) source.lock = *std::move(lock);
-  if (!lock && lock.error() != std::errc::no_such_file_or_directory) {
+  if (lock) {
+    source.lock = *std::move(lock);
+  } else if (lock.error() != std::errc::no_such_file_or_directory) {
     return unreadable(path, lock.error());
   }
   if (server::recordedLoss(files)) {
