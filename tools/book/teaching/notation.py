@@ -40,6 +40,7 @@ DIRECTIVES = {
     "drop=(A,B)": "discards the messages in flight to nodes A and B",
     "duplicate-msgs A": "makes a second copy of the messages in flight to node A",
     "type=MsgApp": "restricts the directive to messages of that type",
+    "nth=N": "restricts the directive to the Nth of the matching messages",
     "stabilize": "repeats process-ready and deliver-msgs until no work is left, for the listed "
     "nodes or else for all nodes. No time passes",
     "tick-heartbeat A": "advances only the clock of node A, by one heartbeat interval",

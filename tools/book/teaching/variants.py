@@ -13,7 +13,7 @@ Names = Mapping[str, str]  # from the number of a node, or of an entry, to its n
 
 COUNT = re.compile(r"^add-nodes (\d)", re.MULTILINE)
 DIRECTIVE = re.compile(r"[a-z]+(?:-[a-z]+)* \d")
-ALONE = re.compile(r"\b\d\b")
+ALONE = re.compile(r"(?<!nth=)\b\d\b")
 CHANGED = re.compile(r"(?<=\b[vlru])\d\b(?!=)")  # of members: v4 r2
 IN_BRACKETS = re.compile(r"\(.*?\)")
 # Only the first number behind these is a node's.
