@@ -14,6 +14,7 @@
 #include "csp/select.hpp"
 #include "csp/timer.hpp"
 #include "etcdserver/access.hpp"
+#include "etcdserver/checks.hpp"
 #include "etcdserver/etcd_differences.hpp"
 #include "etcdserver/inner_call.hpp"
 #include "etcdserver/methods.hpp"
@@ -44,6 +45,7 @@ Error checkPermissionsForEtcd(const Service& service,
                               const grpc::Credentials& credentials,
                               const pb::Request& request) {
   if (!std::holds_alternative<pb::TxnRequest>(request)) return {};
+  if (wayOf(request) != Way::ByTheLog) return {};  // checkRead() decides about a read
   const auto store = service.backend.authStore();
   if (!store->isEnabled()) return {};
   const server::Versions versions = service.server.versions();

@@ -4,6 +4,7 @@
 #include <gmock/gmock.h>
 
 #include "etcdserver/members_test.hpp"
+#include "etcdserver/users_test.hpp"
 #include "etcdserverpb/cluster.hpp"
 #include "server/fake_peer_test.hpp"
 
@@ -91,6 +92,40 @@ TEST_F(AmongEtcds, AWriteThatAnEtcdAdmittedRaisesTheAlarm) {
   EXPECT_TRUE(eventually([&] {
     return etcds_.store(1).summary().alarms.contains({1, pb::AlarmType::NoSpace});
   }));
+}
+
+// Without the mark, a member that restarts while the witness is down takes it for an
+// etcd.
+TEST_F(AmongEtcds, APeerThatIsNoEtcdIsMarkedInTheLog) {
+  const server::test::FakePeer witness("3.6.0", [](httplib::Server& routes) {
+    routes.Get("/members", [](const auto&, httplib::Response& response) {
+      response.set_header(server::kTermHeader, "1");
+      response.set_content("[]", "application/json");
+    });
+  });
+  server::Server& member = etcds_.server(1);
+  const server::MemberInfo info{
+      .id = 9, .peerUrls = {witness.url()}, .clientUrls = {"http://witness"}};
+  ASSERT_FALSE(
+      member.changeMembers({}, raftpb::ConfChangeType::ConfChangeAddLearnerNode, info));
+  EXPECT_TRUE(eventually([&] { return member.versions().peers.at(0).isRaftetcd; }));
+  EXPECT_EQ(member.members().at(1).clientUrls, info.clientUrls);
+}
+
+// A large read decodes its request again, after its token may have expired.
+TEST(PermissionsBesideEtcd, OnlyATransactionThatWritesIsCheckedEarly) {
+  const server::test::FakePeer etcd("3.6.17");
+  const raftdaemon::Flags flags = withCheapHashes({.limits = {.isEtcdMember = true}});
+  Secured etcds(1, flags);
+  ASSERT_FALSE(
+      etcds.server(1).changeMembers({}, raftpb::ConfChangeType::ConfChangeAddLearnerNode,
+                                    {.id = 9, .peerUrls = {etcd.url()}}));
+  ASSERT_TRUE(eventually([&] { return !etcds.server(1).versions().etcds().empty(); }));
+  const Service service{flags, etcds.server(1), etcds.store(1)};
+  const grpc::Credentials expired{.token = "expired.1"};
+  const pb::TxnRequest read = txnOf({}, {{pb::RangeRequest{.key = "k"}}});
+  EXPECT_FALSE(checkPermissionsForEtcd(service, expired, read));
+  EXPECT_TRUE(checkPermissionsForEtcd(service, expired, txnOf({}, {{putOf("k", "1")}})));
 }
 
 }  // namespace

@@ -179,6 +179,8 @@ void Server::publish() {
         csp::withTimeout(until_.context, options_.electionTimeout);
     if (linearizableReadNotify(soon)) continue;  // there is no leader yet
 #if STAGE >= JOIN_ETCD
+    // A witness counts as an etcd until it has responded, but needs the old form.
+    if (publishesOnlyForEtcd()) askPeerVersions(Survey::Unsettled);
     if (publishesOnlyForEtcd()) return;
 #endif
     for (MemberInfo member : cluster_.members()) {

@@ -11,6 +11,21 @@ namespace {
 
 constexpr const char* kDowngradePath = "/downgrade/enabled";
 
+bool isNoEtcd(const std::optional<PeerVersion>& reported) {
+  return reported && (reported->program == PeerProgram::Raftetcd ||
+                      reported->program == PeerProgram::Witness);
+}
+
+// Returns a started peer whose attributes lack the mark although it is no etcd. A witness
+// never publishes the mark, and the snapshot of an etcd omits the marks of all members.
+std::optional<raft::NodeId> unmarkedPeer(const Versions& known) {
+  if (known.cluster < kOldestEtcd || known.hasFirstRelease()) return std::nullopt;
+  for (const KnownPeer& peer : known.peers) {
+    if (peer.hasStarted && !peer.isRaftetcd && isNoEtcd(peer.reported)) return peer.id;
+  }
+  return std::nullopt;
+}
+
 }  // namespace
 
 // etcd takes only the peer URLs and the learner flag from a ConfChangeUpdateNode. Before
@@ -37,9 +52,27 @@ void Server::publishForEtcd(std::uint64_t request) {
                                   options_.clientUrls, true};
     return own == recorded ? std::nullopt : std::optional(own);
   };
-  if (!missingAttributes() || !catchUpBriefly()) return;
+  if (!missingAttributes() && !unmarkedPeer(versions())) return;
+  if (!catchUpBriefly()) return;
   if (const auto own = missingAttributes()) {
     proposeOwnEntry(attributesEntry(*own, cluster_.version(), request));
+    return;
+  }
+  // The peer is asked again, because an etcd may have taken over its ID.
+  const auto unmarked = unmarkedPeer(versions());
+  for (const MemberInfo& peer : cluster_.members()) {
+    if (peer.id != unmarked) continue;
+    const auto reported = askPeerVersion(peer, options_.peer.tls);
+    if (isNoEtcd(reported)) {
+      const PublishedAttributes marked{peer.id, peer.name, peer.clientUrls, true};
+      proposeOwnEntry(attributesEntry(marked, cluster_.version(), request));
+    }
+    const csp::MutexLock lock(versionsLock_);
+    if (reported) {
+      peerVersions_[peer.id] = *reported;
+    } else {
+      peerVersions_.erase(peer.id);  // the next survey asks this peer again
+    }
   }
 }
 
