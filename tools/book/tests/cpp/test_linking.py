@@ -109,7 +109,7 @@ def test_the_cluster_programs_and_the_page_skip_unused_modules(tmp_path: Path) -
     assert cmake.configure(stage_tree(), tmp_path / "b", precompiled=False, page=bridge).ok
     assert linked_modules(tmp_path / "b", "page") == {"base", "raftpb", "raft", "rafttest"}
     assert not linked_modules(tmp_path / "b", "raftetcd") & {"sim", "rafttest"}
-    assert not linked_modules(tmp_path / "b", "raftkv") & {"sim", "rafttest", "backend", "mvcc"}
+    assert not linked_modules(tmp_path / "b", "raftkv") & {"sim", "rafttest", "backend", "apply"}
 
 
 @pytest.mark.parametrize(
