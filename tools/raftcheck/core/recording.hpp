@@ -1,0 +1,80 @@
+// Everything that happened in one run, from which the story and the trace are written.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "raftcheck/core/failure.hpp"
+
+namespace raftcheck {
+
+/// A node's report of its state.
+struct State {
+  enum class Role { Follower, Candidate, Leader };
+
+  Role role = Role::Follower;
+  std::int64_t term = 0;
+  std::vector<std::int64_t> log = {};  ///< The term of each entry.
+  std::int64_t commit = 0;
+
+  bool operator==(const State&) const = default;
+};
+
+/// A message as a recording shows it.
+struct RecordedMessage {
+  int id = -1;  ///< Identifies a message between nodes; -1 for all others.
+  std::string from = {};
+  std::string to = {};
+  std::string type = {};
+  std::string body = {};  ///< JSON.
+  int call = -1;          ///< For a request or reply, an index into `Recording::calls`.
+};
+
+/// One input to one node, and its effects.
+struct RecordedStep {
+  int event = 0;  ///< Counts events; all ticks of a timeout share one number.
+  int node = 0;
+  Millis time = 0;
+  RecordedMessage received = {};
+  std::string input = {};                 ///< The exact line.
+  std::vector<std::string> output = {};   ///< The exact lines, even those after a crash.
+  std::vector<RecordedMessage> sent = {};  ///< Only those before a crash.
+  std::vector<std::string> synced = {};   ///< The keys that became durable.
+  std::vector<std::string> lost = {};     ///< The unsynced keys that a crash discarded.
+  std::string printed = {};
+  std::optional<State> state = {};
+  std::optional<Millis> wake = {};
+  bool isRestart = false;
+  bool crashesBefore = false;  ///< The node was running until this restart.
+  bool crashes = false;        ///< The node crashed before `done`.
+};
+
+/// A request and its result, as the client observed them.
+struct Call {
+  enum class Result { None, Ok, NoSuchKey, Mismatch };
+
+  int client = 0;
+  std::int64_t msgId = 0;
+  Request request = {};
+  Result result = Result::None;
+  std::int64_t value = 0;  ///< The value that a read returned.
+  int copies = 0;          ///< How often the request was delivered.
+  int refusals = 0;        ///< How often error 11 was returned.
+  std::uint64_t start = 0;  ///< The step that delivered the first copy, from 0.
+  std::uint64_t end = 0;    ///< The step that gave the result.
+};
+
+/// A replayed run.
+struct Recording {
+  Plan plan = {};
+  Schedule schedule = {};
+  std::vector<RecordedStep> steps = {};
+  /// The first step of the schedule's ending, if the run reached one.
+  std::optional<std::size_t> endingStep = {};
+  std::vector<Call> calls = {};
+  std::optional<Failure> failure = {};
+};
+
+}  // namespace raftcheck
