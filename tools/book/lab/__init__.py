@@ -12,4 +12,5 @@ LAYERS = {
     "cluster": "real members on this machine: fault injection, upgrades and a status page",
     "api": "raftetcd compared with real etcd servers: requests, commands, files and test suites",
     "kubernetes": "a real Kubernetes control plane on raftetcd: run, recorded and tested",
+    "differential": "generated requests in a cluster of etcd and raftetcd, and their shrinking",
 }

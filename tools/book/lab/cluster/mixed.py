@@ -187,7 +187,7 @@ class Cluster:
     def stop(self, member: Member) -> None:
         member.send(signal.SIGTERM)
         if exit_status(member) not in (0, -signal.SIGTERM):
-            raise Refusal(f"{self.describe(member)} did not stop cleanly: {_last_line(member)}")
+            raise Refusal(f"{self.describe(member)} did not stop cleanly: {last_line(member)}")
         member.wait()
 
     def ctl(self, *words: str, at: Sequence[Member] = ()) -> str:
@@ -196,7 +196,7 @@ class Cluster:
 
     def status(self, member: Member) -> Json:
         if not member.is_up:
-            raise Refusal(f"{self.describe(member)} has exited: {_last_line(member)}")
+            raise Refusal(f"{self.describe(member)} has exited: {last_line(member)}")
         return self.root.call(member.client, "maintenance/status", {})
 
     def leader(self) -> Member:
@@ -285,7 +285,7 @@ def log_of(member: Member) -> str:
     return member.log.read_text(encoding="utf-8", errors="replace")
 
 
-def _last_line(member: Member) -> str:
+def last_line(member: Member) -> str:
     """Prefers the first line of a Go panic to the end of its stack trace."""
     lines = log_of(member).splitlines()
     fatal = [line for line in lines if re.search(r'^panic|"level":"(panic|fatal)"', line)]

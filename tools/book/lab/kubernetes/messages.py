@@ -39,6 +39,9 @@ class Fields:
     def raw(self, field: int) -> bytes:
         return self._strings[field][-1] if self.has(field) else b""
 
+    def all_raw(self, field: int) -> list[bytes]:
+        return self._strings[field]
+
     def text(self, field: int) -> str:
         return self.raw(field).decode(errors="replace").replace("\0", "\\0")
 

@@ -1,0 +1,303 @@
+"""A temporary cluster of one raftetcd and two etcds, which carries out the steps of an episode."""
+
+from __future__ import annotations
+
+import re
+import signal
+import socket
+import tempfile
+import time
+import urllib.request
+from collections.abc import Callable, Iterator
+from contextlib import ExitStack, contextmanager, suppress
+from dataclasses import dataclass
+from functools import partial
+from pathlib import Path
+from typing import TypeVar
+
+from book.lab.cluster import members, mixed
+from book.lab.cluster.gateway import NETWORK_ERRORS
+from book.lab.cluster.members import Member
+from book.lab.cluster.mixed import Program
+from book.lab.differential import states
+from book.lab.differential.client import TIMEOUT, Client, Reply
+from book.lab.differential.episodes import (
+    ABSENT,
+    ADMIN,
+    FOUNDERS,
+    JOIN,
+    NEWCOMER,
+    PEER_URL,
+    RESTART,
+    Episode,
+    Step,
+    name_of,
+)
+from book.lab.differential.protocol import Request
+from book.lab.differential.states import State
+
+T = TypeVar("T")
+ADMIN_PASSWORD = "admin-password"
+LOCK_TIMEOUT = 0.5  # seconds; a call for a lock that is taken would wait forever
+COMMON_FLAGS = (
+    "--bcrypt-cost=4",
+    "--election-timeout=2000",
+    "--strict-reconfig-check=false",  # its result depends on how long the peers have been connected
+    "--unsafe-no-fsync",  # a killed process loses nothing that it has written
+)
+COMPARISON_FLAG = "--peer-comparison-interval"
+CHANGES_TOKENS = ("AuthEnable", "AuthDisable", "UserAdd", "UserDelete", "UserChangePassword")
+
+
+class Exited(Exception):
+    """The process of a member has ended."""
+
+    def __init__(self, member: Member) -> None:
+        super().__init__(f"{member.name} has exited: {mixed.last_line(member)}")
+        self.name = member.name
+
+
+class Stalled(Exception):
+    """All members run, but the cluster did not respond in time. That is not a difference."""
+
+
+@dataclass(frozen=True)
+class Programs:
+    """The member called raftetcd runs `ours`, which is an etcd too in a control run."""
+
+    ours: Program
+    etcd: Program
+    compares: bool = False  # whether `ours` has COMPARISON_FLAG
+
+
+class Cluster:
+    """Every method may raise Exited or Stalled."""
+
+    def __init__(self, programs: Programs, episode: Episode, folder: Path, stack: ExitStack):
+        self._programs, self._episode, self._folder, self._stack = programs, episode, folder, stack
+        self._places = members.free_places(NEWCOMER + 1)
+        self._peer_urls = [place.peer for place in self._places]
+        for _ in ABSENT:  # these ports refuse connections, and no other program can take them
+            reserved = stack.enter_context(socket.socket())
+            reserved.bind(("127.0.0.1", 0))
+            self._peer_urls.append(f"http://127.0.0.1:{reserved.getsockname()[1]}")
+        self.members: dict[int, Member] = {}
+        self._clients: dict[int, Client] = {}
+        self._passwords = {ADMIN: ADMIN_PASSWORD}
+        self._ids: dict[int, int] = {}
+        self._current: int | None = None  # a member that has applied all earlier steps
+
+    def start(self) -> None:
+        for number in FOUNDERS:
+            self._start(number, number, "new")
+        for number in FOUNDERS:
+            self._ids[number] = self._insist(number, "Status").fields.child(1).number(2)
+        for member in self.members.values():
+            self.until(f"{member.name} has the cluster version", partial(self._has_version, member))
+        self._insist(0, "UserAdd", {"name": ADMIN, "password": ADMIN_PASSWORD})
+        self.until("the episode's leader leads", partial(self._leads, self._episode.leader))
+
+    def perform(self, step: Step) -> Reply:
+        """Sends the step to a member that has applied the earlier steps, so that a replay of the
+        episode has the same result."""
+        self.require_running()
+        if step.method in (RESTART, JOIN):
+            self._current = None
+            return (self._restart if step.method == RESTART else self._join)(step.member)
+        if step.method == "AuthEnable":  # an earlier step may have deleted the role
+            self._insist(step.member, "UserGrantRole", {"name": ADMIN, "role": "root"})
+        if step.member != self._current:
+            self._catch_up(step.member)
+        timeout = LOCK_TIMEOUT if step.method in ("Lock", "Campaign") else TIMEOUT
+        request = self._resolve(step.request)
+        reply = self._clients[step.member].call(step.user, step.method, request, timeout)
+        self._current = None if reply.is_unanswered or "member" in request else step.member
+        self._note(step, reply)
+        return reply
+
+    def observe(self) -> dict[str, State]:
+        """Returns the state of each member, by its name."""
+        self._forget_tokens_of(ADMIN, only_rejected=True)
+        found = states.settled(lambda: {m.name: self._state(n) for n, m in self.members.items()}, 20)
+        self.require_running()
+        if found is None:
+            raise Stalled("the members' state keeps changing")
+        return found
+
+    def logins(self, request: Request) -> dict[str, State]:
+        """Tries a login on each member, and returns the results of those that checked it."""
+        replies = {m.name: self._insist(n, "Authenticate", request) for n, m in self.members.items()}
+        return {
+            name: {"the login": "failed" if reply.error else "succeeded"}
+            for name, reply in replies.items()
+            if not reply.error or "authentication failed" in reply.error
+        }
+
+    def metric(self, member: int, pattern: str) -> list[float]:
+        """Returns the values of the samples whose name and labels match."""
+
+        def read() -> str:
+            with suppress(*NETWORK_ERRORS):
+                url = f"{self.members[member].client}/metrics"
+                with urllib.request.urlopen(url, timeout=TIMEOUT) as response:
+                    return str(response.read().decode())
+            return ""
+
+        text = self.until("the metrics can be read", read)
+        return [float(value) for value in re.findall(rf"^{pattern}\S* (\S+)$", text, re.MULTILINE)]
+
+    def require_running(self) -> None:
+        for member in self.members.values():
+            if not member.is_up:
+                raise Exited(member)
+
+    def until(self, what: str, attempt: Callable[[], T | None]) -> T:
+        """Repeats `attempt` until its result is true."""
+        end = time.monotonic() + mixed.PATIENCE
+        while not (result := attempt()):
+            self.require_running()
+            if time.monotonic() > end:
+                raise Stalled(f"waited {mixed.PATIENCE:.0f} seconds until {what}")
+            time.sleep(0.1)
+        return result
+
+    def _insist(self, member: int, method: str, request: Request | None = None) -> Reply:
+        """Repeats a call of the administrator until the member accepts or rejects it."""
+
+        def attempt() -> Reply | None:
+            reply = self._clients[member].call(ADMIN, method, request or {})
+            return None if reply.is_unanswered else reply
+
+        return self.until(f"{self.members[member].name} responds to {method}", attempt)
+
+    def _catch_up(self, member: int) -> None:
+        self._insist(member, "Range", {"key": "a", "count_only": True})
+
+    def _state(self, member: int) -> State:
+        """The linearizable read comes first, so that the member has applied all steps."""
+        keys = self._insist(member, "Range", {"key": "\0", "range_end": "\0"})
+        listed, backup = (self._insist(member, method) for method in ("MemberList", "Snapshot"))
+        if error := keys.error or listed.error or backup.error:
+            return {"error while reading the state": error}
+        compares_hashes = self._programs.etcd.etcd != "3.4"  # where each member draws its own salt
+        state = states.of_keys(keys.fields) | states.of_members(listed.fields)
+        return state | states.of_backup(backup.messages, compares_hashes)
+
+    def _resolve(self, request: Request) -> Request:
+        """Replaces the numbers of members with their IDs and URLs."""
+        request = dict(request)
+        if "member" in request:
+            request["member"] = self._ids.get(request["member"], request["member"])
+        for number, url in enumerate(self._peer_urls if "peerURLs" in request else ()):
+            mark = PEER_URL.format(number)
+            request["peerURLs"] = [each.replace(mark, url) for each in request["peerURLs"]]
+        return request
+
+    def _note(self, step: Step, reply: Reply) -> None:
+        """Remembers the passwords and IDs that later steps need."""
+        if step.method in CHANGES_TOKENS and (not reply.error or reply.is_unanswered):
+            self._forget_tokens_of(step.request.get("name"))
+        if reply.error:
+            return
+        if step.method in ("UserAdd", "UserChangePassword"):
+            self._passwords[step.request.get("name", "")] = step.request.get("password", "")
+        for number in ABSENT if step.method == "MemberAdd" else ():
+            if PEER_URL.format(number) in "".join(step.request.get("peerURLs", ())):
+                self._ids[number] = reply.fields.child(2).number(1)
+
+    def _forget_tokens_of(self, user: str | None, only_rejected: bool = False) -> None:
+        """Without a user, forgets all tokens."""
+        for client in self._clients.values():
+            for name in list(client.tokens) if user is None else [user]:
+                if not (only_rejected and client.tokens.get(name)):
+                    client.tokens.pop(name, None)
+
+    def _has_version(self, member: Member) -> bool:
+        version = (member.ask("/version") or {}).get("etcdcluster", "")
+        return bool(version.startswith(f"{self._programs.etcd.etcd}."))
+
+    def _leads(self, member: int) -> bool:
+        leader = self._insist(member, "Status").fields.number(4)
+        for number in FOUNDERS:
+            if number != member and self._ids[number] == leader:
+                self._insist(number, "MoveLeader", {"member": self._ids[member]})
+        return leader == self._ids[member]
+
+    def _restart(self, member: int) -> Reply:
+        self._catch_up(member)
+        self.require_running()
+        self.members[member].end(signal.SIGKILL)
+        self.members[member].start()
+        self._catch_up(member)
+        return Reply()
+
+    def _join(self, like: int) -> Reply:
+        self._catch_up(like)
+        if len(self._insist(like, "MemberList").fields.children(2)) != len(FOUNDERS):
+            return Reply(error="skipped: the cluster has other members than its founders")
+        learner = {"peerURLs": [self._peer_urls[NEWCOMER]], "isLearner": True}
+        added = self._insist(like, "MemberAdd", learner)
+        if added.error:
+            raise Stalled(f"could not add a learner: {added.error}")
+        for number in FOUNDERS:  # the newcomer may ask any of them for the list of members
+            self._catch_up(number)
+        self._start(NEWCOMER, like, "existing")
+        promotion = {"member": added.fields.child(2).number(1)}
+
+        def is_promoted() -> bool:  # with authentication, an older etcd must itself be the leader
+            replies = (self._insist(each, "MemberPromote", promotion) for each in FOUNDERS)
+            return any(not r.error or r.error.endswith("a learner member") for r in replies)
+
+        self.until("the learner is promoted", is_promoted)
+        self._catch_up(NEWCOMER)
+        return Reply()
+
+    def _start(self, number: int, like: int, state: str) -> None:
+        """Starts a member with the program of the founder `like`."""
+        program = self._programs.etcd if like else self._programs.ours
+        names = [*map(name_of, FOUNDERS), f"{name_of(like)}-newcomer"][: max(3, number + 1)]
+        peers = ",".join(f"{name}={url}" for name, url in zip(names, self._peer_urls))
+        name, place = names[number], self._places[number]
+        command: list[str | Path] = [
+            program.path,
+            *("--name", name, "--data-dir", self._folder / name),
+            *("--listen-client-urls", place.client, "--advertise-client-urls", place.client),
+            *("--listen-peer-urls", place.peer, "--initial-advertise-peer-urls", place.peer),
+            *("--initial-cluster", peers, "--initial-cluster-state", state),
+            *("--initial-cluster-token", self._folder.name),
+            *self._flags(program),
+        ]
+        member = self.members[number] = Member(
+            name, self._folder / name, place.client, place.peer, command
+        )
+        self._clients[number] = Client(place.client, self._passwords)
+        self._stack.callback(self._clients[number].close)
+        self._stack.callback(member.end, signal.SIGKILL)
+        member.start()
+
+    def _flags(self, program: Program) -> list[str]:
+        flags = dict(self._episode.flags)
+        if self._programs.etcd.etcd in ("3.4", "3.5"):
+            flags.pop("max-learners", None)
+        if "auth-token" in flags:
+            key = self._folder / "jwt.key"
+            if not key.exists():
+                key.write_text(self._folder.name * 2, encoding="utf-8")
+            flags["auth-token"] = f"jwt,sign-method=HS256,priv-key={key}"
+        if program.etcd:
+            flags["logger"] = "zap"
+        elif self._programs.compares:
+            flags[COMPARISON_FLAG.lstrip("-")] = "500ms"
+        return [*COMMON_FLAGS, *(f"--{name}={value}" for name, value in flags.items())]
+
+
+@contextmanager
+def temporary(programs: Programs, episode: Episode, logs: dict[str, str]) -> Iterator[Cluster]:
+    """Yields a cluster that has not started. In the end, stores the members' logs in `logs`."""
+    with ExitStack() as stack:
+        folder = Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="book-differential-")))
+        cluster = Cluster(programs, episode, folder, stack)
+        try:
+            yield cluster
+        finally:
+            logs |= {member.name: mixed.log_of(member) for member in cluster.members.values()}

@@ -1,0 +1,162 @@
+"""Plays an episode, finds the first step after which the members differ, and judges that step.
+
+A difference is a failure unless it is an etcd's own bug. No list of requests decides that; the
+rules are in `_excuse`, and none of them applies to a step that was sent to raftetcd.
+"""
+
+from __future__ import annotations
+
+import re
+from dataclasses import dataclass, field, replace
+
+from book.lab.cluster import mixed
+from book.lab.differential import cluster as clusters
+from book.lab.differential import states
+from book.lab.differential.client import Reply
+from book.lab.differential.cluster import Cluster, Exited, Programs, Stalled
+from book.lab.differential.episodes import ETCDS, JOIN, RAFTETCD, RESTART, Episode, Step, name_of
+from book.lab.differential.states import State
+
+STEPS_PER_COMPARISON = 40
+WARNING = "upgrade to"  # in raftetcd's warnings about the release of an etcd
+GUARDED = re.compile(r"^PERMISSION_DENIED|user name is empty|could diverge|invalid auth management")
+MISMATCH = "raftkv_peer_data_mismatch"
+COMPARISONS = r'raftkv_peer_comparisons_total\{\S*result="(?:equal|different)"'
+
+
+@dataclass(frozen=True)
+class Finding:
+    kind: str  # a shrunk episode must have a finding of the same kind
+    details: str
+    excuse: str = ""  # why the finding is not a failure
+
+
+@dataclass
+class Result:
+    replies: list[Reply] = field(default_factory=list)  # one for each step that was played
+    equal_steps: int = 0  # the members were last found equal after this many steps
+    finding: Finding | None = None
+    stall: str = ""  # if the episode ended without a result, the reason
+    logs: dict[str, str] = field(default_factory=dict)
+
+    @property
+    def is_located(self) -> bool:
+        """Whether the last step that was played is known to have caused the finding."""
+        return len(self.replies) == self.equal_steps + 1
+
+    @property
+    def is_failure(self) -> bool:
+        return bool(self.finding and not self.finding.excuse)
+
+
+def examine(programs: Programs, episode: Episode) -> Result:
+    """Compares the members only now and then. After a finding, plays the episode again and compares
+    them after each of the steps that may be the cause."""
+    result = play(programs, episode, len(episode.steps))
+    if not result.finding or result.is_located:
+        return result
+    played = replace(episode, steps=episode.steps[: len(result.replies)])
+    again = play(programs, played, result.equal_steps)
+    return again if again.finding or again.stall else result
+
+
+def play(programs: Programs, episode: Episode, careful_from: int) -> Result:
+    """Compares the members before and after every step from the index `careful_from` on."""
+    result = Result()
+    with clusters.temporary(programs, episode, result.logs) as cluster:
+        try:
+            cluster.start()
+            _play_steps(cluster, programs, episode, careful_from, result)
+        except Stalled as stall:
+            result.stall = str(stall)
+        except Exited as exited:
+            program = "raftetcd" if exited.name.startswith("raftetcd") else "an etcd"
+            result.finding = Finding(f"{program} exits", str(exited))
+    if result.finding and result.finding.kind == "an etcd exits" and result.is_located:
+        return _with_control_run(programs, episode, result)
+    return result
+
+
+def _play_steps(
+    cluster: Cluster, programs: Programs, episode: Episode, careful_from: int, result: Result
+) -> None:
+    for count, step in enumerate(episode.steps, 1):
+        cluster.require_running()
+        result.replies.append(Reply(error="no response"))
+        result.replies[-1] = cluster.perform(step)
+        if count >= careful_from or count % STEPS_PER_COMPARISON == 0:
+            observed = cluster.observe()
+            if table := states.differences(observed):
+                result.finding = Finding(_kind(observed), states.describe(table))
+                if result.is_located:
+                    result.finding = _judged(cluster, programs, step, observed, result.finding)
+                return
+        if step.method == "Authenticate" and (
+            table := states.differences(cluster.logins(step.request))
+        ):
+            result.finding = Finding("a password is checked differently", states.describe(table))
+            return
+        if count >= careful_from or count % STEPS_PER_COMPARISON == 0:
+            result.equal_steps = count
+    if programs.compares and any(cluster.metric(RAFTETCD, MISMATCH)):
+        result.finding = Finding("raftetcd reports a mismatch between equal members", MISMATCH)
+
+
+def _kind(observed: dict[str, State]) -> str:
+    return "the keys differ" if _keys_differ(observed) else "the state differs outside the keys"
+
+
+def _keys_differ(observed: dict[str, State]) -> bool:
+    """Whether the members have different revisions or keys, which raftetcd can detect."""
+    readable = {name: state for name, state in observed.items() if "revision" in state}
+    return any(item.startswith(("revision", "key ")) for item in states.differences(readable))
+
+
+def _judged(
+    cluster: Cluster, programs: Programs, step: Step, observed: dict[str, State], finding: Finding
+) -> Finding:
+    excuse = _excuse(cluster, step, observed)
+    if not excuse:
+        return finding
+    if _keys_differ(observed) and not (programs.compares and _is_reported(cluster)):
+        return Finding("raftetcd does not report that the keys differ", finding.details)
+    return replace(finding, excuse=excuse)
+
+
+def _excuse(cluster: Cluster, step: Step, observed: dict[str, State]) -> str:
+    if step.member == RAFTETCD or step.method in (RESTART, JOIN):
+        return ""
+    if states.differences({name: observed[name] for name in map(name_of, ETCDS)}):
+        return "the etcds differ from each other after a request to an etcd"
+    has_warned = WARNING in mixed.log_of(cluster.members[RAFTETCD])
+    if has_warned and GUARDED.search(cluster.perform(replace(step, member=RAFTETCD)).error):
+        return "an older etcd accepts a request that raftetcd rejects"
+    return ""
+
+
+def _is_reported(cluster: Cluster) -> bool:
+    """Counts raftetcd's comparisons instead of seconds. One comparison with each peer may have
+    begun before the difference, and raftetcd may repeat a comparison before it reports."""
+    enough = sum(cluster.metric(RAFTETCD, COMPARISONS)) + 4 * len(cluster.members)
+
+    def is_decided() -> bool:
+        has_compared = sum(cluster.metric(RAFTETCD, COMPARISONS)) >= enough
+        return has_compared or any(cluster.metric(RAFTETCD, MISMATCH))
+
+    cluster.until("raftetcd has compared itself with its peers", is_decided)
+    return any(cluster.metric(RAFTETCD, MISMATCH))
+
+
+def _with_control_run(programs: Programs, episode: Episode, result: Result) -> Result:
+    """Excuses the exit of an etcd if the same request to an etcd also ends one without raftetcd."""
+    steps = episode.steps[: len(result.replies)]
+    if programs.ours.etcd or steps[-1].member == RAFTETCD:
+        return result
+    only_etcds = Programs(programs.etcd, programs.etcd)
+    control = play(only_etcds, replace(episode, steps=steps), result.equal_steps)
+    assert result.finding
+    if control.stall:
+        return replace(result, finding=None, stall=control.stall)
+    if control.finding and control.finding.kind.endswith("exits") and control.is_located:
+        result.finding = replace(result.finding, excuse="an etcd also exits in a cluster of etcds")
+    return result
