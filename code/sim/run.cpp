@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "sim/nemesis.hpp"
+#include "sim/shrink.hpp"
 
 namespace sim {
 namespace {
@@ -105,22 +106,7 @@ Outcome replay(const Shape& shape, const std::vector<Op>& ops, bool recovers,
 
 std::vector<Op> shrink(std::vector<Op> ops,
                        const std::function<bool(const std::vector<Op>&)>& fails) {
-  for (std::size_t size = std::max<std::size_t>(ops.size() / 2, 1); size > 0;) {
-    bool shorter = false;
-    for (std::size_t at = 0; at < ops.size();) {
-      std::vector<Op> rest(ops.begin(), ops.begin() + static_cast<std::ptrdiff_t>(at));
-      const std::size_t behind = std::min(at + size, ops.size());
-      rest.insert(rest.end(), ops.begin() + static_cast<std::ptrdiff_t>(behind),
-                  ops.end());
-      if (fails(rest)) {
-        ops = std::move(rest);
-        shorter = true;
-      } else {
-        at += size;
-      }
-    }
-    if (!shorter || size > 1) size /= 2;
-  }
+  ops = deleteChunks(std::move(ops), fails);
   for (Op& op : ops) {
     if (op.what != What::Crash || op.number == 0) continue;
     const std::uint64_t chance = std::exchange(op.number, 0);
