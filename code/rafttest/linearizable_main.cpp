@@ -1,15 +1,21 @@
 // linearizable: checks a recorded history of client operations.
 //
-//   linearizable FILE    prints "linearizable", or a violating key with exit status 1
+//   linearizable FILE...    prints "linearizable" for each file, or a violating key with
+//                           exit status 1
 //
-// Each line of FILE is one operation: the request time, the response time or -, put or
-// get, the key, and the value or -.
+// Each line of FILE is one operation: the request time, the response time or -, the kind,
+// the key, and the value or -. The kind `cas` has the expected value before the new one,
+// and `failed-cas`, which found another value, has only the expected value.
 //
 //   17 29 put colour blue
 //   21 35 get colour -
+//   30 41 cas colour blue red
+//   42 47 failed-cas colour blue
+#include <algorithm>
 #include <cstdio>
 #include <fstream>
 #include <sstream>
+#include <utility>
 
 #include "rafttest/linearizable.hpp"
 
@@ -23,8 +29,12 @@ std::optional<Operation> operationIn(const std::string& line) {
   std::string end, what, value;
   if (!(in >> operation.call >> end >> what >> operation.key >> value)) return {};
   if (end != "-" && !(std::istringstream(end) >> operation.end)) return {};
-  if (what != "put" && what != "get") return {};
-  operation.isWrite = what == "put";
+  operation.isWrite = what == "put" || what == "cas";
+  if (!operation.isWrite && what != "get" && what != "failed-cas") return {};
+  if (what.ends_with("cas")) {
+    operation.from = std::exchange(value, "-");
+    if (operation.from == "-" || (operation.isWrite && !(in >> value))) return {};
+  }
   if (value != "-") operation.value = value;
   return operation;
 }
@@ -34,21 +44,16 @@ int fail(const char* file, std::size_t line, const char* what) {
   return 2;
 }
 
-}  // namespace
-
-int main(int argc, char** argv) {
-  if (argc != 2) {
-    std::fputs("use: linearizable FILE\n", stderr);
-    return 2;
-  }
-  std::ifstream file(argv[1]);
-  if (!file) return fail(argv[1], 0, "can't be read — name a file with a history");
+int check(const char* path) {
+  std::ifstream file(path);
+  if (!file) return fail(path, 0, "can't be read — name a file with a history");
   std::vector<Operation> history;
   for (std::string line; std::getline(file, line);) {
     const auto operation = operationIn(line);
     if (!operation) {
-      return fail(argv[1], history.size() + 1,
-                  "not a request — write CALL END put|get KEY VALUE");
+      return fail(path, history.size() + 1,
+                  "not a request — write CALL END put|get|failed-cas KEY VALUE, or "
+                  "CALL END cas KEY FROM TO");
     }
     history.push_back(*operation);
   }
@@ -56,4 +61,16 @@ int main(int argc, char** argv) {
   std::printf("%s%s\n", key ? "no order explains " : "linearizable",
               key ? key->c_str() : "");
   return key ? 1 : 0;
+}
+
+}  // namespace
+
+int main(int argc, char** argv) {
+  if (argc < 2) {
+    std::fputs("use: linearizable FILE...\n", stderr);
+    return 2;
+  }
+  int status = 0;
+  for (int i = 1; i < argc; ++i) status = std::max(status, check(argv[i]));
+  return status;
 }

@@ -124,6 +124,47 @@ TEST(Partitioning, TheStepsOfTheKeysAddUp) {
   EXPECT_EQ(traceSearch(history).steps.size(), 2 * steps);
 }
 
+// Returns a swap that succeeded, or that has no response if `end` is kNever.
+Operation swapped(const char* from, const char* to, std::uint64_t call,
+                  std::uint64_t end) {
+  return {true, "x", to, call, end, from};
+}
+
+Operation failedSwap(const char* from, std::uint64_t call, std::uint64_t end) {
+  return {false, "x", kAbsent, call, end, from};
+}
+
+TEST(CompareAndSwap, SucceedsOnlyOnTheExpectedValueAndOnlyOnce) {
+  EXPECT_TRUE(isLinearizable({put("a", 1, 2), swapped("a", "b", 3, 4), get("b", 5, 6)}));
+  EXPECT_FALSE(isLinearizable({put("c", 1, 2), swapped("a", "b", 3, 4)}));
+  EXPECT_FALSE(
+      isLinearizable({put("a", 1, 2), swapped("a", "b", 3, 6), swapped("a", "c", 3, 6)}));
+}
+
+TEST(CompareAndSwap, FailsOnlyOnAnotherValueAndChangesNothing) {
+  EXPECT_TRUE(isLinearizable({put("c", 1, 2), failedSwap("a", 3, 4), get("c", 5, 6)}));
+  EXPECT_FALSE(isLinearizable({put("a", 1, 2), failedSwap("a", 3, 4)}));
+  EXPECT_FALSE(isLinearizable({failedSwap("a", 3, 4)}));
+}
+
+TEST(CompareAndSwap, AnUnansweredWriteThatIsNeverReadCanExplainASwap) {
+  EXPECT_TRUE(isLinearizable({put("a", 1, kNever), swapped("a", "b", 3, 4)}));
+  EXPECT_TRUE(
+      isLinearizable({put("a", 1, 2), put("c", 3, kNever), failedSwap("a", 5, 6)}));
+  EXPECT_TRUE(isLinearizable(
+      {put("a", 1, kNever), swapped("a", "b", 2, kNever), get("b", 3, 4)}));
+}
+
+TEST(SearchBudget, AnExhaustedBudgetIsUndecidedAndHidesNoOtherKey) {
+  History history = writesAndAWrongRead(6, 100);  // 193 states
+  EXPECT_EQ(checkLinearizability(history, 193).contradiction, "x");
+  EXPECT_FALSE(checkLinearizability(history, 193).isUndecided);
+  EXPECT_EQ(checkLinearizability(history, 192).contradiction, std::nullopt);
+  EXPECT_TRUE(checkLinearizability(history, 192).isUndecided);
+  history.push_back(get("never written", 1, 2, "y"));
+  EXPECT_EQ(checkLinearizability(history, 192).contradiction, "y");
+}
+
 TEST(SearchTrace, ListsTheOrdersThatTheSearchTries) {
   EXPECT_EQ(ordersOf(traceSearch(example(false))),
             "C CB CBA CBAE CA CAB B BC BCA* BA BAE BAEC BAECD");

@@ -11,6 +11,7 @@
 // the namespace `observed`.
 #include <algorithm>
 #include <cstddef>
+#include <limits>
 #include <map>
 #include <numeric>
 #include <optional>
@@ -78,6 +79,8 @@ class ObservedSet {
     currentSteps.push_back({depth, last, state.value, !isNew});
     return {nullptr, isNew || currentMemoization == Memoization::Off};
   }
+
+  std::size_t size() const { return states_.size(); }
 
  private:
   std::set<State> states_;

@@ -27,6 +27,7 @@ const (
 type operation struct {
 	isWrite, isAnswered bool
 	key, value          string
+	from                string // what a compare-and-swap expects, or ""
 }
 
 type store = map[string]string
@@ -36,14 +37,19 @@ var model = porcupine.Model{
 	Equal: func(a, b any) bool { return maps.Equal(a.(store), b.(store)) },
 	Step: func(state, input, _ any) (bool, any) {
 		before, op := state.(store), input.(operation)
-		if op.isWrite {
-			after := maps.Clone(before)
-			after[op.key] = op.value
-			return true, after
-		}
 		value, exists := before[op.key]
 		if !exists {
 			value = none
+		}
+		switch {
+		case op.isWrite && (op.from == "" || op.from == value):
+			after := maps.Clone(before)
+			after[op.key] = op.value
+			return true, after
+		case op.isWrite:
+			return !op.isAnswered, before
+		case op.from != "":
+			return !op.isAnswered || (value != none && op.from != value), before
 		}
 		return !op.isAnswered || op.value == value, before
 	},
@@ -56,12 +62,15 @@ func parse(line string) (porcupine.Operation, error) {
 	var end, kind string
 	parsed := porcupine.Operation{Return: math.MaxInt64}
 	_, err := fmt.Sscan(line, &parsed.Call, &end, &kind, &op.key, &op.value)
-	op.isWrite, op.isAnswered = kind == "put", end != none
+	op.isWrite, op.isAnswered = kind == "put" || kind == "cas", end != none
+	if words := strings.Fields(line); strings.HasSuffix(kind, "cas") {
+		op.from, op.value = op.value, words[len(words)-1]
+	}
 	if err == nil && op.isAnswered {
 		parsed.Return, err = strconv.ParseInt(end, 10, 64)
 	}
-	if err != nil || (kind != "put" && kind != "get") {
-		return parsed, fmt.Errorf("%q is not of the form CALL END put|get KEY VALUE", line)
+	if err != nil || (!op.isWrite && kind != "get" && kind != "failed-cas") {
+		return parsed, fmt.Errorf("%q is not an operation", line)
 	}
 	parsed.Input = op
 	return parsed, nil

@@ -13,12 +13,12 @@ from book.cpp.stage_trees import stage_tree
 from book.lab.conformance import histories, peers
 from book.lab.conformance.histories import History
 
-COUNT = 1000
+COUNT = 10_000
 MODULE = "github.com/anishathalye/porcupine"
 VALID, INVALID = "Ok", "Illegal"  # Porcupine's words
-# The least shares of all histories: for each result, and for each result among the histories in
-# which a read returned the value of a write with an unknown outcome.
-MIN_SHARE, MIN_UNKNOWN_SHARE = 0.25, 0.05
+# The least shares of all histories, for each result: overall, with a read that returned the value
+# of a write with an unknown outcome, and with a compare-and-swap.
+MIN_SHARE, MIN_UNKNOWN_SHARE, MIN_SWAP_SHARE = 0.25, 0.05, 0.1
 MAX_PRINTED = 3  # histories that a failure prints in full
 
 
@@ -40,18 +40,17 @@ def compare(ours: Path, theirs: Path) -> Outcome:
         done = process.run([theirs, *names], cwd=scratch, timeout=600)
         if not done.ok or len(done.output.split()) != COUNT:
             return broken(f"Porcupine did not check all {COUNT} histories:\n{done.tail(5)}")
-        results = [_our_result(ours, Path(scratch, name)) for name in names]
-    return evaluate(generated, results, done.output.split())
+        results = process.run([ours, *names], cwd=scratch, timeout=600)
+    lines = results.output.splitlines()
+    if results.code not in (0, 1) or len(lines) != COUNT:
+        return broken(f"our checker did not check all {COUNT} histories:\n{results.tail(5)}")
+    return evaluate(generated, [_our_result(line) for line in lines], done.output.split())
 
 
-def _our_result(program: Path, file: Path) -> str:
-    """A crash or a timeout is neither of the two results."""
-    done = process.run([program, file], timeout=60)
-    if done.ok and done.output == "linearizable\n":
-        return VALID
-    if done.code == 1 and done.output.startswith("no order explains "):
+def _our_result(line: str) -> str:
+    if line.startswith("no order explains "):
         return INVALID
-    return f"exit status {done.code} ({done.tail(1)})"
+    return VALID if line == "linearizable" else line
 
 
 def evaluate(generated: Sequence[History], ours: Sequence[str], theirs: Sequence[str]) -> Outcome:
@@ -68,7 +67,9 @@ def evaluate(generated: Sequence[History], ours: Sequence[str], theirs: Sequence
     for result, word in ((VALID, "valid"), (INVALID, "invalid")):
         found = [history for history, their in zip(generated, theirs) if their == result]
         unknown = sum(history.reads_an_unknown_write() for history in found)
+        swaps = sum(any(o.expected for o in history.operations) for history in found)
         counts += [
+            (f"{word} histories with a compare-and-swap", swaps, MIN_SWAP_SHARE),
             (f"{word} histories", len(found), MIN_SHARE),
             (f"{word} histories that read a write of unknown outcome", unknown, MIN_UNKNOWN_SHARE),
         ]

@@ -1,4 +1,4 @@
-"""Seeded histories of reads and writes, for comparing two linearizability checkers.
+"""Seeded histories of reads, writes and compare-and-swaps, for comparing two checkers.
 
 Each history is first played on a correct store. Most histories are then damaged, which often makes
 them invalid, but not always: only the checkers can tell.
@@ -20,11 +20,18 @@ class Operation:
     is_write: bool
     key: str
     value: str
+    expected: str | None = None  # of a compare-and-swap, which is a read if it failed
 
     def line(self) -> str:
         """The operation in the format of the program `linearizable`."""
         end = "-" if self.end is None else self.end
-        return f"{self.call} {end} {'put' if self.is_write else 'get'} {self.key} {self.value}\n"
+        if self.expected is None:
+            what = f"{'put' if self.is_write else 'get'} {self.key} {self.value}"
+        elif self.is_write:
+            what = f"cas {self.key} {self.expected} {self.value}"
+        else:
+            what = f"failed-cas {self.key} {self.expected}"
+        return f"{self.call} {end} {what}\n"
 
 
 @dataclass(frozen=True)
@@ -75,16 +82,39 @@ def _played(rng: random.Random) -> list[Operation]:
             if operation.is_write and rng.random() < 0.7:  # applied, perhaps after the timeout
                 points.append((rng.uniform(call, now + 8), operation))
     store: dict[str, str] = {}
+    swap_share = rng.choice((0, 0.3, 0.6))
     for _point, operation in sorted(points, key=lambda pair: pair[0]):
-        if operation.is_write:
+        current = store.get(operation.key, ABSENT)
+        if operation.is_write and rng.random() < swap_share:
+            guess = f"v{rng.randrange(values)}"
+            _make_swap(
+                operation, current, guess if current == ABSENT else rng.choice((current, guess))
+            )
+        elif not operation.is_write:
+            operation.value = current
+        if operation.is_write and operation.expected in (None, current):
             store[operation.key] = operation.value
-        operation.value = store.get(operation.key, ABSENT)
     return operations
 
 
+def _make_swap(write: Operation, current: str, expected: str) -> None:
+    """Turns a write into a compare-and-swap, with the response of a correct store."""
+    write.expected = expected
+    if expected == current or write.end is None:
+        return
+    write.is_write, write.value = False, current
+    if current == ABSENT:  # the response "no such key" is a read
+        write.expected = None
+
+
 def _damage(operations: list[Operation], rng: random.Random) -> None:
-    """Changes a read's result, moves an operation in time, or acknowledges one that timed out."""
+    """Changes a response, moves an operation in time, or acknowledges one that timed out."""
     reads, kind = _answered_reads(operations), rng.randrange(4)
+    swaps = [o for o in operations if o.expected is not None and o.end is not None]
+    if swaps and rng.random() < 0.3:
+        swap = rng.choice(swaps)
+        swap.is_write = not swap.is_write
+        return
     if reads and kind < 2:
         read = rng.choice(reads)
         written = {o.value for o in operations if o.is_write and o.key == read.key}
@@ -103,4 +133,4 @@ def _damage(operations: list[Operation], rng: random.Random) -> None:
 
 
 def _answered_reads(operations: list[Operation]) -> list[Operation]:
-    return [o for o in operations if not o.is_write and o.end is not None]
+    return [o for o in operations if not o.is_write and not o.expected and o.end is not None]
