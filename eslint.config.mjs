@@ -49,7 +49,7 @@ export default [
     },
   },
   {
-    files: ["tools/site/play/**/*.js", "tools/site/cluster/*.js"],
+    files: ["tools/site/play/**/*.js", "tools/site/cluster/*.js", "tools/raftcheck/page/*.js"],
     languageOptions: { globals: { ...globals.browser, ...globals.worker } },
   },
   {

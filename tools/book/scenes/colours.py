@@ -1,11 +1,39 @@
-"""The colours of pictures, on pages and for a picture that stands alone.
+"""The colours of pages and pictures, in the book and in a file that stands alone.
 
-Light and dark are tuned separately, as those of the pages are: tools/site/ext/bookext/theme.py.
+Light and dark are tuned separately. tools/site/ext/bookext/theme.py passes them to the theme.
 States differ in lightness as well as in hue.
 """
 
 from __future__ import annotations
 
+PAGE_LIGHT = {
+    "paper": "#fdfbf7",
+    "sheet": "#f7f3ea",
+    "ink": "#22201c",
+    "muted": "#625c53",
+    "rule": "#ddd5c6",
+    "accent": "#a6361a",
+    "accent-tint": "#f9e9e2",
+    "code-bg": "#f7f3ea",
+    "add": "#0b6e4f",
+    "add-bg": "#e3f1e6",
+    "del": "#8f3b1b",
+    "del-bg": "#f8e6dc",
+}
+PAGE_DARK = {
+    "paper": "#17191c",
+    "sheet": "#1e2125",
+    "ink": "#dedad1",
+    "muted": "#aca599",
+    "rule": "#3a3b3d",
+    "accent": "#f2916d",
+    "accent-tint": "#33231d",
+    "code-bg": "#1e2125",
+    "add": "#7fd0a5",
+    "add-bg": "#1b332a",
+    "del": "#f0a988",
+    "del-bg": "#3a251c",
+}
 PICTURE_LIGHT = {
     "p-ink": "#22201c",
     "p-muted": "#625c53",
@@ -50,10 +78,13 @@ PICTURE_DARK = {
 }
 
 
-def standalone(where: str = "svg") -> str:
+def standalone(where: str = "svg", with_page: bool = False) -> str:
     """The same colours for a picture outside the book: it follows the viewer's preference."""
 
     def block(values: dict[str, str]) -> str:
         return where + "{" + "".join(f"--{key}:{value};" for key, value in values.items()) + "}"
 
-    return block(PICTURE_LIGHT) + "@media (prefers-color-scheme:dark){" + block(PICTURE_DARK) + "}"
+    light, dark = PICTURE_LIGHT, PICTURE_DARK
+    if with_page:
+        light, dark = light | PAGE_LIGHT, dark | PAGE_DARK
+    return block(light) + "@media (prefers-color-scheme:dark){" + block(dark) + "}"

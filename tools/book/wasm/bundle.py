@@ -5,6 +5,7 @@ from __future__ import annotations
 
 import shutil
 import tempfile
+from collections.abc import Sequence
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
@@ -33,9 +34,16 @@ def absent() -> str:
     )
 
 
-def bundle(entry: Path, out: Path) -> None:
-    """Nothing is done if the bundle is there and neither its folder nor the packages changed."""
-    _bundle(entry, out, [LANGUAGE, *entry.parent.glob("*.js")])
+def bundle(entry: Path, out: Path, others: Sequence[Path] = ()) -> None:
+    """Nothing is done if the bundle is there and neither its folder, the `others` that it imports,
+    nor the packages changed."""
+    _bundle(entry, out, [LANGUAGE, *entry.parent.glob("*.js"), *others])
+
+
+def player_scripts() -> list[Path]:
+    """All scripts of the player and of its libraries."""
+    folders = (ROOT / "tools" / name for name in ("site/play", "judge", "drawing"))
+    return [path for folder in folders for path in folder.rglob("*.js")]
 
 
 def _bundle(what: Path | str, out: Path, sources: list[Path]) -> None:
@@ -65,8 +73,7 @@ def place_for_the_disk() -> None:
     if absent():
         shutil.rmtree(DISK, ignore_errors=True)
         return
-    folders = (ROOT / "tools" / name for name in ("site/play", "judge", "drawing"))
-    _bundle("--disk", DISK, [path for folder in folders for path in folder.rglob("*.js")])
+    _bundle("--disk", DISK, player_scripts())
 
 
 def place() -> None:

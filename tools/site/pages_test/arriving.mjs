@@ -43,7 +43,7 @@ await check("a scene plays", async () => {
 });
 
 await check("the front page moves", async () => {
-  const moved = () => document.querySelector(".front-says").textContent;
+  const moved = () => document.querySelector(".cluster-caption").textContent;
   await front.page.waitForFunction(`(${moved})() !== "${await front.page.evaluate(moved)}"`);
   return wrong(front.errors);
 });
@@ -61,10 +61,10 @@ await check("the scene becomes live at the same event", async () => {
 
 await check("the front page becomes live", async () => {
   const { page } = front;
-  await page.locator(".front-does button:enabled").first().waitFor({ timeout: NODE_TIMEOUT });
+  await page.locator(".cluster-does button:enabled").first().waitFor({ timeout: NODE_TIMEOUT });
   await page.getByRole("button", { name: "Start again" }).click();
   await page.locator('[data-node="1"] [data-does=power]').click();
-  await page.locator('.front-card.s-leader:not([data-node="1"])').waitFor();
+  await page.locator('.cluster-card.s-leader:not([data-node="1"])').waitFor();
   await page.context().close();
   return wrong(front.errors);
 });

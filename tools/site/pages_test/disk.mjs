@@ -27,10 +27,10 @@ const VISITS = [
     name: "the front page's nodes elect another leader",
     path: "index.html",
     async does(page) {
-      await page.locator(".front-card.s-leader [data-does=power]").click();
-      await said(page, ".front-card.s-down", "Restart");
+      await page.locator(".cluster-card.s-leader [data-does=power]").click();
+      await said(page, ".cluster-card.s-down", "Restart");
       await press(page, "Play"); // it begins paused for who asks for less motion
-      await said(page, ".front-card.s-leader", "leader");
+      await said(page, ".cluster-card.s-leader", "leader");
     },
   },
   {

@@ -44,7 +44,7 @@ async function verdict(exercise) {
 
 /** What of the stage is not on the first screen, sideways or below. */
 const outside = () =>
-  [...document.querySelectorAll("front-stage button, .front-says, .front-card")]
+  [...document.querySelectorAll("front-stage button, .cluster-caption, .cluster-card")]
     .filter((element) => {
       const { left, right, bottom } = element.getBoundingClientRect();
       return left < 0 || right > innerWidth || bottom > innerHeight;
@@ -56,7 +56,7 @@ async function succeeded(width) {
   await firefox.wide(width);
   await firefox.goTo(`${root}index.html`);
   if (!(await hasProduct(root, "node"))) return "";
-  const leader = ".front-card.s-leader";
+  const leader = ".cluster-card.s-leader";
   const old = await firefox.run((card) => document.querySelector(card).dataset.node, leader);
   await firefox.run(press, `${leader} [data-does=power]`);
   await firefox.until(exists, PATIENCE, `${leader}:not([data-node="${old}"])`);

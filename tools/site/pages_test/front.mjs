@@ -1,6 +1,6 @@
 // The front page plays: three nodes for whom time passes, and a leader to switch off.
 const PAGE = "index.html";
-const LEADER = ".front-card.s-leader";
+const LEADER = ".cluster-card.s-leader";
 
 // A machine that compiles meanwhile takes its time. How long it takes on one that does not,
 // `movement` and `successor` are told in the words of a failure, and docs/contributing measures.
@@ -10,12 +10,12 @@ const SUCCEEDS = 40000;
 /** Changes whenever the picture moves. */
 const picture = (page) => page.locator("front-stage").innerHTML();
 
-const roles = (page) => page.locator(".front-role").allTextContents();
+const roles = (page) => page.locator(".cluster-role").allTextContents();
 
 /** What of the pitch, the cards and the stage is not on the first screen, sideways or below. */
 const outside = (page) =>
   page.evaluate(() =>
-    [...document.querySelectorAll(".pitch, .ways a, front-stage button, .front-legend")]
+    [...document.querySelectorAll(".pitch, .ways a, front-stage button, .cluster-legend")]
       .filter((element) => {
         const { left, right, bottom } = element.getBoundingClientRect();
         return left < 0 || right > innerWidth || bottom > innerHeight;
@@ -113,8 +113,8 @@ async function still({ open, axe }) {
 async function asPicture({ open }) {
   const { page, close } = await open(PAGE, { javaScriptEnabled: false });
   const dead = await page.locator("front-stage button:visible").count();
-  const cards = await page.locator(".front-card:visible").count();
-  const { length } = await page.locator(".front-message").all();
+  const cards = await page.locator(".cluster-card:visible").count();
+  const { length } = await page.locator(".cluster-message").all();
   await close();
   return cards === 3 && length === 2 && !dead
     ? ""

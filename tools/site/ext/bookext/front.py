@@ -101,7 +101,8 @@ class FrontStage(SphinxDirective):
 
     def run(self) -> list[nodes.Node]:
         home = Path(self.env.srcdir).joinpath(*play.SCRIPTS)
-        for file in (home / "front.mjs", *(home / "js" / FOLDER).iterdir()):
+        scripts = (home / "js" / FOLDER).iterdir()
+        for file in (home / "front.mjs", *imported(home / "js" / FOLDER / "view.js"), *scripts):
             self.env.note_dependency(str(file))
         drawn = subprocess.run(
             ["node", home / "front.mjs"],
@@ -167,7 +168,7 @@ def page(
     if "<front-stage" not in context.get("body", ""):
         return
     app.add_css_file("front-page.css", priority=900)
-    app.add_css_file(f"play/{FOLDER}/front.css")
+    app.add_css_file("play/animation/cluster.css")
     app.add_js_file(f"play/{FOLDER}/start.js", type="module")
     home = Path(app.outdir, app.config.book_english, "_static", "play").resolve()
     early = [

@@ -1,40 +1,12 @@
 """The colours of the pages, for Furo's variables and the book's own.
 
 Light and dark are tuned separately. Text on its ground has a contrast of 4.5 to 1 or more, lines
-and marks 3 to 1; the page tests measure the first. Those of pictures are
+and marks 3 to 1; the page tests measure the first. The values are in
 tools/book/scenes/colours.py.
 """
 
-from book.scenes.colours import PICTURE_DARK, PICTURE_LIGHT
+from book.scenes.colours import PAGE_DARK, PAGE_LIGHT, PICTURE_DARK, PICTURE_LIGHT
 
-PAGE_LIGHT = {
-    "paper": "#fdfbf7",
-    "sheet": "#f7f3ea",
-    "ink": "#22201c",
-    "muted": "#625c53",
-    "rule": "#ddd5c6",
-    "accent": "#a6361a",
-    "accent-tint": "#f9e9e2",
-    "code-bg": "#f7f3ea",
-    "add": "#0b6e4f",
-    "add-bg": "#e3f1e6",
-    "del": "#8f3b1b",
-    "del-bg": "#f8e6dc",
-}
-PAGE_DARK = {
-    "paper": "#17191c",
-    "sheet": "#1e2125",
-    "ink": "#dedad1",
-    "muted": "#aca599",
-    "rule": "#3a3b3d",
-    "accent": "#f2916d",
-    "accent-tint": "#33231d",
-    "code-bg": "#1e2125",
-    "add": "#7fd0a5",
-    "add-bg": "#1b332a",
-    "del": "#f0a988",
-    "del-bg": "#3a251c",
-}
 SANS = '"Source Sans 3", "Sans until loaded", "Liberation Sans", Arial, sans-serif'
 SERIF = 'Alegreya, "Serif until loaded", "Wide serif until loaded", Georgia, serif'
 MONO = '"JetBrains Mono", "Mono until loaded", "Liberation Mono", Menlo, Consolas, monospace'

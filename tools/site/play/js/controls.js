@@ -25,9 +25,11 @@ export const whereIn = (run, position) =>
 export class Controls {
   /**
    * `go(position)` is asked to show a position; `words(position)` says what happens there. `time`
-   * is what can go on at the end: pass(ms), step(), and rest() when it stops.
+   * is what can go on at the end: pass(ms), step(), and rest() when it stops. `pace` is the
+   * duration of one position, in milliseconds.
    */
-  constructor(go, words, time = null) {
+  constructor(go, words, time = null, pace = PACE) {
+    this.pace = pace;
     this.go = go;
     this.words = words;
     this.time = time;
@@ -83,7 +85,7 @@ export class Controls {
     if (!this.isPassing && this.position === this.length) this.#show(0);
     this.timer = this.isPassing
       ? setInterval(() => this.#pass(), FRAME)
-      : setInterval(() => this.#next(), PACE / Number(this.speed.value));
+      : setInterval(() => this.#next(), this.pace / Number(this.speed.value));
     this.last = performance.now();
     this.#name();
   }

@@ -2,11 +2,12 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
+import { letterOf, parts } from "../js/animation/view.js";
 import { asLines } from "../js/broken/judge.js";
 import { END, Replay, record, script } from "../js/front/replay.js";
 import { READING, Show } from "../js/front/show.js";
-import { parts, stage } from "../js/front/view.js";
-import { CAPTIONS, letterOf } from "../js/front/words.js";
+import { frameOf, stage } from "../js/front/view.js";
+import { CAPTIONS } from "../js/front/words.js";
 import { core } from "./world.mjs";
 
 const FRAME = 50;
@@ -31,11 +32,11 @@ function watch(show, milliseconds, onFrame = () => {}) {
 
 /** What a reader sees, parsed from the HTML and not from the state that the captions use. */
 function seen(show) {
-  const html = parts(show);
+  const html = parts(frameOf(show));
   const all = (text, pattern) => [...text.matchAll(pattern)].map((match) => match.slice(1));
   const nodes = NODES.map((id) => ({
     id,
-    role: /front-role">(\w+)/.exec(html[`heading${id}`])[1],
+    role: /cluster-role">(\w+)/.exec(html[`heading${id}`])[1],
     term: Number(/term (\d+)/.exec(html[`heading${id}`])?.[1]),
     isCut: html[`cable${id}`] === "Reconnect",
     log: Object.fromEntries(all(html[`log${id}`], /is-(\w+)">(\w)/g).map((pair) => pair.reverse())),

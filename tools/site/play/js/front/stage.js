@@ -4,9 +4,10 @@
 // starts paused for readers who prefer reduced motion.
 
 import { _ } from "../../../../drawing/language.js";
+import { Screen, prefersStill } from "../animation/screen.js";
 import { END, Replay, script } from "./replay.js";
 import { Show } from "./show.js";
-import { cardClass, parts } from "./view.js";
+import { frameOf } from "./view.js";
 import { sentence } from "./words.js";
 
 /** Milliseconds. */
@@ -18,11 +19,8 @@ const UNTOUCHED = 5 * 60 * 1000;
 /** Captions that repeat for every write. A screen reader announces them only after Step. */
 const ROUTINE = ["idle", "sent", "appended", "copied", "committed"];
 
-const isStill = matchMedia("(prefers-reduced-motion: reduce)");
-
 export class Stage {
-  #shown = new Map(); // data-part -> the HTML that was last written
-  #paused = isStill.matches;
+  #paused = prefersStill.matches;
   #seen = true;
   #touched = performance.now();
   #last = 0;
@@ -30,7 +28,7 @@ export class Stage {
 
   /** `make` creates instances of core.wasm. Without it, the stage plays `recording` in a loop. */
   constructor(element, { make, recording }) {
-    Object.assign(this, { element, make, recording });
+    Object.assign(this, { element, make, recording, screen: new Screen(element) });
     element.addEventListener("click", ({ target }) => {
       const button = target.closest("button[data-does]");
       if (button) this.pressed(button);
@@ -54,7 +52,7 @@ export class Stage {
 
   /** The reader cannot change a recording. */
   #enableCards() {
-    for (const button of this.element.querySelectorAll(".front-does button"))
+    for (const button of this.element.querySelectorAll(".cluster-does button"))
       button.disabled = !this.make;
   }
 
@@ -63,7 +61,7 @@ export class Stage {
     this.#touched = performance.now();
     const id = Number(button.closest("[data-node]")?.dataset.node);
     this.#does[button.dataset.does](id);
-    if (id) this.#paused &&= isStill.matches;
+    if (id) this.#paused &&= prefersStill.matches;
     this.#draw();
     this.#go();
   }
@@ -120,29 +118,16 @@ export class Stage {
     const now = performance.now();
     this.#advance(Math.min(now - this.#last, LONGEST_FRAME), (time) => this.show.pass(time));
     this.#paused = now - this.#touched > UNTOUCHED;
-    this.#draw();
-    if (this.#paused) this.#write("caption", sentence({ name: "paused" }));
+    this.#draw(this.#paused ? sentence({ name: "paused" }) : undefined);
     this.#go();
   }
 
-  #draw() {
-    const { cluster, story } = this.show;
-    const contents = parts(this.show);
-    for (const [name, html] of Object.entries(contents)) this.#write(name, html);
-    if (this.#paused || !ROUTINE.includes(story.now.name)) this.#write("news", contents.caption);
-    for (const node of cluster.nodes.values()) {
-      const card = this.element.querySelector(`[data-node="${node.id}"]`);
-      const classes = cardClass(node, cluster);
-      if (card.className !== classes) card.className = classes;
-    }
+  #draw(caption = this.show.caption) {
+    this.screen.draw({ ...frameOf(this.show), caption });
+    if (this.#paused || !ROUTINE.includes(this.show.story.now.name))
+      this.screen.announce(this.show.caption);
     const pause = this.element.querySelector("[data-does=pause]");
     const words = this.#paused ? _("Play") : _("Pause");
     if (pause.textContent !== words) pause.textContent = words;
-  }
-
-  #write(name, html) {
-    if (this.#shown.get(name) === html) return;
-    this.#shown.set(name, html);
-    this.element.querySelector(`[data-part=${name}]`).innerHTML = html;
   }
 }

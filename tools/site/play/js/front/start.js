@@ -32,7 +32,7 @@ class FrontStage extends HTMLElement {
 
   async #goLive(stage) {
     const status = new BuildStatus();
-    this.querySelector(".front-client").after(status.box);
+    this.querySelector(".cluster-client").after(status.box);
     if (!(await waitForNode(status))) return;
     stage.goLive(await status.run("", module));
     status.box.remove();

@@ -1,9 +1,7 @@
-// The captions of the front page's cluster, and the names of the roles.
+// The captions of the front page's cluster.
 
-import { _, translated, N_ } from "../../../../drawing/language.js";
-
-/** A write is shown as a letter, because a number in a box is a term in the chapters. */
-export const letterOf = (number) => String.fromCharCode(65 + ((number - 1) % 26));
+import { translated, N_ } from "../../../../drawing/language.js";
+import { letterOf } from "../animation/view.js";
 
 /** The sentence for each caption of story.js. {write} is a letter. */
 export const CAPTIONS = {
@@ -34,6 +32,3 @@ export const CAPTIONS = {
 
 export const sentence = (caption) =>
   translated(CAPTIONS[caption.name], { ...caption, write: letterOf(caption.write) });
-
-/** The PreVote round is drawn as a part of the election. */
-export const roleOf = (state) => (state === "pre-candidate" ? _("candidate") : translated(state));

@@ -1,0 +1,80 @@
+// The clients' requests in a run, read from the bodies of their messages. A request and its retries
+// share a client and a `msg_id`, and have one letter.
+
+import { _ } from "../../../../drawing/language.js";
+import { letterOf } from "./view.js";
+
+const NOT_LEADER = 11;
+const NO_SUCH_KEY = 20;
+const WRONG_VALUE = 22;
+
+function parsed(body) {
+  try {
+    return JSON.parse(body) ?? {};
+  } catch {
+    return {}; // a long body is cut off in the trace
+  }
+}
+
+/** A field that a node wrote can be any JSON. */
+const shown = (value) => String(JSON.stringify(value)).slice(0, 20);
+
+function operation({ type, key, value, from, to }, text) {
+  if (type === "read") return _("read key {key}", { key });
+  if (type === "write") return _("write {value} to key {key}", { key, value });
+  if (type === "cas") return _("change key {key} from {from} to {to}", { key, from, to });
+  return text;
+}
+
+/** {words, isResult}. Only a result tells the client what has happened to its request. */
+function answer({ type, value, code }, text) {
+  if (type === "read_ok") return { words: `= ${shown(value)}`, isResult: true };
+  if (type !== "error") return { words: /_ok$/.test(text) ? _("OK") : text, isResult: true };
+  if (code === NO_SUCH_KEY) return { words: _("no such key"), isResult: true };
+  if (code === WRONG_VALUE) return { words: _("wrong value"), isResult: true };
+  const words = code === NOT_LEADER ? _("not leader") : _("error {code}", { code: shown(code) });
+  return { words, isResult: false };
+}
+
+export class Requests {
+  #byKey = new Map();
+
+  /** {letter, client, words, ids, nodes, step, time, replies: [{words, isResult, step, time}]} */
+  all = [];
+
+  /** Records a client's `send` event, and returns its request. */
+  sent({ lane, to, id, body, text }, step, time) {
+    const fields = parsed(body);
+    const key = `${lane} ${fields.msg_id ?? id}`;
+    if (!this.#byKey.has(key)) {
+      const letter = letterOf(this.all.length + 1);
+      const words = operation(fields, text);
+      this.all.push({ letter, client: lane, words, ids: [], nodes: [], step, time, replies: [] });
+      this.#byKey.set(key, this.all.at(-1));
+    }
+    const request = this.#byKey.get(key);
+    request.ids.push(id);
+    request.nodes.push(to);
+    return request;
+  }
+
+  /** The request that a node passes on to a peer unchanged, if this `send` event does that. */
+  forwarded({ client, body }) {
+    return client && this.#byKey.get(`${client} ${parsed(body).msg_id}`);
+  }
+
+  /** Records a `send` event to a client, and returns {request, words}. */
+  answered({ to, body, text }, step, time) {
+    const fields = parsed(body);
+    const request = this.#byKey.get(`${to} ${shown(fields.in_reply_to)}`);
+    const reply = { ...answer(fields, text), step, time };
+    request?.replies.push(reply);
+    return { request, words: reply.words };
+  }
+}
+
+/** The reply that counts after a step: the first result, or else the latest error. */
+export function replyAt({ replies }, step) {
+  const known = replies.filter((reply) => reply.step <= step);
+  return known.find(({ isResult }) => isResult) ?? known.at(-1);
+}
