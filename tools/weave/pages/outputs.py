@@ -35,6 +35,7 @@ HANG = 20  # seconds after which a broken test counts as dead
 PATIENCE = 120  # seconds for a command of a page
 CONFIGURE = ["-G", "Ninja"]
 BUILDERS = 2
+PASSING_TEST = "[       OK ]"
 _running: set[subprocess.Popen[str]] = set()
 _starting = threading.RLock()  # held from the start of a command until it is in _running
 
@@ -307,7 +308,15 @@ def _run(history: History, job: Job) -> list[str]:
             f"`{job.directive.argument}` exits with {code}, not {wanted}: {_last(out)}",
             "fix the command, or add :exit: if the page is meant to show a failure",
         )
-    return _normal(out.splitlines(), history, tree)
+    printed = _normal(out.splitlines(), history, tree)
+    return _without_new_tests(printed, _normal(job.directive.content, history))
+
+
+def _without_new_tests(printed: list[str], shown: list[str]) -> list[str]:
+    """Drops the passing tests that a page does not list, if it lists any."""
+    listed = {line for line in shown if line.startswith(PASSING_TEST)}
+    new = {line for line in printed if line.startswith(PASSING_TEST)} - listed
+    return [line for line in printed if line not in new] if listed <= set(printed) and listed else printed
 
 
 NORMAL = (
@@ -315,6 +324,12 @@ NORMAL = (
     (re.compile(r"\bin \d+(\.\d+)? ?s(ec|econds)?\b"), "in … s"),
     (re.compile(r"\b\d+(\.\d+)? sec\b"), "… sec"),
     (re.compile(r"(Total Test time \(real\) =)\s+[\d.…]+"), r"\1 …"),
+    # Adding a test must not outdate a page. A count of zero and counts of failures stay exact.
+    (
+        re.compile(r"(\[=+\]) [1-9]\d* tests? from \d+ test suites? ran"),
+        r"\1 … tests from … test suites ran",
+    ),
+    (re.compile(r"(\[  PASSED  \]) [1-9]\d* tests?\."), r"\1 … tests."),
     (re.compile(r"\bpid[ =]\d+"), "pid …"),
     (re.compile(r"\b0x[0-9a-f]{6,}\b"), "0x…"),
     (re.compile(r"\x1b\[[0-9;]*[A-Za-z]"), ""),
@@ -322,7 +337,7 @@ NORMAL = (
 
 
 def _normal(lines: list[str], history: History, tree: Path | None = None) -> list[str]:
-    """Times, addresses and this machine's paths as `…`; nothing at the ends."""
+    """Times, test counts, addresses and this machine's paths as `…`; nothing at the ends."""
     out = []
     for line in lines:
         if line.startswith("Running main() from"):
