@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import re
 import tomllib
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from functools import cached_property, lru_cache
 from pathlib import Path
 from typing import Any
@@ -191,7 +191,25 @@ def _judged(root: Path, text: str) -> Story:
         ) from None
     story = _read(root, data, tuple(text.splitlines()))
     _judge(story)
-    return story
+    return _with_unlisted_tests(story)
+
+
+def _with_unlisted_tests(story: Story) -> Story:
+    """Gives an unlisted x_test.cpp the life of x.hpp, or of x.cpp if there is no such header."""
+    tests = {}
+    for file in sorted(story.births, key=lambda file: file.endswith(".hpp")):
+        test = re.sub(r"\.[ch]pp$", "_test.cpp", file)
+        if test not in story.births and (story.root / test).is_file():
+            tests[test] = file
+
+    def with_tests(files: tuple[str, ...]) -> tuple[str, ...]:
+        return files + tuple(test for test, subject in tests.items() if subject in files)
+
+    stages = (
+        replace(stage, born=with_tests(stage.born), retired=with_tests(stage.retired))
+        for stage in story.stages
+    )
+    return replace(story, stages=tuple(stages))
 
 
 def _read(root: Path, data: dict[str, Any], lines: tuple[str, ...]) -> Story:

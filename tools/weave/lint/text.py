@@ -6,19 +6,22 @@ import re
 from collections.abc import Iterator
 
 from weave.errors import WeaveError
+from weave.trees.guards import CONDITIONAL
 from weave.trees.history import History
 
-MAX_LINES, MAX_COLUMNS = 400, 90
+MAX_LINES, MAX_TEST_LINES, MAX_COLUMNS = 400, 800, 90
 LEFTOVER = re.compile(r"\b(TODO|FIXME|XXX|HACK|WIP|TBD|NOCOMMIT|TO-FILL)\b(?!\([^)]+\))")
 
 
 def check(file: str, text: str) -> Iterator[WeaveError]:
     lines = text.splitlines()
-    if len(lines) > MAX_LINES:
+    count = sum(not CONDITIONAL.match(line) for line in lines)
+    limit = MAX_TEST_LINES if file.endswith(("_test.cpp", "_test.hpp")) else MAX_LINES
+    if count > limit:
         yield WeaveError(
             file,
-            MAX_LINES + 1,
-            f"{len(lines)} lines; at most {MAX_LINES}",
+            limit + 1,
+            f"{count} lines; at most {limit}",
             "split the file by responsibility",
         )
     for number, line in enumerate(lines, 1):

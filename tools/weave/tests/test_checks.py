@@ -152,7 +152,7 @@ def test_lint_finds_a_folder_that_is_no_room(tree):
         (
             "  b += 6;\n",
             "  b += 6;\n" * 400,
-            "477 lines; at most 400 — split the file by responsibility",
+            "474 lines; at most 400 — split the file by responsibility",
         ),
         ("#include <string>", "#include <mutex>", "the pure module base includes <mutex> — "),
         ("#include <string>", '#include "node/node.hpp"', "from a higher module — the order is"),
@@ -255,6 +255,25 @@ After.
     assert "   :in: repo\n\n   one (… ms)\n\n     two\n\nAfter.\n" in page
     assert page.endswith(":in: repo\n\n   …\n")
     assert outputs.check(tree.history(), say=False) == []
+
+
+@pytest.mark.parametrize(
+    ("shown", "printed", "is_accepted"),
+    [
+        ("[  PASSED  ] … tests.", "[  PASSED  ] 1 test.", True),
+        ("[  PASSED  ] … tests.", "[  PASSED  ] 10 tests.", True),
+        ("[  PASSED  ] … tests.", "[  PASSED  ] 0 tests.", False),
+        ("[==] … tests from … test suites ran.", "[==] 7 tests from 1 test suite ran.", True),
+        ("[==] … tests from … test suites ran.", "[==] 0 tests from 0 test suites ran.", False),
+        ("[  FAILED  ] 1 test.", "[  FAILED  ] 2 tests.", False),
+        ("[       OK ] A.Old", "[       OK ] A.Old\\n[       OK ] A.New", True),
+        ("[       OK ] A.Old", "[       OK ] A.New", False),
+    ],
+)
+def test_a_new_passing_test_does_not_outdate_a_page(tree, shown, printed, is_accepted):
+    run = f"\n.. run:: printf '{printed}'\n   :in: repo\n\n   {shown}\n"
+    tree.write("chapters/second.rst", tree.read("chapters/second.rst") + run)
+    assert (outputs.check(tree.history(), say=False) == []) == is_accepted
 
 
 def test_an_output_that_cannot_be_had(tree):

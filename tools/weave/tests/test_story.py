@@ -35,6 +35,14 @@ def test_files_live_from_birth_to_retirement(tree):
     assert "code/base/slow.hpp" not in s.files_alive("ALPHA")
 
 
+def test_an_unlisted_test_lives_as_long_as_the_file_that_it_tests(tree):
+    tree.write("code/base/slow_test.cpp", "")
+    tree.write("code/base/other_test.cpp", "")
+    s = story.load(tree.root)
+    assert [name for name in s.names if s.is_alive("code/base/slow_test.cpp", name)] == ["BETA_NAIVE"]
+    assert "code/base/other_test.cpp" not in s.births
+
+
 def test_an_unknown_stage_has_a_mend(tree):
     with pytest.raises(
         WeaveError, match="chapters/story.toml: there is no stage BETTA — did you mean BETA"
