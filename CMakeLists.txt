@@ -3,6 +3,16 @@ cmake_minimum_required(VERSION 3.21)
 project(raft_step_by_step LANGUAGES CXX)
 
 include(code/rooms.cmake)
+
+# Release builds are optimised across files, because the core is cut into many small ones.
+if(PROJECT_IS_TOP_LEVEL)
+  set(CMAKE_INTERPROCEDURAL_OPTIMIZATION_RELEASE ON)
+  # GCC stops inlining when a program has grown by 40 %. The core consists of small functions: if
+  # it goes on, a proposal takes fewer instructions.
+  if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
+    add_compile_options($<$<CONFIG:Release>:--param=inline-unit-growth=200>)
+  endif()
+endif()
 #if STAGE >= TOUR
 #else
 # To CMake, guards are comments: the repository has every line, and a stage's tree is cut as its
@@ -35,15 +45,8 @@ if(BOOK_SANITIZE)
   endif()
 endif()
 
-# Release builds are for measuring: they do without the checks after every step, and are optimised
-# across files, because the core is cut into many small ones.
+# Release builds are for measuring: they do without the checks after every step.
 add_compile_definitions(RAFT_CHECK_INVARIANTS=$<IF:$<CONFIG:Release>,false,true>)
-set(CMAKE_INTERPROCEDURAL_OPTIMIZATION_RELEASE ON)
-# GCC stops inlining when a program has grown by 40 %. The core consists of small functions: if it
-# goes on, a proposal takes fewer instructions.
-if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
-  add_compile_options($<$<CONFIG:Release>:--param=inline-unit-growth=200>)
-endif()
 
 enable_testing()
 add_subdirectory(code)

@@ -23,6 +23,17 @@ function(install_room room)
   target_compile_features(${room} INTERFACE cxx_std_20)
   install(TARGETS ${room} EXPORT targets ARCHIVE DESTINATION ${CMAKE_INSTALL_LIBDIR}/${name}
           INCLUDES DESTINATION ${CMAKE_INSTALL_INCLUDEDIR}/${name})
+  if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
+    # Another version of GCC would try to read these sections, and reject the library.
+    set(folder "\${CMAKE_INSTALL_PREFIX}/${CMAKE_INSTALL_LIBDIR}")
+    if(IS_ABSOLUTE ${CMAKE_INSTALL_LIBDIR})
+      set(folder ${CMAKE_INSTALL_LIBDIR})
+    endif()
+    install(CODE "execute_process(
+      COMMAND \"${CMAKE_OBJCOPY}\" -R .gnu.lto_* -R .gnu.debuglto_*
+              \"\$ENV{DESTDIR}${folder}/${name}/$<TARGET_FILE_NAME:${room}>\"
+      COMMAND_ERROR_IS_FATAL ANY)")
+  endif()
 endfunction()
 
 function(install_program program)

@@ -25,6 +25,8 @@ foreach(room IN LISTS rooms)
   list(TRANSFORM ${room}_uses PREPEND "${prefix}" OUTPUT_VARIABLE uses)
   add_library(${prefix}${room} STATIC ${unasked} ${sources})
   add_library(raft_step_by_step::${room} ALIAS ${prefix}${room})
+  # One translation unit for each module, because most of the compile time goes into headers.
+  set_target_properties(${prefix}${room} PROPERTIES UNITY_BUILD ON UNITY_BUILD_BATCH_SIZE 0)
   target_compile_features(${prefix}${room} PUBLIC cxx_std_20)
   target_include_directories(${prefix}${room} SYSTEM PRIVATE ${BOOK_CLEAN}
                              INTERFACE $<BUILD_INTERFACE:${BOOK_PUBLIC}>)

@@ -34,13 +34,16 @@ endif()
 
 include(${CMAKE_CURRENT_LIST_DIR}/last_stage.cmake)
 include(${CMAKE_CURRENT_LIST_DIR}/public_headers.cmake)
-if(BOOK_WORKSHOP)
-  # Its sources are compiled where they stand. Names that nobody defines are all 0, so every guard
-  # is true.
-  if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")  # what is installed is linked by other compilers, too
-    add_compile_options($<$<CONFIG:Release>:-ffat-lto-objects>)
-  endif()
-else()
+# Installed libraries need machine code, so that any compiler can link them. Only GCC can write it
+# beside the input of link-time optimisation, which install.cmake removes again.
+if(PROJECT_IS_TOP_LEVEL AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
+  add_compile_options($<$<CONFIG:Release>:-ffat-lto-objects>)
+elseif(PROJECT_IS_TOP_LEVEL)
+  set(CMAKE_INTERPROCEDURAL_OPTIMIZATION_RELEASE OFF)
+endif()
+# The workshop's sources are compiled where they stand. Names that nobody defines are all 0, so
+# every guard is true.
+if(NOT BOOK_WORKSHOP)
   include(${CMAKE_CURRENT_LIST_DIR}/library.cmake)
 endif()
 if(PROJECT_IS_TOP_LEVEL)

@@ -112,6 +112,13 @@ def _of_tools(exercises: tuple[str, ...]) -> list[Check]:
             own=("tools/book/packing", "tools/package", "CMakeLists.txt"),
         ),
         _deep(
+            "shipped",
+            "the optimised packages build, and clang links their libraries",
+            installed.shipped,
+            (*TREE, "tools/package", "tools/book/packing"),
+            depth=Depth.ALL,
+        ),
+        _deep(
             "released-api",
             "a program that uses every header and name of release a0ba98ca still builds",
             installed.released_api,

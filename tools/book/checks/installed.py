@@ -11,6 +11,7 @@ from pathlib import Path
 
 from book.checks import pages
 from book.checks.outcome import Context, Outcome, broken
+from book.common import process
 from book.common.paths import BUILD, ROOT
 from book.common.refusal import Refusal
 from book.cpp import cmake
@@ -36,6 +37,27 @@ def check(_: Context) -> Outcome:
         told["the released API"] = partial(_has_released_api, Path(folder) / "api", made.deb)
         wrong = [f"{name}: {said}" for name, story in told.items() if (said := _fault(story))]
     return Outcome(len(told) - len(wrong), len(wrong), "\n".join(wrong))
+
+
+def shipped(_: Context) -> Outcome:
+    """Builds the packages as a release does, with g++ and link-time optimisation."""
+    clang = next(filter(None, map(shutil.which, cmake.QUICK)), None)
+    if not clang:
+        return Outcome(skipped="clang is not installed")
+    with tempfile.TemporaryDirectory() as folder:
+        place = Path(folder)
+        try:
+            made = packages.make(place / "no-book", PLACE.with_name("shipped"))
+            stories.found(machines.Here(place), made.deb, f"-DCMAKE_CXX_COMPILER={clang}")
+        except Refusal as refusal:
+            return broken(str(refusal))
+        libraries = sorted((place / "installed").rglob("*.a"))
+        wrong = [
+            f"{library.name} has sections that only this version of GCC can read"
+            for library in libraries
+            if ".gnu.lto_" in process.run(["readelf", "-SW", library]).output
+        ]
+    return Outcome(len(libraries) - len(wrong), len(wrong), "\n".join(wrong))
 
 
 def released_api(_: Context) -> Outcome:

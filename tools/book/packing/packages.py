@@ -30,7 +30,7 @@ def make(
 ) -> Packages:
     """With the book that lies in `site`; CMake is told `how` as well."""
     where = built_in(place)
-    given = ["-DBUILD_TESTING=OFF", f"-DBOOK_SITE={site}", *cmake.AT_ONCE, *how]
+    given = ["-DBUILD_TESTING=OFF", f"-DBOOK_SITE={site}", *how]
     given += ["-DCMAKE_CXX_COMPILER_LAUNCHER=ccache"] if shutil.which("ccache") else []
     _went(process.run(["cmake", "-S", ROOT, "-B", where, "-G", "Ninja", *given], timeout=600))
     _went(cmake.build(where, tell=tell))

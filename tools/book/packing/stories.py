@@ -71,11 +71,11 @@ def fetched(machine: Here) -> None:
     _expect([name for name in built if re.search("http|server|node|sim", name)], [])
 
 
-def found(machine: Here, file: Path) -> None:
+def found(machine: Here, file: Path, *how: str) -> None:
     machine.get("cmake make g++")
     prefix = machine.install(machine.bring(file))
     machine.get("libcpp-httplib-dev libssl-dev libmicrohttpd-dev nlohmann-json3-dev libyaml-dev")
-    _hosted(machine, "found", list(OLDER), f"-DCMAKE_PREFIX_PATH={prefix}")
+    _hosted(machine, "found", list(OLDER), f"-DCMAKE_PREFIX_PATH={prefix}", *how)
 
 
 def _hosted(machine: Here, name: str, plain: list[str], *how: str) -> Path:
