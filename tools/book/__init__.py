@@ -8,6 +8,7 @@ LAYERS = {
     "common": "places, other programs, words on the terminal, tables",
     "setup": "which packages each command needs, and how they come here",
     "cpp": "the clean trees of the stages, configured and compiled",
+    "raftcheck": "builds and starts raftcheck, the tester for a Raft of the reader's design",
     "scenes": "scene programs and scenario files: built, run, told, drawn",
     "lab": "tests of the node and the servers: simulation, fault injection, comparison with etcd",
     "etcd_source": "etcd's source at the pinned commits, to verify what pages say about it",

@@ -3,8 +3,7 @@
 #
 # The workshop is the build that readers know, with tests, scenes and all programs. A guest never
 # has it, and without it library.cmake makes the targets.
-file(STRINGS ${PROJECT_SOURCE_DIR}/code/raftdaemon/help.hpp BOOK_VERSION REGEX " kRelease = ")
-string(REGEX MATCH "[0-9]+\\.[0-9]+\\.[0-9]+" BOOK_VERSION "${BOOK_VERSION}")
+include(${CMAKE_CURRENT_LIST_DIR}/version.cmake)
 set(BOOK_PROGRAMS raftkv raftwitness raftetcd)
 set(BOOK_WORKSHOP OFF)
 if(PROJECT_IS_TOP_LEVEL)

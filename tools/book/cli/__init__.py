@@ -9,13 +9,23 @@ from typing import Any
 
 import typer
 
-from book.cli import book, exercises, kubernetes, mutants, node, own, teachers
+from book.cli import book, exercises, kubernetes, mutants, node, own, raftcheck, teachers
 from book.cli.app import app
 from book.common import process, terminal
 from book.common.refusal import Refusal
 from weave.errors import WeaveError, WeaveErrors
 
-__all__ = ["book", "exercises", "kubernetes", "main", "mutants", "node", "own", "teachers"]
+__all__ = [
+    "book",
+    "exercises",
+    "kubernetes",
+    "main",
+    "mutants",
+    "node",
+    "own",
+    "raftcheck",
+    "teachers",
+]
 
 # Typer stands on click, and newer ones bring their own copy of it; this is the one in use.
 UsageError: Any = typer.BadParameter.__mro__[1]

@@ -70,6 +70,15 @@ HTTP = (
         needed=True,
     ),
 )
+JSON = (
+    _need(
+        "nlohmann-json3-dev",
+        "JSON for cluster members and for raftcheck",
+        "the key-value store and raftcheck are not built",
+        header="nlohmann/json.hpp",
+        needed=True,
+    ),
+)
 STORE = (
     _need(
         "libmicrohttpd-dev",
@@ -80,13 +89,7 @@ STORE = (
         why="One thread serves a thousand connections, and any other thread may send a response. "
         "Its C header compiles quickly. It uses GnuTLS, which is installed with it.",
     ),
-    _need(
-        "nlohmann-json3-dev",
-        "JSON encoding of cluster members",
-        "the key-value store is not built",
-        header="nlohmann/json.hpp",
-        needed=True,
-    ),
+    *JSON,
     _need(
         "libcli11-dev",
         "the key-value store's flags",
@@ -527,6 +530,7 @@ TOOLS = CHECKED + GRAPHVIZ + EDITOR + SANDBOX + GETTEXT + LIGHT
 GROUPS: dict[str, tuple[Need, ...]] = {
     "stage": COMPILE + HTTP + STORE + GTEST,
     "picture": COMPILE + HTTP + STORE + GTEST + NODE,
+    "raftcheck": _without(COMPILE, "unifdef") + JSON,  # the C++ starter uses make
     "cluster": CLUSTER + CURL,
     "cluster-etcd": CLUSTER + ETCDCTL,
     "kubernetes": CLUSTER + OPENSSL,

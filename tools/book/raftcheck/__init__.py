@@ -1,0 +1,1 @@
+"""Builds and starts raftcheck, whose sources are in tools/raftcheck."""
