@@ -88,7 +88,7 @@ class Picture {
       const same = i > 0 && together(events[i - 1], event);
       if (same) this.y = top;
       top = this.y;
-      return this.#row(event, !same);
+      return this.#row(event, !same && event.seq !== (events[i - 1]?.seq ?? 0));
     });
   }
 

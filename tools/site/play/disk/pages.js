@@ -4,6 +4,7 @@
 const STARTS = {
   "raft-scene": () => import("../js/start.js"),
   "front-stage": () => import("../js/front/start.js"),
+  "cluster-run": () => import("../js/animation/start.js"),
   "raft-figure": () => import("../js/figures/start.js"),
   "raft-exercise": () => import("../js/exercises/start.js"),
 };

@@ -41,6 +41,7 @@ function cause(run, step) {
   if (event.kind === "start") return _("{node} starts.", { node });
   if (event.kind === "restart") return _("{node} restarts.", { node });
   if (event.kind === "partition") return partitionWords(run, step);
+  if (event.kind === "crash" && event.text) return _("{node}: {why}", { node, why: event.text });
   if (event.kind === "crash") {
     const keys = [...run.nodeAt(run.steps[step.number - 1], event.lane).unsynced.keys()];
     const lost = { node, keys: shortened(listed(keys)) };
@@ -49,6 +50,7 @@ function cause(run, step) {
       : _("{node} crashes.", lost);
   }
   if (event.kind === "drop" && message) {
+    if (!run.isNode(message.from)) return _("Request {letter} is lost.", message.request);
     const [from, to] = [message.from, message.to].map((id) => nameOf(run, id));
     return _("{type} from {from} to {to} is lost.", { type: shortened(message.text), from, to });
   }
@@ -103,6 +105,16 @@ function outputs(run, step) {
     reply && _("It answers {letter}: {answer}.", { ...reply.request, answer: reply.answer }),
     peers.size && _("It sends {type} to {to}.", { type: shortened(type), to }),
   ];
+}
+
+/** Whether a step changed a role, a log or the network, or involved a client. */
+export function isNotable(run, step) {
+  const { cause: event, lane, number, message } = step;
+  if (["crash", "restart", "partition"].includes(event.kind) || message?.request) return true;
+  if (event.kind === "drop" || !run.isNode(lane)) return false;
+  const [before, after] = [run.steps[number - 1], step].map((each) => run.nodeAt(each, lane));
+  const [answer] = outputs(run, step);
+  return Boolean(answer || roleChange(before, after) || logChanges(before, after).some(Boolean));
 }
 
 export function caption(run, step) {

@@ -7,8 +7,8 @@ import { partitionWords, sentIn, shortened } from "./captions.js";
 const CLIENTS = "clients";
 const UNCHANGED = ["note", "call", "return", "crash", "restart"];
 
-/** The chart's trace. The `seq` of an event is the number of its step. */
-export function chartOf(frames, title) {
+/** The chart's trace. Each event has its `step`, and as its `seq` what `numberOf(step)` says. */
+export function chartOf(frames, title, numberOf) {
   const { run } = frames;
   const laneOf = (id) => (run.isNode(id) ? id : CLIENTS);
   const lanes = run.lanes
@@ -24,7 +24,8 @@ export function chartOf(frames, title) {
     rows.push(...lost.map(({ id, from }) => ({ kind: "drop", lane: from, id })));
     return rows.map((row) => ({
       ...row,
-      seq: step.number,
+      step: step.number,
+      seq: numberOf(step.number),
       lane: row.lane && laneOf(row.lane),
       to: row.to && laneOf(row.to),
     }));

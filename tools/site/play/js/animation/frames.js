@@ -26,9 +26,16 @@ function timerShare({ wake, woundAt }, time) {
   return Math.max(0, Math.min(1, (wake - time) / Math.max(1, wake - woundAt)));
 }
 
-function card(node, time, slots) {
-  const { name, term, first, commit, unsynced } = node;
+/** What is known about a node without reports: its disk, or else the results that it has sent. */
+function evidence(node) {
   const records = [...recordsOf(node)];
+  if (!records.length)
+    return node.answered.map(({ letter, words }) => ({ key: letter, value: words, isSynced: true }));
+  return records.map(([key, value]) => ({ key, value, isSynced: !node.unsynced.has(key) }));
+}
+
+function card(node, time, slots) {
+  const { name, term, first, commit } = node;
   return {
     name,
     term,
@@ -36,9 +43,7 @@ function card(node, time, slots) {
     state: node.isDown ? "down" : node.state,
     timer: timerShare(node, time),
     log: node.log.map((entry, at) => ({ ...entry, isCommitted: first + at <= commit })),
-    disk: node.state
-      ? undefined
-      : records.map(([key, value]) => ({ key, value, isSynced: !unsynced.has(key) })),
+    disk: node.state ? undefined : evidence(node),
   };
 }
 
@@ -91,7 +96,7 @@ export class Frames {
   /** `blamed` lists the nodes that are highlighted in the last step. */
   constructor(run, blamed = []) {
     Object.assign(this, { run, blamed });
-    const size = (node) => (node.state ? node.log.length : recordsOf(node).size);
+    const size = (node) => (node.state ? node.log.length : evidence(node).length);
     const largest = run.steps.reduce((most, { nodes }) => Math.max(most, ...nodes.map(size)), 1);
     this.slots = Math.min(MOST_SLOTS, largest);
   }
@@ -107,6 +112,7 @@ export class Frames {
       term: entries.some(({ letter }) => !letter),
       committed: entries.length,
       record: silent.some(({ durable }) => durable.size),
+      result: silent.some(({ answered, durable }) => answered.length && !durable.size),
       unsynced: silent.some(({ unsynced }) => unsynced.size),
       waiting: hasPeers,
       lost: hasPeers,

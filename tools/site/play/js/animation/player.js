@@ -15,6 +15,7 @@ import { requestTable, stepDetails } from "./details.js";
 import { Frames } from "./frames.js";
 import { Run } from "./run.js";
 import { Screen, prefersStill } from "./screen.js";
+import { numberOf, storyOf } from "./story.js";
 import { picture } from "./view.js";
 
 /** Milliseconds at normal speed: for one step with its caption, and for its movement. */
@@ -24,19 +25,6 @@ const MOVEMENT = 1100;
 const NARROW_BOX = 480;
 
 let players = 0;
-
-/** The story as [{text, first, last}], in steps. Without a story, each step is one item. */
-export function storyOf(run, story) {
-  const later = run.steps.slice(1);
-  if (!story?.length)
-    return later.map((step) => ({ text: caption(run, step), first: step.number, last: step.number }));
-  const stepOf = (seq) => (run.steps.find(({ events }) => events.at(-1)?.seq >= seq) ?? run.last).number;
-  return story.map(({ text, last }, at) => ({
-    text,
-    first: at ? Math.min(stepOf(story[at - 1].last + 1), stepOf(last)) : Math.min(1, stepOf(last)),
-    last: stepOf(last),
-  }));
-}
 
 /** Scrolls a box, and never the page, until one of its descendants is visible. */
 function reveal(box, element) {
@@ -49,7 +37,11 @@ export class TracePlayer {
   #position = -1;
   #movement = 0; // the pending animation frame
 
-  constructor(trace) {
+  /**
+   * `isCompact` folds the details and the story away. With `showsFailure`, the last step has the
+   * trace's description of the failure below it.
+   */
+  constructor(trace, { isCompact = false, showsFailure = isCompact } = {}) {
     const { title = "", failure, story } = trace;
     this.title = title;
     this.run = new Run(trace);
@@ -65,12 +57,19 @@ export class TracePlayer {
     this.screen = new Screen(this.cluster);
     this.chart = this.#region("run-chart", _("Message chart"));
     this.details = this.#region("run-details", _("Details of this step"));
-    this.stage = make("div", { class: "run-stage" }, this.#views(), this.cluster, this.chart);
-    this.stage.append(this.controls.bar, this.details);
-    this.element = make("div", { class: "run" }, make("div", {}, this.stage, this.#storyBox()));
-    if (this.run.requests.all.length)
-      this.storyBox.append(requestTable(this.run, failure?.requests ?? [], (to) => this.#jump(to)));
-    this.stage.addEventListener("keydown", (event) => this.onKey(event));
+    this.failure = make("p", { class: "run-failure", lang: "en" }, failure?.detail ?? "");
+    this.failure.hidden = !showsFailure || !failure;
+    const folded = (words, box) =>
+      isCompact ? make("details", { class: "run-fold" }, make("summary", {}, words), box) : box;
+    const stage = make(
+      "div",
+      { class: "run-stage", onkeydown: (event) => this.onKey(event) },
+      ...[this.#views(), this.cluster, this.chart, this.controls.bar, this.failure],
+      folded(_("Details of this step"), this.details),
+    );
+    const storyBox = folded(_("What happened"), this.#storyBox(failure?.requests ?? []));
+    const layout = make("div", {}, stage, storyBox);
+    this.element = make("div", { class: isCompact ? "run is-compact" : "run" }, layout);
     this.#choose(this.cluster);
     this.controls.set(0, this.run.last.number);
   }
@@ -111,14 +110,15 @@ export class TracePlayer {
     if (chosen === this.chart) this.#drawChart();
   }
 
-  #storyBox() {
+  #storyBox(blamed) {
     this.items = this.story.map(({ text, last }) =>
       make("li", {}, button(text, () => this.#jump(last))),
     );
     this.list = make("ol", {}, ...this.items);
     const heading = make("p", { class: "run-heading" }, _("What happened"));
-    this.storyBox = make("div", { class: "run-story" }, heading, this.list);
-    return this.storyBox;
+    const hasRequests = this.run.requests.all.length > 0;
+    const table = hasRequests ? requestTable(this.run, blamed, (to) => this.#jump(to)) : null;
+    return make("div", { class: "run-story" }, heading, this.list, table);
   }
 
   #jump(position) {
@@ -135,26 +135,24 @@ export class TracePlayer {
     this.go(this.#position + move);
   }
 
-  #numberOf(position) {
-    return this.story.findLastIndex(({ first }) => first <= position) + 1;
-  }
-
   #show(position) {
     const isNext = position === this.#position + 1 && position > 0;
     this.#position = position;
     cancelAnimationFrame(this.#movement);
+    const number = numberOf(this.story, position);
     const began = performance.now();
     const duration = MOVEMENT / Number(this.controls.speed.value);
     const draw = () => {
       const isMoving = isNext && !prefersStill.matches;
       const phase = isMoving ? Math.min(1, (performance.now() - began) / duration) : 1;
-      this.screen.draw({ ...this.frames.at(position, phase), number: this.#numberOf(position) });
+      this.screen.draw({ ...this.frames.at(position, phase), number });
       if (phase < 1) this.#movement = requestAnimationFrame(draw);
     };
     draw();
     const step = this.run.steps[position];
     this.screen.announce(caption(this.run, step));
     this.details.replaceChildren(...stepDetails(this.frames, step));
+    this.failure.classList.toggle("is-reached", position === this.run.last.number);
     this.#markStory(position);
     this.#markChart(position);
   }
@@ -173,15 +171,14 @@ export class TracePlayer {
     const room = this.chart.clientWidth;
     const width = room < NARROW_BOX ? NARROW : Math.min(WIDE, room);
     const uid = `run${(players += 1)}`;
-    const chart = drawing(svg(chartOf(this.frames, this.title), width, uid, _("Message chart")));
-    let shown = 0;
-    for (const row of chart.querySelectorAll(".ev[data-seq]")) {
-      const number = this.#numberOf(Number(row.dataset.seq));
+    const trace = chartOf(this.frames, this.title, (step) => numberOf(this.story, step));
+    const chart = drawing(svg(trace, width, uid, _("Message chart")));
+    chart.querySelectorAll(".ev[data-seq]").forEach((row, at) => {
+      const { step } = trace.events[at];
+      row.dataset.step = step;
       row.removeAttribute("tabindex"); // the controls reach every step with fewer key presses
-      row.onclick = () => this.go(Number(row.dataset.seq));
-      row.querySelector(".seq")?.replaceChildren(number === shown ? "" : String(number));
-      shown = number;
-    }
+      row.onclick = () => this.go(step);
+    });
     // The names of the columns stay visible while the chart scrolls.
     const names = chart.cloneNode(false);
     const size = [chart.viewBox.baseVal.width, 32];
@@ -195,7 +192,7 @@ export class TracePlayer {
   #markChart(position) {
     if (this.chart.hidden) return;
     for (const row of this.chart.querySelectorAll(".is-now")) row.classList.remove("is-now");
-    const rows = [...this.chart.querySelectorAll(`.ev[data-seq="${position}"]`)];
+    const rows = [...this.chart.querySelectorAll(`[data-step="${position}"]`)];
     for (const row of rows) row.classList.add("is-now");
     if (rows.length) [rows.at(-1), rows[0]].forEach((row) => reveal(this.chart, row));
   }

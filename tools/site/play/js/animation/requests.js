@@ -36,6 +36,12 @@ function answer({ type, value, code }, text) {
   return { words, isResult: false };
 }
 
+function summary({ type, key, value, to, from }, reply) {
+  const held = { write: value, cas: to, read: shown(reply.value) }[type];
+  if (reply.code === NO_SUCH_KEY) return _("no key {key}", { key });
+  return reply.code === WRONG_VALUE ? `[${key}] ≠ ${from}` : `[${key}] = ${held}`;
+}
+
 export class Requests {
   #byKey = new Map();
 
@@ -49,7 +55,7 @@ export class Requests {
     if (!this.#byKey.has(key)) {
       const letter = letterOf(this.all.length + 1);
       const words = operation(fields, text);
-      this.all.push({ letter, client: lane, words, ids: [], nodes: [], step, time, replies: [] });
+      this.all.push({ letter, client: lane, words, fields, ids: [], nodes: [], step, time, replies: [] });
       this.#byKey.set(key, this.all.at(-1));
     }
     const request = this.#byKey.get(key);
@@ -63,13 +69,14 @@ export class Requests {
     return client && this.#byKey.get(`${client} ${parsed(body).msg_id}`);
   }
 
-  /** Records a `send` event to a client, and returns {request, words}. */
+  /** Records a `send` event to a client, and returns {request, words}. For a result, `summary` says
+   * in a few letters what the key holds according to the node. */
   answered({ to, body, text }, step, time) {
     const fields = parsed(body);
     const request = this.#byKey.get(`${to} ${shown(fields.in_reply_to)}`);
     const reply = { ...answer(fields, text), step, time };
     request?.replies.push(reply);
-    return { request, words: reply.words };
+    return { request, words: reply.words, summary: request && reply.isResult && summary(request.fields, fields) };
   }
 }
 

@@ -23,6 +23,7 @@ const fresh = ({ id, label = id, state = "" }) => ({
   commit: 0,
   durable: new Map(), // key -> value
   unsynced: new Map(),
+  answered: [], // {letter, words} of the results that it has sent since its start
 });
 
 /** The scenes describe a partition in a note. */
@@ -94,11 +95,12 @@ export class Run {
     else if (event.kind === "send") this.#send(event, step);
     else if (event.kind === "arrive") this.#arrive(event, step);
     else if (event.kind === "drop") this.#drop(event, step);
-    else if (this.isNode(event.lane)) {
-      const before = this.nodeAt(step, event.lane);
-      const after = { ...before, ...this.#changes(event, before, step) };
-      step.nodes = step.nodes.map((node) => (node === before ? after : node));
-    }
+    else this.#update(step, event.lane, (node) => this.#changes(event, node, step));
+  }
+
+  /** Steps share the nodes that have not changed, so a node is replaced and never modified. */
+  #update(step, id, changes) {
+    step.nodes = step.nodes.map((node) => (node.id === id ? { ...node, ...changes(node) } : node));
   }
 
   #send(event, step) {
@@ -109,8 +111,10 @@ export class Run {
       message.request = this.requests.sent(event, number, time);
       step.message = message;
     } else if (!this.isNode(to)) {
-      const { request, words } = this.requests.answered(event, number, time);
+      const { request, words, summary } = this.requests.answered(event, number, time);
       Object.assign(message, { request, answer: words });
+      const result = summary ? [{ letter: request.letter, words: summary }] : [];
+      this.#update(step, from, ({ answered }) => ({ answered: [...answered, ...result].slice(-4) }));
     } else message.request = this.requests.forwarded(event);
     message.origin = step;
     this.messages.set(id, message);
@@ -141,7 +145,7 @@ export class Run {
       case "sync":
         return { durable: recordsOf(node), unsynced: new Map() };
       case "crash":
-        return { isDown: true, wake: undefined, unsynced: new Map() };
+        return { isDown: true, wake: undefined, unsynced: new Map(), answered: [] };
       case "restart":
         return { isDown: false, state: node.state && "follower" };
       default:
@@ -170,7 +174,7 @@ export class Run {
       }
       return same(sender) ?? { term, letter: this.#letters.get(key) };
     });
-    return { log, first, commit, hasLog: true };
+    return { log, first, commit };
   }
 }
 

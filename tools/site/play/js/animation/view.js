@@ -72,7 +72,7 @@ function request({ node, progress, kind, label, isReply }, count) {
 
 function heading({ name, state, term, isCut, tag = isCut ? _("cut off") : "" }) {
   const shape = badge(drawnAs(state) || "unknown", 10, 10, 8);
-  const role = state ? translated(drawnAs(state)) : _("no report");
+  const role = state ? translated(drawnAs(state)) : _("running");
   const hasTerm = state && state !== "down" && term !== undefined;
   const words = hasTerm ? _("{state}, term {term}", { state: role, term }) : role;
   return `<svg width="20" height="20" aria-hidden="true">${shape}</svg><b>${escape(name)}</b>
@@ -139,6 +139,7 @@ const MARKS = {
   entry: () => [entry({ letter: "A", term: 2 }), _("request A, term 2")],
   term: () => [entry({ term: 2 }), _("entry of term 2")],
   record: () => ['<span class="cluster-key">key</span>', _("on disk")],
+  result: () => ['<span class="cluster-key"><b>A</b> [1] = 5</span>', _("key 1 held 5 after request A")],
   unsynced: () => ['<span class="cluster-key is-unsynced">key</span>', _("not synced yet")],
   waiting: () => [chip("waiting", ""), _("in flight")],
   lost: () => [chip("lost", "✕"), _("lost message")],
