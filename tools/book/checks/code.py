@@ -30,6 +30,7 @@ STRESS_RUNS = 10
 FUZZ_RUNS = 200_000
 FUZZ_SECONDS = 8  # and then no more, unless the check is asked for by name
 FUZZ_LONGER = 120
+NO_FUZZER = "no clang++-16 or newer with its fuzzer runtime is installed"
 SUPPRESSED = Path(__file__).with_name("tsan.txt")
 POWER_CUTS = 100_000
 TURNS = 8  # of so many stages one compiles the pictures' programs
@@ -301,33 +302,42 @@ def asan(_: Context) -> Outcome:
 def fuzz(context: Context) -> Outcome:
     """The fuzzers of the last stage, each with the same seed, and as many inputs as it takes in its
     time, at most."""
-    found = [name for name in _clangs() if _has_runtime(name, "fuzzer")]
-    if not found:
-        return Outcome(skipped="no clang++-16 or newer with its fuzzer runtime is installed")
+    if not fuzzing_compiler():
+        return Outcome(skipped=NO_FUZZER)
     tree = stage_tree()
-    where = tree / "t-asan"
     fuzzers = [path.stem for path in sorted(tree.glob("code/**/*_fuzz.cpp"))]
     if complaint := _sanitized(tree, tuple(fuzzers)):
         return broken(complaint)
     outcome = Outcome()
     for name in fuzzers:
-        done = process.run(
-            [
-                where / name,
-                f"-runs={FUZZ_RUNS}",
-                f"-max_total_time={FUZZ_LONGER if context.named else FUZZ_SECONDS}",
-                "-seed=1",
-                "-print_final_stats=1",
-                f"-artifact_prefix={where}/",
-                "-detect_leaks=0",
-            ],
-            env={"ASAN_OPTIONS": _with_names()},
-            timeout=600,
-        )
-        outcome.log += f"$ {name} -runs={FUZZ_RUNS}\n" + done.output[-4000:]
-        outcome.passed += done.ok
-        outcome.failed += not done.ok
+        one = run_fuzzer(tree / "t-asan" / name, context)
+        outcome.log += one.log
+        outcome.passed += one.passed
+        outcome.failed += one.failed
     return outcome
+
+
+def fuzzing_compiler() -> str:
+    return next((name for name in _clangs() if _has_runtime(name, "fuzzer")), "")
+
+
+def run_fuzzer(fuzzer: Path, context: Context, *corpus: str) -> Outcome:
+    done = process.run(
+        [
+            fuzzer,
+            f"-runs={FUZZ_RUNS}",
+            f"-max_total_time={FUZZ_LONGER if context.named else FUZZ_SECONDS}",
+            "-seed=1",
+            "-print_final_stats=1",
+            f"-artifact_prefix={fuzzer.parent}/",
+            "-detect_leaks=0",
+            *corpus,
+        ],
+        env={"ASAN_OPTIONS": _with_names()},
+        timeout=600,
+    )
+    log = f"$ {fuzzer.name} -runs={FUZZ_RUNS}\n" + done.output[-4000:]
+    return Outcome(int(done.ok), int(not done.ok), log)
 
 
 def _has_runtime(clang: str, which: str) -> bool:

@@ -14,12 +14,13 @@ TOOLS = ROOT / "tools"
 GRADING = TOOLS / "book" / "tests" / "grading"  # it judges whole submissions, for minutes
 RAFTKV = TOOLS / "book" / "tests" / "lab" / "cluster" / "raftkv"  # part of the check `cluster`
 KUBEADM = TOOLS / "book" / "tests" / "lab" / "kubernetes" / "kubeadm"  # the check `kubeadm`
+RAFTCHECK = TOOLS / "book" / "tests" / "raftcheck"  # has checks of its own
 
 
 def _pytest(
     name: str, *places: Path, without: tuple[Path, ...] = (), env: dict[str, str] | None = None
 ) -> Outcome:
-    there = [str(place) for place in places if place.is_dir()]
+    there = [str(place) for place in places if place.exists()]
     if not there:
         return broken(f"{places[0]} does not exist")
     report = BUILD / "test" / f"{name}.junit.xml"
@@ -54,7 +55,14 @@ def weave_tests(_: Context) -> Outcome:
 
 
 def command_tests(_: Context) -> Outcome:
-    return _pytest("command-tests", TOOLS / "book" / "tests", without=(GRADING, RAFTKV, KUBEADM))
+    others = (GRADING, RAFTKV, KUBEADM, RAFTCHECK)
+    return _pytest("command-tests", TOOLS / "book" / "tests", without=others)
+
+
+def raftcheck_tests(
+    name: str, program: Path, place: Path, without: tuple[Path, ...] = ()
+) -> Outcome:
+    return _pytest(name, place, without=without, env={"RAFTCHECK": str(program)})
 
 
 def raftkv_tests(program: Path) -> Outcome:

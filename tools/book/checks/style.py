@@ -141,8 +141,9 @@ RUFF_PACKAGE = "@astral-sh/ruff-wasm-nodejs"
 LINTERS = (
     Linter("clang-format", "C++ is formatted according to .clang-format", clang_format,
            (".cpp", ".hpp"), CPP, "clang-format-16", rules=(".clang-format",)),
-    Linter("clang-tidy", "likely bugs in the node's C++", tidy.lint,
-           (".cpp",), ("code",), "clang-tidy-16", rules=(".clang-tidy", "chapters/story.toml"),
+    Linter("clang-tidy", "likely bugs in the C++ of the node and of raftcheck", tidy.lint,
+           (".cpp",), ("code", "tools/raftcheck"), "clang-tidy-16",
+           rules=(".clang-tidy", "chapters/story.toml"),
            deep=True, depth=Depth.TURNS, tools="tidy"),
     Linter("ruff", "Python: formatting, imports, likely bugs", ruff,
            (".py",), PYTHON, package=RUFF_PACKAGE, rules=("pyproject.toml",)),

@@ -20,6 +20,7 @@ PLACE = BUILD / "tidy"
 OTHERS = re.compile(
     r"_(?:test|bench|main|fuzz)\.cpp$|/oracle/|^code/(?:conformance|bench|explore/page)/"
 )
+RAFTCHECK = ("tools/raftcheck/core", "tools/raftcheck/driver")  # they belong to no stage
 SLOTS = 2
 ALONE = ("code/explore/heap.cpp",)  # it replaces `new`, and confuses whoever stands beside it
 
@@ -34,6 +35,8 @@ def lint(paths: Sequence[Path], _: bool = False) -> list[str]:
         if str(path) in alive and not OTHERS.search(str(path)):
             room = path.name if str(path) in ALONE else path.parts[1]
             rooms.setdefault(room, []).append(path)
+        elif str(path.parent) in RAFTCHECK and not OTHERS.search(str(path)):
+            rooms.setdefault(str(path.parent), []).append(path)
     with ThreadPoolExecutor(SLOTS) as pool:
         found = pool.map(_judge, sorted(rooms.values(), key=len, reverse=True))
     # What is wrong in a header is said by whoever includes it.
@@ -61,6 +64,8 @@ def _run(path: Path, *more: str) -> list[str]:
         *more,
         "-std=c++20",
         f"-I{ROOT / 'code'}",
+        f"-I{ROOT / 'tools'}",
+        '-DRAFTCHECK_VERSION=""',
         "-include",
         str(PLACE / "stages.hpp"),
         "-DRAFT_CHECK_INVARIANTS=true",
