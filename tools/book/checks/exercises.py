@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from book.checks.outcome import Context, Outcome, broken, of_errors
 from book.common.refusal import Refusal
-from book.exercises import acceptance, judge, model, solutions, workspace
+from book.exercises import acceptance, judge, model, solutions, steps, workspace
 from weave import story
 from weave.errors import WeaveError
 
@@ -32,9 +32,12 @@ def edits(_: Context) -> Outcome:
     everything, wrong = model.load_all(), []
     for exercise in everything:
         try:
-            story.load().chapter(exercise.chapter)  # or no chapter's check would grade it
             workspace.starter(exercise)
             solutions.solution(exercise)
+            if exercise.step:
+                steps.mutants(exercise)
+                continue
+            story.load().chapter(exercise.chapter)  # or no chapter's check would grade it
             for mutant in exercise.mutants:
                 judge.changed(exercise, mutant)
         except (Refusal, WeaveError) as error:

@@ -15,7 +15,7 @@ from typing import Any
 from book.common import modules, sources
 from book.common.paths import BUILD, in_repository
 from book.common.refusal import Refusal
-from book.exercises import judge, solutions, unseen, workspace
+from book.exercises import judge, solutions, step_check, unseen, workspace
 from book.exercises.model import Exercise
 from book.setup import versions
 from weave.digests import digest, digest_of_files
@@ -38,6 +38,8 @@ class Acceptance:
 
 def digest_of(exercise: Exercise) -> str:
     """Of everything the verdict depends on: the stage's tree, the exercise, what judges it."""
+    if exercise.step:
+        return digest(exercise.id, step_check.inputs_digest(), modules.digest_of(__name__))
     tree = workspace.tree(exercise.stage).items()
     counts = unseen.has(exercise)  # then the stage's tests have a say, too
     code = repr(sorted(file for file in tree if counts or not PROOFS.search(file[0])))

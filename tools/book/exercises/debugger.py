@@ -25,6 +25,11 @@ def refuse(exercise: Exercise) -> None:
     """One line where nothing can be debugged."""
     if exercise.kind in ("predict", "compose"):
         raise Refusal(f"{exercise.id} has no C++ code to debug", "omit --gdb")
+    if exercise.step:
+        raise Refusal(
+            f"{exercise.id} has no test to start in a debugger",
+            f"./book check {exercise.id} names a file of inputs with which to run your node in gdb",
+        )
     if not shutil.which("gdb"):
         raise Refusal("gdb is not installed", "apt-get install gdb, or omit --gdb")
 

@@ -18,7 +18,10 @@ FILE = "compile_commands.json"
 def tell(exercise: Exercise) -> None:
     """The reader's headers come before the stage's own."""
     place = exercise.workspace
-    headers = [f"-I{place / 'code'}", f"-I{stage_tree(exercise.stage) / 'code'}"]
+    if exercise.step:
+        headers = ["-Wno-sign-compare", "-Wno-unused-parameter"]  # its header lies beside it
+    else:
+        headers = [f"-I{place / 'code'}", f"-I{stage_tree(exercise.stage) / 'code'}"]
     sources = [
         path
         for path in workspace.starter(exercise) | workspace.companions(exercise)

@@ -74,7 +74,7 @@ def judged_by(exercise: Exercise, hidden: Path) -> tuple[str | None, tuple[Edit,
     if exercise.kind == "kill":
         return None, _mutants(hidden)
     source = saved.in_any_case(hidden / ("judge.cpp" if exercise.kind == "compose" else "test.cpp"))
-    if exercise.kind == "predict" or not source.is_file():
+    if exercise.kind in ("predict", "step") or not source.is_file():
         raise Refusal(
             f"{shown(hidden)} contains no hidden tests for a {exercise.kind} exercise",
             "see the teaching pages",

@@ -11,7 +11,7 @@ from pathlib import Path
 from book.common import process
 from book.common.paths import in_repository
 from book.common.refusal import Refusal
-from book.exercises import backtrace, page, workspace
+from book.exercises import backtrace, page, step_check, steps, workspace
 from book.exercises.asking import Answer as Answer
 from book.exercises.asking import Builder as Builder
 from book.exercises.asking import Verdict as Verdict
@@ -36,8 +36,10 @@ def judge(
     `mutants` stand in for the exercise's own, when a teacher brings hidden ones. With `only`, tests
     whose names match it are run on the right node, and nothing else is judged. `build` makes the
     programs, if not those of the stage's own tree are meant."""
-    if only and (exercise.kind in ("predict", "compose") or exercise.plays):
+    if only and (exercise.kind in ("predict", "compose", "step") or exercise.plays):
         raise Refusal(f"{exercise.id} has no tests to filter", "omit --filter")
+    if exercise.step:
+        return step_check.judge(exercise, files[steps.SOURCE], where)
     if exercise.kind == "predict":
         return asked(question_of(exercise) | {"files": files})
     if exercise.kind == "compose":

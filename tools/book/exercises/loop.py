@@ -12,7 +12,19 @@ from book.common import process, terminal
 from book.common.paths import ROOT, shown
 from book.common.refusal import Refusal
 from book.common.tables import aligned, for_terminal
-from book.exercises import debugger, earlier, editor, judge, model, progress, solutions, workspace
+from book.exercises import (
+    carrying,
+    debugger,
+    earlier,
+    editor,
+    judge,
+    model,
+    progress,
+    solutions,
+    step_check,
+    steps,
+    workspace,
+)
 from book.exercises.model import Exercise
 from weave import story
 from weave.cpp import testcases
@@ -80,8 +92,9 @@ def start(exercise: Exercise) -> None:
         )
         progress.note(exercise)
         return
-    with terminal.Step(f"Creating the starter of {exercise.id} from stage {exercise.stage}"):
-        files = workspace.starter(exercise)
+    origin = carrying.origin(exercise) if exercise.step else f"stage {exercise.stage}"
+    with terminal.Step(f"Creating the starter of {exercise.id} from {origin}"):
+        files = _fresh(exercise)
         others = workspace.companions(exercise)
     workspace.write(exercise.workspace, files | others)
     editor.tell(exercise)
@@ -101,10 +114,17 @@ def start(exercise: Exercise) -> None:
     )
 
 
+def _fresh(exercise: Exercise) -> dict[str, str]:
+    """The files with which this reader starts the exercise."""
+    return carrying.first_files(exercise) if exercise.step else workspace.starter(exercise)
+
+
 def check(exercise: Exercise, only: str = "") -> bool:
     """`only` is a filter of tests' names: the others are not run, and no mark is set."""
     files = workspace.readers_files(exercise)
     editor.tell(exercise)  # the checkout may have been moved since
+    if exercise.step:
+        step_check.prepare()
     with terminal.Step(f"Checking {exercise.id}") as step:
         verdict = judge.judge(exercise, files, exercise.workspace, only=only)
         step.ok, step.note = verdict.passed, "passed" if verdict.passed else "not yet"
@@ -154,7 +174,8 @@ def debug(exercise: Exercise, only: str = "", for_editor: bool = False) -> bool:
 
 def _tell(exercise: Exercise, verdict: judge.Verdict, untouched: bool) -> None:
     terminal.line()
-    _lines(_brief(verdict.said) if untouched and not verdict.passed else _folded(verdict))
+    is_expected = untouched and not verdict.passed and not exercise.step
+    _lines(_brief(verdict.said) if is_expected else _folded(verdict))
     heard(verdict)
     _unheard(exercise)
     terminal.line()
@@ -266,6 +287,8 @@ def broken_invariant(exercise: Exercise, verdict: judge.Verdict) -> str:
 
 
 def _invariant(name: str) -> None:
+    if not name:
+        return
     statement = _statement(name)
     terminal.line(name + (f": {statement}" if statement else ""), "cyan")
 
@@ -328,7 +351,7 @@ def hint(exercise: Exercise, everything: bool = False) -> None:
 def reset(exercise: Exercise, sure: bool) -> None:
     if not exercise.workspace.exists():
         raise Refusal(f"{exercise.id} is not started", f"./book start {exercise.id}")
-    fresh = workspace.starter(exercise)
+    fresh = _fresh(exercise)
     beside = workspace.companions(exercise)
     edited = changed(exercise, fresh | beside)
     if edited and not sure:
@@ -354,6 +377,8 @@ def solution(exercise: Exercise, print_only: bool) -> None:
             terminal.line(f"--- {path}", "bold")
             terminal.line(text.rstrip())
         return
+    if exercise.step:
+        right = carrying.solved(exercise)
     if not exercise.workspace.exists():
         workspace.write(exercise.workspace, workspace.companions(exercise))
     fresh = workspace.starter(exercise)
@@ -367,6 +392,11 @@ def solution(exercise: Exercise, print_only: bool) -> None:
     for path in right:
         terminal.line(f"The solution is in {shown(exercise.workspace / path)}.")
     terminal.line(f"Run it with ./book check {exercise.id}.")
+    if exercise.step:
+        terminal.line(
+            f"Only these functions were replaced: {', '.join(steps.asked_for(exercise))}. If the "
+            f"check still fails, compare the others with ./book solution {exercise.id} --print."
+        )
 
 
 def changed(exercise: Exercise, files: dict[str, str]) -> list[str]:

@@ -21,6 +21,7 @@ SCENARIO = "scenario.txt"
 CONVERSATION = "conversation.txt"  # what the nodes of a hunt say while the bug is in them
 HINTS = 3  # a nudge, where to look, almost
 OPENING = "opening.cpp"
+EVENING = "evening"  # the folder of the tutorial, whose exercises are of the kind "step"
 # For each kind, the files that must stand beside exercise.toml; one of several between bars.
 KINDS = {
     "fill": ("brief.rst", "test.cpp|scenario.txt"),
@@ -28,6 +29,7 @@ KINDS = {
     "kill": ("brief.rst", "answer.cpp", "solution.cpp"),
     "predict": ("brief.rst", "program.cpp|scenario.txt", "answer.txt"),
     "compose": ("brief.rst", "answer.txt", "solution.txt"),
+    "step": ("brief.rst",),
 }
 # What a reader does in each.
 ASKS = {
@@ -36,6 +38,7 @@ ASKS = {
     "kill": "write a test that passes on the correct node and fails on each buggy variant",
     "predict": "predict the output of a program or a cluster",
     "compose": "write a scenario that produces a given outcome",
+    "step": "extend your own small Raft, in the tutorial Raft in an evening",
 }
 TABLES = {
     "fill": ("hole", "mutant"),
@@ -43,6 +46,7 @@ TABLES = {
     "kill": ("mutant",),
     "predict": (),
     "compose": ("expect",),
+    "step": ("hole", "mutant", "run"),
 }
 PLAYER = "code/rafttest/scenario_main.cpp"  # what plays a scenario, if the stage has it
 KEYS = {
@@ -57,6 +61,11 @@ KEYS = {
     "why_it_fails": str,
 }
 OPTIONAL_KEYS = ("chapter",)
+# A step belongs to no stage and no chapter.
+STEP_KEYS = {"step": int, "runs": int} | {
+    key: kind for key, kind in KEYS.items() if key not in ("stage", "invariant")
+}
+EVERY_TABLE = ("hole", "bug", "mutant", "expect", "run")
 
 
 @dataclass(frozen=True)
@@ -102,6 +111,14 @@ class Expect:
 
 
 @dataclass(frozen=True)
+class Run:
+    """A failure that a step's page plays: of a mutant, or else of the code before the step."""
+
+    name: str
+    mutant: str = ""
+
+
+@dataclass(frozen=True)
 class Exercise:
     path: Path
     id: str
@@ -119,6 +136,9 @@ class Exercise:
     bugs: tuple[Edit, ...]
     mutants: tuple[Edit, ...]
     expects: tuple[Expect, ...] = ()
+    step: int = 0  # from 1 in the tutorial, and 0 elsewhere
+    runs: int = 0  # the number of random schedules that a step must pass
+    shown: tuple[Run, ...] = ()
 
     @property
     def plays(self) -> bool:
@@ -184,10 +204,12 @@ def load(path: Path) -> Exercise:
         raise _bad(path, "", "is missing", "write it, or remove the directory") from None
     except (tomllib.TOMLDecodeError, UnicodeDecodeError) as error:
         raise _bad(path, "", f"is not TOML: {error}", "fix the syntax") from None
-    known = tuple(KEYS) + OPTIONAL_KEYS + ("hole", "bug", "mutant", "expect")
+    is_step = data.get("kind") == "step"
+    keys = STEP_KEYS if is_step else KEYS
+    known = tuple(keys) + (() if is_step else OPTIONAL_KEYS) + EVERY_TABLE
     if extra := sorted(set(data) - set(known)):
         raise _bad(path, extra[0], "is unknown", did_you_mean(extra[0], known))
-    for key, kind in KEYS.items():
+    for key, kind in keys.items():
         if key not in data:
             raise _bad(path, key, "is missing", f"write {key} = <{kind.__name__}>")
         if not isinstance(data[key], kind) or isinstance(data[key], bool):
@@ -216,10 +238,10 @@ def load(path: Path) -> Exercise:
         _chapter(path, data),
         data["title"],
         data["kind"],
-        data["stage"],
+        data.get("stage", ""),
         data["stars"],
         data["minutes"],
-        data["invariant"],
+        data.get("invariant", ""),
         tuple(map(story.load().plain, data["hints"])),
         data["fails_with"],
         story.load().plain(data["why_it_fails"]),
@@ -227,6 +249,9 @@ def load(path: Path) -> Exercise:
         bugs,
         mutants,
         expects,
+        data.get("step", 0),
+        data.get("runs", 0),
+        tuple(Run(**t) for t in _tables(path, data, "run", ("name",), ("mutant",))),
     )
 
 
@@ -265,14 +290,14 @@ def _refuse_what_does_not_fit(path: Path, data: dict[str, Any]) -> None:
             "escape ( ) [ ] . * + ? to match them literally",
         ) from None
     names = [stage.name for stage in story.load().stages]
-    if data["stage"] not in names:
+    if kind != "step" and data["stage"] not in names:
         raise _bad(
             path,
             "stage",
             f"names the unknown stage {data['stage']}",
             did_you_mean(data["stage"], names),
         )
-    for table in ("hole", "bug", "mutant", "expect"):
+    for table in EVERY_TABLE:
         judged = table == "expect" and (path / "judge.cpp").is_file()  # by a program instead
         if table in TABLES[kind] and not data.get(table) and not judged:
             raise _bad(path, table, f'is missing, and kind is "{kind}"', f"add a [[{table}]]")
@@ -318,10 +343,11 @@ def _refuse_an_unfit_scenario(path: Path, data: dict[str, Any]) -> None:
 
 
 def load_all(root: Path = EXERCISES) -> list[Exercise]:
-    """Every exercise, in the order of the chapters, then by stars."""
+    """Every exercise: the tutorial's steps, then the others by chapter and by stars."""
     found = [load(path.parent) for path in sorted(root.glob(f"*/*/{FILE}"))]
     order = {chapter.slug: chapter.number for chapter in story.load().chapters}
-    return sorted(found, key=lambda e: (order.get(e.chapter, len(order)), e.stars, e.id))
+    order[EVENING] = 0
+    return sorted(found, key=lambda e: (order.get(e.chapter, len(order)), e.step, e.stars, e.id))
 
 
 def _at_path(name: str) -> str:
@@ -352,7 +378,8 @@ def find(name: str, all_of_them: list[Exercise] | None = None) -> Exercise:
     name alone if only one has it. Of one that was replaced, its successor."""
     exercises = load_all() if all_of_them is None else all_of_them
     wanted = meant(name)
-    fits = [e for e in exercises if wanted in (e.id, e.path.name)]
+    # A step needs its whole id, because some steps have the name of a chapter.
+    fits = [e for e in exercises if wanted == e.id or (wanted == e.path.name and not e.step)]
     fits = fits or [e for e in exercises if e.id == earlier.successor(wanted)]
     if len(fits) == 1:
         return fits[0]
@@ -368,6 +395,9 @@ def find(name: str, all_of_them: list[Exercise] | None = None) -> Exercise:
 
 
 def _refuse_a_chapter(wanted: str, exercises: list[Exercise]) -> None:
+    if wanted == EVENING:
+        names = [e.id for e in exercises if e.step]
+        raise Refusal(f"{EVENING} is the tutorial", f"name one of its steps: {', '.join(names)}")
     for chapter in story.load().chapters:
         titles = [title.lower() for title in (chapter.title, *chapter.formerly)]
         if wanted in (chapter.slug, str(chapter.number), *titles):

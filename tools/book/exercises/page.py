@@ -15,7 +15,7 @@ from typing import Any
 
 from book.common.paths import PAGE_COMPILER
 from book.common.refusal import Refusal
-from book.exercises import headers, solutions, workspace
+from book.exercises import headers, solutions, steps, workspace
 from book.exercises.model import Exercise
 from weave import story
 
@@ -92,7 +92,9 @@ def data(exercise: Exercise) -> dict[str, Any]:
         "why": "" if exercise.kind == "hunt" else exercise.why_it_fails,  # it names the bug
         "files": workspace.starter(exercise),
     }
-    if compares(exercise):
+    if exercise.step:
+        found |= steps.data(exercise)
+    elif compares(exercise):
         found |= {
             "says": solutions.predicted(exercise),
             "whose": "the cluster" if exercise.plays else "the program",

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from book.common.paths import in_repository
 from book.common.refusal import Refusal
-from book.exercises import workspace
+from book.exercises import steps, workspace
 from book.exercises.model import SCENARIO, Exercise
 
 PREDICTED = "solution.txt"  # what the program of a prediction prints
@@ -13,6 +13,8 @@ REWRITE = "run ./book test --only exercises --rewrite"
 
 def solution(exercise: Exercise) -> dict[str, str]:
     """The same files, right. A prediction's solution is what a run printed."""
+    if exercise.step:
+        return {steps.SOURCE: steps.solution(exercise.step)}
     if exercise.kind in ("fill", "hunt"):
         code = workspace.tree(exercise.stage)
         right = {path: code[path] for path in workspace.starter(exercise) if path in code}

@@ -8,6 +8,7 @@ from pathlib import Path
 from book.common import saved
 from book.common.paths import shown
 from book.common.refusal import Refusal
+from book.exercises import steps
 from book.exercises.holes import cut
 from book.exercises.model import CONVERSATION, SCENARIO, Exercise
 from weave import story
@@ -40,6 +41,8 @@ def symbols(stage: str) -> SymbolIndex:
 
 def starter(exercise: Exercise) -> dict[str, str]:
     """The files that the reader edits, by their path in the workspace."""
+    if exercise.step:
+        return {steps.SOURCE: steps.starter(exercise)}
     if exercise.kind == "fill":
         return _with_holes(exercise)
     if exercise.kind == "hunt":
@@ -83,6 +86,8 @@ def _with_bugs(exercise: Exercise) -> dict[str, str]:
 def companions(exercise: Exercise) -> dict[str, str]:
     """What lies beside them to be read: the brief, the tests or the program."""
     found = {BRIEF: brief(exercise)}
+    if exercise.step:
+        return found | {steps.HEADER: steps.header()}
     names = ["test.cpp", "program.cpp"]
     if exercise.kind != "predict":
         names += [CONVERSATION, SCENARIO]  # a prediction's is its solution
@@ -93,12 +98,15 @@ def companions(exercise: Exercise) -> dict[str, str]:
 
 
 def brief(exercise: Exercise) -> str:
+    place = f"step {exercise.step}" if exercise.step else f"{exercise.kind}, stage {exercise.stage}"
     head = (
         f"{exercise.title}\n{'=' * len(exercise.title)}\n"
-        f"{exercise.id}: {exercise.kind}, stage {exercise.stage}, "
+        f"{exercise.id}: {place}, "
         f"{'★' * exercise.stars}, about {exercise.minutes} minutes\n\n"
     )
     text = rst.plain(exercise.text("brief.rst"))
+    if exercise.step:
+        text += f"\nThe rules are on the page {steps.page_of(exercise)}; ./book read serves it.\n"
     edit = "".join(f"    {path}\n" for path in starter(exercise))
     return (
         f"{head}{text}\nEdit these files, relative to this directory:\n\n{edit}\nThen run:\n\n    "

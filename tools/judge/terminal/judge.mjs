@@ -13,7 +13,9 @@ import { createHash } from "node:crypto";
 import { createInterface } from "node:readline";
 import { judge, survivors } from "../code.js";
 import { compose, performed } from "../compose.js";
+import { compiler } from "../explain.js";
 import { hidden, predict } from "../predict.js";
+import { Unbalanced, carried, solved } from "../steps.js";
 import { PATIENT } from "../tests.js";
 import { NativeNode } from "./native_node.mjs";
 import { Program, endAll } from "./program.mjs";
@@ -26,7 +28,20 @@ const WAYS = {
   perform: async ({ files }) => performed((await build("")).program, files),
   code: ({ exercise, files, names }) => judge(exercise, files, world(exercise, names)),
   survivors: ({ exercise, names }) => survivors(exercise, world(exercise, names)),
+  errors: ({ said }) => ({ passed: false, lines: compiler(said) }),
+  carry: ({ exercise, texts }) => edited(() => carried(exercise, (id) => texts[id])),
+  solve: ({ exercise, text }) => edited(() => solved(text, exercise.step)),
 };
+
+/** A reader's raft.cpp after an edit, as the only line of a verdict. */
+function edited(edit) {
+  try {
+    return { passed: true, lines: [edit()] };
+  } catch (error) {
+    if (!(error instanceof Unbalanced)) throw error;
+    return { passed: false, lines: [error.message] };
+  }
+}
 
 // A handout has no answers, and knows their lines by their sums.
 const hiding = (salt) =>

@@ -47,7 +47,7 @@ def test_every_established_name_selects_checks_that_all_runs(name):
 
 
 def test_groups_cover_every_chapter_that_has_their_subject():
-    assert named("exercises") == {f"exercises-{e.chapter}" for e in model.load_all()}
+    assert named("exercises") == {f"exercises-{e.chapter}" for e in model.load_all() if not e.step}
     for prefix, directive in (("outputs", ".. run::"), ("breaks", ".. break-it::")):
         slugs = [c.slug for c in STORY.chapters if directive in (STORY.root / c.page).read_text()]
         assert slugs and {f"{prefix}-{slug}" for slug in slugs} <= named("outputs")

@@ -126,7 +126,7 @@ def test_the_last_hint_stays_out_unless_the_course_says(exercises, tmp_path, hin
 
 
 def test_no_hint_that_goes_out_has_a_line_of_the_answer():
-    for exercise in model.load_all(EXERCISES):
+    for exercise in (each for each in model.load_all(EXERCISES) if not each.step):
         given = handout.plain("".join(exercise.hints[: course.HINTS]))
         starter = handout.plain("".join(workspace.starter(exercise).values()))
         lines = map(handout.plain, "".join(solutions.solution(exercise).values()).splitlines())
@@ -143,7 +143,7 @@ def test_another_kind_of_machine_is_told_where_to_go(exercises, given, monkeypat
 
 def test_every_exercise_can_be_handed_out():
     """What comes with it does not have its answer."""
-    for exercise in model.load_all(EXERCISES):
+    for exercise in (each for each in model.load_all(EXERCISES) if not each.step):
         mine, code = workspace.starter(exercise), workspace.tree(exercise.stage)
         given = {path: text for path, text in code.items() if path.endswith(".hpp")}
         given |= mine | workspace.companions(exercise)

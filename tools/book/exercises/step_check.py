@@ -1,0 +1,100 @@
+"""The verdict on a step of the tutorial: raftcheck runs random schedules against the reader's node,
+and then the saved ones, which cover situations that are rare."""
+
+from __future__ import annotations
+
+import re
+import shutil
+import tempfile
+from collections.abc import Iterator, Sequence
+from functools import cache
+from pathlib import Path
+
+from book.common import process, sources, terminal
+from book.common.paths import shown
+from book.exercises import step_programs, steps
+from book.exercises.asking import Verdict, asked
+from book.exercises.model import Exercise
+from book.raftcheck import program
+from book.setup import versions
+from weave.digests import digest
+
+OUT = "last-check"  # the folder, in the workspace, of the node and of its failure
+PATIENCE = 300  # seconds for one call of raftcheck
+FILES = ("Watch:", "Replay:", "Debug:")  # raftcheck's lines about the files that it wrote
+INPUTS = ("exercises/evening", "tools/raftcheck", "tools/judge")
+
+
+def prepare() -> None:
+    """Builds raftcheck with a progress bar, the first time that a reader needs it."""
+    if not (program.PLACE / "raftcheck").exists():
+        with terminal.Step("Building raftcheck, which is needed only once") as step:
+            program.build(tell=step.at)
+
+
+def judge(exercise: Exercise, text: str, where: Path | None = None) -> Verdict:
+    """Judges a raft.cpp. The program and a failure's page stay in `where`, if it is given."""
+    step_programs.PLACE.mkdir(parents=True, exist_ok=True)
+    with tempfile.TemporaryDirectory(dir=step_programs.PLACE) as scratch:
+        folder = where / OUT if where else Path(scratch)
+        shutil.rmtree(folder, ignore_errors=True)  # an earlier failure's page would mislead
+        step_programs.lay(folder, text)
+        built = step_programs.build(folder, exercise.step)
+        if not built.ok:
+            return unbuilt(built, where)
+        return tested(exercise, [shown(folder / step_programs.PROGRAM)], folder, where is not None)
+
+
+def unbuilt(built: process.Done, where: Path | None = None) -> Verdict:
+    """The verdict on a file that does not compile, with the compiler's first errors."""
+    if built.timed_out:
+        return Verdict(False, ["✗ the compiler did not finish in time"], broken=True)
+    name = shown(where / steps.SOURCE) if where else steps.SOURCE
+    said = re.sub(rf"(?m)^(?:\./)?{re.escape(steps.SOURCE)}(?=:)", lambda _: name, built.output)
+    errors = asked({"way": "errors", "said": said}).said
+    return Verdict(False, ["✗ it does not compile", *(f"    {e}" for e in errors)], broken=True)
+
+
+def tested(
+    exercise: Exercise, node: Sequence[str], out: Path, is_kept: bool = False, jobs: int = 0
+) -> Verdict:
+    """Runs raftcheck on the command `node` until something fails. The verdict refers to the files
+    in `out` only if that folder `is_kept`."""
+    options = ["--jobs", str(jobs)] if jobs else []
+    milestone = steps.milestone(exercise)
+    for test in _tests(exercise):
+        done = raftcheck([*test, *options], [*node, *steps.features(exercise)], out)
+        if not done.ok:
+            lines = done.output.rstrip().splitlines()
+            said = [line for line in lines if is_kept or not line.startswith(FILES)]
+            if done.timed_out:
+                said = [f"✗ raftcheck did not finish in {PATIENCE} s; the node is too slow"]
+            return Verdict(False, said, parts={milestone: False})
+    count = len(steps.schedules(exercise))
+    saved = f" and {count} saved" if count else ""
+    passed = f"✓ milestone {milestone}: {exercise.runs} random{saved} schedules pass"
+    return Verdict(True, [passed], parts={milestone: True})
+
+
+def _tests(exercise: Exercise) -> Iterator[list[str]]:
+    yield ["--until", steps.milestone(exercise), "--runs", str(exercise.runs)]
+    for schedule in steps.schedules(exercise):
+        yield ["--replay", shown(schedule)]
+
+
+def raftcheck(
+    options: Sequence[str], node: Sequence[str], out: Path, timeout: float = PATIENCE
+) -> process.Done:
+    """Runs raftcheck once. It writes a failure's files to `out`."""
+    command = [_program(), *options, "--out", shown(out), "--", *node]
+    return process.run(command, env=program.environment(), timeout=timeout)
+
+
+@cache
+def _program() -> Path:
+    return program.build()
+
+
+def inputs_digest() -> str:
+    """Changes when anything changes that a verdict depends on, other than the reader's file."""
+    return digest(sources.digest(INPUTS), versions.digest_of("exercise"))

@@ -1,0 +1,66 @@
+"""Compiles a raft.cpp of the tutorial, together with the glue in exercises/evening/glue."""
+
+from __future__ import annotations
+
+import shutil
+from collections.abc import Sequence
+from pathlib import Path
+
+from book.common import process
+from book.common.paths import BUILD, in_repository
+from book.common.refusal import Refusal
+from book.cpp import cmake
+from book.exercises import steps
+from weave.digests import digest, digest_of_files
+from weave.locks import exclusive
+
+PLACE = BUILD / "evening"
+GLUE = steps.HOME / "glue"
+PROGRAM = "raft"
+NODE = ("protocol.cpp", "main.cpp")  # the glue of a node for raftcheck
+COMPILING = 120  # seconds
+# With the assertions, an index beyond the end of the log stops the node with a message.
+FLAGS = ("-std=c++20", "-D_GLIBCXX_ASSERTIONS")
+
+
+def compiler() -> str:
+    return next(filter(shutil.which, cmake.QUICK), "c++")
+
+
+def lay(folder: Path, text: str, glue: Sequence[str] = NODE) -> None:
+    """Puts everything that `build` reads into a folder, so that a sandbox needs nothing else."""
+    (folder / "glue").mkdir(parents=True, exist_ok=True)
+    (folder / steps.SOURCE).write_text(text, encoding="utf-8")
+    for name in (steps.HEADER, "glue/bind.cpp", "glue/bound_raft.hpp"):
+        shutil.copyfile(steps.HOME / name, folder / name)
+    for source in glue:
+        shutil.copyfile(_object_of(GLUE / source), folder / "glue" / f"{source}.o")
+
+
+def build(folder: Path, step: int, sandbox: Sequence[str] = ()) -> process.Done:
+    """Builds PROGRAM in a folder that `lay` has filled. `sandbox` precedes the command."""
+    objects = sorted(path.relative_to(folder) for path in folder.glob("glue/*.o"))
+    options = [*FLAGS, *steps.WARNINGS, "-g", f"-DSTEP={step}", "-I."]
+    command = [*sandbox, compiler(), *options, "glue/bind.cpp", *objects, "-o", PROGRAM]
+    return process.run(command, cwd=folder, timeout=COMPILING)
+
+
+def _object_of(source: Path) -> Path:
+    """The glue is optimised, because parsing JSON takes most of a node's time. It is kept."""
+    read = [source, steps.HOME / steps.HEADER, *sorted(GLUE.glob("*.hpp"))]
+    version = digest(digest_of_files(read, steps.HOME), compiler(), *FLAGS)[:16]
+    made = PLACE / "glue" / f"{source.stem}-{version}.o"
+    made.parent.mkdir(parents=True, exist_ok=True)
+    with exclusive(made.with_name(f"{source.stem}.lock")):
+        if not made.exists():
+            draft = made.with_suffix(".draft")
+            cached = ["ccache"] if shutil.which("ccache") else []
+            command = [*cached, compiler(), *FLAGS, "-O1", "-I.", "-c", f"glue/{source.name}"]
+            done = process.run([*command, "-o", draft], cwd=steps.HOME, timeout=cmake.PATIENCE)
+            if not done.ok:
+                raise Refusal(
+                    f"{in_repository(source)} does not compile:\n{done.tail(12)}",
+                    "undo any change with git checkout exercises/evening",
+                )
+            draft.replace(made)
+    return made
