@@ -223,7 +223,7 @@ def _chapters(file: Path, data: dict[str, Any], items: tuple[Item, ...]) -> tupl
         wanted = {told.chapter(str(name)) for name in data.get("chapters", [])}
     except WeaveError as error:
         raise Refusal(f"{shown(file)}: `chapters`: {error.message}", error.mend) from None
-    wanted |= {told.chapter(item.exercise.chapter) for item in items}
+    wanted |= {told.chapter(item.exercise.chapter) for item in items if not item.exercise.step}
     return tuple(chapter.slug for chapter in told.chapters if chapter in wanted)
 
 

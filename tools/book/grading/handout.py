@@ -44,6 +44,11 @@ def write(
     if directory.exists() and (not directory.is_dir() or any(directory.iterdir())):
         raise Refusal(f"{shown(directory)} is not empty", "name a new directory")
     course = courses.load(file, came={})
+    if steps := [item.exercise.id for item in course.items if item.exercise.step]:
+        raise Refusal(
+            f"{steps[0]} is a step of the tutorial, which a handout cannot contain",
+            "let students solve it in the book and submit the zip that ./book export writes",
+        )
     if same := [
         i.exercise.id for i in course.items if course.seed and not variant.is_one(i.exercise)
     ]:

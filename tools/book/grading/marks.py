@@ -12,7 +12,7 @@ from pathlib import Path
 from book.exercises import judge
 from book.exercises.grades import Grade
 from book.exercises.model import Exercise
-from book.grading import copies, credit, submissions
+from book.grading import copies, credit, step_attempt, submissions
 from book.grading import prepared as prepared_in
 from book.grading.attempt import Attempt
 from book.grading.course import Course, Item
@@ -41,6 +41,8 @@ def judged(
     work.mkdir(parents=True, exist_ok=True)
     with tempfile.TemporaryDirectory(dir=work) as scratch:
         Path(scratch).chmod(0o711)
+        if paper.exercise.step:
+            return step_attempt.judged(paper.exercise, files, sandbox, Path(scratch))
         build = Attempt(prepared, files, sandbox, Path(scratch)).program if prepared else None
         wrong = tuple(random.sample(paper.wrong, len(paper.wrong)))
         return judge.judge(paper.exercise, files, test=paper.test, mutants=wrong, build=build)

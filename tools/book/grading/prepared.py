@@ -102,8 +102,9 @@ class Prepared:
 
 
 def prepare(paper: Paper) -> Prepared | None:
-    """Nothing is needed for a prediction, which is a text compared with a text."""
-    if paper.exercise.kind == "predict":
+    """Nothing is needed for a prediction, which is a text compared with a text, or for a step of
+    the tutorial, which belongs to no stage."""
+    if paper.exercise.kind in ("predict", "step"):
         return None
     known, now = paper.folder / "known.json", digest(paper.digest, *cmake.options())
     with exclusive(paper.folder.with_name(paper.folder.name + ".lock")):
