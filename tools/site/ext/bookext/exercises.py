@@ -34,6 +34,7 @@ KINDS = {
         N_("Kill"),
         N_("Kill: write a test that passes on the correct code and fails on every buggy variant."),
     ),
+    "step": (N_("Step"), N_("Step: extend your own Raft until raftcheck finds no failure.")),
 }
 HINTS = (
     N_("First hint: a nudge"),
@@ -115,7 +116,7 @@ class Exercises(SphinxDirective):
 
     def show(self, exercise):
         folder, stars, kind = exercise.path, exercise.stars, exercise.kind
-        for file in folder.iterdir():
+        for file in filter(Path.is_file, folder.iterdir()):
             self.env.note_dependency(str(file))
         name, meaning = map(_, KINDS[kind])
         rated = _("{count} of 5 stars", count=stars)
@@ -127,8 +128,10 @@ class Exercises(SphinxDirective):
                 f"{'★' * stars}{'☆' * (5 - stars)}</span>"
             ),
             raw(f'<span class="minutes">{minutes}</span>'),
-            raw(f'<span class="at-stage">{_("stage {name}", name=exercise.stage)}</span>'),
         ]
+        if exercise.stage:
+            at_stage = _("stage {name}", name=exercise.stage)
+            meta.append(raw(f'<span class="at-stage">{at_stage}</span>'))
         if exercise.invariant and kind != "hunt":  # a hunter is to find out
             meta.append(make("span", *own(self.state, f":inv:`{exercise.invariant}`", self.lineno)))
         commands = self.commands(exercise)
