@@ -1,8 +1,10 @@
 // The rules that a node can break, and the record of a broken rule.
 #pragma once
 
+#include <cstdint>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "raftcheck/core/schedule.hpp"
 
@@ -29,9 +31,11 @@ enum class Rule {
 /// The fixed texts of a rule.
 struct RuleText {
   std::string_view id;         ///< A stable name for scripts, such as "election-safety".
+  std::string_view title;      ///< The failure in a few words.
   std::string_view statement;  ///< One sentence that says what must hold.
   std::string_view chapter;    ///< The page to read, such as "chapters/elections".
-  std::string_view advice;     ///< The usual causes.
+  std::string_view chapterTitle;
+  std::string_view advice;  ///< The usual causes.
 };
 
 /// Returns the texts of a rule.
@@ -46,10 +50,13 @@ inline bool isProtocolError(Rule rule) {
 /// A broken rule, and the run that broke it.
 struct Failure {
   Rule rule = Rule::Protocol;
-  std::string message = {};  ///< One line without control characters: what happened.
-  int node = -1;             ///< The node whose step showed the failure, or -1.
-  /// Whether `Node::read` reported an accident. Such a run is not shrunk or confirmed,
-  /// because every replay of a hang would wait again.
+  std::string message = {};     ///< One line without control characters: what happened.
+  int node = -1;                ///< The node whose step showed the failure, or -1.
+  std::uint64_t step = 0;       ///< The number of steps before that step.
+  unsigned nodes = 0;           ///< One bit for each other node concerned.
+  std::vector<int> calls = {};  ///< The requests concerned; see `Recording::calls`.
+  /// Whether `Node::read` reported an accident that is not repeatable. Such a run is not
+  /// shrunk, because every replay of a hang would wait again.
   bool isAccident = false;
   std::string printed = {};  ///< After a protocol error, what the node last printed.
   Schedule schedule = {};

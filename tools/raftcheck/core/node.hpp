@@ -25,6 +25,9 @@ struct Reading {
   /// Empty if there is a line. Otherwise it continues a sentence that starts with the
   /// node's name, and gives the remedy: "exited with status 1; see what it printed".
   std::string accident = {};
+  /// Whether the accident is cheap to repeat, as an exit is and a hang is not. The core
+  /// then shrinks the run that led to it.
+  bool isRepeatable = false;
 };
 
 /// What a node produced in a step besides the lines that the core has read.

@@ -68,6 +68,15 @@ struct Plan {
   /// The unit of all delays. It differs from `timeout` for a node whose first message
   /// does not wait for an election timeout.
   Millis pace = 5000;
+  /// The types of message that only a leader sends; empty if the types do not tell. This
+  /// field and the next one guide the schedules, and no rule depends on them.
+  std::vector<std::string> leaderTypes = {};
+  bool hasPreVote = false;
+
+  /// Returns whether the rules and faults of `milestone` are part of the test.
+  bool reaches(Milestone milestone) const {
+    return !options.until || *options.until >= milestone;
+  }
 };
 
 /// Returns one sentence for each thing that the plan leaves untested.

@@ -29,6 +29,7 @@ struct RecordedMessage {
   std::string to = {};
   std::string type = {};
   std::string body = {};  ///< JSON.
+  bool isLost = false;    ///< Whether this is a reply that its client never receives.
   int call = -1;          ///< For a request or reply, an index into `Recording::calls`.
 };
 
@@ -38,11 +39,11 @@ struct RecordedStep {
   int node = 0;
   Millis time = 0;
   RecordedMessage received = {};
-  std::string input = {};                 ///< The exact line.
-  std::vector<std::string> output = {};   ///< The exact lines, even those after a crash.
+  std::string input = {};                  ///< The exact line.
+  std::vector<std::string> output = {};    ///< The exact lines, even those after a crash.
   std::vector<RecordedMessage> sent = {};  ///< Only those before a crash.
-  std::vector<std::string> synced = {};   ///< The keys that became durable.
-  std::vector<std::string> lost = {};     ///< The unsynced keys that a crash discarded.
+  std::size_t countedLines = 0;            ///< The lines of `output` before a crash.
+  std::vector<std::string> lost = {};      ///< The unsynced keys that a crash discarded.
   std::string printed = {};
   std::optional<State> state = {};
   std::optional<Millis> wake = {};
@@ -59,9 +60,9 @@ struct Call {
   std::int64_t msgId = 0;
   Request request = {};
   Result result = Result::None;
-  std::int64_t value = 0;  ///< The value that a read returned.
-  int copies = 0;          ///< How often the request was delivered.
-  int refusals = 0;        ///< How often error 11 was returned.
+  std::int64_t value = 0;   ///< The value that a read returned.
+  int copies = 0;           ///< How often the request was delivered.
+  int refusals = 0;         ///< How often error 11 was returned.
   std::uint64_t start = 0;  ///< The step that delivered the first copy, from 0.
   std::uint64_t end = 0;    ///< The step that gave the result.
 };
@@ -73,6 +74,8 @@ struct Recording {
   std::vector<RecordedStep> steps = {};
   /// The first step of the schedule's ending, if the run reached one.
   std::optional<std::size_t> endingStep = {};
+  /// The steps that a long ending took after the last recorded one.
+  std::uint64_t omittedSteps = 0;
   std::vector<Call> calls = {};
   std::optional<Failure> failure = {};
 };

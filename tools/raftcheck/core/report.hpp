@@ -20,7 +20,13 @@ std::string describeFailure(const Recording& recording);
 /// the node and starts with `init`, so it can be a new process's standard input.
 std::vector<std::string> inputsOf(const Recording& recording, int node);
 
+/// What a trace says about the world outside the run. An empty field is left out.
+struct TraceLinks {
+  std::string replay = {};      ///< The command that replays the run.
+  std::string chapterUrl = {};  ///< The address of the broken rule's chapter.
+};
+
 /// Returns the run as JSON for the player.
-std::string traceOf(const Recording& recording);
+std::string traceOf(const Recording& recording, const TraceLinks& links = {});
 
 }  // namespace raftcheck

@@ -47,8 +47,9 @@ struct Event {
   int ordinal = 0;        ///< Counts the messages of event `origin` to `node`, from 0.
   std::string type = {};  ///< The message's type.
   Request request = {};
-  /// If it is not negative, the node crashes after this many of its messages.
+  /// If it is not negative, the node crashes after this many messages and syncs.
   int crashAfter = -1;
+  bool losesReplies = false;  ///< Whether the step's replies to clients are lost.
 
   bool operator==(const Event&) const = default;
 };

@@ -1,0 +1,11 @@
+// Learns a node's features and timing from runs without faults. Tested by check_test.cpp.
+#pragma once
+
+#include "raftcheck/core/check.hpp"
+
+namespace raftcheck::core {
+
+/// Returns the plan for testing the node, or the protocol error that prevented it.
+Preparation measure(Cluster& cluster, const Options& options);
+
+}  // namespace raftcheck::core
