@@ -77,6 +77,8 @@ def rename(page: Element, name: str) -> None:
 
 
 def unfold(page: Element) -> None:
+    for primer in tree.every(page, "details.background"):
+        primer.drop_tree()  # a volume is read in order, and ends with the glossary
     for fold in tree.every(page, "details"):
         fold.tag = "div"
         fold.set("class", "fold")

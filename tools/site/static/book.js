@@ -76,6 +76,20 @@
   ))
     reachable.observe(box);
 
+  // A reader who closes one Background fold finds it closed in every chapter. Only a click counts,
+  // because printing and links also open folds.
+  const BACKGROUND = "raft-step-by-step.background";
+  for (const fold of document.querySelectorAll("details.background")) {
+    try {
+      fold.open = localStorage.getItem(BACKGROUND) !== "closed";
+    } catch {
+      break; // The browser denies storage, so the fold stays open.
+    }
+    fold.firstElementChild.addEventListener("click", () =>
+      localStorage.setItem(BACKGROUND, fold.open ? "closed" : "open"),
+    );
+  }
+
   // Paper has no folds.
   const opened = [];
   addEventListener("beforeprint", () => {

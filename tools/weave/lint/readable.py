@@ -10,6 +10,7 @@ import re
 from collections.abc import Iterator
 from pathlib import Path
 
+from weave.cpp.symbols import Symbol
 from weave.errors import WeaveError
 from weave.etcd import links
 from weave.pages import coverage, excerpts, exercise_files, rst
@@ -23,6 +24,7 @@ EXEMPT = (
     "docs/reference/api/",  # generated from the comments in the code
 )
 MIN_TERMS = 5
+MAX_TRIVIAL_LINES = 8  # a function of this size may go without an explanation
 INSTEAD = {
     r"whoever": "the caller, a client, any node that",
     r"(?:no|some|any|every)body": "no node, a thread, all members, a user",
@@ -93,7 +95,7 @@ def missing_terms(page: rst.Page, text: str) -> Iterator[WeaveError]:
 
 
 def unnamed_excerpts(history: History, chapter: Chapter, page: rst.Page) -> Iterator[WeaveError]:
-    """The prose names every function and type that an unfolded excerpt is asked to show."""
+    """The prose names every type and every longer function that an unfolded excerpt is asked to show."""
     code = [literal.text for literal in page.literals]
     code += [role.text for role in page.roles if role.name == "sym"]
     named = set(re.findall(r"\w+", " ".join(code)))
@@ -103,12 +105,18 @@ def unnamed_excerpts(history: History, chapter: Chapter, page: rst.Page) -> Iter
         if directive.name not in ("newborn", "grow") or folded:
             continue
         excerpt = coverage.excerpt_of(history, directive, chapter)
-        logic = [s for s in excerpt.symbols if s.kind in ("function", "class", "struct")]
+        logic = [s for s in excerpt.symbols if _needs_explanation(s)]
         for name in dict.fromkeys(symbol.name.lstrip("~") for symbol in logic):
             if name.isidentifier() and name not in named:
                 problem = f"the prose never names {name}, which this excerpt shows"
                 remedy = f"explain ``{name}``, or fold the excerpt if it is routine code"
                 yield WeaveError(directive.file, directive.line, problem, remedy)
+
+
+def _needs_explanation(symbol: Symbol) -> bool:
+    if symbol.kind == "function":
+        return symbol.last_line - symbol.line >= MAX_TRIVIAL_LINES
+    return symbol.kind in ("class", "struct")
 
 
 def links_without_lines(page: rst.Page) -> Iterator[WeaveError]:

@@ -18,7 +18,8 @@ LINES_READ_PER_MINUTE = 20
 LINES_TYPED_PER_MINUTE = 5
 MINUTES_PER_COMMAND = 2
 ROUNDING_MINUTES = 5
-NOT_PROSE = (*excerpts.VERBS, "run", "for-teachers")
+FOLDS = ("fold", "background")
+NOT_PROSE = (*excerpts.VERBS, "run", "for-teachers", *FOLDS)
 WORD = re.compile(r"\S*[A-Za-z]\S*")
 
 
@@ -60,6 +61,7 @@ def effort(history: History, chapter: Chapter) -> Effort:
     lines = path.read_text(encoding="utf-8").splitlines()
     unfolded = typed = 0
     files = set()
+    folds = [range(d.line, d.end_line + 1) for d in directives if d.name in FOLDS]
     for directive in directives:
         if directive.name in NOT_PROSE:
             for index in range(directive.line - 1, min(directive.end_line, len(lines))):
@@ -72,7 +74,7 @@ def effort(history: History, chapter: Chapter) -> Effort:
             continue  # the excerpt's own directive reports the error
         rows = [row for row in excerpt.rows if row.kind != ELIDED and row.text.strip()]
         files.add(excerpt.file)
-        if excerpt.fold is None:
+        if excerpt.fold is None and not any(directive.line in fold for fold in folds):
             unfolded += len(rows)
         if excerpt.verb != "recall":
             typed += sum(row.kind == ADDED for row in rows)

@@ -48,7 +48,6 @@ def test_a_good_page_passes(tree):
         ("calls ``mend``", "is under\nway", "first.rst:21: “under way”"),
         ("without overflow", "always", "never uses its key term “overflow”"),
         ("counter, increment, overflow,", "", "lacks key terms"),
-        ("``make`` creates", "We make", "first.rst:12: the prose never names make"),
         ("\n   :fold: Declarations", "", "the prose never names Counter"),
         ("raft.go#L10", "raft.go", "the link to Step has no line"),
     ],
@@ -56,6 +55,14 @@ def test_a_good_page_passes(tree):
 def test_each_rule_fails(tree, old, new, problem):
     [error] = found(tree, PAGE.replace(old, new))
     assert problem in error
+
+
+def test_only_a_trivial_function_may_go_unnamed(tree, monkeypatch):
+    page = PAGE.replace("``make`` creates", "We make")
+    assert found(tree, page) == []
+    monkeypatch.setattr(readable, "MAX_TRIVIAL_LINES", 4)
+    [error] = found(tree, page)
+    assert "first.rst:12: the prose never names make" in error
 
 
 def test_the_lint_applies_the_rules_to_chapters_and_docs(tree):

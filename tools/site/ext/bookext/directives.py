@@ -50,6 +50,18 @@ class Fold(Boxed):
         ]
 
 
+class Background(Boxed):
+    """The primer for a visitor who has read no other chapter. book.js remembers if it is closed."""
+
+    required_arguments, optional_arguments = 1, 0
+
+    def run(self):
+        label = own(self.state, _("Background:"), self.lineno)
+        title = make("summary", *label, nodes.Text(" "), *self.title())
+        body = make("div", *self.body(), class_="folded")
+        return [make("details", title, body, class_="background", open="")]
+
+
 class Question(Boxed):
     required_arguments, optional_arguments = 1, 0
 
@@ -257,6 +269,7 @@ class Picture(Boxed):
 def setup(app):
     for name, directive in (
         ("fold", Fold),
+        ("background", Background),
         ("question", Question),
         ("for-teachers", ForTeachers),
         ("aside", Aside),
