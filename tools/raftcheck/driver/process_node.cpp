@@ -148,10 +148,10 @@ class ProcessNode : public Node {
     return {.line = std::string(line)};
   }
 
-  Reading fail(std::string accident, bool isSlow = true) {
+  Reading fail(std::string accident, bool isRepeatable = false) {
     child_->kill();
     isReusable_ = false;
-    return {.accident = std::move(accident), .isSlow = isSlow};
+    return {.accident = std::move(accident), .isRepeatable = isRepeatable};
   }
 
   // Ends the node's input, and returns whether the node then exits.
@@ -169,7 +169,7 @@ class ProcessNode : public Node {
       return fail("closed its standard output; keep it open until the input ends");
     }
     readErrors();
-    return fail(howItEnded(child_->kill()), false);
+    return fail(howItEnded(child_->kill()), /*isRepeatable=*/true);
   }
 
   // A buffered stream is flushed at exit, so ending the input tells the causes apart.

@@ -5,6 +5,7 @@
 #include <utility>
 #include <vector>
 
+#include "raftcheck/core/json.hpp"
 #include "raftcheck/core/report.hpp"
 #include "raftcheck/driver/text.hpp"
 
@@ -67,18 +68,11 @@ void printNextSteps(const TestResult& result) {
   }
 }
 
-std::string jsonString(std::string_view text) {
-  std::string json = "\"";
-  for (char letter : printable(text)) {
-    if (letter == '"' || letter == '\\') json += '\\';
-    json += letter;
-  }
-  return json + '"';
-}
+std::string jsonText(std::string_view text) { return core::jsonString(printable(text)); }
 
-std::string jsonStrings(const std::vector<std::string>& texts) {
+std::string jsonList(const std::vector<std::string>& texts) {
   std::string json;
-  for (const std::string& text : texts) json += (json.empty() ? "" : ", ") + jsonString(text);
+  for (const std::string& text : texts) json += (json.empty() ? "" : ", ") + jsonText(text);
   return "[" + json + "]";
 }
 
@@ -86,7 +80,7 @@ std::string jsonStrings(const std::vector<std::string>& texts) {
 std::string jsonObject(const std::vector<std::pair<const char*, std::string>>& fields) {
   std::string json;
   for (const auto& [name, value] : fields) {
-    json += (json.empty() ? "" : ", ") + jsonString(name) + ": " + value;
+    json += (json.empty() ? "" : ", ") + jsonText(name) + ": " + value;
   }
   return "{" + json + "}";
 }
@@ -97,26 +91,26 @@ std::string jsonOfFailure(const TestResult& result) {
   const Failure& failure = *recording.failure;
   const RuleText& rule = textOf(failure.rule);
   auto ifSaved = [&](const std::string& text) {
-    return result.files.page.empty() ? "null" : jsonString(text);
+    return result.files.page.empty() ? "null" : jsonText(text);
   };
   std::vector<std::string> inputs;
   for (const auto& paths : result.files.inputs) {
     inputs.insert(inputs.end(), paths.begin(), paths.end());
   }
   return jsonObject({
-      {"rule", jsonString(rule.id)},
-      {"statement", jsonString(rule.statement)},
-      {"message", jsonString(failure.message)},
-      {"printed", jsonStrings(lastLines(failure.printed, kMaxPrintedLines))},
+      {"rule", jsonText(rule.id)},
+      {"statement", jsonText(rule.statement)},
+      {"message", jsonText(failure.message)},
+      {"printed", jsonList(lastLines(failure.printed, kMaxPrintedLines))},
       {"seed", std::to_string(recording.schedule.seed)},
       {"events", std::to_string(recording.schedule.events.size())},
-      {"story", jsonStrings(storyOf(recording))},
-      {"chapter", jsonString(rule.chapter)},
+      {"story", jsonList(storyOf(recording))},
+      {"chapter", jsonText(rule.chapter)},
       {"replay", ifSaved(result.replayCommand)},
       {"page", ifSaved(result.files.page)},
       {"schedule", ifSaved(result.files.schedule)},
       {"trace", ifSaved(result.files.trace)},
-      {"inputs", jsonStrings(inputs)},
+      {"inputs", jsonList(inputs)},
   });
 }
 
@@ -125,15 +119,15 @@ std::string jsonOf(const TestResult& result) {
   const Verdict& verdict = result.verdict;
   const std::optional<Milestone> until = verdict.plan.options.until;
   return jsonObject({
-      {"result", jsonString(kResults[exitStatusOf(verdict)])},
-      {"milestone", until ? jsonString(nameOf(*until)) : "null"},
+      {"result", jsonText(kResults[exitStatusOf(verdict)])},
+      {"milestone", until ? jsonText(nameOf(*until)) : "null"},
       {"runs", std::to_string(verdict.statistics.runs)},
       {"steps", std::to_string(verdict.statistics.steps)},
       {"crashes", std::to_string(verdict.statistics.crashes)},
       {"requests", std::to_string(verdict.statistics.requests)},
       {"results", std::to_string(verdict.statistics.results)},
       {"undecided", std::to_string(verdict.statistics.undecided)},
-      {"untested", jsonStrings(untested(verdict.plan))},
+      {"untested", jsonList(untested(verdict.plan))},
       {"failure", jsonOfFailure(result)},
   });
 }

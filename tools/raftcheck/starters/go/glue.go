@@ -158,7 +158,7 @@ func newHost(start control, now int, output io.Writer) *Host {
 			host.Peers = append(host.Peers, name)
 		}
 	}
-	features := append([]string{"reset"}, Features...)
+	features := append(Features, "reset")
 	host.write("tester", object{"type": "init_ok", "in_reply_to": start.MsgID, "features": features})
 	return host
 }
