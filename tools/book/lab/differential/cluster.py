@@ -38,7 +38,9 @@ from book.lab.differential.states import State
 
 T = TypeVar("T")
 ADMIN_PASSWORD = "admin-password"
-LOCK_TIMEOUT = 0.5  # seconds; a call for a lock that is taken would wait forever
+# These calls get a timeout of half a second. A lock may be taken forever, and a follower of etcd 3.4
+# repeats some rejected promotions in a busy loop.
+MAY_BLOCK, SHORT_TIMEOUT = ("Lock", "Campaign", "MemberPromote"), 0.5
 COMMON_FLAGS = (
     "--bcrypt-cost=4",
     "--election-timeout=2000",
@@ -88,13 +90,14 @@ class Cluster:
         self._current: int | None = None  # a member that has applied all earlier steps
 
     def start(self) -> None:
-        for number in FOUNDERS:
+        for number in reversed(FOUNDERS):  # raftetcd waits for its peers
             self._start(number, number, "new")
         for number in FOUNDERS:
             self._ids[number] = self._insist(number, "Status").fields.child(1).number(2)
         for member in self.members.values():
             self.until(f"{member.name} has the cluster version", partial(self._has_version, member))
         self._insist(0, "UserAdd", {"name": ADMIN, "password": ADMIN_PASSWORD})
+        self._insist(0, "Put", {"key": "0"})  # raftetcd cannot compare an empty, compacted store
         self.until("the episode's leader leads", partial(self._leads, self._episode.leader))
 
     def perform(self, step: Step) -> Reply:
@@ -108,7 +111,7 @@ class Cluster:
             self._insist(step.member, "UserGrantRole", {"name": ADMIN, "role": "root"})
         if step.member != self._current:
             self._catch_up(step.member)
-        timeout = LOCK_TIMEOUT if step.method in ("Lock", "Campaign") else TIMEOUT
+        timeout = SHORT_TIMEOUT if step.method in MAY_BLOCK else TIMEOUT
         request = self._resolve(step.request)
         reply = self._clients[step.member].call(step.user, step.method, request, timeout)
         self._current = None if reply.is_unanswered or "member" in request else step.member
@@ -135,15 +138,8 @@ class Cluster:
 
     def metric(self, member: int, pattern: str) -> list[float]:
         """Returns the values of the samples whose name and labels match."""
-
-        def read() -> str:
-            with suppress(*NETWORK_ERRORS):
-                url = f"{self.members[member].client}/metrics"
-                with urllib.request.urlopen(url, timeout=TIMEOUT) as response:
-                    return str(response.read().decode())
-            return ""
-
-        text = self.until("the metrics can be read", read)
+        url = f"{self.members[member].client}/metrics"
+        text = self.until("the metrics can be read", partial(_get, url))
         return [float(value) for value in re.findall(rf"^{pattern}\S* (\S+)$", text, re.MULTILINE)]
 
     def require_running(self) -> None:
@@ -245,7 +241,8 @@ class Cluster:
         promotion = {"member": added.fields.child(2).number(1)}
 
         def is_promoted() -> bool:  # with authentication, an older etcd must itself be the leader
-            replies = (self._insist(each, "MemberPromote", promotion) for each in FOUNDERS)
+            clients = (self._clients[each] for each in (like, *FOUNDERS))
+            replies = (c.call(ADMIN, "MemberPromote", promotion, SHORT_TIMEOUT) for c in clients)
             return any(not r.error or r.error.endswith("a learner member") for r in replies)
 
         self.until("the learner is promoted", is_promoted)
@@ -274,6 +271,8 @@ class Cluster:
         self._stack.callback(self._clients[number].close)
         self._stack.callback(member.end, signal.SIGKILL)
         member.start()
+        if program.etcd:  # two etcds that start together wait 10 seconds for each other
+            self.until(f"{name} serves its peers", lambda: _get(f"{place.peer}/version"))
 
     def _flags(self, program: Program) -> list[str]:
         flags = dict(self._episode.flags)
@@ -289,6 +288,13 @@ class Cluster:
         elif self._programs.compares:
             flags[COMPARISON_FLAG.lstrip("-")] = "500ms"
         return [*COMMON_FLAGS, *(f"--{name}={value}" for name, value in flags.items())]
+
+
+def _get(url: str) -> str:
+    """Returns an empty string after an error."""
+    with suppress(*NETWORK_ERRORS), urllib.request.urlopen(url, timeout=TIMEOUT) as response:
+        return str(response.read().decode())
+    return ""
 
 
 @contextmanager

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import re
+import zlib
 from dataclasses import dataclass, field
 from pathlib import Path
 
@@ -67,6 +68,10 @@ def name_of(member: int) -> str:
 
 def _json(value: object) -> str:
     return json.dumps(value, default=vars)
+
+
+def digest(episode: Episode) -> str:
+    return f"{zlib.crc32(_json(episode).encode()):08x}"
 
 
 def save(episode: Episode, file: Path) -> None:

@@ -70,7 +70,7 @@ class Generator:
         for group in GROUPS.values():
             self._weights |= group if self._with(0.7) else {}
         self._unusual_kinds = [kind for kind in UNUSUAL_KINDS if self._with(0.6)]
-        self._unusual_share = self._pick((0.01, 0.04, 0.12))
+        self._unusual_share = self._pick((0.005, 0.02, 0.08))
         # An episode ends at the first known bug of an etcd, so many episodes send an etcd only
         # the administrator's ordinary requests.
         self._spares_etcds = self._with(0.6)
@@ -96,7 +96,7 @@ class Generator:
                 ("RoleAdd", {"role": role}),
                 ("UserGrantRole", {"name": user, "role": role}),
             ]
-            for _ in range(self._chance.randrange(4) if role != "root" else 0):
+            for _ in range(self._chance.randrange(1, 6) if role != "root" else 0):
                 calls.append(("RoleGrantPermission", {"role": role, "perm": self._permission()}))
         calls += [("AuthEnable", {})] if self._with(0.8) else []
         return [Step(self._pick(FOUNDERS), ADMIN, *call) for call in calls]
@@ -210,7 +210,7 @@ class Generator:
             case "prev_kv":
                 return self._with(0.25)
             case _:
-                return self._with(0.07)
+                return self._with(0.04)
 
     def _permission(self) -> Request:
         request = self._fields("perm") | {"permType": self._number((0, 1, 2, 2))}
@@ -237,7 +237,7 @@ class Generator:
         request = {
             "action": self._number((0, ACTIVATE, ACTIVATE, ACTIVATE, DEACTIVATE)),
             "member": self._pick((*FOUNDERS, *ABSENT)),
-            "alarm": self._number((0, CORRUPT, *[NOSPACE] * 5)),
+            "alarm": self._number((0, CORRUPT, *[NOSPACE] * 8)),
         }
         if request["action"] == ACTIVATE:
             self._alarms.append(request)

@@ -20,6 +20,7 @@ from book.lab.differential.states import State
 STEPS_PER_COMPARISON = 40
 WARNING = "upgrade to"  # in raftetcd's warnings about the release of an etcd
 GUARDED = re.compile(r"^PERMISSION_DENIED|user name is empty|could diverge|invalid auth management")
+COMPARED_ITEMS = ("key ", "revision", "auth revision")  # what raftetcd compares with its peers
 MISMATCH = "raftkv_peer_data_mismatch"
 COMPARISONS = r'raftkv_peer_comparisons_total\{\S*result="(?:equal|different)"'
 
@@ -87,7 +88,7 @@ def _play_steps(
         if count >= careful_from or count % STEPS_PER_COMPARISON == 0:
             observed = cluster.observe()
             if table := states.differences(observed):
-                result.finding = Finding(_kind(observed), states.describe(table))
+                result.finding = Finding("the members differ", states.describe(table))
                 if result.is_located:
                     result.finding = _judged(cluster, programs, step, observed, result.finding)
                 return
@@ -102,24 +103,15 @@ def _play_steps(
         result.finding = Finding("raftetcd reports a mismatch between equal members", MISMATCH)
 
 
-def _kind(observed: dict[str, State]) -> str:
-    return "the keys differ" if _keys_differ(observed) else "the state differs outside the keys"
-
-
-def _keys_differ(observed: dict[str, State]) -> bool:
-    """Whether the members have different revisions or keys, which raftetcd can detect."""
-    readable = {name: state for name, state in observed.items() if "revision" in state}
-    return any(item.startswith(("revision", "key ")) for item in states.differences(readable))
-
-
 def _judged(
     cluster: Cluster, programs: Programs, step: Step, observed: dict[str, State], finding: Finding
 ) -> Finding:
     excuse = _excuse(cluster, step, observed)
     if not excuse:
         return finding
-    if _keys_differ(observed) and not (programs.compares and _is_reported(cluster)):
-        return Finding("raftetcd does not report that the keys differ", finding.details)
+    is_detectable = any(item.startswith(COMPARED_ITEMS) for item in states.differences(observed))
+    if is_detectable and not (programs.compares and _is_reported(cluster)):
+        return Finding("raftetcd does not report a difference", finding.details)
     return replace(finding, excuse=excuse)
 
 
