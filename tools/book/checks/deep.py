@@ -13,6 +13,7 @@ from book.checks import (
     compiler,
     configuration,
     conformance,
+    differential,
     etcd_names,
     exam,
     exploration,
@@ -62,6 +63,7 @@ def checks(stages: list[str], exercises: tuple[str, ...]) -> list[Check]:
         *_of_members(),
         *_of_the_api(),
         *_among_etcds(),
+        *_generated_requests(),
         *_under_kubernetes(),
         *_beside_etcd(),
         *_of_the_tests(),
@@ -362,6 +364,25 @@ def _among_etcds() -> list[Check]:
             needs=("release-update",),  # which builds both programs
             after=(*after, "migrate-secure"),
         ),
+    ]
+
+
+def _generated_requests() -> list[Check]:
+    folders = ("differential", "cluster", "kubernetes/messages.py")
+    inputs = TREE + WEAVE + tuple(f"tools/book/lab/{name}" for name in folders)
+    rows = [("differential", etcds.VERSIONS[0], differential.SHORT, Depth.TURNS)]
+    rows += [(f"differential-{v}", v, differential.LONG, Depth.ALL) for v in etcds.VERSIONS]
+    return [
+        _deep(
+            name,
+            f"raftetcd and etcd {version} stay equal during {requests:,} generated requests",
+            partial(differential.check, version, requests),
+            inputs,
+            depth=depth,
+            needs=(OPTIMISED,),
+            after=("cluster", "seat"),  # `seat` builds the same etcds
+        )
+        for name, version, requests, depth in rows
     ]
 
 

@@ -220,7 +220,11 @@ def conformance(
         1, "--seed", help="Random seed that selects the generated test cases."
     ),
     count: int = typer.Option(
-        2000, "--count", min=1, help="Number of random test cases to generate."
+        2000,
+        "--count",
+        "--requests",
+        min=1,
+        help="Number of random test cases or requests to generate.",
     ),
     api: bool = typer.Option(
         False,
@@ -233,6 +237,35 @@ def conformance(
     save: bool = typer.Option(
         False, "--save", help="With --api or --e2e: update the results table in the book."
     ),
+    mixed: Optional[str] = typer.Option(
+        None,
+        "--mixed",
+        metavar="VERSION",
+        show_default=False,
+        help="Send generated requests to a cluster of raftetcd and this etcd (3.4 to 3.7) instead, "
+        "and compare the members.",
+    ),
+    replay: Optional[Path] = typer.Option(
+        None,
+        "--replay",
+        metavar="FILE",
+        show_default=False,
+        help="With --mixed: send the requests that a failed run has saved in FILE.",
+    ),
+    program: Optional[Path] = typer.Option(
+        None,
+        "--program",
+        metavar="FILE",
+        show_default=False,
+        help="With --mixed: the raftetcd to test. Default: build the last stage.",
+    ),
+    etcd_program: Optional[Path] = typer.Option(
+        None,
+        "--etcd-program",
+        metavar="FILE",
+        show_default=False,
+        help="With --mixed: the etcd to run. Default: the release that the book tests.",
+    ),
 ) -> None:
     """Run random interaction tests on the book's Raft core and etcd's, and compare. Needs Go."""
     from book.lab.api import comparison as of_api
@@ -242,6 +275,16 @@ def conformance(
 
     if save and not (api or e2e):
         raise Refusal("--save needs --api or --e2e", "add one of them, or omit --save")
+    if mixed is not None:
+        if api or e2e:
+            raise Refusal("--mixed cannot be combined with --api or --e2e", "give one of them")
+        install.ensure("differential")
+        from book.lab.differential import runs
+
+        runs.command(mixed, seed, count, replay, program, etcd_program)
+        return
+    if replay or program or etcd_program:
+        raise Refusal("--replay, --program and --etcd-program need --mixed", "add --mixed VERSION")
     install.ensure("stage")
     if e2e:
         whole_tests.run(save)

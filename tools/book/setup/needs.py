@@ -167,6 +167,16 @@ RECORDER = tuple(
     )
     for module in ("hpack", "hyperframe")
 )
+GRPC = (
+    _need(
+        "python3-grpcio",
+        "sends the requests of `./book conformance --mixed`",
+        "that command and the checks `differential*` fail",
+        module="grpc",
+        needed=True,
+        why="etcd's JSON gateway cannot carry a string that is not UTF-8.",
+    ),
+)
 SYMBOLS = (
     _need(
         "doxygen",
@@ -403,6 +413,7 @@ DEEP = (
     *GIT,
     *OPENSSL,
     *RECORDER,
+    *GRPC,
     _need(
         "llvm-19",
         "lists the pure core's external symbols, and names functions in sanitizer reports",
@@ -533,6 +544,7 @@ GROUPS: dict[str, tuple[Need, ...]] = {
     "raftcheck": _without(COMPILE, "unifdef") + JSON,  # the C++ starter uses make
     "cluster": CLUSTER + CURL,
     "cluster-etcd": CLUSTER + ETCDCTL,
+    "differential": CLUSTER + GRPC,
     "kubernetes": CLUSTER + OPENSSL,
     "kubernetes-record": CLUSTER + OPENSSL + RECORDER,
     "exercise": COMPILE + HTTP + STORE + SYMBOLS + GTEST + NODE,

@@ -22,7 +22,9 @@ OPTIONS = (
     ("grpc.initial_reconnect_backoff_ms", 100),
     ("grpc.max_reconnect_backoff_ms", 100),
 )
-NO_RESPONSE = re.compile(r"^(UNAVAILABLE|DEADLINE_EXCEEDED|CANCELLED)|timed out|context \w+|dropped")
+NO_RESPONSE = re.compile(
+    r"^(UNAVAILABLE|DEADLINE_EXCEEDED|CANCELLED)|timed out|context \w+|dropped"
+)
 STALE_TOKEN = re.compile(r"invalid auth token|revision (of auth store|in header) is old")
 
 

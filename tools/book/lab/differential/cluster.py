@@ -38,8 +38,8 @@ from book.lab.differential.states import State
 
 T = TypeVar("T")
 ADMIN_PASSWORD = "admin-password"
-# These calls get a timeout of half a second. A lock may be taken forever, and a follower of etcd 3.4
-# repeats some rejected promotions in a busy loop.
+# These calls get a timeout of half a second. A lock may be taken forever, and a follower of
+# etcd 3.4 repeats some rejected promotions in a busy loop.
 MAY_BLOCK, SHORT_TIMEOUT = ("Lock", "Campaign", "MemberPromote"), 0.5
 COMMON_FLAGS = (
     "--bcrypt-cost=4",
@@ -121,7 +121,9 @@ class Cluster:
     def observe(self) -> dict[str, State]:
         """Returns the state of each member, by its name."""
         self._forget_tokens_of(ADMIN, only_rejected=True)
-        found = states.settled(lambda: {m.name: self._state(n) for n, m in self.members.items()}, 20)
+        found = states.settled(
+            lambda: {m.name: self._state(n) for n, m in self.members.items()}, 20
+        )
         self.require_running()
         if found is None:
             raise Stalled("the members' state keeps changing")
@@ -129,7 +131,9 @@ class Cluster:
 
     def logins(self, request: Request) -> dict[str, State]:
         """Tries a login on each member, and returns the results of those that checked it."""
-        replies = {m.name: self._insist(n, "Authenticate", request) for n, m in self.members.items()}
+        replies = {
+            m.name: self._insist(n, "Authenticate", request) for n, m in self.members.items()
+        }
         return {
             name: {"the login": "failed" if reply.error else "succeeded"}
             for name, reply in replies.items()

@@ -108,3 +108,6 @@ def _validate(episode: Episode) -> None:
         if step.method not in (RESTART, JOIN, *protocol.PATHS):
             raise ValueError(f"there is no method {step.method}")
         protocol.encode(step.method, step.request)
+        for url in step.request.get("peerURLs", ()):
+            if url and url.partition("?")[0] not in map(PEER_URL.format, range(max(ABSENT) + 1)):
+                raise ValueError(f"{url!r} is not the peer URL of one of the test's members")

@@ -35,7 +35,12 @@ PASSWORDS = ("first", "second")
 LEASES = (7, 8, 9)
 ACTIVATE, DEACTIVATE, NOSPACE, CORRUPT = 1, 2, 1, 2
 MAX_DEPTH = 200  # of transactions; Python's recursion limit allows little more
-UNUSUAL_KINDS = ("empty", "long", "not UTF-8", "special text", "number", "missing", "deep")
+SUFFIXES = {
+    "long": tuple("x" * 2**power for power in range(5, 18)),
+    "not UTF-8": ("\udce9", "\udcff\udcfe", "\udced\udca0\udc80", "\udcc0\udc80"),
+    "special text": ("\0", "\0z", " ", "\n", "é", "\U0001f600", '"', "/", "<"),
+}
+UNUSUAL_KINDS = (*SUFFIXES, "empty", "number", "missing", "deep")
 UNUSUAL_NUMBERS = (0, -1, 1, 5, 2**31, 2**63 - 1, -(2**63))
 COMPARED = ("version", "create_revision", "mod_revision", "value", "lease")  # by target
 
@@ -48,7 +53,7 @@ GROUPS: dict[str, dict[str, float]] = {
     | dict.fromkeys(("LeaseKeepAlive", "LeaseTimeToLive", "LeaseLeases"), 0.5),
     "alarms": {"Alarm": 4},
     "users": dict.fromkeys(protocol.SERVICES["etcdserverpb.Auth"], 0.5)
-    | {"UserAdd": 2, "UserChangePassword": 1.5, "UserGrantRole": 2, "RoleAdd": 1.5}
+    | {"UserAdd": 3, "UserChangePassword": 3, "UserGrantRole": 2, "RoleAdd": 1.5}
     | {"RoleGrantPermission": 3, "AuthEnable": 1.5, "Authenticate": 1.5},
     "members": dict.fromkeys(protocol.SERVICES["etcdserverpb.Cluster"], 0.8),
     "locks": dict.fromkeys(("Lock", "Campaign", "Proclaim", "Leader", "Resign"), 0.4)
@@ -70,7 +75,9 @@ class Generator:
         for group in GROUPS.values():
             self._weights |= group if self._with(0.7) else {}
         self._unusual_kinds = [kind for kind in UNUSUAL_KINDS if self._with(0.6)]
-        self._unusual_share = self._pick((0.005, 0.02, 0.08))
+        self._unusual_share = self._pick((0.02, 0.06, 0.15))
+        self._suffixes = {kind: chance.sample(texts, 2) for kind, texts in SUFFIXES.items()}
+        self._is_txn = False  # a transaction has many fields, so each is unusual less often
         # An episode ends at the first known bug of an etcd, so many episodes send an etcd only
         # the administrator's ordinary requests.
         self._spares_etcds = self._with(0.6)
@@ -108,6 +115,7 @@ class Generator:
         self._is_ordinary = self._spares_etcds and self._member != RAFTETCD
         is_admin = self._is_ordinary or self._with(0.7 if method in FOR_ROOT else 0.2)
         user = ADMIN if is_admin else self._pick((*USERS, *USERS[1:], *USERS[1:], ""))
+        self._is_txn = method == "Txn"
         self._revision += 0.25
         request = {} if method in (RESTART, JOIN) else self._request(method)
         return Step(self._member, user, method, request)
@@ -120,18 +128,15 @@ class Generator:
 
     def _is_unusual(self, kind: str) -> bool:
         is_allowed = not self._is_ordinary and kind in self._unusual_kinds
-        return is_allowed and self._with(self._unusual_share)
+        return is_allowed and self._with(self._unusual_share / (5 if self._is_txn else 1))
 
     def _text(self, usual: Sequence[str]) -> str:
         text = self._pick(usual)
         if self._is_unusual("empty"):
             return ""
-        if self._is_unusual("long"):
-            return text + "x" * 2 ** self._chance.randrange(5, 18)
-        if self._is_unusual("not UTF-8"):
-            return text + self._pick(("\udce9", "\udcff\udcfe", "\udced\udca0\udc80", "\udcc0\udc80"))
-        if self._is_unusual("special text"):
-            return text + self._pick(("\0", "\0z", " ", "\n", "é", "\U0001f600", '"', "/", "<"))
+        for kind, suffixes in self._suffixes.items():
+            if self._is_unusual(kind):
+                return text + self._pick(suffixes)
         return text
 
     def _number(self, usual: Sequence[int]) -> int:

@@ -30,11 +30,11 @@ Progress = Callable[[float, float | None, str], None]
 class Totals:
     requests: int = 0  # after which the members were compared
     accepted: int = 0
-    clusters: int = 0
+    episodes: int = 0
     excuses: Counter[str] = field(default_factory=Counter)
 
     def add(self, result: Result) -> None:
-        self.clusters += 1
+        self.episodes += 1
         self.requests += len(result.replies)
         self.accepted += sum(not reply.error for reply in result.replies)
         if result.finding:
@@ -43,7 +43,7 @@ class Totals:
     def __str__(self) -> str:
         return "\n".join(
             [
-                f"{self.requests:,} requests in {self.clusters} clusters, {self.accepted:,} accepted",
+                f"{self.requests:,} requests ({self.accepted:,} accepted), {self.episodes} episodes",
                 *(f"known bugs of etcd, {n} times: {why}" for why, n in self.excuses.items()),
             ]
         )
@@ -135,7 +135,7 @@ def _keep(programs: Programs, episode: Episode, result: Result) -> str:
     return f"The logs are in {shown(folder)}. To replay the steps: {shlex.join(words)}"
 
 
-def prepare(version: str, raftetcd: Path | None, etcd: Path | None) -> Programs:
+def _prepare(version: str, raftetcd: Path | None, etcd: Path | None) -> Programs:
     """Builds the programs that the command line does not name."""
     etcds.must_be_version(version)
     for given in filter(None, (raftetcd, etcd)):
@@ -150,14 +150,26 @@ def prepare(version: str, raftetcd: Path | None, etcd: Path | None) -> Programs:
     return programs_for(raftetcd.absolute(), etcd, version)
 
 
-def generate(programs: Programs, seed: int, requests: int) -> None:
-    with terminal.Step(f"Sending {requests:,} requests beside {programs.etcd}") as step:
-        totals = run(programs, seed, requests, step.at)
-    terminal.line(str(totals))
+def command(
+    version: str,
+    seed: int,
+    requests: int,
+    replay: Path | None,
+    raftetcd: Path | None,
+    etcd: Path | None,
+) -> None:
+    saved = episodes.load(replay) if replay else None
+    programs = _prepare(version, raftetcd, etcd)
+    if saved:
+        _replay(programs, saved)
+    else:
+        with terminal.Step(f"Sending {requests:,} requests beside {programs.etcd}") as step:
+            totals = run(programs, seed, requests, step.at)
+        terminal.line(str(totals))
     terminal.good("raftetcd caused no difference between the members.")
 
 
-def replay(programs: Programs, episode: Episode) -> None:
+def _replay(programs: Programs, episode: Episode) -> None:
     with terminal.Step(f"Replaying {len(episode.steps)} steps beside {programs.etcd}"):
         result = examine(programs, episode)
     if result.is_failure:
@@ -165,4 +177,3 @@ def replay(programs: Programs, episode: Episode) -> None:
         raise failure(programs, played, result)
     if result.finding:
         terminal.line(f"Step {len(result.replies)} is a known bug: {result.finding.excuse}.")
-    terminal.good("raftetcd caused no difference between the members.")

@@ -77,7 +77,9 @@ class Shrinker:
 def _simpler_requests(step: Step) -> Iterator[Any]:
     if step.method == "Txn":  # a deep transaction loses half of its levels at once
         chain = [step.request]
-        while inner := [op["request_txn"] for op in chain[-1].get("success", ()) if "request_txn" in op]:
+        while inner := [
+            op["request_txn"] for op in chain[-1].get("success", ()) if "request_txn" in op
+        ]:
             chain.append(inner[0])
         yield from (chain[len(chain) // part] for part in (2, 4, 8) if len(chain) >= part)
     yield from _simpler(step.request, depth=8)
