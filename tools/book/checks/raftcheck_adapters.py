@@ -1,0 +1,62 @@
+"""The check `raftcheck-adapters`: raftcheck accuses neither our RawNode nor etcd-io/raft."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+from book.checks.outcome import Context, Outcome, broken
+from book.common import process
+from book.common.refusal import Refusal
+from book.cpp.stage_trees import stage_tree
+from book.lab.conformance import peers
+from book.raftcheck import program
+
+PLACE = program.PLACE.with_name("raftcheck-adapters")
+RUNS = 2500  # of each configuration, so that each library gets 10,000 schedules
+# An adapter's arguments: its election timeout in milliseconds, and its options.
+COMMON = (
+    "50",
+    "5000 prevote forwarding",
+    "150 forwarding exactly-once",
+)
+OURS = (*COMMON, "1000 prevote forwarding exactly-once snapshots")
+THEIRS = (*COMMON, "1000 prevote forwarding read-index snapshots")
+
+
+def check(_: Context) -> Outcome:
+    try:
+        theirs = peers.built(peers.GO / "raftcheck", PLACE / "etcd-raft", "go.etcd.io/raft/v3")
+        tester, ours = program.build(), rawnode()
+    except peers.Absent as why:
+        return Outcome(skipped=f"{why}, so there is no etcd-io/raft to test")
+    except Refusal as refusal:
+        return broken(str(refusal))
+    wrong = []
+    for node, configurations in ((ours, OURS), (theirs, THEIRS)):
+        for number, words in enumerate(configurations):
+            options = [f"--runs={RUNS}", f"--seed={number * RUNS + 1}"]
+            options += [f"--out={PLACE / f'{node.name}-{number}'}"]
+            done = process.run([tester, *options, "--", node, *words.split()], timeout=3600)
+            if not done.ok:
+                wrong.append(f"FAILED {node.name} {words}:\n{done.tail(60)}")
+    return Outcome(len(OURS) + len(THEIRS) - len(wrong), len(wrong), "\n".join(wrong))
+
+
+def rawnode() -> Path:
+    """Compiles the adapter and the last stage's Raft core as one translation unit."""
+    code = stage_tree() / "code"
+    sources = [
+        path
+        for module in ("base", "raftpb", "raft")
+        for path in sorted((code / module).rglob("*.cpp"))
+        if not path.stem.endswith(("_test", "_main", "_fuzz"))
+    ]
+    sources.append(program.SOURCE / "adapters" / "rawnode_main.cpp")
+    PLACE.mkdir(parents=True, exist_ok=True)
+    unit, built = PLACE / "rawnode.cpp", PLACE / "rawnode"
+    unit.write_text("".join(f'#include "{path}"\n' for path in sources), encoding="utf-8")
+    flags = ["-std=c++20", "-O1", "-DRAFT_CHECK_INVARIANTS=false", f"-I{code}"]
+    done = process.run(["c++", *flags, unit, "-o", built], timeout=900)
+    if not done.ok:
+        raise Refusal(f"the adapter of RawNode does not build:\n{done.tail(30)}", "fix the code")
+    return built
