@@ -3,7 +3,8 @@
 // Every TLS port and every outgoing connection uses this class, whichever library runs
 // the handshake. A certificate must lead to a trusted CA, must not be revoked, and must
 // have an allowed name. Every certificate in the CA file is trusted, even if it is not a
-// root.
+// root. Where OpenSSL's rules differ from those of Go's crypto/x509, Go's apply, so that
+// etcd and our programs accept the same certificates.
 //
 // The CA file and the certificate revocation list (CRL) are read for each handshake, and
 // parsed when their contents change. A damaged CA file leaves the last valid one in use.
@@ -51,9 +52,10 @@ class CertificateVerifier {
   bool load() RAFT_EXCLUDES(lock_);
 
   /// Checks the certificates that the other end has `presented`, its own one first.
-  /// `expected` may add requirements, such as a server's host name.
+  /// If `expected` has a host name or an IP address, the certificate must be valid for
+  /// it.
   std::optional<Rejection> verify(stack_st_X509& presented, Role role,
-                                  const X509_VERIFY_PARAM* expected = nullptr)
+                                  X509_VERIFY_PARAM* expected = nullptr)
       RAFT_EXCLUDES(lock_);
 
  private:

@@ -6,17 +6,21 @@
 
 #include <filesystem>
 #include <fstream>
+#include <tuple>
 
 #include "rafthttp/certificates_test.hpp"
+#include "rafthttp/tls.hpp"
 
 namespace rafthttp {
 namespace {
 
 using testing::HasSubstr;
 
-// Returns why a client with the certificates in `files` is rejected, or an empty text.
+// Returns why the certificates in `files` are rejected, or an empty text. They are those
+// of a client, or of a server if its `host` is given.
 std::string rejectionOf(CertificateVerifier& verifier,
-                        const std::vector<std::string>& files) {
+                        const std::vector<std::string>& files,
+                        const char* host = nullptr) {
   const OpenSslPtr<STACK_OF(X509)> chain(
       sk_X509_new_null(), [](STACK_OF(X509) * all) { sk_X509_pop_free(all, X509_free); });
   for (const std::string& file : files) {
@@ -24,7 +28,11 @@ std::string rejectionOf(CertificateVerifier& verifier,
     sk_X509_push(chain.get(),
                  PEM_read_bio_X509(memoryReader(text).get(), nullptr, nullptr, nullptr));
   }
-  const auto rejection = verifier.verify(*chain, CertificateVerifier::Role::Client);
+  const OpenSslPtr<SSL_CTX> context(SSL_CTX_new(TLS_method()), SSL_CTX_free);
+  if (host != nullptr) expect(*context, host);
+  using enum CertificateVerifier::Role;
+  const auto rejection = verifier.verify(*chain, host != nullptr ? Server : Client,
+                                         SSL_CTX_get0_param(context.get()));
   return rejection ? rejection->reason : "";
 }
 
@@ -68,6 +76,71 @@ TEST(CertificateVerifier, MatchesHostNamesAsGoDoes) {
   EXPECT_FALSE(allows("a.b.example.org", "DNS:*.example.org"));
   EXPECT_FALSE(allows("*.example.org", "DNS:a.example.org"));
   EXPECT_FALSE(allows("10.0.0.1", "DNS:10.0.0.1"));
+}
+
+// etcd 3.7 gives the same results for client certificates with these extensions.
+TEST(CertificateVerifier, AcceptsTheSameExtensionsAsGo) {
+  const struct {
+    Authority::Extensions own, issuer;
+    bool isClient, isServer;
+  } cases[] = {
+      {{}, {}, true, true},
+      {{{NID_ext_key_usage, "anyExtendedKeyUsage"}}, {}, true, true},
+      {{{NID_ext_key_usage, "clientAuth"}}, {}, true, false},
+      {{{NID_ext_key_usage, "serverAuth"}}, {}, false, true},
+      {{{NID_ext_key_usage, "msSGC,1.2.3.4"}}, {}, false, false},
+      {{{NID_netscape_cert_type, "email"}}, {}, true, true},
+      {{{NID_netscape_cert_type, "critical,client,server"}}, {}, false, false},
+      {{{NID_key_usage, "critical,dataEncipherment"}}, {}, true, true},
+      {{}, {{NID_ext_key_usage, "anyExtendedKeyUsage"}}, true, true},
+      {{{NID_ext_key_usage, "anyExtendedKeyUsage"}},
+       {{NID_ext_key_usage, "serverAuth"}},
+       false,
+       true},
+      {{}, {{NID_key_usage, "digitalSignature"}}, false, false},
+      {{}, {{NID_basic_constraints, "CA:FALSE"}}, false, false},
+      {{}, {{NID_basic_constraints, ""}, {NID_key_usage, "keyCertSign"}}, false, false},
+      {{}, {{NID_name_constraints, "critical,excluded;RID:1.2.3"}}, false, false},
+      {{}, {{NID_policy_constraints, "critical,inhibitPolicyMapping:0"}}, true, true},
+      {{}, {{NID_name_constraints, "critical,permitted;DNS:other.test"}}, false, false},
+      {{}, {{NID_name_constraints, "critical,permitted;DNS:a.test"}}, true, true}};
+  const Authority root("root");
+  for (const auto& each : cases) {
+    for (const Authority* parent : {&root, static_cast<const Authority*>(nullptr)}) {
+      SCOPED_TRACE(testing::PrintToString(std::tuple(each.own, each.issuer, parent)));
+      const Authority issuer("issuer", parent, each.issuer);
+      const TlsInfo own = issuer.issue(
+          "own", {.name = "own", .address = "DNS:a.test", .extensions = each.own});
+      CertificateVerifier verifier(parent != nullptr ? root.sign("other", "") : own);
+      const std::vector chain = {own.certFile, own.trustedCaFile};
+      EXPECT_EQ(rejectionOf(verifier, chain).empty(), each.isClient);
+      EXPECT_EQ(rejectionOf(verifier, chain, "a.test").empty(), each.isServer);
+    }
+  }
+}
+
+TEST(CertificateVerifier, AcceptsOnlyTheCurvesThatGoImplements) {
+  const Authority authority("ca");
+  for (const std::string curve : {"P-384", "P-521", "secp256k1", "brainpoolP256r1"}) {
+    const TlsInfo own = authority.issue("own", {.name = "own", .curve = curve.c_str()});
+    CertificateVerifier verifier(own);
+    EXPECT_EQ(rejectionOf(verifier, {own.certFile}).empty(), curve[0] == 'P') << curve;
+  }
+}
+
+TEST(CertificateVerifier, MatchesAServersHostAsGoDoes) {
+  const Authority authority("ca");
+  const auto rejection = [&](const char* host, const std::string& names) {
+    const TlsInfo own = authority.issue("own", {.name = "ab.c.test", .address = names});
+    CertificateVerifier verifier(own);
+    return rejectionOf(verifier, {own.certFile}, host);
+  };
+  EXPECT_EQ(rejection("c.test", "DNS:*.test"), "");
+  EXPECT_EQ(rejection("::1", "critical,RID:1.2.3,IP:::1"), "");
+  EXPECT_THAT(rejection("::1", "critical,RID:1.2.3"), HasSubstr("unhandled critical"));
+  EXPECT_THAT(rejection("::2", "IP:::1"), HasSubstr("IP address mismatch"));
+  EXPECT_THAT(rejection("ab.c.test", "IP:10.0.0.1"), HasSubstr("hostname mismatch"));
+  EXPECT_THAT(rejection("ab.c.test", "DNS:a*.c.test"), HasSubstr("hostname mismatch"));
 }
 
 TEST(RevocationList, MayHoldSeveralListsButNoTruncatedOne) {

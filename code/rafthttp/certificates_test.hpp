@@ -5,6 +5,7 @@
 #include <openssl/x509v3.h>
 
 #include <cstdio>
+#include <map>
 #include <string>
 #include <vector>
 
@@ -17,10 +18,15 @@ namespace rafthttp {
 /// A certificate authority. Its destructor deletes all files that it has written.
 class Authority {
  public:
+  /// Maps OpenSSL's NIDs to values in its syntax. An empty value omits the extension.
+  using Extensions = std::map<int, std::string>;
+
   /// Creates a root CA, or an intermediate CA that `parent` signs.
-  explicit Authority(const std::string& name, const Authority* parent = nullptr)
+  explicit Authority(const std::string& name, const Authority* parent = nullptr,
+                     const Extensions& extensions = {})
       : key_(EVP_EC_gen("P-256")) {
-    certificate_ = (parent ? parent : this)->make({.name = name}, key_, "CA:TRUE");
+    certificate_ = (parent ? parent : this)
+                       ->make({.name = name, .extensions = extensions}, key_, "CA:TRUE");
     write("ca", certificate_, key_);
   }
   ~Authority() {
@@ -32,17 +38,19 @@ class Authority {
   /// The contents of a certificate to issue.
   struct Certificate {
     std::string name;
-    std::string address = {};  ///< Such as "IP:127.0.0.1"; may be empty.
-    long seconds = 3600;       ///< The time until it expires.
-    bool isEdwards = false;    ///< Selects an Ed25519 key instead of P-256.
-    std::string second = {};   ///< A second common name, after `name`.
-    std::string usage = {};    ///< An extended key usage, such as "serverAuth".
+    std::string address = {};     ///< Such as "IP:127.0.0.1"; may be empty.
+    long seconds = 3600;          ///< The time until it expires.
+    bool isEdwards = false;       ///< Selects an Ed25519 key instead of P-256.
+    std::string second = {};      ///< A second common name, after `name`.
+    std::string usage = {};       ///< An extended key usage, such as "serverAuth".
+    Extensions extensions = {};   ///< Further extensions.
+    const char* curve = "P-256";  ///< The curve of the key, unless `isEdwards` is set.
   };
 
   /// Issues a certificate into `files`.crt and `files`.key, overwriting existing files.
   TlsInfo issue(const std::string& files, const Certificate& wanted) const {
     EVP_PKEY* key = wanted.isEdwards ? EVP_PKEY_Q_keygen(nullptr, nullptr, "ED25519")
-                                     : EVP_EC_gen("P-256");
+                                     : EVP_EC_gen(wanted.curve);
     X509* certificate = make(wanted, key, "CA:FALSE");
     write(files, certificate, key);
     X509_free(certificate);
@@ -97,7 +105,11 @@ class Authority {
     }
     X509* issuer = certificate_ ? certificate_ : made;
     X509_set_issuer_name(made, X509_get_subject_name(issuer));
-    extend(made, NID_basic_constraints, constraints);
+    Extensions extensions = wanted.extensions;
+    extensions.emplace(NID_basic_constraints, constraints);
+    for (const auto& [kind, value] : extensions) {
+      if (!value.empty()) extend(made, kind, value.c_str());
+    }
     if (!wanted.address.empty()) {
       extend(made, NID_subject_alt_name, wanted.address.c_str());
     }

@@ -43,12 +43,12 @@ class TlsCategory final : public std::error_category {
 
 // OpenSSL would report only that verification failed, so this callback queues the reason.
 int verify(X509_STORE_CTX* chain, void* verifier) {
-  using Role = CertificateVerifier::Role;
   auto* const connection = static_cast<SSL*>(
       X509_STORE_CTX_get_ex_data(chain, SSL_get_ex_data_X509_STORE_CTX_idx()));
   const auto rejection = static_cast<CertificateVerifier*>(verifier)->verify(
       *X509_STORE_CTX_get0_untrusted(chain),
-      SSL_is_server(connection) == 1 ? Role::Client : Role::Server,
+      SSL_is_server(connection) == 1 ? CertificateVerifier::Role::Client
+                                     : CertificateVerifier::Role::Server,
       X509_STORE_CTX_get0_param(chain));
   if (!rejection) return 1;
   reportOf(*connection).fail(rejection->reason);
