@@ -104,7 +104,8 @@ TEST(FlagValues, AnUnusableValueIsRejectedOrIgnoredWithAWarning) {
 }
 
 TEST(FlagValues, OtherProgramsAcceptOnlyAWhitelistThatAllowsEveryHost) {
-  expectLike(outcomeOfFlags("--host-whitelist=", Program::Kv), "returned: ");
+  expectLike(outcomeOfFlags("--host-whitelist="), "exit 1: --host-whitelist: is empty*");
+  expectLike(outcomeOfFlags("--cors=,"), "exit 1: --cors: is empty; *");
   expectLike(outcomeOfFlags("--host-whitelist a,*", Program::Kv), "returned: ");
 }
 

@@ -22,12 +22,20 @@ inline bool isOrigin(std::string_view text) {
   return !host.empty() && host.find_first_of("/?#* ") == std::string_view::npos;
 }
 
+/// Returns the items of `list`. An empty list would allow everything, whereas etcd
+/// accepts no empty --cors and rejects every host for an empty --host-whitelist.
+inline std::vector<std::string> allowedItems(const char* flag, const std::string& list) {
+  std::vector<std::string> items = urlsIn(withoutBlanks(list));
+  if (!items.empty()) return items;
+  throw CLI::ValidationError(flag, "is empty; list what is allowed, or give * for all");
+}
+
 /// Registers the flags with `app`, which stores their values in `flags`.
 inline void addGatewayFlags(CLI::App& app, Flags& flags) {
   // The other programs reject a whitelist, because ignoring it would admit every host.
   app.add_option_function<std::string>("--host-whitelist", [&](const std::string& list) {
-    const auto& hosts = flags.hostWhitelist = urlsIn(withoutBlanks(list));
-    if (flags.servesEtcd() || hosts.empty() || std::ranges::count(hosts, "*") > 0) return;
+    const auto& hosts = flags.hostWhitelist = allowedItems("--host-whitelist", list);
+    if (flags.servesEtcd() || std::ranges::count(hosts, "*") > 0) return;
     throw CLI::ValidationError(
         "--host-whitelist",
         "is supported only by raftetcd; require client certificates with "
@@ -36,7 +44,7 @@ inline void addGatewayFlags(CLI::App& app, Flags& flags) {
   if (!flags.servesEtcd()) return;
   app.add_flag("--enable-grpc-gateway", flags.enableGrpcGateway);
   app.add_option_function<std::string>("--cors", [&](const std::string& list) {
-    flags.cors = urlsIn(withoutBlanks(list));
+    flags.cors = allowedItems("--cors", list);
     if (std::ranges::all_of(flags.cors, isOrigin)) return;
     throw CLI::ValidationError(
         "--cors", "expected * or origins without a path, such as https://example.com");

@@ -234,8 +234,8 @@ constexpr FlagHelp kPeerTlsFlags[] = {
      "from, for example because of NAT.",
      "false"},
     {"peer-client-cert-auth", "",
-     "Has no effect of its own: --peer-trusted-ca-file already makes certificates "
-     "mandatory.",
+     "Refuse to serve an https:// peer URL unless --peer-trusted-ca-file is set. That "
+     "flag alone already makes certificates mandatory.",
      "false"},
     {"peer-auto-tls", "",
      "Generate a self-signed certificate in --data-dir for an https:// peer URL, unless "

@@ -121,8 +121,17 @@ TEST(TlsFindings, SuitesThatHaveNoEffectGetAWarning) {
 TEST(TlsFindings, ClientCertAuthNeedsACa) {
   Flags flags = flagsWithTls();
   flags.clientTls.trustedCaFile = "";
-  EXPECT_EQ(findingsOf(flags, {.ofClients = true}),
-            "error: --client-cert-auth: needs --trusted-ca-file\n");
+  expectLike(findingsOf(flags, {.ofClients = true}),
+             "error: --client-cert-auth: needs --trusted-ca-file; name the CA of *");
+}
+
+TEST(TlsFindings, PeerAutoTlsDisablesTheChecksOfCertificatesAsInEtcd) {
+  Flags flags = flagsWithTls();
+  flags.tls = {.allowedCn = {"a"}};
+  flags.peerAutoTls = true;
+  expectLike(findingsOf(flags, {.ofPeers = true}),
+             "peers are not authenticated *\nignoring --peer-cert-allowed-cn: *");
+  EXPECT_TRUE(flags.tls.allowedCn.empty());
 }
 
 TEST(TlsFindings, IgnoredSettingsAreRemovedFromTheFlags) {
@@ -135,7 +144,7 @@ TEST(TlsFindings, IgnoredSettingsAreRemovedFromTheFlags) {
   flags.tls.clientKeyFile = "out.key";
   completeTls(flags, {});
   EXPECT_FALSE(flags.autoTls);
-  EXPECT_TRUE(flags.tls.allowedCn.empty());
+  EXPECT_EQ(flags.tls.allowedCn.size(), 1U) << "it applies to outgoing connections";
   EXPECT_EQ(flags.tls.keyFile + flags.clientTls.keyFile, "");
   EXPECT_EQ(flags.tls.clientKeyFile + " " + flags.clientTls.clientKeyFile,
             "out.key own.key");

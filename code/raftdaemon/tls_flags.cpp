@@ -28,6 +28,7 @@ struct TlsSide {
   std::string urls;        // all URLs that use `tls`
   std::string listenUrls;  // the value of urlsFlag()
   bool requiresCertAuth;
+  bool isGenerated = false;  // whether the certificate comes from an auto-tls flag
 
   std::string urlsFlag() const { return "--listen-" + party + "-urls"; }
 };
@@ -51,6 +52,7 @@ void nameGeneratedFiles(Flags& flags, TlsSide& side, TlsFindings& findings) {
   }
   side.tls.certFile = base::text(flags.dataDir, "/", side.party, ".crt");
   side.tls.keyFile = base::text(flags.dataDir, "/", side.party, ".key");
+  side.isGenerated = true;
   side.tls.trustsAnybody = isPeer && side.tls.trustedCaFile.empty();
 }
 
@@ -59,14 +61,18 @@ void nameGeneratedFiles(Flags& flags, TlsSide& side, TlsFindings& findings) {
 void checkRestrictions(const TlsSide& side, TlsFindings& findings) {
   rafthttp::TlsInfo& tls = side.tls;
   const bool isEnforced = hasTlsUrl(side.urls) && !tls.trustedCaFile.empty();
-  // Only a warning, because earlier releases start with this combination.
-  if (!isEnforced && !tls.allowedCn.empty()) {
+  if (!tls.allowedCn.empty() && !hasTlsUrl(side.urls)) {
     findings.warnings.emplace_back(
-        "ignoring --peer-cert-allowed-cn: it needs an https:// peer URL and "
-        "--peer-trusted-ca-file");
+        "ignoring --peer-cert-allowed-cn for incoming connections: --listen-peer-urls "
+        "has "
+        "no https:// URL");
+  } else if (!tls.allowedCn.empty() && side.isGenerated && !isEnforced) {  // as in etcd
+    findings.warnings.emplace_back(
+        "ignoring --peer-cert-allowed-cn: --peer-auto-tls verifies no certificate");
     tls.allowedCn.clear();
   }
   const std::pair<const char*, bool> restrictions[] = {
+      {"-cert-allowed-cn", !tls.allowedCn.empty() && hasTlsUrl(side.urls)},
       {"-crl-file", !tls.crlFile.empty()},
       {"-cert-allowed-hostname", !tls.allowedHostnames.empty()}};
   for (const auto& [suffix, isSet] : restrictions) {
@@ -92,12 +98,17 @@ void checkSideWithTls(const TlsSide& side, TlsFindings& findings) {
         "an https:// URL needs ", prefix, "cert-file and ", prefix, "key-file"));
   }
   if (tls.trustedCaFile.empty()) {
-    if (side.party == "peer") {
+    // etcd would trust the system's CAs, except that --peer-auto-tls disables the flag.
+    const bool isPeer = side.party == "peer";
+    if (side.requiresCertAuth && !(isPeer && side.isGenerated)) {
+      findings.errors.push_back(
+          base::text(prefix, "client-cert-auth: needs ", prefix,
+                     "trusted-ca-file; name the CA of the ", side.party,
+                     "s, or the system's CA file to trust the same CAs as etcd"));
+    } else if (isPeer) {
       findings.warnings.emplace_back(
           "peers are not authenticated without --peer-trusted-ca-file: any host that "
           "reaches the peer port can act as a member");
-    } else if (side.requiresCertAuth) {
-      findings.errors.emplace_back("--client-cert-auth: needs --trusted-ca-file");
     }
     return;
   }
@@ -207,12 +218,12 @@ TlsFindings completeTls(Flags& flags, CertAuth auth) {
                                            side.prefix,
                                            "client-key-file: set both or neither"));
     }
-    checkRestrictions(side, findings);
     if (hasTlsUrl(side.urls)) {
       checkSideWithTls(side, findings);
     } else {
       checkSideWithoutTls(side, findings);
     }
+    checkRestrictions(side, findings);
     logFailedHandshakes(side, flags.logLevel);
   }
   checkPolicy(flags.tls, flags.tls.isOn() || flags.clientTls.isOn(), findings);

@@ -70,14 +70,16 @@ TEST(TlsFlags, CertificatesWithoutAnHttpsUrlAreKeptForOutgoingConnections) {
   EXPECT_EQ(flags.tls.clientCertFile, "own.crt");
 }
 
-TEST(TlsFlags, PeerSettingsWithoutACaOnlyCauseWarnings) {
+TEST(TlsFlags, PeerAuthenticationWithoutACaPreventsTheStart) {
   Flags flags = withMutualTls();
   flags.tls.trustedCaFile = "";
+  EXPECT_THAT(completeTls(flags, {}).warnings,
+              ElementsAre(HasSubstr("peers are not authenticated")));
   flags.tls.allowedCn = {"a"};
-  const TlsFindings findings = completeTls(flags, {.ofPeers = true});
-  EXPECT_THAT(findings.errors, IsEmpty());
-  EXPECT_THAT(findings.warnings, ElementsAre(HasSubstr("ignoring --peer-cert-allowed-cn"),
-                                             HasSubstr("peers are not authenticated")));
+  EXPECT_THAT(
+      completeTls(flags, {.ofPeers = true}).errors,
+      ElementsAre(HasSubstr("--peer-client-cert-auth: needs --peer-trusted-ca-file"),
+                  HasSubstr("--peer-cert-allowed-cn: cannot be enforced")));
 }
 
 TEST(TlsFlags, AnAdvertisedHttpsPeerUrlKeepsTlsOnAPlainListenUrl) {
