@@ -41,7 +41,8 @@ constexpr raftdaemon::SnapshotHelp kHelp{
         "  the data directory of a stopped raftetcd, or a .snap.db file in it\n"
         "  the file member/snap/db of a stopped etcd\n",
     .options =
-        "\nAdd --skip-hash-check after SOURCE to accept any other database file\n"
+        "\nAdd --write-out json, table or fields to a status for etcdutl's layouts.\n"
+        "\nAdd --skip-hash-check to accept any other database file\n"
         "that has no checksum. A wrong checksum is never accepted.\n"
         "\nAdd --bump-revision N and --mark-compacted to a restore to raise the "
         "revision\n"
@@ -149,12 +150,47 @@ raftpb::SnapshotMetadata read(const raftdaemon::SnapshotArguments& arguments,
   return lastApplied(backend);
 }
 
-std::string describeKeys(backend::Backend& backend) {
-  return backend.read([](const apply::State& state) {
+std::int64_t countKeys(backend::Backend& backend) {
+  return backend.read([](const apply::State& state) -> std::int64_t {
     const std::string zero(1, '\0');  // as a range's start and end, it means every key
-    const auto all = state.kv.rangeKeys({zero, zero}, 0, 1);
-    return text(all->count, " keys at revision ", state.kv.currentRev());
+    return state.kv.rangeKeys({zero, zero}, 0, 1)->count;
   });
+}
+
+std::string describeKeys(backend::Backend& backend) {
+  return text(countKeys(backend), " keys at revision ", backend.view().currentRev());
+}
+
+// Returns the status with etcdutl's field names. The size is that of the source if it is
+// a file, and otherwise that of the data.
+std::string statusAs(const std::string& format, const std::string& source,
+                     backend::Backend& backend) {
+  std::error_code isNoFile;
+  const std::uint64_t fileBytes = std::filesystem::file_size(source, isNoFile);
+  const std::uint64_t bytes = isNoFile ? *backend.stateBytes() : fileBytes;
+  const std::uint64_t hash = *backend.stateHash();
+  const std::int64_t revision = backend.view().currentRev(), keys = countKeys(backend);
+  if (format == "json") {
+    return text(R"({"hash":)", hash, R"(,"revision":)", revision, R"(,"totalKey":)", keys,
+                R"(,"totalSize":)", bytes, "}");
+  }
+  if (format == "fields") {
+    return text("\"Hash\" : ", hash, "\n\"Revision\" : ", revision, "\n\"Keys\" : ", keys,
+                "\n\"Size\" : ", bytes);
+  }
+  const std::pair<std::string, std::string> columns[] = {
+      {"HASH", raft::hex(hash)},
+      {"REVISION", text(revision)},
+      {"TOTAL KEYS", text(keys)},
+      {"TOTAL SIZE", text(bytes, " B")}};
+  std::string rule = "+", titles = "|", values = "|";
+  for (const auto& [title, value] : columns) {
+    const std::size_t width = std::max(title.size(), value.size()) + 1;
+    rule += std::string(width + 1, '-') + "+";
+    titles += std::string(width - title.size(), ' ') + title + " |";
+    values += std::string(width - value.size(), ' ') + value + " |";
+  }
+  return text(rule, "\n", titles, "\n", rule, "\n", values, "\n", rule);
 }
 
 // The new log continues after the database's last entry, because the store skips every
@@ -187,8 +223,7 @@ void restore(const std::string& source, const raftdaemon::Flags& flags,
 int runSnapshotCommand(int argc, char** argv, const raftdaemon::Flags& defaults) {
   raftdaemon::SnapshotArguments arguments =
       raftdaemon::parseSnapshotArguments(argc, argv, kHelp);
-  std::vector<char*>& words = arguments.flags;
-  const RestoreOptions options = takeRestoreOptions(words);
+  const RestoreOptions options = takeRestoreOptions(arguments.flags);
   if (!arguments.isRestore && (options.markCompacted || options.bumpRevision > 0)) {
     fail("snapshot status does not accept --bump-revision or --mark-compacted",
          "give only the backup or the data directory");
@@ -196,9 +231,7 @@ int runSnapshotCommand(int argc, char** argv, const raftdaemon::Flags& defaults)
   if (!options.error.empty()) fail(options.error, options.remedy);
   raftdaemon::rejectFlagsOfStatus(arguments);
   const raftdaemon::Flags flags =
-      arguments.isRestore
-          ? raftdaemon::parseFlags(static_cast<int>(words.size()), words.data(), defaults)
-          : defaults;
+      arguments.isRestore ? raftdaemon::parseRestoreFlags(arguments, defaults) : defaults;
   backend::Backend backend([](raft::Index entry, Error why) {
     fail(text("entry ", entry, " can't be applied: ", why.message()),
          "use the newest raftetcd that any member has run");
@@ -209,6 +242,10 @@ int runSnapshotCommand(int argc, char** argv, const raftdaemon::Flags& defaults)
   const auto last = read(arguments, flags, options.skipHashCheck, backend);
   if (arguments.isRestore) {
     restore(arguments.source, flags, options.bumpRevision, backend);
+    return 0;
+  }
+  if (options.writeOut != "simple") {
+    std::puts(statusAs(options.writeOut, arguments.source, backend).c_str());
     return 0;
   }
   std::puts(text(arguments.source, ": ", describeKeys(backend), ", up to entry ",

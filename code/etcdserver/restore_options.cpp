@@ -5,24 +5,13 @@
 #include <cerrno>
 #include <cstdlib>
 #include <optional>
-#include <string_view>
 #include <utility>
 
 #include "base/text.hpp"
+#include "raftdaemon/etcd_flags.hpp"
 
 namespace etcdserver {
 namespace {
-
-// Accepts Go's spellings.
-std::optional<bool> booleanIn(std::string_view text) {
-  for (const std::string_view word : {"1", "t", "T", "true", "True", "TRUE"}) {
-    if (text == word) return true;
-  }
-  for (const std::string_view word : {"0", "f", "F", "false", "False", "FALSE"}) {
-    if (text == word) return false;
-  }
-  return std::nullopt;
-}
 
 // As in Go, 0x starts a hexadecimal number, 0 an octal one, and _ may separate digits.
 std::optional<std::uint64_t> amountIn(std::string text) {
@@ -35,19 +24,37 @@ std::optional<std::uint64_t> amountIn(std::string text) {
   return amount;
 }
 
+// Expands -w, -w=json and -wjson.
+std::string withLongFormatFlag(const std::string& word) {
+  if (word == "-w") return "--write-out";
+  if (word.starts_with("-w=")) return "--write-out" + word.substr(2);
+  const bool isShort = word.starts_with("-w") && word.find('-', 1) == std::string::npos;
+  return isShort ? "--write-out=" + word.substr(2) : word;
+}
+
 }  // namespace
 
 RestoreOptions takeRestoreOptions(std::vector<char*>& arguments) {
   RestoreOptions options;
   std::vector<char*> others;
   for (auto each = arguments.begin(); each != arguments.end(); ++each) {
-    const std::string word = *each;
+    const std::string word = withLongFormatFlag(*each);
     const std::size_t equals = word.find('=');
     const bool hasValue = equals != std::string::npos;
     const std::string flag = (word.starts_with("--") ? "" : "-") + word.substr(0, equals);
     std::string value = hasValue ? word.substr(equals + 1) : "";
-    if (flag == "--bump-revision") {
-      if (!hasValue && each + 1 != arguments.end()) value = *++each;
+    const bool isIgnored = flag == "--timeout" || flag == "--initial-memory-map-size";
+    const bool needsValue =
+        isIgnored || flag == "--bump-revision" || flag == "--write-out";
+    if (needsValue && !hasValue && each + 1 != arguments.end()) value = *++each;
+    if (isIgnored) continue;
+    if (flag == "--write-out") {
+      if (!raftdaemon::isListed(value, "simple|json|table|fields")) {
+        return {.error = base::text("invalid --write-out \"", value, "\""),
+                .remedy = "give simple, json, table or fields"};
+      }
+      options.writeOut = value;
+    } else if (flag == "--bump-revision") {
       const auto amount = amountIn(value);
       if (!amount) {
         return {.error = base::text("invalid --bump-revision \"", value, "\""),
@@ -55,7 +62,7 @@ RestoreOptions takeRestoreOptions(std::vector<char*>& arguments) {
       }
       options.bumpRevision = *amount;
     } else if (flag == "--mark-compacted" || flag == "--skip-hash-check") {
-      const auto isOn = hasValue ? booleanIn(value) : true;
+      const auto isOn = hasValue ? raftdaemon::booleanIn(value) : true;
       if (!isOn) {
         return {.error = base::text("invalid ", flag, " \"", value, "\""),
                 .remedy = "give true, false or no value"};

@@ -19,11 +19,13 @@ struct RestoreOptions {
   bool skipHashCheck = false;
   std::uint64_t bumpRevision = 0;
   bool markCompacted = false;
-  std::string error = {};   ///< If it is not empty, the flags are invalid.
-  std::string remedy = {};  ///< What to do about `error`.
+  std::string writeOut = "simple";  ///< The format of `snapshot status`.
+  std::string error = {};           ///< If it is not empty, the flags are invalid.
+  std::string remedy = {};          ///< What to do about `error`.
 };
 
-/// Removes the flags of RestoreOptions from `arguments`, and returns their values.
+/// Removes the flags of RestoreOptions from `arguments`, and returns their values. Also
+/// removes etcdutl's flags that only tune its access to the database file.
 RestoreOptions takeRestoreOptions(std::vector<char*>& arguments);
 
 }  // namespace etcdserver

@@ -112,6 +112,20 @@ TEST_F(RestoreCommand, StatusSummarizesABackup) {
   EXPECT_EQ(run("snapshot status backup"), "0 backup" + summary());
 }
 
+TEST_F(RestoreCommand, AcceptsTheCommandLinesOfEtcdutl) {
+  EXPECT_THAT(run("--data-dir a snapshot restore backup"), testing::StartsWith("0 Rest"));
+  EXPECT_THAT(run("snapshot restore --skip-hash-check --data-dir=b --timeout 5s "
+                  "--initial-memory-map-size 0 -w json bare"),
+              testing::HasSubstr("Restored 2 keys at revision 3 into b."));
+  EXPECT_THAT(run("snapshot status a -wjson"),
+              testing::HasSubstr(R"(,"revision":3,"totalKey":2,"totalSize":)"));
+  EXPECT_THAT(run("snapshot -w=fields status backup"),
+              testing::HasSubstr("\n\"Revision\" : 3\n\"Keys\" : 2\n"));
+  EXPECT_THAT(run("--write-out=table snapshot status backup"),
+              testing::ContainsRegex("REVISION . TOTAL KEYS .* 3 .          2 . "));
+  EXPECT_THAT(run("snapshot status backup -w xml"), failsWith("give simple, json, "));
+}
+
 TEST_F(RestoreCommand, OnlySnapshotAndConvertAreOfflineCommands) {
   EXPECT_THAT(run("--name snapshot"), testing::StartsWith("99 "));
   EXPECT_THAT(run("snapshot --help"), testing::StartsWith("0 Usage: raftetcd snapshot"));

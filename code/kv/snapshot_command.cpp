@@ -99,9 +99,7 @@ int runSnapshotCommand(int argc, char** argv) {
       raftdaemon::parseSnapshotArguments(argc, argv, kHelp);
   raftdaemon::rejectFlagsOfStatus(arguments);
   if (arguments.isRestore) {
-    auto& flags = arguments.flags;
-    restore(arguments.source,
-            raftdaemon::parseFlags(static_cast<int>(flags.size()), flags.data()));
+    restore(arguments.source, raftdaemon::parseRestoreFlags(arguments));
   } else {
     status(arguments.source);
   }

@@ -279,14 +279,16 @@ Identity resolveIdentity(const Flags& flags, fs::Directory& directory,
 
 void persistIdentity(const Identity& identity, const Flags& flags,
                      fs::Directory& directory) {
-#if STAGE >= API
-  // The member can run without the owner file, and the next start tries again.
-  std::ignore = claimDirectory(flags, directory);
-#endif
-  if (server::loadIdentity(directory) == base::Result<Identity>(identity)) return;
-  if (const base::Error error = saveIdentity(directory, identity)) {
+  const bool isSaved =
+      server::loadIdentity(directory) == base::Result<Identity>(identity);
+  if (const auto error = isSaved ? base::Error() : saveIdentity(directory, identity)) {
     fail(text(flags.dataDir, ": ", error.message()), remedyFor(error, "check the disk"));
   }
+#if STAGE >= API
+  // The member can run without the owner file and the guard, and the next start tries
+  // again.
+  std::ignore = claimDirectory(flags, directory);
+#endif
 }
 
 }  // namespace raftdaemon

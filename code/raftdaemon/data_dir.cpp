@@ -9,6 +9,7 @@
 
 #include "base/text.hpp"
 #include "fs/replace.hpp"
+#include "raftdaemon/bootstrap.hpp"
 #include "raftdaemon/fatal.hpp"
 #include "raftdaemon/owner.hpp"
 #include "server/backup.hpp"
@@ -116,6 +117,19 @@ base::Error updateProgramFile(const Flags& flags, fs::Directory& directory) {
   return fs::replaceFile(directory, kFile, text(kFormat, "\n"));
 }
 
+// Restore procedures that are written for etcd move only `member` into the data
+// directory, which would then start with its old data or with none.
+void rejectMovedGuard(fs::Directory& directory, const std::string& path, Owner owner) {
+  const auto restored = readGuard(directory);
+  if (!restored) return;
+  const auto identity = server::loadIdentity(directory);
+  const bool isOfOthers = identity ? identity->id != *restored : !hasRaftState(directory);
+  if (owner != Owner::None && (*restored == raft::kNone || !isOfOthers)) return;
+  fail(text(path, "/member is from another data directory, and contains no data"),
+       text("move the whole directory, not only `member`; to use ", path,
+            " as it is, delete that file"));
+}
+
 }  // namespace
 
 void rejectForeignDirectory(const Flags& flags, fs::Directory& directory,
@@ -151,6 +165,7 @@ void rejectForeignDirectory(const Flags& flags, fs::Directory& directory,
   if (flags.servesEtcd() && owner != Owner::None) {
     checkProgramFile(directory, path, owner == Owner::Raftetcd);
   }
+  if (command.empty()) rejectMovedGuard(directory, path, owner);
 }
 
 void rejectForeignBackup(const Flags& flags, const std::string& path,
@@ -176,7 +191,8 @@ void checkDataDirOwner(const Flags& flags, fs::Directory& directory) {
 
 base::Error claimDirectory(const Flags& flags, fs::Directory& directory) {
   if (const base::Error error = updateProgramFile(flags, directory)) return error;
-  return saveOwner(directory, programName(programOf(flags)));
+  const base::Error error = saveOwner(directory, programName(programOf(flags)));
+  return error ? error : saveGuard(directory);
 }
 
 }  // namespace raftdaemon

@@ -33,7 +33,8 @@ void rejectForeignBackup(const Flags& flags, const std::string& path,
 /// `program` file in a new directory.
 void checkDataDirOwner(const Flags& flags, fs::Directory& directory);
 
-/// Records that `directory` belongs to the program that `flags` describe.
+/// Records that `directory` belongs to the program that `flags` describe, and keeps
+/// etcd from starting in it.
 base::Error claimDirectory(const Flags& flags, fs::Directory& directory);
 
 }  // namespace raftdaemon

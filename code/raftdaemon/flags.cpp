@@ -242,7 +242,8 @@ void complete(Flags& flags, const std::string& program) {
   if (flags.limits.snapshotCount == 0) {
     flags.limits.snapshotCount = server::Limits().snapshotCount;
   }
-  if (flags.dataDir.empty()) flags.dataDir = flags.name + "." + program;
+  flags.hasDefaultDataDir = flags.dataDir.empty();
+  if (flags.hasDefaultDataDir) flags.dataDir = flags.name + "." + program;
   if (flags.advertisePeerUrl.empty()) flags.advertisePeerUrl = flags.listenPeerUrl;
 #if STAGE >= SEAT
   if (flags.advertiseClientUrl.empty())
@@ -291,7 +292,8 @@ void readSettings(CLI::App& app, const std::vector<std::string>& arguments, Flag
   const auto hasFlag = [&app](std::string_view name) {
     return app.get_option_no_throw(base::text("--", name)) != nullptr;
   };
-  CheckedSettings settings = loadSettings(arguments, etcdVariables(), hasFlag);
+  const auto load = flags.isRestore ? loadRestoreSettings : loadSettings;
+  CheckedSettings settings = load(arguments, etcdVariables(), hasFlag);
   others.configFile = settings.valueOf("config-file");
   flags.logFormat = settings.valueOf("log-format");
   flags.logOutputs = logOutputsIn(settings);

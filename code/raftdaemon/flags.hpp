@@ -64,6 +64,8 @@ struct Flags {
 
   std::string logFormat = {};  ///< "json", or "console" or empty for plain text.
   std::vector<std::string> logOutputs = {};  ///< The default is standard error.
+  bool hasDefaultDataDir = false;            ///< Whether no setting has named `dataDir`.
+  bool isRestore = false;  ///< Set it before parseFlags to let flags override a file.
 #if STAGE >= API
 
   std::string listenMetricsUrl = {};       ///< URLs that serve only metrics and probes.

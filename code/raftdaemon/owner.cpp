@@ -2,9 +2,12 @@
 #include "raftdaemon/owner.hpp"
 
 #include <algorithm>
+#include <sstream>
 #include <vector>
 
 #include "base/text.hpp"
+#include "fs/replace.hpp"
+#include "raft/logger.hpp"
 #include "rafthttp/format.hpp"
 #include "rafthttp/incoming.hpp"
 #include "raftpb/codec.hpp"
@@ -12,6 +15,10 @@
 
 namespace raftdaemon {
 namespace {
+
+constexpr const char* kGuardFile = "member";
+constexpr std::string_view kGuardPrefix = "etcd-guard ";  // then the format and an ID
+constexpr int kGuardFormat = 1;
 
 // Recognizes raftkv's format 1, which has no mark and can no longer change: a request ID,
 // and for each change a byte that says whether a value follows the key.
@@ -83,17 +90,21 @@ base::Result<Ownership> findOwner(fs::Directory& directory) {
     return std::ranges::any_of(*names,
                                [&](const auto& name) { return name.ends_with(suffix); });
   };
+  const bool hasLog = hasSuffix(".wal") || hasSuffix(".snap");
+  // Earlier releases of raftkv could start inside etcd's directory, and have data there.
+  const bool mayBeEtcds = !has("identity");
+  const bool hasEtcdData = mayBeEtcds && has("member") && !readGuard(directory);
+  // etcd may have started where one of our programs had left files without data.
+  if (hasEtcdData && !hasLog) return Ownership{Owner::Etcd, "member/snap/db"};
   if (has("raftkv.owner")) return Ownership{Owner::Raftkv};
   if (has("raftwitness.owner")) return Ownership{Owner::Raftwitness};
   if (has("raftetcd.owner") || has("program")) return Ownership{Owner::Raftetcd};
-  // Earlier releases of raftkv could start inside etcd's directory, and have data there.
-  const bool mayBeEtcds = !has("identity");
   if (mayBeEtcds) {
-    if (has("member")) return Ownership{Owner::Etcd, "member/snap/db"};
+    if (hasEtcdData) return Ownership{Owner::Etcd, "member/snap/db"};
     if (has("snap") && has("wal")) return Ownership{Owner::Etcd, "snap/db"};
     if (has("db")) return Ownership{Owner::Etcd, "db"};
   }
-  if (!hasSuffix(".wal") && !hasSuffix(".snap")) return Ownership{Owner::None};
+  if (!hasLog) return Ownership{Owner::None};
   const Owner owner = ownerOfLog(directory, *names);
   if (owner == Owner::Etcd && mayBeEtcds) return Ownership{owner, "../snap/db"};
   if (owner != Owner::Unknown && owner != Owner::Etcd) return Ownership{owner};
@@ -105,6 +116,29 @@ base::Error saveOwner(fs::Directory& directory, std::string_view program) {
   const base::Error error = directory.create(base::text(program, ".owner")).error();
   if (error == std::errc::file_exists) return {};
   return error ? error : directory.sync();
+}
+
+base::Error saveGuard(fs::Directory& directory, raft::NodeId restored) {
+  const auto names = directory.names();
+  if (!names || std::ranges::binary_search(*names, kGuardFile)) return names.error();
+  return fs::replaceFile(
+      directory, kGuardFile,
+      base::text(kGuardPrefix, kGuardFormat, " ", raft::hex(restored), "\n",
+                 "This is not etcd's data directory. Without this file, etcd would start "
+                 "here with no data.\nTo run etcd on raftetcd's data, see `raftetcd "
+                 "convert to-etcd --help`.\n"));
+}
+
+std::optional<raft::NodeId> readGuard(fs::Directory& directory) {
+  constexpr std::size_t kMaxLineBytes = 64;
+  const auto file = directory.open(kGuardFile);
+  const auto start = file ? (*file)->read(0, kMaxLineBytes) : file.error();
+  if (!start || !start->starts_with(kGuardPrefix)) return std::nullopt;
+  int format = 0;
+  raft::NodeId restored = raft::kNone;
+  std::istringstream(start->substr(kGuardPrefix.size())) >> format >> std::hex >>
+      restored;
+  return format == kGuardFormat ? restored : raft::kNone;
 }
 
 }  // namespace raftdaemon

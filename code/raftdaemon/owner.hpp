@@ -3,13 +3,18 @@
 // Each program leaves an empty file, such as `raftkv.owner`, which earlier releases
 // ignore. A directory without that file is identified by its other files and its log.
 //
+// etcd ignores those files, and would start as a new, empty cluster. It keeps its data in
+// the subdirectory `member`, so a regular file of that name, the guard, stops it.
+//
 // Tested by raftdaemon/data_dir_test.cpp and `./book test --only remedies`.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <string_view>
 
 #include "fs/directory.hpp"
+#include "raft/util.hpp"
 
 namespace raftdaemon {
 
@@ -37,5 +42,14 @@ base::Result<Ownership> findOwner(fs::Directory& directory);
 
 /// Creates the owner file of `program` in `directory`, unless the file exists.
 base::Error saveOwner(fs::Directory& directory, std::string_view program);
+
+/// Creates the guard in `directory`, unless anything there is already named `member`.
+/// Earlier releases take a guard for etcd's data unless there is an owner or an identity.
+/// A restore passes the new member's ID, to tie the guard to its directory.
+base::Error saveGuard(fs::Directory& directory, raft::NodeId restored = raft::kNone);
+
+/// Returns nothing unless `member` in `directory` is a guard. Otherwise returns the ID
+/// that the guard is tied to, or raft::kNone if it has none or has another format.
+std::optional<raft::NodeId> readGuard(fs::Directory& directory);
 
 }  // namespace raftdaemon

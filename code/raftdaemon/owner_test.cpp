@@ -3,14 +3,17 @@
 
 #include <gtest/gtest.h>
 
+#include <cerrno>
 #include <sstream>
 #include <string>
 #include <tuple>
 
 #include "fs/flaky_disk_test.hpp"
+#include "fs/posix.hpp"
 #include "fs/replace.hpp"
 #include "raftdaemon/child_process_test.hpp"
 #include "raftdaemon/data_dir.hpp"
+#include "raftdaemon/overlooked_data.hpp"
 #include "rafthttp/format.hpp"
 #include "server/backup.hpp"
 #include "snap/disk_storage.hpp"
@@ -41,6 +44,8 @@ TEST(FindOwner, TheFileNamesIdentifyTheProgram) {
                {"raftetcd.owner", Owner::Raftetcd},
                {"program", Owner::Raftetcd},
                {"member", Owner::Etcd, "member/snap/db"},
+               {"lock member program", Owner::Etcd, "member/snap/db"},
+               {"0.wal member program", Owner::Raftetcd},
                {"snap wal", Owner::Etcd, "snap/db"},
                {"db", Owner::Etcd, "db"},
                {"0.wal", Owner::Unknown},
@@ -98,8 +103,77 @@ TEST(ClaimDirectory, IsDurableAndReportsEveryDiskError) {
   for (int claim = 0; claim < 2; ++claim) {
     EXPECT_FALSE(claimDirectory(flagsFor(Program::Etcd), disk));
     disk.powerCuts([](fs::MemoryDisk& after) {
-      EXPECT_EQ(linesOf(*after.names()), "program\nraftetcd.owner\n");
+      EXPECT_EQ(linesOf(*after.names()), "member\nprogram\nraftetcd.owner\n");
     });
+  }
+}
+
+TEST(ClaimDirectory, NeverLeavesAPartialGuardOrAGuardWithoutAnOwner) {
+  fs::MemoryDisk disk;
+  disk.afterEachChange([&disk] {
+    disk.powerCuts([](fs::MemoryDisk& after) {
+      if (!after.open("member")) return;
+      EXPECT_TRUE(readGuard(after));
+      EXPECT_TRUE(after.open("raftkv.owner"));
+    });
+  });
+  EXPECT_FALSE(claimDirectory(flagsFor(Program::Kv), disk));
+  EXPECT_EQ(*(*disk.open("member"))->read(0, 15), "etcd-guard 1 0\n");
+}
+
+TEST(ClaimDirectory, KeepsEtcdsDataAndWarnsAboutIt) {
+  const WorkingFolder folder;
+  writeFile("d/member/snap/db", "keys");
+  EXPECT_FALSE(claimDirectory(flagsFor(Program::Etcd), **fs::openDirectory("d")));
+  EXPECT_EQ(readFile("d/member/snap/db"), "keys");
+  expectLike(linesOf(findUnusedData(flagsFor(Program::Etcd))),
+             "ignoring etcd's data in d/member: *");
+}
+
+TEST(ForeignDirectory, AGuardThatWasMovedWithoutTheDataIsRejected) {
+  fs::MemoryDisk disk;
+  ASSERT_FALSE(saveGuard(disk));
+  expectLike(outcomeOf([&] { checkDataDirOwner(flagsFor(Program::Etcd), disk); }),
+             "exit 1: d/member is from another data directory, * — move the whole *");
+  fs::MemoryDisk restored;
+  createFiles(restored, "raftkv.owner 0.wal");
+  ASSERT_FALSE(saveGuard(restored, 0x44));
+  for (const raft::NodeId id : {0x44U, 0x45U}) {
+    ASSERT_FALSE(server::saveIdentity(restored, {id, 7}));
+    expectLike(outcomeOf([&] { checkDataDirOwner(flagsFor(Program::Kv), restored); }),
+               id == 0x44 ? "returned: " : "exit 1: d/member is from another *");
+  }
+}
+
+TEST(OverlookedData, ANewDefaultDirectoryBesideAMembersDataIsRejected) {
+  const struct {
+    const char* files;
+    const char* dataDir;  // empty for the default of a program that is named raftetcd
+    const char* outcome;
+  } cases[] = {
+      {"m.etcd/member/snap/db", "",
+       "exit 1: m.etcd has * `raftetcd convert from-etcd m.etcd --data-dir m.raftetcd`*"},
+      {"m.etcd/member/snap/db m.raftetcd/lock", "", "exit 1: m.etcd has *"},
+      {"m.etcd/0.wal", "", "exit 1: m.etcd has * pass --data-dir m.etcd; *"},
+      {"m.etcd/member/snap/db m.raftetcd/0.wal", "", "returned: ignoring * m.etcd: *"},
+      {"m.etcd/member/snap/db", "m.raftetcd", "returned: \n"},
+      {"m.etcd/notes other.etcd/member/snap/db m.raftkv/0.wal", "", "returned: \n"},
+      {"m.raftetcd/0.wal", "", "returned: \n"},
+      {"d.converting/identity", "d/", "exit 1: d/ has no data, * delete d.converting *"},
+      {"d.converting/identity d/0.wal", "d", "returned: \n"}};
+  for (const auto& each : cases) {
+    const auto start = [&each] {
+      std::istringstream files(each.files);
+      for (std::string file; files >> file;) writeFile(file);
+      program_invocation_short_name = const_cast<char*>("raftetcd");
+      CommandLine line(std::string("--name m --data-dir=") + each.dataDir);
+      const Flags flags = parseFlags(line.argc(), line.argv(), flagsFor(Program::Etcd));
+      rejectOverlookedData(flags);
+      print(linesOf(findUnusedData(flags)));
+    };
+    std::string outcome = outcomeOf(start);
+    if (const auto at = outcome.find("raftetcd: "); at == 8) outcome.erase(at, 10);
+    expectLike(outcome, each.outcome);
   }
 }
 
@@ -163,7 +237,7 @@ TEST(ForeignDirectory, ADiskErrorIsReportedWithItsPath) {
   expectLike(outcomeIfCallFails(1, "0.wal program"), "exit 1: d" + error);
   expectLike(outcomeIfCallFails(2, "0.wal program"), "exit 1: d/program" + error);
   expectLike(outcomeIfCallFails(3, "0.wal program"), "exit 1: d/program" + error);
-  expectLike(outcomeIfCallFails(4, "notes"), "exit 1: d" + error);
+  expectLike(outcomeIfCallFails(5, "notes"), "exit 1: d" + error);
 }
 
 TEST(ForeignBackup, IsRecognizedByItsFirstBytes) {

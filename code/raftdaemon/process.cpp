@@ -1,6 +1,8 @@
 // Tested by `./book test --only cluster`.
 #include "raftdaemon/process.hpp"
 
+#include <sys/stat.h>
+
 #include <cerrno>
 #include <chrono>
 #include <csignal>
@@ -19,6 +21,9 @@
 #include "raftdaemon/data_dir.hpp"
 #endif
 #include "raftdaemon/fatal.hpp"
+#if STAGE >= JOIN_ETCD
+#include "raftdaemon/overlooked_data.hpp"
+#endif
 #include "raftdaemon/restart.hpp"
 #include "raftdaemon/restore_steps.hpp"
 #if STAGE >= API
@@ -36,6 +41,7 @@
 #include "server/etcd_snapshot.hpp"
 #endif
 #include "server/recovery.hpp"
+#include "server/shell_quote.hpp"
 
 namespace raftdaemon {
 namespace {
@@ -168,6 +174,32 @@ std::unique_ptr<server::Server> startServer(Flags flags, fs::Directory& director
   return *std::move(started);
 }
 
+base::Result<std::unique_ptr<fs::Directory>> openDataDirectory(const Flags& flags) {
+#if STAGE >= JOIN_ETCD
+  rejectOverlookedData(flags);
+#endif
+  return makeDirectory(flags.dataDir);
+}
+
+// The mode is not changed, because a backup job or a monitor may depend on it.
+void warnAboutMode(const std::string& path, const LogLines& log) {
+  struct stat status = {};
+  if (::stat(path.c_str(), &status) != 0) return;
+  if ((status.st_mode & (S_IRWXG | S_IRWXO)) == 0) return;
+  std::string mode;
+  base::appendNumber(mode, status.st_mode & ACCESSPERMS, 8);
+  log(raft::Level::Warning,
+      text("--data-dir ", path, " has mode ", mode, ", which gives other users access; ",
+           "run `chmod 700 ", server::shellQuote(path), "`"));
+}
+
+void warnAboutDataDirectory(const Flags& flags, const LogLines& log) {
+  warnAboutMode(flags.dataDir, log);
+#if STAGE >= JOIN_ETCD
+  for (const std::string& line : findUnusedData(flags)) log(raft::Level::Warning, line);
+#endif
+}
+
 // The log has a lock of its own, but does not exist yet when two new members start at
 // once. No lock file is created in a directory that is rejected.
 base::Result<fs::FilePtr> lockDirectory(const Flags& flags, fs::Directory& directory) {
@@ -188,8 +220,15 @@ base::Result<fs::FilePtr> lockDirectory(const Flags& flags, fs::Directory& direc
 base::Result<std::unique_ptr<fs::Directory>> makeDirectory(const std::string& path) {
   std::error_code error;
   const auto whole = std::filesystem::absolute(path, error);
-  std::filesystem::create_directories(whole, error);
   if (error) return error;
+  std::filesystem::path prefix;
+  for (const auto& part : whole) {
+    prefix /= part;
+    if (std::filesystem::exists(prefix, error)) continue;
+    if (::mkdir(prefix.c_str(), S_IRWXU) != 0 && errno != EEXIST) {
+      return Error(errno, std::generic_category());
+    }
+  }
   for (auto each = whole; each.has_relative_path(); each = each.parent_path()) {
     if (const auto above = fs::openDirectory(each.parent_path())) {
       std::ignore = (*above)->sync();  // fails on virtual file systems
@@ -214,7 +253,7 @@ Process::Process(int argc, char** argv, Flags defaults)
     }
     return *std::move(found);
   };
-  directory_ = orFail(makeDirectory(flags.dataDir));
+  directory_ = orFail(openDataDirectory(flags));
   lock_ = orFail(lockDirectory(flags, *directory_));
 #if STAGE >= API
   checkDataDirOwner(flags, *directory_);
@@ -250,6 +289,7 @@ server::Server& Process::start(server::Application& application) {
     return members.empty() ? first : members;
   });
   (*log_)(raft::Level::Info, startLine(flags.dataDir));
+  warnAboutDataDirectory(flags, *log_);
   for (const auto& each : peers_) server_->handle(*each);
   return *server_;
 }

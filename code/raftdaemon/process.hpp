@@ -24,6 +24,7 @@
 namespace raftdaemon {
 
 /// Opens the directory `path`, after creating it and its parents durably if necessary.
+/// As in etcd, the new directories have mode 700.
 base::Result<std::unique_ptr<fs::Directory>> makeDirectory(const std::string& path);
 
 /// Create one Process at the start of main(), before any other thread, because threads

@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 #include <sys/resource.h>
 #include <sys/socket.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include <chrono>
@@ -120,7 +121,8 @@ TEST(MemberProcess, ServesPeersAndClientsUntilSigtermAndThenRemovesItsSockets) {
   expectLike(outcome, "* (one) became leader *");
   expectLike(outcome, "*INFO  saved snapshot *");
   expectLike(files,
-             "notify var var/d *.wal *var/d/identity var/d/lock var/d/raftkv.owner ");
+             "notify var var/d *.wal *var/d/identity var/d/lock var/d/member "
+             "var/d/raftkv.owner ");
 }
 
 TEST(MemberProcess, AProgramMayOpenTheClientPortsItself) {
@@ -310,6 +312,23 @@ TEST(MemberProcess, PreparesItsLimitsAndCertificatesAndWarnsAboutPlainUrls) {
   expectLike(outcomeWithThreads(start, &files),
              "exit 0: WARN  --listen-client-urls unix:api accepts connections without *");
   expectLike(files, "* d/client.crt d/client.key *");
+}
+
+TEST(MemberProcess, CreatesAPrivateDirectoryAndKeepsTheModeOfAnExistingOne) {
+  const auto startIn = [](const char* existing) {
+    return outcomeWithThreads([existing] {
+      ::umask(022);
+      std::filesystem::create_directories(existing);
+      MemberProcess member("--log-level warn --data-dir var/d/");
+      member.start();
+      std::_Exit(static_cast<int>(std::filesystem::status("var/d").permissions()) & 077);
+    });
+  };
+  const std::string created = startIn("other");
+  EXPECT_TRUE(created.starts_with("exit 0: ") &&
+              created.find("mode") == std::string::npos)
+      << created;
+  expectLike(startIn("var/d"), "exit 45: *WARN  --data-dir var/d/ has mode 755, *");
 }
 
 void printLogLine(raft::Level, const std::string& line) {

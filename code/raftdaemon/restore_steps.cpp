@@ -11,6 +11,7 @@
 #include "raftdaemon/process.hpp"
 #if STAGE >= API
 #include "raftdaemon/data_dir.hpp"
+#include "raftdaemon/owner.hpp"
 #endif
 #include "raftdaemon/fatal.hpp"
 #include "server/backup.hpp"
@@ -134,9 +135,13 @@ void writeDataDirectory(const std::string& source, const Flags& flags,
       lock = *std::move(created);
     }
 #if STAGE >= API
-    if (const Error failure = claimDirectory(flags, directory)) return failure;
-#endif
+    if (const Error failure = write(directory)) return failure;
+    const auto identity = server::loadIdentity(directory);
+    const Error failure = saveGuard(directory, identity ? identity->id : raft::kNone);
+    return failure ? failure : claimDirectory(flags, directory);
+#else
     return write(directory);
+#endif
   });
   if (error) {
     fail(text("cannot restore into ", path, ": ", error.message()),

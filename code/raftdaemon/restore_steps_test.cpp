@@ -5,6 +5,7 @@
 
 #include <cerrno>
 #include <csignal>
+#include <cstdlib>
 #include <filesystem>
 #include <string>
 #include <tuple>
@@ -19,10 +20,38 @@
 namespace raftdaemon::test {
 namespace {
 
-TEST(SnapshotUsage, OnlyTheFirstArgumentSelectsTheCommand) {
-  for (const std::string words : {"", "snapshots", "--name snapshot", "snapshot"}) {
+TEST(SnapshotUsage, OnlyTheFirstOperandSelectsTheCommand) {
+  const auto isCommand = [](const char* words) {
     CommandLine line(words);
-    EXPECT_EQ(isSnapshotCommand(line.argc(), line.argv()), words == "snapshot") << words;
+    return isSnapshotCommand(line.argc(), line.argv());
+  };
+  for (const char* words : {"", "snapshots", "--name snapshot", "convert snapshot"}) {
+    EXPECT_FALSE(isCommand(words)) << words;
+  }
+  EXPECT_TRUE(isCommand("snapshot"));
+  EXPECT_TRUE(isCommand("--data-dir d snapshot restore b"));
+}
+
+TEST(SnapshotUsage, TheFlagsOfARestoreOverrideTheFileAndTheVariables) {
+  const char* const cases[][4] = {
+      {"ETCD_CONFIG_FILE", "c", "--name one --data-dir d --initial-cluster one=unix:1",
+       "returned: one d one=unix:1\n"},
+      {"ETCD_CONFIG_FILE", "c", "--data-dir d",
+       "returned: WARN  the restore uses name in c, initial-cluster in c (from "
+       "ETCD_CONFIG_FILE), *\ntwo d two=unix:2\n"},
+      {"ETCD_NAME", "", "--data-dir d --config-file c", "returned: two d two=unix:2\n"},
+      {"ETCD_INITIAL_CLUSTER", "x=unix:3", "--name x --data-dir d",
+       "returned: WARN  the restore uses ETCD_INITIAL_CLUSTER, *\nx d x=unix:3\n"}};
+  for (const auto& each : cases) {
+    const auto parse = [&each] {
+      writeFile("c", "name: two\ndata-dir: usual\ninitial-cluster: two=unix:2\n");
+      ::setenv(each[0], each[1], 1);
+      CommandLine line(std::string("snapshot restore b ") + each[2]);
+      auto arguments = parseSnapshotArguments(line.argc(), line.argv(), {});
+      const Flags flags = parseRestoreFlags(arguments);
+      print(base::text(flags.name, " ", flags.dataDir, " ", flags.initialCluster));
+    };
+    expectLike(outcomeOf(parse), each[3]);
   }
 }
 
@@ -35,8 +64,11 @@ TEST(SnapshotUsage, EachCommandNeedsASourceAndHasItsOwnHelp) {
       {"",
        "exit 1: expected status or restore after snapshot — see `p snapshot --help`\n"},
       {"save b", "exit 1: expected status or restore *"},
-      {"status", "exit 1: expected a backup * after status — see `p snapshot status *"},
-      {"restore --name one b", "exit 1: expected a backup * directly after restore — *"},
+      {"status", "exit 1: expected one backup * after status — see `p snapshot status *"},
+      {"restore a b", "exit 1: expected one backup or data directory after restore — *"},
+      {"restore --name one b", "returned: restore b, 3 words\n"},
+      {"--name=one restore --skip-hash-check b", "returned: restore b, 3 words\n"},
+      {"restore --pre-vote -wjson -- -b", "returned: restore -b, 3 words\n"},
       {"--help",
        "exit 0: Usage: p snapshot COMMAND *SOURCE is one of:\nsources\noptions\n"},
       {"status -h", "exit 0: Usage: p snapshot status SOURCE\n*"},
@@ -129,14 +161,14 @@ TEST(WriteDataDirectory, LocksClaimsAndMarksTheDirectory) {
       "Restored 3 keys into d. Start one with the same flags.\nWarning: *";
   std::string files;
   expectLike(outcomeOf([] { restoreFrom("d2"); }, &files), restored);
-  EXPECT_EQ(files, "d d/data d/lock d/raftkv.owner d/restored ");
+  EXPECT_EQ(files, "d d/data d/lock d/member d/raftkv.owner d/restored ");
   const auto afterFailedStart = [] {
     writeFile("d/lock");
     writeFile("d/program", "raftetcd 1\n");
     restoreFrom("d/backup");
   };
   expectLike(outcomeOf(afterFailedStart, &files), restored);
-  EXPECT_EQ(files, "d d/data d/lock d/raftkv.owner d/restored ");
+  EXPECT_EQ(files, "d d/data d/lock d/member d/raftkv.owner d/restored ");
   const auto onNewFileSystem = [] {
     writeFile("d/lost+found");
     restoreFrom("backup");

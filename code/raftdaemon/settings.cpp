@@ -74,13 +74,18 @@ bool isFromKubernetes(const std::string& variable, const Variables& variables) {
   });
 }
 
+bool isFromCommandLine(const Setting& setting) {
+  return setting.source.starts_with("--");
+}
+
 class SettingsChecker {
  public:
   explicit SettingsChecker(const HasFlag& hasFlag) : hasFlag_(hasFlag) {}
 
   void readArguments(const std::vector<std::string>& arguments);
   void readVariables(const Variables& variables);
-  void readFile();
+  void readFile(bool keepsFlags);
+  void warnAboutInheritedCluster();
   CheckedSettings finish();
 
  private:
@@ -161,7 +166,7 @@ void SettingsChecker::readVariables(const Variables& variables) {
 
 // If the file cannot be used, the log format of the command line still applies to the
 // error message.
-void SettingsChecker::readFile() {
+void SettingsChecker::readFile(bool keepsFlags) {
   const auto named = settings_.find("config-file");
   if (named == settings_.end() || named->second.value.empty()) return;
   const Setting path = named->second;
@@ -175,6 +180,11 @@ void SettingsChecker::readFile() {
   std::string replaced;
   for (const auto& [name, setting] : std::exchange(settings_, {{named->first, path}})) {
     if (name == path.flag->name) continue;
+    if (keepsFlags && isFromCommandLine(setting)) {
+      forward(setting, result_.arguments);
+      settings_.emplace(name, setting);
+      continue;
+    }
     replaced += base::text(replaced.empty() ? "" : ", ", setting.source);
   }
   if (!replaced.empty()) {
@@ -184,9 +194,26 @@ void SettingsChecker::readFile() {
   result_.warnings.insert(result_.warnings.end(), file.warnings.begin(),
                           file.warnings.end());
   for (const Setting& setting : file.settings) {
-    forward(setting, result_.arguments);
-    settings_.emplace(setting.flag->name, setting);
+    const bool isNew = settings_.emplace(setting.flag->name, setting).second;
+    if (isNew) forward(setting, result_.arguments);
   }
+}
+
+void SettingsChecker::warnAboutInheritedCluster() {
+  const auto file = settings_.find("config-file");
+  const bool hasFile = file != settings_.end() && !file->second.value.empty();
+  if (hasFile && isFromCommandLine(file->second)) return;
+  std::string sources;
+  for (const char* name : {"name", "data-dir", "initial-advertise-peer-urls",
+                           "initial-cluster", "initial-cluster-token"}) {
+    const auto found = settings_.find(name);
+    if (found == settings_.end() || isFromCommandLine(found->second)) continue;
+    sources += base::text(sources.empty() ? "" : ", ", found->second.source);
+  }
+  if (sources.empty()) return;
+  result_.warnings.push_back(
+      base::text("the restore uses ", sources, hasFile ? " (from ETCD_CONFIG_FILE)" : "",
+                 ", which etcdutl would ignore; a flag takes precedence"));
 }
 
 CheckedSettings SettingsChecker::finish() {
@@ -241,7 +268,17 @@ CheckedSettings loadSettings(const std::vector<std::string>& arguments,
   SettingsChecker checker(hasFlag);
   checker.readArguments(arguments);
   checker.readVariables(variables);
-  checker.readFile();
+  checker.readFile(/*keepsFlags=*/false);
+  return checker.finish();
+}
+
+CheckedSettings loadRestoreSettings(const std::vector<std::string>& arguments,
+                                    const Variables& variables, const HasFlag& hasFlag) {
+  SettingsChecker checker(hasFlag);
+  checker.readArguments(arguments);
+  checker.readVariables(variables);
+  checker.readFile(/*keepsFlags=*/true);
+  checker.warnAboutInheritedCluster();
   return checker.finish();
 }
 

@@ -50,4 +50,9 @@ CheckedSettings checkSettings(const std::vector<std::string>& arguments,
 CheckedSettings loadSettings(const std::vector<std::string>& arguments,
                              const Variables& variables, const HasFlag& hasFlag);
 
+/// Like loadSettings, but for `snapshot restore`, whose flags take precedence over the
+/// file. etcdutl reads no variables, so a warning lists those that shape the new cluster.
+CheckedSettings loadRestoreSettings(const std::vector<std::string>& arguments,
+                                    const Variables& variables, const HasFlag& hasFlag);
+
 }  // namespace raftdaemon

@@ -4,9 +4,12 @@
 #include <algorithm>
 #include <cstdio>
 #include <cstdlib>
+#include <utility>
 
 #include "base/text.hpp"
+#include "raftdaemon/etcd_flags.hpp"
 #include "raftdaemon/fatal.hpp"
+#include "raftdaemon/flag_table.hpp"
 #include "raftdaemon/log_output.hpp"
 
 namespace raftdaemon {
@@ -36,6 +39,8 @@ Creates the data directory of one member of a new cluster, and does not change S
 Run it for every member with the same SOURCE, --initial-cluster and token. Then start
 each member with the same flags.
 
+A flag takes precedence over its ETCD_ variable and over the configuration file.
+
 Flags (all other flags of a member are accepted too):
   --name NAME                        Name of this member in --initial-cluster
   --data-dir DIRECTORY               Directory to create; it must be new or empty
@@ -55,31 +60,72 @@ Flags (all other flags of a member are accepted too):
   std::exit(0);
 }
 
+// Returns whether the argument after `flag` is the flag's value. An unknown flag is
+// assumed to have one, so that the later error names that flag.
+bool takesNextArgument(std::string_view flag) {
+  if (flag.find('=') != std::string_view::npos) return false;
+  const std::string_view name = flag.substr(flag.starts_with("--") ? 2 : 1);
+  if (const EtcdFlag* known = findEtcdFlag(name)) return known->type != FlagType::Boolean;
+  const bool hasAttachedValue =
+      flag.starts_with("-w") && !isListed(name, "w|write-out");  // -wjson
+  return !hasAttachedValue && !isListed(name, "skip-hash-check|mark-compacted|help|h");
+}
+
+struct SplitArguments {
+  std::vector<char*> operands;
+  std::vector<char*> flags;  // with their values
+};
+
+SplitArguments splitArguments(int argc, char** argv) {
+  SplitArguments split;
+  for (int i = 1; i < argc; ++i) {
+    const std::string_view word = argv[i];
+    if (word == "--") {
+      split.operands.insert(split.operands.end(), argv + i + 1, argv + argc);
+      break;
+    }
+    if (!word.starts_with('-')) {
+      split.operands.push_back(argv[i]);
+      continue;
+    }
+    split.flags.push_back(argv[i]);
+    if (takesNextArgument(word) && i + 1 < argc) split.flags.push_back(argv[++i]);
+  }
+  return split;
+}
+
 }  // namespace
 
 bool isSnapshotCommand(int argc, char** argv) {
-  return argc > 1 && std::string_view(argv[1]) == "snapshot";
+  const std::vector<char*> operands = splitArguments(argc, argv).operands;
+  return !operands.empty() && std::string_view(operands.front()) == "snapshot";
 }
 
 SnapshotArguments parseSnapshotArguments(int argc, char** argv,
                                          const SnapshotHelp& help) {
   keepLogOnStandardError();
-  const std::string_view command = argc > 2 ? argv[2] : "";
+  auto [operands, flags] = splitArguments(argc, argv);
+  const std::string_view command = operands.size() > 1 ? operands[1] : "";
   const auto isHelp = [](std::string_view word) {
     return word == "--help" || word == "-help" || word == "-h";
   };
-  if (std::any_of(argv + 2, argv + argc, isHelp)) printHelp(command, help);
+  if (std::ranges::any_of(flags, isHelp)) printHelp(command, help);
   if (command != "status" && command != "restore") {
     fail("expected status or restore after snapshot",
          text("see `", help.program, " snapshot --help`"));
   }
-  if (argc < 4 || *argv[3] == '-') {
-    fail(text("expected a backup or a data directory directly after ", command),
+  if (operands.size() != 3) {
+    fail(text("expected one backup or data directory after ", command),
          text("see `", help.program, " snapshot ", command, " --help`"));
   }
-  return {.isRestore = command == "restore",
-          .source = argv[3],
-          .flags = {argv + 3, argv + argc}};
+  flags.insert(flags.begin(), operands[2]);
+  return {.isRestore = command == "restore", .source = operands[2], .flags = flags};
+}
+
+Flags parseRestoreFlags(SnapshotArguments& arguments, Flags defaults) {
+  defaults.isRestore = true;
+  return parseFlags(static_cast<int>(arguments.flags.size()), arguments.flags.data(),
+                    std::move(defaults));
 }
 
 void rejectFlagsOfStatus(const SnapshotArguments& arguments) {

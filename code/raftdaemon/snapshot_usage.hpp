@@ -7,6 +7,8 @@
 #include <string_view>
 #include <vector>
 
+#include "raftdaemon/flags.hpp"
+
 namespace raftdaemon {
 
 /// The parts of the help texts that differ between programs.
@@ -23,12 +25,16 @@ struct SnapshotArguments {
   std::vector<char*> flags;  ///< An argv for parseFlags: the source, then the flags.
 };
 
-/// Returns whether the program's first argument is `snapshot`.
+/// Returns whether the program's first argument, apart from flags, is `snapshot`.
 bool isSnapshotCommand(int argc, char** argv);
 
-/// Parses `PROGRAM snapshot ...`. Exits with status 0 after printing help, and with
-/// status 1 if the command or its source is missing.
+/// Parses `PROGRAM snapshot ...`. As in etcdutl, a flag may be at any position. Exits
+/// with status 0 after printing help, and with status 1 unless there is a command and one
+/// source.
 SnapshotArguments parseSnapshotArguments(int argc, char** argv, const SnapshotHelp& help);
+
+/// Returns `defaults` with the flags of a restore applied. Exits if a flag is invalid.
+Flags parseRestoreFlags(SnapshotArguments& arguments, Flags defaults = {});
 
 /// Exits with status 1 if the command is `snapshot status` and has unconsumed flags.
 void rejectFlagsOfStatus(const SnapshotArguments& arguments);

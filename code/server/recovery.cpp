@@ -10,6 +10,7 @@
 #include "base/text.hpp"
 #include "fs/replace.hpp"
 #include "server/dry_run.hpp"
+#include "server/segment_marker.hpp"
 #include "server/shell_quote.hpp"
 #include "snap/disk_storage.hpp"
 #include "wal/files.hpp"
@@ -242,6 +243,9 @@ Result<Diagnosis> diagnose(fs::Directory& directory, raft::NodeId id,
   if (!log) return log.error();
   Diagnosis found{.damage = log->damage, .log = *std::move(log)};
   if (found.damage) return found;
+  const auto missing = findMissingSegment(directory, id);
+  if (!missing) return missing.error();
+  if (*missing) return Diagnosis{.damage = *missing, .log = std::move(found.log)};
   if (found.log.segment.empty()) {
     if (files->empty()) return found;  // a new member
     found.damage = Damage{wal::Errc::FileNotFound, files->back().name, std::nullopt,

@@ -6,6 +6,7 @@
 #include <tuple>
 #include <utility>
 
+#include "base/text.hpp"
 #include "csp/select.hpp"
 #include "csp/timer.hpp"
 #include "node/start.hpp"
@@ -17,6 +18,7 @@
 #include "server/identity.hpp"
 #include "server/reconfig.hpp"
 #include "server/recovery.hpp"
+#include "server/segment_marker.hpp"
 
 namespace server {
 
@@ -51,12 +53,20 @@ Result<std::unique_ptr<Server>> Server::start(fs::Directory& directory, Options 
                                 options.peer.logger);
   if (failure) return failure;
   std::unique_ptr<Server> server(new Server(std::move(options), application));
-  server->disk_.emplace(directory, server->metrics_);
+  server->marked_ = withSegmentMarker(directory, server->options_.peer.id);
+  server->disk_.emplace(*server->marked_, server->metrics_);
   auto member = Member::open(*server->disk_, server->options_.peer.id, server->state_,
                              server->options_.limits);
   if (!member) return member.error();
   if (!server->isOurs(*member)) return make_error_code(wal::Errc::MetadataConflict);
   server->member_.emplace(*std::move(member));
+  // A crash or an older release may have left the marker behind. The member can run with
+  // that marker, so a full disk must not prevent the start.
+  if (const Error error = markNewestSegment(directory, server->options_.peer.id)) {
+    server->options_.peer.logger(
+        raft::Level::Warning,
+        base::text("cannot update ", kSegmentMarkerFile, ": ", error.message()));
+  }
   const auto now = std::chrono::duration_cast<std::chrono::milliseconds>(
       std::chrono::system_clock::now().time_since_epoch());
   auto driver = Driver::open(*server->member_, server->cluster_, server->state_,

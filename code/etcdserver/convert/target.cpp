@@ -9,6 +9,7 @@
 
 #include "base/text.hpp"
 #include "etcdserverpb/codec.hpp"
+#include "server/segment_marker.hpp"
 #include "snap/snapshotter.hpp"
 #include "snap/state_file.hpp"
 
@@ -57,8 +58,9 @@ Error writeRaftetcd(const Replayed& member, fs::Directory& directory,
   if (!error) error = snap::saveState(directory, member.snapshot.metadata, member.saveDb);
   if (!error) error = snap::Snapshotter(directory).saveSnap(member.snapshot);
   if (error) return error;
-  return writeLog(member, base::text("member ", member.identity.id), directory,
-                  segmentSize);
+  const raft::NodeId id = member.identity.id;
+  error = writeLog(member, base::text("member ", id), directory, segmentSize);
+  return error ? error : server::markNewestSegment(directory, id);
 }
 
 // saveSnap fsyncs the directory, and with it the name of the database.
