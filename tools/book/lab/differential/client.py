@@ -19,8 +19,7 @@ OPTIONS = (
     ("grpc.enable_retries", 0),
     ("grpc.max_receive_message_length", -1),
     ("grpc.max_metadata_size", 1 << 20),
-    ("grpc.initial_reconnect_backoff_ms", 100),
-    ("grpc.max_reconnect_backoff_ms", 100),
+    ("grpc.use_local_subchannel_pool", 1),
 )
 NO_RESPONSE = re.compile(
     r"^(UNAVAILABLE|DEADLINE_EXCEEDED|CANCELLED)|timed out|context \w+|dropped"

@@ -93,6 +93,7 @@ class Cluster:
         for number in reversed(FOUNDERS):  # raftetcd waits for its peers
             self._start(number, number, "new")
         for number in FOUNDERS:
+            self._connect(number)
             self._ids[number] = self._insist(number, "Status").fields.child(1).number(2)
         for member in self.members.values():
             self.until(f"{member.name} has the cluster version", partial(self._has_version, member))
@@ -228,6 +229,7 @@ class Cluster:
         self.require_running()
         self.members[member].end(signal.SIGKILL)
         self.members[member].start()
+        self._connect(member)
         self._catch_up(member)
         return Reply()
 
@@ -242,6 +244,7 @@ class Cluster:
         for number in FOUNDERS:  # the newcomer may ask any of them for the list of members
             self._catch_up(number)
         self._start(NEWCOMER, like, "existing")
+        self._connect(NEWCOMER)
         promotion = {"member": added.fields.child(2).number(1)}
 
         def is_promoted() -> bool:  # with authentication, an older etcd must itself be the leader
@@ -271,12 +274,17 @@ class Cluster:
         member = self.members[number] = Member(
             name, self._folder / name, place.client, place.peer, command
         )
-        self._clients[number] = Client(place.client, self._passwords)
-        self._stack.callback(self._clients[number].close)
         self._stack.callback(member.end, signal.SIGKILL)
         member.start()
         if program.etcd:  # two etcds that start together wait 10 seconds for each other
             self.until(f"{name} serves its peers", lambda: _get(f"{place.peer}/version"))
+
+    def _connect(self, number: int) -> None:
+        """Waits for the port first, because gRPC needs many seconds to retry a connection."""
+        member = self.members[number]
+        self.until(f"{member.name} serves clients", partial(_get, f"{member.client}/version"))
+        self._clients[number] = Client(member.client, self._passwords)
+        self._stack.callback(self._clients[number].close)
 
     def _flags(self, program: Program) -> list[str]:
         flags = dict(self._episode.flags)

@@ -19,7 +19,9 @@ from book.lab.differential.states import State
 
 STEPS_PER_COMPARISON = 40
 WARNING = "upgrade to"  # in raftetcd's warnings about the release of an etcd
-GUARDED = re.compile(r"^PERMISSION_DENIED|user name is empty|could diverge|invalid auth management")
+GUARDED = re.compile(  # the errors for the requests that raftetcd keeps out of the log
+    r"^PERMISSION_DENIED|user name is empty|could diverge|database space exceeded|corrupt cluster"
+)
 COMPARED_ITEMS = ("key ", "revision", "auth revision")  # what raftetcd compares with its peers
 MISMATCH = "raftkv_peer_data_mismatch"
 COMPARISONS = r'raftkv_peer_comparisons_total\{\S*result="(?:equal|different)"'
