@@ -59,6 +59,7 @@ set_source_files_properties(embedded.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION O
 
 find_sources(driver)
 add_library(raftcheck_driver STATIC ${driver_sources} embedded.cpp)
+set_target_properties(raftcheck_driver PROPERTIES OPTIMIZE_DEPENDENCIES ON)  # build both at once
 target_compile_definitions(raftcheck_driver PRIVATE RAFTCHECK_VERSION="${BOOK_VERSION}")
 target_link_libraries(raftcheck_driver PUBLIC raftcheck_core Threads::Threads)
 

@@ -67,13 +67,14 @@ class ProcessNode : public Node {
   ~ProcessNode() override { stop(); }
 
   void start(bool mayReset) override {
-    if (mayReset && child_ && isReusable_) return;
-    stop();
-    child_.emplace(command_);
-    isFirstLine_ = true;
+    if (!mayReset || !isReusable_) stop();
   }
 
   void write(std::string_view line) override {
+    if (!child_) {
+      child_.emplace(command_);
+      isFirstLine_ = true;
+    }
     waited_ = {};
     droppedErrorBytes_ = 0;
     isReusable_ = true;
@@ -139,7 +140,9 @@ class ProcessNode : public Node {
 
   // Accepts the byte order mark and the CRLF that some languages' libraries write.
   Reading takeLine(std::size_t end) {
-    std::string_view line = std::string_view(output_).substr(consumed_, end - consumed_);
+    // How much of an endless line has arrived depends on timing, and must not show.
+    const std::size_t length = std::min(end - consumed_, kMaxLineBytes + 1);
+    std::string_view line = std::string_view(output_).substr(consumed_, length);
     consumed_ = std::min(end + 1, output_.size());
     if (std::exchange(isFirstLine_, false) && line.starts_with("\xEF\xBB\xBF")) {
       line.remove_prefix(3);

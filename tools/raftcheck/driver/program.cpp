@@ -140,8 +140,8 @@ int newStarter(const std::string& name, const Arguments& arguments) {
       arguments.language, directory, shellWords(ownCommand(name, false)), error);
   if (!test) return refuse(error);
   std::printf("Wrote the starter and its README.md. Test the first milestone:\n\n");
-  std::printf("  cd %s\n  %s\n", printable(shellWords({directory})).c_str(),
-              printable(*test).c_str());
+  if (directory != ".") std::printf("  cd %s\n", printable(shellWords({directory})).c_str());
+  std::printf("  %s\n", printable(*test).c_str());
   return 0;
 }
 

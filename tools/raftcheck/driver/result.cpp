@@ -43,7 +43,11 @@ void printPass(const Arguments& arguments, const Verdict& verdict) {
 }
 
 void printProtocolError(const Failure& failure) {
-  printError(failure.message);
+  std::string message = failure.message;
+  if (failure.rule == Rule::Determinism) {
+    message.append(message.ends_with('.') ? " " : ". ").append(textOf(failure.rule).advice);
+  }
+  printError(message);
   const std::vector<std::string> lines = lastLines(failure.printed, kMaxPrintedLines);
   if (!lines.empty()) printLine("Its standard error ended with:", stderr);
   for (const std::string& line : lines) {
@@ -53,10 +57,10 @@ void printProtocolError(const Failure& failure) {
 
 void printNextSteps(const TestResult& result) {
   const Failure& failure = *result.verdict.failed->failure;
-  const std::string chapter(textOf(failure.rule).chapter);
-  const std::string address = addressOfPage(chapter);
+  const std::string title(textOf(failure.rule).chapterTitle);
+  const std::string address = addressOfPage(textOf(failure.rule).chapter);
   if (!isProtocolError(failure.rule)) {
-    printLine("Read:    " + (address.empty() ? chapter + " in Raft, Step by Step" : address));
+    printLine("Read:    " + (address.empty() ? "\"" + title + "\" in Raft, Step by Step" : address));
   }
   if (result.files.page.empty()) return;
   printLine("Watch:   " + result.files.page);

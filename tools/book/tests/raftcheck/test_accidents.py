@@ -28,10 +28,10 @@ def first_line(done):
         ("exit", ["exited with status 0", "keep reading"]),
         ("exit-with-child", ["exited with status 3"]),
         ("close-output", ["closed its standard output"]),
-        ("endless-lines", ["10,000"]),
-        ("endless-line", ["4 MiB"]),
+        ("endless-lines", ["more than 10", "lines", "endless loop"]),
+        ("endless-line", ["a line of more than 4"]),
         ("endless-errors", ["16 MiB to standard error"]),
-        ("unseeded", ["nonce"]),
+        ("unseeded", ["nonce", "`seed`"]),
         ("incomplete-reset", ["reset"]),
     ],
 )
