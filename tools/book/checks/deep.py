@@ -31,6 +31,7 @@ from book.checks import (
     porcupine,
     pypi,
     python_tests,
+    raftcheck,
     remedies,
     simulation,
     style,
@@ -67,6 +68,7 @@ def checks(stages: list[str], exercises: tuple[str, ...]) -> list[Check]:
         *_under_kubernetes(),
         *_beside_etcd(),
         *_of_the_tests(),
+        *_of_raftcheck(),
         *_in_webassembly(exercises),
         *_of_words(),
         *_of_pages(),
@@ -472,6 +474,32 @@ def _of_the_tests() -> list[Check]:
             depth=Depth.ALL,
             after=(LAST_BUILD,),  # which compiles the same headers
             tools="mutants",
+        ),
+    ]
+
+
+def _of_raftcheck() -> list[Check]:
+    return [
+        _deep(
+            "raftcheck",
+            "raftcheck finds planted mistakes, names beginners' accidents and leaves no process",
+            raftcheck.check,
+            raftcheck.INPUTS,
+            own=("tools/raftcheck/core", "tools/raftcheck/driver"),
+        ),
+        _deep(
+            "raftcheck-starters",
+            "raftcheck's starters build and fail their first milestone, and their glues agree",
+            raftcheck.starters,
+            (*raftcheck.INPUTS, "book", "tools/book/cli/raftcheck.py"),
+            own=("tools/raftcheck/starters", "tools/book/raftcheck"),
+        ),
+        _deep(
+            "raftcheck-fuzz",
+            "raftcheck's parsers of a node's output and of a saved schedule survive fuzzing",
+            raftcheck.fuzz,
+            raftcheck.INPUTS,
+            tools="sanitizers",
         ),
     ]
 

@@ -1,0 +1,66 @@
+"""The checks of raftcheck: its unit tests, its behaviour as a program, its starters and its
+parsers."""
+
+from __future__ import annotations
+
+import shutil
+import tempfile
+from pathlib import Path
+
+from book.checks import code, python_tests
+from book.checks.outcome import Context, Outcome, broken, of_junit
+from book.common import process
+from book.common.paths import BUILD
+from book.common.refusal import Refusal
+from book.cpp import cmake
+from book.raftcheck import program
+
+INPUTS = (
+    *("tools/raftcheck", "tools/book/raftcheck", "tools/book/tests/raftcheck"),
+    *("code/base", "code/rafttest", "code/sim/shrink.hpp", "tools/package/version.cmake"),
+)
+PLACE = BUILD / "test" / "raftcheck"
+STARTERS = python_tests.RAFTCHECK / "test_starters.py"
+
+
+def check(_: Context) -> Outcome:
+    """The unit tests, and the tests that run the program with nodes that misbehave."""
+    options = cmake.options(werror=True, flags="-O1", plain=True)
+    try:
+        unit_tests = program.build("raftcheck_test", PLACE, options)
+        built = program.build("raftcheck", PLACE, options)
+    except Refusal as refusal:
+        return broken(str(refusal))
+    report = PLACE / "junit.xml"
+    report.unlink(missing_ok=True)
+    done = process.run([unit_tests, "--gtest_brief=1", f"--gtest_output=xml:{report}"], timeout=900)
+    unit = of_junit(report, done)
+    whole = python_tests.raftcheck_tests("raftcheck", built, python_tests.RAFTCHECK, (STARTERS,))
+    return Outcome(unit.passed + whole.passed, unit.failed + whole.failed, unit.log + whole.log)
+
+
+def starters(_: Context) -> Outcome:
+    """Uses the build that readers get."""
+    try:
+        return python_tests.raftcheck_tests("raftcheck-starters", program.build(), STARTERS)
+    except Refusal as refusal:
+        return broken(str(refusal))
+
+
+def fuzz(context: Context) -> Outcome:
+    if not (compiler := code.fuzzing_compiler()):
+        return Outcome(skipped=code.NO_FUZZER)
+    options = cmake.options(
+        compiler=compiler,
+        sanitize="address,undefined",
+        flags=f"-O0 {code.TRACED}",
+        fuzz=True,
+        plain=True,
+    )
+    try:
+        fuzzer = program.build("raftcheck_fuzz", PLACE.with_name("raftcheck-fuzz"), options)
+    except Refusal as refusal:
+        return broken(str(refusal))
+    with tempfile.TemporaryDirectory() as corpus:
+        shutil.copy(program.SOURCE / "tests" / "fuzz_seed.txt", Path(corpus))
+        return code.run_fuzzer(fuzzer, context, corpus)
