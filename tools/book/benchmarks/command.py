@@ -15,6 +15,7 @@ from book.benchmarks import (
     pages,
     profile,
     puts,
+    raftcheck,
     stacks,
     stalls,
     streams,
@@ -28,7 +29,10 @@ from book.setup import install
 from weave.errors import did_you_mean
 
 PROGRAMS = ("csp", "node", "codec", "quorum", "log", "raft")
-SUITES = (*PROGRAMS, "database", "api", "puts", "profile", "stalls", "streams", "auth", "pages")
+SUITES = (
+    *PROGRAMS,
+    *("database", "api", "puts", "profile", "stalls", "streams", "auth", "raftcheck", "pages"),
+)
 MEASURED = ROOT / "chapters" / "measured"
 
 
@@ -100,6 +104,8 @@ def _reports(
         yield "streams", streams.table()
     if "auth" in suites:
         yield "auth", auth.table()
+    if "raftcheck" in suites:
+        yield "raftcheck", raftcheck.table()
     if "pages" in suites:
         yield "pages", pages.table(pages.measure())
 
