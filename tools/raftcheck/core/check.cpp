@@ -18,6 +18,7 @@ using core::World;
 // One run in this many is run twice, and one in this many writes a long log.
 constexpr std::uint64_t kRepeatedRunPeriod = 100;
 constexpr std::uint64_t kLongLogPeriod = 100;
+constexpr std::string_view kResetAdvice = " With `reset`, `init` must clear all state.";
 
 // Returns what the milestone needs and the node lacks, or an empty string.
 std::string chooseFeatures(Plan& plan) {
@@ -62,7 +63,7 @@ Run generate(Cluster& cluster, const Plan& plan, std::uint64_t seed, Mode mode) 
   core::Dice dice(seed);
   const bool isStore = plan.options.until == Milestone::Store;
   const bool isLong = plan.tested.snapshots && seed % kLongLogPeriod == 10;
-  const int usualSize = isStore ? 1 : dice.chance(30) && !isLong ? 5 : 3;
+  const int usualSize = isStore ? 1 : dice.chance(35) && !isLong ? 5 : 3;
   const int nodes = plan.options.nodes != 0 ? plan.options.nodes : usualSize;
   World world(cluster, plan, {.seed = seed, .nodes = nodes, .hasCopies = dice.chance(50)},
               mode);
@@ -72,7 +73,7 @@ Run generate(Cluster& cluster, const Plan& plan, std::uint64_t seed, Mode mode) 
   const std::uint64_t faultSeed = seed ^ 0x5555'5555'0000'0000U;
   if (isStore || isLong || kind < 4) {
     // Nodes that start together without faults show timeouts that are not random.
-  } else if (kind < 35 || nodes == 1) {
+  } else if (kind < 30 || nodes == 1) {
     core::injectRandomFaults(world, faultSeed);
   } else {
     core::playSituations(world, faultSeed);
@@ -155,7 +156,7 @@ std::optional<Failure> findNondeterminism(Cluster& cluster, const Plan& plan,
   std::optional<Failure> failure = firstDifference(original, fresh);
   if (!failure || !plan.declared.reset) return failure;
   if (auto again = firstDifference(fresh, replay(cluster, plan, schedule))) return again;
-  failure->message += " in a new process. With `reset`, `init` must clear all state.";
+  failure->message += text(" in a new process.", kResetAdvice);
   return failure;
 }
 
@@ -218,13 +219,12 @@ Recording confirm(Cluster& cluster, const Plan& plan, const Failure& failure) {
   if (!found && !recording.failure && failure.rule == Rule::Protocol) found = failure;
   if (!found && !recording.failure) {
     found = firstDifference(record(cluster, plan, schedule, {}), recording);
-    if (found)
-      found->message += " in a new process. With `reset`, `init` must clear all state.";
+    if (found) found->message += text(" in a new process.", kResetAdvice);
   }
   if (!found && !recording.failure) {
-    found = {
-        Rule::Determinism,
-        "This failure did not happen again with the same inputs: " + failure.message};
+    found = {Rule::Determinism,
+             text("This failure did not happen again with the same inputs: ",
+                  failure.message, plan.declared.reset ? kResetAdvice : "")};
     found->schedule = schedule;
   }
   if (!found) return recording;

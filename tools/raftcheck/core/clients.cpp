@@ -12,7 +12,7 @@ namespace {
 using base::text;
 using Result = Call::Result;
 
-constexpr std::size_t kMaxSearchStates = 5'000;
+constexpr std::size_t kMaxSearchStates = 1'500;
 constexpr int kNotLeader = 11;
 constexpr int kNoSuchKey = 20;
 constexpr int kMismatch = 22;
@@ -47,6 +47,14 @@ rafttest::Linearizability checkUntil(const std::vector<Call>& calls, std::uint64
     }
     history.push_back(std::move(operation));
   }
+  // Any unanswered write may explain a failed cas, which makes the search much longer.
+  // The other operations must be linearizable by themselves, so they are checked first.
+  std::vector<rafttest::Operation> easier = history;
+  const std::size_t failedSwaps = std::erase_if(
+      easier, [](const rafttest::Operation& one) { return one.from && !one.isWrite; });
+  const rafttest::Linearizability first =
+      rafttest::checkLinearizability(easier, kMaxSearchStates);
+  if (first.contradiction || failedSwaps == 0) return first;
   return rafttest::checkLinearizability(history, kMaxSearchStates);
 }
 
@@ -146,7 +154,7 @@ std::optional<Failure> Clients::receive(int index, const Output& reply,
   bool fits = reply.type == text(typeOf(call.request), "_ok");
   if (reply.type == "error") {
     if (!reply.code) return wrong(Rule::Protocol, "which needs an integer `code`");
-    if (reply.code == kNotLeader && trustsRefusal) ++call.refusals;
+    if (reply.code == kNotLeader && trustsRefusal && !isRefused(call)) ++call.refusals;
     if (reply.code != kNoSuchKey && reply.code != kMismatch) return std::nullopt;
     result = reply.code == kNoSuchKey ? Result::NoSuchKey : Result::Mismatch;
     fits = type == Request::Type::Cas ||

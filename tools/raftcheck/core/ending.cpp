@@ -91,8 +91,8 @@ class Calm : public Timeline {
       if (!runFor(gap, [&] { return isDone() || isFlooded(); })) continue;
       if (!isDone() && isFlooded()) {
         world_.fail({Rule::Progress,
-                     "The nodes flooded the network instead of making progress; "
-                     "look for replies that cause more and more replies."});
+                     "The nodes flooded the network instead of making progress; look for "
+                     "replies that cause more and more replies."});
       }
       return true;
     }
@@ -127,8 +127,10 @@ class Calm : public Timeline {
     const auto refused = std::ranges::count_if(
         sent, [&](const auto& one) { return wasRefused(one.first); });
     const std::string_view type = typeOf(make());
-    fail(Rule::Progress, text("none of ", sent.size(), " new `", type,
-                              "` requests got a result (", refused, " got error 11)"));
+    const bool isStore = world_.plan().options.until == Milestone::Store;
+    fail(isStore ? Rule::Answers : Rule::Progress,
+         text("none of ", sent.size(), " new `", type, "` requests got a result (",
+              refused, " got error 11)"));
   }
 
   void requireStore() {
@@ -220,10 +222,14 @@ class Calm : public Timeline {
   void fail(Rule rule, std::string_view what) {
     std::string names;
     for (const int node : majority_) names += text(names.empty() ? "n" : ", n", node);
-    world_.fail({rule, text("For ", timeouts_, " election timeouts, ", names,
-                            " ran without faults, but ", what, ".",
-                            isCatchingUp_ ? " The node that fell behind needs a snapshot."
-                                          : "")});
+    const std::string duration =
+        rule == Rule::Answers
+            ? text(timeouts_ * world_.plan().timeout / 1000, " virtual seconds")
+            : text(timeouts_, " election timeouts");
+    world_.fail(
+        {rule,
+         text("For ", duration, ", ", names, " ran without faults, but ", what, ".",
+              isCatchingUp_ ? " The node that fell behind needs a snapshot." : "")});
   }
 
   const Millis pace_ = world_.plan().pace;

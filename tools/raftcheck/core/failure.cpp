@@ -6,7 +6,7 @@ namespace raftcheck {
 namespace {
 
 // In the order of the enumerators of Rule.
-constexpr std::array<RuleText, 14> kRuleTexts = {{
+constexpr std::array<RuleText, 15> kRuleTexts = {{
     {"protocol", "Protocol error",
      "A node reads one line, writes JSON lines that end with `done`, and flushes.",
      "docs/reference/raftcheck-protocol", "raftcheck's protocol", ""},
@@ -22,9 +22,8 @@ constexpr std::array<RuleText, 14> kRuleTexts = {{
      "Each request must appear to take effect once, between its start and its result.",
      "chapters/linearizability", "Linearizability checking",
      "Answer a request, even a read, only when its entry is committed, and check that "
-     "the "
-     "applied entry is that request. Send error 11 only for a request that is in no log. "
-     "Detect a repeated request when you apply it, and return its first result."},
+     "the applied entry is that request. Send error 11 only for a request that is in no "
+     "log. A write can also be lost by a mistake in elections or replication."},
     {"progress", "No progress",
      "When faults stop for a majority, its clients must get results.",
      "chapters/replication", "Log replication",
@@ -35,9 +34,8 @@ constexpr std::array<RuleText, 14> kRuleTexts = {{
      "At most one node may be the leader of a term.", "chapters/elections",
      "Leader election",
      "A node votes once in a term: it clears its vote only when the term rises, and "
-     "syncs "
-     "its term and vote before it sends. A candidate needs votes from a majority of "
-     "different nodes, all given in its current term."},
+     "syncs its term and vote before it sends. A candidate needs votes from a majority "
+     "of different nodes, all given in its current term."},
     {"state-machine-safety", "Different entries committed at one index",
      "All nodes must commit the same entry at each index.", "chapters/what-is-committed",
      "The commit index",
@@ -80,6 +78,11 @@ constexpr std::array<RuleText, 14> kRuleTexts = {{
      "chapters/snapshots-and-compaction", "Snapshots and log compaction",
      "Followers must compact their logs too. Delete the records of compacted entries by "
      "storing null, and then sync."},
+    {"answers", "A request got no result",
+     "A store must answer `read`, `write` and `cas`.", "docs/evening/store",
+     "A store on one node",
+     "One node needs no leader: keep the keys in a map, and answer each request. A "
+     "missing key is error 20, and a `cas` that finds another value is error 22."},
 }};
 
 }  // namespace

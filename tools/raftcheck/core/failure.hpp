@@ -26,6 +26,7 @@ enum class Rule {
   EntriesKept,
   LogsConverge,
   BoundedStorage,
+  Answers,
 };
 
 /// The fixed texts of a rule.

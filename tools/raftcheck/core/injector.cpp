@@ -40,12 +40,14 @@ bool Injector::repeat(int node, int call) {
 }
 
 Request Injector::newWrite(std::int64_t key) {
-  latestValues_[key] = firstValue_ + std::ssize(world_.clients().calls());
-  return {.type = Request::Type::Write, .key = key, .value = latestValues_[key]};
+  const std::int64_t value = firstValue_ + std::ssize(world_.clients().calls());
+  values_[key].push_back(value);
+  return {.type = Request::Type::Write, .key = key, .value = value};
 }
 
-Request Injector::newCas(std::int64_t key) {
-  const std::int64_t from = latestValues_[key];
+Request Injector::newCas(std::int64_t key, std::size_t age) {
+  const std::vector<std::int64_t>& values = values_[key];
+  const std::int64_t from = age < values.size() ? values[values.size() - 1 - age] : 0;
   return {
       .type = Request::Type::Cas, .key = key, .value = newWrite(key).value, .from = from};
 }
@@ -55,15 +57,7 @@ Request Injector::newRequest() {
   const int kind = dice_.below(100);
   if (kind < 30) return {.key = key};
   if (kind < 80) return newWrite(key);
-  if (kind < 96) return newCas(key);
-  // This request competes with an earlier one for the same expected value.
-  const std::vector<Call>& calls = world_.clients().calls();
-  Request cas = newCas(key);
-  for (const Call& call : calls) {
-    if (call.request.key != key || call.request.type != Request::Type::Cas) continue;
-    cas.from = call.request.from;
-  }
-  return cas;
+  return newCas(key, kind < 94 ? 0 : 1);
 }
 
 bool Injector::hasResult(int call) const {

@@ -37,8 +37,9 @@ class Injector {
 
   /// Returns a write of a value that no earlier request used.
   Request newWrite(std::int64_t key);
-  /// Returns a compare-and-swap that expects the key's latest value.
-  Request newCas(std::int64_t key);
+  /// Returns a compare-and-swap that expects the key's latest value, or the value that
+  /// was written `age` requests before it.
+  Request newCas(std::int64_t key, std::size_t age = 0);
   /// Returns a write, read or compare-and-swap of a random key.
   Request newRequest();
   /// Returns one of the run's keys.
@@ -86,7 +87,7 @@ class Injector {
 
   int keys_;
   std::int64_t firstValue_;
-  std::map<std::int64_t, std::int64_t> latestValues_;
+  std::map<std::int64_t, std::vector<std::int64_t>> values_;  // Sent to each key.
   std::map<int, int> origins_;
   std::map<std::string, int> percents_;
   int crashesLeft_ = 0;

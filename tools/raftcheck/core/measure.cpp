@@ -19,7 +19,7 @@ constexpr int kMaxMeasuredMessages = 3'000;
 // The pace of the milestone `store`, whose node may have no timeout to measure.
 constexpr Millis kStorePace = 200;
 
-// Remembers which node last sent on a tick. In a stable cluster, that is the leader.
+// Remembers which node last broadcast on a tick. In a stable cluster, that is the leader.
 class Observer : public Timeline {
  public:
   using Timeline::Timeline;
@@ -31,7 +31,7 @@ class Observer : public Timeline {
   void afterEvent(Event::Kind kind, int node) override {
     Timeline::afterEvent(kind, node);
     const Effects& effects = world_.effects();
-    if (effects.messages() == 0 || kind == Event::Kind::Deliver) return;
+    if (!wasBroadcast() || kind == Event::Kind::Deliver) return;
     if (kind == Event::Kind::Tick) types.clear();
     sender = node;
     for (int i = effects.firstMessage; i < effects.endMessage; ++i) {

@@ -137,8 +137,8 @@ std::string parseReply(const Json& body, Output& output) {
 std::string parseOutput(JsonDocument& document, std::string_view line, int node,
                         int nodes, Output& output) {
   if (line.size() > kMaxLineBytes) {
-    return text("wrote a line of more than ", kMaxLineBytes,
-                " bytes; end each message with a newline");
+    return text("wrote a line of more than ", kMaxLineBytes >> 20U,
+                " MiB; end each message with a newline");
   }
   const std::size_t first = line.find_first_not_of(" \t\r");
   if (first == std::string_view::npos || line[first] != '{') {

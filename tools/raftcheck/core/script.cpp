@@ -77,6 +77,15 @@ void Script::hold() {
   pending_.clear();
 }
 
+void Script::lose(NodeSet from, NodeSet to) {
+  const auto isLost = [&](int index) {
+    return contains(from, world_.message(index).from) &&
+           contains(to, world_.message(index).to);
+  };
+  std::erase_if(pending_, isLost);
+  std::erase_if(held_, isLost);
+}
+
 void Script::release(NodeSet from, NodeSet to, int percent) {
   constexpr std::size_t kMaxReleased = 12;
   std::vector<int> chosen;

@@ -29,6 +29,8 @@ class Script : public Injector {
   void pass(NodeSet from, NodeSet to);
   /// Holds all pending messages.
   void hold();
+  /// Loses the pending and held messages from `from` to `to`.
+  void lose(NodeSet from, NodeSet to);
   /// Delivers each recent held message from `from` to `to` with the given probability.
   void release(NodeSet from, NodeSet to, int percent = 100);
 

@@ -3,6 +3,7 @@
 // Each situation is an attempt. If a node behaves differently from what the script
 // expects, the rest is merely another fair schedule. Tested by detection_test.cpp.
 #include <algorithm>
+#include <array>
 #include <utility>
 #include <vector>
 
@@ -12,33 +13,40 @@
 namespace raftcheck::core {
 namespace {
 
+constexpr int kMaxDirectedRequests = 60;
+
 class Situations : public Script {
  public:
   using Script::Script;
 
   void play() {
-    const bool isNoisy = dice_.chance(35);
-    if (isNoisy) allowCrashes(6);
-    if (dice_.chance(30)) randomTerm();
-    const int kind = dice_.below(100);
-    if (kind < 18) {
-      rivalCandidates();
-    } else if (kind < 32) {
-      figure8();
-    } else if (kind < 44 && world_.size() == 5) {
-      staleAcknowledgement();
-    } else if (kind < 56) {
-      bareMajority();
-    } else if (kind < 66 && world_.schedule().hasCopies) {
-      retries();
-    } else if (kind < 76 && world_.plan().tested.snapshots) {
-      laggingFollower();
-    } else {
-      setDisorder(dice_.pick({0, 0, 15, 40}));
-      loseReplies(dice_.pick({0, 0, 20}));
-      for (int terms = dice_.between(3, 7); terms > 0; --terms) randomTerm();
+    struct Choice {
+      int weight;
+      void (Situations::*play)();
+    };
+    const bool isFive = world_.size() == 5;
+    const std::array<Choice, 9> choices = {{
+        {isFive ? 30 : 18, &Situations::rivalCandidates},
+        {14, &Situations::figure8},
+        {isFive ? 18 : 0, &Situations::staleAcknowledgement},
+        {20, &Situations::bareMajority},
+        {6, &Situations::deposedLeader},
+        {3, &Situations::competingRequests},
+        {world_.schedule().hasCopies ? 16 : 0, &Situations::retries},
+        {world_.plan().tested.snapshots ? 14 : 0, &Situations::laggingFollower},
+        {30, &Situations::randomTerms},
+    }};
+    int total = 0;
+    for (const Choice& choice : choices) total += choice.weight;
+    for (int left = dice_.pick({1, 2, 2, 3}); left > 0; --left) {
+      if (std::ssize(world_.clients().calls()) > kMaxDirectedRequests) return;
+      allowCrashes(dice_.chance(30) ? 4 : 0);
+      const Choice* choice = choices.data();
+      for (int at = dice_.below(total); at >= choice->weight; ++choice)
+        at -= choice->weight;
+      (this->*choice->play)();
+      if (dice_.chance(25)) randomTerm();
     }
-    for (int terms = dice_.pick({0, 0, 1, 2}); terms > 0; --terms) randomTerm();
   }
 
  private:
@@ -73,6 +81,10 @@ class Situations : public Script {
     const int first = order[0];
     const int second = order[1];
     const NodeSet voters = quorum(only(first), only(second));
+    // The rivals must start with equal terms and logs.
+    if (world_.messageCount() > 0 && establish(order[2]))
+      serve(order[2], anyWrite(), everyone());
+    lose(everyone(), everyone());
     if (dice_.chance(35)) {
       // The second candidate collects votes of an earlier term, which arrive late.
       campaign(second, everyone());
@@ -93,7 +105,9 @@ class Situations : public Script {
       pass(voters, only(first));
     }
     if (dice_.chance(50)) restartAll(dice_.chance(75) ? voters & ~only(first) : voters);
-    pass(only(second), dice_.chance(70) ? everyone() : others(voters));
+    lose(only(first), only(second));
+    pass(only(second), dice_.pick({everyone(), others(only(first)), others(only(first)),
+                                   others(voters)}));
     pass(everyone(), only(second));
     release(everyone(), only(second));
     // If both lead, each can commit a different entry through the voters that they share.
@@ -166,15 +180,17 @@ class Situations : public Script {
   // away from its followers, and a node that never had them campaigns.
   void bareMajority() {
     const int first = dice_.oneOf(everyone());
-    if (dice_.chance(40)) {
+    NodeSet group = quorum(only(first));
+    if (dice_.chance(50)) {
       // Some followers start with entries that they will have to replace.
       const int earlier = dice_.oneOf(others(only(first)));
-      if (establish(earlier)) sendWrites(earlier, dice_.between(1, 4));
+      if (establish(earlier)) sendWrites(earlier, dice_.pick({1, 2, 3, 6, 8}));
       if (!elect(first, others(only(earlier)))) return;
+      if (dice_.chance(60)) serve(first, anyWrite(), others(only(earlier)));
+      group = quorum(only(first) | only(earlier));
     } else if (!establish(first)) {
       return;
     }
-    const NodeSet group = quorum(only(first));
     if (dice_.chance(50)) sendWrites(first, 1);
     flush(first);
     hold();
@@ -188,6 +204,43 @@ class Situations : public Script {
     if (dice_.chance(50)) serve(first, {.key = anyKey()}, only(first));
   }
 
+  // A leader does not know that its successor has changed a key. It gets a read of that
+  // key, and then acknowledgements from before the election.
+  void deposedLeader() {
+    const std::vector<int> order = dice_.shuffled(everyone());
+    const NodeSet old = only(order[0]);
+    const std::int64_t key = anyKey();
+    if (!establish(order[0])) return;
+    serve(order[0], newWrite(key), everyone());
+    lose(everyone(), everyone());
+    if (dice_.chance(50)) request(order[0], {.key = key});
+    flush(order[0]);
+    pass(old, everyone());
+    hold();
+    const NodeSet voters = quorum(only(order[1]), old);
+    if (!elect(order[1], voters)) return;
+    // The new leader may not know yet that the last write is committed.
+    if (dice_.chance(50)) request(order[1], {.key = key});
+    serve(order[1], newWrite(key), voters);
+    lose(only(order[1]), old);
+    const int call =
+        request(order[0], dice_.chance(80) ? Request{.key = key} : newCas(key, 1));
+    release(everyone(), old);
+    finish(call, order[0], dice_.chance(50) ? everyone() : others(voters));
+  }
+
+  // Several requests for one key are in the log before any of them is applied.
+  void competingRequests() {
+    const int node = dice_.oneOf(everyone());
+    const std::int64_t key = anyKey();
+    if (!establish(node)) return;
+    serve(node, newWrite(key), everyone());
+    request(node, dice_.chance(50) ? newWrite(key) : newCas(key));
+    if (dice_.chance(50)) request(node, {.key = key});
+    serve(node, newCas(key, dice_.chance(70) ? 1 : 0), everyone());
+    serve(node, {.key = key}, everyone());
+  }
+
   // A request is repeated after a later one has changed its key: before the first copy is
   // applied, after it, or at another leader.
   void retries() {
@@ -196,7 +249,7 @@ class Situations : public Script {
     const std::int64_t key = anyKey();
     serve(node, newWrite(key), everyone());
     const bool isApplied = dice_.chance(60);
-    if (dice_.chance(50)) loseReplies(100);
+    if (dice_.chance(65)) loseReplies(100);
     const int call = request(node, dice_.chance(50) ? newWrite(key) : newCas(key));
     if (isApplied) exchange(everyone());
     loseReplies(0);
@@ -235,6 +288,14 @@ class Situations : public Script {
     if (!elect(lagging, others(only(node)))) return;
     for (int i = 0; i < 4; ++i) repeat(lagging, firstCall + dice_.below(12));
     readKeys(lagging, others(only(node)));
+  }
+
+  void randomTerms() {
+    setDisorder(dice_.pick({0, 0, 15, 40}));
+    loseReplies(dice_.pick({0, 0, 20}));
+    for (int terms = dice_.between(3, 6); terms > 0; --terms) randomTerm();
+    setDisorder(0);
+    loseReplies(0);
   }
 
   // Some node campaigns, and as leader reaches some nodes with some of its messages.

@@ -81,19 +81,31 @@ class Storyteller {
                     namesOf(allOf(recording_.schedule.nodes) & ~minority),
                     " have no faults, and cannot reach ", namesOf(minority), "."),
          end, StoryItem::Kind::Ending});
-    tellUntil(steps_.size(), kMaxEndingEvents);
-    tellEndOf(steps_.size(), recording_.omittedSteps == 0 ? kMaxEndingEvents / 2 : 0);
+    // A store has no elections to show, and a cluster's refused requests would hide them.
+    const bool isStore = recording_.plan.options.until == Milestone::Store;
+    hidesRequests_ = !isStore;
+    tellUntil(steps_.size(), isStore ? 1 : kMaxEndingEvents);
+    tellEndOf(steps_.size(), recording_.omittedSteps > 0 ? 0
+                             : isStore                   ? 1
+                                                         : kMaxEndingEvents / 2);
     return std::move(items_);
   }
 
  private:
-  // Returns whether a step is a tick without a visible effect.
+  // Returns whether a step has no effect that is worth telling.
   bool isIdle(std::size_t i) const {
     const RecordedStep& step = steps_[i];
     const std::optional<State>& known = states_[static_cast<std::size_t>(step.node)];
+    if (step.crashes || (step.state && step.state != known) || i + 1 == steps_.size())
+      return false;
+    if (step.received.call < 0) return isSilentTick(step);
+    const Call& call = recording_.calls[static_cast<std::size_t>(step.received.call)];
+    return hidesRequests_ && call.refusals > 0 && step.sent.size() == 1;
+  }
+
+  static bool isSilentTick(const RecordedStep& step) {
     return step.received.from == "tester" && step.received.type == "tick" &&
-           step.countedLines == 1 && !step.crashes &&
-           (!step.state || step.state == known) && i + 1 < steps_.size();
+           step.countedLines == 1;
   }
 
   void tellUntil(std::size_t end, std::size_t maxItems) {
@@ -115,8 +127,7 @@ class Storyteller {
     std::size_t first = end;
     for (std::size_t told = 0; first > next_ && told < maxItems;) {
       --first;
-      if (steps_[first].countedLines != 1 || steps_[first].received.type != "tick")
-        ++told;
+      if (!isSilentTick(steps_[first])) ++told;
     }
     if (first > next_) summarize(first);
     tellUntil(end, end);
@@ -144,7 +155,9 @@ class Storyteller {
   }
 
   void remember(const RecordedStep& step, std::size_t item) {
-    if (step.state) states_[static_cast<std::size_t>(step.node)] = step.state;
+    const bool hasCompacted = recording_.plan.declared.snapshots && !step.crashes;
+    if (step.state || hasCompacted)
+      states_[static_cast<std::size_t>(step.node)] = step.state;
     if (step.received.id >= 0) ++deliveries_[step.received.id];
     for (const RecordedMessage& sent : step.sent) sentIn_[sent.id] = {item, sent.from};
   }
@@ -219,7 +232,7 @@ class Storyteller {
         std::vector<std::string>& names = receivers[sent.type];
         if (std::ranges::count(names, sent.to) == 0) names.push_back(sent.to);
       } else if (isNews(sent)) {
-        actions.push_back(describeReply(sent));
+        actions.push_back(describeReply(sent, step));
       }
     }
     for (const auto& [type, names] : receivers) {
@@ -234,7 +247,8 @@ class Storyteller {
     return call.result == Call::Result::None || call.end >= next_;
   }
 
-  std::string describeReply(const RecordedMessage& reply) const {
+  std::string describeReply(const RecordedMessage& reply,
+                            const RecordedStep& step) const {
     std::string what = excerpt(reply.type, 40);
     JsonDocument document;
     if (document.parse(reply.body).empty()) {
@@ -244,7 +258,7 @@ class Storyteller {
       }
     }
     const std::string request =
-        reply.call < 0
+        reply.call < 0 || reply.call == step.received.call
             ? ""
             : "'s " + describeRequest(
                           recording_.calls[static_cast<std::size_t>(reply.call)].request);
@@ -255,6 +269,7 @@ class Storyteller {
   const Recording& recording_;
   const std::vector<RecordedStep>& steps_;
   std::size_t next_ = 0;
+  bool hidesRequests_ = false;
   std::vector<StoryItem> items_;
   std::array<std::optional<State>, kMaxNodes> states_;
   std::map<int, std::pair<std::size_t, std::string>> sentIn_;  // The item and the sender.
@@ -281,6 +296,33 @@ std::string wrapped(std::string_view label, std::string_view sentence) {
 
 std::vector<StoryItem> tell(const Recording& recording) {
   return Storyteller(recording).run();
+}
+
+std::string adviceFor(const Recording& recording) {
+  const Rule rule = recording.failure->rule;
+  std::string advice(textOf(rule).advice);
+  if (isProtocolError(rule) || rule == Rule::Declaration) return advice;
+  if (recording.plan.options.until == Milestone::Store && recording.schedule.nodes == 1) {
+    return std::string(textOf(Rule::Answers).advice);
+  }
+  // Shrinking has removed the crashes and copies that the failure does not need.
+  const auto isRepeated = [](const Call& call) { return call.copies > 1; };
+  if (rule == Rule::Linearizability && std::ranges::any_of(recording.calls, isRepeated)) {
+    advice =
+        "Detect a repeated request when you apply it: keep each client's last `msg_id` "
+        "and result in the state machine of every node. " +
+        advice;
+  }
+  if (std::ranges::any_of(recording.steps, &RecordedStep::isRestart)) {
+    advice =
+        "Store and sync the term, the vote and the log before you send a message that "
+        "depends on them, and load them in `init`. " +
+        advice;
+  }
+  if (!recording.plan.hasReports && recording.schedule.nodes > 1) {
+    advice += " If the node reports its `state`, a failure appears closer to its cause.";
+  }
+  return advice;
 }
 
 }  // namespace raftcheck::core
@@ -310,8 +352,8 @@ std::string describeFailure(const Recording& recording) {
     out += "\n";
   }
   out += recording.failure->message + "\n";
-  if (!rule.advice.empty())
-    out += "\n" + core::wrapped("", base::text("What to check: ", rule.advice));
+  const std::string advice = core::adviceFor(recording);
+  if (!advice.empty()) out += "\n" + core::wrapped("", advice);
   return out;
 }
 

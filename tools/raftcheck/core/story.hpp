@@ -25,4 +25,8 @@ struct StoryItem {
 /// Returns the story. The nodes' first starts belong to the first item.
 std::vector<StoryItem> tell(const Recording& recording);
 
+/// Returns the usual causes of the recording's failure, starting with those that its
+/// events suggest.
+std::string adviceFor(const Recording& recording);
+
 }  // namespace raftcheck::core

@@ -54,14 +54,15 @@ void Timeline::route(int message) {
   deliverAfter(dice_.between(1, maxLatency_), message);
 }
 
-// A replaced request stays in the queue, where it no longer matches `armed_`.
+// A replaced request stays in the queue, but no longer matches `armed_`.
 void Timeline::arm(int node) {
   std::optional<Millis>& armed = armed_[static_cast<std::size_t>(node)];
   const std::optional<Millis> wake =
       contains(paused_, node) ? std::nullopt : world_.wake(node);
   if (std::exchange(armed, wake) == wake || !wake || *wake > 2 * kMaxEventTime) return;
   after(std::max(*wake - world_.now(), minTickDelay(node)), [this, node, wake, &armed] {
-    if (armed != wake) return;
+    // A node that keeps asking for an immediate tick must not postpone it forever.
+    if (!armed || (armed != wake && *armed > world_.now())) return;
     armed.reset();
     tick(node);
   });

@@ -228,7 +228,7 @@ class TraceWriter {
     return text(
         ",\n\"failure\":{\"rule\":", jsonString(rule.id),
         member("statement", rule.statement), member("detail", failure.message),
-        member("advice", rule.advice), R"(,"nodes":)",
+        member("advice", core::adviceFor(recording_)), R"(,"nodes":)",
         nodeList(failure.nodes | (failure.node < 0 ? 0 : core::only(failure.node))),
         R"(,"requests":[)", requests, R"(],"chapter":{"title":)",
         jsonString(rule.chapterTitle), member("page", rule.chapter),

@@ -26,19 +26,23 @@ bool isMessage(const Output& output) {
 
 // These rules are fair only if the tester generates the ending again.
 bool needsEnding(Rule rule) {
-  return rule == Rule::Progress || rule == Rule::StableLeader ||
+  return rule == Rule::Progress || rule == Rule::Answers || rule == Rule::StableLeader ||
          rule == Rule::LogsConverge || rule == Rule::BoundedStorage;
 }
 
 }  // namespace
 
 World::World(Cluster& cluster, const Plan& plan, const Schedule& setup, Mode mode)
-    : cluster_(cluster), plan_(plan), mode_(mode), reports_(plan) {
+    : cluster_(cluster),
+      plan_(plan),
+      mode_(mode),
+      reports_(plan),
+      stepper_(setup.nodes,
+               mode.isMeasuring ? std::nullopt : std::optional(plan.declared)) {
   schedule_ = {.options = plan.options,
                .seed = setup.seed,
                .nodes = setup.nodes,
                .hasCopies = setup.hasCopies && plan.tested.exactlyOnce};
-  if (!mode.isMeasuring) declared_ = plan.declared;
   statistics_.runs = 1;
   for (int node = 0; node < size() && !failure_; ++node) {
     Event event = {.kind = Event::Kind::Restart, .id = node, .node = node};
@@ -174,14 +178,20 @@ void World::step(Event& event, RecordedMessage input, const CrashChooser& choose
                      .received = std::move(input),
                      .input = line});
   }
-  exchangeLines(node, line, event.kind == Event::Kind::Restart);
+  if (mode_.accident != nullptr && mode_.accident->step == statistics_.steps) {
+    failure_ = *mode_.accident;
+    if (recorded_ != nullptr) recorded_->printed = failure_->printed;
+  } else if (auto error = stepper_.run(cluster_.node(node), node, line,
+                                       event.kind == Event::Kind::Restart, recorded_)) {
+    failInStep(node, std::move(*error));
+  }
   // Of the ticks of a timeout, only the last one may be interrupted.
   const bool mayCrash = !failure_ && (event.kind != Event::Kind::Timeout ||
-                                      std::ranges::any_of(outputs_, isMessage));
-  if (mayCrash && chooseCrash) event.crashAfter = chooseCrash(outputs_);
+                                      std::ranges::any_of(stepper_.outputs(), isMessage));
+  if (mayCrash && chooseCrash) event.crashAfter = chooseCrash(stepper_.outputs());
   const bool crashes = mayCrash && event.crashAfter >= 0;
   int points = 0;
-  for (Output& output : outputs_) {
+  for (Output& output : stepper_.outputs()) {
     const bool isOver = points == event.crashAfter || output.kind == Output::Kind::Done;
     if (failure_ || (crashes && isOver)) break;
     if (isCrashPoint(output)) ++points;
@@ -197,70 +207,6 @@ void World::step(Event& event, RecordedMessage input, const CrashChooser& choose
     crash(node);
   }
   ++statistics_.steps;
-}
-
-// Gives the node its input, and leaves the parsed lines of the step in `outputs_`.
-void World::exchangeLines(int node, const std::string& input, bool isInit) {
-  outputs_.clear();
-  if (mode_.accident != nullptr && mode_.accident->step == statistics_.steps) {
-    failure_ = *mode_.accident;
-    if (recorded_ != nullptr) recorded_->printed = failure_->printed;
-    return;
-  }
-  Node& process = cluster_.node(node);
-  process.write(input);
-  bool isAccident = false;
-  std::string error = readOutputs(process, node, isAccident);
-  if (error.empty()) error = checkInitOk(isInit);
-  Leftovers leftovers = process.finishStep(recorded_ != nullptr || !error.empty());
-  if (error.empty() && !leftovers.unread.empty()) {
-    error = text("wrote \"", excerpt(leftovers.unread),
-                 "\" after `done`, which must be the last line of a step");
-  }
-  if (recorded_ != nullptr) recorded_->printed = leftovers.printed;
-  if (error.empty()) return;
-  failInStep(node, {.rule = Rule::Protocol,
-                    .message = text(nodeName(node), " ", error),
-                    .isAccident = isAccident,
-                    .printed = std::move(leftovers.printed)});
-}
-
-std::string World::readOutputs(Node& process, int node, bool& isAccident) {
-  std::size_t bytes = 0;
-  while (outputs_.empty() || outputs_.back().kind != Output::Kind::Done) {
-    if (outputs_.size() == kMaxStepLines || bytes > kMaxStepBytes) {
-      isAccident = true;
-      return text("wrote more than ", kMaxStepLines, " lines or ", kMaxStepBytes,
-                  " bytes in one step without `done`; look for an endless loop");
-    }
-    const Reading reading = process.read();
-    if (!reading.accident.empty()) {
-      isAccident = !reading.isRepeatable;
-      return excerpt(reading.accident, 400);
-    }
-    bytes += reading.line.size();
-    if (recorded_ != nullptr) recorded_->output.push_back(reading.line);
-    std::string error =
-        parseOutput(document_, reading.line, node, size(), outputs_.emplace_back());
-    if (!error.empty()) return error;
-  }
-  return {};
-}
-
-std::string World::checkInitOk(bool isInit) {
-  bool hasInitOk = false;
-  for (const Output& output : outputs_) {
-    if (output.kind != Output::Kind::InitOk) continue;
-    if (!isInit) return "sent `init_ok` in a step whose input was not `init`";
-    hasInitOk = true;
-    if (!declared_) declared_ = output.features;
-    if (declared_ != output.features) {
-      return "changed its `features`, which must be the same at every start of every "
-             "node";
-    }
-  }
-  if (isInit && !hasInitOk) return "must send `init_ok` before the `done` of `init`";
-  return {};
 }
 
 void World::apply(const Event& event, Output& output) {
@@ -347,7 +293,7 @@ void World::reply(const Event& event, const Output& output) {
   // If the network may copy a forwarded request, one error 11 does not cover all copies.
   const bool trustsRefusal =
       !schedule_.hasCopies ||
-      (call == effects_.call && std::ranges::none_of(outputs_, isMessage));
+      (call == effects_.call && std::ranges::none_of(stepper_.outputs(), isMessage));
   const bool hadResult = clients_.call(call).result != Call::Result::None;
   std::optional<Failure> failure =
       clients_.receive(call, output, statistics_.steps, trustsRefusal);

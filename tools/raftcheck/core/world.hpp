@@ -17,6 +17,7 @@
 #include "raftcheck/core/clients.hpp"
 #include "raftcheck/core/protocol.hpp"
 #include "raftcheck/core/reports.hpp"
+#include "raftcheck/core/step.hpp"
 
 namespace raftcheck::core {
 
@@ -94,7 +95,7 @@ class World {
   const Reports& reports() const { return reports_; }
   const std::vector<RecordedStep>& steps() const { return steps_; }
   /// Returns the features of the first `init_ok`.
-  Features declared() const { return declared_.value_or(Features()); }
+  Features declared() const { return stepper_.declared(); }
   /// Returns whether any step ended with a state report.
   bool hasReports() const { return hasReports_; }
   /// Returns an id that no event has used.
@@ -131,9 +132,6 @@ class World {
   bool request(Event& event, const CrashChooser& chooseCrash);
   int findMessage(const Event& event) const;
   void step(Event& event, RecordedMessage input, const CrashChooser& chooseCrash);
-  void exchangeLines(int node, const std::string& input, bool isInit);
-  std::string readOutputs(Node& process, int node, bool& isAccident);
-  std::string checkInitOk(bool isInit);
   void apply(const Event& event, Output& output);
   void send(const Event& event, Output& output);
   void reply(const Event& event, const Output& output);
@@ -143,7 +141,6 @@ class World {
   const Plan& plan_;
   Mode mode_;
   Schedule schedule_;
-  std::optional<Features> declared_;
   bool hasReports_ = false;
   Millis now_ = 0;
   Millis lastStepTime_ = 0;
@@ -158,8 +155,7 @@ class World {
   std::size_t eventsBeforeEnding_ = 0;
   std::optional<std::size_t> endingStep_;
 
-  JsonDocument document_;
-  std::vector<Output> outputs_;
+  Stepper stepper_;
   std::vector<RecordedStep> steps_;
   RecordedStep* recorded_ = nullptr;  // The current step, if it is being recorded.
 };
