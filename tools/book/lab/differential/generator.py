@@ -31,6 +31,7 @@ T = TypeVar("T")
 KEYS = ("a", "b", "c", "d", "e", "f")
 USERS = ("root", "ann", "bob")
 ROLES = ("root", "one", "two")
+NEW_NAME = "new"  # of a user and a role that do not exist at first
 PASSWORDS = ("first", "second")
 LEASES = (7, 8, 9)
 ACTIVATE, DEACTIVATE, NOSPACE, CORRUPT = 1, 2, 1, 2
@@ -44,7 +45,7 @@ UNUSUAL_KINDS = (*SUFFIXES, "empty", "number", "missing", "deep")
 UNUSUAL_NUMBERS = (0, -1, 1, 5, 2**31, 2**63 - 1, -(2**63))
 COMPARED = ("version", "create_revision", "mod_revision", "value", "lease")  # by target
 
-# The relative frequencies of the methods. An episode omits some of these groups.
+# The relative frequencies of the methods. An episode omits some of these groups, and favours one.
 GROUPS: dict[str, dict[str, float]] = {
     "keys": {"Put": 14, "DeleteRange": 7, "Range": 3},
     "transactions": {"Txn": 30},
@@ -74,14 +75,17 @@ class Generator:
         self._weights = dict(GROUPS["keys"])
         for group in GROUPS.values():
             self._weights |= group if self._with(0.7) else {}
-        self._unusual_kinds = [kind for kind in UNUSUAL_KINDS if self._with(0.6)]
-        self._unusual_share = self._pick((0.02, 0.06, 0.15))
+        favourite = self._pick(list(GROUPS.values()))
+        self._weights |= {method: 3 * weight for method, weight in favourite.items()}
+        self._unusual_shares = {kind: self._pick((0, 0, 0, 0.02, 0.06)) for kind in UNUSUAL_KINDS}
+        self._unusual_shares[self._pick(UNUSUAL_KINDS)] = 0.3
         self._suffixes = {kind: chance.sample(texts, 2) for kind, texts in SUFFIXES.items()}
         self._is_txn = False  # a transaction has many fields, so each is unusual less often
         # An episode ends at the first known bug of an etcd, so many episodes send an etcd only
-        # the administrator's ordinary requests.
-        self._spares_etcds = self._with(0.6)
-        self._is_ordinary = True  # whether the current step has no unusual values
+        # the administrator's requests, or only ordinary values.
+        self._etcds_get_all_users = self._with(0.4)
+        self._etcds_get_all_values = self._with(0.7)
+        self._is_ordinary = not self._etcds_get_all_values  # for the current step
         self._member = RAFTETCD
         self._revision = 1.0  # an estimate of the store's revision
         self._alarms: list[Request] = []  # that earlier steps tried to activate
@@ -99,7 +103,7 @@ class Generator:
         calls: list[tuple[str, Request]] = []
         for user, role in zip(USERS, ROLES, strict=True):
             calls += [
-                ("UserAdd", {"name": user, "password": PASSWORDS[0]}),
+                ("UserAdd", {"name": user, "password": self._text(PASSWORDS)}),
                 ("RoleAdd", {"role": role}),
                 ("UserGrantRole", {"name": user, "role": role}),
             ]
@@ -112,9 +116,11 @@ class Generator:
         [method] = self._chance.choices(list(self._weights), list(self._weights.values()))
         if self._with(0.4):  # a change of member costs a read
             self._member = self._pick((RAFTETCD, RAFTETCD, *ETCDS))
-        self._is_ordinary = self._spares_etcds and self._member != RAFTETCD
-        is_admin = self._is_ordinary or self._with(0.7 if method in FOR_ROOT else 0.2)
-        user = ADMIN if is_admin else self._pick((*USERS, *USERS[1:], *USERS[1:], ""))
+        is_at_etcd = self._member != RAFTETCD
+        self._is_ordinary = is_at_etcd and not self._etcds_get_all_values
+        is_admin = self._with(0.7 if method in FOR_ROOT else 0.2)
+        is_admin |= is_at_etcd and not self._etcds_get_all_users
+        user = ADMIN if is_admin else self._pick((*USERS, *USERS[1:], *USERS[1:], NEW_NAME, ""))
         self._is_txn = method == "Txn"
         self._revision += 0.25
         request = {} if method in (RESTART, JOIN) else self._request(method)
@@ -127,8 +133,8 @@ class Generator:
         return self._chance.choice(choices)
 
     def _is_unusual(self, kind: str) -> bool:
-        is_allowed = not self._is_ordinary and kind in self._unusual_kinds
-        return is_allowed and self._with(self._unusual_share / (5 if self._is_txn else 1))
+        share = self._unusual_shares[kind] / (5 if self._is_txn else 1)
+        return not self._is_ordinary and self._with(share)
 
     def _text(self, usual: Sequence[str]) -> str:
         text = self._pick(usual)
@@ -181,9 +187,9 @@ class Generator:
             case "value":
                 return self._with(0.85) and self._text(("v", "w"))
             case "name":
-                return self._text(USERS)
+                return self._text((*USERS, NEW_NAME))
             case "role":
-                return self._text(ROLES)
+                return self._text((*ROLES, NEW_NAME))
             case "password":
                 return self._with(0.9) and self._text(PASSWORDS)
             case "hashedPassword":

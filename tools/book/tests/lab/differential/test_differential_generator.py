@@ -39,7 +39,7 @@ def test_both_programs_get_every_method():
 
 
 def test_every_user_flag_and_leader_occurs():
-    assert {step.user for step in STEPS} == {ADMIN, "", *generator.USERS}
+    assert {step.user for step in STEPS} == {ADMIN, "", generator.NEW_NAME, *generator.USERS}
     assert {episode.leader for episode in EPISODES} == set(FOUNDERS)
     drawn = {flag for episode in EPISODES for flag in episode.flags.items()}
     assert drawn == {(name, value) for name, values in FLAGS.items() for value in values}
