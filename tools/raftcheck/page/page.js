@@ -5,8 +5,8 @@ import { TracePlayer } from "../../site/play/js/animation/player.js";
 import { button, make } from "../../site/play/js/dom.js";
 
 const NO_REPORTS =
-  "Your node sends no state reports, so each card shows the node's disk instead of its role and " +
-  "log. With reports, raftcheck usually finds a shorter run and can name the broken rule of Raft.";
+  "Your node sends no state reports, so a card shows the node's disk or its results instead of its " +
+  "role and log. With reports, raftcheck usually finds a shorter run and can name the broken rule of Raft.";
 
 const paragraph = (name, text) => (text ? make("p", { class: name }, text) : null);
 

@@ -122,7 +122,7 @@
 
   // Scenes show their beginning until they play. Where their script did not come, they show all.
   addEventListener("load", () => {
-    for (const scene of document.querySelectorAll("raft-scene:not(:defined)"))
+    for (const scene of document.querySelectorAll(":is(raft-scene, cluster-run):not(:defined)"))
       scene.classList.add("still");
   });
   addEventListener("hashchange", reveal);

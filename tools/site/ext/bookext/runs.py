@@ -1,6 +1,6 @@
 """Shows a recorded trace of nodes as the animated cluster:
 
-    .. cluster-run:: exercises/evening/elections/opening.json
+    .. cluster-run:: exercises/evening/elections/runs/NAME.trace.json
        :alt: What the run shows, for readers who cannot see it.
        :caption: A sentence below the picture.
 

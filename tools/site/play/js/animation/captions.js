@@ -12,6 +12,12 @@ export const shortened = (text) =>
 
 const nameOf = (run, id) => run.nodeAt(run.last, id)?.name ?? id;
 
+/** "a", "a and b", or "a, b and c". */
+const joined = (items) =>
+  items.length < 2
+    ? items.join("")
+    : _("{others} and {last}", { others: listed(items.slice(0, -1)), last: items.at(-1) });
+
 export function partitionWords(run, { groups }) {
   const rest = run.ids.filter((id) => !groups.flat().includes(id));
   const sides = [...groups, rest].filter((side) => side.length);
@@ -60,14 +66,15 @@ function cause(run, step) {
 function roleChange(before, { state, term, isDown }) {
   if (isDown || !state || (state === before.state && term === before.term)) return "";
   const facts = { state: translated(state), term };
-  if (state === before.state && state === "follower") return _("It moves to term {term}.", facts);
-  return _("It becomes {state} in term {term}.", facts);
+  if (!term) return "";
+  if (state === before.state && state === "follower") return _("moves to term {term}", facts);
+  return _("becomes {state} in term {term}", facts);
 }
 
 /** Letters if every entry has one and they are few; otherwise a count. */
 const entryNames = (entries) =>
   entries.length <= 3 && entries.every(({ letter }) => letter)
-    ? listed(entries.map(({ letter }) => letter))
+    ? joined(entries.map(({ letter }) => letter))
     : ngettext("{count} entry", "{count} entries", entries.length);
 
 function logChanges(before, after) {
@@ -82,9 +89,9 @@ function logChanges(before, after) {
     return index > before.commit && index <= after.commit;
   });
   return [
-    removed.length ? _("It deletes {entries}.", { entries: entryNames(removed) }) : "",
-    added.length ? _("It appends {entries}.", { entries: entryNames(added) }) : "",
-    committed.length ? _("It commits {entries}.", { entries: entryNames(committed) }) : "",
+    removed.length ? _("deletes {entries}", { entries: entryNames(removed) }) : "",
+    added.length ? _("appends {entries}", { entries: entryNames(added) }) : "",
+    committed.length ? _("commits {entries}", { entries: entryNames(committed) }) : "",
   ];
 }
 
@@ -94,16 +101,23 @@ export const sentIn = (run, { events }) =>
     .filter(({ kind, lane }) => kind === "send" && run.isNode(lane))
     .map(({ id }) => run.messages.get(id));
 
+function answerWords({ request: { letter }, answer, dropped }) {
+  const facts = { letter, answer: shortened(answer) };
+  return dropped === undefined
+    ? _("answers {letter} with “{answer}”", facts)
+    : _("answers {letter}, but the reply is lost", facts);
+}
+
 function outputs(run, step) {
   const sent = sentIn(run, step);
   const reply = sent.find(({ answer, request }) => answer && request);
   const toPeers = sent.filter(({ to }) => run.isNode(to));
   const type = toPeers[0]?.text;
   const peers = new Set(toPeers.filter(({ text }) => text === type).map(({ to }) => to));
-  const to = listed([...peers].map((id) => nameOf(run, id)));
+  const to = joined([...peers].map((id) => nameOf(run, id)));
   return [
-    reply && _("It answers {letter}: {answer}.", { ...reply.request, answer: reply.answer }),
-    peers.size && _("It sends {type} to {to}.", { type: shortened(type), to }),
+    reply && answerWords(reply),
+    peers.size && _("sends {type} to {to}", { type: shortened(type), to }),
   ];
 }
 
@@ -132,5 +146,7 @@ export function caption(run, step) {
   const changes = step.cause.kind === "restart" ? [] : logChanges(before, after);
   const effects = [roleChange(before, after), ...changes].filter(Boolean);
   const kept = [...effects.slice(0, MOST_EFFECTS), answer].filter(Boolean);
-  return inTurn(first, ...kept, kept.length < MOST_EFFECTS && sending ? sending : "");
+  if (kept.length < MOST_EFFECTS && sending) kept.push(sending);
+  const done = kept.length && _("{node} {does}.", { node: after.name, does: joined(kept) });
+  return inTurn(first, done);
 }

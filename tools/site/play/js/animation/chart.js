@@ -19,7 +19,10 @@ export function chartOf(frames, title, numberOf) {
     lanes.unshift({ id: CLIENTS, label, kind: "client" });
   }
   const events = run.steps.flatMap((step) => {
-    const rows = step.events.flatMap((event) => rowsOf(run, step, event));
+    // A report comes last in a step, but a changed role explains the messages that the step sent.
+    const later = ({ id }) => id !== undefined && id !== step.message?.id;
+    const ordered = [...step.events.filter((one) => !later(one)), ...step.events.filter(later)];
+    const rows = ordered.flatMap((event) => rowsOf(run, step, event));
     const lost = sentIn(run, step).filter((each) => frames.isLost(each) && !each.dropped);
     rows.push(...lost.map(({ id, from }) => ({ kind: "drop", lane: from, id })));
     return rows.map((row) => ({
@@ -45,8 +48,8 @@ function rowsOf(run, step, event) {
   if (UNCHANGED.includes(kind)) return [event];
   if (kind === "timeout") return [{ kind: "note", lane, text: _("timer fires") }];
   if (kind === "partition") return [{ kind: "note", text: partitionWords(run, step) }];
-  if (kind === "state") return event.state ? [event] : [];
-  if (kind === "log") return event.log?.length || step.number > 0 ? [newest(event)] : [];
+  if (kind === "state") return event.state && event.term !== 0 ? [event] : [];
+  if (kind === "log") return event.log?.length ? [newest(event)] : [];
   if (kind === "arrive" && message?.arrivals[0] < step.number)
     return [{ kind: "note", lane, text: _("{type} again", { type: text }) }];
   return ["send", "arrive", "drop"].includes(kind) && message ? [{ ...event, text }] : [];

@@ -6,40 +6,62 @@ import { button, make } from "../dom.js";
 import { replyAt } from "./requests.js";
 import { recordsOf } from "./run.js";
 
-const row = (label, text, kind = "") =>
-  make("div", { class: kind }, make("dt", {}, label), make("dd", {}, make("code", {}, text)));
+const TOKEN = /"(?:[^"\\]|\\.)*":?|,/g;
+
+/** JSON with spaces, and without quotes around simple keys. Values stay exactly as they were. */
+const readable = (json) =>
+  json.replace(TOKEN, (token) => token.replace(/^"(\w+)":$/, "$1:").replace(/[:,]$/, "$& "));
+
+/** A message's type in bold, followed by its other fields. */
+function contents({ text, body = "" }) {
+  const type = `"type":${JSON.stringify(text)}`;
+  const others = body.replace(`{${type},`, "{").replace(`,${type}`, "").replace(`{${type}}`, "");
+  return [make("b", {}, text), " ", readable(others).replace(/^\{(.*)\}$/s, "$1")];
+}
+
+const row = (label, parts, kind) =>
+  make("div", { class: kind }, make("dt", {}, label), make("dd", {}, make("code", {}, ...parts)));
 
 function eventRow(frames, event, step) {
   const { run } = frames;
   const { kind, lane, id, key, body, text, wake } = event;
   const message = run.messages.get(id);
-  const contents = message?.body ?? message?.text;
   if (kind === "arrive" && message && run.isNode(lane))
-    return row(_("from {node}", { node: message.from }), contents);
+    return row(_("from {node}", { node: message.from }), contents(message));
   if (kind === "send" && run.isNode(lane)) {
     const to = { node: message.to };
-    return row(frames.isLost(message) ? _("to {node}, lost", to) : _("to {node}", to), contents);
+    const label = frames.isLost(message) ? _("to {node}, lost", to) : _("to {node}", to);
+    return row(label, contents(message));
   }
-  if (kind === "drop" && message && step.cause === event) return row(_("lost"), contents);
-  if (kind === "store") return row(_("stores"), `${key} = ${body}`);
-  if (kind === "sync") return row(_("syncs"), "");
-  if (kind === "print") return row(_("prints"), text.replace(/\n$/, ""), "is-printed");
+  if (kind === "drop" && message && step.cause === event) return row(_("lost"), contents(message));
+  if (kind === "store") return row(_("stores"), [`${key} = ${readable(body)}`]);
+  if (kind === "sync") return row(_("syncs"), []);
+  if (kind === "print") return row(_("prints"), [text.replace(/\n$/, "")], "is-printed");
   if (kind !== "timer") return undefined;
-  return row(_("timer"), wake === null ? _("cancelled") : _("{time} ms", { time: wake }));
+  return row(_("timer"), [wake === null ? _("cancelled") : _("at {time} ms", { time: wake })]);
+}
+
+/** The input, then the printed text, which a learner looks for first, and then the outputs. */
+function inReadingOrder(events) {
+  const input = events.findIndex(({ kind }) => kind === "arrive");
+  const isEarly = ({ kind }, at) => kind === "print" || (at === input && at < 2);
+  return [...events.filter(isEarly), ...events.filter((event, at) => !isEarly(event, at))];
 }
 
 /** The children of the box that describes one step. */
 export function stepDetails(frames, step) {
   const { run } = frames;
   const node = step.number > 0 && run.nodeAt(step, step.lane);
-  const rows = step.events.flatMap((event) => {
+  const rows = inReadingOrder(step.events).flatMap((event) => {
     const made = eventRow(frames, event, step);
     if (made && step.number === 0) made.firstChild.prepend(`${event.lane} `);
     return made ?? [];
   });
-  const records = node ? [...recordsOf(node)].map(([key, value]) => `${key} = ${value}`) : [];
+  const records = [...(node ? recordsOf(node) : [])].map(
+    ([key, value]) => `${key} = ${readable(value)}`,
+  );
   const showsDisk = node && (!node.state || ["crash", "restart"].includes(step.cause.kind));
-  if (showsDisk && records.length) rows.push(row(_("disk"), records.join("\n")));
+  if (showsDisk && records.length) rows.push(row(_("disk"), [records.join("\n")]));
   const time = step.time > 0 && _("{time} ms", { time: step.time });
   const heading = listed([node ? node.name : _("The cluster"), time]);
   return [make("p", { class: "run-heading" }, heading), make("dl", {}, ...rows)];

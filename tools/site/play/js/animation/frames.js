@@ -30,7 +30,11 @@ function timerShare({ wake, woundAt }, time) {
 function evidence(node) {
   const records = [...recordsOf(node)];
   if (!records.length)
-    return node.answered.map(({ letter, words }) => ({ key: letter, value: words, isSynced: true }));
+    return node.answered.map(({ letter, words }) => ({
+      key: letter,
+      value: words,
+      isSynced: true,
+    }));
   return records.map(([key, value]) => ({ key, value, isSynced: !node.unsynced.has(key) }));
 }
 
@@ -82,8 +86,9 @@ export function addMessage(frame, run, message, progress, look = "labelled") {
     const kind = look === "lost" ? "lost" : "entries";
     frame.requests.push({ node: to, progress, kind, label: look === "lost" ? "✕" : letter });
   } else if (to < 0) {
-    const label = shortened(`${letter} ${message.answer}`.trim());
-    frame.requests.push({ node: from, progress, kind: "ack", label, isReply: true });
+    const label = shortened(`${look === "lost" ? "✕" : ""} ${letter} ${message.answer}`.trim());
+    const kind = look === "lost" ? "lost" : "ack";
+    frame.requests.push({ node: from, progress, kind, label, isReply: true });
   } else if (from !== to) {
     const name = shortened(message.text);
     const label = { labelled: name, waiting: "", lost: `✕ ${name}` }[look];
@@ -112,7 +117,6 @@ export class Frames {
       term: entries.some(({ letter }) => !letter),
       committed: entries.length,
       record: silent.some(({ durable }) => durable.size),
-      result: silent.some(({ answered, durable }) => answered.length && !durable.size),
       unsynced: silent.some(({ unsynced }) => unsynced.size),
       waiting: hasPeers,
       lost: hasPeers,
@@ -123,7 +127,8 @@ export class Frames {
 
   /** Whether a message is drawn as lost when it is sent, because the run goes on without it. */
   isLost({ sent, arrivals, dropped, to }) {
-    if (arrivals.length || !this.run.isNode(to)) return false;
+    if (!this.run.isNode(to)) return dropped !== undefined;
+    if (arrivals.length) return false;
     return dropped === undefined ? sent < this.run.last.number : dropped === sent;
   }
 

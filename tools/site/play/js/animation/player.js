@@ -26,6 +26,13 @@ const NARROW_BOX = 480;
 
 let players = 0;
 
+/** raftcheck's story quotes the fields of a message in braces; they get a quieter style. */
+function withQuietFields(text) {
+  const [, before, fields, after] = /^(.*? receives \S+ )(\{.*)( from n\d.*)$/s.exec(text) ?? [];
+  if (!fields) return text;
+  return make("span", {}, before, make("small", {}, fields.replace(/[,:]/g, "$& ")), after);
+}
+
 /** Scrolls a box, and never the page, until one of its descendants is visible. */
 function reveal(box, element) {
   const [outer, inner] = [box, element].map((each) => each.getBoundingClientRect());
@@ -112,7 +119,11 @@ export class TracePlayer {
 
   #storyBox(blamed) {
     this.items = this.story.map(({ text, last }) =>
-      make("li", {}, button(text, () => this.#jump(last))),
+      make(
+        "li",
+        {},
+        button(withQuietFields(text), () => this.#jump(last)),
+      ),
     );
     this.list = make("ol", {}, ...this.items);
     const heading = make("p", { class: "run-heading" }, _("What happened"));
@@ -194,6 +205,6 @@ export class TracePlayer {
     for (const row of this.chart.querySelectorAll(".is-now")) row.classList.remove("is-now");
     const rows = [...this.chart.querySelectorAll(`[data-step="${position}"]`)];
     for (const row of rows) row.classList.add("is-now");
-    if (rows.length) [rows.at(-1), rows[0]].forEach((row) => reveal(this.chart, row));
+    for (const row of rows.reverse()) reveal(this.chart, row.querySelector(".hit"));
   }
 }

@@ -7,6 +7,7 @@ import { letterOf } from "./view.js";
 const NOT_LEADER = 11;
 const NO_SUCH_KEY = 20;
 const WRONG_VALUE = 22;
+const REQUEST_FIELDS = ["type", "msg_id", "key", "value", "from", "to"];
 
 function parsed(body) {
   try {
@@ -28,8 +29,10 @@ function operation({ type, key, value, from, to }, text) {
 
 /** {words, isResult}. Only a result tells the client what has happened to its request. */
 function answer({ type, value, code }, text) {
-  if (type === "read_ok") return { words: `= ${shown(value)}`, isResult: true };
-  if (type !== "error") return { words: /_ok$/.test(text) ? _("OK") : text, isResult: true };
+  if (type === "read_ok")
+    return { words: _("value {value}", { value: shown(value) }), isResult: true };
+  if (type !== "error")
+    return { words: /_ok$/.test(text) ? _("OK") : text.slice(0, 20), isResult: true };
   if (code === NO_SUCH_KEY) return { words: _("no such key"), isResult: true };
   if (code === WRONG_VALUE) return { words: _("wrong value"), isResult: true };
   const words = code === NOT_LEADER ? _("not leader") : _("error {code}", { code: shown(code) });
@@ -39,7 +42,9 @@ function answer({ type, value, code }, text) {
 function summary({ type, key, value, to, from }, reply) {
   const held = { write: value, cas: to, read: shown(reply.value) }[type];
   if (reply.code === NO_SUCH_KEY) return _("no key {key}", { key });
-  return reply.code === WRONG_VALUE ? `[${key}] ≠ ${from}` : `[${key}] = ${held}`;
+  return reply.code === WRONG_VALUE
+    ? _("key {key} ≠ {from}", { key, from })
+    : _("key {key} = {held}", { key, held });
 }
 
 export class Requests {
@@ -55,7 +60,17 @@ export class Requests {
     if (!this.#byKey.has(key)) {
       const letter = letterOf(this.all.length + 1);
       const words = operation(fields, text);
-      this.all.push({ letter, client: lane, words, fields, ids: [], nodes: [], step, time, replies: [] });
+      this.all.push({
+        letter,
+        client: lane,
+        words,
+        fields,
+        ids: [],
+        nodes: [],
+        step,
+        time,
+        replies: [],
+      });
       this.#byKey.set(key, this.all.at(-1));
     }
     const request = this.#byKey.get(key);
@@ -65,18 +80,24 @@ export class Requests {
   }
 
   /** The request that a node passes on to a peer unchanged, if this `send` event does that. */
-  forwarded({ client, body }) {
-    return client && this.#byKey.get(`${client} ${parsed(body).msg_id}`);
+  forwarded({ body }) {
+    const copy = parsed(body);
+    const isSame = ({ fields }) => REQUEST_FIELDS.every((name) => fields[name] === copy[name]);
+    return "msg_id" in Object(copy) ? this.all.findLast(isSame) : undefined;
   }
 
   /** Records a `send` event to a client, and returns {request, words}. For a result, `summary` says
    * in a few letters what the key holds according to the node. */
-  answered({ to, body, text }, step, time) {
+  answered({ to, id, body, text }, step, time) {
     const fields = parsed(body);
     const request = this.#byKey.get(`${to} ${shown(fields.in_reply_to)}`);
-    const reply = { ...answer(fields, text), step, time };
+    const reply = { ...answer(fields, text), id, step, time };
     request?.replies.push(reply);
-    return { request, words: reply.words, summary: request && reply.isResult && summary(request.fields, fields) };
+    return {
+      request,
+      words: reply.words,
+      summary: request && reply.isResult && summary(request.fields, fields),
+    };
   }
 }
 

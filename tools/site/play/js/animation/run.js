@@ -74,7 +74,13 @@ export class Run {
     const { last } = this;
     if (kind === "start" && last.number === 0) return false;
     if (CAUSES.includes(kind)) return true;
-    if (kind === "drop") return this.messages.get(id)?.sent !== last.number;
+    if (kind === "drop") {
+      const { sent, answer } = this.messages.get(id) ?? {};
+      return sent !== last.number && !answer;
+    }
+    // A note about the whole cluster summarizes the changes that follow it.
+    const isSummary = (last.cause?.kind === "note" && !last.lane) || last.cause?.kind === "log";
+    if (isSummary && ["state", "log", "timer"].includes(kind)) return false;
     const isRequestArriving = last.cause?.kind === "send" && !this.isNode(last.cause.lane);
     if (kind === "arrive") return this.isNode(lane) && !(isRequestArriving && last.cause.id === id);
     if (kind === "send" && !this.isNode(lane)) return true;
@@ -83,7 +89,15 @@ export class Run {
 
   #begin(cause) {
     const { number, time, nodes, groups } = this.last;
-    this.steps.push({ number: number + 1, cause, lane: cause.lane, events: [], time, nodes, groups });
+    this.steps.push({
+      number: number + 1,
+      cause,
+      lane: cause.lane,
+      events: [],
+      time,
+      nodes,
+      groups,
+    });
   }
 
   #apply(event) {
@@ -114,7 +128,9 @@ export class Run {
       const { request, words, summary } = this.requests.answered(event, number, time);
       Object.assign(message, { request, answer: words });
       const result = summary ? [{ letter: request.letter, words: summary }] : [];
-      this.#update(step, from, ({ answered }) => ({ answered: [...answered, ...result].slice(-4) }));
+      this.#update(step, from, ({ answered }) => ({
+        answered: [...answered, ...result].slice(-4),
+      }));
     } else message.request = this.requests.forwarded(event);
     message.origin = step;
     this.messages.set(id, message);
@@ -128,8 +144,11 @@ export class Run {
 
   #drop({ id }, step) {
     const message = this.messages.get(id);
-    if (message) message.dropped = step.number;
-    if (step.cause?.kind === "drop") step.message ??= message;
+    if (!message) return;
+    message.dropped = step.number;
+    const { request } = message;
+    if (request) request.replies = request.replies.filter((reply) => reply.id !== id);
+    if (step.cause?.kind === "drop" && step.cause.id === id) step.message = message;
   }
 
   #changes(event, node, step) {

@@ -139,7 +139,6 @@ const MARKS = {
   entry: () => [entry({ letter: "A", term: 2 }), _("request A, term 2")],
   term: () => [entry({ term: 2 }), _("entry of term 2")],
   record: () => ['<span class="cluster-key">key</span>', _("on disk")],
-  result: () => ['<span class="cluster-key"><b>A</b> [1] = 5</span>', _("key 1 held 5 after request A")],
   unsynced: () => ['<span class="cluster-key is-unsynced">key</span>', _("not synced yet")],
   waiting: () => [chip("waiting", ""), _("in flight")],
   lost: () => [chip("lost", "✕"), _("lost message")],
