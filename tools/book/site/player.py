@@ -39,6 +39,7 @@ PRODUCTS = {
     "broken": ("broken.wasm", "bugs.json"),
     "scripts": ("compiler/editor.js", "zip.js"),
     "threads": ("compiler/threads.tar.gz", RUNNER),
+    "evening": ("compiler/evening.tar.gz",),
     "compiler": (
         COMPILER_FACTS,
         "compiler/worker.js",

@@ -66,7 +66,7 @@ const asInTheSite = {
     build.onResolve({ filter: /^\.\.\/zip\.js$/ }, () => ({
       path: join(PLAY, "js/exercises/zip.js"),
     }));
-    build.onResolve({ filter: /\/(code_editor|compiler\/referee)\.js$/ }, () => ({
+    build.onResolve({ filter: /\/(code_editor|compiler\/referee|evening\/workbench)\.js$/ }, () => ({
       external: true, // nothing is compiled there
     }));
     build.onLoad({ filter: /\/site\/play\/js\// }, async ({ path }) => {

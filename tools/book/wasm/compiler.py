@@ -1,7 +1,7 @@
 """Builds what a page needs to compile and grade exercises, in build/play/compiler.
 
-`place` builds all of it. `place_shared`, `place_pack` and `place_threads` each build one part, for
-a reader who is waiting for that part.
+`place` builds all of it. `place_shared`, `place_pack`, `place_evening` and `place_threads` each
+build one part, for a reader who is waiting for that part.
 """
 
 from __future__ import annotations
@@ -17,7 +17,7 @@ from pathlib import Path
 from book.common.paths import PAGE_COMPILER
 from book.cpp import cmake
 from book.exercises import model, page
-from book.wasm import archive, bundle, objects, packs, parts, threads
+from book.wasm import archive, bundle, evening, objects, packs, parts, threads
 from book.wasm.objects import Order
 from weave.digests import digest
 from weave.locks import exclusive
@@ -38,6 +38,7 @@ def absent() -> str:
             ("node", shutil.which("node")),
             ("@yowasp/clang", objects.LLVM.exists()),
             ("googletest", parts.GOOGLETEST.exists()),
+            ("nlohmann-json3-dev", evening.NLOHMANN.exists()),
         )
         if not there
     ]
@@ -52,15 +53,18 @@ def place(tell: cmake.Tell | None = None) -> None:
     _sysroot()
     todo = [packs.pack(exercise) for exercise in model.load_all() if page.packed(exercise)]
     of_threads, threaded = threads.orders()
+    of_steps, for_steps = evening.orders()
     shared = _shared_batches()
     batches = (
         _headers(),
-        [*shared[0], *of_threads, *(order for pack in todo for order in pack.first)],
+        [*shared[0], *of_threads, *of_steps, *(order for pack in todo for order in pack.first)],
         [*shared[1], threaded, *(order for pack in todo for order in pack.then.values())],
+        list(for_steps.values()),
     )
     _Progress(batches, tell).build(batches)
     objects.forget(order for batch in batches for order in batch)
     _shared(_Progress([], None), exact=True)
+    evening.place(for_steps)
     facts = json.loads(FACTS.read_text(encoding="utf-8"))
     sizes = {
         "compiler": sum(facts[name]["pressed"] for name in ("llvm", "sysroot", "gtest")),
@@ -89,6 +93,15 @@ def place_pack(exercise: model.Exercise, tell: cmake.Tell | None = None) -> None
         others = [partial(_shared, progress), bundle.place_scripts]
     _in_parallel(partial(progress.build, batches), *others)
     _write_pack(pack)
+
+
+def place_evening(tell: cmake.Tell | None = None) -> None:
+    """Builds the pack of "Raft in an evening"; the page asks for the compiler separately."""
+    _sysroot()
+    compiled, linked = evening.orders()
+    batches = [_headers(compiled), compiled, list(linked.values())]
+    _Progress(batches, tell).build(batches)
+    evening.place(linked)
 
 
 def place_threads(tell: cmake.Tell | None = None) -> None:

@@ -5,6 +5,7 @@
     compiler      the in-page C++ compiler, with everything that all C++ exercises share
     broken        broken.wasm, the playground's nodes with planted bugs
     threads       threads.wasm, which replays thread scenes with another schedule
+    evening       the pack of the tutorial: raftcheck's core, and the glue for the reader's file
     disk          the bundles for pages that are opened through file://
     exercise/ID   the pack of one exercise, and the products that the pack needs
 
@@ -20,7 +21,7 @@ from book.cpp.stage_trees import stage_tree
 from book.exercises import model, page
 from book.wasm import broken, bundle, compiler, core
 
-NAMES = ("node", "scripts", "compiler", "broken", "threads", "disk")
+NAMES = ("node", "scripts", "compiler", "broken", "threads", "evening", "disk")
 EXERCISE = "exercise/"
 
 
@@ -63,6 +64,8 @@ def make(name: str, tell: cmake.Tell | None = None) -> None:
         bundle.place_for_the_disk()
     elif name == "compiler":
         compiler.place_shared(tell)
+    elif name == "evening":
+        compiler.place_evening(tell)
     else:
         compiler.place_threads(tell)
 

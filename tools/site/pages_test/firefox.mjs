@@ -1,9 +1,9 @@
 // A scene and an exercise in a stock Firefox: whether another browser than Chromium runs what pages
 // bring along.
 //
-//   node tools/site/pages_test/firefox.mjs http://localhost:8000/
+//   node tools/site/pages_test/firefox.mjs http://localhost:8000/ [WORD]
 //
-// Prints what run.mjs prints.
+// Prints what run.mjs prints. WORD selects checks by name; the tutorial's run only if selected.
 import { Firefox } from "./bidi.mjs";
 import { hasProduct } from "./manifest.mjs";
 
@@ -13,11 +13,13 @@ const FILL = ["chapters/majorities.html", "#exercise-the-middle-of-the-row"];
 const PATIENCE = 150; // seconds; on a busy machine everything takes its time
 
 const root = process.argv[2].replace(/\/?$/, "/");
+const wanted = process.argv[3];
 const firefox = await Firefox.start(process.env.BOOK_FIREFOX ?? "firefox-esr");
 let passed = 0;
 let failed = 0;
 
 async function check(name, body) {
+  if (wanted ? !name.includes(wanted) : name.includes("tutorial")) return;
   const why = await body().then(
     (words) => words ?? "",
     (error) => String(error.message),
@@ -112,6 +114,24 @@ await check("firefox: C++ is compiled, and has its verdict", async () => {
     ? ""
     : `it says ${words} ${told}`;
 });
+
+await check(
+  "firefox: the tutorial plays a failure, and then runs the reader's cluster",
+  async () => {
+    const exercise = "article.exercise";
+    await firefox.goTo(`${root}docs/evening/exactly-once.html`);
+    await firefox.until(exists, PATIENCE, ".bench-solution button");
+    await verdict(exercise);
+    await firefox.until(exists, PATIENCE, ".bench-side .run .cluster-card");
+    await firefox.run(press, ".bench-solution button");
+    const began = Date.now();
+    await firefox.run(press, `${exercise} .ex-main`);
+    await firefox.until(exists, PATIENCE, ".live .cluster-card");
+    console.log(`the solution's result took ${(Date.now() - began) / 1000} s`);
+    await firefox.run(() => document.querySelector(".live").scrollIntoView());
+    await firefox.until(exists, PATIENCE, ".live .cluster-card.s-leader");
+  },
+);
 
 await firefox.end();
 console.log(`${passed} passed, ${failed} failed`);

@@ -17,12 +17,13 @@ from weave.pages import words
 
 FOLDER = "exercises"
 ROWS = range(8, 23)  # lines that an editor shows
+CLASSES = {"fill": "code", "hunt": "code", "kill": "code", "step": "code step"}  # by kind
 
 
 def editor(exercise: Exercise) -> list[nodes.Node]:
     """The element for an exercise's editor; an empty list if only the terminal can grade it."""
     said = told(exercise)  # the translation catalogues list these texts for every exercise
-    if not in_page.judges(exercise) and not in_page.packed(exercise):
+    if not (in_page.judges(exercise) or in_page.packed(exercise) or exercise.kind == "step"):
         return []
     return [_place(in_page.data(exercise) | said)]
 
@@ -48,7 +49,7 @@ def _place(data):
     text = json.dumps(data, ensure_ascii=False).replace(
         "<", "\\u003c"
     )  # no end of the script within it
-    kind = ' class="code"' if data["kind"] in ("fill", "hunt", "kill") else ""
+    kind = f' class="{CLASSES[data["kind"]]}"' if data["kind"] in CLASSES else ""
     return raw(
         f'<raft-exercise{kind} style="--rows:{rows}">'
         f'<script type="application/json">{text}</script></raft-exercise>'
@@ -60,7 +61,7 @@ def page(app, pagename, templatename, context, doctree):
     if "<raft-exercise" in body:
         app.add_css_file(f"play/{FOLDER}/exercises.css")
         app.add_js_file(f"play/{FOLDER}/start.js", type="module")
-    if '<raft-exercise class="code"' in body:
+    if '<raft-exercise class="code' in body:
         app.add_css_file(f"play/{FOLDER}/code.css")
 
 

@@ -47,7 +47,7 @@ export class Builder {
         : right;
       if (!own.objects) return { said: own.said };
       const all = [...own.objects, ...objects, ...tests];
-      const linked = await this.tools.link(all, "program.wasm", NAMES);
+      const linked = await this.tools.link(all, "program.wasm", NAMES, ...(manifest.link ?? []));
       if (linked.code !== 0) return { said: linked.said };
       programs.push({ name, bytes: this.tools.root.read("program.wasm") });
     }
@@ -71,12 +71,12 @@ export class Builder {
   }
 
   /** {said, objects}, the objects in a directory; without objects when it does not compile. */
-  async #compiled({ sources, pch }, directory) {
+  async #compiled({ sources, pch, flags }, directory) {
     const objects = [];
     let said = "";
     for (const source of sources) {
       const object = `mine/${directory}/${source.replaceAll("/", ".")}.o`;
-      const done = await this.tools.compile(source, object, `${pch}.pch`);
+      const done = await this.tools.compile(source, object, `${pch}.pch`, flags);
       said += done.said;
       if (done.code !== 0) return { said };
       objects.push(object);

@@ -1,16 +1,8 @@
 // A program that was built for the page, as something to run: in a worker, with a limit of time.
 
-import { N_, _, withWords } from "../../../../drawing/language.js";
-import { fellIn, TOO_DEEP } from "../../../../judge/place.js";
-
-const TRAPS = [
-  [/unreachable/, N_("it aborted or dereferenced a null pointer")],
-  [/divide by zero/, N_("it divided by zero")],
-  [/out of bounds/, N_("invalid memory access")],
-  [/call stack|recursion/i, TOO_DEEP],
-];
-
-const befell = (trap) => TRAPS.find(([sign]) => sign.test(trap))?.[1] ?? trap;
+import { _, withWords } from "../../../../drawing/language.js";
+import { fellIn } from "../../../../judge/place.js";
+import { befell } from "./traps.js";
 
 export class Program {
   /** `start` makes a worker that runs programs: see runner.js. */

@@ -14,6 +14,7 @@ import {
 
 import { _, speak } from "../../../../drawing/language.js";
 import { Stacks, changesStacks } from "./stacks.js";
+import { callsIn } from "./traps.js";
 
 const MOST = 65536; // bytes of output that are kept; a reader reads less
 const REPORT = "report.json";
@@ -60,10 +61,6 @@ async function codeOf(module, wasi) {
 }
 
 Error.stackTraceLimit = 64; // where the browser counts them so
-
-/** The names of the functions that a program was in, the last call first. */
-const CALL = /^(?:\s*at )?(?:program\.wasm\.)?(.+?)(?: \(wasm:|@.*wasm-function)/gm;
-const callsIn = (stack = "") => [...stack.matchAll(CALL)].map(([, name]) => name);
 
 /**
  * {code, trap, calls, said, report}: the exit code, or why and where it stopped in the middle.

@@ -68,13 +68,14 @@ export class Toolchain {
     ]);
   }
 
-  /** A file to an object. */
-  async compile(source, object, pch) {
+  /** A file to an object; `more` are additional flags. */
+  async compile(source, object, pch, more = []) {
     this.root.remove(object);
     return this.run([
       "clang++",
       "-cc1",
       ...this.flags,
+      ...more,
       "-emit-obj",
       "-main-file-name",
       source.split("/").at(-1),

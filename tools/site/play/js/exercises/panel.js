@@ -1,7 +1,8 @@
 // An exercise that is solved on the page: an editor, the buttons below it, the verdict.
 //
 // The editor is one of text_editor.js or code_editor.js. A referee has prepare(progress),
-// verdict(files, progress) and, if it can be stopped, cancel().
+// verdict(files, progress) and, if it can be stopped, cancel(). The panel's owner may set
+// `onVerdict` to a function that shows more of a verdict.
 
 import { N_, _, inTurn, translated } from "../../../../drawing/language.js";
 import { button, make } from "../dom.js";
@@ -167,6 +168,14 @@ export class Panel {
     const [first = at === undefined ? undefined : { file: FILE, line: at + 1 }] = diagnostics;
     this.spot = first && [first.file, first.line, first.column];
     this.lead.hidden = !first;
+    this.onVerdict?.(verdict);
+  }
+
+  /** Puts other files into the editor, keeps the reader's text, and says so. */
+  replace(files, words) {
+    this.card.replace(this.editor.files, files);
+    this.#show();
+    this.report.show(words);
   }
 
   /** Nothing that the reader wrote is lost. */
@@ -209,9 +218,8 @@ export class Panel {
     const { files, shown } = this.editor;
     try {
       const { name, bytes } = await chosen(".txt,.cpp,.hpp,text/*");
-      this.card.replace(files, { ...files, [shown]: textOf(name, bytes) });
-      this.#show();
-      this.report.show(_("Opened {name}. Your previous text is saved.", { name }));
+      const words = _("Opened {name}. Your previous text is saved.", { name });
+      this.replace({ ...files, [shown]: textOf(name, bytes) }, words);
     } catch (error) {
       this.report.show(_("{message}; nothing was changed.", error));
     }

@@ -38,6 +38,7 @@ class RaftExercise extends HTMLElement {
       return this.classList.add("still");
     if (exercise.threads && !canChangeStacks)
       return this.#refer(_("This browser can't run programs with threads."), exercise);
+    if (exercise.kind === "step") return this.#openStep(exercise);
     const card = new Card(this.closest("article.exercise"), exercise);
     if (exercise.kind in REFEREES)
       new Panel(this, card, REFEREES[exercise.kind](exercise), TextEditor);
@@ -48,6 +49,19 @@ class RaftExercise extends HTMLElement {
       if (unavailable)
         this.#refer(_("This copy of the book cannot grade this exercise in the page."), exercise);
     });
+  }
+
+  async #openStep(exercise) {
+    if (await isUnavailable(exercise))
+      return this.#refer(
+        _("This copy of the book cannot grade this exercise in the page."),
+        exercise,
+      );
+    if (location.protocol === "file:") {
+      new Card(this.closest("article.exercise"), exercise);
+      this.#hasNoServer();
+    } else new (await import("../evening/workbench.js")).Workbench(this, exercise).open();
+    this.classList.add("alive");
   }
 
   #hasNoServer() {

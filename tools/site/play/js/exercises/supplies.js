@@ -3,7 +3,7 @@
 import { _ } from "../../../../drawing/language.js";
 import { need, needCurrent, stateOf } from "../products.js";
 
-const packOf = ({ id }) => `exercise/${id}`;
+const packOf = ({ id, kind }) => (kind === "step" ? "evening" : `exercise/${id}`);
 
 export const isCode = ({ kind }) => kind !== "predict" && kind !== "compose";
 

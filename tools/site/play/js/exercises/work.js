@@ -12,7 +12,9 @@ const NUMBERS = ["hints", "tries"];
 /** An exercise's id and a path in it; nothing for what the reader has not written there. */
 function placed(path) {
   const [, id, file] =
-    /^(?:.*?\/)?([\w-]+\/[\w-]+)\/(answer\.(?:txt|cpp)|code\/[^\\]+\.[ch]pp)$/.exec(path) ?? [];
+    /^(?:.*?\/)?([\w-]+\/[\w-]+)\/(answer\.(?:txt|cpp)|raft\.cpp|code\/[^\\]+\.[ch]pp)$/.exec(
+      path,
+    ) ?? [];
   return { id, file };
 }
 

@@ -1,0 +1,113 @@
+"""Checks of the pages that play a learner's own node: raftcheck's page, and the tutorial's."""
+
+from __future__ import annotations
+
+import json
+import shutil
+import tempfile
+from pathlib import Path
+
+from book.checks import pages, player, subreaper
+from book.checks.outcome import Check, Context, Depth, Outcome, broken, counted
+from book.checks.places import BOOK, DRAWS, PACKAGES, PLAYS
+from book.common import process
+from book.common.paths import PAGE_COMPILER, ROOT
+from book.exercises import page, steps
+from book.serving.browsers import chromium, environment
+from book.wasm import bundle, failure_page, products
+
+IN_BROWSER = ROOT / "tools" / "site" / "pages_test"
+
+
+def checks() -> list[Check]:
+    in_page = ("exercises/evening", "tools/raftcheck/core", "tools/book/wasm", *PLAYS)
+    return [
+        Check(
+            "failure-page",
+            "raftcheck's page is current, and plays traces under Node and in Chromium",
+            failure,
+            (
+                *("tools/raftcheck/page", "tools/book/wasm", "tools/site/static", *PLAYS),
+                *("tools/site/pages_test", "diagrams/traces", "exercises/evening", *PACKAGES),
+            ),
+            quick=False,
+            tools="tools",
+            own=("tools/raftcheck/page", "tools/site/play/js/animation", *DRAWS),
+        ),
+        Check(
+            "evening-compiled",
+            "the page's compiler and raftcheck give each step of the tutorial the right result",
+            evening_steps,
+            (*in_page, "code", *PACKAGES),
+            depth=Depth.ALL,
+            quick=False,
+            after=("compiler",),  # which writes the same files
+            tools="tools",
+        ),
+        Check(
+            "evening-pages",
+            "a reader can do the tutorial in Chromium and in Firefox",
+            evening_pages,
+            BOOK,
+            depth=Depth.ALL,
+            quick=False,
+            after=("book", "compiler", "evening-compiled"),  # which write the files that it serves
+            tools="firefox",
+        ),
+    ]
+
+
+def failure(context: Context) -> Outcome:
+    """The committed page is current, and plays traces under Node and in Chromium."""
+    if why := bundle.absent():
+        return Outcome(skipped=why)
+    if not shutil.which(chromium()):
+        return Outcome(skipped=f"{chromium()} is not installed")
+    current = failure_page.generate()
+    if context.rewrite:
+        failure_page.PAGE.write_text(current, encoding="utf-8")
+    if failure_page.PAGE.read_text(encoding="utf-8") != current:
+        name = failure_page.PAGE.relative_to(ROOT)
+        return broken(f"{name} is out of date — run ./book test --only failure-page --rewrite")
+    command = subreaper.around(["node", IN_BROWSER / "failure_page.mjs"])
+    done = process.run(command, cwd=ROOT, timeout=600, env=environment())
+    passed, failed = counted(done.output) or (0, 1)
+    return _together(_under_node("animation", 300), Outcome(passed, failed, done.output))
+
+
+def evening_steps(_: Context) -> Outcome:
+    """Every starter, solution and mistake of the tutorial, with the page's compiler and tester."""
+    if why := products.absent("evening"):
+        return Outcome(skipped=why)
+    for name in ("compiler", "evening"):
+        products.make(name)
+    cases = [page.data(step) | {"mutants": steps.mutants(step)} for step in steps.all_of()]
+    with tempfile.TemporaryDirectory(prefix="book-") as scratch:
+        file = Path(scratch, "steps.json")
+        file.write_text(json.dumps(cases), encoding="utf-8")
+        return _under_node("evening", 3000, BOOK_CASES=str(file), BOOK_COMPILER=str(PAGE_COMPILER))
+
+
+def evening_pages(_: Context) -> Outcome:
+    """A reader's way through the tutorial, in Chromium and in Firefox."""
+    if why := products.absent("evening"):
+        return Outcome(skipped=why)
+    pages.ensure_products("scripts", "compiler", "evening")
+    return _together(
+        pages.driven("evening.mjs", chromium(), "playwright-core", 1200),
+        pages.driven("firefox.mjs", "firefox-esr", "ws", 900, "tutorial"),
+    )
+
+
+def _under_node(folder: str, seconds: float, **env: str) -> Outcome:
+    files = sorted((player.TESTS / folder).glob("*.test.mjs"))
+    command = subreaper.around(["node", "--no-warnings", "--test", "--test-reporter=tap", *files])
+    return player.judged(process.run(command, cwd=ROOT, timeout=seconds, env=env))
+
+
+def _together(*outcomes: Outcome) -> Outcome:
+    """The sum of the outcomes. If none has failed, one that was skipped makes the sum skipped."""
+    failed = sum(outcome.failed for outcome in outcomes)
+    skipped = "" if failed else "; ".join(each.skipped for each in outcomes if each.skipped)
+    log = "\n".join(outcome.log for outcome in outcomes)
+    return Outcome(sum(outcome.passed for outcome in outcomes), failed, log, skipped)

@@ -1,0 +1,103 @@
+"""The one pack that all steps of "Raft in an evening" need in a page.
+
+It has the format of an exercise's pack (packs.py). The page compiles only the reader's file, and
+links it with node.o, the precompiled glue. tester.wasm is raftcheck's core, a complete program.
+"""
+
+from __future__ import annotations
+
+import json
+from pathlib import Path
+
+from book.common.paths import PAGE_COMPILER, ROOT
+from book.exercises import steps
+from book.wasm import archive, packs, parts
+from book.wasm.objects import Order
+
+PACK = PAGE_COMPILER / "evening.tar.gz"
+BRIDGES = ROOT / "tools" / "site" / "play" / "evening"
+CORE = ROOT / "tools" / "raftcheck" / "core"
+NLOHMANN = Path("/usr/include/nlohmann")
+OF_BOOK = ("code/base/check.cpp", "code/rafttest/linearizable.cpp")  # which the core links with
+JSON_OPTIONS = "#define JSON_NO_IO\n#define JSON_HAS_FILESYSTEM 0\n"
+
+# Without inlining, the stack of a crash names the reader's function.
+UNIT = """\
+#include "node.hpp"
+#include "step.hpp"
+#pragma clang attribute push(__attribute__((noinline)), apply_to = function(is_member))
+#include "glue/bind.cpp"
+#pragma clang attribute pop
+"""
+# Each basic block calls a counter in evening/node.cpp, which ends an endless loop.
+COUNTED = (
+    *("-fsanitize-coverage-type=3", "-fsanitize-coverage-trace-pc"),
+    *("-fsanitize-coverage-no-prune", "-fno-finite-loops"),
+)
+MAX_MEMORY_BYTES = 128 << 20  # of one node
+MANIFEST = {
+    "sources": ["code/unit.cpp"],
+    "pch": "std",
+    "runs": "steps",
+    "flags": ["-Wno-extra", *steps.WARNINGS, *COUNTED],
+    "link": [f"--max-memory={MAX_MEMORY_BYTES}"],
+    "programs": [{"name": "", "objects": ["node.o"], "headers": {}}],
+}
+
+
+def orders() -> tuple[list[Order], dict[str, Order]]:
+    """Returns the orders for the objects, and by name those for the pack's files."""
+    tree = _tree()
+    sources = sorted(
+        path for path in tree if path.startswith("code/raftcheck/") and path.endswith(".cpp")
+    )
+    with_json = [path for path in sources if "<nlohmann/" in tree[path]]
+    others = [path for path in sources if path not in with_json]
+    tester = {
+        "core.o": _compiled(others, tree),
+        "json.o": _compiled(with_json, tree),
+        "main.o": _compiled([*OF_BOOK, "code/tester.cpp"], tree),
+    }
+    node = _compiled(["code/glue/protocol.cpp", "code/node.cpp"], tree)
+    objects = {name: order.out for name, order in tester.items()}
+    program = Order("link", bytes=objects, objects=tuple(objects))
+    return [*tester.values(), node], {"tester.wasm": program, "node.o": node}
+
+
+def place(made: dict[str, Order]) -> int:
+    """Writes the pack from the finished orders, and returns its size."""
+    tree = _tree() | {"code/unit.cpp": UNIT}
+    texts = packs.closure("code/unit.cpp", tree) | {"manifest.json": json.dumps(MANIFEST)}
+    texts.pop(f"code/{steps.SOURCE}")  # the guarded source, with the solutions
+    files = {name: text.encode() for name, text in texts.items()}
+    files |= {name: order.out.read_bytes() for name, order in made.items()}
+    return archive.place(PACK, archive.pressed(archive.tar(files)))
+
+
+def _tree() -> dict[str, str]:
+    """All sources, by their paths below the compiler's one include directory."""
+    places = (
+        (steps.HOME, "code"),
+        (BRIDGES, "code"),
+        (CORE, "code/raftcheck/core"),
+        *((ROOT / "code" / room, f"code/{room}") for room in ("base", "rafttest", "sim")),
+    )
+    return {
+        f"{prefix}/{path.relative_to(folder)}": path.read_text(encoding="utf-8")
+        for folder, prefix in places
+        for path in folder.rglob("*.[ch]pp")
+        if not path.stem.endswith(("_test", "_fuzz"))
+    }
+
+
+def _compiled(sources: list[str], tree: dict[str, str]) -> Order:
+    """An order that compiles these sources as one unit."""
+    includes = "".join(f'#include "{path.removeprefix("code/")}"\n' for path in sources)
+    files = packs.closure("all.cpp", tree | {"all.cpp": JSON_OPTIONS + includes})
+    if any("<nlohmann/" in text for text in files.values()):
+        for path in sorted(NLOHMANN.rglob("*.hpp")):
+            files[f"code/{path.relative_to(NLOHMANN.parent)}"] = path.read_text(encoding="utf-8")
+    headers = parts.precompiled("std")
+    return Order(
+        "compile", "all.cpp", files | headers.files, bytes={"std.pch": headers.out}, pch="std.pch"
+    )

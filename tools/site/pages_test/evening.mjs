@@ -1,0 +1,152 @@
+// One reader's way through "Raft in an evening", in Chromium. Each check continues the previous one.
+//
+//   node tools/site/pages_test/evening.mjs http://localhost:8000/
+import { axe } from "./axe.mjs";
+import { arrives, hands } from "./code_hands.mjs";
+import { drive } from "./driver.mjs";
+
+const root = process.argv[2].replace(/\/?$/, "/");
+const addressOf = (name) => `${root}docs/evening/${name}.html`;
+const MINE = "// A comment of my own.\n";
+
+const { browser, check, end } = await drive([]);
+const viewport = { width: 1440, height: 900 };
+const { page, complaints, asked } = await arrives(browser, addressOf("store"), undefined, {
+  viewport,
+});
+let it;
+
+async function open(name) {
+  await page.goto(addressOf(name));
+  it = hands(page, await page.locator("article.exercise").getAttribute("id"));
+  await it.part(".cm-content").waitFor();
+}
+
+const press = (name) => it.part("").getByRole("button", { name, exact: true }).first().click();
+const saved = (name) =>
+  page.evaluate(
+    (id) =>
+      JSON.parse(localStorage.getItem("raft-step-by-step")).exercises[id]?.files?.["raft.cpp"],
+    `evening/${name}`,
+  );
+const lacks = (text, wanted) => (text?.includes(wanted) ? "" : `"${wanted}" is not in: ${text}`);
+const all = (...found) => [...complaints.splice(0), ...found].filter(Boolean).join("; ");
+
+async function verdict() {
+  await press("Check");
+  return it.settled();
+}
+
+async function takeSolution() {
+  await it.part("details.solution > summary").click();
+  await press("Show it");
+  await press("Put these functions into my file");
+}
+
+/** Presses the live cluster's Step until the selector matches. */
+async function stepUntil(selector) {
+  for (let i = 0; i < 200 && !(await it.part(selector).count()); i += 1) await press("Step");
+  await it.part(selector).first().waitFor({ timeout: 5000 });
+}
+
+await check("the compiler loads when the reader scrolls", async () => {
+  await open("store");
+  const early = asked.some((address) => address.includes("llvm.wasm"));
+  await page.mouse.wheel(0, 200);
+  await page.getByText("Ready when you are.").waitFor();
+  return all(early ? "it was fetched before" : "");
+});
+
+await check("a failing run plays beside the editor", async () => {
+  const outcome = await verdict();
+  const [editor, run] = await Promise.all(
+    [".ex-code", ".run"].map((one) => it.part(one).boundingBox()),
+  );
+  const place = run.x >= editor.x + editor.width ? "" : "the run is not beside the editor";
+  return all(lacks(outcome, "Not yet."), place, await axe(page, "raft-exercise"));
+});
+
+await check("a compiler's error leads to its line", async () => {
+  await page.evaluate(() =>
+    document.querySelectorAll("details").forEach((one) => (one.open = false)),
+  );
+  const { "raft.cpp": starter } = await it.starter();
+  await it.write(`nonsense;\n${starter}`);
+  await verdict();
+  const found = lacks(await it.part(".ex-place").first().innerText(), "raft.cpp:1");
+  await it.write(MINE + starter);
+  return all(found);
+});
+
+await check(
+  "the solution of one step keeps the reader's other code, and serves requests",
+  async () => {
+    await takeSolution();
+    const outcome = await verdict();
+    await press("Write");
+    await stepUntil(".cluster-writes .is-acknowledged");
+    await press("Read");
+    await stepUntil('.cluster-writes li:has-text("value 1")');
+    return all(lacks(outcome, "passes"), lacks(await saved("store"), MINE));
+  },
+);
+
+await check("a later step starts from the reader's file, and keeps it across visits", async () => {
+  await open("persistence");
+  await takeSolution();
+  await open("persistence");
+  const text = await saved("persistence");
+  return all(lacks(text, MINE), lacks(text, "host.sync()"), lacks(await verdict(), "passes"));
+});
+
+await check("the reader's cluster survives a crash and a partition", async () => {
+  await stepUntil(".s-leader");
+  await press("Write");
+  await stepUntil(".cluster-writes .is-acknowledged");
+  const first = await it.part(".cluster-card.s-leader").getAttribute("data-node");
+  await it.part(".s-leader [data-does=power]").click();
+  await stepUntil(`.s-leader:not([data-node="${first}"])`);
+  await press("Restart");
+  await it.part(".s-leader [data-does=cable]").click();
+  await it.part(".is-cut").waitFor();
+  await stepUntil(".cluster-card.s-leader:not(.is-cut)");
+  await page.setViewportSize({ width: 390, height: 800 });
+  const isWide = await page.evaluate(() => document.documentElement.scrollWidth > innerWidth);
+  await page.setViewportSize(viewport);
+  return all(isWide ? "the page scrolls sideways at 390 px" : "", await axe(page, "raft-exercise"));
+});
+
+await check("an endless loop and a crash get a run, and the reader's text stays", async () => {
+  const solution = await saved("persistence");
+  const found = [];
+  for (const [code, description] of [
+    ["while (true) {}", "endless loop, in Raft::becomeLeader"],
+    ["currentTerm = log[9].term;", "index out of bounds, in Raft::becomeLeader"],
+  ]) {
+    await it.write(solution.replace("void becomeLeader() {", `$& ${code}`));
+    await verdict();
+    found.push(lacks(await it.part(".bench-detail").innerText(), description));
+    found.push(lacks(await saved("persistence"), code));
+  }
+  return all(...found);
+});
+
+await check("the reader's file moves to another browser in a zip", async () => {
+  const [download] = await Promise.all([
+    page.waitForEvent("download"),
+    page.getByRole("button", { name: "Save all as a zip" }).click(),
+  ]);
+  const other = await arrives(browser, addressOf("elections"));
+  await other.page.locator(".cm-content").waitFor();
+  const [chooser] = await Promise.all([
+    other.page.waitForEvent("filechooser"),
+    other.page.getByRole("button", { name: "Open a zip" }).click(),
+  ]);
+  await chooser.setFiles(await download.path());
+  await other.page.getByText("Imported 2 exercises").waitFor();
+  await other.page.locator(".cm-content").press("Control+Home");
+  await other.page.locator(".cm-line", { hasText: MINE.trim() }).waitFor();
+  return all(...other.complaints);
+});
+
+await end();

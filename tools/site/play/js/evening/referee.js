@@ -1,0 +1,58 @@
+// Checks a step of "Raft in an evening": compiles the reader's file, and runs raftcheck on it.
+
+import { _, ngettext } from "../../../../drawing/language.js";
+import { compiler, diagnostics } from "../../../../judge/explain.js";
+import { CompilerReferee } from "../compiler/referee.js";
+import { Sandbox, Silent } from "./sandbox.js";
+
+export const SOURCE = "raft.cpp";
+const PACK = "compiler/evening.tar.gz"; // see tools/book/wasm/evening.py
+
+/** What the compiler gets besides the pack. */
+export const sourcesOf = (text, { number }) => ({
+  [`code/${SOURCE}`]: text,
+  "code/step.hpp": `#define STEP ${number}\n`,
+});
+
+function describe({ done, total, events }) {
+  if (events === undefined) return { step: _("Testing"), done, total, what: `${done} / ${total}` };
+  const what = ngettext("{count} event", "{count} events", events);
+  return { step: _("Found a failure. Shortening the run"), what };
+}
+
+export class StepReferee extends CompilerReferee {
+  #sandbox = new Sandbox();
+
+  /** {passed, lines, diagnostics}, with the `trace` of a failure or the `program` that passed. */
+  async verdict(files, onProgress) {
+    const { step } = this.exercise;
+    const order = { what: "build", pack: PACK, files: sourcesOf(files[SOURCE], step) };
+    const built = await this.compiler.ask(order, onProgress, this);
+    const said = built.said.replace(/^code\//gm, "");
+    const marks = diagnostics(said).filter(({ file }) => file === SOURCE);
+    const failed = (lines, more) => ({ passed: false, lines, diagnostics: marks, ...more });
+    if (!built.programs)
+      return failed([`✗ ${_("{file} does not compile", { file: SOURCE })}`, ...compiler(said)]);
+    const [{ bytes: program }] = built.programs;
+    const tester = built.pack.files.get("tester.wasm");
+    try {
+      const { trace } = await this.#sandbox.ask({ what: "check", tester, program, step }, (how) =>
+        onProgress(describe(how)),
+      );
+      if (trace) return failed([], { trace });
+      const count = step.schedules.length + step.runs;
+      const line = _("Your node passed all {count} schedules.", { count });
+      return { passed: true, lines: [`✓ ${line}`], diagnostics: marks, program };
+    } catch (error) {
+      if (!(error instanceof Silent)) throw error;
+      return failed([`✗ ${error.message}`, _("Look for a loop that never ends.")]);
+    } finally {
+      this.#sandbox.stop();
+    }
+  }
+
+  cancel() {
+    super.cancel();
+    this.#sandbox.stop();
+  }
+}

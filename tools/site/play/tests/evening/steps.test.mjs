@@ -1,0 +1,98 @@
+// The tutorial's steps as the page checks them, with the page's compiler but without a browser.
+// tools/book/checks/evening_page.py provides the steps in the file BOOK_CASES.
+import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
+import { test } from "node:test";
+import { gunzipSync } from "node:zlib";
+import { unpack } from "../../js/compiler/archive.js";
+import { LiveRun } from "../../js/evening/live_run.js";
+import { Network } from "../../js/evening/network.js";
+import { ReaderNode } from "../../js/evening/node.js";
+import { SOURCE, sourcesOf } from "../../js/evening/referee.js";
+import { findFailure } from "../../js/evening/tester.js";
+import { builder } from "../compiler/world.mjs";
+
+const PLACE = process.env.BOOK_COMPILER;
+const STEPS = JSON.parse(readFileSync(process.env.BOOK_CASES, "utf8"));
+const FINISHED = STEPS.at(-1).step;
+const pack = unpack(new Uint8Array(gunzipSync(readFileSync(`${PLACE}/evening.tar.gz`))));
+const tester = new WebAssembly.Module(pack.files.get("tester.wasm"));
+const compiler = await builder(PLACE);
+Error.stackTraceLimit = 64;
+
+async function compiled(text, step) {
+  const { said, programs } = await compiler.build(pack, sourcesOf(text, step));
+  assert.ok(programs, said);
+  return new WebAssembly.Module(programs[0].bytes);
+}
+
+const failureOf = async (text, step) =>
+  findFailure(tester, await compiled(text, step), step, () => {});
+
+for (const { id, files, step, mutants } of STEPS) {
+  test(`${id}: the starter fails, and the solution passes`, async () => {
+    assert.ok((await failureOf(files[SOURCE], step))?.failure);
+    assert.equal((await failureOf(step.solution, step))?.failure, undefined);
+  });
+  for (const [name, text] of Object.entries(mutants))
+    test(`${id}: the mistake "${name}" fails with a run to play`, async () => {
+      const trace = await failureOf(text, step);
+      assert.ok(trace?.story.length);
+      assert.notEqual(trace.failure.rule, "protocol");
+    });
+}
+
+const ACCIDENTS = {
+  "while (true) {}": /is in an endless loop, in Raft::startElection/,
+  'for (;;) std::printf("again and again\\n");': /is in an endless loop, in Raft::startElection/,
+  "currentTerm = log[7].term;": /crashed: vector\[\] index out of bounds, in Raft::startElection/,
+  "startElection(); log.pop_back();": /crashed: stack overflow, in Raft::startElection/,
+  "for (;;) log.resize(2 * log.size());": /crashed: .*, in Raft::startElection/,
+};
+for (const [code, description] of Object.entries(ACCIDENTS))
+  test(`${code} ends the step, and the failure names the function`, async () => {
+    const text = FINISHED.solution.replace(
+      "void startElection() {",
+      `$& if (host.id == 1) { ${code} }`,
+    );
+    assert.match((await failureOf(text, FINISHED)).failure.detail, description);
+  });
+
+test("in the live cluster, a write survives its leader's crash and a partition", async () => {
+  const program = await compiled(FINISHED.solution, FINISHED);
+  for (const size of [3, 5]) {
+    let seed = 0;
+    const nodes = Array.from({ length: size }, () => new ReaderNode(program, FINISHED.features));
+    const network = new Network(nodes, () => (seed += 1));
+    const news = () => ({ ...network, events: network.take() });
+    const live = new LiveRun(size, news());
+    const wait = () => {
+      for (const end = network.now + 2000; network.now < end;) {
+        network.advance(Math.min(end, network.now + 5));
+        live.add(news());
+        assert.doesNotMatch(live.frame().caption, /undefined|[{}]/);
+      }
+    };
+    const ask = (type) => {
+      network.request(type, live.nextTarget());
+      wait();
+      return live.frame().clients.outcomes.at(-1).words;
+    };
+    wait();
+    assert.equal(ask("write"), "OK");
+    const first = live.nextTarget();
+    network.power(first);
+    wait();
+    assert.equal(ask("read"), "value 1");
+    network.power(first);
+    const second = live.nextTarget();
+    network.cable(second);
+    assert.equal(ask("write"), "waiting");
+    assert.match(live.frame().caption, new RegExp(`but ${second} has not learned`));
+    network.cable(second);
+    wait();
+    assert.equal(ask("read"), "value 1");
+    const logs = live.frame().nodes.map(({ log }) => log.map(({ letter }) => letter).join(""));
+    assert.deepEqual(logs, Array(size).fill("ABD"));
+  }
+});
