@@ -36,17 +36,18 @@ function(install_room room)
   endif()
 endfunction()
 
-function(install_program program)
-  set(made ${PROJECT_BINARY_DIR}/package)
+set(made ${PROJECT_BINARY_DIR}/package)
+
+# Installs a program with the manual page that `template` makes of its --help.
+function(install_program program template)
   install(TARGETS ${program})
-  configure_file(${here}/member.service.in ${made}/${program}.service @ONLY)
-  install(FILES ${made}/${program}.service DESTINATION lib/systemd/system)
   if(NOT CMAKE_CROSSCOMPILING)  # the page is what the program says of itself
     add_custom_command(
       OUTPUT ${made}/${program}.1
       COMMAND ${CMAKE_COMMAND} -Dprogram=${program} -Dfile=$<TARGET_FILE:${program}>
-              -Dversion=${BOOK_VERSION} -Dout=${made}/${program}.1 -P ${here}/manual.cmake
-      DEPENDS ${program} ${here}/manual.cmake ${here}/manual.1.in VERBATIM)
+              -Dversion=${BOOK_VERSION} -Dtemplate=${template} -Dout=${made}/${program}.1
+              -P ${here}/manual.cmake
+      DEPENDS ${program} ${here}/manual.cmake ${here}/${template} VERBATIM)
     add_custom_target(${program}_manual ALL DEPENDS ${made}/${program}.1)
     install(FILES ${made}/${program}.1 DESTINATION ${CMAKE_INSTALL_MANDIR}/man1)
   endif()
@@ -61,9 +62,14 @@ foreach(header IN LISTS BOOK_PUBLIC_HEADERS)
 endforeach()
 foreach(program IN LISTS BOOK_PROGRAMS)
   if(TARGET ${program})
-    install_program(${program})
+    install_program(${program} manual.1.in)
+    configure_file(${here}/member.service.in ${made}/${program}.service @ONLY)
+    install(FILES ${made}/${program}.service DESTINATION lib/systemd/system)
   endif()
 endforeach()
+if(TARGET raftcheck)
+  install_program(raftcheck raftcheck.1.in)
+endif()
 
 install(EXPORT targets NAMESPACE raft_step_by_step:: DESTINATION ${config})
 set(version ${PROJECT_BINARY_DIR}/package/raft_step_by_step-config-version.cmake)
@@ -89,7 +95,7 @@ set(CPACK_PACKAGE_FILE_NAME ${name}-${BOOK_VERSION}-${CMAKE_SYSTEM_PROCESSOR})
 set(CPACK_PACKAGE_CONTACT "The authors of Raft, Step by Step")
 set(CPACK_PACKAGE_DESCRIPTION_SUMMARY "etcd's consensus engine, rebuilt and explained in C++")
 set(CPACK_PACKAGE_DESCRIPTION
-    "The book, the libraries that it builds, and three members of clusters:\nraftkv, raftwitness and raftetcd.")
+    "The book, the libraries that it builds, three members of clusters (raftkv,\nraftwitness and raftetcd), and raftcheck, which tests a Raft of your own.")
 set(CPACK_STRIP_FILES ON)
 set(CPACK_DEBIAN_FILE_NAME DEB-DEFAULT)
 set(CPACK_DEBIAN_PACKAGE_SECTION database)

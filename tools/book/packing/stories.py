@@ -110,7 +110,20 @@ def _works(machine: Here, prefix: Path, browse: Browse) -> None:
         _ask(f"{address}/v3/kv/put", "POST", json.dumps({"key": key, "value": value}).encode())
         read = _ask(f"{address}/v3/kv/range", "POST", json.dumps({"key": key}).encode())
         _expect(json.loads(read)["kvs"][0]["value"], value)
+    _raftcheck_works(machine, prefix)
     browse(machine.seen(prefix / "share" / "raft-step-by-step" / "book"))
+
+
+def _raftcheck_works(machine: Here, prefix: Path) -> None:
+    """The installed program needs no checkout to write a starter and to test it."""
+    raftcheck, folder = prefix / "bin" / "raftcheck", machine.home / f"starter-{prefix.name}"
+    manual = machine.seen(prefix / "share/man/man1/raftcheck.1").read_text()
+    _expect(r"\-\-until" in manual, True)
+    machine.get("python3-minimal libpython3-stdlib")
+    machine.run(raftcheck, "--new", "python", folder)
+    test = [raftcheck, "--until", "store", "--out", folder, "--", "python3", folder / "node.py"]
+    done = process.run(machine.command(test), timeout=PATIENCE)
+    _expect((done.code, machine.seen(folder / "failure.html").exists()), (1, True))
 
 
 @contextmanager
