@@ -6,7 +6,7 @@ project(raftcheck LANGUAGES CXX)
 get_filename_component(root ${PROJECT_SOURCE_DIR}/../.. ABSOLUTE)
 include(${root}/tools/package/version.cmake)
 find_package(Threads REQUIRED)
-find_package(nlohmann_json REQUIRED)
+find_path(JSON_HPP nlohmann/json.hpp REQUIRED)
 
 set(CMAKE_CXX_STANDARD 20)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
@@ -44,7 +44,7 @@ add_library(raftcheck_core STATIC ${core_sources} ${root}/code/rafttest/lineariz
 set_source_files_properties(core/json.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 target_include_directories(raftcheck_core PUBLIC ${root}/tools ${root}/code)
 target_compile_options(raftcheck_core PRIVATE -fno-exceptions)
-target_link_libraries(raftcheck_core PRIVATE nlohmann_json::nlohmann_json)
+target_include_directories(raftcheck_core SYSTEM PRIVATE ${JSON_HPP})
 
 file(GLOB embedded CONFIGURE_DEPENDS RELATIVE ${PROJECT_SOURCE_DIR} driver/help.txt
      page/failure.html starters/README.md starters/cpp/*.?pp starters/cpp/Makefile

@@ -8,4 +8,6 @@
 //   tests/     nodes for the tests in tools/book/tests/raftcheck
 #include "raftcheck/driver/program.hpp"
 
-int main(int argc, char** argv) { return raftcheck::runProgram(argc, argv); }
+int main(int argc, char** argv) {
+  return raftcheck::runProgram(argc, argv);
+}

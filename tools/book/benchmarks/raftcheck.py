@@ -25,7 +25,7 @@ def table() -> list[str]:
             raftcheck = program.build(tell=step.at)
             finished = _finished_tutorial(Path(folder))
         nodes: dict[str, list[str | Path]] = {
-            "C++ (the finished tutorial)": [finished],
+            "C++ (the finished tutorial)": finished,
             f"Python {platform.python_version()}": [sys.executable, program.SOURCE / "tests/raft.py"],
         }
         for name, command in nodes.items():
@@ -35,12 +35,12 @@ def table() -> list[str]:
     return [*measuring.conditions(with_go=False), note, "", *aligned(rows, left=(0,))]
 
 
-def _finished_tutorial(folder: Path) -> Path:
-    last = steps.all_of()[-1].step
-    step_programs.lay(folder, steps.solution(last))
-    if not (done := step_programs.build(folder, last)).ok:
+def _finished_tutorial(folder: Path) -> list[str | Path]:
+    last = steps.all_of()[-1]
+    step_programs.lay(folder, steps.solution(last.step))
+    if not (done := step_programs.build(folder, last.step)).ok:
         raise Refusal(f"the tutorial's node does not compile:\n{done.tail()}", "fix the errors above")
-    return folder / step_programs.PROGRAM
+    return [folder / step_programs.PROGRAM, *steps.features(last)]
 
 
 def _cpu_seconds_of_children() -> float:

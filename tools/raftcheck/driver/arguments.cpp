@@ -83,14 +83,17 @@ class ArgumentParser {
       result_.action = Action::Version;
     } else if (seen_.contains("--new")) {
       result_.action = Action::NewStarter;
-      if (seen_.size() > 1 || result_.operands.size() != 1 || result_.operands[0].empty()) {
+      if (seen_.size() > 1 || result_.operands.size() != 1 ||
+          result_.operands[0].empty()) {
         reject("--new takes only a language and a directory, as in --new python my-raft");
       }
     } else if (seen_.contains("--replay")) {
       result_.action = Action::Replay;
-      for (std::string fixed : {"--runs", "--seed", "--until", "--nodes", "--assume-features"}) {
+      for (std::string fixed :
+           {"--runs", "--seed", "--until", "--nodes", "--assume-features"}) {
         if (!seen_.contains(fixed)) continue;
-        reject(fixed + " cannot be combined with --replay, which runs one saved schedule");
+        reject(fixed +
+               " cannot be combined with --replay, which runs one saved schedule");
       }
     } else if (result_.options.assumesFeatures && !result_.options.until) {
       reject("--assume-features requires --until");

@@ -35,7 +35,8 @@ void readFrom(int& descriptor, std::string& text) {
 // Unlike posix_spawn, vfork lets the child register with the guardian before the node
 // runs, so there is no moment in which killing raftcheck would leave a node behind. The
 // child shares our memory until exec, and reports a failure in `error`.
-[[gnu::noinline]] pid_t spawn(char* const* words, const int* streams, volatile int* error) {
+[[gnu::noinline]] pid_t spawn(char* const* words, const int* streams,
+                              volatile int* error) {
   const pid_t pid = vfork();
   if (pid < 0) *error = errno;
   if (pid != 0) return pid;
@@ -67,7 +68,8 @@ Child::Child(const std::vector<std::string>& command) {
   }
   if (startError_ == 0) {
     std::vector<char*> words;
-    for (const std::string& word : command) words.push_back(const_cast<char*>(word.c_str()));
+    for (const std::string& word : command)
+      words.push_back(const_cast<char*>(word.c_str()));
     words.push_back(nullptr);
     pid_ = spawn(words.data(), theirs, &startError_);
   }
@@ -107,12 +109,15 @@ std::chrono::nanoseconds Child::transfer(std::string& output, std::string& error
                                             2 * kPollInterval);
 }
 
-void Child::readErrors(std::string& errors) { readFrom(errors_, errors); }
+void Child::readErrors(std::string& errors) {
+  readFrom(errors_, errors);
+}
 
 bool Child::ended() const {
   siginfo_t info{};
   return pid_ < 0 ||
-         waitid(P_PID, static_cast<id_t>(pid_), &info, WEXITED | WNOHANG | WNOWAIT) != 0 ||
+         waitid(P_PID, static_cast<id_t>(pid_), &info, WEXITED | WNOHANG | WNOWAIT) !=
+             0 ||
          info.si_pid != 0;
 }
 

@@ -69,7 +69,8 @@ constexpr Starter kStarters[] = {
      "gdb -ex 'run < raftcheck-out/n0-1.jsonl' ./raft"},
     {"python", "node.py", "", "python3 node.py",
      "RAFTCHECK_INPUT=raftcheck-out/n0-1.jsonl python3 -m pdb node.py"},
-    {"go", "node.go", "go build && ", "./raft", "dlv debug -r stdin:raftcheck-out/n0-1.jsonl"},
+    {"go", "node.go", "go build && ", "./raft",
+     "dlv debug -r stdin:raftcheck-out/n0-1.jsonl"},
 };
 
 }  // namespace
@@ -125,7 +126,8 @@ std::string checkWritable(const std::string& directory) {
   while (existing.has_relative_path() && !fs::exists(existing, ignored)) {
     existing = existing.parent_path();
   }
-  if (!fs::is_directory(existing, ignored)) return existing.string() + " is not a directory";
+  if (!fs::is_directory(existing, ignored))
+    return existing.string() + " is not a directory";
   if (access(existing.c_str(), W_OK) != 0) return existing.string() + " is not writable";
   return "";
 }
@@ -152,8 +154,9 @@ FailureFiles writeFailure(const std::string& directory, const Recording& recordi
   auto write = [&](const std::string& path, std::string_view text) {
     if (files.error.empty()) files.error = writeFile(path, text, "w");
   };
-  const TraceLinks links{.replay = replayCommand,
-                         .chapterUrl = addressOfPage(textOf(recording.failure->rule).chapter)};
+  const TraceLinks links{
+      .replay = replayCommand,
+      .chapterUrl = addressOfPage(textOf(recording.failure->rule).chapter)};
   // Without "<", nothing that a node wrote can close the page's script element.
   const std::string trace = replaced(traceOf(recording, links), "<", "\\u003c");
   write(files.page, replaced(embeddedFiles().at("page/failure.html"), "@TRACE@", trace));
@@ -172,7 +175,8 @@ FailureFiles writeFailure(const std::string& directory, const Recording& recordi
 
 std::optional<std::string> writeStarter(const std::string& language,
                                         const std::string& directory,
-                                        const std::string& raftcheck, std::string& error) {
+                                        const std::string& raftcheck,
+                                        std::string& error) {
   const Starter* starter = nullptr;
   for (const Starter& known : kStarters) {
     if (known.language == language) starter = &known;
@@ -181,8 +185,8 @@ std::optional<std::string> writeStarter(const std::string& language,
     error = "there is no starter for " + language + "; choose cpp, python or go";
     return std::nullopt;
   }
-  const std::string test = std::string(starter->build) + raftcheck + " --until store -- " +
-                           std::string(starter->run);
+  const std::string test = std::string(starter->build) + raftcheck +
+                           " --until store -- " + std::string(starter->run);
   std::string readme(embeddedFiles().at("starters/README.md"));
   readme = replaced(replaced(readme, "@FILE@", starter->file), "@DEBUG@", starter->debug);
   readme = replaced(readme, "@TEST@", test);
@@ -196,7 +200,8 @@ std::optional<std::string> writeStarter(const std::string& language,
   for (const auto& [path, text] : files) {
     std::error_code ignored;
     if (!fs::exists(fs::symlink_status(path, ignored))) continue;
-    error = path.string() + " already exists, so nothing was written; name a new directory";
+    error =
+        path.string() + " already exists, so nothing was written; name a new directory";
     return std::nullopt;
   }
   for (const auto& [path, text] : files) {

@@ -1,5 +1,6 @@
 // The files that raftcheck reads and writes: a failure's directory, a starter, and the
-// book's pages. Tested by tools/book/tests/raftcheck/test_failures.py and test_starters.py.
+// book's pages. Tested by tools/book/tests/raftcheck/test_failures.py and
+// test_starters.py.
 #pragma once
 
 #include <optional>
@@ -15,8 +16,8 @@ namespace raftcheck {
 /// `isForHere` is false, the words also work in another directory.
 std::vector<std::string> ownCommand(const std::string& name, bool isForHere);
 
-/// Returns the address of a page such as "chapters/elections": the built page if the clone
-/// or the package has it, otherwise its source in the clone, and otherwise nothing.
+/// Returns the address of a page such as "chapters/elections": the built page if the
+/// clone or the package has it, otherwise its source in the clone, and otherwise nothing.
 std::string addressOfPage(std::string_view page);
 
 /// Reads a saved schedule. On failure, returns nullopt and sets `error`.

@@ -27,7 +27,8 @@ bool tell(pid_t number) {
   prctl(PR_SET_NAME, "node-guardian");  // nor must `killall raftcheck`
   for (int signal : kEndingSignals) std::signal(signal, SIG_IGN);
   std::set<pid_t> groups;
-  for (pid_t number; recv(socket, &number, sizeof number, MSG_WAITALL) == sizeof number;) {
+  for (pid_t number;
+       recv(socket, &number, sizeof number, MSG_WAITALL) == sizeof number;) {
     if (number > 0) groups.insert(number);
     if (number < 0) groups.erase(-number);
   }
@@ -70,8 +71,12 @@ bool start() {
   return true;
 }
 
-bool watch(pid_t group) { return tell(group); }
+bool watch(pid_t group) {
+  return tell(group);
+}
 
-void forget(pid_t group) { tell(-group); }
+void forget(pid_t group) {
+  tell(-group);
+}
 
 }  // namespace raftcheck::guardian

@@ -17,7 +17,8 @@ TEST(Parallel, TheLowestFailureWinsEvenIfAHigherOneFinishesFirst) {
         Outcome outcome{.statistics = {.runs = 1, .steps = index}};
         if (index == 3) higherHasFailed.wait();
         if (index == 7) isHigherDone = true;
-        if (index == 3 || index == 7) outcome.failure = {.message = std::to_string(index)};
+        if (index == 3 || index == 7)
+          outcome.failure = {.message = std::to_string(index)};
         return outcome;
       },
       [&](std::uint64_t) {

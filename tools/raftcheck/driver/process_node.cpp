@@ -39,7 +39,8 @@ std::string whyNotStarted(const std::string& program, int error) {
            " does not exist; correct that line, and save the file without CRLF line ends";
   }
   if (isFile) {
-    return name + " is not on the PATH; write ./" + name + ", or name its interpreter first";
+    return name + " is not on the PATH; write ./" + name +
+           ", or name its interpreter first";
   }
   if (program.find(' ') != std::string::npos) {
     return name + " does not exist; write the command and its arguments without quotes";

@@ -49,7 +49,8 @@ Outcome runSeeds(const Arguments& arguments, const Plan& plan, Cluster& first,
   return runInParallel(
       arguments.runs, arguments.jobs,
       [&](unsigned job, std::uint64_t index) {
-        return runSeed(job == 0 ? first : *others[job - 1], plan, arguments.firstSeed + index);
+        return runSeed(job == 0 ? first : *others[job - 1], plan,
+                       arguments.firstSeed + index);
       },
       [&](std::uint64_t done) { progress.updateBar(done, arguments.runs); });
 }
@@ -101,7 +102,8 @@ bool isWorthSaving(const Recording& recording) {
 
 int testAndReport(const std::string& name, Arguments arguments, MakeCluster makeCluster) {
   if (makeCluster && !arguments.operands.empty()) {
-    return refuse("this program contains its node; omit " + shellWords(arguments.operands));
+    return refuse("this program contains its node; omit " +
+                  shellWords(arguments.operands));
   }
   if (!makeCluster && arguments.operands.empty()) {
     return refuse("name the command that starts your node, as in: " +
@@ -118,13 +120,16 @@ int testAndReport(const std::string& name, Arguments arguments, MakeCluster make
   if (!makeCluster) {
     reserveDescriptors(arguments.jobs);
     if (!guardian::start()) return refuse("cannot start a process; check `ulimit -u`");
-    makeCluster = [&] { return newProcessCluster(arguments.operands, arguments.timeout); };
+    makeCluster = [&] {
+      return newProcessCluster(arguments.operands, arguments.timeout);
+    };
   }
 
   TestResult result{.verdict = test(arguments, saved, makeCluster)};
   if (result.verdict.failed && isWorthSaving(*result.verdict.failed)) {
     result.replayCommand = replayCommand(name, arguments);
-    result.files = writeFailure(arguments.out, *result.verdict.failed, result.replayCommand);
+    result.files =
+        writeFailure(arguments.out, *result.verdict.failed, result.replayCommand);
   }
   error = result.files.error;
   if (!error.empty()) result.files = {};
@@ -140,7 +145,8 @@ int newStarter(const std::string& name, const Arguments& arguments) {
       arguments.language, directory, shellWords(ownCommand(name, false)), error);
   if (!test) return refuse(error);
   std::printf("Wrote the starter and its README.md. Test the first milestone:\n\n");
-  if (directory != ".") std::printf("  cd %s\n", printable(shellWords({directory})).c_str());
+  if (directory != ".")
+    std::printf("  cd %s\n", printable(shellWords({directory})).c_str());
   std::printf("  %s\n", printable(*test).c_str());
   return 0;
 }

@@ -8,7 +8,8 @@
 
 namespace raftcheck {
 
-/// Returns new nodes. Each cluster is used by one thread, but several clusters run at once.
+/// Returns new nodes. Each cluster is used by one thread, but several clusters run at
+/// once.
 using MakeCluster = std::function<std::unique_ptr<Cluster>()>;
 
 /// Runs raftcheck and returns its exit status. With `makeCluster`, the nodes are in this

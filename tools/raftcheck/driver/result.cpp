@@ -20,13 +20,15 @@ void printLine(const std::string& line, std::FILE* stream = stdout) {
   std::fprintf(stream, "%s\n", printable(line).c_str());
 }
 
-std::string countOf(std::uint64_t count, const std::string& noun, const char* plural = "s") {
+std::string countOf(std::uint64_t count, const std::string& noun,
+                    const char* plural = "s") {
   return withCommas(count) + " " + noun + (count == 1 ? "" : plural);
 }
 
 void printPass(const Arguments& arguments, const Verdict& verdict) {
   if (arguments.action == Arguments::Action::Replay) {
-    printLine("Passed: the saved schedule breaks no rule. Now test again without --replay.");
+    printLine(
+        "Passed: the saved schedule breaks no rule. Now test again without --replay.");
     return;
   }
   const Statistics& total = verdict.statistics;
@@ -36,8 +38,8 @@ void printPass(const Arguments& arguments, const Verdict& verdict) {
             countOf(total.steps, "step") + ", " + countOf(total.crashes, "crash", "es") +
             " and " + countOf(total.requests, "request") + ".");
   if (total.undecided > 0) {
-    printLine("Linearizability was too hard to decide in " + countOf(total.undecided, "run") +
-              ".");
+    printLine("Linearizability was too hard to decide in " +
+              countOf(total.undecided, "run") + ".");
   }
   for (const std::string& sentence : untested(verdict.plan)) printLine(sentence);
 }
@@ -45,7 +47,8 @@ void printPass(const Arguments& arguments, const Verdict& verdict) {
 void printProtocolError(const Failure& failure) {
   std::string message = failure.message;
   if (failure.rule == Rule::Determinism) {
-    message.append(message.ends_with('.') ? " " : ". ").append(textOf(failure.rule).advice);
+    message.append(message.ends_with('.') ? " " : ". ")
+        .append(textOf(failure.rule).advice);
   }
   printError(message);
   const std::vector<std::string> lines = lastLines(failure.printed, kMaxPrintedLines);
@@ -60,23 +63,27 @@ void printNextSteps(const TestResult& result) {
   const std::string title(textOf(failure.rule).chapterTitle);
   const std::string address = addressOfPage(textOf(failure.rule).chapter);
   if (!isProtocolError(failure.rule)) {
-    printLine("Read:    " + (address.empty() ? "\"" + title + "\" in Raft, Step by Step" : address));
+    printLine("Read:    " +
+              (address.empty() ? "\"" + title + "\" in Raft, Step by Step" : address));
   }
   if (result.files.page.empty()) return;
   printLine("Watch:   " + result.files.page);
   printLine("Replay:  " + result.replayCommand);
   const auto node = static_cast<std::size_t>(failure.node < 0 ? 0 : failure.node);
   if (node < result.files.inputs.size() && !result.files.inputs[node].empty()) {
-    printLine("Debug:   run your node with " + shellWords({result.files.inputs[node].back()}) +
-              " as its standard input");
+    printLine("Debug:   run your node with " +
+              shellWords({result.files.inputs[node].back()}) + " as its standard input");
   }
 }
 
-std::string jsonText(std::string_view text) { return core::jsonString(printable(text)); }
+std::string jsonText(std::string_view text) {
+  return core::jsonString(printable(text));
+}
 
 std::string jsonList(const std::vector<std::string>& texts) {
   std::string json;
-  for (const std::string& text : texts) json += (json.empty() ? "" : ", ") + jsonText(text);
+  for (const std::string& text : texts)
+    json += (json.empty() ? "" : ", ") + jsonText(text);
   return "[" + json + "]";
 }
 

@@ -6,7 +6,9 @@
 namespace raftcheck {
 namespace {
 
-bool isContinuation(char byte) { return (byte & 0xC0) == 0x80; }
+bool isContinuation(char byte) {
+  return (byte & 0xC0) == 0x80;
+}
 
 // Returns the length of the first character, or 0 if it must be escaped.
 std::size_t printableLength(std::string_view text) {

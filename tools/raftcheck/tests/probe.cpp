@@ -5,7 +5,8 @@
 
 class Probe : public Handler {
  public:
-  explicit Probe(Host& host) : host_(host), starts_(host.load("starts", 0).get<int>() + 1) {
+  explicit Probe(Host& host)
+      : host_(host), starts_(host.load("starts", 0).get<int>() + 1) {
     host.store("starts", starts_);
     host.store("obsolete", nullptr);
     host.sync();

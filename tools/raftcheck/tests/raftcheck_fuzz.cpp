@@ -72,7 +72,8 @@ void replayAndReport(const Schedule& schedule, std::string_view script) {
   const Recording recording = replay(cluster, {.options = schedule.options}, schedule);
   if (!recording.failure) return;
   RAFT_CHECK(core::JsonDocument().parse(traceOf(recording)).empty(), "a trace is JSON");
-  RAFT_CHECK(describeFailure(recording).find('\x1b') == std::string::npos, "a node cannot control the terminal");
+  RAFT_CHECK(describeFailure(recording).find('\x1b') == std::string::npos,
+             "a node cannot control the terminal");
 }
 
 // The input is a schedule, a blank line, and the nodes' script.
@@ -83,8 +84,10 @@ void fuzz(std::string_view input) {
   std::optional<Schedule> schedule = loadSchedule(input.substr(0, blank), error);
   RAFT_CHECK(schedule.has_value() == error.empty(), "a rejection has a reason");
   if (!schedule) schedule.emplace();  // the nodes only start
-  RAFT_CHECK(loadSchedule(saveSchedule(*schedule), error) == schedule, "saving loses nothing");
-  // An ending has thousands of steps, and would slow the search without parsing anything new.
+  RAFT_CHECK(loadSchedule(saveSchedule(*schedule), error) == schedule,
+             "saving loses nothing");
+  // An ending has thousands of steps, and would slow the search without parsing anything
+  // new.
   schedule->ending = Ending::None;
   replayAndReport(*schedule, script);
 }

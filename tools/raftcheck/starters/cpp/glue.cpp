@@ -34,7 +34,9 @@ void Host::store(const std::string& key, Json value) {
   send("tester", {{"type", "store"}, {"key", key}, {"value", std::move(value)}});
 }
 
-void Host::sync() { send("tester", {{"type", "sync"}}); }
+void Host::sync() {
+  send("tester", {{"type", "sync"}});
+}
 
 Json Host::load(const std::string& key, Json fallback) const {
   if (!records_.contains(key)) return fallback;
@@ -45,7 +47,9 @@ void Host::setTimer(const std::string& name, int delayMs) {
   deadlines_[name] = now_ + delayMs;
 }
 
-void Host::cancelTimer(const std::string& name) { deadlines_.erase(name); }
+void Host::cancelTimer(const std::string& name) {
+  deadlines_.erase(name);
+}
 
 int Host::random(int low, int high) {
   return std::uniform_int_distribution(low, high)(random_);

@@ -51,7 +51,8 @@ class Host {
  public:
   using MakeNode = std::function<std::unique_ptr<Handler>(Host&)>;
 
-  /// Runs a node until the input ends. Each `init` creates a new node, as after a restart.
+  /// Runs a node until the input ends. Each `init` creates a new node, as after a
+  /// restart.
   static void serve(const MakeNode& makeNode, std::vector<std::string> features);
 
   /// Returns this node's name.

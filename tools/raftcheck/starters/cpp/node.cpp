@@ -4,7 +4,8 @@
 // Add "persistence", "exactly-once" and "snapshots" when your node supports them.
 const std::vector<std::string> kFeatures = {};
 
-// Keep all state in this object: a restart creates a new Node, but keeps global variables.
+// Keep all state in this object: a restart creates a new Node, but keeps global
+// variables.
 class Node : public Handler {
  public:
   explicit Node(Host& host) : host_(host) {}
@@ -15,8 +16,8 @@ class Node : public Handler {
   //   write  key, value     {{"type", "write_ok"}}
   //   cas    key, from, to  {{"type", "cas_ok"}}
   //
-  // The other reply is an error, with the code 20 if the key does not exist, 22 if the key
-  // does not hold `from`, or 11 if this node is not the leader.
+  // The other reply is an error, with the code 20 if the key does not exist, 22 if the
+  // key does not hold `from`, or 11 if this node is not the leader.
   void onRequest(const Request& request) override {
     host_.reply(request, {{"type", "error"}, {"code", 11}});
   }
