@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from functools import partial
+from itertools import product
 from pathlib import Path
 from typing import Any
 
@@ -97,16 +98,18 @@ def update_check(_: Context) -> Outcome:
 
 
 def release_update_check(_: Context) -> Outcome:
-    """Today's raftkv and raftetcd take over the clusters and directories of the second release."""
+    """Today's raftkv and raftetcd take over the clusters and directories of earlier releases."""
     wrong = []
     programs = {"raftkv": Door, "raftetcd": etcds.EtcdDoor}
-    for name, opener in programs.items():
-        old = older.unoptimised_program(older.SECOND, name)
+    runs = list(product((older.SECOND, older.THIRD), programs.items()))
+    for commit, (name, opener) in runs:
+        old = older.unoptimised_program(commit, name)
         if not old:
-            return Outcome(skipped=f"this clone lacks commit {older.SECOND[:8]}")
+            return Outcome(skipped=f"this clone lacks commit {commit[:8]}")
         new = shared_build.program(stage_tree(), name)
-        wrong += release_update.wrong(old, new, opener)
-    return Outcome(0 if wrong else len(programs), len(wrong), "\n".join(wrong))
+        found = release_update.wrong(old, new, opener, has_same_format=commit == older.THIRD)
+        wrong += [f"{commit[:8]}: {problem}" for problem in found]
+    return Outcome(0 if wrong else len(runs), len(wrong), "\n".join(wrong))
 
 
 def seat_check(_: Context) -> Outcome:

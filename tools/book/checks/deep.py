@@ -266,7 +266,7 @@ def _of_members() -> list[Check]:
         ),
         _deep(
             "release-update",
-            "raftkv and raftetcd take over the clusters and directories of release a0ba98ca",
+            "raftkv and raftetcd take over the clusters and directories of earlier releases",
             cluster.release_update_check,
             TREE + WEAVE + ("tools/book/lab/cluster",),
             after=("cluster",),

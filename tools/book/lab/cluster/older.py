@@ -13,6 +13,7 @@ from weave.trees import emit
 
 FIRST = "57a97df4a2e68be85b593a0c85e8dd3ed4b39151"  # its raftkv knows no formats
 SECOND = "a0ba98ca1623dae51739f6ae6897fee302007338"  # the first release with raftetcd
+THIRD = "c7098299bf95fc8ee8f6be661d74e7b6ada20657"  # the first release with users
 
 
 def program(commit: str = FIRST) -> Path | None:
