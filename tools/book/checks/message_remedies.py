@@ -87,14 +87,24 @@ def witness_directory(box: Sandbox) -> None:
     members.begin([witness])
 
 
-def etcd_directory(box: Sandbox) -> None:
-    etcd = box.member("etcd", "one", "etcd's data")
+def _etcd(box: Sandbox, directory: str) -> Member:
+    etcd = box.member("etcd", "one", directory)
     etcd.command += ["--advertise-client-urls", etcd.client]
     etcd.command += ["--initial-advertise-peer-urls", etcd.peer]
+    return etcd
+
+
+def _filled_by_etcd(box: Sandbox, directory: str) -> Member:
+    etcd = _etcd(box, directory)
     with running.running([etcd]):
         for number in range(KEYS):
             put(etcd, f"k{number}", f"value{number}")
         etcd.end(signal.SIGTERM)  # etcd commits its database when it stops
+    return etcd
+
+
+def etcd_directory(box: Sandbox) -> None:
+    etcd = _filled_by_etcd(box, "etcd's data")
     for program in PROGRAMS:
         start = box.member(program, "one", etcd.folder.name).command
         message = box.rejected(start, "belongs to etcd", etcd.folder)
@@ -102,6 +112,52 @@ def etcd_directory(box: Sandbox) -> None:
     parts = (".", "member", "member/snap", "member/wal")
     for program, part in zip(itertools.cycle(STORES), parts):
         _rejected_as_source(box, program, etcd.folder / part, "belongs to etcd")
+
+
+def etcd_in_our_directory(box: Sandbox) -> None:
+    """etcd refuses a directory in which any of our programs has run, or has restored a backup."""
+    backup = box.backup(box.filled("raftetcd")[0])
+    box.close()
+    box.shell("", *_restore(box, "raftetcd", backup, box.member("raftetcd", "one", "restored")))
+    for program in ("raftkv", "raftwitness"):
+        members.begin([box.member(program, "one", f"one.{program}")])
+        wait_until((box.folder / f"one.{program}" / "member").exists, f"{program} has started")
+        box.close()
+    for directory in ("restored", *(f"one.{program}" for program in PROGRAMS)):
+        done = process.run(_etcd(box, directory).command, timeout=TIMEOUT)
+        require(not done.ok and "not a directory" in done.output, f"{directory}: {done.tail(1)}")
+
+
+def default_directory(box: Sandbox) -> None:
+    """raftetcd takes the place of an etcd that has run without --data-dir."""
+    etcd = _filled_by_etcd(box, "one.etcd")
+    member = box.member("raftetcd", "one", "one.raftetcd")
+    flags = [word for word in member.command if word not in ("--data-dir", member.folder)]
+    start = member.command = ["env", "-C", box.folder, *flags]
+    box.shell(suggested(box.rejected(start, "one.etcd has this member's data", box.folder)))
+    members.begin([member])
+    require_keys(member)
+    log = member.log.read_text(encoding="utf-8")
+    require(f"ignoring the data in {etcd.folder.name}" in log, "no warning about etcd's directory")
+
+
+def deleted_segment(box: Sandbox) -> None:
+    """Follows the manual: puts the segment back, or gives up its writes in a copy."""
+    [member] = box.filled("raftkv")
+    while len(segments := sorted(member.folder.glob("*.wal"))) < 2:
+        put(member, "filler", "x" * 1_000_000)
+    put(member, "late", "x")
+    box.close()
+    moved = segments[-1].rename(box.folder / "moved")
+    words = f"{segments[-1]}: the newest log segment is missing"
+    box.rejected_permanently(member, words)
+    box.rejected(box.snapshot("raftkv", "status", member.folder), words, member.folder)
+    box.shell(f"cp -a {member.folder.name} copy; rm copy/newest-segment")
+    box.restore_by("raftkv snapshot restore copy", "raftkv")
+    moved.rename(segments[-1])
+    member.start()
+    wait_until(lambda: member.ask("/status"), "the member has read its log")
+    require(members.request(member, "GET", "/kv/late") == "x", "the last write is lost")
 
 
 def program_file(box: Sandbox) -> None:

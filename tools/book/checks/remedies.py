@@ -22,6 +22,9 @@ def scenarios() -> dict[str, Scenario]:
     once: list[Scenario] = [
         message_remedies.witness_directory,
         message_remedies.etcd_directory,
+        message_remedies.etcd_in_our_directory,
+        message_remedies.default_directory,
+        message_remedies.deleted_segment,
         message_remedies.program_file,
         message_remedies.damaged_log,
         message_remedies.backup_without_checksum,

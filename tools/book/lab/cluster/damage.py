@@ -82,7 +82,7 @@ def judge(fault: DiskFault, before: Files, after: Files, owed: State, found: Sta
         return COMPLETE
     # A crash can leave a shorter log, and one later snapshot that the leader had just sent.
     # Until the oldest of three snapshots is purged, a second one may be the member's own.
-    has_lost_end = fault.name == segment and fault.kind in ("truncate", "delete", "older")
+    has_lost_end = fault.name == segment and fault.kind in ("truncate", "older")
     snapshots = data_files.snapshot_indexes(before)
     later = [index for index in snapshots if index > found.commit]
     if has_lost_end and len(later) <= max(1, len(snapshots) - 1):

@@ -71,8 +71,7 @@ def test_status_counts_the_keys_and_detects_damage(raftkv: Path, original: Origi
 def test_each_mistake_in_a_restore_is_explained(
     raftkv: Path, original: Original, new_members: NewMembers
 ) -> None:
-    flags_first = snapshot(raftkv, "restore", "--name", "one", original.backup)
-    assert "raftkv snapshot restore --help" in flags_first
+    assert "raftkv snapshot restore --help" in snapshot(raftkv, "restore", "--name", "one")
     first, second, _ = new_members(original.places, folder="new")
     assert "stop the member first" in restore(original.members[2].folder, first)
     kill(original.members)
