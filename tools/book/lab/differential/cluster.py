@@ -43,7 +43,7 @@ ADMIN_PASSWORD = "admin-password"
 MAY_BLOCK, SHORT_TIMEOUT = ("Lock", "Campaign", "MemberPromote"), 0.5
 COMMON_FLAGS = (
     "--bcrypt-cost=4",
-    "--election-timeout=2000",
+    f"--election-timeout={states.ELECTION_TIMEOUT_MS}",
     "--strict-reconfig-check=false",  # its result depends on how long the peers have been connected
     "--unsafe-no-fsync",  # a killed process loses nothing that it has written
 )

@@ -143,14 +143,19 @@ def _is_reported(cluster: Cluster) -> bool:
 
 def _with_control_run(programs: Programs, episode: Episode, result: Result) -> Result:
     """Excuses the exit of an etcd if the same request to an etcd also ends one without raftetcd."""
-    steps = episode.steps[: len(result.replies)]
-    if programs.ours.etcd or steps[-1].member == RAFTETCD:
+    *earlier, (last, _) = zip(episode.steps, result.replies)
+    if programs.ours.etcd or last.member == RAFTETCD:
         return result
-    only_etcds = Programs(programs.etcd, programs.etcd)
-    control = play(only_etcds, replace(episode, steps=steps), result.equal_steps)
     assert result.finding
-    if control.stall:
-        return replace(result, finding=None, stall=control.stall)
-    if control.finding and control.finding.kind.endswith("exits") and control.is_located:
-        result.finding = replace(result.finding, excuse="an etcd also exits in a cluster of etcds")
+    only_etcds = Programs(programs.etcd, programs.etcd)
+    # An etcd in raftetcd's place might exit at a request that raftetcd has rejected.
+    accepted = [step for step, reply in earlier if step.member != RAFTETCD or not reply.error]
+    for before in ([], accepted):
+        control = play(only_etcds, replace(episode, steps=[*before, last]), len(before))
+        if control.stall:
+            return replace(result, finding=None, stall=control.stall)
+        is_at_last = control.is_located and len(control.replies) > len(before)
+        if is_at_last and control.finding and control.finding.kind.endswith("exits"):
+            excuse = "an etcd also exits in a cluster of etcds"
+            return replace(result, finding=replace(result.finding, excuse=excuse))
     return result

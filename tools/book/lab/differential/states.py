@@ -9,6 +9,9 @@ from book.lab.kubernetes.messages import Fields
 
 State = dict[str, object]  # such as {"key b'a'": ..., "auth revision": 5}
 BUCKETS = ("auth", "authUsers", "authRoles", "lease", "alarm", "meta")
+# etcd raises a short TTL to 1.5 election timeouts when it stores the lease, and raftetcd when it
+# uses the lease. Clients see the same TTL.
+ELECTION_TIMEOUT_MS, MIN_TTL = 2000, 3
 MAX_LINES, MAX_WIDTH = 6, 300
 
 
@@ -56,7 +59,7 @@ def of_backup(chunks: Sequence[bytes], compares_hashes: bool) -> State:
             (each.number(1), each.raw(2), each.raw(3)) for each in Fields(data).children(2)
         ]
     for lease in map(Fields, buckets.get("lease", {}).values()):
-        state[f"lease {lease.number(1)}"] = f"TTL {lease.number(2)}"
+        state[f"lease {lease.number(1)}"] = f"TTL {max(lease.number(2), MIN_TTL)}"
     for alarm in map(Fields, buckets.get("alarm", {})):
         state[f"alarm {alarm.number(2)} of {alarm.number(1) % 2**64:x}"] = "active"
     return state
