@@ -9,6 +9,7 @@
 #endif
 #if STAGE >= JOIN_ETCD
 #include "apply/etcd34.hpp"
+#include "apply/etcd_limits.hpp"
 #endif
 #include "apply/lease.hpp"
 #include "apply/range.hpp"
@@ -62,14 +63,17 @@ struct Dispatch {
   Outcome operator()(const pb::AlarmRequest& r) { return {.response = alarm(state, r)}; }
 };
 
-// Earlier releases accepted requests of depth kDeepest, and an entry adds one level. A
-// log that contains such an entry must remain readable.
 #if STAGE >= JOIN_ETCD
 // etcd copies the unknown fields of a client's request into the log without acting on
 // them. A field that etcd does act on needs a newer cluster version, at which we stop.
-constexpr pb::Rules kEntryRules{
-    .isStrict = true, .maxDepth = pb::kDeepest + 1, .isLenientInside = true};
+// Each transaction is two messages deep, and the entry and the innermost put add two.
+constexpr pb::Rules kEntryRules{.isStrict = true,
+                                .maxDepth = 2 * kMaxNestedTxns + 2,
+                                .isLenientInside = true,
+                                .allowsInvalidUtf8 = true};
 #else
+// Earlier releases accepted requests of depth kDeepest, and an entry adds one level. A
+// log that contains such an entry must remain readable.
 constexpr pb::Rules kEntryRules{.isStrict = true, .maxDepth = pb::kDeepest + 1};
 #endif
 

@@ -9,6 +9,7 @@
 #include "apply/alarm.hpp"
 #if STAGE >= JOIN_ETCD
 #include "apply/etcd34.hpp"
+#include "apply/old_rules.hpp"
 #endif
 #include "apply/permissions.hpp"
 #include "auth/password.hpp"
@@ -143,19 +144,31 @@ bool needsPasswordHash(const pb::AuthRequest& request) {
   return r != nullptr && auth::NewPassword{r->password, r->hashedPassword}.needsHash();
 }
 
+#if STAGE >= JOIN_ETCD
+Error checkAuthorized(const State& state, const pb::InternalRaftRequest& entry) {
+  const auth::AuthInfo info = authInfoOf(entry.header);
+  if (!std::holds_alternative<std::monostate>(entry.auth)) {
+    return checkManagement(*state.auth, info, entry.auth);
+  }
+  const Error error = checkAlarms(state, entry.request);
+  return error ? error : checkPermissions(state, info, entry.request);
+}
+
+#endif
 // As in etcd, an alarm takes precedence over a missing permission, and no alarm blocks a
 // request of the Auth service.
 Outcome applyAuthorized(State& state, const pb::InternalRaftRequest& entry,
                         ResponseBudget* budget, const auth::HashPassword& hash) {
+#if STAGE >= JOIN_ETCD
+  followClusterVersion(state, entry);
+  if (auto outcome = applyAsEtcdsDo(state, entry, hash)) return *std::move(outcome);
+#endif
   const auth::AuthInfo info = authInfoOf(entry.header);
   if (!std::holds_alternative<std::monostate>(entry.auth)) {
     const Error error = checkManagement(*state.auth, info, entry.auth);
     if (error) return {.refusal = error};
     return std::visit(AuthDispatch{state, hash}, entry.auth);
   }
-#if STAGE >= JOIN_ETCD
-  followClusterVersion(state, entry);
-#endif
   Error error = checkAlarms(state, entry.request);
   if (!error) error = checkPermissions(state, info, entry.request);
   if (error) return {.refusal = error};

@@ -19,5 +19,11 @@ bool needsPasswordHash(const pb::AuthRequest& request);
 /// leaves the state unchanged. `hash` must be set if needsPasswordHash(entry.auth).
 Outcome applyAuthorized(State& state, const pb::InternalRaftRequest& entry,
                         ResponseBudget* budget, const auth::HashPassword& hash);
+#if STAGE >= JOIN_ETCD
+
+/// Returns the error with which an alarm or a missing permission would make
+/// applyAuthorized() reject `entry`.
+Error checkAuthorized(const State& state, const pb::InternalRaftRequest& entry);
+#endif
 
 }  // namespace apply

@@ -1,4 +1,5 @@
-// The one rule by which a cluster of version 3.4 applies entries differently.
+// The rule for nested puts in a cluster of version 3.4. apply/old_rules.hpp has the rules
+// that do not follow from the cluster version alone.
 //
 // Under the NOSPACE alarm, etcd 3.4 rejects a transaction only for a put at its top
 // level. It applies a put inside a nested transaction, and no release of 3.4 corrects

@@ -10,6 +10,9 @@
 #if STAGE >= AUTH
 #include <memory>
 #endif
+#if STAGE >= JOIN_ETCD
+#include <optional>
+#endif
 #include <set>
 #include <string>
 
@@ -53,6 +56,10 @@ struct State {
   /// The cluster version, such as "3.4.0", or "" if the log has none: see
   /// apply/etcd34.hpp.
   std::string clusterVersion = {};
+
+  /// Says whether the cluster's etcds apply the next entry by an old rule. It is empty
+  /// unless that entry depends on their release: see apply/old_rules.hpp.
+  std::optional<bool> etcdsFollowOldRule = {};
 #endif
 
   /// Returns whether any member has raised `alarm`.

@@ -33,6 +33,9 @@ enum class Errc {
   AuthOldRevision,       ///< The store changed after the user was identified.
   NoPasswordUser,        ///< The user has no password, or the new one is unusable.
   NoPasswordHash,        ///< An entry has a plain password, and Hooks cannot hash it.
+#if STAGE >= JOIN_ETCD
+  RevisionBehind,  ///< The etcds have applied an entry that this member rejected.
+#endif
 };
 
 /// Makes `Errc` usable wherever an Error is expected.

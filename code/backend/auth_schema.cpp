@@ -20,7 +20,11 @@ constexpr const char* kAuthRevision = "authRevision";
 template <class Record>
 bool takeRecords(Rows& rows, std::vector<Record>& records) {
   for (const auto& [name, bytes] : std::exchange(rows, {})) {
+#if STAGE >= JOIN_ETCD
+    auto record = etcdserverpb::unmarshal<Record>(bytes, {.allowsInvalidUtf8 = true});
+#else
     Result<Record> record = etcdserverpb::unmarshal<Record>(bytes);
+#endif
     if (!record || record->name != name) return false;
     records.push_back(*std::move(record));
   }

@@ -183,6 +183,8 @@ class Backend final : public server::Application {
   snap::WriteState saveFile() const override;
 #if STAGE >= JOIN_ETCD
   snap::WriteState saveFileWith(const server::Buckets& rows) const override;
+  bool applyAmongEtcds(const raftpb::Entry& entry,
+                       const server::AskEtcds& askEtcds) override;
 #endif
   Error restoreFile(const fs::File& state) override;
   std::string_view fileIn(std::string_view state) const override { return state; }
@@ -258,6 +260,9 @@ class Backend final : public server::Application {
 #endif
 #if STAGE >= AUTH
   auth::Hooks authHooks_ RAFT_GUARDED_BY(lock_);
+#endif
+#if STAGE >= JOIN_ETCD
+  bool mayHaveMissedAuthChange_ = false;  // only applyAmongEtcds() uses it
 #endif
 
   // While visible_ points to the store in contents_, changing that store takes both

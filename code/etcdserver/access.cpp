@@ -8,6 +8,9 @@
 #include "auth/error.hpp"
 #include "base/check.hpp"
 #include "etcdserver/methods.hpp"
+#if STAGE >= JOIN_ETCD
+#include "raftpb/printable.hpp"
+#endif
 
 namespace etcdserver {
 namespace {
@@ -141,6 +144,10 @@ Result<pb::RequestHeader> headerFor(const Service& service,
                                     const grpc::Credentials& credentials) {
   const auto user = userOf(service, *service.backend.authStore(), credentials);
   if (!user) return user.error();
+#if STAGE >= JOIN_ETCD
+  // A token can name a user whom an older program has created.
+  if (!raftpb::isUtf8(user->username)) return Error(pb::Errc::InvalidUtf8);
+#endif
   return pb::RequestHeader{.username = user->username, .authRevision = user->revision};
 }
 

@@ -5,20 +5,17 @@
 #include <chrono>
 #include <memory>
 #include <utility>
-#include <variant>
 #include <vector>
 
-#include "apply/permissions.hpp"
-#include "auth/error.hpp"
-#include "auth/range_set.hpp"
+#include "apply/etcd_limits.hpp"
+#include "base/text.hpp"
 #include "csp/select.hpp"
 #include "csp/timer.hpp"
-#include "etcdserver/access.hpp"
-#include "etcdserver/checks.hpp"
-#include "etcdserver/etcd_differences.hpp"
 #include "etcdserver/inner_call.hpp"
 #include "etcdserver/methods.hpp"
 #include "etcdserver/primary.hpp"
+#include "etcdserver/proposals.hpp"
+#include "server/etcd_fixes.hpp"
 
 namespace etcdserver {
 
@@ -29,56 +26,9 @@ ClientVersions clientVersions(const server::Server& server) {
           .cluster = server::toString({cluster})};
 }
 
-std::optional<grpc::Status> rejectionForEtcd(const Service& service,
-                                             const pb::Request& request) {
-  std::string message = disagreementAbout(service.server.versions(), request);
-  if (message.empty()) return std::nullopt;
-  return grpc::Status{grpc::Code::FailedPrecondition, std::move(message)};
-}
-
 Error prepareForNewMember(const Service& service, const csp::Context& ctx) {
   if (!service.flags.limits.isEtcdMember) return {};
   return service.primary->ask(ctx, {.clearsCheckpoints = true}).error();
-}
-
-Error checkPermissionsForEtcd(const Service& service,
-                              const grpc::Credentials& credentials,
-                              const pb::Request& request) {
-  if (!std::holds_alternative<pb::TxnRequest>(request)) return {};
-  if (wayOf(request) != Way::ByTheLog) return {};  // checkRead() decides about a read
-  const auto store = service.backend.authStore();
-  if (!store->isEnabled()) return {};
-  const server::Versions versions = service.server.versions();
-  if (versions.etcds().empty()) return {};
-  const auto user = userOf(service, *store, credentials);
-  if (!user) return user.error();
-  if (writesWithReversedRange(request)) return store->checkAdmin(*user);
-  if (!needsEarlyPermissionCheck(versions, request)) return {};
-  return service.backend.read([&](const apply::State& state) {
-    return apply::checkPermissions(state, *user, request);
-  });
-}
-
-std::optional<grpc::Status> rejectionForEtcd(const Service& service,
-                                             const pb::AuthRequest& request) {
-  const server::Versions versions = service.server.versions();
-  const auto* grant = std::get_if<pb::AuthRoleGrantPermissionRequest>(&request);
-  if (grant != nullptr && someEtcdLacks(versions, EtcdFix::PermissionRange)) {
-    if (!grant->perm) return statusOf(auth::Errc::PermissionNotGiven);
-    if (!auth::isValidPermissionRange(grant->perm->key, grant->perm->rangeEnd)) {
-      return statusOf(auth::Errc::InvalidAuthMgmt);
-    }
-  }
-  const auto isOnlyHash = [](const auto* r) {
-    return r != nullptr && r->password.empty() && !r->hashedPassword.empty();
-  };
-  if (needsPlainPassword(versions) &&
-      isOnlyHash(std::get_if<pb::AuthUserChangePasswordRequest>(&request))) {
-    return grpc::Status{grpc::Code::FailedPrecondition,
-                        "etcd 3.4 cannot apply a hashed password; send the password "
-                        "itself, or upgrade the cluster to etcd 3.5"};
-  }
-  return std::nullopt;
 }
 
 EtcdMonitor::EtcdMonitor(Service service, grpc::Handle write)
@@ -108,13 +58,25 @@ void EtcdMonitor::warn(const server::Versions& versions) {
       all.push_back(std::move(each));
     }
     all.emplace_back(
-        "an etcd is a member: lease checkpoints are off, at most one learner can be "
-        "added "
-        "here, and etcd's periodic corruption check runs only while an etcd leads");
+        "an etcd is a member: lease checkpoints are off, and at most one learner can "
+        "be added here");
+    if (std::cmp_greater(service_.flags.maxTxnOps, apply::kMaxNestedTxns)) {
+      all.push_back(base::text(
+          "this member stops if an etcd commits more than ", apply::kMaxNestedTxns,
+          " transactions that are nested in each other; to rule that "
+          "out, lower --max-txn-ops on the etcds"));
+    }
     if (versions.hasFirstRelease()) {
       all.emplace_back(
           "an etcd shares the cluster with the first release of raftetcd, whose "
           "snapshots it cannot read; update that member, or remove the etcd");
+    }
+  }
+  const auto store = service_.backend.authStore();
+  if (std::exchange(checkedAuthRevision_, store->revision()) != store->revision()) {
+    if (const auto name = findUnusableName(*store)) {
+      all.push_back(name->problem + "; before an etcd joins or is upgraded to 3.7, " +
+                    name->remedy);
     }
   }
   for (const std::string& warning : all) {

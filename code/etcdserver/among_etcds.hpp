@@ -21,21 +21,6 @@ struct ClientVersions {
 /// Returns the versions for Status, `/version` and the metrics.
 ClientVersions clientVersions(const server::Server& server);
 
-/// Returns a rejection if an etcd might apply `request` differently: see
-/// etcdserver/etcd_differences.hpp. It does not block.
-std::optional<grpc::Status> rejectionForEtcd(const Service& service,
-                                             const pb::Request& request);
-
-/// Like the other overload, for a request that manages users or roles.
-std::optional<grpc::Status> rejectionForEtcd(const Service& service,
-                                             const pb::AuthRequest& request);
-
-/// Checks the permissions of a write before it is proposed, if an etcd would skip some of
-/// the checks when it applies the entry. It may wait for a large entry.
-Error checkPermissionsForEtcd(const Service& service,
-                              const grpc::Credentials& credentials,
-                              const pb::Request& request);
-
 /// Makes the leader clear all lease checkpoints, because the member that is about to be
 /// added may be an etcd.
 Error prepareForNewMember(const Service& service, const csp::Context& ctx);
@@ -58,6 +43,7 @@ class EtcdMonitor {
   const grpc::Handle write_;
   std::set<std::string> warnings_;  // those that have been logged
   std::int64_t checkedBytes_ = 0;
+  std::uint64_t checkedAuthRevision_ = 0;
   csp::Thread thread_;
 };
 

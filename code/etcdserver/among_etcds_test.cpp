@@ -4,7 +4,6 @@
 #include <gmock/gmock.h>
 
 #include "etcdserver/members_test.hpp"
-#include "etcdserver/users_test.hpp"
 #include "etcdserverpb/cluster.hpp"
 #include "rafthttp/dial.hpp"
 #include "server/fake_peer_test.hpp"
@@ -100,6 +99,29 @@ TEST_F(AmongEtcds, AWriteThatAnEtcdAdmittedRaisesTheAlarm) {
   }));
 }
 
+TEST(LearnerUpdate, IsAppliedAsTheEtcdsApplyIt) {
+  using enum raftpb::ConfChangeType;
+  const auto isLearnerAfter = [](const char* context, std::optional<bool> lacksFix) {
+    server::Cluster cluster;
+    server::test::Lines application;
+    server::State state(cluster, application);
+    state.askEtcds = [lacksFix](server::EtcdFix) { return lacksFix; };
+    const auto ofRaft = [](const auto&) { return raftpb::ConfState(); };
+    state.applyConfChange({.changes = {{ConfChangeAddLearnerNode, 9}}}, ofRaft);
+    state.applyConfChange({.changes = {{ConfChangeUpdateNode, 9}}, .context = context},
+                          ofRaft);
+    const bool isLearner = cluster.members().at(0).isLearner;
+    EXPECT_EQ(state.needsSnapshot.load(), !isLearner);
+    return isLearner;
+  };
+  const char* const ofEtcd = R"({"id":9,"peerURLs":["http://a:1"]})";
+  EXPECT_FALSE(isLearnerAfter(ofEtcd, true));
+  EXPECT_TRUE(isLearnerAfter(ofEtcd, false));
+  EXPECT_TRUE(isLearnerAfter(ofEtcd, std::nullopt));
+  EXPECT_TRUE(
+      isLearnerAfter(R"({"id":9,"peerURLs":["http://a:1"],"isLearner":true})", true));
+}
+
 // Without the mark, a member that restarts while the witness is down takes it for an
 // etcd.
 TEST_F(AmongEtcds, APeerThatIsNoEtcdIsMarkedInTheLog) {
@@ -180,22 +202,6 @@ TEST(Publishing, UsesAMembershipChangeBesideAWitnessThatIsNotYetMarked) {
     return entry.type == raftpb::EntryType::EntryConfChange &&
            countOf("http://after", std::string(entry.data.view())) > 0;
   }));
-}
-
-// A large read decodes its request again, after its token may have expired.
-TEST(PermissionsBesideEtcd, OnlyATransactionThatWritesIsCheckedEarly) {
-  const server::test::FakePeer etcd("3.6.17");
-  const raftdaemon::Flags flags = withCheapHashes({.limits = {.isEtcdMember = true}});
-  Secured etcds(1, flags);
-  ASSERT_FALSE(
-      etcds.server(1).changeMembers({}, raftpb::ConfChangeType::ConfChangeAddLearnerNode,
-                                    {.id = 9, .peerUrls = {etcd.url()}}));
-  ASSERT_TRUE(eventually([&] { return !etcds.server(1).versions().etcds().empty(); }));
-  const Service service{flags, etcds.server(1), etcds.store(1)};
-  const grpc::Credentials expired{.token = "expired.1"};
-  const pb::TxnRequest read = txnOf({}, {{pb::RangeRequest{.key = "k"}}});
-  EXPECT_FALSE(checkPermissionsForEtcd(service, expired, read));
-  EXPECT_TRUE(checkPermissionsForEtcd(service, expired, txnOf({}, {{putOf("k", "1")}})));
 }
 
 }  // namespace

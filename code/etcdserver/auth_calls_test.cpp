@@ -14,6 +14,7 @@
 #include "etcdserver/json.hpp"
 #include "etcdserver/key_access.hpp"
 #include "etcdserver/passwords.hpp"
+#include "etcdserver/proposals.hpp"
 #include "etcdserver/users_test.hpp"
 #include "server/fake_peer_test.hpp"
 
@@ -185,7 +186,7 @@ TEST_F(AuthCalls, NoEntryIsProposedBesideTheFirstRelease) {
 }
 
 // INV-JOIN_ETCD-4
-TEST_F(AuthCalls, RequestsAreCheckedBeforeTheProposalOnlyIfAnEtcdWouldSkipTheCheck) {
+TEST_F(AuthCalls, RequestsThatEtcd34AppliesDifferentlyAreRejectedOrAdapted) {
   const pb::AuthUserChangePasswordRequest onlyHash{.name = "ann",
                                                    .hashedPassword = "aA=="};
   const pb::AuthRoleGrantPermissionRequest reversed{"ann",
@@ -193,21 +194,10 @@ TEST_F(AuthCalls, RequestsAreCheckedBeforeTheProposalOnlyIfAnEtcdWouldSkipTheChe
   const auto rejection = [&](const pb::AuthRequest& request) {
     return rejectionForEtcd(service, request).value_or(Status()).message;
   };
-  const auto deniedToAnn = [&](const pb::TxnRequest& txn) {
-    return checkPermissionsForEtcd(service, ann, txn) == auth::Errc::PermissionDenied;
-  };
-  const pb::TxnRequest nested = txnOf({}, {{txnOf({}, {{putOf("a", "1")}})}});
-  const pb::TxnRequest backwards = txnOf({}, {{pb::DeleteRangeRequest{"k2", "k1"}}});
   enable();
   EXPECT_EQ(rejection(onlyHash) + rejection(reversed), "");
-  EXPECT_FALSE(deniedToAnn(nested) || deniedToAnn(backwards));
 
   addPeer("3.4.23");
-  EXPECT_TRUE(deniedToAnn(nested));
-  EXPECT_TRUE(deniedToAnn(backwards));
-  EXPECT_FALSE(checkPermissionsForEtcd(service, {.isMember = true}, backwards));
-  EXPECT_FALSE(deniedToAnn(txnOf({}, {{txnOf({}, {{putOf("k", "1")}})}})));
-  EXPECT_FALSE(deniedToAnn(txnOf({}, {{putOf("a", "1")}}))) << "every member checks it";
   EXPECT_EQ(rejection(reversed), statusOf(auth::Errc::InvalidAuthMgmt).message);
   EXPECT_EQ(rejection(pb::AuthRoleGrantPermissionRequest{"ann"}),
             statusOf(auth::Errc::PermissionNotGiven).message);

@@ -11,12 +11,14 @@
 #include "base/text.hpp"
 #include "etcdserver/access.hpp"
 #if STAGE >= JOIN_ETCD
-#include "etcdserver/among_etcds.hpp"
 #include "etcdserver/etcd_differences.hpp"
 #endif
 #include "etcdserver/json.hpp"
 #include "etcdserver/methods.hpp"
 #include "etcdserver/passwords.hpp"
+#if STAGE >= JOIN_ETCD
+#include "etcdserver/proposals.hpp"
+#endif
 #include "etcdserver/responses.hpp"
 #include "raftdaemon/etcd_flags.hpp"
 #include "server/propose.hpp"
@@ -34,6 +36,24 @@ Error checkRootEarly(const Service& service, grpc::Call& call) {
   return error ? error : checkAccess(service, AccessRule::Root, credentials);
 }
 
+#if STAGE >= JOIN_ETCD
+// Older programs have accepted names and passwords that are not UTF-8. Such a name can
+// still be deleted. Such a password still logs in, because it never enters the log.
+template <class Request>
+Result<Request> decodeWithOldStrings(const Service& service, std::string_view bytes) {
+  Result<Request> valid = pb::unmarshal<Request>(bytes);
+  if (valid.error() != pb::Errc::InvalidUtf8) return valid;
+  Result<Request> any = pb::unmarshal<Request>(bytes, {.allowsInvalidUtf8 = true});
+  if (!any) return any;
+  const auto store = service.backend.authStore();
+  if constexpr (std::same_as<Request, pb::AuthenticateRequest>) {
+    return raftpb::isUtf8(any->name) && store->passwordHash(any->name) ? any : valid;
+  } else {
+    return deletesStoredName(*store, *any) ? any : valid;
+  }
+}
+
+#endif
 }  // namespace
 
 // A plain password is in an entry only if etcd 3.4 proposed it. Applying that entry must
@@ -84,7 +104,11 @@ grpc::Handle AuthService::handlerFor(Queue& queue, Answer answer) {
 
 template <class Request>
 void AuthService::forward(grpc::Call& call) {
+#if STAGE >= JOIN_ETCD
+  auto request = decodeWithOldStrings<Request>(service_, call.request().message);
+#else
   auto request = pb::unmarshal<Request>(call.request().message);
+#endif
   if (!request) return call.end(statusOf(request.error()));
   submit(call, *std::move(request));
 }
@@ -127,17 +151,23 @@ void AuthService::status(grpc::Call& call) {
 }
 
 void AuthService::authenticate(grpc::Call& call) {
-  const auto request = pb::unmarshal<pb::AuthenticateRequest>(call.request().message);
+#if STAGE >= JOIN_ETCD
+  const auto request =
+      decodeWithOldStrings<pb::AuthenticateRequest>(service_, call.request().message);
   if (!request) return call.end(statusOf(request.error()));
   const Result<apply::Outcome> outcome = logIn(call, *request);
   if (!outcome) return call.end(statusOf(outcome.error()));
   auto response = std::get<pb::AuthenticateResponse>(outcome->authResponse);
-#if STAGE >= JOIN_ETCD
   auth::Event login = *outcome->authEvent;
   // etcd 3.4 accepts a simple token only with an index that is one higher.
   if (hasEtcd34(service_.server.versions())) ++login.index;
   const std::optional<std::string> token = service_.tokens->issue(login);
 #else
+  const auto request = pb::unmarshal<pb::AuthenticateRequest>(call.request().message);
+  if (!request) return call.end(statusOf(request.error()));
+  const Result<apply::Outcome> outcome = logIn(call, *request);
+  if (!outcome) return call.end(statusOf(outcome.error()));
+  auto response = std::get<pb::AuthenticateResponse>(outcome->authResponse);
   const std::optional<std::string> token = service_.tokens->issue(*outcome->authEvent);
 #endif
   if (!token) {
@@ -245,9 +275,18 @@ Result<apply::Outcome> AuthService::propose(grpc::Call& call, pb::RequestHeader 
   }
   restartTimeoutIfLed(service_, call);
   header.id = ids_.next();
+#if STAGE >= JOIN_ETCD
+  const Deadline deadline(call);
+  pb::InternalRaftRequest entry{.header = header, .auth = std::move(request)};
+  if (const Error error = admitAmongEtcds(service_, deadline.ctx, entry)) return error;
+  Result<apply::Outcome> outcome =
+      server::proposeAndWait(deadline.ctx, service_.server, service_.backend.applied,
+                             header.id, pb::marshal(entry));
+#else
   Result<apply::Outcome> outcome = server::proposeAndWait(
       Deadline(call).ctx, service_.server, service_.backend.applied, header.id,
       pb::marshal(pb::InternalRaftRequest{.header = header, .auth = std::move(request)}));
+#endif
   if (outcome && outcome->refusal) return outcome->refusal;
   return outcome;
 }

@@ -174,7 +174,7 @@ TEST(EtcdMonitorRounds, WarnOnceAndRaiseTheAlarmOnlyWhenTheStoreGrowsToTheQuota)
     EXPECT_EQ(each->alarms.size(), 0U);
   }
 
-  std::vector<std::string> warnings = warningsAbout({{3, 6}, 13});
+  std::vector<std::string> warnings = server::warningsAbout({{3, 6}, 13});
   warnings.emplace_back("an etcd is a member: lease checkpoints are off");
   for (const std::string& warning : warnings) {
     EXPECT_GE(countOf(warning, afterFirstRound), 1U) << warning;

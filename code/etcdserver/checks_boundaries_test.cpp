@@ -50,12 +50,13 @@ TEST(CheckBoundaries, RequestsBesideTheInvalidOnesAreAccepted) {
 }
 
 TEST(EtcdDifferenceBoundaries, TheOldestAndNewestVersionsHaveTheirOwnFirstPatches) {
+  using server::EtcdFix;
   EXPECT_FALSE(hasFix({{3, 4}, 24}, EtcdFix::PermissionRange));
   EXPECT_TRUE(hasFix({{3, 4}, 25}, EtcdFix::PermissionRange));
   EXPECT_FALSE(hasFix({{3, 7}, 0}, EtcdFix::NestedPutNeedsSpace));
   EXPECT_TRUE(hasFix({{3, 7}, 1}, EtcdFix::NestedPutNeedsSpace));
   EXPECT_EQ(
-      warningsAbout({{3, 7}, 0}),
+      server::warningsAbout({{3, 7}, 0}),
       std::vector<std::string>{
           "members can diverge if a client sends a put in a nested transaction under "
           "the NOSPACE alarm to etcd 3.7.0; to prevent that, upgrade to at least "
@@ -69,18 +70,6 @@ TEST(EtcdDifferenceBoundaries, ANestedTransactionWritesOnlyIfOneOfItsStepsDoes) 
   const pb::TxnRequest deletes = txnOf({}, {}, {{pb::DeleteRangeRequest{"k"}}});
   EXPECT_EQ(disagreementAbout(mixed, txnOf({}, {{past}, {reads}})), "");
   EXPECT_NE(disagreementAbout(mixed, txnOf({}, {{past}, {deletes}})), "");
-}
-
-TEST(EtcdDifferenceBoundaries, OnlyTransactionsNeedAnEarlyPermissionCheck) {
-  const server::Versions oldest{{3, 5}, {server::test::etcd(5, 27)}};
-  const server::Versions fixed{{3, 5}, {server::test::etcd(5, 30)}};
-  const pb::PutRequest withPrevKv{.key = "k", .prevKv = true};
-  const pb::TxnRequest nested = txnOf({}, {{pb::TxnRequest()}});
-  EXPECT_FALSE(needsEarlyPermissionCheck(oldest, withPrevKv));
-  EXPECT_FALSE(needsEarlyPermissionCheck(oldest, txnOf({}, {{putOf("k", "1")}})));
-  EXPECT_TRUE(needsEarlyPermissionCheck(oldest, txnOf({}, {{withPrevKv}})));
-  EXPECT_TRUE(needsEarlyPermissionCheck(oldest, nested));
-  EXPECT_FALSE(needsEarlyPermissionCheck(fixed, nested));
 }
 
 TEST(EtcdDifferenceBoundaries, AReversedRangeCountsOnlyInATransactionThatWrites) {

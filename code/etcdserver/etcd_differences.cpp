@@ -2,62 +2,25 @@
 #include "etcdserver/etcd_differences.hpp"
 
 #include <algorithm>
-#include <array>
-#include <climits>
-#include <cstddef>
+#include <optional>
+#include <string_view>
 #include <variant>
+#include <vector>
 
 #include "apply/etcd34.hpp"
 #include "apply/txn.hpp"
 #include "base/text.hpp"
+#include "etcdserverpb/error.hpp"
 
 namespace etcdserver {
 namespace {
 
 namespace pb = etcdserverpb;
-
-constexpr int kNeverFixed = INT_MAX;
-
-struct FixRow {
-  EtcdFix fix;
-  std::array<int, 4> sincePatch;  // in 3.4, 3.5, 3.6 and 3.7
-  const char* request;
-};
-
-constexpr std::array<FixRow, 5> kFixes = {{
-    {EtcdFix::RangeInWrite,
-     {kNeverFixed, kNeverFixed, kNeverFixed, 0},
-     "a transaction that writes and also reads at an invalid revision"},
-    {EtcdFix::NestedPutNeedsSpace,
-     {kNeverFixed, 33, 14, 1},
-     "a put in a nested transaction under the NOSPACE alarm"},
-    {EtcdFix::PermissionRange, {25, 8, 0, 0}, "a permission with an empty key range"},
-    {EtcdFix::NestedPermissions,
-     {42, 28, 9, 0},
-     "a nested transaction whose user lacks a permission"},
-    {EtcdFix::TxnPutPermissions,
-     {44, 30, 11, 0},
-     "a transaction whose user lacks the permission for a put's prev_kv or lease"},
-}};
-
-std::string releasesWith(const FixRow& row) {
-  std::string releases;
-  int minor = server::kOldestEtcd.minor;
-  for (const int patch : row.sincePatch) {
-    const server::Release first{{3, minor++}, patch};
-    if (patch != kNeverFixed)
-      releases += (releases.empty() ? "" : " or ") + toString(first);
-  }
-  return releases;
-}
-
-const FixRow& rowOf(EtcdFix fix) {
-  return *std::ranges::find(kFixes, fix, &FixRow::fix);
-}
+using server::EtcdFix;
 
 std::string rejection(EtcdFix fix, const char* requestAndRemedy) {
   return base::text("an etcd in this cluster could diverge at ", requestAndRemedy,
-                    ", or upgrade every etcd to at least ", releasesWith(rowOf(fix)));
+                    ", or upgrade every etcd to at least ", releasesWith(fix));
 }
 
 template <class Predicate>
@@ -80,13 +43,49 @@ bool readsAtRevision(const pb::RequestOp& step) {
   return range != nullptr && range->revision != 0;
 }
 
-bool isNestedTxn(const pb::RequestOp& step) {
-  return std::holds_alternative<pb::TxnRequest>(step.request);
+// The operands are alternatives in etcd, which decodes only the last one that is set.
+void keepOnlyTargetOperands(pb::TxnRequest& r) {
+  using enum pb::CompareTarget;
+  for (pb::Compare& c : r.compare) {
+    if (c.target != Version) c.version = 0;
+    if (c.target != Create) c.createRevision = 0;
+    if (c.target != Mod) c.modRevision = 0;
+    if (c.target != Value) c.value = {};
+    if (c.target != Lease) c.lease = 0;
+  }
+  for (auto* steps : {&r.success, &r.failure}) {
+    for (auto& [step] : *steps) {
+      if (auto* inner = std::get_if<pb::TxnRequest>(&step))
+        keepOnlyTargetOperands(*inner);
+    }
+  }
 }
 
-bool isPutWithExtras(const pb::RequestOp& step) {
-  const auto* put = std::get_if<pb::PutRequest>(&step.request);
-  return put != nullptr && (put->prevKv || put->lease != 0);
+// The smallest key from which the steps so far may have deleted all keys.
+using DeletedFrom = std::optional<std::string_view>;
+
+void extend(DeletedFrom& deleted, DeletedFrom more) {
+  if (more && (!deleted || *more < *deleted)) deleted = more;
+}
+
+// A put cannot keep the value or the lease of a key that its transaction has deleted.
+bool keepsDeletedKey(const pb::TxnRequest& r, DeletedFrom& deleted) {
+  const DeletedFrom before = deleted;
+  for (const auto* steps : {&r.success, &r.failure}) {
+    DeletedFrom inBranch = before;
+    for (const auto& [step] : *steps) {
+      if (const auto* erase = std::get_if<pb::DeleteRangeRequest>(&step)) {
+        if (erase->rangeEnd == std::string(1, '\0')) extend(inBranch, erase->key);
+      } else if (const auto* put = std::get_if<pb::PutRequest>(&step)) {
+        const bool keeps = put->ignoreValue || put->ignoreLease;
+        if (keeps && inBranch && put->key >= *inBranch) return true;
+      } else if (const auto* inner = std::get_if<pb::TxnRequest>(&step)) {
+        if (keepsDeletedKey(*inner, inBranch)) return true;
+      }
+    }
+    extend(deleted, inBranch);
+  }
+  return false;
 }
 
 struct HasReversedRange {
@@ -105,30 +104,6 @@ struct HasReversedRange {
 };
 
 }  // namespace
-
-bool hasFix(const server::Release& etcd, EtcdFix fix) {
-  if (etcd.version < server::kOldestEtcd) return false;
-  if (etcd.version > server::kNewestEtcd) return true;
-  const auto column =
-      static_cast<std::size_t>(etcd.version.minor - server::kOldestEtcd.minor);
-  return etcd.patch >= rowOf(fix).sincePatch.at(column);
-}
-
-bool someEtcdLacks(const server::Versions& versions, EtcdFix fix) {
-  return std::ranges::any_of(versions.etcds(),
-                             [fix](const auto& etcd) { return !hasFix(etcd, fix); });
-}
-
-std::vector<std::string> warningsAbout(const server::Release& etcd) {
-  std::vector<std::string> warnings;
-  for (const FixRow& row : kFixes) {
-    if (hasFix(etcd, row.fix)) continue;
-    warnings.push_back(base::text(
-        "members can diverge if a client sends ", row.request, " to etcd ",
-        toString(etcd), "; to prevent that, upgrade to at least ", releasesWith(row)));
-  }
-  return warnings;
-}
 
 // The current state cannot excuse a request, because a compaction or an alarm may be
 // applied between the proposal and the entry.
@@ -156,14 +131,12 @@ std::string disagreementAbout(const server::Versions& versions,
   return {};
 }
 
-bool needsEarlyPermissionCheck(const server::Versions& versions,
-                               const pb::Request& request) {
-  const auto* txn = std::get_if<pb::TxnRequest>(&request);
-  if (txn == nullptr) return false;
-  const bool isNested = hasStep(*txn, isNestedTxn);
-  if (isNested && someEtcdLacks(versions, EtcdFix::NestedPermissions)) return true;
-  return (isNested || hasStep(*txn, isPutWithExtras)) &&
-         someEtcdLacks(versions, EtcdFix::TxnPutPermissions);
+base::Error prepareForEtcd(pb::Request& request) {
+  auto* txn = std::get_if<pb::TxnRequest>(&request);
+  if (txn == nullptr) return {};
+  keepOnlyTargetOperands(*txn);
+  DeletedFrom deleted;
+  return keepsDeletedKey(*txn, deleted) ? pb::Errc::DuplicateKey : base::Error();
 }
 
 bool writesWithReversedRange(const pb::Request& request) {

@@ -4,47 +4,27 @@
 // a member follows. raftetcd follows the newest. While an older etcd is a member,
 // raftetcd rejects the affected requests before it proposes them, so that they never
 // reach the log. It cannot protect the cluster from such a request that a client sends to
-// that etcd.
+// that etcd. server/etcd_fixes.hpp lists the releases.
 //
 // Tested by etcdserver/etcd_differences_test.cpp.
 #pragma once
 
-#include <cstdint>
 #include <string>
-#include <vector>
 
+#include "base/error.hpp"
 #include "etcdserverpb/raft_internal.hpp"
-#include "server/versions.hpp"
+#include "server/etcd_fixes.hpp"
 
 namespace etcdserver {
-
-/// The rules that older releases of etcd lack.
-enum class EtcdFix : std::uint8_t {
-  RangeInWrite,         ///< Every member checks the revision of a range in a transaction.
-  NestedPutNeedsSpace,  ///< NOSPACE rejects a put in a nested transaction.
-  PermissionRange,      ///< A permission with an empty or reversed range is rejected.
-  NestedPermissions,    ///< A nested transaction needs permissions.
-  TxnPutPermissions,    ///< So do prev_kv and the lease of a put in a transaction.
-};
-
-/// Returns whether the release `etcd` has `fix`.
-bool hasFix(const server::Release& etcd, EtcdFix fix);
-
-/// Returns whether a member is, or may be, an etcd that lacks `fix`.
-bool someEtcdLacks(const server::Versions& versions, EtcdFix fix);
-
-/// Returns a warning for each fix that `etcd` lacks, with the releases that have the fix.
-std::vector<std::string> warningsAbout(const server::Release& etcd);
 
 /// Returns the message that rejects `request` if the members might apply it differently
 /// whichever user sends it, and otherwise "".
 std::string disagreementAbout(const server::Versions& versions,
                               const etcdserverpb::Request& request);
 
-/// Returns whether an etcd would skip some of the permission checks for `request`. The
-/// proposer must then check the permissions itself.
-bool needsEarlyPermissionCheck(const server::Versions& versions,
-                               const etcdserverpb::Request& request);
+/// Prepares a valid request for the log in a way that every release of etcd needs, even
+/// if no etcd is a member yet. Returns an error if an etcd could not apply the request.
+base::Error prepareForEtcd(etcdserverpb::Request& request);
 
 /// Returns whether `request` is a transaction that writes, and that names a range whose
 /// end is below its start. Whether etcd permits that range to a user who lacks the role

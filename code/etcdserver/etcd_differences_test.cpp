@@ -3,6 +3,7 @@
 #include <gmock/gmock.h>
 
 #include "apply/requests_test.hpp"
+#include "etcdserverpb/error.hpp"
 #include "server/known_peers_test.hpp"
 
 namespace etcdserver {
@@ -10,6 +11,8 @@ namespace {
 
 using apply::test::putOf;
 using apply::test::txnOf;
+using server::EtcdFix;
+using server::warningsAbout;
 using server::test::etcd;
 
 TEST(EtcdDifferences, EachMinorVersionHasItsOwnFirstPatch) {
@@ -21,7 +24,10 @@ TEST(EtcdDifferences, EachMinorVersionHasItsOwnFirstPatch) {
   EXPECT_THAT(warningsAbout({{3, 7}, 1}), testing::IsEmpty());
   EXPECT_THAT(warningsAbout({{3, 7}, 0}),
               testing::ElementsAre(testing::EndsWith("3.5.33 or 3.6.14 or 3.7.1")));
-  EXPECT_EQ(warningsAbout({{3, 4}, 23}).size(), 5U);
+  EXPECT_THAT(warningsAbout({{3, 6}, 99}),
+              testing::Contains(testing::HasSubstr("checks permissions differently")));
+  EXPECT_THAT(warningsAbout({{3, 4}, 23}),
+              testing::Contains(testing::HasSubstr("more than 72 bytes")));
 }
 
 // INV-JOIN_ETCD-4
@@ -47,14 +53,29 @@ TEST(EtcdDifferences, NestedPutsNeedTheSameRuleOnAllMembers) {
   EXPECT_EQ(disagreementAbout({{3, 5}, {etcd(5, 33)}}, nested), "");
 }
 
-TEST(EtcdDifferences, PermissionsAreCheckedEarlyOnlyWhereAnEtcdSkipsThem) {
-  const auto plain = txnOf({}, {{putOf("k", "1")}});
-  const auto leased = txnOf({}, {}, {{putOf("k", "1", 7)}});
-  const server::Versions old{{3, 5}, {etcd(5, 29)}};
-  EXPECT_FALSE(needsEarlyPermissionCheck(old, plain));
-  EXPECT_TRUE(needsEarlyPermissionCheck(old, leased));
-  EXPECT_TRUE(needsEarlyPermissionCheck(old, txnOf({}, {{leased}})));
-  EXPECT_FALSE(needsEarlyPermissionCheck({{3, 5}, {etcd(5, 30)}}, leased));
+TEST(EtcdDifferences, AComparisonKeepsOnlyTheOperandOfItsTarget) {
+  const etcdserverpb::Compare both{.key = "k", .version = 1, .modRevision = 3};
+  etcdserverpb::Request request = txnOf({}, {}, {{txnOf({both}, {})}});
+  ASSERT_FALSE(prepareForEtcd(request));
+  const auto& outer = std::get<etcdserverpb::TxnRequest>(request);
+  const auto& inner = std::get<etcdserverpb::TxnRequest>(outer.failure.at(0).request);
+  EXPECT_EQ(inner.compare.at(0).version, 1);
+  EXPECT_EQ(inner.compare.at(0).modRevision, 0);
+}
+
+TEST(EtcdDifferences, APutCannotKeepTheValueOfAKeyThatItsTransactionHasDeleted) {
+  const etcdserverpb::DeleteRangeRequest fromK{"k", std::string(1, '\0')};
+  const etcdserverpb::PutRequest keepK{.key = "k", .ignoreValue = true};
+  const etcdserverpb::PutRequest keepA{.key = "a", .ignoreLease = true};
+  const auto isRejected = [](etcdserverpb::Request request) {
+    return prepareForEtcd(request) == etcdserverpb::Errc::DuplicateKey;
+  };
+  EXPECT_TRUE(isRejected(txnOf({}, {{fromK}, {keepK}})));
+  EXPECT_TRUE(
+      isRejected(txnOf({}, {{txnOf({}, {}, {{fromK}})}, {txnOf({}, {{keepK}})}})));
+  EXPECT_FALSE(isRejected(txnOf({}, {{keepK}, {fromK}})));
+  EXPECT_FALSE(isRejected(txnOf({}, {{fromK}}, {{keepK}})));
+  EXPECT_FALSE(isRejected(txnOf({}, {{fromK}, {keepA}, {putOf("k", "1")}})));
 }
 
 TEST(EtcdDifferences, FindsAReversedRangeAtAnyDepth) {

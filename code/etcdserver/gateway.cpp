@@ -55,7 +55,11 @@ constexpr JsonRoute route(std::string_view path, const char* method) {
     return true;
   };
   const auto response = [](std::string_view bytes) -> std::optional<std::string> {
+#if STAGE >= JOIN_ETCD
+    const auto message = pb::unmarshal<Response>(bytes, {.allowsInvalidUtf8 = true});
+#else
     const auto message = pb::unmarshal<Response>(bytes);
+#endif
     if (!message) return std::nullopt;
     std::string json;
     json.reserve(jsonLengthOf(*message) + 1);  // a newline follows

@@ -12,15 +12,15 @@
 #if STAGE >= AUTH
 #include "etcdserver/access.hpp"
 #endif
-#if STAGE >= JOIN_ETCD
-#include "etcdserver/among_etcds.hpp"
-#endif
 #include "etcdserver/checks.hpp"
 #include "etcdserver/deadline_groups.hpp"
 #if STAGE >= LEASE
 #include "etcdserver/leases.hpp"
 #endif
 #include "etcdserver/methods.hpp"
+#if STAGE >= JOIN_ETCD
+#include "etcdserver/proposals.hpp"
+#endif
 #include "etcdserver/responses.hpp"
 #include "server/propose.hpp"
 
@@ -111,11 +111,6 @@ void Keys::ask(Job job) {
     case Way::Linearizable:
       return readers_.add(std::move(job));
     case Way::ByTheLog:
-#if STAGE >= JOIN_ETCD
-      if (const auto rejection = rejectionForEtcd(service_, *request)) {
-        return job.call->end(*rejection);
-      }
-#endif
       if (!mayReturnManyRecords(*request)) return write(std::move(job));
       return writeResponses_.writeWithBackpressure(std::move(job));
   }
@@ -131,10 +126,7 @@ Result<pb::Request> Keys::requestOf(const Job& job) const {
   if (!request) return request;
   if (const Error error = check(*request, service_.flags.maxTxnOps)) return error;
 #if STAGE >= JOIN_ETCD
-  const grpc::Credentials& credentials = job.call->request().credentials;
-  if (const Error error = checkPermissionsForEtcd(service_, credentials, *request)) {
-    return error;
-  }
+  if (const Error error = prepareForLog(service_, *request)) return error;
 #endif
   return request;
 }
@@ -377,6 +369,14 @@ void Keys::writeAll(AtQuota atQuota, const csp::Context& ctx, std::vector<Job> j
   server::Server& server = service_.server;
   raftpb::Entries entries;
   std::vector<Proposed> all = admit(atQuota, ctx, std::move(jobs), entries);
+#if STAGE >= JOIN_ETCD
+  for (const auto& [id, status] : admitAmongEtcds(service_, ctx, entries)) {
+    service_.backend.applied.remove(id);
+    const auto rejected = std::ranges::find(all, id, &Proposed::id);
+    rejected->call->end(status);
+    all.erase(rejected);
+  }
+#endif
   if (all.empty()) return;
   server.metrics().proposalsPending += all.size();
   const auto submit = [&] { return server.proposeAll(ctx, std::move(entries)); };

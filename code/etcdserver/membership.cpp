@@ -18,6 +18,9 @@
 #include "etcdserverpb/cluster.hpp"
 #include "etcdserverpb/downgrade.hpp"
 #include "raftdaemon/members_api.hpp"
+#if STAGE >= JOIN_ETCD
+#include "server/etcd_urls.hpp"
+#endif
 #include "server/reconfig.hpp"
 
 namespace etcdserver {
@@ -67,7 +70,13 @@ std::optional<MemberInfo> memberIn(const Service& service, grpc::Call& call) {
 
 Refusal checkUrls(const MemberInfo& member, const server::Server& server) {
   using enum raftdaemon::PeerUrls;
+#if STAGE >= JOIN_ETCD
+  const auto urls = server::etcdParsesUrls(member.peerUrls, server.versions())
+                        ? raftdaemon::checkPeerUrls(member, server.members())
+                        : Malformed;
+#else
   const auto urls = raftdaemon::checkPeerUrls(member, server.members());
+#endif
   if (urls == Valid) return std::nullopt;
   if (urls == InUse) return refusal("Peer URLs already exists");
   return refusal("given member URLs are invalid", Code::InvalidArgument);

@@ -30,6 +30,10 @@ Code codeOf(Errc refusal) {
       return Code::DataLoss;
     case Errc::NoLeader:
       return Code::Unavailable;
+#if STAGE >= JOIN_ETCD
+    case Errc::InvalidUtf8:
+      return Code::Internal;  // like every request that cannot be decoded
+#endif
     default:
       return Code::InvalidArgument;
   }

@@ -22,6 +22,9 @@
 #include "base/result.hpp"
 #include "etcdserverpb/error.hpp"
 #include "etcdserverpb/fields.hpp"
+#if STAGE >= JOIN_ETCD
+#include "raftpb/printable.hpp"
+#endif
 #include "raftpb/wire.hpp"
 
 namespace etcdserverpb {
@@ -47,6 +50,10 @@ struct Rules {
   /// set. Like etcd 3.7, it also treats a field with the wrong wire type as unknown
   /// there.
   bool isLenientInside = false;
+
+  /// Accepts a Text that is not UTF-8. Protobuf forbids such a string, and etcd 3.7 stops
+  /// at it, but older programs have stored some. Set this option only for stored data.
+  bool allowsInvalidUtf8 = false;
 #endif
 };
 
@@ -156,6 +163,13 @@ class Decoder {
   template <class T>
   static raftpb::WireType wireTypeOf(const T& /*member*/) {
     return Number<T> ? raftpb::WireType::Varint : raftpb::WireType::Bytes;
+  }
+
+  void field(raftpb::Reader& in, raftpb::WireType type, Text& text) {
+    field(in, type, static_cast<std::string&>(text));
+    if (!in.error() && !rules_.allowsInvalidUtf8 && !raftpb::isUtf8(text)) {
+      in.fail(Errc::InvalidUtf8);
+    }
   }
 
 #endif

@@ -70,5 +70,26 @@ TEST(Tables, RejectsMalformedInputAndInputOverTheLimits) {
             "etcdserver: too many operations in txn request");
 }
 
+#if STAGE >= JOIN_ETCD
+TEST(Tables, EveryStringMustBeUtf8) {
+  const auto errorOf = [](const std::string& role, Rules rules = {}) {
+    const InternalRaftRequest entry{.auth = AuthUserGrantRoleRequest{"ada", role}};
+    return unmarshal<InternalRaftRequest>(marshal(entry), rules).error();
+  };
+  for (const std::string& valid : {"jos\xc3\xa9"s, "\0"s, "\xf4\x8f\xbf\xbf"s}) {
+    EXPECT_FALSE(errorOf(valid));
+  }
+  // Latin-1, a truncated character, an overlong form, a surrogate, and U+110000.
+  for (const char* invalid :
+       {"jos\xe9", "\xe2\x82", "\xc0\x80", "\xed\xa0\x80", "\xf4\x90\x80\x80"}) {
+    EXPECT_EQ(errorOf(invalid), Errc::InvalidUtf8);
+    EXPECT_FALSE(errorOf(invalid, {.allowsInvalidUtf8 = true}));
+  }
+  EXPECT_EQ(unmarshal<User>(marshal(User{.roles = {"a", "\xe9"}})).error(),
+            Errc::InvalidUtf8);
+  EXPECT_TRUE(unmarshal<PutRequest>(marshal(PutRequest{.key = "\xe9"})));
+}
+
+#endif
 }  // namespace
 }  // namespace etcdserverpb

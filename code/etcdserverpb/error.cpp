@@ -49,6 +49,14 @@ class EtcdserverCategory final : public std::error_category {
       case Errc::NoLeader:
         return "no leader";
 #endif
+#if STAGE >= JOIN_ETCD
+      case Errc::InvalidUtf8:
+        return "string field contains invalid UTF-8";
+      case Errc::InvalidAlarmType:
+        return "invalid alarm type; use NOSPACE or CORRUPT";
+      case Errc::NameTooLong:
+        return "a user or role name must have at most 32768 bytes";
+#endif
     }
     return "unknown error";
   }

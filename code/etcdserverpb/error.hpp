@@ -32,6 +32,12 @@ enum class Errc {
   RequestTooLarge,    ///< The request is too large for a log entry.
   NoLeader,           ///< The member knows no leader, and the client cannot wait.
 #endif
+#if STAGE >= JOIN_ETCD
+
+  InvalidUtf8,       ///< A string field is not UTF-8.
+  InvalidAlarmType,  ///< An etcd of this cluster's version could not store the alarm.
+  NameTooLong,       ///< The name of a user or a role is too long for etcd's database.
+#endif
 };
 
 /// Makes `Errc` usable wherever an Error is expected.

@@ -23,7 +23,11 @@ namespace etcdserverpb {
 
 using mvcc::KeyValue;
 
+#if STAGE >= JOIN_ETCD
+/// Protobuf's `string`. It is encoded like bytes, but the decoder requires UTF-8.
+#else
 /// A human-readable string. Protobuf encodes it like any other bytes.
+#endif
 struct Text : std::string {
   using std::string::string;
   Text(std::string text) : std::string(std::move(text)) {}

@@ -58,7 +58,8 @@ int main(int argc, char** argv) {
   backend::Backend backend([](raft::Index entry, base::Error why) {
     raftdaemon::fail(
         base::text("entry ", entry, " can't be applied: ", why.message()),
-        "start the newest raftetcd that any member has, with the same flags");
+        raftdaemon::remedyFor(
+            why, "start the newest raftetcd that any member has, with the same flags"));
   });
   raftdaemon::Process process(argc, argv, defaults);
   const auto tokens = etcdserver::newTokens(process.flags.auth);  // reads the key files

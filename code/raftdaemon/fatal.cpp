@@ -1,6 +1,11 @@
 // Tested by raftdaemon/fatal_test.cpp.
 #include "raftdaemon/fatal.hpp"
 
+#if STAGE >= JOIN_ETCD
+#include <pthread.h>
+#include <sys/resource.h>
+
+#endif
 #include <algorithm>
 #include <array>
 #include <cerrno>
@@ -11,6 +16,9 @@
 #include <new>
 #include <system_error>
 
+#if STAGE >= JOIN_ETCD
+#include "auth/error.hpp"
+#endif
 #include "csp/machine.hpp"
 #include "raftdaemon/log_output.hpp"
 #include "rafthttp/format.hpp"
@@ -33,6 +41,12 @@ constexpr const char* kNewer = "use a newer release of this program; no data is 
 constexpr const char* kThreads =
     "allow more threads (ulimit -u) or memory and start again; no data is lost";
 
+#if STAGE >= JOIN_ETCD
+constexpr const char* kSkipEntry =
+    "restart each etcd with --snapshot-count 1 until it has saved a snapshot, and then "
+    "replace this member with a new one";
+
+#endif
 constexpr std::array kRemedies = {Remedy{ENOSPC, kDiskSpace}, Remedy{EDQUOT, kDiskSpace},
                                   Remedy{EFBIG, kSize},       Remedy{EACCES, kWrite},
                                   Remedy{EPERM, kWrite},      Remedy{EROFS, kWrite},
@@ -41,6 +55,26 @@ constexpr std::array kRemedies = {Remedy{ENOSPC, kDiskSpace}, Remedy{EDQUOT, kDi
 
 csp::Atomic<bool> hasTimestamps = false;
 
+#if STAGE >= JOIN_ETCD
+// The stack of a thread has the size of `ulimit -s`, or 2 MiB if that is unlimited. An
+// entry with apply::kMaxNestedTxns transactions needs more.
+void reserveStacks() {
+  constexpr std::size_t kMinStackBytes = std::size_t{8} << 20U;
+  rlimit limit{};
+  if (::getrlimit(RLIMIT_STACK, &limit) == 0 && limit.rlim_cur < kMinStackBytes) {
+    limit.rlim_cur = std::min<rlim_t>(kMinStackBytes, limit.rlim_max);
+    ::setrlimit(RLIMIT_STACK, &limit);
+  }
+  pthread_attr_t attributes{};
+  if (::pthread_getattr_default_np(&attributes) != 0) return;
+  std::size_t bytes = 0;
+  ::pthread_attr_getstacksize(&attributes, &bytes);
+  ::pthread_attr_setstacksize(&attributes, std::max(bytes, kMinStackBytes));
+  ::pthread_setattr_default_np(&attributes);
+  ::pthread_attr_destroy(&attributes);
+}
+
+#endif
 // Allocates nothing, because the failure may be a lack of memory.
 [[noreturn]] void printAndExit(const char* what, const char* remedy, int status = 1) {
   std::array<char, 8192> line{};
@@ -66,6 +100,11 @@ void enableFailureTimestamps() {
 
 std::string remedyFor(base::Error why, const std::string& otherwise) {
   if (rafthttp::isNewerFormat(why)) return kNewer;
+#if STAGE >= JOIN_ETCD
+  if (why == base::Errc::NestedTooDeep || why == auth::Errc::RevisionBehind) {
+    return kSkipEntry;
+  }
+#endif
   const auto isIt = [why](const Remedy& each) {
     return why == base::Error(each.why, std::generic_category());
   };
@@ -83,6 +122,9 @@ std::string rejoinAdvice(bool isAlone) {
 }
 
 void installExhaustionHandlers() {
+#if STAGE >= JOIN_ETCD
+  reserveStacks();
+#endif
   std::signal(SIGXFSZ, SIG_IGN);
   std::signal(SIGPIPE, SIG_IGN);
   std::set_new_handler([] { printAndExit("out of memory", kMemory); });

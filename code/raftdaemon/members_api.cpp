@@ -13,6 +13,9 @@
 #include "rafthttp/ids.hpp"
 #include "rafthttp/urls.hpp"
 #include "raftnet/responses.hpp"
+#if STAGE >= JOIN_ETCD
+#include "server/etcd_urls.hpp"
+#endif
 
 namespace raftdaemon {
 namespace {
@@ -59,7 +62,13 @@ std::optional<MemberInfo> parseMember(const raftnet::HttpRequest& request,
   const auto parsed = server::membersIn("[" + request.body + "]");
   MemberInfo member = parsed && parsed->size() == 1 ? parsed->front() : MemberInfo();
   member.id = id;
+#if STAGE >= JOIN_ETCD
+  const PeerUrls urls = server::etcdParsesUrls(member.peerUrls, server.versions())
+                            ? checkPeerUrls(member, server.members())
+                            : PeerUrls::Malformed;
+#else
   const PeerUrls urls = checkPeerUrls(member, server.members());
+#endif
   if (urls == PeerUrls::Valid) return member;
   if (urls == PeerUrls::InUse) {
     refusal = raftnet::textResponse(

@@ -71,6 +71,18 @@ std::string quoteRune(std::string_view bytes, Rune rune) {
 
 }  // namespace
 
+#if STAGE >= JOIN_ETCD
+bool isUtf8(std::string_view bytes) {
+  while (!bytes.empty()) {
+    const bool isAscii = static_cast<std::uint8_t>(bytes[0]) < 0x80;
+    const std::size_t length = isAscii ? 1 : readRune(bytes).length;
+    if (length == 0) return false;
+    bytes.remove_prefix(length);
+  }
+  return true;
+}
+
+#endif
 std::string quote(std::string_view bytes) {
   std::string out = "\"";
   while (!bytes.empty()) {

@@ -12,6 +12,7 @@
 #include <optional>
 #endif
 #if STAGE >= JOIN_ETCD
+#include <functional>
 #include <map>
 #endif
 #include <string>
@@ -27,6 +28,12 @@ namespace server {
 #if STAGE >= JOIN_ETCD
 /// Rows of etcd's database file: keys and values, by the name of their bucket.
 using Buckets = std::map<std::string, std::map<std::string, std::string>>;
+
+enum class EtcdFix : std::uint8_t;  // see server/etcd_fixes.hpp
+
+/// Returns whether an etcd in the cluster is known to lack a fix, or nothing if the
+/// cluster has no etcd. The function may wait for responses from the peers.
+using AskEtcds = std::function<std::optional<bool>(EtcdFix)>;
 
 #endif
 /// One member's state machine. It is kept in memory and rebuilt at each start.
@@ -86,6 +93,13 @@ class Application {
   /// the cluster: see server/etcd_snapshot.hpp.
   virtual snap::WriteState saveFileWith(const Buckets& /*rows*/) const {
     return saveFile();
+  }
+
+  /// Like apply(), for a log that etcds may share. Returns true if a replay of the entry
+  /// could have another effect or stop an etcd. The member then takes a snapshot.
+  virtual bool applyAmongEtcds(const raftpb::Entry& entry, const AskEtcds& /*askEtcds*/) {
+    apply(entry);
+    return false;
   }
 #endif
 };

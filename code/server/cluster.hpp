@@ -95,6 +95,13 @@ class Cluster {
   /// change and enforces its own, which is 1 unless its operator has raised it.
   void limitProposalsToOneLearner(bool isLimited);
 
+  /// Returns whether `change` is an etcd's update of a learner, which says nothing but
+  /// the new peer URLs.
+  bool omitsLearnerFlag(const raftpb::ConfChangeV2& change) const;
+
+  /// Lists the member `id`, which must exist, as a voter. Raft is not affected.
+  void clearLearnerFlag(raft::NodeId id);
+
 #endif
   std::string save() const;              ///< Serializes the membership for a snapshot.
   void restore(std::string_view state);  ///< Restores a result of save().

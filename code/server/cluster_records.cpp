@@ -76,6 +76,22 @@ void Cluster::limitProposalsToOneLearner(bool isLimited) {
   proposesOneLearner_ = isLimited;
 }
 
+bool Cluster::omitsLearnerFlag(const raftpb::ConfChangeV2& change) const {
+  if (change.changes.size() != 1) return false;
+  const auto [type, id] = change.changes.front();
+  if (type != raftpb::ConfChangeType::ConfChangeUpdateNode) return false;
+  const auto said = nlohmann::json::parse(change.context.view(), nullptr, false);
+  if (said.contains("isLearner") || said.contains("clientURLs")) return false;
+  const csp::MutexLock lock(lock_);
+  const auto member = members_.find(id);
+  return member != members_.end() && member->second.isLearner;
+}
+
+void Cluster::clearLearnerFlag(raft::NodeId id) {
+  const csp::MutexLock lock(lock_);
+  members_.at(id).isLearner = false;
+}
+
 // A change from etcd carries no limit, and etcd before 3.6 always allows one learner.
 int Cluster::defaultMaxLearners() const {
   const bool isFixed = version_ != rafthttp::Version() && version_ <= kEtcd35;

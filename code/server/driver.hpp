@@ -188,6 +188,8 @@ class Driver {
 #if STAGE >= JOIN_ETCD
   Error checkEtcdSupport(const raft::Ready& rd) const;
   void enqueueSnapshot(const Applier::OnCapture& onCapture);
+  void snapshotIfNeeded();
+  raft::Index takeCompactIndex(raft::Index snapshotIndex);
 #endif
 
   const Limits limits_;
@@ -219,6 +221,9 @@ class Driver {
   bool isCapturing_ = false;
   bool hasSavedSinceReady_ = false;
   bool awaitsSnapshot_ = false;  // the next Ready replaces the state
+#if STAGE >= JOIN_ETCD
+  bool mustCompact_ = false;  // the next snapshot must shorten the log
+#endif
 
   csp::AnnotatedMutex lock_;
   std::optional<std::pair<raftpb::SnapshotMetadata, CapturedState>> captured_

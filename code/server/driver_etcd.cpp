@@ -1,4 +1,7 @@
 // The Driver's steps for a log that etcds share. Tested by server/etcd_snapshot_test.cpp.
+#include <algorithm>
+#include <utility>
+
 #include "rafthttp/merge.hpp"
 #include "server/driver.hpp"
 #include "server/etcd_snapshot.hpp"
@@ -25,6 +28,23 @@ void Driver::enqueueSnapshot(const Applier::OnCapture& onCapture) {
   if (!limits_.isEtcdMember) return applier_.enqueueCapture(cluster_.save(), onCapture);
   applier_.enqueueCapture(storeV2Of(cluster_), onCapture, {},
                           bucketsOf(cluster_, newestSnapshot_));
+}
+
+// See Application::applyAmongEtcds. After the snapshot, neither a restart nor a member
+// that this member adds replays the entry.
+void Driver::snapshotIfNeeded() {
+  const bool isBusy = isCapturing_ || awaitsSnapshot_ || member_.isSavingSnapshot();
+  if (isBusy || hasSavedSinceReady_ || !state_.needsSnapshot.exchange(false)) return;
+  if (member_.applied() <= newestSnapshot_.index) return;
+  mustCompact_ = true;
+  requestSnapshot(applier_.progress().size);
+}
+
+// A new member gets the newest snapshot as soon as the log lacks its first entry. The
+// other entries can stay for the followers that lag behind.
+raft::Index Driver::takeCompactIndex(raft::Index snapshotIndex) {
+  const raft::Index least = std::exchange(mustCompact_, false) ? 1 : 0;
+  return std::max(policy_.compactIndex(*log_, snapshotIndex), least);
 }
 
 }  // namespace server

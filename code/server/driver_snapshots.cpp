@@ -62,6 +62,9 @@ Error Driver::maintainSteps() {
   StateSize emptied = applier_.progress().size;
   emptied.bytes = 0;
   if (policy_.hasShrunk(emptied)) applier_.enqueueMeasure();
+#if STAGE >= JOIN_ETCD
+  snapshotIfNeeded();
+#endif
   return advanceSnapshot();
 }
 
@@ -123,8 +126,13 @@ Error Driver::saveCapturedSnapshot() {
   auto& [metadata, state] = *captured;
   if (metadata.index < newestSnapshot_.index) return {};  // a leader has sent a newer one
   hasSavedSinceReady_ = true;
+#if STAGE >= JOIN_ETCD
+  const raft::Index compactIndex =
+      std::min(takeCompactIndex(metadata.index), advancedIndex_);
+#else
   const raft::Index compactIndex =
       std::min(policy_.compactIndex(*log_, metadata.index), advancedIndex_);
+#endif
   return member_.saveSnapshot({state.data, metadata}, std::move(state.file),
                               compactIndex);
 }

@@ -38,6 +38,18 @@ constexpr int kProbes = 4;  // election timeouts between two probes
 
 }  // namespace
 
+#if STAGE >= JOIN_ETCD
+Server::Server(Options options, Application& application)
+    : options_(std::move(options)),
+      cluster_(options_.maxLearners),
+      state_(cluster_, application),
+      transport_(peerConfig(), *this),
+      readers_(csp::Channel<AddRead>::make(kReaders, "readers")),
+      ended_(csp::Channel<Error>::make(1, "ended")) {
+  if (!options_.limits.isEtcdMember) return;
+  state_.askEtcds = [this](EtcdFix fix) { return askEtcds(fix); };
+}
+#else
 Server::Server(Options options, Application& application)
     : options_(std::move(options)),
       cluster_(options_.maxLearners),
@@ -45,6 +57,7 @@ Server::Server(Options options, Application& application)
       transport_(peerConfig(), *this),
       readers_(csp::Channel<AddRead>::make(kReaders, "readers")),
       ended_(csp::Channel<Error>::make(1, "ended")) {}
+#endif
 
 Result<std::unique_ptr<Server>> Server::start(fs::Directory& directory, Options options,
                                               Application& application) {

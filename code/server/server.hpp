@@ -291,6 +291,7 @@ class Server final : public rafthttp::Raft {
   void handleVersion(httplib::Server& peers);
 #endif
 #if STAGE >= JOIN_ETCD
+  std::optional<bool> askEtcds(EtcdFix fix);
   bool publishesOnlyForEtcd() const;
   void publishForEtcd(std::uint64_t request);
   void endDowngrade(std::uint64_t request);

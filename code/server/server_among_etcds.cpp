@@ -2,8 +2,12 @@
 // format, and it takes part in their downgrades. Tested by
 // etcdserver/peer_routes_test.cpp.
 #include <algorithm>
+#include <chrono>
+#include <tuple>
 
+#include "csp/timer.hpp"
 #include "rafthttp/dial.hpp"
+#include "server/etcd_fixes.hpp"
 #include "server/server.hpp"
 
 namespace server {
@@ -27,6 +31,27 @@ std::optional<raft::NodeId> unmarkedPeer(const Versions& known) {
 }
 
 }  // namespace
+
+// One response suffices, because etcds that differ from each other diverge anyway. The
+// attempts are limited, so that an etcd that is down cannot block the log for long.
+std::optional<bool> Server::askEtcds(EtcdFix fix) {
+  constexpr int kMaxAttempts = 3;
+  constexpr std::chrono::milliseconds kPause{200};
+  for (int attempt = 0;; ++attempt) {
+    bool hasEtcd = false;
+    bool hasUnknownPeer = false;
+    for (const KnownPeer& peer : versions().peers) {
+      hasUnknownPeer = hasUnknownPeer || (!peer.reported && !peer.isRaftetcd);
+      if (!peer.reported || peer.reported->program != PeerProgram::Etcd) continue;
+      if (!hasFix(peer.reported->release, fix)) return true;
+      hasEtcd = true;
+    }
+    if (!hasEtcd && !hasUnknownPeer) return std::nullopt;
+    if (hasEtcd || attempt == kMaxAttempts) return false;
+    if (attempt > 0) std::ignore = csp::after(kPause).recv();
+    askPeerVersions(Survey::Unsettled);
+  }
+}
 
 // etcd takes only the peer URLs and the learner flag from a ConfChangeUpdateNode. Before
 // 3.6, such a change that races with a promotion even turns the voter back into a

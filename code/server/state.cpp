@@ -6,6 +6,9 @@
 #include "base/check.hpp"
 #include "rafthttp/format.hpp"
 #include "rafthttp/incoming.hpp"
+#if STAGE >= JOIN_ETCD
+#include "server/etcd_fixes.hpp"
+#endif
 
 namespace server {
 namespace {
@@ -28,6 +31,12 @@ unsigned formatOfState(std::string_view state) {
 
 void State::apply(const raftpb::Entry& entry) {
   format_ = std::max(format_, rafthttp::formatOf(entry.data.view()));
+#if STAGE >= JOIN_ETCD
+  if (askEtcds) {
+    if (application_.applyAmongEtcds(entry, askEtcds)) needsSnapshot = true;
+    return;
+  }
+#endif
   application_.apply(entry);
 }
 
@@ -79,7 +88,22 @@ raftpb::ConfState State::applyConfChange(raftpb::ConfChangeV2 change,
   }
   raftpb::ConfState members = ofRaft(change);
   cluster_.apply(change);
+#if STAGE >= JOIN_ETCD
+  followLearnerUpdate(change);
+#endif
   return members;
 }
+#if STAGE >= JOIN_ETCD
+
+// An older etcd lists a learner as a voter after it has updated the learner's URLs,
+// although Raft keeps the learner. That etcd then rejects the learner's promotion, so a
+// member that listed a learner would end up with other voters.
+void State::followLearnerUpdate(const raftpb::ConfChangeV2& change) {
+  if (!askEtcds || !cluster_.omitsLearnerFlag(change)) return;
+  if (!askEtcds(EtcdFix::LearnerUpdate).value_or(false)) return;
+  cluster_.clearLearnerFlag(change.changes.front().nodeId);
+  needsSnapshot = true;
+}
+#endif
 
 }  // namespace server

@@ -7,6 +7,9 @@
 #include <string>
 #include <string_view>
 
+#if STAGE >= JOIN_ETCD
+#include "csp/machine.hpp"
+#endif
 #include "server/application.hpp"
 #include "server/cluster.hpp"
 #include "server/member.hpp"
@@ -58,8 +61,21 @@ class State final : public Application {
   /// rest to Raft and to the Cluster. Returns Raft's new configuration.
   raftpb::ConfState applyConfChange(raftpb::ConfChangeV2 change,
                                     const Member::ApplyConfChange& ofRaft);
+#if STAGE >= JOIN_ETCD
+
+  /// If it is set, entries are applied as the cluster's etcds apply them. Set it before
+  /// the first entry.
+  AskEtcds askEtcds;
+
+  /// Becomes true after an entry that must not be replayed. The Driver resets it.
+  csp::Atomic<bool> needsSnapshot = false;
+#endif
 
  private:
+#if STAGE >= JOIN_ETCD
+  void followLearnerUpdate(const raftpb::ConfChangeV2& change);
+
+#endif
   Cluster& cluster_;
   Application& application_;
   unsigned format_ = 1;  // the newest applied format, which the next snapshot uses

@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <string>
 #include <tuple>
+#include <utility>
 #include <vector>
 
 #include "backend/schema.hpp"
@@ -302,6 +303,56 @@ TEST_F(Conversion, RejectsEntriesThatEtcdCannotApply) {
   history.append({.data = "\xf8\x07\x01"});  // the unknown field 127
   history.writeRaftetcdFiles(ownDisk, 5);
   EXPECT_THAT(toEtcd(), HasSubstr("entry 5 in"));
+}
+
+TEST_F(Conversion, NoNameThatEtcdCannotDecodeReachesEtcd) {
+  const auto manage = [&](etcdserverpb::AuthRequest request) {
+    const etcdserverpb::InternalRaftRequest entry{.auth = std::move(request)};
+    return history.append({.data = etcdserverpb::marshal(entry)});
+  };
+  const raft::Index added = manage(etcdserverpb::AuthRoleAddRequest{"jos\xe9"});
+  history.writeRaftetcdFiles(ownDisk, added - 1);
+  EXPECT_THAT(toEtcd(), HasSubstr("has an invalid name"));
+  ownDisk = {};
+  history.writeRaftetcdFiles(ownDisk, added);
+  EXPECT_THAT(toEtcd(), HasSubstr("the role $'jos\\xe9', whose name is not UTF-8"));
+  ownDisk = {};
+  history.writeRaftetcdFiles(ownDisk,
+                             manage(etcdserverpb::AuthRoleDeleteRequest{"jos\xe9"}));
+  EXPECT_EQ(toEtcd(), "");
+}
+
+TEST_F(Conversion, TheLastEntryOfTheOnlyVoterCountsAsCommitted) {
+  const raft::Index removed = history.change(ConfChangeType::ConfChangeRemoveNode, 2);
+  const raft::Index last = history.put();
+  mustSucceed(server::saveIdentity(ownDisk, kTestIdentity));
+  history.writeLog(ownDisk, "member 1", 0, {.term = 2, .vote = 1, .commit = removed});
+  ASSERT_EQ(toEtcd(), "");
+  EXPECT_EQ(result.snapshot.metadata.index, last);
+  EXPECT_EQ(result.hardState.commit, last);
+}
+
+TEST_F(Conversion, NoUrlThatEtcdCannotParseReachesEtcd) {
+  const raft::Index updated = history.append(raft::confchange::entryOf(raftpb::ConfChange{
+      .type = ConfChangeType::ConfChangeUpdateNode,
+      .nodeId = 2,
+      .context =
+          server::toJson(server::MemberInfo{.id = 2, .peerUrls = {"http://a^b:1"}})}));
+  history.writeRaftetcdFiles(ownDisk, updated - 1);
+  EXPECT_THAT(toEtcd(), HasSubstr("has an unusual peer URL"));
+  ownDisk = {};
+  history.writeRaftetcdFiles(ownDisk, updated);
+  EXPECT_THAT(toEtcd(), HasSubstr("cannot parse a peer URL of member 2"));
+}
+
+TEST_F(Conversion, AnUnappliedEntryThatDependsOnEtcdsReleaseIsLeftToTheMember) {
+  history = TestHistory({3, 4});
+  const etcdserverpb::InternalRaftRequest add{
+      .auth = etcdserverpb::AuthUserAddRequest{"bob", std::string(80, 'x')}};
+  const raft::Index before = history.put();
+  stopEtcd(0, before, history.append({.data = etcdserverpb::marshal(add)}));
+  ASSERT_EQ(fromEtcd(), "");
+  EXPECT_EQ(result.snapshot.metadata.index, before);
 }
 
 TEST_F(Conversion, NoLeaseCheckpointReachesEtcd) {

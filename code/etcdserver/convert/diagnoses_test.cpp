@@ -104,7 +104,7 @@ TEST_F(ConvertDiagnoses, EachKindOfReadErrorHasItsOwnRemedy) {
 TEST_F(ConvertDiagnoses, OnlyEntriesThatEtcdWouldMishandleAreRejected) {
   const auto isRejected = [&](raft::Index index) {
     EXPECT_EQ(causeOf(checkForRaftetcd(history.entries[index - 1], "own")), "");
-    return checkForEtcd(history.entries[index - 1], "own").has_value();
+    return checkForEtcd(history.entries[index - 1], {3, 6}, "own").has_value();
   };
   EXPECT_FALSE(isRejected(history.put()));
   EXPECT_FALSE(isRejected(history.change(Type::ConfChangeAddNode, 3, "three")));

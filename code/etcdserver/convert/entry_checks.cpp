@@ -6,10 +6,13 @@
 #include <variant>
 
 #include "apply/apply.hpp"
+#include "apply/etcd_limits.hpp"
 #include "base/text.hpp"
+#include "etcdserver/etcd_differences.hpp"
 #include "raft/confchange/entry.hpp"
 #include "server/cluster.hpp"
 #include "server/etcd_snapshot.hpp"
+#include "server/etcd_urls.hpp"
 #include "wal/error.hpp"
 
 namespace etcdserver::convert {
@@ -30,27 +33,40 @@ bool publishesName(const raftpb::ConfChangeV2& change) {
          });
 }
 
-bool setsCheckpoint(const raftpb::Entry& entry) {
-  const auto decoded = apply::requestIn(entry);
-  const auto* request =
-      std::get_if<etcdserverpb::LeaseCheckpointRequest>(&decoded->request);
+bool hasUnparsableUrl(const raftpb::ConfChangeV2& change, rafthttp::Version cluster) {
+  const auto said = server::membersIn(text("[", change.context.view(), "]"));
+  return said && std::ranges::any_of(*said, [&](const server::MemberInfo& member) {
+           return !server::etcdParsesUrls(member.peerUrls, {cluster});
+         });
+}
+
+bool setsCheckpoint(const etcdserverpb::Request& any) {
+  const auto* request = std::get_if<etcdserverpb::LeaseCheckpointRequest>(&any);
   return request != nullptr &&
          std::ranges::any_of(request->checkpoints,
                              [](const auto& each) { return each.remainingTtl != 0; });
 }
 
 // Returns what etcd would mishandle in the entry, or null.
-const char* obstacleIn(const raftpb::Entry& entry) {
+const char* obstacleIn(const raftpb::Entry& entry, rafthttp::Version cluster) {
   if (entry.type == EntryType::EntryConfChangeV2) return "is a ConfChangeV2";
   if (const auto change = raft::confchange::changeIn(entry)) {
+    if (hasUnparsableUrl(*change, cluster)) return "has an unusual peer URL";
     return publishesName(*change) ? "publishes a name in raftetcd's old way" : nullptr;
   }
-  return setsCheckpoint(entry) ? "is a lease checkpoint" : nullptr;
+  etcdserverpb::InternalRaftRequest decoded = *apply::requestIn(entry);
+  if (apply::checkStringsForEtcd(decoded)) return "has an invalid name or password";
+  if (prepareForEtcd(decoded.request)) return "deletes a key and then updates it";
+  return setsCheckpoint(decoded.request) ? "is a lease checkpoint" : nullptr;
 }
 
 }  // namespace
 
 Problem unsupported(const std::string& where, base::Error why) {
+  if (why == base::Errc::NestedTooDeep) {
+    return {text(where, ": ", why.message()),
+            "run etcd with --snapshot-count 1 until it has saved a snapshot"};
+  }
   const bool hasV2Keys = why == server::errorOf(server::Unsupported::V2Keys);
   return {text(where, ": ", why.message()),
           hasV2Keys
@@ -71,8 +87,9 @@ MaybeProblem checkForRaftetcd(const raftpb::Entry& entry, const std::string& pat
   return unsupported(text("entry ", entry.index, " in ", path), error);
 }
 
-MaybeProblem checkForEtcd(const raftpb::Entry& entry, const std::string& path) {
-  const char* const obstacle = obstacleIn(entry);
+MaybeProblem checkForEtcd(const raftpb::Entry& entry, rafthttp::Version cluster,
+                          const std::string& path) {
+  const char* const obstacle = obstacleIn(entry, cluster);
   if (obstacle == nullptr) return std::nullopt;
   return Problem{text("entry ", entry.index, " in ", path, " ", obstacle,
                       ", which etcd would not apply as raftetcd does"),

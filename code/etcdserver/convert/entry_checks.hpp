@@ -7,6 +7,7 @@
 
 #include "base/error.hpp"
 #include "etcdserver/convert/problem.hpp"
+#include "rafthttp/version.hpp"
 #include "raftpb/message.hpp"
 
 namespace etcdserver::convert {
@@ -19,8 +20,9 @@ Problem unsupported(const std::string& where, base::Error why);
 /// `path` is the name of the source.
 MaybeProblem checkForRaftetcd(const raftpb::Entry& entry, const std::string& path);
 
-/// Rejects an entry that etcd would not apply as raftetcd does. The entry must have
-/// passed checkForRaftetcd. `path` is the name of the source.
-MaybeProblem checkForEtcd(const raftpb::Entry& entry, const std::string& path);
+/// Rejects an entry that an etcd at the cluster version `cluster` would not apply as
+/// raftetcd does. The entry must have passed checkForRaftetcd. `path` names the source.
+MaybeProblem checkForEtcd(const raftpb::Entry& entry, rafthttp::Version cluster,
+                          const std::string& path);
 
 }  // namespace etcdserver::convert

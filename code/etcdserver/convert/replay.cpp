@@ -4,18 +4,24 @@
 #include <algorithm>
 #include <cstddef>
 #include <limits>
+#include <memory>
 #include <string_view>
 #include <utility>
 
+#include "apply/etcd_limits.hpp"
+#include "apply/old_rules.hpp"
 #include "backend/backend.hpp"
 #include "backend/etcd_buckets.hpp"
 #include "base/check.hpp"
 #include "base/text.hpp"
 #include "etcdserver/auth_service.hpp"
 #include "etcdserver/convert/entry_checks.hpp"
+#include "etcdserver/proposals.hpp"
 #include "raft/confchange/entry.hpp"
+#include "raft/status.hpp"
 #include "raftdaemon/auth_flags.hpp"
 #include "server/etcd_snapshot.hpp"
+#include "server/etcd_urls.hpp"
 #include "server/state.hpp"
 
 namespace etcdserver::convert {
@@ -26,8 +32,7 @@ using base::text;
 // The state machine of a member, without its Raft node.
 class Replayer {
  public:
-  explicit Replayer(const Source& source)
-      : source_(source), at_(source.snapshot.metadata) {
+  explicit Replayer(Source& source) : source_(source), at_(source.snapshot.metadata) {
     backend_.setAuthHooks(passwordHooks(raftdaemon::AuthFlags().bcryptCost));
   }
 
@@ -49,12 +54,16 @@ class Replayer {
 
   // The Backend skips the entries that its database already includes. The membership is
   // that of the old snapshot, so it needs all of them.
-  void applyCommitted() {
+  void applyCommitted(Direction direction) {
     for (const raftpb::Entry& entry : source_.entries) {
-      if (entry.index > source_.hardState.commit) return;
+      if (entry.index > source_.hardState.commit) {
+        if (direction == Direction::FromEtcd || !commitsAlone(entry)) return;
+        source_.hardState.commit = entry.index;
+      }
       if (const auto change = raft::confchange::changeIn(entry)) {
         if (!applyChange(*change, entry.index)) return;
       } else if (!entry.data.empty()) {
+        if (direction == Direction::FromEtcd && dependsOnRelease(entry)) return;
         cluster_.applyEntry(server::clusterEntryIn(entry.data.view()));
         state_.apply(entry);
       }
@@ -67,14 +76,19 @@ class Replayer {
     return source_.isDowngrading || cluster_.downgradeTarget() != rafthttp::Version();
   }
 
+  std::shared_ptr<const auth::Store> authStore() const { return backend_.authStore(); }
+
   // Fills in the snapshot and its description.
   void capture(Direction direction, Replayed& result) {
     result.members = cluster_.members();
     result.clusterVersion = cluster_.version();
     result.contents = describeContents();
-    at_.confState = {};
+    // An older etcd can list a learner as a voter: see State::followLearnerUpdate.
+    const auto learners = std::exchange(at_.confState, {}).learners;
     for (const server::MemberInfo& member : result.members) {
-      auto& ids = member.isLearner ? at_.confState.learners : at_.confState.voters;
+      const bool isLearner =
+          member.isLearner || std::ranges::count(learners, member.id) > 0;
+      auto& ids = isLearner ? at_.confState.learners : at_.confState.voters;
       ids.push_back(member.id);
     }
     result.storeV2 = server::storeV2Of(cluster_);
@@ -91,6 +105,26 @@ class Replayer {
   }
 
  private:
+  // A member saves its commit index only with the next entry, so the last entry of an
+  // idle cluster seems uncommitted. The only voter commits its own entry by storing it.
+  bool commitsAlone(const raftpb::Entry& entry) const {
+    const raft::NodeId self = source_.identity.id;
+    const auto isVoterIfSelf = [self](const server::MemberInfo& member) {
+      return member.isLearner == (member.id != self);
+    };
+    const auto members = cluster_.members();
+    return entry.term == source_.hardState.term && source_.hardState.vote == self &&
+           !members.empty() && std::ranges::all_of(members, isVoterIfSelf);
+  }
+
+  // The directory does not record etcd's release. If etcd has not applied such an entry
+  // yet, the converted member applies it, and asks its peers for their release.
+  bool dependsOnRelease(const raftpb::Entry& entry) {
+    const auto outline = apply::outlineOf(entry.data.view());
+    return entry.index > source_.consistentIndex &&
+           backend_.read([&](auto& state) { return apply::oldRuleFor(state, outline); });
+  }
+
   // etcd accepts a second learner or not depending on --max-learners, which the directory
   // does not record. If etcd has applied the change, its database shows the outcome.
   // Otherwise this function returns false, and the converted member decides by its flag.
@@ -103,6 +137,9 @@ class Replayer {
       if (isAllowed && !byDefault.allows(single, context)) {
         if (index > source_.consistentIndex) return false;
         isAllowed = source_.addedIds.contains(single.nodeId);
+      }
+      if (single.type == raftpb::ConfChangeType::ConfChangeAddNode) {
+        std::erase(at_.confState.learners, single.nodeId);
       }
       if (!isAllowed) single.nodeId = raft::kNone;  // the Cluster skips it
     }
@@ -120,7 +157,7 @@ class Replayer {
     });
   }
 
-  const Source& source_;
+  Source& source_;
   raftpb::SnapshotMetadata at_;  // the last applied entry
   server::Cluster cluster_{std::numeric_limits<int>::max()};
   backend::Backend backend_;
@@ -139,7 +176,26 @@ MaybeProblem checkClusterForEtcd(const std::string& path, const Replayed& result
   }
   for (const raftpb::Entry& entry : result.entries) {
     if (entry.index <= result.snapshot.metadata.index) continue;
-    if (auto problem = checkForEtcd(entry, path)) return problem;
+    if (auto problem = checkForEtcd(entry, result.clusterVersion, path)) return problem;
+  }
+  return std::nullopt;
+}
+
+// Only etcd 3.7 requires UTF-8, and it cannot open a cluster below version 3.6.
+MaybeProblem checkDataForEtcd(const std::string& path, const Replayed& result,
+                              const auth::Store& store) {
+  const auto name = findUnusableName(store);
+  if (name && result.clusterVersion >= server::kOwnVersion) {
+    return Problem{text(path, ": ", name->problem),
+                   text("start the member with raftetcd, ", name->remedy,
+                        ", wait five seconds, and convert the member again")};
+  }
+  for (const server::MemberInfo& member : result.members) {
+    if (server::etcdParsesUrls(member.peerUrls, {result.clusterVersion})) continue;
+    return Problem{
+        text(path, ": etcd cannot parse a peer URL of member ", raft::hex(member.id)),
+        "start the member with raftetcd, change the URL with `etcdctl member update`, "
+        "write any key, and convert the member again"};
   }
   return std::nullopt;
 }
@@ -152,7 +208,7 @@ MaybeProblem replay(Source& source, Direction direction, Replayed& result) {
   }
   Replayer replayer(source);
   if (auto problem = replayer.restore()) return problem;
-  replayer.applyCommitted();
+  replayer.applyCommitted(direction);
   replayer.capture(direction, result);
   const raft::Index index = result.snapshot.metadata.index;
   RAFT_CHECK(source.consistentIndex <= index && index <= source.hardState.commit,
@@ -174,7 +230,8 @@ MaybeProblem replay(Source& source, Direction direction, Replayed& result) {
                    "finish the downgrade, or run `etcdctl downgrade cancel`"};
   }
   if (direction == Direction::FromEtcd) return std::nullopt;
-  return checkClusterForEtcd(source.path, result);
+  if (auto problem = checkClusterForEtcd(source.path, result)) return problem;
+  return checkDataForEtcd(source.path, result, *replayer.authStore());
 }
 
 }  // namespace etcdserver::convert

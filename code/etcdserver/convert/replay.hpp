@@ -7,7 +7,8 @@
 // the entries after it.
 //
 // Invariants:
-// - The IDs, the hard state and the entries are those of the source.
+// - The IDs, the hard state and the entries are those of the source, except that the
+//   commit index of a raftetcd that is the only voter includes all its entries.
 // - The new snapshot is at or after the source's consistent index, so no entry is applied
 //   to the keys twice.
 // - The new snapshot is at or before the commit index.

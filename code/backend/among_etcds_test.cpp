@@ -1,0 +1,76 @@
+// Tests what a Backend asks about the etcds, and when it wants a snapshot or stops.
+#include <gtest/gtest.h>
+
+#include <cstdint>
+#include <cstdio>
+#include <cstdlib>
+#include <optional>
+#include <vector>
+
+#include "backend/backend.hpp"
+#include "etcdserverpb/codec.hpp"
+#include "server/etcd_fixes.hpp"
+
+namespace backend {
+namespace {
+
+namespace pb = etcdserverpb;
+
+class BackendAmongEtcds : public testing::Test {
+ protected:
+  BackendAmongEtcds() { needsSnapshot({.auth = pb::AuthRoleAddRequest{"r"}}); }
+
+  bool needsSnapshot(const pb::InternalRaftRequest& request) {
+    const auto ask = [this](server::EtcdFix fix) {
+      asked.push_back(fix);
+      return lacksFix;
+    };
+    return store.applyAmongEtcds({.index = ++index, .data = pb::marshal(request)}, ask);
+  }
+  void putWithAuthRevision(std::uint64_t revision) {
+    needsSnapshot({.header = {0, "u", revision}, .request = pb::PutRequest{.key = "k"}});
+  }
+
+  const pb::InternalRaftRequest reversed{
+      .auth = pb::AuthRoleGrantPermissionRequest{"r", {{.key = "b", .rangeEnd = "a"}}}};
+  Backend store{[](raftpb::Index, Error why) {
+    std::fputs(why.message().c_str(), stderr);
+    std::_Exit(1);
+  }};
+  raftpb::Index index = 0;
+  std::optional<bool> lacksFix;
+  std::vector<server::EtcdFix> asked;
+};
+
+TEST_F(BackendAmongEtcds, AnEntryThatFollowedAnOldRuleIsNotReplayed) {
+  EXPECT_TRUE(asked.empty());
+  lacksFix = true;
+  EXPECT_TRUE(needsSnapshot(reversed));
+  EXPECT_EQ(asked, std::vector{server::EtcdFix::PermissionRange});
+  EXPECT_EQ(store.authStore()->revision(), 3U);
+  lacksFix = false;
+  EXPECT_FALSE(needsSnapshot(reversed));
+  EXPECT_EQ(store.authStore()->revision(), 3U);
+}
+
+TEST_F(BackendAmongEtcds, AnEntryThatWouldStopAnEtcdIsNotReplayed) {
+  EXPECT_TRUE(needsSnapshot({.auth = pb::AuthUserGetRequest{"jos\xe9"}}));
+  EXPECT_TRUE(needsSnapshot({.header = {0, "jos\xe9"}, .request = pb::PutRequest{"k"}}));
+  EXPECT_FALSE(needsSnapshot({.header = {0, "ada"}, .request = pb::PutRequest{"\xe9"}}));
+}
+
+TEST_F(BackendAmongEtcds, StopsIfTheEtcdsHaveAcceptedWhatItRejected) {
+  needsSnapshot(reversed);
+  putWithAuthRevision(
+      3);  // without etcds, this can only be a token from before a restore
+  lacksFix = false;
+  needsSnapshot(reversed);
+  putWithAuthRevision(2);
+  putWithAuthRevision(UINT64_MAX);
+  GTEST_FLAG_SET(death_test_style, "threadsafe");
+  EXPECT_EXIT(putWithAuthRevision(3), testing::ExitedWithCode(1),
+              "auth revision is ahead");
+}
+
+}  // namespace
+}  // namespace backend
