@@ -4,6 +4,9 @@
 #include <optional>
 
 #include "base/check.hpp"
+#if STAGE >= JOIN_ETCD
+#include "base/crc32c.hpp"
+#endif
 #include "csp/select.hpp"
 
 namespace etcdserver {
@@ -20,6 +23,19 @@ Result<pb::HashKVResponse> hashOfView(const mvcc::Store& kv, std::int64_t revisi
                             .hashRevision = revision > 0 ? revision : kv.currentRev()};
 }
 
+#if STAGE >= JOIN_ETCD
+// etcd's compaction keeps the tombstones of its own revision. Unlike HashKV, it therefore
+// omits the records from before the previous compaction even if no key is left.
+std::uint32_t hashWithoutKeys(const mvcc::Store& kv, std::int64_t revision) {
+  std::uint32_t hash = base::crc32c(0, "key");
+  for (const auto& [at, record] : kv.bucket()) {
+    if (at.revision.main <= kv.compactRev() || at.revision.main > revision) continue;
+    hash = base::crc32c(base::crc32c(hash, at.encode()), record.encode());
+  }
+  return hash;
+}
+
+#endif
 }  // namespace
 
 Hashes::Hashes(Service service)
@@ -60,7 +76,23 @@ void Hashes::remember(const apply::Compacted& before) {
   RAFT_CHECK(hash, "a revision that could be compacted could also be read");
   known_[before.revision] = *hash;
   if (known_.size() > kRemembered) known_.erase(known_.begin());
+#if STAGE >= JOIN_ETCD
+  if (!hasStableHash(before.store, before.revision)) {
+    known_[before.revision].hash = hashWithoutKeys(before.store, before.revision);
+    return;
+  }
+  const csp::MutexLock lock(lock_);
+  stable_.insert(stable_.begin(), {before.revision, hash->compactRevision, hash->hash});
+  if (stable_.size() > kRemembered) stable_.pop_back();
+#endif
 }
+#if STAGE >= JOIN_ETCD
+
+std::vector<Digest> Hashes::compactionHashes() const {
+  const csp::MutexLock lock(lock_);
+  return stable_;
+}
+#endif
 
 Result<pb::HashKVResponse> Hashes::hashOf(std::int64_t revision) {
   if (const auto found = known_.find(revision); found != known_.end()) {

@@ -11,7 +11,14 @@
 #pragma once
 
 #include <map>
+#if STAGE >= JOIN_ETCD
+#include <vector>
+#endif
 
+#if STAGE >= JOIN_ETCD
+#include "csp/thread_safety.hpp"
+#include "etcdserver/digests.hpp"
+#endif
 #include "etcdserver/service.hpp"
 #include "etcdserverpb/maintenance.hpp"
 
@@ -26,6 +33,11 @@ class Hashes {
 
   /// Queues a call whose message is a HashKVRequest.
   void ask(grpc::CallPtr call) { calls_.send(std::move(call)); }
+#if STAGE >= JOIN_ETCD
+
+  /// Returns the remembered hashes that every etcd computes alike, the newest first.
+  std::vector<Digest> compactionHashes() const;
+#endif
 
  private:
   void run();
@@ -35,6 +47,10 @@ class Hashes {
   const Service service_;
   const csp::Channel<grpc::CallPtr> calls_;
   std::map<std::int64_t, pb::HashKVResponse> known_;  // by the compaction's revision
+#if STAGE >= JOIN_ETCD
+  mutable csp::AnnotatedMutex lock_;
+  std::vector<Digest> stable_ RAFT_GUARDED_BY(lock_);
+#endif
   csp::Thread thread_;
 };
 

@@ -1,11 +1,13 @@
 // Serves the routes for etcds. Tested by etcdserver/peer_routes_test.cpp.
 #include "etcdserver/peer_routes.hpp"
 
+#include <algorithm>
 #include <charconv>
 #include <nlohmann/json.hpp>
 #include <string>
 #include <utility>
 
+#include "etcdserver/digests.hpp"
 #include "etcdserver/methods.hpp"
 #include "etcdserverpb/cluster.hpp"
 #include "etcdserverpb/maintenance.hpp"
@@ -74,14 +76,33 @@ void servePromotion(const Service& service, const httplib::Request& request,
   rafthttp::answer(response, isBehind ? 412 : hasTimedOut ? 408 : 500, status.message);
 }
 
+// Names this member's cluster in the response, and rejects a request from another one.
+bool admitPeer(const Service& service, const httplib::Request& request,
+               httplib::Response& response) {
+  const std::string cluster = raft::hex(service.server.peer().clusterId);
+  const std::string theirs = request.get_header_value(kClusterIdHeader);
+  response.set_header(kClusterIdHeader, cluster);
+  if (theirs.empty() || theirs == cluster) return true;
+  rafthttp::answer(response, 412, "cluster ID mismatch");
+  return false;
+}
+
+void serveSum(const Service& service, const httplib::Request& request,
+              httplib::Response& response) {
+  if (!admitPeer(service, request, response)) return;
+  const std::string digits = request.matches[1];
+  std::int64_t revision = INT64_MAX;  // a revision that is too large stays the largest
+  std::from_chars(digits.data(), digits.data() + digits.size(), revision);
+  const auto [position, view] = service.backend.read(
+      [](const apply::State& state) { return std::pair(positionOf(state), state.kv); });
+  const PeerReport report{position, sumAt(view, std::min(revision, view.currentRev()))};
+  response.set_content(encodeSumResponse(report), "application/json");
+}
+
 // Unlike the JSON gateway, this route encodes 64-bit integers as numbers.
 void serveHash(const Service& service, const httplib::Request& request,
                const std::string& body, httplib::Response& response) {
-  const std::string cluster = raft::hex(service.server.peer().clusterId);
-  const std::string theirs = request.get_header_value("X-Etcd-Cluster-ID");
-  if (!theirs.empty() && theirs != cluster) {
-    return rafthttp::answer(response, 412, "cluster ID mismatch");
-  }
+  if (!admitPeer(service, request, response)) return;
   const auto json = nlohmann::json::parse(body, nullptr, false);
   const auto revision = json.find("revision");
   const bool hasRevision = revision != json.end();
@@ -101,7 +122,6 @@ void serveHash(const Service& service, const httplib::Request& request,
                               {"hash", hash.hash},
                               {"compact_revision", hash.compactRevision},
                               {"hash_revision", hash.hashRevision}};
-  response.set_header("X-Etcd-Cluster-ID", cluster);
   response.set_content(out.dump(), "application/json");
 }
 
@@ -128,6 +148,9 @@ void handleEtcdRoutes(httplib::Server& peers, const Service& service, AskAsLeade
   post(rafthttp::kHashPath, [service](auto& request, auto& body, auto& response) {
     serveHash(service, request, body, response);
   });
+  peers.Get(
+      kSumPath + std::string("([0-9]{1,20})"),
+      [service](auto& request, auto& response) { serveSum(service, request, response); });
 }
 
 }  // namespace etcdserver

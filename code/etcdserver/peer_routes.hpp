@@ -4,8 +4,9 @@
 //   POST /leases/internal     a follower asks the leader for a lease's remaining TTL
 //   POST /members/promote/ID  a follower asks the leader to promote a learner
 //   GET  /members/hashkv      a member compares its hash with that of a peer
+//   GET  /raftetcd/sum/REV    the same with the sum, which only raftetcd has
 //
-// raftetcd serves these routes for etcds, and calls the first three while an etcd leads.
+// raftetcd serves etcd's routes, and calls the first three while an etcd leads.
 // On the lease routes, status 404 means that the lease is gone, and etcd passes that on
 // to its client. A member must never respond with 404 merely because it does not lead.
 //
@@ -28,6 +29,12 @@ inline constexpr const char* kRenewPath = "/leases";  ///< The route for keep-al
 inline constexpr const char* kTimeToLivePath = "/leases/internal";
 /// The route for promotions, which the learner's ID follows in decimal.
 inline constexpr const char* kPromotePath = "/members/promote/";
+/// The route for a member's position and sum: see etcdserver/digests.hpp. A revision
+/// follows in decimal; a member that has not reached it uses its current revision.
+inline constexpr const char* kSumPath = "/raftetcd/sum/";
+
+/// The header with the cluster ID of a request's or a response's sender.
+inline constexpr const char* kClusterIdHeader = "X-Etcd-Cluster-ID";
 
 /// The body with which the lease routes report that a lease does not exist.
 inline constexpr const char* kLeaseNotFoundText = "lease not found";
@@ -43,7 +50,7 @@ struct LeaseInternal {
 /// Returns the leader's answers, or nothing if this member does not lead.
 using AskAsLeader = std::function<std::optional<Answers>(const Questions&)>;
 
-/// Registers the four routes with `peers`.
+/// Registers the routes with `peers`.
 void handleEtcdRoutes(httplib::Server& peers, const Service& service, AskAsLeader ask);
 
 /// Returns whether the member `id` has reported that it is an etcd.

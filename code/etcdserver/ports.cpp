@@ -172,8 +172,13 @@ void Ports::answer(raftnet::HttpCall call) {
 }
 
 std::string Ports::metrics() const {
+#if STAGE >= JOIN_ETCD
+  return raftdaemon::metricsOf(service_.flags, service_.server) +
+         storeMetricsOf(service_) + corruption_.metrics() + metricsOf(totals_->stats);
+#else
   return raftdaemon::metricsOf(service_.flags, service_.server) +
          storeMetricsOf(service_) + metricsOf(totals_->stats);
+#endif
 }
 
 // Logs etcd's readiness message, for which scripts wait, once a leader exists and this

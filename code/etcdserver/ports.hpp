@@ -16,6 +16,9 @@
 #include <vector>
 
 #include "etcdserver/access_control.hpp"
+#if STAGE >= JOIN_ETCD
+#include "etcdserver/corruption_monitor.hpp"
+#endif
 #if STAGE >= AUTH
 #include "etcdserver/http_access.hpp"
 #endif
@@ -63,6 +66,7 @@ class Ports {
 #if STAGE >= JOIN_ETCD
   LocalCalls::Attachment peers_{service_.localCalls,
                                 [this](auto call) { v3_.takeFromPeer(std::move(call)); }};
+  CorruptionMonitor corruption_{service_, v3_.hashes()};  // before any client port opens
 #endif
   Probes livezAndReadyz_{service_};
   raftnet::Batcher<raftnet::HttpCall> metrics_;

@@ -61,6 +61,8 @@ class V3Server {
 
   /// Like takeFromClient(), for a call of Service::localCalls.
   void takeFromPeer(grpc::CallPtr call);
+
+  const Hashes& hashes() const { return hashes_; }  ///< Returns the service for HashKV.
 #endif
 
   /// Returns whether the member is still making calls to itself on behalf of a client.

@@ -1,4 +1,8 @@
+#if STAGE >= JOIN_ETCD
+// The help for authentication and corruption checks. Tested by raftdaemon/help_test.cpp.
+#else
 // The help for the flags of authentication. Tested by raftdaemon/help_test.cpp.
+#endif
 #include "base/text.hpp"
 #include "raftdaemon/help.hpp"
 
@@ -27,6 +31,32 @@ constexpr AuthFlagHelp kAuthFlags[] = {
      "10"},
 };
 
+#if STAGE >= JOIN_ETCD
+constexpr AuthFlagHelp kCorruptionFlags[] = {
+    {"peer-comparison-interval", "DURATION",
+     "Time between two cheap comparisons of this member's data with that of each peer, "
+     "or 0 for none. A mismatch logs an error and sets a metric, but raises no alarm. "
+     "etcd does not have this flag.",
+     "1m"},
+    {"corrupt-check-time", "DURATION",
+     "Time between two checks in which the leader compares the hashes of all keys, and "
+     "raises the CORRUPT alarm if they differ.",
+     "0 (no check)"},
+    {"feature-gates", "GATES",
+     "Comma-separated settings of the form NAME=true. With InitialCorruptCheck, a member "
+     "whose keys differ from those of its peers refuses to start. With CompactHashCheck, "
+     "the leader raises the CORRUPT alarm if the hashes of a compaction differ. AllAlpha "
+     "sets both, and etcd's other gates have no effect.",
+     "none"},
+    {"compact-hash-check-time", "DURATION",
+     "Time between two checks of the feature gate CompactHashCheck.", "1m"},
+    {"experimental-initial-corrupt-check", "[=true|false]",
+     "Older name of the feature gate InitialCorruptCheck.", "false"},
+    {"experimental-compact-hash-check-enabled", "[=true|false]",
+     "Older name of the feature gate CompactHashCheck.", "false"},
+};
+
+#endif
 }  // namespace
 
 std::string authHelpText(WrapLines wrapLines) {
@@ -36,6 +66,14 @@ std::string authHelpText(WrapLines wrapLines) {
     out += base::text("  --", name, " ", value, "\n", wrapLines(description, kIndent),
                       wrapLines(base::text("Default: ", defaultText), kIndent));
   }
+#if STAGE >= JOIN_ETCD
+  out += "\nCorruption check flags:\n";
+  for (const auto& [name, value, description, defaultText] : kCorruptionFlags) {
+    out += base::text("  --", name, value.starts_with('[') ? "" : " ", value, "\n",
+                      wrapLines(description, kIndent),
+                      wrapLines(base::text("Default: ", defaultText), kIndent));
+  }
+#endif
   return out;
 }
 

@@ -124,7 +124,7 @@ TEST(ConfigValues, AValueHasAtMost128KiBAndAFileAtMostOneMiB) {
 
 CheckedSettings loaded(const std::vector<std::string>& arguments) {
   return loadSettings(arguments, {}, [](std::string_view name) {
-    return findEtcdFlag(name)->support == Support::Implemented;
+    return findEtcdFlag(name)->support == Support::Implemented && name != "feature-gates";
   });
 }
 

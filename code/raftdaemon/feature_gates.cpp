@@ -20,7 +20,11 @@ struct FeatureGate {
 };
 
 constexpr FeatureGate kFeatureGates[] = {
+#if STAGE >= JOIN_ETCD
+    {"AllAlpha", false, "it switches on only raftetcd's two corruption checks"},
+#else
     {"AllAlpha", false, "the alpha features of etcd cannot be switched on"},
+#endif
     {"AllBeta", true, "the beta features of etcd cannot be switched off"},
     {"CompactHashCheck", false, "members do not compare their hashes after a compaction"},
     {"FastLeaseKeepAlive", true, "keep-alives normally do not wait for applied entries"},
@@ -69,4 +73,25 @@ void checkFeatureGates(const std::string& gates, const std::string& source,
   }
 }
 
+#if STAGE >= JOIN_ETCD
+bool takeAlphaGate(std::string& gates, const std::string& name) {
+  std::optional<bool> own;
+  bool allAlpha = false;
+  std::string others;
+  for (const std::string& item : urlsIn(withoutBlanks(gates))) {
+    const std::size_t equals = item.find('=');
+    const std::string gate = withoutBlanks(item.substr(0, equals));
+    const auto value = booleanIn(withoutBlanks(item.substr(equals + 1)));
+    if (value && gate == "AllAlpha") allAlpha = *value;
+    if (value && gate == name) {
+      own = value;
+    } else {
+      others += item + ",";
+    }
+  }
+  gates = others;
+  return own.value_or(allAlpha);
+}
+
+#endif
 }  // namespace raftdaemon

@@ -194,11 +194,14 @@ constexpr EtcdFlag kEtcdFlags[] = {
     {"distributed-tracing-service-name", kText, kIgnored, kNoTracing},
     {"distributed-tracing-instance-id", kText, kIgnored, kNoTracing},
     {"distributed-tracing-sampling-rate", kText, kIgnored, kNoTracing},
+#if STAGE >= JOIN_ETCD
+#else
     {"corrupt-check-time", kDuration, kIgnored, kNoHashCheck, "0|0s"},
     {"compact-hash-check-time", kDuration, kIgnored, kNoHashCheck},
     {"experimental-initial-corrupt-check", kBool, kIgnored, kNoHashCheck, "false"},
     {"experimental-compact-hash-check-enabled", kBool, kIgnored, kNoHashCheck, "false"},
     {"feature-gates", kText, kIgnored, kNoGates},
+#endif
 
     // Other APIs and versions.
     {"downgrade-check-time", kDuration, kIgnored, kNoDowngrade},
@@ -233,6 +236,18 @@ constexpr EtcdFlag kEtcdFlags[] = {
     EtcdFlag{"auth-token", kText, kImplemented, kNoUsers, "simple"},
     EtcdFlag{"auth-token-ttl", kText, kImplemented, kNoUsers},
     EtcdFlag{"bcrypt-cost", kText, kImplemented, kNoUsers},
+#endif
+#if STAGE >= JOIN_ETCD
+
+    // The corruption checks. The last flag is not one of etcd's.
+    EtcdFlag{"corrupt-check-time", kDuration, kImplemented, kNoHashCheck, "0|0s"},
+    EtcdFlag{"compact-hash-check-time", kDuration, kImplemented, kNoHashCheck},
+    EtcdFlag{"experimental-initial-corrupt-check", kBool, kImplemented, kNoHashCheck,
+             "false"},
+    EtcdFlag{"experimental-compact-hash-check-enabled", kBool, kImplemented, kNoHashCheck,
+             "false"},
+    EtcdFlag{"feature-gates", kText, kImplemented, kNoGates},
+    {"peer-comparison-interval", kDuration, kImplemented, kNoHashCheck, "0|0s"},
 #endif
 };
 

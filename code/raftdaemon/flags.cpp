@@ -14,6 +14,7 @@
 #endif
 #if STAGE >= JOIN_ETCD
 #include "raftdaemon/convert_help.hpp"
+#include "raftdaemon/corruption_flags.hpp"
 #endif
 #include "raftdaemon/etcd_flags.hpp"
 #if STAGE >= API
@@ -55,6 +56,9 @@ void addCluster(CLI::App& app, Flags& flags) {
   app.add_option("--initial-cluster-token", flags.initialClusterToken);
   app.add_option("--max-learners", flags.maxLearners)->check(CLI::Range(1, 1'000'000));
   app.add_flag("--strict-reconfig-check", flags.strictReconfigCheck);
+#if STAGE >= JOIN_ETCD
+  if (flags.servesEtcd()) addCorruptionFlags(app, flags.corruption);
+#endif
 }
 
 void addNumbers(CLI::App& app, Flags& flags) {
@@ -283,6 +287,9 @@ void check(Flags& flags, const Others& others) {
   }
   if (const auto problem = findUrlProblem(flags)) reject(problem->flag, problem->reason);
   checkSecurity(flags, others);
+#if STAGE >= JOIN_ETCD
+  applyFeatureGates(flags.corruption, LogLines(flags.logLevel));
+#endif
 }
 
 // Parses all settings, opens the log, and logs the settings that have no effect.

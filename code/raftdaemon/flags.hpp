@@ -20,6 +20,18 @@
 
 namespace raftdaemon {
 
+#if STAGE >= JOIN_ETCD
+/// The settings of etcdserver::CorruptionMonitor. An interval of 0 disables its check.
+struct CorruptionFlags {
+  std::int64_t comparisonMillis = 0;    ///< The interval of the default comparison.
+  std::int64_t periodicMillis = 0;      ///< The interval of etcd's periodic check.
+  std::int64_t compactMillis = 60'000;  ///< The interval of etcd's compact hash check.
+  bool checksAtStart = false;           ///< Whether to run etcd's initial check.
+  bool checksCompactions = false;       ///< Whether to run the compact hash check.
+  std::string featureGates = {};        ///< The text of --feature-gates.
+};
+
+#endif
 /// The values of the flags. The defaults describe a raftkv cluster of one member.
 struct Flags {
   std::string name = "default";
@@ -84,6 +96,9 @@ struct Flags {
 #if STAGE >= AUTH
 
   AuthFlags auth = {};  ///< The settings for tokens and passwords.
+#endif
+#if STAGE >= JOIN_ETCD
+  CorruptionFlags corruption = {};  ///< When to compare the data with that of the peers.
 #endif
 };
 

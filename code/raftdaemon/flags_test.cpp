@@ -234,7 +234,8 @@ TEST(FlagsDeathTest, RaftetcdHasEveryFlagThatTheTableCallsImplemented) {
       if (flag.name == "log-rotation-config-json") value = "{}";
       if (flag.name == "metrics") value = "extensive";
       if (flag.name == "election-timeout") value = "10";
-      if (flag.name == "watch-progress-notify-interval") value = "1s";
+      if (flag.type == FlagType::Duration) value = "1s";
+      if (flag.name == "feature-gates") value = "InitialCorruptCheck=true";
       if (flag.name == "auth-token") value = "simple";
       if (flag.name == "bcrypt-cost") value = "4";
       words.push_back(base::text("--", flag.name, "=", value));

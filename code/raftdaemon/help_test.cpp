@@ -91,6 +91,11 @@ TEST(HelpDeathTest, DescribesEveryFlagWithItsDefault) {
 #if STAGE >= AUTH
         "auth-token auth-token-ttl bcrypt-cost "
 #endif
+#if STAGE >= JOIN_ETCD
+        "corrupt-check-time compact-hash-check-time feature-gates "
+        "experimental-initial-corrupt-check experimental-compact-hash-check-enabled "
+        "peer-comparison-interval "
+#endif
         "enable-grpc-gateway cors host-whitelist self-signed-cert-validity "
         "listen-client-http-urls listen-metrics-urls max-concurrent-streams "
         "watch-progress-notify-interval auto-tls peer-auto-tls";

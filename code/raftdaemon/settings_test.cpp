@@ -22,7 +22,7 @@ using testing::StartsWith;
 CheckedSettings checked(const std::vector<std::string>& arguments,
                         const Variables& variables = {}) {
   return checkSettings(arguments, variables, [](std::string_view name) {
-    return findEtcdFlag(name)->support == Support::Implemented;
+    return findEtcdFlag(name)->support == Support::Implemented && name != "feature-gates";
   });
 }
 
