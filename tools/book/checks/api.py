@@ -69,9 +69,7 @@ def clients_check(context: Context) -> Outcome:
 
 
 def faults_check(_: Context) -> Outcome:
-    system = endurance.System(
-        code.program("raftetcd"), opener=etcds.CompactingDoor, is_followed=True
-    )
+    system = endurance.raftetcd_system(code.program("raftetcd"))
     judge = code.program("linearizable")
     with endurance.struggle(system, ("kill", "pause", "wipe"), 1, judge) as a_round:
         report = a_round()

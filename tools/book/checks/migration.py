@@ -10,12 +10,12 @@ from book.checks.outcome import Context, Outcome
 from book.common.refusal import Refusal
 from book.cpp import shared_build
 from book.cpp.stage_trees import stage_tree
-from book.lab.cluster import etcds, mixed, older, release_join
+from book.lab.cluster import divergence, etcds, mixed, older, release_join
 from book.lab.cluster.migration import Migration
 from book.lab.cluster.mixed import Program
 from book.lab.conformance import peers
 
-NEWEST = etcds.VERSIONS[-1]
+OLDEST, NEWEST = etcds.VERSIONS[0], etcds.VERSIONS[-1]
 
 
 def there_and_back(version: str, is_secure: bool, _: Context) -> Outcome:
@@ -32,6 +32,23 @@ def after_update(_: Context) -> Outcome:
         return Outcome(skipped=f"this clone lacks commit {older.SECOND[:8]}")
     new = shared_build.program(stage_tree(), "raftetcd")
     return _run(partial(release_join.run, Program(old), Program(new)), NEWEST, has_tls=False)
+
+
+def diverged_member(_: Context) -> Outcome:
+    """Needs only Debian's etcd and an unoptimised raftetcd."""
+    try:
+        etcd, etcdctl = etcds.of_version(OLDEST)
+    except peers.Absent as reason:
+        return Outcome(skipped=f"no etcd {OLDEST}: {reason}")
+    raftetcd = Program(shared_build.program(stage_tree(), "raftetcd"))
+    try:
+        with mixed.temporary(etcdctl) as cluster:
+            divergence.among_raftetcds(cluster, raftetcd)
+        with mixed.temporary(etcdctl) as cluster:
+            divergence.beside_etcds(cluster, raftetcd, Program(etcd, OLDEST))
+    except Refusal as refusal:
+        return Outcome(0, 1, str(refusal))
+    return Outcome(2)
 
 
 def _run(scenario: Callable[[Migration, Program], None], version: str, has_tls: bool) -> Outcome:

@@ -19,12 +19,12 @@ from pathlib import Path
 from book.common import process, terminal
 from book.common.paths import BUILD, shown
 from book.common.refusal import Refusal
-from book.lab.cluster import damage, etcds, followers, members
+from book.lab.cluster import comparisons, damage, etcds, followers, members
 from book.lab.cluster.clients import Client, Door, Opener
 from book.lab.cluster.disks import Disks
 from book.lab.cluster.faults import Cut, Fault, Full, Kill, Pause, Power, Wipe
 from book.lab.cluster.members import Member, Place
-from book.lab.cluster.mixed import Program
+from book.lab.cluster.mixed import Program, require
 from book.lab.cluster.mixed_faults import Mix
 from book.lab.cluster.network import Network
 from weave.errors import did_you_mean
@@ -106,7 +106,8 @@ def struggle(
             for member in cluster:
                 disks.add(member.folder)
         stack.callback(_end, cluster)
-        trial = _Trial(system, cluster, faults, random.Random(seed), judge, report)
+        tally = comparisons.Tally(cluster)
+        trial = _Trial(system, cluster, faults, random.Random(seed), judge, report, tally)
         if system.is_followed:
             findings = followers.Findings(trial.report.followed, trial.report.wrong)
             stack.enter_context(followers.following(cluster, findings))
@@ -126,6 +127,7 @@ class _Trial:
     chance: random.Random
     judge: Path
     report: Report
+    tally: comparisons.Tally
 
     @property
     def opener(self) -> Opener:
@@ -147,7 +149,12 @@ class _Trial:
             self._judge(said + self._last_reads(number))
             if self.system.verify:
                 self.system.verify(self.cluster, self.report.followed)
+            self.tally.await_all_pairs(PATIENCE)
+            require(comparisons.reports(self.tally.members))
         except Refusal as refusal:
+            # An alarm also makes the members stop responding, which would hide the cause.
+            reports = comparisons.reports(self.tally.members)
+            self.report.wrong += [line for line in reports if line not in str(refusal)]
             self.report.wrong.append(f"{refusal}; the logs are in {shown(self._logs())}")
         return self.report
 
@@ -184,6 +191,8 @@ class _Trial:
         """One fault, or several at once."""
         self.report.blows += 1
         time.sleep(self.chance.uniform(0.05, 0.3))
+        if compared := self.tally.count():
+            self.report.followed["comparisons between faults"] += compared
         often = self.chance.randint(1, len(self.faults))
         mends = {}
         for fault in self.chance.sample(self.faults, often):
@@ -265,9 +274,12 @@ def run(
     with terminal.Step("Building the programs") as step:
         judge = members.program("linearizable", step.at)
         ours = members.program("raftetcd" if of_raftetcd else "raftkv", step.at)
-        opener = etcds.CompactingDoor if of_raftetcd else Door
-        system = _etcd() if of_etcd else System(ours, opener=opener, is_followed=of_raftetcd)
+        system = _etcd() if of_etcd else raftetcd_system(ours) if of_raftetcd else System(ours)
     endure(system, judge, minutes, names, seed)
+
+
+def raftetcd_system(program: Path) -> System:
+    return System(program, comparisons.of, etcds.CompactingDoor, is_followed=True)
 
 
 def run_mixed(minutes: float, names: list[str], seed: int, version: str, count: int) -> None:

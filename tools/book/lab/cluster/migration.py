@@ -6,7 +6,7 @@ from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 from functools import partial
 
-from book.lab.cluster import invariants, mixed, users
+from book.lab.cluster import comparisons, invariants, mixed, users
 from book.lab.cluster.gateway import Failed, encode
 from book.lab.cluster.members import Member
 from book.lab.cluster.mixed import Cluster, Program, require, retry
@@ -75,6 +75,7 @@ class Migration:
         self.announce("Comparing the members' keys and hashes")
         self._await_corruption_check()
         self.load.verify()
+        require(comparisons.reports(self.cluster.members))
 
     def _catch_up(self, learner: Member) -> None:
         """Also restarts the learner, because etcd validates parts of a snapshot only then."""

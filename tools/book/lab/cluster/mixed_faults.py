@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
-from book.lab.cluster import etcds, mixed
+from book.lab.cluster import comparisons, etcds, mixed
 from book.lab.cluster.gateway import Gateway
 from book.lab.cluster.members import Member, Place
 from book.lab.cluster.mixed import Program
@@ -28,7 +28,8 @@ class Mix:
     ) -> list[Member]:
         """As `members.of`."""
         theirs = etcds.of(self.etcd.path, places, folder, *self._flags_for_etcd(flags))
-        return theirs[: self.count] + etcds.of(raftetcd, places, folder, *flags)[self.count :]
+        ours = etcds.of(raftetcd, places, folder, *flags, *comparisons.FLAGS)
+        return theirs[: self.count] + ours[self.count :]
 
     def verify(self, cluster: Sequence[Member], counts: Counter[str]) -> None:
         """Compares the hashes after a round, and counts which program leads."""

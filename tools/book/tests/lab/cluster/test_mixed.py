@@ -9,7 +9,7 @@ from typer.testing import CliRunner
 
 from book.cli import app
 from book.common.refusal import Refusal
-from book.lab.cluster import endurance, members, mixed
+from book.lab.cluster import comparisons, endurance, members, mixed
 from book.lab.cluster.gateway import Failed
 from book.lab.cluster.migration_page import status_shown
 from book.lab.cluster.mixed_faults import Mix
@@ -48,6 +48,7 @@ def test_each_program_gets_the_flags_that_it_knows(tmp_path, version, progress):
     assert [str(member.command[0]) for member in cluster] == ["etcd", "etcd", "raftetcd"]
     assert [word for word in cluster[0].command if "-notify-" in str(word)] == progress
     assert endurance.PROGRESS[0] in cluster[2].command
+    assert comparisons.Tally(cluster).members == cluster[2:]
 
 
 def test_a_step_that_keeps_failing_ends_with_its_last_error():
