@@ -6,6 +6,7 @@ from __future__ import annotations
 from functools import partial
 
 from book.checks import (
+    animation,
     api,
     chinese,
     cluster,
@@ -53,7 +54,10 @@ IN_BROWSERS = (
     *("glance", "pages", "firefox", "chinese", "paper", "reading"),
     *("compiled", "player", "verdicts"),
 )
-PAGES_COMPILER = ("exercises", "tools/book/wasm", *PLAYS, "package-lock.json")
+PAGES_COMPILER = (
+    *("exercises", "tools/book/wasm", "tools/raftcheck/core"),
+    *(*PLAYS, "package-lock.json"),
+)
 
 
 def checks(stages: list[str], exercises: tuple[str, ...]) -> list[Check]:
@@ -69,6 +73,7 @@ def checks(stages: list[str], exercises: tuple[str, ...]) -> list[Check]:
         *_beside_etcd(),
         *_of_the_tests(),
         *_of_raftcheck(),
+        *animation.checks(),
         *_in_webassembly(exercises),
         *_of_words(),
         *_of_pages(),

@@ -30,7 +30,7 @@ def text_of(edition: Edition, name: str) -> Element:
         slides.drop_tree()
     for note in page.xpath(".//p[@data-translated='100']"):
         note.drop_tree()  # the imprint says who has translated; a chapter says what is missing
-    for scene in tree.every(page, "raft-scene", "raft-figure"):
+    for scene in tree.every(page, "raft-scene", "raft-figure", "cluster-run"):
         scene.drop_tag()
     if name == GLOSSARY:
         _legend(page, edition)

@@ -4,7 +4,7 @@ working without it. The page *Dependencies* shows this table.
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 
 @dataclass(frozen=True)
@@ -321,6 +321,10 @@ NPM = (
     _need("ca-certificates", "verifies the registry's TLS certificate", IN_PAGE, command="npm"),
 )
 EDITOR = (*NPM, _need("googletest", "the exercises' tests, for the pages' compiler", IN_PAGE))
+# The pages compile raftcheck for the tutorial. The book can be read without that.
+JSON_IN_PAGE = tuple(
+    replace(need, without=f"{need.without}; {IN_PAGE}", needed=False) for need in JSON
+)
 BROWSER = (
     _need(
         "chromium-headless-shell|chromium",
@@ -553,7 +557,7 @@ GROUPS: dict[str, tuple[Need, ...]] = {
     "grade": COMPILE + HTTP + STORE + SYMBOLS + GTEST + NODE + SANDBOX + QUICKER + DATES,
     "dates": DATES,
     "text": TEXT,
-    "read": TEXT + CMAKE + WASM + EDITOR,
+    "read": TEXT + CMAKE + WASM + EDITOR + JSON_IN_PAGE,
     "translate": TEXT + GETTEXT,
     "paper": PAPER + PRESS,
     "paper-zh": PAPER + PRESS + CHINESE,

@@ -33,8 +33,9 @@ def test_what_needs_no_compiler_is_judged_by_texts_and_by_the_node():
 
 
 def test_every_exercise_is_judged_in_a_page_unless_it_needs_a_library():
-    others = [e.id for e in model.load_all() if not page.judges(e) and not page.packed(e)]
-    assert [name for name in others if not name.startswith("evening/")] == list(page.LINKED)
+    others = [e for e in model.load_all() if not page.judges(e) and not page.packed(e)]
+    # The steps of the tutorial share one pack: book.wasm.evening.
+    assert [e.id for e in others if e.kind != "step"] == list(page.LINKED)
 
 
 def test_a_page_is_told_what_to_fetch(tmp_path):

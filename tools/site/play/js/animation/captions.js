@@ -1,6 +1,6 @@
 // The caption of a step: its cause, and then its most important effects.
 
-import { _, inTurn, listed, ngettext, translated } from "../../../../drawing/language.js";
+import { _, inTurn, listed, ngettext, pgettext, translated } from "../../../../drawing/language.js";
 import { sentence } from "../../../../drawing/words.js";
 
 const MOST_EFFECTS = 2;
@@ -17,6 +17,14 @@ const joined = (items) =>
   items.length < 2
     ? items.join("")
     : _("{others} and {last}", { others: listed(items.slice(0, -1)), last: items.at(-1) });
+
+/** The same for what a node does, which other languages join differently from names. */
+const inSequence = (actions) =>
+  actions.reduce((all, next, at) =>
+    at === actions.length - 1
+      ? pgettext("actions", "{all} and {next}", { all, next })
+      : pgettext("actions", "{all}, {next}", { all, next }),
+  );
 
 export function partitionWords(run, { groups }) {
   const rest = run.ids.filter((id) => !groups.flat().includes(id));
@@ -147,6 +155,6 @@ export function caption(run, step) {
   const effects = [roleChange(before, after), ...changes].filter(Boolean);
   const kept = [...effects.slice(0, MOST_EFFECTS), answer].filter(Boolean);
   if (kept.length < MOST_EFFECTS && sending) kept.push(sending);
-  const done = kept.length && _("{node} {does}.", { node: after.name, does: joined(kept) });
+  const done = kept.length && _("{node} {does}.", { node: after.name, does: inSequence(kept) });
   return inTurn(first, done);
 }
