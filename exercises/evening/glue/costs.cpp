@@ -15,7 +15,7 @@ namespace evening {
 namespace {
 
 constexpr int kNodes = 3;
-constexpr int kPatienceMs = 100'000;
+constexpr int kPatienceMs = 2'000'000;
 
 struct Envelope {
   NodeId from;
@@ -123,60 +123,56 @@ class Cluster {
   std::vector<std::unique_ptr<BoundRaft>> nodes_;
 };
 
-void measureWrites() {
-  std::printf("earlier writes   entries saved for one more write\n");
-  for (int earlier : {10, 100, 1000}) {
-    Cluster cluster;
-    cluster.write(earlier);
-    cluster.world.entriesSaved = 0;
-    cluster.write(1);
-    std::printf("%-14d   %32ld\n", earlier, cluster.world.entriesSaved);
-  }
+// Returns the entries that the nodes save for one write, after `earlier` writes.
+long entriesSavedAfter(int earlier) {
+  Cluster cluster;
+  cluster.write(earlier);
+  cluster.world.entriesSaved = 0;
+  cluster.write(1);
+  return cluster.world.entriesSaved;
 }
 
-// A follower misses some entries, and returns just when the leader fails.
-void measureCatchingUp() {
-  std::printf("entries missed   entries sent   ms to catch up\n");
-  for (size_t missed : {10, 100, 1000}) {
-    Cluster cluster;
-    const NodeId first = cluster.leader();
-    const NodeId behind = cluster.cutOff = (first + 1) % kNodes;
-    cluster.write(missed);
-    cluster.cutOff = first;
-    cluster.runUntil([&] { return cluster.leader() != kNobody; });
-    cluster.world.entriesSent = 0;
-    int ms =
-        cluster.runUntil([&] { return cluster.report(behind).log.size() == missed; });
-    std::printf("%-14zu   %12ld   %14d\n", missed, cluster.world.entriesSent, ms);
-  }
+// A follower misses some entries, and returns just when the leader fails. Returns the
+// entries that the next leader sends until the follower has caught up.
+long entriesSentToCatchUp(int missed) {
+  Cluster cluster;
+  const NodeId first = cluster.leader();
+  const NodeId behind = cluster.cutOff = (first + 1) % kNodes;
+  cluster.write(missed);
+  cluster.cutOff = first;
+  cluster.runUntil([&] { return cluster.leader() != kNobody; });
+  cluster.world.entriesSent = 0;
+  cluster.runUntil([&] { return std::ssize(cluster.report(behind).log) == missed; });
+  return cluster.world.entriesSent;
 }
 
-// A follower is cut off from a cluster that works, and returns.
-void measureReturning() {
-  std::printf("seconds cut off   its term   the leader's term   ms without a leader\n");
-  for (int seconds : {1, 10, 60}) {
-    Cluster cluster;
-    const NodeId leader = cluster.leader();
-    const NodeId away = cluster.cutOff = (leader + 1) % kNodes;
-    cluster.write(1);
-    const int back = cluster.world.now + 1000 * seconds;
-    cluster.runUntil([&] { return cluster.world.now == back; });
-    const Term itsTerm = cluster.report(away).term;
-    const Term leadersTerm = cluster.report(leader).term;
-    cluster.cutOff = kNobody;
-    cluster.runUntil([&] { return cluster.leader() == kNobody; });
-    int ms = cluster.runUntil([&] { return cluster.leader() != kNobody; });
-    std::printf("%-15d   %8d   %17d   %19d\n", seconds, itsTerm, leadersTerm, ms);
-  }
+// A follower is cut off from a cluster that works, and returns. Returns the milliseconds
+// for which the cluster then has no leader.
+long leaderlessAfter(int seconds) {
+  Cluster cluster;
+  cluster.cutOff = (cluster.leader() + 1) % kNodes;
+  cluster.write(1);
+  const int back = cluster.world.now + 1000 * seconds;
+  cluster.runUntil([&] { return cluster.world.now == back; });
+  cluster.cutOff = kNobody;
+  cluster.runUntil([&] { return cluster.leader() == kNobody; });
+  return cluster.runUntil([&] { return cluster.leader() != kNobody; });
+}
+
+void printRow(const char* quantity, long (*measure)(int n)) {
+  std::printf("%-62s", quantity);
+  for (int n : {10, 100, 1000}) std::printf("%11ld", measure(n));
+  std::printf("\n");
 }
 
 }  // namespace
 }  // namespace evening
 
 int main() {
-  evening::measureWrites();
-  std::printf("\n");
-  evening::measureCatchingUp();
-  std::printf("\n");
-  evening::measureReturning();
+  using namespace evening;
+  std::printf("%-62s%11s%11s%11s\n", "quantity", "n = 10", "n = 100", "n = 1000");
+  printRow("entries saved for one write, after n earlier writes", entriesSavedAfter);
+  printRow("entries sent to a follower that missed n entries", entriesSentToCatchUp);
+  printRow("ms without a leader when a follower returns after n seconds",
+           leaderlessAfter);
 }

@@ -1,7 +1,9 @@
 // Translates between raftcheck's lines of JSON and the structs of node.hpp.
 #include "glue/protocol.hpp"
 
+#include <algorithm>
 #include <cstdint>
+#include <cstdio>
 #include <cstdlib>
 #include <nlohmann/json.hpp>
 #include <optional>
@@ -10,24 +12,14 @@
 #include "glue/bound_raft.hpp"
 #include "glue/random.hpp"
 
-using Json = nlohmann::json;
-
-NLOHMANN_JSON_SERIALIZE_ENUM(Op,
-                             {{Op::Read, "read"}, {Op::Write, "write"}, {Op::Cas, "cas"}})
-NLOHMANN_JSON_SERIALIZE_ENUM(Role, {{Role::Follower, "follower"},
-                                    {Role::Candidate, "candidate"},
-                                    {Role::Leader, "leader"}})
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Request, client, number, op, key, value, expected)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Entry, term, request)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(RequestVote, term, lastLogIndex, lastLogTerm)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(RequestVoteReply, term, voteGranted)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(AppendEntries, term, prevLogIndex, prevLogTerm,
-                                   entries, leaderCommit)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(AppendEntriesReply, term, success, matchIndex)
-
 namespace evening {
 namespace {
 
+// Fields keep their order, because raftcheck shortens a long message at its end.
+using Json = nlohmann::ordered_json;
+
+constexpr const char* kOps[] = {"read", "write", "cas"};
+constexpr const char* kRoles[] = {"follower", "candidate", "leader"};
 // In the order of the alternatives of Message.
 constexpr const char* kMessageTypes[] = {"RequestVote", "RequestVoteReply",
                                          "AppendEntries", "AppendEntriesReply"};
@@ -53,19 +45,71 @@ bool isSame(const Entry& a, const Entry& b) {
   return a.term == b.term && fields(a.request) == fields(b.request);
 }
 
-template <size_t kAlternative = 0>
-std::optional<Message> messageIn(const Json& body) {
-  if constexpr (kAlternative == std::variant_size_v<Message>) {
-    return std::nullopt;
-  } else if (body["type"] == kMessageTypes[kAlternative]) {
-    return body.get<std::variant_alternative_t<kAlternative, Message>>();
-  } else {
-    return messageIn<kAlternative + 1>(body);
+Op opNamed(std::string_view name) {
+  return static_cast<Op>(std::find(kOps, std::end(kOps) - 1, name) - kOps);
+}
+
+// An entry is one short text, such as "term 2: c1#5 write key=1 value=7".
+std::string textOf(const Entry& entry) {
+  const Request& request = entry.request;
+  std::string text =
+      "term " + std::to_string(entry.term) + ": c" + std::to_string(request.client) +
+      "#" + std::to_string(request.number) + " " + kOps[static_cast<int>(request.op)] +
+      " key=" + std::to_string(request.key);
+  if (request.op != Op::Read) text += " value=" + std::to_string(request.value);
+  if (request.op == Op::Cas) text += " expected=" + std::to_string(request.expected);
+  return text;
+}
+
+Entry entryIn(const Json& text) {
+  Entry entry;
+  Request& request = entry.request;
+  char op[8] = "";
+  std::sscanf(text.get_ref<const std::string&>().c_str(),
+              "term %d: c%d#%d %7s key=%d value=%d expected=%d", &entry.term,
+              &request.client, &request.number, op, &request.key, &request.value,
+              &request.expected);
+  request.op = opNamed(op);
+  return entry;
+}
+
+Json bodyOf(const Message& message) {
+  Json body;
+  body["type"] = kMessageTypes[message.index()];
+  body["term"] = std::visit([](const auto& m) { return m.term; }, message);
+  if (auto* m = std::get_if<RequestVote>(&message)) {
+    body["lastLogIndex"] = m->lastLogIndex;
+    body["lastLogTerm"] = m->lastLogTerm;
+  } else if (auto* m = std::get_if<RequestVoteReply>(&message)) {
+    body["voteGranted"] = m->voteGranted;
+  } else if (auto* m = std::get_if<AppendEntries>(&message)) {
+    body["prevLogIndex"] = m->prevLogIndex;
+    body["prevLogTerm"] = m->prevLogTerm;
+    body["leaderCommit"] = m->leaderCommit;
+    Json& entries = body["entries"] = Json::array();
+    for (const Entry& entry : m->entries) entries.push_back(textOf(entry));
+  } else if (auto* m = std::get_if<AppendEntriesReply>(&message)) {
+    body["success"] = m->success;
+    body["matchIndex"] = m->matchIndex;
   }
+  return body;
+}
+
+Message messageIn(const std::string& type, const Json& body) {
+  const Term term = body["term"];
+  if (type == "RequestVote")
+    return RequestVote{term, body["lastLogIndex"], body["lastLogTerm"]};
+  if (type == "RequestVoteReply") return RequestVoteReply{term, body["voteGranted"]};
+  if (type == "AppendEntriesReply")
+    return AppendEntriesReply{term, body["success"], body["matchIndex"]};
+  AppendEntries m{
+      term, body["prevLogIndex"], body["prevLogTerm"], {}, body["leaderCommit"]};
+  for (const Json& entry : body["entries"]) m.entries.push_back(entryIn(entry));
+  return m;
 }
 
 Request requestIn(const Json& client, const Json& body) {
-  Op op = body["type"];
+  const Op op = opNamed(body["type"].get_ref<const std::string&>());
   return {.client = numberIn(client),
           .number = body["msg_id"],
           .op = op,
@@ -88,7 +132,7 @@ PersistentState stateIn(const Json& records) {
   state.currentTerm = records.value("currentTerm", state.currentTerm);
   state.votedFor = records.value("votedFor", state.votedFor);
   while (records.contains(entryKey(state.log.size()))) {
-    state.log.push_back(records[entryKey(state.log.size())]);
+    state.log.push_back(entryIn(records[entryKey(state.log.size())]));
   }
   return state;
 }
@@ -110,12 +154,13 @@ class Life final : public Host {
   std::vector<std::string> step(const Json& input) {
     now_ = input["now"];
     const Json& body = input["body"];
-    if (body["type"] == "init") {
+    const auto& type = body["type"].get_ref<const std::string&>();
+    if (type == "init") {
       raft_->start();
-    } else if (body["type"] == "tick") {
+    } else if (type == "tick") {
       if (std::exchange(wake_, std::nullopt)) raft_->timeout();
-    } else if (std::optional<Message> message = messageIn(body)) {
-      raft_->receive(numberIn(input["src"]), *message);
+    } else if (body.contains("term")) {
+      raft_->receive(numberIn(input["src"]), messageIn(type, body));
     } else {
       raft_->request(requestIn(input["src"], body));
     }
@@ -124,9 +169,7 @@ class Life final : public Host {
   }
 
   void send(NodeId to, const Message& message) override {
-    Json body = std::visit([](const auto& m) { return Json(m); }, message);
-    body["type"] = kMessageTypes[message.index()];
-    write(nodeName(to), body);
+    write(nodeName(to), bodyOf(message));
   }
 
   void reply(const Request& request, const Result& result) override {
@@ -147,7 +190,7 @@ class Life final : public Host {
       if (i >= state.log.size()) {
         put(entryKey(i), nullptr);
       } else if (i >= stored_.log.size() || !isSame(state.log[i], stored_.log[i])) {
-        put(entryKey(i), state.log[i]);
+        put(entryKey(i), textOf(state.log[i]));
       }
     }
     stored_ = state;
@@ -168,13 +211,15 @@ class Life final : public Host {
   }
 
   void writeDone() {
-    Json done{{"type", "done"}};
+    Json done;
+    done["type"] = "done";
     if (wake_) done["wake"] = *wake_;
     if (std::optional<Report> report = raft_->report()) {
-      done["state"] = {{"role", report->role},
-                       {"term", report->term},
-                       {"log", report->log},
-                       {"commit", report->commit}};
+      Json& state = done["state"];
+      state["role"] = kRoles[static_cast<int>(report->role)];
+      state["term"] = report->term;
+      state["log"] = report->log;
+      state["commit"] = report->commit;
     }
     write(kTester, done);
   }

@@ -9,6 +9,7 @@ from itertools import pairwise
 from book.checks import (
     code,
     diagnostics,
+    evening,
     exercises,
     pages,
     scenes,
@@ -60,6 +61,7 @@ def checks(story: Story) -> list[Check]:
             else check
             for check in per_chapter
         ),
+        *evening.checks(),
         _test(
             "coverage",
             "every changed line is on its chapter's page, and every break-it finds its line",

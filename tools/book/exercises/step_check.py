@@ -66,7 +66,10 @@ def tested(
         done = raftcheck([*test, *options], [*node, *steps.features(exercise)], out)
         if not done.ok:
             lines = done.output.rstrip().splitlines()
-            said = [line for line in lines if is_kept or not line.startswith(FILES)]
+            # raftcheck recommends a chapter, but the step's page is the place to look.
+            omitted = ("Read:", *(() if is_kept else FILES))
+            said = [line for line in lines if not line.startswith(omitted)]
+            said.append(f"Rules:   {steps.page_of(exercise)} in the book")
             if done.timed_out:
                 said = [f"✗ raftcheck did not finish in {PATIENCE} s; the node is too slow"]
             return Verdict(False, said, parts={milestone: False})

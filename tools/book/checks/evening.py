@@ -1,0 +1,128 @@
+"""The checks of "Raft in an evening" that compile its steps and run raftcheck on them."""
+
+from __future__ import annotations
+
+import json
+import re
+import tempfile
+from collections.abc import Iterator
+from contextlib import contextmanager
+from functools import partial
+from pathlib import Path
+from typing import Any
+
+from book.checks.outcome import Check, Context, Depth, Outcome, of_errors
+from book.common.paths import in_repository
+from book.common.refusal import Refusal
+from book.exercises import step_check, step_programs, steps
+from book.exercises.model import Exercise, Run
+from weave.files import write_if_changed
+
+INPUTS = (*step_check.INPUTS, "tools/book/exercises")
+LONG = 10_000  # schedules
+FAILURE = ("rule", "statement", "detail", "nodes", "requests")  # what a page shows of it
+Findings = Iterator[str]  # one for each thing that is checked: what is wrong, or ""
+
+
+def checks() -> list[Check]:
+    check = partial(Check, inputs=INPUTS, tools="chapters", own=("exercises/evening",))
+    return [
+        *(
+            check(
+                f"evening-{steps.milestone(step)}",
+                "the step's starter and mutants fail, its solution passes, its pictures are current",
+                partial(of_step, step),
+            )
+            for step in steps.all_of()
+        ),
+        check(
+            "evening-long",
+            f"the tutorial's finished Raft passes {LONG:,} schedules",
+            long_run,
+            depth=Depth.ALL,
+        ),
+    ]
+
+
+def of_step(step: Exercise, context: Context) -> Outcome:
+    """With `--rewrite`, the runs that the page plays are recorded again."""
+    findings = [
+        *_starter_and_solution(step),
+        *(_mutant(step, name, text) for name, text in steps.mutants(step).items()),
+        *(_recorded(step, run, context.rewrite) for run in step.shown),
+    ]
+    wrong = [f"FAILED {step.id}: {finding}" for finding in findings if finding]
+    return of_errors(len(findings), wrong, "\n".join(wrong))
+
+
+def long_run(_: Context) -> Outcome:
+    last = steps.all_of()[-1]
+    with _node(steps.solution(last.step), last.step) as (program, out):
+        options = ["--until", steps.milestone(last), "--runs", str(LONG)]
+        done = step_check.raftcheck(options, [program, *steps.features(last)], out, timeout=3600)
+    return Outcome(int(done.ok), int(not done.ok), done.output)
+
+
+@contextmanager
+def _node(text: str, number: int) -> Iterator[tuple[str, Path]]:
+    """A program built from this raft.cpp, and a folder for raftcheck's files."""
+    with tempfile.TemporaryDirectory(prefix="book-") as scratch:
+        folder = Path(scratch)
+        step_programs.lay(folder, text)
+        built = step_programs.build(folder, number)
+        if not built.ok:
+            raise Refusal(f"step {number} does not compile:\n{built.output[:2000]}")
+        yield str(folder / step_programs.PROGRAM), folder / "out"
+
+
+def _starter_and_solution(step: Exercise) -> Findings:
+    starter = step_check.judge(step, steps.starter(step))
+    as_stated = not starter.passed and not starter.broken
+    as_stated &= bool(re.search(step.fails_with, starter.text(), re.MULTILINE))
+    yield "" if as_stated else f"the starter does not fail as `fails_with` says:\n{starter.text()}"
+    solution = step_check.judge(step, steps.solution(step.step))
+    yield "" if solution.passed else f"the solution does not pass:\n{solution.text()}"
+
+
+def _mutant(step: Exercise, name: str, text: str) -> str:
+    """The reader's own check must find the mistake, and must have a run to show for it."""
+    with _node(text, step.step) as (program, out):
+        if step_check.tested(step, [program], out).passed:
+            return f"this mistake passes: {name}"
+        trace = out / "trace.json"
+        if not trace.exists() or not json.loads(trace.read_text("utf-8"))["story"]:
+            return f"this mistake fails without a picture: {name}"
+    return ""
+
+
+def _recorded(step: Exercise, run: Run, rewrite: bool) -> str:
+    if run.mutant:
+        text, number = steps.mutants(step)[run.mutant], step.step
+    elif step.step == 1:
+        text, number = steps.starter(step), 1
+    else:
+        text, number = steps.solution(step.step - 1), step.step - 1
+    schedule, kept = steps.schedule_of(step, run.name), steps.trace_of(step, run.name)
+    with _node(text, number) as (program, out):
+        done = step_check.raftcheck(["--replay", str(schedule)], [program, *steps.features(step)], out)
+        if done.code != 1:
+            return f"{in_repository(schedule)} breaks no rule:\n{done.output}"
+        trace = json.loads((out / "trace.json").read_text("utf-8"))
+    # The page explains the run itself, and the other fields contain paths.
+    trace["failure"] = {key: trace["failure"][key] for key in FAILURE if key in trace["failure"]}
+    if rewrite:
+        write_if_changed(kept, _one_event_a_line(trace))
+    if not kept.exists() or _facts(json.loads(kept.read_text("utf-8"))) != _facts(trace):
+        remedy = f"./book test --only evening-{steps.milestone(step)} --rewrite"
+        return f"{in_repository(kept)} is out of date; run {remedy}, and compare with the page"
+    return ""
+
+
+def _facts(trace: dict[str, Any]) -> tuple[object, ...]:
+    """What happened, without raftcheck's wording of it."""
+    return trace["failure"]["rule"], trace["events"]
+
+
+def _one_event_a_line(trace: object) -> str:
+    text = json.dumps(trace, ensure_ascii=False, separators=(",", ":"))
+    return re.sub(r'(?<=[\[,])(?=\{")', "\n", text) + "\n"

@@ -1,0 +1,143 @@
+"""The tutorial's limits, and a reader's file on its way from step to step."""
+
+import re
+import zipfile
+
+import pytest
+
+from book.common.paths import ROOT
+from book.common.refusal import Refusal
+from book.exercises import carrying, judge, loop, model, progress, steps
+from book.work import archive
+
+STEPS = steps.all_of()
+STORE, ELECTIONS, REPLICATION, COMMIT, *_ = STEPS
+OWN = "  int myOwnHelper() { return 7; }\n"
+
+
+@pytest.fixture
+def practice(tmp_path, monkeypatch):
+    for module in (model, progress, archive):
+        monkeypatch.setattr(module, "PRACTICE", tmp_path / "practice")
+    monkeypatch.setattr(progress, "PROGRESS", tmp_path / "practice" / "progress.json")
+    return tmp_path / "practice"
+
+
+def page(step):
+    return (ROOT / f"{steps.page_of(step)}.rst").read_text()
+
+
+def words(step):
+    return len(" ".join([page(step), step.text("brief.rst"), *step.hints]).split())
+
+
+def file(step):
+    return step.workspace / steps.SOURCE
+
+
+def with_helper(text):
+    return text.replace("  Host& host;\n", f"  Host& host;\n{OWN}")
+
+
+def test_the_finished_file_has_at_most_400_lines_and_as_many_as_the_page_says():
+    lines = steps.solution(len(STEPS)).count("\n")
+    assert lines <= 400
+    assert abs(int(re.search(r"about (\d+) lines", page(STORE))[1]) - lines) <= 10
+
+
+def test_the_reader_writes_at_most_15_functions_and_as_many_as_the_page_says():
+    written = {name for step in STEPS for name in steps.asked_for(step)}
+    assert len(written) <= 15
+    assert f"write {len(written)} functions" in page(STORE)
+
+
+def test_the_pages_briefs_and_hints_have_at_most_8000_words():
+    assert sum(map(words, STEPS)) <= 8000
+
+
+def test_the_first_leader_needs_at_most_2500_words_and_100_lines():
+    assert words(STORE) + words(ELECTIONS) <= 2500
+    written = steps.asked_for(STORE) | steps.asked_for(ELECTIONS)
+    assert sum(text.count("\n") + 1 for text in written.values()) <= 100
+
+
+@pytest.mark.parametrize("step", STEPS[1:], ids=steps.milestone)
+def test_every_function_that_a_step_asks_for_has_a_rule_on_its_page(step):
+    assert set(re.findall(r"^``(\w+)``\n   ", page(step), re.M)) == set(steps.asked_for(step))
+
+
+@pytest.mark.parametrize("step", STEPS, ids=steps.milestone)
+def test_taking_every_solution_leads_to_the_books_file_and_keeps_the_readers_code(step, practice):
+    if step is not STORE:
+        before = STEPS[step.step - 2]
+        before.workspace.mkdir(parents=True)
+        file(before).write_text(with_helper(steps.solution(before.step)))
+    expected = (lambda text: text) if step is STORE else with_helper
+    assert carrying.first_files(step) == {steps.SOURCE: expected(steps.starter(step))}
+    assert carrying.solved(step) == {steps.SOURCE: expected(steps.solution(step.step))}
+
+
+def test_a_solution_keeps_the_readers_functions_of_other_steps_and_a_backup(practice):
+    loop.start(STORE)
+    own = steps.solution(1).replace("!data.contains(request.key)", "data.count(request.key) == 0")
+    file(STORE).write_text(own)
+    loop.start(ELECTIONS)
+    attempt = file(ELECTIONS).read_text().replace("// TODO", "// my attempt")
+    file(ELECTIONS).write_text(attempt)
+    loop.solution(ELECTIONS, print_only=False)
+    assert "data.count(" in file(ELECTIONS).read_text()
+    assert "my attempt" not in file(ELECTIONS).read_text()
+    assert file(ELECTIONS).with_suffix(".cpp.bak").read_text() == attempt
+    assert file(STORE).read_text() == own
+    assert progress.state(ELECTIONS) == "shown"
+
+
+def test_skipped_steps_get_the_books_functions(practice):
+    loop.start(STORE)
+    file(STORE).write_text(with_helper(steps.solution(1)))
+    loop.start(COMMIT)
+    assert file(COMMIT).read_text() == with_helper(steps.starter(COMMIT))
+
+
+def test_a_reset_picks_up_a_later_fix_of_the_previous_step(practice):
+    loop.start(STORE)
+    loop.start(ELECTIONS)
+    file(STORE).write_text(with_helper(steps.solution(1)))
+    loop.reset(ELECTIONS, sure=True)
+    assert file(ELECTIONS).read_text() == with_helper(steps.starter(ELECTIONS))
+
+
+def test_a_file_with_a_missing_brace_is_not_carried_over_but_can_be_repaired(practice):
+    loop.start(STORE)
+    file(STORE).write_text(steps.solution(1).removesuffix("};\n"))
+    with pytest.raises(Refusal, match="cannot continue from evening/store: .*matching braces"):
+        loop.start(ELECTIONS)
+    assert not ELECTIONS.workspace.exists()
+    loop.solution(STORE, print_only=False)
+    assert file(STORE).read_text() == steps.solution(1)
+
+
+def test_a_step_survives_export_and_import(practice, tmp_path):
+    loop.start(ELECTIONS)
+    own = with_helper(steps.solution(2))
+    file(ELECTIONS).write_text(own)
+    archive.write(tmp_path / "work.zip")
+    assert "practice/evening/elections/raft.cpp" in zipfile.ZipFile(tmp_path / "work.zip").namelist()
+    practice.rename(tmp_path / "elsewhere")
+    archive.read(tmp_path / "work.zip")
+    loop.start(REPLICATION)
+    assert file(REPLICATION).read_text() == with_helper(steps.starter(REPLICATION))
+
+
+def test_a_compile_error_names_the_readers_file_and_line(practice):
+    text = steps.solution(1).replace("  Host& host;\n", "  Host& host;\n  Nothing here;\n")
+    verdict = judge.judge(STORE, {steps.SOURCE: text}, STORE.workspace)
+    line = text.splitlines().index("  Nothing here;") + 1
+    assert verdict.broken and f"{file(STORE)}:{line}: " in verdict.text()
+
+
+def test_the_name_of_a_chapter_does_not_select_the_step_of_that_name():
+    with pytest.raises(Refusal, match="elections is a chapter"):
+        model.find("elections")
+    with pytest.raises(Refusal, match="evening/store, evening/elections"):
+        model.find("evening")
