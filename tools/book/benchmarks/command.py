@@ -10,6 +10,7 @@ from book.benchmarks import (
     auth,
     core,
     database,
+    evening,
     loops,
     measuring,
     pages,
@@ -29,10 +30,8 @@ from book.setup import install
 from weave.errors import did_you_mean
 
 PROGRAMS = ("csp", "node", "codec", "quorum", "log", "raft")
-SUITES = (
-    *PROGRAMS,
-    *("database", "api", "puts", "profile", "stalls", "streams", "auth", "raftcheck", "pages"),
-)
+SERVERS = ("database", "api", "puts", "profile", "stalls", "streams", "auth")
+SUITES = (*PROGRAMS, *SERVERS, "raftcheck", "evening", "pages")
 MEASURED = ROOT / "chapters" / "measured"
 
 
@@ -62,11 +61,11 @@ def run(name: str | None, save: bool) -> None:
     refuse_unknown(name)
     suites = chosen(name)
     if name != "pages":
-        install.ensure("bench")
+        install.ensure("exercise" if name == "evening" else "bench")
     if name in (None, "pages"):
         install.ensure("test")  # a browser, and what drives it
     programs = _programs([s for s in suites if s in PROGRAMS])
-    if warning := measuring.busy_warning():
+    if name != "evening" and (warning := measuring.busy_warning()):  # its time is simulated
         terminal.warn(warning)
     for suite, lines in _reports(suites, programs, save):
         terminal.line()
@@ -106,6 +105,8 @@ def _reports(
         yield "auth", auth.table()
     if "raftcheck" in suites:
         yield "raftcheck", raftcheck.table()
+    if "evening" in suites:
+        yield "evening", evening.table()
     if "pages" in suites:
         yield "pages", pages.table(pages.measure())
 

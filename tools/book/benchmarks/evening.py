@@ -1,0 +1,18 @@
+"""`./book bench evening`: counts what the tutorial's finished Raft does badly."""
+
+from __future__ import annotations
+
+from book.common import process
+from book.common.refusal import Refusal
+from book.exercises import step_programs, steps
+
+
+def table() -> list[str]:
+    last, folder = steps.all_of()[-1].step, step_programs.PLACE / "costs"
+    step_programs.lay(folder, steps.solution(last), glue=["costs.cpp"])
+    done = step_programs.build(folder, last)
+    if done.ok:
+        done = process.run([folder / step_programs.PROGRAM], timeout=300)
+    if not done.ok:
+        raise Refusal(f"the measurement of the tutorial's Raft failed:\n{done.tail(12)}")
+    return done.output.splitlines()
