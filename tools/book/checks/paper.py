@@ -31,6 +31,7 @@ JAVA = ("java", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xss4m")  # for 
 FOOT = 21 / 25.4 * 72  # points; the margin in which a page's number stands
 TITLE = 21.8 / 25.4 * 72  # points; the cover's words begin at 22 mm
 FILLED = 0.25  # of its height, by a page that is not the last of a chapter
+TUTORIAL = "docs/evening/commit"  # one of its pages, with recorded runs and an exercise
 CONTENTS = 3  # their first page
 WORD = re.compile(r'<word xMin="(.*?)" yMin="(.*?)" xMax="(.*?)" yMax="(.*?)">(.*?)</word>')
 Box = tuple[float, float, float, float]  # left, top, right, bottom
@@ -67,7 +68,7 @@ def check(_: Context) -> Outcome:
         return Outcome(skipped="epubcheck is not installed")
     pages.ensure_pages()
     chapter = story.load().chapter(CHAPTER)
-    volume = Volume(Edition(pages.PAGES), chapter.part, [chapter])
+    volume = Volume(Edition(pages.PAGES), chapter.part, [chapter], [TUTORIAL])
     with tempfile.TemporaryDirectory() as folder:
         printed, packed = Path(folder, "volume.pdf"), Path(folder, "volume.epub")
         pdf.write(volume, printed)

@@ -41,7 +41,7 @@ class Back:
     notes: list[Element] = field(default_factory=list)
     notes_title: str = ""
 
-    def take(self, page: Element, number: int, title: str) -> None:
+    def take(self, page: Element, number: int | str, title: str) -> None:
         entries = [
             self._question(fold, f"{number}.{at}")
             for at, fold in enumerate(tree.every(page, "details.answer", "details.question"), 1)

@@ -10,6 +10,7 @@ import os
 import re
 from pathlib import Path
 
+from book.exercises import steps
 from book.paper import edition, tree
 from book.paper.tree import Element
 from book.paper.volume import Volume
@@ -24,12 +25,18 @@ def volumes(site: Path) -> list[Volume]:
     """Of each language, the parts whose chapters are all built."""
     told = story.load()
     return [
-        Volume(language, part.number, chapters)
+        Volume(language, part.number, chapters, _opening(language) if part.number == 1 else ())
         for language in edition.built(site)
         for part in told.parts
         if (chapters := [chapter for chapter in told.chapters if chapter.part == part.number])
         and all(language.has(f"chapters/{chapter.slug}") for chapter in chapters)
     ]
+
+
+def _opening(language: edition.Edition) -> list[str]:
+    """The introduction comes first, so that the page of step N has the position N."""
+    names = ["docs/what-raft-is-for", *map(steps.page_of, steps.all_of())]
+    return names if all(map(language.has, names)) else []
 
 
 def size(file: Path) -> str:

@@ -42,6 +42,7 @@ class Volume:
     edition: Edition
     part: int
     chapters: Sequence[Chapter]
+    opening: Sequence[str] = ()  # pages before the first chapter: the introduction, the tutorial
 
     @property
     def name(self) -> str:
@@ -71,6 +72,10 @@ class Volume:
             return page
 
         pieces = []
+        for at, name in enumerate(self.opening):
+            page = read(name)
+            back.take(page, f"E{at}", tree.text(page.find("h1")))
+            pieces.append(_piece(page, pages.place(name), "chapter"))
         for chapter in self.chapters:
             name = f"chapters/{chapter.slug}"
             page = read(name)
