@@ -28,6 +28,7 @@ include_patterns = [
     "index.rst",
     "chapters/*.rst",
     "docs/*.rst",
+    "docs/evening/*.rst",
     "docs/reference/**",
     "docs/teaching/**",
     "docs/contributing/**",

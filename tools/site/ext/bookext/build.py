@@ -3,6 +3,7 @@
 from bookext import (
     descriptions,
     directives,
+    evening,
     exam,
     exercises,
     flag_list,
@@ -34,6 +35,7 @@ MODULES = (
     pictures,
     descriptions,
     directives,
+    evening,
     exam,
     exercises,
     flag_list,

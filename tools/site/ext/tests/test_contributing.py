@@ -82,7 +82,7 @@ def test_every_key_of_an_exercise_is_described():
     tables = {name.strip("[]") for name in described if name.startswith("[[")}
     assert tables == {table for some in model.TABLES.values() for table in some}
     keys = {name for name in described if re.fullmatch(r"[a-z_]+", name)}
-    assert keys == {*model.KEYS, *model.OPTIONAL_KEYS}
+    assert keys == {*model.KEYS, *model.OPTIONAL_KEYS, *model.STEP_KEYS}
 
 
 def test_the_files_and_tables_of_each_kind_are_described():
@@ -92,11 +92,11 @@ def test_the_files_and_tables_of_each_kind_are_described():
         assert row, kind
         wanted = {file for some in files for file in some.split("|")}
         assert set(re.findall(r"``(.*?)``", row[1])) == wanted
-        tables = set(re.findall(r"hole|bug|mutant|expect", row[2]))
+        tables = set(re.findall(r"hole|bug|mutant|expect|run", row[2]))
         assert tables == set(model.TABLES[kind])
 
 
-@pytest.mark.parametrize("kind", model.KINDS)
+@pytest.mark.parametrize("kind", [kind for kind in model.KINDS if kind != "step"])
 def test_the_template_of_each_kind_is_an_exercise(kind):
     exercise = model.load(TEMPLATES / kind)
     assert exercise.kind == kind and len(exercise.hints) == 3

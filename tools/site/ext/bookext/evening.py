@@ -1,0 +1,92 @@
+"""The directives of "Raft in an evening". The page docs/evening/NAME teaches evening/NAME."""
+
+from __future__ import annotations
+
+import re
+import textwrap
+
+from docutils import nodes
+from sphinx.application import Sphinx
+from sphinx.util.docutils import SphinxDirective
+
+from book.common.refusal import Refusal
+from book.exercises import model, steps
+from book.exercises.model import Exercise
+from bookext import exercises, practice, runs
+
+# A declaration, with the comment above it: one line, or a block that ends at its own indent.
+DECLARATION = (
+    r"^(?:\1//.*\n)*"
+    r"\1(?:(?:struct|class|enum class) {name}\b|(?!//)\S[^=(\n]* {name}(?= =|[{{(]))"
+    r"(?:.*\{{\n(?:.*\n)*?\1\}};?|.*)$"
+)
+
+
+def _step_of(directive: SphinxDirective) -> Exercise:
+    """The page's exercise. Its section and its starter depend on the steps before it."""
+    for file in (steps.SOURCE, steps.HEADER):
+        directive.env.note_dependency(str(steps.HOME / file))
+    try:
+        found = {steps.page_of(step): step for step in steps.all_of()}
+    except Refusal as refusal:
+        raise directive.error(str(refusal)) from None
+    if directive.env.docname not in found:
+        raise directive.error(f"{directive.name} works only on the pages {', '.join(found)}")
+    for step in found.values():
+        directive.env.note_dependency(str(step.path / model.FILE))
+    return found[directive.env.docname]
+
+
+def declaration(name: str, text: str, indent: str) -> re.Match[str] | None:
+    """Finds a type, a function or a data member that is declared at this indent."""
+    pattern = DECLARATION.format(name=re.escape(name)).replace(r"\1", indent)
+    return re.search(pattern, text, re.MULTILINE)
+
+
+class Code(SphinxDirective):
+    """Declarations from the header or from the step's starter, or the whole solved file."""
+
+    required_arguments = 1
+    final_argument_whitespace = True
+
+    def run(self) -> list[nodes.Node]:
+        step = _step_of(self)
+        text = steps.solution(step.step) if self.arguments == [steps.SOURCE] else self._cut(step)
+        return [nodes.literal_block(text.strip(), text.strip(), language="cpp")]
+
+    def _cut(self, step: Exercise) -> str:
+        starter, header = steps.starter(step), steps.header()
+        text, end = "", -1
+        for name in self.arguments[0].split():
+            found = declaration(name, header, "") or declaration(name, starter, "  ")
+            if not found:
+                raise self.error(f"neither {steps.HEADER} nor this step's starter declares {name}")
+            text += ("\n" if found.start() == end + 1 else "\n\n") + textwrap.dedent(found[0])
+            end = found.end()
+        return text
+
+
+class Run(runs.ClusterRun):
+    """A recorded failure, from a [[run]] of the step."""
+
+    def run(self) -> list[nodes.Node]:
+        self.arguments = [str(steps.trace_of(_step_of(self), self.arguments[0]))]
+        return super().run()
+
+
+class Step(exercises.Exercises):
+    """The step's exercise, with its editor, its hints and its folded solution."""
+
+    def run(self) -> list[nodes.Node]:
+        shown = [self.show(_step_of(self))]
+        return [*shown, *practice.work(shown)]
+
+    def _step(self, exercise: Exercise) -> list[nodes.Node]:
+        solved = steps.asked_for(exercise).values()
+        return [self.code("\n\n".join(map(textwrap.dedent, solved)))]
+
+
+def setup(app: Sphinx) -> None:
+    app.add_directive("evening-code", Code)
+    app.add_directive("evening-run", Run)
+    app.add_directive("evening-exercise", Step)
