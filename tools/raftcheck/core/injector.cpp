@@ -118,7 +118,7 @@ int Injector::chooseCrash(const Event& event, const std::vector<Output>& outputs
   if (points == 0) return -1;
   const std::string label =
       base::text(static_cast<int>(event.kind), event.type, ">", firstType);
-  if (exposed > 0 && chanceFor("exposed " + label, {0, 30, 90})) {
+  if (exposed > 0 && chanceFor("exposed " + label, {0, 30, 90, 90})) {
     return dice_.chance(75) ? exposed : dice_.between(1, exposed);
   }
   if (stores ? chanceFor("stores " + label, {0, 0, 10, 60})

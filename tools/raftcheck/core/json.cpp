@@ -171,11 +171,7 @@ std::string JsonDocument::parse(std::string_view text) {
     return base::text("invalid JSON at byte ", zero + 1);
   }
   Builder builder(*this);
-  // The public `sax_parse` would also compile the parsers of five binary formats.
-  using Input = decltype(nlohmann::detail::input_adapter(text.data(), text.data()));
-  nlohmann::detail::parser<nlohmann::json, Input>(
-      nlohmann::detail::input_adapter(text.data(), text.data() + text.size()))
-      .sax_parse(&builder);
+  nlohmann::json::sax_parse(text.data(), text.data() + text.size(), &builder);
   return builder.error;
 }
 

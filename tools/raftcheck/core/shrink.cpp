@@ -3,8 +3,9 @@
 #include "sim/shrink.hpp"
 
 #include <algorithm>
+#include <bit>
 #include <map>
-#include <set>
+#include <optional>
 #include <utility>
 #include <vector>
 
@@ -41,6 +42,7 @@ class Shrinker {
         deleteWhere([&](const Event& event) { return event.node == node; });
       }
       removeFaults();
+      useThreeNodes();
       if (events().size() == before) deletePairs();
     }
     renumberValues();
@@ -124,6 +126,26 @@ class Shrinker {
       merged.push_back(std::move(event));
     }
     if (merged.size() < events().size()) attempt(merged);
+  }
+
+  // A majority of three needs fewer messages than a majority of five.
+  void useThreeNodes() {
+    if (best_.schedule.ending != Ending::None || plan_.options.nodes != 0) return;
+    for (core::NodeSet kept = 0;
+         kept < core::only(kMaxNodes) && best_.schedule.nodes == kMaxNodes; ++kept) {
+      if (std::popcount(kept) != 3) continue;
+      Events rest;
+      for (Event event : events()) {
+        const bool isDelivery = event.kind == Event::Kind::Deliver;
+        if (!core::contains(kept, event.node)) continue;
+        if (isDelivery && !core::contains(kept, event.sender)) continue;
+        event.node = std::popcount(kept & core::allOf(event.node));
+        event.sender = std::popcount(kept & core::allOf(event.sender));
+        rest.push_back(std::move(event));
+      }
+      best_.schedule.nodes = 3;
+      if (!attempt(rest)) best_.schedule.nodes = kMaxNodes;
+    }
   }
 
   // Removes lost replies and crashes inside steps where the failure does not need them.

@@ -104,10 +104,13 @@ class Situations : public Script {
       pass(only(first), voters);
       pass(voters, only(first));
     }
-    if (dice_.chance(50)) restartAll(dice_.chance(75) ? voters & ~only(first) : voters);
+    const NodeSet restarted =
+        dice_.pick({0U, 0U, voters & ~only(first), voters & ~only(first), voters});
+    restartAll(restarted);
+    // The winner's heartbeat would end the rival's campaign.
     lose(only(first), only(second));
-    pass(only(second), dice_.pick({everyone(), others(only(first)), others(only(first)),
-                                   others(voters)}));
+    pass(only(second),
+         dice_.chance(80) ? others(only(first)) | restarted : others(voters));
     pass(everyone(), only(second));
     release(everyone(), only(second));
     // If both lead, each can commit a different entry through the voters that they share.
@@ -194,8 +197,20 @@ class Situations : public Script {
     if (dice_.chance(50)) sendWrites(first, 1);
     flush(first);
     hold();
-    if (dice_.chance(50)) allowCrashes(3);
-    for (int i = dice_.between(1, 3); i > 0; --i) serve(first, anyWrite(), group);
+    if (dice_.chance(50)) allowCrashes(6);
+    for (int i = dice_.between(1, 3); i > 0; --i) {
+      const int call = request(first, anyWrite());
+      if (dice_.chance(80)) {
+        finish(call, first, group);
+        continue;
+      }
+      // Only a heartbeat and its replies arrive, which may not count for the new entry.
+      hold();
+      timeout(first);
+      pass(only(first), group);
+      pass(group, only(first));
+      break;
+    }
     allowCrashes(0);
     if (dice_.chance(60)) release(only(first), group, 70);
     const NodeSet absent = dice_.chance(70) ? only(first) : dice_.someOf(group, 1);

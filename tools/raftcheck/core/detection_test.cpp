@@ -1,0 +1,126 @@
+// raftcheck passes correct nodes, finds planted mistakes, and shrinks what it finds.
+//
+// The suite DISABLED_Thorough takes minutes. The check `raftcheck-detection` runs it.
+#include <gtest/gtest.h>
+
+#include <algorithm>
+#include <cstdint>
+#include <iostream>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "raftcheck/core/check.hpp"
+#include "raftcheck/core/raft_test.hpp"
+#include "raftcheck/core/report.hpp"
+
+namespace raftcheck::test {
+namespace {
+
+constexpr std::uint64_t kDefaultRuns = 1'000;
+
+void expectPass(const Design& design, const Options& options, std::uint64_t runs,
+                std::uint64_t firstSeed = 1) {
+  InProcessCluster cluster(raftStarter(design));
+  const Verdict verdict = check(cluster, options, runs, firstSeed);
+  EXPECT_FALSE(verdict.failed) << design.name << "\n" << describeFailure(*verdict.failed);
+  // A node that is never asked anything would pass too.
+  if (options.until != Milestone::Elections) {
+    EXPECT_GT(verdict.statistics.results, 2 * runs) << design.name;
+  }
+}
+
+void expectPassAtEachMilestone(std::uint64_t runs) {
+  for (const Design& design : kDesigns) {
+    expectPass(design, {Milestone::Store}, runs);
+    expectPass(design, {Milestone::Commit}, runs);
+    if (!design.reports) continue;
+    expectPass(design, {Milestone::Elections}, runs);
+    expectPass(design, {Milestone::Replication}, runs);
+  }
+}
+
+TEST(CorrectNodes, Pass) {
+  for (const Design& design : kDesigns) expectPass(design, {}, 20);
+}
+
+TEST(CorrectNodes, PassTheEarlyMilestones) {
+  expectPassAtEachMilestone(4);
+}
+
+TEST(Mistakes, DefaultRunFindsEachWithReports) {
+  for (const MistakeCase& planted : kMistakes) {
+    InProcessCluster cluster(raftStarter(exposing(planted, {}), planted.mistake));
+    const Plan plan = prepare(cluster, {}).plan;
+    std::optional<Failure> failure;
+    for (std::uint64_t seed = 1; seed <= kDefaultRuns && !failure; ++seed) {
+      failure = runSeed(cluster, plan, seed).failure;
+    }
+    EXPECT_TRUE(failure && !isProtocolError(failure->rule)) << planted.name;
+  }
+}
+
+TEST(Shrinking, MergesTheTicksOfANodeThatCountsThem) {
+  InProcessCluster cluster(
+      raftStarter({.countsTicks = true, .pollInterval = 10}, Mistake::VotesTwice));
+  const Plan plan = prepare(cluster, {}).plan;
+  const auto isTick = [](const Event& event) { return event.kind == Event::Kind::Tick; };
+  std::optional<Failure> failure;
+  for (std::uint64_t seed = 1;
+       !failure || std::ranges::count_if(failure->schedule.events, isTick) < 50; ++seed) {
+    failure = runSeed(cluster, plan, seed).failure;
+  }
+  EXPECT_LE(shrink(cluster, plan, *failure).schedule.events.size(), 15U);
+}
+
+TEST(DISABLED_Thorough, CorrectNodesPass) {
+  expectPass(kDesigns[0], {}, 10'000);
+  expectPass(kDesigns[1], {}, 10'000);
+  for (std::size_t i = 2; i < kDesigns.size(); ++i)
+    expectPass(kDesigns[i], {}, 1'000, 1'000 * i);
+  expectPassAtEachMilestone(100);
+}
+
+// Prints the first seed that finds each mistake, and the size of the shrunk run.
+void expectDetection(Design design, bool reports, std::size_t maxMissed) {
+  design.reports = reports;
+  std::vector<std::size_t> sizes;
+  std::size_t missed = 0;
+  std::cout << design.name << (reports ? ", with" : ", without") << " reports\n";
+  for (const MistakeCase& planted : kMistakes) {
+    InProcessCluster cluster(raftStarter(exposing(planted, design), planted.mistake));
+    const Verdict verdict = check(cluster, {}, kDefaultRuns);
+    std::cout << "  " << planted.name << ": ";
+    if (!verdict.failed) {
+      ++missed;
+      std::cout << "not found\n";
+      continue;
+    }
+    const Schedule& schedule = verdict.failed->schedule;
+    std::cout << "seed " << schedule.seed << ", " << schedule.events.size()
+              << " events\n";
+    EXPECT_FALSE(isProtocolError(verdict.failed->failure->rule)) << planted.name;
+    if (schedule.ending == Ending::None) sizes.push_back(schedule.events.size());
+    InProcessCluster fixed(raftStarter(exposing(planted, design)));
+    EXPECT_FALSE(replay(fixed, prepare(fixed, {}).plan, schedule).failure)
+        << planted.name;
+  }
+  EXPECT_LE(missed, maxMissed);
+  ASSERT_FALSE(sizes.empty());
+  std::ranges::sort(sizes);
+  std::cout << "  median: " << sizes[sizes.size() / 2] << " events\n";
+  if (reports) {
+    EXPECT_LE(sizes[sizes.size() / 2], 25U);
+  }
+}
+
+// Some of the mistakes are harmless with PreVote or no-op entries.
+TEST(DISABLED_Thorough, MistakesAreFoundAndShrunk) {
+  expectDetection(kDesigns[0], true, 0);
+  expectDetection(kDesigns[0], false, 1);
+  expectDetection(kDesigns[1], true, 3);
+  expectDetection(kDesigns[1], false, 5);
+}
+
+}  // namespace
+}  // namespace raftcheck::test
