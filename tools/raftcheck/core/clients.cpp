@@ -12,7 +12,7 @@ namespace {
 using base::text;
 using Result = Call::Result;
 
-constexpr std::size_t kMaxSearchStates = 1'500;
+constexpr std::size_t kMaxSearchStates = 3'000;
 constexpr int kNotLeader = 11;
 constexpr int kNoSuchKey = 20;
 constexpr int kMismatch = 22;
@@ -25,9 +25,41 @@ std::string describeCall(const Call& call) {
   return text(clientName(call.client), "'s ", describeRequest(call.request));
 }
 
+using History = std::vector<rafttest::Operation>;
+
+// Returns whether the requests can have taken effect in the order of their results, which
+// is the usual case and needs almost no search.
+bool fitsOrderOfResults(History history) {
+  const std::uint64_t size = history.size();
+  std::uint64_t index = 0;
+  for (rafttest::Operation& operation : history) {
+    if (operation.end == rafttest::Operation::kNever) {
+      operation.call *= size;
+    } else {
+      operation.call = operation.end = operation.end * size + index;
+    }
+    ++index;
+  }
+  const auto verdict = rafttest::checkLinearizability(history, kMaxSearchStates);
+  return !verdict.contradiction && !verdict.isUndecided;
+}
+
+rafttest::Linearizability checkKey(const History& history) {
+  if (fitsOrderOfResults(history)) return {};
+  // Any unanswered write may explain a failed cas, which makes the search much longer.
+  // The other operations must be linearizable by themselves, so they are checked first.
+  History easier = history;
+  const std::size_t failedSwaps = std::erase_if(
+      easier, [](const rafttest::Operation& one) { return one.from && !one.isWrite; });
+  rafttest::Linearizability first =
+      rafttest::checkLinearizability(easier, kMaxSearchStates);
+  if (first.contradiction || failedSwaps == 0) return first;
+  return rafttest::checkLinearizability(history, kMaxSearchStates);
+}
+
 // Checks the history as it was at the end of step `last`.
 rafttest::Linearizability checkUntil(const std::vector<Call>& calls, std::uint64_t last) {
-  std::vector<rafttest::Operation> history;
+  std::map<std::int64_t, History> byKey;
   for (const Call& call : calls) {
     const Request& request = call.request;
     const Result result = call.end <= last ? call.result : Result::None;
@@ -45,17 +77,15 @@ rafttest::Linearizability checkUntil(const std::vector<Call>& calls, std::uint64
         operation.value = text(isRead ? call.value : request.value);
       }
     }
-    history.push_back(std::move(operation));
+    byKey[request.key].push_back(std::move(operation));
   }
-  // Any unanswered write may explain a failed cas, which makes the search much longer.
-  // The other operations must be linearizable by themselves, so they are checked first.
-  std::vector<rafttest::Operation> easier = history;
-  const std::size_t failedSwaps = std::erase_if(
-      easier, [](const rafttest::Operation& one) { return one.from && !one.isWrite; });
-  const rafttest::Linearizability first =
-      rafttest::checkLinearizability(easier, kMaxSearchStates);
-  if (first.contradiction || failedSwaps == 0) return first;
-  return rafttest::checkLinearizability(history, kMaxSearchStates);
+  bool isUndecided = false;
+  for (const auto& [key, history] : byKey) {
+    rafttest::Linearizability verdict = checkKey(history);
+    if (verdict.contradiction) return verdict;
+    isUndecided = isUndecided || verdict.isUndecided;
+  }
+  return {.isUndecided = isUndecided};
 }
 
 std::string describeResult(const Call& call) {

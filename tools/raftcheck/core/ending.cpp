@@ -5,7 +5,9 @@
 #include <algorithm>
 #include <functional>
 #include <optional>
+#include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "base/text.hpp"
@@ -22,6 +24,7 @@ constexpr std::int64_t kProgressKey = 99;
 constexpr int kStableTimeouts = 5;
 constexpr int kLongLogWrites = 1'000;
 constexpr int kLongLogKeys = 8;
+constexpr std::size_t kMaxLongLogClients = 16;
 constexpr std::size_t kMaxDurableBytes = 8'192;
 constexpr std::size_t kMaxMessagesInFlight = 50'000;
 constexpr int kMaxEndingMessages = 1'000'000;
@@ -55,7 +58,7 @@ class Calm : public Timeline {
                        .value = 1'000'000'000 + std::ssize(world_.clients().calls())};
       });
     }
-    if (!runFor(10 * pace_, [this] { return oversizedNode() < 0; })) {
+    if (!runFor(10 * pace_, [this] { return oversizedNode() < 0; }) && hasFewClients()) {
       const int node = oversizedNode();
       world_.fail({Rule::BoundedStorage,
                    text("After ", kLongLogWrites, " writes to ", kLongLogKeys, " keys, n",
@@ -85,9 +88,10 @@ class Calm : public Timeline {
       return pending() > kMaxMessagesInFlight ||
              world_.messageCount() - firstMessage > kMaxEndingMessages;
     };
-    while (elapsed() - start < timeouts_ * std::max(world_.plan().timeout, pace_)) {
+    const Millis timeout = std::max(world_.plan().timeout, pace_);
+    while (elapsed() - start < timeouts_ * timeout) {
       attempt();
-      const Millis gap = std::max(pace_ / 2, (elapsed() - start) / 16);
+      const Millis gap = std::clamp((elapsed() - start) / 16, pace_ / 2, 2 * timeout);
       if (!runFor(gap, [&] { return isDone() || isFlooded(); })) continue;
       if (!isDone() && isFlooded()) {
         world_.fail({Rule::Progress,
@@ -104,9 +108,10 @@ class Calm : public Timeline {
     std::vector<std::pair<int, int>> sent;  // Calls, and the nodes that received them.
     std::uint64_t results = world_.statistics().results;
     bool isAnswered = false;
+    Millis patience = 0;
     const auto isDone = [&] {
-      if (std::exchange(results, world_.statistics().results) == results)
-        return isAnswered;
+      const std::uint64_t before = std::exchange(results, world_.statistics().results);
+      if (before == results) return isAnswered;
       for (const auto& [call, node] : sent) {
         if (!hasResult(call)) continue;
         isAnswered = true;
@@ -117,8 +122,10 @@ class Calm : public Timeline {
     const auto attempt = [&] {
       if (sent.empty() && server_ >= 0 && !contains(paused(), server_)) {
         sent.emplace_back(request(server_, make()), server_);
-        return;
+        patience = elapsed() + 5 * pace_;
       }
+      // Requests to the other members would add clients while the leader is merely slow.
+      if (elapsed() < patience && !wasRefused(sent.front().first)) return;
       for (const int node : majority_) {
         if (!isDone()) sent.emplace_back(request(node, make()), node);
       }
@@ -203,6 +210,15 @@ class Calm : public Timeline {
          agreedLeader() < 0 ? "they did not agree on a leader"
          : hasGrown()       ? "the followers' logs did not become equal to the leader's"
                             : "the leader did not append new writes to its log");
+  }
+
+  // A node with `exactly-once` must keep a record for each client that it has served.
+  bool hasFewClients() const {
+    std::set<int> clients;
+    for (const Call& call : world_.clients().calls()) {
+      if (call.refusals == 0) clients.insert(call.client);
+    }
+    return clients.size() <= kMaxLongLogClients;
   }
 
   std::size_t bytesOf(int node) const {

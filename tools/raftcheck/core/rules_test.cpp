@@ -141,7 +141,7 @@ TEST(World, AnySavedScheduleIsFairToAnyNode) {
     if (!outcome.failure) continue;
     crashes += outcome.statistics.crashes;
     for (const test::Design& design :
-         {test::kDesigns[0], test::kDesigns[2], test::kDesigns[8]}) {
+         {test::kDesigns[0], test::kDesigns[2], test::kDesigns[9]}) {
       test::InProcessCluster cluster(test::raftStarter(design));
       const Recording recording =
           replay(cluster, prepare(cluster, {}).plan, outcome.failure->schedule);
