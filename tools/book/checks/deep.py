@@ -364,6 +364,13 @@ def _among_etcds() -> list[Check]:
             for version in etcds.VERSIONS
         ),
         _deep(
+            "divergence",
+            "a member with altered data is reported, and the manual's recovery works",
+            migration.diverged_member,
+            inputs,
+            after=("cluster",),
+        ),
+        _deep(
             "release-join",
             "a cluster of release a0ba98ca is updated without downtime, and then admits an etcd",
             migration.after_update,
