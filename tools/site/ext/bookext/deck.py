@@ -54,7 +54,7 @@ def _inside(section, planted):
     found = []
     invariants = [n for n in section.children if _has(n, "b-invariant")]
     if invariants:
-        found.append(Slide("question", _last_emphasis(section), [], _words(section)))
+        found.append(Slide("question", _question(section), [], _words(section)))
         found += [Slide("invariants", [nodes.Text("Invariants")], g) for g in _groups(invariants)]
     elif limits := _limits(section):
         found.append(Slide("limits", _title(section), limits, _words(section)))
@@ -170,9 +170,10 @@ def _wounded(node, planted):
     return any(f">{line}\n</" in node.astext() for line in lines if line.strip())
 
 
-def _last_emphasis(section):
+def _question(section):
+    """The section's last question in italics. Other italics mark the terms that it defines."""
     found = [n for part in section.children if isinstance(part, nodes.paragraph) for n in part]
-    said = [n for n in found if isinstance(n, nodes.emphasis)]
+    said = [n for n in found if isinstance(n, nodes.emphasis) and n.astext().endswith("?")]
     return said[-1].children if said else _title(section)
 
 

@@ -55,6 +55,13 @@ def test_code_that_no_slide_holds_is_left_out():
     assert kinds(deck.slides(page(section("Step 1", excerpt(*map(str, range(99))))))) == ["first"]
 
 
+def test_the_chapters_question_is_not_displaced_by_a_later_term():
+    said_in_order = [nodes.emphasis("", words) for words in ("log", "Who leads?", "nil")]
+    invariant = nodes.container("", nodes.paragraph("", "One leader."), classes=["b-invariant"])
+    problem = section("The problem", nodes.paragraph("", "", *said_in_order), invariant)
+    assert deck.slides(page(problem))[1].title[0].astext() == "Who leads?"
+
+
 def test_answers_are_the_speakers():
     answer = make("div", nodes.Text("Because."), class_="folded")
     asked = make("details", make("summary", nodes.Text("Why?")), answer, class_="question")
