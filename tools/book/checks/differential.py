@@ -7,13 +7,12 @@ from book.checks.outcome import Context, Outcome
 from book.common.refusal import Refusal
 from book.lab.cluster import etcds
 from book.lab.conformance import peers
+from book.lab.differential import runs
 
 SHORT, LONG = 1_200, 20_000  # requests
 
 
 def check(version: str, requests: int, _: Context) -> Outcome:
-    from book.lab.differential import runs  # it imports grpc, which only this check installs
-
     try:
         etcd, _etcdctl = etcds.of_version(version)
     except peers.Absent as reason:

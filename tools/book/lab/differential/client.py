@@ -6,8 +6,6 @@ import re
 from dataclasses import dataclass
 from urllib.parse import urlsplit
 
-import grpc
-
 from book.lab.differential import protocol
 from book.lab.differential.protocol import Request
 from book.lab.kubernetes.messages import Fields
@@ -45,6 +43,8 @@ class Reply:
 class Client:
     def __init__(self, url: str, passwords: dict[str, str]) -> None:
         """The caller keeps `passwords` up to date."""
+        import grpc  # installed only when the command runs
+
         self._channel = grpc.insecure_channel(urlsplit(url).netloc, OPTIONS)
         self._passwords = passwords
         self.tokens: dict[str, str] = {}  # by user; empty if the login was rejected
@@ -68,6 +68,8 @@ class Client:
         return reply
 
     def _send(self, method: str, request: Request, token: str, timeout: float) -> Reply:
+        import grpc
+
         path, data = protocol.PATHS[method], protocol.encode(method, request)
         metadata = [("token", token)] if token else []
         try:
