@@ -61,7 +61,9 @@ def test_a_start_with_the_same_state_and_log_is_complete() -> None:
     assert damage.judge(fault, BEFORE, BEFORE, OWED, OWED) == damage.COMPLETE
 
 
-@pytest.mark.parametrize(("kind", "commit"), [("zero", 15), ("flip", 25), ("truncate", 5), ("delete", 15)])
+@pytest.mark.parametrize(
+    ("kind", "commit"), [("zero", 15), ("flip", 25), ("truncate", 5), ("delete", 15)]
+)
 def test_a_start_without_acknowledged_writes_is_a_violation(kind: str, commit: int) -> None:
     fault, found = DiskFault(kind, SEGMENT, SHORT), replace(OWED, commit=commit)
     with pytest.raises(Refusal, match="without acknowledged writes"):
