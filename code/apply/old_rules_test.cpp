@@ -123,37 +123,5 @@ TEST(EtcdLimits, ANewNameMustFitInAKeyOfTheDatabase) {
   EXPECT_FALSE(checkStringsForEtcd({.auth = pb::AuthUserDeleteRequest{name + "n"}}));
 }
 
-struct EncodedTxn {
-  std::string success = {};
-  std::string txnInOp = {};
-  std::string txnInEntry = {};
-
-  static void fields(auto& m, auto field) {
-    field(2, "success", m.success);
-    field(4, "request_txn", m.txnInOp);
-    field(6, "txn", m.txnInEntry);
-  }
-};
-
-// Wraps the bytes in a loop, because encoding a deep request would need a deep stack too.
-std::string entryWithNestedTxns(int count) {
-  std::string txn = pb::marshal(txnOf({}, {{putOf("k", "1")}}));
-  for (int i = 1; i < count; ++i) {
-    txn = pb::marshal(EncodedTxn{.success = pb::marshal(EncodedTxn{.txnInOp = txn})});
-  }
-  return pb::marshal(EncodedTxn{.txnInEntry = txn});
-}
-
-TEST(EtcdLimits, AnEntryMayNestAsManyTransactionsAsTheLimitSays) {
-  State state;
-  EXPECT_EQ(
-      applyEntry(state, {.index = 1, .data = entryWithNestedTxns(kMaxNestedTxns + 1)})
-          .error(),
-      base::Errc::NestedTooDeep);
-  EXPECT_TRUE(
-      applyEntry(state, {.index = 1, .data = entryWithNestedTxns(kMaxNestedTxns)}));
-  EXPECT_EQ(keysOf(state), "k=1 ");
-}
-
 }  // namespace
 }  // namespace apply::test

@@ -1,12 +1,16 @@
 // Tests what a Backend asks about the etcds, and when it wants a snapshot or stops.
 #include <gtest/gtest.h>
+#include <sys/resource.h>
 
+#include <algorithm>
 #include <cstdint>
 #include <cstdio>
 #include <cstdlib>
 #include <optional>
+#include <string>
 #include <vector>
 
+#include "apply/etcd_limits.hpp"
 #include "backend/backend.hpp"
 #include "etcdserverpb/codec.hpp"
 #include "server/etcd_fixes.hpp"
@@ -70,6 +74,40 @@ TEST_F(BackendAmongEtcds, StopsIfTheEtcdsHaveAcceptedWhatItRejected) {
   GTEST_FLAG_SET(death_test_style, "threadsafe");
   EXPECT_EXIT(putWithAuthRevision(3), testing::ExitedWithCode(1),
               "auth revision is ahead");
+}
+
+struct EncodedTxn {
+  std::string success = {};
+  std::string txnInOp = {};
+  std::string txnInEntry = {};
+
+  static void fields(auto& m, auto field) {
+    field(2, "success", m.success);
+    field(4, "request_txn", m.txnInOp);
+    field(6, "txn", m.txnInEntry);
+  }
+};
+
+// Wraps the bytes in a loop, because encoding a deep request would need a deep stack too.
+std::string entryWithNestedTxns(int count) {
+  std::string txn = pb::marshal(pb::TxnRequest{{}, {{pb::PutRequest{"k", "1"}}}, {}});
+  for (int i = 1; i < count; ++i) {
+    txn = pb::marshal(EncodedTxn{.success = pb::marshal(EncodedTxn{.txnInOp = txn})});
+  }
+  return pb::marshal(EncodedTxn{.txnInEntry = txn});
+}
+
+TEST_F(BackendAmongEtcds, AppliesNestedTransactionsUpToTheLimit) {
+  // With AddressSanitizer, the frames are four times as large and exceed 8 MiB.
+  rlimit stack{};
+  ::getrlimit(RLIMIT_STACK, &stack);
+  stack.rlim_cur = std::clamp<rlim_t>(64U << 20U, stack.rlim_cur, stack.rlim_max);
+  ASSERT_EQ(::setrlimit(RLIMIT_STACK, &stack), 0);
+
+  store.apply({.index = ++index, .data = entryWithNestedTxns(apply::kMaxNestedTxns)});
+  EXPECT_EQ(store.view().currentRev(), 2);
+  const raftpb::Entry deeper{.data = entryWithNestedTxns(apply::kMaxNestedTxns + 1)};
+  EXPECT_EQ(apply::requestIn(deeper).error(), base::Errc::NestedTooDeep);
 }
 
 }  // namespace
