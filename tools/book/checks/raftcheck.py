@@ -25,18 +25,33 @@ STARTERS = python_tests.RAFTCHECK / "test_starters.py"
 
 def check(_: Context) -> Outcome:
     """The unit tests, and the tests that run the program with nodes that misbehave."""
-    options = cmake.options(werror=True, flags="-O1", plain=True)
     try:
-        unit_tests = program.build("raftcheck_test", PLACE, options)
-        built = program.build("raftcheck", PLACE, options)
+        unit = _unit_tests("unit", "--gtest_filter=-DISABLED_*")
+        built = _build("raftcheck")
     except Refusal as refusal:
         return broken(str(refusal))
-    report = PLACE / "junit.xml"
-    report.unlink(missing_ok=True)
-    done = process.run([unit_tests, "--gtest_brief=1", f"--gtest_output=xml:{report}"], timeout=900)
-    unit = of_junit(report, done)
     whole = python_tests.raftcheck_tests("raftcheck", built, python_tests.RAFTCHECK, (STARTERS,))
     return Outcome(unit.passed + whole.passed, unit.failed + whole.failed, unit.log + whole.log)
+
+
+def detection(_: Context) -> Outcome:
+    """The long runs of correct nodes. The log has the seed that finds each planted mistake."""
+    try:
+        return _unit_tests("long", "--gtest_filter=DISABLED_*", "--gtest_also_run_disabled_tests")
+    except Refusal as refusal:
+        return broken(str(refusal))
+
+
+def _build(target: str) -> Path:
+    return program.build(target, PLACE, cmake.options(werror=True, flags="-O1", plain=True))
+
+
+def _unit_tests(name: str, *selection: str) -> Outcome:
+    tests = _build("raftcheck_test")
+    report = PLACE / f"{name}.xml"
+    report.unlink(missing_ok=True)
+    command: list[str | Path] = [tests, *selection, "--gtest_brief=1"]
+    return of_junit(report, process.run([*command, f"--gtest_output=xml:{report}"], timeout=3000))
 
 
 def starters(_: Context) -> Outcome:

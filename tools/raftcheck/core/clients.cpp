@@ -95,8 +95,7 @@ std::string describeResult(const Call& call) {
   return "succeeded";
 }
 
-// Describes the result that contradicts the earlier ones, with the most relevant of
-// those.
+// Describes the result that contradicts earlier ones, and names the most relevant.
 Failure explainResult(const std::vector<Call>& calls, const Call& wrong) {
   Failure failure = {Rule::Linearizability,
                      text(describeCall(wrong), " ", describeResult(wrong))};

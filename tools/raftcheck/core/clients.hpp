@@ -31,8 +31,7 @@ class Clients {
   int named(int origin) const;
   /// Returns the call that a reply refers to, or -1 if there is none.
   int find(int client, std::int64_t msgId) const;
-  /// Counts one more copy of the request `origin`, which may be new, and returns its
-  /// call.
+  /// Counts a copy of the request `origin`, which may be new, and returns its call.
   int send(int origin, const Request& request, std::uint64_t step);
   /// Gives a reply to its client. Error 11 is counted only if `trustsRefusal` is true.
   /// Returns a failure if the reply cannot be right in any history.

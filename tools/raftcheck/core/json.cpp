@@ -12,8 +12,7 @@ namespace {
 
 constexpr std::int64_t kMaxJsonNumber = std::int64_t{1} << 62U;
 
-// Returns the length of the UTF-8 character at the start of `text`, or 0 if it is
-// invalid.
+// Returns the length of the first UTF-8 character, or 0 if that character is invalid.
 std::size_t characterLength(std::string_view text) {
   const auto byte = [&](std::size_t i) { return static_cast<unsigned char>(text[i]); };
   const unsigned first = byte(0);

@@ -86,12 +86,14 @@ TEST(Protocol, AcceptsWhatOtherLanguagesWrite) {
 
 TEST(Protocol, MessageKeepsItsOrderAndItsExactNumbers) {
   const std::string body =
-      R"({"type":"a","z":[0.10,18446744073709551615,123456789012345678901,-7],"a":{"":"é\"\\\n","b":[[],{}]}})";
+      R"({"type":"a","z":[0.10,18446744073709551615,123456789012345678901,-7],)"
+      R"("a":{"":"é\"\\\n","b":[[],{}]}})";
   EXPECT_EQ(parsedLine(" " + lineTo("n1", " " + body + " ") + "\r").json, body);
 }
 
 TEST(Json, StringsAreValidWhateverTheNodePrinted) {
-  EXPECT_EQ(jsonString("a\"\x01\xc3\xa9\xed\xa0\xc2\x9b"), "\"a\\\"\\u0001é��\\u009b\"");
+  EXPECT_EQ(jsonString("a\"\x01\xc2\x9b"), R"("a\"\u0001\u009b")");
+  EXPECT_EQ(jsonString("é\xed\xa0"), "\"é\ufffd\ufffd\"");
   EXPECT_EQ(excerpt("ééé", 3), "éé...");
 }
 

@@ -127,8 +127,7 @@ class Situations : public Script {
     const int first = order[0];
     const int second = order[1];
     if (!establish(first)) return;
-    // If a new leader appends a no-op, only a batch that ends before the no-op is
-    // harmful.
+    // If a new leader appends a no-op, only a batch that ends before it is harmful.
     sendWrites(first, dice_.pick({1, 1, 1, 2, 3, 5, 9, 17, 33}));
     if (world_.size() == 5 && dice_.chance(50)) exchange(only(first) | only(order[2]));
     if (!elect(second, others(only(first)))) return;
@@ -345,8 +344,7 @@ class Situations : public Script {
     repeat(node, calls - 1 - dice_.below(8));
   }
 
-  // A deposed leader may not know of its successor, and late replies may confirm its
-  // view.
+  // A deposed leader may not know of its successor, and may get late replies.
   void askAnotherNode() {
     const int node = dice_.chance(75) ? formerLeader() : dice_.oneOf(everyone());
     request(node, dice_.chance(60) ? Request{.key = anyKey()} : newRequest());

@@ -276,8 +276,7 @@ class Storyteller {
   std::map<int, int> deliveries_;
 };
 
-// Breaks `sentence` at spaces. The first line starts with `label`, the others with
-// spaces.
+// Breaks `sentence` at spaces. The first line starts with `label`; others are indented.
 std::string wrapped(std::string_view label, std::string_view sentence) {
   constexpr std::size_t kMaxColumns = 100;
   const std::size_t width = kMaxColumns - label.size();
