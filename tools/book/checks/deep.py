@@ -500,6 +500,14 @@ def _of_raftcheck() -> list[Check]:
             own=("tools/raftcheck/core", "tools/raftcheck/driver"),
         ),
         _deep(
+            "raftcheck-detection",
+            "raftcheck passes correct nodes in long runs, and finds and shrinks planted mistakes",
+            raftcheck.detection,
+            raftcheck.INPUTS,
+            depth=Depth.ALL,
+            after=("raftcheck",),  # which builds the tests
+        ),
+        _deep(
             "raftcheck-starters",
             "raftcheck's starters build and fail their first milestone, and their glues agree",
             raftcheck.starters,
