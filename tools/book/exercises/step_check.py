@@ -12,7 +12,7 @@ from pathlib import Path
 
 from book.common import process, sources, terminal
 from book.common.paths import shown
-from book.exercises import step_programs, steps
+from book.exercises import backtrace, step_programs, steps
 from book.exercises.asking import Verdict, asked
 from book.exercises.model import Exercise
 from book.raftcheck import program
@@ -22,6 +22,7 @@ from weave.digests import digest
 OUT = "last-check"  # the folder, in the workspace, of the node and of its failure
 PATIENCE = 300  # seconds for one call of raftcheck
 FILES = ("Watch:", "Replay:", "Debug:")  # raftcheck's lines about the files that it wrote
+CRASHED = "was ended by signal"  # in raftcheck's message
 INPUTS = ("exercises/evening", "tools/raftcheck", "tools/judge")
 
 
@@ -42,14 +43,35 @@ def judge(exercise: Exercise, text: str, where: Path | None = None) -> Verdict:
         built = step_programs.build(folder, exercise.step)
         if not built.ok:
             return unbuilt(built, where)
-        return tested(exercise, [shown(folder / step_programs.PROGRAM)], folder, where is not None)
+        verdict = tested(exercise, [shown(folder / step_programs.PROGRAM)], folder, bool(where))
+        if CRASHED in verdict.text() and (number := _crashing_line(folder)):
+            code = text.split("\n")[number - 1].strip()
+            verdict.said[:0] = [f"✗ the node crashed at {_name(where)}:{number}", f"    {code}", ""]
+        return verdict
+
+
+def _name(where: Path | None) -> str:
+    return shown(where / steps.SOURCE) if where else steps.SOURCE
+
+
+def _crashing_line(folder: Path) -> int:
+    """Feeds the node the inputs that raftcheck saved. Returns the line of raft.cpp, or 0."""
+    node = folder / step_programs.PROGRAM
+    for inputs in sorted(folder.glob("*.jsonl")):
+        command = ["sh", "-c", 'LD_PRELOAD="$0" exec "$1" <"$2" >/dev/null']
+        done = process.run([*command, backtrace.library(), node, inputs], timeout=20)
+        if frames := re.search(r"^fell at (.+)$", done.output, re.MULTILINE):
+            places = process.run(["addr2line", "-s", "-e", node, *frames[1].split()]).output
+            found = re.search(rf"^{re.escape(steps.SOURCE)}:(\d+)", places, re.MULTILINE)
+            return int(found[1]) if found else 0
+    return 0
 
 
 def unbuilt(built: process.Done, where: Path | None = None) -> Verdict:
     """The verdict on a file that does not compile, with the compiler's first errors."""
     if built.timed_out:
         return Verdict(False, ["✗ the compiler did not finish in time"], broken=True)
-    name = shown(where / steps.SOURCE) if where else steps.SOURCE
+    name = _name(where)
     said = re.sub(rf"(?m)^(?:\./)?{re.escape(steps.SOURCE)}(?=:)", lambda _: name, built.output)
     errors = asked({"way": "errors", "said": said}).said
     return Verdict(False, ["✗ it does not compile", *(f"    {e}" for e in errors)], broken=True)

@@ -136,6 +136,14 @@ def test_a_compile_error_names_the_readers_file_and_line(practice):
     assert verdict.broken and f"{file(STORE)}:{line}: " in verdict.text()
 
 
+def test_a_crash_names_the_readers_line(practice):
+    fault = "std::vector<int>().operator[](3)++;"
+    text = steps.solution(1).replace("    data[request.key] = request.value;\n", f"{fault}\n", 1)
+    verdict = judge.judge(STORE, {steps.SOURCE: text}, STORE.workspace)
+    line = next(n for n, code in enumerate(text.splitlines(), 1) if fault in code)
+    assert verdict.said[:2] == [f"✗ the node crashed at {file(STORE)}:{line}", f"    {fault}"]
+
+
 def test_the_name_of_a_chapter_does_not_select_the_step_of_that_name():
     with pytest.raises(Refusal, match="elections is a chapter"):
         model.find("elections")
