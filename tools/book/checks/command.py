@@ -102,7 +102,8 @@ def _validate(options: Options) -> None:
 
 def _validate_rewrite(chosen: Sequence[Check]) -> None:
     for check in chosen:
-        if (check.name.partition("-")[0] if check.chapter else check.name) not in REWRITING:
+        group = check.name.partition("-")[0]
+        if check.name not in REWRITING and group not in selection.GROUPS:
             names = ", ".join(f"`{name}`" for name in sorted(REWRITING))
             raise Refusal(
                 f"`{check.name}` has nothing to rewrite",

@@ -29,7 +29,7 @@ def checks() -> list[Check]:
     return [
         *(
             check(
-                f"evening-{steps.milestone(step)}",
+                f"tutorial-{steps.milestone(step)}",
                 "the step's starter and mutants fail, its solution passes, its pictures are current",
                 partial(of_step, step),
             )
@@ -113,7 +113,7 @@ def _recorded(step: Exercise, run: Run, rewrite: bool) -> str:
     if rewrite:
         write_if_changed(kept, _one_event_a_line(trace))
     if not kept.exists() or _facts(json.loads(kept.read_text("utf-8"))) != _facts(trace):
-        remedy = f"./book test --only evening-{steps.milestone(step)} --rewrite"
+        remedy = f"./book test --only tutorial-{steps.milestone(step)} --rewrite"
         return f"{in_repository(kept)} is out of date; run {remedy}, and compare with the page"
     return ""
 

@@ -22,6 +22,7 @@ GROUPS = {
     "exercises": ("exercises-",),
     "outputs": ("outputs-", "breaks-"),
     "breaks": ("breaks-",),
+    "tutorial": ("tutorial-",),
 }
 # A stage's recorded cost assumes that its neighbour was just built. Built alone, it also compiles
 # the code that it inherits, which is estimated as this share of the earlier stages' costs.
