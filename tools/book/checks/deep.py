@@ -33,6 +33,7 @@ from book.checks import (
     pypi,
     python_tests,
     raftcheck,
+    raftcheck_adapters,
     remedies,
     simulation,
     style,
@@ -506,6 +507,13 @@ def _of_raftcheck() -> list[Check]:
             raftcheck.INPUTS,
             depth=Depth.ALL,
             after=("raftcheck",),  # which builds the tests
+        ),
+        _deep(
+            "raftcheck-adapters",
+            "raftcheck passes our RawNode and etcd-io/raft in 10,000 schedules each",
+            raftcheck_adapters.check,
+            (*raftcheck.INPUTS, *TREE),
+            depth=Depth.ALL,
         ),
         _deep(
             "raftcheck-starters",
