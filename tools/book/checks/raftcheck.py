@@ -3,7 +3,6 @@ parsers."""
 
 from __future__ import annotations
 
-import shutil
 import tempfile
 from pathlib import Path
 
@@ -77,5 +76,8 @@ def fuzz(context: Context) -> Outcome:
     except Refusal as refusal:
         return broken(str(refusal))
     with tempfile.TemporaryDirectory() as corpus:
-        shutil.copy(program.SOURCE / "tests" / "fuzz_seed.txt", Path(corpus))
+        seed = (program.SOURCE / "tests" / "fuzz_seed.txt").read_text(encoding="utf-8")
+        lines = seed.partition("\n\n")[2].replace("@", "n0").replace("~", "n1").splitlines()
+        for number, text in enumerate([seed, *lines]):
+            Path(corpus, str(number)).write_text(text, encoding="utf-8")
         return code.run_fuzzer(fuzzer, context, corpus)

@@ -76,20 +76,28 @@ void replayAndReport(const Schedule& schedule, std::string_view script) {
              "a node cannot control the terminal");
 }
 
-// The input is a schedule, a blank line, and the nodes' script.
+void parseLine(std::string_view line) {
+  core::JsonDocument document;
+  core::Output output;
+  const std::string error = core::parseOutput(document, line, 0, 3, output);
+  RAFT_CHECK(error.find_first_of("\n\x1b") == error.npos, "an error is one line of text");
+  if (!error.empty() || output.json.empty()) return;
+  RAFT_CHECK(document.parse(output.json).empty(), "the tester passes on valid JSON");
+}
+
+// The input is one line of node n0, or a schedule, a blank line and the nodes' script.
 void fuzz(std::string_view input) {
   const std::size_t blank = input.find("\n\n");
-  const std::string_view script = input.substr(blank == input.npos ? 0 : blank + 2);
+  if (blank == input.npos) return parseLine(input);
   std::string error;
   std::optional<Schedule> schedule = loadSchedule(input.substr(0, blank), error);
   RAFT_CHECK(schedule.has_value() == error.empty(), "a rejection has a reason");
-  if (!schedule) schedule.emplace();  // the nodes only start
+  if (!schedule) return;
   RAFT_CHECK(loadSchedule(saveSchedule(*schedule), error) == schedule,
              "saving loses nothing");
-  // An ending has thousands of steps, and would slow the search without parsing anything
-  // new.
+  // An ending has thousands of steps, and parses nothing new.
   schedule->ending = Ending::None;
-  replayAndReport(*schedule, script);
+  replayAndReport(*schedule, input.substr(blank + 2));
 }
 
 }  // namespace
