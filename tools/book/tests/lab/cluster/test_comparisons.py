@@ -17,7 +17,7 @@ def cluster(tmp_path):
 
 def serve_counts(monkeypatch, **steps):
     """Makes each peer's count of equal comparisons grow by its step at each request."""
-    requests = {}
+    requests: dict[str, int] = {}
 
     def metrics_of(member):
         count = requests[member.name] = requests.get(member.name, 0) + 1
