@@ -36,7 +36,7 @@ TEST(Cluster, AddsUpdatesAndRemovesALearnerTwice) {
   const auto said = [&](const char* method, const auto& request) {
     return etcds.status(1, method, request).message;
   };
-  EXPECT_EQ(said(kMemberAdd, pb::MemberAddRequest{{"http://\xff:1"}}),
+  EXPECT_EQ(said(kMemberAdd, pb::MemberAddRequest{{"http://\xc3\xa9:1"}}),
             "etcdserver: given member URLs are invalid");
   for (int round = 0; round < 2; ++round) {
     const pb::MemberAddRequest learner{{kNowhere}, true};

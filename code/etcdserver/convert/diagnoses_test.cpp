@@ -117,7 +117,7 @@ TEST_F(ConvertDiagnoses, OnlyEntriesThatEtcdWouldMishandleAreRejected) {
   };
   EXPECT_FALSE(isRejected(update("not JSON")));
   EXPECT_TRUE(isRejected(update(toJson(server::MemberInfo{
-      .id = 2, .peerUrls = {"http://m2"}, .clientUrls = {"http://c2"}}))));
+      .id = 2, .peerUrls = {"http://m:2"}, .clientUrls = {"http://c2"}}))));
 }
 
 TEST_F(ConvertDiagnoses, AMembershipChangeThatCannotBeDecodedIsRejected) {

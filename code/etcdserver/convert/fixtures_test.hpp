@@ -72,7 +72,7 @@ class TestHistory {
   raft::Index change(raftpb::ConfChangeType type, raft::NodeId id,
                      std::string name = {}) {
     const server::MemberInfo member{
-        .id = id, .name = std::move(name), .peerUrls = {base::text("http://m", id)}};
+        .id = id, .name = std::move(name), .peerUrls = {base::text("http://m:", id)}};
     return append(raft::confchange::entryOf(
         raftpb::ConfChange{.type = type, .nodeId = id, .context = toJson(member)}));
   }
