@@ -30,6 +30,9 @@ def text_of(edition: Edition, name: str) -> Element:
         slides.drop_tree()
     for note in page.xpath(".//p[@data-translated='100']"):
         note.drop_tree()  # the imprint says who has translated; a chapter says what is missing
+    for story in page.xpath(".//cluster-run/ol"):
+        story.set("class", "story")  # inside the figure, it would leave no room for the chart
+        next(story.iterancestors("figure")).addprevious(story)
     for scene in tree.every(page, "raft-scene", "raft-figure", "cluster-run"):
         scene.drop_tag()
     if name == GLOSSARY:
