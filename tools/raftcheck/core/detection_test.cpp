@@ -114,7 +114,7 @@ void expectDetection(Design design, bool reports, std::size_t maxMissed) {
   }
 }
 
-// Some of the mistakes are harmless with PreVote or no-op entries.
+// Some mistakes show only in reports, and PreVote makes others much rarer.
 TEST(DISABLED_Thorough, MistakesAreFoundAndShrunk) {
   expectDetection(kDesigns[0], true, 0);
   expectDetection(kDesigns[0], false, 1);

@@ -31,7 +31,7 @@ struct Design {
   int maxLogEntries = 5;  ///< With `snapshots`, the applied entries that trigger one.
 };
 
-/// Each mistake can harm clients, in the design that `kMistakes` gives it.
+/// Typical mistakes. `exposing` gives each a design in which it has an effect.
 enum class Mistake {
   None,
   AnswersByIndex,
