@@ -24,6 +24,7 @@ from book.lab.differential.client import TIMEOUT, Client, Reply
 from book.lab.differential.episodes import (
     ABSENT,
     ADMIN,
+    ETCDS,
     FOUNDERS,
     JOIN,
     NEWCOMER,
@@ -49,6 +50,7 @@ COMMON_FLAGS = (
 )
 COMPARISON_FLAG = "--peer-comparison-interval"
 CHANGES_TOKENS = ("AuthEnable", "AuthDisable", "UserAdd", "UserDelete", "UserChangePassword")
+CHANGES_AUTH_REVISION = re.compile("^(User|Role)(Add|Delete|Change|Grant|Revoke)")
 
 
 class Exited(Exception):
@@ -200,6 +202,8 @@ class Cluster:
             self._forget_tokens_of(step.request.get("name"))
         if reply.error:
             return
+        if "auth-token" in self._episode.flags and CHANGES_AUTH_REVISION.search(step.method):
+            self._forget_outdated_jwts()
         if step.method in ("UserAdd", "UserChangePassword"):
             self._passwords[step.request.get("name", "")] = step.request.get("password", "")
         for number in ABSENT if step.method == "MemberAdd" else ():
@@ -212,6 +216,13 @@ class Cluster:
             for name in list(client.tokens) if user is None else [user]:
                 if not (only_rejected and client.tokens.get(name)):
                     client.tokens.pop(name, None)
+
+    def _forget_outdated_jwts(self) -> None:
+        """A comparison renews the administrator's token, and must not change a later step's result.
+        Only raftetcd gets outdated tokens, because `playing` could not repeat a step with one."""
+        self._forget_tokens_of(ADMIN)
+        for number in ETCDS:
+            self._clients[number].tokens.clear()
 
     def _has_version(self, member: Member) -> bool:
         version = (member.ask("/version") or {}).get("etcdcluster", "")

@@ -83,8 +83,10 @@ class Generator:
         self._is_txn = False  # a transaction has many fields, so each is unusual less often
         # An episode ends at the first known bug of an etcd, so many episodes send an etcd only
         # the administrator's requests, or only ordinary values.
-        self._etcds_get_all_users = self._with(0.4)
-        self._etcds_get_all_values = self._with(0.7)
+        self._etcds_get_all_users = self._with(0.25)
+        self._etcds_get_all_values = self._with(0.6)
+        self._reads_old_revisions = self._with(0.3)
+        self._alarm_types = (NOSPACE,) * 4 + ((0, CORRUPT) if self._with(0.3) else ())
         self._is_ordinary = not self._etcds_get_all_values  # for the current step
         self._member = RAFTETCD
         self._revision = 1.0  # an estimate of the store's revision
@@ -215,7 +217,8 @@ class Generator:
             case "rev":
                 return self._some_revision()
             case _ if name.endswith("revision"):
-                return self._with(0.15 if name == "revision" else 0.03) and self._some_revision()
+                share = 0.2 if name == "revision" else 0.05
+                return self._reads_old_revisions and self._with(share) and self._some_revision()
             case "isLearner" | "keys":
                 return self._with(0.6)
             case "prev_kv":
@@ -248,7 +251,7 @@ class Generator:
         request = {
             "action": self._number((0, ACTIVATE, ACTIVATE, ACTIVATE, DEACTIVATE)),
             "member": self._pick((*FOUNDERS, *ABSENT)),
-            "alarm": self._number((0, CORRUPT, *[NOSPACE] * 8)),
+            "alarm": self._number(self._alarm_types),
         }
         if request["action"] == ACTIVATE:
             self._alarms.append(request)

@@ -78,7 +78,8 @@ def run(programs: Programs, seed: int, requests: int, progress: Progress) -> Tot
         episode = generator.episode(seed, number, min(EPISODE_LENGTH, requests - totals.requests))
         result = examine(programs, episode)
         if result.is_failure:
-            raise failure(programs, *shrunk(programs, episode, result, progress))
+            shrunk_failure = failure(programs, *shrunk(programs, episode, result, progress))
+            raise Refusal(f"in episode {number} of seed {seed}, {shrunk_failure}")
         totals.add(result)
         progress(totals.requests, requests, f"{totals.requests:,} requests")
     return totals
