@@ -1,7 +1,7 @@
 """The one pack that all steps of "Raft in an evening" need in a page.
 
 It has the format of an exercise's pack (packs.py). The page compiles only the reader's file, and
-links it with node.o, the precompiled glue. tester.wasm is raftcheck's core, a complete program.
+links it with the precompiled glue. tester.wasm is raftcheck's core, a complete program.
 """
 
 from __future__ import annotations
@@ -20,6 +20,9 @@ CORE = ROOT / "tools" / "raftcheck" / "core"
 NLOHMANN = Path("/usr/include/nlohmann")
 OF_BOOK = ("code/base/check.cpp", "code/rafttest/linearizable.cpp")  # which the core links with
 JSON_OPTIONS = "#define JSON_NO_IO\n#define JSON_HAS_FILESYSTEM 0\n"
+# The compiler's libc++.a is built without inlining, and handling JSON is mostly handling strings.
+# The linker prefers this copy of std::string.
+FAST_STRINGS = "template class std::basic_string<char>;\n"
 
 # Without inlining, the stack of a crash names the reader's function.
 UNIT = """\
@@ -41,7 +44,7 @@ MANIFEST = {
     "runs": "steps",
     "flags": ["-Wno-extra", *steps.WARNINGS, *COUNTED],
     "link": [f"--max-memory={MAX_MEMORY_BYTES}"],
-    "programs": [{"name": "", "objects": ["node.o"], "headers": {}}],
+    "programs": [{"name": "", "objects": ["strings.o", "node.o"], "headers": {}}],
 }
 
 
@@ -53,7 +56,9 @@ def orders() -> tuple[list[Order], dict[str, Order]]:
     )
     with_json = [path for path in sources if "<nlohmann/" in tree[path]]
     others = [path for path in sources if path not in with_json]
+    strings = _compiled(["code/strings.cpp"], {"code/strings.cpp": FAST_STRINGS})
     tester = {
+        "strings.o": strings,
         "core.o": _compiled(others, tree),
         "json.o": _compiled(with_json, tree),
         "main.o": _compiled([*OF_BOOK, "code/tester.cpp"], tree),
@@ -61,7 +66,7 @@ def orders() -> tuple[list[Order], dict[str, Order]]:
     node = _compiled(["code/glue/protocol.cpp", "code/node.cpp"], tree)
     objects = {name: order.out for name, order in tester.items()}
     program = Order("link", bytes=objects, objects=tuple(objects))
-    return [*tester.values(), node], {"tester.wasm": program, "node.o": node}
+    return [*tester.values(), node], {"tester.wasm": program, "node.o": node, "strings.o": strings}
 
 
 def place(made: dict[str, Order]) -> int:
