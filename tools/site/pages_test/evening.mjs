@@ -49,12 +49,14 @@ async function stepUntil(selector) {
   await it.part(selector).first().waitFor({ timeout: 5000 });
 }
 
-await check("the compiler loads when the reader scrolls", async () => {
+await check("the page stays at its top, and the compiler loads when the reader scrolls", async () => {
   await open("store");
+  await page.waitForTimeout(1000);
+  const jump = await page.evaluate(() => (scrollY > 0 ? "the editor has scrolled the page" : ""));
   const early = asked.some((address) => address.includes("llvm.wasm"));
   await page.mouse.wheel(0, 200);
   await page.getByText("Ready when you are.").waitFor();
-  return all(early ? "it was fetched before" : "");
+  return all(jump, early ? "it was fetched before" : "");
 });
 
 await check("a failing run plays beside the editor", async () => {
@@ -105,7 +107,7 @@ await check("the reader's cluster survives a crash and a partition", async () =>
   await stepUntil(".cluster-writes .is-acknowledged");
   const first = await it.part(".cluster-card.s-leader").getAttribute("data-node");
   await it.part(".s-leader [data-does=power]").click();
-  await stepUntil(`.s-leader:not([data-node="${first}"])`);
+  await stepUntil(`.cluster-card.s-leader:not([data-node="${first}"])`);
   await press("Restart");
   await it.part(".s-leader [data-does=cable]").click();
   await it.part(".is-cut").waitFor();

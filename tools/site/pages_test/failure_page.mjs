@@ -65,6 +65,7 @@ for (const [width, colorScheme] of [
         await axe(page),
       ];
       await page.getByRole("button", { name: "Message chart" }).click();
+      await page.locator(".run-chart .is-now").first().waitFor();
       const [box, row] = await Promise.all(
         [".run-chart", ".run-chart .is-now"].map((one) => page.locator(one).first().boundingBox()),
       );

@@ -13,6 +13,7 @@ const MOST_SLOTS = 12;
 const MOST_OUTCOMES = 5;
 const MOST_WAITING = 3; // on one link, in one direction
 const HALFWAY = 0.5;
+const DEPARTURE = 0.2; // nearer to their sender, messages would overlap
 
 const between = (from, to, share) => from + (to - from) * share;
 const waitingPlace = (rank) => 0.82 - 0.09 * rank;
@@ -174,7 +175,7 @@ export class Frames {
     const labelled = new Map(sent.map((message) => [receiver(message), message]));
     for (const message of labelled.values()) {
       const look = share === 1 && this.isLost(message) ? "lost" : "labelled";
-      addMessage(frame, this.run, message, between(0, HALFWAY, share), look);
+      addMessage(frame, this.run, message, between(DEPARTURE, HALFWAY, share), look);
     }
   }
 

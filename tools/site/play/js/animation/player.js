@@ -42,11 +42,12 @@ function reveal(box, element) {
 
 export class TracePlayer {
   #position = -1;
+  #chartWidth = 0;
   #movement = 0; // the pending animation frame
 
   /**
-   * `isCompact` folds the details and the story away. With `showsFailure`, the last step has the
-   * trace's description of the failure below it.
+   * `isCompact` folds the details and the story away. With `showsFailure`, the trace's
+   * description of the failure is below the controls.
    */
   constructor(trace, { isCompact = false, showsFailure = isCompact } = {}) {
     const { title = "", failure, story } = trace;
@@ -78,6 +79,8 @@ export class TracePlayer {
     const layout = make("div", {}, stage, storyBox);
     this.element = make("div", { class: isCompact ? "run is-compact" : "run" }, layout);
     this.#choose(this.cluster);
+    // The chart is laid out when it becomes visible, and again when its width changes.
+    new ResizeObserver(() => this.#drawChart()).observe(this.chart);
     this.controls.set(0, this.run.last.number);
   }
 
@@ -114,7 +117,6 @@ export class TracePlayer {
     for (const [view, tab] of this.tabs) tab.setAttribute("aria-pressed", String(view === chosen));
     this.chart.hidden = chosen !== this.chart;
     this.cluster.classList.toggle("is-caption-only", chosen === this.chart);
-    if (chosen === this.chart) this.#drawChart();
   }
 
   #storyBox(blamed) {
@@ -179,8 +181,15 @@ export class TracePlayer {
   }
 
   #drawChart() {
-    const room = this.chart.clientWidth;
+    const room = this.chart.offsetWidth;
     const width = room < NARROW_BOX ? NARROW : Math.min(WIDE, room);
+    if (!room) return;
+    if (width !== this.#chartWidth) this.#layOutChart(width);
+    this.#markChart(this.#position);
+  }
+
+  #layOutChart(width) {
+    this.#chartWidth = width;
     const uid = `run${(players += 1)}`;
     const trace = chartOf(this.frames, this.title, (step) => numberOf(this.story, step));
     const chart = drawing(svg(trace, width, uid, _("Message chart")));
@@ -197,7 +206,6 @@ export class TracePlayer {
     names.setAttribute("viewBox", `0 0 ${size.join(" ")}`);
     names.setAttribute("height", size[1]);
     this.chart.replaceChildren(make("div", { "aria-hidden": "true" }, names), chart);
-    this.#markChart(this.#position);
   }
 
   #markChart(position) {

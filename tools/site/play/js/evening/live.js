@@ -57,7 +57,7 @@ export class LiveCluster {
       ordered(_("Read"), request("read")),
       this.pause,
       ordered(_("Step"), () => this.#step(), "ex-quiet"),
-      ordered(_("Start again"), () => this.#begin(), "ex-quiet"),
+      ordered(_("New cluster"), () => this.#begin(), "ex-quiet"),
       this.resize,
     );
   }

@@ -6,7 +6,8 @@ import { caption, isNotable } from "../animation/captions.js";
 import { addMessage, stillFrame } from "../animation/frames.js";
 import { Run, areConnected } from "../animation/run.js";
 
-const SLOTS = 8;
+/** The entries that a card shows, by the size of the cluster. */
+const SLOTS = { 1: 4, 3: 8, 5: 4 };
 /** A caption stays for so many flights of a message, unless another one replaces it. */
 const CAPTION_FLIGHTS = 4;
 
@@ -51,7 +52,7 @@ export class LiveRun {
 
   frame() {
     const { run, now } = this;
-    const frame = { ...stillFrame(run, run.last, now, SLOTS), hasButtons: true };
+    const frame = { ...stillFrame(run, run.last, now, SLOTS[run.ids.length]), hasButtons: true };
     // With many nodes cut off, the remaining ones are no majority, but their cables are intact.
     frame.nodes.forEach((node, at) => (node.isCut = run.last.groups.flat().includes(run.ids[at])));
     for (const message of this.#flights) {

@@ -19,7 +19,7 @@ export class CodeEditor {
     this.code = new Files(this.box, files, {
       reads: this.reads,
       attributes: { "aria-describedby": `${this.id}-keys`, tabindex: "0" },
-      begin: TURN,
+      begin: exercise.step ? `// ---- Step ${exercise.step.number}:` : TURN,
       changed,
       check,
     });

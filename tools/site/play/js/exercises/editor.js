@@ -76,6 +76,7 @@ export class Files {
       search({ top: true }),
       highlightSelectionMatches(),
       EditorState.tabSize.of(2),
+      EditorView.scrollHandler.of(scrollOnlyInside),
       keymap.of([...searchKeymap, ...defaultKeymap, ...historyKeymap, indentWithTab]),
       CODE.test(path) ? [cpp(), syntaxHighlighting(listing)] : EditorView.lineWrapping,
       EditorView.contentAttributes.of({ ...attributes, "aria-label": path }),
@@ -148,6 +149,13 @@ export class Files {
 }
 
 const centred = (at) => EditorView.scrollIntoView(at, { y: "center" });
+
+/** An editor that the reader is not working in must not scroll the page to itself. */
+function scrollOnlyInside(view, { head }) {
+  if (view.hasFocus) return false;
+  view.scrollDOM.scrollTop = view.lineBlockAt(head).top - view.scrollDOM.clientHeight / 8;
+  return true;
+}
 
 function place(doc, line, column) {
   const { from, to } = doc.line(Math.max(1, Math.min(line, doc.lines)));
