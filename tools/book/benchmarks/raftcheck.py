@@ -26,11 +26,16 @@ def table() -> list[str]:
             finished = _finished_tutorial(Path(folder))
         nodes: dict[str, list[str | Path]] = {
             "C++ (the finished tutorial)": finished,
-            f"Python {platform.python_version()}": [sys.executable, program.SOURCE / "tests/raft.py"],
+            f"Python {platform.python_version()}": [
+                sys.executable,
+                program.SOURCE / "tests/raft.py",
+            ],
         }
         for name, command in nodes.items():
             with terminal.Step(f"Testing the node in {name}"):
-                rows.append([name, *_measure([raftcheck, "--json", "--out", folder, "--", *command])])
+                rows.append(
+                    [name, *_measure([raftcheck, "--json", "--out", folder, "--", *command])]
+                )
     note = "both nodes declare reset; the CPU time includes raftcheck and all nodes"
     return [*measuring.conditions(with_go=False), note, "", *aligned(rows, left=(0,))]
 
@@ -39,7 +44,9 @@ def _finished_tutorial(folder: Path) -> list[str | Path]:
     last = steps.all_of()[-1]
     step_programs.lay(folder, steps.solution(last.step))
     if not (done := step_programs.build(folder, last.step)).ok:
-        raise Refusal(f"the tutorial's node does not compile:\n{done.tail()}", "fix the errors above")
+        raise Refusal(
+            f"the tutorial's node does not compile:\n{done.tail()}", "fix the errors above"
+        )
     return [folder / step_programs.PROGRAM, *steps.features(last)]
 
 

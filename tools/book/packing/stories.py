@@ -119,10 +119,10 @@ def _raftcheck_works(machine: Here, prefix: Path) -> None:
     raftcheck, folder = prefix / "bin" / "raftcheck", machine.home / f"starter-{prefix.name}"
     manual = machine.seen(prefix / "share/man/man1/raftcheck.1").read_text()
     _expect(r"\-\-until" in manual, True)
-    machine.get("python3-minimal libpython3-stdlib")
+    machine.get("python3")
     machine.run(raftcheck, "--new", "python", folder)
-    test = [raftcheck, "--until", "store", "--out", folder, "--", "python3", folder / "node.py"]
-    done = process.run(machine.command(test), timeout=PATIENCE)
+    test = ("--until", "store", "--out", folder, "--", "python3", folder / "node.py")
+    done = process.run(machine.command([raftcheck, *map(str, test)]), timeout=PATIENCE)
     _expect((done.code, machine.seen(folder / "failure.html").exists()), (1, True))
 
 

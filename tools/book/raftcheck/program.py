@@ -72,7 +72,7 @@ def run(arguments: Sequence[str]) -> NoReturn:
     except Refusal as refusal:
         refusal.code = 2  # 1 would say that the node broke a rule
         raise
-    os.execve(program, [program, *arguments], environment())
+    os.execve(program, [str(program), *arguments], environment())
 
 
 def _build_for_reader() -> Path:

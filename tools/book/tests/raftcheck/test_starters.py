@@ -99,7 +99,9 @@ def test_the_book_command_works_from_any_directory(raftcheck, tmp_path):
     def book(*words):
         command = [ROOT / "book", "raftcheck", *words]
         environment = {name: value for name, value in os.environ.items() if name != "PYTHONPATH"}
-        return subprocess.run(command, cwd=tmp_path, env=environment, capture_output=True, text=True)
+        return subprocess.run(
+            command, cwd=tmp_path, env=environment, capture_output=True, text=True
+        )
 
     assert book("--help").stdout == raftcheck("--help").stdout
     assert book("--new", "python", ".").returncode == 0
