@@ -49,15 +49,18 @@ async function stepUntil(selector) {
   await it.part(selector).first().waitFor({ timeout: 5000 });
 }
 
-await check("the page stays at its top, and the compiler loads when the reader scrolls", async () => {
-  await open("store");
-  await page.waitForTimeout(1000);
-  const jump = await page.evaluate(() => (scrollY > 0 ? "the editor has scrolled the page" : ""));
-  const early = asked.some((address) => address.includes("llvm.wasm"));
-  await page.mouse.wheel(0, 200);
-  await page.getByText("Ready when you are.").waitFor();
-  return all(jump, early ? "it was fetched before" : "");
-});
+await check(
+  "the page stays at its top, and the compiler loads when the reader scrolls",
+  async () => {
+    await open("store");
+    await page.waitForTimeout(1000);
+    const jump = await page.evaluate(() => (scrollY > 0 ? "the editor has scrolled the page" : ""));
+    const early = asked.some((address) => address.includes("llvm.wasm"));
+    await page.mouse.wheel(0, 200);
+    await page.getByText("Ready when you are.").waitFor();
+    return all(jump, early ? "it was fetched before" : "");
+  },
+);
 
 await check("a failing run plays beside the editor", async () => {
   const outcome = await verdict();
