@@ -41,12 +41,9 @@ class Totals:
             self.excuses[result.finding.excuse] += 1
 
     def __str__(self) -> str:
-        return "\n".join(
-            [
-                f"{self.requests:,} requests ({self.accepted:,} accepted), {self.episodes} episodes",
-                *(f"known bugs of etcd, {n} times: {why}" for why, n in self.excuses.items()),
-            ]
-        )
+        sent = f"{self.requests:,} requests ({self.accepted:,} accepted), {self.episodes} episodes"
+        known = (f"known bugs of etcd, {times} times: {why}" for why, times in self.excuses.items())
+        return "\n".join([sent, *known])
 
 
 def programs_for(raftetcd: Path, etcd: Path, version: str) -> Programs:
