@@ -1,5 +1,5 @@
-// A run as a message chart (tools/drawing/picture.js). The chart has one column for all clients, and
-// leaves out what only the details of a step show: stores, timers and printed text.
+// A run as a message chart (tools/drawing/picture.js). The chart has one column for all clients,
+// and leaves out what only the details of a step show: stores, timers and printed text.
 
 import { _ } from "../../../../drawing/language.js";
 import { partitionWords, sentIn, shortened } from "./captions.js";

@@ -35,7 +35,7 @@ function asPartition(event) {
 }
 
 export class Run {
-  /** id -> {from, to, text, body, time, request, answer, sent, arrivals, dropped}; steps by number. */
+  /** id -> {from, to, text, body, time, request, answer, sent, arrivals, dropped} */
   messages = new Map();
   requests = new Requests();
   #letters = new Map(); // "index/term" -> the letter of the first entry that was seen there

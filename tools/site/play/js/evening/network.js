@@ -1,4 +1,4 @@
-// The network, clocks, disks and clients of the live cluster, in which the reader causes the faults.
+// The network, clocks, disks and clients of the live cluster, whose faults the reader causes.
 // It speaks raftcheck's protocol to the nodes, and records what happens as the events of a trace.
 
 const KEY = 1; // the clients of the live cluster use a single key
