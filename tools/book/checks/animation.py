@@ -94,7 +94,7 @@ def evening_pages(_: Context) -> Outcome:
         return Outcome(skipped=why)
     pages.ensure_products("scripts", "compiler", "evening")
     return _together(
-        pages.driven("evening.mjs", chromium(), "playwright-core", 1200),
+        pages.driven("evening.mjs", chromium(), "playwright-core", 2400),
         pages.driven("firefox.mjs", "firefox-esr", "ws", 900, "tutorial"),
     )
 

@@ -7,6 +7,7 @@ import { drive } from "./driver.mjs";
 
 const root = process.argv[2].replace(/\/?$/, "/");
 const addressOf = (name) => `${root}docs/evening/${name}.html`;
+const PATIENCE = 600000; // milliseconds; other checks may be compiling at the same time
 const MINE = "// A comment of my own.\n";
 
 const { browser, check, end } = await drive([]);
@@ -14,6 +15,7 @@ const viewport = { width: 1440, height: 900 };
 const { page, complaints, asked } = await arrives(browser, addressOf("store"), undefined, {
   viewport,
 });
+page.setDefaultTimeout(PATIENCE);
 let it;
 
 async function open(name) {
@@ -34,6 +36,7 @@ const all = (...found) => [...complaints.splice(0), ...found].filter(Boolean).jo
 
 async function verdict() {
   await press("Check");
+  await it.part(".ex-busy").waitFor({ state: "hidden" });
   return it.settled();
 }
 
@@ -46,7 +49,7 @@ async function takeSolution() {
 /** Presses the live cluster's Step until the selector matches. */
 async function stepUntil(selector) {
   for (let i = 0; i < 200 && !(await it.part(selector).count()); i += 1) await press("Step");
-  await it.part(selector).first().waitFor({ timeout: 5000 });
+  await it.part(selector).first().waitFor();
 }
 
 await check(
