@@ -119,6 +119,8 @@ class Cluster:
         reply = self._clients[step.member].call(step.user, step.method, request, timeout)
         self._current = None if reply.is_unanswered or "member" in request else step.member
         self._note(step, reply)
+        if step.method == "MemberRemove" and not reply.error:
+            time.sleep(1)  # within one second, etcd would give the same URL the removed ID again
         return reply
 
     def observe(self) -> dict[str, State]:

@@ -11,7 +11,7 @@ from dataclasses import dataclass, field, replace
 
 from book.lab.cluster import mixed
 from book.lab.differential import cluster as clusters
-from book.lab.differential import states
+from book.lab.differential import protocol, states
 from book.lab.differential.client import Reply
 from book.lab.differential.cluster import Cluster, Exited, Programs, Stalled
 from book.lab.differential.episodes import ETCDS, JOIN, RAFTETCD, RESTART, Episode, Step, name_of
@@ -148,9 +148,11 @@ def _with_control_run(programs: Programs, episode: Episode, result: Result) -> R
         return result
     assert result.finding
     only_etcds = Programs(programs.etcd, programs.etcd)
-    # An etcd in raftetcd's place might exit at a request that raftetcd has rejected.
-    accepted = [step for step, reply in earlier if step.member != RAFTETCD or not reply.error]
-    for before in ([], accepted):
+    # An etcd in raftetcd's place may exit at an earlier step, so the first runs play few steps.
+    accepted = [step for step, reply in earlier if not reply.error]
+    service = next((each for each in protocol.SERVICES.values() if last.method in each), {})
+    related = [step for step in accepted if step.method in service]
+    for before in ([], related, accepted):
         control = play(only_etcds, replace(episode, steps=[*before, last]), len(before))
         if control.stall:
             return replace(result, finding=None, stall=control.stall)
