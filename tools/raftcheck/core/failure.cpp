@@ -27,9 +27,10 @@ constexpr std::array<RuleText, 15> kRuleTexts = {{
     {"progress", "No progress",
      "When faults stop for a majority, its clients must get results.",
      "chapters/replication", "Log replication",
-     "Check that election timeouts are random, that every `done` names the next `wake`, "
-     "that a leader retries with earlier entries after a rejection, and that a majority "
-     "is enough to win an election and to commit."},
+     "If no leader is elected, check that election timeouts are random, that a node "
+     "clears its vote when the term rises, and that every `done` names the next `wake`. "
+     "Otherwise check that a leader retries with earlier entries after a rejection, and "
+     "that a majority is enough to commit."},
     {"election-safety", "Two leaders in one term",
      "At most one node may be the leader of a term.", "chapters/elections",
      "Leader election",
@@ -51,8 +52,9 @@ constexpr std::array<RuleText, 15> kRuleTexts = {{
      "A leader must hold every entry that was committed in an earlier term.",
      "chapters/what-is-committed", "The commit index",
      "A voter compares last terms first, and then lengths. A leader counts replicas only "
-     "for entries of its own term, and only from replies of that term. A follower syncs "
-     "entries before it acknowledges them, and removes them only at a conflict."},
+     "for entries of its own term, and only from replies of that term, so it starts each "
+     "term with no matches. A follower syncs entries before it acknowledges them, and "
+     "removes them only at a conflict."},
     {"stable-leader", "No stable leader",
      "When faults stop for a majority, it must elect a leader and keep it.",
      "chapters/elections", "Leader election",

@@ -38,8 +38,8 @@ void printPass(const Arguments& arguments, const Verdict& verdict) {
             countOf(total.steps, "step") + ", " + countOf(total.crashes, "crash", "es") +
             " and " + countOf(total.requests, "request") + ".");
   if (total.undecided > 0) {
-    printLine("Linearizability was too hard to decide in " +
-              countOf(total.undecided, "run") + ".");
+    printLine("The search for wrong results reached its limit in " +
+              countOf(total.undecided, "run") + "; that is not your node's fault.");
   }
   for (const std::string& sentence : untested(verdict.plan)) printLine(sentence);
 }
@@ -72,7 +72,8 @@ void printNextSteps(const TestResult& result) {
   const auto node = static_cast<std::size_t>(failure.node < 0 ? 0 : failure.node);
   if (node < result.files.inputs.size() && !result.files.inputs[node].empty()) {
     printLine("Debug:   run your node with " +
-              shellWords({result.files.inputs[node].back()}) + " as its standard input");
+              shellWords({result.files.inputs[node].back()}) + " as its standard input;");
+    printLine("         the other nodes' inputs are beside that file");
   }
 }
 

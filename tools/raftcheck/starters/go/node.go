@@ -5,7 +5,7 @@ package main
 var Features = []string{}
 
 // Message is any message between nodes. Add the fields that you need. Only the fields whose
-// names start with a capital letter are sent.
+// names start with a capital letter are sent or stored, in nested structs too.
 type Message struct {
 	Type string `json:"type"`
 }
