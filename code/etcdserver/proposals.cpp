@@ -28,10 +28,13 @@ bool proposerDecides(const Service& service, const server::Versions& versions) {
 
 // The caller has completed a linearizable read, so the check sees every change of a role
 // that had been acknowledged when the request arrived.
-Error authorizeForAllMembers(const Service& service, pb::InternalRaftRequest& entry) {
-  const Error error = service.backend.read(
+Error checkNow(const Service& service, const pb::InternalRaftRequest& entry) {
+  return service.backend.read(
       [&](const apply::State& state) { return apply::checkAuthorized(state, entry); });
-  if (error) return error;
+}
+
+Error authorizeForAllMembers(const Service& service, pb::InternalRaftRequest& entry) {
+  if (const Error error = checkNow(service, entry)) return error;
   entry.header.username = auth::kRoot;
   entry.header.authRevision = std::numeric_limits<std::uint64_t>::max();
   return {};
@@ -177,7 +180,12 @@ Error admitAmongEtcds(const Service& service, const csp::Context& ctx,
   }
   if (!unusable && !proposerDecides(service, versions)) return {};
   if (const Error error = service.server.linearizableReadNotify(ctx)) return error;
-  return authorizeForAllMembers(service, entry);
+  if (unusable || !service.backend.summary().alarms.empty()) {
+    return authorizeForAllMembers(service, entry);
+  }
+  // The entry keeps its user. As root's, a request in flight could grant its sender the
+  // role that has just been revoked.
+  return checkNow(service, entry);
 }
 
 bool deletesStoredName(const auth::Store& store, const pb::AuthRequest& request) {

@@ -159,6 +159,19 @@ TEST_F(Proposals, AChangeOfRolesAfterTheCheckDoesNotChangeTheDecision) {
   EXPECT_EQ(admitAmongEtcds(service, {}, entries).at(0).status.message, kDenied);
 }
 
+TEST_F(Proposals, AnAdministratorCannotUndoTheRevocationOfTheirRole) {
+  const pb::AuthUserGrantRoleRequest grant{"writer", "root"};
+  etcds.manage(kUserGrantRole, grant);
+  addEtcd("3.6.17");
+  pb::InternalRaftRequest entry{
+      .header = {1, "writer", etcds.store(1).authStore()->revision()}, .auth = grant};
+  ASSERT_FALSE(admitAmongEtcds(Service{flags, member, etcds.store(1)}, {}, entry));
+  etcds.manage(kUserRevokeRole, pb::AuthUserRevokeRoleRequest{"writer", "root"});
+  ASSERT_TRUE(
+      server::proposeAndWait({}, member, etcds.store(1).applied, 1, pb::marshal(entry)));
+  EXPECT_FALSE(etcds.store(1).authStore()->hasRole("writer", "root"));
+}
+
 TEST_F(Proposals, BesideEtcd37TheEntryNamesItsUser) {
   const std::string writer = etcds.logIn("writer");
   addEtcd("3.7.4");
