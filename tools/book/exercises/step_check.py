@@ -111,7 +111,7 @@ def raftcheck(
     options: Sequence[str], node: Sequence[str], out: Path, timeout: float = PATIENCE
 ) -> process.Done:
     """Runs raftcheck once. It writes a failure's files to `out`."""
-    command = [_program(), *options, "--out", shown(out), "--", *node]
+    command = [str(_program()), *options, "--out", shown(out), "--", *node]
     return process.run(command, env=program.environment(), timeout=timeout)
 
 

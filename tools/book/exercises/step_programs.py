@@ -39,7 +39,7 @@ def lay(folder: Path, text: str, glue: Sequence[str] = NODE) -> None:
 
 def build(folder: Path, step: int, sandbox: Sequence[str] = ()) -> process.Done:
     """Builds PROGRAM in a folder that `lay` has filled. `sandbox` precedes the command."""
-    objects = sorted(path.relative_to(folder) for path in folder.glob("glue/*.o"))
+    objects = sorted(str(path.relative_to(folder)) for path in folder.glob("glue/*.o"))
     options = [*FLAGS, *steps.WARNINGS, "-g", f"-DSTEP={step}", "-I."]
     command = [*sandbox, compiler(), *options, "glue/bind.cpp", *objects, "-o", PROGRAM]
     return process.run(command, cwd=folder, timeout=COMPILING)

@@ -227,7 +227,7 @@ class Generator:
                 return self._with(0.04)
 
     def _permission(self) -> Request:
-        request = self._fields("perm") | {"permType": self._number((0, 1, 2, 2))}
+        request: Request = self._fields("perm") | {"permType": self._number((0, 1, 2, 2))}
         if self._is_ordinary and "\0" < request.get("range_end", "") <= request["key"]:
             del request["range_end"]
         return request

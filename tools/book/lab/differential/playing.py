@@ -152,7 +152,7 @@ def _with_control_run(programs: Programs, episode: Episode, result: Result) -> R
     accepted = [step for step, reply in earlier if not reply.error]
     service = next((each for each in protocol.SERVICES.values() if last.method in each), {})
     related = [step for step in accepted if step.method in service]
-    for before in ([], related, accepted):
+    for before in (accepted[:0], related, accepted):
         control = play(only_etcds, replace(episode, steps=[*before, last]), len(before))
         if control.stall:
             return replace(result, finding=None, stall=control.stall)

@@ -70,7 +70,7 @@ class Run(runs.ClusterRun):
     """A recorded failure, from a [[run]] of the step."""
 
     def run(self) -> list[nodes.Node]:
-        self.arguments = [str(steps.trace_of(_step_of(self), self.arguments[0]))]
+        self.arguments[0] = str(steps.trace_of(_step_of(self), self.arguments[0]))
         return super().run()
 
 

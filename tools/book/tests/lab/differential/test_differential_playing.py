@@ -21,6 +21,7 @@ class Model:
     """A step's request says what goes wrong: `key` names the members that miss the write."""
 
     def __init__(self, folder):
+        self.programs = PROGRAMS
         self.members = {n: Member(name, folder / name, "", "", []) for n, name in enumerate(NAMES)}
         self.log, self.rejection = "upgrade to at least 3.4.44", ""
         self.reports, self.false_alarm, self.stalls, self.exits_in_control = True, False, 0, False

@@ -38,7 +38,7 @@ def test_a_request_loses_the_fields_items_and_characters_that_do_not_matter():
 
 
 def test_a_deep_transaction_loses_levels():
-    request = {}
+    request: dict = {}
     for _ in range(150):
         request = {"success": [{"request_txn": request}]}
 
@@ -50,7 +50,8 @@ def test_a_deep_transaction_loses_levels():
 
 
 def test_trials_are_limited_never_repeated_and_keep_the_last_step():
-    episode, trials = generator.episode(1, 0, 100), []
+    episode = generator.episode(1, 0, 100)
+    trials: list[Episode] = []
     assert Shrinker(episode, trials.append, max_trials=30).shrink() == episode
     assert len(trials) == len(set(map(repr, trials))) == 30
     assert all(trial.steps[-1] == episode.steps[-1] for trial in trials)
