@@ -27,12 +27,12 @@ BODIES = ("function", "lambda", "control", "switch")
 
 # A dispatch, once `::` is written `__` and each pair of parentheses is written `@`.
 _CALL = r"(?:\w+ ?(?:\.|->) ?)*\w+ ?@"
-_VALUE = r"""(?:-?[\w.]+|\{ ?\}|""|'0')"""
+_VALUE = r"""(?:-?[\w.]+|\{ ?\}|""(?: "")*|'0')"""
 _CASE = (
     rf"(?:(?:case [^:;{{}}]+|default) ?: ?)+(?:return (?:{_CALL}|{_VALUE}) ?; ?|"
     rf"(?:(?:\w+ = )?{_CALL} ?; ?)?(?:break|return(?: {_VALUE})?) ?; ?)"
 )
-DISPATCH = re.compile(rf"(?:{_CASE})*")
+DISPATCH = re.compile(rf"(?>{_CASE})*")  # without the atomic group, a mismatch takes hours
 
 
 @dataclass(eq=False)
