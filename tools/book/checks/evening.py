@@ -104,7 +104,9 @@ def _recorded(step: Exercise, run: Run, rewrite: bool) -> str:
         text, number = steps.solution(step.step - 1), step.step - 1
     schedule, kept = steps.schedule_of(step, run.name), steps.trace_of(step, run.name)
     with _node(text, number) as (program, out):
-        done = step_check.raftcheck(["--replay", str(schedule)], [program, *steps.features(step)], out)
+        done = step_check.raftcheck(
+            ["--replay", str(schedule)], [program, *steps.features(step)], out
+        )
         if done.code != 1:
             return f"{in_repository(schedule)} breaks no rule:\n{done.output}"
         trace = json.loads((out / "trace.json").read_text("utf-8"))

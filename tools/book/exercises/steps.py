@@ -83,7 +83,9 @@ def solution(number: int) -> str:
 def _evaluated(number: int, _modified: int) -> str:
     done = process.run(["unifdef", "-x2", f"-DSTEP={number}", HOME / SOURCE])
     if not done.ok:
-        raise Refusal(f"unifdef failed: {done.tail(3)}", "apt-get install unifdef, or fix the guard")
+        raise Refusal(
+            f"unifdef failed: {done.tail(3)}", "apt-get install unifdef, or fix the guard"
+        )
     return done.output
 
 

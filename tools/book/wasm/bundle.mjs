@@ -66,9 +66,12 @@ const asInTheSite = {
     build.onResolve({ filter: /^\.\.\/zip\.js$/ }, () => ({
       path: join(PLAY, "js/exercises/zip.js"),
     }));
-    build.onResolve({ filter: /\/(code_editor|compiler\/referee|evening\/workbench)\.js$/ }, () => ({
-      external: true, // nothing is compiled there
-    }));
+    build.onResolve(
+      { filter: /\/(code_editor|compiler\/referee|evening\/workbench)\.js$/ },
+      () => ({
+        external: true, // nothing is compiled there
+      }),
+    );
     build.onLoad({ filter: /\/site\/play\/js\// }, async ({ path }) => {
       const address = `PLAYER + ${JSON.stringify(relative(join(PLAY, "js"), path))}`;
       const text = await readFile(path, "utf8");

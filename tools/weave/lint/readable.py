@@ -95,7 +95,7 @@ def missing_terms(page: rst.Page, text: str) -> Iterator[WeaveError]:
 
 
 def unnamed_excerpts(history: History, chapter: Chapter, page: rst.Page) -> Iterator[WeaveError]:
-    """The prose names every type and every longer function that an unfolded excerpt is asked to show."""
+    """The prose names every type and every longer function that an unfolded excerpt selects."""
     code = [literal.text for literal in page.literals]
     code += [role.text for role in page.roles if role.name == "sym"]
     named = set(re.findall(r"\w+", " ".join(code)))

@@ -316,7 +316,11 @@ def _without_new_tests(printed: list[str], shown: list[str]) -> list[str]:
     """Drops the passing tests that a page does not list, if it lists any."""
     listed = {line for line in shown if line.startswith(PASSING_TEST)}
     new = {line for line in printed if line.startswith(PASSING_TEST)} - listed
-    return [line for line in printed if line not in new] if listed <= set(printed) and listed else printed
+    return (
+        [line for line in printed if line not in new]
+        if listed <= set(printed) and listed
+        else printed
+    )
 
 
 NORMAL = (

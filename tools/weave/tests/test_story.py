@@ -39,7 +39,9 @@ def test_an_unlisted_test_lives_as_long_as_the_file_that_it_tests(tree):
     tree.write("code/base/slow_test.cpp", "")
     tree.write("code/base/other_test.cpp", "")
     s = story.load(tree.root)
-    assert [name for name in s.names if s.is_alive("code/base/slow_test.cpp", name)] == ["BETA_NAIVE"]
+    assert [name for name in s.names if s.is_alive("code/base/slow_test.cpp", name)] == [
+        "BETA_NAIVE"
+    ]
     assert "code/base/other_test.cpp" not in s.births
 
 

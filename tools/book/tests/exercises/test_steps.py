@@ -122,7 +122,9 @@ def test_a_step_survives_export_and_import(practice, tmp_path):
     own = with_helper(steps.solution(2))
     file(ELECTIONS).write_text(own)
     archive.write(tmp_path / "work.zip")
-    assert "practice/evening/elections/raft.cpp" in zipfile.ZipFile(tmp_path / "work.zip").namelist()
+    assert (
+        "practice/evening/elections/raft.cpp" in zipfile.ZipFile(tmp_path / "work.zip").namelist()
+    )
     practice.rename(tmp_path / "elsewhere")
     archive.read(tmp_path / "work.zip")
     loop.start(REPLICATION)

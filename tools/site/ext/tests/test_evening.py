@@ -6,9 +6,9 @@ import pytest
 
 pytest.importorskip("sphinx")
 
-from book.common.paths import ROOT  # noqa: E402
-from book.exercises import steps  # noqa: E402
-from bookext.evening import declaration  # noqa: E402
+from book.common.paths import ROOT
+from book.exercises import steps
+from bookext.evening import declaration
 
 TEXT = """struct Raft {
   int votes = 0;  // Mine.

@@ -1,6 +1,6 @@
 // The exports through which a page drives one node of "Raft in an evening". It is linked
-// with the reader's raft.cpp, and each node is a separate instance of the resulting module.
-// The other side is js/evening/node.js.
+// with the reader's raft.cpp, and each node is a separate instance of the resulting
+// module. The other side is js/evening/node.js.
 #include <cstdint>
 #include <cstdio>
 #include <cstdlib>
@@ -29,7 +29,8 @@ std::unique_ptr<evening::ProtocolNode> node;
 
 extern "C" {
 
-// The compiler inserts a call of this function into each basic block of the reader's file.
+// The compiler inserts a call of this function into each basic block of the reader's
+// file.
 void __sanitizer_cov_trace_pc() {
   if (--blocksLeft < 0) endless();
 }
@@ -41,7 +42,9 @@ void __sanitizer_cov_trace_pc() {
 }
 
 // Adds the input to the features that the node declares.
-[[clang::export_name("declare")]] void declare() { features.push_back(input); }
+[[clang::export_name("declare")]] void declare() {
+  features.push_back(input);
+}
 
 // Handles the input as one line of the protocol, and returns the size of the output.
 [[clang::export_name("step")]] std::size_t step() {
@@ -52,7 +55,9 @@ void __sanitizer_cov_trace_pc() {
   return output.size();
 }
 
-[[clang::export_name("output")]] const char* outputAddress() { return output.data(); }
+[[clang::export_name("output")]] const char* outputAddress() {
+  return output.data();
+}
 }
 
 int main() {

@@ -19,8 +19,10 @@ enum class StepEnd { Done, Crashed, Endless };
 
 extern "C" {
 [[clang::import_module("page"), clang::import_name("size")]] std::size_t textSize(Text);
-[[clang::import_module("page"), clang::import_name("copy")]] void copyText(Text, char* to);
-[[clang::import_module("page"), clang::import_name("restart")]] void restartNode(int node);
+[[clang::import_module("page"), clang::import_name("copy")]] void copyText(Text,
+                                                                           char* to);
+[[clang::import_module("page"), clang::import_name("restart")]] void restartNode(
+    int node);
 [[clang::import_module("page"), clang::import_name("step")]] StepEnd stepNode(
     int node, const char* line, std::size_t size);
 [[clang::import_module("page"), clang::import_name("shrinking")]] bool keepShrinking(
@@ -54,7 +56,8 @@ class PageNode final : public Node {
 
   Reading read() override {
     if (end_ != StepEnd::Done) {
-      return {.accident = textFromPage(Text::Accident), .isRepeatable = end_ == StepEnd::Crashed};
+      return {.accident = textFromPage(Text::Accident),
+              .isRepeatable = end_ == StepEnd::Crashed};
     }
     std::string_view line = unread_.substr(0, unread_.find('\n'));
     unread_.remove_prefix(line.size() + 1);
@@ -77,8 +80,8 @@ class PageCluster final : public Cluster {
   Node& node(int index) override { return nodes_[static_cast<std::size_t>(index)]; }
 
  private:
-  std::array<PageNode, kMaxNodes> nodes_{PageNode(0), PageNode(1), PageNode(2), PageNode(3),
-                                         PageNode(4)};
+  std::array<PageNode, kMaxNodes> nodes_{PageNode(0), PageNode(1), PageNode(2),
+                                         PageNode(3), PageNode(4)};
 };
 
 PageCluster cluster;
@@ -106,9 +109,11 @@ extern "C" {
 // Replays the saved schedule that is the argument.
 [[clang::export_name("replay")]] bool replaySaved() {
   std::string error;
-  const std::optional<Schedule> schedule = loadSchedule(textFromPage(Text::Argument), error);
+  const std::optional<Schedule> schedule =
+      loadSchedule(textFromPage(Text::Argument), error);
   RAFT_CHECK(schedule.has_value(), "a schedule of the book is valid");
-  return prepareFor(schedule->options) && passes(replay(cluster, plan, *schedule).failure);
+  return prepareFor(schedule->options) &&
+         passes(replay(cluster, plan, *schedule).failure);
 }
 
 // Prepares `runSeed` for the milestone that is the argument.
