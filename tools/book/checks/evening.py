@@ -30,7 +30,7 @@ def checks() -> list[Check]:
         *(
             check(
                 f"tutorial-{steps.milestone(step)}",
-                "the step's starter and mutants fail, its solution passes, its pictures are current",
+                "the step's starter and mutants fail, its solution passes, its runs are current",
                 partial(of_step, step),
             )
             for step in steps.all_of()

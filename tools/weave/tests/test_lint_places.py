@@ -193,6 +193,12 @@ def test_a_list_has_to_be_one_at_every_stage():
     assert LONELY.format("Raft::step", 10) in found(text)[0]
 
 
+def test_a_long_switch_that_is_no_dispatch_is_judged_quickly():
+    cases = "".join(f'    case E::A{n}:\n      return "a";\n' for n in range(60))
+    last = guarded("    case E::B:", "      return 1 + 1;")
+    assert found(f"const char* f(E e) {{\n  switch (e) {{\n{cases}{last}  }}\n}}\n") == []
+
+
 def with_stages(tree, *names: str) -> None:
     tree.edit("chapters/story.toml", 'born = ["code/base/fast.hpp"]', "born = []")
     (tree.root / "code/base/fast.hpp").unlink()
