@@ -200,7 +200,7 @@ TEST(Publishing, UsesAMembershipChangeBesideAWitnessThatIsNotYetMarked) {
   const auto entries = log.entries(log.firstIndex(), log.lastIndex() + 1, UINT64_MAX);
   EXPECT_TRUE(std::ranges::any_of(*entries, [](const raftpb::Entry& entry) {
     return entry.type == raftpb::EntryType::EntryConfChange &&
-           countOf("http://after", std::string(entry.data.view())) > 0;
+           entry.data.view().find("http://after") != std::string_view::npos;
   }));
 }
 
