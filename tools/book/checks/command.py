@@ -16,7 +16,7 @@ from book.setup import install, needs, npm
 from weave import story
 
 REWRITING = {"scenes", "state-pictures", "conformance", "exam", "incidents", "hashkv"}
-REWRITING |= {"etcd-names", *style.REWRITING, *selection.GROUPS}
+REWRITING |= {"etcd-names", "failure-page", *style.REWRITING, *selection.GROUPS}
 
 
 @dataclass(frozen=True)
