@@ -90,8 +90,6 @@ TEST(HelpDeathTest, DescribesEveryFlagWithItsDefault) {
         "max-txn-ops max-request-bytes snapshot-catchup-entries metrics "
 #if STAGE >= AUTH
         "auth-token auth-token-ttl bcrypt-cost "
-#endif
-#if STAGE >= JOIN_ETCD
         "corrupt-check-time compact-hash-check-time feature-gates "
         "experimental-initial-corrupt-check experimental-compact-hash-check-enabled "
         "peer-comparison-interval "
