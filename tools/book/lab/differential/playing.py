@@ -150,8 +150,8 @@ def _with_control_run(programs: Programs, episode: Episode, result: Result) -> R
     only_etcds = Programs(programs.etcd, programs.etcd)
     # An etcd in raftetcd's place may exit at an earlier step, so the first runs play few steps.
     accepted = [step for step, reply in earlier if not reply.error]
-    service = next((each for each in protocol.SERVICES.values() if last.method in each), {})
-    related = [step for step in accepted if step.method in service]
+    services = [each for each in protocol.SERVICES.values() if last.method in each]
+    related = [step for step in accepted if any(step.method in each for each in services)]
     for before in (accepted[:0], related, accepted):
         control = play(only_etcds, replace(episode, steps=[*before, last]), len(before))
         if control.stall:
