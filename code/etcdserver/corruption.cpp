@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <limits>
 
 #include "base/text.hpp"
 
@@ -15,8 +16,9 @@ using Counter = std::optional<std::int64_t> Position::*;
 // member's values before and after.
 Finding compareCounter(const Observations& seen, Counter counter, const char* name) {
   const std::int64_t lowest = *(seen.before.*counter);
-  const std::optional<std::int64_t> highest =
-      seen.after ? (*seen.after).*counter : std::nullopt;
+  constexpr std::int64_t kUnbounded = std::numeric_limits<std::int64_t>::max();
+  const std::int64_t highest =
+      seen.after ? ((*seen.after).*counter).value_or(kUnbounded) : kUnbounded;
   Finding finding;
   for (const Position& peer : seen.peer) {
     if (!(peer.*counter)) continue;
@@ -28,7 +30,7 @@ Finding compareCounter(const Observations& seen, Counter counter, const char* na
     };
     const bool hasCaughtUp = peer.applied && *peer.applied >= *seen.before.applied;
     if (hasCaughtUp && theirs < lowest) return difference(lowest);
-    if (highest && theirs > *highest) return difference(*highest);
+    if (theirs > highest) return difference(highest);
     if (hasCaughtUp && highest == lowest) finding = {Agreement::Equal, theirs};
   }
   return finding;

@@ -101,7 +101,12 @@ TEST(CertificateVerifier, AcceptsTheSameExtensionsAsGo) {
       {{}, {{NID_basic_constraints, "CA:FALSE"}}, false, false},
       {{}, {{NID_basic_constraints, ""}, {NID_key_usage, "keyCertSign"}}, false, false},
       {{}, {{NID_name_constraints, "critical,excluded;RID:1.2.3"}}, false, false},
-      {{}, {{NID_policy_constraints, "critical,inhibitPolicyMapping:0"}}, true, true},
+      // The policy, 1.2.3, is there because OpenSSL 3.0 leaks constraints without one.
+      {{},
+       {{NID_policy_constraints, "critical,inhibitPolicyMapping:0"},
+        {NID_certificate_policies, "DER:30:06:30:04:06:02:2A:03"}},
+       true,
+       true},
       {{}, {{NID_name_constraints, "critical,permitted;DNS:other.test"}}, false, false},
       {{}, {{NID_name_constraints, "critical,permitted;DNS:a.test"}}, true, true}};
   const Authority root("root");

@@ -11,11 +11,13 @@ string(REGEX MATCHALL "(code|diagrams)/[^\"]+" BOOK_ABSENT "${retired}")
 function(cut_guards out text)
   string(ASCII 1 else)
   string(ASCII 2 endif)
+  string(PREPEND text "\n")  # so that a guard on the first line matches too
   string(REGEX REPLACE "\n#else[^\n]*" "${else}" text "${text}")
   string(REGEX REPLACE "\n#endif[^\n]*" "${endif}" text "${text}")
   string(REGEX REPLACE "${else}[^${endif}]*" "" text "${text}")
   string(REPLACE "${endif}" "" text "${text}")
   string(REGEX REPLACE "\n#if STAGE[^\n]*" "" text "${text}")
+  string(SUBSTRING "${text}" 1 -1 text)
   set(${out} "${text}" PARENT_SCOPE)
 endfunction()
 
