@@ -23,6 +23,8 @@ class Moved:
     names: dict[str, dict[str, str]] = field(default_factory=dict)
     # For each file, by its current path, the new spelling of identifiers that are not public.
     private: dict[str, dict[str, str]] = field(default_factory=dict)
+    # The new qualified name of each function that was renamed or has moved to another class.
+    functions: dict[str, str] = field(default_factory=dict)
 
     def former_paths(self, path: str) -> list[str]:
         return [old for old, new in self.paths.items() if new == path]
@@ -34,6 +36,7 @@ def load(table: Path = TABLE) -> Moved:
     sections.pop("targets", None)
     moved = Moved({f"code/{a}": f"code/{b}" for a, b in sections.pop("sources", {}).items()})
     moved.private = {f"code/{path}": names for path, names in sections.pop("private", {}).items()}
+    moved.functions = sections.pop("functions", {})
     for header, section in sections.items():
         for key in sorted(section.keys() - KEYS):
             remedy = "use one of " + ", ".join(KEYS)

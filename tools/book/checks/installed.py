@@ -1,5 +1,5 @@
-"""The code outside of a checkout, on this machine. `./book package --try` tells the same stories
-with the real packages, in a bare Debian."""
+"""Tests the packages and the installed libraries on this machine. `./book package --try` runs the
+same tests on a minimal Debian."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from book.common.refusal import Refusal
 from book.cpp import cmake
 from book.cpp.stage_trees import stage_tree
 from book.lab.cluster import older
-from book.packing import machines, packages, released, released_program, stories
+from book.packing import install_tests, machines, packages, released, released_program
 
 PLACE = BUILD / "test" / "packages"
 
@@ -32,7 +32,7 @@ def check(_: Context) -> Outcome:
     except Refusal as refusal:
         return broken(str(refusal))
     with tempfile.TemporaryDirectory() as folder:
-        told = stories.every(machines.Here(Path(folder)), made, _has_pages)
+        told = install_tests.all_tests(machines.LocalMachine(Path(folder)), made, _has_pages)
         told["the cut"] = partial(_is_last_stage, packages.built_in(PLACE) / "clean")
         told["the released API"] = partial(_has_released_api, Path(folder) / "api", made.deb)
         wrong = [f"{name}: {said}" for name, story in told.items() if (said := _fault(story))]
@@ -48,7 +48,9 @@ def shipped(_: Context) -> Outcome:
         place = Path(folder)
         try:
             made = packages.make(place / "no-book", PLACE.with_name("shipped"))
-            stories.found(machines.Here(place), made.deb, f"-DCMAKE_CXX_COMPILER={clang}")
+            install_tests.find_package(
+                machines.LocalMachine(place), made.deb, f"-DCMAKE_CXX_COMPILER={clang}"
+            )
         except Refusal as refusal:
             return broken(str(refusal))
         libraries = sorted((place / "installed").rglob("*.a"))
@@ -78,7 +80,7 @@ def released_api(_: Context) -> Outcome:
 def _has_released_api(folder: Path, deb: Path) -> None:
     if tree := older.last_stage_tree(older.SECOND):
         folder.mkdir()
-        prefix = machines.Here(folder).install(deb)
+        prefix = machines.LocalMachine(folder).install(deb)
         uses = released_program.uses_of(tree / "code")
         released.build(tree / "code", uses, folder / "host", [f"-DCMAKE_PREFIX_PATH={prefix}"])
 

@@ -11,7 +11,7 @@ from book.checks.outcome import Context, Outcome, broken
 from book.common.refusal import Refusal
 from book.cpp import cmake
 from book.exercises import workspace
-from book.own import holes, steps, trying
+from book.own import holes, run_tests, steps
 from book.own.folder import Folder
 from weave import story
 from weave.story import Stage
@@ -77,12 +77,12 @@ def _settled(text: str) -> str:
 
 def _uncompiled(own: Folder) -> str:
     """What the compiler says against the programs of the stage's tests."""
-    mirror = trying.Mirror(own, trying.PLACE / own.stage.name)
+    mirror = run_tests.Mirror(own, run_tests.PLACE / own.stage.name)
     try:
         mirror.lay()
         mirror.configure()
     except Refusal as refusal:
         return str(refusal)
-    programs = [f"{room}_test" for room in trying.suites(own)]
+    programs = [f"{room}_test" for room in run_tests.suites(own)]
     done = cmake.build(mirror.where, programs, keep_going=True)
     return "" if done.ok else cmake.complaints(done.output)

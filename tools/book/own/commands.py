@@ -14,7 +14,7 @@ from book.common.tables import aligned
 from book.cpp.stage_trees import refuse_filled
 from book.exercises import workspace
 from book.exercises.judge import Verdict
-from book.own import folder, holes, layout, steps, symbols, telling, trying
+from book.own import folder, holes, layout, report, run_tests, steps, symbols
 from book.own.folder import Folder
 from book.own.merge import is_written
 from weave import story
@@ -35,7 +35,7 @@ def start(place: Path, name: str, essentials: bool = False) -> None:
         folder.remember(place)
     terminal.line()
     terminal.line(f"{own.chapter}: {news.fresh} functions are yours to write.", "bold")
-    telling.holes_left(own)
+    report.holes_left(own)
     terminal.line("Next: ./book own check")
 
 
@@ -73,8 +73,8 @@ def _report(own: Folder, news: steps.News) -> None:
         )
     for path in news.back:
         terminal.line(f"{path} was missing and has been restored, because this stage changes it.")
-    telling.conflicts(own)
-    telling.holes_left(own)
+    report.conflicts(own)
+    report.holes_left(own)
     terminal.line("Next: ./book own check")
 
 
@@ -82,7 +82,7 @@ def check(own: Folder, everything: bool, only: str) -> bool:
     _refuse_conflicts(own)
     verdicts = _tried(own, everything, only)
     terminal.line()
-    telling.verdicts(own, verdicts, whole=bool(only))
+    report.verdicts(own, verdicts, whole=bool(only))
     return all(verdict.passed for verdict in verdicts)
 
 
@@ -90,8 +90,8 @@ def status(own: Folder) -> None:
     terminal.line(f"{own.stage} in {shown(own.place)}: {own.chapter}", "bold")
     if own.essentials:
         terminal.line("The book supplies the routine functions of this tree (--essentials).")
-    telling.conflicts(own)
-    telling.holes_left(own, most=10_000)
+    report.conflicts(own)
+    report.holes_left(own, most=10_000)
     for path in own.reference():
         if own.text(path) is None:
             terminal.line(f"missing  {path}   restore it with ./book own give {path}")
@@ -160,7 +160,7 @@ def _put(own: Folder, path: str, text: str, names: list[str], mine: bool) -> Non
 
 def _tried(own: Folder, everything: bool = False, only: str = "") -> list[Verdict]:
     with terminal.Step(f"Checking {own.stage} in {shown(own.place)}") as step:
-        verdicts = list(trying.run(own, trying.suites(own, everything, only), only, step.at))
+        verdicts = list(run_tests.run(own, run_tests.suites(own, everything, only), only, step.at))
         step.ok = all(verdict.passed for verdict in verdicts)
         step.note = "passed" if step.ok else "not yet"
     return verdicts
@@ -168,7 +168,7 @@ def _tried(own: Folder, everything: bool = False, only: str = "") -> list[Verdic
 
 def _refuse_undone(own: Folder, verdicts: list[Verdict]) -> None:
     failed = [name for verdict in verdicts for name in verdict.failed]
-    why = f"{telling.many(len(failed), 'test')} failed, starting with {failed[0]}" if failed else ""
+    why = f"{report.many(len(failed), 'test')} failed, starting with {failed[0]}" if failed else ""
     if any(verdict.broken for verdict in verdicts):
         why = "it does not compile"
     if why:

@@ -1,1 +1,1 @@
-"""The libraries, the programs and the book outside of a checkout: packed, and tried."""
+"""Builds and tests the packages of the libraries, the programs and the book."""

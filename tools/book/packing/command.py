@@ -8,7 +8,7 @@ from pathlib import Path
 from book.common import process, terminal
 from book.common.paths import BUILD, ROOT, SITE, shown
 from book.common.refusal import Refusal
-from book.packing import machines, packages, stories
+from book.packing import install_tests, machines, packages
 from book.serving import browsers
 from book.setup import install
 from book.site import build
@@ -18,28 +18,28 @@ FROM_DISK = ROOT / "tools" / "site" / "pages_test" / "disk.mjs"
 
 def package(tried: bool) -> None:
     if tried:
-        machines.must_allow_a_bare_one()
+        machines.require_root()
     for group in ("read", "package", *["bare"] * tried):
         install.ensure(group)
     build.build_site()
     with terminal.Step("Compiling and packing") as step:
         made = packages.make(SITE, tell=step.at)
     if tried:
-        _try(made)
+        _test_on_minimal_debian(made)
     terminal.line(f"Wrote {shown(made.deb)} and {shown(made.tarball)}.")
 
 
-def _try(made: packages.Packages) -> None:
+def _test_on_minimal_debian(made: packages.Packages) -> None:
     with tempfile.TemporaryDirectory(dir=BUILD) as folder:
         with terminal.Step("Creating a minimal Debian 12 system"):
-            machine = machines.Bare(Path(folder) / "debian")
-        for name, story in stories.every(machine, made, browse).items():
+            machine = machines.MinimalDebian(Path(folder) / "debian")
+        for name, test in install_tests.all_tests(machine, made, browse).items():
             with terminal.Step(f"Testing {name} on that system"):
-                story()
+                test()
 
 
 def browse(book: Path) -> None:
-    """Its scenes play from the disk, in this machine's browser."""
+    """Checks in a browser that the interactive pages of `book` work when opened from the disk."""
     done = process.run(["node", FROM_DISK, book], cwd=ROOT, env=browsers.environment(), timeout=900)
     if not done.ok:
         raise Refusal(f"the book's interactive pages do not work from {book}:\n{done.tail(20)}")

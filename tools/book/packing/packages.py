@@ -1,4 +1,4 @@
-"""A .deb and a tarball, by CPack; tools/package/install.cmake says what they hold."""
+"""Builds a .deb and a tarball with CPack. tools/package/install.cmake lists their contents."""
 
 from __future__ import annotations
 
@@ -26,21 +26,23 @@ def built_in(place: Path) -> Path:
 
 
 def make(
-    site: Path, place: Path = PLACE, how: Sequence[str] = (), tell: cmake.Tell | None = None
+    site: Path, place: Path = PLACE, options: Sequence[str] = (), tell: cmake.Tell | None = None
 ) -> Packages:
-    """With the book that lies in `site`; CMake is told `how` as well."""
+    """Builds both packages. `site` holds the built book, and `options` are passed to CMake."""
     where = built_in(place)
-    given = ["-DBUILD_TESTING=OFF", f"-DBOOK_SITE={site}", *how]
-    given += ["-DCMAKE_CXX_COMPILER_LAUNCHER=ccache"] if shutil.which("ccache") else []
-    _went(process.run(["cmake", "-S", ROOT, "-B", where, "-G", "Ninja", *given], timeout=600))
-    _went(cmake.build(where, tell=tell))
+    arguments = ["-DBUILD_TESTING=OFF", f"-DBOOK_SITE={site}", *options]
+    arguments += ["-DCMAKE_CXX_COMPILER_LAUNCHER=ccache"] if shutil.which("ccache") else []
+    _require_success(
+        process.run(["cmake", "-S", ROOT, "-B", where, "-G", "Ninja", *arguments], timeout=600)
+    )
+    _require_success(cmake.build(where, tell=tell))
     shutil.rmtree(place, ignore_errors=True)
-    _went(process.run(["cpack", "-B", place], cwd=where, timeout=cmake.PATIENCE))
+    _require_success(process.run(["cpack", "-B", place], cwd=where, timeout=cmake.PATIENCE))
     shutil.rmtree(place / "_CPack_Packages")
     return Packages(next(place.glob("*.deb")), next(place.glob("*.tar.gz")))
 
 
-def _went(done: process.Done) -> None:
+def _require_success(done: process.Done) -> None:
     if not done.ok:
-        said = cmake.complaints(done.output)[-4000:]
-        raise Refusal(f"the packages could not be built:\n{said}", "fix the errors above")
+        errors = cmake.complaints(done.output)[-4000:]
+        raise Refusal(f"the packages could not be built:\n{errors}", "fix the errors above")

@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from book.common.refusal import Refusal
 from book.exercises import workspace
 from book.lab.simulation import runs
-from book.own.trying import TEST
+from book.own.run_tests import TEST
 from weave import story
 from weave.cpp import testcases
 from weave.errors import did_you_mean

@@ -5,7 +5,7 @@ from __future__ import annotations
 from book.common.tables import aligned
 from book.own import failures
 from book.own.failures import Failure
-from book.own.telling import FEW, many
+from book.own.report import FEW, many
 from book.project import faults
 from book.project.marking import FOR_FAULTS, POINTS, Mark
 from book.project.milestone import Milestone

@@ -1,5 +1,5 @@
-# A project that makes it hard for a guest: its targets have the names of rooms and programs, its
-# macros those of stages, and its warnings are errors.
+# A project that is likely to conflict with the book's CMake files: its targets are named like our
+# modules and programs, its macros are named like our stages, and its warnings are errors.
 cmake_minimum_required(VERSION 3.21)
 project(host LANGUAGES CXX)
 
@@ -9,9 +9,9 @@ add_custom_target(tour)
 add_subdirectory(example)
 add_custom_target(server)
 
-# What was written for a stage's tree names its targets without a namespace. Its guards are true
-# where no macro has their names.
-if(NOT BOOK_URL)  # a second time
+# A program that was written for a stage's tree links targets without a namespace. Its stage guards
+# are true only if the stage macros are undefined.
+if(NOT BOOK_URL)  # finding the package a second time must work too
   find_package(raft_step_by_step REQUIRED)
 endif()
 foreach(target IN LISTS OLDER)

@@ -4,7 +4,7 @@ import pytest
 
 from book.common.refusal import Refusal
 from book.exercises.judge import Verdict
-from book.own import folder, needed, steps, telling, trying
+from book.own import folder, needed, report, run_tests, steps
 from weave import story
 
 HOLE = "yours to write: select: whichever comes first, csp::{}"
@@ -16,24 +16,24 @@ def own(tmp_path_factory):
 
 
 def test_the_stages_tests_are_run_and_the_readers_own(own):
-    assert "Select" in trying.suites(own)["csp"]
-    assert "Lock" not in trying.suites(own)["csp"]
-    assert "Lock" in trying.suites(own, everything=True)["csp"]
+    assert "Select" in run_tests.suites(own)["csp"]
+    assert "Lock" not in run_tests.suites(own)["csp"]
+    assert "Lock" in run_tests.suites(own, everything=True)["csp"]
     mine = own.place / "code/csp/mine_test.cpp"
     mine.write_text("TEST(Mine, Works) {}\n")
-    assert "Mine" in trying.suites(own)["csp"]
+    assert "Mine" in run_tests.suites(own)["csp"]
     mine.unlink()
 
 
 def test_a_filter_chooses_among_all_tests(own):
-    assert trying.suites(own, only="Lock.*") == {"csp": ["Lock"]}
-    assert "csp" in trying.suites(own, only="-Lock.*")
+    assert run_tests.suites(own, only="Lock.*") == {"csp": ["Lock"]}
+    assert "csp" in run_tests.suites(own, only="-Lock.*")
     with pytest.raises(Refusal, match="has no test that matches Nobody"):
-        trying.suites(own, only="Nobody.*")
+        run_tests.suites(own, only="Nobody.*")
 
 
 def told(own, capsys, *verdicts):
-    telling.verdicts(own, list(verdicts), whole=False)
+    report.verdicts(own, list(verdicts), whole=False)
     return capsys.readouterr().out
 
 
@@ -87,4 +87,4 @@ def test_what_the_readers_program_prints_is_heard_and_no_hole(own, capsys):
 def test_a_tree_without_tests_does_not_pass(own, tmp_path):
     empty = folder.Folder(tmp_path, own.stage)
     with pytest.raises(Refusal, match="has no test of SELECT"):
-        trying.suites(empty)
+        run_tests.suites(empty)

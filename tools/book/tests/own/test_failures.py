@@ -9,7 +9,8 @@ import pytest
 
 from book.exercises import workspace
 from book.exercises.judge import Verdict
-from book.own import failures, goals, holes, steps, telling
+from book.own import failures, goals, holes, steps
+from book.own import report as own_report
 from book.project import milestone, report, running
 from book.project.marking import Mark, Weathered
 from weave import story
@@ -27,7 +28,7 @@ def own(tmp_path_factory):
 
 
 def told(own, capsys, said, whole=False, **more):
-    telling.verdicts(own, [Verdict(False, said, ran=400, **more)], whole)
+    own_report.verdicts(own, [Verdict(False, said, ran=400, **more)], whole)
     return capsys.readouterr().out
 
 

@@ -1,0 +1,178 @@
+"""Tests each way to use the book's code without a checkout: the .deb, the tarball, FetchContent and
+find_package."""
+
+from __future__ import annotations
+
+import base64
+import json
+import re
+import shutil
+import subprocess
+import time
+import urllib.request
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
+from functools import partial
+from pathlib import Path
+
+from book.common import process, sources
+from book.common.paths import ROOT
+from book.common.refusal import Refusal
+from book.lab.cluster import members, older
+from book.packing.machines import LocalMachine
+from book.packing.packages import Packages
+
+EXAMPLE = ROOT / "docs" / "reference" / "in-your-program"
+PAGE = ROOT / "docs" / "reference" / "installing.rst"
+HOST = Path(__file__).with_name("host")
+APPLIED = "applied hello at 2\n"
+PROGRAMS = ("raftkv", "raftwitness", "raftetcd")
+# Programs of the first release, by the target that they were linked with.
+OLDER = {"raft": "raft/probes", "node": "node/cluster/tour", "kv": "kv/raftkv"}
+TIMEOUT = 120  # seconds for a single-member cluster to accept a write
+Browse = Callable[[Path], None]  # opens a book from the disk, or raises a Refusal
+
+
+def all_tests(
+    machine: LocalMachine, packages: Packages, browse: Browse
+) -> dict[str, Callable[[], None]]:
+    """Returns the tests by name, ordered so that no test finds what an earlier one installed."""
+    return {
+        "the .deb": partial(deb, machine, packages.deb, browse),
+        "the tarball": partial(tarball, machine, packages.tarball, browse),
+        "FetchContent": partial(fetch_content, machine),
+        "find_package": partial(find_package, machine, packages.deb),
+    }
+
+
+def deb(machine: LocalMachine, file: Path, browse: Browse) -> None:
+    _check_installation(machine, machine.install(machine.copy_in(file)), browse)
+    machine.remove()
+
+
+def tarball(machine: LocalMachine, file: Path, browse: Browse) -> None:
+    machine.run("tar", "-xf", machine.copy_in(file), "-C", machine.home)
+    [libraries] = re.findall(r"apt-get install (lib.*)", PAGE.read_text(encoding="utf-8"))
+    machine.install_packages(libraries)
+    _check_installation(machine, machine.home / file.name.removesuffix(".tar.gz"), browse)
+
+
+def fetch_content(machine: LocalMachine) -> None:
+    machine.install_packages("cmake make g++ git")
+    book = machine.home / "book"
+    for file in sources.files():
+        copy = machine.local_path(book) / file.relative_to(ROOT)
+        copy.parent.mkdir(parents=True, exist_ok=True)
+        shutil.copy(file, copy)
+    git = ("git", "-C", book, "-c", "user.name=book", "-c", "user.email=book@localhost")
+    for args in (("init", "-b", "main"), ("add", "."), ("commit", "--no-gpg-sign", "-qm", "Book")):
+        machine.run(*git, *args)
+    where = _build_host_project(
+        machine, "fetched", ["raft"], f"-DBOOK_URL=file://{book}", "-DBOOK_COMMIT=main"
+    )
+    targets = re.findall(r"^\.\.\. (\w+)", machine.run("make", "-C", where, "help"), re.MULTILINE)
+    _expect([name for name in targets if name.endswith("_test") or "scene" in name], [])
+    built = sorted(
+        path.name for path in machine.local_path(where).rglob("libraft_step_by_step_*.a")
+    )
+    _expect([name for name in built if re.search("http|server|node|sim", name)], [])
+
+
+def find_package(machine: LocalMachine, file: Path, *options: str) -> None:
+    machine.install_packages("cmake make g++")
+    prefix = machine.install(machine.copy_in(file))
+    machine.install_packages(
+        "libcpp-httplib-dev libssl-dev libmicrohttpd-dev nlohmann-json3-dev libyaml-dev"
+    )
+    _build_host_project(machine, "found", list(OLDER), f"-DCMAKE_PREFIX_PATH={prefix}", *options)
+
+
+def _build_host_project(
+    machine: LocalMachine, name: str, targets: list[str], *options: str
+) -> Path:
+    """Builds the manual's example, and the first release's programs that link `targets`,
+    inside the strict project of host/. Returns the build directory."""
+    host, where = machine.copy_in(HOST), machine.home / name
+    shutil.copytree(EXAMPLE, machine.local_path(host / "example"), dirs_exist_ok=True)
+    available = []
+    for target in targets:
+        show = ["git", "show", f"{older.FIRST}:code/{OLDER[target]}_main.cpp"]
+        if (done := process.run(show, cwd=ROOT)).ok:  # a shallow clone lacks that commit
+            machine.local_path(host / f"older_{target}.cpp").write_text(
+                done.output, encoding="utf-8"
+            )
+            available.append(target)
+    unity = ("-DCMAKE_UNITY_BUILD=ON", "-DCMAKE_UNITY_BUILD_BATCH_SIZE=0")
+    arguments = ("-G", "Unix Makefiles", f"-DOLDER={';'.join(available)}", *unity, *options)
+    machine.run("cmake", "-S", host, "-B", where, *arguments)
+    machine.run("cmake", "--build", where, "-j", "2")
+    _expect(machine.run(where / "example" / "hello"), APPLIED)
+    return where
+
+
+def _check_installation(machine: LocalMachine, prefix: Path, browse: Browse) -> None:
+    for program in PROGRAMS:
+        _expect(machine.run(prefix / "bin" / program, "--version").split()[0], program)
+        unit = machine.local_path(prefix / f"lib/systemd/system/{program}.service").read_text()
+        manual = machine.local_path(prefix / f"share/man/man1/{program}.1").read_text()
+        _expect((f"ExecStart={program}\n" in unit, r"\-\-data\-dir" in manual), (True, True))
+    with _member(machine, prefix / "bin" / "raftkv") as address:
+        _request(f"{address}/kv/color", "PUT", b"blue")
+        _expect(_request(f"{address}/kv/color", "GET").strip(), b"blue")
+    with _member(machine, prefix / "bin" / "raftetcd") as address:
+        key, value = (base64.b64encode(text).decode() for text in (b"color", b"blue"))
+        _request(f"{address}/v3/kv/put", "POST", json.dumps({"key": key, "value": value}).encode())
+        read = _request(f"{address}/v3/kv/range", "POST", json.dumps({"key": key}).encode())
+        _expect(json.loads(read)["kvs"][0]["value"], value)
+    _check_raftcheck(machine, prefix)
+    browse(machine.local_path(prefix / "share" / "raft-step-by-step" / "book"))
+
+
+def _check_raftcheck(machine: LocalMachine, prefix: Path) -> None:
+    """The installed program needs no checkout to write a starter and to test it."""
+    raftcheck, folder = prefix / "bin" / "raftcheck", machine.home / f"starter-{prefix.name}"
+    manual = machine.local_path(prefix / "share/man/man1/raftcheck.1").read_text()
+    _expect(r"\-\-until" in manual, True)
+    machine.install_packages("python3")
+    machine.run(raftcheck, "--new", "python", folder)
+    test = ("--until", "store", "--out", folder, "--", "python3", folder / "node.py")
+    done = process.run(machine.command([raftcheck, *map(str, test)]), timeout=TIMEOUT)
+    _expect((done.code, machine.local_path(folder / "failure.html").exists()), (1, True))
+
+
+@contextmanager
+def _member(machine: LocalMachine, program: Path) -> Iterator[str]:
+    """Runs a single-member cluster, and yields its client URL."""
+    [port] = members.free(1)
+    address, data = f"http://127.0.0.1:{port}", machine.home / f"{program.name}-{port}"
+    flags = ["--listen-client-urls", address, "--listen-peer-urls", f"http://127.0.0.1:{port + 1}"]
+    command = machine.command([program, "--data-dir", data, *flags])
+    with subprocess.Popen(command, stdout=subprocess.DEVNULL, stderr=subprocess.PIPE) as member:
+        try:
+            yield address
+        except Refusal as refusal:
+            member.kill()
+            raise Refusal(f"{refusal}\n{member.communicate()[1].decode()[-2000:]}") from None
+        finally:
+            member.kill()
+
+
+def _request(address: str, method: str, body: bytes | None = None) -> bytes:
+    """Sends a request, and retries while the member starts and elects itself."""
+    opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
+    until = time.monotonic() + TIMEOUT
+    while True:
+        try:
+            with opener.open(
+                urllib.request.Request(address, body, method=method), timeout=30
+            ) as got:
+                return bytes(got.read())
+        except OSError as error:
+            if time.monotonic() > until:
+                raise Refusal(f"{method} {address}: {error}") from None
+            time.sleep(0.2)
+
+
+def _expect(got: object, wanted: object) -> None:
+    if got != wanted:
+        raise Refusal(f"expected {wanted!r}, got {got!r}")
