@@ -9,7 +9,7 @@
 #include "apply/old_rules.hpp"
 #include "backend/backend.hpp"
 #include "base/check.hpp"
-#include "server/etcd_fixes.hpp"
+#include "server/version/etcd_fixes.hpp"
 
 namespace backend {
 namespace {

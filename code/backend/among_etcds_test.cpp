@@ -13,7 +13,7 @@
 #include "apply/etcd_limits.hpp"
 #include "backend/backend.hpp"
 #include "etcdserverpb/codec.hpp"
-#include "server/etcd_fixes.hpp"
+#include "server/version/etcd_fixes.hpp"
 
 namespace backend {
 namespace {

@@ -1,5 +1,6 @@
 // Notifies the statistics, the lessor and the watchers of a change before the next entry
-// is applied. None affects the replicated state. Tested by etcdserver/leases_test.cpp.
+// is applied. None affects the replicated state. Tested by
+// etcdserver/services/leases_test.cpp.
 #include <variant>
 #include <vector>
 

@@ -47,8 +47,8 @@
 #if STAGE >= LEASE
 #include "lease/lessor.hpp"
 #endif
-#include "server/application.hpp"
-#include "server/waits.hpp"
+#include "server/driver/waits.hpp"
+#include "server/storage/application.hpp"
 #if STAGE >= WATCH
 #include "watch/watchable_store.hpp"
 #endif

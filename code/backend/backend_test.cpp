@@ -11,7 +11,7 @@
 #include "base/text.hpp"
 #include "bolt/memory_file.hpp"
 #include "fs/memory_disk.hpp"
-#include "server/member.hpp"
+#include "server/storage/member.hpp"
 
 namespace backend {
 namespace {

@@ -4,7 +4,7 @@
 #pragma once
 
 #include "backend/database.hpp"
-#include "server/application.hpp"
+#include "server/storage/application.hpp"
 
 namespace backend {
 

@@ -5,7 +5,7 @@
 #include "apply/requests_test.hpp"
 #include "backend/backend.hpp"
 #include "bolt/memory_file.hpp"
-#include "server/etcd_snapshot.hpp"
+#include "server/version/etcd_snapshot.hpp"
 
 namespace backend {
 namespace {

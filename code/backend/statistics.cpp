@@ -1,4 +1,4 @@
-// Tested by etcdserver/metrics_test.cpp.
+// Tested by etcdserver/monitoring/metrics_test.cpp.
 #include "backend/statistics.hpp"
 
 #include <string>

@@ -3,7 +3,8 @@
 // The counts are not part of the replicated state. The counts of operations start at zero
 // in each process, and include the entries that the member replays from its log.
 //
-// etcd: server/storage/mvcc/metrics_txn.go. Tested by etcdserver/metrics_test.cpp.
+// etcd: server/storage/mvcc/metrics_txn.go. Tested by
+// etcdserver/monitoring/metrics_test.cpp.
 #pragma once
 
 #include <cstdint>

@@ -18,7 +18,7 @@
 #include "base/text.hpp"
 #include "bench/grpc_connections.hpp"
 #include "csp/machine.hpp"
-#include "etcdserver/methods.hpp"
+#include "etcdserver/rpc/methods.hpp"
 #include "etcdserverpb/codec.hpp"
 #include "etcdserverpb/kv.hpp"
 #include "grpc/client.hpp"

@@ -15,7 +15,7 @@
 #include "base/text.hpp"
 #include "bench/grpc_connections.hpp"
 #include "csp/machine.hpp"
-#include "etcdserver/methods.hpp"
+#include "etcdserver/rpc/methods.hpp"
 #include "etcdserverpb/codec.hpp"
 #include "etcdserverpb/lease.hpp"
 #include "etcdserverpb/lease_calls.hpp"

@@ -4,7 +4,7 @@
 #include <string>
 
 #include "etcdserver/client_listeners.hpp"
-#include "etcdserver/members_test.hpp"
+#include "etcdserver/testing/members_test.hpp"
 #include "rafthttp/certificates_test.hpp"
 #include "rafthttp/http.hpp"
 

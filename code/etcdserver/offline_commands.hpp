@@ -6,7 +6,7 @@
 #if STAGE >= JOIN_ETCD
 #include "etcdserver/convert/command.hpp"
 #endif
-#include "etcdserver/restore.hpp"
+#include "etcdserver/restore/restore.hpp"
 #include "raftdaemon/flags.hpp"
 #include "raftdaemon/snapshot_usage.hpp"
 

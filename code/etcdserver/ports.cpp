@@ -1,4 +1,4 @@
-// Tested by etcdserver/v3_server_test.cpp and etcdserver/gateway_test.cpp.
+// Tested by etcdserver/v3_server_test.cpp and etcdserver/gateway/gateway_test.cpp.
 #include "etcdserver/ports.hpp"
 
 #include <algorithm>
@@ -7,14 +7,14 @@
 
 #include "csp/select.hpp"
 #if STAGE >= JOIN_ETCD
-#include "etcdserver/among_etcds.hpp"
+#include "etcdserver/peers/mixed_cluster.hpp"
 #endif
-#include "etcdserver/call_metrics.hpp"
 #include "etcdserver/client_listeners.hpp"
-#include "etcdserver/diagnostics.hpp"
-#include "etcdserver/gateway.hpp"
-#include "etcdserver/metrics_ports.hpp"
-#include "etcdserver/store_metrics.hpp"
+#include "etcdserver/gateway/gateway.hpp"
+#include "etcdserver/monitoring/call_metrics.hpp"
+#include "etcdserver/monitoring/metrics_ports.hpp"
+#include "etcdserver/monitoring/store_metrics.hpp"
+#include "etcdserver/services/diagnostics.hpp"
 #include "etcdserverpb/names.hpp"
 #include "raftdaemon/listeners.hpp"
 #include "raftdaemon/metrics.hpp"

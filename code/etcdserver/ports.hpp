@@ -2,27 +2,27 @@
 //
 //   gRPC                               etcd's API
 //   POST /v3/...                       etcd's API in JSON
-//   GET /debug/vars                    see etcdserver/diagnostics.hpp
+//   GET /debug/vars                    see etcdserver/services/diagnostics.hpp
 //   GET /health, /version, /metrics    as in etcd
-//   GET /livez, /readyz                as in etcd; see etcdserver/probes.hpp
+//   GET /livez, /readyz                as in etcd; see etcdserver/monitoring/probes.hpp
 //   /members, /status, /events         as in raftkv; see kv/api.hpp
 //
 // etcd: server/embed/serve.go. Tested by etcdserver/v3_server_test.cpp and
-// etcdserver/gateway_test.cpp.
+// etcdserver/gateway/gateway_test.cpp.
 #pragma once
 
 #include <memory>
 #include <optional>
 #include <vector>
 
-#include "etcdserver/access_control.hpp"
+#include "etcdserver/gateway/access_control.hpp"
 #if STAGE >= JOIN_ETCD
-#include "etcdserver/corruption_monitor.hpp"
+#include "etcdserver/monitoring/corruption_monitor.hpp"
 #endif
 #if STAGE >= AUTH
-#include "etcdserver/http_access.hpp"
+#include "etcdserver/gateway/http_access.hpp"
 #endif
-#include "etcdserver/probes.hpp"
+#include "etcdserver/monitoring/probes.hpp"
 #include "etcdserver/v3_server.hpp"
 #include "grpc/server.hpp"
 #include "raftnet/http_server.hpp"

@@ -3,8 +3,8 @@
 
 #include <gmock/gmock.h>
 
-#include "etcdserver/metrics_ports.hpp"
-#include "etcdserver/solo_member_test.hpp"
+#include "etcdserver/monitoring/metrics_ports.hpp"
+#include "etcdserver/testing/solo_member_test.hpp"
 
 namespace etcdserver::test {
 namespace {

@@ -1,7 +1,7 @@
 // What clients see while a member shuts down gracefully.
 #include <gmock/gmock.h>
 
-#include "etcdserver/talk_test.hpp"
+#include "etcdserver/testing/talk_test.hpp"
 #include "etcdserverpb/concurrency.hpp"
 
 namespace etcdserver {

@@ -1,7 +1,7 @@
 // The checks and queues through which V3Server passes each call.
 #include <gtest/gtest.h>
 
-#include "etcdserver/solo_member_test.hpp"
+#include "etcdserver/testing/solo_member_test.hpp"
 #include "etcdserver/v3_server.hpp"
 
 namespace etcdserver::test {

@@ -5,22 +5,20 @@
 #include <utility>
 
 #if STAGE >= AUTH
-#include "etcdserver/access.hpp"
+#include "etcdserver/access/access.hpp"
 #else
-#include "etcdserver/auth.hpp"
+#include "etcdserver/services/auth.hpp"
 #endif
-#include "etcdserver/diagnostics.hpp"
-#include "etcdserver/maintenance.hpp"
+#include "etcdserver/services/diagnostics.hpp"
+#include "etcdserver/services/maintenance.hpp"
 #if STAGE >= LEASE
-#include "etcdserver/membership.hpp"
+#include "etcdserver/services/membership.hpp"
 #endif
-#include "etcdserver/methods.hpp"
-#include "etcdserver/responses.hpp"
+#include "etcdserver/rpc/responses.hpp"
 #include "etcdserverpb/maintenance.hpp"
 
 namespace etcdserver {
 
-using grpc::CallKind;
 using grpc::CallPtr;
 using raftnet::WorkClass;
 
@@ -46,25 +44,6 @@ void withNewTimeout(const Service& service, grpc::Call& call) {
 }
 
 }  // namespace
-
-CallKind kindOf(std::string_view method) {
-  static const std::map<std::string_view, CallKind> kKinds = {
-#if STAGE >= LEASE
-    {kLeaseKeepAlive, CallKind::KeepAlive},
-    {kHealthWatch, CallKind::KeepAlive},
-#endif
-#if STAGE >= WATCH
-    {kWatch, CallKind::LongLived},
-    {kRangeStream, CallKind::LongLived},
-    {kLock, CallKind::LongLived},
-    {kCampaign, CallKind::LongLived},
-    {kObserve, CallKind::LongLived},
-#endif
-    {kSnapshot, CallKind::LongLived}
-  };
-  const auto found = kKinds.find(method);
-  return found == kKinds.end() ? CallKind::Short : found->second;
-}
 
 V3Server::V3Server(Service service)
     : service_(service), keys_(service), hashes_(service) {

@@ -2,7 +2,7 @@
 //
 #if STAGE >= AUTH
 // A method that is not in the table is rejected, so a request that members could not
-// apply is never proposed. Every call must pass its rule in etcdserver/access.hpp.
+// apply is never proposed. Every call must pass its rule in etcdserver/access/access.hpp.
 #else
 // A method that is not in the table is rejected. A request that members could not apply,
 // such as a change of users or permissions, is therefore never proposed.
@@ -17,34 +17,32 @@
 #include <string_view>
 
 #if STAGE >= JOIN_ETCD
-#include "etcdserver/among_etcds.hpp"
+#include "etcdserver/peers/mixed_cluster.hpp"
 #endif
 #if STAGE >= AUTH
-#include "etcdserver/auth_service.hpp"
+#include "etcdserver/services/auth_service.hpp"
 #endif
 #if STAGE >= WATCH
-#include "etcdserver/auto_compactor.hpp"
-#include "etcdserver/concurrency.hpp"
+#include "etcdserver/services/auto_compactor.hpp"
+#include "etcdserver/services/concurrency.hpp"
 #endif
 #if STAGE >= LEASE
-#include "etcdserver/grpc_health.hpp"
+#include "etcdserver/services/grpc_health.hpp"
 #endif
-#include "etcdserver/hashes.hpp"
-#include "etcdserver/keys.hpp"
+#include "etcdserver/rpc/methods.hpp"
+#include "etcdserver/services/hashes.hpp"
+#include "etcdserver/services/keys.hpp"
 #if STAGE >= LEASE
-#include "etcdserver/leases.hpp"
+#include "etcdserver/services/leases.hpp"
 #endif
 #if STAGE >= AUTH
-#include "etcdserver/token_queue.hpp"
+#include "etcdserver/access/token_queue.hpp"
 #endif
 #if STAGE >= WATCH
-#include "etcdserver/watches.hpp"
+#include "etcdserver/services/watches.hpp"
 #endif
 
 namespace etcdserver {
-
-/// Returns how long the calls of a gRPC method last.
-grpc::CallKind kindOf(std::string_view method);
 
 /// Dispatches each call to the service for its method. Any thread may call it.
 class V3Server {

@@ -1,8 +1,8 @@
 // Tests of etcd's API on running members.
 #include <gtest/gtest.h>
 
-#include "etcdserver/json.hpp"
-#include "etcdserver/members_test.hpp"
+#include "etcdserver/encoding/json.hpp"
+#include "etcdserver/testing/members_test.hpp"
 #include "etcdserverpb/maintenance.hpp"
 #include "rafthttp/http.hpp"
 

@@ -1,7 +1,7 @@
 // The messages of the Auth service that raftetcd uses.
 //
 // etcd: the service Auth in api/etcdserverpb/rpc.proto. Tested by
-// etcdserver/gateway_test.cpp.
+// etcdserver/gateway/gateway_test.cpp.
 #pragma once
 
 #include <cstdint>

@@ -1,7 +1,7 @@
 // Messages for membership changes and leadership transfer.
 //
 // etcd: the service Cluster in api/etcdserverpb/rpc.proto. Tested by
-// etcdserver/membership_test.cpp.
+// etcdserver/services/membership_test.cpp.
 #pragma once
 
 #include <cstdint>

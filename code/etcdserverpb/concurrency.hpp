@@ -1,7 +1,7 @@
 // Lock and election messages, for clients whose library does not implement either.
 //
 // etcd: v3lock.proto and v3election.proto in server/etcdserver/api. Tested by
-// etcdserver/concurrency_test.cpp.
+// etcdserver/services/concurrency_test.cpp.
 #pragma once
 
 #include <cstdint>

@@ -1,7 +1,7 @@
 // The request that prepares a cluster for an older version of etcd.
 //
 // etcd: the service Maintenance in api/etcdserverpb/rpc.proto. Tested by
-// etcdserver/gateway_test.cpp.
+// etcdserver/gateway/gateway_test.cpp.
 #pragma once
 
 #include <cstdint>

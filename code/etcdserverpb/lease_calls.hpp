@@ -1,7 +1,7 @@
 // The lease messages that never enter the log.
 //
 // etcd: the service Lease in api/etcdserverpb/rpc.proto. Tested by
-// etcdserver/leases_test.cpp.
+// etcdserver/services/leases_test.cpp.
 #pragma once
 
 #include <cstdint>

@@ -1,7 +1,7 @@
 // The maintenance messages that operators send to one member, and the member list.
 //
 // etcd: the services Maintenance and Cluster in api/etcdserverpb/rpc.proto. Tested by
-// etcdserver/maintenance_test.cpp.
+// etcdserver/services/maintenance_test.cpp.
 #pragma once
 
 #include <cstdint>

@@ -1,6 +1,6 @@
 // The names of enumerators, for JSON and for human-readable messages.
 //
-// Tested by etcdserver/gateway_test.cpp.
+// Tested by etcdserver/gateway/gateway_test.cpp.
 #pragma once
 
 #include <cstddef>

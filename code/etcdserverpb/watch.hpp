@@ -1,7 +1,7 @@
 // The requests and responses of a watch stream.
 //
 // etcd: the service Watch in api/etcdserverpb/rpc.proto, Event in api/mvccpb/kv.proto.
-// Tested by watch/watchable_store_test.cpp and etcdserver/watches_test.cpp.
+// Tested by watch/watchable_store_test.cpp and etcdserver/services/watches_test.cpp.
 #pragma once
 
 #include <cstdint>

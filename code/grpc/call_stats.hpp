@@ -8,7 +8,7 @@
 // status code. The difference between the two counts is the number of open calls.
 //
 // etcd: the interceptors of go-grpc-middleware, and server/etcdserver/api/v3rpc/codec.go.
-// Tested by etcdserver/metrics_test.cpp.
+// Tested by etcdserver/monitoring/metrics_test.cpp.
 #pragma once
 
 #include <algorithm>

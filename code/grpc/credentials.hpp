@@ -1,6 +1,6 @@
 // Credentials: what a client presents to identify its user.
 //
-// Tested by etcdserver/access_test.cpp.
+// Tested by etcdserver/access/access_test.cpp.
 #pragma once
 
 #include <string>

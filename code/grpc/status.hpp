@@ -1,7 +1,7 @@
 // Status: the result of a call. Clients use the code to decide whether to retry, so the
 // code must say whether the request may have taken effect.
 //
-// gRPC: doc/statuscodes.md. Tested by etcdserver/rpctypes_test.cpp.
+// gRPC: doc/statuscodes.md. Tested by etcdserver/rpc/rpctypes_test.cpp.
 #pragma once
 
 #include <string>

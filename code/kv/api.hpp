@@ -4,7 +4,7 @@
 //   GET /kv/KEY      a linearizable read; with ?serializable, a local read
 //   DELETE /kv/KEY   deletes the key
 //   GET /keys        lists keys; optional: ?prefix=P&after=KEY&limit=N
-//   GET /snapshot    returns a backup: see server/backup.hpp
+//   GET /snapshot    returns a backup: see server/recovery/backup.hpp
 //
 // All other paths go to raftdaemon/admin_api.hpp. Status 503 means that the request did
 // not complete in time, so a write may or may not have been applied.

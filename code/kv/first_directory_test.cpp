@@ -8,10 +8,10 @@
 #include "fs/memory_disk.hpp"
 #include "kv/store.hpp"
 #include "rafthttp/format.hpp"
-#include "server/alone.hpp"
-#include "server/identity.hpp"
-#include "server/recovery.hpp"
-#include "server/state.hpp"
+#include "server/examples/alone.hpp"
+#include "server/membership/identity.hpp"
+#include "server/recovery/recovery.hpp"
+#include "server/storage/state.hpp"
 
 namespace kv {
 namespace {

@@ -8,7 +8,7 @@
 #include "kv/store.hpp"
 #include "raftdaemon/owner.hpp"
 #include "rafthttp/format.hpp"
-#include "server/attributes.hpp"
+#include "server/membership/attributes.hpp"
 #include "snap/disk_storage.hpp"
 
 namespace kv {

@@ -19,8 +19,8 @@
 #include "raftdaemon/restore_steps.hpp"
 #include "raftdaemon/snapshot_usage.hpp"
 #include "rafthttp/format.hpp"
-#include "server/backup.hpp"
-#include "server/state.hpp"
+#include "server/recovery/backup.hpp"
+#include "server/storage/state.hpp"
 
 namespace kv {
 namespace {

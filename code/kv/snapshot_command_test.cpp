@@ -10,8 +10,8 @@
 #include "kv/store.hpp"
 #include "raftdaemon/child_process_test.hpp"
 #include "rafthttp/incoming.hpp"
-#include "server/backup.hpp"
-#include "server/state.hpp"
+#include "server/recovery/backup.hpp"
+#include "server/storage/state.hpp"
 
 namespace kv {
 namespace {

@@ -7,7 +7,7 @@
 #include <optional>
 
 #include "raftnet/responses.hpp"
-#include "server/backup.hpp"
+#include "server/recovery/backup.hpp"
 
 namespace kv {
 namespace {

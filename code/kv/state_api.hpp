@@ -12,7 +12,8 @@ namespace kv {
 raftnet::HttpResponse answerKeys(const raftnet::HttpRequest& request,
                                  server::Server& server, const Store& store);
 
-/// Handles GET /snapshot, which returns a backup in the format of server/backup.hpp.
+/// Handles GET /snapshot, which returns a backup in the format of
+/// server/recovery/backup.hpp.
 raftnet::HttpResponse answerSnapshot(const raftnet::HttpRequest& request,
                                      server::Server& server);
 

@@ -2,7 +2,7 @@
 #include "kv/state_api.hpp"
 
 #include "kv/api_test.hpp"
-#include "server/backup.hpp"
+#include "server/recovery/backup.hpp"
 
 namespace kv {
 namespace {

@@ -80,7 +80,8 @@ Store::Size Store::size() const {
 
 void Store::apply(const raftpb::Entry& entry) {
   RAFT_CHECK(rafthttp::formatOf(entry.data.view()) <= newestFormat(),
-             "a member stops before it takes what it can't read: see server/formats.hpp");
+             "a member stops before it takes what it can't read: see "
+             "server/storage/formats.hpp");
   auto request = Request::decode(entry.data);
   if (!request) return;  // a format mark, or a witness's name
   {

@@ -15,8 +15,8 @@
 
 #include "csp/thread_safety.hpp"
 #include "rafthttp/format.hpp"
-#include "server/application.hpp"
-#include "server/waits.hpp"
+#include "server/driver/waits.hpp"
+#include "server/storage/application.hpp"
 
 namespace kv {
 

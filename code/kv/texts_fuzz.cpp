@@ -14,8 +14,8 @@
 #include "rafthttp/ids.hpp"
 #include "rafthttp/merge.hpp"
 #include "rafthttp/urls.hpp"
-#include "server/identity.hpp"
-#include "server/store_v2.hpp"
+#include "server/membership/identity.hpp"
+#include "server/membership/store_v2.hpp"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   const std::string text(reinterpret_cast<const char*>(data), size);

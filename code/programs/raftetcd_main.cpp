@@ -14,12 +14,12 @@
 
 #include "base/text.hpp"
 #if STAGE >= AUTH
-#include "etcdserver/auth_service.hpp"
 #include "etcdserver/offline_commands.hpp"
+#include "etcdserver/services/auth_service.hpp"
 #endif
+#include "etcdserver/monitoring/store_log.hpp"
 #include "etcdserver/ports.hpp"
-#include "etcdserver/restore.hpp"
-#include "etcdserver/store_log.hpp"
+#include "etcdserver/restore/restore.hpp"
 #include "raftdaemon/admin_api.hpp"
 #include "raftdaemon/fatal.hpp"
 #include "raftdaemon/process.hpp"

@@ -4,7 +4,7 @@
 //   --auth-token jwt,sign-method=RS256,pub-key=FILE,priv-key=FILE,ttl=10m
 //
 // etcd: NewTokenProvider in server/auth/store.go. Tested by
-// raftdaemon/auth_flags_test.cpp and etcdserver/tokens_fuzz.cpp.
+// raftdaemon/auth_flags_test.cpp and etcdserver/tokens/tokens_fuzz.cpp.
 #pragma once
 
 #include <cstdint>

@@ -20,10 +20,10 @@
 #include "rafthttp/format.hpp"
 #include "raftnet/sockets.hpp"
 #if STAGE >= SEAT
-#include "server/cluster_version.hpp"
+#include "server/version/cluster_version.hpp"
 #endif
-#include "server/formats.hpp"
-#include "server/restored.hpp"
+#include "server/recovery/restored.hpp"
+#include "server/storage/formats.hpp"
 
 namespace raftdaemon {
 namespace {

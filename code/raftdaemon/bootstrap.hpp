@@ -13,7 +13,7 @@
 #include "fs/directory.hpp"
 #include "raftdaemon/flags.hpp"
 #include "raftdaemon/listeners.hpp"
-#include "server/identity.hpp"
+#include "server/membership/identity.hpp"
 
 namespace raftdaemon {
 

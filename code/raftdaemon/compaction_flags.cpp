@@ -1,4 +1,4 @@
-// Tested by etcdserver/auto_compactor_test.cpp.
+// Tested by etcdserver/services/auto_compactor_test.cpp.
 #include "raftdaemon/compaction_flags.hpp"
 
 #include <algorithm>

@@ -1,7 +1,7 @@
 // Interprets --auto-compaction-mode and --auto-compaction-retention.
 //
 // etcd: parseCompactionRetention in server/embed/etcd.go. Tested by
-// etcdserver/auto_compactor_test.cpp.
+// etcdserver/services/auto_compactor_test.cpp.
 #pragma once
 
 #include <string>

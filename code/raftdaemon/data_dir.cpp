@@ -12,9 +12,9 @@
 #include "raftdaemon/bootstrap.hpp"
 #include "raftdaemon/fatal.hpp"
 #include "raftdaemon/owner.hpp"
-#include "server/backup.hpp"
-#include "server/shell_quote.hpp"
-#include "server/state_files.hpp"
+#include "server/recovery/backup.hpp"
+#include "server/recovery/shell_quote.hpp"
+#include "server/storage/state_files.hpp"
 
 namespace raftdaemon {
 namespace {

@@ -16,7 +16,7 @@
 #endif
 #include "raftdaemon/program_kind.hpp"
 #include "rafthttp/config.hpp"
-#include "server/member.hpp"
+#include "server/storage/member.hpp"
 
 namespace raftdaemon {
 

@@ -11,7 +11,7 @@
 #include "raftdaemon/child_process_test.hpp"
 #include "raftdaemon/listeners.hpp"
 #include "rafthttp/certificates_test.hpp"
-#include "server/identity.hpp"
+#include "server/membership/identity.hpp"
 
 namespace raftdaemon::test {
 namespace {

@@ -14,7 +14,7 @@
 #include "raftdaemon/fatal.hpp"
 #include "raftnet/certificates.hpp"
 #include "raftnet/sockets.hpp"
-#include "server/identity.hpp"
+#include "server/membership/identity.hpp"
 
 namespace raftdaemon {
 namespace {

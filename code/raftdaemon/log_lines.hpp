@@ -17,7 +17,7 @@
 
 #include "csp/thread_safety.hpp"
 #include "raft/logger.hpp"
-#include "server/cluster.hpp"
+#include "server/membership/cluster.hpp"
 
 namespace raftdaemon {
 

@@ -14,7 +14,7 @@
 #include "rafthttp/urls.hpp"
 #include "raftnet/responses.hpp"
 #if STAGE >= JOIN_ETCD
-#include "server/etcd_urls.hpp"
+#include "server/version/etcd_urls.hpp"
 #endif
 
 namespace raftdaemon {

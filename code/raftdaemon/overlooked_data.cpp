@@ -8,7 +8,7 @@
 #include "fs/posix.hpp"
 #include "raftdaemon/bootstrap.hpp"
 #include "raftdaemon/fatal.hpp"
-#include "server/shell_quote.hpp"
+#include "server/recovery/shell_quote.hpp"
 
 namespace raftdaemon {
 namespace {

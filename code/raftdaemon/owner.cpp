@@ -43,7 +43,8 @@ Owner ownerOfEntry(std::string_view record) {
     return Owner::RaftkvOrWitness;
   }
   // A witness publishes its name with one of etcd's requests even in a raftkv cluster.
-  // That request starts with the tag of protobuf field 1: see server/attributes.cpp.
+  // That request starts with the tag of protobuf field 1: see
+  // server/membership/attributes.cpp.
   return data.front() == '\x08' ? Owner::Unknown : Owner::RaftetcdOrWitness;
 }
 

@@ -15,7 +15,7 @@
 #include "raftdaemon/data_dir.hpp"
 #include "raftdaemon/overlooked_data.hpp"
 #include "rafthttp/format.hpp"
-#include "server/backup.hpp"
+#include "server/recovery/backup.hpp"
 #include "snap/disk_storage.hpp"
 
 namespace raftdaemon::test {

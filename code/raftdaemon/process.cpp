@@ -35,13 +35,13 @@
 #include "raftdaemon/tls_flags.hpp"
 #include "raftnet/sockets.hpp"
 #if STAGE >= SEAT
-#include "server/cluster_version.hpp"
+#include "server/version/cluster_version.hpp"
 #endif
 #if STAGE >= JOIN_ETCD
-#include "server/etcd_snapshot.hpp"
+#include "server/version/etcd_snapshot.hpp"
 #endif
-#include "server/recovery.hpp"
-#include "server/shell_quote.hpp"
+#include "server/recovery/recovery.hpp"
+#include "server/recovery/shell_quote.hpp"
 
 namespace raftdaemon {
 namespace {

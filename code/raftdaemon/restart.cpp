@@ -9,7 +9,7 @@
 #include "raftdaemon/etcd_flags.hpp"
 #include "raftdaemon/fatal.hpp"
 #include "raftnet/sockets.hpp"
-#include "server/restored.hpp"
+#include "server/recovery/restored.hpp"
 
 namespace raftdaemon {
 namespace {

@@ -16,7 +16,7 @@
 
 #include "fs/directory.hpp"
 #include "raftdaemon/flags.hpp"
-#include "server/identity.hpp"
+#include "server/membership/identity.hpp"
 
 namespace raftdaemon {
 

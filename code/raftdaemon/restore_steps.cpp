@@ -14,9 +14,9 @@
 #include "raftdaemon/owner.hpp"
 #endif
 #include "raftdaemon/fatal.hpp"
-#include "server/backup.hpp"
-#include "server/recovery.hpp"
-#include "server/restored.hpp"
+#include "server/recovery/backup.hpp"
+#include "server/recovery/recovery.hpp"
+#include "server/recovery/restored.hpp"
 #include "wal/wal.hpp"
 
 namespace raftdaemon {

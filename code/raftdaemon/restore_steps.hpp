@@ -14,7 +14,7 @@
 
 #include "fs/directory.hpp"
 #include "raftdaemon/flags.hpp"
-#include "server/application.hpp"
+#include "server/storage/application.hpp"
 
 namespace raftdaemon {
 

@@ -10,8 +10,8 @@
 
 #include "base/check.hpp"
 #include "rafthttp/listener.hpp"
-#include "server/backup.hpp"
-#include "server/state.hpp"
+#include "server/recovery/backup.hpp"
+#include "server/storage/state.hpp"
 
 namespace raftdaemon::test {
 

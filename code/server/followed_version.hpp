@@ -13,8 +13,8 @@
 #include <vector>
 
 #include "csp/thread_safety.hpp"
-#include "server/cluster_version.hpp"
 #include "server/server.hpp"
+#include "server/version/cluster_version.hpp"
 
 namespace server {
 

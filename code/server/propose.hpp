@@ -10,8 +10,8 @@
 
 #include "csp/select.hpp"
 #include "csp/timer.hpp"
+#include "server/driver/waits.hpp"
 #include "server/server.hpp"
-#include "server/waits.hpp"
 
 namespace server {
 

@@ -14,11 +14,11 @@
 #if STAGE >= SEAT
 #include "rafthttp/merge.hpp"
 #endif
-#include "server/formats.hpp"
-#include "server/identity.hpp"
-#include "server/reconfig.hpp"
-#include "server/recovery.hpp"
-#include "server/segment_marker.hpp"
+#include "server/membership/identity.hpp"
+#include "server/membership/reconfig.hpp"
+#include "server/recovery/recovery.hpp"
+#include "server/recovery/segment_marker.hpp"
+#include "server/storage/formats.hpp"
 
 namespace server {
 

@@ -5,7 +5,7 @@
 //                 └───── peers <─────┘
 //
 // Server has the threads, the timers and the transport. The logic that its two main
-// threads run is in server/driver.hpp and server/applier.hpp.
+// threads run is in server/driver/driver.hpp and server/driver/applier.hpp.
 //
 // etcd: EtcdServer in server/etcdserver/server.go, raftNode in raft.go. Tested by
 // server/server_test.cpp.
@@ -23,30 +23,30 @@
 
 #include "node/node.hpp"
 #include "rafthttp/handler.hpp"
-#include "server/application.hpp"
-#include "server/begun.hpp"
-#include "server/cluster.hpp"
+#include "server/membership/cluster.hpp"
+#include "server/membership/started_members.hpp"
+#include "server/storage/application.hpp"
 #if STAGE >= API
-#include "server/confirmer.hpp"
+#include "server/driver/confirmer.hpp"
 #endif
-#include "server/driver.hpp"
-#include "server/events.hpp"
-#include "server/formats.hpp"
-#include "server/lost_entries.hpp"
-#include "server/measured_directory.hpp"
-#include "server/member.hpp"
-#include "server/metrics.hpp"
-#include "server/prober.hpp"
+#include "server/driver/driver.hpp"
+#include "server/driver/reads.hpp"
+#include "server/metrics/events.hpp"
+#include "server/metrics/measured_directory.hpp"
+#include "server/metrics/metrics.hpp"
+#include "server/metrics/prober.hpp"
 #include "server/proposal_gate.hpp"
-#include "server/reads.hpp"
-#include "server/state.hpp"
+#include "server/recovery/lost_entries.hpp"
+#include "server/storage/formats.hpp"
+#include "server/storage/member.hpp"
+#include "server/storage/state.hpp"
 #if STAGE >= SEAT
-#include "server/state_files.hpp"
+#include "server/storage/state_files.hpp"
 #endif
 #if STAGE >= AUTH
-#include "server/versions.hpp"
+#include "server/version/versions.hpp"
 #endif
-#include "server/waits.hpp"
+#include "server/driver/waits.hpp"
 
 namespace server {
 
@@ -192,7 +192,8 @@ class Server final : public rafthttp::Raft {
   /// Returns the application's state hash, or nothing if it provides none.
   std::optional<StateHash> stateHash() const;
 
-  /// Returns the format in which to encode client requests: see server/formats.hpp.
+  /// Returns the format in which to encode client requests: see
+  /// server/storage/formats.hpp.
   unsigned format() const { return driver_->format(); }
 
   /// Returns the recent messages and role changes.
@@ -208,7 +209,7 @@ class Server final : public rafthttp::Raft {
   }
 
   /// Returns a copy of the state that includes every write acknowledged before this call,
-  /// with the index and term of its last entry. See server/backup.hpp.
+  /// with the index and term of its last entry. See server/recovery/backup.hpp.
   Result<raftpb::Snapshot> backup(const csp::Context& ctx);
 
   /// Registers the peer endpoints on an HTTP server: see rafthttp/handler.hpp.
@@ -219,7 +220,7 @@ class Server final : public rafthttp::Raft {
 
   /// Returns a channel that delivers the reason if the server ends by itself: its disk
   /// has failed, it was removed, or its log has lost committed entries (see
-  /// server/lost_entries.hpp).
+  /// server/recovery/lost_entries.hpp).
   csp::RecvChannel<Error> ended() const { return ended_; }
 
   /// If this member leads, transfers leadership to the most up-to-date reachable voter,

@@ -1,14 +1,14 @@
 // What a server does for the etcds in its cluster: it publishes its attributes in their
 // format, and it takes part in their downgrades. Tested by
-// etcdserver/peer_routes_test.cpp.
+// etcdserver/peers/peer_routes_test.cpp.
 #include <algorithm>
 #include <chrono>
 #include <tuple>
 
 #include "csp/timer.hpp"
 #include "rafthttp/dial.hpp"
-#include "server/etcd_fixes.hpp"
 #include "server/server.hpp"
+#include "server/version/etcd_fixes.hpp"
 
 namespace server {
 namespace {

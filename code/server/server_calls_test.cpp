@@ -5,9 +5,9 @@
 #include <string>
 
 #include "rafthttp/format.hpp"
-#include "server/lost_entries.hpp"
 #include "server/propose.hpp"
-#include "server/scripted_server_test.hpp"
+#include "server/recovery/lost_entries.hpp"
+#include "server/testing/scripted_server_test.hpp"
 #include "server/witness.hpp"
 
 namespace server::test::server_calls {

@@ -1,5 +1,5 @@
-// A server whose entries have formats: see server/formats.hpp. Tested by
-// server/formats_test.cpp.
+// A server whose entries have formats: see server/storage/formats.hpp. Tested by
+// server/storage/formats_test.cpp.
 #include "base/text.hpp"
 #include "rafthttp/format.hpp"
 #include "server/server.hpp"

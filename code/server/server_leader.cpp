@@ -1,5 +1,5 @@
 // Leader-only proposals, leadership checks, campaigns and transfers. Tested by
-// etcdserver/leases_test.cpp and etcdserver/membership_test.cpp.
+// etcdserver/services/leases_test.cpp and etcdserver/services/membership_test.cpp.
 #include <tuple>
 #include <utility>
 #include <vector>

@@ -1,5 +1,5 @@
 // The threads that run the Driver and its Applier. Tested by server/server_test.cpp and
-// server/slow_application_test.cpp.
+// server/testing/slow_application_test.cpp.
 #include <chrono>
 #include <tuple>
 

@@ -1,5 +1,5 @@
 // Records a loss of committed entries in the data directory, on the loop's thread.
-// Tested by server/lost_entries_test.cpp.
+// Tested by server/recovery/lost_entries_test.cpp.
 #include "fs/replace.hpp"
 #include "server/server.hpp"
 

@@ -5,7 +5,7 @@
 #include <string>
 
 #include "csp/select.hpp"
-#include "server/servers_test.hpp"
+#include "server/testing/servers_test.hpp"
 
 namespace server {
 namespace {

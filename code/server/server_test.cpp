@@ -9,8 +9,8 @@
 #include "fs/memory_disk.hpp"
 #include "node/start.hpp"
 #include "raft/confchange/entry.hpp"
-#include "server/identity.hpp"
-#include "server/servers_test.hpp"
+#include "server/membership/identity.hpp"
+#include "server/testing/servers_test.hpp"
 
 namespace server {
 namespace {

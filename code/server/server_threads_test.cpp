@@ -9,7 +9,7 @@
 
 #include "rafthttp/merge.hpp"
 #include "server/propose.hpp"
-#include "server/scripted_server_test.hpp"
+#include "server/testing/scripted_server_test.hpp"
 
 namespace server::test::server_threads {
 namespace {

@@ -1,6 +1,6 @@
 // The thread that asks the peers for their versions, and that records the cluster version
-// while this member leads. server/versions.hpp makes the decisions. Tested by
-// etcdserver/cluster_version_test.cpp.
+// while this member leads. server/version/versions.hpp makes the decisions. Tested by
+// etcdserver/testing/cluster_version_test.cpp.
 #include <algorithm>
 #include <chrono>
 
@@ -9,7 +9,7 @@
 #if STAGE >= JOIN_ETCD
 #include "rafthttp/dial.hpp"
 #endif
-#include "server/request_ids.hpp"
+#include "server/driver/request_ids.hpp"
 #include "server/server.hpp"
 
 namespace server {

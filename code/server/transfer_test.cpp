@@ -5,7 +5,7 @@
 #include <sstream>
 
 #include "server/proposal_gate.hpp"
-#include "server/servers_test.hpp"
+#include "server/testing/servers_test.hpp"
 
 namespace server::test {
 namespace {

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "server/scripted_server_test.hpp"
+#include "server/testing/scripted_server_test.hpp"
 
 namespace server::test::version_survey {
 namespace {

@@ -9,8 +9,8 @@
 #include "base/text.hpp"
 #include "csp/select.hpp"
 #include "csp/timer.hpp"
-#include "server/attributes.hpp"
-#include "server/request_ids.hpp"
+#include "server/driver/request_ids.hpp"
+#include "server/membership/attributes.hpp"
 
 namespace server {
 

@@ -9,9 +9,9 @@
 #include "base/check.hpp"
 #include "base/random.hpp"
 #include "base/text.hpp"
-#include "server/member.hpp"
+#include "server/storage/member.hpp"
 #if STAGE >= SERVER
-#include "server/recovery.hpp"
+#include "server/recovery/recovery.hpp"
 #endif
 
 namespace sim {

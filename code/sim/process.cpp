@@ -5,7 +5,7 @@
 
 #include "base/check.hpp"
 #include "base/text.hpp"
-#include "server/recovery.hpp"
+#include "server/recovery/recovery.hpp"
 
 namespace sim {
 

@@ -17,10 +17,10 @@
 
 #include "kv/store.hpp"
 #include "raft/rawnode.hpp"
-#include "server/cluster.hpp"
-#include "server/driver.hpp"
-#include "server/member.hpp"
-#include "server/state.hpp"
+#include "server/driver/driver.hpp"
+#include "server/membership/cluster.hpp"
+#include "server/storage/member.hpp"
+#include "server/storage/state.hpp"
 #include "sim/disk.hpp"
 #if STAGE >= DATABASE_FILE
 #include "sim/store.hpp"

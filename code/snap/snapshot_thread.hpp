@@ -1,7 +1,7 @@
 // SnapshotThread: writes one snapshot file in the background.
 //
 // The snapshot is immutable, so no lock is needed.
-// Tested by server/big_snapshot_test.cpp.
+// Tested by server/testing/big_snapshot_test.cpp.
 #pragma once
 
 #include <functional>

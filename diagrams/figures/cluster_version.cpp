@@ -3,8 +3,8 @@
 #include <vector>
 
 #include "recording.hpp"
-#include "server/naive_versions.hpp"
-#include "server/versions.hpp"
+#include "server/version/naive_versions.hpp"
+#include "server/version/versions.hpp"
 
 namespace {
 

@@ -9,9 +9,9 @@
 #include <utility>
 #include <vector>
 
-#include "etcdserver/concurrency.hpp"
-#include "etcdserver/inner_call.hpp"
-#include "etcdserver/methods.hpp"
+#include "etcdserver/rpc/inner_call.hpp"
+#include "etcdserver/rpc/methods.hpp"
+#include "etcdserver/services/concurrency.hpp"
 #include "etcdserverpb/concurrency.hpp"
 #include "fs/memory_disk.hpp"
 #include "recording.hpp"

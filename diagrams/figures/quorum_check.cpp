@@ -3,7 +3,7 @@
 #include <vector>
 
 #include "recording.hpp"
-#include "server/reconfig.hpp"
+#include "server/membership/reconfig.hpp"
 
 namespace {
 

@@ -8,7 +8,7 @@
 
 #include "fs/memory_disk.hpp"
 #include "recording.hpp"
-#include "server/driver.hpp"
+#include "server/driver/driver.hpp"
 
 namespace {
 

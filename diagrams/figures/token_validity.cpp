@@ -5,7 +5,7 @@
 #include <variant>
 #include <vector>
 
-#include "etcdserver/tokens.hpp"
+#include "etcdserver/tokens/tokens.hpp"
 #include "recording.hpp"
 
 namespace {

@@ -6,7 +6,7 @@
 
 #include "fs/memory_disk.hpp"
 #include "recording.hpp"
-#include "server/log_scan.hpp"
+#include "server/recovery/log_scan.hpp"
 #include "wal/files.hpp"
 #include "wal/wal.hpp"
 

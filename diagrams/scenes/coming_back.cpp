@@ -5,8 +5,8 @@
 
 #include "base/text.hpp"
 #include "fs/memory_disk.hpp"
-#include "server/member.hpp"
-#include "server/notes.hpp"
+#include "server/examples/notes.hpp"
+#include "server/storage/member.hpp"
 #include "strips.hpp"
 
 namespace {

@@ -7,8 +7,8 @@
 
 #include "fs/memory_disk.hpp"
 #include "rafttest/label.hpp"
-#include "server/member.hpp"
-#include "server/notes.hpp"
+#include "server/examples/notes.hpp"
+#include "server/storage/member.hpp"
 #include "strips.hpp"
 
 namespace {

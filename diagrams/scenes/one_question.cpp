@@ -2,7 +2,7 @@
 // and the second client's read arrives while the response is in flight.
 #include <string>
 
-#include "server/reads.hpp"
+#include "server/driver/reads.hpp"
 #include "strips.hpp"
 
 int main() {

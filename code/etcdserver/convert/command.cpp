@@ -19,8 +19,8 @@
 #include "raftdaemon/log_output.hpp"
 #include "raftdaemon/owner.hpp"
 #include "raftdaemon/restore_steps.hpp"
-#include "server/shell_quote.hpp"
-#include "server/versions.hpp"
+#include "server/recovery/shell_quote.hpp"
+#include "server/version/versions.hpp"
 
 namespace etcdserver::convert {
 namespace {

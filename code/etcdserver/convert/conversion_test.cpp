@@ -16,7 +16,7 @@
 #include "etcdserver/convert/target.hpp"
 #include "fs/flaky_disk_test.hpp"
 #include "fs/memory_disk.hpp"
-#include "server/recovery.hpp"
+#include "server/recovery/recovery.hpp"
 #include "wal/files.hpp"
 
 namespace etcdserver::convert {

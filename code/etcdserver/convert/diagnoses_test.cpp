@@ -21,8 +21,8 @@
 #include "fs/folder_test.hpp"
 #include "fs/posix.hpp"
 #include "rafthttp/format.hpp"
-#include "server/log_scan.hpp"
-#include "server/lost_entries.hpp"
+#include "server/recovery/log_scan.hpp"
+#include "server/recovery/lost_entries.hpp"
 #include "wal/files.hpp"
 
 namespace etcdserver::convert {

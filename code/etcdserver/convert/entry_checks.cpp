@@ -8,11 +8,11 @@
 #include "apply/apply.hpp"
 #include "apply/etcd_limits.hpp"
 #include "base/text.hpp"
-#include "etcdserver/etcd_differences.hpp"
+#include "etcdserver/peers/etcd_differences.hpp"
 #include "raft/confchange/entry.hpp"
-#include "server/cluster.hpp"
-#include "server/etcd_snapshot.hpp"
-#include "server/etcd_urls.hpp"
+#include "server/membership/cluster.hpp"
+#include "server/version/etcd_snapshot.hpp"
+#include "server/version/etcd_urls.hpp"
 #include "wal/error.hpp"
 
 namespace etcdserver::convert {

@@ -13,7 +13,7 @@
 #include "etcdserver/convert/source.hpp"
 #include "etcdserverpb/codec.hpp"
 #include "raft/confchange/entry.hpp"
-#include "server/etcd_snapshot.hpp"
+#include "server/version/etcd_snapshot.hpp"
 #include "snap/snapshotter.hpp"
 #include "wal/wal.hpp"
 

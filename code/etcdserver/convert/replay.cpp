@@ -14,15 +14,15 @@
 #include "backend/etcd_buckets.hpp"
 #include "base/check.hpp"
 #include "base/text.hpp"
-#include "etcdserver/auth_service.hpp"
 #include "etcdserver/convert/entry_checks.hpp"
-#include "etcdserver/proposals.hpp"
+#include "etcdserver/peers/proposals.hpp"
+#include "etcdserver/services/auth_service.hpp"
 #include "raft/confchange/entry.hpp"
 #include "raft/status.hpp"
 #include "raftdaemon/auth_flags.hpp"
-#include "server/etcd_snapshot.hpp"
-#include "server/etcd_urls.hpp"
-#include "server/state.hpp"
+#include "server/storage/state.hpp"
+#include "server/version/etcd_snapshot.hpp"
+#include "server/version/etcd_urls.hpp"
 
 namespace etcdserver::convert {
 namespace {

@@ -23,7 +23,7 @@
 #include "etcdserver/convert/options.hpp"
 #include "etcdserver/convert/source.hpp"
 #include "rafthttp/version.hpp"
-#include "server/cluster.hpp"
+#include "server/membership/cluster.hpp"
 #include "snap/state_file.hpp"
 
 namespace etcdserver::convert {

@@ -24,7 +24,7 @@
 #include "fs/directory.hpp"
 #include "raftpb/hard_state.hpp"
 #include "raftpb/snapshot.hpp"
-#include "server/identity.hpp"
+#include "server/membership/identity.hpp"
 #include "wal/wal.hpp"
 
 namespace etcdserver::convert {

@@ -9,7 +9,7 @@
 
 #include "base/text.hpp"
 #include "etcdserverpb/codec.hpp"
-#include "server/segment_marker.hpp"
+#include "server/recovery/segment_marker.hpp"
 #include "snap/snapshotter.hpp"
 #include "snap/state_file.hpp"
 

@@ -4,7 +4,7 @@
 // The oracle uses the recorded history of the directory, and none of the recovery code
 // that it judges. The exhaustive test of recovery and the simulator share it.
 //
-// Tested by server/recovery_damage_test.cpp and sim/damage_test.cpp.
+// Tested by server/recovery/recovery_damage_test.cpp and sim/damage_test.cpp.
 #pragma once
 
 #include <cstddef>

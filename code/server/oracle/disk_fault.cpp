@@ -1,4 +1,4 @@
-// Tested by server/recovery_damage_test.cpp and sim/damage_test.cpp.
+// Tested by server/recovery/recovery_damage_test.cpp and sim/damage_test.cpp.
 #include "server/oracle/disk_fault.hpp"
 
 #include <algorithm>

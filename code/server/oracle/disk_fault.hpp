@@ -1,7 +1,7 @@
 // The faults that a disk can inflict on the files of a stopped member. The exhaustive
 // test of recovery and the simulator inject them; the server does not use this file.
 //
-// Tested by server/recovery_damage_test.cpp and sim/damage_test.cpp.
+// Tested by server/recovery/recovery_damage_test.cpp and sim/damage_test.cpp.
 #pragma once
 
 #include <cstddef>

@@ -5,7 +5,7 @@
 #include <string>
 
 #include "fs/memory_disk.hpp"
-#include "server/notes.hpp"
+#include "server/examples/notes.hpp"
 #include "server/witness.hpp"
 
 namespace {

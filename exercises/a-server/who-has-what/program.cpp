@@ -2,8 +2,8 @@
 #include <cstdio>
 
 #include "fs/memory_disk.hpp"
-#include "server/member.hpp"
-#include "server/notes.hpp"
+#include "server/examples/notes.hpp"
+#include "server/storage/member.hpp"
 
 namespace {
 

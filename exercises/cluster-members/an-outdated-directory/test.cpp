@@ -4,7 +4,7 @@
 #include <memory>
 
 #include "raft/memory_storage.hpp"
-#include "server/lost_entries.hpp"
+#include "server/recovery/lost_entries.hpp"
 
 namespace {
 

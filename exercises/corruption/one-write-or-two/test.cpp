@@ -5,7 +5,7 @@
 #include <string_view>
 
 #include "raftpb/codec.hpp"
-#include "server/log_tail.hpp"
+#include "server/recovery/log_tail.hpp"
 #include "wal/record.hpp"
 #include "wal/snapshot.hpp"
 

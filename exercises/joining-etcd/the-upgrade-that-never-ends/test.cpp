@@ -3,7 +3,7 @@
 
 #include <vector>
 
-#include "server/known_peers_test.hpp"
+#include "server/testing/known_peers_test.hpp"
 
 namespace {
 

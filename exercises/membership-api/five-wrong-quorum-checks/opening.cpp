@@ -4,7 +4,7 @@
 #include <set>
 #include <vector>
 
-#include "server/reconfig.hpp"
+#include "server/membership/reconfig.hpp"
 
 namespace {
 

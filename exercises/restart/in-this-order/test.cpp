@@ -5,8 +5,8 @@
 #include <system_error>
 
 #include "fs/memory_disk.hpp"
-#include "server/member.hpp"
-#include "server/notes.hpp"
+#include "server/examples/notes.hpp"
+#include "server/storage/member.hpp"
 
 namespace {
 

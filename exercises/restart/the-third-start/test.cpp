@@ -4,8 +4,8 @@
 #include <string>
 
 #include "fs/memory_disk.hpp"
-#include "server/member.hpp"
-#include "server/notes.hpp"
+#include "server/examples/notes.hpp"
+#include "server/storage/member.hpp"
 
 namespace {
 

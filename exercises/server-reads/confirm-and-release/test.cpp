@@ -4,7 +4,7 @@
 #include <string>
 #include <utility>
 
-#include "server/reads.hpp"
+#include "server/driver/reads.hpp"
 
 namespace {
 

@@ -1,7 +1,7 @@
 // Four impatient readers: your tests go here.
 #include <gtest/gtest.h>
 
-#include "server/reads.hpp"
+#include "server/driver/reads.hpp"
 
 namespace {
 

@@ -1,7 +1,7 @@
 // One question for many: who waits for which answer.
 #include <gtest/gtest.h>
 
-#include "server/reads.hpp"
+#include "server/driver/reads.hpp"
 
 namespace {
 

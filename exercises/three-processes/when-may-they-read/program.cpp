@@ -1,7 +1,7 @@
 // Prints the same in every run.
 #include <cstdio>
 
-#include "server/reads.hpp"
+#include "server/driver/reads.hpp"
 
 int main() {
   server::Reads reads(2);

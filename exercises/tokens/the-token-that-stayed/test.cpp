@@ -1,7 +1,7 @@
 // The token that stayed: tests of the expiry of simple tokens.
 #include <gtest/gtest.h>
 
-#include "etcdserver/simple_tokens.hpp"
+#include "etcdserver/tokens/simple_tokens.hpp"
 
 namespace {
 

@@ -1,7 +1,7 @@
 // Three wrong tokens: tests of etcdserver::Tokens.
 #include <gtest/gtest.h>
 
-#include "etcdserver/tokens.hpp"
+#include "etcdserver/tokens/tokens.hpp"
 
 using raftdaemon::TokenKind;
 

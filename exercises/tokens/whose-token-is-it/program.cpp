@@ -1,7 +1,7 @@
 // Prints the same in every run.
 #include <cstdio>
 
-#include "etcdserver/simple_tokens.hpp"
+#include "etcdserver/tokens/simple_tokens.hpp"
 
 using namespace std::chrono_literals;
 

@@ -1,7 +1,7 @@
 // Prints the same in every run.
 #include <cstdio>
 
-#include "etcdserver/rpctypes.hpp"
+#include "etcdserver/rpc/rpctypes.hpp"
 #include "etcdserverpb/error.hpp"
 
 namespace {

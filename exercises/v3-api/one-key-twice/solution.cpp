@@ -2,7 +2,7 @@
 #include <gtest/gtest.h>
 
 #include "apply/requests_test.hpp"
-#include "etcdserver/checks.hpp"
+#include "etcdserver/rpc/checks.hpp"
 
 using namespace apply::test;
 using etcdserverpb::RequestOp;

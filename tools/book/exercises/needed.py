@@ -19,8 +19,8 @@ NOT_IN_A_LIBRARY = re.compile(r"_(test|main|fuzz|bench)\.cpp$|^code/explore/page
 EXPLORER = "code/explore/"
 # These files include a header only for a type, and it leads to much of the server.
 NOT_FOLLOWED = {
-    "code/etcdserver/tokens.hpp": "code/raftdaemon/flags.hpp",
-    "code/raftdaemon/log_lines.hpp": "code/server/cluster.hpp",
+    "code/etcdserver/tokens/tokens.hpp": "code/raftdaemon/flags.hpp",
+    "code/raftdaemon/log_lines.hpp": "code/server/membership/cluster.hpp",
 }
 
 

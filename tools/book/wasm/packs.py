@@ -36,7 +36,7 @@ INSTEAD = ("machine/", "page/")  # of the explorer's files, those that take the 
 UNUSED = ("code/base/check.cpp", f"{EXPLORER}programs/")  # with it
 OF_SYSTEM = "code/fs/posix"  # calls that a page does not have
 # No page compiles these files, and they would add the whole Raft core to their modules' exercises.
-OF_SERVER = ("code/lease/backlog", "code/lease/rounds", "code/etcdserver/rpctypes")
+OF_SERVER = ("code/lease/backlog", "code/lease/rounds", "code/etcdserver/rpc/rpctypes")
 # These files use nothing else of rafttest, which would add the whole Raft core to their exercises.
 STANDALONE = re.compile(
     r"code/rafttest/(linearizable|histories_test|commit_rule|mutant_switch|mutation"

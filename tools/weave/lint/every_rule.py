@@ -19,6 +19,7 @@ from weave.lint import (
     readable,
     rooms,
     standard_headers,
+    subfolders,
     symbols,
     text,
 )
@@ -59,8 +60,10 @@ def check(history: History) -> list[WeaveError]:
             errors += refusals or places.check(file, guarded, read, history.story)
             errors += text.check(file, guarded)
             errors += rooms.check(file, guarded)
+            errors += subfolders.check(file, guarded)
     errors += places.births(history)
     errors += rooms.folders(history.root)
+    errors += subfolders.sizes(history.root)
     for rule in (*OF_TREES, *OF_PAGES) if has_trees else OF_PAGES:
         errors += _findings(rule, history)
     errors += imports.check(history.root)

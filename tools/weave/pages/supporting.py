@@ -11,6 +11,8 @@ from weave.story import Stage
 from weave.trees.history import History
 
 ROW = re.compile(r"(?P<files>code/\S+?(?: code/\S+?)*):(?: +(?P<text>.*))?")
+# A line that has only paths, and whose list of files continues on the next line.
+CONTINUED = re.compile(r"^(code/[^\s:]+(?: code/[^\s:]+)*)\n(?=code/)", re.MULTILINE)
 
 
 @dataclass
@@ -25,7 +27,8 @@ def rows(content: Sequence[str], history: History, stages: Sequence[Stage]) -> l
     """Parses lines of the form `code/a.hpp code/a.cpp: What they do.`"""
     changed = {file: stage for stage in stages for file in history.changed_files(stage)}
     found: list[Row] = []
-    for line in filter(None, map(str.strip, content)):
+    text = "\n".join(filter(None, map(str.strip, content)))
+    for line in CONTINUED.sub(r"\1 ", text).splitlines():
         if match := ROW.fullmatch(line):
             files = match["files"].split()
             if unknown := [file for file in files if file not in changed]:

@@ -25,7 +25,7 @@ COMPILE = ("g++", "-std=c++20", "-O2", "-DRAFT_CHECK_INVARIANTS=false", "-I", ".
 def costs() -> list[str]:
     """The sources that are compiled to something else with the seam than without. For the same code
     it is found out once."""
-    sources = [Path(__file__), *sorted(stage_tree().glob("code/*/*.[ch]pp"))]
+    sources = [Path(__file__), *sorted(stage_tree().glob("code/*/**/*.[ch]pp"))]
     texts = [path.read_text("utf-8") for path in sources]
     return list(kept(ROOT, "seam", texts, _costs))
 

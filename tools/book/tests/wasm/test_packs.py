@@ -80,7 +80,7 @@ def test_a_page_has_no_network():
 
 def test_an_exercise_can_edit_a_file_that_only_needs_a_mutex():
     pack = packs.pack(named("cluster-members/an-outdated-directory"))
-    assert pack.manifest["sources"] == ["code/server/lost_entries.cpp"]
+    assert pack.manifest["sources"] == ["code/server/recovery/lost_entries.cpp"]
     assert pack.headers[packs.MUTEXES] == packs.NO_MUTEXES.read_text(encoding="utf-8")
     assert packs.MUTEXES not in packs.pack(named("a-server/nobodys-file")).headers
 

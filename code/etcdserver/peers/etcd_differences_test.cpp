@@ -1,0 +1,100 @@
+#include "etcdserver/peers/etcd_differences.hpp"
+
+#include <gmock/gmock.h>
+
+#include "apply/requests_test.hpp"
+#include "etcdserverpb/error.hpp"
+#include "server/testing/known_peers_test.hpp"
+
+namespace etcdserver {
+namespace {
+
+using apply::test::putOf;
+using apply::test::txnOf;
+using server::EtcdFix;
+using server::warningsAbout;
+using server::test::etcd;
+
+TEST(EtcdDifferences, EachMinorVersionHasItsOwnFirstPatch) {
+  EXPECT_FALSE(hasFix({{3, 5}, 32}, EtcdFix::NestedPutNeedsSpace));
+  EXPECT_TRUE(hasFix({{3, 5}, 33}, EtcdFix::NestedPutNeedsSpace));
+  EXPECT_FALSE(hasFix({{3, 6}, 13}, EtcdFix::NestedPutNeedsSpace));
+  EXPECT_FALSE(hasFix({{3, 3}, 99}, EtcdFix::PermissionRange));
+  EXPECT_TRUE(hasFix({{3, 8}, 0}, EtcdFix::RangeInWrite));
+  EXPECT_THAT(warningsAbout({{3, 7}, 1}), testing::IsEmpty());
+  EXPECT_THAT(warningsAbout({{3, 7}, 0}),
+              testing::ElementsAre(testing::EndsWith("3.5.33 or 3.6.14 or 3.7.1")));
+  EXPECT_THAT(warningsAbout({{3, 6}, 99}),
+              testing::Contains(testing::HasSubstr("checks permissions differently")));
+  EXPECT_THAT(warningsAbout({{3, 4}, 23}),
+              testing::Contains(testing::HasSubstr("more than 72 bytes")));
+}
+
+// INV-JOIN_ETCD-4
+TEST(EtcdDifferences, AWriteMayNotReadAtARevisionBesideAnEtcdBefore37) {
+  const etcdserverpb::RangeRequest past{.key = "k", .revision = 5};
+  const etcdserverpb::RangeRequest present{.key = "k"};
+  const auto write = txnOf({}, {{putOf("k", "1")}}, {{past}});
+  const server::Versions mixed{{3, 6}, {etcd(6)}};
+  EXPECT_THAT(disagreementAbout(mixed, write), testing::EndsWith("at least 3.7.0"));
+  EXPECT_EQ(disagreementAbout(mixed, txnOf({}, {{putOf("k", "1")}, {present}})), "");
+  EXPECT_EQ(disagreementAbout(mixed, txnOf({}, {{past}})), "");
+  EXPECT_EQ(disagreementAbout({{3, 7}, {etcd(7)}}, write), "");
+  EXPECT_EQ(disagreementAbout({{3, 6}, {server::test::kUpdated}}, write), "");
+  EXPECT_NE(disagreementAbout({{3, 6}, {server::test::kDown}}, write), "");
+}
+
+// INV-JOIN_ETCD-4
+TEST(EtcdDifferences, NestedPutsNeedTheSameRuleOnAllMembers) {
+  const auto nested = txnOf({}, {{txnOf({}, {{putOf("k", "1")}})}});
+  EXPECT_EQ(disagreementAbout({{3, 4}, {etcd(4)}}, nested), "") << "we follow 3.4";
+  EXPECT_NE(disagreementAbout({{3, 4}, {etcd(4), etcd(5, 33)}}, nested), "");
+  EXPECT_NE(disagreementAbout({{3, 5}, {etcd(5, 16)}}, nested), "");
+  EXPECT_EQ(disagreementAbout({{3, 5}, {etcd(5, 33)}}, nested), "");
+}
+
+TEST(EtcdDifferences, AComparisonKeepsOnlyTheOperandOfItsTarget) {
+  const etcdserverpb::Compare both{.key = "k", .version = 1, .modRevision = 3};
+  etcdserverpb::Request request = txnOf({}, {}, {{txnOf({both}, {})}});
+  ASSERT_FALSE(prepareForEtcd(request));
+  const auto& outer = std::get<etcdserverpb::TxnRequest>(request);
+  const auto& inner = std::get<etcdserverpb::TxnRequest>(outer.failure.at(0).request);
+  EXPECT_EQ(inner.compare.at(0).version, 1);
+  EXPECT_EQ(inner.compare.at(0).modRevision, 0);
+}
+
+TEST(EtcdDifferences, APutCannotKeepTheValueOfAKeyThatItsTransactionHasDeleted) {
+  const etcdserverpb::DeleteRangeRequest fromK{"k", std::string(1, '\0')};
+  const etcdserverpb::PutRequest keepK{.key = "k", .ignoreValue = true};
+  const etcdserverpb::PutRequest keepA{.key = "a", .ignoreLease = true};
+  const auto isRejected = [](etcdserverpb::Request request) {
+    return prepareForEtcd(request) == etcdserverpb::Errc::DuplicateKey;
+  };
+  EXPECT_TRUE(isRejected(txnOf({}, {{fromK}, {keepK}})));
+  EXPECT_TRUE(
+      isRejected(txnOf({}, {{txnOf({}, {}, {{fromK}})}, {txnOf({}, {{keepK}})}})));
+  EXPECT_FALSE(isRejected(txnOf({}, {{keepK}, {fromK}})));
+  EXPECT_FALSE(isRejected(txnOf({}, {{fromK}}, {{keepK}})));
+  EXPECT_FALSE(isRejected(txnOf({}, {{fromK}, {keepA}, {putOf("k", "1")}})));
+}
+
+TEST(EtcdDifferences, FindsAReversedRangeAtAnyDepth) {
+  const auto deleting = [](const std::string& end) {
+    const etcdserverpb::DeleteRangeRequest range{.key = "m", .rangeEnd = end};
+    return txnOf({}, {}, {{txnOf({}, {{range}})}});
+  };
+  EXPECT_TRUE(writesWithReversedRange(deleting("a")));
+  for (const std::string& end : {std::string(), std::string(1, '\0'), std::string("z")}) {
+    EXPECT_FALSE(writesWithReversedRange(deleting(end)));
+  }
+}
+
+TEST(EtcdDifferences, PasswordsArePlainWhileAnEtcd34CouldApplyThem) {
+  EXPECT_TRUE(needsPlainPassword({{3, 4}, {}}));
+  EXPECT_TRUE(needsPlainPassword({{}, {etcd(5), etcd(4)}}));
+  EXPECT_FALSE(needsPlainPassword({{3, 5}, {etcd(5)}}));
+  EXPECT_FALSE(needsPlainPassword({}));
+}
+
+}  // namespace
+}  // namespace etcdserver

@@ -1,0 +1,400 @@
+// Tested by etcdserver/v3_server_test.cpp and etcdserver/rpc/responses_test.cpp.
+#include "etcdserver/services/keys.hpp"
+
+#include <functional>
+#include <memory>
+#include <string_view>
+#include <tuple>
+#include <variant>
+
+#include "apply/alarm.hpp"
+#include "base/check.hpp"
+#if STAGE >= AUTH
+#include "etcdserver/access/access.hpp"
+#endif
+#include "etcdserver/rpc/checks.hpp"
+#include "etcdserver/rpc/deadline_groups.hpp"
+#if STAGE >= LEASE
+#include "etcdserver/services/leases.hpp"
+#endif
+#include "etcdserver/rpc/methods.hpp"
+#if STAGE >= JOIN_ETCD
+#include "etcdserver/peers/proposals.hpp"
+#endif
+#include "etcdserver/rpc/responses.hpp"
+#include "server/propose.hpp"
+
+namespace etcdserver {
+namespace {
+
+using csp::recv;
+using raftnet::kMaxBatchBytes;
+using raftnet::WorkClass;
+using server::RequestType;
+
+constexpr std::int64_t kOverhead = 256;  // etcd's estimate of a write's extra bytes
+
+#if STAGE >= AUTH
+std::string entryOf(std::uint64_t id, pb::RequestHeader header, pb::Request request) {
+  header.id = id;
+  return pb::marshal(pb::InternalRaftRequest{.header = std::move(header),
+                                             .request = std::move(request)});
+}
+#else
+std::string entryOf(std::uint64_t id, pb::Request request) {
+  return pb::marshal(
+      pb::InternalRaftRequest{.header = {.id = id}, .request = std::move(request)});
+}
+#endif
+
+bool isPhysicalCompaction(const pb::Request& request) {
+  const auto* compaction = std::get_if<pb::CompactionRequest>(&request);
+  return compaction != nullptr && compaction->physical;
+}
+
+RequestType typeOfWrite(std::string_view method) {
+  if (method == kPut) return RequestType::Put;
+  if (method == kTxn) return RequestType::Txn;
+  if (method == kDeleteRange) return RequestType::DeleteRange;
+#if STAGE >= LEASE
+  if (method == kLeaseGrant) return RequestType::LeaseGrant;
+  if (method == kLeaseRevoke) return RequestType::LeaseRevoke;
+#endif
+  return method == kCompact ? RequestType::Compaction : RequestType::Alarm;
+}
+
+}  // namespace
+
+struct Keys::Proposed {
+  grpc::CallPtr call;
+  std::uint64_t id;
+  csp::Channel<apply::Outcome> applied;
+  bool isPhysicalCompaction;
+};
+
+Keys::Keys(Service service)
+    : service_(service),
+      ids_(service.server.peer().id),
+      compactor_(service.backend),
+      writeResponses_(service, std::bind_front(&Keys::writeAll, this, AtQuota::Wait),
+                      std::bind_front(&Keys::finish, this)),
+      overQuota_(service.workers, {WorkClass::Slow, 1, kMaxBatchBytes},
+                 [this](auto jobs) {
+                   serveByDeadline(std::move(jobs),
+                                   std::bind_front(&Keys::writeAll, this, AtQuota::Wait));
+                 }),
+      waitingLarge_(service.workers, {WorkClass::Slow, 2},
+                    [this](auto jobs) { readWhenMemoryIsFree(jobs.front()); }),
+      waitingMedium_(service.workers, {WorkClass::Slow, 2},
+                     [this](auto jobs) { readWhenMediumMemoryIsFree(jobs.front()); }),
+      large_(service.workers, {WorkClass::Slow, 4},
+             [this](auto jobs) { readLarge(jobs.front()); }),
+      local_(service.workers, {WorkClass::Short, 2, kMaxBatchBytes},
+             [this](auto jobs) { readAll(jobs); }),
+      readers_(service.workers, {WorkClass::Consensus, 4, kMaxBatchBytes},
+               [this](auto jobs) {
+                 serveByDeadline(std::move(jobs),
+                                 std::bind_front(&Keys::confirmAndRead, this));
+               }),
+      writers_(
+          service.workers, {WorkClass::Consensus, 4, kMaxBatchBytes}, [this](auto jobs) {
+            serveByDeadline(std::move(jobs),
+                            std::bind_front(&Keys::writeAll, this, AtQuota::LeaveBatch));
+          }) {}
+
+void Keys::ask(Job job) {
+  const Result<pb::Request> request = job.decode(job.call->request().message);
+  if (!request) return job.call->end(statusOf(request.error()));
+  switch (wayOf(*request)) {
+    case Way::Serializable:
+      return local_.add(std::move(job));
+    case Way::Linearizable:
+      return readers_.add(std::move(job));
+    case Way::ByTheLog:
+      if (!mayReturnManyRecords(*request)) return write(std::move(job));
+      return writeResponses_.writeWithBackpressure(std::move(job));
+  }
+}
+
+void Keys::write(Job job) {
+  writers_.add(std::move(job));
+}
+
+// Decoding drops unknown fields, so no entry ever contains one.
+Result<pb::Request> Keys::requestOf(const Job& job) const {
+  Result<pb::Request> request = job.decode(job.call->request().message);
+  if (!request) return request;
+  if (const Error error = check(*request, service_.flags.maxTxnOps)) return error;
+#if STAGE >= JOIN_ETCD
+  if (const Error error = prepareForLog(service_, *request)) return error;
+#endif
+  return request;
+}
+
+void Keys::finish(grpc::Call& call, apply::Outcome outcome) {
+  respond(typeOfWrite(call.request().method), call, std::move(outcome));
+}
+
+void Keys::finishRead(grpc::Call& call, apply::Outcome outcome) {
+#if STAGE >= LEASE
+  service_.backend.statistics.countRead(outcome.response);
+#endif
+  const bool isTxn = call.request().method == std::string_view(kTxn);
+  respond(isTxn ? RequestType::ReadonlyTxn : RequestType::Range, call,
+          std::move(outcome));
+}
+
+void Keys::respond(RequestType type, grpc::Call& call, apply::Outcome outcome) {
+  const bool isOmitted = outcome.budget && outcome.budget->isExhausted();
+  const csp::Duration took = csp::Clock::now() - call.request().came;
+  service_.server.metrics().answered(type, !outcome.refusal && !isOmitted, took);
+  const auto answer = [&](auto& response) {
+    if constexpr (requires { response.header; }) {
+      answerWithin(service_, call, std::move(response), outcome.budget);
+    }
+  };
+  if (outcome.refusal) return call.end(statusOf(outcome.refusal));
+  if (isOmitted) return call.end(statusOfOmitted(outcome.response));
+  std::visit(answer, outcome.response);
+}
+
+void Keys::readAll(std::vector<Job>& jobs) {
+  for (Job& job : jobs) {
+    if (job.call->isOver()) continue;
+    const Result<pb::Request> request = requestOf(job);
+    if (!request) {
+      finishRead(*job.call, {.refusal = request.error()});
+      continue;
+    }
+#if STAGE >= AUTH
+    const auto permitted = checkRead(service_, job.call->request().credentials, *request);
+    if (!permitted) {
+      finishRead(*job.call, {.refusal = permitted.error()});
+      continue;
+    }
+    job.authRevision = *permitted;
+#endif
+    const auto budget = reserveWithoutWaiting(service_, *job.call);
+    if (auto outcome = service_.backend.querySmall(*request, budget.get())) {
+      finishOrWaitForMemory(job, *std::move(outcome), budget);
+    } else {
+      large_.add(std::move(job));  // running it here would delay the small reads
+    }
+  }
+}
+
+void Keys::finishOrWaitForMemory(Job& job, apply::Outcome outcome,
+                                 const std::shared_ptr<backend::Reservation>& budget) {
+#if STAGE >= AUTH
+  if (const Error error = recheckRead(service_, job.authRevision))
+    return finishRead(*job.call, {.refusal = error});
+#endif
+  if (!budget->isExhausted()) {
+    outcome.budget = budget;
+    return finishRead(*job.call, std::move(outcome));
+  }
+  if (budget->isTooLarge()) return job.call->end(statusOfTooLarge());
+  if (job.call->postpone()) return;
+  (isMedium(*budget) ? waitingMedium_ : waitingLarge_).add(std::move(job));
+}
+
+// A linearizable read was confirmed before it came here, so a later state serves it too.
+// A read that visits many keys may have a short response, such as a count or one page of
+// a list, so it does not queue behind the reads that wait for memory.
+void Keys::readLarge(Job& job) {
+  if (job.call->isOver()) return;
+  const Result<pb::Request> request = requestOf(job);
+#if STAGE >= AUTH
+  if (!request) return finishRead(*job.call, {.refusal = request.error()});
+#else
+  RAFT_CHECK(request, "readAll has checked the request");
+#endif
+  const bool hasBacklog = job.call->maxResponseBytes() < SIZE_MAX;
+  const auto budget = hasBacklog || service_.backend.responseMemory().hasWaiters()
+                          ? reserveWithoutWaiting(service_, *job.call)
+                          : service_.backend.newReservation();
+  finishOrWaitForMemory(job, service_.backend.query(*request, budget.get()), budget);
+}
+
+// A reservation stops counting at its first failure, so a response that seemed medium may
+// prove to be large. Such a read leaves this queue instead of waiting in it.
+void Keys::readWhenMediumMemoryIsFree(Job& job) {
+  const Result<pb::Request> request = requestOf(job);
+#if STAGE >= AUTH
+  if (!request) return finishRead(*job.call, {.refusal = request.error()});
+#endif
+  while (!job.call->isOver() && !job.call->postpone()) {
+    const auto budget = service_.backend.newReservation();
+    budget->limitTo(backend::kMaxMediumResponseBytes);
+    apply::Outcome outcome = service_.backend.query(*request, budget.get());
+    if (!budget->isExhausted() || !isMedium(*budget)) {
+      return finishOrWaitForMemory(job, std::move(outcome), budget);
+    }
+    outcome = {};  // frees the records before the wait
+    if (!waitUntil(service_, *job.call, [&] { return budget->releaseAndPoll(); })) return;
+  }
+}
+
+void Keys::readWhenMemoryIsFree(Job& job) {
+  if (job.call->isOver() || job.call->postpone()) return;
+  const Result<pb::Request> request = requestOf(job);
+#if STAGE >= AUTH
+  if (!request) return finishRead(*job.call, {.refusal = request.error()});
+  apply::Outcome outcome;
+  const auto build = [&](apply::ResponseBudget& budget) {
+    outcome = service_.backend.query(*request, &budget);
+    if (budget.isExhausted()) outcome = {};  // frees the records before the wait
+  };
+  const auto budget = buildOrReject(service_, *job.call, build);
+  if (!budget) return;
+  if (const Error error = recheckRead(service_, job.authRevision))
+    return finishRead(*job.call, {.refusal = error});
+#else
+  apply::Outcome outcome;
+  const auto build = [&](apply::ResponseBudget& budget) {
+    outcome = service_.backend.query(*request, &budget);
+    if (budget.isExhausted()) outcome = {};  // frees the records before the wait
+  };
+  const auto budget = buildOrReject(service_, *job.call, build);
+  if (!budget) return;
+#endif
+  outcome.budget = budget;
+  finishRead(*job.call, std::move(outcome));
+}
+
+void Keys::confirmAndRead(const csp::Context& ctx, std::vector<Job> jobs) {
+  const Error error = service_.server.linearizableReadNotify(ctx);
+  if (!error) return readAll(jobs);
+  for (Job& job : jobs) finishRead(*job.call, {.refusal = error});
+}
+
+bool Keys::isCompacting() const {
+  return service_.backend.readKeys(
+      [](const mvcc::Store& kv) { return kv.isCompacting(); });
+}
+
+// Compacted records count until they are removed. Waiting for their removal makes the
+// result independent of this member's progress in removing them. Updates `stored`.
+Error Keys::checkQuota(AtQuota atQuota, const csp::Context& ctx, std::int64_t& stored,
+                       std::int64_t added) {
+  if (stored + added < service_.quota()) return {};
+  if (atQuota == AtQuota::Wait) {
+    const Error error = csp::select(
+        recv(service_.backend.whenCompacted(), [] { return Error(); }),
+        recv(ctx.done(), [&] { return ctx.err(); }),
+        recv(service_.server.done(), [] { return Error(base::Errc::Stopped); }));
+    if (error) return error;
+  }
+  stored = service_.size();
+  return stored + added < service_.quota() ? Error() : pb::Errc::NoSpace;
+}
+
+// Rejects the requests that must not be proposed, and makes an entry for each of the
+// rest.
+std::vector<Keys::Proposed> Keys::admit(AtQuota atQuota, const csp::Context& ctx,
+                                        std::vector<Job> jobs, raftpb::Entries& entries) {
+  std::vector<Proposed> proposed;
+  std::int64_t stored = service_.size();
+  std::int64_t added = 0;  // by this batch
+  for (Job& job : jobs) {
+    if (job.call->isOver()) continue;
+    Result<pb::Request> request = requestOf(job);
+    Error refusal = request.error();
+#if STAGE >= AUTH
+    const auto header = headerFor(service_, job.call->request().credentials);
+    if (!refusal) refusal = header.error();
+#endif
+    if (!refusal && job.size() > service_.flags.maxRequestBytes)
+      refusal = pb::Errc::RequestTooLarge;
+    if (!refusal && service_.quota() > 0 && apply::grows(*request)) {
+      const std::int64_t bytes = kOverhead + std::ssize(job.call->request().message);
+      const bool fits = stored + added + bytes < service_.quota();
+      if (!fits && atQuota == AtQuota::LeaveBatch && isCompacting()) {
+        overQuota_.add(std::move(job));  // waiting here would delay the whole batch
+        continue;
+      }
+      added += bytes;
+      refusal = checkQuota(atQuota, ctx, stored, added);
+    }
+    if (refusal == pb::Errc::NoSpace) raiseNoSpace(ctx);
+    if (refusal) {
+      finish(*job.call, {.refusal = refusal});
+      continue;
+    }
+    const std::uint64_t id = ids_.next();
+#if STAGE >= LEASE
+    complete(*request, id, service_.flags);
+#endif
+    proposed.push_back({std::move(job.call), id, service_.backend.applied.add(id),
+                        isPhysicalCompaction(*request)});
+#if STAGE >= AUTH
+    entries.push_back({.data = entryOf(id, *header, *std::move(request))});
+#else
+    entries.push_back({.data = entryOf(id, *std::move(request))});
+#endif
+  }
+  return proposed;
+}
+
+// Waits for the alarm, so that a rejected client finds it. If the proposal is lost, the
+// next rejected write proposes the alarm again.
+void Keys::raiseNoSpace(const csp::Context& ctx) {
+  const pb::AlarmMember ours{service_.server.peer().id, pb::AlarmType::NoSpace};
+  if (service_.backend.read([&](auto& state) { return state.alarms.contains(ours); }))
+    return;
+  const std::uint64_t id = ids_.next();
+  const pb::AlarmRequest alarm{pb::AlarmAction::Activate, ours.memberId, ours.alarm};
+#if STAGE >= AUTH
+  const auto asRoot = headerFor(service_, {.isMember = true});
+  std::ignore = server::proposeAndWait(ctx, service_.server, service_.backend.applied, id,
+                                       entryOf(id, *asRoot, alarm));
+#else
+  std::ignore = server::proposeAndWait(ctx, service_.server, service_.backend.applied, id,
+                                       entryOf(id, alarm));
+#endif
+}
+
+void Keys::finishWrite(Proposed& write, apply::Outcome outcome) {
+  if (!write.isPhysicalCompaction || outcome.refusal) {
+    return writeResponses_.finish(std::move(write.call), std::move(outcome));
+  }
+  compactor_.whenFinished([this, call = std::shared_ptr(std::move(write.call)), outcome] {
+    finish(*call, outcome);
+  });
+}
+
+// The last entry is applied last, so one wait serves the batch. A call that has no
+// outcome by then gets an error meaning that the write may or may not be applied.
+void Keys::writeAll(AtQuota atQuota, const csp::Context& ctx, std::vector<Job> jobs) {
+  server::Server& server = service_.server;
+  raftpb::Entries entries;
+  std::vector<Proposed> all = admit(atQuota, ctx, std::move(jobs), entries);
+#if STAGE >= JOIN_ETCD
+  for (const auto& [id, status] : admitAmongEtcds(service_, ctx, entries)) {
+    service_.backend.applied.remove(id);
+    const auto rejected = std::ranges::find(all, id, &Proposed::id);
+    rejected->call->end(status);
+    all.erase(rejected);
+  }
+#endif
+  if (all.empty()) return;
+  server.metrics().proposalsPending += all.size();
+  const auto submit = [&] { return server.proposeAll(ctx, std::move(entries)); };
+  Result<apply::Outcome> last =
+      server::submitAndWait(ctx, server, service_.backend.applied, all.back().id, submit);
+  const Error error = last ? Error(base::Errc::ProposalDropped) : last.error();
+  if (last) all.back().applied.send(*std::move(last));  // for the loop below
+  server.metrics().proposalsPending -= all.size();
+  for (Proposed& each : all) {
+    const auto known = [&](apply::Outcome outcome) {
+      finishWrite(each, std::move(outcome));
+    };
+    csp::select(recv(each.applied, known), csp::otherwise([&] {
+                  service_.backend.applied.remove(each.id);
+                  ++server.metrics().proposalsFailed;
+                  finish(*each.call, {.refusal = error});
+                }));
+  }
+}
+
+}  // namespace etcdserver

@@ -1,0 +1,106 @@
+// Reads that bypass the leader's disk, and the cases in which they must not.
+#include "server/driver/confirmer.hpp"
+
+#include <gtest/gtest.h>
+
+#include <vector>
+
+namespace server {
+namespace {
+
+using raftpb::Message;
+using raftpb::MessageType;
+
+// Member 1 leads a cluster of three in term 5, and entry 10 is committed.
+class Confirms : public testing::Test {
+ protected:
+  Confirms() { confirmer_.open(5, 10, {1, 2, 3}); }
+
+  bool ask() {
+    return confirmer_.ask([this](raft::Index index) { confirmed_.push_back(index); });
+  }
+  // Responds to a heartbeat as a follower does.
+  bool answer(const Message& heartbeat, raft::Term term = 5) {
+    return confirmer_.take({.type = MessageType::MsgHeartbeatResp,
+                            .to = 1,
+                            .from = heartbeat.to,
+                            .term = term,
+                            .context = heartbeat.context});
+  }
+
+  std::vector<Message> sent_;
+  std::vector<raft::Index> confirmed_;
+  ReadConfirmer confirmer_{1, [this](const Message& m) { sent_.push_back(m); }};
+};
+
+using Indexes = std::vector<raft::Index>;
+
+// INV-API-2
+TEST_F(Confirms, AReadAfterAQuorumAcksALaterHeartbeat) {
+  ASSERT_TRUE(ask());
+  ASSERT_EQ(sent_.size(), 2U);
+  EXPECT_EQ(sent_[0].commit, 0U) << "it doesn't know what a follower has";
+  EXPECT_EQ(confirmed_, Indexes());
+  confirmer_.commit(12);
+  ASSERT_TRUE(ask());
+  EXPECT_TRUE(answer(sent_[0]));
+  EXPECT_TRUE(answer(sent_[1]));
+  EXPECT_EQ(confirmed_, Indexes{10}) << "both answers are older than the second read";
+  answer(sent_[3]);
+  EXPECT_EQ(confirmed_, (Indexes{10, 12}));
+}
+
+TEST_F(Confirms, EarlierReadsWithALaterOne) {
+  ask();
+  ask();
+  answer(sent_[2]);
+  EXPECT_EQ(confirmed_, (Indexes{10, 10}));
+}
+
+// INV-API-2
+TEST_F(Confirms, NothingOnAcksFromOtherTermsOrNonVoters) {
+  ask();
+  answer(sent_[0], 6);
+  Message toALearner = sent_[0];
+  toALearner.to = 4;
+  answer(toALearner);
+  confirmer_.open(7, 20, {1, 2, 3});
+  answer(sent_[1]);
+  EXPECT_EQ(confirmed_, Indexes());
+  ask();
+  answer(sent_[2], 7);
+  EXPECT_EQ(confirmed_, Indexes{20})
+      << "the read of term 5 has missed what 6 has committed";
+}
+
+TEST_F(Confirms, AFollowersRead) {
+  const Message question{.type = MessageType::MsgReadIndex,
+                         .to = 1,
+                         .from = 3,
+                         .entries = {{.data = "mine"}}};
+  ASSERT_TRUE(confirmer_.take(question));
+  answer(sent_[0]);
+  ASSERT_EQ(sent_.size(), 3U);
+  EXPECT_EQ(sent_[2], (Message{.type = MessageType::MsgReadIndexResp,
+                               .to = 3,
+                               .from = 1,
+                               .term = 5,
+                               .index = 10,
+                               .entries = question.entries}));
+  confirmer_.close();
+  EXPECT_FALSE(confirmer_.take(question)) << "the node has to answer it";
+  EXPECT_FALSE(ask());
+}
+
+TEST_F(Confirms, AtOnceAsSoleVoterAndIgnoresOtherHeartbeats) {
+  EXPECT_FALSE(
+      confirmer_.take({.type = MessageType::MsgHeartbeatResp, .context = "12345678"}));
+  confirmer_.open(5, 11, {1});
+  ask();
+  EXPECT_EQ(confirmed_, Indexes{11});
+  confirmer_.open(5, 12, {2, 3});
+  EXPECT_FALSE(ask()) << "it has removed itself";
+}
+
+}  // namespace
+}  // namespace server

@@ -1,0 +1,210 @@
+// Computes, requests and stores member IDs and cluster IDs. Tested by
+// server/membership/identity_test.cpp.
+#include "server/membership/identity.hpp"
+
+#include <algorithm>
+#include <set>
+#include <sstream>
+#include <utility>
+
+#include "base/text.hpp"
+#include "fs/replace.hpp"
+#include "rafthttp/dial.hpp"
+#include "rafthttp/format.hpp"
+#include "rafthttp/ids.hpp"
+#include "rafthttp/urls.hpp"
+
+namespace server {
+namespace {
+
+constexpr const char* kFile = "identity";
+
+constexpr raft::Term kFirstTerm = 1;
+
+// One peer's response to `/members`.
+struct Answer {
+  std::uint64_t clusterId = 0;
+  std::vector<MemberInfo> members;  // empty if the peer knows none yet
+  std::string term;                 // empty from a real etcd member
+};
+
+std::vector<Answer> ask(const std::vector<MemberInfo>& members,
+                        const rafthttp::Config& config) {
+  std::vector<Answer> answers;
+  for (const MemberInfo& other : members) {
+    if (other.peerUrls.empty() || isOwnMember(other, config)) continue;
+    const auto answer = rafthttp::getFromPeer(other.peerUrls, config.tls, "/members");
+    if (!answer) continue;
+    Answer& said = answers.emplace_back();
+    said.term = answer->get_header_value(kTermHeader);
+    const auto clusterId =
+        rafthttp::idFromString(answer->get_header_value("X-Etcd-Cluster-ID"));
+    const auto known = membersIn(answer->body);
+    if (answer->status != 200 || !clusterId || !known || known->empty()) continue;
+    said.clusterId = *clusterId;
+    said.members = *known;
+#if STAGE >= SEAT
+    if (said.term.empty()) continue;
+    for (MemberInfo& member : said.members) member.name = {};  // `member add` set it
+#endif
+  }
+  return answers;
+}
+
+// A peer that has seen no leader yet has acknowledged nothing.
+bool isAsNew(const Answer& answer) {
+  const auto term = rafthttp::idFromString(answer.term);
+  return term && *term <= kFirstTerm;
+}
+
+std::vector<MemberInfo> otherVoters(std::vector<MemberInfo> members, raft::NodeId self) {
+  std::erase_if(members, [self](const MemberInfo& member) {
+    return member.isLearner || member.id == self || member.peerUrls.empty();
+  });
+  return members;
+}
+
+}  // namespace
+
+Result<std::vector<MemberInfo>> initialCluster(std::string_view text,
+                                               std::string_view token) {
+  std::vector<MemberInfo> members;
+  std::istringstream list{std::string(text)};
+  for (std::string each; std::getline(list, each, ',');) {
+    const std::size_t at = each.find('=');
+    if (at == 0 || at == std::string::npos ||
+        !rafthttp::isValidUrl(each.substr(at + 1))) {
+      return make_error_code(std::errc::invalid_argument);
+    }
+    const std::string name = each.substr(0, at);
+    auto member = std::ranges::find(members, name, &MemberInfo::name);
+    if (member == members.end()) member = members.insert(member, {.name = name});
+    member->peerUrls.push_back(each.substr(at + 1));
+  }
+  for (MemberInfo& member : members) {
+    std::ranges::sort(member.peerUrls);  // all founders must write the same entries
+    member.id = rafthttp::memberId(member.peerUrls, token);
+  }
+  std::ranges::sort(members, {}, &MemberInfo::id);
+  return members;
+}
+
+Result<Identity> identityOf(std::string_view name,
+                            const std::vector<MemberInfo>& members) {
+  std::vector<raft::NodeId> ids;
+  Identity identity;
+  for (const MemberInfo& member : members) {
+    ids.push_back(member.id);
+    if (member.name == name) identity.id = member.id;
+  }
+  if (identity.id == raft::kNone) return make_error_code(std::errc::invalid_argument);
+  identity.clusterId = rafthttp::clusterId(std::move(ids));
+  return identity;
+}
+
+bool isOwnMember(const MemberInfo& member, const rafthttp::Config& config) {
+  const std::vector<std::string>& known = member.peerUrls;
+  return known == config.urls ||
+         std::ranges::find_first_of(known, config.urls) != known.end();
+}
+
+Result<Identity> askWhoWeAre(const std::vector<MemberInfo>& members,
+                             const rafthttp::Config& config) {
+  Error last = rafthttp::Errc::Unreachable;
+  for (const auto& [clusterId, known, term] : ask(members, config)) {
+    if (known.empty()) continue;
+    last = rafthttp::Errc::MemberNotFound;
+    for (const MemberInfo& member : known) {
+      if (isOwnMember(member, config)) return Identity{member.id, clusterId};
+    }
+  }
+  return last;
+}
+
+std::vector<MemberInfo> askForOthers(const std::vector<MemberInfo>& members,
+                                     const rafthttp::Config& config) {
+  const auto isNobodyToCall = [&](const MemberInfo& each) {
+    return each.id == config.id || each.peerUrls.empty();
+  };
+  for (const MemberInfo& one : members) {
+    for (Answer& answer : ask({one}, config)) {
+      if (answer.clusterId != config.clusterId) continue;
+      std::erase_if(answer.members, isNobodyToCall);
+      return answer.members;
+    }
+  }
+  return {};
+}
+
+Result<bool> isMemberBootstrapped(const std::vector<MemberInfo>& members,
+                                  const Identity& identity,
+                                  const rafthttp::Config& config) {
+#if STAGE >= SEAT
+  // A member that was added to an etcd cluster has no name until it has started. It may
+  // have no client URLs even then.
+  const bool isFounder =
+      std::ranges::find(members, identity.id, &MemberInfo::id) != members.end();
+  const auto hasBegun = [&](const MemberInfo& member) {
+    return member.id == identity.id && (member.isPromoted || !member.clientUrls.empty() ||
+                                        !(isFounder || member.name.empty()));
+  };
+#else
+  const auto hasBegun = [&](const MemberInfo& member) {
+    return member.id == identity.id && (member.isPromoted || !member.clientUrls.empty());
+  };
+#endif
+  auto others = otherVoters(members, identity.id);
+  for (const Answer& answer : ask(others, config)) {
+    if (std::ranges::any_of(answer.members, hasBegun)) return true;
+    if (answer.clusterId != identity.clusterId) continue;
+    others = otherVoters(answer.members, identity.id);  // flags may be out of date
+  }
+  std::size_t answered = 0;
+  std::size_t asNew = 1;  // this member
+  for (const Answer& answer : ask(others, config)) {
+    if (std::ranges::any_of(answer.members, hasBegun)) return true;
+    if (answer.clusterId == identity.clusterId) ++answered;
+    if (isAsNew(answer)) ++asNew;
+  }
+  // If this member has run, a majority recorded that, possibly including this member. Any
+  // majority of the other voters then contains a member that still has the record.
+  const bool isKnown = others.empty() || answered > others.size() / 2;
+  const bool isBeginning = asNew > (others.size() + 1) / 2;
+  if (isKnown || isBeginning) return false;
+  return make_error_code(rafthttp::Errc::Unreachable);
+}
+
+std::optional<std::string> findDuplicateUrl(const std::vector<MemberInfo>& members) {
+  std::set<std::string> urls;
+  for (const MemberInfo& member : members) {
+    for (const std::string& url : member.peerUrls) {
+      if (!urls.insert(url).second) return url;
+    }
+  }
+  return std::nullopt;
+}
+
+Result<Identity> loadIdentity(fs::Directory& directory) {
+  const auto file = directory.open(kFile);
+  if (!file) return file.error();
+  auto text = (*file)->read(0, 100);
+  if (!text) return text.error();
+  text->resize(text->find_last_not_of(" \r\n") + 1);  // editors add whitespace
+  const unsigned format = rafthttp::formatOf(*text);
+  if (format > rafthttp::kNewestFormat) return rafthttp::newerFormat(format);
+  const std::string_view numbers = rafthttp::contentOf(*text);
+  const std::size_t at = numbers.find(' ');
+  const auto id = rafthttp::idFromString(numbers.substr(0, at));
+  const auto clusterId = rafthttp::idFromString(
+      at == std::string::npos ? std::string_view() : numbers.substr(at + 1));
+  if (!id || !clusterId) return make_error_code(std::errc::illegal_byte_sequence);
+  return Identity{*id, *clusterId};
+}
+
+Error saveIdentity(fs::Directory& directory, const Identity& identity) {
+  return fs::replaceFile(
+      directory, kFile,
+      base::text(raft::hex(identity.id), " ", raft::hex(identity.clusterId)));
+}
+
+}  // namespace server

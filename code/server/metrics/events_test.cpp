@@ -1,0 +1,42 @@
+#include "server/metrics/events.hpp"
+
+#include <gtest/gtest.h>
+
+namespace server {
+namespace {
+
+using raftpb::Message;
+using raftpb::MessageType;
+
+TEST(Events, SinceReturnsOnlyLaterEvents) {
+  Events events;
+  events.became(raft::StateType::StateLeader, 3);
+  events.sent({.type = MessageType::MsgApp,
+               .to = 2,
+               .from = 1,
+               .term = 3,
+               .index = 6,
+               .entries = {{.term = 3, .index = 7, .data = "tea"}}});
+  EXPECT_NE(events.since(0).find(R"("kind":"state","term":3)"), std::string::npos);
+  EXPECT_NE(events.since(1).find(R"("from":"1","to":"2","text":"MsgApp 7")"),
+            std::string::npos);
+  EXPECT_EQ(events.since(1).find("StateLeader"), std::string::npos);
+  EXPECT_EQ(events.since(2), "[]");
+}
+
+TEST(Events, OmitHeartbeats) {
+  Events events;
+  events.sent({.type = MessageType::MsgHeartbeat, .to = 2, .from = 1});
+  events.received({.type = MessageType::MsgHeartbeatResp, .to = 1, .from = 2});
+  EXPECT_EQ(events.since(0), "[]");
+}
+
+TEST(Events, DropTheOldestAboveTheLimit) {
+  Events events;
+  for (int i = 0; i < 1000; ++i) events.received({.type = MessageType::MsgVote});
+  EXPECT_EQ(events.since(0).find(R"({"number":600,)"), std::string::npos);
+  EXPECT_EQ(events.since(0).find(R"({"number":601,)"), 1U);
+}
+
+}  // namespace
+}  // namespace server

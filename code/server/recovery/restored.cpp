@@ -1,0 +1,131 @@
+// Tested by server/recovery/restored_test.cpp and `./book test --only remedies`.
+#include "server/recovery/restored.hpp"
+
+#include <algorithm>
+#include <cstddef>
+#include <optional>
+#include <utility>
+#include <vector>
+
+#include "server/recovery/dry_run.hpp"
+#include "server/recovery/recovery.hpp"
+#include "server/storage/member.hpp"
+#include "server/storage/state.hpp"
+#include "wal/wal.hpp"
+
+namespace server {
+namespace {
+
+constexpr const char* kIncomplete = "restoring";
+constexpr const char* kComplete = "restored";
+
+bool contains(const fs::Directory& directory, const char* name) {
+  const auto names = directory.names();
+  return names && std::ranges::binary_search(*names, name);
+}
+
+// Lets a Member read its log without building the state machine.
+class NoApplication final : public Application {
+ public:
+  void apply(const raftpb::Entry& /*entry*/) override {}
+  std::string save() const override { return {}; }
+  void restore(std::string_view /*state*/) override {}
+  Error restoreFile(const fs::File& /*state*/) override { return {}; }
+};
+
+// A member publishes its client URLs through the log when it first runs.
+bool hasRun(const MemberInfo& member) {
+  return member.isPromoted || !member.clientUrls.empty();
+}
+
+bool hasRun(const std::vector<MemberInfo>& members, raft::NodeId id) {
+  const auto member = std::ranges::find(members, id, &MemberInfo::id);
+  return member != members.end() && hasRun(*member);
+}
+
+struct OwnView {
+  std::vector<MemberInfo> members = {};  // after all committed entries
+  std::vector<MemberInfo> latest = {};   // after all entries
+  bool isUnused = false;                 // the log is as the restore wrote it
+};
+
+std::optional<OwnView> readOwnView(fs::Directory& directory, raft::NodeId id) {
+  const Result<Diagnosis> found = diagnose(directory, id, wal::kSegmentSize);
+  if (!found || found->damage) return std::nullopt;  // the start reports that later
+  DryRunDirectory dryRun(directory, found->log.segment, found->log.validBytes);
+  NoApplication none;
+  Cluster cluster;
+  State state(cluster, none);
+  const Result<Member> member = Member::open(dryRun, id, state);
+  if (!member) return std::nullopt;
+  if (member->isNew()) return OwnView();
+  const auto log = member->config().storage;
+  OwnView view{.members = membersAfter(*log, cluster.save())};
+  const raft::Index last = log->lastIndex();
+  forEachChange(*log, last, [&](const auto& change) { cluster.apply(change); });
+  view.latest = cluster.members();
+  view.isUnused =
+      last < log->firstIndex() &&
+      log->initialState().hardState.term == *log->term(last) &&
+      std::ranges::none_of(view.members, [](const MemberInfo& m) { return hasRun(m); });
+  return view;
+}
+
+}  // namespace
+
+Error restoreAtomically(fs::Directory& directory, const std::function<Error()>& write) {
+  if (const Error error = directory.create(kIncomplete).error()) return error;
+  if (const Error error = directory.sync()) return error;
+  if (const Error error = write()) return error;
+  if (const Error error = directory.sync()) return error;
+  if (const Error error = directory.rename(kIncomplete, kComplete)) return error;
+  return directory.sync();
+}
+
+bool isRestoreIncomplete(const fs::Directory& directory) {
+  return contains(directory, kIncomplete);
+}
+
+// The stored commit index may lag after a crash, and the only member of a cluster commits
+// every entry that it has. Server::start still knows only the committed URLs.
+std::optional<std::vector<MemberInfo>> storedMembers(fs::Directory& directory,
+                                                     raft::NodeId id) {
+  std::optional<OwnView> view = readOwnView(directory, id);
+  if (!view) return std::nullopt;
+  const auto self = std::ranges::find(view->latest, id, &MemberInfo::id);
+  const bool isAlone = view->members.size() == 1 && view->members.front().id == id;
+  if (!isAlone || self == view->latest.end()) return std::move(view->members);
+  for (const std::string& url : view->members.front().peerUrls) {
+    if (std::ranges::count(self->peerUrls, url) == 0) self->peerUrls.push_back(url);
+  }
+  return std::move(view->latest);
+}
+
+// A committed entry is stored on a majority of the voters. If a majority of the other
+// voters lacks the entry that published this member, they have a different log.
+RestoreConflict findRestoreConflict(fs::Directory& directory, const Identity& identity,
+                                    rafthttp::Config peer) {
+  if (!contains(directory, kComplete)) return RestoreConflict::None;
+  const std::optional<OwnView> own = readOwnView(directory, identity.id);
+  if (!own) return RestoreConflict::None;
+  peer.id = raft::kNone;  // so that askForOthers does not omit this member
+  peer.clusterId = identity.clusterId;
+  std::size_t voters = 0;
+  std::size_t withoutRecord = 0;
+  for (const MemberInfo& other : own->members) {
+    if (other.id == identity.id || other.isLearner) continue;
+    ++voters;
+    const std::vector<MemberInfo> theirs = askForOthers({other}, peer);
+    if (hasRun(theirs, identity.id)) {
+      return own->isUnused ? RestoreConflict::PeersAreOlder : RestoreConflict::None;
+    }
+    // A peer that knows other members is merely behind or ahead of this member.
+    if (std::ranges::equal(theirs, own->members, {}, &MemberInfo::id, &MemberInfo::id)) {
+      ++withoutRecord;
+    }
+  }
+  const bool isDenied = hasRun(own->members, identity.id) && withoutRecord > voters / 2;
+  return isDenied ? RestoreConflict::PeersAreNewer : RestoreConflict::None;
+}
+
+}  // namespace server
