@@ -22,8 +22,10 @@ enum class Errc {
   DeadlineExceeded,  ///< the caller's time ran out (Go's context.DeadlineExceeded)
 #if STAGE >= FRONT_DOOR
 
-  ProposalDropped,  ///< the node refused this proposal; it may be tried again (raft.go)
-  Stopped,          ///< the node has stopped (node.go)
+  /// The node rejected this proposal, so it may be retried (raft.go). Do not retry if the
+  /// call also waited for the entry to be applied: the entry may still be applied.
+  ProposalDropped,
+  Stopped,  ///< the node has stopped (node.go)
 #endif
 #if STAGE >= MESSAGES
 
