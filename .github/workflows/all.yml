@@ -7,21 +7,26 @@ on:
 jobs:
   test:
     runs-on: ubuntu-latest
-    container: debian:12
+    container: { image: "debian:12", options: --privileged } # for bubblewrap and setarch
     timeout-minutes: 120
     strategy:
       fail-fast: false
-      matrix: { shard: [1, 2, 3, 4] }
+      matrix: { shard: [1, 2, 3, 4, 5, 6] }
     steps:
-      - run: apt-get update && apt-get install -y --no-install-recommends git ca-certificates
-      - uses: actions/checkout@v4
+      - run: apt-get update && apt-get install -y --no-install-recommends git ca-certificates bzip2
+      - uses: actions/checkout@v6
         with: { fetch-depth: 0 } # the check `update` builds an earlier commit
       - run: git config --global --add safe.directory "$PWD"
-      - uses: actions/setup-go@v5 # without Go, the comparisons with etcd are skipped
+      - uses: actions/setup-go@v6 # without Go, the comparisons with etcd are skipped
         with: { go-version: stable, cache: false }
-      - run: ./book test --all --shard ${{ matrix.shard }}/${{ strategy.job-total }}
+      - uses: mamba-org/setup-micromamba@v2 # the check `kubernetes` downloads its programs with it
+        with: { init-shell: none }
+      - run: ./book test --all --shard ${{ matrix.shard }}/${{ strategy.job-total }} | tee all.log
+        shell: bash
+      - name: Fail if a check was skipped
+        run: "! grep '^- [^ ]*: skipped' all.log"
       - if: always()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: "logs-${{ matrix.shard }}"
           path: |

@@ -9,16 +9,18 @@ on:
 jobs:
   test:
     runs-on: ubuntu-latest
-    container: debian:12
+    container: { image: "debian:12", options: --privileged } # for bubblewrap and setarch
     timeout-minutes: 150
     env: { BOOK_REPOSITORY: "${{ github.server_url }}/${{ github.repository }}" }
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends git ca-certificates
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
         with: { fetch-depth: 0 } # the history selects the checks, and `update` builds an old commit
       # git tells the commit only where it trusts a folder of another user.
       - run: git config --global --add safe.directory "$PWD"
-      - uses: actions/cache@v4
+      - uses: actions/setup-go@v6 # without Go, the comparisons with etcd are skipped
+        with: { go-version: stable, cache: false }
+      - uses: actions/cache@v5
         with:
           path: |
             ~/.cache/ccache
@@ -33,9 +35,9 @@ jobs:
       - if: github.event_name == 'release'
         run: ./book package --language zh --try
       - if: github.event_name == 'release'
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with: { name: packages, path: build/packages }
-      - uses: actions/upload-pages-artifact@v3
+      - uses: actions/upload-pages-artifact@v5
         with: { path: build/site }
 
   publish:
@@ -46,7 +48,7 @@ jobs:
     environment: { name: github-pages, url: "${{ steps.publish.outputs.page_url }}" }
     steps:
       - id: publish
-        uses: actions/deploy-pages@v4
+        uses: actions/deploy-pages@v5
 
   attach:
     if: github.event_name == 'release'
@@ -58,6 +60,6 @@ jobs:
       GH_REPO: ${{ github.repository }}
       TAG: ${{ github.event.release.tag_name }}
     steps:
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v8
         with: { name: packages, path: packages }
       - run: gh release upload "$TAG" packages/* --clobber

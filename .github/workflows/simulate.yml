@@ -15,13 +15,13 @@ jobs:
       matrix: { part: [0, 1, 2, 3, 4, 5, 6, 7] }
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends git ca-certificates
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
       - run: |
           first=$(((${{ github.run_number }} * 8 + ${{ matrix.part }}) * 1000000 + 1))
           ./book simulate "$first..$((first + 999999))" --json | tee "part${{ matrix.part }}.json"
         shell: bash
       - if: always()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: "part${{ matrix.part }}"
           path: |
@@ -35,7 +35,7 @@ jobs:
     container: debian:12
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends git ca-certificates
-      - uses: actions/checkout@v4
-      - uses: actions/download-artifact@v4
+      - uses: actions/checkout@v6
+      - uses: actions/download-artifact@v8
         with: { merge-multiple: true }
       - run: cat part*.json > all.json && ./book simulate --total all.json

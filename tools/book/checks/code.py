@@ -25,6 +25,10 @@ from weave.trees.history import History
 
 REPORTS = BUILD / "test"
 LAYOUT = "unexpected memory mapping"  # what TSan says where addresses are spread too widely
+LAYOUT_REMEDY = (
+    "ThreadSanitizer cannot start with this kernel's address randomisation, and setarch -R is not "
+    "allowed here; run `sudo sysctl vm.mmap_rnd_bits=28`, on the host if this is a container"
+)
 NO_PTRACE = "LeakSanitizer has encountered a fatal error"
 STRESS_RUNS = 10
 FUZZ_RUNS = 200_000
@@ -361,6 +365,8 @@ def tsan(_: Context) -> Outcome:
     ):
         return broken(complaint)
     prefix = _fixed_addresses(where / programs[0])
+    if prefix is None:
+        return broken(LAYOUT_REMEDY)
     env = SHORT | {"TSAN_OPTIONS": _with_names("halt_on_error=1", f"suppressions={SUPPRESSED}")}
     outcome = _tested(where, "tsan", programs, env, prefix)
     if not outcome.ok:
@@ -384,9 +390,12 @@ def tsan(_: Context) -> Outcome:
     return outcome
 
 
-def _fixed_addresses(program: Path) -> tuple[str, ...]:
-    """Some kernels spread addresses more widely than TSan's map allows; setarch -R stops that."""
-    done = process.run([program, "--gtest_list_tests"], timeout=60)
-    if LAYOUT in done.output and shutil.which("setarch"):
-        return ("setarch", platform.machine(), "-R")
-    return ()
+def _fixed_addresses(program: Path) -> tuple[str, ...] | None:
+    """Returns the command prefix with which ThreadSanitizer starts, or None if there is none.
+
+    Some kernels randomise addresses more widely than ThreadSanitizer allows. `setarch -R` turns
+    that off, but an ordinary Docker container forbids it."""
+    if LAYOUT not in process.run([program, "--gtest_list_tests"], timeout=60).output:
+        return ()
+    prefix = ("setarch", platform.machine(), "-R")
+    return prefix if shutil.which("setarch") and process.run([*prefix, "true"]).ok else None

@@ -10,11 +10,11 @@ jobs:
     timeout-minutes: 60
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends git ca-certificates
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
         with: { path: handed-in/sheet }
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
         with: { repository: "@BOOK@", ref: "@COMMIT@", path: book }
-      - uses: actions/cache@v4
+      - uses: actions/cache@v5
         with:
           path: book/build
           key: "@COMMIT@-${{ hashFiles('handed-in/sheet/course.toml') }}"
