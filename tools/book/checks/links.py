@@ -47,13 +47,19 @@ class Page:
 
 
 def check(site: Path, folder: str = "") -> tuple[int, list[str]]:
-    """How many links hold, of all pages or of a folder's, and a line for each that does not."""
+    """Returns the number of valid links in the site or in a folder, and a line per broken link."""
     pages = cache(Page)
+    # The pages of one folder share most of their links, those of the sidebar.
+    followed: dict[tuple[Path | str, str], str | None] = {}
     good, wrong = 0, []
     for path in sorted((site / folder).rglob("*.html")):
         page = pages(path)
+        shared = path if page.base or path.name == "404.html" else str(path.parent)
         for line, target in page.targets:
-            complaint = _follow(site, path, page, target, pages)
+            key = (path if target.startswith(("#", "?")) else shared, target)
+            if key not in followed:
+                followed[key] = _follow(site, path, page, target, pages)
+            complaint = followed[key]
             if complaint is None:
                 continue
             if complaint:
@@ -66,7 +72,7 @@ def check(site: Path, folder: str = "") -> tuple[int, list[str]]:
 def _follow(
     site: Path, path: Path, page: Page, target: str, pages: Callable[[Path], Page]
 ) -> str | None:
-    """Nothing wrong: empty; not ours to follow: None."""
+    """Returns what is wrong with a link: "" if it is valid, and None if it leaves the site."""
     parts = urlsplit(target)
     if parts.scheme or parts.netloc:
         return None

@@ -26,6 +26,15 @@ def test_a_missing_file_is_told_with_page_and_line(tmp_path):
     assert check(root)[1] == ["index.html:2: no.html: there is no such file"]
 
 
+def test_one_target_is_valid_in_one_page_and_broken_in_another(tmp_path):
+    link = '<a href="#x">x</a><a href="b.html">b</a>'
+    root = site(tmp_path, index=f'<p id="x">{link}', b=link, a__c=f'<p id="x">{link}')
+    assert [line.split(": ")[:2] for line in check(root)[1]] == [
+        ["a/c.html:1", "b.html"],
+        ["b.html:1", "#x"],
+    ]
+
+
 def test_a_missing_anchor(tmp_path):
     root = site(tmp_path, index='<a href="b.html#nope">x</a>', b="<p id='yes'>")
     assert check(root)[1] == ["index.html:1: b.html#nope: the target has no anchor #nope"]
