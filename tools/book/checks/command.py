@@ -5,8 +5,9 @@ from __future__ import annotations
 import time
 from collections.abc import Sequence
 from dataclasses import dataclass
+from pathlib import Path
 
-from book.checks import cache, commit, costs, display, engine, registry, selection, style
+from book.checks import cache, commit, costs, display, engine, one_file, registry, selection, style
 from book.checks.outcome import Check, Context
 from book.checks.selection import Selection
 from book.common import terminal
@@ -25,6 +26,7 @@ class Options:
     deep: bool = False
     everything: bool = False
     only: Sequence[str] = ()
+    file: Path | None = None
     since: str | None = None
     shard: str | None = None
     restart: bool = False
@@ -36,6 +38,8 @@ class Options:
 
 def run(options: Options) -> int:
     _validate(options)
+    if options.file:
+        return one_file.run(options.file)
     everything = registry.checks()
     if options.listed:
         display.listing(everything)
@@ -50,7 +54,16 @@ def run(options: Options) -> int:
     chosen = selection.runnable(everything, selected.reasons)
     if options.rewrite:
         _validate_rewrite(chosen)
-    notes = [*selected.notes, *_without_cost(everything), *display.left_out(everything, selected)]
+    notes = list(selected.notes)
+    # Costs and omissions concern those who maintain CI. A newcomer's run has one line instead.
+    is_detailed = options.deep or options.everything or options.plan
+    if is_detailed:
+        notes += [*_without_cost(everything), *display.left_out(everything, selected)]
+    elif selected.left_out:
+        notes.append(
+            f"Ran {len(chosen)} of {len(everything)} checks; --deep runs more, and --all runs "
+            "every check."
+        )
     if options.plan:
         display.plan(chosen, selected, notes)
         return 0
@@ -66,6 +79,8 @@ def run(options: Options) -> int:
     )
     started = time.monotonic()
     results = engine.Run(chosen, context).all()
+    if is_detailed:
+        notes += display.overruns(chosen, results)
     if context.resume and (reused := sum(outcome.cached for outcome, _ in results.values())):
         notes.append(
             f"Reused {reused} of {len(chosen)} results that passed earlier with the same sources; "
@@ -90,6 +105,8 @@ def select(checks: Sequence[Check], options: Options) -> Selection:
 
 
 def _validate(options: Options) -> None:
+    if options.file and options != Options(file=options.file):
+        raise Refusal("--file cannot be combined with other options", "remove them")
     if options.everything and (options.deep or options.only):
         raise Refusal("--all cannot be combined with --deep or --only", "use only one of them")
     if (options.shard is not None or options.restart) and not options.everything:

@@ -105,6 +105,7 @@ def _of_tools(exercises: tuple[str, ...]) -> list[Check]:
             python_tests.weave_tests,
             WEAVE,
             depth=Depth.DEEP,
+            has_tests=True,
         ),
         _deep(
             "command-tests",
@@ -114,6 +115,7 @@ def _of_tools(exercises: tuple[str, ...]) -> list[Check]:
             tools="deep",
             own=("book", "tools/book"),
             after=(LAST_BUILD,),
+            has_tests=True,
         ),
         _deep(
             "installed",
@@ -144,6 +146,7 @@ def _of_tools(exercises: tuple[str, ...]) -> list[Check]:
             python_tests.site_tests,
             BOOK,
             depth=Depth.DEEP,
+            has_tests=True,
         ),
         _deep(
             "grading",
@@ -153,6 +156,7 @@ def _of_tools(exercises: tuple[str, ...]) -> list[Check]:
             after=(LAST_BUILD,),
             own=("tools/book/grading", "tools/book/tests/grading"),
             tools="grading",
+            has_tests=True,
         ),
         _deep(
             "project-class",
@@ -161,6 +165,7 @@ def _of_tools(exercises: tuple[str, ...]) -> list[Check]:
             ("tools/book", "tools/raftcheck", "exercises/evening", "book"),
             depth=Depth.ALL,
             tools="project-grading",
+            has_tests=True,
         ),
         _deep(
             "first-checks",
@@ -220,6 +225,7 @@ def _of_the_node(stages: list[str]) -> list[Check]:
             TREE + WEAVE,
             depth=Depth.DEEP,
             tools="sanitizers",
+            has_tests=True,
         ),
         _deep(
             "fuzz",
@@ -236,6 +242,7 @@ def _of_the_node(stages: list[str]) -> list[Check]:
             TREE + WEAVE,
             depth=Depth.DEEP,
             tools="sanitizers",
+            has_tests=True,
         ),
         _deep(
             "exploration",
@@ -525,6 +532,7 @@ def _of_raftcheck() -> list[Check]:
             raftcheck.check,
             raftcheck.INPUTS,
             own=("tools/raftcheck/core", "tools/raftcheck/driver"),
+            has_tests=True,
         ),
         _deep(
             "raftcheck-detection",
@@ -562,6 +570,7 @@ def _of_raftcheck() -> list[Check]:
             (*raftcheck.INPUTS, *TREE, *JUDGES, "exercises", "tools/book/grading"),
             depth=Depth.ALL,
             tools="arm64",
+            has_tests=True,
         ),
     ]
 
@@ -581,6 +590,7 @@ def _in_webassembly(exercises: tuple[str, ...]) -> list[Check]:
             player.check,
             TREE + WEAVE + ("tools/book/wasm", *PLAYS),
             needs=("wasm",),
+            has_tests=True,
         ),
         _deep(
             "verdicts",
@@ -650,6 +660,7 @@ def _of_pages() -> list[Check]:
             needs=("compiler",),
             after=("links", "glance"),  # which read the pages that it rebuilds
             own=("tools/site/pages_test",),
+            has_tests=True,
         ),
         _deep(
             "reading",
@@ -680,6 +691,7 @@ def _of_pages() -> list[Check]:
             BOOK,
             needs=("pages",),  # which adds the compiler to the pages
             tools="firefox",
+            has_tests=True,
         ),
         _deep(
             "paper",

@@ -116,6 +116,7 @@ def checks(story: Story) -> list[Check]:
             pages.search,
             BOOK,
             needs=("book",),
+            has_tests=True,
         ),
         _test(
             "glance",
@@ -124,6 +125,7 @@ def checks(story: Story) -> list[Check]:
             BOOK,
             needs=("book",),
             after=(LAST_BUILD,),  # it builds the scenario player from the same objects
+            has_tests=True,
         ),
     ]
 
@@ -154,6 +156,7 @@ def _of_stages(story: Story) -> list[Check]:
             counts=partial(code.of_stage, stage.name),
             tools="stages",
             chapter=stage.chapter,
+            has_tests=True,
         )
         for stage in story.stages
     ]

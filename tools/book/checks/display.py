@@ -1,4 +1,4 @@
-"""How far a run of the checks is, and at its end one table and one line."""
+"""Prints the progress of `./book test`, and its summary."""
 
 from __future__ import annotations
 
@@ -16,12 +16,19 @@ from book.common import terminal
 from book.common.tables import aligned, for_terminal
 
 TAIL = 40
-FAILED = re.compile(r"not ok |FAILED")  # how a log's line begins that tells of a failure
+FAILED = re.compile(r"not ok |FAILED")  # the start of a log line that reports a failure
 HEAD = ("check", "passed", "failed", "seconds", "CPU s", "")
 
 
+def tally(check: Check, outcome: Outcome) -> tuple[int, int]:
+    """Returns the numbers of passed and failed tests. A bulk check, like `links`, is one."""
+    if check.has_tests or outcome.skipped:
+        return outcome.passed, outcome.failed
+    return (1, 0) if outcome.ok else (0, 1)
+
+
 class Display:
-    """Moving lines for what runs, on a terminal; a line when something ends, everywhere."""
+    """Prints a line for each finished check. On a terminal, running checks have spinners."""
 
     def __init__(self) -> None:
         self._bar: Progress | None = None
@@ -50,7 +57,8 @@ class Display:
         if self._bar:
             self._tasks[name] = self._bar.add_task(name, total=None)
 
-    def finish(self, name: str, outcome: Outcome, took: float) -> None:
+    def finish(self, check: Check, outcome: Outcome, took: float) -> None:
+        name = check.name
         self._since.pop(name, None)
         if self._bar:
             self._bar.remove_task(self._tasks.pop(name))  # type: ignore[arg-type]
@@ -58,14 +66,15 @@ class Display:
         if outcome.skipped:
             terminal.line(f"- {name}: skipped, {outcome.skipped}", "yellow")
             return
-        words = f"{name}: {outcome.passed} passed" + (
-            f", {outcome.failed} failed" if outcome.failed else ""
-        )
+        words = f"{name}: {'passed' if outcome.ok else 'failed'}"
+        if check.has_tests:
+            words = f"{name}: {outcome.passed} passed"
+            words += f", {outcome.failed} failed" if outcome.failed else ""
         words += ", unchanged" if outcome.cached else f", {terminal.seconds(took)}"
         (terminal.good if outcome.ok else terminal.bad)(words)
 
     def beat(self) -> None:
-        """Off a terminal, a sign of life every minute."""
+        """Names the running checks after a minute without output, unless spinners show them."""
         if not self._bar and time.monotonic() - self._spoke > 60:
             self._spoke = time.monotonic()
             terminal.line(
@@ -123,7 +132,8 @@ def _notes(notes: Sequence[str]) -> None:
             terminal.line(text)
 
 
-def _overruns(checks: list[Check], results: dict[str, tuple[Outcome, float]]) -> list[str]:
+def overruns(checks: list[Check], results: dict[str, tuple[Outcome, float]]) -> list[str]:
+    """Names the checks that used far more CPU time than their recorded cost."""
     slow = ", ".join(
         f"{check.name} ({used:.0f} s instead of {check.cost:.0f} s)"
         for check in checks
@@ -156,17 +166,17 @@ def summary(
         rows = [_row(check, *results[check.name]) for check in checks]
         for text in aligned([HEAD, *rows], left=(0, 5)):
             terminal.line(text)
-    passed = sum(results[c.name][0].passed for c in checks)
-    failed = sum(results[c.name][0].failed for c in checks)
+    tallies = [tally(check, results[check.name][0]) for check in checks]
+    passed, failed = (sum(counts[column] for counts in tallies) for column in (0, 1))
     cpu = sum(outcome.cpu for outcome, _ in results.values())
-    _notes([*_overruns(checks, results), *notes])
+    _notes(notes)
     terminal.line(f"all checks took {terminal.seconds(took)} and {cpu:.0f} CPU seconds", "dim")
     terminal.line(f"{passed} passed, {failed} failed")
     return 1 if failed else 0
 
 
 def shortened(lines: list[str]) -> list[str]:
-    """A long log's end, and what it says before that has failed."""
+    """Returns the end of a long log, preceded by the earlier lines that report a failure."""
     earlier, end = lines[:-TAIL], lines[-TAIL:]
     if not earlier:
         return end
@@ -177,8 +187,10 @@ def _row(check: Check, outcome: Outcome, seconds: float) -> tuple[str, ...]:
     note = (
         "unchanged" if outcome.cached else f"skipped: {outcome.skipped}" if outcome.skipped else ""
     )
+    if not (note or check.has_tests) and (items := outcome.passed + outcome.failed) > 1:
+        note = f"{items:,} items"
     times = f"{seconds:.1f}", f"{outcome.cpu:.1f}"
-    return check.name, str(outcome.passed), str(outcome.failed), *times, note
+    return check.name, *map(str, tally(check, outcome)), *times, note
 
 
 def _coloured(checks: list[Check], results: dict[str, tuple[Outcome, float]]) -> None:

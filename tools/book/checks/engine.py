@@ -92,7 +92,7 @@ class Run:
             self._failed.add(check.name)
         elif not (outcome.cached or outcome.skipped or self.context.quick):
             costs.note(check.name, outcome.cpu)
-        self._display.finish(check.name, outcome, seconds)
+        self._display.finish(check, outcome, seconds)
 
     def _blocked(self, check: Check) -> bool:
         """Skips a check whose prerequisite failed: it would examine stale or partial files."""

@@ -59,6 +59,7 @@ class Check:
     tools: str = "test"  # its package group, whose versions may change the verdict
     chapter: str = ""  # the slug, if it checks a single chapter
     own: tuple[str, ...] = ()  # a change to these files or folders moves it ahead of its turn
+    has_tests: bool = False  # its outcome counts tests; otherwise the whole check counts as one
     cost: float = 1.0  # expected CPU seconds; the registry reads them from .ci/costs.json
 
 

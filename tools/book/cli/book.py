@@ -138,6 +138,13 @@ def test(
         show_default=False,
         help="Run only this check or group, such as chapter-log; may be repeated.",
     ),
+    file: Optional[Path] = typer.Option(
+        None,
+        "--file",
+        metavar="FILE",
+        show_default=False,
+        help="Compile and run only this file of C++ tests, such as code/wal/wal_test.cpp.",
+    ),
     since: Optional[str] = typer.Option(
         None,
         metavar="REF",
@@ -175,6 +182,7 @@ def test(
         deep=deep,
         everything=everything,
         only=only or (),
+        file=file,
         since=since,
         shard=shard,
         restart=restart,

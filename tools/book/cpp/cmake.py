@@ -87,13 +87,14 @@ def options(
     precompiled: bool = True,
     plain: bool = False,
     at_once: bool = True,
+    batch: int = 0,
 ) -> list[str]:
     """What CMake is told about a build. `flags` stand in for the kind's own. The files
     `alone` change often, and are not compiled with the rest of their room. Programs of tests are
     made of all of them, or of the files `only_tests`. Headers are `precompiled` where many programs
     follow; one that somebody waits for takes them if they are there. Without `at_once`, each source
     is compiled by itself; a `plain` build does so without precompiled headers, too, as a reader's
-    own does.
+    own does. A `batch` above 0 limits the number of sources in one translation unit.
     """
     flags = flags or FLAGS[kind]
     if not (compiler or toolchain) and kind == "Debug":
@@ -115,7 +116,7 @@ def options(
     if only_tests:
         given.append(f"-DBOOK_TESTS={';'.join(only_tests)}")
     if at_once and not plain:
-        given += AT_ONCE
+        given += [*AT_ONCE, *([f"-DCMAKE_UNITY_BUILD_BATCH_SIZE={batch}"] if batch else [])]
     if toolchain:
         given.append(f"-DCMAKE_TOOLCHAIN_FILE={toolchain}")
     else:
@@ -146,7 +147,7 @@ def _linker_flags(compiler: str, kind: str) -> str:
 
 
 def configure(
-    tree: Path, build: Path, tests: bool = True, target: str = "", **how: str | bool
+    tree: Path, build: Path, tests: bool = True, target: str = "", **how: object
 ) -> process.Done:
     """Runs CMake unless the build directory is configured in just this way already. Without
     `tests`, none will be compiled there. With a `target`, only its headers are precompiled."""

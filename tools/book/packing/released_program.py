@@ -64,7 +64,7 @@ def headers(code: Path) -> list[str]:
 
 
 def program(code: Path, uses: list[Use]) -> str:
-    # etcdserver/gateway/chunks.hpp was released without an #include that it needs, so its module goes last.
+    # etcdserver/chunks.hpp was released without an #include that it needs, so its module goes last.
     ordered = sorted(headers(code), key=lambda header: header.startswith("etcdserver/"))
     includes = "".join(f'#include "{header}"\n' for header in ordered)
     parts = []

@@ -92,6 +92,11 @@ def test_supporting_code_counts_as_shown(tree):
     assert uncovered(tree, rows + "\n   code/base/old.hpp: Is old.") == ""
 
 
+def test_the_files_of_a_supporting_row_may_take_several_lines(tree):
+    rows = "   code/base/counter.hpp\n   code/base/counter.cpp\n   code/base/old.hpp: Count."
+    assert uncovered(tree, rows) == ""
+
+
 @pytest.mark.parametrize(
     "rows, problem",
     [

@@ -76,6 +76,15 @@ def test_a_run_names_what_it_left_out_and_what_has_no_cost(fakes, capsys):
     assert output.endswith("\n1 passed, 0 failed\n")
 
 
+def test_a_newcomers_run_has_one_line_about_the_other_checks(fakes, capsys, monkeypatch):
+    monkeypatch.setattr(costs, "is_overrun", lambda *_: True)
+    fakes.run()
+    *_, before, note, _took, _totals = capsys.readouterr().out.splitlines()
+    assert note.startswith("Ran 1 of 3 checks;") and not before
+    fakes.run(deep=True)
+    assert "Used far more CPU time than recorded: second" in capsys.readouterr().out
+
+
 def test_only_the_packages_of_selected_checks_are_installed(fakes):
     assert fakes.run(plan=True) == [] and fakes.installed == []
     fakes.run()

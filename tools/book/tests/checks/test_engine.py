@@ -17,12 +17,28 @@ def make(name, run, **more):
 
 
 def test_the_last_line_alone_has_the_numbers(here, capsys):
-    checks = [make("good", lambda c: Outcome(3, 0)), make("bad", lambda c: Outcome(1, 2, "why\n"))]
+    checks = [
+        make("good", lambda c: Outcome(3, 0), has_tests=True),
+        make("bad", lambda c: Outcome(1, 2, "why\n"), has_tests=True),
+    ]
     code = display.summary(checks, engine.Run(checks, Context()).all(), 1.0)
     lines = capsys.readouterr().out.rstrip("\n").splitlines()
     assert code == 1 and lines[-1] == "4 passed, 2 failed"
     assert "bad failed (the whole log: build/test/bad.log)" in lines and "  why" in lines
     assert (here / "bad.log").read_text() == "why\n"
+
+
+def test_a_bulk_check_counts_as_one_test(here, capsys):
+    checks = [
+        make("units", lambda c: Outcome(30), has_tests=True),
+        make("links", lambda c: Outcome(448_483)),
+        make("lint", lambda c: Outcome(1000, 7)),
+        make("absent", lambda c: Outcome(skipped="no browser")),
+    ]
+    code = display.summary(checks, engine.Run(checks, Context()).all(), 1.0)
+    output = capsys.readouterr().out
+    assert code == 1 and output.endswith("\n31 passed, 1 failed\n")
+    assert "448,483 items" in output and "448483" not in output
 
 
 def test_a_check_waits_for_those_it_comes_after(here):
