@@ -99,11 +99,12 @@ def test_recording_costs_keeps_those_of_checks_that_did_not_run(fakes):
     assert json.loads(costs.EXPECTED.read_text()) == {"first": 1, "second": 7}
 
 
-def test_an_overrun_is_a_notice_and_not_a_failure(capsys):
+def test_an_overrun_is_a_notice_and_not_a_failure():
     checks = [Check(name, "", None, (), cost=50) for name in ("slow", "usual")]
     results = {"slow": (Outcome(1, cpu=120), 1.0), "usual": (Outcome(1, cpu=60), 1.0)}
     assert command.display.summary(checks, results, 1.0) == 0
-    assert "than recorded: slow (120 s instead of 50 s).\n" in capsys.readouterr().out
+    (notice,) = command.display.overruns(checks, results)
+    assert notice.endswith("than recorded: slow (120 s instead of 50 s).")
 
 
 def test_a_check_that_rewrites_nothing_is_named():
