@@ -1,4 +1,4 @@
-"""Digests: whether something is still what it was, told by its content."""
+"""SHA-256 digests of texts and files, used as cache keys and to detect changes."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ from pathlib import Path
 
 
 def digest(*parts: str | bytes) -> str:
-    """Of some texts, in their order. Where one ends and the next begins makes a difference."""
+    """Hashes the parts in order. Their boundaries matter: ("ab", "c") differs from ("a", "bc")."""
     each = [
         hashlib.sha256(part.encode() if isinstance(part, str) else part).hexdigest()
         for part in parts
@@ -17,8 +17,10 @@ def digest(*parts: str | bytes) -> str:
 
 
 def digest_of_files(files: Iterable[Path], root: Path) -> str:
-    """Of files, in their order, with their names below the root. One that is gone by now (editors
-    save by renaming) counts as not there."""
+    """Hashes the files in order, each with its path relative to `root`.
+
+    A missing file is skipped, because an editor that saves by renaming can remove a file briefly.
+    """
     parts: list[str | bytes] = []
     for path in files:
         try:

@@ -1,5 +1,4 @@
-"""Files that are written whole or not at all, folders for a moment, and the folder of pages that
-nobody wrote."""
+"""File helpers: atomic writes, temporary directories, and the location of the generated pages."""
 
 from __future__ import annotations
 
@@ -14,7 +13,7 @@ GENERATED = "docs/reference/api"  # in the source tree, because Sphinx reads pag
 
 
 def write_if_changed(path: Path, text: str) -> bool:
-    """Replaces the file in one step if its text differs; says whether it did."""
+    """Atomically replaces the file if its text differs. Returns whether the file was written."""
     data = text.encode()
     if path.is_file() and path.read_bytes() == data:
         return False
@@ -28,14 +27,16 @@ def write_if_changed(path: Path, text: str) -> bool:
 
 
 @contextmanager
-def plain_folder() -> Iterator[Path]:
-    """A folder for a moment whose path is letters, digits and a few signs, wherever the book lies:
-    Doxygen neither shortens nor quite escapes a path with an umlaut or an ampersand in it."""
-    usual = tempfile.gettempdir()
-    fits = (
-        place
-        for place in (usual, "/tmp", "/var/tmp", "/dev/shm")
-        if re.fullmatch(r"[\w./+-]+", place, re.ASCII) and os.access(place, os.W_OK | os.X_OK)
+def ascii_temp_dir() -> Iterator[Path]:
+    """Creates a temporary directory whose path has only ASCII letters, digits and `_./+-`.
+
+    Doxygen neither shortens nor fully escapes a path that contains an umlaut or an ampersand.
+    """
+    default = tempfile.gettempdir()
+    suitable = (
+        parent
+        for parent in (default, "/tmp", "/var/tmp", "/dev/shm")
+        if re.fullmatch(r"[\w./+-]+", parent, re.ASCII) and os.access(parent, os.W_OK | os.X_OK)
     )
-    with tempfile.TemporaryDirectory(dir=next(fits, usual), prefix="book-") as name:
+    with tempfile.TemporaryDirectory(dir=next(suitable, default), prefix="book-") as name:
         yield Path(name).resolve()

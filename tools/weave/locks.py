@@ -1,4 +1,4 @@
-"""One at a time, also between several commands that run at once."""
+"""File locks, for mutual exclusion between concurrent commands."""
 
 from __future__ import annotations
 
@@ -9,17 +9,18 @@ from contextlib import contextmanager
 from pathlib import Path
 from typing import IO
 
-# Descriptors of the locks that are held. What is started meanwhile may inherit them: then a lock
-# outlives a command that is killed for as long as what it has started goes on.
+# The file descriptors of the locks that this process holds. Child processes may inherit them, so
+# that a killed command's locks stay held until its children exit.
 held: set[int] = set()
-# Whoever starts something holds this meanwhile, so that none of them is closed before it is handed
-# on.
-handing_on = threading.Lock()
+# Held while a child process is started, so that no descriptor in `held` is closed before the child
+# has inherited it.
+spawn_lock = threading.Lock()
 
 
 @contextmanager
 def exclusive(file: Path) -> Iterator[None]:
-    """Waits until nobody else holds the lock of this file; a process that ends lets it go."""
+    """Blocks until it holds the file's exclusive lock. The kernel releases it if the process
+    dies."""
     file.parent.mkdir(parents=True, exist_ok=True)
     with file.open("w") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
@@ -27,9 +28,10 @@ def exclusive(file: Path) -> Iterator[None]:
         try:
             yield
         finally:
-            with handing_on:
+            with spawn_lock:
                 held.discard(lock.fileno())
-            fcntl.flock(lock, fcntl.LOCK_UN)  # for whoever inherited it, too
+            # Also releases the lock for children that inherited it.
+            fcntl.flock(lock, fcntl.LOCK_UN)
 
 
 def try_lock(file: IO[str], *, shared: bool = False) -> bool:

@@ -19,7 +19,7 @@ from book.cpp.stage_trees import stage_tree
 from book.exercises.build_tree import replaced
 from weave import story
 from weave.lint.rooms import LIBRARIES
-from weave.pages import tried
+from weave.pages import stage_tests
 from weave.story import Stage
 from weave.trees.history import History
 
@@ -135,7 +135,7 @@ def of_stage(name: str) -> list[str]:
     """All that a stage's verdict belongs to: what is compiled of its clean tree."""
     stage = history().story.stage(name)
     tests = _tests(stage)
-    texts = [text for file in tried.compiled(history(), stage, tests) for text in file]
+    texts = [text for file in stage_tests.compiled(history(), stage, tests) for text in file]
     switches = cmake.SWITCHES.read_text(encoding="utf-8")
     return [*texts, switches, replaced(name), *tests, str(_has_programs(stage))]
 
@@ -143,7 +143,7 @@ def of_stage(name: str) -> list[str]:
 def _tests(stage: Stage) -> tuple[str, ...]:
     """The files of tests that a stage compiles; the last one has all of them."""
     last = stage.name == story.load().stages[-1].name
-    return () if last else tried.files(history(), stage)
+    return () if last else stage_tests.files(history(), stage)
 
 
 def _has_programs(stage: Stage) -> bool:

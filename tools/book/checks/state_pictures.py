@@ -41,7 +41,7 @@ def _variants(root: Path) -> Iterator[tuple[Path, str, str]]:
     sources = {path.stem: path for path in sorted((root / "diagrams").glob("*.dot"))}
 
     def variant(name: str, language: str, voice: Voice | None) -> tuple[Path, str, str]:
-        with words.spoken(voice):
+        with words.use_translator(voice):
             text = graphviz.translated(sources[name].read_text(encoding="utf-8"), name)
         return sources[name], language, text
 

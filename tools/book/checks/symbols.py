@@ -12,7 +12,7 @@ from concurrent.futures import ThreadPoolExecutor
 from book.checks.outcome import Context, Outcome
 from weave.cpp import doxygen
 from weave.cpp.symbols import Symbol, SymbolIndex
-from weave.files import plain_folder
+from weave.files import ascii_temp_dir
 from weave.trees import symbol_index
 from weave.trees.history import History
 
@@ -31,7 +31,7 @@ def compare(history: History) -> Outcome:
     """Compares the two indexes at every stage. The incremental one starts from an empty cache."""
     stages = history.story.stages
     trees = [history.tree(stage) for stage in stages]
-    with plain_folder() as cache, ThreadPoolExecutor(os.cpu_count()) as pool:
+    with ascii_temp_dir() as cache, ThreadPoolExecutor(os.cpu_count()) as pool:
         reports = [
             _differences(symbol_index.of(stage, tree, history.story, cache), whole)
             for stage, tree, whole in zip(stages, trees, pool.map(_whole, trees))

@@ -18,7 +18,7 @@ from book.exercises.build_tree import replaced
 from weave import story
 from weave.errors import WeaveError
 from weave.pages import coverage as coverage_of
-from weave.pages import orders, rst, tried
+from weave.pages import orders, rst, stage_tests
 from weave.story import Chapter
 from weave.trees.history import History
 
@@ -122,5 +122,5 @@ def _of_command(history: History, chapter: Chapter, at: rst.Directive) -> Iterat
     if order := at.options.get("order"):
         yield sources.digest((f"{orders.FOLDER}/{order}.json",))
     yield replaced(stage.name)
-    for file in tried.compiled(history, stage, tried.files(history, stage)):
+    for file in stage_tests.compiled(history, stage, stage_tests.files(history, stage)):
         yield from file

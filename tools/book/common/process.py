@@ -17,7 +17,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import IO, Any
 
-from weave.locks import handing_on, held
+from weave.locks import held, spawn_lock
 
 
 class Ended(KeyboardInterrupt):
@@ -112,7 +112,7 @@ def run(
     asked to end, and waited for."""
     started = time.monotonic()
     try:
-        with handing_on, _unbroken():
+        with spawn_lock, _unbroken():
             child = subprocess.Popen(
                 [str(part) for part in command],
                 cwd=cwd,

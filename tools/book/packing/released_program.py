@@ -16,7 +16,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from book.common.refusal import Refusal
-from weave.files import plain_folder
+from weave.files import ascii_temp_dir
 
 DOXYFILE = """
 INPUT = code
@@ -97,7 +97,7 @@ def uses_of(code: Path) -> list[Use]:
 
 
 def _compounds(code: Path) -> list[ET.Element]:
-    with plain_folder() as work:
+    with ascii_temp_dir() as work:
         for header in headers(code):
             (work / "code" / header).parent.mkdir(parents=True, exist_ok=True)
             (work / "code" / header).write_bytes((code / header).read_bytes())

@@ -13,7 +13,7 @@ from book.paper import tree
 from book.paper.tree import Element
 from book.translation import editions
 from book.translation.voice import Voice
-from weave.pages.words import _, spoken
+from weave.pages.words import _, use_translator
 
 ENGLISH = "en"
 SHELF = "paper"  # the folder of the volumes, below the site
@@ -45,7 +45,7 @@ class Edition:
         return self.site / "_static" / name
 
     def say(self, message: str, **values: object) -> str:
-        with spoken(self._voice):
+        with use_translator(self._voice):
             return _(message, **values)
 
     def on_front_page(self, what: str) -> str:

@@ -1,1 +1,1 @@
-"""C++ text: its tokens, its braces, its symbols, its tests."""
+"""Parses C++ source text into tokens, blocks, symbols and test cases."""

@@ -1,7 +1,7 @@
-"""What the braces of C++ text hold: namespaces, classes, functions, lambdas, lists, switches.
+"""Classifies the blocks of C++ text: namespaces, classes, functions, lambdas, lists and switches.
 
-Enough of a parser to say in which of these a line stands. Of what comes before a brace it looks at
-the words outside all parentheses; that is enough for code that clang-format has been over.
+This partial parser determines which block contains a line. It classifies a brace by the preceding
+tokens that are outside all parentheses, which suffices for code formatted by clang-format.
 """
 
 from __future__ import annotations
@@ -25,7 +25,8 @@ TESTS = ("TEST", "TEST_F", "TEST_P", "TYPED_TEST", "EXPLORE", "EXPLORE_F")
 BEFORE_BODY = {"()", "const", "noexcept", "override", "final", "&", "try"}
 BODIES = ("function", "lambda", "control", "switch")
 
-# A dispatch, once `::` is written `__` and each pair of parentheses is written `@`.
+# Matches the body of a dispatch, after `::` is replaced by `__` and each pair of parentheses by
+# `@`.
 _CALL = r"(?:\w+ ?(?:\.|->) ?)*\w+ ?@"
 _VALUE = r"""(?:-?[\w.]+|\{ ?\}|""(?: "")*|'0')"""
 _CASE = (
@@ -37,17 +38,17 @@ DISPATCH = re.compile(rf"(?>{_CASE})*")  # without the atomic group, a mismatch 
 
 @dataclass(eq=False)
 class Block:
-    """A pair of brackets. Places are numbers of tokens, counted from 0."""
+    """A pair of brackets. `head`, `open` and `close` are token indexes."""
 
     kind: str  # file namespace class enum function lambda control switch list parens
-    name: str  # what it declares, without what is around it
+    name: str  # the unqualified name that the block declares
     outer: Block | None
-    head: int = 0  # where what declares it begins
+    head: int = 0  # the first token of the block's declaration
     open: int = -1
     close: int = -1
 
     def around(self) -> Iterable[Block]:
-        """This block and those it lies in, from the inside."""
+        """Yields this block and the blocks that enclose it, innermost first."""
         block: Block | None = self
         while block:
             yield block
@@ -63,15 +64,15 @@ class Block:
 class Token:
     text: str
     line: int
-    block: Block  # the innermost one behind this token
+    block: Block  # the innermost block that is open after this token
     column: int = 0  # counted from 0
 
 
 class Blocks:
-    """The tokens of some numbered lines, and the blocks they make."""
+    """The tokens of a sequence of numbered lines, and the blocks that they form."""
 
     def __init__(self, lines: Iterable[tuple[int, str]]) -> None:
-        """The lines come from lexer.neutral; directives are passed over."""
+        """`lines` must come from `lexer.neutral`. Preprocessor directives are skipped."""
         self.file = Block("file", "", None)
         self.tokens: list[Token] = []
         self.blocks = [self.file]
@@ -86,7 +87,7 @@ class Blocks:
             directive = directive and line.rstrip().endswith("\\")
 
     def _take(self, text: str, block: Block) -> Block:
-        """The innermost block behind this token."""
+        """Consumes a token, and returns the innermost block that is open after it."""
         head = self._heads[block]
         here = len(self.tokens)
         if text in OPEN:
@@ -122,7 +123,7 @@ class Blocks:
         outer = block.outer or block
         if block.kind in ("parens", "list", "lambda"):
             head = self._heads[outer]
-            if head and head[-1][1] in TESTS:  # TEST(Suite, Name) is known as Suite.Name
+            if head and head[-1][1] in TESTS:  # TEST(Suite, Name) gets the name Suite.Name
                 head[-1] = (
                     head[-1][0],
                     ".".join(t.text for t in self.tokens[block.open + 1 :] if t.text != ","),
@@ -133,7 +134,7 @@ class Blocks:
         return outer
 
     def is_dispatch(self, switch: Block) -> bool:
-        """Is every case of it one call, or none?"""
+        """Returns whether every case of the switch has at most one call and no other logic."""
         inside = " ".join(t.text for t in self.tokens[switch.open + 1 : switch.close])
         inside, before = inside.replace(" :: ", "__"), ""
         while inside != before:
@@ -142,8 +143,8 @@ class Blocks:
 
 
 def _kind(outer: str, words: list[str]) -> str:
-    """What a brace opens, by the words before it and the kind of block that it stands in."""
-    said = " ".join(words)
+    """Classifies an opening brace by the tokens before it and the kind of the enclosing block."""
+    head = " ".join(words)
     declaration = _declaration(words)
     first = declaration[0] if declaration else ""
     if "=" not in declaration and "()" not in declaration:
@@ -155,18 +156,18 @@ def _kind(outer: str, words: list[str]) -> str:
             return "enum"
     if outer in ("file", "namespace", "class") and _declares_function(declaration):
         return "function"
-    if LAMBDA.search(said):
+    if LAMBDA.search(head):
         return "lambda"
     if outer in BODIES:
-        if SWITCH.match(said):
+        if SWITCH.match(head):
             return "switch"
-        if not words or CONTROL.match(said):
+        if not words or CONTROL.match(head):
             return "control"
     return "list"
 
 
 def _declares_function(words: list[str]) -> bool:
-    """At the scope of a namespace or a class; `: member_{…}` of a constructor is none."""
+    """Whether a brace after `words` opens a function body, unlike the one in `: member_{…}`."""
     if "operator" in words:
         return True
     ends = words and (words[-1] in BEFORE_BODY or words[-1] == "{}" and ":" in words)
@@ -176,7 +177,7 @@ def _declares_function(words: list[str]) -> bool:
 
 
 def _declaration(words: list[str]) -> list[str]:
-    """Without template<>, attributes and words that say nothing about the kind."""
+    """Strips a leading template<>, attributes and qualifiers, which do not affect the kind."""
     rest = list(words)
     while rest and rest[0] in QUALIFIERS | {"template", "[]"}:
         if rest.pop(0) == "template" and "<" in rest:

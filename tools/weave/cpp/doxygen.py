@@ -17,7 +17,7 @@ from typing import Any
 from weave.cpp import lexer
 from weave.cpp.symbols import Symbol
 from weave.errors import WeaveError
-from weave.files import plain_folder
+from weave.files import ascii_temp_dir
 
 OPTIONS = """
 INPUT = code
@@ -78,7 +78,7 @@ def symbols(files: dict[str, str], wanted: Collection[str] | None = None) -> lis
     """
     texts = {path: _Text(files[path]) for path in (files if wanted is None else wanted)}
     mentions = re.compile(b"|".join(re.escape(f'file="{path}"'.encode()) for path in texts))
-    with plain_folder() as work:
+    with ascii_temp_dir() as work:
         for folder in {"code", *(path.rpartition("/")[0] for path in files)}:
             (work / folder).mkdir(parents=True, exist_ok=True)
         for path, text in files.items():

@@ -6,7 +6,7 @@ are therefore *partners* if one includes the other, directly or not, and both de
 at namespace scope. The definition `void Log::append()` counts as declaring `Log`.
 
 The names are found by regular expressions, which rely on clang-format starting every declaration
-at namespace scope in the first column. A name too many only makes Doxygen read one more file.
+at namespace scope in the first column. A false match only makes Doxygen read one more file.
 """
 
 from __future__ import annotations

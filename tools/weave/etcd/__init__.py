@@ -1,1 +1,1 @@
-"""What pages state about etcd's source: links to lines, call paths and names."""
+"""Parses the pages' references to etcd's source: links to lines, call paths and names."""

@@ -7,7 +7,7 @@ from dataclasses import dataclass
 
 from weave.errors import WeaveError
 
-# A link shows what the book describes, whatever upstream does next.
+# Links are pinned to commits, so that later upstream changes do not affect them.
 PINNED = {
     "raft": ("etcd-io/raft", "cdfbeed3149e6dd1c7881853d8ed5993ffcd6be2"),
     "etcd": ("etcd-io/etcd", "c34dc7ee0048fd2bcc44d50beff002e5e8069b69"),

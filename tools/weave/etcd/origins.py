@@ -41,7 +41,7 @@ def key(text: str, link: links.Link | None = None) -> str:
 
 
 def fixed_parts(message: str) -> list[str]:
-    """The stretches of a quoted message that are the same whenever the message is printed."""
+    """Returns the substrings of a quoted message that are the same whenever it is printed."""
     parts = (part.strip(" :;,.=") for part in VARYING.split(message))
     return [part for part in parts if re.search(r"[A-Za-z]{2}", part)]
 

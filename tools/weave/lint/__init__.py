@@ -1,1 +1,1 @@
-"""What a machine can judge about code, pages and tools. `every_rule` asks all of them."""
+"""Lint rules for the C++ code, the pages and the tools. `every_rule` runs all of them."""

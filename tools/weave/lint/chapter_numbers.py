@@ -1,7 +1,7 @@
-"""No chapter is called by a number that a person wrote: one that is inserted would make it wrong.
+"""Rejects hard-coded chapter numbers, which become wrong when a chapter is inserted.
 
-Numbers are places in story.toml. Prose, briefs and hints have the role `:chapter:`; everything else
-names the subject.
+The numbers follow from the order in story.toml. Pages, briefs and hints use the role `:chapter:`
+instead, and all other files name the topic.
 """
 
 from __future__ import annotations
@@ -46,8 +46,8 @@ TEXT = (
     ".txt",
 )
 WITH_ROLES = (".rst", ".toml")
-# A number may stand in the next line, behind what begins a line of a comment there.
-BY_HAND = re.compile(
+# The number may be on the next line, after a comment marker.
+HARD_CODED = re.compile(
     r"\b[Cc]hapters?(?:[^\S\n]+|[^\S\n]*\n[^\S\n]*(?:(?://+|#+|\*)[^\S\n]*)?)"
     r"(?P<number>\d+)\b"
 )
@@ -59,21 +59,21 @@ def check(history: History) -> Iterator[WeaveError]:
         for file in [path] if path.is_file() else sorted(path.rglob("*")):
             name = file.relative_to(history.root).as_posix()
             if file.suffix in TEXT and file.is_file() and not name.startswith(GENERATED + "/"):
-                yield from judge(name, file.read_text(encoding="utf-8"), history.story)
+                yield from check_text(name, file.read_text(encoding="utf-8"), history.story)
 
 
-def judge(file: str, text: str, story: Story) -> Iterator[WeaveError]:
-    for found in BY_HAND.finditer(text):
-        said = " ".join(part for part in found[0].split() if part.isalnum())
+def check_text(file: str, text: str, story: Story) -> Iterator[WeaveError]:
+    for found in HARD_CODED.finditer(text):
+        phrase = " ".join(part for part in found[0].split() if part.isalnum())
         yield WeaveError(
             file,
             text.count("\n", 0, found.start()) + 1,
-            f"{said} is a hard-coded number",
-            _mend(file, int(found["number"]), story),
+            f"{phrase} is a hard-coded number",
+            _remedy(file, int(found["number"]), story),
         )
 
 
-def _mend(file: str, number: int, story: Story) -> str:
+def _remedy(file: str, number: int, story: Story) -> str:
     slugs = [c.slug for c in story.chapters + story.coming if c.number == number]
     if Path(file).suffix in WITH_ROLES:
         return f"write :chapter:`{slugs[0] if slugs else 'slug'}`"

@@ -1,6 +1,6 @@
-"""Every rule that a machine can judge, one after the other.
+"""Runs all lint rules.
 
-A finding is one line: file:line: what — mend.
+Each finding is printed on one line, as `file:line: problem — remedy`.
 """
 
 from __future__ import annotations
@@ -10,7 +10,6 @@ from collections.abc import Callable, Iterable, Iterator
 from weave.errors import WeaveError, WeaveErrors
 from weave.lint import (
     chapter_numbers,
-    given_away,
     imports,
     literals,
     messages,
@@ -18,6 +17,7 @@ from weave.lint import (
     places,
     readable,
     rooms,
+    spoilers,
     standard_headers,
     subfolders,
     symbols,
@@ -28,22 +28,22 @@ from weave.trees.emit import SOURCES, source
 from weave.trees.history import History
 
 Rule = Callable[[History], Iterable[WeaveError]]
-OF_PAGES: tuple[Rule, ...] = (
+PAGE_RULES: tuple[Rule, ...] = (
     text.leftovers_of_pages,
     names.pasted,
     names.headings,
     chapter_numbers.check,
     literals.check,
 )
-# These read clean trees, and there are none of guards that nobody can read.
-OF_TREES: tuple[Rule, ...] = (
+# These rules read the clean trees, which can be generated only if all guards are valid.
+TREE_RULES: tuple[Rule, ...] = (
     symbols.sizes,
     places.variants,
     symbols.documented,
     standard_headers.check,
     names.invariants,
     names.tests,
-    given_away.check,
+    spoilers.check,
     messages.check,
     readable.check,
 )
@@ -55,23 +55,23 @@ def check(history: History) -> list[WeaveError]:
     for file in sorted(history.story.births):
         if file.endswith(SOURCES) and (history.root / file).is_file():
             guarded = source(file, history.story)
-            read, refusals = guards.read(guarded, file, history.story)
-            has_trees = has_trees and not refusals
-            errors += refusals or places.check(file, guarded, read, history.story)
+            parsed, guard_errors = guards.read(guarded, file, history.story)
+            has_trees = has_trees and not guard_errors
+            errors += guard_errors or places.check(file, guarded, parsed, history.story)
             errors += text.check(file, guarded)
             errors += rooms.check(file, guarded)
             errors += subfolders.check(file, guarded)
     errors += places.births(history)
     errors += rooms.folders(history.root)
     errors += subfolders.sizes(history.root)
-    for rule in (*OF_TREES, *OF_PAGES) if has_trees else OF_PAGES:
+    for rule in (*TREE_RULES, *PAGE_RULES) if has_trees else PAGE_RULES:
         errors += _findings(rule, history)
     errors += imports.check(history.root)
     return list({str(error): error for error in errors}.values())
 
 
 def _findings(rule: Rule, history: History) -> Iterator[WeaveError]:
-    """What a rule finds; or what kept it from looking, which may keep several."""
+    """Yields a rule's findings, and any errors that the rule raises."""
     try:
         yield from rule(history)
     except WeaveError as error:

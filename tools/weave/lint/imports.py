@@ -1,7 +1,7 @@
-"""The imports of the Python under tools/: no circles, and nothing from a layer above.
+"""Checks the Python imports in tools/ for cycles and for imports from a higher layer.
 
-An import counts wherever it stands; one inside a function hides a circle, it does not break it.
-The order of the packages is said here, that inside a package by a list LAYERS in its __init__.py.
+An import inside a function counts too, because it only hides a cycle. PACKAGES orders the packages,
+and the list LAYERS in a package's __init__.py orders the modules of that package.
 """
 
 from __future__ import annotations
@@ -22,42 +22,48 @@ SEARCHED = ("tools", "tools/site/ext")  # where the interpreter looks for module
 class Module:
     name: str
     file: str
-    imports: dict[str, int]  # what it imports, and in which line
+    imports: dict[str, int]  # the line number of each imported module
 
 
 def check(root: Path) -> Iterator[WeaveError]:
     modules = read(root)
-    inside = {
+    layers_by_package = {
         name: layers
         for name, module in modules.items()
         if module.file.endswith("/__init__.py") and (layers := layers_of(root / module.file))
     }
     for module in modules.values():
-        yield from _above(module, inside)
-    for circle in circles({m.name: list(m.imports) for m in modules.values()}):
-        first = modules[circle[0]]
+        yield from _layer_violations(module, layers_by_package)
+    for cycle in cycles({m.name: list(m.imports) for m in modules.values()}):
+        first = modules[cycle[0]]
         yield WeaveError(
             first.file,
-            first.imports[circle[1]],
-            "circular import: " + " → ".join(circle),
+            first.imports[cycle[1]],
+            "circular import: " + " → ".join(cycle),
             "move what both need into a module below them",
         )
 
 
 def layers_of(init: Path) -> list[str]:
-    """The modules and folders of a package, lowest first; empty if it does not say."""
+    """Returns a package's modules and folders, lowest first, or [] if it has no LAYERS."""
     for node in ast.parse(init.read_text(encoding="utf-8")).body:
         if isinstance(node, ast.Assign) and [ast.unparse(t) for t in node.targets] == ["LAYERS"]:
             return list(ast.literal_eval(node.value))
     return []
 
 
-def _above(module: Module, inside: dict[str, list[str]]) -> Iterator[WeaveError]:
-    """`inside` has the layers of each package that lists them. Tests may import everything."""
+def _layer_violations(
+    module: Module, layers_by_package: dict[str, list[str]]
+) -> Iterator[WeaveError]:
+    """Yields unlisted modules and imports from a higher layer. Tests may import everything."""
     parts = module.name.split(".")
     for depth in range(1, len(parts)):
         package, layer = ".".join(parts[:depth]), parts[depth]
-        if package in inside and layer not in (*inside[package], "__main__", "tests"):
+        if package in layers_by_package and layer not in (
+            *layers_by_package[package],
+            "__main__",
+            "tests",
+        ):
             yield WeaveError(
                 module.file,
                 None,
@@ -69,7 +75,7 @@ def _above(module: Module, inside: dict[str, list[str]]) -> Iterator[WeaveError]
         # The two names are compared in the innermost package that contains both.
         forks = ((n, a, b) for n, (a, b) in enumerate(zip(parts, name.split("."))) if a != b)
         depth, ours, theirs = next(forks, (0, "", ""))
-        order = inside.get(".".join(parts[:depth]), []) if depth else list(PACKAGES)
+        order = layers_by_package.get(".".join(parts[:depth]), []) if depth else list(PACKAGES)
         if ours in order and theirs in order and order.index(theirs) > order.index(ours):
             yield WeaveError(
                 module.file,
@@ -94,7 +100,7 @@ def read(root: Path) -> dict[str, Module]:
 
 
 def _imports(name: str, path: Path, known: Iterable[str]) -> Iterator[tuple[str, int]]:
-    """A package is imported by a name that is in none of its modules."""
+    """Yields each import with its line. `from a import b` imports `a`, unless `a.b` is a module."""
     package = name if path.name == "__init__.py" else name.rpartition(".")[0]
     for node in ast.walk(ast.parse(path.read_text(encoding="utf-8"), str(path))):
         found: list[str] = []
@@ -110,26 +116,26 @@ def _imports(name: str, path: Path, known: Iterable[str]) -> Iterator[tuple[str,
                 yield module, node.lineno
 
 
-def circles(graph: dict[str, list[str]]) -> list[list[str]]:
-    """A shortest circle through each module that is in one, each circle once: a → b → a."""
+def cycles(graph: dict[str, list[str]]) -> list[list[str]]:
+    """Returns a shortest cycle, such as [a, b, a], through each module that is part of one."""
     found: dict[frozenset[str], list[str]] = {}
     covered: set[str] = set()
     for start in sorted(graph):
-        if start not in covered and (circle := _shortest(graph, start)):
-            found.setdefault(frozenset(circle), circle)
-            covered |= set(circle)
+        if start not in covered and (cycle := _shortest_cycle(graph, start)):
+            found.setdefault(frozenset(cycle), cycle)
+            covered |= set(cycle)
     return list(found.values())
 
 
-def _shortest(graph: dict[str, list[str]], start: str) -> list[str] | None:
-    ways: deque[list[str]] = deque([[start]])
+def _shortest_cycle(graph: dict[str, list[str]], start: str) -> list[str] | None:
+    paths: deque[list[str]] = deque([[start]])
     seen = {start}
-    while ways:
-        way = ways.popleft()
-        for name in graph[way[-1]]:
+    while paths:
+        path = paths.popleft()
+        for name in graph[path[-1]]:
             if name == start:
-                return [*way, start]
+                return [*path, start]
             if name not in seen:
                 seen.add(name)
-                ways.append([*way, name])
+                paths.append([*path, name])
     return None

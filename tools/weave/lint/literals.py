@@ -1,8 +1,9 @@
-"""A name on a page is one of ours, or of somebody else's that is known.
+"""Checks that the identifiers on pages exist in our code, in etcd or in other_names.txt.
 
-A literal that looks like a name, ``hardState`` or ``kLooks``, is looked for in the code, its tests
-and its files. Single words with no capital inside say too little to judge; ``TestProposal`` is a
-test of etcd's, which the check `etcd-names` looks for.
+A literal that looks like an identifier, such as ``hardState`` or ``kLooks``, is looked up in the
+code, the tests and the file names. A word without an inner capital or an underscore is ignored,
+because it may be ordinary English. The check `etcd-names` verifies etcd's test names, such as
+``TestProposal``.
 """
 
 from __future__ import annotations
@@ -21,9 +22,9 @@ from weave.trees.history import History
 
 OTHERS = "tools/weave/lint/other_names.txt"
 WORD = re.compile(r"(?<![\w$*])[A-Za-z]\w*(?!\w*\*)")
-ETCDS = re.compile(r"Test[A-Z]")
-LOOKS = re.compile(r"[a-z\d][A-Z]|_\w|\w_$")
-NAMED = ("code", "diagrams", "exercises", "docs", "tools")  # files here may be named
+ETCD_TEST = re.compile(r"Test[A-Z]")
+LOOKS_LIKE_IDENTIFIER = re.compile(r"[a-z\d][A-Z]|_\w|\w_$")
+SEARCHED = ("code", "diagrams", "exercises", "docs", "tools")  # pages may name these folders' files
 PAGES = (
     "index.rst",
     "chapters/*.rst",
@@ -74,15 +75,19 @@ def foreign_names(root: Path, story: Story) -> Iterator[facts.Fact]:
 
 
 def names(text: str) -> list[str]:
-    """What looks like a name in a literal."""
-    return [word for word in WORD.findall(text) if LOOKS.search(word) and not ETCDS.match(word)]
+    """Returns the words in a literal that look like identifiers."""
+    return [
+        word
+        for word in WORD.findall(text)
+        if LOOKS_LIKE_IDENTIFIER.search(word) and not ETCD_TEST.match(word)
+    ]
 
 
 def ours(root: Path, story: Story) -> set[str]:
-    """Every name in the code, of any stage, and of every file and folder."""
+    """Returns the identifiers of all stages, and the names of all files and folders."""
     found = {stage for chapter in story.coming for stage in chapter.planned}
     found |= {stage.name for stage in story.stages}
-    for place in NAMED:
+    for place in SEARCHED:
         for path in (root / place).rglob("*"):
             if "__pycache__" not in path.parts:
                 found |= set(WORD.findall(path.name)) | {path.stem.removesuffix("_main")}
@@ -99,7 +104,7 @@ def _in_code(text: str) -> frozenset[str]:
 
 
 def others(root: Path) -> set[str]:
-    """Names of other people's code that pages speak of; after a `#`, whose they are."""
+    """Returns the names that are listed in OTHERS, ignoring its `#` comments."""
     path = root / OTHERS
     if not path.exists():
         return set()

@@ -1,8 +1,8 @@
 """Checks that the operator's guide explains every message of the programs of Parts IV and V.
 
-A message is found where the last stage says it: in a call that ends the program, refuses a request
-or warns, and in the texts of errors. On the page it is a literal, with other words in place of what
-the code puts in.
+The messages are extracted from the last stage: from calls that exit the program, reject a request
+or log a warning, and from the texts of error codes. The guide must quote each message as a literal,
+with any placeholder for the parts that vary.
 """
 
 from __future__ import annotations
@@ -25,8 +25,8 @@ ERROR = r"case Errc::\w+:\s*return "
 WARNING = r"logger_?\(\s*(?:raft::)?Level::(?:Warning|Failure),"
 FAILURE = r"\b(?:fail|failPermanently|printAndExit)\("
 RESPONSE = r"\btextResponse\(\s*\d+,|\.body = (?=\")"
-# Where messages are, and what stands before them.
-SAID = (
+# The files that contain messages, each with the pattern that precedes a message.
+LOCATIONS = (
     ("code/raftdaemon/*.cpp", FAILURE),
     ("code/kv/*.cpp", FAILURE),
     ("code/programs/*.cpp", FAILURE),
@@ -53,18 +53,18 @@ def check(history: History) -> Iterator[WeaveError]:
         return
     literals = [literal.text for page in pages for literal in page.literals]
     for file, text in history.tree(history.story.stages[-1]).items():
-        for message in said(file, text):
+        for message in extract(file, text):
             form = re.compile(".+".join(map(re.escape, message)))
             if not any(form.search(literal) for literal in literals):
                 words = "…".join(message)
                 yield WeaveError(file, None, f'"{words}" is not explained', f"add it to {PAGE}")
 
 
-def said(file: str, text: str) -> Iterator[list[str]]:
-    """The messages of a file, each as the pieces that are always the same."""
+def extract(file: str, text: str) -> Iterator[list[str]]:
+    """Yields each message of a file as the list of its constant parts."""
     if file.endswith("_test.cpp"):
         return
-    for pattern, before in SAID:
+    for pattern, before in LOCATIONS:
         if fnmatch(file, pattern):
             for call in re.finditer(before, text):
                 if pieces := _pieces(text, call.end()):
@@ -72,7 +72,7 @@ def said(file: str, text: str) -> Iterator[list[str]]:
 
 
 def _pieces(text: str, at: int) -> list[str]:
-    """The strings from here to the end of the argument; those that follow each other are one."""
+    """Returns the string literals from `at` to the end of the argument, joining adjacent ones."""
     pieces: list[str] = []
     depth, joins = 0, False
     while at < len(text):
@@ -80,7 +80,7 @@ def _pieces(text: str, at: int) -> list[str]:
         if token and (token["string"] or token["raw"]):
             if not joins:
                 pieces.append("")
-            pieces[-1] += _words(token[0])
+            pieces[-1] += _unquote(token[0])
             joins = True
         elif not token and not text[at].isspace():
             joins = False
@@ -92,7 +92,7 @@ def _pieces(text: str, at: int) -> list[str]:
     return [piece for piece in shown if re.search(r"[a-zA-Z]", piece)]
 
 
-def _words(literal: str) -> str:
+def _unquote(literal: str) -> str:
     if literal.startswith("R"):
         return literal[literal.index("(") + 1 : literal.rindex(")")]
     return literal[1:-1].replace('\\"', '"').replace("\\n", " ")

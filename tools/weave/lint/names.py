@@ -1,4 +1,4 @@
-"""What code and pages call by name exists on both sides: files, invariants, tests."""
+"""Checks that the files, invariants, tests and titles that the book refers to exist and agree."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ TEST_NAME = re.compile(r"[A-Z]\w+\.[A-Z]\w+")
 
 
 def births(story: Story) -> Iterator[WeaveError]:
-    """The birth list and the tree name the same files."""
+    """Checks that the `born` lists of story.toml name exactly the source files on disk."""
     for file in story.births:
         if not (story.root / file).is_file():
             yield WeaveError(
@@ -39,7 +39,7 @@ def births(story: Story) -> Iterator[WeaveError]:
 
 
 def invariants(history: History) -> list[WeaveError]:
-    """Tests name invariants that a page states, and every stated one is named by a test."""
+    """Checks that each invariant is stated once on a page, and is named by a test."""
     pages = history.pages()
     if not pages:
         return []
@@ -91,7 +91,7 @@ def invariants(history: History) -> list[WeaveError]:
 
 
 def tests(history: History) -> list[WeaveError]:
-    """A page that names a test names one that exists, at this stage or another."""
+    """Checks that every test that a page names exists at some stage."""
     known = {test.name for stage in history.story.stages for test in history.tests(stage)}
     pages = list(history.pages()) + sorted((history.root / "docs/reference").glob("*.rst"))
     errors = []
@@ -111,7 +111,7 @@ def tests(history: History) -> list[WeaveError]:
 
 
 def pasted(history: History) -> Iterator[WeaveError]:
-    """An excerpt is named, not pasted."""
+    """Checks that no excerpt directive has pasted code as its content."""
     for path in history.pages():
         for d in rst.read(path, history.root).directives:
             if d.name in excerpts.VERBS and d.content:
@@ -124,7 +124,7 @@ def pasted(history: History) -> Iterator[WeaveError]:
 
 
 def headings(history: History) -> Iterator[WeaveError]:
-    """A page is called what the story calls its chapter."""
+    """Checks that each page's heading equals the chapter's title in story.toml."""
     for path, chapter in history.pages().items():
         heading = path.read_text(encoding="utf-8").partition("\n")[0]
         if heading != chapter.title:

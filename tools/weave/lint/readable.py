@@ -1,7 +1,7 @@
-"""Rules that keep prose readable: standard terms, explained excerpts and a walk through etcd.
+"""Rules that keep prose readable: standard terms, explained excerpts and links into etcd.
 
 docs/contributing/voice.rst gives the reasons. The rules apply to every chapter, to its exercises,
-and (the words only) to DOCS.
+and (the word list only) to DOCS.
 """
 
 from __future__ import annotations
@@ -69,7 +69,7 @@ def of_chapter(history: History, chapter: Chapter) -> Iterator[WeaveError]:
 
 
 def dialect(path: Path, root: Path) -> Iterator[WeaveError]:
-    """Words that hide the standard term or the actor."""
+    """Reports the words of INSTEAD in a page's prose."""
     text = NOT_PROSE.sub(lambda code: "\n" * code[0].count("\n"), path.read_text(encoding="utf-8"))
     for pattern, better in INSTEAD.items():
         for word in re.finditer(rf"(?<![\w-])(?:{pattern})(?![\w-])", text, re.IGNORECASE):

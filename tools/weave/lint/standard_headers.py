@@ -1,7 +1,7 @@
-"""Whoever names something of the standard library includes its header, itself or by way of ours.
+"""Checks that a file includes the header of each `std::` name it uses, directly or indirectly.
 
-The checks compile a room as one text that begins with the usual headers, so a compiler would miss
-what a source forgets; a reader's own build goes file by file, and stops there.
+The checks compile each module as a unity build that starts with the common headers, so the compiler
+does not notice a missing include. A reader's build compiles each file separately, and would fail.
 """
 
 from __future__ import annotations
@@ -15,8 +15,8 @@ from weave.errors import WeaveError
 from weave.trees.emit import SOURCES
 from weave.trees.history import History
 
-# Of each name the headers that bring it; one of them is enough.
-BRINGS = {
+# The names that each header provides. If several headers provide a name, any of them suffices.
+PROVIDES = {
     "utility": "move forward exchange pair swap",
     "algorithm": "sort stable_sort min max clamp find_if any_of all_of none_of count_if "
     "lower_bound upper_bound ranges equal reverse fill copy",
@@ -57,12 +57,12 @@ NAME = re.compile(r"\bstd::(\w+)")
 
 
 def headers_of(name: str) -> list[str]:
-    return [header for header, names in BRINGS.items() if name in names.split()]
+    return [header for header, names in PROVIDES.items() if name in names.split()]
 
 
-@cache  # a text is the same at many stages
-def _named(text: str) -> dict[str, int]:
-    """What a text names of the standard library, and the line where it does first."""
+@cache  # most files are the same at many stages
+def _used_names(text: str) -> dict[str, int]:
+    """Maps each `std::` name in the text to the line of its first use."""
     found: dict[str, int] = {}
     for number, line in enumerate(lexer.blank(text), 1):
         for name in NAME.findall(line):
@@ -76,16 +76,16 @@ def _included(text: str) -> tuple[str, ...]:
 
 
 def read_by(file: str, tree: dict[str, str]) -> set[str]:
-    """The headers that are not ours and that a file reads, also by way of ours."""
-    seen, others, waiting = set(), set(), [file]
-    while waiting:
-        path = waiting.pop()
+    """Returns the external headers that a file includes, directly or through our headers."""
+    seen, others, pending = set(), set(), [file]
+    while pending:
+        path = pending.pop()
         if path in seen:
             continue
         seen.add(path)
         for name in _included(tree[path]):
             if f"code/{name}" in tree:
-                waiting.append(f"code/{name}")
+                pending.append(f"code/{name}")
             else:
                 others.add(name)
     return others
@@ -95,10 +95,10 @@ def check(history: History) -> Iterator[WeaveError]:
     for stage in history.story.stages:
         tree = history.tree(stage)
         for file in (path for path in tree if path.startswith("code/") and path.endswith(SOURCES)):
-            there = read_by(file, tree)
-            for name, line in _named(tree[file]).items():
+            included = read_by(file, tree)
+            for name, line in _used_names(tree[file]).items():
                 wanted = headers_of(name)
-                if wanted and not there.intersection(wanted):
+                if wanted and not included.intersection(wanted):
                     yield WeaveError(
                         file,
                         history.origins(stage, file)[line - 1],

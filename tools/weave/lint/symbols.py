@@ -1,4 +1,4 @@
-"""What is judged of each symbol: how long a function is, and whether a header explains itself."""
+"""Lint rules for C++ symbols: the length of functions, and doc comments in headers."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ ACCESSOR = re.compile(r"\b(\w+)\(\)( const)? \{ return \*?\1_; \}")
 
 
 def sizes(history: History) -> list[WeaveError]:
-    """A function, or a test, fits on a screen."""
+    """Checks that no function or test is longer than MAX_FUNCTION lines."""
     errors: dict[tuple[str, str], WeaveError] = {}
     for stage in history.story.stages:
         sized = [
@@ -39,7 +39,7 @@ def documented(history: History) -> list[WeaveError]:
     """Every public symbol of a header has a /// comment, where it is declared or defined."""
     stage = history.story.last
     documented: set[str] = set()
-    open_: dict[str, WeaveError] = {}
+    missing: dict[str, WeaveError] = {}
     parts = {s.qualified: s for s in history.index(stage).symbols}
     for s in history.index(stage).symbols:
         lines = history.text(stage, s.file).splitlines()
@@ -54,11 +54,11 @@ def documented(history: History) -> list[WeaveError]:
             or "::detail::" in f"::{s.qualified}"
             or private
             or s.hidden
-            or _obvious(s)
+            or _needs_no_comment(s)
             or ACCESSOR.search(lines[s.line - 1])
         ):
             continue
-        open_.setdefault(
+        missing.setdefault(
             s.qualified,
             WeaveError(
                 s.file,
@@ -67,7 +67,7 @@ def documented(history: History) -> list[WeaveError]:
                 "describe its purpose with /// above it or ///< after it",
             ),
         )
-    return [error for name, error in open_.items() if name not in documented]
+    return [error for name, error in missing.items() if name not in documented]
 
 
 def _scopes(name: str) -> list[str]:
@@ -75,9 +75,9 @@ def _scopes(name: str) -> list[str]:
     return ["::".join(parts[:n]) for n in range(1, len(parts))]
 
 
-def _obvious(s: Symbol) -> bool:
-    """Comparisons, special members, specialisations, enumerators and plain fields say it alone,
-    and so does a message's table of its fields."""
+def _needs_no_comment(s: Symbol) -> bool:
+    """Comparisons, special members, specializations, enumerators, fields, overrides and a message's
+    `fields` table need no comment."""
     outer = s.scope.rpartition("::")[2].split("<")[0]
     return (
         s.name.startswith("~")

@@ -1,4 +1,4 @@
-"""What is judged line by line: sizes, columns, leftovers, white space."""
+"""Line-based lint rules: file length, line width, unresolved markers and white space."""
 
 from __future__ import annotations
 

@@ -1,1 +1,1 @@
-"""A chapter's page: what stands on it, what it shows of the code, what its commands print."""
+"""Parses the book's pages, builds their code excerpts, and checks their commands' output."""

@@ -1,4 +1,4 @@
-"""The inline markup in a line of reStructuredText, to compare it with its translation."""
+"""Parses the inline markup of reStructuredText, to compare a line with its translation."""
 
 from __future__ import annotations
 
@@ -14,12 +14,14 @@ PIECE = re.compile(
     r"|\*(?P<emphasis>[^*\s](?:[^*]*[^*\s])?)\*"
 )
 TITLED = re.compile(r"(.*?)\s*<([^<>]+)>")
-SPOKEN = ("term", "doc", "ref", "paper", "issue", "inv")  # roles whose title is prose
+PROSE_ROLES = ("term", "doc", "ref", "paper", "issue", "inv")  # roles whose title is prose
 
 
-def set_apart(text: str) -> str:
-    """reStructuredText knows markup by the spaces around it, and Chinese has none: it gets some
-    that are not shown."""
+def with_escaped_spaces(text: str) -> str:
+    """Surrounds inline markup with escaped spaces, which are not rendered.
+
+    reStructuredText recognizes markup by the spaces around it, but Chinese text has no spaces.
+    """
     return PIECE.sub(lambda found: found[0] if found["escaped"] else rf"\ {found[0]}\ ", text)
 
 
@@ -33,12 +35,12 @@ def code(text: str) -> Counter[str]:
 
 
 def targets(text: str) -> Counter[str]:
-    """Where its roles and links lead."""
+    """Counts the targets of the text's roles and links."""
     found: Counter[str] = Counter()
     for piece in PIECE.finditer(text):
         if piece["role"]:
             target = _titled(piece["inside"])[1]
-            either_case = piece["role"] in ("term", "chapter")  # at the beginning of a sentence
+            either_case = piece["role"] in ("term", "chapter")  # they may be capitalized
             found[f":{piece['role']}:`{target.lower() if either_case else target}`"] += 1
         elif piece["link"]:
             found[f"<{_titled(piece['link'])[1].removesuffix('_')}>"] += 1
@@ -46,12 +48,12 @@ def targets(text: str) -> Counter[str]:
 
 
 def prose(text: str) -> str:
-    """What is read as words; a □ stands for code, and for what a role writes itself."""
-    return PIECE.sub(_words, text)
+    """Removes the markup. A □ replaces code, and any text that a role generates."""
+    return PIECE.sub(_visible_text, text)
 
 
-def _words(piece: re.Match[str]) -> str:
-    if piece["role"] in SPOKEN:
+def _visible_text(piece: re.Match[str]) -> str:
+    if piece["role"] in PROSE_ROLES:
         title, target = _titled(piece["inside"])
         named = piece["role"] == "term" or (piece["role"] == "paper" and target[0].isalpha())
         return title or (target if named else "□")

@@ -1,5 +1,7 @@
-"""Orders of threads in which a planted bug shows: traces that pages draw. The check `outputs`
-compares them, and writes them down."""
+"""Stores the thread interleavings that expose injected bugs, as traces that pages draw.
+
+The check `outputs` compares the traces with real runs, and rewrites them.
+"""
 
 from __future__ import annotations
 
@@ -9,7 +11,7 @@ FOLDER = "diagrams/orders"
 
 
 def readable(trace: str) -> str:
-    """A line for each event, so that a change can be read."""
-    told = json.loads(trace)
-    events = ",\n".join(json.dumps(event) for event in told.pop("events"))
-    return f'{json.dumps(told)[:-1]}, "events": [\n{events}\n]}}\n'
+    """Formats a JSON trace with one event per line, so that its diffs are readable."""
+    fields = json.loads(trace)
+    events = ",\n".join(json.dumps(event) for event in fields.pop("events"))
+    return f'{json.dumps(fields)[:-1]}, "events": [\n{events}\n]}}\n'

@@ -25,7 +25,7 @@ from pathlib import Path
 from weave.errors import WeaveError
 from weave.files import write_if_changed
 from weave.locks import exclusive
-from weave.pages import coverage, orders, rst, tried
+from weave.pages import coverage, orders, rst, stage_tests
 from weave.story import Chapter, Stage
 from weave.trees import emit
 from weave.trees.cmake import same_everywhere
@@ -200,7 +200,7 @@ def _configure(history: History, tree: Path, stage: Stage) -> WeaveError | None:
     """Always: what an earlier run lacked, GoogleTest for one, may have been installed since."""
     extra = shlex.split(os.environ.get("WEAVE_CMAKE", ""))
     extra += shlex.split(os.environ.get(f"WEAVE_CMAKE_{stage}", ""))
-    extra.append(f"-DBOOK_TESTS={';'.join(tried.files(history, stage))}")
+    extra.append(f"-DBOOK_TESTS={';'.join(stage_tests.files(history, stage))}")
     if shutil.which("ccache"):
         extra.append("-DCMAKE_CXX_COMPILER_LAUNCHER=ccache")
     command = ["cmake", "-S", ".", "-B", "b", *CONFIGURE, *extra]

@@ -14,7 +14,7 @@ from pygments.lexers import CppLexer
 from pygments.token import STANDARD_TYPES
 
 from weave.cpp.symbols import brief
-from weave.kept import kept
+from weave.disk_cache import cached
 from weave.pages.excerpts import Excerpt
 from weave.pages.words import N_, _
 from weave.story import ROOT
@@ -35,7 +35,9 @@ TAGS = {ADDED: ("ins", "x-add"), REMOVED: ("del", "x-del"), KEPT: ("span", "x-ct
 @lru_cache(maxsize=512)
 def highlighted(text: str) -> list[str]:
     """The lines of a C++ text as HTML spans in Pygments' classes."""
-    lines: list[str] = kept(ROOT, "coloured", (pygments.__version__, text), lambda: _coloured(text))
+    lines: list[str] = cached(
+        ROOT, "coloured", (pygments.__version__, text), lambda: _coloured(text)
+    )
     return lines
 
 

@@ -17,8 +17,8 @@ from pathlib import Path
 from typing import Any
 
 from weave import story
+from weave.disk_cache import cached
 from weave.errors import WeaveError
-from weave.kept import kept
 
 try:
     import docutils
@@ -110,7 +110,7 @@ def read(path: Path, root: Path) -> Page:
 @lru_cache(maxsize=256)
 def _kept(text: str, file: str, root: Path) -> Page:
     depends = (FORMAT, docutils.__version__, file, text)
-    page = kept(root, "page", depends, lambda: asdict(parse(text, file)))
+    page = cached(root, "page", depends, lambda: asdict(parse(text, file)))
     return Page(
         [Directive(**found) for found in page["directives"]],
         [Role(**found) for found in page["roles"]],

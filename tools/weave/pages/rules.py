@@ -1,5 +1,7 @@
-"""What a node does with each message: the cases come from the code's dispatch, the words from
-docs/reference/rules.toml. A case without words is refused, and so are words without a case.
+"""Builds the tables that describe what a node does with each message.
+
+The cases come from the `switch` statements in the code, and their descriptions from
+docs/reference/rules.toml. A case without a description is an error, and so is the reverse.
 """
 
 from __future__ import annotations
@@ -13,9 +15,9 @@ from weave.errors import WeaveError, did_you_mean
 from weave.story import Stage
 from weave.trees.history import History
 
-WORDS = "docs/reference/rules.toml"
-OTHERS = "others"  # the key of a dispatch's default
-# Each part of the rules, and the functions whose switches are its dispatch.
+DESCRIPTIONS = "docs/reference/rules.toml"
+OTHERS = "others"  # the key for a switch's `default` case
+# Each section of the rules, and the functions that contain its `switch` statements.
 PARTS = {
     "later": ("stepHigherTerm",),
     "over": ("stepLowerTerm",),
@@ -35,21 +37,23 @@ CALL = re.compile(r"(?:return )?(\w+)\(")
 class Rule:
     part: str
     messages: tuple[str, ...]
-    does: str  # the function that is called; empty if the case does nothing
-    said: tuple[tuple[Stage, str], ...]  # what each stage adds
+    handler: str  # the function that the case calls; empty if the case does nothing
+    sentences: tuple[tuple[Stage, str], ...]  # the sentence that each stage adds
 
 
 def dispatch(history: History, stage: Stage, part: str) -> dict[str, str]:
-    """Which function a message is given to, at that stage. What a default passes on to another
-    dispatch, or drops, is left out."""
+    """Maps each message type to the function that handles it at this stage.
+
+    A `default` case is omitted if it drops the message or forwards it to another `step` function.
+    """
     found: dict[str, str] = {}
     for name in PARTS[part]:
         for case in CASE.finditer(_body(history, stage, name)):
             call = CALL.match(case["does"])
-            does = call[1] if call else ""
+            handler = call[1] if call else ""
             for label in LABEL.finditer(case["labels"]):
-                if label[1] or (does and not does.startswith("step")):
-                    found[label[1] or OTHERS] = does
+                if label[1] or (handler and not handler.startswith("step")):
+                    found[label[1] or OTHERS] = handler
     return found
 
 
@@ -62,55 +66,65 @@ def _body(history: History, stage: Stage, name: str) -> str:
 
 
 def rules(history: History, part: str) -> list[Rule]:
-    """The rules of one part as the last stage has them, in the order of their words."""
-    words = _words(history).get(part)
-    if part not in PARTS or words is None:
+    """Returns the rules of one section at the last stage, in the order of rules.toml."""
+    descriptions = _load_descriptions(history).get(part)
+    if part not in PARTS or descriptions is None:
         raise WeaveError("", None, f"there are no rules for `{part}`", did_you_mean(part, PARTS))
     cases = dispatch(history, history.story.last, part)
-    told = [message for key in words for message in key.split()]
-    for message in cases.keys() - set(told):
+    described = [message for key in descriptions for message in key.split()]
+    for message in cases.keys() - set(described):
         table = f"[{part}.{message}]"
         raise WeaveError(
-            WORDS, None, f"{message} has a case in the code, but no description", f"write {table}"
+            DESCRIPTIONS,
+            None,
+            f"{message} has a case in the code, but no description",
+            f"write {table}",
         )
-    for message in told:
+    for message in described:
         if message not in cases:
-            mend = did_you_mean(message, cases, "remove its description")
+            remedy = did_you_mean(message, cases, "remove its description")
             raise WeaveError(
-                WORDS, None, f"{part}: {message} has a description, but no case in the code", mend
+                DESCRIPTIONS,
+                None,
+                f"{part}: {message} has a description, but no case in the code",
+                remedy,
             )
     found = []
-    for key, said in words.items():
+    for key, by_stage in descriptions.items():
         messages = tuple(key.split())
-        grown = tuple(_said(history, part, key, said))
-        found.append(Rule(part, messages, cases[messages[0]], grown))
+        ordered = tuple(_in_stage_order(history, part, key, by_stage))
+        found.append(Rule(part, messages, cases[messages[0]], ordered))
     return found
 
 
-def _words(history: History) -> dict[str, dict[str, dict[str, str]]]:
+def _load_descriptions(history: History) -> dict[str, dict[str, dict[str, str]]]:
     try:
-        return tomllib.loads((history.root / WORDS).read_text(encoding="utf-8"))
+        return tomllib.loads((history.root / DESCRIPTIONS).read_text(encoding="utf-8"))
     except tomllib.TOMLDecodeError as error:
-        raise WeaveError(WORDS, None, f"not TOML: {error}", "fix the syntax") from None
+        raise WeaveError(DESCRIPTIONS, None, f"not TOML: {error}", "fix the syntax") from None
 
 
-def _said(
-    history: History, part: str, key: str, said: dict[str, str]
+def _in_stage_order(
+    history: History, part: str, key: str, by_stage: dict[str, str]
 ) -> Iterator[tuple[Stage, str]]:
-    """The sentences in the story's order. None may speak of a case that is still to come."""
-    for stage in sorted((history.story.stage(name) for name in said), key=lambda s: s.number):
+    """Yields the sentences in stage order. Raises WeaveError if a stage lacks the described
+    case."""
+    for stage in sorted((history.story.stage(name) for name in by_stage), key=lambda s: s.number):
         if not set(key.split()) & dispatch(history, stage, part).keys():
             raise WeaveError(
-                WORDS, None, f"{part}: {key} has no case at {stage.name}", "name a later stage"
+                DESCRIPTIONS,
+                None,
+                f"{part}: {key} has no case at {stage.name}",
+                "name a later stage",
             )
-        yield stage, said[stage.name]
+        yield stage, by_stage[stage.name]
 
 
 def new_rules(history: History, stages: list[Stage]) -> list[Rule]:
-    """What these stages add to the rules."""
+    """Returns the rules that these stages extend, with only the sentences that they add."""
     return [
-        Rule(part, rule.messages, rule.does, added)
+        Rule(part, rule.messages, rule.handler, added)
         for part in PARTS
         for rule in rules(history, part)
-        if (added := tuple((stage, text) for stage, text in rule.said if stage in stages))
+        if (added := tuple((stage, text) for stage, text in rule.sentences if stage in stages))
     ]

@@ -25,7 +25,7 @@ WORD = re.compile(r"\S*[A-Za-z]\S*")
 
 @dataclass(frozen=True)
 class Effort:
-    """What a chapter asks of its reader."""
+    """The amount of reading and typing in a chapter."""
 
     words: int
     unfolded_lines: int

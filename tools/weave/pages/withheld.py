@@ -1,5 +1,6 @@
-"""What pages for students leave out: functions that an exercise asks for, and files in which it has
-planted a bug.
+"""Removes the answers to exercises from the excerpts on student pages.
+
+An answer is a function that an exercise asks for, or a file into which it injects a bug.
 """
 
 from __future__ import annotations
@@ -15,20 +16,20 @@ from weave.trees.history import History
 
 @dataclass(frozen=True)
 class Task:
-    """An exercise, with what its page says in the place of the code."""
+    """The code that an exercise withholds, and the label and link that replace that code."""
 
     title: str
-    says: str
+    label: str
     page: str
     anchor: str
     functions: tuple[str, ...] = ()  # qualified
     files: tuple[str, ...] = ()
 
 
-def asked(
+def task_at(
     tasks: Sequence[Task], history: History, stage: Stage | None, file: str, line: int
 ) -> Task | None:
-    """The exercise that this line answers, whatever its stage."""
+    """Returns the exercise whose answer includes this line, at any stage, or None."""
     for task in tasks:
         symbols = [s for name in task.functions for s in history.index(stage).matches(name)]
         if file in task.files or any(
@@ -38,15 +39,17 @@ def asked(
     return None
 
 
-def cut(excerpt: Excerpt, history: History, tasks: Sequence[Task]) -> tuple[Excerpt, list[Task]]:
-    """The excerpt without such lines, and the exercises that they answer. If no other line is left,
-    it has no rows."""
+def redact(excerpt: Excerpt, history: History, tasks: Sequence[Task]) -> tuple[Excerpt, list[Task]]:
+    """Returns the excerpt without the withheld lines, and the exercises that those lines answer.
+
+    If all of its code is withheld, the returned excerpt has no rows.
+    """
     rows: list[Row] = []
     found: list[Task] = []
     before = history.previous(excerpt.stage)
     for row in excerpt.rows:
         stage, line = (excerpt.stage, row.new) if row.new else (before, row.old)
-        task = asked(tasks, history, stage, excerpt.file, line or 0)
+        task = task_at(tasks, history, stage, excerpt.file, line or 0)
         if task and row.kind != ELIDED:
             found.append(task)
             row = Row(ELIDED, row.old, row.new, task.title)

@@ -1,7 +1,8 @@
-"""What the tools say on a page, in the language of the edition that is being built.
+"""Translates the text that the tools put on a page into the language of the current edition.
 
-`_` is for the tools' own words, which are found in their source and so have to be literals; `text`
-is for an author's plain words, which are found when a page is read. In English both change nothing.
+Use `_` for the tools' own strings, which must be literals because they are extracted from the
+source. Use `text` for an author's plain text, which is extracted when a page is read. In the
+English edition, both return the text untranslated.
 """
 
 from __future__ import annotations
@@ -11,47 +12,47 @@ from contextlib import contextmanager
 from typing import Protocol
 
 
-class Voice(Protocol):
-    """A language other than English. What it can't say, it leaves as it is."""
+class Translator(Protocol):
+    """Translates from English. Text that has no translation is returned unchanged."""
 
     def interface(self, english: str) -> str: ...
 
     def text(self, english: str, what: str) -> str: ...
 
 
-_voices: list[Voice] = []
+_translators: list[Translator] = []
 
 
-def speak(voice: Voice | None) -> None:
-    """From now on; none is English."""
-    _voices[:] = [voice] if voice else []
+def set_translator(translator: Translator | None) -> None:
+    """Sets the translator for all later calls. None selects English."""
+    _translators[:] = [translator] if translator else []
 
 
 @contextmanager
-def spoken(voice: Voice | None) -> Iterator[None]:
-    before = _voices[0] if _voices else None
-    speak(voice)
+def use_translator(translator: Translator | None) -> Iterator[None]:
+    previous = _translators[0] if _translators else None
+    set_translator(translator)
     try:
         yield
     finally:
-        speak(before)
+        set_translator(previous)
 
 
 def translating() -> bool:
-    return bool(_voices)
+    return bool(_translators)
 
 
 def _(english: str, **values: object) -> str:
-    """With the values in the places of their {names}."""
-    said = _voices[0].interface(english) if _voices else english
-    return said.format(**values) if values else said
+    """Translates one of the tools' strings, and fills its {placeholders} with `values`."""
+    template = _translators[0].interface(english) if _translators else english
+    return template.format(**values) if values else template
 
 
 def N_(english: str) -> str:
-    """Marks words in a table, which `_` gets when they are used."""
+    """Marks a string for extraction without translating it. Pass it to `_` when it is used."""
     return english
 
 
 def text(english: str, what: str) -> str:
-    """`what` tells a translator where it stands."""
-    return _voices[0].text(english, what) if _voices and english else english
+    """Translates an author's text. `what` tells the translator where the text appears."""
+    return _translators[0].text(english, what) if _translators and english else english

@@ -54,7 +54,7 @@ class ExcerptDirective(base.WeaveDirective):
             caption=words.text(self.options.get("caption", ""), "caption of code"),
         )
         base.note_files(self.env, excerpt.file)
-        excerpt, tasks = withheld.cut(excerpt, base.history(), self.config.weave_withheld)
+        excerpt, tasks = withheld.redact(excerpt, base.history(), self.config.weave_withheld)
         if not excerpt.rows:
             whole = not excerpt.scopes or "frame" in excerpt.scopes
             name = excerpt.file if whole else render.scope(excerpt)

@@ -175,7 +175,7 @@ class WeaveDirective(SphinxDirective):
         page = self.page_uri(task.page)
         link = nodes.reference("", task.title, refuri=f"{page}#{task.anchor}", internal=True)
         name = [nodes.literal("", code), nodes.Text(" · ")] if code else []
-        words = nodes.Text(f"{task.says}: ")
+        words = nodes.Text(f"{task.label}: ")
         return nodes.paragraph("", "", *name, words, link, classes=["b-yours"])
 
     def inline(self, text: str, what: str = "") -> list[nodes.Node]:

@@ -1,6 +1,5 @@
-"""Routine is folded, and several folds in a row are one: a page ends its step with a line, not with
-a list of lines to pass over.
-"""
+"""Combines consecutive folded excerpts into one fold, so that a step does not end in a long
+list."""
 
 from __future__ import annotations
 
@@ -11,30 +10,30 @@ from docutils import nodes
 from weave.pages.words import _
 from weave.sphinx_ext import base
 
-FEW = 3  # so many in a row are gathered
+MIN_RUN = 3  # shorter runs of folds are left separate
 FOLD = '<details class="x-fold">'
 
 
-def gather(app: Any, doctree: nodes.document) -> None:
-    """Puts each row of folded excerpts into one fold."""
+def combine(app: Any, doctree: nodes.document) -> None:
+    """Wraps each run of at least MIN_RUN folded excerpts in one fold."""
     for section in list(doctree.findall(nodes.section)):
-        row: list[nodes.Node] = []
+        run: list[nodes.Node] = []
         for child in [*section.children, None]:
             if isinstance(child, nodes.raw) and child.astext().startswith(FOLD):
-                row.append(child)
+                run.append(child)
                 continue
-            if len(row) >= FEW:
-                _wrap(section, row)
-            row = []
+            if len(run) >= MIN_RUN:
+                _wrap(section, run)
+            run = []
 
 
-def _wrap(section: nodes.section, row: list[nodes.Node]) -> None:
-    first = section.index(row[0])
-    rest = _("The remaining code of this step, in {count} excerpts", count=len(row))
+def _wrap(section: nodes.section, run: list[nodes.Node]) -> None:
+    first = section.index(run[0])
+    rest = _("The remaining code of this step, in {count} excerpts", count=len(run))
     title = f"<summary>{rest}</summary>"
     begin = base.raw(f'<details class="x-fold x-rest">{title}<div class="folded">')
-    section[first : first + len(row)] = [begin, *row, base.raw("</div></details>")]
+    section[first : first + len(run)] = [begin, *run, base.raw("</div></details>")]
 
 
 def setup(app: Any) -> None:
-    app.connect("doctree-read", gather)
+    app.connect("doctree-read", combine)

@@ -1,7 +1,7 @@
-"""Lines of inline markup that a directive shows: its author's, and its own.
+"""Parses the inline markup that a directive shows, so that it can be translated.
 
-An author's line is translated when the whole page has been read, like a paragraph. Until then a
-`said` keeps it together; in English there is none.
+An author's text is translated after the whole page has been read, like a paragraph. Until then, a
+`translatable` node wraps the text. The English edition has no such nodes.
 """
 
 from __future__ import annotations
@@ -13,20 +13,20 @@ from docutils import nodes
 from weave.pages import markup, words
 
 
-class said(nodes.Inline, nodes.TextElement):
-    """Its rawsource is the line, its `what` tells a translator where it stands."""
+class translatable(nodes.Inline, nodes.TextElement):
+    """`rawsource` is the English text, and `what` tells the translator where the text appears."""
 
 
 def authors(state: Any, text: str, lineno: int, what: str = "") -> list[nodes.Node]:
     parsed, warnings = state.inline_text(text, lineno)
     if words.translating():
-        parsed = [said(text, "", *parsed, what=what)]
+        parsed = [translatable(text, "", *parsed, what=what)]
     return [*parsed, *warnings]
 
 
 def own(state: Any, text: str, lineno: int) -> list[nodes.Node]:
-    """What has no words, or has been through `words._`."""
+    """Parses text that needs no translation, or that `words._` has already translated."""
     parsed, warnings = state.inline_text(
-        markup.set_apart(text) if words.translating() else text, lineno
+        markup.with_escaped_spaces(text) if words.translating() else text, lineno
     )
     return [*parsed, *warnings]

@@ -371,7 +371,7 @@ class BreakItDirective(base.WeaveDirective):
         )
         base.note_files(self.env, found.file)
         tasks = self.config.weave_withheld
-        if task := withheld.asked(tasks, base.history(), found.stage, found.file, found.line):
+        if task := withheld.task_at(tasks, base.history(), found.stage, found.file, found.line):
             return [self.yours(task)]
         test = next(t for t in base.history().tests(found.stage) if t.name == found.dies)
         uri = self.source_uri(found.stage, test.file, test.line)

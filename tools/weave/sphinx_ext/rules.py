@@ -1,4 +1,4 @@
-"""etcd's rules on a page: a part of them, or, in a chapter, what that chapter adds."""
+"""The directive `rules`: a table of how a node handles each message."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from weave.pages.words import N_, _
 from weave.sphinx_ext import base
 from weave.story import Stage
 
-WHO = {
+SECTION_LABELS = {
     "later": N_("from a later term"),
     "over": N_("from an earlier term"),
     "everybody": N_("any node"),
@@ -25,51 +25,55 @@ WHO = {
 
 
 class RulesDirective(base.WeaveDirective):
-    """With the name of a part, all of it; without, the rules that this chapter brings."""
+    """Shows the section that the argument names, or else the rules that this chapter adds."""
 
     optional_arguments = 1
     has_content = False
 
     def make(self) -> list[nodes.Node]:
-        base.note_files(self.env, rules.WORDS, *self._files())
+        base.note_files(self.env, rules.DESCRIPTIONS, *self._files())
         head = [_("Message"), _("What the node does")]
         if self.arguments:
             found = rules.rules(base.history(), self.arguments[0])
-            rows = [[self._name(rule), self._words(rule, True)] for rule in found]
+            rows = [[self._name(rule), self._description(rule, True)] for rule in found]
             return [base.table(head, rows, "b-rules")]
         found = rules.new_rules(base.history(), self.stages)
         if not found:
             raise WeaveError("", None, "this chapter adds no rule", "take the directive out")
-        rows = [[self._name(rule, _(WHO[rule.part])), self._words(rule, False)] for rule in found]
+        rows = [
+            [self._name(rule, _(SECTION_LABELS[rule.part])), self._description(rule, False)]
+            for rule in found
+        ]
         rest = nodes.paragraph(
             "", "", *self.own(_("For all rules, see :doc:`/docs/reference/rules`."))
         )
         return [base.table(head, rows, "b-rules"), rest]
 
     def _files(self) -> list[str]:
-        """The page is read again when a dispatch changes."""
+        """Returns the sources with the `switch` statements, on which the page depends."""
         alive = base.history().story.files_alive()
         return [file for file in alive if file.startswith("code/raft/raft") and "_test" not in file]
 
-    def _name(self, rule: Rule, who: str = "") -> list[nodes.Node]:
-        """The messages, to whom the rule applies, and the function that follows it."""
+    def _name(self, rule: Rule, section: str = "") -> list[nodes.Node]:
+        """Returns the first cell: the message types, the section, and a link to the handler."""
         names = [nodes.literal("", message) for message in rule.messages if message != rules.OTHERS]
         out = base.joined([*names] or [nodes.Text(_("all others"))])
-        if who:
-            out.append(nodes.inline("", who, classes=["b-rule-who"]))
-        if rule.does:
+        if section:
+            out.append(nodes.inline("", section, classes=["b-rule-who"]))
+        if rule.handler:
             last = [base.history().story.last]
-            link = base.symbol_xref(self.env, f"raft::Raft::{rule.does}", rule.does, last)
+            link = base.symbol_xref(self.env, f"raft::Raft::{rule.handler}", rule.handler, last)
             out.append(nodes.inline("", "", link, classes=["b-rule-does"]))
         return out
 
-    def _words(self, rule: Rule, since: bool) -> list[nodes.Node]:
-        """What each stage has added, with its chapter."""
+    def _description(self, rule: Rule, with_chapters: bool) -> list[nodes.Node]:
+        """Returns the sentence that each stage adds, optionally followed by its chapter's
+        number."""
         out: list[nodes.Node] = []
-        for stage, text in rule.said:
+        for stage, text in rule.sentences:
             out += [nodes.Text(" ")] if out else []
             out += self.inline(text, "what a node does with a message")
-            if since:
+            if with_chapters:
                 out += self._chapter(stage)
         return out
 

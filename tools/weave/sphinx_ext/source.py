@@ -16,7 +16,7 @@ from pathlib import Path
 from typing import IO, Any, cast
 
 from weave import moved
-from weave.kept import kept
+from weave.disk_cache import cached
 from weave.pages.render import highlighted
 from weave.sphinx_ext import base
 from weave.story import ROOT, Stage
@@ -132,7 +132,7 @@ def archive(stage: Stage) -> bytes:
     """The clean tree as tar.gz, from what is kept if no file of it has changed."""
     files = sorted(base.history().tree(stage).items())
     depends = (stage.name, *itertools.chain(*files))
-    text = kept(ROOT, "archive", depends, lambda: b64encode(_packed(stage, files)).decode())
+    text = cached(ROOT, "archive", depends, lambda: b64encode(_packed(stage, files)).decode())
     return b64decode(text)
 
 

@@ -1,4 +1,4 @@
-"""Digests, locks and files that are written whole."""
+"""Tests digests, file locks, temporary directories and atomic writes."""
 
 from __future__ import annotations
 
@@ -12,18 +12,18 @@ from pathlib import Path
 import pytest
 
 from weave.digests import digest, digest_of_files
-from weave.files import plain_folder, write_if_changed
+from weave.files import ascii_temp_dir, write_if_changed
 from weave.locks import exclusive
 
 TOOLS = Path(__file__).resolve().parents[2]
 
 
-def test_a_digest_knows_where_its_parts_end():
+def test_a_digest_depends_on_the_boundaries_of_its_parts():
     assert digest("ab", "c") != digest("a", "bc") != digest("abc")
     assert digest("ä") == digest("ä".encode())
 
 
-def test_a_digest_of_files_knows_their_names(tmp_path):
+def test_a_digest_of_files_depends_on_their_names(tmp_path):
     one, two = tmp_path / "one", tmp_path / "two"
     one.write_text("same")
     before = digest_of_files([one, tmp_path / "gone"], tmp_path)
@@ -32,7 +32,7 @@ def test_a_digest_of_files_knows_their_names(tmp_path):
     assert before != digest_of_files([two], tmp_path)
 
 
-def test_a_file_of_the_same_text_is_left_alone(tmp_path):
+def test_a_file_with_the_same_text_is_not_rewritten(tmp_path):
     file = tmp_path / "new/file"
     assert write_if_changed(file, "one\n") and not write_if_changed(file, "one\n")
     written = file.stat().st_mtime_ns
@@ -41,16 +41,18 @@ def test_a_file_of_the_same_text_is_left_alone(tmp_path):
 
 
 @pytest.mark.parametrize("name", ["ü", "a b", "a&b", "50%", "it's", '"quoted"', "$HOME", "#"])
-def test_a_plain_folder_is_plain_wherever_folders_for_a_moment_are(tmp_path, monkeypatch, name):
+def test_the_temporary_path_has_no_special_characters_even_if_tmpdir_has(
+    tmp_path, monkeypatch, name
+):
     odd = tmp_path / name
     odd.mkdir()
     monkeypatch.setattr(tempfile, "tempdir", str(odd))
-    with plain_folder() as place:
+    with ascii_temp_dir() as place:
         assert re.fullmatch(r"[a-zA-Z0-9_./+-]+", str(place)) and place.is_dir()
     assert not place.exists()
 
 
-def test_a_lock_is_waited_for(tmp_path):
+def test_a_second_process_waits_for_the_lock(tmp_path):
     lock, seen = tmp_path / "lock", tmp_path / "seen"
     other = (
         "import sys, pathlib; from weave.locks import exclusive\n"
@@ -65,19 +67,19 @@ def test_a_lock_is_waited_for(tmp_path):
     assert process.wait(20) == 0 and seen.exists()
 
 
-# Nobody else may import these: a second home begins with one.
-HOMES = {
+# Only these files may import each module, so that no second wrapper is written by accident.
+ALLOWED_IMPORTERS = {
     "hashlib": {
         "weave/digests.py",
-        "book/grading/at_home.py",  # all that it imports goes into handouts
-        *("book/setup/npm.py", "book/tests/setup/test_npm.py"),  # a sum in npm's own form
+        "book/grading/at_home.py",  # everything that it imports is copied into handouts
+        *("book/setup/npm.py", "book/tests/setup/test_npm.py"),  # npm's integrity hash
     },
-    "fcntl": {"weave/locks.py", "book/lab/cluster/disks.py"},  # the second one switches disks off
+    "fcntl": {"weave/locks.py", "book/lab/cluster/disks.py"},  # disks.py simulates power cuts
     "rich.table": {"book/common/tables.py"},
 }
 
 
-def users(module: str, tools: Path) -> set[str]:
+def importers(module: str, tools: Path) -> set[str]:
     """The files below tools/ that import a module."""
     words = (f"import {module}\n", f"from {module} import")
     return {
@@ -90,11 +92,11 @@ def users(module: str, tools: Path) -> set[str]:
     }
 
 
-@pytest.mark.parametrize("module", HOMES)
-def test_there_is_one_home(module):
-    assert users(module, TOOLS) == HOMES[module]
+@pytest.mark.parametrize("module", ALLOWED_IMPORTERS)
+def test_only_the_allowed_files_import_a_wrapped_module(module):
+    assert importers(module, TOOLS) == ALLOWED_IMPORTERS[module]
 
 
-def test_a_second_home_is_found(tmp_path):
+def test_an_import_inside_a_function_is_found(tmp_path):
     (tmp_path / "a.py").write_text("def f():\n    import hashlib\n")
-    assert users("hashlib", tmp_path) == {"a.py"}
+    assert importers("hashlib", tmp_path) == {"a.py"}

@@ -1,4 +1,4 @@
-"""Chapter numbers written by hand: each kind of file, and what is no such number."""
+"""Tests the lint rule against hard-coded chapter numbers."""
 
 from __future__ import annotations
 
@@ -10,14 +10,14 @@ from weave.lint import chapter_numbers, every_rule
 
 
 def found(tree, file: str, text: str) -> list[str]:
-    return [str(error) for error in chapter_numbers.judge(file, text, story.load(tree.root))]
+    return [str(error) for error in chapter_numbers.check_text(file, text, story.load(tree.root))]
 
 
 @pytest.mark.parametrize(
     "file",
     ["chapters/first.rst", "docs/glossary.rst", "index.rst", "exercises/first/a/exercise.toml"],
 )
-def test_where_roles_are_read_the_role_is_named(tree, file):
+def test_the_remedy_names_the_role_in_files_that_support_roles(tree, file):
     assert found(tree, file, f"One.\nSee chapter {2}.\n") == [
         f"{file}:2: chapter {2} is a hard-coded number — write :chapter:`second`"
     ]
@@ -35,10 +35,10 @@ def test_where_roles_are_read_the_role_is_named(tree, file):
         ("README.md", f"chapter\N{NO-BREAK SPACE}{1}", 1),
     ],
 )
-def test_elsewhere_the_subject_is(tree, file, text, line):
-    [told] = found(tree, file, text)
-    assert told.startswith(f"{file}:{line}: ")
-    assert told.endswith(f"{1} is a hard-coded number — name the subject instead, first")
+def test_the_remedy_names_the_subject_in_other_files(tree, file, text, line):
+    [error] = found(tree, file, text)
+    assert error.startswith(f"{file}:{line}: ")
+    assert error.endswith(f"{1} is a hard-coded number — name the subject instead, first")
 
 
 def test_a_number_that_no_chapter_has(tree):
@@ -61,7 +61,7 @@ def test_a_number_that_no_chapter_has(tree):
         "chapter N",
     ],
 )
-def test_what_is_no_such_number(tree, text):
+def test_similar_phrases_are_accepted(tree, text):
     assert found(tree, "docs/a.rst", text) == []
 
 
@@ -75,12 +75,12 @@ def test_what_is_no_such_number(tree, text):
         "CONTRIBUTING.md",
     ],
 )
-def test_the_lint_looks_everywhere(tree, file):
-    said = f"See chapter {2}."
-    tree.write(file, (tree.read(file) if (tree.root / file).exists() else "") + f"// {said}\n")
+def test_the_lint_searches_every_kind_of_file(tree, file):
+    sentence = f"See chapter {2}."
+    tree.write(file, (tree.read(file) if (tree.root / file).exists() else "") + f"// {sentence}\n")
     assert [str(e) for e in every_rule.check(tree.history()) if f"chapter {2} is" in str(e)]
 
 
-def test_pages_that_nobody_wrote_are_not_searched(tree):
+def test_generated_pages_are_not_searched(tree):
     tree.write(f"{GENERATED}/a.rst", f"See chapter {2}.\n")
     assert list(chapter_numbers.check(tree.history())) == []

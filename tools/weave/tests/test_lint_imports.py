@@ -1,4 +1,4 @@
-"""Imports in a circle, and imports from above, are found wherever they stand."""
+"""Tests the lint rules against import cycles and imports from a higher layer."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ def linted(tree, **modules: str) -> list[str]:
     return [str(error) for error in imports.check(tree.root)]
 
 
-def test_imports_that_go_down(tree):
+def test_imports_from_lower_layers_are_allowed(tree):
     assert (
         linted(
             tree,
@@ -35,15 +35,15 @@ def test_imports_that_go_down(tree):
         "from typing import TYPE_CHECKING\nif TYPE_CHECKING:\n    from . import a\n",
     ],
 )
-def test_a_circle(tree, back):
+def test_every_form_of_import_can_close_a_cycle(tree, back):
     assert linted(tree, weave__a="import re\n\nfrom weave.b import c\n", weave__b=back) == [
         "tools/weave/a.py:3: circular import: weave.a → weave.b → weave.a — move what both "
         "need into a module below them"
     ]
 
 
-def test_a_circle_is_told_once_and_as_short_as_it_is(tree):
-    told = linted(
+def test_each_shortest_cycle_is_reported_once(tree):
+    errors = linted(
         tree,
         weave__a="from weave import b, d\n",
         weave__b="from weave import c\n",
@@ -52,9 +52,9 @@ def test_a_circle_is_told_once_and_as_short_as_it_is(tree):
         weave__e="from weave import a\n",
     )
     assert [
-        "weave.a → weave.b → weave.c → weave.a" in told[0],
-        "weave.d → weave.e → weave.a → weave.d" in told[1],
-        len(told),
+        "weave.a → weave.b → weave.c → weave.a" in errors[0],
+        "weave.d → weave.e → weave.a → weave.d" in errors[1],
+        len(errors),
     ] == [True, True, 2]
 
 
@@ -66,7 +66,7 @@ def test_a_package_is_a_module_too(tree):
     ]
 
 
-def test_a_layer_above(tree):
+def test_an_import_from_a_higher_package_is_reported(tree):
     assert linted(tree, weave__a="def f():\n    from book import say\n", book__say="") == [
         "tools/weave/a.py:2: weave imports book.say from a higher layer — the order is weave "
         "book bookext; move the shared code to a lower layer"
@@ -76,7 +76,7 @@ def test_a_layer_above(tree):
 LAYERS = 'LAYERS = {"low": "what all need", "high": "the rest"}\n'
 
 
-def test_a_layer_above_in_its_package(tree):
+def test_an_import_from_a_higher_layer_of_the_same_package_is_reported(tree):
     tree.write("tools/book/__init__.py", LAYERS)
     assert linted(
         tree,
@@ -105,7 +105,7 @@ def test_a_folder_may_order_its_own_layers(tree):
     ]
 
 
-def test_a_layer_without_a_place(tree):
+def test_a_module_that_is_missing_from_layers_is_reported(tree):
     tree.write("tools/book/__init__.py", LAYERS)
     tree.write("tools/book/__main__.py", "")
     assert linted(tree, book__new="") == [
@@ -114,7 +114,7 @@ def test_a_layer_without_a_place(tree):
     ]
 
 
-def test_the_lint_looks_at_imports(tree):
+def test_the_lint_runs_the_import_rules(tree):
     tree.write("tools/book/a.py", "import book.b\n")
     tree.write("tools/book/b.py", "import book.a\n")
     assert any(

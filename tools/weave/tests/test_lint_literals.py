@@ -1,4 +1,4 @@
-"""Literals that look like names."""
+"""Tests the lint rule that identifiers on pages must exist."""
 
 from __future__ import annotations
 
@@ -28,11 +28,11 @@ def found(tree, text: str) -> list[str]:
         ("TestLogReplication", []),
     ],
 )
-def test_what_looks_like_a_name(text, wanted):
+def test_identifiers_are_extracted_from_a_literal(text, wanted):
     assert literals.names(text) == wanted
 
 
-def test_a_name_that_nothing_has_is_refused(tree):
+def test_an_unknown_name_is_reported(tree):
     [error] = found(tree, "See ``speedOfLight``.")
     assert error.startswith("chapters/first.rst:")
     assert "nothing in the code is called speedOfLight" in error
@@ -40,12 +40,12 @@ def test_a_name_that_nothing_has_is_refused(tree):
     assert error in [str(e) for e in every_rule.check(tree.history())]
 
 
-def test_a_name_in_a_comment_is_none(tree):
+def test_a_name_that_occurs_only_in_a_comment_is_unknown(tree):
     tree.write("code/base/fast.hpp", tree.read("code/base/fast.hpp") + "// see speedOfLight\n")
     assert len(found(tree, "See ``speedOfLight``.")) == 1
 
 
-def test_names_of_the_code_of_files_and_of_other_people(tree):
+def test_identifiers_file_names_and_listed_names_are_known(tree):
     tree.write("code/base/fast.hpp", tree.read("code/base/fast.hpp") + "int speedOfLight();\n")
     tree.write("tools/lights_on/red.py", "")
     tree.write(literals.OTHERS, "cancelCtx  # Go\n")

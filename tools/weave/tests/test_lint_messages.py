@@ -1,4 +1,4 @@
-"""What programs say stands on the page for operators."""
+"""Tests that the operator's guide must explain every message of the programs."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ KV = "code/raftdaemon/process.cpp"
     "file, text, wanted",
     [
         (KV, 'fail("it is gone", "look for it");', [["it is gone"]]),
-        (KV, 'fail(text(name, " has ", "no "\n  "log"), mend);', [["has", "no log"]]),
+        (KV, 'fail(text(name, " has ", "no "\n  "log"), remedy);', [["has", "no log"]]),
         (KV, 'fail(text(dir, ": ", why.message()), "see (it)");', []),
         (KV, 'return textResponse(400, R"(expected {"a": 1})");', [['expected {"a": 1}']]),
         (KV, '{.status = 413, .body = "too large\\n"}', [["too large"]]),
@@ -24,11 +24,11 @@ KV = "code/raftdaemon/process.cpp"
         ("code/raft/raft.cpp", 'logger(Level::Info, text(id, " waits"));', []),
     ],
 )
-def test_what_a_file_says(file, text, wanted):
-    assert list(messages.said(file, text)) == wanted
+def test_messages_are_extracted_from_a_file(file, text, wanted):
+    assert list(messages.extract(file, text)) == wanted
 
 
-def test_a_message_that_is_not_explained_is_refused(tree):
+def test_an_unexplained_message_is_reported(tree):
     story = tree.read("chapters/story.toml")
     tree.write("chapters/story.toml", story.replace('["code/base/fast.hpp"]', f'["{KV}"]'))
     tree.write(KV, 'void stop() { fail(text(name, " is gone, and ", why), ""); }\n')

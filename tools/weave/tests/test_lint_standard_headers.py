@@ -1,11 +1,11 @@
-"""A name of the standard library needs its header, read by the file or by a header of ours."""
+"""Tests that a file must include the header of each `std::` name, directly or indirectly."""
 
 from __future__ import annotations
 
 from weave.lint.standard_headers import check, headers_of, read_by
 
 
-def test_a_header_of_ours_brings_what_it_reads():
+def test_includes_of_our_own_headers_are_followed():
     tree = {
         "code/raft/a.cpp": '#include "raft/a.hpp"\n\n#include <map>\n',
         "code/raft/a.hpp": '#include "base/b.hpp"\n',
@@ -19,7 +19,7 @@ def test_one_of_several_headers_is_enough():
     assert headers_of("nothing_we_know") == []
 
 
-def test_a_name_that_nothing_brings_is_found_at_its_line(tree):
+def test_a_name_without_its_header_is_reported_at_its_line(tree):
     assert list(check(tree.history())) == []
     tree.edit("code/base/counter.hpp", "using Number = int;", "using Number = std::uint64_t;")
     assert [str(error) for error in check(tree.history())][0] == (

@@ -1,4 +1,4 @@
-"""What docutils finds on a page, with its places, and without Sphinx."""
+"""Tests that a page's directives, roles and literals are parsed, with line numbers, by docutils."""
 
 from __future__ import annotations
 
@@ -51,7 +51,7 @@ def test_rst_is_read_without_sphinx():
     assert [r.target for r in read.roles] == ["b::c", "d::e"]
 
 
-def test_places_are_those_of_the_page():
+def test_line_numbers_refer_to_the_page():
     page = """Title
 =====
 
@@ -87,7 +87,7 @@ over ``Suite.Name`` and :sym:`a
     assert (run.content, run.options, run.end_line) == (["one", "  two"], {"in": "repo"}, 17)
 
 
-def test_terms_and_titles_are_found_where_they_stand():
+def test_markup_in_terms_and_titles_has_the_right_line():
     page = """On ``a``
 ========
 
@@ -117,7 +117,7 @@ def test_words_in_an_argument_and_an_option_are_read():
     assert [(n.text, n.line) for n in read.literals] == [("b", 4)]
 
 
-def test_a_page_that_docutils_cannot_read_is_refused():
+def test_invalid_markup_is_an_error():
     page = "Words\n\n.. run:: ls\n   :in: repo\n   :in: stage\n\n   one\n"
     with pytest.raises(
         WeaveError,
@@ -127,11 +127,11 @@ def test_a_page_that_docutils_cannot_read_is_refused():
         rst.parse(page, "p.rst")
 
 
-def test_docutils_is_left_as_it_was():
+def test_parsing_restores_the_docutils_lookup_functions():
     from docutils.parsers.rst import directives, roles
 
     before = directives.directive, roles.role
-    rst.parse(".. nobody-knows:: this\n", "p.rst")
+    rst.parse(".. unknown-directive:: this\n", "p.rst")
     assert (directives.directive, roles.role) == before
 
 
@@ -144,7 +144,7 @@ def test_threads_read_pages_at_the_same_time():
         assert list(pool.map(read, range(40))) == [[str(number)] for number in range(40)]
 
 
-def test_markup_as_one_would_type_it():
+def test_plain_removes_the_markup():
     assert (
         rst.plain("""See :sym:`the node <node::Node>` and ``send on closed
 channel``, `etcd <https://etcd.io>`__, *then* :inv:`INV-A-1`.
@@ -166,7 +166,7 @@ Mind this.
     )
 
 
-def test_chapters_are_spoken_in_a_brief(monkeypatch):
+def test_plain_replaces_chapter_roles_with_numbers(monkeypatch):
     number = story.load().any_chapter("replication").number
     planned = story.Chapter(99, 6, "telepathy", "Telepathy", planned=("TELEPATHY",))
     with_a_plan = replace(story.load(), coming=(planned,))

@@ -1,4 +1,4 @@
-"""etcd's rules: each case of the dispatch has its words, and no words are left over."""
+"""Tests that the cases of the message dispatch and their descriptions match one to one."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ def history() -> History:
     return History()
 
 
-def test_a_dispatch_names_who_takes_each_message(history: History) -> None:
+def test_dispatch_maps_each_message_to_its_handler(history: History) -> None:
     cases = rules.dispatch(history, history.story.last, "leader")
     assert cases["MsgProp"] == "handleProposal"
     assert cases["MsgSnapStatus"] == "handleSnapStatus", "from the second switch"
@@ -26,38 +26,38 @@ def test_a_dispatch_names_who_takes_each_message(history: History) -> None:
     assert "MsgSnapStatus" not in early
 
 
-def test_rules_grow_with_the_story(history: History) -> None:
+def test_new_rules_lists_only_what_a_stage_adds(history: History) -> None:
     stage = history.story.stage("TRANSFER")
     added = {(rule.part, rule.messages) for rule in rules.new_rules(history, [stage])}
     assert ("follower", ("MsgTimeoutNow",)) in added
     assert ("follower", ("MsgSnap",)) not in added
 
 
-def _without(words: dict[str, Any]) -> None:
-    del words["follower"]["MsgApp"]
+def _without(descriptions: dict[str, Any]) -> None:
+    del descriptions["follower"]["MsgApp"]
 
 
-def _unknown(words: dict[str, Any]) -> None:
-    words["follower"]["MsgBeat"] = {"ELECTION": "Nothing."}
+def _unknown(descriptions: dict[str, Any]) -> None:
+    descriptions["follower"]["MsgBeat"] = {"ELECTION": "Nothing."}
 
 
-def _early(words: dict[str, Any]) -> None:
-    words["follower"]["MsgSnap"] = {"ELECTION": "Nothing."}
+def _early(descriptions: dict[str, Any]) -> None:
+    descriptions["follower"]["MsgSnap"] = {"ELECTION": "Nothing."}
 
 
 @pytest.mark.parametrize(
-    "change, says",
+    "change, message",
     [
         (_without, "MsgApp has a case in the code, but no description"),
         (_unknown, "MsgBeat has a description, but no case"),
         (_early, "MsgSnap has no case at ELECTION"),
     ],
 )
-def test_words_and_cases_belong_together(
-    history: History, monkeypatch: pytest.MonkeyPatch, change: Any, says: str
+def test_a_mismatch_of_cases_and_descriptions_is_an_error(
+    history: History, monkeypatch: pytest.MonkeyPatch, change: Any, message: str
 ) -> None:
-    words = rules._words(history)
-    change(words)
-    monkeypatch.setattr(rules, "_words", lambda _: words)
-    with pytest.raises(WeaveError, match=says):
+    descriptions = rules._load_descriptions(history)
+    change(descriptions)
+    monkeypatch.setattr(rules, "_load_descriptions", lambda _: descriptions)
+    with pytest.raises(WeaveError, match=message):
         rules.rules(history, "follower")

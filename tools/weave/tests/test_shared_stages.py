@@ -7,7 +7,7 @@ from typing import Any
 import pytest
 
 from weave.errors import WeaveError
-from weave.lint import given_away
+from weave.lint import spoilers
 from weave.pages import coverage, exercise_files
 
 FIRST = '[[part.chapter]]\nslug = "first"'
@@ -94,5 +94,5 @@ def test_a_break_must_not_give_away_an_exercise_of_a_sibling(tree: Any) -> None:
         'kind = "hunt"\nstage = "ALPHA"\n[[bug]]\nfile = "code/base/counter.hpp"\n'
         'find = "n_ + 1;"\nreplace = "n_ + 3;"\n',
     )
-    [error] = given_away.check(tree.history())
+    [error] = spoilers.check(tree.history())
     assert "as chapters/late.rst:1 does" in str(error)

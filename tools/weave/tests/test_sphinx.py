@@ -244,7 +244,7 @@ def test_folds_in_a_row_are_one() -> None:
     page[0] += [nodes.raw("", folds.FOLD, format="html") for _ in range(3)]
     page[0] += nodes.paragraph("", "Between.")
     page[0] += nodes.raw("", folds.FOLD, format="html")
-    folds.gather(None, page)
+    folds.combine(None, page)
     assert "in 3 excerpts" in page[0][0].astext()
     assert [type(child) for child in page[0]][-2:] == [nodes.paragraph, nodes.raw]
     assert len(page[0]) == 3 + 2 + 2

@@ -1,4 +1,4 @@
-"""Pages for students: a function is left out of every excerpt, and a file altogether."""
+"""Tests that student pages withhold an exercise's functions and files from every excerpt."""
 
 from weave.pages import excerpts, withheld
 from weave.pages.withheld import Task
@@ -7,7 +7,7 @@ from weave.pages.withheld import Task
 def left(tree, task, verb, what, stage="ALPHA"):
     history = tree.history()
     excerpt = excerpts.build(history, verb, what, history.story.stage(stage), fold="")
-    rest, found = withheld.cut(excerpt, history, [task])
+    rest, found = withheld.redact(excerpt, history, [task])
     assert set(found) <= {task}
     return "\n".join(row.text for row in rest.rows), bool(found)
 
@@ -23,6 +23,6 @@ def test_a_function_is_left_out_at_every_stage(tree):
 
 
 def test_a_file_with_a_bug_to_find_is_left_out_as_a_whole(tree):
-    task = Task("Find it", "Yours to mend", "page", "it", files=("code/base/slow.hpp",))
+    task = Task("Find it", "Yours to fix", "page", "it", files=("code/base/slow.hpp",))
     assert left(tree, task, "retire", "code/base/slow.hpp", "BETA") == ("", True)
     assert left(tree, task, "newborn", "code/base/fast.hpp", "BETA")[1] is False

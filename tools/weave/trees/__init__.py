@@ -1,1 +1,2 @@
-"""The code at each stage: guards read, clean trees written, symbols found, differences made."""
+"""Derives the code of each stage: resolves guards, writes trees, indexes symbols and diffs
+files."""

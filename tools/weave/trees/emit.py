@@ -11,7 +11,7 @@ from contextlib import suppress
 from functools import lru_cache
 from pathlib import Path
 
-from weave import kept
+from weave import disk_cache
 from weave.digests import digest
 from weave.errors import WeaveError, WeaveErrors
 from weave.files import write_if_changed
@@ -65,13 +65,13 @@ def _lines(
     text: str, number: int, names: tuple[str, ...], file: str, root: Path
 ) -> tuple[int, ...]:
     """The result of `_unifdef`, cached on disk because all stages need hundreds of runs."""
-    place = kept.entry(root, "lines", (_own_source(), text, str(number), " ".join(names)))
+    place = disk_cache.entry(root, "lines", (_own_source(), text, str(number), " ".join(names)))
     try:
-        return tuple(kept.read(place))
+        return tuple(disk_cache.read(place))
     except KeyError:
         staying = _unifdef(text, number, names, file)
     with suppress(OSError):  # a stage can also be written from a read-only copy of the book
-        kept.write(place, staying)
+        disk_cache.write(place, staying)
     return staying
 
 

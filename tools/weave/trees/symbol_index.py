@@ -1,11 +1,11 @@
-"""Where each symbol of a stage stands: Doxygen knows the names, the text knows the lines.
+"""Indexes the symbols of a stage, with the range of lines that each symbol occupies.
 
-Doxygen reads the clean code/ without tests and benches. Its XML says what is declared and
-defined where; the range of a symbol then reaches from its leading comment and template<> line to
-its closing brace or semicolon.
+Doxygen reads the stage's clean code/, without tests and benchmarks, and reports where each symbol
+is declared and defined. The source text then gives the symbol's range, from its leading comment and
+template<> line to its closing brace or semicolon.
 
-Symbols are cached under build/weave/, one entry for each version of a file. The key covers the
-file and its partners (see `weave.cpp.relations`), because Doxygen merges a declaration with its
+Symbols are cached under build/weave/, one entry for each version of a file. The key covers the file
+and its partners (see `weave.cpp.relations`), because Doxygen merges a declaration with its
 definition. Doxygen reads only the files without an entry, their partners, and the headers that
 those files include. The check `symbols` verifies that the result equals a run over the whole tree.
 """
@@ -19,7 +19,7 @@ from dataclasses import dataclass
 from functools import lru_cache
 from pathlib import Path
 
-from weave import kept
+from weave import disk_cache
 from weave.cpp import doxygen
 from weave.cpp.relations import Relations
 from weave.cpp.symbols import Symbol, SymbolIndex
@@ -28,7 +28,7 @@ from weave.locks import exclusive
 from weave.story import PROOFS, Stage, Story, load
 from weave.trees.emit import SOURCES, tree
 
-FORMAT = "7"  # of the kept files; a new number sets the old ones aside
+FORMAT = "7"  # the version of the cache entries; increment it to invalidate them
 LOCK = "build/weave/symbols.lock"  # held by the one process that is filling the cache
 
 Progress = Callable[[int, int], None]
@@ -49,13 +49,13 @@ class _Code:
 def index(
     stage: str | Stage | None, root: Path | str | None = None, story: Story | None = None
 ) -> SymbolIndex:
-    """The symbols of a stage, from the kept file if the code has not changed."""
+    """Returns the symbols of a stage. Files that have not changed are read from the cache."""
     story = story or load(root)
     return of(story.stage(stage), tree(stage, story), story)
 
 
 def of(stage: Stage, whole: dict[str, str], story: Story, cache: Path | None = None) -> SymbolIndex:
-    """The same, of a tree that is at hand. `cache` replaces the book's root as the cache's root."""
+    """Like `index`, for a tree in memory. `cache` replaces the book's root as the cache's root."""
     root = cache or story.root
     code = _code(whole, root)
     _fill([code], root)
@@ -85,7 +85,9 @@ def _code(whole: dict[str, str], root: Path) -> _Code:
 
 @lru_cache(maxsize=8192)
 def _entry(root: Path, files: tuple[tuple[str, str], ...]) -> Path:
-    return kept.entry(root, "symbols", (FORMAT, doxygen.version(), *(digest(*f) for f in files)))
+    return disk_cache.entry(
+        root, "symbols", (FORMAT, doxygen.version(), *(digest(*f) for f in files))
+    )
 
 
 def _fill(stages: list[_Code], root: Path, progress: Progress | None = None) -> None:
@@ -121,7 +123,7 @@ def _load(entry: Path) -> bool:
     """Loads an entry into `_loaded`. Returns False if the entry is missing or damaged."""
     if entry not in _loaded:
         try:
-            _loaded[entry] = [Symbol(*row) for row in kept.read(entry)]
+            _loaded[entry] = [Symbol(*row) for row in disk_cache.read(entry)]
         except (KeyError, TypeError):
             return False
     return True
@@ -134,13 +136,16 @@ def _read(code: _Code, paths: list[str]) -> None:
     for symbol in doxygen.symbols(context, paths):
         found[symbol.file].append(symbol)
     for path, symbols in found.items():
-        kept.write(code.entries[path], [list(vars(symbol).values()) for symbol in symbols])
+        disk_cache.write(code.entries[path], [list(vars(symbol).values()) for symbol in symbols])
         _loaded[code.entries[path]] = symbols
 
 
 def documented(path: str) -> bool:
-    """Is this file among those Doxygen reads? The explorer's machine has the names of another
-    header, and its atomics, mutexes and threads mean what those of the standard library do."""
+    """Returns whether Doxygen reads this file.
+
+    code/explore/machine/ is excluded because it declares the same names as another header: it has
+    the explorer's replacements for the standard atomics, mutexes and threads.
+    """
     return (
         path.startswith("code/")
         and path.endswith(SOURCES)

@@ -13,7 +13,7 @@ from book.common import process
 from book.common.paths import ROOT
 from book.common.refusal import Refusal
 from book.cpp.stage_trees import stage_tree
-from weave.kept import kept
+from weave.disk_cache import cached
 
 SEAM = "csp/machine.hpp"
 SOURCES = ("csp/select.cpp", "csp/context.cpp", "node/node.cpp")
@@ -27,7 +27,7 @@ def costs() -> list[str]:
     it is found out once."""
     sources = [Path(__file__), *sorted(stage_tree().glob("code/*/**/*.[ch]pp"))]
     texts = [path.read_text("utf-8") for path in sources]
-    return list(kept(ROOT, "seam", texts, _costs))
+    return list(cached(ROOT, "seam", texts, _costs))
 
 
 def _costs() -> list[str]:

@@ -100,8 +100,8 @@ def _url(app: Sphinx, header: str, mention: str) -> str:
     return etcd_url(header, mention)
 
 
-def _strip(app: Sphinx, header: str) -> str:
-    """Returns the links to the chapters that write the header, and to its source."""
+def _header_links(app: Sphinx, header: str) -> str:
+    """Returns the links to the chapters that add or change the header, and to its source."""
     history, file = base.history(), f"code/{header}"
     changing = [
         chapter
@@ -136,7 +136,7 @@ def _connect_page(app: Sphinx, doctree: nodes.document) -> None:
         return
     link_mentions(page, partial(_url, app, header))
     found = symbols.described(page)
-    page[1:1] = [raw(_strip(app, header)), *([raw(contents(found))] if found else [])]
+    page[1:1] = [raw(_header_links(app, header)), *([raw(contents(found))] if found else [])]
 
 
 def setup(app: Sphinx) -> None:

@@ -1,11 +1,12 @@
-"""What a scene shows before it plays: no more than its question tells.
+"""Decides how many lines of a scene are visible before the reader plays it.
 
-That is everything up to the last line that the question names, or, if it names none, how things
-stand before anybody does anything. A scene says `:until:` where its question begins later, and
-`:until: all` where nothing of the picture gives the answer away. Without a question all is shown.
+The preview must not reveal the answer to the scene's question. It ends at the last line that the
+question mentions or, if the question mentions no line, after the initial state. The option
+`:until:` overrides this with a line number or with `all`. A scene without a question is shown in
+full.
 
-The page's scripts hide the rest. The room that the player will need is kept from the beginning, by
-what is written on the scene here.
+The page's scripts hide the remaining lines. The attributes that are set here also reserve the
+player's height, so that the layout does not shift when the player loads.
 """
 
 from __future__ import annotations
@@ -17,36 +18,39 @@ from book.scenes.drawing import Scene
 LINES = re.compile(r"\blines? \d+(?:(?:, | and | to )\d+)*")
 
 
-def named(question: str) -> int:
-    """The last line that a question names, or 0."""
+def last_mentioned_line(question: str) -> int:
+    """Returns the highest line number that a question mentions, or 0."""
     found = [int(n) for words in LINES.findall(question) for n in re.findall(r"\d+", words)]
     return max(found, default=0)
 
 
-def until(scene: Scene, question: str, said: str = "") -> int:
-    """So many lines are shown; `said` is what the directive says. A ValueError tells what is
-    wrong with that."""
-    length, told = len(scene.sentences), named(question)
+def until(scene: Scene, question: str, option: str = "") -> int:
+    """Returns the number of lines to show.
+
+    `option` is the value of `:until:`. Raises ValueError if that value is invalid.
+    """
+    length, mentioned = len(scene.sentences), last_mentioned_line(question)
     if not question:
-        if said:
+        if option:
             raise ValueError("a scene without a question is shown in full — remove :until:")
         return length
-    if said == "all":
+    if option == "all":
         return length
-    if said and not (said.isdecimal() and int(said) < length):
-        raise ValueError(f":until: {said} is neither all nor a line before the last, {length}")
-    shown = int(said) if said else told or scene.opening
-    if told > shown:
-        raise ValueError(f"the question names line {told}, and the picture is shown until {shown}")
+    if option and not (option.isdecimal() and int(option) < length):
+        raise ValueError(f":until: {option} must be all or a line number below {length}")
+    shown = int(option) if option else mentioned or scene.opening
+    if mentioned > shown:
+        raise ValueError(f"the question names line {mentioned}, but the preview ends at {shown}")
     return min(shown, length)
 
 
 def attributes(scene: Scene, shown: int) -> str:
-    """For the <raft-scene>; `until` is there if something is hidden."""
+    """Returns the attributes of <raft-scene>. `until` is set only if some lines are hidden."""
     hides = f'until="{shown}" ' if shown < len(scene.sentences) else ""
-    room = {
+    heights = {
         "high": f"{scene.heights['wide']:g}px",
         "long": f"{scene.heights['narrow']:g}px",
     }
     kind = "cluster " if scene.cluster else ""
-    return f'{hides}{kind}style="{";".join(f"--{name}:{value}" for name, value in room.items())}"'
+    style = ";".join(f"--{name}:{value}" for name, value in heights.items())
+    return f'{hides}{kind}style="{style}"'

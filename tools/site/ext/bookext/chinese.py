@@ -1,6 +1,5 @@
-"""What Chinese pages need beside their words: a style sheet, emphasis without italics, and a
-glossary in the order of pinyin.
-"""
+"""Typography for Chinese pages: a style sheet, emphasis without italics, and a glossary that is
+sorted by pinyin."""
 
 from __future__ import annotations
 
@@ -14,32 +13,32 @@ from sphinx.transforms import SphinxTransform
 
 HAN = "\u3400-\u9fff"
 RUN = re.compile(f"[{HAN}]+")
-DOTTED = 8  # so many characters at most are stressed by dots below them
+MAX_DOTTED = 8  # the maximum number of characters that are emphasized with dots below them
 
 
-def emphasis(app: Sphinx, doctree: nodes.document) -> None:
+def classify_emphasis(app: Sphinx, doctree: nodes.document) -> None:
     for node in doctree.findall(nodes.emphasis):
         if length := len("".join(RUN.findall(node.astext()))):
-            node["classes"].append("dotted" if length <= DOTTED else "brushed")
+            node["classes"].append("dotted" if length <= MAX_DOTTED else "brushed")
 
 
-def by_sound(text: str) -> bytes:
-    """GB 2312 has the common characters in the order of their pinyin, behind the Latin letters."""
+def pinyin_key(text: str) -> bytes:
+    """Returns a sort key. GB 2312 orders the common characters by pinyin, after Latin letters."""
     return text.lower().encode("gb18030")
 
 
 class Glossary(SphinxTransform):
-    """Each term has its English beside it, and is found by both."""
+    """Sorts the glossary, shows each term's English original, and indexes both forms."""
 
-    default_priority = 600  # behind Sphinx's sorting, before it collects the entries
+    default_priority = 600  # after Sphinx sorts the entries, and before it collects them
 
-    def apply(self, **_how: Any) -> None:
+    def apply(self, **_options: Any) -> None:
         for found in self.document.findall(addnodes.glossary):
             self.arrange(found)
 
     def arrange(self, found: nodes.Element) -> None:
         for listing in found.findall(nodes.definition_list):
-            listing.children.sort(key=lambda item: by_sound(item[0].astext()))
+            listing.children.sort(key=lambda item: pinyin_key(item[0].astext()))
         for term in [term for term in found.findall(nodes.term) if "english" in term]:
             word, english = term.astext(), term["english"]
             index = term.next_node(addnodes.index)
@@ -50,12 +49,12 @@ class Glossary(SphinxTransform):
                 term += [nodes.Text(" "), nodes.inline("", english, classes=classes)]
 
 
-def begin(app: Sphinx, config: Any) -> None:
+def _enable(app: Sphinx, config: Any) -> None:
     if config.language.startswith("zh"):
         app.add_css_file("zh.css", priority=900)
-        app.connect("doctree-read", emphasis)
+        app.connect("doctree-read", classify_emphasis)
         app.add_transform(Glossary)
 
 
 def setup(app: Sphinx) -> None:
-    app.connect("config-inited", begin)
+    app.connect("config-inited", _enable)

@@ -1,7 +1,7 @@
-"""The pages that `./book handout` gives to students; BOOK_COURSE is the teacher's course.toml.
+"""Builds the student pages for `./book handout`. BOOK_COURSE is the path of the course.toml.
 
-They are the course's chapters and exercises alone. No solution stands in them, no code that an
-exercise asks for, and nothing that is for teachers.
+The pages contain only the course's chapters and exercises. They omit the solutions, the code that
+an exercise asks for, and the notes for teachers.
 """
 
 import os
@@ -19,7 +19,7 @@ from book.teaching import milestones
 from bookext import build, exercises, guide, practice, reference, slides
 from weave.pages.withheld import Task
 
-BESIDE = ("docs/glossary", "docs/errata", "docs/laptops")
+EXTRA_PAGES = ("docs/glossary", "docs/errata", "docs/laptops")
 FRONT = """:hide-toc:
 
 {title}
@@ -36,7 +36,7 @@ The code that an exercise asks for is left out.
 .. toctree::
    :hidden:
 
-   {beside}
+   {extra_pages}
 """
 
 
@@ -46,7 +46,7 @@ def course():
 
 
 class Exercises(exercises.Exercises):
-    """Those of the course. They are solved in the students' folder, so a page judges none."""
+    """Shows the course's exercises without an editor, because students solve them locally."""
 
     def run(self):
         return super().run() or [
@@ -80,7 +80,7 @@ class ForTeachers(SphinxDirective):
 
 
 def task(exercise):
-    """A Fill asks for functions, a Hunt for a line somewhere in a file, a Kill for tests."""
+    """Returns the code to withhold: a Fill's functions, a Hunt's files or a Kill's tests."""
     index = workspace.symbols(exercise.stage)
     tests = [file for file in workspace.tree(exercise.stage) if file.endswith("_test.cpp")]
     return Task(
@@ -98,8 +98,8 @@ def main_pages() -> list[str]:
     return [*(f"chapters/{slug}" for slug in course().chapters), *project]
 
 
-def choose(app, config):
-    pages = ("index", *BESIDE, *main_pages())
+def configure(app, config):
+    pages = ("index", *EXTRA_PAGES, *main_pages())
     config.include_patterns = [f"{page}.rst" for page in pages]
     config.html_additional_pages = {}
     config.book_solves = False
@@ -111,14 +111,16 @@ def front_page(app, docname, source):
     if docname == "index":
         title = escape(course().title or app.config.project)
         chapters = "\n   ".join(main_pages())
-        beside = "\n   ".join(BESIDE)
+        extra_pages = "\n   ".join(EXTRA_PAGES)
         line = "=" * len(title)
-        source[0] = FRONT.format(title=title, line=line, chapters=chapters, beside=beside)
+        source[0] = FRONT.format(title=title, line=line, chapters=chapters, extra_pages=extra_pages)
 
 
-def elsewhere(app, env, node, contnode):
-    """What leads out of the course is not linked. Links that lead nowhere, the book's own build
-    reports."""
+def unlink_missing(app, env, node, contnode):
+    """Turns a link to a page outside the course into plain text.
+
+    Broken links are not reported here, because the build of the whole book reports them.
+    """
     if node["reftype"] == "doc" and not node["refexplicit"]:
         _, page = env.relfn2path(f"{node['reftarget']}.rst", node["refdoc"])
         text = Path(page).read_text(encoding="utf-8")
@@ -133,7 +135,7 @@ def setup(app):
     app.add_css_file("course.css")
     app.add_directive("exercises", Exercises, override=True)
     app.add_directive("for-teachers", ForTeachers, override=True)
-    app.connect("config-inited", choose)
+    app.connect("config-inited", configure)
     app.connect("source-read", front_page)
-    app.connect("missing-reference", elsewhere, priority=900)
+    app.connect("missing-reference", unlink_missing, priority=900)
     return {"version": "1", "parallel_read_safe": True, "parallel_write_safe": True}

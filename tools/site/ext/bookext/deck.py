@@ -1,9 +1,9 @@
-"""What a lecturer shows of a chapter: slides of few words, found in the chapter's own page.
+"""Selects the content of a chapter's lecture slides from the chapter's doctree.
 
-A deck has the chapter's promise, the scenes with their questions, the chapter's question, the key
-idea, the pictures, the invariants, etcd's call path, each step with its most important code, the
-limits of the guarantees, the breaks, the self-check and the summary. The other text becomes speaker
-notes. The check `slides` tests every deck.
+A deck has the chapter's opening paragraph (its `:promise:`), the scenes with their questions, the
+chapter's question, the key idea, the pictures, the invariants, etcd's call path, each step with its
+most important code, the limits of the guarantees, the `break-it` blocks, the self-check and the
+summary. The other text becomes speaker notes. The check `slides` tests every deck.
 """
 
 import math
@@ -24,48 +24,48 @@ TEXT = (nodes.paragraph, nodes.bullet_list, nodes.enumerated_list)
 
 @dataclass
 class Slide:
-    """Nodes of the page: its words, what is shown below them, what the speaker reads."""
+    """One slide. Its title, content and speaker notes are lists of the page's nodes."""
 
     kind: str
     title: list = field(default_factory=list)
     shown: list = field(default_factory=list)
     notes: list = field(default_factory=list)
-    lead: list = field(default_factory=list)  # one sentence between the title and what is shown
+    lead: list = field(default_factory=list)  # one sentence between the title and the content
 
 
 def slides(page):
-    """Of a chapter's page, in the order of the page."""
+    """Returns the slides of a chapter, in the order of its page."""
     chapter = next(page.findall(nodes.section))
     planted = [node.astext() for node in chapter.findall(nodes.raw) if "x-broken" in node.astext()]
-    return [_first(chapter), *_inside(chapter, planted)]
+    return [_title_slide(chapter), *_section_slides(chapter, planted)]
 
 
 def promise(page):
-    """What the opening of a chapter promises: a list of one paragraph, or of none."""
+    """Returns the chapter's `:promise:` paragraph in a list, which is empty if there is none."""
     return [n for n in page.findall(nodes.paragraph) if "chapter-promise" in n["classes"]]
 
 
-def _first(chapter):
-    corner = next((n for n in chapter.findall(element) if _is(n, "details", "for-teachers")), None)
-    return Slide("first", _title(chapter), promise(chapter), corner.children[1:2] if corner else [])
+def _title_slide(chapter):
+    notes = next((n for n in chapter.findall(element) if _is(n, "details", "for-teachers")), None)
+    return Slide("first", _title(chapter), promise(chapter), notes.children[1:2] if notes else [])
 
 
-def _inside(section, planted):
-    """The slides of a section, and of those in it."""
+def _section_slides(section, planted):
+    """Returns the slides of a section and of its subsections."""
     found, parts = [], section.children
     invariants = [n for n in parts if _has(n, "b-invariant")]
     if "the-problem" in section["ids"] + section.parent["ids"] and _question(section)[0]:
         idea, picture = _idea(section)
-        found += [Slide("question", _question(section)[1], [], _words(section)), *idea]
+        found += [Slide("question", _question(section)[1], [], _prose(section)), *idea]
         parts = [part for part in parts if part is not picture]
     elif limits := _limits(section):
-        found.append(Slide("limits", _title(section), limits, _words(section)))
+        found.append(Slide("limits", _title(section), limits, _prose(section)))
     else:
         found += _step(section, planted)
     found += [Slide("invariants", [nodes.Text("Invariants")], g) for g in _groups(invariants)]
     for part in parts:
         if isinstance(part, nodes.section) and "map" not in part["ids"]:  # too detailed for a slide
-            found += _inside(part, planted)
+            found += _section_slides(part, planted)
         elif _has(part, "b-walk"):
             found += _walk(part, section)
         elif _is(part, "figure", "scene"):
@@ -84,10 +84,10 @@ def _inside(section, planted):
 
 
 def _idea(section: nodes.section) -> tuple[list[Slide], nodes.Element | None]:
-    """The slide of the key idea, and the picture that it takes from the section.
+    """Returns the slide of the key idea, and the picture that this slide uses.
 
-    The words are the first paragraph or caption after the chapter's question. The picture is the
-    next one in the section, or else the last one before the question. If a scene comes first, the
+    The text is the first paragraph or caption after the chapter's question. The picture is the next
+    one in the section, or else the last one before the question. If a scene comes first, the
     scene's own slides show the idea.
     """
     at = _question(section)[0] + 1
@@ -106,19 +106,19 @@ def _idea(section: nodes.section) -> tuple[list[Slide], nodes.Element | None]:
     picture = figures[0]
     caption = [part for node in picture.children[1:] for part in node.children]
     prose = [] if after[0] is picture else after
-    said = [part for part in (*prose, *caption) if isinstance(part, nodes.paragraph)]
+    paragraphs = [part for part in (*prose, *caption) if isinstance(part, nodes.paragraph)]
     if _is(picture, "figure", "scene"):
         shown, picture = [], None
     else:
         shown = [raw(picture["drawing"]) if _is(picture, "figure", "interactive") else picture[0]]
-    words = _opening(said[0], MAX_IDEA_CHARACTERS)
-    return [Slide("idea", [nodes.Text("The key idea")], shown, said[:1], words)], picture
+    words = _opening(paragraphs[0], MAX_IDEA_CHARACTERS)
+    return [Slide("idea", [nodes.Text("The key idea")], shown, paragraphs[:1], words)], picture
 
 
 def _step(section: nodes.section, planted: list[str]) -> list[Slide]:
-    """A section's code. A step of Build it that has no code shows its main sentences instead."""
-    title, notes = _title(section), _words(section)
-    if shown := deck_code.most_telling(section, planted):
+    """Returns the slides with a section's code, or a step's main sentences if it has no code."""
+    title, notes = _title(section), _prose(section)
+    if shown := deck_code.best_excerpt(section, planted):
         lead = deck_code.lead(section, shown)
         first, *rest = deck_code.in_parts(shown)
         more = [Slide("code", title, [part], notes) for part in rest]
@@ -127,14 +127,16 @@ def _step(section: nodes.section, planted: list[str]) -> list[Slide]:
         return [Slide("code", title, [first], notes, lead), *more]
     if not text_of(title).startswith("Step "):
         return []
-    said = [part for part in section.children if isinstance(part, nodes.paragraph)]
-    openings = (_opening(part, deck_code.MAX_LEAD_CHARACTERS * 2 // len(said)) for part in said)
+    paragraphs = [part for part in section.children if isinstance(part, nodes.paragraph)]
+    openings = (
+        _opening(part, deck_code.MAX_LEAD_CHARACTERS * 2 // len(paragraphs)) for part in paragraphs
+    )
     points = [nodes.paragraph("", "", *(n.deepcopy() for n in one)) for one in openings]
     return [Slide("points", title, points[:MAX_POINTS], notes)]
 
 
 def _walk(walk: nodes.Element, section: nodes.section) -> list[Slide]:
-    """A call path, continued on another slide at a hand-off when it gets too long."""
+    """Returns the slides of a call path. A long path is split at hand-offs between goroutines."""
     caption, *legs, _key = walk.children
     share = _walk_lines(legs) / math.ceil(_walk_lines(legs) / MAX_WALK_LINES)
     groups: list[list[nodes.Element]] = [[]]
@@ -148,7 +150,7 @@ def _walk(walk: nodes.Element, section: nodes.section) -> list[Slide]:
         copies = (leg.deepcopy() for leg in group)
         box = nodes.container("", *copies, classes=walk["classes"])
         title = [nodes.Text("How etcd does it")]
-        slides.append(Slide("walk", title, [box], _words(section), caption.children))
+        slides.append(Slide("walk", title, [box], _prose(section), caption.children))
     return slides
 
 
@@ -169,19 +171,19 @@ def _groups(invariants: list[nodes.Element]) -> list[list[nodes.Element]]:
 
 
 def _scene(figure):
-    """Its question first; the picture's own slides are made where it is drawn."""
-    asked = next((n for n in figure.children if _is(n, "p", "scene-question")), None)
+    """Returns a scene with its question and answer. slides.py splits it into several slides."""
+    question = next((n for n in figure.children if _is(n, "p", "scene-question")), None)
     answer = next((n for n in figure.children if _is(n, "details", "answer")), None)
     return Slide(
         "scene",
-        asked.children[1:] if asked else [],
+        question.children[1:] if question else [],
         [figure],
         answer.children[1:] if answer else [],
     )
 
 
 def _picture(figure: nodes.Element, section: nodes.section) -> Slide:
-    """The drawing below the opening of its caption. The notes have the whole caption."""
+    """Returns a slide with the drawing and the start of its caption. The notes have all of it."""
     drawing, *rest = figure.children
     caption = [part for node in rest for part in node.children]
     lead = _opening(caption[0], deck_code.MAX_LEAD_CHARACTERS) if caption else []
@@ -199,14 +201,14 @@ def _opening(paragraph: nodes.Element, characters: int) -> list[nodes.Node]:
 
 
 def _break(box):
-    """The wrong line in its function. The notes say why it is wrong and which test fails."""
+    """Returns a slide with the injected bug. The notes explain it and name the failing test."""
     notes = [n for n in box.children if not isinstance(n, nodes.raw)]
     title = [nodes.Text("What breaks in "), nodes.literal("", box["scope"]), nodes.Text("?")]
     return Slide("break", title, [raw(box["in_context"])], notes)
 
 
 def _limits(section):
-    """What is not guaranteed: the sentences with which its paragraphs begin."""
+    """Returns the emphasized lead sentences of a section such as "What it does not guarantee"."""
     if not _title(section)[0].astext().startswith("What "):
         return []
     leads = [n[0] for n in section.children if isinstance(n, nodes.paragraph) and len(n)]
@@ -215,7 +217,7 @@ def _limits(section):
 
 
 def _question(section: nodes.section) -> tuple[int, list[nodes.Node]]:
-    """The position and the words of the last question in italics. Other italics mark terms."""
+    """Returns the position and the nodes of the section's last question in italics."""
     found = [
         (at, node.children)
         for at, part in enumerate(section.children)
@@ -226,7 +228,7 @@ def _question(section: nodes.section) -> tuple[int, list[nodes.Node]]:
     return found[-1] if found else (0, _title(section))
 
 
-def _words(section):
+def _prose(section):
     return [part for part in section.children if isinstance(part, TEXT)]
 
 

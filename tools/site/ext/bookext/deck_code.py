@@ -10,10 +10,10 @@ from docutils import nodes
 
 from bookext.nodes import raw
 
-LINES = range(3, 27)  # of code, or of what a command prints, on one slide
-MAX_COLUMNS = 120  # longer lines could not be read from the back of a room
+LINES = range(3, 27)  # how many lines of code or command output one slide may have
+MAX_COLUMNS = 120  # longer lines would be too small to read in a lecture hall
 LINE = re.compile(r'<(?:span|ins|del) class="x-line')
-SMALL = ("what", "when", "that", "with", "from", "does", "into", "wher", "whic")
+STOP_WORDS = ("what", "when", "that", "with", "from", "does", "into", "wher", "whic")
 SENTENCE_END = re.compile(r'[.?!][”")]*(?=\n| +[A-Z]|$)')  # the sources have one sentence per line
 MAX_LEAD_CHARACTERS = 280  # three lines on a slide
 
@@ -58,27 +58,30 @@ def fits(sentence: Sentence, shown: nodes.Node) -> bool:
 
 
 def lead(section: nodes.section, shown: nodes.Node) -> Sentence:
-    """The section's first sentence, or else the nearest sentence to the code that fits it."""
+    """Returns the section's first sentence, or else the nearest sentence that `fits` the code."""
     at = section.index(shown)
     before = [node for node in section.children[:at] if isinstance(node, nodes.paragraph)]
     after = [node for node in section.children[at:] if isinstance(node, nodes.paragraph)]
     choices = [next(sentences(paragraph)) for paragraph in before[:1]]
-    choices = [
-        one for one in choices if not text_of(one).endswith(":")
-    ]  # it may announce other code
+    # A sentence that ends with a colon may introduce other code.
+    choices = [one for one in choices if not text_of(one).endswith(":")]
     choices += reversed([one for paragraph in before[-1:] for one in sentences(paragraph)])
     choices += [next(sentences(paragraph)) for paragraph in after[:1]]
     return next((one for one in choices if fits(one, shown)), [])
 
 
-def most_telling(section: nodes.section, planted: list[str]) -> nodes.Node | None:
-    """The excerpt that fits on a slide, else the shortest longer one, else a command's output.
+def best_excerpt(section: nodes.section, planted: list[str]) -> nodes.Node | None:
+    """Returns an excerpt that fits on a slide, else the shortest longer one, else an output.
 
-    Among several, a chapter's planted bug decides first, then the section's title, then length.
+    If several excerpts fit, prefers one that a `break-it` changes, then the best match with the
+    section's title, then the longest.
     """
     code = [node for node in section.children if _lines(node)]
     if fitting := [node for node in code if _lines(node) in LINES]:
-        return max(fitting, key=lambda n: (_wounded(n, planted), _speaks_of(n, section), _lines(n)))
+        return max(
+            fitting,
+            key=lambda n: (_has_injected_bug(n, planted), _title_matches(n, section), _lines(n)),
+        )
     if code:
         return min(code, key=lambda node: (_lines(node) < LINES.start, _lines(node)))
     runs = [n for n in section.children if "b-run" in n["classes"] and _printed(n) in LINES]
@@ -98,11 +101,11 @@ def in_parts(node: nodes.Node) -> list[nodes.Node]:
     return [raw(html[: starts[0]] + html[a:b] + html[end:]) for a, b in zip(cuts, cuts[1:])]
 
 
-def _speaks_of(node: nodes.Node, section: nodes.section) -> int:
-    """How often the code has the beginning of one of the title's longer words."""
+def _title_matches(node: nodes.Node, section: nodes.section) -> int:
+    """Counts how often the four-letter prefixes of the title's words occur in the code."""
     title = section[0].astext().partition(": ")[2].lower()
     code = _code_of(node).lower()
-    return sum(code.count(stem) for stem in re.findall(r"\b\w{4}", title) if stem not in SMALL)
+    return sum(code.count(stem) for stem in re.findall(r"\b\w{4}", title) if stem not in STOP_WORDS)
 
 
 def _lines(node: nodes.Node) -> int:
@@ -115,7 +118,7 @@ def _printed(node: nodes.Node) -> int:
     return len(node.astext().splitlines()) - 1
 
 
-def _wounded(node: nodes.Node, planted: list[str]) -> bool:
+def _has_injected_bug(node: nodes.Node, planted: list[str]) -> bool:
     """Whether a planted bug replaces a line of this excerpt."""
     lines = {line for text in planted for line in re.findall(r'data-o="\d+">(.*?)\n</del>', text)}
     return any(f">{line}\n</" in node.astext() for line in lines if line.strip())

@@ -31,7 +31,7 @@ def _shortened(text: str) -> str:
 
 
 def description(body: str, metatags: str = "") -> str:
-    """Returns the page's own `meta` description, its promise, or its first paragraph."""
+    """Returns the page's `meta` description, else its `:promise:`, else its first paragraph."""
     if stated := META.search(metatags) or PROMISE.search(body):
         return _shortened(_plain(stated[1]))
     paragraphs = (_plain(found[1]) for found in PARAGRAPH.finditer(body))

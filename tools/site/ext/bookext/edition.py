@@ -1,9 +1,9 @@
-"""The pages of an edition in another language; BOOK_LANGUAGE names its folder below locale/.
+"""Builds a translated edition. BOOK_LANGUAGE selects its folder in locale/.
 
-They are written into a folder of the English site, which has to be built, and hold only what is
-translated. All else is the English site's: the other pages, the reference, the source, scripts,
-styles and the compiler. Of a page that is not translated Sphinx reads the title alone, so that it
-stands in the navigation.
+The edition is written into a subfolder of the English site, which must be built first, and contains
+only the translated pages. It links to the English site for everything else: the other pages, the
+API reference, the source, scripts, styles and the compiler. For an untranslated page, Sphinx reads
+only the title, which the navigation needs.
 """
 
 from __future__ import annotations
@@ -43,15 +43,16 @@ NAVIGATED = re.compile(r"chapters/.*|docs/(?:reference/)?[^/]+|docs/[^/]+/index"
 ADDRESS = re.compile(r'(<(a|link|script|img)\b[^<>]*? (?:href|src)=")(?![a-z]+:|[#/])([^"#?]+)')
 API_PAGES = re.compile(r"^ +api/\S+\n", re.MULTILINE)  # in a toctree
 # The files in _static that differ from the English site's.
-OWN = (
+EDITION_FILES = (
     "documentation_options.js",
     "language_data.js",
     "translations.js",
     "words.js",
     glossary.DEFINITIONS,
 )
-ICONS = ("copy-button.svg", "check-solid.svg")  # a script looks for them beside those
-# What the theme says, with or without asking for a translation.
+# The copy button's script loads them from the edition's _static.
+ICONS = ("copy-button.svg", "check-solid.svg")
+# The theme's labels. Furo marks only some of them for translation.
 THEME = (
     N_("Back to top"),
     N_("Hide navigation sidebar"),
@@ -76,30 +77,30 @@ def edition(root: str) -> Edition:
     return editions.named(os.environ["BOOK_LANGUAGE"], Path(root))
 
 
-def _of(app: Sphinx) -> Edition:
+def _edition_of(app: Sphinx) -> Edition:
     return edition(str(app.srcdir))
 
 
 def catalogue_of(app: Sphinx, docname: str) -> str:
-    return docname if docname in _of(app).pages else TITLES
+    return docname if docname in _edition_of(app).pages else TITLES
 
 
-def choose(app: Sphinx, config: Config) -> None:
+def configure(app: Sphinx, config: Config) -> None:
     try:
-        ours = _of(app)
-        translating.speak(Voice(ours))
+        current = _edition_of(app)
+        translating.set_translator(Voice(current))
         config.book_words = {
-            **catalogues.table(ours.catalogue(SCENES)),
-            **catalogues.table(ours.catalogue(SCRIPTS)),
+            **catalogues.table(current.catalogue(SCENES)),
+            **catalogues.table(current.catalogue(SCRIPTS)),
         }
     except Refusal as refusal:
         raise ExtensionError(str(refusal)) from None
-    common = [ours.home / editions.FILE, ours.catalogue(INTERFACE)]
-    config.book_edition = digest_of_files([path for path in common if path.exists()], ours.home)
-    config.language = ours.language
+    common = [current.home / editions.FILE, current.catalogue(INTERFACE)]
+    config.book_edition = digest_of_files([path for path in common if path.exists()], current.home)
+    config.language = current.language
     # Translators: the site's name, in the sidebar and in every page's title for search engines
     config.html_title = _("Raft, Step by Step")
-    config.locale_dirs = []  # Sphinx is to leave the catalogues alone
+    config.locale_dirs = []  # disables Sphinx's own translation, which translating.py replaces
     config.exclude_patterns = [*config.exclude_patterns, GENERATED]
     config.html_additional_pages = {}
     config.weave_source_pages = False
@@ -109,10 +110,10 @@ def choose(app: Sphinx, config: Config) -> None:
 def begin_page(app: Sphinx, docname: str, source: list[str]) -> None:
     name = catalogue_of(app, docname)
     try:
-        translating.voice().turn_to(name)
+        translating.translator().turn_to(name)
     except Refusal as refusal:
         raise ExtensionError(str(refusal)) from None
-    app.env.note_dependency(str(_of(app).catalogue(name)))
+    app.env.note_dependency(str(_edition_of(app).catalogue(name)))
     if name == TITLES:
         source[0] = title_alone(source[0])
     else:
@@ -124,13 +125,13 @@ class ApiIndexLink(SphinxDirective):
 
     def run(self) -> list[nodes.Node]:
         page = f"{self.env.docname}.html"
-        address = relative_uri(f"{_of(self.env.app).folder}/{page}", page)
+        address = relative_uri(f"{_edition_of(self.env.app).folder}/{page}", page)
         text = _("The list of headers is in the English edition.")
         return [nodes.paragraph("", "", nodes.reference("", text, refuri=address))]
 
 
-def in_english(app: Sphinx, env: Any, node: Any, contnode: nodes.Node) -> nodes.Node | None:
-    """A symbol, an invariant or a label of a page that is not read here."""
+def resolve_in_english(app: Sphinx, env: Any, node: Any, contnode: nodes.Node) -> nodes.Node | None:
+    """Resolves a reference to an untranslated page through the English site's inventory."""
     known = _inventory(Path(app.outdir, app.config.book_english, "objects.inv"))
     found = known.get((node.get("refdomain"), node["reftarget"]))
     if not found:
@@ -146,7 +147,7 @@ def in_english(app: Sphinx, env: Any, node: Any, contnode: nodes.Node) -> nodes.
 
 @cache
 def _inventory(file: Path) -> dict[tuple[str, str], tuple[str, str]]:
-    """By domain and name: its address, and its title."""
+    """Returns the address and the title of each object, keyed by its domain and name."""
     if not file.exists():
         raise ExtensionError(f"{file} is missing — build the English pages first, a folder above")
     with file.open("rb") as stream:
@@ -160,33 +161,33 @@ def _inventory(file: Path) -> dict[tuple[str, str], tuple[str, str]]:
     }
 
 
-def finished(page: str, pagename: str, ours: Edition) -> str:
-    """A whole page, with each address that is not the edition's leading a folder higher."""
-    own = {f"{name}.html" for name in (*ours.pages, "search")}
-    own |= {"searchindex.js", *(f"_static/{name}" for name in OWN)}
+def localize_page(page: str, pagename: str, current: Edition) -> str:
+    """Points links to untranslated files at the English site, and translates the theme's labels."""
+    own = {f"{name}.html" for name in (*current.pages, "search")}
+    own |= {"searchindex.js", *(f"_static/{name}" for name in EDITION_FILES)}
     folder = posixpath.dirname(pagename)
 
-    def lead(found: re.Match[str]) -> str:
+    def redirect(found: re.Match[str]) -> str:
         place = posixpath.normpath(posixpath.join(folder, found[3]))
         if place in own:
             return found[0]
         begin = found[1].replace("<a ", '<a hreflang="en" ', 1)
-        return begin + posixpath.relpath(f"/{place}", f"/{ours.folder}/{folder}")
+        return begin + posixpath.relpath(f"/{place}", f"/{current.folder}/{folder}")
 
-    page = ADDRESS.sub(lead, page)
+    page = ADDRESS.sub(redirect, page)
     page = BETWEEN_TAGS.sub(lambda found: _(found[1]) if found[1] else found[0], page)
-    english = posixpath.relpath(f"/{pagename}.html", f"/{ours.folder}/{folder}")
+    english = posixpath.relpath(f"/{pagename}.html", f"/{current.folder}/{folder}")
     return switch.linked(page, english, "en", "English")
 
 
 class Pages(StandaloneHTMLBuilder):
-    """Writes the translated pages alone."""
+    """Writes only the translated pages."""
 
     def init_templates(self) -> None:
         super().init_templates()
-        render, ours = self.templates.render, edition(str(self.srcdir))
+        render, current = self.templates.render, edition(str(self.srcdir))
         self.templates.render = lambda template, context: (
-            finished(render(template, context), context["pagename"], ours)
+            localize_page(render(template, context), context["pagename"], current)
             if "pagename" in context
             else render(template, context)
         )
@@ -207,29 +208,29 @@ class Pages(StandaloneHTMLBuilder):
 
 
 class Messages(DummyBuilder):
-    """Writes no page, but what there is to translate: messages.json."""
+    """Writes the translatable messages to messages.json, instead of writing pages."""
 
     name = "messages"
     epilog = ""
 
-    def write(self, *_what: Any, **_how: Any) -> None:
-        ours = edition(str(self.srcdir))
+    def write(self, *_arguments: Any, **_options: Any) -> None:
+        current = edition(str(self.srcdir))
         found: dict[str, list[Any]] = {}
         scenes: list[str] = []
-        for docname in [*ours.pages, *sorted(self.env.found_docs - set(ours.pages))]:
-            noted = self.env.metadata[docname]
-            if docname in ours.pages or NAVIGATED.fullmatch(docname):
-                name = docname if docname in ours.pages else TITLES
-                found.setdefault(name, []).extend(noted["messages"])
-                scenes += noted["scenes"]
+        for docname in [*current.pages, *sorted(self.env.found_docs - set(current.pages))]:
+            metadata = self.env.metadata[docname]
+            if docname in current.pages or NAVIGATED.fullmatch(docname):
+                name = docname if docname in current.pages else TITLES
+                found.setdefault(name, []).extend(metadata["messages"])
+                scenes += metadata["scenes"]
         text = json.dumps({"catalogues": found, "scenes": list(dict.fromkeys(scenes))})
         (Path(self.outdir) / "messages.json").write_text(text, encoding="utf-8")
 
 
-def into_page(
+def add_edition_note(
     app: Sphinx, pagename: str, templatename: str, context: dict[str, Any], doctree: Any
 ) -> None:
-    """What the edition is, below the title; the words of templates."""
+    """Adds the note about the translation below the title, and gives the templates `_`."""
     context["_"] = _
     note = _(
         "This edition was translated by a language model and read again by one; no person has "
@@ -246,25 +247,28 @@ def into_page(
     if share < 100:
         note += _("A line in the margin marks untranslated and outdated paragraphs.")
     note = f'<p class="edition-note" data-translated="{share}">{note}</p>'
-    # The front page begins with its stage.
+    # On the front page, the note follows the animated cluster.
     end = "</front-stage>" if "</front-stage>" in context["body"] else "</h1>"
     context["body"] = context["body"].replace(end, end + note, 1)
 
 
-def leave_own_files(app: Sphinx, exception: Exception | None) -> None:
+def finish_static_files(app: Sphinx, exception: Exception | None) -> None:
+    """Deletes the static files that the English site provides, and writes words.js."""
     if exception is not None or app.builder.format != "html":
         return
     static = Path(app.outdir) / "_static"
     for path in static.iterdir():
-        if path.name not in OWN + ICONS:
+        if path.name not in EDITION_FILES + ICONS:
             shutil.rmtree(path) if path.is_dir() else path.unlink()
     titles = {
         chapter.title: app.env.titles[f"chapters/{chapter.slug}"].astext()
         for chapter in base.history().story.chapters
         if f"chapters/{chapter.slug}" in app.env.titles
     }
-    told = {"BOOK_WORDS": titles | app.config.book_words, "BOOK_PAGES": _of(app).pages}
-    lines = [f"globalThis.{k} = {json.dumps(v, ensure_ascii=False)};\n" for k, v in told.items()]
+    variables = {"BOOK_WORDS": titles | app.config.book_words, "BOOK_PAGES": _edition_of(app).pages}
+    lines = [
+        f"globalThis.{k} = {json.dumps(v, ensure_ascii=False)};\n" for k, v in variables.items()
+    ]
     (static / "words.js").write_text("".join(lines), encoding="utf-8")
 
 
@@ -283,10 +287,11 @@ def setup(app: Sphinx) -> dict[str, Any]:
     app.add_transform(translating.Translate)
     app.add_css_file("edition.css", priority=900)
     app.add_js_file("words.js", priority=100)
-    app.connect("config-inited", choose, priority=100)
+    app.connect("config-inited", configure, priority=100)
     app.connect("source-read", begin_page)
-    app.connect("missing-reference", in_english, priority=400)  # before a symbol's source
-    app.connect("html-page-context", into_page, priority=600)
-    app.connect("build-finished", leave_own_files, priority=900)
-    app.connect("build-finished", lambda *_how: words.speak(None), priority=950)
+    # Before the fallback to source links.
+    app.connect("missing-reference", resolve_in_english, priority=400)
+    app.connect("html-page-context", add_edition_note, priority=600)
+    app.connect("build-finished", finish_static_files, priority=900)
+    app.connect("build-finished", lambda *_arguments: words.set_translator(None), priority=950)
     return {"version": "1", "parallel_read_safe": True, "parallel_write_safe": True}

@@ -109,7 +109,7 @@ def _opens_sentence(literal: nodes.literal) -> bool:
 def mentions(page: str, doctree: nodes.document, known: Mapping[str, Origin]) -> list[Mention]:
     literals = list(doctree.findall(nodes.literal))
     linked = [_linked_names(literal, known) for literal in literals]
-    # A name without a link means what the chapter links under that name.
+    # An unlinked name refers to the same symbol as the chapter's links with that name.
     meanings = {text: n for names in linked for n in names for text in (n.short, n.text)}
     found: list[Mention] = []
     for literal, names in zip(literals, linked, strict=True):
@@ -175,14 +175,14 @@ def ranked(found: list[Mention], terms: Mapping[str, set[str]]) -> dict[Name, li
 def entries(env: Any) -> dict[Name, list[Place]]:
     """The index of the chapters that this build has read."""
     pages = [chapter.page.removesuffix(".rst") for chapter in base.history().story.chapters]
-    noted = {page: env.metadata[page] for page in pages if page in env.metadata}
-    found = [mention for one in noted.values() for mention in one.get("etcd_mentions", ())]
+    metadata = {page: env.metadata[page] for page in pages if page in env.metadata}
+    found = [mention for one in metadata.values() for mention in one.get("etcd_mentions", ())]
     if FLAGS_PAGE in env.found_docs:  # it explains a flag better than a chapter's table does
         used = {name for name, _, _ in found}
         for flag in flags.flags(Path(env.srcdir)):
             if (name := Name("flag", f"--{flag.name}")) in used:
                 found.append((name, Place(FLAGS_PAGE, f"{flag.status}-flags", ""), 0.9 * NAMED))
-    return ranked(found, {page: one.get("etcd_terms", set()) for page, one in noted.items()})
+    return ranked(found, {page: one.get("etcd_terms", set()) for page, one in metadata.items()})
 
 
 def _collect(app: Sphinx, doctree: nodes.document) -> None:

@@ -23,7 +23,8 @@ DECLARATION = (
 
 
 def _step_of(directive: SphinxDirective) -> Exercise:
-    """The page's exercise. Its section and its starter depend on the steps before it."""
+    """Returns the page's exercise. The page depends on all steps, because each builds on the
+    last."""
     for file in (steps.SOURCE, steps.HEADER):
         directive.env.note_dependency(str(steps.HOME / file))
     try:

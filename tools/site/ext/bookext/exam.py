@@ -1,6 +1,6 @@
-"""Questions for an exam, each with what earns points folded below it; and how many there are.
+"""The directives for exam questions with their folded rubrics, and for a table that counts them.
 
-What a question has to have, tools/book/teaching/exam.py says.
+tools/book/teaching/exam.py defines the format of a question.
 """
 
 from docutils import nodes
@@ -64,28 +64,28 @@ class ExamQuestion(SphinxDirective):
 
     def rubric(self, question):
         for item, points in zip(question.rubric, question.points):
-            said = words(self.state, f" {item}", self.lineno)
-            yield make("li", make("b", nodes.Text(str(points))), *said)
+            description = words(self.state, f" {item}", self.lineno)
+            yield make("li", make("b", nodes.Text(str(points))), *description)
 
 
 class ExamTable(SphinxDirective):
-    """How many questions there are for each chapter."""
+    """A table with the number of questions for each chapter."""
 
     def run(self):
         try:
-            every = exam.questions()
+            questions = exam.questions()
         except Refusal as refusal:
             raise self.error(str(refusal)) from None
         for page in exam.FOLDER.glob("*.rst"):
             self.env.note_dependency(str(page))
-        runs = sum(question.run is not None for question in every)
-        text = f"There are {len(every)} questions, {runs} of them about runs."
+        runs = sum(question.run is not None for question in questions)
+        text = f"There are {len(questions)} questions, {runs} of them about runs."
         rows = []
         for chapter in story.load().chapters:
-            mine = [question.name for question in every if chapter.slug in question.chapters]
-            if mine:
+            names = [question.name for question in questions if chapter.slug in question.chapters]
+            if names:
                 link = words(self.state, f":doc:`/chapters/{chapter.slug}`", self.lineno)
-                rows.append([link, [nodes.Text(str(len(mine)))]])
+                rows.append([link, [nodes.Text(str(len(names)))]])
         return [nodes.paragraph("", text), base.table(["Chapter", "Questions"], rows)]
 
 

@@ -45,7 +45,7 @@ def _cards(starts: list[tuple[Route, str, str]]) -> str:
 
 
 class RouteCards(SphinxDirective):
-    """The front page's choice of routes, and its offer to continue."""
+    """The front page's choice of routes, and its link to continue reading."""
 
     def run(self) -> list[nodes.Node]:
         self.env.note_dependency(str(Path(__file__).with_name("routes.py")))

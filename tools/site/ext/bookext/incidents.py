@@ -1,6 +1,7 @@
-"""Incidents to diagnose, each with its cause and marks folded below it; and a table of them.
+"""The directives for incidents to diagnose, and for a table that lists them.
 
-What an incident has to have, tools/book/teaching/incidents.py says.
+Each incident's cause and rubric are folded below it. tools/book/teaching/incidents.py defines the
+format of an incident.
 """
 
 from docutils import nodes
@@ -25,36 +26,39 @@ class Incident(SphinxDirective):
     def run(self) -> list[nodes.Node]:
         place = f"{self.env.docname}.rst:{self.lineno}"
         try:
-            told = incidents.incident(self.arguments[0], self.options, list(self.content), place)
+            incident = incidents.incident(
+                self.arguments[0], self.options, list(self.content), place
+            )
         except Refusal as refusal:
             raise self.error(str(refusal)) from None
-        self.env.note_dependency(str(told.file))
-        self.env.note_dependency(str(ROOT / story.load().chapter(told.chapter).page))
-        section = nodes.section("", nodes.title("", told.title), ids=[told.name])
-        section += self.parsed(told.parts["Seen"])
-        section += _console(incident_log.numbered(told.logs.log))
-        section += _folded(f"The cause, and {told.points} points", self.answer(told))
+        self.env.note_dependency(str(incident.file))
+        self.env.note_dependency(str(ROOT / story.load().chapter(incident.chapter).page))
+        section = nodes.section("", nodes.title("", incident.title), ids=[incident.name])
+        section += self.parsed(incident.parts["Seen"])
+        section += _console(incident_log.numbered(incident.logs.log))
+        section += _folded(f"The cause, and {incident.points} points", self.answer(incident))
         return [section]
 
-    def answer(self, told: incidents.Incident) -> list[nodes.Node]:
-        chapter = story.load().chapter(told.chapter)
+    def answer(self, incident: incidents.Incident) -> list[nodes.Node]:
+        chapter = story.load().chapter(incident.chapter)
         page = self.env.app.builder.get_relative_uri(
             self.env.docname, chapter.page.removesuffix(".rst")
         )
-        where = f"`{chapter.title}, {told.section} <{page}#{incidents.name_of(told.section)}>`__"
+        anchor = incidents.name_of(incident.section)
+        where = f"`{chapter.title}, {incident.section} <{page}#{anchor}>`__"
         marks = [
             make("li", make("b", nodes.Text(str(points))), *self.inline(f" {item}"))
-            for points, item in told.marks
+            for points, item in incident.marks
         ]
-        report = f"`{told.issue_name} <{told.issue}>`__"
+        report = f"`{incident.issue_name} <{incident.issue}>`__"
         return [
-            *self.parsed(told.parts["Cause"]),
-            *self.parsed(f"**In the book:** {where}: “{told.says}”"),
+            *self.parsed(incident.parts["Cause"]),
+            *self.parsed(f"**In the book:** {where}: “{incident.says}”"),
             make("ul", *marks, class_="minutes rubric"),
-            *self.parsed(f"**The report:** {report}.\n{told.parts['Report']}"),
-            *self.parsed(f"**The run.** {incidents.KINDS[told.kind]}\n{told.parts['Run']}"),
-            *([_console("\n".join(told.logs.cure))] if told.logs.cure else []),
-            _console(f"$ ./book scenario {in_repository(told.file)}", "console"),
+            *self.parsed(f"**The report:** {report}.\n{incident.parts['Report']}"),
+            *self.parsed(f"**The run.** {incidents.KINDS[incident.kind]}\n{incident.parts['Run']}"),
+            *([_console("\n".join(incident.logs.cure))] if incident.logs.cure else []),
+            _console(f"$ ./book scenario {in_repository(incident.file)}", "console"),
         ]
 
     def inline(self, text: str) -> list[nodes.Node]:
@@ -68,7 +72,7 @@ class Incident(SphinxDirective):
 
 
 class IncidentTable(SphinxDirective):
-    """Folded, because the chapter of an incident is a part of its answer."""
+    """The table is folded, because an incident's chapter gives away part of the answer."""
 
     def run(self) -> list[nodes.Node]:
         try:

@@ -63,14 +63,14 @@ class Interactive(Boxed):
                 f"{RECORDINGS}/{name}.json does not exist — check the figure's name, or record a "
                 "new figure with ./book test --only scenes --rewrite"
             )
-        question = {
+        request = {
             "what": "figure",
             "name": name,
             "text": path.read_text(encoding="utf-8"),
             "description": text(self.options["alt"], f"figure {name}, for those who can't see it"),
         }
         try:
-            [shown] = drawing.draw([question], self.config.book_words)
+            [shown] = drawing.draw([request], self.config.book_words)
         except drawing.PictureError as error:
             raise self.error(str(error)) from None
         if "complaint" in shown:

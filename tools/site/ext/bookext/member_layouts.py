@@ -1,4 +1,4 @@
-"""Where the boxes and arrows of the map of a member are, on a wide screen and on a phone."""
+"""The coordinates of the boxes and arrows in member_map.py, for wide and for narrow screens."""
 
 from __future__ import annotations
 

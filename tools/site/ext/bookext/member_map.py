@@ -1,6 +1,6 @@
-"""The map of the chapters about the server: one member with its threads and queues.
+"""Draws the map that the chapters about the server show: one member, its threads and its queues.
 
-The threads and queues are those of docs/contributing/architecture.rst.
+docs/contributing/architecture.rst describes the same threads and queues.
 """
 
 from __future__ import annotations

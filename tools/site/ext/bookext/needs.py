@@ -1,4 +1,4 @@
-"""The table of Debian's packages, from what `./book` installs by."""
+"""The directive `needs`: a table of the Debian packages that `./book` installs."""
 
 from __future__ import annotations
 
@@ -16,7 +16,10 @@ HEAD = (".. list-table::", "   :header-rows: 1", "   :widths: 26 44 30", "")
 
 
 def rows(reading: bool) -> Iterator[tuple[str, str, str]]:
-    """Of what a reader gets, or of the rest. Neighbours of one use share a row."""
+    """Yields the rows for the packages that reading needs, or else for all other packages.
+
+    Adjacent packages with the same purpose share a row.
+    """
     every: dict[str, needs.Need] = {}
     for group in ("read", "deep", *needs.GROUPS):
         for need in needs.GROUPS[group]:
@@ -24,8 +27,8 @@ def rows(reading: bool) -> Iterator[tuple[str, str, str]]:
     chosen = [need for need in every.values() if (need in needs.GROUPS["read"]) == reading]
     for (use, without), some in groupby(chosen, lambda need: (need.use, need.without)):
         alike = list(some)
-        said = " ".join([_sentence(use), *(need.why for need in alike if need.why)])
-        yield ", ".join(need.name for need in alike), said, _sentence(without)
+        purpose = " ".join([_sentence(use), *(need.why for need in alike if need.why)])
+        yield ", ".join(need.name for need in alike), purpose, _sentence(without)
 
 
 def _sentence(text: str) -> str:
@@ -34,7 +37,7 @@ def _sentence(text: str) -> str:
 
 
 class Needs(SphinxDirective):
-    """`reading`, or `others`."""
+    """The argument selects the packages: `reading` or `others`."""
 
     required_arguments = 1
 

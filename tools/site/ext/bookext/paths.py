@@ -1,6 +1,4 @@
-"""Ways through the book: pages in an order, how long each takes to read, and what it needs, as
-the opening of each chapter states them.
-"""
+"""The directive `reading-path`: a table of chapters with their reading times and prerequisites."""
 
 from docutils import nodes
 from sphinx.util.docutils import SphinxDirective
@@ -14,16 +12,16 @@ from weave.sphinx_ext import base
 
 
 class ReadingPath(SphinxDirective):
-    """The named chapters, or all."""
+    """Lists the chapters that the argument names, or all chapters if there is no argument."""
 
     optional_arguments = 1
     final_argument_whitespace = True
 
     def run(self):
-        told = story.load()
-        named = self.arguments[0].split() if self.arguments else [c.slug for c in told.chapters]
+        book = story.load()
+        named = self.arguments[0].split() if self.arguments else [c.slug for c in book.chapters]
         try:
-            chapters = [told.chapter(slug) for slug in named]
+            chapters = [book.chapter(slug) for slug in named]
         except WeaveError as error:
             raise self.error(f"{error.message} — {error.mend}") from None
         openings = [self.opening(chapter) for chapter in chapters]

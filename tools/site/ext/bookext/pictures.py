@@ -1,5 +1,7 @@
-"""The pictures of all pages: drawn together, before the first page is read, and kept by content in
-build/pictures. What draws one is tools/book/scenes/drawing.py.
+"""Draws the pictures of all pages in one batch, before Sphinx reads the first page.
+
+tools/book/scenes/drawing.py does the drawing. The result is cached in build/pictures, keyed by a
+digest of the inputs.
 """
 
 import functools
@@ -14,49 +16,50 @@ from book.scenes.drawing import DESCRIPTION, IDENT, PictureError
 from weave.digests import digest
 from weave.lint.rooms import LIBRARIES
 
-ROOMS = tuple(room for room in LIBRARIES if room != "sim")  # of the node, and what stands on it
-STATES = {room: chr(0xE010 + number) for number, room in enumerate(ROOMS)}
+# The modules in the map of the node.
+ROOMS = tuple(module for module in LIBRARIES if module != "sim")
+STATES = {module: chr(0xE010 + number) for number, module in enumerate(ROOMS)}
 
-_words: dict[str, dict[str, str]] = {}  # by source folder, the table of the build under way
+_translations: dict[str, dict[str, str]] = {}  # the current build's table, by source folder
 
 
 class Gallery:
-    """All that the pages of a book show."""
+    """The rendered scenes, legend and module map of a book."""
 
-    def __init__(self, answers):
-        self.answers = answers
+    def __init__(self, results):
+        self.results = results
 
     def scene(self, name):
-        if name not in self.answers["scenes"]:
+        if name not in self.results["scenes"]:
             raise PictureError(
                 f"{TRACES}/{name}.json does not exist — check the scene's name, or record a new "
                 "scene with ./book test --only scenes --rewrite"
             )
-        return drawing.answered_scene(self.answers["scenes"][name])
+        return drawing.answered_scene(self.results["scenes"][name])
 
     def legend(self):
-        return self.answers["legend"]["html"]
+        return self.results["legend"]["html"]
 
     def rooms(self, states, ident, description):
-        """The map of the rooms; `states` has a class for each, or none."""
-        drawn = self.answers["rooms"]["html"]
-        for room, mark in STATES.items():
-            drawn = drawn.replace(f" {mark}", f" {states[room]}" if states[room] else "")
+        """Returns the module map. `states` has each module's CSS class, which may be empty."""
+        drawn = self.results["rooms"]["html"]
+        for module, mark in STATES.items():
+            drawn = drawn.replace(f" {mark}", f" {states[module]}" if states[module] else "")
         return drawing.named(drawn, ident, description)
 
 
 @functools.cache
 def gallery(srcdir):
-    """Drawn if anything has changed since the last build."""
+    """Returns the pictures from the cache, or draws them again if an input has changed."""
     traces = {
         path.stem: path.read_text(encoding="utf-8")
         for path in sorted((Path(srcdir) / TRACES).glob("*.json"))
     }
-    words = _words.get(srcdir)
-    place = Path(srcdir) / "build" / "pictures" / ("translated" if words else "")
-    known = digest(drawing.scripts_digest(), json.dumps([STATES, traces, words or {}]))
-    kept = place / f"{known[:20]}.json"
-    if not kept.exists():
+    words = _translations.get(srcdir)
+    folder = Path(srcdir) / "build" / "pictures" / ("translated" if words else "")
+    key = digest(drawing.scripts_digest(), json.dumps([STATES, traces, words or {}]))
+    cache_file = folder / f"{key[:20]}.json"
+    if not cache_file.exists():
         legend, rooms, *drawn = drawing.draw(
             [
                 {"what": "legend"},
@@ -65,22 +68,22 @@ def gallery(srcdir):
             ],
             words,
         )
-        place.mkdir(parents=True, exist_ok=True)
-        for old in place.glob("*.json"):
+        folder.mkdir(parents=True, exist_ok=True)
+        for old in folder.glob("*.json"):
             old.unlink()
-        draft = kept.with_suffix(".draft")
-        draft.write_text(
+        temporary = cache_file.with_suffix(".draft")
+        temporary.write_text(
             json.dumps({"legend": legend, "rooms": rooms, "scenes": dict(zip(traces, drawn))}),
             encoding="utf-8",
         )
-        draft.replace(kept)
-    return Gallery(json.loads(kept.read_text(encoding="utf-8")))
+        temporary.replace(cache_file)
+    return Gallery(json.loads(cache_file.read_text(encoding="utf-8")))
 
 
-def hang(app):
-    """Before anything is read, and before readers are many."""
+def _draw_all(app):
+    """Fills the cache before Sphinx forks its parallel readers."""
     gallery.cache_clear()
-    _words[str(app.srcdir)] = app.config.book_words
+    _translations[str(app.srcdir)] = app.config.book_words
     try:
         gallery(str(app.srcdir))
     except PictureError as error:
@@ -88,8 +91,7 @@ def hang(app):
 
 
 def setup(app):
-    app.add_config_value(
-        "book_pictures", drawing.scripts_digest(), "env"
-    )  # pages are made anew when pictures are drawn in another way
-    app.add_config_value("book_words", {}, "env")  # of a translation: what scripts say instead
-    app.connect("builder-inited", hang)
+    # Sphinx reads all pages again when the drawing scripts change.
+    app.add_config_value("book_pictures", drawing.scripts_digest(), "env")
+    app.add_config_value("book_words", {}, "env")  # the translations of the scripts' texts
+    app.connect("builder-inited", _draw_all)

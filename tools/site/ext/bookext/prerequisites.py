@@ -1,4 +1,4 @@
-"""Adds the title to each chapter that a chapter names as a prerequisite."""
+"""Adds the chapter's title to each link in a list of prerequisites."""
 
 from __future__ import annotations
 

@@ -30,7 +30,7 @@ from bookext.pictures import ROOMS
 from weave import moved
 from weave.cpp.lexer import without_annotations
 from weave.digests import digest
-from weave.files import GENERATED, plain_folder, write_if_changed
+from weave.files import GENERATED, ascii_temp_dir, write_if_changed
 
 logger = logging.getLogger(__name__)
 FORMAT = "6"
@@ -105,7 +105,7 @@ def doxygen(root, stage, headers):
     if stamp.exists() and stamp.read_text() == content:
         return
     shutil.rmtree(out, ignore_errors=True)
-    with plain_folder() as work:
+    with ascii_temp_dir() as work:
         for path, text in headers.items():
             (work / "code" / path).parent.mkdir(parents=True, exist_ok=True)
             (work / "code" / path).write_text(without_annotations(text), encoding="utf-8")

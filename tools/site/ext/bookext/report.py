@@ -1,5 +1,8 @@
-"""The link at the foot of each page that reports a mistake: a new issue that names the page and the
-commit it was built from, or, where nobody knows the repository, the page that says what to do."""
+"""Builds the link for reporting a mistake, which is in the footer of each page.
+
+The link opens a new issue that names the page and the commit of the build. If no repository is
+configured, it leads to the errata page.
+"""
 
 import subprocess
 from urllib.parse import urlencode
@@ -21,7 +24,7 @@ def link(repository, page, commit):
 
 
 def commit(root):
-    """The commit that is built; nothing without git, or outside a repository."""
+    """Returns the abbreviated HEAD commit, or "" without git or outside a repository."""
     try:
         done = subprocess.run(
             ["git", "rev-parse", "--short=12", "HEAD"], cwd=root, capture_output=True, text=True

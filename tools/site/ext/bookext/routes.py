@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from weave.pages.words import N_
 from weave.story import Story
 
-FORK = "chapters/life-of-a-put"  # every route passes this page, which ends with the choice
+FORK = "chapters/life-of-a-put"  # every route includes this page, which ends with a choice of route
 
 
 @dataclass(frozen=True)

@@ -4,9 +4,9 @@
        :alt: What the run shows, for readers who cannot see it.
        :caption: A sentence below the picture.
 
-The path is relative to the repository. A <cluster-run> holds the trace, and a message chart with
-the run's story for paper and for readers without JavaScript. play/animation/start.js replaces both
-with the player.
+The path is relative to the repository. A <cluster-run> holds the trace. For print and for readers
+without JavaScript, it also holds a message chart and a list of the run's events, both of which
+play/animation/start.js replaces with the player.
 """
 
 import json
@@ -40,10 +40,10 @@ def figure(directive: SphinxDirective, path: Path, alt: str, caption: str) -> li
         raise directive.error(f"{path} is not a trace ({error}) — record the run again") from None
     ident = f"run-{env.new_serialno('run') + 1}"
     description = text(alt, "a recorded run, for those who can't see it")
-    asked = {"trace": trace, "ident": ident, "description": description}
+    request = {"trace": trace, "ident": ident, "description": description}
     drawn = subprocess.run(
         ["node", home / "still_run.mjs"],
-        input=json.dumps(asked | {"words": env.config.book_words}),
+        input=json.dumps(request | {"words": env.config.book_words}),
         capture_output=True,
         encoding="utf-8",
     )
@@ -76,7 +76,7 @@ class ClusterRun(SphinxDirective):
         return figure(self, Path(self.arguments[0]), self.options["alt"], self.options["caption"])
 
 
-def page(
+def _add_assets(
     app: Sphinx, pagename: str, templatename: str, context: dict[str, Any], doctree: nodes.document
 ) -> None:
     body = context.get("body", "")
@@ -92,4 +92,4 @@ def page(
 
 def setup(app: Sphinx) -> None:
     app.add_directive("cluster-run", ClusterRun)
-    app.connect("html-page-context", page)
+    app.connect("html-page-context", _add_assets)

@@ -36,7 +36,7 @@ SKIPPED = (
     addnodes.glossary,
     addnodes.desc,
 )
-# A result must not give away an answer, and lists of links say nothing about the page itself.
+# A result must not reveal an answer, and lists of links do not describe the page itself.
 SKIPPED_CLASSES = {
     *("answer", "hint", "solution", "for-teachers"),
     *("toctree-wrapper", "api-index", "api-contents", "chapter-needs"),
@@ -90,7 +90,7 @@ def _teaching_chapter(definition: nodes.Element, url: str) -> str:
 
 
 def _names(term: nodes.Element) -> list[str]:
-    """A translated headword is followed by its English, and each of the two is a name."""
+    """Returns a headword's names. A translated headword also has its English original."""
     shown, english = term.astext().strip(), term.get("english", "")
     translated = shown.removesuffix(f" {english}")
     return [shown] if translated == shown else [translated, english]

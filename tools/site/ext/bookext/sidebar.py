@@ -1,20 +1,20 @@
-"""The tree of all pages that stands beside each of them, made once for each folder.
+"""Builds the sidebar's navigation tree once per folder, instead of once per page.
 
-Sphinx and Furo make it anew for every page, which is a fifth of a build's time. Between two pages
-of a folder it differs in one thing: what leads to the page at hand is marked.
+Sphinx and Furo rebuild the tree for every page, which takes a fifth of the build time. The trees of
+two pages in one folder differ only in which entries are marked as current.
 """
 
 import re
 from functools import lru_cache
 from posixpath import dirname, join
 
-NOBODY = "nobody"  # the name of no page: in its tree nothing is marked
+NO_PAGE = "no-such-page"  # the tree for this name has no entry that is marked as current
 BRANCH = re.compile(r"<(/?)(ul|li)\b([^>]*)>")
 BOX = re.compile(r'(<input )(class="toctree-checkbox")')
 
 
 def marked(tree, uri):
-    """The tree with the page of that address marked, as Sphinx and Furo do it."""
+    """Marks the page at `uri` and its ancestors as current, as Sphinx and Furo do."""
     link = f'<a class="reference internal" href="{uri}"'
     here = tree.find(link)
     if here < 0:
@@ -47,21 +47,21 @@ def setup(app):
     @lru_cache
     def of_folder(folder):
         return app.builder._get_local_toctree(
-            join(folder, NOBODY), collapse=False, titles_only=True, maxdepth=-1, includehidden=True
+            join(folder, NO_PAGE), collapse=False, titles_only=True, maxdepth=-1, includehidden=True
         )
 
     def resolved(app, doctree, docname):
-        of_folder(dirname(docname))  # here, and not in each of the processes that write pages
+        of_folder(dirname(docname))  # fills the cache before Sphinx forks its writers
 
     def unmarked(app, pagename, templatename, context, doctree):
-        context["toctree"] = lambda **how: of_folder(dirname(pagename))
+        context["toctree"] = lambda **options: of_folder(dirname(pagename))
 
     def mark(app, pagename, templatename, context, doctree):
         if tree := context.get("furo_navigation_tree"):
-            uri = app.builder.get_relative_uri(join(dirname(pagename), NOBODY), pagename)
+            uri = app.builder.get_relative_uri(join(dirname(pagename), NO_PAGE), pagename)
             context["furo_navigation_tree"] = marked(tree, uri)
 
     app.connect("doctree-resolved", resolved)
-    # Furo reads the one and writes the other between these.
+    # Between these two handlers, Furo reads `toctree` and sets `furo_navigation_tree`.
     app.connect("html-page-context", unmarked, priority=100)
     app.connect("html-page-context", mark, priority=900)

@@ -1,6 +1,6 @@
-"""A deck of slides for each chapter, slides/SLUG.html. It is made of the chapter's page when that
-is written; deck.py chooses what is on it. reveal.js shows it, which comes from npm: without it
-there are no decks.
+"""Writes each chapter's slide deck to slides/SLUG.html when Sphinx writes the chapter's page.
+
+deck.py selects the content. The decks need reveal.js from npm, and are omitted if it is missing.
 """
 
 import math
@@ -17,13 +17,13 @@ from weave.sphinx_ext import base
 FOLDER = "slides"
 REVEAL = ("reveal.js", "reveal.css", "plugin/notes.js")
 SHEETS = ("fonts.css", "pygments.css", "weave.css", "walk.css", "picture.css", "reveal/reveal.css")
-OWN = ("slides/colours.css", "slides/slides.css")
+SLIDE_SHEETS = ("slides/colours.css", "slides/slides.css")
 SCRIPTS = ("reveal/reveal.js", "reveal/notes.js", "slides/slides.js")
-WINDOW = 355  # units of a picture's height on one slide: more could not be read from the last row
+WINDOW = 355  # the height of a picture on one slide, in SVG units; more would be too small to read
 QUESTION_LINE = 22  # units that each line of a scene's question takes from that height
 LINE_CHARACTERS = 95  # of a question or a lead sentence
 SCALE = 1.5
-HANGING = 12  # units: words on an arrow may hang into the next row, which fades
+OVERHANG = 12  # SVG units by which an arrow's label may extend into the next row, which is faded
 ROW = re.compile(r'<rect x="[\d.]+" y="([\d.]+)" [^>]*class="hit"')
 UNTIL = re.compile(r'<raft-scene [^>]*?\buntil="(\d+)"')
 SIZE = re.compile(r'viewBox="0 0 ([\d.]+) ([\d.]+)"')
@@ -32,7 +32,7 @@ PARAGRAPH = re.compile(r"<p\b.*?</p>", re.DOTALL)
 PARTS = re.compile(
     r'</desc>(<defs>.*?</defs>)(.*?)(<g class="headers">.*?)(<g class="ev .*)</svg>', re.DOTALL
 )
-SPOKEN = re.compile(r' tabindex="0" role="img" aria-label="[^"]*"')
+ARIA_ATTRIBUTES = re.compile(r' tabindex="0" role="img" aria-label="[^"]*"')
 LOCAL = re.compile(r'(<a [^>]*?href=")(?!https?:|\.\./)')
 CODE = re.compile(r"<pre[^>]*>(.*)</pre>", re.DOTALL)
 TAGS = re.compile(r"<[^>]+>")
@@ -43,17 +43,17 @@ def library(srcdir):
     return Path(srcdir) / "node_modules" / "reveal.js" / "dist"
 
 
-def there(srcdir):
+def has_reveal(srcdir):
     return (library(srcdir) / REVEAL[0]).exists()
 
 
 def offered(srcdir: Path | str) -> bool:
     """Returns whether chapters link to their slides. A text-only build runs before npm does."""
-    return there(srcdir) or text_only.active()
+    return has_reveal(srcdir) or text_only.active()
 
 
 def link(env):
-    """From a chapter's corner for teachers to its slides: a list of one node, or of none."""
+    """Returns the link from a chapter's notes for teachers to its slides, as 0 or 1 nodes."""
     slug = env.docname.rpartition("/")[2]
     if not offered(env.srcdir):
         return []
@@ -61,7 +61,7 @@ def link(env):
 
 
 class Writer:
-    """Turns what is shown of one page into HTML."""
+    """Renders the slides of one chapter as HTML."""
 
     def __init__(self, app, chapter, doctree):
         self.app, self.chapter, self.doctree = app, chapter, doctree
@@ -105,7 +105,7 @@ class Writer:
         return f'<section class="s-{slide.kind}" style="{style}">{head}{shown}{notes}</section>'
 
     def scene(self, figure, question, notes):
-        """The picture from top to bottom, with the question above each part."""
+        """Splits a scene's picture over several slides, with the question above each part."""
         scene = pictures.gallery(str(self.app.srcdir)).scene(figure["scene"])
         ident = f"drawn-{len(self.sprites) + 1}"
         self.sprites.append(_sprite(scene.wide, ident))
@@ -117,26 +117,26 @@ class Writer:
         until = UNTIL.search(figure.astext())
         pause = first_row_after(tops, int(until[1])) if until else 0.0
         parts = paused(rows, height, pause, WINDOW - QUESTION_LINE * _lines(question))
-        asked = f'<p class="s-lead">{question}</p>' if question else ""
+        lead = f'<p class="s-lead">{question}</p>' if question else ""
         found = []
         if question and pause <= rows[0]:  # the whole picture answers the question
             found.append(f'<section class="s-check"><h2>{question}</h2>{notes}</section>')
         for begin, end in parts:
             more = end < height
-            hanging = HANGING * (more and end != pause)
-            body = _window(f"{ident}-rows", begin, width, end - begin + hanging, more)
+            overhang = OVERHANG * (more and end != pause)
+            body = _window(f"{ident}-rows", begin, width, end - begin + overhang, more)
             words = f'role="img" aria-label="{escape(figure["alt"])}"'
             # A scene's title states its outcome, so it appears only after the prediction.
             title = "What happens next?" if question and end <= pause else escape(scene.title)
             found.append(
                 f'<section class="s-scene"><h2><a href="#{playable}">{title}</a></h2>'
-                f"{asked}<div {words}>{head}{body}</div>{notes}</section>"
+                f"{lead}<div {words}>{head}{body}</div>{notes}</section>"
             )
         return "".join(found)
 
 
 def windows(rows, height, window=WINDOW):
-    """A picture's height in parts that are about equal, none of which cuts a row."""
+    """Splits a picture's height into nearly equal ranges, without cutting through a row."""
     begin, found = rows[0] - 8, []
     for left in range(math.ceil((height - begin) / window), 0, -1):
         aim = begin + (height - begin) / left
@@ -164,7 +164,7 @@ def _lines(html: str) -> int:
 
 
 def _window(ident, top, width, height, more=False):
-    """A part of a picture that stands on the page once. More of it may follow."""
+    """Returns an SVG that shows one range of a sprite. `more` means that another range follows."""
     return (
         f'<svg class="st{" more" * more}" viewBox="0 {top:.1f} {width:.1f} {height:.1f}" '
         f'width="{width * SCALE:.0f}" height="{height * SCALE:.0f}"><use href="#{ident}"/></svg>'
@@ -172,24 +172,26 @@ def _window(ident, top, width, height, more=False):
 
 
 def _sprite(drawn, ident):
-    [(marks, behind, heads, rows)] = PARTS.findall(drawn.replace(pictures.IDENT, ident))
-    rows = SPOKEN.sub("", rows)
-    # A copy is styled by what stands in it: so the class stands in there, too.
+    [(marks, background, heads, rows)] = PARTS.findall(drawn.replace(pictures.IDENT, ident))
+    rows = ARIA_ATTRIBUTES.sub("", rows)
+    # A copy made by <use> does not match selectors for outer elements, so each group has the class.
     return (
-        f'{marks}<g id="{ident}-rows" class="st">{behind}{rows}</g>'
+        f'{marks}<g id="{ident}-rows" class="st">{background}{rows}</g>'
         f'<g id="{ident}-heads" class="st">{heads}</g>'
     )
 
 
 def _size(html):
-    """How many lines and columns of code have to fit."""
+    """Returns the number of lines and columns of the code, as CSS variables."""
     lines = unescape(TAGS.sub("", CODE.findall(html)[0])).splitlines()
     return f"--lines:{len(lines)};--columns:{max(map(len, lines), default=1)}"
 
 
 def page(title, body, sprites, metatags):
-    """The whole file, below slides/."""
-    sheets = "".join(f'<link rel="stylesheet" href="../_static/{s}">' for s in (*SHEETS, *OWN))
+    """Returns the complete HTML file of a deck."""
+    sheets = "".join(
+        f'<link rel="stylesheet" href="../_static/{s}">' for s in (*SHEETS, *SLIDE_SHEETS)
+    )
     scripts = "".join(f'<script src="../_static/{name}"></script>' for name in SCRIPTS)
     return (
         '<!doctype html><html lang="en"><head><meta charset="utf-8">'
@@ -204,11 +206,11 @@ def page(title, body, sprites, metatags):
 
 def write(app, pagename, templatename, context, doctree):
     chapter = base.chapter_of(pagename) if doctree else None
-    if not chapter or not there(app.srcdir) or text_only.active():
+    if not chapter or not has_reveal(app.srcdir) or text_only.active():
         return
     writer = Writer(app, chapter, doctree)
     body = "".join(map(writer.slide, deck.slides(doctree)))
-    # What leads to the page itself, or to one beside it, now begins elsewhere.
+    # The deck is in slides/, so links relative to the chapter's page must be adjusted.
     body = re.sub(r'(href=")#(?!drawn-)', rf"\1{chapter.slug}.html#", body)
     body = LOCAL.sub(r"\1../chapters/", body)
     file = Path(app.outdir) / FOLDER / f"{chapter.slug}.html"
@@ -218,11 +220,11 @@ def write(app, pagename, templatename, context, doctree):
     file.write_text(page(chapter.title, body, writer.sprites, metatags), encoding="utf-8")
 
 
-def place(app):
-    """reveal.js, and the colours of the pages."""
+def copy_assets(app):
+    """Copies reveal.js into the site, and writes a style sheet with the site's colours."""
     static = Path(app.outdir) / "_static"
     shutil.rmtree(static / "reveal", ignore_errors=True)
-    if not there(app.srcdir):
+    if not has_reveal(app.srcdir):
         shutil.rmtree(Path(app.outdir) / FOLDER, ignore_errors=True)
         return
     for folder in ("reveal", FOLDER):
@@ -230,7 +232,7 @@ def place(app):
     for name in REVEAL:
         shutil.copyfile(library(app.srcdir) / name, static / "reveal" / Path(name).name)
     shutil.copyfile(library(app.srcdir).parent / "LICENSE", static / "reveal" / "LICENSE")
-    (static / OWN[0]).write_text(_colours(app.srcdir), encoding="utf-8")
+    (static / SLIDE_SHEETS[0]).write_text(_colours(app.srcdir), encoding="utf-8")
 
 
 def _colours(srcdir):
@@ -248,7 +250,7 @@ def _colours(srcdir):
 
 
 def setup(app):
-    # Pages are written anew when reveal.js comes, or goes.
+    # Sphinx rebuilds the pages when reveal.js is installed or removed.
     app.add_config_value("book_slides", offered(app.srcdir), "env")
-    app.connect("builder-inited", place)
+    app.connect("builder-inited", copy_assets)
     app.connect("html-page-context", write)

@@ -1,5 +1,6 @@
-"""How long things take in class: a chapter's minutes, the table of a course, and the milestones
-of the project. All come from the modules in tools/book/teaching.
+"""The directives for teachers: a chapter's lecture times, a syllabus and the project's milestones.
+
+The data comes from the modules in tools/book/teaching.
 """
 
 from docutils import nodes
@@ -19,7 +20,7 @@ ESTIMATED = N_("Estimated by the authors, not measured in a class.")
 
 
 class Minutes(SphinxDirective):
-    """In the corner for teachers: the lecture, section by section, and its sum."""
+    """Lists the lecture time of each section, and the total, in the notes for teachers."""
 
     has_content = True
     option_spec = {"lab": directives.positive_int}
@@ -58,10 +59,10 @@ class Minutes(SphinxDirective):
 
 
 class Syllabus(SphinxDirective):
-    """Rows of chapters, each with its times and the notes beside it; the last row has the sums."""
+    """A table of chapters with their times and notes. The last row has the totals."""
 
     has_content = True
-    optional_arguments = 1  # what a row is called
+    optional_arguments = 1  # the heading of the first column; the default is "Week"
     final_argument_whitespace = True
     option_spec = {
         "course": directives.unchanged_required,
@@ -75,7 +76,7 @@ class Syllabus(SphinxDirective):
         holder = nodes.Element()
         self.state.nested_parse(self.content, self.content_offset, holder)
         if len(holder) != 1 or not isinstance(holder[0], nodes.field_list):
-            raise self.error("syllabus has rows and nothing else — write :channels log: and a note")
+            raise self.error("a syllabus may contain only rows — write :channels log: and a note")
         limits = [self.options.get(name) for name in ("lecture", "lab")]
         if None in limits:
             raise self.error("syllabus lacks :lecture: or :lab: — write the minutes of a week")
@@ -102,7 +103,7 @@ class Syllabus(SphinxDirective):
         return nodes.paragraph("", "", *words(self.state, text, self.lineno))
 
     def reading(self, row: syllabus.Row, earlier: set[str]) -> int:
-        """The minutes for the week's pages, except the chapters that were `earlier` reading."""
+        """Returns the week's reading time in minutes, without the chapters in `earlier`."""
         history, minutes = base.history(), 0
         for slug in (*row.chapters, *row.read):
             chapter = history.story.chapter(slug)
@@ -190,7 +191,7 @@ def _hours(minutes: int) -> str:
 
 
 def _row(cells):
-    """Of texts, or lists of nodes."""
+    """Returns a table row. Each cell is a string or a list of nodes."""
     return nodes.row(
         "",
         *[

@@ -1,4 +1,4 @@
-"""Builds that write some pages only keep the others in their navigation."""
+"""Reduces a page to its title, so that a build can skip the page but list it in the navigation."""
 
 from __future__ import annotations
 

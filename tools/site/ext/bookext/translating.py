@@ -1,9 +1,9 @@
-"""A page that has been read in English gets the words of an edition.
+"""Replaces the English text in a page's doctree with an edition's translations.
 
-Sphinx can do that by itself, but only for an English text that its catalogue has to the letter:
-a paragraph in which a sentence has changed would turn English again, and nobody be told. Here the
-page is merged with its catalogue as `./book translate` would do it, and says what is behind.
-Names of sections and terms stay English, so an address is the same in all editions.
+Sphinx's own translation needs an exact match in the catalogue, so a paragraph with one changed
+sentence would silently revert to English. This transform instead merges the page with its
+catalogue, as `./book translate` does, and marks outdated translations. The IDs of sections and
+terms stay English, so that anchors are the same in all editions.
 """
 
 from __future__ import annotations
@@ -23,7 +23,7 @@ from book.translation.catalogues import Entry, has_words, one_line
 from book.translation.voice import Voice
 from weave.pages import markup, words
 from weave.pages.words import _
-from weave.sphinx_ext.messages import said
+from weave.sphinx_ext.messages import translatable
 
 KINDS = {
     nodes.paragraph: "",
@@ -32,28 +32,28 @@ KINDS = {
     nodes.caption: "caption",
     nodes.rubric: "heading",
     nodes.line: "",
-    said: "",
+    translatable: "",
 }
-ENGLISH = "language-en"  # docutils makes lang="en" of it
-_voices: list[Voice] = []
+ENGLISH = "language-en"  # docutils turns this class into lang="en"
+_translators: list[Voice] = []
 
 
-def speak(ours: Voice) -> None:
-    _voices[:] = [ours]
-    words.speak(ours)
+def set_translator(current: Voice) -> None:
+    _translators[:] = [current]
+    words.set_translator(current)
 
 
-def voice() -> Voice:
-    return _voices[0]
+def translator() -> Voice:
+    return _translators[0]
 
 
 def _english(node: nodes.Element) -> str:
-    """The two colons before a literal block are shown as one."""
+    """Returns the node's source text. A `::` before a literal block becomes `:`, as displayed."""
     line = one_line(node.rawsource)
     return line[:-1] if line.endswith("::") else line
 
 
-def _what(node: nodes.Element) -> str:
+def _translator_hint(node: nodes.Element) -> str:
     above = node.parent
     while above is not None and not isinstance(above, nodes.entry | nodes.system_message):
         above = above.parent
@@ -63,28 +63,28 @@ def _what(node: nodes.Element) -> str:
 def texts(document: nodes.document) -> Iterator[tuple[nodes.Element, Entry]]:
     for node in list(document.findall(lambda node: type(node) in KINDS)):
         if has_words(_english(node)):
-            yield node, Entry(_english(node), _what(node))
+            yield node, Entry(_english(node), _translator_hint(node))
 
 
 class Translate(SphinxTransform):
-    """Before all else that looks at the words of a page."""
+    """Runs before every other transform that reads the text of a page."""
 
     default_priority = 5
 
-    def apply(self, **_how: Any) -> None:
-        ours = voice()
+    def apply(self, **_options: Any) -> None:
+        current = translator()
         for tree in self.document.findall(addnodes.toctree):
             if tree.get("caption"):
-                tree["caption"] = ours.text(tree["caption"], "in the navigation")
+                tree["caption"] = current.text(tree["caption"], "in the navigation")
         found = list(texts(self.document))
-        wanted = [entry for _node, entry in found] + ours.asked
-        merged = catalogues.merge(ours.known, wanted)
+        wanted = [entry for _node, entry in found] + current.asked
+        merged = catalogues.merge(current.known, wanted)
         by_key = {entry.key: entry for entry in merged}
         self.inliner = Inliner()
         self.inliner.init_customizations(self.document.settings)
         for node, entry in found:
-            self.put(node, by_key[entry.key])
-        for node in list(self.document.findall(said)):
+            self.translate_node(node, by_key[entry.key])
+        for node in list(self.document.findall(translatable)):
             node.parent.replace(node, node.children)
         self.env.metadata[self.env.docname] |= {
             "messages": [(entry.english, entry.what, entry.plain) for entry in merged],
@@ -92,7 +92,7 @@ class Translate(SphinxTransform):
             "translated": catalogues.share(merged),
         }
 
-    def put(self, node: nodes.Element, entry: Entry) -> None:
+    def translate_node(self, node: nodes.Element, entry: Entry) -> None:
         english = [child for child in node.children if not isinstance(child, addnodes.index)]
         index = [child for child in node.children if isinstance(child, addnodes.index)]
         if entry.done and entry.same:
@@ -100,8 +100,8 @@ class Translate(SphinxTransform):
         elif entry.done:
             node[:] = self.parsed(node, entry.translation) + index
             if index:
-                node["english"] = entry.english  # of a term of the glossary
-        elif self.has_room(node) and self.still_leads_somewhere(entry):
+                node["english"] = entry.english  # the original of a glossary term
+        elif self.can_show_both(node) and self.has_valid_links(entry):
             note = nodes.inline("", _("The English has changed since this was translated:"))
             now = nodes.inline("", "", *english, classes=[ENGLISH])
             today = nodes.inline("", "", note, nodes.Text(" "), now, classes=["english-today"])
@@ -110,12 +110,12 @@ class Translate(SphinxTransform):
             self.mark(node, english, ["untranslated", ENGLISH])
             node += index
 
-    def has_room(self, node: nodes.Element) -> bool:
-        """For both languages. A heading stands in the navigation, too."""
-        return isinstance(node, nodes.paragraph | said)
+    def can_show_both(self, node: nodes.Element) -> bool:
+        """Whether both languages fit. They do not in a heading, which the navigation repeats."""
+        return isinstance(node, nodes.paragraph | translatable)
 
-    def still_leads_somewhere(self, entry: Entry) -> bool:
-        """What only the older text names may be gone."""
+    def has_valid_links(self, entry: Entry) -> bool:
+        """Whether an outdated translation links only to targets that the English text still has."""
         named = set(markup.targets(entry.translation))
         return (
             entry.older and bool(entry.translation) and named <= set(markup.targets(entry.english))
@@ -134,5 +134,7 @@ class Translate(SphinxTransform):
             reporter=self.document.reporter,
             language=languages.get_language("en"),
         )
-        found, warnings = self.inliner.parse(markup.set_apart(text), node.line or 1, memo, node)
+        found, warnings = self.inliner.parse(
+            markup.with_escaped_spaces(text), node.line or 1, memo, node
+        )
         return [*found, *warnings]

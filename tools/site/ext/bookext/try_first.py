@@ -38,7 +38,7 @@ def answered(exercise: Exercise, excerpt: Excerpt, history: History) -> str:
 
 
 def offers(app: Sphinx, directive: base.WeaveDirective, excerpt: Excerpt) -> list[nodes.Node]:
-    """The lines are not docutils paragraphs, so slides do not take them for the chapter's text."""
+    """Returns the offers as HTML elements, because the slides would pick up docutils paragraphs."""
     # A course's pages withhold the answers of its exercises, and omit all other exercises.
     if "bookext.course" in app.extensions:
         return []

@@ -1,4 +1,4 @@
-"""How much of a scene is shown before it plays."""
+"""Tests how much of a scene is visible before the reader plays it."""
 
 import json
 import sys
@@ -34,7 +34,7 @@ SCENE = drawing.scene(
 )
 
 
-def test_how_things_stand_is_shown():
+def test_the_initial_state_is_shown_by_default():
     assert before.until(SCENE, "Who leads?") == 4
 
 
@@ -42,11 +42,11 @@ def test_how_things_stand_is_shown():
     "question, line",
     [("In line 5 it crashes. Why?", 5), ("Is line 2, or one of lines 4 to 6, wrong?", 6)],
 )
-def test_what_the_question_names_is_shown(question, line):
+def test_lines_that_the_question_mentions_are_shown(question, line):
     assert before.until(SCENE, question) == line
 
 
-def test_the_directive_may_say_it():
+def test_the_until_option_overrides_the_default():
     assert before.until(SCENE, "Who leads?", "5") == 5
     assert before.until(SCENE, "Who leads?", "all") == 7
 
@@ -58,14 +58,14 @@ def test_without_a_question_nothing_is_hidden():
 
 
 @pytest.mark.parametrize(
-    "question, said, why",
+    "question, option, message",
     [
         ("", "3", "without a question"),
-        ("Why?", "7", "neither all nor a line before the last, 7"),
-        ("Why?", "soon", "neither all"),
+        ("Why?", "7", "must be all or a line number below 7"),
+        ("Why?", "soon", "must be all"),
         ("What of line 6?", "5", "names line 6"),
     ],
 )
-def test_what_can_not_be_is_refused(question, said, why):
-    with pytest.raises(ValueError, match=why):
-        before.until(SCENE, question, said)
+def test_an_invalid_until_option_is_rejected(question, option, message):
+    with pytest.raises(ValueError, match=message):
+        before.until(SCENE, question, option)

@@ -1,4 +1,4 @@
-"""The contributing pages say what the machinery does: directives, options, roles, keys, files."""
+"""Tests that the contributing pages match the code: directives, options, roles, keys and files."""
 
 import re
 import sys
@@ -21,8 +21,8 @@ PAGES = ROOT / "docs" / "contributing"
 TEMPLATES = PAGES / "templates"
 
 
-class Listener:
-    """Stands in for Sphinx's app, and notes what extensions register."""
+class FakeSphinx:
+    """A fake Sphinx application that records what the extensions register."""
 
     def __init__(self):
         self.directives, self.roles, self.srcdir = {}, set(), ROOT
@@ -36,7 +36,7 @@ class Listener:
     def add_role(self, name, *_, **more):
         self.roles.add(name)
 
-    def add_role_to_domain(self, _, name, *more, **still_more):
+    def add_role_to_domain(self, _, name, *more, **options):
         self.roles.add(name)
 
     def __getattr__(self, name):
@@ -45,14 +45,15 @@ class Listener:
 
 @pytest.fixture(scope="module")
 def registered():
-    app = Listener()
+    app = FakeSphinx()
     sphinx_ext.setup(app)
     build.setup(app)
     return app
 
 
 def entries(page):
-    """A page's definitions: what the first line names, and the lines below it."""
+    """Returns the text of each entry in a page's definition lists, keyed by the names in its
+    term."""
     text = (PAGES / page).read_text(encoding="utf-8")
     found = re.findall(r"^(``.+)\n((?:(?: {3,}.*)?\n)*)", text, re.MULTILINE)
     return {name: body for term, body in found for name in re.findall(r"``(\S+?)``", term)}
@@ -102,7 +103,7 @@ def test_the_template_of_each_kind_is_an_exercise(kind):
     assert exercise.kind == kind and len(exercise.hints) == 3
 
 
-def test_the_template_of_a_page_uses_what_there_is(registered):
+def test_the_chapter_template_uses_only_registered_directives_and_options(registered):
     text = (TEMPLATES / "chapter.rst").read_text(encoding="utf-8")
     used = re.findall(r"^\.\. ([\w-]+)::.*\n((?: {3}:[\w-]+:.*\n)*)", text, re.MULTILINE)
     for name, options in used:

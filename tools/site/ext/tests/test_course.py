@@ -1,4 +1,4 @@
-"""The pages of a course: what they leave out is enough."""
+"""Tests that a course's pages withhold the answers to its exercises."""
 
 import sys
 from pathlib import Path
@@ -31,7 +31,7 @@ def test_no_exercise_is_answered_by_the_code_on_its_page():
         for exercise in model.load_all():
             if exercise.chapter not in together:
                 continue
-            left = [withheld.cut(one, history, [course.task(exercise)])[0] for one in code]
+            left = [withheld.redact(one, history, [course.task(exercise)])[0] for one in code]
             texts = [
                 handout.plain("".join(row.text for row in one.rows if row.kind != gone))
                 for one in left

@@ -29,7 +29,7 @@ def translate(root, label):
 def picture(root, chinese=False):
     voice = Voice(editions.named("zh", root))
     voice.turn_to("index")
-    with words.spoken(voice if chinese else None):
+    with words.use_translator(voice if chinese else None):
         return dot.svg(root / "diagrams/line.dot", "a line", "p")
 
 

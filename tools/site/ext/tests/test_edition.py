@@ -1,4 +1,4 @@
-"""A small book gets a Chinese edition, and its English goes on changing."""
+"""Tests the Chinese edition of a small book, before and after the English text changes."""
 
 import re
 import subprocess
@@ -16,8 +16,8 @@ from book.common.terminal import Quiet  # noqa: E402
 from book.site import editions as sites  # noqa: E402
 from book.translation import catalogues, editions  # noqa: E402
 from book.translation.voice import Voice  # noqa: E402
-from bookext.edition import finished  # noqa: E402
-from weave.pages.words import spoken  # noqa: E402
+from bookext.edition import localize_page  # noqa: E402
+from weave.pages.words import use_translator  # noqa: E402
 
 CONF = f"""
 import os, sys
@@ -68,7 +68,7 @@ CHINESE = {
 
 @pytest.fixture(scope="module")
 def book(tmp_path_factory):
-    """Its edition, all of it translated, and its English site."""
+    """Returns the fully translated edition of a book whose English site is already built."""
     root = tmp_path_factory.mktemp("book")
     home = root / "locale" / "zh_CN"
     for folder in (home, root / "docs"):
@@ -101,7 +101,7 @@ def marked(page):
     return re.findall(r'<p class="(?:older|untranslated)".*?</p>', page, re.DOTALL)
 
 
-def test_the_edition_stands_beside_the_english_pages_and_leaves_no_trace(book, monkeypatch):
+def test_the_edition_is_built_inside_the_english_site_and_can_be_removed(book, monkeypatch):
     site = book.root / "site"
     before = (site / "index.html").read_text("utf-8")
     page = built(book)
@@ -112,7 +112,7 @@ def test_the_edition_stands_beside_the_english_pages_and_leaves_no_trace(book, m
     assert re.findall(r'<dt id="term-(\w+)">(\w+)', page) == [("log", "日志"), ("voter", "投票者")]
     index = (site / "zh" / "searchindex.js").read_text("utf-8")
     assert "领导者有五个数字" in index and "docs/later.html" not in index
-    # What is not translated is the English site's.
+    # Links to untranslated pages and to static files lead to the English site.
     assert 'href="../docs/later.html#deep"><span>Deep down' in page
     assert 'href="../_static/zh.css' in page
     assert sorted(path.name for path in site.glob("zh/**/*.html")) == [
@@ -137,14 +137,14 @@ def test_a_changed_sentence_marks_exactly_its_paragraph_before_and_after_the_com
     assert 'data-translated="100"' not in page
 
     sites.update_pages(book)
-    behind = [entry for entry in catalogues.read(book.catalogue("index")) if not entry.done]
-    assert [(entry.english[:18], entry.was[:17]) for entry in behind] == [
+    outdated = [entry for entry in catalogues.read(book.catalogue("index")) if not entry.done]
+    assert [(entry.english[:18], entry.was[:17]) for entry in outdated] == [
         ("A leader has seven", "A leader has five")
     ]
     assert marked(built(book)) == [paragraph]
 
 
-def test_an_older_translation_that_names_what_is_gone_gives_way_to_the_english(book):
+def test_an_outdated_translation_with_a_broken_link_falls_back_to_english(book):
     (book.root / "index.rst").write_text(re.sub(r"\bvoter\b", "member", INDEX))
     [paragraph] = marked(built(book))
     assert paragraph.startswith('<p class="untranslated" lang="en">Any two majorities')
@@ -153,5 +153,5 @@ def test_an_older_translation_that_names_what_is_gone_gives_way_to_the_english(b
 def test_the_themes_words_are_translated_but_an_identifier_with_the_same_spelling_is_not():
     page = '<article role="main"><span class="pre">Next</span></article><span>Next</span>'
     edition = editions.named("zh")
-    with spoken(Voice(edition)):
-        assert finished(page, "index", edition) == page.replace("<span>Next", "<span>下一页")
+    with use_translator(Voice(edition)):
+        assert localize_page(page, "index", edition) == page.replace("<span>Next", "<span>下一页")

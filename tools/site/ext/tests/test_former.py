@@ -1,4 +1,4 @@
-"""Links to exercises that were replaced."""
+"""Tests that links to replaced exercises still resolve."""
 
 import sys
 from pathlib import Path
@@ -10,9 +10,9 @@ from book.exercises import earlier  # noqa: E402
 from bookext import exercises  # noqa: E402
 
 
-def test_the_successor_stands_where_the_link_leads():
+def test_the_successor_has_the_anchor_of_the_exercise_that_it_replaces():
     for old, new in earlier.replaced().items():
-        assert old.split("/")[0] == new.split("/")[0], "a link names the page, too"
+        assert old.split("/")[0] == new.split("/")[0], "the successor must be on the same page"
         places = [str(node) for node in exercises.former(new)]
         assert any(f"exercise-{old.split('/')[1]}" in place for place in places)
     assert exercises.former("channels/no-such") == []

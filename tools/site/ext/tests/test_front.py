@@ -1,4 +1,4 @@
-"""What the front page asks for before it needs it."""
+"""Tests which scripts the front page preloads."""
 
 import sys
 from pathlib import Path
@@ -9,7 +9,7 @@ sys.path.insert(0, str(EXT))
 from bookext import front  # noqa: E402
 
 
-def test_all_scripts_are_asked_for_at_once(tmp_path: Path) -> None:
+def test_all_statically_imported_scripts_are_preloaded(tmp_path: Path) -> None:
     files = {
         "front/start.js": 'import { a } from "./stage.js";\nimport {\n  b,\n} from "../core.js";\n',
         "front/stage.js": '// import { no } from "./no.js"\nimport "./start.js";\n',

@@ -1,3 +1,5 @@
+"""Tests that the chapters are spread evenly over Sphinx's batches."""
+
 from bookext.reading_order import spread
 
 

@@ -14,20 +14,20 @@ def context(repository):
     app = SimpleNamespace(
         config=SimpleNamespace(book_repository=repository), env=SimpleNamespace(book_commit="abc")
     )
-    told = {"pathto": lambda name: f"../{name}.html"}
-    report._into_page(app, "chapters/log", "page.html", told, None)
-    return told["report_mistake"]
+    values = {"pathto": lambda name: f"../{name}.html"}
+    report._into_page(app, "chapters/log", "page.html", values, None)
+    return values["report_mistake"]
 
 
 def test_an_issue_names_the_page_and_the_commit():
-    address = urlsplit(context("https://github.com/somebody/book/"))
-    assert address.path == "/somebody/book/issues/new"
-    asked = parse_qs(address.query)
-    assert asked["title"] == ["chapters/log: "]
-    assert "Page: chapters/log\nCommit: abc\n" in asked["body"][0]
+    address = urlsplit(context("https://github.com/example/book/"))
+    assert address.path == "/example/book/issues/new"
+    query = parse_qs(address.query)
+    assert query["title"] == ["chapters/log: "]
+    assert "Page: chapters/log\nCommit: abc\n" in query["body"][0]
 
 
-def test_without_a_repository_the_errata_page_helps():
+def test_without_a_repository_the_link_leads_to_the_errata_page():
     assert context("") == "../docs/errata.html"
 
 

@@ -1,4 +1,4 @@
-"""What scripts say, on its way to a catalogue and back."""
+"""Tests that the scripts' texts are extracted for translation, and that translations are used."""
 
 import json
 import re
@@ -26,7 +26,7 @@ TRACE = json.dumps(
 
 @pytest.mark.skipif(not shutil.which("xgettext"), reason="xgettext is not installed")
 def test_xgettext_finds_every_text_that_is_marked():
-    """It loses the rest of a file, without a word, behind a pattern like /[a/]"/."""
+    """After a regular expression such as /[a/]"/, xgettext silently skips the rest of the file."""
     marked = {
         json.loads(literal): path.name
         for path in TOOLS.rglob("*.js")
@@ -37,7 +37,7 @@ def test_xgettext_finds_every_text_that_is_marked():
     assert len(marked) > 500 and not lost, "write \\x2f for a slash in a pattern's brackets"
 
 
-def test_a_trace_is_drawn_in_the_words_of_a_table():
+def test_a_trace_is_drawn_with_the_translations_from_a_table():
     assert drawing.texts({"one": TRACE}) == {"one": ["One waits"]}
     words = {"One waits": "等待", "node {id}": "节点 {id}", "{who} waits": "{who} 在等"}
     scene = drawing.scene("one", TRACE, words)

@@ -1,4 +1,4 @@
-"""The page at hand is marked in the tree beside it, and so is everything above it."""
+"""Tests that the sidebar marks the current page and its ancestors."""
 
 from bookext.sidebar import marked
 
@@ -11,7 +11,7 @@ TREE = (
 )
 
 
-def test_a_page_and_what_is_above_it_are_marked():
+def test_a_page_and_its_ancestors_are_marked():
     tree = marked(TREE, "two/a.html")
     assert '<ul class="current"><li class="toctree-l1"><a' in tree
     assert '<li class="toctree-l1 current has-children"><a' in tree
@@ -20,7 +20,7 @@ def test_a_page_and_what_is_above_it_are_marked():
     assert tree.count('href="#"') == 1 and 'href="two.html"' in tree
 
 
-def test_a_page_with_pages_below_it_is_open():
+def test_a_page_with_children_is_expanded():
     tree = marked(TREE, "two.html")
     assert '<li class="toctree-l1 current has-children current-page">' in tree
     assert '<input checked="" class="toctree-checkbox"' in tree

@@ -1,4 +1,4 @@
-"""Slides: what is chosen of a page, and a picture in parts."""
+"""Tests which content of a page the slides show, and how a tall picture is split."""
 
 import re
 import sys
@@ -20,10 +20,10 @@ def excerpt(*lines, css="excerpt x-newborn"):
 
 
 def planted(line):
-    gone = f'<del class="x-line" data-o="1">{line}\n</del>'
+    removed = f'<del class="x-line" data-o="1">{line}\n</del>'
     return nodes.container(
         "",
-        raw(f'<figure class="excerpt x-broken">{gone}</figure>'),
+        raw(f'<figure class="excerpt x-broken">{removed}</figure>'),
         nodes.paragraph("", "because"),
         classes=["b-break"],
         scope="vote",
@@ -43,29 +43,31 @@ def kinds(found):
     return [slide.kind for slide in found]
 
 
-def test_a_step_shows_the_piece_that_a_break_wounds():
-    long, wounded = excerpt(*"abcdefgh"), excerpt("x", "vote = 1;", "y")
+def test_a_step_prefers_the_excerpt_that_a_break_it_changes():
+    long, buggy = excerpt(*"abcdefgh"), excerpt("x", "vote = 1;", "y")
     folded = raw(f"<details>{excerpt(*'abcdefghijk').astext()}</details>")
-    step = section("Step 1", nodes.paragraph("", "why"), folded, long, wounded)
+    step = section("Step 1", nodes.paragraph("", "why"), folded, long, buggy)
     [_, shown] = deck.slides(page(step))
     assert shown.shown == [long] and shown.notes == [step[1]]
     found = deck.slides(page(step, section("Prove it", planted("vote = 1;"))))
     assert kinds(found) == ["first", "code", "break"]
-    assert found[1].shown == [wounded] and found[2].notes[0].astext() == "because"
-    assert said(found[2].title) == "What breaks in vote?" and "vote() {" in said(found[2].shown)
+    assert found[1].shown == [buggy] and found[2].notes[0].astext() == "because"
+    assert text_of(found[2].title) == "What breaks in vote?" and "vote() {" in text_of(
+        found[2].shown
+    )
 
 
 def test_long_code_continues_on_further_slides():
     lines = [f"line{number};" for number in range(60)]
     [_, *parts] = deck.slides(page(section("Step 1", excerpt(*lines))))
-    shown = [re.findall(r"line\d+;", said(part.shown)) for part in parts]
+    shown = [re.findall(r"line\d+;", text_of(part.shown)) for part in parts]
     assert shown == [lines[:20], lines[20:40], lines[40:]]
 
 
 def test_a_step_without_code_shows_its_main_sentences():
     step = section("Step 2: Batch", nodes.paragraph("", "Writes share an fsync.\nIt is slow."))
     [_, slide] = deck.slides(page(step))
-    assert (slide.kind, said(slide.shown)) == ("points", step[1].astext())
+    assert (slide.kind, text_of(slide.shown)) == ("points", step[1].astext())
 
 
 def test_a_step_is_not_introduced_by_a_sentence_about_other_code():
@@ -73,18 +75,22 @@ def test_a_step_is_not_introduced_by_a_sentence_about_other_code():
         return nodes.paragraph("", "", nodes.literal("", name), nodes.Text(" counts."))
 
     parts = about("tick"), excerpt("tick"), about("beat"), excerpt("beat", "tickle", "// tick")
-    assert said(deck.slides(page(section("Step 7", *parts)))[1].lead) == "beat counts."
+    assert text_of(deck.slides(page(section("Step 7", *parts)))[1].lead) == "beat counts."
 
 
 def test_the_question_is_followed_by_the_key_idea_and_its_picture():
-    said_in_order = [nodes.emphasis("", words) for words in ("log", "Who leads?", "nil")]
+    emphasized = [nodes.emphasis("", words) for words in ("log", "Who leads?", "nil")]
     picture = make("figure", raw("<svg/>"), class_="picture")
     idea = nodes.paragraph("", "One vote each.")
-    problem = section("The problem", nodes.paragraph("", "", *said_in_order), idea, picture)
+    problem = section("The problem", nodes.paragraph("", "", *emphasized), idea, picture)
     problem["ids"] = ["the-problem"]
     [_, question, answer] = deck.slides(page(problem))
-    assert said(question.title) == "Who leads?"
-    assert (answer.kind, said(answer.lead), answer.shown) == ("idea", idea.astext(), [picture[0]])
+    assert text_of(question.title) == "Who leads?"
+    assert (answer.kind, text_of(answer.lead), answer.shown) == (
+        "idea",
+        idea.astext(),
+        [picture[0]],
+    )
 
 
 def test_a_long_call_path_continues_at_a_hand_off():
@@ -100,15 +106,15 @@ def test_a_long_call_path_continues_at_a_hand_off():
     assert [len(slide.shown[0]) for slide in (first, second)] == [3, 2] and first.kind == "walk"
 
 
-def test_answers_are_the_speakers():
+def test_answers_go_into_the_speaker_notes():
     answer = make("div", nodes.Text("Because."), class_="folded")
-    asked = make("details", make("summary", nodes.Text("Why?")), answer, class_="question")
-    [_, check] = deck.slides(page(section("Self-check", asked)))
+    question = make("details", make("summary", nodes.Text("Why?")), answer, class_="question")
+    [_, check] = deck.slides(page(section("Self-check", question)))
     assert check.title[0].astext() == "Why?" and not check.shown and check.notes == [answer]
 
 
 @pytest.mark.parametrize("height", [120, 400, 760, 1500])
-def test_a_picture_in_parts_is_whole_and_cuts_no_row(height):
+def test_the_parts_of_a_picture_cover_it_and_cut_no_row(height):
     rows = [float(top) for top in range(45, height - 20, 30)]
     parts = slides.windows(rows, height)
     assert parts[0][0] < rows[0] and parts[-1][1] == height
@@ -117,7 +123,7 @@ def test_a_picture_in_parts_is_whole_and_cuts_no_row(height):
     assert all(0 < end - begin <= slides.WINDOW + 30 for begin, end in parts)
 
 
-def said(found):
+def text_of(found):
     return "".join(node.astext() for node in found)
 
 
@@ -126,7 +132,7 @@ def test_a_step_has_its_first_sentence_with_its_markup(rest):
     name, after = nodes.literal("", "a. B"), nodes.Text(f" waits\nfor 0.5 s.{rest}")
     text = nodes.paragraph("", "", nodes.Text("In v3.7, "), name, after)
     [_, step] = deck.slides(page(section("Step 1", text, excerpt("a", "B", "c"))))
-    assert said(step.lead) == "In v3.7, a. B waits\nfor 0.5 s." and step.lead[1] is name
+    assert text_of(step.lead) == "In v3.7, a. B waits\nfor 0.5 s." and step.lead[1] is name
     assert step.notes == [text]
 
 
@@ -141,10 +147,10 @@ def test_a_picture_has_a_slide_with_its_caption():
     figure = make("figure", drawing, make("figcaption", caption), class_="picture")
     bare = make("figure", raw("<svg/>"), class_="picture")
     [_, first, second] = deck.slides(page(section("Pages", figure, bare)))
-    assert (first.kind, said(first.title), said(first.lead)) == (
+    assert (first.kind, text_of(first.title), text_of(first.lead)) == (
         "picture",
         "Pages",
-        said([caption]),
+        text_of([caption]),
     )
     assert first.shown == [drawing] and first.notes == [caption] and second.lead == []
 

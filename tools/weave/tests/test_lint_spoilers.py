@@ -1,10 +1,10 @@
-"""A wrong line that a page shows is none that a reader has to find."""
+"""Tests that a `break-it` must not change a line that an exercise asks the reader to find."""
 
 from __future__ import annotations
 
 import pytest
 
-from weave.lint import every_rule, given_away
+from weave.lint import every_rule, spoilers
 
 BREAK = """
 .. break-it:: code/base/counter.hpp
@@ -29,7 +29,7 @@ def found(tree, kind="kill", table="mutant", find="n_ + 1;", replace="n_ + 3;", 
         "exercises/first/one/exercise.toml",
         EXERCISE.format(kind=kind, table=table, find=find, replace=replace, stage=stage),
     )
-    return [str(error) for error in given_away.check(tree.history())]
+    return [str(error) for error in spoilers.check(tree.history())]
 
 
 def test_a_mutant_of_a_kill_is_not_shown(tree):
@@ -42,7 +42,7 @@ def test_a_mutant_of_a_kill_is_not_shown(tree):
     assert error in [str(e) for e in every_rule.check(tree.history())]
 
 
-def test_nor_is_the_bug_of_a_hunt(tree):
+def test_the_bug_of_a_hunt_is_not_shown(tree):
     [error] = found(tree, kind="hunt", table="bug")
     assert "the bug “it counts too much” changes" in error
 
@@ -50,7 +50,7 @@ def test_nor_is_the_bug_of_a_hunt(tree):
 @pytest.mark.parametrize(
     "what",
     [
-        {"kind": "hunt"},  # its mutants are for its tests
+        {"kind": "hunt"},  # a Hunt hides only its bug, not its mutants
         {"kind": "fill"},
         {"find": "keep(value);", "replace": "keep({});"},
         {"find": "keep(value);\n  n_ = n_ + 1;", "replace": "n_ = n_ + 1;"},
@@ -59,7 +59,7 @@ def test_nor_is_the_bug_of_a_hunt(tree):
     ],
     ids=str,
 )
-def test_others_may_be(tree, what):
+def test_other_edits_are_allowed(tree, what):
     assert found(tree, **what) == []
 
 
@@ -74,5 +74,5 @@ def test_others_may_be(tree, what):
         ("", [1, 2, 3]),
     ],
 )
-def test_which_lines_are_others(wrong, lines):
-    assert list(given_away.changed("a\nb\nc\n", wrong)) == lines
+def test_changed_returns_the_range_of_differing_lines(wrong, lines):
+    assert list(spoilers.changed("a\nb\nc\n", wrong)) == lines

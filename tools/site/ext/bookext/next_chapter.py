@@ -1,4 +1,4 @@
-"""What comes next, at the end of each chapter: the title and the promise of the one behind it."""
+"""Gives the page template the next chapter's `:promise:`, for the preview at a chapter's end."""
 
 from bookext.deck import promise
 

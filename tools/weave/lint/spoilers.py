@@ -1,7 +1,7 @@
-"""No page gives away what an exercise of its chapter hides.
+"""Checks that a page does not reveal the answer to one of its chapter's exercises.
 
-The mutants of a kill and the bug of a hunt are for the reader to find. A `break-it` shows a wrong
-line, and the test that dies of it. So a line is the one or the other.
+The reader must find the mutants of a Kill exercise and the bug of a Hunt exercise. A `break-it`
+shows an injected bug and the test that catches it, so it must not change the same line.
 """
 
 from __future__ import annotations
@@ -15,7 +15,7 @@ from weave.pages import coverage, exercise_files, rst
 from weave.story import Chapter
 from weave.trees.history import History
 
-HIDDEN = {"kill": "mutant", "hunt": "bug"}  # kinds, and the table that their readers don't see
+HIDDEN = {"kill": "mutant", "hunt": "bug"}  # the table that each kind of exercise hides
 Line = tuple[str, str, int]  # stage, file, number
 
 
@@ -36,7 +36,7 @@ def check(history: History) -> Iterator[WeaveError]:
 
 
 def _shown(path: Path, chapter: Chapter, history: History) -> dict[Line, str]:
-    """The lines that a page breaks, and where it does."""
+    """Maps each line that a page's `break-it` directives change to the directive's location."""
     found = {}
     for directive in rst.read(path, history.root).directives:
         if directive.name == "break-it":
@@ -49,9 +49,9 @@ def _shown(path: Path, chapter: Chapter, history: History) -> dict[Line, str]:
 
 
 def _hidden(file: Path, chapter: Chapter, history: History) -> Iterator[tuple[str, set[Line]]]:
-    """What the readers of an exercise have to find, and the lines that it changes.
+    """Yields a description of each hidden edit of an exercise, and the lines that the edit changes.
 
-    Whether the file is as it has to be, the check `exercises` says.
+    The file is not validated here; the check `exercises` does that.
     """
     exercise = tomllib.loads(file.read_text(encoding="utf-8"))
     table = HIDDEN.get(exercise["kind"], "")
@@ -66,8 +66,10 @@ def _hidden(file: Path, chapter: Chapter, history: History) -> Iterator[tuple[st
 
 
 def changed(right: str, wrong: str) -> range:
-    """From the first line of the right text that is another in the wrong one to the last; none
-    where lines are only added."""
+    """Returns the line numbers in `right` from the first to the last that differs in `wrong`.
+
+    The range is empty if `wrong` only adds lines.
+    """
     old, new = right.splitlines(), wrong.splitlines()
     most = min(len(old), len(new))
     begin = next((n for n in range(most) if old[n] != new[n]), most)

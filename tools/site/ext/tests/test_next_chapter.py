@@ -1,4 +1,4 @@
-"""What comes next."""
+"""Tests the preview of the next chapter at the end of a chapter."""
 
 import sys
 from pathlib import Path
@@ -8,7 +8,7 @@ from docutils import nodes
 
 sys.path[:0] = [str(Path(__file__).resolve().parents[1])]
 
-from bookext import onward  # noqa: E402
+from bookext import next_chapter  # noqa: E402
 
 
 def page(*paragraphs):
@@ -27,16 +27,16 @@ def context(name, following):
         builder=SimpleNamespace(relations={name: ("index", None, following)}),
         env=SimpleNamespace(get_doctree=PAGES.get),
     )
-    told: dict[str, str] = {}
-    onward._into_page(app, name, "page.html", told, None)
-    return told.get("onward", "")
+    values: dict[str, str] = {}
+    next_chapter._into_page(app, name, "page.html", values, None)
+    return values.get("onward", "")
 
 
 def test_a_chapter_ends_with_the_promise_of_the_next():
     assert context("chapters/a", "chapters/b") == "It is agreed on."
 
 
-def test_other_pages_and_the_last_chapter_do_not():
+def test_other_pages_and_the_last_chapter_have_no_preview():
     assert context("docs/a", "chapters/b") == ""
     assert context("chapters/b", "docs/c") == ""
     assert context("chapters/b", None) == ""
