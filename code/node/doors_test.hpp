@@ -1,5 +1,5 @@
-// Both sides of every door, for one test: the node's callers run on threads of their own,
-// and the test plays the loop.
+// A test fixture for a node without an event loop. The node's callers run on their own
+// threads, and the test takes the role of the loop.
 #pragma once
 
 #include <memory>
@@ -17,13 +17,13 @@ inline raftpb::Message proposal(std::string data) {
   return m;
 }
 
-/// An error in words: etcd's text, or "nil".
+/// Returns the error's message, or "nil" if there is no error.
 inline std::string words(base::Error error) {
   return error ? error.message() : "nil";
 }
 
-/// What a call returns that runs on a thread of its own. Nobody joins the thread: if the
-/// call never returns, the test goes on.
+/// The result of a call that runs on its own thread. The thread is detached, so the test
+/// continues even if the call never returns.
 class Answer {
  public:
   Answer() = default;
@@ -36,7 +36,7 @@ class Answer {
     }).detach();
   }
 
-  /// Whether the call returns, if one waits a little.
+  /// Waits briefly, and returns whether the call has returned.
   bool hasCome() const {
     return csp::soon([this] { return state_->isThere.load(); });
   }
@@ -54,7 +54,7 @@ class Answer {
   std::shared_ptr<State> state_;
 };
 
-/// The doors of a node without a loop.
+/// A node and its channels, without an event loop.
 struct AtTheDoors {
   template <class Call>
   Answer call(Call f) {

@@ -1,4 +1,4 @@
-// Old or new, never half: a file is replaced, and the power fails after each call.
+// Old or new, never half: tests of replaceFile, with a power cut after each disk call.
 #include <gtest/gtest.h>
 
 #include <string>
@@ -16,13 +16,13 @@ std::string contentOf(fs::MemoryDisk& disk) {
   return file ? *(*file)->read(0, 10'000) : "no file";
 }
 
-std::string told(const std::string& content) {
+std::string describe(const std::string& content) {
   if (content == kOld) return "the old file";
   if (content == kNew) return "the new file";
-  return content == "no file" ? "no file at all" : "half of it";
+  return content == "no file" ? "no file at all" : "a mixture of old and new bytes";
 }
 
-// A disk with the old file on it, written with care.
+// Returns a disk on which the old file and its name are synced.
 fs::MemoryDisk diskWithTheOldFile() {
   fs::MemoryDisk disk;
   const fs::FilePtr file = *disk.create("state");
@@ -38,23 +38,23 @@ TEST(ReplaceFile, LeavesTheOldFileOrTheNewOneWheneverThePowerFails) {
   std::string wrong;
   disk.afterEachChange([&] {
     disk.powerCuts([&](fs::MemoryDisk& after) {
-      const std::string found = told(contentOf(after));
+      const std::string found = describe(contentOf(after));
       if (found != "the old file" && found != "the new file") wrong = found;
     });
   });
   EXPECT_FALSE(fs::replaceFile(disk, "state", kNew));
-  EXPECT_EQ(wrong, "") << "this is what a power cut can leave";
+  EXPECT_EQ(wrong, "") << "a power cut must leave the old file or the new file";
 }
 
 // INV-DISK-1
-TEST(ReplaceFile, HasReplacedItOnceItReturns) {
+TEST(ReplaceFile, NewContentIsDurableWhenItReturns) {
   fs::MemoryDisk disk = diskWithTheOldFile();
   ASSERT_FALSE(fs::replaceFile(disk, "state", kNew));
   std::string wrong;
   disk.powerCuts([&](fs::MemoryDisk& after) {
-    if (contentOf(after) != kNew) wrong = told(contentOf(after));
+    if (contentOf(after) != kNew) wrong = describe(contentOf(after));
   });
-  EXPECT_EQ(wrong, "") << "it had returned, and then the power failed";
+  EXPECT_EQ(wrong, "") << "a power cut after the return must leave the new file";
 }
 
 TEST(ReplaceFile, WorksAfterAPowerCutInTheMiddle) {
@@ -66,12 +66,12 @@ TEST(ReplaceFile, WorksAfterAPowerCutInTheMiddle) {
       if (error) {
         wrong = error.message();
       } else if (contentOf(after) != "third") {
-        wrong = told(contentOf(after));
+        wrong = describe(contentOf(after));
       }
     });
   });
   ASSERT_FALSE(fs::replaceFile(disk, "state", kNew));
-  EXPECT_EQ(wrong, "") << "the next attempt after a power cut";
+  EXPECT_EQ(wrong, "") << "a new call must succeed after a power cut";
 }
 
 }  // namespace

@@ -8,7 +8,7 @@
 
 namespace {
 
-// Everything that a file may hold after a power cut now.
+// Returns every content that the file could have after a power cut at this moment.
 std::set<std::string> leftOf(const fs::MemoryDisk& disk, const std::string& name) {
   std::set<std::string> found;
   disk.powerCuts([&](fs::MemoryDisk& after) {

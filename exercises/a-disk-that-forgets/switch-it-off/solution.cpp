@@ -1,6 +1,6 @@
 
-// The bytes are safe, and the name is not.
-TEST(PowerCut, MayTakeAFileThatWasSynced) {
+// The file's bytes are synced, but its directory entry is not.
+TEST(PowerCut, MayLoseASyncedFileWhoseNameWasNotSynced) {
   fs::MemoryDisk disk;
   const fs::FilePtr file = *disk.create("log");
   ASSERT_FALSE(file->write(0, "one"));

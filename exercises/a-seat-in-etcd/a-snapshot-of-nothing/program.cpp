@@ -14,19 +14,19 @@ using raftpb::Message;
 using raftpb::MessageType;
 
 struct Machine {
-  // From node 1, while it lives.
-  void hears(Message m) {
+  // Delivers a message from node 1, the first leader.
+  void receive(Message m) {
     m.to = id;
     m.from = m.term = 1;
     (void)node.step(m);
     work();
   }
-  void writes(raft::Index index, const char* note) {
-    hears({.type = MessageType::MsgApp,
-           .logTerm = index > 1 ? 1U : 0U,
-           .index = index - 1,
-           .entries = {{.term = 1, .index = index, .data = note}},
-           .commit = index});
+  void append(raft::Index index, const char* note) {
+    receive({.type = MessageType::MsgApp,
+             .logTerm = index > 1 ? 1U : 0U,
+             .index = index - 1,
+             .entries = {{.term = 1, .index = index, .data = note}},
+             .commit = index});
   }
   std::deque<Message> work() {
     std::deque<Message> sent;
@@ -42,28 +42,28 @@ struct Machine {
   raft::RawNode node{member.config()};
 };
 
-void burn(const char* third, server::Limits limits) {
+void failOver(const char* third, server::Limits limits) {
   server::Notes notes;
   server::Witness nothing;
   Machine two{2, notes, {}};
   Machine three{3, nothing, limits};
 
-  // Node 2 has two entries, and is away from then on.
-  two.writes(1, "red");
-  two.writes(2, "green");
+  // Node 2 receives two entries, and is then disconnected.
+  two.append(1, "red");
+  two.append(2, "green");
 
-  // Node 3 comes late. It is sent the database of node 1, and then entries.
+  // Node 3 joins late. It receives node 1's snapshot, and then four entries.
   const raftpb::Snapshot database{
       .data = "red\ngreen\nblue\npink\n",
       .metadata = {.confState = {.voters = {1, 2, 3}}, .index = 4, .term = 1}};
-  three.hears({.type = MessageType::MsgSnap,
-               .snapshot = std::make_shared<const raftpb::Snapshot>(database)});
-  three.writes(5, "grey");
-  three.writes(6, "gold");
-  three.writes(7, "white");
-  three.writes(8, "black");
+  three.receive({.type = MessageType::MsgSnap,
+                 .snapshot = std::make_shared<const raftpb::Snapshot>(database)});
+  three.append(5, "grey");
+  three.append(6, "gold");
+  three.append(7, "white");
+  three.append(8, "black");
 
-  // Node 1 burns, and node 2 comes back. Node 3 leads, and sends what node 2 lacks.
+  // Node 1 fails, and node 2 returns. Node 3 is elected and sends what node 2 lacks.
   std::printf("%s\n", third);
   (void)three.node.campaign();
   std::deque<Message> sent = three.work();
@@ -87,6 +87,6 @@ void burn(const char* third, server::Limits limits) {
 }  // namespace
 
 int main() {
-  burn("a witness", server::Witness::limits());
-  burn("one that makes snapshots", {.snapshotCount = 3, .catchUpEntries = 0});
+  failOver("a witness", server::Witness::limits());
+  failOver("one that makes snapshots", {.snapshotCount = 3, .catchUpEntries = 0});
 }

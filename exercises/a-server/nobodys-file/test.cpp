@@ -1,4 +1,4 @@
-// Nobody's file: a member starts, and looks at what it finds.
+// Tests of removeStrayStates, which a member calls when it starts.
 #include <gtest/gtest.h>
 
 #include <string>
@@ -11,10 +11,10 @@ namespace {
 
 using Names = std::vector<std::string>;
 
-// A disk that removes nothing.
-class Worn final : public fs::Directory {
+// A directory in which rename, remove and sync fail with an I/O error.
+class FailingDirectory final : public fs::Directory {
  public:
-  explicit Worn(fs::MemoryDisk& disk) : disk_(disk) {}
+  explicit FailingDirectory(fs::MemoryDisk& disk) : disk_(disk) {}
   fs::Result<Names> names() const override { return disk_.names(); }
   fs::Result<fs::FilePtr> open(const std::string& name) override {
     return disk_.open(name);
@@ -22,13 +22,13 @@ class Worn final : public fs::Directory {
   fs::Result<fs::FilePtr> create(const std::string& name) override {
     return disk_.create(name);
   }
-  fs::Error rename(const std::string&, const std::string&) override { return why_; }
-  fs::Error remove(const std::string&) override { return why_; }
-  fs::Error sync() override { return why_; }
+  fs::Error rename(const std::string&, const std::string&) override { return error_; }
+  fs::Error remove(const std::string&) override { return error_; }
+  fs::Error sync() override { return error_; }
 
  private:
   fs::MemoryDisk& disk_;
-  const fs::Error why_ = std::make_error_code(std::errc::io_error);
+  const fs::Error error_ = std::make_error_code(std::errc::io_error);
 };
 
 void fill(fs::MemoryDisk& disk, const Names& names) {
@@ -36,7 +36,7 @@ void fill(fs::MemoryDisk& disk, const Names& names) {
 }
 
 // INV-SERVER-2
-TEST(StrayStates, Go) {
+TEST(StrayStates, AreRemoved) {
   fs::MemoryDisk disk;
   fill(disk, {"a.snap", "a.snap.db", "b.snap.db", "c.snap.db"});
   EXPECT_FALSE(snap::removeStrayStates(disk));
@@ -44,25 +44,26 @@ TEST(StrayStates, Go) {
       << "no snapshot refers to the state files b and c";
 }
 
-TEST(StrayStates, AreNotThoseOfADamagedSnapshot) {
+TEST(StrayStates, ExcludeTheStateFileOfADamagedSnapshot) {
   fs::MemoryDisk disk;
   fill(disk, {"a.snap.broken", "a.snap.db"});
   EXPECT_FALSE(snap::removeStrayStates(disk));
   EXPECT_EQ(disk.names()->size(), 2U) << "an operator may want to inspect both files";
 }
 
-TEST(StrayStates, AreNoOtherFiles) {
+TEST(StrayStates, ExcludeAllOtherFiles) {
   fs::MemoryDisk disk;
   fill(disk, {"0.wal", "a.snap", "identity", "notes.db"});
   EXPECT_FALSE(snap::removeStrayStates(disk));
-  EXPECT_EQ(disk.names()->size(), 4U) << "only what ends with .snap.db is a state";
+  EXPECT_EQ(disk.names()->size(), 4U)
+      << "only a name that ends with .snap.db is a state file";
 }
 
-TEST(StrayStates, ThatStayAreAnError) {
+TEST(StrayStates, FailedRemovalReturnsItsError) {
   fs::MemoryDisk disk;
   fill(disk, {"a.snap.db"});
-  Worn worn(disk);
-  EXPECT_EQ(snap::removeStrayStates(worn), std::errc::io_error)
+  FailingDirectory failing(disk);
+  EXPECT_EQ(snap::removeStrayStates(failing), std::errc::io_error)
       << "a stray file remains, but no error is returned";
 }
 

@@ -21,24 +21,23 @@ void save(MemoryDisk& disk) {
 }
 
 // INV-SERVER-2
-TEST(PowerCut, LeavesASnapshotItsState) {
+TEST(PowerCut, KeepsTheStateFileOfASavedSnapshot) {
   MemoryDisk disk;
   save(disk);
   disk.powerCuts([](MemoryDisk& after) {
     const auto found = snap::Snapshotter(after).loadNewestAvailable({{8, 1}});
-    ASSERT_TRUE(found) << "the snapshot has lost its state";
+    ASSERT_TRUE(found) << "the snapshot must still load after a power cut";
     EXPECT_EQ(*found, kSnapshot);
   });
 }
 
-// If a bit of it has changed all the same, that has to be noticed.
-TEST(StateFile, IsLookedAt) {
+TEST(StateFile, IsVerifiedWhenItsSnapshotIsLoaded) {
   MemoryDisk disk;
   save(disk);
   const auto file = *disk.open("0000000000000001-0000000000000008.snap.db");
   ASSERT_FALSE(file->write(700, "t"));
   EXPECT_FALSE(snap::Snapshotter(disk).loadNewestAvailable({{8, 1}}))
-      << "a snapshot is believed that has lost its state";
+      << "a snapshot with a modified state file must be rejected";
 }
 
 }  // namespace

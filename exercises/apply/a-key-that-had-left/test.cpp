@@ -1,4 +1,4 @@
-// A key that had left: three keys begin with one lease, and one of them still has it.
+// A key that had left: three keys are attached to a lease, and two are then detached.
 #include <gtest/gtest.h>
 
 #include "apply/apply.hpp"
@@ -7,7 +7,7 @@ namespace {
 
 using namespace etcdserverpb;
 
-TEST(Revoke, TakesTheKeysThatTheLeaseHasNow) {
+TEST(Revoke, DeletesOnlyTheKeysThatAreStillAttached) {
   apply::State state;
   const auto isThere = [&](const char* key) {
     return !state.kv.range({.key = key})->empty();
@@ -21,10 +21,11 @@ TEST(Revoke, TakesTheKeysThatTheLeaseHasNow) {
   apply::applyRequest(state, PutRequest{.key = "deleted"});
 
   apply::applyRequest(state, LeaseRevokeRequest{.id = 7});
-  EXPECT_FALSE(isThere("leased")) << "a key goes with its lease";
+  EXPECT_FALSE(isThere("leased")) << "a revocation must delete the lease's keys";
   EXPECT_TRUE(isThere("rewritten"))
-      << "a key that is put without a lease has left the lease";
-  EXPECT_TRUE(isThere("deleted")) << "a new key of the same name never had the lease";
+      << "a key that was put again without a lease must survive the revocation";
+  EXPECT_TRUE(isThere("deleted"))
+      << "a key that was deleted and created again is not attached to the lease";
 }
 
 }  // namespace

@@ -1,4 +1,4 @@
-// Does it hold? The key a was put once, b twice, and there is no c.
+// Does it hold? The key a was put once, the key b twice, and the key c does not exist.
 #include <gtest/gtest.h>
 
 #include "apply/compare.hpp"
@@ -18,28 +18,28 @@ bool holds(const Compare& c) {
 }
 
 // INV-APPLY-1
-TEST(Holds, OfOneKey) {
+TEST(Holds, ForOneKey) {
   EXPECT_TRUE(holds({.key = "b", .version = 2}))
-      << "b's version is what the compare says";
-  EXPECT_FALSE(holds({.key = "b", .version = 1})) << "b was put twice";
+      << "the compare must be true, because b has version 2";
+  EXPECT_FALSE(holds({.key = "b", .version = 1})) << "b has version 2, not 1";
 }
 
 // INV-APPLY-1
-TEST(Holds, OfEveryKeyInARange) {
+TEST(Holds, ForEveryKeyInARange) {
   EXPECT_TRUE(
       holds({.result = CompareResult::Less, .key = "a", .version = 3, .rangeEnd = "z"}))
-      << "no key was put three times";
+      << "every key in the range has a version below 3";
   EXPECT_FALSE(holds({.key = "a", .version = 1, .rangeEnd = "z"}))
-      << "it is true of a, but not of b";
+      << "a has version 1 but b does not, and every key must satisfy the compare";
 }
 
 // INV-APPLY-1
-TEST(Holds, OfAKeyThatIsNotThere) {
+TEST(Holds, ForAMissingKey) {
   EXPECT_TRUE(holds({.target = CompareTarget::Create, .key = "c"}))
-      << "a key that is not there was created at 0";
-  EXPECT_FALSE(holds({.key = "c", .version = 1})) << "its version is 0";
+      << "a missing key has the create revision 0";
+  EXPECT_FALSE(holds({.key = "c", .version = 1})) << "a missing key has version 0";
   EXPECT_FALSE(holds({.target = CompareTarget::Value, .key = "c"}))
-      << "it has no value, not even an empty one";
+      << "a value compare of a missing key is false, even with an empty value";
 }
 
 }  // namespace

@@ -25,18 +25,18 @@ int main() {
   const TxnRequest all[] = {
       {{aIsNew}, {put("a", "1"), put("c", "1")}, {}},
       {{value("b", CompareResult::NotEqual, "1")}, {put("b", "1")}, {}},
-      {{aIsNew}, {}, {put("b", "2"), put("c", "2", 7)}},  // nobody has granted lease 7
+      {{aIsNew}, {}, {put("b", "2"), put("c", "2", 7)}},  // lease 7 does not exist
       {{}, {put("a", "2"), {inner}}, {}}};
 
   apply::State state;
   int number = 0;
   for (const TxnRequest& each : all) {
-    const auto told = apply::txn(state, each);
+    const auto result = apply::txn(state, each);
     const auto b = *state.kv.range({.key = "b"});
     std::printf("%d: %s, revision %d, b is %s\n", ++number,
-                !told             ? "refused"
-                : told->succeeded ? "then"
-                                  : "else",
+                !result             ? "refused"
+                : result->succeeded ? "then"
+                                    : "else",
                 static_cast<int>(state.kv.currentRev()),
                 b.empty() ? "-" : std::string(b.front().value).c_str());
   }

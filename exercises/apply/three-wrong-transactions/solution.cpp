@@ -1,4 +1,4 @@
-// Three wrong transactions: one test for each promise.
+// Three wrong transactions: one test for each guarantee.
 #include <gtest/gtest.h>
 
 #include "apply/requests_test.hpp"
@@ -25,7 +25,7 @@ TEST(Transaction, HasOneRevision) {
   EXPECT_EQ(state.kv.currentRev(), 2);
 }
 
-TEST(Transaction, IsRefusedForAnInnerStep) {
+TEST(Transaction, IsRejectedIfANestedOperationIsInvalid) {
   apply::State state;
   const auto inner = txnOf({}, {{putOf("b", "2", 7)}});
   EXPECT_FALSE(apply::txn(state, txnOf({}, {{putOf("a", "1")}, {inner}})));

@@ -20,11 +20,14 @@ TEST(RevokedPermission, PermitsNothingOnAnyMember) {
                      .users = {{.name = "ada", .roles = {"dev"}}},
                      .roles = {{"dev", {first, second}}}});
   ASSERT_TRUE(mayWrite(store, "b")) << "the role dev may write from a to c";
-  ASSERT_FALSE(store.roleRevokePermission({"dev", "a", "c"})) << "dev has this range";
+  ASSERT_FALSE(store.roleRevokePermission({"dev", "a", "c"}))
+      << "revoking a permission that the role has must succeed";
 
   const auth::Store fromSnapshot(store.records());
-  EXPECT_FALSE(mayWrite(fromSnapshot, "b")) << "the records lack the permission";
-  EXPECT_FALSE(mayWrite(store, "b")) << "the permission was revoked";
+  EXPECT_FALSE(mayWrite(fromSnapshot, "b"))
+      << "a store that is rebuilt from the records must reject the write";
+  EXPECT_FALSE(mayWrite(store, "b"))
+      << "the permission was revoked, so the write must be rejected";
   EXPECT_TRUE(mayWrite(store, "x")) << "the role keeps its other permission";
 }
 

@@ -1,4 +1,5 @@
-// Stuck in between: who proposes the way out of a joint configuration, and how often.
+// Stuck in a joint configuration: which leader proposes the leave-joint entry, and how
+// often.
 #include <gtest/gtest.h>
 
 #include <string>
@@ -12,20 +13,21 @@ namespace {
 
 using Kinds = std::vector<std::string>;
 
-TEST(WayOut, IsProposedByWhoeverEntered) {
+TEST(LeaveJoint, IsProposedByTheLeaderThatEntered) {
   Application app = leaderOf({1, 2, 3});
   const Index first = app.storage->lastIndex() + 1;
   propose(app, {voter(4), gone(3)});
   agree(app, {2});
   EXPECT_EQ(kinds(app, first), (Kinds{"change", "change"}))
-      << "the change is applied, and no entry leaves the joint configuration";
+      << "the leader must propose the leave-joint entry after it applies the change";
   agree(app, {2});
   EXPECT_EQ(members(app), "voters=(1 2 4)");
 }
 
-// The leader applies the change as a follower: it was replaced at that moment. Then it is
-// elected again. INV-JOINT-3
-TEST(WayOut, IsProposedByWhoeverLeadsNext) {
+// Node 1 loses its leadership just before it applies the change, and is then elected
+// again.
+// INV-JOINT-3
+TEST(LeaveJoint, IsProposedByTheNextLeader) {
   Application app = leaderOf({1, 2, 3});
   propose(app, {voter(4), gone(3)});
   app.settle();
@@ -40,10 +42,10 @@ TEST(WayOut, IsProposedByWhoeverLeadsNext) {
   std::ignore = app.node->step(voteAnswer(2, 1, 3, true));
   agree(app, {2});
   EXPECT_EQ(kinds(app, last + 1), (Kinds{"empty", "change"}))
-      << "there is a new leader, and no entry leaves the joint configuration";
+      << "a new leader must propose the leave-joint entry";
 }
 
-TEST(WayOut, IsProposedOnce) {
+TEST(LeaveJoint, IsProposedOnce) {
   Application app = leaderOf({1, 2, 3});
   const Index first = app.storage->lastIndex() + 1;
   propose(app, {voter(4), gone(3)});
@@ -54,15 +56,16 @@ TEST(WayOut, IsProposedOnce) {
     app.settle();
   }
   EXPECT_EQ(kinds(app, first), (Kinds{"change", "a", "change"}))
-      << "the way out is in the log, and was proposed again";
+      << "the log must contain exactly one leave-joint entry";
 }
 
-TEST(WayOut, IsLeftToWhoeverAskedForThat) {
+TEST(LeaveJoint, IsNotProposedAfterAnExplicitTransition) {
   Application app = leaderOf({1, 2, 3});
   const Index first = app.storage->lastIndex() + 1;
   propose(app, {voter(4), gone(3)}, kExplicit);
   agree(app, {2});
-  EXPECT_EQ(kinds(app, first), (Kinds{"change"})) << "leaving was not requested";
+  EXPECT_EQ(kinds(app, first), (Kinds{"change"}))
+      << "after an explicit transition, only the application may propose to leave";
 }
 
 }  // namespace

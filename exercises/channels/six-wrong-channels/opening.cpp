@@ -1,4 +1,4 @@
-// Six wrong channels: one test per promise. Each runs in every order of its threads.
+// Six wrong channels: one test per guarantee. Each test runs in many thread schedules.
 #include <gtest/gtest.h>
 
 #include <optional>

@@ -78,7 +78,8 @@ TEST(IntactMember, MayHaveAcknowledgedEntriesBeforeItsRestart) {
 
 TEST(IntactMember, FollowsANewLeader) {
   Member member;
-  ASSERT_FALSE(member.reportsLoss(6, 0)) << "commit index 0 claims no acknowledgement";
+  ASSERT_FALSE(member.reportsLoss(6, 0))
+      << "a commit index of 0 does not imply any acknowledgement";
   member.acknowledge(6, 105);
   ASSERT_FALSE(member.reportsLoss(6, 90)) << "acknowledging entry 105 covers entry 90";
   EXPECT_FALSE(member.reportsLoss(6, 105)) << "this process has acknowledged entry 105";

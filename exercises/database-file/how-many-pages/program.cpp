@@ -11,7 +11,7 @@ void write(int keys, std::size_t bytes) {
   bolt::MemoryFile file;
   bolt::Writer writer(file);
   for (int i = 0; i < keys; ++i) {
-    writer.add("number " + std::to_string(i), std::string(bytes, 'x'));  // 8 letters
+    writer.add("number " + std::to_string(i), std::string(bytes, 'x'));  // 8-byte key
   }
   writer.endBucket("bucket");
   (void)writer.finish();

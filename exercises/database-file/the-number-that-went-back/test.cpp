@@ -11,15 +11,16 @@ mvcc::Bucket onlyA() {
   return store.bucket();
 }
 
-TEST(Start, AfterACompactionThatLeftNothingOfTheLastChanges) {
+TEST(Restore, KeepsTheRevisionIfTheLatestRecordsWereCompacted) {
   mvcc::Store store(onlyA(), 4);
-  EXPECT_EQ(store.put("c", "1"), 5) << "clients have seen revision 4";
+  EXPECT_EQ(store.put("c", "1"), 5)
+      << "clients have seen revision 4, so the next put must get revision 5";
   EXPECT_FALSE(store.range({.key = "b"}, 3)) << "revision 3 was compacted";
 }
 
-TEST(Start, AfterAnEarlierCompaction) {
+TEST(Restore, KeepsTheRevisionOfARecordAfterTheCompaction) {
   mvcc::Store store(onlyA(), 1);
-  EXPECT_EQ(store.currentRev(), 2) << "the newest record is of revision 2";
+  EXPECT_EQ(store.currentRev(), 2) << "the newest record has revision 2";
 }
 
 }  // namespace

@@ -1,4 +1,4 @@
-// The same store on LMDB: it is saved again and again, until there is no more room.
+// The same store on LMDB: tests of OnLmdb::save, with a database of at most 1 MiB.
 #include <gtest/gtest.h>
 
 #include "backend/on_lmdb.hpp"
@@ -7,7 +7,7 @@
 
 namespace {
 
-class Saved : public testing::Test {
+class Save : public testing::Test {
  protected:
   void put(const char* key, std::size_t bytes = 1) {
     now_.state.kv.put(key, std::string(bytes, 'x'));
@@ -23,19 +23,19 @@ class Saved : public testing::Test {
 };
 
 // INV-DATABASE_FILE-1
-TEST_F(Saved, HasWhatIsNew) {
+TEST_F(Save, WritesNewRecordsAndTheConsistentIndex) {
   for (const char* key : {"a", "b", "a"}) {
     put(key);
-    ASSERT_FALSE(save()) << "there is room for it";
+    ASSERT_FALSE(save()) << "the database has enough space, so save must succeed";
     EXPECT_EQ(state().kv.hashByRev(), now_.state.kv.hashByRev())
-        << "what is read is what was saved";
+        << "the loaded records must equal the saved records";
     EXPECT_EQ(state().consistentIndex, now_.state.consistentIndex)
-        << "and so is its index";
+        << "the loaded consistent index must equal the saved index";
   }
 }
 
 // INV-DATABASE_FILE-1
-TEST_F(Saved, LosesWhatIsGone) {
+TEST_F(Save, RemovesCompactedRecordsAndDeletedRows) {
   now_.state.leases[7] = {};
   for (const char* key : {"a", "b", "a", "c"}) put(key);
   ASSERT_FALSE(save());
@@ -45,19 +45,21 @@ TEST_F(Saved, LosesWhatIsGone) {
   ASSERT_FALSE(now_.state.kv.compact(7));
   ASSERT_FALSE(save());
   EXPECT_EQ(found().keys.size(), 2U)
-      << "a compaction has left one record of a, and one of b";
-  EXPECT_TRUE(state().leases.empty()) << "the lease was revoked";
+      << "the compaction leaves one record of a and one record of b";
+  EXPECT_TRUE(state().leases.empty()) << "the revoked lease must be removed";
 }
 
 // INV-DATABASE_FILE-1
-TEST_F(Saved, StaysAsItWasIfThereIsNoRoom) {
+TEST_F(Save, ChangesNothingIfTheDatabaseIsFull) {
   put("a");
   ASSERT_FALSE(save());
   put("b");
   put("too large", 2U << 20U);
-  EXPECT_TRUE(save()) << "two megabytes don't fit into one";
-  EXPECT_EQ(found().keys.size(), 1U) << "b would be put again at the next start";
-  EXPECT_EQ(state().consistentIndex, 1U) << "entries would be skipped that are not in it";
+  EXPECT_TRUE(save()) << "save must fail, because 2 MiB do not fit into 1 MiB";
+  EXPECT_EQ(found().keys.size(), 1U)
+      << "a failed save must not write b, or a restart applies its put twice";
+  EXPECT_EQ(state().consistentIndex, 1U)
+      << "a failed save must not advance the index, or a restart skips entries";
 }
 
 }  // namespace

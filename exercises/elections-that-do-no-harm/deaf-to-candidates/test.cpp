@@ -29,7 +29,7 @@ class Voter : public testing::Test {
   }
 
   // Does node 1 respond to node 3, which has a newer log and campaigns in term 5?
-  bool answers(MessageType type) {
+  bool responds(MessageType type) {
     Message request = voteRequest(3, 1, 5, {.term = 4, .index = 42});
     request.type = type;
     step(voter, request);
@@ -42,39 +42,41 @@ class Voter : public testing::Test {
   Machine voter;
 };
 
-class Careless : public Voter {
+class VoterWithoutCheckQuorum : public Voter {
  protected:
-  Careless() : Voter(/*checkQuorum=*/false) {}
+  VoterWithoutCheckQuorum() : Voter(/*checkQuorum=*/false) {}
 };
 
 // INV-PREVOTE-4
-TEST_F(Voter, HearsNoCandidateWhileItHearsItsLeader) {
-  EXPECT_FALSE(answers(MessageType::MsgPreVote))
-      << "it has just heard from its leader, and answers a pre-candidate";
-  EXPECT_FALSE(answers(MessageType::MsgVote))
-      << "it has just heard from its leader, and answers a candidate";
-  EXPECT_EQ(voter.raft.term(), 1u) << "it has entered the candidate's term";
+TEST_F(Voter, IgnoresVoteRequestsDuringTheLeaderLease) {
+  EXPECT_FALSE(responds(MessageType::MsgPreVote))
+      << "a voter must ignore a pre-vote request during the leader lease";
+  EXPECT_FALSE(responds(MessageType::MsgVote))
+      << "a voter must ignore a vote request during the leader lease";
+  EXPECT_EQ(voter.raft.term(), 1u) << "the voter must not adopt the candidate's term";
 }
 
 // INV-PREVOTE-4
-TEST_F(Voter, HoldsForTheWholeLeaseAndNoLonger) {
+TEST_F(Voter, RespondsAsSoonAsTheLeaseExpires) {
   tick(kElectionTick - 1);
-  EXPECT_FALSE(answers(MessageType::MsgVote)) << "the lease has one more tick";
+  EXPECT_FALSE(responds(MessageType::MsgVote)) << "the lease lasts for one more tick";
   tick(1);
-  EXPECT_TRUE(answers(MessageType::MsgVote))
-      << "electionTick ticks without the leader: the lease is over";
+  EXPECT_TRUE(responds(MessageType::MsgVote))
+      << "the lease expires after electionTick ticks without a message from the leader";
 }
 
-TEST_F(Voter, HasNobodyToHoldToWithoutALeader) {
+TEST_F(Voter, RespondsIfItKnowsNoLeader) {
   step(voter, {.type = MessageType::MsgForgetLeader});
-  EXPECT_TRUE(answers(MessageType::MsgPreVote)) << "no leader, so it must respond";
+  EXPECT_TRUE(responds(MessageType::MsgPreVote))
+      << "a voter that knows no leader must respond";
 }
 
-TEST_F(Careless, HearsEverybody) {
-  EXPECT_TRUE(answers(MessageType::MsgVote)) << "checkQuorum is off";
+TEST_F(VoterWithoutCheckQuorum, RespondsToEveryVoteRequest) {
+  EXPECT_TRUE(responds(MessageType::MsgVote))
+      << "checkQuorum is off, so the voter must respond";
 }
 
-TEST(Leader, KeepsItsSeat) {
+TEST(Leader, IsNotDeposedDuringItsLease) {
   Cluster cluster(3, {.electionTick = kElectionTick, .checkQuorum = true});
   cluster.campaign(1);
   cluster.campaign(3);

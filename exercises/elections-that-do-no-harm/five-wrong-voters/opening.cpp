@@ -13,11 +13,12 @@ using raftpb::MessageType;
 using test::Machine;
 using test::machineOf;
 
-// "Would you vote for me in this term?", from node 2, whose log ends with `last`.
+// Sends the voter a pre-vote request for `term` from node 2, whose log ends with `last`.
+// Returns the response, or an empty message if there is none.
 Message ask(Machine& voter, Term term, EntryId last) {
-  Message question = test::voteRequest(2, 1, term, last);
-  question.type = MessageType::MsgPreVote;
-  test::step(voter, question);
-  const std::vector<Message> said = voter.write();
-  return said.empty() ? Message() : said.front();
+  Message request = test::voteRequest(2, 1, term, last);
+  request.type = MessageType::MsgPreVote;
+  test::step(voter, request);
+  const std::vector<Message> sent = voter.write();
+  return sent.empty() ? Message() : sent.front();
 }

@@ -7,7 +7,7 @@ TEST(Voter, KeepsItsTermAndItsVote) {
 }
 
 // INV-PREVOTE-1
-TEST(Voter, DoesNotWaitForTheOneThatAsked) {
+TEST(Voter, DoesNotResetItsElectionTimer) {
   Machine voter = machineOf(1, {1, 2, 3}, {1, 1}, {.term = 1});
   voter.raft.setRandomizedElectionTimeout(10);
   for (int tick = 0; tick < 9; ++tick) voter.raft.tick();
@@ -16,12 +16,12 @@ TEST(Voter, DoesNotWaitForTheOneThatAsked) {
   EXPECT_NE(voter.raft.state(), StateType::StateFollower);
 }
 
-TEST(Voter, MaySayYesForTheNextTermWhenItHasVotedInThisOne) {
+TEST(Voter, GrantsAPreVoteForTheNextTermAfterVoting) {
   Machine voter = machineOf(1, {1, 2, 3}, {1, 1}, {.term = 1, .vote = 3});
   EXPECT_FALSE(ask(voter, 2, {.term = 1, .index = 2}).reject);
 }
 
-TEST(Voter, NamesItsTermToWhoeverIsBehind) {
+TEST(Voter, RejectsAnOutdatedRequestWithItsOwnTerm) {
   Machine voter = machineOf(1, {1, 2, 3}, {1, 1}, {.term = 5});
   const Message answer = ask(voter, 3, {.term = 1, .index = 2});
   EXPECT_TRUE(answer.reject);

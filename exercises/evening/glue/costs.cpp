@@ -146,8 +146,8 @@ long entriesSentToCatchUp(int missed) {
   return cluster.world.entriesSent;
 }
 
-// A follower is cut off from a cluster that works, and returns. Returns the milliseconds
-// for which the cluster then has no leader.
+// Partitions a follower from a healthy cluster, and reconnects it. Returns the
+// milliseconds for which the cluster then has no leader.
 long leaderlessAfter(int seconds) {
   Cluster cluster;
   cluster.cutOff = (cluster.leader() + 1) % kNodes;

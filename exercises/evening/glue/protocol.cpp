@@ -168,7 +168,7 @@ PersistentState stateIn(const Json& records) {
   return state;
 }
 
-// One life of a node, from `init` to its crash.
+// One run of a node, from `init` to its crash.
 class Life final : public Host {
  public:
   Life(const Json& init, const std::vector<std::string>& features)

@@ -12,7 +12,7 @@
 namespace {
 
 // Fails only if the writer starts between two reads and is preempted between its writes.
-void seesAValueInPassing() {
+void readsAnIntermediateValue() {
   csp::Atomic<int> value = 0;
   csp::Thread writer([&] {
     value.store(1);
@@ -26,9 +26,9 @@ void seesAValueInPassing() {
 
 // INV-EVERY_ORDER-1
 TEST(ReplayedSchedule, FailsAsInTheSearch) {
-  const explore::Verdict found = explore::explore(&seesAValueInPassing);
+  const explore::Verdict found = explore::explore(&readsAnIntermediateValue);
   ASSERT_EQ(found.preemptions, 2) << "the search finds this failure with two preemptions";
-  EXPECT_EQ(explore::replay(&seesAValueInPassing, found.order).failure,
+  EXPECT_EQ(explore::replay(&readsAnIntermediateValue, found.order).failure,
             "the reader never sees 0 and then 1")
       << "the search reported the schedule " << found.order;
 }

@@ -1,4 +1,4 @@
-// Kill the wrong doors: one test for each promise of the door.
+// Kill the wrong doors: one test for each guarantee of stepWithWaitOption.
 #include <gtest/gtest.h>
 
 #include "csp/select.hpp"
@@ -13,7 +13,8 @@ using node::Proposal;
 using raftpb::Message;
 using raftpb::MessageType;
 
-// You hold both sides of every door. node/doors_test.hpp has what you need: `doors`,
-// `node`, a context `forever`; `propose`, `step` and `call`, which run on threads of
-// their own, and `returned`.
+// Your test plays both the callers and the event loop. node/doors_test.hpp provides the
+// channels (`doors`), the `node` and a context that never ends (`forever`). `propose`,
+// `step` and `call` each run on a new thread, and `returned` says whether such a call has
+// returned.
 using Door = node::test::AtTheDoors;

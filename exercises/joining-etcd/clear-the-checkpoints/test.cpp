@@ -1,4 +1,4 @@
-// Clear the checkpoints: tests of the lessor beside an etcd.
+// Clear the checkpoints: tests of the lessor in a cluster that has an etcd member.
 #include <gtest/gtest.h>
 
 #include "lease/leader_test.hpp"
@@ -19,13 +19,14 @@ class EtcdArrives : public testing::Test {
 };
 
 TEST_F(EtcdArrives, OnlyExistingCheckpointsAreCleared) {
-  EXPECT_EQ(leader_.at(100), "7 has 0 ") << "lease 7, and no other, must be cleared";
+  EXPECT_EQ(leader_.at(100), "7 has 0 ")
+      << "only the checkpoint of lease 7 must be cleared";
   EXPECT_EQ(leader_.at(200), "") << "no checkpoint is left";
 }
 
 TEST_F(EtcdArrives, ALostProposalIsRepeated) {
   leader_.round({.began = 100}, true);
-  EXPECT_EQ(leader_.at(200), "7 has 0 ") << "the proposal was lost, so repeat it";
+  EXPECT_EQ(leader_.at(200), "7 has 0 ") << "a lost proposal must be repeated";
 }
 
 // The test changes the state directly, which only another scan could notice.

@@ -1,4 +1,4 @@
-// The upgrade that never ends: tests of the cluster version among etcds.
+// The upgrade that never ends: tests of the cluster version with etcd members.
 #include <gtest/gtest.h>
 
 #include <vector>
@@ -30,11 +30,13 @@ TEST(Upgrade, EndsWhenTheOnlyEtcdIsUpgraded) {
 }
 
 TEST(Upgrade, WaitsForTheOldestEtcd) {
-  EXPECT_EQ(minorVersionBeside({etcd(5), etcd(4)}), 4) << "an etcd 3.4 is still a member";
+  EXPECT_EQ(minorVersionBeside({etcd(5), etcd(4)}), 4)
+      << "the version must stay 3.4 while an etcd 3.4 is a member";
 }
 
 TEST(Upgrade, NeedsAnEtcd) {
-  EXPECT_EQ(minorVersionBeside({}), 4) << "etcd 3.4 must be able to return";
+  EXPECT_EQ(minorVersionBeside({}), 4)
+      << "the version must stay 3.4, so that an etcd 3.4 can rejoin";
 }
 
 }  // namespace

@@ -1,4 +1,4 @@
-// A new leader's clock: it knows what the log says, and no more.
+// A new leader's clock: promote computes expiry times from the replicated state alone.
 #include <gtest/gtest.h>
 
 #include "lease/leader_test.hpp"
@@ -8,32 +8,35 @@ namespace {
 using lease::test::Leader;
 
 // INV-LEASE-1
-TEST(Promote, GivesEachLeaseItsWholeTime) {
+TEST(Promote, GivesEachLeaseItsFullTtl) {
   Leader leader;
-  ASSERT_EQ(leader.lessor.term(), 1U) << "the lessor knows its term";
+  ASSERT_EQ(leader.lessor.term(), 1U) << "promote must record the term";
   leader.grant(7, 10, 0);
   leader.elect(9'000);
   EXPECT_EQ(leader.at(19'000), "")
-      << "a keep-alive may have come just before the election";
-  EXPECT_EQ(leader.at(19'001), "revoke 7 ") << "ten seconds have passed since";
+      << "the full TTL must count from the election, because a keep-alive may precede it";
+  EXPECT_EQ(leader.at(19'001), "revoke 7 ")
+      << "the TTL of 10 seconds has passed since the election";
 }
 
 // INV-LEASE-2
-TEST(Promote, BelievesACheckpoint) {
+TEST(Promote, UsesTheRemainingTtlOfACheckpoint) {
   Leader leader;
-  ASSERT_EQ(leader.lessor.term(), 1U) << "the lessor knows its term";
+  ASSERT_EQ(leader.lessor.term(), 1U) << "promote must record the term";
   leader.state.leases[7] = {.ttl = 3600, .remainingTtl = 60};
   leader.elect(0);
-  EXPECT_EQ(leader.at(60'001), "revoke 7 ") << "the log says that a minute was left";
+  EXPECT_EQ(leader.at(60'001), "revoke 7 ")
+      << "the checkpoint records a remaining TTL of 60 seconds";
 }
 
-TEST(Promote, ForgetsAnEarlierTerm) {
+TEST(Promote, DiscardsTheExpiryTimesOfAnEarlierTerm) {
   Leader leader;
-  ASSERT_EQ(leader.lessor.term(), 1U) << "the lessor knows its term";
+  ASSERT_EQ(leader.lessor.term(), 1U) << "promote must record the term";
   leader.grant(7, 10, 0);
-  leader.state.leases.clear();  // by another leader's snapshot
+  leader.state.leases.clear();  // as after a snapshot from another leader
   leader.elect(20'000);
-  EXPECT_EQ(leader.at(21'000), "") << "that lease has gone while another member led";
+  EXPECT_EQ(leader.at(21'000), "")
+      << "a lease that was deleted under another leader must not be revoked again";
 }
 
 }  // namespace

@@ -6,12 +6,12 @@
 namespace {
 
 // INV-LEASE-2
-TEST(Lease, EndsThoughAProposalIsLost) {
+TEST(Lease, IsRevokedAlthoughAProposalIsLost) {
   lease::test::Leader leader;
   leader.grant(7, 60, 0);
   EXPECT_EQ(leader.round({.began = 61'000}, true), "revoke 7 ");
-  EXPECT_EQ(leader.at(62'000), "revoke 7 ") << "the lease is still to be revoked";
-  EXPECT_EQ(leader.at(63'000), "") << "now it has gone";
+  EXPECT_EQ(leader.at(62'000), "revoke 7 ") << "a lost revocation must be proposed again";
+  EXPECT_EQ(leader.at(63'000), "") << "an applied revocation must not be proposed again";
 }
 
 }  // namespace

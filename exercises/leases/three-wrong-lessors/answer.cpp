@@ -5,7 +5,7 @@
 
 using lease::test::Leader;
 
-TEST(Lease, Ends) {
+TEST(Lease, Expires) {
   Leader leader;
   leader.grant(7, 10, 0);
   EXPECT_EQ(leader.at(60'000), "revoke 7 ");

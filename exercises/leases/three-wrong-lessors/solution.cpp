@@ -1,11 +1,11 @@
-// Three wrong lessors: three ways to be early.
+// Three wrong lessors: each one revokes a lease too early.
 #include <gtest/gtest.h>
 
 #include "lease/leader_test.hpp"
 
 using lease::test::Leader;
 
-TEST(Lease, Ends) {
+TEST(Lease, Expires) {
   Leader leader;
   leader.grant(7, 10, 0);
   EXPECT_EQ(leader.at(60'000), "revoke 7 ");
@@ -18,7 +18,7 @@ TEST(Lease, IsRenewed) {
   EXPECT_EQ(leader.at(11'000), "");
 }
 
-TEST(Lease, IsRenewedForTheNextLeaderToo) {
+TEST(Lease, RenewalSurvivesAChangeOfLeader) {
   Leader leader;
   leader.grant(7, 310, 0);
   leader.at(300'000);
@@ -27,7 +27,7 @@ TEST(Lease, IsRenewedForTheNextLeaderToo) {
   EXPECT_EQ(leader.at(400'000), "");
 }
 
-TEST(Lease, LosesNothingByACheckpoint) {
+TEST(Lease, CheckpointDoesNotShortenTheTtl) {
   Leader leader;
   leader.grant(7, 310, 0);
   leader.at(300'500);

@@ -1,4 +1,4 @@
-// Four wrong quorums: one way to kill each.
+// Four wrong quorums: each faulty version must fail at least one test.
 #include <gtest/gtest.h>
 
 #include "raft/quorum/answers_test.hpp"
@@ -17,7 +17,8 @@ using raft::quorum::test::in;
 using raft::quorum::test::Votes;
 using enum raft::quorum::VoteResult;
 
-// Acknowledged indexes: in(Acks{{1, 5}, {2, 3}}) has none for the other voters.
+// in(Acks{{1, 5}, {2, 3}}) means that voters 1 and 2 have acknowledged the indexes 5 and
+// 3, and that the other voters have acknowledged nothing.
 TEST(Quorum, ThreeVotersCommitWhatTwoOfThemHold) {
   const MajorityConfig voters = {1, 2, 3};
   EXPECT_EQ(voters.committedIndex(in(Acks{{1, 5}, {2, 3}, {3, 1}})), 3U);

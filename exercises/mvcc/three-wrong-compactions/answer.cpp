@@ -3,7 +3,7 @@
 
 #include "mvcc/store.hpp"
 
-TEST(Compaction, LeavesWhatIsThere) {
+TEST(Compaction, KeepsTheLatestValue) {
   mvcc::Store store;
   store.put("colour", "blue");
   store.put("colour", "red");

@@ -3,7 +3,7 @@
 
 #include "mvcc/store.hpp"
 
-TEST(Compaction, TakesThePastAwayAndSaysSo) {
+TEST(Compaction, RemovesOldRecordsAndRejectsOldReads) {
   mvcc::Store store;
   for (const char* value : {"blue", "red", "green"}) store.put("colour", value);
   ASSERT_FALSE(store.compact(4));
@@ -11,7 +11,7 @@ TEST(Compaction, TakesThePastAwayAndSaysSo) {
   EXPECT_EQ(store.range({.key = "colour"}, 3).error(), mvcc::Errc::Compacted);
 }
 
-TEST(Compaction, CantTakeTheFuture) {
+TEST(Compaction, RejectsAFutureRevision) {
   mvcc::Store store;
   store.put("colour", "blue");
   EXPECT_EQ(store.compact(3), mvcc::Errc::FutureRev);

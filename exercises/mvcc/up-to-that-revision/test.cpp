@@ -24,7 +24,7 @@ TEST(KeyIndexGet, FindsTheLastPut) {
 }
 
 // INV-MVCC-1
-TEST(KeyIndexGet, FindsNothingWhereTheKeyWasNot) {
+TEST(KeyIndexGet, FindsNothingIfTheKeyDidNotExist) {
   EXPECT_EQ(foundAt(1), 0) << "the key did not exist at revision 1";
   EXPECT_EQ(foundAt(5), 0) << "at 5 the key was deleted";
   EXPECT_EQ(foundAt(6), 0) << "at 6 the key was still deleted";

@@ -1,4 +1,5 @@
-// The slow application: a leader that has committed more than it has applied is asked.
+// The slow application: a read reaches a leader that has committed more than it has
+// applied.
 #include <gtest/gtest.h>
 
 #include <string>
@@ -48,22 +49,24 @@ class Leader : public testing::Test {
 };
 
 // INV-READ_INDEX-1
-TEST_F(Leader, AnswersWithWhatIsCommitted) {
-  // The moment it is committed, the others may apply it and tell the client. This
-  // leader's own application has not begun.
+TEST_F(Leader, ReturnsItsCommitIndex) {
+  // As soon as entry 2 is committed, another node may apply it and respond to the client,
+  // although the leader's own application has not applied the entry yet.
   std::ignore = app.node->step(acknowledges(2, 2));
   EXPECT_EQ(read(), "2") << "entry 2 was acknowledged, but the read would miss it";
 }
 
-TEST_F(Leader, DoesNotMakeReadersWaitForWhatIsNotCommitted) {
+TEST_F(Leader, DoesNotReturnAnUncommittedIndex) {
   std::ignore = app.node->step(acknowledges(2, 1));
-  EXPECT_EQ(read(), "1") << "entry 2 may never be committed";
+  EXPECT_EQ(read(), "1")
+      << "the read must not wait for entry 2, which may never be committed";
 }
 
-TEST_F(Leader, AsksBeforeItAnswers) {
+TEST_F(Leader, ConfirmsItsLeadershipBeforeItResponds) {
   std::ignore = app.node->step(acknowledges(2, 2));
   reachable = false;
-  EXPECT_EQ(read(), "") << "no follower has confirmed its leadership";
+  EXPECT_EQ(read(), "")
+      << "the leader must not respond before a majority has confirmed its leadership";
 }
 
 }  // namespace

@@ -8,8 +8,8 @@
 
 namespace {
 
-// Notes, and a list of what was applied since the start.
-class Counted final : public server::Application {
+// An application that keeps notes, and lists the entries applied since its start.
+class RecordingNotes final : public server::Application {
  public:
   void apply(const raftpb::Entry& entry) override {
     notes_.apply(entry);
@@ -25,21 +25,21 @@ class Counted final : public server::Application {
   server::Notes notes_;
 };
 
-// From a start to a kill.
-void live(fs::MemoryDisk& disk, const char* name, const std::string& notes) {
+// Starts the member, proposes each character of `notes`, and stops without a shutdown.
+void runOnce(fs::MemoryDisk& disk, const char* name, const std::string& notes) {
   constexpr server::Limits limits = {
       .snapshotCount = 5, .catchUpEntries = 5, .segmentSize = 65'536};
-  const auto nobody = [](const raftpb::Message&) {};
-  Counted application;
+  const auto discard = [](const raftpb::Message&) {};
+  RecordingNotes application;
   server::Member member = *server::Member::open(disk, 1, application, limits);
   raft::RawNode node(member.config());
   if (member.isNew()) node.bootstrap({{.id = 1}});
-  (void)carryOut(node, member, nobody);
+  (void)carryOut(node, member, discard);
   (void)node.campaign();
-  (void)carryOut(node, member, nobody);
+  (void)carryOut(node, member, discard);
   for (const char note : notes) {
     (void)node.propose(std::string(1, note));
-    (void)carryOut(node, member, nobody);
+    (void)carryOut(node, member, discard);
   }
   std::printf("%s:%s\n", name, application.applied.c_str());
 }
@@ -48,7 +48,7 @@ void live(fs::MemoryDisk& disk, const char* name, const std::string& notes) {
 
 int main() {
   fs::MemoryDisk disk;
-  live(disk, "first life", "1234");
-  live(disk, "second life", "5");
-  live(disk, "third life", "");
+  runOnce(disk, "first life", "1234");
+  runOnce(disk, "second life", "5");
+  runOnce(disk, "third life", "");
 }

@@ -1,4 +1,4 @@
-// In this order: a follower's promises, looked at when they leave.
+// Process a Ready in a crash-safe order: what is on the disk when a message is sent?
 #include <gtest/gtest.h>
 
 #include <string>
@@ -22,9 +22,10 @@ struct Follower {
     node.bootstrap({{.id = 1}, {.id = 2}});
     EXPECT_FALSE(carryOut(node, member, [](const Message&) {}));
   }
-  // A leader's entry 3. Answers what the member has on its disk when its answer leaves,
-  // in the worst case.
-  raft::Index writtenWhenItAnswers() {
+  // Delivers entry 3 from the leader. Returns the fewest entries that a power cut can
+  // leave at the moment when the member sends its acknowledgement, or 99 if the member
+  // sends none.
+  raft::Index durableEntriesAtAcknowledgement() {
     EXPECT_FALSE(node.step({.type = MessageType::MsgApp,
                             .to = 2,
                             .from = 1,
@@ -52,8 +53,8 @@ struct Follower {
 
 // INV-RESTART-1
 TEST(CarryOut, WritesBeforeItSends) {
-  EXPECT_EQ(Follower().writtenWhenItAnswers(), 3U)
-      << "the member acknowledges entry 3 (99: it sends nothing, or no member leads)";
+  EXPECT_EQ(Follower().durableEntriesAtAcknowledgement(), 3U)
+      << "entry 3 must be durable before its acknowledgement (99: none was sent)";
 }
 
 TEST(CarryOut, SendsNothingWhenTheDiskHasFailed) {
@@ -63,8 +64,8 @@ TEST(CarryOut, SendsNothingWhenTheDiskHasFailed) {
   int sent = 0;
   EXPECT_EQ(carryOut(follower.node, follower.member, [&](const Message&) { ++sent; }),
             std::errc::io_error)
-      << "no member leads, or the disk's error is not returned";
-  EXPECT_EQ(sent, 0) << "the disk has failed, and something was sent";
+      << "carryOut must write the Ready and return the disk's error";
+  EXPECT_EQ(sent, 0) << "no message may be sent after a failed write";
 }
 
 TEST(CarryOut, AppliesWhatIsCommitted) {
@@ -75,12 +76,12 @@ TEST(CarryOut, AppliesWhatIsCommitted) {
   node.bootstrap({{.id = 1}});
   const auto work = [&] {
     EXPECT_FALSE(carryOut(node, member, [](const Message&) {}))
-        << "nothing is wrong with the disk, and an error is returned";
+        << "carryOut must succeed on a working disk";
   };
   work();
   ASSERT_FALSE(node.campaign());
   work();
-  ASSERT_FALSE(node.propose("tea")) << "no member leads";
+  ASSERT_FALSE(node.propose("tea")) << "the only member must have elected itself";
   work();
   EXPECT_EQ(notes.save(), "tea\n");
 }

@@ -1,4 +1,4 @@
-// The third start: a member lives three times.
+// The third start: a member is started three times on the same disk.
 #include <gtest/gtest.h>
 
 #include <string>
@@ -13,8 +13,9 @@ using server::Member;
 
 constexpr server::Limits kLimits = {.snapshotCount = 5, .segmentSize = 65'536};
 
-// From a start to a kill. Adds some notes; answers all that there are.
-std::string live(fs::MemoryDisk& disk, const std::string& notes) {
+// Starts the member, adds each character of `notes` as a note, and stops without a
+// shutdown. Returns all notes of the application.
+std::string runOnce(fs::MemoryDisk& disk, const std::string& notes) {
   server::Notes application;
   Member member = *Member::open(disk, 1, application, kLimits);
   raft::RawNode node(member.config());
@@ -23,7 +24,7 @@ std::string live(fs::MemoryDisk& disk, const std::string& notes) {
   EXPECT_FALSE(work());
   EXPECT_FALSE(node.campaign());
   EXPECT_FALSE(work());
-  EXPECT_EQ(node.lead(), 1U) << "no member leads";
+  EXPECT_EQ(node.lead(), 1U) << "the only member must have elected itself";
   for (const char note : notes) {
     (void)node.propose(std::string(1, note));
     EXPECT_FALSE(work());
@@ -32,11 +33,11 @@ std::string live(fs::MemoryDisk& disk, const std::string& notes) {
 }
 
 // INV-RESTART-2
-TEST(Member, LivesAsOftenAsItMust) {
+TEST(Member, RecoversAfterEveryRestart) {
   fs::MemoryDisk disk;
-  EXPECT_EQ(live(disk, "abcdef"), "a\nb\nc\nd\ne\nf\n");
-  EXPECT_EQ(live(disk, "ghijkl"), "a\nb\nc\nd\ne\nf\ng\nh\ni\nj\nk\nl\n");
-  EXPECT_EQ(live(disk, "m"), "a\nb\nc\nd\ne\nf\ng\nh\ni\nj\nk\nl\nm\n");
+  EXPECT_EQ(runOnce(disk, "abcdef"), "a\nb\nc\nd\ne\nf\n");
+  EXPECT_EQ(runOnce(disk, "ghijkl"), "a\nb\nc\nd\ne\nf\ng\nh\ni\nj\nk\nl\n");
+  EXPECT_EQ(runOnce(disk, "m"), "a\nb\nc\nd\ne\nf\ng\nh\ni\nj\nk\nl\nm\n");
 }
 
 }  // namespace

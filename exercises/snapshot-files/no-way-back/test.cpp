@@ -1,4 +1,4 @@
-// No way back: the newest snapshot of a node is damaged.
+// The fallback snapshot does not load: the newest snapshot of a node is damaged.
 #include <gtest/gtest.h>
 
 #include <string>
@@ -11,9 +11,9 @@ namespace {
 using fs::MemoryDisk;
 using snap::DiskStorage;
 
-constexpr std::uint64_t kSmall = 1024;  // the log has several files
+constexpr std::uint64_t kSmall = 1024;  // small, so that the WAL has several segments
 
-// Entries up to this one, and a snapshot after every tenth.
+// Saves the entries 1 to `last`, and a snapshot after every tenth entry.
 void fill(MemoryDisk& disk, raft::Index last) {
   DiskStorage storage = *DiskStorage::create(disk, "node 1", kSmall);
   for (raft::Index i = 1; i <= last; ++i) {
@@ -29,18 +29,18 @@ void fill(MemoryDisk& disk, raft::Index last) {
 }
 
 // INV-SNAPSHOT_FILES-2
-TEST(Damage, LeavesTheSnapshotBefore) {
+TEST(Recovery, FallsBackToThePreviousSnapshot) {
   MemoryDisk disk;
   fill(disk, 95);
   ASSERT_FALSE((*disk.open("0000000000000001-000000000000005a.snap"))->write(10, "?"));
   snap::Found found;
   const auto storage = DiskStorage::open(disk, found, kSmall);
-  ASSERT_TRUE(storage) << "the node does not come back: " << storage.error().message();
+  ASSERT_TRUE(storage) << "the node cannot restart: " << storage.error().message();
   EXPECT_EQ(found.snapshot.metadata.index, 80U);
   EXPECT_EQ(found.entries.size(), 15U);
 }
 
-TEST(Damage, IsNotNeededForAStart) {
+TEST(Recovery, UsesTheNewestSnapshotIfItIsIntact) {
   MemoryDisk disk;
   fill(disk, 95);
   snap::Found found;

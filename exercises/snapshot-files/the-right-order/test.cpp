@@ -1,4 +1,4 @@
-// The right order: a snapshot is saved, and the power fails at every moment.
+// Save a snapshot in a crash-safe order: a power cut follows every change to the disk.
 #include <gtest/gtest.h>
 
 #include <set>
@@ -20,8 +20,8 @@ raftpb::Snapshot stateAt(raft::Index index) {
           .metadata = {.confState = {.voters = {1}}, .index = index, .term = 1}};
 }
 
-// What a node comes back with.
-std::string found(MemoryDisk& disk) {
+// Describes what recovery finds: an error, the snapshot's data or the number of entries.
+std::string recovered(MemoryDisk& disk) {
   snap::Found all;
   const auto storage = DiskStorage::open(disk, all, kSmall);
   if (!storage) return storage.error().message();
@@ -40,38 +40,39 @@ DiskStorage follower(MemoryDisk& disk) {
 }
 
 // INV-SNAPSHOT_FILES-1
-TEST(LeadersSnapshot, IsThereWhenSaveReturns) {
+TEST(LeadersSnapshot, IsDurableWhenSaveReturns) {
   MemoryDisk disk;
   DiskStorage storage = follower(disk);
   ASSERT_FALSE(storage.save({.term = 1, .vote = 1, .commit = 90}, {}, stateAt(90)));
   disk.powerCuts([](MemoryDisk& after) {
-    EXPECT_EQ(found(after), "the state at 90") << "the snapshot is missing";
+    EXPECT_EQ(recovered(after), "the state at 90") << "the snapshot is missing";
   });
 }
 
 // INV-SNAPSHOT_FILES-1
-TEST(LeadersSnapshot, IsAllOrNothingUntilThen) {
+TEST(LeadersSnapshot, IsSavedAtomically) {
   MemoryDisk disk;
   DiskStorage storage = follower(disk);
   std::set<std::string> seen;
   disk.afterEachChange(
-      [&] { disk.powerCuts([&](MemoryDisk& after) { seen.insert(found(after)); }); });
+      [&] { disk.powerCuts([&](MemoryDisk& after) { seen.insert(recovered(after)); }); });
   ASSERT_FALSE(storage.save({.term = 1, .vote = 1, .commit = 90}, {}, stateAt(90)));
   EXPECT_EQ(seen, (std::set<std::string>{"5 entries", "the state at 90"}))
-      << "half of it is there, or the snapshot is missing";
+      << "an early power cut must leave the 5 entries, and a late one the snapshot";
 }
 
-// Of what is written together, a power cut may leave any part. Where a part ends depends
-// on how long the entry is. INV-SNAPSHOT_FILES-1
-TEST(LeadersSnapshot, IsThereBeforeTheEntriesAfterIt) {
+// A power cut can keep any of the sectors of one write. The test varies the entry's size
+// to move the sector boundaries.
+// INV-SNAPSHOT_FILES-1
+TEST(LeadersSnapshot, IsDurableBeforeTheEntriesAfterIt) {
   for (std::size_t size = 0; size < 512; size += 16) {
     MemoryDisk disk;
     DiskStorage storage = follower(disk);
     disk.afterEachChange([&] {
       disk.powerCuts([&](MemoryDisk& after) {
-        const std::string there = found(after);
-        ASSERT_TRUE(there == "5 entries" || there == "the state at 7")
-            << there << ": entries follow a snapshot that is not there";
+        const std::string state = recovered(after);
+        ASSERT_TRUE(state == "5 entries" || state == "the state at 7")
+            << state << ": the new entries must not survive without their snapshot";
       });
     });
     const raftpb::Entries next{{.term = 2, .index = 8, .data = std::string(size, 'x')}};
@@ -79,7 +80,7 @@ TEST(LeadersSnapshot, IsThereBeforeTheEntriesAfterIt) {
   }
 }
 
-TEST(OldFiles, GoWhenNobodyNeedsThem) {
+TEST(OldFiles, AreDeletedWhenTheyAreNoLongerNeeded) {
   MemoryDisk disk;
   DiskStorage storage = follower(disk);
   for (raft::Index i = 6; i <= 100; ++i) {
@@ -89,7 +90,8 @@ TEST(OldFiles, GoWhenNobodyNeedsThem) {
       ASSERT_FALSE(storage.save({}, {}, stateAt(i)));
     }
   }
-  EXPECT_LT(disk.names()->size(), 6U) << "old files are left, or the snapshot is missing";
+  EXPECT_LT(disk.names()->size(), 6U)
+      << "old snapshots and old WAL segments must be deleted";
 }
 
 }  // namespace

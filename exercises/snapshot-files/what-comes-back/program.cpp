@@ -8,7 +8,7 @@
 
 namespace {
 
-constexpr std::uint64_t kLogFile = 65'536;  // room for all of the log
+constexpr std::uint64_t kLogFile = 65'536;  // large enough for the whole WAL
 
 void print(fs::MemoryDisk& disk) {
   snap::Found found;

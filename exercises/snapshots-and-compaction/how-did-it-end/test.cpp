@@ -1,4 +1,4 @@
-// How did it end? A leader that has sent a snapshot, and what it receives next.
+// Resume replication after a snapshot: the leader receives a response or a report.
 #include <gtest/gtest.h>
 
 #include <optional>
@@ -11,7 +11,8 @@ using namespace raft;
 using namespace raft::test;
 using enum raftpb::MessageType;
 
-// A leader whose log begins at 4. Follower 2 has entry 1 and was sent the state at 4.
+// A leader whose log begins at index 4. Follower 2 has entry 1, and the leader has sent
+// it a snapshot at index 4.
 struct Sent {
   Sent() {
     std::ignore = leader.machine.storage->createSnapshot(4, std::nullopt, "the state");
@@ -28,25 +29,24 @@ struct Sent {
 };
 
 // INV-SNAPSHOT-3
-TEST(HowDidItEnd, AnAcknowledgementEndsTheWait) {
+TEST(AfterASnapshot, AnAcknowledgementEndsTheWait) {
   Sent sent;
   const auto entries = appends(sent.leader.acked(4));
   EXPECT_EQ(sent.state(), tracker::StateType::StateReplicate)
-      << "the follower has acknowledged everything, and still waits for a snapshot";
-  EXPECT_EQ(entries, "5-5") << "what stands behind the snapshot follows at once";
+      << "the follower has acknowledged the snapshot, so it must leave StateSnapshot";
+  EXPECT_EQ(entries, "5-5") << "the entry after the snapshot must be sent at once";
 }
 
-TEST(HowDidItEnd, AnySnapshotWillDo) {
+TEST(AfterASnapshot, AnOlderSnapshotCanAlsoEndTheWait) {
   Sent sent;
   sent.leader.acked(2);
   EXPECT_EQ(sent.state(), tracker::StateType::StateSnapshot)
-      << "entry 3, which would come next, is gone";
+      << "the follower needs entry 3 next, which is compacted";
   EXPECT_EQ(appends(sent.leader.acked(3)), "4-5")
-      << "the state at 3 is older than the one that was sent, and the log goes on from "
-         "it";
+      << "the log continues after index 3, so the snapshot at 4 is no longer needed";
 }
 
-TEST(HowDidItEnd, ASuccessIsFollowedByAQuestionAfterTheSnapshot) {
+TEST(AfterASnapshot, ASuccessIsFollowedByAProbe) {
   Sent sent;
   sent.reported(false);
   EXPECT_EQ(appends(sent.leader.propose()), "")
@@ -55,7 +55,7 @@ TEST(HowDidItEnd, ASuccessIsFollowedByAQuestionAfterTheSnapshot) {
       << "after a heartbeat response, the leader should probe after index 4";
 }
 
-TEST(HowDidItEnd, AFailureIsFollowedByAnotherSnapshot) {
+TEST(AfterASnapshot, AFailureIsFollowedByAnotherSnapshot) {
   Sent sent;
   sent.reported(true);
   EXPECT_TRUE(pick(sent.leader.propose(), MsgSnap, 2).empty())
@@ -64,13 +64,13 @@ TEST(HowDidItEnd, AFailureIsFollowedByAnotherSnapshot) {
       << "the first snapshot was not delivered, so send another";
 }
 
-TEST(HowDidItEnd, AReportThatComesLateChangesNothing) {
+TEST(AfterASnapshot, ALateReportChangesNothing) {
   for (const bool failed : {true, false}) {
     Sent sent;
     sent.leader.acked(5);
     sent.reported(failed);
     EXPECT_EQ(sent.state(), tracker::StateType::StateReplicate)
-        << "the follower had acknowledged the snapshot before the transport spoke";
+        << "a report that arrives after the follower's acknowledgement must be ignored";
     EXPECT_EQ(appends(sent.leader.propose()), "6-6");
   }
 }

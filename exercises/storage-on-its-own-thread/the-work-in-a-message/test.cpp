@@ -1,4 +1,4 @@
-// The work, in a message: what the append thread is given, and what it may say.
+// Build the MsgStorageAppend message: the data to write, and the responses to deliver.
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -19,17 +19,18 @@ using raftpb::Entry;
 using raftpb::Message;
 using enum raftpb::MessageType;
 
-struct Work : testing::Test {
-  Work() : node({.id = 1, .storage = disk({1, 2, 3}), .asyncStorageWrites = true}) {}
+struct StorageAppend : testing::Test {
+  StorageAppend()
+      : node({.id = 1, .storage = disk({1, 2, 3}), .asyncStorageWrites = true}) {}
 
-  // The write in the next Ready.
+  // Returns the MsgStorageAppend of the next Ready, if there is one.
   std::optional<Message> write() {
     for (const Message& m : node.ready().messages) {
       if (m.type == MsgStorageAppend) return m;
     }
     return std::nullopt;
   }
-  void hear(Term term, EntryId prev, std::vector<Entry> entries) {
+  void receiveAppend(Term term, EntryId prev, std::vector<Entry> entries) {
     const Message m{.type = MsgApp,
                     .to = 1,
                     .from = 2,
@@ -43,35 +44,41 @@ struct Work : testing::Test {
 };
 
 // INV-ASYNC_STORAGE-1
-TEST_F(Work, AFollowersWriteCarriesItsAnswer) {
-  hear(1, {}, {entry(1, 1, "a")});
+TEST_F(StorageAppend, CarriesAFollowersEntriesAndResponses) {
+  receiveAppend(1, {}, {entry(1, 1, "a")});
   const auto work = write();
-  ASSERT_TRUE(work) << "the thread was given nothing to write";
-  EXPECT_EQ(work->to, raft::kLocalAppendThread) << "it is for the append thread";
-  EXPECT_EQ(work->from, 1u) << "the thread has to know whose work it is";
+  ASSERT_TRUE(work) << "the Ready must contain a MsgStorageAppend";
+  EXPECT_EQ(work->to, raft::kLocalAppendThread)
+      << "the message must go to the append thread";
+  EXPECT_EQ(work->from, 1u) << "the message must come from this node";
   EXPECT_EQ(work->entries.size(), 1u) << "the entry is missing";
   EXPECT_EQ(work->term, 1u) << "the new term is missing";
-  ASSERT_EQ(work->responses.size(), 2u) << "a response to the leader, and a report";
-  EXPECT_EQ(work->responses[0].type, MsgAppResp) << "promises come first";
-  EXPECT_EQ(work->responses[1].type, MsgStorageAppendResp) << "the report comes last";
+  ASSERT_EQ(work->responses.size(), 2u)
+      << "expected a response to the leader and a report of the write";
+  EXPECT_EQ(work->responses[0].type, MsgAppResp)
+      << "the response to the leader must come first";
+  EXPECT_EQ(work->responses[1].type, MsgStorageAppendResp)
+      << "the report of the write must come last";
 }
 
 // INV-ASYNC_STORAGE-1
-TEST_F(Work, APromiseWithoutAWriteIsWorkToo) {
-  hear(1, {}, {entry(1, 1, "a")});
-  ASSERT_TRUE(write()) << "the thread was given nothing to write";
-  hear(1, {}, {entry(1, 1, "a")});
+TEST_F(StorageAppend, IsSentForAResponseAlone) {
+  receiveAppend(1, {}, {entry(1, 1, "a")});
+  ASSERT_TRUE(write()) << "the Ready must contain a MsgStorageAppend";
+  receiveAppend(1, {}, {entry(1, 1, "a")});
   const auto work = write();
   ASSERT_TRUE(work)
       << "the second response is lost, or was sent before the entry is written";
-  EXPECT_TRUE(work->entries.empty()) << "the entry is handed out already";
-  EXPECT_EQ(work->responses[0].type, MsgAppResp) << "no second response";
+  EXPECT_TRUE(work->entries.empty())
+      << "the entry was already in the first MsgStorageAppend";
+  EXPECT_EQ(work->responses[0].type, MsgAppResp)
+      << "the response to the second MsgApp is missing";
   EXPECT_EQ(work->term + work->vote + work->commit, 0u)
-      << "the hard state did not change, and would be written again";
+      << "an unchanged hard state must not be written again";
 }
 
-TEST_F(Work, WhoHasNothingToWriteNorToPromiseLeavesTheThreadAlone) {
-  hear(1, {}, {});
+TEST_F(StorageAppend, IsNotSentWithoutDataOrResponses) {
+  receiveAppend(1, {}, {});
   while (node.hasReady()) std::ignore = write();
   EXPECT_EQ(node.step({.type = MsgHeartbeat, .to = 1, .from = 2, .term = 1}),
             raft::Error());

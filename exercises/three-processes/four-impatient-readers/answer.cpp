@@ -1,5 +1,5 @@
 
-TEST(Reads, HappenWhenTheyAreConfirmed) {
+TEST(Reads, ProceedWhenTheyAreConfirmedAndApplied) {
   server::Reads reads(1);
   const Client client(reads);
   reads.confirm({.index = 7, .requestCtx = *reads.ask()});

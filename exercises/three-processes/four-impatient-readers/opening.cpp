@@ -5,7 +5,7 @@
 
 namespace {
 
-// A client that reads: `has` says whether it was allowed to.
+// Adds one reader. `has` becomes true when the read may proceed.
 struct Client {
   explicit Client(server::Reads& reads) {
     reads.add([this] { has = true; });

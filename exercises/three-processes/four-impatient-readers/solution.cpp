@@ -1,5 +1,5 @@
 
-TEST(Reads, WaitUntilEverythingIsApplied) {
+TEST(Reads, WaitUntilTheReadIndexIsApplied) {
   server::Reads reads(1);
   const Client client(reads);
   reads.confirm({.index = 7, .requestCtx = *reads.ask()});
@@ -9,18 +9,18 @@ TEST(Reads, WaitUntilEverythingIsApplied) {
   EXPECT_TRUE(client.has);
 }
 
-TEST(Reads, NeedAnAnswerToAQuestionThatWasAskedAfterThem) {
+TEST(Reads, NeedARequestThatWasSentAfterTheyBegan) {
   server::Reads reads(1);
   const Client first(reads);
-  const auto question = *reads.ask();
+  const auto requestId = *reads.ask();
   const Client second(reads);
-  reads.confirm({.index = 7, .requestCtx = question});
+  reads.confirm({.index = 7, .requestCtx = requestId});
   reads.apply(9);
   EXPECT_TRUE(first.has);
   EXPECT_FALSE(second.has);
 }
 
-TEST(Reads, DoNotTakeALateAnswerToAnotherQuestion) {
+TEST(Reads, IgnoreALateResponseToAnEarlierRequest) {
   server::Reads reads(1);
   const Client first(reads);
   const auto slow = *reads.ask();

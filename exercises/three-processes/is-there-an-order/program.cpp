@@ -7,7 +7,8 @@ namespace {
 
 using rafttest::Operation;
 
-// Times are those of one clock. A request that ended with 503 has no end: nobody knows.
+// All times come from one clock. A request that ended with HTTP status 503 has an unknown
+// outcome, and therefore no end time.
 Operation writes(const char* value, std::uint64_t call, std::uint64_t end) {
   return {.isWrite = true, .key = "color", .value = value, .call = call, .end = end};
 }

@@ -1,4 +1,4 @@
-// One question for many: who waits for which answer.
+// One ReadIndex request for many readers: tests of Reads::ask.
 #include <gtest/gtest.h>
 
 #include "server/driver/reads.hpp"
@@ -8,34 +8,35 @@ namespace {
 using server::Reads;
 
 // INV-THREE_PROCESSES-2
-TEST(Ask, TakesAllWhoWait) {
+TEST(Ask, StartsOneRequestForAllWaitingReads) {
   Reads reads(1);
   int read = 0;
   for (int i = 0; i < 3; ++i) reads.add([&] { ++read; });
-  const auto question = reads.ask();
-  ASSERT_TRUE(question) << "no request is sent";
-  reads.confirm({.index = 5, .requestCtx = *question});
+  const auto requestId = reads.ask();
+  ASSERT_TRUE(requestId) << "no request is sent";
+  reads.confirm({.index = 5, .requestCtx = *requestId});
   reads.apply(5);
-  EXPECT_EQ(read, 3) << "one answer is enough for all three";
+  EXPECT_EQ(read, 3) << "one response must release all three reads";
 }
 
-TEST(Ask, WaitsUntilTheLastQuestionIsAnswered) {
+TEST(Ask, WaitsForTheRequestInFlight) {
   Reads reads(1);
   bool first = false;
   bool second = false;
   reads.add([&] { first = true; });
-  const auto question = reads.ask();
-  ASSERT_TRUE(question) << "no request is sent";
+  const auto requestId = reads.ask();
+  ASSERT_TRUE(requestId) << "no request is sent";
   reads.add([&] { second = true; });
   EXPECT_FALSE(reads.ask()) << "a request is already in flight";
-  reads.confirm({.index = 5, .requestCtx = *question});
+  reads.confirm({.index = 5, .requestCtx = *requestId});
   reads.apply(9);
-  EXPECT_TRUE(first) << "its answer is there, and applied";
-  EXPECT_FALSE(second) << "it came later, and the answer may be too old for it";
+  EXPECT_TRUE(first) << "the first read is confirmed, and its index is applied";
+  EXPECT_FALSE(second)
+      << "the second read began after the request was sent, so it must wait";
   EXPECT_TRUE(reads.ask()) << "a read has arrived since, but no request is sent";
 }
 
-TEST(Ask, ForgetsWhatItAskedBefore) {
+TEST(Ask, InvalidatesEarlierRequestIds) {
   Reads reads(1);
   bool second = false;
   reads.add([] {});
@@ -46,10 +47,11 @@ TEST(Ask, ForgetsWhatItAskedBefore) {
   ASSERT_TRUE(reads.ask());
   reads.confirm({.index = 5, .requestCtx = *slow});
   reads.apply(9);
-  EXPECT_FALSE(second) << "the answer was to a question before it came";
+  EXPECT_FALSE(second)
+      << "the response belongs to a request that was sent before the second read began";
 }
 
-TEST(Ask, AsksNothingForNobody) {
+TEST(Ask, SendsNoRequestWithoutAWaitingRead) {
   Reads reads(1);
   EXPECT_FALSE(reads.ask()) << "no read waits, but a request is sent";
 }

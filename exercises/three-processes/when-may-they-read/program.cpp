@@ -7,18 +7,18 @@ int main() {
   server::Reads reads(2);
   raft::Index applied = 2;
   const auto apply = [&](raft::Index index) { reads.apply(applied = index); };
-  const auto comes = [&](const char* name) {
+  const auto addReader = [&](const char* name) {
     reads.add([name, &applied] {
       std::printf("%s: %llu\n", name, static_cast<unsigned long long>(applied));
     });
   };
 
-  comes("Ann");
+  addReader("Ann");
   const auto first = *reads.ask();  // the leader has committed 4
-  comes("Ben");
+  addReader("Ben");
   apply(3);
   reads.confirm({.index = 4, .requestCtx = first});
-  comes("Cleo");
+  addReader("Cleo");
   apply(5);
   const auto second = *reads.ask();  // the leader has committed 6
   reads.confirm({.index = 6, .requestCtx = second});

@@ -1,5 +1,5 @@
 
-TEST(Stream, BringsAMessage) {
+TEST(Stream, DeliversAMessage) {
   Stream stream;
   const Message first = append(1, 4, 1, {{.term = 1, .index = 5, .data = "tea"}});
   EXPECT_EQ(stream.sent(first), first);

@@ -23,7 +23,7 @@ struct Stream {
   rafthttp::Incoming in;
 };
 
-// A leader's entries, behind one that has an index and a term.
+// Returns a MsgApp whose entries follow the entry with `index` and `logTerm`.
 Message append(raftpb::Term term, raftpb::Index index, raftpb::Term logTerm,
                raftpb::Entries entries, raftpb::Index commit = 0) {
   return {.type = raftpb::MessageType::MsgApp,

@@ -1,5 +1,5 @@
 
-TEST(Stream, BringsEveryMessage) {
+TEST(Stream, DeliversEveryMessageUnchanged) {
   Stream stream;
   const Message all[] = {
       append(1, 4, 1, {{.term = 1, .index = 5}, {.term = 1, .index = 6}}),

@@ -1,4 +1,4 @@
-// In any pieces: frames from a stream, cut wherever it can be cut.
+// In any pieces: tests of Incoming::frame, with a stream that is split at every offset.
 #include <gtest/gtest.h>
 
 #include <string>
@@ -16,7 +16,7 @@ std::string framed(const std::string& bytes) {
 }
 
 // INV-TRANSPORT-1
-TEST(Frame, ComesWholeWhereverTheStreamIsCut) {
+TEST(Frame, IsReturnedWholeWhereverTheStreamIsSplit) {
   const std::string stream = framed("bread") + framed("") + framed("milk");
   for (std::size_t cut = 0; cut <= stream.size(); ++cut) {
     Incoming in;
@@ -25,32 +25,34 @@ TEST(Frame, ComesWholeWhereverTheStreamIsCut) {
       in.add(piece);
       while (const auto frame = in.frame()) read += std::string(*frame) + ".";
     }
-    ASSERT_EQ(read, "bread..milk.") << "no frame, or half of one: cut after " << cut;
+    ASSERT_EQ(read, "bread..milk.")
+        << "a frame is missing or incomplete if the stream is split at byte " << cut;
     ASSERT_FALSE(in.error()) << in.error().message();
   }
 }
 
-TEST(Frame, IsNotBelievedWhenItIsTooLong) {
+TEST(Frame, IsRejectedIfItsLengthExceedsTheLimit) {
   std::string stream;
   rafthttp::putNumber(stream, std::uint64_t{1} << 63U);
   Incoming in;
   in.add(stream);
-  EXPECT_FALSE(in.frame()) << "eight bytes have arrived, and a frame comes out";
+  EXPECT_FALSE(in.frame()) << "only the length has arrived, so no frame may be returned";
   EXPECT_EQ(in.error(), rafthttp::Errc::ExceedSizeLimit)
-      << "no message is so long, and the length was believed";
+      << "a length above the limit must be an error";
 }
 
-TEST(Frame, CountsWithTheOthersOfItsMessage) {
+TEST(Frame, SharesTheLimitWithTheOtherFramesOfItsMessage) {
   const std::string half = framed(std::string(rafthttp::kMessageLimit / 2, 'x'));
   Incoming in;
   in.add(half);
-  ASSERT_TRUE(in.frame()) << "no frame";
+  ASSERT_TRUE(in.frame()) << "a complete frame within the limit must be returned";
   in.add(half);
-  EXPECT_FALSE(in.frame()) << "two halves and their lengths are more than the limit";
+  EXPECT_FALSE(in.frame())
+      << "two frames of half the limit exceed it, because their lengths count too";
   EXPECT_EQ(in.error(), rafthttp::Errc::ExceedSizeLimit)
       << "the message is too long, but no error is returned";
   in.begin();
-  EXPECT_TRUE(in.frame()) << "another message begins, and has the limit for itself";
+  EXPECT_TRUE(in.frame()) << "a new message starts with the full limit";
 }
 
 }  // namespace

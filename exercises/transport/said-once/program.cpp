@@ -8,7 +8,8 @@ namespace {
 
 rafthttp::MsgAppV2Codec codec(1, 2);
 
-// `count` entries behind another one, which has an index and a term.
+// Encodes a MsgApp with `count` entries that follow the entry with `index` and `logTerm`,
+// and prints its type byte.
 void send(const char* what, raftpb::Term term, raftpb::Index index, raftpb::Term logTerm,
           int count) {
   raftpb::Message m{.type = raftpb::MessageType::MsgApp,

@@ -1,4 +1,4 @@
-// Eight digits and a unit: what clients send, and what nobody should.
+// Parse the grpc-timeout header: valid and malformed values.
 #include <gtest/gtest.h>
 
 #include "grpc/framing.hpp"
@@ -13,19 +13,20 @@ TEST(Timeout, HasSixUnits) {
   EXPECT_TRUE(timeoutOf("2M") == 2min) << "a capital M means minutes";
   EXPECT_TRUE(timeoutOf("1H") == timeoutOf("3600S")) << "an hour has 3,600 seconds";
   EXPECT_TRUE(timeoutOf("7u") == 7us && timeoutOf("7n") == 7ns)
-      << "u and n are the shortest";
+      << "u means microseconds, and n means nanoseconds";
 }
 
 // INV-API-3
 TEST(Timeout, IsAYearAtMost) {
   EXPECT_TRUE(timeoutOf("99999999H") == 365 * 24h)
-      << "so many nanoseconds don't fit into 64 bits";
+      << "a longer timeout must be limited to 365 days, without an overflow";
 }
 
 // INV-API-3
-TEST(Timeout, IsNothingElse) {
-  for (const char* none : {"", "m", "5", "5s", "-5m", "5.5m", "123456789n"}) {
-    EXPECT_FALSE(timeoutOf(none).has_value()) << '"' << none << "\" is not a timeout";
+TEST(Timeout, RejectsMalformedValues) {
+  for (const char* malformed : {"", "m", "5", "5s", "-5m", "5.5m", "123456789n"}) {
+    EXPECT_FALSE(timeoutOf(malformed).has_value())
+        << '"' << malformed << "\" is not a timeout";
   }
 }
 

@@ -6,18 +6,18 @@
 
 namespace {
 
-void tell(const char* what, base::Error why) {
-  const bool isOpen = etcdserver::statusOf(why).code == grpc::Code::Unavailable;
-  std::printf("%s: %s\n", what, isOpen ? "nobody knows" : "not done");
+void print(const char* what, base::Error error) {
+  const bool isUnknown = etcdserver::statusOf(error).code == grpc::Code::Unavailable;
+  std::printf("%s: %s\n", what, isUnknown ? "nobody knows" : "not done");
 }
 
 }  // namespace
 
 int main() {
-  tell("no key", etcdserverpb::Errc::EmptyKey);
-  tell("no room", etcdserverpb::Errc::NoSpace);
-  tell("too slow", base::Errc::DeadlineExceeded);
-  tell("a new leader", base::Errc::ProposalDropped);
-  tell("no such lease", etcdserverpb::Errc::LeaseNotFound);
-  tell("shut down", base::Errc::Stopped);
+  print("no key", etcdserverpb::Errc::EmptyKey);
+  print("no room", etcdserverpb::Errc::NoSpace);
+  print("too slow", base::Errc::DeadlineExceeded);
+  print("a new leader", base::Errc::ProposalDropped);
+  print("no such lease", etcdserverpb::Errc::LeaseNotFound);
+  print("shut down", base::Errc::Stopped);
 }

@@ -1,4 +1,4 @@
-// One key, twice: on every path, and no more than that.
+// One key, twice: duplicates in either branch are rejected, and valid requests are not.
 #include <gtest/gtest.h>
 
 #include "apply/requests_test.hpp"
@@ -17,12 +17,12 @@ TEST(OneKey, IsNotPutTwice) {
   EXPECT_TRUE(isRefused(txnOf({}, {kPutB, kPutB})));
 }
 
-TEST(OneKey, OnEitherBranch) {
+TEST(OneKey, IsNotPutTwiceInTheFailureBranch) {
   EXPECT_TRUE(isRefused(txnOf({}, {}, {kPutB, kPutB})));
   EXPECT_TRUE(isRefused(txnOf({}, {kPutB, {txnOf({}, {}, {kPutB})}})));
 }
 
-TEST(OneKey, MayBePutBehindADeletedRange) {
+TEST(OneKey, MayBePutAtTheEndOfADeletedRange) {
   const etcdserverpb::DeleteRangeRequest upToB{.key = "a", .rangeEnd = "b"};
   EXPECT_FALSE(isRefused(txnOf({}, {{upToB}, kPutB})));
 }

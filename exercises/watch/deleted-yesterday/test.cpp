@@ -1,4 +1,4 @@
-// Deleted yesterday: the outbox is full when the key goes.
+// Deleted yesterday: the watcher's outbox is full when the key is deleted.
 #include <gtest/gtest.h>
 
 #include "watch/watched_test.hpp"
@@ -6,7 +6,7 @@
 namespace {
 
 // INV-WATCH-2
-TEST(Watcher, IsNeverMovedOnInSilence) {
+TEST(Watcher, IsCancelledIfItsEventsAreCompacted) {
   watch::test::Watched store({.room = 100});
   store.watch({.key = "a"});
   store.put("a", "1");
@@ -14,9 +14,9 @@ TEST(Watcher, IsNeverMovedOnInSilence) {
   store.put("other", "");
   ASSERT_FALSE(store.kv.compact(4));
   EXPECT_EQ(store.read(), "0: a=1@2; 0 canceled before 4; ")
-      << "the deletion is gone, and the watcher has to be told";
+      << "the deletion was compacted, so the watcher must be cancelled";
   EXPECT_EQ(store.watch({.key = "other", .startRevision = 4}), "1 created; 1: other=@4; ")
-      << "the revision of the compaction is still there";
+      << "a watcher must be able to start at the revision of the compaction";
 }
 
 }  // namespace

@@ -1,4 +1,4 @@
-// Three wrong notices: your tests go here.
+// Three wrong progress notifications: your tests go here.
 #include <gtest/gtest.h>
 
 #include "watch/watched_test.hpp"
@@ -6,7 +6,7 @@
 using watch::test::Watched;
 const etcdserverpb::WatchRequest kProgress{etcdserverpb::WatchProgressRequest()};
 
-TEST(Progress, IsTold) {
+TEST(Progress, IsSentOnRequest) {
   Watched store;
   store.watch({.key = "a"});
   store.put("b", "1");

@@ -1,4 +1,4 @@
-// Three wrong notices: too early, too late, and before the beginning.
+// Three wrong progress notifications: too early, too late, and before the start revision.
 #include <gtest/gtest.h>
 
 #include "watch/watched_test.hpp"
@@ -6,7 +6,7 @@
 using watch::test::Watched;
 const etcdserverpb::WatchRequest kProgress{etcdserverpb::WatchProgressRequest()};
 
-TEST(Progress, IsTold) {
+TEST(Progress, IsSentOnRequest) {
   Watched store;
   store.watch({.key = "a"});
   store.put("b", "1");
@@ -33,7 +33,7 @@ TEST(Progress, ComesBeforeLaterEvents) {
   EXPECT_EQ(store.read(), "0: a=1@2; 0 at 2; 0: a=2@3; ");
 }
 
-TEST(Progress, SendsNobodyBack) {
+TEST(Progress, IsNotSentBeforeTheStartRevision) {
   Watched store;
   store.watch({.key = "a", .startRevision = 9});
   store.ask(kProgress);

@@ -26,15 +26,15 @@ int main() {
   kv.put("a", "2");
   watchable.notify(kv);
 
-  std::map<std::int64_t, std::string> heard;
+  std::map<std::int64_t, std::string> received;
   for (const WatchResponse& response : watchable.take(kv, 1)) {
-    std::string& its = heard[response.watchId];
-    if (response.compactRevision != 0) its += "compacted";
+    std::string& text = received[response.watchId];
+    if (response.compactRevision != 0) text += "compacted";
     for (const Event& event : response.events) {
-      its += (its.empty() ? "" : ",") + std::to_string(event.kv.modRevision);
+      text += (text.empty() ? "" : ",") + std::to_string(event.kv.modRevision);
     }
   }
-  for (const auto& [id, its] : heard) {
-    std::printf("watcher %d: %s\n", static_cast<int>(id), its.c_str());
+  for (const auto& [id, text] : received) {
+    std::printf("watcher %d: %s\n", static_cast<int>(id), text.c_str());
   }
 }

@@ -1,4 +1,4 @@
-// Four wrong selects: one test for each sentence that one of them breaks.
+// Four wrong selects: one test for each guarantee that a faulty version breaks.
 #include <gtest/gtest.h>
 
 #include "csp/channel.hpp"

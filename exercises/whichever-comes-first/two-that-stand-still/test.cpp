@@ -1,5 +1,5 @@
-// Two threads that stand still: the same two channels, named in two orders. Each test
-// runs in every order of its threads.
+// Two threads that stand still: two selects list the same channels in opposite orders.
+// Each test runs in many thread schedules.
 #include "explore/test.hpp"
 
 #include <gtest/gtest.h>
@@ -14,10 +14,10 @@ using explore::Thread;
 using explore::test::nothing;
 
 // INV-SELECT-4
-EXPLORE(TwoOrders, MakeNoDeadlock) {
+EXPLORE(TwoOrders, DoNotDeadlock) {
   const auto left = Channel<int>::make(0, "left");
   const auto right = Channel<int>::make(0, "right");
-  // With an otherwise a select takes all of its locks at once.
+  // A select with an `otherwise` case locks all of its channels at once.
   const Thread other("other", [&] {
     csp::select(recv(left, nothing), recv(right, nothing), csp::otherwise(nothing));
   });
@@ -25,12 +25,13 @@ EXPLORE(TwoOrders, MakeNoDeadlock) {
 }
 
 // INV-SELECT-4
-EXPLORE(TwoOrders, AChannelThatIsNamedTwiceIsLockedOnce) {
+EXPLORE(TwoOrders, AChannelInTwoCasesIsLockedOnce) {
   const auto left = Channel<int>::make(1, "left");
   const auto right = Channel<int>::make(1, "right");
-  const auto came = [] { return true; };
-  const bool any = csp::select(recv(left, came), recv(right, came), recv(left, came),
-                               csp::otherwise([] { return false; }));
+  const auto received = [] { return true; };
+  const bool any =
+      csp::select(recv(left, received), recv(right, received), recv(left, received),
+                  csp::otherwise([] { return false; }));
   EXPECT_FALSE(any) << "no value has been sent";
 }
 

@@ -1,4 +1,4 @@
-// The entry that came back: a log is cut by a new leader, written, and read.
+// The entry that came back: a new leader overwrites entries, and the WAL is reopened.
 #include <gtest/gtest.h>
 
 #include <string>
@@ -23,7 +23,7 @@ std::string readBack(fs::MemoryDisk& disk) {
 }
 
 // INV-WAL-1
-TEST(Restart, FindsTheLogAsTheLeaderLeftIt) {
+TEST(Restart, DropsTheEntriesAfterAReplacedEntry) {
   fs::MemoryDisk disk;
   {
     wal::Wal log = *wal::Wal::create(disk, "node 1");
@@ -31,10 +31,11 @@ TEST(Restart, FindsTheLogAsTheLeaderLeftIt) {
         log.save({.term = 1}, {entry(1, 1), entry(2, 1), entry(3, 1), entry(4, 1)}));
     ASSERT_FALSE(log.save({.term = 2}, {entry(2, 2)}));
   }
-  EXPECT_EQ(readBack(disk), "1/t1 2/t2 ") << "an entry comes back that was cut";
+  EXPECT_EQ(readBack(disk), "1/t1 2/t2 ")
+      << "recovery must not return the entries that the new leader truncated";
 }
 
-TEST(Restart, GoesOnAfterIt) {
+TEST(Restart, KeepsEntriesAppendedAfterAReplacement) {
   fs::MemoryDisk disk;
   {
     wal::Wal log = *wal::Wal::create(disk, "node 1");
@@ -42,7 +43,8 @@ TEST(Restart, GoesOnAfterIt) {
     ASSERT_FALSE(log.save({.term = 2}, {entry(2, 2)}));
     ASSERT_FALSE(log.save({.term = 2}, {entry(3, 2)}));
   }
-  EXPECT_EQ(readBack(disk), "1/t1 2/t2 3/t2 ") << "an entry came back that was cut";
+  EXPECT_EQ(readBack(disk), "1/t1 2/t2 3/t2 ")
+      << "recovery must return the new leader's entries 2 and 3";
 }
 
 }  // namespace

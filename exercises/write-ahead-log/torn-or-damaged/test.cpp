@@ -1,4 +1,4 @@
-// Torn or damaged: a record of which a part is missing, and one that has changed.
+// Torn or damaged: a record with an unwritten sector, and a record with changed bytes.
 #include <gtest/gtest.h>
 
 #include <string>
@@ -11,7 +11,7 @@ namespace {
 using wal::Decoder;
 using wal::RecordType;
 
-// Two records, the second from offset 32 to 2064: parts of five sectors.
+// Returns two records. The second extends from offset 32 to 2064, over five sectors.
 std::string written() {
   wal::Encoder encoder;
   encoder.encode(RecordType::EntryType, "a small one");
@@ -19,8 +19,8 @@ std::string written() {
   return encoder.take();
 }
 
-// What is said of the second one.
-std::string told(const std::string& bytes, bool isLast = true) {
+// Returns how the decoder classifies the second record.
+std::string classify(const std::string& bytes, bool isLast = true) {
   Decoder decoder;
   decoder.open(bytes, isLast);
   (void)decoder.decode();
@@ -36,22 +36,25 @@ std::string without(std::size_t from, std::size_t to) {
 }
 
 // INV-WAL-3
-TEST(PowerCut, TakesWholeSectors) {
-  EXPECT_EQ(told(written()), "good");
-  EXPECT_EQ(told(without(512, 1024)), "torn") << "the second sector was never written";
-  EXPECT_EQ(told(without(1536, 2048)), "torn") << "the fourth sector was never written";
-  EXPECT_EQ(told(without(2048, 2064)), "torn")
-      << "the record's last bytes lie in a fifth";
+TEST(PowerCut, LosesWholeSectors) {
+  EXPECT_EQ(classify(written()), "good");
+  EXPECT_EQ(classify(without(512, 1024)), "torn")
+      << "the second sector was never written";
+  EXPECT_EQ(classify(without(1536, 2048)), "torn")
+      << "the fourth sector was never written";
+  EXPECT_EQ(classify(without(2048, 2064)), "torn")
+      << "the fifth sector, with the record's last bytes, was never written";
 }
 
 TEST(Damage, IsNotTorn) {
-  EXPECT_EQ(told(without(700, 701)), "damaged") << "one byte has changed";
-  EXPECT_EQ(told(without(600, 1100)), "damaged") << "all sectors have something in them";
+  EXPECT_EQ(classify(without(700, 701)), "damaged") << "one byte has changed";
+  EXPECT_EQ(classify(without(600, 1100)), "damaged")
+      << "no sector consists only of zeros";
 }
 
 TEST(EarlierFiles, AreComplete) {
-  EXPECT_EQ(told(without(512, 1024), false), "damaged")
-      << "another file follows: no torn end";
+  EXPECT_EQ(classify(without(512, 1024), false), "damaged")
+      << "only the last file can have a torn record";
 }
 
 }  // namespace

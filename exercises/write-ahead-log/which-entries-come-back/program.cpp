@@ -6,7 +6,7 @@
 
 namespace {
 
-// Entries from one index up to another, all of one term.
+// Returns the entries from `first` to `last`, all with the same term.
 raftpb::Entries entries(raft::Index first, raft::Index last, raft::Term term) {
   raftpb::Entries some;
   for (raft::Index i = first; i <= last; ++i) some.push_back({.term = term, .index = i});

@@ -70,7 +70,7 @@ def how_many_pages(draft: Draft) -> None:
 
 def may_it_be_sent_again(draft: Draft) -> None:
     errors = draft.shuffled(list(ERRORS.items()))[:6]
-    draft.main([f'tell("{label}", {error});' for label, error in errors])
+    draft.main([f'print("{label}", {error});' for label, error in errors])
     draft.replace(
         {
             "The errors are an empty key, an exceeded storage quota, an expired request timeout, a "

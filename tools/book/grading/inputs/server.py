@@ -142,7 +142,7 @@ def a_snapshot_of_nothing(draft: Draft) -> None:
     draft.shift(
         index - 4,
         ".index = <4>",
-        *(f"three.writes(<{entry}>," for entry in (5, 6, 7, 8)),
+        *(f"three.append(<{entry}>," for entry in (5, 6, 7, 8)),
         "up to entry <4>",
         "entries <5> to <8>",
         "entries <5>, <6> and <7>, so only entry <8>",
