@@ -25,7 +25,6 @@ from book.lab.cluster import (
     passed_on,
     release_update,
     seat,
-    update,
 )
 from book.lab.cluster.clients import Door
 from book.lab.conformance import peers
@@ -93,7 +92,7 @@ def update_check(_: Context) -> Outcome:
             skipped=f"this clone lacks commit {older.FIRST[:8]}, which is needed to build the "
             "older program"
         )
-    wrong = update.wrong(old, code.program("raftkv"))
+    wrong = release_update.verify_first_release(old, code.program("raftkv"))
     return Outcome(0 if wrong else 1, len(wrong), "\n".join(wrong))
 
 
@@ -107,7 +106,7 @@ def release_update_check(_: Context) -> Outcome:
         if not old:
             return Outcome(skipped=f"this clone lacks commit {commit[:8]}")
         new = shared_build.program(stage_tree(), name)
-        found = release_update.wrong(old, new, opener, has_same_format=commit == older.THIRD)
+        found = release_update.verify_release(old, new, opener, commit == older.THIRD)
         wrong += [f"{commit[:8]}: {problem}" for problem in found]
     return Outcome(0 if wrong else len(runs), len(wrong), "\n".join(wrong))
 

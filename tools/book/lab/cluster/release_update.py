@@ -1,15 +1,17 @@
-"""A cluster of an earlier release is updated to today's program without losing a key."""
+"""Tests that a cluster of an earlier release can be updated to the current program without losing
+a key. The checks `update` and `release-update` run these scenarios."""
 
 from __future__ import annotations
 
-import http.client
 import json
 import signal
 import tempfile
+import threading
 import time
 import urllib.request
 from base64 import b64decode
-from contextlib import closing, suppress
+from collections.abc import Callable, Iterator
+from contextlib import closing, contextmanager, suppress
 from functools import partial
 from pathlib import Path
 
@@ -18,12 +20,15 @@ from book.common.refusal import Refusal
 from book.lab.cluster import members
 from book.lab.cluster.clients import Answer, Door, Opener
 from book.lab.cluster.etcds import EtcdDoor
-from book.lab.cluster.gateway import Failed, Gateway, Json, decode, encode
+from book.lab.cluster.gateway import NETWORK_ERRORS, Failed, Gateway, Json, decode, encode
 from book.lab.cluster.members import Member
 from book.lab.cluster.mixed import retry
+from weave.digests import digest
 
 PATIENCE = 30.0  # seconds for one request, with its retries
 KEYS = 12  # written in each step
+WRITERS, KEYS_PER_WRITER = 3, 50  # the clients that write concurrently with a rolling update
+FORMAT_GRACE = 1.0  # seconds in which a premature switch to the new format would happen
 FLAGS = ("--heartbeat-interval", "30", "--election-timeout", "300", "--snapshot-count", "10")
 
 _KEYS_OF_APP = {"permType": "READWRITE", "key": encode("key"), "range_end": encode("kez")}
@@ -47,26 +52,58 @@ READS: list[tuple[str, Json]] = [
 ]
 
 
-def wrong(old: Path, new: Path, opener: Opener, has_same_format: bool = False) -> list[str]:
-    """Runs each scenario on a new cluster of the program `old`, and returns what went wrong.
+def verify_first_release(old: Path, new: Path) -> list[str]:
+    """Runs the rolling update on the first raftkv, which cannot read the current data format.
+    Returns the violations."""
+    return _run(partial(_FirstReleaseCluster, old, new, Door), _Cluster.update_one_by_one)
+
+
+def verify_release(old: Path, new: Path, opener: Opener, has_same_format: bool) -> list[str]:
+    """Runs the scenarios that apply to the program `old`, and returns the violations.
     `has_same_format` says that `old` has users and can read everything that `new` writes."""
-    scenarios = [_Cluster.update_all_at_once]
-    scenarios += (
+    kind = _ClusterWithUsers if has_same_format and opener is EtcdDoor else _Cluster
+    scenarios = (
         [_Cluster.roll_back, _Cluster.restore] if has_same_format else [_Cluster.update_one_by_one]
     )
+    return _run(partial(kind, old, new, opener), _Cluster.update_all_at_once, *scenarios)
+
+
+def _run(create: Callable[[Path], _Cluster], *scenarios: Callable[[_Cluster], None]) -> list[str]:
+    """Runs each scenario on a new cluster."""
     problems = []
     for scenario in scenarios:
         with tempfile.TemporaryDirectory(prefix="book-release-") as folder:
-            kind = _ClusterWithUsers if has_same_format and opener is EtcdDoor else _Cluster
-            cluster = kind(old, new, opener, Path(folder))
+            cluster = create(Path(folder))
             try:
                 cluster.fill()
                 scenario(cluster)
             except Refusal as refusal:
-                problems.append(f"{new.name}, {scenario.__name__}: {refusal}")
+                problems.append(f"{cluster.new.name}, {scenario.__name__}: {refusal}")
             finally:
                 cluster.kill()
     return problems
+
+
+class _Writer(threading.Thread):
+    """Overwrites its own keys through all members, and records which values each key may have."""
+
+    def __init__(self, name: str, cluster: _Cluster) -> None:
+        super().__init__(name=name, daemon=True)
+        self.cluster, self.urls = cluster, [member.client for member in cluster.members]
+        self.acknowledged, self.stop = 0, threading.Event()
+
+    def run(self) -> None:
+        number = time.monotonic_ns()  # makes the values unique across writers of the same name
+        while not self.stop.wait(0.005):
+            number += 1
+            key, value = f"{self.name}-{number % KEYS_PER_WRITER}", str(number)
+            _, pending = self.cluster.overwritten.setdefault(key, (None, set()))
+            door = self.cluster.opener(self.urls[number % len(self.urls)], 2)
+            pending.add(value)
+            with closing(door.link), suppress(*NETWORK_ERRORS):
+                if door.ask(key, value):
+                    self.cluster.overwritten[key] = (value, pending - {value})
+                    self.acknowledged += 1
 
 
 class _Cluster:
@@ -74,6 +111,9 @@ class _Cluster:
         self.old, self.new, self.opener, self.folder = old, new, opener, folder
         self.members = members.of(old, members.free_places(3), folder, *FLAGS)
         self.written: dict[str, str] = {}
+        # For each key of the writers: the last acknowledged value, and the unacknowledged values,
+        # which may still be applied.
+        self.overwritten: dict[str, tuple[str | None, set[str]]] = {}
 
     def fill(self) -> None:
         """Lets the old release write a log and snapshots."""
@@ -89,9 +129,44 @@ class _Cluster:
                 raise Refusal(f"{member.name} has written no snapshot")
 
     def update_one_by_one(self) -> None:
-        """The first member is also rolled back once. The others write while a member is down."""
-        one = self.members[0]
-        self._replace([(one, self.new), (one, self.old), *((m, self.new) for m in self.members)])
+        """Updates the members while clients write. The first member is also rolled back once."""
+        one, two, three = self.members
+        with self._concurrent_writes():
+            self._replace([(one, self.new), (two, self.new), (one, self.old), (one, self.new)])
+            self._verify_partial_update()
+        with self._concurrent_writes():
+            self._replace([(three, self.new)])
+        self._verify_complete_update()
+
+    def _verify_partial_update(self) -> None:
+        """Hook for a release's own assertions while the last member still runs the old program."""
+
+    def _verify_complete_update(self) -> None:
+        """Hook for a release's own assertions once all members run the new program."""
+
+    @contextmanager
+    def _concurrent_writes(self) -> Iterator[None]:
+        """Runs writers during the block, and then verifies their keys on every member."""
+        writers = [_Writer(f"w{number}", self) for number in range(WRITERS)]
+        for writer in writers:
+            writer.start()
+        try:
+            yield
+            members.wait_until(
+                lambda: all(writer.acknowledged for writer in writers), "each client has written"
+            )
+        finally:
+            for writer in writers:
+                writer.stop.set()
+            for writer in writers:
+                writer.join()
+        self._verify_concurrent_writes()
+
+    def _verify_concurrent_writes(self) -> None:
+        for member in self.members:
+            for key, (last, pending) in self.overwritten.items():
+                if (value := self._request(member, key, None).value) not in {last, *pending}:
+                    raise Refusal(f"{member.name} has {value} for {key} instead of {last}")
 
     def roll_back(self) -> None:
         """Every member is updated, then rolled back, and then updated again."""
@@ -162,11 +237,87 @@ class _Cluster:
         end = time.monotonic() + PATIENCE
         while member.is_up and time.monotonic() < end:
             door = self.opener(member.client, 2)
-            with closing(door.link), suppress(OSError, http.client.HTTPException, ValueError):
+            with closing(door.link), suppress(*NETWORK_ERRORS):
                 if answer := door.ask(key, value):
                     return answer
             time.sleep(0.05)
         raise Refusal(f"no response for {key}; {members.last_words(member)}")
+
+
+class _FirstReleaseCluster(_Cluster):
+    """Switches to the new data format after the last update, and then rejects the old program."""
+
+    def _verify_partial_update(self) -> None:
+        time.sleep(FORMAT_GRACE)
+        for member in self.members[:2]:
+            if not (version := _version(member)).endswith("+raftkv"):
+                raise Refusal(f"{member.name} has version {version} while an old member is left")
+
+    def _verify_complete_update(self) -> None:
+        members.wait_until(
+            lambda: all("+raftkv." in _version(member) for member in self.members),
+            "all members use the new format",
+        )
+        with self._concurrent_writes():
+            self._verify_old_program_cannot_restart()
+        with self._concurrent_writes():
+            self._verify_only_new_program_can_join()
+
+    def _verify_old_program_cannot_restart(self) -> None:
+        member = self.members[2]
+        member.end(signal.SIGTERM)
+        before = _file_digests(member.folder)
+        _require_rejection([self.old, *member.command[1:]], "conflicting metadata")
+        if _file_digests(member.folder) != before:
+            raise Refusal("the old program has changed a directory of the new format")
+        member.start()
+        members.await_leader(self.members)
+
+    def _verify_only_new_program_can_join(self) -> None:
+        one = self.members[0]
+        [learner] = members.of(self.old, members.free_places(1), self.folder / "learner")
+        self.members.append(learner)
+        body = json.dumps({"name": "late", "peerURLs": [learner.peer], "isLearner": True}).encode()
+        urllib.request.urlopen(f"{one.client}/members", body, timeout=10).close()
+        learner.command[learner.command.index("--initial-cluster") + 1 :] = [
+            f"{learner.name}={learner.peer},one={one.peer}",
+            *("--initial-cluster-state", "existing"),
+            *FLAGS,
+        ]
+        _require_rejection(learner.command, "keep other data")
+        learner.command[0] = self.new
+        learner.start()
+        members.wait_until(lambda: _state_hash(learner), "the new program has joined")
+
+    def _verify_concurrent_writes(self) -> None:
+        super()._verify_concurrent_writes()
+        members.wait_until(
+            lambda: len({_state_hash(member) for member in self.members} - {None}) == 1,
+            "the updated members have the same state hash",
+        )
+
+
+def _require_rejection(command: list[str | Path], message: str) -> None:
+    done = process.run(command, timeout=PATIENCE)
+    if done.code != 1 or message not in done.tail(1):
+        raise Refusal(f"expected {message!r}, but got exit status {done.code}: {done.tail(2)!r}")
+
+
+def _version(member: Member) -> str:
+    with suppress(OSError, ValueError):
+        with urllib.request.urlopen(f"{member.peer}/version", timeout=5) as response:
+            return str(json.loads(response.read())["etcdserver"])
+    return ""
+
+
+def _state_hash(member: Member) -> tuple[int, str] | None:
+    """Returns the applied index and the state's hash. The first release reports neither."""
+    state = (member.ask("/status") or {}).get("stateHash")
+    return (state["applied"], state["hash"]) if state else None
+
+
+def _file_digests(folder: Path) -> dict[str, str]:
+    return {file.name: digest(file.read_bytes()) for file in folder.iterdir()}
 
 
 class _UserDoor(Door):
