@@ -31,11 +31,11 @@ def check(_: Context) -> Outcome:
         except peers.Absent as reason:
             outcome.log += f"skipped: no etcd {version}: {reason}\n"
     for seed, each in enumerate(versions, 1):
-        stories = comparison.stories(each, raftetcd, replay, seed, REQUESTS)
+        stories = comparison.scenarios(each, raftetcd, replay, seed, REQUESTS)
         converter = converting.Converter(each.server, each.etcdctl, raftetcd)
-        stories |= converting.stories(each.version, converter)
+        stories |= converting.scenarios(each.version, converter)
         if each is versions[0]:
-            stories |= comparison.lines_of(each, raftetcd)
+            stories |= comparison.etcdctl_scenario(each, raftetcd)
             stories["a restart"] = partial(restarts.differences, raftetcd)
             stories["a newcomer"] = partial(restarts.of_a_newcomer, raftetcd)
             stories["no leader"] = partial(restarts.of_a_newcomer_without_leader, raftetcd)
@@ -54,7 +54,7 @@ def check(_: Context) -> Outcome:
 
 def clients_check(context: Context) -> Outcome:
     outcome, raftetcd = Outcome(), code.program("raftetcd")
-    for name, fetch in (libraries.ALL if context.named else libraries.QUICKLY_HAD).items():
+    for name, fetch in (libraries.ALL if context.named else libraries.QUICK_TO_FETCH).items():
         try:
             wrong = comparison.differences(partial(libraries.differences, fetch(), raftetcd))
         except peers.Absent as reason:
@@ -71,8 +71,8 @@ def clients_check(context: Context) -> Outcome:
 def faults_check(_: Context) -> Outcome:
     system = endurance.raftetcd_system(code.program("raftetcd"))
     judge = code.program("linearizable")
-    with endurance.struggle(system, ("kill", "pause", "wipe"), 1, judge) as a_round:
+    with endurance.fault_rounds(system, ("kill", "pause", "wipe"), 1, judge) as a_round:
         report = a_round()
     told = [*report.wrong, *([] if report.acknowledged else ["no write succeeded"])]
-    told += [f"no {name}" for name in ("events", "keep-alives") if not report.followed[name]]
-    return Outcome(0 if told else report.blows, len(told), "\n".join([report.line(), *told]))
+    told += [f"no {name}" for name in ("events", "keep-alives") if not report.counts[name]]
+    return Outcome(0 if told else report.injections, len(told), "\n".join([report.line(), *told]))

@@ -21,12 +21,12 @@ from book.lab.cluster import (
     etcds,
     hashkv,
     members,
+    mixed_witness,
     older,
-    passed_on,
     release_update,
-    seat,
+    witness_snapshot,
 )
-from book.lab.cluster.clients import Door
+from book.lab.cluster.clients import KvConnection
 from book.lab.conformance import peers
 
 BLOWS = 50
@@ -40,7 +40,7 @@ def check(_: Context) -> Outcome:
     report = _endured(endurance.System(raftkv), ("kill", "pause"), code.program("linearizable"))
     told = [*report.wrong, *([] if report.acknowledged else ["no write succeeded"])]
     return Outcome(
-        tests.passed + (0 if told else report.blows),
+        tests.passed + (0 if told else report.injections),
         tests.failed + len(told),
         "\n".join([tests.log, report.line(), *told]),
     )
@@ -57,7 +57,7 @@ def outages_check(_: Context) -> Outcome:
         return Outcome(skipped=str(refusal))
     told = [*report.wrong, *([] if forgetful.wrong else ["members that never sync lost nothing"])]
     log = [report.line(), f"members that never sync: {'; '.join(forgetful.wrong)}", *told]
-    return Outcome(0 if told else report.blows, len(told), "\n".join(log))
+    return Outcome(0 if told else report.injections, len(told), "\n".join(log))
 
 
 def _forgetful(program: Path, *how: Any) -> list[members.Member]:
@@ -77,9 +77,9 @@ def _forgetful(program: Path, *how: Any) -> list[members.Member]:
 
 
 def _endured(system: endurance.System, names: Sequence[str], judge: Path) -> endurance.Report:
-    with endurance.struggle(system, names, 1, judge) as a_round:
+    with endurance.fault_rounds(system, names, 1, judge) as a_round:
         report = a_round()
-        while not report.wrong and report.blows < BLOWS:
+        while not report.wrong and report.injections < BLOWS:
             report = a_round()
     return report
 
@@ -99,7 +99,7 @@ def update_check(_: Context) -> Outcome:
 def release_update_check(_: Context) -> Outcome:
     """Today's raftkv and raftetcd take over the clusters and directories of earlier releases."""
     wrong = []
-    programs = {"raftkv": Door, "raftetcd": etcds.EtcdDoor}
+    programs = {"raftkv": KvConnection, "raftetcd": etcds.EtcdConnection}
     runs = list(product((older.SECOND, older.THIRD), programs.items()))
     for commit, (name, opener) in runs:
         old = older.unoptimised_program(commit, name)
@@ -127,10 +127,12 @@ def seat_check(_: Context) -> Outcome:
             versions[version] = etcds.of_go(version)
         except peers.Absent as reason:
             outcome.log += f"skipped: no etcd {version}: {reason}\n"
-    stories = {version: partial(seat.take, program) for version, program in versions.items()}
-    stories["of Debian, of five members"] = partial(passed_on.take, etcd)
+    stories = {
+        version: partial(mixed_witness.run, program) for version, program in versions.items()
+    }
+    stories["of Debian, of five members"] = partial(witness_snapshot.run, etcd)
     if len(versions) > 1:
-        stories["from version to version"] = partial(etcd_updates.follow, versions)
+        stories["from version to version"] = partial(etcd_updates.run, versions)
     for name, story in stories.items():
         wrong = story(witness, etcdctl)
         outcome.passed += not wrong

@@ -12,8 +12,8 @@ from book.checks.outcome import Context, Outcome
 from book.checks.remedy_sandbox import TIMEOUT, Sandbox, put, require, require_keys, wait_until
 from book.common import process
 from book.common.paths import ROOT
-from book.lab.api import running
 from book.lab.cluster import members
+from book.lab.cluster.gateway import encode
 from weave.pages import flags
 
 
@@ -109,7 +109,7 @@ def largest_request(box: Sandbox) -> None:
     writer = cluster[2]
     put(writer, "large", "x" * ((32 << 20) - 100))
     put(writer, "k0", "value0")
-    request = json.dumps({"key": running.coded("k0"), "serializable": True})
+    request = json.dumps({"key": encode("k0"), "serializable": True})
     for _ in ("from the leader", "from its own disk"):
         late.start()
         wait_until(lambda: (late.ask("/v3/kv/range", "POST", request) or {}).get("kvs"), "k0")

@@ -7,7 +7,7 @@ from pathlib import Path
 
 from book.checks.outcome import Context, Outcome, broken
 from book.common.paths import ROOT, in_repository
-from book.lab.conformance import comparison, files, met, peers, scripts, transport
+from book.lab.conformance import comparison, coverage, files, peers, scripts, transport
 from weave import story
 
 SEED, COUNT = 1, 2000
@@ -21,12 +21,12 @@ def check(context: Context) -> Outcome:
     except peers.Absent as why:
         return Outcome(skipped=f"{why}, so there is no etcd to compare with")
     ours = peers.ours()
-    result = comparison.compare_conversations(SEED, COUNT, etcd, ours)
+    result = comparison.compare_tests(SEED, COUNT, etcd, ours)
     if (played := result.same + result.different) != COUNT:
         return broken(f"only {played} of {COUNT} test cases were run")
     wrong = _scripts(Path(ours.command[0]), context.rewrite)
-    wrong += [f"no test case covered {word}" for word in met.missing(result.met)]
-    log = "\n".join([result.report, *wrong, met.table(result.met)]).strip()
+    wrong += [f"no test case covered {word}" for word in coverage.missing(result.covered)]
+    log = "\n".join([result.report, *wrong, coverage.table(result.covered)]).strip()
     return Outcome(result.same, result.different + len(wrong), log)
 
 
@@ -56,7 +56,7 @@ def _scripts(program: Path, rewrite: bool) -> list[str]:
     """What is wrong with the report on etcd's own conversations."""
     told = story.load(ROOT)
     outcomes = {f.name: scripts.outcome(program, f) for f in scripts.of_etcd(peers.GO)}
-    if wrong := scripts.strangers(outcomes, told):
+    if wrong := scripts.unexpected_failures(outcomes, told):
         return wrong
     report = scripts.report(outcomes, told)
     if rewrite:

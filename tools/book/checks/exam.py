@@ -39,7 +39,7 @@ def _depends_on_names(player: Path, file: Path) -> str:
     for seed in SEEDS:
         new = variants.numbers(text, seed)
         try:
-            played = exam.Run(scenario_files.answered(player, variants.conversation(text, new)))
+            played = exam.Run(scenario_files.answered(player, variants.scenario(text, new)))
         except Refusal as refusal:
             return str(refusal)
         if not variants.same(exam.Run(text).answer, played.answer, new):

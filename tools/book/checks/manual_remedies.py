@@ -20,6 +20,7 @@ from book.checks.remedy_sandbox import (
 from book.common.paths import ROOT
 from book.lab.api import running
 from book.lab.cluster import members
+from book.lab.cluster.gateway import encode
 from book.lab.cluster.members import Member
 
 BACKUP = "docs/reference/backup.rst"
@@ -130,14 +131,14 @@ def lost_disk(box: Sandbox) -> None:
 def compaction(box: Sandbox) -> None:
     [member] = box.filled("raftetcd")
     box.shell("\n".join(_commands(box, MAINTENANCE, "Compacting the history")))
-    old = running.post(member, "kv/range", {"key": running.coded("any"), "revision": KEYS})
+    old = running.post(member, "kv/range", {"key": encode("any"), "revision": KEYS})
     require("has been compacted" in str(old), f"the history is still readable: {old}")
     require_keys(member)
 
 
 def quota_alarm(box: Sandbox) -> None:
     [member] = box.filled("raftetcd", "--quota-backend-bytes", "200000")
-    request = {"key": running.coded("large"), "value": running.coded("x" * 30_000)}
+    request = {"key": encode("large"), "value": encode("x" * 30_000)}
     full = "database space exceeded"
     wait_until(lambda: full in str(running.post(member, "kv/put", request)), "the quota is reached")
     require("NOSPACE" in box.shell("etcdctl alarm list"), "there is no alarm")

@@ -12,8 +12,8 @@ from pathlib import Path
 
 from book.common import process
 from book.common.refusal import Refusal
-from book.lab.api import running
 from book.lab.cluster import members
+from book.lab.cluster.gateway import encode
 from book.lab.cluster.members import Member
 from book.lab.cluster.replacing import JOINS
 from weave.digests import digest
@@ -59,7 +59,7 @@ def put(member: Member, key: str, value: str) -> None:
     if is_raftkv(member):
         members.request(member, "PUT", f"/kv/{key}", value.encode())
         return
-    request = {"key": running.coded(key), "value": running.coded(value)}
+    request = {"key": encode(key), "value": encode(value)}
     members.request(member, "POST", "/v3/kv/put", json.dumps(request).encode())
 
 
@@ -70,8 +70,8 @@ def require_keys(member: Member, count: int = KEYS) -> None:
         if is_raftkv(member):
             found = members.request(member, "GET", f"/kv/{key}") == value
         else:
-            request = json.dumps({"key": running.coded(key)}).encode()
-            found = running.coded(value) in members.request(member, "POST", "/v3/kv/range", request)
+            request = json.dumps({"key": encode(key)}).encode()
+            found = encode(value) in members.request(member, "POST", "/v3/kv/range", request)
         require(found, f"{member.name} has lost {key}")
 
 
@@ -80,7 +80,9 @@ class Sandbox:
 
     def __init__(self, programs: Mapping[str, Path], folder: Path) -> None:
         self.programs, self.folder = programs, folder
-        self.places = dict(zip(NAMES, map(members.Place, members.free(len(NAMES))), strict=True))
+        self.places = dict(
+            zip(NAMES, map(members.Place, members.free_ports(len(NAMES))), strict=True)
+        )
         self._members: list[Member] = []
 
     def close(self) -> None:

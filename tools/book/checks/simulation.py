@@ -14,6 +14,6 @@ def check(_: Context) -> Outcome:
     totals = runs.play(simulate, SEEDS, EVENTS, runs.workers())
     wrong = [f"never occurred in the simulation: {name}" for name in totals.never_seen()]
     if totals.failed is not None:
-        file = runs.short(simulate, totals.failed, EVENTS)
+        file = runs.shrink(simulate, totals.failed, EVENTS)
         wrong.append(f"seed {totals.failed}: {totals.complaint}\n{file.read_text()}")
     return Outcome(totals.seeds, len(wrong), "\n".join([*wrong, totals.table()]))

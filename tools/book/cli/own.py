@@ -197,9 +197,9 @@ def own_mark(
         )
     install.ensure("grade")
     if submissions:
-        from book.project import everybody
+        from book.project import batch
 
-        everybody.mark(submissions, stage, first, seeds or milestone.SEEDS, out)
+        batch.mark(submissions, stage, first, seeds or milestone.SEEDS, out)
     elif seed:
         raise typer.Exit(not commands.replay(directory, stage, first, seed))
     else:

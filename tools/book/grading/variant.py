@@ -138,12 +138,12 @@ def _solves(one: Exercise, other: Exercise) -> bool:
 
 
 def _renamed(exercise: Exercise, new: variants.Names, place: Path) -> Exercise:
-    texts = {name: variants.conversation(exercise.text(name), new) for name in (SOLUTION, ANSWER)}
+    texts = {name: variants.scenario(exercise.text(name), new) for name in (SOLUTION, ANSWER)}
     workspace.write(place, texts | {BRIEF: variants.prose(exercise.text(BRIEF), new)})
     expects = (
         Expect(
             name=variants.words(expect.name, new),
-            ask=variants.conversation(expect.ask, new),
+            ask=variants.scenario(expect.ask, new),
             finds=variants.pattern(expect.finds, new),
             lacks=variants.pattern(expect.lacks, new),
         )
@@ -161,7 +161,7 @@ def _predicted(exercise: Exercise, seed: int) -> Exercise:
     known = exercise.text(SCENARIO)
     new = variants.numbers(known, seed)
     player = scenario_files.build_player(exercise.stage)
-    played = scenario_files.answered(player, variants.conversation(known, new))
+    played = scenario_files.answered(player, variants.scenario(known, new))
     texts = {
         SCENARIO: played,
         ANSWER: blanked(known, exercise.text(ANSWER), played),

@@ -1,6 +1,7 @@
-"""The test laboratory: tools that test the node and the servers, as opposed to the book.
+"""Tools that test the Raft node and the servers, rather than the book's pages.
 
-As in the package above, a module may import only from its own folder and from those before it.
+As in the parent package, a module may import only from its own folder and from the folders that
+LAYERS lists before it.
 """
 
 LAYERS = {

@@ -143,7 +143,7 @@ def _check_raftcheck(machine: LocalMachine, prefix: Path) -> None:
 @contextmanager
 def _member(machine: LocalMachine, program: Path) -> Iterator[str]:
     """Runs a single-member cluster, and yields its client URL."""
-    [port] = members.free(1)
+    [port] = members.free_ports(1)
     address, data = f"http://127.0.0.1:{port}", machine.home / f"{program.name}-{port}"
     flags = ["--listen-client-urls", address, "--listen-peer-urls", f"http://127.0.0.1:{port + 1}"]
     command = machine.command([program, "--data-dir", data, *flags])

@@ -1,1 +1,1 @@
-"""A tree of one's own as a term's project: marked by the book's tests, and by random faults."""
+"""Grades a student's own source tree as a term project, with the book's tests and random faults."""

@@ -1,8 +1,8 @@
-"""The programs that mark a tree: the book's stage, with the student's sources in it.
+"""Builds the programs that grade a student's tree: the book's stage, with the student's sources.
 
-The stage is built first, as it is, outside the sandbox: so its objects are those of every other
-build, and no student's code comes near the cache. Then the student's files are laid over it, and
-what they change is compiled in the sandbox. From then on nothing runs there outside it.
+The unmodified stage is built first, outside the sandbox, so it can reuse ccache's objects and no
+student code reaches the cache. Then the student's files are copied over the stage, and the changed
+files are compiled in the sandbox. After that, nothing in the tree runs outside the sandbox.
 """
 
 from __future__ import annotations
@@ -28,29 +28,32 @@ from weave.files import write_if_changed
 from weave.lint.rooms import room_of
 
 PLACE = BUILD / "project"
-COMPILING = Limits(processes=running.TASKS, seconds=180)  # of each compiler
-# Not where CMake would put it before every source, which makes each object another one.
-STOPPER = "code/holes/yours.hpp"
-STOPPING = '#include "holes/yours.hpp"\n#line 1\n'
+COMPILING = Limits(processes=running.TASKS, seconds=180)  # for each compiler process
+# At its usual path, CMake would include this header in every source, and no object could come from
+# ccache.
+STUB_HEADER = "code/holes/yours.hpp"
+INCLUDE_STUB_HEADER = '#include "holes/yours.hpp"\n#line 1\n'
 ERROR = re.compile(r"^.*(?:error: |undefined reference|multiple definition).*", re.MULTILINE)
 
 
 class Build:
-    """`tree` is a folder of its own, as deep as a stage's: ccache compares paths."""
+    """`tree` is a separate folder at the same depth as a stage's tree, because ccache compares
+    relative paths."""
 
-    def __init__(self, milestone: Milestone, theirs: Tree, tree: Path, box: Sandbox) -> None:
-        self.milestone, self.theirs, self.tree, self.box = milestone, theirs, tree, box
-        self.where, self.books = tree / "b", tree / "book"
+    def __init__(self, milestone: Milestone, student_tree: Tree, tree: Path, box: Sandbox) -> None:
+        self.milestone, self.student_tree, self.tree, self.box = milestone, student_tree, tree, box
+        self.where, self.reference = tree / "b", tree / "book"
         self.book = workspace.tree(milestone.stage.name)
         self.tests = milestone.tests()
-        self.testers = sorted({f"{room_of(path)}_test" for path in self.tests})
-        self.players = sorted({fault.program for fault in faults.of(milestone.stage)})
+        self.test_programs = sorted({f"{room_of(path)}_test" for path in self.tests})
+        self.fault_programs = sorted({fault.program for fault in faults.of(milestone.stage)})
 
-    def make(self, tell: cmake.Tell | None = None) -> None:
-        """The student's programs are in `where` then, and the book's in `books`."""
-        # What is gone is empty: the book's text must not answer for it.
-        files = dict.fromkeys(self.theirs.gone(), "") | self.theirs.files
-        alone = self._alone(files)
+    def make(self, progress: cmake.Tell | None = None) -> None:
+        """Builds the student's programs in `where`, and the book's programs in `reference`."""
+        # A source that the student deleted becomes empty, so that the book's version is not graded
+        # in its place.
+        files = dict.fromkeys(self.student_tree.missing(), "") | self.student_tree.files
+        alone = self._outside_unity_build(files)
         given = [part for path, text in sorted(self.book.items()) for part in (path, text)]
         now = digest(
             *given, faults.DRIVER, holes.STOPS, alone, *files, *self.tests, *cmake.options()
@@ -58,14 +61,17 @@ class Build:
         stamp = self.tree / "made.txt"
         if not stamp.is_file() or stamp.read_text(encoding="utf-8") != now:
             shutil.rmtree(self.tree, ignore_errors=True)
-            self._the_books(dict.fromkeys(files, "") | self.book, alone, tell)
+            self._build_reference(dict.fromkeys(files, "") | self.book, alone, progress)
             stamp.write_text(now, encoding="utf-8")
         for path, text in files.items():
-            write_if_changed(self.tree / path, STOPPING + text if "yoursToWrite" in text else text)
-        self._compile(tell)
+            write_if_changed(
+                self.tree / path, INCLUDE_STUB_HEADER + text if "yoursToWrite" in text else text
+            )
+        self._compile(progress)
 
-    def _alone(self, files: dict[str, str]) -> str:
-        """What a student wrote is compiled file by file: its helpers may have any names."""
+    def _outside_unity_build(self, files: dict[str, str]) -> str:
+        """Lists the files to exclude from the unity build, because the names of a student's helper
+        functions may collide."""
         written = {
             path.removeprefix("code/")
             for path, text in files.items()
@@ -74,9 +80,13 @@ class Build:
         as_in_the_stage = filter(None, replaced(self.milestone.stage.name).split(";"))
         return ";".join(sorted({*written, *as_in_the_stage}))
 
-    def _the_books(self, files: dict[str, str], alone: str, tell: cmake.Tell | None) -> None:
-        tests = {path: STOPPING + files[path] for path in self.tests}  # to print values by name
-        lay(self.tree, files | tests | {STOPPER: holes.STOPS, SOURCE: faults.DRIVER})
+    def _build_reference(
+        self, files: dict[str, str], alone: str, progress: cmake.Tell | None
+    ) -> None:
+        tests = {
+            path: INCLUDE_STUB_HEADER + files[path] for path in self.tests
+        }  # to print values by name
+        lay(self.tree, files | tests | {STUB_HEADER: holes.STOPS, SOURCE: faults.DRIVER})
         done = cmake.configure(
             self.tree,
             self.where,
@@ -85,7 +95,7 @@ class Build:
             only_tests=self.tests,  # type: ignore[arg-type]
         )
         if done.ok:
-            done = cmake.build(self.where, [*self.testers, *self.players], tell)
+            done = cmake.build(self.where, [*self.test_programs, *self.fault_programs], progress)
         if not done.ok:
             why = _first_error(done.output) or " ".join(done.tail(2).split())
             stage = self.milestone.stage
@@ -93,14 +103,14 @@ class Build:
                 f"the book's own code for {stage} can't be built on this machine: {why}",
                 f"write it with ./book stage {stage} and build it separately to see why",
             )
-        self.books.mkdir()
-        for program in (*self.testers, *self.players):
-            shutil.copy2(self.where / program, self.books / program)
+        self.reference.mkdir()
+        for program in (*self.test_programs, *self.fault_programs):
+            shutil.copy2(self.where / program, self.reference / program)
 
-    def _compile(self, tell: cmake.Tell | None) -> None:
-        def hear(text: str) -> None:
-            if tell and (step := cmake.STEP.match(text)):
-                tell(int(step[1]), int(step[2]), Path(step[3].split(" ")[-1]).name)
+    def _compile(self, progress: cmake.Tell | None) -> None:
+        def on_output(text: str) -> None:
+            if progress and (step := cmake.STEP.match(text)):
+                progress(int(step[1]), int(step[2]), Path(step[3].split(" ")[-1]).name)
 
         if self.box.user is not None:
             process.run(["chmod", "-R", "a+rX", self.tree])
@@ -110,19 +120,19 @@ class Build:
         before = self.box.command(places, self.where, running.limits(self.box, COMPILING))
         ninja = ["ninja", "-C", str(self.where), "-j", str(cmake.JOBS)]
         done = process.run(
-            [*before, "CCACHE_DISABLE=1", *ninja, *self.testers, *self.players],
+            [*before, "CCACHE_DISABLE=1", *ninja, *self.test_programs, *self.fault_programs],
             timeout=cmake.PATIENCE,
-            on_line=hear,
+            on_line=on_output,
         )
         if not done.ok:
-            raise self._uncompiled(done)
+            raise self._compile_error(done)
 
-    def _uncompiled(self, done: process.Done) -> Unfit:
-        if gone := self.theirs.gone():
-            mend = f"restore it, or copy the book's version with ./book own give {gone[0]}"
-            return Unfit(f"it does not compile, and {gone[0]} is missing", mend)
-        said = done.output.replace(f"{self.tree}/", "").replace("../code/", "code/")
-        why = _first_error(said) or "the compiler exceeded its time or memory limit"
+    def _compile_error(self, done: process.Done) -> Unfit:
+        if missing := self.student_tree.missing():
+            remedy = f"restore it, or copy the book's version with ./book own give {missing[0]}"
+            return Unfit(f"it does not compile, and {missing[0]} is missing", remedy)
+        output = done.output.replace(f"{self.tree}/", "").replace("../code/", "code/")
+        why = _first_error(output) or "the compiler exceeded its time or memory limit"
         return Unfit(f"it does not compile: {why}", "run ./book own check for details")
 
 

@@ -1,4 +1,4 @@
-"""`./book own mark`: one tree's points, or one of its seeds once more."""
+"""`./book own mark`: grades one source tree, or replays one seed on it."""
 
 from __future__ import annotations
 
@@ -10,22 +10,22 @@ from book.common.refusal import Refusal
 from book.grading import sandbox
 from book.own import folder
 from book.project import building, faults, handed_in, marking, milestone, report
-from book.project.running import Said
+from book.project.running import RunResult
 from weave.digests import digest
 
-LAST_LINES = 200  # of what a seed prints
+LAST_LINES = 200  # how much of a seed's output is shown
 
 
 def mark(place: Path | None, stage: str, first: str, seeds: str) -> bool:
-    """Whether it has full marks."""
-    place, theirs = _tree(place, stage)
-    asked = milestone.of(theirs.stage, first, seeds)
+    """Prints the tree's mark, and returns whether it has full marks."""
+    place, student_tree = _tree(place, stage)
+    asked = milestone.of(student_tree.stage, first, seeds)
     box = found_sandbox()
     with (
-        terminal.Step(f"Grading {theirs.stage} in {shown(place)}") as step,
-        marking.judge(asked, theirs, _kept(place), box, step) as judge,
+        terminal.Step(f"Grading {student_tree.stage} in {shown(place)}") as step,
+        marking.grader(asked, student_tree, _build_folder(place), box, step) as grader,
     ):
-        got = judge.marked()
+        got = grader.grade()
         step.ok = got.points == marking.POINTS
     terminal.line()
     for text in report.lines(asked, got, typed(place)):
@@ -34,31 +34,34 @@ def mark(place: Path | None, stage: str, first: str, seeds: str) -> bool:
 
 
 def replay(place: Path | None, stage: str, first: str, seed: int) -> bool:
-    """Whether the seed holds, in every kind of faults."""
-    place, theirs = _tree(place, stage)
-    asked, kinds = milestone.of(theirs.stage, first, f"{seed}..{seed}"), faults.of(theirs.stage)
+    """Runs the seed with every kind of fault, and returns whether all runs pass."""
+    place, student_tree = _tree(place, stage)
+    asked, kinds = (
+        milestone.of(student_tree.stage, first, f"{seed}..{seed}"),
+        faults.of(student_tree.stage),
+    )
     if not kinds:
-        raise Refusal(f"{theirs.stage} has no fault injection tests", "omit --seed")
+        raise Refusal(f"{student_tree.stage} has no fault injection tests", "omit --seed")
     box = found_sandbox()
     with (
         terminal.Step(f"Replaying seed {seed} on {shown(place)}") as step,
-        marking.judge(asked, theirs, _kept(place), box, step) as judge,
+        marking.grader(asked, student_tree, _build_folder(place), box, step) as grader,
     ):
-        heard = {kind.name: kind.play(judge.theirs, seed) for kind in kinds}
-        step.ok = not any(said.why for said in heard.values())
+        results = {kind.name: kind.play(grader.student, seed) for kind in kinds}
+        step.ok = not any(result.why for result in results.values())
     terminal.line()
-    for name, said in heard.items():
-        _tell(f"{name}, seed {seed}", said)
+    for name, result in results.items():
+        _print_result(f"{name}, seed {seed}", result)
     return step.ok
 
 
-def _tell(name: str, said: Said) -> None:
-    if not said.why:
+def _print_result(name: str, result: RunResult) -> None:
+    if not result.why:
         terminal.good(name)
         return
-    terminal.bad(f"{name}   {said.why}")
+    terminal.bad(f"{name}   {result.why}")
     frame = ("[  ", "[ RUN", "[--", "[==", "Note: Google", "Running main", " 1 FAILED", '{"seeds"')
-    lines = [text for text in said.output.splitlines() if text and not text.startswith(frame)]
+    lines = [text for text in result.output.splitlines() if text and not text.startswith(frame)]
     if len(lines) > LAST_LINES:
         terminal.line(f"    … {len(lines) - LAST_LINES} earlier lines omitted")
     for text in lines[-LAST_LINES:]:
@@ -78,6 +81,7 @@ def found_sandbox() -> sandbox.Sandbox:
     return box
 
 
-def _kept(place: Path) -> Path:
-    """Where a tree's programs stay, so that the next marking compiles only what changed."""
+def _build_folder(place: Path) -> Path:
+    """Returns the tree's build folder, which is kept so that the next grading compiles only what
+    has changed."""
     return building.PLACE / digest(str(place.resolve()))[:10]

@@ -1,4 +1,5 @@
-"""The random faults that a stage has for a node: its storms, or the simulator."""
+"""The fault injection tests that grade a node at each stage: the stage's randomized tests (its
+"storms"), or the simulator."""
 
 from __future__ import annotations
 
@@ -7,35 +8,35 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from book.exercises import workspace
-from book.project.running import Runner, Said
+from book.project.running import Runner, RunResult
 from weave import story
 from weave.story import Stage
 
 DRIVER = Path(__file__).with_name("storms.cpp").read_text(encoding="utf-8")
-STORMS = "exercise_raft"  # what CMake makes of a source that is none of the tree's
+STORMS = "exercise_raft"  # CMake's target for a source from outside the tree
 SIMULATOR = "simulate"
 STORM = re.compile(r'__has_include\("(.+)"\).*\n.*\n\nTEST\(Faults, (\w+)\)')
 COMPLAINT = re.compile(r'^\{"seeds": .*"complaint": "(.*)", "sights"', re.MULTILINE)
-HELD = re.compile(r'^\{"seeds": 1, ', re.MULTILINE)
+PASSED = re.compile(r'^\{"seeds": 1, ', re.MULTILINE)
 
 
 @dataclass(frozen=True)
 class Fault:
-    """A kind of them, and the program that plays it."""
+    """One kind of fault injection test, and the program that runs it."""
 
     name: str
     program: str
 
-    def play(self, runner: Runner, seed: int) -> Said:
-        """A process for each seed: what a node keeps in globals can't change the next one, and
-        a seed that is played again does just the same."""
+    def play(self, runner: Runner, seed: int) -> RunResult:
+        """Runs one seed in its own process, so that a node's global variables cannot affect the
+        next seed, and a replay is deterministic."""
         if self.program == STORMS:
             return runner.test(STORMS, f"Faults.{self.name}", BOOK_SEED=str(seed))
-        return runner.run(SIMULATOR, [str(seed), str(seed)], HELD, COMPLAINT)
+        return runner.run(SIMULATOR, [str(seed), str(seed)], PASSED, COMPLAINT)
 
 
 def of(stage: Stage) -> list[Fault]:
-    """None before there is a node that can be elected."""
+    """Returns the stage's kinds of tests. There are none before the stage that adds elections."""
     tree = workspace.tree(stage.name)
     if "code/sim/simulate_main.cpp" in tree:
         return [Fault("Simulator", SIMULATOR)]

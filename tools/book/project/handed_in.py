@@ -1,4 +1,5 @@
-"""What is read of a student's tree, be it a folder or a zip: the node's sources, and no other."""
+"""Reads the node's sources from a student's tree, which is a folder or a zip file. All other files
+are ignored."""
 
 from __future__ import annotations
 
@@ -17,37 +18,40 @@ from book.own import folder, holes
 from weave import moved
 from weave.story import STORY, Stage
 
-DICE = "code/base/random.hpp"  # faults are drawn from it, so a seed is the same for everybody
+# Always the book's version, so that a seed gives every student the same faults.
+RANDOM_HEADER = "code/base/random.hpp"
 ESSENTIALS = "routine functions (--essentials)"  # listed with what a tree took from the book
-NAME = re.compile(r"[\w./-]+", re.ASCII)  # CMake is told the names, and reads other letters as code
+# The names are passed to CMake, which treats other characters as syntax.
+NAME = re.compile(r"[\w./-]+", re.ASCII)
 
 
 @dataclass(frozen=True)
 class Tree:
-    """`given` is what the tree says it took from the book."""
+    """`given` lists what the student has copied from the book, according to the tree's state
+    file."""
 
     stage: Stage
     files: dict[str, str]
     given: list[str]
 
-    def gone(self) -> list[str]:
-        """Sources that the stage has, and the tree has not."""
+    def missing(self) -> list[str]:
+        """Returns the stage's sources that this tree lacks."""
         book = workspace.tree(self.stage.name)
-        return [path for path in book if is_theirs(path) and path not in self.files]
+        return [path for path in book if is_student_source(path) and path not in self.files]
 
 
-def is_theirs(path: str) -> bool:
-    return holes.is_to_write(path) and path not in (holes.STOPPER, DICE)
+def is_student_source(path: str) -> bool:
+    return holes.is_to_write(path) and path not in (holes.STOPPER, RANDOM_HEADER)
 
 
 def read(place: Path, stage: Stage | None) -> Tree:
-    """Without a `stage` the tree has to say its own."""
+    """Without a `stage`, the tree's state file must name the stage."""
     try:
         if place.suffix.lower() != ".zip" or not place.is_file():
             return read_tree(_root(place, shown(place)), stage)
-        with tempfile.TemporaryDirectory(prefix="book-") as room:
-            submissions.unpack(place, Path(room))
-            return read_tree(_root(Path(room), shown(place)), stage)
+        with tempfile.TemporaryDirectory(prefix="book-") as scratch:
+            submissions.unpack(place, Path(scratch))
+            return read_tree(_root(Path(scratch), shown(place)), stage)
     except OSError as error:
         why = f"{shown(error.filename or place)} can't be read: {error.strerror}"
         raise Unfit(why, "check its permissions") from None
@@ -69,22 +73,23 @@ def _root(place: Path, name: str) -> Path:
 
 
 def is_tree(place: Path) -> bool:
-    """The book's own folder is none, though one may lie in its practice/."""
+    """Returns whether `place` is a student's tree. A clone of the book is not, although its
+    practice/ may contain one."""
     return (place / "code" / "base").is_dir() and not (place / STORY).exists()
 
 
 def read_tree(root: Path, stage: Stage | None) -> Tree:
     given: list[str] = []
-    # Archivers and git are easily told to leave .own/ out, and marks can do without it.
+    # The state file is optional, because archives and git repositories often omit .own/.
     if (root / folder.STATE).is_file():
         own = _state(root)
         if stage and stage.name != own.stage.name:
             behind = own.stage.number < stage.number
-            mend = (
+            remedy = (
                 "advance it with ./book own next" if behind else f"submit it as it was at {stage}"
             )
             raise Unfit(
-                f"the tree is at stage {own.stage}, but stage {stage} is being graded", mend
+                f"the tree is at stage {own.stage}, but stage {stage} is being graded", remedy
             )
         stage, given = own.stage, [*([ESSENTIALS] if own.essentials else []), *own.given]
     if stage is None:
@@ -95,11 +100,11 @@ def read_tree(root: Path, stage: Stage | None) -> Tree:
     files = {}
     for place in [root / "code", *sorted((root / "code").rglob("*"))]:
         path = place.relative_to(root).as_posix()
-        if "/." in path:  # an editor's, or a Mac's
+        if "/." in path:  # hidden files of an editor or of macOS
             continue
-        if place.is_symlink() and (place.is_dir() or is_theirs(path)):
+        if place.is_symlink() and (place.is_dir() or is_student_source(path)):
             raise Unfit(f"{path} is a symbolic link", "replace it with the actual file or folder")
-        if is_theirs(path) and place.is_file():
+        if is_student_source(path) and place.is_file():
             files[path] = _text(place, path)
     book = workspace.tree(stage.name)
     for old, new in moved.load().paths.items():
@@ -131,6 +136,6 @@ def _text(place: Path, path: str) -> str:
         raise Unfit(refusal.message, refusal.mend) from None
     for number, line in enumerate(text.splitlines(), 1):
         if line.startswith(folder.CONFLICT):
-            mend = "merge the two versions and remove the three conflict markers"
-            raise Unfit(f"{path}:{number} has a merge conflict", mend)
+            remedy = "merge the two versions and remove the three conflict markers"
+            raise Unfit(f"{path}:{number} has a merge conflict", remedy)
     return text

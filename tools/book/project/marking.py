@@ -1,4 +1,5 @@
-"""The one judge of a tree, for its student and for a teacher."""
+"""Computes the mark of a source tree. The student's and the teacher's commands both use this
+code."""
 
 from __future__ import annotations
 
@@ -20,37 +21,39 @@ from book.project.running import Runner
 from weave.locks import exclusive
 
 POINTS = 100
-FOR_FAULTS = 40  # of them, at a stage that has some
-# One endless loop may stop a hundred tests. So after the first they have fewer seconds, if that is
-# still so many times what the book's node takes.
-HASTY, SLOWER = 2, 10
-SKIPPED = "[  SKIPPED ]"  # as are the tests that read etcd's own files
+FOR_FAULTS = 40  # of POINTS, if the stage has fault injection tests
+# One endless loop can hang a hundred tests. After the first timeout, a test therefore gets only
+# SHORT_TIMEOUT seconds, provided that this is at least SLOWDOWN times what the book's node needs.
+SHORT_TIMEOUT, SLOWDOWN = 2, 10
+SKIPPED = "[  SKIPPED ]"  # printed by the tests that need etcd's own files, for example
 
 
 @dataclass(frozen=True)
-class Weathered:
-    """How a kind of faults went: how many seeds `held`, and the first that did not."""
+class FaultResult:
+    """The result of one kind of fault injection test: how many seeds passed, and the first seed
+    that failed."""
 
     name: str
-    held: int
+    passed: int
     seed: int | None = None
     why: str = ""
 
 
 @dataclass
 class Mark:
-    """`tests` says of each why it fails, or nothing; `void` is what counts for nobody."""
+    """`tests` maps each test to the reason for its failure, or to "" if it passed. `excluded` lists
+    the tests and seeds that do not count, because the book's node fails them too."""
 
     tests: dict[str, str] = field(default_factory=dict)
-    faults: list[Weathered] = field(default_factory=list)
-    void: list[str] = field(default_factory=list)
+    faults: list[FaultResult] = field(default_factory=list)
+    excluded: list[str] = field(default_factory=list)
 
     @property
     def failed(self) -> dict[str, str]:
         return {name: why for name, why in self.tests.items() if why}
 
     @property
-    def broken(self) -> list[Weathered]:
+    def broken(self) -> list[FaultResult]:
         return [kind for kind in self.faults if kind.seed is not None]
 
     @property
@@ -63,8 +66,8 @@ class Mark:
 
     @property
     def for_faults(self) -> float:
-        """A kind counts whole or not at all: a node that loses entries in one run of a hundred is
-        not 99 % right."""
+        """Each kind earns all of its points or none, because a node that loses entries in one run
+        out of a hundred is not 99 % correct."""
         return _share(FOR_FAULTS, len(self.broken), len(self.faults))
 
     @property
@@ -77,75 +80,81 @@ def _share(most: int, lost: int, of: int) -> float:
     return 10 * most * (of - lost) // of / 10 if of else 0.0
 
 
-class Judge:
-    """What fails is tried on the book's own node. If that fails too, the fault is the machine's or
-    the test's, and nobody loses a point for it."""
+class Grader:
+    """Runs the tests and seeds, and repeats each failure on the book's own node. If that node fails
+    too, the machine or the test is at fault, and the student loses no points."""
 
     def __init__(self, build: Build, step: terminal.Step) -> None:
         self.build, self.step, self.mark = build, step, Mark()
-        self.theirs = Runner(build.box, build.tree, build.where, running.SECONDS)
-        self.books = replace(self.theirs, programs=build.books)
+        self.student = Runner(build.box, build.tree, build.where, running.SECONDS)
+        self.reference = replace(self.student, programs=build.reference)
 
-    def marked(self) -> Mark:
+    def grade(self) -> Mark:
         self._tests()
         milestone = self.build.milestone
         self.mark.faults = [self._seeds(one, milestone.seeds) for one in faults.of(milestone.stage)]
         return self.mark
 
     def _tests(self) -> None:
-        tests = [(one, name) for one in self.build.testers for name in _names(self.books, one)]
-        hasty, void = False, []
+        tests = [
+            (one, name) for one in self.build.test_programs for name in _names(self.reference, one)
+        ]
+        has_timed_out, excluded = False, []
         for number, (program, name) in enumerate(tests):
             self.step.at(number, len(tests), name)
-            runner = replace(self.theirs, seconds=HASTY) if hasty else self.theirs
-            said = runner.test(program, name)
-            book = self.books.test(program, name) if said.why else said
+            runner = replace(self.student, seconds=SHORT_TIMEOUT) if has_timed_out else self.student
+            result = runner.test(program, name)
+            book = self.reference.test(program, name) if result.why else result
             if book.why:
-                void += [] if SKIPPED in book.output else [(name, book.why)]
+                excluded += [] if SKIPPED in book.output else [(name, book.why)]
                 continue
-            if said.late and hasty and book.seconds > HASTY / SLOWER:
-                said = self.theirs.test(program, name)
-            hasty |= said.late
-            self.mark.tests[name] = said.why
-        self._leave_out(void, len(self.mark.tests))
+            if result.timed_out and has_timed_out and book.seconds > SHORT_TIMEOUT / SLOWDOWN:
+                result = self.student.test(program, name)
+            has_timed_out |= result.timed_out
+            self.mark.tests[name] = result.why
+        self._exclude(excluded, len(self.mark.tests))
 
-    def _seeds(self, fault: Fault, seeds: range) -> Weathered:
-        held, void = 0, []
+    def _seeds(self, fault: Fault, seeds: range) -> FaultResult:
+        passed, excluded = 0, []
         for seed in seeds:
             self.step.at(seed - seeds.start, len(seeds), f"{fault.name}, seed {seed}")
-            if not (why := fault.play(self.theirs, seed).why):
-                held += 1
-            elif also := fault.play(self.books, seed).why:
-                void.append((f"seed {seed} of {fault.name}", also))
+            if not (why := fault.play(self.student, seed).why):
+                passed += 1
+            elif also := fault.play(self.reference, seed).why:
+                excluded.append((f"seed {seed} of {fault.name}", also))
             else:
-                return Weathered(fault.name, held, seed, why)
-        self._leave_out(void, held)
-        return Weathered(fault.name, held)
+                return FaultResult(fault.name, passed, seed, why)
+        self._exclude(excluded, passed)
+        return FaultResult(fault.name, passed)
 
-    def _leave_out(self, void: list[tuple[str, str]], counted: int) -> None:
-        """Names, and why the book's node fails. If it mostly does, a mark would mean nothing."""
-        if len(void) > counted:
+    def _exclude(self, excluded: list[tuple[str, str]], counted: int) -> None:
+        """Excludes the tests or seeds that the book's node fails; each comes with the reason.
+        Raises a Refusal if they are the majority, because the mark would be meaningless."""
+        if len(excluded) > counted:
             raise Refusal(
-                "the book's own node fails on this machine, in {}: {}".format(*void[0]),
+                "the book's own node fails on this machine, in {}: {}".format(*excluded[0]),
                 "grade on another machine, or with other seeds",
             )
-        self.mark.void += [name for name, _ in void]
+        self.mark.excluded += [name for name, _ in excluded]
 
 
 @contextmanager
-def judge(
-    milestone: Milestone, theirs: Tree, tree: Path, box: Sandbox, step: terminal.Step
-) -> Iterator[Judge]:
-    """With the programs built in `tree`; what does not compile is `Unfit`."""
+def grader(
+    milestone: Milestone, student_tree: Tree, tree: Path, box: Sandbox, step: terminal.Step
+) -> Iterator[Grader]:
+    """Builds the programs in `tree`, and yields a Grader for them. Raises `Unfit` if the student's
+    code does not compile."""
     with exclusive(tree.with_suffix(".lock")):
-        build = Build(milestone, theirs, tree, box)
+        build = Build(milestone, student_tree, tree, box)
         build.make(step.at)
-        yield Judge(build, step)
+        yield Grader(build, step)
 
 
-def _names(books: Runner, name: str) -> list[str]:
-    """The book's program is asked: a student's could leave some out."""
-    done = process.run([books.programs / name, "--gtest_list_tests"], timeout=60, errors_too=False)
+def _names(reference: Runner, name: str) -> list[str]:
+    """Lists the tests with the book's program, because a student's program could omit some."""
+    done = process.run(
+        [reference.programs / name, "--gtest_list_tests"], timeout=60, errors_too=False
+    )
     if not done.ok:
         raise Refusal(f"the book's {name} can't list its tests", "delete build/project")
     names, suite = [], ""

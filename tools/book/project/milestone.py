@@ -1,4 +1,5 @@
-"""What is asked of a tree: a stage, the tests that count there, and the seeds of the faults."""
+"""Defines what a tree is graded on: a stage, the tests that count, and the seeds for fault
+injection."""
 
 from __future__ import annotations
 
@@ -22,14 +23,15 @@ OPTIONAL = ("/oracle/", "/on_lmdb_test")
 
 @dataclass(frozen=True)
 class Milestone:
-    """The tests count that the stages from `first` to `stage` add or change."""
+    """Only the tests that the stages from `first` to `stage` add or change are graded."""
 
     stage: Stage
     first: Stage
     seeds: range
 
     def tests(self) -> list[str]:
-        """Their files. One without a test has what others of its room need."""
+        """Returns the paths of the test files. Includes the files of the same modules that contain
+        only helpers."""
         last = story.load().previous(self.first)
         before = workspace.tree(last.name) if last else {}
         every = {
@@ -39,8 +41,8 @@ class Milestone:
         }
         helpers = {path for path, text in every.items() if not testcases.read(path, text)}
         chosen = {path for path, text in every.items() if text != before.get(path)} - helpers
-        rooms = set(map(room_of, chosen))
-        return sorted(chosen | {path for path in helpers if room_of(path) in rooms})
+        modules = set(map(room_of, chosen))
+        return sorted(chosen | {path for path in helpers if room_of(path) in modules})
 
 
 def of(stage: Stage, first: str, seeds: str) -> Milestone:
@@ -51,7 +53,8 @@ def of(stage: Stage, first: str, seeds: str) -> Milestone:
 
 
 def named(name: str) -> Stage:
-    stages = {stage.name: stage for stage in story.load().stages[1:]}  # the first has no holes
+    # The first stage has nothing to write.
+    stages = {stage.name: stage for stage in story.load().stages[1:]}
     wanted = name.strip().upper().replace("-", "_")
     if wanted not in stages:
         raise Refusal(f"there is no stage {name} to grade", did_you_mean(wanted, list(stages)))
@@ -59,7 +62,7 @@ def named(name: str) -> Stage:
 
 
 def _seeds(text: str) -> range:
-    """`100` are the first hundred."""
+    """Parses a range, or a count: `100` means the seeds 1 to 100."""
     if not re.fullmatch(r"[1-9]\d*(\.\.\d+)?", text.strip()):
         raise Refusal(
             f"{text!r} is not a number of seeds or a range",

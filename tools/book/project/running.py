@@ -1,4 +1,5 @@
-"""A program with a student's code in it: run in the sandbox, and what it said put in one line."""
+"""Runs a program that contains a student's code in the sandbox, and summarizes a failure in one
+line."""
 
 from __future__ import annotations
 
@@ -16,11 +17,11 @@ from book.common import process
 from book.grading.sandbox import Limits, Place, Sandbox
 from book.own.failures import with_error_names
 
-SECONDS = 20  # of a processor, for a test or a seed
-WAITING = 4  # times as long by the clock: who waits for ever uses no processor
+SECONDS = 20  # CPU seconds for one test or seed
+WALL_CLOCK_FACTOR = 4  # the wall-clock limit is this multiple, because a deadlock uses no CPU time
 TASKS = 256  # threads count as processes
-MEMORY = 2_000_000_000  # bytes of addresses
-WIDTH = 240  # of a reason
+MEMORY = 2_000_000_000  # bytes of address space
+WIDTH = 240  # the maximum length of a failure's reason
 PASSED = re.compile(r"^\[  PASSED  \] 1 test\.$", re.MULTILINE)
 FAILURE = re.compile(r"^(\S+:\d+: Failure\n(?:(?!\[ |\S+:\d+: Failure).*\n)*)", re.MULTILINE)
 STOPPED = re.compile(r"^(?:yours to write: |\S+ broken invariant: ).*", re.MULTILINE)
@@ -28,8 +29,8 @@ UNEQUAL = re.compile(
     r"Expected equality of these values:\n  (?P<code>.*)\n    Which is: (?P<actual>.*)\n"
     r"  (?:.*\n    Which is: )?(?P<expected>.*)"
 )
-# All that the simulator says of a child that was killed, be it for its time.
-LOST = "the Raft core violated one of its internal invariants"
+# The simulator prints this for any child process that was killed, even by the time limit.
+CHILD_KILLED = "the Raft core violated one of its internal invariants"
 SIGNALS = {
     signal.SIGABRT: "it aborted",
     signal.SIGFPE: "it divided by zero",
@@ -38,17 +39,18 @@ SIGNALS = {
 
 
 @dataclass(frozen=True)
-class Said:
-    """`why` it did not pass; nothing if it did."""
+class RunResult:
+    """`why` is the reason for the failure, or empty if the run passed."""
 
     why: str
     output: str
     seconds: float
-    late: bool = False
+    timed_out: bool = False
 
 
 def limits(box: Sandbox, wanted: Limits) -> Limits:
-    """Without a sandbox, all that the user has running counts among the processes."""
+    """Lifts the process limit if there is no sandbox, because the limit would then count all of the
+    user's processes."""
     if box.wraps or box.user is not None:
         return wanted
     return replace(wanted, processes=resource.getrlimit(resource.RLIMIT_NPROC)[0])
@@ -56,17 +58,18 @@ def limits(box: Sandbox, wanted: Limits) -> Limits:
 
 @dataclass(frozen=True)
 class Runner:
-    """Runs the `programs` of a folder in the `tree`, whose scripts some tests read."""
+    """Runs programs from the folder `programs`. The sandbox can read `tree`, because some tests
+    read scripts from it."""
 
     box: Sandbox
     tree: Path
     programs: Path
     seconds: int
 
-    def test(self, program: str, name: str, **settings: str) -> Said:
-        """By itself, so that one that crashes costs no other its point."""
-        asked = [f"--gtest_filter={name}", "--gtest_color=no"]
-        return self.run(program, asked, PASSED, FAILURE, **settings)
+    def test(self, program: str, name: str, **settings: str) -> RunResult:
+        """Runs one test in its own process, so that a crash does not fail other tests."""
+        flags = [f"--gtest_filter={name}", "--gtest_color=no"]
+        return self.run(program, flags, PASSED, FAILURE, **settings)
 
     def run(
         self,
@@ -75,30 +78,34 @@ class Runner:
         passed: re.Pattern[str],
         failure: re.Pattern[str],
         **settings: str,
-    ) -> Said:
-        """It has to say that it `passed`: a program may end well before its test does."""
-        most = limits(self.box, Limits(processes=TASKS, memory=MEMORY, seconds=self.seconds))
-        before = self.box.command([Place(self.tree, self.tree)], "/tmp", most)
-        settings["MALLOC_ARENA_MAX"] = "2"  # a heap for each thread would use up the addresses
+    ) -> RunResult:
+        """The output must match `passed`, because a program can exit with status 0 before its test
+        has finished."""
+        capped = limits(self.box, Limits(processes=TASKS, memory=MEMORY, seconds=self.seconds))
+        prefix = self.box.command([Place(self.tree, self.tree)], "/tmp", capped)
+        settings["MALLOC_ARENA_MAX"] = "2"  # one arena per thread would exhaust the address space
         named = [f"{name}={value}" for name, value in settings.items()]
-        with tempfile.TemporaryDirectory(prefix="book-") as room:
+        with tempfile.TemporaryDirectory(prefix="book-") as scratch:
             if self.box.user is not None:
-                os.chown(room, self.box.user, self.box.user)
-            command = [*before, *named, str(self.programs / program), *arguments]
-            done = process.run(command, cwd=room, timeout=WAITING * self.seconds)
+                os.chown(scratch, self.box.user, self.box.user)
+            command = [*prefix, *named, str(self.programs / program), *arguments]
+            done = process.run(command, cwd=scratch, timeout=WALL_CLOCK_FACTOR * self.seconds)
         output = done.output.replace(f"{self.tree}/", "")
         if done.ok and passed.search(output):
-            return Said("", output, done.seconds)
+            return RunResult("", output, done.seconds)
         killed = _signal(done) in (signal.SIGKILL, signal.SIGXCPU)
-        lost = LOST in output and not STOPPED.search(output) and done.seconds >= self.seconds
-        if done.timed_out or killed or lost:
+        child_timed_out = (
+            CHILD_KILLED in output and not STOPPED.search(output) and done.seconds >= self.seconds
+        )
+        if done.timed_out or killed or child_timed_out:
             why = f"it did not finish in {self.seconds} s — look for an endless loop or a deadlock"
-            return Said(why, output, done.seconds, late=True)
-        return Said(_reason(done, output, failure), output, done.seconds)
+            return RunResult(why, output, done.seconds, timed_out=True)
+        return RunResult(_reason(done, output, failure), output, done.seconds)
 
 
 def _signal(done: process.Done) -> int:
-    """Which ended it; bubblewrap tells it as a shell does."""
+    """Returns the signal that killed the program. Like a shell, bubblewrap reports it as 128 plus
+    its number."""
     return -done.code if done.code < 0 else done.code - 128
 
 
@@ -116,7 +123,8 @@ def _reason(done: process.Done, output: str, failure: re.Pattern[str]) -> str:
 
 
 def reworded(failure: str) -> str:
-    """Returns a failed expectation in one line, with room for the actual and the expected value."""
+    """Returns a failed expectation in one line, shortening the code so that the actual and the
+    expected value fit."""
 
     def unequal(found: re.Match[str]) -> str:
         code = textwrap.shorten(found["code"], WIDTH // 6, placeholder=" …")
@@ -126,6 +134,7 @@ def reworded(failure: str) -> str:
 
 
 def line(text: str) -> str:
-    """A long one loses its middle: the place stands in front, and the test's own words behind."""
+    """Flattens the text to one line. A long text is cut in the middle, because the source location
+    comes first and the test's message last."""
     flat = "".join(letter for letter in " ".join(text.split()) if letter.isprintable())
     return flat if len(flat) <= WIDTH else f"{flat[: WIDTH // 2]} … {flat[-WIDTH // 2 :]}"

@@ -1,7 +1,7 @@
-// The storms of code/raft, for one seed that the environment's BOOK_SEED names.
+// Runs the randomized tests of code/raft with the seed in the variable BOOK_SEED.
 //
-// Their own tests play the first few seeds. Each storm is private to its file, so the
-// files are included whole: those that the stage has. faults.py starts these tests.
+// The fixture of each test is private to its source file, so this file includes the
+// sources that the stage has. faults.py starts these tests.
 #include <gtest/gtest.h>
 
 #include <cstdint>
@@ -9,13 +9,13 @@
 
 namespace {
 
-std::uint64_t askedSeed() {
+std::uint64_t chosenSeed() {
   const char* const text = std::getenv("BOOK_SEED");
   return text ? std::strtoull(text, nullptr, 10) : 1;
 }
 
-// A node that does nothing breaks no promise. So a storm in which nothing has happened
-// goes on, up to so many times, and then it fails.
+// A node that does nothing violates no safety property. A run without progress is
+// therefore extended, and fails after this many rounds.
 constexpr int kRounds = 10;
 
 }  // namespace
@@ -25,7 +25,7 @@ constexpr int kRounds = 10;
 
 TEST(Faults, Elections) {
   for (const raft::NodeId size : {2u, 3u, 5u}) {
-    raft::Storm storm(size, askedSeed());
+    raft::Storm storm(size, chosenSeed());
     for (int i = 0; i < kRounds && storm.leaders.empty(); ++i) storm.blow(4000);
     if (HasFailure()) return;
     ASSERT_FALSE(storm.leaders.empty()) << "none of " << size << " nodes is ever elected";
@@ -37,7 +37,7 @@ TEST(Faults, Elections) {
 #include "raft/log_matching_test.cpp"
 
 TEST(Faults, Logs) {
-  raft::test::Storm storm(askedSeed());
+  raft::test::Storm storm(chosenSeed());
   storm.rage(1200);
   if (!HasFatalFailure()) storm.clear();
 }
@@ -47,8 +47,8 @@ TEST(Faults, Logs) {
 #include "raft/rawnode_cluster_test.cpp"
 
 TEST(Faults, PowerCuts) {
-  ASSERT_TRUE(raft::test::agrees(askedSeed(), raft::test::kInOrder))
-      << "what was applied is contradicted, or is not applied again after a power cut";
+  ASSERT_TRUE(raft::test::agrees(chosenSeed(), raft::test::kInOrder))
+      << "an applied entry was changed, or was not applied again after a power cut";
 }
 #endif
 
@@ -56,7 +56,7 @@ TEST(Faults, PowerCuts) {
 #include "raft/read_storm_test.cpp"
 
 TEST(Faults, Reads) {
-  raft::test::ReadStorm storm(askedSeed());
+  raft::test::ReadStorm storm(chosenSeed());
   for (int i = 0; i < kRounds && storm.answers == 0; ++i) storm.rage(2000);
   if (HasFailure()) return;
   ASSERT_GT(storm.answers, 0) << "no read is ever answered";
@@ -67,7 +67,7 @@ TEST(Faults, Reads) {
 #include "raft/membership_storm_test.cpp"
 
 TEST(Faults, Members) {
-  const std::string wrong = raft::test::blow(askedSeed());
+  const std::string wrong = raft::test::blow(chosenSeed());
   ASSERT_TRUE(wrong.empty()) << wrong;
 }
 #endif

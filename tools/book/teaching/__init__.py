@@ -1,1 +1,1 @@
-"""A course with this book: how long its chapters take, and which week has which."""
+"""Material for teaching a course with this book: syllabi, timings, exams and the incident lab."""

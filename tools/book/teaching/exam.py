@@ -1,7 +1,9 @@
-"""Questions for an exam: pages below docs/teaching/exam, and conversations in runs/ there.
+"""Reads the exam questions from the pages in docs/teaching/exam, and their scenarios from runs/
+there.
 
-A question names its chapters and says what earns points. One whose name is that of a conversation
-asks what the nodes say in it; the answer stands in the file, where the real core has written it.
+A question names its chapters and has a grading rubric. If a scenario has the same name as the
+question, the question asks for that scenario's output. The real Raft core has recorded that output
+in the scenario's file.
 """
 
 from __future__ import annotations
@@ -22,10 +24,10 @@ FOLDER = ROOT / "docs" / "teaching" / "exam"
 RUNS = FOLDER / "runs"
 DIRECTIVE = "exam-question"
 POINTS = re.compile(r"\((\d+)\)$")
-# A directive of a conversation, which may have lines of its own, and what was said to it.
-SAID = re.compile(r"^(?!#)(?P<asked>\S.*(?:\n(?!----).+)*)\n----\n(?P<answer>(?:.+\n?)*)", re.M)
+# One step of a scenario: a directive, which may span several lines, and its output.
+STEP = re.compile(r"^(?!#)(?P<asked>\S.*(?:\n(?!----).+)*)\n----\n(?P<answer>(?:.+\n?)*)", re.M)
 SILENT = "ok"
-HIDDEN = "log-level"  # how much is said is no part of the question
+HIDDEN = "log-level"  # this directive is not shown in a question
 
 
 @dataclass(frozen=True)
@@ -44,30 +46,31 @@ class Question:
 
 @dataclass(frozen=True)
 class Run:
-    """A conversation whose answers are what is asked for."""
+    """A scenario whose output the student must predict."""
 
     text: str
 
     @cached_property
     def asked(self) -> str:
-        """What is done, in its order, a directive a line; what the nodes said is left out."""
+        """The scenario's comments and directives, one per line, without their output."""
         lines = []
         for block in re.split(r"\n{2,}", self.text.strip()):
-            remarks = [line for line in block.splitlines() if line.startswith("#")]
-            found = SAID.search(block)
+            comments = [line for line in block.splitlines() if line.startswith("#")]
+            found = STEP.search(block)
             shown = found and not found["asked"].startswith(HIDDEN)
-            lines += remarks + ([found["asked"].replace("\n", " : ")] if found and shown else [])
+            lines += comments + ([found["asked"].replace("\n", " : ")] if found and shown else [])
         return "\n".join(lines)
 
     @cached_property
     def answer(self) -> str:
-        """What was said, where it was more than that all is well."""
-        said = [found for found in SAID.finditer(self.text) if found["answer"].strip() != SILENT]
-        return "\n\n".join(f"{found['asked']}\n{found['answer'].rstrip()}" for found in said)
+        """Each directive that prints more than "ok", with its output."""
+        steps = [found for found in STEP.finditer(self.text) if found["answer"].strip() != SILENT]
+        return "\n\n".join(f"{found['asked']}\n{found['answer'].rstrip()}" for found in steps)
 
 
 def question(name: str, chapters: str, content: Sequence[str], place: str) -> Question:
-    """One question, judged. Its last part is the rubric: a list whose items end with points."""
+    """Parses and validates one question. Its content ends with the rubric, a list in which each
+    item ends with its points."""
     known = [chapter.slug for chapter in story.load().chapters]
     slugs = tuple(chapters.split())
     if not slugs:
@@ -95,27 +98,30 @@ def question(name: str, chapters: str, content: Sequence[str], place: str) -> Qu
 
 
 def questions() -> list[Question]:
-    """All of them, in the order of the pages."""
+    """Returns all questions, in the order of the pages."""
     found: dict[str, Question] = {}
     for page in sorted(FOLDER.glob("*.rst")):
-        for said in rst.read(page, ROOT).directives:
-            if said.name == DIRECTIVE:
-                place = f"{said.file}:{said.line}"
-                if said.argument in found:
+        for directive in rst.read(page, ROOT).directives:
+            if directive.name == DIRECTIVE:
+                place = f"{directive.file}:{directive.line}"
+                if directive.argument in found:
                     raise Refusal(
-                        f"{place}: {said.argument} is defined twice", "rename one of them"
+                        f"{place}: {directive.argument} is defined twice", "rename one of them"
                     )
-                found[said.argument] = question(
-                    said.argument, said.options.get("chapters", ""), said.content, place
+                found[directive.argument] = question(
+                    directive.argument,
+                    directive.options.get("chapters", ""),
+                    directive.content,
+                    place,
                 )
-    unasked = {path.stem for path in files()} - found.keys()
-    if unasked:
+    unused = {path.stem for path in files()} - found.keys()
+    if unused:
         raise Refusal(
-            f"no exam question uses {RUNS.name}/{min(unasked)}.txt", "write a question for it"
+            f"no exam question uses {RUNS.name}/{min(unused)}.txt", "write a question for it"
         )
     return list(found.values())
 
 
 def files() -> list[Path]:
-    """The conversations."""
+    """Returns the scenario files."""
     return sorted(RUNS.glob("*.txt"))

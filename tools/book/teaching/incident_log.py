@@ -1,13 +1,13 @@
-"""What an operator sees of a scenario: the nodes' words, and none of the faults behind them.
+"""Extracts an incident's log from a scenario: the nodes' output, without the injected faults.
 
-Comments of the file give the orders. Each holds from the directive below it on:
+Comments in the scenario file select the lines. Each selector applies from the next directive on:
 
-    # log: lines MsgApp lost    what the student is shown; with nothing behind it, nothing
-    # cure: lines applied       the same, for what is shown with the answer
-    # without: became | sent    lines with one of these words are left out
-    # note: A minute later.     stands in the log, behind a #
+    # log: lines MsgApp lost    the kinds of line that the student sees; an empty list hides all
+    # cure: lines applied       the kinds of line that are shown with the answer
+    # without: became | sent    omits the lines that contain one of these words
+    # note: A minute later.     adds a comment to the log
 
-Apart from notes, nothing gets into a log that the run has not printed or been asked.
+Apart from notes, a log contains only the run's own requests and output.
 """
 
 from __future__ import annotations
@@ -17,7 +17,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass, field
 
 from book.common.refusal import Refusal
-from book.teaching.exam import SAID, SILENT
+from book.teaching.exam import SILENT, STEP
 from weave.errors import did_you_mean
 
 KINDS = {
@@ -28,42 +28,42 @@ KINDS = {
     "lost": "whether a message that is shown has arrived",
     "asked": "what clients and operators ask for",
 }
-LOOKS = ("raft-state", "raft-log", "status")
+INSPECTIONS = ("raft-state", "raft-log", "status")
 REQUESTS = ("propose", "propose-conf-change", "read-index", "transfer-leadership")
-ORDER = re.compile(r"^# (log|cure|without|note):[ ]*(.*)$", re.M)
+SELECTOR = re.compile(r"^# (log|cure|without|note):[ ]*(.*)$", re.M)
 LEVEL = re.compile(r"(DEBUG|INFO|WARN|ERROR) ")
-MESSAGE = re.compile(r"(?P<loss>dropped: |lost, [^:]+: )?(?P<said>\w+->\w+ (?P<type>Msg\w+) .*)")
+MESSAGE = re.compile(r"(?P<loss>dropped: |lost, [^:]+: )?(?P<text>\w+->\w+ (?P<type>Msg\w+) .*)")
 HEADER = re.compile(r"^> (\d+) (.+)\n", re.M)
 COMMITTED = re.compile(r"^ *CommittedEntries:\n((?: *\d+/\d+ .*\n)+)", re.M)
-# How a scenario's output goes on in further lines: a message's entries, and its snapshot.
+# Output that continues on further lines: a message's entries or its snapshot.
 CONTINUED = re.compile(r"Entries:\[\n(?:.*\n)*? *\]|\n +Snapshot: Index:\d+ Term:\d+")
 
 
 @dataclass
 class Logs:
-    """The two excerpts of a run."""
+    """The excerpt that the student sees, and the excerpt that is shown with the answer."""
 
     log: list[str] = field(default_factory=list)
     cure: list[str] = field(default_factory=list)
 
 
 def of(text: str, place: str) -> Logs:
-    """What the orders in a scenario's text pick from its answers."""
+    """Returns the lines of a scenario's output that its selectors choose."""
     logs = Logs()
     into = logs.log
     kinds: set[str] = set()
     without: list[str] = []
     for block in re.split(r"\n{2,}", text.strip()):
-        for order, words in ORDER.findall(block):
-            if order == "note":
+        for selector, words in SELECTOR.findall(block):
+            if selector == "note":
                 into.append(f"# {words}")
-            elif order == "without":
+            elif selector == "without":
                 without = [word.strip() for word in words.split("|") if word.strip()]
             else:
-                into, kinds = getattr(logs, order), _kinds(words, place)
-        found = SAID.search(block + "\n")
+                into, kinds = getattr(logs, selector), _kinds(words, place)
+        found = STEP.search(block + "\n")
         if found and kinds:
-            seen = _seen(" ".join(found["asked"].split()), found["answer"], kinds)
+            seen = _selected(" ".join(found["asked"].split()), found["answer"], kinds)
             into += [line for line in seen if not any(word in line for word in without)]
     if all(line.startswith("#") for line in logs.log):
         raise Refusal(f"{place} selects no log output", "write above a directive: # log: lines")
@@ -71,7 +71,7 @@ def of(text: str, place: str) -> Logs:
 
 
 def numbered(lines: list[str]) -> str:
-    """With numbers, by which a diagnosis can cite them."""
+    """Numbers the lines, so that a diagnosis can cite them."""
     return "\n".join(f"{number:2}  {line}" for number, line in enumerate(lines, 1))
 
 
@@ -82,16 +82,16 @@ def _kinds(words: str, place: str) -> set[str]:
     return set(words.split())
 
 
-def _seen(asked: str, answer: str, kinds: set[str]) -> Iterator[str]:
+def _selected(asked: str, answer: str, kinds: set[str]) -> Iterator[str]:
     command, _, arguments = asked.partition(" ")
-    said = [] if answer.strip() == SILENT else answer.splitlines()
-    if command in LOOKS:
+    output = [] if answer.strip() == SILENT else answer.splitlines()
+    if command in INSPECTIONS:
         yield f"$ {asked}"
-        yield from (f"  {line}" for line in said)
+        yield from (f"  {line}" for line in output)
     elif command in REQUESTS:
         if "asked" in kinds:
             yield f"$ {asked}"
-            yield from (f"  {line}" for line in said)
+            yield from (f"  {line}" for line in output)
     else:
         first, *rest = HEADER.split(answer)
         yield from _of_part(arguments, command == "deliver-msgs", first, kinds)
@@ -100,7 +100,8 @@ def _seen(asked: str, answer: str, kinds: set[str]) -> Iterator[str]:
 
 
 def _of_part(node: str, receives: bool, part: str, kinds: set[str]) -> Iterator[str]:
-    """Of one thing that one node does. A message is shown once: when it arrives, or would."""
+    """Yields the selected lines of one action of one node. A message is shown only once, where it
+    is delivered or dropped."""
     for entries in COMMITTED.findall(part) if "applied" in kinds else []:
         yield from (f"{node} applies {entry.strip()}" for entry in entries.splitlines())
     for line in CONTINUED.sub(lambda found: " " + found[0].replace("\n", " "), part).splitlines():
@@ -112,4 +113,4 @@ def _of_part(node: str, receives: bool, part: str, kinds: set[str]) -> Iterator[
             yield f"{node} hands out {line}"
         elif receives and (message := MESSAGE.match(line)) and message["type"] in kinds:
             lost = message["loss"] and "lost" in kinds
-            yield message["said"] + (" (never arrives)" if lost else "")
+            yield message["text"] + (" (never arrives)" if lost else "")

@@ -1,4 +1,5 @@
-"""`./book incidents DIR`: a sheet of symptoms and logs, and another one with causes and marks.
+"""`./book incidents DIR`: writes a student sheet with symptoms and logs, and an answer sheet with
+causes and rubrics.
 
 The logs are read from the scenario files, so nothing is compiled.
 """
@@ -27,7 +28,7 @@ TASK = (
 
 
 def write(directory: Path, names: list[str], through: str | None) -> None:
-    """Both sheets, in a new directory or an empty one."""
+    """Writes both sheets to `directory`, which must be new or empty."""
     if directory.exists() and (not directory.is_dir() or any(directory.iterdir())):
         raise Refusal(f"{shown(directory)} is not empty", "name a new directory")
     sheet = chosen(incidents.every(), names, through)
@@ -35,18 +36,19 @@ def write(directory: Path, names: list[str], through: str | None) -> None:
     head = f"{count}, {sum(each.points for each in sheet)} points"
     directory.mkdir(parents=True, exist_ok=True)
     logs = "\n".join(line for each in sheet for line in each.logs.log)
-    fronts = (f"{head}\n\n{TASK}\n\n{notation.key(logs)}", head)
-    for name, front, tell in zip(SHEETS, fronts, (_asked, _answered)):
+    headers = (f"{head}\n\n{TASK}\n\n{notation.key(logs)}", head)
+    for name, header, render in zip(SHEETS, headers, (_question_text, _answer_text)):
         parts = [
-            f"{number}. {each.title} ({each.points} points)\n\n{tell(each)}"
+            f"{number}. {each.title} ({each.points} points)\n\n{render(each)}"
             for number, each in enumerate(sheet, 1)
         ]
-        (directory / name).write_text("\n\n\n".join([front, *parts]) + "\n", encoding="utf-8")
+        (directory / name).write_text("\n\n\n".join([header, *parts]) + "\n", encoding="utf-8")
     terminal.line(f"{head}: {' and '.join(SHEETS)} are in {shown(directory)}.")
 
 
 def chosen(every: list[Incident], names: list[str], through: str | None) -> list[Incident]:
-    """Those that are named, or all; or those that the chapters up to one explain."""
+    """Returns the named incidents, or those that the chapters up to `through` explain, or else
+    all."""
     if names and through:
         raise Refusal("incident names and --through cannot be combined", "omit one of them")
     known = {each.name: each for each in every}
@@ -66,12 +68,12 @@ def chosen(every: list[Incident], names: list[str], through: str | None) -> list
     return explained
 
 
-def _asked(incident: Incident) -> str:
+def _question_text(incident: Incident) -> str:
     log = incident_log.numbered(incident.logs.log)
     return f"{_plain(incident.parts['Seen'])}\n\n{textwrap.indent(log, '    ')}"
 
 
-def _answered(incident: Incident) -> str:
+def _answer_text(incident: Incident) -> str:
     chapter = story.load().chapter(incident.chapter).title
     paragraphs = [
         _plain(incident.parts["Cause"]),

@@ -1,7 +1,9 @@
-"""The incident lab: pages below docs/teaching/incidents, and a scenario for each in runs/ there.
+"""Reads the incident lab from the pages in docs/teaching/incidents, and its scenarios from runs/
+there.
 
-An incident is a symptom and a log, and behind them a cause with its marks. What it claims of others
-is looked up: the clue has to stand in the log, and the words it quotes in the chapter's section.
+An incident has a symptom and a log for the student, and a cause and a rubric for the teacher. Its
+references are validated: the clue must occur in the log, and the quotation in the chapter's
+section.
 """
 
 from __future__ import annotations
@@ -26,7 +28,7 @@ RUNS = FOLDER / "runs"
 DIRECTIVE = "incident"
 OPTIONS = ("issue", "run", "chapter", "section", "says", "clue")
 PARTS = ("Seen", "Cause", "Report", "Run", "Marks")
-# How much of the incident is the node's own doing.
+# Whether the book's node really shows the behaviour, or the scenario stages it.
 KINDS = {
     "real": "The book's node shows this behaviour without modification.",
     "staged": "Staged: the scenario simulates the faulty part, which is outside the book's node.",
@@ -39,12 +41,12 @@ HEADING = re.compile(r"^(\S.*)\n[=^~-]{3,}$", re.M)
 @dataclass(frozen=True)
 class Incident:
     title: str
-    issue: str  # its address
+    issue: str  # a URL
     kind: str
     chapter: str
     section: str
-    says: str  # words of that section
-    clues: tuple[int, ...]  # lines of the log
+    says: str  # a quotation from that section
+    clues: tuple[int, ...]  # the numbers of the log lines that show the cause
     logs: incident_log.Logs
     parts: Mapping[str, str]  # markup, by the names in PARTS
     rubric: tuple[tuple[int, str], ...]  # points, and what earns them
@@ -63,7 +65,7 @@ class Incident:
 
     @property
     def marks(self) -> list[tuple[int, str]]:
-        """Its own, and the two that every incident has."""
+        """The incident's own rubric, and the two items that every incident has."""
         lines = " or ".join(map(str, self.clues))
         return [
             *self.rubric,
@@ -77,42 +79,42 @@ class Incident:
 
 
 def name_of(title: str) -> str:
-    """As a page names the anchor of a heading."""
+    """Returns the anchor that a page gives to a heading with this title."""
     return str(nodes.make_id(title))
 
 
 def incident(
     title: str, options: Mapping[str, str], content: Sequence[str], place: str
 ) -> Incident:
-    """One incident, judged."""
-    said = {name: " ".join(options.get(name, "").split()) for name in OPTIONS}
+    """Parses and validates one incident."""
+    values = {name: " ".join(options.get(name, "").split()) for name in OPTIONS}
     parts = _parts(content)
     for name in (*OPTIONS, *PARTS):
-        if not (said | parts).get(name):
+        if not (values | parts).get(name):
             raise Refusal(f"{place}: the incident lacks :{name}:", "write it")
-    if not ISSUE.fullmatch(said["issue"]):
+    if not ISSUE.fullmatch(values["issue"]):
         raise Refusal(
-            f"{place}: {said['issue']} is not the address of an issue",
+            f"{place}: {values['issue']} is not the address of an issue",
             "give its address at github.com",
         )
-    if said["run"] not in KINDS:
+    if values["run"] not in KINDS:
         raise Refusal(
-            f"{place}: {said['run']} is not a kind of run", f"use one of {', '.join(KINDS)}"
+            f"{place}: {values['run']} is not a kind of run", f"use one of {', '.join(KINDS)}"
         )
-    marked = exam.question(title, said["chapter"], [title, *parts["Marks"].splitlines()], place)
-    _look_up(said["chapter"], said["section"], said["says"], place)
+    marked = exam.question(title, values["chapter"], [title, *parts["Marks"].splitlines()], place)
+    _check_quotation(values["chapter"], values["section"], values["says"], place)
     file = RUNS / f"{name_of(title)}.txt"
     if not file.is_file():
         raise Refusal(f"{place}: the incident has no run", f"write {in_repository(file)}")
     logs = incident_log.of(file.read_text(encoding="utf-8"), file.name)
     return Incident(
         title=title,
-        issue=said["issue"],
-        kind=said["run"],
-        chapter=said["chapter"],
-        section=said["section"],
-        says=said["says"],
-        clues=_clues(logs.log, said["clue"], place),
+        issue=values["issue"],
+        kind=values["run"],
+        chapter=values["chapter"],
+        section=values["section"],
+        says=values["says"],
+        clues=_clues(logs.log, values["clue"], place),
         logs=logs,
         parts=parts,
         rubric=tuple(zip(marked.points, marked.rubric)),
@@ -120,22 +122,22 @@ def incident(
 
 
 def every() -> list[Incident]:
-    """All of them, in the order of the pages."""
+    """Returns all incidents, in the order of the pages."""
     found: dict[str, Incident] = {}
     for page in sorted(FOLDER.glob("*.rst")):
-        for said in rst.read(page, ROOT).directives:
-            if said.name == DIRECTIVE:
-                place = f"{said.file}:{said.line}"
-                new = incident(said.argument, said.options, said.content, place)
+        for directive in rst.read(page, ROOT).directives:
+            if directive.name == DIRECTIVE:
+                place = f"{directive.file}:{directive.line}"
+                new = incident(directive.argument, directive.options, directive.content, place)
                 if found.setdefault(new.name, new) is not new:
                     raise Refusal(f"{place}: {new.name} is defined twice", "rename one of them")
-    if untold := {file.stem for file in files()} - found.keys():
-        raise Refusal(f"no incident uses {RUNS.name}/{min(untold)}.txt", "write an incident for it")
+    if unused := {file.stem for file in files()} - found.keys():
+        raise Refusal(f"no incident uses {RUNS.name}/{min(unused)}.txt", "write an incident for it")
     return list(found.values())
 
 
 def files() -> list[Path]:
-    """The scenarios."""
+    """Returns the scenario files."""
     return sorted(RUNS.glob("*.txt"))
 
 
@@ -144,8 +146,8 @@ def _parts(content: Sequence[str]) -> dict[str, str]:
     return {name: textwrap.dedent(text).strip() for name, text in zip(split[::2], split[1::2])}
 
 
-def _look_up(chapter: str, section: str, says: str, place: str) -> None:
-    """A chapter that is rewritten must not leave an incident that it no longer explains."""
+def _check_quotation(chapter: str, section: str, says: str, place: str) -> None:
+    """Checks that the chapter's section still contains the quotation."""
     page = story.load().chapter(chapter).page
     _, *split = HEADING.split((ROOT / page).read_text(encoding="utf-8"))
     sections = dict(zip(split[::2], split[1::2]))
@@ -159,7 +161,7 @@ def _look_up(chapter: str, section: str, says: str, place: str) -> None:
 
 
 def _clues(log: list[str], clue: str, place: str) -> tuple[int, ...]:
-    """A run that is rewritten must not leave an incident that it no longer shows."""
+    """Returns the numbers of the log lines that contain the clue. There must be at least one."""
     found = tuple(n for n, line in enumerate(log, 1) if clue in line and not line.startswith("#"))
     if not found:
         raise Refusal(f"{place}: no line of the log says `{clue}`", "fix the run or the clue")

@@ -80,7 +80,7 @@ class Milestone:
 
     @property
     def exercise(self) -> Exercise:
-        """What stands for the milestone in a course's list of exercises."""
+        """The entry that represents the milestone in a course's list of exercises."""
         return Exercise(
             path=FILE.parent / self.name,
             id=self.id,

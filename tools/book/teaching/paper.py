@@ -1,7 +1,7 @@
-"""`./book exam DIR`: a sheet of questions, and another one with what earns points.
+"""`./book exam DIR`: writes a question sheet, and an answer sheet with the rubrics.
 
-The seed draws the questions, and gives the nodes and entries of their conversations new numbers.
-What these nodes say, the real core is asked anew.
+The seed selects the questions, and renumbers the nodes and entries of their scenarios. The real
+Raft core then runs the renumbered scenarios to produce the answers.
 """
 
 from __future__ import annotations
@@ -32,7 +32,7 @@ WRITES_A_RUN = "interaction test"  # a question with these words needs every dir
 def write(
     directory: Path, names: list[str], seed: int, count: int, chapters: Sequence[str] = ()
 ) -> None:
-    """Both sheets, in a new directory or an empty one."""
+    """Writes both sheets to `directory`, which must be new or empty."""
     if directory.exists() and (not directory.is_dir() or any(directory.iterdir())):
         raise Refusal(f"{shown(directory)} is not empty", "name a new directory")
     questions = chosen(about(exam.questions(), chapters), names, seed, count)
@@ -46,18 +46,18 @@ def write(
         run = question.run
         if run and player:
             new = variants.numbers(run.text, seed)
-            run = Run(scenario_files.answered(player, variants.conversation(run.text, new)))
+            run = Run(scenario_files.answered(player, variants.scenario(run.text, new)))
             runs.append(run.asked)
         head = f"{number}. ({sum(question.points)} points)"
-        asked.append(f"{head}\n\n{_asked(question, run, new)}")
-        answered.append(f"{head} {question.name}\n\n{_answered(question, run, new)}")
+        asked.append(f"{head}\n\n{_question_text(question, run, new)}")
+        answered.append(f"{head} {question.name}\n\n{_answer_text(question, run, new)}")
     directory.mkdir(parents=True, exist_ok=True)
     points = sum(sum(question.points) for question in questions)
     counted = f"{len(questions)} question{'s' * (len(questions) > 1)}"
     title = f"{counted}, {points} points, sheet {seed}"
-    fronts = (f"{title}\n\n{instructions(questions, runs)}", title)
-    for name, front, parts in zip(SHEETS, fronts, (asked, answered)):
-        (directory / name).write_text(f"{front}\n\n\n" + "\n\n".join(parts), encoding="utf-8")
+    headers = (f"{title}\n\n{instructions(questions, runs)}", title)
+    for name, header, parts in zip(SHEETS, headers, (asked, answered)):
+        (directory / name).write_text(f"{header}\n\n\n" + "\n\n".join(parts), encoding="utf-8")
     terminal.line(f"Wrote {counted} worth {points} points to {shown(directory)}.")
 
 
@@ -72,7 +72,8 @@ def instructions(questions: Sequence[Question], runs: Sequence[str]) -> str:
 
 
 def about(every: list[Question], chapters: Sequence[str]) -> list[Question]:
-    """Those that need no other chapters than these; all, if none is named."""
+    """Returns the questions that need only these chapters, or all questions if no chapter is
+    named."""
     try:
         slugs = {story.load().chapter(name).slug for name in chapters}
     except WeaveError as error:
@@ -81,8 +82,9 @@ def about(every: list[Question], chapters: Sequence[str]) -> list[Question]:
 
 
 def chosen(every: list[Question], names: list[str], seed: int, count: int) -> list[Question]:
-    """Those that are named; or so many, of which a third are about runs. In the bank's order.
-    The total of the points does not depend on the seed."""
+    """Returns the named questions, or draws `count` questions of which a third have a scenario.
+    Drawn questions keep the question bank's order, and their total points do not depend on the
+    seed."""
     known = {question.name: question for question in every}
     for name in names:
         if name not in known:
@@ -111,19 +113,19 @@ def _typical_points(pool: list[Question], count: int) -> int:
     return sum(points[(2 * at + 1) * len(points) // (2 * count)] for at in range(count))
 
 
-def _asked(question: Question, run: Run | None, new: variants.Names) -> str:
+def _question_text(question: Question, run: Run | None, new: variants.Names) -> str:
     text = variants.words(notation.plain("\n".join(question.asked)), new)
     return text + (f"\n{_indented(run.asked)}\n" if run else "")
 
 
-def _answered(question: Question, run: Run | None, new: variants.Names) -> str:
+def _answer_text(question: Question, run: Run | None, new: variants.Names) -> str:
     chapters = ", ".join(story.load().chapter(slug).title for slug in question.chapters)
-    said = f"{_indented(run.answer)}\n\n" if run else ""
+    output = f"{_indented(run.answer)}\n\n" if run else ""
     rubric = "".join(
         f"  {points}  {variants.words(notation.plain(item), new)}"
         for item, points in zip(question.rubric, question.points)
     )
-    return f"{chapters}\n\n{said}{rubric}"
+    return f"{chapters}\n\n{output}{rubric}"
 
 
 def _indented(text: str) -> str:

@@ -1,4 +1,4 @@
-"""A syllabus: what each week teaches, assigns as reading and asks of the project.
+"""Reads and validates the syllabi: each week's lectures, reading and project milestones.
 
 The `syllabus` directives in docs/teaching are the only source. The pages' tables, `./book course`
 and the check `syllabi` all read them through this module.
@@ -141,7 +141,8 @@ def prerequisites(slug: str) -> list[str]:
 
 
 def named_in(needs: str) -> list[str]:
-    """Expands each range of chapters. What follows "None" is only a pointer."""
+    """Returns the chapters in a `:needs:` option, with ranges expanded. Chapters after "None" are
+    only suggestions."""
     if needs.startswith("None"):
         return []
     slugs = [chapter.slug for chapter in story.load().chapters]

@@ -1,6 +1,5 @@
-"""How long a chapter takes in class. Its page says the minutes of a lecture, section by section,
-in its corner for teachers; its exercises say theirs. Every sum comes from there.
-"""
+"""Computes how long a chapter takes in class. The chapter's `for-teachers` block gives the minutes
+of each section of the lecture, and each exercise gives its own minutes."""
 
 from __future__ import annotations
 
@@ -16,7 +15,7 @@ from weave import story
 from weave.pages import exercise_files, rst
 
 DIRECTIVE = "minutes"
-CORNER = ".. for-teachers::"
+TEACHERS_BLOCK = ".. for-teachers::"
 ROW = re.compile(r"(?P<minutes>[1-9]\d*) +(?P<words>\S.*)")
 
 
@@ -28,7 +27,7 @@ class Section:
 
 @dataclass(frozen=True)
 class Timing:
-    """The lecture, as the page says it, and the minutes of all that students do themselves."""
+    """The sections of a chapter's lecture, and the minutes of the students' own work."""
 
     sections: tuple[Section, ...]
     lab: int
@@ -39,13 +38,13 @@ class Timing:
 
 
 def timing(slug: str, root: Path = ROOT) -> Timing:
-    """Of a chapter that is written. A Refusal names the page."""
+    """Returns the timing of a written chapter, or raises a Refusal that names its page."""
     page = story.load(root).chapter(slug).page
     return _read(slug, page, (root / page).read_text(encoding="utf-8"))
 
 
 def sections(rows: list[str], page: str) -> tuple[Section, ...]:
-    """A row is a number of minutes, and what they are for."""
+    """Parses the rows of a timing table. Each has a number of minutes and an activity."""
     found = []
     for row in filter(None, map(str.strip, rows)):
         match = ROW.fullmatch(row)
@@ -61,20 +60,20 @@ def sections(rows: list[str], page: str) -> tuple[Section, ...]:
 
 
 def practice(slug: str) -> int:
-    """The minutes of a chapter's exercises."""
+    """Returns the total minutes of a chapter's exercises."""
     return sum(model.load(file.parent).minutes for file in files(slug))
 
 
 def files(slug: str) -> list[Path]:
-    """What a chapter's exercises are read from."""
-    told = story.load()
-    return [f for c in told.chapters if c.slug == slug for f in exercise_files.of_chapter(told, c)]
+    """Returns the files that define a chapter's exercises."""
+    book = story.load()
+    return [f for c in book.chapters if c.slug == slug for f in exercise_files.of_chapter(book, c)]
 
 
 @lru_cache(maxsize=64)  # several courses have the same chapter
 def _read(slug: str, page: str, text: str) -> Timing:
-    corner = text[text.find(CORNER) :] if CORNER in text else ""
-    rows = [found for found in rst.parse(corner, page).directives if found.name == DIRECTIVE]
+    block = text[text.find(TEACHERS_BLOCK) :] if TEACHERS_BLOCK in text else ""
+    rows = [found for found in rst.parse(block, page).directives if found.name == DIRECTIVE]
     if len(rows) != 1:
         raise Refusal(
             f"{page} has {len(rows)} timing tables", f"write `{DIRECTIVE}` below for-teachers"

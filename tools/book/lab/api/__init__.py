@@ -1,1 +1,2 @@
-"""raftetcd beside real etcds: both are asked the same, and have to say the same."""
+"""Compatibility tests that send the same requests to etcd and raftetcd and compare the
+responses."""

@@ -1,4 +1,4 @@
-"""The same lines of etcdctl for an etcd and for raftetcd: they have to print the same."""
+"""Runs the same etcdctl commands against etcd and raftetcd, and compares their output."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from book.lab.cluster.members import Member
 QUOTA = ("--quota-backend-bytes", "1000000")
 LARGE = "x" * 100_000
 TXN = 'mod("a") > "0"\nvalue("b") = "{}"\n\nput c yes\nget a\n\ndel b\nget c\n\n'
-# Behind `<<` stands what is typed.
+# The text after `<<` is the command's standard input.
 SCRIPT = [
     "put a 1",
     "get a --user app:made-up",
@@ -22,12 +22,12 @@ SCRIPT = [
     "put a 3 --prev-kv",
     "put a --ignore-value -w fields",
     "put b 0 --ignore-lease",
-    "put nobody --ignore-value",
+    "put missing --ignore-value",
     "put a 1 --lease 7b",
     "put '' 1",
-    "put ä/€ << from what is typed",
+    "put ä/€ << from standard input",
     "get a",
-    "get nobody -w json",
+    "get missing -w json",
     "get a c",
     "get '' --prefix -w json",
     "get b --from-key --keys-only",
@@ -44,7 +44,7 @@ SCRIPT = [
     "txn << " + TXN.format("0"),
     "txn -w json << " + TXN.format("other"),
     "txn << \nput a 1\nput a 2\n\n\n",
-    "del nobody",
+    "del missing",
     "del c --prev-kv",
     "del a --prefix -w json",
     "lease timetolive 7b",
@@ -80,8 +80,8 @@ SCRIPT = [
     "put a 1",
     "lock name echo held",  # last: its key has a lease's id, which changes the hash
 ]
-# Ids, addresses, times; and what is another in every build: versions, sizes, the log's length.
-BLOTS = (
+# Masks the output that may differ: IDs, addresses, times, versions, sizes and Raft indexes.
+MASKS = (
     (r'^\{"level".*\n', ""),  # etcdctl's own log
     (r'("(?:cluster_id|member_id|raft_term|ID)":|"(?:ClusterID|MemberID|RaftTerm)" : )\w+', r"\1N"),
     (r"memberID:\d+ +", "memberID:N "),
@@ -94,23 +94,24 @@ BLOTS = (
 )
 
 
-def blotted(text: str) -> str:
-    for form, instead in BLOTS:
-        text = re.sub(form, instead, text, flags=re.MULTILINE)
+def masked(text: str) -> str:
+    for pattern, replacement in MASKS:
+        text = re.sub(pattern, replacement, text, flags=re.MULTILINE)
     return text
 
 
 def _printed(etcdctl: str, member: Member, line: str) -> str:
     command, _, typed = line.partition(" << ")
     if "NEWEST" in command:
-        told = ctl(etcdctl, member, "get", "a", "-w", "json").output
-        command = command.replace("NEWEST", re.findall(r'"revision":(\d+)', told)[0])
+        output = ctl(etcdctl, member, "get", "a", "-w", "json").output
+        command = command.replace("NEWEST", re.findall(r'"revision":(\d+)', output)[0])
     folder = str(member.folder.parent)
     words = [word.replace("FOLDER", folder) for word in shlex.split(command)]
     done = ctl(etcdctl, member, *words, typed=typed)
-    for _ in range(100 if typed == LARGE else 0):  # each is full at a size of its own
+    # The two programs reach the quota after different numbers of puts.
+    for _ in range(100 if typed == LARGE else 0):
         done = ctl(etcdctl, member, *words, typed=typed) if done.ok else done
-    return blotted(f"{done.output.replace(folder, 'FOLDER')}exit {done.code}")
+    return masked(f"{done.output.replace(folder, 'FOLDER')}exit {done.code}")
 
 
 def differences(etcd: str, etcdctl: str, raftetcd: Path) -> Iterator[str]:
@@ -119,8 +120,9 @@ def differences(etcd: str, etcdctl: str, raftetcd: Path) -> Iterator[str]:
         [ours] = planned(raftetcd, Path(name, "ours"), *QUICK, *QUOTA)
         with running([theirs, ours]):
             for line in SCRIPT:
-                said = [_printed(etcdctl, member, line) for member in (theirs, ours)]
+                outputs = [_printed(etcdctl, member, line) for member in (theirs, ours)]
                 if line.startswith("compaction NEWEST"):
-                    said = [re.sub(r"revision \d+", "revision N", each) for each in said]
-                if said[0] != said[1]:
-                    yield f"etcdctl {line[:60]}: with etcd {said[0]!r}, with raftetcd {said[1]!r}"
+                    outputs = [re.sub(r"revision \d+", "revision N", each) for each in outputs]
+                expected, found = outputs
+                if expected != found:
+                    yield f"etcdctl {line[:60]}: with etcd {expected!r}, with raftetcd {found!r}"

@@ -1,5 +1,5 @@
-"""raftetcd beside every version of etcd that can be had: for the tests, and for
-`./book conformance --api`, which adds the newest tools and etcd's own tests."""
+"""Compares raftetcd with every available version of etcd. The check `api` uses these scenarios, and
+`./book conformance --api` adds the newest etcdctl and etcd's own test suite."""
 
 from __future__ import annotations
 
@@ -16,12 +16,12 @@ from book.lab.cluster import etcds, members
 from book.lab.conformance import peers
 
 TABLE = ROOT / "chapters" / "measured" / "etcd_tests.txt"
-Story = Callable[[], Iterator[str]]  # says what differs
+Scenario = Callable[[], Iterator[str]]  # yields the differences
 
 
 @dataclass(frozen=True)
 class Etcd:
-    """A version, and the tools that it is used with."""
+    """One version of etcd, and the tools to use with it."""
 
     version: str
     server: str
@@ -29,11 +29,13 @@ class Etcd:
     restorer: str
 
 
-def stories(etcd: Etcd, raftetcd: Path, replay: Path, seed: int, count: int) -> dict[str, Story]:
+def scenarios(
+    etcd: Etcd, raftetcd: Path, replay: Path, seed: int, count: int
+) -> dict[str, Scenario]:
     both = (etcd.server, etcd.etcdctl)
-    found: dict[str, Story] = {
-        f"{count:,} requests": partial(histories.answers, *both, raftetcd, seed, count),
-        "its log": partial(histories.log, *both, replay, seed, count),
+    found: dict[str, Scenario] = {
+        f"{count:,} requests": partial(histories.compare_responses, *both, raftetcd, seed, count),
+        "its log": partial(histories.compare_replay, *both, replay, seed, count),
         "files, both ways": partial(files.differences, *both, etcd.restorer, raftetcd, seed),
     }
     if not etcd.version.startswith(("3.4", "3.5")):  # their gateway has another JSON parser
@@ -41,21 +43,21 @@ def stories(etcd: Etcd, raftetcd: Path, replay: Path, seed: int, count: int) -> 
     return found
 
 
-def lines_of(etcd: Etcd, raftetcd: Path) -> dict[str, Story]:
-    story = partial(commands.differences, etcd.server, etcd.etcdctl, raftetcd)
-    return {f"{len(commands.SCRIPT)} lines of etcdctl": story}
+def etcdctl_scenario(etcd: Etcd, raftetcd: Path) -> dict[str, Scenario]:
+    scenario = partial(commands.differences, etcd.server, etcd.etcdctl, raftetcd)
+    return {f"{len(commands.SCRIPT)} lines of etcdctl": scenario}
 
 
-def differences(story: Story) -> list[str]:
+def differences(scenario: Scenario) -> list[str]:
     try:
-        return list(story())
+        return list(scenario())
     except Refusal as refusal:
         return [str(refusal)]
 
 
 def run(seed: int, count: int, save: bool) -> None:
-    debians = etcds.programs()
-    if not debians:
+    debian = etcds.programs()
+    if not debian:
         raise Refusal(
             "etcd is not installed, and its Debian package is unavailable",
             "put an etcd binary on your PATH",
@@ -69,14 +71,14 @@ def run(seed: int, count: int, save: bool) -> None:
             raise Refusal(
                 str(reason), "`./book test --only api` needs only Debian's etcd"
             ) from None
-    every = [Etcd("3.4", *debians, debians[1]), *later]
+    every = [Etcd("3.4", *debian, debian[1]), *later]
     wrong = []
     for etcd in every:
-        todo = stories(etcd, raftetcd, replay, seed, count)
-        todo |= lines_of(etcd, raftetcd) if etcd in (every[0], every[-1]) else {}
-        for name, story in todo.items():
+        todo = scenarios(etcd, raftetcd, replay, seed, count)
+        todo |= etcdctl_scenario(etcd, raftetcd) if etcd in (every[0], every[-1]) else {}
+        for name, scenario in todo.items():
             with terminal.Step(f"etcd {etcd.version}: {name}") as step:
-                found = differences(story)
+                found = differences(scenario)
                 step.ok = not found
             wrong += [f"etcd {etcd.version}: {text}" for text in found]
     wrong += _own_tests(raftetcd, tools[0], etcds.of_go("3.6"), save)
@@ -92,7 +94,10 @@ def _own_tests(raftetcd: Path, etcdctl: str, etcd: str, save: bool) -> list[str]
         rows = dict(common_suite.run(raftetcd, etcdctl, etcd))
     rows["all"] = {name: passed for cases in rows.values() for name, passed in cases.items()}
     lines = [f"{'tests/common of etcd 3.7.4':<40}{'cases':>6}{'passed':>8}"]
-    lines += [f"{name:<40}{len(its):>6}{sum(its.values()):>8}" for name, its in rows.items()]
+    lines += [
+        f"{name:<40}{len(cases_of_row):>6}{sum(cases_of_row.values()):>8}"
+        for name, cases_of_row in rows.items()
+    ]
     for text in lines:
         terminal.line(text)
     if save:

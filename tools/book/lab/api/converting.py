@@ -1,6 +1,6 @@
-"""`raftetcd convert` between real etcd members and raftetcd.
+"""Tests `raftetcd convert` between real etcd members and raftetcd.
 
-Each story converts the directory of a killed member, starts the other program on the result, and
+Each scenario converts the directory of a killed member, starts the other program on the result, and
 compares that member with an etcd that was never converted, or with the member's earlier state.
 """
 
@@ -21,7 +21,8 @@ from typing import Any
 
 from book.common import process
 from book.common.refusal import Refusal
-from book.lab.api.running import PATIENCE, coded, ctl, hash_of, planned, post, running
+from book.lab.api.running import TIMEOUT_SECONDS, ctl, hash_of, planned, post, running
+from book.lab.cluster.gateway import encode
 from book.lab.cluster.members import Member, wait_until
 from weave.digests import digest
 
@@ -85,7 +86,7 @@ def _call(member: Member, path: str, **request: Any) -> dict[str, Any]:
 def _write(member: Member, prefix: str, count: int = PUTS) -> int:
     """Puts `count` keys, and returns the last revision."""
     for number in range(count):
-        response = _call(member, "kv/put", key=coded(f"{prefix}{number}"), value=coded("v"))
+        response = _call(member, "kv/put", key=encode(f"{prefix}{number}"), value=encode("v"))
     return int(response["header"]["revision"])
 
 
@@ -93,7 +94,7 @@ def _await_revision(member: Member, revision: int) -> None:
     """Waits until `member`, which may be a learner, has applied `revision`."""
 
     def has_it() -> bool:
-        response = _try(member, "kv/range", key=coded("k"), serializable=True)
+        response = _try(member, "kv/range", key=encode("k"), serializable=True)
         return int(response.get("header", {}).get("revision", 0)) >= revision
 
     wait_until(has_it, f"{member.name} has revision {revision}")
@@ -126,7 +127,7 @@ def _await_version(member: Member) -> None:
 
 @dataclass(frozen=True)
 class Converter:
-    """The programs of a story."""
+    """The programs that a scenario uses, and the steps that several scenarios share."""
 
     etcd: str
     etcdctl: str
@@ -144,7 +145,9 @@ class Converter:
         sources = [member.folder, *_wal_dir(member)]
         before = _fingerprint(*sources)
         command = self.command(member, "to-etcd" if to_etcd else "from-etcd", target)
-        done = process.run(command + (["--wal-dir", wal_dir] if wal_dir else []), timeout=PATIENCE)
+        done = process.run(
+            command + (["--wal-dir", wal_dir] if wal_dir else []), timeout=TIMEOUT_SECONDS
+        )
         _require(done.ok, done.tail(2))
         _require(_fingerprint(*sources) == before, f"the conversion has changed {member.folder}")
         for each in [target, *target.rglob("*")]:
@@ -162,7 +165,7 @@ class Converter:
     def rejects(self, command: Sequence[str | Path], words: str, folder: Path) -> None:
         """Runs a command that must fail with one line, and must create nothing in `folder`."""
         before = set(folder.iterdir())
-        done = process.run(command, timeout=PATIENCE)
+        done = process.run(command, timeout=TIMEOUT_SECONDS)
         is_one_line = len(done.output.splitlines()) == 1 and " — " in done.output
         _require(done.code == 1 and is_one_line and words in done.output, f"{words}: {done.output}")
         _require(set(folder.iterdir()) == before, f"a rejected conversion has left files: {words}")
@@ -196,7 +199,7 @@ def _started(program: str | Path, count: int, *flags: str) -> Iterator[list[Memb
         with running(cluster):
             _await_version(cluster[-1])
             _call(cluster[0], "lease/grant", ID=LEASE, TTL=3600)
-            _call(cluster[0], "kv/put", key=coded("leased"), lease=LEASE)
+            _call(cluster[0], "kv/put", key=encode("leased"), lease=LEASE)
             _call(cluster[0], "auth/user/add", name=USER, password="secret")
             yield cluster
 
@@ -239,7 +242,7 @@ def alone(tools: Converter) -> Iterator[str]:
             tools.rejects(command, "cannot write", folder)
             tools.convert(member)
             member.start()
-            _call(member, "kv/range", key=coded("k"))
+            _call(member, "kv/range", key=encode("k"))
             tools.require_state(member, wanted)
             if not _try(member, "maintenance/alarm", action="GET").get("alarms"):
                 yield f"{direction} has lost the alarm"
@@ -280,7 +283,7 @@ def of_a_raftetcd_cluster(tools: Converter) -> Iterator[str]:
             yield "the conversion does not name etcd 3.6 and 3.7"
         member.start()
         _call(member, "auth/authenticate", name=USER, password="secret")
-        if "header" in post(member, "kv/range", {"key": coded("k0")}):
+        if "header" in post(member, "kv/range", {"key": encode("k0")}):
             yield "etcd does not require authentication"
         done = ctl(tools.etcdctl, member, "--user", "root:secret", "auth", "disable")
         _require(done.ok, done.tail(1))
@@ -291,22 +294,24 @@ def of_the_wrong_program(tools: Converter) -> Iterator[str]:
     """raftetcd rejects etcd's directory with a command that works, and which --help lists."""
     with _started(tools.etcd, 1) as [member]:
         member.end(signal.SIGTERM)
-        done = process.run([tools.raftetcd, *member.command[1:]], timeout=PATIENCE)
+        done = process.run([tools.raftetcd, *member.command[1:]], timeout=TIMEOUT_SECONDS)
         quoted = re.search(r"`raftetcd (convert [^`]*) NEW`", done.output)
         if not quoted:
             yield f"raftetcd does not suggest a conversion: {done.tail(1)}"
             return
         target = member.folder.with_name("new")
-        done = process.run([tools.raftetcd, *shlex.split(quoted[1]), target], timeout=PATIENCE)
+        done = process.run(
+            [tools.raftetcd, *shlex.split(quoted[1]), target], timeout=TIMEOUT_SECONDS
+        )
         _require(done.ok, done.tail(1))
     for words in (["--help"], ["convert", "--help"]):
-        done = process.run([tools.raftetcd, *words], timeout=PATIENCE)
+        done = process.run([tools.raftetcd, *words], timeout=TIMEOUT_SECONDS)
         if not done.ok or "to-etcd" not in done.output:
             yield f"raftetcd {' '.join(words)} does not list the commands"
 
 
-def stories(version: str, tools: Converter) -> dict[str, Callable[[], Iterator[str]]]:
-    """Returns the stories for one version of etcd, by name. Each story yields its failures."""
+def scenarios(version: str, tools: Converter) -> dict[str, Callable[[], Iterator[str]]]:
+    """Returns the scenarios for one version of etcd, by name. Each yields its failures."""
     found = {
         "a converted member": in_a_cluster,
         "a converted cluster of one": alone,
@@ -315,4 +320,4 @@ def stories(version: str, tools: Converter) -> dict[str, Callable[[], Iterator[s
     }
     if version.startswith(("3.6", "3.7")):
         found["a converted raftetcd cluster"] = of_a_raftetcd_cluster
-    return {name: partial(story, tools) for name, story in found.items()}
+    return {name: partial(scenario, tools) for name, scenario in found.items()}

@@ -9,7 +9,7 @@ from collections.abc import Iterator
 from pathlib import Path
 from urllib.parse import urlsplit
 
-from book.lab.api.running import PATIENCE, QUICK, planned, running
+from book.lab.api.running import QUICK, TIMEOUT_SECONDS, planned, running
 from book.lab.cluster.members import Member
 
 # Each case is a path under /v3 and a body.
@@ -34,7 +34,7 @@ CASES = (
 
 def _answer(member: Member, path: str, body: str) -> list[object]:
     """Returns the status, the CORS header and each message without its header or error text."""
-    link = http.client.HTTPConnection(urlsplit(member.client).netloc, timeout=PATIENCE)
+    link = http.client.HTTPConnection(urlsplit(member.client).netloc, timeout=TIMEOUT_SECONDS)
     try:
         link.request("POST", f"/v3/{path}", body)
         response = link.getresponse()

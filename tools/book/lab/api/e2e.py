@@ -12,7 +12,7 @@ from pathlib import Path
 from book.common import process, terminal
 from book.common.paths import ROOT, in_repository, shown
 from book.common.refusal import Refusal
-from book.lab.api import go_tests, posing
+from book.lab.api import etcd_wrapper, go_tests
 from book.lab.cluster import etcds, members
 from book.lab.conformance import peers
 
@@ -56,7 +56,7 @@ def run(save: bool) -> None:
     with tempfile.TemporaryDirectory(prefix="book-api-") as folder:
         for name, path in tools.items():
             Path(folder, name).symlink_to(path)
-        posing.write(Path(folder), raftetcd)
+        etcd_wrapper.write(Path(folder), raftetcd)
         command = [str(program), "-bin-dir", folder]
         listed = process.run([*command, "-test.list", "."], cwd=home, timeout=60).output
         tests = re.findall(r"^Test\w+$", listed, re.MULTILINE)
@@ -64,7 +64,7 @@ def run(save: bool) -> None:
         with terminal.Step(f"{len(wanted)} of etcd's {len(tests)} tests") as step:
             for number, test in enumerate(wanted):
                 step.at(number, len(wanted), test)
-                with posing.without_orphans(Path(folder)):
+                with etcd_wrapper.without_orphans(Path(folder)):
                     found.append(go_tests.run(command, home, test, LOGS / f"{test}.log", 300))
     cases = {name: passed for each in found for name, passed in each.items()}
     lines = table(cases, [test for test in tests if why_not(test)], found.count({}))

@@ -12,13 +12,13 @@ from book.common.refusal import Refusal
 from book.lab.cluster import etcds
 from book.lab.conformance import peers
 
-VERDICT = re.compile(r"^\s*--- (PASS|FAIL): (\S+)", re.MULTILINE)
+RESULT = re.compile(r"^\s*--- (PASS|FAIL): (\S+)", re.MULTILINE)
 
 
 def cases(output: str) -> dict[str, bool]:
-    """Whether each has passed. A test that has subtests is no case, and a skipped one is none."""
-    found = {name: verdict == "PASS" for verdict, name in VERDICT.findall(output)}
-    parents = {name[:at] for name in found for at, letter in enumerate(name) if letter == "/"}
+    """Returns whether each case passed. Skipped tests and the parents of subtests are omitted."""
+    found = {name: result == "PASS" for result, name in RESULT.findall(output)}
+    parents = {name[:at] for name in found for at, character in enumerate(name) if character == "/"}
     return {name: passed for name, passed in found.items() if name not in parents}
 
 
@@ -32,7 +32,8 @@ def _go(*words: str | Path) -> str:
 
 
 def built(package: str) -> tuple[Path, str]:
-    """The program of a package's tests, and the folder to run it in: its certificates lie there."""
+    """Builds a package's test binary. Returns it and its working directory, which contains its
+    certificates."""
     program = peers.PROGRAM.with_name(package.rpartition("/")[2] + ".test")
     _go("test", "-tags", "e2e", "-c", "-vet=off", "-o", program, package)
     return program, _go("list", "-f", "{{.Dir}}", package).splitlines()[-1]

@@ -1,4 +1,5 @@
-"""The same random requests to an etcd and to raftetcd; and an etcd's log, applied by us."""
+"""Sends the same random requests to etcd and raftetcd and compares the responses. Also replays
+etcd's write-ahead log with our code and compares the hashes."""
 
 from __future__ import annotations
 
@@ -11,57 +12,65 @@ from typing import Any
 
 from book.common import process
 from book.lab.api.requests import Requests
-from book.lab.api.running import QUICK, Said, hash_of, planned, post, running
+from book.lab.api.running import QUICK, hash_of, planned, post, running
+from book.lab.cluster.gateway import Json
 from book.lab.cluster.members import Member
 
-HASHED = 50  # requests from one look at the hashes to the next
-OF_THE_MEMBER = ("cluster_id", "member_id", "raft_term")
-# A put can deserve both, and versions differ in which they say.
+HASH_INTERVAL = 50  # requests between two comparisons of the hashes
+MEMBER_FIELDS = ("cluster_id", "member_id", "raft_term")
+# Both errors can apply to one put, and versions of etcd differ in which they return.
 EITHER = ("etcdserver: key not found", "etcdserver: requested lease not found")
 
 
-def essence(said: Any) -> Any:
-    """An answer without what says who has given it."""
-    if isinstance(said, list):
-        return [essence(each) for each in said]
-    if not isinstance(said, dict):
-        return said
-    if "code" in said:
-        return EITHER if said["message"] in EITHER else (said["code"], said["message"])
-    return {name: essence(its) for name, its in said.items() if name not in OF_THE_MEMBER}
+def normalized(response: Any) -> Any:
+    """Returns a response without the fields that identify the responding member."""
+    if isinstance(response, list):
+        return [normalized(each) for each in response]
+    if not isinstance(response, dict):
+        return response
+    if "code" in response:
+        return EITHER if response["message"] in EITHER else (response["code"], response["message"])
+    return {
+        name: normalized(value) for name, value in response.items() if name not in MEMBER_FIELDS
+    }
 
 
-def _drop_leases_of_keys_only(request: Said, said: Said) -> None:
+def _drop_leases_of_keys_only(request: Json, response: Json) -> None:
     """etcd 3.7 omits the lease in a keys-only range, whereas etcd 3.4 and raftetcd include it."""
     if request.get("keys_only"):
-        for record in said.get("kvs", []):
+        for record in response.get("kvs", []):
             record.pop("lease", None)
-    steps = request.get("success" if said.get("succeeded") else "failure", [])
-    for step, result in zip(steps, said.get("responses", [])):
+    steps = request.get("success" if response.get("succeeded") else "failure", [])
+    for step, result in zip(steps, response.get("responses", [])):
         for kind in ("range", "txn"):
             inner = step.get(f"request_{kind}", {})
             _drop_leases_of_keys_only(inner, result.get(f"response_{kind}", {}))
 
 
-def comparable(path: str, request: Said, said: Said) -> Any:
-    """The essence of a response, without what depends on a clock or on the order of a Go map."""
-    _drop_leases_of_keys_only(request, said)
-    if path == "lease/timetolive" and "grantedTTL" in said:
-        said = said | {"TTL": int(said["TTL"]) > 0, "keys": sorted(said.get("keys", []))}
-    if path == "lease/leases" and "leases" in said:
-        said = said | {"leases": sorted(lease["ID"] for lease in said["leases"])}
-    return essence(said)
+def comparable(path: str, request: Json, response: Json) -> Any:
+    """Normalizes a response, and removes what depends on a clock or on the order of a Go map."""
+    _drop_leases_of_keys_only(request, response)
+    if path == "lease/timetolive" and "grantedTTL" in response:
+        response = response | {
+            "TTL": int(response["TTL"]) > 0,
+            "keys": sorted(response.get("keys", [])),
+        }
+    if path == "lease/leases" and "leases" in response:
+        response = response | {"leases": sorted(lease["ID"] for lease in response["leases"])}
+    return normalized(response)
 
 
-def _told(member: Member, requests: Requests, path: str, request: Said) -> Said:
-    said = post(member, path, request)
-    requests.revision = int(said.get("header", {}).get("revision", requests.revision))
-    return said
+def _send(member: Member, requests: Requests, path: str, request: Json) -> Json:
+    response = post(member, path, request)
+    requests.revision = int(response.get("header", {}).get("revision", requests.revision))
+    return response
 
 
-def answers(etcd: str, etcdctl: str, raftetcd: Path, seed: int, count: int) -> Iterator[str]:
-    """The first difference, if there is one. Writes take another path once a lease exists, so the
-    first quarter of the requests has no leases."""
+def compare_responses(
+    etcd: str, etcdctl: str, raftetcd: Path, seed: int, count: int
+) -> Iterator[str]:
+    """Yields the first difference, if any. Writes take another code path once a lease exists, so
+    the first quarter of the requests has no leases."""
     with tempfile.TemporaryDirectory(prefix="book-api-") as name:
         [theirs] = planned(etcd, Path(name, "etcd"), *QUICK)
         [ours] = planned(raftetcd, Path(name, "ours"), *QUICK)
@@ -70,35 +79,35 @@ def answers(etcd: str, etcdctl: str, raftetcd: Path, seed: int, count: int) -> I
             for number in range(1, count + 1):
                 requests.leases = number > count // 4
                 path, request = requests.next()
-                said = [
-                    comparable(path, request, _told(member, requests, path, request))
+                results = [
+                    comparable(path, request, _send(member, requests, path, request))
                     for member in (theirs, ours)
                 ]
-                if path == "kv/compaction" and "header" in said[0]:
+                if path == "kv/compaction" and "header" in results[0]:
                     compacted = request["revision"]
-                if said[0] == said[1] and number % HASHED == 0:
-                    # At the compacted revision itself, each version says something else.
-                    revision = requests.chance.randint(compacted + 1, requests.revision + 1)
+                if results[0] == results[1] and number % HASH_INTERVAL == 0:
+                    # Versions of etcd disagree about the hash at the compacted revision itself.
+                    revision = requests.rng.randint(compacted + 1, requests.revision + 1)
                     path, request = "hashkv", {"revision": revision}
-                    said = [hash_of(etcdctl, member, revision) for member in (theirs, ours)]
-                if said[0] != said[1]:
+                    results = [hash_of(etcdctl, member, revision) for member in (theirs, ours)]
+                if results[0] != results[1]:
                     yield (
                         f"seed {seed}, request {number}, {path} {json.dumps(request)}: etcd "
-                        f"returns {said[0]}, raftetcd {said[1]}"
+                        f"returns {results[0]}, raftetcd {results[1]}"
                     )
                     return
 
 
 def fill(member: Member, seed: int, count: int, leases: bool) -> int:
-    """Gives a member a history. Returns its revision, which is later than any compaction."""
+    """Sends random requests. Returns the member's revision, which is above any compaction."""
     requests = Requests(seed, leases)
     for _ in range(count):
-        _told(member, requests, *requests.next())
-    _told(member, requests, "kv/put", {"key": "bGFzdA=="})
+        _send(member, requests, *requests.next())
+    _send(member, requests, "kv/put", {"key": "bGFzdA=="})
     return requests.revision
 
 
-def log(etcd: str, etcdctl: str, replay: Path, seed: int, count: int) -> Iterator[str]:
+def compare_replay(etcd: str, etcdctl: str, replay: Path, seed: int, count: int) -> Iterator[str]:
     """Replays the log of an etcd that has served random requests, and compares the hashes."""
     with tempfile.TemporaryDirectory(prefix="book-api-") as name:
         [theirs] = planned(etcd, Path(name), *QUICK)
@@ -106,6 +115,6 @@ def log(etcd: str, etcdctl: str, replay: Path, seed: int, count: int) -> Iterato
             fill(theirs, seed, count, leases=True)
             wanted = hash_of(etcdctl, theirs)
             theirs.end(signal.SIGTERM)
-        said = process.run([replay, theirs.folder / "member" / "wal"], timeout=60).output.strip()
-        if not said.endswith(f"hash {wanted}"):
-            yield f"seed {seed}: etcd has the hash {wanted}, but replaying its log gives: {said}"
+        output = process.run([replay, theirs.folder / "member" / "wal"], timeout=60).output.strip()
+        if not output.endswith(f"hash {wanted}"):
+            yield f"seed {seed}: etcd has the hash {wanted}, but replaying its log gives: {output}"

@@ -1,4 +1,5 @@
-"""Other people's clients, from their registries, each with a story against three members."""
+"""Tests third-party client libraries against three raftetcd members. Each library is downloaded
+from its package registry and driven by a small test program."""
 
 from __future__ import annotations
 
@@ -18,21 +19,22 @@ from book.lab.api.running import planned, running
 from book.lab.conformance import peers
 from book.setup import npm
 
-STORIES = peers.GO / "libraries"
+SOURCES = peers.GO / "libraries"
 PLACE = BUILD / "conformance" / "libraries"
-WELL = "all is well"  # the last words of each
+SUCCESS = "all is well"  # printed by a test program that has passed
 
 
 @dataclass(frozen=True)
-class Story:
-    """A program that takes a host and a port."""
+class TestProgram:
+    """A test program, which takes a host and a port as its arguments."""
 
     command: list[str | Path]
     env: dict[str, str] = field(default_factory=dict)
 
 
 def _fetch(wanted: Path, command: list[str | Path]) -> None:
-    """Once for each text of that file; or peers.Absent."""
+    """Installs the packages that the file `wanted` lists, unless the file is unchanged since the
+    last installation. Raises peers.Absent on failure."""
     stamp = PLACE / f"{wanted.name}.fetched"
     if stamp.exists() and stamp.read_bytes() == wanted.read_bytes():
         return
@@ -44,42 +46,44 @@ def _fetch(wanted: Path, command: list[str | Path]) -> None:
     shutil.copy(wanted, stamp)
 
 
-def _python(script: str) -> Story:
-    wanted, venv = STORIES / "requirements.txt", PLACE / "venv"
+def _python(script: str) -> TestProgram:
+    wanted, venv = SOURCES / "requirements.txt", PLACE / "venv"
     if not venv.exists():
         process.run([sys.executable, "-m", "venv", venv], timeout=300)
     _fetch(wanted, [venv / "bin" / "pip", "install", "--quiet", "--retries", "1", "-r", wanted])
-    return Story([venv / "bin" / "python", STORIES / script])
+    return TestProgram([venv / "bin" / "python", SOURCES / script])
 
 
-def _node() -> Story:
+def _node() -> TestProgram:
     try:
         fetching: list[str | Path] = [*npm.command(), "install", "--ignore-scripts", "--no-audit"]
     except Refusal as refusal:
         raise peers.Absent(str(refusal)) from None
-    _fetch(STORIES / "package.json", fetching)
-    return Story(["node", STORIES / "with_etcd3.cjs"], {"NODE_PATH": str(PLACE / "node_modules")})
+    _fetch(SOURCES / "package.json", fetching)
+    return TestProgram(
+        ["node", SOURCES / "with_etcd3.cjs"], {"NODE_PATH": str(PLACE / "node_modules")}
+    )
 
 
-def _kubernetes() -> Story:
-    program = peers.PROGRAM.with_name("kubernetes")
-    return Story([peers.built(peers.GO / "kubernetes", program, "k8s.io/apiserver")])
+def _kubernetes() -> TestProgram:
+    binary = peers.PROGRAM.with_name("kubernetes")
+    return TestProgram([peers.built(peers.GO / "kubernetes", binary, "k8s.io/apiserver")])
 
 
-QUICKLY_HAD: dict[str, Callable[[], Story]] = {
+QUICK_TO_FETCH: dict[str, Callable[[], TestProgram]] = {
     "Python's etcd3": partial(_python, "with_etcd3.py"),
     "Patroni": partial(_python, "with_patroni.py"),
     "Node's etcd3": _node,
 }
-ALL = QUICKLY_HAD | {"Kubernetes' storage": _kubernetes}  # which takes minutes to compile
+ALL = QUICK_TO_FETCH | {"Kubernetes' storage": _kubernetes}  # which takes minutes to compile
 
 
-def differences(story: Story, raftetcd: Path) -> Iterator[str]:
+def differences(program: TestProgram, raftetcd: Path) -> Iterator[str]:
     with tempfile.TemporaryDirectory(prefix="book-api-") as folder:
         cluster = planned(raftetcd, Path(folder), count=3)
         with running(cluster):
             place = urlsplit(cluster[-1].client)
-            words = [*story.command, str(place.hostname), str(place.port)]
-            done = process.run(words, env=story.env, timeout=180)
-    if not done.ok or WELL not in done.output:
+            words = [*program.command, str(place.hostname), str(place.port)]
+            done = process.run(words, env=program.env, timeout=180)
+    if not done.ok or SUCCESS not in done.output:
         yield done.tail(8)

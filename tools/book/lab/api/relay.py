@@ -1,7 +1,7 @@
-"""A port that takes every connection, whether the member behind it is there or not.
+"""A TCP relay that accepts every connection, even while the member behind it is down.
 
-The proxy of etcd's suites keeps its errors in a channel of sixteen that nobody reads. After so many
-calls to a member that is down it takes no more, and that member is cut off for good.
+The proxy in etcd's test suites sends its errors to a channel of capacity 16 that is never read.
+After 16 failed connections to a member, the proxy blocks, which partitions that member permanently.
 """
 
 from __future__ import annotations
@@ -13,7 +13,7 @@ from socketserver import BaseRequestHandler, ThreadingTCPServer
 
 
 def _copy(source: socket.socket, sink: socket.socket) -> None:
-    """Until either has ended; then both have."""
+    """Copies until either socket closes, and then shuts down both."""
     with suppress(OSError):
         sink.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         while data := source.recv(1 << 16):
@@ -23,7 +23,7 @@ def _copy(source: socket.socket, sink: socket.socket) -> None:
             each.shutdown(socket.SHUT_RDWR)
 
 
-class _PassOn(BaseRequestHandler):
+class _Forwarder(BaseRequestHandler):
     server: Relay
 
     def handle(self) -> None:
@@ -35,11 +35,11 @@ class _PassOn(BaseRequestHandler):
 
 
 class Relay(ThreadingTCPServer):
-    """From one port of this machine to another."""
+    """Forwards connections from the local `port` to the local port `behind`."""
 
     allow_reuse_address = daemon_threads = True
     request_queue_size = 128
 
     def __init__(self, port: int, behind: int) -> None:
-        super().__init__(("127.0.0.1", port), _PassOn)
+        super().__init__(("127.0.0.1", port), _Forwarder)
         self.behind = ("127.0.0.1", behind)

@@ -1,4 +1,4 @@
-"""What a member answers first: when it has been killed, and when it has joined."""
+"""Tests that a member's first serializable read is not stale after it has restarted or joined."""
 
 from __future__ import annotations
 
@@ -11,39 +11,39 @@ from contextlib import suppress
 from pathlib import Path
 
 from book.lab.api import running
-from book.lab.api.running import coded
+from book.lab.cluster.gateway import encode
 from book.lab.cluster.members import Member
 from book.lab.cluster.replacing import JOINS
 
-KEY = coded("colour")
+KEY = encode("colour")
 
 
 def differences(raftetcd: Path) -> Iterator[str]:
-    """A read without the leader has the last write that this member has acknowledged."""
+    """After a restart, a serializable read must return the member's last acknowledged write."""
     with tempfile.TemporaryDirectory(prefix="book-api-") as folder:
         (member,) = cluster = running.planned(raftetcd, Path(folder))
         with running.running(cluster):
             for colour in ("red", "green"):
-                running.post(member, "kv/put", {"key": KEY, "value": coded(colour)})
+                running.post(member, "kv/put", {"key": KEY, "value": encode(colour)})
                 member.end(signal.SIGKILL)
                 member.start()
-                if (found := _first_answer(member)) != [coded(colour)]:
+                if (found := _first_read(member)) != [encode(colour)]:
                     yield f"{colour} was written, and after a restart it has {found}"
 
 
 def of_a_newcomer(raftetcd: Path) -> Iterator[str]:
-    """A read without the leader has what was written before this member was added."""
+    """A new member's serializable read must return what was written before it was added."""
     with tempfile.TemporaryDirectory(prefix="book-api-") as folder:
         first, second = running.planned(raftetcd, Path(folder), count=2)
         first.command[first.command.index("--initial-cluster") + 1] = f"{first.name}={first.peer}"
         second.command += JOINS
         with running.running([first]):
-            running.post(first, "kv/put", {"key": KEY, "value": coded("red")})
-            wish = {"peerURLs": [second.peer], "isLearner": True}
-            running.post(first, "cluster/member/add", wish)
+            running.post(first, "kv/put", {"key": KEY, "value": encode("red")})
+            learner = {"peerURLs": [second.peer], "isLearner": True}
+            running.post(first, "cluster/member/add", learner)
             try:
                 second.start()
-                if (found := _first_answer(second)) != [coded("red")]:
+                if (found := _first_read(second)) != [encode("red")]:
                     yield f"red was written, and a member that joins has {found}"
             finally:
                 second.end(signal.SIGKILL)
@@ -60,7 +60,7 @@ def of_a_newcomer_without_leader(raftetcd: Path) -> Iterator[str]:
         third.command += JOINS
         with running.running([first, second]):
             running.post(first, "cluster/member/add", {"peerURLs": [third.peer], "isLearner": True})
-            running.post(first, "kv/put", {"key": KEY, "value": coded("red")})
+            running.post(first, "kv/put", {"key": KEY, "value": encode("red")})
             running.post(second, "kv/range", {"key": KEY})  # waits until it has the put too
             for member in (first, second):
                 member.end(signal.SIGKILL)
@@ -69,17 +69,17 @@ def of_a_newcomer_without_leader(raftetcd: Path) -> Iterator[str]:
             try:
                 for member in (first, second, third):
                     member.start()
-                if (found := _first_answer(third)) != [coded("red")]:
+                if (found := _first_read(third)) != [encode("red")]:
                     yield f"red was written, and a member that joins without a leader has {found}"
             finally:
                 third.end(signal.SIGKILL)
 
 
-def _first_answer(member: Member) -> list[str] | None:
-    end = time.monotonic() + running.PATIENCE
+def _first_read(member: Member) -> list[str] | None:
+    end = time.monotonic() + running.TIMEOUT_SECONDS
     while time.monotonic() < end:
         with suppress(OSError, ValueError, http.client.HTTPException):
-            said = running.post(member, "kv/range", {"key": KEY, "serializable": True})
-            return [each["value"] for each in said.get("kvs", [])]
+            response = running.post(member, "kv/range", {"key": KEY, "serializable": True})
+            return [each["value"] for each in response.get("kvs", [])]
         time.sleep(0.01)
     return None

@@ -1,4 +1,4 @@
-"""Members of etcd or of raftetcd that are there for a while, and how they are asked."""
+"""Starts temporary etcd or raftetcd members, and sends them requests."""
 
 from __future__ import annotations
 
@@ -7,36 +7,30 @@ import json
 import re
 import signal
 import time
-from base64 import b64encode
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager, suppress
 from pathlib import Path
-from typing import Any
 from urllib.parse import urlsplit
 
 from book.common import process
 from book.common.refusal import Refusal
 from book.lab.cluster import etcds, members
+from book.lab.cluster.gateway import Json, encode
 from book.lab.cluster.members import Member
 
-PATIENCE = 60.0  # seconds
+TIMEOUT_SECONDS = 60.0
 QUICK = ("--heartbeat-interval", "20", "--election-timeout", "200")  # for a cluster of one
-Said = dict[str, Any]
-
-
-def coded(text: str) -> str:
-    return b64encode(text.encode()).decode()
 
 
 def planned(program: str | Path, folder: Path, *flags: str, count: int = 1) -> list[Member]:
-    """Members at ports that are free. None is started."""
-    places = [members.Place(port) for port in members.free(count)]
+    """Configures members on free ports, without starting them."""
+    places = [members.Place(port) for port in members.free_ports(count)]
     return etcds.of(Path(program), places, folder, *flags)
 
 
 @contextmanager
 def running(cluster: Sequence[Member]) -> Iterator[None]:
-    """From when all answer a read."""
+    """Starts the members, waits until all serve a read, and kills them after the block."""
     try:
         for member in cluster:
             member.start()
@@ -49,38 +43,39 @@ def running(cluster: Sequence[Member]) -> Iterator[None]:
 
 
 def _await(member: Member) -> None:
-    end = time.monotonic() + PATIENCE
+    end = time.monotonic() + TIMEOUT_SECONDS
     while member.is_up and time.monotonic() < end:
         with suppress(OSError, ValueError, http.client.HTTPException):
-            if "header" in post(member, "kv/range", {"key": coded("up")}):
+            if "header" in post(member, "kv/range", {"key": encode("up")}):
                 return
         time.sleep(0.05)
     last = member.log.read_text(encoding="utf-8", errors="replace").splitlines()[-3:]
     raise Refusal(f"{member.command[0]} does not respond: " + " | ".join(last))
 
 
-def post(member: Member, path: str, request: Said) -> Said:
-    """What the gateway answers, a refusal too."""
-    link = http.client.HTTPConnection(urlsplit(member.client).netloc, timeout=PATIENCE)
+def post(member: Member, path: str, request: Json) -> Json:
+    """Returns the JSON gateway's response, which may be an error."""
+    link = http.client.HTTPConnection(urlsplit(member.client).netloc, timeout=TIMEOUT_SECONDS)
     try:
         link.request("POST", f"/v3/{path}", json.dumps(request))
-        said: Said = json.loads(link.getresponse().read())
-        return said
+        response: Json = json.loads(link.getresponse().read())
+        return response
     finally:
         link.close()
 
 
 def ctl(etcdctl: str, member: Member, *words: str | Path, typed: str = "") -> process.Done:
-    """Runs etcdctl for one member; `typed` is what it reads."""
+    """Runs etcdctl against one member, with `typed` as its standard input."""
     command = [etcdctl, "--endpoints", member.client, *words]
     script = 'typed=$1; shift; printf %s "$typed" | "$@"'
-    return process.run(["sh", "-c", script, "sh", typed, *command], timeout=PATIENCE)
+    return process.run(["sh", "-c", script, "sh", typed, *command], timeout=TIMEOUT_SECONDS)
 
 
 def hash_of(etcdctl: str, member: Member, revision: int = 0) -> str:
-    """HashKV, or why there is none. The gateway of older etcds doesn't have it."""
-    said = ctl(etcdctl, member, "endpoint", "hashkv", "--rev", str(revision), "-w", "json").output
-    found = re.search(r'"hash":(\d+)|mvcc: [a-z ]+', said)
+    """Returns the member's HashKV, or its error. Uses etcdctl, because the gateway of older etcds
+    lacks this call."""
+    output = ctl(etcdctl, member, "endpoint", "hashkv", "--rev", str(revision), "-w", "json").output
+    found = re.search(r'"hash":(\d+)|mvcc: [a-z ]+', output)
     if not found:
-        raise Refusal(f"etcdctl endpoint hashkv printed: {said}")
+        raise Refusal(f"etcdctl endpoint hashkv printed: {output}")
     return found[1] or found[0]

@@ -1,1 +1,1 @@
-"""`./book cluster`: members of a raftkv cluster on this machine, and a page that shows them."""
+"""Runs real clusters on this machine, for `./book cluster`, `./book endure` and the checks."""

@@ -1,4 +1,4 @@
-"""Clients that write and read while members are hurt, and remember what they were told."""
+"""Clients that write and read while faults are injected, and record a history of the results."""
 
 from __future__ import annotations
 
@@ -15,67 +15,69 @@ from book.lab.cluster.members import Member
 
 
 @dataclass(frozen=True)
-class Answer:
-    """The value that a key had, or was given."""
+class Reply:
+    """The value that a read returned or a write stored. None means that the key is absent."""
 
     value: str | None
 
 
-class Door:
-    """A connection to a member of raftkv."""
+class KvConnection:
+    """An HTTP connection to one raftkv member."""
 
-    def __init__(self, client: str, patience: float = 3) -> None:
-        self.link = http.client.HTTPConnection(urlsplit(client).netloc, timeout=patience)
+    def __init__(self, client: str, timeout: float = 3) -> None:
+        self.link = http.client.HTTPConnection(urlsplit(client).netloc, timeout=timeout)
 
-    def ask(self, key: str, value: str | None) -> Answer | None:
-        """Writes the value, or reads. Without an answer, it may have been done all the same."""
+    def ask(self, key: str, value: str | None) -> Reply | None:
+        """Writes `value`, or reads the key if `value` is None. Returns None after an error, in
+        which case a write may still have been applied."""
         self.link.request("GET" if value is None else "PUT", f"/kv/{key}", body=value)
-        answer = self.link.getresponse()
-        body = answer.read().decode()
-        if answer.status in (200, 204, 404):
-            return Answer(value or (body if answer.status == 200 else None))
+        response = self.link.getresponse()
+        body = response.read().decode()
+        if response.status in (200, 204, 404):
+            return Reply(value or (body if response.status == 200 else None))
         return None
 
 
-Opener = Callable[[str, float], Door]  # of a connection to this address, with so much patience
+Opener = Callable[[str, float], KvConnection]  # takes a client URL and a timeout in seconds
 
 
 class Client(threading.Thread):
-    """Writes and reads a few keys that all clients share. Its history is what the program
-    `linearizable` reads."""
+    """Writes and reads a few keys that all clients share. `history` is in the input format of the
+    program `linearizable`."""
 
     def __init__(
         self, name: str, cluster: Sequence[Member], opener: Opener, keys: list[str], seed: int
     ) -> None:
         super().__init__(daemon=True)
-        self.label, self.keys, self.chance = name, keys, random.Random(seed)
-        self.places, self.opener = [member.client for member in cluster], opener
+        self.label, self.keys, self.rng = name, keys, random.Random(seed)
+        self.urls, self.opener = [member.client for member in cluster], opener
         self.history: list[str] = []
         self.acknowledged = 0
         self.over = threading.Event()
 
     def run(self) -> None:
         while not self.over.is_set():
-            door = self.opener(self.chance.choice(self.places), 1)
-            answered = True
-            while answered and not self.over.is_set():
-                value = f"{self.label}-{len(self.history)}" if self.chance.random() < 0.6 else None
-                answered = self.request(door, self.chance.choice(self.keys), value)
-            door.link.close()
+            connection = self.opener(self.rng.choice(self.urls), 1)
+            succeeded = True
+            while succeeded and not self.over.is_set():
+                value = f"{self.label}-{len(self.history)}" if self.rng.random() < 0.6 else None
+                succeeded = self.request(connection, self.rng.choice(self.keys), value)
+            connection.link.close()
 
-    def request(self, door: Door, key: str, value: str | None = None) -> bool:
-        """Whether it was answered."""
-        what, call, answer = "put" if value else "get", time.monotonic_ns(), None
-        if door.link.sock is None:
+    def request(self, connection: KvConnection, key: str, value: str | None = None) -> bool:
+        """Sends one request and records it. Returns whether the request succeeded."""
+        what, call, response = "put" if value else "get", time.monotonic_ns(), None
+        if connection.link.sock is None:
             try:
-                door.link.connect()
+                connection.link.connect()
             except OSError:
                 time.sleep(0.01)
-                return False  # nobody was asked
-        with suppress(OSError, http.client.HTTPException, ValueError):  # or no answer of its kind
-            answer = door.ask(key, value)
-        end = str(time.monotonic_ns()) if answer else "-"
-        seen = answer.value if answer else value
-        self.acknowledged += bool(answer and value)
+                return False  # the request was never sent
+        # ValueError means a malformed response.
+        with suppress(OSError, http.client.HTTPException, ValueError):
+            response = connection.ask(key, value)
+        end = str(time.monotonic_ns()) if response else "-"
+        seen = response.value if response else value
+        self.acknowledged += bool(response and value)
         self.history.append(f"{call} {end} {what} {key} {seen or '-'}")
-        return answer is not None
+        return response is not None

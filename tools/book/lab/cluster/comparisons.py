@@ -58,7 +58,7 @@ class Tally:
         """Returns the number of comparisons since the previous call."""
         return sum(self._new_comparisons(member).total() for member in self.members)
 
-    def await_all_pairs(self, patience: float) -> None:
+    def await_all_pairs(self, timeout: float) -> None:
         """Raises a Refusal unless each member finds each peer equal once more."""
         found = {member.name: Counter[str]() for member in self.members}
 
@@ -69,7 +69,7 @@ class Tally:
                 raise Failed(f"{silent[0]} has compared itself only with {list(found[silent[0]])}")
 
         self.count()
-        mixed.retry("see every member compare itself with every peer", attempt, patience)
+        mixed.retry("see every member compare itself with every peer", attempt, timeout)
 
     def _new_comparisons(self, member: Member) -> Counter[str]:
         new = Counter[str]()

@@ -20,7 +20,7 @@ from book.lab.cluster.data_files import DiskFault, Files
 from book.lab.cluster.disks import Disks
 from book.lab.cluster.members import Member
 
-PATIENCE = 30.0  # seconds for a start
+TIMEOUT_SECONDS = 30.0  # for a start
 ATTEMPTS = 20  # to find a fault that changes the directory
 COMPLETE, REFUSED, UNDETECTABLE = "all writes present", "refused", "undetectable"
 
@@ -39,10 +39,10 @@ def start_alone(member: Member) -> State | None:
     """Restarts a member on a port that no client knows, and kills it again. Returns its state, or
     None if it refuses to start."""
     member.end(signal.SIGKILL)
-    client = f"{member.client.rpartition(':')[0]}:{members.free(1)[0]}"
+    client = f"{member.client.rpartition(':')[0]}:{members.free_ports(1)[0]}"
     command = [client if word == member.client else word for word in member.command]
     hidden = replace(member, client=client, command=command, child=None)
-    end = time.monotonic() + PATIENCE
+    end = time.monotonic() + TIMEOUT_SECONDS
     hidden.start()
     try:
         while hidden.is_up:
@@ -51,12 +51,14 @@ def start_alone(member: Member) -> State | None:
                 digest = status.get("stateHash", {}).get("hash", "")
                 return State(status["term"], status["vote"], status["commit"], digest)
             if time.monotonic() > end:
-                raise Refusal(f"{member.name} neither starts nor exits in {PATIENCE:.0f} seconds")
+                raise Refusal(
+                    f"{member.name} neither starts nor exits in {TIMEOUT_SECONDS:.0f} seconds"
+                )
             time.sleep(0.02)
     finally:
         hidden.end(signal.SIGKILL)
     if hidden.child is None or hidden.child.returncode <= 0:
-        raise Refusal(f"a start ends without an error status: {members.last_words(hidden)}")
+        raise Refusal(f"a start ends without an error status: {members.exit_message(hidden)}")
     return None
 
 
@@ -64,13 +66,15 @@ def must_start(member: Member) -> State:
     """Like `start_alone`, for a directory that only crashes, power cuts and full disks have hit."""
     state = start_alone(member)
     if state is None:
-        raise Refusal(f"an undamaged directory is refused: {members.last_words(member)}")
+        raise Refusal(f"an undamaged directory is refused: {members.exit_message(member)}")
     return state
 
 
-def judge(fault: DiskFault, before: Files, after: Files, owed: State, found: State | None) -> str:
+def classify(
+    fault: DiskFault, before: Files, after: Files, expected: State, found: State | None
+) -> str:
     """Returns the outcome of a start after `fault`, or raises a Refusal for a violation. `before`
-    is the undamaged directory, in which the member had the state `owed`."""
+    is the undamaged directory, in which the member had the state `expected`."""
     if found is None:
         damaged = {**before, fault.name: fault.content}
         if after != {name: content for name, content in damaged.items() if content}:
@@ -78,7 +82,11 @@ def judge(fault: DiskFault, before: Files, after: Files, owed: State, found: Sta
         return REFUSED
     segment = data_files.newest_segment(before)
     # The state does not show entries that are acknowledged and not yet committed.
-    if found == owed and segment in after and len(after[segment].used) >= len(before[segment].used):
+    if (
+        found == expected
+        and segment in after
+        and len(after[segment].used) >= len(before[segment].used)
+    ):
         return COMPLETE
     # A crash can leave a shorter log, and one later snapshot that the leader had just sent.
     # Until the oldest of three snapshots is purged, a second one may be the member's own.
@@ -87,7 +95,9 @@ def judge(fault: DiskFault, before: Files, after: Files, owed: State, found: Sta
     later = [index for index in snapshots if index > found.commit]
     if has_lost_end and len(later) <= max(1, len(snapshots) - 1):
         return UNDETECTABLE
-    raise Refusal(f"a member starts without acknowledged writes after {fault}: {found}, not {owed}")
+    raise Refusal(
+        f"a member starts without acknowledged writes after {fault}: {found}, not {expected}"
+    )
 
 
 class Damage:
@@ -99,24 +109,24 @@ class Damage:
         self.disks, self.outcomes = disks, outcomes
         self.earlier: dict[str, Files] = {}  # the directory at the last damage, by member
 
-    def strike(self, cluster: Sequence[Member], chance: random.Random) -> Callable[[], None]:
+    def inject(self, cluster: Sequence[Member], rng: random.Random) -> Callable[[], None]:
         """The damage is done after the other faults have ended, when the disks work again."""
-        victim, own_chance = chance.choice(cluster), random.Random(chance.random())
-        return lambda: self._damage(victim, cluster, own_chance)
+        victim, own_rng = rng.choice(cluster), random.Random(rng.random())
+        return lambda: self._damage(victim, cluster, own_rng)
 
-    def _damage(self, victim: Member, cluster: Sequence[Member], chance: random.Random) -> None:
+    def _damage(self, victim: Member, cluster: Sequence[Member], rng: random.Random) -> None:
         for member in cluster:
             member.end(signal.SIGKILL)
-        folder = self.disks.seen(victim.folder) if self.disks else victim.folder
-        owed = must_start(victim)
+        folder = self.disks.outside_path(victim.folder) if self.disks else victim.folder
+        expected = must_start(victim)
         before = data_files.read(folder)
-        fault = self._choose(victim, before, chance)
+        fault = self._choose(victim, before, rng)
         if fault is None:
             return
         data_files.write(folder, {fault.name: fault.content})
         found = start_alone(victim)
         after = data_files.read(folder)
-        outcome = judge(fault, before, after, owed, found)
+        outcome = classify(fault, before, after, expected, found)
         self.outcomes[outcome] += 1
         if outcome == REFUSED:
             others = [member for member in cluster if member is not victim]
@@ -125,14 +135,14 @@ class Damage:
             # Only a directory that the member has repaired counts as undamaged from now on.
             _restore(folder, before, after)
 
-    def _choose(self, victim: Member, files: Files, chance: random.Random) -> DiskFault | None:
+    def _choose(self, victim: Member, files: Files, rng: random.Random) -> DiskFault | None:
         earlier = self.earlier.get(victim.name, {})
         self.earlier[victim.name] = files
         if earlier.get("identity") != files.get("identity"):  # the member has been replaced
             earlier = {}
         # Without any snapshot, deleting the only segment is the fault `wipe`.
         can_delete = bool(data_files.snapshot_indexes(files))
-        faults = (data_files.choose(files, earlier, chance) for _ in range(ATTEMPTS))
+        faults = (data_files.choose(files, earlier, rng) for _ in range(ATTEMPTS))
         return next((each for each in faults if each and (each.content or can_delete)), None)
 
 

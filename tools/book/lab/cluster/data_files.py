@@ -95,19 +95,19 @@ def protected_bytes(segment: bytes) -> int:
     return max(ends, default=0) // SECTOR * SECTOR
 
 
-def choose(files: Files, earlier: Files, chance: random.Random) -> DiskFault | None:
+def choose(files: Files, earlier: Files, rng: random.Random) -> DiskFault | None:
     """Returns a fault that changes `files`, or None if this attempt found none. `earlier` is an
     older state of the directory. Zeros and flipped bits spare the last writes of the log, where
     they would look like a torn write."""
-    segment, kind = newest_segment(files), chance.choice(KINDS)
+    segment, kind = newest_segment(files), rng.choice(KINDS)
     names = sorted(name for name in files if name.endswith(DATA))
-    name = chance.choice([segment, chance.choice(names)])
+    name = rng.choice([segment, rng.choice(names)])
     content = files[name]
     is_tail_spared = name == segment and kind in ("zero", "flip")
     limit = protected_bytes(content.used) if is_tail_spared else len(content.used)
     if not limit:
         return None
-    at = chance.randrange(limit)
+    at = rng.randrange(limit)
     sector = at - at % SECTOR
     used = bytearray(content.used)
     if kind == "delete":
@@ -118,7 +118,7 @@ def choose(files: Files, earlier: Files, chance: random.Random) -> DiskFault | N
         older = _older_copy(name, {**files, **earlier})
         return DiskFault(kind, name, older) if older and older != content else None
     if kind == "flip":
-        used[at] ^= 1 << chance.randrange(8)
+        used[at] ^= 1 << rng.randrange(8)
     else:
         at, used[sector : sector + SECTOR] = sector, bytes(SECTOR)
     changed = Content(bytes(used.rstrip(b"\0")), content.size)

@@ -1,8 +1,9 @@
-"""Disks that lose their power, or have no room left. Each is an ext4 in a file, which the kernel
-can stop at once, with everything that was not synced.
+"""Virtual disks that can lose power or become full.
 
-They are mounted where nobody else sees them. A sandbox that is made meanwhile would take a copy of
-every mount with it, and a disk that somebody still holds can't come back with its power on.
+Each disk is an ext4 image on a loop device. The kernel can shut it down at once, which discards all
+data that was not fsynced. The disks are mounted in a private mount namespace, because a sandbox
+created meanwhile would copy the mounts, and a disk that is still mounted elsewhere cannot be
+remounted after a power cut.
 """
 
 from __future__ import annotations
@@ -20,13 +21,13 @@ from book.common import process
 from book.common.refusal import Refusal
 
 SHUTDOWN = 0x8004587D  # EXT4_IOC_SHUTDOWN, linux/fs/ext4/ext4.h
-WITHOUT_THE_JOURNAL = 2  # EXT4_GOING_FLAGS_NOLOGFLUSH: what is not in it yet is lost, too
-SIZE = "2G"  # as the member sees it; the file has holes
-FILLER = "filler"  # the file that takes the room
-PATIENCE = 10.0  # seconds
+NO_LOG_FLUSH = 2  # EXT4_GOING_FLAGS_NOLOGFLUSH: do not flush the journal first
+SIZE = "2G"  # the nominal size; the image is a sparse file
+FILLER = "filler"  # the file that uses up the free space
+TIMEOUT_SECONDS = 10.0
 
 
-def _do(*command: str | Path) -> str:
+def _run(*command: str | Path) -> str:
     done = process.run(command, timeout=60)
     if not done.ok:
         raise Refusal(f"`{' '.join(map(str, command))}` failed: {done.tail(1)}", "run it as root")
@@ -34,10 +35,10 @@ def _do(*command: str | Path) -> str:
 
 
 class Disks:
-    """Those of a cluster, and the room where they are mounted."""
+    """The disks of one cluster, and the mount namespace that contains them."""
 
     def __init__(self) -> None:
-        # A room of mounts lasts as long as somebody is in it.
+        # A mount namespace exists only as long as a process is in it.
         self._holder = subprocess.Popen(
             ["unshare", "--mount", "--propagation", "private", "sh", "-c", "echo; exec cat"],
             stdin=subprocess.PIPE,
@@ -46,56 +47,56 @@ class Disks:
         assert self._holder.stdout is not None
         if not self._holder.stdout.readline():
             raise Refusal("cannot create a mount namespace", "run power cuts as root")
-        self._room = Path("/proc") / str(self._holder.pid)
-        self.inside = ("nsenter", f"--mount={self._room}/ns/mnt")  # what starts programs there
+        self._proc = Path("/proc") / str(self._holder.pid)
+        self.inside = ("nsenter", f"--mount={self._proc}/ns/mnt")  # a command prefix
         self._files: dict[Path, Path] = {}
 
     def add(self, folder: Path) -> None:
-        """A new disk, and that is its place."""
+        """Creates a disk and mounts it at `folder`."""
         file = folder.with_suffix(".disk")
         folder.mkdir(parents=True)
-        _do("truncate", "-s", SIZE, file)
-        _do("mkfs.ext4", "-q", "-F", file)
+        _run("truncate", "-s", SIZE, file)
+        _run("mkfs.ext4", "-q", "-F", file)
         self._files[folder] = file
         self._mount(folder)
-        _do(*self.inside, "rmdir", folder / "lost+found")
+        _run(*self.inside, "rmdir", folder / "lost+found")
 
     def _mount(self, folder: Path) -> None:
-        _do(*self.inside, "mount", "-o", "loop", self._files[folder], folder)
+        _run(*self.inside, "mount", "-o", "loop", self._files[folder], folder)
 
-    def seen(self, folder: Path) -> Path:
-        """From here."""
-        return self._room / "root" / folder.relative_to("/")
+    def outside_path(self, folder: Path) -> Path:
+        """Returns the path by which a process outside the namespace reaches `folder`."""
+        return self._proc / "root" / folder.relative_to("/")
 
     def fill(self, folder: Path, left: int) -> None:
-        """Only so many bytes can still be written. A disk without power is left as it is."""
-        with suppress(OSError), (self.seen(folder) / FILLER).open("wb") as filler:
-            room = os.fstatvfs(filler.fileno())
-            os.posix_fallocate(filler.fileno(), 0, room.f_bfree * room.f_frsize - left)
+        """Leaves only `left` bytes free. Does nothing to a disk that has lost power."""
+        with suppress(OSError), (self.outside_path(folder) / FILLER).open("wb") as filler:
+            stats = os.fstatvfs(filler.fileno())
+            os.posix_fallocate(filler.fileno(), 0, stats.f_bfree * stats.f_frsize - left)
 
-    def make_room(self, folder: Path) -> None:
-        (self.seen(folder) / FILLER).unlink(missing_ok=True)
+    def free_space(self, folder: Path) -> None:
+        (self.outside_path(folder) / FILLER).unlink(missing_ok=True)
 
     def cut(self, folder: Path) -> None:
-        """From now on, whoever reads or writes gets an error."""
-        place = os.open(self.seen(folder), os.O_RDONLY)
+        """Simulates a power cut: every later read or write fails."""
+        descriptor = os.open(self.outside_path(folder), os.O_RDONLY)
         try:
-            fcntl.ioctl(place, SHUTDOWN, struct.pack("I", WITHOUT_THE_JOURNAL))
+            fcntl.ioctl(descriptor, SHUTDOWN, struct.pack("I", NO_LOG_FLUSH))
         finally:
-            os.close(place)
+            os.close(descriptor)
 
     def restore(self, folder: Path) -> None:
-        """After its member has ended. What the journal has is put in order."""
-        _do(*self.inside, "umount", folder)
-        end = time.monotonic() + PATIENCE
-        while _do("losetup", "-j", self._files[folder]):
+        """Remounts the disk, which replays its journal. The member must have exited."""
+        _run(*self.inside, "umount", folder)
+        end = time.monotonic() + TIMEOUT_SECONDS
+        while _run("losetup", "-j", self._files[folder]):
             if time.monotonic() > end:
                 raise Refusal(f"{self._files[folder]} is still in use", "see losetup -a")
             time.sleep(0.01)
         self._mount(folder)
-        self.make_room(folder)  # that may have been forgotten, too
+        self.free_space(folder)  # the power cut may have undone the filler's deletion
 
     def remove(self) -> None:
-        """With the last process in it the room goes, and all mounts."""
+        """Kills the namespace's last process, which unmounts all disks."""
         self._holder.send_signal(signal.SIGKILL)
         self._holder.wait()

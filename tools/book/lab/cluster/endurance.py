@@ -1,6 +1,5 @@
-"""Members are killed, paused and cut off, their disks lose power, room or everything, and meanwhile
-clients write. What was said to clients is judged: there must be an order in which all of it could
-have happened."""
+"""`./book endure`: injects process, network and disk faults into a cluster while clients write, and
+checks that the clients' history is linearizable."""
 
 from __future__ import annotations
 
@@ -19,8 +18,8 @@ from pathlib import Path
 from book.common import process, terminal
 from book.common.paths import BUILD, shown
 from book.common.refusal import Refusal
-from book.lab.cluster import comparisons, damage, etcds, followers, members
-from book.lab.cluster.clients import Client, Door, Opener
+from book.lab.cluster import comparisons, damage, etcds, members, stream_clients
+from book.lab.cluster.clients import Client, KvConnection, Opener
 from book.lab.cluster.disks import Disks
 from book.lab.cluster.faults import Cut, Fault, Full, Kill, Pause, Power, Wipe
 from book.lab.cluster.members import Member, Place
@@ -29,60 +28,62 @@ from book.lab.cluster.mixed_faults import Mix
 from book.lab.cluster.network import Network
 from weave.errors import did_you_mean
 
-# In this order they are mended: a disk has its power back before room is made on it, and whoever
-# has lost everything needs the others.
+# Faults are undone in this order: a disk needs power before space can be freed on it, and a wiped
+# member can be replaced only while its peers run.
 FAULTS = ("kill", "pause", "cut", "power", "full", "wipe", "damage")
-SOON = "20"  # entries, and a snapshot needs room
+LOW_SNAPSHOT_COUNT = "20"  # a --snapshot-count so low that a full disk is hit by a snapshot
 FAST = ("--heartbeat-interval", "10", "--election-timeout", "100", "--snapshot-count", "500")
 PROGRESS = ("--watch-progress-notify-interval", "100ms")
 MEMBERS, CLIENTS = 3, 4
 KEYS = [f"key{number}" for number in range(10)]
-ROUND = 25  # blows, and then what was said is judged
+ROUND = 25  # injections between two checks of the history
 REST = 0.5  # seconds
 HISTORIES = BUILD / "endure"
-PATIENCE = 30.0  # seconds until everybody must answer again
+TIMEOUT_SECONDS = 30.0  # for all members to recover
 
 
 @dataclass(frozen=True)
 class System:
-    """Whose members are hurt."""
+    """The program under test, and how to configure it and connect to it."""
 
     program: Path
     of: Callable[..., list[Member]] = members.of
-    opener: Opener = Door
-    is_followed: bool = False  # it has watches and leases, and they are judged, too
+    opener: Opener = KvConnection
+    has_streams: bool = False  # whether to test watches and leases too
     verify: Callable[[Sequence[Member], Counter[str]], None] | None = None  # after each round
     rests: bool = False  # after every third fault, all members must serve before the next one
 
 
 @dataclass
 class Report:
-    """What has been done and found."""
+    """The faults, writes and violations so far."""
 
-    blows: int = 0
+    injections: int = 0
     acknowledged: int = 0
     faults: Counter[str] = field(default_factory=Counter)
     wrong: list[str] = field(default_factory=list)
-    followed: Counter[str] = field(default_factory=Counter)
+    counts: Counter[str] = field(default_factory=Counter)
     damaged: Counter[str] = field(default_factory=Counter)  # starts after damage, by outcome
 
     def line(self) -> str:
-        told = ", ".join(f"{name} {self.faults[name]:,}" for name in FAULTS if self.faults[name])
-        more = "".join(f", {count:,} {name}" for name, count in sorted(self.followed.items()))
+        faults = ", ".join(f"{name} {self.faults[name]:,}" for name in FAULTS if self.faults[name])
+        more = "".join(f", {count:,} {name}" for name, count in sorted(self.counts.items()))
         if self.damaged:
-            counts = (f"{name} {count:,}" for name, count in sorted(self.damaged.items()))
-            more += f"; after damage: {', '.join(counts)}"
-        return f"{self.blows:,} faults ({told}), {self.acknowledged:,} acknowledged writes{more}"
+            outcomes = (f"{name} {count:,}" for name, count in sorted(self.damaged.items()))
+            more += f"; after damage: {', '.join(outcomes)}"
+        writes = f"{self.acknowledged:,} acknowledged writes"
+        return f"{self.injections:,} faults ({faults}), {writes}{more}"
 
 
 @contextmanager
-def struggle(
-    system: System, names: Sequence[str], seed: int, judge: Path
+def fault_rounds(
+    system: System, names: Sequence[str], seed: int, checker: Path
 ) -> Iterator[Callable[[], Report]]:
-    """A cluster, and what hurts it for a round more. The program `judge` is `linearizable`."""
+    """Sets up a cluster, and yields a function that runs one more round of faults. `checker` is the
+    program `linearizable`."""
     with tempfile.TemporaryDirectory(prefix="book-endure-") as name, ExitStack() as stack:
         folder = Path(name)
-        places = [Place(port) for port in members.free(MEMBERS)]
+        places = [Place(port) for port in members.free_ports(MEMBERS)]
         faults: list[Fault] = [Kill(), Pause()]
         if Cut.name in names:
             network = Network(MEMBERS)
@@ -99,19 +100,19 @@ def struggle(
         faults.append(Wipe(disks, damage.must_start if damage.Damage.name in names else None))
         faults.append(damage.Damage(disks, report.damaged))
         faults = [fault for fault in faults if fault.name in names]
-        flags: tuple[str, ...] = (*FAST[:-1], SOON) if Full.name in names else FAST
-        flags += PROGRESS if system.is_followed else ()
+        flags: tuple[str, ...] = (*FAST[:-1], LOW_SNAPSHOT_COUNT) if Full.name in names else FAST
+        flags += PROGRESS if system.has_streams else ()
         cluster = system.of(system.program, places, folder, *flags)
         if disks:
             for member in cluster:
                 disks.add(member.folder)
         stack.callback(_end, cluster)
         tally = comparisons.Tally(cluster)
-        trial = _Trial(system, cluster, faults, random.Random(seed), judge, report, tally)
-        if system.is_followed:
-            findings = followers.Findings(trial.report.followed, trial.report.wrong)
-            stack.enter_context(followers.following(cluster, findings))
-        yield trial.round
+        run_state = _Run(system, cluster, faults, random.Random(seed), checker, report, tally)
+        if system.has_streams:
+            findings = stream_clients.Findings(run_state.report.counts, run_state.report.wrong)
+            stack.enter_context(stream_clients.running(cluster, findings))
+        yield run_state.round
 
 
 def _end(cluster: Sequence[Member]) -> None:
@@ -120,12 +121,12 @@ def _end(cluster: Sequence[Member]) -> None:
 
 
 @dataclass
-class _Trial:
+class _Run:
     system: System
     cluster: Sequence[Member]
     faults: Sequence[Fault]
-    chance: random.Random
-    judge: Path
+    rng: random.Random
+    checker: Path
     report: Report
     tally: comparisons.Tally
 
@@ -134,22 +135,22 @@ class _Trial:
         return self.system.opener
 
     def round(self) -> Report:
-        """Fresh clients and keys, so that what is judged stays small."""
-        number = self.report.blows // ROUND
+        """Each round uses new clients and keys, so that its history stays small."""
+        number = self.report.injections // ROUND
         try:
             self._settle()
             with self._writing(number) as clients:
                 for _ in range(ROUND):
-                    self._blow()
-                    if self.system.rests and self.report.blows % 3 == 0:
+                    self._inject()
+                    if self.system.rests and self.report.injections % 3 == 0:
                         self._settle()
                         time.sleep(REST)
             self._settle()
-            said = [line for client in clients for line in client.history]
-            self._judge(said + self._last_reads(number))
+            history = [line for client in clients for line in client.history]
+            self._check_history(history + self._last_reads(number))
             if self.system.verify:
-                self.system.verify(self.cluster, self.report.followed)
-            self.tally.await_all_pairs(PATIENCE)
+                self.system.verify(self.cluster, self.report.counts)
+            self.tally.await_all_pairs(TIMEOUT_SECONDS)
             require(comparisons.reports(self.tally.members))
         except Refusal as refusal:
             # An alarm also makes the members stop responding, which would hide the cause.
@@ -159,7 +160,8 @@ class _Trial:
         return self.report
 
     def _logs(self) -> Path:
-        """Kept: the members' folders go, and a seed does not bring back their timing."""
+        """Copies the logs out of the temporary folder, because a seed does not reproduce the timing
+        of a run."""
         place = HISTORIES / f"{os.getpid()}-logs"
         place.mkdir(parents=True, exist_ok=True)
         for member in self.cluster:
@@ -187,63 +189,65 @@ class _Trial:
     def _keys(self, number: int) -> list[str]:
         return [f"{key}.{number}" for key in KEYS]
 
-    def _blow(self) -> None:
-        """One fault, or several at once."""
-        self.report.blows += 1
-        time.sleep(self.chance.uniform(0.05, 0.3))
+    def _inject(self) -> None:
+        """Injects one or more faults at once, and undoes them."""
+        self.report.injections += 1
+        time.sleep(self.rng.uniform(0.05, 0.3))
         if compared := self.tally.count():
-            self.report.followed["comparisons between faults"] += compared
-        often = self.chance.randint(1, len(self.faults))
-        mends = {}
-        for fault in self.chance.sample(self.faults, often):
+            self.report.counts["comparisons between faults"] += compared
+        count = self.rng.randint(1, len(self.faults))
+        undo = {}
+        for fault in self.rng.sample(self.faults, count):
             self.report.faults[fault.name] += 1
-            mends[fault.name] = fault.strike(self.cluster, self.chance)
-        time.sleep(self.chance.uniform(0, 0.4))
-        for name in sorted(mends, key=FAULTS.index):
-            mends[name]()
+            undo[fault.name] = fault.inject(self.cluster, self.rng)
+        time.sleep(self.rng.uniform(0, 0.4))
+        for name in sorted(undo, key=FAULTS.index):
+            undo[name]()
         for member in self.cluster:
             member.start()
 
     def _settle(self) -> None:
-        """Everybody is up and answers a read."""
-        end = time.monotonic() + PATIENCE
+        """Waits until every member runs and serves a read."""
+        end = time.monotonic() + TIMEOUT_SECONDS
         for member in self.cluster:
             member.start()
         for member in self.cluster:
-            if member.crashes:  # started again between two blows, it would pass for killed
+            if member.crashes:  # the restart after a fault would otherwise hide the crash
                 raise Refusal(member.crashes[0])
-            while not self._answers(member):
+            while not self._serves_read(member):
                 if not member.is_up:
-                    raise Refusal(members.last_words(member))
+                    raise Refusal(members.exit_message(member))
                 if time.monotonic() > end:
-                    raise Refusal(f"{member.name} does not answer after {PATIENCE:.0f} seconds")
+                    raise Refusal(
+                        f"{member.name} does not respond after {TIMEOUT_SECONDS:.0f} seconds"
+                    )
 
-    def _answers(self, member: Member) -> bool:
-        door = self.opener(member.client, 3)
+    def _serves_read(self, member: Member) -> bool:
+        connection = self.opener(member.client, 3)
         try:
-            return Client("early", [member], self.opener, [], 0).request(door, KEYS[0])
+            return Client("early", [member], self.opener, [], 0).request(connection, KEYS[0])
         finally:
-            door.link.close()
+            connection.link.close()
 
     def _last_reads(self, number: int) -> list[str]:
         reader = Client("last", [], self.opener, [], 0)
-        door = self.opener(self.chance.choice(self.cluster).client, 10)
+        connection = self.opener(self.rng.choice(self.cluster).client, 10)
         for key in self._keys(number):
-            while not reader.request(door, key):
-                door.link.close()
-        door.link.close()
+            while not reader.request(connection, key):
+                connection.link.close()
+        connection.link.close()
         return reader.history
 
-    def _judge(self, history: list[str]) -> None:
-        """What no order explains is kept."""
+    def _check_history(self, history: list[str]) -> None:
+        """Checks that the history is linearizable, and keeps its file if it is not."""
         HISTORIES.mkdir(parents=True, exist_ok=True)
-        file = HISTORIES / f"{os.getpid()}-{self.report.blows}.txt"
+        file = HISTORIES / f"{os.getpid()}-{self.report.injections}.txt"
         file.write_text("".join(f"{line}\n" for line in history))
-        done = process.run([self.judge, file], timeout=120)
+        done = process.run([self.checker, file], timeout=120)
         if done.ok:
             file.unlink()
         else:
-            why = "took too long to judge" if done.timed_out else done.tail(1)
+            why = "the checker timed out" if done.timed_out else done.tail(1)
             self.report.wrong.append(f"not linearizable: {why}; the history is in {shown(file)}")
 
 
@@ -272,14 +276,14 @@ def run(
             "the faults wipe and damage do not support etcd", "omit these faults, or omit --etcd"
         )
     with terminal.Step("Building the programs") as step:
-        judge = members.program("linearizable", step.at)
+        checker = members.program("linearizable", step.at)
         ours = members.program("raftetcd" if of_raftetcd else "raftkv", step.at)
         system = _etcd() if of_etcd else raftetcd_system(ours) if of_raftetcd else System(ours)
-    endure(system, judge, minutes, names, seed)
+    endure(system, checker, minutes, names, seed)
 
 
 def raftetcd_system(program: Path) -> System:
-    return System(program, comparisons.of, etcds.CompactingDoor, is_followed=True)
+    return System(program, comparisons.of, etcds.CompactingConnection, has_streams=True)
 
 
 def run_mixed(minutes: float, names: list[str], seed: int, version: str, count: int) -> None:
@@ -291,26 +295,31 @@ def run_mixed(minutes: float, names: list[str], seed: int, version: str, count: 
     etcd, etcdctl = etcds.for_command(version)
     mix = Mix(Program(etcd, version), etcdctl, count)
     with terminal.Step("Building the programs") as step:
-        judge = members.program("linearizable", step.at)
+        checker = members.program("linearizable", step.at)
         ours = members.program("raftetcd", step.at)
     # Without rests, an etcd would often be killed again before it has rejoined the cluster.
     system = System(
-        ours, mix.members, etcds.CompactingDoor, is_followed=True, verify=mix.verify, rests=True
+        ours,
+        mix.members,
+        etcds.CompactingConnection,
+        has_streams=True,
+        verify=mix.verify,
+        rests=True,
     )
-    endure(system, judge, minutes, names, seed)
+    endure(system, checker, minutes, names, seed)
 
 
-def endure(system: System, judge: Path, minutes: float, names: list[str], seed: int) -> None:
+def endure(system: System, checker: Path, minutes: float, names: list[str], seed: int) -> None:
     """Runs rounds until the time is over, and raises a Refusal if a round fails."""
     started, seconds = time.monotonic(), minutes * 60
     with (
         terminal.Step(f"Injecting faults into {MEMBERS} members") as step,
-        struggle(system, names, seed, judge) as a_round,
+        fault_rounds(system, names, seed, checker) as run_round,
     ):
-        report = a_round()  # one at least, however short the time is
+        report = run_round()  # at least one round runs
         while not report.wrong and (passed := time.monotonic() - started) < seconds:
             step.at(passed, seconds, report.line())
-            report = a_round()
+            report = run_round()
         step.ok = not report.wrong
     terminal.line(report.line())
     if report.wrong:
@@ -321,5 +330,8 @@ def endure(system: System, judge: Path, minutes: float, names: list[str], seed: 
 def _etcd() -> System:
     found = etcds.programs()
     if not found:
-        raise Refusal("there is no etcd, and Debian's can't be had", "put one into your PATH")
-    return System(Path(found[0]), etcds.of, etcds.EtcdDoor)
+        raise Refusal(
+            "etcd is not installed, and its Debian package is unavailable",
+            "put an etcd binary on your PATH",
+        )
+    return System(Path(found[0]), etcds.of, etcds.EtcdConnection)

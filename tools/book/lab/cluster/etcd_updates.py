@@ -1,5 +1,5 @@
-"""Two real etcds are updated one after the other, from version to version, while somebody writes.
-The witness between them is never started again, and nobody waits for it."""
+"""Tests a witness while two real etcds get rolling updates from version to version and a client
+writes. The witness is never restarted, and must not hold back the cluster version."""
 
 from __future__ import annotations
 
@@ -15,58 +15,56 @@ from pathlib import Path
 from threading import Event, Thread
 
 from book.common.refusal import Refusal
-from book.lab.cluster import etcds, members, seat
-from book.lab.cluster.etcds import EtcdDoor
+from book.lab.cluster import etcds, members, mixed_witness
+from book.lab.cluster.etcds import EtcdConnection
 from book.lab.cluster.members import Member
 
-PATIENCE = 60.0  # seconds; a leader looks at the members' versions every four
 
-
-def follow(versions: Mapping[str, str], program: Path, etcdctl: str) -> list[str]:
-    """What went wrong. The versions are in their order, each with its program."""
+def run(versions: Mapping[str, str], program: Path, etcdctl: str) -> list[str]:
+    """Returns the violations. `versions` maps each version to its program, oldest first."""
     with tempfile.TemporaryDirectory(prefix="book-updates-") as name:
-        *ports, own = members.free(3)
+        *ports, own = members.free_ports(3)
         places = [members.Place(port) for port in ports]
         first, *later = versions
         both = etcds.of(Path(versions[first]), places, Path(name), "--snapshot-count", "500")
-        guest = seat.witness(program, own, both[0], Path(name))
-        story = seat.Story(guest, both[0], both[1], etcdctl)
+        witness = mixed_witness.witness_member(program, own, both[0], Path(name))
+        scenario = mixed_witness.Scenario(witness, both[0], both[1], etcdctl)
         writer = _Writer(both)
         try:
             for member in both:
                 member.start()
-            story.joins()
+            scenario.join()
             writer.start()
             for version in later:
-                if not story.wrong:
-                    _update(story, versions[version], version)
+                if not scenario.wrong:
+                    _update(scenario, versions[version], version)
             writer.stop()
-            story.expect("all that was written", lambda: str(_missing(both[0], writer)), "[]")
-            if not guest.is_up:
-                story.wrong.append("the witness process has exited")
-            return story.wrong
+            scenario.expect("the lost writes", lambda: str(_missing(both[0], writer)), "[]")
+            if not witness.is_up:
+                scenario.wrong.append("the witness process has exited")
+            return scenario.wrong
         except Refusal as refusal:
             return [str(refusal)]
         finally:
             writer.stop()
-            for member in (*both, guest):
+            for member in (*both, witness):
                 member.end(signal.SIGKILL)
 
 
-def _update(story: seat.Story, program: str, version: str) -> None:
-    """One after the other; then the cluster is of that version."""
-    for member in (story.one, story.two):
+def _update(scenario: mixed_witness.Scenario, program: str, version: str) -> None:
+    """Updates one etcd after the other, and waits for the new cluster version."""
+    for member in (scenario.one, scenario.two):
         member.end(signal.SIGTERM)
         member.command[0] = program
         member.start()
-        put = partial(story.ask, member, "put", "updated", version)
-        story.expect(f"{member.name} of {version}", put, "OK")
-    for member in (story.one, story.two):
-        said = partial(_cluster_version, member)
-        story.expect(f"{member.name}'s cluster", said, f"{version}.0")
-    health = story.ask(story.one, "endpoint", "health", "--cluster")
+        put = partial(scenario.etcdctl_at, member, "put", "updated", version)
+        scenario.expect(f"{member.name} of {version}", put, "OK")
+    for member in (scenario.one, scenario.two):
+        reported = partial(_cluster_version, member)
+        scenario.expect(f"{member.name}'s cluster version", reported, f"{version}.0")
+    health = scenario.etcdctl_at(scenario.one, "endpoint", "health", "--cluster")
     if health.startswith("failed"):
-        story.wrong.append(f"with {version}: {health}")
+        scenario.wrong.append(f"with {version}: {health}")
 
 
 def _cluster_version(member: Member) -> str:
@@ -74,7 +72,7 @@ def _cluster_version(member: Member) -> str:
 
 
 class _Writer:
-    """Writes one key after the other, wherever it is taken."""
+    """Writes consecutive keys, each to the first member that accepts it."""
 
     def __init__(self, both: list[Member]) -> None:
         self.both = both
@@ -96,14 +94,14 @@ class _Writer:
             number += 1
             for member in self.both:
                 with suppress(OSError, HTTPException, ValueError):
-                    if EtcdDoor(member.client, 5).ask(f"update {number}", "x"):
+                    if EtcdConnection(member.client, 5).ask(f"update {number}", "x"):
                         self.written.append(number)
                         break
             time.sleep(0.01)
 
 
 def _missing(member: Member, writer: _Writer) -> list[int]:
-    """What was acknowledged, and is not there."""
-    found = EtcdDoor(member.client, 30).call("range", key="update ", range_end="update!")
+    """Returns the first few acknowledged writes that the member lacks."""
+    found = EtcdConnection(member.client, 30).call("range", key="update ", range_end="update!")
     keys = {b64decode(pair["key"]).decode() for pair in found.get("kvs", [])}
     return [number for number in writer.written if f"update {number}" not in keys][:5]

@@ -1,4 +1,4 @@
-"""Members of etcd itself, which ours sit beside, or are compared with."""
+"""Obtains real etcd binaries, configures their members, and connects to their JSON gateway."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from book.common import process, terminal
 from book.common.paths import BUILD
 from book.common.refusal import Refusal
 from book.lab.cluster import members
-from book.lab.cluster.clients import Answer, Door
+from book.lab.cluster.clients import KvConnection, Reply
 from book.lab.conformance import peers
 from weave import locks
 
@@ -21,14 +21,15 @@ PACKAGES = ("etcd-server", "etcd-client")
 UNPACKED = BUILD / "conformance" / "debian"
 CLIENTS = peers.GO / "clients"
 MODULE = "go.etcd.io/etcd/server/v3"
-LATER = {"3.5": "etcd35.mod", "3.6": "etcd36.mod", "3.7": "go.mod"}  # which say the third number
+# These files pin the patch versions.
+LATER = {"3.5": "etcd35.mod", "3.6": "etcd36.mod", "3.7": "go.mod"}
 VERSIONS = ("3.4", *LATER)  # the first one is Debian's
-COMPACTED = 50  # revisions
+COMPACTION_INTERVAL = 50  # revisions
 
 
 def programs() -> tuple[str, str] | None:
-    """etcd and etcdctl: those that are installed, or Debian's, unpacked and not installed, because
-    its package starts a server."""
+    """Returns the paths of etcd and etcdctl. If they are not installed, unpacks Debian's packages
+    into the build folder, because installing them would start a server."""
     if installed := _programs_in(None):
         return installed
     folder = str(UNPACKED / "usr" / "bin")
@@ -56,7 +57,7 @@ def _unpack() -> None:
 
 
 def of_go(version: str) -> str:
-    """etcd of a later version than Debian's, built once; or peers.Absent, with the reason."""
+    """Builds a version of etcd that is newer than Debian's, or raises peers.Absent."""
     program = peers.PROGRAM.with_name(f"etcd-{version}")
     return str(peers.built(peers.GO / "server", program, MODULE, LATER[version]))
 
@@ -86,7 +87,7 @@ def for_command(version: str) -> tuple[Path, str]:
 
 
 def tool(name: str) -> str:
-    """etcdctl or etcdutl of the newest version, likewise."""
+    """Builds the newest etcdctl or etcdutl, or raises peers.Absent."""
     module = f"go.etcd.io/etcd/{name}/v3"
     return str(peers.built(CLIENTS, peers.PROGRAM.with_name(name), module, package=module))
 
@@ -94,7 +95,7 @@ def tool(name: str) -> str:
 def of(
     etcd: Path, places: Sequence[members.Place], folder: Path, *flags: str
 ) -> list[members.Member]:
-    """As `members.of`. etcd wants to be told what it advertises."""
+    """As `members.of`, but also sets the advertised URLs, which etcd requires."""
     found = members.of(etcd, places, folder, *flags)
     for member in found:
         member.command += ["--advertise-client-urls", member.client]
@@ -102,33 +103,33 @@ def of(
     return found
 
 
-class EtcdDoor(Door):
-    """etcd's own, for those without gRPC."""
+class EtcdConnection(KvConnection):
+    """A connection to the JSON gateway of etcd or raftetcd."""
 
-    def call(self, what: str, **words: str) -> Any:
-        coded = {name: b64encode(word.encode()).decode() for name, word in words.items()}
-        self.link.request("POST", f"/v3/kv/{what}", json.dumps(coded))
+    def call(self, method: str, **fields: str) -> Any:
+        encoded = {name: b64encode(text.encode()).decode() for name, text in fields.items()}
+        self.link.request("POST", f"/v3/kv/{method}", json.dumps(encoded))
         return json.loads(self.link.getresponse().read())
 
-    def ask(self, key: str, value: str | None) -> Answer | None:
+    def ask(self, key: str, value: str | None) -> Reply | None:
         if value is None:
-            said = self.call("range", key=key)
+            response = self.call("range", key=key)
         else:
-            said = self.call("put", key=key, value=value)
-        if "header" not in said:
+            response = self.call("put", key=key, value=value)
+        if "header" not in response:
             return None
-        found = [b64decode(pair["value"]).decode() for pair in said.get("kvs", [])]
-        return Answer(value or next(iter(found), None))
+        found = [b64decode(pair["value"]).decode() for pair in response.get("kvs", [])]
+        return Reply(value or next(iter(found), None))
 
 
-class CompactingDoor(EtcdDoor):
-    """Whoever is given a round revision compacts there. So the store stays small, and its
-    snapshots frequent."""
+class CompactingConnection(EtcdConnection):
+    """Compacts the store after a put whose revision is a multiple of COMPACTION_INTERVAL. This
+    keeps the store small and its snapshots frequent."""
 
-    def call(self, what: str, **words: str) -> Any:
-        said = super().call(what, **words)
-        revision = int(said.get("header", {}).get("revision", 1))
-        if what == "put" and revision % COMPACTED == 0:
+    def call(self, method: str, **fields: str) -> Any:
+        response = super().call(method, **fields)
+        revision = int(response.get("header", {}).get("revision", 1))
+        if method == "put" and revision % COMPACTION_INTERVAL == 0:
             self.link.request("POST", "/v3/kv/compaction", json.dumps({"revision": revision}))
             self.link.getresponse().read()
-        return said
+        return response

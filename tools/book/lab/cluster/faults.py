@@ -1,5 +1,8 @@
-"""What happens to members while clients write. Each fault may hurt the same member as another one;
-afterwards all are mended, and whoever has ended is started again."""
+"""The faults that `./book endure` injects while clients write.
+
+Several faults may hit the same member at once. Afterwards, the caller undoes all of them and
+restarts the members that have exited.
+"""
 
 from __future__ import annotations
 
@@ -14,120 +17,124 @@ from book.lab.cluster.disks import Disks
 from book.lab.cluster.members import Member
 from book.lab.cluster.network import Network
 
-ALL = 0.3  # how often everybody is hit at once
-LEFT = 100_000  # bytes on a full disk, at most
-WITHOUT_ROOM = 0.7  # seconds
+ALL = 0.3  # the probability that a fault hits all members at once
+MAX_FREE_BYTES = 100_000  # the most free bytes that a full disk has
+FULL_SECONDS = 0.7  # seconds
 
 
 class Fault(Protocol):
-    """One way to hurt a cluster."""
+    """One kind of fault."""
 
     name: str
 
-    def strike(self, cluster: Sequence[Member], chance: random.Random) -> Callable[[], None]:
-        """What is returned mends it."""
+    def inject(self, cluster: Sequence[Member], rng: random.Random) -> Callable[[], None]:
+        """Injects the fault, and returns a function that undoes it."""
 
 
-def _some(cluster: Sequence[Member], chance: random.Random) -> Sequence[Member]:
-    return cluster if chance.random() < ALL else [chance.choice(cluster)]
+def _victims(cluster: Sequence[Member], rng: random.Random) -> Sequence[Member]:
+    return cluster if rng.random() < ALL else [rng.choice(cluster)]
 
 
 class Pause:
-    """A member stands still, and goes on as if no time had passed."""
+    """Suspends a member's process, and later resumes it."""
 
     name = "pause"
 
-    def strike(self, cluster: Sequence[Member], chance: random.Random) -> Callable[[], None]:
-        sleeper = chance.choice(cluster)
-        sleeper.send(signal.SIGSTOP)
-        return lambda: sleeper.send(signal.SIGCONT)
+    def inject(self, cluster: Sequence[Member], rng: random.Random) -> Callable[[], None]:
+        victim = rng.choice(cluster)
+        victim.send(signal.SIGSTOP)
+        return lambda: victim.send(signal.SIGCONT)
 
 
 class Kill:
-    """Processes end, and can do nothing about it. What they wrote is still with the kernel."""
+    """Kills processes with SIGKILL. Their writes survive in the kernel's page cache."""
 
     name = "kill"
 
-    def strike(self, cluster: Sequence[Member], chance: random.Random) -> Callable[[], None]:
-        for member in _some(cluster, chance):
+    def inject(self, cluster: Sequence[Member], rng: random.Random) -> Callable[[], None]:
+        for member in _victims(cluster, rng):
             member.end(signal.SIGKILL)
         return lambda: None
 
 
 class Power:
-    """Disks stop, and forget what was not synced."""
+    """Cuts the power of disks, which lose all data that was not fsynced."""
 
     name = "power"
 
     def __init__(self, disks: Disks) -> None:
         self.disks = disks
 
-    def strike(self, cluster: Sequence[Member], chance: random.Random) -> Callable[[], None]:
-        hit = _some(cluster, chance)
-        for member in hit:
+    def inject(self, cluster: Sequence[Member], rng: random.Random) -> Callable[[], None]:
+        victims = _victims(cluster, rng)
+        for member in victims:
             self.disks.cut(member.folder)
-        for member in hit:
+        for member in victims:
             member.end(signal.SIGKILL)
 
-        def mend() -> None:
-            for member in hit:
+        def undo() -> None:
+            for member in victims:
                 self.disks.restore(member.folder)
 
-        return mend
+        return undo
 
 
 class Cut:
-    """A member hears nothing from the others, or is not heard, or both."""
+    """Partitions a member from its peers, in one direction or in both."""
 
     name = "cut"
 
     def __init__(self, network: Network) -> None:
         self.network = network
 
-    def strike(self, cluster: Sequence[Member], chance: random.Random) -> Callable[[], None]:
-        one = chance.randrange(len(cluster))
+    def inject(self, cluster: Sequence[Member], rng: random.Random) -> Callable[[], None]:
+        one = rng.randrange(len(cluster))
         others = [number for number in range(len(cluster)) if number != one]
-        ways = [[(one, other) for other in others], [(other, one) for other in others]]
-        lost = [way for both in chance.choice([ways, ways[:1], ways[1:]]) for way in both]
-        for way in lost:
-            self.network.cut(*way)
+        directions = [[(one, other) for other in others], [(other, one) for other in others]]
+        lost = [
+            link
+            for direction in rng.choice([directions, directions[:1], directions[1:]])
+            for link in direction
+        ]
+        for link in lost:
+            self.network.cut(*link)
 
-        def mend() -> None:
-            for way in lost:
-                self.network.mend(*way)
+        def undo() -> None:
+            for link in lost:
+                self.network.heal(*link)
 
-        return mend
+        return undo
 
 
 class Full:
-    """Disks have next to no room. A member that needs more stops, and is started in vain, until
-    somebody makes room."""
+    """Fills disks. A member that needs more space exits, and its restarts fail until space is
+    freed."""
 
     name = "full"
 
     def __init__(self, disks: Disks) -> None:
         self.disks = disks
 
-    def strike(self, cluster: Sequence[Member], chance: random.Random) -> Callable[[], None]:
-        hit = _some(cluster, chance)
-        for member in hit:
-            self.disks.fill(member.folder, chance.randrange(LEFT))
+    def inject(self, cluster: Sequence[Member], rng: random.Random) -> Callable[[], None]:
+        victims = _victims(cluster, rng)
+        for member in victims:
+            self.disks.fill(member.folder, rng.randrange(MAX_FREE_BYTES))
 
-        def mend() -> None:
-            end = time.monotonic() + WITHOUT_ROOM
+        def undo() -> None:
+            end = time.monotonic() + FULL_SECONDS
             while time.monotonic() < end:
                 for member in cluster:
                     member.start()
                 time.sleep(0.05)
-            for member in hit:
-                self.disks.make_room(member.folder)
+            for member in victims:
+                self.disks.free_space(member.folder)
                 member.end(signal.SIGKILL)  # it may be about to stop
 
-        return mend
+        return undo
 
 
 class Wipe:
-    """A member loses its directory, and is replaced."""
+    """Deletes a member's data directory, and then replaces the member."""
 
     name = "wipe"
 
@@ -135,15 +142,15 @@ class Wipe:
         self.disks = disks
         self.inspect = inspect  # gets the member before its directory is emptied
 
-    def strike(self, cluster: Sequence[Member], chance: random.Random) -> Callable[[], None]:
-        lost = chance.choice(cluster)
+    def inject(self, cluster: Sequence[Member], rng: random.Random) -> Callable[[], None]:
+        lost = rng.choice(cluster)
         lost.end(signal.SIGKILL)
 
-        def mend() -> None:
+        def undo() -> None:
             if self.inspect:
                 self.inspect(lost)
-            folder = self.disks.seen(lost.folder) if self.disks else lost.folder
+            folder = self.disks.outside_path(lost.folder) if self.disks else lost.folder
             others = [member for member in cluster if member is not lost]
             replacing.replace(lost, folder, others)
 
-        return mend
+        return undo

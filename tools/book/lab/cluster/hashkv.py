@@ -1,4 +1,5 @@
-"""What a real etcd answers to `etcdctl endpoint hashkv`, for the history that a test plays."""
+"""Checks the hashes that code/mvcc/hashes_test.hpp expects against `etcdctl endpoint hashkv` on a
+real etcd."""
 
 from __future__ import annotations
 
@@ -16,32 +17,33 @@ HISTORY = ROOT / "code" / "mvcc" / "hashes_test.hpp"
 BEGIN, END = 'R"(\n', ')"'
 
 
-def answered(etcd: str, etcdctl: str, history: list[str]) -> list[str]:
-    """The same lines, each `hashkv REVISION` with the hash of an etcd that has come so far."""
+def with_etcd_hashes(etcd: str, etcdctl: str, history: list[str]) -> list[str]:
+    """Runs the history on a new etcd. Returns its lines, with etcd's hash appended to each `hashkv
+    REVISION`."""
     with tempfile.TemporaryDirectory(prefix="book-hashkv-") as name:
-        [port] = members.free(1)
+        [port] = members.free_ports(1)
         [member] = etcds.of(Path(etcd), [members.Place(port)], Path(name))
         try:
             member.start()
-            return [_said(member.client, etcdctl, line) for line in history]
+            return [_run_line(member.client, etcdctl, line) for line in history]
         finally:
             member.end(signal.SIGKILL)
 
 
-def _said(client: str, etcdctl: str, line: str) -> str:
-    what, *words = line.split()
-    if what == "hashkv":
+def _run_line(client: str, etcdctl: str, line: str) -> str:
+    command, *words = line.split()
+    if command == "hashkv":
         [revision] = words[:1]
         words = ["--rev", revision, "--write-out", "json"]
-        told = json.loads(_ask(client, etcdctl, "endpoint", "hashkv", *words))
-        return f"hashkv {revision} {told[0]['HashKV']['hash']}"
-    if what == "compact":  # until old revisions are gone, the hash counts them
+        rows = json.loads(_etcdctl(client, etcdctl, "endpoint", "hashkv", *words))
+        return f"hashkv {revision} {rows[0]['HashKV']['hash']}"
+    if command == "compact":  # the hash includes old revisions until they are deleted
         words.append("--physical")
-    _ask(client, etcdctl, what, *words)
+    _etcdctl(client, etcdctl, command, *words)
     return line
 
 
-def _ask(client: str, etcdctl: str, *words: str) -> str:
+def _etcdctl(client: str, etcdctl: str, *words: str) -> str:
     done = process.run([etcdctl, "--endpoints", client, *words], timeout=20)
     if not done.ok:
         raise Refusal(f"etcdctl {' '.join(words)}: {done.tail(3)}")
@@ -49,16 +51,16 @@ def _ask(client: str, etcdctl: str, *words: str) -> str:
 
 
 def compare(etcd: str, etcdctl: str, rewrite: bool) -> list[str]:
-    """The lines of the test that a real etcd doesn't agree with."""
+    """Returns the lines on which etcd disagrees with the test, or rewrites the test."""
     text = HISTORY.read_text(encoding="utf-8")
     before, rest = text.split(BEGIN, 1)
-    told, after = rest.split(END, 1)
-    theirs = answered(etcd, etcdctl, told.splitlines())
+    history, after = rest.split(END, 1)
+    theirs = with_etcd_hashes(etcd, etcdctl, history.splitlines())
     if rewrite:
         lines = "".join(f"{line}\n" for line in theirs)
         HISTORY.write_text(f"{before}{BEGIN}{lines}{END}{after}", encoding="utf-8")
         return []
-    pairs = zip(told.splitlines(), theirs, strict=True)
+    pairs = zip(history.splitlines(), theirs, strict=True)
     return [
         f"the test expects {ours}, but etcd returns {line}" for ours, line in pairs if ours != line
     ]

@@ -1,4 +1,4 @@
-"""What must hold in a cluster of etcd and raftetcd. Each function returns the violations in data
+"""The invariants of a cluster of etcd and raftetcd. Each function returns the violations in data
 that the caller has collected. Tested by tests/lab/cluster/test_invariants.py."""
 
 from __future__ import annotations
@@ -9,8 +9,8 @@ from dataclasses import dataclass
 from itertools import pairwise
 
 from book.lab.cluster.bolt import Buckets
-from book.lab.cluster.followers import Findings
 from book.lab.cluster.gateway import Json, decode
+from book.lab.cluster.stream_clients import Findings
 
 EXAMPLES = 3  # how many violations of one kind are reported
 PEERS_CHECKED = re.compile(r'finished peer corruption check.*"number-of-peers-checked":(\d+)')
@@ -45,8 +45,8 @@ def wrong_counter(member: str, increments: int, counter: Json | None) -> list[st
 
 
 def watch_gaps(acknowledged: Sequence[Write], findings: Findings) -> list[str]:
-    """`followers.Watcher` checks that revisions are consecutive. This function checks that they
-    contain every write, and that no watcher had to skip compacted revisions."""
+    """`stream_clients.Watcher` checks that revisions are consecutive. This function checks that
+    they contain every write, and that no watcher had to skip compacted revisions."""
     events = (event for each in list(findings.revisions.values()) for event in each)
     delivered = {Write.of(event["kv"]) for event in events}
     missed = [write for write in acknowledged if write not in delivered]

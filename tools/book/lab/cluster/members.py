@@ -1,4 +1,4 @@
-"""Processes of raftkv or raftetcd on this machine's own address."""
+"""Configures, starts and stops raftkv and raftetcd processes on this machine."""
 
 from __future__ import annotations
 
@@ -25,10 +25,10 @@ from book.common.refusal import Refusal
 from book.cpp import cmake, programs
 from book.cpp.stage_trees import stage_tree
 
-PORT, STEP = 2379, 5000  # peers have the next port; seven members find room
-PATIENCE = 20.0  # seconds that `request` and `wait_until` keep trying
+PORT, STEP = 2379, 5000  # of client ports; a member's peer port is its client port plus 1
+TIMEOUT_SECONDS = 20.0  # how long `request` and `wait_until` keep trying
 
-# Nobody sends these: a program that ends by one has a bug.
+# The tools never send these signals, so a process that dies from one has a bug.
 CRASHES = (
     signal.SIGSEGV,
     signal.SIGBUS,
@@ -41,11 +41,11 @@ CRASHES = (
 
 @dataclass(frozen=True)
 class Place:
-    """Where a member is to be reached. Its peers call the next port."""
+    """A member's network address. `port` is the client port, and the next port is for peers."""
 
     port: int
     host: str = "127.0.0.1"
-    inside: tuple[str, ...] = ()  # what starts programs there, if this machine itself is not meant
+    inside: tuple[str, ...] = ()  # a command prefix that enters the member's namespaces
 
     @property
     def client(self) -> str:
@@ -56,27 +56,27 @@ class Place:
         return f"http://{self.host}:{self.port + 1}"
 
 
-def program(name: str = "raftkv", tell: cmake.Tell | None = None) -> Path:
-    """A program of the last stage, optimised."""
+def program(name: str = "raftkv", progress: cmake.Tell | None = None) -> Path:
+    """Builds an optimised program of the last stage."""
     tree = stage_tree()
-    return programs.build(tree, tree / "t-simulate", name, tell, kind="Release", tests=False)
+    return programs.build(tree, tree / "t-simulate", name, progress, kind="Release", tests=False)
 
 
-def unoptimised_program(name: str, tell: cmake.Tell | None = None) -> Path:
+def unoptimised_program(name: str, progress: cmake.Tell | None = None) -> Path:
     """Builds a program of the last stage in the shortest time. Do not use it for measurements."""
     tree = stage_tree()
-    return programs.build(tree, tree / "t-cluster", name, tell, precompiled=False, tests=False)
+    return programs.build(tree, tree / "t-cluster", name, progress, precompiled=False, tests=False)
 
 
 @dataclass
 class Member:
     name: str
     folder: Path
-    client: str  # its address for clients
+    client: str  # the client URL
     peer: str
     command: list[str | Path]
     child: subprocess.Popen[bytes] | None = field(default=None)
-    crashes: list[str] = field(default_factory=list)  # of earlier processes, the last words
+    crashes: list[str] = field(default_factory=list)  # the exit messages of earlier crashes
 
     @property
     def log(self) -> Path:
@@ -89,40 +89,40 @@ class Member:
     def start(self) -> None:
         if not self.is_up:
             if self.child and -self.child.returncode in CRASHES:
-                self.crashes.append(last_words(self))
+                self.crashes.append(exit_message(self))
             self.child = process.beside(self.command, self.log)
 
-    def end(self, sign: signal.Signals) -> None:
-        """SIGKILL is a crash; with SIGTERM it hands over first."""
-        self.send(sign)
+    def end(self, signal_number: signal.Signals) -> None:
+        """Sends the signal and waits for the exit. SIGKILL simulates a crash; after SIGTERM, a
+        leader first transfers its leadership."""
+        self.send(signal_number)
         self.wait()
 
-    def send(self, sign: signal.Signals) -> None:
+    def send(self, signal_number: signal.Signals) -> None:
         if self.child and self.is_up:
-            self.child.send_signal(sign)
+            self.child.send_signal(signal_number)
 
     def wait(self) -> None:
-        """Until it has ended."""
+        """Waits until the process has exited."""
         if self.child:
             self.child.wait()
             process.live.discard(self.child)
 
     def ask(self, path: str, method: str = "GET", body: str | None = None) -> Any:
-        """What it answers, or None."""
+        """Returns the JSON response to an HTTP request, or None after any error."""
         if not self.is_up:
             return None
         data = None if body is None else body.encode()
         request = urllib.request.Request(self.client + path, data, method=method)
         with suppress(urllib.error.URLError, TimeoutError, ValueError, ConnectionError):
-            with urllib.request.urlopen(request, timeout=1) as answer:
-                return json.loads(answer.read())
+            with urllib.request.urlopen(request, timeout=1) as response:
+                return json.loads(response.read())
         return None
 
 
-def usual(count: int, first: int = PORT) -> list[int]:
-    """Ports for clients: the first is etcd's. All are lower than those that Linux gives to whoever
-    calls, or a member that is down could lose its own.
-    """
+def default_ports(count: int, first: int = PORT) -> list[int]:
+    """Returns client ports, starting at etcd's default. All are below Linux's ephemeral port range,
+    so that an outgoing connection cannot take the port of a member that is down."""
     return [first + STEP * number for number in range(count)]
 
 
@@ -130,8 +130,8 @@ def usual(count: int, first: int = PORT) -> list[int]:
 _RECENT_PORTS: deque[int] = deque(maxlen=1000)
 
 
-def free(count: int) -> list[int]:
-    """Ports for clients of members that are there for a while; the next ones are free, too."""
+def free_ports(count: int) -> list[int]:
+    """Returns unused client ports for a temporary cluster. Their peer ports are unused too."""
     found: list[int] = []
     while len(found) < count:
         port = random.randrange(10_000, 32_000, 2)
@@ -146,14 +146,13 @@ def free(count: int) -> list[int]:
 
 
 def free_places(count: int) -> list[Place]:
-    return [Place(port) for port in free(count)]
+    return [Place(port) for port in free_ports(count)]
 
 
 def must_be_free(ports: list[int]) -> None:
-    """Those and the next ones. Members that have begun keep their addresses, so none may begin if
-    another can't.
-    """
-    for port in [each + of_peers for each in ports for of_peers in (0, 1)]:
+    """Raises a Refusal if one of these client ports or its peer port is in use. A member stores its
+    address at its first start, so no member may start unless all can."""
+    for port in [each + offset for each in ports for offset in (0, 1)]:
         try:
             socket.create_server(("127.0.0.1", port)).close()
         except OSError as error:
@@ -164,10 +163,12 @@ def must_be_free(ports: list[int]) -> None:
 
 
 def of(program: Path, places: Sequence[Place], folder: Path, *flags: str) -> list[Member]:
-    """Members that begin a cluster in a folder, or come back to theirs. None is started. The flags
-    are etcd's and ours."""
+    """Configures the members of a cluster whose data directories are in `folder`, without starting
+    them. The command lines work for etcd, raftkv and raftetcd."""
     names = [f"member{number}" for number in range(1, len(places) + 1)]
-    everybody = ",".join(f"{name}={place.peer}" for name, place in zip(names, places, strict=True))
+    initial_cluster = ",".join(
+        f"{name}={place.peer}" for name, place in zip(names, places, strict=True)
+    )
     folder.mkdir(parents=True, exist_ok=True)
     return [
         Member(
@@ -180,7 +181,7 @@ def of(program: Path, places: Sequence[Place], folder: Path, *flags: str) -> lis
                 program,
                 *("--name", name, "--data-dir", folder / name),
                 *("--listen-client-urls", place.client, "--listen-peer-urls", place.peer),
-                *("--initial-cluster", everybody),
+                *("--initial-cluster", initial_cluster),
                 *flags,
             ],
         )
@@ -189,7 +190,7 @@ def of(program: Path, places: Sequence[Place], folder: Path, *flags: str) -> lis
 
 
 def begin(members: list[Member]) -> None:
-    """Starts all, and waits until somebody leads."""
+    """Starts all members, and waits for a leader."""
     for member in members:
         member.log.unlink(missing_ok=True)
         member.start()
@@ -197,14 +198,14 @@ def begin(members: list[Member]) -> None:
 
 
 def await_leader(members: list[Member]) -> None:
-    """Until all know who leads."""
+    """Waits until every member knows a leader."""
     end = time.monotonic() + 15
     while time.monotonic() < end:
         for member in members:
             if not member.is_up:
-                raise Refusal(last_words(member))
-        said = [member.ask("/status") for member in members]
-        if all(status and status["lead"] != "0" for status in said):
+                raise Refusal(exit_message(member))
+        statuses = [member.ask("/status") for member in members]
+        if all(status and status["lead"] != "0" for status in statuses):
             return
         time.sleep(0.05)
     raise Refusal("no leader was elected within 15 seconds", f"see {shown(members[0].log)}")
@@ -212,16 +213,19 @@ def await_leader(members: list[Member]) -> None:
 
 def wait_until(condition: Callable[[], object], what: str) -> None:
     """Polls until `condition` is true. `what` describes the condition for the error message."""
-    end = time.monotonic() + PATIENCE
+    end = time.monotonic() + TIMEOUT_SECONDS
     while not condition():
         if time.monotonic() > end:
-            raise Refusal(f"waited {PATIENCE:.0f} seconds in vain until {what}", "see the logs")
+            raise Refusal(
+                f"timed out after {TIMEOUT_SECONDS:.0f} seconds waiting until {what}",
+                "see the logs",
+            )
         time.sleep(0.05)
 
 
 def request(member: Member, method: str, path: str, body: bytes | None = None) -> str:
     """Returns the body of the response. Retries after an error, because the leader may change."""
-    end = time.monotonic() + PATIENCE
+    end = time.monotonic() + TIMEOUT_SECONDS
     while True:
         try:
             attempt = urllib.request.Request(member.client + path, body, method=method)
@@ -233,25 +237,27 @@ def request(member: Member, method: str, path: str, body: bytes | None = None) -
             time.sleep(0.1)
 
 
-def last_words(member: Member) -> str:
+def exit_message(member: Member) -> str:
+    """Describes in one line why the member's process has exited."""
     lines = member.log.read_text(encoding="utf-8", errors="replace").splitlines()
-    said = [found[1] for text in lines if (found := re.search(r"raft(?:kv|etcd): (.*)", text))]
-    words = said[-1] if said else "the process has exited"
+    messages = [found[1] for text in lines if (found := re.search(r"raft(?:kv|etcd): (.*)", text))]
+    message = messages[-1] if messages else "the process has exited"
     code = member.child.returncode if member.child else None
-    if code == -signal.SIGKILL and not said:
-        words = "the process was killed before it logged anything"
-    elif code and code < 0 and -code != signal.SIGKILL:  # it had no time for a line of its own
-        words = f"{signal.Signals(-code).name} after: {''.join(lines[-1:])}"
-    words = words.replace(
+    if code == -signal.SIGKILL and not messages:
+        message = "the process was killed before it logged anything"
+    # A crash leaves no error message in the log.
+    elif code and code < 0 and -code != signal.SIGKILL:
+        message = f"{signal.Signals(-code).name} after: {''.join(lines[-1:])}"
+    message = message.replace(
         "give another --data-dir, or the flags of its first start",
         "use another --dir, or the same --client-port and --nodes as in the first run",
     )
-    return f"{member.name}: {words}"
+    return f"{member.name}: {message}"
 
 
 def end(members: list[Member]) -> None:
-    """All at the same time: whoever hands over last would find nobody. Each is told once, because a
-    second signal ends it without handing over."""
+    """Stops all members at once, because otherwise the last leader would wait to transfer its
+    leadership to a stopped peer. Each gets one SIGTERM, since a second would skip the transfer."""
     for member in members:
         member.send(signal.SIGTERM)
     for member in members:

@@ -1,4 +1,4 @@
-"""What the page of `./book cluster --migrate` shows."""
+"""Provides the state for the page of `./book cluster --migrate`."""
 
 from __future__ import annotations
 

@@ -29,7 +29,7 @@ from book.lab.cluster.members import Member
 from book.lab.cluster.pki import Authority
 
 T = TypeVar("T")
-PATIENCE = 120.0  # seconds for one step; with TLS, a member starts slowly on a busy machine
+TIMEOUT_SECONDS = 120.0  # for one step; with TLS, a member starts slowly on a busy machine
 LOGS = BUILD / "mixed"
 SNAPSHOT_COUNT, CATCH_UP = "50", "10"  # entries; so few that every newcomer needs a snapshot
 ETCD_34_CATCH_UP = 5000  # entries; etcd 3.4 has no flag for it
@@ -64,15 +64,15 @@ class Program:
         return ["env", "ETCD_VERIFY=all", self.path, *flags]
 
 
-def retry(what: str, attempt: Callable[[], T], patience: float = PATIENCE) -> T:
+def retry(what: str, attempt: Callable[[], T], timeout: float = TIMEOUT_SECONDS) -> T:
     """Repeats `attempt` until it does not raise Failed. `what` completes "could not ..."."""
-    end = time.monotonic() + patience
+    end = time.monotonic() + timeout
     while True:
         try:
             return attempt()
         except Failed as failure:
             if time.monotonic() > end:
-                raise Refusal(f"could not {what} in {patience:.0f} seconds: {failure}") from None
+                raise Refusal(f"could not {what} in {timeout:.0f} seconds: {failure}") from None
             time.sleep(0.3)
 
 
@@ -250,7 +250,7 @@ class Cluster:
         return bool(found)
 
     def _plan(self, program: Program) -> Member:
-        name, [port] = f"member{len(self.programs) + 1}", members.free(1)
+        name, [port] = f"member{len(self.programs) + 1}", members.free_ports(1)
         self.programs[name] = program
         scheme = "https" if self._identity else "http"
         client, peer = (f"{scheme}://127.0.0.1:{each}" for each in (port, port + 1))
@@ -267,8 +267,8 @@ class Cluster:
         return Member(name, self.folder / name, client, peer, command)
 
     def _start(self, member: Member, state: str) -> None:
-        everybody = ",".join(f"{each.name}={each.peer}" for each in self.members)
-        member.command += ["--initial-cluster", everybody, "--initial-cluster-state", state]
+        initial_cluster = ",".join(f"{each.name}={each.peer}" for each in self.members)
+        member.command += ["--initial-cluster", initial_cluster, "--initial-cluster-state", state]
         self._started.append(member)
         member.start()
 
@@ -277,7 +277,7 @@ def exit_status(member: Member) -> int | None:
     """Waits for the process to exit. Returns None if it keeps running."""
     assert member.child is not None
     with suppress(subprocess.TimeoutExpired):
-        return member.child.wait(PATIENCE)
+        return member.child.wait(TIMEOUT_SECONDS)
     return None
 
 

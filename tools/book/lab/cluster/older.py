@@ -1,4 +1,4 @@
-"""The program of an earlier commit: what users still run, and whose directories they have."""
+"""Builds the programs of earlier releases from the git history, for the compatibility tests."""
 
 from __future__ import annotations
 
@@ -11,13 +11,13 @@ from book.common.paths import BUILD, ROOT
 from book.cpp import programs
 from weave.trees import emit
 
-FIRST = "57a97df4a2e68be85b593a0c85e8dd3ed4b39151"  # its raftkv knows no formats
+FIRST = "57a97df4a2e68be85b593a0c85e8dd3ed4b39151"  # the first release; no format versions
 SECOND = "a0ba98ca1623dae51739f6ae6897fee302007338"  # the first release with raftetcd
 THIRD = "c7098299bf95fc8ee8f6be661d74e7b6ada20657"  # the first release with users
 
 
 def program(commit: str = FIRST) -> Path | None:
-    """Its raftkv; None, if this clone does not reach back so far."""
+    """Builds the commit's optimised raftkv. Returns None if this clone lacks the commit."""
     tree = last_stage_tree(commit)
     return tree and programs.build(tree, tree / "b", "raftkv", kind="RelWithDebInfo", tests=False)
 

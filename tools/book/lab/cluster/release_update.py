@@ -18,14 +18,14 @@ from pathlib import Path
 from book.common import process
 from book.common.refusal import Refusal
 from book.lab.cluster import members
-from book.lab.cluster.clients import Answer, Door, Opener
-from book.lab.cluster.etcds import EtcdDoor
+from book.lab.cluster.clients import KvConnection, Opener, Reply
+from book.lab.cluster.etcds import EtcdConnection
 from book.lab.cluster.gateway import NETWORK_ERRORS, Failed, Gateway, Json, decode, encode
 from book.lab.cluster.members import Member
 from book.lab.cluster.mixed import retry
 from weave.digests import digest
 
-PATIENCE = 30.0  # seconds for one request, with its retries
+TIMEOUT_SECONDS = 30.0  # for one request, with its retries
 KEYS = 12  # written in each step
 WRITERS, KEYS_PER_WRITER = 3, 50  # the clients that write concurrently with a rolling update
 FORMAT_GRACE = 1.0  # seconds in which a premature switch to the new format would happen
@@ -55,13 +55,13 @@ READS: list[tuple[str, Json]] = [
 def verify_first_release(old: Path, new: Path) -> list[str]:
     """Runs the rolling update on the first raftkv, which cannot read the current data format.
     Returns the violations."""
-    return _run(partial(_FirstReleaseCluster, old, new, Door), _Cluster.update_one_by_one)
+    return _run(partial(_FirstReleaseCluster, old, new, KvConnection), _Cluster.update_one_by_one)
 
 
 def verify_release(old: Path, new: Path, opener: Opener, has_same_format: bool) -> list[str]:
     """Runs the scenarios that apply to the program `old`, and returns the violations.
     `has_same_format` says that `old` has users and can read everything that `new` writes."""
-    kind = _ClusterWithUsers if has_same_format and opener is EtcdDoor else _Cluster
+    kind = _ClusterWithUsers if has_same_format and opener is EtcdConnection else _Cluster
     scenarios = (
         [_Cluster.roll_back, _Cluster.restore] if has_same_format else [_Cluster.update_one_by_one]
     )
@@ -98,10 +98,10 @@ class _Writer(threading.Thread):
             number += 1
             key, value = f"{self.name}-{number % KEYS_PER_WRITER}", str(number)
             _, pending = self.cluster.overwritten.setdefault(key, (None, set()))
-            door = self.cluster.opener(self.urls[number % len(self.urls)], 2)
+            connection = self.cluster.opener(self.urls[number % len(self.urls)], 2)
             pending.add(value)
-            with closing(door.link), suppress(*NETWORK_ERRORS):
-                if door.ask(key, value):
+            with closing(connection.link), suppress(*NETWORK_ERRORS):
+                if connection.ask(key, value):
                     self.cluster.overwritten[key] = (value, pending - {value})
                     self.acknowledged += 1
 
@@ -193,7 +193,9 @@ class _Cluster:
                     self._verify(member)
 
     def _save_backup(self, member: Member, file: Path) -> None:
-        with urllib.request.urlopen(member.client + "/snapshot", timeout=PATIENCE) as response:
+        with urllib.request.urlopen(
+            member.client + "/snapshot", timeout=TIMEOUT_SECONDS
+        ) as response:
             file.write_bytes(response.read())
 
     def _replace(self, steps: list[tuple[Member, Path]]) -> None:
@@ -233,15 +235,15 @@ class _Cluster:
             if self._request(member, key, None).value != value:
                 raise Refusal(f"{member.name} has lost the value of {key}")
 
-    def _request(self, member: Member, key: str, value: str | None) -> Answer:
-        end = time.monotonic() + PATIENCE
+    def _request(self, member: Member, key: str, value: str | None) -> Reply:
+        end = time.monotonic() + TIMEOUT_SECONDS
         while member.is_up and time.monotonic() < end:
-            door = self.opener(member.client, 2)
-            with closing(door.link), suppress(*NETWORK_ERRORS):
-                if answer := door.ask(key, value):
-                    return answer
+            connection = self.opener(member.client, 2)
+            with closing(connection.link), suppress(*NETWORK_ERRORS):
+                if reply := connection.ask(key, value):
+                    return reply
             time.sleep(0.05)
-        raise Refusal(f"no response for {key}; {members.last_words(member)}")
+        raise Refusal(f"no response for {key}; {members.exit_message(member)}")
 
 
 class _FirstReleaseCluster(_Cluster):
@@ -298,7 +300,7 @@ class _FirstReleaseCluster(_Cluster):
 
 
 def _require_rejection(command: list[str | Path], message: str) -> None:
-    done = process.run(command, timeout=PATIENCE)
+    done = process.run(command, timeout=TIMEOUT_SECONDS)
     if done.code != 1 or message not in done.tail(1):
         raise Refusal(f"expected {message!r}, but got exit status {done.code}: {done.tail(2)!r}")
 
@@ -320,20 +322,20 @@ def _file_digests(folder: Path) -> dict[str, str]:
     return {file.name: digest(file.read_bytes()) for file in folder.iterdir()}
 
 
-class _UserDoor(Door):
+class _UserConnection(KvConnection):
     """Makes the requests of a user who has logged in."""
 
-    def __init__(self, user: Gateway, client: str, patience: float) -> None:
-        super().__init__(client, patience)
+    def __init__(self, user: Gateway, client: str, timeout: float) -> None:
+        super().__init__(client, timeout)
         self.user, self.client = user, client
 
-    def ask(self, key: str, value: str | None) -> Answer | None:
+    def ask(self, key: str, value: str | None) -> Reply | None:
         with suppress(Failed):
             if value is not None:
                 self.user.call(self.client, "kv/put", {"key": encode(key), "value": encode(value)})
-                return Answer(value)
+                return Reply(value)
             found = self.user.call(self.client, "kv/range", {"key": encode(key)}).get("kvs")
-            return Answer(decode(found[0]["value"]) if found else None)
+            return Reply(decode(found[0]["value"]) if found else None)
         return None
 
 
@@ -350,7 +352,7 @@ class _ClusterWithUsers(_Cluster):
         self.root, app = (Gateway(user=name, password=name) for name in ("root", "app"))
         for user in (self.root, app):
             retry("log in", partial(user.log_in, client))
-        self.opener = partial(_UserDoor, app)
+        self.opener = partial(_UserConnection, app)
         self.expected = self._other_data(self.members[0])
         self._fill_log()
 
@@ -368,7 +370,7 @@ class _ClusterWithUsers(_Cluster):
 
     def _save_backup(self, member: Member, file: Path) -> None:
         retry("log in", partial(self.root.log_in, member.client))
-        with closing(self.root.connect(member.client, PATIENCE)) as link:
+        with closing(self.root.connect(member.client, TIMEOUT_SECONDS)) as link:
             link.request("POST", "/v3/maintenance/snapshot", "{}")
             parts = [json.loads(line)["result"] for line in link.getresponse().read().splitlines()]
         file.write_bytes(b"".join(b64decode(part.get("blob", "")) for part in parts))

@@ -1,5 +1,5 @@
-"""A member that has lost its directory is removed and added anew, as docs/reference/recovery.rst
-says."""
+"""Replaces a member that has lost its data directory: removes it and adds it again, as
+docs/reference/recovery.rst describes."""
 
 from __future__ import annotations
 
@@ -15,42 +15,45 @@ from book.lab.cluster import members
 from book.lab.cluster.members import Member
 
 JOINS = ("--initial-cluster-state", "existing")
-PATIENCE = 30.0  # seconds
+TIMEOUT_SECONDS = 30.0
 
 
 def replace(lost: Member, folder: Path, others: Sequence[Member], must_refuse: bool = True) -> None:
     """With `must_refuse`, the member is first started with an empty directory and has to refuse.
     Each step starts by listing the members, because a request without a response may have been
     applied."""
-    old, end = None, time.monotonic() + PATIENCE
+    old, end = None, time.monotonic() + TIMEOUT_SECONDS
     lost.end(signal.SIGKILL)
     empty(folder)
     for other in itertools.cycle(others):
         if time.monotonic() > end:
-            raise Refusal(f"not replaced in {PATIENCE:.0f} seconds: {members.last_words(lost)}")
+            raise Refusal(
+                f"not replaced in {TIMEOUT_SECONDS:.0f} seconds: {members.exit_message(lost)}"
+            )
         other.start()
-        listed = other.ask("/health") and other.ask("/members")  # nothing older than that
+        # A successful /health ensures that the list is up to date.
+        listed = other.ask("/health") and other.ask("/members")
         if not listed:
             time.sleep(0.05)
             continue
-        seat = next((each for each in listed if lost.peer in each["peerURLs"]), None)
-        old = old or (seat and seat["id"])
-        if not seat:
+        entry = next((each for each in listed if lost.peer in each["peerURLs"]), None)
+        old = old or (entry and entry["id"])
+        if not entry:
             lost.end(signal.SIGKILL)
             empty(folder)
-            wish = {"name": lost.name, "peerURLs": [lost.peer], "isLearner": True}
-            other.ask("/members", "POST", json.dumps(wish))
-        elif seat["id"] == old and not must_refuse:
+            learner = {"name": lost.name, "peerURLs": [lost.peer], "isLearner": True}
+            other.ask("/members", "POST", json.dumps(learner))
+        elif entry["id"] == old and not must_refuse:
             other.ask(f"/members/{old}", "DELETE")
-        elif seat["id"] == old:
+        elif entry["id"] == old:
             lost.start()
-            if "has been a member before" in members.last_words(lost):
+            if "has been a member before" in members.exit_message(lost):
                 other.ask(f"/members/{old}", "DELETE")
-        elif seat.get("isLearner"):
+        elif entry.get("isLearner"):
             if JOINS[0] not in lost.command:
                 lost.command += JOINS
             lost.start()
-            other.ask(f"/members/{seat['id']}/promote", "POST")
+            other.ask(f"/members/{entry['id']}/promote", "POST")
         else:
             return
 

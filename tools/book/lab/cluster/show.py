@@ -1,4 +1,5 @@
-"""The cluster on a page: who leads, what is said, and buttons that kill."""
+"""`./book cluster`: runs a cluster, and serves a page that shows its leader and messages and has
+buttons to kill and restart members."""
 
 from __future__ import annotations
 
@@ -22,14 +23,15 @@ from book.scenes import colours, drawing
 from book.setup import install
 
 PAGE = ROOT / "tools" / "site" / "cluster"
-FILES = {  # what the page may read, and where it stands
+FILES = {  # the files that are served, by URL path
     "/": PAGE / "index.html",
     "/cluster.js": PAGE / "cluster.js",
     "/cluster.css": PAGE / "cluster.css",
     "/picture.css": ROOT / "tools" / "site" / "static" / "picture.css",
 }
 PORT = 8008
-FOLDERS = {"/play/js": PAGE.parent / "play" / "js", "/drawing": drawing.SCRIPTS}  # of its imports
+# The page's imports.
+FOLDERS = {"/play/js": PAGE.parent / "play" / "js", "/drawing": drawing.SCRIPTS}
 TYPES = {
     ".html": "text/html; charset=utf-8",
     ".css": "text/css",
@@ -47,8 +49,8 @@ def run(
     of_etcd: bool = False,
     optimised: bool = False,
 ) -> None:
-    """Until Ctrl-C. What was written is there the next time."""
-    clients = members.usual(nodes, first)
+    """Runs the cluster until Ctrl-C. Its data is kept for the next run."""
+    clients = members.default_ports(nodes, first)
     members.must_be_free(clients)
     watch = Watch([], of_etcd)
     server = ports.open_at(port, PORT, partial(_listen, watch))
@@ -178,40 +180,39 @@ class _Handler(BaseHTTPRequestHandler):
     def do_GET(self) -> None:
         if self.path == "/state":
             with self.lock:
-                said = json.dumps(self.watch.look()).encode()
-            self._answer(200, TYPES[".json"], said)
+                body = json.dumps(self.watch.look()).encode()
+            self._respond(200, TYPES[".json"], body)
             return
         if self.path == "/colours.css":
-            self._answer(200, TYPES[".css"], colours.standalone(":root").encode())
+            self._respond(200, TYPES[".css"], colours.standalone(":root").encode())
             return
         file = FILES.get(self.path)
         folder, _, name = self.path.rpartition("/")
         if folder in FOLDERS and name.endswith(".js"):
             file = FOLDERS[folder] / name
         if file and file.is_file():
-            self._answer(200, TYPES[file.suffix], file.read_bytes())
+            self._respond(200, TYPES[file.suffix], file.read_bytes())
         else:
-            self._answer(404, TYPES[".txt"], b"there is no such page\n")
+            self._respond(404, TYPES[".txt"], b"there is no such page\n")
 
     def do_POST(self) -> None:
-        """/kill/NAME and /start/NAME. Pages of other sites can't ask: they may not set the
-        header.
-        """
-        what, _, name = self.path.lstrip("/").partition("/")
+        """Handles /kill/NAME and /start/NAME. The required header X-Cluster prevents cross-site
+        requests, because a browser does not let another site set it."""
+        action, _, name = self.path.lstrip("/").partition("/")
         found = [member for member in self.watch.members if member.name == name]
-        if what not in ("kill", "start") or not found or "X-Cluster" not in self.headers:
-            self._answer(404, TYPES[".txt"], b"there is no such member\n")
+        if action not in ("kill", "start") or not found or "X-Cluster" not in self.headers:
+            self._respond(404, TYPES[".txt"], b"there is no such member\n")
             return
         with self.lock:
-            if what == "kill":
+            if action == "kill":
                 found[0].end(signal.SIGKILL)
             else:
                 found[0].start()
-            kind = "crash" if what == "kill" else "restart"
+            kind = "crash" if action == "kill" else "restart"
             self.watch.note(found[0], kind, time.time_ns() // 1000)
-        self._answer(204, TYPES[".txt"], b"")
+        self._respond(204, TYPES[".txt"], b"")
 
-    def _answer(self, status: int, kind: str, body: bytes) -> None:
+    def _respond(self, status: int, kind: str, body: bytes) -> None:
         self.send_response(status)
         self.send_header("Content-Type", kind)
         self.send_header("Content-Length", str(len(body)))

@@ -1,4 +1,4 @@
-"""Users and roles in a cluster of etcd and raftetcd."""
+"""Tests that users, roles and tokens work across the members of a cluster of etcd and raftetcd."""
 
 from __future__ import annotations
 

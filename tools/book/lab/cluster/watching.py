@@ -1,6 +1,5 @@
-"""What the members say of themselves, put together: one trace, as the book's pictures are drawn
-from.
-"""
+"""Polls the members for their status and events, and merges the events into one trace in the format
+of the book's diagrams."""
 
 from __future__ import annotations
 
@@ -11,7 +10,7 @@ from book.lab.cluster import revisions
 from book.lab.cluster.members import Member
 
 ROWS = 24  # in the picture
-LOST = 500_000  # microseconds, after which a message has not arrived
+LOST = 500_000  # microseconds after which an undelivered message counts as lost
 STATES = {
     "StateLeader": "leader",
     "StateCandidate": "candidate",
@@ -21,16 +20,16 @@ STATES = {
 
 
 class Watch:
-    """Follows a cluster. `events` are all that is known, by their time."""
+    """Follows a cluster. `events` holds the recent events of all members, ordered by time."""
 
     def __init__(self, members: list[Member], has_revisions: bool = False) -> None:
         self.members, self.has_revisions = members, has_revisions
-        self.names: dict[str, str] = {}  # by the numbers that members call each other
+        self.names: dict[str, str] = {}  # by member ID
         self.seen: dict[str, int] = {}
         self.events: list[dict[str, Any]] = []
 
     def look(self) -> dict[str, Any]:
-        """Everything that a page shows."""
+        """Returns the state that the page shows."""
         shown = []
         for member in self.members:
             status = member.ask("/status")
@@ -47,7 +46,7 @@ class Watch:
         return {"members": shown, "trace": self.trace(), "store": store}
 
     def note(self, member: Member, kind: str, at: int) -> None:
-        """It was killed, or started again: then its numbers begin anew."""
+        """Records a kill or a restart, after which the member numbers its events from 1 again."""
         self.seen.pop(member.name, None)
         self.events.append({"at": at, "kind": kind, "by": member.name})
 
@@ -58,10 +57,10 @@ class Watch:
             self.events.append(event | {"by": member.name})
 
     def trace(self) -> dict[str, Any]:
-        """The last rows. A message is drawn if both its ends are known; one that nobody has
-        received in time is lost."""
+        """Returns the last rows of the trace. A message is drawn only if its sender and receiver
+        are known, and is drawn as lost if it did not arrive in time."""
         rows: list[dict[str, Any]] = []
-        flying: dict[tuple[str, ...], list[str]] = {}
+        in_flight: dict[tuple[str, ...], list[str]] = {}
         arrived = self._arrivals()
         now = time.time_ns() // 1000
         for number, event in enumerate(self.events):
@@ -79,11 +78,11 @@ class Watch:
                 rows.append({"kind": "send", "id": ident} | sent)
                 if arrived.get(key, 0) > 0:
                     arrived[key] -= 1
-                    flying.setdefault(key, []).append(ident)
+                    in_flight.setdefault(key, []).append(ident)
                 elif now - event["at"] > LOST:
                     rows.append({"kind": "drop", "id": ident} | sent)
-            elif kind == "arrive" and flying.get(_key(event)):
-                ident = flying[_key(event)].pop(0)
+            elif kind == "arrive" and in_flight.get(_key(event)):
+                ident = in_flight[_key(event)].pop(0)
                 rows.append({"kind": kind, "lane": lane, "id": ident, "text": event["text"]})
         last = _last(rows)
         return {
@@ -94,7 +93,8 @@ class Watch:
         }
 
     def _lane(self, member: Member, rows: list[dict[str, Any]]) -> dict[str, str]:
-        """A member that was killed before the first row is down from the beginning."""
+        """Describes a member's lane, which starts as down if the member was killed before the first
+        row."""
         kinds = [row["kind"] for row in rows if row["lane"] == member.name]
         began_down = next((kind for kind in kinds if kind in ("crash", "restart")), "")
         down = began_down == "restart" or (not member.is_up and not began_down)
@@ -114,7 +114,7 @@ def _key(event: dict[str, Any]) -> tuple[str, ...]:
 
 
 def _last(rows: list[dict[str, Any]]) -> list[dict[str, Any]]:
-    """The end of the story, without the ends of messages that began before it."""
+    """Returns the last rows, without the arrivals and drops of messages sent before them."""
     rows = rows[-ROWS:]
     sent = {row["id"] for row in rows if row["kind"] == "send"}
     return [row for row in rows if row.get("id") is None or row["id"] in sent]

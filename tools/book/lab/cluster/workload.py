@@ -12,13 +12,13 @@ from contextlib import closing, contextmanager, suppress
 from functools import partial
 
 from book.lab.cluster import invariants, mixed
-from book.lab.cluster.followers import Findings, Holder, Watcher
 from book.lab.cluster.gateway import NETWORK_ERRORS, Failed, Gateway, Json, decode, encode
 from book.lab.cluster.invariants import Write
 from book.lab.cluster.members import Member
 from book.lab.cluster.mixed import Cluster, require, retry
+from book.lab.cluster.stream_clients import Findings, LeaseHolder, Watcher
 
-PREFIX = "load/"  # of all keys, except the one that `followers.Holder` writes
+PREFIX = "load/"  # of all keys, except the one that `stream_clients.LeaseHolder` writes
 COUNTER, HELD = f"{PREFIX}counter", f"{PREFIX}held"
 HELD_TTL, ABANDONED_TTL = 20, 3  # seconds
 TIMEOUT = 2.0  # seconds until a client tries another member
@@ -43,12 +43,12 @@ class Workload:
         revision = self.cluster.await_ready(self.cluster.serving[0])
         self._watchers = [Watcher(self.findings, revision) for _ in range(2)]
         held = retry("grant a lease", partial(self._lease_key, HELD, HELD_TTL))
-        holders = [Holder(self.findings, random.Random(seed)) for seed in range(2)]
-        holders.append(Holder(self.findings, random.Random(), held, renewals=sys.maxsize))
-        followers: list[Watcher | Holder] = [*self._watchers, *holders]
+        holders = [LeaseHolder(self.findings, random.Random(seed)) for seed in range(2)]
+        holders.append(LeaseHolder(self.findings, random.Random(), held, renewals=sys.maxsize))
+        clients: list[Watcher | LeaseHolder] = [*self._watchers, *holders]
         loops: list[tuple[Callable[[], None], float]] = [
             *((self._put, 0.05), (self._put, 0.05), (self._increment, 0.1), (self._compact, 2)),
-            *((partial(self._follow, each), 0.1) for each in followers),
+            *((partial(self._follow, each), 0.1) for each in clients),
         ]
         threads = [threading.Thread(target=self._repeat, args=each, daemon=True) for each in loops]
         for thread in threads:
@@ -92,7 +92,7 @@ class Workload:
 
         requested, lived = retry("grant a lease", grant), None
         yield
-        end = time.monotonic() + mixed.PATIENCE
+        end = time.monotonic() + mixed.TIMEOUT_SECONDS
         while lived is None and time.monotonic() < end:
             with suppress(Failed):
                 if not self._call("kv/range", {"key": encode(key)}).get("kvs"):
@@ -137,7 +137,7 @@ class Workload:
         url = random.choice(self.cluster.serving).client
         return (user or self.user).call(url, path, request, TIMEOUT)
 
-    def _follow(self, client: Watcher | Holder) -> None:
+    def _follow(self, client: Watcher | LeaseHolder) -> None:
         with closing(
             self.user.connect(random.choice(self.cluster.serving).client, TIMEOUT)
         ) as link:
@@ -174,7 +174,7 @@ class Workload:
             self._acknowledge("transactions", key, value, response)
 
     def _compact(self) -> None:
-        """Spares the revisions that a watcher still needs, so that no gap has an excuse."""
+        """Keeps the revisions that a watcher still needs, so that any gap is a violation."""
         with self._compacting:
             revision = min(watcher.seen for watcher in self._watchers)
             if revision > self._compacted:

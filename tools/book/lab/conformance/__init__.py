@@ -1,4 +1,6 @@
-"""Our core and etcd's, side by side: `scenarios` invents conversations from a seed, `peers` has
-both sides ready, `players` has them play, `compare` finds the first word that differs and makes the
-conversation short, `comparison` does all of it. `faults` makes things go wrong.
+"""Compares our Raft core with etcd's on generated interaction tests.
+
+`scenarios` generates tests from a seed, `peers` builds both implementations, and `players` runs the
+tests on them. `compare` finds the first difference and shrinks the test, and `comparison` combines
+these steps. `faults` adds faults to the tests.
 """

@@ -1,4 +1,4 @@
-"""`./book conformance`: many conversations, ours against etcd's own raft."""
+"""`./book conformance`: runs generated interaction tests on our Raft core and on etcd's."""
 
 from __future__ import annotations
 
@@ -10,50 +10,51 @@ from book.common import terminal
 from book.common.paths import BUILD, in_repository
 from book.common.refusal import Refusal
 from book.cpp import cmake
-from book.lab.conformance import compare, met, peers, scenarios
+from book.lab.conformance import compare, coverage, peers, scenarios
 from book.lab.conformance.players import Lines, Player, Transcript, text_of
 
 PLACE = BUILD / "conformance"
 BATCH = 500
-SHOWN = 3  # differences made short and told in full
+SHOWN = 3  # how many differences are shrunk and reported in full
 
 
 @dataclass
 class Comparison:
-    """How many conversations are the same on both sides, how many not, and what differs."""
+    """The numbers of tests with equal and with different output, and a report of the
+    differences."""
 
     same: int = 0
     different: int = 0
     report: str = ""
-    met: Counter[str] = field(default_factory=Counter)  # in what was compared
+    covered: Counter[str] = field(default_factory=Counter)  # how often each feature occurred
 
 
-def compare_conversations(
-    seed: int, count: int, theirs: Player, mine: Player, tell: cmake.Tell | None = None
+def compare_tests(
+    seed: int, count: int, theirs: Player, mine: Player, progress: cmake.Tell | None = None
 ) -> Comparison:
-    """Plays `count` conversations on both sides."""
+    """Runs `count` generated tests on both implementations."""
 
-    def differ(some: Sequence[Lines]) -> list[compare.Difference | None]:
-        return compare.differences(some, theirs, mine)
+    def differ(tests: Sequence[Lines]) -> list[compare.Difference | None]:
+        return compare.differences(tests, theirs, mine)
 
     result = Comparison()
     log: list[str] = []
 
-    def hear(said: Transcript) -> None:
-        result.met += met.count([said])
+    def on_transcript(transcript: Transcript) -> None:
+        result.covered += coverage.count([transcript])
 
     for start in range(0, count, BATCH):
         numbers = range(start, min(count, start + BATCH))
-        if tell:
-            tell(start, count, "conversations")
-        some = [scenarios.scenario(seed, number) for number in numbers]
-        found = compare.differences(some, theirs, mine, hear)
+        if progress:
+            progress(start, count, "test cases")
+        tests = [scenarios.scenario(seed, number) for number in numbers]
+        found = compare.differences(tests, theirs, mine, on_transcript)
         for number, difference in zip(numbers, found):
             result.same += difference is None
             result.different += difference is not None
             if difference and len(log) < SHOWN:
                 short = compare.shrink(difference, differ, scenarios.fair)
-                log.append(f"seed {seed}, conversation {number}: {short.report()}\n")
+                log.append(f"seed {seed}, test case {number}: {short.report()}\n")
                 PLACE.mkdir(parents=True, exist_ok=True)
                 (PLACE / f"difference{len(log)}.txt").write_text(
                     text_of(short.lines), encoding="utf-8"
@@ -64,7 +65,7 @@ def compare_conversations(
 
 
 def run(seed: int, count: int) -> None:
-    """What a reader asks for."""
+    """Implements the command. Raises a Refusal if any test differs."""
     with terminal.Step("Building etcd's raft and ours") as step:
         try:
             theirs = peers.etcd()
@@ -74,10 +75,10 @@ def run(seed: int, count: int) -> None:
             ) from None
         mine = peers.ours(step.at)
     with terminal.Step(f"Running {count} test cases on both implementations") as step:
-        result = compare_conversations(seed, count, theirs, mine, step.at)
+        result = compare_tests(seed, count, theirs, mine, step.at)
         step.note = f"{result.same} are the same, {result.different} differ"
     terminal.line()
-    terminal.line(met.table(result.met))
+    terminal.line(coverage.table(result.covered))
     if result.different:
         terminal.line()
         terminal.line(result.report.rstrip())

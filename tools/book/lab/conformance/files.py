@@ -1,4 +1,5 @@
-"""Logs and snapshots in files: etcd's own packages write them and read ours, and ours theirs."""
+"""Tests that our log and snapshot files are byte for byte the same as those of etcd's packages, and
+that each implementation reads the other's."""
 
 from __future__ import annotations
 
@@ -13,7 +14,7 @@ from book.lab.conformance import peers
 
 
 def etcd() -> Path:
-    """The program around etcd's packages."""
+    """Builds the Go program that writes and reads files with etcd's packages."""
     return peers.of_server("files")
 
 
@@ -21,24 +22,25 @@ def ours() -> Path:
     return shared_build.program(stage_tree(), "files")
 
 
-def story(seed: int) -> str:
-    """What a member writes in its life, for both programs: see code/snap/files_main.cpp.
+def generate_script(seed: int) -> str:
+    """Generates a script of writes for both programs; code/snap/files_main.cpp defines the format.
 
-    A new leader's entries reach at least as far as those that they replace. Up to v3.6, etcd's
-    package takes some back otherwise (etcd#22442)."""
-    chance = random.Random(seed)
+    A new leader's entries extend at least as far as those that they replace. Otherwise etcd's
+    package, up to v3.6, reads some of the replaced entries back (etcd#22442).
+    """
+    rng = random.Random(seed)
     lines: list[str] = []
-    terms = [0]  # of the entries, by index; the first one stands for the beginning
+    terms = [0]  # the term of each entry, by index; index 0 is a placeholder
     term, commit = 1, 0
-    for _ in range(chance.randint(5, 60)):
-        what = chance.random()
-        if what < 0.15:  # a snapshot of our own
+    for _ in range(rng.randint(5, 60)):
+        what = rng.random()
+        if what < 0.15:  # a local snapshot
             if commit > 0:
-                at = chance.randint(1, commit)
+                at = rng.randint(1, commit)
                 lines.append(f"snapshot {at} {terms[at]} 1 2 3")
             continue
-        if what < 0.2:  # a leader's, which replaces the log
-            at = len(terms) + chance.randint(1, 30)
+        if what < 0.2:  # a snapshot from the leader, which replaces the log
+            at = len(terms) + rng.randint(1, 30)
             term, commit = term + 1, at
             terms = [*terms, *[term] * (at + 1 - len(terms))]
             lines += [f"snapshot {at} {term} 1 2 3", f"save {term} 0 {commit} {at + 1}"]
@@ -46,22 +48,23 @@ def story(seed: int) -> str:
         first, least = len(terms), 1
         if what < 0.3:  # a new leader, which may replace what is not committed
             term += 1
-            first = chance.randint(commit + 1, len(terms))
+            first = rng.randint(commit + 1, len(terms))
             least = max(1, len(terms) - first)
-        count = chance.randint(least, least + 3)
-        sizes = [chance.choice((0, 10, 300, 1000)) for _ in range(count)]
+        count = rng.randint(least, least + 3)
+        sizes = [rng.choice((0, 10, 300, 1000)) for _ in range(count)]
         terms = [*terms[:first], *[term] * count]
-        commit = chance.randint(commit, len(terms) - 1)
+        commit = rng.randint(commit, len(terms) - 1)
         entries = " ".join(f"{term}:{size}" for size in sizes)
-        lines.append(f"save {term} {chance.randint(0, 3)} {commit} {first} {entries}")
+        lines.append(f"save {term} {rng.randint(0, 3)} {commit} {first} {entries}")
     return "\n".join(lines) + "\n"
 
 
 def compare(seed: int, theirs: Path, own: Path) -> str:
-    """What is different in the files that the two write, or in what they read; or nothing."""
+    """Describes how the written files or the results of reading them differ. Returns an empty
+    string if they are equal."""
     with tempfile.TemporaryDirectory() as folder:
-        script = Path(folder) / "story"
-        script.write_text(story(seed), encoding="utf-8")
+        script = Path(folder) / "script"
+        script.write_text(generate_script(seed), encoding="utf-8")
         written: dict[str, dict[str, bytes]] = {}
         for name, writer in (("etcd", theirs), ("ours", own)):
             log, snapshots = Path(folder) / name / "wal", Path(folder) / name / "snap"
@@ -74,19 +77,19 @@ def compare(seed: int, theirs: Path, own: Path) -> str:
             written[name] = {
                 path.name: path.read_bytes()
                 for path in [*log.iterdir(), *snapshots.iterdir()]
-                if path.suffix != ".tmp"  # the next file, which etcd makes early
+                if path.suffix != ".tmp"  # etcd preallocates its next segment
             }
         if written["etcd"] != written["ours"]:
             names = sorted(written["etcd"].keys() | written["ours"].keys())
             other = [n for n in names if written["etcd"].get(n) != written["ours"].get(n)]
             return f"the files differ: {', '.join(other)}"
-        said = {
+        outputs = {
             f"{reader.name} reads {name}'s": process.run(
                 [reader, "read", Path(folder) / name / "wal", Path(folder) / name / "snap"]
             ).output
             for name in written
             for reader in (theirs, own)
         }
-    if len(set(said.values())) == 1:
+    if len(set(outputs.values())) == 1:
         return ""
-    return "\n".join(f"{who}:\n{what[:600]}" for who, what in said.items())
+    return "\n".join(f"{who}:\n{what[:600]}" for who, what in outputs.items())

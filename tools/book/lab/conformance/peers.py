@@ -1,4 +1,5 @@
-"""Who plays the conversations: etcd's own raft, and ours."""
+"""Builds the programs that the conformance tests compare: Go programs around etcd's packages, and
+our own `scenario`."""
 
 from __future__ import annotations
 
@@ -24,22 +25,22 @@ ENV = {
 
 
 class Absent(Exception):
-    """Why there is no etcd to compare with."""
+    """A third-party program cannot be obtained on this machine. The message says why."""
 
 
 def etcd() -> Program:
-    """Etcd's raft."""
+    """Builds the program that runs interaction tests on etcd's raft package."""
     return Program((built(GO, PROGRAM, "go.etcd.io/raft/v3"),))
 
 
 def of_server(name: str) -> Path:
-    """One of the programs around packages of etcd's server."""
+    """Builds one of the Go programs that use packages of etcd's server."""
     return built(GO / "etcd" / name, PROGRAM.with_name(name), "go.etcd.io/etcd/server/v3")
 
 
 def built(source: Path, program: Path, module: str, versions: str = "", package: str = ".") -> Path:
-    """A program around one of etcd's Go modules, which come from where Go gets its modules. Their
-    versions stand in the module's own go.mod, or in another file beside the source."""
+    """Builds a Go program that depends on `module`, which Go downloads. The dependencies' versions
+    come from go.mod in `source`, or from the file `versions` there."""
     if not shutil.which("go"):
         raise Absent("Go is not installed")
     chosen = [f"-modfile={versions}"] if versions else []
@@ -58,6 +59,6 @@ def built(source: Path, program: Path, module: str, versions: str = "", package:
     raise Refusal(f"{in_repository(source)} does not build:\n{done.tail(12)}")
 
 
-def ours(tell: cmake.Tell | None = None) -> Program:
-    """The program `scenario` of the last stage."""
-    return Program((shared_build.program(stage_tree(), "scenario", tell), "--rewrite"))
+def ours(progress: cmake.Tell | None = None) -> Program:
+    """Builds the program `scenario` of the last stage."""
+    return Program((shared_build.program(stage_tree(), "scenario", progress), "--rewrite"))

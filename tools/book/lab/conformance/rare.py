@@ -1,4 +1,5 @@
-"""Moments that chance hardly ever brings about, though etcd has words for them."""
+"""Scripted fragments of interaction tests, for cases that etcd handles but that random steps almost
+never reach."""
 
 from __future__ import annotations
 
@@ -7,19 +8,22 @@ import random
 Lines = list[str]
 
 
-def moment(chance: random.Random, leader: int, nodes: Lines, compacted: int) -> Lines:
-    """One of them, if there are nodes enough. `compacted` is about what the leader has applied."""
+def moment(rng: random.Random, leader: int, nodes: Lines, compacted: int) -> Lines:
+    """Returns a random fragment, or none if there are fewer than three nodes. `compacted` is
+    roughly the leader's applied index."""
     others = [node for node in nodes if node != str(leader)]
     if len(others) < 2:
         return []
-    chance.shuffle(others)
-    one, heir, *rest = others
-    which = chance.choice((_replaced, _needless, _impatient, _given_up))
-    return which(str(leader), one, [heir, *rest], compacted)
+    rng.shuffle(others)
+    one, target, *rest = others
+    which = rng.choice(
+        (_overwritten_entries, _redundant_snapshot, _early_campaign, _inactive_follower)
+    )
+    return which(str(leader), one, [target, *rest], compacted)
 
 
-def _replaced(leader: str, slow: str, others: Lines, _: int) -> Lines:
-    """What a slow disk has not written yet is replaced by another leader's entries."""
+def _overwritten_entries(leader: str, slow: str, others: Lines, _: int) -> Lines:
+    """A new leader overwrites entries that a follower's slow disk has not written yet."""
     lines = [f"propose {leader} kept", f"process-ready {leader}", f"deliver-msgs {slow}"]
     lines += [f"process-ready {slow}", f"stabilize {leader} {' '.join(others)}"]
     lines += [f"propose {leader} lost", f"process-ready {leader}", f"deliver-msgs {slow}"]
@@ -28,24 +32,24 @@ def _replaced(leader: str, slow: str, others: Lines, _: int) -> Lines:
     return [*lines, f"process-append-thread {slow}", f"process-append-thread {slow}", "stabilize"]
 
 
-def _needless(leader: str, one: str, others: Lines, _: int) -> Lines:
-    """A snapshot of what its receiver has, and does not know to be committed."""
+def _redundant_snapshot(leader: str, one: str, others: Lines, _: int) -> Lines:
+    """A follower receives a snapshot of entries that it has, but does not know to be committed."""
     lines = [f"propose {leader} known", f"process-ready {leader}", f"deliver-msgs {one}"]
     lines += [f"process-ready {one}", f"process-append-thread {one}", f"deliver-msgs {leader}"]
     lines += [f"stabilize {leader} {' '.join(others)}", f"deliver-msgs drop=({one})"]
     return [*lines, f"send-snapshot {leader} {one}", "stabilize"]
 
 
-def _impatient(leader: str, heir: str, _others: Lines, _: int) -> Lines:
-    """Whoever is to lead campaigns before it is told to."""
-    lines = [f"transfer-leadership from={leader} to={heir}", f"process-ready {leader}"]
-    return [*lines, f"campaign {heir}", f"deliver-msgs {heir} type=MsgTimeoutNow", "stabilize"]
+def _early_campaign(leader: str, target: str, _others: Lines, _: int) -> Lines:
+    """The target of a leadership transfer campaigns before it receives MsgTimeoutNow."""
+    lines = [f"transfer-leadership from={leader} to={target}", f"process-ready {leader}"]
+    return [*lines, f"campaign {target}", f"deliver-msgs {target} type=MsgTimeoutNow", "stabilize"]
 
 
-def _given_up(leader: str, lost: str, others: Lines, compacted: int) -> Lines:
-    """Somebody needs a snapshot, and has not been heard for an election timeout."""
-    heard = f"stabilize {leader} {' '.join(others)}"
-    lines = [*[f"propose {leader} missed"] * 5, heard, f"deliver-msgs drop=({lost})"]
+def _inactive_follower(leader: str, lost: str, others: Lines, compacted: int) -> Lines:
+    """A follower needs a snapshot, but has not responded for an election timeout."""
+    stabilize = f"stabilize {leader} {' '.join(others)}"
+    lines = [*[f"propose {leader} missed"] * 5, stabilize, f"deliver-msgs drop=({lost})"]
     lines += [f"report-unreachable {leader} {lost}", f"compact {leader} {compacted + 5}"]
     lines += [f"set-randomized-election-timeout {leader} timeout=9", f"tick-election {leader}"]
-    return [*lines, heard, f"deliver-msgs drop=({lost})", f"propose {leader} more", "stabilize"]
+    return [*lines, stabilize, f"deliver-msgs drop=({lost})", f"propose {leader} more", "stabilize"]

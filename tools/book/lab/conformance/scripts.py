@@ -1,5 +1,5 @@
-"""Etcd's own conversations: which of its files ours plays byte for byte, and what the others wait
-for. The page shows the report; the check `conformance` holds it to what is true."""
+"""Runs etcd's own interaction tests on our core, and reports which pass byte for byte and which
+need a later chapter. A page shows the report, and the check `conformance` keeps it up to date."""
 
 from __future__ import annotations
 
@@ -13,41 +13,41 @@ from weave.story import Story
 
 REPORT = ROOT / "chapters" / "measured" / "etcd_scripts.txt"
 WIDTH = 96
-COMES = re.compile(r" comes with the stage (\w+)$", re.MULTILINE)
+NEEDS_STAGE = re.compile(r" comes with the stage (\w+)$", re.MULTILINE)
 
 
 def of_etcd(module: Path) -> list[Path]:
-    """The files of the language `interaction`, in the folder of etcd's Go module."""
+    """Returns the interaction tests in etcd's Go module."""
     done = process.run(["go", "list", "-m", "-f", "{{.Dir}}", "go.etcd.io/raft/v3"], cwd=module)
     return sorted(Path(done.output.strip(), "testdata").glob("*.txt"))
 
 
 def outcome(program: Path, script: Path) -> str:
-    """Empty if the file is played to the byte; else the stage that it waits for, or, if it waits
-    for none, what went wrong."""
+    """Returns an empty string if the test passes. Otherwise returns the stage that it needs, or
+    else the error."""
     done = process.run([program, "--quiet", script])
     if done.ok:
         return ""
-    waits = COMES.search(done.output)
+    waits = NEEDS_STAGE.search(done.output)
     return waits[1] if waits else done.tail(1)
 
 
 def report(outcomes: Mapping[str, str], story: Story) -> str:
-    """What the page says of these files."""
+    """Returns the report that the page shows."""
     played = [name for name, stage in outcomes.items() if not stage]
-    said = [f"{len(played)} of etcd's {len(outcomes)} files are played byte for byte:"]
-    said += _wrapped(played)
+    lines = [f"{len(played)} of etcd's {len(outcomes)} files are played byte for byte:"]
+    lines += _wrapped(played)
     for chapter in story.coming:
         waiting = [name for name, stage in outcomes.items() if stage in chapter.planned]
         if waiting:
-            said += ["", f'{len(waiting)} wait for "{chapter.title}":', *_wrapped(waiting)]
-    return "\n".join(said) + "\n"
+            lines += ["", f'{len(waiting)} wait for "{chapter.title}":', *_wrapped(waiting)]
+    return "\n".join(lines) + "\n"
 
 
-def strangers(outcomes: Mapping[str, str], story: Story) -> list[str]:
-    """The files that neither are played nor wait for a chapter to come: something is wrong."""
+def unexpected_failures(outcomes: Mapping[str, str], story: Story) -> list[str]:
+    """Returns the failures that no planned chapter explains."""
     coming = {stage for chapter in story.coming for stage in chapter.planned}
-    return [f"{name}: {said}" for name, said in outcomes.items() if said and said not in coming]
+    return [f"{name}: {why}" for name, why in outcomes.items() if why and why not in coming]
 
 
 def _wrapped(names: list[str]) -> list[str]:

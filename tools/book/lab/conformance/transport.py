@@ -1,4 +1,4 @@
-"""Messages over the network: a peer with etcd's own transport is sent some, and sends them back."""
+"""Tests our transport against etcd's: a peer that uses etcd's transport echoes our messages."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from book.cpp.stage_trees import stage_tree
 
 
 def talk(theirs: Path, count: int) -> str:
-    """What did not come back as it was; or nothing."""
+    """Describes the messages that did not return unchanged. Returns an empty string if all did."""
     ours = shared_build.program(stage_tree(), "talk")
     own, peer = (f"http://127.0.0.1:{port}" for port in _free(2))
     with subprocess.Popen([theirs, peer, own]) as other:
@@ -24,7 +24,7 @@ def talk(theirs: Path, count: int) -> str:
 
 
 def _free(count: int) -> list[int]:
-    """Ports that nobody has at the moment."""
+    """Returns ports that are currently unused."""
     sockets = [socket.create_server(("127.0.0.1", 0)) for _ in range(count)]
     ports = [each.getsockname()[1] for each in sockets]
     for each in sockets:

@@ -1,4 +1,4 @@
-"""A temporary cluster of one raftetcd and two etcds, which carries out the steps of an episode."""
+"""A temporary cluster of one raftetcd and two etcds, which executes the steps of an episode."""
 
 from __future__ import annotations
 
@@ -96,11 +96,15 @@ class Cluster:
             self._start(number, number, "new")
         for number in FOUNDERS:
             self._connect(number)
-            self._ids[number] = self._insist(number, "Status").fields.child(1).number(2)
+            self._ids[number] = (
+                self._call_until_answered(number, "Status").fields.child(1).number(2)
+            )
         for member in self.members.values():
             self.until(f"{member.name} has the cluster version", partial(self._has_version, member))
-        self._insist(0, "UserAdd", {"name": ADMIN, "password": ADMIN_PASSWORD})
-        self._insist(0, "Put", {"key": "0"})  # raftetcd cannot compare an empty, compacted store
+        self._call_until_answered(0, "UserAdd", {"name": ADMIN, "password": ADMIN_PASSWORD})
+        self._call_until_answered(
+            0, "Put", {"key": "0"}
+        )  # raftetcd cannot compare an empty, compacted store
         self.until("the episode's leader leads", partial(self._leads, self._episode.leader))
 
     def perform(self, step: Step) -> Reply:
@@ -111,7 +115,7 @@ class Cluster:
             self._current = None
             return (self._restart if step.method == RESTART else self._join)(step.member)
         if step.method == "AuthEnable":  # an earlier step may have deleted the role
-            self._insist(step.member, "UserGrantRole", {"name": ADMIN, "role": "root"})
+            self._call_until_answered(step.member, "UserGrantRole", {"name": ADMIN, "role": "root"})
         if step.member != self._current:
             self._catch_up(step.member)
         timeout = SHORT_TIMEOUT if step.method in MAY_BLOCK else TIMEOUT
@@ -137,7 +141,8 @@ class Cluster:
     def logins(self, request: Request) -> dict[str, State]:
         """Tries a login on each member, and returns the results of those that checked it."""
         replies = {
-            m.name: self._insist(n, "Authenticate", request) for n, m in self.members.items()
+            m.name: self._call_until_answered(n, "Authenticate", request)
+            for n, m in self.members.items()
         }
         return {
             name: {"the login": "failed" if reply.error else "succeeded"}
@@ -158,15 +163,17 @@ class Cluster:
 
     def until(self, what: str, attempt: Callable[[], T | None]) -> T:
         """Repeats `attempt` until its result is true."""
-        end = time.monotonic() + mixed.PATIENCE
+        end = time.monotonic() + mixed.TIMEOUT_SECONDS
         while not (result := attempt()):
             self.require_running()
             if time.monotonic() > end:
-                raise Stalled(f"waited {mixed.PATIENCE:.0f} seconds until {what}")
+                raise Stalled(f"waited {mixed.TIMEOUT_SECONDS:.0f} seconds until {what}")
             time.sleep(0.1)
         return result
 
-    def _insist(self, member: int, method: str, request: Request | None = None) -> Reply:
+    def _call_until_answered(
+        self, member: int, method: str, request: Request | None = None
+    ) -> Reply:
         """Repeats a call of the administrator until the member accepts or rejects it."""
 
         def attempt() -> Reply | None:
@@ -176,12 +183,14 @@ class Cluster:
         return self.until(f"{self.members[member].name} responds to {method}", attempt)
 
     def _catch_up(self, member: int) -> None:
-        self._insist(member, "Range", {"key": "a", "count_only": True})
+        self._call_until_answered(member, "Range", {"key": "a", "count_only": True})
 
     def _state(self, member: int) -> State:
         """The linearizable read comes first, so that the member has applied all steps."""
-        keys = self._insist(member, "Range", {"key": "\0", "range_end": "\0"})
-        listed, backup = (self._insist(member, method) for method in ("MemberList", "Snapshot"))
+        keys = self._call_until_answered(member, "Range", {"key": "\0", "range_end": "\0"})
+        listed, backup = (
+            self._call_until_answered(member, method) for method in ("MemberList", "Snapshot")
+        )
         if error := keys.error or listed.error or backup.error:
             return {"error while reading the state": error}
         compares_hashes = self._programs.etcd.etcd != "3.4"  # where each member draws its own salt
@@ -231,10 +240,10 @@ class Cluster:
         return bool(version.startswith(f"{self._programs.etcd.etcd}."))
 
     def _leads(self, member: int) -> bool:
-        leader = self._insist(member, "Status").fields.number(4)
+        leader = self._call_until_answered(member, "Status").fields.number(4)
         for number in FOUNDERS:
             if number != member and self._ids[number] == leader:
-                self._insist(number, "MoveLeader", {"member": self._ids[member]})
+                self._call_until_answered(number, "MoveLeader", {"member": self._ids[member]})
         return leader == self._ids[member]
 
     def _restart(self, member: int) -> Reply:
@@ -248,10 +257,10 @@ class Cluster:
 
     def _join(self, like: int) -> Reply:
         self._catch_up(like)
-        if len(self._insist(like, "MemberList").fields.children(2)) != len(FOUNDERS):
+        if len(self._call_until_answered(like, "MemberList").fields.children(2)) != len(FOUNDERS):
             return Reply(error="skipped: the cluster has other members than its founders")
         learner = {"peerURLs": [self._peer_urls[NEWCOMER]], "isLearner": True}
-        added = self._insist(like, "MemberAdd", learner)
+        added = self._call_until_answered(like, "MemberAdd", learner)
         if added.error:
             raise Stalled(f"could not add a learner: {added.error}")
         for number in FOUNDERS:  # the newcomer may ask any of them for the list of members

@@ -70,8 +70,8 @@ def episode(seed: int, number: int, length: int) -> Episode:
 
 
 class Generator:
-    def __init__(self, chance: random.Random) -> None:
-        self._chance = chance
+    def __init__(self, rng: random.Random) -> None:
+        self._rng = rng
         self._weights = dict(GROUPS["keys"])
         for group in GROUPS.values():
             self._weights |= group if self._with(0.7) else {}
@@ -79,7 +79,7 @@ class Generator:
         self._weights |= {method: 3 * weight for method, weight in favourite.items()}
         self._unusual_shares = {kind: self._pick((0, 0, 0, 0.02, 0.06)) for kind in UNUSUAL_KINDS}
         self._unusual_shares[self._pick(UNUSUAL_KINDS)] = 0.3
-        self._suffixes = {kind: chance.sample(texts, 2) for kind, texts in SUFFIXES.items()}
+        self._suffixes = {kind: rng.sample(texts, 2) for kind, texts in SUFFIXES.items()}
         self._is_txn = False  # a transaction has many fields, so each is unusual less often
         # An episode ends at the first known bug of an etcd, so many episodes send an etcd only
         # the administrator's requests, or only ordinary values.
@@ -109,13 +109,13 @@ class Generator:
                 ("RoleAdd", {"role": role}),
                 ("UserGrantRole", {"name": user, "role": role}),
             ]
-            for _ in range(self._chance.randrange(1, 6) if role != "root" else 0):
+            for _ in range(self._rng.randrange(1, 6) if role != "root" else 0):
                 calls.append(("RoleGrantPermission", {"role": role, "perm": self._permission()}))
         calls += [("AuthEnable", {})] if self._with(0.8) else []
         return [Step(self._pick(FOUNDERS), ADMIN, *call) for call in calls]
 
     def _step(self) -> Step:
-        [method] = self._chance.choices(list(self._weights), list(self._weights.values()))
+        [method] = self._rng.choices(list(self._weights), list(self._weights.values()))
         if self._with(0.4):  # a change of member costs a read
             self._member = self._pick((RAFTETCD, RAFTETCD, *ETCDS))
         is_at_etcd = self._member != RAFTETCD
@@ -129,10 +129,10 @@ class Generator:
         return Step(self._member, user, method, request)
 
     def _with(self, probability: float) -> bool:
-        return self._chance.random() < probability
+        return self._rng.random() < probability
 
     def _pick(self, choices: Sequence[T]) -> T:
-        return self._chance.choice(choices)
+        return self._rng.choice(choices)
 
     def _is_unusual(self, kind: str) -> bool:
         share = self._unusual_shares[kind] / (5 if self._is_txn else 1)
@@ -258,7 +258,7 @@ class Generator:
         return request
 
     def _compare(self) -> Request:
-        target = self._chance.randrange(len(COMPARED))
+        target = self._rng.randrange(len(COMPARED))
         request = self._fields("DeleteRange")  # for its range of keys
         request.pop("prev_kv", None)
         request |= {"result": self._number(range(4)), "target": self._number((target,))}
@@ -282,6 +282,6 @@ class Generator:
         }
         request = {name: items for name, items in lists.items() if items}
         if depth == 2 and self._is_unusual("deep"):
-            for _ in range(self._chance.randrange(MAX_DEPTH)):
+            for _ in range(self._rng.randrange(MAX_DEPTH)):
                 request = {"success": [{"request_txn": request}]}
         return request

@@ -1,7 +1,8 @@
-"""Plays an episode, finds the first step after which the members differ, and judges that step.
+"""Runs an episode, finds the first step after which the members differ, and classifies the
+difference.
 
-A difference is a failure unless it is an etcd's own bug. No list of requests decides that; the
-rules are in `_excuse`, and none of them applies to a step that was sent to raftetcd.
+A difference is a failure unless it is a bug of etcd itself. That is decided by the rules in
+`_exemption`, not by a list of requests, and no rule applies to a step that was sent to raftetcd.
 """
 
 from __future__ import annotations
@@ -31,7 +32,7 @@ COMPARISONS = r'raftkv_peer_comparisons_total\{\S*result="(?:equal|different)"'
 class Finding:
     kind: str  # a shrunk episode must have a finding of the same kind
     details: str
-    excuse: str = ""  # why the finding is not a failure
+    exemption: str = ""  # why the finding is not a failure
 
 
 @dataclass
@@ -49,7 +50,7 @@ class Result:
 
     @property
     def is_failure(self) -> bool:
-        return bool(self.finding and not self.finding.excuse)
+        return bool(self.finding and not self.finding.exemption)
 
 
 def examine(programs: Programs, episode: Episode) -> Result:
@@ -92,7 +93,7 @@ def _play_steps(
             if table := states.differences(observed):
                 result.finding = Finding("the members differ", states.describe(table))
                 if result.is_located:
-                    result.finding = _judged(cluster, programs, step, observed, result.finding)
+                    result.finding = _classify(cluster, programs, step, observed, result.finding)
                 return
         if step.method == "Authenticate" and (
             table := states.differences(cluster.logins(step.request))
@@ -105,19 +106,19 @@ def _play_steps(
         result.finding = Finding("raftetcd reports a mismatch between equal members", MISMATCH)
 
 
-def _judged(
+def _classify(
     cluster: Cluster, programs: Programs, step: Step, observed: dict[str, State], finding: Finding
 ) -> Finding:
-    excuse = _excuse(cluster, step, observed)
-    if not excuse:
+    exemption = _exemption(cluster, step, observed)
+    if not exemption:
         return finding
     is_detectable = any(item.startswith(COMPARED_ITEMS) for item in states.differences(observed))
     if is_detectable and not (programs.compares and _is_reported(cluster)):
         return Finding("raftetcd does not report a difference", finding.details)
-    return replace(finding, excuse=excuse)
+    return replace(finding, exemption=exemption)
 
 
-def _excuse(cluster: Cluster, step: Step, observed: dict[str, State]) -> str:
+def _exemption(cluster: Cluster, step: Step, observed: dict[str, State]) -> str:
     if step.member == RAFTETCD or step.method in (RESTART, JOIN):
         return ""
     if states.differences({name: observed[name] for name in map(name_of, ETCDS)}):
@@ -142,7 +143,8 @@ def _is_reported(cluster: Cluster) -> bool:
 
 
 def _with_control_run(programs: Programs, episode: Episode, result: Result) -> Result:
-    """Excuses the exit of an etcd if the same request to an etcd also ends one without raftetcd."""
+    """Exempts the exit of an etcd if the same request also makes an etcd exit in a cluster without
+    raftetcd."""
     *earlier, (last, _) = zip(episode.steps, result.replies)
     if programs.ours.etcd or last.member == RAFTETCD:
         return result
@@ -158,6 +160,6 @@ def _with_control_run(programs: Programs, episode: Episode, result: Result) -> R
             return replace(result, finding=None, stall=control.stall)
         is_at_last = control.is_located and len(control.replies) > len(before)
         if is_at_last and control.finding and control.finding.kind.endswith("exits"):
-            excuse = "an etcd also exits in a cluster of etcds"
-            return replace(result, finding=replace(result.finding, excuse=excuse))
+            exemption = "an etcd also exits in a cluster of etcds"
+            return replace(result, finding=replace(result.finding, exemption=exemption))
     return result

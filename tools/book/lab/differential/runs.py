@@ -31,18 +31,20 @@ class Totals:
     requests: int = 0  # after which the members were compared
     accepted: int = 0
     episodes: int = 0
-    excuses: Counter[str] = field(default_factory=Counter)
+    exemptions: Counter[str] = field(default_factory=Counter)
 
     def add(self, result: Result) -> None:
         self.episodes += 1
         self.requests += len(result.replies)
         self.accepted += sum(not reply.error for reply in result.replies)
         if result.finding:
-            self.excuses[result.finding.excuse] += 1
+            self.exemptions[result.finding.exemption] += 1
 
     def __str__(self) -> str:
         sent = f"{self.requests:,} requests ({self.accepted:,} accepted), {self.episodes} episodes"
-        known = (f"known bugs of etcd, {times} times: {why}" for why, times in self.excuses.items())
+        known = (
+            f"known bugs of etcd, {times} times: {why}" for why, times in self.exemptions.items()
+        )
         return "\n".join([sent, *known])
 
 
@@ -174,4 +176,4 @@ def _replay(programs: Programs, episode: Episode) -> None:
         played = replace(episode, steps=episode.steps[: len(result.replies)])
         raise failure(programs, played, result)
     if result.finding:
-        terminal.line(f"Step {len(result.replies)} is a known bug: {result.finding.excuse}.")
+        terminal.line(f"Step {len(result.replies)} is a known bug: {result.finding.exemption}.")

@@ -74,7 +74,8 @@ def differences(states: Mapping[str, State]) -> dict[str, dict[str, object]]:
 
 def describe(table: Mapping[str, Mapping[str, object]]) -> str:
     lines = [
-        f"{_cut(item)}: " + "; ".join(f"{name} has {_cut(str(its))}" for name, its in row.items())
+        f"{_cut(item)}: "
+        + "; ".join(f"{name} has {_cut(str(value))}" for name, value in row.items())
         for item, row in table.items()
     ]
     more = [f"and {len(lines) - MAX_LINES} more items"] if len(lines) > MAX_LINES else []

@@ -1,1 +1,2 @@
-"""Threads in every order: programs explored, an order played again, and the bugs that it finds."""
+"""Runs concurrent tests in every thread interleaving, replays one interleaving, and measures which
+planted bugs the tests detect."""

@@ -1,5 +1,5 @@
-"""`./book bugs --threads`: which order breaks a wrong channel? Every bug of code/explore/bugs.toml
-is built into one explorer, each behind its number."""
+"""`./book bugs --threads`: finds an interleaving that exposes each bug of code/explore/bugs.toml.
+All bugs are compiled into one test program, and a number selects one at run time."""
 
 from __future__ import annotations
 
@@ -24,22 +24,22 @@ TABLE = ROOT / "chapters" / "measured" / "thread_bugs.txt"
 
 @dataclass(frozen=True)
 class Bug(planted.Bug):
-    equal: str = ""  # why nobody can tell
+    equal: str = ""  # if no test can detect the bug, why it is equivalent to correct code
 
 
 def catalogue() -> list[Bug]:
     return [Bug(**entry) for entry in tomllib.loads(CATALOGUE.read_text("utf-8"))["bug"]]
 
 
-def build(bugs: list[Bug], tell: cmake.Tell | None = None) -> Path:
+def build(bugs: list[Bug], progress: cmake.Tell | None = None) -> Path:
     emit.emit(story.load().last.name, TREE)
     (TREE / "code" / "planted.hpp").write_text(planted.HEADER, "utf-8")
     planted.plant(TREE, list(bugs))
-    return programs.build(TREE, TREE / "t", "explore_test", tell, kind="RelWithDebInfo")
+    return programs.build(TREE, TREE / "t", "explore_test", progress, kind="RelWithDebInfo")
 
 
-def hunt(explorer: Path, number: int) -> runs.Run:
-    """All tests without a preemption, then with one, then two: most bugs need few."""
+def detect(explorer: Path, number: int) -> runs.Run:
+    """Runs all tests with zero, one and then two preemptions, because most bugs need few."""
     for preemptions in range(3):
         found = runs.explore(explorer, preemptions=preemptions, seconds=1, planted=number)
         if found.failure:
@@ -51,7 +51,7 @@ def row(bug: Bug, found: runs.Run, seconds: float) -> tuple[str, ...]:
     if found.failure:
         last = found.tests[-1]
         return last.order, f"{seconds:.1f}", bug.name, last.test
-    why = f"equal {bug.equal}" if bug.equal else "nobody notices"
+    why = f"equal {bug.equal}" if bug.equal else "not detected"
     return "-", f"{seconds:.1f}", bug.name, why
 
 
@@ -60,19 +60,19 @@ def run(rewrite: bool) -> None:
     with terminal.Step(f"Building the explorer with {len(bugs)} injected bugs") as step:
         explorer = build(bugs, step.at)
     rows = []
-    living = []
+    unexpected = []
     with terminal.Step("Testing each bug") as step:
         for number, bug in enumerate(bugs, 1):
             step.at(number, len(bugs), bug.name)
             start = time.monotonic()
-            found = hunt(explorer, number)
+            found = detect(explorer, number)
             rows.append(row(bug, found, time.monotonic() - start))
             if bool(found.failure) == bool(bug.equal):
-                living.append(bug.name)
+                unexpected.append(bug.name)
     head = ("order", "seconds", "bug", "the test that fails")
     text = "\n".join(aligned([head, *rows], left={0, 2, 3}))
     terminal.line(text)
     if rewrite:
         TABLE.write_text(text + "\n", "utf-8")
-    if living:
-        raise Refusal(f"these results differ from the bug catalogue: {'; '.join(living)}")
+    if unexpected:
+        raise Refusal(f"these results differ from the bug catalogue: {'; '.join(unexpected)}")

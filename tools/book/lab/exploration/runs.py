@@ -1,4 +1,4 @@
-"""`./book explore`: the tests whose threads meet in every order, and what came of it."""
+"""`./book explore`: runs concurrent tests in every thread interleaving, and reports the results."""
 
 from __future__ import annotations
 
@@ -17,64 +17,65 @@ from book.scenes import drawing
 from weave.errors import did_you_mean
 
 TABLES = ROOT / "chapters" / "measured"
-CHAPTERS = {  # which suites a page shows; the file without a name has all
+CHAPTERS = {  # the test suites in each saved table; an empty pattern matches all
     "explored": "",
     "explored_channels": "Lock|Parking|Channel|LastHandle",
     "explored_select": "Claim|Select",
     "explored_contexts": "Context|Timer",
     "explored_node": "Doors|Loop",
 }
-EACH = 10  # seconds for a test, if all are asked for
+EACH = 10  # seconds for each test when all tests run
 LIMIT = 600.0  # seconds for all tests
-OTHERS = "Explore*.*:LoopInRandomOrders.*"  # the explorer's own tests, and orders without a number
-VERDICT = re.compile(r"^explored: (\{.*\})$", re.MULTILINE)
+# Skipped: the explorer's own tests, and tests with random interleavings.
+SKIPPED = "Explore*.*:LoopInRandomOrders.*"
+RESULT = re.compile(r"^explored: (\{.*\})$", re.MULTILINE)
 ORDER = re.compile(r"^order: (\{.*\})$", re.MULTILINE)
 
 
 @dataclass(frozen=True)
 class Explored:
-    """What a test says of itself: see code/explore/test.cpp."""
+    """One test's result, as code/explore/test.cpp prints it."""
 
     test: str
-    order: str  # in which it failed; "" if it did not
+    order: str  # the interleaving that failed, or "" if none did
     preemptions: int
     orders: int
-    whole: bool  # all orders with so many preemptions were tried
+    whole: bool  # whether all interleavings with that many preemptions were tried
     seconds: float
 
 
 @dataclass(frozen=True)
 class Run:
-    """What the program said."""
+    """The parsed output of the test program."""
 
     tests: list[Explored]
-    failure: str  # of the first test that failed, in GoogleTest's words; "" if none did
-    trace: str  # of its order, or of the one that was asked for
+    failure: str  # GoogleTest's message for the first failure, or "" if all tests passed
+    trace: str  # the trace of the failing or the requested interleaving
 
 
-def program(tell: cmake.Tell | None = None) -> Path:
+def program(progress: cmake.Tell | None = None) -> Path:
     tree = stage_tree()
-    return programs.build(tree, tree / "t-explore", "explore_test", tell, kind="RelWithDebInfo")
+    return programs.build(tree, tree / "t-explore", "explore_test", progress, kind="RelWithDebInfo")
 
 
 def read(output: str) -> Run:
     failure = re.search(r"^(.+: Failure\n(?:(?!\[).*\n)*)", output, re.MULTILINE)
     traces = ORDER.findall(output)
     return Run(
-        [Explored(**json.loads(line)) for line in VERDICT.findall(output)],
+        [Explored(**json.loads(line)) for line in RESULT.findall(output)],
         failure[1].strip() if failure else "",
         traces[0] if traces else "",
     )
 
 
-def explore(binary: Path, test: str = "", **asked: object) -> Run:
-    """Plays all tests, or the one that is named, until one fails. `asked`: preemptions, seconds,
-    order, planted."""
+def explore(binary: Path, test: str = "", **options: object) -> Run:
+    """Runs all tests, or the named test, until one fails. The options are `preemptions`, `seconds`,
+    `order` and `planted`."""
     env = {
         name.upper() if name == "planted" else f"EXPLORE_{name.upper()}": str(value)
-        for name, value in asked.items()
+        for name, value in options.items()
     }
-    filters = [f"--gtest_filter={test or f'-{OTHERS}'}", "--gtest_fail_fast", "--gtest_color=no"]
+    filters = [f"--gtest_filter={test or f'-{SKIPPED}'}", "--gtest_fail_fast", "--gtest_color=no"]
     done = process.run([binary, *filters], timeout=LIMIT, env=env)
     if done.timed_out:
         raise Refusal(f"the tests did not finish in {LIMIT:.0f} s", "use a lower --preemptions")
@@ -94,7 +95,7 @@ def table(found: list[Explored]) -> str:
 
 
 def run(test: str, order: str, preemptions: int, svg: Path | None, rewrite: bool) -> None:
-    """What a reader asks for."""
+    """Implements the command. Raises a Refusal if a test fails."""
     with terminal.Step("Building the explorer") as step:
         binary = program(step.at)
     known = process.run([binary, "--gtest_list_tests"]).output
@@ -105,10 +106,10 @@ def run(test: str, order: str, preemptions: int, svg: Path | None, rewrite: bool
             did_you_mean(test, names, "run ./book explore without a name to list the tests"),
         )
     wanted = test if not test or "." in test else f"*.{test}"
-    asked: dict[str, object] = {"order": order}
+    options: dict[str, object] = {"order": order}
     if not order:
-        asked = {"preemptions": preemptions, "seconds": LIMIT if test else EACH}
-    found = explore(binary, wanted, **asked)
+        options = {"preemptions": preemptions, "seconds": LIMIT if test else EACH}
+    found = explore(binary, wanted, **options)
     if found.trace:
         picture = drawing.scene(test or "the order", found.trace)
         print(picture.transcript, end="")

@@ -1,6 +1,8 @@
-"""What the seam costs: code/csp/machine.hpp has names of our own for what channels take from the
-machine. With the standard library's names in their place, the compiler has to write the same
-instructions."""
+"""Checks that the explorer's test seam has no run-time cost.
+
+code/csp/machine.hpp defines aliases for the threading primitives that channels use. The compiler
+must emit the same instructions when the aliases are replaced with the standard library's names.
+"""
 
 from __future__ import annotations
 
@@ -23,8 +25,8 @@ COMPILE = ("g++", "-std=c++20", "-O2", "-DRAFT_CHECK_INVARIANTS=false", "-I", ".
 
 
 def costs() -> list[str]:
-    """The sources that are compiled to something else with the seam than without. For the same code
-    it is found out once."""
+    """Returns the sources whose assembly differs with and without the aliases. The result is cached
+    until the code changes."""
     sources = [Path(__file__), *sorted(stage_tree().glob("code/*/**/*.[ch]pp"))]
     texts = [path.read_text("utf-8") for path in sources]
     return list(cached(ROOT, "seam", texts, _costs))
@@ -34,18 +36,21 @@ def _costs() -> list[str]:
     with tempfile.TemporaryDirectory(prefix="book-") as scratch:
         code = Path(shutil.copytree(stage_tree() / "code", Path(scratch) / "code"))
         before = {source: _instructions(code, source) for source in SOURCES}
-        _without(code)
+        _expand_aliases(code)
         return [source for source in SOURCES if _instructions(code, source) != before[source]]
 
 
-def _without(code: Path) -> None:
-    """Writes the standard library's names into everything of csp."""
-    names = {rf"\b{name}\b": said for name, said in ALIAS.findall((code / SEAM).read_text("utf-8"))}
+def _expand_aliases(code: Path) -> None:
+    """Replaces the aliases with the standard library's names in all files of csp."""
+    names = {
+        rf"\b{name}\b": replacement
+        for name, replacement in ALIAS.findall((code / SEAM).read_text("utf-8"))
+    }
     for path in code.glob("csp/*.[ch]pp"):
         if path != code / SEAM:
             text = path.read_text("utf-8")
-            for name, said in (names | CALLS).items():
-                text = re.sub(rf"(?:csp::)?{name}", said, text)
+            for name, replacement in (names | CALLS).items():
+                text = re.sub(rf"(?:csp::)?{name}", replacement, text)
             path.write_text(text, "utf-8")
 
 

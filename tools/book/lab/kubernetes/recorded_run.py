@@ -41,7 +41,7 @@ class Recording:
 
 
 def record(binaries: Binaries, program: Path, folder: Path) -> Recording:
-    apiserver_port, *ports = members.free(1 + SIZE)
+    apiserver_port, *ports = members.free_ports(1 + SIZE)
     store = Store(program, folder, ports, *SLOW_TIMERS)
     with ExitStack() as stack:
         stack.callback(store.kill)

@@ -12,14 +12,14 @@ from pathlib import Path
 
 from book.common.paths import shown
 from book.common.refusal import Refusal
-from book.lab.api.running import coded
 from book.lab.cluster import members
+from book.lab.cluster.gateway import encode
 from book.lab.cluster.members import Member, Place
 from book.lab.cluster.pki import Authority
 from book.lab.kubernetes.https import Connection, Json, Response
 
 SIZE = 3
-PATIENCE = 180.0  # seconds; a control plane starts slowly on a busy machine
+TIMEOUT_SECONDS = 180.0  # a control plane starts slowly on a busy machine
 # For unattended runs, in which a busy machine must not cause elections.
 SLOW_TIMERS = ("--heartbeat-interval=300", "--election-timeout=3000")
 
@@ -41,14 +41,14 @@ def without_etcd_variables() -> tuple[str, ...]:
 
 def wait_for(condition: Callable[[], object], what: str, processes: Sequence[Member] = ()) -> None:
     """Polls until `condition` is true. Fails early if one of `processes` exits."""
-    end = time.monotonic() + PATIENCE
+    end = time.monotonic() + TIMEOUT_SECONDS
     while not condition():
         for each in processes:
             if not each.is_up:
                 raise Refusal(exit_reason(each), f"see {shown(each.log)}")
         if time.monotonic() > end:
             logs = f"see the logs in {shown(processes[0].log.parent)}" if processes else ""
-            raise Refusal(f"timed out after {PATIENCE:.0f} seconds waiting for {what}", logs)
+            raise Refusal(f"timed out after {TIMEOUT_SECONDS:.0f} seconds waiting for {what}", logs)
         time.sleep(0.25)
 
 
@@ -110,7 +110,7 @@ class Store:
             return connection.request("POST", f"/v3/{path}", request)
 
     def serves(self, member: Member) -> bool:
-        return self.call(member, "kv/range", {"key": coded("health")}).ok
+        return self.call(member, "kv/range", {"key": encode("health")}).ok
 
     def status(self, member: Member) -> Json | None:
         response = self.call(member, "maintenance/status", {})

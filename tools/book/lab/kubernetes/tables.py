@@ -39,13 +39,13 @@ def _exchange(caption: str, messages: Sequence[Message], numbered: bool = False)
         raise Refusal(f'the run recorded no message for "{caption}"', "run the command again")
     calls = list(dict.fromkeys(message.call for message in messages))
     titles = [f"{m.title} {calls.index(m.call) + 1}" if numbered else m.title for m in messages]
-    room = WIDTH - 2 - max(map(len, titles))
+    width = WIDTH - 2 - max(map(len, titles))
     rows = [("message", "content")]
     for title, message in zip(titles, messages):
         lines = [
             part
             for line in message.describe()
-            for part in textwrap.wrap(line, room, break_on_hyphens=False)
+            for part in textwrap.wrap(line, width, break_on_hyphens=False)
         ]
         rows += [("" if number else title, line) for number, line in enumerate(lines)]
     return _block(caption, aligned(rows, left=(0, 1)))

@@ -12,7 +12,7 @@ from pathlib import Path
 from book.common import process
 from book.common.refusal import Refusal
 from book.lab.cluster import members
-from book.lab.kubernetes import verdict, workload
+from book.lab.kubernetes import invariants, workload
 from book.lab.kubernetes.binaries import Binaries
 from book.lab.kubernetes.control_plane import (
     CORE,
@@ -23,9 +23,9 @@ from book.lab.kubernetes.control_plane import (
     ControlPlane,
 )
 from book.lab.kubernetes.store import (
-    PATIENCE,
     SIZE,
     SLOW_TIMERS,
+    TIMEOUT_SECONDS,
     Store,
     wait_for,
     without_etcd_variables,
@@ -80,7 +80,7 @@ class Cluster:
 
 @contextmanager
 def _cluster(kubernetes: Binaries, program: Path, folder: Path) -> Iterator[Cluster]:
-    apiserver_port, *ports = members.free(1 + SIZE)
+    apiserver_port, *ports = members.free_ports(1 + SIZE)
     # The small snapshot count makes the members take snapshots and restart from them.
     store = Store(program, folder, ports, *SLOW_TIMERS, "--snapshot-count=500")
     # Without compaction and cache, only the store can be the cause of a watch that cannot resume.
@@ -160,7 +160,7 @@ def _compare_restarts(ours: Cluster, etcd: Cluster, report: Report) -> None:
             f"failed requests up to rolling restart {number}: {len(our_failures)} with raftetcd, "
             f"{len(etcd_failures)} with etcd"
         )
-        if not (problems := list(verdict.worse_restart(our_failures, etcd_failures))):
+        if not (problems := list(invariants.worse_restart(our_failures, etcd_failures))):
             break
     report.notes += [f"  raftetcd: {failure}" for failure in our_failures]
     report.notes += [f"  etcd: {failure}" for failure in etcd_failures]
@@ -170,12 +170,12 @@ def _compare_restarts(ours: Cluster, etcd: Cluster, report: Report) -> None:
 def _compare_with_list(cluster: Cluster, watcher: workload.Watcher, report: Report) -> None:
     objects, acknowledged = workload.listed(cluster.plane), cluster.writers.acknowledged
     newest = max((version.revision for version in objects.values()), default=0)
-    with suppress(Refusal):  # the verdict names the missing events
+    with suppress(Refusal):  # `lost_events` reports the missing events
         cluster.wait_for(lambda: watcher.error or watcher.revision >= newest, "the last event")
     if watcher.error:
         report.problems.append("the watch could not be resumed, although nothing was compacted")
-    report.problems += verdict.lost_writes(acknowledged, objects)
-    report.problems += verdict.lost_events(acknowledged, watcher.events, objects)
+    report.problems += invariants.lost_writes(acknowledged, objects)
+    report.problems += invariants.lost_events(acknowledged, watcher.events, objects)
     report.notes.append(
         f"in total: {len(acknowledged)} writes acknowledged, {len(watcher.events)} events, "
         f"{len(objects)} objects"
@@ -201,18 +201,20 @@ def _back_up_and_restore(
         _restore(cluster.store, programs.raftetcd, backup)
         cluster.wait_for(lambda: api.request("GET", workload.SELECTED).ok, "a list")
         restored = workload.listed(plane)
-        report.problems += verdict.differences("the backup and the restored store", saved, restored)
+        report.problems += invariants.differences(
+            "the backup and the restored store", saved, restored
+        )
         cluster.wait_for(lambda: cached_secrets() == 0, "the watch cache to notice the restore")
-    with suppress(Refusal):  # the verdict says so
+    with suppress(Refusal):  # `unnoticed_restore` reports the timeout
         cluster.wait_for(lambda: watcher.error, "the end of the watch")
     written = plane.request("POST", SECRETS, {"metadata": {"name": "after-the-restore"}})
     before, after = (int(each["metadata"]["resourceVersion"]) for each in (secret, written))
-    report.problems += verdict.unnoticed_restore(before, after, watcher.error)
+    report.problems += invariants.unnoticed_restore(before, after, watcher.error)
     report.notes.append(f"restore: {len(restored)} objects, from revision {before} to {after}")
 
 
 def _run(*command: str | Path) -> None:
-    done = process.run([*without_etcd_variables(), *command], timeout=PATIENCE)
+    done = process.run([*without_etcd_variables(), *command], timeout=TIMEOUT_SECONDS)
     if not done.ok:
         raise Refusal(f"{Path(command[0]).name} failed: {done.tail(2)}")
 

@@ -11,7 +11,7 @@ from urllib.parse import quote
 
 from book.lab.kubernetes.control_plane import CORE, ControlPlane
 from book.lab.kubernetes.https import Json
-from book.lab.kubernetes.verdict import Version
+from book.lab.kubernetes.invariants import Version
 
 CONFIGMAPS = f"{CORE}/configmaps"
 SELECTED = f"{CONFIGMAPS}?labelSelector=workload"  # leaves out the ConfigMaps of the controllers

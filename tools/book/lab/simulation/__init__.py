@@ -1,1 +1,2 @@
-"""Clusters that live through bad luck: seeds played, totals added up, the first failure told."""
+"""Runs simulated clusters under random faults, adds up the results, and shrinks the first
+failure."""

@@ -1,5 +1,5 @@
-"""`./book bugs --disk`: do the tests of log, snapshots and members notice what is wrong on the way
-to the disk?"""
+"""`./book bugs --disk`: measures whether the tests of the log, the snapshots and the server detect
+bugs planted in the storage code."""
 
 from __future__ import annotations
 
@@ -12,7 +12,8 @@ from book.lab.simulation import bugs
 
 CATALOGUE = ROOT / "code" / "sim" / "disk_bugs.toml"
 TABLE = ROOT / "chapters" / "measured" / "disk_bugs.txt"
-ROOMS = ("fs", "wal", "snap", "server")  # the lowest first: its tests know best what is wrong
+# Lowest layer first, because its tests locate a bug most precisely.
+MODULES = ("fs", "wal", "snap", "server")
 
 
 def run(rewrite: bool) -> None:
@@ -20,19 +21,20 @@ def run(rewrite: bool) -> None:
     with terminal.Step(f"Building four programs with {len(planted)} injected bugs") as step:
         bugs.prepare(planted)
         tests = [
-            programs.build(bugs.TREE, bugs.TREE / "t", f"{room}_test", step.at) for room in ROOMS
+            programs.build(bugs.TREE, bugs.TREE / "t", f"{module}_test", step.at)
+            for module in MODULES
         ]
     found = []
     with terminal.Step("Testing each bug") as step:
         for number, bug in enumerate(planted, 1):
             step.at(number, len(planted), bug.name)
             failures = (bugs.first_failure(program, number) for program in tests)
-            found.append((bug.name, next(filter(None, failures), "nobody notices")))
+            found.append((bug.name, next(filter(None, failures), "not detected")))
     text = "\n".join(aligned([("bug", "fails in"), *found], left={0, 1}))
     terminal.line(text)
     if rewrite:
         TABLE.write_text(text + "\n", "utf-8")
-    if living := [name for name, test in found if test == "nobody notices"]:
+    if undetected := [name for name, test in found if test == "not detected"]:
         raise Refusal(
-            f"{len(living)} of {len(planted)} bugs were not detected: " + "; ".join(living)
+            f"{len(undetected)} of {len(planted)} bugs were not detected: " + "; ".join(undetected)
         )

@@ -1,4 +1,4 @@
-"""`./book simulate`: the program `simulate` of the last stage, a slice of the seeds at a time."""
+"""`./book simulate`: runs the last stage's simulator on a range of seeds, in parallel batches."""
 
 from __future__ import annotations
 
@@ -16,20 +16,22 @@ from book.cpp import cmake, programs
 from book.cpp.stage_trees import stage_tree
 from book.lab.simulation.totals import Totals
 
-SLICE = 250  # seeds of one process
+SLICE = 250  # seeds per process
 LIMIT = 600.0  # seconds for one slice
 FOUND = BUILD / "simulation"
-MOST = 2**63
+SEED_LIMIT = 2**63
 
 
-def program(tell: cmake.Tell | None = None) -> Path:
-    """Optimised, because it is asked for seeds by the thousand."""
+def program(progress: cmake.Tell | None = None) -> Path:
+    """Builds the simulator with optimisation, because it runs thousands of seeds."""
     tree = stage_tree()
-    return programs.build(tree, tree / "t-simulate", "simulate", tell, kind="Release", tests=False)
+    return programs.build(
+        tree, tree / "t-simulate", "simulate", progress, kind="Release", tests=False
+    )
 
 
 def seeds(text: str) -> range:
-    """`7`, or `1..1000` with both ends."""
+    """Parses one seed, such as `7`, or an inclusive range, such as `1..1000`."""
     found = re.fullmatch(r"(\d+)(?:\.\.(\d+))?", text.strip())
     if not found:
         raise Refusal(
@@ -37,7 +39,7 @@ def seeds(text: str) -> range:
             "give one seed, such as 7, or a range, such as 1..1000",
         )
     first, last = int(found[1]), int(found[2] or found[1])
-    if not 0 < first <= last < MOST:
+    if not 0 < first <= last < SEED_LIMIT:
         raise Refusal(
             f"{text} is not a valid range of seeds",
             "seeds start at 1, and the last must not be less than the first",
@@ -55,9 +57,9 @@ def play(
     wanted: range,
     events: int,
     jobs: int,
-    tell: Callable[[Totals], None] = lambda totals: None,
+    progress: Callable[[Totals], None] = lambda totals: None,
 ) -> Totals:
-    """Plays the seeds. After the first failure nothing new is begun."""
+    """Runs the seeds. No new batch starts after the first failure."""
     totals = Totals()
 
     def one(part: range) -> Totals:
@@ -75,12 +77,12 @@ def play(
     with ThreadPoolExecutor(jobs) as pool:
         for future in as_completed([pool.submit(one, part) for part in slices(wanted)]):
             totals.add(future.result())
-            tell(totals)
+            progress(totals)
     return totals
 
 
-def short(simulate: Path, seed: int, events: int) -> Path:
-    """The shortest conversation in which that seed's promise is broken, as a scenario file."""
+def shrink(simulate: Path, seed: int, events: int) -> Path:
+    """Shrinks a failing seed to a minimal scenario, and returns the scenario's file."""
     done = process.run([simulate, "--shrink", str(seed), str(events)], timeout=LIMIT)
     text = done.output[done.output.index("# Seed") :] if "# Seed" in done.output else done.output
     FOUND.mkdir(parents=True, exist_ok=True)
@@ -90,8 +92,8 @@ def short(simulate: Path, seed: int, events: int) -> Path:
 
 
 def run(wanted: range, events: int, jobs: int, as_json: bool) -> None:
-    """What a reader asks for."""
-    if as_json:  # one line, for whoever adds up
+    """Implements the command. Raises a Refusal if a seed fails."""
+    if as_json:  # one line, which `add_up` can read
         totals = play(program(), wanted, events, jobs)
         print(totals.write())
     else:
@@ -100,17 +102,17 @@ def run(wanted: range, events: int, jobs: int, as_json: bool) -> None:
         started = time.monotonic()
         with terminal.Step(f"Simulating {len(wanted):,} seeds of {events:,} events") as step:
 
-            def tell(totals: Totals) -> None:
+            def progress(totals: Totals) -> None:
                 rate = totals.seeds / max(time.monotonic() - started, 0.001)
                 step.at(totals.seeds, len(wanted), f"seeds, {rate:,.0f} per second")
 
-            totals = play(simulate, wanted, events, jobs, tell)
+            totals = play(simulate, wanted, events, jobs, progress)
             step.note = f"{totals.seeds:,} simulated, {totals.committed:,} entries committed"
         terminal.line()
         terminal.line(totals.table())
     if totals.failed is None:
         return
-    file = in_repository(short(program(), totals.failed, events))
+    file = in_repository(shrink(program(), totals.failed, events))
     raise Refusal(
         f"seed {totals.failed} violates a guarantee: {totals.complaint}",
         f"a minimal reproduction is in {file}; run it with ./book scenario {file}",
@@ -118,7 +120,7 @@ def run(wanted: range, events: int, jobs: int, as_json: bool) -> None:
 
 
 def trace(wanted: range, lines: int, file: Path) -> None:
-    """What one seed does, in the lines of etcd's state_trace."""
+    """Writes one seed's events to `file`, in the format of etcd's state_trace."""
     if len(wanted) != 1:
         raise Refusal(
             "--trace needs exactly one seed", f"./book simulate {wanted[0]} --trace {file}"
@@ -126,20 +128,20 @@ def trace(wanted: range, lines: int, file: Path) -> None:
     with terminal.Step("Building the simulator") as step:
         simulate = program(step.at)
     done = process.run([simulate, "--trace", str(wanted[0]), str(lines)], timeout=LIMIT)
-    told = [line for line in done.output.splitlines(keepends=True) if line.startswith("{")]
+    events = [line for line in done.output.splitlines(keepends=True) if line.startswith("{")]
     try:
-        file.write_text("".join(told), encoding="utf-8")
+        file.write_text("".join(events), encoding="utf-8")
     except OSError as error:
         raise Refusal(f"{file} can't be written: {error.strerror}", "name another file") from None
     if not done.ok:
         raise Refusal(
-            f"the Raft core aborted after {len(told)} lines", f"./book simulate {wanted[0]}"
+            f"the Raft core aborted after {len(events)} lines", f"./book simulate {wanted[0]}"
         )
-    terminal.line(f"Wrote {len(told)} lines to {file}.")
+    terminal.line(f"Wrote {len(events)} lines to {file}.")
 
 
 def add_up(file: Path) -> None:
-    """The totals of a run that was spread over machines, a line each."""
+    """Prints the sum of the totals in `file`, which has one JSON line for each part of a run."""
     totals = Totals()
     try:
         for line in file.read_text("utf-8").splitlines():

@@ -1,5 +1,5 @@
-"""What came of many seeds. Totals of parts add up to the total of the whole, so a range may be
-spread over machines."""
+"""The accumulated results of many seeds. Totals can be added, so a range of seeds can be split
+across machines."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ class Totals:
     events: int = 0
     committed: int = 0
     sights: Counter[str] = field(default_factory=Counter)  # rare situations, and how often
-    failed: int | None = None  # the lowest seed that broke a promise
+    failed: int | None = None  # the lowest seed that violated a guarantee
     complaint: str = ""
 
     @classmethod
@@ -33,7 +33,7 @@ class Totals:
         self.seeds += other.seeds
         self.events += other.events
         self.committed += other.committed
-        # A Counter's own sum forgets what is 0, and that is what we look for.
+        # Adding Counters would drop the zero counts, which `never_seen` needs.
         for name, count in other.sights.items():
             self.sights[name] = self.sights.get(name, 0) + count
         if other.failed is not None and (self.failed is None or other.failed < self.failed):

@@ -62,7 +62,7 @@ class Result:
     actions: dict[int, list[str]] = field(default_factory=dict)  # the same, if they were requested
 
 
-def configuration(etcds: str, with_actions: bool) -> str:
+def configuration(etcd_config: str, with_actions: bool) -> str:
     """Adapts etcd's Traceetcdraft.cfg. All of its invariants stay."""
     edits = (
         (r"^PROPERTIES\s+TraceMatched", ""),  # needs a newer TLC; `result_of` replaces it
@@ -73,10 +73,10 @@ def configuration(etcds: str, with_actions: bool) -> str:
         (r"^INVARIANTS", "INVARIANTS ReportState"),
     )
     for pattern, replacement in edits:
-        etcds, count = re.subn(pattern, replacement, etcds, flags=re.MULTILINE)
+        etcd_config, count = re.subn(pattern, replacement, etcd_config, flags=re.MULTILINE)
         if count != 1:
             raise NoResult(f"etcd's Traceetcdraft.cfg does not match {pattern} exactly once", "")
-    return etcds + ("\nACTION_CONSTRAINT ReportAction\n" if with_actions else "\n")
+    return etcd_config + ("\nACTION_CONSTRAINT ReportAction\n" if with_actions else "\n")
 
 
 def validate(
@@ -91,8 +91,8 @@ def validate(
         for file in (*OUR_MODULES.glob("*.tla"), *(tools.specification / m for m in ETCD_MODULES)):
             shutil.copyfile(file, folder / file.name)
         (folder / "Recorded.tla").write_text(trace.module(lines), "utf-8")
-        etcds = (tools.specification / "Traceetcdraft.cfg").read_text("utf-8")
-        (folder / "Validate.cfg").write_text(configuration(etcds, with_actions), "utf-8")
+        etcd_config = (tools.specification / "Traceetcdraft.cfg").read_text("utf-8")
+        (folder / "Validate.cfg").write_text(configuration(etcd_config, with_actions), "utf-8")
         # TLC unpacks its standard modules to Java's temporary directory, so runs must not share it.
         (folder / "tmp").mkdir()
         java = ["java", *JAVA, f"-Djava.io.tmpdir={folder / 'tmp'}", "-cp", str(tools.jar)]

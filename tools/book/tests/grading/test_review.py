@@ -14,7 +14,8 @@ from book.common.refusal import Refusal
 from book.exercises import model, solutions, workspace
 from book.grading import batch, gradescope, marks, submissions
 from book.grading.review import Review
-from book.project import everybody, milestone
+from book.project import batch as project_batch
+from book.project import milestone
 
 EASY = model.find("majorities/bars-and-blanks")  # nothing has to be compiled for it
 ANSWER = f"{EASY.id}/answer.txt"
@@ -229,6 +230,6 @@ def test_a_project_with_two_different_trees_is_withheld(tmp_path, second, withhe
     put(tmp_path / "Mia_7_assignsubmission_file_" / "w.zip", {"code/base/text.cpp": second})
     put(tmp_path / "Mia_7_assignsubmission_onlinetext_" / "onlinetext.html", "hi")
     (mia,), doubts = submissions.find(tmp_path), Review()
-    tree = everybody._tree(mia, SimpleNamespace(stage=milestone.named("QUORUM")), doubts)
+    tree = project_batch._tree(mia, SimpleNamespace(stage=milestone.named("QUORUM")), doubts)
     assert tree.files == {"code/base/text.cpp": "int a;"}
     assert bool(doubts.withholding(mia.name)) == withheld

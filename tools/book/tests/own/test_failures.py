@@ -12,7 +12,7 @@ from book.exercises.judge import Verdict
 from book.own import failures, goals, holes, steps
 from book.own import report as own_report
 from book.project import milestone, report, running
-from book.project.marking import Mark, Weathered
+from book.project.marking import FaultResult, Mark
 from weave import story
 from weave.cpp import testcases
 
@@ -73,7 +73,7 @@ def test_a_filter_counts_many_passing_tests_instead_of_naming_them(own, capsys):
 
 def test_a_mark_names_a_stub_once_and_the_passages_of_its_failures():
     tests = {VOTE: STUB.format("hup"), ALONE: STUB.format("hup")}
-    mark = Mark(tests, [Weathered("Logs", 0, 1, "wrong")])
+    mark = Mark(tests, [FaultResult("Logs", 0, 1, "wrong")])
     said = "\n".join(report.lines(milestone.of(milestone.named("READY"), "LOG", "1"), mark))
     assert said.count("yours to write") == 1 and f"✗ {ALONE}" in said
     assert "elections.html#step-5-" in said and "replication.html#step-" in said

@@ -1,4 +1,4 @@
-"""Trees of students, and a place for their builds that is gone afterwards."""
+"""Fixtures that create students' trees and a temporary folder for their builds."""
 
 import shutil
 
@@ -13,7 +13,7 @@ from weave import story
 
 @pytest.fixture(autouse=True)
 def builds(monkeypatch, tmp_path):
-    """As deep as the stages' trees, whose objects it takes."""
+    """Builds at the same depth as the stages' trees, so that ccache reuses their objects."""
     place = BUILD / f"project-{tmp_path.parent.name}"
     monkeypatch.setattr(building, "PLACE", place)
     yield
@@ -22,8 +22,8 @@ def builds(monkeypatch, tmp_path):
 
 @pytest.fixture
 def student(tmp_path):
-    """Writes a tree in which every function is as the book has it. COMMIT has two storms, and few
-    tests of its own."""
+    """Returns a function that writes a tree with the book's own solution. The default stage,
+    COMMIT, has two randomized tests and few unit tests."""
 
     def write(name="anna", stage="COMMIT"):
         own = folder.Folder(tmp_path / "handed in" / name, story.load().stage(stage))

@@ -1,4 +1,5 @@
-"""What counts, what is read of a tree, and what is refused; nothing is compiled for these."""
+"""Tests what is graded, which files of a tree are read, and what is rejected. Nothing is
+compiled."""
 
 import shutil
 from types import SimpleNamespace
@@ -9,14 +10,14 @@ from book.common import terminal
 from book.common.paths import ROOT
 from book.common.refusal import Refusal
 from book.exercises import workspace
-from book.project import commands, everybody, faults, handed_in, marking, milestone, report
-from book.project.marking import Mark, Weathered
-from book.project.running import Runner, Said
+from book.project import batch, commands, faults, handed_in, marking, milestone, report
+from book.project.marking import FaultResult, Mark
+from book.project.running import Runner, RunResult
 
 LOG = "code/raft/log.cpp"
 
 
-def asked(stage, first="", seeds="100"):
+def milestone_of(stage, first="", seeds="100"):
     return milestone.of(milestone.named(stage), first, seeds)
 
 
@@ -30,62 +31,68 @@ def asked(stage, first="", seeds="100"):
         ("ASYNC_STORAGE", "Simulator"),
     ],
 )
-def test_faults_add_up_until_the_simulator_takes_over(stage, kinds):
+def test_each_stage_adds_fault_tests_until_the_simulator_replaces_them(stage, kinds):
     assert [fault.name for fault in faults.of(milestone.named(stage))] == kinds.split()
 
 
-def test_the_tests_of_a_stage_count_or_those_since_an_earlier_one():
+def test_only_the_tests_of_the_chosen_stages_count():
     vote, commit = "code/raft/raft_vote_test.cpp", "code/raft/raft_commit_test.cpp"
-    assert commit in asked("COMMIT").tests() and vote not in asked("COMMIT").tests()
-    assert {vote, commit} <= set(asked("COMMIT", "ELECTION").tests())
-    assert not [path for path in asked("MESSAGES").tests() if "/oracle/" in path]
+    assert commit in milestone_of("COMMIT").tests() and vote not in milestone_of("COMMIT").tests()
+    assert {vote, commit} <= set(milestone_of("COMMIT", "ELECTION").tests())
+    assert not [path for path in milestone_of("MESSAGES").tests() if "/oracle/" in path]
 
 
-def test_a_test_counts_its_share_and_a_kind_of_faults_all_or_nothing():
+def test_tests_earn_partial_credit_and_each_fault_kind_all_or_nothing():
     tests = {str(number): "" for number in range(1999)} | {"last": "wrong"}
     assert Mark(tests).points == 99.9
-    got = Mark({"a": "", "b": "wrong"}, [Weathered("A", 100), Weathered("B", 99, 100, "lost")])
+    got = Mark({"a": "", "b": "wrong"}, [FaultResult("A", 100), FaultResult("B", 99, 100, "lost")])
     assert (got.for_tests, got.for_faults, got.points) == (30, 20, 50)
     again = "    again: ./book own mark mine --stage READY --from COMMIT --seed 100"
-    assert again in report.lines(asked("READY", "COMMIT"), got, "mine")
+    assert again in report.lines(milestone_of("READY", "COMMIT"), got, "mine")
 
 
-def judged(monkeypatch, theirs, books):
-    """The mark of a node whose tests take so many seconds; without a number, one fails."""
+def graded(monkeypatch, theirs, books):
+    """Grades fake tests. The dictionaries give each test's seconds on the student's and on the
+    book's node; None means that the test fails."""
 
     def test(runner, _, name):
-        takes = (theirs if runner.programs == "theirs" else books)[name]
-        late = takes is not None and takes > runner.seconds
-        return Said(
-            f"{runner.seconds} s" if late else "" if takes else "wrong", "", takes or 0, late
+        seconds = (theirs if runner.programs == "theirs" else books)[name]
+        timed_out = seconds is not None and seconds > runner.seconds
+        return RunResult(
+            f"{runner.seconds} s" if timed_out else "" if seconds else "wrong",
+            "",
+            seconds or 0,
+            timed_out,
         )
 
     monkeypatch.setattr(Runner, "test", test)
     monkeypatch.setattr(marking, "_names", lambda *_: list(theirs))
-    build = SimpleNamespace(box=None, tree=None, where="theirs", books="books", testers=["t"])
-    build.milestone = asked("QUORUM")
-    return marking.Judge(build, terminal.Quiet("")).marked()
+    build = SimpleNamespace(
+        box=None, tree=None, where="theirs", reference="books", test_programs=["t"]
+    )
+    build.milestone = milestone_of("QUORUM")
+    return marking.Grader(build, terminal.Quiet("")).grade()
 
 
-def test_what_the_books_node_fails_too_counts_for_nobody(monkeypatch):
-    got = judged(monkeypatch, {"a": 1, "b": None, "c": None}, {"a": 1, "b": 1, "c": None})
-    assert got.points == 50 and got.void == ["c"]
+def test_a_test_that_the_books_node_also_fails_is_excluded(monkeypatch):
+    got = graded(monkeypatch, {"a": 1, "b": None, "c": None}, {"a": 1, "b": 1, "c": None})
+    assert got.points == 50 and got.excluded == ["c"]
     with pytest.raises(Refusal, match="the book's own node fails on this machine, in a: wrong"):
-        judged(monkeypatch, {"a": None}, {"a": None})
+        graded(monkeypatch, {"a": None}, {"a": None})
 
 
-def test_after_an_endless_loop_quick_tests_have_less_time_and_slow_ones_not(monkeypatch):
-    got = judged(monkeypatch, {"a": 99, "b": 99, "c": 9}, {"a": 0.1, "b": 0.1, "c": 3})
+def test_after_a_timeout_only_quick_tests_get_a_shorter_limit(monkeypatch):
+    got = graded(monkeypatch, {"a": 99, "b": 99, "c": 9}, {"a": 0.1, "b": 0.1, "c": 3})
     assert got.tests == {"a": "20 s", "b": "2 s", "c": ""}
 
 
-def test_only_the_nodes_sources_are_read_and_one_that_is_gone_is_not_the_books(student):
+def test_only_node_sources_are_read_and_a_deleted_source_is_not_replaced(student):
     anna = student()
     for path in ("code/raft/mine.hpp", "code/raft/mine_test.cpp", "code/raft/._log.cpp"):
         anna.write(path, "")
     (anna.place / LOG).unlink()
     tree = handed_in.read(anna.place.parent, None)
-    assert tree.gone() == [LOG]
+    assert tree.missing() == [LOG]
     assert set(tree.files) - set(workspace.tree("COMMIT")) == {"code/raft/mine.hpp"}
     books = ("_test.cpp", "_test.hpp", "_main.cpp", "CMakeLists.txt", "/random.hpp")
     assert not [path for path in tree.files if path.endswith(books)]
@@ -100,7 +107,7 @@ def test_a_tree_without_its_state_is_marked_at_the_stage_that_is_named(student):
 
 
 @pytest.mark.parametrize(
-    "spoil, words",
+    "damage, words",
     [
         (lambda at: (at / LOG).write_text("a\n<<<<<<< yours\n"), f"{LOG}:2 has a merge conflict"),
         (lambda at: (at / LOG).write_bytes(b"a\0"), f"{LOG} is not UTF-8 text"),
@@ -120,9 +127,9 @@ def test_a_tree_without_its_state_is_marked_at_the_stage_that_is_named(student):
         ),
     ],
 )
-def test_what_a_student_can_mend_is_one_line(student, spoil, words):
+def test_a_defect_in_the_tree_is_reported_with_a_remedy(student, damage, words):
     anna = student()
-    spoil(anna.place)
+    damage(anna.place)
     with pytest.raises(Refusal) as refused:
         handed_in.read(anna.place.parent, anna.stage)
     assert words in refused.value.message and refused.value.mend
@@ -139,8 +146,8 @@ def test_what_a_student_can_mend_is_one_line(student, spoil, words):
         (lambda at: commands.mark(at, "", "", "0"), "'0' is not a number of seeds"),
         (lambda at: commands.mark(at, "", "", "9..3"), "9..3 is not a valid range"),
         (lambda at: commands.replay(at, "", "", 7), "QUORUM has no fault injection tests"),
-        (lambda at: everybody.mark(at.parent, "", "", "1", None), "requires --stage"),
-        (lambda at: everybody.mark(at.parent, "LOG", "", "1", at), "is inside the submissions"),
+        (lambda at: batch.mark(at.parent, "", "", "1", None), "requires --stage"),
+        (lambda at: batch.mark(at.parent, "LOG", "", "1", at), "is inside the submissions"),
     ],
 )
 def test_a_mistake_in_the_command_is_one_line(student, ask, words):

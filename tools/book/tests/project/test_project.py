@@ -1,4 +1,4 @@
-"""A term's project, as students and their teacher meet it: trees compiled, faults played."""
+"""End-to-end tests of `./book own mark`, which compile students' trees and inject faults."""
 
 import csv
 import re
@@ -31,19 +31,21 @@ def mark(*words):
     return done.exit_code, done.stdout
 
 
-def test_a_bug_that_the_tests_miss_is_found_by_a_seed_played_again_and_mended(student):
+def test_a_seed_finds_a_bug_that_the_unit_tests_miss_and_passes_after_the_fix(student):
     anna = student()
     edit(anna, ELECTION, UP_TO_DATE, LONGER)
-    anna.write("code/raft/log_matching_test.cpp", "")  # the storm is the book's all the same
+    anna.write("code/raft/log_matching_test.cpp", "")  # the grader uses the book's test anyway
 
-    code, said = mark(anna.place, "--seeds", "9..12")
-    assert code == 1 and re.search(r"^tests +60 +of 60 ", said, re.MULTILINE)
-    assert "✓ Elections: 4 seeds" in said and re.search(r"^COMMIT +80 +of 100", said, re.MULTILINE)
-    (failure,) = re.findall(r"^✗ Logs, seed \d+ .*", said, re.MULTILINE)
+    code, output = mark(anna.place, "--seeds", "9..12")
+    assert code == 1 and re.search(r"^tests +60 +of 60 ", output, re.MULTILINE)
+    assert "✓ Elections: 4 seeds" in output and re.search(
+        r"^COMMIT +80 +of 100", output, re.MULTILINE
+    )
+    (failure,) = re.findall(r"^✗ Logs, seed \d+ .*", output, re.MULTILINE)
 
-    (again,) = re.findall(r"again: \S+ own mark (.*)", said)
-    code, said = mark(*shlex.split(again))
-    assert code == 1 and failure in said
+    (again,) = re.findall(r"again: \S+ own mark (.*)", output)
+    code, output = mark(*shlex.split(again))
+    assert code == 1 and failure in output
 
     edit(anna, ELECTION, LONGER, f"({UP_TO_DATE})")
     assert mark(*shlex.split(again))[0] == 0
@@ -57,12 +59,12 @@ def test_a_teacher_marks_a_class(student, tmp_path, monkeypatch):
     edit(ben, ELECTION, UP_TO_DATE, LONGER)
     shutil.make_archive(str(ben.place), "zip", ben.place.parent, "ben")
     shutil.rmtree(ben.place)
-    edit(cleo, ELECTION, UP_TO_DATE, "nobodyKnows")
+    edit(cleo, ELECTION, UP_TO_DATE, "undeclaredName")
     student("dan", "QUORUM")
     (anna.place.parent / "eve").mkdir()
-    asked = ("--submissions", anna.place.parent, "--stage", "commit", "--seeds", "10..11")
+    arguments = ("--submissions", anna.place.parent, "--stage", "commit", "--seeds", "10..11")
 
-    assert mark(*asked)[0] == 0
+    assert mark(*arguments)[0] == 0
     out = tmp_path / "handed in-grades"
     table = (out / "COMMIT.csv").read_text(encoding="utf-8-sig")
     rows = {row["submission"]: row for row in csv.DictReader(table.splitlines())}
@@ -71,15 +73,16 @@ def test_a_teacher_marks_a_class(student, tmp_path, monkeypatch):
     again = f"again: ./book own mark --stage COMMIT --seed {rows['ben']['failing seed']}\n"
     assert again in (out / "COMMIT" / "ben.txt").read_text(encoding="utf-8")
     assert re.fullmatch(
-        rf"it does not compile: {ELECTION}:\d+:.*nobodyKnows.* — .*", rows["cleo"]["remark"]
+        rf"it does not compile: {ELECTION}:\d+:.*undeclaredName.* — .*", rows["cleo"]["remark"]
     )
     assert rows["dan"]["remark"].startswith("the tree is at stage QUORUM, but stage COMMIT is")
     assert rows["eve"]["remark"] == "withheld for review: contains no source tree"
     assert not [path for path in building.PLACE.iterdir() if path.is_dir()]
 
     shutil.rmtree(cleo.place)
-    monkeypatch.setattr(marking, "judge", None)  # nobody has handed in again
-    assert mark(*asked)[0] == 0
+    # No submission has changed, so none is graded again.
+    monkeypatch.setattr(marking, "grader", None)
+    assert mark(*arguments)[0] == 0
     assert "\nben,60,20,80," in (out / "COMMIT.csv").read_text(encoding="utf-8-sig")
 
 
@@ -94,10 +97,10 @@ def test_a_teacher_marks_a_class(student, tmp_path, monkeypatch):
         ('yoursToWrite("Elections", "f");', "yours to write: Elections, f"),
     ],
 )
-def test_a_node_that_does_not_come_back_is_told_why(student, monkeypatch, wrong, why):
+def test_a_hang_an_early_exit_and_a_stub_are_each_explained(student, monkeypatch, wrong, why):
     anna = student(stage="ELECTION")
     edit(anna, ELECTION, UP_TO_DATE, f"[] {{ {wrong} return true; }}()")
     anna.write(ELECTION, "#include <cstdlib>\n" + anna.text(ELECTION))
     monkeypatch.setattr(running, "SECONDS", 1)
-    code, said = mark(anna.place, "--seed", 1)
-    assert code == 1 and f"✗ Elections, seed 1   {why}" in said
+    code, output = mark(anna.place, "--seed", 1)
+    assert code == 1 and f"✗ Elections, seed 1   {why}" in output

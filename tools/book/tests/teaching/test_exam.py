@@ -1,4 +1,4 @@
-"""The questions for an exam: how many, what they lack, and the same run under other names."""
+"""Tests the exam question bank, the validation of questions, renumbering, and the sheets."""
 
 import re
 from pathlib import Path
@@ -25,7 +25,7 @@ def test_no_question_is_a_self_check():
 
 
 @pytest.mark.parametrize(
-    "chapters, content, said",
+    "chapters, content, message",
     [
         ("", ["Why?", "", "* because (1)"], "belongs to no chapter"),
         ("lgo", ["Why?", "", "* because (1)"], "names the unknown chapter lgo — did you mean log"),
@@ -35,12 +35,12 @@ def test_no_question_is_a_self_check():
         ("log", ["Why?", "", "* because (0)"], "has no points"),
     ],
 )
-def test_a_question_that_lacks_something_is_refused(chapters, content, said):
-    with pytest.raises(Refusal, match=f"^page.rst:1: .*{said}"):
+def test_a_question_that_lacks_something_is_refused(chapters, content, message):
+    with pytest.raises(Refusal, match=f"^page.rst:1: .*{message}"):
         exam.question("why", chapters, content, "page.rst:1")
 
 
-def test_a_run_is_shown_without_what_the_nodes_said():
+def test_a_run_is_shown_without_its_output():
     for question in filter(lambda question: question.run, QUESTIONS):
         assert "State" not in question.run.asked and "log-level" not in question.run.asked
         assert question.run.answer
@@ -58,7 +58,7 @@ def test_only_numbers_of_nodes_are_renamed():
             "# Node 1 has 2 entries, nodes 2 and 3 have none.",
         ]
     )
-    assert variants.conversation(old, new).splitlines() == [
+    assert variants.scenario(old, new).splitlines() == [
         "add-nodes 3 voters=(1,3) learners=(2) index=10",
         "propose 3 2",
         "deliver-msgs 3 drop=(1,2) type=MsgApp",
@@ -75,7 +75,7 @@ def test_a_seed_draws_the_same_questions_again():
     assert len(drawn) == 9
 
 
-def test_what_is_not_there_is_refused(tmp_path):
+def test_an_unknown_question_a_large_count_and_a_used_directory_are_rejected(tmp_path):
     with pytest.raises(Refusal, match="there is no question one-mor — did you mean one-more"):
         paper.chosen(QUESTIONS, ["one-mor"], 1, 1)
     with pytest.raises(Refusal, match="use a lower --count"):
@@ -96,9 +96,9 @@ def test_an_exam_asks_about_the_chapters_that_were_taught():
         paper.about(QUESTIONS, ["lgo"])
 
 
-def test_the_same_run_is_another_sheet_for_each_of_a_class():
+def test_800_seeds_give_800_different_variants():
     text = next(question.run.text for question in QUESTIONS if question.run)
-    sheets = {variants.conversation(text, variants.numbers(text, seed)) for seed in range(1, 801)}
+    sheets = {variants.scenario(text, variants.numbers(text, seed)) for seed in range(1, 801)}
     assert len(sheets) == 800
 
 

@@ -1,6 +1,6 @@
-"""The incident lab: what a log shows and hides, what an incident lacks, and the two sheets.
+"""Tests the incident lab: the selection of log lines, the validation of incidents, and the sheets.
 
-That the nodes still say what the files say, the check `incidents` sees to.
+The check `incidents` verifies that the scenario files match the Raft core's output.
 """
 
 import re
@@ -14,12 +14,12 @@ from weave.pages import rst
 
 EVERY = incidents.every()
 RUN = """\
-# The cause, which nobody may see.
+# The cause, which students must not see.
 partition 3
 ----
 ok
 
-ORDERS
+SELECTORS
 propose 1 red
 ----
 ok
@@ -49,7 +49,7 @@ FOLLOWS = "INFO 3 became follower at term 1"
 
 
 @pytest.mark.parametrize(
-    "orders, lines",
+    "selectors, lines",
     [
         ("# log: lines", [FOLLOWS]),
         ("# log: debug", ["DEBUG 3 no progress available for 4"]),
@@ -62,25 +62,25 @@ FOLLOWS = "INFO 3 became follower at term 1"
         ("# log: lines\n# Why it fails.\n# note: Later.", ["# Later.", FOLLOWS]),
     ],
 )
-def test_a_log_has_what_its_orders_ask_for(orders: str, lines: list[str]) -> None:
-    assert incident_log.of(RUN.replace("ORDERS", orders), "run.txt").log == lines
+def test_a_log_has_the_selected_lines(selectors: str, lines: list[str]) -> None:
+    assert incident_log.of(RUN.replace("SELECTORS", selectors), "run.txt").log == lines
 
 
 def test_the_cure_is_no_part_of_the_log() -> None:
-    text = RUN.replace("ORDERS", "# log: asked").replace("stabilize", "# cure: lines\nstabilize")
+    text = RUN.replace("SELECTORS", "# log: asked").replace("stabilize", "# cure: lines\nstabilize")
     assert incident_log.of(text, "run.txt") == incident_log.Logs(["$ propose 1 red"], [FOLLOWS])
 
 
 @pytest.mark.parametrize(
-    "orders, words",
+    "selectors, words",
     [("# note: Later.", "selects no log output"), ("# log: line", "did you mean lines")],
 )
-def test_orders_that_show_nothing_are_refused(orders: str, words: str) -> None:
+def test_selectors_that_match_nothing_are_rejected(selectors: str, words: str) -> None:
     with pytest.raises(Refusal, match=words):
-        incident_log.of(RUN.replace("ORDERS", orders), "run.txt")
+        incident_log.of(RUN.replace("SELECTORS", selectors), "run.txt")
 
 
-def test_there_are_twenty_of_as_many_issues_and_six_points_each() -> None:
+def test_there_are_twenty_incidents_with_distinct_issues_and_six_points_each() -> None:
     assert len({each.issue for each in EVERY}) == len(EVERY) == 20
     assert {each.points for each in EVERY} == {6}
 
@@ -104,11 +104,13 @@ def test_a_log_is_short_and_names_no_fault(incident: incidents.Incident) -> None
         ({"clue": ""}, "lacks :clue:"),
     ],
 )
-def test_what_an_incident_claims_is_looked_up(change: dict[str, str], words: str) -> None:
+def test_the_references_of_an_incident_are_validated(change: dict[str, str], words: str) -> None:
     page = rst.read(incidents.FOLDER / "level-1.rst", incidents.ROOT)
-    said = next(each for each in page.directives if each.name == incidents.DIRECTIVE)
+    directive = next(each for each in page.directives if each.name == incidents.DIRECTIVE)
     with pytest.raises(Refusal, match=words):
-        incidents.incident(said.argument, said.options | change, said.content, "page.rst:1")
+        incidents.incident(
+            directive.argument, directive.options | change, directive.content, "page.rst:1"
+        )
 
 
 def test_only_the_teachers_sheet_has_answers(tmp_path: Path) -> None:

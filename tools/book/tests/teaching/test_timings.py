@@ -1,4 +1,4 @@
-"""Minutes of chapters, and the weeks that they fill."""
+"""Tests the chapters' timings, and the weeks of a syllabus."""
 
 import pytest
 
@@ -17,20 +17,20 @@ def plan(*lines, **options):
 def test_every_chapter_says_how_long_it_takes(slug):
     found = timings.timing(slug)
     assert 30 <= found.lecture <= 180, (
-        f"chapters/{slug}.rst: its `minutes` are {found.lecture} together; "
-        "a chapter fills a session or two, 30 to 180"
+        f"chapters/{slug}.rst: its `minutes` add up to {found.lecture}; "
+        "a lecture must take 30 to 180 minutes"
     )
     assert found.lab >= timings.practice(slug)
 
 
-def test_a_row_is_minutes_and_what_for():
+def test_a_row_has_minutes_and_an_activity():
     rows = ["10 scene and question", "", "25  steps 1–3"]
     found = timings.sections(rows, "chapters/log.rst")
     assert [(s.minutes, s.words) for s in found] == [(10, "scene and question"), (25, "steps 1–3")]
 
 
 @pytest.mark.parametrize("row", ["scene 10", "0 scene", "10", "-5 scene", "1.5 scene"])
-def test_a_row_that_is_none_is_named(row):
+def test_an_invalid_row_is_rejected(row):
     with pytest.raises(Refusal, match="chapters/log.rst: .* is not a valid timing row"):
         timings.sections([row], "chapters/log.rst")
 
@@ -49,7 +49,7 @@ def test_a_week_is_the_sum_of_its_chapters():
 
 
 @pytest.mark.parametrize(
-    "rows, lecture, lab, said",
+    "rows, lecture, lab, message",
     [
         (["log storage"], 60, 1000, "week 1, log storage: .* of lecture, but a week has only 60"),
         (["log storage"], 1000, 10, "of lab, but a week has only 10"),
@@ -57,8 +57,8 @@ def test_a_week_is_the_sum_of_its_chapters():
         (["lgo"], 1000, 1000, "there is no chapter lgo — did you mean log"),
     ],
 )
-def test_a_week_that_can_not_be_is_refused(rows, lecture, lab, said):
-    with pytest.raises(Refusal, match=said):
+def test_an_impossible_week_is_rejected(rows, lecture, lab, message):
+    with pytest.raises(Refusal, match=message):
         syllabus.weeks(plan(*(f":{row}:" for row in rows)), lecture, lab)
 
 
@@ -70,7 +70,7 @@ def test_a_milestones_hours_are_divided_among_its_weeks_and_it_is_due_in_the_las
     assert second.lecture == 0 < second.lab
 
 
-def test_prerequisites_include_ranges_but_not_pointers():
+def test_prerequisites_include_ranges_but_not_suggestions():
     needs = "chapters :chapter-number:`log` to\n:chapter-number:`majorities`; :chapter:`Ready`"
     assert syllabus.named_in(needs) == ["log", "storage", "majorities", "ready"]
     assert syllabus.named_in("None; :chapter:`log` explains the log.") == []

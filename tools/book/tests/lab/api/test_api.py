@@ -1,37 +1,37 @@
-"""What the comparisons with etcd take for equal, and what not."""
+"""Tests which differences the comparisons with etcd ignore, and which they report."""
 
 from book.lab.api import commands, go_tests, histories
 from book.lab.api.requests import Requests
 from book.lab.cluster import revisions
 
 
-def test_who_has_answered_makes_no_difference_and_the_revision_does():
-    def said(member, revision):
+def test_the_member_id_is_ignored_but_the_revision_is_not():
+    def response(member, revision):
         inner = {"header": {"member_id": member, "revision": revision}}
-        return histories.essence({"responses": [{"response_put": inner}]})
+        return histories.normalized({"responses": [{"response_put": inner}]})
 
-    assert said("1", "5") == said("2", "5")
-    assert said("1", "5") != said("1", "6")
+    assert response("1", "5") == response("2", "5")
+    assert response("1", "5") != response("1", "6")
 
 
-def test_refusals_are_compared_by_code_and_words():
+def test_errors_are_compared_by_code_and_message():
     old = {"error": "no", "message": "no", "code": 3}
-    assert histories.essence(old) == histories.essence({"code": 3, "message": "no"})
-    assert histories.essence(old) != histories.essence({"code": 11, "message": "no"})
+    assert histories.normalized(old) == histories.normalized({"code": 3, "message": "no"})
+    assert histories.normalized(old) != histories.normalized({"code": 11, "message": "no"})
 
 
-def test_ids_and_times_are_blotted_and_keys_and_hashes_are_not():
+def test_ids_and_times_are_masked_but_keys_and_hashes_are_not():
     line = "http://127.0.0.1:{}, {}, took = {}ms, 1244964143"
-    one = commands.blotted(line.format(2379, "8e9e05c52164694d", 1.5))
-    assert one == commands.blotted(line.format(7379, "91bc3c398fb3c146", 20.25))
+    one = commands.masked(line.format(2379, "8e9e05c52164694d", 1.5))
+    assert one == commands.masked(line.format(7379, "91bc3c398fb3c146", 20.25))
     assert "1244964143" in one
-    assert commands.blotted('"revision":3') != commands.blotted('"revision":4')
+    assert commands.masked('"revision":3') != commands.masked('"revision":4')
 
 
 def test_leases_are_compared_by_their_keys_but_not_by_order_or_remaining_time():
     def lease(ttl, *keys):
-        said = {"grantedTTL": "60", "TTL": ttl, "keys": list(keys)}
-        return histories.comparable("lease/timetolive", {}, said)
+        response = {"grantedTTL": "60", "TTL": ttl, "keys": list(keys)}
+        return histories.comparable("lease/timetolive", {}, response)
 
     assert lease("59", "a", "b") == lease("58", "b", "a")
     assert lease("59", "a", "b") != lease("59", "a")
@@ -40,14 +40,14 @@ def test_leases_are_compared_by_their_keys_but_not_by_order_or_remaining_time():
 def test_the_lease_of_a_key_is_ignored_only_in_a_keys_only_range():
     def txn(keys_only, lease):
         request = {"failure": [{"request_range": {"keys_only": keys_only}}]}
-        said = {"responses": [{"response_range": {"kvs": [{"lease": lease}]}}]}
-        return histories.comparable("kv/txn", request, said)
+        response = {"responses": [{"response_range": {"kvs": [{"lease": lease}]}}]}
+        return histories.comparable("kv/txn", request, response)
 
     assert txn(True, "7") == txn(True, "8")
     assert txn(False, "7") != txn(False, "8")
 
 
-def test_a_seed_is_one_history_with_all_kinds_of_request():
+def test_a_seed_determines_the_requests_and_covers_every_kind():
     def paths(leases):
         requests = Requests(1, leases)
         return [requests.next() for _ in range(1000)]
@@ -57,7 +57,7 @@ def test_a_seed_is_one_history_with_all_kinds_of_request():
     assert not [path for path, _ in paths(False) if path.startswith("lease/")]
 
 
-def test_subtests_are_cases_and_their_parents_and_skipped_ones_are_not():
+def test_parent_tests_and_skipped_tests_are_not_cases():
     output = """--- FAIL: TestKVGet (1.00s)
     --- PASS: TestKVGet/NoTLS (0.5s)
         --- PASS: TestKVGet/NoTLS/one_key (0.1s)
@@ -72,7 +72,7 @@ def test_subtests_are_cases_and_their_parents_and_skipped_ones_are_not():
     }
 
 
-def test_the_page_shows_keys_that_are_empty_long_or_no_text():
+def test_the_page_shows_empty_long_and_binary_data():
     kvs = [
         {"key": "/w==", "mod_revision": "3", "version": "1"},
         {"key": "YQ==", "value": "eHh4" * 100, "mod_revision": "2", "version": "1"},

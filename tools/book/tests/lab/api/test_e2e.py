@@ -1,4 +1,4 @@
-"""Each of etcd's tests that is left out has its reason, and no other failure hides among them."""
+"""Tests that the report of etcd's e2e suite separates unexpected failures from known ones."""
 
 from book.lab.api import e2e
 

@@ -12,7 +12,9 @@ from book.lab.cluster import comparisons, members
 
 @pytest.fixture
 def cluster(tmp_path):
-    return comparisons.of(Path("raftetcd"), [members.Place(n) for n in members.usual(3)], tmp_path)
+    return comparisons.of(
+        Path("raftetcd"), [members.Place(n) for n in members.default_ports(3)], tmp_path
+    )
 
 
 def serve_counts(monkeypatch, **steps):

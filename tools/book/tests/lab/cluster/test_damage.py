@@ -27,7 +27,7 @@ SEGMENT = f"{0:016x}-{0:016x}.wal"
 LOG = Content((record(ENTRY) + record(STATE)) * 8, 8192)
 SHORT = Content(LOG.used[:512], 512)
 BEFORE = {SEGMENT: LOG, snapshot(10): Content(b"ten", 3), snapshot(20): Content(b"twenty", 6)}
-OWED = damage.State(term=2, vote="1", commit=25, hash="abc")
+EXPECTED = damage.State(term=2, vote="1", commit=25, hash="abc")
 
 
 def test_files_are_read_as_they_were_written(tmp_path: Path) -> None:
@@ -42,8 +42,8 @@ def test_the_last_write_of_a_log_is_not_protected() -> None:
 
 
 def test_every_kind_of_fault_is_chosen_and_changes_its_file() -> None:
-    chance = random.Random(1)
-    attempts = [data_files.choose(BEFORE, {SEGMENT: SHORT}, chance) for _ in range(100)]
+    rng = random.Random(1)
+    attempts = [data_files.choose(BEFORE, {SEGMENT: SHORT}, rng) for _ in range(100)]
     faults = [fault for fault in attempts if fault]
     assert {fault.kind for fault in faults} == set(data_files.KINDS)
     assert all(fault.content != BEFORE[fault.name] for fault in faults)
@@ -51,28 +51,30 @@ def test_every_kind_of_fault_is_chosen_and_changes_its_file() -> None:
 
 def test_a_refusal_must_leave_the_directory_unchanged() -> None:
     fault = DiskFault("truncate", SEGMENT, SHORT)
-    assert damage.judge(fault, BEFORE, {**BEFORE, SEGMENT: SHORT}, OWED, None) == damage.REFUSED
+    assert (
+        damage.classify(fault, BEFORE, {**BEFORE, SEGMENT: SHORT}, EXPECTED, None) == damage.REFUSED
+    )
     with pytest.raises(Refusal, match="changes its directory"):
-        damage.judge(fault, BEFORE, {SEGMENT: SHORT}, OWED, None)
+        damage.classify(fault, BEFORE, {SEGMENT: SHORT}, EXPECTED, None)
 
 
 def test_a_start_with_the_same_state_and_log_is_complete() -> None:
     fault = DiskFault("delete", snapshot(10), None)
-    assert damage.judge(fault, BEFORE, BEFORE, OWED, OWED) == damage.COMPLETE
+    assert damage.classify(fault, BEFORE, BEFORE, EXPECTED, EXPECTED) == damage.COMPLETE
 
 
 @pytest.mark.parametrize(
     ("kind", "commit"), [("zero", 15), ("flip", 25), ("truncate", 5), ("delete", 15)]
 )
 def test_a_start_without_acknowledged_writes_is_a_violation(kind: str, commit: int) -> None:
-    fault, found = DiskFault(kind, SEGMENT, SHORT), replace(OWED, commit=commit)
+    fault, found = DiskFault(kind, SEGMENT, SHORT), replace(EXPECTED, commit=commit)
     with pytest.raises(Refusal, match="without acknowledged writes"):
-        damage.judge(fault, BEFORE, {**BEFORE, SEGMENT: SHORT}, OWED, found)
+        damage.classify(fault, BEFORE, {**BEFORE, SEGMENT: SHORT}, EXPECTED, found)
 
 
 def test_a_lost_end_with_one_later_snapshot_is_undetectable() -> None:
-    fault, found = DiskFault("truncate", SEGMENT, SHORT), replace(OWED, commit=15)
-    outcome = damage.judge(fault, BEFORE, {**BEFORE, SEGMENT: SHORT}, OWED, found)
+    fault, found = DiskFault("truncate", SEGMENT, SHORT), replace(EXPECTED, commit=15)
+    outcome = damage.classify(fault, BEFORE, {**BEFORE, SEGMENT: SHORT}, EXPECTED, found)
     assert outcome == damage.UNDETECTABLE
 
 

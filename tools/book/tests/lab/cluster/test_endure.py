@@ -1,4 +1,4 @@
-"""Hurting a cluster: what is refused, what clients remember, what is judged."""
+"""Tests the option --faults of `./book endure`, the clients' histories, and crash detection."""
 
 from __future__ import annotations
 
@@ -9,27 +9,27 @@ import pytest
 
 from book.common.refusal import Refusal
 from book.lab.cluster import endurance, members
-from book.lab.cluster.clients import Answer, Client, Door
+from book.lab.cluster.clients import Client, KvConnection, Reply
 
 
-class Fake(Door):
-    """A member that gives these answers, one after the other."""
+class Fake(KvConnection):
+    """A connection that returns or raises the given results in order."""
 
-    def __init__(self, *answers: Answer | None | Exception) -> None:
+    def __init__(self, *answers: Reply | None | Exception) -> None:
         self.answers = list(answers)
         self.link = SimpleNamespace(sock=1, close=lambda: None)  # type: ignore[assignment]
 
-    def ask(self, key: str, value: str | None) -> Answer | None:
+    def ask(self, key: str, value: str | None) -> Reply | None:
         answer = self.answers.pop(0)
         if isinstance(answer, Exception):
             raise answer
         return answer
 
 
-def said(door: Door, value: str | None) -> str:
-    """What a client remembers of a request, without its times."""
-    client = Client("c", [], lambda *_: door, [], 0)
-    client.request(door, "colour", value)
+def recorded(connection: KvConnection, value: str | None) -> str:
+    """Returns the history line that a client records for one request, without its timestamps."""
+    client = Client("c", [], lambda *_: connection, [], 0)
+    client.request(connection, "colour", value)
     _, end, *rest = client.history[0].split()
     return " ".join(["answered" if end != "-" else "unknown", *rest])
 
@@ -39,20 +39,20 @@ def test_faults_are_chosen_by_name():
 
 
 @pytest.mark.parametrize("text, word", [("kil", "kill"), ("", "choose from"), ("x", "pause")])
-def test_an_unknown_fault_is_refused_with_those_that_there_are(text, word):
+def test_an_unknown_fault_is_rejected_with_the_valid_names(text, word):
     with pytest.raises(Refusal) as refusal:
         endurance.parse_faults(text)
     assert word in str(refusal.value)
 
 
-def test_a_write_without_an_answer_may_have_been_done():
-    assert said(Fake(None), "blue") == "unknown put colour blue"
-    assert said(Fake(http.client.BadStatusLine("")), "blue") == "unknown put colour blue"
+def test_a_write_without_a_response_has_an_unknown_outcome():
+    assert recorded(Fake(None), "blue") == "unknown put colour blue"
+    assert recorded(Fake(http.client.BadStatusLine("")), "blue") == "unknown put colour blue"
 
 
-def test_a_key_that_is_not_there_was_read_all_the_same():
-    assert said(Fake(Answer(None)), None) == "answered get colour -"
-    assert said(Fake(Answer("blue")), None) == "answered get colour blue"
+def test_a_read_of_a_missing_key_is_recorded():
+    assert recorded(Fake(Reply(None)), None) == "answered get colour -"
+    assert recorded(Fake(Reply("blue")), None) == "answered get colour blue"
 
 
 @pytest.mark.parametrize(("sign", "crashes"), [("SEGV", ["one: SIGSEGV after: oh"]), ("KILL", [])])

@@ -4,5 +4,5 @@ from book.lab.cluster import members
 
 
 def test_no_port_is_handed_out_twice():
-    ports = [port for _ in range(200) for port in members.free(3)]
+    ports = [port for _ in range(200) for port in members.free_ports(3)]
     assert len(set(ports)) == len(ports)

@@ -5,9 +5,9 @@ from __future__ import annotations
 import pytest
 
 from book.lab.cluster import invariants
-from book.lab.cluster.followers import Findings
 from book.lab.cluster.gateway import encode
 from book.lab.cluster.invariants import Write
+from book.lab.cluster.stream_clients import Findings
 
 WRITES = [Write("a", "1", 2), Write("b", "2", 3)]
 USERS = {"auth": {b"authRevision": b"\5"}, "authUsers": {b"ann": b"hash", b"root": b"other"}}

@@ -1,4 +1,4 @@
-"""Replacing a member that has lost its directory."""
+"""Tests the replacement of a member that has lost its data directory."""
 
 from __future__ import annotations
 
@@ -15,27 +15,27 @@ REFUSES = "raftkv: one has been a member before, and one has no log"
 
 
 class Lost(Member):
-    """Its words are in its log, and it begins when it is told to join."""
+    """A member that logs `message` at each start, and records its files when it joins."""
 
-    def __init__(self, folder, words):
+    def __init__(self, folder, message):
         folder.mkdir()
         super().__init__("one", folder, "", PEER, ["raftkv"])
-        self.words, self.found = words, []
+        self.message, self.found = message, []
 
     def start(self):
-        self.log.write_text(self.words)
+        self.log.write_text(self.message)
         if "existing" in self.command:
             self.found = list(self.folder.iterdir())
         (self.folder / "identity").touch()
 
 
 class Other(Member):
-    """It does what it is asked, and no answer arrives."""
+    """A member that applies each membership change, but whose responses are lost."""
 
     def __init__(self):
         super().__init__("two", None, "", "http://else:2380", [])
         self.listed = [{"id": 1, "peerURLs": [PEER]}, {"id": 2, "peerURLs": [self.peer]}]
-        self.asked = []
+        self.requests = []
 
     def start(self):
         self.is_started = True
@@ -43,7 +43,7 @@ class Other(Member):
     def ask(self, path, method="GET", body=None):
         if method == "GET":
             return {"health": "true"} if path == "/health" else [dict(each) for each in self.listed]
-        self.asked.append(f"{method} {path}")
+        self.requests.append(f"{method} {path}")
         if method == "DELETE":
             self.listed = [each for each in self.listed if path != f"/members/{each['id']}"]
         elif body:
@@ -53,20 +53,20 @@ class Other(Member):
         return None
 
 
-def test_a_lost_member_goes_comes_as_a_learner_and_gets_its_vote(tmp_path):
+def test_a_lost_member_is_removed_added_as_a_learner_and_promoted(tmp_path):
     lost, other = Lost(tmp_path / "one", REFUSES), Other()
     replacing.replace(lost, lost.folder, [other])
-    assert other.asked == ["DELETE /members/1", "POST /members", "POST /members/3/promote"]
-    assert other.is_started, "a majority has to answer"
-    assert not lost.found, "what it left before it refused"
+    assert other.requests == ["DELETE /members/1", "POST /members", "POST /members/3/promote"]
+    assert other.is_started, "the replacement needs a quorum"
+    assert not lost.found, "the files of the rejected start must be deleted"
 
 
-def test_a_member_that_begins_anew_with_nothing_is_found_out(tmp_path, monkeypatch):
-    monkeypatch.setattr(replacing, "PATIENCE", 0.01)
+def test_a_member_that_starts_with_an_empty_directory_is_reported(tmp_path, monkeypatch):
+    monkeypatch.setattr(replacing, "TIMEOUT_SECONDS", 0.01)
     lost, other = (
         Lost(tmp_path / "one", "raftkv: one serves clients at http://127.0.0.1:2379"),
         Other(),
     )
     with pytest.raises(Refusal, match="one serves clients at"):
         replacing.replace(lost, lost.folder, [other])
-    assert not other.asked
+    assert not other.requests

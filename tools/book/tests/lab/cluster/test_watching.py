@@ -1,4 +1,4 @@
-"""What members say, put together."""
+"""Tests how the members' events are merged into one trace."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from book.lab.cluster.watching import Watch
 
 
 def watch(*events: dict[str, object]) -> Watch:
-    """Two members that are down, and what they said before."""
+    """Returns a Watch of two stopped members that reported these events earlier."""
     places = [members.Place(2379), members.Place(7379)]
     found = Watch(members.of(Path("raftkv"), places, Path("/tmp")))
     found.names = {"a": "member1", "b": "member2"}
@@ -29,7 +29,7 @@ def test_a_message_is_one_arrow():
     assert rows[0]["to"] == "member2" and rows[0]["id"] == rows[1]["id"]
 
 
-def test_what_nobody_has_received_in_time_is_lost():
+def test_a_message_that_does_not_arrive_in_time_is_lost():
     found = watch(message("send", "member1"))
     assert [row["kind"] for row in found.trace()["events"]] == ["send"]
     found.events[0]["at"] -= 1_000_000
@@ -41,7 +41,7 @@ def test_a_member_that_was_killed_before_is_down_from_the_beginning():
     assert [lane.get("state") for lane in found.trace()["lanes"]] == ["down", "down"]
 
 
-def test_the_last_rows_have_no_end_without_a_beginning():
+def test_the_last_rows_contain_no_arrival_without_its_send():
     pair = [message("send", "member1"), message("arrive", "member2")]
     odd = [{"kind": "state", "by": "member1", "state": "StateLeader"}]
     rows = watch(*pair * 20, *odd).trace()["events"]

@@ -9,7 +9,7 @@ import pytest
 
 from book.common import process
 from book.common.paths import ROOT
-from book.lab.conformance import compare, comparison, faults, met, players, scenarios, scripts
+from book.lab.conformance import compare, comparison, coverage, faults, players, scenarios, scripts
 from weave import story
 
 
@@ -85,7 +85,7 @@ def test_who_is_ticked_without_being_told_its_timeout_may_draw_another():
 
 
 def test_players_that_agree_agree():
-    result = comparison.compare_conversations(1, 40, teller(), teller())
+    result = comparison.compare_tests(1, 40, teller(), teller())
     assert (result.same, result.different, result.report) == (40, 0, "")
 
 
@@ -153,9 +153,9 @@ def test_what_no_application_may_do_ends_a_conversation():
 
 def test_what_never_came_up_is_named():
     said = [("campaign 1", "INFO 1 became candidate at term 1\n1->2 MsgVote Term:1 Log:1/2")]
-    counted = met.count([said, said])
+    counted = coverage.count([said, said])
     assert counted["campaign"] == counted["MsgVote"] == counted["became candidate"] == 2
-    missing = met.missing(counted)
+    missing = coverage.missing(counted)
     assert "MsgSnap" in missing and "compact" in missing and "MsgVote" not in missing
 
 
@@ -220,13 +220,13 @@ def test_the_report_on_etcds_files_names_the_chapters_to_come():
         "2 of etcd's 3 files are played byte for byte:\n  a  c\n\n"
         f'1 wait for "{first.title}":\n  b\n'
     )
-    assert scripts.strangers(outcomes, told) == []
+    assert scripts.unexpected_failures(outcomes, told) == []
 
 
 def test_a_file_that_neither_plays_nor_waits_is_told():
-    assert scripts.strangers({"a.txt": "", "b.txt": "an answer differs"}, story.load()) == [
-        "b.txt: an answer differs"
-    ]
+    assert scripts.unexpected_failures(
+        {"a.txt": "", "b.txt": "an answer differs"}, story.load()
+    ) == ["b.txt: an answer differs"]
 
 
 @pytest.mark.skipif(not shutil.which("go"), reason="there is no Go")

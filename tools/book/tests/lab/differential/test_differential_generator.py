@@ -80,7 +80,7 @@ def test_encoding_keeps_invalid_text_negative_numbers_and_nested_messages():
     assert not second.has(2)
 
 
-def test_every_episode_survives_its_file(tmp_path):
+def test_every_episode_can_be_saved_and_loaded(tmp_path):
     for episode in EPISODES:
         episodes.save(episode, tmp_path / "episode.json")
         assert episodes.load(tmp_path / "episode.json") == episode

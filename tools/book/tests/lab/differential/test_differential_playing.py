@@ -1,4 +1,4 @@
-"""What counts as a failure. A model of a cluster stands in for the processes."""
+"""Tests which findings count as failures. A model of a cluster replaces the processes."""
 
 from contextlib import contextmanager
 from dataclasses import replace
@@ -96,7 +96,7 @@ def test_the_step_that_causes_a_difference_is_located(model):
         (0, "raftetcd", "PERMISSION_DENIED: no", "upgrade to", True),
     ],
 )
-def test_only_an_etcds_own_bug_is_excused(model, member, missing, rejection, log, is_failure):
+def test_only_an_etcds_own_bug_is_exempt(model, member, missing, rejection, log, is_failure):
     model.rejection, model.log = rejection, log
     result = playing.examine(PROGRAMS, with_fault(member, missing))
     assert result.finding and result.is_failure == is_failure
@@ -118,7 +118,7 @@ def test_a_report_about_equal_members_is_a_failure(model):
     ("member", "exits_in_control", "is_failure"),
     [(1, True, False), (1, False, True), (0, True, True)],
 )
-def test_an_exit_is_excused_only_by_a_control_run(model, member, exits_in_control, is_failure):
+def test_an_exit_is_exempt_only_after_a_control_run(model, member, exits_in_control, is_failure):
     model.exits_in_control = exits_in_control
     result = playing.examine(PROGRAMS, with_fault(member, "exit"))
     assert result.finding.kind == "an etcd exits" and result.is_failure == is_failure

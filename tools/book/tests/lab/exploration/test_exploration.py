@@ -1,4 +1,4 @@
-"""What the explorer's tests say is read, and every planted bug still has its place."""
+"""Tests the parsing of the explorer's output, and that every bug can still be planted."""
 
 import pytest
 
@@ -21,13 +21,13 @@ an update is lost
 """
 
 
-def test_a_test_is_a_row_and_the_last_row_adds_up():
+def test_the_table_has_a_row_per_test_and_a_total():
     found = runs.read(f"noise\n{LINE}{LINE}").tests
     assert [e.orders for e in found] == [2482, 2482]
     assert runs.table(found).splitlines()[-1].split() == ["all", "4,964", "0.50"]
 
 
-def test_a_failure_is_told_with_its_order():
+def test_a_failure_is_reported_with_its_interleaving():
     found = runs.read(FAILED)
     assert found.failure.endswith("Failure\nan update is lost")
     assert found.trace == '{"title": "In the order 1a"}'
@@ -35,8 +35,8 @@ def test_a_failure_is_told_with_its_order():
 
 @pytest.mark.parametrize("catalogue", [bugs.catalogue(), planted.catalogue(disk_bugs.CATALOGUE)])
 def test_every_bug_can_be_planted(catalogue, tmp_path):
-    told = story.load()
-    tree = emit.tree(told.last, told)
+    book = story.load()
+    tree = emit.tree(book.last, book)
     for file in {bug.file for bug in catalogue}:
         (tmp_path / file).parent.mkdir(parents=True, exist_ok=True)
         (tmp_path / file).write_text(tree[file], "utf-8")
@@ -48,15 +48,15 @@ def test_every_bug_can_be_planted(catalogue, tmp_path):
     )
 
 
-def test_a_bug_that_nobody_can_see_says_why():
+def test_an_undetected_bug_is_listed_with_its_reason():
     bug = bugs.Bug("relaxed", "f", "l", "r", "w", equal="to the model")
     fine = runs.read(LINE)
     assert bugs.row(bug, fine, 1)[3] == "equal to the model"
-    assert bugs.row(bugs.Bug("wrong", "f", "l", "r", "w"), fine, 1)[3] == "nobody notices"
+    assert bugs.row(bugs.Bug("wrong", "f", "l", "r", "w"), fine, 1)[3] == "not detected"
 
 
 @pytest.mark.parametrize("test, order", [("Channel.Buffers", ""), ("", "1a")])
-def test_a_part_does_not_replace_the_tables_of_all(monkeypatch, test, order):
+def test_a_partial_run_cannot_rewrite_the_saved_tables(monkeypatch, test, order):
     monkeypatch.setattr(runs, "run", lambda *_: None)
     with pytest.raises(Refusal, match="tables of all tests"):
         node.explore(test, order, 2, None, True)

@@ -95,7 +95,7 @@ def test_a_second_start_is_refused(tmp_path):
 
 
 def test_a_busy_port_is_named(tmp_path):
-    [port] = members.free(1)
+    [port] = members.free_ports(1)
     with socket.create_server(("127.0.0.1", port + 1)):
         assert f"port {port + 1} can't be used" in refusal(book("--dir", tmp_path, "--port", port))
 

@@ -1,3 +1,5 @@
+"""Tests the seed ranges, totals and traces of `./book simulate`."""
+
 import re
 import subprocess
 
@@ -35,7 +37,7 @@ def test_totals_add_up_and_name_the_lowest_failure(tmp_path):
     assert Totals.read(totals.write()) == totals
 
 
-def test_a_failure_stops_what_has_not_begun(tmp_path):
+def test_no_batch_starts_after_a_failure(tmp_path):
     program = tmp_path / "simulate"
     program.write_text(
         "#!/bin/sh\necho x >> calls\n"
@@ -49,14 +51,14 @@ def test_a_failure_stops_what_has_not_begun(tmp_path):
     assert (tmp_path / "calls").read_text().count("x") < 10
 
 
-def test_a_file_without_totals_is_named(tmp_path):
+def test_an_invalid_line_of_totals_is_rejected(tmp_path):
     file = tmp_path / "all.json"
     file.write_text("{oops\n")
     with pytest.raises(Refusal, match="not a valid total"):
         runs.add_up(file)
 
 
-def test_a_trace_is_of_one_seed(tmp_path):
+def test_a_trace_needs_exactly_one_seed(tmp_path):
     with pytest.raises(Refusal, match="one seed"):
         runs.trace(range(1, 3), 10, tmp_path / "trace.ndjson")
 
@@ -72,12 +74,12 @@ def test_a_trace_keeps_what_was_written_when_the_core_stops(tmp_path, monkeypatc
     assert file.read_text() == '{"ts": 1}\n'
 
 
-def test_each_night_plays_seeds_of_its_own():
+def test_each_nightly_run_uses_new_seeds():
     text = (ROOT / ".github" / "workflows" / "simulate.yml").read_text()
-    (reckoning,) = re.findall(r"first=.*", text)
+    (formula,) = re.findall(r"first=.*", text)
 
     def first(night, part):
-        line = reckoning.replace("${{ github.run_number }}", str(night))
+        line = formula.replace("${{ github.run_number }}", str(night))
         line = line.replace("${{ matrix.part }}", str(part)) + "; echo $first"
         return int(subprocess.check_output(["bash", "-c", line]))
 

@@ -1,4 +1,5 @@
-"""A class of 30 for the milestone persistence, handed in as students really do it."""
+"""Generates 30 submissions for the milestone `persistence`, with realistic bugs and packaging
+mistakes."""
 
 import subprocess
 import unicodedata
@@ -8,7 +9,11 @@ from book.exercises import step_programs, steps
 from book.raftcheck import program
 
 REVIEW = None  # in place of the expected points
-LITTER = {"__MACOSX/._node.py": "\0\5\26\7", ".DS_Store": "\0\0\0\1Bud1", "._Node.java": "\0\5"}
+MACOS_FILES = {
+    "__MACOSX/._node.py": "\0\5\26\7",
+    ".DS_Store": "\0\0\0\1Bud1",
+    "._Node.java": "\0\5",
+}
 MACH_O = b"\xcf\xfa\xed\xfe compiled on a Mac"
 NODES = {"python": "node.py", "go": "node.go", "java": "Node.java", "cpp": "node.cpp"}
 
@@ -26,7 +31,7 @@ def only_once(host):
     return Node(host)
 """
 # Keeps its records in memory and in a file instead of syncing them.
-HOARDER = """
+UNSYNCED_STORE = """
 import json, os
 def remember(host, key, value):
     kept.setdefault(host.id, {})[key] = value
@@ -87,12 +92,12 @@ def in_python():
     calm = '{"role": "leader" if self.host.id == "n0" else "follower", "term": 1, "log": [], '
     refusing = edited(starter("python"), name, "return None", f'return {calm}"commit": 0}}')
     return {
-        "Zoë Müller.zip": (100, inside("my raft (final)", raft) | LITTER),
+        "Zoë Müller.zip": (100, inside("my raft (final)", raft) | MACOS_FILES),
         "py isolated.zip": (100, crlf(isolated | scripts)),
         "py local reads": (0, edited(raft, name, "sys.argv[1:]", '["local-reads"]')),
         "py no sync": (30, edited(raft, name, "self.host.sync()", "pass")),
         "py claims less": (30, edited(raft, name, '["persistence", ', "[")),
-        "py hoards": (30, edited(raft, name, MAIN, HOARDER + MAIN)),
+        "py hoards": (30, edited(raft, name, MAIN, UNSYNCED_STORE + MAIN)),
         "py hangs": (REVIEW, edited(raft, name, MAIN, "import time; time.sleep(999)" + MAIN)),
         "py syntax": (0, edited(raft, name, "class Node:", "class Node")),
         "py refuses and lies": (0, edited(refusing, name, "= []", '= ["persistence"]')),
@@ -128,7 +133,7 @@ def in_java():
     sleep = "java.util.concurrent.locks.LockSupport.parkNanos(999_000_000_000L);\n    Host.serve"
     refusal = 'host.reply(request, Json.of("type", "error", "code", 11));'
     return {
-        "José O'Neil.zip": (100, inside("p/src/main/java/edu/raft", crlf(packaged)) | LITTER),
+        "José O'Neil.zip": (100, inside("p/src/main/java/edu/raft", crlf(packaged)) | MACOS_FILES),
         "java no sync": (30, edited(raft, name, "host.sync();", "")),
         "java hangs": (REVIEW, edited(raft, name, "Host.serve", sleep)),
         "java syntax": (0, edited(raft, name, "term++;", "term++")),

@@ -10,7 +10,7 @@ import pytest
 
 from book.common import process
 from book.lab.cluster import endurance, members
-from book.lab.cluster.members import PATIENCE, Member, request, wait_until
+from book.lab.cluster.members import TIMEOUT_SECONDS, Member, request, wait_until
 from book.lab.cluster.replacing import JOINS
 
 NewMembers = Callable[..., list[Member]]
@@ -37,7 +37,7 @@ def restart(cluster: list[Member]) -> None:
 
 
 def rejection(member: Member, *flags: str | Path) -> str:
-    done = process.run([*member.command, *flags], timeout=PATIENCE)
+    done = process.run([*member.command, *flags], timeout=TIMEOUT_SECONDS)
     assert done.code == 1, done.output
     return done.tail(1)
 
@@ -109,7 +109,7 @@ def test_members_with_two_peer_urls_work_when_the_first_is_closed(new_members: N
     cluster[0].command += ["--listen-peer-urls", ",".join(urls[0])]
     restart(cluster)
     for url in urls[0]:
-        with urllib.request.urlopen(f"{url}/members", timeout=PATIENCE) as response:
+        with urllib.request.urlopen(f"{url}/members", timeout=TIMEOUT_SECONDS) as response:
             assert sorted(each["peerURLs"] for each in json.load(response)) == sorted(urls)
 
 

@@ -10,7 +10,7 @@ import pytest
 
 from book.common import process
 from book.lab.cluster import endurance, members
-from book.lab.cluster.members import PATIENCE, Member, Place, request
+from book.lab.cluster.members import TIMEOUT_SECONDS, Member, Place, request
 from book.lab.cluster.replacing import JOINS
 
 NewMembers = Callable[..., list[Member]]
@@ -55,7 +55,7 @@ def kill(cluster: list[Member]) -> None:
 
 
 def snapshot(raftkv: str | Path, *arguments: str | Path) -> str:
-    return process.run([raftkv, "snapshot", *arguments], timeout=PATIENCE).output
+    return process.run([raftkv, "snapshot", *arguments], timeout=TIMEOUT_SECONDS).output
 
 
 def restore(source: Path, member: Member) -> str:
@@ -117,5 +117,5 @@ def test_a_second_restore_with_another_token_excludes_members_of_the_first(
         member.command += JOINS
         member.start()
     request(one, "PUT", "/kv/colour", b"black")
-    done = process.run(restored[2].command, timeout=PATIENCE)
+    done = process.run(restored[2].command, timeout=TIMEOUT_SECONDS)
     assert "belongs to another member" in done.output

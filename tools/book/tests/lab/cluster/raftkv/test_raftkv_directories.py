@@ -11,7 +11,7 @@ import pytest
 from book.common import process
 from book.common.paths import ROOT
 from book.lab.cluster import endurance, members, replacing
-from book.lab.cluster.members import PATIENCE, Member, request, wait_until
+from book.lab.cluster.members import TIMEOUT_SECONDS, Member, request, wait_until
 from book.lab.cluster.replacing import JOINS
 
 NewMembers = Callable[..., list[Member]]
@@ -76,7 +76,7 @@ def test_a_copy_of_another_members_directory_is_rejected(cluster: list[Member]) 
     kill(*cluster)
     shutil.rmtree(three.folder)
     shutil.copytree(two.folder, three.folder)
-    output = process.run([*three.command, *JOINS], timeout=PATIENCE).output
+    output = process.run([*three.command, *JOINS], timeout=TIMEOUT_SECONDS).output
     assert "belongs to another member" in output and "peer URL has changed" in output
 
 
@@ -121,7 +121,7 @@ def test_an_older_copy_of_a_directory_is_rejected_at_every_start(cluster: list[M
     shutil.rmtree(two.folder)
     old.rename(two.folder)
     for source in ("has stopped", "/lost-entries"):  # the second start finds the marker file
-        done = process.run(two.command, timeout=PATIENCE)
+        done = process.run(two.command, timeout=TIMEOUT_SECONDS)
         assert f"{source}: the log has lost committed entries" in done.tail(1)
         assert "remove this member and add it again" in done.tail(1)
         assert_systemd_does_not_restart(done.code)
@@ -147,7 +147,7 @@ def test_a_single_member_without_its_log_does_not_start_empty(new_members: NewMe
     kill(member)
     for file in member.folder.glob("*.wal"):
         file.unlink()
-    assert "has lost its log" in process.run(member.command, timeout=PATIENCE).output
+    assert "has lost its log" in process.run(member.command, timeout=TIMEOUT_SECONDS).output
 
 
 def test_an_added_member_must_join_and_with_its_own_directory(new_members: NewMembers) -> None:
@@ -157,11 +157,13 @@ def test_an_added_member_must_join_and_with_its_own_directory(new_members: NewMe
     [unrelated] = new_members(places[1:], folder="unrelated")
     members.begin([first])
     add(added, first)
-    done = process.run(added.command, timeout=PATIENCE)
+    done = process.run(added.command, timeout=TIMEOUT_SECONDS)
     assert "pass --initial-cluster-state existing" in done.output
     members.begin([unrelated])
     kill(unrelated)
-    done = process.run([*added.command, *JOINS, "--data-dir", unrelated.folder], timeout=PATIENCE)
+    done = process.run(
+        [*added.command, *JOINS, "--data-dir", unrelated.folder], timeout=TIMEOUT_SECONDS
+    )
     assert "belongs to another member, or to another cluster" in done.output
 
 

@@ -118,14 +118,16 @@ def test_a_wrong_flag_is_named_and_creates_no_log(
 def test_a_lack_of_resources_is_named(new_members: NewMembers, limit: str, remedy: str) -> None:
     [member] = new_members(1)
     script = f'{limit} && exec "$@"'
-    done = process.run(["bash", "-c", script, "bash", *member.command], timeout=members.PATIENCE)
+    done = process.run(
+        ["bash", "-c", script, "bash", *member.command], timeout=members.TIMEOUT_SECONDS
+    )
     assert done.code == 1 and remedy in done.tail(1)
 
 
 def test_a_directory_that_cannot_be_created_is_named(new_members: NewMembers) -> None:
     [member] = new_members(1)
     unwritable = "/sys/raftkv"  # even for root
-    done = process.run([*member.command, "--data-dir", unwritable], timeout=members.PATIENCE)
+    done = process.run([*member.command, "--data-dir", unwritable], timeout=members.TIMEOUT_SECONDS)
     assert done.code == 1 and "write access" in done.tail(1)
 
 

@@ -6,8 +6,9 @@ import socket
 import uuid
 from contextlib import suppress
 
-from book.lab.api.running import coded, post
+from book.lab.api.running import post
 from book.lab.cluster import members
+from book.lab.cluster.gateway import encode
 from book.lab.cluster.members import Member
 from book.lab.kubernetes.store import wait_for, without_etcd_variables
 
@@ -75,8 +76,8 @@ def test_the_member_serves_once_it_has_notified_systemd(raftetcd, tmp_path, star
         for start in (1, 2):
             member.start()
             await_ready(notifications, member)
-            assert "header" in post(member, "kv/put", {"key": coded("starts")})
-            [record] = post(member, "kv/range", {"key": coded("starts")})["kvs"]
+            assert "header" in post(member, "kv/put", {"key": encode("starts")})
+            [record] = post(member, "kv/range", {"key": encode("starts")})["kvs"]
             assert record["version"] == str(start)
             assert post(member, "cluster/member/list", {})["members"][0]["name"] == host
             member.end(signal.SIGTERM)

@@ -15,8 +15,8 @@ from pathlib import Path
 
 import pytest
 
-from book.lab.api.running import coded
 from book.lab.cluster import members
+from book.lab.cluster.gateway import encode
 from book.lab.cluster.members import Member
 from book.lab.cluster.pki import RSA, Authority
 from book.lab.kubernetes.https import NETWORK_ERRORS, Connection, Json, Response
@@ -56,7 +56,7 @@ class StaticPod:
     """The etcd pod of one control plane node."""
 
     def __init__(self, program: Path, release: Release, authority: Authority, folder: Path) -> None:
-        port, self.metrics_port = members.free(2)
+        port, self.metrics_port = members.free_ports(2)
         self.release, self.authority = release, authority
         self.local_url = f"https://127.0.0.1:{port}"
         client, peer = (f"https://{NODE_ADDRESS}:{each}" for each in (port, port + 1))
@@ -126,7 +126,7 @@ class StaticPod:
         return responses[-1].body
 
     def value(self, key: str) -> str | None:
-        found = self.retry("kv/range", {"key": coded(key)}).get("kvs")
+        found = self.retry("kv/range", {"key": encode(key)}).get("kvs")
         return found[0]["value"] if found else None
 
 
@@ -150,7 +150,7 @@ def test_init_join_and_upgrade_pass_the_probes(new_pod, release):
     first = new_pod(release, "node-1")
     first.start()
     first.await_probes()
-    first.retry("kv/put", {"key": coded("key"), "value": coded("before the join")})
+    first.retry("kv/put", {"key": encode("key"), "value": encode("before the join")})
 
     second = new_pod(release, "node-2")
     added = first.retry("cluster/member/add", {"peerURLs": [second.member.peer], "isLearner": True})
@@ -158,14 +158,14 @@ def test_init_join_and_upgrade_pass_the_probes(new_pod, release):
     second.await_probe(second.release.liveness)
     first.retry("cluster/member/promote", {"ID": added["member"]["ID"]})
     second.await_probes()
-    assert second.value("key") == coded("before the join")
+    assert second.value("key") == encode("before the join")
 
     for pod, other in ((second, first), (first, second)):
         pod.member.end(signal.SIGTERM)
         pod.start()  # with only itself in --initial-cluster
         pod.await_probes()
-        pod.retry("kv/put", {"key": coded("key"), "value": coded(pod.member.name)})
-        assert other.value("key") == coded(pod.member.name)
+        pod.retry("kv/put", {"key": encode("key"), "value": encode(pod.member.name)})
+        assert other.value("key") == encode(pod.member.name)
         listed = pod.retry("cluster/member/list", {})["members"]
         assert sorted(each["name"] for each in listed) == ["node-1", "node-2"]
         assert not any(each.get("isLearner") for each in listed)
@@ -175,7 +175,7 @@ def test_a_write_needs_a_client_certificate(new_pod, authority):
     pod = new_pod("1.34", "node-1")
     pod.start()
     pod.await_probes()
-    put = {"key": coded("key"), "value": coded("value")}
+    put = {"key": encode("key"), "value": encode("value")}
 
     assert pod.at_metrics_port("GET", "/metrics") == 200
     for path in ("/v3/kv/put", "/v3beta/kv/put", "/v3/kv/txn", "/etcdserverpb.KV/Put", "/members"):

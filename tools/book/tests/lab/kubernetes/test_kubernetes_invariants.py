@@ -1,9 +1,9 @@
-"""The verdict of the check `kubernetes` accepts a correct run and reports each kind of loss."""
+"""The invariants of the check `kubernetes` accept a correct run and report each kind of loss."""
 
 import pytest
 
-from book.lab.kubernetes import verdict
-from book.lab.kubernetes.verdict import Version
+from book.lab.kubernetes import invariants
+from book.lab.kubernetes.invariants import Version
 
 A1, B, A2 = Version("a", 10, "first"), Version("b", 11, "first"), Version("a", 12, "second")
 WRITES = [A1, B, A2]
@@ -14,13 +14,13 @@ def objects(*versions: Version) -> dict[str, Version]:
 
 
 def test_a_correct_run_has_no_problem():
-    assert list(verdict.lost_writes([A2, B, A1], objects(A2, B))) == []
-    assert list(verdict.lost_events([A2, B, A1], WRITES, objects(A2, B))) == []
+    assert list(invariants.lost_writes([A2, B, A1], objects(A2, B))) == []
+    assert list(invariants.lost_events([A2, B, A1], WRITES, objects(A2, B))) == []
 
 
 def test_a_write_without_a_response_may_have_been_applied():
-    assert list(verdict.lost_writes([A1], objects(A2, B))) == []
-    assert list(verdict.lost_events([A1], WRITES, objects(A2, B))) == []
+    assert list(invariants.lost_writes([A1], objects(A2, B))) == []
+    assert list(invariants.lost_events([A1], WRITES, objects(A2, B))) == []
 
 
 @pytest.mark.parametrize(
@@ -32,7 +32,7 @@ def test_a_write_without_a_response_may_have_been_applied():
     ],
 )
 def test_a_missing_outdated_or_changed_object_is_a_lost_write(listed, lost):
-    assert list(verdict.lost_writes(WRITES, listed)) == [
+    assert list(invariants.lost_writes(WRITES, listed)) == [
         f"acknowledged writes that the list lacks: 1, such as {lost}"
     ]
 
@@ -49,18 +49,18 @@ def test_a_missing_outdated_or_changed_object_is_a_lost_write(listed, lost):
     ],
 )
 def test_each_fault_of_a_watch_is_reported(acknowledged, events, words):
-    [problem] = verdict.lost_events(acknowledged, events, objects(A2, B))
+    [problem] = invariants.lost_events(acknowledged, events, objects(A2, B))
     assert words in problem
 
 
 @pytest.mark.parametrize("ours, etcds, is_worse", [(0, 0, 0), (2, 2, 0), (1, 2, 0), (1, 0, 1)])
 def test_a_restart_may_fail_as_many_requests_as_etcds(ours, etcds, is_worse):
-    assert len(list(verdict.worse_restart(["500"] * ours, ["500"] * etcds))) == is_worse
+    assert len(list(invariants.worse_restart(["500"] * ours, ["500"] * etcds))) == is_worse
 
 
 def test_a_restore_must_advance_the_revision_and_end_old_watches():
-    assert list(verdict.unnoticed_restore(100, 101, 410)) == []
-    [problem] = verdict.unnoticed_restore(100, 100, 410)
+    assert list(invariants.unnoticed_restore(100, 101, 410)) == []
+    [problem] = invariants.unnoticed_restore(100, 100, 410)
     assert "revision went back" in problem
-    [problem] = verdict.unnoticed_restore(100, 101, 0)
+    [problem] = invariants.unnoticed_restore(100, 101, 0)
     assert "got no error instead of 410" in problem

@@ -9,7 +9,7 @@ from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 from pathlib import Path
 
-MARK = "BOOK_POSING"  # in the environment of members: the folder of their script
+MARK = "BOOK_ETCD_WRAPPER"  # an environment variable that holds the folder of a member's script
 # A suite chooses its flags by the version, and expects JSON logs, which are etcd's default.
 SCRIPT = """#!/bin/bash
 [ "$1" = --version ] && exec echo "etcd Version: 3.7.0"
@@ -49,8 +49,8 @@ def write(
 
 @contextmanager
 def without_orphans(folder: Path) -> Iterator[None]:
-    """A suite gives each member a session of its own, so they outlive one that panics, and keep
-    their ports."""
+    """Kills the members that are left when the block ends. A suite starts each member in its own
+    session, so members outlive a suite that panics, and would keep their ports."""
     try:
         yield
     finally:

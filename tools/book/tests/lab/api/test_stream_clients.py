@@ -1,12 +1,12 @@
-"""The judges of watches and leases notice what they are for, and nothing else."""
+"""Tests that the watch and lease clients report violations, and accept correct responses."""
 
 import random
 
 import pytest
 
 from book.lab.api.robustness import Report
-from book.lab.cluster.followers import Findings, Holder, Watcher
 from book.lab.cluster.revisions import lease_shown
+from book.lab.cluster.stream_clients import Findings, LeaseHolder, Watcher
 
 
 def events(*revisions, key="YQ=="):
@@ -18,13 +18,13 @@ def progress(revision):
     return {"header": {"revision": str(revision)}}
 
 
-def test_a_watcher_goes_on_behind_a_compaction():
+def test_a_watcher_resumes_after_a_compaction():
     findings = Findings()
     watcher = Watcher(findings)
     compacted = progress(9) | {"canceled": True, "compact_revision": "8"}
-    for said in (progress(5) | {"created": True}, events(2, 3, 3), progress(3), compacted):
-        watcher.hear(said)
-    watcher.hear(events(8))
+    for response in (progress(5) | {"created": True}, events(2, 3, 3), progress(3), compacted):
+        watcher.on_response(response)
+    watcher.on_response(events(8))
     assert findings.wrong == []
     assert findings.counts["events"] == 4
 
@@ -37,34 +37,34 @@ def test_a_watcher_goes_on_behind_a_compaction():
         (progress(3), "at revision 2 received a progress notification for revision 3"),
     ],
 )
-def test_a_gap_a_double_and_an_early_notice_are_noticed(then, complaint):
+def test_a_gap_a_duplicate_and_an_early_progress_notification_are_reported(then, complaint):
     findings = Findings()
     watcher = Watcher(findings)
-    watcher.hear(events(2))
-    watcher.hear(then)
+    watcher.on_response(events(2))
+    watcher.on_response(then)
     assert findings.wrong == [f"a watcher {complaint}"]
 
 
 def test_two_watchers_have_to_agree():
     findings = Findings()
-    Watcher(findings).hear(events(2))
-    Watcher(findings).hear(events(2, key="Yg=="))
+    Watcher(findings).on_response(events(2))
+    Watcher(findings).on_response(events(2, key="Yg=="))
     assert findings.wrong == ["two watchers disagree about revision 2"]
 
 
-@pytest.mark.parametrize(("told", "wrong"), [(11.5, 1), (12.0, 0)])
-def test_a_lease_has_its_time_from_when_the_keep_alive_was_sent(told, wrong):
+@pytest.mark.parametrize(("received", "wrong"), [(11.5, 1), (12.0, 0)])
+def test_a_lease_ttl_counts_from_when_the_keep_alive_was_sent(received, wrong):
     findings = Findings()
-    holder = Holder(findings, random.Random(1), "7")
-    holder.hear(2, sent=10, told=11)
-    holder.hear(-1, sent=11, told=told)
+    holder = LeaseHolder(findings, random.Random(1), "7")
+    holder.on_response(2, sent=10, received=11)
+    holder.on_response(-1, sent=11, received=received)
     assert len(findings.wrong) == wrong
 
 
-def test_the_suite_is_counted_by_failpoints_and_silence_is_no_success():
+def test_robustness_cases_are_counted_by_failpoint_and_no_output_is_a_failure():
     report = Report()
-    report.take("--- FAIL: T (1s)\n  --- PASS: T/One/Kill (1s)\n  --- FAIL: T/Three/Kill (1s)\n")
-    report.take("panic")
+    report.add("--- FAIL: T (1s)\n  --- PASS: T/One/Kill (1s)\n  --- FAIL: T/Three/Kill (1s)\n")
+    report.add("panic")
     assert report.line() == "1 clusters (Kill 1)"
     assert report.wrong == ["T/Three/Kill", "no case has run"]
 

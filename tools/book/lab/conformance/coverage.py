@@ -1,5 +1,5 @@
-"""What many conversations met: how often each directive, each type of message, each change of role.
-Something that never came up was not compared."""
+"""Counts how often each directive, message type and role change occurred in the generated tests. A
+feature that never occurred was not compared."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from collections.abc import Iterable
 from book.common.tables import aligned
 from book.lab.conformance.players import Transcript
 
-SIGHTS = re.compile(
+EVENTS = re.compile(
     r"\b(?:Msg[A-Z]\w+|State[A-Z]\w+|became (?:pre-)?\w+|switched to configuration)"
 )
 DIRECTIVES = """
@@ -19,7 +19,7 @@ DIRECTIVES = """
     report-unreachable send-snapshot set-randomized-election-timeout stabilize status tick-election
     tick-heartbeat transfer-leadership
 """.split()
-# Those that logs and Readies show; the others never leave a node.
+# The events that appear in logs and Readies. The other message types never leave a node.
 SHOWN = [
     *("MsgApp MsgAppResp MsgHeartbeat MsgHeartbeatResp MsgPreVote MsgPreVoteResp MsgProp".split()),
     *("MsgSnap MsgStorageAppend MsgStorageAppendResp MsgStorageApply MsgStorageApplyResp".split()),
@@ -31,18 +31,18 @@ SHOWN = [
 
 
 def count(transcripts: Iterable[Transcript]) -> Counter[str]:
-    met: Counter[str] = Counter()
+    counts: Counter[str] = Counter()
     for transcript in transcripts:
-        for directive, said in transcript:
-            met[directive.split()[0]] += 1
-            met.update(SIGHTS.findall(said))
-    return met
+        for directive, output in transcript:
+            counts[directive.split()[0]] += 1
+            counts.update(EVENTS.findall(output))
+    return counts
 
 
-def missing(met: Counter[str]) -> list[str]:
-    return [word for word in (*DIRECTIVES, *SHOWN) if not met[word]]
+def missing(counts: Counter[str]) -> list[str]:
+    return [word for word in (*DIRECTIVES, *SHOWN) if not counts[word]]
 
 
-def table(met: Counter[str]) -> str:
-    rows = [(f"{met[word]:,}", word) for word in (*DIRECTIVES, *SHOWN)]
+def table(counts: Counter[str]) -> str:
+    rows = [(f"{counts[word]:,}", word) for word in (*DIRECTIVES, *SHOWN)]
     return "\n".join(aligned(rows, left={1}))

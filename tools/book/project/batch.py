@@ -1,6 +1,6 @@
-"""`./book own mark --submissions DIR`: the trees of a class, one after the other.
+"""`./book own mark --submissions DIR`: grades the source trees of a class, one after the other.
 
-Each result is written when it is there, so a run that was stopped goes on where it was.
+Each result is saved as soon as it is ready, so an interrupted run resumes where it stopped.
 """
 
 from __future__ import annotations
@@ -27,12 +27,13 @@ from weave.digests import digest
 from weave.files import write_if_changed
 
 COLUMNS = ("submission", "tests", "faults", "points", "of", "failing seed", "given", "remark")
-JUDGED = ".judged"  # beside the reports: what each was made from
+CACHE = ".judged"  # the folder of cached results, beside the reports
 
 
 @dataclass(frozen=True)
 class Result:
-    """`row` is the table's, behind the name; `text` is for the student."""
+    """`row` holds the table's columns after the name, `text` is the student's feedback, and
+    `judged` is a digest of the inputs."""
 
     row: list[str]
     text: str
@@ -56,8 +57,8 @@ def mark(directory: Path, stage: str, first: str, seeds: str, out: Path | None) 
     try:
         reports.mkdir(parents=True, exist_ok=True)
     except OSError as error:
-        mend = "name another folder with --out"
-        raise Refusal(f"{shown(reports)} can't be written: {error.strerror}", mend) from None
+        remedy = "name another folder with --out"
+        raise Refusal(f"{shown(reports)} can't be written: {error.strerror}", remedy) from None
     box = commands.found_sandbox()
     terminal.line(f"Sandbox: {box.name}")
     rows, provisional = [list(COLUMNS)], {}
@@ -89,24 +90,24 @@ def _result(
     step: terminal.Step,
     doubts: Review,
 ) -> Result:
-    """Marked, or read again if nothing that matters has changed."""
-    kept = reports / JUDGED / f"{submission.name}.json"
-    tree = building.PLACE / digest(str(kept.resolve()))[:10]
+    """Grades the submission, or returns the cached result if its inputs are unchanged."""
+    cache_file = reports / CACHE / f"{submission.name}.json"
+    tree = building.PLACE / digest(str(cache_file.resolve()))[:10]
     try:
-        theirs = _tree(submission, asked, doubts)
-        now = _digest(theirs, asked, box)
+        student_tree = _tree(submission, asked, doubts)
+        now = _digest(student_tree, asked, box)
         with suppress(OSError, ValueError, TypeError):
-            before = Result(**json.loads(kept.read_text(encoding="utf-8")))
+            before = Result(**json.loads(cache_file.read_text(encoding="utf-8")))
             if before.judged == now:
                 return before
-        with marking.judge(asked, theirs, tree, box, step) as judge:
-            got = judge.marked()
+        with marking.grader(asked, student_tree, tree, box, step) as grader:
+            got = grader.grade()
     except Unfit as unfit:
         return Result(["0", "0", "0", str(POINTS), "", "", str(unfit)], f"{unfit}\n")
     finally:
         shutil.rmtree(tree, ignore_errors=True)
-    result = Result(_row(got, theirs), "\n".join(report.lines(asked, got)) + "\n", now)
-    write_if_changed(kept, json.dumps(asdict(result)))
+    result = Result(_row(got, student_tree), "\n".join(report.lines(asked, got)) + "\n", now)
+    write_if_changed(cache_file, json.dumps(asdict(result)))
     return result
 
 
@@ -142,16 +143,21 @@ def _tree(submission: Submission, asked: Milestone, doubts: Review) -> handed_in
     return first
 
 
-def _row(got: Mark, theirs: handed_in.Tree) -> list[str]:
+def _row(got: Mark, student_tree: handed_in.Tree) -> list[str]:
     points = [f"{each:g}" for each in (got.for_tests, got.for_faults, got.points, POINTS)]
     seed = next((str(kind.seed) for kind in got.broken), "")
     reasons = [f"{kind.name}: {kind.why}" for kind in got.broken]
     reasons += [f"{name}: {why}" for name, why in got.failed.items()]
-    return [*points, seed, "; ".join(theirs.given), reasons[0] if reasons else ""]
+    return [*points, seed, "; ".join(student_tree.given), reasons[0] if reasons else ""]
 
 
-def _digest(theirs: handed_in.Tree, asked: Milestone, box: Sandbox) -> str:
-    """Of all that a mark depends on."""
-    texts = (theirs.files, theirs.given, workspace.tree(asked.stage.name), asked.tests())
-    judge = sources.digest(("tools/book/project",))
-    return digest(json.dumps(texts, sort_keys=True), repr(asked.seeds), box.name, judge)
+def _digest(student_tree: handed_in.Tree, asked: Milestone, box: Sandbox) -> str:
+    """Returns a digest of everything that the mark depends on."""
+    texts = (
+        student_tree.files,
+        student_tree.given,
+        workspace.tree(asked.stage.name),
+        asked.tests(),
+    )
+    grader = sources.digest(("tools/book/project",))
+    return digest(json.dumps(texts, sort_keys=True), repr(asked.seeds), box.name, grader)

@@ -64,7 +64,8 @@ def worse_restart(ours: Sequence[str], etcds: Sequence[str]) -> Iterator[str]:
 
 
 def unnoticed_restore(newest_before: int, first_after: int, watch_error: int) -> Iterator[str]:
-    """After a restore, clients must not see a revision twice, and must be told to list again."""
+    """After a restore, clients must not see a revision twice, and old watches must fail with
+    410."""
     if first_after <= newest_before:
         yield f"the revision went back from {newest_before} to {first_after} in the restore"
     if watch_error != 410:
