@@ -24,6 +24,12 @@ def mutants(
     modules: Optional[List[str]] = typer.Option(
         None, "--module", metavar="NAME", help="Use only this module's mutants. May be repeated."
     ),
+    operator: Optional[str] = typer.Option(
+        None, "--operator", metavar="NAME", help="Draw a new sample with only this operator."
+    ),
+    explained: bool = typer.Option(
+        False, "--explained", help="Draw a new sample from the functions that the chapters explain."
+    ),
     only: Optional[List[str]] = typer.Option(
         None, "--only", metavar="ID", help="Run this mutant; fail if it survives. May be repeated."
     ),
@@ -54,13 +60,16 @@ def mutants(
 
     if save and (tests or listing):
         raise Refusal("--save cannot be combined with --tests or --list", "omit --save")
-    if table and (listing or count or at_least or modules or only or survivors or tests):
+    draws = count or at_least or operator or explained
+    if table and (listing or draws or modules or only or survivors or tests):
         raise Refusal("--table takes only --seed and --save", "omit the other options")
     if table:
         mutation.print_table(seed, save)
         return
     chosen = modules or (), only or (), survivors, sorted(set(tests or ()))
-    options = Options(seed, count, at_least, *chosen, seconds, jobs, not no_sandbox)
+    options = Options(
+        seed, count, at_least, *chosen, seconds, jobs, not no_sandbox, operator, explained
+    )
     install.ensure("mutants")
     if listing:
         mutation.list_sample(options)

@@ -60,13 +60,20 @@ def minutes_to_read_prose(text: str) -> int:
     return Effort(len(WORD.findall(text)), 0, 0, 0).minutes_to_read
 
 
+def is_unfolded(
+    excerpt: excerpts.Excerpt, directive: rst.Directive, page: list[rst.Directive]
+) -> bool:
+    """Whether a reader sees the excerpt of `directive` without opening a fold of the page."""
+    folds = (d for d in page if d.name in FOLDS)
+    return excerpt.fold is None and not any(d.line <= directive.line <= d.end_line for d in folds)
+
+
 def effort(history: History, chapter: Chapter) -> Effort:
     path = history.root / chapter.page
     directives = rst.read(path, history.root).directives
     lines = path.read_text(encoding="utf-8").splitlines()
     unfolded = typed = 0
     files = set()
-    folds = [range(d.line, d.end_line + 1) for d in directives if d.name in FOLDS]
     for directive in directives:
         if directive.name in NOT_PROSE:
             for index in range(directive.line - 1, min(directive.end_line, len(lines))):
@@ -79,7 +86,7 @@ def effort(history: History, chapter: Chapter) -> Effort:
             continue  # the excerpt's own directive reports the error
         rows = [row for row in excerpt.rows if row.kind != ELIDED and row.text.strip()]
         files.add(excerpt.file)
-        if excerpt.fold is None and not any(directive.line in fold for fold in folds):
+        if is_unfolded(excerpt, directive, directives):
             unfolded += len(rows)
         if excerpt.verb != "recall":
             typed += sum(row.kind == ADDED for row in rows)

@@ -2,17 +2,18 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping, Sequence
-from dataclasses import dataclass
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, replace
 
 from book.common import terminal
 from book.common.refusal import Refusal
-from book.lab.mutation import records, sampling
+from book.lab.mutation import explained, locate, records, sampling
 from book.lab.mutation.records import Record
 from book.lab.mutation.sampling import Sample
-from book.lab.mutation.sites import Mutant, is_product, mutants_of
+from book.lab.mutation.sites import DEFAULT_OPERATORS, OPERATORS, Mutant, is_product, mutants_of
 from book.lab.mutation.verdict import KILLED
 from weave.lint.rooms import LIBRARIES
+from weave.trees.history import History
 
 DEFAULT_COUNT = 100
 
@@ -29,12 +30,23 @@ class Options:
     max_seconds: int = 60
     jobs: int = 4
     is_sandboxed: bool = True
+    operator: str | None = None
+    only_explained: bool = False
+
+    @property
+    def describes_a_draw(self) -> bool:
+        given = (self.count, self.at_least, self.operator)
+        return self.only_explained or any(value is not None for value in given)
 
 
 def validate(options: Options, files: Mapping[str, str]) -> None:
     for module in options.modules:
         if module not in LIBRARIES:
             raise Refusal(f"there is no module {module}", "the modules are " + ", ".join(LIBRARIES))
+    if options.operator is not None and options.operator not in OPERATORS:
+        raise Refusal(
+            f"there is no operator {options.operator}", "the operators are " + ", ".join(OPERATORS)
+        )
     for test in options.tests:
         if test not in files or not test.endswith("_test.cpp"):
             raise Refusal(
@@ -44,21 +56,33 @@ def validate(options: Options, files: Mapping[str, str]) -> None:
             )
 
 
-def _mutants_in(files: Mapping[str, str], names: Iterable[str]) -> list[Mutant]:
-    return [mutant for name in sorted(names) for mutant in mutants_of(name, files[name])]
+def _population(options: Options, files: Mapping[str, str]) -> list[Mutant]:
+    """Returns all mutants from which the options allow a new sample to be drawn."""
+    modules = options.modules or LIBRARIES
+    names = sorted(name for name in files if is_product(name) and name.split("/")[1] in modules)
+    operators = [options.operator] if options.operator else DEFAULT_OPERATORS
+    found = [mutant for name in names for mutant in mutants_of(name, files[name], operators)]
+    if options.only_explained:
+        lines = explained.lines_by_file(History())
+        found = [mutant for mutant in found if mutant.line in lines.get(mutant.file, ())]
+    return found
 
 
 def _drawn_with(options: Options) -> str:
-    modules = "".join(f" --module {module}" for module in sorted(set(options.modules)))
-    return f"--count {options.count or DEFAULT_COUNT} --at-least {options.at_least or 0}{modules}"
+    words = [f"--count {options.count or DEFAULT_COUNT} --at-least {options.at_least or 0}"]
+    words += [f"--module {module}" for module in sorted(set(options.modules))]
+    words += [f"--operator {options.operator}"] if options.operator else []
+    words += ["--explained"] if options.only_explained else []
+    return " ".join(words)
 
 
 def _draw(options: Options, files: Mapping[str, str]) -> tuple[Record, Sample]:
     """Draws a new sample, which repeats no mutant of a saved one."""
-    modules = options.modules or LIBRARIES
-    names = [name for name in files if is_product(name) and name.split("/")[1] in modules]
-    everything = _mutants_in(files, names)
-    taken = {name for saved in records.all_saved() for name in (*saved.files, *saved.dropped)}
+    everything = _population(options, files)
+    taken: set[str] = set()
+    for saved in records.all_saved():
+        taken.update(saved.dropped)
+        taken.update(site.id for site in locate.current_sites(saved.files, files).values())
     count, at_least = options.count or DEFAULT_COUNT, options.at_least or 0
     sample = sampling.draw(everything, options.seed, count, at_least, taken)
     drawn = {mutant.id: mutant.file for mutant in sample.mutants}
@@ -66,24 +90,22 @@ def _draw(options: Options, files: Mapping[str, str]) -> tuple[Record, Sample]:
 
 
 def _locate(record: Record, files: Mapping[str, str]) -> Sample:
-    """Finds the mutants of an earlier sample in the current code."""
-    everything = _mutants_in(files, set(record.files.values()) & set(files))
-    found = [mutant for mutant in everything if mutant.id in record.files]
-    for name in sorted(set(record.files) - {mutant.id for mutant in found}):
+    """Finds the mutants of an earlier sample in the current code. They keep their IDs."""
+    sites = locate.current_sites(record.files, files)
+    for name in sorted(record.files.keys() - sites.keys()):
         terminal.warn(f"{name} cannot be run, because its code in {record.files[name]} has changed")
-    return Sample(found)
+    return Sample([replace(site, id=name) for name, site in sites.items()])
 
 
 def sample_of(options: Options, files: Mapping[str, str]) -> tuple[Record, Sample]:
     """Returns the seed's existing sample, unless the options ask for a different one."""
     record = records.latest(options.seed)
-    is_sized = options.count is not None or options.at_least is not None
-    if record and (not is_sized or record.drawn_with == _drawn_with(options)):
+    if record and (not options.describes_a_draw or record.drawn_with == _drawn_with(options)):
         return record, _locate(record, files)
     if record and records.read(options.seed, records.SAVED):
         raise Refusal(
             f"seed {options.seed} has a saved sample, drawn with {record.drawn_with}",
-            "omit --count and --at-least, or give another --seed",
+            "omit --count, --at-least, --operator and --explained, or give another --seed",
         )
     if options.survivors:
         raise Refusal("this sample has not been run yet", "omit --survivors")

@@ -4,18 +4,22 @@ from __future__ import annotations
 
 import re
 from collections import Counter
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 from dataclasses import dataclass
 
 from book.lab.mutation.parser import Node, parse
 from weave.digests import digest
 from weave.lint.rooms import LIBRARIES
 
+DEFAULT_OPERATORS = ("boundary", "negate", "logical", "arithmetic", "return", "delete")
+OPERATORS = (*DEFAULT_OPERATORS, "constant")
 NOT_PRODUCT = re.compile(r"_(test|fuzz|main)\.[ch]pp$|naive[^/]*$|^code/mvcc/copies\.hpp$")
 BOUNDARY = {"<": "<=", "<=": "<", ">": ">=", ">=": ">"}
 COMPARISONS = {*BOUNDARY, "==", "!="}
 LOGICAL = {"&&": "||", "||": "&&"}
 ARITHMETIC = {"+": "-", "-": "+"}
+# The value with which an operand has no effect. Its other value decides the whole expression.
+NEUTRAL = {"&&": "true", "||": "false"}
 CONDITIONAL = {
     "if_statement",
     "while_statement",
@@ -57,6 +61,12 @@ class Mutant:
     end: int
     original: str
     mutated: str
+    occurrence: int = 1  # counts the identical sites of one function
+
+    def id_in(self, file: str, function: str) -> str:
+        """Returns the ID that this mutant would have in the given file and function."""
+        key = _key(function, self.operator, self.original, self.mutated)
+        return _id(file, key, self.occurrence)
 
     @property
     def module(self) -> str:
@@ -68,6 +78,15 @@ class Mutant:
         return int(self.id.rpartition("-")[2], 16)
 
 
+def _key(function: str, operator: str, original: str, mutated: str) -> tuple[str, ...]:
+    value = [mutated] if operator == "constant" else []  # a site may get both constants
+    return function, operator, "".join(original.split()), *value
+
+
+def _id(file: str, key: tuple[str, ...], occurrence: int) -> str:
+    return f"{file.split('/')[1]}-{digest(file, *key, str(occurrence))[:10]}"
+
+
 def module_of(mutant_id: str) -> str:
     return mutant_id.rpartition("-")[0]
 
@@ -77,7 +96,9 @@ def is_product(file: str) -> bool:
     return bool(found and found[1] in LIBRARIES and not NOT_PRODUCT.search(file))
 
 
-def mutants_of(file: str, text: str) -> list[Mutant]:
+def mutants_of(
+    file: str, text: str, operators: Collection[str] = DEFAULT_OPERATORS
+) -> list[Mutant]:
     """Returns the mutants in source order.
 
     An ID depends on the file, the function, the operator, the changed code, and the number of
@@ -85,17 +106,17 @@ def mutants_of(file: str, text: str) -> list[Mutant]:
     source, found = text.encode(), []
     seen: Counter[tuple[str, ...]] = Counter()
     for node, function, returns_bool in _nodes(parse(source)):
-        for operator, site, mutated in _changes(node, returns_bool):
-            if site.has_error:
+        for operator, site, mutated in (*_changes(node, returns_bool), *_constants(node)):
+            if site.has_error or operator not in operators:
                 continue
             start, end = site.start_byte, site.end_byte
             original = source[start:end].decode()
-            key = (file, function, operator, "".join(original.split()))
+            key = _key(function, operator, original, mutated)
             seen[key] += 1
-            name = f"{file.split('/')[1]}-{digest(*key, str(seen[key]))[:10]}"
+            name = _id(file, key, seen[key])
             line = source.count(b"\n", 0, start) + 1
             found.append(
-                Mutant(name, file, line, function, operator, start, end, original, mutated)
+                Mutant(name, file, line, function, operator, start, end, original, mutated, seen[key])
             )
     return found
 
@@ -175,12 +196,28 @@ def _changes(node: Node, returns_bool: bool) -> Iterator[tuple[str, Node, str]]:
         yield "logical", node, _with_operator(node, LOGICAL[operator])
     elif operator in ARITHMETIC and not _is_string(node):
         yield "arithmetic", node, _with_operator(node, ARITHMETIC[operator])
-    elif node.type in CONDITIONAL and (condition := _condition(node)):
-        yield "negate", condition, _negated(condition)
+    elif (condition := _condition(node)) and _operator(condition) not in COMPARISONS:
+        yield "negate", condition, _negated(condition)  # a comparison is negated above
     elif node.type == "return_statement" and (value := _returned_bool(node, returns_bool)):
         yield "return", value, _negated(value)
     elif node.type == "expression_statement" and _is_deletable(node):
         yield "delete", node, ""
+
+
+def _constants(node: Node) -> Iterator[tuple[str, Node, str]]:
+    """Yields the changes of the operator `constant`, in the form of `_changes`."""
+    operator, whole = _operator(node), _condition(node)
+    if operator in LOGICAL:
+        whole = None if _operator(_parent(node)) in LOGICAL else node
+    elif whole and _operator(whole) in LOGICAL:
+        whole = None  # changed when its own node is visited
+    if whole:
+        yield "constant", whole, "true"
+        yield "constant", whole, "false"
+    for side in ("left", "right") if operator in LOGICAL else ():
+        operand = _unwrapped(node.child_by_field_name(side))
+        if _operator(operand) != operator and _is_mutable_condition(operand):
+            yield "constant", operand, NEUTRAL[operator]
 
 
 def _negated(node: Node) -> str:
@@ -209,9 +246,21 @@ def _unwrapped(node: Node) -> Node:
     return node
 
 
+def _parent(node: Node) -> Node:
+    """Returns the closest enclosing node that is not a pair of parentheses."""
+    node = node.parent
+    while node.type == "parenthesized_expression":
+        node = node.parent
+    return node
+
+
+def _is_mutable_condition(node: Node) -> bool:
+    return node.type not in ("true", "false") and not re.fullmatch(rb"[\w.]*logger_?", node.text)
+
+
 def _condition(node: Node) -> Node | None:
-    """Returns the condition to negate. A comparison is left out because it is negated anyway."""
-    condition = node.child_by_field_name("condition")
+    """Returns the condition of an `if`, a loop or `?:`, unless a rule excludes it."""
+    condition = node.child_by_field_name("condition") if node.type in CONDITIONAL else None
     if condition is None or _compile_time_child(node) is not None:
         return None
     if condition.type == "condition_clause":
@@ -219,9 +268,7 @@ def _condition(node: Node) -> Node | None:
     if condition is None or condition.type == "declaration":
         return None
     condition = _unwrapped(condition)
-    if condition.type in ("true", "false") or _operator(condition) in COMPARISONS:
-        return None
-    return None if re.fullmatch(rb"[\w.]*logger_?", condition.text) else condition
+    return condition if _is_mutable_condition(condition) else None
 
 
 def _returned_bool(node: Node, returns_bool: bool) -> Node | None:
