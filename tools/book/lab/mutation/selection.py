@@ -7,7 +7,7 @@ from dataclasses import dataclass, replace
 
 from book.common import terminal
 from book.common.refusal import Refusal
-from book.lab.mutation import explained, locate, records, sampling
+from book.lab.mutation import explained, locate, records, report, sampling
 from book.lab.mutation.records import Record
 from book.lab.mutation.sampling import Sample
 from book.lab.mutation.sites import DEFAULT_OPERATORS, OPERATORS, Mutant, is_product, mutants_of
@@ -93,7 +93,8 @@ def _locate(record: Record, files: Mapping[str, str]) -> Sample:
     """Finds the mutants of an earlier sample in the current code. They keep their IDs."""
     sites = locate.current_sites(record.files, files)
     for name in sorted(record.files.keys() - sites.keys()):
-        terminal.warn(f"{name} cannot be run, because its code in {record.files[name]} has changed")
+        reason = report.changed().get(name, f"Its code in {record.files[name]} has changed.")
+        terminal.warn(f"{name} cannot be run. {reason}")
     return Sample([replace(site, id=name) for name, site in sites.items()])
 
 

@@ -12,7 +12,7 @@ def generate():
         parser.parse(b"")
     except Refusal as error:
         pytest.skip(error.message)
-    return lambda text: mutants_of("code/wal/x.cpp", text)
+    return lambda text, *operators: mutants_of("code/wal/x.cpp", text, *operators)
 
 
 @pytest.fixture

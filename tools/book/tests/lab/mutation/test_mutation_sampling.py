@@ -3,10 +3,12 @@
 import pytest
 
 from book.common.refusal import Refusal
-from book.lab.mutation import records, selection
+from book.lab.mutation import explained, locate, records, report, selection
 from book.lab.mutation.sampling import draw, quotas
 from book.lab.mutation.selection import Options
 from book.lab.mutation.verdict import KILLED, SURVIVED, Verdict
+from weave import moved, story
+from weave.trees import emit
 
 
 def test_quotas_have_a_floor_and_divide_the_rest_in_proportion():
@@ -60,6 +62,50 @@ def test_a_saved_sample_is_found_in_changed_code_and_cannot_be_redrawn(files):
     assert {m.id for m in selection.sample_of(Options(), files)[1].mutants} == set(record.files)
     with pytest.raises(Refusal, match="has a saved sample"):
         selection.sample_of(Options(count=6), files)
+
+
+def test_a_saved_sample_keeps_its_ids_when_files_and_functions_move(files, monkeypatch):
+    files["code/wal/x.cpp"] = "void stays() { a(); } void leaves() { b(); } void Old::f() { c(); }"
+    record, _ = selection.sample_of(Options(count=3), files)
+    record.write(records.SAVED)
+    table = moved.Moved(
+        paths={"code/wal/x.cpp": "code/fs/x.cpp"}, functions={"wal::Old::f": "fs::New::g"}
+    )
+    monkeypatch.setattr(moved, "load", lambda: table)
+    files = {
+        "code/fs/a.cpp": "void stays() { a(); } void leaves() { b(); } void New::g() { c(); }",
+        "code/fs/x.cpp": "void stays() { a(); }",
+    }
+    found = selection.sample_of(Options(), files)[1].mutants
+    assert {m.id for m in found} == set(record.files)
+    assert {m.original: m.file[-5] for m in found} == {"a();": "x", "b();": "a", "c();": "a"}
+    (fresh,) = selection.sample_of(Options(seed=2, count=1), files)[1].mutants
+    assert (fresh.file, fresh.original) == ("code/fs/a.cpp", "a();")
+
+    files["code/fs/x.cpp"] = "void stays() { changed(); }"
+    assert len(selection.sample_of(Options(), files)[1].mutants) == 2
+
+
+@pytest.mark.usefixtures("generate")
+def test_every_saved_mutant_is_in_the_code_or_listed_as_changed():
+    files, missing, saved = emit.tree(None, story.load()), set(), set()
+    for record in records.all_saved():
+        saved |= record.files.keys()
+        missing |= record.files.keys() - locate.current_sites(record.files, files).keys()
+    assert missing == report.changed().keys(), f"update moved.toml, or {report.CHANGED}"
+    assert report.equivalents().keys() <= saved
+
+
+def test_a_sample_can_be_limited_to_one_operator_and_to_explained_functions(files, monkeypatch):
+    files["code/wal/x.cpp"] = "void folded() { if (a) f(); }\nvoid shown() { if (b) g(); }"
+    monkeypatch.setattr(explained, "lines_by_file", lambda _: {"code/wal/x.cpp": {2}})
+    assert selection.sample_of(Options(count=1), files)[0].sites == 4, "constant is not a default"
+    options = Options(count=2, operator="constant", only_explained=True)
+    record, sample = selection.sample_of(options, files)
+    assert {(m.original, m.mutated) for m in sample.mutants} == {("b", "true"), ("b", "false")}
+    assert record.drawn_with == "--count 2 --at-least 0 --operator constant --explained"
+    with pytest.raises(Refusal, match="there is no operator swap"):
+        selection.validate(Options(operator="swap"), files)
 
 
 def test_survivors_and_ids_select_from_the_stored_results(files):

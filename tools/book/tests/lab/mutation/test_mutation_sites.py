@@ -29,6 +29,26 @@ def test_operators(generate, body, expected):
     assert changes(generate(f"auto f() {{ {body} }}")) == expected
 
 
+@pytest.mark.parametrize(
+    ("body", "expected"),
+    [
+        ("if (a < b) {}", ["a < b: true", "a < b: false"]),
+        ("return (done) ? 1 : 2;", ["done: true", "done: false"]),
+        ("while (a && b) {}", ["a && b: true", "a && b: false", "a: true", "b: true"]),
+        (
+            "more = a || b || (c && d);",
+            [f"a || b || (c && d): {value}" for value in ("true", "false")]
+            + ["c && d: false", "a: false", "b: false", "c: true", "d: true"],
+        ),
+        ("while (true) {} if (auto x = next()) {} if constexpr (a && b) {} return a < b;", []),
+    ],
+)
+def test_constants(generate, body, expected):
+    found = generate(f"auto f() {{ {body} }}", ["constant"])
+    assert [f"{m.original}: {m.mutated}" for m in found] == expected
+    assert len({m.id for m in found}) == len(found)
+
+
 def test_a_returned_value_is_flipped_only_if_the_innermost_function_returns_bool(generate):
     found = generate("bool f() { auto g = [] { return size(); }; return empty(); }")
     assert changes(found) == [("return", "empty()", "!(empty())")]
