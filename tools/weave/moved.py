@@ -36,6 +36,7 @@ def load(table: Path = TABLE) -> Moved:
     sections.pop("targets", None)
     moved = Moved({f"code/{a}": f"code/{b}" for a, b in sections.pop("sources", {}).items()})
     moved.private = {f"code/{path}": names for path, names in sections.pop("private", {}).items()}
+    sources = dict(moved.paths)
     moved.functions = sections.pop("functions", {})
     for header, section in sections.items():
         for key in sorted(section.keys() - KEYS):
@@ -48,4 +49,8 @@ def load(table: Path = TABLE) -> Moved:
             names |= section.get(kind, {})
         namespace = header.partition("/")[0]
         moved.names[f"code/{header}"] = {f"{namespace}::{old}": new for old, new in names.items()}
+    for old, new in moved.paths.items():
+        for _ in sources:  # a file may have moved again
+            new = sources.get(new, new)
+        moved.paths[old] = new
     return moved

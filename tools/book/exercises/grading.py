@@ -22,7 +22,7 @@ from book.common import saved, terminal
 from book.common.paths import PRACTICE, shown
 from book.common.refusal import Refusal
 from book.common.tables import aligned
-from book.exercises import github, hidden_tests, judge, model, workspace
+from book.exercises import github, hidden_tests, judge, migration, model, workspace
 from book.exercises.grades import Grade, plain, total
 from book.exercises.model import Edit, Exercise
 from book.setup import install
@@ -72,21 +72,25 @@ def _verdict(exercise: Exercise, hidden: Path | None) -> judge.Verdict:
 def judged_by(exercise: Exercise, hidden: Path) -> tuple[str | None, tuple[Edit, ...] | None]:
     """The test, or the mutants, that a teacher's folder has for an exercise."""
     if exercise.kind == "kill":
-        return None, _mutants(hidden)
+        return None, _mutants(exercise.stage, hidden)
     source = saved.in_any_case(hidden / ("judge.cpp" if exercise.kind == "compose" else "test.cpp"))
     if exercise.kind in ("predict", "step") or not source.is_file():
         raise Refusal(
             f"{shown(hidden)} contains no hidden tests for a {exercise.kind} exercise",
             "see the teaching pages",
         )
-    return saved.text(source.read_bytes(), shown(source)), None
+    text = saved.text(source.read_bytes(), shown(source))
+    return migration.with_new_includes(exercise.stage, text), None
 
 
-def _mutants(hidden: Path) -> tuple[Edit, ...]:
-    path = saved.in_any_case(hidden / "mutants.toml")
+def _mutants(stage: str, hidden: Path) -> tuple[Edit, ...]:
+    path, moves = saved.in_any_case(hidden / "mutants.toml"), migration.moves(stage)
     try:
         tables = tomllib.loads(saved.text(path.read_bytes(), shown(path)))["mutant"]
-        return tuple(Edit(t["file"], t["find"], t["replace"], t["name"]) for t in tables)
+        return tuple(
+            Edit(moves.get(t["file"], t["file"]), t["find"], t["replace"], t["name"])
+            for t in tables
+        )
     except (OSError, tomllib.TOMLDecodeError, KeyError, TypeError) as error:
         raise Refusal(
             f"{shown(path)} is not a list of [[mutant]]: {error}",

@@ -40,10 +40,9 @@ MARKS = {"": "", "started": "started", "passed": "✓ solved", "shown": "solutio
 def pick(name: str | None) -> Exercise:
     exercises = model.load_all()
     progress.bring_along(exercises)
-    if not name:
-        return progress.latest(exercises)
-    chosen, old = model.find(name, exercises), model.meant(name)
-    if chosen.id == earlier.successor(old):
+    chosen = model.find(name, exercises) if name else progress.latest(exercises)
+    workspace.migrate(chosen)
+    if name and chosen.id == earlier.successor(old := model.meant(name)):
         terminal.line(f"{old} has been replaced by {chosen.id}.")
         for place in earlier.left(model.PRACTICE, chosen.id):
             terminal.line(f"Your work on the old exercise is still in {shown(place)}.")

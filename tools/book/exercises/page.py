@@ -15,7 +15,7 @@ from typing import Any
 
 from book.common.paths import PAGE_COMPILER
 from book.common.refusal import Refusal
-from book.exercises import headers, solutions, steps, workspace
+from book.exercises import headers, migration, solutions, steps, workspace
 from book.exercises.model import Exercise
 from weave import story
 
@@ -118,9 +118,22 @@ def data(exercise: Exercise) -> dict[str, Any]:
         }
         if compiles(exercise):
             found["reads"] |= headers.needed(exercise)
+            found["moved"] = _moved(exercise, found["files"])
         found["pack"] = f"compiler/{pack_of(exercise)}"
         found["threads"] = threads(exercise)
     return found
+
+
+def _moved(exercise: Exercise, starter: dict[str, str]) -> dict[str, str]:
+    """Returns the moves that can affect a saved answer: those of the starter's files, and those of
+    the headers in the modules that the starter includes."""
+    includes = (path for text in starter.values() for _, path in migration.INCLUDE.findall(text))
+    modules = tuple({f"code/{path.partition('/')[0]}/" for path in includes})
+    return {
+        old: new
+        for old, new in migration.moves(exercise.stage).items()
+        if new in starter or (new.startswith(modules) and new.endswith(".hpp"))
+    }
 
 
 def sizes(exercise: Exercise, compiler: Path = PAGE_COMPILER) -> dict[str, int]:

@@ -5,10 +5,10 @@ from __future__ import annotations
 from functools import cache
 from pathlib import Path
 
-from book.common import saved
+from book.common import saved, terminal
 from book.common.paths import shown
 from book.common.refusal import Refusal
-from book.exercises import steps
+from book.exercises import migration, steps
 from book.exercises.holes import cut
 from book.exercises.model import CONVERSATION, SCENARIO, Exercise
 from weave import story
@@ -137,29 +137,59 @@ def spare(path: Path) -> Path:
 
 
 def readers_files(exercise: Exercise, where: Path | None = None) -> dict[str, str]:
-    """The reader's files as they are now."""
+    """Returns the reader's files by their current paths, even if `migrate` has not run yet."""
     where = where or exercise.workspace
     if not where.exists():
         raise Refusal(f"{exercise.id} is not started", f"./book start {exercise.id}")
     found = {}
-    for path in starter(exercise):
-        if any(
-            place.is_symlink()
-            for place in [where / path, *(where / path).parents]
-            if where in place.parents
-        ):
+    for path, stored in answer_paths(exercise, where).items():
+        if _is_behind_link(where, stored):
             raise Refusal(
-                f"{shown(where / path)} is a symbolic link that points outside the exercise",
+                f"{shown(where / stored)} is a symbolic link that points outside the exercise",
                 "replace it with a regular file",
             )
         try:
-            text = saved.text((where / path).read_bytes(), shown(where / path))
+            text = saved.text((where / stored).read_bytes(), shown(where / stored))
         except FileNotFoundError:
             raise Refusal(
                 f"{shown(where / path)} is missing", f"./book reset {exercise.id}"
             ) from None
-        found[path] = text
+        found[path] = migration.with_new_includes(exercise.stage, text)
     return found
+
+
+def answer_paths(exercise: Exercise, folder: Path) -> dict[str, str]:
+    """Returns, for each file of the starter, the path of the reader's version in `folder`."""
+    return migration.answer_paths(exercise.stage, folder, starter(exercise))
+
+
+def _is_behind_link(folder: Path, path: str) -> bool:
+    places = [folder / path, *(folder / path).parents]
+    return any(place.is_symlink() for place in places if folder in place.parents)
+
+
+def migrate(exercise: Exercise) -> None:
+    """Applies the book's file moves to the exercise's folder in practice/, and reports them."""
+    folder, stage = exercise.workspace, exercise.stage
+    if not folder.is_dir() or not migration.moves(stage):
+        return
+    for path, stored in answer_paths(exercise, folder).items():
+        old_paths = migration.old_copies(stage, folder, path)
+        if any(_is_behind_link(folder, each) for each in (path, *old_paths)):
+            continue
+        for old in old_paths:
+            target = folder / path if old == stored else spare(folder / path)
+            target.parent.mkdir(parents=True, exist_ok=True)
+            saved.in_any_case(folder / old).replace(target)
+            terminal.line(f"The book has moved {old}; your version is now {shown(target)}.")
+        if (folder / path).is_file():
+            migration.rewrite_includes(stage, folder / path)
+    for name, text in companions(exercise).items():
+        file = folder / name
+        if file.is_file() and migration.mentions_old_path(stage, file.read_text("latin-1")):
+            if not migration.has_text(file, text):
+                keep(file)
+                write(folder, {name: text})
 
 
 def readers_text(place: Path) -> str:

@@ -11,7 +11,7 @@ from pathlib import Path
 
 from book.common import saved
 from book.common.refusal import Refusal
-from book.exercises import model, workspace
+from book.exercises import migration, model, workspace
 from book.exercises.grades import Grade
 from book.exercises.model import Exercise
 from book.grading import submissions
@@ -109,19 +109,15 @@ class Work:
         starter = workspace.starter(exercise)
         versions: dict[tuple[str | None, ...], Copy] = {}
         for copy in places:
-            texts = tuple(_text(copy.practice / exercise.id / path) for path in starter)
-            if any(text not in (None, given) for text, given in zip(texts, starter.values())):
+            texts = tuple(_answer(exercise, file) for file in _answer_files(exercise, copy))
+            if any(_is_written(text, *given) for text, given in zip(texts, starter.items())):
                 versions.setdefault(texts, copy)
         return list(versions.values()) or places[:1]
 
     def strays(self, exercise: Exercise) -> list[tuple[str, str]]:
         """Files that look like an answer but are not graded, each with the path it should have."""
         starter, places = workspace.starter(exercise), self._places(exercise)
-        graded = {
-            saved.in_any_case(copy.practice / exercise.id / path)
-            for copy in places
-            for path in starter
-        }
+        graded = {file for copy in places for file in _answer_files(exercise, copy)}
         found = [
             (label, path, wanted)
             for label, path in self.files
@@ -130,12 +126,13 @@ class Work:
         ]
         if not found:
             return []
-        known = {*starter.values(), *map(_text, graded)} - {None}
+        known = {*starter.values(), *(_answer(exercise, file) for file in graded)} - {None}
         others = [f"/{each.id}/" for each in model.load_all() if each.id != exercise.id]
         return [
             (label, wanted)
             for label, path, wanted in found
-            if _text(path) not in known and not any(other in f"/{label}" for other in others)
+            if _answer(exercise, path) not in known
+            if not any(other in f"/{label}" for other in others)
         ]
 
     def astray(self, exercise: Exercise, sheet: list[Exercise]) -> str:
@@ -200,8 +197,8 @@ def doubts(submission: Submission, grades: list[Grade]) -> list[Doubt]:
 
 def _missing(name: str, exercise: Exercise, copy: Copy) -> Iterator[Doubt]:
     """An answer file that is missing although the student has put other files into its folder."""
-    place, starter = copy.practice / exercise.id, workspace.starter(exercise)
-    absent = [path for path in starter if not saved.in_any_case(place / path).exists()]
+    files = zip(workspace.starter(exercise), _answer_files(exercise, copy))
+    absent = [path for path, file in files if not file.exists()]
     if absent and (unread := submissions.unread(exercise, copy.practice).strip()):
         problem = f"{copy.label}/{absent[0]} is missing; {unread}"
         yield Doubt(name, problem, "rename the file that is the answer, or remove those files")
@@ -216,6 +213,24 @@ def _resembles(path: Path, wanted: Path) -> bool:
         and bool(re.search(rf"(?<![a-z]){re.escape(wanted.stem.lower())}", name))
         and (wanted.suffix in name or document)
     )
+
+
+def _answer_files(exercise: Exercise, copy: Copy) -> list[Path]:
+    """Returns the files of `copy` that are graded, in the order of the starter's files."""
+    folder = copy.practice / exercise.id
+    paths = workspace.answer_paths(exercise, folder).values()
+    return [saved.in_any_case(folder / path) for path in paths]
+
+
+def _answer(exercise: Exercise, file: Path) -> str | None:
+    text = _text(file)
+    return text and migration.with_new_includes(exercise.stage, text)
+
+
+def _is_written(text: str | None, path: str, starter: str) -> bool:
+    if text is None or path.endswith(".txt"):
+        return text not in (None, starter)
+    return not migration.same_code(text, starter)
 
 
 def _text(path: Path) -> str | None:

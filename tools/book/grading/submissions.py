@@ -15,7 +15,7 @@ from pathlib import Path
 
 from book.common.paths import shown
 from book.common.refusal import Refusal
-from book.exercises import workspace
+from book.exercises import migration, workspace
 from book.exercises.model import Exercise
 from book.grading import handed_in, people
 from book.grading.handed_in import LARGEST, is_litter
@@ -180,8 +180,15 @@ def _practice(root: Path, exercises: list[Exercise]) -> Path | None:
 
 
 def files(exercise: Exercise, practice: Path) -> dict[str, str]:
-    return handed_in.files(practice, exercise.id, workspace.starter(exercise))
+    """Returns the answer with the book's current paths, even if an older release saved it."""
+    paths = workspace.answer_paths(exercise, practice / exercise.id)
+    texts = handed_in.files(practice, exercise.id, paths.values())
+    return {
+        path: migration.with_new_includes(exercise.stage, texts[stored])
+        for path, stored in paths.items()
+    }
 
 
 def unread(exercise: Exercise, practice: Path) -> str:
-    return handed_in.unread(practice / exercise.id, workspace.starter(exercise))
+    folder = practice / exercise.id
+    return handed_in.unread(folder, workspace.answer_paths(exercise, folder).values())

@@ -31,10 +31,10 @@ def start(place: Path, name: str, essentials: bool = False) -> None:
         raise Refusal(f"cannot start a tree at stage {name}", did_you_mean(wanted, known))
     refuse_filled(place)
     with terminal.Step(f"Writing stage {chosen} with function stubs"):
-        own, news = steps.begin(place, chosen, essentials)
+        own, changes = steps.begin(place, chosen, essentials)
         folder.remember(place)
     terminal.line()
-    terminal.line(f"{own.chapter}: {news.fresh} functions are yours to write.", "bold")
+    terminal.line(f"{own.chapter}: {changes.stubs} functions are yours to write.", "bold")
     report.holes_left(own)
     terminal.line("Next: ./book own check")
 
@@ -50,28 +50,28 @@ def advance(own: Folder, anyway: bool) -> None:
     if not anyway:
         _refuse_undone(own, _tried(own))
     with terminal.Step(f"Advancing {shown(own.place)} to {stages[own.stage.number]}"):
-        news = steps.advance(own)
+        changes = steps.advance(own)
     terminal.line()
-    terminal.line(f"{own.chapter}: {news.fresh} more functions are yours to write.", "bold")
-    _report(own, news)
+    terminal.line(f"{own.chapter}: {changes.stubs} more functions are yours to write.", "bold")
+    _report(own, changes)
 
 
 def update(own: Folder) -> None:
     """Merges the book's changes into the tree, which stays at its stage."""
     _refuse_conflicts(own)
     with terminal.Step(f"Updating {shown(own.place)} to the book's current {own.stage}"):
-        news = steps.bring_to(own, own.stage)
+        changes = steps.bring_to(own, own.stage)
     terminal.line()
-    _report(own, news)
+    _report(own, changes)
 
 
-def _report(own: Folder, news: steps.News) -> None:
-    terminal.line(f"{news.files} files were added or changed; your code was preserved.")
-    for path in news.kept:
+def _report(own: Folder, changes: steps.Changes) -> None:
+    terminal.line(f"{changes.files} files were added or changed; your code was preserved.")
+    for path in changes.retired:
         terminal.line(
-            f"The book no longer has a place for some of your code; that code is saved in {path}."
+            f"The book has removed or moved code that you changed; your version is saved in {path}."
         )
-    for path in news.back:
+    for path in changes.restored:
         terminal.line(f"{path} was missing and has been restored, because this stage changes it.")
     report.conflicts(own)
     report.holes_left(own)

@@ -66,13 +66,12 @@ class Folder:
             return None
         return workspace.readers_text(self.place / path)
 
-    def write(self, path: str, text: str) -> None:
-        """With the line ends that the file had."""
-        place = self.place / path
-        with suppress(FileNotFoundError):
-            if b"\r\n" in place.read_bytes():
-                text = text.replace("\n", "\r\n")
-        write_if_changed(place, text)
+    def write(self, path: str, text: str, old_path: str = "") -> None:
+        """Writes a file with the line endings that it has, or that it had at `old_path`."""
+        existing = [self.place / each for each in (path, old_path) if (self.place / each).is_file()]
+        if existing and b"\r\n" in existing[0].read_bytes():
+            text = text.replace("\n", "\r\n")
+        write_if_changed(self.place / path, text)
 
     def sources(self) -> dict[str, str]:
         """All C++ below code/, the reader's own files too."""

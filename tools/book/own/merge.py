@@ -40,7 +40,7 @@ def merge(before: str, yours: str, after: str, book: str, code: bool = True) -> 
     # An editor may have given lines of their own to a body that the book has in one.
     long = {name for side in (old, mine, new) for name, one in side.items() if "\n" in one.body}
     framed = [
-        _frame(text, {name: one for name, one in side.items() if name in long})
+        without_bodies(text, {name: one for name, one in side.items() if name in long})
         for text, side in ((before, old), (yours, mine), (after, new))
     ]
     frame = _lines(framed[0], framed[1], framed[2], book, unite=code)
@@ -53,7 +53,10 @@ def merge(before: str, yours: str, after: str, book: str, code: bool = True) -> 
             return mine[name].body
         if side or name not in mine:
             return new[name].body
-        return _body(name, old.get(name), mine[name], new[name], book, done)
+        merged = merge_body(old.get(name), mine[name], new[name], book)
+        if CONFLICT in merged:
+            done.conflicts.append(name)
+        return merged
 
     done.text = _filled(frame, body)
     done.dropped = [
@@ -69,9 +72,8 @@ def is_written(body: str, book: Function | None) -> bool:
     return not holes.untouched(body) and not (book and layout.same(body, book.body))
 
 
-def _body(
-    name: str, old: Function | None, mine: Function, new: Function, book: str, done: Merged
-) -> str:
+def merge_body(old: Function | None, mine: Function, new: Function, book: str) -> str:
+    """Returns the reader's body with the book's changes from `old` to `new` merged into it."""
     if holes.untouched(mine.body):
         return new.body if new.stays else mine.body
     if holes.untouched(new.body) or layout.same(mine.body, new.body):
@@ -81,13 +83,11 @@ def _body(
     if old and layout.same(mine.body, old.body):
         return new.body
     merged = _lines(old.body if old else "", mine.body, new.body, book)
-    if CONFLICT in merged:
-        done.conflicts.append(name)
     # A body starts right after its brace, but a conflict marker must start a line.
     return f"\n{merged}" if merged.startswith(CONFLICT) else merged
 
 
-def _frame(text: str, functions: dict[str, Function]) -> str:
+def without_bodies(text: str, functions: dict[str, Function]) -> str:
     """The text with one word for the body of each of these."""
     for name, one in sorted(functions.items(), key=lambda pair: -pair[1].begin):
         text = f"{text[: one.begin]}\x02{name}\x03{text[one.end :]}"

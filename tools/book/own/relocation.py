@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import re
 from dataclasses import dataclass, field
+from pathlib import PurePath
 
 from book.own import holes
 from weave import moved
@@ -27,12 +28,17 @@ class Relocation:
     paths: dict[str, str] = field(default_factory=dict)
     names: dict[str, str] = field(default_factory=dict)
     private: dict[str, dict[str, str]] = field(default_factory=dict)
+    # The keys of `paths` that were merged into another file. Their functions move one by one.
+    merged: set[str] = field(default_factory=set)
 
     def __bool__(self) -> bool:
         return bool(self.paths or self.names or self.private)
 
     def path(self, old: str) -> str:
-        return self.paths.get(old, old)
+        return old if old in self.merged else self.paths.get(old, old)
+
+    def old_path(self, new: str) -> str:
+        return next((old for old in self.paths if self.path(old) == new), new)
 
     def text(self, old_path: str, text: str, new_path: str = "") -> str:
         """Returns `text`, which was written for `old_path`, as it must be spelled in `new_path`."""
@@ -49,16 +55,10 @@ class Relocation:
         if was != now:
             result = re.sub(rf"\bnamespace {was}\b(?!;)", f"namespace {now}", result)
             result = holes.CALL.sub(lambda m: m[0].replace(f'"{was}::', f'"{now}::'), result)
-        private = self.private.get(new_path, {})
-        return re.sub(
-            rf"{lexer.TOKEN.pattern}|(?P<word>\w+)",
-            lambda m: private.get(m["word"], m[0]),
-            result,
-            flags=re.DOTALL,
-        )
+        return renamed(result, self.private.get(new_path, {}))
 
     def _include(self, path: str) -> str:
-        return self.path(f"code/{path}").removeprefix("code/")
+        return self.paths.get(f"code/{path}", f"code/{path}").removeprefix("code/")
 
     def _unqualified(self, text: str, was: str, now: str) -> str:
         """Renames the names of the namespace `was` in code that is now in the namespace `now`."""
@@ -78,18 +78,28 @@ def between(old: dict[str, str], new: dict[str, str]) -> Relocation:
     """`old` and `new` are the older and the current book's files at the same stage."""
     table = moved.load()
     found = Relocation({a: b for a, b in table.paths.items() if a in old and a not in new})
+    for path in set(found.paths.values()):
+        # Of several files with the same new path, one was renamed and the others were merged.
+        sources = [a for a, b in found.paths.items() if b == path]
+        main = max(sources, key=lambda a: (PurePath(a).name == PurePath(path).name, len(old[a])))
+        found.merged |= {a for a in sources if a != main or path in old}
     for header, names in table.names.items():
-        gone = _identifiers(old.get(header, "")) - _identifiers(new.get(header, ""))
+        gone = identifiers(old.get(header, "")) - identifiers(new.get(header, ""))
         found.names |= {a: b for a, b in names.items() if a.rpartition("::")[2] in gone}
-    old_paths = {b: a for a, b in found.paths.items()}
     for path, names in table.private.items():
-        gone = _identifiers(old.get(old_paths.get(path, path), "")) - _identifiers(
-            new.get(path, "")
-        )
-        if renamed := {a: b for a, b in names.items() if a in gone}:
-            found.private[path] = renamed
+        gone = identifiers(old.get(found.old_path(path), "")) - identifiers(new.get(path, ""))
+        if applicable := {a: b for a, b in names.items() if a in gone}:
+            found.private[path] = applicable
     return found
 
 
-def _identifiers(text: str) -> set[str]:
+def renamed(text: str, names: dict[str, str]) -> str:
+    """Replaces identifiers in C++ code, but not in its comments and literals."""
+    if not names:
+        return text
+    pattern = rf"{lexer.TOKEN.pattern}|(?P<word>\w+)"
+    return re.sub(pattern, lambda m: names.get(m["word"], m[0]), text, flags=re.DOTALL)
+
+
+def identifiers(text: str) -> set[str]:
     return set(re.findall(r"\w+", "\n".join(lexer.blank(text))))

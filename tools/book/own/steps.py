@@ -10,11 +10,10 @@ from pathlib import Path
 from book.common.paths import shown
 from book.common.refusal import Refusal
 from book.exercises import assistants, workspace
-from book.own import essentials, holes, layout, notes
-from book.own.bodies import by_name
-from book.own.folder import CONFLICT, Folder
-from book.own.merge import Merged, is_written, merge
-from weave import story
+from book.own import essentials, holes, moved_functions, notes
+from book.own.folder import Folder
+from book.own.merge import Merged, merge
+from weave import moved, story
 from weave.files import write_if_changed
 from weave.lint.rooms import room_of
 from weave.story import Stage
@@ -28,13 +27,13 @@ BESIDE = {holes.STOPPER: holes.STOPS, assistants.NAME: RULES, README: ABOUT}
 
 
 @dataclass
-class News:
-    """What a stage brought, for the reader to hear."""
+class Changes:
+    """What an update of the tree did."""
 
-    fresh: int = 0  # functions to write
-    files: int = 0  # that came or changed
-    kept: list[str] = field(default_factory=list)
-    back: list[str] = field(default_factory=list)  # files that were gone
+    stubs: int = 0  # the number of new functions to write
+    files: int = 0  # the number of added or changed files
+    retired: list[str] = field(default_factory=list)  # copies of files that lost the reader's code
+    restored: list[str] = field(default_factory=list)  # files that the reader had deleted
 
 
 def handed_out(
@@ -71,107 +70,80 @@ def whole(stage: Stage) -> list[str]:
     return [name for path, text in tree for name in holes.whole(path, text, before.get(path, ""))]
 
 
-def begin(place: Path, stage: Stage, only_essentials: bool = False) -> tuple[Folder, News]:
+def begin(place: Path, stage: Stage, only_essentials: bool = False) -> tuple[Folder, Changes]:
     files = handed_out(stage, only_essentials=only_essentials)
     folder = Folder(place, stage, essentials=only_essentials)
     workspace.write(place, BESIDE | files)
     folder.save(workspace.tree(stage.name))
-    return folder, News(count(files.values()), len(files))
+    return folder, Changes(count(files.values()), len(files))
 
 
-def advance(folder: Folder) -> News:
+def advance(folder: Folder) -> Changes:
     return bring_to(folder, story.load().stages[folder.stage.number])
 
 
-def bring_to(folder: Folder, stage: Stage) -> News:
-    """Brings the tree to the current book's `stage`. All is merged before a file is written, and a
-    second try after a broken one goes on with what is there."""
-    moves = folder.moves
+def bring_to(folder: Folder, stage: Stage) -> Changes:
+    """Updates the tree to the current book's `stage`. No file is written until all are merged, and
+    an interrupted update can be run again."""
+    moves, current = folder.moves, workspace.tree(stage.name)
     book = {moves.path(path): moves.text(path, text) for path, text in folder.book().items()}
     known = book if stage.name == folder.stage.name else None
     fresh = handed_out(stage, known, folder.essentials)
     readers = _relocated(folder, {*book, *fresh})
-    news = News()
+    plan = moved_functions.plan(folder, stage, book, readers, fresh)
+    changes, remaining = Changes(), readers | plan.yours
     written = {path: readers[path] for path in readers.keys() - book.keys() - fresh.keys()}
-    kept, dropped = dict[str, str](), dict[str, list[str]]()
-    for path, after in fresh.items():
-        yours = readers.get(path)
-        if yours is None:
-            if path in book and book[path] == workspace.tree(stage.name)[path]:
-                continue  # the reader can do without it, and the book says nothing new
-            news.back += [path] if path in book else []
-            done = Merged(after)
-        else:
-            done = _merged(folder, stage, path, book.get(path, ""), yours, after)
-            if done.dropped:
-                kept[path], dropped[path] = yours, done.dropped
-        written[path] = done.text
-        news.fresh += count([done.text]) - count([yours or ""])
-    for path, names in dropped.items():
-        _follow_functions(folder, stage, path, names, book, written)
+    retired = set()
+    for path, after in (fresh | plan.handed_out).items():
+        if path in remaining:
+            done = _merged(folder, stage, path, book.get(path, ""), remaining[path], after)
+            written[path] = done.text
+            retired |= {path} if done.dropped else set()
+        elif book.get(path) != current[path]:  # else the reader deleted it, and it has not changed
+            changes.restored += [path] if path in book else []
+            written[path] = after
+    retired |= plan.fill(written)
+    gone = [path for path in book if path not in fresh and path != README]
+    retired |= {p for p in gone if remaining.get(p) and _is_written(remaining[p], book[p])}
+    replaced = readers.keys() & {*written, *plan.yours}
+    changes.stubs = count(written.values()) - count(readers[path] for path in replaced)
     written = {path: text for path, text in written.items() if text != folder.text(path)}
-    if README in book and folder.text(README) == book.pop(README):
+    if README in book and folder.text(README) == book[README]:
         written[README] = ABOUT  # a tree may still have its stage's own README
-    gone = {path: readers.get(path) for path in book if path not in fresh}
-    kept |= {path: text for path, text in gone.items() if text and _is_written(text, book[path])}
-    for old, new in moves.paths.items():
-        if folder.text(new) is not None and (text := folder.text(old)) is not None:
-            kept[old] = text  # the file at the new path was merged instead
-    for path, text in kept.items():
-        news.kept.append(f"{RETIRED}/{stage}/{path}")
-        folder.write(news.kept[-1], text)
-    for path, text in written.items():
-        folder.write(path, text)
+    copies = {path: readers[path] for path in sorted(retired)} | _displaced(folder)
+    for path, text in copies.items():
+        changes.retired.append(f"{RETIRED}/{stage}/{path}")
+        folder.write(changes.retired[-1], text)
+    # A function's new file is written before its old file, so that an interruption cannot lose it.
+    for path in sorted(written, key=lambda each: (each not in plan.handed_out, each in plan.yours)):
+        folder.write(path, written[path], moves.old_path(path))
     for path in (*gone, *moves.paths):
         (folder.place / path).unlink(missing_ok=True)
     write_if_changed(folder.place / holes.STOPPER, holes.STOPS)
-    news.files = len(written)
+    changes.files = len(written)
     folder.stage = stage
-    folder.given = [moves.names.get(name) or moves.path(name) for name in folder.given]
-    folder.save(workspace.tree(stage.name))
-    return news
+    names = moves.paths | moves.names | moved.load().functions
+    folder.given = [names.get(name, name) for name in folder.given]
+    folder.save(current)
+    return changes
 
 
 def _relocated(folder: Folder, paths: set[str]) -> dict[str, str]:
     """Returns the reader's sources, and files at `paths`, with the book's moves applied."""
-    moves = folder.moves
+    moves, displaced = folder.moves, _displaced(folder)
     texts = {path: folder.text(path) for path in paths} | (folder.sources() if moves else {})
-    there = {path: text for path, text in texts.items() if text is not None}
     return {
         moves.path(path): moves.text(path, text)
-        for path, text in there.items()
-        if path not in moves.paths or moves.paths[path] not in there
+        for path, text in texts.items()
+        if text is not None and path not in displaced
     }
 
 
-def _follow_functions(
-    folder: Folder,
-    stage: Stage,
-    path: str,
-    names: list[str],
-    book: dict[str, str],
-    written: dict[str, str],
-) -> None:
-    """Puts the reader's functions `names`, which `path` has lost, into the file of `written` to
-    which the book has moved them. A function that the book also changed is not recognized."""
+def _displaced(folder: Folder) -> dict[str, str]:
+    """Returns the reader's files that cannot move, because the tree has a file at the new path."""
     moves = folder.moves
-    old_path = next((old for old, new in moves.paths.items() if new == path), path)
-    texts = (folder.book().get(old_path, ""), folder.text(old_path) or "")
-    wanted = {name.partition("(")[0].rpartition("::")[2] for name in names}
-    for target in [p for p in written if p.endswith(SOURCES) and CONFLICT not in written[p]]:
-        if not any(name in written[target] and name not in book.get(target, "") for name in wanted):
-            continue
-        spelled = [moves.text(old_path, text, target) for text in texts]
-        current = workspace.tree(stage.name).get(target, "")
-        before, mine, after, now = by_name([*spelled, current, written[target]])
-        for name, one in sorted(now.items(), key=lambda pair: -pair[1].begin):
-            if name not in before.keys() & mine.keys() & after.keys():
-                continue
-            if layout.same(before[name].body, after[name].body) and is_written(
-                mine[name].body, one
-            ):
-                text = written[target]
-                written[target] = text[: one.begin] + mine[name].body + text[one.end :]
+    blocked = (old for old in moves.paths.keys() - moves.merged if folder.text(moves.path(old)))
+    return {old: text for old in sorted(blocked) if (text := folder.text(old)) is not None}
 
 
 def _merged(folder: Folder, stage: Stage, path: str, before: str, yours: str, after: str) -> Merged:

@@ -11,11 +11,11 @@ from pathlib import Path
 from book.common import saved
 from book.common.paths import shown
 from book.common.refusal import Refusal
-from book.exercises import workspace
+from book.exercises import migration, workspace
 from book.grading import submissions
 from book.grading.unfit import Unfit
 from book.own import folder, holes
-from weave import moved
+from weave.lint.rooms import room_of
 from weave.story import STORY, Stage
 
 # Always the book's version, so that a seed gives every student the same faults.
@@ -106,11 +106,25 @@ def read_tree(root: Path, stage: Stage | None) -> Tree:
             raise Unfit(f"{path} is a symbolic link", "replace it with the actual file or folder")
         if is_student_source(path) and place.is_file():
             files[path] = _text(place, path)
-    book = workspace.tree(stage.name)
-    for old, new in moved.load().paths.items():
-        if old in files and old not in book and new in book and new not in files:
+    return _with_current_paths(Tree(stage, files, given))
+
+
+def _with_current_paths(tree: Tree) -> Tree:
+    """Applies the book's file moves to a tree from an earlier release. Other changes need
+    `./book own update`, which the grader must not run: it would trust the student's copy of the old
+    book, and could then put the book's solutions into the tree."""
+    name = tree.stage.name
+    moves = {old: new for old, new in migration.moves(name).items() if old in tree.files}
+    files = dict(tree.files)
+    for old in sorted(moves, key=lambda path: Path(path).name != Path(moves[path]).name):
+        if moves[old] not in files:
+            files[moves[old]] = files.pop(old)
+    files = {path: migration.with_new_includes(name, text) for path, text in files.items()}
+    updated = Tree(tree.stage, files, tree.given)
+    for old, new in moves.items():
+        if new not in tree.files and (room_of(old) != room_of(new) or updated.missing()):
             raise Unfit(f"the book has moved {old} to {new}", "run ./book own update in the tree")
-    return Tree(stage, files, given)
+    return updated
 
 
 def _state(root: Path) -> folder.Folder:

@@ -105,6 +105,7 @@ def _come(exercise: Exercise, practice: Path, marks: Marks) -> bool:
     except Unfit as unfit:
         terminal.warn(f"{exercise.id} was not imported: {unfit.message}")
         return False
+    workspace.migrate(exercise)
     starter, solved = workspace.starter(exercise), progress.state(exercise) == "passed"
     other = loop.changed(exercise, files)
     if not exercise.workspace.exists():

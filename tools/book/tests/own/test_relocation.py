@@ -163,5 +163,15 @@ def test_private_names_change_only_in_code_of_their_file() -> None:
 
 
 def test_every_new_path_of_the_table_exists() -> None:
-    table, book = moved.load(), workspace.tree(story.load().last.name)
-    assert {*table.paths.values(), *table.private} <= book.keys()
+    table = moved.load()
+    assert not {*table.paths.values(), *table.private} - story.load().births.keys()
+
+
+def test_the_grader_follows_files_that_only_moved(tmp_path: Path) -> None:
+    stage = story.load().stage("RESTART")
+    old, new = "code/server/member.cpp", "code/server/storage/member.cpp"
+    files = workspace.tree(stage.name)
+    del files[new]
+    workspace.write(tmp_path, files | {old: '#include "server/member.hpp"\n'})
+    tree = handed_in.read(tmp_path, stage)
+    assert old not in tree.files and tree.files[new] == '#include "server/storage/member.hpp"\n'

@@ -20,7 +20,7 @@ export class Card {
 
   /** What the reader wrote, or the starter. */
   get files() {
-    return this.marks.filesLike(this.exercise.files);
+    return this.marks.filesLike(this.exercise.files, this.exercise.moved);
   }
 
   get begun() {
@@ -29,7 +29,8 @@ export class Card {
 
   /** Texts that made room for others, the last one last. */
   get others() {
-    return this.marks.othersLike(this.exercise.files).filter((files) => !this.isStarter(files));
+    const { files: starter, moved } = this.exercise;
+    return this.marks.othersLike(starter, moved).filter((files) => !this.isStarter(files));
   }
 
   isStarter(files) {

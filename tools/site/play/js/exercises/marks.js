@@ -4,6 +4,7 @@
 // the page.
 
 import { _ } from "../../../../drawing/language.js";
+import { answersIn } from "./migration.js";
 
 const KEY = "raft-step-by-step";
 const unkept = new Map(); // by storage: entries for which it has no room
@@ -25,16 +26,17 @@ export class Marks {
   }
 
   /** The reader's files, if they are still the exercise's: a text for each, else the starter's. */
-  filesLike(starter) {
-    return fitting(this.entry.files, starter) ?? { ...starter };
+  filesLike(starter, moved) {
+    return answersIn(this.entry.files, starter, moved)[0] ?? { ...starter };
   }
 
   /** Texts that made room, the last one last. */
-  othersLike(starter) {
-    const { others } = this.entry;
-    return (Array.isArray(others) ? others : [])
-      .map((files) => fitting(files, starter))
-      .filter(Boolean);
+  othersLike(starter, moved) {
+    const { files, others } = this.entry;
+    return [
+      ...(Array.isArray(others) ? others : []).flatMap((each) => answersIn(each, starter, moved)),
+      ...answersIn(files, starter, moved).slice(1),
+    ];
   }
 
   note(changes) {
@@ -84,14 +86,6 @@ export function keep(entries, storage = storageOf(globalThis)) {
     unkept.set(storage, { ...unkept.get(storage), ...entries }); // full, or forbidden
     return false;
   }
-}
-
-/** Of these files those of the starter, in its order; nothing if a text is missing. */
-function fitting(files, starter) {
-  const paths = Object.keys(starter);
-  if (!(files instanceof Object) || paths.some((path) => typeof files[path] !== "string"))
-    return undefined;
-  return Object.fromEntries(paths.map((path) => [path, files[path]]));
 }
 
 /** Only asking for it may be forbidden. */

@@ -12,6 +12,7 @@ import { chosen, download } from "../save.js";
 import { CAME } from "./marks.js";
 import { Report } from "./report.js";
 import { prepare } from "./supplies.js";
+import { withNewIncludes } from "./migration.js";
 import { inTheTerminal, textOf } from "./texts.js";
 import { FILE } from "../../../../judge/verdict.js";
 
@@ -219,7 +220,8 @@ export class Panel {
     try {
       const { name, bytes } = await chosen(".txt,.cpp,.hpp,text/*");
       const words = _("Opened {name}. Your previous text is saved.", { name });
-      this.replace({ ...files, [shown]: textOf(name, bytes) }, words);
+      const text = withNewIncludes(textOf(name, bytes), this.exercise.moved);
+      this.replace({ ...files, [shown]: text }, words);
     } catch (error) {
       this.report.show(_("{message}; nothing was changed.", error));
     }

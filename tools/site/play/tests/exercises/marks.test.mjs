@@ -1,5 +1,6 @@
 // How far a reader is, as the browser keeps it.
 import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import { Marks } from "../../js/exercises/marks.js";
 
@@ -79,4 +80,28 @@ test("marks that are damaged are set aside, the second time too", (t) => {
   }
   assert.deepEqual(Object.values(kept.aside), damaged);
   assert.deepEqual(Object.keys(JSON.parse(kept.text).exercises), ["a/one", "a/other"]);
+});
+
+const ID = "three-processes/one-question-for-many";
+const [OLD, NEW] = ["code/server/reads.cpp", "code/server/driver/reads.cpp"];
+const MOVED = { [OLD]: NEW, "code/server/reads.hpp": "code/server/driver/reads.hpp" };
+const STARTER = { [NEW]: "starter" };
+const SAVED = new URL("../../../../book/tests/exercises/saved_practice.json", import.meta.url);
+const ANSWER = JSON.parse(readFileSync(SAVED, "utf8")).a0ba98ca[`${ID}/${OLD}`];
+const MIGRATED = ANSWER.replace('"server/reads.hpp"', '"server/driver/reads.hpp"');
+const marksWith = (entry) => new Marks(ID, storage(JSON.stringify({ exercises: { [ID]: entry } })));
+
+test("an answer that was stored before its file moved opens with the new paths", () => {
+  const marks = marksWith({ files: { [OLD]: ANSWER }, others: [{ [OLD]: "older" }] });
+  assert.notEqual(MIGRATED, ANSWER);
+  assert.deepEqual(marks.filesLike(STARTER, MOVED), { [NEW]: MIGRATED });
+  assert.deepEqual(marks.othersLike(STARTER, MOVED), [{ [NEW]: "older" }]);
+});
+
+test("with texts at the old and the new path, neither answer is lost", () => {
+  const both = marksWith({ files: { [OLD]: ANSWER, [NEW]: "newer" } });
+  assert.deepEqual(both.filesLike(STARTER, MOVED), { [NEW]: "newer" });
+  assert.deepEqual(both.othersLike(STARTER, MOVED), [{ [NEW]: MIGRATED }]);
+  const untouched = marksWith({ files: { [OLD]: ANSWER, ...STARTER } });
+  assert.deepEqual(untouched.filesLike(STARTER, MOVED), { [NEW]: MIGRATED });
 });
