@@ -1,13 +1,13 @@
-"""What an assistant is told in a folder where somebody learns: how far it may help."""
+"""Writes the instructions that limit how far an AI assistant helps with a learner's folder."""
 
 from __future__ import annotations
 
 from pathlib import Path
 
-NAME = "AGENTS.md"  # where assistants look
+NAME = "AGENTS.md"  # the file that assistants read
 LADDER = Path(__file__).with_name("ladder.md").read_text(encoding="utf-8")
 
 
 def rules(template: Path) -> str:
-    """A folder's rules, with the ladder that all of them share."""
+    """Returns a folder's instructions, with the shared list of help levels inserted."""
     return template.read_text(encoding="utf-8").replace("@LADDER@\n", LADDER)

@@ -15,13 +15,13 @@ SOURCE = Path(__file__).with_suffix(".cpp")
 
 @cache
 def library() -> str:
-    """Its path, compiled once; nothing where it can't be."""
+    """Compiles the library once and returns its path, or an empty string if it does not compile."""
     place = BUILD / "setup" / f"backtrace-{digest(SOURCE.read_bytes())[:8]}.so"
     with exclusive(place.with_suffix(".lock")):
         if not place.exists():
-            draft = place.with_suffix(".draft")
+            temporary = place.with_suffix(".draft")
             flags = ["-std=c++20", "-O1", "-shared", "-fPIC"]
-            if not process.run(["g++", *flags, SOURCE, "-o", draft], timeout=60).ok:
+            if not process.run(["g++", *flags, SOURCE, "-o", temporary], timeout=60).ok:
                 return ""
-            draft.replace(place)
+            temporary.replace(place)
     return str(place)

@@ -27,7 +27,7 @@ SEAL = "exercise/seal.cpp"
 CHECKED = "-O0 -g1 -gdwarf-4 -D_GLIBCXX_ASSERTIONS"
 DEBUGGED = "-O0 -g -D_GLIBCXX_ASSERTIONS"
 NAMED_BY_CMAKE = (SOURCE, "code/bench/canonical_bench.cpp")
-# The last name before the arguments, in a complaint of lld or of GNU ld.
+# The last name before the arguments, in an error message of lld or of GNU ld.
 UNDEFINED = re.compile(
     r"undefined (?:symbol: |reference to .)[^(\n]*?(\w+)(?:\[\S+\])?(?:\(|'?$)", re.M
 )
@@ -35,8 +35,8 @@ UNDEFINED = re.compile(
 
 @dataclass(frozen=True)
 class Recipe:
-    """A program: files over the stage's own, and the source of its tests, or of its main. Without a
-    source, one of the stage's own programs."""
+    """Describes a program. `source` has its tests or its main(), and the files `over` replace the
+    stage's files. `program` names one of the stage's own programs instead of `source`."""
 
     source: str = ""
     over: dict[str, str] = field(default_factory=dict)
@@ -44,31 +44,34 @@ class Recipe:
 
 
 class BuildTree:
-    """A clean tree of an exercise's stage in build/exercises, with files laid over it. All
-    exercises of a stage share it, one at a time. Files whose text did not change are left alone, so
-    the second build compiles what changed only.
+    """A copy of an exercise's stage in build/exercises, in which some files are replaced.
+
+    The exercises of a stage take turns using it. Unchanged files are not rewritten, so a second
+    build compiles only what has changed.
     """
 
     def __init__(self, exercise: Exercise, seal: str = "") -> None:
-        """Programs with a `seal`, a source that brings a main() of its own, tell it what failed;
-        they are built beside the others."""
+        """`seal` is the source of the grader's main(), which reports the test results. Programs
+        with a seal have their own build directory."""
         self.exercise, self.seal, self._debugged = exercise, seal, False
         self._tell: cmake.Tell | None = None
-        self.tree = PLACE / exercise.stage  # as deep as a stage's tree: ccache compares paths
+        # The path is as deep as a stage's tree, because ccache compares relative paths.
+        self.tree = PLACE / exercise.stage
         self.where = self.tree / ("sealed" if seal else "b")
 
     @contextmanager
     def alone(self) -> Iterator[None]:
-        """From laying the files to the last run of the program."""
+        """Locks the tree. Hold the lock from writing the files until the program's last run."""
         self.tree.mkdir(parents=True, exist_ok=True)
         with exclusive(self.tree.with_name(self.tree.name + ".lock")):
             yield
 
     def build(self, recipe: Recipe, anew: bool = False) -> tuple[process.Done, Path]:
-        """What the build said, and where the program is if it said well."""
+        """Returns the result of the build, and the path that the program has if the build
+        succeeded."""
         lay(self.tree, self._files(recipe))
         sources = ";".join(str(self.tree / path) for path in (SOURCE, SEAL)[: 1 + bool(self.seal)])
-        name = recipe.program or f"exercise_{_room(recipe.source)}"
+        name = recipe.program or f"exercise_{_top_module(recipe.source)}"
         done = self._configure(sources, name)
         if not done.ok:
             raise Refusal(
@@ -82,12 +85,12 @@ class BuildTree:
 
     def _configure(self, sources: str, target: str) -> process.Done:
         alone = replaced(self.exercise.stage)
-        if self.seal:  # never in one text with what a student has a hand in
+        if self.seal:  # never in the same translation unit as a student's code
             alone += f";{self.tree / SEAL}"
         return cmake.configure(self.tree, self.where, exercise=sources, alone=alone)
 
     def own(self, name: str) -> Path:
-        """A program that the exercise brings along; a reader can't break it."""
+        """Builds one of the exercise's own programs, which contains none of the reader's code."""
         done, program = self.build(Recipe(self.exercise.text(name)))
         if not done.ok:
             raise Refusal(
@@ -98,7 +101,7 @@ class BuildTree:
         return program
 
     def player(self) -> Path:
-        """The stage's program that plays scenario files."""
+        """Builds the stage's program that plays scenario files."""
         done, program = self.build(Recipe(program=scenario_files.PLAYER))
         if not done.ok:
             raise Refusal(
@@ -116,7 +119,7 @@ class BuildTree:
         return files
 
     def names(self, source: str, where: Path | None) -> dict[str, str]:
-        """The beginnings of paths in messages, and what the reader calls them."""
+        """Maps path prefixes in compiler and test output to the paths that the reader knows."""
         base = f"{shown(where)}/" if where else ""
         named = {SOURCE: base + source}
         named.update({path: base + path for path in workspace.starter(self.exercise)})
@@ -127,8 +130,8 @@ class BuildTree:
         }
 
     def roots(self) -> tuple[str, ...]:
-        """How the compiler may call the tree: ccache has it see paths relative to the build
-        directory, and what is beside code/ is found from there."""
+        """Returns the prefixes that paths in this tree can have in compiler output. ccache makes
+        paths relative to the build directory, and files outside code/ are reached through code/."""
         tree = f"{self.tree}/"
         return f"{tree}code/../", "../code/../", "code/../", tree, "../"
 
@@ -191,17 +194,18 @@ class ReadersTree(BuildTree):
 
 
 def lay(tree: Path, files: dict[str, str]) -> None:
-    """Makes a tree hold these files. Those whose text did not change are left alone."""
+    """Writes `files` into `tree` and deletes all other sources. Unchanged files are not
+    rewritten."""
     for path, text in files.items():
         write_if_changed(tree / path, text)
-    for room in ("code", "diagrams", "exercise"):
-        for place in (tree / room).rglob("*"):
+    for folder in ("code", "diagrams", "exercise"):
+        for place in (tree / folder).rglob("*"):
             if place.is_file() and str(place.relative_to(tree)) not in files:
                 place.unlink()
 
 
 def edited(stage: str) -> set[str]:
-    """The files that are different in an exercise of the stage."""
+    """Returns the files that any exercise of the stage replaces."""
     return {file for e in model.load_all() if e.stage == stage for file in _edited_by(e)}
 
 
@@ -211,7 +215,7 @@ def _edited_by(exercise: Exercise) -> set[str]:
 
 @cache
 def replaced(stage: str) -> str:
-    """The sources that the stage's exercises leave holes in, or change, as CMake is told them."""
+    """Returns the sources that the stage's exercises replace, as a CMake list."""
     return _sources_for_cmake(edited(stage))
 
 
@@ -220,8 +224,8 @@ def _sources_for_cmake(files: set[str]) -> str:
     return ";".join(sorted(file for file in sources if file.endswith(".cpp")))
 
 
-def _room(source: str) -> str:
-    """The highest room that a source includes: what its program is linked with."""
+def _top_module(source: str) -> str:
+    """Returns the highest module that `source` includes. Its program is linked with that module."""
     included = re.findall(r'^\s*#\s*include\s*"(\w+)/', source, re.MULTILINE)
-    known = [room for room in included if room in ROOMS]
+    known = [name for name in included if name in ROOMS]
     return max(known, key=ROOMS.index, default=ROOMS[0])

@@ -1,5 +1,5 @@
-"""`./book check --gdb`: a test that fails, started in a debugger; `--for-editor`: in that of an
-editor, which .vscode/launch.json tells what to start."""
+"""Starts a failing test in gdb for `./book check --gdb`. For `--for-editor`, prepares the test for
+the debugger that .vscode/launch.json configures."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ FOR_EDITORS = BUILD / "debugged"
 
 
 def refuse(exercise: Exercise) -> None:
-    """One line where nothing can be debugged."""
+    """Raises a Refusal if the exercise has no C++ code or gdb is not installed."""
     if exercise.kind in ("predict", "compose"):
         raise Refusal(f"{exercise.id} has no C++ code to debug", "omit --gdb")
     if not shutil.which("gdb"):
@@ -30,7 +30,7 @@ def refuse(exercise: Exercise) -> None:
 
 
 def program(exercise: Exercise, files: dict[str, str], tell: cmake.Tell | None = None) -> Path:
-    """What is judged, built with its lines and names."""
+    """Builds the exercise's test program with debug information."""
     tree = ReadersTree(exercise, tell, debugged=True)
     if exercise.kind == "kill":
         recipe = Recipe(files["answer.cpp"])
@@ -46,7 +46,8 @@ def program(exercise: Exercise, files: dict[str, str], tell: cmake.Tell | None =
 
 
 def start(place: Path, exercise: Exercise, test: str) -> int:
-    """Runs it up to the first failure, and says how it came there; then the reader asks."""
+    """Runs the test in gdb until it fails, prints a backtrace, and leaves the reader at the
+    prompt."""
     arguments: list[str | Path] = [
         f"--gtest_filter={test}",
         "--gtest_break_on_failure",
@@ -54,9 +55,9 @@ def start(place: Path, exercise: Exercise, test: str) -> int:
     ]
     if exercise.plays:
         arguments = [exercise.path / SCENARIO]
-    with tempfile.TemporaryDirectory(prefix="book-") as room:
+    with tempfile.TemporaryDirectory(prefix="book-") as scratch:
         gdb: list[str | Path] = ["gdb", "-q", "-ex", "run", "-ex", "backtrace 12", "--args", place]
-        return process.hand_over([*gdb, *arguments], room, {"DEBUGINFOD_URLS": ""})
+        return process.hand_over([*gdb, *arguments], scratch, {"DEBUGINFOD_URLS": ""})
 
 
 def start_step(exercise: Exercise, inputs: str) -> int:
@@ -69,14 +70,14 @@ def start_step(exercise: Exercise, inputs: str) -> int:
 
 
 def prepare(place: Path, exercise: Exercise, test: str) -> None:
-    """Where .vscode/launch.json looks: the program, which test it runs, and where the reader's
-    files are that it was built from copies of."""
+    """Writes the files that .vscode/launch.json refers to: a link to the program, the test filter,
+    and the rules that map the build tree's paths to the reader's files."""
     if exercise.plays:
         raise Refusal(f"{exercise.id} runs a scenario", f"./book check {exercise.id} --gdb")
     source = "answer.cpp" if exercise.kind == "kill" else "test.cpp"
     theirs = {path: path for path in workspace.starter(exercise)} | {SOURCE: source}
     roots = ReadersTree(exercise, debugged=True).roots()
-    rules = ["set basenames-may-differ on"]  # test.cpp was exercise.cpp
+    rules = ["set basenames-may-differ on"]  # test.cpp is compiled as exercise.cpp
     rules += [
         f"set substitute-path {quote(root + copy)} {quote(str(exercise.workspace / path))}"
         for copy, path in theirs.items()

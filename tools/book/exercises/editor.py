@@ -1,6 +1,6 @@
-"""What an editor needs to know of a file in practice/: where its headers are.
+"""Writes compile_commands.json for an exercise in practice/, so that editors find its headers.
 
-clangd looks for compile_commands.json beside a file and above it; others can be told of it.
+clangd finds that file by itself. Other editors can be configured to use it.
 """
 
 from __future__ import annotations
@@ -16,10 +16,10 @@ FILE = "compile_commands.json"
 
 
 def tell(exercise: Exercise) -> None:
-    """The reader's headers come before the stage's own."""
+    """Writes the file. The reader's headers take precedence over the stage's headers."""
     place = exercise.workspace
     if exercise.step:
-        headers = ["-Wno-sign-compare", "-Wno-unused-parameter"]  # its header lies beside it
+        headers = ["-Wno-sign-compare", "-Wno-unused-parameter"]  # node.hpp needs no -I
     else:
         headers = [f"-I{place / 'code'}", f"-I{stage_tree(exercise.stage) / 'code'}"]
     sources = [

@@ -1,4 +1,4 @@
-"""Grades as GitHub shows them: a table on the page of a run, and remarks on the files."""
+"""Formats grades for GitHub Actions: a summary table for the run, and annotations on the files."""
 
 from __future__ import annotations
 
@@ -9,14 +9,14 @@ from book.exercises.grades import Grade, plain, total
 
 
 def summary(grades: list[Grade]) -> str:
-    """In Markdown: the points, and a line for each exercise."""
+    """Returns the total and a table with one row per exercise, in Markdown."""
     rows = "".join(f"| {g.name} | {g.score} | {plain(g.most)} |\n" for g in grades)
     return f"### {total(grades)} points\n\n| exercise | points | of |\n| --- | --: | --: |\n{rows}"
 
 
 def remarks(grades: Iterable[Grade], folder: str = "") -> str:
-    """Annotations for GitHub Actions: what is wrong, at the file that a student edits. `folder` is
-    where the exercises lie in the student's repository."""
+    """Returns an error annotation for each failed exercise, on the file that the student edits.
+    `folder` contains the exercises in the student's repository."""
     lines = []
     for g in grades:
         if g.started and not g.passed:

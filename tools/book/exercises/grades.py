@@ -1,4 +1,4 @@
-"""What an exercise was worth, and what it got."""
+"""The grade of one exercise, and the formatting of points."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from book.exercises.model import Exercise
 
 @dataclass(frozen=True)
 class Grade:
-    """`worth` and `share` are for courses that count otherwise: of so many points, so much."""
+    """A course can set `worth`, the maximum points, and `share`, the fraction that was earned."""
 
     exercise: Exercise
     name: str
@@ -37,6 +37,6 @@ def total(grades: list[Grade]) -> str:
 
 
 def plain(points: float) -> float:
-    """Points as people write them: 10, not 10.0; 3.33, not more."""
+    """Rounds points for display: 10 instead of 10.0, and at most two decimals."""
     near = round(points, 2)
     return int(near) if near == int(near) else near

@@ -12,11 +12,11 @@ from book.common import process
 from book.common.paths import in_repository
 from book.common.refusal import Refusal
 from book.exercises import backtrace, page, step_check, steps, workspace
-from book.exercises.asking import Answer as Answer
-from book.exercises.asking import Builder as Builder
-from book.exercises.asking import Verdict as Verdict
-from book.exercises.asking import asked
 from book.exercises.build_tree import BuildTree, ReadersTree, Recipe
+from book.exercises.checker import Answer as Answer
+from book.exercises.checker import Builder as Builder
+from book.exercises.checker import Verdict as Verdict
+from book.exercises.checker import asked
 from book.exercises.model import SCENARIO, Edit, Exercise
 from book.scenes import scenario_files
 

@@ -14,15 +14,15 @@ from book.common.refusal import Refusal
 from book.common.tables import aligned, for_terminal
 from book.cpp import cmake
 from book.exercises import (
-    carrying,
     debugger,
-    earlier,
     editor,
+    former_ids,
     judge,
     model,
     progress,
     solutions,
     step_check,
+    step_files,
     steps,
     workspace,
 )
@@ -42,9 +42,9 @@ def pick(name: str | None) -> Exercise:
     progress.bring_along(exercises)
     chosen = model.find(name, exercises) if name else progress.latest(exercises)
     workspace.migrate(chosen)
-    if name and chosen.id == earlier.successor(old := model.meant(name)):
+    if name and chosen.id == former_ids.successor(old := model.meant(name)):
         terminal.line(f"{old} has been replaced by {chosen.id}.")
-        for place in earlier.left(model.PRACTICE, chosen.id):
+        for place in former_ids.left(model.PRACTICE, chosen.id):
             terminal.line(f"Your work on the old exercise is still in {shown(place)}.")
     return chosen
 
@@ -93,7 +93,7 @@ def start(exercise: Exercise) -> None:
         )
         progress.note(exercise)
         return
-    origin = carrying.origin(exercise) if exercise.step else f"stage {exercise.stage}"
+    origin = step_files.origin(exercise) if exercise.step else f"stage {exercise.stage}"
     with terminal.Step(f"Creating the starter of {exercise.id} from {origin}"):
         files = _fresh(exercise)
         others = workspace.companions(exercise)
@@ -117,7 +117,7 @@ def start(exercise: Exercise) -> None:
 
 def _fresh(exercise: Exercise) -> dict[str, str]:
     """The files with which this reader starts the exercise."""
-    return carrying.first_files(exercise) if exercise.step else workspace.starter(exercise)
+    return step_files.first_files(exercise) if exercise.step else workspace.starter(exercise)
 
 
 def check(exercise: Exercise, only: str = "") -> bool:
@@ -419,7 +419,7 @@ def solution(exercise: Exercise, print_only: bool) -> None:
             terminal.line(text.rstrip())
         return
     if exercise.step:
-        right = carrying.solved(exercise)
+        right = step_files.solved(exercise)
     if not exercise.workspace.exists():
         workspace.write(exercise.workspace, workspace.companions(exercise))
     fresh = workspace.starter(exercise)

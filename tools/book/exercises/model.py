@@ -11,7 +11,7 @@ from typing import Any
 
 from book.common.paths import EXERCISES, PRACTICE, in_repository
 from book.common.refusal import Refusal
-from book.exercises import earlier
+from book.exercises import former_ids
 from weave import story
 from weave.errors import did_you_mean
 from weave.pages import exercise_files
@@ -370,7 +370,7 @@ def meant(name: str) -> str:
         listed = [file.parent for file in exercise_files.of_chapter(told, found)]
         folder = next((path.parent.name for path in listed if path.name == rest), found.slug)
         return f"{folder}/{rest}"
-    return earlier.renamed(wanted)
+    return former_ids.renamed(wanted)
 
 
 def find(name: str, all_of_them: list[Exercise] | None = None) -> Exercise:
@@ -380,7 +380,7 @@ def find(name: str, all_of_them: list[Exercise] | None = None) -> Exercise:
     wanted = meant(name)
     # A step needs its whole id, because some steps have the name of a chapter.
     fits = [e for e in exercises if wanted == e.id or (wanted == e.path.name and not e.step)]
-    fits = fits or [e for e in exercises if e.id == earlier.successor(wanted)]
+    fits = fits or [e for e in exercises if e.id == former_ids.successor(wanted)]
     if len(fits) == 1:
         return fits[0]
     if fits:

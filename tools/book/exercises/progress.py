@@ -1,5 +1,6 @@
-"""How far the reader is: one file, {"exercises": {id: {"state", "hints", "tries", "touched",
-...}}}. Several commands may run at once, so it is changed under a lock, and written whole.
+"""Stores the reader's progress as {"exercises": {id: {"state", "hints", "tries", "touched"}}}.
+
+Several commands may run at once, so the file is changed under a lock and replaced atomically.
 """
 
 from __future__ import annotations
@@ -14,7 +15,7 @@ from typing import Any
 from book.common import terminal
 from book.common.paths import PRACTICE, shown
 from book.common.refusal import Refusal
-from book.exercises import earlier, workspace
+from book.exercises import former_ids, workspace
 from book.exercises.model import Exercise
 from weave.locks import exclusive
 
@@ -24,16 +25,16 @@ Marks = dict[str, Any]
 
 
 def load() -> Marks:
-    """Without a lock, because the file is always whole. One that holds no marks is looked at again
-    under the lock: somebody may have written it anew."""
-    data = _whole()
+    """Reads the progress without a lock, because the file is replaced atomically. An invalid file
+    is read again under the lock, because another process may have repaired it."""
+    data = _load_if_valid()
     if data is not None:
         return data
     with exclusive(PROGRESS.with_suffix(".lock")):
         return _read()
 
 
-def _whole() -> Marks | None:
+def _load_if_valid() -> Marks | None:
     try:
         data = json.loads(PROGRESS.read_text(encoding="utf-8-sig"))
     except FileNotFoundError:
@@ -41,13 +42,15 @@ def _whole() -> Marks | None:
     except ValueError:
         return None
     entries = data.get("exercises") if isinstance(data, dict) else None
-    whole = isinstance(entries, dict) and all(isinstance(each, dict) for each in entries.values())
-    return data if whole else None
+    is_valid = isinstance(entries, dict) and all(
+        isinstance(each, dict) for each in entries.values()
+    )
+    return data if is_valid else None
 
 
 def _read() -> Marks:
-    """The marks; a file that holds none is set aside, with a word about it."""
-    data = _whole()
+    """Returns the progress. An invalid file is renamed to a backup, with a warning."""
+    data = _load_if_valid()
     if data is not None:
         return data
     spare = workspace.keep(PROGRESS)
@@ -72,15 +75,16 @@ def _change(exercise: Exercise, how: Callable[[Marks], None]) -> None:
 
 
 def _write(data: Marks) -> None:
-    draft = PROGRESS.with_suffix(".tmp")
-    draft.write_text(json.dumps(data, indent=1) + "\n", encoding="utf-8")
-    draft.replace(PROGRESS)
+    temporary = PROGRESS.with_suffix(".tmp")
+    temporary.write_text(json.dumps(data, indent=1) + "\n", encoding="utf-8")
+    temporary.replace(PROGRESS)
 
 
 def bring_along(exercises: list[Exercise]) -> None:
-    """Work and marks of a version whose chapters had numbers in their names."""
+    """Renames the folders and progress entries of releases whose exercise IDs had chapter
+    numbers."""
     known = {each.id: each.workspace for each in exercises}
-    old = {place: earlier.renamed(f"{place.parent.name}/{place.name}") for place in _numbered()}
+    old = {place: former_ids.renamed(f"{place.parent.name}/{place.name}") for place in _numbered()}
     moving = {place: name for place, name in old.items() if name in known}
     moving = {place: name for place, name in moving.items() if not known[name].exists()}
     if not moving:
@@ -90,7 +94,7 @@ def bring_along(exercises: list[Exercise]) -> None:
         for place, name in moving.items():
             known[name].parent.mkdir(parents=True, exist_ok=True)
             place.rename(known[name])
-            with suppress(OSError):  # there may be more in it
+            with suppress(OSError):  # the folder may contain other exercises
                 place.parent.rmdir()
             entry = data["exercises"].pop(f"{place.parent.name}/{place.name}", None)
             if entry is not None:
@@ -108,43 +112,43 @@ def note(exercise: Exercise, **changes: Any) -> None:
 
 
 def tried(exercise: Exercise, passed: bool) -> None:
-    """A verdict was given. What is solved stays solved, and who has seen the solution has not
-    solved it: the rule of Marks.tried, in the pages' marks.js."""
+    """Records a check. The states "passed" and "shown" are final, as in `Marks.tried` in
+    marks.js."""
 
-    def judged(entry: Marks) -> None:
+    def count_try(entry: Marks) -> None:
         entry["tries"] += 1
         if entry["state"] not in ("shown", "passed"):
             entry["state"] = "passed" if passed else "started"
 
-    _change(exercise, judged)
+    _change(exercise, count_try)
 
 
 def seen(exercise: Exercise) -> None:
-    """The solution was shown. Whoever had solved it has solved it, as in the page."""
+    """Records that the solution was shown. An exercise that is already solved stays "passed"."""
 
-    def looked(entry: Marks) -> None:
+    def mark_shown(entry: Marks) -> None:
         if entry["state"] != "passed":
             entry["state"] = "shown"
 
-    _change(exercise, looked)
+    _change(exercise, mark_shown)
 
 
 def hinted(exercise: Exercise, count: int) -> None:
-    """So many hints were given by now."""
+    """Records that the reader has seen `count` hints."""
     _change(exercise, lambda entry: entry.update(hints=max(entry["hints"], count)))
 
 
 def join(exercise: Exercise, theirs: Marks) -> None:
-    """Marks that came from elsewhere: the further one counts, as in `joined` of pages' work.js."""
+    """Merges imported progress. The more advanced state wins, as in `joined` in work.js."""
 
-    def both(entry: Marks) -> None:
+    def merge(entry: Marks) -> None:
         known = [each for each in (entry["state"], theirs.get("state")) if each in ORDER]
         entry["state"] = max(known, key=ORDER.index, default=ORDER[0])
         for name in ("hints", "tries"):
             count = theirs.get(name)
             entry[name] = max(entry[name], count if isinstance(count, int) else 0)
 
-    _change(exercise, both)
+    _change(exercise, merge)
 
 
 def state(exercise: Exercise, data: Marks | None = None) -> str:
@@ -155,7 +159,7 @@ def state(exercise: Exercise, data: Marks | None = None) -> str:
 
 
 def latest(exercises: list[Exercise]) -> Exercise:
-    """The exercise the reader touched last: what a command without a name means."""
+    """Returns the exercise that the reader used last, which is the default for every command."""
     marks = load()["exercises"]
     started = [e for e in exercises if e.workspace.exists()]
     if not started:

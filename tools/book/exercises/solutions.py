@@ -1,4 +1,4 @@
-"""An exercise's solution, file by file as the reader would have it."""
+"""Returns the solution of an exercise, in the same files as the reader's answer."""
 
 from __future__ import annotations
 
@@ -7,12 +7,12 @@ from book.common.refusal import Refusal
 from book.exercises import steps, workspace
 from book.exercises.model import SCENARIO, Exercise
 
-PREDICTED = "solution.txt"  # what the program of a prediction prints
+PREDICTED = "solution.txt"  # the output of a Predict exercise's program
 REWRITE = "run ./book test --only exercises --rewrite"
 
 
 def solution(exercise: Exercise) -> dict[str, str]:
-    """The same files, right. A prediction's solution is what a run printed."""
+    """Returns the correct version of each starter file."""
     if exercise.step:
         return {steps.SOURCE: steps.solution(exercise.step)}
     if exercise.kind in ("fill", "hunt"):
@@ -29,8 +29,8 @@ def solution(exercise: Exercise) -> dict[str, str]:
 
 
 def predicted(exercise: Exercise) -> str:
-    """What the program of a prediction prints, or the scenario with what the nodes say: as the file
-    beside it has it. That it does say so is what its acceptance sees to."""
+    """Returns the committed output of a Predict exercise's program or scenario. acceptance.py
+    checks that this output is current."""
     name = SCENARIO if exercise.plays else PREDICTED
     try:
         return exercise.text(name)

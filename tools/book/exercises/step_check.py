@@ -1,5 +1,5 @@
-"""The verdict on a step of the tutorial: raftcheck runs random schedules against the reader's node,
-and then the saved ones, which cover situations that are rare."""
+"""Checks a step of the tutorial. raftcheck runs random schedules against the reader's node, and
+then saved schedules that cover rare situations."""
 
 from __future__ import annotations
 
@@ -14,14 +14,14 @@ from pathlib import Path
 from book.common import process, sources, terminal
 from book.common.paths import shown
 from book.exercises import backtrace, step_programs, steps
-from book.exercises.asking import Verdict, asked
+from book.exercises.checker import Verdict, asked
 from book.exercises.model import Exercise
 from book.raftcheck import program
 from book.setup import versions
 from weave.digests import digest
 
 OUT = "last-check"  # the folder, in the workspace, of the node and of its failure
-PATIENCE = 300  # seconds for one call of raftcheck
+TIMEOUT = 300  # seconds for one call of raftcheck
 FILES = ("Watch:", "Replay:", "Debug:")  # raftcheck's lines about the files that it wrote
 CRASHED = "was ended by signal"  # in raftcheck's message
 INPUTS = ("exercises/evening", "tools/raftcheck", "tools/judge")
@@ -35,7 +35,7 @@ def prepare() -> None:
 
 
 def judge(exercise: Exercise, text: str, where: Path | None = None) -> Verdict:
-    """Judges a raft.cpp. The program and a failure's page stay in `where`, if it is given."""
+    """Checks a raft.cpp. If `where` is given, the program and a failure's page are kept there."""
     step_programs.PLACE.mkdir(parents=True, exist_ok=True)
     with tempfile.TemporaryDirectory(dir=step_programs.PLACE) as scratch:
         folder = where / OUT if where else Path(scratch)
@@ -77,12 +77,12 @@ def _crashing_line(folder: Path) -> int:
 
 
 def unbuilt(built: process.Done, where: Path | None = None) -> Verdict:
-    """The verdict on a file that does not compile, with the compiler's first errors."""
+    """Returns the result for a file that does not compile, with the compiler's first errors."""
     if built.timed_out:
         return Verdict(False, ["✗ the compiler did not finish in time"], broken=True)
     name = _name(where)
-    said = re.sub(rf"(?m)^(?:\./)?{re.escape(steps.SOURCE)}(?=:)", lambda _: name, built.output)
-    errors = asked({"way": "errors", "said": said}).said
+    report = re.sub(rf"(?m)^(?:\./)?{re.escape(steps.SOURCE)}(?=:)", lambda _: name, built.output)
+    errors = asked({"way": "errors", "said": report}).said
     return Verdict(False, ["✗ it does not compile", *(f"    {e}" for e in errors)], broken=True)
 
 
@@ -99,11 +99,11 @@ def tested(
             lines = done.output.rstrip().splitlines()
             # raftcheck recommends a chapter, but the step's page is the place to look.
             omitted = ("Read:", *(() if is_kept else FILES))
-            said = [line for line in lines if not line.startswith(omitted)]
-            said.append(f"Rules:   {steps.page_of(exercise)} in the book")
+            report = [line for line in lines if not line.startswith(omitted)]
+            report.append(f"Rules:   {steps.page_of(exercise)} in the book")
             if done.timed_out:
-                said = [f"✗ raftcheck did not finish in {PATIENCE} s; the node is too slow"]
-            return Verdict(False, said, parts={milestone: False})
+                report = [f"✗ raftcheck did not finish in {TIMEOUT} s; the node is too slow"]
+            return Verdict(False, report, parts={milestone: False})
     count = exercise.runs + len(steps.schedules(exercise))
     passed = f"✓ milestone {milestone}: your node passed all {count} runs"
     return Verdict(True, [passed], parts={milestone: True})
@@ -116,7 +116,7 @@ def _tests(exercise: Exercise) -> Iterator[list[str]]:
 
 
 def raftcheck(
-    options: Sequence[str], node: Sequence[str], out: Path, timeout: float = PATIENCE
+    options: Sequence[str], node: Sequence[str], out: Path, timeout: float = TIMEOUT
 ) -> process.Done:
     """Runs raftcheck once. It writes a failure's files to `out`."""
     command = [str(_program()), *options, "--out", shown(out), "--", *node]

@@ -18,7 +18,7 @@ PLACE = BUILD / "evening"
 GLUE = steps.HOME / "glue"
 PROGRAM = "raft"
 NODE = ("protocol.cpp", "main.cpp")  # the glue of a node for raftcheck
-COMPILING = 120  # seconds
+COMPILE_TIMEOUT = 120  # seconds
 # With the assertions, an index beyond the end of the log stops the node with a message.
 FLAGS = ("-std=c++20", "-D_GLIBCXX_ASSERTIONS")
 
@@ -42,11 +42,12 @@ def build(folder: Path, step: int, sandbox: Sequence[str] = ()) -> process.Done:
     objects = sorted(str(path.relative_to(folder)) for path in folder.glob("glue/*.o"))
     options = [*FLAGS, *steps.WARNINGS, "-g", f"-DSTEP={step}", "-I."]
     command = [*sandbox, compiler(), *options, "glue/bind.cpp", *objects, "-o", PROGRAM]
-    return process.run(command, cwd=folder, timeout=COMPILING)
+    return process.run(command, cwd=folder, timeout=COMPILE_TIMEOUT)
 
 
 def _object_of(source: Path) -> Path:
-    """The glue is optimised, because parsing JSON takes most of a node's time. It is kept."""
+    """Returns the cached object file of a glue source. It is optimised, because parsing JSON takes
+    most of a node's time."""
     read = [source, steps.HOME / steps.HEADER, *sorted(GLUE.glob("*.hpp"))]
     version = digest(digest_of_files(read, steps.HOME), compiler(), *FLAGS)[:16]
     made = PLACE / "glue" / f"{source.stem}-{version}.o"

@@ -18,7 +18,7 @@ from typing import Any
 
 from book.common import process
 from book.common.refusal import Refusal
-from book.exercises import asking
+from book.exercises import checker
 from book.grading import handed_in, symbols, watching
 from book.grading.unfit import REFUSED, Unfit
 
@@ -43,7 +43,7 @@ class Programs:
         self.count = 0
         self.machine = platform.machine()
 
-    def program(self, wrong: str) -> asking.Answer:
+    def program(self, wrong: str) -> checker.Answer:
         if platform.system() != "Linux" or self.machine not in self.told["machines"]:
             names = " and ".join(MACHINES.get(name, name) for name in self.told["machines"])
             raise Refusal(f"this exercise is precompiled for Linux on {names}", ELSEWHERE)
@@ -97,7 +97,7 @@ class Programs:
             Path(shutil.copyfile(where / name, kept.with_suffix(".draft"))).replace(kept)
         return done
 
-    def _watched(self, said: str, program: Path) -> asking.Answer:
+    def _watched(self, said: str, program: Path) -> checker.Answer:
         program.chmod(0o755)  # an archive may have lost that
         start = watching.stand_in(
             self.scratch / f"start{self.count}",
@@ -146,7 +146,7 @@ def check(sheet: Path, name: str) -> tuple[bool, str]:
         files = handed_in.files(sheet, name, told["files"])
         with tempfile.TemporaryDirectory(prefix="check-") as scratch:
             programs = Programs(given, files, Path(scratch), sheet / "build")
-            verdict = asking.asked(told["question"] | {"files": files}, programs.program)
+            verdict = checker.asked(told["question"] | {"files": files}, programs.program)
         passed, said = verdict.passed, verdict.text()
         if verdict.printed:
             print("\n".join(verdict.printed), file=sys.stderr)

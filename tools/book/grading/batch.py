@@ -17,7 +17,7 @@ from book.common import process, spreadsheets, terminal
 from book.common.paths import shown
 from book.common.refusal import Refusal
 from book.exercises import grading, model, solutions, workspace
-from book.exercises.asking import KILLS
+from book.exercises.checker import KILLS
 from book.exercises.grades import Grade
 from book.grading import (
     copies,

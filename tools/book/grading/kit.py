@@ -21,7 +21,7 @@ from book.common import process, terminal
 from book.common.paths import ROOT
 from book.common.refusal import Refusal
 from book.cpp import headers
-from book.exercises import asking, judge, workspace
+from book.exercises import checker, judge, workspace
 from book.exercises.build_tree import SOURCE, BuildTree
 from book.exercises.model import Exercise
 from book.grading import cross, prepared, symbols
@@ -41,7 +41,7 @@ PLATFORMS = {"x86_64": "linux/amd64", "aarch64": "linux/arm64"}  # Docker's name
 
 def write_judge(draft: Path) -> None:
     """The scripts, with all that they import."""
-    rest, seen = [*(ROOT / name for name in BEGINNINGS), asking.SCRIPT], set()
+    rest, seen = [*(ROOT / name for name in BEGINNINGS), checker.SCRIPT], set()
     while rest:
         if (script := rest.pop()) not in seen and script.is_file():
             seen.add(script)
@@ -146,7 +146,7 @@ def _hide(exercise: Exercise, told: dict[str, Any], answer: str) -> None:
     """The judge can compare with it, and a student can't read it."""
     told["salt"] = digest(exercise.id, *workspace.starter(exercise).values())
     hidden = {"says": told[answer], "salt": told["salt"]}
-    told[answer] = asking.asked({"way": "hide", "exercise": hidden}).text()
+    told[answer] = checker.asked({"way": "hide", "exercise": hidden}).text()
 
 
 def _tree(made: Prepared, given: Path) -> dict[str, Any]:

@@ -11,7 +11,7 @@ import shutil
 from pathlib import Path
 
 from book.exercises import step_check, step_programs, steps
-from book.exercises.asking import Verdict
+from book.exercises.checker import Verdict
 from book.exercises.model import Exercise
 from book.grading.attempt import BUILDS, INSIDE
 from book.grading.sandbox import Limits, Place, Sandbox

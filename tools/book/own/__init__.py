@@ -1,1 +1,1 @@
-"""A node of the reader's own: a folder that grows from stage to stage, with holes to fill."""
+"""`./book own`: a source tree in which the reader implements the node, one stage at a time."""

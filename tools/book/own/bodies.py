@@ -1,4 +1,4 @@
-"""The functions of C++ texts: where the body of each stands, and whether it can be a hole."""
+"""Finds the function bodies in C++ text, and decides which of them a stub can replace."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from itertools import accumulate
 from weave.cpp import lexer
 from weave.cpp.blocks import Block, Blocks
 
-AT_ONCE = {"constexpr", "consteval"}  # the compiler runs it
+COMPILE_TIME = {"constexpr", "consteval"}  # the compiler needs the body to evaluate a call
 
 
 @dataclass(frozen=True)
@@ -19,31 +19,31 @@ class Function:
     """A definition. Its body is text[begin:end], between the braces."""
 
     name: str  # qualified
-    arguments: str  # and `const` behind them: what tells functions of one name apart
-    line: int  # where it begins, from 1
+    arguments: str  # the parameter list and a trailing `const`, which distinguish overloads
+    line: int  # of the definition's first token, counted from 1
     begin: int
     end: int
     body: str
-    stays: bool  # its body can't be a hole
+    stays: bool  # true if a stub cannot replace the body
 
 
 def by_name(texts: Sequence[str]) -> list[dict[str, Function]]:
-    """The functions of each text. A name has its arguments if one of the texts has it twice, so
-    that a function is called the same in all of them."""
+    """Returns the functions of each text by name. If any text overloads a name, the name includes
+    the parameters in all texts, so that a function has the same key everywhere."""
     read = [functions(text) for text in texts]
-    often = {
+    overloaded = {
         name
         for each in read
         for name, times in Counter(one.name for one in each).items()
         if times > 1
     }
-    return [_named(each, often) for each in read]
+    return [_named(each, overloaded) for each in read]
 
 
-def _named(read: tuple[Function, ...], often: set[str]) -> dict[str, Function]:
+def _named(read: tuple[Function, ...], overloaded: set[str]) -> dict[str, Function]:
     named: dict[str, Function] = {}
     for one in read:
-        name = one.name + (one.arguments if one.name in often else "")
+        name = one.name + (one.arguments if one.name in overloaded else "")
         while name in named:
             name += "'"
         named[name] = one
@@ -52,7 +52,7 @@ def _named(read: tuple[Function, ...], often: set[str]) -> dict[str, Function]:
 
 @lru_cache(maxsize=4096)  # most files are the same in neighbouring stages
 def functions(text: str) -> tuple[Function, ...]:
-    """The functions of a text, in order. A reader's may be half written: a ValueError."""
+    """Returns the functions of a text in order. Raises ValueError if its brackets do not match."""
     lines = lexer.neutral(text).split("\n")
     blocks = Blocks(enumerate(lines, 1))
     if blocks.file.close >= 0 or any(block.open >= 0 > block.close for block in blocks.blocks):
@@ -72,16 +72,16 @@ def _function(text: str, block: Block, blocks: Blocks, starts: list[int]) -> Fun
     begin = starts[opened.line - 1] + opened.column + 1
     body = text[begin : starts[closed.line - 1] + closed.column]
     words = [token.text for token in blocks.tokens[block.head : block.open]]
-    # What stands in one line says what it does as its declaration would.
-    stays = "\n" not in body or bool(AT_ONCE & set(words)) or _deduced(words)
+    # A one-line function is trivial, so it is supplied like a declaration.
+    stays = "\n" not in body or bool(COMPILE_TIME & set(words)) or _has_deduced_type(words)
     line = blocks.tokens[block.head].line
     return Function(block.qualified, _arguments(words), line, begin, begin + len(body), body, stays)
 
 
-def _deduced(words: list[str]) -> bool:
-    """Does the body say what the function returns?"""
-    said = " ".join(words).replace("decltype ( auto )", "auto")
-    return "auto" in said.partition("(")[0].split() and "->" not in words
+def _has_deduced_type(words: list[str]) -> bool:
+    """Whether the compiler deduces the return type from the body."""
+    head = " ".join(words).replace("decltype ( auto )", "auto")
+    return "auto" in head.partition("(")[0].split() and "->" not in words
 
 
 def _arguments(words: list[str]) -> str:

@@ -1,4 +1,4 @@
-"""`./book own`: a tree of one's own as its reader meets it."""
+"""The subcommands of `./book own`."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ from weave.trees.emit import SOURCES
 
 
 def start(place: Path, name: str, essentials: bool = False) -> None:
-    stages = story.load().stages[1:]  # the first has nothing to build
+    stages = story.load().stages[1:]  # the first stage has no functions to write
     wanted = name.strip().upper().replace("-", "_") or stages[0].name
     chosen = next((stage for stage in stages if stage.name == wanted), None)
     if not chosen:
@@ -46,9 +46,9 @@ def advance(own: Folder, anyway: bool) -> None:
             f"{own.stage} is the last stage that is written",
             "there is no further stage to advance to",
         )
-    _refuse_conflicts(own)
+    _require_no_conflicts(own)
     if not anyway:
-        _refuse_undone(own, _tried(own))
+        _require_passing_tests(own, _run_stage_tests(own))
     with terminal.Step(f"Advancing {shown(own.place)} to {stages[own.stage.number]}"):
         changes = steps.advance(own)
     terminal.line()
@@ -58,7 +58,7 @@ def advance(own: Folder, anyway: bool) -> None:
 
 def update(own: Folder) -> None:
     """Merges the book's changes into the tree, which stays at its stage."""
-    _refuse_conflicts(own)
+    _require_no_conflicts(own)
     with terminal.Step(f"Updating {shown(own.place)} to the book's current {own.stage}"):
         changes = steps.bring_to(own, own.stage)
     terminal.line()
@@ -79,8 +79,8 @@ def _report(own: Folder, changes: steps.Changes) -> None:
 
 
 def check(own: Folder, everything: bool, only: str) -> bool:
-    _refuse_conflicts(own)
-    verdicts = _tried(own, everything, only)
+    _require_no_conflicts(own)
+    verdicts = _run_stage_tests(own, everything, only)
     terminal.line()
     report.verdicts(own, verdicts, whole=bool(only))
     return all(verdict.passed for verdict in verdicts)
@@ -102,20 +102,23 @@ def status(own: Folder) -> None:
 
 
 def diff(own: Folder, name: str) -> None:
-    """Where the reader and the book part: all places, or one of them line by line."""
-    _refuse_conflicts(own)
+    """Lists where the reader's code differs from the book's, or compares one function line by
+    line."""
+    _require_no_conflicts(own)
     if name:
         pairs = symbols.find(own, name)
         written = [pair for pair in pairs if not holes.untouched(pair.yours.body)]
         if not written:
-            mend = "write it first, or copy the book's version with ./book own give"
-            raise Refusal(f"{pairs[0].name} is yours to write", mend)
+            remedy = "write it first, or copy the book's version with ./book own give"
+            raise Refusal(f"{pairs[0].name} is yours to write", remedy)
         for pair in written:
             rows = list(_difference(pair.yours.body, pair.book.body, f"the book, {own.stage}"))
             for text in rows or [f"{pair.name} is identical to the book's version."]:
                 terminal.line(text, {"-": "red", "+": "green"}.get(text[:1]))
         return
-    found = [row for path, book in own.reference().items() for row in _parted(own, path, book)]
+    found = [
+        row for path, book in own.reference().items() for row in _difference_rows(own, path, book)
+    ]
     for text in aligned(found, left=(0, 1)) if found else []:
         terminal.line(text)
     if not found:
@@ -123,13 +126,13 @@ def diff(own: Folder, name: str) -> None:
 
 
 def give(own: Folder, name: str) -> None:
-    """Takes the book's text for a function, for those of a class, or for a file, and remembers
-    it."""
-    tree = own.reference() | steps.BESIDE
+    """Copies the book's version of a function, a class or a file, and records that it was
+    copied."""
+    tree = own.reference() | steps.EXTRA_FILES
     if path := symbols.file(own, name, tree):
-        _put(own, path, tree[path], [path], own.text(path) not in (None, tree[path]))
+        _write_given(own, path, tree[path], [path], own.text(path) not in (None, tree[path]))
         return
-    _refuse_conflicts(own)
+    _require_no_conflicts(own)
     found: dict[str, list[symbols.Pair]] = {}
     for pair in symbols.find(own, name):
         found.setdefault(pair.path, []).append(pair)
@@ -138,17 +141,18 @@ def give(own: Folder, name: str) -> None:
         for pair in sorted(pairs, key=lambda each: -each.yours.begin):
             text = text[: pair.yours.begin] + pair.book.body + text[pair.yours.end :]
         others = [pair for pair in pairs if pair.yours.body != pair.book.body] or pairs
-        mine = any(is_written(pair.yours.body, pair.book) for pair in others)
-        _put(own, path, text, [pair.name for pair in others], mine)
+        is_edited = any(is_written(pair.yours.body, pair.book) for pair in others)
+        _write_given(own, path, text, [pair.name for pair in others], is_edited)
 
 
-def _put(own: Folder, path: str, text: str, names: list[str], mine: bool) -> None:
-    """The book's text for these names in a file; the reader's, if there was any, is kept."""
+def _write_given(own: Folder, path: str, text: str, names: list[str], is_edited: bool) -> None:
+    """Writes `text`, which has the book's version of `names`. If `is_edited` is true, first saves a
+    copy of the reader's file."""
     place, what = own.place / path, ", ".join(names)
     if text == own.text(path):
         terminal.line(f"Already identical to the book's version: {what}.")
         return
-    if mine:
+    if is_edited:
         spare = workspace.spare(place)
         spare.write_bytes(place.read_bytes())
         terminal.line(f"Your {path} is kept as {shown(spare)}.")
@@ -158,7 +162,7 @@ def _put(own: Folder, path: str, text: str, names: list[str], mine: bool) -> Non
     terminal.line(f"Copied the book's version into {shown(place)}: {what}.")
 
 
-def _tried(own: Folder, everything: bool = False, only: str = "") -> list[Verdict]:
+def _run_stage_tests(own: Folder, everything: bool = False, only: str = "") -> list[Verdict]:
     with terminal.Step(f"Checking {own.stage} in {shown(own.place)}") as step:
         verdicts = list(run_tests.run(own, run_tests.suites(own, everything, only), only, step.at))
         step.ok = all(verdict.passed for verdict in verdicts)
@@ -166,17 +170,17 @@ def _tried(own: Folder, everything: bool = False, only: str = "") -> list[Verdic
     return verdicts
 
 
-def _refuse_undone(own: Folder, verdicts: list[Verdict]) -> None:
+def _require_passing_tests(own: Folder, verdicts: list[Verdict]) -> None:
     failed = [name for verdict in verdicts for name in verdict.failed]
     why = f"{report.many(len(failed), 'test')} failed, starting with {failed[0]}" if failed else ""
     if any(verdict.broken for verdict in verdicts):
         why = "it does not compile"
     if why:
-        mend = "run ./book own check for details, or ./book own next --anyway to advance"
-        raise Refusal(f"{own.stage} is not done: {why}", mend)
+        remedy = "run ./book own check for details, or ./book own next --anyway to advance"
+        raise Refusal(f"{own.stage} is not done: {why}", remedy)
 
 
-def _refuse_conflicts(own: Folder) -> None:
+def _require_no_conflicts(own: Folder) -> None:
     for path, line in own.conflicts():
         raise Refusal(
             f"{shown(own.place / path)}:{line} has a merge conflict (your version above, the "
@@ -185,8 +189,9 @@ def _refuse_conflicts(own: Folder) -> None:
         )
 
 
-def _parted(own: Folder, path: str, book: str) -> Iterator[tuple[str, str, str]]:
-    """Rows of a table: the file, what differs in it, and by how many lines."""
+def _difference_rows(own: Folder, path: str, book: str) -> Iterator[tuple[str, str, str]]:
+    """Yields a table row for each difference: the file, the function, and the changed line
+    counts."""
     text = own.text(path)
     if text is None or layout.same(text, book):
         return

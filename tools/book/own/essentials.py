@@ -7,7 +7,7 @@ import tomllib
 from fnmatch import fnmatchcase
 from pathlib import Path
 
-from book.own import passages, words
+from book.own import messages, passages
 from book.own.bodies import Function
 from weave.story import Stage
 
@@ -26,7 +26,7 @@ def includes(stage: Stage, path: str, function: Function) -> bool:
         return True
     if any(matches(pattern, path, function) for pattern in EXCEPTIONS["supplied"]):
         return False
-    code = words.without_messages(function.body)
+    code = messages.without_messages(function.body)
     formats_text = '"' in code
     return code.count(";") >= MIN_STATEMENTS and not DISPATCH.search(code) and not formats_text
 

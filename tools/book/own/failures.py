@@ -31,10 +31,10 @@ class Failure:
         return found[1] if found else ""
 
 
-def parse(said: list[str]) -> list[Failure]:
-    """Reads the lines of a verdict."""
+def parse(output: list[str]) -> list[Failure]:
+    """Returns the failures in the output lines of a test run."""
     found: list[tuple[str, list[str]]] = []
-    for text in said:
+    for text in output:
         if text.startswith("✗"):
             test, _, first = text[2:].partition("   ")
             found.append((test, [first]))

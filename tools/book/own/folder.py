@@ -1,4 +1,5 @@
-"""The reader's folder: which stage it is at, what the book had there, what was taken from it."""
+"""The reader's tree on disk, and its state: the stage, the book's files at that stage, and what the
+reader has copied from the book."""
 
 from __future__ import annotations
 
@@ -20,11 +21,11 @@ from weave.story import Stage
 from weave.trees.emit import SOURCES
 
 STATE = ".own/state.json"
-BOOK = ".own/book.json.gz"  # the stage as it was handed out, should the book change meanwhile
-LAST = "own.txt"  # in practice/: the folder touched last
+BOOK = ".own/book.json.gz"  # the book's files at this stage, which are the base of the next merge
+LAST = "own.txt"  # in practice/: the path of the tree that was used last
 FORMAT = 1
 ESSENTIALS_FORMAT = 2  # adds "essentials"; other trees keep format 1, which older books can read
-CONFLICT = "<" * 7 + " "  # as git begins one
+CONFLICT = "<" * 7 + " "  # the first of git's conflict markers
 DEFAULT = PRACTICE / "own"
 
 
@@ -32,7 +33,7 @@ DEFAULT = PRACTICE / "own"
 class Folder:
     place: Path
     stage: Stage
-    given: list[str] = field(default_factory=list)  # names of what was taken from the book
+    given: list[str] = field(default_factory=list)  # what the reader has copied from the book
     essentials: bool = False  # whether the book supplies the routine functions
 
     @property
@@ -40,10 +41,10 @@ class Folder:
         return story.load().chapter(self.stage.chapter).title
 
     def book(self) -> dict[str, str]:
-        """Every file as the book had it when this stage was handed out."""
+        """Returns the book's files as they were when the tree reached this stage."""
         try:
-            with gzip.open(self.place / BOOK, "rt", encoding="utf-8") as kept:
-                texts = json.load(kept)
+            with gzip.open(self.place / BOOK, "rt", encoding="utf-8") as file:
+                texts = json.load(file)
             if isinstance(texts, dict) and all(isinstance(text, str) for text in texts.values()):
                 return texts
         except (OSError, ValueError, EOFError):
@@ -61,7 +62,7 @@ class Folder:
         return self.book() if self.moves else workspace.tree(self.stage.name)
 
     def text(self, path: str) -> str | None:
-        """The reader's file with plain line ends; None if it is gone."""
+        """Returns the reader's file with LF line endings, or None if the file does not exist."""
         if not (self.place / path).is_file():
             return None
         return workspace.readers_text(self.place / path)
@@ -74,7 +75,7 @@ class Folder:
         write_if_changed(self.place / path, text)
 
     def sources(self) -> dict[str, str]:
-        """All C++ below code/, the reader's own files too."""
+        """Returns all C++ files below code/, including those that the reader added."""
         found = {}
         for place in sorted((self.place / "code").rglob("*")):
             path = place.relative_to(self.place).as_posix()
@@ -83,7 +84,8 @@ class Folder:
         return found
 
     def holes(self) -> list[tuple[str, int, str]]:
-        """File, line and name of each function that is not written, as the story comes to them."""
+        """Returns the file, line and name of each stub, in the order in which the book explains
+        them."""
         order = {path: number for number, path in enumerate(story.load().births)}
         sources = sorted(self.sources().items(), key=lambda one: order.get(one[0], len(order)))
         left = [(path, *hole) for path, text in sources for hole in holes.left(text)]
@@ -95,12 +97,12 @@ class Folder:
         return sorted(left, key=position)
 
     def holes_of(self, chapter: str) -> int:
-        """How many a chapter's title stands in."""
+        """Returns the number of stubs that name the chapter with this title."""
         texts = self.sources().values()
         return sum(one["chapter"] == chapter for text in texts for one in holes.CALL.finditer(text))
 
     def conflicts(self) -> list[tuple[str, int]]:
-        """File and line of each that is not settled."""
+        """Returns the file and line of each unresolved merge conflict."""
         return [
             (path, number)
             for path in sorted({*self.sources(), *self.reference()})
@@ -110,11 +112,11 @@ class Folder:
 
     def save(self, book: dict[str, str] | None = None) -> None:
         if book is not None:
-            draft = self.place / (BOOK + ".draft")
-            draft.parent.mkdir(parents=True, exist_ok=True)
-            with gzip.open(draft, "wt", encoding="utf-8", compresslevel=5) as kept:
-                json.dump(book, kept)
-            draft.replace(self.place / BOOK)
+            temporary = self.place / (BOOK + ".draft")
+            temporary.parent.mkdir(parents=True, exist_ok=True)
+            with gzip.open(temporary, "wt", encoding="utf-8", compresslevel=5) as file:
+                json.dump(book, file)
+            temporary.replace(self.place / BOOK)
             self.__dict__.pop("moves", None)
         state = {"format": FORMAT, "stage": self.stage.name, "given": self.given}
         if self.essentials:
@@ -128,18 +130,19 @@ def remember(place: Path) -> None:
 
 
 def find(named: Path | None) -> Folder:
-    """The folder that is meant: the named one, the one that the reader stands in, or the last."""
-    own = read(named or _around(Path.cwd()) or last())
+    """Returns the named tree, or else the tree around the current directory, or else the tree that
+    was used last."""
+    own = read(named or _enclosing_tree(Path.cwd()) or last())
     remember(own.place)
     return own
 
 
-def _around(here: Path) -> Path | None:
+def _enclosing_tree(here: Path) -> Path | None:
     return next((place for place in (here, *here.parents) if (place / STATE).is_file()), None)
 
 
 def last() -> Path:
-    """The folder touched last; it may be gone."""
+    """Returns the path of the tree that was used last, which may no longer exist."""
     with suppress(OSError, ValueError):
         return Path((PRACTICE / LAST).read_text(encoding="utf-8").rstrip("\n"))
     return DEFAULT
@@ -155,18 +158,18 @@ def read(place: Path) -> Folder:
         raise Refusal(f"{shown(place)} is not a source tree of your own", start) from None
     except ValueError:
         state = None
-    kept = shown(place / STATE)
+    file = shown(place / STATE)
     names = story.load().names
     if not isinstance(state, dict) or not isinstance(state.get("stage"), str):
-        mend = f'write {{"format": {FORMAT}, "stage": "{names[1]}"}} there, with your stage'
-        raise Refusal(f"{kept} can't be read", mend)
+        remedy = f'write {{"format": {FORMAT}, "stage": "{names[1]}"}} there, with your stage'
+        raise Refusal(f"{file} can't be read", remedy)
     if state.get("format") not in (FORMAT, ESSENTIALS_FORMAT):
         raise Refusal(
-            f"{kept} was written by another version of the book", "use that version's ./book"
+            f"{file} was written by another version of the book", "use that version's ./book"
         )
     if state["stage"] not in names:
         raise Refusal(
-            f"{kept} names the stage {state['stage']}, which this book does not have",
+            f"{file} names the stage {state['stage']}, which this book does not have",
             "the stages are " + ", ".join(names[1:]),
         )
     given = state.get("given", [])

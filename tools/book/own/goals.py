@@ -34,19 +34,19 @@ class Goal:
 
 def of(stage: Stage, test: str) -> tuple[Goal, tuple[int, int]]:
     """Returns the goal of a test at `stage`, and the test's rank within that goal."""
-    told, found = story.load(), _test(stage, test)
+    outline, found = story.load(), _test(stage, test)
     path, line = (found.file, found.line) if found else ("", 0)
-    born = told.births.get(path)
-    for name in [stage.name, born.name] if born else GOALS:
+    introduced = outline.births.get(path)
+    for name in [stage.name, introduced.name] if introduced else GOALS:
         for position, goal in enumerate(GOALS.get(name, ())):
             for rank, pattern in enumerate(goal["tests"]):
                 if fnmatchcase(test, pattern) or path.endswith(f"/{pattern}"):
-                    number, about = told.stage(name).number, tuple(goal["functions"])
+                    number, about = outline.stage(name).number, tuple(goal["functions"])
                     return Goal(number, position, goal["title"], about), (rank, line)
-    if not born:
+    if not introduced:
         return Goal(stage.number + 1, 0, "other tests"), (0, 0)
-    position = len(GOALS.get(born.name, ())) + list(told.births).index(path)
-    return Goal(born.number, position, f"the tests in {path}"), (0, line)
+    position = len(GOALS.get(introduced.name, ())) + list(outline.births).index(path)
+    return Goal(introduced.number, position, f"the tests in {path}"), (0, line)
 
 
 def reading(stage: Stage, test: str) -> Reading:
@@ -95,16 +95,17 @@ def _named(stage: Stage, names: tuple[str, ...]) -> list[tuple[str, str]]:
     return list(dict.fromkeys(found))
 
 
-def _exercised(born: Stage, test: testcases.Test | None, now: Stage) -> list[tuple[str, str]]:
-    """Returns the new functions of the stage `born` that a test calls, or else those in the files
-    that say that the test's file tests them, or else all. Prefers the essential functions."""
-    tree, last = workspace.tree(born.name), story.load().previous(born)
+def _exercised(introduced: Stage, test: testcases.Test | None, now: Stage) -> list[tuple[str, str]]:
+    """Returns the new functions of the stage `introduced` that a test calls. If there are none,
+    returns those in the files that name the test's file, or else all. Prefers the essential
+    functions."""
+    tree, last = workspace.tree(introduced.name), story.load().previous(introduced)
     before = workspace.tree(last.name) if last else {}
     new, taught = [], []
     for path, text in tree.items():
         for one in holes.new_functions(path, text, before.get(path, "")).values():
             new.append((path, one.name))
-            if essentials.includes(born, path, one):
+            if essentials.includes(introduced, path, one):
                 taught.append((path, one.name))
     if not test:
         return taught or new
@@ -120,4 +121,4 @@ def _exercised(born: Stage, test: testcases.Test | None, now: Stage) -> list[tup
         called = [(path, name) for path, name in tested if name.rpartition("::")[2] in calls]
         if tested:
             return called or tested
-    return taught or (new if born.name == now.name else _exercised(now, None, now))
+    return taught or (new if introduced.name == now.name else _exercised(now, None, now))

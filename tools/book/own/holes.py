@@ -1,4 +1,7 @@
-"""What is handed out at a stage: the book's text, with a hole for each function that is new."""
+"""Replaces the body of each new function of a stage with a stub, and recognizes such stubs.
+
+The code calls a stub a hole, as exercise.toml does.
+"""
 
 from __future__ import annotations
 
@@ -6,31 +9,31 @@ import re
 from collections.abc import Callable, Iterable, Iterator
 from pathlib import Path
 
-from book.own import words
+from book.own import messages
 from book.own.bodies import Function, by_name
 from weave.pages.coverage import exempt
 from weave.trees.emit import SOURCES
 
-# Beside the reader's code; the book's CMakeLists.txt knows it.
+# The header that defines `yoursToWrite`. The book's CMakeLists.txt includes it in every source.
 STOPPER = "code/yours.hpp"
 STOPS = "\n".join(
     Path(__file__).with_name(name).read_text(encoding="utf-8")
     for name in ("yours.hpp", "printers.hpp")
 )
 CALL = re.compile(r'\byoursToWrite\(\s*"(?P<chapter>[^"\n]*)",\s*"(?P<name>[^"\n]*)"\s*\)')
-SAYS = "// Where it must stop, a test looks for these words:"
+ABORT_NOTE = "// Where it must stop, a test looks for these words:"
 SEE = "// See chapter"
-OPEN = re.compile(rf"\s*(?:(?={SAYS}|{SEE})(?://[^\n]*\n\s*)+)?{CALL.pattern};\s*")
+UNEDITED_STUB = re.compile(rf"\s*(?:(?={ABORT_NOTE}|{SEE})(?://[^\n]*\n\s*)+)?{CALL.pattern};\s*")
 
 
 def is_to_write(path: str) -> bool:
-    """Does the reader write this file's functions? Yes if a page shows it line by line; a program's
-    main comes whole, as do tests, benches and the explorer."""
+    """Whether the reader writes this file's functions, which is so if a chapter shows the file.
+    Programs' main files, tests, benchmarks and the explorer are supplied complete."""
     return path.endswith(SOURCES) and not exempt(path) and not path.endswith("_main.cpp")
 
 
 def new_names(path: str, text: str, before: str) -> set[str]:
-    """The functions of a file that are yours to write, since it had none of them before."""
+    """Returns the functions of `text` that the reader must write because `before` lacks them."""
     return set(new_functions(path, text, before))
 
 
@@ -39,7 +42,7 @@ def new_functions(path: str, text: str, before: str) -> dict[str, Function]:
 
 
 def whole(path: str, text: str, before: str) -> list[str]:
-    """Those that are new as well, and come whole because the compiler needs their bodies."""
+    """Returns the new functions that get no stub, because the compiler needs their bodies."""
     return [one.name for _, one in _new(path, text, before) if one.stays and "\n" in one.body]
 
 
@@ -57,8 +60,8 @@ def with_holes(
     wanted: Iterable[str] = (),
     notes: Callable[[Function], list[str]] = lambda _: [],
 ) -> str:
-    """The text with the bodies of these functions cut out; `wanted` are words that tests want to
-    hear where one stops. `notes` returns the comment lines with which a function's stub begins."""
+    """Returns `text` with stubs in the functions `names`. `wanted` are the patterns that death
+    tests look for. `notes` returns the comment lines with which a function's stub begins."""
     (found,) = by_name([text])
     for name, one in sorted(found.items(), key=lambda pair: -pair[1].begin):
         if name in names:
@@ -69,30 +72,31 @@ def with_holes(
 def hole(
     function: Function, chapter: str, wanted: Iterable[str] = (), notes: Iterable[str] = ()
 ) -> str:
-    """What stands between the braces until the reader writes it."""
+    """Returns the stub for a function: the text between its braces."""
     indent = function.body.rpartition("\n")[2]
     indent = indent if not indent.strip() else ""
-    said = [f'//   "{text}"' for text in words.said(function.body, wanted)]
+    quoted = [f'//   "{text}"' for text in messages.abort_messages(function.body, wanted)]
     call = f'yoursToWrite("{chapter}", "{function.name}");'
-    lines = [*notes, *([SAYS, *said] if said else []), call]
+    lines = [*notes, *([ABORT_NOTE, *quoted] if quoted else []), call]
     return "".join(f"\n{indent}  {line}" for line in lines) + f"\n{indent}"
 
 
 def untouched(body: str) -> bool:
-    """Is it a hole as it was handed out?"""
-    return bool(OPEN.fullmatch(body))
+    """Whether `body` is still an unedited stub."""
+    return bool(UNEDITED_STUB.fullmatch(body))
 
 
 def filled(text: str, book: str, write: Callable[[str], str] = str) -> str:
-    """The text with the book's bodies in its open holes, or with what `write` makes of them."""
-    mine, right = by_name([text, book])
+    """Returns `text` with each unedited stub replaced by `write(body)`, where `body` is the
+    book's."""
+    mine, books = by_name([text, book])
     for name, one in sorted(mine.items(), key=lambda pair: -pair[1].begin):
-        if name in right and untouched(one.body):
-            text = text[: one.begin] + write(right[name].body) + text[one.end :]
+        if name in books and untouched(one.body):
+            text = text[: one.begin] + write(books[name].body) + text[one.end :]
     return text
 
 
 def left(text: str) -> Iterator[tuple[int, str]]:
-    """The holes of a file: line, from 1, and name."""
+    """Yields the line number and the function name of each stub in a file."""
     for found in CALL.finditer(text):
         yield text.count("\n", 0, found.start()) + 1, found["name"]

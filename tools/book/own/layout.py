@@ -1,4 +1,4 @@
-"""White space is no change: an editor may lay out every file at every save, in a way of its own."""
+"""Compares texts without their white space, because a reader's editor may reformat every file."""
 
 from __future__ import annotations
 
@@ -6,26 +6,26 @@ import re
 from collections.abc import Callable
 from difflib import SequenceMatcher
 
-TEXT = re.compile(r'("(?:[^"\\\n]|\\.)*")|\s+')  # what is quoted keeps its blanks
+TEXT = re.compile(r'("(?:[^"\\\n]|\\.)*")|\s+')  # a string literal keeps its spaces
 COMMENT = re.compile(r"\s*///?(?=\s|$)")
 
 
 def same(one: str, other: str) -> bool:
-    return one == other or _squeezed(one) == _squeezed(other)
+    return one == other or _without_white_space(one) == _without_white_space(other)
 
 
 def as_in(before: str, yours: str) -> str:
-    """`yours`, laid out as `before` wherever nothing but white space differs."""
+    """Returns `yours` with the formatting of `before` wherever only white space differs."""
     if same(yours, before):
         return before
     mine, old = yours.splitlines(keepends=True), before.splitlines(keepends=True)
-    # Braces are many and alike, so lines are compared as they are, unless most were laid out anew.
-    flat = {_squeezed(line) for line in old}
+    # Only indentation distinguishes lines with one brace, so keep it unless most lines changed.
+    flat = {_without_white_space(line) for line in old}
     kept = sum(line in old for line in mine if line.strip())
-    anew = sum(_squeezed(line) in flat for line in mine if line.strip()) - kept
+    reformatted = sum(_without_white_space(line) in flat for line in mine if line.strip()) - kept
     key: Callable[[str], str] = str
-    if anew > kept:
-        key = _squeezed
+    if reformatted > kept:
+        key = _without_white_space
     parts = SequenceMatcher(None, [*map(key, mine)], [*map(key, old)], autojunk=False)
     out: list[str] = []
     for _, begin, end, old_begin, old_end in parts.get_opcodes():
@@ -34,9 +34,9 @@ def as_in(before: str, yours: str) -> str:
     return "".join(out)
 
 
-def _squeezed(text: str) -> str:
-    """Without blanks and line ends. A comment that goes on in the next line is one text; where code
-    follows it, that shows."""
+def _without_white_space(text: str) -> str:
+    """Removes white space. Consecutive comment lines count as one comment, and the line break
+    between a comment and code is kept."""
     out, in_comment = [], False
     for line in text.splitlines():
         begun = COMMENT.match(line)

@@ -1,8 +1,8 @@
-"""Brings a file of the reader's to the next stage.
+"""Merges the book's changes into one of the reader's files.
 
-Functions are merged one by one, by name: the body that nobody else has changed stays, whatever
-moves around it. What is around them, the frame, is merged by git's merge-file, each body being one
-word there. So a function that the reader wrote never meets the one that the book puts beside it.
+Function bodies are merged one by one, matched by name. The rest of the file, called the frame, is
+merged by `git merge-file` with a one-word placeholder for each body. A function that the reader
+wrote therefore never conflicts with a function that the book adds next to it.
 """
 
 from __future__ import annotations
@@ -27,17 +27,18 @@ YOURS = "yours"
 @dataclass
 class Merged:
     text: str
-    conflicts: list[str] = field(default_factory=list)  # in which functions, or "" for the frame
-    dropped: list[str] = field(default_factory=list)  # the book has them no more; the reader wrote
+    conflicts: list[str] = field(default_factory=list)  # function names, or "" for the frame
+    dropped: list[str] = field(default_factory=list)  # written by the reader, removed by the book
 
 
 def merge(before: str, yours: str, after: str, book: str, code: bool = True) -> Merged:
-    """`before` is the book's text of the old stage, `after` what is handed out at the new one, and
-    `book` what that side of a conflict is called. Only `code` has functions."""
+    """Merges `yours` and `after`, which are both derived from the book's older text `before`.
+    `book` labels the book's side of a conflict. If `code` is false, the file is merged line by
+    line."""
     if layout.same(yours, before) or yours == after:
         return Merged(after)
     old, mine, new = by_name([before, yours, after] if code else [""] * 3)
-    # An editor may have given lines of their own to a body that the book has in one.
+    # An editor may have split a body that is one line in the book.
     long = {name for side in (old, mine, new) for name, one in side.items() if "\n" in one.body}
     framed = [
         without_bodies(text, {name: one for name, one in side.items() if name in long})
@@ -68,7 +69,7 @@ def merge(before: str, yours: str, after: str, book: str, code: bool = True) -> 
 
 
 def is_written(body: str, book: Function | None) -> bool:
-    """Is it the reader's, and not what was handed out or the book's own text?"""
+    """Whether the reader wrote `body`: it is neither a stub nor the book's version."""
     return not holes.untouched(body) and not (book and layout.same(body, book.body))
 
 
@@ -77,7 +78,7 @@ def merge_body(old: Function | None, mine: Function, new: Function, book: str) -
     if holes.untouched(mine.body):
         return new.body if new.stays else mine.body
     if holes.untouched(new.body) or layout.same(mine.body, new.body):
-        return mine.body  # written before its time
+        return mine.body  # the reader wrote it before the book asked for it
     if old and layout.same(new.body, old.body):
         return mine.body
     if old and layout.same(mine.body, old.body):
@@ -88,14 +89,15 @@ def merge_body(old: Function | None, mine: Function, new: Function, book: str) -
 
 
 def without_bodies(text: str, functions: dict[str, Function]) -> str:
-    """The text with one word for the body of each of these."""
+    """Returns `text` with a one-word placeholder for the body of each of `functions`."""
     for name, one in sorted(functions.items(), key=lambda pair: -pair[1].begin):
         text = f"{text[: one.begin]}\x02{name}\x03{text[one.end :]}"
     return text
 
 
 def _filled(frame: str, body: Callable[[str, str], str]) -> str:
-    """`body` is asked with the side of a conflict on which a function stands, or with none."""
+    """Replaces each placeholder with `body(name, side)`. `side` is the side of the conflict that
+    contains the placeholder, or empty outside a conflict."""
     side, out = "", []
     for line in frame.splitlines(keepends=True):
         if line.startswith(CONFLICT):
@@ -109,21 +111,21 @@ def _filled(frame: str, body: Callable[[str, str], str]) -> str:
 
 
 def _lines(before: str, yours: str, after: str, book: str, unite: bool = False) -> str:
-    """The three merged line by line, conflicts marked as git marks them. With `unite`, what both
-    have put at one place stands there twice, and is no conflict."""
+    """Merges three texts line by line, with git's conflict markers. With `unite`, lines that both
+    sides inserted at the same place are both kept, and are not a conflict."""
     yours = layout.as_in(before, yours)
     if yours == before or yours == after:
         return after
     if after == before:
         return yours
-    with tempfile.TemporaryDirectory(prefix="book-") as room:
+    with tempfile.TemporaryDirectory(prefix="book-") as scratch:
         names = ("yours", "before", "after")
         for name, text in zip(names, (yours, before, after), strict=True):
-            (Path(room) / name).write_text(text, encoding="utf-8", newline="")
+            (Path(scratch) / name).write_text(text, encoding="utf-8", newline="")
         labels = [word for label in (YOURS, "before", book) for word in ("-L", label)]
         command = ["git", "merge-file", "-p", "--zdiff3", *labels, *names]
-        done = process.run(command, cwd=room, errors_too=False)
-    if not 0 <= done.code < 127:  # it is the number of conflicts
+        done = process.run(command, cwd=scratch, errors_too=False)
+    if not 0 <= done.code < 127:  # the exit code is the number of conflicts
         raise Refusal(
             f"git merge-file failed: {done.tail(1)}", "check that git 2.35 or newer is installed"
         )
@@ -131,7 +133,7 @@ def _lines(before: str, yours: str, after: str, book: str, unite: bool = False) 
 
 
 def _without_base(text: str, unite: bool) -> str:
-    """The conflicts with two sides instead of three, since the third is in the book."""
+    """Removes the base version from each conflict, which leaves the reader's and the book's."""
     out: list[str] = []
     yours: list[str] = []
     base: list[str] = []

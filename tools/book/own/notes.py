@@ -7,7 +7,7 @@ import textwrap
 from functools import cache
 
 from book.exercises import workspace
-from book.own import holes, passages, words
+from book.own import holes, messages, passages
 from book.own.bodies import Function, functions
 from weave import story
 from weave.lint.rooms import room_of
@@ -23,35 +23,35 @@ def of(stage: Stage, path: str, function: Function) -> list[str]:
         return []
     lines = [*textwrap.wrap(f"See {passage.title}:", WIDTH), f"  {passage.address}"]
     # Later stages add to the helpers, so a version that bypasses them would fail later tests.
-    called = set(re.findall(r"(\w+)\(", words.without_messages(function.body)))
+    called = set(re.findall(r"(\w+)\(", messages.without_messages(function.body)))
     if helpers := sorted((called - OF_CONTAINERS) & _helpers(stage.name, room_of(path))):
         lines += textwrap.wrap(f"Build on: {', '.join(helpers)}.", WIDTH, subsequent_indent="  ")
-    if logged := words.log_statements(function.body):
+    if logged := messages.log_statements(function.body):
         lines.append("Tests compare the log with etcd's, so write these messages:")
         lines += [f"  {text}" for statement in logged for text in statement]
     return [f"// {text}" for text in lines]
 
 
 @cache
-def abort_messages(stage: str, room: str) -> frozenset[str]:
+def abort_messages(stage: str, module: str) -> frozenset[str]:
     """Returns the patterns that the module's death tests look for, now or at the last stage."""
     trees = (workspace.tree(name) for name in (stage, story.load().names[-1]))
     return frozenset(
         pattern
         for tree in trees
         for path, text in tree.items()
-        if path.endswith("_test.cpp") and room_of(path) == room
-        for pattern in words.looked_for(text)
+        if path.endswith("_test.cpp") and room_of(path) == module
+        for pattern in messages.death_test_patterns(text)
     )
 
 
 @cache
-def _helpers(stage: str, room: str) -> frozenset[str]:
+def _helpers(stage: str, module: str) -> frozenset[str]:
     """Returns the names of the module's functions, except for one-line const accessors."""
     return frozenset(
         one.name.rpartition("::")[2]
         for path, text in workspace.tree(stage).items()
-        if holes.is_to_write(path) and room_of(path) == room
+        if holes.is_to_write(path) and room_of(path) == module
         for one in functions(text)
         if not (one.stays and "const" in one.arguments.rpartition(")")[2])
     )

@@ -66,26 +66,26 @@ def find(stage: Stage, path: str, function: str, verb: str = "newborn") -> Excer
 def of(stage: Stage, path: str, function: str) -> Passage | None:
     """Returns the passage that introduces a function, at `stage` or an earlier stage. For
     supporting code, that passage is the section whose table lists such code."""
-    told = story.load()
-    for earlier in reversed(told.stages[: stage.number]):
-        if not told.is_alive(path, earlier):
+    outline = story.load()
+    for earlier in reversed(outline.stages[: stage.number]):
+        if not outline.is_alive(path, earlier):
             break
         if found := find(earlier, path, function):
             return found.passage
-    born = told.births.get(path)
-    listed = _excerpts(born.name, "supporting") if born else []
+    introduced = outline.births.get(path)
+    listed = _excerpts(introduced.name, "supporting") if introduced else []
     return listed[0].passage if listed else None
 
 
 @cache
 def _excerpts(stage: str, verb: str) -> list[Excerpt]:
-    told = story.load()
+    outline = story.load()
     found = []
-    for chapter in told.chapters_of(told.stage(stage)):
+    for chapter in outline.chapters_of(outline.stage(stage)):
         page = rst.read(ROOT / chapter.page, ROOT)
         sections = _sections(chapter, page)
         folds = [(one.line, one.end_line) for one in page.directives if one.name == "fold"]
-        default = told.stages_of(chapter)[-1].name
+        default = outline.stages_of(chapter)[-1].name
         for one in page.directives:
             if one.name != verb or one.options.get("stage", default) != stage:
                 continue
@@ -107,7 +107,7 @@ def _sections(chapter: Chapter, page: rst.Page) -> dict[int, Passage]:
     sections = {}
     for first, end in zip(titles, [*list(titles)[1:], text.count("\n") + 2], strict=True):
         title = rst.plain(titles[first]).strip() if "`" in titles[first] else titles[first]
-        words = " ".join(said for line, said in mentions if first <= line < end)
+        words = " ".join(mention for line, mention in mentions if first <= line < end)
         names = frozenset(re.findall(r"\w+", words))
         sections[first] = Passage(
             (chapter.number, first),

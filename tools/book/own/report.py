@@ -1,4 +1,4 @@
-"""What the reader hears of a tree: its tests, its holes, its conflicts."""
+"""Prints the state of a reader's tree: test results, remaining stubs and merge conflicts."""
 
 from __future__ import annotations
 
@@ -11,35 +11,35 @@ from book.common import terminal
 from book.common.paths import shown
 from book.exercises import loop
 from book.exercises.judge import Verdict
-from book.own import bodies, failures, goals, holes, needed, passages, steps
+from book.own import bodies, callers, failures, goals, holes, passages, steps
 from book.own.failures import Failure
 from book.own.folder import Folder
 
-FEW = 5  # lines of a list that is longer
+FEW = 5  # the number of entries that are shown of a long list
 STYLES = {"✓": "green", "✗": "bold red", "Goal:": "bold"}  # by a line's first word
 STOPPED = re.compile(r"yours to write: |.+: broken invariant: ")
 MAX_PASSED = 30  # passing tests that --filter names
 
 
-def verdicts(own: Folder, heard: list[Verdict], whole: bool) -> None:
+def verdicts(own: Folder, results: list[Verdict], whole: bool) -> None:
     """Reports the failures in code that the reader has written, and then the next stub to fill.
     With `whole`, reports every different failure in full."""
-    if broken := [verdict for verdict in heard if verdict.broken]:
+    if broken := [verdict for verdict in results if verdict.broken]:
         _lines([text for verdict in broken for text in verdict.said])
-        _printed(heard)
+        _program_output(results)
         return
-    ran, left = sum(verdict.ran for verdict in heard), own.holes()
+    ran, left = sum(verdict.ran for verdict in results), own.holes()
     names = [name for _, _, name in left]
-    failed = failures.parse([text for verdict in heard for text in verdict.said])
+    failed = failures.parse([text for verdict in results for text in verdict.said])
     wrong = [one for one in failed if not one.stub]
     stopped = _in_writing_order(own, [one for one in failed if one.stub], names)
     _lines(failures.by_goal(own.stage, wrong, whole))
     _stubs(own, stopped, whole)
-    passed = [name for verdict in heard for name, ok in verdict.parts.items() if ok]
+    passed = [name for verdict in results for name, ok in verdict.parts.items() if ok]
     if whole and len(passed) <= MAX_PASSED:
         _lines([f"✓ {name}" for name in passed])
     terminal.line(f"✓ {ran - len(failed)} of {many(ran, 'test')} pass", "green")
-    _printed(heard)
+    _program_output(results)
     terminal.line()
     if failed and left:
         terminal.line(f"{many(len(left), 'function')} to write: ./book own status lists them.")
@@ -52,7 +52,7 @@ def verdicts(own: Folder, heard: list[Verdict], whole: bool) -> None:
         terminal.line("Next: fix the first failure, then run ./book own check")
     elif not whole:
         terminal.line(f"{own.stage} is done: {own.chapter}.", "bold green")
-        _still_open(own, names)
+        _remaining_stubs(own, names)
         terminal.line("Next: ./book own next")
 
 
@@ -80,32 +80,32 @@ def _stubs(own: Folder, stopped: list[Failure], whole: bool) -> None:
         _lines([*failures.to_read(own.stage, first), ""])
 
 
-def _printed(heard: list[Verdict]) -> None:
+def _program_output(results: list[Verdict]) -> None:
     """Omits the messages of stubs and broken invariants, which are the failures' reasons."""
-    for verdict in heard:
+    for verdict in results:
         printed = [text for text in verdict.printed if not STOPPED.match(text)]
         loop.heard(replace(verdict, printed=printed))
 
 
-def _still_open(own: Folder, names: list[str]) -> None:
-    """The tests of a stage pass without some functions, which others will come to."""
+def _remaining_stubs(own: Folder, names: list[str]) -> None:
+    """Lists the stubs that remain although the stage's tests pass, each with a caller."""
     if names:
         terminal.line(
             f"{many(len(names), 'function')} still to write, which these tests do not call:"
         )
     for name in names[:FEW]:
-        terminal.line(f"  {name}   {needed.why(own, name)}".rstrip())
+        terminal.line(f"  {name}   {callers.describe(own, name)}".rstrip())
     if len(names) > FEW:
         terminal.line(f"  … and {len(names) - FEW} more: ./book own status")
 
 
-def _lines(said: list[str]) -> None:
-    for text in said:
+def _lines(lines: list[str]) -> None:
+    for text in lines:
         terminal.line(text, STYLES.get(text.partition(" ")[0]))
 
 
 def holes_left(own: Folder, most: int = FEW) -> None:
-    """Which functions are to be written, and which could not be left open."""
+    """Lists the functions to write, and those that are supplied because the compiler needs them."""
     left = own.holes()
     for passage, group in groupby(left[:most], lambda h: passages.of(own.stage, h[0], h[2])):
         if passage:

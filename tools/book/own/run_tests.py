@@ -24,8 +24,9 @@ TEST = "_test.cpp"
 
 
 def suites(own: Folder, everything: bool = False, only: str = "") -> dict[str, list[str]]:
-    """For each room, the lowest first, the suites in files of tests that the stage or the reader
-    added or changed; with `everything` all that there are, with `only` those whose tests match."""
+    """Returns the test suites of each module, in dependency order. By default these are the suites
+    in test files that the stage or the reader added or changed. `everything` selects all suites,
+    and `only` selects those with a matching test."""
     last = story.load().previous(own.stage)
     before = workspace.tree(last.name) if last and not (everything or only) else {}
     wanted = only.split("-")[0].split(":") if only.split("-")[0] else ["*"]
@@ -44,32 +45,32 @@ def suites(own: Folder, everything: bool = False, only: str = "") -> dict[str, l
         raise Refusal(
             f"{shown(own.place)} has no test {why}", "./book own status lists the missing files"
         )
-    return {room: list(found[room]) for room in ROOMS if room in found}
+    return {module: list(found[module]) for module in ROOMS if module in found}
 
 
 def pattern(names: list[str]) -> str:
-    """What GoogleTest is told to run: these suites, also with parameters and types."""
+    """Returns a GoogleTest filter for these suites, including parameterized and typed tests."""
     return ":".join(f"{name}.*:*/{name}.*:{name}/*" for name in names)
 
 
 class Mirror:
-    """A copy of the reader's tree in build/: a path that CMake can read, compiled objects beside
-    those of the stages, and no build folder among the reader's files."""
+    """A copy of the reader's tree in build/. It gives CMake a path without special characters, lets
+    ccache reuse the stages' objects, and keeps build files out of the reader's folder."""
 
     def __init__(self, folder: Folder, tree: Path | None = None) -> None:
         self.folder = folder
-        # As deep as a stage's tree: ccache compares paths.
+        # The path is as deep as a stage's tree, because ccache compares relative paths.
         self.tree = tree or PLACE / digest(str(folder.place.resolve()))[:10]
         self.where = self.tree / "b"
 
     def lay(self) -> None:
         files = {path: self.folder.text(path) for path in self.folder.reference()}
         there = {path: text for path, text in files.items() if text is not None}
-        stops = {holes.STOPPER: holes.STOPS}
-        lay(self.tree, there | self.folder.sources() | stops)
+        stub_header = {holes.STOPPER: holes.STOPS}
+        lay(self.tree, there | self.folder.sources() | stub_header)
 
     def configure(self) -> None:
-        """What the reader writes is compiled file by file, the rest of a room as one text."""
+        """Files that the reader edits are compiled separately, and the others as a unity build."""
         mine = sorted(
             path.removeprefix("code/")
             for path, text in self.folder.sources().items()
@@ -89,14 +90,14 @@ class Mirror:
         book = workspace.tree(stage.name).get(path, "")
         return not layout.same(text, book) or bool(holes.new_names(path, book, before))
 
-    def build(self, room: str, tell: cmake.Tell | None = None) -> judge.Answer:
-        name = f"{room}_test"
+    def build(self, module: str, tell: cmake.Tell | None = None) -> judge.Answer:
+        name = f"{module}_test"
         done = cmake.build(self.where, [name], tell, keep_going=True)
-        said = cmake.complaints(done.output)
-        return judge.built(said, self.where / name if done.ok else None)
+        errors = cmake.complaints(done.output)
+        return judge.built(errors, self.where / name if done.ok else None)
 
     def names(self) -> dict[str, str]:
-        """The beginnings of paths in messages, and what the reader calls them."""
+        """Maps path prefixes in compiler and test output to the paths in the reader's tree."""
         base = f"{shown(self.folder.place)}/"
         return {f"{self.tree}/": base, "../code/": f"{base}code/"}
 
@@ -104,14 +105,15 @@ class Mirror:
 def run(
     folder: Folder, tests: dict[str, list[str]], only: str, tell: cmake.Tell | None
 ) -> Iterator[judge.Verdict]:
-    """The verdict on each room's tests, the lowest first, until one does not compile."""
+    """Yields the test result of each module in dependency order, until a module fails to
+    compile."""
     mirror = Mirror(folder)
     with exclusive(mirror.tree.with_suffix(".lock")):
         mirror.lay()
         mirror.configure()
-        for room, names in tests.items():
+        for module, names in tests.items():
             verdict = judge.run_tests(
-                lambda _, room=room: mirror.build(room, tell),  # type: ignore[misc]
+                lambda _, module=module: mirror.build(module, tell),  # type: ignore[misc]
                 mirror.names(),
                 only or pattern(names),
             )

@@ -1,4 +1,4 @@
-"""From stage to stage: what a tree of one's own begins with, and what the next stage brings."""
+"""Creates a reader's tree, and updates it to the next stage or to a newer book."""
 
 from __future__ import annotations
 
@@ -19,11 +19,11 @@ from weave.lint.rooms import room_of
 from weave.story import Stage
 from weave.trees.emit import SOURCES
 
-RETIRED = "retired"  # what the book has no more, and the reader wrote
+RETIRED = "retired"  # the folder for the reader's versions of code that the book has removed
 RULES = assistants.rules(Path(__file__).with_name("assistants.md"))
 README = "README.md"
-ABOUT = Path(__file__).with_name("readme.md").read_text(encoding="utf-8")
-BESIDE = {holes.STOPPER: holes.STOPS, assistants.NAME: RULES, README: ABOUT}
+README_TEXT = Path(__file__).with_name("readme.md").read_text(encoding="utf-8")
+EXTRA_FILES = {holes.STOPPER: holes.STOPS, assistants.NAME: RULES, README: README_TEXT}
 
 
 @dataclass
@@ -39,8 +39,9 @@ class Changes:
 def handed_out(
     stage: Stage, known: dict[str, str] | None = None, only_essentials: bool = False
 ) -> dict[str, str]:
-    """The stage's tree, with a hole for each function that the one before did not have. Functions
-    of the files `known` keep their bodies, so that the book's changes to them can be merged."""
+    """Returns the stage's files, with a stub for each function that the previous stage did not
+    have. Functions that are in the files `known` keep their bodies, so that the book's changes to
+    them can be merged."""
     last = story.load().previous(stage)
     before = workspace.tree(last.name) if last else {}
     chapter = story.load().chapter(stage.chapter).title
@@ -63,7 +64,8 @@ def handed_out(
 
 
 def whole(stage: Stage) -> list[str]:
-    """The new functions that are no holes, because the compiler needs their bodies."""
+    """Returns the stage's new functions that get no stub, because the compiler needs their
+    bodies."""
     last = story.load().previous(stage)
     before = workspace.tree(last.name) if last else {}
     tree = workspace.tree(stage.name).items()
@@ -73,7 +75,7 @@ def whole(stage: Stage) -> list[str]:
 def begin(place: Path, stage: Stage, only_essentials: bool = False) -> tuple[Folder, Changes]:
     files = handed_out(stage, only_essentials=only_essentials)
     folder = Folder(place, stage, essentials=only_essentials)
-    workspace.write(place, BESIDE | files)
+    workspace.write(place, EXTRA_FILES | files)
     folder.save(workspace.tree(stage.name))
     return folder, Changes(count(files.values()), len(files))
 
@@ -109,7 +111,7 @@ def bring_to(folder: Folder, stage: Stage) -> Changes:
     changes.stubs = count(written.values()) - count(readers[path] for path in replaced)
     written = {path: text for path, text in written.items() if text != folder.text(path)}
     if README in book and folder.text(README) == book[README]:
-        written[README] = ABOUT  # a tree may still have its stage's own README
+        written[README] = README_TEXT  # a tree may still have its stage's own README
     copies = {path: readers[path] for path in sorted(retired)} | _displaced(folder)
     for path, text in copies.items():
         changes.retired.append(f"{RETIRED}/{stage}/{path}")
@@ -156,7 +158,7 @@ def _merged(folder: Folder, stage: Stage, path: str, before: str, yours: str, af
 
 
 def _is_written(yours: str, book: str) -> bool:
-    """Is there anything of the reader's in it?"""
+    """Whether the reader has changed the file, apart from leaving stubs in it."""
     try:
         return holes.filled(yours, book) != book
     except ValueError:
@@ -164,5 +166,5 @@ def _is_written(yours: str, book: str) -> bool:
 
 
 def count(texts: Iterable[str]) -> int:
-    """The holes in them."""
+    """Returns the number of stubs in `texts`."""
     return sum(len(list(holes.left(text))) for text in texts)

@@ -1,4 +1,4 @@
-"""Which functions of the tree a reader means by a name, and where they stand on both sides."""
+"""Resolves a name that the reader typed to functions in the reader's tree and in the book."""
 
 from __future__ import annotations
 
@@ -14,12 +14,12 @@ from book.own.folder import Folder
 from weave.cpp.symbols import Symbol, SymbolIndex
 from weave.errors import WeaveError
 
-LINE = re.compile(r":(\d+)$")  # as `status` names a place
+LINE = re.compile(r":(\d+)$")  # the end of FILE:LINE
 
 
 @dataclass(frozen=True)
 class Pair:
-    """A function as the book has it and as the reader does."""
+    """The book's and the reader's version of one function."""
 
     path: str
     name: str
@@ -28,8 +28,8 @@ class Pair:
 
 
 def file(folder: Folder, name: str, known: dict[str, str]) -> str:
-    """The path in the tree that a reader means: from where they stand, from the tree, or a file's
-    bare name, if only one has it. Empty if it is none."""
+    """Resolves `name` to a path in the tree. The name may be relative to the current directory or
+    to the tree, or be a unique file name. Returns an empty string if it names no file."""
     place = Path(name).resolve()
     if name and place.is_relative_to(folder.place.resolve()):
         name = place.relative_to(folder.place.resolve()).as_posix()
@@ -40,8 +40,8 @@ def file(folder: Folder, name: str, known: dict[str, str]) -> str:
 
 
 def find(folder: Folder, name: str) -> list[Pair]:
-    """The functions of that name at the folder's stage, or all of a class. Names are as in the
-    pages' excerpts, or as `status` prints them, with the place."""
+    """Returns the functions with this name, or all functions of a class. The name is written as in
+    an excerpt directive, or as the FILE:LINE that `./book own status` prints."""
     tree = folder.reference()
     place = LINE.search(name)
     if place and (path := file(folder, LINE.sub("", name), tree)):
@@ -52,13 +52,13 @@ def find(folder: Folder, name: str) -> list[Pair]:
         if holes.is_to_write(path)
         for one in bodies.functions(text)
     ]
-    found = _of_class(name, symbols) or _called(name, SymbolIndex(folder.stage.name, symbols))
+    found = _of_class(name, symbols) or _named(name, SymbolIndex(folder.stage.name, symbols))
     return [_pair(folder, symbol, tree) for symbol in found]
 
 
-def _called(name: str, index: SymbolIndex) -> list[Symbol]:
-    """Those of that name; all overloads, unless it says which."""
-    name = re.sub(r"\)[^()\[\]@]*$", ")", name)  # `const` behind the arguments
+def _named(name: str, index: SymbolIndex) -> list[Symbol]:
+    """Returns all overloads with this name, unless the name selects one."""
+    name = re.sub(r"\)[^()\[\]@]*$", ")", name)  # removes a trailing `const`
     try:
         same = index.matches(name)
         if "[" not in name and len({symbol.qualified for symbol in same}) == 1:
@@ -71,11 +71,11 @@ def _called(name: str, index: SymbolIndex) -> list[Symbol]:
 def _of_class(name: str, symbols: list[Symbol]) -> list[Symbol]:
     if not re.fullmatch(r"(?:\w+::)*[A-Z]\w*", name):
         return []
-    around = {symbol.qualified: symbol.qualified.rpartition("::")[0] for symbol in symbols}
-    classes = {each for each in around.values() if f"::{each}".endswith(f"::{name}")}
+    scopes = {symbol.qualified: symbol.qualified.rpartition("::")[0] for symbol in symbols}
+    classes = {each for each in scopes.values() if f"::{each}".endswith(f"::{name}")}
     if len(classes) > 1:
         raise Refusal(f"several classes are called {name}", "write " + " or ".join(sorted(classes)))
-    return [symbol for symbol in symbols if around[symbol.qualified] in classes]
+    return [symbol for symbol in symbols if scopes[symbol.qualified] in classes]
 
 
 def _at(folder: Folder, path: str, line: int) -> Pair:
@@ -99,12 +99,12 @@ def _pair(folder: Folder, symbol: Symbol, tree: dict[str, str]) -> Pair:
 
 
 def pairs(folder: Folder, path: str, book: str) -> list[Pair]:
-    """The functions that both have."""
+    """Returns the functions that are both in the reader's file and in `book`."""
     text = folder.text(path)
     try:
-        right, mine = by_name([book, text or ""])
+        books, mine = by_name([book, text or ""])
     except ValueError as error:
         raise Refusal(
             f"{shown(folder.place / path)} can't be read: {error}", "fix the file"
         ) from None
-    return [Pair(path, name, one, mine[name]) for name, one in right.items() if name in mine]
+    return [Pair(path, name, one, mine[name]) for name, one in books.items() if name in mine]

@@ -1,11 +1,11 @@
-// What is still yours to write stops here. CMake includes this before every source of
-// your tree.
+// Defines the function that every stub calls. CMake includes this header before each
+// source file of your tree.
 #pragma once
 
 #include <cstdio>
 #include <cstdlib>
 
-// What a hole does not use yet is no mistake.
+// A stub does not use its parameters or helpers, so these warnings are disabled.
 #pragma GCC diagnostic ignored "-Wunused-parameter"
 #pragma GCC diagnostic ignored "-Wunused-function"
 #pragma GCC diagnostic ignored "-Wunused-variable"
@@ -14,7 +14,7 @@
 #pragma GCC diagnostic ignored "-Wunused-const-variable"
 #endif
 
-/// Says which function has no body yet, and ends the program.
+/// Prints the name of the function that is not written yet, and aborts.
 [[noreturn]] inline void yoursToWrite(const char* chapter, const char* name) {
   std::fprintf(stderr, "yours to write: %s, %s\n", chapter, name);
   std::abort();

@@ -1,5 +1,5 @@
 // Judges an exercise for the terminal, with the scripts that judge it in its page.
-// tools/book/exercises/asking.py starts it, and they talk in lines of JSON:
+// tools/book/exercises/checker.py starts it, and they talk in lines of JSON:
 //
 //   it is asked  {way, exercise, files, names}  once; `way` is one of WAYS
 //   it asks      {build: name}                  for a program, when it needs one: see code.js

@@ -1,4 +1,4 @@
-"""One of several commands that note marks at once: see test_exercises.py."""
+"""A process that records progress repeatedly. test_exercises.py runs several at once."""
 
 from __future__ import annotations
 

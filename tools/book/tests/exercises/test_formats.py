@@ -35,7 +35,7 @@ TABLE = """### 12 of 20 points
 """
 
 
-def test_a_remark_stands_at_the_file_that_a_student_edits(grades):
+def test_an_annotation_names_the_file_that_a_student_edits(grades):
     (line,) = github.remarks(grades, "sheet/").splitlines()
     assert line == (
         "::error file=sheet/majorities/four-wrong-quorums/answer.cpp,"
@@ -43,7 +43,7 @@ def test_a_remark_stands_at_the_file_that_a_student_edits(grades):
     )
 
 
-def test_the_page_of_a_workflows_run_has_the_points(grades, tmp_path, monkeypatch, capsys):
+def test_the_summary_of_a_workflow_run_has_the_points(grades, tmp_path, monkeypatch, capsys):
     monkeypatch.setenv("GITHUB_STEP_SUMMARY", str(tmp_path / "page.md"))
     grading.tell_github(grades, None)
     assert (tmp_path / "page.md").read_text() == TABLE

@@ -6,7 +6,7 @@ import pytest
 
 from book.common.paths import ROOT
 from book.common.refusal import Refusal
-from book.exercises import earlier, model
+from book.exercises import former_ids, model
 from book.exercises.model import Edit, find, load, load_all
 
 GOOD = """
@@ -127,8 +127,8 @@ def test_every_name_that_an_exercise_ever_had_leads_to_one():
     assert len(names) > 130
     for name in names:
         found = model.find(name, exercises)
-        assert found.path.name == name.split("/")[1] or found.id == earlier.successor(name)
-    for old, new in earlier.replaced().items():
+        assert found.path.name == name.split("/")[1] or found.id == former_ids.successor(name)
+    for old, new in former_ids.replaced().items():
         assert model.find(old, exercises).id == new and old not in {e.id for e in exercises}
     assert model.find("delivered-and-denied").id == "whichever-comes-first/two-that-stand-still"
 

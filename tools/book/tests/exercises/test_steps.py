@@ -1,4 +1,4 @@
-"""The tutorial's limits, and a reader's file on its way from step to step."""
+"""Tests the tutorial's size limits, and how the reader's file is carried from step to step."""
 
 import re
 import shutil
@@ -8,7 +8,7 @@ import pytest
 
 from book.common.paths import ROOT
 from book.common.refusal import Refusal
-from book.exercises import carrying, judge, loop, model, progress, steps
+from book.exercises import judge, loop, model, progress, step_files, steps
 from book.work import archive
 
 STEPS = steps.all_of()
@@ -74,8 +74,8 @@ def test_taking_every_solution_leads_to_the_books_file_and_keeps_the_readers_cod
         before.workspace.mkdir(parents=True)
         file(before).write_text(with_helper(steps.solution(before.step)))
     expected = (lambda text: text) if step is STORE else with_helper
-    assert carrying.first_files(step) == {steps.SOURCE: expected(steps.starter(step))}
-    assert carrying.solved(step) == {steps.SOURCE: expected(steps.solution(step.step))}
+    assert step_files.first_files(step) == {steps.SOURCE: expected(steps.starter(step))}
+    assert step_files.solved(step) == {steps.SOURCE: expected(steps.solution(step.step))}
 
 
 def test_a_solution_keeps_the_readers_functions_of_other_steps_and_a_backup(practice):

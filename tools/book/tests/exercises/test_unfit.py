@@ -1,4 +1,4 @@
-"""A header that students write is read by the tests, too."""
+"""The tests include a student's header, so the header must not be able to change their results."""
 
 import pytest
 
@@ -7,8 +7,8 @@ from book.exercises import judge, model, solutions, workspace
 HEADER = "code/csp/channel_core.hpp"
 
 
-def said(exercise, files):
-    """The refusal; nothing if the files are given to the compiler."""
+def rejection(exercise, files):
+    """Returns the error, or an empty string if the files are passed to the compiler."""
     verdict = judge.judge(exercise, files, build=lambda _: {"said": "", "program": None})
     return verdict.text() if verdict.text().startswith("refused") else ""
 
@@ -40,9 +40,9 @@ def fill():
         '[[gnu::section(".text")]] const unsigned char code[] = {0x0f, 0x05};',
     ],
 )
-def test_what_would_speak_for_the_tests_is_refused(fill, more):
+def test_code_that_could_fake_test_results_is_rejected(fill, more):
     header = workspace.starter(fill)[HEADER]
-    refusal = said(fill, {HEADER: f"{header}\n{more}\n"})
+    refusal = rejection(fill, {HEADER: f"{header}\n{more}\n"})
     assert refusal.startswith(f"refused: not compiled: {HEADER} has `")
 
 
@@ -57,6 +57,6 @@ def test_what_would_speak_for_the_tests_is_refused(fill, more):
         "template <typename T> bool isEmpty(const T& all) { return all.empty(); }",
     ],
 )
-def test_honest_text_is_not(fill, more):
+def test_ordinary_code_is_accepted(fill, more):
     for files in (workspace.starter(fill), solutions.solution(fill)):
-        assert not said(fill, files | {HEADER: f"{files[HEADER]}\n{more}\n"})
+        assert not rejection(fill, files | {HEADER: f"{files[HEADER]}\n{more}\n"})

@@ -1,10 +1,10 @@
-"""Which tests of a tree are run, and what its reader hears first."""
+"""Tests which tests `./book own check` runs, and the order in which it reports their results."""
 
 import pytest
 
 from book.common.refusal import Refusal
 from book.exercises.judge import Verdict
-from book.own import folder, needed, report, run_tests, steps
+from book.own import callers, folder, report, run_tests, steps
 from weave import story
 
 HOLE = "yours to write: select: whichever comes first, csp::{}"
@@ -32,53 +32,53 @@ def test_a_filter_chooses_among_all_tests(own):
         run_tests.suites(own, only="Nobody.*")
 
 
-def told(own, capsys, *verdicts):
+def printed(own, capsys, *verdicts):
     report.verdicts(own, list(verdicts), whole=False)
     return capsys.readouterr().out
 
 
-def test_what_is_written_and_wrong_is_told_before_any_hole(own, capsys):
+def test_failures_in_written_code_are_reported_before_stubs(own, capsys):
     said = [f"✗ A.A   {HOLE.format('b')}", "✗ B.B   it is 1", "    but", "✓ 1 of 3 pass: C.C"]
-    heard = told(own, capsys, Verdict(False, said, failed=["A.A", "B.B"], ran=3))
+    heard = printed(own, capsys, Verdict(False, said, failed=["A.A", "B.B"], ran=3))
     assert heard.index("✗ B.B   it is 1\n    but\n") < heard.index("✗ A.A   yours to write")
     assert "✓ 1 of 3 tests pass" in heard and "\nNext: fix" in heard
 
 
-def test_of_the_holes_the_first_in_the_story_is_told_first(own, capsys):
+def test_stubs_are_reported_in_the_books_order(own, capsys):
     first, *_, last = [name for _, _, name in own.holes()]
     said = [f"✗ {name[5:]}   yours to write: A, or B, {name}" for name in (last, first)]
-    heard = told(own, capsys, Verdict(False, said, failed=["x", "y"], ran=2))
+    heard = printed(own, capsys, Verdict(False, said, failed=["x", "y"], ran=2))
     assert f"✗ {first[5:]}   " in heard and f"✗ {last[5:]}   " not in heard
 
 
-def test_next_is_what_the_first_failure_met(own, capsys):
+def test_the_next_step_is_the_stub_that_the_first_failure_reached(own, capsys):
     *_, last = [name for _, _, name in own.holes()]
-    heard = told(own, capsys, Verdict(False, [f"✗ A.A   {HOLE.format(last[5:])}"], ran=1))
+    heard = printed(own, capsys, Verdict(False, [f"✗ A.A   {HOLE.format(last[5:])}"], ran=1))
     assert f"\nNext: {last} in " in heard
-    heard = told(own, capsys, Verdict(False, ["✗ A.A   it is 1"], ran=1))
+    heard = printed(own, capsys, Verdict(False, ["✗ A.A   it is 1"], ran=1))
     assert "\nNext: fix the first failure, then " in heard
 
 
-def test_what_is_open_though_all_pass_says_who_needs_it(own, capsys):
-    heard = told(own, capsys, Verdict(True, ["✓ A.A"], ran=1))
+def test_a_stub_that_no_test_reaches_is_listed_with_a_caller(own, capsys):
+    heard = printed(own, capsys, Verdict(True, ["✓ A.A"], ran=1))
     assert "still to write, which these tests do not call:\n" in heard
-    assert needed.why(own, "csp::yield").endswith(" calls it")
+    assert callers.why(own, "csp::yield").endswith(" calls it")
     assert "no test needs" not in heard
 
 
-def test_an_error_of_the_compiler_is_told_alone(own, capsys):
+def test_a_compiler_error_is_reported_alone(own, capsys):
     broken = Verdict(False, ["✗ it does not compile", "    code/a.cpp:1: no"], broken=True)
-    heard = told(own, capsys, Verdict(False, ["✗ A.A   no"], failed=["A.A"], ran=1), broken)
+    heard = printed(own, capsys, Verdict(False, ["✗ A.A   no"], failed=["A.A"], ran=1), broken)
     assert heard == "✗ it does not compile\n    code/a.cpp:1: no\n"
 
 
 def test_a_stage_that_passes_leads_to_the_next(own, capsys):
-    heard = told(own, capsys, Verdict(True, ["✓ A.A"], ran=1))
+    heard = printed(own, capsys, Verdict(True, ["✓ A.A"], ran=1))
     assert "SELECT is done: select: whichever comes first." in heard and "./book own next" in heard
 
 
-def test_what_the_readers_program_prints_is_heard_and_no_hole(own, capsys):
-    heard = told(
+def test_program_output_is_shown_without_the_messages_of_stubs(own, capsys):
+    heard = printed(
         own, capsys, Verdict(True, ["✓ A.A"], ran=1, printed=["here", HOLE.format("b")] * 99)
     )
     assert heard.count("    here\n") == 30 and "… 69 more lines" in heard

@@ -12,7 +12,7 @@ from typer.testing import CliRunner
 from book.cli import app
 from book.common.paths import ROOT
 from book.exercises import workspace
-from book.own import commands, essentials, folder, holes, passages, steps, words
+from book.own import commands, essentials, folder, holes, messages, passages, steps
 from book.own.bodies import functions
 from book.project import handed_in
 from weave import story
@@ -68,8 +68,8 @@ def test_every_stub_links_to_a_section_whose_text_names_the_function(stubs):
 
 def test_a_stub_states_every_text_that_its_function_must_produce(stubs):
     for _, _, stub, book in stubs:
-        assert '"' not in words.without_messages(book.body), stub.name
-        for statement in words.log_statements(book.body):
+        assert '"' not in messages.without_messages(book.body), stub.name
+        for statement in messages.log_statements(book.body):
             assert all(line.strip() in stub.body for line in statement), stub.name
     bodies = {stub.name: stub.body for _, _, stub, _ in stubs}
     assert '" became candidate at term "' in bodies["raft::Raft::becomeCandidate"]

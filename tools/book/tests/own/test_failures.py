@@ -27,7 +27,7 @@ def own(tmp_path_factory):
     return steps.begin(tmp_path_factory.mktemp("own") / "tree", ELECTION, True)[0]
 
 
-def told(own, capsys, said, whole=False, **more):
+def printed(own, capsys, said, whole=False, **more):
     own_report.verdicts(own, [Verdict(False, said, ran=400, **more)], whole)
     return capsys.readouterr().out
 
@@ -41,7 +41,7 @@ def test_the_next_stub_is_the_one_that_keeps_one_node_from_electing_itself(own, 
     said = [f"✗ Tracker.TheFirstAnswerOfAVoterStands   {STUB.format('settleTerm')}"]
     said += [f"✗ RaftOfOne.TellsAnElectionInThreeReadies   {STUB.format('reset')}"]
     said += [f"✗ {test}   {STUB.format('hup')}" for test in (VOTE, ALONE)]
-    heard = told(own, capsys, said)
+    heard = printed(own, capsys, said)
     assert heard.startswith(f"Goal: one node elects itself\n✗ {ALONE}   ")
     assert heard.count("yours to write") == 1 and "also stops 1 other test" in heard
     assert "elections.html#step-5-" in heard and "\nNext: raft::Raft::hup in " in heard
@@ -49,7 +49,7 @@ def test_the_next_stub_is_the_one_that_keeps_one_node_from_electing_itself(own, 
 
 def test_a_voting_bug_does_not_hide_behind_other_failures(own, capsys):
     others = ["MessageKinds.ThreeTypesMeanTheSameInEveryTerm", "Validate.NamesWhatIsWrong", ALONE]
-    heard = told(own, capsys, [f"✗ {test}   {test} is wrong" for test in (*others, VOTE)])
+    heard = printed(own, capsys, [f"✗ {test}   {test} is wrong" for test in (*others, VOTE)])
     assert heard.index(f"{ALONE} is wrong") < heard.index(f"{VOTE} is wrong")
     assert re.search(r"canVoteFor: see .*\n.*elections.html#step-5-", heard)
     assert all(test in heard for test in others)
@@ -59,7 +59,7 @@ def test_a_failure_is_shown_once(own, capsys):
     failure = ["code/raft/a_test.cpp:7", "    `error` is raft:3"]
     said = [f"✗ {VOTE}   {failure[0]}", failure[1], *[f"    {failure[0]}", failure[1]] * 11]
     said += [f"✗ Election.AVoteSurvivesACrash   {failure[0]}", failure[1]]
-    heard = told(own, capsys, said, whole=True)
+    heard = printed(own, capsys, said, whole=True)
     assert heard.count("`error` is") == 1 and "is Errc::ProposalDropped" in heard
     assert VOTE in heard and "AVoteSurvivesACrash" in heard
 
@@ -67,7 +67,7 @@ def test_a_failure_is_shown_once(own, capsys):
 def test_a_filter_counts_many_passing_tests_instead_of_naming_them(own, capsys):
     passed = {f"Suite.Test{number}": True for number in range(399)}
     said = [f"✗ {VOTE}   wrong", "✓ 399 of 400 pass: " + ", ".join(passed)]
-    heard = told(own, capsys, said, whole=True, parts=passed)
+    heard = printed(own, capsys, said, whole=True, parts=passed)
     assert "✓ 399 of 400 tests pass\n" in heard and "Suite.Test" not in heard
 
 

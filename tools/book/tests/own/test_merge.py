@@ -1,4 +1,4 @@
-"""What the reader wrote meets what the book brings."""
+"""Tests the merge of the book's changes into a reader's file."""
 
 import re
 
@@ -43,7 +43,7 @@ def test_a_function_that_both_have_changed_shows_both_texts():
     )
 
 
-def test_a_function_as_the_book_had_it_becomes_what_the_book_has():
+def test_an_unedited_function_gets_the_books_new_body():
     after = FILE.replace("return a;", "return a + 1;")
     assert merge(FILE, mine("return 2;", "return 1 + 1;"), after, BOOK).text == after.replace(
         "return 2;", "return 1 + 1;"
@@ -58,7 +58,7 @@ def test_lines_that_the_book_adds_to_a_function_of_yours_join_it():
     assert "int b = 1 * a;" in done.text and "see(d);" in done.text
 
 
-def test_a_helper_of_yours_and_a_function_of_the_books_stand_side_by_side():
+def test_functions_that_both_add_at_one_place_are_both_kept():
     helper = "\nint helper() {\n  return 3;\n}\n"
     third = "\nint third() {\n  " + HOLE.format("third") + "\n}\n"
     done = merge(FILE, FILE + helper, FILE + third, BOOK)
@@ -66,26 +66,26 @@ def test_a_helper_of_yours_and_a_function_of_the_books_stand_side_by_side():
     assert helper.strip() in done.text and third.strip() in done.text
 
 
-def test_what_you_wrote_before_its_time_stays():
+def test_a_function_that_the_reader_wrote_early_is_kept():
     written = FILE + "\nint third() {\n  return 3;\n}\n"
     fresh = FILE + "\nint third() {\n  " + HOLE.format("third") + "\n}\n"
     assert merge(FILE, written, fresh, BOOK).text == written
 
 
-def test_an_open_hole_stays_open():
+def test_a_stub_stays_a_stub():
     open_ = FILE.replace("return a;", HOLE.format("first"))
     after = FILE.replace("return a;", "return a + 1;").replace("return 2;", "return 3;")
     done = merge(FILE, open_, after, BOOK)
     assert HOLE.format("first") in done.text and "return 3;" in done.text
 
 
-def test_what_the_book_has_no_more_is_named_if_you_wrote_it():
+def test_a_removed_function_is_reported_if_the_reader_wrote_it():
     after = FILE[: FILE.index("int second")]
     assert merge(FILE, mine("return 2;", "return 1 + 1;"), after, BOOK).dropped == ["second"]
     assert merge(FILE, mine(), after, BOOK).dropped == []
 
 
-def test_overloads_keep_their_bodies_when_another_comes():
+def test_overloads_keep_their_bodies_when_an_overload_is_added():
     other = "int first(char c) {\n  return c;\n}\n\n"
     done = merge(FILE, mine(), FILE.replace("int first(", other + "int first("), BOOK)
     assert done.text == mine().replace("int first(", other + "int first(")
@@ -123,7 +123,7 @@ def one_line_each(text: str) -> str:
 
 @pytest.mark.parametrize("formatted", [indented, brace_below, in_long_lines, one_line_each])
 def test_what_a_formatter_does_is_no_change(formatted):
-    """Rustlings' readers meet the same: an editor that formats at every save."""
+    """Many editors format a file whenever it is saved."""
     before = (
         FILE + "// A word,\n// more.\nint far(int b,\n        int c);\nint third() { return 3; }\n"
     )
@@ -153,11 +153,11 @@ def test_braces_stay_where_they_are_if_only_words_were_changed():
     [
         ("int a ;", "int  a;", True),
         ("// a b\n// c\n", "// a\n// b c\n", True),
-        ("// a\nb();\n", "// a\n// b();\n", False),  # it was put out of use
+        ("// a\nb();\n", "// a\n// b();\n", False),  # the call was commented out
         ('f("a b");', 'f("ab");', False),
     ],
 )
-def test_white_space_is_no_change_where_it_means_nothing(one, other, same):
+def test_insignificant_white_space_is_ignored(one, other, same):
     assert layout.same(one, other) == same
 
 
@@ -177,7 +177,7 @@ def test_text_whose_brackets_do_not_match_is_refused(broken):
         "template <class T>\nconsteval int f() {\n  return 1;\n}\n",
     ],
 )
-def test_bodies_that_the_compiler_needs_are_no_holes(text):
+def test_bodies_that_the_compiler_needs_get_no_stub(text):
     (function,) = bodies.functions(text)
     assert function.stays
 
@@ -191,7 +191,7 @@ def test_bodies_that_the_compiler_needs_are_no_holes(text):
         "template <class T>\nT S<T>::f() const {\n  return '{';\n}\n",
     ],
 )
-def test_a_hole_stands_between_the_braces_and_can_be_filled(text):
+def test_a_stub_replaces_the_body_and_can_be_filled(text):
     (name,) = bodies.by_name([text])[0]
     cut = holes.with_holes(text, {name}, "Select")
     assert "yoursToWrite(" in cut and cut != text

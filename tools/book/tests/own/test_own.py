@@ -1,4 +1,4 @@
-"""A tree of one's own from a stage to the next, on the book's own first stages."""
+"""Tests the commands of `./book own` on the book's first stages."""
 
 import json
 import re
@@ -32,13 +32,13 @@ def edit(own, path, old, new):
 
 
 def fill(own):
-    """The book's own bodies in every hole."""
+    """Replaces every stub with the book's body."""
     for path, book in workspace.tree(own.stage.name).items():
         if path.endswith((".cpp", ".hpp")):
             own.write(path, holes.filled(own.text(path), book))
 
 
-def test_start_leaves_holes_and_brings_tests_whole(own):
+def test_start_writes_stubs_and_complete_tests(own):
     assert own.stage.name == "CHANNEL"
     assert (LOCK, "csp::Lock::lock") in {(path, name) for path, _, name in own.holes()}
     assert own.text("code/csp/lock_test.cpp") == workspace.tree("CHANNEL")["code/csp/lock_test.cpp"]
@@ -59,7 +59,7 @@ def test_a_tree_begins_at_a_stage_with_something_to_build(tmp_path, name):
     assert not (tmp_path / "new").exists()
 
 
-def test_next_keeps_what_is_written_and_brings_holes(own):
+def test_next_keeps_the_readers_code_and_adds_stubs(own):
     edit(own, LOCK, f'yoursToWrite("{TITLE}", "csp::Lock::lock");', "mine();")
     commands.advance(own, anyway=True)
     assert own.stage.name == folder.read(own.place).stage.name == "SELECT_NAIVE"
@@ -67,7 +67,7 @@ def test_next_keeps_what_is_written_and_brings_holes(own):
     assert "csp::select" in {name for _, _, name in own.holes()}
 
 
-def test_a_conflict_is_marked_told_and_settled_first(own, capsys):
+def test_a_conflict_is_marked_reported_and_blocks_other_commands(own, capsys):
     edit(own, QUEUE, POP, "Waiter* const mine = front_;\n    return mine;")
     commands.advance(own, anyway=True)
     commands.advance(own, anyway=True)
@@ -99,7 +99,7 @@ def test_nothing_is_kept_of_a_retired_file_that_you_did_not_touch(own):
     assert not (own.place / "retired").exists()
 
 
-def test_a_deleted_file_stays_away_until_it_is_asked_for(own, capsys):
+def test_a_deleted_file_is_restored_only_by_give(own, capsys):
     (own.place / LOCK).unlink()
     commands.advance(own, anyway=True)
     assert own.text(LOCK) is None
@@ -118,7 +118,7 @@ def test_a_deleted_file_comes_back_if_the_book_changes_it(own, capsys):
     )
 
 
-def test_lines_keep_the_ends_that_an_editor_gave_them(own):
+def test_line_endings_are_preserved(own):
     place = own.place / QUEUE
     place.write_bytes(place.read_bytes().replace(b"\n", b"\r\n"))
     commands.advance(own, anyway=True)
@@ -133,7 +133,7 @@ def test_give_takes_the_books_text_and_remembers_it(own, capsys):
     own = folder.read(own.place)
     assert own.given == ["csp::Lock::lock"]
     assert "csp::Lock::lock" not in {name for _, _, name in own.holes()}
-    assert not list(own.place.rglob("*.bak"))  # a hole is nobody's work
+    assert not list(own.place.rglob("*.bak"))  # a stub needs no backup
     commands.status(own)
     assert "given    csp::Lock::lock" in capsys.readouterr().out
 
@@ -145,7 +145,7 @@ def test_the_readme_is_about_my_tree(own):
     assert "own check" in readme.read_text()
 
 
-def test_a_readme_of_an_earlier_version_is_replaced_if_nobody_wrote_in_it(own):
+def test_an_old_readme_is_replaced_unless_the_reader_edited_it(own):
     readme = own.place / "README.md"
     for text, after in (("the stage's", "# A Raft node of my own"), ("mine", "mine")):
         own.save(workspace.tree(own.stage.name) | {"README.md": "the stage's"})
@@ -154,9 +154,9 @@ def test_a_readme_of_an_earlier_version_is_replaced_if_nobody_wrote_in_it(own):
         assert readme.read_text().startswith(after)
 
 
-def test_a_hole_says_the_words_that_a_test_looks_for(own):
+def test_a_stub_quotes_the_message_that_a_death_test_expects(own):
     ring = own.text("code/csp/ring.hpp")
-    assert f'{holes.SAYS}\n  //   "a full ring takes nothing"\n  yoursToWrite(' in ring
+    assert f'{holes.ABORT_NOTE}\n  //   "a full ring takes nothing"\n  yoursToWrite(' in ring
     assert holes.filled(ring, workspace.tree("CHANNEL")["code/csp/ring.hpp"]).count("//   ") == 0
 
 
@@ -199,7 +199,7 @@ def test_give_keeps_what_you_wrote(own):
     assert "return mine;" not in own.text(QUEUE)
 
 
-def test_diff_shows_where_you_and_the_book_part(own, capsys):
+def test_diff_shows_the_differences_from_the_book(own, capsys):
     with pytest.raises(Refusal, match="csp::WaitQueue::pop is yours to write"):
         commands.diff(own, "WaitQueue::pop")
     capsys.readouterr()
@@ -213,7 +213,7 @@ def test_diff_shows_where_you_and_the_book_part(own, capsys):
 
 
 @pytest.mark.parametrize("name", ["Lock::lok", "", "code/csp/nothing.hpp", "../x"])
-def test_an_unknown_name_is_one_clear_line(own, name):
+def test_an_unknown_name_gives_a_one_line_error(own, name):
     with pytest.raises(Refusal) as refused:
         commands.give(own, name)
     assert "\n" not in str(refused.value)
@@ -229,7 +229,7 @@ def test_an_unknown_name_is_one_clear_line(own, name):
         ('{"format": 1, "stage": "NOWHERE"}', "names the stage NOWHERE"),
     ],
 )
-def test_a_damaged_state_is_one_clear_line(own, state, said):
+def test_a_damaged_state_file_gives_a_one_line_error(own, state, said):
     (own.place / folder.STATE).write_text(state)
     with pytest.raises(Refusal, match=said) as refused:
         folder.read(own.place)
@@ -237,7 +237,7 @@ def test_a_damaged_state_is_one_clear_line(own, state, said):
 
 
 def test_a_book_that_changed_meanwhile_is_no_conflict(own):
-    """What was handed out is kept beside the tree, and not taken from the book of today."""
+    """The base of the merge is the copy in .own/, and not the current book."""
     older = workspace.tree("CHANNEL")
     older[QUEUE] = older[QUEUE].replace("#pragma once", "#pragma once  // older words")
     edit(own, QUEUE, "#pragma once", "#pragma once  // older words")
@@ -245,7 +245,7 @@ def test_a_book_that_changed_meanwhile_is_no_conflict(own):
     commands.advance(own, anyway=True)
     assert "older words" not in own.text(QUEUE) and not own.conflicts()
     (own.place / folder.BOOK).write_bytes(b"damaged")
-    commands.advance(own, anyway=True)  # then today's has to do
+    commands.advance(own, anyway=True)  # the current book is then the base
     assert own.stage.name == "SELECT"
 
 
@@ -258,7 +258,7 @@ def test_the_tree_is_found_from_inside_and_as_the_last_one(own, monkeypatch, tmp
         folder.find(tmp_path)
 
 
-def test_text_in_other_letters_is_one_clear_line(own):
+def test_a_file_that_is_not_utf8_gives_a_one_line_error(own):
     (own.place / QUEUE).write_bytes("ü".encode("utf-16"))
     with pytest.raises(Refusal, match="is not UTF-8 text"):
         commands.advance(own, anyway=True)
@@ -273,7 +273,7 @@ def test_the_books_own_bodies_lead_to_the_books_own_tree(own):
         commands.advance(own, anyway=True)
 
 
-def test_the_last_stage_is_said_to_be_the_last(own):
+def test_next_reports_that_there_is_no_further_stage(own):
     own.stage = story.load().last
     with pytest.raises(Refusal, match="is the last stage"):
         commands.advance(own, anyway=True)

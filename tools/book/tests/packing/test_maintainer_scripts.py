@@ -1,4 +1,4 @@
-"""What the scripts of the .deb ask of systemd, which a script that records its calls replaces."""
+"""Tests the systemctl calls of the .deb's maintainer scripts, with a fake that records them."""
 
 import os
 import subprocess

@@ -12,7 +12,7 @@ from docutils.statemachine import StringList
 from sphinx.util.docutils import SphinxDirective
 
 from book.common.refusal import Refusal
-from book.exercises import earlier, model
+from book.exercises import former_ids, model
 from book.translation.catalogues import has_words
 from bookext import practice
 from bookext.nodes import make, own, raw, summary
@@ -47,7 +47,7 @@ def former(name):
     """Places of the exercises that this one replaced: links to them still lead somewhere."""
     return [
         make("span", id="exercise-" + old.split("/")[1])
-        for old, new in earlier.replaced().items()
+        for old, new in former_ids.replaced().items()
         if new == name
     ]
 

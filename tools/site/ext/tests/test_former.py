@@ -6,12 +6,12 @@ from pathlib import Path
 EXT = Path(__file__).resolve().parents[1]
 sys.path[:0] = [str(EXT), str(EXT.parents[1])]
 
-from book.exercises import earlier  # noqa: E402
+from book.exercises import former_ids  # noqa: E402
 from bookext import exercises  # noqa: E402
 
 
 def test_the_successor_has_the_anchor_of_the_exercise_that_it_replaces():
-    for old, new in earlier.replaced().items():
+    for old, new in former_ids.replaced().items():
         assert old.split("/")[0] == new.split("/")[0], "the successor must be on the same page"
         places = [str(node) for node in exercises.former(new)]
         assert any(f"exercise-{old.split('/')[1]}" in place for place in places)

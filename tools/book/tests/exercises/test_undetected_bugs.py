@@ -1,4 +1,4 @@
-"""A bug that readers find in a conversation, and nowhere else: no test of the stage may see it."""
+"""Tests the validation of Hunt exercises whose bug no test of the stage may detect."""
 
 from contextlib import nullcontext
 from types import SimpleNamespace
@@ -6,14 +6,14 @@ from types import SimpleNamespace
 import pytest
 
 from book.common import process
-from book.exercises import model, unseen
+from book.exercises import model, undetected_bugs
 
 HUNT = "talking-to-a-cluster/every-test-passes"
 
 
 @pytest.fixture
 def tests(tmp_path, monkeypatch):
-    """The tests of a stage with the bug, as programs that end as they are told."""
+    """Replaces the stage's test programs with scripts that exit with given codes."""
 
     def build(recipe):
         assert recipe.over["code/raft/rawnode.cpp"], "the bug is planted"
@@ -27,29 +27,31 @@ def tests(tmp_path, monkeypatch):
 
     hunt = model.find(HUNT)
     tree = SimpleNamespace(where=tmp_path, alone=nullcontext, build=build)
-    monkeypatch.setattr(unseen, "BuildTree", lambda exercise: tree)
+    monkeypatch.setattr(undetected_bugs, "BuildTree", lambda exercise: tree)
     monkeypatch.setattr(
-        unseen.scenario_files, "answered", lambda player, text: hunt.text(model.CONVERSATION)
+        undetected_bugs.scenario_files,
+        "answered",
+        lambda player, text: hunt.text(model.CONVERSATION),
     )
     return end
 
 
 def test_a_bug_that_no_test_sees_is_accepted(tests):
     tests(raft=0, node=0)
-    assert unseen.complaint(model.find(HUNT)) == ""
+    assert undetected_bugs.problem(model.find(HUNT)) == ""
 
 
 def test_a_test_that_sees_the_bug_is_named(tests):
     tests(raft=0, rafttest=1)
-    said = unseen.complaint(model.find(HUNT))
+    said = undetected_bugs.problem(model.find(HUNT))
     assert said.startswith("rafttest_test detects the bug") and "rafttest speaks" in said
 
 
 def test_a_stage_without_tests_proves_nothing(tests):
-    assert "has no tests" in unseen.complaint(model.find(HUNT))
+    assert "has no tests" in undetected_bugs.problem(model.find(HUNT))
 
 
-def test_the_conversation_is_what_the_nodes_say(tests, monkeypatch):
+def test_the_conversation_must_match_the_nodes_output(tests, monkeypatch):
     tests(raft=0)
-    monkeypatch.setattr(unseen.scenario_files, "answered", lambda player, text: "ok\n")
-    assert "the output of the buggy nodes has changed" in unseen.complaint(model.find(HUNT))
+    monkeypatch.setattr(undetected_bugs.scenario_files, "answered", lambda player, text: "ok\n")
+    assert "the output of the buggy nodes has changed" in undetected_bugs.problem(model.find(HUNT))

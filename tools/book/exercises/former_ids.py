@@ -1,5 +1,5 @@
-"""What exercises were called in earlier versions of the book. Readers have those names in notes and
-links, and their work lies under them."""
+"""The IDs that exercises had in earlier releases. Readers' notes, links and folders still use
+them."""
 
 from __future__ import annotations
 
@@ -16,22 +16,23 @@ NUMBERED = re.compile(r"^\d\d-(?:the-)?")  # 05-the-front-door/one-answer
 
 @cache
 def replaced() -> dict[str, str]:
-    """The successor of each exercise that is no more."""
+    """Returns the ID of the successor of each exercise that was removed."""
     return tomllib.loads(FILE.read_text(encoding="utf-8"))
 
 
 def renamed(name: str) -> str:
-    """An id whose chapter still has its number, as it is now; any other name as it is."""
+    """Removes the chapter number from an old ID. Any other name is returned unchanged."""
     return NUMBERED.sub("", name)
 
 
 def successor(name: str) -> str:
-    """The id of what took an exercise's place, or nothing. It may be named without its chapter."""
+    """Returns the ID of the exercise that replaced `name`, or an empty string. `name` may lack its
+    chapter."""
     old = renamed(name)
     return next((new for each, new in replaced().items() if old in (each, each.split("/")[1])), "")
 
 
 def left(practice: Path, new: str) -> list[Path]:
-    """Where the reader's work lies on what an exercise has replaced."""
+    """Returns the reader's folders of the exercises that the exercise `new` has replaced."""
     places = [practice / old for old, named in replaced().items() if named == new]
     return [place for place in places if place.exists()]

@@ -1,4 +1,4 @@
-"""Who needs a function that the tests of a stage could do without."""
+"""Finds a caller of a function that the current stage's tests do not reach."""
 
 from __future__ import annotations
 
@@ -11,14 +11,14 @@ from book.own.folder import Folder
 from weave import story
 
 
-def why(own: Folder, name: str) -> str:
-    """Who calls it: another function of this stage, a test, which may be of an earlier stage and is
-    not run with this one's, or a function that a later stage brings."""
+def describe(own: Folder, name: str) -> str:
+    """Returns a sentence that names a caller: a function of this stage, a test of an earlier stage,
+    or a function of a later stage. Returns an empty string if there is none."""
     now = workspace.tree(own.stage.name)
     for caller in _callers(now, name):
         return f"{caller} calls it"
     for path, text in now.items():
-        if path.endswith("_test.cpp") and _call(name).search(text) and _speaks_of(text, name):
+        if path.endswith("_test.cpp") and _call(name).search(text) and _mentions_class(text, name):
             return f"{path} calls it: ./book own check --all"
     before = now
     for stage in story.load().stages[own.stage.number :]:
@@ -33,7 +33,7 @@ def why(own: Folder, name: str) -> str:
 def _callers(tree: dict[str, str], name: str) -> Iterator[str]:
     call = _call(name)
     for path, text in tree.items():
-        if holes.is_to_write(path) and call.search(text) and _speaks_of(text, name):
+        if holes.is_to_write(path) and call.search(text) and _mentions_class(text, name):
             for one in bodies.functions(text):
                 if one.name != name and call.search(one.body):
                     yield one.name
@@ -44,7 +44,7 @@ def _call(name: str) -> re.Pattern[str]:
     return re.compile(rf"(?<![\w~]){bare}(?:<[^;()]*>)?\(")
 
 
-def _speaks_of(text: str, name: str) -> bool:
-    """Does a text with such a call mean this class? Others have functions of the same name."""
-    around = name.rpartition("::")[0].rpartition("::")[2]
-    return not around[:1].isupper() or bool(re.search(rf"\b{around}\b", text))
+def _mentions_class(text: str, name: str) -> bool:
+    """Whether `text` mentions the class of `name`. Other classes may have a method of that name."""
+    scope = name.rpartition("::")[0].rpartition("::")[2]
+    return not scope[:1].isupper() or bool(re.search(rf"\b{scope}\b", text))

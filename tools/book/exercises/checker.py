@@ -1,5 +1,5 @@
-"""Asking the pages' own scripts for a verdict, under Node. tools/judge/terminal/judge.mjs says
-how the two talk. Handouts carry this file, so it knows nothing of the book."""
+"""Runs the pages' JavaScript checker under Node.js. tools/judge/terminal/judge.mjs documents the
+protocol. Handouts include this file, so it must not depend on the book's sources."""
 
 from __future__ import annotations
 
@@ -14,25 +14,27 @@ from book.common.refusal import Refusal
 
 SCRIPT = ROOT / "tools" / "judge" / "terminal" / "judge.mjs"
 KILLS = "kills: "  # starts the name of each part that stands for a buggy variant
-CRASHES = ("   crashed: ", ": broken invariant: ", "the program crashes")  # the last: explore/
+CRASHES = (
+    "   crashed: ",
+    ": broken invariant: ",
+    "the program crashes",
+)  # the last is the explorer's
 Answer = dict[str, Any]
 Builder = Callable[[str], Answer]
 
 
 @dataclass(frozen=True)
 class Verdict:
-    """`said` is the verdict as plain text, failures first; `broken`: it did not compile; `printed`:
-    what the reader's program said besides; `failed`: of the tests that `ran`, those that fail on
-    the right node; `parts`: whether each test or wrong node is as it should be; `fold`: which
-    lines are of failures behind the first, and how many these are, if the lines are many."""
+    """The result of checking an answer."""
 
     passed: bool
-    said: list[str]
-    broken: bool = False
-    printed: list[str] = field(default_factory=list)
-    failed: list[str] = field(default_factory=list)
-    ran: int = 0
-    parts: dict[str, bool] = field(default_factory=dict)
+    said: list[str]  # the lines of the report, failures first
+    broken: bool = False  # the answer did not compile
+    printed: list[str] = field(default_factory=list)  # the output of the reader's program
+    failed: list[str] = field(default_factory=list)  # the tests that fail on the correct node
+    ran: int = 0  # the number of tests that ran
+    parts: dict[str, bool] = field(default_factory=dict)  # the result of each test or mutant
+    # In a long report, the range of lines after the first failure, and their number of failures.
     fold: tuple[int, int, int] | None = None
 
     @property
@@ -43,19 +45,20 @@ class Verdict:
         return "\n".join(self.said)
 
     def for_author(self) -> list[str]:
-        """The lines, followed by the names of a kill's surviving variants, which they omit."""
+        """Returns the report, and the names of surviving mutants, which the reader's report
+        omits."""
         hidden = [n for n, passed in self.parts.items() if not passed and n not in self.text()]
         return [*self.said, *(f"failed: {name}" for name in hidden if name.startswith(KILLS))]
 
 
-def _unasked(name: str) -> Answer:
+def _reject_build(name: str) -> Answer:
     raise Refusal(
         f"the checker requested the program {name!r}, but this exercise builds no program"
     )
 
 
-def asked(question: Answer, build: Builder = _unasked) -> Verdict:
-    """Asks the script, and builds what it wants."""
+def asked(question: Answer, build: Builder = _reject_build) -> Verdict:
+    """Sends a request to the checker, and calls `build` for each program that the checker needs."""
     if not shutil.which("node"):
         raise Refusal(
             "the exercise checker needs Node.js, which is not installed", "apt-get install nodejs"

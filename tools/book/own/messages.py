@@ -1,5 +1,5 @@
-"""What a function says when it stops: tests look for the book's words, and whoever writes the
-function has to know them."""
+"""Finds the abort and log messages of a function. Tests compare these messages, so a reader who
+writes the function must be given their text."""
 
 from __future__ import annotations
 
@@ -16,19 +16,19 @@ LOGGING = re.compile(rf"(?<![\w.])(?:info|debug|(?:config_\.)?logger_?)\({STATEM
 
 
 @lru_cache(maxsize=4096)
-def looked_for(test: str) -> tuple[str, ...]:
-    """The regular expressions that a file of tests has for them."""
+def death_test_patterns(test: str) -> tuple[str, ...]:
+    """Returns the regular expressions of the death tests in a test file."""
     return tuple(filter(None, map(_joined, DEATH.findall(test))))
 
 
-def said(body: str, wanted: Iterable[str]) -> list[str]:
-    """The texts in a function of which a test wants a part."""
+def abort_messages(body: str, wanted: Iterable[str]) -> list[str]:
+    """Returns the string literals of a function that match one of the patterns `wanted`."""
     texts = dict.fromkeys(map(_joined, re.findall(LITERALS, body)))
     return [text for text in texts if " " in text and any(re.search(each, text) for each in wanted)]
 
 
 def _joined(literals: str) -> str:
-    """Adjacent ones are one text."""
+    """Concatenates adjacent string literals."""
     return "".join(re.findall(r'"((?:[^"\\\n]|\\.)*)"', literals))
 
 

@@ -1,4 +1,5 @@
-"""A reader's own raft.cpp on its way through the tutorial. tools/judge/steps.js edits the text."""
+"""Carries the reader's raft.cpp from one step of the tutorial to the next. The edits are made by
+tools/judge/steps.js."""
 
 from __future__ import annotations
 
@@ -6,13 +7,13 @@ from book.common import terminal
 from book.common.paths import shown
 from book.common.refusal import Refusal
 from book.exercises import steps, workspace
-from book.exercises.asking import asked
+from book.exercises.checker import asked
 from book.exercises.model import Exercise
 from book.exercises.steps import SOURCE
 
 
 def origin(exercise: Exercise) -> str:
-    """What `first_files` starts from, in words."""
+    """Returns a description of the code from which `first_files` starts."""
     latest = _latest_started(exercise)
     return shown(latest.workspace / SOURCE) if latest else "the book's code"
 

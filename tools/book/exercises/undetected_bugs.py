@@ -1,6 +1,9 @@
-"""A bug that no test sees. Beside the scenario.txt of a hunt may lie a conversation.txt: what the
-nodes say to the same directives while the bug is in them. Readers find it there, by reading, and
-nowhere else: the stage's own tests pass with the bug. Both are looked at here."""
+"""Validates Hunt exercises whose bug no test of the stage detects.
+
+Such an exercise has a conversation.txt, which is the output of the buggy nodes for its
+scenario.txt. The reader must find the bug by reading that output. This module checks that the
+output is current, and that the stage's tests pass with the bug.
+"""
 
 from __future__ import annotations
 
@@ -15,55 +18,55 @@ from book.exercises.build_tree import BuildTree, Recipe
 from book.exercises.model import CONVERSATION, SCENARIO, Exercise
 from book.scenes import scenario_files
 
-TESTS = "tests"  # CMake's name for the rooms' test programs
-LIMIT = 600.0  # seconds for one of them
-SHORT = {"RAFT_ROUNDS": "10"}  # percent, as where stages are checked
+TESTS = "tests"  # the CMake target that builds the test programs of all modules
+LIMIT = 600.0  # seconds for one test program
+SHORT = {"RAFT_ROUNDS": "10"}  # percent of the random rounds, as in the checks of the stages
 
 
 def has(exercise: Exercise) -> bool:
     return (exercise.path / CONVERSATION).is_file()
 
 
-def write_down(exercise: Exercise) -> None:
+def record(exercise: Exercise) -> None:
     tree = BuildTree(exercise)
     with tree.alone():
-        (exercise.path / CONVERSATION).write_text(_said(exercise, tree), encoding="utf-8")
+        (exercise.path / CONVERSATION).write_text(_conversation(exercise, tree), encoding="utf-8")
 
 
-def complaint(exercise: Exercise) -> str:
-    """What is wrong with the conversation, or which tests see the bug; nothing if all is well."""
+def problem(exercise: Exercise) -> str:
+    """Returns a problem if the conversation is outdated or a test detects the bug, or else ""."""
     tree = BuildTree(exercise)
     with tree.alone():
-        if _said(exercise, tree) != exercise.text(CONVERSATION):
+        if _conversation(exercise, tree) != exercise.text(CONVERSATION):
             place = in_repository(exercise.path / CONVERSATION)
             return (
                 f"{place}: the output of the buggy nodes has changed; if that is intended, run "
                 "./book test --only exercises --rewrite"
             )
-        return _seen(exercise, tree)
+        return _detection_problem(exercise, tree)
 
 
-def _said(exercise: Exercise, tree: BuildTree) -> str:
+def _conversation(exercise: Exercise, tree: BuildTree) -> str:
     player = _built(exercise, tree, scenario_files.PLAYER)
     return scenario_files.answered(player, exercise.text(SCENARIO))
 
 
-def _seen(exercise: Exercise, tree: BuildTree) -> str:
-    """What the stage's tests say of the bug. All of them have to pass."""
+def _detection_problem(exercise: Exercise, tree: BuildTree) -> str:
+    """Runs the stage's tests with the bug, and returns a problem unless all of them pass."""
     _built(exercise, tree, TESTS)
     programs = sorted(tree.where.glob("*_test"))
     if not programs:
         return f"{exercise.stage} has no tests that could miss the bug"
     for program in programs:
-        how = ["--gtest_brief=1", "--gtest_color=no"]
-        done = process.run([program, *how], env=SHORT | peer_scenarios(), timeout=LIMIT)
+        options = ["--gtest_brief=1", "--gtest_color=no"]
+        done = process.run([program, *options], env=SHORT | peer_scenarios(), timeout=LIMIT)
         if not done.ok:
             return f"{program.name} detects the bug, but is expected to miss it:\n{done.tail(20)}"
     return ""
 
 
 def _built(exercise: Exercise, tree: BuildTree, target: str) -> Path:
-    """Where a target of the stage is, built with the bug."""
+    """Builds a target of the stage with the bug, and returns its path."""
     done, program = tree.build(Recipe(over=workspace.starter(exercise), program=target))
     if not done.ok:
         raise Refusal(
