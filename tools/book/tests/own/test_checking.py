@@ -62,7 +62,7 @@ def test_the_next_step_is_the_stub_that_the_first_failure_reached(own, capsys):
 def test_a_stub_that_no_test_reaches_is_listed_with_a_caller(own, capsys):
     heard = printed(own, capsys, Verdict(True, ["✓ A.A"], ran=1))
     assert "still to write, which these tests do not call:\n" in heard
-    assert callers.why(own, "csp::yield").endswith(" calls it")
+    assert callers.describe(own, "csp::yield").endswith(" calls it")
     assert "no test needs" not in heard
 
 
