@@ -1,4 +1,5 @@
-// Tested by etcdserver/listeners_test.cpp.
+// Opens a listener for each client URL, with the protocols that the URL serves. Tested by
+// etcdserver/listeners_test.cpp.
 #include "etcdserver/client_listeners.hpp"
 
 #include <unistd.h>

@@ -1,4 +1,5 @@
-// Tested by etcdserver/access/access_test.cpp.
+// Checks the permissions of watchers and of lease calls. Tested by
+// etcdserver/access/access_test.cpp.
 #include "etcdserver/access/key_access.hpp"
 
 #include <cstddef>

@@ -1,4 +1,5 @@
-// Tested by etcdserver/services/auth_service_test.cpp.
+// Holds and releases the calls whose tokens this member does not know yet. Tested by
+// etcdserver/services/auth_service_test.cpp.
 #include "etcdserver/access/token_queue.hpp"
 
 #include <tuple>

@@ -1,4 +1,5 @@
-// Tested by etcdserver/convert/command_test.cpp and `./book test --only api`.
+// Runs `raftetcd convert`, and reports its result to the operator. Tested by
+// etcdserver/convert/command_test.cpp and `./book test --only api`.
 #include "etcdserver/convert/command.hpp"
 
 #include <algorithm>

@@ -1,4 +1,5 @@
-// Tested by etcdserver/convert/conversion_test.cpp.
+// Finds the entries that the receiving program could not apply. Tested by
+// etcdserver/convert/conversion_test.cpp.
 #include "etcdserver/convert/entry_checks.hpp"
 
 #include <algorithm>

@@ -1,3 +1,4 @@
+// Builds the new directory under a temporary name, and renames it when it is complete.
 // Tested by etcdserver/convert/new_directory_test.cpp.
 #include "etcdserver/convert/new_directory.hpp"
 

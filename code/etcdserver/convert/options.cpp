@@ -1,4 +1,5 @@
-// Tested by etcdserver/convert/options_test.cpp.
+// Parses and validates the arguments of `raftetcd convert`. Tested by
+// etcdserver/convert/options_test.cpp.
 #include "etcdserver/convert/options.hpp"
 
 #include <algorithm>

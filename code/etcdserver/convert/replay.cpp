@@ -1,4 +1,5 @@
-// Tested by etcdserver/convert/conversion_test.cpp.
+// Applies the committed entries of a stopped member to its stored state. Tested by
+// etcdserver/convert/conversion_test.cpp.
 #include "etcdserver/convert/replay.hpp"
 
 #include <algorithm>

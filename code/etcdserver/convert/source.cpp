@@ -1,4 +1,5 @@
-// Tested by etcdserver/convert/conversion_test.cpp.
+// Finds and reads the log, the snapshot and the database of a stopped member. Tested by
+// etcdserver/convert/conversion_test.cpp.
 #include "etcdserver/convert/source.hpp"
 
 #include <algorithm>

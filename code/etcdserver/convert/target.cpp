@@ -1,4 +1,5 @@
-// Tested by etcdserver/convert/conversion_test.cpp.
+// Writes the log, the snapshot and the database of the converted member. Tested by
+// etcdserver/convert/conversion_test.cpp.
 #include "etcdserver/convert/target.hpp"
 
 #include <algorithm>

@@ -1,4 +1,5 @@
-// Tested by etcdserver/gateway/access_control_test.cpp.
+// Checks the host and the origin of each HTTP request. Tested by
+// etcdserver/gateway/access_control_test.cpp.
 #include "etcdserver/gateway/access_control.hpp"
 
 #include <algorithm>

@@ -1,3 +1,4 @@
+// Reads the credentials of an HTTP request, and enforces the access rule of its route.
 // Tested by etcdserver/access/access_test.cpp.
 #include "etcdserver/gateway/http_access.hpp"
 

@@ -1,3 +1,4 @@
+// Decodes one JSON request, and formats the HTTP response for a result or an error.
 // Tested by etcdserver/gateway/gateway_test.cpp.
 #include "etcdserver/gateway/json_routes.hpp"
 

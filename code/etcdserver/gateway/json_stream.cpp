@@ -1,4 +1,5 @@
-// Tested by etcdserver/gateway/json_stream_test.cpp.
+// Carries a stream of JSON messages over chunked HTTP or a WebSocket. Tested by
+// etcdserver/gateway/json_stream_test.cpp.
 #include "etcdserver/gateway/json_stream.hpp"
 
 #include <functional>

@@ -1,4 +1,5 @@
-// Tested by etcdserver/monitoring/metrics_test.cpp.
+// Counts calls and their messages, and formats the counts as metrics. Tested by
+// etcdserver/monitoring/metrics_test.cpp.
 #include "etcdserver/monitoring/call_metrics.hpp"
 
 #include <array>

@@ -1,4 +1,5 @@
-// Tested by etcdserver/monitoring/corruption_monitor_test.cpp.
+// Schedules the corruption checks, and acts on their results. Tested by
+// etcdserver/monitoring/corruption_monitor_test.cpp.
 #include "etcdserver/monitoring/corruption_monitor.hpp"
 
 #include <algorithm>

@@ -1,4 +1,5 @@
-// Tested by etcdserver/listeners_test.cpp.
+// Opens the metrics ports, and restricts them to the monitoring routes. Tested by
+// etcdserver/listeners_test.cpp.
 #include "etcdserver/monitoring/metrics_ports.hpp"
 
 #include <string>

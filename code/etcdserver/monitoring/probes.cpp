@@ -1,4 +1,5 @@
-// Tested by etcdserver/monitoring/probes_test.cpp.
+// Runs the checks of /livez and /readyz, and formats their results. Tested by
+// etcdserver/monitoring/probes_test.cpp.
 #include "etcdserver/monitoring/probes.hpp"
 
 #include <algorithm>

@@ -1,4 +1,5 @@
-// Tested by etcdserver/monitoring/store_log_test.cpp.
+// Turns the changes between the backend's summaries into log lines. Tested by
+// etcdserver/monitoring/store_log_test.cpp.
 #include "etcdserver/monitoring/store_log.hpp"
 
 #include <chrono>

@@ -1,4 +1,5 @@
-// Tested by etcdserver/peers/corruption_test.cpp.
+// Compares the digests of members, and decides which member an alarm names. Tested by
+// etcdserver/peers/corruption_test.cpp.
 #include "etcdserver/peers/corruption.hpp"
 
 #include <algorithm>

@@ -1,4 +1,5 @@
-// Tested by etcdserver/peers/digests_test.cpp.
+// Encodes and decodes the digests that members exchange. Tested by
+// etcdserver/peers/digests_test.cpp.
 #include "etcdserver/peers/digests.hpp"
 
 #include <algorithm>

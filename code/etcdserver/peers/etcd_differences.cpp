@@ -1,3 +1,4 @@
+// Lists the fixes of etcd's releases, and recognizes the requests that they affect.
 // Tested by etcdserver/peers/etcd_differences_test.cpp.
 #include "etcdserver/peers/etcd_differences.hpp"
 

@@ -1,4 +1,5 @@
-// Tested by etcdserver/peers/mixed_cluster_test.cpp.
+// Reports the versions of a cluster that includes etcds, and runs EtcdMonitor. Tested by
+// etcdserver/peers/mixed_cluster_test.cpp.
 #include "etcdserver/peers/mixed_cluster.hpp"
 
 #include <algorithm>

@@ -1,4 +1,5 @@
-// Tested by etcdserver/monitoring/corruption_monitor_test.cpp.
+// Requests the digests of peers for a corruption check. Tested by
+// etcdserver/monitoring/corruption_monitor_test.cpp.
 #include "etcdserver/peers/peer_digests.hpp"
 
 #include <chrono>

@@ -1,4 +1,5 @@
-// Tested by etcdserver/peers/proposals_test.cpp.
+// Rejects or rewrites the requests that an etcd would apply differently. Tested by
+// etcdserver/peers/proposals_test.cpp.
 #include "etcdserver/peers/proposals.hpp"
 
 #include <algorithm>

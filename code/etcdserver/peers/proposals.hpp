@@ -4,9 +4,9 @@
 //
 // Members normally check permissions when they apply an entry. Beside an etcd that checks
 // them differently, the proposer decides instead, for every request. A write then names
-// the user root with the largest auth revision, which every release permits everything.
-// With the client's name in the entry, a change of a role between the check and the entry
-// would make each member decide again, by its own rules.
+// the user root with the largest auth revision, for which every release permits
+// everything. With the client's name in the entry, a change of a role between the check
+// and the entry would make each member decide again, by its own rules.
 //
 // Tested by etcdserver/peers/proposals_test.cpp.
 #pragma once

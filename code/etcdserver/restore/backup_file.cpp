@@ -1,4 +1,5 @@
-// Tested by etcdserver/restore/backup_file_test.cpp.
+// Verifies the checksum of a backup before it is restored. Tested by
+// etcdserver/restore/backup_file_test.cpp.
 #include "etcdserver/restore/backup_file.hpp"
 
 #include <algorithm>

@@ -1,4 +1,5 @@
-// Tested by etcdserver/restore/restore_options_test.cpp.
+// Parses the flags that only `raftetcd snapshot restore` has. Tested by
+// etcdserver/restore/restore_options_test.cpp.
 #include "etcdserver/restore/restore_options.hpp"
 
 #include <cctype>

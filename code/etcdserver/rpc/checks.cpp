@@ -1,4 +1,5 @@
-// Tested by etcdserver/rpc/checks_test.cpp.
+// The rules that make a request invalid, whatever the store contains. Tested by
+// etcdserver/rpc/checks_test.cpp.
 #include "etcdserver/rpc/checks.hpp"
 
 #include <algorithm>

@@ -1,4 +1,5 @@
-// Tested by etcdserver/peers/peer_routes_test.cpp.
+// Passes a call from the peer port to the services, and waits for its response. Tested by
+// etcdserver/peers/peer_routes_test.cpp.
 #include "etcdserver/rpc/local_calls.hpp"
 
 #include <string_view>

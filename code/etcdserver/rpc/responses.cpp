@@ -1,4 +1,5 @@
-// Tested by etcdserver/rpc/responses_test.cpp.
+// Reserves memory for a response, waits for that memory, and reports a response that does
+// not fit. Tested by etcdserver/rpc/responses_test.cpp.
 #include "etcdserver/rpc/responses.hpp"
 
 #include <algorithm>

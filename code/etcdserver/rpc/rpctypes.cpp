@@ -1,4 +1,5 @@
-// Tested by etcdserver/rpc/rpctypes_test.cpp.
+// Chooses the gRPC status code and text for each error. Tested by
+// etcdserver/rpc/rpctypes_test.cpp.
 #include "etcdserver/rpc/rpctypes.hpp"
 
 #include <system_error>

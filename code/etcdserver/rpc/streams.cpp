@@ -1,3 +1,4 @@
+// Tracks the open streams, wakes their thread, and ends the streams that cannot continue.
 // Tested by etcdserver/services/leases_test.cpp.
 #include "etcdserver/rpc/streams.hpp"
 

@@ -1,4 +1,5 @@
-// Tested by etcdserver/gateway/gateway_test.cpp.
+// Serves the Auth calls of a member that has no users. Tested by
+// etcdserver/gateway/gateway_test.cpp.
 #include "etcdserver/services/auth.hpp"
 
 #include "etcdserverpb/auth.hpp"

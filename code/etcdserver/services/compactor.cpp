@@ -1,4 +1,5 @@
-// Tested by etcdserver/services/compactor_test.cpp.
+// Runs the slices of a compaction, and notifies the callers that wait for its end. Tested
+// by etcdserver/services/compactor_test.cpp.
 #include "etcdserver/services/compactor.hpp"
 
 #include <malloc.h>

@@ -1,3 +1,4 @@
+// Implements each call of the Lock and Election services as a series of inner calls.
 // Tested by etcdserver/services/concurrency_test.cpp.
 #include "etcdserver/services/concurrency.hpp"
 

@@ -1,4 +1,5 @@
-// Tested by etcdserver/gateway/gateway_test.cpp.
+// Responds to the Hash call and to /debug/vars. Tested by
+// etcdserver/gateway/gateway_test.cpp.
 #include "etcdserver/services/diagnostics.hpp"
 
 #include <unistd.h>

@@ -1,4 +1,4 @@
-// Two of etcd's aids for debugging a member: the Hash call and /debug/vars.
+// Two of etcd's tools for debugging a member: the Hash call and /debug/vars.
 //
 // etcd: Hash in server/storage/backend/backend.go, and
 // server/etcdserver/api/etcdhttp/debug.go. Tested by etcdserver/gateway/gateway_test.cpp.

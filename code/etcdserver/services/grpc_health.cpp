@@ -1,4 +1,5 @@
-// Tested by etcdserver/services/grpc_health_test.cpp.
+// Responds to the calls of gRPC's Health service. Tested by
+// etcdserver/services/grpc_health_test.cpp.
 #include "etcdserver/services/grpc_health.hpp"
 
 #include <cstdint>

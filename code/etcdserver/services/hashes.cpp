@@ -1,4 +1,5 @@
-// Tested by etcdserver/services/maintenance_test.cpp.
+// Queues the HashKV calls, and computes their hashes. Tested by
+// etcdserver/services/maintenance_test.cpp.
 #include "etcdserver/services/hashes.hpp"
 
 #include <optional>

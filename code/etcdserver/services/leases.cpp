@@ -1,4 +1,5 @@
-// Tested by etcdserver/services/leases_test.cpp.
+// Completes lease grants, answers queries about leases, and serves the keep-alive
+// streams. Tested by etcdserver/services/leases_test.cpp.
 #include "etcdserver/services/leases.hpp"
 
 #include <algorithm>

@@ -1,4 +1,5 @@
-// Tested by etcdserver/services/maintenance_test.cpp.
+// Responds to an operator's calls about one member, such as Status and Defragment. Tested
+// by etcdserver/services/maintenance_test.cpp.
 #include "etcdserver/services/maintenance.hpp"
 
 #include "base/text.hpp"

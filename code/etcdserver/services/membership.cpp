@@ -1,4 +1,5 @@
-// Tested by etcdserver/services/membership_test.cpp.
+// Adds, promotes, updates and removes members, and transfers the leadership. Tested by
+// etcdserver/services/membership_test.cpp.
 #include "etcdserver/services/membership.hpp"
 
 #include <algorithm>

@@ -1,3 +1,4 @@
+// Delays a write's response until it has memory, and holds back transactions meanwhile.
 // Tested by etcdserver/rpc/responses_test.cpp.
 #include "etcdserver/services/write_responses.hpp"
 

@@ -1,4 +1,5 @@
-// Tested by etcdserver/tokens/jwt_test.cpp.
+// Encodes, signs and verifies the claims of a JSON Web Token. Tested by
+// etcdserver/tokens/jwt_test.cpp.
 #include "etcdserver/tokens/jwt.hpp"
 
 #include <algorithm>

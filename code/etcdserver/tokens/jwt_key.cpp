@@ -1,4 +1,5 @@
-// Tested by etcdserver/tokens/jwt_test.cpp.
+// Loads the keys for JSON Web Tokens, and computes signatures with OpenSSL. Tested by
+// etcdserver/tokens/jwt_test.cpp.
 #include "etcdserver/tokens/jwt_key.hpp"
 
 #include <openssl/ec.h>

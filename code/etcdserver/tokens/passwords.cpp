@@ -1,4 +1,4 @@
-// Tested by etcdserver/tokens/tokens_test.cpp.
+// Hashes and verifies passwords with bcrypt. Tested by etcdserver/tokens/tokens_test.cpp.
 #include "etcdserver/tokens/passwords.hpp"
 
 #include <crypt.h>

@@ -1,4 +1,5 @@
-// Tested by etcdserver/tokens/tokens_test.cpp.
+// Keeps the table of simple tokens, and expires the unused ones. Tested by
+// etcdserver/tokens/tokens_test.cpp.
 #include "etcdserver/tokens/simple_tokens.hpp"
 
 #include <openssl/rand.h>

@@ -1,5 +1,5 @@
-// Tested by etcdserver/tokens/tokens_test.cpp and
-// etcdserver/services/auth_service_test.cpp.
+// Implements Tokens for simple tokens and for JWTs, as --auth-token selects. Tested by
+// etcdserver/tokens/tokens_test.cpp and etcdserver/services/auth_service_test.cpp.
 #include "etcdserver/tokens/tokens.hpp"
 
 #include <chrono>
