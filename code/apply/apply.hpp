@@ -14,9 +14,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
-#if STAGE >= AUTH
 #include <optional>
-#endif
 #include <utility>
 
 #include "apply/response_budget.hpp"

@@ -6,9 +6,7 @@
 #include <cstdio>
 #include <cstdlib>
 #include <string>
-#if STAGE >= AUTH
 #include <string_view>
-#endif
 
 #include "apply/apply.hpp"
 #include "base/text.hpp"

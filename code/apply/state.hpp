@@ -7,12 +7,8 @@
 
 #include <cstdint>
 #include <map>
-#if STAGE >= AUTH
 #include <memory>
-#endif
-#if STAGE >= JOIN_ETCD
 #include <optional>
-#endif
 #include <set>
 #include <string>
 

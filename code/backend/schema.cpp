@@ -3,9 +3,7 @@
 
 #include <algorithm>
 #include <array>
-#if STAGE >= AUTH
 #include <memory>
-#endif
 #include <utility>
 
 #if STAGE >= AUTH

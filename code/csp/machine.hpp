@@ -15,15 +15,9 @@
 #endif
 #include <atomic>
 #include <chrono>
-#if STAGE >= CONTEXT
 #include <condition_variable>
-#endif
-#if STAGE >= SELECT
 #include <cstdint>
-#endif
-#if STAGE >= CONTEXT
 #include <mutex>
-#endif
 #include <thread>
 #if STAGE >= SELECT
 

@@ -10,9 +10,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
-#if STAGE >= LEASE
 #include <optional>
-#endif
 #include <string>
 #include <string_view>
 

@@ -9,13 +9,9 @@
 
 #include <compare>
 #include <cstdint>
-#if STAGE >= DATABASE_FILE
 #include <optional>
-#endif
 #include <string>
-#if STAGE >= DATABASE_FILE
 #include <string_view>
-#endif
 
 namespace mvcc {
 

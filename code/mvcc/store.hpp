@@ -16,9 +16,7 @@
 #include <cstdint>
 #include <functional>
 #include <map>
-#if STAGE >= APPLY
 #include <optional>
-#endif
 #include <string>
 #include <string_view>
 #include <vector>

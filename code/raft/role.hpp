@@ -9,9 +9,7 @@
 
 #include <cstdint>
 #include <variant>
-#if STAGE >= READ_INDEX
 #include <vector>
-#endif
 
 #include "base/bytes.hpp"
 #if STAGE >= READ_INDEX

@@ -3,10 +3,8 @@
 
 #include <algorithm>
 #include <cctype>
-#if STAGE >= WATCH
 #include <charconv>
 #include <map>
-#endif
 #include <nlohmann/json.hpp>
 #include <sstream>
 

@@ -8,9 +8,7 @@
 // raftdaemon/flags_test.cpp.
 #pragma once
 
-#if STAGE >= WATCH
 #include <cstdint>
-#endif
 #include <optional>
 #include <string>
 #include <string_view>

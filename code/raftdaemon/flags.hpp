@@ -4,9 +4,7 @@
 #pragma once
 
 #include <cstdint>
-#if STAGE >= SEAT
 #include <functional>
-#endif
 #include <string>
 #include <vector>
 

@@ -2,9 +2,7 @@
 #pragma once
 
 #include <cstdint>
-#if STAGE >= JOIN_ETCD
 #include <string_view>
-#endif
 
 namespace raftpb {
 

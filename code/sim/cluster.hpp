@@ -17,16 +17,12 @@
 #include <cstdint>
 #include <deque>
 #include <functional>
-#if STAGE >= LEASE
 #include <map>
-#endif
 #include <memory>
 #include <optional>
 #include <span>
 #include <string>
-#if STAGE >= THREE_PROCESSES
 #include <unordered_map>
-#endif
 #include <vector>
 
 #include "base/text.hpp"

@@ -8,10 +8,8 @@
 #include <functional>
 #include <optional>
 #include <string>
-#if STAGE >= LEASE
 #include <utility>
 #include <vector>
-#endif
 
 #include "backend/backend.hpp"
 #include "kv/store.hpp"

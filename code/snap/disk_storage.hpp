@@ -16,9 +16,7 @@
 
 #include <cstddef>
 #include <cstdint>
-#if STAGE >= SERVER
 #include <memory>
-#endif
 #include <string>
 
 #include "fs/directory.hpp"

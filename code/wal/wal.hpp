@@ -21,9 +21,7 @@
 #include <cstdint>
 #include <string>
 #include <string_view>
-#if STAGE >= SNAPSHOT_FILES
 #include <vector>
-#endif
 
 #include "fs/directory.hpp"
 #include "raftpb/hard_state.hpp"

@@ -5,9 +5,7 @@
 
 #include <memory>
 #include <optional>
-#if STAGE >= AUTH
 #include <span>
-#endif
 #include <string>
 #include <string_view>
 #include <variant>

@@ -11,9 +11,7 @@
 #pragma once
 
 #include <map>
-#if STAGE >= JOIN_ETCD
 #include <vector>
-#endif
 
 #if STAGE >= JOIN_ETCD
 #include "csp/thread_safety.hpp"
