@@ -39,16 +39,14 @@ struct Dispatch {
   }
   Outcome operator()(const pb::TxnRequest& r) { return outcomeOf(txn(state, r, budget)); }
   Outcome operator()(const pb::CompactionRequest& r) {
+    Outcome outcome;
 #if STAGE >= API
-    const auto before = std::make_shared<const Compacted>(
+    outcome.compacted = std::make_shared<const Compacted>(
         Compacted{state.kv.bucket(), state.kv.compactRev(), r.revision, state.kv});
-    if (const Error error = state.kv.compact(r.revision)) return {.refusal = error};
-    return {.response = pb::CompactionResponse{{.revision = state.kv.currentRev()}},
-            .compacted = before};
-#else
-    if (const Error error = state.kv.compact(r.revision)) return {.refusal = error};
-    return {.response = pb::CompactionResponse{{.revision = state.kv.currentRev()}}};
 #endif
+    if (const Error error = state.kv.compact(r.revision)) return {.refusal = error};
+    outcome.response = pb::CompactionResponse{{.revision = state.kv.currentRev()}};
+    return outcome;
   }
   Outcome operator()(const pb::LeaseGrantRequest& r) {
     return outcomeOf(grant(state, r));
@@ -76,6 +74,25 @@ constexpr pb::Rules kEntryRules{.isStrict = true,
 // log that contains such an entry must remain readable.
 constexpr pb::Rules kEntryRules{.isStrict = true, .maxDepth = pb::kDeepest + 1};
 #endif
+
+// Calls `execute` with the request and its budget, unless the state includes the entry.
+template <class Execute>
+Result<Applied> applyOnce(State& state, const raftpb::Entry& entry,
+                          Result<pb::InternalRaftRequest> r, const BudgetFor& budgetFor,
+                          const Execute& execute) {
+  if (entry.index <= state.consistentIndex) return Applied();
+  if (!r) return r.error();
+  state.consistentIndex = entry.index;
+  state.term = entry.term;
+  Applied applied{.id = r->id != 0 ? r->id : r->header.id};
+  auto budget = budgetFor ? budgetFor(applied.id) : nullptr;
+  applied.outcome = execute(*r, budget.get());
+  applied.outcome.budget = std::move(budget);
+#if STAGE >= LEASE
+  applied.request = std::move(r->request);
+#endif
+  return applied;
+}
 
 }  // namespace
 
@@ -116,35 +133,30 @@ Result<Applied> applyEntry(State& state, const raftpb::Entry& entry,
 #endif
 }
 
+#if STAGE >= AUTH
 Result<Applied> applyDecoded(State& state, const raftpb::Entry& entry,
                              Result<pb::InternalRaftRequest> r,
-#if STAGE >= AUTH
                              const auth::HashPassword& hashPassword,
-#endif
                              const BudgetFor& budgetFor) {
-  if (entry.index <= state.consistentIndex) return Applied();
-  if (!r) return r.error();
-#if STAGE >= AUTH
-  if (!hashPassword && needsPasswordHash(r->auth)) {
+  const bool isNew = entry.index > state.consistentIndex;
+  if (isNew && r && !hashPassword && needsPasswordHash(r->auth)) {
     return Error(auth::Errc::NoPasswordHash);
   }
-  state.consistentIndex = entry.index;
-  state.term = entry.term;
-  Applied applied{.id = r->id != 0 ? r->id : r->header.id};
-  auto budget = budgetFor ? budgetFor(applied.id) : nullptr;
-  applied.outcome = applyAuthorized(state, *r, budget.get(), hashPassword);
-#else
-  state.consistentIndex = entry.index;
-  state.term = entry.term;
-  Applied applied{.id = r->id != 0 ? r->id : r->header.id};
-  auto budget = budgetFor ? budgetFor(applied.id) : nullptr;
-  applied.outcome = applyRequest(state, r->request, budget.get());
-#endif
-  applied.outcome.budget = std::move(budget);
-#if STAGE >= LEASE
-  applied.request = std::move(r->request);
-#endif
-  return applied;
+  const auto execute = [&](const pb::InternalRaftRequest& whole, ResponseBudget* budget) {
+    return applyAuthorized(state, whole, budget, hashPassword);
+  };
+  return applyOnce(state, entry, std::move(r), budgetFor, execute);
 }
 
+#else
+Result<Applied> applyDecoded(State& state, const raftpb::Entry& entry,
+                             Result<pb::InternalRaftRequest> r,
+                             const BudgetFor& budgetFor) {
+  const auto execute = [&](const pb::InternalRaftRequest& whole, ResponseBudget* budget) {
+    return applyRequest(state, whole.request, budget);
+  };
+  return applyOnce(state, entry, std::move(r), budgetFor, execute);
+}
+
+#endif
 }  // namespace apply

@@ -1,17 +1,22 @@
-// Tested by backend/backend_test.cpp.
+// Applies entries, runs reads and the slices of a compaction, and saves and restores the
+// state, each under the locks that backend.hpp describes. It starts no thread:
+// etcdserver::Compactor or a test calls compactSlice.
+//
+// Tested by backend/backend_test.cpp and backend/views_test.cpp.
 #include "backend/backend.hpp"
 
 #include <algorithm>
 #include <utility>
+#include <variant>
 
 #include "apply/cost.hpp"
 #if STAGE >= AUTH
 #include "apply/permissions.hpp"
 #endif
+#include "apply/range.hpp"
+#include "apply/txn.hpp"
 #include "base/check.hpp"
-#if STAGE >= API
 #include "csp/select.hpp"
-#endif
 
 namespace backend {
 namespace {
@@ -22,6 +27,25 @@ apply::BudgetFor budgetsOf([[maybe_unused]] Backend& backend) {
 #else
   return {};  // responses are unlimited
 #endif
+}
+
+bool isSmallEntry(const apply::State& state, const apply::pb::InternalRaftRequest& r) {
+#if STAGE >= AUTH
+  return apply::isSmallToApply(state, r.request) && apply::isSmallToAuthorize(state, r);
+#else
+  return apply::isSmallToApply(state, r.request);
+#endif
+}
+
+// A read changes nothing, so it needs no entry, and no alarm forbids it.
+apply::Outcome runQuery(const mvcc::Store& kv, const apply::pb::Request& request,
+                        apply::ResponseBudget* budget) {
+  if (const auto* range = std::get_if<apply::pb::RangeRequest>(&request)) {
+    return apply::outcomeOf(apply::range(kv, *range, budget));
+  }
+  const auto* txn = std::get_if<apply::pb::TxnRequest>(&request);
+  RAFT_CHECK(txn != nullptr, "a query is a range or a transaction");
+  return apply::outcomeOf(apply::readOnlyTxn(kv, *txn, budget));
 }
 
 // Counts the records of the compacted revision by an exponential and a binary search. The
@@ -86,6 +110,48 @@ Backend::Summary Backend::summary() const {
   return summary_;
 }
 
+mvcc::Store Backend::view() const {
+  return readKeys([](const mvcc::Store& kv) { return kv; });
+}
+
+std::optional<apply::Outcome> Backend::querySmall(const apply::pb::Request& request,
+                                                  apply::ResponseBudget* budget) const {
+  return readKeys([&](const mvcc::Store& kv) -> std::optional<apply::Outcome> {
+    if (!apply::isSmall(kv, request)) return std::nullopt;
+    return runQuery(kv, request, budget);
+  });
+}
+
+apply::Outcome Backend::query(const apply::pb::Request& request,
+                              apply::ResponseBudget* budget) const {
+  if (auto outcome = querySmall(request, budget)) return *std::move(outcome);
+  return runQuery(view(), request, budget);
+}
+
+Result<apply::Applied> Backend::applyToState(
+    const raftpb::Entry& entry, Result<apply::pb::InternalRaftRequest> decoded) {
+#if STAGE >= AUTH
+  return apply::applyDecoded(contents_.state, entry, std::move(decoded),
+                             authHooks_.hashPassword, budgetsOf(*this));
+#else
+  return apply::applyDecoded(contents_.state, entry, std::move(decoded),
+                             budgetsOf(*this));
+#endif
+}
+
+Result<apply::Applied> Backend::applyLarge(const raftpb::Entry& entry,
+                                           apply::pb::InternalRaftRequest decoded,
+                                           const mvcc::Store& before) {
+  showReaders(before);
+  Result<apply::Applied> done = applyToState(entry, std::move(decoded));
+  showReaders(contents_.state.kv);
+#if STAGE >= AUTH
+  // Every entry that changes users or roles counts as large.
+  if (done) publishAuth(contents_.state.auth, done->outcome.authEvent);
+#endif
+  return done;
+}
+
 Result<apply::Applied> Backend::applyUnderLock(const raftpb::Entry& entry) {
   Result<apply::pb::InternalRaftRequest> decoded = apply::requestIn(entry);
   std::optional<mvcc::Store> before;  // declared first, so it is freed without the lock
@@ -93,28 +159,12 @@ Result<apply::Applied> Backend::applyUnderLock(const raftpb::Entry& entry) {
   apply::State& state = contents_.state;
   const std::int64_t compactRev = state.kv.compactRev();
   Result<apply::Applied> done = apply::Applied();
-#if STAGE >= AUTH
-  const auth::HashPassword& hash = authHooks_.hashPassword;
-  if (!decoded || (apply::isSmallToApply(state, decoded->request) &&
-                   apply::isSmallToAuthorize(state, *decoded))) {
+  if (!decoded || isSmallEntry(state, *decoded)) {
     const csp::MutexLock keysLock(keysLock_);
-    done = apply::applyDecoded(state, entry, std::move(decoded), hash, budgetsOf(*this));
+    done = applyToState(entry, std::move(decoded));
   } else {
-    showReaders(before.emplace(state.kv));
-    done = apply::applyDecoded(state, entry, std::move(decoded), hash, budgetsOf(*this));
-    showReaders(state.kv);
-    if (done) publishAuth(state.auth, done->outcome.authEvent);  // auth entries are large
+    done = applyLarge(entry, *std::move(decoded), before.emplace(state.kv));
   }
-#else
-  if (!decoded || apply::isSmallToApply(state, decoded->request)) {
-    const csp::MutexLock keysLock(keysLock_);
-    done = apply::applyDecoded(state, entry, std::move(decoded), budgetsOf(*this));
-  } else {
-    showReaders(before.emplace(state.kv));
-    done = apply::applyDecoded(state, entry, std::move(decoded), budgetsOf(*this));
-    showReaders(state.kv);
-  }
-#endif
   publishSummary();
   if (state.kv.compactRev() != compactRev) startRemoval();
 #if STAGE >= LEASE
@@ -134,6 +184,52 @@ void Backend::apply(const raftpb::Entry& entry) {
   }
 #endif
   applied.trigger(done->id, std::move(done->outcome));
+}
+
+void Backend::deferCompactions(std::optional<std::size_t> maxRecordsPerSlice) {
+  const csp::MutexLock lock(lock_);
+  const csp::MutexLock keysLock(keysLock_);
+  maxRecordsPerSlice_ = maxRecordsPerSlice;
+  contents_.state.kv.deferRemoval(maxRecordsPerSlice.has_value());
+}
+
+// The first slice runs at once, so a small store is never seen half compacted.
+void Backend::startRemoval() {
+  if (!compactSliceLocked()) return;
+  csp::select(csp::send(compactionPending, csp::Unit(), [] {}), csp::otherwise([] {}));
+}
+
+bool Backend::compactSlice() {
+  const csp::MutexLock lock(lock_);
+  return compactSliceLocked();
+}
+
+bool Backend::compactSliceLocked() {
+  mvcc::Store& kv = contents_.state.kv;
+  {
+    const csp::MutexLock keysLock(keysLock_);
+    kv.compactSlice(maxRecordsPerSlice_.value_or(mvcc::kMaxRecordsPerSlice));
+  }
+  wakeCompactionWaiters();
+  return kv.isCompacting();
+}
+
+csp::RecvChannel<csp::Unit> Backend::whenCompacted() {
+  const csp::MutexLock lock(lock_);
+  auto& waiter = compactionWaiters_[contents_.state.kv.compactRev()];
+  if (!waiter) waiter = csp::Channel<csp::Unit>::make(0, "compacted");
+  const csp::RecvChannel<csp::Unit> finished = waiter;
+  wakeCompactionWaiters();
+  return finished;
+}
+
+void Backend::wakeCompactionWaiters() {
+  const auto end =
+      compactionWaiters_.upper_bound(contents_.state.kv.finishedCompactRev());
+  for (auto waiter = compactionWaiters_.begin(); waiter != end; ++waiter) {
+    waiter->second.close();
+  }
+  compactionWaiters_.erase(compactionWaiters_.begin(), end);
 }
 
 Database Backend::database() const {
@@ -164,12 +260,16 @@ Error Backend::restoreFile(const fs::File& state) {
     const csp::MutexLock keysLock(keysLock_);
     std::swap(contents_, *contents);  // the old state is freed without the locks
   }
+  finishRestore();
+  return {};
+}
+
+void Backend::finishRestore() {
   publishSummary();
   wakeCompactionWaiters();
 #if STAGE >= LEASE
   announceRestore();
 #endif
-  return {};
 }
 
 // The cost of a snapshot file is proportional to the number of records. If the next

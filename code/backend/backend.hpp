@@ -24,15 +24,11 @@
 #include <cstdint>
 #include <functional>
 #include <map>
-#if STAGE >= AUTH
 #include <memory>
-#endif
 #include <optional>
 #include <set>
 #include <string>
-#if STAGE >= LEASE
 #include <utility>
-#endif
 #include <vector>
 
 #include "apply/apply.hpp"
@@ -221,6 +217,13 @@ class Backend final : public server::Application {
 
  private:
   Result<apply::Applied> applyUnderLock(const raftpb::Entry& entry);
+  Result<apply::Applied> applyLarge(const raftpb::Entry& entry,
+                                    apply::pb::InternalRaftRequest decoded,
+                                    const mvcc::Store& before) RAFT_REQUIRES(lock_);
+  Result<apply::Applied> applyToState(const raftpb::Entry& entry,
+                                      Result<apply::pb::InternalRaftRequest> decoded)
+      RAFT_REQUIRES(lock_);
+  void finishRestore() RAFT_REQUIRES(lock_);
   void showReaders(const mvcc::Store& kv);
   void publishSummary() RAFT_REQUIRES(lock_);
   void startRemoval() RAFT_REQUIRES(lock_);

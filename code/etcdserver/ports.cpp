@@ -1,11 +1,18 @@
-// Tested by etcdserver/v3_server_test.cpp and etcdserver/gateway/gateway_test.cpp.
+// Opens the client ports, routes their HTTP requests, and drains them before a shutdown,
+// while the member still runs Raft.
+//
+// etcd: Close in server/embed/etcd.go. Tested by etcdserver/v3_server_test.cpp,
+// etcdserver/gateway/gateway_test.cpp and etcdserver/shutdown_test.cpp.
 #include "etcdserver/ports.hpp"
 
 #include <algorithm>
 #include <array>
+#include <chrono>
 #include <nlohmann/json.hpp>
+#include <tuple>
 
 #include "csp/select.hpp"
+#include "csp/timer.hpp"
 #if STAGE >= JOIN_ETCD
 #include "etcdserver/peers/mixed_cluster.hpp"
 #endif
@@ -59,19 +66,11 @@ Ports::Ports(Service service, raftnet::HttpServer::Handle others)
   http_ = *std::move(http);
   http_->passRejections();
   longLivedHttp_.emplace(http_->maxConnections());
-#if STAGE >= AUTH
   const grpc::Handlers handlers{
-      .call = [this](grpc::CallPtr call) { v3_.takeFromClient(std::move(call)); },
+      .call = [this](grpc::CallPtr call) { dispatch(std::move(call)); },
       .http = [this](int socket) { http_->adopt(socket); },
       .closeIdleHttp = [this] { http_->closeIdle(); },
       .describeHttp = [this](int socket, bool tls) { access_.describe(socket, tls); }};
-#else
-  const grpc::Handlers handlers{
-      .call = [this](grpc::CallPtr call) { v3_.take(std::move(call)); },
-      .http = [this](int socket) { http_->adopt(socket); },
-      .closeIdleHttp = [this] { http_->closeIdle(); },
-      .describeHttp = [this](int socket, bool tls) { access_.describe(socket, tls); }};
-#endif
   servers_ = openClientListeners(flags, handlers, totals_);
   metricsPorts_ =
       openMetricsPorts(flags, [this](raftnet::HttpCall call) { take(std::move(call)); });
@@ -82,7 +81,34 @@ Ports::~Ports() {
   announcer_.join();
 }
 
+// Streams end only after the transfer, so that their clients do not reach another member
+// during the election. Every short call that is running now has ended by the deadline.
+void Ports::drain() {
+  constexpr std::chrono::milliseconds kDrainPollInterval{5};
+  const csp::TimePoint deadline = csp::fromNow(raftnet::kRequestTimeout);
+  http_->drain();
+  for (const auto& server : servers_) server->drain();
+  service_.server.tryTransferLeadershipOnShutdown();
+  *service_.isDraining = true;
+  const auto isDrained = [](const auto& server) { return server->isDrained(); };
+  while (!std::ranges::all_of(servers_, isDrained) || v3_.hasInnerCalls()) {
+    if (csp::Clock::now() >= deadline) {
+      return service_.server.peer().logger(
+          raft::Level::Warning,
+          "some client requests have not finished in time; stopping anyway");
+    }
+    std::ignore = csp::after(kDrainPollInterval).recv();
+  }
+}
+
+void Ports::dispatch(grpc::CallPtr call) {
 #if STAGE >= AUTH
+  v3_.takeFromClient(std::move(call));
+#else
+  v3_.take(std::move(call));
+#endif
+}
+
 void Ports::take(raftnet::HttpCall call) {
   const std::string& path = call.request().path;
   if (isOfGateway(path) && service_.flags.enableGrpcGateway) {
@@ -90,7 +116,11 @@ void Ports::take(raftnet::HttpCall call) {
         std::move(call), [this](grpc::CallPtr its) { takeJson(std::move(its)); },
         [this] { return takeJsonSlot(); });
   }
+#if STAGE >= AUTH
   guard_.take(std::move(call));
+#else
+  route(std::move(call));
+#endif
 }
 
 void Ports::route(raftnet::HttpCall call) {
@@ -101,21 +131,6 @@ void Ports::route(raftnet::HttpCall call) {
   if (path == "/health" || path == "/version") return probes_.add(std::move(call));
   others_(std::move(call));
 }
-#else
-void Ports::take(raftnet::HttpCall call) {
-  const std::string& path = call.request().path;
-  if (path == "/debug/vars") return metrics_.add(std::move(call));
-  if (isOfGateway(path) && service_.flags.enableGrpcGateway) {
-    return passOn(
-        std::move(call), [this](grpc::CallPtr its) { takeJson(std::move(its)); },
-        [this] { return takeJsonSlot(); });
-  }
-  if (path == "/metrics") return metrics_.add(std::move(call));
-  if (isProbePath(path)) return livezAndReadyz_.take(std::move(call));
-  if (path == "/health" || path == "/version") return probes_.add(std::move(call));
-  others_(std::move(call));
-}
-#endif
 
 // A long-lived JSON call occupies a whole connection, of the port and of the HTTP server.
 grpc::Slot Ports::takeJsonSlot() {
@@ -135,11 +150,7 @@ void Ports::takeJson(grpc::CallPtr call) {
     }
     call->holdUntilSent(slot);
   }
-#if STAGE >= AUTH
-  v3_.takeFromClient(std::move(call));
-#else
-  v3_.take(std::move(call));
-#endif
+  dispatch(std::move(call));
 }
 
 void Ports::answer(raftnet::HttpCall call) {
@@ -172,13 +183,12 @@ void Ports::answer(raftnet::HttpCall call) {
 }
 
 std::string Ports::metrics() const {
+  std::string lines =
+      raftdaemon::metricsOf(service_.flags, service_.server) + storeMetricsOf(service_);
 #if STAGE >= JOIN_ETCD
-  return raftdaemon::metricsOf(service_.flags, service_.server) +
-         storeMetricsOf(service_) + corruption_.metrics() + metricsOf(totals_->stats);
-#else
-  return raftdaemon::metricsOf(service_.flags, service_.server) +
-         storeMetricsOf(service_) + metricsOf(totals_->stats);
+  lines += corruption_.metrics();
 #endif
+  return lines + metricsOf(totals_->stats);
 }
 
 // Logs etcd's readiness message, for which scripts wait, once a leader exists and this

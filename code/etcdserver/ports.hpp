@@ -5,7 +5,7 @@
 //   GET /debug/vars                    see etcdserver/services/diagnostics.hpp
 //   GET /health, /version, /metrics    as in etcd
 //   GET /livez, /readyz                as in etcd; see etcdserver/monitoring/probes.hpp
-//   /members, /status, /events         as in raftkv; see kv/api.hpp
+//   /members, /status, /events         as in raftkv; see raftdaemon/admin_api.hpp
 //
 // etcd: server/embed/serve.go. Tested by etcdserver/v3_server_test.cpp and
 // etcdserver/gateway/gateway_test.cpp.
@@ -47,10 +47,9 @@ class Ports {
   void drain();
 
  private:
+  void dispatch(grpc::CallPtr call);
   void take(raftnet::HttpCall call);
-#if STAGE >= AUTH
   void route(raftnet::HttpCall call);
-#endif
   grpc::Slot takeJsonSlot();
   void takeJson(grpc::CallPtr call);
   void answer(raftnet::HttpCall call);

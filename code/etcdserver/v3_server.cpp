@@ -143,6 +143,22 @@ void V3Server::takeFromClient(CallPtr call) {
 }
 
 #endif
+std::optional<grpc::Status> V3Server::rejectionOf(const grpc::Request& request) const {
+#if STAGE >= LEASE
+  if (!request.hasMessage && !hasRequestStream(request.method)) {
+    return grpc::Status{grpc::Code::Internal, "grpc: the request has no message"};
+  }
+  if (service_.server.isLearner()) {
+    if (auto refusal = refusalOfLearner(request)) return refusal;
+  }
+#endif
+  if (request.needsLeader && service_.server.lead() == raft::kNone &&
+      service_.server.transferTimeLeft() == csp::Duration::zero()) {
+    return statusOf(pb::Errc::NoLeader);
+  }
+  return std::nullopt;
+}
+
 void V3Server::take(CallPtr call) {
   const grpc::Request& request = call->request();
   const auto method = methods_.find(request.method);
@@ -150,18 +166,7 @@ void V3Server::take(CallPtr call) {
     return call->end(
         {grpc::Code::Unimplemented, "raftetcd does not serve " + request.method});
   }
-#if STAGE >= LEASE
-  if (!request.hasMessage && !hasRequestStream(request.method)) {
-    return call->end({grpc::Code::Internal, "grpc: the request has no message"});
-  }
-  if (service_.server.isLearner()) {
-    if (const auto refusal = refusalOfLearner(request)) return call->end(*refusal);
-  }
-#endif
-  if (request.needsLeader && service_.server.lead() == raft::kNone &&
-      service_.server.transferTimeLeft() == csp::Duration::zero()) {
-    return call->end(statusOf(pb::Errc::NoLeader));
-  }
+  if (const auto rejection = rejectionOf(request)) return call->end(*rejection);
 #if STAGE >= AUTH
   if (const Error error = checkAccess(service_, request)) {
     return call->end(statusOf(error));

@@ -13,6 +13,7 @@
 
 #include <functional>
 #include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -73,6 +74,7 @@ class V3Server {
  private:
   using Answer = void (*)(const Service&, grpc::Call&);
   grpc::Handle queueFor(Answer answer, const raftnet::BatchOptions& options);
+  std::optional<grpc::Status> rejectionOf(const grpc::Request& request) const;
 
   const Service service_;
   Keys keys_;

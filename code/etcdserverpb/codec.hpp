@@ -15,9 +15,7 @@
 #include <limits>
 #include <string>
 #include <string_view>
-#if STAGE >= WATCH
 #include <vector>
-#endif
 
 #include "base/result.hpp"
 #include "etcdserverpb/error.hpp"
@@ -134,25 +132,17 @@ class Decoder {
     while (in.more()) {
       const raftpb::Tag tag = in.tag();
       bool isKnown = false;
-#if STAGE >= JOIN_ETCD
-      const bool isLenient = rules_.isLenientInside && depth_ > 1;
-      visitFields(m, [&](std::uint32_t number, const char*, auto&& member) {
-        if (number != tag.number || (isLenient && tag.type != wireTypeOf(member))) return;
-        isKnown = true;
-        field(in, tag.type, member);
-      });
-      if (isKnown) continue;
-      if (rules_.isStrict && !isLenient) in.fail(unknownField(tag.number));
-      in.skip(tag);
-#else
       visitFields(m, [&](std::uint32_t number, const char*, auto&& member) {
         if (number != tag.number) return;
+#if STAGE >= JOIN_ETCD
+        if (isLenient() && tag.type != wireTypeOf(member)) return;
+#endif
         isKnown = true;
         field(in, tag.type, member);
       });
       if (isKnown) continue;
-      rules_.isStrict ? in.fail(unknownField(tag.number)) : in.skip(tag);
-#endif
+      if (isStrict()) in.fail(unknownField(tag.number));
+      in.skip(tag);
     }
     --depth_;
     return in.error();
@@ -160,6 +150,9 @@ class Decoder {
 
  private:
 #if STAGE >= JOIN_ETCD
+  bool isLenient() const { return rules_.isLenientInside && depth_ > 1; }
+  bool isStrict() const { return rules_.isStrict && !isLenient(); }
+
   template <class T>
   static raftpb::WireType wireTypeOf(const T& /*member*/) {
     return Number<T> ? raftpb::WireType::Varint : raftpb::WireType::Bytes;
@@ -171,6 +164,9 @@ class Decoder {
       in.fail(Errc::InvalidUtf8);
     }
   }
+
+#else
+  bool isStrict() const { return rules_.isStrict; }
 
 #endif
   template <class T>

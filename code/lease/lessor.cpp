@@ -19,25 +19,28 @@ Millis millisOf(std::int64_t seconds) {
 
 }  // namespace
 
-void Lessor::promote(const Leases& leases, raftpb::Term term, Millis from) {
+void Lessor::forgetAll() {
 #if STAGE >= JOIN_ETCD
   const Policy policy = policy_;
   demote();
   policy_ = policy;
-  term_ = term;
-  checkpointed_ = from;
-  for (const auto& [id, lease] : leases) {
-    endAt(id,
-          from + millisOf(lease.remainingTtl > 0 ? lease.remainingTtl : ttlOf(lease)));
-  }
 #else
   demote();
+#endif
+}
+
+void Lessor::promote(const Leases& leases, raftpb::Term term, Millis from) {
+  forgetAll();
   term_ = term;
   checkpointed_ = from;
   for (const auto& [id, lease] : leases) {
+#if STAGE >= JOIN_ETCD
+    endAt(id,
+          from + millisOf(lease.remainingTtl > 0 ? lease.remainingTtl : ttlOf(lease)));
+#else
     endAt(id, from + millisOf(lease.remainingTtl > 0 ? lease.remainingTtl : lease.ttl));
-  }
 #endif
+  }
 }
 
 void Lessor::note(const pb::Request& request) {

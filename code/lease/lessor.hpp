@@ -99,6 +99,7 @@ class Lessor {
   void checkpoint(const Leases& leases, Millis now, Checkpoints& checkpoints);
   void endAt(Id id, Millis expiry);
   void forget(Id id);
+  void forgetAll();
 #if STAGE >= JOIN_ETCD
   std::int64_t ttlOf(const apply::Lease& lease) const;
   void clearCheckpoints(const Leases& leases, Checkpoints& checkpoints);

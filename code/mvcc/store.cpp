@@ -11,9 +11,12 @@ bool KeyRange::has(std::string_view other) const {
   return other >= key && (end == "\0"sv || other < end);
 }
 
-#if STAGE >= APPLY
 std::int64_t Store::put(const std::string& key, base::Bytes value, std::int64_t lease) {
+#if STAGE >= APPLY
   const Revision next = takeRevision();
+#else
+  const Revision next{.main = ++currentRev_};
+#endif
   KeyValue kv{.key = key,
               .createRevision = next.main,
               .modRevision = next.main,
@@ -29,6 +32,7 @@ std::int64_t Store::put(const std::string& key, base::Bytes value, std::int64_t 
   return currentRev_;
 }
 
+#if STAGE >= APPLY
 std::int64_t Store::deleteRange(const KeyRange& keys) {
   std::vector<std::string> there;  // a tombstone needs no record, only the key
   for (auto i = index_.lower_bound(keys.key); i != index_.end(); ++i) {
@@ -44,23 +48,6 @@ std::int64_t Store::deleteRange(const KeyRange& keys) {
 }
 
 #else
-std::int64_t Store::put(const std::string& key, base::Bytes value, std::int64_t lease) {
-  const std::int64_t revision = currentRev_ + 1;
-  KeyValue kv{.key = key,
-              .createRevision = revision,
-              .modRevision = revision,
-              .version = 1,
-              .value = std::move(value),
-              .lease = lease};
-  if (const auto before = index_[key].get(currentRev_)) {
-    const KeyValue& old = bucket_.at(*before);
-    kv.createRevision = old.createRevision;
-    kv.version = old.version + 1;
-  }
-  add({.revision = {.main = revision}}, std::move(kv));
-  return currentRev_ = revision;
-}
-
 std::int64_t Store::deleteRange(const KeyRange& keys) {
   const std::vector<KeyValue> there = *range(keys);
   Revision next{.main = currentRev_ + 1};

@@ -8,22 +8,18 @@
 // --help lists the flags, and etcdserver/ports.hpp describes the client ports.
 #include <chrono>
 #include <memory>
-#if STAGE >= LEASE
 #include <ranges>
-#endif
 
 #include "base/text.hpp"
-#if STAGE >= AUTH
+#include "etcdserver/monitoring/store_log.hpp"
 #include "etcdserver/offline_commands.hpp"
+#include "etcdserver/ports.hpp"
+#if STAGE >= AUTH
 #include "etcdserver/services/auth_service.hpp"
 #endif
-#include "etcdserver/monitoring/store_log.hpp"
-#include "etcdserver/ports.hpp"
-#include "etcdserver/restore/restore.hpp"
 #include "raftdaemon/admin_api.hpp"
 #include "raftdaemon/fatal.hpp"
 #include "raftdaemon/process.hpp"
-#include "raftdaemon/snapshot_usage.hpp"
 
 namespace {
 
@@ -45,43 +41,45 @@ void catchUp(server::Server& server, const raftdaemon::Flags& flags) {
   timesOut(std::chrono::seconds(10));
 }
 
+raftdaemon::Flags defaultFlags() {
+  raftdaemon::Flags flags{.limits = {.streamsFiles = true, .readsAside = true},
+                          .data = versionSuffixOf(raftdaemon::Program::Etcd)};
+#if STAGE >= AUTH
+  flags.limits.isEtcdMember = true;
+#endif
+  return flags;
+}
+
+void failToApply(raft::Index entry, base::Error why) {
+  raftdaemon::fail(
+      base::text("entry ", entry, " can't be applied: ", why.message()),
+      raftdaemon::remedyFor(
+          why, "start the newest raftetcd that any member has, with the same flags"));
+}
+
+etcdserver::Service startMember(raftdaemon::Process& process, backend::Backend& backend) {
+#if STAGE >= AUTH
+  const auto tokens = etcdserver::newTokens(process.flags.auth);  // reads the key files
+  backend.setAuthHooks(etcdserver::passwordHooks(process.flags.auth.bcryptCost));
+  etcdserver::Service service{process.flags, process.start(backend), backend};
+  service.tokens = tokens;
+  return service;
+#else
+  return {process.flags, process.start(backend), backend};
+#endif
+}
+
 }  // namespace
 
 int main(int argc, char** argv) {
-#if STAGE >= AUTH
-  const raftdaemon::Flags defaults{
-      .limits = {.streamsFiles = true, .readsAside = true, .isEtcdMember = true},
-      .data = versionSuffixOf(raftdaemon::Program::Etcd)};
+  const raftdaemon::Flags defaults = defaultFlags();
   if (const auto status = etcdserver::runOfflineCommand(argc, argv, defaults)) {
     return *status;
   }
-  backend::Backend backend([](raft::Index entry, base::Error why) {
-    raftdaemon::fail(
-        base::text("entry ", entry, " can't be applied: ", why.message()),
-        raftdaemon::remedyFor(
-            why, "start the newest raftetcd that any member has, with the same flags"));
-  });
+  backend::Backend backend(failToApply);
   raftdaemon::Process process(argc, argv, defaults);
-  const auto tokens = etcdserver::newTokens(process.flags.auth);  // reads the key files
-  backend.setAuthHooks(etcdserver::passwordHooks(process.flags.auth.bcryptCost));
-  server::Server& server = process.start(backend);
-  etcdserver::Service service{process.flags, server, backend};
-  service.tokens = tokens;
-#else
-  const raftdaemon::Flags defaults{.limits = {.streamsFiles = true, .readsAside = true},
-                                   .data = versionSuffixOf(raftdaemon::Program::Etcd)};
-  if (raftdaemon::isSnapshotCommand(argc, argv)) {
-    return etcdserver::runSnapshotCommand(argc, argv, defaults);
-  }
-  backend::Backend backend([](raft::Index entry, base::Error why) {
-    raftdaemon::fail(
-        base::text("entry ", entry, " can't be applied: ", why.message()),
-        "start the newest raftetcd that any member has, with the same flags");
-  });
-  raftdaemon::Process process(argc, argv, defaults);
-  server::Server& server = process.start(backend);
-  etcdserver::Service service{process.flags, server, backend};
-#endif
+  etcdserver::Service service = startMember(process, backend);
+  server::Server& server = service.server;
 #if STAGE >= LEASE
   etcdserver::Primary primary(service, process.peers());
   for (const auto& peers : process.peerServers() | std::views::drop(1)) {

@@ -20,48 +20,54 @@ constexpr unsigned kRetry = 5;      // ticks until a ReadIndex request is retrie
 constexpr unsigned kMonitor = 3;    // ticks between the rounds of Server::monitor
 constexpr std::uint64_t kKeys = 6;
 
-}  // namespace
+// The data of a client's entry. A chore takes the place of a write, and has no client.
+struct Proposal {
+  std::string data;
+  bool isChore = false;
+};
 
 #if STAGE >= DATABASE_FILE
+Proposal proposalOf(Memory& memory, std::uint64_t number, const std::string& key) {
+  if (auto chore = memory.store.chore(number)) return {*std::move(chore), true};
+  return {memory.store.entryOf(number, key, text(number), memory.driver->format())};
+}
+
+ClientWrite waitForWrite(Memory& memory, std::uint64_t number, std::size_t request) {
+  return {.isDone = memory.store.waitFor(number), .request = request};
+}
+
+#else
+Proposal proposalOf(Memory& memory, std::uint64_t number, const std::string& key) {
+  const kv::Change change{.key = key, .value = text(number)};
+  const kv::Request request{.id = number, .changes = {change}};
+  return {request.encode(1 + static_cast<unsigned>(number) % memory.driver->format())};
+}
+
+ClientWrite waitForWrite(Memory& memory, std::uint64_t number, std::size_t request) {
+  return {.applied = memory.store.applied.add(number), .request = request};
+}
+
+#endif
+}  // namespace
+
 // Proposes a write as the server does, with the request ID in the entry.
 void Cluster::put(NodeId id) {
+#if STAGE >= AUTH
+  if (authModel_ && proposeAsUser(id)) return;
+#endif
   Memory& memory = node(id).process->memory();
   if (!memory.driver->acceptsProposals()) return sights_.saw(Sight::ProposalRefused);
   const std::uint64_t number = ++proposals_;
   const std::string key = text("k", number % kKeys);
-  const std::optional<std::string> chore = memory.store.chore(number);
+  const Proposal proposal = proposalOf(memory, number, key);
   say("propose ", id, " p", number);
-  const unsigned format = memory.driver->format();
-  if (node(id).raw->propose(
-          chore ? *chore : memory.store.entryOf(number, key, text(number), format))) {
-    return sights_.saw(Sight::ProposalRefused);
-  }
-  if (chore) return;
+  if (node(id).raw->propose(proposal.data)) return sights_.saw(Sight::ProposalRefused);
+  if (proposal.isChore) return;
   const std::size_t request =
       clients_.ask({.isWrite = true, .key = key, .value = text(number), .call = now_});
-  memory.writes.push_back({.isDone = memory.store.waitFor(number), .request = request});
+  memory.writes.push_back(waitForWrite(memory, number, request));
 }
 
-#else
-// Proposes a write as kv::change does, with the request ID in the entry.
-void Cluster::put(NodeId id) {
-  Memory& memory = node(id).process->memory();
-  if (!memory.driver->acceptsProposals()) return sights_.saw(Sight::ProposalRefused);
-  const std::uint64_t number = ++proposals_;
-  const kv::Change change{.key = text("k", number % kKeys), .value = text(number)};
-  const kv::Request request{.id = number, .changes = {change}};
-  say("propose ", id, " p", number);
-  ClientWrite write{.applied = memory.store.applied.add(number)};
-  const unsigned format = 1 + static_cast<unsigned>(number) % memory.driver->format();
-  if (node(id).raw->propose(request.encode(format))) {
-    return sights_.saw(Sight::ProposalRefused);
-  }
-  write.request = clients_.ask(
-      {.isWrite = true, .key = change.key, .value = change.value, .call = now_});
-  memory.writes.push_back(std::move(write));
-}
-
-#endif
 void Cluster::get(NodeId id) {
   Memory& memory = node(id).process->memory();
   const std::string key = text("k", (now_ + id) % kKeys);

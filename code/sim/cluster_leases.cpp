@@ -186,16 +186,12 @@ std::function<bool()> Cluster::proposeInTerm(NodeId id, Term term,
   for (const raftpb::Entry& entry : lease::entriesOf(requests, requestId)) {
     ++proposals_;
     if (leads(id) && term == raw(id).term()) say("propose ", id, " p", proposals_);
+    raftpb::Message m{.type = raftpb::MessageType::MsgProp,
+                      .from = id,
+                      .term = term,
+                      .entries = {entry}};
 #if STAGE >= AUTH
-    const raftpb::Message m{.type = raftpb::MessageType::MsgProp,
-                            .from = id,
-                            .term = term,
-                            .entries = {withUserIfPut(entry)}};
-#else
-    const raftpb::Message m{.type = raftpb::MessageType::MsgProp,
-                            .from = id,
-                            .term = term,
-                            .entries = {entry}};
+    m.entries = {withUserIfPut(entry)};
 #endif
     if (raft::proposeInTerm(*node(id).raw, m)) return [] { return false; };
   }

@@ -126,9 +126,6 @@ std::optional<bool> Cluster::askProcess(const Op& op) {
     case What::Tick:
       return tickProcess(id);
     case What::Propose:
-#if STAGE >= AUTH
-      if (authModel_ && proposeAsUser(id)) break;
-#endif
       put(id);
       break;
     case What::Read:

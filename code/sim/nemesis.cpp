@@ -22,15 +22,19 @@ Nemesis::Nemesis(std::uint64_t seed)
   late_ = kDelays[random_.below(4)];
   ticks_ = 1 + random_.below(5);
 #if STAGE >= THREE_PROCESSES
-  damage_ = base::Random(~seed);
-#endif
-#if STAGE >= AUTH
-  // A separate generator leaves the events of the runs without users unchanged.
-  authenticates_ = base::Random(seed << 32U).below(3) == 0;
+  seedForMembers(seed);
 #endif
 }
 
 Shape Nemesis::shape() {
+  Shape shape = shapeOfNodes();
+#if STAGE >= AUTH
+  shape.authenticates = authenticates_ && shape.members && shape.voters % 2 == 0;
+#endif
+  return shape;
+}
+
+Shape Nemesis::shapeOfNodes() {
   Shape shape;
   shape.nodes = static_cast<std::uint8_t>(3 + random_.below(5));
   shape.voters =
@@ -46,9 +50,6 @@ Shape Nemesis::shape() {
   shape.damagesDisks = shape.members && damage_.below(kDamagedRunsOneIn) == 0;
   // A fault inside a segment needs a segment of several sectors.
   if (shape.damagesDisks) shape.members->segmentSize <<= damage_.below(4);
-#endif
-#if STAGE >= AUTH
-  shape.authenticates = authenticates_ && shape.members && shape.voters % 2 == 0;
 #endif
   return shape;
 }

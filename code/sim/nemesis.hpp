@@ -7,10 +7,8 @@
 // Tested by sim/sim_test.cpp.
 #pragma once
 
-#if STAGE >= THREE_PROCESSES
 #include <optional>
 
-#endif
 #include "base/random.hpp"
 #include "sim/cluster.hpp"
 #include "sim/op.hpp"
@@ -35,9 +33,11 @@ class Nemesis {
   Op client(const Cluster& cluster);
   Op fault(const Cluster& cluster);
   Op change(const Cluster& cluster);
+  Shape shapeOfNodes();
   void limit(Shape& shape);
   bool isSpared(const Op& op) const;
 #if STAGE >= THREE_PROCESSES
+  void seedForMembers(std::uint64_t seed);
   Shape ofMembers(const Shape& shape);
   server::Limits limits();
   std::optional<Op> ofMember(const Cluster& cluster, NodeId id, std::uint32_t roll);

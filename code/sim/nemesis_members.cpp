@@ -4,6 +4,14 @@
 
 namespace sim {
 
+void Nemesis::seedForMembers(std::uint64_t seed) {
+  damage_ = base::Random(~seed);
+#if STAGE >= AUTH
+  // A separate generator leaves the events of the runs without users unchanged.
+  authenticates_ = base::Random(seed << 32U).below(3) == 0;
+#endif
+}
+
 // Uses the Raft options of server::Server, whose size limits are too large to reach here.
 Shape Nemesis::ofMembers(const Shape& shape) {
   constexpr std::uint32_t kMachines[] = {1, 5, 30};

@@ -158,6 +158,18 @@ const JsonRoute* routeOf(std::string_view path) {
   return found == kRoutes.end() ? nullptr : found;
 }
 
+grpc::Status statusOfUnserved(const raftnet::HttpRequest& request) {
+#if STAGE >= AUTH
+  const bool exists = routeOf(request.path) != nullptr;
+#else
+  // The paths for users and roles exist in etcd, so they are unimplemented here.
+  const bool exists = routeOf(request.path) != nullptr ||
+                      request.path.find("/auth/") != std::string::npos;
+#endif
+  return {exists ? Code::Unimplemented : Code::NotFound,
+          "raftetcd does not serve " + request.method + " " + request.path};
+}
+
 // A client may close its sending side and still wait for the response, which the server
 // cannot tell from a disconnect. Only a call older than this counts as abandoned.
 constexpr std::chrono::seconds kMinAbandonedAge{1};
@@ -165,19 +177,15 @@ constexpr std::chrono::seconds kMinAbandonedAge{1};
 // A call with one response. It occupies its connection until it ends.
 class JsonCall final : public grpc::Call {
  public:
-#if STAGE >= AUTH
-  JsonCall(raftnet::HttpCall call, grpc::Request request, TakeSlot takeSlot)
-      : route_(*routeOf(call.request().path)),
-        call_(std::move(call)),
-        request_(withCredentials(std::move(request), call_)),
-        takeSlot_(std::move(takeSlot)) {}
-#else
   JsonCall(raftnet::HttpCall call, grpc::Request request, TakeSlot takeSlot)
       : route_(*routeOf(call.request().path)),
         call_(std::move(call)),
         request_(std::move(request)),
-        takeSlot_(std::move(takeSlot)) {}
+        takeSlot_(std::move(takeSlot)) {
+#if STAGE >= AUTH
+    request_ = withCredentials(std::move(request_), call_);
 #endif
+  }
 
   const grpc::Request& request() const override { return request_; }
   void answer(std::string_view message) override {
@@ -268,16 +276,7 @@ bool isOfGateway(std::string_view path) {
 
 std::variant<grpc::Request, grpc::Status> translate(const raftnet::HttpRequest& request) {
   const JsonRoute* route = routeOf(request.path);
-  if (route == nullptr || request.method != "POST") {
-#if STAGE >= AUTH
-    const bool exists = route != nullptr;
-#else
-    // The paths for users and roles exist in etcd, so they are unimplemented here.
-    const bool exists = route || request.path.find("/auth/") != std::string::npos;
-#endif
-    return grpc::Status{exists ? Code::Unimplemented : Code::NotFound,
-                        "raftetcd does not serve " + request.method + " " + request.path};
-  }
+  if (route == nullptr || request.method != "POST") return statusOfUnserved(request);
   grpc::Request call{.method = route->method, .came = request.came};
   std::string_view body = withoutLeadingSpace(request.body);
 #if STAGE >= LEASE

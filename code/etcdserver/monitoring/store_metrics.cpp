@@ -1,4 +1,5 @@
-// Tested by etcdserver/monitoring/metrics_test.cpp.
+// Formats the metrics of the version, the store, the leases and the watchers. Tested by
+// etcdserver/monitoring/metrics_test.cpp.
 #include "etcdserver/monitoring/store_metrics.hpp"
 
 #include "base/text.hpp"
@@ -17,26 +18,20 @@ namespace {
 using base::text;
 using raftdaemon::metricLines;
 
+std::string versionMetrics([[maybe_unused]] const Service& service) {
 #if STAGE >= JOIN_ETCD
-std::string versionMetrics(const Service& service) {
   const auto [server, cluster] = clientVersions(service.server);
+#else
+  // All members report the same etcd version, so it is also the version of the cluster.
+  const std::string_view server = rafthttp::kVersion;
+  const std::string_view cluster = server;
+#endif
   return metricLines("gauge", "etcd_server_version", 1,
                      text("server_version=\"", server, "\"")) +
          metricLines(
              "gauge", "etcd_cluster_version", 1,
              text("cluster_version=\"", cluster.substr(0, cluster.rfind('.')), "\""));
 }
-#else
-// All members report the same etcd version, so it is also the version of the cluster.
-std::string versionMetrics(const Service&) {
-  const std::string_view version = rafthttp::kVersion;
-  const std::string_view cluster = version.substr(0, version.rfind('.'));
-  return metricLines("gauge", "etcd_server_version", 1,
-                     text("server_version=\"", version, "\"")) +
-         metricLines("gauge", "etcd_cluster_version", 1,
-                     text("cluster_version=\"", cluster, "\""));
-}
-#endif
 
 std::string sizeMetrics(const Service& service) {
   const std::int64_t size = service.size();

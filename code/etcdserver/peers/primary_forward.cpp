@@ -18,16 +18,21 @@ constexpr std::chrono::milliseconds kRetryInterval{20};
 
 }  // namespace
 
-#if STAGE >= JOIN_ETCD
 Result<Answers> Primary::ask(const csp::Context& ctx, const Questions& questions) {
   server::Server& server = service_.server;
-  Error error;
+#if STAGE >= JOIN_ETCD
   Renewals renewed;
+  const auto askPeer = [&](raft::NodeId lead) {
+    return isEtcd(server, lead) ? forwardToEtcd(ctx, lead, questions, renewed)
+                                : forward(lead, questions);
+  };
+#else
+  const auto askPeer = [&](raft::NodeId lead) { return forward(lead, questions); };
+#endif
+  Error error;
   while (!error) {
     const raft::NodeId lead = server.lead();
-    auto answers = leads()                ? askLocally(ctx, questions)
-                   : isEtcd(server, lead) ? forwardToEtcd(ctx, lead, questions, renewed)
-                                          : forward(lead, questions);
+    auto answers = leads() ? askLocally(ctx, questions) : askPeer(lead);
     if (answers) return *std::move(answers);
     csp::select(csp::recv(csp::after(kRetryInterval), [] {}),
                 csp::recv(ctx.done(), [&] { error = ctx.err(); }),
@@ -35,21 +40,6 @@ Result<Answers> Primary::ask(const csp::Context& ctx, const Questions& questions
   }
   return server.lead() == raft::kNone ? pb::Errc::NoLeader : error;
 }
-#else
-Result<Answers> Primary::ask(const csp::Context& ctx, const Questions& questions) {
-  server::Server& server = service_.server;
-  Error error;
-  while (!error) {
-    auto answers =
-        leads() ? askLocally(ctx, questions) : forward(server.lead(), questions);
-    if (answers) return *std::move(answers);
-    csp::select(csp::recv(csp::after(kRetryInterval), [] {}),
-                csp::recv(ctx.done(), [&] { error = ctx.err(); }),
-                csp::recv(server.done(), [&] { error = base::Errc::Stopped; }));
-  }
-  return server.lead() == raft::kNone ? pb::Errc::NoLeader : error;
-}
-#endif
 
 std::optional<Answers> Primary::askLocally(const csp::Context& ctx,
                                            const Questions& questions) {

@@ -24,20 +24,8 @@ class InnerCall final : public grpc::Call {
   using Next = std::function<bool(std::string_view message)>;
 
 #if STAGE >= AUTH
-  /// The call has the credentials of `outer`. If `outer` is null, no client is waiting,
-  /// and the call has the permissions of root.
-  InnerCall(std::shared_ptr<grpc::Call> outer, const char* method, std::string message,
-            Next next, std::function<bool()> isSlow = {})
-      : outer_(std::move(outer)),
-        request_{.method = method,
-                 .message = std::move(message),
-                 .needsLeader = outer_ && outer_->request().needsLeader,
-                 .came = csp::Clock::now(),
-                 .credentials = outer_ ? outer_->request().credentials
-                                       : grpc::Credentials{.isMember = true}},
-        next_(std::move(next)),
-        isSlow_(std::move(isSlow)) {}
-#else
+  /// The call has the credentials of `outer`, or without `outer` the permissions of root.
+#endif
   /// `outer` is null for a call that no client is waiting for.
   InnerCall(std::shared_ptr<grpc::Call> outer, const char* method, std::string message,
             Next next, std::function<bool()> isSlow = {})
@@ -45,8 +33,12 @@ class InnerCall final : public grpc::Call {
         request_{method, std::move(message), outer_ && outer_->request().needsLeader,
                  csp::Clock::now()},
         next_(std::move(next)),
-        isSlow_(std::move(isSlow)) {}
+        isSlow_(std::move(isSlow)) {
+#if STAGE >= AUTH
+    request_.credentials =
+        outer_ ? outer_->request().credentials : grpc::Credentials{.isMember = true};
 #endif
+  }
 
   /// Returns whether `next` would now do work that grows with the store.
   bool isSlow() const { return next_ && isSlow_ && isSlow_(); }
@@ -87,7 +79,7 @@ class InnerCall final : public grpc::Call {
   }
 
   std::shared_ptr<grpc::Call> outer_;
-  const grpc::Request request_;
+  grpc::Request request_;
   Next next_;
   const std::function<bool()> isSlow_;
 };

@@ -1,4 +1,5 @@
-// Tested by etcdserver/services/auth_service_test.cpp.
+// Logs users in, and proposes the requests that manage users and roles. Tested by
+// etcdserver/services/auth_service_test.cpp.
 #include "etcdserver/services/auth_service.hpp"
 
 #include <utility>
@@ -54,6 +55,15 @@ Result<Request> decodeWithOldStrings(const Service& service, std::string_view by
 }
 
 #endif
+Result<pb::AuthenticateRequest> decodeLogin([[maybe_unused]] const Service& service,
+                                            std::string_view bytes) {
+#if STAGE >= JOIN_ETCD
+  return decodeWithOldStrings<pb::AuthenticateRequest>(service, bytes);
+#else
+  return pb::unmarshal<pb::AuthenticateRequest>(bytes);
+#endif
+}
+
 }  // namespace
 
 // A plain password is in an entry only if etcd 3.4 proposed it. Applying that entry must
@@ -151,25 +161,17 @@ void AuthService::status(grpc::Call& call) {
 }
 
 void AuthService::authenticate(grpc::Call& call) {
-#if STAGE >= JOIN_ETCD
-  const auto request =
-      decodeWithOldStrings<pb::AuthenticateRequest>(service_, call.request().message);
+  const auto request = decodeLogin(service_, call.request().message);
   if (!request) return call.end(statusOf(request.error()));
   const Result<apply::Outcome> outcome = logIn(call, *request);
   if (!outcome) return call.end(statusOf(outcome.error()));
   auto response = std::get<pb::AuthenticateResponse>(outcome->authResponse);
   auth::Event login = *outcome->authEvent;
+#if STAGE >= JOIN_ETCD
   // etcd 3.4 accepts a simple token only with an index that is one higher.
   if (hasEtcd34(service_.server.versions())) ++login.index;
-  const std::optional<std::string> token = service_.tokens->issue(login);
-#else
-  const auto request = pb::unmarshal<pb::AuthenticateRequest>(call.request().message);
-  if (!request) return call.end(statusOf(request.error()));
-  const Result<apply::Outcome> outcome = logIn(call, *request);
-  if (!outcome) return call.end(statusOf(outcome.error()));
-  auto response = std::get<pb::AuthenticateResponse>(outcome->authResponse);
-  const std::optional<std::string> token = service_.tokens->issue(*outcome->authEvent);
 #endif
+  const std::optional<std::string> token = service_.tokens->issue(login);
   if (!token) {
     return call.end({grpc::Code::Unknown,
                      "auth: cannot issue a token; --auth-token must be simple, or jwt "
@@ -275,18 +277,14 @@ Result<apply::Outcome> AuthService::propose(grpc::Call& call, pb::RequestHeader 
   }
   restartTimeoutIfLed(service_, call);
   header.id = ids_.next();
-#if STAGE >= JOIN_ETCD
   const Deadline deadline(call);
   pb::InternalRaftRequest entry{.header = header, .auth = std::move(request)};
+#if STAGE >= JOIN_ETCD
   if (const Error error = admitAmongEtcds(service_, deadline.ctx, entry)) return error;
+#endif
   Result<apply::Outcome> outcome =
       server::proposeAndWait(deadline.ctx, service_.server, service_.backend.applied,
                              header.id, pb::marshal(entry));
-#else
-  Result<apply::Outcome> outcome = server::proposeAndWait(
-      Deadline(call).ctx, service_.server, service_.backend.applied, header.id,
-      pb::marshal(pb::InternalRaftRequest{.header = header, .auth = std::move(request)}));
-#endif
   if (outcome && outcome->refusal) return outcome->refusal;
   return outcome;
 }

@@ -1,4 +1,5 @@
-// Tested by etcdserver/services/auto_compactor_test.cpp.
+// Samples the store's revision, and proposes each compaction when it is due. Tested by
+// etcdserver/services/auto_compactor_test.cpp.
 #include "etcdserver/services/auto_compactor.hpp"
 
 #include <chrono>
@@ -16,21 +17,15 @@ namespace {
 // A Compact call that sends its status to a channel, exactly once.
 class CompactionCall final : public grpc::Call {
  public:
-#if STAGE >= AUTH
-  CompactionCall(std::int64_t revision, csp::Channel<grpc::Status> result)
-      : request_{.method = kCompact,
-                 .message = pb::marshal(pb::CompactionRequest{.revision = revision}),
-                 .came = csp::Clock::now(),
-                 .credentials =
-                 {.isMember = true }},
-        result_(std::move(result)) {}
-#else
   CompactionCall(std::int64_t revision, csp::Channel<grpc::Status> result)
       : request_{.method = kCompact,
                  .message = pb::marshal(pb::CompactionRequest{.revision = revision}),
                  .came = csp::Clock::now()},
-        result_(std::move(result)) {}
+        result_(std::move(result)) {
+#if STAGE >= AUTH
+    request_.credentials.isMember = true;
 #endif
+  }
   ~CompactionCall() override { end(statusOf(base::Errc::Stopped)); }
 
   const grpc::Request& request() const override { return request_; }
@@ -43,7 +38,7 @@ class CompactionCall final : public grpc::Call {
   bool postpone() override { return false; }
 
  private:
-  const grpc::Request request_;
+  grpc::Request request_;
   csp::Channel<grpc::Status> result_;
 };
 

@@ -1,4 +1,5 @@
-// Tested by etcdserver/v3_server_test.cpp and etcdserver/rpc/responses_test.cpp.
+// Routes each request, and admits, proposes and answers batches of writes. Tested by
+// etcdserver/v3_server_test.cpp and etcdserver/rpc/responses_test.cpp.
 #include "etcdserver/services/keys.hpp"
 
 #include <functional>
@@ -8,7 +9,6 @@
 #include <variant>
 
 #include "apply/alarm.hpp"
-#include "base/check.hpp"
 #if STAGE >= AUTH
 #include "etcdserver/access/access.hpp"
 #endif
@@ -34,16 +34,24 @@ using server::RequestType;
 
 constexpr std::int64_t kOverhead = 256;  // etcd's estimate of a write's extra bytes
 
-#if STAGE >= AUTH
 std::string entryOf(std::uint64_t id, pb::RequestHeader header, pb::Request request) {
   header.id = id;
   return pb::marshal(pb::InternalRaftRequest{.header = std::move(header),
                                              .request = std::move(request)});
 }
+
+// Returns the header for the entry of a client's write, without its request ID.
+#if STAGE >= AUTH
+Result<pb::RequestHeader> headerOfWrite(const Service& service, const grpc::Call& call) {
+  return headerFor(service, call.request().credentials);
+}
 #else
+Result<pb::RequestHeader> headerOfWrite(const Service&, const grpc::Call&) {
+  return pb::RequestHeader();
+}
+
 std::string entryOf(std::uint64_t id, pb::Request request) {
-  return pb::marshal(
-      pb::InternalRaftRequest{.header = {.id = id}, .request = std::move(request)});
+  return entryOf(id, pb::RequestHeader(), std::move(request));
 }
 #endif
 
@@ -83,19 +91,8 @@ Keys::Keys(Service service)
                    serveByDeadline(std::move(jobs),
                                    std::bind_front(&Keys::writeAll, this, AtQuota::Wait));
                  }),
-      waitingLarge_(service.workers, {WorkClass::Slow, 2},
-                    [this](auto jobs) { readWhenMemoryIsFree(jobs.front()); }),
-      waitingMedium_(service.workers, {WorkClass::Slow, 2},
-                     [this](auto jobs) { readWhenMediumMemoryIsFree(jobs.front()); }),
-      large_(service.workers, {WorkClass::Slow, 4},
-             [this](auto jobs) { readLarge(jobs.front()); }),
-      local_(service.workers, {WorkClass::Short, 2, kMaxBatchBytes},
-             [this](auto jobs) { readAll(jobs); }),
-      readers_(service.workers, {WorkClass::Consensus, 4, kMaxBatchBytes},
-               [this](auto jobs) {
-                 serveByDeadline(std::move(jobs),
-                                 std::bind_front(&Keys::confirmAndRead, this));
-               }),
+      reads_(service, std::bind_front(&Keys::requestOf, this),
+             std::bind_front(&Keys::respond, this)),
       writers_(
           service.workers, {WorkClass::Consensus, 4, kMaxBatchBytes}, [this](auto jobs) {
             serveByDeadline(std::move(jobs),
@@ -107,9 +104,9 @@ void Keys::ask(Job job) {
   if (!request) return job.call->end(statusOf(request.error()));
   switch (wayOf(*request)) {
     case Way::Serializable:
-      return local_.add(std::move(job));
+      return reads_.serializable().add(std::move(job));
     case Way::Linearizable:
-      return readers_.add(std::move(job));
+      return reads_.linearizable().add(std::move(job));
     case Way::ByTheLog:
       if (!mayReturnManyRecords(*request)) return write(std::move(job));
       return writeResponses_.writeWithBackpressure(std::move(job));
@@ -135,15 +132,6 @@ void Keys::finish(grpc::Call& call, apply::Outcome outcome) {
   respond(typeOfWrite(call.request().method), call, std::move(outcome));
 }
 
-void Keys::finishRead(grpc::Call& call, apply::Outcome outcome) {
-#if STAGE >= LEASE
-  service_.backend.statistics.countRead(outcome.response);
-#endif
-  const bool isTxn = call.request().method == std::string_view(kTxn);
-  respond(isTxn ? RequestType::ReadonlyTxn : RequestType::Range, call,
-          std::move(outcome));
-}
-
 void Keys::respond(RequestType type, grpc::Call& call, apply::Outcome outcome) {
   const bool isOmitted = outcome.budget && outcome.budget->isExhausted();
   const csp::Duration took = csp::Clock::now() - call.request().came;
@@ -156,116 +144,6 @@ void Keys::respond(RequestType type, grpc::Call& call, apply::Outcome outcome) {
   if (outcome.refusal) return call.end(statusOf(outcome.refusal));
   if (isOmitted) return call.end(statusOfOmitted(outcome.response));
   std::visit(answer, outcome.response);
-}
-
-void Keys::readAll(std::vector<Job>& jobs) {
-  for (Job& job : jobs) {
-    if (job.call->isOver()) continue;
-    const Result<pb::Request> request = requestOf(job);
-    if (!request) {
-      finishRead(*job.call, {.refusal = request.error()});
-      continue;
-    }
-#if STAGE >= AUTH
-    const auto permitted = checkRead(service_, job.call->request().credentials, *request);
-    if (!permitted) {
-      finishRead(*job.call, {.refusal = permitted.error()});
-      continue;
-    }
-    job.authRevision = *permitted;
-#endif
-    const auto budget = reserveWithoutWaiting(service_, *job.call);
-    if (auto outcome = service_.backend.querySmall(*request, budget.get())) {
-      finishOrWaitForMemory(job, *std::move(outcome), budget);
-    } else {
-      large_.add(std::move(job));  // running it here would delay the small reads
-    }
-  }
-}
-
-void Keys::finishOrWaitForMemory(Job& job, apply::Outcome outcome,
-                                 const std::shared_ptr<backend::Reservation>& budget) {
-#if STAGE >= AUTH
-  if (const Error error = recheckRead(service_, job.authRevision))
-    return finishRead(*job.call, {.refusal = error});
-#endif
-  if (!budget->isExhausted()) {
-    outcome.budget = budget;
-    return finishRead(*job.call, std::move(outcome));
-  }
-  if (budget->isTooLarge()) return job.call->end(statusOfTooLarge());
-  if (job.call->postpone()) return;
-  (isMedium(*budget) ? waitingMedium_ : waitingLarge_).add(std::move(job));
-}
-
-// A linearizable read was confirmed before it came here, so a later state serves it too.
-// A read that visits many keys may have a short response, such as a count or one page of
-// a list, so it does not queue behind the reads that wait for memory.
-void Keys::readLarge(Job& job) {
-  if (job.call->isOver()) return;
-  const Result<pb::Request> request = requestOf(job);
-#if STAGE >= AUTH
-  if (!request) return finishRead(*job.call, {.refusal = request.error()});
-#else
-  RAFT_CHECK(request, "readAll has checked the request");
-#endif
-  const bool hasBacklog = job.call->maxResponseBytes() < SIZE_MAX;
-  const auto budget = hasBacklog || service_.backend.responseMemory().hasWaiters()
-                          ? reserveWithoutWaiting(service_, *job.call)
-                          : service_.backend.newReservation();
-  finishOrWaitForMemory(job, service_.backend.query(*request, budget.get()), budget);
-}
-
-// A reservation stops counting at its first failure, so a response that seemed medium may
-// prove to be large. Such a read leaves this queue instead of waiting in it.
-void Keys::readWhenMediumMemoryIsFree(Job& job) {
-  const Result<pb::Request> request = requestOf(job);
-#if STAGE >= AUTH
-  if (!request) return finishRead(*job.call, {.refusal = request.error()});
-#endif
-  while (!job.call->isOver() && !job.call->postpone()) {
-    const auto budget = service_.backend.newReservation();
-    budget->limitTo(backend::kMaxMediumResponseBytes);
-    apply::Outcome outcome = service_.backend.query(*request, budget.get());
-    if (!budget->isExhausted() || !isMedium(*budget)) {
-      return finishOrWaitForMemory(job, std::move(outcome), budget);
-    }
-    outcome = {};  // frees the records before the wait
-    if (!waitUntil(service_, *job.call, [&] { return budget->releaseAndPoll(); })) return;
-  }
-}
-
-void Keys::readWhenMemoryIsFree(Job& job) {
-  if (job.call->isOver() || job.call->postpone()) return;
-  const Result<pb::Request> request = requestOf(job);
-#if STAGE >= AUTH
-  if (!request) return finishRead(*job.call, {.refusal = request.error()});
-  apply::Outcome outcome;
-  const auto build = [&](apply::ResponseBudget& budget) {
-    outcome = service_.backend.query(*request, &budget);
-    if (budget.isExhausted()) outcome = {};  // frees the records before the wait
-  };
-  const auto budget = buildOrReject(service_, *job.call, build);
-  if (!budget) return;
-  if (const Error error = recheckRead(service_, job.authRevision))
-    return finishRead(*job.call, {.refusal = error});
-#else
-  apply::Outcome outcome;
-  const auto build = [&](apply::ResponseBudget& budget) {
-    outcome = service_.backend.query(*request, &budget);
-    if (budget.isExhausted()) outcome = {};  // frees the records before the wait
-  };
-  const auto budget = buildOrReject(service_, *job.call, build);
-  if (!budget) return;
-#endif
-  outcome.budget = budget;
-  finishRead(*job.call, std::move(outcome));
-}
-
-void Keys::confirmAndRead(const csp::Context& ctx, std::vector<Job> jobs) {
-  const Error error = service_.server.linearizableReadNotify(ctx);
-  if (!error) return readAll(jobs);
-  for (Job& job : jobs) finishRead(*job.call, {.refusal = error});
 }
 
 bool Keys::isCompacting() const {
@@ -299,11 +177,8 @@ std::vector<Keys::Proposed> Keys::admit(AtQuota atQuota, const csp::Context& ctx
   for (Job& job : jobs) {
     if (job.call->isOver()) continue;
     Result<pb::Request> request = requestOf(job);
-    Error refusal = request.error();
-#if STAGE >= AUTH
-    const auto header = headerFor(service_, job.call->request().credentials);
-    if (!refusal) refusal = header.error();
-#endif
+    const auto header = headerOfWrite(service_, *job.call);
+    Error refusal = request ? header.error() : request.error();
     if (!refusal && job.size() > service_.flags.maxRequestBytes)
       refusal = pb::Errc::RequestTooLarge;
     if (!refusal && service_.quota() > 0 && apply::grows(*request)) {
@@ -327,11 +202,7 @@ std::vector<Keys::Proposed> Keys::admit(AtQuota atQuota, const csp::Context& ctx
 #endif
     proposed.push_back({std::move(job.call), id, service_.backend.applied.add(id),
                         isPhysicalCompaction(*request)});
-#if STAGE >= AUTH
     entries.push_back({.data = entryOf(id, *header, *std::move(request))});
-#else
-    entries.push_back({.data = entryOf(id, *std::move(request))});
-#endif
   }
   return proposed;
 }
@@ -345,13 +216,12 @@ void Keys::raiseNoSpace(const csp::Context& ctx) {
   const std::uint64_t id = ids_.next();
   const pb::AlarmRequest alarm{pb::AlarmAction::Activate, ours.memberId, ours.alarm};
 #if STAGE >= AUTH
-  const auto asRoot = headerFor(service_, {.isMember = true});
-  std::ignore = server::proposeAndWait(ctx, service_.server, service_.backend.applied, id,
-                                       entryOf(id, *asRoot, alarm));
+  std::string entry = entryOf(id, *headerFor(service_, {.isMember = true}), alarm);
 #else
-  std::ignore = server::proposeAndWait(ctx, service_.server, service_.backend.applied, id,
-                                       entryOf(id, alarm));
+  std::string entry = entryOf(id, alarm);
 #endif
+  std::ignore = server::proposeAndWait(ctx, service_.server, service_.backend.applied, id,
+                                       std::move(entry));
 }
 
 void Keys::finishWrite(Proposed& write, apply::Outcome outcome) {

@@ -1,13 +1,10 @@
 // Keys: the KV service, and alarms, which go through the log as writes do.
 //
-//            ┌─ local_ ──────────────────────────────┬─> small reads
-//   call ────┼─ readers_ ── one ReadIndex request ───┘      └─> large_ ──> one large read
-//            └─ writers_ ── one proposal with all entries ──> wait for the last entry
+//   call ──┬─ reads_ (see key_reads.hpp)
+//          └─ writers_ ── one proposal with all entries ──> wait for the last entry
 //
-// Each request has an entry of its own, as in etcd, so that etcd can read our log. The
-// requests that have queued up are proposed as one batch. A read that visits many keys
-// leaves its batch, so that it does not delay the other reads. A read whose response gets
-// no memory moves on to waitingMedium_ or waitingLarge_, and a write that must wait for a
+// Each write has an entry of its own, as in etcd, so that etcd can read our log. The
+// writes that have queued up are proposed as one batch. A write that must wait for a
 // compaction moves on to overQuota_. All queues share the member's worker pool.
 //
 // etcd: server/etcdserver/v3_server.go. Tested by etcdserver/v3_server_test.cpp.
@@ -18,6 +15,7 @@
 
 #include "etcdserver/rpc/service.hpp"
 #include "etcdserver/services/compactor.hpp"
+#include "etcdserver/services/key_reads.hpp"
 #include "etcdserver/services/write_responses.hpp"
 #include "server/driver/request_ids.hpp"
 
@@ -50,15 +48,7 @@ class Keys {
 
   Result<pb::Request> requestOf(const Job& job) const;
   void finish(grpc::Call& call, apply::Outcome outcome);
-  void finishRead(grpc::Call& call, apply::Outcome outcome);
   void respond(server::RequestType type, grpc::Call& call, apply::Outcome outcome);
-  void readAll(std::vector<Job>& jobs);
-  void finishOrWaitForMemory(Job& job, apply::Outcome outcome,
-                             const std::shared_ptr<backend::Reservation>& budget);
-  void readLarge(Job& job);
-  void readWhenMediumMemoryIsFree(Job& job);
-  void readWhenMemoryIsFree(Job& job);
-  void confirmAndRead(const csp::Context& ctx, std::vector<Job> jobs);
   bool isCompacting() const;
   Error checkQuota(AtQuota atQuota, const csp::Context& ctx, std::int64_t& stored,
                    std::int64_t added);
@@ -71,13 +61,9 @@ class Keys {
   const Service service_;
   server::RequestIds ids_;
   Compactor compactor_;
-  WriteResponses writeResponses_;        // overQuota_ and writers_ add to it
-  raftnet::Batcher<Job> overQuota_;      // writers_ adds to it
-  raftnet::Batcher<Job> waitingLarge_;   // the next four queues add to it
-  raftnet::Batcher<Job> waitingMedium_;  // the next three queues add to it
-  raftnet::Batcher<Job> large_;          // local_ and readers_ add to it
-  raftnet::Batcher<Job> local_;
-  raftnet::Batcher<Job> readers_;
+  WriteResponses writeResponses_;    // overQuota_ and writers_ add to it
+  raftnet::Batcher<Job> overQuota_;  // writers_ adds to it
+  KeyReads reads_;
   raftnet::Batcher<Job> writers_;
 };
 

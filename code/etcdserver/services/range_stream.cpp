@@ -43,6 +43,25 @@ const char* unsupportedIn(const pb::RangeRequest& r) {
   return filters ? "revision filters" : nullptr;
 }
 
+#if STAGE >= AUTH
+// Like buildOrReject, but it checks the user's permission before and after the read.
+std::shared_ptr<apply::ResponseBudget> buildIfPermitted(const Service& service,
+                                                        grpc::Call& call,
+                                                        const pb::RangeRequest& r,
+                                                        const BuildResponse& build) {
+  const auto authRevision = checkRead(service, call.request().credentials, r);
+  Error error = authRevision.error();
+  if (!error) {
+    auto reservation = buildOrReject(service, call, build);
+    if (!reservation) return nullptr;
+    error = recheckRead(service, *authRevision);
+    if (!error) return reservation;
+  }
+  call.end(statusOf(error));
+  return nullptr;
+}
+
+#endif
 }  // namespace
 
 void answerRangeStream(const Service& service, grpc::Call& call) {
@@ -56,23 +75,16 @@ void answerRangeStream(const Service& service, grpc::Call& call) {
     error = service.server.linearizableReadNotify(Deadline(call).ctx);
   }
   if (error) return call.end(statusOf(error));
+  Result<pb::RangeResponse> all = pb::RangeResponse();
+  const auto build = [&](apply::ResponseBudget& budget) {
+    all = apply::range(service.backend.view(), *r, &budget);
+  };
 #if STAGE >= AUTH
-  const auto authRevision = checkRead(service, call.request().credentials, *r);
-  if (!authRevision) return call.end(statusOf(authRevision.error()));
-  Result<pb::RangeResponse> all = pb::RangeResponse();
-  const auto reservation = buildOrReject(service, call, [&](auto& budget) {
-    all = apply::range(service.backend.view(), *r, &budget);
-  });
-  if (!reservation) return;
-  error = recheckRead(service, *authRevision);
-  if (error) return call.end(statusOf(error));
+  const auto reservation = buildIfPermitted(service, call, *r, build);
 #else
-  Result<pb::RangeResponse> all = pb::RangeResponse();
-  const auto reservation = buildOrReject(service, call, [&](auto& budget) {
-    all = apply::range(service.backend.view(), *r, &budget);
-  });
-  if (!reservation) return;
+  const auto reservation = buildOrReject(service, call, build);
 #endif
+  if (!reservation) return;
   if (!all) return call.end(statusOf(all.error()));
   service.backend.statistics.countRead(pb::RangeResponse());
   reservation->markEncoded();  // only one piece at a time is encoded

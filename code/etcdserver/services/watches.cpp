@@ -1,3 +1,4 @@
+// Passes the requests of watch streams to the store, and sends the events to the clients.
 // Tested by etcdserver/services/watches_test.cpp and
 // etcdserver/services/watches_limits_test.cpp.
 #include "etcdserver/services/watches.hpp"
@@ -97,30 +98,28 @@ void Watches::serve(Streams::Id id, bool mayBeLarge) {
 #if STAGE >= AUTH
   const auto rejections =
       watchRejections(service_, call->request().credentials, requests);
-  watch::Slice slice = service_.backend.withWatchers(
-      [&](WatchableStore& watchable, const mvcc::Store& kv) {
-        for (std::size_t i = 0; i < requests.size(); ++i) {
-          if (rejections[i].empty()) {
-            watchable.ask(kv, id, requests[i]);
-          } else {
-            watchable.reject(kv, id, rejections[i]);
-          }
-        }
-        watchable.limitOutboxes(maxSliceBytes());
-        watch::Slice taken = watchable.takeSlice(kv, id);
-        hasMore = hasMore || (watchable.isBehind(id) && !taken.large);
-        return taken;
-      });
+  const auto submit = [&](WatchableStore& watchable, const mvcc::Store& kv) {
+    for (std::size_t i = 0; i < requests.size(); ++i) {
+      if (rejections[i].empty()) {
+        watchable.ask(kv, id, requests[i]);
+      } else {
+        watchable.reject(kv, id, rejections[i]);
+      }
+    }
+  };
 #else
+  const auto submit = [&](WatchableStore& watchable, const mvcc::Store& kv) {
+    for (const pb::WatchRequest& each : requests) watchable.ask(kv, id, each);
+  };
+#endif
   watch::Slice slice = service_.backend.withWatchers(
       [&](WatchableStore& watchable, const mvcc::Store& kv) {
-        for (const pb::WatchRequest& each : requests) watchable.ask(kv, id, each);
+        submit(watchable, kv);
         watchable.limitOutboxes(maxSliceBytes());
         watch::Slice taken = watchable.takeSlice(kv, id);
         hasMore = hasMore || (watchable.isBehind(id) && !taken.large);
         return taken;
       });
-#endif
   if (slice.large && std::ranges::count(waitingForMemory_, id) > 0) slice.large.reset();
   Delivery delivery{.id = id, .revision = std::move(slice.large)};
   encode(std::move(slice.responses), false, delivery);

@@ -80,7 +80,7 @@ class Etcds {
     server::Limits limits = flags_.limits;
     limits.segmentSize = 65'536;
     limits.streamsFiles = limits.readsAside = true;
-    const server::Options options{
+    server::Options options{
         .peer = {.id = id, .clusterId = 7, .urls = founders_[id - 1].peerUrls},
         .members = founders_,
         .clientUrls = {base::text("http://client", id)},
@@ -88,13 +88,8 @@ class Etcds {
         .electionTimeout = patience_,
         .limits = limits};
     fs::Directory& disk = real_.contains(id) ? *real_[id] : disks_[id];
-#if STAGE >= AUTH
-    server::Options withLogger = options;
-    withLogger.peer.logger = logger;
-    its.server = *server::Server::start(disk, withLogger, its.backend);
-#else
+    options.peer.logger = logger;
     its.server = *server::Server::start(disk, options, its.backend);
-#endif
     auto peers = rafthttp::newServer({});
     its.server->handle(*peers);
     Service service{its.flags, *its.server, its.backend};
@@ -161,9 +156,7 @@ class Etcds {
   }
 
   csp::Atomic<NodeId> isHeldUp = raft::kNone;  // this member's disk writes block
-#if STAGE >= AUTH
   raft::Logger logger;  // receives the lines of the members that start later
-#endif
 
  private:
   const raftdaemon::Flags flags_;
