@@ -3,13 +3,15 @@
 Free are whole declarations and includes at the scope of a file, a namespace or a class, and the
 rows of a list: enumerators, the rows of an initializer list or a table, the cases of a dispatch,
 which is a switch whose every case is one call. Everywhere else in a function, from its name to its
-closing brace, one guard may stand, whatever its stage.
+closing brace, one guard may stand, whatever its stage. The two branches of a guard must not be
+copies of the same code.
 """
 
 from __future__ import annotations
 
 import re
 from bisect import bisect_left
+from collections import Counter, defaultdict
 from collections.abc import Iterator
 from dataclasses import dataclass, field
 from functools import lru_cache
@@ -24,21 +26,7 @@ from weave.trees.guards import Guard
 from weave.trees.history import History
 
 MAX_VARIANTS = 3
-# Authentication adds a check in the middle of these functions, which already have a guard of an
-# earlier stage. Guards do not nest, so the two cannot be combined.
-EXTRA_GUARDS = {
-    "apply::applyDecoded": 2,
-    "backend::Backend::applyUnderLock": 1,
-    "backend::Backend::restoreFile": 1,
-    "etcdserver::Keys::admit": 2,
-    "etcdserver::V3Server::take": 1,
-    "etcdserver::test::Etcds::start": 1,
-    "etcdserver::translate": 1,
-    "main": 1,
-    "sim::Cluster::askProcess": 1,
-    "sim::Nemesis::Nemesis": 1,
-    "sim::Nemesis::shape": 1,
-}
+MIN_COPIED_LINES = 3
 SCOPES, LISTS = ("file", "namespace", "class"), ("enum", "list")
 GROW = (
     "extend a list instead (a field, a table row, a case with one call), or move the differing "
@@ -58,11 +46,11 @@ class Places:
 def check(file: str, text: str, read: list[Guard], story: Story) -> Iterator[WeaveError]:
     """Every guard of a file that stands where none may, or not alone."""
     yield from _replaces_something(file, text, read)
+    yield from _copies(file, text, read)
     places = find(file, text, tuple(read), story)
     yield from places.errors
     for (name, _), lines in places.bodies.items():
-        of_auth = sum(guard.stage == "AUTH" and guard.begin in lines for guard in read)
-        if len(lines) - min(of_auth, EXTRA_GUARDS.get(name, 0)) > 1:
+        if len(lines) > 1:
             others = ", ".join(str(line) for line in lines[:-1])
             yield WeaveError(
                 file,
@@ -84,6 +72,46 @@ def _replaces_something(file: str, text: str, read: list[Guard]) -> Iterator[Wea
             yield WeaveError(
                 file, guard.begin, f"the guard {guard.stage} changes nothing", "remove it"
             )
+
+
+def _copies(file: str, text: str, read: list[Guard]) -> Iterator[WeaveError]:
+    """Reports each function whose code after `#else` mostly repeats its code before `#else`.
+
+    A first version that a later stage replaces with another algorithm shares too few lines."""
+    for guard in read:
+        if not guard.middle:
+            continue
+        new = _function_lines(text, guard, reached=True)
+        for name, old in _function_lines(text, guard, reached=False).items():
+            copied = (old & new[name]).total()
+            if copied >= MIN_COPIED_LINES and 2 * copied >= old.total():
+                yield WeaveError(
+                    file,
+                    guard.begin,
+                    f"the guard {guard.stage} has two copies of {copied} lines of {name}",
+                    "write the shared lines once, and move the difference into a small function",
+                )
+
+
+def _function_lines(text: str, guard: Guard, reached: bool) -> defaultdict[str, Counter[str]]:
+    """Returns the lines of code in one branch of a guard, by the function that they belong to.
+
+    A signature does not count, but the initializers of a constructor do."""
+    gone = _gone(guard, reached)
+    numbered = enumerate(lexer.neutral(text).split("\n"), 1)
+    blocks = Blocks((n, line) for n, line in numbered if n not in gone)
+    code = lexer.blank(text, literals=False)
+    found: defaultdict[str, Counter[str]] = defaultdict(Counter)
+    for block in blocks.blocks:
+        if block.kind != "function":
+            continue
+        tokens = blocks.tokens[block.head : block.close]
+        ends = (t.line for t in tokens if t.text == ")" and t.block is block.outer)
+        signature_end = next(ends, 0)
+        for n in {token.line for token in tokens if token.line > signature_end}:
+            if guard.begin < n < guard.end and re.search(r"\w", code[n - 1]):
+                found[block.qualified][code[n - 1].strip()] += 1
+    return found
 
 
 @lru_cache(maxsize=1024)

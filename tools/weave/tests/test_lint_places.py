@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
+
 import pytest
 
 from weave.cpp import lexer
@@ -181,6 +183,53 @@ LONELY = "the body of {} has 2 guards, with line {}; at most 1 — extend a list
 def test_a_guard_may_not_stand(text, told):
     [error] = found(text)
     assert told in error
+
+
+STEPS = ["  lock();", "  wait();", "  read();", "  unlock();"]
+SIGNATURE = ["void f(int a,", "       int b,", "       int c) {"]
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        "void f() {\n" + guarded("  check();", *STEPS, "#else", *STEPS) + "}\n",
+        "void f() {\n"
+        + guarded("  if (a) {", *(f"  {s}" for s in STEPS), "  }", "#else", *STEPS)
+        + "}\n",
+        guarded("void f(int a) {", "  check(a);", *STEPS, "}", "#else", "void f() {", *STEPS, "}"),
+        guarded(
+            *("void f() {", "  check();", *STEPS, "}", "#else", "void f() {", *STEPS, "}"),
+            *("void g() {", *(f"  other({n});" for n in range(9)), "}"),
+        ),
+    ],
+    ids=["statements", "indented", "function", "beside another function"],
+)
+def test_a_body_must_not_be_copied_into_both_branches(text):
+    [error] = found(text)
+    assert "the guard BETA has two copies of" in error and "lines of f" in error
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        "void f() {\n" + guarded("  check();", *STEPS[2:], "#else", *STEPS[2:]) + "}\n",
+        "void f() {\n"
+        + guarded(*STEPS, "#else", *STEPS, *(f"  scan({n});" for n in range(5)))
+        + "}\n",
+        guarded("TEST(A, New) {", *STEPS, "}", "#else", "TEST(A, Old) {", *STEPS, "}"),
+        guarded(*SIGNATURE, "  check();", "}", "#else", *SIGNATURE, "  run();", "}"),
+    ],
+    ids=["two lines", "another algorithm", "another function", "signature"],
+)
+def test_branches_may_share_some_lines(text):
+    assert found(text) == []
+
+
+def test_authentication_gets_no_second_guard():
+    story = replace(STORY, stages=(*STORY.stages, Stage("AUTH", 4, "first")))
+    text = "int main() {\n" + guarded("  a();") + guarded("  b();", stage="AUTH") + "}\n"
+    [error] = places.check("f.cpp", text, guards.read(text, "f.cpp", story)[0], story)
+    assert LONELY.format("main", 2) in str(error)
 
 
 def test_a_list_has_to_be_one_at_every_stage():
