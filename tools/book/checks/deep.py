@@ -135,7 +135,7 @@ def _of_tools(exercises: tuple[str, ...]) -> list[Check]:
         ),
         _deep(
             "released-api",
-            "a program that uses every header and name of release a0ba98ca still builds",
+            "programs that use every header and name of a0ba98ca and c7098299 still build",
             installed.released_api,
             (*TREE, "tools/package", "tools/book/packing"),
             own=("tools/book/packing", "tools/package"),

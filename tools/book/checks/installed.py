@@ -20,6 +20,7 @@ from book.lab.cluster import older
 from book.packing import install_tests, machines, packages, released, released_program
 
 PLACE = BUILD / "test" / "packages"
+RELEASES = (older.SECOND, older.THIRD)  # the releases that installed headers
 
 
 def check(_: Context) -> Outcome:
@@ -64,25 +65,29 @@ def shipped(_: Context) -> Outcome:
 
 def released_api(_: Context) -> Outcome:
     """Uses the repository through add_subdirectory. `check` does the same with a package."""
-    tree = older.last_stage_tree(older.SECOND)
-    if not tree:
-        return Outcome(skipped=f"this clone lacks the release {older.SECOND[:8]}")
-    try:
-        uses = released_program.uses_of(tree / "code")
-        place = BUILD / "test" / "released-api"
-        where = released.build(tree / "code", uses, place, [f"-DBOOK_DIR={ROOT}"])
-    except Refusal as refusal:
-        return broken(str(refusal))
-    wrong = sorted(set(released.header_problems(where / "book" / "include", uses)))
-    return Outcome(len(uses) - len(wrong), len(wrong), "\n".join(wrong))
+    passed, wrong = 0, list[str]()
+    for commit in RELEASES:
+        try:
+            code = released.installed_headers(commit)
+            if not code:
+                return Outcome(skipped=f"this clone lacks the release {commit[:8]}")
+            uses = released_program.uses_of(code)
+            where = released.build(
+                code, uses, BUILD / "test" / "released-api", [f"-DBOOK_DIR={ROOT}"]
+            )
+        except Refusal as refusal:
+            return broken(f"release {commit[:8]}: {refusal}")
+        problems = sorted(set(released.header_problems(where / "book" / "include", uses)))
+        passed, wrong = passed + len(uses) - len(problems), wrong + problems
+    return Outcome(passed, len(wrong), "\n".join(wrong))
 
 
 def _has_released_api(folder: Path, deb: Path) -> None:
-    if tree := older.last_stage_tree(older.SECOND):
-        folder.mkdir()
-        prefix = machines.LocalMachine(folder).install(deb)
-        uses = released_program.uses_of(tree / "code")
-        released.build(tree / "code", uses, folder / "host", [f"-DCMAKE_PREFIX_PATH={prefix}"])
+    folder.mkdir()
+    prefix = machines.LocalMachine(folder).install(deb)
+    for code in filter(None, map(released.installed_headers, RELEASES)):
+        uses = released_program.uses_of(code)
+        released.build(code, uses, folder / "host", [f"-DCMAKE_PREFIX_PATH={prefix}"])
 
 
 def _fault(story: Callable[[], None]) -> str:

@@ -10,6 +10,7 @@ from pathlib import Path
 from book.common import process
 from book.common.refusal import Refusal
 from book.cpp import cmake
+from book.lab.cluster import older
 from book.packing import released_program
 from book.packing.released_program import Use
 from weave.cpp import lexer
@@ -21,8 +22,32 @@ GENERATED = "\n// Generated for programs"  # starts what public_headers.cmake ap
 REMEDY = "restore the declaration, or record its new name in tools/package/moved.toml"
 
 
+def installed_headers(commit: str) -> Path | None:
+    """Returns a folder with the headers that a release installed, or None if this clone lacks it."""
+    tree = older.last_stage_tree(commit)
+    if not tree:
+        return None
+    source, where = tree.with_name("source"), tree.with_name("configured")
+    if not (source / "tools" / "package" / "public_headers.txt").exists():
+        return tree / "code"  # this release installed every header
+    if not (where / "build.ninja").exists():
+        command: list[str | Path] = [
+            "cmake",
+            "-S",
+            source,
+            "-B",
+            where,
+            "-G",
+            "Ninja",
+            "-DBUILD_TESTING=OFF",
+        ]
+        if not (done := process.run(command, timeout=600)).ok:
+            raise Refusal(f"CMake cannot configure the release:\n{done.tail(12)}")
+    return where / "include"
+
+
 def build(code: Path, uses: list[Use], place: Path, options: Sequence[str]) -> Path:
-    """Builds and runs the program for the release whose clean tree is `code`, and returns the build
+    """Builds and runs the program for the release whose headers are in `code`, and returns the build
     directory. `options` tell CMake where the book is: BOOK_DIR or CMAKE_PREFIX_PATH."""
     targets = (f"expect_links({' '.join([m, *linked])})\n" for m, linked in links(code).items())
     write_if_changed(place / "targets.cmake", "".join(targets))

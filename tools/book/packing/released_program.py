@@ -16,6 +16,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from book.common.refusal import Refusal
+from weave.cpp import lexer
 from weave.files import ascii_temp_dir
 
 DOXYFILE = """
@@ -58,7 +59,7 @@ class Use:
 
 
 def headers(code: Path) -> list[str]:
-    """Returns the headers that the release with the clean tree `code` installed."""
+    """Returns the headers in `code`, without those that no release installed."""
     names = (path.relative_to(code).as_posix() for path in code.rglob("*.hpp"))
     return sorted(n for n in names if not n.endswith("_test.hpp") and not n.startswith("explore/"))
 
@@ -100,7 +101,8 @@ def _compounds(code: Path) -> list[ET.Element]:
     with ascii_temp_dir() as work:
         for header in headers(code):
             (work / "code" / header).parent.mkdir(parents=True, exist_ok=True)
-            (work / "code" / header).write_bytes((code / header).read_bytes())
+            text = lexer.without_annotations((code / header).read_text(encoding="utf-8"))
+            (work / "code" / header).write_text(text, encoding="utf-8")
         done = subprocess.run(
             ["doxygen", "-"], input=DOXYFILE, text=True, cwd=work, capture_output=True, check=False
         )
