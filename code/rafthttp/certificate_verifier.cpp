@@ -195,13 +195,15 @@ int checkHost(X509& own, X509_VERIFY_PARAM& expected) {
 }
 
 std::optional<Rejection> checkTrust(X509_STORE* authorities, STACK_OF(X509) & presented,
-                                    Role role, X509_VERIFY_PARAM* expected) {
+                                    Role role, const X509_VERIFY_PARAM* expected) {
   if (authorities == nullptr) {
     return Rejection{X509_V_ERR_STORE_LOOKUP, "the trusted CA file cannot be loaded"};
   }
   int code = checkChain(*authorities, presented, role);
   if (code == X509_V_OK && expected != nullptr) {
-    code = checkHost(*sk_X509_value(&presented, 0), *expected);
+    // OpenSSL's getters take a pointer to non-const, but do not change the object.
+    code = checkHost(*sk_X509_value(&presented, 0),
+                     const_cast<X509_VERIFY_PARAM&>(*expected));
   }
   if (code == X509_V_OK) return std::nullopt;
   return Rejection{code, X509_verify_cert_error_string(code)};
@@ -248,7 +250,7 @@ bool CertificateVerifier::load() {
 
 std::optional<Rejection> CertificateVerifier::verify(STACK_OF(X509) & presented,
                                                      Role role,
-                                                     X509_VERIFY_PARAM* expected) {
+                                                     const X509_VERIFY_PARAM* expected) {
   RAFT_CHECK(sk_X509_num(&presented) > 0, "the TLS library requires a certificate");
   const DiscardErrors discard;
   X509& own = *sk_X509_value(&presented, 0);

@@ -55,7 +55,7 @@ class CertificateVerifier {
   /// If `expected` has a host name or an IP address, the certificate must be valid for
   /// it.
   std::optional<Rejection> verify(stack_st_X509& presented, Role role,
-                                  X509_VERIFY_PARAM* expected = nullptr)
+                                  const X509_VERIFY_PARAM* expected = nullptr)
       RAFT_EXCLUDES(lock_);
 
  private:

@@ -23,7 +23,8 @@ REMEDY = "restore the declaration, or record its new name in tools/package/moved
 
 
 def installed_headers(commit: str) -> Path | None:
-    """Returns a folder with the headers that a release installed, or None if this clone lacks it."""
+    """Returns a folder with a release's installed headers, or None if this clone lacks the
+    commit."""
     tree = older.last_stage_tree(commit)
     if not tree:
         return None
@@ -47,8 +48,8 @@ def installed_headers(commit: str) -> Path | None:
 
 
 def build(code: Path, uses: list[Use], place: Path, options: Sequence[str]) -> Path:
-    """Builds and runs the program for the release whose headers are in `code`, and returns the build
-    directory. `options` tell CMake where the book is: BOOK_DIR or CMAKE_PREFIX_PATH."""
+    """Builds and runs the program for the release whose headers are in `code`, and returns the
+    build directory. `options` tell CMake where the book is: BOOK_DIR or CMAKE_PREFIX_PATH."""
     targets = (f"expect_links({' '.join([m, *linked])})\n" for m, linked in links(code).items())
     write_if_changed(place / "targets.cmake", "".join(targets))
     write_if_changed(place / "program.cpp", released_program.program(code, uses))
