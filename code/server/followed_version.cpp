@@ -1,4 +1,5 @@
-// Tested by server/followed_version_test.cpp.
+// Polls the peers of a guest in an etcd cluster for their oldest version. Tested by
+// server/followed_version_test.cpp.
 #include "server/followed_version.hpp"
 
 #include "csp/select.hpp"

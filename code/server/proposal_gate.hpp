@@ -6,7 +6,7 @@
 //
 // Invariant: a proposal is passed on at most once, so it cannot enter the log twice.
 //
-// etcd has no equivalent. Tested by server/transfer_test.cpp.
+// etcd has no equivalent. Tested by server/leadership_transfer_test.cpp.
 #pragma once
 
 #include <cstddef>

@@ -1,4 +1,5 @@
-// A server's start, stop and membership calls. Tested by server/server_test.cpp.
+// Starts and stops a Server, changes its membership, and handles the calls from its
+// transport. Tested by server/server_test.cpp.
 #include "server/server.hpp"
 
 #include <algorithm>
@@ -38,7 +39,6 @@ constexpr int kProbes = 4;  // election timeouts between two probes
 
 }  // namespace
 
-#if STAGE >= JOIN_ETCD
 Server::Server(Options options, Application& application)
     : options_(std::move(options)),
       cluster_(options_.maxLearners),
@@ -46,18 +46,11 @@ Server::Server(Options options, Application& application)
       transport_(peerConfig(), *this),
       readers_(csp::Channel<AddRead>::make(kReaders, "readers")),
       ended_(csp::Channel<Error>::make(1, "ended")) {
+#if STAGE >= JOIN_ETCD
   if (!options_.limits.isEtcdMember) return;
-  state_.askEtcds = [this](EtcdFix fix) { return askEtcds(fix); };
-}
-#else
-Server::Server(Options options, Application& application)
-    : options_(std::move(options)),
-      cluster_(options_.maxLearners),
-      state_(cluster_, application),
-      transport_(peerConfig(), *this),
-      readers_(csp::Channel<AddRead>::make(kReaders, "readers")),
-      ended_(csp::Channel<Error>::make(1, "ended")) {}
+  state_.askEtcds = [this](EtcdFix fix) { return versionMonitor_.askEtcds(fix); };
 #endif
+}
 
 Result<std::unique_ptr<Server>> Server::start(fs::Directory& directory, Options options,
                                               Application& application) {
@@ -190,6 +183,19 @@ void Server::tick() {
   }
 }
 
+#if STAGE >= LEASE
+// The only voter has no competing candidates, so it need not wait for an election
+// timeout. A candidate does not campaign again, because its vote's fsync may outlast a
+// tick.
+void Server::campaignIfAlone() {
+  auto voters = members();
+  std::erase_if(voters, [](const MemberInfo& each) { return each.isLearner; });
+  if (voters.size() != 1 || voters.front().id != options_.peer.id) return;
+  if (status().softState.raftState != raft::StateType::StateFollower) return;
+  std::ignore = node_->campaign(until_.context);
+}
+
+#endif
 // Publishing also tells the peers that this member has started: see isMemberBootstrapped.
 // The linearizable read comes first, because the local membership may be stale. Each
 // attempt reads the membership again, because the proposal includes the peer URLs, and
@@ -202,9 +208,7 @@ void Server::publish() {
         csp::withTimeout(until_.context, options_.electionTimeout);
     if (linearizableReadNotify(soon)) continue;  // there is no leader yet
 #if STAGE >= JOIN_ETCD
-    // A witness counts as an etcd until it has responded, but needs the old form.
-    if (publishesOnlyForEtcd()) askPeerVersions(Survey::Unsettled);
-    if (publishesOnlyForEtcd()) return;
+    if (versionMonitor_.publishesAttributes()) return;
 #endif
     for (MemberInfo member : cluster_.members()) {
       if (member.id != options_.peer.id) continue;
@@ -253,6 +257,13 @@ bool Server::isActive(raft::NodeId id) const {
   return id == options_.peer.id || (peer && peer->isActive());
 }
 
+#if STAGE >= LEASE
+bool Server::isActiveSince(raft::NodeId id, csp::TimePoint then) const {
+  const auto peer = transport_.find(id);
+  return id == options_.peer.id || (peer && peer->status().isActiveSince(then));
+}
+
+#endif
 bool Server::keepsQuorum(ConfChangeType type, const MemberInfo& member) const {
   return !options_.strictReconfigCheck ||
          server::keepsQuorum(members(), type, member,
@@ -282,7 +293,7 @@ Error Server::process(const csp::Context& ctx, raftpb::Message m) {
   }
   if (!admission.isAccepted) return {};
   events_.received(m);
-  return stepFromPeer(ctx, std::move(m));
+  return transfer_.step(ctx, std::move(m));
 }
 
 void Server::reportUnreachable(raft::NodeId id) {
@@ -297,7 +308,7 @@ void Server::reportRemoved() {
 
 void Server::handle(httplib::Server& peers) {
 #if STAGE >= AUTH
-  if (options_.limits.isEtcdMember) handleVersion(peers);
+  if (options_.limits.isEtcdMember) versionMonitor_.handle(peers);
 #endif
   rafthttp::handle(peers, transport_);
   peers.Get("/members", [this](const httplib::Request&, httplib::Response& response) {
@@ -320,8 +331,8 @@ void Server::tryTransferLeadershipOnShutdown() {
     match = progress.match();
   }
   if (best == raft::kNone) return;
-  std::ignore =
-      handOver(until_.context, best);  // it fails only if the server has stopped
+  // The transfer fails only if the server has stopped.
+  std::ignore = transfer_.transferTo(until_.context, best);
 }
 
 // The server's threads stop first, because they need the node and the transport to
@@ -335,7 +346,7 @@ void Server::stop() {
     if (thread->joinable()) thread->join();
   }
 #if STAGE >= AUTH
-  if (surveyor_.joinable()) surveyor_.join();  // monitor_ has started it
+  versionMonitor_.stop();  // monitor_ has started it
 #endif
   if (node_) node_->stop();
   transport_.stop();

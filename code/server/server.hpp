@@ -7,15 +7,16 @@
 // Server has the threads, the timers and the transport. The logic that its two main
 // threads run is in server/driver/driver.hpp and server/driver/applier.hpp.
 //
+//   server.cpp            start, stop, membership, and the calls from the transport
+//   server_loop.cpp       the Ready thread, the apply thread and the monitor thread
+//   server_requests.cpp   the requests that run on a client's thread
+//
 // etcd: EtcdServer in server/etcdserver/server.go, raftNode in raft.go. Tested by
 // server/server_test.cpp.
 #pragma once
 
 #include <chrono>
 #include <functional>
-#if STAGE >= AUTH
-#include <map>
-#endif
 #include <memory>
 #include <optional>
 #include <string>
@@ -23,6 +24,7 @@
 
 #include "node/node.hpp"
 #include "rafthttp/handler.hpp"
+#include "server/leadership_transfer.hpp"
 #include "server/membership/cluster.hpp"
 #include "server/membership/started_members.hpp"
 #include "server/storage/application.hpp"
@@ -35,46 +37,20 @@
 #include "server/metrics/measured_directory.hpp"
 #include "server/metrics/metrics.hpp"
 #include "server/metrics/prober.hpp"
-#include "server/proposal_gate.hpp"
 #include "server/recovery/lost_entries.hpp"
 #include "server/storage/formats.hpp"
 #include "server/storage/member.hpp"
+#include "server/storage/options.hpp"
 #include "server/storage/state.hpp"
 #if STAGE >= SEAT
 #include "server/storage/state_files.hpp"
 #endif
 #if STAGE >= AUTH
-#include "server/version/versions.hpp"
+#include "server/version/version_monitor.hpp"
 #endif
 #include "server/driver/waits.hpp"
 
 namespace server {
-
-/// The configuration of a Server. The defaults for timeouts and learners are etcd's.
-struct Options {
-  rafthttp::Config peer = {};  ///< This member's ID, cluster ID and peer URLs.
-
-  /// The initial members of a new cluster, including this one. The list must be the same
-  /// on all of them. It is empty if the cluster already exists.
-  std::vector<MemberInfo> members = {};
-
-  /// The URLs at which clients reach this member. It publishes them to all members.
-  std::vector<std::string> clientUrls = {};
-  std::string name = {};  ///< The member's name, which it publishes unless it is empty.
-
-  std::chrono::milliseconds heartbeatInterval{100};
-  std::chrono::milliseconds electionTimeout{1000};
-  /// The time after which a ReadIndex request without a response is retried.
-  std::chrono::milliseconds readIndexRetry{500};
-  Limits limits = {};
-  int maxLearners = 1;              ///< The maximum number of learners: see Cluster.
-  bool strictReconfigCheck = true;  ///< Whether to reject changes that lose the quorum.
-
-  /// Peers to connect to at the start, before the log lists them. Without streams, each
-  /// message needs its own connection, and a busy leader's heartbeats crowd out its
-  /// snapshot.
-  std::vector<MemberInfo> others = {};
-};
 
 /// A running cluster member. Any thread may call it.
 class Server final : public rafthttp::Raft {
@@ -91,7 +67,7 @@ class Server final : public rafthttp::Raft {
   /// ProposalDropped while the apply queue is full.
   Error propose(const csp::Context& ctx, std::string data) {
     if (!driver_->acceptsProposals()) return base::Errc::ProposalDropped;
-    return proposalGate_.pass(ctx, [&] { return node_->propose(ctx, std::move(data)); });
+    return transfer_.pass(ctx, [&] { return node_->propose(ctx, std::move(data)); });
   }
 
 #if STAGE >= API
@@ -136,7 +112,7 @@ class Server final : public rafthttp::Raft {
 #if STAGE >= AUTH
   /// Returns what this member knows about its peers' programs, without asking them. The
   /// result lists no peers unless Limits::isEtcdMember is set.
-  Versions versions() const;
+  Versions versions() const { return versionMonitor_.versions(); }
 
   /// Returns whether it is known that no member runs the first release of raftetcd, which
   /// stops at the entries that manage users. It does not ask the peers.
@@ -144,7 +120,7 @@ class Server final : public rafthttp::Raft {
 
   /// Like allMembersAreUpdated(), but asks the peers before it returns false. That can
   /// take a second for each peer that does not respond.
-  bool confirmAllMembersAreUpdated();
+  bool confirmAllMembersAreUpdated() { return versionMonitor_.confirmAllAreUpdated(); }
 
 #endif
   /// Returns a channel that is closed when an entry of a later leader is applied. An
@@ -229,11 +205,11 @@ class Server final : public rafthttp::Raft {
 
   /// After a leadership transfer, waits until the new leader has the proposals that this
   /// member was still forwarding, but for little more than an election timeout.
-  void flushForwardedProposals();
+  void flushForwardedProposals() { transfer_.flushForwardedProposals(); }
 
   /// Returns for how much longer a leadership transfer can explain a missing leader or a
   /// proposal that outlives its term. The result is zero if there was no recent transfer.
-  csp::Duration transferTimeLeft() const;
+  csp::Duration transferTimeLeft() const { return transfer_.timeLeft(); }
 
   void stop();  ///< Stops the server and joins its threads. It may be called repeatedly.
 
@@ -258,6 +234,7 @@ class Server final : public rafthttp::Raft {
   Server(Options options, Application& application);
   rafthttp::Config peerConfig() const;
   Driver::Hooks driverHooks();
+  LeadershipTransfer::Hooks transferHooks();
   bool isOurs(const Member& member) const;
   void begin();
   Error submitRead(const csp::Context& ctx, AddRead add);
@@ -273,9 +250,6 @@ class Server final : public rafthttp::Raft {
   void monitor();
   void monitorFormats();
   void proposeOwnEntry(std::string data);
-  Error handOver(const csp::Context& ctx, raft::NodeId transferee);
-  Error stepFromPeer(const csp::Context& ctx, raftpb::Message m);
-  void noteTransfer();
 #if STAGE >= API
   bool arrivesSoon(const csp::Context& ctx, const csp::Channel<csp::Unit>& signal);
 #endif
@@ -283,28 +257,14 @@ class Server final : public rafthttp::Raft {
   void campaignIfAlone();
 #endif
 #if STAGE >= AUTH
-  enum class Survey { All, Unsettled };  // the latter skips the peers known to be updated
-  std::vector<MemberInfo> peersToSurvey() const;
-  bool askPeerVersions(Survey survey);
-  bool catchUpBriefly();
-  void updateClusterVersion(std::uint64_t request);
-  void surveyVersions();
-  void handleVersion(httplib::Server& peers);
-#endif
-#if STAGE >= JOIN_ETCD
-  std::optional<bool> askEtcds(EtcdFix fix);
-  bool publishesOnlyForEtcd() const;
-  void publishForEtcd(std::uint64_t request);
-  void endDowngrade(std::uint64_t request);
-  bool anEtcdIsDowngrading(const Versions& known) const;
-  void handleDowngrade(httplib::Server& peers);
+  VersionMonitor::Hooks versionHooks();
 #endif
 
   const Options options_;
+  const csp::Cancellable until_ = csp::withCancel({});
   Cluster cluster_;
 #if STAGE >= AUTH
-  mutable csp::AnnotatedMutex versionsLock_;
-  std::map<raft::NodeId, PeerVersion> peerVersions_ RAFT_GUARDED_BY(versionsLock_);
+  VersionMonitor versionMonitor_{options_, cluster_, until_.context, versionHooks()};
 #endif
   Events events_;
   Metrics metrics_;
@@ -320,10 +280,8 @@ class Server final : public rafthttp::Raft {
   csp::Atomic<bool> isLearner_ = false;
 #endif
   std::unique_ptr<node::Node> node_;
-  ProposalGate proposalGate_;
-  csp::Atomic<csp::TimePoint> transferEnd_ = csp::TimePoint();
+  LeadershipTransfer transfer_{options_, until_, transferHooks()};
   rafthttp::Transport transport_;
-  const csp::Cancellable until_ = csp::withCancel({});
   csp::Atomic<bool> isStopping_ = false;  // cheaper to check than until_
   const csp::Channel<AddRead> readers_;
   const csp::Channel<std::string> lost_ = csp::Channel<std::string>::make(1, "lost");
@@ -335,9 +293,6 @@ class Server final : public rafthttp::Raft {
   csp::Thread applyThread_;
   csp::Thread ticker_;
   csp::Thread monitor_;
-#if STAGE >= AUTH
-  csp::Thread surveyor_;
-#endif
   std::optional<Prober> prober_;
 };
 

@@ -1,10 +1,16 @@
-// The threads that run the Driver and its Applier. Tested by server/server_test.cpp and
-// server/testing/slow_application_test.cpp.
+// A Server's Ready thread, apply thread and monitor thread, and the hooks through which
+// its parts call it. Tested by server/server_test.cpp,
+// server/testing/slow_application_test.cpp and server/storage/formats_test.cpp.
 #include <chrono>
+#include <memory>
 #include <tuple>
+#include <utility>
 
+#include "base/text.hpp"
 #include "csp/select.hpp"
 #include "csp/timer.hpp"
+#include "fs/replace.hpp"
+#include "rafthttp/format.hpp"
 #include "server/server.hpp"
 
 namespace server {
@@ -40,6 +46,45 @@ Driver::Hooks Server::driverHooks() {
           .onNewFormat = [this] { reconnect(); },
           .wakeApplier = [this] { wakeApplier(); },
           .wakeDriver = [this] { wakeThrough(driverWork_); }};
+}
+
+LeadershipTransfer::Hooks Server::transferHooks() {
+  return {
+      .status = [this] { return node_->status(); },
+      .step = [this](const csp::Context& ctx,
+                     raftpb::Message m) { return node_->step(ctx, std::move(m)); },
+      .transferLeadership =
+          [this](const csp::Context& ctx, raft::NodeId id) {
+            return node_->transferLeadership(ctx, id);
+          },
+      .read = [this](const csp::Context& ctx) { return linearizableReadNotify(ctx); }};
+}
+
+#if STAGE >= AUTH
+VersionMonitor::Hooks Server::versionHooks() {
+  // The flipped bit keeps these IDs apart from the IDs of client requests.
+  const auto ids = std::make_shared<RequestIds>(options_.peer.id ^ 0x4000U);
+  return {.leader = [this] { return lead(); },
+          .read = [this](const csp::Context& ctx) { return linearizableReadNotify(ctx); },
+          .propose = [this](std::string data) { proposeOwnEntry(std::move(data)); },
+          .nextRequestId = [ids] { return ids->next(); },
+          .ownVersion = [this] { return transport_.config().saidVersion(); }};
+}
+
+#endif
+// The version that this member reports changes when a new format is activated.
+rafthttp::Config Server::peerConfig() const {
+  rafthttp::Config config = options_.peer;
+#if STAGE >= JOIN_ETCD
+  if (options_.limits.isEtcdMember) {
+    config.versionNow = [this] { return versions().serverVersionForPeers(); };
+  }
+#endif
+  if (state_.newestFormat() == 0) return config;
+  config.versionNow = [this] {
+    return rafthttp::withFormats(options_.peer.version, format());
+  };
+  return config;
 }
 
 // The Ready thread.
@@ -85,6 +130,25 @@ void Server::recordRole(const raft::Ready& rd) {
   if (lead != raft::kNone && lead != driver_->lead()) ++metrics_.leaderChanges;
 }
 
+Error Server::recordLoss(const std::string& evidence) {
+  const Error error = fs::replaceFile(*disk_, kLostEntriesFile, evidence + "\n");
+  if (error) {
+    options_.peer.logger(raft::Level::Warning,
+                         evidence + "; cannot record the loss: " + error.message());
+  }
+  return lostEntriesError();
+}
+
+// Drops all connections, because older programs may be connected. Compatible peers
+// reconnect.
+void Server::reconnect() {
+  options_.peer.logger(
+      raft::Level::Info,
+      base::text("format ", format(), " is active: older programs are rejected"));
+  for (const MemberInfo& each : cluster_.members()) transport_.removePeer(each.id);
+  connect();
+}
+
 // The apply thread. At a stop it leaves the queued entries to the next start.
 void Server::runApplier() {
   while (!isStopping_) {
@@ -101,7 +165,7 @@ void Server::wakeApplier() {
 // Starts the periodic work. It may block, so it does not share the ticker's thread.
 void Server::monitor() {
 #if STAGE >= AUTH
-  if (options_.limits.isEtcdMember) surveyor_ = csp::Thread([this] { surveyVersions(); });
+  if (options_.limits.isEtcdMember) versionMonitor_.start();
 #endif
   const auto isTime = [] { return true; };
   const auto stop = [] { return false; };
@@ -111,6 +175,13 @@ void Server::monitor() {
     wakeThrough(driverWork_);
     monitorFormats();
   }
+}
+
+// The leader activates a new format when all members read it.
+void Server::monitorFormats() {
+  if (!driver_->wantsNewFormat()) return;
+  const auto entry = driver_->newFormatEntry(askVersions(members(), options_.peer));
+  if (entry) proposeOwnEntry(*entry);
 }
 
 // If the entry is lost, the next round of monitor() proposes it again.

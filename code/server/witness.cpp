@@ -1,4 +1,5 @@
-// Tested by server/witness_test.cpp.
+// Runs a witness: it publishes its attributes and transfers the leadership to another
+// member when it can. Tested by server/witness_test.cpp.
 #include "server/witness.hpp"
 
 #include <algorithm>

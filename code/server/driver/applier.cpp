@@ -1,3 +1,4 @@
+// The Applier's queue, and the code that runs each kind of task on the apply thread.
 // Tested by server/driver/applier_test.cpp.
 #include "server/driver/applier.hpp"
 

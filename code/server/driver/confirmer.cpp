@@ -1,5 +1,5 @@
-// Numbered heartbeats and their acknowledgements. Tested by
-// server/driver/confirmer_test.cpp.
+// Sends the ReadConfirmer's numbered heartbeats, and counts their acknowledgements.
+// Tested by server/driver/confirmer_test.cpp.
 #include "server/driver/confirmer.hpp"
 
 #include <algorithm>

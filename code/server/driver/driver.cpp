@@ -1,4 +1,5 @@
-// Readies, reads and incoming messages. Tested by server/driver/driver_test.cpp.
+// The Driver's handling of Readies, reads and incoming messages. Tested by
+// server/driver/driver_test.cpp.
 #include "server/driver/driver.hpp"
 
 #include <algorithm>

@@ -1,4 +1,4 @@
-// When the Driver's ReadConfirmer is open, for which voters and at which index.
+// Decides when the Driver's ReadConfirmer is open, for which voters and at which index.
 // Tested by server/driver/driver_confirmer_test.cpp and by the simulator.
 #include <algorithm>
 

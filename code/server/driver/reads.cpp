@@ -1,4 +1,5 @@
-// ReadIndex requests and responses. Tested by server/driver/reads_test.cpp.
+// Batches reads into ReadIndex requests, and matches the responses to the batches. Tested
+// by server/driver/reads_test.cpp.
 #include "server/driver/reads.hpp"
 
 #include <algorithm>

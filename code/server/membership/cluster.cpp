@@ -1,4 +1,5 @@
-// JSON encoding and membership changes. Tested by server/membership/cluster_test.cpp.
+// Encodes members as JSON, and validates and applies membership changes. Tested by
+// server/membership/cluster_test.cpp.
 #include "server/membership/cluster.hpp"
 
 #include <algorithm>
@@ -210,11 +211,9 @@ void Cluster::apply(const raftpb::ConfChangeV2& change) {
 }
 
 std::string Cluster::save() const {
-#if STAGE >= AUTH
   json out = {{"members", asJson(members())}, {"removed", removed()}};
+#if STAGE >= AUTH
   if (version() != rafthttp::Version()) out["version"] = toString({version()});
-#else
-  const json out = {{"members", asJson(members())}, {"removed", removed()}};
 #endif
   return out.dump();
 }

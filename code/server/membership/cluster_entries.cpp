@@ -1,3 +1,4 @@
+// Encodes and decodes cluster entries, in the forms of etcd 3.4 and of later versions.
 // Tested by server/membership/cluster_entries_test.cpp.
 #include "server/membership/cluster_entries.hpp"
 

@@ -13,9 +13,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
-#if STAGE >= JOIN_ETCD
 #include <vector>
-#endif
 
 #include "rafthttp/version.hpp"
 #if STAGE >= JOIN_ETCD

@@ -139,20 +139,17 @@ std::vector<MemberInfo> askForOthers(const std::vector<MemberInfo>& members,
 Result<bool> isMemberBootstrapped(const std::vector<MemberInfo>& members,
                                   const Identity& identity,
                                   const rafthttp::Config& config) {
+  const auto hasBegun = [&](const MemberInfo& member) {
+    if (member.id != identity.id) return false;
 #if STAGE >= SEAT
-  // A member that was added to an etcd cluster has no name until it has started. It may
-  // have no client URLs even then.
-  const bool isFounder =
-      std::ranges::find(members, identity.id, &MemberInfo::id) != members.end();
-  const auto hasBegun = [&](const MemberInfo& member) {
-    return member.id == identity.id && (member.isPromoted || !member.clientUrls.empty() ||
-                                        !(isFounder || member.name.empty()));
-  };
-#else
-  const auto hasBegun = [&](const MemberInfo& member) {
-    return member.id == identity.id && (member.isPromoted || !member.clientUrls.empty());
-  };
+    // A member that was added to an etcd cluster has no name until it has started. It may
+    // have no client URLs even then.
+    const bool isFounder =
+        std::ranges::find(members, identity.id, &MemberInfo::id) != members.end();
+    if (!isFounder && !member.name.empty()) return true;
 #endif
+    return member.isPromoted || !member.clientUrls.empty();
+  };
   auto others = otherVoters(members, identity.id);
   for (const Answer& answer : ask(others, config)) {
     if (std::ranges::any_of(answer.members, hasBegun)) return true;

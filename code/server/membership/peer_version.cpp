@@ -1,3 +1,4 @@
+// Builds, requests and parses the response to `/version`, and recognizes a witness.
 // Tested by server/membership/peer_version_test.cpp.
 #include "server/membership/peer_version.hpp"
 

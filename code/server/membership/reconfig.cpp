@@ -1,4 +1,5 @@
-// Tested by server/membership/reconfig_test.cpp.
+// Counts the voters that would be active after a membership change. Tested by
+// server/membership/reconfig_test.cpp.
 #include "server/membership/reconfig.hpp"
 
 #include <algorithm>

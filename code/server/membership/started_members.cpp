@@ -1,3 +1,4 @@
+// Collects the evidence that members have run from the membership changes in the log.
 // Tested by server/membership/started_members_test.cpp.
 #include "server/membership/started_members.hpp"
 

@@ -1,4 +1,5 @@
-// The last events, as JSON. Tested by server/metrics/events_test.cpp.
+// Records a member's recent events, and encodes them as JSON. Tested by
+// server/metrics/events_test.cpp.
 #include "server/metrics/events.hpp"
 
 #include <chrono>

@@ -1,3 +1,4 @@
+// Sorts durations into buckets, and prints the buckets in the Prometheus text format.
 // Tested by server/metrics/metrics_test.cpp.
 #include "server/metrics/histogram.hpp"
 

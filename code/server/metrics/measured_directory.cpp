@@ -1,4 +1,5 @@
-// Tested by server/metrics/metrics_test.cpp.
+// Wraps each file of a directory to time its fsyncs and count its written bytes. Tested
+// by server/metrics/metrics_test.cpp.
 #include "server/metrics/measured_directory.hpp"
 
 #include <utility>

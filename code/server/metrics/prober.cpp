@@ -1,4 +1,5 @@
-// Tested by server/metrics/metrics_test.cpp.
+// The thread that probes each peer and records the round-trip time. Tested by
+// server/metrics/metrics_test.cpp.
 #include "server/metrics/prober.hpp"
 
 #include <tuple>

@@ -1,3 +1,4 @@
+// Compares a damaged directory with the states in which a crash could have left it.
 // Tested by server/recovery/recovery_damage_test.cpp and sim/damage_test.cpp.
 #include "server/oracle/crash_oracle.hpp"
 

@@ -1,4 +1,5 @@
-// Tested by server/recovery/recovery_damage_test.cpp and sim/damage_test.cpp.
+// Injects a disk fault into the files of a stopped member. Tested by
+// server/recovery/recovery_damage_test.cpp and sim/damage_test.cpp.
 #include "server/oracle/disk_fault.hpp"
 
 #include <algorithm>

@@ -1,4 +1,5 @@
-// Tested by server/recovery/recovery_test.cpp.
+// The files and directory operations of a dry run, which never change the disk. Tested by
+// server/recovery/recovery_test.cpp.
 #include "server/recovery/dry_run.hpp"
 
 #include <algorithm>

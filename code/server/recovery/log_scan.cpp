@@ -1,3 +1,4 @@
+// Reads the segments of a write-ahead log in order, and classifies the first damage.
 // Tested by server/recovery/recovery_test.cpp and
 // server/recovery/recovery_damage_test.cpp.
 #include "server/recovery/log_scan.hpp"

@@ -1,4 +1,5 @@
-// Tested by server/recovery/recovery_test.cpp and
+// Finds the records that survive in a log's tail, and decides whether one write explains
+// them. Tested by server/recovery/recovery_test.cpp and
 // server/recovery/recovery_damage_test.cpp.
 #include "server/recovery/log_tail.hpp"
 

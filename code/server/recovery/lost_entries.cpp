@@ -1,3 +1,4 @@
+// Checks incoming messages for evidence of lost entries, and reads a recorded loss.
 // Tested by server/recovery/lost_entries_test.cpp.
 #include "server/recovery/lost_entries.hpp"
 

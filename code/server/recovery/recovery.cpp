@@ -1,4 +1,5 @@
-// Tested by server/recovery/recovery_test.cpp and
+// Examines a data directory's log and snapshots, and then repairs or rejects the
+// directory. Tested by server/recovery/recovery_test.cpp and
 // server/recovery/recovery_damage_test.cpp.
 #include "server/recovery/recovery.hpp"
 

@@ -1,4 +1,5 @@
-// Tested by server/recovery/restored_test.cpp and `./book test --only remedies`.
+// Writes the marker files of a restore, and checks a directory that may have them. Tested
+// by server/recovery/restored_test.cpp and `./book test --only remedies`.
 #include "server/recovery/restored.hpp"
 
 #include <algorithm>

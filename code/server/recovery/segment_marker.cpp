@@ -1,3 +1,4 @@
+// Reads and writes the segment marker, and updates it when the log gets a new segment.
 // Tested by server/recovery/segment_marker_test.cpp.
 #include "server/recovery/segment_marker.hpp"
 

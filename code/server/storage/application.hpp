@@ -7,14 +7,10 @@
 // Tested by server/storage/member_test.cpp.
 #pragma once
 
-#if STAGE >= SERVER
 #include <cstdint>
-#include <optional>
-#endif
-#if STAGE >= JOIN_ETCD
 #include <functional>
 #include <map>
-#endif
+#include <optional>
 #include <string>
 #include <string_view>
 

@@ -1,9 +1,11 @@
-// Tested by server/storage/formats_test.cpp.
+// Finds and raises the format of a member's log, and asks the peers which formats they
+// read. Tested by server/storage/formats_test.cpp.
 #include "server/storage/formats.hpp"
 
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "base/text.hpp"
 #include "rafthttp/dial.hpp"
 #include "rafthttp/format.hpp"
 #include "rafthttp/http.hpp"
@@ -84,6 +86,14 @@ unsigned newestFormatOf(const std::vector<MemberInfo>& members,
     newest = std::max(newest, rafthttp::formatsIn(version).has);
   }
   return newest;
+}
+
+unsigned Member::format() const {
+  return rafthttp::formatOf(disk_.metadata());
+}
+
+Error Member::saveFormat(unsigned format) {
+  return disk_.saveMetadata(base::text(rafthttp::markOf(format), "member ", id_));
 }
 
 }  // namespace server

@@ -1,4 +1,5 @@
-// Tested by server/storage/member_test.cpp.
+// Opens a member's storage, processes its Readies and takes its snapshots. Tested by
+// server/storage/member_test.cpp.
 #include "server/storage/member.hpp"
 
 #include <algorithm>

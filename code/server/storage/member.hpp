@@ -15,13 +15,11 @@
 // compactRaftLog in server.go. Tested by server/storage/member_test.cpp.
 #pragma once
 
+#include <cstddef>
 #include <functional>
 #include <memory>
 #include <utility>
-#if STAGE >= SERVER
-#include <cstddef>
 #include <vector>
-#endif
 
 #if STAGE >= SERVER
 #include "node/locked_storage.hpp"

@@ -3,9 +3,7 @@
 // The in-memory snapshot holds only the data that precedes the file. The sender appends
 // the file to it, and the receiver splits the two again. Tested by
 // server/storage/member_files_test.cpp.
-#if STAGE >= DATABASE_FILE
 #include <algorithm>
-#endif
 #include <system_error>
 #include <utility>
 

@@ -1,4 +1,5 @@
-// Tested by server/storage/snapshot_policy_test.cpp.
+// The three rules that make a snapshot due, and the choice of the entries to keep in
+// memory. Tested by server/storage/snapshot_policy_test.cpp.
 #include "server/storage/snapshot_policy.hpp"
 
 #include <algorithm>

@@ -1,4 +1,5 @@
-// Tested by server/server_test.cpp.
+// Combines the membership and the application's state in a snapshot, and separates them
+// again. Tested by server/server_test.cpp.
 #include "server/storage/state.hpp"
 
 #include <algorithm>

@@ -1,3 +1,4 @@
+// Receives a leader's database into a file, and opens a stored database for sending.
 // Tested by server/storage/state_files_test.cpp.
 #include "server/storage/state_files.hpp"
 

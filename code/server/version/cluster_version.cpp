@@ -1,4 +1,5 @@
-// Tested by server/version/cluster_version_test.cpp.
+// Compares the versions that the peers report, to find the oldest one and to detect
+// another kind of data. Tested by server/version/cluster_version_test.cpp.
 #include "server/version/cluster_version.hpp"
 
 #include <algorithm>

@@ -1,4 +1,5 @@
-// Tested by etcdserver/peers/etcd_differences_test.cpp.
+// The table of etcd's fixes by release, and the queries and warnings that use it. Tested
+// by etcdserver/peers/etcd_differences_test.cpp.
 #include "server/version/etcd_fixes.hpp"
 
 #include <algorithm>

@@ -1,4 +1,6 @@
-// Tested by server/version/etcd_snapshot_test.cpp.
+// Builds the v2 store and the database rows that etcd reads from a snapshot, and detects
+// the clusters that raftetcd does not support. Tested by
+// server/version/etcd_snapshot_test.cpp.
 #include "server/version/etcd_snapshot.hpp"
 
 #include <nlohmann/json.hpp>

@@ -3,10 +3,13 @@
 // etcd has moved the membership from its v2 store to its database over several versions,
 // and each version panics without the copy that it reads. A snapshot therefore has both:
 //
-//   the snapshot's data   the v2 store (see server/membership/store_v2.hpp)    read up
-//   to 3.6 members               ID -> the member as JSON                  read from 3.6
-//   on members_removed       ID -> "removed" cluster               clusterVersion,
-//   downgrade meta                  consistent_index, term, confState
+//   the snapshot's data   the v2 store                read up to 3.6
+//   members               ID -> the member as JSON    read from 3.6 on
+//   members_removed       ID -> "removed"
+//   cluster               clusterVersion, downgrade
+//   meta                  consistent_index, term, confState
+//
+// server/membership/store_v2.hpp describes the v2 store.
 //
 // etcd: server/etcdserver/api/membership/storev2.go, server/storage/schema/membership.go.
 // Tested by server/version/etcd_snapshot_test.cpp.

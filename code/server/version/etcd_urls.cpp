@@ -1,4 +1,5 @@
-// Tested by server/version/etcd_urls_test.cpp.
+// Checks a peer URL against the rules of etcd's URL parser. Tested by
+// server/version/etcd_urls_test.cpp.
 #include "server/version/etcd_urls.hpp"
 
 #include <arpa/inet.h>

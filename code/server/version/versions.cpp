@@ -1,4 +1,5 @@
-// Tested by server/version/versions_test.cpp.
+// Derives the next cluster version, and the versions to report, from what a member knows
+// about its peers. Tested by server/version/versions_test.cpp.
 #include "server/version/versions.hpp"
 
 #include <algorithm>

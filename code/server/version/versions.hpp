@@ -1,20 +1,18 @@
 // Versions: what one member knows about the programs of its peers, and what follows.
 //
 // A member has two sources. Peers report their versions when asked, but a peer may be
-// down, and the answers are lost at a restart. The log has the *cluster version*, which
+// down, and the responses are lost at a restart. The log has the *cluster version*, which
 // the leader records only after every member has responded as an updated program. A
 // recorded version therefore vouches for the members that do not respond.
 //
-// This file has only decisions. server/server_versions.cpp asks and proposes.
+// This file has only decisions. The VersionMonitor asks and proposes.
 //
 // etcd: Monitor in server/etcdserver/version/monitor.go. Tested by
 // server/version/versions_test.cpp.
 #pragma once
 
 #include <optional>
-#if STAGE >= JOIN_ETCD
 #include <string>
-#endif
 #include <vector>
 
 #include "server/membership/peer_version.hpp"

@@ -1,12 +1,9 @@
-// Leadership transfers that lose no proposal. The leader holds proposals back during the
-// transfer and forwards them afterwards, and their proposers keep waiting although the
-// term has ended. Tested by server/transfer_test.cpp.
+// Runs a leadership transfer, and recognizes the transfers of other members by their
+// messages. Tested by server/leadership_transfer_test.cpp.
+#include "server/leadership_transfer.hpp"
+
 #include <algorithm>
 #include <tuple>
-
-#include "csp/select.hpp"
-#include "csp/timer.hpp"
-#include "server/server.hpp"
 
 namespace server {
 namespace {
@@ -18,7 +15,7 @@ constexpr int kTransferTimeouts = 2;
 
 // The node's proposal channel is unbuffered. When the gate is empty, the node has
 // therefore received every earlier proposal, and appends it before the transfer starts.
-Error Server::handOver(const csp::Context& ctx, raft::NodeId transferee) {
+Error LeadershipTransfer::transferTo(const csp::Context& ctx, raft::NodeId transferee) {
   const csp::TimePoint end = csp::fromNow(options_.electionTimeout);
   const auto waitUntil = [&](const auto& isDone) {
     while (!isDone() && csp::Clock::now() < end && !ctx.err() && !until_.context.err()) {
@@ -26,13 +23,13 @@ Error Server::handOver(const csp::Context& ctx, raft::NodeId transferee) {
     }
   };
   const auto hasSuccessor = [&] {
-    const raft::NodeId lead = node_->status().softState.lead;
+    const raft::NodeId lead = hooks_.status().softState.lead;
     return lead == transferee || (lead != raft::kNone && lead != options_.peer.id);
   };
   proposalGate_.close();
   waitUntil([this] { return proposalGate_.isEmpty(); });
   noteTransfer();
-  const Error error = node_->transferLeadership(ctx, transferee);
+  const Error error = hooks_.transferLeadership(ctx, transferee);
   if (!error) waitUntil(hasSuccessor);
   proposalGate_.open();
   return error;
@@ -40,31 +37,31 @@ Error Server::handOver(const csp::Context& ctx, raft::NodeId transferee) {
 
 // The transferee receives MsgTimeoutNow, and the other voters receive its vote request,
 // which is the only kind of vote request that has a context.
-Error Server::stepFromPeer(const csp::Context& ctx, raftpb::Message m) {
+Error LeadershipTransfer::step(const csp::Context& ctx, raftpb::Message m) {
   using raftpb::MessageType;
   const bool isTransferVote = m.type == MessageType::MsgVote && !m.context.empty();
   if (isTransferVote || m.type == MessageType::MsgTimeoutNow) noteTransfer();
-  const auto step = [&] { return node_->step(ctx, std::move(m)); };
+  const auto step = [&] { return hooks_.step(ctx, std::move(m)); };
   return m.type == MessageType::MsgProp ? proposalGate_.pass(ctx, step) : step();
 }
 
-void Server::noteTransfer() {
+void LeadershipTransfer::noteTransfer() {
   transferEnd_ = csp::fromNow(kTransferTimeouts * options_.electionTimeout);
 }
 
-csp::Duration Server::transferTimeLeft() const {
+csp::Duration LeadershipTransfer::timeLeft() const {
   return std::max(transferEnd_.load() - csp::Clock::now(), csp::Duration::zero());
 }
 
 // Followers may still have proposals on their way to this member. The read then follows
 // those proposals to the new leader, so its response shows that they have arrived.
-void Server::flushForwardedProposals() {
-  if (transferTimeLeft() == csp::Duration::zero()) return;
-  const raft::NodeId lead = node_->status().softState.lead;
+void LeadershipTransfer::flushForwardedProposals() {
+  if (timeLeft() == csp::Duration::zero()) return;
+  const raft::NodeId lead = hooks_.status().softState.lead;
   if (lead == raft::kNone || lead == options_.peer.id) return;
   std::ignore = csp::after(options_.heartbeatInterval).recv();
   const auto [soon, cancel] = csp::withTimeout(until_.context, options_.electionTimeout);
-  std::ignore = linearizableReadNotify(soon);  // a shutdown cannot wait any longer
+  std::ignore = hooks_.read(soon);  // a shutdown cannot wait any longer
   cancel();
 }
 
