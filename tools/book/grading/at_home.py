@@ -1,7 +1,7 @@
-"""`./check CHAPTER/EXERCISE` in a handout: the grader's verdict, without its sandbox.
+"""`./check CHAPTER/EXERCISE` in a handout: runs the grader's checks, without its sandbox.
 
-kit.py writes what it reads. It imports nothing that needs the book's sources.
-"""
+kit.py writes the files that this module reads. The module imports nothing that needs the book's
+sources."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ from book.grading.unfit import REFUSED, Unfit
 
 MANIFEST = "exercise.json"
 BUILD = "sealed"  # the folder in which commands run
-WRONG = "wrong"  # has a folder for each wrong node, with what is different in it
+WRONG = "wrong"  # has a folder for each mutant, with the files that differ
 TEST = "exercise/exercise.cpp"
 NEEDS = "README.md lists the packages to install"
 ELSEWHERE = "open this folder in its container or as a codespace; see README.md"
@@ -35,41 +35,43 @@ SYSTEM_LIBRARY = re.compile(r"/usr/lib/\w+-linux-gnu/(lib[^/]+)$")
 
 
 class Programs:
-    """Made of a student's files and given/. `kept` is a folder for objects of earlier checks."""
+    """Builds programs from a student's files and given/. `kept` caches compiled objects."""
 
     def __init__(self, given: Path, files: dict[str, str], scratch: Path, kept: Path) -> None:
         self.given, self.files, self.scratch, self.kept = given, files, scratch, kept
-        self.told: dict[str, Any] = json.loads((given / MANIFEST).read_text("utf-8"))
+        self.manifest: dict[str, Any] = json.loads((given / MANIFEST).read_text("utf-8"))
         self.count = 0
         self.machine = platform.machine()
 
     def program(self, wrong: str) -> checker.Answer:
-        if platform.system() != "Linux" or self.machine not in self.told["machines"]:
-            names = " and ".join(MACHINES.get(name, name) for name in self.told["machines"])
+        if platform.system() != "Linux" or self.machine not in self.manifest["machines"]:
+            names = " and ".join(MACHINES.get(name, name) for name in self.manifest["machines"])
             raise Refusal(f"this exercise is precompiled for Linux on {names}", ELSEWHERE)
         self.count += 1
         tree = self._tree(wrong)
-        if "program" in self.told:
-            return self._watched("", tree / self.told["program"])
+        if "program" in self.manifest:
+            return self._with_launcher("", tree / self.manifest["program"])
         where = tree / BUILD
         said = ""
-        for words in map(_for_this_system, self.told["steps"]):
+        for words in map(_for_this_system, self.manifest["steps"]):
             done = self._compile(words, where) if "-c" in words else _run(words, where)
             said += done.output
             if not done.ok:
                 return {"said": said, "program": None}
         if not wrong:
-            mine = symbols.read(where / path for path in self.told["rebuilt"])
-            right = symbols.Symbols(**{k: frozenset(v) for k, v in self.told["right"].items()})
-            symbols.refuse(mine, right, frozenset(self.told["others"]), bool(self.told["wrong"]))
-        return self._watched(said, where / self.told["target"])
+            mine = symbols.read(where / path for path in self.manifest["rebuilt"])
+            right = symbols.Symbols(**{k: frozenset(v) for k, v in self.manifest["right"].items()})
+            symbols.refuse(
+                mine, right, frozenset(self.manifest["others"]), bool(self.manifest["wrong"])
+            )
+        return self._with_launcher(said, where / self.manifest["target"])
 
     def _tree(self, wrong: str) -> Path:
         tree = self.scratch / f"tree{self.count}"
         shutil.copytree(self.given, tree, ignore=shutil.ignore_patterns(WRONG, *MACHINES))
         layers = [Path(), Path(self.machine)]
         if wrong:
-            layers += [layer / WRONG / str(self.told["wrong"].index(wrong)) for layer in layers]
+            layers += [layer / WRONG / str(self.manifest["wrong"].index(wrong)) for layer in layers]
         for layer in (self.given / layer for layer in layers[1:]):
             if layer.is_dir():
                 shutil.copytree(
@@ -82,9 +84,9 @@ class Programs:
         return tree
 
     def _compile(self, words: list[str], where: Path) -> process.Done:
-        """Not again, if it would read the same."""
+        """Compiles one source, or reuses the object of an earlier check with the same inputs."""
         name = words[words.index("-o") + 1]
-        kinds = (".hpp", ".cpp") if name in self.told["rebuilt"] else (".hpp",)
+        kinds = (".hpp", ".cpp") if name in self.manifest["rebuilt"] else (".hpp",)
         read = sorted(path for path in where.parent.rglob("*.?pp") if path.suffix in kinds)
         texts = [path.read_bytes() for path in read] + [(self.given / MANIFEST).read_bytes()]
         kept = self.kept / hashlib.sha256(repr((self.machine, words, texts)).encode()).hexdigest()
@@ -97,15 +99,15 @@ class Programs:
             Path(shutil.copyfile(where / name, kept.with_suffix(".draft"))).replace(kept)
         return done
 
-    def _watched(self, said: str, program: Path) -> checker.Answer:
-        program.chmod(0o755)  # an archive may have lost that
-        start = watching.stand_in(
+    def _with_launcher(self, said: str, program: Path) -> checker.Answer:
+        program.chmod(0o755)  # an archive may have lost the permission
+        start = watching.write_launcher(
             self.scratch / f"start{self.count}",
             sealed=["env"],
             open=["env"],
             program=str(program),
-            tests=self.told.get("tests", []),
-            until=time.monotonic() + watching.PATIENCE,
+            tests=self.manifest.get("tests", []),
+            until=time.monotonic() + watching.MAX_SECONDS,
             user=None,
         )
         return {"said": said, "program": str(start), "watched": str(program)}
@@ -135,28 +137,28 @@ def _run(words: list[str], where: Path) -> process.Done:
         if word.startswith("/usr/") and not Path(word).exists():
             raise Refusal(f"{word} is not installed", NEEDS)
     env = watching.NO_ASSEMBLY if "-c" in words else {}
-    return process.run(words, cwd=where, env=env, timeout=watching.PATIENCE)
+    return process.run(words, cwd=where, env=env, timeout=watching.MAX_SECONDS)
 
 
 def check(sheet: Path, name: str) -> tuple[bool, str]:
-    """Whether it passes, and the words that come with the marks."""
+    """Returns whether the answer passes, and the feedback that the grader would give."""
     given = sheet / name / handed_in.GIVEN
-    told = json.loads((given / MANIFEST).read_text("utf-8"))
+    manifest = json.loads((given / MANIFEST).read_text("utf-8"))
     try:
-        files = handed_in.files(sheet, name, told["files"])
+        files = handed_in.files(sheet, name, manifest["files"])
         with tempfile.TemporaryDirectory(prefix="check-") as scratch:
             programs = Programs(given, files, Path(scratch), sheet / "build")
-            verdict = checker.asked(told["question"] | {"files": files}, programs.program)
+            verdict = checker.asked(manifest["question"] | {"files": files}, programs.program)
         passed, said = verdict.passed, verdict.text()
         if verdict.printed:
             print("\n".join(verdict.printed), file=sys.stderr)
     except Unfit as refusal:
         passed, said = False, REFUSED + str(refusal)
-    return passed, said + handed_in.unread(sheet / name, told["files"])
+    return passed, said + handed_in.unread(sheet / name, manifest["files"])
 
 
 def main(sheet: Path, words: list[str]) -> int:
-    """An exercise is named by its folder, a file in there, or the end of its name."""
+    """Checks one exercise, named by its folder, by a file in that folder, or by its last part."""
     names = sorted(
         "/".join(p.parts[-4:-2]) for p in sheet.glob(f"*/*/{handed_in.GIVEN}/{MANIFEST}")
     )

@@ -1,5 +1,5 @@
-"""A submission's answer to one exercise, compiled and run in the sandbox, each time from a copy of
-what was prepared; nothing of it is left for the next."""
+"""Compiles and runs one submitted answer in the sandbox. Each attempt uses a fresh copy of the
+prepared tree, so no submission can affect the next."""
 
 from __future__ import annotations
 
@@ -15,58 +15,58 @@ from book.cpp import cmake, headers
 from book.exercises import judge
 from book.exercises.build_tree import SOURCE, BuildTree
 from book.grading import symbols, watching
-from book.grading.launcher import ROOM
+from book.grading.launcher import INPUT_FOLDER
 from book.grading.prepared import PROGRAM, Prepared
 from book.grading.sandbox import Limits, Place, Sandbox
-from book.grading.watching import NO_ASSEMBLY, PATIENCE
+from book.grading.watching import MAX_SECONDS, NO_ASSEMBLY
 
-COMPILING = 60  # seconds of a processor
+COMPILING = 60  # CPU seconds
 BUILDS = Limits(memory=3_000_000_000, seconds=COMPILING)
 INSIDE = Path("/judged")
 
 
 class Attempt:
-    """`scratch` is a folder of its own."""
+    """One answer to one exercise. `scratch` is a folder that only this attempt uses."""
 
     def __init__(
         self, ready: Prepared, files: dict[str, str], sandbox: Sandbox, scratch: Path
     ) -> None:
         self.ready, self.files, self.sandbox, self.scratch = ready, files, sandbox, scratch
-        self.until = time.monotonic() + PATIENCE
+        self.until = time.monotonic() + MAX_SECONDS
         self.programs = 0
 
     def program(self, wrong: str = "") -> judge.Answer:
-        """What the judge is told when it asks for a program, with a wrong node or the right one."""
+        """Builds the program that the checker requests, with the mutant `wrong` if one is named."""
         if self.ready.paper.exercise.kind == "compose":
             program = self.ready.paper.folder / PROGRAM
-            return self._watched("", program, program)
+            return self._with_launcher("", program, program)
         if time.monotonic() > self.until:
             return {"said": "the time limit for this exercise was exceeded", "program": None}
         with self._tree(wrong) as (tree, where):
             done = self._compile(tree, where)
             if done.timed_out:
-                return {"said": "", "program": None, "late": PATIENCE // 60}
+                return {"said": "", "program": None, "late": MAX_SECONDS // 60}
             made = tree / "sealed" / self.ready.target
             if not done.ok or not made.is_file():
                 return {"said": done.output, "program": None}
-            self._look_through(tree)
+            self._check_symbols(tree)
             kept = self.scratch / f"program{self.programs}"
             shutil.move(made, kept)
         if self.sandbox.user is not None:
             os.chown(kept, 0, 0)
-        readable = kept  # where it is looked up in which function the program has fallen
+        readable = kept  # used to find the function in which the program crashed
         if self.sandbox.user is None:
             readable = shutil.copyfile(kept, kept.with_suffix(".readable"))
-        kept.chmod(0o111)  # who runs it can't read what is in it
-        return self._watched(done.output, kept, readable)
+        kept.chmod(0o111)  # the program must not read its own file
+        return self._with_launcher(done.output, kept, readable)
 
     @contextmanager
     def _tree(self, wrong: str) -> Iterator[tuple[Path, Path]]:
-        """A copy with the student's files in it: where it is, and where it believes to be."""
+        """Copies the tree with the student's files. Yields its real path and its sandbox path."""
         where = self.ready.place
         with ExitStack() as after:
             copied = self.scratch / "tree"
-            if not self.sandbox.wraps:  # then it has to be there
+            if not self.sandbox.wraps:  # without bubblewrap, both paths must be the same
                 after.enter_context(BuildTree(self.ready.paper.exercise).alone())
                 shutil.rmtree(copied := where, ignore_errors=True)
             after.callback(shutil.rmtree, copied, ignore_errors=True)
@@ -76,12 +76,12 @@ class Attempt:
                 if path != "answer.txt":
                     place.write_text(text, encoding="utf-8")
             if self.sandbox.user is not None:
-                who = f"{self.sandbox.user}:{self.sandbox.user}"
-                process.run(["chown", "-R", who, copied / "sealed"])
+                owner = f"{self.sandbox.user}:{self.sandbox.user}"
+                process.run(["chown", "-R", owner, copied / "sealed"])
             yield copied, where
 
     def _compile(self, tree: Path, where: Path) -> process.Done:
-        cache = self.scratch / "ccache"  # its own: a test meets several nodes that are nearly alike
+        cache = self.scratch / "ccache"  # private; a test is built with several similar mutants
         cache.mkdir(exist_ok=True)
         if self.sandbox.user is not None:
             os.chown(cache, self.sandbox.user, self.sandbox.user)
@@ -102,8 +102,8 @@ class Attempt:
             timeout=max(1.0, self.until - time.monotonic()),
         )
 
-    def _look_through(self, tree: Path) -> None:
-        """Once: what is compiled for a wrong node is the same text."""
+    def _check_symbols(self, tree: Path) -> None:
+        """Rejects forbidden symbols. One check suffices, because all mutants share the answer."""
         if self.programs:
             return
         before, after = self.ready.tree() / "sealed", tree / "sealed"
@@ -115,16 +115,16 @@ class Attempt:
         tests = self.ready.paper.exercise.kind == "kill"
         symbols.refuse(symbols.read(new), self.ready.right, self.ready.others, tests)
 
-    def _watched(self, said: str, program: Path, readable: Path) -> judge.Answer:
-        """One that has a student's code in it is sealed."""
+    def _with_launcher(self, said: str, program: Path, readable: Path) -> judge.Answer:
+        """Wraps the program in a launcher, which runs it in the sandbox."""
         number, self.programs = self.programs, self.programs + 1
         inside = INSIDE / "program" if self.sandbox.wraps else program
         places = [Place(program, inside)]
-        room = Place(Path(ROOM), Path(ROOM), writable=True)
-        start = watching.stand_in(
+        inputs = Place(Path(INPUT_FOLDER), Path(INPUT_FOLDER), writable=True)
+        start = watching.write_launcher(
             self.scratch / f"start{number}",
             sealed=self.sandbox.command(places, "/tmp"),
-            open=self.sandbox.command([*places, room], ROOM),
+            open=self.sandbox.command([*places, inputs], INPUT_FOLDER),
             program=str(inside),
             tests=self.ready.tests,
             until=self.until,

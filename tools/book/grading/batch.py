@@ -1,7 +1,5 @@
-"""`./book grade --submissions DIR`: every submission judged, each in its sandbox, some at a time.
-
-Each result is written when it is there, so a run that was stopped goes on where it was.
-"""
+"""`./book grade --submissions DIR`: grades all submissions in parallel, each in its own sandbox.
+Each result is saved at once, so an interrupted run can resume."""
 
 from __future__ import annotations
 
@@ -52,7 +50,7 @@ MOODLE = "moodle.csv"
 
 @dataclass
 class Batch:
-    """`rows` are the marks by submission; `failed`, why some could not be judged."""
+    """`rows` has each submission's marks, and `failed` the reasons why some were not graded."""
 
     course: Course
     out: Path
@@ -73,9 +71,9 @@ def run(
     moodle: Path | None = None,
     compared: Path | None = None,
 ) -> bool:
-    """Whether every submission was judged. A workflow on `github` has one, and shows its points.
-    `moodle` is the worksheet of an assignment there; `compared` is a folder for the
-    programs that look for copies."""
+    """Grades the submissions, and returns whether all of them could be graded. With `github`, there
+    is one submission, whose points the workflow shows. `moodle` is the assignment's grading
+    worksheet, and `compared` is the output folder for plagiarism checkers."""
     if names and file:
         raise Refusal(
             "exercises are listed both on the command line and in the course file",
@@ -94,13 +92,15 @@ def run(
             f"{shown(out)} is inside the submissions directory", "name another folder with --out"
         )
     if compared and compared.resolve().is_relative_to(place):
-        mend = "name another folder with --similarity"
-        raise Refusal(f"{shown(compared)} is inside the submissions directory", mend)
+        remedy = "name another folder with --similarity"
+        raise Refusal(f"{shown(compared)} is inside the submissions directory", remedy)
     sheet = worksheet.load(moodle) if moodle else None
     install.ensure("grade")
     course = courses.load(file, worksheet=moodle) if file else courses.of(_chosen(names, found))
-    handed = [each.name for each in found]
-    course = lateness.for_class(course, sheet.persons(handed) if sheet else people.all_of(handed))
+    submitted = [each.name for each in found]
+    course = lateness.for_class(
+        course, sheet.persons(submitted) if sheet else people.all_of(submitted)
+    )
     if compared:
         similarity.write(compared, course, found)
     box = sandbox.find()
@@ -113,14 +113,16 @@ def run(
     if not box.wraps and any(item.milestone for item in course.items):
         problem = "without bubblewrap, a project's nodes can communicate outside the simulation"
         batch.review.add(Doubt("", problem, "grade where bubblewrap works", withholds=False))
-    batch.review.add(*lateness.doubts(course, handed), *(sheet.doubts(handed) if sheet else ()))
+    batch.review.add(
+        *lateness.doubts(course, submitted), *(sheet.doubts(submitted) if sheet else ())
+    )
     workers = min(jobs or os.cpu_count() or 1, sandbox.AT_ONCE) if box.wraps else 1
     with terminal.Step(f"Grading {len(found)} submission{'s' * (len(found) != 1)}") as step:
         _judge(batch, found, ready, workers, step)
         step.ok = not batch.failed
         if batch.unchanged:
             step.note = f"{batch.unchanged} unchanged"
-    write_if_changed(batch.out / TABLE, table(batch, handed))
+    write_if_changed(batch.out / TABLE, table(batch, submitted))
     for name, why in batch.failed.items():
         batch.review.add(Doubt(name, f"not graded: {why}", "fix the cause"))
     terminal.line(
@@ -128,12 +130,12 @@ def run(
         "folder."
     )
     if sheet:
-        _fill(sheet, batch, handed)
+        _fill(sheet, batch, submitted)
     elif (out / MOODLE).exists():
         stale = f"{shown(out / MOODLE)} is from an earlier run"
         batch.review.add(Doubt("", stale, "add --moodle before you upload it", withholds=False))
     provisional = {name: course.total(grades)[0] for name, grades in batch.rows.items()}
-    batch.review.write(out / review.FILE, handed, provisional)
+    batch.review.write(out / review.FILE, submitted, provisional)
     for grades in batch.rows.values() if github else ():
         grading.tell_github(grades, None)
     return not batch.failed
@@ -159,7 +161,7 @@ def refuse_formats() -> None:
 
 
 def _chosen(names: list[str], found: list[Submission]) -> list[model.Exercise]:
-    """Those that are named, or those that somebody has handed in."""
+    """Returns the named exercises or, without names, those that occur in any submission."""
     everything = model.load_all()
     if names:
         return [
@@ -168,18 +170,18 @@ def _chosen(names: list[str], found: list[Submission]) -> list[model.Exercise]:
             else model.find(name, everything)
             for name in names
         ]
-    handed = {name for each in found for name in copies.ids(each, everything)}
-    if not handed:
+    submitted = {name for each in found for name in copies.ids(each, everything)}
+    if not submitted:
         raise Refusal(
             "no submission contains an exercise",
             "each submission must be laid out like practice/: CHAPTER/EXERCISE/…; for the "
             "project, name a milestone, such as project/commit",
         )
-    return [exercise for exercise in everything if exercise.id in handed]
+    return [exercise for exercise in everything if exercise.id in submitted]
 
 
 def prepare(course: Course, box: Sandbox) -> dict[Paper, Ready]:
-    """Builds what everybody is judged by, and tries it on the solution and on the starter."""
+    """Builds the tests of every exercise, and runs them on the solution and on the starter."""
     if any(item.milestone for item in course.items):
         install.ensure("project-class")
         with terminal.Step("Building raftcheck"):
@@ -192,12 +194,12 @@ def prepare(course: Course, box: Sandbox) -> dict[Paper, Ready]:
     with terminal.Step("Checking that the solutions pass the tests") as step:
         for number, paper in enumerate(papers):
             step.at(number, len(papers), paper.exercise.id)
-            ready[paper] = _tried(paper, box)
+            ready[paper] = _validated(paper, box)
     return ready
 
 
-def _tried(paper: Paper, box: Sandbox) -> Ready:
-    """A mistake in a test, or in a wrong node, is found here, and is nobody's zero."""
+def _validated(paper: Paper, box: Sandbox) -> Ready:
+    """Validates one set of tests, so that a mistake in a test or mutant costs no student points."""
     made = prepared.prepare(paper)
     known = paper.folder / f"counts-{'wrapped' if box.wraps else 'bare'}.json"
     if known.is_file() and (kept := json.loads(known.read_text("utf-8")))["of"] == paper.digest:
@@ -255,11 +257,13 @@ def _judge(
 
 
 def _one(batch: Batch, submission: Submission, ready: dict[Paper, Ready], box: Sandbox) -> None:
-    """Judged, or read again if nothing that matters has changed."""
+    """Grades one submission, or reuses its saved result if no input has changed."""
     released = batch.out / f"{submission.name}.json"
     withheld = batch.out / review.WITHHELD / released.name
     now = _digest(submission, batch.course, ready, box)
-    grades = _before(released, now, batch.course) or _before(withheld, now, batch.course)
+    grades = _saved_grades(released, now, batch.course) or _saved_grades(
+        withheld, now, batch.course
+    )
     if grades is None:
         for stale in (released, withheld):
             stale.unlink(missing_ok=True)
@@ -267,7 +271,7 @@ def _one(batch: Batch, submission: Submission, ready: dict[Paper, Ready], box: S
                 _page(stale, item.exercise).unlink(missing_ok=True)
         grades = marks.grade(submission, batch.course, ready, box)
         if batch.stopping:
-            return  # what it was judged with has been ended
+            return  # the interrupt killed its test programs, so the marks are invalid
     else:
         batch.unchanged += 1
     batch.review.add(*copies.doubts(submission, grades))
@@ -304,7 +308,7 @@ def _with_page_named(grade: Grade, feedback: Path) -> Grade:
 
 
 def _digest(submission: Submission, course: Course, ready: dict[Paper, Ready], box: Sandbox) -> str:
-    """Of all that its marks depend on."""
+    """Returns a digest of everything that the submission's marks depend on."""
     rules = [
         (i.exercise.id, i.points, i.hidden_points, i.partial, course.days_late(submission.name, i))
         for i in course.items
@@ -316,8 +320,8 @@ def _digest(submission: Submission, course: Course, ready: dict[Paper, Ready], b
     return digest(submission.digest(), terms, *(paper.digest for paper in ready), *project)
 
 
-def _before(file: Path, now: str, course: Course) -> list[Grade] | None:
-    """The marks in a result that was judged by the same things."""
+def _saved_grades(file: Path, now: str, course: Course) -> list[Grade] | None:
+    """Returns the marks of a saved result, if its digest equals `now`."""
     try:
         kept = json.loads(file.read_text(encoding="utf-8"))
         if kept["extra_data"]["judged"] != now:
@@ -340,7 +344,7 @@ def _before(file: Path, now: str, course: Course) -> list[Grade] | None:
 
 
 def table(batch: Batch, names: Iterable[str]) -> str:
-    """A line for each submission: its points, and what a teacher may want to look at."""
+    """Returns grades.csv, with a row of points and remarks for each submission."""
     course = batch.course
     columns = [
         item.exercise.id + (" (hidden)" if paper.hidden else "")
@@ -369,5 +373,5 @@ def table(batch: Batch, names: Iterable[str]) -> str:
 
 def _remark(grades: list[Grade]) -> str:
     first = [g.output.split("\n")[0] for g in grades]
-    told = [text for text in first if text.startswith((REFUSED, f"{NOT_STARTED}: "))]
-    return "; ".join(dict.fromkeys(told))
+    remarks = [text for text in first if text.startswith((REFUSED, f"{NOT_STARTED}: "))]
+    return "; ".join(dict.fromkeys(remarks))

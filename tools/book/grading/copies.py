@@ -136,7 +136,7 @@ class Work:
         ]
 
     def astray(self, exercise: Exercise, sheet: list[Exercise]) -> str:
-        """What the submission has in the place of a missing exercise; empty if there is no sign."""
+        """Describes what the submission has instead of a missing exercise, or returns ""."""
         for label, wanted in self.strays(exercise):
             return f"{label} is not in an exercise folder — move it to {exercise.id}/{wanted}"
         if not self.ids(sheet) and (others := self.ids(model.load_all())):

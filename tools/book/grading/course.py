@@ -1,5 +1,5 @@
-"""course.toml, which a teacher writes: what is graded, and what it is worth. Each key is in
-docs/teaching/grading.rst; a test compares the two."""
+"""Reads course.toml, in which a teacher lists what is graded and what it is worth. A test checks
+that docs/teaching/grading.rst documents every key."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ from weave import story
 from weave.errors import WeaveError, did_you_mean
 
 NUMBER = (int, float)
-HINTS = 2  # that go out: the last one is nearly the answer
+HINTS = 2  # handed out by default, because the last hint is nearly the answer
 LISTS = {"chapters": "a list of names", "earlier": "a list of files"}
 COURSE: dict[str, tuple[type, ...]] = {
     "title": (str,),
@@ -92,21 +92,21 @@ class Item:
 
 @dataclass(frozen=True)
 class Sheet:
-    """An earlier one, as far as late days care."""
+    """An earlier assignment, with only the data that the late-day budget needs."""
 
     dues: tuple[datetime, ...]
     times: Times
     free_days: int
 
     def costs(self, name: str) -> int:
-        """The late days that were not free."""
+        """Returns the number of days that this assignment takes from a student's budget."""
         days = max((self.times.days_late(name, due) for due in self.dues), default=0)
         return max(0, days - self.free_days)
 
 
 @dataclass(frozen=True)
 class Course:
-    """Without a course.toml, `items` are all there is to say."""
+    """The grading rules. Without a course.toml, every field but `items` has its default."""
 
     items: tuple[Item, ...]
     title: str = ""
@@ -115,8 +115,8 @@ class Course:
     late_loss: float = 100  # percent of the points, for each day
     times: Times | None = None
     hidden: Path | None = None
-    seed: int = 0  # of the nodes' numbers
-    minutes: int = 10  # that Gradescope gives an autograder
+    seed: int = 0  # selects the variants of the exercises
+    minutes: int = 10  # the autograder's timeout in Gradescope
     chapters: tuple[str, ...] = ()  # whose pages students get
     late_budget: int = 0  # days, for all sheets together
     earlier: tuple[Sheet, ...] = ()
@@ -124,19 +124,19 @@ class Course:
     variants: int = 1  # the version of the rules by which the seed varies exercises
 
     def days_late(self, name: str, item: Item) -> int:
-        """Days that have begun since it was due."""
+        """Returns the number of days that have begun since the item was due."""
         return self.times.days_late(name, item.due) if self.times else 0
 
     def budget(self, name: str) -> int:
-        """The late days that earlier sheets have left to somebody."""
+        """Returns the late days that a student has left after the earlier assignments."""
         return max(0, self.late_budget - sum(sheet.costs(name) for sheet in self.earlier))
 
     def kept(self, days: int, budget: int = 0) -> float:
-        """The share of the points that is left after so many days."""
+        """Returns the share of the points that remains after `days` late days."""
         return max(0.0, 1 - self.late_loss / 100 * max(0, days - self.free_days - budget))
 
     def total(self, grades: list[Grade]) -> tuple[float, float]:
-        """The points, and out of how many, as the course counts them."""
+        """Returns the points and the maximum, scaled to `out_of` if the course sets it."""
         points, most = sum(g.score for g in grades), sum(g.most for g in grades)
         if self.out_of is not None and most:
             points, most = points * self.out_of / most, self.out_of
@@ -144,7 +144,7 @@ class Course:
 
 
 def of(exercises: list[Exercise]) -> Course:
-    """These exercises, each for what its stars say."""
+    """Returns a course of these exercises, each with its default points."""
     return Course(tuple(map(_plain_item, exercises)))
 
 
@@ -156,20 +156,25 @@ def _plain_item(exercise: Exercise) -> Item:
 
 def load(
     file: Path,
-    came: dict[str, datetime] | None = None,
+    submitted_at: dict[str, datetime] | None = None,
     due: datetime | None = None,
     worksheet: Path | None = None,
 ) -> Course:
-    """A Refusal names the file, the key and the mend. `came` is when submissions were handed in, if
-    somebody else knows it than the course's table, or nobody has yet. `due` is a platform's, for a
-    course that only says what late days cost. Moodle's `worksheet` supplies the times if the course
-    names no table."""
+    """Reads a course file. A Refusal names the file, the key and the remedy.
+
+    `submitted_at` has the submission times from a platform, and replaces the course's table of
+    times. `due` is the platform's deadline, for a course that sets only `late_loss`. `worksheet`
+    supplies the times if the course names no table."""
     data = _read(file)
     if due and "late_loss" in data:
         data.setdefault("due", due)
-    known = _times(file, data, worksheet) if came is None else times.of(came, _zone(file, data))
+    known = (
+        _times(file, data, worksheet)
+        if submitted_at is None
+        else times.of(submitted_at, _zone(file, data))
+    )
     if data.get("seed"):
-        install.ensure("exercise")  # a variant is played
+        install.ensure("exercise")  # making a variant runs its scenario
     everything = model.load_all()
     items = tuple(_item(file, table, data, everything) for table in data["exercise"])
     ids = [item.exercise.id for item in items]
@@ -187,7 +192,7 @@ def load(
         data.get("minutes", 10),
         _chapters(file, data, items),
         data.get("late_budget", 0),
-        _earlier(file, data) if came is None else (),
+        _earlier(file, data) if submitted_at is None else (),
         doubts=review.of_hidden_tests(file, data, [item.papers for item in items]),
         variants=data.get("variants", 1),
     )
@@ -234,14 +239,14 @@ def _check(
 
 
 def _chapters(file: Path, data: dict[str, Any], items: tuple[Item, ...]) -> tuple[str, ...]:
-    """Those that are named, and those of the exercises, in the book's order."""
-    told = story.load()
+    """Returns the listed chapters and the exercises' chapters, in the book's order."""
+    book = story.load()
     try:
-        wanted = {told.chapter(str(name)) for name in data.get("chapters", [])}
+        wanted = {book.chapter(str(name)) for name in data.get("chapters", [])}
     except WeaveError as error:
         raise Refusal(f"{shown(file)}: `chapters`: {error.message}", error.mend) from None
-    wanted |= {told.chapter(i.exercise.chapter) for i in items if i.is_of_chapter}
-    return tuple(chapter.slug for chapter in told.chapters if chapter in wanted)
+    wanted |= {book.chapter(i.exercise.chapter) for i in items if i.is_of_chapter}
+    return tuple(chapter.slug for chapter in book.chapters if chapter in wanted)
 
 
 def _item(
@@ -321,7 +326,7 @@ def _times(file: Path, data: dict[str, Any], worksheet: Path | None = None) -> T
 
 
 def _earlier(file: Path, data: dict[str, Any]) -> tuple[Sheet, ...]:
-    """Each counts once, and this one not at all."""
+    """Reads the earlier assignments, skipping duplicates and the course file itself."""
     if data.get("earlier") and not data.get("late_budget"):
         raise Refusal(
             f"{shown(file)}: `earlier` needs `late_budget`",

@@ -27,10 +27,10 @@ def settle_due(table: dict[str, Any], zone: tzinfo | None, where: str) -> None:
     """Replaces the table's `due` with an instant. `where` begins the message of a Refusal."""
     if "due" not in table:
         return
-    said = str(table["due"]).strip()
-    start, example = f"{where}`due` is {said}, which", "such as 2026-11-02T23:59:00+01:00"
+    text = str(table["due"]).strip()
+    start, example = f"{where}`due` is {text}, which", "such as 2026-11-02T23:59:00+01:00"
     try:
-        moment = dates.parse(said, zone)
+        moment = dates.parse(text, zone)
     except ValueError as error:
         raise Refusal(f"{start} {error}", f"write a date with a time, {example}") from None
     if moment.date_only:

@@ -48,7 +48,7 @@ def explained(exercise: Exercise, counts: frozenset[str], verdict: judge.Verdict
     right = sum(verdict.parts.get(name, False) for name in counts)
     seeded = variant.SEED_LINE.search(exercise.text(variant.ANSWER))
     which = "have a blank" + " and differ from the public exercise" * bool(seeded)
-    said = f"Partial credit: {right} of the {len(counts)} lines that {which} are right."
+    text = f"Partial credit: {right} of the {len(counts)} lines that {which} are right."
     if counts and right == len(counts):
-        said += " One of them is deducted, because another line is wrong, missing or surplus."
-    return said
+        text += " One of them is deducted, because another line is wrong, missing or surplus."
+    return text

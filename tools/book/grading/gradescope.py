@@ -1,8 +1,8 @@
-"""`./book gradescope course.toml autograder.zip`, and what that zip does at Gradescope.
+"""`./book gradescope course.toml autograder.zip`, and the autograder in that zip file.
 
-Gradescope unpacks it into /autograder/source, makes an image with setup.sh, and runs run_autograder
-for each submission in a new copy of that image. Both call `./book autograder`, which is here, too.
-"""
+Gradescope unpacks the zip into /autograder/source, builds an image with setup.sh, and runs
+run_autograder for each submission in a new copy of that image. Both scripts call `./book
+autograder`, which this module implements."""
 
 from __future__ import annotations
 
@@ -34,12 +34,13 @@ SCRIPTS = Path(__file__).with_name("for_gradescope")
 COURSE = Path("source/course/course.toml")
 SUBMISSION = "submission"
 STOPPED = "not judged: the autograder ran out of time before this exercise"
-SPARE = 60  # seconds before Gradescope would stop it, and give no points at all
+SPARE = 60  # seconds of margin; Gradescope gives no points after its own timeout
 
 
 def write(file: Path, archive: Path) -> None:
-    """The zip: the book, the course, and the two scripts that Gradescope asks for."""
-    course = courses.load(file, came={})
+    """Writes the zip file, with the book, the course and the two scripts that Gradescope
+    requires."""
+    course = courses.load(file, submitted_at={})
     if course.late_budget:
         raise Refusal(
             f"{shown(file)} sets `late_budget`, but an autograder sees only one assignment",
@@ -81,46 +82,46 @@ def _hidden(course: Course, file: Path) -> list[Path]:
 
 
 def prepare(place: Path = PLACE) -> None:
-    """Once, for the image: all that submissions have in common."""
-    course = courses.load(place / COURSE, came={})
+    """Builds everything that all submissions share. Runs once, when the image is built."""
+    course = courses.load(place / COURSE, submitted_at={})
     install.ensure("grade")
     batch.prepare(course, sandbox.find())
     # Where bubblewrap can't work, as in most containers, submissions run as another user, who must
     # not read the answers.
-    _close(place / "source", (headers.PLACE, build_tree.PLACE, prepared.KEPT / "work"))
+    _make_private(place / "source", (headers.PLACE, build_tree.PLACE, prepared.KEPT / "work"))
 
 
-def _close(folder: Path, but: tuple[Path, ...]) -> None:
-    """Only the owner reads what is in a folder, but for some places."""
+def _make_private(folder: Path, exceptions: tuple[Path, ...]) -> None:
+    """Makes a folder's contents readable only by their owner, except for `exceptions`."""
     for path in folder.iterdir():
-        if path in but or path.is_symlink():
+        if path in exceptions or path.is_symlink():
             continue
-        if any(place.is_relative_to(path) for place in but):
-            _close(path, but)
+        if any(place.is_relative_to(path) for place in exceptions):
+            _make_private(path, exceptions)
         else:
             path.chmod(path.stat().st_mode & 0o700)
 
 
 def judge(place: Path = PLACE) -> None:
-    """A submission becomes results/results.json. What is judged is written down before the next
-    exercise, and this ends before Gradescope ends it."""
-    came, due = _times(place / "submission_metadata.json")
-    course = courses.load(place / COURSE, {SUBMISSION: came} if came else {}, due)
+    """Grades a submission into results/results.json. The file is updated before each exercise, and
+    grading stops before Gradescope's timeout."""
+    submitted_at, due = _times(place / "submission_metadata.json")
+    course = courses.load(place / COURSE, {SUBMISSION: submitted_at} if submitted_at else {}, due)
     submission = Submission(SUBMISSION, place / SUBMISSION)
     results = place / "results" / "results.json"
     if problem := _unknown(submission, course):
         nothing = [g for i in course.items for g in marks.unjudged(i, marks.NOT_STARTED, False)]
-        write_if_changed(results, _told(course, nothing, problem))
+        write_if_changed(results, _results_json(course, nothing, problem))
         return
     grades: list[Grade] = []
-    with _at_most(60 * course.minutes - SPARE):
+    with _time_limit(60 * course.minutes - SPARE):
         box = sandbox.find()
         ready = batch.prepare(course, box)
         for item in course.items:
-            _keep(results, course, grades)
+            _save_results(results, course, grades)
             got = marks.grade(submission, course, ready, box, only=item)
             grades += [_for_student(grade, item) for grade in got]
-    _keep(results, course, grades)
+    _save_results(results, course, grades)
     grading.show(grades)
 
 
@@ -132,39 +133,39 @@ def _for_student(grade: Grade, item: Item) -> Grade:
     return replace(grade, output=output, hidden=grade.hidden or item.seeds != milestones.SEEDS)
 
 
-def _keep(results: Path, course: Course, grades: list[Grade]) -> None:
+def _save_results(results: Path, course: Course, grades: list[Grade]) -> None:
     later = [g for i in course.items for g in marks.unjudged(i, STOPPED)][len(grades) :]
-    write_if_changed(results, _told(course, grades + later))
+    write_if_changed(results, _results_json(course, grades + later))
 
 
-class _Over(BaseException):
-    """Nobody but `_at_most` catches it."""
+class _TimeLimit(BaseException):
+    """Signals the time limit. Only `_time_limit` catches it."""
 
 
 @contextmanager
-def _at_most(seconds: int) -> Iterator[None]:
-    """Whatever is done here ends then."""
+def _time_limit(seconds: int) -> Iterator[None]:
+    """Interrupts the body of the `with` statement after `seconds`."""
 
     def end(*_: object) -> None:
-        raise _Over
+        raise _TimeLimit
 
     signal.signal(signal.SIGALRM, end)
     signal.alarm(max(1, seconds))
     try:
         yield
-    except _Over:
+    except _TimeLimit:
         pass
     finally:
         signal.alarm(0)
 
 
-def _told(course: Course, grades: list[Grade], problem: str = "") -> str:
+def _results_json(course: Course, grades: list[Grade], problem: str = "") -> str:
     more = {"output": problem, "output_format": "text"} if problem else {}
     return grading.gradescope(grades, score=course.total(grades)[0], **more)
 
 
 def _unknown(submission: Submission, course: Course) -> str:
-    """What to tell a student in whose files is no exercise."""
+    """Returns the message for a submission that contains no exercise, or else ""."""
     if any(item.milestone for item in course.items):
         return ""  # the milestone's feedback says what is missing
     if copies.ids(submission, [item.exercise for item in course.items]):
@@ -179,13 +180,16 @@ def _unknown(submission: Submission, course: Course) -> str:
 
 
 def _times(file: Path) -> tuple[datetime | None, datetime | None]:
-    """When the submission was handed in, and when it was due, if Gradescope says it."""
+    """Returns the submission time and the deadline, each if Gradescope supplies it."""
     try:
-        said = json.loads(file.read_text(encoding="utf-8"))
+        metadata = json.loads(file.read_text(encoding="utf-8"))
     except FileNotFoundError:
         return None, None
-    came, due = said.get("created_at"), (said.get("assignment") or {}).get("due_date")
+    submitted_at, due = (
+        metadata.get("created_at"),
+        (metadata.get("assignment") or {}).get("due_date"),
+    )
     return (
-        datetime.fromisoformat(came) if came else None,
+        datetime.fromisoformat(submitted_at) if submitted_at else None,
         datetime.fromisoformat(due) if due else None,
     )

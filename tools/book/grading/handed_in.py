@@ -1,4 +1,4 @@
-"""A student's files of one exercise, as every judge reads them. Handouts carry this file."""
+"""Reads a student's files for one exercise. The grader and the handouts share this file."""
 
 from __future__ import annotations
 
@@ -19,12 +19,13 @@ LEFT_BY_SYSTEMS = ("__macosx", "thumbs.db", "desktop.ini")
 
 
 def is_litter(name: str) -> bool:
-    """Has a system or an editor left it there?"""
+    """Returns whether an operating system or an editor has created a file of this name."""
     return name.startswith(".") or name.endswith("~") or name.lower() in LEFT_BY_SYSTEMS
 
 
 def files(practice: Path, name: str, paths: Collection[str]) -> dict[str, str]:
-    """Those of the exercise `name`; whatever leads out of it is refused, and named."""
+    """Reads the files of the exercise `name`. Raises Unfit for links, special and oversized
+    files."""
     wanted = [saved.in_any_case(practice / name / path) for path in paths]
     folders = {parent for path in wanted for parent in path.parents if practice in parent.parents}
     for path in [*sorted(folders), *wanted]:
@@ -48,7 +49,7 @@ def _text(practice: Path, path: str) -> str:
 
 
 def unread(place: Path, paths: Collection[str]) -> str:
-    """A line about files that the student may have written in vain; nothing if there are none."""
+    """Returns a line that names the files that are not graded, or "" if there are none."""
     found = [path.relative_to(place) for path in sorted(place.rglob("*")) if not path.is_dir()]
     read = {saved.in_any_case(place / path) for path in paths}
     others = [

@@ -1,9 +1,8 @@
-"""`./book handout course.toml DIR`: a folder for students with the pages and the exercises of a
-course, and no answer to any of them.
+"""`./book handout course.toml DIR`: writes a folder for students with a course's pages and
+exercises, and without their answers.
 
-The book's own commands need its sources, and these are the answers. So the rest of the node comes
-compiled, and only what a student writes stands there as text.
-"""
+The book's sources contain the answers, so the handout has the rest of the node as compiled objects.
+Only the files that a student edits are included as source."""
 
 from __future__ import annotations
 
@@ -33,17 +32,17 @@ PACKAGES = (  # Debian's
 )
 PAGES = "pages"
 SCRIPTS = ("check", "read")
-COMPILED = (".o", ".wasm", "")  # ends of names
-DISTINCT = 40  # letters; a shorter answer is looked for with the lines around it
+COMPILED = (".o", ".wasm", "")  # file name suffixes
+DISTINCT = 40  # characters; a shorter answer is searched for together with its context
 
 
 def write(
     file: Path, directory: Path, build_pages: Callable[[Path, Sequence[str], Path], None]
 ) -> None:
-    """All of it, or nothing. `build_pages` writes a course.toml's chapters into a folder."""
+    """Writes the handout completely or not at all. `build_pages` builds the course's chapters."""
     if directory.exists() and (not directory.is_dir() or any(directory.iterdir())):
         raise Refusal(f"{shown(directory)} is not empty", "name a new directory")
-    course = courses.load(file, came={})
+    course = courses.load(file, submitted_at={})
     fixed = [i.exercise for i in course.items if not i.milestone and not variant.is_one(i.exercise)]
     if same := [exercise.id for exercise in fixed if course.seed]:
         terminal.line(f"The seed has no effect on {', '.join(same)}.")
@@ -65,7 +64,7 @@ def write(
                     _exercise(item.exercise, draft / item.exercise.id)
                 else:
                     workspace.write(draft / item.exercise.id, {workspace.BRIEF: _brief(item)})
-            _around(course, draft)
+            _write_top_level_files(course, draft)
         if course.chapters or any(item.milestone for item in course.items):
             build_pages(file, course.chapters, draft / PAGES)
         _refuse_answers(course, draft)
@@ -110,7 +109,7 @@ def _brief(item: Item) -> str:
     )
 
 
-def _around(course: Course, draft: Path) -> None:
+def _write_top_level_files(course: Course, draft: Path) -> None:
     rows = "".join(
         f"* `{item.exercise.id}`: {item.exercise.title}, about {_duration(item)}"
         + f", {grades.plain(item.points + item.hidden_points)} points"
@@ -160,8 +159,8 @@ def _duration(item: Item) -> str:
 
 
 def _refuse_answers(course: Course, draft: Path) -> None:
-    """One exercise's starter may have the answer to another, and so may a page. What a hint says
-    that the course gives out is the course's affair."""
+    """Raises a Refusal if a starter or a page contains the answer to another exercise. An answer
+    that is in a hint which the course hands out is allowed."""
     texts = {
         path.relative_to(draft): readings(path)
         for path in sorted(draft.rglob("*"))
@@ -181,10 +180,10 @@ def _refuse_answers(course: Course, draft: Path) -> None:
 
 
 def gives_away(one: Exercise, other: Exercise) -> bool:
-    """Do the texts that come with one exercise have the answer to the other?"""
+    """Returns whether the files that come with one exercise contain the answer to the other."""
     texts = workspace.starter(one) | workspace.companions(one)
     if one.kind in ("fill", "hunt", "kill"):
-        # Where a student writes a header, what reads it is compiled at home.
+        # If the student edits a header, the handout also has the sources that include it.
         kinds = (".hpp", ".cpp") if any(path.endswith(".hpp") for path in texts) else (".hpp",)
         tree = workspace.tree(one.stage).items()
         texts = {path: text for path, text in tree if path.endswith(kinds)} | texts
@@ -193,8 +192,8 @@ def gives_away(one: Exercise, other: Exercise) -> bool:
 
 
 def readings(path: Path) -> list[str]:
-    """A file's text without spaces. Where a page shows a change, it has one text before and one
-    after."""
+    """Returns a file's text without whitespace. A page that shows a diff yields two texts, the one
+    before the change and the one after it."""
     text = path.read_text("utf-8", errors="replace")
     if path.suffix != ".html":
         return [plain(text)]
@@ -205,11 +204,11 @@ def readings(path: Path) -> list[str]:
 
 
 def answers(exercise: Exercise) -> Iterator[str]:
-    """What the solution has and the starter has not, without spaces."""
+    """Yields the passages that are in the solution but not in the starter, without whitespace."""
     starter, solution = workspace.starter(exercise), solutions.solution(exercise)
     for path, text in solution.items():
         right, old = text.splitlines(), starter.get(path, "").splitlines()
-        if path.endswith(".txt"):  # a conversation: many have a line or two in common
+        if path.endswith(".txt"):  # a scenario, whose single lines are too common to search for
             new = [at for at, line in enumerate(right) if line not in old]
             yield plain("\n".join(right[new[0] : new[-1] + 1]))
             continue

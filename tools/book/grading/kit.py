@@ -1,8 +1,7 @@
-"""What a handout has so that students are judged at home as they are marked.
+"""Writes the parts of a handout with which students run the grader's checks on their own machines.
 
-Beside each exercise, given/ has the grader's own tree without the sources, and what the grader does
-with it, command by command. At the top, .judge/ has the grader's own scripts; at_home.py runs them.
-"""
+Beside each exercise, given/ has the grader's build tree without the sources, and the build
+commands. At the top, .judge/ has the grader's scripts, which at_home.py runs."""
 
 from __future__ import annotations
 
@@ -32,16 +31,16 @@ from book.scenes import scenario_files
 from weave.digests import digest
 
 JUDGE = ".judge"
-BEGINNINGS = ("tools/book/grading/at_home.py", "tools/book/grading/launcher.py")
-BEFORE = "before"  # the folder of headers that are put before a source
+ENTRY_POINTS = ("tools/book/grading/at_home.py", "tools/book/grading/launcher.py")
+BEFORE = "before"  # the folder for the headers that `-include` adds to a source
 INCLUDED = re.compile(r'^#include "(.+\.cpp)"', re.MULTILINE)
 CONTAINER = ".devcontainer/devcontainer.json"
 PLATFORMS = {"x86_64": "linux/amd64", "aarch64": "linux/arm64"}  # Docker's names
 
 
 def write_judge(draft: Path) -> None:
-    """The scripts, with all that they import."""
-    rest, seen = [*(ROOT / name for name in BEGINNINGS), checker.SCRIPT], set()
+    """Copies the grader's scripts and the modules that they import."""
+    rest, seen = [*(ROOT / name for name in ENTRY_POINTS), checker.SCRIPT], set()
     while rest:
         if (script := rest.pop()) not in seen and script.is_file():
             seen.add(script)
@@ -51,7 +50,7 @@ def write_judge(draft: Path) -> None:
 
 
 def _imported(script: Path) -> list[Path]:
-    """And some files that are not there."""
+    """Returns the candidate paths of a script's imports. Some of the paths do not exist."""
     text = script.read_text("utf-8")
     if script.suffix != ".py":
         return [(script.parent / name).resolve() for name in re.findall(r'from "(\..+?)"', text)]
@@ -65,7 +64,7 @@ def _dotted(names: str) -> list[str]:
 
 
 def write(exercise: Exercise, place: Path) -> None:
-    """given/, in an exercise's folder."""
+    """Writes given/ into an exercise's folder."""
     question, given = judge.question_of(exercise), place / GIVEN
     manifest: dict[str, Any] = {"question": question, "files": list(workspace.starter(exercise))}
     given.mkdir()
@@ -142,24 +141,26 @@ def _cross_objects(
         cross.compile_objects(machine, shipped, made.tree(name) / BUILD, out / folder / BUILD)
 
 
-def _hide(exercise: Exercise, told: dict[str, Any], answer: str) -> None:
-    """The judge can compare with it, and a student can't read it."""
-    told["salt"] = digest(exercise.id, *workspace.starter(exercise).values())
-    hidden = {"says": told[answer], "salt": told["salt"]}
-    told[answer] = checker.asked({"way": "hide", "exercise": hidden}).text()
+def _hide(exercise: Exercise, question: dict[str, Any], answer: str) -> None:
+    """Replaces an answer with a salted hash, which the checker can compare but students cannot
+    read."""
+    question["salt"] = digest(exercise.id, *workspace.starter(exercise).values())
+    hidden = {"says": question[answer], "salt": question["salt"]}
+    question[answer] = checker.asked({"way": "hide", "exercise": hidden}).text()
 
 
 def _tree(made: Prepared, given: Path) -> dict[str, Any]:
-    """What has GoogleTest in it is compiled at home, too: it may be another version there."""
+    """Copies the build tree, and returns its part of the manifest. Sources that include GoogleTest
+    are compiled on the student's machine, which may have another version of that library."""
     tree, exercise = made.tree(), made.paper.exercise
     steps, wanted = [], {str(path.relative_to(tree)) for path in (tree / "code").rglob("*.hpp")}
     precompiled = []
     for words in _commands(made, given):
-        made_by_it = words[words.index("-o") + 1] if "-c" in words else ""
-        if made_by_it in made.rebuilt or any(word.endswith("tests.hpp") for word in words):
+        output = words[words.index("-o") + 1] if "-c" in words else ""
+        if output in made.rebuilt or any(word.endswith("tests.hpp") for word in words):
             wanted |= _sources(tree, words[-1])
-        elif made_by_it:
-            wanted.add(f"{BUILD}/{made_by_it}")
+        elif output:
+            wanted.add(f"{BUILD}/{output}")
             precompiled.append(words)
             continue
         steps.append(words)
@@ -170,7 +171,7 @@ def _tree(made: Prepared, given: Path) -> dict[str, Any]:
         for number, name in enumerate(wrong):
             if (other := made.tree(name) / path).read_bytes() != (tree / path).read_bytes():
                 _copy(other, given / WRONG / str(number) / path)
-    right = symbols.excusing(made.right, made.others, bool(wrong))
+    right = symbols.needed_exemptions(made.right, made.others, bool(wrong))
     return {
         "machines": _machines(exercise, given, partial(_cross_objects, made, precompiled, given)),
         "steps": steps,
@@ -184,7 +185,7 @@ def _tree(made: Prepared, given: Path) -> dict[str, Any]:
 
 
 def _commands(made: Prepared, given: Path) -> list[list[str]]:
-    """All that lead to the program, for a tree that may lie anywhere."""
+    """Returns the commands that build the program, with paths relative to the tree."""
     # A char is signed on x86-64 and unsigned on arm64. A student gets the grader's kind.
     char = "-funsigned-char" if platform.machine() == "aarch64" else "-fsigned-char"
     return [
@@ -222,7 +223,7 @@ def _relative(word: str, where: Path) -> str:
 
 
 def _sources(tree: Path, named: str) -> set[str]:
-    """A source as a command names it, and those that it is made of."""
+    """Returns the source that a command names and, for a unity file, the sources it includes."""
     source = (tree / BUILD / named).resolve()
     parts = INCLUDED.findall(source.read_text("utf-8")) if source.suffix == ".cxx" else []
     found = [source, *((tree / "code" / part).resolve() for part in parts)]

@@ -1,4 +1,4 @@
-"""The marks of one submission."""
+"""Computes the marks of one submission."""
 
 from __future__ import annotations
 
@@ -27,8 +27,8 @@ NOT_STARTED = "not started"
 
 @dataclass(frozen=True)
 class Ready:
-    """An exercise's programs, and what counts: the parts that the solution passes and the starter
-    does not."""
+    """An exercise's programs. `counts` has the parts that earn points: those that the solution
+    passes and the starter fails."""
 
     prepared: Prepared | None
     counts: frozenset[str]
@@ -37,7 +37,8 @@ class Ready:
 def judged(
     paper: Paper, prepared: Prepared | None, files: dict[str, str], sandbox: Sandbox
 ) -> judge.Verdict:
-    """In a folder of its own, the wrong nodes in an order that nobody knows beforehand."""
+    """Checks an answer in a temporary folder. The mutants are shuffled, so that a student's test
+    cannot rely on their order."""
     work = prepared_in.KEPT / "work"
     work.mkdir(parents=True, exist_ok=True)
     with tempfile.TemporaryDirectory(dir=work) as scratch:
@@ -53,7 +54,7 @@ def share(ready: Ready, verdict: judge.Verdict, partial: bool) -> float:
     if verdict.passed or not partial or not ready.counts:
         return float(verdict.passed)
     right = sum(verdict.parts.get(name, False) for name in ready.counts)
-    if not ready.prepared:  # a prediction with all lines, and more
+    if not ready.prepared:  # a failed prediction may have all lines right, plus a surplus line
         right = min(right, len(ready.counts) - 1)
     return right / len(ready.counts)
 
@@ -90,8 +91,8 @@ def grade(
     tell: Callable[[str], None] = lambda exercise: None,
     only: Item | None = None,
 ) -> list[Grade]:
-    """What can't be opened gets no points, and every exercise says why. Any other Refusal is no
-    fault of the student's."""
+    """Grades the course's items. An unreadable submission gets no points, and each grade gives the
+    reason. Any other Refusal is not the student's fault, and propagates."""
     grades: list[Grade] = []
     exercises = [item.exercise for item in course.items if not item.milestone]
     with copies.opened(submission) as work:
@@ -137,12 +138,14 @@ def _milestone(
         doubt = None if has_only_exercises else (node_marks.MISSING, node_marks.BY_HAND)
         return replace(missing, doubt=unopened or doubt)
     part = mark.points / milestones.POINTS
-    said = mark.text
+    feedback = mark.text
     if part < 1 and not item.partial:
-        part, said = 0, f"{said}\nThis assignment gives no partial credit."
+        part, feedback = 0, f"{feedback}\nThis assignment gives no partial credit."
     doubt = (mark.doubt, mark.remedy) if mark.doubt else None if mark.passed else unopened
     seconds = time.monotonic() - started
-    got = _grade(item, item.papers[0], said + _late(days, kept), mark.passed, part * kept, seconds)
+    got = _grade(
+        item, item.papers[0], feedback + _late(days, kept), mark.passed, part * kept, seconds
+    )
     return replace(got, page=mark.page, doubt=doubt)
 
 
@@ -160,24 +163,24 @@ def _item(
         try:
             files = submissions.files(item.exercise, practice)
             verdict = judged(paper, ready[paper].prepared, files, sandbox)
-            said = _hidden(verdict) if paper.hidden else verdict.text()
+            feedback = _hidden(verdict) if paper.hidden else verdict.text()
             part, why = _credit(item, paper, ready[paper], verdict, files, sandbox)
-            said += why
+            feedback += why
             passed = verdict.passed
         except Unfit as refusal:
-            said, part, passed = REFUSED + str(refusal), 0.0, False
-        said += "" if paper.hidden else submissions.unread(item.exercise, practice)
+            feedback, part, passed = REFUSED + str(refusal), 0.0, False
+        feedback += "" if paper.hidden else submissions.unread(item.exercise, practice)
         seconds = time.monotonic() - started
-        found.append(_grade(item, paper, said + late, passed, part * kept, seconds))
+        found.append(_grade(item, paper, feedback + late, passed, part * kept, seconds))
     return found
 
 
-def unjudged(item: Item, said: str, started: bool = True) -> list[Grade]:
-    return [_grade(item, paper, said, started=started) for paper in item.papers]
+def unjudged(item: Item, feedback: str, started: bool = True) -> list[Grade]:
+    return [_grade(item, paper, feedback, started=started) for paper in item.papers]
 
 
 def _hidden(verdict: judge.Verdict) -> str:
-    """No names and no words of hidden tests."""
+    """Summarises a result without revealing the names or the output of hidden tests."""
     if verdict.text().startswith(REFUSED):
         return verdict.text()
     if not verdict.parts or verdict.broken:
@@ -188,7 +191,7 @@ def _hidden(verdict: judge.Verdict) -> str:
 def _grade(
     item: Item,
     paper: Paper,
-    said: str,
+    feedback: str,
     passed: bool = False,
     part: float = 0.0,
     seconds: float = 0.0,
@@ -197,4 +200,4 @@ def _grade(
     exercise: Exercise = item.exercise
     name = f"{exercise.id}: {exercise.title}" + (" (hidden tests)" if paper.hidden else "")
     worth = item.worth(paper)
-    return Grade(exercise, name, passed, started, said, seconds, paper.hidden, worth, part)
+    return Grade(exercise, name, passed, started, feedback, seconds, paper.hidden, worth, part)

@@ -31,7 +31,7 @@ class Person:
 
 
 def plain(name: str) -> str:
-    """The same for all that people read as one name: a Mac writes an o and its dots."""
+    """Normalises a name's case, spaces and Unicode form. macOS stores ö as two code points."""
     return " ".join(unicodedata.normalize("NFKC", name).casefold().split()).removesuffix(".zip")
 
 

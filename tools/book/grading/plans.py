@@ -1,4 +1,4 @@
-"""`./book course NAME DIR`: a syllabus, as files to hand out and mark by."""
+"""`./book course NAME DIR`: turns a syllabus into course files for handing out and grading."""
 
 from __future__ import annotations
 
@@ -69,7 +69,8 @@ def files(name: str, plan: Syllabus) -> dict[str, str]:
 
 
 def sheets(exercises: list[Exercise]) -> list[list[Exercise]]:
-    """On none does one exercise give away another. What is given away comes first, if it can."""
+    """Divides exercises into sheets so that no exercise reveals the answer to another on its sheet.
+    Where possible, an exercise comes before those that reveal its answer."""
     gives = {
         one.id: {
             other.id for other in exercises if other is not one and handout.gives_away(one, other)

@@ -1,9 +1,8 @@
-"""What stands ready before anybody is graded: for each exercise a built tree of its stage that has
-the starter in it, so that a submission compiles its own file only, and finds no solution there.
+"""Builds each exercise's tree once, before grading. The tree contains the starter, so a submission
+recompiles only its own files and cannot find the solution.
 
-A teacher's hidden tests and mutants are compiled here first, with the solution: what is wrong with
-them is the teacher's to mend.
-"""
+A teacher's hidden tests and mutants are first compiled with the solution, so that their errors are
+reported to the teacher."""
 
 from __future__ import annotations
 
@@ -32,12 +31,12 @@ from weave.locks import exclusive
 
 KEPT = BUILD / "grading"
 SEAL = Path(__file__).with_name("seal.cpp")
-PROGRAM = "program"  # of a composition: it was compiled here, and reads what a student wrote
+PROGRAM = "program"  # the precompiled program that plays a student's scenario
 
 
 @dataclass(frozen=True)
 class Paper:
-    """An exercise with what it is judged by: its own tests, or a teacher's."""
+    """An exercise with the tests that grade it: its own, or a teacher's hidden ones."""
 
     exercise: Exercise
     test: str | None = None
@@ -49,14 +48,14 @@ class Paper:
 
     @property
     def wrong(self) -> tuple[Edit, ...]:
-        """The nodes that a student's test has to kill."""
+        """The mutants that a student's test must kill."""
         if self.exercise.kind != "kill":
             return ()
         return self.exercise.mutants if self.mutants is None else self.mutants
 
     @property
     def source(self) -> str:
-        """What the program is tested by, if a student does not write it."""
+        """The source of the tests, or "" if the student writes them or a scenario is played."""
         if self.exercise.plays or self.exercise.kind == "kill":
             return ""
         return self.exercise.text("test.cpp") if self.test is None else self.test
@@ -68,12 +67,12 @@ class Paper:
 
     @property
     def tests(self) -> str:
-        """What they are called."""
+        """How messages refer to these tests."""
         return "the hidden tests" if self.hidden else "its tests"
 
     @cached_property
     def digest(self) -> str:
-        """Of everything that a verdict depends on, but for the submission."""
+        """A digest of everything that a result depends on, except for the submission."""
         judges = sources.digest(("tools/book/grading",))
         given = [self.test or "", repr(self.mutants)]
         return digest(acceptance.digest_of(self.exercise), *given, judges)
@@ -81,8 +80,8 @@ class Paper:
 
 @dataclass(frozen=True)
 class Prepared:
-    """`target` is what is built, `tests` are their names where a student does not write them,
-    `rebuilt` the objects that have the student's text in them."""
+    """A built exercise. `target` is the CMake target, `tests` has the names of the tests unless the
+    student writes them, and `rebuilt` lists the objects that contain the student's code."""
 
     paper: Paper
     target: str
@@ -93,7 +92,7 @@ class Prepared:
 
     @property
     def place(self) -> Path:
-        """Where each of its trees believes to stand."""
+        """The path at which the trees were built, and at which they must be mounted."""
         return BuildTree(self.paper.exercise).tree
 
     def tree(self, wrong: str = "") -> Path:
@@ -102,8 +101,8 @@ class Prepared:
 
 
 def prepare(paper: Paper) -> Prepared | None:
-    """Nothing is needed for a prediction, which is a text compared with a text, or for a step of
-    the tutorial, which belongs to no stage."""
+    """Builds the exercise, or reuses an earlier build. Returns None for a prediction, which is only
+    compared as text, and for a step of the tutorial, which belongs to no stage."""
     if paper.exercise.kind in ("predict", "step"):
         return None
     known, now = paper.folder / "known.json", digest(paper.digest, *cmake.options())
@@ -144,7 +143,7 @@ def _trees(paper: Paper) -> dict[str, Any]:
 
     with tree.alone():
         _built(tree, recipe(starter), f"the starter with {paper.tests}")
-        if _moved(tree):
+        if _has_foreign_objects(tree):
             for path in tree.where.rglob("*.o"):
                 path.unlink()
             tree.build(recipe(starter), anew=True)
@@ -173,19 +172,19 @@ def _trees(paper: Paper) -> dict[str, Any]:
 def _built(tree: BuildTree, recipe: Recipe, what: str) -> Path:
     done, program = tree.build(recipe)
     if not done.ok:
-        said = cmake.complaints(done.output)[:2000]
+        errors = cmake.complaints(done.output)[:2000]
         for path, name in tree.names("test.cpp", None).items():
-            said = said.replace(path, name)
+            errors = errors.replace(path, name)
         raise Refusal(
-            f"{tree.exercise.id}: {what} does not compile:\n{said}",
+            f"{tree.exercise.id}: {what} does not compile:\n{errors}",
             "fix it before grading",
         )
     return program
 
 
-def _moved(tree: BuildTree) -> bool:
-    """Do the objects come from a cache that was filled while the book stood elsewhere? Then they
-    believe to depend on files there, and would be compiled again for every student."""
+def _has_foreign_objects(tree: BuildTree) -> bool:
+    """Returns whether ccache supplied objects from a clone at another path. Their dependency files
+    name that clone, so Ninja would compile them again for every student."""
     done = process.run(["ninja", "-C", tree.where, "-t", "deps"], timeout=60)
     needed = {Path(line.strip()) for line in done.output.splitlines() if line.startswith(" ")}
     return any(
@@ -208,7 +207,7 @@ def _tests(program: Path) -> list[str]:
 
 
 def _keep(tree: BuildTree, recipe: Recipe, target: str, place: Path) -> None:
-    """A copy of the tree; what is as in the first one of the exercise is not copied again."""
+    """Builds the tree and copies it, with hard links for files that are unchanged from tree0."""
     _built(tree, recipe, "the starter")
     first = place.with_name("tree0")
 
@@ -224,7 +223,7 @@ def _keep(tree: BuildTree, recipe: Recipe, target: str, place: Path) -> None:
         return copied
 
     def others(folder: str, names: list[str]) -> set[str]:
-        """Other ways to build, and what was compiled for other exercises."""
+        """Selects what is not copied: other build folders, and other exercises' targets."""
         top = Path(folder) == tree.tree
         return {
             name

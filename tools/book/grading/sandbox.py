@@ -1,5 +1,5 @@
-"""Where a submission is compiled and run: bubblewrap where it works, else another user, else, said
-loudly, nothing."""
+"""The sandbox in which a submission is compiled and run. It uses bubblewrap where that works, and
+otherwise a separate user. If neither is available, the code runs unconfined after a warning."""
 
 from __future__ import annotations
 
@@ -12,23 +12,23 @@ from pathlib import Path
 from book.common import process
 from book.common.paths import BUILD
 
-# Processes are counted by user, so each sandbox has one of its own, of numbers that nobody has.
+# The process limit applies per user, so each sandbox gets its own, otherwise unused user ID.
 FIRST_USER = 1_000_000_000
 AT_ONCE = 64  # sandboxes of one command
 SYSTEM = ("/bin", "/lib", "/lib64", "/sbin")
 TMP = 64_000_000  # bytes
-MEND = "apt-get install bubblewrap"
-OPEN = "submitted code could read this machine's files and use its network"
+REMEDY = "apt-get install bubblewrap"
+RISK = "submitted code could read this machine's files and use its network"
 
 
 @dataclass(frozen=True)
 class Limits:
-    """Of each process; launcher.py watches over all of them together."""
+    """The limits of each process. launcher.py limits the processes' total."""
 
     processes: int = 64
-    memory: int = 4_000_000_000  # bytes of addresses
+    memory: int = 4_000_000_000  # bytes of address space
     file: int = 500_000_000  # bytes of a file
-    seconds: int = 60  # of a processor
+    seconds: int = 60  # CPU time
 
 
 RUNNING = Limits()
@@ -36,7 +36,7 @@ RUNNING = Limits()
 
 @dataclass(frozen=True)
 class Place:
-    """A folder or a file of ours, and what it is in the sandbox."""
+    """A bind mount: `ours` is the path outside the sandbox, and `theirs` the path inside."""
 
     ours: Path
     theirs: Path
@@ -45,7 +45,7 @@ class Place:
 
 @dataclass(frozen=True)
 class Sandbox:
-    """`user` is who the programs run as, where root starts them."""
+    """`wraps` is true with bubblewrap. If the grader is root, the programs run as `user`."""
 
     wraps: bool
     user: int | None = None
@@ -59,7 +59,7 @@ class Sandbox:
     def command(
         self, places: Sequence[Place], where: Path | str, limits: Limits = RUNNING
     ) -> list[str]:
-        """What stands before a program, and ends with `env -i`."""
+        """Returns the prefix that runs a program in the sandbox. It ends with `env -i`."""
         return [
             *(self._wrapped(places, where) if self.wraps else []),
             *self._as_user(),
@@ -77,8 +77,8 @@ class Sandbox:
         ]
 
     def _wrapped(self, places: Sequence[Place], where: Path | str) -> list[str]:
-        """No network, no processes but its own, no /proc, and of the files only the system's and
-        those that are named."""
+        """Returns the bubblewrap command. The sandbox has no network and no /proc, and sees only
+        its own processes, the system's files and `places`."""
         given = ["bwrap", "--die-with-parent", "--new-session", "--unshare-ipc", "--unshare-pid"]
         given += ["--unshare-net", "--unshare-uts", "--unshare-cgroup-try"]
         given += ["--ro-bind", "/usr", "/usr", "--dev", "/dev"]
@@ -108,17 +108,18 @@ class Sandbox:
     def _as_user(self) -> list[str]:
         if self.user is None:
             return []
-        who = [f"--reuid={self.user}", f"--regid={self.user}", "--clear-groups"]
-        return ["setpriv", *who, "--inh-caps=-all", "--bounding-set=-all", "--no-new-privs"]
+        ids = [f"--reuid={self.user}", f"--regid={self.user}", "--clear-groups"]
+        return ["setpriv", *ids, "--inh-caps=-all", "--bounding-set=-all", "--no-new-privs"]
 
     def works(self) -> bool:
-        """Can it start a program that sees what it has to?"""
+        """Returns whether the sandbox can start a program that reads the files it needs."""
         seen = "/usr" if self.wraps else str(BUILD)
         return process.run([*self.command([], "/"), "ls", seen], timeout=20).ok
 
 
 def find(number: int = 0) -> Sandbox:
-    """The best that this machine has; each that is used at the same time has a number."""
+    """Returns the strongest sandbox that works here. Concurrent sandboxes need different
+    numbers."""
     user = FIRST_USER + os.getpid() * AT_ONCE + number if os.geteuid() == 0 else None
     for sandbox in (Sandbox(True, user), Sandbox(False, user)):
         if sandbox.works():
@@ -127,12 +128,12 @@ def find(number: int = 0) -> Sandbox:
 
 
 def warning(sandbox: Sandbox) -> str:
-    """One line, if it is not the best."""
+    """Returns a one-line warning, or "" if the sandbox uses bubblewrap."""
     if sandbox.wraps:
         return ""
-    mend = (
+    remedy = (
         "this system does not allow bubblewrap to create a sandbox"
         if shutil.which("bwrap")
-        else MEND
+        else REMEDY
     )
-    return f"{sandbox.name}: {OPEN} — {mend}"
+    return f"{sandbox.name}: {RISK} — {remedy}"

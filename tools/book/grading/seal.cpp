@@ -1,11 +1,9 @@
-// The main() of a test program that is graded: it tells the judge which expectations
-// failed.
+// The main() of a graded test program. It reports the failed expectations to the grader.
 //
-// Whatever a submission brings runs in this process too, so nothing that is said here can
-// be believed for its own sake. The judge waits until the tests are over, sends a word,
-// and the program has to fail with it. Who ends the program early, or hides failures,
-// can't tell the word. launcher.py listens; symbols.py keeps submissions from speaking in
-// this file's place.
+// The submission runs in this process too, so the report alone cannot be trusted. After
+// the tests, the grader sends a random token, and the program must report a failure that
+// contains it. A submission that exits early or suppresses failures cannot do that.
+// launcher.py receives the report, and symbols.py stops submissions from forging it.
 #include <gtest/gtest.h>
 #include <unistd.h>
 
@@ -16,8 +14,8 @@
 
 namespace {
 
-// What the judge hears: texts, each with a zero byte behind it.
-class Ear final : public testing::EmptyTestEventListener {
+// Collects the message of each failed expectation.
+class FailureCollector final : public testing::EmptyTestEventListener {
  public:
   void OnTestPartResult(const testing::TestPartResult& result) override {
     if (!result.failed()) return;
@@ -29,28 +27,29 @@ class Ear final : public testing::EmptyTestEventListener {
   std::vector<std::string> failures;
 };
 
-// The last thing that happens before GoogleTest adds up.
-class Word final : public testing::Environment {
+// Requests the grader's token after the last test, and fails with it.
+class TokenChallenge final : public testing::Environment {
  public:
-  explicit Word(int judge) : judge_(judge) {}
+  explicit TokenChallenge(int grader) : grader_(grader) {}
 
   void TearDown() override {
-    std::array<char, 32> word{};
-    const bool asked = write(judge_, "?", 2) == 2;
-    const ssize_t size = asked ? read(judge_, word.data(), word.size()) : 0;
-    ADD_FAILURE() << std::string(word.data(),
+    std::array<char, 32> token{};
+    const bool asked = write(grader_, "?", 2) == 2;
+    const ssize_t size = asked ? read(grader_, token.data(), token.size()) : 0;
+    ADD_FAILURE() << std::string(token.data(),
                                  size > 0 ? static_cast<std::size_t>(size) : 0);
   }
 
  private:
-  int judge_;
+  int grader_;
 };
 
-void tell(int judge, const std::string& text) {
+// Sends `text`, terminated by a zero byte.
+void report(int grader, const std::string& text) {
   const char* rest = text.c_str();
   std::size_t left = text.size() + 1;
   while (left > 0) {
-    const ssize_t sent = write(judge, rest, left);
+    const ssize_t sent = write(grader, rest, left);
     if (sent <= 0) std::abort();
     rest += sent;
     left -= static_cast<std::size_t>(sent);
@@ -63,14 +62,14 @@ int main(int argc, char** argv) {
   testing::InitGoogleTest(&argc, argv);
   const char* number = std::getenv("BOOK_JUDGE");
   if (number == nullptr) return RUN_ALL_TESTS();  // it only lists its tests
-  const int judge = std::atoi(number);
+  const int grader = std::atoi(number);
   testing::UnitTest& all = *testing::UnitTest::GetInstance();
-  auto* ear = new Ear;  // GoogleTest's from now on
-  all.listeners().Append(ear);
-  testing::AddGlobalTestEnvironment(new Word(judge));
+  auto* collector = new FailureCollector;  // GoogleTest takes ownership
+  all.listeners().Append(collector);
+  testing::AddGlobalTestEnvironment(new TokenChallenge(grader));
   const int result = RUN_ALL_TESTS();
-  for (const std::string& failure : ear->failures) tell(judge, failure);
-  tell(judge,
-       "ran " + std::to_string(all.test_to_run_count() - all.skipped_test_count()));
+  for (const std::string& failure : collector->failures) report(grader, failure);
+  report(grader,
+         "ran " + std::to_string(all.test_to_run_count() - all.skipped_test_count()));
   return result;
 }

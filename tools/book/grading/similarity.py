@@ -1,4 +1,4 @@
-"""What was handed in, laid out for programs that look for copies, such as JPlag and Moss."""
+"""Exports the submitted answers for plagiarism checkers such as JPlag and Moss."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ WRITTEN = ".written.json"  # the files of the last run: the next one removes the
 
 
 def write(directory: Path, course: Course, found: list[Submission]) -> None:
-    """In the place of what an earlier run has written there."""
+    """Writes the export, replacing that of an earlier run."""
     earlier = _written(directory)
     folders = list(_folders([item.exercise for item in course.items if not item.milestone], found))
     if any(item.milestone for item in course.items):
@@ -43,13 +43,13 @@ def write(directory: Path, course: Course, found: list[Submission]) -> None:
 def _folders(
     exercises: list[Exercise], found: list[Submission]
 ) -> Iterator[tuple[str, dict[str, str]]]:
-    """For each exercise the starter, which is nobody's work, and each answer that differs from it.
-    The book's solution is among them: it is public, and so is the first to be copied."""
+    """Yields each exercise's starter as the base code, and each answer that differs from it. The
+    book's solution is included as an answer, because it is public and can be copied."""
     for exercise in exercises:
         yield f"{exercise.id}/{BASE}", workspace.starter(exercise)
         yield f"{exercise.id}/{ANSWERS}/{BOOK}", solutions.solution(exercise)
     for submission in found:
-        # What can't be read has no points, and its marks say why.
+        # An unreadable answer is left out; its grade already gives the reason.
         with copies.opened(submission) as work:
             for exercise in exercises:
                 yield from _answers(exercise, submission.name, work)
@@ -79,7 +79,7 @@ def _answers(exercise: Exercise, name: str, work: Work) -> Iterator[tuple[str, d
 
 
 def _written(directory: Path) -> list[Path]:
-    """What an earlier run has left there. Anything else is somebody's, and is refused."""
+    """Returns the files of an earlier run. Raises a Refusal if the folder has any other file."""
     try:
         listed = set(json.loads((directory / WRITTEN).read_text(encoding="utf-8")))
     except (OSError, ValueError, TypeError):
@@ -97,7 +97,7 @@ def _written(directory: Path) -> list[Path]:
 
 
 def _remove(directory: Path, path: Path) -> None:
-    """With the folders that it leaves empty: each would be taken for a student's."""
+    """Removes a file and any folder that becomes empty, which would look like a submission."""
     (directory / path).unlink()
     with suppress(OSError):
         for folder in path.parents[:-1]:

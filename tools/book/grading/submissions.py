@@ -1,4 +1,5 @@
-"""What students handed in: a folder or a zip each, with what their practice/ holds."""
+"""Finds and unpacks the submissions: one folder or zip file per student, laid out like
+practice/."""
 
 from __future__ import annotations
 
@@ -22,10 +23,10 @@ from book.grading.handed_in import LARGEST, is_litter
 from book.grading.unfit import Unfit
 from weave.digests import digest
 
-MOST = 10_000  # files of a zip
-TOGETHER = 200_000_000  # bytes of them
+MAX_FILES = 10_000  # the maximum number of files in a zip file
+MAX_TOTAL_BYTES = 200_000_000  # their maximum total size, in bytes
 PRACTICE = "practice"
-AROUND = 4  # folders that may be around what is handed in
+MAX_OUTER_FOLDERS = 4  # the maximum number of outer folders around the work
 BROKEN = (zipfile.BadZipFile, zlib.error, RuntimeError, OSError, EOFError, ValueError)
 
 
@@ -43,7 +44,7 @@ class Submission:
 
     @contextmanager
     def opened(self, scratch: Path, exercises: list[Exercise]) -> Iterator[Path | None]:
-        """The folder in which the exercises lie; nothing if there is none of them."""
+        """Yields the folder that contains the exercises, or None if there is no exercise."""
         root = self.path
         if is_zip(self.path):
             root = scratch / "submitted"
@@ -55,14 +56,14 @@ class Submission:
                 shutil.rmtree(root, ignore_errors=True)
 
     def digest(self) -> str:
-        """Of everything in it."""
+        """Returns a digest of the names and contents of all uploaded files."""
         parts = []
         for upload in self.uploads:
             for path in sorted(upload.rglob("*")) if upload.is_dir() else [upload]:
                 if path.is_symlink() and path != upload:
                     what = f"link {path.readlink()}"
                 elif path.is_file() and path.stat().st_size <= (
-                    TOGETHER if is_zip(path) else LARGEST
+                    MAX_TOTAL_BYTES if is_zip(path) else LARGEST
                 ):
                     what = digest(path.read_bytes())
                 else:
@@ -72,7 +73,7 @@ class Submission:
 
 
 def find(directory: Path) -> list[Submission]:
-    """One for each student, sorted."""
+    """Returns one submission for each student, sorted by name."""
     if not directory.is_dir():
         raise Refusal(
             f"{shown(directory)} is not a directory",
@@ -120,14 +121,16 @@ def is_zip(path: Path) -> bool:
 
 
 def unpack(file: Path, root: Path) -> None:
-    """Plain files only, none too large; a link becomes a link that leads nowhere, so that whoever
-    reads it says so."""
+    """Unpacks regular files within the size limits. A symbolic link becomes a dangling link, so
+    that reading the answer reports it."""
     try:
         with zipfile.ZipFile(file) as archive:
             entries = [e for e in archive.infolist() if not e.filename.startswith("__MACOSX/")]
-            if len(entries) > MOST:
-                raise Unfit(f"{file.name} contains {len(entries)} files", f"the limit is {MOST}")
-            if sum(entry.file_size for entry in entries) > TOGETHER:
+            if len(entries) > MAX_FILES:
+                raise Unfit(
+                    f"{file.name} contains {len(entries)} files", f"the limit is {MAX_FILES}"
+                )
+            if sum(entry.file_size for entry in entries) > MAX_TOTAL_BYTES:
                 raise Unfit(f"{file.name} is too large", "submit only text files")
             for entry in entries:
                 name = _slashed(entry.filename)
@@ -146,7 +149,7 @@ def unpack(file: Path, root: Path) -> None:
                     place.write_bytes(archive.read(entry))
                 else:
                     with place.open("wb") as large:
-                        large.truncate(entry.file_size)  # nobody will read it
+                        large.truncate(entry.file_size)  # rejected later by its size
     except BROKEN as error:
         raise Unfit(
             f"{file.name} can't be unpacked: {error}", "ask the student to submit it again"
@@ -159,18 +162,18 @@ def _slashed(name: str) -> str:
 
 
 def levels(root: Path) -> Iterator[list[Path]]:
-    """Where what was handed in may lie, as archives have folders around it: the root, the folders
-    in it, and so on. Links and litter are not followed."""
+    """Yields the folders that may contain the work, level by level, because archives often add
+    outer folders. Links and system files are skipped."""
     level = [root] if root.is_dir() else []
     yield level
-    for _ in range(AROUND):
+    for _ in range(MAX_OUTER_FOLDERS):
         inside = (path for place in level for path in sorted(place.iterdir()))
         level = [p for p in inside if p.is_dir() and not p.is_symlink() and not is_litter(p.name)]
         yield level
 
 
 def _practice(root: Path, exercises: list[Exercise]) -> Path | None:
-    """The folder in which the exercises lie."""
+    """Returns the folder that contains the exercises, or None."""
     for level in levels(root):
         for practice in (each for place in level for each in (place, place / PRACTICE)):
             here = (practice / exercise.id for exercise in exercises)

@@ -1,9 +1,8 @@
-"""What a submission's code may reach, read from its compiled objects.
+"""Checks which symbols a submission's compiled objects use and define.
 
-Tests and submission run in one process, and who can end it, open its descriptors or replace its
-functions could answer for the tests. So an object may use and define what the book's own version of
-it does, and what is harmless; anything else is named, and the program is not run.
-"""
+The tests and the submission run in one process, so code that can exit, open descriptors or replace
+functions could forge a result. An object may therefore have only harmless symbols, and those of the
+book's solution. Any other symbol is reported, and the program is not run."""
 
 from __future__ import annotations
 
@@ -16,7 +15,7 @@ from book.common import process
 from book.common.refusal import Refusal
 from book.grading.unfit import Unfit
 
-# C's functions that compute, print, wait, and what compilers call by themselves.
+# C functions that only compute, print or wait, and the compilers' runtime functions.
 HARMLESS = re.compile(
     r"""
     (mem|str|wcs|is|to)\w+ | wmem\w+ | v?f?s?n?printf
@@ -36,12 +35,12 @@ HARMLESS = re.compile(
     | __aarch64_(cas|swp|ld(add|clr|eor|set))\d+_\w+ | __[a-z]+tf([sd]f)?[23]? | __fix(uns)?tfsi""",
     re.VERBOSE,
 )
-# Of C++'s library, what opens files and descriptors.
+# The parts of the C++ library that open files and descriptors.
 FILES = re.compile(r"basic_[io]?fstream|basic_filebuf|__basic_file|stdio_\w*buf|10filesystem")
-JUDGES = re.compile(r"_ZNK?7testing")
+GOOGLETEST = re.compile(r"_ZNK?7testing")
 REPLACED = re.compile(r"_Z(n|d)[wal]|_ZNK?St|_ZSt|_ZNK?7testing|(?!_Z)")
-# Weak symbols that compilers make of everybody's text: C++'s inline functions, and their own help.
-MADE = re.compile(r"_Z\w+|__clang_call_terminate|DW\.ref\.\w+")
+# Weak symbols that compilers generate for any source: inline functions and runtime helpers.
+GENERATED = re.compile(r"_Z\w+|__clang_call_terminate|DW\.ref\.\w+")
 UNDEFINED = {"U", "w", "v"}
 STRONG = {"T", "D", "B", "R", "G", "S", "C", "i"}
 WEAK = {"W", "V", "u"}
@@ -55,7 +54,7 @@ class Symbols:
 
 
 def read(objects: Iterable[Path]) -> Symbols:
-    """Of all the objects together."""
+    """Returns the symbols of all these objects together."""
     files = sorted(objects)
     done = process.run(["nm", "--format=posix", *files], timeout=60, errors_too=False)
     if files and not done.ok:
@@ -72,20 +71,20 @@ def read(objects: Iterable[Path]) -> Symbols:
 
 
 def beyond(mine: Symbols, right: Symbols, others: frozenset[str], tests: bool) -> list[str]:
-    """What of mine is neither in the right version nor harmless, each with what is wrong about it.
-    `others` are what the rest of the program defines, or has from a library; are these `tests`,
-    they may speak to GoogleTest."""
+    """Describes each symbol of `mine` that is neither harmless nor in the solution, `right`.
+    `others` has the symbols that the rest of the program defines or imports. With `tests`, the
+    student wrote tests, which may call GoogleTest."""
     complaints = []
     for name in sorted(mine.used - right.used - mine.strong - mine.weak):
         plain = not name.startswith("_Z")
-        judging = bool(JUDGES.match(name)) and not tests
+        judging = bool(GOOGLETEST.match(name)) and not tests
         if (plain and not HARMLESS.fullmatch(name)) or FILES.search(name) or judging:
             complaints.append(f"it uses `{name}`")
     for name in sorted(mine.strong - right.strong):
         if REPLACED.match(name) or name in others:
             complaints.append(f"it replaces `{name}`")
     for name in sorted(mine.weak - right.weak):
-        if not MADE.fullmatch(name) or name in others:
+        if not GENERATED.fullmatch(name) or name in others:
             complaints.append(f"it replaces `{name}`")
     return complaints
 
@@ -99,22 +98,23 @@ def refuse(mine: Symbols, right: Symbols, others: frozenset[str], tests: bool) -
         )
 
 
-def excusing(right: Symbols, others: frozenset[str], tests: bool) -> Symbols:
-    """What of the right version `beyond` has to know. The rest would tell how it is written."""
+def needed_exemptions(right: Symbols, others: frozenset[str], tests: bool) -> Symbols:
+    """Returns only those symbols of the solution that `beyond` would otherwise reject. A full list
+    would reveal how the solution is written."""
     none: frozenset[str] = frozenset()
     nothing = Symbols(none, none, none)
 
-    def odd(kind: str) -> frozenset[str]:
+    def suspicious(kind: str) -> frozenset[str]:
         alone = {
             name: replace(nothing, **{kind: frozenset([name])}) for name in getattr(right, kind)
         }
         return frozenset(name for name, its in alone.items() if beyond(its, nothing, others, tests))
 
-    return Symbols(odd("used"), odd("strong"), odd("weak"))
+    return Symbols(suspicious("used"), suspicious("strong"), suspicious("weak"))
 
 
 def readable(text: str) -> str:
-    """With the names as a programmer writes them."""
+    """Demangles the names that are in backquotes."""
     done = process.run(["c++filt", "--", *re.findall(r"`(\w+)`", text)], timeout=20)
     for old, new in zip(re.findall(r"`(\w+)`", text), done.output.splitlines(), strict=False):
         text = text.replace(f"`{old}`", f"`{new}`")

@@ -1,4 +1,4 @@
-"""When submissions came, and how many days after they were due."""
+"""The times at which submissions arrived, and how many days late they are."""
 
 from __future__ import annotations
 
@@ -12,10 +12,10 @@ from book.common.refusal import Refusal
 from book.grading import dates, people
 from book.grading.people import Person
 
-# Each column has a name of ours, and a name in Moodle's grading worksheet.
+# Each column's name in a teacher's table, and in Moodle's grading worksheet.
 WHO, WHEN = ("submission", "identifier"), ("time", "last modified (submission)")
 ALIASES = ("full name", "email address")  # of a student, in the worksheet
-MEND = "it needs the columns submission and time, with times such as 2026-11-02T21:30:00+01:00"
+REMEDY = "it needs the columns submission and time, with times such as 2026-11-02T21:30:00+01:00"
 HOUR, DAY = timedelta(hours=1), timedelta(days=1)
 NO_ZONE = "names no time zone"
 
@@ -70,25 +70,29 @@ class Times:
 
     def days_late(self, name: str, due: datetime | None) -> int:
         """Of several rows for one student, the latest counts."""
-        came = [row.readings[0] for row in self.rows_of(name) if row.readings]
-        return self.days(max(came), due) if came and due else 0
+        submitted_at = [row.readings[0] for row in self.rows_of(name) if row.readings]
+        return self.days(max(submitted_at), due) if submitted_at and due else 0
 
-    def days(self, came: datetime, due: datetime) -> int:
-        """Days that have begun since `due`, by the clock."""
-        late = came.astimezone(UTC) - due.astimezone(UTC)
+    def days(self, submitted_at: datetime, due: datetime) -> int:
+        """Returns the days that have begun since `due`, allowing for daylight saving time."""
+        late = submitted_at.astimezone(UTC) - due.astimezone(UTC)
         if late <= timedelta():
             return 0
         if self.zone:
-            came, due = came.astimezone(self.zone), due.astimezone(self.zone)
-        back = (due.utcoffset() or timedelta()) - (came.utcoffset() or timedelta())
-        if self.zone or (back == HOUR and came.utcoffset()):  # UTC says nothing of any clock
+            submitted_at, due = submitted_at.astimezone(self.zone), due.astimezone(self.zone)
+        back = (due.utcoffset() or timedelta()) - (submitted_at.utcoffset() or timedelta())
+        if self.zone or (
+            back == HOUR and submitted_at.utcoffset()
+        ):  # UTC reveals no local clock change
             late -= back
         return max(1, -(-late // DAY))
 
 
-def of(came: dict[str, datetime], zone: tzinfo | None) -> Times:
+def of(submitted_at: dict[str, datetime], zone: tzinfo | None) -> Times:
     """The times that a platform has supplied."""
-    return Times(tuple(Row(name, people.of(name), (time,)) for name, time in came.items()), zone)
+    return Times(
+        tuple(Row(name, people.of(name), (time,)) for name, time in submitted_at.items()), zone
+    )
 
 
 def load(
@@ -100,26 +104,26 @@ def load(
     if missing := [column[0] for column in (WHO, WHEN) if not {*column} & {*names}]:
         raise Refusal(
             f"{shown(table)} is not a table of submission times: it lacks the column {missing[0]}",
-            MEND,
+            REMEDY,
         )
     who, when = (next(name for name in column if name in names) for column in (WHO, WHEN))
     rows = []
     for line in lines:
         cells = dict(zip(names, map(str.strip, line)))
-        label, said = cells.get(who, ""), cells.get(when, "")
+        label, text = cells.get(who, ""), cells.get(when, "")
         if names[-1] == when:  # a time with commas that was typed without quotes
-            said = " ".join([said, *line[len(names) :]]).strip()
+            text = " ".join([text, *line[len(names) :]]).strip()
         person = people.of(label)
         aliases = {people.plain(cells.get(name, "")) for name in ALIASES} - {""}
         person = replace(person, names=person.names | aliases)
-        if said in ("", "-"):
+        if text in ("", "-"):
             rows.append(Row(label, person))
             continue
         try:
-            moment = dates.parse(said, zone, dues[0] if dues else None)
+            moment = dates.parse(text, zone, dues[0] if dues else None)
         except ValueError as error:
             raise Refusal(
-                f"{shown(table)}: {label} has the invalid submission time `{said}`, which {error}",
+                f"{shown(table)}: {label} has the invalid submission time `{text}`, which {error}",
                 "write it as 2026-11-02 21:30, or spell out the month",
             ) from None
         rows.append(Row(label, person, *_readings(moment, zone, dues)))

@@ -1,12 +1,12 @@
-"""What a student can mend."""
+"""The error for a submission that cannot be graded as it is."""
 
 from __future__ import annotations
 
 from book.common.refusal import Refusal
 
-REFUSED = "refused: "  # how the words begin about what was not even run
+REFUSED = "refused: "  # the start of the feedback on an answer that was not run
 
 
 class Unfit(Refusal):
-    """No points, with the reason. Other refusals are the teacher's or the machine's, and nobody's
-    marks."""
+    """A fault that the student can fix. The answer gets no points, and the feedback gives the
+    reason. Any other Refusal is a fault of the course or the machine, and affects no mark."""

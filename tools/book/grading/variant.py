@@ -27,7 +27,7 @@ ANSWER, BRIEF, SOLUTION = "answer.txt", "brief.rst", "solution.txt"
 TRIES = 12  # ways to number the nodes
 FORMS = 3  # of a composition, at most
 BLANK = "__"
-SAYS = "\n----\n"
+OUTPUT_SEPARATOR = "\n----\n"
 TOKEN = re.compile(r"\w+|\W")
 VERSIONS = (1, 2)  # the values of `variants`
 SEED_LINE = re.compile(r"^# Variant (\d+)\b", re.MULTILINE)  # marks a file of version 2
@@ -108,15 +108,16 @@ def _with_other_indexes(exercise: Exercise, seed: int) -> Exercise:
 
 
 def _composed(exercise: Exercise, seed: int) -> Exercise:
-    """The same story among other nodes. Its forms take turns."""
+    """Returns the composition with renumbered nodes. Consecutive seeds cycle through its forms."""
     forms = _forms(exercise)
     return forms[seed % len(forms)] if len(forms) > 1 else exercise
 
 
 @cache
 def _forms(exercise: Exercise) -> list[Exercise]:
-    """What is expected may depend on the order of nodes, so these are numbers with which the
-    solution passes and the starter does not. No solution of one passes for another."""
+    """Returns renumberings with which the solution passes and the starter fails; not all do,
+    because the outcome can depend on the order of nodes. No form's solution passes for another
+    form."""
     known, forms = exercise.text(SOLUTION), [exercise]
     for attempt in range(1, TRIES + 1):
         place = PLACE / f"form{attempt}" / exercise.id
@@ -175,18 +176,19 @@ def _predicted(exercise: Exercise, seed: int) -> Exercise:
 
 
 def blanked(known: str, starter: str, played: str) -> str:
-    """The conversation that was played, with blanks where the starter has them."""
+    """Returns the played scenario, with blanks where the starter has them."""
     bodies = (text.partition("\n")[2].split("\n\n") for text in (known, starter, played))
     blocks = [_block(*block) for block in zip(*bodies, strict=True)]
     return f"{starter.splitlines()[0]}\n" + "\n\n".join(blocks)
 
 
 def _block(known: str, starter: str, played: str) -> str:
-    """One directive with its answer. Lines that are the same but for numbers have their blanks at
-    the same places, whatever their order; where the starter has one blank for all, it stays."""
+    """Blanks one directive's output. Lines that differ only in numbers get blanks at the same
+    places, in any order. If the starter has one blank for the whole output, so does the result."""
     old, asked = known.split("\n"), starter.split("\n")
     if len(old) != len(asked):
-        return f"{played.partition(SAYS)[0]}{SAYS}{starter.partition(SAYS)[2]}"
+        command = played.partition(OUTPUT_SEPARATOR)[0]
+        return command + OUTPUT_SEPARATOR + starter.partition(OUTPUT_SEPARATOR)[2]
     blanks = defaultdict(list)
     for line, blank in zip(old, asked, strict=True):
         blanks[_shape(line)].append((line, blank))
@@ -202,7 +204,7 @@ def _shape(line: str) -> str:
 
 
 def _with_blanks(line: str, known: str, asked: str) -> str:
-    """The line with blanks for those of its words for which `asked` has one in place of `known`."""
+    """Blanks those words of `line` that `asked` has blanked in `known`."""
     words, old, new = (TOKEN.findall(text) for text in (line, known, asked))
     for kind, first, last, at, end in reversed(
         SequenceMatcher(None, old, new, autojunk=False).get_opcodes()

@@ -1,4 +1,5 @@
-"""The limits of a student's program, and what stands in for it. Handouts carry this file."""
+"""The resource limits of a student's program, and its launcher script. Handouts include this
+file."""
 
 from __future__ import annotations
 
@@ -8,19 +9,19 @@ import sys
 from pathlib import Path
 
 LAUNCHER = Path(__file__).with_name("launcher.py")
-PATIENCE = 300  # seconds for one exercise of one submission, whatever it does
-# No assembly: it could read the files that it is compiled beside, wrong nodes for one. This is
-# clang's own way to be told more than the command says; with g++, the text alone is looked at.
+MAX_SECONDS = 300  # the wall-clock limit for one exercise of one submission
+# Assembly is forbidden because it can embed files from the build tree, such as the mutants. This
+# variable adds options to clang's command line; with g++, only the source text is checked.
 NO_ASSEMBLY = {"CCC_OVERRIDE_OPTIONS": "+-fno-gnu-inline-asm +-Xclang +-fno-validate-pch"}
-# What a program and all that it has started may take, in bytes and seconds of processors.
+# The limits for a program and its children together, in bytes and CPU seconds.
 RUNS = {"memory": 1_000_000_000, "output": 1_000_000, "seconds": 40}
 
 
-def stand_in(start: Path, **how: object) -> Path:
-    """Writes the script that the judge takes for the program; launcher.py reads `how`."""
-    told = start.with_suffix(".json")
-    told.write_text(json.dumps(RUNS | how), encoding="utf-8")
-    words = [sys.executable, "-I", "-S", "-B", LAUNCHER, told]
+def write_launcher(start: Path, **settings: object) -> Path:
+    """Writes the script that the checker runs in place of the program, and its settings."""
+    file = start.with_suffix(".json")
+    file.write_text(json.dumps(RUNS | settings), encoding="utf-8")
+    words = [sys.executable, "-I", "-S", "-B", LAUNCHER, file]
     start.write_text(f'#!/bin/sh\nexec {shlex.join(map(str, words))} "$@"\n', "utf-8")
     start.chmod(0o755)
     return start

@@ -1,6 +1,5 @@
-"""What a handout has for GitHub: a course.toml without secrets, a workflow that grades by it at
-every push, with this very book, and an autograder for Classroom 50 that does the same.
-"""
+"""The files of a handout for GitHub: a course.toml without secrets, a workflow that grades every
+push with this commit of the book, and an equivalent autograder for Classroom 50."""
 
 from __future__ import annotations
 
@@ -20,7 +19,7 @@ ADDRESS = re.compile(r"github\.com[:/]([\w.-]+/[\w.-]+?)(?:\.git)?/?$")
 
 
 def files(course: Course) -> dict[str, str]:
-    """Nothing, if this book is no clone from GitHub: then nobody there could fetch it."""
+    """Returns the files by path, or none if GitHub could not fetch this clone's origin."""
     remote, commit = _git("remote", "get-url", "origin"), _git("rev-parse", "HEAD")
     if not (book := ADDRESS.search(remote)) or not commit:
         return {}
@@ -41,7 +40,7 @@ def _git(*words: str) -> str:
 
 
 def _rules(course: Course) -> str:
-    """What each exercise is worth; nothing of hidden tests and of dates."""
+    """Returns a course.toml with the points of each exercise, but no hidden tests or deadlines."""
     most = sum(item.points for item in course.items)
     scale = 1 if course.out_of is None or not most else course.out_of / most
     text = f"title = {json.dumps(course.title, ensure_ascii=False)}\n"

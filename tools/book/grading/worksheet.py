@@ -1,6 +1,5 @@
-"""The grading worksheet of a Moodle assignment, filled in. The assignment takes it back, and so
-does the gradebook's import of CSV.
-"""
+"""Fills in the grading worksheet of a Moodle assignment. The result can be uploaded to the
+assignment, or imported into the gradebook."""
 
 from __future__ import annotations
 
@@ -25,13 +24,13 @@ ID, GRADE, MOST, FEEDBACK = "identifier", "grade", "maximum grade", "feedback co
 NAME, STATUS = "full name", "status"
 # Columns that do not identify a student. A folder may be named after a cell of any other column.
 IMPERSONAL = (GRADE, MOST, FEEDBACK, STATUS, "group", "grade can be changed", "online text")
-MEND = "download the assignment's grading worksheet again, in English, with points as grades"
+REMEDY = "download the assignment's grading worksheet again, in English, with points as grades"
 RENAME = "name the folder after the student's email address in the worksheet"
 
 
 @dataclass
 class Worksheet:
-    """`places` are the columns, by their names in small letters."""
+    """`places` has the index of each column, by its name in lower case."""
 
     head: list[str]
     rows: list[list[str]]
@@ -83,8 +82,8 @@ class Worksheet:
         most = float(row[self.places[MOST]].replace(",", "."))  # some languages have a comma
         row[self.places[GRADE]] = str(plain(share * most))
         if FEEDBACK in self.places:
-            told = [f"{g.name}: {g.score} of {plain(g.most)}\n{g.output}\n" for g in grades]
-            row[self.places[FEEDBACK]] = f"<pre>{escape(chr(10).join(told), quote=False)}</pre>"
+            feedback = [f"{g.name}: {g.score} of {plain(g.most)}\n{g.output}\n" for g in grades]
+            row[self.places[FEEDBACK]] = f"<pre>{escape(chr(10).join(feedback), quote=False)}</pre>"
 
     @cached_property
     def _persons(self) -> list[Person]:
@@ -121,10 +120,10 @@ def load(file: Path) -> Worksheet:
     head, rows = spreadsheets.read(file, [[ID], [GRADE], [MOST]])
     places = {spreadsheets.heading(name): number for number, name in enumerate(head)}
     if missing := [name for name in (ID, GRADE, MOST) if name not in places]:
-        raise Refusal(f"{shown(file)} has no column {missing[0].capitalize()}", MEND)
+        raise Refusal(f"{shown(file)} has no column {missing[0].capitalize()}", REMEDY)
     for row in rows:
         if not "".join(row[len(head) :]).strip():  # spreadsheets add and drop empty last cells
             row[:] = (row + [""] * len(head))[: len(head)]
         if len(row) != len(head) or not re.fullmatch(r"\d+([.,]\d+)?", row[places[MOST]].strip()):
-            raise Refusal(f"{shown(file)}: the row of {row[0]} has no valid {MOST}", MEND)
+            raise Refusal(f"{shown(file)}: the row of {row[0]} has no valid {MOST}", REMEDY)
     return Worksheet(head, rows, places)

@@ -1,4 +1,4 @@
-"""Grades this sheet in Classroom 50, which runs it in the folder of what a student has pushed.
+"""Grades this sheet in Classroom 50, which runs it in the checkout of a student's push.
 
 A teacher puts it into CLASSROOM/autograders/ASSIGNMENT of their repository `classroom50`. The rules
 are in here, so that no student can change them.
@@ -21,7 +21,7 @@ if not book.exists():
     subprocess.run(["git", "-C", book, "checkout", "-q", "@COMMIT@"], check=True)
 shutil.copytree(Path.cwd(), handed_in / "sheet", symlinks=True)
 (place / "course.toml").write_text(COURSE, encoding="utf-8")
-command = ["sudo"] if os.geteuid() else []  # or there is no sandbox
+command = ["sudo"] if os.geteuid() else []  # the sandbox needs root
 command += [str(book / "book"), "grade", "--submissions", str(handed_in), "--out", str(marks)]
 subprocess.run([*command, "--course", str(place / "course.toml")], check=True)
 
@@ -29,7 +29,7 @@ tests = [
     {
         "test-name": test["name"],
         "passed": test["status"] == "passed",
-        "score": round(test["score"]),  # it takes whole points only
+        "score": round(test["score"]),  # Classroom 50 accepts only whole points
         "max-score": round(test["max_score"]),
         "output": test["output"],
     }

@@ -71,7 +71,7 @@ def test_who_takes_too_much_is_stopped_with_all_that_it_started(box, tmp_path, p
 @pytest.mark.parametrize("program", ["import time\ntime.sleep(99)\n", "while True: pass\n"])
 def test_who_does_not_finish_is_stopped_after_its_seconds(box, tmp_path, monkeypatch, program):
     monkeypatch.setenv("BOOK_SECONDS", "1")
-    assert launched(box, tmp_path, program).returncode == launcher.OVER
+    assert launched(box, tmp_path, program).returncode == launcher.TIMEOUT_CODE
 
 
 def test_who_only_waits_for_a_processor_loses_no_time(box, monkeypatch):

@@ -52,7 +52,7 @@ def test_a_date_is_never_guessed(text, words):
 
 def loaded(folder, text):
     (folder / "course.toml").write_text(text, encoding="utf-8")
-    return course.load(folder / "course.toml", came={})
+    return course.load(folder / "course.toml", submitted_at={})
 
 
 @pytest.mark.parametrize(

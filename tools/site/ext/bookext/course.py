@@ -42,7 +42,7 @@ The code that an exercise asks for is left out.
 
 @cache
 def course():
-    return courses.load(Path(os.environ["BOOK_COURSE"]), came={})
+    return courses.load(Path(os.environ["BOOK_COURSE"]), submitted_at={})
 
 
 class Exercises(exercises.Exercises):
