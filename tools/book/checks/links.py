@@ -50,7 +50,7 @@ def check(site: Path, folder: str = "") -> tuple[int, list[str]]:
     """Returns the number of valid links in the site or in a folder, and a line per broken link."""
     pages = cache(Page)
     # The pages of one folder share most of their links, those of the sidebar.
-    followed: dict[tuple[Path | str, str], str | None] = {}
+    followed: dict[tuple[object, str], str | None] = {}
     good, wrong = 0, []
     for path in sorted((site / folder).rglob("*.html")):
         page = pages(path)

@@ -29,7 +29,7 @@ def configure(tree: Path, alone: str = "", only_tests: Sequence[str] = ()) -> pr
         directory(tree),
         werror=True,
         alone=alone,
-        only_tests=only_tests,  # type: ignore[arg-type]
+        only_tests=only_tests,
     )
 
 

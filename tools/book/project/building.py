@@ -92,7 +92,7 @@ class Build:
             self.where,
             alone=alone,
             exercise=str(self.tree / SOURCE),
-            only_tests=self.tests,  # type: ignore[arg-type]
+            only_tests=self.tests,
         )
         if done.ok:
             done = cmake.build(self.where, [*self.test_programs, *self.fault_programs], progress)

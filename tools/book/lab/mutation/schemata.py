@@ -96,7 +96,7 @@ def build(
     while phases:
         mutated = with_mutants(files, sample.mutants)
         _write(mutated)
-        done = cmake.configure(TREE, where, only_tests=tests)  # type: ignore[arg-type]
+        done = cmake.configure(TREE, where, only_tests=tests)
         if done.ok:
             done = cmake.build(where, phases[0], tell)
         if done.ok:
