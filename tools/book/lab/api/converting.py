@@ -272,7 +272,7 @@ def of_a_learner(tools: Converter) -> Iterator[str]:
 
 
 def of_a_raftetcd_cluster(tools: Converter) -> Iterator[str]:
-    """A cluster that raftetcd has founded has version 3.6, and requires authentication."""
+    """A cluster that raftetcd has created has version 3.6, and requires authentication."""
     with _started(tools.raftetcd, 1) as [member]:
         _write(member, "k")
         wanted = tools.state(member)

@@ -1,4 +1,5 @@
-"""Three etcds are replaced by three raftetcds and back, one at a time, while clients work."""
+"""Tests a live migration: replaces three etcds with three raftetcds and back, one at a time, under
+load."""
 
 from __future__ import annotations
 
@@ -34,7 +35,7 @@ class Migration:
         require(invariants.missing_snapshots(self.snapshots, *both_ways))
 
     def begin(self, program: Program, has_auth: bool = False) -> None:
-        """Founds the cluster, and writes until the log's first entries are compacted."""
+        """Starts a new cluster, and writes until the log's first entries are compacted."""
         self.announce(f"Starting {MEMBERS} members of {program}")
         self.cluster.found(program, MEMBERS)
         count = 2 * int(mixed.SNAPSHOT_COUNT) + mixed.ETCD_34_CATCH_UP * (program.etcd == "3.4")

@@ -14,8 +14,8 @@ from book.lab.cluster.watching import Watch
 
 
 class MigrationWatch(Watch):
-    """Has no `members`, so that the page can kill none, and no trace, because etcd does not report
-    its messages."""
+    """Follows a migration. `members` is empty, so that the page cannot kill a member. There is no
+    message trace, because etcd does not report its messages."""
 
     def __init__(self, cluster: Cluster) -> None:
         super().__init__([])

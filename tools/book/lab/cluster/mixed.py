@@ -46,7 +46,7 @@ class Program:
         return f"etcd {self.etcd}" if self.etcd else "raftetcd"
 
     def flag(self, name: str) -> str:
-        """Spells a flag that was experimental before etcd 3.6."""
+        """Returns a flag's name, with the prefix `experimental-` that it had before etcd 3.6."""
         return f"--experimental-{name}" if self.etcd in ("3.4", "3.5") else f"--{name}"
 
     def command(self) -> list[str | Path]:
@@ -115,7 +115,8 @@ def require_no_alarm(etcdctl: Sequence[str], cluster: Sequence[Member]) -> None:
 
 
 class Cluster:
-    """Its methods wait until their change has taken effect, or raise a Refusal."""
+    """A cluster under test. Each method waits until its change has taken effect, or raises a
+    Refusal."""
 
     def __init__(self, folder: Path, etcdctl: str, has_tls: bool = False) -> None:
         self.folder, self.etcdctl = folder, [etcdctl]
@@ -131,6 +132,7 @@ class Cluster:
             self.etcdctl += ["--cacert", str(self._identity.ca)]
 
     def found(self, program: Program, count: int = 3) -> None:
+        """Starts a new cluster of `count` members."""
         self.members = [self._plan(program) for _ in range(count)]
         for member in self.members:
             self._start(member, "new")

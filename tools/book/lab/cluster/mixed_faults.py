@@ -1,4 +1,5 @@
-"""The cluster of `./book endure --mixed`: raftetcd beside etcd."""
+"""Configures and verifies the cluster of `./book endure --mixed`, which has both etcd and raftetcd
+members."""
 
 from __future__ import annotations
 

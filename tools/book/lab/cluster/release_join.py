@@ -1,6 +1,8 @@
-"""A cluster of the first raftetcd release is updated while clients work, and then admits an etcd.
+"""Tests that a cluster of the first raftetcd release can be updated under load and then admit an
+etcd.
 
-That release knows neither users nor etcd's snapshots, so both must wait for the last update.
+That release supports neither users nor etcd's snapshots, so both must be rejected until the last
+member is updated.
 """
 
 from __future__ import annotations

@@ -107,6 +107,7 @@ class _Writer(threading.Thread):
 
 
 class _Cluster:
+    """Three members that start with the program `old`. Each scenario is a method."""
     def __init__(self, old: Path, new: Path, opener: Opener, folder: Path) -> None:
         self.old, self.new, self.opener, self.folder = old, new, opener, folder
         self.members = members.of(old, members.free_places(3), folder, *FLAGS)
@@ -211,7 +212,8 @@ class _Cluster:
             self._verify(member)
 
     def update_all_at_once(self) -> None:
-        """No old member is left, so all keys must come from the directories."""
+        """Restarts all members with the new program at once, so all keys must come from the data
+        directories."""
         self.kill()
         for member in self.members:
             member.command[0] = self.new
@@ -348,7 +350,7 @@ class _ClusterWithUsers(_Cluster):
         members.begin(self.members)
         client = self.members[0].client
         for path, request in SETUP:
-            retry(path, partial(_call_once_in_effect, client, path, request))
+            retry(path, partial(_call_idempotently, client, path, request))
         self.root, app = (Gateway(user=name, password=name) for name in ("root", "app"))
         for user in (self.root, app):
             retry("log in", partial(user.log_in, client))
@@ -376,8 +378,8 @@ class _ClusterWithUsers(_Cluster):
         file.write_bytes(b"".join(b64decode(part.get("blob", "")) for part in parts))
 
 
-def _call_once_in_effect(client: str, path: str, request: Json) -> None:
-    """An earlier attempt may have lost only its response."""
+def _call_idempotently(client: str, path: str, request: Json) -> None:
+    """Ignores the errors that mean that an earlier attempt succeeded but lost its response."""
     try:
         Gateway().call(client, path, request)
     except Failed as failure:

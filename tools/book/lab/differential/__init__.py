@@ -1,1 +1,2 @@
-"""Generated requests in a cluster of etcd and raftetcd, whose members must stay equal."""
+"""Differential testing: sends generated requests to a cluster of etcd and raftetcd, and checks that
+the members' states stay equal."""

@@ -14,7 +14,8 @@ from book.lab.differential.protocol import Request
 
 FORMAT = 1
 # An episode names members by number, because their IDs and ports differ from run to run. The
-# absent members can be added to the configuration, but never start.
+# founders are the three initial members. The absent members can be added to the configuration, but
+# never start.
 RAFTETCD, ETCDS, NEWCOMER, ABSENT = 0, (1, 2), 3, (4, 5)
 FOUNDERS = (RAFTETCD, *ETCDS)
 PEER_URL = "<peer URL of {}>"
@@ -36,7 +37,7 @@ FLAGS: dict[str, tuple[int | str, ...]] = {
 
 @dataclass(frozen=True)
 class Step:
-    """One call to a founder. A step without a user has no token."""
+    """One call to one of the initial members. A step without a user has no token."""
 
     member: int
     user: str

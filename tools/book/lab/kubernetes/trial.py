@@ -1,4 +1,5 @@
-"""Takes a real control plane through a killed leader, rolling restarts, and a restore."""
+"""Tests a real Kubernetes control plane on raftetcd with a killed leader, rolling restarts, and a
+restore from a backup."""
 
 from __future__ import annotations
 

@@ -86,7 +86,7 @@ class Watcher:
 
     def __init__(self, plane: ControlPlane) -> None:
         self.events: list[Version] = []
-        self.error = 0  # 410 once kube-apiserver has said that the watch cannot be resumed
+        self.error = 0  # 410 once kube-apiserver has reported that the watch cannot be resumed
         self.revision = int(plane.request("GET", SELECTED)["metadata"]["resourceVersion"])
         self._plane = plane
         threading.Thread(target=self._watch, daemon=True).start()

@@ -46,15 +46,15 @@ class Tracer:
         return trace.parse(done.output, command)
 
 
-def correct(tell: cmake.Tell | None = None) -> Tracer:
+def correct(progress: cmake.Tell | None = None) -> Tracer:
     """Builds without optimization, which shares its object files with the other checks."""
     tree = stage_tree()
     for program in ("simulate", "late_append"):
-        shared_build.program(tree, program, tell)
+        shared_build.program(tree, program, progress)
     return Tracer(shared_build.directory(tree))
 
 
-def with_bugs(tell: cmake.Tell | None = None) -> dict[str, Tracer]:
+def with_bugs(progress: cmake.Tell | None = None) -> dict[str, Tracer]:
     """Builds one copy of the programs that contains every bug. Returns a tracer for each bug."""
     bugs = planted.catalogue(BUGS)
     emit.emit(story.load().last.name, PLANTED_TREE)
@@ -62,5 +62,5 @@ def with_bugs(tell: cmake.Tell | None = None) -> dict[str, Tracer]:
     planted.plant(PLANTED_TREE, bugs)
     folder = PLANTED_TREE / "t"
     for program in ("simulate", "late_append"):
-        programs.build(PLANTED_TREE, folder, program, tell, tests=False)
+        programs.build(PLANTED_TREE, folder, program, progress, tests=False)
     return {bug.name: Tracer(folder, number) for number, bug in enumerate(bugs, 1)}

@@ -51,12 +51,12 @@ def test_tests_earn_partial_credit_and_each_fault_kind_all_or_nothing():
     assert again in report.lines(milestone_of("READY", "COMMIT"), got, "mine")
 
 
-def graded(monkeypatch, theirs, books):
+def graded(monkeypatch, student, reference):
     """Grades fake tests. The dictionaries give each test's seconds on the student's and on the
     book's node; None means that the test fails."""
 
     def test(runner, _, name):
-        seconds = (theirs if runner.programs == "theirs" else books)[name]
+        seconds = (student if runner.programs == "student" else reference)[name]
         timed_out = seconds is not None and seconds > runner.seconds
         return RunResult(
             f"{runner.seconds} s" if timed_out else "" if seconds else "wrong",
@@ -66,9 +66,9 @@ def graded(monkeypatch, theirs, books):
         )
 
     monkeypatch.setattr(Runner, "test", test)
-    monkeypatch.setattr(marking, "_names", lambda *_: list(theirs))
+    monkeypatch.setattr(marking, "_names", lambda *_: list(student))
     build = SimpleNamespace(
-        box=None, tree=None, where="theirs", reference="books", test_programs=["t"]
+        box=None, tree=None, where="student", reference="reference", test_programs=["t"]
     )
     build.milestone = milestone_of("QUORUM")
     return marking.Grader(build, terminal.Quiet("")).grade()
@@ -94,8 +94,8 @@ def test_only_node_sources_are_read_and_a_deleted_source_is_not_replaced(student
     tree = handed_in.read(anna.place.parent, None)
     assert tree.missing() == [LOG]
     assert set(tree.files) - set(workspace.tree("COMMIT")) == {"code/raft/mine.hpp"}
-    books = ("_test.cpp", "_test.hpp", "_main.cpp", "CMakeLists.txt", "/random.hpp")
-    assert not [path for path in tree.files if path.endswith(books)]
+    ignored = ("_test.cpp", "_test.hpp", "_main.cpp", "CMakeLists.txt", "/random.hpp")
+    assert not [path for path in tree.files if path.endswith(ignored)]
 
 
 def test_a_tree_without_its_state_is_marked_at_the_stage_that_is_named(student):

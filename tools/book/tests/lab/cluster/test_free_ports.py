@@ -1,4 +1,4 @@
-"""Members that have not started yet never get the same port."""
+"""Tests that members which have not started yet never get the same port."""
 
 from book.lab.cluster import members
 

@@ -21,7 +21,7 @@ def builds(monkeypatch: pytest.MonkeyPatch) -> list[tuple[str, str]]:
     """Records each program and its build type, and presses Ctrl-C when the members would start."""
     recorded: list[tuple[str, str]] = []
 
-    def build(tree: Path, where: Path, target: str, tell: object, **how: Any) -> Path:
+    def build(tree: Path, where: Path, target: str, progress: object, **how: Any) -> Path:
         recorded.append((target, how.get("kind", "Debug")))
         return where / target
 

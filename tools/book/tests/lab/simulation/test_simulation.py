@@ -67,7 +67,7 @@ def test_a_trace_keeps_what_was_written_when_the_core_stops(tmp_path, monkeypatc
     program = tmp_path / "simulate"
     program.write_text("#!/bin/sh\necho '{\"ts\": 1}'\necho an invariant >&2\nexit 134\n")
     program.chmod(0o755)
-    monkeypatch.setattr(runs, "program", lambda tell=None: program)
+    monkeypatch.setattr(runs, "program", lambda progress=None: program)
     file = tmp_path / "trace.ndjson"
     with pytest.raises(Refusal, match="after 1 lines"):
         runs.trace(range(7, 8), 10, file)

@@ -1,4 +1,5 @@
-"""From a backup or a surviving directory to a new cluster, as the operators' manual describes."""
+"""Tests restoring a cluster from a backup or a surviving data directory, as the operators' manual
+describes."""
 
 import signal
 import urllib.request
