@@ -108,6 +108,7 @@ class _Writer(threading.Thread):
 
 class _Cluster:
     """Three members that start with the program `old`. Each scenario is a method."""
+
     def __init__(self, old: Path, new: Path, opener: Opener, folder: Path) -> None:
         self.old, self.new, self.opener, self.folder = old, new, opener, folder
         self.members = members.of(old, members.free_places(3), folder, *FLAGS)
