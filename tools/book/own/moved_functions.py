@@ -94,7 +94,9 @@ def _moves_from(
     yours: dict[str, str],
     current: dict[str, str],
 ) -> Iterator[Move]:
-    table, same_stage = moved.load().functions, workspace.tree(folder.stage.name)
+    # The private names of `source` have been renamed already, even in the names of its functions.
+    private, same_stage = folder.moves.private.get(source, {}), workspace.tree(folder.stage.name)
+    table = {renamed(old, private): new for old, new in moved.load().functions.items()}
     before, mine = by_name([book[source], yours[source]])
     remaining = {one.name for one in functions(current.get(source, ""))}
     for key, one in before.items():

@@ -115,6 +115,17 @@ def test_an_interrupted_update_loses_nothing(own, monkeypatch, writes):
     assert "return 7;" in own.text(LOOP) and "return 777;" in own.text(LOOP)
 
 
+def test_a_function_moves_although_the_table_also_renames_it_as_a_private_name(own, monkeypatch):
+    private = {MONITOR: {"put": "step"}}
+    table = moved.Moved(
+        {CLIENTS: MONITOR}, {}, private, {"server::Server::put": "server::Monitor::step"}
+    )
+    monkeypatch.setattr(moved, "load", lambda: table)
+    own.write(CLIENTS, source(Server__put="return 5;", Server__get="return 3;"))
+    assert not steps.bring_to(own, STAGE).retired
+    assert "return 5;" in own.text(MONITOR)
+
+
 def test_a_renamed_file_keeps_its_line_endings(own, monkeypatch):
     monkeypatch.setattr(moved, "load", lambda: moved.Moved(paths={CLIENTS: MONITOR}))
     (own.place / CLIENTS).write_bytes(OLD_BOOK[CLIENTS].replace("\n", "\r\n").encode())
