@@ -105,7 +105,7 @@ def checks(story: Story) -> list[Check]:
         ),
         _test(
             "links",
-            "all links and anchors inside the book resolve",
+            "all links inside the book, and all released addresses, resolve",
             pages.links,
             BOOK,
             needs=("book",),

@@ -8,6 +8,7 @@ from pathlib import Path
 from typing import Any
 from urllib.parse import unquote, urlsplit
 
+RELEASED = Path(__file__).with_name("released_addresses.txt")
 ATTRIBUTES = {
     "a": ("href",),
     "link": ("href",),
@@ -67,6 +68,19 @@ def check(site: Path, folder: str = "") -> tuple[int, list[str]]:
             else:
                 good += 1
     return good, wrong
+
+
+def check_released(site: Path, listing: Path = RELEASED) -> tuple[int, list[str]]:
+    """Like `check`, for the addresses of earlier releases, which other sites may link to."""
+    lines = listing.read_text(encoding="utf-8").splitlines()
+    addresses = [line for line in lines if not line.startswith("#")]
+    pages, front = cache(Page), site / "index.html"
+    wrong = [
+        f"released address {address}: {problem}; for a moved file, add a row to moved.toml"
+        for address in addresses
+        if (problem := _follow(site, front, pages(front), address, pages))
+    ]
+    return len(addresses) - len(wrong), wrong
 
 
 def _follow(

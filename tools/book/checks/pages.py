@@ -78,10 +78,11 @@ def ensure_products(*names: str) -> None:
 
 
 def links(_: Context) -> Outcome:
-    """Every link and anchor inside the book leads somewhere."""
+    """Every link and anchor inside the book resolves, and so does every released address."""
     ensure_pages()
     good, wrong = link_check.check(PAGES)
-    return Outcome(good, len(wrong), "\n".join(wrong))
+    kept, lost = link_check.check_released(PAGES)
+    return Outcome(good + kept, len(wrong + lost), "\n".join(wrong + lost))
 
 
 def search(_: Context) -> Outcome:

@@ -35,6 +35,12 @@ def _with_include_links(html: str, file: str, uris: dict[str, str]) -> str:
     return INCLUDED.sub(link, html)
 
 
+def _former_anchors(file: str, uris: dict[str, str]) -> str:
+    """Returns the anchors that `file` had before it moved, so that old links still lead to it."""
+    former = [old for old in moved.load().former_paths(file) if old not in uris]
+    return "".join(f'<span id="{base.anchor(old)}"></span>' for old in former)
+
+
 def _listing(file: str, text: str, uris: dict[str, str]) -> str:
     name = base.anchor(file)
     lines = highlighted(text)
@@ -45,9 +51,7 @@ def _listing(file: str, text: str, uris: dict[str, str]) -> str:
         for n, line in enumerate(lines, 1)
     )
     body = _with_include_links(body, file, uris)
-    # Links to a file that has moved lead to its listing under the new name.
-    former = [old for old in moved.load().former_paths(file) if old not in uris]
-    anchors = "".join(f'<span id="{base.anchor(old)}"></span>' for old in former)
+    anchors = _former_anchors(file, uris)
     return (
         f'<section id="{name}">{anchors}<h2>{escape(file)}</h2>'
         f'<figure class="excerpt x-recall" id="x-{name}"><figcaption><span class="x-where">'
@@ -69,7 +73,7 @@ def page(stage: Stage, pathto_archive: str, uri: Callable[[str], str]) -> str:
     since = {file: base.history().since(stage, file) for file in files}
     own = [file for file in files if since[file] == stage]
     uris = {file: f"#{base.anchor(file)}" if file in own else uri(file) for file in files}
-    entries = {file: _entry(file, since[file], stage, uris[file]) for file in files}
+    entries = {file: _entry(file, since[file], stage, uris) for file in files}
     chapter = base.history().story.chapter(stage.chapter)
     return (
         f"<h1>The source at {stage.name}</h1><p>Every file as it stands at the end of this "
@@ -83,9 +87,11 @@ def page(stage: Stage, pathto_archive: str, uri: Callable[[str], str]) -> str:
     )
 
 
-def _entry(file: str, since: Stage, stage: Stage, uri: str) -> str:
-    link = f'<a href="{escape(uri)}">{escape(posixpath.basename(file))}</a>'
-    return f"<li><mark>{link}</mark></li>" if since == stage else f"<li>{link} · {since.name}</li>"
+def _entry(file: str, since: Stage, stage: Stage, uris: dict[str, str]) -> str:
+    link = f'<a href="{escape(uris[file])}">{escape(posixpath.basename(file))}</a>'
+    if since == stage:
+        return f"<li><mark>{link}</mark></li>"
+    return f"<li>{_former_anchors(file, uris)}{link} · {since.name}</li>"
 
 
 def _tree(entries: dict[str, str], own: set[str], folder: str = "") -> str:

@@ -1,6 +1,6 @@
 """The link checker."""
 
-from book.checks.links import check
+from book.checks.links import check, check_released
 
 
 def site(tmp_path, **pages):
@@ -53,3 +53,11 @@ def test_a_link_from_the_roof_breaks_below_a_path(tmp_path):
 def test_nothing_outside_the_site_is_reached(tmp_path):
     root = site(tmp_path / "s", index='<a href="../../../../../../etc/nothing.html">x</a>')
     assert len(check(root)[1]) == 1
+
+
+def test_a_released_page_or_anchor_that_is_gone_is_reported(tmp_path):
+    root = site(tmp_path, index="<p>", a__b='<h1 id="x"></h1>')
+    listing = tmp_path / "addresses.txt"
+    listing.write_text("# A comment.\na/b.html\na/b.html#x\na/b.html#y\na/c.html\n")
+    good, wrong = check_released(root, listing)
+    assert good == 2 and [line.split()[2] for line in wrong] == ["a/b.html#y:", "a/c.html:"]
