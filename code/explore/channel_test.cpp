@@ -1,5 +1,5 @@
-// What a channel promises, in every order of the threads: exactly once, first in, first
-// out, nobody forgotten.
+// A channel's guarantees in every schedule: each value is delivered exactly once and in
+// order, and no waiting thread is left blocked.
 #include "csp/channel.hpp"
 
 #include <memory>
@@ -24,7 +24,7 @@ void threeValues(std::size_t capacity) {
 }
 
 // INV-CHANNEL-2
-EXPLORE(ChannelInEveryOrder, FirstInFirstOutThenTheEnd) {
+EXPLORE(ChannelInEveryOrder, DeliversInOrderAndThenReportsTheClose) {
   threeValues(0);
 }
 
@@ -33,7 +33,7 @@ EXPLORE(ChannelInEveryOrder, FirstInFirstOutThroughABufferOfOne) {
   threeValues(1);
 }
 
-// One sends two values, the other one.
+// One thread sends two values, and another thread sends one.
 void twoSenders(std::size_t capacity) {
   const auto channel = Channel<int>::make(capacity, "values");
   const Thread first("first", [&] {
@@ -47,9 +47,9 @@ void twoSenders(std::size_t capacity) {
     const int value = *channel.recv();
     sum += value;
     sawOne = sawOne || value == 1;
-    EXPECT_TRUE(value != 2 || sawOne) << "one sender's values change their order";
+    EXPECT_TRUE(value != 2 || sawOne) << "the values of one sender must stay in order";
   }
-  EXPECT_EQ(sum, 7) << "each value comes once";
+  EXPECT_EQ(sum, 7) << "each value must be received exactly once";
 }
 
 // INV-CHANNEL-1
@@ -94,7 +94,8 @@ EXPLORE(ChannelInEveryOrder, ACloseLosesNothingThatWasBuffered) {
   channel.close();
   const std::optional<int> own = channel.recv();
   receiver.join();
-  EXPECT_NE(own.has_value(), other.has_value()) << "the value comes, and comes once";
+  EXPECT_NE(own.has_value(), other.has_value())
+      << "exactly one receiver must get the value";
 }
 
 // INV-CHANNEL-4
@@ -107,8 +108,8 @@ EXPLORE(ChannelInEveryOrder, ACloseUndoesNoDelivery) {
 }
 
 // INV-CHANNEL-3
-// The second value waits for room, and one receive makes it.
-EXPLORE(ChannelInEveryOrder, AReceiveMakesRoomForTheNextSender) {
+// The second send blocks on the full buffer, and one receive unblocks it.
+EXPLORE(ChannelInEveryOrder, AReceiveUnblocksTheNextSender) {
   const auto channel = Channel<int>::make(1, "values");
   Thread sender("sender", [&] {
     channel.send(1);
@@ -116,11 +117,11 @@ EXPLORE(ChannelInEveryOrder, AReceiveMakesRoomForTheNextSender) {
   });
   channel.recv();
   sender.join();
-  EXPECT_EQ(channel.size(), 1u) << "the second value lies in the buffer";
+  EXPECT_EQ(channel.size(), 1u) << "the second value must be in the buffer";
 }
 
 // INV-CHANNEL-2
-EXPLORE(ChannelInEveryOrder, WhoWaitsLongestIsServedFirst) {
+EXPLORE(ChannelInEveryOrder, WaitingSendersAreServedInOrder) {
   const auto channel = Channel<int>::make(0, "values");
   const Thread first("first", [&] { channel.send(1); });
   waitUntil([&] { return channel.waitingSenders() == 1; });
@@ -130,28 +131,28 @@ EXPLORE(ChannelInEveryOrder, WhoWaitsLongestIsServedFirst) {
   EXPECT_EQ(channel.recv(), 2);
 }
 
-// Whoever has heard of the last thing that happens may throw the channel away, although
-// the other side is still busy with its lock.
+// A thread whose operation has completed may destroy the last handle of the channel,
+// although the other thread may still be using the channel's lock.
 struct LastHandle {
   std::unique_ptr<Channel<int>> channel =
       std::make_unique<Channel<int>>(Channel<int>::make(0, "values"));
-  const Channel<int>* lent = channel.get();
+  const Channel<int>* borrowed = channel.get();
 };
 
 EXPLORE_F(LastHandle, MayGoAfterAReceive) {
-  const Thread sender("sender", [this] { lent->send(1); });
+  const Thread sender("sender", [this] { borrowed->send(1); });
   channel->recv();
   *channel = nullptr;
 }
 
 EXPLORE_F(LastHandle, MayGoAfterASend) {
-  const Thread receiver("receiver", [this] { lent->recv(); });
+  const Thread receiver("receiver", [this] { borrowed->recv(); });
   channel->send(1);
   *channel = nullptr;
 }
 
 EXPLORE_F(LastHandle, MayGoAfterAClose) {
-  const Thread closer("closer", [this] { lent->close(); });
+  const Thread closer("closer", [this] { borrowed->close(); });
   channel->recv();
   *channel = nullptr;
 }

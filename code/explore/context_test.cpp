@@ -1,5 +1,5 @@
-// What contexts and timers promise, in every order of the threads: everybody hears, and
-// knows why.
+// The guarantees of contexts and timers in every schedule: each waiting thread is woken,
+// and can read the reason.
 #include "csp/context.hpp"
 
 #include <chrono>
@@ -15,7 +15,7 @@ using explore::test::nothing;
 using std::chrono::seconds;
 
 // INV-CONTEXT-1
-EXPLORE(ContextInEveryOrder, WhoeverHearsOfTheEndCanAskWhy) {
+EXPLORE(ContextInEveryOrder, HasItsErrorAsSoonAsItIsDone) {
   const auto [context, cancel] = csp::withCancel(csp::background());
   const Thread worker("worker", [&context = context] {
     context.done().recv();
@@ -33,7 +33,7 @@ EXPLORE(ContextInEveryOrder, HasEndedWhenACancelReturns) {
 }
 
 // INV-CONTEXT-2
-EXPLORE(ContextInEveryOrder, AChildThatIsMadeMeanwhileEndsToo) {
+EXPLORE(ContextInEveryOrder, AChildCreatedDuringACancelEndsToo) {
   const auto [parent, cancel] = csp::withCancel(csp::background());
   Thread worker("worker", [&parent = parent] {
     const auto child = csp::withCancel(parent);
@@ -42,7 +42,7 @@ EXPLORE(ContextInEveryOrder, AChildThatIsMadeMeanwhileEndsToo) {
   });
   cancel();
   worker.join();
-  EXPECT_EQ(parent.childCount(), 0u) << "a parent forgets its children";
+  EXPECT_EQ(parent.childCount(), 0u) << "an ended parent must have no children";
 }
 
 // INV-CONTEXT-4
@@ -53,23 +53,23 @@ EXPLORE(ContextInEveryOrder, ParentAndChildMayEndAtOnce) {
   cancel();
   worker.join();
   EXPECT_EQ(child.context.err(), Errc::Canceled);
-  EXPECT_EQ(parent.childCount(), 0u) << "a parent forgets its children";
+  EXPECT_EQ(parent.childCount(), 0u) << "an ended parent must have no children";
 }
 
 // INV-CONTEXT-2
-EXPLORE(ContextInEveryOrder, AChildThatEndsLeavesItsParentAlone) {
+EXPLORE(ContextInEveryOrder, CancellingAChildDoesNotEndItsParent) {
   const auto parent = csp::withCancel(csp::background());
   const auto first = csp::withCancel(parent.context);
   const auto second = csp::withCancel(parent.context);
   Thread worker("worker", [&] { first.cancel(); });
   second.cancel();
   worker.join();
-  EXPECT_EQ(parent.context.childCount(), 0u) << "who has ended is nobody's child";
+  EXPECT_EQ(parent.context.childCount(), 0u) << "an ended child must be unregistered";
   EXPECT_FALSE(parent.context.err());
 }
 
 // INV-CONTEXT-1
-EXPLORE(ContextInEveryOrder, HasOneReasonWhichStays) {
+EXPLORE(ContextInEveryOrder, KeepsItsFirstError) {
   const auto [context, cancel] = csp::withTimeout(csp::background(), seconds(1));
   Thread canceller("canceller", [&cancel = cancel] { cancel(); });
   context.done().recv();
@@ -77,12 +77,12 @@ EXPLORE(ContextInEveryOrder, HasOneReasonWhichStays) {
   canceller.join();
   EXPECT_TRUE(why == Errc::Canceled || why == Errc::DeadlineExceeded);
   EXPECT_EQ(context.err(), why);
-  EXPECT_EQ(csp::pendingTimers(), 0u) << "no appointment remains";
+  EXPECT_EQ(csp::pendingTimers(), 0u) << "the context's timer must be stopped";
 }
 
 // INV-CONTEXT-4
 // A deadline is set while the parent ends.
-EXPLORE(ContextInEveryOrder, WhatHasEndedLeavesNoAppointment) {
+EXPLORE(ContextInEveryOrder, AnEndedContextLeavesNoTimer) {
   const auto [parent, cancel] = csp::withCancel(csp::background());
   Thread worker("worker", [&parent = parent] {
     const auto child = csp::withTimeout(parent, seconds(1));
@@ -93,7 +93,7 @@ EXPLORE(ContextInEveryOrder, WhatHasEndedLeavesNoAppointment) {
   EXPECT_EQ(csp::pendingTimers(), 0u);
 }
 
-EXPLORE(TimerInEveryOrder, IsCalledOffOrKeptOnce) {
+EXPLORE(TimerInEveryOrder, IsEitherStoppedOrFiresOnce) {
   csp::Atomic<int> runs = 0;
   const auto channel = csp::Channel<int>::make(1, "runs");
   const csp::Timer timer(csp::fromNow(seconds(1)), [&] {
@@ -108,8 +108,8 @@ EXPLORE(TimerInEveryOrder, IsCalledOffOrKeptOnce) {
   }
 }
 
-// The second timer is earlier than what the timer thread sleeps for.
-EXPLORE(TimerInEveryOrder, TheTimerThreadHearsOfAnEarlierAppointment) {
+// The second timer is due before the time until which the timer thread sleeps.
+EXPLORE(TimerInEveryOrder, AnEarlierTimerWakesTheTimerThread) {
   const auto start = csp::Clock::now();
   const auto never = csp::after(csp::Duration::max());
   const auto soon = csp::after(seconds(1));

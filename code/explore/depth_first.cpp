@@ -6,7 +6,7 @@
 namespace explore {
 namespace {
 
-constexpr std::uint64_t kLeft = 15;
+constexpr std::uint64_t kLeft = 15;  // mask for the low four bits of an entry
 
 }  // namespace
 
@@ -45,14 +45,14 @@ DepthFirst::DepthFirst(int preemptions) : preemptions_(preemptions) {
 int DepthFirst::choose(const Fork& fork) {
   if (depth_ == path_.size()) {
     if (known_.has(fork.past, preemptions_ - spent_)) return kEnough;
-    RAFT_CHECK(path_.size() < kMostForks, "a run ends before it has so many forks");
+    RAFT_CHECK(path_.size() < kMostForks, "a run has fewer than kMostForks decisions");
     path_.push_back({.way = 0,
                      .ways = static_cast<std::uint8_t>(fork.ways),
                      .expected = static_cast<std::uint8_t>(fork.expected),
                      .spent = static_cast<std::uint8_t>(spent_)});
   }
   const Step& step = path_[depth_++];
-  RAFT_CHECK(step.ways == fork.ways, "the same order leads to the same forks");
+  RAFT_CHECK(step.ways == fork.ways, "the same schedule leads to the same decisions");
   if (step.way >= step.expected) ++spent_;
   return step.way;
 }

@@ -1,8 +1,9 @@
-// DepthFirst: every order with so many preemptions at most, one after the other.
+// DepthFirst: enumerates all schedules with at most a given number of preemptions.
 //
-// An order is the list of ways taken at its forks. The next one takes another way at the
-// last fork that has one left, and is run from the program's beginning. A past that was
-// seen before, with as many preemptions left, is not gone into again.
+// A schedule is the list of choices made at the decisions of a run. The next schedule
+// changes the last decision that has an untried choice, and runs from the program's
+// start. A run is abandoned when it reaches a state that was already explored with at
+// least as many preemptions left.
 //
 // Tested by explore/explore_test.cpp.
 #pragma once
@@ -15,33 +16,36 @@
 
 namespace explore {
 
-/// Pasts, and how many preemptions were left there. One in 2^60 pairs is taken for equal.
+/// A hash table of the explored states, each with the number of preemptions that were
+/// left there. Two different states collide with a probability of 2^-60.
 class Known {
  public:
-  /// False if this is new, or if more preemptions are left than before.
+  /// Returns true if the state `past` was already visited with at least `left`
+  /// preemptions left. Otherwise records this visit and returns false.
   bool has(std::uint64_t past, int left);
 
-  /// Makes room for as many as one run can bring. Not during a run.
+  /// Reserves capacity for all states that one run can add. Must not be called during a
+  /// run.
   void grow();
 
  private:
   std::uint64_t& placeOf(std::uint64_t past);
 
-  std::vector<std::uint64_t> table_;  // the lowest bits of each say what was left, plus 1
+  std::vector<std::uint64_t> table_;  // low four bits: preemptions left, plus 1
   std::size_t count_ = 0;
 };
 
-/// Decides so that no order comes twice.
+/// A chooser that tries each schedule within the preemption bound at most once.
 class DepthFirst final : public Chooser {
  public:
   explicit DepthFirst(int preemptions);
 
   int choose(const Fork& fork) override;
 
-  /// Turns to the next order; false if there is none.
+  /// Advances to the next schedule, and returns false if there is none.
   bool next();
 
-  /// The ways taken in the last run.
+  /// Returns the choices of the last run.
   std::vector<int> ways() const;
 
  private:
@@ -49,7 +53,7 @@ class DepthFirst final : public Chooser {
     std::uint8_t way;
     std::uint8_t ways;
     std::uint8_t expected;
-    std::uint8_t spent;  // preemptions before this fork
+    std::uint8_t spent;  // preemptions before this decision
   };
 
   int preemptions_;

@@ -14,14 +14,14 @@ namespace {
 
 using Clock = std::chrono::steady_clock;
 
-// What was there when exploring began.
+// The time and the step count at the start of a search.
 struct Start {
   Clock::time_point moment = Clock::now();
   std::uint64_t steps = scheduler().allSteps();
 };
 
-// The clock is looked at now and then: a run may take less time than that.
-bool isOver(const Start& start, const Limits& limits, std::uint64_t orders) {
+// Reads the clock only once in 256 runs, because that can take longer than a run.
+bool isOverBudget(const Start& start, const Limits& limits, std::uint64_t orders) {
   if (scheduler().allSteps() - start.steps > limits.steps) return true;
   if (orders % 256 != 0) return false;
   return std::chrono::duration<double>(Clock::now() - start.moment).count() >
@@ -35,16 +35,16 @@ Verdict explore(void (*program)(), Limits limits) {
   const Start start;
   Verdict verdict;
   for (; verdict.preemptions <= limits.preemptions; ++verdict.preemptions) {
-    DepthFirst order(verdict.preemptions);
+    DepthFirst search(verdict.preemptions);
     do {
       ++verdict.orders;
-      if (scheduler().run(program, order) == End::Failed) {
+      if (scheduler().run(program, search) == End::Failed) {
         verdict.failure = scheduler().failure();
-        verdict.order = orderOf(order.ways());
+        verdict.order = orderOf(search.ways());
         return verdict;
       }
-      if (isOver(start, limits, verdict.orders)) return verdict;
-    } while (order.next());
+      if (isOverBudget(start, limits, verdict.orders)) return verdict;
+    } while (search.next());
   }
   verdict.preemptions = limits.preemptions;
   verdict.isWhole = true;
@@ -54,9 +54,9 @@ Verdict explore(void (*program)(), Limits limits) {
 Verdict replay(void (*program)(), const std::string& order) {
   const Watchdog watchdog;
   const auto ways = waysOf(order);
-  RAFT_CHECK(ways.has_value(), "an order is numbers and letters, as explore gives it");
-  Replay before(*ways);
-  scheduler().run(program, before);
+  RAFT_CHECK(ways.has_value(), "a schedule consists of digits and lowercase letters");
+  Replay chooser(*ways);
+  scheduler().run(program, chooser);
   return {.failure = scheduler().failure(), .order = order, .orders = 1};
 }
 

@@ -1,4 +1,4 @@
-// explore: runs a program in every order that matters, and says which one breaks it.
+// explore: runs a program in many thread schedules, and reports one in which it fails.
 //
 //   const Verdict verdict = explore([] {
 //     const auto channel = csp::Channel<int>::make();
@@ -7,10 +7,10 @@
 //     sender.join();
 //   });
 //
-// A program is a function that begins threads, joins them, and checks with RAFT_CHECK
-// what must hold in any order. It is wrong in an order in which a check fails, nobody can
-// go on, or something is used that is gone. It must do the same whenever the order is the
-// same: no clock, chance or thread but those of csp/machine.hpp.
+// A program is a function that starts threads, joins them, and checks its invariants with
+// RAFT_CHECK. A run fails on a failed check, a deadlock, a livelock, a crash or a use
+// after free. The program must be deterministic for a given schedule, so it may use only
+// the clock, random numbers and threads of csp/machine.hpp.
 //
 // Tested by explore/explore_test.cpp.
 #pragma once
@@ -20,26 +20,28 @@
 
 namespace explore {
 
-/// What came of exploring.
+/// The result of a search.
 struct Verdict {
-  std::string failure = {};  ///< what went wrong; "" if nothing
-  std::string order = {};    ///< the order in which it did
-  int preemptions = 0;       ///< how many it takes
-  std::uint64_t orders = 0;  ///< how many were tried
-  bool isWhole = false;      ///< whether these were all
+  std::string failure = {};  ///< The failure's message, or "" if no run failed.
+  std::string order = {};    ///< The failing schedule, encoded as in order.hpp.
+  int preemptions = 0;       ///< The preemption bound at which the search ended.
+  std::uint64_t orders = 0;  ///< The number of runs.
+  bool isWhole = false;      ///< Whether all schedules within the bound passed.
 };
 
-/// When to stop.
+/// The limits at which a search stops.
 struct Limits {
-  int preemptions = 2;  ///< the most in one order: see fork.hpp
+  int preemptions = 2;  ///< The maximum in one schedule; see fork.hpp.
   double seconds = 1e9;
-  std::uint64_t steps = UINT64_MAX;  ///< of all orders together
+  std::uint64_t steps = UINT64_MAX;  ///< The maximum for all runs together.
 };
 
-/// Tries all orders without a preemption, then all with one, and so on, until one fails.
+/// Tries all schedules without a preemption, then all with one, and so on, until a run
+/// fails or a limit is reached.
 Verdict explore(void (*program)(), Limits limits = {});
 
-/// Plays one order again. The string must be one.
+/// Runs the program once with the schedule `order`, which must be a valid schedule
+/// string.
 Verdict replay(void (*program)(), const std::string& order);
 
 }  // namespace explore

@@ -1,5 +1,5 @@
-// The explorer's own tests: it finds the order that breaks a wrong program, can play it
-// again, and leaves out no order that leads elsewhere.
+// Tests of the explorer itself: it finds the schedule that breaks a faulty program,
+// replays that schedule, and prunes no schedule that has a different outcome.
 #include "explore/explore.hpp"
 
 #include <gtest/gtest-spi.h>
@@ -37,7 +37,7 @@ void addOneEach() {
   RAFT_CHECK(sum.load() == 2, "no update is lost");
 }
 
-TEST(Explore, FindsTheOrderThatLosesAnUpdate) {
+TEST(Explore, FindsTheScheduleThatLosesAnUpdate) {
   const Verdict verdict = explore::explore(&addOneEach);
   EXPECT_EQ(verdict.failure, "no update is lost");
   EXPECT_EQ(verdict.preemptions, 1);
@@ -45,7 +45,7 @@ TEST(Explore, FindsTheOrderThatLosesAnUpdate) {
   EXPECT_EQ(explore::replay(&addOneEach, "0").failure, "");
 }
 
-TEST(Explore, AnAtomicIsReadAndWrittenInEveryWayOfTheLibrarys) {
+TEST(Explore, InterceptsTheOperatorsAndWeakCasOfAnAtomic) {
   const auto addOneEach = [] {
     Atomic<int> sum = 0;
     csp::Thread other([&] { sum = sum + 1; });
@@ -58,13 +58,13 @@ TEST(Explore, AnAtomicIsReadAndWrittenInEveryWayOfTheLibrarys) {
   EXPECT_EQ(explore::explore(addOneEach).failure, "no update is lost");
 }
 
-TEST(Explore, WithoutAPreemptionNothingComesBetween) {
+TEST(Explore, ABoundOfZeroNeverInterruptsAThread) {
   const Verdict verdict = explore::explore(&addOneEach, {.preemptions = 0});
   EXPECT_EQ(verdict.failure, "");
   EXPECT_TRUE(verdict.isWhole);
 }
 
-TEST(Explore, TellsWhoWaitsInADeadlock) {
+TEST(Explore, NamesTheBlockedThreadsOfADeadlock) {
   const Verdict verdict = explore::explore([] {
     Mutex left;
     Mutex right;
@@ -82,20 +82,20 @@ TEST(Explore, TellsWhoWaitsInADeadlock) {
             "deadlock: main waits for a mutex, thread 1 waits for a mutex");
 }
 
-TEST(Explore, FindsAWakeThatComesTooEarly) {
+TEST(Explore, FindsALostWakeUp) {
   const Verdict verdict = explore::explore([] {
     Mutex mutex;
     csp::Condition changed;
     csp::Thread other([&] { changed.notify_one(); });
     std::unique_lock lock(mutex);
-    changed.wait(lock);  // without a condition: nobody may come any more
+    changed.wait(lock);  // no predicate, so an earlier notification is lost
     lock.unlock();
     other.join();
   });
   EXPECT_EQ(verdict.failure, "deadlock: main waits for a condition");
 }
 
-TEST(Explore, SeesWhatIsUsedAfterItsEnd) {
+TEST(Explore, DetectsAUseAfterFree) {
   const Verdict verdict = explore::explore([] {
     auto* const flag = new Atomic<int>(0);
     csp::Thread other([=] {
@@ -103,21 +103,22 @@ TEST(Explore, SeesWhatIsUsedAfterItsEnd) {
       flag->notify_one();
     });
     flag->wait(0);
-    delete flag;  // the other may not have notified yet
+    delete flag;  // the other thread may not have notified yet
     other.join();
   });
-  EXPECT_EQ(verdict.failure, "something is used that is gone already");
+  EXPECT_EQ(verdict.failure,
+            "use after free: a shared object is used after its destruction");
 }
 
-TEST(Explore, EndsWhoeverLooksInVain) {
+TEST(Explore, ReportsEndlessPollingAsALivelock) {
   const Verdict verdict = explore::explore([] {
     const Atomic<int> never = 0;
     while (never.load() == 0) csp::yield();
   });
-  EXPECT_EQ(verdict.failure, "livelock: everybody looks, and nothing changes");
+  EXPECT_EQ(verdict.failure, "livelock: all runnable threads poll, and nothing changes");
 }
 
-TEST(Explore, ACrashHasAnOrder) {
+TEST(Explore, ReportsACrashAsAFailure) {
   const Verdict verdict = explore::explore([] {
     Atomic<int*> place = nullptr;
     int value = 1;
@@ -128,7 +129,7 @@ TEST(Explore, ACrashHasAnOrder) {
   EXPECT_EQ(verdict.failure, "the program crashes");
 }
 
-TEST(Explore, TimePassesWhenItLikes) {
+TEST(Explore, MayAdvanceTheClockAtAnyPoint) {
   const Verdict verdict = explore::explore([] {
     const auto start = csp::Clock::now();
     Mutex mutex;
@@ -141,11 +142,11 @@ TEST(Explore, TimePassesWhenItLikes) {
     sleeper.join();
   });
   EXPECT_EQ(verdict.failure, "time stands still");
-  EXPECT_EQ(verdict.preemptions, 2);  // the sleeper comes first, then the time
+  EXPECT_EQ(verdict.preemptions, 2);  // one runs the sleeper, one advances the clock
 }
 #if STAGE >= RUN_LOOP
 
-TEST(Explore, RandomOrdersFindItToo) {
+TEST(Explore, RandomSchedulesFindTheLostUpdate) {
   const Verdict verdict = explore::sample(&addOneEach, 1, 1000);
   EXPECT_EQ(verdict.failure, "no update is lost");
   EXPECT_EQ(explore::replay(&addOneEach, verdict.order).failure, verdict.failure);
@@ -153,7 +154,7 @@ TEST(Explore, RandomOrdersFindItToo) {
 }
 #endif
 
-// All orders, one after the other, without a memory for what was seen.
+// A reference search that tries every schedule within the bound, without pruning.
 class EveryOrder final : public explore::Chooser {
  public:
   explicit EveryOrder(int preemptions) : preemptions_(preemptions) {
@@ -190,8 +191,8 @@ class EveryOrder final : public explore::Chooser {
   std::size_t depth_ = 0;
 };
 
-// What three threads leave behind that write and read two words.
-int leftBehind = 0;
+// Three threads read and write two variables. `outcome` encodes their final values.
+int outcome = 0;
 void threeWriters() {
   Atomic<int> x = 0;
   Atomic<int> y = 0;
@@ -201,30 +202,30 @@ void threeWriters() {
   y.fetch_add(x.load());
   second.join();
   third.join();
-  leftBehind = x.load() * 100 + y.load();
+  outcome = x.load() * 100 + y.load();
 }
 
-TEST(Explore, LeavesOutNothingThatLeadsElsewhere) {
+TEST(Explore, PruningLosesNoOutcome) {
   for (int preemptions = 0; preemptions <= 2; ++preemptions) {
     std::set<int> all;
     EveryOrder every(preemptions);
     do {
       ASSERT_EQ(explore::scheduler().run(&threeWriters, every), explore::End::Done);
-      all.insert(leftBehind);
+      all.insert(outcome);
     } while (every.next());
 
     std::set<int> found;
-    explore::DepthFirst some(preemptions);
+    explore::DepthFirst pruned(preemptions);
     do {
-      if (explore::scheduler().run(&threeWriters, some) == explore::End::Done)
-        found.insert(leftBehind);
-    } while (some.next());
+      if (explore::scheduler().run(&threeWriters, pruned) == explore::End::Done)
+        found.insert(outcome);
+    } while (pruned.next());
     EXPECT_EQ(found, all) << preemptions;
     EXPECT_GT(all.size(), preemptions == 0 ? 1u : 3u);
   }
 }
 
-TEST(Explore, TriesEveryChanceThatAProgramBeginsWith) {
+TEST(Explore, TriesEveryResultOfARandomChoice) {
   const Verdict verdict = explore::explore([] {
     const int first = static_cast<int>(csp::roll(2));
     const int second = static_cast<int>(csp::roll(2));
@@ -233,17 +234,17 @@ TEST(Explore, TriesEveryChanceThatAProgramBeginsWith) {
   EXPECT_EQ(verdict.failure, "not both");
 }
 
-TEST(Explore, ForgetsAProgramOfTooManyThreads) {
+TEST(Explore, RecoversFromAProgramWithTooManyThreads) {
   const Verdict many = explore::explore([] {
     std::vector<csp::Thread> threads;
     for (int i = 0; i < 8; ++i) threads.emplace_back([] {});
     for (csp::Thread& each : threads) each.join();
   });
-  EXPECT_EQ(many.failure, "a program has eight threads at most");
+  EXPECT_EQ(many.failure, "an explored program may have at most eight threads");
   EXPECT_EQ(explore::explore([] { csp::Thread([] {}).join(); }).failure, "");
 }
 
-TEST(Explore, WhoLooksInVainAndGoesOnIsNotStuck) {
+TEST(Explore, PollingWithProgressIsNotALivelock) {
   const Verdict verdict = explore::explore([] {
     Atomic<int> turn = 0;
     for (int i = 0; i < 70; ++i) {
@@ -254,14 +255,14 @@ TEST(Explore, WhoLooksInVainAndGoesOnIsNotStuck) {
   EXPECT_EQ(verdict.failure, "");
 }
 
-TEST(Order, IsReadAsItIsWritten) {
+TEST(Order, IsEncodedAndDecoded) {
   EXPECT_EQ(explore::orderOf({}), "0");
   EXPECT_EQ(explore::orderOf({0, 0, 1, 2, 0, 1, 0}), "2ab1a");
   EXPECT_EQ(explore::waysOf("2ab1a"), (std::vector<int>{0, 0, 1, 2, 0, 1}));
   EXPECT_EQ(explore::waysOf("2A"), std::nullopt);
 }
 
-TEST(Retold, TellsAnOrderStepByStep) {
+TEST(Retold, RecordsEachStepOfASchedule) {
   const auto program = [] {
     const auto letters = csp::Channel<int>::make(0, "letters");
     explore::Thread sender("sender", [&] { letters.send(7); });
@@ -288,11 +289,11 @@ void expectTheSum() {
   EXPECT_EQ(sum.load(), 2) << "an update is lost";
 }
 
-TEST(Explored, AnExpectationFailsInSomeOrder) {
+TEST(Explored, ReportsAnExpectationThatFailsInOneSchedule) {
   EXPECT_NONFATAL_FAILURE(explore::test::everyOrder(&expectTheSum), "an update is lost");
 }
 
-TEST(Explored, SoonSaysWhetherItCameTrue) {
+TEST(Explored, SoonReturnsWhetherTheConditionBecameTrue) {
   explore::test::everyOrder([] {
     const auto letters = csp::Channel<int>::make();
     bool isSent = false;
@@ -300,7 +301,8 @@ TEST(Explored, SoonSaysWhetherItCameTrue) {
       letters.send(1);
       isSent = true;
     });
-    EXPECT_FALSE(csp::soon([&] { return isSent; })) << "nobody has taken it";
+    EXPECT_FALSE(csp::soon([&] { return isSent; }))
+        << "no thread has received the value yet";
     letters.recv();
     EXPECT_TRUE(csp::soon([&] { return isSent; }));
   });

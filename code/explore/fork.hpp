@@ -1,13 +1,14 @@
-// Fork: a moment at which more than one thing may happen next, and who decides.
+// Fork: a decision with more than one choice of what happens next, and the interface of
+// the strategies that choose.
 //
-// The expected way costs nothing: a thread that can go on does, a select looks at its
-// cases as they are written. Every other way is a preemption, and not only when another
-// thread comes between: also when time runs out while somebody could go on, or when a
-// select looks at another case first. If the thread that ran can't go on, each of the
-// others is as expected as any.
+// The default choice is free: the running thread continues, and a select polls its cases
+// in the order in which they are written. Every other choice counts as a preemption: a
+// switch to another thread, a timeout while a thread can still run, or another polling
+// order in a select. If the running thread cannot continue, a switch to any runnable
+// thread is free.
 //
-// Most bugs need one preemption or two. So orders are counted by them: all without one,
-// then all with one, and so on. (Musuvathi and others, CHESS, OSDI 2008.)
+// Most bugs need only one or two preemptions, so the search tries all schedules with
+// none, then all with one, and so on. (Musuvathi and others, CHESS, OSDI 2008.)
 #pragma once
 
 #include <cstddef>
@@ -15,22 +16,23 @@
 
 namespace explore {
 
-inline constexpr std::size_t kMostForks = 100'000;  ///< more than a run has steps
+inline constexpr std::size_t kMostForks = 100'000;  ///< The most decisions in one run.
 
-/// What may come next.
+/// One decision and its choices.
 struct Fork {
-  int ways = 0;              ///< at least two; way 0 is the expected one
-  int expected = 1;          ///< the first so many ways are no preemption
-  std::uint64_t past = 0;    ///< the same for pasts after which everything is the same
-  const int* who = nullptr;  ///< the thread behind each way; nullptr if it is chance
+  int ways = 0;              ///< The number of choices, at least 2. The default is 0.
+  int expected = 1;          ///< The first `expected` choices cost no preemption.
+  std::uint64_t past = 0;    ///< A hash of the history; equal for equivalent states.
+  const int* who = nullptr;  ///< Each choice's thread, or null for a random choice.
 };
 
-/// Somebody who decides.
+/// A search strategy, which makes the decisions of a run.
 class Chooser {
  public:
   virtual ~Chooser() = default;
 
-  /// The number of a way, or kEnough if nothing new can come from here.
+  /// Returns the number of a choice, or kEnough to abandon a run that cannot reach a new
+  /// state.
   virtual int choose(const Fork& fork) = 0;
   static constexpr int kEnough = -1;
 };

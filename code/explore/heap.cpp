@@ -14,26 +14,26 @@
 namespace explore {
 namespace {
 
-constexpr std::size_t kPiece = std::size_t{8} << 20U;  // pages are used when touched
-constexpr std::size_t kWhole = kPiece * kMostThreads;
+constexpr std::size_t kRegionBytes = std::size_t{8} << 20U;  // mapped on first use
+constexpr std::size_t kArenaBytes = kRegionBytes * kMostThreads;
 constexpr std::size_t kAlignment = 16;
-constexpr int kNonsense = 0xDD;
+constexpr int kPoison = 0xDD;
 
-char* whole = nullptr;
+char* arena = nullptr;
 std::array<std::size_t, kMostThreads> used = {};
-int owner = kNobody;
+int owner = kNoThread;
 
-bool isOurs(const void* memory) {
+bool isInArena(const void* memory) {
   const char* const place = static_cast<const char*>(memory);
-  return whole != nullptr && place >= whole && place < whole + kWhole;
+  return arena != nullptr && place >= arena && place < arena + kArenaBytes;
 }
 
 void* allocate(std::size_t size) {
-  if (owner == kNobody) return std::malloc(size == 0 ? 1 : size);
+  if (owner == kNoThread) return std::malloc(size == 0 ? 1 : size);
   std::size_t& taken = used[static_cast<std::size_t>(owner)];
-  char* const place = whole + kPiece * static_cast<std::size_t>(owner) + taken;
+  char* const place = arena + kRegionBytes * static_cast<std::size_t>(owner) + taken;
   taken += (size + kAlignment - 1) / kAlignment * kAlignment;
-  return taken <= kPiece ? place : nullptr;
+  return taken <= kRegionBytes ? place : nullptr;
 }
 
 }  // namespace
@@ -44,9 +44,9 @@ int allocateFor(int thread) {
 
 void forgetAllocations() {
   used.fill(0);
-  if (whole != nullptr) return;
-  whole = static_cast<char*>(std::malloc(kWhole));
-  if (whole == nullptr) std::abort();
+  if (arena != nullptr) return;
+  arena = static_cast<char*>(std::malloc(kArenaBytes));
+  if (arena == nullptr) std::abort();
 }
 
 }  // namespace explore
@@ -58,12 +58,12 @@ void* operator new(std::size_t size) {
 }
 
 void operator delete(void* memory) noexcept {
-  if (!explore::isOurs(memory)) std::free(memory);
+  if (!explore::isInArena(memory)) std::free(memory);
 }
 
 void operator delete(void* memory, std::size_t size) noexcept {
-  if (explore::isOurs(memory)) {
-    std::memset(memory, explore::kNonsense, size);
+  if (explore::isInArena(memory)) {
+    std::memset(memory, explore::kPoison, size);
   } else {
     std::free(memory);
   }

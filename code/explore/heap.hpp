@@ -1,26 +1,25 @@
-// Heap: memory for one order of events, thrown away with it.
+// Heap: an allocator whose memory lasts for one run of an explored program.
 //
-// While a program is explored, each of its threads takes memory from a piece of its own,
-// from the front to the back. So an address depends on what that thread did, and not on
-// the order in which the threads took turns; a select locks its channels in the order of
-// their addresses, and would otherwise not do the same twice.
+// Each thread allocates sequentially from its own region, so an address depends only on
+// that thread's allocations and not on the schedule. Replay needs this, because a select
+// locks its channels in address order.
 //
-// Nothing is used twice either. What is freed is overwritten, and whoever reads it later
-// reads nonsense.
+// Memory is never reused within a run. Freed memory is overwritten with a poison pattern,
+// so that a use after free has a visible effect.
 //
 // Tested by explore/explore_test.cpp.
 #pragma once
 
 namespace explore {
 
-/// No thread of a program.
-constexpr int kNobody = -1;
+/// The argument of allocateFor that selects the ordinary heap.
+constexpr int kNoThread = -1;
 
-/// From now on `new` takes from this thread's piece; from the usual heap for kNobody.
-/// Returns whose piece it took from before.
+/// Makes `new` allocate from the region of `thread`, or from the ordinary heap if
+/// `thread` is kNoThread. Returns the previous selection.
 int allocateFor(int thread);
 
-/// Forgets everything that was taken from all pieces.
+/// Resets all regions, which invalidates every allocation in them.
 void forgetAllocations();
 
 }  // namespace explore

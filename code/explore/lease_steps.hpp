@@ -32,7 +32,7 @@ struct Access {
     return "remaining = " + std::to_string(value);
   }
 
-  /// Returns the access in words, as in "reads isLeader = true".
+  /// Describes the access, as in "reads isLeader = true".
   std::string text() const { return (isWrite ? "writes " : "reads ") + assignment(); }
 };
 

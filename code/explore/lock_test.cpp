@@ -1,4 +1,4 @@
-// What a lock and a parking promise, in every order of the threads.
+// The guarantees of Lock and Parking in every schedule.
 #include "csp/lock.hpp"
 
 #include <mutex>
@@ -14,12 +14,12 @@ using csp::Lock;
 using csp::Parking;
 using explore::Thread;
 
-// Stands where only one thread may be.
-class Room {
+// A critical section that checks mutual exclusion.
+class CriticalSection {
  public:
-  void visit() {
+  void enter() {
     const std::lock_guard guard(lock_);
-    EXPECT_EQ(inside_.exchange(1), 0) << "one thread at a time has the lock";
+    EXPECT_EQ(inside_.exchange(1), 0) << "only one thread may hold the lock";
     inside_.exchange(0);
   }
 
@@ -28,41 +28,42 @@ class Room {
   Atomic<int> inside_{0};
 };
 
-EXPLORE(LockInEveryOrder, HasOneOwnerAndNobodySleepsBesideAFreeOne) {
-  Room room;
+EXPLORE(LockInEveryOrder, HasOneOwnerAndLosesNoWakeUp) {
+  CriticalSection section;
   const auto twice = [&] {
-    room.visit();
-    room.visit();
+    section.enter();
+    section.enter();
   };
   const Thread other("other", twice);
   twice();
 }
 
 EXPLORE(LockInEveryOrder, HasOneOwnerAmongThree) {
-  Room room;
-  const Thread second("second", [&] { room.visit(); });
-  const Thread third("third", [&] { room.visit(); });
-  room.visit();
+  CriticalSection section;
+  const Thread second("second", [&] { section.enter(); });
+  const Thread third("third", [&] { section.enter(); });
+  section.enter();
 }
 
 // INV-CHANNEL-3
-// As channels do it: the waker holds a lock, which the sleeper takes before it goes.
-EXPLORE(ParkingInEveryOrder, AWakeIsNeverLostAndComesToNobodyWhoIsGone) {
+// As in a channel, the waker holds a lock that the sleeper acquires before it destroys
+// its Parking.
+EXPLORE(ParkingInEveryOrder, AWakeIsNeverLostOrUsedAfterFree) {
   Lock lock;
-  Parking* bed = nullptr;
+  Parking* published = nullptr;
   const Thread sleeper("sleeper", [&] {
     Parking parking;
     {
       const std::lock_guard guard(lock);
-      bed = &parking;
+      published = &parking;
     }
     parking.wait();
     const std::lock_guard guard(lock);
   });
   for (bool woken = false; !woken; csp::yield()) {
     const std::lock_guard guard(lock);
-    if (bed != nullptr) bed->wake();
-    woken = bed != nullptr;
+    if (published != nullptr) published->wake();
+    woken = published != nullptr;
   }
 }
 

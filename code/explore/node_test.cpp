@@ -1,5 +1,5 @@
-// What a node promises, in many orders of the threads: a caller is released by the
-// verdict, by its context or by the stop, and the loop waits for nobody.
+// A node's guarantees in many schedules: a caller is released by its result, by its
+// context or by a stop, and the event loop never blocks on a caller.
 #include "node/node.hpp"
 
 #include <tuple>
@@ -18,7 +18,7 @@ using node::Doors;
 using node::Node;
 using node::Proposal;
 
-// The test plays the loop, so that there is no raft to wait for.
+// The test takes the role of the event loop, so no Raft core is needed.
 struct DoorsInEveryOrder {
   Doors doors;
   Node node{doors};
@@ -57,7 +57,7 @@ EXPLORE_F(DoorsInEveryOrder, AProposerWhoseProposalWasTakenCanGiveUp) {
   const auto [context, cancel] = csp::withCancel(csp::background());
   Thread caller("caller",
                 [this, &context = context] { answer = node.propose(context, "x"); });
-  const Proposal taken = *doors.propc.recv();  // and nobody answers
+  const Proposal taken = *doors.propc.recv();  // the test never sends a result
   cancel();
   caller.join();
   EXPECT_EQ(answer, Errc::Canceled);
@@ -75,8 +75,9 @@ EXPLORE_F(DoorsInEveryOrder, AMessageIsTakenOrItsSenderKnowsThatItWasNot) {
   EXPECT_EQ(taken, !answer);
 }
 
-// A real loop, with a raft behind it. That has more orders than anybody has time for:
-// some thousand are tried one after the other, and some hundred at random.
+// The following programs run a real event loop with a Raft core, and have too many
+// schedules for a complete search. Some thousands are tried depth-first, and 300 at
+// random.
 void stopTwice() {
   node::test::Alone alone;
   alone.start();
@@ -120,7 +121,7 @@ EXPLORE(LoopInManyOrders, AStopReleasesTheApplication) {
   campaignAndStop();
 }
 
-TEST(LoopInRandomOrders, HoldsAllOfThis) {
+TEST(LoopInRandomOrders, AllStopProgramsPass) {
   for (const auto program : {&stopTwice, &askAndStop, &campaignAndStop}) {
     explore::test::judge(program,
                          [](void (*again)()) { return explore::sample(again, 1, 300); });

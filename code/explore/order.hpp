@@ -1,8 +1,8 @@
-// Order: the ways taken at the forks of a run, as a short string that plays them again.
+// Encodes a schedule, the list of choices of a run, as a short string, and replays it.
 //
-// Most ways are the expected one, so only the others are written, each behind the number
-// of forks that were passed as expected: "12a3b" is twelve expected ways, then way 1,
-// three more, then way 2, and from then on all as expected.
+// Most choices are the default, 0. A number counts consecutive default choices, and a
+// letter is another choice: "12a3b" means twelve defaults, choice 1, three defaults,
+// choice 2, and defaults from then on.
 //
 // Tested by explore/explore_test.cpp.
 #pragma once
@@ -18,13 +18,13 @@
 
 namespace explore {
 
-/// The string for these ways.
+/// Encodes the choices as a schedule string.
 std::string orderOf(const std::vector<int>& ways);
 
-/// The ways that the string stands for, or nothing if it is no order.
+/// Decodes a schedule string, or returns nothing if the string is malformed.
 std::optional<std::vector<int>> waysOf(std::string_view order);
 
-/// Decides as it was decided before; from then on, as expected.
+/// A chooser that repeats the given choices, and then always takes the default.
 class Replay final : public Chooser {
  public:
   explicit Replay(std::vector<int> ways) : ways_(std::move(ways)) {}

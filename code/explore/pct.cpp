@@ -8,10 +8,11 @@
 #include "explore/watchdog.hpp"
 
 namespace explore {
-Pct::Pct(std::uint64_t seed, std::size_t forks) : dice_(seed) {
-  for (std::uint32_t& priority : priorities_) priority = kFalls + dice_.below(1U << 30U);
-  for (std::size_t& fall : falls_) {
-    fall = dice_.below(static_cast<std::uint32_t>(std::max<std::size_t>(forks, 1)));
+Pct::Pct(std::uint64_t seed, std::size_t forks) : random_(seed) {
+  for (std::uint32_t& priority : priorities_)
+    priority = kChangePoints + random_.below(1U << 30U);
+  for (std::size_t& point : changePoints_) {
+    point = random_.below(static_cast<std::uint32_t>(std::max<std::size_t>(forks, 1)));
   }
   ways_.reserve(kMostForks);  // a run must not allocate here
 }
@@ -19,7 +20,7 @@ Pct::Pct(std::uint64_t seed, std::size_t forks) : dice_(seed) {
 int Pct::choose(const Fork& fork) {
   int way = 0;
   if (fork.who == nullptr) {
-    way = static_cast<int>(dice_.below(static_cast<std::uint32_t>(fork.ways)));
+    way = static_cast<int>(random_.below(static_cast<std::uint32_t>(fork.ways)));
   } else {
     const auto priority = [&](int w) -> std::uint32_t& {
       return priorities_[static_cast<std::size_t>(fork.who[w])];
@@ -32,13 +33,13 @@ int Pct::choose(const Fork& fork) {
       return best;
     };
     way = first();
-    for (std::size_t i = 0; i < falls_.size(); ++i) {
-      if (falls_[i] != ways_.size()) continue;
+    for (std::size_t i = 0; i < changePoints_.size(); ++i) {
+      if (changePoints_[i] != ways_.size()) continue;
       priority(way) = static_cast<std::uint32_t>(i);
       way = first();
     }
   }
-  RAFT_CHECK(ways_.size() < kMostForks, "a run ends before it has so many forks");
+  RAFT_CHECK(ways_.size() < kMostForks, "a run has fewer than kMostForks decisions");
   ways_.push_back(way);
   return way;
 }
@@ -48,12 +49,12 @@ Verdict sample(void (*program)(), std::uint64_t seed, std::uint64_t orders) {
   Verdict verdict;
   std::size_t forks = 1;
   while (verdict.orders < orders) {
-    Pct order(seed + verdict.orders++, forks);
-    const End end = scheduler().run(program, order);
-    forks = order.ways().size();
+    Pct chooser(seed + verdict.orders++, forks);
+    const End end = scheduler().run(program, chooser);
+    forks = chooser.ways().size();
     if (end != End::Failed) continue;
     verdict.failure = scheduler().failure();
-    verdict.order = orderOf(order.ways());
+    verdict.order = orderOf(chooser.ways());
     break;
   }
   return verdict;

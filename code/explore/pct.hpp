@@ -1,9 +1,10 @@
-// Pct: orders at random, for programs that have too many.
+// Pct: random schedules, for programs that have too many for a complete search.
 //
-// Each thread has a priority, drawn at the beginning, and the first that can go on does.
-// At a few random steps the thread that runs falls behind all others. A bug that needs d
-// things in the right order is found with a probability of at least 1/(n k^(d-1)) in a
-// run, where n threads make k steps together. Equal seeds make equal runs.
+// Each thread gets a random priority, and the runnable thread with the highest priority
+// runs. At a few random steps, the change points, that thread's priority drops below all
+// initial priorities. With n threads and k steps, one run finds a bug that needs d
+// ordering constraints with a probability of at least 1/(n k^(d-1)). Equal seeds give
+// equal runs.
 //
 // Burckhardt and others, A Randomized Scheduler with Probabilistic Guarantees of Finding
 // Bugs, ASPLOS 2010. Tested by explore/explore_test.cpp.
@@ -19,27 +20,27 @@
 
 namespace explore {
 
-/// Decides by priorities.
+/// A chooser that always runs the runnable thread with the highest priority.
 class Pct final : public Chooser {
  public:
-  /// `forks` is about how many a run has.
+  /// `forks` is an estimate of the number of decisions in a run.
   Pct(std::uint64_t seed, std::size_t forks);
 
   int choose(const Fork& fork) override;
 
-  /// The ways taken so far.
+  /// Returns the choices made so far.
   const std::vector<int>& ways() const { return ways_; }
 
  private:
-  static constexpr int kFalls = 2;
+  static constexpr int kChangePoints = 2;
 
-  base::Random dice_;
-  std::array<std::uint32_t, kMostThreads + 1> priorities_;  // the largest goes first
-  std::array<std::size_t, kFalls> falls_;  // at which fork somebody falls
+  base::Random random_;
+  std::array<std::uint32_t, kMostThreads + 1> priorities_;  // the highest runs first
+  std::array<std::size_t, kChangePoints> changePoints_;     // indexes of decisions
   std::vector<int> ways_;
 };
 
-/// Tries so many orders, until one fails.
+/// Tries up to `orders` random schedules, and stops at the first failure.
 Verdict sample(void (*program)(), std::uint64_t seed, std::uint64_t orders);
 
 }  // namespace explore

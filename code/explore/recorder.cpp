@@ -18,7 +18,7 @@ std::string quoted(std::string_view text) {
 }  // namespace
 
 Recorder::Recorder(std::string title, std::vector<Lane> lanes)
-    : title_(std::move(title)), isOpen_(lanes.empty()), lanes_(std::move(lanes)) {
+    : title_(std::move(title)), acceptsAnyLane_(lanes.empty()), lanes_(std::move(lanes)) {
   describe<std::string>([](const std::string& text) { return text; });
   describe<int>([](int number) { return std::to_string(number); });
   csp::observe(this);
@@ -67,7 +67,8 @@ Recorder::Line Recorder::lineOf(const csp::Event& event, const std::string& text
   return {"close", lane, "", on, ""};
 }
 
-// A select parks in all its channels at once: one line for all of them.
+// A select parks on all its channels at once, so its park events are merged into one
+// line.
 void Recorder::add(Line line) {
   const auto last = std::find_if(lines_.rbegin(), lines_.rend(), [&](const Line& before) {
     return before.lane == line.lane;
@@ -81,8 +82,8 @@ void Recorder::add(Line line) {
 
 bool Recorder::listensTo(const std::string& lane) {
   if (std::ranges::find(lanes_, lane, &Lane::id) != lanes_.end()) return true;
-  if (isOpen_) lanes_.push_back({lane, lane});
-  return isOpen_;
+  if (acceptsAnyLane_) lanes_.push_back({lane, lane});
+  return acceptsAnyLane_;
 }
 
 std::string Recorder::textOf(const csp::Event& event) const {
@@ -91,8 +92,8 @@ std::string Recorder::textOf(const csp::Event& event) const {
   return text == texts_.end() ? "" : text->second(event.value);
 }
 
-// The channels of one park are listed as the program listed them: the order in which a
-// select shuffled them may be another one every time.
+// Sorts the channels of a park event into the order in which the program listed them,
+// because a select shuffles its cases differently in each run.
 std::string Recorder::json(Line line, std::size_t number) const {
   std::ranges::sort(line.channels, {}, [this](const std::string& name) {
     return std::ranges::find(channels_, name, &decltype(channels_)::value_type::first);

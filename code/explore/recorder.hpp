@@ -1,8 +1,8 @@
-// Recorder: writes down what threads and channels do, as a trace: the events that a
-// picture is drawn from. tools/drawing reads it.
+// Recorder: records the operations of threads and channels as a JSON trace, from which
+// tools/drawing draws a sequence diagram.
 //
-// Channels report by themselves (csp/observe.hpp). What only the program knows it may
-// add: that a function was called, what it returned, a remark.
+// Channels report their events through csp/observe.hpp. The program can add calls,
+// returns and notes.
 //
 // Tested by explore/explore_test.cpp.
 #pragma once
@@ -18,16 +18,16 @@
 
 namespace explore {
 
-/// One column of the picture: a thread that called itself `id` with csp::nameThread().
+/// One column of the diagram: the thread that passed `id` to csp::nameThread().
 struct Lane {
   std::string id;
   std::string label;
 };
 
-/// What happened, in order. One recorder lives at a time.
+/// Collects the events of one run in order. Only one recorder may exist at a time.
 class Recorder : public csp::Observer {
  public:
-  /// Listens to these lanes only; to whoever comes, if there are none.
+  /// Records only the given lanes, or every thread if `lanes` is empty.
   explicit Recorder(std::string title, std::vector<Lane> lanes = {});
   ~Recorder() override;
 
@@ -37,7 +37,8 @@ class Recorder : public csp::Observer {
     channels_.emplace_back(channel.name(), channel.capacity());
   }
 
-  /// Says how a T is written on an arrow. Without it, an arrow carries no text.
+  /// Sets the function that formats a value of type T as an arrow's label. Without such a
+  /// function, the arrow has no label.
   template <class T, class Text>
   void describe(Text text) {
     texts_[&csp::kTypeMark<T>] = [text](const void* value) {
@@ -45,23 +46,23 @@ class Recorder : public csp::Observer {
     };
   }
 
-  /// The running thread's lane calls something.
+  /// Records a call by the running thread.
   void call(const std::string& text);
 
-  /// It returns from that.
+  /// Records that the running thread returns from its call.
   void returns(const std::string& text = "");
 
-  /// A remark, in a lane or, with "", across the picture.
+  /// Adds a note to a lane, or across the whole diagram if `lane` is empty.
   void note(const std::string& lane, const std::string& text);
 
-  /// The trace, as JSON.
+  /// Returns the trace as JSON.
   std::string json() const;
 
   /// Called by the channels.
   void on(const csp::Event& event) override;
 
  protected:
-  /// How many lines there are. All notes that a select leaves are one.
+  /// Returns the number of recorded lines. The park events of one select are one line.
   std::size_t size() const { return lines_.size(); }
 
  private:
@@ -81,7 +82,7 @@ class Recorder : public csp::Observer {
   static Line lineOf(const csp::Event& event, const std::string& text);
 
   const std::string title_;
-  const bool isOpen_;  // for lanes that nobody named before
+  const bool acceptsAnyLane_;  // an unknown thread gets a new lane
   std::vector<Lane> lanes_;
   std::vector<std::pair<std::string, std::size_t>> channels_;
   std::map<const void*, std::function<std::string(const void*)>> texts_;

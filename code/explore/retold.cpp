@@ -8,12 +8,12 @@
 namespace explore {
 namespace {
 
-// Memory that outlives the run, while it lives.
-class Lasting {
+// Selects the ordinary heap for one scope, so that its allocations outlive the run.
+class OrdinaryHeapScope {
  public:
-  Lasting() : owner_(allocateFor(kNobody)) {}
-  ~Lasting() { allocateFor(owner_); }
-  Lasting(const Lasting&) = delete;
+  OrdinaryHeapScope() : owner_(allocateFor(kNoThread)) {}
+  ~OrdinaryHeapScope() { allocateFor(owner_); }
+  OrdinaryHeapScope(const OrdinaryHeapScope&) = delete;
 
  private:
   const int owner_;
@@ -21,7 +21,7 @@ class Lasting {
 
 std::vector<int> waysIn(const std::string& order) {
   const auto ways = waysOf(order);
-  RAFT_CHECK(ways.has_value(), "an order is numbers and letters, as explore gives it");
+  RAFT_CHECK(ways.has_value(), "a schedule consists of digits and lowercase letters");
   return *ways;
 }
 
@@ -33,7 +33,7 @@ Retold::Retold(std::string title, const std::string& order)
 int Retold::choose(const Fork& fork) {
   const int way = order_.choose(fork);
   if (fork.who == nullptr || way < fork.expected) return way;
-  const Lasting lasting;
+  const OrdinaryHeapScope ordinaryHeap;
   if (fork.who[way] == kTime) {
     note("", "time passes");
   } else {
@@ -44,7 +44,7 @@ int Retold::choose(const Fork& fork) {
 }
 
 void Retold::on(const csp::Event& event) {
-  const Lasting lasting;
+  const OrdinaryHeapScope ordinaryHeap;
   Recorder::on(event);
 }
 

@@ -1,7 +1,7 @@
-// Retold: plays an order again and writes down what happens in it, for a picture.
+// Retold: replays a schedule and records its trace, for a sequence diagram.
 //
-// Besides what channels report it notes where the order is not the expected one: a thread
-// is interrupted, or time passes although somebody could go on.
+// Besides the channels' events, the trace has a note for each preemption: a thread is
+// interrupted, or the clock advances although a thread could run.
 //
 // Tested by explore/explore_test.cpp.
 #pragma once
@@ -21,7 +21,7 @@ class Retold final : public Chooser, public Recorder {
   int choose(const Fork& fork) override;
   void on(const csp::Event& event) override;
 
-  /// Says in the trace how the run ended: the last line of the failure.
+  /// Adds the last line of the failure's message to the trace, as a note.
   void ends(const std::string& failure);
 
  private:

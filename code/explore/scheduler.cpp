@@ -1,9 +1,10 @@
-// Whose turn it is. Tested by explore/explore_test.cpp.
+// Chooses the next thread, and hashes the run's history.
+// Tested by explore/explore_test.cpp.
 //
-// Two orders that differ only in steps which have nothing to do with each other lead to
-// the same state. To see that, everything that happens gets a number made from what the
-// thread did before and from what had happened to the thing. The sum of these numbers is
-// the past of a fork: whoever comes to a past again need not go on.
+// Two schedules that differ only in the order of independent operations reach the same
+// state. To detect that, each operation is hashed together with the history of its thread
+// and of its object. The sum of these hashes, `past_`, does not depend on the order of
+// independent operations, so a chooser can abandon a run whose sum it has seen before.
 #include "explore/scheduler.hpp"
 
 #include <algorithm>
@@ -16,7 +17,7 @@
 
 namespace base {
 
-// In this program a broken invariant ends an order, not the process.
+// Under the explorer, a failed check ends the run instead of the process.
 void checkFailed(const char* condition, const char* why, const char* file, int line) {
   if (explore::scheduler().isRunning()) explore::scheduler().fail(why);
   std::fprintf(stderr, "%s:%d: broken invariant: %s (%s)\n", file, line, why, condition);
@@ -29,7 +30,7 @@ namespace explore {
 namespace {
 
 constexpr std::uint64_t kMostSteps = 50'000;
-constexpr int kMostFutile = 64;
+constexpr int kMaxIdlePolls = 64;
 constexpr std::array<const char*, kMostThreads> kNames = {
     "main",     "thread 1", "thread 2", "thread 3",
     "thread 4", "thread 5", "thread 6", "thread 7"};
@@ -47,7 +48,7 @@ std::uint64_t addressOf(const void* thing) {
 
 Thing::~Thing() {
   if (scheduler().isRunning()) scheduler().wrote(*this);
-  *const_cast<volatile std::uint32_t*>(&alive_) = 0;  // volatile: for whoever comes later
+  *const_cast<volatile std::uint32_t*>(&alive_) = 0;  // volatile keeps this store
 }
 
 End Scheduler::run(void (*program)(), Chooser& chooser) {
@@ -55,24 +56,24 @@ End Scheduler::run(void (*program)(), Chooser& chooser) {
   Stack& first = stackOf(0);
   first.rewind();
   allocateFor(0);
-  change(home_, first.place);
+  change(caller_, first.place);
   return end_;
 }
 
 void Scheduler::reset(void (*program)(), Chooser& chooser) {
   failure_.clear();
-  isDoomed_ = false;
+  isFailurePending_ = false;
   for (int thread = 0; thread < threadCount_; ++thread) {
     threads_[index(thread)] = {};
     ends_[index(thread)].written_ = ends_[index(thread)].read_ = 0;
   }
-  only_ = {};
+  singletons_ = {};
   clock_.written_ = clock_.read_ = 0;
   now_ = Time{0};
   allSteps_ += steps_ + 1;
   past_ = writes_ = steps_ = 0;
-  futile_ = 0;
-  threadCount_ = living_ = 1;
+  idlePolls_ = 0;
+  threadCount_ = liveThreads_ = 1;
   threads_[0].state = State::Ready;
   threads_[0].past = 1;
   threads_[0].name = kNames[0];
@@ -108,30 +109,30 @@ void Scheduler::endThread() {
   wrote(end);
   wakeAll(end);
   current().state = State::Ended;
-  if (!current().isDetached) --living_;
-  if (living_ == 0) finish(End::Done);
+  if (!current().isDetached) --liveThreads_;
+  if (liveThreads_ == 0) finish(End::Done);
   next(false, true);
 }
 
 void Scheduler::finish(End end) {
   end_ = end;
   chooser_ = nullptr;
-  allocateFor(kNobody);
+  allocateFor(kNoThread);
   csp::nameThread("");
-  leave(home_);
+  leave(caller_);
 }
 
 void Scheduler::fail(const std::string& why) {
-  allocateFor(kNobody);
-  failure_ = why.c_str();  // a copy, on the heap that stays
+  allocateFor(kNoThread);
+  failure_ = why.c_str();  // copied to the ordinary heap, which outlives the run
   finish(End::Failed);
 }
 
-void Scheduler::failSoon(const char* why) {
-  if (isDoomed_) return;
-  const int before = allocateFor(kNobody);
+void Scheduler::failAtNextStep(const char* why) {
+  if (isFailurePending_) return;
+  const int before = allocateFor(kNoThread);
   failure_ = why;
-  isDoomed_ = true;
+  isFailurePending_ = true;
   allocateFor(before);
 }
 
@@ -141,10 +142,11 @@ const char* Scheduler::nameOf(int thread) const {
 
 void Scheduler::point(const Thing& thing) {
   if (!isRunning()) return;
-  if (isDoomed_) finish(End::Failed);
-  if (++steps_ > kMostSteps) fail("livelock: this order has no end");
+  if (isFailurePending_) finish(End::Failed);
+  if (++steps_ > kMostSteps) fail("livelock: the run exceeds the step limit");
   next(true, false);
-  if (thing.alive_ != Thing::kAlive) fail("something is used that is gone already");
+  if (thing.alive_ != Thing::kAlive)
+    fail("use after free: a shared object is used after its destruction");
 }
 
 void Scheduler::happened(std::uint64_t what) {
@@ -165,20 +167,20 @@ void Scheduler::wrote(Thing& thing) {
   thing.read_ = 0;
   ++writes_;
   ++current().writes;
-  futile_ = 0;
+  idlePolls_ = 0;
 }
 
-// Whoever looks again without anybody else having changed anything would see the same.
-bool Scheduler::hasNews(const Thread& thread) const {
+// A thread that polls again sees the same values unless another thread has written.
+bool Scheduler::hasUnseenWrites(const Thread& thread) const {
   return thread.writesSeen != writes_ - thread.writes;
 }
 
-bool Scheduler::canGoOn(const Thread& thread) const {
+bool Scheduler::isRunnable(const Thread& thread) const {
   return thread.state == State::Ready ||
-         (thread.state == State::Futile && hasNews(thread));
+         (thread.state == State::Polling && hasUnseenWrites(thread));
 }
 
-bool Scheduler::somebodyWaitsForTime() const {
+bool Scheduler::isTimeoutPending() const {
   return std::any_of(
       threads_.begin(), threads_.begin() + threadCount_,
       [](const Thread& t) { return t.state == State::Asleep && t.until != kNever; });
@@ -189,7 +191,7 @@ int Scheduler::ways(bool mayStay, std::array<int, kMostThreads + 1>& who) const 
   if (mayStay) who[index(count++)] = current_;
   for (int thread = 0; thread < threadCount_; ++thread) {
     if (mayStay && thread == current_) continue;
-    if (canGoOn(threads_[index(thread)])) who[index(count++)] = thread;
+    if (isRunnable(threads_[index(thread)])) who[index(count++)] = thread;
   }
   return count;
 }
@@ -199,18 +201,18 @@ std::uint64_t Scheduler::pastOf(bool isExpected, const int* who, int count) cons
   for (int i = 0; i < count; ++i) past = mix(past + index(who[i]));
   for (int thread = 0; thread < threadCount_; ++thread) {
     const Thread& each = threads_[index(thread)];
-    past = past * 4 + (hasNews(each) ? 1 : 0) + (each.wasWoken ? 2 : 0);
+    past = past * 4 + (hasUnseenWrites(each) ? 1 : 0) + (each.wasWoken ? 2 : 0);
   }
   return mix(past);
 }
 
-// Time is the last way, and a preemption while there is another.
+// Advancing the clock is the last choice, and counts as a preemption if a thread can run.
 void Scheduler::next(bool mayStay, bool isExpected) {
   std::array<int, kMostThreads + 1> who;
   while (true) {
     const int threads = ways(mayStay, who);
     int count = threads;
-    if (somebodyWaitsForTime()) who[index(count++)] = kTime;
+    if (isTimeoutPending()) who[index(count++)] = kTime;
     if (count == 0) {
       stuck();
       continue;
@@ -223,16 +225,16 @@ void Scheduler::next(bool mayStay, bool isExpected) {
                               .who = who.data()});
       if (way == Chooser::kEnough) finish(End::Enough);
     }
-    if (who[index(way)] != kTime) return changeTo(who[index(way)]);
+    if (who[index(way)] != kTime) return switchTo(who[index(way)]);
     passTime();
-    mayStay = canGoOn(current());
+    mayStay = isRunnable(current());
     isExpected = true;
   }
 }
 
-void Scheduler::changeTo(int thread) {
+void Scheduler::switchTo(int thread) {
   Thread& chosen = threads_[index(thread)];
-  if (chosen.state == State::Futile) chosen.state = State::Ready;
+  if (chosen.state == State::Polling) chosen.state = State::Ready;
   if (thread == current_) return;
   current().name = csp::threadName();
   Stack& from = stackOf(current_);
@@ -242,7 +244,7 @@ void Scheduler::changeTo(int thread) {
   change(from.place, stackOf(thread).place);
 }
 
-// The clock goes to the next moment that somebody waits for.
+// Advances the clock to the earliest timeout, and wakes the threads that wait for it.
 void Scheduler::passTime() {
   Time moment = kNever;
   for (const Thread& thread : threads_) {
@@ -260,20 +262,21 @@ void Scheduler::passTime() {
   }
 }
 
-// Nobody can go on but those who looked in vain, if there are any. Let them look again:
-// not all of them look for the same thing for ever.
+// Called when no thread is runnable. Polling threads get another try, because their loops
+// may be finite. If no thread is polling, the run has deadlocked.
 void Scheduler::stuck() {
-  bool somebodyLooks = false;
+  bool isAnyPolling = false;
   for (Thread& thread : threads_) {
-    if (thread.state != State::Futile) continue;
+    if (thread.state != State::Polling) continue;
     thread.state = State::Ready;
-    somebodyLooks = true;
+    isAnyPolling = true;
   }
-  if (!somebodyLooks) fail("deadlock: " + whoWaits());
-  if (++futile_ > kMostFutile) fail("livelock: everybody looks, and nothing changes");
+  if (!isAnyPolling) fail("deadlock: " + describeBlockedThreads());
+  if (++idlePolls_ > kMaxIdlePolls)
+    fail("livelock: all runnable threads poll, and nothing changes");
 }
 
-std::string Scheduler::whoWaits() const {
+std::string Scheduler::describeBlockedThreads() const {
   std::string text;
   for (int number = 0; number < threadCount_; ++number) {
     const Thread& thread = threads_[index(number)];
@@ -284,7 +287,7 @@ std::string Scheduler::whoWaits() const {
 }
 
 bool Scheduler::sleep(Thing& thing, const char* why, Time until) {
-  RAFT_CHECK(isRunning(), "only a program that is explored can wait");
+  RAFT_CHECK(isRunning(), "a thread can block only during an explored run");
   wrote(thing);
   Thread& self = current();
   self.state = State::Asleep;
@@ -295,7 +298,8 @@ bool Scheduler::sleep(Thing& thing, const char* why, Time until) {
   next(false, true);
   self.until = kNever;
   happened(self.wasWoken ? 1 : 0);
-  if (thing.alive_ != Thing::kAlive) fail("somebody slept for something that is gone");
+  if (thing.alive_ != Thing::kAlive)
+    fail("use after free: an object was destroyed while a thread waited on it");
   return self.wasWoken;
 }
 
@@ -315,12 +319,12 @@ void Scheduler::wakeOne(Thing& thing) {
     if (sleeps) sleepers[index(count++)] = &thread;
   }
   if (count == 0) return;
-  Thread& chosen = *sleepers[index(chance(count))];
+  Thread& chosen = *sleepers[index(chooseRandom(count))];
   chosen.state = State::Ready;
   chosen.wasWoken = true;
 }
 
-int Scheduler::chance(int ways) {
+int Scheduler::chooseRandom(int ways) {
   if (ways < 2) return 0;
   const int way =
       chooser_->choose({.ways = ways, .past = mix(past_ + current().past * 3 + 2)});
@@ -331,36 +335,37 @@ int Scheduler::chance(int ways) {
 
 std::uint32_t Scheduler::roll(std::uint32_t limit) {
   if (!isRunning()) return limit - 1;
-  return limit - 1 - static_cast<std::uint32_t>(chance(static_cast<int>(limit)));
+  return limit - 1 - static_cast<std::uint32_t>(chooseRandom(static_cast<int>(limit)));
 }
 
 void Scheduler::yield() {
   if (!isRunning()) return;
-  if (++steps_ > kMostSteps) fail("livelock: this order has no end");
-  const bool isFutile = !hasNews(current());
+  if (++steps_ > kMostSteps) fail("livelock: the run exceeds the step limit");
+  const bool isPolling = !hasUnseenWrites(current());
   current().writesSeen = writes_ - current().writes;
-  if (isFutile) current().state = State::Futile;
-  next(!isFutile, true);
+  if (isPolling) current().state = State::Polling;
+  next(!isPolling, true);
 }
 
 bool Scheduler::othersGoOn() {
   if (!isRunning()) return false;
-  if (++steps_ > kMostSteps) fail("livelock: this order has no end");
+  if (++steps_ > kMostSteps) fail("livelock: the run exceeds the step limit");
   current().writesSeen = writes_ - current().writes;
-  current().state = State::Futile;
+  current().state = State::Polling;
   next(false, true);
-  return hasNews(current());
+  return hasUnseenWrites(current());
 }
 
 int Scheduler::begin(Work* work) {
-  if (threadCount_ == kMostThreads) fail("a program has eight threads at most");
+  if (threadCount_ == kMostThreads)
+    fail("an explored program may have at most eight threads");
   const int number = threadCount_++;
   Thread& thread = threads_[index(number)];
   thread.state = State::Ready;
   thread.name = kNames[index(number)];
   thread.work = work;
   thread.past = mix(current().past + index(number));
-  ++living_;
+  ++liveThreads_;
   stackOf(number).rewind();
   return number;
 }
@@ -375,9 +380,9 @@ void Scheduler::join(int thread) {
 }
 
 void Scheduler::detach(int thread) {
-  Thread& left = threads_[index(thread)];
-  left.isDetached = true;
-  if (left.state != State::Ended) --living_;
+  Thread& detached = threads_[index(thread)];
+  detached.isDetached = true;
+  if (detached.state != State::Ended) --liveThreads_;
 }
 
 Time Scheduler::now() {
@@ -387,13 +392,13 @@ Time Scheduler::now() {
 }
 
 void* Scheduler::only(const void* key, void* (*make)()) {
-  for (Only& only : only_) {
-    if (only.key == key) return only.object;
-    if (only.key != nullptr) continue;
-    only = {.key = key, .object = make()};
-    return only.object;
+  for (Singleton& slot : singletons_) {
+    if (slot.key == key) return slot.object;
+    if (slot.key != nullptr) continue;
+    slot = {.key = key, .object = make()};
+    return slot.object;
   }
-  fail("there is no room for another object of which there is only one");
+  fail("an explored program may have at most four singletons");
 }
 
 }  // namespace explore

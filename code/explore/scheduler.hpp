@@ -1,14 +1,14 @@
-// Scheduler: runs a program's threads one at a time, and asks at every operation of the
-// seam who goes on.
+// Scheduler: runs a program's threads one at a time, and lets a Chooser decide which
+// thread continues before each operation of csp/machine.hpp.
 //
-// What threads share is a Thing: an atomic, a mutex, a condition, a thread that ends.
-// Before a thread touches one it calls point(), and may find that others have run in
-// between. Between two points nobody else runs.
+// Each shared object has a Thing: an atomic, a mutex, a condition variable, or the end of
+// a thread. A thread calls point() before it accesses a shared object, and other threads
+// may run during that call. Between two such scheduling points, no other thread runs.
 //
-// The model is sequential consistency: whatever a thread has written, all see from then
-// on. Bugs that only a weaker machine shows are ThreadSanitizer's.
+// The memory model is sequential consistency: every thread sees a write immediately. Bugs
+// that need a weaker memory model are left to ThreadSanitizer.
 //
-// Time stands still while threads run, and passes as one more thing that may happen next.
+// The clock does not advance while threads run. Advancing it is one more choice.
 //
 // Tested by explore/explore_test.cpp.
 #pragma once
@@ -23,14 +23,14 @@
 
 namespace explore {
 
-constexpr int kMostThreads = 8;      ///< of a program
-constexpr int kTime = kMostThreads;  ///< who is behind the way on which time passes
+constexpr int kMostThreads = 8;      ///< The most threads in one program.
+constexpr int kTime = kMostThreads;  ///< In Fork::who, the choice to advance the clock.
 
-/// A moment, counted from the beginning of the program.
+/// The time since the start of the run.
 using Time = std::chrono::nanoseconds;
-constexpr Time kNever = Time::max();  ///< nobody waits for it
+constexpr Time kNever = Time::max();  ///< The deadline of a wait without a timeout.
 
-/// What threads share, as the scheduler sees it.
+/// The scheduler's record of one shared object.
 class Thing {
  public:
   constexpr Thing() = default;
@@ -43,80 +43,83 @@ class Thing {
   static constexpr std::uint32_t kAlive = 0x600DCAFE;
 
   std::uint32_t alive_ = kAlive;
-  std::uint64_t written_ = 0;  // stands for the last write and all that came before it
-  std::uint64_t read_ = 0;     // for the reads since
+  std::uint64_t written_ = 0;  // hash of the last write and its history
+  std::uint64_t read_ = 0;     // sum of the hashes of the reads since that write
 };
 
-/// What a thread has to do. Deleted by the thread.
+/// The function of a thread. The thread deletes this object when the function returns.
 struct Work {
   virtual ~Work() = default;
-  virtual void run() = 0;  ///< on the thread
+  virtual void run() = 0;  ///< Called once, on the new thread.
 };
 
-/// How a program's run ended.
+/// How a run ended: it finished, the chooser abandoned it, or it failed.
 enum class End { Done, Enough, Failed };
 
-/// There is one. It is used by a program's threads, through csp/machine.hpp.
+/// The single scheduler, which a program's threads call through csp/machine.hpp.
 class Scheduler {
  public:
-  /// Runs the program from its beginning; `chooser` decides at every fork.
+  /// Runs the program from its start, and lets `chooser` make every decision.
   End run(void (*program)(), Chooser& chooser);
 
-  /// What went wrong in the last run; "" if nothing.
+  /// Returns the failure message of the last run, or "" if that run did not fail.
   const std::string& failure() const { return failure_; }
 
-  /// Whether a program runs. Outside, things are used without the scheduler.
+  /// Returns whether a run is in progress. Outside a run, operations are not scheduled.
   bool isRunning() const { return chooser_ != nullptr; }
 
-  /// Others may run here. Then this thread touches the thing, which must still be there.
+  /// A scheduling point, at which other threads may run. Fails the run if one of them has
+  /// destroyed `thing`.
   void point(const Thing& thing);
 
-  void read(Thing& thing);   ///< this thread has read it
-  void wrote(Thing& thing);  ///< this thread has changed it
+  void read(Thing& thing);   ///< Records a read by the current thread.
+  void wrote(Thing& thing);  ///< Records a write by the current thread.
 
-  /// Sleeps until the thing is woken; false if `until` came first.
+  /// Blocks until another thread wakes `thing`, and returns false on a timeout at
+  /// `until`. `why` describes the wait in the message of a deadlock.
   bool sleep(Thing& thing, const char* why, Time until = kNever);
-  void wakeAll(Thing& thing);  ///< everybody who sleeps for it
-  void wakeOne(Thing& thing);  ///< one of them, whichever
+  void wakeAll(Thing& thing);  ///< Wakes all threads that are blocked on `thing`.
+  void wakeOne(Thing& thing);  ///< Wakes one such thread, which the chooser picks.
 
-  /// This thread sees no sense in going on before somebody else has.
+  /// Lets other threads run. If no other thread has written since the caller's previous
+  /// yield, the caller is polling, and is suspended until such a write.
   void yield();
 
-  /// Lets others go on until something changes; false if nobody can, and no time runs
-  /// out.
+  /// Lets other threads run until one of them writes. Returns false if no thread can run
+  /// and no timeout is pending.
   bool othersGoOn();
 
-  /// A number below the limit; the last one is expected.
+  /// Returns a number below `limit`, which the chooser picks. The default is the highest.
   std::uint32_t roll(std::uint32_t limit);
 
-  /// Begins a thread and returns its number, which is never 0.
+  /// Starts a thread and returns its number, which is never 0.
   int begin(Work* work);
-  void join(int thread);    ///< waits for its end
-  void detach(int thread);  ///< the program may end without it
+  void join(int thread);    ///< Blocks until the thread has ended.
+  void detach(int thread);  ///< Allows the run to end before the thread does.
 
-  Time now();  ///< what the clock says
+  Time now();  ///< Returns the simulated time.
 
-  /// The one object of this run that `make` has made for this key.
+  /// Returns this run's singleton for `key`, which `make` creates on the first call.
   void* only(const void* key, void* (*make)());
 
-  /// Ends the run.
+  /// Ends the run as a failure with the message `why`.
   [[noreturn]] void fail(const std::string& why);
 
-  /// The same at this thread's next step, for whoever must return before. The first
-  /// counts.
-  void failSoon(const char* why);
+  /// Like `fail`, but returns to the caller, and ends the run at the next scheduling
+  /// point. Only the message of the first call is kept.
+  void failAtNextStep(const char* why);
 
-  /// Says how the thread that was begun last is called: a literal.
+  /// Names the most recently started thread. `name` must outlive the run.
   void nameNewest(const char* name) { threads_[index(threadCount_ - 1)].name = name; }
 
-  /// What a thread is called.
+  /// Returns a thread's name.
   const char* nameOf(int thread) const;
 
-  /// Counts the steps of all runs, for the watchdog.
+  /// Returns the total number of steps in all runs.
   std::uint64_t allSteps() const { return allSteps_ + steps_; }
 
  private:
-  enum class State : std::uint8_t { Absent, Ready, Futile, Asleep, Ended };
+  enum class State : std::uint8_t { Absent, Ready, Polling, Asleep, Ended };
 
   struct Thread {
     State state = State::Absent;
@@ -126,13 +129,13 @@ class Scheduler {
     const char* why = "";
     Time until = kNever;
     std::uint64_t past = 0;
-    std::uint64_t writes = 0;      // its own
-    std::uint64_t writesSeen = 0;  // of others, when it last yielded
+    std::uint64_t writes = 0;      // writes by this thread
+    std::uint64_t writesSeen = 0;  // writes by other threads at its last yield
     const char* name = "";
     Work* work = nullptr;
   };
 
-  struct Only {
+  struct Singleton {
     const void* key = nullptr;
     void* object = nullptr;
   };
@@ -146,47 +149,47 @@ class Scheduler {
 
   void reset(void (*program)(), Chooser& chooser);
   Thread& current() { return threads_[index(current_)]; }
-  bool canGoOn(const Thread& thread) const;
-  bool hasNews(const Thread& thread) const;
+  bool isRunnable(const Thread& thread) const;
+  bool hasUnseenWrites(const Thread& thread) const;
   int ways(bool mayStay, std::array<int, kMostThreads + 1>& who) const;
-  bool somebodyWaitsForTime() const;
+  bool isTimeoutPending() const;
   void next(bool mayStay, bool isExpected);
-  void changeTo(int thread);
+  void switchTo(int thread);
   void passTime();
   void stuck();
-  std::string whoWaits() const;
+  std::string describeBlockedThreads() const;
   void endThread();
   void happened(std::uint64_t what);
-  int chance(int ways);
+  int chooseRandom(int ways);
   std::uint64_t pastOf(bool isExpected, const int* who, int count) const;
   [[noreturn]] void finish(End end);
 
   std::array<Thread, kMostThreads> threads_;
   std::array<Thing, kMostThreads> ends_;
-  std::array<Only, 4> only_;
+  std::array<Singleton, 4> singletons_;
   int threadCount_ = 0;
   int current_ = 0;
-  int living_ = 0;  // threads that must end before the program has
+  int liveThreads_ = 0;  // running threads that are not detached
   void (*program_)() = nullptr;
   Chooser* chooser_ = nullptr;
-  Place home_ = {};
-  bool isDoomed_ = false;
+  Place caller_ = {};
+  bool isFailurePending_ = false;
   End end_ = End::Done;
   std::string failure_;
 
   Thing clock_;
   Time now_{0};
-  std::uint64_t past_ = 0;    // a sum over all that has happened, whatever its order
-  std::uint64_t writes_ = 0;  // how often anything changed
+  std::uint64_t past_ = 0;    // sum of the hashes of all operations
+  std::uint64_t writes_ = 0;  // writes by all threads
   std::uint64_t steps_ = 0;
   std::uint64_t allSteps_ = 0;
-  int futile_ = 0;  // times in a row that nobody but the futile could go on
+  int idlePolls_ = 0;  // consecutive times that only polling threads could run
 };
 
-/// What scheduler() returns.
+/// The instance that scheduler() returns.
 inline Scheduler theScheduler;
 
-/// The one scheduler.
+/// Returns the single scheduler.
 inline Scheduler& scheduler() {
   return theScheduler;
 }

@@ -1,5 +1,5 @@
-// What a select promises, in every order of the threads: exactly one case, no lost wake,
-// no trace of the others.
+// A select's guarantees in every schedule: exactly one case runs, no wake-up is lost, and
+// the other cases leave no waiter behind.
 #include "csp/select.hpp"
 
 #include "explore/test.hpp"
@@ -44,8 +44,9 @@ EXPLORE(SelectInEveryOrder, TakesEachValueOnce) {
 }
 
 // INV-SELECT-1
-// Each could send to the other. One value passes, and both know which.
-EXPLORE(SelectInEveryOrder, TwoThatMeetDoTheSameCase) {
+// Each thread could send to the other. One value is transferred, and both threads agree
+// on which.
+EXPLORE(SelectInEveryOrder, TwoSelectsAgreeOnOneTransfer) {
   const auto there = Channel<int>::make(0, "there");
   const auto back = Channel<int>::make(0, "back");
   int sentThere = 0;
@@ -59,8 +60,8 @@ EXPLORE(SelectInEveryOrder, TwoThatMeetDoTheSameCase) {
 }
 
 // INV-SELECT-4
-// The same two channels, named in opposite orders by threads that must park.
-EXPLORE(SelectInEveryOrder, TheOrderOfWritingMakesNoDeadlock) {
+// Two selects that must park list the same two channels in opposite orders.
+EXPLORE(SelectInEveryOrder, OppositeCaseOrdersDoNotDeadlock) {
   const auto x = Channel<int>::make(0, "x");
   const auto y = Channel<int>::make(0, "y");
   const Thread other("other", [&] { select(recv(x, nothing), recv(y, nothing)); });
@@ -72,8 +73,9 @@ EXPLORE(SelectInEveryOrder, TheOrderOfWritingMakesNoDeadlock) {
 }
 
 // INV-SELECT-3
-// The loser's note in `left` must be gone, and those behind it must still be found.
-EXPLORE(SelectInEveryOrder, NoTraceOfTheOtherCasesRemains) {
+// The select must remove its unused waiter from `left`, and keep the waiters behind it in
+// the queue.
+EXPLORE(SelectInEveryOrder, RemovesTheWaitersOfTheOtherCases) {
   const auto left = Channel<int>::make(0, "left");
   const auto right = Channel<int>::make(0, "right");
   const Thread receiver("receiver", [&] { left.recv(); });
@@ -87,24 +89,24 @@ EXPLORE(SelectInEveryOrder, NoTraceOfTheOtherCasesRemains) {
 }
 
 // INV-SELECT-2
-// A caller that offers something is released when the other side has left.
-EXPLORE(SelectInEveryOrder, WhoIsReleasedByACloseKnowsWhatBecameOfItsValue) {
-  const auto door = Channel<int>::make(0, "door");
+// A blocked sender is released when the receiver closes `done`.
+EXPLORE(SelectInEveryOrder, AReleasedSenderKnowsWhetherItSent) {
+  const auto requests = Channel<int>::make(0, "requests");
   const auto done = Channel<int>::make(0, "done");
   bool taken = false;
   bool sent = false;
   Thread caller("caller", [&] {
-    select(send(door, 1, [&] { sent = true; }), recv(done, nothing));
+    select(send(requests, 1, [&] { sent = true; }), recv(done, nothing));
   });
-  select(recv(door, [&] { taken = true; }), csp::otherwise(nothing));
+  select(recv(requests, [&] { taken = true; }), csp::otherwise(nothing));
   done.close();
   caller.join();
   EXPECT_EQ(taken, sent);
 }
 
 // INV-SELECT-1
-// Two counterparties, each with a lock of its own, find the same sleeper.
-EXPLORE(SelectInEveryOrder, OfTwoHandsOneIsRefused) {
+// Two senders, each holding a different channel's lock, find the same parked select.
+EXPLORE(SelectInEveryOrder, OnlyOneOfTwoSendersSucceeds) {
   const auto left = Channel<int>::make(0, "left");
   const auto right = Channel<int>::make(0, "right");
   const auto late = Channel<int>::make(2, "late");
@@ -118,11 +120,11 @@ EXPLORE(SelectInEveryOrder, OfTwoHandsOneIsRefused) {
     late.send(0);
     EXPECT_TRUE(got == 1 || got == 2) << got;
   }
-  EXPECT_EQ(late.size(), 0u) << "one sender was taken, the other was not";
+  EXPECT_EQ(late.size(), 0u) << "the losing sender must receive from `late`";
 }
 
-// One channel, named twice: to send and to receive.
-EXPLORE(SelectInEveryOrder, NobodyMeetsHimself) {
+// One select has both a send case and a receive case on the same channel.
+EXPLORE(SelectInEveryOrder, NeverReceivesItsOwnSend) {
   const auto channel = Channel<int>::make(0, "both ways");
   int sum = 0;
   Thread other("other", [&] { channel.send(1); });

@@ -1,5 +1,6 @@
-// The first steps on a new stack need ucontext; all later ones are a setjmp and a
-// longjmp, which leave out its system calls. Tested by explore/explore_test.cpp.
+// A new stack is entered once with ucontext. All later switches use _setjmp and _longjmp,
+// which avoid the system calls of ucontext.
+// Tested by explore/explore_test.cpp.
 #include "explore/stack.hpp"
 
 #include <sys/mman.h>
@@ -14,14 +15,14 @@ namespace explore {
 namespace {
 
 constexpr std::size_t kSize = std::size_t{512} * 1024;
-constexpr std::size_t kGuard = 4096;  // below it: who runs over the end is stopped
+constexpr std::size_t kGuard = 4096;  // a guard page, so that an overflow crashes
 
 std::jmp_buf& registersIn(Place& place) {
   static_assert(sizeof(std::jmp_buf) <= sizeof(place.registers));
   return *reinterpret_cast<std::jmp_buf*>(place.registers.data());
 }
 
-Stack* beginning = nullptr;  // the stack that is being prepared
+Stack* starting = nullptr;  // the stack that is being prepared
 ucontext_t preparer;
 
 }  // namespace
@@ -51,15 +52,15 @@ void Stack::prepare() {
   context.uc_stack.ss_size = kSize;
   context.uc_link = nullptr;
   makecontext(&context, &Stack::run, 0);
-  beginning = this;
+  starting = this;
   swapcontext(&preparer, &context);
   isPrepared_ = true;
 }
 
-// The first time it only notes where it is. Whoever changes to that place comes out of
-// the same _setjmp again, and goes on to the body.
+// The first call only saves its registers in `top_`, and returns to `prepare`. Each later
+// switch to `top_` returns from the same _setjmp, and runs the body.
 void Stack::run() {
-  Stack* const self = beginning;
+  Stack* const self = starting;
   if (_setjmp(registersIn(self->top_)) == 0) setcontext(&preparer);
   self->body_();
 }

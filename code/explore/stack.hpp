@@ -1,11 +1,10 @@
-// Stack: where a thread of the explorer runs. It can be left in the middle and entered
-// again, so that many of them take turns on one real thread.
+// Stack: the stack of one explored thread, a fiber. A fiber can be suspended and resumed,
+// so many fibers take turns on one operating-system thread.
 //
-// A change costs some nanoseconds and asks the kernel nothing. A stack can also be begun
-// anew at any moment. What lay on it is forgotten then, and no destructor runs; that is
-// how an order is given up half way.
+// A switch needs no system call. A stack can also be restarted at any moment, which
+// discards its frames without running destructors; the explorer abandons a run that way.
 //
-// Tested by explore/explore_test.cpp, through everything else.
+// Tested by explore/explore_test.cpp.
 #pragma once
 
 #include <array>
@@ -13,15 +12,16 @@
 
 namespace explore {
 
-/// A place in the code to come back to: what stack.cpp needs for that.
+/// The saved registers with which a fiber is resumed.
 struct Place {
   alignas(16) std::array<std::byte, 512> registers;
 };
 
-/// Leaves this place and goes on at another. Returns when somebody changes back.
+/// Saves the current context in `from`, and resumes `to`. Returns when another fiber
+/// resumes `from`.
 void change(Place& from, Place& to);
 
-/// Goes on at another place, and does not come back.
+/// Resumes `to` without saving the current context.
 [[noreturn]] void leave(Place& to);
 
 /// A stack and the function that runs on it.
@@ -31,10 +31,10 @@ class Stack {
   explicit Stack(void (*body)()) : body_(body) {}
   Stack(const Stack&) = delete;
 
-  /// Where the stack was left, or its beginning.
+  /// The context in which the fiber was suspended, or its start.
   Place place = {};
 
-  /// The next change to `place` begins the body anew.
+  /// Resets the stack, so that the next switch to `place` runs the body from its start.
   void rewind();
 
  private:

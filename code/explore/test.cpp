@@ -23,25 +23,26 @@ struct Place {
   int line = 0;
 };
 
-// Hears of expectations that are not met, and ends the order in which that happens.
-class Ear final : public testing::ScopedFakeTestPartResultReporter {
+// Intercepts GoogleTest's failed expectations, and fails the run in which they occur.
+class FailureInterceptor final : public testing::ScopedFakeTestPartResultReporter {
  public:
-  // What GoogleTest makes for itself at the first failure has to outlive the order.
-  explicit Ear(Place test)
+  // GoogleTest allocates some state at its first failure. A dummy failure makes that
+  // happen now, on the ordinary heap, because the state must outlive the run.
+  explicit FailureInterceptor(Place test)
       : ScopedFakeTestPartResultReporter(INTERCEPT_ONLY_CURRENT_THREAD, &unused_),
         place(std::move(test)) {
-    ADD_FAILURE() << "nobody hears this: " << 1 << 1.5;
+    ADD_FAILURE() << "a dummy failure, which is ignored: " << 1 << 1.5;
   }
 
   void ReportTestPartResult(const testing::TestPartResult& result) override {
     if (!result.failed() || !scheduler().isRunning()) return;
-    const int before = allocateFor(kNobody);
+    const int before = allocateFor(kNoThread);
     if (result.file_name() != nullptr) place = {result.file_name(), result.line_number()};
     allocateFor(before);
-    scheduler().failSoon(result.message());
+    scheduler().failAtNextStep(result.message());
   }
 
-  Place place;  // of the expectation; of the test, if something else is wrong
+  Place place;  // the failed expectation, or the test for any other failure
 
  private:
   testing::TestPartResultArray unused_;
@@ -51,8 +52,9 @@ const testing::TestInfo& runningTest() {
   return *testing::UnitTest::GetInstance()->current_test_info();
 }
 
-// One line of JSON; tools/judge/tests.js looks for it.
-void tellOrder(void (*program)(), const Verdict& verdict) {
+// Replays the schedule and prints its trace as one line, which tools/judge/tests.js
+// parses.
+void printTrace(void (*program)(), const Verdict& verdict) {
   Retold retold("In the order " + verdict.order, verdict.order);
   scheduler().run(program, retold);
   retold.ends(verdict.failure);
@@ -62,7 +64,7 @@ void tellOrder(void (*program)(), const Verdict& verdict) {
 }
 
 // Prints the line that tools/book/lab/exploration/runs.py parses.
-void tellVerdict(const Verdict& verdict, double seconds) {
+void printResult(const Verdict& verdict, double seconds) {
   const testing::TestInfo& test = runningTest();
   std::printf(R"(explored: {"test": "%s.%s", "order": "%s", "preemptions": %d, )"
               R"("orders": %llu, "whole": %s, "seconds": %.3f})"
@@ -72,21 +74,22 @@ void tellVerdict(const Verdict& verdict, double seconds) {
               verdict.isWhole ? "true" : "false", seconds);
 }
 
-const char* asked(const char* name) {
+const char* environment(const char* name) {
   return std::getenv(name);  // before any thread is started
 }
 
-// As the limits of tests say, or as `./book explore` wants it.
+// Searches within kLimits, unless `./book explore` has set the environment variables.
 Verdict search(void (*program)()) {
-  if (const char* const order = asked("EXPLORE_ORDER")) return replay(program, order);
-  if (const char* const preemptions = asked("EXPLORE_PREEMPTIONS")) {
-    const char* const seconds = asked("EXPLORE_SECONDS");
+  if (const char* const order = environment("EXPLORE_ORDER"))
+    return replay(program, order);
+  if (const char* const preemptions = environment("EXPLORE_PREEMPTIONS")) {
+    const char* const seconds = environment("EXPLORE_SECONDS");
     const Clock::time_point start = Clock::now();
     const Verdict verdict = explore::explore(
         program, {.preemptions = std::atoi(preemptions),
                   .seconds = seconds == nullptr ? 1e9 : std::atof(seconds)});
     const std::chrono::duration<double> time = Clock::now() - start;
-    tellVerdict(verdict, time.count());
+    printResult(verdict, time.count());
     return verdict;
   }
   return explore::explore(program, kLimits);
@@ -99,11 +102,11 @@ void judge(void (*program)(), Verdict (*search)(void (*program)())) {
   Verdict verdict;
   Place place;
   {
-    const Ear ear({test.file(), test.line()});
+    const FailureInterceptor interceptor({test.file(), test.line()});
     verdict = search(program);
-    const bool isAsked = asked("EXPLORE_ORDER") != nullptr;
-    if (isAsked || !verdict.failure.empty()) tellOrder(program, verdict);
-    place = ear.place;
+    const bool isReplay = environment("EXPLORE_ORDER") != nullptr;
+    if (isReplay || !verdict.failure.empty()) printTrace(program, verdict);
+    place = interceptor.place;
   }
   if (verdict.failure.empty()) return;
   GTEST_MESSAGE_AT_(place.file.c_str(), place.line, verdict.failure.c_str(),

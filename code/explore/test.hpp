@@ -1,4 +1,4 @@
-// Tests whose threads meet in every order.
+// Macros for GoogleTest tests that run under the explorer.
 //
 //   EXPLORE(Channel, HandsOverWhatWasSent) {
 //     const auto channel = csp::Channel<int>::make();
@@ -6,9 +6,9 @@
 //     EXPECT_EQ(channel.recv(), 7);
 //   }
 //
-// The body runs once for each order of its threads that matters: see explore.hpp. The
-// first order in which something is wrong fails the test, and is told step by step.
-// Nobody has to be patient: when nobody can go on any more, that is noticed at once.
+// The body runs once for each schedule that the explorer tries; see explore.hpp. The
+// first failing schedule fails the test, and is printed step by step. Tests need no
+// timeouts, because the explorer detects a deadlock immediately.
 //
 // Tested by explore/explore_test.cpp.
 #pragma once
@@ -23,29 +23,30 @@ namespace explore {
 
 namespace test {
 
-/// What EXPLORE makes a test of: fails the running test if an order fails the program. If
-/// there are too many orders, some thousand are tried.
+/// Explores the program, and fails the running test if a schedule fails. The search stops
+/// after 300,000 steps, even if untried schedules remain.
 void everyOrder(void (*program)());
 
-/// The same with orders that somebody else looks for.
+/// Like everyOrder, but with `search` as the search strategy.
 void judge(void (*program)(), Verdict (*search)(void (*program)()));
 
 /// The fixture of a test that has none.
 struct Nothing {};
 
-/// What a case of a select does that only has to be taken.
+/// The empty handler, for a select case that needs no action.
 inline const auto nothing = [] {};
 
 }  // namespace test
 }  // namespace explore
 
-/// A test that runs in every order.
+/// Declares a test that runs under the explorer.
 #define EXPLORE(suite, name) EXPLORE_WITH(suite, name, ::explore::test::Nothing)
 
-/// The same, as a member of a struct, which is made anew for each order.
+/// Like EXPLORE, but the body is a member of `fixture`, which is constructed for each
+/// run.
 #define EXPLORE_F(fixture, name) EXPLORE_WITH(fixture, name, fixture)
 
-/// What both are made of.
+/// The common implementation of EXPLORE and EXPLORE_F.
 #define EXPLORE_WITH(suite, name, fixture)                              \
   struct suite##name##InAnOrder : fixture {                             \
     void play();                                                        \

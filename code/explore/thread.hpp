@@ -1,4 +1,4 @@
-// Thread: of a program that is explored, with a name for messages and pictures.
+// Thread: a thread of an explored program, with a name for messages and diagrams.
 //
 // Tested by explore/explore_test.cpp.
 #pragma once
@@ -10,7 +10,7 @@
 
 namespace explore {
 
-/// Joined at the end of its scope. The name is a literal.
+/// A thread that its destructor joins. `name` must outlive the run.
 class Thread {
  public:
   template <class Function>
@@ -20,7 +20,7 @@ class Thread {
   Thread(Thread&&) = default;
   ~Thread() { join(); }
 
-  /// Waits for its end, if nobody has.
+  /// Waits for the thread to end, unless it has already been joined.
   void join() {
     if (thread_.joinable()) thread_.join();
   }

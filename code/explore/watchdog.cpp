@@ -1,6 +1,6 @@
-// Signals, on a stack of their own. Leaving a handler by a jump is what longjmp is
-// allowed to do where the signal comes from the code itself; the one that comes from the
-// clock finds a thread between two operations, which holds nothing of the explorer's.
+// The signal handlers run on their own stack, and leave through longjmp. That is allowed
+// for a signal that the program itself causes. The timer's handler jumps only if a thread
+// is stuck between two operations, where it is not changing the explorer's state.
 // Tested by explore/explore_test.cpp.
 #include "explore/watchdog.hpp"
 
@@ -19,18 +19,18 @@ constexpr int kSeconds = 1;
 std::array<char, 65536> stack;
 std::uint64_t stepsBefore = 0;
 
-void crashed(int signal) {
+void onCrash(int signal) {
   if (scheduler().isRunning()) scheduler().fail("the program crashes");
   std::signal(signal, SIG_DFL);
   std::raise(signal);
 }
 
-// A run has few steps, and there are many runs in a second: the count of a run that does
-// not move is the same twice.
-void looked(int) {
+// Called after each second of CPU time. A run normally takes far less, so an unchanged
+// step count means that the program loops without reaching a scheduling point.
+void checkProgress(int) {
   if (!scheduler().isRunning()) return;
   const std::uint64_t steps = scheduler().allSteps();
-  if (steps == stepsBefore) scheduler().fail("the program goes round for ever");
+  if (steps == stepsBefore) scheduler().fail("the program is in an endless loop");
   stepsBefore = steps;
 }
 
@@ -41,7 +41,7 @@ void handle(int signal, void (*handler)(int)) {
   sigaction(signal, &action, nullptr);
 }
 
-void ring(int seconds) {
+void setTimer(int seconds) {
   const itimerval every = {.it_interval = {.tv_sec = seconds, .tv_usec = 0},
                            .it_value = {.tv_sec = seconds, .tv_usec = 0}};
   setitimer(ITIMER_VIRTUAL, &every, nullptr);
@@ -54,13 +54,13 @@ Watchdog::Watchdog() {
   own.ss_sp = stack.data();
   own.ss_size = stack.size();
   sigaltstack(&own, nullptr);
-  for (const int signal : {SIGSEGV, SIGBUS, SIGFPE, SIGABRT}) handle(signal, &crashed);
-  handle(SIGVTALRM, &looked);
-  ring(kSeconds);
+  for (const int signal : {SIGSEGV, SIGBUS, SIGFPE, SIGABRT}) handle(signal, &onCrash);
+  handle(SIGVTALRM, &checkProgress);
+  setTimer(kSeconds);
 }
 
 Watchdog::~Watchdog() {
-  ring(0);
+  setTimer(0);
   for (const int signal : {SIGSEGV, SIGBUS, SIGFPE, SIGABRT, SIGVTALRM}) {
     std::signal(signal, SIG_DFL);
   }

@@ -1,14 +1,14 @@
-// Watchdog: ends an order in which the program crashes, or never comes to an operation.
+// Watchdog: fails a run in which the program crashes or never reaches a scheduling point.
 //
-// A wrong channel may follow a pointer into memory that is gone, or go round a broken
-// list for ever. Either is a failure with an order, like all others.
+// A faulty channel may follow a dangling pointer, or loop forever over a corrupt list.
+// The explorer reports either case with its schedule, like any other failure.
 //
 // Tested by explore/explore_test.cpp.
 #pragma once
 
 namespace explore {
 
-/// Watches while it lives.
+/// Detects crashes and endless loops from its construction to its destruction.
 class Watchdog {
  public:
   Watchdog();

@@ -1,5 +1,5 @@
-// Stacks in a page. WebAssembly can't leave its stack half way, but a script can leave a
-// call waiting and have another one run. tools/site/play/js/compiler/stacks.js does that.
+// Fibers in a browser. WebAssembly cannot switch stacks by itself, but JavaScript can
+// suspend one call and resume another, as tools/site/play/js/compiler/stacks.js does.
 // Tested by tools/site/pages_test/exercises.mjs.
 #include "explore/stack.hpp"
 
@@ -23,13 +23,13 @@ namespace {
 
 constexpr std::size_t kSize = std::size_t{256} * 1024;
 
-struct Waiting {
-  int stack = 0;        // the script knows it by this number; 0 is the program's first
-  char* top = nullptr;  // where it begins
+struct Fiber {
+  int stack = 0;        // the stack's ID in stacks.js; 0 is the initial stack
+  char* top = nullptr;  // the initial stack pointer
 };
 
-Waiting& waitingAt(Place& place) {
-  return *reinterpret_cast<Waiting*>(place.registers.data());
+Fiber& fiberAt(Place& place) {
+  return *reinterpret_cast<Fiber*>(place.registers.data());
 }
 
 int stacks = 0;
@@ -37,24 +37,24 @@ int stacks = 0;
 }  // namespace
 
 void change(Place& from, Place& to) {
-  changeStack(waitingAt(from).stack, waitingAt(to).stack);
+  changeStack(fiberAt(from).stack, fiberAt(to).stack);
 }
 
 void leave(Place& to) {
-  leaveStack(waitingAt(to).stack);
-  std::abort();  // nobody comes here
+  leaveStack(fiberAt(to).stack);
+  std::abort();  // unreachable
 }
 
 void Stack::rewind() {
   if (!isPrepared_) prepare();
   place = top_;
-  rewindStack(waitingAt(top_).stack, body_, waitingAt(top_).top);
+  rewindStack(fiberAt(top_).stack, body_, fiberAt(top_).top);
 }
 
 void Stack::prepare() {
   char* const memory = static_cast<char*>(std::malloc(kSize));
   if (memory == nullptr) std::abort();
-  waitingAt(top_) = {.stack = ++stacks, .top = memory + kSize};
+  fiberAt(top_) = {.stack = ++stacks, .top = memory + kSize};
   isPrepared_ = true;
 }
 

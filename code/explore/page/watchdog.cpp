@@ -1,5 +1,5 @@
-// The watchdog of a page. A trap ends a call from outside, and the script says so here;
-// who goes round for ever is ended with the whole program, from outside, too.
+// The watchdog in a browser. After a WebAssembly trap, JavaScript calls programCrashed.
+// An endless loop is not detected here: the page terminates the whole program instead.
 // Tested by tools/site/pages_test/exercises.mjs.
 #include "explore/watchdog.hpp"
 

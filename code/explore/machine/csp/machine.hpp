@@ -1,9 +1,9 @@
-// The machine, as the explorer plays it: everything that csp/machine.hpp names, under a
-// scheduler that decides at each operation who goes on.
+// The explorer's version of csp/machine.hpp. Before each operation on a shared object,
+// the scheduler decides which thread continues.
 //
-// This file stands before code/csp/machine.hpp in the explorer's list of folders, so csp
-// and node are compiled against it without a change. Orders of memory are accepted and
-// ignored: the model is sequential consistency.
+// This file precedes code/csp/machine.hpp on the explorer's include path, so csp and node
+// compile against it unchanged. Memory orders are accepted and ignored, because the
+// explorer models sequential consistency.
 //
 // Tested by explore/explore_test.cpp.
 #pragma once
@@ -21,7 +21,7 @@
 
 namespace csp {
 
-/// See std::atomic. Waiting is the kernel's: it compares and goes to sleep in one step.
+/// A replacement for std::atomic. Like a futex, `wait` compares and blocks in one step.
 template <class T>
 class Atomic {
   using Order = std::memory_order;
@@ -113,7 +113,7 @@ inline void yield() {
   explore::scheduler().yield();
 }
 
-/// Looking again is for speed. Here it would only make more orders.
+/// Limits a spin loop to one iteration, because more iterations would only add schedules.
 constexpr int looks(int measured) {
   return measured > 0 ? 1 : 0;
 }
@@ -122,7 +122,7 @@ inline std::uint32_t roll(std::uint32_t limit) {
   return explore::scheduler().roll(limit);
 }
 
-/// See std::mutex.
+/// A replacement for std::mutex.
 class Mutex {
  public:
   void lock() {
@@ -146,7 +146,7 @@ class Mutex {
   explore::Thing thing_;
 };
 
-/// See std::condition_variable. Nobody is woken without a reason.
+/// A replacement for std::condition_variable, without spurious wake-ups.
 class Condition {
  public:
   void notify_one() {
@@ -162,7 +162,7 @@ class Condition {
   }
 
  private:
-  // Between letting go of the mutex and falling asleep nobody comes.
+  // Releases the mutex and blocks in one step, with no scheduling point in between.
   void sleep(std::unique_lock<Mutex>& lock, explore::Time until) {
     Mutex& mutex = *lock.mutex();
     explore::scheduler().point(mutex.thing_);
@@ -176,7 +176,7 @@ class Condition {
   explore::Thing thing_;
 };
 
-/// See std::thread.
+/// A replacement for std::thread, which runs as a fiber under the scheduler.
 class Thread {
  public:
   Thread() = default;
@@ -217,7 +217,7 @@ class Thread {
   int number_ = 0;
 };
 
-/// The one T of a run.
+/// Returns the singleton of type T, which is created again for each run.
 template <class T>
 T& theOnly() {
   static constinit char key = 0;
@@ -226,11 +226,11 @@ T& theOnly() {
 }
 #if STAGE >= API
 
-/// Here every sleep begins at once as it is.
+/// A placeholder: under the explorer, a thread never sleeps on a semaphore.
 struct SemaphoreSleep {
-  explicit operator bool() const { return false; }  ///< so it is never used
-  void sleep() const {}                             ///< likewise
-  void wake() {}                                    ///< likewise
+  explicit operator bool() const { return false; }  ///< Always false.
+  void sleep() const {}                             ///< Never called.
+  void wake() {}                                    ///< Never called.
 };
 #endif
 

@@ -1,4 +1,5 @@
-// Waiting for another thread, where the explorer knows whether it will ever get there.
+// The explorer's version of csp/wait_until.hpp. It needs no timeout, because the
+// scheduler knows when no other thread can make progress.
 //
 // Tested by explore/explore_test.cpp.
 #pragma once
@@ -8,8 +9,8 @@
 
 namespace csp {
 
-/// Waits until `condition()` is true; false if it is not when all others have ended or
-/// wait.
+/// Waits until `condition()` is true. Returns false if the condition is still false when
+/// all other threads have ended or are blocked.
 template <class Condition>
 bool soon(Condition condition) {
   while (!condition()) {
@@ -18,10 +19,10 @@ bool soon(Condition condition) {
   return true;
 }
 
-/// Returns when `condition()` is true, which has to happen.
+/// Waits until `condition()` is true, and fails the run if it never becomes true.
 template <class Condition>
 void waitUntil(Condition condition) {
-  RAFT_CHECK(soon(condition), "somebody waits for what can't happen any more");
+  RAFT_CHECK(soon(condition), "a thread waits for a condition that cannot become true");
 }
 
 }  // namespace csp

@@ -24,7 +24,7 @@ TABLE = ROOT / "chapters" / "measured" / "thread_bugs.txt"
 
 @dataclass(frozen=True)
 class Bug(planted.Bug):
-    equal: str = ""  # if no test can detect the bug, why it is equivalent to correct code
+    equal: str = ""  # why no explored test can detect the change
 
 
 def catalogue() -> list[Bug]:
@@ -51,7 +51,7 @@ def row(bug: Bug, found: runs.Run, seconds: float) -> tuple[str, ...]:
     if found.failure:
         last = found.tests[-1]
         return last.order, f"{seconds:.1f}", bug.name, last.test
-    why = f"equal {bug.equal}" if bug.equal else "not detected"
+    why = f"undetectable: {bug.equal}" if bug.equal else "not detected"
     return "-", f"{seconds:.1f}", bug.name, why
 
 
