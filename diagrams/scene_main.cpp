@@ -1,6 +1,8 @@
 // The main function of all scenes:
 //
-//   scene [NAME [TURNS]]    prints a scene's trace; the only one, in its own order
+//   scene [NAME [TURNS]]    prints a scene's trace
+//
+// By default, the program plays its only scene with that scene's own turns.
 #include <algorithm>
 #include <cstdio>
 #include <sstream>
@@ -93,9 +95,9 @@ void Recorder::on(const csp::Event& event) {
   took();
 }
 
-// Whoever parks goes on until they sleep: a select leaves several notes. Then it is the
-// turn of whoever reports next. If they can't go on, then whoever spoke last of those who
-// can: they may hold a lock.
+// Chooses, in this order of preference: a thread that is parking, because a select queues
+// several waiters before it blocks; the lane of the next turn; or the runnable lane that
+// had the latest event, because it may hold a lock that the next lane needs.
 int Recorder::choose(const explore::Fork& fork) {
   if (fork.who == nullptr || opening_ || isClosed_) return 0;
   if (could_.size() <= size()) could_.resize(size() + 1);

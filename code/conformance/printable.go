@@ -2,9 +2,9 @@
 
 // Writes the table of code/raftpb/printable.cpp: go run printable.go
 //
-// From U+0080 on, characters come in runs that Go's strconv.IsPrint refuses and takes by turns. A
-// run's length is written in digits of five bits, the highest first: the last of them is a character
-// from ']' to '|', those before it are from '0' to 'O'.
+// From U+0080 on, runs of characters that strconv.IsPrint rejects and accepts alternate. Each run's
+// length is written in five-bit digits, the highest first. The last digit is a character from ']'
+// to '|', and the earlier digits are from '0' to 'O'.
 package main
 
 import (
@@ -13,7 +13,7 @@ import (
 	"unicode"
 )
 
-const width = 84 // of a line
+const width = 84 // characters per line
 
 func main() {
 	text, length, prints := "", 0, false

@@ -1,4 +1,4 @@
-// What the node's doors carry, in words.
+// Formats the values on a node's channels as labels for a diagram.
 #pragma once
 
 #include <string>
@@ -9,7 +9,7 @@
 
 namespace scenes {
 
-/// "entry 2 color=blue", for each of them.
+/// Describes entries, as in "entry 2 color=blue, 3 (empty)".
 inline std::string describe(const std::vector<raftpb::Entry>& entries) {
   std::string text;
   for (const auto& e : entries) {
@@ -19,12 +19,12 @@ inline std::string describe(const std::vector<raftpb::Entry>& entries) {
   return text;
 }
 
-/// An error as etcd writes it, or "nil".
+/// Returns the error's message, or "nil" if there is no error.
 inline std::string describe(base::Error verdict) {
   return verdict ? verdict.message() : "nil";
 }
 
-/// Writes what the node's doors carry as short as an arrow has room for.
+/// Gives the recorder short labels for proposals, messages and errors.
 inline void describeTheNode(Recorder& recorder) {
   recorder.describe<node::Proposal>([](const node::Proposal& p) {
     return "MsgProp " + std::string(p.message.entries[0].data);
@@ -34,7 +34,7 @@ inline void describeTheNode(Recorder& recorder) {
   recorder.describe<base::Error>([](base::Error verdict) { return describe(verdict); });
 }
 
-/// Lists the doors of the front: propc, recvc, the result's, done.
+/// Lists the channels that stepWithWaitOption uses: propc, recvc, result and done.
 inline void listTheFrontDoor(Recorder& recorder, const node::Doors& doors) {
   recorder.channel(doors.propc);
   recorder.channel(doors.recvc);

@@ -12,7 +12,7 @@
 
 namespace scenes {
 
-/// What a Ready asks for, as short as an arrow has room for.
+/// Describes the work of a Ready, briefly enough for an arrow's label.
 inline std::string describe(const raft::Ready& rd) {
   std::string text;
   const auto add = [&text](const std::string& part) {
@@ -25,7 +25,7 @@ inline std::string describe(const raft::Ready& rd) {
   return "Ready: " + text;
 }
 
-/// The node of a scene, and what its callers say when they call it.
+/// Wraps the node of a scene, and records each call to it.
 class RunningNode {
  public:
   explicit RunningNode(Recorder& recorder) : recorder_(recorder) {
@@ -34,7 +34,7 @@ class RunningNode {
         [](const raft::ReadyPtr& rd) { return describe(*rd); });
   }
 
-  /// Lists every door, for a picture that shows where the loop waits.
+  /// Lists all channels of the node, for a diagram that shows where the loop waits.
   void listAllDoors() {
     listTheFrontDoor(recorder_, alone_.doors);
     recorder_.channel(alone_.doors.readyc);
@@ -48,14 +48,14 @@ class RunningNode {
     alone_.start({.id = 1, .logger = std::move(logger)});
   }
 
-  /// The same, off stage, up to a leader with nothing left to do. The picture begins with
-  /// the loop waiting.
+  /// Starts the node and makes it an idle leader, without recording those steps. The
+  /// diagram begins while the loop is waiting.
   void startAsLeader() {
     recorder_.openAfter("loop", Kind::Woken, "tickc");
     start([](raft::Level, const std::string&) {});
     alone_.becomeLeader();
     settle();
-    alone_.node->tick();  // raises the curtain; a leader has no use for it
+    alone_.node->tick();  // starts the recording; the leader sends nothing
     settle();
   }
 
@@ -71,13 +71,13 @@ class RunningNode {
     recorder_.call("tick()");
     alone_.node->tick();
   }
-  // Takes one that is on offer.
+  // Waits until the loop offers a Ready, and receives it.
   void takeReady() {
     csp::waitUntil([this] { return doors().readyc.waitingSenders() == 1; });
     recorder_.call("ready().recv()");
     alone_.take();
   }
-  // Says that it is done, when the loop waits for that.
+  // Waits until the loop is receiving on advancec, and calls advance().
   void advance() {
     csp::waitUntil([this] { return doors().advancec.waitingReceivers() == 1; });
     recorder_.call("advance()");
@@ -87,7 +87,7 @@ class RunningNode {
   const node::Doors& doors() const { return alone_.doors; }
 
  private:
-  // Until the loop waits.
+  // Runs the other threads until the loop blocks.
   static void settle() {
     while (explore::scheduler().othersGoOn()) continue;
   }

@@ -1,11 +1,10 @@
-// Scene: a small program with two or three threads, one lane of the picture each.
+// Scene: a small program with two or three threads, each drawn as one lane of a diagram.
 //
-// The real channels report what they do. The program adds what only it knows: that a
-// function was called, what it returned, a remark.
+// The real channels report their operations, and the program adds calls, returns and
+// notes.
 //
-// The threads could meet in many orders. A scene tells one of them, and says which by its
-// turns: who does the next thing that is reported. In a page its reader may choose
-// another.
+// A scene selects one of the possible schedules through its `turns`, which name the lane
+// of each recorded event. In the page, the reader can choose other turns.
 #pragma once
 
 #include <optional>
@@ -25,31 +24,32 @@ using explore::Lane;
 using explore::Thread;
 using Kind = csp::Event::Kind;
 
-/// Writes down what happens, and decides who goes on.
+/// Records the events of a scene, and schedules its threads according to `turns`.
 class Recorder final : public explore::Recorder, public explore::Chooser {
  public:
-  /// After the last turn whoever can go on does.
+  /// After the last of `turns`, any runnable thread may continue.
   Recorder(std::string title, std::vector<Lane> lanes, std::vector<std::string> turns);
 
-  /// The calling lane calls something.
+  /// Records a call by the running thread.
   void call(const std::string& text);
 
-  /// It returns from that.
+  /// Records that the running thread returns from its call.
   void returns(const std::string& text = "");
 
-  /// A remark, in a lane or, with "", across the picture.
+  /// Adds a note to a lane, or across the whole diagram if `lane` is empty.
   void note(const std::string& lane, const std::string& text);
 
-  /// Records nothing until this has happened.
+  /// Ignores the channels' events up to and including the given one.
   void openAfter(const char* lane, Kind kind, const char* channel);
 
-  /// Does not record when this lane sleeps.
+  /// Omits the park and wake events of this lane.
   void hideSleep(const char* lane) { sleeper_ = lane; }
 
-  /// Waits until nobody can go on, and records no more: what follows only tidies up.
+  /// Waits until no other thread can run, and stops recording, so that cleanup is not
+  /// drawn.
   void close();
 
-  /// The trace; with whose turn it was at each event, and whose it could have been.
+  /// Returns the trace, with the lane of each event and the lanes that could have run.
   std::string json() const;
 
   int choose(const explore::Fork& fork) override;
@@ -67,25 +67,25 @@ class Recorder final : public explore::Recorder, public explore::Chooser {
   std::string turnsAsJson() const;
 
   const std::vector<std::string> turns_;
-  std::vector<std::string> taken_;            // by event
-  std::vector<std::set<std::string>> could_;  // by event, and one more
+  std::vector<std::string> taken_;            // the lane of each event
+  std::vector<std::set<std::string>> could_;  // runnable lanes before each event
   std::optional<Moment> opening_;
   std::string sleeper_;
-  std::string falling_;  // asleep: has left a note and goes on until it sleeps
+  std::string falling_;  // has queued a waiter, and runs until it blocks
   bool isClosed_ = false;
-  explore::Thing stage_;  // whoever speaks asks for it, so that others may come first
+  explore::Thing stage_;  // gives each call and note a scheduling point
 };
 
-/// What a program of this folder defines, once.
+/// The definition of a scene. Each program in this folder has one.
 struct Scene {
   const char* name;
   const char* title;
   std::vector<Lane> lanes;
-  const char* turns;  ///< lanes, with spaces between
+  const char* turns;  ///< Lane IDs, separated by spaces.
   void (*play)(Recorder& recorder);
 };
 
-/// Makes a scene known to the main function.
+/// Registers a scene with the main function.
 struct Known {
   explicit Known(Scene scene);
 };

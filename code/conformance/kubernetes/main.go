@@ -1,5 +1,5 @@
-// Kubernetes' own storage layer at HOST PORT: it creates, updates, lists in pages, watches with
-// progress, lets an object expire, and compacts.
+// Runs Kubernetes' own storage layer against the server at HOST PORT. It creates and updates
+// objects, lists in pages, watches with progress, lets an object expire, and compacts.
 package main
 
 import (

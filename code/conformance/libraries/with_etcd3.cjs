@@ -1,4 +1,4 @@
-// Node's etcd3 at HOST PORT: a watch, a transaction, a lease, a lock and an election.
+// Runs Node's etcd3 client against HOST PORT: watch, transaction, lease, lock and election.
 const assert = require("node:assert");
 const { once } = require("node:events");
 const { Etcd3 } = require("etcd3");

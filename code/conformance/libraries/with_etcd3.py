@@ -1,4 +1,4 @@
-"""Python's etcd3 at HOST PORT: keys, a transaction, a watch, a lease that runs out, and a lock."""
+"""Runs Python's etcd3 client against HOST PORT: keys, transaction, watch, lease and lock."""
 
 import sys
 

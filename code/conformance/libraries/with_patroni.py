@@ -1,5 +1,5 @@
-"""Patroni's own code for etcd at HOST PORT, which speaks JSON: one of two databases leads, is seen
-to, and loses its place when it no longer says that it lives."""
+"""Runs Patroni's own etcd client, which uses the JSON API, against HOST PORT. One of two databases
+becomes the leader, and loses the leadership when it stops renewing its lease."""
 
 import sys
 import time
@@ -16,7 +16,7 @@ def database(name: str, ttl: int) -> Any:
 
 
 def leader_at(other: Any, name: str | None) -> None:
-    """It learns of changes by its watch."""
+    """Patroni learns of changes through its watch, so they appear after a delay."""
     end = time.monotonic() + 60
     while getattr(other.get_cluster().leader, "name", None) != name:
         assert time.monotonic() < end, name

@@ -1,4 +1,4 @@
-// etcd-io/raft as a node for raftcheck, which must never accuse it.
+// etcd-io/raft as a node for raftcheck, which must never report a violation for it.
 //
 //	raftcheck TIMEOUT_MS [prevote] [forwarding] [read-index] [exactly-once] [snapshots]
 //

@@ -1,4 +1,4 @@
-// etcd itself, of a later version than Debian's: a witness takes a seat among two of it.
+// Builds a newer etcd than Debian's, for the tests in which our members join an etcd cluster.
 package main
 
 import (

@@ -1,5 +1,5 @@
-// The files of a log and its snapshots, written and read by etcd's own packages. It is told what
-// code/snap/files_main.cpp is told, and prints the same.
+// Writes and reads WAL and snapshot files with etcd's own packages. The program takes the same
+// commands as code/snap/files_main.cpp, and prints the same output.
 package main
 
 import (
@@ -34,7 +34,7 @@ func save(w *wal.WAL, words string) error {
 			break
 		}
 		entry := raftpb.Entry{Term: term, Index: next}
-		if size > 0 { // a new leader's first entry has no data, which is not the same as none in it
+		if size > 0 { // a new leader's first entry has nil data, which is encoded unlike empty data
 			entry.Data = []byte(strings.Repeat("x", size))
 		}
 		entries = append(entries, entry)

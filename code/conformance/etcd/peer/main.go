@@ -1,7 +1,7 @@
-// A peer with etcd's own transport. It sends back what it is sent, so that another transport sees
-// both: what etcd understands, and what etcd says.
+// A peer that uses etcd's own transport and echoes every message. Another transport can thus test
+// both directions: that etcd decodes its messages, and that it decodes etcd's.
 //
-//	peer URL THEIR-URL      it is member 2, the other is member 1, and the cluster is 7
+//	peer URL THEIR-URL      runs as member 2 of cluster 7; THEIR-URL is member 1
 package main
 
 import (
@@ -31,7 +31,7 @@ func (e *echo) Process(_ context.Context, m raftpb.Message) error {
 		e.transport.Send([]raftpb.Message{m})
 		return nil
 	}
-	// The state came behind the message, and lies in a file now.
+	// The transport has saved the state that followed the message in a file.
 	path, err := e.snapshotter.DBFilePath(m.Snapshot.Metadata.Index)
 	if err != nil {
 		return err
