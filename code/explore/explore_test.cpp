@@ -106,8 +106,7 @@ TEST(Explore, DetectsAUseAfterFree) {
     delete flag;  // the other thread may not have notified yet
     other.join();
   });
-  EXPECT_EQ(verdict.failure,
-            "use after free: a shared object is used after its destruction");
+  EXPECT_EQ(verdict.failure, "use after free of a shared object");
 }
 
 TEST(Explore, ReportsEndlessPollingAsALivelock) {
@@ -115,7 +114,7 @@ TEST(Explore, ReportsEndlessPollingAsALivelock) {
     const Atomic<int> never = 0;
     while (never.load() == 0) csp::yield();
   });
-  EXPECT_EQ(verdict.failure, "livelock: all runnable threads poll, and nothing changes");
+  EXPECT_EQ(verdict.failure, "livelock: threads poll without progress");
 }
 
 TEST(Explore, ReportsACrashAsAFailure) {
@@ -240,7 +239,7 @@ TEST(Explore, RecoversFromAProgramWithTooManyThreads) {
     for (int i = 0; i < 8; ++i) threads.emplace_back([] {});
     for (csp::Thread& each : threads) each.join();
   });
-  EXPECT_EQ(many.failure, "an explored program may have at most eight threads");
+  EXPECT_EQ(many.failure, "a program may have at most eight threads");
   EXPECT_EQ(explore::explore([] { csp::Thread([] {}).join(); }).failure, "");
 }
 

@@ -1,5 +1,4 @@
-// Chooses the next thread, and hashes the run's history.
-// Tested by explore/explore_test.cpp.
+// Chooses threads and hashes a run's history. Tested by explore/explore_test.cpp.
 //
 // Two schedules that differ only in the order of independent operations reach the same
 // state. To detect that, each operation is hashed together with the history of its thread
@@ -145,8 +144,7 @@ void Scheduler::point(const Thing& thing) {
   if (isFailurePending_) finish(End::Failed);
   if (++steps_ > kMostSteps) fail("livelock: the run exceeds the step limit");
   next(true, false);
-  if (thing.alive_ != Thing::kAlive)
-    fail("use after free: a shared object is used after its destruction");
+  if (thing.alive_ != Thing::kAlive) fail("use after free of a shared object");
 }
 
 void Scheduler::happened(std::uint64_t what) {
@@ -272,8 +270,7 @@ void Scheduler::stuck() {
     isAnyPolling = true;
   }
   if (!isAnyPolling) fail("deadlock: " + describeBlockedThreads());
-  if (++idlePolls_ > kMaxIdlePolls)
-    fail("livelock: all runnable threads poll, and nothing changes");
+  if (++idlePolls_ > kMaxIdlePolls) fail("livelock: threads poll without progress");
 }
 
 std::string Scheduler::describeBlockedThreads() const {
@@ -298,8 +295,7 @@ bool Scheduler::sleep(Thing& thing, const char* why, Time until) {
   next(false, true);
   self.until = kNever;
   happened(self.wasWoken ? 1 : 0);
-  if (thing.alive_ != Thing::kAlive)
-    fail("use after free: an object was destroyed while a thread waited on it");
+  if (thing.alive_ != Thing::kAlive) fail("use after free: waiting on a freed object");
   return self.wasWoken;
 }
 
@@ -357,8 +353,7 @@ bool Scheduler::othersGoOn() {
 }
 
 int Scheduler::begin(Work* work) {
-  if (threadCount_ == kMostThreads)
-    fail("an explored program may have at most eight threads");
+  if (threadCount_ == kMostThreads) fail("a program may have at most eight threads");
   const int number = threadCount_++;
   Thread& thread = threads_[index(number)];
   thread.state = State::Ready;
