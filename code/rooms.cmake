@@ -1,6 +1,6 @@
 # The rooms, lowest first. A room is a folder and a library; it may include only rooms before it.
 set(rooms base fs bolt csp raftpb mvcc etcdserverpb raft rafttest wal apply lease watch
-    apiserver snap rafthttp raftnet grpc node server backend raftdaemon etcdserver kv sim)
+    apiserver snap rafthttp raftnet grpc node server raftembed backend raftdaemon etcdserver kv sim)
 # No exceptions, no RTTI: they also run in a browser.
 set(pure_rooms base raftpb mvcc etcdserverpb raft rafttest apply lease watch apiserver)
 #if STAGE >= AUTH
@@ -27,11 +27,13 @@ find_path(JSON_HPP nlohmann/json.hpp)
 find_path(CLI_HPP CLI/CLI.hpp)
 set(rafthttp_links ${CPP_HTTPLIB} OpenSSL::SSL)
 set(raftnet_links ${MICROHTTPD} ${GNUTLS})
-if(NOT OpenSSL_FOUND OR NOT CPP_HTTPLIB OR NOT MICROHTTPD OR NOT GNUTLS OR
-   NOT JSON_HPP OR NOT CLI_HPP)
-  list(REMOVE_ITEM rooms rafthttp raftnet grpc server backend raftdaemon etcdserver kv sim)
-  message(STATUS "No network: it needs libcpp-httplib-dev, libmicrohttpd-dev, "
-                 "nlohmann-json3-dev, libcli11-dev")
+if(NOT OpenSSL_FOUND OR NOT CPP_HTTPLIB OR NOT JSON_HPP)
+  list(REMOVE_ITEM rooms rafthttp raftnet grpc server raftembed backend raftdaemon etcdserver kv sim)
+  message(STATUS "No network: it needs libcpp-httplib-dev, libssl-dev, nlohmann-json3-dev")
+endif()
+if(NOT MICROHTTPD OR NOT GNUTLS OR NOT CLI_HPP)
+  list(REMOVE_ITEM rooms raftnet grpc raftdaemon etcdserver kv sim)
+  message(STATUS "No raftkv or raftetcd: they need libmicrohttpd-dev, libcli11-dev")
 endif()
 #endif
 #if STAGE >= THREE_PROCESSES

@@ -47,15 +47,6 @@ void rejectDuplicateUrls(const std::vector<MemberInfo>& members) {
 
 }  // namespace
 
-// Only the log and the snapshots record votes and acknowledged entries.
-bool hasRaftState(const fs::Directory& directory) {
-  const auto names = directory.names();
-  const auto holdsRaftState = [](const std::string& name) {
-    return name.ends_with(".wal") || name.ends_with(".snap");
-  };
-  return names && std::ranges::any_of(*names, holdsRaftState);
-}
-
 std::vector<MemberInfo> readCluster(const Flags& flags,
                                     base::Result<std::vector<MemberInfo>> members) {
   if (members) return *std::move(members);

@@ -14,11 +14,11 @@
 #include "raftdaemon/flags.hpp"
 #include "raftdaemon/listeners.hpp"
 #include "server/membership/identity.hpp"
+#include "server/storage/data_directory.hpp"
 
 namespace raftdaemon {
 
-/// Returns whether `directory` has a log or a snapshot.
-bool hasRaftState(const fs::Directory& directory);
+using server::hasRaftState;
 
 /// Returns this member's peer URLs in sorted order. Each is spelled as in
 /// --initial-cluster if that list has the same address.

@@ -138,6 +138,10 @@ void rejectForeignDirectory(const Flags& flags, fs::Directory& directory,
   const auto found = findOwner(directory);
   failIf(found.error(), path);
   const Owner owner = found->owner;
+  if (owner == Owner::Application) {
+    fail(text(path, " belongs to a program that embeds a replica"),
+         "use that program, or give another directory");
+  }
   if (owner == Owner::Etcd) {
     const auto database = std::filesystem::path(path) / found->etcdDatabase;
     const std::string instead =

@@ -52,6 +52,16 @@ TEST(Program, FailedFirstStartOfRaftetcdDoesNotClaimTheDirectory) {
   EXPECT_TRUE(disk.names()->empty());
 }
 
+TEST(Program, EveryProgramRejectsTheDirectoryOfAnEmbeddedReplica) {
+  GTEST_FLAG_SET(death_test_style, "threadsafe");
+  fs::MemoryDisk disk;
+  ASSERT_TRUE(disk.create("raftembed.owner"));
+  for (const char* program : kPrograms) {
+    EXPECT_EXIT(checkDataDirOwner(flagsOf(program), disk), ExitedWithCode(1),
+                "d belongs to a program that embeds a replica");
+  }
+}
+
 TEST(Program, EveryProgramRejectsEtcdsDirectory) {
   GTEST_FLAG_SET(death_test_style, "threadsafe");
   fs::MemoryDisk disk;

@@ -97,6 +97,7 @@ base::Result<Ownership> findOwner(fs::Directory& directory) {
   const bool hasEtcdData = mayBeEtcds && has("member") && !readGuard(directory);
   // etcd may have started where one of our programs had left files without data.
   if (hasEtcdData && !hasLog) return Ownership{Owner::Etcd, "member/snap/db"};
+  if (has("raftembed.owner")) return Ownership{Owner::Application};
   if (has("raftkv.owner")) return Ownership{Owner::Raftkv};
   if (has("raftwitness.owner")) return Ownership{Owner::Raftwitness};
   if (has("raftetcd.owner") || has("program")) return Ownership{Owner::Raftetcd};

@@ -29,6 +29,7 @@ enum class Owner {
   RaftetcdOrWitness,  ///< It has no owner file, and contains etcd's requests or database.
   RaftkvOrWitness,    ///< It has no owner file, and contains raftkv's requests.
   Unknown,            ///< It has no owner file, and its log contains no request.
+  Application,        ///< It belongs to a program that embeds a replica.
 };
 
 /// The result of findOwner.

@@ -3,18 +3,14 @@
 
 #include <sys/stat.h>
 
-#include <cerrno>
 #include <chrono>
 #include <csignal>
 #include <cstdlib>
-#include <filesystem>
 #include <string>
-#include <tuple>
 
 #include "base/text.hpp"
 #include "csp/select.hpp"
 #include "csp/timer.hpp"
-#include "fs/posix.hpp"
 #include "raftdaemon/etcd_flags.hpp"
 #include "raftdaemon/help.hpp"
 #if STAGE >= API
@@ -215,27 +211,6 @@ base::Result<fs::FilePtr> lockDirectory(const Flags& flags, fs::Directory& direc
 }
 
 }  // namespace
-
-// A directory's name is an entry of its parent, so every parent is fsynced.
-base::Result<std::unique_ptr<fs::Directory>> makeDirectory(const std::string& path) {
-  std::error_code error;
-  const auto whole = std::filesystem::absolute(path, error);
-  if (error) return error;
-  std::filesystem::path prefix;
-  for (const auto& part : whole) {
-    prefix /= part;
-    if (std::filesystem::exists(prefix, error)) continue;
-    if (::mkdir(prefix.c_str(), S_IRWXU) != 0 && errno != EEXIST) {
-      return Error(errno, std::generic_category());
-    }
-  }
-  for (auto each = whole; each.has_relative_path(); each = each.parent_path()) {
-    if (const auto above = fs::openDirectory(each.parent_path())) {
-      std::ignore = (*above)->sync();  // fails on virtual file systems
-    }
-  }
-  return fs::openDirectory(whole);
-}
 
 Process::Process(int argc, char** argv, Flags defaults)
     : flags(parseFlags(argc, argv, std::move(defaults))),

@@ -20,12 +20,11 @@
 #include "raftdaemon/log_lines.hpp"
 #include "raftnet/http_server.hpp"
 #include "server/server.hpp"
+#include "server/storage/data_directory.hpp"
 
 namespace raftdaemon {
 
-/// Opens the directory `path`, after creating it and its parents durably if necessary.
-/// As in etcd, the new directories have mode 700.
-base::Result<std::unique_ptr<fs::Directory>> makeDirectory(const std::string& path);
+using server::makeDirectory;
 
 /// Create one Process at the start of main(), before any other thread, because threads
 /// inherit the signal mask that its constructor sets. Only the main thread may use it.

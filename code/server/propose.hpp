@@ -19,7 +19,10 @@ namespace server {
 /// member has applied the entry with the request ID `id`. The application triggers `id`
 /// in `waits` with the result. Returns ProposalDropped if an entry of a later term is
 /// applied first, unless the former leader forwards the entry after a leadership
-/// transfer. After an error, the entry may or may not be applied later.
+/// transfer.
+///
+/// After any error, including ProposalDropped, the entry may have been applied or may be
+/// applied later. Do not retry unless applying the entry twice is harmless.
 template <class T, class Submit>
 Result<T> submitAndWait(const csp::Context& ctx, Server& server, WaitsFor<T>& waits,
                         std::uint64_t id, Submit submit) {
@@ -45,7 +48,8 @@ Result<T> submitAndWait(const csp::Context& ctx, Server& server, WaitsFor<T>& wa
 }
 
 /// Proposes one entry that contains the request ID `id`, waits as submitAndWait() does,
-/// and counts the proposal in the server's metrics.
+/// and counts the proposal in the server's metrics. A retry after any error can apply
+/// the entry twice.
 template <class T>
 Result<T> proposeAndWait(const csp::Context& ctx, Server& server, WaitsFor<T>& waits,
                          std::uint64_t id, std::string entry) {

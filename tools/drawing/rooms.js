@@ -19,6 +19,7 @@ const says = () => ({
   rafthttp: pgettext("room", "peers"),
   node: pgettext("room", "the loop"),
   server: pgettext("room", "members"),
+  raftembed: pgettext("room", "your program"),
   raftnet: pgettext("room", "networking"),
   raftdaemon: pgettext("room", "the process"),
   kv: pgettext("room", "a store"),

@@ -8,7 +8,7 @@
 #   BOOK_HEADERS    a folder with headers to put before sources: see headers.py
 #   BOOK_PAGE       a file to build as the module `page`: what pages call in WebAssembly
 # These folders include the third-party headers for HTTP and JSON.
-set(network_rooms rafthttp raftnet server raftdaemon etcdserver kv programs)
+set(network_rooms rafthttp raftnet server raftembed raftdaemon etcdserver kv programs)
 if(BOOK_TESTS AND NOT BOOK_TESTS MATCHES "/oracle/")
   set(CMAKE_DISABLE_FIND_PACKAGE_Protobuf ON)
 endif()

@@ -46,7 +46,7 @@ OF_NETWORK = re.compile(
     r'^#include (<(httplib\.h|openssl/|nghttp2/|nlohmann/|sys/epoll\.h)|"csp/)', re.MULTILINE
 )
 # A page without threads uses nothing of these modules.
-THREADED = ("csp", "node", "raftnet", "raftdaemon", "kv", "sim", "programs")
+THREADED = ("csp", "node", "raftnet", "raftembed", "raftdaemon", "kv", "sim", "programs")
 TESTED = f"{EXPLORER}test.cpp"  # linked with tests alone
 MUTEXES = "code/csp/thread_safety.hpp"
 NO_MUTEXES = ROOT / "tools" / "book" / "wasm" / "thread_safety.hpp"  # replaces MUTEXES in a page

@@ -1,0 +1,40 @@
+// Encodes and parses log entries. Tested by raftembed/entry_test.cpp.
+#include "raftembed/entry.hpp"
+
+#include <random>
+
+#include "rafthttp/incoming.hpp"
+
+namespace raftembed {
+namespace {
+
+constexpr std::string_view kEntryMark = "embed.1 ";
+constexpr std::size_t kRequestIdBytes = 16;
+
+}  // namespace
+
+std::uint64_t randomId() {
+  std::random_device device;
+  return std::uniform_int_distribution<std::uint64_t>(1, UINT64_MAX >> 1U)(device);
+}
+
+std::string encode(const Entry& entry) {
+  std::string data(kEntryMark);
+  rafthttp::putNumber(data, entry.session);
+  rafthttp::putNumber(data, entry.sequence);
+  data += entry.command;
+  return data;
+}
+
+std::optional<Entry> decode(std::string_view data) {
+  if (!data.starts_with(kEntryMark)) return std::nullopt;
+  data.remove_prefix(kEntryMark.size());
+  rafthttp::Incoming in;
+  in.add(data.substr(0, kRequestIdBytes));
+  const auto session = in.number();
+  const auto sequence = in.number();
+  if (!session || !sequence) return std::nullopt;
+  return Entry{*session, *sequence, data.substr(kRequestIdBytes)};
+}
+
+}  // namespace raftembed

@@ -1,0 +1,47 @@
+// Startup: locks a replica's directory, finds its identity, and starts its server.
+//
+// Besides the server's files, the directory contains `lock`, `identity` and
+//
+//   raftembed.owner     raftembed 1 cluster=NAME url=URL
+//
+// whose number is the directory's format. The owner file is written before the log, and
+// the identity after it. An identity without a log therefore means that the log is lost.
+//
+// raftdaemon/bootstrap.hpp makes the same decisions for the book's programs, from flags.
+// Tested by raftembed/startup_test.cpp.
+#pragma once
+
+#include <memory>
+#include <string>
+
+#include "fs/directory.hpp"
+#include "raftembed/adapter.hpp"
+#include "raftembed/replica.hpp"
+#include "rafthttp/listener.hpp"
+#include "server/server.hpp"
+
+namespace raftembed {
+
+/// A running server and the resources that it needs.
+struct Running {
+  /// Stops the server first, because the listener waits for the server's streams.
+  ~Running() {
+    if (server) server->stop();
+  }
+
+  std::unique_ptr<fs::Directory> directory;
+  fs::FilePtr lock;  ///< Keeps other replicas out of the directory.
+  std::unique_ptr<server::Server> server;
+  std::unique_ptr<rafthttp::Listener> listener;
+};
+
+/// Fills `running` according to `options`, which checkOptions() has accepted. Returns
+/// what has failed and its remedy, or "" on success.
+std::string start(const Options& options, Adapter& adapter, const raft::Logger& logger,
+                  Running& running);
+
+/// Returns a message with a remedy for an error that has stopped a server or has kept it
+/// from starting.
+std::string describeFailure(const Options& options, base::Error error);
+
+}  // namespace raftembed
