@@ -11,3 +11,8 @@ endif()
 
 add_executable(hello main.cpp)
 target_link_libraries(hello PRIVATE raft_step_by_step::raft)
+
+if(TARGET raft_step_by_step::raftembed)  # it needs the packages in the table of targets
+  add_executable(counter counter.cpp)
+  target_link_libraries(counter PRIVATE raft_step_by_step::raftembed)
+endif()

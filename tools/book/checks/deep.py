@@ -119,12 +119,12 @@ def _of_tools(exercises: tuple[str, ...]) -> list[Check]:
         ),
         _deep(
             "installed",
-            "FetchContent, find_package, the .deb and the tarball all work",
+            "FetchContent, find_package, the .deb, the tarball and the manual's counter all work",
             installed.check,
             BOOK,
             needs=("book",),
             after=("pages",),  # which writes what its pages take along
-            own=("tools/book/packing", "tools/package", "CMakeLists.txt"),
+            own=("tools/book/packing", "tools/package", "CMakeLists.txt", "code/raftembed"),
         ),
         _deep(
             "shipped",

@@ -19,6 +19,7 @@ from book.common import process, sources
 from book.common.paths import ROOT
 from book.common.refusal import Refusal
 from book.lab.cluster import members, older
+from book.packing import counter_kills
 from book.packing.machines import LocalMachine
 from book.packing.packages import Packages
 
@@ -29,6 +30,10 @@ APPLIED = "applied hello at 2\n"
 PROGRAMS = ("raftkv", "raftwitness", "raftetcd")
 # Programs of the first release, by the target that they were linked with.
 OLDER = {"raft": "raft/probes", "node": "node/cluster/tour", "kv": "kv/raftkv"}
+# All that raftembed needs, and the CMake variables and libraries of what it must do without.
+EMBED_PACKAGES = "libcpp-httplib-dev libssl-dev nlohmann-json3-dev"
+NOT_FOUND = ("-DMICROHTTPD=OFF", "-DGNUTLS=OFF", "-DCLI_HPP=OFF", "-DYAML=OFF")
+NOT_LINKED = r"microhttpd|gnutls|yaml|grpc|raftnet"
 TIMEOUT = 120  # seconds for a single-member cluster to accept a write
 Browse = Callable[[Path], None]  # opens a book from the disk, or raises a Refusal
 
@@ -41,6 +46,8 @@ def all_tests(
         "the .deb": partial(deb, machine, packages.deb, browse),
         "the tarball": partial(tarball, machine, packages.tarball, browse),
         "FetchContent": partial(fetch_content, machine),
+        "the counter by FetchContent": partial(fetched_counter, machine),
+        "the counter from the .deb": partial(installed_counter, machine, packages.deb),
         "find_package": partial(find_package, machine, packages.deb),
     }
 
@@ -76,6 +83,30 @@ def fetch_content(machine: LocalMachine) -> None:
         path.name for path in machine.local_path(where).rglob("libraft_step_by_step_*.a")
     )
     _expect([name for name in built if re.search("http|server|node|sim", name)], [])
+
+
+def fetched_counter(machine: LocalMachine) -> None:
+    """Continues in the build directory of `fetch_content`."""
+    machine.install_packages(EMBED_PACKAGES)
+    machine.run("cmake", *NOT_FOUND, machine.home / "fetched")
+    _check_counter(machine, machine.home / "fetched", kills=3)
+
+
+def installed_counter(machine: LocalMachine, file: Path) -> None:
+    machine.install_packages(f"cmake make g++ {EMBED_PACKAGES}")
+    prefix = machine.install(machine.copy_in(file))
+    header = machine.local_path(prefix / "include/raft-step-by-step/raftembed/replica.hpp")
+    _expect([path.name for path in header.parent.iterdir()], [header.name])
+    _expect(re.findall(r"#include (?!<\w+>).*", header.read_text(encoding="utf-8")), [])
+    where = _build_host_project(machine, "counter", [], f"-DCMAKE_PREFIX_PATH={prefix}")
+    _check_counter(machine, where, kills=100)
+
+
+def _check_counter(machine: LocalMachine, where: Path, kills: int) -> None:
+    machine.run("cmake", "--build", where, "--target", "counter", "-j", "2")
+    link = machine.local_path(where / "example/CMakeFiles/counter.dir/link.txt")
+    _expect(re.findall(NOT_LINKED, link.read_text(encoding="utf-8")), [])
+    counter_kills.check(machine.command, where / "example" / "counter", kills)
 
 
 def find_package(machine: LocalMachine, file: Path, *options: str) -> None:

@@ -8,6 +8,9 @@ add_compile_definitions(STAGE=1 READY=2)
 add_custom_target(tour)
 add_subdirectory(example)
 add_custom_target(server)
+if(TARGET counter)  # the tests of the counter build it by name
+  set_target_properties(counter PROPERTIES EXCLUDE_FROM_ALL ON)
+endif()
 
 # A program that was written for a stage's tree links targets without a namespace. Its stage guards
 # are true only if the stage macros are undefined.
