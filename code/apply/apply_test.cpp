@@ -25,7 +25,7 @@ TEST(Apply, ReturnsTheRequestIdAndTheOutcome) {
   const Applied refused = *applyEntry(state, entryOf(6, putOf("a", "2", 7)));
   EXPECT_EQ(refused.id, 106U);
   EXPECT_EQ(refused.outcome.refusal.message(), "etcdserver: requested lease not found");
-  EXPECT_EQ(state.consistentIndex, 6U) << "an entry that is refused is applied, too";
+  EXPECT_EQ(state.consistentIndex, 6U) << "a rejected entry advances the index too";
 }
 
 // INV-APPLY-3
@@ -83,7 +83,8 @@ TEST(Alarm, NoSpaceRejectsPutsButAllowsDeletesAndCompactions) {
   EXPECT_FALSE(refusalOf(state, pb::CompactionRequest{.revision = 3}));
 
   applyRequest(state, pb::AlarmRequest{AlarmAction::Deactivate, 1, AlarmType::NoSpace});
-  EXPECT_EQ(refusalOf(state, putOf("b", "2")), pb::Errc::NoSpace) << "member 2 has one";
+  EXPECT_EQ(refusalOf(state, putOf("b", "2")), pb::Errc::NoSpace)
+      << "member 2 still has a NOSPACE alarm";
   applyRequest(state, pb::AlarmRequest{AlarmAction::Deactivate, 2, AlarmType::NoSpace});
   EXPECT_FALSE(refusalOf(state, putOf("b", "2")));
 }

@@ -31,7 +31,7 @@ std::string found(pb::RangeRequest r) {
   r.rangeEnd = "z";
   const auto response = range(threeKeys(), r);
   if (!response) return response.error().message();
-  EXPECT_EQ(response->header.revision, 7) << "today's, whichever was asked for";
+  EXPECT_EQ(response->header.revision, 7) << "the header always has the current revision";
   return test::wordsOf(response->kvs) + (response->more ? "and more " : "") + "of " +
          std::to_string(response->count);
 }

@@ -38,7 +38,7 @@ TEST(Txn, RunsTheBranchThatTheComparesSelect) {
   EXPECT_FALSE(second.succeeded);
   EXPECT_EQ(wordsOf(std::get<pb::RangeResponse>(second.responses.at(0).response).kvs),
             "lock=mine ");
-  EXPECT_EQ(second.header.revision, 3) << "it has written nothing";
+  EXPECT_EQ(second.header.revision, 3) << "a read-only branch adds no revision";
 }
 
 // INV-APPLY-2

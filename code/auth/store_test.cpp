@@ -52,7 +52,7 @@ TEST_F(AuthStore, CountsRevisionsAsEtcdDoes) {
   EXPECT_FALSE(grant(PermissionType::Write, "a", "c"));
   EXPECT_EQ(store_.revision(), 8U) << "granting a permission twice adds one";
   EXPECT_FALSE(store_.roleDelete({"dev"}));
-  EXPECT_EQ(store_.revision(), 9U) << "although the user ada changes too";
+  EXPECT_EQ(store_.revision(), 9U) << "one revision covers the role and its user";
   EXPECT_FALSE(store_.disable());
   EXPECT_FALSE(store_.disable());
   EXPECT_EQ(store_.revision(), 10U) << "only the first disabling adds one";

@@ -114,7 +114,8 @@ TEST(BackendSize, FollowsDeletionsAndCompactions) {
   member.apply(kDeleteAll);
   EXPECT_EQ(member.backend.snapshotCount(), std::uint64_t{kManyKeys});
   member.apply(pb::CompactionRequest{.revision = member.backend.view().currentRev()});
-  EXPECT_EQ(member.backend.view().size(), std::size_t{kManyKeys}) << "the tombstones";
+  EXPECT_EQ(member.backend.view().size(), std::size_t{kManyKeys})
+      << "only the tombstones remain";
   EXPECT_EQ(member.backend.snapshotCount(), 0U);
   for (int i = 0; i < 10; ++i) member.apply(putOf("other", "1"));
   EXPECT_EQ(member.backend.snapshotCount(), 5U);

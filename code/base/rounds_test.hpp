@@ -5,9 +5,9 @@
 
 namespace base {
 
-/// How often a random test goes round: as often as it says, or the percentage of it that
-/// the environment's RAFT_ROUNDS asks for. 1000 looks ten times as far; 10 is for a
-/// sanitizer, which makes each round ten times as long.
+/// Returns the number of iterations of a randomized test: `usually`, scaled by the
+/// percentage in the environment variable RAFT_ROUNDS. 1000 runs ten times as many, and
+/// 10 suits a sanitizer, which makes each iteration ten times as slow.
 template <std::integral Count>
 Count rounds(Count usually) {
   const char* const percent = std::getenv("RAFT_ROUNDS");

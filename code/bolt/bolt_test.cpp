@@ -128,7 +128,7 @@ TEST(Bolt, CorruptPagesAndChildPointersAreRejected) {
   for (std::size_t i = 0; i < harms.size(); ++i) {
     MemoryFile file = whole;
     harms[i](file);
-    EXPECT_EQ(contentOf(file).error(), Errc::Damaged) << "harm " << i;
+    EXPECT_EQ(contentOf(file).error(), Errc::Damaged) << "corruption " << i;
   }
 }
 

@@ -57,7 +57,8 @@ std::string claimPages(const MemoryFile& file, PageId id, std::vector<int>& owne
     if (page.kind == Kind::Branch) {
       const Branch branch = *structAt<Branch>(file.bytes, at);
       key = file.bytes.substr(at + branch.pos, branch.keySize);
-      EXPECT_EQ(claimPages(file, branch.page, owners), key) << "bbolt searches by it";
+      EXPECT_EQ(claimPages(file, branch.page, owners), key)
+          << "bbolt needs the child's first key in the branch";
     } else {
       const Leaf leaf = *structAt<Leaf>(file.bytes, at);
       key = file.bytes.substr(at + leaf.pos, leaf.keySize);

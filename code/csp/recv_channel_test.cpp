@@ -30,14 +30,14 @@ concept OnlyReceives =
     !Closes<Handle> && !Sends<Handle, T> && !SendsInASelect<Handle, T> &&
     !std::convertible_to<Handle, Channel<T>>;
 
-TEST(RecvChannel, HasNeitherSendNorCloseNorAWayBack) {
+TEST(RecvChannel, CannotSendCloseOrConvertToAChannel) {
   static_assert(OnlyReceives<RecvChannel<int>, int>);
-  static_assert(Closes<Channel<int>> && Sends<Channel<int>, int>);  // the whole has
+  static_assert(Closes<Channel<int>> && Sends<Channel<int>, int>);  // a Channel can
   static_assert(SendsInASelect<Channel<int>, int>);
 }
 
-// INV-CONTEXT-1: nobody but the context itself can close what it ends with.
-TEST(RecvChannel, IsAllThatAContextAndATimeoutGiveAway) {
+// INV-CONTEXT-1: only the context itself can close its done() channel.
+TEST(RecvChannel, IsTheOnlyChannelThatContextsAndTimeoutsExpose) {
   static_assert(OnlyReceives<decltype(csp::background().done()), Unit>);
   static_assert(OnlyReceives<decltype(csp::after({})), csp::TimePoint>);
 }

@@ -104,7 +104,8 @@ TEST(ServiceQuota, IsTwoGibibytesByDefaultAndOffIfNegative) {
   EXPECT_EQ(quotaFor(0), 2LL << 30U);
   EXPECT_EQ(quotaFor(5), 5);
   EXPECT_EQ(quotaFor(-1), 0);
-  EXPECT_EQ((Job{recordedCall(recordingOf("abc"))}.size()), 4U) << "none counts as free";
+  EXPECT_EQ((Job{recordedCall(recordingOf("abc"))}.size()), 4U)
+      << "every job counts one extra byte";
 }
 
 }  // namespace

@@ -142,7 +142,7 @@ TEST(V3, ReadsAreAnsweredWhileTheLeadersDiskWrites) {
     return writer->write() && etcds.server(lead).status().hardState.commit > last;
   }));
   for (const NodeId id : {1U, 2U, 3U})
-    EXPECT_EQ(etcds.get(id), "a=1 ") << "nobody was told";
+    EXPECT_EQ(etcds.get(id), "a=1 ") << "the pending write is not acknowledged yet";
   etcds.isHeldUp = raft::kNone;
   ASSERT_TRUE(eventually([&] { return writer->read() && isWritten; }));
   for (const NodeId id : {1U, 2U, 3U}) EXPECT_EQ(etcds.get(id), "a=2 ");

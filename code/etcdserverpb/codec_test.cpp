@@ -20,7 +20,8 @@ TEST(Tables, EncodingOmitsZeroFields) {
   EXPECT_EQ(marshal(PutRequest{.key = "k", .value = "vv", .prevKv = true}),
             "\x0a\x01k\x12\x02vv\x20\x01");
   EXPECT_EQ(marshal(PutRequest()), "");
-  EXPECT_EQ(marshal(PutResponse()), "\x0a\x00"s) << "but a message is there, if empty";
+  EXPECT_EQ(marshal(PutResponse()), "\x0a\x00"s)
+      << "a nested message is encoded even if it is empty";
 }
 
 TEST(Tables, KeyValueEncodingMatchesTheStoresEncoding) {

@@ -25,7 +25,8 @@ TEST(PowerCut, MayLoseAnythingThatWasNotSynced) {
   const FilePtr file = *disk.create("log");
   ASSERT_FALSE(file->write(0, "one"));
   ASSERT_FALSE(file->sync());
-  EXPECT_EQ(outcomes(disk, "log"), (std::set<std::string>{"-", "one"})) << "no name yet";
+  EXPECT_EQ(outcomes(disk, "log"), (std::set<std::string>{"-", "one"}))
+      << "the directory entry is not synced yet";
   ASSERT_FALSE(disk.sync());
   EXPECT_EQ(outcomes(disk, "log"), (std::set<std::string>{"one"}));
 }
@@ -38,10 +39,10 @@ TEST(PowerCut, TearsAWriteBetweenSectors) {
   ASSERT_FALSE(disk.sync());
   ASSERT_FALSE(file->write(kSector - 1, std::string(kSector + 2, 'x')));
   const std::set<std::string> found = outcomes(disk, "log");
-  EXPECT_EQ(found.size(), 8U) << "three sectors, each with its part or without";
+  EXPECT_EQ(found.size(), 8U) << "each of three sectors is either written or lost";
   std::string middleLost(3 * kSector, '\0');
   middleLost[kSector - 1] = middleLost[2 * kSector] = 'x';
-  EXPECT_TRUE(found.contains(middleLost)) << "the middle can be what is lost";
+  EXPECT_TRUE(found.contains(middleLost)) << "the middle sector alone can be lost";
 }
 
 TEST(PowerCut, CanLeaveAnExtendedFileFullOfZeros) {
@@ -88,8 +89,9 @@ TEST(Disk, LosesTheWritesOfAFailedSync) {
   ASSERT_FALSE(file->write(0, "abc"));
   disk.failNextSync();
   EXPECT_EQ(file->sync(), std::errc::io_error);
-  EXPECT_FALSE(file->sync()) << "the next one has nothing to complain about";
-  EXPECT_EQ(*file->read(0, 3), "abc") << "and yet all seems well";
+  EXPECT_FALSE(file->sync()) << "the next sync does not report the error again";
+  EXPECT_EQ(*file->read(0, 3), "abc")
+      << "the lost write is still readable from the cache";
   EXPECT_EQ(outcomes(disk, "log"), (std::set<std::string>{""}));
 }
 

@@ -76,7 +76,7 @@ TEST(Duplex, MayPushBesideUnreadResponsesUpToALimit) {
   answerAnother(4 * kWindow);
   EXPECT_TRUE(talk.call->hasRoom());
   answerAnother(16 * kWindow);
-  EXPECT_FALSE(talk.call->hasRoom()) << "nor is more kept for one who may never read";
+  EXPECT_FALSE(talk.call->hasRoom()) << "unread responses have exceeded the limit";
 }
 
 TEST(Duplex, EndsWhenUnprocessedMessagesExceedTheLimit) {

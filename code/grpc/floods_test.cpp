@@ -73,7 +73,8 @@ TEST(Floods, StartedCallIsPostponedWhileResponsesAreUnread) {
   EXPECT_TRUE(next()->postpone());
 
   client.send(ByHand::frame(ByHand::Reset, 0, 1, {"\0\0\0\x08", 4}));
-  EXPECT_TRUE(eventually([&] { return served.kept.size() == 1; })) << "it starts again";
+  EXPECT_TRUE(eventually([&] { return served.kept.size() == 1; }))
+      << "the postponed call must start";
 }
 
 // INV-API-3
@@ -96,7 +97,8 @@ TEST(Floods, ClientsThatNeverReadOrNeverSendAreDisconnected) {
   deaf.send(manyCalls(1, "/large"));
   EXPECT_EQ(mute.readUntil(), "");
   EXPECT_LT(deaf.readUntil().size(), 100'000U);
-  EXPECT_EQ(idle->call("/echo", "").status, Status()) << "it has owed nothing";
+  EXPECT_EQ(idle->call("/echo", "").status, Status())
+      << "an idle client without pending calls stays connected";
 }
 
 // INV-API-3

@@ -92,7 +92,8 @@ TEST_F(Api, Returns404ForUnknownRoutes) {
     EXPECT_EQ(client().Patch(path, "", "")->status, 404) << path;
   }
   EXPECT_EQ(client().Delete("/members/abc/promote")->status, 404);
-  EXPECT_EQ(client().Post("/members/promote")->status, 404) << "whom?";
+  EXPECT_EQ(client().Post("/members/promote")->status, 404)
+      << "the path has no member ID";
 }
 
 TEST_F(Api, RootListsTheRoutes) {
@@ -180,14 +181,15 @@ TEST_F(Api, AddsAMemberAndRemovesIt) {
   ASSERT_EQ(server().members().size(), 2U);
   const auto second = client().Post(
       "/members", R"({"peerURLs": ["http://127.0.0.1:3"], "isLearner": true})", "");
-  EXPECT_EQ(second->status, 409) << "one learns at a time";
+  EXPECT_EQ(second->status, 409) << "only one learner is allowed";
   const raft::NodeId id = server::membersIn("[" + added->body + "]")->front().id;
   EXPECT_EQ(client().Post("/members/" + raft::hex(id) + "/promote")->status, 412)
-      << "it has no log yet";
+      << "the learner has not caught up";
   EXPECT_EQ(client().Delete("/members/" + raft::hex(id))->status, 204);
   EXPECT_EQ(server().members().size(), 1U);
   EXPECT_EQ(client().Delete("/members/" + raft::hex(id))->status, 404);
-  EXPECT_EQ(client().Delete("/members/abc")->status, 409) << "nobody would be left";
+  EXPECT_EQ(client().Delete("/members/abc")->status, 409)
+      << "the last member cannot be removed";
 }
 
 // INV-THREE_PROCESSES-4
@@ -310,7 +312,8 @@ TEST(HttpCall, ReportsItsSizeAndArrivalTime) {
                                                });
   const auto before = csp::Clock::now();
   httplib::Client client("127.0.0.1", http->port());
-  EXPECT_EQ(client.Put("/kv/color", "blue", "text/plain")->status, 503) << "nobody has";
+  EXPECT_EQ(client.Put("/kv/color", "blue", "text/plain")->status, 503)
+      << "the handler sent no response";
   EXPECT_EQ(size, std::string("/kv/colorblue").size());
   EXPECT_GE(request.came, before);
   EXPECT_FALSE(raftnet::Deadline(request).ctx.err());

@@ -50,7 +50,7 @@ class FirstDirectory : public testing::Test {
     EXPECT_EQ(store.get("key6"), "6");
     EXPECT_EQ(store.get("key3"), std::nullopt);
     EXPECT_EQ(store.get("empty"), "");
-    EXPECT_EQ(store.get("last"), std::nullopt) << "nobody was told that it is there";
+    EXPECT_EQ(store.get("last"), std::nullopt) << "the torn write was never acknowledged";
     then(alone, store);
   }
 

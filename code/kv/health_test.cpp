@@ -21,7 +21,8 @@ TEST_F(Api, IsUnhealthyWithoutALeader) {
   const auto answer = client().Get("/health");
   EXPECT_EQ(answer->status, 503);
   EXPECT_EQ(answer->body, "{\"health\":\"false\",\"reason\":\"RAFT NO LEADER\"}\n");
-  EXPECT_EQ(client().Get("/health?serializable=true")->status, 200) << "it is up";
+  EXPECT_EQ(client().Get("/health?serializable=true")->status, 200)
+      << "a serializable check needs no leader";
 }
 
 }  // namespace

@@ -113,7 +113,7 @@ TEST_F(LateRequests, StopWaitingAfterTheirTimeout) {
   EXPECT_EQ(put("50"), 503);
   const Told told;
   applyTheFirst();
-  EXPECT_EQ(told.count, 0) << "somebody still waits, and would for ever";
+  EXPECT_EQ(told.count, 0) << "the request that timed out must no longer be waiting";
 }
 
 TEST_F(LateRequests, AreExplainedByTheMetrics) {

@@ -56,11 +56,11 @@ TEST_F(Api, UpdatesAMembersPeerUrl) {
   EXPECT_EQ(move(id, "3"), 204);
   EXPECT_EQ(two().peerUrls, std::vector<std::string>{"http://127.0.0.1:3"});
   EXPECT_NE(raftdaemon::newMemberId({"http://127.0.0.1:2"}, server()), two().id)
-      << "its successor";
+      << "a new member at the old URL needs a different ID";
   EXPECT_EQ(two().name, "two");
   EXPECT_TRUE(two().isLearner);
-  EXPECT_EQ(move(id, "3"), 204) << "it is there";
-  EXPECT_EQ(move(id, "1"), 409) << "somebody else is there";
+  EXPECT_EQ(move(id, "3"), 204) << "the member already has this URL";
+  EXPECT_EQ(move(id, "1"), 409) << "another member has this URL";
   EXPECT_EQ(move(id, "nowhere"), 400);
   EXPECT_EQ(move("1", "4"), 404);
 }

@@ -47,7 +47,8 @@ TEST(Hash, DoesNotDependOnWhenTheCompactionRan) {
     store->deleteRange({.key = "b"});
     store->put("c", "1");
   }
-  EXPECT_NE(*early.hashByRev(), *late.hashByRev()) << "one remembers more";
+  EXPECT_NE(*early.hashByRev(), *late.hashByRev())
+      << "the uncompacted store still has older revisions";
   ASSERT_FALSE(late.compact(4));
   EXPECT_EQ(*early.hashByRev(), *late.hashByRev());
 }

@@ -55,7 +55,7 @@ TEST(Store, TracksCreateRevisionAndVersion) {
                                                                     .modRevision = 6,
                                                                     .version = 1,
                                                                     .value = "green"}))
-      << "a key that comes back begins anew";
+      << "a recreated key starts again at version 1";
 }
 
 TEST(Store, FindsTheKeysOfARange) {
@@ -84,11 +84,12 @@ TEST(Store, RejectsCompactedAndFutureRevisions) {
   for (const char* value : {"1", "2", "3"}) store.put("a", value);
   EXPECT_EQ(store.compact(5).message(), "mvcc: required revision is a future revision");
   EXPECT_FALSE(store.compact(3));
-  EXPECT_EQ(store.compact(3), Errc::Compacted) << "once is enough";
+  EXPECT_EQ(store.compact(3), Errc::Compacted) << "revision 3 is already compacted";
   EXPECT_EQ(store.range(kAll, 2).error().message(),
             "mvcc: required revision has been compacted");
   EXPECT_EQ(store.range(kAll, 5).error(), Errc::FutureRev);
-  EXPECT_THAT(pairs(store, kAll, 3), ElementsAre("a=2")) << "that one is still there";
+  EXPECT_THAT(pairs(store, kAll, 3), ElementsAre("a=2"))
+      << "the compaction revision itself stays readable";
 }
 
 // INV-MVCC-3
@@ -98,7 +99,7 @@ TEST(Store, RevisionKeepsRisingAfterAllKeysAreCompacted) {
   store.put("b", "1");
   store.deleteRange(kAll);
   ASSERT_FALSE(store.compact(4));
-  EXPECT_EQ(store.put("a", "2"), 5) << "whoever has seen 4 must not see it again";
+  EXPECT_EQ(store.put("a", "2"), 5) << "revision 4 must not be reused";
 }
 
 TEST(Store, StoresOneRecordPerChange) {

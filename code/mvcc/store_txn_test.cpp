@@ -18,7 +18,8 @@ TEST(Together, ChangesHaveOneRevisionAndSeeEachOther) {
   });
   EXPECT_EQ(store.currentRev(), 3);
   EXPECT_EQ(store.range({.key = "a", .end = "z"}, 2)->front().key, "old");
-  EXPECT_EQ(store.put("c", "3"), 4) << "the next change is on its own again";
+  EXPECT_EQ(store.put("c", "3"), 4)
+      << "a change after the transaction gets its own revision";
 }
 
 TEST(Together, UsesNoRevisionIfNothingChanges) {

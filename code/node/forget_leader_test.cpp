@@ -1,4 +1,4 @@
-// Forgetting the leader, at the front door.
+// Tests Node::forgetLeader.
 #include <gtest/gtest.h>
 
 #include <future>
@@ -12,7 +12,7 @@ namespace {
 using raftpb::Message;
 using raftpb::MessageType;
 
-TEST(ForgetLeader, IsOneMessageToTheLoopAndWaitsForNoVerdict) {
+TEST(ForgetLeader, SendsOneMessageToTheLoopAndWaitsForNoResult) {
   node::Doors doors;
   node::Node node(doors);
   auto returned = std::async(std::launch::async,

@@ -1,5 +1,5 @@
-// The doors through which an application changes the members, and what it owes a node
-// that starts for the first time, or again.
+// Tests membership changes through the Node interface, and what the application must do
+// when a node first starts or restarts.
 #include <gtest/gtest.h>
 
 #include <chrono>
@@ -41,12 +41,12 @@ class Members : public testing::Test {
   }
   void crash() { node = nullptr; }
 
-  // Writes, applies, advances, until the loop has nothing more to say.
+  // Writes, applies and advances until the event loop offers no further Ready.
   void settle() {
     while (offersWork()) turn(*node->ready().recv()->get());
   }
   bool offersWork() const {
-    std::ignore = node->status();  // so it has ended the turn that it was in
+    std::ignore = node->status();  // lets the loop finish its current iteration
     csp::waitUntil([this] { return doors.stop.waitingReceivers() == 1; });
     return doors.readyc.waitingSenders() > 0;
   }
@@ -84,11 +84,11 @@ class Members : public testing::Test {
       std::make_shared<LockedStorage>(raft::MemoryStorage());
   node::Doors doors;
   std::unique_ptr<node::Node> node;
-  ConfState members;  // as the last change left them
+  ConfState members;  // the configuration after the last applied change
 };
 
-// Until now somebody had to write the members down by hand.
-TEST_F(Members, ComeOutOfTheLogOnTheFirstDayAndOnEveryOther) {
+// The initial peers become log entries, so the application need not store them itself.
+TEST_F(Members, ComeFromTheLogAtTheFirstStartAndAfterARestart) {
   start({{.id = 1}});
   settle();
   EXPECT_EQ(members, (ConfState{.voters = {1}}));
@@ -116,7 +116,7 @@ TEST_F(Members, AreWhatApplyConfChangeAnswers) {
   EXPECT_EQ(members, (ConfState{.voters = {1, 2}}));
 }
 
-// Of etcd's servers, one that finds the newer kind in its log stops.
+// An etcd server stops if it finds a ConfChangeV2 entry in its log.
 TEST_F(Members, AreChangedByEntriesOfTheKindThatWasProposed) {
   start({{.id = 1}});
   settle();
@@ -131,10 +131,11 @@ TEST_F(Members, AreChangedByEntriesOfTheKindThatWasProposed) {
             Error());
   settle();
   EXPECT_EQ(lastEntry().type, raftpb::EntryType::EntryConfChangeV2);
-  EXPECT_EQ(node->proposeConfChange(kForever, {}), Error()) << "of the newer kind, too";
+  EXPECT_EQ(node->proposeConfChange(kForever, {}), Error())
+      << "an empty ConfChangeV2 is accepted too";
 }
 
-TEST_F(Members, StandInTheStatus) {
+TEST_F(Members, AreListedInTheStatus) {
   start({{.id = 1}});
   settle();
   lead();
@@ -142,7 +143,7 @@ TEST_F(Members, StandInTheStatus) {
   EXPECT_EQ(toString(node->status().config), "voters=(1) learners=(2)");
 }
 
-// Whoever proposes to it waits for another leader, and is not told "dropped".
+// A proposal to the removed node waits for another leader instead of being dropped.
 TEST_F(Members, ANodeThatRemovedItselfTakesNoProposals) {
   start({{.id = 1}});
   settle();
@@ -162,7 +163,7 @@ TEST_F(Members, ANodeThatRemovedItselfTakesNoProposals) {
       << "it forwards to the new leader";
 }
 
-// The leader is the same all the time, so no news of another one opens the door.
+// The leader never changes, so the addition itself must enable proposals again.
 TEST_F(Members, ANodeThatIsAddedAgainTakesProposalsAgain) {
   storage = node::memoryOf({1, 2});
   start();
@@ -179,7 +180,7 @@ TEST_F(Members, ANodeThatIsAddedAgainTakesProposalsAgain) {
   EXPECT_EQ(node->propose(within(std::chrono::seconds(10)), "a"), Error());
 }
 
-// It is on its way through the log to its own addition, and knows the leader by now.
+// The node knows the leader, but has not yet applied the entry that adds the node.
 TEST_F(Members, ANodeThatIsNoMemberYetTakesProposals) {
   start();
   raftpb::Message m{
@@ -193,9 +194,9 @@ TEST_F(Members, ANodeThatIsNoMemberYetTakesProposals) {
   EXPECT_EQ(node->propose(within(std::chrono::seconds(10)), "a"), Error());
 }
 
-// Entry 1 is with the application when a snapshot comes in which node 4 is gone again. To
-// add it now would make it a voter for good. (etcd#11510)
-TEST_F(Members, OfASnapshotAreNotChangedByWhatIsOlder) {
+// The application is applying entry 1 when a snapshot arrives in which node 4 has been
+// removed again. Adding node 4 now would make it a voter forever (etcd#11510).
+TEST_F(Members, OfASnapshotAreNotChangedByOlderEntries) {
   const raftpb::ConfState three{.voters = {1, 2, 3}};
   storage = node::memoryOf(three.voters);
   start();
@@ -227,7 +228,7 @@ TEST_F(Members, OfASnapshotAreNotChangedByWhatIsOlder) {
   EXPECT_EQ(node->applyConfChange({.changes = {{ConfChangeAddNode, 3}}}), three);
 }
 
-TEST_F(Members, AreNobodyAfterAStop) {
+TEST_F(Members, AreEmptyAfterAStop) {
   start({{.id = 1}});
   node->stop();
   EXPECT_EQ(node->applyConfChange({.changes = {{ConfChangeAddNode, 2}}}), ConfState());

@@ -1,4 +1,4 @@
-// Asking for a read, at the front door.
+// Tests Node::readIndex.
 #include <gtest/gtest.h>
 
 #include "node/doors_test.hpp"
@@ -15,7 +15,7 @@ class ReadIndex : public testing::Test, protected AtTheDoors {
   }
 };
 
-// The answer comes in a Ready, or never: nobody waits for it here.
+// The read index arrives in a later Ready, if at all, so the call does not wait for it.
 TEST_F(ReadIndex, IsOneMessageToTheLoopAndWaitsForNoAnswer) {
   const Answer answer = ask();
   EXPECT_EQ(doors.recvc.recv(), (Message{.type = raftpb::MessageType::MsgReadIndex,

@@ -1,5 +1,5 @@
-// Snapshots at the real node: the transport's report comes in, and a storage that two
-// threads share takes and gives them.
+// Tests the transport's snapshot reports to a Node, and the snapshots of a storage that
+// two threads share.
 #include <gtest/gtest.h>
 
 #include <optional>
@@ -25,7 +25,7 @@ class ReportSnapshot : public testing::Test, protected AtTheDoors {
   }
 };
 
-TEST_F(ReportSnapshot, TellsTheLoopOfWhomAndHowItEnded) {
+TEST_F(ReportSnapshot, PassesThePeerAndTheStatusToTheLoop) {
   for (const auto status :
        {SnapshotStatus::SnapshotFinish, SnapshotStatus::SnapshotFailure}) {
     const Answer answer = report(status);
@@ -37,7 +37,7 @@ TEST_F(ReportSnapshot, TellsTheLoopOfWhomAndHowItEnded) {
   }
 }
 
-TEST_F(ReportSnapshot, HasASiblingForWhoeverCannotBeReached) {
+TEST_F(ReportSnapshot, UnreachablePeerIsReportedInTheSameWay) {
   const Answer answer = call([](Node& n) {
     n.reportUnreachable(2);
     return base::Error();
@@ -60,7 +60,7 @@ raftpb::Snapshot stateAt(raft::Index index) {
   return snapshot;
 }
 
-TEST(LockedStorage, WritesTheSnapshotOfAReadyBeforeWhatFollowsOnIt) {
+TEST(LockedStorage, WritesTheSnapshotOfAReadyBeforeItsEntries) {
   const auto storage = memoryOf({1, 2});
   storage->save({.hardState = raft::HardState{.term = 1, .commit = 12},
                  .entries = {{.term = 1, .index = 13}},
@@ -88,7 +88,7 @@ TEST(StartNode, AgainBeginsAfterItsSnapshot) {
   const raft::ReadyPtr rd = *node->ready().recv();
   ASSERT_EQ(rd->committedEntries.size(), 1u);
   EXPECT_EQ(rd->committedEntries[0].data, "foo");
-  EXPECT_EQ(rd->snapshot, nullptr) << "it is written";
+  EXPECT_EQ(rd->snapshot, nullptr) << "the snapshot is already in the storage";
   node->advance();
   node->stop();
 }

@@ -1,4 +1,4 @@
-// A node with real threads for its disk, and a power cut.
+// Tests a node with real storage threads, including a power cut.
 #include "node/storage_threads.hpp"
 
 #include <gtest/gtest.h>
@@ -28,7 +28,7 @@ using raft::NodeId;
 using raftpb::Message;
 using raftpb::MessageType;
 
-// A disk that may be slow. What it has not written when the power fails, it never writes.
+// A disk that may be slow. Writes that are pending when the power fails are lost.
 class Disk {
  public:
   explicit Disk(std::vector<NodeId> voters) : storage(memoryOf(std::move(voters))) {}
@@ -38,7 +38,7 @@ class Disk {
     storage->saveWork(work);
   }
 
-  // From here on, every write waits until it is permitted. Before the node starts.
+  // Makes every write wait for permit(). Call this function before the node starts.
   void beSlow() { permits_ = Channel<Unit>::make(); }
   void permit() { permits_.send({}); }
   void waitForAWrite() {
@@ -54,7 +54,7 @@ class Disk {
 
  private:
   std::atomic<bool> hasPower_ = true;
-  Channel<Unit> permits_;  // nil: it is fast
+  Channel<Unit> permits_;  // nil if writes do not wait
 };
 
 // A node, its threads, and an application that does nothing but take Readies.
@@ -96,7 +96,7 @@ class ThreadedMember {
   }
 
   const std::unique_ptr<Node> node;
-  Channel<Unit> mayApply;  // nil: at once
+  Channel<Unit> mayApply;  // nil if entries are applied without waiting
 
  private:
   void write(const Message& work) {
@@ -122,7 +122,7 @@ class ThreadedMember {
   std::vector<std::string> applied_;
 };
 
-// What left the node while it had power, and which term was on its disk then.
+// Records the messages sent before the power cut, and the term on disk at each send.
 class Sent {
  public:
   explicit Sent(const Disk& disk) : disk_(disk) {}
@@ -148,8 +148,8 @@ class Sent {
   std::vector<raft::Term> terms_;
 };
 
-// The power fails between a campaign and its write. A request that had left by then would
-// be one that the node knows nothing of.
+// The power fails between a campaign and its write. No vote request may have been sent,
+// because the restarted node would have no record of that campaign.
 // INV-ASYNC_STORAGE-4
 TEST(StorageThreads, WhoForgetsThatItAskedHasAskedNobody) {
   Disk disk({1, 2, 3});
@@ -168,7 +168,7 @@ TEST(StorageThreads, WhoForgetsThatItAskedHasAskedNobody) {
 }
 
 // INV-ASYNC_STORAGE-4
-TEST(StorageThreads, ARequestForVotesLeavesBehindItsTerm) {
+TEST(StorageThreads, VoteRequestIsSentOnlyAfterItsTermIsWritten) {
   Disk disk({1, 2, 3});
   Sent sent(disk);
   ThreadedMember one(1, disk);
@@ -178,10 +178,10 @@ TEST(StorageThreads, ARequestForVotesLeavesBehindItsTerm) {
   EXPECT_EQ(sent.terms(), (std::vector<raft::Term>{1, 1}));
 }
 
-// Threads that are given Readies by hand, for a disk that writes when it is told to.
+// Storage threads whose Readies the test builds, and whose writes the test releases.
 class ByHand : public testing::Test {
  protected:
-  // A Ready with this hard state says something, and has something written.
+  // Processes a Ready with this hard state, a message to send and a storage write.
   void carryOut(raft::HardState state, Message work = {}) {
     work.type = MessageType::MsgStorageAppend;
     work.responses = {{.type = MessageType::MsgVoteResp, .to = 2, .from = 1}};
@@ -233,16 +233,18 @@ TEST_F(ByHand, WhatComesWithANewTermOrVoteWaitsForTheDiskEachTime) {
     EXPECT_EQ(said(), waits ? before : before + 1) << state.term << ' ' << state.commit;
     write();
     csp::waitUntil([&] { return said() == before + 2; });
-    EXPECT_EQ(said_.back(), MessageType::MsgVoteResp) << "what the write has earned";
+    EXPECT_EQ(said_.back(), MessageType::MsgVoteResp)
+        << "the vote response is sent after the write";
   }
 }
 
-// The one that applies has to be there for as long as a snapshot may come.
-TEST_F(ByHand, TheThreadsEndWhenAllIsWrittenThoughASnapshotIsTheLast) {
+// The apply thread must keep running while the append thread may pass it a snapshot.
+TEST_F(ByHand, ThreadsFinishAllWritesEvenIfTheLastIsASnapshot) {
   carryOut({.term = 1});
   carryOut({.term = 1}, {.snapshot = std::make_shared<const raftpb::Snapshot>()});
   csp::Thread disk([this] {
-    std::this_thread::sleep_for(std::chrono::milliseconds(20));  // they are ending
+    std::this_thread::sleep_for(
+        std::chrono::milliseconds(20));  // lets the shutdown begin
     write();
     write();
   });
@@ -251,7 +253,7 @@ TEST_F(ByHand, TheThreadsEndWhenAllIsWrittenThoughASnapshotIsTheLast) {
   EXPECT_EQ(written_, 2);
 }
 
-// What the threads are for: the followers' disks write while the leader's does.
+// Storage threads let the followers write their entries in parallel with the leader.
 TEST(StorageThreads, ALeaderSendsEntriesThatItsOwnDiskStillWrites) {
   Disk disk({1, 2, 3});
   Sent sent(disk);
@@ -269,7 +271,7 @@ TEST(StorageThreads, ALeaderSendsEntriesThatItsOwnDiskStillWrites) {
   disk.cutThePower();
 }
 
-// It comes while the other thread is busy with what is older.
+// The snapshot arrives while the apply thread is busy with earlier entries.
 TEST(StorageThreads, ASnapshotWaitsUntilWhatCameBeforeItIsApplied) {
   Disk disk({1, 2, 3});
   Sent sent(disk);
@@ -301,7 +303,7 @@ TEST(StorageThreads, ASnapshotWaitsUntilWhatCameBeforeItIsApplied) {
   EXPECT_EQ(one.applied(), (std::vector<std::string>{"a", "a to y", "z"}));
 }
 
-TEST(StorageThreads, ThreeNodesAgreeAndNobodyAdvances) {
+TEST(StorageThreads, ThreeNodesAgreeWithoutCallingAdvance) {
   std::map<NodeId, Disk> disks;
   std::map<NodeId, ThreadedMember> members;
   for (NodeId id = 1; id <= 3; ++id) {

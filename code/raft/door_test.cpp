@@ -66,15 +66,15 @@ TEST(Door, OnlyTermIndependentTypesMayHaveTermZero) {
 TEST(Door, MalformedMessagesAreRejected) {
   Application app({.id = 1}, disk({1, 2, 3}));
   EXPECT_EQ(app.node->step({.type = MsgProp, .to = 1, .from = 2}), Errc::StepMalformed)
-      << "a proposal of nothing";
+      << "a proposal without entries";
   EXPECT_EQ(app.node->step({.type = MsgHeartbeat, .to = 1, .from = 1, .term = 1}),
             Errc::StepMalformed)
-      << "a heartbeat from ourselves";
+      << "a heartbeat from the node itself";
 #if STAGE >= MEMBERSHIP
   const raftpb::Entry garbage{.type = raftpb::EntryType::EntryConfChange, .data = "\x12"};
   EXPECT_EQ(app.node->step({.type = MsgProp, .to = 1, .from = 2, .entries = {garbage}}),
             Errc::StepMalformed)
-      << "a change of the members that nobody can read";
+      << "a membership change that cannot be decoded";
 #endif
 }
 
@@ -89,9 +89,11 @@ TEST(Door, SnapshotNeedsAValidTermAndConfiguration) {
     return mayEnter(m, 1) == Error();
   };
   EXPECT_TRUE(enters(5, {.voters = {1, 2}}));
-  EXPECT_FALSE(enters(6, {.voters = {1, 2}})) << "a term that has not begun";
-  EXPECT_FALSE(enters(5, {.learners = {1}})) << "nobody votes";
-  EXPECT_FALSE(enters(5, {.voters = {1, 2}, .learners = {1}})) << "a voter that is none";
+  EXPECT_FALSE(enters(6, {.voters = {1, 2}}))
+      << "the snapshot's term exceeds the message's term";
+  EXPECT_FALSE(enters(5, {.learners = {1}})) << "the configuration has no voter";
+  EXPECT_FALSE(enters(5, {.voters = {1, 2}, .learners = {1}}))
+      << "node 1 is both a voter and a learner";
 }
 #endif
 
@@ -129,7 +131,8 @@ TEST(Door, AppendedEntriesMustBeConsecutive) {
     EXPECT_EQ(mayEnter(m, 1), c.enter ? Error() : Errc::StepMalformed) << c.name;
   }
   const Message ahead{.type = MsgApp, .to = 1, .from = 2, .term = 5, .logTerm = 6};
-  EXPECT_EQ(mayEnter(ahead, 1), Errc::StepMalformed) << "the entry before, above it";
+  EXPECT_EQ(mayEnter(ahead, 1), Errc::StepMalformed)
+      << "logTerm exceeds the message's term";
 }
 
 // A message type from a later version is accepted, and only its term has an effect.
@@ -138,7 +141,7 @@ TEST(Door, UnknownTypesOnlyUpdateTheTerm) {
     Application app({.id = 1}, disk({1, 2, 3}));
     const auto type = static_cast<raftpb::MessageType>(number);
     EXPECT_EQ(app.node->step({.type = type, .to = 1, .from = 2, .term = 1}), Error());
-    EXPECT_EQ(app.node->term(), 1u) << "its term is news all the same";
+    EXPECT_EQ(app.node->term(), 1u) << "the node still adopts the message's term";
     EXPECT_TRUE(app.turn().messages.empty());
   }
 }

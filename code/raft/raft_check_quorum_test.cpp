@@ -62,7 +62,7 @@ TEST(CheckQuorum, LeaderStepsDownIfOnlyAMinorityResponds) {
   }
   EXPECT_EQ(p.raft.state(), StateFollower);
   EXPECT_EQ(p.raft.lead(), kNone);
-  EXPECT_EQ(p.raft.hardState(), before) << "in the same term, and its vote stays";
+  EXPECT_EQ(p.raft.hardState(), before) << "stepping down keeps the term and the vote";
 }
 
 // INV-PREVOTE-3
@@ -109,8 +109,8 @@ TEST(CheckQuorum, FollowerIgnoresCandidatesDuringTheLease) {
     request.type = type;
     tick(p.raft, kElectionTick - 1);
     step(p, request);
-    EXPECT_TRUE(p.write().empty()) << "not even a refusal";
-    EXPECT_EQ(p.raft.term(), 1u) << "nor does it enter the candidate's term";
+    EXPECT_TRUE(p.write().empty()) << "the follower does not even send a rejection";
+    EXPECT_EQ(p.raft.term(), 1u) << "the follower must not adopt the candidate's term";
     p.raft.tick();
     step(p, request);
     ASSERT_EQ(p.raft.msgsAfterAppend().size(), 1u) << "the lease is over";
@@ -132,7 +132,8 @@ TEST(CheckQuorum, ALeaderIsReplacedWhenAMajorityHasWaitedLongEnough) {
   cluster.campaign(1);
   cluster[2].setRandomizedElectionTimeout(2 * kElectionTick - 1);
   cluster.campaign(3);
-  EXPECT_EQ(cluster[3].state(), StateCandidate) << "1 and 2 ignore it";
+  EXPECT_EQ(cluster[3].state(), StateCandidate)
+      << "nodes 1 and 2 ignore the vote request";
   EXPECT_EQ(cluster[1].state(), StateLeader);
   tick(cluster[2], kElectionTick);
   cluster.campaign(3);
@@ -160,9 +161,10 @@ TEST(CheckQuorum, WithoutPreVoteARejoiningNodeDeposesTheLeader) {
   EXPECT_EQ(cluster[3].term(), 3u);
   cluster.heal();
   cluster.campaign(3);
-  EXPECT_EQ(cluster[1].state(), StateLeader) << "its requests are ignored";
+  EXPECT_EQ(cluster[1].state(), StateLeader) << "node 3's vote requests are ignored";
   cluster.beat(1);
-  EXPECT_EQ(cluster[1].state(), StateFollower) << "its answer is not";
+  EXPECT_EQ(cluster[1].state(), StateFollower)
+      << "node 3's response has a higher term and deposes the leader";
   EXPECT_EQ(cluster[1].term(), 4u);
   cluster.campaign(3);
   EXPECT_EQ(cluster[3].state(), StateLeader);
@@ -200,7 +202,7 @@ TEST(ForgetLeader, AMajorityThatForgetsElectsAtOnce) {
   EXPECT_EQ(cluster[2].lead(), kNone);
   EXPECT_EQ(cluster[2].state(), StateFollower);
   cluster.campaign(3);
-  EXPECT_EQ(cluster[3].state(), StateLeader) << "without a tick";
+  EXPECT_EQ(cluster[3].state(), StateLeader) << "the election needs no timeout";
 }
 
 TEST(ForgetLeader, OneFollowerAloneCannotDeposeTheLeader) {
@@ -211,7 +213,7 @@ TEST(ForgetLeader, OneFollowerAloneCannotDeposeTheLeader) {
   EXPECT_EQ(cluster[3].state(), StatePreCandidate);
   EXPECT_EQ(cluster[1].state(), StateLeader);
   cluster.beat(1);
-  EXPECT_EQ(cluster[3].lead(), 1u) << "it hears from the leader, and follows again";
+  EXPECT_EQ(cluster[3].lead(), 1u) << "a heartbeat makes node 3 follow the leader again";
 }
 
 TEST(ForgetLeader, ALeaderDoesNotForgetItself) {

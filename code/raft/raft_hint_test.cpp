@@ -224,12 +224,13 @@ TEST(Append, StaleRejectionDoesNotSearchTheLog) {
                   .rejectHint = 999};
   counted->asked = 0;
   std::ignore = leader.step(refusal);
-  EXPECT_EQ(counted->asked, 0) << "it has acknowledged what it refused";
+  EXPECT_EQ(counted->asked, 0)
+      << "the follower has since acknowledged the rejected index";
 
   std::ignore = leader.step({.type = MessageType::MsgUnreachable, .from = 2});
   refusal.index = 900;
   std::ignore = leader.step(refusal);
-  EXPECT_EQ(counted->asked, 0) << "nobody asks about 900";
+  EXPECT_EQ(counted->asked, 0) << "the leader is not probing index 900";
 }
 
 }  // namespace

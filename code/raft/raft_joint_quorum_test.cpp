@@ -21,13 +21,13 @@ TEST(Joint, AnEntryNeedsAMajorityOfBothHalves) {
   Application app = leaderInBetween();
   std::ignore = app.node->propose("a");
   agree(app, {4, 5});
-  EXPECT_FALSE(isApplied(app, "a")) << "all of the new half, and one of the old one";
+  EXPECT_FALSE(isApplied(app, "a")) << "only the incoming voters have a majority";
   agree(app, {2});
   EXPECT_TRUE(isApplied(app, "a"));
 
   std::ignore = app.node->propose("b");
   agree(app, {2, 3});
-  EXPECT_FALSE(isApplied(app, "b")) << "all of the old half, and one of the new one";
+  EXPECT_FALSE(isApplied(app, "b")) << "only the outgoing voters have a majority";
   agree(app, {5});
   EXPECT_TRUE(isApplied(app, "b"));
 }

@@ -49,7 +49,8 @@ TEST(Joint, OneChangeIsSimpleAndSeveralUseJointConsensus) {
     EXPECT_EQ(members(app), row.entered);
     agree(app, {2, 3, 4});
     if (row.transition == kExplicit) {
-      EXPECT_EQ(members(app), row.entered) << "it was not told to leave";
+      EXPECT_EQ(members(app), row.entered)
+          << "an explicit transition does not leave automatically";
       proposeWayOut(app);
       agree(app, {2, 3, 4});
     }
@@ -195,7 +196,7 @@ TEST(Joint, AutoLeaveWaitsDuringALeadershipTransfer) {
   std::ignore = app.node->propose("a");
   agree(app, {2});
   EXPECT_EQ(kinds(app, first), (Kinds{"change", "a", "change"}))
-      << "node 3 didn't take over, and the next entry that is applied reminds the leader";
+      << "after the failed transfer, the next applied entry triggers the auto-leave";
 }
 
 // ---- removed and demoted voters ----
@@ -207,7 +208,8 @@ TEST(Joint, DemotedVoterCountsUntilTheJointConfigIsLeft) {
   agree(app, {2});
   std::ignore = app.node->propose("a");
   agree(app, {3, 4});
-  EXPECT_TRUE(isApplied(app, "a")) << "1 and 3 of the old half, 1 and 4 of the new one";
+  EXPECT_TRUE(isApplied(app, "a"))
+      << "1 and 3 are an outgoing majority, and 1 and 4 an incoming majority";
 
   proposeWayOut(app);
   agree(app, {3, 4});

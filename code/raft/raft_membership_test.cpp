@@ -39,7 +39,8 @@ ConfChangeV2 removeNode(NodeId id) {
 TEST(Membership, ASecondChangeWaitsUntilTheFirstIsApplied) {
   Application app = leaderOf({1, 2, 3});
   EXPECT_EQ(app.node->proposeConfChange(add(4)), Error());
-  EXPECT_EQ(app.node->proposeConfChange(add(5)), Error()) << "it takes its place";
+  EXPECT_EQ(app.node->proposeConfChange(add(5)), Error())
+      << "the second change is replaced by an empty entry";
   app.settle();
   EXPECT_EQ(kinds(app, 3), (std::vector<std::string>{"change", "empty"}));
   EXPECT_EQ(members(app), "voters=(1 2 3)") << "a change counts when it is applied";
@@ -245,7 +246,7 @@ TEST(Membership, NewMemberHasAnElectionTimeoutToRespond) {
   app.node->tick();
   EXPECT_EQ(app.node->lead(), 1U);
   for (int i = 0; i < timeout; ++i) app.node->tick();
-  EXPECT_EQ(app.node->lead(), kNone) << "it never answered";
+  EXPECT_EQ(app.node->lead(), kNone) << "the new member never responded";
 }
 
 // ---- learners ----
@@ -256,17 +257,18 @@ TEST(Membership, LearnerDoesNotCountTowardsTheQuorum) {
   Application app = leaderOf({1, 2}, {3});
   std::ignore = app.node->propose("a");
   agree(app, {3});
-  EXPECT_EQ(app.applied.size(), 1U) << "on two disks of three, and on one voter's of two";
+  EXPECT_EQ(app.applied.size(), 1U) << "only one of the two voters has the entry";
   agree(app, {2});
   EXPECT_EQ(app.applied.back().data, "a");
 
   std::ignore = app.node->proposeConfChange(add(3));
   agree(app, {3});
-  EXPECT_EQ(members(app), "voters=(1 2) learners=(3)") << "nor for its own promotion";
+  EXPECT_EQ(members(app), "voters=(1 2) learners=(3)")
+      << "a learner cannot commit its own promotion";
   agree(app, {2});
   std::ignore = app.node->propose("b");
   agree(app, {3});
-  EXPECT_EQ(app.applied.back().data, "b") << "two voters of three";
+  EXPECT_EQ(app.applied.back().data, "b") << "two of the three voters have the entry";
 }
 
 TEST(Membership, LearnerCampaignsOnlyAfterApplyingItsPromotion) {
@@ -311,7 +313,8 @@ TEST(Membership, RemovedLeaderRemainsButIsNotInTheQuorum) {
   EXPECT_EQ(app.node->propose("after"), make_error_code(Errc::ProposalDropped));
 
   agree(app, {2});
-  EXPECT_NE(app.applied.back().data, "before") << "one voter of two, and the leader";
+  EXPECT_NE(app.applied.back().data, "before")
+      << "the removed leader does not count, and one voter of two is no quorum";
   agree(app, {3});
   EXPECT_EQ(app.applied.back().data, "before");
 }

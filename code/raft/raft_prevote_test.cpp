@@ -115,7 +115,8 @@ TEST(PreVote, GrantingDoesNotResetTheElectionTimer) {
   tick(p.raft, 9);
   answersTo(p, preVoteRequest(2, 1, 1));
   p.raft.tick();
-  EXPECT_EQ(p.raft.state(), StatePreCandidate) << "nothing was promised to 2";
+  EXPECT_EQ(p.raft.state(), StatePreCandidate)
+      << "granting a pre-vote must not delay the node's own campaign";
 }
 
 // The voter has voted in term 2, and its log ends with 2/3. A grant carries the requested
@@ -163,7 +164,8 @@ TEST(PreVote, TermIncreasesOnlyWithAMajorityOfPreVotes) {
     Cluster cluster(c.size, asking());
     for (const NodeId id : c.down) cluster.isolate(id);
     cluster.campaign(1);
-    EXPECT_EQ(cluster[1].state(), c.state) << c.size << " less " << c.down.size();
+    EXPECT_EQ(cluster[1].state(), c.state)
+        << c.size << " nodes, isolated: " << c.down.size();
     EXPECT_EQ(cluster[1].term(), c.state == StateLeader ? 1u : 0u);
   }
 }
@@ -309,7 +311,7 @@ TEST(PreVote, FlappingMinorityNeverDeposesTheLeader) {
       ASSERT_EQ(cluster[1].term(), 1u);
     }
   }
-  EXPECT_GT(asked, 100) << "weather in which nobody asks shows little";
+  EXPECT_GT(asked, 100) << "the run needs enough pre-vote requests to be meaningful";
 }
 
 // Without checkQuorum, voters grant pre-votes even if they have a live leader.
@@ -333,9 +335,11 @@ TEST(PreVote, PreCandidateNoLongerHonoursTheLease) {
   cluster.campaign(1);
   cluster.isolate(1);
   cluster.campaign(3);
-  EXPECT_EQ(cluster[3].state(), StatePreCandidate) << "2 has just heard from 1";
+  EXPECT_EQ(cluster[3].state(), StatePreCandidate)
+      << "node 2 still honours the lease of node 1";
   cluster.campaign(2);
-  EXPECT_EQ(cluster[2].state(), StateLeader) << "3 says yes: it has no leader any more";
+  EXPECT_EQ(cluster[2].state(), StateLeader)
+      << "node 3 grants its vote because it no longer has a leader";
 }
 
 }  // namespace

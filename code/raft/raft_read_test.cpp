@@ -59,13 +59,14 @@ TEST(Read, ALeaderThatWasReplacedAnswersNoRead) {
   ASSERT_GT(committed(cluster, 2), committed(cluster, 1));
 
   ask(cluster, 1, "x");
-  EXPECT_EQ(answers(cluster, 1), "") << "it believes that it leads, and can't know";
+  EXPECT_EQ(answers(cluster, 1), "")
+      << "the old leader cannot get a quorum to confirm the read";
   cluster.heal();
   cluster.beat(2);
   cluster.beat(1);
-  EXPECT_EQ(answers(cluster, 1), "") << "the question went with the leadership";
+  EXPECT_EQ(answers(cluster, 1), "") << "stepping down drops the pending read";
   ask(cluster, 1, "y");
-  EXPECT_EQ(answers(cluster, 1), "y@3") << "the next goes to the new leader";
+  EXPECT_EQ(answers(cluster, 1), "y@3") << "the next read is forwarded to the new leader";
 }
 
 TEST(Read, ReturnsTheCommitIndexOnEveryNode) {
@@ -96,7 +97,8 @@ TEST(Read, LearnerCanReadButDoesNotConfirmReads) {
 
   step(leader, question("own"));
   EXPECT_EQ(answers(leader.raft.readStates()), "own@2");
-  EXPECT_TRUE(leader.write().empty()) << "a heartbeat would ask somebody without a vote";
+  EXPECT_TRUE(leader.write().empty())
+      << "a sole voter needs no heartbeat to confirm a read";
 
   step(learner, question("x", 2));
   tell(learner, tell(leader, learner.write()));
@@ -120,12 +122,14 @@ TEST(Read, ANewLeaderWaitsForTheFirstCommitOfItsTerm) {
   ASSERT_EQ(cluster[2].state(), StateType::StateLeader);
   ask(cluster, 2, "x");
   cluster.beat(2);
-  EXPECT_EQ(answers(cluster, 2), "") << "a majority follows it, and still it can't know";
+  EXPECT_EQ(answers(cluster, 2), "")
+      << "the leader has not committed an entry in its term";
 
   cluster.heal();
   cluster.drops = nullptr;
   cluster.beat(2);
-  EXPECT_EQ(answers(cluster, 2), "x@3") << "the first commit of its term begins the read";
+  EXPECT_EQ(answers(cluster, 2), "x@3")
+      << "the first commit of the term releases the postponed read";
 }
 
 // INV-READ_INDEX-2
@@ -165,7 +169,8 @@ TEST(Read, LateHeartbeatResponseConfirmsNoLaterRead) {
   ask(cluster, 1, "B");
   late.insert(late.begin(), question("A", 1, 2));
   for (const Message& m : late) std::ignore = cluster[1].step(m);
-  EXPECT_EQ(answers(cluster, 1), "") << "B would be read at 1, and 3 is committed";
+  EXPECT_EQ(answers(cluster, 1), "")
+      << "read B would get the stale index 1 although entry 3 is committed";
 }
 
 // INV-READ_INDEX-3
@@ -179,7 +184,8 @@ TEST(Read, ALostHeartbeatIsRepeatedWithTheNextBeat) {
   cluster.beat(1);
   EXPECT_EQ(answers(cluster, 1), "x@1");
   cluster.beat(1);
-  EXPECT_EQ(cluster.seen.back().context, "") << "what is answered is asked no more";
+  EXPECT_EQ(cluster.seen.back().context, "")
+      << "heartbeats have no context once the read is confirmed";
   EXPECT_EQ(answers(cluster, 1), "");
 }
 
@@ -190,9 +196,11 @@ TEST(Read, OneRoundOfHeartbeatsConfirmsManyReads) {
   for (const char* context : {"a", "b", "c"})
     std::ignore = cluster[1].step(question(context));
   std::vector<Message> said = cluster.machine(1).write();
-  ASSERT_EQ(ofType(said, MsgHeartbeat).size(), 6u) << "each read asks both at once";
+  ASSERT_EQ(ofType(said, MsgHeartbeat).size(), 6u)
+      << "each read sends a heartbeat to both followers";
   cluster.send({said.back()});
-  EXPECT_EQ(answers(cluster, 1), "a@1 b@1 c@1") << "the last question is about all three";
+  EXPECT_EQ(answers(cluster, 1), "a@1 b@1 c@1")
+      << "the last heartbeat confirms all three reads";
 }
 
 // The requesting thread may not know that its node is no longer the leader.
@@ -201,8 +209,9 @@ TEST(Read, FormerLeaderForwardsRequests) {
   cluster.campaign(1);
   cluster.campaign(3);
   cluster.send({question("x", 1, 2), question("y", 1, 3)});
-  EXPECT_EQ(answers(cluster, 2), "x@2") << "the answer goes to whoever asked first";
-  EXPECT_EQ(answers(cluster, 3), "y@2") << "even to the leader itself";
+  EXPECT_EQ(answers(cluster, 2), "x@2") << "the response goes to the original requester";
+  EXPECT_EQ(answers(cluster, 3), "y@2")
+      << "the original requester may be the leader itself";
 }
 
 TEST(Read, RequestIsDroppedWithoutALeader) {
@@ -215,7 +224,8 @@ TEST(Read, RequestIsDroppedWithoutALeader) {
   step(machine, hup(1));
   machine.write();
   step(machine, question("x"));
-  EXPECT_TRUE(machine.write().empty()) << "a candidate knows nobody to ask";
+  EXPECT_TRUE(machine.write().empty())
+      << "a candidate has no leader to forward the request to";
   EXPECT_EQ(answers(machine.raft.readStates()), "");
 }
 
@@ -247,7 +257,7 @@ TEST(Read, OnlyTheLeaderAcceptsSeveralContextsAndUsesTheFirst) {
   EXPECT_EQ(answers(cluster, 1), "x@1");
   both.to = 2;
   cluster.send({both});
-  EXPECT_EQ(answers(cluster, 2), "") << "a follower takes no answer with two";
+  EXPECT_EQ(answers(cluster, 2), "") << "a follower ignores a response with two contexts";
 }
 
 TEST(Read, ReadStateAppearsInExactlyOneReady) {
@@ -266,7 +276,8 @@ TEST(Read, LeaseBasedReadNeedsNoHeartbeat) {
   cluster.campaign(1);
   cluster.isolate(1);
   ask(cluster, 1, "x");
-  EXPECT_EQ(answers(cluster, 1), "x@1") << "nobody was asked";
+  EXPECT_EQ(answers(cluster, 1), "x@1")
+      << "the lease confirms the read without a heartbeat";
 }
 
 // raft#166. There is no clock drift. Every ten ticks the leader checks whether a majority
@@ -286,7 +297,8 @@ TEST(Read, LeaseBasedReadMayBeStaleForTenTicks) {
   int wrong = 0;
   while (cluster[1].state() == StateType::StateLeader && wrong < 100) {
     ask(cluster, 1, "x");
-    EXPECT_EQ(answers(cluster, 1), "x@1") << "and 3 is committed";
+    EXPECT_EQ(answers(cluster, 1), "x@1")
+        << "the read is stale, because entry 3 is committed";
     ++wrong;
     tickAll(cluster);
   }

@@ -58,7 +58,8 @@ TEST(RestoreSnapshot, ReplacesTheLogWithTheSnapshot) {
   const Ready rd = app.turn();
   EXPECT_EQ(rd.snapshot, m.snapshot);
   EXPECT_THAT(rd.entries, IsEmpty());
-  EXPECT_THAT(rd.committedEntries, IsEmpty()) << "the state has what they did";
+  EXPECT_THAT(rd.committedEntries, IsEmpty())
+      << "the snapshot already includes the committed entries";
   EXPECT_EQ(rd.hardState, (HardState{.term = 7, .commit = 11}));
   EXPECT_EQ(answerOf(rd).type, MsgAppResp);
   EXPECT_EQ(answerOf(rd).index, 11u);
@@ -68,7 +69,7 @@ TEST(RestoreSnapshot, ReplacesTheLogWithTheSnapshot) {
   EXPECT_EQ(app.node->status().applied, 11u);
   EXPECT_FALSE(app.node->hasReady());
   std::ignore = app.node->step(appendAt({.term = 6, .index = 11}, 12));
-  EXPECT_EQ(answerOf(app.turn()).index, 12u) << "the log goes on behind it";
+  EXPECT_EQ(answerOf(app.turn()).index, 12u) << "the log continues after the snapshot";
 }
 
 // The acknowledgement is in the Ready that requests the write, and is sent after it.
@@ -80,7 +81,8 @@ TEST(RestoreSnapshot, IsAcknowledgedWhenTheSnapshotIsWritten) {
   app.restart();
   EXPECT_EQ(app.node->status().hardState.commit, 1u);
   std::ignore = app.node->step(snapshotAt({.term = 6, .index = 11}));
-  EXPECT_EQ(answerOf(app.turn()).index, 11u) << "it is as if it had never come";
+  EXPECT_EQ(answerOf(app.turn()).index, 11u)
+      << "the snapshot lost in the power cut is accepted again";
 }
 
 // etcd: TestRestoreIgnoreSnapshot. A late duplicate must not roll the log back.
@@ -91,7 +93,8 @@ TEST(RestoreSnapshot, IgnoresASnapshotAtOrBelowTheCommitIndex) {
     std::ignore = app.node->step(snapshotAt({.term = 1, .index = old}));
     const Ready rd = app.turn();
     EXPECT_EQ(rd.snapshot, nullptr);
-    EXPECT_EQ(answerOf(rd).index, 3u) << "what we have, whatever was sent";
+    EXPECT_EQ(answerOf(rd).index, 3u)
+        << "the response reports the follower's own commit index";
   }
   EXPECT_EQ(app.storage->lastIndex(), 4u);
   Message nothing = snapshotAt({});
@@ -110,7 +113,7 @@ TEST(RestoreSnapshot, KeepsALogThatHoldsTheSnapshotsLastEntry) {
   EXPECT_EQ(rd.snapshot, nullptr);
   EXPECT_EQ(app.storage->lastIndex(), 5u);
   EXPECT_EQ(app.node->status().hardState.commit, 3u)
-      << "a snapshot is of what is committed";
+      << "the snapshot proves that its last entry is committed";
   EXPECT_THAT(rd.committedEntries, SizeIs(2));
   EXPECT_EQ(answerOf(rd).index, 3u);
 }
@@ -130,7 +133,8 @@ TEST(RestoreSnapshot, HoldsBackTheEntriesAfterIt) {
   std::ignore = app.node->step(appendAt({.term = 6, .index = 11}, 12));
   const Ready rd = app.node->ready();
   EXPECT_NE(rd.snapshot, nullptr);
-  EXPECT_THAT(rd.entries, SizeIs(1)) << "they may be written together";
+  EXPECT_THAT(rd.entries, SizeIs(1))
+      << "the entry may be written together with the snapshot";
   EXPECT_THAT(rd.committedEntries, IsEmpty());
   app.write(rd);
   std::ignore = app.node->step(appendAt({.term = 6, .index = 12}, 13));
@@ -151,7 +155,7 @@ TEST(RestoreSnapshot, KeepsANodeFromCampaigningUntilItIsWritten) {
   EXPECT_EQ(app.node->term(), 7u);
   const Ready rd = app.node->ready();
   std::ignore = app.node->campaign();
-  EXPECT_EQ(app.node->term(), 7u) << "handed out is not written";
+  EXPECT_EQ(app.node->term(), 7u) << "the snapshot is in a Ready, but not written yet";
   app.write(rd);
   app.node->advance(rd);
   std::ignore = app.node->campaign();
@@ -184,7 +188,7 @@ TEST(RestoreSnapshot, CompletesEvenIfTheTermChangesDuringTheWrite) {
   app.node->advance(rd);
   EXPECT_EQ(app.node->status().applied, 11u);
   std::ignore = app.node->campaign();
-  EXPECT_EQ(app.node->term(), 9u) << "it would wait for its snapshot for ever";
+  EXPECT_EQ(app.node->term(), 9u) << "a completed snapshot must not block the campaign";
 }
 
 // A snapshot may skip several membership changes. etcd: TestRestoreWithLearner,
@@ -301,7 +305,8 @@ TEST(SnapshotInTheMaking, IsRetriedOnEveryHeartbeatResponse) {
   m.index = 2;  // the follower's log is empty, so it rejects the probe at index 2
   m.reject = true;
   std::ignore = leader.step(m);
-  EXPECT_FALSE(leader.hasReady()) << "there is none yet, and no entry to send instead";
+  EXPECT_FALSE(leader.hasReady())
+      << "the snapshot is unavailable and the entries are compacted";
   const Message alive{.type = MsgHeartbeatResp, .to = 1, .from = 2, .term = 2};
   std::ignore = leader.step(alive);
   EXPECT_FALSE(leader.hasReady());

@@ -63,10 +63,12 @@ TEST_F(SnapshotSender, PausesReplicationWhileASnapshotIsPending) {
   needsASnapshot();
   for (int i = 0; i < 10; ++i) {
     EXPECT_THAT(pick(leader.propose(), MsgApp, 2), IsEmpty());
-    EXPECT_THAT(leader.heard(), IsEmpty()) << "it is there, and has not said what it has";
+    EXPECT_THAT(leader.heard(), IsEmpty())
+        << "a heartbeat response does not resume replication";
     EXPECT_THAT(leader.unreachable(), IsEmpty());
   }
-  EXPECT_THAT(pick(leader.beat(), MsgHeartbeat, 2), SizeIs(1)) << "but for the heartbeat";
+  EXPECT_THAT(pick(leader.beat(), MsgHeartbeat, 2), SizeIs(1))
+      << "heartbeats are still sent";
   EXPECT_EQ(follower().state(), State::StateSnapshot);
 }
 
@@ -90,9 +92,10 @@ TEST_F(SnapshotSender, ReplicatesEvenWithoutEntriesAfterTheSnapshot) {
 // raft#110: the follower may have obtained a different snapshot from another node.
 TEST_F(SnapshotSender, ResumesOnAnyAckThatConnectsToItsLog) {
   needsASnapshot();
-  EXPECT_EQ(appends(leader.acked(2)), "") << "entry 3 is gone";
+  EXPECT_EQ(appends(leader.acked(2)), "") << "entry 3 is compacted";
   EXPECT_EQ(follower().state(), State::StateSnapshot);
-  EXPECT_EQ(appends(leader.acked(3)), "4-5") << "older than what was sent, and enough";
+  EXPECT_EQ(appends(leader.acked(3)), "4-5")
+      << "index 3 precedes the snapshot, but the leader has all later entries";
   EXPECT_EQ(follower().state(), State::StateReplicate);
 }
 
@@ -100,17 +103,20 @@ TEST_F(SnapshotSender, ResumesOnAnyAckThatConnectsToItsLog) {
 // INV-SNAPSHOT-3
 TEST_F(SnapshotSender, ProbesAfterASuccessfulSnapshotReport) {
   needsASnapshot();
-  EXPECT_THAT(reported(false), IsEmpty()) << "its own answer is on its way";
+  EXPECT_THAT(reported(false), IsEmpty())
+      << "the leader waits for the follower's response";
   EXPECT_EQ(toString(follower()), "StateProbe match=0 next=5 paused");
   EXPECT_EQ(appends(leader.propose()), "");
-  EXPECT_EQ(appends(leader.heard()), "5-6") << "if that was lost, a heartbeat's will do";
+  EXPECT_EQ(appends(leader.heard()), "5-6")
+      << "a heartbeat response also resumes replication";
 }
 
 // etcd: TestSnapshotFailure.
 // INV-SNAPSHOT-3
 TEST_F(SnapshotSender, ResendsTheSnapshotAfterAFailureReport) {
   needsASnapshot();
-  EXPECT_THAT(reported(true), IsEmpty()) << "not at once: it may be lost again";
+  EXPECT_THAT(reported(true), IsEmpty())
+      << "the leader waits before it resends the snapshot";
   EXPECT_EQ(toString(follower()), "StateProbe match=0 next=1 paused");
   EXPECT_THAT(pick(leader.propose(), MsgSnap, 2), IsEmpty());
   EXPECT_THAT(pick(leader.heard(), MsgSnap, 2), SizeIs(1));
@@ -142,7 +148,8 @@ TEST(SnapshotToTheSilent, IsNotSentUntilTheFollowerResponds) {
 
   EXPECT_THAT(pick(leader.propose(), MsgSnap, 2), IsEmpty());
   EXPECT_EQ(said, "ignore sending snapshot to 2 since it is not recently active");
-  EXPECT_THAT(pick(leader.heard(), MsgSnap, 2), SizeIs(1)) << "it is back";
+  EXPECT_THAT(pick(leader.heard(), MsgSnap, 2), SizeIs(1))
+      << "the follower is active again";
 }
 
 }  // namespace

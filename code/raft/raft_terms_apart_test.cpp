@@ -47,7 +47,7 @@ TEST_F(Upgrade, NodeWithAHigherTermReportsItToAPreCandidate) {
   cluster.campaign(3);
   EXPECT_EQ(cluster[3].state(), StatePreCandidate) << "2 has more entries";
   cluster.campaign(2);
-  EXPECT_EQ(cluster[2].term(), 4u) << "3 refused, and said why";
+  EXPECT_EQ(cluster[2].term(), 4u) << "node 3's rejection carries its higher term";
   cluster.campaign(2);
   EXPECT_EQ(cluster[2].state(), StateLeader);
 }

@@ -60,7 +60,7 @@ TEST(Transfer, IsImmediateIfTheTransfereeIsUpToDate) {
   transfer(cluster, 1, 2);
   expectLeader(cluster, 2);
   EXPECT_TRUE(saidTo(cluster, 2).starts_with("MsgTimeoutNow "));
-  EXPECT_EQ(cluster[2].term(), 2u) << "it is an election, in a term of its own";
+  EXPECT_EQ(cluster[2].term(), 2u) << "a transfer is an election in a new term";
 
   EXPECT_EQ(cluster.propose(2, "x"), Error());
   transfer(cluster, 2, 1);
@@ -122,7 +122,8 @@ TEST(Transfer, FollowerForwardsTheRequest) {
     expectLeader(cluster, 2);
     const Message& passed = cluster.seen.front();
     EXPECT_EQ(passed.type, MsgTransferLeader);
-    EXPECT_EQ(passed.from, 2u) << "who is to lead, not who passes it on";
+    EXPECT_EQ(passed.from, 2u)
+        << "the field `from` names the transferee, not the forwarder";
     EXPECT_EQ(passed.term, 1u);
   }
   Machine alone = machineOf(1, {1, 2, 3});
@@ -140,7 +141,8 @@ TEST(Transfer, BypassesTheLeaseAndPreVote) {
   cluster.seen.clear();
   transfer(cluster, 1, 2);
   expectLeader(cluster, 2);
-  EXPECT_TRUE(ofType(cluster.seen, MsgPreVote).empty()) << "it does not ask first";
+  EXPECT_TRUE(ofType(cluster.seen, MsgPreVote).empty())
+      << "the transferee skips the pre-vote";
   for (const Message& request : ofType(cluster.seen, MsgVote)) {
     EXPECT_EQ(request.context, "CampaignTransfer");
   }
@@ -159,7 +161,7 @@ TEST(Transfer, IneligibleTransfereeIsIgnored) {
   Machine leader({.id = 1}, diskOf({1, 2, 3}, {4}));
   become(leader, StateType::StateLeader);
   step(leader, {.type = MsgTransferLeader, .from = 4});
-  EXPECT_EQ(leader.raft.leadTransferee(), kNone) << "a learner";
+  EXPECT_EQ(leader.raft.leadTransferee(), kNone) << "a learner cannot become leader";
 }
 
 // INV-TRANSFER-2
@@ -174,8 +176,8 @@ TEST(Transfer, ProposalsAreDroppedForOneElectionTimeout) {
       cluster.settle();
     }
     EXPECT_EQ(cluster[1].leadTransferee(), kNone);
-    EXPECT_EQ(cluster.propose(1, "x"), Error()) << "it leads again";
-    EXPECT_EQ(cluster[1].term(), 1u) << "and has never ceased to";
+    EXPECT_EQ(cluster.propose(1, "x"), Error()) << "the leader accepts proposals again";
+    EXPECT_EQ(cluster[1].term(), 1u) << "the leader has never stepped down";
   }
 }
 
@@ -208,7 +210,8 @@ TEST(Transfer, RequestForAnotherNodeReplacesTheTransfer) {
 
   Cluster back = handingOverToNobody();
   transfer(back, 1, 1);
-  EXPECT_EQ(back[1].leadTransferee(), kNone) << "to itself: it stays";
+  EXPECT_EQ(back[1].leadTransferee(), kNone)
+      << "a transfer to the leader itself cancels the pending transfer";
   EXPECT_EQ(back.propose(1, "x"), Error());
 }
 
@@ -259,22 +262,25 @@ TEST(TimeoutNow, OnlyAVotingFollowerOfTheTermCampaigns) {
   Message again = now;
   again.term = 6;
   step(follower, again);
-  EXPECT_EQ(follower.raft.term(), 6u) << "it campaigns already";
+  EXPECT_EQ(follower.raft.term(), 6u) << "a candidate ignores MsgTimeoutNow";
 
   Machine later = machineOf(1, {1, 2, 3}, {}, {.term = 6});
   step(later, now);
-  EXPECT_EQ(later.raft.state(), StateType::StateFollower) << "that leader is replaced";
+  EXPECT_EQ(later.raft.state(), StateType::StateFollower)
+      << "the message is from an earlier term";
 
   Machine removed = machineOf(1, {2, 3, 4}, {}, inTermFive);
   step(removed, now);
   for (const NodeId voter : {NodeId{2}, NodeId{3}}) {
     step(removed, voteAnswer(voter, 1, 5, true));
   }
-  EXPECT_EQ(removed.raft.state(), StateType::StateFollower) << "it is no member";
+  EXPECT_EQ(removed.raft.state(), StateType::StateFollower)
+      << "a removed node does not campaign";
 
   Machine learner({.id = 1}, diskOf({2, 3}, {1}));
   step(learner, {.type = MsgTimeoutNow, .to = 1, .from = 2, .term = 1});
-  EXPECT_EQ(learner.raft.state(), StateType::StateFollower) << "it is a learner";
+  EXPECT_EQ(learner.raft.state(), StateType::StateFollower)
+      << "a learner does not campaign";
 }
 
 // Until a membership change is applied, the transferee could count the wrong voters.
@@ -309,7 +315,8 @@ TEST(Transfer, LeaseBasedReadMayBeStaleAfterATransfer) {
   read.entries.push_back({.data = "when?"});
   std::ignore = cluster[1].step(std::move(read));
   const std::vector<ReadState> old = {{.index = 1, .requestCtx = "when?"}};
-  EXPECT_EQ(cluster[1].readStates(), old) << "the new entry is at 3";
+  EXPECT_EQ(cluster[1].readStates(), old)
+      << "the read is stale, because the new entry is at index 3";
 }
 
 }  // namespace

@@ -91,7 +91,8 @@ TEST(Async, OwnVoteCountsOnlyAfterItsWrite) {
                                                .vote = 1,
                                                .responses = {own}}));
   const std::vector<Message> earned = one.write();
-  EXPECT_EQ(one.node.lead(), kNone) << "written, and not heard of yet";
+  EXPECT_EQ(one.node.lead(), kNone)
+      << "the vote is written, but the storage response is not delivered yet";
   one.tell(earned);
   EXPECT_EQ(one.node.lead(), 1u);
 }
@@ -100,7 +101,7 @@ TEST(Async, OwnVoteCountsOnlyAfterItsWrite) {
 TEST(Async, FollowerAcknowledgesOnlyAfterItsWrite) {
   Threads one({.id = 1}, disk({1, 2, 3}));
   EXPECT_EQ(one.node.step(append(2, 1, {}, {entry(1, 1)})), Error());
-  EXPECT_THAT(one.take(), IsEmpty()) << "nothing may be said yet";
+  EXPECT_THAT(one.take(), IsEmpty()) << "no acknowledgement may precede the write";
   const std::vector<Message> earned = one.write();
   ASSERT_THAT(earned, SizeIs(2));
   EXPECT_EQ(earned[0],
@@ -134,7 +135,7 @@ TEST(Async, TheNextReadyComesWhileTheDiskStillWrites) {
   EXPECT_THAT(one.appends, SizeIs(3));
   EXPECT_THAT(one.applies, IsEmpty());
   one.settle();
-  EXPECT_THAT(one.applied, SizeIs(4)) << "and the leader's empty entry";
+  EXPECT_THAT(one.applied, SizeIs(4)) << "the count includes the leader's empty entry";
 }
 
 // INV-ASYNC_STORAGE-3
@@ -142,7 +143,8 @@ TEST(Async, OnlyLocallyDurableEntriesAreApplied) {
   Threads one({.id = 1}, disk({1, 2, 3}));
   EXPECT_EQ(one.node.step(append(2, 1, {}, {entry(1, 1)}, 1)), Error());
   one.take();
-  EXPECT_EQ(one.node.status().hardState.commit, 1u) << "the others have it";
+  EXPECT_EQ(one.node.status().hardState.commit, 1u)
+      << "the entry is committed before the local write";
   EXPECT_THAT(one.applies, IsEmpty());
 
   one.tell(one.write());
@@ -173,7 +175,8 @@ TEST(Async, StaleStorageResponseIsIgnored) {
 
   // The leader probes for the entry. The node must accept, and respond after the write.
   takes(append(4, 3, {.term = 1, .index = 1}, {}));
-  EXPECT_FALSE(one.appends.back().responses.front().reject) << "it looked at its disk";
+  EXPECT_FALSE(one.appends.back().responses.front().reject)
+      << "the node must match the probe against its unstable entry";
   one.settle();
   EXPECT_EQ(*one.storage->term(1), 1u);
 }
@@ -201,7 +204,8 @@ TEST(Async, StorageResponseCoversAllEarlierWrites) {
   one.tell(second);
   std::ignore = one.node.step(append(3, 2, {1, 1}, {}));
   one.take();
-  EXPECT_THAT(one.appends[0].responses, SizeIs(1)) << "nothing is left to be reported";
+  EXPECT_THAT(one.appends[0].responses, SizeIs(1))
+      << "no unstable entry is left that needs a storage response";
 }
 
 // etcd: TestCommitPaginationWithAsyncStorageWrites.
@@ -218,7 +222,7 @@ TEST(Async, ApplyingPausesAtTheLimitUntilTheThreadResponds) {
     one.take();
     while (!one.appends.empty()) one.tell(one.write());
   }
-  ASSERT_THAT(one.applies, SizeIs(2)) << "the third waits";
+  ASSERT_THAT(one.applies, SizeIs(2)) << "the third batch waits for the apply thread";
 
   one.tell(one.apply());
   one.take();
@@ -239,13 +243,16 @@ TEST(Async, OnlyResponsesOfOwnStorageThreadsAreAccepted) {
 
   Message other = answer;
   other.to = 2;
-  EXPECT_EQ(one.node.step(other), base::Errc::StepLocalMsg) << "another node's thread";
+  EXPECT_EQ(one.node.step(other), base::Errc::StepLocalMsg)
+      << "the response is addressed to another node";
   other = answer;
   other.from = 2;
-  EXPECT_EQ(one.node.step(other), base::Errc::StepLocalMsg) << "another node";
+  EXPECT_EQ(one.node.step(other), base::Errc::StepLocalMsg)
+      << "the sender is not a storage thread";
   other = answer;
   other.type = MsgHup;
-  EXPECT_EQ(one.node.step(other), base::Errc::StepLocalMsg) << "no answer";
+  EXPECT_EQ(one.node.step(other), base::Errc::StepLocalMsg)
+      << "MsgHup is not a storage response";
 }
 
 TEST(AsyncDeathTest, AdvanceAborts) {

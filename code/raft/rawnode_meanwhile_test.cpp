@@ -41,7 +41,8 @@ TEST(Meanwhile, OwnAckOfAReplacedEntryDoesNotCountForTheNewOne) {
   std::ignore = app.node->step(acknowledges(2, 3, 3));
   EXPECT_EQ(app.node->status().hardState.commit, 0u) << "it is on one disk of three";
   app.settle();
-  EXPECT_EQ(app.node->status().hardState.commit, 3u) << "and now on two";
+  EXPECT_EQ(app.node->status().hardState.commit, 3u)
+      << "entry 3 is now on two disks of three";
 }
 
 // A leader of term 3 sends entries of older terms. The storage response must identify the
@@ -66,11 +67,14 @@ TEST(Meanwhile, ACommitIsHandedOutInTheNextReady) {
 
   std::ignore = app.node->step(acknowledges(2, 2));
   const auto next = app.node->readyWithoutAccept().committedEntries;
-  EXPECT_EQ(next, (std::vector<Entry>{entry(1, 2, "a")})) << "and nothing twice";
-  EXPECT_EQ(app.node->status().applied, 0u) << "handed out is not applied";
+  EXPECT_EQ(next, (std::vector<Entry>{entry(1, 2, "a")}))
+      << "no entry is delivered twice";
+  EXPECT_EQ(app.node->status().applied, 0u)
+      << "an entry counts as applied only after advance()";
   app.write(out);
   app.node->advance(out);
-  EXPECT_EQ(app.node->status().applied, 1u) << "no more than that Ready had";
+  EXPECT_EQ(app.node->status().applied, 1u)
+      << "advance() covers only the entries of its own Ready";
   app.settle();
   EXPECT_EQ(app.node->status().applied, 2u);
 }

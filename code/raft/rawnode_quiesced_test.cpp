@@ -47,7 +47,8 @@ TEST(Quiesced, FollowerDoesNotCampaignButItsLeaseExpires) {
   Application app = resting();
   const Message request{.type = MsgVote, .to = 1, .from = 3, .term = 2};
   std::ignore = app.node->step(request);
-  EXPECT_FALSE(app.node->hasReady()) << "it holds to its leader";
+  EXPECT_FALSE(app.node->hasReady())
+      << "the follower ignores vote requests during the lease";
 
   rest(*app.node, 3 * kElectionTick);
   EXPECT_FALSE(app.node->hasReady());

@@ -33,9 +33,9 @@ TEST(ReadOnly, AckConfirmsAllReadsBeforeItsHeartbeat) {
   const base::Bytes context = reads.heartbeatCtx();
   reads.addRequest(12, question("c"));
   reads.recvAck(1, context);
-  EXPECT_EQ(confirmed(reads), "") << "one of three";
+  EXPECT_EQ(confirmed(reads), "") << "one acknowledgement of three is no quorum";
   reads.recvAck(3, context);
-  EXPECT_EQ(confirmed(reads), "a@11 b@12") << "and not c, which came later";
+  EXPECT_EQ(confirmed(reads), "a@11 b@12") << "read c was added after the heartbeat";
   EXPECT_EQ(confirmed(reads), "") << "each is answered once";
   EXPECT_TRUE(reads.isWaiting());
 }
@@ -51,7 +51,8 @@ TEST(ReadOnly, EveryReadGetsANewNumber) {
   reads.addRequest(11, question("same"));
   EXPECT_NE(reads.heartbeatCtx(), first);
   for (const NodeId id : {NodeId{1}, NodeId{2}, NodeId{3}}) reads.recvAck(id, first);
-  EXPECT_EQ(confirmed(reads), "") << "what was said before the question is no answer";
+  EXPECT_EQ(confirmed(reads), "")
+      << "acknowledgements of an earlier heartbeat must not confirm the read";
 }
 
 TEST(ReadOnly, AcksMayArriveInAnyOrder) {
@@ -63,7 +64,8 @@ TEST(ReadOnly, AcksMayArriveInAnyOrder) {
   reads.recvAck(1, late);
   reads.recvAck(2, late);
   reads.recvAck(2, early);
-  EXPECT_EQ(confirmed(reads), "a@11 b@12") << "who has said more has said less as well";
+  EXPECT_EQ(confirmed(reads), "a@11 b@12")
+      << "a later acknowledgement covers the earlier heartbeats";
 }
 
 TEST(ReadOnly, BothHalvesOfAJointConfigurationMustConfirm) {
@@ -91,7 +93,7 @@ TEST(ReadOnly, AckOfANonVoterConfirmsNothing) {
 
 TEST(ReadOnly, ContextIsEightBytesLittleEndian) {
   ReadOnly reads;
-  EXPECT_EQ(reads.heartbeatCtx(), "") << "nothing is asked";
+  EXPECT_EQ(reads.heartbeatCtx(), "") << "no read is pending";
   EXPECT_FALSE(reads.isWaiting());
   for (int i = 0; i < 0x0102; ++i) reads.addRequest(11, question("a"));
   EXPECT_EQ(reads.heartbeatCtx(), std::string("\x02\x01\0\0\0\0\0\0", 8));

@@ -125,7 +125,7 @@ TEST(ReadStorm, NoReadIndexIsStale) {
     if (HasFatalFailure()) return;
     answers += storm.answers;
   }
-  EXPECT_GT(answers, 400) << "a storm in which nobody is answered proves nothing";
+  EXPECT_GT(answers, 400) << "the runs must complete enough reads to be meaningful";
 }
 
 }  // namespace

@@ -35,7 +35,7 @@ TEST(Trust, AForgedVoteElects) {
   std::ignore = app.node->campaign();
   app.settle();
   std::ignore = app.node->step({.type = MsgVoteResp, .to = 1, .from = 2, .term = 1});
-  EXPECT_EQ(app.node->lead(), 1u) << "whoever sent it";
+  EXPECT_EQ(app.node->lead(), 1u) << "the node cannot verify the sender of a vote";
 }
 
 TEST(Trust, AForgedAcknowledgementCommits) {
@@ -44,7 +44,7 @@ TEST(Trust, AForgedAcknowledgementCommits) {
   app.settle();
   ASSERT_EQ(committed(app), 0u);
   std::ignore = app.node->step(acknowledges(3, 2));
-  EXPECT_EQ(committed(app), 2u) << "and nobody else may have it";
+  EXPECT_EQ(committed(app), 2u) << "the entry commits even if no follower has stored it";
 }
 
 TEST(Trust, AckBeyondTheLogCommitsOnlyExistingEntries) {
@@ -52,7 +52,7 @@ TEST(Trust, AckBeyondTheLogCommitsOnlyExistingEntries) {
     Application app = leaderOfThree();
     std::ignore = app.node->step(acknowledges(3, index));
     app.settle();
-    EXPECT_EQ(committed(app), 1u) << "as far as our own log goes";
+    EXPECT_EQ(committed(app), 1u) << "the commit index stops at the leader's last entry";
   }
 }
 
@@ -122,7 +122,7 @@ TEST(Trust, ASnapshotReplacesWhatIsCommittedToo) {
   app.settle();
   EXPECT_EQ(committed(app), 7u);
   EXPECT_EQ(app.storage->firstIndex(), 8u) << "the entry that was committed is gone";
-  EXPECT_TRUE(app.node->hasProgress(9)) << "and node 9 is a voter here";
+  EXPECT_TRUE(app.node->hasProgress(9)) << "the snapshot has made node 9 a voter";
 }
 #endif
 

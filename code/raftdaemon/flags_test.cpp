@@ -62,7 +62,8 @@ TEST(Flags, JoiningWitnessAdvertisesNoClientUrl) {
   const std::vector<std::string> joins = {"--initial-cluster-state", "existing"};
   EXPECT_EQ(parse(joins, witness).advertiseClientUrl, "");
   EXPECT_NE(parse(joins).advertiseClientUrl, "");
-  EXPECT_NE(parse({}, witness).advertiseClientUrl, "") << "so it is known to begin";
+  EXPECT_NE(parse({}, witness).advertiseClientUrl, "")
+      << "a founding witness publishes a URL to show that it has started";
   std::vector<std::string> all = joins;
   all.insert(all.end(), {"--advertise-client-urls", "http://a:2"});
   EXPECT_EQ(parse(all, witness).advertiseClientUrl, "http://a:2");

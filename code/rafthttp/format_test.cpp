@@ -57,7 +57,7 @@ TEST(Format, RejectsPeersThatCannotReadIt) {
   EXPECT_FALSE(fit(first, risen));
   EXPECT_TRUE(fit(next, risen));
   EXPECT_FALSE(fit(risen, newer));
-  EXPECT_TRUE(fit(witness, risen)) << "it reads nothing";
+  EXPECT_TRUE(fit(witness, risen)) << "a witness does not decode the application's data";
 }
 
 // The first raftkv checks only the version numbers in these two headers.

@@ -160,7 +160,8 @@ TEST_F(Handler, RespondsWhileAHundredConnectionsAreSilent) {
   std::list<Stranger> strangers;
   for (int i = 0; i < 100; ++i) strangers.emplace_back(member.listener->port());
   EXPECT_TRUE(get("/raft/probing"));
-  EXPECT_LT(csp::Clock::now() - began, kConnTimeout) << "they were given up first";
+  EXPECT_LT(csp::Clock::now() - began, kConnTimeout)
+      << "the response must not wait for the silent connections to time out";
 }
 
 TEST_F(Handler, ServesProbingAndVersion) {

@@ -47,8 +47,10 @@ TEST(Version, ParsesThreeNumbersAndKeepsMajorAndMinor) {
 TEST(Version, AcceptsOnlyCompatibleVersions) {
   EXPECT_FALSE(checkVersionCompatibility("3.4.23", "3.0.0"));
   EXPECT_FALSE(checkVersionCompatibility("3.8.0", "3.0.0"));
-  EXPECT_FALSE(checkVersionCompatibility("3.0.0", "3.0.0")) << "the oldest";
-  EXPECT_FALSE(checkVersionCompatibility("3.9.0", "3.6.0")) << "we are its oldest";
+  EXPECT_FALSE(checkVersionCompatibility("3.0.0", "3.0.0"))
+      << "the oldest supported version";
+  EXPECT_FALSE(checkVersionCompatibility("3.9.0", "3.6.0"))
+      << "our version is the peer's minimum";
   EXPECT_EQ(checkVersionCompatibility("2.3.0", "2.1.0"), Errc::IncompatibleVersion);
   EXPECT_EQ(checkVersionCompatibility("4.0.0", "3.7.0"), Errc::IncompatibleVersion);
   EXPECT_EQ(checkVersionCompatibility("2.9.0", "2.9.0"), Errc::IncompatibleVersion);

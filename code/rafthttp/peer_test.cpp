@@ -203,7 +203,7 @@ TEST_F(PeerOfOne, ReportsEachClosedConnectionEvenIfNothingWasSent) {
   EXPECT_TRUE(eventually([&] { return heard.unreachable == 2; }));
   peer->stop();
   for (csp::Thread& connection : connections) connection.join();
-  EXPECT_EQ(heard.unreachable, 2) << "a peer that we leave is not missed";
+  EXPECT_EQ(heard.unreachable, 2) << "stopping a peer must not report it as unreachable";
 }
 
 TEST(PeerStatus, LogsEachChangeAndEachReasonOnce) {

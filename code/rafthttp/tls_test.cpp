@@ -42,14 +42,15 @@ TEST_F(Tls, RejectsClientsWithoutAValidPeerCertificate) {
   const Authority others("others");
   TlsInfo strange = others.sign("two", kHere);
   strange.trustedCaFile = ours.sign("x", kHere).trustedCaFile;
-  EXPECT_EQ(statusFor(strange), 0) << "signed by somebody else";
+  EXPECT_EQ(statusFor(strange), 0) << "signed by an untrusted CA";
 
   httplib::Client without(one.url());
   without.enable_server_certificate_verification(false);
   EXPECT_FALSE(without.Get("/version")) << "no certificate";
   EXPECT_FALSE(newClient("http" + one.url().substr(5), {})->Get("/version")) << "no TLS";
 
-  EXPECT_EQ(statusFor(ours.sign("two", "IP:10.0.0.2")), 401) << "another's address";
+  EXPECT_EQ(statusFor(ours.sign("two", "IP:10.0.0.2")), 401)
+      << "the certificate is for another address";
 }
 
 // A dual-stack socket reports an IPv4 client's address in the form ::ffff:a.b.c.d.
@@ -74,8 +75,9 @@ TEST_F(Tls, RequiresAnAllowedNameAndAMatchingAddress) {
   };
   EXPECT_EQ(statusOf("member", kHere), 200);
   EXPECT_EQ(statusOf("other member", kHere), 200);
-  EXPECT_EQ(statusOf("member", ""), 200) << "it names no address";
-  EXPECT_EQ(statusOf("member", "IP:10.0.0.3"), 401) << "another's address";
+  EXPECT_EQ(statusOf("member", ""), 200) << "the certificate lists no address";
+  EXPECT_EQ(statusOf("member", "IP:10.0.0.3"), 401)
+      << "the certificate is for another address";
   EXPECT_EQ(statusOf("client", kHere), 0) << "not in the list";
   EXPECT_EQ(statusOf(std::string("member\0.evil", 12), kHere), 0) << "a longer name";
   EXPECT_EQ(statusOf("client", kHere, "member"), 200) << "as in Go, the last one counts";
@@ -88,11 +90,12 @@ TEST_F(Tls, AcceptsAPeerWhoseNameResolvesToItsAddress) {
     return statusFor(ours.sign("two", address));
   };
   EXPECT_EQ(statusOf("DNS:localhost"), 200);
-  EXPECT_EQ(statusOf("DNS:LocalHost"), 200) << "from the name to the address";
-  EXPECT_EQ(statusOf("IP:10.0.0.2,DNS:10.0.0.3,DNS:localhost"), 200) << "the last one";
+  EXPECT_EQ(statusOf("DNS:LocalHost"), 200) << "the forward lookup matches";
+  EXPECT_EQ(statusOf("IP:10.0.0.2,DNS:10.0.0.3,DNS:localhost"), 200)
+      << "only the last name matches";
   EXPECT_EQ(statusOf("DNS:10.0.0.2"), 401);
   EXPECT_EQ(statusOf("DNS:*.localhost"), 401);
-  EXPECT_EQ(statusOf(""), 401) << "for nobody";
+  EXPECT_EQ(statusOf(""), 401) << "the certificate has no name or address";
   // The name is "localhost", a zero byte, and ".org".
   EXPECT_EQ(statusOf("DER:3010820E6C6F63616C686F7374002E6F7267"), 401);
 }
@@ -153,7 +156,7 @@ TEST_F(Tls, RejectsAServerFromAnUntrustedCa) {
   TlsInfo files = ours.sign("two", kHere);
   files.trustedCaFile = others.sign("x", kHere).trustedCaFile;
   EXPECT_EQ(statusFor(files), 0)
-      << "the server is signed by somebody whom we don't trust";
+      << "the server's certificate is signed by an untrusted CA";
 }
 
 // A member retries ten times a second, but must log each reason only once.
@@ -191,7 +194,8 @@ TEST_F(Refused, LogsEachCertificateErrorOnce) {
   ours.issue("one", {.name = "one", .address = kHere, .seconds = -10});
   const std::vector<std::string> both = {one.url(), "http://127.0.0.1:1"};
   EXPECT_EQ(timesSaid("certificate has expired", good, both), 1);
-  EXPECT_EQ(timesSaid("no connection to the peer", good, both), 1) << "at the other one";
+  EXPECT_EQ(timesSaid("no connection to the peer", good, both), 1)
+      << "the second URL fails for a different reason";
 }
 
 // The client, and with it the TLS context, is kept between the calls.
@@ -251,7 +255,7 @@ TEST_F(Tls, ServerIsInvalidWithMissingOrMismatchedFiles) {
   EXPECT_FALSE(newServer({.certFile = "no.crt", .keyFile = "no.key"})->is_valid());
   TlsInfo mixed = ours.sign("two", kHere);
   mixed.keyFile = ours.sign("three", kHere).keyFile;
-  EXPECT_FALSE(newServer(mixed)->is_valid()) << "another's key";
+  EXPECT_FALSE(newServer(mixed)->is_valid()) << "the key belongs to another certificate";
 }
 
 }  // namespace

@@ -132,12 +132,13 @@ TEST(Transport, DistinguishesAnIdlePeerFromADeadOne) {
   one.transport.send(snapshotMessage("state"));
   std::this_thread::sleep_for(kConnTimeout + std::chrono::milliseconds(500));
 
-  EXPECT_TRUE(eventually([&] { return three.called >= 4; })) << "it asks for both anew";
+  EXPECT_TRUE(eventually([&] { return three.called >= 4; }))
+      << "both streams to the dead peer must be reopened";
   EXPECT_EQ(one.heard.unreachable + two.heard.unreachable, 0);
   EXPECT_EQ(one.heard.snapshots.size(), 0U);
   two.heard.isWriting = false;
   EXPECT_EQ(one.heard.nextReport(), raft::SnapshotStatus::SnapshotFinish);
-  EXPECT_EQ(two.heard.messages.size(), 1U) << "nobody else has said anything";
+  EXPECT_EQ(two.heard.messages.size(), 1U) << "only the snapshot was delivered";
 }
 
 TEST(Transport, ReportsAnUnreachablePeerToRaft) {

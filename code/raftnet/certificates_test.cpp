@@ -64,12 +64,12 @@ TEST_F(Https, PresentsARenewedCertificateWithoutARestart) {
   rafthttp::TlsInfo tls = ours.issue("server", {.name = "s", .address = "IP:10.0.0.1"});
   tls.trustedCaFile.clear();
   listen(tls);
-  EXPECT_EQ(ask(), "nothing") << "it is for another address";
+  EXPECT_EQ(ask(), "nothing") << "the certificate is for another address";
   std::filesystem::last_write_time(tls.certFile, std::filesystem::file_time_type());
   (void)ours.sign("server", kHere);
   EXPECT_EQ(ask(), "hello");
   std::filesystem::resize_file(tls.keyFile, 10);
-  EXPECT_EQ(ask(), "hello") << "the last good one";
+  EXPECT_EQ(ask(), "hello") << "the server keeps the last valid certificate and key";
 }
 
 // ECDHE with AES-128 and RSA with AES-256 would combine to ECDHE with AES-256.

@@ -92,7 +92,8 @@ TEST_F(EnvThreads, TraceRecordsTheirWork) {
   const std::size_t before = trace.events().size();
   say("process-append-thread 1");
   say("deliver-msgs 1");
-  ASSERT_EQ(trace.events().size(), before + 2) << "and nothing of what it tells itself";
+  ASSERT_EQ(trace.events().size(), before + 2)
+      << "messages between a node and its storage threads are not traced";
   EXPECT_NE(trace.events()[before].find("writes 1/12"), std::string::npos);
   EXPECT_NE(trace.events()[before + 1].find("report t1 1/12"), std::string::npos);
 }

@@ -46,9 +46,11 @@ TEST(FollowedVersion, RisesWhenTheLastOfTheOthersIsUpdated) {
   EXPECT_EQ(saidNow(), "3.5.37");
   one.becomes("3.7.4");
   two.becomes("3.8.0-alpha.0");
-  EXPECT_EQ(saidNow(), kNewestHost) << "it does not know what comes after";
+  EXPECT_EQ(saidNow(), kNewestHost)
+      << "the version is capped at the newest known release";
   one.becomes("3.6.17");
-  EXPECT_EQ(saidNow(), "3.6.17") << "a downgrade ends when all have followed";
+  EXPECT_EQ(saidNow(), "3.6.17")
+      << "the version must follow a downgrade so that the downgrade can finish";
   two.becomes("3.6.0-rc.1+git");
   one.becomes("3.7.4");
   EXPECT_EQ(saidNow(), "3.6.0");
@@ -61,7 +63,8 @@ TEST(FollowedVersion, IsUnchangedWhileAPeerIsUnreachable) {
   version.ask({kGuest}, kGuests);
   version.ask({kGuest, one.member(), away}, kGuests);
   EXPECT_EQ(version.known(), std::nullopt);
-  EXPECT_EQ(version.said(), rafthttp::kMinClusterVersion) << "nobody is put off by that";
+  EXPECT_EQ(version.said(), rafthttp::kMinClusterVersion)
+      << "every peer accepts the minimum version";
   version.ask({kGuest, one.member()}, kGuests);
   one.becomes("3.6.17");
   version.ask({kGuest, one.member(), away}, kGuests);

@@ -299,7 +299,7 @@ TEST(Server, OnlyMemberCannotRemoveItself) {
   EXPECT_EQ(alone->changeMembers(soon, ConfChangeType::ConfChangeRemoveNode, self),
             base::Errc::DeadlineExceeded);
   EXPECT_FALSE(alone->linearizableReadNotify(ctx));
-  EXPECT_FALSE(alone->isReadyToPromote(2)) << "nobody knows it";
+  EXPECT_FALSE(alone->isReadyToPromote(2)) << "member 2 is unknown";
   cancel();
 }
 

@@ -129,7 +129,8 @@ TEST_F(Servers, ReportWhetherAMemberHasRunBefore) {
   EXPECT_EQ(hasBegun(4), Result<bool>(false));
   EXPECT_EQ(*askWhoWeAre(founders_, config), (Identity{.id = lost, .clusterId = 7}));
   kill(leader());
-  EXPECT_EQ(hasBegun(4), Result<bool>(rafthttp::Errc::Unreachable)) << "one may lag";
+  EXPECT_EQ(hasBegun(4), Result<bool>(rafthttp::Errc::Unreachable))
+      << "the remaining peer alone may be out of date";
 }
 
 // INV-SERVER-1
@@ -150,7 +151,8 @@ TEST_F(Servers, RefuseTheDirectoryOfAMemberAtAnotherAddress) {
       .id = copied, .peerUrls = {urls_[4]}, .clientUrls = {clientUrl_}};
   ASSERT_FALSE(
       server(leader()).changeMembers(ctx, ConfChangeType::ConfChangeUpdateNode, moved));
-  EXPECT_TRUE(eventually([&] { return !startAt(urls_[4]); })) << "it has moved";
+  EXPECT_TRUE(eventually([&] { return !startAt(urls_[4]); }))
+      << "the new address is accepted after the update";
   cancel();
 }
 
@@ -196,7 +198,7 @@ TEST_F(Servers, TransferLeadershipBeforeShutdown) {
     if (!leads()) return true;
     const bool hasWaited = csp::Clock::now() - start >= std::chrono::milliseconds(100);
     (void)csp::after(std::chrono::milliseconds(50)).recv();
-    EXPECT_TRUE(hasWaited || leads()) << "there is a next one, and nobody waited for it";
+    EXPECT_TRUE(hasWaited || leads()) << "the shutdown must wait for the new leader";
     return false;
   }));
 }

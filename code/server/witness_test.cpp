@@ -26,13 +26,13 @@ raft::Status leaderOf(raft::Index second, raft::Index third) {
 // INV-SEAT-3
 TEST(Witness, IsReplaceableOnlyByAnUpToDateVoter) {
   EXPECT_TRUE(isReplaceable(leaderOf(5, 3)));
-  EXPECT_FALSE(isReplaceable(leaderOf(4, 3))) << "both would be too old to be elected";
-  EXPECT_FALSE(isReplaceable({.id = 1})) << "it does not lead";
+  EXPECT_FALSE(isReplaceable(leaderOf(4, 3))) << "both voters lack committed entries";
+  EXPECT_FALSE(isReplaceable({.id = 1})) << "the witness is not the leader";
   raft::Status learns = leaderOf(4, 3);
   raft::tracker::Progress learner(1, raft::tracker::Inflights(1), true);
   learner.maybeUpdate(5);
   learns.progress.emplace(4, learner);
-  EXPECT_FALSE(isReplaceable(learns)) << "nobody would vote for it";
+  EXPECT_FALSE(isReplaceable(learns)) << "a learner cannot be elected";
 }
 
 // INV-SEAT-1

@@ -299,7 +299,7 @@ TEST(ChosenEvents, CutThePowerDuringAWriteAndMoreOftenDuringAMembershipChange) {
   EXPECT_NEAR(cutsPerEventOfTheWriter(), 1.0 / 8, 0.02);
 }
 
-TEST(ChosenEvents, LackASparedKindInAQuarterOfTheRuns) {
+TEST(ChosenEvents, OmitEachOptionalKindInAQuarterOfTheRuns) {
   const Cluster cluster({});
   std::map<What, int> runsWithout;
   for (std::uint64_t seed = 1; seed <= 60; ++seed) {

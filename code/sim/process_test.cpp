@@ -90,7 +90,8 @@ TEST_F(Members, ReplicateWritesAndServeLinearizableReads) {
 TEST_F(Members, WriteOneBackgroundSnapshotWhenScheduled) {
   put(12);
   EXPECT_TRUE(cluster_.carryOut({What::ApplyWork, 2}));
-  EXPECT_FALSE(cluster_.carryOut({What::ApplyWork, 2})) << "one is enough for now";
+  EXPECT_FALSE(cluster_.carryOut({What::ApplyWork, 2}))
+      << "no further snapshot is pending";
 }
 
 // Node 4 starts with an empty disk, so the leader must send it the whole state.
@@ -192,7 +193,7 @@ TEST(PowerOfADisk, FailsAfterTheScheduledNumberOfChanges) {
   disk.restart();
   EXPECT_FALSE(disk.isOff());
   EXPECT_TRUE(disk.open("a"));
-  EXPECT_FALSE(disk.open("c")) << "nobody wrote that any more";
+  EXPECT_FALSE(disk.open("c")) << "the file was created after the power cut";
 }
 
 TEST(RoomOnADisk, FillFailsExactlyOneChange) {

@@ -23,7 +23,8 @@ TEST(Simulation, TheSameSeedIsTheSameRun) {
   for (std::uint64_t seed = 1; seed <= base::rounds(20u); ++seed) {
     const sim::Outcome once = sim::play(seed, 500);
     EXPECT_EQ(once.complaint, "") << seed;
-    EXPECT_EQ(once.ops.size(), 250u) << "the others were played from the middle";
+    EXPECT_EQ(once.ops.size(), 250u)
+        << "the other 250 events belong to runs that branch off this one";
     EXPECT_EQ(sim::play(seed, 500).ops, once.ops);
     EXPECT_EQ(sim::replay(sim::shapeOf(seed), once.ops, true).committed, once.committed);
   }

@@ -79,9 +79,11 @@ class Member {
     const Found found = openAgain(after);
     const auto& [members, snapshot, term] = found.snapshot.metadata;
     ASSERT_GE(lastIndex(found), written);
-    ASSERT_LE(found.state.commit, lastIndex(found)) << "committed, and not there";
+    ASSERT_LE(found.state.commit, lastIndex(found))
+        << "the commit index must not exceed the stored log";
     ASSERT_GE(found.state.commit, snapshot);
-    ASSERT_GE(found.state.term, term) << "from a later term than the node";
+    ASSERT_GE(found.state.term, term)
+        << "the snapshot's term must not exceed the hard state's term";
     if (snapshot != 0) {
       ASSERT_EQ(found.snapshot, stateAt(snapshot, term));
     }
@@ -100,7 +102,7 @@ TEST(PowerCut, LeavesASnapshotAndWhatFollowsIt) {
     member.written = i;
   }
   EXPECT_GT(member.cuts, 500U);
-  EXPECT_LT(member.disk.names()->size(), 10U) << "old files go";
+  EXPECT_LT(member.disk.names()->size(), 10U) << "old files must be removed";
 }
 
 // A leader's snapshot replaces the log of a follower that fell behind. etcd#10219.
@@ -120,7 +122,8 @@ TEST(PowerCut, LeavesTheOldStateOrTheLeadersSnapshot) {
       state.commit = 90;  // if the term is unchanged, only the snapshot forces a sync
       ASSERT_FALSE(member.storage.save(state, {}, stateAt(90, 2)));
       member.disk.powerCuts([](MemoryDisk& after) {
-        EXPECT_EQ(openAgain(after).snapshot, stateAt(90, 2)) << "the leader counts on it";
+        EXPECT_EQ(openAgain(after).snapshot, stateAt(90, 2))
+            << "an acknowledged snapshot must survive";
       });
     }
   }
@@ -205,7 +208,8 @@ TEST(DiskStorage, RejectsAllSavesAfterAFailedSnapshotWrite) {
   disk.failNextSync();
   const HardState state = {.term = 1, .vote = 1, .commit = 90};
   EXPECT_EQ(storage.save(state, {}, stateAt(90)), std::errc::io_error);
-  EXPECT_EQ(storage.save(state, {}), std::errc::io_error) << "committed, and not there";
+  EXPECT_EQ(storage.save(state, {}), std::errc::io_error)
+      << "the commit index must not exceed the stored log";
 }
 
 TEST(DiskStorage, RejectsButKeepsSnapshotsWithoutAWal) {

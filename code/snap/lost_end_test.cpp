@@ -54,7 +54,7 @@ TEST(LostEnd, IsDetectedFromNewerSnapshotFiles) {
     cutLog(disk, left);
     const auto names = *disk.names();
     EXPECT_EQ(openError(disk), base::Errc::UnexpectedEof) << left;
-    EXPECT_EQ(*disk.names(), names) << "somebody may want to look at them";
+    EXPECT_EQ(*disk.names(), names) << "the files are kept for inspection";
   }
 }
 

@@ -43,7 +43,8 @@ TEST(Snapshotter, LoadsTheNewestSnapshotRecordedInTheWal) {
     ASSERT_FALSE(Snapshotter(disk).saveSnap(snapshotAt(i, 1)));
   }
   EXPECT_EQ(*load(disk, {{}, {10, 1}, {20, 1}, {30, 2}}), snapshotAt(20, 1));
-  EXPECT_EQ(disk.names()->size(), 2U) << "nobody will ask for the third";
+  EXPECT_EQ(disk.names()->size(), 2U)
+      << "the snapshot that the WAL does not record is removed";
   EXPECT_EQ(load(disk, {{}}).error(), Errc::NoSnapshot);
 }
 
@@ -89,7 +90,7 @@ TEST(Snapshotter, PurgeKeepsTheNewestSnapshots) {
   MemoryDisk disk;
   Snapshotter snapshots(disk);
   ASSERT_FALSE(snapshots.saveSnap(snapshotAt(9, 1)));
-  EXPECT_EQ(*snapshots.purge(2), 0U) << "there is one";
+  EXPECT_EQ(*snapshots.purge(2), 0U) << "a single snapshot is not purged";
   ASSERT_FALSE(snapshots.saveSnap(snapshotAt(200, 3)));
   ASSERT_FALSE(snapshots.saveSnap(snapshotAt(100, 2)));
   EXPECT_EQ(*snapshots.purge(2), 100U);

@@ -67,7 +67,7 @@ TEST(PowerCut, EverySnapshotKeepsItsStateFile) {
     cuts += disk.powerCuts([](MemoryDisk& after) {
       const Found found = reopened(after);
       const Index index = found.snapshot.metadata.index;
-      EXPECT_LE(states(after), 3U) << "others are removed";
+      EXPECT_LE(states(after), 3U) << "surplus state files must be removed";
       if (index == 0) return;
       EXPECT_EQ(found.snapshot, snapshotAt(index));
       EXPECT_EQ(stateIn(after, found.snapshot), base::text("state ", index));
@@ -75,7 +75,7 @@ TEST(PowerCut, EverySnapshotKeepsItsStateFile) {
   });
   fillBeside(storage, 20);
   EXPECT_GT(cuts, 200U);
-  EXPECT_EQ(states(disk), 2U) << "old ones go";
+  EXPECT_EQ(states(disk), 2U) << "old state files must be removed";
 }
 
 // A leader's snapshot replaces the follower's log, so the WAL cannot rebuild its state.
@@ -93,7 +93,8 @@ TEST(PowerCut, LeadersSnapshotKeepsItsStateFile) {
   ASSERT_FALSE(storage.saveState(snapshotAt(90).metadata, writing(90)));
   ASSERT_FALSE(storage.save({.term = 1, .vote = 1, .commit = 90}, {}, snapshotAt(90)));
   EXPECT_EQ(disk.powerCuts([](MemoryDisk& after) {
-    EXPECT_EQ(reopened(after).snapshot, snapshotAt(90)) << "the leader counts on it";
+    EXPECT_EQ(reopened(after).snapshot, snapshotAt(90))
+        << "an acknowledged snapshot must survive";
   }),
             1U);
 }
@@ -115,7 +116,7 @@ TEST_F(StateFile, CorruptFileCausesFallbackToTheOlderSnapshot) {
   const Found found = reopened(disk_);
   EXPECT_EQ(found.snapshot, snapshotAt(5));
   EXPECT_EQ(stateIn(disk_, found.snapshot), "state 5");
-  EXPECT_EQ(states(disk_), 2U) << "somebody may want to look at it";
+  EXPECT_EQ(states(disk_), 2U) << "the corrupt file is kept for inspection";
 }
 
 TEST_F(StateFile, MissingFileCausesFallbackToTheOlderSnapshot) {
@@ -143,7 +144,8 @@ TEST(StateFiles, FailedWriteMakesLaterSavesFail) {
   DiskStorage storage = *DiskStorage::create(disk, "node 1", kSegment);
   disk.failNextSync();
   EXPECT_EQ(storage.saveState(snapshotAt(5).metadata, writing(5)), std::errc::io_error);
-  EXPECT_EQ(storage.save({.term = 1}, {}), std::errc::io_error) << "and nothing more";
+  EXPECT_EQ(storage.save({.term = 1}, {}), std::errc::io_error)
+      << "later saves must fail too";
 }
 
 }  // namespace

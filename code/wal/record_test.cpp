@@ -52,7 +52,8 @@ TEST(Record, DecodingStopsAtUnwrittenSpace) {
 TEST(Record, OutOfSequenceRecordIsRejected) {
   const std::string both = encoded({"one", "two"});
   const std::string second = both.substr(both.size() / 2);
-  EXPECT_EQ(decoded(second).error, Errc::CrcMismatch) << "its sum is of both";
+  EXPECT_EQ(decoded(second).error, Errc::CrcMismatch)
+      << "the running checksum covers the missing first record";
   Encoder other(7);
   other.encode(RecordType::EntryType, "three");
   EXPECT_EQ(decoded(both + other.take()), (Found{"onetwo", Errc::CrcMismatch}));
@@ -79,7 +80,7 @@ TEST(Torn, RecordWithAnUnwrittenSectorIsTorn) {
   std::fill(bytes.begin() + 1024, bytes.begin() + 1536, '\0');
   EXPECT_EQ(decoded(bytes), (Found{"kept", base::Errc::UnexpectedEof}));
   EXPECT_EQ(decoded(bytes, false).error, Errc::CrcMismatch)
-      << "files before are complete";
+      << "only the last segment can be torn";
   bytes = whole;
   bytes[1030] = 'y';
   EXPECT_EQ(decoded(bytes).error, Errc::CrcMismatch) << "all sectors were written";
@@ -126,9 +127,10 @@ TEST(Sum, RunningChecksumContinuesInTheNextSegment) {
   EXPECT_EQ((**decoder.decode()).type, RecordType::CrcType);
   EXPECT_EQ((**decoder.decode()).data, "two");
 
-  EXPECT_EQ(decoded(second), (Found{"two"})) << "a log may begin anywhere";
+  EXPECT_EQ(decoded(second), (Found{"two"})) << "decoding may start at any segment";
   decoder.open(first, false);
-  EXPECT_EQ(decoder.decode().error(), Errc::CrcMismatch) << "but not go back";
+  EXPECT_EQ(decoder.decode().error(), Errc::CrcMismatch)
+      << "an earlier segment cannot follow a later one";
 }
 
 TEST(Snapshot, IsReadBack) {

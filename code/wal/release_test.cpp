@@ -70,10 +70,11 @@ TEST(ReleaseTo, KeepsTheSegmentsNeededFromTheIndexOn) {
   disk.afterEachChange([&] { disk.powerCuts(isWhole); });
   for (int time = 0; time < 2; ++time) {
     ASSERT_FALSE(releaseTo(disk, 150));
-    EXPECT_GT(segmentsIn(disk)->at(1).index, 150U) << "one file has that entry";
+    EXPECT_GT(segmentsIn(disk)->at(1).index, 150U)
+        << "only the segment with entry 150 and later segments remain";
   }
   disk.powerCuts([&](fs::MemoryDisk& after) {
-    EXPECT_EQ(*after.names(), *disk.names()) << "their room can be had again";
+    EXPECT_EQ(*after.names(), *disk.names()) << "the removals must be durable";
   });
   Contents contents;
   EXPECT_EQ(Wal::open(disk, ownAt(100), contents).error(), Errc::FileNotFound);

@@ -39,7 +39,7 @@ testing::AssertionResult holds(const Contents& contents, const Told& told) {
   }
   for (std::size_t i = 0; i < contents.entries.size(); ++i) {
     if (i >= told.asked.size() || contents.entries[i] != told.asked[i]) {
-      return testing::AssertionFailure() << "nobody wrote entry " << i + 1;
+      return testing::AssertionFailure() << "the application never saved entry " << i + 1;
     }
   }
   if (contents.state != told.state && contents.state != told.next) {
@@ -68,9 +68,11 @@ TEST(PowerCut, LeavesEverythingThatWasAcknowledged) {
         ASSERT_FALSE(found->save({}, next));
       }
       Contents again;
-      ASSERT_TRUE(Wal::open(after, {}, again, kSmall)) << "it was mended once";
+      ASSERT_TRUE(Wal::open(after, {}, again, kSmall))
+          << "the log must not need a second repair";
       ASSERT_EQ(again.entries.size(), next.front().index);
-      ASSERT_EQ(again.entries.back(), next.front()) << "the log goes on";
+      ASSERT_EQ(again.entries.back(), next.front())
+          << "an entry appended after the repair must be readable";
     });
   });
   for (raft::Index i = 1; i <= 24 && !testing::Test::HasFailure(); ++i) {

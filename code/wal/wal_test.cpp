@@ -70,7 +70,8 @@ TEST(Wal, RepeatedIndexReplacesTheLogSuffix) {
     ASSERT_FALSE(wal.save({.term = 1}, entriesAt(1, {1, 1, 1, 1})));
     ASSERT_FALSE(wal.save({.term = 2}, entriesAt(2, {2, 2})));
   }
-  EXPECT_EQ(read(disk).entries, entriesAt(1, {1, 2, 2})) << "entry 4 went with the old 3";
+  EXPECT_EQ(read(disk).entries, entriesAt(1, {1, 2, 2}))
+      << "replacing entries 2 and 3 also discards entry 4";
 }
 
 TEST(Wal, AppendsAcrossReopensAndSegments) {
@@ -118,7 +119,8 @@ TEST(Wal, ReplaysFromTheRequestedSnapshot) {
   EXPECT_EQ(Wal::open(disk, {.index = 100, .term = 1}, contents).error(),
             Errc::SnapshotNotFound);
   ASSERT_FALSE(disk.remove(kFirst));
-  EXPECT_EQ(read(disk, at).entries, entriesAt(201, {1, 1})) << "old files may go";
+  EXPECT_EQ(read(disk, at).entries, entriesAt(201, {1, 1}))
+      << "segments before the snapshot are not needed";
   EXPECT_EQ(Wal::open(disk, {}, contents).error(), Errc::FileNotFound);
 }
 
@@ -246,8 +248,10 @@ TEST(Wal, LeadersSnapshotDiscardsTheOldEntries) {
     ASSERT_FALSE(wal.saveSnapshot({.index = 2, .term = 3}));
   }
   const Contents contents = read(disk, {.index = 2, .term = 3});
-  EXPECT_EQ(contents.entries, raftpb::Entries()) << "they were of another leader's log";
-  EXPECT_EQ(contents.state.commit, 2U) << "what a snapshot holds is committed";
+  EXPECT_EQ(contents.entries, raftpb::Entries())
+      << "the snapshot discards the entries of the old leader";
+  EXPECT_EQ(contents.state.commit, 2U)
+      << "a snapshot implies that its entries are committed";
 }
 
 // Recovery finds a segment by the index in its name. After a leader's snapshot, elections

@@ -37,7 +37,8 @@ TEST(SlowStreams, ShareOneLimitLoseNothingAndRecoverTwice) {
     for (int i = 0; i < 30; ++i) {
       streams.put();
       const std::string event = base::text(" a=v@", streams.kv.currentRev());
-      ASSERT_EQ(streams.read(20), "0:" + event + "; ") << "a client that reads goes on";
+      ASSERT_EQ(streams.read(20), "0:" + event + "; ")
+          << "a client that reads must keep receiving events";
       all += event;
     }
     EXPECT_GE(streams.watchable.queuedEventBytes(), 1000U);

@@ -21,7 +21,8 @@ TEST(ProgressSnapshot, StaysPausedWhileTheSnapshotIsPending) {
             "StateSnapshot match=1 next=11 paused pendingSnap=10 inactive");
   progress.resume();
   EXPECT_TRUE(progress.isPaused());
-  EXPECT_FALSE(progress.canBumpCommit(12)) << "the snapshot tells it enough";
+  EXPECT_FALSE(progress.canBumpCommit(12))
+      << "no commit update is sent while a snapshot is pending";
 }
 
 // etcd: TestProgressBecomeProbe.

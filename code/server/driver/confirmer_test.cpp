@@ -39,7 +39,8 @@ using Indexes = std::vector<raft::Index>;
 TEST_F(Confirms, AReadAfterAQuorumAcksALaterHeartbeat) {
   ASSERT_TRUE(ask());
   ASSERT_EQ(sent_.size(), 2U);
-  EXPECT_EQ(sent_[0].commit, 0U) << "it doesn't know what a follower has";
+  EXPECT_EQ(sent_[0].commit, 0U)
+      << "the confirmer does not know the follower's match index";
   EXPECT_EQ(confirmed_, Indexes());
   confirmer_.commit(12);
   ASSERT_TRUE(ask());
@@ -70,7 +71,7 @@ TEST_F(Confirms, NothingOnAcksFromOtherTermsOrNonVoters) {
   ask();
   answer(sent_[2], 7);
   EXPECT_EQ(confirmed_, Indexes{20})
-      << "the read of term 5 has missed what 6 has committed";
+      << "the read index of term 5 may precede commits of term 6";
 }
 
 TEST_F(Confirms, AFollowersRead) {
@@ -88,7 +89,8 @@ TEST_F(Confirms, AFollowersRead) {
                                .index = 10,
                                .entries = question.entries}));
   confirmer_.close();
-  EXPECT_FALSE(confirmer_.take(question)) << "the node has to answer it";
+  EXPECT_FALSE(confirmer_.take(question))
+      << "a closed confirmer leaves the request to the node";
   EXPECT_FALSE(ask());
 }
 
@@ -99,7 +101,7 @@ TEST_F(Confirms, AtOnceAsSoleVoterAndIgnoresOtherHeartbeats) {
   ask();
   EXPECT_EQ(confirmed_, Indexes{11});
   confirmer_.open(5, 12, {2, 3});
-  EXPECT_FALSE(ask()) << "it has removed itself";
+  EXPECT_FALSE(ask()) << "the leader is no longer a voter";
 }
 
 }  // namespace

@@ -85,7 +85,8 @@ TEST_F(DriverSnapshots, FromALeaderReplaceQueuedEntriesAndAnOlderCapture) {
   resume(3);
   EXPECT_EQ(*seen, at(1).app.text);
   putMany(8);
-  EXPECT_GT(snapshotIndex(3), log(3).lastIndex() - 4) << "it takes its own again";
+  EXPECT_GT(snapshotIndex(3), log(3).lastIndex() - 4)
+      << "member 3 takes its own snapshots again";
   EXPECT_FALSE(at(3).error);
 }
 

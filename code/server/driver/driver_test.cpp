@@ -220,8 +220,10 @@ TEST_F(DriversWithFormats, ActivateAFormatOnlyIfEveryMemberReportsThatItReadsIt)
   const std::string old = "3.6.0+raftkv";
   const std::string updated = rafthttp::withFormats(old, 1);
   EXPECT_EQ(driver(1).newFormatEntry({updated, old}), std::nullopt);
-  EXPECT_EQ(driver(1).newFormatEntry({updated, ""}), std::nullopt) << "one is down";
-  EXPECT_EQ(driver(2).newFormatEntry({updated, updated}), std::nullopt) << "a follower";
+  EXPECT_EQ(driver(1).newFormatEntry({updated, ""}), std::nullopt)
+      << "one member is down";
+  EXPECT_EQ(driver(2).newFormatEntry({updated, updated}), std::nullopt)
+      << "only the leader proposes a format";
   put(driver(1).newFormatEntry({updated, updated}).value());
   for (const NodeId id : {1U, 2U, 3U}) EXPECT_EQ(driver(id).format(), 2U);
   EXPECT_FALSE(driver(1).wantsNewFormat());

@@ -36,7 +36,7 @@ TEST(Reads, DoNotShareARequestSentBeforeTheyBegan) {
   reads.add(one.call());
   const auto question = reads.ask();
   reads.add(two.call());
-  EXPECT_FALSE(reads.ask()) << "one question at a time";
+  EXPECT_FALSE(reads.ask()) << "only one ReadIndex request may be in flight";
   reads.confirm({.index = 7, .requestCtx = *question});
   reads.apply(9);
   EXPECT_EQ(one.reads, 1);
@@ -58,7 +58,7 @@ TEST(Reads, AcceptAResponseToAnyAttempt) {
   reads.confirm({.index = 8, .requestCtx = *slow});
   reads.apply(8);
   EXPECT_EQ(one.reads, 1);
-  EXPECT_FALSE(reads.askAgain()) << "nobody waits";
+  EXPECT_FALSE(reads.askAgain()) << "no read is waiting";
 }
 
 // etcd#20418: a response that was delayed by a pause.
@@ -119,7 +119,7 @@ TEST(Reads, LaterBatchGetsAllItsAttempts) {
   }
   reads.confirm({.index = 7, .requestCtx = *last});
   reads.apply(7);
-  EXPECT_EQ(one.reads, 0) << "it was forgotten";
+  EXPECT_EQ(one.reads, 0) << "the first read was dropped after its last attempt";
   EXPECT_EQ(two.reads, 1);
 }
 

@@ -53,7 +53,7 @@ TEST(TermWaits, AreOverWhenAnEntryOfALaterTermIsApplied) {
   EXPECT_TRUE(isOver(two));
   EXPECT_TRUE(isOver(alsoTwo));
   EXPECT_FALSE(isOver(three));
-  EXPECT_TRUE(isOver(waits.add(2))) << "it was over before";
+  EXPECT_TRUE(isOver(waits.add(2))) << "a wait for a past term ends at once";
 }
 
 TEST(TermWaits, OfSeveralTermsAreOverTogether) {

@@ -109,7 +109,8 @@ TEST(ClusterRecords, HasAndAllowsDistinguishKnownFromUnknownMembers) {
   EXPECT_FALSE(cluster.has(ConfChangeAddLearnerNode, {.id = 3}));
   EXPECT_FALSE(cluster.allows({ConfChangeUpdateNode, 3}, "{}"));
   EXPECT_FALSE(cluster.allows({ConfChangeRemoveNode, 3}, "{}"));
-  EXPECT_TRUE(cluster.allows({ConfChangeRemoveNode, 2}, toJson(kOne))) << "URLs are moot";
+  EXPECT_TRUE(cluster.allows({ConfChangeRemoveNode, 2}, toJson(kOne)))
+      << "a removal ignores the URLs";
   EXPECT_FALSE(cluster.allows({static_cast<raftpb::ConfChangeType>(4), 1}, "{}"));
 }
 

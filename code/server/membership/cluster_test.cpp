@@ -43,9 +43,10 @@ TEST(Cluster, HasReportsWhetherAnUpdateWasApplied) {
   cluster.apply(change(kUpdate, member));
   EXPECT_TRUE(cluster.has(kUpdate, member));
   EXPECT_TRUE(cluster.has(kUpdate, {.id = 1, .peerUrls = member.peerUrls}))
-      << "nothing was said of its clients";
+      << "the update has no client URLs";
   cluster.apply(change(kUpdate, {.id = 1, .peerUrls = {"http://c:2380"}}));
-  EXPECT_EQ(cluster.members().front().clientUrls, member.clientUrls) << "they stay";
+  EXPECT_EQ(cluster.members().front().clientUrls, member.clientUrls)
+      << "the update keeps the client URLs";
   member.clientUrls = {"http://b:2379"};
   EXPECT_FALSE(cluster.has(kUpdate, member));
 }
@@ -118,7 +119,7 @@ TEST(Cluster, GivesEachAddressToOneMember) {
     EXPECT_FALSE(isAllowed(type, {.id = 3, .peerUrls = {"http://c", "http://b:2"}}));
   }
   EXPECT_FALSE(isAllowed(kUpdate, {.id = 1, .peerUrls = {"http://b:2"}}));
-  EXPECT_TRUE(isAllowed(kUpdate, two)) << "it may keep its own";
+  EXPECT_TRUE(isAllowed(kUpdate, two)) << "a member may keep its own address";
 }
 
 TEST(Cluster, HasReportsWhetherALearnerWasPromoted) {
@@ -127,7 +128,8 @@ TEST(Cluster, HasReportsWhetherALearnerWasPromoted) {
   EXPECT_TRUE(cluster.has(kAddLearner, kOne));
   EXPECT_FALSE(cluster.has(kAdd, kOne));
   cluster.apply({.changes = {{.type = kAdd, .nodeId = 1}}});
-  EXPECT_TRUE(cluster.has(kAddLearner, kOne)) << "it was added, too";
+  EXPECT_TRUE(cluster.has(kAddLearner, kOne))
+      << "a promoted learner still counts as added";
   EXPECT_TRUE(cluster.has(kAdd, kOne));
 }
 
@@ -139,20 +141,20 @@ TEST(Cluster, RejectsChangesThatHaveBecomeInvalid) {
     return cluster.allows({.type = type, .nodeId = member.id},
                           cluster.contextOf(type, member));
   };
-  EXPECT_FALSE(isAllowed(kRemove, {.id = 1})) << "nobody would be left";
+  EXPECT_FALSE(isAllowed(kRemove, {.id = 1})) << "the last voter cannot be removed";
   for (const auto type : {kAdd, kAddLearner}) {
-    EXPECT_FALSE(isAllowed(type, {.id = 1})) << "it votes already";
+    EXPECT_FALSE(isAllowed(type, {.id = 1})) << "member 1 is already a voter";
   }
   EXPECT_FALSE(isAllowed(kAdd, {.id = 2, .peerUrls = kOne.peerUrls}))
-      << "it is member 1's";
+      << "the URL belongs to member 1";
   cluster.apply({.changes = {{.type = kAddLearner, .nodeId = 2}}});
   EXPECT_TRUE(isAllowed(kAdd, {.id = 2}));
   EXPECT_FALSE(cluster.allows({.type = kAdd, .nodeId = 2}, R"({"id":2})"))
-      << "whoever added it anew did not know of it";
+      << "a duplicate addition must not promote the learner";
   EXPECT_TRUE(isAllowed(kRemove, {.id = 2}));
   cluster.apply({.changes = {{.type = kRemove, .nodeId = 2}}});
   for (const auto type : {kAdd, kAddLearner}) {
-    EXPECT_FALSE(isAllowed(type, {.id = 2})) << "a number never comes back";
+    EXPECT_FALSE(isAllowed(type, {.id = 2})) << "a removed ID cannot be reused";
   }
   EXPECT_FALSE(isAllowed(kRemove, {.id = 2}));
 }
@@ -166,7 +168,8 @@ TEST(Cluster, KeepsItsLastVoterDespiteLearners) {
   EXPECT_FALSE(cluster.allows({.type = kRemove, .nodeId = 1}, "{}"));
   EXPECT_TRUE(cluster.allows({.type = kRemove, .nodeId = 2}, "{}"));
   cluster.apply({.changes = {{.type = kAdd, .nodeId = 2}}});
-  EXPECT_TRUE(cluster.allows({.type = kRemove, .nodeId = 1}, "{}")) << "2 votes now";
+  EXPECT_TRUE(cluster.allows({.type = kRemove, .nodeId = 1}, "{}"))
+      << "member 2 is a voter now";
 }
 
 // The transport and the clients query the Cluster from their own threads.
@@ -200,7 +203,7 @@ TEST(Cluster, AllowsOneLearnerByDefault) {  // etcd's default limit
   cluster.apply({.changes = {{.type = kAddLearner, .nodeId = 2}}});
   EXPECT_FALSE(cluster.allows({.type = kAddLearner, .nodeId = 3}, "{}"));
   EXPECT_FALSE(cluster.allows({.type = kAdd, .nodeId = 3}, R"({"isPromote":true})"))
-      << "nobody knows it";
+      << "an unknown member cannot be promoted";
   Cluster two(2);
   two.restore(cluster.save());
   EXPECT_TRUE(two.allows({.type = kAddLearner, .nodeId = 3}, "{}"));

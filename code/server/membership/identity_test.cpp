@@ -57,7 +57,8 @@ TEST(Identity, IsSavedDurablyAndValidatedOnLoad) {
   disk.powerCuts(
       [&](fs::MemoryDisk& after) { EXPECT_EQ(*loadIdentity(after), identity); });
   ASSERT_FALSE((*disk.open("identity"))->write(20, "\r\n"));
-  EXPECT_EQ(*loadIdentity(disk), identity) << "an editor has looked at it";
+  EXPECT_EQ(*loadIdentity(disk), identity)
+      << "a line ending that an editor has added is accepted";
   ASSERT_FALSE((*disk.open("identity"))->write(0, "?"));
   EXPECT_EQ(loadIdentity(disk).error(), std::errc::illegal_byte_sequence);
 }

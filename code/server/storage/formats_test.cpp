@@ -128,7 +128,8 @@ TEST(Formats, NewFormatSurvivesARestart) {
     EXPECT_FALSE(*formats.take(readyWith("tea"), member));
     EXPECT_EQ(formats.now(), 1U);
     EXPECT_TRUE(*formats.take(readyWith(markOf(2) + "tea"), member));
-    EXPECT_FALSE(*formats.take(readyWith(markOf(2) + "milk"), member)) << "it knows";
+    EXPECT_FALSE(*formats.take(readyWith(markOf(2) + "milk"), member))
+        << "the format is already active";
     const std::string large(1000, 'x');  // each entry fills a segment
     for (int i = 0; i < 3; ++i) ASSERT_FALSE(member.write(readyWith(large)));
   }
@@ -147,7 +148,7 @@ TEST(Formats, UnreadableFormatReturnsAnError) {
   Lines lines;
   Member member = *Member::open(disk, 7, lines);
   EXPECT_EQ(Formats(kNewest).take(rd, member).error(), newer);
-  EXPECT_EQ(member.format(), 1U) << "it has taken nothing";
+  EXPECT_EQ(member.format(), 1U) << "the format must not change";
 
   ASSERT_FALSE(member.write(rd));  // like a program that does not check formats
   EXPECT_EQ(Formats(kNewest).open(member), newer);

@@ -123,9 +123,9 @@ TEST(StateInAFile, SurvivesRepeatedRestarts) {
     EXPECT_EQ(member.notes.text(), linesTo(i - 1));
     member.add(lineOf(i));
   }
-  EXPECT_LT(largest(disk, ".snap"), 100U) << "no string has all of it";
+  EXPECT_LT(largest(disk, ".snap"), 100U) << "the state is not stored in the .snap file";
   EXPECT_GT(largest(disk, ".snap.db"), 5'000U);
-  EXPECT_LT(disk.names()->size(), 12U) << "old files go";
+  EXPECT_LT(disk.names()->size(), 12U) << "old files must be removed";
 }
 
 // The file holds the state at the snapshot's index, even if it is written after later
@@ -143,8 +143,9 @@ TEST(StateInAFile, SurvivesPowerCutsDuringBackgroundWrites) {
     cuts += disk.powerCuts([&](MemoryDisk& after) {
       AtWork again(after);
       const std::string found = again.notes.text();
-      EXPECT_TRUE(found.starts_with(applied)) << "it was applied, and is gone";
-      EXPECT_TRUE(linesTo(11).starts_with(found)) << "nobody wrote that";
+      EXPECT_TRUE(found.starts_with(applied)) << "an applied note was lost";
+      EXPECT_TRUE(linesTo(11).starts_with(found))
+          << "the state has a note that was never added";
     });
   });
   AtWork member(disk, limits);
@@ -243,7 +244,7 @@ TEST_F(TwoMembers, SendTheFileWhenItIsWritten) {
   ASSERT_FALSE(first_->node->proposeConfChange(raftpb::ConfChange{
       .type = raftpb::ConfChangeType::ConfChangeAddNode, .nodeId = 2}));
   work();
-  EXPECT_EQ(snapshots_, 0) << "it names the new member, and is not written yet";
+  EXPECT_EQ(snapshots_, 0) << "the snapshot that lists the new member is not written yet";
   add(13, 13);
   EXPECT_EQ(snapshots_, 0);
   later_.write();
@@ -251,7 +252,7 @@ TEST_F(TwoMembers, SendTheFileWhenItIsWritten) {
   EXPECT_EQ(snapshots_, 1);
   EXPECT_EQ(second_->notes.text(), linesTo(16));
   EXPECT_LT(second_->member.config().storage->snapshot()->data.size(), 200U)
-      << "memory keeps what stands before the file";
+      << "the snapshot in memory does not contain the state file";
 
   MemoryDisk& disk = second_->disk;
   EXPECT_LT(largest(disk, ".snap"), 200U);

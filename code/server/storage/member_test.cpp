@@ -48,7 +48,7 @@ TEST(Member, HasEachNoteOnceHoweverOftenItStarts) {
     EXPECT_EQ(member.notes.save(), notesTo(i - 1));
     member.add(note(i));
   }
-  EXPECT_LT(disk.names()->size(), 10U) << "old files go";
+  EXPECT_LT(disk.names()->size(), 10U) << "old files must be removed";
 }
 
 // INV-RESTART-1
@@ -61,8 +61,9 @@ TEST(PowerCut, LosesNoAppliedNote) {
     cuts += disk.powerCuts([&](MemoryDisk& after) {
       Running again(after);
       const std::string found = again.notes.save();
-      EXPECT_TRUE(found.starts_with(applied)) << "it was applied, and is gone";
-      EXPECT_TRUE(notesTo(11).starts_with(found)) << "nobody wrote that";
+      EXPECT_TRUE(found.starts_with(applied)) << "an applied note was lost";
+      EXPECT_TRUE(notesTo(11).starts_with(found))
+          << "the state has a note that was never added";
       again.add("and on");
       EXPECT_EQ(again.notes.save(), found + "and on\n");
     });
@@ -259,7 +260,8 @@ TEST(Member, StopsWhenItsDiskFails) {
   node.bootstrap({{.id = 1}});
   disk.failNextSync();
   EXPECT_EQ(carryOut(node, member, [](const raftpb::Message&) {}), std::errc::io_error);
-  EXPECT_EQ(member.write({}), std::errc::io_error) << "it takes nothing more";
+  EXPECT_EQ(member.write({}), std::errc::io_error)
+      << "every write after a disk failure must fail";
 }
 
 }  // namespace

@@ -107,7 +107,8 @@ class LeadersDatabase : public testing::Test {
 TEST(DatabaseSize, IsReadFromTheFirstPage) {
   EXPECT_EQ(databaseSize(databaseOf(9)), 9 * kPage);
   EXPECT_EQ(databaseSize(databaseOf(9).substr(0, 63)), std::nullopt);
-  EXPECT_EQ(databaseSize(std::string(100, 'x')), std::nullopt) << "another one's state";
+  EXPECT_EQ(databaseSize(std::string(100, 'x')), std::nullopt)
+      << "the data is not a bbolt file";
 }
 
 TEST_F(LeadersDatabase, IsKeptIfItArrivesWhole) {

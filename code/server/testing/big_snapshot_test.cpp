@@ -86,7 +86,7 @@ TEST_F(BigSnapshot, DoesNotBlockWritesAndReleasesTheLogLater) {
       add();
       (void)csp::after(std::chrono::milliseconds(i / 10)).recv();  // let the writer run
     }
-    EXPECT_LT(files(), before) << "the log's old files go";
+    EXPECT_LT(files(), before) << "old log segments must be removed";
   }
   Notes again;
   Alone member(*Member::open(disk, 1, again, kLimits));

@@ -81,7 +81,8 @@ inline Restart restart(fs::Directory& disk) {
   if (result.error) return result;
   Digests digests;
   const auto member = Member::open(disk, kSelf, digests, {.segmentSize = kSegmentBytes});
-  EXPECT_TRUE(member) << "recovery accepted it: " << member.error().message();
+  EXPECT_TRUE(member) << "the directory passed recovery but does not open: "
+                      << member.error().message();
   if (!member) return {.error = member.error()};
   const auto log = member->config().storage;
   result.lastIndex = log->lastIndex();

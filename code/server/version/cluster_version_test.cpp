@@ -55,7 +55,7 @@ TEST(ClusterVersion, DetectsPeersWithAnotherKindOfData) {
   const MemberInfo absent{.peerUrls = {"http://127.0.0.1:1"}};
   EXPECT_TRUE(haveOtherData({etcd.member(), absent}, {}, "+raftkv"));
   EXPECT_FALSE(haveOtherData({etcd.member(), ours.member()}, {}, "+raftkv"));
-  EXPECT_FALSE(haveOtherData({absent}, {}, "+raftkv")) << "nobody is there yet";
+  EXPECT_FALSE(haveOtherData({absent}, {}, "+raftkv")) << "no peer is reachable yet";
 }
 
 }  // namespace
