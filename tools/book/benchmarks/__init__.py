@@ -1,1 +1,1 @@
-"""What things cost: our loops beside Go's and C's, and what pages cost a reader."""
+"""The benchmarks: our code compared with Go and C equivalents, and the pages' size and speed."""

@@ -1,5 +1,5 @@
-"""Three members of etcd, of raftetcd and of raftkv, one cluster after the other, with the same
-clients on the same machine."""
+"""Benchmarks three-member clusters of etcd, raftetcd and raftkv in turn, with the same clients on
+the same machine."""
 
 from __future__ import annotations
 
@@ -22,9 +22,9 @@ from book.lab.cluster import etcds, members
 from book.lab.cluster.members import Member
 
 SECONDS = 4
-ROUNDS = 3  # the middle one counts
+ROUNDS = 3  # the median is reported
 LOADS = (("put", 1), ("put", 100), ("put", 1000), ("get", 1), ("get", 100), ("range", 100))
-# While the file SLOW is there, a sync takes a sixth of a second.
+# A preloaded library: while the file $SLOW exists, each fsync takes a sixth of a second.
 SLOW_DISK = """#include <stdlib.h>
 #include <sys/syscall.h>
 #include <unistd.h>
@@ -39,8 +39,8 @@ extern "C" int fdatasync(int file) { return slowly(SYS_fdatasync, file); }
 
 @dataclass(frozen=True, order=True)
 class Figures:
-    rate: float  # a second
-    cpu: float  # microseconds of all members for one
+    rate: float  # operations per second
+    cpu: float  # CPU microseconds per operation, summed over all members
     p99: float  # milliseconds
 
     def __str__(self) -> str:
@@ -58,9 +58,9 @@ def cpu_seconds(cluster: Sequence[Member]) -> float:
 
 
 def memory_of(cluster: Sequence[Member]) -> int:
-    """Megabytes: the most that one of them has ever had."""
-    told = [Path(f"/proc/{m.child.pid}/status").read_text() for m in cluster if m.child]
-    return max(int(re.findall(r"VmHWM:\s*(\d+)", text)[0]) for text in told) // 1024
+    """Returns the highest peak memory of any member, in megabytes."""
+    texts = [Path(f"/proc/{m.child.pid}/status").read_text() for m in cluster if m.child]
+    return max(int(re.findall(r"VmHWM:\s*(\d+)", text)[0]) for text in texts) // 1024
 
 
 def _figures(command: Sequence[str | Path], cluster: Sequence[Member]) -> Figures:
@@ -68,15 +68,15 @@ def _figures(command: Sequence[str | Path], cluster: Sequence[Member]) -> Figure
     done = process.run(command, timeout=900)
     found = re.search(r"(\d+) (?:puts )?a second.*(?:p99|99%) ([\d.]+)", done.output, re.DOTALL)
     if not done.ok or not found:
-        raise Refusal(f"{Path(command[0]).name} says: {done.tail(2)}")
+        raise Refusal(f"{Path(command[0]).name} failed: {done.tail(2)}")
     rate, seconds = float(found[1]), time.monotonic() - start
     return Figures(rate, (cpu_seconds(cluster) - before) / seconds / rate * 1e6, float(found[2]))
 
 
 def _leader_first(cluster: Sequence[Member]) -> list[Member]:
     def leads(member: Member) -> bool:
-        if said := member.ask("/v3/maintenance/status", "POST", "{}"):
-            return bool(said["leader"] == said["header"]["member_id"])
+        if status := member.ask("/v3/maintenance/status", "POST", "{}"):
+            return bool(status["leader"] == status["header"]["member_id"])
         return bool(member.ask("/status")["raftState"] == "StateLeader")
 
     return sorted(cluster, key=leads, reverse=True)
@@ -103,7 +103,7 @@ def three(
 
 
 def _loads(program: Path, load: Path) -> dict[tuple[str, int], Figures]:
-    """The first client asks the leader; more are spread over all members."""
+    """Measures each load. A single client uses the leader, and more clients use all members."""
     found = {}
     with three(program) as cluster:
         urls = [member.client for member in cluster]
@@ -172,5 +172,5 @@ def table() -> list[str]:
     for what, clients in LOADS:
         cells = "".join(str(column.get((what, clients), "")) for column in columns)
         lines.append(f"{what:<8}{clients:>6,}{cells}")
-    told = f"{'1,000,000 keys':<14}" + "".join(f"{f'{each:,} MB':>27}" for each in memory)
-    return [*lines, told, "", *slow]
+    texts = f"{'1,000,000 keys':<14}" + "".join(f"{f'{each:,} MB':>27}" for each in memory)
+    return [*lines, texts, "", *slow]

@@ -1,4 +1,4 @@
-"""`./book bench`: builds the benchmarks, measures, and keeps the tables for the pages."""
+"""`./book bench`: builds and runs the benchmarks, and saves their tables for the pages."""
 
 from __future__ import annotations
 
@@ -65,7 +65,7 @@ def run(name: str | None, save: bool) -> None:
     if name != "pages":
         install.ensure("exercise" if name in ("evening", "edits") else "bench")
     if name in (None, "edits", "pages"):
-        install.ensure("test")  # a browser, and what drives it
+        install.ensure("test")  # installs a browser and its driver
     programs = _programs([s for s in suites if s in PROGRAMS])
     if name != "evening" and (warning := measuring.busy_warning()):  # its time is simulated
         terminal.warn(warning)

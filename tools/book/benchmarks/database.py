@@ -1,4 +1,4 @@
-"""How long a gigabyte of keys takes to become a database file, and with how much memory."""
+"""Measures the time and memory needed to write a gigabyte of keys to a database file."""
 
 from __future__ import annotations
 

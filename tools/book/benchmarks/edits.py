@@ -1,4 +1,4 @@
-"""`./book bench edits`: how long an edit of the tutorial waits for its result, at each step."""
+"""`./book bench edits`: measures the time from an edit to its result in each tutorial step."""
 
 from __future__ import annotations
 
@@ -40,7 +40,7 @@ def table(site: Path, chosen: Sequence[Exercise] = ()) -> list[str]:
 
 
 def _edits(step: Exercise) -> dict[str, str]:
-    """The solution, which goes through every run, and the step's last planted mistake."""
+    """Returns a passing edit (the solution) and a failing edit (the step's last mutant)."""
     return {"passing": steps.solution(step.step), "failing": [*steps.mutants(step).values()][-1]}
 
 

@@ -1,4 +1,4 @@
-"""`./book bench evening`: counts what the tutorial's finished Raft does badly."""
+"""`./book bench evening`: measures the inefficiencies of the tutorial's finished Raft."""
 
 from __future__ import annotations
 

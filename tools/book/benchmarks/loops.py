@@ -1,4 +1,4 @@
-"""Our loops, beside Go's where Go is installed, and beside the machine's own futex."""
+"""Compares our microbenchmarks with Go's, if Go is installed, and with a raw futex."""
 
 from __future__ import annotations
 
@@ -51,7 +51,7 @@ def measure(suite: str, program: Path) -> tuple[Rows, Rows]:
 
 
 def table(ours: Rows, go: Rows) -> list[str]:
-    """The whole report as plain lines."""
+    """Formats the report as lines of text."""
     return [
         *conditions(bool(go)),
         f"smallest of {ROUNDS} rounds; targets are for wall time",

@@ -1,9 +1,8 @@
-"""Running loops of Google Benchmark and of Go, and saying on what.
+"""Runs Google Benchmark and Go benchmarks, and describes the machine that they ran on.
 
-Each round runs all of ours and then all of Go's, so that both see the same machine; the smallest of
-the rounds counts, because other work only ever makes a loop slower. Wall time and the CPU time of
-the whole process stand side by side: where they tell different stories, the CPU time was waiting.
-"""
+Each round runs all of our benchmarks and then all of Go's, so that both see the same load. The
+minimum over the rounds is reported, because other load can only slow a benchmark down. Both wall
+time and the process's CPU time are reported; wall time beyond the CPU time is spent waiting."""
 
 from __future__ import annotations
 
@@ -24,7 +23,7 @@ GO = ROOT / "code" / "bench" / "go"
 
 @dataclass(frozen=True)
 class Times:
-    """Nanoseconds for one operation; and its allocations, where they are counted."""
+    """Nanoseconds per operation, and allocations per operation if they are counted."""
 
     wall: float
     cpu: float
@@ -72,7 +71,7 @@ def _row(name: str) -> str:
 
 
 def run_go(ours: Rows, place: Path = GO, options: tuple[str, ...] = ()) -> Rows:
-    """Go's loops of the same names as ours. The loops of `place` below may need modules."""
+    """Runs the Go benchmarks named like ours. Those in a subfolder may download modules."""
     modules = {"GOFLAGS": "-mod=mod", "GOPROXY": "off"} if place == GO else {}
     env = {
         "GOTOOLCHAIN": "local",
@@ -123,7 +122,7 @@ def as_time(nanoseconds: float) -> str:
 
 
 def conditions(with_go: bool) -> list[str]:
-    """The processor and the compilers: no names of machines or people."""
+    """Describes the processor and the compilers, without host or user names."""
     model = platform.machine()
     try:
         found = re.search(r"^model name\s*: (.*)$", Path("/proc/cpuinfo").read_text(), re.MULTILINE)
@@ -138,7 +137,7 @@ def conditions(with_go: bool) -> list[str]:
 
 
 def busy_warning() -> str:
-    """A word of warning when other programs take part of the processors."""
+    """Returns a warning if other programs are loading the processors, and otherwise ""."""
     load, cores = os.getloadavg()[0], os.cpu_count() or 1
     if load < 0.5 * cores:
         return ""

@@ -1,4 +1,5 @@
-"""Watchers and leases of three members of etcd, and then of raftetcd, with the same clients."""
+"""Benchmarks watchers and leases on three members of etcd and of raftetcd, with the same
+clients."""
 
 from __future__ import annotations
 
@@ -22,7 +23,7 @@ RATES = (
 SIZES = (("watchers", 5000), ("watchers", 10_000), ("leases", 50_000), ("leases", 100_000))
 
 
-def _said(load: Path, what: str, count: int, seconds: int, cluster: list[Member]) -> str:
+def _run_load(load: Path, what: str, count: int, seconds: int, cluster: list[Member]) -> str:
     urls = [member.client for member in cluster]
     done = process.run([load, what, str(count), str(seconds), *urls], timeout=600)
     if not done.ok:
@@ -31,16 +32,16 @@ def _said(load: Path, what: str, count: int, seconds: int, cluster: list[Member]
 
 
 def _column(program: Path, load: Path) -> list[int]:
-    """Memory is that of a new cluster's leader, which all these clients ask."""
+    """Measures one server. Memory is measured on a new cluster's leader, which all clients use."""
     found = []
     for _, what, count in RATES:
         with api.three(program) as cluster:
-            said = _said(load, what, count, SECONDS, cluster)
+            said = _run_load(load, what, count, SECONDS, cluster)
             found.append(int(re.findall(r"(\d+) a second", said)[0]))
     for what, count in SIZES:
         with api.three(program) as cluster:
             before = api.memory_of(cluster[:1])
-            _said(load, what, count, 1, cluster[:1])
+            _run_load(load, what, count, 1, cluster[:1])
             found.append(api.memory_of(cluster[:1]) - before)
     return found
 

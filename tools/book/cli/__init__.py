@@ -1,4 +1,4 @@
-"""The commands and their options. Each module holds those under one title of the help."""
+"""The command line of `./book`. Each module defines the commands of one section of the help."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ __all__ = [
     "teachers",
 ]
 
-# Typer stands on click, and newer ones bring their own copy of it; this is the one in use.
+# Typer is built on Click, and newer versions bundle their own copy. Take the class from that copy.
 UsageError: Any = typer.BadParameter.__mro__[1]
 
 

@@ -1,4 +1,4 @@
-"""What all commands hang on."""
+"""The Typer application, with which every command is registered."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from typer.core import TyperGroup
 
 
 class AsWritten(TyperGroup):
-    """Commands in the order of the modules here, not of the alphabet."""
+    """Lists commands in the order of registration instead of alphabetically."""
 
     def list_commands(self, ctx: object) -> list[str]:
         return list(self.commands)
@@ -29,5 +29,5 @@ app = typer.Typer(
 
 
 def panel(title: str) -> partial:  # type: ignore[type-arg]
-    """What makes a function a command, under this title in the help."""
+    """Returns a decorator that registers a command in the help section `title`."""
     return partial(app.command, rich_help_panel=title)

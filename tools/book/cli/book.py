@@ -1,4 +1,4 @@
-"""The book itself: reading it, and proving it."""
+"""The commands that build, serve and test the book."""
 
 # Debian's typer reads Optional[List[str]], and does not yet read list[str] | None.
 # ruff: noqa: UP006, UP035, UP045

@@ -1,4 +1,4 @@
-"""Exercises: from the starter to the solution."""
+"""The commands for solving and checking exercises."""
 
 # Debian's typer reads Optional[List[str]], and does not yet read list[str] | None.
 # ruff: noqa: UP045
@@ -30,7 +30,7 @@ def list_() -> None:
 
 
 def _ready(name: Optional[str]):  # type: ignore[no-untyped-def]
-    """The exercise that is meant, once all is here to judge it."""
+    """Selects the exercise, and installs the packages that its checker needs."""
     from book.exercises import loop
     from book.setup import install
 
@@ -71,8 +71,8 @@ def check(
     from book.exercises import loop
 
     chosen = _ready(exercise)
-    judged = loop.debug(chosen, only, for_editor) if gdb or for_editor else loop.check(chosen, only)
-    raise typer.Exit(0 if judged else 1)
+    passed = loop.debug(chosen, only, for_editor) if gdb or for_editor else loop.check(chosen, only)
+    raise typer.Exit(0 if passed else 1)
 
 
 @command()

@@ -1,4 +1,4 @@
-"""A Kubernetes control plane on three raftetcd members."""
+"""The commands that run a Kubernetes control plane on three raftetcd members."""
 
 # Debian's typer reads Optional[List[str]], and does not yet read list[str] | None.
 # ruff: noqa: UP045

@@ -1,4 +1,4 @@
-"""The node as a program: run, measured, and hurt."""
+"""The commands that run the node, benchmark it and test it under faults."""
 
 # Debian's typer reads Optional[List[str]], and does not yet read list[str] | None.
 # ruff: noqa: UP045
@@ -106,7 +106,7 @@ def endure(
     ),
 ) -> None:
     """Inject faults into a cluster while clients write, and check the responses they get."""
-    from book.lab.api import robustness as of_etcd
+    from book.lab.api import robustness as etcd_robustness
     from book.lab.cluster import endurance, etcds
     from book.setup import install
 
@@ -125,7 +125,7 @@ def endure(
     if mixed:
         endurance.run_mixed(minutes, names, seed, mixed, count or 1)
     elif robustness:
-        of_etcd.run(minutes)
+        etcd_robustness.run(minutes)
     else:
         endurance.run(minutes, names, seed, etcd, raftetcd)
 
@@ -268,8 +268,8 @@ def conformance(
     ),
 ) -> None:
     """Run random interaction tests on the book's Raft core and etcd's, and compare. Needs Go."""
-    from book.lab.api import comparison as of_api
-    from book.lab.api import e2e as whole_tests
+    from book.lab.api import comparison as api_comparison
+    from book.lab.api import e2e as e2e_tests
     from book.lab.conformance import comparison
     from book.setup import install
 
@@ -287,9 +287,9 @@ def conformance(
         raise Refusal("--replay, --program and --etcd-program need --mixed", "add --mixed VERSION")
     install.ensure("stage")
     if e2e:
-        whole_tests.run(save)
+        e2e_tests.run(save)
     elif api:
-        of_api.run(seed, count, save)
+        api_comparison.run(seed, count, save)
     else:
         comparison.run(seed, count)
 

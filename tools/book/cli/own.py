@@ -1,4 +1,4 @@
-"""A tree of the reader's own."""
+"""The `./book own` commands, with which readers implement the node in their own source tree."""
 
 # Debian's typer reads Optional[List[str]], and does not yet read list[str] | None.
 # ruff: noqa: UP045

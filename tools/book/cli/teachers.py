@@ -1,4 +1,4 @@
-"""What teachers hand out, collect, and ask."""
+"""The commands for teachers: handouts, grading, exams and quizzes."""
 
 # Debian's typer reads Optional[List[str]], and does not yet read list[str] | None.
 # ruff: noqa: UP006, UP035, UP045
@@ -48,10 +48,10 @@ def handout(
     ),
 ) -> None:
     """Create a folder for students with a course's pages and exercises, without solutions."""
-    from book.grading import handout as handing_out
+    from book.grading import handout as handouts
     from book.site import build
 
-    handing_out.write(course, directory, build.build_course)
+    handouts.write(course, directory, build.build_course)
 
 
 @command()
@@ -128,8 +128,8 @@ def grade(
         if form not in ("table", "github") or hidden:
             batch.refuse_formats()
         named, github = list(exercises or []), form == "github"
-        judged = batch.run(submissions, named, course, out, jobs, github, moodle, similarity)
-        raise typer.Exit(not judged)
+        graded = batch.run(submissions, named, course, out, jobs, github, moodle, similarity)
+        raise typer.Exit(not graded)
     if course or jobs or moodle or similarity:
         raise Refusal(
             "--course, --jobs, --moodle and --similarity require --submissions",
@@ -203,9 +203,9 @@ def gradescope(
     ),
 ) -> None:
     """Build a Gradescope autograder for a course."""
-    from book.grading import gradescope as there
+    from book.grading import gradescope as generator
 
-    there.write(course, archive)
+    generator.write(course, archive)
 
 
 @command(hidden=True)
@@ -215,9 +215,9 @@ def autograder(
     ),
 ) -> None:
     """Grade one submission inside Gradescope. The generated autograder runs this command."""
-    from book.grading import gradescope as here
+    from book.grading import gradescope as runner
 
-    (here.prepare if prepare else here.judge)()
+    (runner.prepare if prepare else runner.judge)()
 
 
 @command()

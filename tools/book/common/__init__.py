@@ -1,1 +1,1 @@
-"""What every part stands on: places, other programs, words on the terminal, tables."""
+"""Utilities that all commands share: paths, subprocesses, terminal output and tables."""

@@ -1,5 +1,5 @@
-"""What decides how a module of the tools behaves: its text, the texts of all that it imports, and
-the files that lie beside them."""
+"""Finds and hashes the inputs of a Python module: its source, its transitive imports, and the data
+files in their folders."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ def _known() -> dict[str, imports.Module]:
 
 
 def behind(name: str) -> set[str]:
-    """The names of a module, of those that it imports, and of the packages that they are in."""
+    """Returns the names of a module, its transitive imports, and their parent packages."""
     found: set[str] = set()
     waiting = [name]
     while waiting:
@@ -37,7 +37,7 @@ def files_behind(names: Iterable[str]) -> set[Path]:
 @cache
 def digest_of(name: str) -> str:
     places = files_behind([name])
-    # Rules, and scripts in other languages.
+    # Include configuration files, and scripts in other languages.
     for folder in {place.parent for place in places}:
         places |= {file for file in folder.iterdir() if file.is_file() and file.suffix != ".py"}
     return digest_of_files(sorted(places), ROOT)

@@ -1,4 +1,4 @@
-"""Where a page is served: at the port that was asked for, or at the next one that is free."""
+"""Chooses a server's port: the requested port, or else the first free port from the default on."""
 
 from __future__ import annotations
 
@@ -11,14 +11,15 @@ from book.common.refusal import Refusal
 
 Server = TypeVar("Server")
 BOOK_PORT = 8000  # where ./book read serves the book, unless the port is taken
-NEAR = 50  # of so many, one is free
+MAX_PORTS = 50  # the number of ports to try
 
 
-def open_at(asked: int | None, usual: int, listen: Callable[[int], Server]) -> Server:
-    """`listen` begins at a port, or raises a Refusal. Nobody is sent elsewhere who named one."""
-    if asked is not None:
-        return listen(asked)
-    for port in range(usual, usual + NEAR):
+def open_at(requested: int | None, usual: int, listen: Callable[[int], Server]) -> Server:
+    """Calls `listen`, which binds a port or raises a Refusal. If the user requested a port, no
+    other port is tried."""
+    if requested is not None:
+        return listen(requested)
+    for port in range(usual, usual + MAX_PORTS):
         with suppress(Refusal):
             server = listen(port)
             if port != usual:

@@ -1,4 +1,4 @@
-"""Other programs: run with a time limit, their whole process group ended when it is over."""
+"""Runs subprocesses with a time limit, and kills each one's process group when it has finished."""
 
 from __future__ import annotations
 
@@ -21,53 +21,53 @@ from weave.locks import held, spawn_lock
 
 
 class Ended(KeyboardInterrupt):
-    """The command is told to end, and not by Ctrl-C: it ends in the same way, with another code."""
+    """Raised on SIGTERM, SIGHUP or SIGQUIT. It is handled like Ctrl-C, with another exit code."""
 
-    def __init__(self, sign: int) -> None:
+    def __init__(self, signum: int) -> None:
         super().__init__()
-        self.code = 128 + sign
+        self.code = 128 + signum
 
 
-ENDS = (signal.SIGTERM, signal.SIGHUP, signal.SIGQUIT)
+TERMINATION_SIGNALS = (signal.SIGTERM, signal.SIGHUP, signal.SIGQUIT)
 
 
 def heed_signals() -> None:
-    """However a session ends, what the command has started ends with it."""
+    """Turns termination signals into `Ended`, so that the command stops its subprocesses."""
 
-    def end(sign: int, _: object) -> None:
-        for other in ENDS:
-            signal.signal(other, signal.SIG_IGN)  # once is enough
-        if sign == signal.SIGHUP:  # the terminal is gone, and nobody hears what is said
+    def end(signum: int, _: object) -> None:
+        for other in TERMINATION_SIGNALS:
+            signal.signal(other, signal.SIG_IGN)  # ignore further signals during cleanup
+        if signum == signal.SIGHUP:  # the terminal is gone, so discard further output
             nowhere = os.open(os.devnull, os.O_WRONLY)
             for stream in (1, 2):
                 if os.isatty(stream):
                     os.dup2(nowhere, stream)
-        raise Ended(sign)
+        raise Ended(signum)
 
-    for sign in ENDS:
-        if signal.getsignal(sign) is not signal.SIG_IGN:  # as after nohup
-            signal.signal(sign, end)
+    for signum in TERMINATION_SIGNALS:
+        if signal.getsignal(signum) is not signal.SIG_IGN:  # as after nohup
+            signal.signal(signum, end)
 
 
 @contextmanager
-def _unbroken() -> Iterator[None]:
-    """What tells the command to end is heard a moment later: by then a program that has just been
-    started is in `live`, and ends, too."""
-    if threading.current_thread() is not threading.main_thread():  # only that one hears it
+def _signals_deferred() -> Iterator[None]:
+    """Defers termination signals until the block ends. By then a newly started subprocess is in
+    `live`, so the cleanup stops it too."""
+    if threading.current_thread() is not threading.main_thread():  # only it handles signals
         yield
         return
-    came: list[int] = []
-    heard = {sign: signal.getsignal(sign) for sign in (*ENDS, signal.SIGINT)}
-    for sign, handler in heard.items():
+    deferred: list[int] = []
+    handlers = {signum: signal.getsignal(signum) for signum in (*TERMINATION_SIGNALS, signal.SIGINT)}
+    for signum, handler in handlers.items():
         if callable(handler):
-            signal.signal(sign, lambda sign, _: came.append(sign))
+            signal.signal(signum, lambda signum, _: deferred.append(signum))
     try:
         yield
     finally:
-        for sign, handler in heard.items():
+        for signum, handler in handlers.items():
             if callable(handler):
-                signal.signal(sign, handler)
-        for one in came:
+                signal.signal(signum, handler)
+        for one in deferred:
             os.kill(os.getpid(), one)
 
 
@@ -91,7 +91,7 @@ class Done:
 
 
 def environment(extra: Mapping[str, str] | None = None) -> dict[str, str]:
-    """Ours, with messages in English: they are read by machines and quoted to readers."""
+    """Returns our environment with an English locale, because tools parse and quote the output."""
     env = dict(os.environ, LC_ALL="C.UTF-8", LANG="C.UTF-8")
     env.pop("MAKEFLAGS", None)
     return env | dict(extra or {})
@@ -107,12 +107,14 @@ def run(
     errors_too: bool = True,
     patient: Callable[[], None] | None = None,
 ) -> Done:
-    """Runs a program to its end; stdout and stderr in one text. A missing program is code 127. With
-    `patient` it is never killed: when the command is to end, that is called once, the program is
-    asked to end, and waited for."""
+    """Runs a program, and returns its stdout and stderr as one text. A missing program gives exit
+    code 127.
+
+    With `patient`, the program is never killed. If the command is interrupted, `run` calls
+    `patient` once, sends SIGINT to the program, and waits for it to exit."""
     started = time.monotonic()
     try:
-        with spawn_lock, _unbroken():
+        with spawn_lock, _signals_deferred():
             child = subprocess.Popen(
                 [str(part) for part in command],
                 cwd=cwd,
@@ -160,10 +162,10 @@ def run(
                 timed_out = True
     finally:
         if patient:
-            _await(child, patient)
+            _wait_for_exit(child, patient)
         else:
             _end(child)
-    if on_line and rest:  # the last line may have no end
+    if on_line and rest:  # the last line may lack a newline
         on_line(rest.decode("utf-8", "replace"))
     output = b"".join(chunks).decode("utf-8", "replace")
     if size > LIMIT:
@@ -174,25 +176,25 @@ def run(
 def hand_over(
     command: Sequence[str | os.PathLike[str]], cwd: Path | str, env: Mapping[str, str]
 ) -> int:
-    """Another program has the terminal until it ends, and Ctrl-C is for it."""
+    """Runs an interactive program, which has the terminal and receives Ctrl-C until it exits."""
     child = subprocess.Popen([str(part) for part in command], cwd=cwd, env=dict(os.environ) | env)
     before = signal.signal(signal.SIGINT, signal.SIG_IGN)
     try:
         return child.wait()
     finally:
-        child.terminate()  # if the command is told to end
+        child.terminate()  # in case this command received a termination signal
         child.wait()
         signal.signal(signal.SIGINT, before)
 
 
 class Talk:
-    """A conversation in lines of JSON with a program that runs meanwhile."""
+    """Exchanges requests and responses with a running program, as one line of JSON each."""
 
     def __init__(self, child: subprocess.Popen[bytes], errors: IO[bytes]) -> None:
         self._child, self._errors = child, errors
 
     def ask(self, what: Any) -> Any:
-        """The program's answer, or None if it gives none."""
+        """Sends a request. Returns the response, or None if there is no valid response."""
         assert self._child.stdin is not None and self._child.stdout is not None
         try:
             self._child.stdin.write(json.dumps(what).encode() + b"\n")
@@ -202,7 +204,7 @@ class Talk:
             return None
 
     def complaint(self) -> str:
-        """What the program said on its error output, in a line."""
+        """Returns the first error message on the program's stderr."""
         self._errors.seek(0)
         lines = self._errors.read().decode("utf-8", "replace").splitlines()
         return next((text for text in lines if re.match(r"\w*Error\b", text)), "no output")
@@ -210,9 +212,10 @@ class Talk:
 
 @contextmanager
 def talk(command: Sequence[str | os.PathLike[str]]) -> Iterator[Talk]:
-    """Starts a program to talk with. It is to end what it has started when its input ends."""
+    """Starts a program for a `Talk`. The program must stop its own children when its stdin
+    closes."""
     with tempfile.TemporaryFile() as errors:
-        with _unbroken():
+        with _signals_deferred():
             child = subprocess.Popen(
                 [str(part) for part in command],
                 env=environment(),
@@ -234,8 +237,8 @@ def talk(command: Sequence[str | os.PathLike[str]]) -> Iterator[Talk]:
 
 
 def beside(command: Sequence[str | os.PathLike[str]], log: Path) -> subprocess.Popen[bytes]:
-    """Starts a program that runs until somebody ends it, or the command is over."""
-    with log.open("ab") as out, _unbroken():
+    """Starts a background program, which runs until the caller stops it or the command exits."""
+    with log.open("ab") as out, _signals_deferred():
         child = subprocess.Popen(
             [str(part) for part in command],
             env=environment(),
@@ -249,33 +252,33 @@ def beside(command: Sequence[str | os.PathLike[str]], log: Path) -> subprocess.P
 
 
 def end_all() -> None:
-    """Ends whatever runs still: after Ctrl-C, when its threads are not worth waiting for."""
+    """Kills all remaining subprocesses, such as after Ctrl-C, without waiting for their threads."""
     if not live:
         return
-    for sign in (signal.SIGTERM, signal.SIGKILL):  # some have to end others first
+    for signum in (signal.SIGTERM, signal.SIGKILL):  # SIGTERM lets them stop their own children
         for child in list(live):
             with suppress(ProcessLookupError, PermissionError):
-                os.killpg(child.pid, sign)
+                os.killpg(child.pid, signum)
         time.sleep(0.2)
 
 
-def _await(child: subprocess.Popen[bytes], tell: Callable[[], None]) -> None:
-    """Until it has come to its own end. A package manager that is killed leaves halves behind."""
+def _wait_for_exit(child: subprocess.Popen[bytes], notify: Callable[[], None]) -> None:
+    """Waits for the child to exit, because killing a package manager leaves broken packages."""
     if child.poll() is None:
-        tell()
+        notify()
     while child.poll() is None:
         with suppress(KeyboardInterrupt):
-            with suppress(PermissionError):  # sudo's may not be asked
+            with suppress(PermissionError):  # we may not signal a process under sudo
                 child.send_signal(signal.SIGINT)
-            child.communicate()  # it may have more to say, and must not wait for a reader
+            child.communicate()  # drain the output, so that the child cannot block on a write
     if child.stdout:
         child.stdout.close()
 
 
 def _end(child: subprocess.Popen[bytes]) -> None:
-    """No process of the group outlives the call, whatever it started."""
+    """Kills the child's whole process group, so that no descendant outlives the call."""
     with suppress(ProcessLookupError, PermissionError):
-        if child.poll() is None:  # out of time, and it may have others to end
+        if child.poll() is None:  # timed out; let it stop its own children first
             os.killpg(child.pid, signal.SIGTERM)
             with suppress(subprocess.TimeoutExpired):
                 child.wait(0.2)

@@ -1,10 +1,10 @@
-"""What ends a command when the reader can mend it."""
+"""The exception for errors that the user can fix."""
 
 from __future__ import annotations
 
 
 class Refusal(Exception):
-    """Something the reader can mend: one line, exit code 1, no stack trace."""
+    """An error that is printed as one line, without a stack trace. `mend` says how to fix it."""
 
     def __init__(self, message: str, mend: str = "", code: int = 1) -> None:
         super().__init__(message)

@@ -1,4 +1,4 @@
-"""Text as editors and spreadsheets save it."""
+"""Reads text files in the encodings that editors and spreadsheets use."""
 
 from __future__ import annotations
 
@@ -17,7 +17,8 @@ OTHERS = {
 
 
 def text(data: bytes, name: str, wanted: str = "plain text") -> str:
-    """In plain lines. What is neither UTF-8 nor marked as UTF-16 is taken for Windows-1252."""
+    """Decodes a file and normalizes its line endings. Data that is neither UTF-8 nor UTF-16 with a
+    byte order mark is decoded as Windows-1252."""
     for begin, what in OTHERS.items():
         if data.startswith(begin):
             raise Refusal(f"{name} {what}", f"save it as {wanted}")

@@ -1,4 +1,4 @@
-"""The files that the book is made from."""
+"""Lists and hashes the source files of the book."""
 
 from __future__ import annotations
 
@@ -54,5 +54,5 @@ def _below(folder: str, generated: str) -> Iterator[str]:
 
 
 def digest(places: Iterable[str] = SOURCES + TOP) -> str:
-    """Of every source file at or below the places."""
+    """Hashes every source file at or below `places`."""
     return digest_of_files(files(places), ROOT)

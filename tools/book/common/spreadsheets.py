@@ -1,4 +1,4 @@
-"""Tables that come from a spreadsheet, or go to one."""
+"""Reads and writes CSV files for spreadsheet programs."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from book.common import saved
 from book.common.paths import shown
 from book.common.refusal import Refusal
 
-MARK = "\N{ZERO WIDTH NO-BREAK SPACE}"  # without it, Excel takes UTF-8 for Windows-1252
+MARK = "\N{ZERO WIDTH NO-BREAK SPACE}"  # without it, Excel reads UTF-8 as Windows-1252
 SEPARATORS = ",;\t|"
 FORMULA = ("=", "+", "-", "@", "\t", "\r")
 
@@ -47,12 +47,12 @@ def read(file: Path, columns: Collection[Collection[str]]) -> tuple[list[str], l
 
 
 def heading(cell: str) -> str:
-    """A column's name as it is compared."""
+    """Normalizes a column's name for comparison."""
     return " ".join(cell.replace(MARK, "").casefold().split())
 
 
 def written(rows: Iterable[Iterable[object]]) -> str:
-    """As CSV, in which no text is taken for a formula."""
+    """Formats rows as CSV, escaping text that a spreadsheet would evaluate as a formula."""
     text = io.StringIO()
     csv.writer(text, lineterminator="\n").writerows(map(_cell, row) for row in rows)
     return MARK + text.getvalue()

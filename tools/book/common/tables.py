@@ -1,4 +1,4 @@
-"""Tables: plain lines that are aligned, and Rich's for a terminal, in one style."""
+"""Formats tables, either as aligned plain text or as Rich tables for a terminal."""
 
 from __future__ import annotations
 
@@ -8,9 +8,8 @@ from rich.table import Table
 
 
 def aligned(rows: Sequence[Sequence[str]], left: Collection[int]) -> list[str]:
-    """The rows as lines, each column as wide as its widest cell; the columns `left` begin at the
-    left, the others end at the right.
-    """
+    """Formats rows as lines with padded columns. The columns in `left` are left-aligned, and the
+    others are right-aligned."""
     widths = [max(len(row[n]) for row in rows) for n in range(len(rows[0]))]
     return [
         "  ".join(
@@ -22,7 +21,7 @@ def aligned(rows: Sequence[Sequence[str]], left: Collection[int]) -> list[str]:
 
 
 def for_terminal(head: Sequence[str], right: Collection[int] = ()) -> Table:
-    """An empty table with this head; the columns `right` end at the right."""
+    """Returns an empty table with this header. The columns in `right` are right-aligned."""
     table = Table(box=None, pad_edge=False, header_style="bold")
     for n, name in enumerate(head):
         table.add_column(name, justify="right" if n in right else "left")

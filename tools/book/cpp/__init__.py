@@ -1,1 +1,1 @@
-"""The C++ of a stage: its clean tree, configured and compiled."""
+"""Writes, configures and compiles the C++ source tree of a stage."""

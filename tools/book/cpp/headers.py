@@ -1,10 +1,9 @@
-"""The headers that nearly every source reads, compiled once for each way of compiling, instead of
-once for each source: a small one spends more than half of its time on them.
+"""Precompiles the common headers once for each build configuration. A small source otherwise spends
+more than half of its compile time on them.
 
-Both compilers use `x.hpp.gch` instead of `x.hpp`; GCC reads the header itself when the flags are
-not the same, and clang refuses. What a source forgets to include is there with them all the same,
-so the check `optimised` compiles the rooms without them.
-"""
+Both compilers use `x.hpp.gch` instead of `x.hpp`. If the flags differ, GCC falls back to the header
+and clang fails. Precompiled headers hide missing includes, so the check `optimised` compiles the
+modules without them."""
 
 from __future__ import annotations
 
@@ -42,9 +41,9 @@ STANDARD = (
 THREADS = ("atomic", "chrono", "condition_variable", "mutex", "thread")
 NETWORK = ("nlohmann/json.hpp", "httplib.h")
 TESTS = ("gtest/gtest.h", *STANDARD, *THREADS)
-# By the names that switches.cmake puts before sources: rooms without exceptions, those
-# with a network, others with threads and all programs, and tests of each. gmock is read by one test
-# in ten, and slows the others.
+# The headers that switches.cmake force-includes: for modules without exceptions, for modules with
+# threads and all programs, for modules with networking, and for the tests of each. gmock is
+# omitted, because one test in ten uses it and it slows down the others.
 HEADERS = {
     "pure.hpp": STANDARD,
     "threaded.hpp": (*STANDARD, *THREADS),
@@ -53,23 +52,23 @@ HEADERS = {
     "tests.hpp": TESTS,
     "network_tests.hpp": (*TESTS, *NETWORK),
 }
-# Who has no network has the rooms that do without: they read what is there.
-IF_THERE = "#if __has_include(<{0}>)\n#include <{0}>\n#endif\n"
+# The networking libraries are optional, so include only the headers that are installed.
+OPTIONAL_INCLUDE = "#if __has_include(<{0}>)\n#include <{0}>\n#endif\n"
 DEFINED = "#define CPPHTTPLIB_OPENSSL_SUPPORT\n"  # as code/rafthttp/http.hpp does
 NODISCARD_ERROR = Path(__file__).with_name("nodiscard_error.hpp")
 
 
-_seen: dict[Path, tuple[str, int, bool]] = {}  # for which commands a build's headers are compiled
+_seen: dict[Path, tuple[str, int, bool]] = {}  # the configuration last precompiled for each build
 
 
 def folder(how: str) -> Path | None:
-    """Where the headers lie for builds configured in this way."""
+    """Returns the directory of the precompiled headers for the build configuration `how`."""
     if not shutil.which("g++"):
         return None
     place = PLACE / digest(how)[:10]
     first = NODISCARD_ERROR.read_text(encoding="utf-8") + DEFINED
     for name, included in HEADERS.items():
-        text = first + "".join(map(IF_THERE.format, included))
+        text = first + "".join(map(OPTIONAL_INCLUDE.format, included))
         header = place / name
         if not header.exists() or header.read_text(encoding="utf-8") != text:
             place.mkdir(parents=True, exist_ok=True)
@@ -89,7 +88,7 @@ def _discard_if_outdated(header: Path) -> None:
         if not (compiled.exists() and stamp.exists()):
             return False
         known = stamp.read_text()
-        return not known or known != _made_from(shlex.split(known.splitlines()[0]), header)
+        return not known or known != _fingerprint(shlex.split(known.splitlines()[0]), header)
 
     if is_outdated():
         with exclusive(header.with_suffix(".lock")):
@@ -98,16 +97,15 @@ def _discard_if_outdated(header: Path) -> None:
 
 
 def are_compiled(place: Path) -> bool:
-    """At least those that every program begins with."""
+    """Returns whether the headers that every program uses have been precompiled."""
     return all((place / f"{name}.hpp.gch").exists() for name in ("pure", "threaded"))
 
 
 def precompile(
     build: Path, place: Path, env: dict[str, str], tests: bool = True, target: str = ""
 ) -> None:
-    """Compiles each header just as the build directory compiles a source that begins with it; in
-    one process once for each time that CMake has run there. With a `target`, headers that it does
-    not use are skipped."""
+    """Precompiles each header with the flags of a source that includes it. The work is done once
+    per process and CMake run. With a `target`, headers that it does not use are skipped."""
     commands = build / "compile_commands.json"
     try:
         known = (str(place), commands.stat().st_mtime_ns, tests)
@@ -128,38 +126,38 @@ def precompile(
 def _precompile(command: list[str], build: Path, header: Path, env: dict[str, str]) -> None:
     stamp, compiled = header.with_suffix(".txt"), header.with_suffix(".hpp.gch")
     with exclusive(header.with_suffix(".lock")):
-        known = _made_from(command, header)
+        known = _fingerprint(command, header)
         if compiled.exists() and stamp.exists() and stamp.read_text() == known:
             return
         compiled.unlink(missing_ok=True)
-        draft, read = header.with_suffix(".draft"), str(header.with_suffix(".d"))
+        temporary, read = header.with_suffix(".draft"), str(header.with_suffix(".d"))
         if process.run(
-            [*command, "-x", "c++-header", str(header), "-o", str(draft), "-MD", "-MF", read],
+            [*command, "-x", "c++-header", str(header), "-o", str(temporary), "-MD", "-MF", read],
             cwd=build,
             env=env,
             timeout=300,
         ).ok:
-            known = _made_from(command, header)
+            known = _fingerprint(command, header)
             stamp.write_text(known)
-            # What ccache compares instead of reading a hundred megabytes.
+            # ccache hashes this checksum file instead of reading a hundred megabytes.
             header.with_suffix(".hpp.gch.sum").write_text(digest(known))
-            draft.replace(compiled)
+            temporary.replace(compiled)
 
 
-def _made_from(command: list[str], header: Path) -> str:
-    """All that the compiled header depends on: also every file that it read the last time, since
-    the system's packages are updated one day, and clang refuses a header that is older."""
+def _fingerprint(command: list[str], header: Path) -> str:
+    """Describes all inputs of a precompiled header. They include the system headers that it last
+    read, because clang rejects a precompiled header after a package update."""
     read = header.with_suffix(".d")
     names = read.read_text(encoding="utf-8").split()[1:] if read.exists() else []
     compiler = Path(shutil.which(command[0]) or command[0]).resolve()
-    # The header itself has another path in each clone, and its text stands here.
+    # The header's own path differs between clones, so its text is used instead.
     files = [compiler, *(Path(name) for name in names if name not in ("\\", str(header)))]
     times = (f"{path} {path.stat().st_mtime_ns}" for path in files if path.exists())
     return "\n".join([shlex.join(command), header.read_text(encoding="utf-8"), *times])
 
 
 def _command(entries: list[dict[str, str]], header: Path) -> list[str]:
-    """The compiler and flags of the first source that begins with the header, without its files."""
+    """Returns the compiler and flags of the first source that includes the header."""
     for entry in entries:
         words = shlex.split(entry["command"])
         if str(header) in words:
@@ -167,10 +165,10 @@ def _command(entries: list[dict[str, str]], header: Path) -> list[str]:
             for flag in (*["-include"] * words.count("-include"), "-o", "-c"):
                 at = words.index(flag)
                 words = words[:at] + words[at + 2 :]
-            # Where the tree stands makes no difference, since the headers are the system's; nor
-            # does -Werror: a strict build's header is the others', and so are the objects.
-            elsewhere = "-I|-Werror$|-fmacro-prefix-map="
-            words = [word for word in words if not re.match(elsewhere, word)]
+            # The tree's path and -Werror do not affect the system's headers. Dropping these flags
+            # lets all builds share one precompiled header.
+            ignored_flags = "-I|-Werror$|-fmacro-prefix-map="
+            words = [word for word in words if not re.match(ignored_flags, word)]
             if "clang" in words[0]:  # a third of a test's time goes into GoogleTest's templates
                 words.append("-fpch-instantiate-templates")
             return words

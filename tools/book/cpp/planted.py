@@ -1,4 +1,5 @@
-"""Bugs planted into a tree, each behind its number, so that all of them cost one compilation."""
+"""Injects numbered bugs into a source tree. An environment variable selects one at run time, so a
+single compilation covers all bugs."""
 
 from __future__ import annotations
 
@@ -43,7 +44,8 @@ def switched(switch: str, wrong: str, right: str, *, statement: bool) -> str:
 
 
 def plant(tree: Path, bugs: list[Bug]) -> None:
-    """Each expression, or statement, becomes a choice by number. Several bugs may share one."""
+    """Replaces each affected expression or statement with a switch on the bug's number. Several
+    bugs may affect the same code."""
     places: dict[tuple[str, str, str], list[int]] = defaultdict(list)
     for number, bug in enumerate(bugs, 1):
         places[bug.file, bug.line, bug.right].append(number)

@@ -1,4 +1,4 @@
-"""One program of a clean tree, built for somebody who asked for it."""
+"""Builds a single program of a source tree."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from book.cpp import cmake
 def build(
     tree: Path, where: Path, target: str, tell: cmake.Tell | None = None, **how: str | bool
 ) -> Path:
-    """Configures `where` as `how` says and builds the program there; where it stands."""
+    """Builds `target` in the directory `where`, with the options `how`. Returns its path."""
     done = cmake.configure(tree, where, **how)  # type: ignore[arg-type]
     if done.ok:
         done = cmake.build(where, [target], tell)

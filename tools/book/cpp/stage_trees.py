@@ -1,4 +1,4 @@
-"""The clean trees of the stages, in build/stages."""
+"""Writes the source trees of the stages, without stage guards, to build/stages."""
 
 from __future__ import annotations
 
@@ -12,12 +12,12 @@ from weave import story
 from weave.story import STORY, Stage, Story
 from weave.trees import emit
 
-_written: dict[str, tuple[int, ...]] = {}  # the sources' times when a tree was last written
+_written: dict[str, tuple[int, ...]] = {}  # the sources' mtimes when each tree was written
 
 
 def stage_tree(name: str | None = None) -> Path:
-    """The clean tree of a stage (default: the last), up to date. Checks ask for one thousands of
-    times: it is written again when a source has changed, or the tree is gone."""
+    """Returns the up-to-date tree of a stage (default: the last). Checks call this thousands of
+    times, so the tree is rewritten only if a source has changed or the tree is missing."""
     loaded = story.load()
     stage = loaded.stage(name)
     place = STAGES / stage.name
@@ -35,13 +35,13 @@ def _times(loaded: Story, stage: Stage) -> tuple[int, ...]:
 
 
 def refuse_filled(place: Path) -> None:
-    """A tree for a reader wants an empty place."""
+    """Raises a Refusal unless `place` is an empty directory or does not exist."""
     if place.is_file() or (place.is_dir() and any(place.iterdir())):
         raise Refusal(f"{shown(place)} is not empty", "name a new directory")
 
 
 def write_for_reader(name: str, directory: Path | None) -> None:
-    """`./book stage`: the clean tree of a stage, where the reader wants it."""
+    """Implements `./book stage`: writes the source tree of a stage to a directory."""
     wanted = name.strip().upper().replace("-", "_")
     names = [s.name for s in story.load().stages]
     if wanted not in names:

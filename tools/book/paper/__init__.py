@@ -1,4 +1,3 @@
-"""The book as PDF and EPUB, a volume for each part and language, made from the built pages.
+"""Converts the built pages to PDF and EPUB, with one volume for each part and language.
 
-`volume` takes the pages apart and joins them again; `pdf` and `epub` bind what it gives them.
-"""
+`volume` extracts and combines the pages' content, and `pdf` and `epub` write it to a file."""

@@ -1,5 +1,5 @@
-"""Hints, answers, solutions and notes for teachers leave their chapters for the end of the volume:
-paper has no folds, and many e-readers open none. Each place refers to the other."""
+"""Moves hints, answers, solutions and teachers' notes to the end of a volume, with links in both
+directions. Paper has no collapsible sections, and many e-readers cannot open them."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from book.paper.tree import Element
 
 
 def reference(to: str, *label: Element | str) -> Element:
-    """A link; in print, its empty span gets the number of the page."""
+    """Returns a link with an empty span, which receives the page number in print."""
     return tree.make("a", "to", *label, tree.make("span", "on"), href=f"#{to}")
 
 
@@ -20,22 +20,22 @@ def _section(name: str, level: str, title: str, *inside: Element) -> Element:
     return tree.make("section", "", tree.make(level, "", title), *inside, id=name)
 
 
-def _told(fold: Element) -> list[Element]:
+def _body(fold: Element) -> list[Element]:
     return [child for child in fold if child.tag != "summary"]
 
 
 def _entry(name: str, asked: str, label: str, title: list[Element | str], fold: Element) -> Element:
     back = reference(asked, tree.make("b", "", label))
     head = tree.make("p", "entry-title", back, " ", tree.make("span", "asked", *title))
-    return tree.make("div", "entry", head, *_told(fold), id=name)
+    return tree.make("div", "entry", head, *_body(fold), id=name)
 
 
 @dataclass
 class Back:
-    """The end of a volume, as its chapters fill it."""
+    """The back matter of a volume, collected from its chapters."""
 
     edition: Edition
-    # By their title: all first hints stand together, so that the eye does not fall on the third.
+    # Grouped by title, so that a reader who looks up a first hint does not see the third.
     hints: dict[str, list[Element]] = field(default_factory=lambda: defaultdict(list))
     answers: list[Element] = field(default_factory=list)
     notes: list[Element] = field(default_factory=list)
@@ -52,7 +52,7 @@ class Back:
             self.answers.append(_section(f"answers-{number}", "h2", title, *entries))
         for fold in tree.every(page, "details.for-teachers"):
             self.notes_title = tree.text(fold.find("summary"))
-            self.notes.append(_section(f"teachers-{number}", "h2", title, *_told(fold)))
+            self.notes.append(_section(f"teachers-{number}", "h2", title, *_body(fold)))
             fold.drop_tree()
 
     def pieces(self) -> list[Element]:
@@ -60,12 +60,12 @@ class Back:
             _section(f"hints-{at}", "h2", title, *entries)
             for at, (title, entries) in enumerate(self.hints.items(), 1)
         ]
-        wholes = (
+        sections = (
             ("hints", self.edition.say(words.HINTS), hints),
             ("answers", self.edition.say(words.ANSWERS), self.answers),
             ("teachers", self.notes_title, self.notes),
         )
-        return [_section(name, "h1", title, *inside) for name, title, inside in wholes if inside]
+        return [_section(name, "h1", title, *inside) for name, title, inside in sections if inside]
 
     def _question(self, fold: Element, number: str) -> Element:
         label = self.edition.say(words.QUESTION, number=number)
@@ -79,11 +79,11 @@ class Back:
             title = tree.copied(tree.every(scene, ".scene-title")[0])
             asked = tree.every(scene, ".scene-question")[0]
             fold.drop_tree()
-        said = tree.content(asked)
+        wording = tree.content(asked)
         answer = reference(there, self.edition.say(words.ANSWER))
         mark = tree.make("b", "number", number)
         tree.replace(
-            asked, tree.make("p", asked.get("class"), mark, " ", *said, " ", answer, id=here)
+            asked, tree.make("p", asked.get("class"), mark, " ", *wording, " ", answer, id=here)
         )
         return _entry(there, here, label, title, fold)
 
@@ -91,14 +91,14 @@ class Back:
         label, heading = self.edition.say(words.EXERCISE, number=number), exercise.find("h3")
         title, here = tree.text(heading), exercise.get("id")
         tree.replace(heading, tree.make("h3", "", tree.make("span", "number", label), f" {title}"))
-        ways = tree.make("p", "ways")
+        links = tree.make("p", "ways")
         solutions: list[Element] = []
         for at, fold in enumerate(tree.every(exercise, "details.hint", "details.solution"), 1):
-            called, there = tree.text(fold.find("summary")), f"help-{number}-{at}"
+            caption, there = tree.text(fold.find("summary")), f"help-{number}-{at}"
             entry = _entry(there, here, label, [title], fold)
-            (self.hints[called] if "hint" in fold.classes else solutions).append(entry)
-            short = called.replace("：", ":").partition(":")[0]
-            tree.add(ways, " · " if len(ways) else "", reference(there, short))
+            (self.hints[caption] if "hint" in fold.classes else solutions).append(entry)
+            short = caption.replace("：", ":").partition(":")[0]
+            tree.add(links, " · " if len(links) else "", reference(there, short))
             fold.drop_tree()
-        exercise.append(ways)
+        exercise.append(links)
         return solutions

@@ -1,4 +1,4 @@
-"""Chromium as a press: a page goes in, a PDF or a picture comes out."""
+"""Renders HTML to a PDF or a screenshot with headless Chromium."""
 
 from __future__ import annotations
 
@@ -15,14 +15,14 @@ from book.paper.tree import Element
 from book.paper.volume import Volume
 from book.serving import browsers
 
-PATIENCE = 3600
-# The page is ours and has no scripts; as root and in containers the sandbox does not start.
-QUIET = ("--headless", "--no-sandbox", "--disable-gpu", "--disable-dev-shm-usage")
-EXACT = "--font-render-hinting=none"  # or letters stand on a screen's pixels, unevenly
+MAX_SECONDS = 3600
+# Chromium's sandbox does not start as root or in containers. The page is ours and has no scripts.
+HEADLESS = ("--headless", "--no-sandbox", "--disable-gpu", "--disable-dev-shm-usage")
+NO_HINTING = "--font-render-hinting=none"  # hinting snaps glyphs to pixels and spaces them unevenly
 
 
 def render(volume: Volume, css: str, body: list[Element], flag: str, *more: str) -> bytes:
-    """What the flag writes: `--print-to-pdf` or `--screenshot`."""
+    """Renders `body`, and returns the output of `flag`: `--print-to-pdf` or `--screenshot`."""
     BUILD.mkdir(exist_ok=True)
     # Not in /tmp: Ubuntu's Chromium is a snap, and has a /tmp of its own.
     with tempfile.TemporaryDirectory(prefix="paper-", dir=BUILD) as folder:
@@ -35,12 +35,12 @@ def render(volume: Volume, css: str, body: list[Element], flag: str, *more: str)
             f"<body>{''.join(map(tree.as_html, body))}",
             encoding="utf-8",
         )
-        command = [browsers.chromium(), *QUIET, EXACT, f"--user-data-dir={folder}/profile", *more]
-        done = process.run([*command, f"{flag}={made}", page.as_uri()], timeout=PATIENCE)
+        command = [browsers.chromium(), *HEADLESS, NO_HINTING, f"--user-data-dir={folder}/profile", *more]
+        done = process.run([*command, f"{flag}={made}", page.as_uri()], timeout=MAX_SECONDS)
         if not done.ok or not made.exists():
-            said = done.tail(1).strip() or "no output"
+            details = done.tail(1).strip() or "no output"
             raise Refusal(
-                f"Chromium did not print {volume.name}: {said}",
+                f"Chromium did not print {volume.name}: {details}",
                 "check that Chromium starts and has enough memory",
             )
         return made.read_bytes()

@@ -1,4 +1,4 @@
-"""`./book pdf` and `./book epub`."""
+"""Implements `./book pdf` and `./book epub`."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ WRITERS = {"pdf": pdf.write, "epub": epub.write}
 
 
 def make(kind: str, parts: Sequence[int], language: str | None, site: Path | None) -> None:
-    """Of the pages in `site` as they are, or of the book's own, which are built first."""
+    """Makes volumes from the pages in `site`. Without `site`, builds the book's site first."""
     _refuse_unknown(parts)
     if language not in (None, edition.ENGLISH):
         language = editions.named(str(language)).folder
@@ -32,20 +32,20 @@ def make(kind: str, parts: Sequence[int], language: str | None, site: Path | Non
         file = volume.file(kind)
         file.parent.mkdir(exist_ok=True)
         with terminal.Step(f"Making {shown(file)}") as step:
-            draft = file.with_suffix(".tmp")  # the site never offers half a file
+            temporary = file.with_suffix(".tmp")  # so that the site never serves a partial file
             try:
-                amount = WRITERS[kind](volume, draft)
-                draft.replace(file)
+                amount = WRITERS[kind](volume, temporary)
+                temporary.replace(file)
             finally:
-                draft.unlink(missing_ok=True)
+                temporary.unlink(missing_ok=True)
             step.note = f"{amount}, {shelf.size(file)}"
         shelf.offer(site.resolve())
 
 
 def _built(language: str | None) -> Path:
-    """A translation that the site has stays in it, though nobody has asked for it now."""
-    there = [one.language for one in edition.built(SITE)]
-    for asked in (*there, language or edition.ENGLISH):
+    """Builds the site, keeping any translation that it already contains."""
+    available = [one.language for one in edition.built(SITE)]
+    for asked in (*available, language or edition.ENGLISH):
         if asked != edition.ENGLISH:
             site_editions.ask(asked)
     if not build.up_to_date():
@@ -62,15 +62,15 @@ def _refuse_unknown(parts: Sequence[int]) -> None:
 
 
 def chosen(site: Path, parts: Sequence[int], language: str | None) -> list[Volume]:
-    there = [one for one in shelf.volumes(site) if language in (None, one.edition.language)]
+    available = [one for one in shelf.volumes(site) if language in (None, one.edition.language)]
     within = f" in {language}" if language else ""
-    if not there:
+    if not available:
         raise Refusal(f"{shown(site)} has no part of the book{within}", edition.mend(language))
-    numbers = sorted({volume.part for volume in there})
+    numbers = sorted({volume.part for volume in available})
     for part in parts:
         if part not in numbers:
             built = ", ".join(map(str, numbers))
             raise Refusal(
                 f"{shown(site)} has no part {part}{within}", f"the available parts are {built}"
             )
-    return [volume for volume in there if not parts or volume.part in parts]
+    return [volume for volume in available if not parts or volume.part in parts]

@@ -1,4 +1,4 @@
-"""The built pages of one language, and what they say about the book as a whole."""
+"""Reads one language's built pages, and the book's title, parts and colours from them."""
 
 from __future__ import annotations
 
@@ -41,7 +41,7 @@ class Edition:
         return tree.read(self.folder / f"{name}.html")
 
     def static(self, name: str) -> Path:
-        """Styles and fonts are the same in all languages."""
+        """Returns the path of a static file. All languages share the styles and fonts."""
         return self.site / "_static" / name
 
     def say(self, message: str, **values: object) -> str:
@@ -53,7 +53,7 @@ class Edition:
 
     @property
     def tag(self) -> str:
-        """The language as browsers and readers name it."""
+        """The language tag for HTML and EPUB."""
         return self.translation.tag if self.translation else ENGLISH
 
     @property
@@ -62,15 +62,15 @@ class Edition:
 
     @property
     def origin(self) -> str:
-        """Who has translated it: what a page's note says before its link."""
+        """The translator's credit: the text of the front page's edition note, without its link."""
         return "".join(note.text for note in tree.every(self._front, "p.edition-note")).strip()
 
     def part(self, number: int) -> tuple[str, str, str]:
-        """What it is called (Part II), its title and its promise."""
-        room = tree.every(self._front, "section.plan-room")[number - 1]
-        called = tree.text(tree.every(room, ".part-number")[0])
-        title = tree.text(room.find("h3")).removeprefix(called).strip()
-        return called, title, tree.text(tree.every(room, ".part-promise")[0])
+        """Returns a part's label (such as "Part II"), title and one-line summary."""
+        section = tree.every(self._front, "section.plan-room")[number - 1]
+        label = tree.text(tree.every(section, ".part-number")[0])
+        title = tree.text(section.find("h3")).removeprefix(label).strip()
+        return label, title, tree.text(tree.every(section, ".part-promise")[0])
 
     @cached_property
     def colours(self) -> dict[str, str]:

@@ -1,4 +1,4 @@
-"""A volume as an EPUB 3: a document for each piece, a file for each picture."""
+"""Writes a volume as EPUB 3, with one document for each piece and one file for each picture."""
 
 from __future__ import annotations
 
@@ -36,7 +36,7 @@ Files = dict[str, str | bytes]
 
 
 def write(volume: Volume, file: Path) -> str:
-    """Says how much it is."""
+    """Writes the EPUB, and returns its length as text, such as "9 chapters"."""
     edition, pieces = volume.edition, volume.pieces(printed=False)
     files: Files = {"book.css": sheets.sheet(edition, "volume", "epub", printed=False)}
     for name in (*sheets.faces(edition), "OFL.txt"):
@@ -45,16 +45,16 @@ def write(volume: Volume, file: Path) -> str:
     files["cover.png"] = chromium.render(volume, css, [front.cover(volume)], "--screenshot", *COVER)
     for piece in pieces:
         _take_pictures(edition, piece, files)
-    homes = _link(pieces)
+    documents = _link(pieces)
     cover = tree.make("img", "cover-image", src="cover.png", alt=volume.title)
     texts = {
         "cover.xhtml": (volume.title, tree.as_xml(tree.make("div", "", cover))),
         "imprint.xhtml": (volume.title, tree.as_xml(front.imprint(volume))),
-        "contents.xhtml": (edition.say(words.CONTENTS), _contents(edition, pieces, homes)),
+        "contents.xhtml": (edition.say(words.CONTENTS), _contents(edition, pieces, documents)),
         **{_file(piece): (piece.heading.label, tree.as_xml(piece.body)) for piece in pieces},
     }
     files |= {name: _document(edition, *text) for name, text in texts.items()}
-    files["contents.ncx"] = _older_contents(volume, pieces)
+    files["contents.ncx"] = _ncx_contents(volume, pieces)
     files["package.opf"] = _package(volume, list(files), list(texts))
     with zipfile.ZipFile(file, "w", zipfile.ZIP_DEFLATED) as archive:
         archive.writestr("mimetype", "application/epub+zip", zipfile.ZIP_STORED)
@@ -65,7 +65,8 @@ def write(volume: Volume, file: Path) -> str:
 
 
 def identifier(volume: Volume) -> str:
-    """The same in every build: by it a reader's library knows a newer copy, and keeps the notes."""
+    """Returns an ID that is the same in every build, so that e-readers keep notes across
+    updates."""
     return uuid.uuid5(uuid.NAMESPACE_URL, volume.name).urn
 
 
@@ -74,11 +75,11 @@ def _file(piece: Piece) -> str:
 
 
 def _take_pictures(edition: Edition, piece: Piece, files: Files) -> None:
-    """In files of their own a reader can enlarge them, and its choice of type leaves them alone."""
+    """Moves SVGs to separate files, which e-readers can zoom and do not restyle."""
     for at, svg in enumerate(tree.every(piece.body, "svg"), 1):
         name = f"pictures/{piece.heading.place}-{at}.svg"
-        said = " ".join(tree.text(words) for words in svg.xpath("title | desc"))
-        tree.replace(svg, tree.make("img", src=name, alt=said))
+        description = " ".join(tree.text(words) for words in svg.xpath("title | desc"))
+        tree.replace(svg, tree.make("img", src=name, alt=description))
         svg.set("xmlns", "http://www.w3.org/2000/svg")
         x, y, width, height = svg.get("viewBox").split()
         svg.insert(0, tree.make("rect", x=x, y=y, width=width, height=height, fill="#ffffff"))
@@ -88,7 +89,8 @@ def _take_pictures(edition: Edition, piece: Piece, files: Files) -> None:
 
 
 def _fonts(edition: Edition, svg: Element) -> str:
-    """Labels are laid out for the book's fonts, and a picture can load nothing from outside."""
+    """Returns embedded fonts for an SVG, which cannot load files and is laid out for these
+    fonts."""
     families = "".join(svg.xpath("descendant-or-self::*[.//text or self::text]/@font-family"))
     rules = []
     for name, rule in sheets.faces(edition).items():
@@ -99,20 +101,20 @@ def _fonts(edition: Edition, svg: Element) -> str:
 
 
 def _link(pieces: Sequence[Piece]) -> dict[str, str]:
-    """Links name the documents of their anchors; these, by anchor."""
-    homes = {
+    """Adds the target's document to each internal link. Returns the document of each anchor."""
+    documents = {
         str(anchor): _file(piece)
         for piece in pieces
         for anchor in piece.body.xpath("descendant-or-self::*/@id")
     }
     for piece in pieces:
         for link in piece.body.xpath(".//a[starts-with(@href, '#')]"):
-            link.set("href", homes[link.get("href")[1:]] + link.get("href"))
+            link.set("href", documents[link.get("href")[1:]] + link.get("href"))
         for number in tree.every(piece.body, "span.on"):
             number.drop_tree()
         for empty in piece.body.xpath(".//span[not(node())] | .//p[not(node())]"):
-            empty.text = ""  # a reader that takes it for HTML would never close <span/>
-    return homes
+            empty.text = ""  # an e-reader that parses this as HTML would never close <span/>
+    return documents
 
 
 def _document(edition: Edition, title: str, body: str) -> str:
@@ -123,10 +125,10 @@ def _document(edition: Edition, title: str, body: str) -> str:
 <body>{body}</body></html>"""
 
 
-def _contents(edition: Edition, pieces: Sequence[Piece], homes: dict[str, str]) -> str:
+def _contents(edition: Edition, pieces: Sequence[Piece], documents: dict[str, str]) -> str:
     def listed(headings: Sequence[Heading]) -> str:
         items = "".join(
-            f'<li><a href="{homes[one.place]}#{one.place}">{escape(one.label)}</a>'
+            f'<li><a href="{documents[one.place]}#{one.place}">{escape(one.label)}</a>'
             f"{listed(one.below)}</li>\n"
             for one in headings
         )
@@ -141,8 +143,8 @@ def _contents(edition: Edition, pieces: Sequence[Piece], homes: dict[str, str]) 
 </ol></nav>"""
 
 
-def _older_contents(volume: Volume, pieces: Sequence[Piece]) -> str:
-    """For readers that know EPUB 2 only."""
+def _ncx_contents(volume: Volume, pieces: Sequence[Piece]) -> str:
+    """Returns the NCX table of contents, for e-readers that support only EPUB 2."""
     points = "".join(
         f'<navPoint id="point-{at}"><navLabel><text>{escape(piece.heading.label)}</text></navLabel>'
         f'<content src="{_file(piece)}"/></navPoint>\n'

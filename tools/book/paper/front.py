@@ -1,4 +1,4 @@
-"""What stands before the first chapter: the cover, and the page that says what this is."""
+"""Builds a volume's front matter: the cover and the imprint page."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ TERMS = (1, 1, 1, 2, 2, 3, 3, 3, 4, 5, 5)
 
 def cover(volume: Volume) -> Element:
     edition = volume.edition
-    called, title, promise = edition.part(volume.part)
+    label, title, promise = edition.part(volume.part)
     longest = min(len(TERMS), 5 + volume.part)
     logs = [_log(longest - behind, longest - 1) for behind in (0, 1, 3)]
     return tree.make(
@@ -23,7 +23,7 @@ def cover(volume: Volume) -> Element:
         tree.make("p", "book-title", edition.title),
         tree.make("p", "subtitle", edition.say(words.SUBTITLE)),
         tree.make("div", "logs", *logs, **{"aria-hidden": "true"}),
-        tree.make("p", "part", called),
+        tree.make("p", "part", label),
         tree.make("p", "part-title", title),
         tree.make("p", "part-promise", promise),
     )
@@ -39,11 +39,11 @@ def _log(length: int, committed: int) -> Element:
 
 def imprint(volume: Volume) -> Element:
     say = volume.edition.say
-    said = [
+    paragraphs = [
         say(words.MADE, date=datetime.now(UTC).date()) + " " + say(words.ONLINE),
         say(words.MARKS),
         volume.edition.origin,
         volume.edition.on_front_page("div.copyright"),
     ]
     title = tree.make("p", "", tree.make("b", "", volume.title))
-    return tree.make("div", "imprint", title, *(tree.make("p", "", text) for text in said if text))
+    return tree.make("div", "imprint", title, *(tree.make("p", "", text) for text in paragraphs if text))

@@ -1,5 +1,5 @@
-"""Code as lines that wrap. Numbers and marks, which a page's style draws, are written out: they are
-what tells an added line from a removed one in grey, and in a reader that ignores styles."""
+"""Converts code listings to lines that wrap. Line numbers and diff markers, which the site draws
+with CSS, become text, so that they survive greyscale printing and e-readers that ignore styles."""
 
 from __future__ import annotations
 
@@ -9,9 +9,9 @@ from itertools import groupby
 from book.paper import tree
 from book.paper.tree import Element
 
-Run = tuple[str, str]  # a class of Pygments or none, and text
+Run = tuple[str, str]  # a Pygments class (possibly empty) and its text
 MARKS = {"x-add": "+", "x-del": "−", "x-ctx": " ", "x-gap": " "}
-COLUMNS = 100  # of the book's code; output that is wider is set smaller before it wraps
+COLUMNS = 100  # the width of the book's code; wider output gets a smaller font before it wraps
 
 
 def rewrite(page: Element, coloured: Container[str]) -> None:
@@ -38,7 +38,7 @@ def _line(classes: str, row: list[Run], *before: Element) -> Element:
 
 
 def _runs(element: Element, coloured: Container[str], outer: str = "") -> Iterator[Run]:
-    """Most of Pygments' spans change no colour, and each costs Chromium time and the file room."""
+    """Flattens the markup, dropping uncoloured spans, which cost rendering time and file size."""
     name = element.get("class") if element.get("class") in coloured else outer
     yield name, element.text or ""
     for child in element:

@@ -1,4 +1,4 @@
-"""A page's text without what only a screen has."""
+"""Extracts a page's content for print, without its interactive elements."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ def text_of(edition: Edition, name: str) -> Element:
     for slides in page.xpath(".//p[a[contains(@href, '/slides/')]][not(text())]"):
         slides.drop_tree()
     for note in page.xpath(".//p[@data-translated='100']"):
-        note.drop_tree()  # the imprint says who has translated; a chapter says what is missing
+        note.drop_tree()  # the imprint credits the translator; only incomplete chapters keep a note
     for story in page.xpath(".//cluster-run/ol"):
         story.set("class", "story")  # inside the figure, it would leave no room for the chart
         next(story.iterancestors("figure")).addprevious(story)
@@ -43,7 +43,7 @@ def text_of(edition: Edition, name: str) -> Element:
 
 
 def _blanks(page: Element) -> None:
-    """What a prediction asks for stands in the page's editor, and nowhere else."""
+    """Copies the template of each prediction exercise out of its editor, which is removed later."""
     for editor in tree.every(page, "raft-exercise"):
         exercise = json.loads(editor.findtext("script"))
         if exercise["kind"] == "predict":
@@ -53,7 +53,7 @@ def _blanks(page: Element) -> None:
 
 
 def _legend(glossary: Element, edition: Edition) -> None:
-    """Its words about keys and buttons give way."""
+    """Replaces the legend's text about keys and buttons with a text for print."""
     section = glossary.get_element_by_id("pictures").getparent()
     first, *more = (p for p in section.findall("p") if "legend-title" not in p.classes)
     tree.replace(first, tree.make("p", "", edition.say(words.PICTURES)))
@@ -62,12 +62,12 @@ def _legend(glossary: Element, edition: Edition) -> None:
 
 
 def place(name: str, anchor: str = "") -> str:
-    """What an anchor of a page, or its top, is called in a volume, which has many pages."""
+    """Returns a volume-wide ID for an anchor of a page, or for the top of the page."""
     return name.replace("/", "-") + (f"--{anchor}" if anchor else "")
 
 
 def rename(page: Element, name: str) -> None:
-    """Anchors and the links to them. A link to the site's other pages leads to no anchor then."""
+    """Rewrites IDs and links to volume-wide IDs. Links to pages outside the volume will dangle."""
     for element in page.xpath("descendant-or-self::*[@id]"):
         element.set("id", place(name, element.get("id")))
     for shape in page.xpath(".//*[@*[starts-with(., 'url(#')]]"):
@@ -93,14 +93,15 @@ def unfold(page: Element) -> None:
 
 
 def plain(page: Element) -> None:
-    """No attributes for scripts and keyboards, and no elements that only style the screen."""
+    """Removes the attributes and elements that matter only on a screen."""
     for word in tree.every(page, "span.pre"):
         word.drop_tag()
-    for chance in tree.every(page, "wbr"):
-        if chance.xpath("ancestor::td"):
-            continue  # in a narrow column a name has to break
-        chance.drop_tag()
+    for line_break in tree.every(page, "wbr"):
+        if line_break.xpath("ancestor::td"):
+            continue  # long names must be able to wrap in a narrow column
+        line_break.drop_tag()
     for element in page.xpath("descendant-or-self::*[not(ancestor-or-self::svg or self::col)]"):
-        kept = KEPT | {"style"} if element.get("class") == "measured-bar" else KEPT  # its length
+        # The style sets the bar's length.
+        kept = KEPT | {"style"} if element.get("class") == "measured-bar" else KEPT
         for name in set(element.keys()) - kept:
             del element.attrib[name]

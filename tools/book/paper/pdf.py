@@ -1,5 +1,5 @@
-"""A volume as a PDF. Chromium can't say on which page something stands, so the volume is printed,
-the pages are read from the file and written in, and it is printed again."""
+"""Writes a volume as a PDF. Chromium cannot generate page references, so the volume is printed, the
+page numbers are read from the PDF and filled in, and the volume is printed again."""
 
 from __future__ import annotations
 
@@ -15,26 +15,27 @@ from book.paper import chromium, front, sheets, tree, words
 from book.paper.tree import Element
 from book.paper.volume import Heading, Piece, Volume
 
-PRINTS = 3  # after the draft; numbers have room of their own, so the first is right as a rule
+PRINTS = 3  # passes after the draft; space is reserved for the numbers, so one is usually enough
 CONTENTS = "contents"
-TALL = 740  # pixels; below a higher picture too little of a page is left for text
-SHORT_LISTING, SHORT_TABLE = 12, 6  # lines and rows that are not divided between pages
+TALL = 740  # pixels; a taller picture leaves too little of its page for text
+# Listings (lines) and tables (rows) up to this size stay on one page.
+SHORT_LISTING, SHORT_TABLE = 12, 6
 
 
 def write(volume: Volume, file: Path) -> str:
-    """Says how much it is."""
+    """Writes the PDF, and returns its length as text, such as "300 pages"."""
     import pikepdf
 
     pieces = volume.pieces(printed=True)
     for piece in pieces:
         _keep_together(piece.body)
-        _spell_addresses(piece.body)
+        _print_urls(piece.body)
         for legend in piece.body.xpath(".//figcaption//a[contains(@href, '--pictures')]"):
             legend.append(tree.make("span", "on"))
     body = [front.cover(volume), front.imprint(volume), _contents(volume, pieces)]
     body += [piece.body for piece in pieces]
     css = sheets.sheet(volume.edition, "volume", "cover", "pdf", printed=True)
-    css += _feet(volume, pieces)
+    css += _footers(volume, pieces)
     pages: dict[str, int] = {}
     for _ in range(1 + PRINTS):
         _write_numbers(volume, body, pages)
@@ -45,7 +46,7 @@ def write(volume: Volume, file: Path) -> str:
         with pikepdf.open(io.BytesIO(made)) as document:
             written, pages = pages, places(document)
             if pages == written:
-                _bind(document, volume, [piece.heading for piece in pieces], file)
+                _save_with_bookmarks(document, volume, [piece.heading for piece in pieces], file)
                 return f"{len(document.pages)} pages"
     raise Refusal(
         f"the page numbers of {volume.name} did not stabilise between print passes",
@@ -54,7 +55,7 @@ def write(volume: Volume, file: Path) -> str:
 
 
 def _keep_together(piece: Element) -> None:
-    """What a style sheet can't see: that something is short, or that a sentence announces it."""
+    """Adds classes that control page breaks, for conditions that CSS selectors cannot express."""
     for listing in tree.every(piece, "div.listing"):
         if len(listing) <= SHORT_LISTING:
             listing.classes.add("whole")
@@ -66,13 +67,13 @@ def _keep_together(piece: Element) -> None:
             paragraph.classes.add("announces")
     for scene in piece.xpath(f".//figure[div/svg/@height > {TALL}]"):
         scene.classes.add("tall")
-    # The first scene's question stays on the opening page, also where its picture needs the next.
+    # Keep the first scene's question on the opening page, even if its picture moves to the next.
     for question in piece.xpath("section/figure/p[@class='scene-question']"):
         question.getparent().addprevious(question)
 
 
-def _spell_addresses(piece: Element) -> None:
-    """Paper has no links: a reference says its addresses."""
+def _print_urls(piece: Element) -> None:
+    """Prints the URLs of each reference, because links do not work on paper."""
     for item in piece.xpath(".//section[h2[contains(@id, '--references')]]//li"):
         addresses = dict.fromkeys(item.xpath(".//a[starts-with(@href, 'https://')]/@href"))
         spelt = [tree.make("a", "", one.removeprefix("https://"), href=one) for one in addresses]
@@ -98,8 +99,8 @@ def _contents(volume: Volume, pieces: Sequence[Piece]) -> Element:
     return contents
 
 
-def _feet(volume: Volume, pieces: Sequence[Piece]) -> str:
-    """Beside the number, a left page names the part and a right one the chapter."""
+def _footers(volume: Volume, pieces: Sequence[Piece]) -> str:
+    """Returns the CSS for the footers: the part's title on left pages, the chapter's on right."""
 
     def foot(page: str, corner: str, text: str) -> str:
         said = json.dumps(text, ensure_ascii=False)
@@ -126,12 +127,12 @@ def _write_numbers(volume: Volume, body: list[Element], pages: dict[str, int]) -
 
 
 def places(document: Any) -> dict[str, int]:
-    """On which page everything stands that a link leads to."""
+    """Returns the page number of each link target."""
     numbers = {page.obj.objgen: number for number, page in enumerate(document.pages, 1)}
     return {unquote(name[1:]): numbers[to[0].objgen] for name, to in document.Root.Dests.items()}
 
 
-def _bind(document: Any, volume: Volume, headings: list[Heading], file: Path) -> None:
+def _save_with_bookmarks(document: Any, volume: Volume, headings: list[Heading], file: Path) -> None:
     import pikepdf
 
     targets = {unquote(name[1:]): to for name, to in document.Root.Dests.items()}

@@ -1,4 +1,4 @@
-"""Pictures that need no style sheet: what picture.css says of a shape becomes its attributes."""
+"""Makes SVG pictures self-contained, by turning the rules of picture.css into attributes."""
 
 from __future__ import annotations
 
@@ -11,10 +11,10 @@ from book.paper.edition import Edition
 from book.paper.tree import Element
 
 PAINT = re.compile(r"(fill|stroke)(-.*)?|color|opacity|paint-order|font-(family|size|style|weight)")
-# A parser of HTML writes these in small letters, and SVG does not know them so.
-CAMELS = "viewBox markerWidth markerHeight markerUnits refX refY patternUnits patternTransform"
-SPELT = {name.lower(): name for name in CAMELS.split()}
-OF_PAGES = re.compile(r"class|style|role|tabindex|aria-.*|data-.*|xmlns.*")
+# The HTML parser lower-cases these attributes, but SVG is case-sensitive.
+CAMEL_CASE = "viewBox markerWidth markerHeight markerUnits refX refY patternUnits patternTransform"
+BY_LOWER_CASE = {name.lower(): name for name in CAMEL_CASE.split()}
+HTML_ONLY = re.compile(r"class|style|role|tabindex|aria-.*|data-.*|xmlns.*")
 VIEWS = ("div.scene-view", "div.rooms-view", "div.picture-view")
 READER = (3, 4)  # the proportions of an e-reader's screen
 
@@ -50,14 +50,15 @@ class Painter:
 
     def _tidy(self, element: Element) -> None:
         for name, value in element.items():
-            if OF_PAGES.fullmatch(name) or name in SPELT or value == "inherit":
+            if HTML_ONLY.fullmatch(name) or name in BY_LOWER_CASE or value == "inherit":
                 del element.attrib[name]
-            if name in SPELT:
-                element.set(SPELT[name], value)
+            if name in BY_LOWER_CASE:
+                element.set(BY_LOWER_CASE[name], value)
         if family := element.get("font-family"):
             element.set("font-family", self.values["mono" if "Mono" in family else "sans"])
         if element.get("orient"):
-            element.set("orient", "auto")  # SVG 1.1 has no other word, and heads are at ends
+            # SVG 1.1 has no other keyword, and arrowheads are only at line ends.
+            element.set("orient", "auto")
 
 
 def _rules(css: str) -> Any:
@@ -69,9 +70,9 @@ def _rules(css: str) -> Any:
         if rule.type != "qualified-rule" or ":focus" in tinycss2.serialize(rule.prelude):
             continue
         declared = [
-            (said.name, tinycss2.serialize(said.value).strip())
-            for said in tinycss2.parse_declaration_list(rule.content)
-            if said.type == "declaration" and PAINT.fullmatch(said.name)
+            (declaration.name, tinycss2.serialize(declaration.value).strip())
+            for declaration in tinycss2.parse_declaration_list(rule.content)
+            if declaration.type == "declaration" and PAINT.fullmatch(declaration.name)
         ]
         for selector in cssselect2.compile_selector_list(rule.prelude):
             matcher.add_selector(selector, declared)
@@ -83,8 +84,8 @@ def _size_in_a_reader(svg: Element) -> float:
 
 
 def _halo(label: Element) -> None:
-    """The white around a label, as a copy behind it: where `paint-order` is unknown, the stroke
-    would cover the letters."""
+    """Draws a label's white outline as a copy behind the label. In a viewer without `paint-order`,
+    the stroke would cover the letters."""
     if label.get("stroke") != "none":
         behind = copy.deepcopy(label)
         behind.set("fill", "none")

@@ -1,4 +1,5 @@
-"""The style sheets of a volume. Many e-readers know no variables: their values are written in."""
+"""Builds a volume's style sheets. CSS variables are substituted, because many e-readers lack
+them."""
 
 from __future__ import annotations
 
@@ -9,18 +10,18 @@ from pathlib import Path
 from book.paper.edition import Edition
 
 FOLDER = Path(__file__).with_name("styles")
-# The book's face, then one that has the signs which it lacks, then any of the kind.
+# Each stack has the book's font, a fallback for its missing glyphs, and a generic family.
 FACES = {
     "serif": ("Alegreya", '"DejaVu Serif", "DejaVu Sans"', "serif"),
     "sans": ('"Source Sans 3"', '"DejaVu Sans"', "sans-serif"),
     "mono": ('"JetBrains Mono"', '"DejaVu Sans Mono", "DejaVu Sans"', "monospace"),
 }
-# Of a TrueType font Chromium embeds the letters that are used; Noto's CJK becomes drawings.
+# Chromium embeds a subset of a TrueType font, but would convert Noto CJK to outlines.
 CHINESE = '"LXGW WenKai"'
 
 
 def values(edition: Edition, printed: bool) -> dict[str, str]:
-    """Of the variables. What is not printed here leaves Chinese to the reader's own fonts."""
+    """Returns the values of the CSS variables. An EPUB uses the e-reader's own Chinese fonts."""
     faces = {}
     for name, (own, signs, kind) in FACES.items():
         faces[name] = f"{own}, {signs}, {kind}" if printed else f"{own}, {kind}"
@@ -35,7 +36,7 @@ def resolved(css: str, known: Mapping[str, str]) -> str:
 
 
 def faces(edition: Edition) -> dict[str, str]:
-    """The rules that load the site's fonts, by the names of their files below `fonts`."""
+    """Returns the site's @font-face rules, keyed by their file names in `fonts`."""
     rules = re.findall(r"@font-face \{[^}]*\}", edition.static("fonts.css").read_text("utf-8"))
     return {
         file[1]: re.sub(r"\s*font-display:[^;]*;", "", rule)
@@ -45,14 +46,14 @@ def faces(edition: Edition) -> dict[str, str]:
 
 
 def tokens(edition: Edition) -> dict[str, str]:
-    """The colours of Pygments' classes, where they are not the text's own."""
+    """Returns the colour of each Pygments class that differs from the text colour."""
     css = edition.static("pygments.css").read_text("utf-8")
     found = re.findall(r"^\.highlight \.(\w+) \{ color: (#\w+)", css, re.MULTILINE)
     return {name: colour for name, colour in found if colour.lower() != edition.colours["ink"]}
 
 
 def sheet(edition: Edition, *names: str, printed: bool) -> str:
-    """Fonts, the colours of code, and these sheets."""
+    """Concatenates the font rules, the syntax colours and the style sheets in `names`."""
     own = "\n".join((FOLDER / f"{name}.css").read_text("utf-8") for name in names)
     code = [f".listing .{name} {{ color: {colour}; }}" for name, colour in tokens(edition).items()]
     return "\n".join([*faces(edition).values(), *code, resolved(own, values(edition, printed))])

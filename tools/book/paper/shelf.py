@@ -1,8 +1,7 @@
-"""The volumes that a site can have, and the list of those that it has.
+"""Finds the volumes that can be made from a site, and lists the existing ones for download.
 
-They are made after the pages, so Sphinx can't list them: the list is written into the built page
-docs/on-paper, in place of the words that say that there is none.
-"""
+Volumes are made after the pages, so Sphinx cannot list them. Instead, the list replaces a
+placeholder in the built page docs/on-paper."""
 
 from __future__ import annotations
 
@@ -22,13 +21,13 @@ FORMATS = ("pdf", "epub")
 
 
 def volumes(site: Path) -> list[Volume]:
-    """Of each language, the parts whose chapters are all built."""
-    told = story.load()
+    """Returns a volume for each language and part whose chapters have all been built."""
+    outline = story.load()
     return [
         Volume(language, part.number, chapters, _opening(language) if part.number == 1 else ())
         for language in edition.built(site)
-        for part in told.parts
-        if (chapters := [chapter for chapter in told.chapters if chapter.part == part.number])
+        for part in outline.parts
+        if (chapters := [chapter for chapter in outline.chapters if chapter.part == part.number])
         and all(language.has(f"chapters/{chapter.slug}") for chapter in chapters)
     ]
 
@@ -44,11 +43,11 @@ def size(file: Path) -> str:
 
 
 def offer(site: Path) -> None:
-    there = [one for one in volumes(site) if any(one.file(kind).exists() for kind in FORMATS)]
+    existing = [one for one in volumes(site) if any(one.file(kind).exists() for kind in FORMATS)]
     for language in edition.built(site):
-        if there and language.has(PAGE):
+        if existing and language.has(PAGE):
             page = language.folder / f"{PAGE}.html"
-            rows = tree.make("tbody", "", *(_row(volume, page) for volume in there))
+            rows = tree.make("tbody", "", *(_row(volume, page) for volume in existing))
             before, opening, closing, after = LIST.split(page.read_text("utf-8"), maxsplit=1)
             table = tree.as_html(tree.make("table", "docutils", rows))
             page.write_text(before + opening + table + closing + after, encoding="utf-8")

@@ -1,5 +1,5 @@
-"""Elements of pages: read, found, made, written. lxml is imported where it is used, because the
-command that installs it has to begin without it."""
+"""Helpers that parse, search, build and serialize HTML elements. lxml is imported lazily, because
+the command that installs it must be able to start without it."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ Element = Any  # of lxml.html
 def read(path: Path) -> Element:
     from lxml import html
 
-    # The parser knows HTML 4, and would put all that follows a <wbr> into it.
+    # The HTML 4 parser does not know that <wbr> is empty, and would nest what follows in it.
     page = path.read_bytes().replace(b"<wbr>", b"<wbr/>")
     return html.document_fromstring(page, html.HTMLParser(encoding="utf-8", huge_tree=True))
 
@@ -38,7 +38,7 @@ def add(parent: Element, *inside: Element | str) -> None:
 
 
 def content(element: Element) -> list[Element | str]:
-    """Its texts and children, to be added to another."""
+    """Returns an element's text and children, in the form that `add` accepts."""
     children = [piece for child in element for piece in (child, child.tail or "")]
     return [element.text or "", *children]
 
@@ -55,7 +55,7 @@ def replace(old: Element, *new: Element) -> None:
 
 
 def every(root: Element, *wanted: str) -> list[Element]:
-    """What is below the root and is one of these: `tag`, `tag.class` or `.class`."""
+    """Returns the descendants that match any of the selectors `tag`, `tag.class` or `.class`."""
     asked = [one.partition(".")[::2] for one in wanted]
     return [
         element

@@ -1,4 +1,4 @@
-"""One part of the book in one language: its chapters, their answers, the glossary."""
+"""Assembles a volume: the chapters of one part in one language, their answers and the glossary."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ class Heading:
 
 @dataclass(frozen=True)
 class Piece:
-    """What begins on a new page: a chapter, the hints, the glossary."""
+    """A section that starts on a new page, such as a chapter, the hints or the glossary."""
 
     heading: Heading
     body: Element
@@ -60,7 +60,8 @@ class Volume:
         return self.edition.site / SHELF / f"{self.name}.{suffix}"
 
     def pieces(self, printed: bool) -> list[Piece]:
-        """Made anew each time, for whoever binds them may change them."""
+        """Builds the volume's pieces. Each call returns fresh copies, which the caller may
+        modify."""
         painter, coloured = pictures.Painter(self.edition, printed), sheets.tokens(self.edition)
         back = answers.Back(self.edition)
 
@@ -98,7 +99,8 @@ def _piece(page: Element, place: str, classes: str, number: str = "") -> Piece:
 
 
 def _headings(section: Element) -> Iterator[Heading]:
-    """Places are the headings themselves: a section may begin at the foot of the page before."""
+    """Yields the headings, and moves each section's ID to its heading, because the section's box
+    may start at the foot of the previous page."""
     for inner in section.xpath("section[h2 or h3] | article[h3]"):
         heading = inner.xpath("h2 | h3")[0]
         heading.set("id", inner.attrib.pop("id"))
@@ -106,7 +108,7 @@ def _headings(section: Element) -> Iterator[Heading]:
 
 
 def _link(pieces: list[Piece]) -> None:
-    """Every anchor is there once, and a link to what the volume lacks becomes its words."""
+    """Removes duplicate IDs, and turns links to targets outside the volume into plain text."""
     anchors = set()
     for piece in pieces:
         for element in piece.body.xpath("descendant-or-self::*[@id]"):

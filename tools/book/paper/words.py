@@ -1,4 +1,4 @@
-"""The few words of a volume that stand on no page. `Edition.say` translates them."""
+"""The strings of a volume that do not come from a page. `Edition.say` translates them."""
 
 from __future__ import annotations
 

@@ -1,1 +1,1 @@
-"""The questions of the pages, for quizzes elsewhere."""
+"""Exports the chapters' questions for use in a learning management system."""

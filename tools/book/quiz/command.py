@@ -1,4 +1,4 @@
-"""`./book quiz`: the questions of chapters, for Moodle."""
+"""`./book quiz`: exports the chapters' questions for Moodle."""
 
 from __future__ import annotations
 
@@ -16,8 +16,8 @@ BOOK = "Raft, Step by Step"
 
 
 def write(names: list[str], out: Path) -> None:
-    told = story.load()
-    chapters = [told.chapter(name) for name in names] or told.chapters
+    outline = story.load()
+    chapters = [outline.chapter(name) for name in names] or outline.chapters
     exercises = [exercise for exercise in model.load_all() if exercise.kind == "predict"]
     text, count = "", 0
     for chapter in chapters:

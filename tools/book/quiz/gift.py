@@ -1,24 +1,24 @@
-"""Questions in GIFT, the text format of Moodle's question bank."""
+"""Formats questions in GIFT, the text format of Moodle's question bank."""
 
 from __future__ import annotations
 
 from book.quiz.question import Question
 
 ESCAPED = str.maketrans({letter: f"\\{letter}" for letter in "\\#=~{}:"} | {"\n": "\\n"})
-FEW = 3  # different answers; with less to choose from, one would guess
+MIN_CHOICES = 3  # the fewest distinct answers for a matching question; fewer are easy to guess
 
 
 def category(name: str) -> str:
-    """The questions behind it belong there; a slash divides it from the one above it."""
+    """Sets the category of the following questions. A slash separates nested categories."""
     return f"$CATEGORY: {name}\n\n"
 
 
 def write(question: Question) -> str:
-    """One question; a blank at a time where there are few answers."""
+    """Formats an essay question, a matching question, or one short-answer question per blank."""
     blanks, last = question.blanks, f"####{_plain(question.answer)}}}\n\n"
     if not blanks:
         return f"{_head(question.name, question.text)}{{{last}"
-    if len(set(blanks)) >= FEW:
+    if len(set(blanks)) >= MIN_CHOICES:
         rows = "".join(f"={n} -> {_plain(blank)}\n" for n, blank in enumerate(blanks, 1))
         return f"{_head(question.name, question.text)}{{\n{rows}{last}"
     return "".join(

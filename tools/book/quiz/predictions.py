@@ -1,4 +1,5 @@
-"""Predict exercises. Each of their blanks has one right answer: what a run printed."""
+"""Converts prediction exercises to quiz questions. Each blank's answer is what a real run
+printed."""
 
 from __future__ import annotations
 
@@ -11,7 +12,8 @@ from book.exercises.model import Exercise
 from book.quiz.question import Question, listing, paragraphs
 from weave.pages import rst
 
-BLANK = re.compile(r"__+(?:[ \t]+__+)*")  # several in a row are one: who knows where each ends?
+# Adjacent blanks count as one, because their boundaries are ambiguous.
+BLANK = re.compile(r"__+(?:[ \t]+__+)*")
 PROGRAM = "program.cpp"
 TASK = "The blanks are numbered. What belongs in each?"
 
@@ -20,7 +22,8 @@ def of(exercise: Exercise) -> Question:
     text = "".join(
         line
         for line in exercise.text("answer.txt").splitlines(keepends=True)
-        if not (line.startswith("#") and BLANK.search(line))  # says to replace them
+        # The instruction to fill in the blanks.
+        if not (line.startswith("#") and BLANK.search(line))
     )
     solution, numbers = solutions.predicted(exercise), itertools.count(1)
     shown = paragraphs(rst.plain(exercise.text("brief.rst")))
@@ -31,7 +34,8 @@ def of(exercise: Exercise) -> Question:
 
 
 def blanks(exercise: Exercise, text: str, solution: str) -> tuple[str, ...]:
-    """What the solution has in the places of the blanks; one alone on its line may be several."""
+    """Returns the solution's text for each blank. A blank on its own line may match several
+    lines."""
     lines = [
         "(.+(?:\n.+)*?)"
         if BLANK.fullmatch(line)
@@ -48,6 +52,6 @@ def blanks(exercise: Exercise, text: str, solution: str) -> tuple[str, ...]:
 
 
 def _lines(text: str) -> list[str]:
-    """Those that count for the verdict."""
+    """Returns the lines that the checker compares: no comments or empty lines."""
     lines = (" ".join(line.split()) for line in text.splitlines())
     return [line for line in lines if line and not line.startswith("#")]

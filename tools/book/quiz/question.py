@@ -1,4 +1,4 @@
-"""A question of the book, for a platform that shows HTML."""
+"""The representation of a quiz question, and its formatting as HTML."""
 
 from __future__ import annotations
 
@@ -9,8 +9,8 @@ from html import escape
 
 @dataclass(frozen=True)
 class Question:
-    """`answer` is what the book says, for afterwards. Where the text has numbered `blanks`, these
-    are what belongs there, and a machine can mark it; without them, a person reads an essay."""
+    """`answer` is the book's explanation, shown as feedback. `blanks` holds the expected text of
+    each numbered blank, for automatic grading. A question without blanks is an essay question."""
 
     name: str
     text: str
@@ -19,7 +19,7 @@ class Question:
 
 
 def paragraphs(text: str) -> str:
-    """Plain text with an empty line between paragraphs; some are lists."""
+    """Converts plain text to HTML paragraphs and lists. Empty lines separate the blocks."""
     return "".join(map(_block, text.strip().split("\n\n")))
 
 

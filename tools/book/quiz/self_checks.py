@@ -1,4 +1,4 @@
-"""The questions at the end of a chapter, from its page."""
+"""Reads the self-check questions at the end of a chapter's page."""
 
 from __future__ import annotations
 

@@ -1,1 +1,1 @@
-"""The pictures' programs and scenario files: built, run, their traces kept, told and drawn."""
+"""Builds and runs the programs and scenario files behind the diagrams, and draws their traces."""

@@ -1,9 +1,8 @@
-"""*Break it*: the nodes with bugs that readers play with, in the playground and in the terminal.
+"""The buggy nodes of *Break it*, which readers explore in the playground and in the terminal.
 
-tools/site/play/bugs.toml lists them. All are planted into one copy of the last stage's tree, where
-a number chooses one, so the book's own code knows nothing of them. A line that a bug changes has to
-be there: else nothing is built.
-"""
+tools/site/play/bugs.toml lists the bugs. All are injected into one copy of the last stage's tree
+and selected by number, so the book's own code does not contain them. The build fails if a line that
+a bug patches no longer exists."""
 
 from __future__ import annotations
 
@@ -55,7 +54,7 @@ def catalogue() -> list[Bug]:
 
 
 def number_in(text: str) -> int:
-    """Which bug a scenario file is about: `# bug: 3` stands before its first directive. 0: none."""
+    """Returns N from a comment `# bug: N` before a scenario's first directive, or 0 without one."""
     found = NAMED.search(text.partition("\n----")[0])
     number, bugs = int(found[1]) if found else 0, len(catalogue())
     if number > bugs:
@@ -64,7 +63,7 @@ def number_in(text: str) -> int:
 
 
 def planted_tree(name: str, header: str) -> Path:
-    """The last stage with all bugs, in build/stages; the header says which one a node has."""
+    """Writes the last stage with all bugs to build/stages. `header` selects the active bug."""
     tree = TREES / name
     emit.emit(story.load().last.name, tree)
     (tree / "code" / "planted.hpp").write_text(header, "utf-8")
@@ -73,13 +72,13 @@ def planted_tree(name: str, header: str) -> Path:
 
 
 def build_player(tell: cmake.Tell | None = None) -> Path:
-    """The program `scenario` with all bugs; PLANTED=3 in its environment chooses the third."""
+    """Builds the program `scenario` with all bugs. The variable PLANTED=3 selects the third."""
     tree = planted_tree("broken", planted.HEADER)
     return programs.build(tree, tree / "play", "scenario", tell, precompiled=False)
 
 
 def on_the_page() -> str:
-    """The catalogue as the page reads it."""
+    """Returns the catalogue as JSON for the playground."""
     chapters = story.load()
     rows = [
         {

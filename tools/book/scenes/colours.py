@@ -1,4 +1,4 @@
-"""The colours of pages and pictures, in the book and in a file that stands alone.
+"""The colours of pages and pictures, in the book and in standalone SVG files.
 
 Light and dark are tuned separately. tools/site/ext/bookext/theme.py passes them to the theme.
 States differ in lightness as well as in hue.
@@ -79,7 +79,7 @@ PICTURE_DARK = {
 
 
 def standalone(where: str = "svg", with_page: bool = False) -> str:
-    """The same colours for a picture outside the book: it follows the viewer's preference."""
+    """Returns the colours as CSS for use outside the book, following the viewer's colour scheme."""
 
     def block(values: dict[str, str]) -> str:
         return where + "{" + "".join(f"--{key}:{value};" for key, value in values.items()) + "}"

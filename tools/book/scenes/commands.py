@@ -1,4 +1,4 @@
-"""`./book scenario` and `./book scene`: a conversation or a picture of a page, in the terminal."""
+"""`./book scenario` and `./book scene`: run a scenario file or a page's scene in the terminal."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from weave.errors import did_you_mean
 
 
 def play_scenario(file: Path, trace: Path | None, svg: Path | None, rewrite: bool) -> int:
-    """Plays a file. 0 if the conversation is as the file has it."""
+    """Runs a scenario file. Returns 0 if the output matches the file's expected output."""
     if not file.is_file():
         raise Refusal(
             f"there is no file {file}", f"see the examples in {shown(scenario_files.FOLDER)}"
@@ -42,7 +42,7 @@ def play_scenario(file: Path, trace: Path | None, svg: Path | None, rewrite: boo
 
 
 def show_scene(name: str, svg: Path | None) -> None:
-    """Builds the scene's program, runs it, and tells what happened."""
+    """Builds and runs a scene's program, and prints its events."""
     tree = stage_tree()
     names = pictures.names(tree)
     if name not in names:

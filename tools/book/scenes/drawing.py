@@ -1,8 +1,7 @@
-"""Pictures, drawn by the scripts that draw them in a page: tools/drawing.
+"""Draws pictures with the scripts in tools/drawing, which also draw them in the browser.
 
-Node is started once for all that are asked for at a time. A picture is drawn with marks in the
-places of its name and its description; whoever shows it puts its own there.
-"""
+One Node process draws a whole batch. Each picture has placeholders for its ID and its description,
+which the caller fills in."""
 
 from __future__ import annotations
 
@@ -19,19 +18,19 @@ from weave.digests import digest_of_files
 
 SITE = ROOT / "tools" / "site"
 SCRIPTS = ROOT / "tools" / "drawing"
-Words = Mapping[str, str] | None  # English texts, and what they are in the reader's language
-# No text has these letters.
+Words = Mapping[str, str] | None  # maps English texts to their translations
+# The placeholders are private-use characters, which occur in no text.
 IDENT, DESCRIPTION = "\ue000", "\ue001"
 
 
 class PictureError(Exception):
-    """A picture that cannot be drawn. The message is one line and says how to mend it."""
+    """A picture cannot be drawn. The message is one line, and says how to fix the problem."""
 
 
 @dataclass(frozen=True)
 class Scene:
-    """A trace, told and drawn. `threads`: does it have channels? `cluster`: is it a Raft cluster
-    and nothing else? `opening`: so many events tell how things stand at first."""
+    """A trace's transcript and pictures. `threads` is true if the trace has channels, and `cluster`
+    if it shows only a Raft cluster. The first `opening` events describe the initial state."""
 
     title: str
     widths: dict[str, Any]
@@ -46,18 +45,17 @@ class Scene:
     animation: str
 
     def view(self, ident: str, description: str) -> str:
-        """Both layouts; the style sheet shows one."""
+        """Returns the wide and the narrow layout. The style sheet shows one of them."""
         return named(self.wide, f"{ident}w", description) + named(
             self.narrow, f"{ident}n", description
         )
 
     def small(self, ident: str, description: str) -> tuple[str, str]:
-        """The layout for a phone alone, and the style that plays it."""
+        """Returns the narrow layout and the CSS that animates it."""
         return named(self.narrow, f"{ident}n", description), named(self.animation, ident)
 
     def standalone(self) -> str:
-        """The wide layout as a file of its own: its style inside, light and dark by the viewer's
-        preference."""
+        """Returns the wide layout as a standalone SVG file, with embedded light and dark styles."""
         rules = (SITE / "static" / "picture.css").read_text(encoding="utf-8")
         description = f"Space-time picture of {len(self.sentences)} events; the transcript follows."
         style = f"<style>{colours.standalone()}{rules}</style>"
@@ -68,13 +66,13 @@ def named(drawn: str, ident: str, description: str = "") -> str:
     return drawn.replace(IDENT, ident).replace(DESCRIPTION, escape(description))
 
 
-def draw(questions: Sequence[Mapping[str, Any]], words: Words = None) -> list[dict[str, Any]]:
-    """The answers of tools/drawing/draw.mjs."""
+def draw(requests: Sequence[Mapping[str, Any]], words: Words = None) -> list[dict[str, Any]]:
+    """Sends requests to tools/drawing/draw.mjs, and returns its responses."""
     first = [{"what": "words", "words": dict(words)}] if words else []
     try:
         done = subprocess.run(
             ["node", SCRIPTS / "draw.mjs"],
-            input="\n".join(map(json.dumps, [*first, *questions])),
+            input="\n".join(map(json.dumps, [*first, *requests])),
             text=True,
             encoding="utf-8",
             capture_output=True,
@@ -85,16 +83,16 @@ def draw(questions: Sequence[Mapping[str, Any]], words: Words = None) -> list[di
             "node: the program is not installed, and it draws the pictures — apt-get install nodejs"
         ) from None
     if done.returncode:
-        said = next(
+        details = next(
             (line for line in done.stderr.splitlines() if "Error" in line),
             done.stderr.strip() or f"exit code {done.returncode}",
         )
-        raise PictureError(f"node: {said} — fix the script in tools/drawing")
+        raise PictureError(f"node: {details} — fix the script in tools/drawing")
     return [json.loads(line) for line in done.stdout.split("\n")[len(first) : -1]]
 
 
 def question(name: str, text: str) -> dict[str, str]:
-    """What asks for one trace's picture."""
+    """Returns the request that draws one trace."""
     return {"what": "scene", "name": name, "text": text, "ident": IDENT, "description": DESCRIPTION}
 
 
@@ -105,10 +103,10 @@ def answered_scene(answer: Mapping[str, Any]) -> Scene:
 
 
 def scenes(texts: Mapping[str, str], words: Words = None) -> dict[str, Scene | PictureError]:
-    """Of traces by name, each a Scene or the PictureError that says what is wrong."""
+    """Draws traces by name. Each result is a Scene, or a PictureError if drawing failed."""
     found: dict[str, Scene | PictureError] = {}
-    questions = [question(name, text) for name, text in texts.items()]
-    for name, answer in zip(texts, draw(questions, words)):
+    requests = [question(name, text) for name, text in texts.items()]
+    for name, answer in zip(texts, draw(requests, words)):
         try:
             found[name] = answered_scene(answer)
         except PictureError as error:
@@ -117,12 +115,12 @@ def scenes(texts: Mapping[str, str], words: Words = None) -> dict[str, Scene | P
 
 
 def scene(name: str, text: str, words: Words = None) -> Scene:
-    """One trace, as its program printed it."""
+    """Draws one trace, given as the output of its program."""
     return answered_scene(draw([question(name, text)], words)[0])
 
 
 def texts(traces: Mapping[str, str]) -> dict[str, list[str]]:
-    """Of traces by name, the texts that their authors wrote: a catalogue has to have them."""
+    """Returns the translatable texts of each trace, by the trace's name."""
     answers = draw([{"what": "texts", "name": name, "text": text} for name, text in traces.items()])
     for answer in answers:
         if "complaint" in answer:
@@ -131,5 +129,5 @@ def texts(traces: Mapping[str, str]) -> dict[str, list[str]]:
 
 
 def scripts_digest() -> str:
-    """Of what draws."""
+    """Hashes the drawing scripts."""
     return digest_of_files(sorted(SCRIPTS.glob("*.*js")), SCRIPTS)

@@ -6,7 +6,7 @@ import re
 import unicodedata
 from pathlib import Path
 
-MOST = 5  # lines that are shown
+MOST = 5  # the most lines to report
 NAMES = {" ": "space", "\t": "tab"}
 
 

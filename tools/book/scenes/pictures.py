@@ -1,9 +1,8 @@
-"""The pictures that pages show: their programs, their runs, and what is kept of those.
+"""Builds and runs the programs that produce the traces of the pages' pictures.
 
-A picture is a scene program, diagrams/scenes/NAME.cpp, a scenario file (see `scenario_files`), or
-an order of threads that is kept already (see weave.pages.orders).
-Pages are drawn from its committed trace in diagrams/traces, so they need no compiler.
-"""
+A picture comes from a scene program (diagrams/scenes/NAME.cpp), a scenario file (see
+`scenario_files`), or a saved thread interleaving (see weave.pages.orders). Pages are drawn from the
+committed traces in diagrams/traces, so building them needs no compiler."""
 
 from __future__ import annotations
 
@@ -36,9 +35,9 @@ def build_programs(
     only: Collection[str] = (),
     ahead: bool = False,
 ) -> Path:
-    """Builds the scenes' programs of a tree, or those of some; returns where they stand. For these,
-    somebody waits: see `scenario_files.build_player`, which builds in the same place. Some that
-    are built `ahead` of all others stand where those will."""
+    """Builds a tree's scene programs, and returns their directory. With `only`, just those programs
+    are built, in the quick configuration of `scenario_files.build_player`. With `ahead` as well,
+    they are built in the directory that a later full build will use."""
     few = bool(only) and not ahead
     if strict:
         where, done = shared_build.directory(tree), shared_build.configure(tree)
@@ -64,7 +63,7 @@ def build_programs(
 
 
 def names(tree: Path) -> list[str]:
-    """What pages can show with `.. scene::`: programs, and scenario files."""
+    """Returns the names that `.. scene::` accepts."""
     return sorted([*scene_names(tree), *scenario_files.names(), *order_names()])
 
 
@@ -73,7 +72,7 @@ def order_names() -> list[str]:
 
 
 def run(programs: Path, name: str) -> str:
-    """One run of a scene's program, or of a scenario file: its trace."""
+    """Runs a scene's program or scenario file, and returns its trace."""
     if name in order_names():
         return (ROOT / orders.FOLDER / f"{name}.json").read_text(encoding="utf-8")
     if name in scenario_files.names():
@@ -83,7 +82,7 @@ def run(programs: Path, name: str) -> str:
 
 
 def run_program(program: Path) -> str:
-    """One run of a scene: its trace, checked to be JSON."""
+    """Runs a scene program, and returns its trace after checking that it is JSON."""
     done = process.run([program], timeout=60, errors_too=False)
     if done.timed_out:
         raise Refusal(
@@ -92,9 +91,9 @@ def run_program(program: Path) -> str:
     try:
         json.loads(done.output)
     except ValueError:
-        said = process.run([program], timeout=60).tail(5)
+        found = process.run([program], timeout=60).tail(5)
         raise Refusal(
-            f"{program.name} did not print a trace (exit code {done.code}): {said}",
+            f"{program.name} did not print a trace (exit code {done.code}): {found}",
             "run the program directly to see its output",
         ) from None
     return done.output
@@ -102,4 +101,4 @@ def run_program(program: Path) -> str:
 
 def shown_in(chapters: Iterable[str]) -> set[str]:
     pages = (rst.read(ROOT / story.load().chapter(slug).page, ROOT) for slug in chapters)
-    return {said.argument for page in pages for said in page.directives if said.name == "scene"}
+    return {found.argument for page in pages for found in page.directives if found.name == "scene"}

@@ -1,8 +1,7 @@
-"""Scenario files: conversations with a cluster, played by the program `scenario` of the last stage.
+"""Runs scenario files, which are interaction tests for the last stage's program `scenario`.
 
-One file is a test, a picture and a scene on a page. The files of diagrams/scenarios/ are pictures:
-a page shows diagrams/scenarios/NAME.txt with `.. scene:: NAME`, as it shows a scene program.
-"""
+A scenario file is both a test and a scene: a page shows diagrams/scenarios/NAME.txt with `..
+scene:: NAME`, just as it shows a scene program."""
 
 from __future__ import annotations
 
@@ -21,12 +20,12 @@ PATIENCE = 60.0  # seconds for one file
 
 
 def names() -> list[str]:
-    """The pictures that are drawn from scenario files."""
+    """Returns the names of the pictures that are drawn from scenario files."""
     return sorted(path.stem for path in FOLDER.glob("*.txt"))
 
 
 def trace(program: Path, file: Path) -> str:
-    """The trace of one run, whose conversation is compared with the file's."""
+    """Runs a scenario, checks its output against the expected output, and returns the trace."""
     with tempfile.TemporaryDirectory(prefix="book-") as scratch:
         out = Path(scratch) / "trace.json"
         done = process.run([program, "--quiet", "--trace", out, shown(file)], timeout=PATIENCE)
@@ -39,7 +38,7 @@ def trace(program: Path, file: Path) -> str:
 
 
 def answered(player: Path, text: str) -> str:
-    """A conversation with what the nodes say now."""
+    """Returns a scenario's text with the expected output replaced by the actual output."""
     with tempfile.TemporaryDirectory(prefix="book-") as scratch:
         file = Path(scratch) / "run.txt"
         file.write_text(text, encoding="utf-8")
@@ -50,17 +49,17 @@ def answered(player: Path, text: str) -> str:
 
 
 def complaint(done: process.Done) -> str:
-    """What a run that failed said, in its own words."""
+    """Returns the error message of a failed run."""
     if done.timed_out:
         return f"the scenario did not finish in {PATIENCE:.0f} s"
     return done.output.strip() or f"the scenario ended with exit code {done.code}"
 
 
 def build_player(stage: str | None = None, tell: cmake.Tell | None = None) -> Path:
-    """The program of a stage, the last one if none is named, up to date. It alone is built, and the
-    rooms below it."""
+    """Builds the program `scenario` of a stage (default: the last), and only the modules it
+    needs."""
     tree = stage_tree(stage)
-    where = tree / "play"  # b/ is where the pages' commands run, perhaps at this moment
+    where = tree / "play"  # the pages' commands may be running in b/ at the same time
     done = cmake.configure(tree, where, precompiled=False)
     if not done.ok:
         raise Refusal(

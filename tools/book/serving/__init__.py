@@ -1,1 +1,1 @@
-"""The pages on a local address."""
+"""The local web server of `./book read`, with live reload."""

@@ -1,17 +1,17 @@
-"""The browser in which pages are tested and measured."""
+"""Locates the Chromium with which pages are tested and measured."""
 
 from __future__ import annotations
 
 import shutil
 
-SHELL = "chromium-headless-shell"  # without the window that nobody sees, in half of the time
+SHELL = "chromium-headless-shell"  # takes half the time of the full browser
 
 
 def environment() -> dict[str, str]:
-    """What scripts that open it are told in their environment: they don't guess where it is."""
+    """Returns the environment variable that gives Chromium's path to the test scripts."""
     return {"BOOK_CHROMIUM": shutil.which(chromium()) or ""}
 
 
 def chromium() -> str:
-    """Its command; whether it is here, shutil.which says."""
+    """Returns the name of Chromium's command, which may not be installed."""
     return SHELL if shutil.which(SHELL) else "chromium"

@@ -1,4 +1,4 @@
-"""Tells the pages that are open in a browser when they have to reload."""
+"""Notifies the pages that are open in a browser when they have to reload."""
 
 from __future__ import annotations
 

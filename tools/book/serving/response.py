@@ -1,8 +1,6 @@
-"""What the local server sends for a file: its bytes, or fewer, and a tag by which a browser knows
-them.
+"""Builds the server's response for a file: the body, gzipped if possible, and its ETag.
 
-The tag is of the content, so a rebuild that changes nothing costs a reader nothing.
-"""
+The ETag is a hash of the content, so a rebuild that changes nothing keeps the browser's cache."""
 
 from __future__ import annotations
 
@@ -20,7 +18,8 @@ class Response:
 
 
 def response(path: Path, accepts: str, more: bytes = b"") -> Response:
-    """The file, in what the browser accepts; `more` goes before the end of a page's body."""
+    """Encodes a file according to the Accept-Encoding header `accepts`. `more` is inserted before a
+    page's closing body tag."""
     data = path.read_bytes()
     large = not more and len(data) >= compressed.LARGE
     if more:
@@ -37,7 +36,7 @@ def response(path: Path, accepts: str, more: bytes = b"") -> Response:
 
 
 def takes_gzip(accepts: str) -> bool:
-    """Of an Accept-Encoding header."""
+    """Returns whether an Accept-Encoding header allows gzip."""
     for one in accepts.lower().split(","):
         name, *parameters = [part.strip() for part in one.split(";")]
         if name == "gzip":

@@ -1,9 +1,9 @@
-// On every page that `./book read` serves: a rebuild reloads it, and a chapter says how far a tree
-// of the reader's own is there. It stands in the page itself; server.py puts it there.
+// server.py inlines this script into every page that `./book read` serves. It reloads the page
+// after a rebuild, and shows in each chapter the progress of the reader's `./book own` tree.
 {
   const { changes, version } = document.currentScript.dataset;
   let events = null;
-  // A browser opens at most six connections to one server, so a hidden tab gives up its own.
+  // A browser opens at most six connections to one server, so a hidden tab closes its connection.
   const listen = () => {
     events?.close();
     if (document.hidden) return;

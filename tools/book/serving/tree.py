@@ -1,4 +1,4 @@
-"""What a chapter's page says of the tree that its reader writes with `./book own`."""
+"""Describes the progress of the reader's `./book own` tree, for display on a chapter's page."""
 
 from __future__ import annotations
 
@@ -10,20 +10,20 @@ from weave.story import Story
 
 
 def words(slug: str) -> str:
-    """How far the tree touched last is in this chapter; nothing where there is none."""
+    """Returns the progress of the most recently used tree in this chapter, or "" without a tree."""
     try:
         return _words(story.load(), slug)
     except (Refusal, WeaveError, OSError):
         return ""
 
 
-def _words(told: Story, slug: str) -> str:
-    chapter = next((one for one in told.chapters if one.slug == slug), None)
-    stages = told.stages_of(chapter) if chapter else []
-    if not chapter or not stages or stages[0] is told.stages[0]:
-        return ""  # the first has nothing to build
+def _words(outline: Story, slug: str) -> str:
+    chapter = next((one for one in outline.chapters if one.slug == slug), None)
+    stages = outline.stages_of(chapter) if chapter else []
+    if not chapter or not stages or stages[0] is outline.stages[0]:
+        return ""  # the first stage has no code
     own = folder.read(folder.last())
-    owner = told.chapter(stages[0].chapter)  # the stubs of a shared stage have the owner's title
+    owner = outline.chapter(stages[0].chapter)  # the stubs of a shared stage have the owner's title
     left = sum(map(own.holes_of, (owner.title, *owner.formerly)))
     if own.stage.number < stages[0].number:
         return "Your tree: has not reached this chapter"

@@ -1,1 +1,1 @@
-"""What each command needs, and how it comes here."""
+"""Lists the dependencies of each command, and installs the missing ones."""

@@ -1,4 +1,4 @@
-"""Debian's packages: which are here, and how others come here, with their progress."""
+"""Finds and installs Debian packages with apt, and shows the progress."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ from book.setup.needs import Need
 LOGS = BUILD / "setup"
 INSTALL = ["install", "-y", "--no-install-recommends"]
 QUIETLY = ["env", "DEBIAN_FRONTEND=noninteractive", "LC_ALL=C.UTF-8"]
-FINISH = "dpkg --configure -a"  # what apt asks for after an installation that was broken off
+FINISH = "dpkg --configure -a"  # apt requires this after an interrupted installation
 
 
 def has_apt() -> bool:
@@ -36,7 +36,7 @@ def installed(packages: Sequence[str]) -> set[str]:
 
 
 def install(absent: list[Need]) -> str:
-    """Installs what can be had; says why apt refused, if it did."""
+    """Installs the available packages. Returns apt's error message, or "" on success."""
     names = [need.name for need in absent]
     root = _as_root(names)
     LOGS.mkdir(parents=True, exist_ok=True)
@@ -59,23 +59,23 @@ def install(absent: list[Need]) -> str:
 
 
 def _install(root: list[str], packages: list[str], log: Path, step: terminal.Step) -> list[str]:
-    """The packages that could not be installed."""
+    """Installs packages, and returns those that could not be installed."""
     if _apt(root, INSTALL + packages, log, step):
         return []
     if interrupted := _is_interrupted(log):
         step.at(0, 100, "finishing an interrupted installation")
-        _as_asked([*root, *QUIETLY, *FINISH.split()], FINISH, log)
+        _run_logged([*root, *QUIETLY, *FINISH.split()], FINISH, log)
     _apt(root, ["-f", "install", "-y"], log, step)
     if interrupted and _apt(root, INSTALL + packages, log, step):
         return []
     if _is_interrupted(log):
-        return packages  # each would be refused for the same reason
-    # One that fails must not keep the others away.
+        return packages  # installing them one by one would fail for the same reason
+    # Install them one by one, so that one failure does not block the others.
     return [name for name in packages if not _apt(root, [*INSTALL, name], log, step)]
 
 
 def _cause(log: Path) -> str:
-    """What apt complained of, in a line."""
+    """Returns apt's errors as one line."""
     return "; ".join(text.removeprefix("E: ").rstrip(" .") for text in reason(log))
 
 
@@ -87,22 +87,22 @@ def _as_root(names: list[str]) -> list[str]:
     if os.geteuid() == 0:
         return []
     if shutil.which("sudo"):
-        # It asks for a password here, where the reader sees it.
+        # Let sudo ask for the password now, before a progress bar hides the prompt.
         if subprocess.run(["sudo", "-v"], check=False).returncode == 0:
             return ["sudo"]
-        raise Refusal("packages are missing, and sudo was denied", f"as root: {_by_hand(names)}")
+        raise Refusal("packages are missing, and sudo was denied", f"as root: {_manual_command(names)}")
     terminal.line(f"Missing: {' '.join(names)}. Only root can install them, and there is no sudo.")
     terminal.line("As root, run:")
-    terminal.line(f"  {_by_hand(names)}")
+    terminal.line(f"  {_manual_command(names)}")
     raise Refusal("packages are missing", "run the command above as root, then this one again")
 
 
-def _by_hand(names: list[str]) -> str:
+def _manual_command(names: list[str]) -> str:
     return f"apt-get update && apt-get install -y --no-install-recommends {' '.join(names)}"
 
 
 def _available(need: Need) -> str:
-    """The first of the need's packages that the package lists know, or nothing."""
+    """Returns the first of the need's packages that apt can install, or ""."""
     done = process.run(["apt-cache", "policy", *need.packages])
     name, known = "", {}
     for text in done.output.splitlines():
@@ -114,7 +114,7 @@ def _available(need: Need) -> str:
 
 
 def _apt(root: list[str], arguments: list[str], log: Path, step: terminal.Step) -> bool:
-    """Runs apt-get; its own status lines move the progress."""
+    """Runs apt-get, and updates the step's progress from its status lines."""
     status = Path(tempfile.mkdtemp(prefix="book-")) / "status"
     os.mkfifo(status)
     listener = _Listener(status, step)
@@ -123,14 +123,14 @@ def _apt(root: list[str], arguments: list[str], log: Path, step: terminal.Step) 
     options = ["-q", "-o", "DPkg::Lock::Timeout=300", "-o", "Dpkg::Use-Pty=0"]
     try:
         command = [*root, *QUIETLY, "sh", "-c", shell, str(status), *options, *arguments]
-        return _as_asked(command, f"apt-get {' '.join(arguments)}", log)
+        return _run_logged(command, f"apt-get {' '.join(arguments)}", log)
     finally:
         listener.stop()
         shutil.rmtree(status.parent)
 
 
-def _as_asked(command: list[str], name: str, log: Path) -> bool:
-    """Runs a package manager to its own end, and writes down what it says."""
+def _run_logged(command: list[str], name: str, log: Path) -> bool:
+    """Runs a package manager without ever killing it, and logs its output."""
     done = process.run(
         command,
         patient=lambda: terminal.warn(
@@ -143,16 +143,16 @@ def _as_asked(command: list[str], name: str, log: Path) -> bool:
 
 
 def reason(log: Path) -> list[str]:
-    """The last errors in a log of apt's, each once; without any, its last line. What was said
-    before an interrupted installation was finished is mended."""
-    said = log.read_text(encoding="utf-8").rpartition(f"{FINISH}\n")[2]
-    lines = [text.strip() for text in said.splitlines() if text.strip()]
+    """Returns the last distinct errors in apt's log, or else its last line. Errors from before the
+    repair of an interrupted installation are ignored."""
+    recent = log.read_text(encoding="utf-8").rpartition(f"{FINISH}\n")[2]
+    lines = [text.strip() for text in recent.splitlines() if text.strip()]
     errors = [text for text in lines if text.startswith(("E:", "dpkg: error"))]
     return list(dict.fromkeys(errors))[-3:] or lines[-1:]
 
 
 class _Listener:
-    """Reads `pmstatus:package:percent:what` lines from apt and moves a step."""
+    """Reads `pmstatus:package:percent:what` lines from apt, and updates a step's progress."""
 
     def __init__(self, path: Path, step: terminal.Step) -> None:
         self._descriptor = os.open(path, os.O_RDWR)  # both ends, so that no open can block
@@ -176,9 +176,9 @@ class _Listener:
             for text in lines:
                 if text == "over":
                     return
-                self._hear(text.split(":", 3))
+                self._update(text.split(":", 3))
 
-    def _hear(self, parts: list[str]) -> None:
+    def _update(self, parts: list[str]) -> None:
         if len(parts) < 4 or parts[0] not in ("dlstatus", "pmstatus"):
             return
         try:

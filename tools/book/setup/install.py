@@ -1,8 +1,7 @@
-"""Installs what a command needs and lacks.
+"""Installs the missing dependencies of a command.
 
-Only what is missing is installed. A package that can't be had is named, with what stops working
-without it; the command goes on if it can.
-"""
+If a package is unavailable, a warning names it and the features that need it. The command continues
+unless the package is essential."""
 
 from __future__ import annotations
 
@@ -16,11 +15,11 @@ from book.common.refusal import Refusal
 from book.setup import apt, npm
 from book.setup.needs import GROUPS, Need
 
-FEW = 3  # lines on what stops working; where one cause keeps more away, it is said instead
+MAX_WARNINGS = 3  # the most warnings to print if they have one cause; beyond that, print a summary
 
 
 def _met_without_apt(need: Need) -> bool:
-    """Whether a need is met by something that no package manager has to tell of."""
+    """Returns whether the need's command, module or header is found without asking dpkg."""
     if any(shutil.which(command) for command in need.command.split("|")):
         return True
     if need.module and sys.prefix != sys.base_prefix:
@@ -61,9 +60,9 @@ def ensure(group: str) -> None:
 
 
 def _report(still: list[Need], why: str = "") -> None:
-    """What is missing, and the cause, if there is one, last."""
+    """Warns about the missing packages, and then reports the cause, if it is known."""
     lost = dict.fromkeys(need.without for need in still)
-    if why and len(lost) > FEW:
+    if why and len(lost) > MAX_WARNINGS:
         terminal.warn(
             f"{len(still)} packages could not be installed; the features that need them are skipped"
         )

@@ -1,6 +1,5 @@
-"""What each command needs: of each thing the package that brings it, its use, and what stops
-working without it. The page *Dependencies* shows this table.
-"""
+"""The dependencies of each command: the package, its purpose, and what stops working without it.
+The page *Dependencies* shows this table."""
 
 from __future__ import annotations
 
@@ -9,14 +8,14 @@ from dataclasses import dataclass, replace
 
 @dataclass(frozen=True)
 class Need:
-    packages: tuple[str, ...]  # the first that can be had is enough
+    packages: tuple[str, ...]  # alternatives; the first available one is installed
     use: str  # what it is for
     without: str  # what stops working without it
-    command: str = ""  # found on the PATH, it is there; one of several, with | between them
-    module: str = ""  # found by Python, it is there
-    header: str = ""  # found below an include directory, it is there
-    needed: bool = False  # without it the command at hand can't go on
-    why: str = ""  # this one and no other, in whole sentences
+    command: str = ""  # satisfies the need if it is on the PATH; | separates alternatives
+    module: str = ""  # satisfies the need if Python can import it
+    header: str = ""  # satisfies the need if it is in an include directory
+    needed: bool = False  # whether the command must stop without it
+    why: str = ""  # why this package was chosen, in full sentences
 
     @property
     def name(self) -> str:
@@ -461,7 +460,7 @@ SANDBOX = (
         "lack.",
     ),
 )
-# Right answers to five exercises take 13 seconds of a processor with g++ alone, 7 with these.
+# Checking the solutions of five exercises takes 13 CPU seconds with g++ alone, and 7 with these.
 QUICKER = (
     _need(
         "clang-16",
@@ -508,7 +507,7 @@ PAPER = (
 PRESS = (  # the tests have these two already
     _need("python3-lxml", "parses the built pages", NO_VOLUME, module="lxml", needed=True),
     _need(
-        "chromium-headless-shell|chromium|chromium-browser",  # the last brings Ubuntu's snap
+        "chromium-headless-shell|chromium|chromium-browser",  # the last installs Ubuntu's snap
         "renders pages and covers for print",
         NO_VOLUME,
         command="chromium-headless-shell|chromium",

@@ -1,4 +1,4 @@
-"""The npm packages of package-lock.json, in node_modules, and an npm that fetches them."""
+"""Installs the packages of package-lock.json into node_modules, downloading npm if necessary."""
 
 from __future__ import annotations
 
@@ -20,16 +20,16 @@ from book.setup.needs import IN_PAGE
 from weave.digests import digest
 
 LOGS = BUILD / "setup"
-# Of package.json, the packages that a group of needs takes.
+# The options of `npm ci` for each dependency group.
 OPTIONS: dict[str, list[str]] = {"read": ["--omit=dev"], "test": [], "deep": [], "bare": []}
 VERSION = "10.9.2"  # 11 does not run on Debian 12's Node
 SHA512 = "iriPEPIkoMYUy3F6f3wwSZAU93E0Eg6cHwIR6jzzOXWSy+SD/rOODEs74cVONHKSx2obXtuUoyidVEhISrisgQ=="
 OWN = BUILD / "npm" / VERSION
-ASKING = "/usr/share/nodejs/registry-url/index.js"  # it reads .npmrc as npm does
+REGISTRY_SCRIPT = "/usr/share/nodejs/registry-url/index.js"  # it reads .npmrc as npm does
 
 
 def command() -> list[str]:
-    """The system's npm, or else one of our own, which is fetched once."""
+    """Returns the command that runs the system's npm, or else a copy that is downloaded once."""
     if shutil.which("npm"):
         return ["npm"]
     program = OWN / "bin" / "npm-cli.js"
@@ -42,7 +42,7 @@ def _registry() -> str:
     named = os.environ.get("npm_config_registry") or os.environ.get("NPM_CONFIG_REGISTRY")
     if not named:
         script = "import(process.argv[1]).then((asked) => console.log(asked.default()))"
-        done = process.run(["node", "-e", script, ASKING], cwd=ROOT, errors_too=False)
+        done = process.run(["node", "-e", script, REGISTRY_SCRIPT], cwd=ROOT, errors_too=False)
         named = done.output.strip() if done.ok else ""
     if not named:
         raise Refusal(
@@ -53,11 +53,11 @@ def _registry() -> str:
 
 def _download(address: str) -> bytes:
     try:
-        with urllib.request.urlopen(address, timeout=120) as answer:
-            data: bytes = answer.read()
+        with urllib.request.urlopen(address, timeout=120) as response:
+            data: bytes = response.read()
     except (OSError, ValueError, http.client.HTTPException) as error:
-        mend = "check the network connection, or install npm"
-        raise Refusal(f"{address} can't be fetched: {error}", mend) from None
+        remedy = "check the network connection, or install npm"
+        raise Refusal(f"{address} can't be fetched: {error}", remedy) from None
     if base64.b64encode(hashlib.sha512(data).digest()).decode() != SHA512:
         raise Refusal(
             f"{address} does not match the checksum of the official npm release", "install npm"
@@ -66,19 +66,17 @@ def _download(address: str) -> bytes:
 
 
 def _unpack(data: bytes) -> None:
-    """Whole or not at all."""
+    """Unpacks npm's archive atomically."""
     OWN.parent.mkdir(parents=True, exist_ok=True)
-    with tempfile.TemporaryDirectory(dir=OWN.parent) as draft:
+    with tempfile.TemporaryDirectory(dir=OWN.parent) as temporary:
         with tarfile.open(fileobj=io.BytesIO(data)) as archive:
-            archive.extractall(draft)
+            archive.extractall(temporary)
         shutil.rmtree(OWN, ignore_errors=True)
-        Path(draft, "package").rename(OWN)
+        Path(temporary, "package").rename(OWN)
 
 
 def install(which: list[str]) -> None:
-    """The npm packages of package-lock.json, in node_modules, as the lock says; all of them, or
-    those that pages need.
-    """
+    """Runs `npm ci` with the options `which`, unless the packages are already installed."""
     lock = digest((ROOT / "package-lock.json").read_bytes())
     stamp = ROOT / "node_modules" / ".book"
     wanted = " ".join([lock, *which])

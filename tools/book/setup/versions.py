@@ -1,4 +1,4 @@
-"""Which programs and packages a command finds here: another version may say another thing."""
+"""Hashes the installed versions of a command's dependencies, which may affect its results."""
 
 from __future__ import annotations
 
@@ -14,30 +14,30 @@ from book.setup import apt
 from book.setup.needs import GROUPS
 from weave.digests import digest
 
-ASKED = "${Package}\t${Version}\t${Provides}\t${Pre-Depends}, ${Depends}\n"
-BESIDES = ("node", "go")  # not always from a package
+QUERY_FORMAT = "${Package}\t${Version}\t${Provides}\t${Pre-Depends}, ${Depends}\n"
+EXTRA_PROGRAMS = ("node", "go")  # not always from a package
 NAME = re.compile(r"[a-z0-9][a-z0-9+.-]+")
 
 
 @cache
 def digest_of(group: str) -> str:
-    """Of all that a group of needs is met by, down to the system's libraries."""
+    """Hashes the versions of a group's packages and programs, including transitive dependencies."""
     needs = GROUPS[group]
     packages = [package for need in needs for package in need.packages]
     commands = [command for need in needs for command in need.command.split("|") if command]
     listed = _listed() if apt.has_apt() else ""
-    return digest(sys.version, *installed(listed, packages), *_programs([*commands, *BESIDES]))
+    return digest(sys.version, *installed(listed, packages), *_programs([*commands, *EXTRA_PROGRAMS]))
 
 
 def _listed() -> str:
     return subprocess.run(
-        ["dpkg-query", "-W", "-f", ASKED], capture_output=True, text=True, check=False
+        ["dpkg-query", "-W", "-f", QUERY_FORMAT], capture_output=True, text=True, check=False
     ).stdout
 
 
 def installed(listed: str, packages: Sequence[str]) -> list[str]:
-    """`package version` of these packages and of those that they depend on; `listed` is what dpkg
-    says of all that are installed."""
+    """Returns `package version` for these packages and their transitive dependencies. `listed` is
+    the output of dpkg-query for all installed packages."""
     rows = [row.split("\t") for row in listed.splitlines()]
     versions = {name: version for name, version, *_ in rows if version}
     provided = {other: name for name, _, gives, _ in rows for other in _names(gives)}
@@ -45,8 +45,8 @@ def installed(listed: str, packages: Sequence[str]) -> list[str]:
     found: set[str] = set()
     waiting = list(packages)
     while waiting:
-        asked = waiting.pop()
-        name = asked if asked in versions else provided.get(asked, "")
+        requested = waiting.pop()
+        name = requested if requested in versions else provided.get(requested, "")
         if name in versions and name not in found:
             found.add(name)
             waiting += depends[name]
@@ -59,7 +59,7 @@ def _names(field: str) -> list[str]:
 
 
 def _programs(commands: Sequence[str]) -> list[str]:
-    """Of each program the file that runs: one that no package brought has no version there."""
+    """Identifies each program by path, size and mtime, because dpkg may not know its version."""
     files = [Path(found).resolve() for name in commands if (found := shutil.which(name))]
-    told = [(file, file.stat()) for file in files]
-    return [f"{file} {stat.st_size} {stat.st_mtime_ns}" for file, stat in told]
+    stats = [(file, file.stat()) for file in files]
+    return [f"{file} {stat.st_size} {stat.st_mtime_ns}" for file, stat in stats]

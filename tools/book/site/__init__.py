@@ -1,1 +1,1 @@
-"""From the sources to the pages in build/site."""
+"""Builds the website in build/site from the sources."""

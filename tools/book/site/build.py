@@ -188,15 +188,15 @@ def _build_pages(
             out,
             doctrees,
             fresh=fresh,
-            on_line=lambda text: _hear(text, step),
+            on_line=lambda text: _show_progress(text, step),
             course=course,
             text_only=text_only,
             background=background,
         )
         warnings = [t for t in done.output.splitlines() if "WARNING" in t or "ERROR" in t]
         if not done.ok:
-            said = "\n".join(warnings[:20]) or done.tail(20)
-            raise Refusal(f"the pages were not built:\n{said}", "fix the errors above")
+            details = "\n".join(warnings[:20]) or done.tail(20)
+            raise Refusal(f"the pages were not built:\n{details}", "fix the errors above")
         step.note = f"{len(list(out.rglob('*.html')))} pages" + (
             f", {len(warnings)} warnings" if warnings else ""
         )
@@ -204,8 +204,8 @@ def _build_pages(
         warn(text)
 
 
-def _hear(text: str, step: Step) -> None:
-    """`reading sources... [ 42%] chapters/…` moves the first half, `writing output` the second."""
+def _show_progress(text: str, step: Step) -> None:
+    """Maps Sphinx's progress lines to a step: reading is the first half, and writing the second."""
     if found := re.match(r"(reading sources|writing output)\.\.\. \[ *(\d+)%\] (.*)", text):
         half = int(found[2]) / 2 + (50 if found[1].startswith("writing") else 0)
         step.at(half, 100, found[3])

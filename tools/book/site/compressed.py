@@ -1,4 +1,4 @@
-"""The site's large files, like the compiler for pages with its 75 MB, compressed once and kept."""
+"""Compresses and caches the site's large files, such as the 75 MB in-page compiler."""
 
 from __future__ import annotations
 
@@ -10,19 +10,20 @@ from book.common.paths import BUILD
 from weave.digests import digest
 from weave.locks import exclusive
 
-TYPES = {".html", ".css", ".js", ".mjs", ".svg", ".json", ".wasm", ".txt"}  # worth it
-LARGE = 1_000_000  # bytes; what is larger is compressed once, and kept
+# The compressible file types.
+TYPES = {".html", ".css", ".js", ".mjs", ".svg", ".json", ".wasm", ".txt"}
+LARGE = 1_000_000  # bytes; larger files are compressed once and cached
 KEPT = BUILD / "compressed"
 
 
 def content_tag(data: bytes) -> str:
-    """What a browser knows a content by."""
+    """Returns the hash that serves as a file's ETag."""
     return digest(data)[:20]
 
 
 @functools.lru_cache(maxsize=16)
 def large_file_tag(path: Path, changed: int) -> str:
-    """The same of a file that is too large to be read for it again and again."""
+    """Like `content_tag`, but cached by path and mtime, so that a large file is read once."""
     return content_tag(path.read_bytes())
 
 
@@ -31,18 +32,18 @@ def compress(data: bytes) -> bytes:
 
 
 def compressed_once(data: bytes, tag: str) -> bytes:
-    """A large file's content, compressed when it is asked for the first time."""
-    kept = KEPT / f"{tag}.gz"
-    with exclusive(kept.with_suffix(".lock")):
-        if not kept.exists():
-            draft = kept.with_suffix(".tmp")
-            draft.write_bytes(compress(data))
-            draft.replace(kept)
-    return kept.read_bytes()
+    """Returns a large file's compressed content, from the cache after the first call."""
+    cached = KEPT / f"{tag}.gz"
+    with exclusive(cached.with_suffix(".lock")):
+        if not cached.exists():
+            temporary = cached.with_suffix(".tmp")
+            temporary.write_bytes(compress(data))
+            temporary.replace(cached)
+    return cached.read_bytes()
 
 
 def compress_large_files(site: Path) -> None:
-    """All of a site's, so that nobody waits for it."""
+    """Fills the cache for a whole site, so that no request has to wait for compression."""
     for path in site.rglob("*"):
         if path.suffix in TYPES and path.stat().st_size >= LARGE:
             compressed_once(path.read_bytes(), large_file_tag(path, path.stat().st_mtime_ns))

@@ -1,6 +1,5 @@
-"""Editions in other languages: a folder of the English site each, with the pages that are
-translated. tools/site/ext/bookext/edition.py is what Sphinx does for one.
-"""
+"""Builds the translated editions. Each is a subfolder of the English site that contains the
+translated pages. The Sphinx extension for them is tools/site/ext/bookext/edition.py."""
 
 from __future__ import annotations
 
@@ -21,11 +20,11 @@ from book.translation import catalogues, editions, sources, switch
 from book.translation.catalogues import Entry
 from book.translation.editions import INTERFACE, SCENES, SCRIPTS, Edition
 
-ASKED = "BOOK_EDITIONS"  # like all that begins with BOOK_, it is part of what a site is made from
+ASKED = "BOOK_EDITIONS"  # like every BOOK_* variable, it is part of the site's digest
 
 
 def ask(language: str) -> Edition | None:
-    """From now on the site is built with this edition beside the English one."""
+    """Selects the edition that later builds add to the English site."""
     edition = None if language == "en" else editions.named(language)
     os.environ[ASKED] = edition.folder if edition else ""
     return edition
@@ -48,15 +47,15 @@ def _sphinx(
 def _warnings(done: process.Done) -> list[str]:
     found = [line for line in done.output.splitlines() if re.search("WARNING|ERROR", line)]
     if not done.ok:
-        said = "\n".join(found[:20]) or done.tail(20)
-        raise Refusal(f"the edition's pages were not built:\n{said}", "fix the errors above")
+        details = "\n".join(found[:20]) or done.tail(20)
+        raise Refusal(f"the edition's pages were not built:\n{details}", "fix the errors above")
     return found
 
 
 def build(
     edition: Edition, site: Path, doctrees: Path, fresh: bool = True, python: str = sys.executable
 ) -> list[str]:
-    """Adds it to an English site that is built; what Sphinx warns of."""
+    """Adds an edition to a built English site. Returns Sphinx's warnings."""
     out = site / edition.folder
     if fresh:
         shutil.rmtree(out, ignore_errors=True)
@@ -66,7 +65,7 @@ def build(
 
 
 def build_asked(site: Path, doctrees: Path, step_kind: type[Step], fresh: bool) -> None:
-    """An edition that is not asked for is taken away, for it would grow old unseen."""
+    """Builds the selected edition, and deletes the others, which would silently become outdated."""
     for edition in editions.every():
         out = site / edition.folder
         if edition.folder == os.environ.get(ASKED):
@@ -82,7 +81,7 @@ def build_asked(site: Path, doctrees: Path, step_kind: type[Step], fresh: bool) 
 
 
 def update_pages(edition: Edition) -> list[str]:
-    """Brings the catalogues of pages up to the English of today; which scenes these show."""
+    """Updates the pages' catalogues from the English text. Returns the scenes on those pages."""
     for page in edition.pages:
         if not (edition.root / f"{page}.rst").exists():
             raise Refusal(
@@ -97,7 +96,7 @@ def update_pages(edition: Edition) -> list[str]:
 
 
 def update_all() -> None:
-    """All catalogues of all editions."""
+    """Updates every catalogue of every edition."""
     for edition in editions.every():
         with Step(f"Extracting the English text for the {edition.language} catalogues"):
             scenes = update_pages(edition)

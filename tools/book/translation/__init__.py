@@ -1,1 +1,1 @@
-"""Editions in other languages: their catalogues below locale/, and what is wrong with them."""
+"""Maintains and checks the translation catalogues in locale/."""

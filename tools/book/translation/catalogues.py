@@ -1,6 +1,7 @@
-"""A catalogue: a PO file of gettext, written with a sentence a line and without line numbers, so
-that a change of one sentence is a change of one line.
-"""
+"""Reads, merges and writes translation catalogues, which are gettext PO files.
+
+Files are written with one sentence per line and without source line numbers, so that changing a
+sentence changes one line."""
 
 from __future__ import annotations
 
@@ -30,23 +31,24 @@ SENTENCE = re.compile(
     r"|(?:(?<=[。？！])|(?<=[。？！][”）])|(?<=[。？！]\*\*))(?=[^。？！”）*`])"
 )
 PLACEHOLDER = re.compile(r"\{\w+\}|%\(\w+\)s")
-WORD = re.compile(r"(?<![\w./-])[A-Za-z][a-z]+(?![\w/(]|\.\w)")  # no Name_of, nor aName, in code
-LONG = 8  # words; shorter texts that are alike, as "Step 1" and "Step 2", mean something else
-ALIKE = 0.5
+# Excludes identifiers such as Name_of and aName.
+WORD = re.compile(r"(?<![\w./-])[A-Za-z][a-z]+(?![\w/(]|\.\w)")
+LONG = 8  # words; shorter texts, such as "Step 1" and "Step 2", are never matched by similarity
+MIN_SIMILARITY = 0.5
 
 
 @dataclass(frozen=True)
 class Entry:
     english: str
-    what: str = ""  # where it stands, for its translator
-    plain: bool = False  # it is shown as it is written, without markup
+    what: str = ""  # where the text appears, as a note for the translator
+    plain: bool = False  # the text is shown literally, without markup
     context: str = ""
     plural: str = ""
     translation: str = ""
-    older: bool = False  # the translation is that of another English text
-    was: str = ""  # which
-    same: bool = False  # it is meant to stay English: a name, a title, a line of output
-    remarks: tuple[str, ...] = ()  # of translators
+    older: bool = False  # the translation was made for an earlier English text
+    was: str = ""  # that earlier English text
+    same: bool = False  # deliberately left in English: a name, a title, a line of output
+    remarks: tuple[str, ...] = ()  # translators' comments
     line: int = field(default=0, compare=False)
 
     @property
@@ -64,19 +66,19 @@ def one_line(text: str) -> str:
 
 
 def has_words(text: str) -> bool:
-    """Is there anything to translate? Not in numbers, code and the names of code."""
+    """Returns whether a text has anything to translate, besides numbers, code and identifiers."""
     return bool(WORD.search(PLACEHOLDER.sub("", markup.prose(text))))
 
 
 def share(entries: Iterable[Entry]) -> int:
-    """So many of a hundred English words are translated; 100 only if all are."""
+    """Returns the percentage of English words that are translated, rounded down."""
     sizes = [(len(entry.english.split()), entry.done) for entry in entries]
     whole = sum(size for size, _ in sizes)
     return 100 * sum(size for size, done in sizes if done) // whole if whole else 100
 
 
 def read(path: Path) -> list[Entry]:
-    """None where there is no file yet."""
+    """Returns a catalogue's entries, or an empty list if the file does not exist."""
     try:
         return parse(path.read_text(encoding="utf-8"), str(path)) if path.exists() else []
     except UnicodeDecodeError:
@@ -119,7 +121,7 @@ def parse(text: str, name: str) -> list[Entry]:
 
 
 def _well_formed(text: str, name: str) -> int:
-    """How many messages it has. Babel passes over much that is wrong, and then loses words."""
+    """Checks the syntax and counts the messages. Babel silently drops text after many errors."""
     order = ""
     for number, line in enumerate(text.split("\n"), 1):
         if not LINE.fullmatch(line.strip()):
@@ -141,7 +143,7 @@ def table(path: Path) -> dict[str, str]:
 
 
 def by_english(entries: Iterable[Entry]) -> dict[str, str]:
-    """Each translation by the English that it was made from."""
+    """Maps each English text to the translation that was made from it."""
     return {
         entry.was or entry.key: entry.translation
         for entry in entries
@@ -178,20 +180,20 @@ def _quoted(keyword: str, text: str) -> list[str]:
 
 
 def merge(known: Sequence[Entry], wanted: Iterable[Entry]) -> list[Entry]:
-    """What is wanted, each once, with the translations that are known. A text that has changed a
-    little keeps its translation, as an older one."""
-    once: dict[str, Entry] = {}
+    """Returns the `wanted` entries without duplicates, with their translations from `known`. A
+    slightly changed text keeps its translation, which is marked as fuzzy."""
+    unique: dict[str, Entry] = {}
     for entry in wanted:
-        once.setdefault(entry.key, entry)
+        unique.setdefault(entry.key, entry)
     exact = {entry.key: entry for entry in known}
-    spare = [entry for entry in known if entry.key not in once and entry.translation]
+    unused = [entry for entry in known if entry.key not in unique and entry.translation]
     merged = []
-    for key, entry in once.items():
+    for key, entry in unique.items():
         if old := exact.get(key):
             entry = _with(entry, old, old.older, old.was)
-        elif old := _closest(entry.english, spare):
+        elif old := _closest(entry.english, unused):
             was = old.was if old.older else old.english
-            changed = was != entry.english  # else the change was taken back
+            changed = was != entry.english  # false if the change was reverted
             entry = _with(entry, old, changed, was if changed else "")
         merged.append(entry)
     return merged
@@ -203,9 +205,9 @@ def _with(entry: Entry, old: Entry, older: bool, was: str) -> Entry:
     )
 
 
-def _closest(english: str, spare: Sequence[Entry]) -> Entry | None:
+def _closest(english: str, unused: Sequence[Entry]) -> Entry | None:
     words = english.split()
-    if len(words) < LONG or not spare:
+    if len(words) < LONG or not unused:
         return None
-    ratios = [SequenceMatcher(None, words, e.english.split(), False).ratio() for e in spare]
-    return spare[ratios.index(max(ratios))] if max(ratios) >= ALIKE else None
+    ratios = [SequenceMatcher(None, words, e.english.split(), False).ratio() for e in unused]
+    return unused[ratios.index(max(ratios))] if max(ratios) >= MIN_SIMILARITY else None

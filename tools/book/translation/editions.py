@@ -1,4 +1,4 @@
-"""Which editions there are, and which pages each has: locale/LANGUAGE/edition.toml says it."""
+"""Loads the list of translated editions and their pages from locale/LANGUAGE/edition.toml."""
 
 from __future__ import annotations
 
@@ -17,8 +17,8 @@ INTERFACE, SCRIPTS, SCENES, TITLES = "interface", "scripts", "scenes", "titles"
 @dataclass(frozen=True)
 class Edition:
     home: Path
-    folder: str  # of the site
-    name: str  # of the language, in that language
+    folder: str  # the edition's subfolder in the site
+    name: str  # the language's name, in that language
     pages: tuple[str, ...]
 
     @property
@@ -27,12 +27,12 @@ class Edition:
 
     @property
     def root(self) -> Path:
-        """Of its book."""
+        """The root directory of the repository."""
         return self.home.parents[1]
 
     @property
     def tag(self) -> str:
-        """The language, as HTML names it."""
+        """The language tag for HTML."""
         return self.language.replace("_", "-")
 
     def catalogue(self, name: str) -> Path:
@@ -44,8 +44,8 @@ class Edition:
 
 def load(home: Path) -> Edition:
     try:
-        told = tomllib.loads((home / FILE).read_text(encoding="utf-8"))
-        return Edition(home, told["folder"], told["name"], tuple(told["pages"]))
+        settings = tomllib.loads((home / FILE).read_text(encoding="utf-8"))
+        return Edition(home, settings["folder"], settings["name"], tuple(settings["pages"]))
     except (tomllib.TOMLDecodeError, KeyError, TypeError) as error:
         raise Refusal(
             f"{home / FILE}: can't be read ({error})", "it needs a folder, a name and pages"
@@ -57,7 +57,7 @@ def every(root: Path = ROOT) -> list[Edition]:
 
 
 def named(name: str, root: Path = ROOT) -> Edition:
-    """By its folder or its language: zh, zh_CN, zh-CN."""
+    """Finds an edition by its folder or its language: zh, zh_CN or zh-CN."""
     known = every(root)
     for edition in known:
         if name.lower() in (edition.folder, edition.language.lower(), edition.tag.lower()):

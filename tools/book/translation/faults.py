@@ -1,6 +1,5 @@
-"""What a machine can see of a translation: that it keeps the code, links, numbers and placeholders
-of its English, has Chinese marks, and the edition's one word for each term.
-"""
+"""Automatic checks of a translation. It must keep the code, links, numbers and placeholders of the
+English text, use full-width punctuation, and follow the edition's terminology."""
 
 from __future__ import annotations
 
@@ -16,7 +15,7 @@ from weave.pages import markup
 
 TERMS = "terms.tsv"
 HAN = "\u3400-\u9fff"
-# Brackets around a formula may stand beside Chinese, but none around Chinese.
+# Half-width brackets may enclose a formula next to Chinese text, but not Chinese text itself.
 HALF_WIDTH = re.compile(rf'[{HAN}](?:[,;:?!()"]|\.(?!\w))|(?:[,;:?!] ?|[("])[{HAN}]')
 NUMBER = re.compile(r"(?<![A-Za-z\d.])\d+(?:[.,]\d+)*(?![A-Za-z\d])")
 QUOTED = re.compile(r"``?([^`]+)``?")  # code, where there is no other markup
@@ -61,12 +60,12 @@ def _kept(entry: Entry, text: str) -> dict[str, Counter[str]]:
 
 
 def faults(entry: Entry, known: Sequence[Term]) -> Iterator[str]:
-    """Of an entry that is done. Each has to be mended."""
+    """Yields the errors in a translated entry, all of which must be fixed."""
     if entry.same:
         return
     ours = _kept(entry, entry.translation)
     for what, theirs in _kept(entry, entry.plural or entry.english).items():
-        # A sentence that names a thing twice may name it once, and one "it" may become the name.
+        # Compare sets, because a translation may mention a name more or less often.
         if lost := sorted(set(theirs) - set(ours[what])):
             yield f"{what}: lost {', '.join(lost)}"
         if new := sorted(set(ours[what]) - set(theirs)):
@@ -85,7 +84,8 @@ def faults(entry: Entry, known: Sequence[Term]) -> Iterator[str]:
 
 
 def doubts(entry: Entry, known: Sequence[Term]) -> Iterator[str]:
-    """Terms whose word is not there. English has other uses for most, so a person decides."""
+    """Yields the terms whose usual translation is missing. These are only warnings, because most
+    terms have other meanings in English."""
     english = _prose(entry, entry.english)
     lower = english.lower()
     for term in () if entry.same else known:

@@ -1,4 +1,4 @@
-"""How far catalogues are, and what is wrong in them."""
+"""Reports the progress and the errors of translation catalogues."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from book.translation import catalogues, editions, faults
 
 @dataclass
 class Report:
-    """Of one catalogue. To lag behind the English is no fault."""
+    """The result for one catalogue. An outdated translation is not an error."""
 
     state: str = ""
     faults: list[str] = field(default_factory=list)
@@ -22,7 +22,7 @@ class Report:
 
 
 def examine(path: Path, tidy: bool = False) -> Report:
-    """`tidy` lays the file out anew."""
+    """Checks one catalogue. With `tidy`, also reformats the file."""
     if path.suffix != ".po" or not path.is_file():
         raise Refusal(f"{path} is not a translation catalogue", "name a .po file below locale/")
     edition, report = editions.of(path), Report()
@@ -32,7 +32,7 @@ def examine(path: Path, tidy: bool = False) -> Report:
         return Report(f"{shown(path)}: can't be read", [str(refusal)])
     if tidy:
         catalogues.write(path, edition.language, entries)
-        entries = catalogues.read(path)  # for the numbers of its lines
+        entries = catalogues.read(path)  # reload to get the new line numbers
     terms = faults.terms(edition)
     for entry in entries:
         place = f"{shown(path)}:{entry.line}"
@@ -54,7 +54,7 @@ def examine(path: Path, tidy: bool = False) -> Report:
 
 
 def tell(paths: Iterable[Path], remarks: bool) -> int:
-    """Tidies and examines them; the exit code."""
+    """Reformats and checks catalogues, prints the reports, and returns the exit code."""
     wrong = 0
     for path in paths:
         report = examine(path, tidy=True)

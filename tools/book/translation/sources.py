@@ -1,6 +1,5 @@
-"""The messages that are on no page in particular: the words of the tools, of the pages' scripts,
-and of what these scripts show.
-"""
+"""Extracts the translatable messages that belong to no page: those of the tools, of the pages'
+scripts, and of the scenes and exercises that the scripts display."""
 
 from __future__ import annotations
 
@@ -53,7 +52,7 @@ def scripts() -> Iterator[Entry]:
     done = process.run([*command, *(path.relative_to(TOOLS) for path in files)], cwd=TOOLS)
     if not done.ok:
         raise Refusal(f"xgettext failed: {done.tail(3)}", "fix the reported error")
-    # Its warnings stand before the catalogue; the first file of a message becomes a note on it.
+    # Skip xgettext's warnings, and turn each message's first source file into a translator's note.
     text = done.output[done.output.index('msgid ""') :].replace("charset=CHARSET", "charset=UTF-8")
     text = re.sub(r"(?m)^#: (\S+).*\n(?:#: .*\n)*", r"#. \1\n", text)
     text = re.sub(r'(?m)^"(?:PO|Plural|Language).*\n|^msgstr\[1\].*\n', "", text)
@@ -62,7 +61,7 @@ def scripts() -> Iterator[Entry]:
 
 
 def in_python(source: str, name: str) -> Iterator[Entry]:
-    """Neither xgettext nor Babel looks into an f-string."""
+    """Extracts messages from Python source. xgettext and Babel miss those inside f-strings."""
     lines = ["", *source.splitlines()]
     calls = [node for node in ast.walk(ast.parse(source)) if isinstance(node, ast.Call)]
     for call in sorted(calls, key=lambda call: (call.lineno, call.col_offset)):
@@ -81,7 +80,7 @@ def interface() -> Iterator[Entry]:
 
 
 def shown(scenes: Iterable[str], pages: Iterable[str]) -> Iterator[Entry]:
-    """What scripts find in these scenes, in the exercises of these pages, and in the playground."""
+    """Yields the texts of these scenes, of the exercises on these pages, and of the playground."""
     traces = {name: (SCENES / f"{name}.json").read_text("utf-8") for name in scenes}
     found = [
         (text, f"scene {name}") for name, all_ in drawing.texts(traces).items() for text in all_

@@ -1,8 +1,7 @@
-"""The link from a page to the same page in the other language.
+"""Adds a link from each page to the same page in the other language.
 
-English pages get theirs when an edition has been built beside them, and not from Sphinx: so they
-are written once, and are the same with and without it.
-"""
+The links on English pages are inserted after an edition has been built. Sphinx's English output
+therefore does not depend on which editions exist."""
 
 from __future__ import annotations
 
@@ -13,7 +12,7 @@ from pathlib import Path
 
 from book.translation.editions import Edition
 
-PLACE = '<div class="content-icon-container">'  # of the theme, above a page's title
+PLACE = '<div class="content-icon-container">'  # the theme's element above a page's title
 
 
 def linked(page: str, address: str, tag: str, name: str) -> str:
@@ -22,7 +21,7 @@ def linked(page: str, address: str, tag: str, name: str) -> str:
 
 
 def link_english(site: Path, edition: Edition, there: bool) -> None:
-    """A page that the edition lacks leads to its front page."""
+    """Adds or removes the English pages' links. Untranslated pages link to the edition's index."""
     old = re.compile(f'<a class="other-language" hreflang="{edition.tag}".*?</a>')
     for path in site.rglob("*.html"):
         name = path.relative_to(site).as_posix()
@@ -35,6 +34,6 @@ def link_english(site: Path, edition: Edition, there: bool) -> None:
             address = posixpath.relpath(f"/{edition.folder}/{other}", f"/{posixpath.dirname(name)}")
             page = linked(page, address, edition.tag, edition.name)
         if page != before:
-            draft = path.with_suffix(".draft")  # the page is being served
+            draft = path.with_suffix(".draft")  # replace atomically, because the page may be served
             draft.write_text(page, encoding="utf-8")
             draft.replace(path)

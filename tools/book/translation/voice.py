@@ -1,4 +1,4 @@
-"""An edition's catalogues, as those ask them who write a page."""
+"""Looks up translations in an edition's catalogues while pages are being written."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ from book.translation.editions import INTERFACE, Edition
 
 
 class Voice:
-    """For weave.pages.words. It notes which plain texts the page at hand has asked for."""
+    """The translator for weave.pages.words. It records the plain texts that each page requests."""
 
     def __init__(self, edition: Edition) -> None:
         self.edition = edition
@@ -25,7 +25,8 @@ class Voice:
         return self.own.get(english, english)
 
     def text(self, english: str, what: str) -> str:
-        """Never an older translation: there is no room beside a plain text to say so."""
+        """Translates a plain text. Fuzzy translations are not used, because they cannot be
+        marked."""
         line = one_line(english)
         if has_words(line):
             self.asked.append(Entry(line, what, plain=True))

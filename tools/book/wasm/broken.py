@@ -1,4 +1,5 @@
-"""The nodes with bugs for the playground: one module, in which the page chooses a bug."""
+"""Builds the playground's buggy nodes as one WebAssembly module, in which the page selects a
+bug."""
 
 from __future__ import annotations
 
@@ -15,13 +16,12 @@ BRIDGE = core.BRIDGE.with_name("broken.cpp")
 MODULE = core.MODULE.with_name("broken.wasm")
 PAGE = core.MODULE.with_name("bugs.json")
 STAMP = MODULE.with_suffix(".stamp")
-# The page names the bug after it has made a node, so the number is no constant.
+# The page selects the bug after instantiating the module, so the number is not a constant.
 HEADER = "#pragma once\n// Which bug this node has; 0: none.\ninline int planted = 0;\n"
 
 
 def place(tell: cmake.Tell | None = None) -> None:
-    """Puts the module and the catalogue where the site finds them; none there, if the module can't
-    be built on this system."""
+    """Builds the module and the bug catalogue for the site. Removes them if a tool is missing."""
     if core.absent():
         MODULE.unlink(missing_ok=True)
         PAGE.unlink(missing_ok=True)
@@ -38,8 +38,8 @@ def place(tell: cmake.Tell | None = None) -> None:
 
 def _inputs() -> str:
     """A digest of everything that the module is built from."""
-    told = story.load()
+    outline = story.load()
     files = [BRIDGE, core.BRIDGE, BRIDGE.with_name("bugs.toml"), core.HERE / "toolchain.cmake"]
     files += sorted((ROOT / "tools" / "book" / "scenes").glob("*.py"))
-    tree = sorted(emit.tree(told.last, told).items())
+    tree = sorted(emit.tree(outline.last, outline).items())
     return digest(HEADER, core.FLAGS, repr(tree), *(path.read_bytes() for path in files))

@@ -1,4 +1,4 @@
-"""The one pack that all steps of "Raft in an evening" need in a page.
+"""Builds the pack that the pages need for all steps of the tutorial "Raft in an evening".
 
 It has the format of an exercise's pack (packs.py). The page compiles only the reader's file, and
 links it with the precompiled glue. tester.wasm is raftcheck's core, a complete program.
@@ -18,7 +18,7 @@ PACK = PAGE_COMPILER / "evening.tar.gz"
 BRIDGES = ROOT / "tools" / "site" / "play" / "evening"
 CORE = ROOT / "tools" / "raftcheck" / "core"
 NLOHMANN = Path("/usr/include/nlohmann")
-OF_BOOK = ("code/base/check.cpp", "code/rafttest/linearizable.cpp")  # which the core links with
+BOOK_SOURCES = ("code/base/check.cpp", "code/rafttest/linearizable.cpp")  # which the core links with
 JSON_OPTIONS = "#define JSON_NO_IO\n#define JSON_HAS_FILESYSTEM 0\n"
 # The compiler's libc++.a is built without inlining, and handling JSON is mostly handling strings.
 # The linker prefers this copy of std::string.
@@ -61,7 +61,7 @@ def orders() -> tuple[list[Order], dict[str, Order]]:
         "strings.o": strings,
         "core.o": _compiled(others, tree),
         "json.o": _compiled(with_json, tree),
-        "main.o": _compiled([*OF_BOOK, "code/tester.cpp"], tree),
+        "main.o": _compiled([*BOOK_SOURCES, "code/tester.cpp"], tree),
     }
     node = _compiled(["code/glue/protocol.cpp", "code/node.cpp"], tree)
     objects = {name: order.out for name, order in tester.items()}
@@ -85,7 +85,7 @@ def _tree() -> dict[str, str]:
         (steps.HOME, "code"),
         (BRIDGES, "code"),
         (CORE, "code/raftcheck/core"),
-        *((ROOT / "code" / room, f"code/{room}") for room in ("base", "rafttest", "sim")),
+        *((ROOT / "code" / module, f"code/{module}") for module in ("base", "rafttest", "sim")),
     )
     return {
         f"{prefix}/{path.relative_to(folder)}": path.read_text(encoding="utf-8")

@@ -1,6 +1,6 @@
-"""How large what a reader downloads may be, in bytes, compressed."""
+"""The size limits of the site's downloads, in compressed bytes."""
 
 NODE = 100_000  # the module that plays scenes
-THREADS = 300_000  # the program of all pictures of threads
-COMPILER = 26_000_000  # once, by every reader of exercises in C++
-EXERCISE = 240_000  # and for each of those
+THREADS = 300_000  # the program for all thread scenes
+COMPILER = 26_000_000  # the in-page compiler, downloaded once for all C++ exercises
+EXERCISE = 240_000  # each exercise's pack

@@ -1,5 +1,5 @@
-// A native clang with the pages' headers and flags, and the wasm-ld beside it: the same objects and
-// programs in a fifth of the time.
+// Runs a native clang and wasm-ld with the in-page compiler's headers and flags. They produce the
+// same object files and programs in a fifth of the time.
 import { spawnSync } from "node:child_process";
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -11,11 +11,9 @@ import { Toolchain } from "../../site/play/js/compiler/toolchain.js";
 const moved = (text, sysroot) => text.replace(/^(-L)?\/usr(?=\/|$)/, `$1${sysroot}`);
 
 export class Native {
-  /**
-   * `program` is a clang++, `sysroot` a folder of what the page's compiler has below /usr, `ours`
-   * are flags besides. What is read once stays in the folder `kept`, because it is looked up again
-   * by whoever uses it.
-   */
+  /** `program` is a clang++, `sysroot` is a copy of the in-page compiler's /usr, and `ours` are
+   * extra flags. Precompiled headers' sources stay in `kept`, because clang reads them again on
+   * each use. */
   constructor(program, sysroot, ours, kept = sysroot) {
     this.program = program;
     this.kept = kept;
@@ -24,7 +22,7 @@ export class Native {
     this.flags = [...flags, ...ours, `-fmacro-prefix-map=${sysroot}=/usr`];
   }
 
-  /** Carries out an order as compile.mjs has it: {code, said, bytes}. */
+  /** Executes an order in the format of compile.mjs. Returns {code, said, bytes}. */
   make({ how, source, files, bytes, pch, out }) {
     const reads = how === "precompile";
     const place = reads ? join(this.kept, basename(out)) : this.place;
@@ -51,9 +49,9 @@ export class Native {
   }
 }
 
-/** The pages' toolchain, but for who links, if there is a native linker. */
+/** The in-page toolchain, except that it uses the native linker if there is one. */
 export class LinkedNatively extends Toolchain {
-  /** `clang` is the native compiler, `folder` what the sysroot has below /usr. */
+  /** `clang` is the native compiler, and `folder` is a copy of the sysroot's /usr. */
   constructor(module, sysroot, ours, { clang, folder }) {
     super(module, sysroot, ours);
     this.folder = folder;
@@ -70,8 +68,8 @@ export class LinkedNatively extends Toolchain {
       mkdirSync(dirname(join(place, path)), { recursive: true });
       writeFileSync(join(place, path), data);
     }
-    const told = args.map((arg) => moved(arg, this.folder));
-    const done = spawnSync(this.linker, told, { cwd: place, encoding: "utf8" });
+    const nativeArgs = args.map((arg) => moved(arg, this.folder));
+    const done = spawnSync(this.linker, nativeArgs, { cwd: place, encoding: "utf8" });
     if (done.status === 0)
       this.root.write(result, new Uint8Array(readFileSync(join(place, result))));
     rmSync(place, { recursive: true, force: true });

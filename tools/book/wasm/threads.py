@@ -1,4 +1,4 @@
-"""The pictures of threads as one program for the pages, where readers say who goes on."""
+"""Builds all thread scenes as one WebAssembly program, in which readers choose the next thread."""
 
 from __future__ import annotations
 
@@ -13,20 +13,20 @@ BY_TURNS = "scenes::Known"
 
 
 def orders() -> tuple[list[Order], Order]:
-    """Orders for its objects, and for the program that is linked from them."""
-    told = story.load()
-    tree = packs.explored(emit.tree(told.last, told))
-    # Their own headers are found beside them, or below.
+    """Returns the build orders for the object files, and the order that links them."""
+    outline = story.load()
+    tree = packs.explored(emit.tree(outline.last, outline))
+    # Put the scenes' headers on the include path, with and without the prefix scenes/.
     for path, text in list(tree.items()):
         if path.startswith(FOLDER) and path.endswith(".hpp"):
             name = path.removeprefix(FOLDER)
             tree |= {f"code/{name}": text, f"code/scenes/{name}": text}
-    mine = [path for path in tree if path.startswith(FOLDER) and BY_TURNS in tree[path]]
-    sources = packs.library(tree, "\n".join(tree[path] for path in mine))
+    scene_files = [path for path in tree if path.startswith(FOLDER) and BY_TURNS in tree[path]]
+    sources = packs.library(tree, "\n".join(tree[path] for path in scene_files))
     sources = packs.by_library(tree, sources, apart=frozenset())
     made = {
         f"{number}.o": packs.compiled(path, tree)
-        for number, path in enumerate([MAIN, *(p for p in mine if p.endswith(".cpp")), *sources])
+        for number, path in enumerate([MAIN, *(p for p in scene_files if p.endswith(".cpp")), *sources])
     }
     program = Order(
         "link", bytes={name: order.out for name, order in made.items()}, objects=tuple(made)
@@ -35,6 +35,6 @@ def orders() -> tuple[list[Order], Order]:
 
 
 def place(program: Order) -> int:
-    """Puts it where the site finds it; its size."""
+    """Writes the program's archive for the site, and returns its size."""
     files = {"threads.wasm": program.out.read_bytes(), "manifest.json": b"{}"}
     return archive.place(PAGE_COMPILER / "threads.tar.gz", archive.pressed(archive.tar(files)))

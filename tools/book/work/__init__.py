@@ -1,1 +1,1 @@
-"""The reader's work as one file, for the pages, for another machine, or for a teacher."""
+"""Packs a reader's answers into one file, for the browser, another machine or a teacher."""

@@ -1,5 +1,5 @@
-"""`./book export` and `./book import`: the reader's exercises in one zip, as practice/ has them. A
-page writes and opens the same, with tools/site/play/js/exercises/work.js."""
+"""`./book export` and `./book import`: store a reader's exercises in a zip with the layout of
+practice/. The pages read and write the same format (tools/site/play/js/exercises/work.js)."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ MARKS = progress.PROGRESS.name
 
 
 def write(out: Path | None) -> None:
-    """Everything that the reader has written, and the marks."""
+    """Exports all of the reader's answers and their progress."""
     started = [exercise for exercise in model.load_all() if exercise.workspace.exists()]
     texts = {exercise.id: _written(exercise) for exercise in started}
     count = sum(bool(files) for files in texts.values())
@@ -33,23 +33,23 @@ def write(out: Path | None) -> None:
     place = place / NAME if place.is_dir() else place
     entries = progress.load()["exercises"]
     marks = {name: entries[name] for name in texts if name in entries}
-    draft = place.with_name(place.name + ".draft")
-    with zipfile.ZipFile(draft, "w", zipfile.ZIP_DEFLATED) as archive:
+    temporary = place.with_name(place.name + ".draft")
+    with zipfile.ZipFile(temporary, "w", zipfile.ZIP_DEFLATED) as archive:
         for name, files in texts.items():
             for path, text in files.items():
                 archive.writestr(f"practice/{name}/{path}", text)
         archive.writestr(f"practice/{MARKS}", json.dumps({"exercises": marks}, indent=1) + "\n")
     if spare := workspace.keep(place):
         terminal.line(f"The previous file is kept as {shown(spare)}.")
-    draft.replace(place)
-    terminal.line(f"{_many(count)} in {shown(place)}.")
+    temporary.replace(place)
+    terminal.line(f"{_count_text(count)} in {shown(place)}.")
     terminal.line(
         f'To load it, use "Open a zip" below the exercises on any page, or run {command()} import.'
     )
 
 
 def _written(exercise: Exercise) -> dict[str, str]:
-    """The reader's files; none of a starter as it came."""
+    """Returns the reader's files, or nothing if they are the unchanged starter."""
     try:
         files = workspace.readers_files(exercise)
     except Refusal as refusal:
@@ -59,7 +59,7 @@ def _written(exercise: Exercise) -> dict[str, str]:
 
 
 def read(file: Path) -> None:
-    """Brings the exercises of a zip into practice/."""
+    """Imports the exercises of a zip into practice/."""
     if not file.exists():
         raise Refusal(
             f"{shown(file)} does not exist", "give a zip file saved from a page or by ./book export"
@@ -75,10 +75,10 @@ def read(file: Path) -> None:
             if practice is None:
                 raise Refusal(f"{shown(file)} contains no exercise of this book")
             marks = _marks(practice, file)
-            there = [each for each in exercises if (practice / each.id).is_dir()]
-            came = [_come(each, practice, marks.get(each.id, {})) for each in there]
-    if any(came):
-        terminal.line(f"Imported {_many(sum(came))} from {shown(file)}.")
+            present = [each for each in exercises if (practice / each.id).is_dir()]
+            imported = [_import_exercise(each, practice, marks.get(each.id, {})) for each in present]
+    if any(imported):
+        terminal.line(f"Imported {_count_text(sum(imported))} from {shown(file)}.")
     else:
         terminal.line(f"{shown(file)} contains nothing new.")
     terminal.line(f"{command()} list shows your progress.")
@@ -97,9 +97,11 @@ def _marks(practice: Path, file: Path) -> dict[str, Marks]:
         ) from None
 
 
-def _come(exercise: Exercise, practice: Path, marks: Marks) -> bool:
-    """Whether its text is another than here. It takes the place, unless what is here is solved and
-    it is not; either way the other is kept."""
+def _import_exercise(exercise: Exercise, practice: Path, marks: Marks) -> bool:
+    """Imports one exercise, and returns whether it differs from the local answer.
+
+    The import replaces the local answer, unless only the local answer has passed. The version that
+    is not used is kept as a backup."""
     try:
         files = submissions.files(exercise, practice)
     except Unfit as unfit:
@@ -107,24 +109,24 @@ def _come(exercise: Exercise, practice: Path, marks: Marks) -> bool:
         return False
     workspace.migrate(exercise)
     starter, solved = workspace.starter(exercise), progress.state(exercise) == "passed"
-    other = loop.changed(exercise, files)
+    differing = loop.changed(exercise, files)
     if not exercise.workspace.exists():
         workspace.write(exercise.workspace, files | workspace.companions(exercise))
         editor.tell(exercise)
-        other = [*files]
+        differing = [*files]
     elif files == starter:
-        other = []
-    elif other and solved and marks.get("state") != "passed":
-        for path in other:
-            _beside(exercise.workspace / path, files[path])
+        differing = []
+    elif differing and solved and marks.get("state") != "passed":
+        for path in differing:
+            _save_as_backup(exercise.workspace / path, files[path])
     else:
-        loop.put(exercise, files, [p for p in other if p in loop.changed(exercise, starter)])
+        loop.put(exercise, files, [p for p in differing if p in loop.changed(exercise, starter)])
     progress.join(exercise, marks)
-    return bool(other)
+    return bool(differing)
 
 
-def _beside(place: Path, text: str) -> None:
-    """Kept, once, beside a text that is solved."""
+def _save_as_backup(place: Path, text: str) -> None:
+    """Saves an imported text as a backup of a solved file, unless an equal backup exists."""
     known = [spare.read_bytes() for spare in place.parent.glob(f"{place.name}.bak*")]
     if text.encode() not in known:
         spare = workspace.spare(place)
@@ -134,5 +136,5 @@ def _beside(place: Path, text: str) -> None:
         )
 
 
-def _many(count: int) -> str:
+def _count_text(count: int) -> str:
     return f"{count} exercise{'' if count == 1 else 's'}"
