@@ -89,7 +89,7 @@ def evening_steps(_: Context) -> Outcome:
 
 
 def evening_pages(_: Context) -> Outcome:
-    """A reader's way through the tutorial, in Chromium and in Firefox."""
+    """Works through the tutorial as a reader would, in Chromium and in Firefox."""
     if why := products.absent("evening"):
         return Outcome(skipped=why)
     pages.ensure_products("scripts", "compiler", "evening")
@@ -106,7 +106,7 @@ def _under_node(folder: str, seconds: float, **env: str) -> Outcome:
 
 
 def _together(*outcomes: Outcome) -> Outcome:
-    """The sum of the outcomes. If none has failed, one that was skipped makes the sum skipped."""
+    """Adds up outcomes. The total counts as skipped if one was skipped and none failed."""
     failed = sum(outcome.failed for outcome in outcomes)
     skipped = "" if failed else "; ".join(each.skipped for each in outcomes if each.skipped)
     log = "\n".join(outcome.log for outcome in outcomes)

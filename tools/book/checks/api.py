@@ -1,4 +1,4 @@
-"""raftetcd beside real etcds, and under faults."""
+"""Checks that compare raftetcd with real etcd releases, run client libraries, and inject faults."""
 
 from __future__ import annotations
 
@@ -16,8 +16,9 @@ PAGES = (monitoring.MANUAL,)
 
 
 def check(_: Context) -> Outcome:
-    """With Debian's etcdctl for all versions: `./book conformance --api` has the newest, too. What
-    Debian's restores, etcd 3.6 and later don't start from."""
+    """Compares raftetcd with each etcd version, using Debian's etcdctl; `./book conformance --api`
+    also uses the newest etcdctl. Later versions restore with etcdutl, because etcd 3.6 and later
+    cannot start from a directory that Debian's etcdctl restored."""
     found = etcds.programs()
     if not found:
         return Outcome(skipped="etcd is not installed, and its Debian package is unavailable")
@@ -44,8 +45,8 @@ def check(_: Context) -> Outcome:
         outcome.passed += not missing
         outcome.failed += len(missing)
         outcome.log += "".join(f"etcd {each.version}: {text}\n" for text in missing)
-        for name, story in stories.items():
-            wrong = comparison.differences(story)
+        for name, scenario in stories.items():
+            wrong = comparison.differences(scenario)
             outcome.passed += not wrong
             outcome.failed += len(wrong)
             outcome.log += "".join(f"etcd {each.version}, {name}: {text}\n" for text in wrong)
@@ -71,8 +72,10 @@ def clients_check(context: Context) -> Outcome:
 def faults_check(_: Context) -> Outcome:
     system = endurance.raftetcd_system(code.program("raftetcd"))
     judge = code.program("linearizable")
-    with endurance.fault_rounds(system, ("kill", "pause", "wipe"), 1, judge) as a_round:
-        report = a_round()
-    told = [*report.wrong, *([] if report.acknowledged else ["no write succeeded"])]
-    told += [f"no {name}" for name in ("events", "keep-alives") if not report.counts[name]]
-    return Outcome(0 if told else report.injections, len(told), "\n".join([report.line(), *told]))
+    with endurance.fault_rounds(system, ("kill", "pause", "wipe"), 1, judge) as run_round:
+        report = run_round()
+    problems = [*report.wrong, *([] if report.acknowledged else ["no write succeeded"])]
+    problems += [f"no {name}" for name in ("events", "keep-alives") if not report.counts[name]]
+    return Outcome(
+        0 if problems else report.injections, len(problems), "\n".join([report.line(), *problems])
+    )

@@ -92,8 +92,10 @@ def raftcheck(scratch: Path) -> Iterator[Outcome]:
             for name, (tester, _) in machines.items()
         )
         # The command that replays a failure names the tester's own path.
-        said = emulated.output.replace(machines["arm64"][0][-1], machines["native"][0][0])
-        same = native.code == emulated.code == code and native.output == said
+        emulated_output = emulated.output.replace(
+            machines["arm64"][0][-1], machines["native"][0][0]
+        )
+        same = native.code == emulated.code == code and native.output == emulated_output
         yield _outcome(same, f"raftcheck with {what}", f"{native.output}\n{emulated.output}")
 
 

@@ -1,12 +1,11 @@
-"""Passing results that `--quick` and `--all` reuse, stored under a digest of all their inputs.
+"""The cache of passing results that `--quick` and `--all` reuse.
 
-A verdict belongs to the files that the check reads, to the tools that give it, and to the versions
-of the packages that these need. Where less than the files decides, a check says what does: the
-verdict of a stage belongs to its clean tree, whatever else changed in the sources.
+A result's key is a digest of the files that the check reads, the check's own code, and the versions
+of its packages. A check may also define a narrower key: a stage's result depends only on the
+stage's generated tree, whatever else changed in the sources.
 
-They lie in the clone. Those of a clone without changes lie in the user's cache besides, where other
-clones find them.
-"""
+Results are stored in the clone. A clone without uncommitted changes also stores them in the user's
+cache, where other clones find them."""
 
 from __future__ import annotations
 
@@ -28,15 +27,15 @@ from weave.files import write_if_changed
 FORMAT = "1"
 HERE = BUILD / "test" / "verdicts"
 SHARED = CACHE / "verdicts"
-FORGOTTEN = 30 * 86400  # seconds
+MAX_AGE_SECONDS = 30 * 86400  # seconds until a stored result expires
 
-_texts: dict[tuple[Path, int, int], str] = {}  # digests of files, by what changes with their text
+_texts: dict[tuple[Path, int, int], str] = {}  # file digests, by path, mtime and size
 
 
 def keys(check: Check) -> Iterator[str]:
-    """Digests, each of all that the verdict depends on: first of whole files, because it is had at
-    once, then of what counts in them."""
-    named = (FORMAT, check.name, _given_by(check), versions.digest_of(check.tools))
+    """Yields the cache keys of a check: first the cheap key over whole input files, then the
+    narrower key over the relevant content, if the check defines one."""
+    named = (FORMAT, check.name, _code_digest(check), versions.digest_of(check.tools))
     yield digest(*named, *_read(check.inputs))
     if check.counts:
         yield digest(*named, *check.counts())
@@ -51,13 +50,13 @@ def _read(places: tuple[str, ...]) -> Iterator[str]:
         yield f"{path.relative_to(ROOT)} {_texts[known]}"
 
 
-def _given_by(check: Check) -> str:
-    """Of the tools that give the verdict."""
-    run, told = check.run, ""
+def _code_digest(check: Check) -> str:
+    """Hashes the code and the arguments that implement the check."""
+    run, arguments = check.run, ""
     if isinstance(run, partial):
-        run, told = run.func, repr((run.args, run.keywords))
+        run, arguments = run.func, repr((run.args, run.keywords))
     module = inspect.getmodule(run)
-    return digest(told, modules.digest_of(module.__name__ if module else ""))
+    return digest(arguments, modules.digest_of(module.__name__ if module else ""))
 
 
 def known(check: Check, shared: bool = True) -> Outcome | None:
@@ -94,18 +93,18 @@ def _remove(keys: Sequence[str], *places: Path) -> None:
 def remember(name: str, passed: int, keys: Iterable[str]) -> None:
     text = json.dumps({"check": name, "passed": passed})
     for place in (HERE, SHARED) if is_clean() else (HERE,):
-        _forget(place)
+        _remove_expired(place)
         for key in keys:
             write_if_changed(place / f"{key}.json", text)
 
 
 def is_clean() -> bool:
-    """Does the clone hold what was committed, and nothing else?"""
+    """Returns whether the clone has no uncommitted changes and no untracked files."""
     done = process.run(["git", "status", "--porcelain", "--untracked-files=all"], cwd=ROOT)
     return done.ok and not done.output
 
 
-def _forget(place: Path) -> None:
+def _remove_expired(place: Path) -> None:
     for path in place.glob("*.json"):
-        if time.time() - path.stat().st_mtime > FORGOTTEN:
+        if time.time() - path.stat().st_mtime > MAX_AGE_SECONDS:
             path.unlink(missing_ok=True)

@@ -1,7 +1,6 @@
-"""The Chinese edition: its catalogues, its pages beside the English ones, and those in a browser.
+"""Checks the Chinese edition: its catalogues, its built pages, and those pages in a browser.
 
-It may lag behind the English as far as it likes, for its pages say so. What is broken fails.
-"""
+Outdated translations are allowed, because the pages mark them. Only errors fail the checks."""
 
 from __future__ import annotations
 
@@ -17,7 +16,7 @@ from book.site import editions as sites
 from book.translation import editions, report
 
 PLACE = BUILD / "test" / "chinese"
-SITE = PLACE / "site"  # other checks read the English pages meanwhile
+SITE = PLACE / "site"  # a copy, because other checks read the English site concurrently
 
 
 def catalogues(_: Context) -> Outcome:
@@ -28,7 +27,7 @@ def catalogues(_: Context) -> Outcome:
 
 
 def check(context: Context) -> Outcome:
-    """By name, it is built with PyPI's Sphinx as well."""
+    """Builds and tests the Chinese pages. With --only, also builds them with PyPI's Sphinx."""
     edition = editions.named("zh")
     pages.ensure_products()
     shutil.rmtree(PLACE, ignore_errors=True)

@@ -37,35 +37,35 @@ def check(_: Context) -> Outcome:
     """Runs the tests of real raftkv processes, and then kills members while clients write."""
     raftkv = code.program("raftkv")
     tests = python_tests.raftkv_tests(raftkv)
-    report = _endured(endurance.System(raftkv), ("kill", "pause"), code.program("linearizable"))
-    told = [*report.wrong, *([] if report.acknowledged else ["no write succeeded"])]
+    report = _run_faults(endurance.System(raftkv), ("kill", "pause"), code.program("linearizable"))
+    problems = [*report.wrong, *([] if report.acknowledged else ["no write succeeded"])]
     return Outcome(
-        tests.passed + (0 if told else report.injections),
-        tests.failed + len(told),
-        "\n".join([tests.log, report.line(), *told]),
+        tests.passed + (0 if problems else report.injections),
+        tests.failed + len(problems),
+        "\n".join([tests.log, report.line(), *problems]),
     )
 
 
 def outages_check(_: Context) -> Outcome:
-    """All faults; where disks and networks can't be made, that is said. Members whose syncs do
-    nothing must be found out, or the check would prove nothing."""
+    """Injects every kind of fault, or is skipped if disks and networks cannot be created. As a
+    control, members whose fsync does nothing must be caught losing data."""
     raftkv, judge = code.program("raftkv"), code.program("linearizable")
     try:
-        report = _endured(endurance.System(raftkv), endurance.FAULTS, judge)
-        forgetful = _endured(endurance.System(raftkv, _forgetful), ("power",), judge)
+        report = _run_faults(endurance.System(raftkv), endurance.FAULTS, judge)
+        control = _run_faults(endurance.System(raftkv, _without_fsync), ("power",), judge)
     except Refusal as refusal:
         return Outcome(skipped=str(refusal))
-    told = [*report.wrong, *([] if forgetful.wrong else ["members that never sync lost nothing"])]
-    log = [report.line(), f"members that never sync: {'; '.join(forgetful.wrong)}", *told]
-    return Outcome(0 if told else report.injections, len(told), "\n".join(log))
+    problems = [*report.wrong, *([] if control.wrong else ["members that never sync lost nothing"])]
+    log = [report.line(), f"members that never sync: {'; '.join(control.wrong)}", *problems]
+    return Outcome(0 if problems else report.injections, len(problems), "\n".join(log))
 
 
-def _forgetful(program: Path, *how: Any) -> list[members.Member]:
-    """As members.of, and to sync is nothing to them."""
-    nothing = 'extern "C" int {}(int) {{ return 0; }}\n'
+def _without_fsync(program: Path, *how: Any) -> list[members.Member]:
+    """Like `members.of`, but preloads a library in which fsync and fdatasync do nothing."""
+    stub = 'extern "C" int {}(int) {{ return 0; }}\n'
     source = BUILD / "endure" / "forgetful.cpp"
     source.parent.mkdir(parents=True, exist_ok=True)
-    source.write_text(nothing.format("fsync") + nothing.format("fdatasync"), encoding="utf-8")
+    source.write_text(stub.format("fsync") + stub.format("fdatasync"), encoding="utf-8")
     library = source.with_suffix(".so")
     done = process.run(["g++", "-shared", "-fPIC", "-o", library, source], timeout=60)
     if not done.ok:
@@ -76,16 +76,16 @@ def _forgetful(program: Path, *how: Any) -> list[members.Member]:
     return found
 
 
-def _endured(system: endurance.System, names: Sequence[str], judge: Path) -> endurance.Report:
-    with endurance.fault_rounds(system, names, 1, judge) as a_round:
-        report = a_round()
+def _run_faults(system: endurance.System, names: Sequence[str], judge: Path) -> endurance.Report:
+    with endurance.fault_rounds(system, names, 1, judge) as run_round:
+        report = run_round()
         while not report.wrong and report.injections < BLOWS:
-            report = a_round()
+            report = run_round()
     return report
 
 
 def update_check(_: Context) -> Outcome:
-    """Members of the first program become members of this one."""
+    """Upgrades a cluster from the first release of raftkv to the current code."""
     old = older.program()
     if not old:
         return Outcome(
@@ -112,14 +112,13 @@ def release_update_check(_: Context) -> Outcome:
 
 
 def seat_check(_: Context) -> Outcome:
-    """A witness among real etcds, each version that can be had; and among those that are updated
-    from one to the next."""
+    """Runs a witness in a cluster of each available etcd version, and during a rolling upgrade."""
     found = etcds.programs()
     if not found:
         return Outcome(skipped="etcd is not installed, and its Debian package is unavailable")
     etcd, etcdctl = found
     witness = code.program("raftwitness")
-    code.program("raftkv")  # which has to stay away
+    code.program("raftkv")  # the scenario checks that raftkv cannot join
     outcome = Outcome()
     versions = {DEBIANS: etcd}
     for version in etcds.LATER:
@@ -127,14 +126,14 @@ def seat_check(_: Context) -> Outcome:
             versions[version] = etcds.of_go(version)
         except peers.Absent as reason:
             outcome.log += f"skipped: no etcd {version}: {reason}\n"
-    stories = {
+    scenarios = {
         version: partial(mixed_witness.run, program) for version, program in versions.items()
     }
-    stories["of Debian, of five members"] = partial(witness_snapshot.run, etcd)
+    scenarios["of Debian, of five members"] = partial(witness_snapshot.run, etcd)
     if len(versions) > 1:
-        stories["from version to version"] = partial(etcd_updates.run, versions)
-    for name, story in stories.items():
-        wrong = story(witness, etcdctl)
+        scenarios["from version to version"] = partial(etcd_updates.run, versions)
+    for name, scenario in scenarios.items():
+        wrong = scenario(witness, etcdctl)
         outcome.passed += not wrong
         outcome.failed += len(wrong)
         outcome.log += "".join(f"etcd {name}: {text}\n" for text in wrong)
@@ -142,7 +141,7 @@ def seat_check(_: Context) -> Outcome:
 
 
 def hashkv_check(context: Context) -> Outcome:
-    """What our tests expect of a store's hash was said by a real etcd."""
+    """Checks that a real etcd computes the store hashes that our tests expect."""
     found = etcds.programs()
     if not found:
         return Outcome(skipped="etcd is not installed, and its Debian package is unavailable")

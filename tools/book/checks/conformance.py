@@ -1,5 +1,7 @@
-"""Our core against etcd's: many conversations from a seed, as many, and the same, in every run; and
-etcd's own, of which the page says how many are played."""
+"""Compares our implementation with etcd's: the Raft core, the file formats and the transport.
+
+The core runs a fixed set of generated interaction tests, and also etcd's own interaction tests,
+whose results the manual reports."""
 
 from __future__ import annotations
 
@@ -31,19 +33,19 @@ def check(context: Context) -> Outcome:
 
 
 def files_check(_: Context) -> Outcome:
-    """The same files, byte for byte; and each reads what the other has written."""
+    """Checks that etcd and our code write identical files, and that each reads the other's."""
     try:
         theirs = files.etcd()
     except peers.Absent as why:
         return Outcome(skipped=f"{why}, so there are no etcd files to compare with")
     ours = files.ours()
     wrong = {seed: files.compare(seed, theirs, ours) for seed in range(STORIES)}
-    told = [f"story {seed}: {what}" for seed, what in wrong.items() if what]
-    return Outcome(STORIES - len(told), len(told), "\n".join(told))
+    problems = [f"story {seed}: {what}" for seed, what in wrong.items() if what]
+    return Outcome(STORIES - len(problems), len(problems), "\n".join(problems))
 
 
 def transport_check(_: Context) -> Outcome:
-    """Letters to a peer that has etcd's own transport, which sends them back."""
+    """Sends messages to a peer that uses etcd's own transport and echoes them."""
     try:
         theirs = peers.of_server("peer")
     except peers.Absent as why:
@@ -53,15 +55,15 @@ def transport_check(_: Context) -> Outcome:
 
 
 def _scripts(program: Path, rewrite: bool) -> list[str]:
-    """What is wrong with the report on etcd's own conversations."""
-    told = story.load(ROOT)
+    """Runs etcd's own interaction tests, and returns the problems with them or their report."""
+    outline = story.load(ROOT)
     outcomes = {f.name: scripts.outcome(program, f) for f in scripts.of_etcd(peers.GO)}
-    if wrong := scripts.unexpected_failures(outcomes, told):
+    if wrong := scripts.unexpected_failures(outcomes, outline):
         return wrong
-    report = scripts.report(outcomes, told)
+    report = scripts.report(outcomes, outline)
     if rewrite:
         scripts.REPORT.write_text(report, encoding="utf-8")
     if scripts.REPORT.read_text(encoding="utf-8") == report:
         return []
-    mend = "./book test --only conformance --rewrite"
-    return [f"{in_repository(scripts.REPORT)} is out of date — {mend}"]
+    remedy = "./book test --only conformance --rewrite"
+    return [f"{in_repository(scripts.REPORT)} is out of date — {remedy}"]

@@ -1,5 +1,5 @@
-"""The checks of the tools, of clusters and of compatibility with etcd. They belong to `--deep`, and
-take turns there unless a row sets another depth."""
+"""Registers the checks of the tools, of clusters and of compatibility with etcd. They belong to
+`--deep`, which runs them in rotation unless an entry sets another depth."""
 
 from __future__ import annotations
 
@@ -79,7 +79,7 @@ def checks(stages: list[str], exercises: tuple[str, ...]) -> list[Check]:
         *_of_raftcheck(),
         *animation.checks(),
         *_in_webassembly(exercises),
-        *_of_words(),
+        *_of_teaching(),
         *_of_pages(),
     ]
 
@@ -123,7 +123,7 @@ def _of_tools(exercises: tuple[str, ...]) -> list[Check]:
             installed.check,
             BOOK,
             needs=("book",),
-            after=("pages",),  # which writes what its pages take along
+            after=("pages",),  # which writes files that the packaged site includes
             own=("tools/book/packing", "tools/package", "CMakeLists.txt", "code/raftembed"),
         ),
         _deep(
@@ -617,7 +617,7 @@ def _in_webassembly(exercises: tuple[str, ...]) -> list[Check]:
     ]
 
 
-def _of_words() -> list[Check]:
+def _of_teaching() -> list[Check]:
     return [
         _deep(
             "exam",

@@ -1,4 +1,4 @@
-"""The checks of what readers use: stages, exercises and pages. `--quick` considers all of them."""
+"""Registers the checks of stages, exercises and pages. `--quick` considers all of them."""
 
 from __future__ import annotations
 
@@ -131,9 +131,9 @@ def checks(story: Story) -> list[Check]:
 
 
 def _before(stages: list[str]) -> dict[str, str]:
-    """The check that each stage waits for. The last stage is compiled first, because it has most of
-    the objects that the others need. The others follow in two descending rows: neighbours that ran
-    at the same time would both compile the files that they share."""
+    """Returns the check that each stage waits for. The last stage is compiled first, because it has
+    most of the object files that the others need. The others follow in two descending chains,
+    because adjacent stages that ran concurrently would both compile their shared files."""
     *others, _ = stages
     middle = len(others) // 2
     rows = (others[:middle], others[middle:])

@@ -20,8 +20,8 @@ from weave.files import write_if_changed
 
 INPUTS = (*step_check.INPUTS, "tools/book/exercises")
 LONG = 10_000  # schedules
-FAILURE = ("rule", "statement", "detail", "nodes", "requests")  # what a page shows of it
-Findings = Iterator[str]  # one for each thing that is checked: what is wrong, or ""
+FAILURE = ("rule", "statement", "detail", "nodes", "requests")  # the fields that a page shows
+Findings = Iterator[str]  # one per assertion: the problem, or "" if it holds
 
 
 def checks() -> list[Check]:
@@ -85,7 +85,7 @@ def _starter_and_solution(step: Exercise) -> Findings:
 
 
 def _mutant(step: Exercise, name: str, text: str) -> str:
-    """The reader's own check must find the mistake, and must have a run to show for it."""
+    """Checks that the reader's check rejects this mutant and produces a trace to display."""
     with _node(text, step.step) as (program, out):
         if step_check.tested(step, [program], out).passed:
             return f"this mistake passes: {name}"
@@ -121,7 +121,7 @@ def _recorded(step: Exercise, run: Run, rewrite: bool) -> str:
 
 
 def _facts(trace: dict[str, Any]) -> tuple[object, ...]:
-    """What happened, without raftcheck's wording of it."""
+    """Returns the violated rule and the events of a trace, without raftcheck's wording."""
     return trace["failure"]["rule"], trace["events"]
 
 

@@ -1,5 +1,5 @@
-"""The conversations of the exam: the core says what the files say, and the same whatever numbers
-its nodes and entries have. So a sheet's answers are right for every seed."""
+"""Checks the exam's scenarios: the core's output must match the files, and must not depend on the
+node IDs or entry indexes. The answer key is therefore correct for every seed."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from book.scenes import scenario_files
 from book.teaching import exam, variants
 
 SEEDS = range(1, 6)
-MEND = "if the new output is correct, run ./book test --only exam --rewrite"
+REMEDY = "if the new output is correct, run ./book test --only exam --rewrite"
 
 
 def check(context: Context) -> Outcome:
@@ -22,7 +22,7 @@ def check(context: Context) -> Outcome:
     for file in exam.files():
         how = "--rewrite" if context.rewrite else "--quiet"
         done = process.run([player, how, file], timeout=scenario_files.PATIENCE)
-        complaint = "" if done.ok else f"{scenario_files.complaint(done)}\n{MEND}"
+        complaint = "" if done.ok else f"{scenario_files.complaint(done)}\n{REMEDY}"
         if complaint := complaint or _depends_on_names(player, file):
             wrong.append(f"{in_repository(file)}: {complaint}")
     try:
@@ -34,7 +34,7 @@ def check(context: Context) -> Outcome:
 
 
 def _depends_on_names(player: Path, file: Path) -> str:
-    """Why its answers are right for these numbers of nodes only; or nothing."""
+    """Returns an error if the scenario's result changes when it is renumbered, and otherwise ""."""
     text = file.read_text(encoding="utf-8")
     for seed in SEEDS:
         new = variants.numbers(text, seed)

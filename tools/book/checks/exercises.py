@@ -28,7 +28,7 @@ def of_chapter(slug: str, context: Context) -> Outcome:
 
 
 def edits(_: Context) -> Outcome:
-    """Cuts every hole and applies every bug and mutant, without compiling anything."""
+    """Generates every starter and applies every bug and mutant, without compiling anything."""
     everything, wrong = model.load_all(), []
     for exercise in everything:
         try:

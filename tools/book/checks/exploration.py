@@ -1,7 +1,7 @@
-"""Tests whose threads meet in every order: nothing that they promise is broken. And what makes that
-possible costs nothing where nobody explores.
+"""The check `exploration`: concurrent tests pass in every thread interleaving, and the hooks for
+exploration add no instructions to a normal build.
 
-Those with a whole loop of a node have more orders than the time allows; the table marks them."""
+Tests of a node's whole event loop have too many interleavings to finish; the table marks them."""
 
 from __future__ import annotations
 
@@ -10,11 +10,11 @@ from book.lab.exploration import runs, seam
 
 
 def check(_: Context) -> Outcome:
-    if dearer := seam.costs():
+    if changed := seam.costs():
         return Outcome(
             0,
-            len(dearer),
-            f"with {seam.SEAM}, the generated instructions differ: {', '.join(dearer)}",
+            len(changed),
+            f"with {seam.SEAM}, the generated instructions differ: {', '.join(changed)}",
         )
     found = runs.explore(runs.program(), preemptions=2, seconds=runs.EACH)
     if not found.failure:

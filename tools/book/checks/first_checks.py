@@ -1,4 +1,4 @@
-"""Judges every solution in the small tree that `./book check` builds for a reader."""
+"""Checks every solution in the small tree that `./book check` builds for a reader."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from book.exercises.model import Exercise
 
 def check(_: Context) -> Outcome:
     compiled = [e for e in model.load_all() if e.kind not in ("predict", "step")]
-    wrong = [f"FAILED {e.id}: {said}" for e in compiled if (said := complaint(e))]
+    wrong = [f"FAILED {e.id}: {problem}" for e in compiled if (problem := complaint(e))]
     return of_errors(len(compiled), wrong, "\n".join(wrong))
 
 

@@ -1,12 +1,12 @@
-"""How much of the processors' time goes unused."""
+"""Measures the share of CPU time that the machine spends idle."""
 
 from __future__ import annotations
 
 import time
 from pathlib import Path
 
-COUNTED = Path("/proc/stat")
-PATIENCE = 5.0  # seconds that are looked at; a shorter time says little
+PROC_STAT = Path("/proc/stat")
+PATIENCE = 5.0  # the shortest interval that gives a meaningful measurement
 
 
 class Idle:
@@ -14,12 +14,12 @@ class Idle:
         self.start()
 
     def start(self) -> None:
-        """Looks from now on: what came before is forgotten."""
+        """Starts a new measurement interval."""
         self._since, self._times = time.monotonic(), _times()
 
     def share(self) -> float:
-        """Of all processors' time since the start, from 0 to 1; 0 while that is too short. Each
-        answer starts anew."""
+        """Returns the idle share of the interval, from 0 to 1, and starts a new interval. Returns 0
+        while the interval is too short."""
         if time.monotonic() - self._since < PATIENCE:
             return 0.0
         before = self._times
@@ -29,10 +29,10 @@ class Idle:
 
 
 def _times() -> tuple[int, int]:
-    return counted(COUNTED.read_text())
+    return counted(PROC_STAT.read_text())
 
 
 def counted(stat: str) -> tuple[int, int]:
-    """All of the time that the kernel has counted, and what was idle or waiting for a disk."""
+    """Parses /proc/stat. Returns the total ticks, and the ticks spent idle or waiting for I/O."""
     ticks = [int(field) for field in stat.split("\n", 1)[0].split()[1:9]]
     return sum(ticks), ticks[3] + ticks[4]

@@ -1,4 +1,4 @@
-"""The scenarios of the incident lab: the core says what the files say, so no log is stale."""
+"""Checks that the logs in the incident lab's scenarios match the core's actual output."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from book.common.refusal import Refusal
 from book.scenes import scenario_files
 from book.teaching import incidents
 
-MEND = "if the new output is correct, run ./book test --only incidents --rewrite"
+REMEDY = "if the new output is correct, run ./book test --only incidents --rewrite"
 
 
 def check(context: Context) -> Outcome:
@@ -20,7 +20,7 @@ def check(context: Context) -> Outcome:
     for file in files:
         done = process.run([player, how, file], timeout=scenario_files.PATIENCE)
         if not done.ok:
-            wrong.append(f"{in_repository(file)}: {scenario_files.complaint(done)}\n{MEND}")
+            wrong.append(f"{in_repository(file)}: {scenario_files.complaint(done)}\n{REMEDY}")
     try:
         incidents.every()
     except Refusal as refusal:

@@ -1,4 +1,5 @@
-"""raftetcd as the store of Kubernetes: under kubeadm's flags, and under a real control plane."""
+"""Checks raftetcd as the store of Kubernetes: with kubeadm's flags, and with a real control
+plane."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The check `reading`: `./book read` from nothing, used as a reader and then as an author uses it.
+"""The check `reading`: runs `./book read` from a clean state, as a reader and then as an author.
 
 It runs in a copy of the sources, because it edits a chapter. The log has the time of each step. The
 times are not asserted, because other checks share the processors.
@@ -48,8 +48,8 @@ def check(_: Context) -> Outcome:
     try:
         for step in steps:
             started = time.monotonic()
-            said = step()
-            log.append(f"ok {step.__name__}, {time.monotonic() - started:.1f} s\n{said}".strip())
+            details = step()
+            log.append(f"ok {step.__name__}, {time.monotonic() - started:.1f} s\n{details}".strip())
     except Refusal as refusal:
         return Outcome(len(log), 1, "\n".join([*log, session.output(), f"FAILED {refusal}"]))
     finally:

@@ -70,8 +70,8 @@ def raftetcd_backup(box: Sandbox) -> None:
     box.filled("raftetcd")
     save, status, restore, start = _commands(box, BACKUP, "Backing up and restoring raftetcd")
     box.shell(save)
-    said = box.shell(status)
-    require(f"{KEYS} keys at revision {KEYS + 1}," in said, f"wrong status: {said}")
+    output = box.shell(status)
+    require(f"{KEYS} keys at revision {KEYS + 1}," in output, f"wrong status: {output}")
     box.close()
     box.shell(restore, "--data-dir", "one.started")
     require_keys(_start(box, start, "one"))
@@ -81,8 +81,8 @@ def lost_majority(box: Sandbox, program: str) -> None:
     survivor = box.filled(program, size=3)[2]
     require_keys(survivor)
     box.close()
-    said = box.shell(f"{program} snapshot status", survivor.folder)
-    require(re.search(rf"{KEYS} keys.* entry \d+ of term \d+", said), f"wrong status: {said}")
+    output = box.shell(f"{program} snapshot status", survivor.folder)
+    require(re.search(rf"{KEYS} keys.* entry \d+ of term \d+", output), f"wrong status: {output}")
     commands = _commands(box, RECOVERY, "Recovering from a lost quorum")
     [restore] = [command for command in commands if command.startswith(program)]
     box.shell(restore)

@@ -1,4 +1,4 @@
-"""A tree of one's own leads to the book's, from the first stage to the last."""
+"""The check `own`: a `./book own` tree can be advanced from the first stage to the last."""
 
 from __future__ import annotations
 
@@ -17,22 +17,22 @@ from weave import story
 from weave.story import Stage
 from weave.trees.emit import SOURCES
 
-# With holes in them these are compiled, tests and all: templates in headers, the core, threads.
+# These stages are compiled with stubs and tests. They cover header templates, the core and threads.
 COMPILED = ("SELECT", "QUORUM", "RESTART")
 REMARK = "  // written otherwise"
 
 
 def check(_: Context) -> Outcome:
-    """With the book's bodies in its holes the tree is, byte for byte, the stage's, which its own
-    check compiles; also if its reader has written otherwise and settles conflicts by the book. With
-    its holes it is compiled here, at a few stages."""
+    """Fills each stage's stubs with the book's function bodies, and requires the result to equal
+    the stage's tree byte for byte. Repeats this with altered bodies, resolving merge conflicts in
+    the book's favour. Also compiles a few stages with their stubs unfilled."""
     stages = story.load().stages[1:]
-    with tempfile.TemporaryDirectory(prefix="book-") as room:
-        log = _walk(Path(room) / "same", stages, lambda body: body)
-        log += _walk(Path(room) / "other", stages, _otherwise)
+    with tempfile.TemporaryDirectory(prefix="book-") as scratch:
+        log = _walk(Path(scratch) / "same", stages, lambda body: body)
+        log += _walk(Path(scratch) / "other", stages, _altered)
         for name in COMPILED:
-            own, _news = steps.begin(Path(room) / name, story.load().stage(name))
-            if complaint := _uncompiled(own):
+            own, _news = steps.begin(Path(scratch) / name, story.load().stage(name))
+            if complaint := _compile_errors(own):
                 return broken(
                     f"{name} does not compile with its function stubs:\n{complaint}", len(stages)
                 )
@@ -40,49 +40,49 @@ def check(_: Context) -> Outcome:
 
 
 def _walk(place: Path, stages: Sequence[Stage], write: Callable[[str], str]) -> list[str]:
-    """From the first stage to the last; the stages at which the tree is not the book's."""
+    """Advances a tree through all stages, and reports those at which it differs from the book's."""
     own, _news = steps.begin(place, stages[0])
     wrong = []
     for stage in stages:
         if stage is not stages[0]:
             steps.advance(own)
-        tree, others = workspace.tree(stage.name), []
+        tree, different = workspace.tree(stage.name), []
         for path, book in tree.items():
             text = own.text(path) or ""
             if path.endswith(SOURCES) and text != book:
-                text = holes.filled(_settled(text), book, write)
+                text = holes.filled(_resolved(text), book, write)
                 own.write(path, text)
             if text.replace(REMARK, "") != book:
-                others.append(path)
-        others += [path for path in own.sources() if path not in tree]
-        if others:
-            wrong.append(f"{stage}: these files differ from the book's: {', '.join(others)}")
+                different.append(path)
+        different += [path for path in own.sources() if path not in tree]
+        if different:
+            wrong.append(f"{stage}: these files differ from the book's: {', '.join(different)}")
     return wrong
 
 
-def _otherwise(body: str) -> str:
-    """A body in which every other line differs from the book's."""
+def _altered(body: str) -> str:
+    """Returns a function body in which every second line differs from the book's."""
     lines = body.split("\n")
     for at in range(1, len(lines) - 1, 2):
         lines[at] += REMARK
     return "\n".join(lines)
 
 
-def _settled(text: str) -> str:
-    """With the book's side of each conflict."""
+def _resolved(text: str) -> str:
+    """Resolves each merge conflict in favour of the book's side."""
     return re.sub(
         r"^<{7} .*?^={7}\n(.*?)^>{7} [^\n]*\n", r"\1", text, flags=re.DOTALL | re.MULTILINE
     )
 
 
-def _uncompiled(own: Folder) -> str:
-    """What the compiler says against the programs of the stage's tests."""
+def _compile_errors(own: Folder) -> str:
+    """Builds the stage's test programs, and returns the compiler's errors, if any."""
     mirror = run_tests.Mirror(own, run_tests.PLACE / own.stage.name)
     try:
         mirror.lay()
         mirror.configure()
     except Refusal as refusal:
         return str(refusal)
-    programs = [f"{room}_test" for room in run_tests.suites(own)]
+    programs = [f"{module}_test" for module in run_tests.suites(own)]
     done = cmake.build(mirror.where, programs, keep_going=True)
     return "" if done.ok else cmake.complaints(done.output)

@@ -1,5 +1,5 @@
-"""One chapter as a PDF and as an EPUB, judged by other programs than those that made them: poppler
-reads what is printed where, epubcheck knows the standard."""
+"""The check `paper`: makes one chapter's PDF and EPUB, and verifies them with independent tools.
+Poppler extracts the PDF's text and positions, and epubcheck validates the EPUB."""
 
 from __future__ import annotations
 
@@ -25,17 +25,17 @@ from book.serving.browsers import chromium
 from weave import story
 from weave.pages import exercise_files
 
-CHAPTER = "majorities"  # short, and has one of everything
+CHAPTER = "majorities"  # a short chapter with every kind of element
 EPUBCHECK = Path("/usr/share/java/epubcheck.jar")
 JAVA = ("java", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xss4m")  # for one short run
-FOOT = 21 / 25.4 * 72  # points; the margin in which a page's number stands
+FOOT = 21 / 25.4 * 72  # points; the bottom margin, which contains the page number
 TITLE = 21.8 / 25.4 * 72  # points; the cover's words begin at 22 mm
-FILLED = 0.25  # of its height, by a page that is not the last of a chapter
+FILLED = 0.25  # the least share of its height that a page must fill, unless it ends a chapter
 TUTORIAL = "docs/evening/commit"  # one of its pages, with recorded runs and an exercise
-CONTENTS = 3  # their first page
+CONTENTS = 3  # the first page of the table of contents
 WORD = re.compile(r'<word xMin="(.*?)" yMin="(.*?)" xMax="(.*?)" yMax="(.*?)">(.*?)</word>')
 Box = tuple[float, float, float, float]  # left, top, right, bottom
-Verdicts = Iterator[tuple[bool, str]]  # whether it holds, and what is wrong if not
+Verdicts = Iterator[tuple[bool, str]]  # whether an assertion holds, and its failure message
 
 
 @dataclass
@@ -111,9 +111,9 @@ def read(file: Path) -> list[Page]:
     printed = []
     with pikepdf.open(file) as document:
         places = pdf.places(document)
-        for page, said in zip(document.pages, texts, strict=True):
+        for page, boxes_text in zip(document.pages, texts, strict=True):
             sheet = Page(float(page.obj.MediaBox[3]), [], [])
-            for *edges, word in WORD.findall(said):
+            for *edges, word in WORD.findall(boxes_text):
                 left, top, right, bottom = map(float, edges)
                 sheet.words.append(((left, top, right, bottom), unescape(word)))
             for link in page.obj.get("/Annots", []):
@@ -128,29 +128,39 @@ def read(file: Path) -> list[Page]:
 
 
 def page_numbers(printed: list[Page]) -> Verdicts:
-    """At the feet, in the contents, and where a question and its answer name each other's."""
+    """Checks the page numbers in the footers, the table of contents and the cross-references."""
     lines = references = 0
     first = min((int(to) for _, to in printed[CONTENTS - 1].links), default=0)  # of the chapters
     for number, page in enumerate(printed[CONTENTS - 1 :], CONTENTS):
-        yield str(number) in page.foot[:1] + page.foot[-1:], f"page {number} does not say so"
+        yield (
+            str(number) in page.foot[:1] + page.foot[-1:],
+            f"page {number} lacks its number in the footer",
+        )
         for box, to in page.links:
-            said = page.within(box)
+            link_text = page.within(box)
             if isinstance(to, str):
                 yield to.startswith(("https://", "http://")), f"page {number} links to {to}"
-            elif number < first and said:  # a line that moved on leaves an empty link behind
+            elif (
+                number < first and link_text
+            ):  # a line that moved to the next page leaves an empty link
                 lines += 1
-                title = "".join(said.rsplit(str(to), 1))  # which may go on below its number
+                title = "".join(
+                    link_text.rsplit(str(to), 1)
+                )  # a title may wrap below its page number
                 there = _letters(title.lstrip("0123456789")) in _letters(printed[to - 1].text)
-                right = there and str(to) in said.split()
-                yield right, f"the contents say `{said}`; it leads to page {to}"
-            elif named := re.search(r"page (\d+)$", said):
+                right = there and str(to) in link_text.split()
+                yield right, f"the contents say `{link_text}`; it leads to page {to}"
+            elif named := re.search(r"page (\d+)$", link_text):
                 references += 1
-                yield int(named[1]) == to, f"page {number} says `{said}`; it leads to page {to}"
+                yield (
+                    int(named[1]) == to,
+                    f"page {number} says `{link_text}`; it leads to page {to}",
+                )
     yield bool(lines and references), "the contents or the references to answers are missing"
 
 
 def filled(printed: list[Page]) -> Verdicts:
-    """A page may end early where the next begins with a title: in larger letters than a text's."""
+    """Checks that no page is nearly empty, unless the next page starts with a large title."""
     for number, (page, following) in enumerate(zip(printed, printed[1:]), 1):
         reached = max((box[3] for box, _ in page.words if box[1] < page.height - FOOT), default=0)
         last = any(box[3] - box[1] > 25 for box, _ in following.words)
@@ -159,7 +169,7 @@ def filled(printed: list[Page]) -> Verdicts:
 
 
 def _complete(volume: Volume, text: str, kind: str) -> Verdicts:
-    """Hints as the exercises' files have them, and every line of code of the page, to its end."""
+    """Checks that the text contains every hint, and every added or removed line of code in full."""
     letters = _letters(text)
     for chapter in volume.chapters:
         for file in exercise_files.of_chapter(story.load(), chapter):
@@ -178,5 +188,5 @@ def _bookmarks(file: Path) -> list[str]:
 
 
 def _letters(text: str) -> str:
-    """Without what typesetting changes: spaces, quotes, ligatures."""
+    """Removes what typesetting may change: spaces, punctuation and ligatures."""
     return re.sub(r"[\W_]", "", unicodedata.normalize("NFKC", text))

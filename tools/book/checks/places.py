@@ -9,7 +9,7 @@ TREE = (
 )
 WEAVE = ("tools/weave",)
 DRAWS = ("tools/drawing",)
-JUDGES = ("tools/judge", *DRAWS)  # it tells runs in the words of pictures
+JUDGES = ("tools/judge", *DRAWS)  # the checker describes runs with the drawing library's sentences
 PLAYS = ("tools/site/play", *JUDGES)
 PACKAGES = ("package-lock.json", "requirements.txt")
 BOOK = (

@@ -1,4 +1,4 @@
-"""Current Sphinx, Breathe and Furo from PyPI, in an environment of their own."""
+"""Installs the current Sphinx, Breathe and Furo from PyPI into a virtual environment."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ UNREACHABLE = re.compile(
 
 
 def check(_: Context) -> Outcome:
-    """They can be installed, and the command itself runs under PyPI's typer."""
+    """Checks that the packages can be installed, and that `./book` runs with PyPI's Typer."""
     if not _up_to_date() and (outcome := _install()):
         return outcome
     done = process.run(
@@ -31,7 +31,7 @@ def check(_: Context) -> Outcome:
 
 
 def python() -> str:
-    """The interpreter that has them; where they could not be had, the one that runs this."""
+    """Returns the virtual environment's Python, or the current one if the installation failed."""
     return str(PLACE / "bin" / "python") if _up_to_date() else sys.executable
 
 
@@ -44,7 +44,7 @@ def _up_to_date() -> bool:
 
 
 def _install() -> Outcome | None:
-    """What stood in the way."""
+    """Creates the virtual environment. Returns None on success, and otherwise the outcome."""
     shutil.rmtree(PLACE, ignore_errors=True)
     done = process.run([sys.executable, "-m", "venv", PLACE], timeout=300)
     if not done.ok:

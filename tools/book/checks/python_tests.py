@@ -1,4 +1,4 @@
-"""The tests of the tools themselves."""
+"""The checks that run the tools' own tests with pytest."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from book.common import process
 from book.common.paths import BUILD, EXTENSIONS, ROOT
 
 TOOLS = ROOT / "tools"
-GRADING = TOOLS / "book" / "tests" / "grading"  # it judges whole submissions, for minutes
+GRADING = TOOLS / "book" / "tests" / "grading"  # grades whole submissions, which takes minutes
 RAFTKV = TOOLS / "book" / "tests" / "lab" / "cluster" / "raftkv"  # part of the check `cluster`
 KUBEADM = TOOLS / "book" / "tests" / "lab" / "kubernetes" / "kubeadm"  # the check `kubeadm`
 RAFTCHECK = TOOLS / "book" / "tests" / "raftcheck"  # has checks of its own

@@ -1,4 +1,4 @@
-"""The check `raftcheck-adapters`: raftcheck accuses neither our RawNode nor etcd-io/raft."""
+"""The check `raftcheck-adapters`: raftcheck finds no violation in our RawNode or etcd-io/raft."""
 
 from __future__ import annotations
 

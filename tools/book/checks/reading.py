@@ -1,5 +1,5 @@
-"""Sources that a compiler reads without translating them, in half of the time or less: is there an
-error or a warning in them? ccache keeps what the compiler says of them, as it keeps objects."""
+"""Checks sources for errors and warnings with -fsyntax-only, which takes at most half the time of
+compiling them. ccache caches the diagnostics, as it does object files."""
 
 from __future__ import annotations
 
@@ -16,28 +16,29 @@ from book.common import process
 from book.cpp import cmake
 from weave.digests import digest
 
-Entry = dict[str, str]  # of compile_commands.json
+Entry = dict[str, str]  # an entry of compile_commands.json
 INCLUDED = re.compile(r'^#include "(.+)"', re.MULTILINE)
-_right: set[str] = set()  # what this command has read: most of it is the same in several stages
+_passed: set[str] = set()  # digests of sources that passed; stages share most of them
 
 
 def entries(build: Path, pattern: str, folder: str = "") -> list[Entry]:
-    """What is compiled in a configured directory, of the targets whose names match: of all of them,
-    or of a folder's."""
+    """Returns the compile commands of the targets that match `pattern`, optionally in one
+    folder."""
     every = json.loads((build / "compile_commands.json").read_text(encoding="utf-8"))
     target = re.compile(rf"{folder}/CMakeFiles/(?:{pattern})\.dir/")
     return [entry for entry in every if target.search(entry["command"])]
 
 
 def complaints(tree: Path, sources: Iterable[Entry]) -> list[str]:
-    """What the compiler says of those that it does not take as they are."""
+    """Returns the compiler's diagnostics for each source that has errors or warnings."""
 
     def read(entry: Entry) -> str:
-        command = entry["command"].replace(f"{tree}/", "")  # the same text in other stages, too
+        # So that other stages get the same digest.
+        command = entry["command"].replace(f"{tree}/", "")
         known = digest(command, *_texts(tree, entry))
-        said = "" if known in _right else _read(entry)
+        said = "" if known in _passed else _read(entry)
         if not said:
-            _right.add(known)
+            _passed.add(known)
         return said
 
     with ThreadPoolExecutor(cmake.JOBS) as pool:
@@ -45,7 +46,7 @@ def complaints(tree: Path, sources: Iterable[Entry]) -> list[str]:
 
 
 def _texts(tree: Path, entry: Entry) -> Iterator[str]:
-    """A source, and all of the tree's files that it includes."""
+    """Yields the text of a source, and of every file of the tree that it includes."""
     found, seen = [Path(entry["file"])], set()
     while found:
         text = found.pop().read_text(encoding="utf-8")
@@ -58,8 +59,9 @@ def _texts(tree: Path, entry: Entry) -> Iterator[str]:
 
 
 def _read(entry: Entry) -> str:
-    """What the compiler says of a source; nothing, if it takes it."""
-    cached = ["ccache"] if shutil.which("ccache") else []  # CMake leaves it out of its list
+    """Returns the compiler's diagnostics for one source, or "" if there are none."""
+    # Compile_commands.json omits the launcher.
+    cached = ["ccache"] if shutil.which("ccache") else []
     with tempfile.NamedTemporaryFile(prefix="book-", suffix=".d") as included:  # ccache reads it
         more = ["-fsyntax-only", "-MD", "-MF", included.name]
         command = [*cached, *shlex.split(entry["command"]), *more]

@@ -1,4 +1,4 @@
-"""The check `remedies`: the advice in error messages and in the manual brings the keys back."""
+"""The check `remedies`: following the advice in error messages and the manual recovers the data."""
 
 from __future__ import annotations
 

@@ -1,4 +1,5 @@
-"""Clusters under faults, thousands of them: no promise is broken, and everything rare came up."""
+"""The check `simulation`: thousands of simulated clusters keep Raft's guarantees under faults, and
+every rare situation that the simulator tracks occurs at least once."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The check of the syllabi' prerequisites."""
+"""The check `syllabi`: each syllabus assigns a chapter's prerequisites before the chapter."""
 
 from __future__ import annotations
 

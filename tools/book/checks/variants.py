@@ -18,7 +18,7 @@ def check(_: Context) -> Outcome:
             complaints[exercise.id] = composition_complaint(exercise)
         elif exercise.kind == "predict" and not exercise.plays:
             complaints[exercise.id] = program_variant.complaint(exercise)
-    wrong = [f"FAILED {name}: {said}" for name, said in complaints.items() if said]
+    wrong = [f"FAILED {name}: {problem}" for name, problem in complaints.items() if problem]
     return of_errors(len(complaints), wrong, "\n".join(wrong))
 
 

@@ -1,4 +1,4 @@
-"""Weave's judgements: the rules of the code, the clean trees, the pages' lines and outputs."""
+"""The checks that run weave's commands: lint, tree equality, excerpt coverage and page outputs."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ from weave.trees.history import History
 ENV = {"PYTHONPATH": str(ROOT / "tools"), "PYTHONDONTWRITEBYTECODE": "1"}
 
 
-def _weave(*arguments: str, **told: str) -> process.Done:
+def _weave(*arguments: str, **variables: str) -> process.Done:
     # The pages' commands share objects with the checks of the stages.
     compiler = cmake.cache_env() | {
         "CMAKE_BUILD_PARALLEL_LEVEL": str(cmake.JOBS),
@@ -34,14 +34,14 @@ def _weave(*arguments: str, **told: str) -> process.Done:
     return process.run(
         [sys.executable, "-m", "weave", *arguments],
         cwd=ROOT / "tools",
-        env=ENV | compiler | told,
+        env=ENV | compiler | variables,
         timeout=1800,
     )
 
 
-def _judged(things: int, *arguments: str, **told: str) -> Outcome:
-    """A weave command: one line for each thing that is wrong."""
-    done = _weave(*arguments, **told)
+def _outcome_of(things: int, *arguments: str, **variables: str) -> Outcome:
+    """Runs a weave command that prints one line for each error, and returns the outcome."""
+    done = _weave(*arguments, **variables)
     if done.ok:
         return Outcome(things, 0, done.output)
     if "Traceback (most recent call last)" in done.output:
@@ -55,19 +55,19 @@ def _count(pattern: str) -> int:
 
 
 def lint(_: Context) -> Outcome:
-    return _judged(_count("code/**/*.[ch]pp"), "lint")
+    return _outcome_of(_count("code/**/*.[ch]pp"), "lint")
 
 
 def equal(_: Context) -> Outcome:
-    return _judged(_count("code/**/*.[ch]pp"), "equal")
+    return _outcome_of(_count("code/**/*.[ch]pp"), "equal")
 
 
 def coverage(_: Context) -> Outcome:
-    return _judged(_count("chapters/*.rst"), "coverage")
+    return _outcome_of(_count("chapters/*.rst"), "coverage")
 
 
 def of_excerpts() -> Iterator[str]:
-    """What decides whether the lines of a chapter are on its page: directives, and the code."""
+    """Yields the inputs of the check `coverage`: the code and the chapters' directives."""
     yield sources.digest(TREE + WEAVE)
     for found in _directives():
         yield f"{found.file} {found.name} {found.argument} {sorted(found.options.items())}"
@@ -94,7 +94,7 @@ def run_directives(kind: str, slug: str, context: Context) -> Outcome:
         if stage in stages
     }
     how = ["--rewrite"] if context.rewrite else []
-    return _judged(len(directives), "outputs", slug, "--only", kind, *how, **alone)
+    return _outcome_of(len(directives), "outputs", slug, "--only", kind, *how, **alone)
 
 
 def of_directives(kind: str, slug: str) -> Iterator[str]:
@@ -118,7 +118,7 @@ def _of_command(history: History, chapter: Chapter, at: rst.Directive) -> Iterat
     try:
         stage = coverage_of.stage_of(history, at.options.get("stage", ""), chapter)
     except WeaveError:
-        return  # whoever runs the command tells it, and where
+        return  # running the command reports this error with its location
     if order := at.options.get("order"):
         yield sources.digest((f"{orders.FOLDER}/{order}.json",))
     yield replaced(stage.name)

@@ -57,7 +57,9 @@ def _signals_deferred() -> Iterator[None]:
         yield
         return
     deferred: list[int] = []
-    handlers = {signum: signal.getsignal(signum) for signum in (*TERMINATION_SIGNALS, signal.SIGINT)}
+    handlers = {
+        signum: signal.getsignal(signum) for signum in (*TERMINATION_SIGNALS, signal.SIGINT)
+    }
     for signum, handler in handlers.items():
         if callable(handler):
             signal.signal(signum, lambda signum, _: deferred.append(signum))

@@ -35,7 +35,13 @@ def render(volume: Volume, css: str, body: list[Element], flag: str, *more: str)
             f"<body>{''.join(map(tree.as_html, body))}",
             encoding="utf-8",
         )
-        command = [browsers.chromium(), *HEADLESS, NO_HINTING, f"--user-data-dir={folder}/profile", *more]
+        command = [
+            browsers.chromium(),
+            *HEADLESS,
+            NO_HINTING,
+            f"--user-data-dir={folder}/profile",
+            *more,
+        ]
         done = process.run([*command, f"{flag}={made}", page.as_uri()], timeout=MAX_SECONDS)
         if not done.ok or not made.exists():
             details = done.tail(1).strip() or "no output"

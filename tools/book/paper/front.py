@@ -46,4 +46,6 @@ def imprint(volume: Volume) -> Element:
         volume.edition.on_front_page("div.copyright"),
     ]
     title = tree.make("p", "", tree.make("b", "", volume.title))
-    return tree.make("div", "imprint", title, *(tree.make("p", "", text) for text in paragraphs if text))
+    return tree.make(
+        "div", "imprint", title, *(tree.make("p", "", text) for text in paragraphs if text)
+    )

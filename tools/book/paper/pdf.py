@@ -132,7 +132,9 @@ def places(document: Any) -> dict[str, int]:
     return {unquote(name[1:]): numbers[to[0].objgen] for name, to in document.Root.Dests.items()}
 
 
-def _save_with_bookmarks(document: Any, volume: Volume, headings: list[Heading], file: Path) -> None:
+def _save_with_bookmarks(
+    document: Any, volume: Volume, headings: list[Heading], file: Path
+) -> None:
     import pikepdf
 
     targets = {unquote(name[1:]): to for name, to in document.Root.Dests.items()}

@@ -90,7 +90,9 @@ def _as_root(names: list[str]) -> list[str]:
         # Let sudo ask for the password now, before a progress bar hides the prompt.
         if subprocess.run(["sudo", "-v"], check=False).returncode == 0:
             return ["sudo"]
-        raise Refusal("packages are missing, and sudo was denied", f"as root: {_manual_command(names)}")
+        raise Refusal(
+            "packages are missing, and sudo was denied", f"as root: {_manual_command(names)}"
+        )
     terminal.line(f"Missing: {' '.join(names)}. Only root can install them, and there is no sudo.")
     terminal.line("As root, run:")
     terminal.line(f"  {_manual_command(names)}")

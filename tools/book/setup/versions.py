@@ -26,7 +26,9 @@ def digest_of(group: str) -> str:
     packages = [package for need in needs for package in need.packages]
     commands = [command for need in needs for command in need.command.split("|") if command]
     listed = _listed() if apt.has_apt() else ""
-    return digest(sys.version, *installed(listed, packages), *_programs([*commands, *EXTRA_PROGRAMS]))
+    return digest(
+        sys.version, *installed(listed, packages), *_programs([*commands, *EXTRA_PROGRAMS])
+    )
 
 
 def _listed() -> str:

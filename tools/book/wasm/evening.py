@@ -18,7 +18,10 @@ PACK = PAGE_COMPILER / "evening.tar.gz"
 BRIDGES = ROOT / "tools" / "site" / "play" / "evening"
 CORE = ROOT / "tools" / "raftcheck" / "core"
 NLOHMANN = Path("/usr/include/nlohmann")
-BOOK_SOURCES = ("code/base/check.cpp", "code/rafttest/linearizable.cpp")  # which the core links with
+BOOK_SOURCES = (
+    "code/base/check.cpp",
+    "code/rafttest/linearizable.cpp",
+)  # which the core links with
 JSON_OPTIONS = "#define JSON_NO_IO\n#define JSON_HAS_FILESYSTEM 0\n"
 # The compiler's libc++.a is built without inlining, and handling JSON is mostly handling strings.
 # The linker prefers this copy of std::string.

@@ -26,7 +26,9 @@ def orders() -> tuple[list[Order], Order]:
     sources = packs.by_library(tree, sources, apart=frozenset())
     made = {
         f"{number}.o": packs.compiled(path, tree)
-        for number, path in enumerate([MAIN, *(p for p in scene_files if p.endswith(".cpp")), *sources])
+        for number, path in enumerate(
+            [MAIN, *(p for p in scene_files if p.endswith(".cpp")), *sources]
+        )
     }
     program = Order(
         "link", bytes={name: order.out for name, order in made.items()}, objects=tuple(made)

@@ -76,7 +76,9 @@ def read(file: Path) -> None:
                 raise Refusal(f"{shown(file)} contains no exercise of this book")
             marks = _marks(practice, file)
             present = [each for each in exercises if (practice / each.id).is_dir()]
-            imported = [_import_exercise(each, practice, marks.get(each.id, {})) for each in present]
+            imported = [
+                _import_exercise(each, practice, marks.get(each.id, {})) for each in present
+            ]
     if any(imported):
         terminal.line(f"Imported {_count_text(sum(imported))} from {shown(file)}.")
     else:

@@ -116,7 +116,9 @@ def mutants_of(
             name = _id(file, key, seen[key])
             line = source.count(b"\n", 0, start) + 1
             found.append(
-                Mutant(name, file, line, function, operator, start, end, original, mutated, seen[key])
+                Mutant(
+                    name, file, line, function, operator, start, end, original, mutated, seen[key]
+                )
             )
     return found
 

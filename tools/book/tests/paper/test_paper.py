@@ -195,7 +195,7 @@ def page(number, *lines, link=None):
         (4, page(4, "page 6", "Cost", link=5), "page 4 says `page 6`; it leads to page 5"),
         (4, page(4, "Cost, page 5", link=5), "page 4 is nearly empty"),
         (5, page(5, "Cost", "…", link="file:///a.html"), "page 5 links to file:///a.html"),
-        (5, page(6, "Cost", "…"), "page 5 does not say so"),
+        (5, page(6, "Cost", "…"), "page 5 lacks its number in the footer"),
     ],
 )
 def test_the_check_sees_what_is_wrong_in_a_print(number, instead, said):
