@@ -137,7 +137,7 @@ def mutants(exercise: Exercise) -> dict[str, str]:
 
 
 def data(exercise: Exercise) -> dict[str, Any]:
-    """What the page's editor and tools/judge/steps.js need to know."""
+    """Returns the data of a step for the page's editor and for tools/judge/steps.js."""
     return {
         "files": {SOURCE: starter(exercise)},
         "reads": {HEADER: header()},

@@ -18,8 +18,8 @@ from weave.pages import rst
 from weave.trees import emit, symbol_index
 
 BRIEF = "BRIEF.txt"
-NAMING = """# The code is mended when the tests pass. One thing more: which invariant did the bug
-# break first? Write its name after the colon; the chapter names them.
+NAMING = """# When the tests pass, name the invariant that the bug broke first.
+# Write its name after the colon. The chapter lists the invariants.
 broken invariant:
 """
 _trees: dict[str, dict[str, str]] = {}

@@ -228,8 +228,11 @@ def _answer(exercise: Exercise, file: Path) -> str | None:
 
 
 def _is_written(text: str | None, path: str, starter: str) -> bool:
-    if text is None or path.endswith(".txt"):
-        return text not in (None, starter)
+    """Whether `text` differs from the starter in more than the comments, which releases reword."""
+    if text is None:
+        return False
+    if path.endswith(".txt"):
+        return re.sub(r"(?m)^#.*\n", "", text) != re.sub(r"(?m)^#.*\n", "", starter)
     return not migration.same_code(text, starter)
 
 
