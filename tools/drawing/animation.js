@@ -1,15 +1,15 @@
-// Style rules that play a picture in order, gently: each event brightens and its token travels.
-// They stop for whoever prefers less motion, and while the box with the class pause-box is
-// ticked.
+// Generates the CSS that animates a picture: each event is highlighted in turn, and its token
+// moves. The animation stops if the reader prefers reduced motion or checks the .pause-box
+// checkbox.
 
 import { num } from "./shapes.js";
 
-const STEP = 0.9; // seconds from an event to the next
-const REST = 4; // and after the last
+const STEP = 0.9; // seconds between two events
+const REST = 4; // seconds after the last event
 const OFF = 99.2; // percent of the cycle
 const TRAVELS = ["handoff", "buffer", "take"];
 
-/** `ident` is that of the element around the picture. */
+/** `ident` is the ID of the element that contains the picture. */
 export function animation(trace, ident) {
   const cycle = trace.events.length * STEP + REST;
   const rules = trace.events.map((event, i) => {

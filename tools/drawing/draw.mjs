@@ -1,17 +1,17 @@
-// Draws everything that pages and the terminal show, in one go:
+// Draws a batch of pictures for the pages and the terminal:
 //
-//   node draw.mjs < QUESTIONS > ANSWERS
+//   node draw.mjs < REQUESTS > RESPONSES
 //
-// Both are JSON, a value a line, in the same order. What is written in the place of an element's
-// name and of a picture's description, whoever asks says: pages put their own there.
+// Both have one JSON value per line, in the same order. The caller supplies each picture's element
+// ID and description, and may pass placeholders for them.
 //
 //   {what: "scene", name, text, ident, description}   a trace, as its program printed it
 //       {title, widths, heights, threads, cluster, opening, sentences, transcript, wide, narrow,
 //       animation} or {complaint}
 //   {what: "figure", name, text, description}         a recording, as its program printed it
 //       {wide, narrow, sentence, controls} of its initial state, or {complaint}
-//   {what: "texts", name, text}                       {texts} of it to translate, or {complaint}
-//   {what: "words", words}                            {}; from here on this table translates
+//   {what: "texts", name, text}                       its translatable {texts}, or {complaint}
+//   {what: "words", words}                            {}; sets the translations for later requests
 //   {what: "legend"}                                  {html}
 //   {what: "rooms", ident, description, states}       {html}
 import { readFileSync } from "node:fs";
@@ -37,7 +37,7 @@ const DRAW = {
 
 const heightOf = (picture) => Number(/ height="([\d.]+)"/.exec(picture)[1]);
 
-/** Has a question's trace read for whoever answers it. */
+/** Wraps a request handler, so that it receives the request's parsed trace. */
 function ofTrace(answer) {
   return (asked) => {
     try {

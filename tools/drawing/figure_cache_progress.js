@@ -1,4 +1,4 @@
-// Draws how far a watch cache knows etcd's revisions, and how far a consistent list needs them.
+// Draws the revision that a watch cache has reached, and the one that a consistent list needs.
 // diagrams/figures/cache_progress.cpp records the states.
 
 import { buttons } from "./figure_controls.js";

@@ -1,5 +1,5 @@
-// Draws who has each seat during a migration from etcd, and the cluster version under two rules.
-// diagrams/figures/cluster_version.cpp records the states.
+// Draws each member's program during a migration from etcd, and the cluster version under two
+// rules. diagrams/figures/cluster_version.cpp records the states.
 
 import { buttons } from "./figure_controls.js";
 import * as draws from "./figure_parts.js";

@@ -93,7 +93,7 @@ export function show(name, { controls, shared, states }, at, description) {
   return { wide, narrow, width: widths.wide, sentence, controls: figure.controls(view) };
 }
 
-/** Answers the build's question for the initial state; see draw.mjs. */
+/** Handles the build's request for the initial state; see draw.mjs. */
 export function initialView({ name, text, description }) {
   if (!Object.hasOwn(FIGURES, name))
     return { complaint: `no script draws ${name} — add one to tools/drawing/figures.js` };

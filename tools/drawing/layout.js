@@ -1,19 +1,19 @@
-// Where things stand in a picture of one width: columns, the words above them, the room beside
-// them.
+// Computes the layout of a picture at one width: the lanes' positions, their headers, and the space
+// for labels between them.
 
 import { widthOf, wrap } from "./shapes.js";
 import { told } from "./texts.js";
 
 export const WIDE = 720;
 export const NARROW = 350;
-export const BAR = 5.5; // half the width of a blocked stretch
-export const MARK = 9; // from a lane's middle to where its labels begin
+export const BAR = 5.5; // half the width of the bar that marks a blocked lane
+export const MARK = 9; // the distance from a lane's centre to its labels
 
 export class Layout {
   constructor(lanes, width) {
     this.lanes = lanes;
     this.small = width <= NARROW;
-    // Few lanes need no more than this to be read easily.
+    // A picture with few lanes does not need the full width.
     this.width = this.small ? width : Math.min(width, 185 + 290 * (lanes.length - 1));
     this.font = this.small ? 12.5 : 14;
     this.line = this.font * 1.22;
@@ -29,7 +29,7 @@ export class Layout {
     this.xs = [...this.x.values()].sort((a, b) => a - b);
   }
 
-  /** Where the lanes begin, below their names. */
+  /** The y coordinate at which the lanes begin, below their headers. */
   get head() {
     return Math.max(...[...this.headers.values()].map((lines) => lines.length)) * this.line + 12;
   }
@@ -48,7 +48,7 @@ export class Layout {
     return new Map(lanes.map((lane, i) => [lane.id, left + i * step]));
   }
 
-  /** How many letters so many pixels hold. */
+  /** The number of characters that fit into this many pixels. */
   letters(pixels, mono = false) {
     return Math.max(6, Math.trunc(pixels / (this.font * (mono ? 0.6 : 0.475))));
   }
@@ -57,7 +57,7 @@ export class Layout {
     return widthOf(words) * this.font * 0.5;
   }
 
-  /** Words on one line: what the picture has no room for is cut off. */
+  /** Truncates a text with an ellipsis, so that it fits on one line of the picture. */
   oneLine(words) {
     const most = Math.trunc((this.width - this.gutter - 20) / (this.font * 0.5));
     if (widthOf(words) <= most) return words;
@@ -66,7 +66,7 @@ export class Layout {
     return `${letters.join("")}…`;
   }
 
-  /** Which side of a lane its labels stand on, and how much room is there. */
+  /** Returns [the side of the lane that its labels use, the available width]. */
   side(lane) {
     const { xs } = this;
     const i = xs.indexOf(this.x.get(lane));
@@ -77,14 +77,14 @@ export class Layout {
     return [-1, xs[i] - xs[i - 1] - 2 * MARK - 10];
   }
 
-  /** A lane's own part of a row: half of the gap on either side. */
+  /** The horizontal range that belongs to a lane: half of the gap on either side. */
   share(lane) {
     const here = this.x.get(lane);
     const half = this.xs.length > 1 ? (this.xs[1] - this.xs[0]) / 2 : this.width / 2;
     return [here - half, here + half];
   }
 
-  /** The stretch beside the sender that has no lane in it: there an arrow's words stand. */
+  /** The range for an arrow's label: from the sender to the first lane that the arrow reaches. */
   gap(start, end) {
     const between = [...this.x.values()].filter(
       (x) => Math.min(start, end) + 12 < x && x < Math.max(start, end) - 12,
@@ -92,7 +92,7 @@ export class Layout {
     return [start, between.length ? nearest(between, start) : end];
   }
 
-  /** The lane beside this one, or where it would be. */
+  /** The x coordinate of the adjacent lane, or of where it would be. */
   beside(x) {
     const i = this.xs.indexOf(x);
     return this.xs[i + 1] ?? this.xs[i - 1] ?? x + 120;

@@ -1,5 +1,5 @@
-// The one legend: every mark of the book's pictures, drawn by the same functions, with its
-// meaning.
+// The legend of the book's pictures: every symbol with its meaning. The symbols are drawn by the
+// same functions as in the pictures.
 
 import { _, pgettext } from "./language.js";
 import { hatch } from "./picture.js";
@@ -116,7 +116,7 @@ function row([mark, name, meaning]) {
   return `<div><dt>${drawn}<span>${name}</span></dt><dd>${meaning}</dd></div>`;
 }
 
-/** Two definition lists with drawn terms. */
+/** Returns two definition lists whose terms are the symbols. */
 export const legend = () =>
   parts()
     .map(

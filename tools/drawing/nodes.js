@@ -1,4 +1,4 @@
-// How events of nodes are drawn: states, logs, messages that take time, crashes.
+// Draws the events of Raft nodes: state changes, logs, messages in flight and crashes.
 
 import { _, translated, withRemark } from "./language.js";
 import { badge, el, logStrip, num, snapshotBox, snapshotWidth, text, widthOf } from "./shapes.js";
@@ -10,14 +10,14 @@ export const NODES = {
     const { term } = event;
     const state = translated(event.state);
     let words = withRemark(term ? _("{state}, term {term}", { state, term }) : state, event.text);
-    // the shape alone says the state
+    // Without space for the state's name, the badge alone shows the state.
     if (term && layout.letters(layout.side(event.lane)[1]) <= widthOf(state))
       words = _("term {term}", { term });
     const [y, body] = picture.beside(event, words);
     return [y, badge(event.state, layout.x.get(event.lane), y, 8) + body];
   },
 
-  /** A strip on the lane, within the half of each gap that is the lane's own. */
+  /** Draws a log as a strip, centred on the lane and within the lane's share of the row. */
   log(picture, event) {
     const { layout } = picture;
     const [begin, end] = layout.share(event.lane);
@@ -67,7 +67,8 @@ export const NODES = {
 };
 
 /**
- * A message's end. One that the trace does not name is the first that is under way to this lane.
+ * Draws a message's arrival or loss. If the event has no message ID, it refers to the oldest
+ * message in flight to this lane.
  */
 function land(picture, event, lost) {
   const {
@@ -93,7 +94,7 @@ function land(picture, event, lost) {
   const tip = lost ? end : picture.edge(target, start);
   picture.back.push(
     el("path", "", {
-      // behind the words of the rows that it crosses
+      // Drawn behind the labels of the rows that it crosses.
       d: `M${num(start)} ${num(flight.y)}L${num(tip)} ${num(y)}`,
       class: `arrow${lost ? " lost" : ""}`,
       "marker-end": lost ? null : `url(#${picture.uid}-go)`,
@@ -108,8 +109,8 @@ function land(picture, event, lost) {
 }
 
 /**
- * A snapshot on its way: the box that a log begins with, on the arrow, where it leaves. Its entry
- * is written 2/4, or 4/t2.
+ * Draws a snapshot in flight, as a snapshot box near the start of the arrow. The message's text
+ * gives the snapshot's last entry as 2/4 or 4/t2.
  */
 function cargo(words, start, top, end, y) {
   const [, etcds, ours] = /^MsgSnap (?:\d+\/(\d+)|(\d+)\/t\d+)$/.exec(words) ?? [];
@@ -121,7 +122,7 @@ function cargo(words, start, top, end, y) {
   return snapshotBox(x - snapshotWidth(index) / 2, top + (y - top) * share - 8.5, index);
 }
 
-/** An arrival of what nobody sent in this picture: its words. */
+/** Draws only a label for a message whose sending is not in this picture. */
 function said(picture, event) {
   const [y, body] = picture.beside(event, event.text);
   return [
@@ -131,8 +132,8 @@ function said(picture, event) {
 }
 
 /**
- * Below the arrow, beside its tip: the line comes from above, so it can't run through the words. A
- * lost message ends above its row, and where other words stand there, its own stand in the row.
+ * Places a message's label below the arrow's tip, where the line cannot cross it. A lost message
+ * ends above its row; if that position is taken, the label moves into the row.
  */
 function flightWords(picture, said, end, [y, row], leftwards) {
   const { layout } = picture;
@@ -146,7 +147,7 @@ function flightWords(picture, said, end, [y, row], leftwards) {
   return text(x, top + layout.font * 0.8, words, "say halo", leftwards ? "start" : "end");
 }
 
-/** A message that has not arrived when the picture ends: its arrow fades away. */
+/** Draws a message that is still in flight at the end of the picture as a fading arrow. */
 export function underWay(picture, { lane, y: top, event }) {
   const { layout } = picture;
   const start = layout.x.get(lane);
@@ -166,7 +167,7 @@ export function underWay(picture, { lane, y: top, event }) {
   return el("g", line + load + (room ? words : ""), { class: "ev ev-under-way" });
 }
 
-/** Are there no words on an arrow yet where these would stand? From now on there are. */
+/** Returns whether this position is free of other arrow labels, and reserves it. */
 function hasRoom({ layout, said: known }, left, length, y) {
   const free = known.every(
     (other) =>
@@ -176,7 +177,7 @@ function hasRoom({ layout, said: known }, left, length, y) {
   return free;
 }
 
-/** A crash breaks the column until the restart. */
+/** Ends the gap that a crash leaves in a lane's column. */
 export function up(picture, lane, y) {
   const top = picture.down.get(lane);
   if (top === undefined) return;

@@ -1,9 +1,9 @@
-// Draws a trace as a space-time picture: lanes are columns, time runs down, a hand-off is an
-// arrow.
+// Draws a trace as a space-time diagram: lanes are columns, time runs downward, and each hand-off
+// is an arrow.
 //
-// One row an event, numbered like the transcript. A page gets the picture twice, laid out for a
-// wide column and for a phone, and shows one of them: text never shrinks below what can be read.
-// A trace may end anywhere: what waits then is torn, what has not arrived is drawn under way.
+// Each event has one row, numbered as in the transcript. A page contains a wide and a narrow layout
+// and shows one of them, so that text never shrinks until it is unreadable. If a trace ends early,
+// blocked lanes end in a zigzag, and undelivered messages are drawn in flight.
 
 import { BAR, Layout, MARK } from "./layout.js";
 import { NODES, underWay, up } from "./nodes.js";
@@ -15,7 +15,7 @@ import { sentence } from "./words.js";
 
 export { NARROW, WIDE } from "./layout.js";
 
-/** How each kind of event is drawn at the height `picture.y`: [the row's middle, its marks]. */
+/** For each kind of event, draws it at `picture.y` and returns [the row's centre, its shapes]. */
 const DRAW = { note, ...THREADS, ...NODES };
 
 class Picture {
@@ -24,13 +24,13 @@ class Picture {
     this.layout = new Layout(trace.lanes, width);
     this.uid = uid;
     this.y = 0;
-    this.back = []; // marks behind the words of all rows
+    this.back = []; // shapes that are drawn behind all labels
     this.parked = new Map(); // lane -> {top, channels} while it is blocked
-    this.slots = new Map(); // channel -> [{x, y}] of values that lie in its buffer
+    this.slots = new Map(); // channel -> [{x, y}] of the values in its buffer
     this.down = new Map(); // lane -> y where it crashed
-    this.flying = new Map(); // id -> {lane, y, event} of messages under way
-    this.said = []; // {left, right, y} of words on arrows
-    // Where the longest memory begins. What another log lacks from there on is in a snapshot.
+    this.flying = new Map(); // id -> {lane, y, event} of messages in flight
+    this.said = []; // {left, right, y} of the arrows' labels
+    // The lowest first index of any log. A log that starts later is drawn with a snapshot.
     const logs = this.trace.events.filter(({ kind }) => kind === "log");
     this.begin = Math.min(...logs.map(({ first }) => first));
   }
@@ -58,7 +58,7 @@ class Picture {
       }),
     );
     const ids = [`${this.uid}-t`, `${this.uid}-d`];
-    // A group, not an image: its arrows can be focused one by one, each with its own words.
+    // The role is group instead of img, so that each arrow can be focused and has its own label.
     return el(
       "svg",
       el("title", escape(told(title)), { id: ids[0] }) +
@@ -92,9 +92,7 @@ class Picture {
     });
   }
 
-  /**
-   * One event: its number, what it draws, and the words that a keyboard or a screen reader gets.
-   */
+  /** Draws one event's row: its number, its shapes, and its label for screen readers. */
   #row(event, numbered) {
     const { layout } = this;
     const top = this.y;
@@ -102,7 +100,7 @@ class Picture {
     const number = numbered
       ? text(layout.gutter - 10, y + layout.font * 0.32, String(event.seq), "seq", "end")
       : "";
-    // Logs that share a row are pointed at one by one.
+    // Logs that share a row each get their own hover area.
     const [left, right] = event.kind === "log" ? layout.share(event.lane) : [0, layout.width];
     const x = Math.max(0, left);
     const area = el("rect", "", {
@@ -164,14 +162,14 @@ class Picture {
     return el("g", parts.join(""), { class: "headers" });
   }
 
-  // What several kinds of events draw
+  // Shapes that several event kinds share
   // -----------------------------------------------------------------
 
-  /** Wrapped words at the lane's free side, centred on the row; moves time on: [y, marks, side]. */
+  /** Draws wrapped text on the lane's free side, and advances `y`. Returns [y, shapes, side]. */
   beside(event, words, { cls = "say", mono = false, gap = 9 } = {}) {
     const { layout } = this;
     const [side, room] = layout.side(event.lane);
-    // "committed:" is not cut, however narrow the columns
+    // Allow at least 10 characters, so that "committed:" is never split.
     const wrapped = wrap(words, Math.max(mono ? 0 : 10, layout.letters(room, mono)));
     const lines = wrapped.length ? wrapped : [""];
     const height = lines.length * layout.line;
@@ -191,7 +189,7 @@ class Picture {
     return origin < x ? x - off : x + off;
   }
 
-  /** A blocked stretch of a lane. */
+  /** Draws the bar that marks a lane as blocked. */
   bar(lane, top, bottom) {
     this.back.push(
       el("rect", "", {
@@ -207,7 +205,7 @@ class Picture {
   }
 }
 
-/** The pattern of what is blocked. */
+/** The hatch pattern of a blocked lane. */
 export function hatch(id) {
   return el(
     "pattern",
@@ -245,14 +243,14 @@ function note(picture, event) {
   return [y, box + body.join("")];
 }
 
-/** What one Ready sends leaves at one moment; logs that are shown together share a row. */
+/** Whether two events share a row, as do the messages of one Ready and logs shown together. */
 function together(before, event) {
   if (event.kind !== before.kind) return false;
   if (event.kind === "send") return event.lane === before.lane;
   return event.kind === "log" && event.lane > before.lane;
 }
 
-/** The picture of a trace at one width, for a page that has the book's style sheet. */
+/** Draws a trace at one width. The SVG needs the book's style sheet. */
 export function svg(trace, width, uid, description) {
   return new Picture(trace, width, uid).svg(description);
 }

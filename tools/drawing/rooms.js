@@ -1,5 +1,5 @@
-// The node and its rooms: a client, the doors that are channels, the loop, the core, and what
-// they stand on.
+// Draws the architecture map of the node: a client, the channels, the event loop, the core, and the
+// modules below them.
 
 import { _, pgettext } from "./language.js";
 import { el, escape, num, text } from "./shapes.js";
@@ -47,7 +47,7 @@ function box(x, y, width, height, label, cls = "", small = "") {
   });
 }
 
-/** A line with its head drawn, so that no marker's name is needed. */
+/** Draws an arrow with an explicit head, so that it needs no marker ID. */
 function arrow(x1, y1, x2, y2) {
   const flat = Math.abs(y2 - y1) < 1;
   const sign = (flat ? x2 > x1 : y2 > y1) ? 1 : -1;
@@ -169,8 +169,10 @@ const drawing = (parts, width, height, description, ident, cls) =>
     "aria-labelledby": `${ident}-alt`,
   });
 
-/** The map, laid out twice; the style sheet shows one. `states` has a class for each room, the
- * lowest first. */
+/**
+ * Returns the map in a wide and a narrow layout, of which the style sheet shows one. `states` has a
+ * CSS class for each module, the lowest first.
+ */
 export const rooms = ({ states, description, ident }) =>
   `<div class="rooms-view">${drawing(
     wide(states),

@@ -1,22 +1,21 @@
-// The small vocabulary of every picture: escaping, text, badges for a node's state, logs as
-// strips.
+// The drawing primitives of all pictures: escaping, text, badges for node states, and log strips.
 //
-// One colour and one shape for each state, the same in the whole book. Colours are CSS variables,
-// so that light, dark and print each tune them; the shape says the same to who sees no colour.
+// Each state has one colour and one shape throughout the book, so it can be recognized without
+// colour. Colours are CSS variables, which the light, dark and print styles set separately.
 
-// terms are bands of tint; after six they start again, and the number is always written
+// Each term has a tint. The tints repeat after six terms, so the number is always shown too.
 const TINTS = 6;
 const ESCAPES = { "&": "&amp;", "<": "&lt;", ">": "&gt;", '"': "&quot;", "'": "&#x27;" };
 
 export const escape = (words) => String(words).replace(/[&<>"']/g, (c) => ESCAPES[c]);
 
-/** A coordinate, short. Half a tenth is rounded to the even one; only quarters can be that. */
+/** Formats a coordinate with at most one decimal. Exact ties (x.25, x.75) round to even. */
 export function num(value) {
   const down = Math.abs(value % 1) === 0.25;
   return (down ? value - Math.sign(value) * 0.05 : value).toFixed(1).replace(/\.?0$/, "");
 }
 
-/** One SVG element; what is null is left out. */
+/** Formats one SVG element, omitting attributes that are null or undefined. */
 export function el(tag, body = "", attributes = {}) {
   const parts = Object.entries(attributes)
     .filter(([, value]) => value !== null && value !== undefined)
@@ -35,21 +34,21 @@ export const text = (x, y, words, cls = "", anchor = "middle") =>
     "text-anchor": anchor === "start" ? null : anchor,
   });
 
-// Chinese, Japanese and Korean characters, and their marks.
+// Chinese, Japanese and Korean characters, and their punctuation.
 const FULL = "\\u2e80-\\ua4cf\\uac00-\\ud7a3\\uf900-\\ufaff\\uff01-\\uff60\\u{20000}-\\u{3ffff}";
 const IS_FULL = new RegExp(`[${FULL}]`, "u");
-const SQUARE = 2.1; // as wide as so many letters
-// A line may end behind any of them, but not behind a mark that opens, nor before one that closes.
+const SQUARE = 2.1; // the width of such a character, in Latin letters
+// A line may break after any of these, except after opening or before closing punctuation.
 const PIECE = new RegExp(
   `[（《「“‘]*(?:[${FULL}]|[^${FULL}“‘]+|.)[，。、；：？！）》」”’…]*`,
   "gu",
 );
 
-/** How many letters wide a text is. */
+/** The width of a text, in Latin letters. */
 export const widthOf = (words) =>
   [...words].reduce((sum, letter) => sum + (IS_FULL.test(letter) ? SQUARE : 1), 0);
 
-/** What stays on one line, if it can: [what stands between it and the one before, its letters]. */
+/** Splits a text at its possible line breaks. Each piece is [the separator before it, its text]. */
 const piecesOf = (words) =>
   words
     .split(/(?<!(?:^|\s)term)\s+|\s+(?!\d)/) // "term 1" stays together
@@ -58,7 +57,7 @@ const piecesOf = (words) =>
 
 const spaced = (piece, at) => [at ? "" : " ", [...piece]];
 
-/** Lines at most `limit` letters wide; a longer word is cut where it must be. */
+/** Wraps a text into lines of at most `limit` letters, splitting longer words. */
 export function wrap(words, limit) {
   const lines = [];
   let line = "";
@@ -69,8 +68,7 @@ export function wrap(words, limit) {
         lines.push(line);
         line = "";
       }
-      // code breaks after an opening, a comma or an equals sign, and before a full stop, if it
-      // can
+      // Prefer to break code after an opening bracket, a comma or an equals sign, or before a dot.
       let cut = 0;
       for (let n = 1; n <= limit; n += 1) {
         const before = word[n - 1];
@@ -103,8 +101,8 @@ function polygon(x, y, radius, corners, turn) {
 }
 
 /**
- * The shape of a state: hexagon leads, diamond asks, circle follows, triangle learns, cross is
- * down.
+ * Draws a state's badge: a hexagon for a leader, a diamond for a candidate, a circle for a
+ * follower, a triangle for a learner, and a cross for a node that is down.
  */
 export function badge(state, x, y, r = 8) {
   const mark = { class: `badge s-${state}` };
@@ -129,7 +127,7 @@ export function badge(state, x, y, r = 8) {
 
 export const snapshotWidth = (index) => 15 + 6.2 * String(index).length;
 
-/** A snapshot: everything up to an entry in one box, which names that entry's index. */
+/** Draws a snapshot as one box, labelled with the index of its last entry. */
 export function snapshotBox(x, y, index, height = 17) {
   const width = snapshotWidth(index);
   return (
@@ -139,8 +137,8 @@ export function snapshotBox(x, y, index, height = 17) {
 }
 
 /**
- * A log: one box an entry, tinted by term, the term inside; a line under what is committed. With
- * `snapshot`, what is before the first entry is drawn as one.
+ * Draws a log with one box per entry, tinted and labelled by term, and underlines the committed
+ * entries. With `snapshot`, a snapshot box precedes the first entry.
  */
 export function logStrip(x, y, terms, first = 1, commit = 0, box = 17, snapshot = false) {
   const before = snapshot ? snapshotWidth(first - 1) : 0;

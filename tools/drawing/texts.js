@@ -1,12 +1,11 @@
-// The texts that come with a trace, in the reader's language: its title, the names of its columns,
-// what its events say.
+// Translates the texts of a trace: its title, its lanes' labels and its events.
 //
-// What an author wrote is looked up as it is. What a cluster says by itself has numbers in it, and
-// a reader's run has others: it is looked up by its form.
+// Texts that an author wrote are looked up literally. Texts that the cluster generates contain
+// numbers that differ between runs, so they are matched against templates.
 
 import { N_, translated } from "./language.js";
 
-/** What a node can be. */
+/** The states of a node. */
 export const STATES = [
   N_("leader"),
   N_("candidate"),
@@ -25,7 +24,7 @@ const BLANKS = {
   why: ".+",
 };
 
-/** As code/rafttest/trace.cpp writes them, and the playground's nodes with bugs. */
+/** The templates of the texts from code/rafttest/trace.cpp and the playground's buggy nodes. */
 const FORMS = [
   N_("node {id}"),
   N_("{state}, term {term}"),
@@ -58,7 +57,7 @@ const FORMS = [
 
 let patterns;
 
-/** {form, values} of what a cluster says by itself; nothing for other texts. */
+/** Returns {form, values} for a text that matches a template, and otherwise undefined. */
 export function formOf(text) {
   const blank = (all, name) => `(?<${name}>${BLANKS[name] ?? String.raw`\d+`})`;
   patterns ??= FORMS.map(
@@ -78,7 +77,7 @@ export function partitionIn({ kind, text = "" }) {
 // that the message carries, so it is shown in brackets, as etcd prints a message's entries.
 const CARRIED = /^MsgApp (\d+\/\d+)$/;
 
-/** A text of a trace. */
+/** Translates a text of a trace. */
 export function told(text) {
   if (CARRIED.test(text)) return text.replace(CARRIED, "MsgApp [$1]");
   if (!globalThis.BOOK_WORDS) return text;
@@ -87,13 +86,13 @@ export function told(text) {
   return form ? translated(form, { ...values, state: translated(values.state ?? "") }) : whole;
 }
 
-/** What an event says. A call is code. */
+/** An event's translated text. Calls are code, and are not translated. */
 export const textOf = ({ kind, text }) => (kind === "call" ? text : told(text));
 
-// Names of messages and of states in the code, values, and what has no word in it.
+// Matches texts that need no translation: message and state names, values, and texts without words.
 const CODE = /^(Msg|State)[A-Z]|^\w+=|^nil$|^(?!.*[A-Za-z]{2})/;
 
-/** The texts of a trace that a catalogue needs besides the forms, each once. */
+/** The distinct texts of a trace that need translating, apart from the templates. */
 export function authored({ title, lanes, events }) {
   const said = events.filter(({ kind }) => kind !== "call").map(({ text }) => text);
   const all = [title, ...lanes.map(({ label }) => label), ...said];

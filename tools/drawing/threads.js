@@ -1,5 +1,4 @@
-// How events of threads and channels are drawn: calls, waiting, values that move, buffers,
-// closing.
+// Draws the events of threads and channels: calls, blocking, hand-offs, buffers and closing.
 
 import { _, listed, withRemark } from "./language.js";
 import { BAR, MARK } from "./layout.js";
@@ -7,7 +6,7 @@ import { el, num, text, wrap } from "./shapes.js";
 
 const CODE = { cls: "code", mono: true, gap: 7 };
 const WAIT = { cls: "wait", gap: 7 };
-const STEP = 15; // from a value in a buffer to the next
+const STEP = 15; // the distance between two values in a buffer
 
 const closes = ({ channel }) => _("closes {channel}", { channel });
 
@@ -70,7 +69,7 @@ export const THREADS = {
     const start = picture.layout.x.get(event.lane);
     const queue = queueOf(picture, event.channel);
     while (queue.length >= capacity(picture.trace, event.channel)) {
-      // a full buffer takes nothing: this is a new channel of that name
+      // A full buffer cannot accept a value, so this must be a new channel with the same name.
       const { x, y } = queue.shift();
       picture.back.push(el("path", "", { d: `M${num(x)} ${num(y + 8)}v14`, class: "track" }));
     }
@@ -121,10 +120,10 @@ export const THREADS = {
   },
 };
 
-/** The end of a blocked stretch that is blocked still when the picture ends. */
+/** The end of the bar of a lane that is still blocked when the picture ends. */
 export const zigzag = (x, y) => `M${num(x - 9)} ${num(y)}l4.5 -4l4.5 8l4.5 -8l4.5 4`;
 
-/** A value that nobody takes: its arrow stops before the other lane. */
+/** Draws a value that is never received: its arrow stops short of the other lane. */
 export function lostValue(picture, event) {
   const { layout } = picture;
   const start = layout.x.get(event.lane);
@@ -151,7 +150,7 @@ function unpark(picture, event, y) {
   picture.bar(event.lane, waits.top, y);
 }
 
-/** A close that wakes others is drawn as rays: its words stand above them. */
+/** A close that wakes other threads is drawn as rays, with its label above them. */
 function closesAbove(picture, event, y) {
   const { layout } = picture;
   const [side] = layout.side(event.lane);
@@ -161,7 +160,7 @@ function closesAbove(picture, event, y) {
   return [line, text(x, line - 6, closes(event), "code halo", side > 0 ? "start" : "end")];
 }
 
-/** The channel above an arrow that does not exist yet, the value below: [y of the arrow, marks]. */
+/** Labels an arrow with the channel above and the value below. Returns [the arrow's y, shapes]. */
 function arrowWords(picture, start, end, event) {
   const { layout } = picture;
   const [a, b] = layout.gap(start, end);
@@ -212,7 +211,7 @@ function slot(x, y, full) {
   );
 }
 
-/** A buffered value lies midway between who put it there and who will take it. */
+/** The x coordinate of a buffered value: midway between its sender and its receiver. */
 function slotX({ layout, trace }, event) {
   const taker = event.to || takerOf(trace, event);
   const here = layout.x.get(event.lane);
@@ -228,7 +227,7 @@ function capacity({ channels = [] }, name) {
   return known ? Math.max(1, known.capacity) : Infinity;
 }
 
-/** Who takes the value that this event puts into a buffer: first in, first out, if anybody does. */
+/** The lane that receives the value that this event buffers, in FIFO order, if there is one. */
 function takerOf(trace, event) {
   const waiting = [];
   for (const other of trace.events.filter(({ channels }) => channels.includes(event.channel))) {

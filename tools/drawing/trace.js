@@ -1,7 +1,7 @@
-// A scene's trace: reading it, refusing a bad one in one line.
+// Parses and validates a scene's trace.
 //
-// A trace is the JSON that a scene program prints: lanes (threads or nodes), channels, events in
-// order.
+// A trace is the JSON that a scene program prints: its lanes (threads or nodes), its channels, and
+// its events in order.
 
 import { STATES } from "./texts.js";
 
@@ -26,10 +26,10 @@ const KINDS = [
 const NEEDS_TO = ["handoff", "send"];
 const LANE_KINDS = ["client", "node", "thread"];
 
-/** A trace that can't be drawn. The message is one line and says how to mend it. */
+/** A trace cannot be drawn. The message is one line, and says how to fix the problem. */
 export class TraceError extends Error {}
 
-/** An event with everything that an event may say; `channels` begins with `channel`. */
+/** Fills in an event's optional fields. `channels` starts with `channel`. */
 export function complete(event) {
   const { lane, to, channel, channels, text, state, term, log, first, commit, id } = event;
   const names = channel
@@ -55,7 +55,7 @@ export function complete(event) {
 /** Whether a trace shows a Raft cluster and nothing else, so that it can be animated as one. */
 export const isCluster = ({ lanes }) => lanes.every(({ kind, state }) => kind === "node" && state);
 
-/** So many events tell how things stand before anybody acts: states, logs, a word on them. */
+/** The number of leading events that describe the initial state: states, logs, and then notes. */
 export function opening(events) {
   const order = ["state", "log", "note"];
   let at = 0;
@@ -68,7 +68,7 @@ export function opening(events) {
   return first < 0 ? events.length : first;
 }
 
-/** The trace in a text; `where` is its name in complaints. */
+/** Parses a trace. `where` names its source in error messages. */
 export function read(text, where) {
   const wrong = (what, mend) => {
     throw new TraceError(`${where}: ${what} — ${mend}`);

@@ -1,4 +1,4 @@
-// A trace in words: what the transcript says and a screen reader hears.
+// Describes a trace in sentences, for the transcript and for screen readers.
 
 import { _, listed, translated, withRemark } from "./language.js";
 import { textOf, told } from "./texts.js";

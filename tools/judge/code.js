@@ -1,16 +1,16 @@
-// The verdict on a Fill, a Hunt or a Kill: the reader's files are built into a program, its tests
-// are run.
+// Checks a Fill, Hunt or Kill exercise: builds the reader's files into a program, and runs its
+// tests.
 //
-// `exercise` is {runs, invariant, scenario, wrong, strict, starter}: whether it `runs` "tests" or a
-// "scenario"; the invariant that a hunter has to name; the scenario's text; the names of the wrong
-// nodes that a reader's test has to kill; whether each of them counts, not only all; the files as
-// they were given.
+// `exercise` is {runs, invariant, scenario, wrong, strict, starter}. `runs` is "tests" or
+// "scenario", and `scenario` is the scenario's text. `invariant` is the invariant that a Hunt's
+// answer must name. `wrong` names the mutants that the reader's test must kill, and with `strict`
+// each mutant is scored separately. `starter` has the original files.
 //
-// `world` is where that happens, the page or the terminal: build(name) makes the program with a
-// wrong node, or with the right one, whose name is "", and gives {said, program}, without a
-// program if it does not compile; `names` maps paths to what the reader calls the files; `limits`
-// are like PATIENT; tell(step, done, total) hears how far it is; `hide` is what the invariant's
-// name was hidden with, if it was.
+// `world` is the environment: the page or the terminal. build(name) builds the program with a
+// mutant, or the correct code if the name is "", and returns {said, program}, without a program
+// after a compile error. `names` maps paths to the file names that the reader sees. `limits` has
+// the shape of PATIENT. tell(step, done, total) receives the progress. `hide`, if present, is the
+// function that hashed the invariant's name.
 
 import { _, translated } from "../drawing/language.js";
 import { transcript } from "../drawing/words.js";
@@ -22,13 +22,13 @@ import { linesOf, part, verdict } from "./verdict.js";
 const SCENARIO = "scenario.txt";
 const PATIENCE = 20; // seconds for a scenario
 const RIGHT = "";
-// A reader's test has to pass on the right node so many times, before the wrong ones and after.
+// A reader's test must pass on the correct code this many times, before and after the mutants.
 const AGAIN = 3;
 
 /**
- * {passed, lines, said, diagnostics, broken, ran, failed, order}; `broken` if it does not compile,
- * `ran` is how many tests were run on the right node, `failed` are the names of those that don't
- * pass there, `order` the trace of the first order of threads that failed.
+ * Returns {passed, lines, said, diagnostics, broken, ran, failed, order}. `broken` means that the
+ * answer does not compile. `ran` counts the tests that ran on the correct code, and `failed` names
+ * those that failed there. `order` is the trace of the first failing thread interleaving.
  */
 export async function judge(exercise, files, world) {
   const refusal = refusalOf(files, exercise.starter);
@@ -51,10 +51,7 @@ export async function judge(exercise, files, world) {
   return { ...verdict(parts), ...about };
 }
 
-/**
- * Of an exercise's own wrong nodes, those that its test or its scenario does not notice: a
- * verdict.
- */
+/** Returns a result that fails for each mutant that the exercise's own test or scenario misses. */
 export async function survivors(exercise, world) {
   const parts = [];
   for (const name of exercise.wrong) {
@@ -83,7 +80,7 @@ async function judged({ runs, scenario }, program, world, times = 1) {
   }
 }
 
-/** `run` is the first that did not pass, if one before it did. */
+/** Runs the tests up to `times` times. `run` is the number of a run that failed after a pass. */
 async function tested(program, world, times) {
   let cases;
   let run = 0;
@@ -128,7 +125,7 @@ async function tested(program, world, times) {
   };
 }
 
-/** What the threads did, where there is more to tell than the failure. */
+/** Lists the steps of the failing interleaving, unless the failure is its only event. */
 function stepByStep(order) {
   if (!order || order.events.length < 2) return [];
   const steps = linesOf(transcript(order)).slice(-order.events.length);
@@ -137,7 +134,7 @@ function stepByStep(order) {
 
 const explained = (how, message) => (how === "failed" ? failure(message) : linesOf(message));
 
-/** The reader's node has to say what the right one says. */
+/** Checks that the reader's node prints the same output as the correct node. */
 async function played(program, scenario, world) {
   world.tell(_("Running the scenario"), 0, 0);
   const done = await program.run({ args: [SCENARIO], files: { [SCENARIO]: scenario } }, PATIENCE);
@@ -163,8 +160,8 @@ async function played(program, scenario, world) {
 }
 
 /**
- * The reader's test is right about the right node, each time, and about every wrong one. A test
- * that fails by chance would kill whatever it is given.
+ * Checks that the reader's test passes on the correct code every time, and fails on every mutant. A
+ * flaky test would otherwise appear to kill every mutant.
  */
 async function killed(right, { runs, wrong, strict }, passed, world, run) {
   if (!passed) return verdict(right, unfit(run));
@@ -173,7 +170,7 @@ async function killed(right, { runs, wrong, strict }, passed, world, run) {
     world.tell(_("Running your test on the buggy variants"), at, wrong.length);
     parts.push(await dies(name, world));
   }
-  // Who gives marks tries them in an order that nobody knows, and tells of them in one.
+  // A grader runs the mutants in a secret order, so sort the results before reporting them.
   if (strict) parts.push(...parts.splice(1).sort((one, other) => (one.name < other.name ? -1 : 1)));
   const alive = parts.filter((one) => !one.passed).length;
   if (!alive || (strict && alive < wrong.length)) {
@@ -206,7 +203,7 @@ const unfit = (run) =>
 const kills = (name) => _("kills: {name}", { name: translated(name) });
 const tried = (title, dead) => part(title, dead, dead ? [] : [_("survived")]);
 
-/** A test fails on the wrong node; a program that can't even start is dead, too. */
+/** Checks that a test fails on a mutant. A program that cannot start also counts as killed. */
 async function dies(name, world) {
   const title = kills(name);
   const { program, said } = await world.build(name);
@@ -221,7 +218,7 @@ async function dies(name, world) {
   }
 }
 
-/** The wrong node says something else than the scenario. */
+/** Checks that a mutant's output differs from the scenario's expected output. */
 async function disagrees(name, exercise, world) {
   const title = kills(name);
   const { program, said } = await world.build(name);
@@ -239,7 +236,7 @@ function misbuilt(title, said, world) {
   ]);
 }
 
-/** A hunter says which invariant the bug broke. */
+/** Checks that a Hunt's answer names the invariant that the bug violates. */
 function named(invariant, answer, hide = (name) => name) {
   // The name may follow the starter's colon, have a line of its own, or replace the whole file.
   const afterColon = /^\s*broken invariant:(.*\w.*)$/im.exec(answer)?.[1];

@@ -1,19 +1,19 @@
-// The verdict on a Compose: the reader's scenario is played by a node, or the reader's text by a
-// program.
+// Checks a Compose exercise: a node runs the reader's scenario, or a program runs the reader's
+// text.
 //
-// An exercise is what tools/book/exercises/page.py says of it. A node has rewrite(file), which
-// gives the file with what is said now, {text}, or what is wrong with it, {complaint}; a program
-// is what tests.js describes.
+// tools/book/exercises/page.py defines the fields of an exercise. A node has rewrite(file), which
+// returns {text}, the file with the actual output, or {complaint}, an error message. tests.js
+// describes the interface of a program.
 
 import { _, translated } from "../drawing/language.js";
 import { Stopped } from "./stopped.js";
 import { FILE, linesOf, part, verdict } from "./verdict.js";
 
-const MOST = 20; // lines of what a node said, below one part
-const LIMIT = 20; // seconds for a play
-const LONGEST = 60000; // letters of a conversation that are shown
+const MOST = 20; // the most lines of a node's output to show for one part
+const LIMIT = 20; // seconds for one run
+const LONGEST = 60000; // the most characters of a scenario's output to show
 
-/** The reader's scenario is played, then asked, and the answers must fit: {passed, lines, said}. */
+/** Runs the reader's scenario, then checks the expected state. Returns {passed, lines, said}. */
 export async function compose(node, { expects }, files) {
   const answer = withoutInvisibles(files[FILE]);
   const { text, complaint } = await conversation(node, answer);
@@ -44,7 +44,7 @@ const short = (text) =>
 
 const has = ([source, flags] = ["", "m"], said) => new RegExp(source, flags).test(said);
 
-/** The answer to one more directive, at a level at which it is heard. */
+/** Appends one directive to the scenario, and returns its output at log level debug. */
 async function asked(node, answer, ask) {
   const { text, complaint } = await conversation(
     node,
@@ -53,7 +53,7 @@ async function asked(node, answer, ask) {
   return complaint || text.split(`\n${ask}\n----\n`).at(-1);
 }
 
-/** A file with what the nodes say, or what is wrong with it. */
+/** Returns the scenario with the nodes' actual output, or an error message. */
 async function conversation(node, file) {
   if (file === "")
     return {
@@ -69,7 +69,7 @@ async function conversation(node, file) {
   }
 }
 
-/** A program that came with the exercise reads the reader's text, and judges it. */
+/** Runs the exercise's own program, which reads and checks the reader's text. */
 export async function performed(program, { [FILE]: answer }) {
   const name = _("your answer");
   const done = await program.run(

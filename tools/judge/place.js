@@ -1,13 +1,13 @@
-// Where a program fell, for the reader: in which function of theirs or of the book's.
+// Names the function of the reader or of the book in which a program crashed.
 
 import { N_, _, translated } from "../drawing/language.js";
 
 export const TOO_DEEP = N_("stack overflow");
-const DEEP = 16; // so often among the last calls is no accident
-// The libraries' functions, the test itself, and what tells of the fall.
+const DEEP = 16; // a function that appears this often in the backtrace indicates a stack overflow
+// Frames to skip: library functions, the test body, and the crash handler.
 const OTHERS = /^(\?\?|_|(\S+ )?(std|__gnu_cxx|testing)::|(main|fell)$)|::TestBody$/;
 
-/** What befell it, and in which of its `calls`, whose names come with the last one first. */
+/** Describes the crash `fell` and its function. `calls` is the backtrace, innermost call first. */
 export function fellIn(fell, calls) {
   const names = calls
     .map((call) => call.replaceAll("(anonymous namespace)::", "").split("(")[0])

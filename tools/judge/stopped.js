@@ -1,2 +1,2 @@
-/** The node found an invariant broken, and can't go on: the page's or the terminal's. */
+/** Thrown when a node, in the page or in the terminal, aborts because an invariant is violated. */
 export class Stopped extends Error {}

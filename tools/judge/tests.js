@@ -1,22 +1,21 @@
-// Runs a GoogleTest program one test at a time: a test that crashes or runs for ever costs its
-// own verdict only, and the program's own report, not its output, says what passed.
+// Runs a GoogleTest program one test at a time, so that a crash or an endless loop fails only that
+// test. Results come from the program's report, not from its output.
 //
-// A program has run({args, files, env}, seconds), which gives {late: true}, or {code, fell, said,
-// report}: `fell` says in words why it ended in the middle; `reportAt`, where it may write its
-// report; close(). It is a program of the page (compiler/program.js) or of the terminal
-// (terminal/program.mjs).
+// A program is a compiler/program.js in the page or a terminal/program.mjs in the terminal. Its
+// run({args, files, env}, seconds) returns {late: true} or {code, fell, said, report}, where `fell`
+// describes a crash. It also has close(), and `reportAt`, the path for its report.
 
 import { _ } from "../drawing/language.js";
 import { read } from "../drawing/trace.js";
 
-/** Seconds for a test; for one once another has hung; and for one that is to fail. */
+/** Time limits in seconds: for a test, for a test after another has hung, and for a mutant. */
 export const PATIENT = { test: 20, impatient: 5, wrong: 10 };
 
-/** The program could not even say which tests it has. */
+/** The program failed to list its tests. */
 export class ListingFailed extends Error {}
 
 export async function names(program, { test }, only = "") {
-  const patience = 3 * test; // a page's program is compiled to the machine's code at its first run
+  const patience = 3 * test; // in a page, the first run also compiles the WebAssembly
   const args = ["--gtest_list_tests", ...(only ? [`--gtest_filter=${only}`] : [])];
   const { code, fell, late, said } = await program.run({ args }, patience);
   if (late || code !== 0)
@@ -35,9 +34,9 @@ export async function names(program, { test }, only = "") {
 }
 
 /**
- * Every test's {name, how, message, said, order}; `how` is passed, failed, crashed or hung; `order`
- * is the trace of the order of threads that failed, if there is one; tell(done, total) hears of
- * each.
+ * Returns {name, how, message, said, order} for each test. `how` is passed, failed, crashed or
+ * hung. `order` is the trace of the failing thread interleaving, if there is one. tell(done, total)
+ * is called for each test.
  */
 export async function runAll(program, limits, tell = () => {}, only = "") {
   const cases = [];
@@ -51,7 +50,7 @@ export async function runAll(program, limits, tell = () => {}, only = "") {
   return cases;
 }
 
-/** Whether a test does not pass; the first that doesn't ends the matter. */
+/** Returns whether any test fails, stopping at the first failure. */
 export async function oneFails(program, limits) {
   for (const name of await names(program, limits)) {
     if ((await runOne(program, name, limits.wrong)).how !== "passed") return true;
@@ -89,7 +88,7 @@ async function runOne(program, name, limit) {
   return { name, how: "passed", message: "", said };
 }
 
-/** The failures in GoogleTest's report; nothing if there is no report of a test that ran. */
+/** Returns the failures in GoogleTest's report, or nothing if no test was reported. */
 function messagesOf({ report }) {
   try {
     const ran = JSON.parse(report).testsuites.flatMap((suite) => suite.testsuite);
@@ -102,8 +101,8 @@ function messagesOf({ report }) {
 }
 
 /**
- * code/explore/test.cpp prints it. Where nothing was reported but the failure, there is none; nor
- * where the reader's code prints such a line.
+ * Parses the failing interleaving that code/explore/test.cpp prints. Returns undefined if the trace
+ * is empty or malformed, as when the reader's code prints a similar line.
  */
 function orderIn(said) {
   const line = /^order: (.*)$/m.exec(said);
@@ -117,7 +116,7 @@ function orderIn(said) {
 const OURS = /^(order: |\[[ -]|\[=|Note: Google Test|Running main\(\)| *\d+ FAILED TESTS?$|$)/;
 const FAILURE = /^.+:\d+: (Failure|Skipped)$/;
 
-/** Of what a program said, what the reader's code printed: not GoogleTest's lines. */
+/** Returns the lines that the reader's code printed, without GoogleTest's own output. */
 export function printed(said) {
   const lines = [];
   let failing = false;
@@ -131,7 +130,7 @@ export function printed(said) {
 
 const tail = (said) => said.trimEnd().split("\n").slice(-5).join("\n");
 
-/** Why a program ended in the middle: its own line about it, or what befell it. */
+/** Explains why a program ended during a test: with its own error message, or else the crash. */
 export function lastWords({ said, fell, code }) {
   const lines = said.split("\n");
   const reason = lines.find((line) => /broken invariant|^yours to write: /.test(line));

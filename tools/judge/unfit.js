@@ -1,8 +1,9 @@
-// What an answer's text may not do to whoever is compiled with it. It is the same wherever an
-// answer is judged, so that nobody hears it first from whoever gives the marks.
+// Rejects answers that could interfere with the tests that they are compiled with. The same rules
+// apply wherever an answer is checked, so the grader rejects nothing that the student's check
+// accepts.
 //
-// A header is read by the tests, too: a macro in there could make their expectations say nothing,
-// and an operator in the standard library's namespace could make everything equal.
+// The tests also include the reader's headers. A macro there could disable their assertions, and an
+// operator in namespace std could make all values compare equal.
 
 import { _ } from "../drawing/language.js";
 
@@ -16,21 +17,21 @@ const TOKEN = new RegExp(
     .join("|"),
   "gs",
 );
-// Machine code, written out or put among the code as data.
+// Machine code: inline assembly, or data placed in a code section.
 const MACHINE = /\b(?:__)?asm(?:__)?\b|\b(?:__)?section(?:__)?\s*\(/g;
-// The usual ways out of a test. tools/book/grading/symbols.py finds the others.
+// Common ways to escape from a test. tools/book/grading/symbols.py finds the others.
 const OUTSIDE =
   /\bstd::(?:[io]?fstream|filesystem)\b|(?<![\w.>])(?:exit|_exit|_Exit|fopen|getenv)(?=\s*\()/g;
-const JUDGES = /\b(?:testing|explore)\b/g; // whose tests judge; a kill's answer is a test
-// A macro goes by its name: one that the starter has may be where the bug is.
+const JUDGES = /\b(?:testing|explore)\b/g; // the test frameworks; only a Kill's answer may use them
+// Macros are compared by name only, because the bug may be in the body of a starter's macro.
 const FOR_OTHERS =
   /^\s*(?:#|%:)\s*(?:define\s+\w+|(?:define|undef|pragma|include_next|line)\b[^\n]*)|\b_Pragma\b|\b__pragma\b|\bnamespace\s+std\b|\btemplate\s*<\s*>/gm;
-// What is compiled beside it has the tests in it. So it may have the standard library, and what the
-// rooms of code/ show to each other.
+// An answer must not include the tests. It may include only standard headers and the headers of the
+// modules in code/.
 const BRINGS = /^\s*(?:#|%:)\s*(?:include|include_next|import|embed)\b/;
 const KNOWN = /^\s*#\s*include\s*(?:<[\w\x2f]+(?:\.h)?>|"\w+\/[\w\x2f]+\.hpp")\s*$/;
 
-/** The verdict on the first thing that the starter has not, and no answer needs; or nothing. */
+/** Returns a failing result for the first forbidden construct that the starter lacks, if any. */
 export function unfit(files, starter = files) {
   for (const [path, text] of Object.entries(files)) {
     if (path.endsWith(".txt")) continue;
@@ -65,7 +66,7 @@ const refused = (why) => ({
 function odd(path, text) {
   const whole = text.replace(/\\[ \t]*\r?\n/g, "");
   const plain = blank(whole, true);
-  const spoken = blank(whole, false).split("\n"); // with the names of files
+  const spoken = blank(whole, false).split("\n"); // keeps the quoted file names
   const rules = [MACHINE, OUTSIDE];
   if (path !== "answer.cpp") rules.push(JUDGES);
   if (path.endsWith(".hpp")) rules.push(FOR_OTHERS);
@@ -77,7 +78,7 @@ function odd(path, text) {
   ].map((words) => words.trim().split(/\s+/).join(" "));
 }
 
-/** With spaces over its comments, and over its `literals` on request. */
+/** Replaces comments with spaces, and also string literals if `literals` is set. */
 function blank(text, literals) {
   return text.replace(TOKEN, (token, ...rest) =>
     rest.at(-1).literal && !literals ? token : token.replace(/[^\n]/g, " "),

@@ -1,5 +1,5 @@
-# What `cmake --install` installs, and what `cpack` makes of it. Headers and libraries get a folder
-# of their own: others have a libraft.a, too.
+# The install rules and the CPack configuration. Headers and libraries get their own subfolder,
+# because other packages also install a libraft.a.
 include(GNUInstallDirs)
 include(CMakePackageConfigHelpers)
 set(here ${CMAKE_CURRENT_LIST_DIR})
@@ -7,7 +7,8 @@ set(name raft-step-by-step)
 set(config ${CMAKE_INSTALL_LIBDIR}/cmake/raft_step_by_step)
 set(BOOK_SITE ${PROJECT_SOURCE_DIR}/build/site CACHE PATH "the built book, which is installed too")
 
-# Installed, a room links the rooms that it includes, and others' libraries wherever they lie.
+# Installs a module. Its target links the modules that it includes, and third-party libraries
+# wherever the user has them.
 function(install_room room)
   set(there ${${room}_uses} ${${room}_released_uses})
   list(TRANSFORM there PREPEND raft_step_by_step::)
@@ -38,10 +39,10 @@ endfunction()
 
 set(made ${PROJECT_BINARY_DIR}/package)
 
-# Installs a program with the manual page that `template` makes of its --help.
+# Installs a program, and a manual page that is generated from `template` and its --help.
 function(install_program program template)
   install(TARGETS ${program})
-  if(NOT CMAKE_CROSSCOMPILING)  # the page is what the program says of itself
+  if(NOT CMAKE_CROSSCOMPILING)  # generating the page runs the program
     add_custom_command(
       OUTPUT ${made}/${program}.1
       COMMAND ${CMAKE_COMMAND} -Dprogram=${program} -Dfile=$<TARGET_FILE:${program}>
@@ -81,7 +82,7 @@ install(FILES ${here}/README ${PROJECT_SOURCE_DIR}/LICENSE-TEXT
         DESTINATION ${CMAKE_INSTALL_DATADIR}/doc/${name})
 install(FILES ${PROJECT_SOURCE_DIR}/LICENSE DESTINATION ${CMAKE_INSTALL_DATADIR}/doc/${name}
         RENAME copyright)
-# Not below doc/, which containers and small systems leave out.
+# Not below doc/, which containers and minimal systems omit.
 install(DIRECTORY ${BOOK_SITE}/ DESTINATION ${CMAKE_INSTALL_DATADIR}/${name}/book OPTIONAL)
 if(NOT EXISTS ${BOOK_SITE}/index.html)
   message(STATUS "No book to install yet: ./book read --no-serve builds it")

@@ -1,7 +1,8 @@
-# The rooms as they are at the last stage, in BOOK_CLEAN, and which of them each one includes.
+# Writes the modules' sources as of the last stage to BOOK_CLEAN, and finds each one's dependencies.
 #
-# CMake cuts them by itself, so that a guest needs neither Python nor unifdef. For the last stage
-# that is easy: every guard is true. A test compares the result with the stage's tree.
+# CMake removes the stage guards itself, so that a project that embeds ours needs neither Python nor
+# unifdef. At the last stage that is easy, because every guard is true. A test compares the result
+# with the stage's tree.
 set(BOOK_CLEAN ${PROJECT_BINARY_DIR}/clean)
 
 file(READ ${PROJECT_SOURCE_DIR}/chapters/story.toml story)

@@ -1,13 +1,13 @@
-# The rooms as libraries, and the programs that are installed: no tests, no warnings, no flags but
-# those that the code needs. Each links only the rooms that it includes.
+# Defines the modules as libraries, and the installed programs, without tests, warnings or optional
+# flags. Each target links only the modules that it includes.
 #
-# A guest's targets have long names, for its host may have a `server` of its own, and none is built
-# before the host asks for it.
+# In a subproject, targets get a prefix, because the parent may have its own `server`. They are
+# built only if the parent depends on them.
 if(PROJECT_IS_TOP_LEVEL)
   set(prefix "")
   set(unasked "")
   set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR})
-  set(CMAKE_POSITION_INDEPENDENT_CODE ON)  # what is installed may go into a shared library
+  set(CMAKE_POSITION_INDEPENDENT_CODE ON)  # users may link the libraries into a shared library
   add_compile_options($<$<CXX_COMPILER_ID:GNU,Clang>:-fno-semantic-interposition>)
   if(NOT CMAKE_BUILD_TYPE)
     set(CMAKE_BUILD_TYPE Release)
@@ -15,7 +15,7 @@ if(PROJECT_IS_TOP_LEVEL)
 else()
   set(prefix raft_step_by_step_)
   set(unasked EXCLUDE_FROM_ALL)
-  add_compile_options($<$<CXX_COMPILER_ID:GNU,Clang,AppleClang>:-w>)  # the host's may be errors
+  add_compile_options($<$<CXX_COMPILER_ID:GNU,Clang,AppleClang>:-w>)  # the parent may use -Werror
 endif()
 add_compile_definitions(RAFT_CHECK_INVARIANTS=$<IF:$<CONFIG:Debug>,true,false>)
 add_compile_options($<$<CXX_COMPILER_ID:GNU,Clang,AppleClang>:-fmacro-prefix-map=${BOOK_CLEAN}=code>)

@@ -1,6 +1,6 @@
-# The targets without a namespace, as a stage's tree has them: each brings the rooms before it.
-# They are made when the project that uses them is read to its end, so that its own targets keep
-# their names. Rooms that are not listed here never had such a name.
+# Defines the targets without a namespace, as in a stage's tree, where each links all lower modules.
+# They are defined after the whole consuming project has been read, so that its own targets keep
+# their names. Modules that are not listed here never had such a name.
 function(raft_step_by_step_plain_names)
   set(below "")
   foreach(room base fs csp raftpb raft rafttest wal snap rafthttp node server kv sim)

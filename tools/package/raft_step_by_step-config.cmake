@@ -1,11 +1,12 @@
-# What find_package(raft_step_by_step) reads.
+# The package configuration file for find_package(raft_step_by_step).
 include(CMakeFindDependencyMacro)
 find_dependency(Threads)
-find_package(OpenSSL QUIET)  # for raft_step_by_step::rafthttp, and what stands on it
+find_package(OpenSSL QUIET)  # for raft_step_by_step::rafthttp and its dependents
 
 include(${CMAKE_CURRENT_LIST_DIR}/targets.cmake)
 
-# The plain names are made in the topmost folder, which has to see what they stand for.
+# The plain names are defined in the top-level directory, so the imported targets must be visible
+# there.
 get_directory_property(raft_step_by_step_rooms IMPORTED_TARGETS)
 list(FILTER raft_step_by_step_rooms INCLUDE REGEX "^raft_step_by_step::")
 set_property(TARGET ${raft_step_by_step_rooms} PROPERTY IMPORTED_GLOBAL ON)

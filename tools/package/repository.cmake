@@ -1,8 +1,8 @@
-# What the repository's build has, and a stage's tree has not: stages to choose from, and a library
-# that is installed, or is another project's guest.
+# The parts of the build that the repository has and a stage's tree lacks: selecting a stage, and
+# building the library for installation or as a subproject.
 #
-# The workshop is the build that readers know, with tests, scenes and all programs. A guest never
-# has it, and without it library.cmake makes the targets.
+# BOOK_WORKSHOP selects the development build, with tests, scenes and all programs. It is always off
+# in a subproject. When it is off, library.cmake defines the targets.
 include(${CMAKE_CURRENT_LIST_DIR}/version.cmake)
 set(BOOK_PROGRAMS raftkv raftwitness raftetcd)
 set(BOOK_WORKSHOP OFF)
@@ -21,7 +21,7 @@ if(BOOK_WORKSHOP)
 endif()
 
 if(BOOK_WORKSHOP AND BOOK_STAGE)
-  # The story says which files are alive, and a header defines the names that the guards compare.
+  # story.toml lists the stage's files, and a generated header defines the guards' stage names.
   find_program(BOOK_PYTHON NAMES python3 PATHS /usr/bin NO_DEFAULT_PATH)
   execute_process(
     COMMAND ${BOOK_PYTHON} -B -m weave cmake --out ${PROJECT_BINARY_DIR}/story "${BOOK_STAGE}"
@@ -40,7 +40,7 @@ if(PROJECT_IS_TOP_LEVEL AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
 elseif(PROJECT_IS_TOP_LEVEL)
   set(CMAKE_INTERPROCEDURAL_OPTIMIZATION_RELEASE OFF)
 endif()
-# The workshop's sources are compiled where they stand. Names that nobody defines are all 0, so
+# The development build compiles the guarded sources in place. Undefined macros evaluate to 0, so
 # every guard is true.
 if(NOT BOOK_WORKSHOP)
   include(${CMAKE_CURRENT_LIST_DIR}/library.cmake)

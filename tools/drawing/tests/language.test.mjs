@@ -1,4 +1,4 @@
-// Pictures and their words in another language.
+// Tests the translation of pictures and transcripts.
 import assert from "node:assert/strict";
 import { afterEach, test } from "node:test";
 import { _, addressOf, inTurn, listed, ngettext, pgettext, speak } from "../language.js";
@@ -39,7 +39,7 @@ const WORDS = {
 
 afterEach(() => speak(undefined));
 
-test("a run is told in the table's words, and in English where it has none", () => {
+test("a transcript uses the translations, and English where one is missing", () => {
   speak(WORDS);
   assert.deepEqual(transcript(trace).split("\n"), [
     "一次投票",
@@ -53,7 +53,7 @@ test("a run is told in the table's words, and in English where it has none", () 
   ]);
 });
 
-test("a picture has them, on lines that fit a phone", () => {
+test("a picture uses the translations, on lines that fit a phone", () => {
   speak(WORDS);
   const picture = svg(trace, NARROW, "p", "");
   const lines = [...picture.matchAll(/<text[^>]*>([^<]+)/g)].map(([, words]) => words);
@@ -61,11 +61,11 @@ test("a picture has them, on lines that fit a phone", () => {
   assert.ok(lines.some((line) => line.startsWith("节点 2 什么") && line.length < LONG.length));
 });
 
-test("a translator gets what the author wrote, and nothing that a cluster says by itself", () => {
+test("only authored texts are extracted, and not those that the cluster generates", () => {
   assert.deepEqual(authored(trace), ["A vote", NOTE]);
 });
 
-test("lines break between Chinese characters, but marks stay with their words", () => {
+test("lines break between Chinese characters, but punctuation stays with its word", () => {
   for (let limit = 8; limit < 40; limit += 1) {
     const lines = wrap(LONG, limit);
     assert.equal(lines.join("").replaceAll(" ", ""), LONG.replaceAll(" ", ""));
@@ -76,7 +76,7 @@ test("lines break between Chinese characters, but marks stay with their words", 
   }
 });
 
-test("what fills a blank is not read again, and what names no blank stays", () => {
+test("substituted values are not expanded again, and unknown placeholders stay", () => {
   assert.equal(_("{a} { … } {c}", { a: "{b} $&", b: "no" }), "{b} $& { … } {c}");
   speak({});
   assert.equal(_("constructor"), "constructor");
@@ -91,7 +91,7 @@ test("numbers, lists and contexts", () => {
   assert.equal(pgettext("room", "follower"), "follower");
 });
 
-test("a page that an edition lacks is the English one", (t) => {
+test("a page that an edition lacks links to the English page", (t) => {
   assert.equal(addressOf("chapters/b"), "chapters/b.html");
   globalThis.BOOK_PAGES = ["chapters/a"];
   t.after(() => delete globalThis.BOOK_PAGES);

@@ -1,4 +1,4 @@
-// What a trace says of its own beginning, and whose cards stand beside it.
+// Tests how a trace's initial state is recognized, and how its events are labelled.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { wrap } from "../shapes.js";
@@ -7,7 +7,7 @@ import { isCluster, opening } from "../trace.js";
 
 const kinds = (...all) => all.map((kind) => ({ kind, lane: kind === "note" ? "" : "1" }));
 
-test("an opening tells how things stand, and ends where somebody acts", () => {
+test("the opening describes the initial state, and ends at the first action", () => {
   assert.equal(opening(kinds("state", "log", "log", "note", "state", "send")), 4);
   assert.equal(opening(kinds("note", "log")), 1);
   assert.equal(opening(kinds("send", "arrive")), 0);

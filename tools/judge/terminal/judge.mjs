@@ -1,15 +1,15 @@
-// Judges an exercise for the terminal, with the scripts that judge it in its page.
-// tools/book/exercises/checker.py starts it, and they talk in lines of JSON:
+// Checks an exercise in the terminal, with the same scripts as its page.
+// tools/book/exercises/checker.py starts this script, and they exchange lines of JSON:
 //
-//   it is asked  {way, exercise, files, names}  once; `way` is one of WAYS
-//   it asks      {build: name}                  for a program, when it needs one: see code.js
-//   it is told   {said, program, late, preload, watched, edited}
-//                                               what the build said; the program's path, if any,
-//                                               and that of a library to be loaded into it; or, if
-//                                               it only stands in for one and keeps it to its time,
-//                                               the path of that one; the reader's files, if the
+//   receives     {way, exercise, files, names}  once; `way` is one of WAYS
+//   sends        {build: name}                  to request a program: see code.js
+//   receives     {said, program, late, preload, watched, edited}
+//                                               the build's output; the program's path, if any;
+//                                               the path of a library to preload; if the program
+//                                               is a launcher that enforces the time limit, the
+//                                               real program's path; the reader's files, if the
 //                                               program has line tables
-//   it answers   {verdict}
+//   sends        {verdict}
 import { createHash } from "node:crypto";
 import { createInterface } from "node:readline";
 import { judge, survivors } from "../code.js";
@@ -34,7 +34,7 @@ const WAYS = {
   solve: ({ exercise, text }) => edited(() => solved(text, exercise.step)),
 };
 
-/** A reader's raft.cpp after an edit, as the only line of a verdict. */
+/** Returns the reader's edited raft.cpp as the only line of a result. */
 function edited(edit) {
   try {
     return { passed: true, lines: [edit()] };
@@ -44,7 +44,7 @@ function edited(edit) {
   }
 }
 
-// A handout has no answers, and knows their lines by their sums.
+// A handout must not contain the answers, so it stores salted hashes of their lines.
 const hiding = (salt) =>
   salt && ((line) => createHash("sha256").update(`${salt}\n${line}`).digest("hex").slice(0, 16));
 
@@ -67,7 +67,7 @@ async function build(name, first = []) {
   return { said, late, program: program && new Program(program, first, preload, watched, edited) };
 }
 
-process.stdin.on("close", leave); // whoever asked has gone
+process.stdin.on("close", leave); // the parent process has exited
 process.on("SIGTERM", leave);
 
 function leave() {

@@ -1,5 +1,5 @@
-// The node of the terminal, for compositions: the native program `scenario`, as core.js is the
-// page's.
+// Runs the scenarios of Compose exercises in the terminal, with the native program `scenario`. It
+// has the same interface as core.js in the page.
 
 import { Stopped } from "../stopped.js";
 import { FILE } from "../verdict.js";
@@ -11,7 +11,7 @@ export class NativeNode {
     this.program = program;
   }
 
-  /** The file with what the nodes say now, {text}, or what is wrong with it, {complaint}. */
+  /** Returns {text}, the file with the nodes' actual output, or {complaint}, an error message. */
   async rewrite(text) {
     const { late, code, said, left } = await this.program.run(
       { args: ["--rewrite", FILE], files: { [FILE]: text } },

@@ -1,6 +1,6 @@
-// Why and where a program crashed. tools/book/exercises/backtrace.cpp has it print the addresses of
-// its calls, the last one first; addr2line, which comes with the compiler, knows the functions and,
-// in a program with line tables, the lines.
+// Explains why and where a program crashed. tools/book/exercises/backtrace.cpp prints the addresses
+// of its call stack, innermost first. addr2line resolves them to functions, and to lines if the
+// program has line tables.
 
 import { execFileSync } from "node:child_process";
 import { posix } from "node:path";

@@ -1,5 +1,5 @@
-// A native program as something to run, with limits of time and output. It runs in a directory of
-// its own and in a process group of its own, and nothing of either is left when it is over.
+// Runs a native program with limits on its time and output. Each run has its own directory and
+// process group, and both are removed afterwards.
 
 import { spawn } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
@@ -7,9 +7,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { explained } from "./place.mjs";
 
-// bytes of output that are kept; a program that prints for ever must not fill the memory
+// The most bytes of output to keep, so that endless output cannot exhaust the memory.
 const MOST = 10_000_000;
-// LD_PRELOAD is parted at spaces and colons, and the book may lie in a folder with either.
+// LD_PRELOAD is split at spaces and colons, and the book's path may contain either.
 const PRELOADED = "./preloaded.so";
 const SIGNALS = {
   SIGABRT: "it aborted",
@@ -18,21 +18,22 @@ const SIGNALS = {
   SIGKILL: "it was killed",
   SIGSEGV: "invalid memory access",
 };
-// How a watched program ends when its time is over; tools/book/grading/launcher.py watches it.
+// The exit code with which tools/book/grading/launcher.py reports a timeout.
 const OVER = 124;
-const BUSY = 20; // times as long a machine may take that has others to serve
+const BUSY = 20; // the factor by which a busy machine may exceed the time limit
 const running = new Set();
 
-/** Ends whatever runs still. */
+/** Kills every program that is still running. */
 export function endAll() {
   for (const child of running) end(child);
 }
 
 export class Program {
   /**
-   * `first` are arguments that stand before all others; `preload` is loaded into it; does it stand
-   * in for a `watched` one, it is told its seconds, and counts only those that it was given. A
-   * crash names its line in one of the files `edited`.
+   * `first` are arguments that precede all others, and `preload` is a library to preload. If
+   * `watched` is set, `path` is a launcher for that program; the launcher receives the time limit
+   * and does not count time spent waiting for a processor. A crash is reported with its line in one
+   * of the files `edited`.
    */
   constructor(path, first = [], preload = "", watched = "", edited = []) {
     Object.assign(this, { path, first, preload, watched, edited });
@@ -40,8 +41,8 @@ export class Program {
   }
 
   /**
-   * How it ended: {code, fell, said, report, left}; `left` is what became of its files. {late:
-   * true} if it did not.
+   * Runs the program. Returns {code, fell, said, report, left}, where `left` has the final contents
+   * of its files, or {late: true} after a timeout.
    */
   async run({ args, files = {}, env = {} }, seconds) {
     const room = mkdtempSync(join(tmpdir(), "book-"));
@@ -80,7 +81,7 @@ export class Program {
     return { ...done, ...explained(done, this.watched || this.path, this.edited) };
   }
 
-  close() {} // nothing of it is left between two runs
+  close() {} // a run leaves nothing to clean up
 }
 
 function contents(path) {
@@ -93,7 +94,7 @@ function contents(path) {
 
 function finished(child, seconds) {
   running.add(child);
-  const heard = new Heard();
+  const heard = new Output();
   for (const stream of [child.stdout, child.stderr]) stream.on("data", (bytes) => heard.add(bytes));
   return new Promise((done) => {
     const over = (how) => {
@@ -110,17 +111,17 @@ function finished(child, seconds) {
   });
 }
 
-/** The whole group, whatever the program started. */
+/** Kills the program's whole process group. */
 function end(child) {
   try {
     process.kill(-child.pid, "SIGKILL");
   } catch {
-    /* nobody is left */
+    /* The group has already exited. */
   }
 }
 
-/** The beginning of what a program says; the rest is counted. */
-class Heard {
+/** Collects the beginning of a program's output, and counts the remaining bytes. */
+class Output {
   constructor() {
     Object.assign(this, { parts: [], size: 0 });
   }

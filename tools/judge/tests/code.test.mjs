@@ -1,4 +1,4 @@
-// Verdicts on code, with a world that only says it has built something.
+// Tests the checking of code exercises, with a fake environment that compiles nothing.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { judge } from "../code.js";
@@ -6,7 +6,7 @@ import { predict } from "../predict.js";
 import { PATIENT, printed } from "../tests.js";
 import { part, verdict } from "../verdict.js";
 
-/** A world whose programs have one test, which passes as often as `outcomes` says. */
+/** A fake environment whose programs have one test, with the results listed in `outcomes`. */
 function world(outcomes) {
   const left = { ...outcomes };
   const runs = (name) => ({
@@ -30,12 +30,12 @@ function world(outcomes) {
 const kill = { runs: "tests", wrong: ["it forgets"], invariant: "" };
 const hunt = { runs: "tests", wrong: [], invariant: "INV-LOG-1" };
 
-test("a test that always passes on the right node and never on the wrong one kills", async () => {
+test("a test that always passes on the correct code and fails on the mutant kills it", async () => {
   assert.ok((await judge(kill, {}, world({ "it forgets": [false] }))).passed);
 });
 
 for (const failing of [0, 1, 2, 3, 4, 5]) {
-  test(`one that fails on the right node in run ${failing + 1} does not`, async () => {
+  test(`a test that fails on the correct code in run ${failing + 1} kills nothing`, async () => {
     const right = Array.from({ length: 6 }, (_, run) => run !== failing);
     const verdict = await judge(kill, {}, world({ "": right, "it forgets": [false] }));
     assert.equal(verdict.passed, false);
@@ -56,7 +56,7 @@ for (const answer of [
   "INV-LOG-1\n",
   "# Name the invariant.\nbroken invariant:\nINV-LOG-1\n",
 ]) {
-  test(`a hunter may write ${JSON.stringify(answer)}`, async () => {
+  test(`a Hunt accepts the answer ${JSON.stringify(answer)}`, async () => {
     assert.ok((await judge(hunt, { "answer.txt": answer }, world({}))).passed);
   });
 }
@@ -70,17 +70,17 @@ for (const answer of [
   "broken invariant: INV-LOG-2\nINV-LOG-1\n",
   "# INV-LOG-1\nbroken invariant:\n",
 ]) {
-  test(`and not ${JSON.stringify(answer)}`, async () => {
+  test(`a Hunt rejects the answer ${JSON.stringify(answer)}`, async () => {
     assert.equal((await judge(hunt, { "answer.txt": answer }, world({}))).passed, false);
   });
 }
 
-test("a byte order mark before a right answer is nothing", () => {
+test("a byte order mark before a correct answer is ignored", () => {
   const exercise = { says: "one\ntwo\n", whose: "the program" };
   assert.ok(predict(exercise, { "answer.txt": "\uFEFFone\ntwo\n" }).passed);
 });
 
-test("what a program printed is told without GoogleTest's lines and failures", () => {
+test("a program's output is reported without GoogleTest's lines and failures", () => {
   const said = [
     "Running main() from gtest_main.cc",
     "Note: Google Test filter = Mine.Works",
@@ -98,7 +98,7 @@ test("what a program printed is told without GoogleTest's lines and failures", (
   assert.deepEqual(printed(said), ["look here", "and here"]);
 });
 
-test("a program that stops says why in its own words, if it has them", async () => {
+test("a program that aborts is reported with its own error message, if it has one", async () => {
   const stops = (said) => ({
     run: ({ args }) =>
       args[0] === "--gtest_list_tests"
@@ -117,7 +117,7 @@ test("a program that stops says why in its own words, if it has them", async () 
   assert.match((await told("something else\n"))[0], /crashed: it aborted$/);
 });
 
-test("failures behind the first are folded if their lines are many", () => {
+test("failures after the first are folded if they have many lines", () => {
   const failure = (name, count) => part(name, false, Array(count).fill("why"));
   const good = part("D", true);
   const { lines, fold } = verdict([failure("A", 3), failure("B", 5), good, failure("C", 4)], "Oh:");

@@ -1,4 +1,4 @@
-// What compilers, linkers and GoogleTest say, in words.
+// Tests the explanations of compiler, linker and GoogleTest output.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { compiler, diagnostics, failure, renamed } from "../explain.js";
@@ -13,7 +13,7 @@ code/raft/log.cpp:14:10: error: use of undeclared identifier 'entris'
 1 warning and 1 error generated.
 `;
 
-test("the first errors, with their lines of code", () => {
+test("the first errors are shown with their lines of code", () => {
   assert.deepEqual(compiler(BROKEN), [
     "code/raft/log.cpp:14: use of undeclared identifier 'entris'",
     "   14 |   return entris.size();",
@@ -21,7 +21,7 @@ test("the first errors, with their lines of code", () => {
   ]);
 });
 
-test("more than four are counted", () => {
+test("errors after the fourth are only counted", () => {
   const many = Array.from({ length: 6 }, (_, i) => `a.cpp:${i + 1}:1: error: wrong ${i}`).join(
     "\n",
   );
@@ -32,7 +32,7 @@ test("more than four are counted", () => {
   );
 });
 
-test("a body that is missing is one line, however often it is used", () => {
+test("a missing function body is reported once, however often it is used", () => {
   const said =
     "wasm-ld: error: rest.o: undefined symbol: raft::Unstable::restore(int)\nwasm-ld: error: rest.o: undefined symbol: raft::Unstable::restore(int)\n";
   assert.deepEqual(compiler(said), [
@@ -40,7 +40,7 @@ test("a body that is missing is one line, however often it is used", () => {
   ]);
 });
 
-test("warnings and errors have their places", () => {
+test("warnings and errors have their locations", () => {
   assert.deepEqual(
     diagnostics(BROKEN).map(({ line, column, severity }) => [line, column, severity]),
     [
@@ -64,7 +64,7 @@ const NAMES = {
   "/t/tree/": "",
 };
 
-test("errors stand at the reader's own files", () => {
+test("errors name the reader's own files", () => {
   assert.deepEqual(compiler(renamed(GCC, NAMES)), [
     "practice/p/code/node/node.cpp:12: 'foo' was not declared in this scope",
     "   12 |   return foo;",
@@ -74,7 +74,7 @@ test("errors stand at the reader's own files", () => {
   ]);
 });
 
-test("the terminal's linker, too, tells of a missing body", () => {
+test("a missing body is also recognized in the native linker's output", () => {
   assert.deepEqual(
     compiler("x.o: in function `main':\nx.cpp:1: undefined reference to `a::f(int)'\n"),
     ["nothing defines a::f(int): it is declared and used, but its body is missing"],
@@ -114,10 +114,10 @@ for (const [what, said, lines] of [
     ["a.cpp:9", "one", "a.cpp:12", "two"],
   ],
 ]) {
-  test(`GoogleTest, of ${what}`, () => assert.deepEqual(failure(said), lines));
+  test(`a GoogleTest failure is explained: ${what}`, () => assert.deepEqual(failure(said), lines));
 }
 
-test("a path may hold anything", () => {
+test("a path may contain any character", () => {
   for (const path of ["a b/x.cpp", "/a:1/x.cpp", "/ü & 'q' (2)/x.cpp"]) {
     const said = `In file included from ${path}:1:\n${path}:3:5: error: no name\n    3 | int\n`;
     assert.deepEqual(compiler(said), [`${path}:3: no name`, "    3 | int"]);

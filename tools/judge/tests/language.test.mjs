@@ -1,4 +1,4 @@
-// Verdicts in another language, whose table comes after the scripts, as it does in a worker.
+// Tests translated results. The translations are loaded after the scripts, as in a worker.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { speak } from "../../drawing/language.js";
@@ -12,7 +12,7 @@ speak({
   "node 2 leads": "节点 2 是领导者",
 });
 
-test("a wrong prediction", () => {
+test("a wrong prediction is reported in the reader's language", () => {
   const { lines } = predict({ says: "a\nb", whose: "the cluster" }, { "answer.txt": "a\nc" });
   assert.deepEqual(lines, [
     "✗ 你的预测   the first 1 of 2 lines are right",
@@ -20,7 +20,7 @@ test("a wrong prediction", () => {
   ]);
 });
 
-test("what an exercise expects", async () => {
+test("an exercise's expectations are translated", async () => {
   const node = { rewrite: (text) => ({ text }) };
   const expects = [{ name: "node 2 leads", finds: ["campaign", "m"], lacks: [] }];
   const { lines } = await compose(node, { expects }, { "answer.txt": "campaign 2" });

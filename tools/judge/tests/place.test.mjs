@@ -1,11 +1,11 @@
-// Where a program fell: the reader's function, and none of a library's.
+// Tests that a crash is attributed to the reader's function instead of a library's.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { fellIn } from "../place.js";
 
 const FELL = "invalid memory access";
 
-test("the last call that is the reader's is named", () => {
+test("the reader's innermost function is named", () => {
   for (const [calls, place] of [
     [["raft::Log::term(unsigned long)", "raft::step(raft::Message)"], ", in raft::Log::term"],
     [["void std::__introsort<int*>(int*)", "bool __gnu_cxx::x(int)", "a::b()"], ", in a::b"],
@@ -16,7 +16,7 @@ test("the last call that is the reader's is named", () => {
     assert.equal(fellIn(FELL, calls), FELL + place);
 });
 
-test("who calls without end is told so", () => {
+test("endless recursion is reported as a stack overflow", () => {
   const turns = Array.from({ length: 60 }, (_, i) => (i % 2 ? "a::one(int)" : "a::two()"));
   assert.equal(fellIn(FELL, turns), "stack overflow, in a::two");
 });

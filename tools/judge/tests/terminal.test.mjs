@@ -1,5 +1,5 @@
-// Programs of the terminal: what they say, what befalls them, what ends them. Shell scripts stand
-// in for them.
+// Tests running native programs: their output, crashes and timeouts. Shell scripts serve as the
+// programs.
 import assert from "node:assert/strict";
 import { chmodSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -19,7 +19,7 @@ function program(name, script) {
   return new Program(path);
 }
 
-test("it gets arguments, files and surroundings, and both its outputs are heard", async () => {
+test("a program gets its arguments, files and environment, and both outputs are captured", async () => {
   const { code, fell, said, left } = await program(
     "fine",
     'cat "$1"; echo "$BOOK_ANSWER" >&2; echo new > "$1"; exit 3',
@@ -33,7 +33,7 @@ test("it gets arguments, files and surroundings, and both its outputs are heard"
   );
 });
 
-test("a signal is said in words", async () => {
+test("a fatal signal is described in words", async () => {
   for (const [sign, words] of [
     ["ABRT", "it aborted"],
     ["SEGV", "invalid memory access"],
@@ -47,19 +47,19 @@ test("a signal is said in words", async () => {
   assert.match((await new Program("/nowhere").run({ args: [] }, 10)).fell, /ENOENT/);
 });
 
-test("an address that nobody knows is not shown", async () => {
+test("an address that cannot be resolved is not shown", async () => {
   const falls = program("falls", "echo before; echo; echo 'fell at 12 ab' >&2; kill -SEGV $$");
   const { fell, said } = await falls.run({ args: [] }, 10);
   assert.deepEqual([fell, said.trim()], ["invalid memory access", "before"]);
 });
 
-test("one that does not end is ended, with all that it has started", async () => {
+test("a program that times out is killed with all its children", async () => {
   const begun = Date.now();
   assert.equal((await program("waits", "sleep 30 & wait").run({ args: [] }, 0.2)).late, true);
   assert.ok(Date.now() - begun < 5000);
 });
 
-test("of endless output the beginning is kept", async () => {
+test("only the beginning of endless output is kept", async () => {
   const { said } = await program("talks", "head -c 30000000 /dev/zero | tr '\\\\0' x").run(
     { args: [] },
     20,
@@ -75,7 +75,7 @@ const TESTS = `case "$1" in
 *) sleep 30 ;;
 esac`;
 
-test("each test has its own verdict", async () => {
+test("each test has its own result", async () => {
   const cases = await runAll(program("tests", TESTS), { ...PATIENT, test: 1 });
   assert.deepEqual(
     cases.map(({ name, how }) => `${name} ${how}`),
@@ -93,7 +93,7 @@ test("each test has its own verdict", async () => {
   assert.equal(await oneFails(program("again", TESTS), PATIENT), true);
 });
 
-test("a node that stops says which invariant broke", async () => {
+test("a node that aborts reports the violated invariant", async () => {
   const node = new NativeNode(
     program("stops", 'echo "a.cpp:1: broken invariant: it must hold (a < b)" >&2; kill -ABRT $$'),
   );

@@ -1,9 +1,9 @@
-// What axe says of a page, and how it is spared the work of looking at the same thing again.
+// Runs the axe accessibility checker on a page, skipping elements that it has already checked.
 import { createRequire } from "node:module";
 
 const require = createRequire(import.meta.url);
 
-// Folds hide what they hold from axe as from everyone: open them first.
+// axe ignores the contents of closed folds, so open them first.
 export const unfold = (page) =>
   page.evaluate(() =>
     document.querySelectorAll("details").forEach((fold) => {
@@ -11,8 +11,7 @@ export const unfold = (page) =>
     }),
   );
 
-// A page of code has thousands of words in a dozen colours: of those that look the same, one is
-// looked at.
+// A page of code has thousands of tokens in a dozen colours. Keep one token of each style.
 export const oneOfEachWord = (page) =>
   page.evaluate(() => {
     const seen = new Set();
@@ -24,11 +23,12 @@ export const oneOfEachWord = (page) =>
     }
   });
 
-const measured = new Set(); // looks whose contrast was right on some page
-let linksStandOut = false; // from the text around them, by the style sheet of all pages
+const measured = new Set(); // styles whose contrast passed on an earlier page
+// Whether link-in-text-block has passed; all pages share their link style.
+let linksStandOut = false;
 
-// Contrast takes axe longer than everything else: of all texts that look the same, one is measured.
-// This marks them, but those that were measured on another page, and returns the looks it has seen.
+// The contrast rule is axe's slowest, so only one text of each style is measured. This marks those
+// texts, skips styles that passed on another page, and returns the styles that it found.
 const oneOfEachLook = (page, within) =>
   page.evaluate(
     ([selector, measuredBefore]) => {
@@ -60,11 +60,11 @@ const oneOfEachLook = (page, within) =>
     [within, [...measured]],
   );
 
-// Where a part of a page is examined, axe reads all of it none the less: what is long, and belongs
-// to other parts, is taken out meanwhile.
+// axe reads the whole page even when it checks only a part, so large elements outside that part are
+// removed temporarily.
 const LONG = "figure.excerpt, table, div.highlight, svg";
 
-/** What axe finds grave in a page, or within some of its elements. */
+/** Returns the serious and critical violations in a page, or within some of its elements. */
 export async function axe(page, within = "", { contrastOnly = false } = {}) {
   await unfold(page);
   await page.addScriptTag({ path: require.resolve("axe-core/axe.min.js") });

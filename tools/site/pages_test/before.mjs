@@ -1,8 +1,8 @@
-// What a scene shows before it plays, and that nothing on the page moves when it does.
+// Tests what a scene shows before it plays, and that playing it does not shift the page's layout.
 
 const PAGES = { "a recording": "chapters/channels.html", "on the node": "chapters/elections.html" };
 
-/** What can be seen and heard of each scene of a page. */
+/** Collects the visible and the screen-reader content of each scene on a page. */
 const told = (page) =>
   page.locator("figure.scene:has(raft-scene)").evaluateAll((figures) =>
     figures.map((figure) => {
@@ -26,7 +26,7 @@ const told = (page) =>
     }),
   );
 
-/** Every scene of a page is awake. */
+/** Waits until every scene on a page has its player. */
 async function wakeAll(page) {
   const scenes = page.locator("raft-scene");
   for (let i = 0; i < (await scenes.count()); i += 1) {
@@ -38,20 +38,20 @@ async function wakeAll(page) {
   }
 }
 
-/** What is wrong with scenes that are to hide their ends, or nothing. */
+/** Returns the problems of scenes that should hide their outcome. */
 const early = (scenes) =>
   scenes
     .filter(({ until }) => until !== null)
     .filter(({ until, rows, title, described }) => rows !== Number(until) || title || described)
     .map((scene) => `before it plays it tells ${JSON.stringify(scene)}`);
 
-/** What is wrong with scenes that are to show all. */
+/** Returns the problems of scenes that should show the whole run. */
 const partial = (scenes) =>
   scenes
     .filter(({ lines, rows, title }) => rows !== lines || !title)
     .map((scene) => `it tells no more than ${JSON.stringify(scene)}`);
 
-/** Presses Play, goes through the whole run, and says how far the scene's end moved. */
+/** Plays the whole run, and returns how far the bottom of the scene moved. */
 const movedBy = (scene) =>
   scene.evaluate((element) => {
     const before = element.offsetHeight;
@@ -174,7 +174,7 @@ export async function checkBefore({ check, open, browser, root }) {
     },
   );
 
-  await check("player: who asks for less motion gets the rest at once", async () => {
+  await check("player: with reduced motion, the rest is shown at once", async () => {
     const opened = await open(PAGES["a recording"]);
     await wakeAll(opened.page);
     const scene = opened.page.locator("raft-scene").first();

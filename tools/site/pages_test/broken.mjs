@@ -1,4 +1,4 @@
-// *Break it*, in a real browser: a reader finds a bug whose name they don't know.
+// Tests *Break it* in a real browser, where a reader has to trigger an unknown bug.
 import { readFileSync } from "node:fs";
 import { hasProduct } from "./manifest.mjs";
 

@@ -1,5 +1,5 @@
-// The Chinese edition in a real browser. Its words may lag behind the English, so no test knows a
-// whole sentence of it.
+// Tests the Chinese edition in a real browser. The translation may lag behind the English text, so
+// no test depends on a whole sentence.
 
 import { oneOfEachWord } from "./axe.mjs";
 import { hasProduct } from "./manifest.mjs";
@@ -18,7 +18,7 @@ const LOOKED_AT = ["index.html", "chapters/storage.html", "docs/glossary.html"];
 const wrong = (...complaints) => complaints.flat().filter(Boolean).join("; ");
 const unless = (good, words) => (good ? "" : words);
 
-/** What a test says of a page, and what the page has complained of. */
+/** Runs `body` on a page, and returns its problems together with the page's errors. */
 async function on(open, path, body) {
   const { page, complaints, close } = await open(path);
   try {
@@ -29,7 +29,7 @@ async function on(open, path, body) {
 }
 
 async function searched(page, wanted) {
-  // Its last words are the number of pages, or that there is none.
+  // The search has finished when the summary shows the number of results.
   await page.waitForFunction(() =>
     /\S/.test(document.querySelector(".search-summary")?.innerText ?? ""),
   );
@@ -58,7 +58,7 @@ async function played(page) {
   await scene.scrollIntoViewIfNeeded();
   await page.waitForSelector("raft-scene.alive");
   const rows = scene.locator(".play-story li");
-  const before = await rows.count(); // as far as its question tells
+  const before = await rows.count(); // the rows that are shown before the question is answered
   await scene.locator(".play-main").click();
   await rows.nth(before).waitFor();
   const words = {

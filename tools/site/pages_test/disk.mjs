@@ -1,5 +1,5 @@
-// The book plays when it is opened from the disk, with no server. run.mjs asks for these checks;
-// alone, they take any folder that has the site, such as an installed one:
+// Tests that the book works when it is opened through file://, without a server. run.mjs runs these
+// checks. They can also run alone on any folder with the site, such as an installed one:
 //
 //   node tools/site/pages_test/disk.mjs FOLDER [NAME…]
 import { existsSync, realpathSync } from "node:fs";
@@ -10,7 +10,7 @@ import { drive, refuse } from "./driver.mjs";
 const press = (within, name) => within.getByRole("button", { name, exact: true }).click();
 const said = (within, selector, hasText) => within.locator(selector, { hasText }).first().waitFor();
 
-/** Hands in an exercise's solution, and waits to hear that it is one. */
+/** Submits an exercise's solution, and waits until it is accepted. */
 async function solves(page, id) {
   const exercise = page.locator(`#exercise-${id}`);
   const solution = await exercise.locator("details.solution pre").first().textContent();
@@ -21,7 +21,7 @@ async function solves(page, id) {
   return outcome.startsWith("Solved") ? "" : outcome;
 }
 
-/** Each is {name, path, needs, does}; it waits for what it expects, or says what is wrong. */
+/** Each is {name, path, needs, does}. `does` waits for the expected state, or returns a problem. */
 const VISITS = [
   {
     name: "the front page's nodes elect another leader",
@@ -29,7 +29,7 @@ const VISITS = [
     async does(page) {
       await page.locator(".cluster-card.s-leader [data-does=power]").click();
       await said(page, ".cluster-card.s-down", "Restart");
-      await press(page, "Play"); // it begins paused for who asks for less motion
+      await press(page, "Play"); // with reduced motion, it starts paused
       await said(page, ".cluster-card.s-leader", "leader");
     },
   },

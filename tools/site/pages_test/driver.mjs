@@ -1,5 +1,5 @@
-// The system's Chromium, and checks that are counted: each prints `ok NAME, SECONDS s` or
-// `not ok NAME: why`.
+// Launches the system's Chromium, and runs and counts checks. Each check prints `ok NAME, SECONDS
+// s` or `not ok NAME: why`.
 import { existsSync } from "node:fs";
 
 const ARGS = [
@@ -14,7 +14,7 @@ const ARGS = [
 ];
 const UNOPTIMISED = "--js-flags=--liftoff-only"; // the pages' compiler runs only a few times
 
-// Compilers may run beside this: a test that waits for something gives it a long time.
+// The timeout is generous, because other checks may be compiling at the same time.
 const PATIENCE = 120000;
 
 export function refuse(words) {
@@ -22,7 +22,7 @@ export function refuse(words) {
   process.exit(2);
 }
 
-/** `optimises` keeps the optimiser for WebAssembly that a reader's browser has. */
+/** `optimises` enables the WebAssembly optimiser, as in a reader's browser. */
 export async function launch({ optimises = false } = {}) {
   let chromium;
   try {

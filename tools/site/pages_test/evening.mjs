@@ -1,4 +1,4 @@
-// One reader's way through "Raft in an evening", in Chromium. Each check continues the last.
+// Works through "Raft in an evening" in Chromium. Each check continues from the previous one.
 //
 //   node tools/site/pages_test/evening.mjs http://localhost:8000/
 import { axe } from "./axe.mjs";

@@ -1,5 +1,5 @@
-// A reader of "Raft in an evening" who works in any browser. A `tab` has goTo, run and until, as
-// in bidi.mjs.
+// Drives the pages of "Raft in an evening" in any browser. A `tab` has goTo, run and until, as in
+// bidi.mjs.
 
 const PATIENCE = 600; // seconds; other checks may be compiling at the same time
 

@@ -1,9 +1,9 @@
-// The front page plays: three nodes for whom time passes, and a leader to switch off.
+// Tests the front page's live cluster: three nodes run, and the reader can crash the leader.
 const PAGE = "index.html";
 const LEADER = ".cluster-card.s-leader";
 
-// A machine that compiles meanwhile takes its time. How long it takes on one that does not,
-// `movement` and `successor` are told in the words of a failure, and docs/contributing measures.
+// Timeouts in milliseconds. They are generous, because other checks may be compiling at the same
+// time. docs/contributing has the times on an idle machine.
 const MOVES = 6000;
 const SUCCEEDS = 40000;
 
@@ -12,7 +12,7 @@ const picture = (page) => page.locator("front-stage").innerHTML();
 
 const roles = (page) => page.locator(".cluster-role").allTextContents();
 
-/** What of the pitch, the cards and the stage is not on the first screen, sideways or below. */
+/** Lists the parts of the pitch, the cards and the stage that are outside the first screen. */
 const outside = (page) =>
   page.evaluate(() =>
     [...document.querySelectorAll(".pitch, .ways a, front-stage button, .cluster-legend")]
@@ -51,7 +51,7 @@ async function killed({ open, sideways }, [width, height]) {
     .join("; ");
 }
 
-// One Tab after the other, as a reader would, up to the button; then Enter, twice.
+// Presses Tab until the button has the focus, and then presses Enter twice.
 async function byKeyboard({ open }) {
   const { page, close } = await open(PAGE, { reducedMotion: "no-preference" });
   const words = () => page.evaluate(() => document.activeElement.textContent);
@@ -77,7 +77,7 @@ async function pauses({ open }) {
   return before === after ? "" : "Pause does not stop it";
 }
 
-// Time stands still until the reader asks for the next step.
+// With reduced motion, time advances only when the reader requests a step.
 async function still({ open, axe }) {
   const { page, complaints, close } = await open(PAGE);
   await page.getByRole("button", { name: "Play" }).waitFor();
@@ -121,7 +121,7 @@ async function asPicture({ open }) {
     : `${cards} machines, ${length} messages, ${dead} buttons that do nothing`;
 }
 
-// Where the other ways on lead to is there.
+// Checks that the front page's links to the three routes lead to existing pages.
 async function ways({ open }) {
   const { page, close } = await open(PAGE);
   const links = await page.locator(".ways a").evaluateAll((all) => all.map(({ href }) => href));

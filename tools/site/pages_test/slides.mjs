@@ -1,7 +1,7 @@
-// Slides are read from the last row: whatever is on one has to fit, in every chapter's deck.
+// Checks that the content of every slide fits on its slide, in every chapter's deck.
 import { axe } from "./axe.mjs";
 
-const EDGE = 8; // pixels that a picture's or a font's own room may take
+const EDGE = 8; // pixels of tolerance for the padding of a picture or a font
 
 export async function checkSlides({ check, open }, chapters) {
   for (const chapter of chapters) {
@@ -18,7 +18,7 @@ export async function checkSlides({ check, open }, chapters) {
   }
 }
 
-/** In the page: goes through the deck, and says what is not wholly on its slide. */
+/** Runs in the page: steps through the deck, and lists the elements that overflow their slide. */
 function outside(edge) {
   const { Reveal } = window;
   const wrong = [];

@@ -1,4 +1,4 @@
-// Glossary terms show their definitions.
+// Tests the pop-ups that show the definitions of glossary terms.
 import { equal, match, ok } from "node:assert/strict";
 import { PHONE, visitor } from "./visitor.mjs";
 

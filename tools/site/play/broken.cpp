@@ -1,18 +1,16 @@
-// The node in the page with a bug in it, for *Break it*: the bridge of every page, and
-// two functions more. It is built from a copy of the sources, into which all bugs are
-// planted.
+// The WebAssembly bridge of the page *Break it*: the normal bridge plus two functions. It is built
+// from a copy of the sources into which all bugs are injected.
 //
 // Tested by tools/site/play/tests/broken.test.mjs.
 #include "bridge.cpp"
 #include "planted.hpp"
 
-/// Chooses the bug; 0: none.
+/// Selects the bug; 0 selects none.
 EXPORT(plant) void plant(int number) {
   planted = number;
 }
 
-/// A node found an invariant broken, and stopped the module in the middle of `play`: what
-/// was played until then.
+/// Returns the output of the directives that ran before a node aborted during `play`.
 EXPORT(remains) void remains() {
   told.push_back(described(playing, ""));
   out = allPlayed("");

@@ -1,13 +1,13 @@
-// What takes the place of `fetch` and `Worker` in the scripts for the disk, where browsers refuse
-// both. They do load classic scripts, so beside a file of the player's there is a script that holds
-// it: tools/book/site/player.py writes those.
+// Replaces `fetch` and `Worker` for pages opened through file://, where browsers block both.
+// Classic scripts still load, so tools/book/site/player.py wraps each of the player's files in a
+// script.
 
-const page = globalThis.document; // a worker has none, and asks its page for files
+const page = globalThis.document; // undefined in a worker, which requests files from its page
 
-/** Where the player's files are. */
+/** The base URL of the player's files. */
 export const PLAYER = page ? new URL("..", page.currentScript.src).href : "file:///";
 
-/** The bytes of a file, by its path below the player; nothing if it is not there. */
+/** Loads a file by its path below the player. Resolves to nothing if the file is missing. */
 const byScript = (path) =>
   new Promise((done) => {
     const script = page.createElement("script");
@@ -31,7 +31,7 @@ export async function fetch(address) {
   return new Response(bytes, { status: bytes ? 200 : 404 });
 }
 
-/** As much of a worker as the pages use. What it is told waits until its script has come. */
+/** The subset of Worker that the pages use. Messages are queued until the script has loaded. */
 export class Worker {
   #started;
 

@@ -1,5 +1,6 @@
-// The scripts of a page that is opened from the disk, where browsers refuse modules. This is what
-// tools/book/wasm/bundle.mjs makes one classic script of; static/book.js asks for it there alone.
+// The entry point for pages opened through file://, where browsers block modules.
+// tools/book/wasm/bundle.mjs bundles it into one classic script, which static/book.js loads only on
+// such pages.
 
 const STARTS = {
   "raft-scene": () => import("../js/start.js"),

@@ -1,12 +1,12 @@
-// What a scene shows before it plays: its picture as far as its question tells (bookext/before.py
-// says how far). The whole one stays in the page, for paper, and in case that nothing plays.
+// Shows a scene's picture only up to the event that its question refers to (see bookext/before.py).
+// The complete picture stays in the page, for printing and in case the player fails to load.
 
 import { sheetsOf } from "./sheet.js";
 
-/** The picture as the page has it. */
+/** The complete picture in the page. */
 export const wholeOf = (scene) => scene.querySelector(".scene-view:not(.scene-now)");
 
-/** Puts the picture so far before the whole one, which the style sheet hides from then on. */
+/** Inserts the partial picture before the complete one, which the style sheet then hides. */
 export function showBefore(scene) {
   const whole = wholeOf(scene);
   const box = document.createElement("div");

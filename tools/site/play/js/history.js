@@ -12,12 +12,12 @@ export function baseOf({ moments: [{ nodes }] }) {
 }
 
 /**
- * Requests as their clients saw them. Times are positions, doubled: an answer comes with its event,
- * the next request after it.
+ * Returns the requests as their clients saw them. Times are doubled positions, so that a response
+ * coincides with its event and the next request follows it.
  */
 export function historyOf(run) {
   const history = [];
-  const taken = new Set(); // entries that answered somebody
+  const taken = new Set(); // entries that are already matched with a request
   for (const { source, said, from, to } of run.directives) {
     const [, verb, node, word] = /^(propose|read-index) (\d+) (\S+)$/m.exec(source) ?? [];
     if (!verb || said.includes("dropped")) continue;
@@ -31,7 +31,7 @@ export function historyOf(run) {
   return history;
 }
 
-/** A write is answered when its node has applied it. */
+/** A write completes when its node has applied it. */
 function saved(run, { node, call }, word, taken) {
   const from = (call - 1) / 2;
   let seen = run.moments[from].nodes.get(node).applied;
@@ -47,7 +47,7 @@ function saved(run, { node, call }, word, taken) {
   return {};
 }
 
-/** A read is answered when its node may, and has applied as much as it has to. */
+/** A read completes when its node has received the read index and applied up to that index. */
 function read(run, { node, call }, from, word) {
   const note = `may read ${word} at `;
   for (let position = from + 1; position <= run.length; position += 1) {
@@ -62,7 +62,7 @@ function read(run, { node, call }, from, word) {
   return {};
 }
 
-/** The latest that a node has applied. */
+/** The value of the last write that a node has applied. */
 function latest(node) {
   for (let index = node.applied; index >= node.first; index -= 1) {
     const data = dataIn(entryAt(node, index));

@@ -1,11 +1,11 @@
-// How a cluster stands at one moment: {nodes, flight, cuts, waited, timeouts}.
+// The state of a cluster at one moment: {nodes, flight, cuts, waited, timeouts}.
 //
-// `nodes` and `flight` are what bridge.cpp tells of nodes and of messages under way, by id and by
-// number. The rest it does not tell: `cuts` are the sides of the network's cuts; `waited` is for
-// how many ticks each node has heard from no leader, and `timeouts` says for how many it will wait,
-// where a directive has set that. Moments share what did not change.
+// bridge.cpp reports `nodes`, by ID, and the messages in `flight`, by number. The rest is derived
+// here. `cuts` are the sides of the network's partitions. `waited` counts each node's ticks since
+// its last message from a leader. `timeouts` has the election timeouts that directives have set.
+// Moments share their unchanged parts.
 
-/** Ticks: after the least a node may ask for votes, after the most it does (raft.cpp, `reset`). */
+/** The range of the randomized election timeout, in ticks (raft.cpp, `reset`). */
 export const TIMEOUT = { least: 3, most: 5 };
 
 const LIFE = ["MsgApp", "MsgHeartbeat", "MsgSnap"]; // from a leader only
@@ -24,7 +24,7 @@ const until = (moment, id, ticks) => ({
   timeouts: new Map(moment.timeouts).set(id, ticks),
 });
 
-/** A directive begins. */
+/** Returns the moment after a directive has started. */
 export function begun(moment, source) {
   const [line] = source.split("\n").filter((each) => each.trim() && !/^\s*#/.test(each));
   const [cmd, ...words] = line.trim().split(/\s+/);
@@ -37,7 +37,7 @@ export function begun(moment, source) {
   return cmd === "heal" ? { ...moment, cuts: [] } : moment;
 }
 
-/** One more thing happened: {node}, {sent} or {gone, lost}. */
+/** Returns the moment after one event: {node}, {sent} or {gone, lost}. */
 export function after(moment, { node, sent, gone, lost }) {
   if (node) {
     const before = moment.nodes.get(node.id);
@@ -60,15 +60,15 @@ function isLife({ nodes }, { type, to, text }) {
   return LIFE.includes(type) && Number(term) >= nodes.get(to)?.term;
 }
 
-/** Does the network let them speak to each other? */
+/** Whether the network connects two nodes. */
 export const reach = ({ cuts }, a, b) => cuts.every((side) => side.has(a) === side.has(b));
 
-/** For how many ticks a node hears from no leader before it asks for votes: [least, most]. */
+/** A node's election timeout in ticks, as [least, most]. */
 export function timeout({ timeouts }, id) {
   const set = timeouts.get(id);
   return [set ?? TIMEOUT.least, set ?? TIMEOUT.most];
 }
 
-/** How many of them are left. */
+/** The ticks that remain until a node's election timeout, as [least, most]. */
 export const patience = (moment, id) =>
   timeout(moment, id).map((ticks) => Math.max(1, ticks - (moment.waited.get(id) ?? 0)));

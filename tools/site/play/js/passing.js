@@ -1,4 +1,4 @@
-// Time in a player: it passes while somebody looks, and for five minutes after the last touch.
+// Advances a player's time while the scene is visible, for up to five minutes after the last input.
 
 import { _ } from "../../../drawing/language.js";
 import { make } from "./dom.js";
@@ -38,14 +38,14 @@ export class Passing {
     this.rest();
   }
 
-  /** Time stands still again: what takes long to tell is told. */
+  /** Called when time stops: updates the displays that are too slow to update continuously. */
   rest() {
     const { player } = this;
     player.panel.show(player.session);
     player.show(player.controls.position);
   }
 
-  /** To those who listen: events come too fast to be read aloud. */
+  /** Announces a summary to screen readers, because the events are too fast to read aloud. */
   tell(words) {
     this.aloud.textContent = words;
   }

@@ -1,5 +1,5 @@
-// A live run (run.js) told for beginners: values instead of terms, and whole sentences instead of
-// the names of messages.
+// Describes a live run (run.js) for beginners, with values instead of terms, and sentences instead
+// of message names.
 //
 // The events are grouped into steps. A step is a cause, or the arrival of some messages, together
 // with the messages that the nodes send in response. Tested by tests/plain.test.mjs.

@@ -1,4 +1,4 @@
-// What other modules put beside the playground's cluster.
+// The interface through which other modules add panels to the playground.
 //
 // A module of PANELS exports `mount(playground)`. It is fetched only for a scene that has the
 // attribute of the same name. If it throws, the scene plays without that panel.
@@ -16,22 +16,22 @@ export class Playground {
     this.#player = player;
   }
 
-  /** The run as it stands (run.js): `directives`, `events`, `now.nodes`, `now.flight`. */
+  /** The current run (run.js): `directives`, `events`, `now.nodes`, `now.flight`. */
   get run() {
     return this.#player.run;
   }
 
-  /** So many events of it are shown. */
+  /** The number of events that are shown. */
   get position() {
     return this.#player.controls.position;
   }
 
-  /** What the reader did, and time, as directives. */
+  /** The reader's actions and the passing of time, as directives. */
   get lines() {
     return this.#player.session.lines;
   }
 
-  /** `ear()` is called whenever something else is shown: after each change, or another event. */
+  /** Calls `ear()` after each change of the run or of the shown position. */
   listen(ear) {
     this.#player.ears.push(ear);
   }
@@ -68,21 +68,21 @@ export class Playground {
     );
   }
 
-  /** Does directives after a position, by default the last; false: they were refused. */
+  /** Runs directives after a position, by default the last. Returns false if they are rejected. */
   act(lines, position = this.run.length) {
     return this.#player.act(lines, position);
   }
 
   /**
-   * `find(name)` gives what a name stands for, or a promise of it: {make, text}. `make` makes
-   * instances of a node, as the function does that `load` of core.js gives; `text` is the scenario
-   * file with which the playground begins. What is missing is the book's. Links carry the name.
+   * Registers `find(name)`, which returns {make, text} or a promise of it. `make` creates instances
+   * of a node, like the result of `load` in core.js. `text` is the initial scenario. Missing fields
+   * default to the book's. Shared links include the name.
    */
   name(find) {
     this.#find = find;
   }
 
-  /** Begins anew, on the node of that name; without one, on the book's. */
+  /** Restarts with the node of that name, or with the book's node if there is no name. */
   async restart(name = "") {
     const found = name ? await this.#find(name) : {};
     if (!found) throw new Error(_("there is no node {name}", { name }));
@@ -90,7 +90,7 @@ export class Playground {
   }
 }
 
-/** All panels, in their order. */
+/** Mounts all panels, in order. */
 export async function furnish(player) {
   const playground = new Playground(player);
   for (const [attribute, panel] of Object.entries(PANELS)) {

@@ -1,10 +1,10 @@
-// What a picture does not show of passing time: ticks of clocks, and heartbeats that come and go.
-// Where somebody does something to such a heartbeat, it is shown after all.
+// Hides clock ticks and routine heartbeats from the picture while time passes. A hidden heartbeat
+// is shown after all if the reader acts on it, for example by dropping it.
 
 export class Quiet {
   #sent = new Map(); // id -> the event of a heartbeat that was not shown
 
-  /** The events to show for one. */
+  /** Returns the events to show for `event`. `isTime` is true if passing time caused it. */
   of(event, isTime) {
     const { kind, text = "", id } = event;
     const before = this.#sent.get(id);
@@ -15,6 +15,6 @@ export class Quiet {
     }
     if (!before || kind === "send") return [event];
     this.#sent.delete(id);
-    return isTime ? [] : [before, event]; // somebody does something to it
+    return isTime ? [] : [before, event]; // the reader acted on the heartbeat
   }
 }

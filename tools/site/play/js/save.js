@@ -1,4 +1,4 @@
-// Handing something to the reader, a file or a text for the clipboard; and taking a file.
+// Downloads files, copies text to the clipboard, and lets the reader choose a file to open.
 
 export function download(name, data, type = "text/plain;charset=utf-8") {
   const address = URL.createObjectURL(new Blob([data], { type }));
@@ -9,7 +9,7 @@ export function download(name, data, type = "text/plain;charset=utf-8") {
   setTimeout(() => URL.revokeObjectURL(address), 10000);
 }
 
-/** {name, bytes} of a file that the reader chooses; who chooses none is never heard of again. */
+/** Resolves to {name, bytes} of the chosen file. Never resolves if the reader cancels. */
 export function chosen(accept) {
   return new Promise((done, fail) => {
     const input = document.createElement("input");
@@ -24,7 +24,7 @@ export function chosen(accept) {
   });
 }
 
-/** True if it is on the clipboard now. */
+/** Copies a text to the clipboard, and returns whether that succeeded. */
 export async function copy(text) {
   try {
     await navigator.clipboard.writeText(text);

@@ -1,12 +1,12 @@
-// One layout of a picture, cut below a row. Time runs down in it, so what lies above a row is what
-// had happened by then.
+// Crops one layout of a picture below a row. Time runs downward, so the cropped picture shows the
+// events up to that row.
 
 import { _ } from "../../../drawing/language.js";
 import { drawing } from "./dom.js";
 
-const EDGE = 6; // words may hang over the end of their row by so much
+const EDGE = 6; // pixels by which a label may extend below its row
 
-/** What a picture is called that does not show all. */
+/** The title of a cropped picture. */
 export const SO_FAR = _("The picture so far");
 
 class Sheet {
@@ -18,7 +18,7 @@ class Sheet {
     this.cuts = [Number(areas[0].getAttribute("y"))];
     for (const area of areas) {
       const end = Number(area.getAttribute("y")) + Number(area.getAttribute("height")) + EDGE;
-      this.cuts.push(Math.max(this.cuts.at(-1), end)); // rows may share one moment
+      this.cuts.push(Math.max(this.cuts.at(-1), end)); // simultaneous events may share a row
     }
     this.cuts[this.rows.length] = this.height;
     this.title = svg.querySelector("title");
@@ -26,7 +26,7 @@ class Sheet {
     this.described = svg.getAttribute("aria-describedby");
   }
 
-  /** Shows so many rows, and gives them back. Title and description speak of the whole. */
+  /** Shows and returns the first `position` rows. Only an uncropped picture keeps its own title. */
   cut(position) {
     const height = this.cuts[position];
     const whole = position === this.rows.length;
@@ -40,12 +40,12 @@ class Sheet {
   }
 }
 
-/** A copy of a picture, whose elements have names of their own. */
+/** Copies a picture, giving its elements new IDs. */
 function copied(svg) {
   const name = svg.getAttribute("aria-labelledby").replace(/-t$/, "");
   return drawing(svg.outerHTML.replaceAll(name, `${name}-now`));
 }
 
-/** The layouts of a picture, to be cut; the picture itself stays whole. */
+/** Returns a croppable copy of each layout of a picture. */
 export const sheetsOf = (whole) =>
   [...whole.querySelectorAll("svg.st")].map((svg) => new Sheet(copied(svg)));

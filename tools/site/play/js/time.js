@@ -1,14 +1,14 @@
-// Lets time pass for a session: clocks tick, Readies are carried out, messages take a while.
+// Simulates passing time in a session: ticks the clocks, processes Readies and delivers messages.
 //
-// All that is done by ordinary directives, so what was played can be stepped back, shared and
-// saved. How fast: clocks tick one after the other, and a message is a little faster than the next
-// clock, so that two nodes seldom ask for votes at once.
+// All of this uses ordinary directives, so a run can be undone, shared and saved. The nodes' ticks
+// are staggered, and a message arrives just before the next node's tick, so that two nodes rarely
+// campaign at once.
 
 /** Milliseconds between two ticks of a clock. */
 export const TICK = 900;
 const FASTER = 0.9;
 
-/** Milliseconds that a message takes in a cluster of so many nodes. */
+/** The delay of a message in milliseconds, for a cluster of this many nodes. */
 export const flightTime = (nodes) => (FASTER * TICK) / nodes;
 
 export class Time {
@@ -20,7 +20,7 @@ export class Time {
     this.session = session;
   }
 
-  /** Lets so many milliseconds pass; a complaint, or nothing. */
+  /** Advances time by `ms` milliseconds. Returns an error message, if there is one. */
   pass(ms) {
     const until = this.#now + ms;
     for (let next = this.#next(); next.at <= until; next = this.#next()) {
@@ -31,7 +31,7 @@ export class Time {
     return "";
   }
 
-  /** Until the picture shows something more, or every clock has ticked. */
+  /** Advances time until the picture changes or every clock has ticked. */
   step() {
     const { length } = this.session.run;
     const until = this.#now + TICK;
@@ -64,7 +64,7 @@ export class Time {
       .filter(({ to }) => nodes.has(to))
       .map((message) => {
         if (!this.#due.has(message)) this.#due.set(message, this.#now + flightTime(nodes.size));
-        // All take the same time, so the one that is due is the first of its kind.
+        // All messages have the same delay, so the one that is due is the oldest of its type.
         const line = `deliver-msgs ${message.to} type=${message.type} nth=1`;
         return { at: this.#due.get(message), line };
       });
@@ -75,7 +75,7 @@ export class Time {
   }
 }
 
-/** What a node wants done at once. */
+/** The work that a node has pending, as a directive. */
 function workOf({ id, ready, appends, applies }) {
   if (appends) return `process-append-thread ${id}`;
   if (applies) return `process-apply-thread ${id}`;

@@ -1,5 +1,5 @@
-// A scene of threads. It plays its recording until the reader says who goes on; then the program
-// runs again, in the page, with other turns: see diagrams/scenes/scene.hpp.
+// The player of a thread scene. It plays a recording until the reader chooses which thread runs
+// next, and then reruns the program in the page with that schedule. See diagrams/scenes/scene.hpp.
 
 import { _ } from "../../../drawing/language.js";
 import { told } from "../../../drawing/texts.js";
@@ -13,7 +13,7 @@ import { Recording } from "./recording.js";
 const PATIENCE = 10; // seconds
 const near = (name) => new URL(name, import.meta.url);
 
-/** Fetched when a reader wants another turn. */
+/** Loads the scenes' program, when the reader first changes the schedule. */
 async function program() {
   const [{ unpack }, { changing }, { Program }] = await Promise.all([
     import("./compiler/archive.js"),
@@ -33,13 +33,13 @@ export async function enliven(scene) {
   return new Turns(scene, new Run(trace, sentences(scene)));
 }
 
-/** What a program told, with whose turn it was at each event, and whose it could have been. */
+/** A program's trace, with the thread that ran at each event and the threads that were runnable. */
 class Run extends Recording {
   nameOf(lane) {
     return told(this.lanes.get(lane).label);
   }
 
-  /** The lanes that could go on instead of the one that does. */
+  /** The other lanes that were runnable at this position. */
   others(position) {
     const { turns, could } = this.trace;
     return (could[position] ?? []).filter((id) => this.lanes.has(id) && id !== turns[position]);
@@ -79,7 +79,7 @@ class Turns extends Recorded {
     if (held) this.next.querySelector("button")?.focus();
   }
 
-  /** It is this lane's turn, and then whoever's can go on. */
+  /** Runs this lane next, and then continues with any runnable lane. */
   async take(lane) {
     const { position } = this.controls;
     const run = await this.#played([...this.run.trace.turns.slice(0, position), lane]);
@@ -90,7 +90,7 @@ class Turns extends Recorded {
       });
   }
 
-  /** What the program tells with these turns, or nothing if it can't run here. */
+  /** Runs the program with this schedule. Returns undefined if it cannot run in this browser. */
   async #played(turns) {
     this.controls.pause();
     this.told.textContent = "";
@@ -125,7 +125,7 @@ class Turns extends Recorded {
     }
   }
 
-  /** The page's own picture shows one order; every other is drawn. */
+  /** Switches to a run, and draws it, because the page's picture shows only the book's schedule. */
   async #become(run, position) {
     const { Drawn } = await import("./drawn.js");
     this.run = run;
@@ -144,7 +144,7 @@ class Turns extends Recorded {
     this.controls.set(position, run.length);
   }
 
-  /** What the reader did is a line of turns. */
+  /** Restores a shared run, whose first line is the reader's schedule. */
   async restore({ at, lines }) {
     this.begin(Math.min(at, this.run.length));
     const run = lines.length && (await this.#played(lines[0].split(" ")));

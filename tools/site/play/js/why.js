@@ -1,4 +1,5 @@
-// One line below the player: what a cluster waits for, or why nothing can happen.
+// The status line below the player: what the cluster is waiting for, or why it cannot make
+// progress.
 
 import { _, inTurn, ngettext } from "../../../drawing/language.js";
 import { patience, reach } from "./moment.js";
@@ -16,7 +17,7 @@ const COUNTS = [
 ];
 const all = (ids) => ids.reduce((one, other) => _("{one} and {other}", { one, other }));
 
-/** `isPassing`: does time pass by itself? */
+/** Returns the status line. `isPassing` is true while time advances automatically. */
 export function why(run, isPassing) {
   const { now } = run;
   const nodes = [...now.nodes.values()];
@@ -39,7 +40,7 @@ export function why(run, isPassing) {
   return _("Node {id} leads. The cluster is idle, apart from heartbeats.", leader);
 }
 
-/** Are all nodes voters, and is that so for ever? Else we don't know who makes a majority. */
+/** Whether all nodes are voters and the membership never changes, so that the quorum is known. */
 const isSimple = (run, nodes) =>
   nodes.every(({ state }) => state !== "learner") &&
   run.directives.every(({ cmd }) => cmd !== "propose-conf-change");
@@ -59,7 +60,7 @@ function withoutMajority(now, count, up) {
   });
 }
 
-/** What is to be done, but for heartbeats. */
+/** Describes the pending work and the messages in flight, apart from heartbeats. */
 function atWork({ flight }, up) {
   const ready = up.filter((node) => node.ready || node.appends || node.applies);
   if (ready.length)
@@ -74,7 +75,7 @@ function atWork({ flight }, up) {
   return ngettext("A message is in flight.", "{count} messages are in flight.", length);
 }
 
-/** Who will ask for votes next, if anybody hears no leader. */
+/** Describes the next election timeout among the nodes that cannot reach a leader. */
 function waiting(now, up, leader) {
   const next = up
     .filter(({ state }) => state !== "learner" && state !== "leader")

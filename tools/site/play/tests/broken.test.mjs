@@ -1,5 +1,5 @@
-// *Break it*: each bug shows in its run, to a judge who does not know it; the book's node survives
-// the same run; and what was saved plays in the terminal, with the same bug.
+// Tests *Break it*: the checker detects each bug in its solution run, the book's node passes the
+// same run, and a saved run reproduces the bug in the terminal.
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
@@ -20,11 +20,11 @@ const make = await load(readFileSync(join(made, "broken.wasm")));
 const bugs = JSON.parse(readFileSync(join(made, "bugs.json"), "utf8"));
 const cluster = conversations(false).find(([name]) => name === "free_cluster")[1];
 
-/** What buttons of the playground do; a run has nothing else. */
+/** The directives that the playground's buttons produce. A run may contain no others. */
 const BUTTONS =
   /^((campaign|tick-heartbeat|process-ready|crash|restart|partition) \d|heal|stabilize|propose \d \w+|read-index \d \w+|deliver-msgs (\d|drop=\(\d\)) type=Msg\w+)$/;
 
-/** The playground, after these directives. */
+/** Returns the playground's state after these directives. */
 function played(number, lines) {
   const session = new Session(() => new Planted(make, number), begun(cluster, number));
   for (const line of lines) {
@@ -45,7 +45,7 @@ test("a commit that rests on acks for another entry is blamed on the bug", () =>
 });
 
 bugs.forEach(({ name, run, breaks }, i) => {
-  test(`bug ${i + 1}, ${name}, betrays a promise, and the book's node does not`, () => {
+  test(`bug ${i + 1}, ${name}, violates a guarantee, and the book's node does not`, () => {
     assert.equal(judged(played(0, run)), null);
     const wrong = judged(played(i + 1, run));
     assert.ok(breaks in PROMISES);
@@ -53,7 +53,7 @@ bugs.forEach(({ name, run, breaks }, i) => {
     assert.match(wrong.words, /^(?!.*(undefined|NaN|[()])).*[.?]$/);
   });
 
-  test(`bug ${i + 1} is in the file that is saved, and in the terminal that plays it`, () => {
+  test(`bug ${i + 1} is saved with the run, and the terminal reproduces it`, () => {
     const session = played(i + 1, run);
     const file = session.file();
     assert.match(file.split("\n----")[0], new RegExp(`^# bug: ${i + 1}$`, "m"));
@@ -67,7 +67,7 @@ bugs.forEach(({ name, run, breaks }, i) => {
   });
 });
 
-test("whoever is stopped stays so, until that is taken back", () => {
+test("an aborted node stays aborted until the step is undone", () => {
   const { run } = bugs.find(({ breaks }) => breaks === "stops");
   const number = bugs.findIndex(({ breaks }) => breaks === "stops") + 1;
   const session = played(number, run);
@@ -79,7 +79,7 @@ test("whoever is stopped stays so, until that is taken back", () => {
   assert.equal(session.act(session.run.length, ["propose 1 b"]), "");
 });
 
-test("a request without an answer may still have been carried out", () => {
+test("a request without a response may still have been applied", () => {
   const session = played(0, ["partition 1", "propose 1 a", "stabilize", "read-index 1 r"]);
   const told = historyOf(session.run).map(({ what, value, end }) => [what, value, end]);
   assert.deepEqual(told, [
@@ -88,12 +88,12 @@ test("a request without an answer may still have been carried out", () => {
   ]);
 });
 
-test("the judge believes the book's node, whatever is done to it", () => {
+test("the checker finds no violation in the book's node in any scenario", () => {
   for (const [name, text] of conversations()) {
     const run = new Run(new Planted(make, 0));
     run.play(text);
     const found = betrayal(run, (history) => run.core.judge(history));
-    // Whoever trusts a lease is told old things: that is the scene's story.
+    // That scene deliberately shows a stale read under a lease.
     assert.equal(found?.promise, name === "old_lease" ? "answers" : undefined, name);
   }
 });

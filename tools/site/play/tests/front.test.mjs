@@ -180,7 +180,7 @@ test("logs stay short, however long the cluster runs", () => {
   assert.ok(client.writes.length > 90);
 });
 
-test("the judge finds an answer that can't be true, and refuses what is no history", () => {
+test("the checker finds a non-linearizable response, and rejects a malformed history", () => {
   const node = core();
   const history = [
     { what: "put", value: "1", call: 0, end: 10 },
@@ -189,7 +189,7 @@ test("the judge finds an answer that can't be true, and refuses what is no histo
     { what: "get", value: "2", call: 40, end: 50 },
   ];
   assert.equal(node.judge(asLines(history)), "");
-  history[3].value = "3"; // it had no answer, and may have been carried out
+  history[3].value = "3"; // it had no response, so it may have been applied
   assert.equal(node.judge(asLines(history)), "");
   history[3].value = "1";
   assert.equal(node.judge(asLines(history)), "latest");

@@ -1,4 +1,4 @@
-// The animated cluster of the scenes: its frames, and what it tells beginners.
+// Tests the scenes' animated cluster: its frames, and its captions for beginners.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { picture } from "../js/animation/view.js";
@@ -44,7 +44,7 @@ test("the still picture of the partition shows the wall, two leaders and their l
   assert.deepEqual(logs(frame), ["1 lemon", "1 ,2 plum", "1 ,2 plum"]);
 });
 
-test("a write is told in plain sentences", () => {
+test("a write is described in plain sentences", () => {
   assert.deepEqual(story(played("partition 3", "propose 1 fig", "stabilize").run).slice(2), [
     "Node 3 is cut off from the other nodes.",
     "A client writes fig at node 1. Node 1 stores fig. Node 1 sends fig to nodes 2 and 3.",
@@ -70,7 +70,7 @@ test("a forwarded write is in the leader's log at the end of the step in which i
   assert.equal(logs(frameOf(notation, from, to))[0], "1 lemon,2 plum");
 });
 
-test("a lost election is told with the reason for each refusal", () => {
+test("a lost election is described with the reason for each rejected vote", () => {
   const missed = ["partition 3", "propose 1 fig", "stabilize", "heal"];
   assert.deepEqual(story(played(...missed, "campaign 3", "stabilize").run).slice(-2), [
     "Node 1 learns of term 2, and becomes a follower. " +
@@ -121,7 +121,7 @@ test("a value is escaped in the picture", () => {
   assert.ok(html.includes("&lt;b&gt;x") && !html.includes("<b>x"));
 });
 
-test("every step of every conversation can be drawn in both notations", () => {
+test("every step of every scenario can be drawn in both notations", () => {
   for (const [name, text] of conversations()) {
     const { run } = new Session(core, text);
     for (const notation of [new Notation(run), new Beginner(run)])

@@ -1,4 +1,4 @@
-// Time passes for a scene, and all that it does is the reader's run like everything else.
+// Tests simulated time in a scene, whose effects are ordinary directives of the reader's run.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { TIMEOUT } from "../js/moment.js";
@@ -32,7 +32,7 @@ test("the leader crashes, another is elected within six seconds, and the first c
   assert.deepEqual([natively(file).printed, natively(file).text], ["", file]);
 });
 
-test("what is played on is what a link plays anew", () => {
+test("a shared link replays the same run", () => {
   const { session, time } = begin("lost_vote");
   for (const line of ["crash 3", "propose 1 x", "partition 2", "restart 3", "heal"]) {
     time.pass(2500);
@@ -62,7 +62,7 @@ test("while nothing happens but heartbeats, the picture does not grow", () => {
   assert.equal(session.run.length, length);
 });
 
-test("a heartbeat that somebody loses is seen, from where it was sent", () => {
+test("a heartbeat that the reader drops is shown from where it was sent", () => {
   const { session, time } = begin();
   while (![...session.run.now.flight.values()].some(({ type }) => type === "MsgHeartbeat"))
     time.pass(50);
@@ -72,7 +72,7 @@ test("a heartbeat that somebody loses is seen, from where it was sent", () => {
   assert.deepEqual(seen, ["send 2", "drop 2"]);
 });
 
-test("undo takes back what the reader did last, and the time since", () => {
+test("undo reverts the reader's last action and the time since then", () => {
   const { session, time } = begin();
   end(session, ["crash 1"]);
   const before = session.lines;
@@ -86,7 +86,7 @@ test("undo takes back what the reader did last, and the time since", () => {
   assert.equal(before.length, 1);
 });
 
-test("by steps, each shows something, or every clock has ticked", () => {
+test("each step changes the picture or ticks every clock", () => {
   const { session, time } = begin();
   end(session, ["crash 1"]);
   let steps = 0;
@@ -94,7 +94,7 @@ test("by steps, each shows something, or every clock has ticked", () => {
   assert.ok(steps > TIMEOUT.least && steps < 20, `${steps} steps to the next leader`);
 });
 
-test("nobody asks for votes before its election timeout, nor later than we say", () => {
+test("every node campaigns within the election timeout that the page shows", () => {
   for (const name of ["free_cluster", "asks_first", "split_vote"]) {
     const { session, time } = begin(name);
     for (const line of ["crash 1", "restart 1", "partition 2", "heal", "crash 3"]) {
@@ -115,7 +115,7 @@ test("nobody asks for votes before its election timeout, nor later than we say",
   }
 });
 
-test("storage threads have time, too; and nobody works for a node that is down", () => {
+test("storage threads also run as time passes, except on a node that is down", () => {
   const { session, time } = begin("two_threads");
   const before = session.run.now.nodes.get(1);
   end(session, ["propose 1 x", "crash 2"]);

@@ -1,4 +1,4 @@
-// One line says what a cluster waits for, or why nothing can happen.
+// Tests the status line that says what a cluster is waiting for.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Session } from "../js/session.js";
@@ -8,7 +8,7 @@ import { conversations, core } from "./world.mjs";
 
 const [, FREE] = conversations(false).find(([name]) => name === "free_cluster");
 
-// What is done; for how many milliseconds time passes then; does it go on; what is said.
+// Each row: the directives, the milliseconds that pass, whether time keeps passing, the status.
 const TABLE = [
   [[], 0, false, "Nothing moves until time passes."],
   [[], 0, true, "Node 1 leads. The cluster is idle, apart from heartbeats."],

@@ -1,5 +1,5 @@
-// Starts a chapter's deck. Its colours are those that the reader has chosen for the pages; on
-// paper, with ?print-pdf, the light ones. ?print-pdf&notes has what the speaker reads, too.
+// Starts a chapter's slide deck in the reader's colour theme. ?print-pdf uses the light theme, and
+// ?print-pdf&notes adds the speaker's notes.
 
 const asked = new URLSearchParams(location.search);
 const paper = asked.has("print-pdf");

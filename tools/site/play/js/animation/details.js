@@ -1,5 +1,6 @@
-// What the picture has no room for: everything that a node received, sent, stored and printed in a
-// step, and the table of the clients' requests. All of it is inserted as text, never as HTML.
+// Shows the details that do not fit into the picture: everything that a node received, sent, stored
+// and printed in a step, and the table of client requests. All of it is inserted as text, never as
+// HTML.
 
 import { _, listed } from "../../../../drawing/language.js";
 import { button, make } from "../dom.js";

@@ -1,5 +1,5 @@
-// The bugs of *Break it*, as the page gets them: a module with all of them, and a list of what they
-// are, made from tools/site/play/bugs.toml.
+// Loads the bugs of *Break it*: a module that contains all of them, and their descriptions, which
+// are generated from tools/site/play/bugs.toml.
 
 import { load } from "../core.js";
 import { fetched } from "../fetched.js";
@@ -8,7 +8,7 @@ import { Planted } from "./node.js";
 
 let all;
 
-/** {make, list, text}, fetched once: whoever does not ask for them has no use for them. */
+/** Returns {make, list, text}, which are fetched on first use. */
 async function there(onProgress) {
   await needCurrent("broken", onProgress);
   all ??= Promise.all([
@@ -28,10 +28,10 @@ async function there(onProgress) {
 /** `onProgress` is called while the server builds the module. */
 export const bugs = async (onProgress) => (await there(onProgress)).list;
 
-/** The playground's scenario file for a bug: its number stands there, and in all that is saved. */
+/** Adds a bug's number to the playground's scenario, so that saved runs include it. */
 export const begun = (text, number) => text.replace("\n", `\n# bug: ${number}\n`);
 
-/** What the playground needs to begin with a bug; its name is in links: bug-3. */
+/** Returns the playground's setup for a bug. `name` is the name used in links, such as bug-3. */
 export async function nodeOf(name) {
   const number = Number(/^bug-(\d+)$/.exec(name)?.[1]);
   const { make, list, text } = await there();
@@ -39,6 +39,6 @@ export async function nodeOf(name) {
   return { make: () => new Planted(make, number), text: begun(text, number) };
 }
 
-/** The bug of a run's nodes; 0: none. */
+/** The number of the bug in a run, or 0 if it has none. */
 export const numberIn = ({ directives }) =>
   Number(/^# bug: (\d+)$/m.exec(directives[0].source)?.[1] ?? 0);

@@ -1,14 +1,14 @@
-// Which promise does a run betray? Raft makes four to whoever uses it.
+// Finds the first violation of Raft's four guarantees in a run.
 //
-// Nothing here knows which bug there is. What nodes have applied, who leads, and what clients were
-// told is looked at after every event; whether one order explains all answers, the book's judge
-// says, findContradiction.
+// This code does not know which bug is active. After every event, it checks the applied entries and
+// the leaders. The book's linearizability checker, findContradiction, checks the clients'
+// responses.
 
 import { _ } from "../../../../drawing/language.js";
 import { baseOf, dataIn, entryAt, historyOf } from "../history.js";
 import { STOPS } from "./node.js";
 
-/** In the order in which they are shown. */
+/** The guarantees, in display order. */
 export const PROMISES = {
   answers: _("A read returns the latest completed write."),
   kept: _("A committed entry is never lost or changed."),
@@ -34,9 +34,9 @@ const called = (entry) => {
   return data ? `“${data}”` : _("the empty entry of term {term}", entry);
 };
 
-/** {promise, words, position} of the first promise that is broken, or null. */
+/** Returns {promise, words, position} for the first violated guarantee, or null. */
 export function betrayal(run, judge) {
-  // By term, who leads; by index, what was applied, and where first.
+  // The leader of each term, and for each index the first entry applied and its node.
   const seen = { leaders: new Map(), applied: new Map(), base: baseOf(run) };
   for (let position = 0; position <= run.length; position += 1) {
     const before = run.moments[position - 1]?.nodes;
@@ -50,7 +50,7 @@ export function betrayal(run, judge) {
   return wrongAnswer(run, judge);
 }
 
-/** What a node's change breaks; `was` is the node before. */
+/** Returns the violation that a node's change causes. `was` is the node's previous state. */
 function changed(node, was, { leaders, applied, base }) {
   if (node === was) return undefined;
   const led = was?.state === "leader" && was.term === node.term;
@@ -59,7 +59,7 @@ function changed(node, was, { leaders, applied, base }) {
   return broken ?? differs(node, was?.applied ?? 0, applied, base);
 }
 
-/** A wrong answer may have come before. */
+/** Returns an earlier non-linearizable response instead of `found`, if there is one. */
 const earlier = (run, judge, found) => {
   const wrong = wrongAnswer(run, judge);
   return wrong?.position < found.position ? wrong : found;
@@ -67,7 +67,7 @@ const earlier = (run, judge, found) => {
 
 function stopped(event) {
   if (event?.kind !== "note" || !event.text.startsWith(STOPS)) return undefined;
-  // The condition itself, in C++, ends what the node says.
+  // Remove the C++ condition from the end of the node's message.
   const why = event.text.slice(STOPS.length + 2).replace(/ \((?:[^()]|\([^()]*\))*\)$/, "");
   const facts = { id: event.lane, why: /[.?]$/.test(why) ? why : `${why}.` };
   return {
@@ -86,7 +86,7 @@ function rivals({ id, term }, leaders) {
   };
 }
 
-/** Does a new leader have all that was committed before its term? */
+/** Checks that a new leader has every entry that was committed before its term. */
 function lacks(node, applied, base) {
   const gone = [...applied].filter(
     ([index, { term }]) =>
@@ -103,7 +103,7 @@ function lacks(node, applied, base) {
   };
 }
 
-/** Do all apply the same? This node has applied something more. */
+/** Checks that a node's newly applied entries match those that other nodes applied. */
 function differs(node, before, applied, base) {
   for (let index = Math.max(node.first, before + 1); index <= node.applied; index += 1) {
     const mine = entryAt(node, index);
@@ -127,7 +127,7 @@ function differs(node, before, applied, base) {
   return undefined;
 }
 
-/** The first answer that no order of all requests explains. */
+/** Finds the first response that makes the history non-linearizable. */
 function wrongAnswer(run, judge) {
   const history = historyOf(run);
   const isWrong = (some) => judge(asLines(some)) !== "";

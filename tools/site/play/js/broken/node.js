@@ -1,22 +1,22 @@
-// A node with a bug. It is the book's core with all of tools/site/play/bugs.toml in it; a number
-// chooses one. It answers to the same calls as the book's node (../core.js).
+// A buggy node: the book's core with every bug of tools/site/play/bugs.toml, one of which is
+// selected by number. It has the same interface as the book's node (../core.js).
 //
-// A bug may let a node find an invariant broken, and stop. The whole module stops with it; what had
-// happened until then is told all the same, and the run ends there.
+// A bug may make a node abort on a violated invariant, which stops the whole module. The events up
+// to that point are still returned, and the run ends there.
 
 import { _ } from "../../../../drawing/language.js";
 import { Stopped } from "../core.js";
 
-const END = "----\n\n"; // of a directive in a file that expects nothing: see asFile in ../run.js
+const END = "----\n\n"; // ends a directive with no expected output; see asFile in ../run.js
 
-/** What a node says that stops itself. */
+/** The text of the event for a node that aborts. */
 export const STOPS = "stops itself";
 
 export class Planted {
   #make;
   #number;
 
-  /** `make` makes instances of the module; `number` is the bug's, or 0. */
+  /** `make` creates instances of the module. `number` selects the bug, or none if it is 0. */
   constructor(make, number) {
     this.#make = make;
     this.#number = number;
@@ -26,7 +26,7 @@ export class Planted {
   begin() {
     this.core = this.#make();
     this.core.exports.plant(this.#number);
-    this.why = ""; // a node stopped: the invariant that it found broken
+    this.why = ""; // the violated invariant, once a node has aborted
   }
 
   play(text) {
@@ -44,7 +44,7 @@ export class Planted {
     }
   }
 
-  /** The file with what the nodes say; of the directive that stopped one, with nothing. */
+  /** Returns the file with the nodes' output. A directive that aborts a node gets no output. */
   rewrite(text) {
     const other = new Planted(this.#make, this.#number);
     try {
@@ -65,7 +65,7 @@ export class Planted {
   }
 }
 
-/** The last event becomes that of a node that is down: it was reached by a message, or by hand. */
+/** Appends an abort event for the node that received the last message or directive. */
 function stopped({ source, items }, why) {
   const event = items.findLast((item) => item.event)?.event;
   const named = /^[a-z-]+ (\d+)/m.exec(source)?.[1];

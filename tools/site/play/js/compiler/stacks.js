@@ -1,20 +1,20 @@
-// Stacks for a program that changes between them: see code/explore/page/stack.cpp.
+// Implements stack switching for code/explore/page/stack.cpp.
 //
-// WebAssembly can't leave its stack half way. But a call may wait for a promise (JSPI), and another
-// call runs meanwhile. So every stack is a call, and all but one of them wait. One thing they
-// share: the place in memory where the next local variable goes, which is kept and put back.
+// WebAssembly cannot switch stacks, but with JSPI a call can wait for a promise while another call
+// runs. Each stack is therefore one call, and all but one are suspended. They share the stack
+// pointer into linear memory, which is saved and restored at each switch.
 
 const LEFT = new Error("left for good");
 
-/** Does the program want to? */
+/** Whether a program imports the stack-switching functions. */
 export const changesStacks = (module) =>
   WebAssembly.Module.imports(module).some((one) => one.module === "stacks");
 
 export class Stacks {
-  /** Of those that wait, by number: goOn(), and giveUp() for those that have begun. */
+  /** The suspended stacks by number. Each has goOn(), and also giveUp() once it has started. */
   #waiting = new Map();
 
-  /** What the program imports. */
+  /** The functions that the program imports. */
   imports() {
     return {
       change: new WebAssembly.Suspending((from, to) => this.#change(from, to)),
@@ -60,7 +60,7 @@ export class Stacks {
     }
   }
 
-  /** The program hears of it, and leaves this stack for another. */
+  /** Notifies the program of a crash, so that it switches to another stack. */
   #crashed() {
     try {
       this.exports.programCrashed();

@@ -12,6 +12,6 @@ const TRAPS = [
 
 export const befell = (trap) => TRAPS.find(([sign]) => sign.test(trap))?.[1] ?? trap;
 
-/** The names of the functions that a program was in, the last call first. */
+/** Matches the function names in a stack trace, which lists the innermost call first. */
 const CALL = /^(?:\s*at )?(?:program\.wasm\.)?(.+?)(?: \(wasm:|@.*wasm-function)/gm;
 export const callsIn = (stack = "") => [...stack.matchAll(CALL)].map(([, name]) => name);

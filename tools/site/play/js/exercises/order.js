@@ -1,4 +1,4 @@
-// The order of threads in which a test failed, as a picture that the reader steps through.
+// Shows the thread interleaving in which a test failed, as a picture to step through.
 
 import { _ } from "../../../../drawing/language.js";
 import { Controls, whereIn } from "../controls.js";
@@ -6,7 +6,10 @@ import { make } from "../dom.js";
 import { Drawn } from "../drawn.js";
 import { Recording } from "../recording.js";
 
-/** What stands below a verdict; `trace` as drawing/trace.js reads it, `uid` is the picture's. */
+/**
+ * Returns the elements below a result. `trace` is parsed by drawing/trace.js; `uid` is the
+ * picture's ID.
+ */
 export function orderShown(trace, uid) {
   const order = new Recording(trace);
   const now = make("p", { class: "play-now", "aria-live": "polite" });

@@ -1,8 +1,8 @@
-// An exercise that is solved on the page: an editor, the buttons below it, the verdict.
+// The panel in which an exercise is solved on the page: an editor, its buttons and the result.
 //
-// The editor is one of text_editor.js or code_editor.js. A referee has prepare(progress),
-// verdict(files, progress) and, if it can be stopped, cancel(). The panel's owner may set
-// `onVerdict` to a function that shows more of a verdict.
+// The editor comes from text_editor.js or code_editor.js. A referee checks the answer; it has
+// prepare(progress), verdict(files, progress) and optionally cancel(). The panel's owner may set
+// `onVerdict` to a function that displays more of a result.
 
 import { N_, _, inTurn, translated } from "../../../../drawing/language.js";
 import { button, make } from "../dom.js";
@@ -35,7 +35,7 @@ export class Panel {
         this.back.hidden = !card.others.length;
       },
       check: () => this.check(),
-      used: () => this.#prepared().catch(() => {}), // whoever presses Check hears of it
+      used: () => this.#prepared().catch(() => {}), // Check reports the error later
     });
     this.report = new Report(this.exercise, (...spot) => this.editor.goTo(...spot));
     place.append(...this.editor.parts, this.#buttons(), ...this.report.parts);
@@ -63,7 +63,7 @@ export class Panel {
     return make("div", { class: "ex-does" }, ...all);
   }
 
-  /** Fetches what the referee needs, once, and shows how far that is. */
+  /** Downloads what the referee needs, once, and shows the progress. */
   prepare() {
     return this.#underWay(async (progress, stopped) => {
       await this.#prepared(progress);
@@ -71,7 +71,7 @@ export class Panel {
     });
   }
 
-  /** If something is being fetched still, then after that. */
+  /** Checks the answer, after any download in progress has finished. */
   check() {
     if (this.current && !this.checking) this.next = () => this.check();
     return this.#underWay(async (progress, stopped) => {
@@ -113,7 +113,7 @@ export class Panel {
     return this.preparing;
   }
 
-  /** One thing at a time. What was cancelled has nothing more to say. */
+  /** Runs one operation at a time, and ignores the results of a cancelled operation. */
   async #underWay(does) {
     if (this.current) return;
     const mine = {};
@@ -148,7 +148,7 @@ export class Panel {
     this.checking = false;
     const inHand = document.activeElement === this.halt;
     this.halt.hidden = true;
-    if (inHand) this.go.focus(); // the button goes
+    if (inHand) this.go.focus(); // the focused button is now hidden
     const { next } = this;
     this.next = undefined;
     next?.();
@@ -172,14 +172,14 @@ export class Panel {
     this.onVerdict?.(verdict);
   }
 
-  /** Puts other files into the editor, keeps the reader's text, and says so. */
+  /** Replaces the editor's files, backs up the reader's text, and shows the message `words`. */
   replace(files, words) {
     this.card.replace(this.editor.files, files);
     this.#show();
     this.report.show(words);
   }
 
-  /** Nothing that the reader wrote is lost. */
+  /** Restores the starter, and backs up the reader's text. */
   #reset() {
     this.card.replace(this.editor.files, this.exercise.files);
     this.card.note({ state: "started", hints: 0 });
@@ -187,7 +187,7 @@ export class Panel {
     if (!this.current) this.report.show("");
   }
 
-  /** Who has several gets one after the other. */
+  /** Restores the latest backup. Repeated calls cycle through all backups. */
   #putBack() {
     const [last, ...others] = this.card.others.reverse();
     const mine = this.editor.files;
@@ -196,10 +196,10 @@ export class Panel {
       others: [...(this.card.isStarter(mine) ? [] : [mine]), ...others.reverse()],
     });
     this.#show();
-    if (this.back.hidden) this.editor.focus(); // the button goes
+    if (this.back.hidden) this.editor.focus(); // the focused button is now hidden
   }
 
-  /** What is kept in the browser, in the editor. */
+  /** Loads the files from the browser's storage into the editor. */
   #show() {
     this.card.seen = this.card.files;
     this.editor.put(this.card.seen);
@@ -208,7 +208,7 @@ export class Panel {
     this.back.hidden = !this.card.others.length;
   }
 
-  /** The file that is shown. */
+  /** Downloads the file that the editor shows. */
   #save() {
     const { files, shown } = this.editor;
     const [, name] = this.exercise.id.split("/");

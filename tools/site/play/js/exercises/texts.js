@@ -1,17 +1,17 @@
-// A reader's text in a file: what comes in is plain text, or a reason in words.
+// Decodes and validates the text files that a reader opens.
 
 import { _ } from "../../../../drawing/language.js";
 
-export const LARGEST = 1_000_000; // bytes; ./book grade reads no more either
+export const LARGEST = 1_000_000; // bytes; the same limit as in ./book grade
 
-/** Of a file's bytes its text, with plain line ends. */
+/** Decodes a file's bytes and normalizes its line endings. Throws if it is not valid text. */
 export function textOf(name, bytes) {
   refuseLarge(name, bytes.length);
   let text = "\0";
   try {
     text = new TextDecoder("utf-8", { fatal: true }).decode(bytes);
   } catch {
-    /* is said below */
+    /* Reported below. */
   }
   if (text.includes("\0")) throw new Error(_("{name} is not text in UTF-8", { name }));
   return text.replace(/\r\n?/g, "\n");
@@ -22,9 +22,9 @@ export function refuseLarge(name, size) {
     throw new Error(_("{name} is larger than {size} MB", { name, size: LARGEST / 1e6 }));
 }
 
-/** Where a text is judged that the page can't judge. */
+/** Tells the reader how to check an exercise in the terminal instead. */
 export const inTheTerminal = ({ id }) => _("In the terminal: ./book check {id}", { id });
 
-/** The same files with the same texts? */
+/** Whether two sets of files have the same paths and contents. */
 export const same = (files, others) =>
   Object.entries(files).every(([path, text]) => others[path] === text);

@@ -1,6 +1,6 @@
-// All that the reader has written, as files: {path: text} as the terminal's practice/ has them. So
-// ./book import and ./book grade --submissions take what a page saves, and a page takes what
-// ./book export writes.
+// Converts the reader's saved answers to and from files, {path: text}, in the layout of practice/.
+// ./book import and ./book grade --submissions therefore accept what a page saves, and a page
+// accepts what ./book export writes.
 
 import { _ } from "../../../../drawing/language.js";
 import { same } from "./texts.js";
@@ -9,7 +9,7 @@ const MARKS = "practice/progress.json";
 const ORDER = ["", "started", "shown", "passed"];
 const NUMBERS = ["hints", "tries"];
 
-/** An exercise's id and a path in it; nothing for what the reader has not written there. */
+/** Splits a path into an exercise's ID and a file in it. Other paths have no ID. */
 function placed(path) {
   const [, id, file] =
     /^(?:.*?\/)?([\w-]+\/[\w-]+)\/(answer\.(?:txt|cpp)|raft\.cpp|code\/[^\\]+\.[ch]pp)$/.exec(
@@ -20,7 +20,7 @@ function placed(path) {
 
 export const isWork = (path) => Boolean(placed(path).id) || /(^|\/)progress\.json$/.test(path);
 
-/** Of marks.js's entries. */
+/** Converts the entries of marks.js to files. */
 export function filesOf(entries) {
   const marks = {};
   const files = {};
@@ -32,7 +32,7 @@ export function filesOf(entries) {
   return { ...files, [MARKS]: `${JSON.stringify({ exercises: marks }, null, 1)}\n` };
 }
 
-/** The entries that such files hold, of the exercises that are known. */
+/** Converts files to entries, ignoring exercises that are not in `known`. */
 export function entriesOf(files, known) {
   const entries = {};
   const of = (id) => (entries[id] ??= { state: "", hints: 0, tries: 0 });
@@ -61,9 +61,9 @@ const plain = (marks) => ({
 });
 
 /**
- * What an exercise's entry becomes when another comes to it. The further mark counts. The text that
- * comes takes the place, unless mine is solved and it is not; either way the other is kept. The
- * terminal's rule is the same: tools/book/work/archive.py.
+ * Merges an imported entry into the local one, keeping the more advanced progress. The imported
+ * text replaces the local text, unless only the local text has passed. The other text is kept as a
+ * backup. tools/book/work/archive.py has the same rule.
  */
 export function joined(mine, theirs) {
   const [further] = [mine.state ?? "", theirs.state].sort(

@@ -1,4 +1,5 @@
-// Below a page's exercises: all that its reader has written, in one file and out of it again.
+// The box below a page's exercises that exports all of the reader's answers as a zip, or imports
+// one.
 
 import { _, inTurn, listed, ngettext } from "../../../../drawing/language.js";
 import { button, make } from "../dom.js";
@@ -12,7 +13,7 @@ const WORDS = _(
   "Your answers for all chapters are stored in this browser. Save them as a zip file to move them to another browser or to the terminal.",
 );
 
-/** It comes when it is needed. */
+/** Loads the zip library on first use. */
 async function zipper(onProgress) {
   await need("scripts", onProgress);
   try {

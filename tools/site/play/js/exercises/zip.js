@@ -1,15 +1,15 @@
-// Texts in a zip and out of it again. This is what tools/book/wasm/bundle.mjs makes
-// _static/play/zip.js of; a page loads it when its reader saves or opens one.
+// Packs and unpacks zips of text files. tools/book/wasm/bundle.mjs bundles this file into
+// _static/play/zip.js, which a page loads when the reader saves or opens a zip.
 
 import { strToU8, unzipSync, zipSync } from "fflate";
 import { _ } from "../../../../drawing/language.js";
 import { LARGEST, refuseLarge, textOf } from "./texts.js";
 
-/** A zip, as bytes, of {path: text}. */
+/** Packs {path: text} into the bytes of a zip. */
 export const zip = (files) =>
   zipSync(Object.fromEntries(Object.entries(files).map(([path, text]) => [path, strToU8(text)])));
 
-/** Of a zip's texts those whose paths are wanted; it fails in words if there is one to refuse. */
+/** Extracts the texts whose paths are `wanted`. Throws a readable error for an invalid file. */
 export function unzip(name, bytes, wanted) {
   let large;
   let found;

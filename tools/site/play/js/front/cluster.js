@@ -1,13 +1,13 @@
-// Three nodes for whom time passes: clocks tick, and messages take a while.
+// Runs the front page's three nodes in simulated time, with ticking clocks and message delays.
 //
-// The node itself knows no time; whoever runs it says when a clock ticks and when a message
-// arrives. Here a queue says so, in milliseconds of a clock that stands still between two calls of
-// `run`. Given the same random numbers and the same calls, everything happens again.
+// The core has no clock, so its caller decides when a node ticks and when a message arrives. Here
+// an event queue decides, on a millisecond clock that advances only in `run`. The same random
+// numbers and calls produce the same run.
 
-/** Milliseconds. Clocks tick one after the other, so that two nodes seldom ask at once. */
+/** Milliseconds. The nodes' ticks are staggered, so that two nodes rarely campaign at once. */
 export const PACE = { tick: 600, apart: 200, flight: 180, compact: 20000 };
 
-/** Entries that stay when the log is compacted: the cards show the newest. */
+/** The number of entries that compaction keeps, because the cards show the newest entries. */
 const KEPT = 20;
 const OPENING = `log-level none
 ----
@@ -27,19 +27,19 @@ export class Cluster {
   #due = []; // {at, what}, the earliest first
   #ears = [];
 
-  /** `core` is an instance of the node, of which this cluster has the use alone. */
+  /** `core` is an instance of the module, for this cluster's exclusive use. */
   constructor(core) {
     this.#core = core;
     core.begin();
     this.now = 0;
-    this.nodes = new Map(); // id -> how it stands; see bridge.cpp
-    this.cut = new Set(); // ids of those that nobody reaches
+    this.nodes = new Map(); // id -> the node's state; see bridge.cpp
+    this.cut = new Set(); // the IDs of the partitioned nodes
     this.#play(OPENING);
     for (const id of this.nodes.keys()) this.at(PACE.apart * id, () => this.#tick(id));
     this.at(PACE.compact, () => this.#compact());
   }
 
-  /** Whoever listens is told {sent}, {gone, lost} or {node, before}, in order. */
+  /** Adds a listener, which receives {sent}, {gone, lost} or {node, before} in order. */
   listen(ear) {
     this.#ears.push(ear);
   }
@@ -52,14 +52,14 @@ export class Cluster {
     return reachable.find(({ state, term }) => state === "leader" && term === newest);
   }
 
-  /** Something to be done after so many milliseconds. */
+  /** Schedules `what` to run after `delay` milliseconds. */
   at(delay, what) {
     const at = this.now + delay;
     const place = this.#due.findIndex((other) => other.at > at);
     this.#due.splice(place < 0 ? this.#due.length : place, 0, { at, what });
   }
 
-  /** Lets time pass, up to a moment. */
+  /** Advances the clock to `until`. */
   run(until) {
     while (this.#due[0]?.at <= until) {
       const { at, what } = this.#due.shift();
@@ -69,14 +69,14 @@ export class Cluster {
     this.now = Math.max(this.now, until);
   }
 
-  /** Plays one directive, and all that nodes want done after it. Returns what it said. */
+  /** Runs one directive and processes the nodes' resulting work. Returns the directive's output. */
   do(line) {
     const said = this.#play(`${line}\n----\n`);
     for (let id; (id = this.#readyOne());) this.#play(`process-ready ${id}\n----\n`);
     return said;
   }
 
-  /** How long followers wait at first before they ask for votes: 3 to 5 ticks. */
+  /** Randomizes the followers' first election timeouts, from 3 to 5 ticks. */
   shuffle(random) {
     for (const { id, state } of this.nodes.values())
       if (state === "follower")
@@ -104,7 +104,7 @@ export class Cluster {
     this.do(`partition ${id}`);
   }
 
-  /** Healing ends all cuts: the others are made again. */
+  /** Reconnects one node. `heal` removes all partitions, so the others are then restored. */
   reconnect(id) {
     this.cut.delete(id);
     this.do("heal");
@@ -120,8 +120,8 @@ export class Cluster {
     if (!this.isOff(id)) this.do(`tick-heartbeat ${id}`);
   }
 
-  // What everybody has applied is needed by nobody; a log that grows for ever makes each change
-  // dearer to tell.
+  // Discards the entries that every node has applied. An ever-growing log would make each state
+  // report more expensive.
   #compact() {
     this.at(PACE.compact, () => this.#compact());
     const index = Math.min(...[...this.nodes.values()].map(({ applied }) => applied)) - KEPT;
@@ -143,7 +143,7 @@ export class Cluster {
       this.#tell({ node: item.node, before });
     } else if (item.sent && this.now > 0) {
       const { to, type } = item.sent;
-      // All take the same time, so the one that is due is the first of its kind.
+      // All messages have the same delay, so the one that is due is the oldest of its type.
       this.at(PACE.flight, () => this.do(`deliver-msgs ${to} type=${type} nth=1`));
       this.#tell({ sent: item.sent });
     } else if (item.gone) this.#tell({ gone: item.gone, lost: item.lost });

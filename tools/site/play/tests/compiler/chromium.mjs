@@ -1,12 +1,12 @@
-// Workers in a real browser, for programs that change stacks where Node can't: see stacks.js.
+// Runs workers in a real browser, because Node cannot switch stacks: see stacks.js.
 import { readFileSync } from "node:fs";
 import { chromium } from "playwright-core";
 
 const PROGRAM = process.env.BOOK_CHROMIUM;
-const SITE = "http://localhost/"; // nobody serves it: each answer is given here
+const SITE = "http://localhost/"; // there is no server; requests are intercepted here
 
 let opened;
-const heard = new Map(); // what to do with a worker's messages, by number
+const heard = new Map(); // each worker's message handler, by number
 
 async function open(script) {
   const browser = await chromium.launch({
@@ -29,12 +29,12 @@ async function open(script) {
   return { browser, page };
 }
 
-/** Ends the browser, if it was needed. */
+/** Closes the browser, if it was started. */
 export async function close() {
   await (await opened)?.browser.close();
 }
 
-/** Something like a worker that runs the script, as a page has it. */
+/** Returns a proxy with the interface of a page's Worker, which runs the script in the browser. */
 export function worker(script) {
   opened ??= open(script);
   const number = heard.size;

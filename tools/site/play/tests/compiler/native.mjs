@@ -1,4 +1,4 @@
-// The page's toolchain, but for who compiles and links: native programs, which say the same sooner.
+// The page's toolchain with a native compiler and linker, which give the same results faster.
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -6,9 +6,9 @@ import { join } from "node:path";
 import { LinkedNatively, Native } from "../../../../book/wasm/native.mjs";
 import { MINE } from "../../js/compiler/flags.js";
 
-const ITS_OWN = "usr/"; // the compiler's headers, which the native one has in its folder
+const ITS_OWN = "usr/"; // the compiler's own headers, which the native compiler already has
 
-/** What a program is compiled from, by path. */
+/** Yields the path and contents of each source file and header. */
 function* texts({ contents }, above = "") {
   for (const [name, entry] of contents) {
     const path = above + name;

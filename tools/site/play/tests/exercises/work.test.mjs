@@ -1,4 +1,4 @@
-// The reader's work in a file: laid out as the terminal has it, and joined with what is there.
+// Tests the export of a reader's answers in the layout of practice/, and the merging of imports.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { textOf } from "../../js/exercises/texts.js";
@@ -27,7 +27,7 @@ test("what is saved in one browser is opened in another", () => {
   assert.deepEqual(Object.keys(entriesOf(files, ["log/one", "gone/by"])), ["log/one"]);
 });
 
-test("of a folder that somebody packed by hand, the reader's own files are taken", () => {
+test("only the reader's own files are imported from a manually zipped folder", () => {
   for (const path of ["log/one/answer.txt", "me/practice/log/one/code/a/b.hpp", "progress.json"])
     assert.ok(isWork(path), path);
   for (const path of [
@@ -39,7 +39,7 @@ test("of a folder that somebody packed by hand, the reader's own files are taken
     assert.ok(!isWork(path), path);
 });
 
-test("marks that are none count nothing", () => {
+test("invalid progress entries are ignored", () => {
   const marks = (value) =>
     entriesOf({ "progress.json": JSON.stringify({ exercises: { "a/b": value } }) }, ["a/b"])["a/b"];
   const none = { state: "", hints: 0, tries: 0 };
@@ -51,10 +51,10 @@ test("marks that are none count nothing", () => {
   );
 });
 
-test("where two texts meet, none is lost, and what is solved stays in its place", () => {
+test("merging keeps both texts, and does not replace a solved text", () => {
   const both = joined(mine, theirs);
   assert.deepEqual(both, { ...theirs, hints: 1, others: [mine.files] });
-  assert.deepEqual(joined(both, theirs), both); // again, nothing new
+  assert.deepEqual(joined(both, theirs), both); // merging again changes nothing
   assert.deepEqual(joined(theirs, mine), { ...theirs, hints: 1, others: [mine.files] });
   const third = { ...mine, files: { "answer.txt": "third" } };
   assert.deepEqual(joined(joined(mine, third), { ...mine, files: theirs.files }).others, [
@@ -65,7 +65,7 @@ test("where two texts meet, none is lost, and what is solved stays in its place"
   assert.deepEqual(joined(mine, { ...BEGUN, state: "shown" }), { ...mine, state: "shown" });
 });
 
-test("a file that is no zip, is cut short or holds no text is refused in words", () => {
+test("a file that is not a zip, is truncated or is not text gets a readable error", () => {
   const whole = zip({ "log/one/answer.txt": "mine ".repeat(400) });
   for (const bytes of [
     new Uint8Array(),
