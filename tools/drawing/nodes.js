@@ -102,7 +102,7 @@ function land(picture, event, lost) {
   );
   return [
     row,
-    cargo(flight.event.text, start, flight.y, end, y) +
+    snapshotInFlight(flight.event.text, start, flight.y, end, y) +
       (lost ? cross(end, y) : "") +
       flightWords(picture, flight.event.text, end, [y, row], end < start),
   ];
@@ -112,7 +112,7 @@ function land(picture, event, lost) {
  * Draws a snapshot in flight, as a snapshot box near the start of the arrow. The message's text
  * gives the snapshot's last entry as 2/4 or 4/t2.
  */
-function cargo(words, start, top, end, y) {
+function snapshotInFlight(words, start, top, end, y) {
   const [, etcds, ours] = /^MsgSnap (?:\d+\/(\d+)|(\d+)\/t\d+)$/.exec(words) ?? [];
   const index = etcds ?? ours;
   if (index === undefined) return "";
@@ -163,7 +163,7 @@ export function underWay(picture, { lane, y: top, event }) {
   const words = text(tip, y + layout.font * 0.9, said, "say halo", end > start ? "start" : "end");
   const length = layout.lengthOf(said);
   const room = hasRoom(picture, end > start ? tip : tip - length, length, y);
-  const load = cargo(event.text, start, top, tip, y);
+  const load = snapshotInFlight(event.text, start, top, tip, y);
   return el("g", line + load + (room ? words : ""), { class: "ev ev-under-way" });
 }
 

@@ -4,7 +4,7 @@
 import { _, pgettext } from "./language.js";
 import { el, escape, num, text } from "./shapes.js";
 
-const DOORS = ["propc", "recvc", "tickc", "status", "stop"]; // into the loop
+const INPUTS = ["propc", "recvc", "tickc", "status", "stop"]; // into the loop
 const OUT = ["readyc", "advancec"]; // between the loop and the application
 const says = () => ({
   base: pgettext("room", "errors"),
@@ -71,7 +71,7 @@ function door(x, y, width, name, state) {
 
 function wide(states) {
   const { node, raft } = states;
-  const ways = DOORS.flatMap((name, i) => {
+  const ways = INPUTS.flatMap((name, i) => {
     const y = 46 + i * 37;
     return [
       el("path", "", { d: `M108 134C114 134 112 ${y + 13} 119 ${y + 13}`, class: "way" }),
@@ -120,7 +120,7 @@ function wide(states) {
 
 function narrow(states) {
   const { node, raft } = states;
-  const ways = DOORS.flatMap((name, i) => {
+  const ways = INPUTS.flatMap((name, i) => {
     const x = 8 + i * 68;
     return [
       arrow(x + 31, 52, x + 31, 70),

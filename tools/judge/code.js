@@ -20,10 +20,10 @@ import { unfit as refusalOf } from "./unfit.js";
 import { linesOf, part, verdict } from "./verdict.js";
 
 const SCENARIO = "scenario.txt";
-const PATIENCE = 20; // seconds for a scenario
-const RIGHT = "";
+const SCENARIO_SECONDS = 20; // seconds for a scenario
+const CORRECT = "";
 // A reader's test must pass on the correct code this many times, before and after the mutants.
-const AGAIN = 3;
+const REPEATS = 3;
 
 /**
  * Returns {passed, lines, said, diagnostics, broken, ran, failed, order}. `broken` means that the
@@ -33,12 +33,12 @@ const AGAIN = 3;
 export async function judge(exercise, files, world) {
   const refusal = refusalOf(files, exercise.starter);
   if (refusal) return refusal;
-  const built = await world.build(RIGHT);
+  const built = await world.build(CORRECT);
   const said = renamed(built.said, world.names);
   const places = diagnostics(said);
   if (!built.program)
-    return { ...verdict([unbuilt(built, said)]), said: "", diagnostics: places, broken: true };
-  const times = exercise.wrong.length ? AGAIN : 1;
+    return { ...verdict([buildFailure(built, said)]), said: "", diagnostics: places, broken: true };
+  const times = exercise.wrong.length ? REPEATS : 1;
   const { parts, heard = "", run, order } = await judged(exercise, built.program, world, times);
   const failed = parts.filter((one) => !one.passed).map((one) => one.name);
   const ran = parts.length;
@@ -58,13 +58,13 @@ export async function survivors(exercise, world) {
     parts.push(
       exercise.runs === "scenario"
         ? await disagrees(name, exercise, world)
-        : await dies(name, world),
+        : await isKilled(name, world),
     );
   }
   return verdict(parts);
 }
 
-function unbuilt({ late }, said) {
+function buildFailure({ late }, said) {
   if (late)
     return part(_("build"), false, [_("did not finish compiling in {late} minutes", { late })]);
   return part(_("it does not compile"), false, ["", ...compiler(said)]);
@@ -137,10 +137,13 @@ const explained = (how, message) => (how === "failed" ? failure(message) : lines
 /** Checks that the reader's node prints the same output as the correct node. */
 async function played(program, scenario, world) {
   world.tell(_("Running the scenario"), 0, 0);
-  const done = await program.run({ args: [SCENARIO], files: { [SCENARIO]: scenario } }, PATIENCE);
+  const done = await program.run(
+    { args: [SCENARIO], files: { [SCENARIO]: scenario } },
+    SCENARIO_SECONDS,
+  );
   const passed = done.code === 0;
   const words = done.late
-    ? _("the scenario did not finish in {seconds} s", { seconds: PATIENCE })
+    ? _("the scenario did not finish in {seconds} s", { seconds: SCENARIO_SECONDS })
     : done.fell && !done.said.includes("broken invariant")
       ? renamed(lastWords(done), world.names)
       : done.said.trim() || _("the scenario ended with exit code {code}", { code: done.code });
@@ -168,15 +171,15 @@ async function killed(right, { runs, wrong, strict }, passed, world, run) {
   const parts = [part(_("passes on the correct code"), true)];
   for (const [at, name] of wrong.entries()) {
     world.tell(_("Running your test on the buggy variants"), at, wrong.length);
-    parts.push(await dies(name, world));
+    parts.push(await isKilled(name, world));
   }
   // A grader runs the mutants in a secret order, so sort the results before reporting them.
   if (strict) parts.push(...parts.splice(1).sort((one, other) => (one.name < other.name ? -1 : 1)));
   const alive = parts.filter((one) => !one.passed).length;
   if (!alive || (strict && alive < wrong.length)) {
-    const again = await judged({ runs }, (await world.build(RIGHT)).program, world, AGAIN);
+    const again = await judged({ runs }, (await world.build(CORRECT)).program, world, REPEATS);
     const failed = again.parts.some((one) => !one.passed);
-    if (failed) return verdict(again.parts, unfit(AGAIN + (again.run || 1)));
+    if (failed) return verdict(again.parts, unfit(REPEATS + (again.run || 1)));
   }
   return verdict(
     parts.map(anonymous),
@@ -204,7 +207,7 @@ const kills = (name) => _("kills: {name}", { name: translated(name) });
 const tried = (title, dead) => part(title, dead, dead ? [] : [_("survived")]);
 
 /** Checks that a test fails on a mutant. A program that cannot start also counts as killed. */
-async function dies(name, world) {
+async function isKilled(name, world) {
   const title = kills(name);
   const { program, said } = await world.build(name);
   if (!program) return misbuilt(title, said, world);

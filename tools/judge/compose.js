@@ -9,9 +9,9 @@ import { _, translated } from "../drawing/language.js";
 import { Stopped } from "./stopped.js";
 import { FILE, linesOf, part, verdict } from "./verdict.js";
 
-const MOST = 20; // the most lines of a node's output to show for one part
-const LIMIT = 20; // seconds for one run
-const LONGEST = 60000; // the most characters of a scenario's output to show
+const MAX_LINES = 20; // the most lines of a node's output to show for one part
+const MAX_SECONDS = 20; // seconds for one run
+const MAX_CHARACTERS = 60000; // the most characters of a scenario's output to show
 
 /** Runs the reader's scenario, then checks the expected state. Returns {passed, lines, said}. */
 export async function compose(node, { expects }, files) {
@@ -19,14 +19,16 @@ export async function compose(node, { expects }, files) {
   const { text, complaint } = await conversation(node, answer);
   if (complaint)
     return {
-      ...verdict([part(_("your scenario"), false, ["", ...linesOf(complaint).slice(0, MOST)])]),
+      ...verdict([
+        part(_("your scenario"), false, ["", ...linesOf(complaint).slice(0, MAX_LINES)]),
+      ]),
       said: "",
     };
   const parts = [];
   for (const { name, ask, finds, lacks } of expects) {
     const said = ask ? await asked(node, answer, ask) : text;
     const fits = has(finds, said) && !(lacks.length && has(lacks, said));
-    const heard = ask ? [_("{ask} answers:", { ask }), ...linesOf(said)].slice(0, MOST) : [];
+    const heard = ask ? [_("{ask} answers:", { ask }), ...linesOf(said)].slice(0, MAX_LINES) : [];
     parts.push(part(translated(name), fits, fits ? [] : ["", ...heard]));
   }
   return { ...verdict(parts), said: short(text) };
@@ -40,7 +42,9 @@ const withoutInvisibles = (text) =>
     .replace(/ +$/gm, "");
 
 const short = (text) =>
-  text.length > LONGEST ? [text.slice(0, LONGEST), _("… and more"), ""].join("\n") : text;
+  text.length > MAX_CHARACTERS
+    ? [text.slice(0, MAX_CHARACTERS), _("… and more"), ""].join("\n")
+    : text;
 
 const has = ([source, flags] = ["", "m"], said) => new RegExp(source, flags).test(said);
 
@@ -74,17 +78,17 @@ export async function performed(program, { [FILE]: answer }) {
   const name = _("your answer");
   const done = await program.run(
     { args: [FILE], files: { [FILE]: withoutInvisibles(answer) }, env: { BOOK_ANSWER: FILE } },
-    LIMIT,
+    MAX_SECONDS,
   );
   program.close();
   if (done.late)
     return verdict([
       part(name, false, [
         _("did not finish in {seconds} s: probably a deadlock or an infinite loop", {
-          seconds: LIMIT,
+          seconds: MAX_SECONDS,
         }),
       ]),
     ]);
   const said = linesOf(done.said).filter((line) => line.trim());
-  return verdict([part(name, done.code === 0, ["", ...said.slice(-MOST)])]);
+  return verdict([part(name, done.code === 0, ["", ...said.slice(-MAX_LINES)])]);
 }

@@ -3,17 +3,21 @@
 import { N_, _, translated } from "../drawing/language.js";
 
 export const TOO_DEEP = N_("stack overflow");
-const DEEP = 16; // a function that appears this often in the backtrace indicates a stack overflow
+// A function that appears this often in the backtrace indicates a stack overflow.
+const OVERFLOW_FRAMES = 16;
 // Frames to skip: library functions, the test body, and the crash handler.
-const OTHERS = /^(\?\?|_|(\S+ )?(std|__gnu_cxx|testing)::|(main|fell)$)|::TestBody$/;
+const SKIPPED_FRAMES = /^(\?\?|_|(\S+ )?(std|__gnu_cxx|testing)::|(main|fell)$)|::TestBody$/;
 
 /** Describes the crash `fell` and its function. `calls` is the backtrace, innermost call first. */
 export function fellIn(fell, calls) {
   const names = calls
     .map((call) => call.replaceAll("(anonymous namespace)::", "").split("(")[0])
-    .filter((name) => !OTHERS.test(name));
+    .filter((name) => !SKIPPED_FRAMES.test(name));
   const [place] = names;
   if (!place) return translated(fell);
   const often = names.filter((name) => name === place).length;
-  return _("{what}, in {place}", { what: translated(often >= DEEP ? TOO_DEEP : fell), place });
+  return _("{what}, in {place}", {
+    what: translated(often >= OVERFLOW_FRAMES ? TOO_DEEP : fell),
+    place,
+  });
 }

@@ -18,29 +18,29 @@ const TOKEN = new RegExp(
   "gs",
 );
 // Machine code: inline assembly, or data placed in a code section.
-const MACHINE = /\b(?:__)?asm(?:__)?\b|\b(?:__)?section(?:__)?\s*\(/g;
+const MACHINE_CODE = /\b(?:__)?asm(?:__)?\b|\b(?:__)?section(?:__)?\s*\(/g;
 // Common ways to escape from a test. tools/book/grading/symbols.py finds the others.
-const OUTSIDE =
+const ESCAPES =
   /\bstd::(?:[io]?fstream|filesystem)\b|(?<![\w.>])(?:exit|_exit|_Exit|fopen|getenv)(?=\s*\()/g;
-const JUDGES = /\b(?:testing|explore)\b/g; // the test frameworks; only a Kill's answer may use them
+const FRAMEWORKS = /\b(?:testing|explore)\b/g; // the test frameworks; only a Kill's answer may use them
 // Macros are compared by name only, because the bug may be in the body of a starter's macro.
-const FOR_OTHERS =
+const AFFECTS_INCLUDERS =
   /^\s*(?:#|%:)\s*(?:define\s+\w+|(?:define|undef|pragma|include_next|line)\b[^\n]*)|\b_Pragma\b|\b__pragma\b|\bnamespace\s+std\b|\btemplate\s*<\s*>/gm;
 // An answer must not include the tests. It may include only standard headers and the headers of the
 // modules in code/.
-const BRINGS = /^\s*(?:#|%:)\s*(?:include|include_next|import|embed)\b/;
-const KNOWN = /^\s*#\s*include\s*(?:<[\w\x2f]+(?:\.h)?>|"\w+\/[\w\x2f]+\.hpp")\s*$/;
+const INCLUDE = /^\s*(?:#|%:)\s*(?:include|include_next|import|embed)\b/;
+const ALLOWED_INCLUDE = /^\s*#\s*include\s*(?:<[\w\x2f]+(?:\.h)?>|"\w+\/[\w\x2f]+\.hpp")\s*$/;
 
 /** Returns a failing result for the first forbidden construct that the starter lacks, if any. */
 export function unfit(files, starter = files) {
   for (const [path, text] of Object.entries(files)) {
     if (path.endsWith(".txt")) continue;
     if (!text.trim()) return refused(_("{path} is empty — put your answer there", { path }));
-    const known = odd(path, starter[path] ?? "");
-    const found = odd(path, text).find((words) => !known.includes(words));
+    const known = forbidden(path, starter[path] ?? "");
+    const found = forbidden(path, text).find((words) => !known.includes(words));
     if (!found) continue;
     return refused(
-      BRINGS.test(found)
+      INCLUDE.test(found)
         ? _(
             "{path} has `{found}` — you cannot include your own files; move that code into this file",
             {
@@ -63,17 +63,19 @@ const refused = (why) => ({
   broken: true,
 });
 
-function odd(path, text) {
+function forbidden(path, text) {
   const whole = text.replace(/\\[ \t]*\r?\n/g, "");
   const plain = blank(whole, true);
-  const spoken = blank(whole, false).split("\n"); // keeps the quoted file names
-  const rules = [MACHINE, OUTSIDE];
-  if (path !== "answer.cpp") rules.push(JUDGES);
-  if (path.endsWith(".hpp")) rules.push(FOR_OTHERS);
+  const withLiterals = blank(whole, false).split("\n"); // keeps the quoted file names
+  const rules = [MACHINE_CODE, ESCAPES];
+  if (path !== "answer.cpp") rules.push(FRAMEWORKS);
+  if (path.endsWith(".hpp")) rules.push(AFFECTS_INCLUDERS);
   return [
     ...plain
       .split("\n")
-      .flatMap((line, at) => (BRINGS.test(line) && !KNOWN.test(spoken[at]) ? [spoken[at]] : [])),
+      .flatMap((line, at) =>
+        INCLUDE.test(line) && !ALLOWED_INCLUDE.test(withLiterals[at]) ? [withLiterals[at]] : [],
+      ),
     ...rules.flatMap((rule) => plain.match(rule) ?? []),
   ].map((words) => words.trim().split(/\s+/).join(" "));
 }

@@ -15,7 +15,7 @@ export function linesOf(text) {
   return lines;
 }
 
-const FEW = 8; // the most lines of further failures to show without a fold
+const MAX_OPEN_LINES = 8; // the most lines of further failures to show without a fold
 
 /**
  * Combines parts into {passed, lines, fold, parts}, with failures first. If the failures after the
@@ -30,7 +30,7 @@ export function verdict(parts, headline = "") {
   return {
     passed: parts.length > 0 && failures.length === 0,
     lines: [...begun, ...rest, ...linesOfPassed(parts)],
-    ...(rest.length > FEW && { fold: { from: begun.length, to, count: others.length } }),
+    ...(rest.length > MAX_OPEN_LINES && { fold: { from: begun.length, to, count: others.length } }),
     parts: Object.fromEntries(parts.map(({ name, passed }) => [name, passed])),
   };
 }

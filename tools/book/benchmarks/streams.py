@@ -36,8 +36,8 @@ def _column(program: Path, load: Path) -> list[int]:
     found = []
     for _, what, count in RATES:
         with api.three(program) as cluster:
-            said = _run_load(load, what, count, SECONDS, cluster)
-            found.append(int(re.findall(r"(\d+) a second", said)[0]))
+            output = _run_load(load, what, count, SECONDS, cluster)
+            found.append(int(re.findall(r"(\d+) a second", output)[0]))
     for what, count in SIZES:
         with api.three(program) as cluster:
             before = api.memory_of(cluster[:1])

@@ -278,8 +278,8 @@ def bumped_revision(box: Sandbox) -> None:
 def _restored_cluster(box: Sandbox, program: str, backup: Path, run: str) -> list[Member]:
     cluster = [box.member(program, name, f"{name}.{run}", NAMES[:3]) for name in NAMES[:3]]
     for member in cluster:
-        said = process.run(_restore(box, program, backup, member), timeout=TIMEOUT).output
-        require("another --initial-cluster-token" in said, f"no warning in {said!r}")
+        printed = process.run(_restore(box, program, backup, member), timeout=TIMEOUT).output
+        require("another --initial-cluster-token" in printed, f"no warning in {said!r}")
     return cluster
 
 

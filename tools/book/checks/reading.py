@@ -36,13 +36,13 @@ def complaints(tree: Path, sources: Iterable[Entry]) -> list[str]:
         # So that other stages get the same digest.
         command = entry["command"].replace(f"{tree}/", "")
         known = digest(command, *_texts(tree, entry))
-        said = "" if known in _passed else _read(entry)
-        if not said:
+        output = "" if known in _passed else _read(entry)
+        if not output:
             _passed.add(known)
-        return said
+        return output
 
     with ThreadPoolExecutor(cmake.JOBS) as pool:
-        return [said for said in pool.map(read, sources) if said]
+        return [output for said in pool.map(read, sources) if said]
 
 
 def _texts(tree: Path, entry: Entry) -> Iterator[str]:

@@ -103,9 +103,9 @@ def _footers(volume: Volume, pieces: Sequence[Piece]) -> str:
     """Returns the CSS for the footers: the part's title on left pages, the chapter's on right."""
 
     def foot(page: str, corner: str, text: str) -> str:
-        said = json.dumps(text, ensure_ascii=False)
+        wording = json.dumps(text, ensure_ascii=False)
         number, gap = "counter(page)", '"\\2003"'
-        content = f"{number} {gap} {said}" if corner == "left" else f"{said} {gap} {number}"
+        content = f"{number} {gap} {wording}" if corner == "left" else f"{wording} {gap} {number}"
         return f"@page {page}:{corner} {{ @bottom-{corner} {{ content: {content}; }} }}\n"
 
     named = {CONTENTS: volume.edition.say(words.CONTENTS)}
@@ -122,8 +122,8 @@ def _write_numbers(volume: Volume, body: list[Element], pages: dict[str, int]) -
     for element in body:
         for blank in tree.every(element, "span.on", "span.at"):
             number = pages.get(blank.getparent().get("href")[1:], 100)
-            said = volume.edition.say(words.PAGE, number=number)
-            blank.text = said if "on" in blank.classes else str(number)
+            wording = volume.edition.say(words.PAGE, number=number)
+            blank.text = wording if "on" in blank.classes else str(number)
 
 
 def places(document: Any) -> dict[str, int]:

@@ -6,7 +6,7 @@ import re
 import unicodedata
 from pathlib import Path
 
-MOST = 5  # the most lines to report
+MAX_LINES = 5  # the most lines to report
 NAMES = {" ": "space", "\t": "tab"}
 
 
@@ -26,8 +26,8 @@ def notes(file: Path, output: str) -> list[str]:
         if number >= (int(failed[1]) if failed else 1)
         if visible(line) != line and not line.startswith("#")
     ]
-    more = [f"{len(found) - MOST} more lines have invisible characters."] * (len(found) > MOST)
-    return found[:MOST] + more
+    more = [f"{len(found) - MAX_LINES} more lines have invisible characters."] * (len(found) > MAX_LINES)
+    return found[:MAX_LINES] + more
 
 
 def visible(line: str) -> str:

@@ -58,12 +58,12 @@ const world = (exercise, names) => ({
 });
 
 const lines = createInterface({ input: process.stdin })[Symbol.asyncIterator]();
-const heard = async () => JSON.parse((await lines.next()).value);
+const receive = async () => JSON.parse((await lines.next()).value);
 const say = (what) => process.stdout.write(`${JSON.stringify(what)}\n`);
 
 async function build(name, first = []) {
   say({ build: name });
-  const { said, program, late, preload, watched, edited } = await heard();
+  const { said, program, late, preload, watched, edited } = await receive();
   return { said, late, program: program && new Program(program, first, preload, watched, edited) };
 }
 
@@ -75,7 +75,7 @@ function leave() {
   process.exit(1);
 }
 
-const question = await heard();
+const question = await receive();
 say({ verdict: await WAYS[question.way](question) });
 process.stdin.off("close", leave);
 process.stdin.destroy();

@@ -4,7 +4,7 @@
 import { Stopped } from "../stopped.js";
 import { FILE } from "../verdict.js";
 
-const PATIENCE = 20; // seconds
+const MAX_SECONDS = 20; // seconds
 
 export class NativeNode {
   constructor(program) {
@@ -15,9 +15,9 @@ export class NativeNode {
   async rewrite(text) {
     const { late, code, said, left } = await this.program.run(
       { args: ["--rewrite", FILE], files: { [FILE]: text } },
-      PATIENCE,
+      MAX_SECONDS,
     );
-    if (late) return { complaint: `the scenario did not finish in ${PATIENCE} s` };
+    if (late) return { complaint: `the scenario did not finish in ${MAX_SECONDS} s` };
     const stopped = /broken invariant: (.*)/.exec(said);
     if (stopped) throw new Stopped(stopped[1]);
     return code === 0

@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { explained } from "./place.mjs";
 
 // The most bytes of output to keep, so that endless output cannot exhaust the memory.
-const MOST = 10_000_000;
+const MAX_OUTPUT_BYTES = 10_000_000;
 // LD_PRELOAD is split at spaces and colons, and the book's path may contain either.
 const PRELOADED = "./preloaded.so";
 const SIGNALS = {
@@ -19,8 +19,8 @@ const SIGNALS = {
   SIGSEGV: "invalid memory access",
 };
 // The exit code with which tools/book/grading/launcher.py reports a timeout.
-const OVER = 124;
-const BUSY = 20; // the factor by which a busy machine may exceed the time limit
+const TIMEOUT_CODE = 124;
+const BUSY_FACTOR = 20; // the factor by which a busy machine may exceed the time limit
 const running = new Set();
 
 /** Kills every program that is still running. */
@@ -45,13 +45,13 @@ export class Program {
    * of its files, or {late: true} after a timeout.
    */
   async run({ args, files = {}, env = {} }, seconds) {
-    const room = mkdtempSync(join(tmpdir(), "book-"));
+    const folder = mkdtempSync(join(tmpdir(), "book-"));
     try {
-      for (const [name, text] of Object.entries(files)) writeFileSync(join(room, name), text);
-      if (this.preload) symlinkSync(this.preload, join(room, PRELOADED));
+      for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);
+      if (this.preload) symlinkSync(this.preload, join(folder, PRELOADED));
       const done = await finished(
         spawn(this.path, [...this.first, ...args], {
-          cwd: room,
+          cwd: folder,
           env: {
             ...process.env,
             LC_ALL: "C.UTF-8",
@@ -65,15 +65,15 @@ export class Program {
           stdio: ["ignore", "pipe", "pipe"],
           detached: true,
         }),
-        this.watched ? seconds * BUSY : seconds,
+        this.watched ? seconds * BUSY_FACTOR : seconds,
       );
-      if (this.watched && done.code === OVER) return { late: true, said: done.said };
+      if (this.watched && done.code === TIMEOUT_CODE) return { late: true, said: done.said };
       const left = Object.fromEntries(
-        Object.keys(files).map((name) => [name, contents(join(room, name))]),
+        Object.keys(files).map((name) => [name, contents(join(folder, name))]),
       );
-      return { ...this.#placed(done), left, report: contents(join(room, this.reportAt)) };
+      return { ...this.#placed(done), left, report: contents(join(folder, this.reportAt)) };
     } finally {
-      rmSync(room, { recursive: true, force: true });
+      rmSync(folder, { recursive: true, force: true });
     }
   }
 
@@ -94,14 +94,15 @@ function contents(path) {
 
 function finished(child, seconds) {
   running.add(child);
-  const heard = new Output();
-  for (const stream of [child.stdout, child.stderr]) stream.on("data", (bytes) => heard.add(bytes));
+  const output = new Output();
+  for (const stream of [child.stdout, child.stderr])
+    stream.on("data", (bytes) => output.add(bytes));
   return new Promise((done) => {
     const over = (how) => {
       clearTimeout(clock);
       running.delete(child);
       end(child);
-      done({ ...how, said: heard.text });
+      done({ ...how, said: output.text });
     };
     const clock = setTimeout(() => over({ late: true }), seconds * 1000);
     child.on("error", (error) => over({ code: 127, fell: error.message }));
@@ -128,13 +129,13 @@ class Output {
 
   add(bytes) {
     this.size += bytes.length;
-    if (this.size <= MOST) this.parts.push(bytes);
+    if (this.size <= MAX_OUTPUT_BYTES) this.parts.push(bytes);
   }
 
   get text() {
     const kept = Buffer.concat(this.parts).toString("utf8");
-    return this.size > MOST
-      ? `${kept}\n… ${this.size - MOST} more bytes of output are left out`
+    return this.size > MAX_OUTPUT_BYTES
+      ? `${kept}\n… ${this.size - MAX_OUTPUT_BYTES} more bytes of output are left out`
       : kept;
   }
 }

@@ -19,7 +19,7 @@ function program(name, script) {
   return new Program(path);
 }
 
-test("a program gets its arguments, files and environment, and both outputs are captured", async () => {
+test("a program gets arguments, files and variables, and its output is captured", async () => {
   const { code, fell, said, left } = await program(
     "fine",
     'cat "$1"; echo "$BOOK_ANSWER" >&2; echo new > "$1"; exit 3',

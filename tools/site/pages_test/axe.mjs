@@ -33,17 +33,17 @@ const oneOfEachLook = (page, within) =>
   page.evaluate(
     ([selector, measuredBefore]) => {
       const known = new Set(measuredBefore);
-      const ground = new Map();
-      const groundOf = (el) => {
+      const backgrounds = new Map();
+      const backgroundOf = (el) => {
         if (!el) return "";
-        if (!ground.has(el)) {
+        if (!backgrounds.has(el)) {
           const { backgroundColor, backgroundImage, opacity } = getComputedStyle(el);
           const own = `${backgroundColor} ${backgroundImage} ${opacity}`;
           const solid = /^rgb\(.* none 1$/.test(own);
           const clear = own === "rgba(0, 0, 0, 0) none 1";
-          ground.set(el, (clear ? "" : own) + (solid ? "" : groundOf(el.parentElement)));
+          backgrounds.set(el, (clear ? "" : own) + (solid ? "" : backgroundOf(el.parentElement)));
         }
-        return ground.get(el);
+        return backgrounds.get(el);
       };
       document.querySelectorAll("[data-look]").forEach((el) => el.removeAttribute("data-look"));
       const seen = new Set();
@@ -51,7 +51,7 @@ const oneOfEachLook = (page, within) =>
         if (![...el.childNodes].some((n) => n.nodeType === 3 && n.data.trim())) continue;
         if (!el.checkVisibility()) continue;
         const { color, fill, fontSize, fontWeight } = getComputedStyle(el);
-        const look = [el.localName, color, fill, fontSize, fontWeight, groundOf(el)].join("|");
+        const look = [el.localName, color, fill, fontSize, fontWeight, backgroundOf(el)].join("|");
         if (!seen.has(look) && !known.has(look)) el.dataset.look = "";
         seen.add(look);
       }
@@ -90,10 +90,10 @@ export async function axe(page, within = "", { contrastOnly = false } = {}) {
     },
     [within, contrastOnly, LONG, linksStandOut],
   );
-  const grave = violations.filter((v) => ["serious", "critical"].includes(v.impact));
-  if (!grave.length) looks.forEach((look) => measured.add(look));
-  linksStandOut ||= !grave.length && !within && !contrastOnly;
-  return grave
+  const serious = violations.filter((v) => ["serious", "critical"].includes(v.impact));
+  if (!serious.length) looks.forEach((look) => measured.add(look));
+  linksStandOut ||= !serious.length && !within && !contrastOnly;
+  return serious
     .map(
       (v) =>
         `axe ${v.id} at ${v.nodes

@@ -3,7 +3,7 @@
 const PAGES = { "a recording": "chapters/channels.html", "on the node": "chapters/elections.html" };
 
 /** Collects the visible and the screen-reader content of each scene on a page. */
-const told = (page) =>
+const contentsOf = (page) =>
   page.locator("figure.scene:has(raft-scene)").evaluateAll((figures) =>
     figures.map((figure) => {
       const seen = (element) =>
@@ -27,7 +27,7 @@ const told = (page) =>
   );
 
 /** Waits until every scene on a page has its player. */
-async function wakeAll(page) {
+async function startPlayers(page) {
   const scenes = page.locator("raft-scene");
   for (let i = 0; i < (await scenes.count()); i += 1) {
     await scenes.nth(i).scrollIntoViewIfNeeded();
@@ -43,15 +43,15 @@ const early = (scenes) =>
   scenes
     .filter(({ until }) => until !== null)
     .filter(({ until, rows, title, described }) => rows !== Number(until) || title || described)
-    .map((scene) => `before it plays it tells ${JSON.stringify(scene)}`);
+    .map((scene) => `before playing, the scene reveals ${JSON.stringify(scene)}`);
 
 /** Returns the problems of scenes that should show the whole run. */
 const partial = (scenes) =>
   scenes
     .filter(({ lines, rows, title }) => rows !== lines || !title)
-    .map((scene) => `it tells no more than ${JSON.stringify(scene)}`);
+    .map((scene) => `the scene shows only ${JSON.stringify(scene)}`);
 
-/** Plays the whole run, and returns how far the bottom of the scene moved. */
+/** Plays the whole run, and returns how much the scene's height changed. */
 const movedBy = (scene) =>
   scene.evaluate((element) => {
     const before = element.offsetHeight;
@@ -95,7 +95,7 @@ export async function checkBefore({ check, open, browser, root }) {
     "player: the cluster stops at the question, and the chart is remembered",
     async () => {
       const { page, complaints, close } = await open(PAGES["on the node"]);
-      await wakeAll(page);
+      await startPlayers(page);
       const scene = page.locator("raft-scene").first();
       const views = async () =>
         String([
@@ -106,7 +106,7 @@ export async function checkBefore({ check, open, browser, root }) {
       const [until, first] = [await scene.getAttribute("until"), await views()];
       await scene.getByRole("button", { name: "Message chart" }).click();
       await page.reload();
-      await wakeAll(page);
+      await startPlayers(page);
       const second = await views();
       await close();
       if (lines !== until) return `the story has ${lines} lines, and the question ${until}`;
@@ -123,14 +123,14 @@ export async function checkBefore({ check, open, browser, root }) {
 
   for (const [kind, path] of Object.entries(PAGES)) {
     await check(
-      `player: before it plays a scene tells what its question does, ${kind}`,
+      `player: before playing, a scene shows only up to its question, ${kind}`,
       async () => {
         const opened = await open(path, { view: "chart" });
-        const asleep = early(await told(opened.page));
-        await wakeAll(opened.page);
-        const awake = early(await told(opened.page));
+        const asleep = early(await contentsOf(opened.page));
+        await startPlayers(opened.page);
+        const awake = early(await contentsOf(opened.page));
         await opened.page.emulateMedia({ media: "print" });
-        const printed = partial(await told(opened.page));
+        const printed = partial(await contentsOf(opened.page));
         await opened.close();
         return [
           ...opened.complaints,
@@ -148,7 +148,7 @@ export async function checkBefore({ check, open, browser, root }) {
         `player: nothing below a scene moves when it plays, ${kind}, ${width} px`,
         async () => {
           const opened = await open(path, { width });
-          await wakeAll(opened.page);
+          await startPlayers(opened.page);
           const moved = [];
           for (const scene of await opened.page.locator("raft-scene").all())
             moved.push(await movedBy(scene));
@@ -159,24 +159,21 @@ export async function checkBefore({ check, open, browser, root }) {
     }
   }
 
-  await check(
-    "player: without scripts, and without the player's, all of a scene is there",
-    async () => {
-      const plain = await open(PAGES["on the node"], { javaScriptEnabled: false });
-      const bare = partial(await told(plain.page));
-      await plain.close();
-      const page = await browser.newPage();
-      await page.route("**/play/start.js", (route) => route.abort());
-      await page.goto(root + PAGES["on the node"]);
-      const left = partial(await told(page));
-      await page.close();
-      return [...bare, ...left].join("; ");
-    },
-  );
+  await check("player: without scripts, or without the player, a scene is complete", async () => {
+    const plain = await open(PAGES["on the node"], { javaScriptEnabled: false });
+    const bare = partial(await contentsOf(plain.page));
+    await plain.close();
+    const page = await browser.newPage();
+    await page.route("**/play/start.js", (route) => route.abort());
+    await page.goto(root + PAGES["on the node"]);
+    const left = partial(await contentsOf(page));
+    await page.close();
+    return [...bare, ...left].join("; ");
+  });
 
   await check("player: with reduced motion, the rest is shown at once", async () => {
     const opened = await open(PAGES["a recording"]);
-    await wakeAll(opened.page);
+    await startPlayers(opened.page);
     const scene = opened.page.locator("raft-scene").first();
     await scene.locator(".play-main").click();
     const [range, words] = [
@@ -186,6 +183,8 @@ export async function checkBefore({ check, open, browser, root }) {
     const [at, end] = await range.evaluate((each) => [each.value, each.max]);
     const says = await words.innerText();
     await opened.close();
-    return at === end && says === "Play" ? "" : `it stands at ${at} of ${end}, and says ${says}`;
+    return at === end && says === "Play"
+      ? ""
+      : `the position is ${at} of ${end}, with the text ${says}`;
   });
 }

@@ -118,10 +118,11 @@ export async function checkBroken({ check, open, axe, sideways, root }) {
         opened.complaints,
         other.complaints,
         why,
-        before[0] !== "Bug 1: all guarantees hold so far." && `too early it says: ${before[0]}`,
-        before[1].includes(SECRET) && "the bug's name is told too early",
+        before[0] !== "Bug 1: all guarantees hold so far." &&
+          `the status before the win is: ${before[0]}`,
+        before[1].includes(SECRET) && "the bug's name is shown too early",
         !after[0].startsWith("You broke it! Entry 1, “apple”,") && `it says: ${after[0]}`,
-        !after[1].includes(SECRET) && "the bug's name is not told",
+        !after[1].includes(SECRET) && "the bug's name is not shown",
         !file.includes("\n# bug: 1\n") && "the file does not name the bug",
       );
     },

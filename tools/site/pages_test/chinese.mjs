@@ -78,14 +78,14 @@ async function judged(page) {
   const lines = await part(".ex-lines").innerText();
   const all = await part("raft-exercise .ex-main, .ex-outcome").allInnerTexts();
   return [
-    unless(!lines.includes("✗"), `to the solution it says ${lines}`),
-    unless(HAN.test(all.join() + lines), "its verdict is English"),
+    unless(!lines.includes("✗"), `the solution's result is ${lines}`),
+    unless(HAN.test(all.join() + lines), "the result is in English"),
   ];
 }
 
 export async function checkChinese({ check, open, axe, sideways, root }) {
   for (const path of LOOKED_AT)
-    await check(`chinese: ${path} is light, dark and narrow, and says what it is`, () =>
+    await check(`chinese: ${path} works in light, dark and narrow, and has its note`, () =>
       on(open, `zh/${path}`, async (page) => {
         await oneOfEachWord(page);
         const light = await axe(page);

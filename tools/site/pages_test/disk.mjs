@@ -8,7 +8,8 @@ import { fileURLToPath, pathToFileURL } from "node:url";
 import { drive, refuse } from "./driver.mjs";
 
 const press = (within, name) => within.getByRole("button", { name, exact: true }).click();
-const said = (within, selector, hasText) => within.locator(selector, { hasText }).first().waitFor();
+const waitForText = (within, selector, hasText) =>
+  within.locator(selector, { hasText }).first().waitFor();
 
 /** Submits an exercise's solution, and waits until it is accepted. */
 async function solves(page, id) {
@@ -16,7 +17,7 @@ async function solves(page, id) {
   const solution = await exercise.locator("details.solution pre").first().textContent();
   await exercise.locator("textarea").fill(solution);
   await press(exercise, "Check");
-  await said(exercise, ".ex-outcome", /[^…]$/);
+  await waitForText(exercise, ".ex-outcome", /[^…]$/);
   const outcome = await exercise.locator(".ex-outcome").innerText();
   return outcome.startsWith("Solved") ? "" : outcome;
 }
@@ -28,33 +29,33 @@ const VISITS = [
     path: "index.html",
     async does(page) {
       await page.locator(".cluster-card.s-leader [data-does=power]").click();
-      await said(page, ".cluster-card.s-down", "Restart");
+      await waitForText(page, ".cluster-card.s-down", "Restart");
       await press(page, "Play"); // with reduced motion, it starts paused
-      await said(page, ".cluster-card.s-leader", "leader");
+      await waitForText(page, ".cluster-card.s-leader", "leader");
     },
   },
   {
     name: "search finds a chapter",
     path: "search.html?q=write+ahead+log",
     async does(page) {
-      await said(page, "#search-results li > a", "WAL");
+      await waitForText(page, "#search-results li > a", "WAL");
     },
   },
   {
     name: "a recording plays",
     path: "chapters/what-is-committed.html#play=figure_8_overwritten&at=16",
     async does(page) {
-      await said(page, ".play-now", /^16 of/);
+      await waitForText(page, ".play-now", /^16 of/);
       await press(page, "Step");
-      await said(page, ".play-now", /^17 of/);
+      await waitForText(page, ".play-now", /^17 of/);
     },
   },
   {
-    name: "the playground's nodes do as they are told",
+    name: "the playground's nodes respond to the buttons",
     path: "docs/playground.html",
     async does(page) {
       await press(page, "Crash node 1");
-      await said(page, ".cluster-card", "down");
+      await waitForText(page, ".cluster-card", "down");
     },
   },
   {
@@ -62,7 +63,7 @@ const VISITS = [
     path: "docs/break-it.html",
     async does(page) {
       await press(page, "Bug 2");
-      await said(page, ".broken-strip", "Bug 2: all guarantees hold");
+      await waitForText(page, ".broken-strip", "Bug 2: all guarantees hold");
     },
   },
   {
@@ -71,21 +72,21 @@ const VISITS = [
     does: (page) => solves(page, "the-shorter-log-leads"),
   },
   {
-    name: "a program judges a play, and C++ says how it gets a server",
+    name: "a program checks an answer, and C++ explains that it needs a server",
     path: "chapters/elections.html",
     needs: "compiler/compiler.json",
     async does(page, folder) {
-      await said(page, ".ex-unserved", `python3 -m http.server -b 127.0.0.1 in ${folder}/,`);
+      await waitForText(page, ".ex-unserved", `python3 -m http.server -b 127.0.0.1 in ${folder}/,`);
       return solves(page, "four-voters-no-leader");
     },
   },
   {
-    name: "another thread goes on",
+    name: "the reader can run another thread next",
     path: "chapters/channels.html#play=rendezvous&at=0",
     needs: "compiler/threads.tar.gz",
     async does(page) {
       await press(page.locator("[aria-label='Who goes on']").first(), "receiver");
-      await said(page, ".play-now", /receiver calls recv\(\)$/);
+      await waitForText(page, ".play-now", /receiver calls recv\(\)$/);
     },
   },
 ];

@@ -15,7 +15,7 @@ const ARGS = [
 const UNOPTIMISED = "--js-flags=--liftoff-only"; // the pages' compiler runs only a few times
 
 // The timeout is generous, because other checks may be compiling at the same time.
-const PATIENCE = 120000;
+const TIMEOUT_MS = 120000;
 
 export function refuse(words) {
   console.error(words);
@@ -39,7 +39,7 @@ export async function launch({ optimises = false } = {}) {
   const fresh = browser.newContext.bind(browser);
   browser.newContext = async (options) => {
     const context = await fresh(options);
-    context.setDefaultTimeout(PATIENCE);
+    context.setDefaultTimeout(TIMEOUT_MS);
     return context;
   };
   return browser;

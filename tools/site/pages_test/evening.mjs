@@ -7,7 +7,7 @@ import { drive } from "./driver.mjs";
 
 const root = process.argv[2].replace(/\/?$/, "/");
 const addressOf = (name) => `${root}docs/evening/${name}.html`;
-const PATIENCE = 600000; // milliseconds; other checks may be compiling at the same time
+const TIMEOUT_MS = 600000; // milliseconds; other checks may be compiling at the same time
 const MINE = "// A comment of my own.\n";
 
 const { browser, check, end } = await drive([]);
@@ -15,12 +15,12 @@ const viewport = { width: 1440, height: 900 };
 const { page, complaints, asked } = await arrives(browser, addressOf("store"), undefined, {
   viewport,
 });
-page.setDefaultTimeout(PATIENCE);
+page.setDefaultTimeout(TIMEOUT_MS);
 let it;
 
 async function open(name) {
   await page.goto(addressOf(name));
-  it = hands(page, await page.locator("article.exercise").getAttribute("id"), PATIENCE);
+  it = hands(page, await page.locator("article.exercise").getAttribute("id"), TIMEOUT_MS);
   await it.part(".cm-content").waitFor();
 }
 

@@ -1,7 +1,7 @@
 // Drives the pages of "Raft in an evening" in any browser. A `tab` has goTo, run and until, as in
 // bidi.mjs.
 
-const PATIENCE = 600; // seconds; other checks may be compiling at the same time
+const TIMEOUT_SECONDS = 600; // seconds; other checks may be compiling at the same time
 
 // These functions run in the page.
 const textOf = (selector) => document.querySelector(selector)?.textContent ?? "";
@@ -26,14 +26,14 @@ export function reader(tab, root) {
   return {
     press,
     text: (selector) => tab.run(textOf, selector),
-    sees: (selector) => tab.until(textOf, PATIENCE, selector),
+    sees: (selector) => tab.until(textOf, TIMEOUT_SECONDS, selector),
 
     /** Opens a step's page, and scrolls until the compiler has loaded. */
     async open(name) {
       await tab.goTo(`${root}docs/evening/${name}.html`);
-      await tab.until(textOf, PATIENCE, ".cm-content");
+      await tab.until(textOf, TIMEOUT_SECONDS, ".cm-content");
       await tab.run(() => document.querySelector(".bench").scrollIntoView());
-      await tab.until(isReady, PATIENCE);
+      await tab.until(isReady, TIMEOUT_SECONDS);
     },
 
     /** The file that the browser keeps for a step. */
@@ -50,7 +50,7 @@ export function reader(tab, root) {
     /** Presses Check, and returns the first line of the result. */
     async check() {
       await press(".bench-work .ex-main");
-      return tab.until(outcome, PATIENCE);
+      return tab.until(outcome, TIMEOUT_SECONDS);
     },
   };
 }

@@ -3,9 +3,9 @@ const PAGE = "index.html";
 const LEADER = ".cluster-card.s-leader";
 
 // Timeouts in milliseconds. They are generous, because other checks may be compiling at the same
-// time. docs/contributing has the times on an idle machine.
-const MOVES = 6000;
-const SUCCEEDS = 40000;
+// time.
+const MOVE_MS = 6000;
+const ELECTION_MS = 40000;
 
 /** Changes whenever the picture moves. */
 const picture = (page) => page.locator("front-stage").innerHTML();
@@ -31,22 +31,22 @@ async function killed({ open, sideways }, [width, height]) {
     if (!pitch.includes(word)) complaints.push(`the first screen lacks the word ${word}`);
   const began = Date.now();
   const first = await picture(page);
-  while ((await picture(page)) === first && Date.now() - began < MOVES)
+  while ((await picture(page)) === first && Date.now() - began < MOVE_MS)
     await page.waitForTimeout(20);
   const movement = Date.now() - began;
   const old = await page.locator(LEADER).getAttribute("data-node");
   await page.locator(`${LEADER} [data-does=power]`).click();
   await page
     .locator(`${LEADER}:not([data-node="${old}"])`)
-    .waitFor({ timeout: SUCCEEDS })
-    .catch(() => complaints.push(`nobody leads ${SUCCEEDS} ms after the click`));
-  await page.getByText("has every write").first().waitFor({ timeout: SUCCEEDS });
+    .waitFor({ timeout: ELECTION_MS })
+    .catch(() => complaints.push(`no node leads ${ELECTION_MS} ms after the click`));
+  await page.getByText("has every write").first().waitFor({ timeout: ELECTION_MS });
   const out = [
     await sideways(page),
     ...(await outside(page)).map((words) => `${words} is outside`),
   ];
   await close();
-  return [...complaints, movement < MOVES ? "" : "nothing moves", ...out]
+  return [...complaints, movement < MOVE_MS ? "" : "nothing moves", ...out]
     .filter(Boolean)
     .join("; ");
 }
@@ -102,7 +102,7 @@ async function still({ open, axe }) {
     ...complaints,
     stood ? "" : "it moves by itself",
     stepped ? "" : "Step does nothing",
-    asked ? "" : "after 30 steps nobody asks for votes",
+    asked ? "" : "after 30 steps no node campaigns",
     grave,
     dark,
   ]
@@ -121,7 +121,7 @@ async function asPicture({ open }) {
     : `${cards} machines, ${length} messages, ${dead} buttons that do nothing`;
 }
 
-// Checks that the front page's links to the three routes lead to existing pages.
+// Checks that the front page's links to the routes lead to existing pages.
 async function ways({ open }) {
   const { page, close } = await open(PAGE);
   const links = await page.locator(".ways a").evaluateAll((all) => all.map(({ href }) => href));
@@ -133,7 +133,7 @@ async function ways({ open }) {
     if (hash && !(await page.locator(hash).count())) lost.push(link);
   }
   await close();
-  return links.length === 3 ? lost.join("; ") : `there are ${links.length}`;
+  return links.length === 3 ? lost.join("; ") : `there are ${links.length} links`;
 }
 
 export async function checkFront(tools) {
@@ -147,5 +147,5 @@ export async function checkFront(tools) {
   await check("front: it can be paused", () => pauses(tools));
   await check("front: without motion", () => still(tools));
   await check("front: a picture without scripts", () => asPicture(tools));
-  await check("front: three ways on", () => ways(tools));
+  await check("front: the links to the routes resolve", () => ways(tools));
 }

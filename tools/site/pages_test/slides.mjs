@@ -36,7 +36,7 @@ function outside(edge) {
       Math.max(...boxes.map((box) => box.right)) > innerWidth - edge ||
       code?.scrollWidth > code?.clientWidth + edge
     )
-      wrong.push(`slide ${number + 1} has more than fits`);
+      wrong.push(`slide ${number + 1} overflows`);
   }
   return wrong;
 }

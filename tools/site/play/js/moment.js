@@ -8,7 +8,7 @@
 /** The range of the randomized election timeout, in ticks (raft.cpp, `reset`). */
 export const TIMEOUT = { least: 3, most: 5 };
 
-const LIFE = ["MsgApp", "MsgHeartbeat", "MsgSnap"]; // from a leader only
+const FROM_LEADER = ["MsgApp", "MsgHeartbeat", "MsgSnap"]; // from a leader only
 
 export const start = () => ({
   nodes: new Map(),
@@ -52,12 +52,12 @@ export function after(moment, { node, sent, gone, lost }) {
   const now = { ...moment, flight };
   if (sent) return /^Msg(Pre)?Vote$/.test(sent.type) ? waits(now, Number(sent.from), 0) : now;
   const message = moment.flight.get(gone);
-  return !lost && isLife(moment, message) ? waits(now, message.to, 0) : now;
+  return !lost && isFromLeader(moment, message) ? waits(now, message.to, 0) : now;
 }
 
-function isLife({ nodes }, { type, to, text }) {
+function isFromLeader({ nodes }, { type, to, text }) {
   const [, term] = / Term:(\d+)/.exec(text) ?? [];
-  return LIFE.includes(type) && Number(term) >= nodes.get(to)?.term;
+  return FROM_LEADER.includes(type) && Number(term) >= nodes.get(to)?.term;
 }
 
 /** Whether the network connects two nodes. */

@@ -4,7 +4,7 @@ import { _ } from "../../../drawing/language.js";
 import { make } from "./dom.js";
 import { Time } from "./time.js";
 
-const UNTOUCHED = 5 * 60 * 1000; // milliseconds
+const IDLE_MS = 5 * 60 * 1000; // milliseconds
 
 export class Passing {
   #isSeen = true;
@@ -28,7 +28,7 @@ export class Passing {
   pass(ms) {
     if (!this.#isSeen || document.hidden) return;
     this.#go((time) => time.pass(ms));
-    if (performance.now() - this.#touched < UNTOUCHED) return;
+    if (performance.now() - this.#touched < IDLE_MS) return;
     this.player.controls.pause();
     this.player.say(_("Paused after five minutes without input."));
   }

@@ -10,7 +10,7 @@ import { needCurrent } from "./products.js";
 import { Recorded, sentences } from "./recorded.js";
 import { Recording } from "./recording.js";
 
-const PATIENCE = 10; // seconds
+const MAX_SECONDS = 10; // seconds
 const near = (name) => new URL(name, import.meta.url);
 
 /** Loads the scenes' program, when the reader first changes the schedule. */
@@ -96,7 +96,7 @@ class Turns extends Recorded {
     this.told.textContent = "";
     try {
       if (!this.program && !(await this.#load())) return undefined;
-      const done = await this.program.run({ args: [this.name, turns.join(" ")] }, PATIENCE);
+      const done = await this.program.run({ args: [this.name, turns.join(" ")] }, MAX_SECONDS);
       if (done.code !== 0)
         throw new Error(done.late ? _("it did not end") : done.fell || done.said);
       return new Run(JSON.parse(done.said));

@@ -25,12 +25,12 @@ export function why(run, isPassing) {
   if (!up.length) return _("All nodes are down. Restart one.");
   const alone = isSimple(run, nodes) && withoutMajority(now, nodes.length, up);
   if (alone) return alone;
-  const busy = atWork(now, up);
+  const busy = pendingWork(now, up);
   if (busy) return isPassing ? busy : inTurn(busy, _("Let time pass, or step."));
   const leads = up.filter(({ state }) => state === "leader").sort((a, b) => b.term - a.term);
   const [leader, old] = leads;
-  const patient = waiting(now, up, leader);
-  if (patient) return patient;
+  const timeoutNote = waiting(now, up, leader);
+  if (timeoutNote) return timeoutNote;
   if (old)
     return _("Node {id} still leads term {term}: it has not yet learned of term {newer}.", {
       ...old,
@@ -61,7 +61,7 @@ function withoutMajority(now, count, up) {
 }
 
 /** Describes the pending work and the messages in flight, apart from heartbeats. */
-function atWork({ flight }, up) {
+function pendingWork({ flight }, up) {
   const ready = up.filter((node) => node.ready || node.appends || node.applies);
   if (ready.length)
     return ngettext(

@@ -15,7 +15,7 @@ const FRAME = 1000 / 30;
 const FLIGHT = 700; // of one message
 const TIMEOUT = 4000; // of one election timeout, while no message is in flight
 const READING = 1100; // for which time stands still after a new caption
-const UNTOUCHED = 5 * 60 * 1000;
+const IDLE_MS = 5 * 60 * 1000;
 /** Step gives up after so many inputs that change nothing, such as heartbeats. */
 const LONGEST_STEP = 60;
 
@@ -132,7 +132,7 @@ export class LiveCluster {
     const speed = isMoving ? flight / FLIGHT : timeout / TIMEOUT;
     if (await this.#act("advance", now + milliseconds * speed))
       this.#holdUntil = performance.now() + READING;
-    this.#paused ||= performance.now() - this.#touched > UNTOUCHED;
+    this.#paused ||= performance.now() - this.#touched > IDLE_MS;
   }
 
   #draw() {

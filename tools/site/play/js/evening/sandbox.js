@@ -3,7 +3,7 @@
 
 import { _, withWords } from "../../../../drawing/language.js";
 
-const SILENCE = 15; // seconds
+const TIMEOUT_SECONDS = 15; // seconds
 
 export class Silent extends Error {}
 
@@ -18,8 +18,8 @@ export class Sandbox {
     let timer;
     const wait = () => {
       clearTimeout(timer);
-      const words = _("Your code did not respond for {seconds} s.", { seconds: SILENCE });
-      timer = setTimeout(() => this.stop(new Silent(words)), SILENCE * 1000);
+      const words = _("Your code did not respond for {seconds} s.", { seconds: TIMEOUT_SECONDS });
+      timer = setTimeout(() => this.stop(new Silent(words)), TIMEOUT_SECONDS * 1000);
     };
     return new Promise((resolve, reject) => {
       this.#reject = reject;

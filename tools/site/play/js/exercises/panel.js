@@ -146,9 +146,9 @@ export class Panel {
   #idle() {
     this.current = undefined;
     this.checking = false;
-    const inHand = document.activeElement === this.halt;
+    const hadFocus = document.activeElement === this.halt;
     this.halt.hidden = true;
-    if (inHand) this.go.focus(); // the focused button is now hidden
+    if (hadFocus) this.go.focus(); // the focused button is now hidden
     const { next } = this;
     this.next = undefined;
     next?.();

@@ -14,7 +14,7 @@ import { sentence } from "./words.js";
 const FRAME = 1000 / 30;
 const LONGEST_FRAME = 250;
 const LONGEST_STEP = 10000;
-const UNTOUCHED = 5 * 60 * 1000;
+const IDLE_MS = 5 * 60 * 1000;
 
 /** Captions that repeat for every write. A screen reader announces them only after Step. */
 const ROUTINE = ["idle", "sent", "appended", "copied", "committed"];
@@ -117,7 +117,7 @@ export class Stage {
     if (!this.#runs) return;
     const now = performance.now();
     this.#advance(Math.min(now - this.#last, LONGEST_FRAME), (time) => this.show.pass(time));
-    this.#paused = now - this.#touched > UNTOUCHED;
+    this.#paused = now - this.#touched > IDLE_MS;
     this.#draw(this.#paused ? sentence({ name: "paused" }) : undefined);
     this.#go();
   }

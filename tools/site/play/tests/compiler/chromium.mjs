@@ -6,7 +6,7 @@ const PROGRAM = process.env.BOOK_CHROMIUM;
 const SITE = "http://localhost/"; // there is no server; requests are intercepted here
 
 let opened;
-const heard = new Map(); // each worker's message handler, by number
+const handlers = new Map(); // each worker's message handler, by number
 
 async function open(script) {
   const browser = await chromium.launch({
@@ -22,7 +22,7 @@ async function open(script) {
     ),
   );
   await page.goto(SITE);
-  await page.exposeFunction("tell", (number, data) => heard.get(number)({ data }));
+  await page.exposeFunction("tell", (number, data) => handlers.get(number)({ data }));
   await page.evaluate(() => {
     globalThis.workers = new Map();
   });
@@ -37,7 +37,7 @@ export async function close() {
 /** Returns a proxy with the interface of a page's Worker, which runs the script in the browser. */
 export function worker(script) {
   opened ??= open(script);
-  const number = heard.size;
+  const number = handlers.size;
   const like = {
     postMessage: (message) =>
       message.program
@@ -51,7 +51,7 @@ export function worker(script) {
       like.onerror?.({ message });
     });
   };
-  heard.set(number, (message) => like.onmessage(message));
+  handlers.set(number, (message) => like.onmessage(message));
   does("begin");
   return like;
 }
