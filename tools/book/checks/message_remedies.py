@@ -279,7 +279,7 @@ def _restored_cluster(box: Sandbox, program: str, backup: Path, run: str) -> lis
     cluster = [box.member(program, name, f"{name}.{run}", NAMES[:3]) for name in NAMES[:3]]
     for member in cluster:
         printed = process.run(_restore(box, program, backup, member), timeout=TIMEOUT).output
-        require("another --initial-cluster-token" in printed, f"no warning in {said!r}")
+        require("another --initial-cluster-token" in printed, f"no warning in {printed!r}")
     return cluster
 
 

@@ -42,7 +42,7 @@ def complaints(tree: Path, sources: Iterable[Entry]) -> list[str]:
         return output
 
     with ThreadPoolExecutor(cmake.JOBS) as pool:
-        return [output for said in pool.map(read, sources) if said]
+        return [output for output in pool.map(read, sources) if output]
 
 
 def _texts(tree: Path, entry: Entry) -> Iterator[str]:

@@ -26,7 +26,9 @@ def notes(file: Path, output: str) -> list[str]:
         if number >= (int(failed[1]) if failed else 1)
         if visible(line) != line and not line.startswith("#")
     ]
-    more = [f"{len(found) - MAX_LINES} more lines have invisible characters."] * (len(found) > MAX_LINES)
+    more = [f"{len(found) - MAX_LINES} more lines have invisible characters."] * (
+        len(found) > MAX_LINES
+    )
     return found[:MAX_LINES] + more
 
 

@@ -36,7 +36,9 @@ def in_subprocess(name: str, report: Report) -> str:
     command = [sys.executable, "-B", "-m", "book.serving.make_product", name]
     done = process.run(command, cwd=ROOT / "tools", on_line=forward, timeout=1800)
     messages = [line for line in done.output.splitlines() if not line.startswith('{"done"')]
-    return "" if done.ok else "\n".join(messages[-40:]) or f"the build ended with status {done.code}"
+    return (
+        "" if done.ok else "\n".join(messages[-40:]) or f"the build ended with status {done.code}"
+    )
 
 
 class _Job:
