@@ -10,6 +10,7 @@ from collections.abc import Callable, Iterable, Iterator
 from weave.errors import WeaveError, WeaveErrors
 from weave.lint import (
     chapter_numbers,
+    comments,
     imports,
     literals,
     messages,
@@ -67,6 +68,7 @@ def check(history: History) -> list[WeaveError]:
     for rule in (*TREE_RULES, *PAGE_RULES) if has_trees else PAGE_RULES:
         errors += _findings(rule, history)
     errors += imports.check(history.root)
+    errors += comments.check(history.root)
     return list({str(error): error for error in errors}.values())
 
 

@@ -1,7 +1,7 @@
 """Rules that keep prose readable: standard terms, explained excerpts and links into etcd.
 
 docs/contributing/voice.rst gives the reasons. The rules apply to every chapter, to its exercises,
-and (the word list only) to DOCS.
+and (the word list only) to DOCS. The module `comments` applies the word list to source files.
 """
 
 from __future__ import annotations
@@ -35,6 +35,7 @@ INSTEAD = {
     r"changes?\s+of\s+the\s+members": "membership change",
     r"forced\s+writes?": "fsync, durable write",
 }
+DISCOURAGED = re.compile(rf"(?<![\w-])(?:({')|('.join(INSTEAD)}))(?![\w-])", re.IGNORECASE)
 # Code, link targets, commands with their output, options that quote code, and arguments that are
 # identifiers.
 NOT_PROSE = re.compile(
@@ -71,11 +72,15 @@ def of_chapter(history: History, chapter: Chapter) -> Iterator[WeaveError]:
 def dialect(path: Path, root: Path) -> Iterator[WeaveError]:
     """Reports the words of INSTEAD in a page's prose."""
     text = NOT_PROSE.sub(lambda code: "\n" * code[0].count("\n"), path.read_text(encoding="utf-8"))
-    for pattern, better in INSTEAD.items():
-        for word in re.finditer(rf"(?<![\w-])(?:{pattern})(?![\w-])", text, re.IGNORECASE):
-            line = text.count("\n", 0, word.start()) + 1
-            problem = f"“{' '.join(word[0].split())}” is not the term that readers expect"
-            yield WeaveError(path.relative_to(root).as_posix(), line, problem, f"write: {better}")
+    return discouraged_words(path.relative_to(root).as_posix(), text)
+
+
+def discouraged_words(file: str, prose: str) -> Iterator[WeaveError]:
+    for word in DISCOURAGED.finditer(prose):
+        better = next(term for term, group in zip(INSTEAD.values(), word.groups()) if group)
+        line = prose.count("\n", 0, word.start()) + 1
+        problem = f"“{' '.join(word[0].split())}” is not the term that readers expect"
+        yield WeaveError(file, line, problem, f"write: {better}")
 
 
 def missing_terms(page: rst.Page, text: str) -> Iterator[WeaveError]:
