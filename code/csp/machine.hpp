@@ -63,8 +63,8 @@ using Condition = std::condition_variable;
 /// A thread, to be joined or detached.
 using Thread = std::thread;
 
-/// The one T of the process. Never destroyed: nobody can say which destructor of a static
-/// object is the last to need it.
+/// Returns the process-wide instance of T. It is never destroyed, because the destructor
+/// of any static object may still need it.
 template <class T>
 T& theOnly() {
   static T& only = *new T();

@@ -1,9 +1,9 @@
-// RecvChannel: a channel seen by somebody who may only listen.
+// RecvChannel: a receive-only handle to a channel.
 //
-// Whoever is handed the end of a context, a timeout or a node's Readies has no business
-// closing that channel or putting anything in. Go writes such a direction into the type,
-// <-chan T; here it is a handle without the other half. A Channel turns into one by
-// itself, and nothing turns it back.
+// Code that receives from a context, a timeout or a node's Ready channel must not close
+// that channel or send to it. Go writes such a direction into the type, <-chan T; here it
+// is a handle without the sending half. A Channel converts to a RecvChannel implicitly,
+// and there is no conversion back.
 //
 // Tested by csp/recv_channel_test.cpp.
 #pragma once

@@ -11,7 +11,7 @@ Error replaceFile(Directory& directory, const std::string& name, std::string_vie
   const Result<FilePtr> file = directory.create(draft);
   if (!file) return file.error();
   if (const Error error = (*file)->write(0, bytes)) return error;
-  if (const Error error = (*file)->sync()) return error;  // before anybody finds it
+  if (const Error error = (*file)->sync()) return error;  // durable before the rename
   if (const Error error = directory.rename(draft, name)) return error;
   return directory.sync();
 }

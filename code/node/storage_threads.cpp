@@ -11,7 +11,7 @@ using raftpb::MessageType;
 
 namespace {
 
-// Readies that may wait for a thread before whoever takes them has to wait, too.
+// The number of Readies that can be queued for a thread before the caller blocks.
 constexpr std::size_t kRoom = 128;
 
 }  // namespace

@@ -1,9 +1,9 @@
 // Two threads that carry out a node's Readies: one writes, one applies.
 //
-// Whoever takes a Ready hands it over here and can take the next at once. Each thread
-// does its work in order, and when a piece is done it sends what that piece has earned:
-// to other nodes, or back to its own. Only a snapshot needs both: it waits until all that
-// came before it is applied, because it replaces what that has made.
+// The caller passes each Ready to these threads and can receive the next at once. Each
+// thread works in order, and after each task it sends that task's responses to other
+// nodes, or back to its own. Only a snapshot needs both threads: it waits until all
+// earlier entries are applied, because it replaces the state that they produced.
 //
 // In one thing this is stricter than the library asks for. Its requests for votes may
 // leave while the term that they speak of is still being written. A node that crashes in

@@ -3,7 +3,7 @@
 // refused.
 //
 // A number's digits have five bits each, the highest first; the last one is a character
-// from ']' on. code/conformance/printable.go writes it anew.
+// from ']' on. code/conformance/printable.go regenerates the table.
 // Tested by raftpb/describe_test.cpp.
 #include "raftpb/printable.hpp"
 

@@ -51,7 +51,7 @@ const MethodRule* findMethodRule(std::string_view method);
 const RouteRule* findRouteRule(std::string_view path);
 
 /// Returns the user whom `credentials` identify in `store`, or an empty AuthInfo if they
-/// name nobody. Returns InvalidAuthToken if authentication is on and the token is
+/// name no user. Returns InvalidAuthToken if authentication is on and the token is
 /// invalid.
 Result<auth::AuthInfo> userOf(const Service& service, const auth::Store& store,
                               const grpc::Credentials& credentials);

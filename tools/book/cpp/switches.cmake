@@ -80,8 +80,8 @@ function(compile_as_tests target room)
   endif()
 endfunction()
 
-# Tests that BOOK_TESTS leaves out are compiled by nobody: they are a library beside the program, so
-# that it is known how to read them.
+# Tests that BOOK_TESTS omits are not compiled. They are moved to a separate library, so that their
+# compile commands are still known.
 function(choose_tests room)
   set(program ${room}_test)
   if(NOT TARGET ${program})
@@ -115,7 +115,7 @@ function(switch_code)
   foreach(room IN LISTS rooms)
     if(TARGET ${room})
       list(PREPEND libraries ${room})
-      if(BOOK_COMMON_HEADERS)  # read once for all rooms, where somebody waits for the build
+      if(BOOK_COMMON_HEADERS)  # precompiled once for all modules, in interactive builds
         target_compile_options(${room} PRIVATE "SHELL:-Xclang -fno-pch-timestamp")
         if(room STREQUAL "base")
           target_precompile_headers(base PRIVATE ${BOOK_COMMON_HEADERS})

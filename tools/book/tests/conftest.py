@@ -9,8 +9,8 @@ ENDS = (signal.SIGHUP, signal.SIGINT, signal.SIGQUIT)
 
 @pytest.fixture(autouse=True)
 def as_in_a_terminal():
-    """What a test starts hears signals, also where whoever runs the tests does not: after nohup, or
-    in a shell's background."""
+    """Lets a test's child processes receive signals even if the test runner ignores them, as it
+    does under nohup or in a shell's background job."""
     deaf = [sign for sign in ENDS if signal.getsignal(sign) is signal.SIG_IGN]
     for sign in deaf:
         signal.signal(sign, signal.SIG_DFL)

@@ -53,7 +53,7 @@ def gone(group):
 
 
 def alive(stat, group):
-    """Is it a process of the group, and more than one that nobody has taken note of yet?"""
+    """Whether the process belongs to the group and is not a zombie."""
     try:
         state, _, its_group = stat.read_text().rpartition(")")[2].split()[:3]
     except (FileNotFoundError, ProcessLookupError):
@@ -121,7 +121,7 @@ def test_a_program_that_has_just_been_started_is_not_forgotten(monkeypatch):
         return children[0]
 
     monkeypatch.setattr(subprocess, "Popen", interrupted)
-    # In the background nobody hears Ctrl-C.
+    # A background job ignores SIGINT, so install the default handler.
     before = signal.signal(signal.SIGINT, signal.default_int_handler)
     with pytest.raises(KeyboardInterrupt):
         process.run(["sleep", "60"])

@@ -87,7 +87,7 @@ def test_where_two_texts_meet_none_is_lost(hunt, tmp_path):
     archive.read(page(tmp_path / "page.zip", "started"))
     mine = hunt.workspace / CODE
     assert mine.read_text() == "// mine\n"
-    assert not list(hunt.workspace.rglob("*.bak"))  # a starter is nobody's work
+    assert not list(hunt.workspace.rglob("*.bak"))  # an unchanged starter needs no backup
     mine.write_text("// later\n")
     archive.read(tmp_path / "page.zip")
     assert mine.read_text() == "// mine\n"
