@@ -40,7 +40,7 @@ def check(history: History) -> Iterator[WeaveError]:
     root = history.root
     verified = facts.recorded(root)
     unknown = [name for name in foreign_names(root, history.story) if str(name) not in verified]
-    known = ours(root, history.story) if unknown else set()
+    known = our_names(root, history.story) if unknown else set()
     for name in unknown:
         yield WeaveError(
             name.file,
@@ -57,7 +57,7 @@ def pages(root: Path) -> list[Path]:
 
 def foreign_names(root: Path, story: Story) -> Iterator[facts.Fact]:
     """The names on pages that are neither ours nor listed in OTHERS, and so must be etcd's."""
-    known = ours(root, story) | others(root)
+    known = our_names(root, story) | listed_names(root)
     for path in pages(root):
         page = rst.read(path, root)
         unparsed = [
@@ -83,7 +83,7 @@ def names(text: str) -> list[str]:
     ]
 
 
-def ours(root: Path, story: Story) -> set[str]:
+def our_names(root: Path, story: Story) -> set[str]:
     """Returns the identifiers of all stages, and the names of all files and folders."""
     found = {stage for chapter in story.coming for stage in chapter.planned}
     found |= {stage.name for stage in story.stages}
@@ -103,7 +103,7 @@ def _in_code(text: str) -> frozenset[str]:
     return frozenset(WORD.findall("\n".join(lexer.blank(text, literals=False))))
 
 
-def others(root: Path) -> set[str]:
+def listed_names(root: Path) -> set[str]:
     """Returns the names that are listed in OTHERS, ignoring its `#` comments."""
     path = root / OTHERS
     if not path.exists():
