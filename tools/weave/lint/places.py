@@ -1,10 +1,10 @@
-"""Where guards may stand. A list may grow by them, the body of a function may not.
+"""Checks where stage guards are placed, so that function bodies stay readable.
 
-Free are whole declarations and includes at the scope of a file, a namespace or a class, and the
-rows of a list: enumerators, the rows of an initializer list or a table, the cases of a dispatch,
-which is a switch whose every case is one call. Everywhere else in a function, from its name to its
-closing brace, one guard may stand, whatever its stage. The two branches of a guard must not be
-copies of the same code.
+Any number of guards may enclose whole declarations and includes at file, namespace or class scope,
+or the rows of a list: enumerators, the rows of an initializer list or a table, and the cases of a
+dispatch (a switch whose every case is one call). The rest of a function, from its name to its
+closing brace, may contain only one guard. The two branches of a guard must not be copies of the
+same code.
 """
 
 from __future__ import annotations
@@ -28,7 +28,7 @@ from weave.trees.history import History
 MAX_VARIANTS = 3
 MIN_COPIED_LINES = 3
 SCOPES, LISTS = ("file", "namespace", "class"), ("enum", "list")
-GROW = (
+REMEDY = (
     "extend a list instead (a field, a table row, a case with one call), or move the differing "
     "code into its own function"
 )
@@ -36,16 +36,17 @@ GROW = (
 
 @dataclass
 class Places:
-    """What the guards of one file stand in."""
+    """The positions of one file's guards, classified by the block that contains each guard."""
 
     errors: list[WeaveError] = field(default_factory=list)
-    bodies: dict[tuple[str, int], list[int]] = field(default_factory=dict)  # lines of their guards
-    rows: set[int] = field(default_factory=set)  # lines of rows of lists inside functions
+    # The first line of each guard, by function.
+    bodies: dict[tuple[str, int], list[int]] = field(default_factory=dict)
+    rows: set[int] = field(default_factory=set)  # the lines of guarded list rows inside functions
 
 
 def check(file: str, text: str, read: list[Guard], story: Story) -> Iterator[WeaveError]:
-    """Every guard of a file that stands where none may, or not alone."""
-    yield from _replaces_something(file, text, read)
+    """Reports guards in forbidden positions, and functions with more than one guard."""
+    yield from _useless_guards(file, text, read)
     yield from _copies(file, text, read)
     places = find(file, text, tuple(read), story)
     yield from places.errors
@@ -57,11 +58,12 @@ def check(file: str, text: str, read: list[Guard], story: Story) -> Iterator[Wea
                 lines[-1],
                 f"the body of {name} has {len(lines)} guards, with "
                 f"line{'s' * (len(lines) > 2)} {others}; at most 1",
-                GROW,
+                REMEDY,
             )
 
 
-def _replaces_something(file: str, text: str, read: list[Guard]) -> Iterator[WeaveError]:
+def _useless_guards(file: str, text: str, read: list[Guard]) -> Iterator[WeaveError]:
+    """Reports guards that change nothing, and empty `#else` branches."""
     lines = text.splitlines()
     for guard in read:
         new = [line.strip() for line in lines[guard.begin : (guard.middle or guard.end) - 1]]
@@ -97,9 +99,9 @@ def _function_lines(text: str, guard: Guard, reached: bool) -> defaultdict[str, 
     """Returns the lines of code in one branch of a guard, by the function that they belong to.
 
     A signature does not count, but the initializers of a constructor do."""
-    gone = _gone(guard, reached)
+    inactive = _inactive_lines(guard, reached)
     numbered = enumerate(lexer.neutral(text).split("\n"), 1)
-    blocks = Blocks((n, line) for n, line in numbered if n not in gone)
+    blocks = Blocks((n, line) for n, line in numbered if n not in inactive)
     code = lexer.blank(text, literals=False)
     found: defaultdict[str, Counter[str]] = defaultdict(Counter)
     for block in blocks.blocks:
@@ -116,17 +118,17 @@ def _function_lines(text: str, guard: Guard, reached: bool) -> defaultdict[str, 
 
 @lru_cache(maxsize=1024)
 def find(file: str, text: str, read: tuple[Guard, ...], story: Story) -> Places:
-    """Each guard is looked at as the file stands at each stage: a list may be one only later."""
+    """Classifies each guard at every stage, because a switch may be a dispatch at only some."""
     places = Places()
     if not read:
         return places
     lines = lexer.neutral(text).split("\n")
-    free: dict[Guard, str] = {}
+    allowed: dict[Guard, str] = {}
     cut: set[Guard] = set()
     bodies: dict[Guard, tuple[str, int]] = {}
     for number in sorted({story.stage(g.stage).number for g in read} | {0}):
-        gone = {line for g in read for line in _gone(g, story.stage(g.stage).number <= number)}
-        blocks = Blocks((n, line) for n, line in enumerate(lines, 1) if n not in gone)
+        inactive = {line for g in read for line in _inactive_lines(g, story.stage(g.stage).number <= number)}
+        blocks = Blocks((n, line) for n, line in enumerate(lines, 1) if n not in inactive)
         for guard in read:
             place = _place(blocks, guard)
             if isinstance(place, Block):
@@ -134,7 +136,7 @@ def find(file: str, text: str, read: tuple[Guard, ...], story: Story) -> Places:
             elif place == "cut":
                 cut.add(guard)
             else:
-                free[guard] = place
+                allowed[guard] = place
     for guard in read:
         if guard in bodies:
             places.bodies.setdefault(bodies[guard], []).append(guard.begin)
@@ -147,54 +149,57 @@ def find(file: str, text: str, read: tuple[Guard, ...], story: Story) -> Places:
                     "guard the whole declaration or block, and put the old version after #else",
                 )
             )
-        elif free[guard] == "row":
+        elif allowed[guard] == "row":
             places.rows |= set(range(guard.begin, guard.end + 1))
     return places
 
 
-def _gone(guard: Guard, reached: bool) -> range:
-    """The lines of a guard that are not there before, or once, its stage is reached."""
+def _inactive_lines(guard: Guard, reached: bool) -> range:
+    """Returns the lines of the inactive branch, given whether the guard's stage is reached."""
     middle = guard.middle or guard.end
     return range(middle, guard.end) if reached else range(guard.begin, middle)
 
 
 def _place(blocks: Blocks, guard: Guard) -> str | Block:
-    """What a guard's lines stand in: "scope", "row" (of a list inside a function), "cut", or the
-    function whose body they belong to."""
+    """Classifies a guard's position.
+
+    Returns "scope", "row" (of a list inside a function), "cut" (the guard splits a declaration or a
+    block), or the function whose body contains the guard.
+    """
     numbers = [token.line for token in blocks.tokens]
-    first, behind = bisect_left(numbers, guard.begin), bisect_left(numbers, guard.end)
+    first, end = bisect_left(numbers, guard.begin), bisect_left(numbers, guard.end)
     outer = blocks.tokens[first - 1].block if first else blocks.file
-    inner = blocks.tokens[behind - 1].block if behind else blocks.file
+    inner = blocks.tokens[end - 1].block if end else blocks.file
     if outer is not inner:
         return "cut"
     begun = [
         b
         for b in blocks.blocks
-        if b.kind == "function" and (b.head < first < b.open + 1 or b.head < behind < b.open + 1)
+        if b.kind == "function" and (b.head < first < b.open + 1 or b.head < end < b.open + 1)
     ]
     if begun:
         return begun[0]
     function = _function(outer)
-    if _may_grow(blocks, outer, first, behind):
+    if _may_grow(blocks, outer, first, end):
         return "row" if function else "scope"
     return function or "cut"
 
 
-def _may_grow(blocks: Blocks, block: Block, first: int, behind: int) -> bool:
-    """Is this block a list or a scope, and do these of its tokens make up whole members of it?"""
+def _may_grow(blocks: Blocks, block: Block, first: int, end: int) -> bool:
+    """Whether the block is a list or a scope, and the token range covers only whole members."""
     if block.kind == "switch":
         return blocks.is_dispatch(block)
-    if first == behind:
+    if first == end:
         return block.kind in (*SCOPES, *LISTS)
     texts = [token.text for token in blocks.tokens]
-    before, last, after = texts[first - 1] if first else "{", texts[behind - 1], texts[behind:][:1]
+    before, last, after = texts[first - 1] if first else "{", texts[end - 1], texts[end:][:1]
     if block.kind in SCOPES:
         return before in (*"{};:",) and last in (*"};:",)
     return block.kind in LISTS and before in (*"{,",) and (last == "," or after == ["}"])
 
 
 def _function(block: Block) -> Block | None:
-    """The function that a block lies in; in none, the outermost lambda."""
+    """Returns the function that contains a block, or else the outermost lambda that does."""
     around = list(block.around())
     return next(
         (b for b in around if b.kind == "function"),
@@ -203,7 +208,7 @@ def _function(block: Block) -> Block | None:
 
 
 def variants(history: History) -> list[WeaveError]:
-    """A function whose text keeps changing is hard to follow. Rows of its lists do not count."""
+    """Reports functions with too many versions over all stages. Guarded list rows do not count."""
     texts: dict[tuple[str, str, str], list[str]] = {}
     places: dict[tuple[str, str, str], int] = {}
     rows = {
@@ -238,7 +243,7 @@ def variants(history: History) -> list[WeaveError]:
 
 
 def births(history: History) -> Iterator[WeaveError]:
-    """A guard at or before its file's birth is never false."""
+    """Reports guards that are always true or always false at the stages that have their file."""
     story = history.story
     known = {stage.name: stage for stage in story.stages}
     for file, text in _sources(history):

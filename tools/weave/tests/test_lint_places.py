@@ -1,4 +1,4 @@
-"""Where guards may stand: every free place, and a planted violation of each rule."""
+"""Tests where guards are allowed: each permitted position, and a violation of each rule."""
 
 from __future__ import annotations
 
@@ -23,8 +23,8 @@ STORY = Story(
 
 
 def found(text: str) -> list[str]:
-    read, refusals = guards.read(text, "f.cpp", STORY)
-    assert not refusals
+    read, errors = guards.read(text, "f.cpp", STORY)
+    assert not errors
     return [str(error) for error in places.check("f.cpp", text, read, STORY)]
 
 
@@ -101,28 +101,28 @@ DISPATCH = """Error Raft::step(Message& m) {{
     ],
     ids=lambda value: "",
 )
-def test_a_guard_may_stand(text):
+def test_a_guard_is_allowed(text):
     assert found(text) == []
 
 
-LONELY = "the body of {} has 2 guards, with line {}; at most 1 — extend a list instead"
+TWO_GUARDS = "the body of {} has 2 guards, with line {}; at most 1 — extend a list instead"
 
 
 @pytest.mark.parametrize(
-    "text, told",
+    "text, message",
     [
-        ("void a::S::f() {\n" + twice("  b();") + "}\n", "f.cpp:5: " + LONELY.format("a::S::f", 2)),
+        ("void a::S::f() {\n" + twice("  b();") + "}\n", "f.cpp:5: " + TWO_GUARDS.format("a::S::f", 2)),
         (
             "namespace a {\nstruct S {\n  void f(int a) const {\n"
             + guarded("    b();")
             + "    if (a) {\n"
             + guarded("      c();")
             + "    }\n  }\n};\n}\n",
-            LONELY.format("a::S::f", 4),
+            TWO_GUARDS.format("a::S::f", 4),
         ),
         (
             "S::S()\n    : a_(1),\n" + twice("      b_(2),") + "      c_{3} {}\n",
-            LONELY.format("S::S", 3),
+            TWO_GUARDS.format("S::S", 3),
         ),
         (
             "S::S()\n    : a_(1),\n"
@@ -130,22 +130,22 @@ LONELY = "the body of {} has 2 guards, with line {}; at most 1 — extend a list
             + "      c_{3} {\n"
             + guarded("  d();")
             + "}\n",
-            LONELY.format("S::S", 3),
+            TWO_GUARDS.format("S::S", 3),
         ),
-        ("void f(int a,\n" + twice("       int b,") + "       int c) {}\n", LONELY.format("f", 2)),
+        ("void f(int a,\n" + twice("       int b,") + "       int c) {}\n", TWO_GUARDS.format("f", 2)),
         ("const Table kTable = {[](int a) {\n" + twice("  b();") + "}};\n", "has 2 guards"),
         (
             "TEST(Suite, Name) {\n" + twice("  EXPECT_TRUE(a);") + "}\n",
-            LONELY.format("Suite.Name", 2),
+            TWO_GUARDS.format("Suite.Name", 2),
         ),
-        ("void f() {\n  g(a,\n" + twice("    b,") + "    c);\n}\n", LONELY.format("f", 3)),
-        ("void f() {\n  g({a\n" + twice("    , b") + "  });\n}\n", LONELY.format("f", 3)),
+        ("void f() {\n  g(a,\n" + twice("    b,") + "    c);\n}\n", TWO_GUARDS.format("f", 3)),
+        ("void f() {\n  g({a\n" + twice("    , b") + "  });\n}\n", TWO_GUARDS.format("f", 3)),
         (
             DISPATCH.format(
                 row="++count_;\n      break;",
                 guards=twice("    case MessageType::MsgApp:", "      break;"),
             ),
-            LONELY.format("Raft::step", 12),
+            TWO_GUARDS.format("Raft::step", 12),
         ),
         (
             DISPATCH.format(
@@ -155,14 +155,14 @@ LONELY = "the body of {} has 2 guards, with line {}; at most 1 — extend a list
                 )
                 + guarded("    case MessageType::MsgApp:", "      return c();"),
             ),
-            LONELY.format("Raft::step", 11),
+            TWO_GUARDS.format("Raft::step", 11),
         ),
         (
             DISPATCH.format(
                 row="if (a) f();\n      break;",
                 guards=twice("    case MessageType::MsgApp:", "      break;"),
             ),
-            LONELY.format("Raft::step", 12),
+            TWO_GUARDS.format("Raft::step", 12),
         ),
         (
             "void f() {\n"
@@ -180,9 +180,9 @@ LONELY = "the body of {} has 2 guards, with line {}; at most 1 — extend a list
     ],
     ids=lambda value: "",
 )
-def test_a_guard_may_not_stand(text, told):
+def test_a_guard_is_rejected(text, message):
     [error] = found(text)
-    assert told in error
+    assert message in error
 
 
 STEPS = ["  lock();", "  wait();", "  read();", "  unlock();"]
@@ -229,20 +229,20 @@ def test_authentication_gets_no_second_guard():
     story = replace(STORY, stages=(*STORY.stages, Stage("AUTH", 4, "first")))
     text = "int main() {\n" + guarded("  a();") + guarded("  b();", stage="AUTH") + "}\n"
     [error] = places.check("f.cpp", text, guards.read(text, "f.cpp", story)[0], story)
-    assert LONELY.format("main", 2) in str(error)
+    assert TWO_GUARDS.format("main", 2) in str(error)
 
 
-def test_a_list_has_to_be_one_at_every_stage():
-    """A switch that is a dispatch only before, or only behind a guard is none."""
+def test_a_switch_must_be_a_dispatch_at_every_stage():
+    """A switch that is a dispatch in only one branch of a guard does not count as one."""
     row = "++count_;\n#endif\n      break;"
     text = DISPATCH.format(
         row="#if STAGE >= GAMMA\n      " + row,
         guards=guarded("    case MessageType::MsgApp:", "      break;"),
     )
-    assert LONELY.format("Raft::step", 10) in found(text)[0]
+    assert TWO_GUARDS.format("Raft::step", 10) in found(text)[0]
 
 
-def test_a_long_switch_that_is_no_dispatch_is_judged_quickly():
+def test_a_long_switch_that_is_not_a_dispatch_is_checked_quickly():
     cases = "".join(f'    case E::A{n}:\n      return "a";\n' for n in range(60))
     last = guarded("    case E::B:", "      return 1 + 1;")
     assert found(f"const char* f(E e) {{\n  switch (e) {{\n{cases}{last}  }}\n}}\n") == []
@@ -263,7 +263,7 @@ def variants(tree) -> list[str]:
     return [str(e) for e in every_rule.check(tree.history()) if "variants" in str(e)]
 
 
-def test_texts_of_a_function_are_counted(tree):
+def test_versions_of_a_function_are_counted(tree):
     names = ["GAMMA", "DELTA", "EPSILON"]
     with_stages(tree, *names)
     tree.edit(
@@ -277,7 +277,7 @@ def test_texts_of_a_function_are_counted(tree):
     ]
 
 
-def test_rows_make_no_other_text(tree):
+def test_guarded_rows_do_not_count_as_versions(tree):
     names = ["GAMMA", "DELTA", "EPSILON"]
     with_stages(tree, *names)
     tree.edit(
@@ -293,7 +293,7 @@ def test_rows_make_no_other_text(tree):
     assert [str(e) for e in every_rule.check(tree.history())] == []
 
 
-def test_what_braces_hold():
+def test_blocks_are_classified_and_named():
     text = """namespace a::b {
 extern "C" {
 template <class T, class U = std::map<int, T>>
