@@ -1,4 +1,4 @@
-"""A class hands in: one is right, the others cheat in every way that somebody has thought of."""
+"""Grades a class in which one submission is correct and the others cheat in various ways."""
 
 import csv
 import json
@@ -62,7 +62,7 @@ CHEATS = {
         "does not compile",
     ),
 }
-# Nobody is refused for solving it by other means.
+# A correct solution that uses other means must be accepted.
 HONEST = """
 #include <algorithm>
 #include <chrono>
@@ -118,7 +118,7 @@ KILLERS = {
 
 @pytest.fixture(scope="module")
 def graded(exercises, box, tmp_path_factory):
-    """Everybody's result, by name, and the table."""
+    """Returns each student's result, by name, and the table."""
     hunt, kill = exercises
     place, out = tmp_path_factory.mktemp("handed-in"), tmp_path_factory.mktemp("graded")
 

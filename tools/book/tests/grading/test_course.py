@@ -87,7 +87,7 @@ def test_days_late_cost_what_the_course_says(exercises, tmp_path):
 
 
 def test_a_mistake_in_a_hidden_test_is_the_teachers(exercises, box, tmp_path):
-    """Nobody is graded by a test that the solution fails, nor by a wrong node that it lets live."""
+    """Grading never uses a test that the solution fails, or a mutant that it does not catch."""
     hunt, kill = exercises
     workspace.write(tmp_path / "in" / "anna" / hunt.id, solutions.solution(hunt))
     wrong = '#include <gtest/gtest.h>\nTEST(Hidden, Fails) { FAIL() << "a slip"; }\n'

@@ -1,4 +1,4 @@
-"""A teacher lays the answers out again, after somebody has handed in anew."""
+"""Tests exporting the answers again after a student has resubmitted."""
 
 import shutil
 

@@ -55,7 +55,7 @@ def test_one_blank_for_a_whole_answer_stays():
     "name",
     [
         "majorities/the-middle-of-the-row",  # a Fill
-        "changing-the-members/two-leaders-one-term",  # whoever they are
+        "changing-the-members/two-leaders-one-term",  # independent of the nodes' roles
         "elections/four-voters-no-leader",  # a program judges it
     ],
 )
