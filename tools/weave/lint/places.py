@@ -127,7 +127,9 @@ def find(file: str, text: str, read: tuple[Guard, ...], story: Story) -> Places:
     cut: set[Guard] = set()
     bodies: dict[Guard, tuple[str, int]] = {}
     for number in sorted({story.stage(g.stage).number for g in read} | {0}):
-        inactive = {line for g in read for line in _inactive_lines(g, story.stage(g.stage).number <= number)}
+        inactive = {
+            line for g in read for line in _inactive_lines(g, story.stage(g.stage).number <= number)
+        }
         blocks = Blocks((n, line) for n, line in enumerate(lines, 1) if n not in inactive)
         for guard in read:
             place = _place(blocks, guard)

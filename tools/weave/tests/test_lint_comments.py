@@ -18,7 +18,7 @@ def flagged_lines(root, file, text):
         ("code/a.hpp", "int a;\n/// Whoever calls.\nint b;  ///< Read anew.\n", [2, 3]),
         ("code/a.cpp", "  // A write is under\n  // way.\n", [1]),
         ("code/a.cpp", "int a = 1'000;  // Nobody's.\n", [1]),
-        ("code/a.cpp", "f('\"');  // Nobody says \"no\".\n", [1]),
+        ("code/a.cpp", 'f(\'"\');  // Nobody says "no".\n', [1]),
         ("code/a.cpp", 'auto a = R"x(\n// nobody )" \n)x";\n/* nobody */', [4]),
         ("tools/a.py", '"""Title.\n\nMends it.\n"""\na = 1  # anew\n', [3, 5]),
         ("tools/a.py", 'def f(\n    a,\n):\n    r"""Whoever calls."""\n', [4]),

@@ -111,7 +111,10 @@ TWO_GUARDS = "the body of {} has 2 guards, with line {}; at most 1 — extend a 
 @pytest.mark.parametrize(
     "text, message",
     [
-        ("void a::S::f() {\n" + twice("  b();") + "}\n", "f.cpp:5: " + TWO_GUARDS.format("a::S::f", 2)),
+        (
+            "void a::S::f() {\n" + twice("  b();") + "}\n",
+            "f.cpp:5: " + TWO_GUARDS.format("a::S::f", 2),
+        ),
         (
             "namespace a {\nstruct S {\n  void f(int a) const {\n"
             + guarded("    b();")
@@ -132,7 +135,10 @@ TWO_GUARDS = "the body of {} has 2 guards, with line {}; at most 1 — extend a 
             + "}\n",
             TWO_GUARDS.format("S::S", 3),
         ),
-        ("void f(int a,\n" + twice("       int b,") + "       int c) {}\n", TWO_GUARDS.format("f", 2)),
+        (
+            "void f(int a,\n" + twice("       int b,") + "       int c) {}\n",
+            TWO_GUARDS.format("f", 2),
+        ),
         ("const Table kTable = {[](int a) {\n" + twice("  b();") + "}};\n", "has 2 guards"),
         (
             "TEST(Suite, Name) {\n" + twice("  EXPECT_TRUE(a);") + "}\n",
