@@ -1,21 +1,22 @@
-// The drawing primitives of all pictures: escaping, text, badges for node states, and log strips.
+// The small vocabulary of every picture: escaping, text, badges for a node's state, logs as
+// strips.
 //
-// Each state has one colour and one shape throughout the book, so it can be recognized without
-// colour. Colours are CSS variables, which the light, dark and print styles set separately.
+// One colour and one shape for each state, the same in the whole book. Colours are CSS variables,
+// so that light, dark and print each tune them; the shape says the same to who sees no colour.
 
-// Each term has a tint. The tints repeat after six terms, so the number is always shown too.
+// terms are bands of tint; after six they start again, and the number is always written
 const TINTS = 6;
 const ESCAPES = { "&": "&amp;", "<": "&lt;", ">": "&gt;", '"': "&quot;", "'": "&#x27;" };
 
 export const escape = (words) => String(words).replace(/[&<>"']/g, (c) => ESCAPES[c]);
 
-/** Formats a coordinate with at most one decimal. Exact ties (x.25, x.75) round to even. */
+/** A coordinate, short. Half a tenth is rounded to the even one; only quarters can be that. */
 export function num(value) {
   const down = Math.abs(value % 1) === 0.25;
   return (down ? value - Math.sign(value) * 0.05 : value).toFixed(1).replace(/\.?0$/, "");
 }
 
-/** Formats one SVG element, omitting attributes that are null or undefined. */
+/** One SVG element; what is null is left out. */
 export function el(tag, body = "", attributes = {}) {
   const parts = Object.entries(attributes)
     .filter(([, value]) => value !== null && value !== undefined)
@@ -34,21 +35,21 @@ export const text = (x, y, words, cls = "", anchor = "middle") =>
     "text-anchor": anchor === "start" ? null : anchor,
   });
 
-// Chinese, Japanese and Korean characters, and their punctuation.
+// Chinese, Japanese and Korean characters, and their marks.
 const FULL = "\\u2e80-\\ua4cf\\uac00-\\ud7a3\\uf900-\\ufaff\\uff01-\\uff60\\u{20000}-\\u{3ffff}";
 const IS_FULL = new RegExp(`[${FULL}]`, "u");
-const SQUARE = 2.1; // the width of such a character, in Latin letters
-// A line may break after any of these, except after opening or before closing punctuation.
+const SQUARE = 2.1; // as wide as so many letters
+// A line may end behind any of them, but not behind a mark that opens, nor before one that closes.
 const PIECE = new RegExp(
   `[（《「“‘]*(?:[${FULL}]|[^${FULL}“‘]+|.)[，。、；：？！）》」”’…]*`,
   "gu",
 );
 
-/** The width of a text, in Latin letters. */
+/** How many letters wide a text is. */
 export const widthOf = (words) =>
   [...words].reduce((sum, letter) => sum + (IS_FULL.test(letter) ? SQUARE : 1), 0);
 
-/** Splits a text at its possible line breaks. Each piece is [the separator before it, its text]. */
+/** What stays on one line, if it can: [what stands between it and the one before, its letters]. */
 const piecesOf = (words) =>
   words
     .split(/(?<!(?:^|\s)term)\s+|\s+(?!\d)/) // "term 1" stays together
@@ -57,7 +58,7 @@ const piecesOf = (words) =>
 
 const spaced = (piece, at) => [at ? "" : " ", [...piece]];
 
-/** Wraps a text into lines of at most `limit` letters, splitting longer words. */
+/** Lines at most `limit` letters wide; a longer word is cut where it must be. */
 export function wrap(words, limit) {
   const lines = [];
   let line = "";
@@ -68,7 +69,8 @@ export function wrap(words, limit) {
         lines.push(line);
         line = "";
       }
-      // Prefer to break code after an opening bracket, a comma or an equals sign, or before a dot.
+      // code breaks after an opening, a comma or an equals sign, and before a full stop, if it
+      // can
       let cut = 0;
       for (let n = 1; n <= limit; n += 1) {
         const before = word[n - 1];
@@ -101,8 +103,8 @@ function polygon(x, y, radius, corners, turn) {
 }
 
 /**
- * Draws a state's badge: a hexagon for a leader, a diamond for a candidate, a circle for a
- * follower, a triangle for a learner, and a cross for a node that is down.
+ * The shape of a state: hexagon leads, diamond asks, circle follows, triangle learns, cross is
+ * down.
  */
 export function badge(state, x, y, r = 8) {
   const mark = { class: `badge s-${state}` };
@@ -127,7 +129,7 @@ export function badge(state, x, y, r = 8) {
 
 export const snapshotWidth = (index) => 15 + 6.2 * String(index).length;
 
-/** Draws a snapshot as one box, labelled with the index of its last entry. */
+/** A snapshot: everything up to an entry in one box, which names that entry's index. */
 export function snapshotBox(x, y, index, height = 17) {
   const width = snapshotWidth(index);
   return (
@@ -137,8 +139,8 @@ export function snapshotBox(x, y, index, height = 17) {
 }
 
 /**
- * Draws a log with one box per entry, tinted and labelled by term, and underlines the committed
- * entries. With `snapshot`, a snapshot box precedes the first entry.
+ * A log: one box an entry, tinted by term, the term inside; a line under what is committed. With
+ * `snapshot`, what is before the first entry is drawn as one.
  */
 export function logStrip(x, y, terms, first = 1, commit = 0, box = 17, snapshot = false) {
   const before = snapshot ? snapshotWidth(first - 1) : 0;

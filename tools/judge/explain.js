@@ -1,9 +1,9 @@
-// Rewrites the output of compilers and GoogleTest for readers who are new to both. The terminal
-// uses g++ and ld, and the page uses clang and wasm-ld.
+// Says what compilers and GoogleTest say in words for somebody who meets both for the first time.
+// In the terminal they are g++ and ld, in the page clang and wasm-ld.
 
 import { _, pgettext } from "../drawing/language.js";
 
-// A path may contain any character, including spaces and colons.
+// A path may hold anything: spaces, colons.
 const PLACE = /^(.+?):(\d+)(?::(\d+))?: (.*)$/;
 const FAILED_AT = /^(.+\.(?:cpp|hpp|h)):(\d+)(?:: Failure)?$/;
 
@@ -39,12 +39,12 @@ export function compiler(output, most = 4) {
   return missing.length ? missing.slice(0, most) : lines.filter(Boolean).slice(-8);
 }
 
-/** Replaces path prefixes in a text with the names that the reader sees, as mapped by `names`. */
+/** A text with the names that a reader knows the files by; `names` maps the beginnings of paths. */
 export function renamed(text, names) {
   return Object.entries(names).reduce((so, [old, name]) => so.replaceAll(old, name), text);
 }
 
-/** Parses every diagnostic that has a location: {file, line, column, severity, message}. */
+/** Everything that has a place: {file, line, column, severity, message}. */
 export function diagnostics(output) {
   return output
     .split("\n")
@@ -59,7 +59,7 @@ export function diagnostics(output) {
     }));
 }
 
-/** Formats a test's failures, each with its location, actual value, expected value and message. */
+/** A test's failures, each as: place, what was seen, what should have been, the test's words. */
 export function failure(text) {
   return text
     .split(/^(?=.+\.(?:cpp|hpp|h):\d+(?:: Failure)?$)/m)
@@ -120,7 +120,7 @@ function value(expression, seen) {
   return was === undefined ? expression : `\`${expression}\``;
 }
 
-/** Returns a value as GoogleTest prints it, or "" for a byte dump or an address. */
+/** A value as GoogleTest prints it; bytes of an object tell a reader nothing. */
 function readable(seen) {
   if (seen === undefined) return undefined;
   if (/\d+-byte object <|^0x[\da-f]+$/.test(seen)) return "";

@@ -1,13 +1,13 @@
-// Checks a Predict exercise: compares the reader's lines with the output of a program or a cluster.
-// Nothing runs here, because the expected lines are committed and verified with the exercise.
+// The verdict on a Predict: the reader's lines against those that a program prints, or a cluster
+// says. Nothing is played for it: the right lines are committed, and checked with the exercise.
 
 import { N_, _, listed, ngettext, translated } from "../drawing/language.js";
 import { FILE, linesOf, part, verdict } from "./verdict.js";
 
-/** The possible sources of the expected output. */
+/** Whose lines they can be. */
 export const WHOSE = [N_("the cluster"), N_("the program")];
 
-/** The lines to compare, with their line numbers: no blank lines or comments, spaces normalized. */
+/** The lines that count, with their places: no blank ones, no remarks, spaces evened out. */
 const numbered = (text) =>
   linesOf(text)
     .map((line, at) => ({ at, line: line.trim().split(/\s+/).join(" ") }))
@@ -16,7 +16,7 @@ const numbered = (text) =>
 const comparable = (line) => line.replace(/ ?, ?/g, ",");
 const answers = (text) => numbered(text).map(({ line }) => comparable(line));
 
-/** Hashes the expected lines, so that `predict` can compare them but a student cannot read them. */
+/** A text that `predict` can compare with, and nobody can read. */
 export const hidden = (says, hide) => answers(says).map(hide).join("\n");
 
 /**
@@ -46,9 +46,9 @@ function laterLines(numbers) {
 }
 
 /**
- * Returns {passed, lines, at, parts}. `at` is the first wrong line, counted from 0 over all lines
- * of the answer, while "of 9 lines" counts only the compared lines. `hide` is the function that
- * hashed `says`.
+ * {passed, lines, at, parts}: `at` is the first wrong line, counted from 0 in the whole of the
+ * answer, as the words count theirs; "of 9 lines" are those that count. `hide` is what `says` was
+ * hidden with.
  */
 export function predict({ says, whose }, files, hide = (line) => line) {
   const wanted = answers(says);

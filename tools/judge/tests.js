@@ -1,21 +1,22 @@
-// Runs a GoogleTest program one test at a time, so that a crash or an endless loop fails only that
-// test. Results come from the program's report, not from its output.
+// Runs a GoogleTest program one test at a time: a test that crashes or runs for ever costs its
+// own verdict only, and the program's own report, not its output, says what passed.
 //
-// A program is a compiler/program.js in the page or a terminal/program.mjs in the terminal. Its
-// run({args, files, env}, seconds) returns {late: true} or {code, fell, said, report}, where `fell`
-// describes a crash. It also has close(), and `reportAt`, the path for its report.
+// A program has run({args, files, env}, seconds), which gives {late: true}, or {code, fell, said,
+// report}: `fell` says in words why it ended in the middle; `reportAt`, where it may write its
+// report; close(). It is a program of the page (compiler/program.js) or of the terminal
+// (terminal/program.mjs).
 
 import { _ } from "../drawing/language.js";
 import { read } from "../drawing/trace.js";
 
-/** Time limits in seconds: for a test, for a test after another has hung, and for a mutant. */
+/** Seconds for a test; for one once another has hung; and for one that is to fail. */
 export const PATIENT = { test: 20, impatient: 5, wrong: 10 };
 
-/** The program failed to list its tests. */
+/** The program could not even say which tests it has. */
 export class ListingFailed extends Error {}
 
 export async function names(program, { test }, only = "") {
-  const patience = 3 * test; // in a page, the first run also compiles the WebAssembly
+  const patience = 3 * test; // a page's program is compiled to the machine's code at its first run
   const args = ["--gtest_list_tests", ...(only ? [`--gtest_filter=${only}`] : [])];
   const { code, fell, late, said } = await program.run({ args }, patience);
   if (late || code !== 0)
@@ -34,9 +35,9 @@ export async function names(program, { test }, only = "") {
 }
 
 /**
- * Returns {name, how, message, said, order} for each test. `how` is passed, failed, crashed or
- * hung. `order` is the trace of the failing thread interleaving, if there is one. tell(done, total)
- * is called for each test.
+ * Every test's {name, how, message, said, order}; `how` is passed, failed, crashed or hung; `order`
+ * is the trace of the order of threads that failed, if there is one; tell(done, total) hears of
+ * each.
  */
 export async function runAll(program, limits, tell = () => {}, only = "") {
   const cases = [];
@@ -50,7 +51,7 @@ export async function runAll(program, limits, tell = () => {}, only = "") {
   return cases;
 }
 
-/** Returns whether any test fails, stopping at the first failure. */
+/** Whether a test does not pass; the first that doesn't ends the matter. */
 export async function oneFails(program, limits) {
   for (const name of await names(program, limits)) {
     if ((await runOne(program, name, limits.wrong)).how !== "passed") return true;
@@ -88,7 +89,7 @@ async function runOne(program, name, limit) {
   return { name, how: "passed", message: "", said };
 }
 
-/** Returns the failures in GoogleTest's report, or nothing if no test was reported. */
+/** The failures in GoogleTest's report; nothing if there is no report of a test that ran. */
 function messagesOf({ report }) {
   try {
     const ran = JSON.parse(report).testsuites.flatMap((suite) => suite.testsuite);
@@ -101,8 +102,8 @@ function messagesOf({ report }) {
 }
 
 /**
- * Parses the failing interleaving that code/explore/test.cpp prints. Returns undefined if the trace
- * is empty or malformed, as when the reader's code prints a similar line.
+ * code/explore/test.cpp prints it. Where nothing was reported but the failure, there is none; nor
+ * where the reader's code prints such a line.
  */
 function orderIn(said) {
   const line = /^order: (.*)$/m.exec(said);
@@ -116,7 +117,7 @@ function orderIn(said) {
 const OURS = /^(order: |\[[ -]|\[=|Note: Google Test|Running main\(\)| *\d+ FAILED TESTS?$|$)/;
 const FAILURE = /^.+:\d+: (Failure|Skipped)$/;
 
-/** Returns the lines that the reader's code printed, without GoogleTest's own output. */
+/** Of what a program said, what the reader's code printed: not GoogleTest's lines. */
 export function printed(said) {
   const lines = [];
   let failing = false;
@@ -130,7 +131,7 @@ export function printed(said) {
 
 const tail = (said) => said.trimEnd().split("\n").slice(-5).join("\n");
 
-/** Explains why a program ended during a test: with its own error message, or else the crash. */
+/** Why a program ended in the middle: its own line about it, or what befell it. */
 export function lastWords({ said, fell, code }) {
   const lines = said.split("\n");
   const reason = lines.find((line) => /broken invariant|^yours to write: /.test(line));

@@ -1,6 +1,6 @@
-// Formats an exercise's result as plain text, for the page and the terminal. A result consists of
-// parts, each {name, passed, message}: a test, a mutant, or the lines of a prediction. A part may
-// also have a `label`, which a failure shows instead of the name.
+// Verdicts as plain text, for the page and for the terminal. A verdict is made of parts, each
+// {name, passed, message}: a test, a wrong node, the lines of a prediction. A part may also have a
+// `label`, which the text of a failure shows instead of the name.
 
 import { _, listed } from "../drawing/language.js";
 
@@ -8,18 +8,18 @@ export const FILE = "answer.txt";
 
 export const part = (name, passed, message = []) => ({ name, passed, message });
 
-/** Splits a text into lines, like Python's splitlines(). */
+/** A text's lines, as Python's splitlines() has them. */
 export function linesOf(text) {
   const lines = text.replace(/^\uFEFF/, "").split(/\r\n|[\n\v\f\r\x1c-\x1e\x85\u2028\u2029]/);
   if (lines.at(-1) === "") lines.pop();
   return lines;
 }
 
-const MAX_OPEN_LINES = 8; // the most lines of further failures to show without a fold
+const FEW = 8; // lines of further failures that stand open
 
 /**
- * Combines parts into {passed, lines, fold, parts}, with failures first. If the failures after the
- * first have many lines, `fold` is their range, {from, to, count}. `parts` says which passed.
+ * What is shown of it: {passed, lines, fold, parts}, failures first. `fold` says which lines are of
+ * failures behind the first, if they are many: {from, to, count}; `parts` says which passed.
  */
 export function verdict(parts, headline = "") {
   const failures = parts.filter((one) => !one.passed).map(linesOfFailure);
@@ -30,7 +30,7 @@ export function verdict(parts, headline = "") {
   return {
     passed: parts.length > 0 && failures.length === 0,
     lines: [...begun, ...rest, ...linesOfPassed(parts)],
-    ...(rest.length > MAX_OPEN_LINES && { fold: { from: begun.length, to, count: others.length } }),
+    ...(rest.length > FEW && { fold: { from: begun.length, to, count: others.length } }),
     parts: Object.fromEntries(parts.map(({ name, passed }) => [name, passed])),
   };
 }

@@ -1,8 +1,10 @@
-"""Measures the cost of a proposal in our Raft core, etcd's (Go) and canonical/raft (C).
+"""The whole core, beside etcd's raft in Go and canonical/raft in C: what a proposal costs.
 
-The loops are single-threaded and never wait, so CPU time is compared instead of wall time. Go gets
-one processor, and its CPU time includes garbage collection. Allocations are calls of operator new,
-Go's allocator or malloc. They get no ratio, because their sizes differ."""
+CPU time is compared, not wall time: a loop in one thread has nothing to wait for. Go gets one
+processor, as its loop uses one; what its collector costs is in the CPU time either way. Allocations
+are calls of operator new, of Go's allocator, and of the C library's; they are not compared, because
+they are not of one size.
+"""
 
 from __future__ import annotations
 
@@ -33,7 +35,7 @@ HEAD = (
 
 
 def build_peer(where: Path) -> None:
-    """Builds the C benchmark. Its target exists only if canonical/raft is installed."""
+    """The loop in C, if its library is there: without it the target does not exist."""
     done = cmake.build(where, [C])
     if not done.ok and not re.search(r"unknown target", done.output):
         terminal.warn("the loop in C does not compile; its columns stay empty:\n" + done.tail(5))
@@ -52,7 +54,7 @@ def measure(program: Path) -> tuple[measuring.Rows, measuring.Rows, measuring.Ro
             if with_go:
                 step.at(number + 0.3, measuring.ROUNDS, "Go's")
                 found = measuring.run_go(ours, GO, ("-cpu", "1"))
-                with_go = bool(found)  # after a failure, skip Go in later rounds
+                with_go = bool(found)  # what did not run once does not run the next time
                 measuring.keep_best(go, found)
             if peer.exists():
                 step.at(number + 0.6, measuring.ROUNDS, "C's")
@@ -61,7 +63,7 @@ def measure(program: Path) -> tuple[measuring.Rows, measuring.Rows, measuring.Ro
 
 
 def table(ours: measuring.Rows, go: measuring.Rows, c: measuring.Rows) -> list[str]:
-    """Formats the report as lines of text."""
+    """The whole report as plain lines."""
     return [
         *measuring.conditions(bool(go)),
         *(["C: canonical/raft " + _version()] if c else []),

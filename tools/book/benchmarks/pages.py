@@ -1,8 +1,9 @@
-"""Benchmarks the pages: download sizes, the time until a scene is playable, frame times, and the
-time until a C++ exercise shows its result.
+"""What pages cost a reader: what is fetched, how long until a scene plays, how smooth, how long
+until an exercise in C++ has its verdict.
 
-Times are measured in headless Chromium without a GPU, with the site on the same machine. Sizes are
-compressed sizes."""
+Times are those of headless Chromium on this machine, without a graphics card, the site on the same
+machine. Sizes are as a server sends them, compressed.
+"""
 
 from __future__ import annotations
 
@@ -27,13 +28,13 @@ from book.site import build
 from book.wasm import limits
 
 PROGRAM = ROOT / "tools" / "site" / "pages_test" / "measure.mjs"
-READY, FRAME = 1500.0, 17.0  # milliseconds; only targets, because times depend on the machine
+READY, FRAME = 1500.0, 17.0  # milliseconds: aims, not assertions, for they are the machine's
 FIRST, SECOND, WARM = 20_000.0, 5000.0, 2000.0
 HEAD = ("what", "median", "p95 or worst", "aim", "met")
 
 
 def measure() -> dict[str, Any]:
-    """Runs the measurement script in a browser, and returns its results."""
+    """What the browser's script found."""
     for command in ("node", chromium()):
         if not shutil.which(command):
             raise Refusal(f"{command} is not installed", "./book test installs it")
@@ -60,7 +61,7 @@ def measure() -> dict[str, Any]:
 def table(
     found: dict[str, Any], play: Path = SITE / "_static" / "play", compiler: Path = PAGE_COMPILER
 ) -> list[str]:
-    """Formats the report as lines of text."""
+    """The whole report as plain lines."""
     version = process.run([chromium(), "--version"]).output.strip().splitlines()[-1:]
     here = [measuring.conditions(False)[0], re.sub(r" *built on.*", "", "".join(version))]
     return [
@@ -112,7 +113,7 @@ def _times(found: dict[str, Any]) -> Iterator[tuple[str, ...]]:
 
 
 def _exercise(found: dict[str, Any] | None, compiler: Path) -> Iterator[tuple[str, ...]]:
-    """Yields the rows for a C++ exercise, unless the site has no in-page compiler."""
+    """An exercise in C++; nothing where the pages have no compiler."""
     if found is None:
         return
     sizes = page.every_size(compiler)
@@ -151,7 +152,7 @@ def _exercise(found: dict[str, Any] | None, compiler: Path) -> Iterator[tuple[st
 
 
 def scripts(play: Path, first: str) -> list[Path]:
-    """Returns the scripts that a page loads for a scene whose entry script is `first`."""
+    """What a page fetches of the player's scripts for a scene whose player begins with `first`."""
     found, queue = [], ["start.js", first]
     while queue:
         path = play / queue.pop()

@@ -1,4 +1,4 @@
-"""The repository's directories, and the formatting of paths for messages."""
+"""Where things stand."""
 
 from __future__ import annotations
 
@@ -16,23 +16,22 @@ SCENES = ROOT / TRACES
 EXERCISES = ROOT / "exercises"
 PRACTICE = ROOT / "practice"
 EXTENSIONS = ROOT / "tools" / "site" / "ext"
-PAGE_COMPILER = BUILD / "play" / "compiler"  # the compiler that runs in the browser
-PAGE_ZIP = BUILD / "play" / "zip.js"  # the library that saves a reader's work in the browser
-# The cache that all of a user's clones share.
+PAGE_COMPILER = BUILD / "play" / "compiler"  # what compiles on the pages
+PAGE_ZIP = BUILD / "play" / "zip.js"  # what saves a reader's work there
+# What all clones of a user share.
 CACHE = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache") / "raft-step-by-step"
 
 
 def peer_scenarios() -> dict[str, str]:
-    """Returns the environment variable that points our tests to etcd's interaction tests. The user
-    may set it; the default is a checkout next to the repository, if there is one."""
+    """Where etcd's own conversation tests are: named by the reader, or beside the repository. Our
+    tests look for the answer in their environment."""
     named = os.environ.get("RAFT_PEER_SCENARIOS")
     beside = ROOT.parent / "shared" / "peers" / "etcd-raft"
     return {"RAFT_PEER_SCENARIOS": named or str(beside)} if named or beside.is_dir() else {}
 
 
 def shown(path: Path | str) -> str:
-    """Formats a path for a message, relative to the current directory where possible. Use `typed`
-    for a path in a command."""
+    """A path as a reader would type it from where they stand; `typed` for one in a command."""
     path = Path(path)
     if not path.is_absolute():
         return str(path)
@@ -43,15 +42,15 @@ def shown(path: Path | str) -> str:
 
 
 def typed(path: Path | str) -> str:
-    """Like `shown`, but quoted for the shell."""
+    """`shown`, as a shell takes it: a space or an ampersand in it is quoted."""
     return shlex.quote(shown(path))
 
 
 def command() -> str:
-    """Returns the shell command that runs `book` from the current directory."""
+    """The book's command as a shell takes it from where the reader stands."""
     return "./book" if Path.cwd() == ROOT else typed(ROOT / "book")
 
 
 def in_repository(path: Path) -> str:
-    """Returns a path relative to the repository's root, if it is inside the repository."""
+    """A path as the repository's own files name each other."""
     return str(path.relative_to(ROOT)) if path.is_relative_to(ROOT) else str(path)

@@ -1,4 +1,4 @@
-"""Runs subprocesses with a time limit, and kills each one's process group when it has finished."""
+"""Other programs: run with a time limit, their whole process group ended when it is over."""
 
 from __future__ import annotations
 
@@ -21,55 +21,53 @@ from weave.locks import held, spawn_lock
 
 
 class Ended(KeyboardInterrupt):
-    """Raised on SIGTERM, SIGHUP or SIGQUIT. It is handled like Ctrl-C, with another exit code."""
+    """The command is told to end, and not by Ctrl-C: it ends in the same way, with another code."""
 
-    def __init__(self, signum: int) -> None:
+    def __init__(self, sign: int) -> None:
         super().__init__()
-        self.code = 128 + signum
+        self.code = 128 + sign
 
 
-TERMINATION_SIGNALS = (signal.SIGTERM, signal.SIGHUP, signal.SIGQUIT)
+ENDS = (signal.SIGTERM, signal.SIGHUP, signal.SIGQUIT)
 
 
 def heed_signals() -> None:
-    """Turns termination signals into `Ended`, so that the command stops its subprocesses."""
+    """However a session ends, what the command has started ends with it."""
 
-    def end(signum: int, _: object) -> None:
-        for other in TERMINATION_SIGNALS:
-            signal.signal(other, signal.SIG_IGN)  # ignore further signals during cleanup
-        if signum == signal.SIGHUP:  # the terminal is gone, so discard further output
+    def end(sign: int, _: object) -> None:
+        for other in ENDS:
+            signal.signal(other, signal.SIG_IGN)  # once is enough
+        if sign == signal.SIGHUP:  # the terminal is gone, and nobody hears what is said
             nowhere = os.open(os.devnull, os.O_WRONLY)
             for stream in (1, 2):
                 if os.isatty(stream):
                     os.dup2(nowhere, stream)
-        raise Ended(signum)
+        raise Ended(sign)
 
-    for signum in TERMINATION_SIGNALS:
-        if signal.getsignal(signum) is not signal.SIG_IGN:  # as after nohup
-            signal.signal(signum, end)
+    for sign in ENDS:
+        if signal.getsignal(sign) is not signal.SIG_IGN:  # as after nohup
+            signal.signal(sign, end)
 
 
 @contextmanager
-def _signals_deferred() -> Iterator[None]:
-    """Defers termination signals until the block ends. By then a newly started subprocess is in
-    `live`, so the cleanup stops it too."""
-    if threading.current_thread() is not threading.main_thread():  # only it handles signals
+def _unbroken() -> Iterator[None]:
+    """What tells the command to end is heard a moment later: by then a program that has just been
+    started is in `live`, and ends, too."""
+    if threading.current_thread() is not threading.main_thread():  # only that one hears it
         yield
         return
-    deferred: list[int] = []
-    handlers = {
-        signum: signal.getsignal(signum) for signum in (*TERMINATION_SIGNALS, signal.SIGINT)
-    }
-    for signum, handler in handlers.items():
+    came: list[int] = []
+    heard = {sign: signal.getsignal(sign) for sign in (*ENDS, signal.SIGINT)}
+    for sign, handler in heard.items():
         if callable(handler):
-            signal.signal(signum, lambda signum, _: deferred.append(signum))
+            signal.signal(sign, lambda sign, _: came.append(sign))
     try:
         yield
     finally:
-        for signum, handler in handlers.items():
+        for sign, handler in heard.items():
             if callable(handler):
-                signal.signal(signum, handler)
-        for one in deferred:
+                signal.signal(sign, handler)
+        for one in came:
             os.kill(os.getpid(), one)
 
 
@@ -93,7 +91,7 @@ class Done:
 
 
 def environment(extra: Mapping[str, str] | None = None) -> dict[str, str]:
-    """Returns our environment with an English locale, because tools parse and quote the output."""
+    """Ours, with messages in English: they are read by machines and quoted to readers."""
     env = dict(os.environ, LC_ALL="C.UTF-8", LANG="C.UTF-8")
     env.pop("MAKEFLAGS", None)
     return env | dict(extra or {})
@@ -109,14 +107,12 @@ def run(
     errors_too: bool = True,
     patient: Callable[[], None] | None = None,
 ) -> Done:
-    """Runs a program, and returns its stdout and stderr as one text. A missing program gives exit
-    code 127.
-
-    With `patient`, the program is never killed. If the command is interrupted, `run` calls
-    `patient` once, sends SIGINT to the program, and waits for it to exit."""
+    """Runs a program to its end; stdout and stderr in one text. A missing program is code 127. With
+    `patient` it is never killed: when the command is to end, that is called once, the program is
+    asked to end, and waited for."""
     started = time.monotonic()
     try:
-        with spawn_lock, _signals_deferred():
+        with spawn_lock, _unbroken():
             child = subprocess.Popen(
                 [str(part) for part in command],
                 cwd=cwd,
@@ -164,10 +160,10 @@ def run(
                 timed_out = True
     finally:
         if patient:
-            _wait_for_exit(child, patient)
+            _await(child, patient)
         else:
             _end(child)
-    if on_line and rest:  # the last line may lack a newline
+    if on_line and rest:  # the last line may have no end
         on_line(rest.decode("utf-8", "replace"))
     output = b"".join(chunks).decode("utf-8", "replace")
     if size > LIMIT:
@@ -178,25 +174,25 @@ def run(
 def hand_over(
     command: Sequence[str | os.PathLike[str]], cwd: Path | str, env: Mapping[str, str]
 ) -> int:
-    """Runs an interactive program, which has the terminal and receives Ctrl-C until it exits."""
+    """Another program has the terminal until it ends, and Ctrl-C is for it."""
     child = subprocess.Popen([str(part) for part in command], cwd=cwd, env=dict(os.environ) | env)
     before = signal.signal(signal.SIGINT, signal.SIG_IGN)
     try:
         return child.wait()
     finally:
-        child.terminate()  # in case this command received a termination signal
+        child.terminate()  # if the command is told to end
         child.wait()
         signal.signal(signal.SIGINT, before)
 
 
 class Talk:
-    """Exchanges requests and responses with a running program, as one line of JSON each."""
+    """A conversation in lines of JSON with a program that runs meanwhile."""
 
     def __init__(self, child: subprocess.Popen[bytes], errors: IO[bytes]) -> None:
         self._child, self._errors = child, errors
 
     def ask(self, what: Any) -> Any:
-        """Sends a request. Returns the response, or None if there is no valid response."""
+        """The program's answer, or None if it gives none."""
         assert self._child.stdin is not None and self._child.stdout is not None
         try:
             self._child.stdin.write(json.dumps(what).encode() + b"\n")
@@ -206,7 +202,7 @@ class Talk:
             return None
 
     def complaint(self) -> str:
-        """Returns the first error message on the program's stderr."""
+        """What the program said on its error output, in a line."""
         self._errors.seek(0)
         lines = self._errors.read().decode("utf-8", "replace").splitlines()
         return next((text for text in lines if re.match(r"\w*Error\b", text)), "no output")
@@ -214,10 +210,9 @@ class Talk:
 
 @contextmanager
 def talk(command: Sequence[str | os.PathLike[str]]) -> Iterator[Talk]:
-    """Starts a program for a `Talk`. The program must stop its own children when its stdin
-    closes."""
+    """Starts a program to talk with. It is to end what it has started when its input ends."""
     with tempfile.TemporaryFile() as errors:
-        with _signals_deferred():
+        with _unbroken():
             child = subprocess.Popen(
                 [str(part) for part in command],
                 env=environment(),
@@ -239,8 +234,8 @@ def talk(command: Sequence[str | os.PathLike[str]]) -> Iterator[Talk]:
 
 
 def beside(command: Sequence[str | os.PathLike[str]], log: Path) -> subprocess.Popen[bytes]:
-    """Starts a background program, which runs until the caller stops it or the command exits."""
-    with log.open("ab") as out, _signals_deferred():
+    """Starts a program that runs until somebody ends it, or the command is over."""
+    with log.open("ab") as out, _unbroken():
         child = subprocess.Popen(
             [str(part) for part in command],
             env=environment(),
@@ -254,33 +249,33 @@ def beside(command: Sequence[str | os.PathLike[str]], log: Path) -> subprocess.P
 
 
 def end_all() -> None:
-    """Kills all remaining subprocesses, such as after Ctrl-C, without waiting for their threads."""
+    """Ends whatever runs still: after Ctrl-C, when its threads are not worth waiting for."""
     if not live:
         return
-    for signum in (signal.SIGTERM, signal.SIGKILL):  # SIGTERM lets them stop their own children
+    for sign in (signal.SIGTERM, signal.SIGKILL):  # some have to end others first
         for child in list(live):
             with suppress(ProcessLookupError, PermissionError):
-                os.killpg(child.pid, signum)
+                os.killpg(child.pid, sign)
         time.sleep(0.2)
 
 
-def _wait_for_exit(child: subprocess.Popen[bytes], notify: Callable[[], None]) -> None:
-    """Waits for the child to exit, because killing a package manager leaves broken packages."""
+def _await(child: subprocess.Popen[bytes], tell: Callable[[], None]) -> None:
+    """Until it has come to its own end. A package manager that is killed leaves halves behind."""
     if child.poll() is None:
-        notify()
+        tell()
     while child.poll() is None:
         with suppress(KeyboardInterrupt):
-            with suppress(PermissionError):  # we may not signal a process under sudo
+            with suppress(PermissionError):  # sudo's may not be asked
                 child.send_signal(signal.SIGINT)
-            child.communicate()  # drain the output, so that the child cannot block on a write
+            child.communicate()  # it may have more to say, and must not wait for a reader
     if child.stdout:
         child.stdout.close()
 
 
 def _end(child: subprocess.Popen[bytes]) -> None:
-    """Kills the child's whole process group, so that no descendant outlives the call."""
+    """No process of the group outlives the call, whatever it started."""
     with suppress(ProcessLookupError, PermissionError):
-        if child.poll() is None:  # timed out; let it stop its own children first
+        if child.poll() is None:  # out of time, and it may have others to end
             os.killpg(child.pid, signal.SIGTERM)
             with suppress(subprocess.TimeoutExpired):
                 child.wait(0.2)

@@ -1,4 +1,4 @@
-"""Prints the command's messages. Colours and progress bars are used only on a terminal."""
+"""What the command says: plain lines anywhere, colour and moving progress on a terminal only."""
 
 from __future__ import annotations
 
@@ -24,23 +24,23 @@ errors = Console(stderr=True, highlight=False)
 
 
 def speak(stream: TextIO | None) -> None:
-    """Sets a stream to the encoding of the user's locale, with ? for characters that it lacks.
-    Python itself runs in UTF-8 mode (see `book`), and UTF-8 is also assumed for the C locale."""
+    """Makes a stream speak the letters that its reader's locale has, and says ? for others. Python
+    itself runs in UTF-8, as `book` tells it; of a plain C locale that is the best guess, too."""
     if not isinstance(stream, io.TextIOWrapper):
         return
-    charset = codecs.lookup(locale.getencoding()).name
+    letters = codecs.lookup(locale.getencoding()).name
     if "PYTHONIOENCODING" in os.environ:
-        charset = stream.encoding
-    elif charset == "ascii":
-        charset = "utf-8"
-    stream.reconfigure(encoding=charset, errors="replace")
+        letters = stream.encoding
+    elif letters == "ascii":
+        letters = "utf-8"
+    stream.reconfigure(encoding=letters, errors="replace")
 
 
 BOOK = re.compile(r"(?<![\w/.])\./book(?= [a-z-])")
 
 
 def from_here(text: str) -> str:
-    """Rewrites `./book` in a message, so that the command works from the current directory."""
+    """What is said to be typed next works where the reader stands."""
     return BOOK.sub(lambda _: command(), text)
 
 
@@ -73,12 +73,12 @@ def seconds(duration: float) -> str:
 
 
 class Step:
-    """One step of a longer job. Shows a progress bar on a terminal, and periodic lines elsewhere.
+    """One step of a longer job: a moving bar on a terminal, a line now and then elsewhere.
 
         with Step("Building the pictures") as step:
             step.at(3, 12, "channel.cpp")
 
-    Set `step.ok = False` to mark a step as failed without raising an exception.
+    A step that came to its end may still have found something wrong: `step.ok = False` says so.
     """
 
     QUIET = 15.0  # seconds between two lines of a plain log
@@ -87,7 +87,7 @@ class Step:
     def __init__(self, title: str) -> None:
         self.title, self.started, self.note, self.ok = title, time.monotonic(), "", True
         self._bar: Progress | None = None
-        self._last_printed = self.started
+        self._said = self.started
         self._lock = threading.Lock()
 
     def __enter__(self) -> Step:
@@ -104,7 +104,7 @@ class Step:
             self._task = self._bar.add_task(self.title, total=None, note="")
             self._bar.start()
         else:
-            self._print(f"{self.title} …")
+            self._say(f"{self.title} …")
         return self
 
     def at(self, done: float, total: float | None, note: str = "") -> None:
@@ -112,12 +112,12 @@ class Step:
             if self._bar:
                 self._bar.update(self._task, completed=done, total=total, note=note[:40])
                 return
-            if time.monotonic() - self._last_printed >= self.QUIET:
-                self._last_printed = time.monotonic()
+            if time.monotonic() - self._said >= self.QUIET:
+                self._said = time.monotonic()
                 share = f"{100 * done / total:3.0f} %  " if total else ""
-                self._print(f"  {share}{note}".rstrip())
+                self._say(f"  {share}{note}".rstrip())
 
-    def _print(self, text: str, style: str | None = None) -> None:
+    def _say(self, text: str, style: str | None = None) -> None:
         self.console.print(Text(from_here(text), style=style or ""), soft_wrap=True)
 
     def __exit__(
@@ -132,13 +132,13 @@ class Step:
         note = f" ({self.note})" if self.note else ""
         if kind is None:
             mark, style = ("✓", "green") if self.ok else ("✗", "red")
-            self._print(f"{mark} {self.title}{note}, {took}", style)
+            self._say(f"{mark} {self.title}{note}, {took}", style)
         elif issubclass(kind, (Refusal, Exception)):
-            self._print(f"✗ {self.title}: failed after {took}", "red")
+            self._say(f"✗ {self.title}: failed after {took}", "red")
 
 
 class Quiet(Step):
-    """A step that prints nothing, for use inside a job that displays its own progress."""
+    """A step that says nothing: inside a job that has its own display."""
 
     def __enter__(self) -> Quiet:
         return self
@@ -156,11 +156,11 @@ class Quiet(Step):
 
 
 class Aside(Step):
-    """A step that prints to stderr, because the command's stdout may be piped or redirected."""
+    """A step before a command's own output, which may be piped on, or written to a file."""
 
     console = errors
 
 
 def step_before_output() -> type[Step]:
-    """Returns a step class that shows progress on a terminal, and keeps it out of log files."""
+    """Whoever waits for the output at a terminal sees what it waits for; a log has the output."""
     return Aside if errors.is_terminal else Quiet

@@ -1,5 +1,5 @@
-"""Configures and builds a source tree with CMake and Ninja. If ccache is installed, stages share
-the object files of identical sources."""
+"""Configure and build a tree with CMake and Ninja; ccache, where there is one, shares the objects
+of files that are the same in several stages."""
 
 from __future__ import annotations
 
@@ -24,33 +24,36 @@ JOBS = max(2, min(os.cpu_count() or 2, 8))
 PATIENCE = 1800  # seconds that a build may take
 STEP = re.compile(r"^\[(\d+)/(\d+)\] (.*)")
 Tell = Callable[[int, int, str], None]
-# Stages, pictures, exercises and the pages' commands use the same flags, so that they share object
-# files. Each module, and each module's tests, is a unity build: headers dominate the compile time,
-# and a stage takes three times as long file by file. -O0 roughly halves the time; the check
-# `optimised` finds the optimiser's warnings and missing includes. CMake's default -g is omitted,
-# because debug information costs a fifth of the time and no check reads it.
+# One way of compiling for stages, pictures, exercises and pages' commands, so that they share their
+# objects. Each room is compiled as one text, and so are its tests: headers are most of what a
+# compiler reads here, and file by file a stage takes three times as long. Without the optimiser it
+# takes a good half of the time; what the optimiser warns of, the check `optimised` looks for, and
+# what a file forgets to include. CMake's own flags have -g besides: debug information costs a fifth
+# of the time, and no check reads it.
 AT_ONCE = ("-DCMAKE_UNITY_BUILD=ON", "-DCMAKE_UNITY_BUILD_BATCH_SIZE=0")
 FLAGS = {"Debug": "-O0", "RelWithDebInfo": "-O2 -DNDEBUG", "Release": "-O3 -DNDEBUG"}
-# CMake's default rule starts three processes for each library, two of them slow to start.
+# CMake's own way starts three processes for each library, two of them slow to start.
 ARCHIVE = "-DCMAKE_CXX_CREATE_STATIC_LIBRARY=rm -f <TARGET> && <CMAKE_AR> qcs <TARGET> <OBJECTS>"
-SWITCHES = Path(__file__).with_name("switches.cmake")  # implements the BOOK_… options
-# These compile in half of g++'s time. `./book test` installs the first, `./book read` the second.
+SWITCHES = Path(__file__).with_name("switches.cmake")  # what the options BOOK_… do
+# They compile in half of g++'s time. Whoever tests the book has the first, who reads it the second.
 QUICK = ("clang++-16", "clang++-19")
 LLD = "ld.lld-19"
 WARNING = re.compile(r"^.+:\d+:(?:\d+:)? warning: ", re.MULTILINE)
 
 
 def cache_env() -> dict[str, str]:
-    """Returns the environment for a build. It configures ccache for our builds only, and leaves the
-    location, size and settings of the user's cache alone.
+    """Objects lie in the user's own cache, which keeps its place, its size and its settings: what
+    is said here is for our builds alone.
 
-    ccache hashes paths below build/ relative to the build directory. Each build directory is inside
-    its tree, so a file has the same relative path in every stage and clone, and is cached once.
+    Paths below build/ are told to ccache relative to the build directory. Build directories stand
+    inside their trees, so one file in two stages, or in two clones, has one relative name, and one
+    object.
 
-    ccache uses the compiler's dependency output instead of running the preprocessor.
+    It reads what the compiler says that it has read, and preprocesses nothing itself.
 
-    ccache ignores -Werror and -fmacro-prefix-map, which do not change an object file. A cache hit
-    replays the warnings, so a caller that forbids warnings must check with `warned`."""
+    -Werror makes no difference to an object, nor does a tree's path that is cut off, so ccache is
+    told to ignore both; it repeats the warnings of an object that it has, and whoever wants none
+    looks for them: see `warned`."""
     return {
         "CCACHE_BASEDIR": str(BUILD),
         "CCACHE_NOHASHDIR": "1",
@@ -64,8 +67,8 @@ def cache_env() -> dict[str, str]:
     }
 
 
-def _locked(where: Path) -> AbstractContextManager[None]:
-    """Locks a build directory, so that only one build runs in it at a time."""
+def _alone(where: Path) -> AbstractContextManager[None]:
+    """One build at a time in a build directory, whoever asks."""
     return exclusive(where.with_name(where.name + ".lock"))
 
 
@@ -86,16 +89,13 @@ def options(
     at_once: bool = True,
     batch: int = 0,
 ) -> list[str]:
-    """Returns the CMake options for a build.
-
-    `flags` replace the default flags of the build type `kind`. The files in `alone` change often,
-    so they are excluded from their module's unity build. Test programs contain all test files, or
-    only those in `only_tests`. Without `precompiled`, precompiled headers are used only if they
-    already exist, which suits a single program.
-
-    Without `at_once`, each source is compiled separately. A `plain` build also omits precompiled
-    headers, like a reader's own build. A `batch` above 0 limits the number of sources in one
-    translation unit."""
+    """What CMake is told about a build. `flags` stand in for the kind's own. The files
+    `alone` change often, and are not compiled with the rest of their room. Programs of tests are
+    made of all of them, or of the files `only_tests`. Headers are `precompiled` where many programs
+    follow; one that somebody waits for takes them if they are there. Without `at_once`, each source
+    is compiled by itself; a `plain` build does so without precompiled headers, too, as a reader's
+    own does. A `batch` above 0 limits the number of sources in one translation unit.
+    """
     flags = flags or FLAGS[kind]
     if not (compiler or toolchain) and kind == "Debug":
         compiler = next(filter(shutil.which, QUICK), "")
@@ -124,7 +124,7 @@ def options(
         if linker := _linker_flags(compiler, kind):
             given.append(f"-DCMAKE_EXE_LINKER_FLAGS={linker}")
     if compiler:
-        # Give the full path: CMake discards its cache if the compiler appears to have changed.
+        # By its whole path: when this seems to have changed, CMake forgets the rest.
         given.append(f"-DCMAKE_CXX_COMPILER={shutil.which(compiler) or compiler}")
     how = f"{compiler} {kind} {flags} {sanitize}"
     before = None if plain else headers.folder(how)
@@ -149,11 +149,11 @@ def _linker_flags(compiler: str, kind: str) -> str:
 def configure(
     tree: Path, build: Path, tests: bool = True, target: str = "", **how: object
 ) -> process.Done:
-    """Runs CMake, unless the build directory already has this configuration. Without `tests`, the
-    tests' headers are not precompiled. With a `target`, only its headers are precompiled."""
+    """Runs CMake unless the build directory is configured in just this way already. Without
+    `tests`, none will be compiled there. With a `target`, only its headers are precompiled."""
     given = options(**how)  # type: ignore[arg-type]
     rules = Path(str(how["toolchain"])).read_text() if how.get("toolchain") else ""
-    with _locked(build):
+    with _alone(build):
         done = _configure(
             ["cmake", "-S", str(tree), "-B", str(build), "-G", "Ninja", *given], tree, build, rules
         )
@@ -170,8 +170,8 @@ def _configure(command: list[str], tree: Path, build: Path, rules: str) -> proce
     if (build / "build.ninja").exists() and stamp.exists() and stamp.read_text() == wanted:
         return process.Done(0, "", 0.0)
     if build.exists():
-        shutil.rmtree(build)  # CMake's cache may refer to another compiler or path
-    # Ninja checks every input of CMake, and a sandbox contains only the tree, so use a copy.
+        shutil.rmtree(build)  # another compiler or another place: CMake's cache would be in the way
+    # Ninja looks at all that CMake has read, also in a sandbox that holds nothing but the tree.
     write_if_changed(build / SWITCHES.name, switches)
     copy = f"-DBOOK_SWITCHES={build / SWITCHES.name}"
     _scan_includes(command, build)
@@ -203,10 +203,10 @@ def build(
     anew: bool = False,
     debugged: bool = False,
 ) -> process.Done:
-    """Builds the targets. With `anew`, ccache recompiles and overwrites its entries. With
-    `debugged`, other clones' object files are not reused, because debug information has paths."""
+    """With `anew`, ccache is told what is compiled, and not asked. What is `debugged` names the
+    folder that it was compiled in, so other clones' objects are not taken."""
 
-    def report_progress(text: str) -> None:
+    def hear(text: str) -> None:
         if tell and (step := STEP.match(text)):
             tell(int(step[1]), int(step[2]), Path(step[3].split(" ")[-1]).name)
 
@@ -218,9 +218,9 @@ def build(
     env = cache_env() | ({"CCACHE_RECACHE": "1"} if anew else {})
     if debugged:
         del env["CCACHE_NOHASHDIR"]
-    with _locked(where):
-        _regenerate(where, env)
-        done = process.run(command, env=env, on_line=report_progress, timeout=PATIENCE)
+    with _alone(where):
+        _share_again(where, env)
+        done = process.run(command, env=env, on_line=hear, timeout=PATIENCE)
     if not done.timed_out:
         return done
     why = (
@@ -229,9 +229,9 @@ def build(
     return replace(done, output=f"{done.output.rstrip()}\n{why}\n")
 
 
-def _regenerate(where: Path, env: dict[str, str]) -> None:
-    """Lets Ninja rerun CMake, and makes the regenerated unity sources shareable again. CMake
-    rewrites them when a file is added. Errors are left for the build to report."""
+def _share_again(where: Path, env: dict[str, str]) -> None:
+    """When a file is born, CMake writes the rooms' texts anew, and names their sources in its way.
+    What is wrong with the tree, the build itself will say."""
     stamp, made = where / "configured.json", where / "build.ninja"
     if not stamp.exists():
         return
@@ -244,7 +244,7 @@ def _regenerate(where: Path, env: dict[str, str]) -> None:
 
 
 def warned(output: str) -> str:
-    """Returns the compiler's diagnostics if they include a warning, and otherwise ""."""
+    """The build's complaints, if there is a warning among them."""
     return complaints(output) if WARNING.search(output) else ""
 
 

@@ -1,5 +1,6 @@
-"""Validates an exercise: the starter builds and fails for the stated reason, the solution passes,
-and the tests kill every mutant. Results are cached by a hash of their inputs."""
+"""What every exercise must hold before a reader sees it: the starter builds and fails for the
+stated reason, the solution passes, every mutant dies. Kept by content: an unchanged exercise at an
+unchanged stage costs nothing."""
 
 from __future__ import annotations
 
@@ -21,10 +22,10 @@ from weave.digests import digest, digest_of_files
 from weave.files import write_if_changed
 
 KEPT = BUILD / "acceptance"
-MAX_CACHED = 8  # versions of one exercise whose results stay in the cache
-SCRIPTS = ("tools/judge", "tools/drawing")  # the checker's JavaScript
-TEST_SOURCES = re.compile(r"_(?:test|bench|fuzz)\.cpp$")  # not compiled into an exercise
-Result = dict[str, Any]  # has the keys "passed", "broken" (it did not build) and "lines"
+MOST = 8  # texts of an exercise and its stage whose verdicts are kept
+SCRIPTS = ("tools/judge", "tools/drawing")  # they give the verdicts
+PROOFS = re.compile(r"_(?:test|bench|fuzz)\.cpp$")  # an exercise is compiled without the stage's
+Said = dict[str, Any]  # a verdict: passed, broken (did it not build?), lines
 
 
 @dataclass(frozen=True)
@@ -36,12 +37,12 @@ class Acceptance:
 
 
 def digest_of(exercise: Exercise) -> str:
-    """Returns a hash of the stage's tree, the exercise's files and the checker."""
+    """Of everything the verdict depends on: the stage's tree, the exercise, what judges it."""
     if exercise.step:
         return digest(exercise.id, step_check.inputs_digest(), modules.digest_of(__name__))
     tree = workspace.tree(exercise.stage).items()
-    needs_tests = undetected_bugs.has(exercise)  # such an exercise also runs the stage's tests
-    code = repr(sorted(file for file in tree if needs_tests or not TEST_SOURCES.search(file[0])))
+    counts = undetected_bugs.has(exercise)  # then the stage's tests have a say, too
+    code = repr(sorted(file for file in tree if counts or not PROOFS.search(file[0])))
     files = sorted(path for path in exercise.path.rglob("*") if path.is_file())
     judges = (modules.digest_of(__name__), _scripts(), versions.digest_of("exercise"))
     return digest(code, digest_of_files(files, exercise.path), *judges)
@@ -52,81 +53,82 @@ def _scripts() -> str:
     return sources.digest(SCRIPTS)
 
 
-def _cache_file(exercise: Exercise, key: str) -> Path:
-    return KEPT / exercise.id.replace("/", ".") / f"{key}.json"
+def _kept(exercise: Exercise, digest_now: str) -> Path:
+    return KEPT / exercise.id.replace("/", ".") / f"{digest_now}.json"
 
 
-def _cached(exercise: Exercise, key: str) -> dict[str, Result]:
-    """Returns the cached results if this version of the exercise has passed, or else {}."""
+def _known(exercise: Exercise, digest_now: str) -> dict[str, Said]:
+    """What was said when the exercise passed as it is now; nothing if it did not."""
     try:
-        return json.loads(_cache_file(exercise, key).read_text())
+        return json.loads(_kept(exercise, digest_now).read_text())
     except (OSError, ValueError):
         return {}
 
 
-def _store(exercise: Exercise, key: str, result: dict[str, Result]) -> None:
-    """Caches the results. Those of a few earlier versions are kept, because edits are often
-    undone."""
-    place = _cache_file(exercise, key)
-    write_if_changed(place, json.dumps(result))
+def _keep(exercise: Exercise, digest_now: str, said: dict[str, Said]) -> None:
+    """Beside what was said of earlier texts, to which people go back; the oldest is forgotten."""
+    place = _kept(exercise, digest_now)
+    write_if_changed(place, json.dumps(said))
     earlier = sorted(place.parent.glob("*.json"), key=lambda path: path.stat().st_mtime)
-    for path in earlier[:-MAX_CACHED]:
+    for path in earlier[:-MOST]:
         path.unlink(missing_ok=True)
 
 
-def verdicts(exercise: Exercise) -> dict[str, Result]:
-    """Returns the terminal's results for the starter and the solution, from the cache if
-    possible."""
-    return _cached(exercise, digest_of(exercise)) or _check_starter_and_solution(exercise)
+def verdicts(exercise: Exercise) -> dict[str, Said]:
+    """The terminal's verdicts on the starter and on the solution; judged only if they are not
+    known.
+    """
+    return _known(exercise, digest_of(exercise)) or _judged(exercise)
 
 
-def _check_starter_and_solution(exercise: Exercise) -> dict[str, Result]:
-    result: dict[str, Result] = {}
+def _judged(exercise: Exercise) -> dict[str, Said]:
+    said: dict[str, Said] = {}
     for name, files in (
         ("starter", workspace.starter(exercise)),
         ("solution", solutions.solution(exercise)),
     ):
         verdict = judge.judge(exercise, files)
         lines = verdict.for_author() if name == "solution" else verdict.said
-        result[name] = {"passed": verdict.passed, "broken": verdict.broken, "lines": lines}
-    return result
+        said[name] = {"passed": verdict.passed, "broken": verdict.broken, "lines": lines}
+    return said
 
 
 def accept(exercise: Exercise, use_kept: bool = True, rewrite: bool = False) -> Acceptance:
-    """Validates the exercise. With `rewrite`, first records the output of a Predict exercise's
-    program, or the conversation of a Hunt exercise's buggy nodes."""
-    key = digest_of(exercise)
-    if use_kept and not rewrite and _cached(exercise, key):
+    """Whether the exercise holds all of it. With `rewrite`, what a prediction's program prints, and
+    what nodes with a bug say, is written down first.
+    """
+    known = digest_of(exercise)
+    if use_kept and not rewrite and _known(exercise, known):
         return Acceptance(exercise.id, True, "", cached=True)
-    result: dict[str, Result] = {}
+    said: dict[str, Said] = {}
     try:
         if rewrite:
-            _record_outputs(exercise)
-            key = digest_of(exercise)
-        problem = _output_problem(exercise)
-        if not problem:
-            result = _check_starter_and_solution(exercise)
-            problem = (
-                _starter_problem(exercise, result["starter"])
-                or _solution_problem(result["solution"])
-                or _mutant_problem(exercise)
-                or _extra_step_problem(exercise)
+            _write_down(exercise)
+            known = digest_of(exercise)
+        complaint = _printed(exercise)
+        if not complaint:
+            said = _judged(exercise)
+            complaint = (
+                _starter(exercise, said["starter"])
+                or _solution(said["solution"])
+                or _mutants(exercise)
+                or _two_on_a_line(exercise)
                 or (undetected_bugs.problem(exercise) if undetected_bugs.has(exercise) else "")
             )
     except Refusal as refusal:
-        problem = str(refusal)
-    if problem:
-        _cache_file(exercise, key).unlink(missing_ok=True)
-        return Acceptance(exercise.id, False, problem)
-    _store(exercise, key, result)
+        complaint = str(refusal)
+    if complaint:
+        _kept(exercise, known).unlink(missing_ok=True)
+        return Acceptance(exercise.id, False, complaint)
+    _keep(exercise, known, said)
     return Acceptance(exercise.id, True, "")
 
 
-def _starter_problem(exercise: Exercise, result: Result) -> str:
-    text = "\n".join(result["lines"])
-    if result["broken"]:
+def _starter(exercise: Exercise, said: Said) -> str:
+    text = "\n".join(said["lines"])
+    if said["broken"]:
         return f"the starter does not build:\n{text}"
-    if result["passed"]:
+    if said["passed"]:
         return "the starter already passes: the missing code, the bug or the tests are too small"
     if not re.search(exercise.fails_with, text, re.MULTILINE):
         return (
@@ -136,31 +138,31 @@ def _starter_problem(exercise: Exercise, result: Result) -> str:
     return ""
 
 
-def _solution_problem(result: Result) -> str:
-    return "" if result["passed"] else "the solution does not pass:\n" + "\n".join(result["lines"])
+def _solution(said: Said) -> str:
+    return "" if said["passed"] else "the solution does not pass:\n" + "\n".join(said["lines"])
 
 
-def _output_problem(exercise: Exercise) -> str:
-    """Returns a problem if a Predict exercise's program does not print the committed solution."""
+def _printed(exercise: Exercise) -> str:
+    """Does the program of a prediction say what the committed solution has?"""
     if exercise.kind != "predict":
         return ""
-    outputs = {judge.run_program(exercise) for _ in range(3)}
-    if len(outputs) > 1:
+    said = {judge.run_program(exercise) for _ in range(3)}
+    if len(said) > 1:
         return "the program's output differs between runs"
     pairs = enumerate(
-        zip_longest(solutions.predicted(exercise).splitlines(), outputs.pop().splitlines()), 1
+        zip_longest(solutions.predicted(exercise).splitlines(), said.pop().splitlines()), 1
     )
-    for number, (committed, now) in pairs:
-        if committed != now:
+    for number, (kept, now) in pairs:
+        if kept != now:
             return (
                 f"{in_repository(exercise.path / solutions.PREDICTED)}:{number}: committed "
-                f"`{committed or ''}`, the program prints `{now or ''}`; if the new output is "
-                f"correct, {solutions.REWRITE}"
+                f"`{kept or ''}`, the program prints `{now or ''}`; if the new output is correct, "
+                f"{solutions.REWRITE}"
             )
     return ""
 
 
-def _record_outputs(exercise: Exercise) -> None:
+def _write_down(exercise: Exercise) -> None:
     if exercise.kind == "predict" and not exercise.plays:
         printed = judge.run_program(exercise)
         (exercise.path / solutions.PREDICTED).write_text(printed, encoding="utf-8")
@@ -168,16 +170,15 @@ def _record_outputs(exercise: Exercise) -> None:
         undetected_bugs.record(exercise)
 
 
-def _mutant_problem(exercise: Exercise) -> str:
+def _mutants(exercise: Exercise) -> str:
     if exercise.kind not in ("fill", "hunt"):
         return ""  # a kill's mutants are judged with its solution
     alive = judge.survivors(exercise)
     return "the tests do not kill every mutant:\n" + "\n".join(alive) if alive else ""
 
 
-def _extra_step_problem(exercise: Exercise) -> str:
-    """Returns a problem if a Compose exercise's own program ignores a second step on a line. The
-    scenario player has its own test for that."""
+def _two_on_a_line(exercise: Exercise) -> str:
+    """A play's program says what it does not perform. What plays scenarios has a test for that."""
     if exercise.kind != "compose" or exercise.plays:
         return ""
     steps = [text for text in exercise.text("solution.txt").splitlines() if text and text[0] != "#"]

@@ -1,7 +1,8 @@
-"""Grades the exercises in practice/ with the book's tests, and with a teacher's hidden tests.
+"""Grades the reader's practice/: every exercise is judged with the repository's tests and, where a
+teacher brings a directory of hidden ones, with those too.
 
-An exercise is worth ten points per star. There is no partial credit, because a starter may already
-pass some tests. Hidden tests count as a second entry with the same points:
+An exercise is worth ten points a star, all of them or none: a starter that passes half of its tests
+has solved nothing. Hidden tests, where there are any, are a second entry of the same worth.
   hidden/<id>/test.cpp      more tests for fill and hunt
   hidden/<id>/judge.cpp     another judge for compose
   hidden/<id>/mutants.toml  more [[mutant]] for kill
@@ -28,7 +29,7 @@ from book.setup import install
 
 FORMATS = ("table", "gradescope", "junit", "github")
 FILES = {"gradescope": Path("results.json"), "junit": Path("results.xml")}
-NO_XML = re.compile(r"[\x00-\x08\x0b\x0c\x0e-\x1f]")  # control characters that XML forbids
+NO_XML = re.compile(r"[\x00-\x08\x0b\x0c\x0e-\x1f]")  # which a student's program may print
 
 
 def grade(exercises: list[Exercise], hidden: Path | None = None) -> list[Grade]:
@@ -69,8 +70,7 @@ def _verdict(exercise: Exercise, hidden: Path | None) -> judge.Verdict:
 
 
 def judged_by(exercise: Exercise, hidden: Path) -> tuple[str | None, tuple[Edit, ...] | None]:
-    """Returns the hidden test's source, or the hidden mutants, from the teacher's folder
-    `hidden`."""
+    """The test, or the mutants, that a teacher's folder has for an exercise."""
     if exercise.kind == "kill":
         return None, _mutants(exercise.stage, hidden)
     source = saved.in_any_case(hidden / ("judge.cpp" if exercise.kind == "compose" else "test.cpp"))
@@ -99,7 +99,7 @@ def _mutants(stage: str, hidden: Path) -> tuple[Edit, ...]:
 
 
 def gradescope(grades: list[Grade], **more: object) -> str:
-    """Returns Gradescope's results.json. `more` adds top-level keys."""
+    """Gradescope's results.json, with `more` of its keys."""
     tests = [
         {
             "name": g.name,
@@ -147,8 +147,8 @@ def junit(grades: list[Grade]) -> str:
         if not g.started:
             ElementTree.SubElement(case, "skipped", message="not started")
         elif not g.passed:
-            output = NO_XML.sub("?", g.output)
-            ElementTree.SubElement(case, "failure", message=_first(output)).text = output
+            said = NO_XML.sub("?", g.output)
+            ElementTree.SubElement(case, "failure", message=_first(said)).text = said
     ElementTree.indent(suite)
     return (
         '<?xml version="1.0" encoding="UTF-8"?>\n'
@@ -180,7 +180,7 @@ def show(grades: list[Grade]) -> None:
 
 
 def run(names: list[str], form: str, out: Path | None, hidden: Path | None) -> None:
-    """Runs `./book grade` on the exercises in practice/."""
+    """`./book grade`, for what lies in practice/."""
     if form not in FORMATS:
         raise Refusal(f"there is no format {form}", "use one of " + ", ".join(FORMATS))
     everything = model.load_all()
@@ -199,7 +199,7 @@ def run(names: list[str], form: str, out: Path | None, hidden: Path | None) -> N
 
 
 def tell_github(grades: list[Grade], out: Path | None, folder: str = "") -> None:
-    """Prints annotations for the files in `folder` and the points, and writes the run's summary."""
+    """Remarks on the files in `folder`, and the points, on the page of the workflow's run, too."""
     if remarks := github.remarks(grades, folder):
         terminal.line(remarks.rstrip())
     show(grades)

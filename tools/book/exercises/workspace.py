@@ -1,4 +1,4 @@
-"""Writes and reads the reader's copy of an exercise in practice/."""
+"""The reader's copy of an exercise in practice/: what is put there, and what is read from there."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ _trees: dict[str, dict[str, str]] = {}
 
 
 def tree(stage: str) -> dict[str, str]:
-    """Returns the files of a stage by path, without stage guards and without the README."""
+    """Every file of a stage's clean tree, by path, but for its README, which is about the whole."""
     if stage not in _trees:
         _trees[stage] = emit.tree(stage, story.load())
         _trees[stage].pop("README.md")
@@ -35,7 +35,7 @@ def tree(stage: str) -> dict[str, str]:
 
 @cache
 def symbols(stage: str) -> SymbolIndex:
-    """Returns the index of a stage's functions and classes."""
+    """Where each function of a stage stands."""
     return symbol_index.index(stage)
 
 
@@ -84,13 +84,13 @@ def _with_bugs(exercise: Exercise) -> dict[str, str]:
 
 
 def companions(exercise: Exercise) -> dict[str, str]:
-    """Returns the read-only files of the workspace: the brief, and the tests or the program."""
+    """What lies beside them to be read: the brief, the tests or the program."""
     found = {BRIEF: brief(exercise)}
     if exercise.step:
         return found | {steps.HEADER: steps.header()}
     names = ["test.cpp", "program.cpp"]
     if exercise.kind != "predict":
-        names += [CONVERSATION, SCENARIO]  # in a Predict exercise, these are the solution
+        names += [CONVERSATION, SCENARIO]  # a prediction's is its solution
     for name in names:
         if (exercise.path / name).exists():
             found[name] = exercise.text(name)
@@ -122,13 +122,12 @@ def write(directory: Path, files: dict[str, str]) -> None:
 
 
 def keep(path: Path) -> Path | None:
-    """Renames a file to NAME.bak, NAME.bak2 and so on. Returns the new path, if the file
-    existed."""
+    """Moves a file out of the way, to NAME.bak or NAME.bak2 …; nothing the reader wrote is lost."""
     return path.rename(spare(path)) if path.exists() else None
 
 
 def spare(path: Path) -> Path:
-    """Returns the first backup name for `path` that is not in use."""
+    """The first of these names that is free."""
     number = 1
     while (
         free := path.with_name(path.name + ".bak" + (str(number) if number > 1 else ""))
@@ -194,11 +193,11 @@ def migrate(exercise: Exercise) -> None:
 
 
 def readers_text(place: Path) -> str:
-    """Reads a file that may be rewritten later, and must therefore be UTF-8."""
+    """A file of the reader's that may be written anew, and so has to be UTF-8."""
     try:
         text = place.read_text(encoding="utf-8-sig")
     except UnicodeDecodeError:
         text = "\0"
-    if "\0" in text:  # UTF-16 text can be valid UTF-8, but has null bytes
+    if "\0" in text:  # every second byte of UTF-16 may be one
         raise Refusal(f"{shown(place)} is not UTF-8 text", "save it as UTF-8")
     return text

@@ -27,7 +27,7 @@ from book.site import player
 from book.wasm import products
 
 CHANGES = "/__book/changes/"  # followed by a page's path: server-sent events with its version
-TREE = "/__book/tree/"  # followed by a page's path: the progress of the reader's own tree
+TREE = "/__book/tree/"  # and a page's path: how far a tree of the reader's own is there
 MAKE = "/__book/make/"  # followed by a product's name: builds it, and streams the progress
 MANIFEST = "/_static/play/manifest.json"
 SCRIPT = Path(__file__).with_name("served.js").read_text("utf-8")
@@ -172,11 +172,11 @@ class Server(ThreadingHTTPServer):
     daemon_threads = True
 
     def handle_error(self, request: Any, client_address: Any) -> None:
-        pass  # browsers routinely close their connections early
+        pass  # a browser that closed its connection is no news
 
 
 def listen(port: int, directory: Path = SITE, live: LiveSite | None = None) -> Server:
-    """Creates a server on the loopback address. Port 0 picks a free port."""
+    """A server on this machine's own address; port 0 picks a free one."""
     try:
         return Server(("127.0.0.1", port), partial(Handler, directory=str(directory), live=live))
     except OSError as error:
@@ -193,7 +193,7 @@ def listen(port: int, directory: Path = SITE, live: LiveSite | None = None) -> S
 
 @contextmanager
 def serving(directory: Path) -> Iterator[str]:
-    """Serves a directory in a background thread, and yields the server's address."""
+    """The address of a server that runs beside what happens meanwhile."""
     server = listen(0, directory)
     threading.Thread(target=server.serve_forever, daemon=True).start()
     try:

@@ -31,7 +31,7 @@ Batches = Sequence[Sequence[Order]]
 
 
 def absent() -> str:
-    """Names the missing tools, or returns "" if all are installed."""
+    """What is missing, in a few words; or nothing."""
     missing = [
         name
         for name, there in (
@@ -114,7 +114,7 @@ def place_threads(tell: cmake.Tell | None = None) -> None:
 
 
 def remove() -> None:
-    """Removes the compiler, so that the pages offer no C++ editor."""
+    """Where it can't be made, pages have no editor for C++."""
     shutil.rmtree(PAGE_COMPILER, ignore_errors=True)
 
 
@@ -213,7 +213,7 @@ def _shared(progress: _Progress, exact: bool = False) -> None:
 
 
 def _version() -> str:
-    """Returns a version that changes whenever a file that browsers cache permanently changes."""
+    """Another one if anything is that a browser keeps for good."""
     kept = [(PAGE_COMPILER / f"{name}.tar.gz").read_bytes() for name in ("sysroot", "gtest")]
     return f"{objects.version()}-{digest(objects.toolchain(), *kept)[:8]}"
 

@@ -1,6 +1,7 @@
-"""Builds the pure Raft core as WebAssembly.
+"""The pure core as WebAssembly: what is needed to build it, and the build.
 
-The check `wasm` and the interactive scenes on the pages share this build."""
+One build serves the check `wasm` and the scenes that readers play on the pages.
+"""
 
 from __future__ import annotations
 
@@ -17,7 +18,7 @@ from weave.locks import exclusive
 HERE = ROOT / "tools" / "book" / "wasm"
 NM = "llvm-nm-19"
 FLAGS = "-Oz -flto -w -DNDEBUG"
-MODULE = BUILD / "play" / "core.wasm"  # copied into the site
+MODULE = BUILD / "play" / "core.wasm"  # what the site takes
 BRIDGE = ROOT / "tools" / "site" / "play" / "bridge.cpp"
 COMMANDS = {"clang++-19": "clang-19", "wasm-ld-19": "lld-19"}
 FILES = {
@@ -31,7 +32,7 @@ FILES = {
 
 
 def absent() -> str:
-    """Names the missing packages, or returns "" if all are installed."""
+    """What is missing to build, in a few words; or nothing."""
     missing = [package for command, package in COMMANDS.items() if not shutil.which(command)]
     missing += [package for file, package in FILES.items() if not Path(file).exists()]
     if not missing:
@@ -42,8 +43,7 @@ def absent() -> str:
 def build(
     tree: Path, targets: Sequence[str], tell: cmake.Tell | None = None, bridge: Path = BRIDGE
 ) -> Path:
-    """Builds targets of a stage's tree, and returns the build directory. `bridge` is the source of
-    the target `page`."""
+    """Builds targets of a clean tree, `page` from a bridge; returns where they stand."""
     where = tree / "t-wasm"
     done = cmake.configure(
         tree,
@@ -68,7 +68,8 @@ def build(
 
 
 def place(tree: Path, tell: cmake.Tell | None = None) -> bool:
-    """Builds the module for the site. If a tool is missing, removes it and returns False."""
+    """Puts the module for the pages where the site finds it; False, and none there, if it can't be
+    built on this system."""
     if absent():
         MODULE.unlink(missing_ok=True)
         return False

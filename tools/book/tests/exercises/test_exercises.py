@@ -1,4 +1,4 @@
-"""Tests the exercise commands with the real compiler, on a sample exercise at the first stage."""
+"""The exercise loop on an exercise made here, at the first stage, with the real compiler."""
 
 import json
 import shutil
@@ -14,9 +14,9 @@ from book.common.paths import BUILD, ROOT
 from book.common.refusal import Refusal
 from book.exercises import (
     acceptance,
+    checker,
     backtrace,
     build_tree,
-    checker,
     debugger,
     former_ids,
     grading,
@@ -109,7 +109,7 @@ def test_the_invariant_that_is_explained_is_that_of_the_failing_test(capsys):
         assert loop.broken_invariant(exercise, verdict) == invariant
 
 
-def test_work_and_progress_under_numbered_ids_are_migrated(hunt, capsys):
+def test_work_and_marks_of_numbered_chapters_come_along(hunt, capsys):
     loop.start(hunt)
     practice = hunt.workspace.parents[1]
     (hunt.workspace / "answer.txt").write_text("mine")
@@ -169,7 +169,7 @@ def test_reset_keeps_the_readers_work(hunt):
     assert mine.with_name("check.hpp.bak2").read_text() == "more work"
 
 
-def test_solution_backs_up_edited_files_but_not_the_starter(hunt):
+def test_a_solution_keeps_the_readers_work_and_no_starter(hunt):
     loop.start(hunt)
     loop.solution(hunt, print_only=False)
     assert not list(hunt.workspace.rglob("*.bak"))
@@ -179,7 +179,7 @@ def test_solution_backs_up_edited_files_but_not_the_starter(hunt):
     assert mine.with_name("check.hpp.bak").read_text() == "my work"
 
 
-def test_reset_backs_up_every_edited_file(hunt):
+def test_reset_keeps_whatever_lies_there(hunt):
     loop.start(hunt)
     (hunt.workspace / "test.cpp").write_text("my test")
     with pytest.raises(Refusal, match="nothing was reset"):
@@ -192,7 +192,7 @@ def test_reset_backs_up_every_edited_file(hunt):
 @pytest.mark.parametrize(
     "damaged", ["{", "", "[]", "{}", '{"exercises": []}', '{"exercises": {"a": 1}}', "{}{}", "\0"]
 )
-def test_a_damaged_progress_file_is_backed_up_with_a_one_line_warning(hunt, capsys, damaged):
+def test_a_damaged_progress_file_is_set_aside_in_one_line(hunt, capsys, damaged):
     loop.start(hunt)
     capsys.readouterr()
     progress.PROGRESS.write_text(damaged)
@@ -204,7 +204,7 @@ def test_a_damaged_progress_file_is_backed_up_with_a_one_line_warning(hunt, caps
     assert progress.load()["exercises"][hunt.id]["hints"] == 1
 
 
-def test_the_failures_of_a_starter_are_shortened():
+def test_a_starters_failures_are_told_in_brief():
     said = ["✗ One   no", *["    why"] * 40, "✗ Two   no", "    why"]
     assert loop._brief(said) == [*said[:6], "    … 37 more lines, shown after you edit the starter"]
     assert loop._brief(["✗ One   no"]) == ["✗ One   no"]
@@ -223,7 +223,7 @@ def test_edited_code_of_the_book_is_named(tmp_path, monkeypatch):
     assert loop._edited_code() == "code/a.hpp"
 
 
-def test_progress_states_follow_the_same_rules_as_in_the_page(hunt):
+def test_marks_are_those_of_the_page(hunt):
     loop.start(hunt)
     for passed, mark in ((False, "started"), (True, "passed"), (False, "passed")):
         progress.tried(hunt, passed)
@@ -258,7 +258,7 @@ def test_watch_says_at_once_that_nothing_is_started(hunt):
         loop.watch(hunt)
 
 
-def test_watch_waits_while_a_file_is_missing(hunt):
+def test_watch_waits_for_a_file_that_is_away(hunt):
     loop.start(hunt)
     code = hunt.workspace / "code/base/check.hpp"
     text = code.read_text()
@@ -270,7 +270,7 @@ def test_watch_waits_while_a_file_is_missing(hunt):
 
 
 @pytest.mark.parametrize("linked", ["code/base/check.hpp", "code/base", "code"])
-def test_a_symbolic_link_is_rejected(hunt, tmp_path, linked):
+def test_a_link_is_no_answer(hunt, tmp_path, linked):
     loop.start(hunt)
     place = hunt.workspace / linked
     elsewhere = tmp_path / "elsewhere"
@@ -280,7 +280,7 @@ def test_a_symbolic_link_is_rejected(hunt, tmp_path, linked):
         workspace.readers_files(hunt)
 
 
-def test_a_byte_order_mark_is_ignored(hunt):
+def test_a_byte_order_mark_is_not_the_readers(hunt):
     loop.start(hunt)
     for path in workspace.starter(hunt):
         place = hunt.workspace / path
@@ -289,7 +289,7 @@ def test_a_byte_order_mark_is_ignored(hunt):
 
 
 @pytest.mark.parametrize("letters", ["utf-16-le", "utf-16-be", "utf-32"])
-def test_an_unsupported_encoding_gives_a_one_line_error(hunt, letters):
+def test_other_letters_are_one_clear_line(hunt, letters):
     loop.start(hunt)
     (hunt.workspace / "answer.txt").write_bytes("broken invariant: ü\n".encode(letters))
     with pytest.raises(Refusal, match="answer.txt is not UTF-8 text — save it as UTF-8"):
@@ -297,7 +297,7 @@ def test_an_unsupported_encoding_gives_a_one_line_error(hunt, letters):
 
 
 @pytest.mark.parametrize("end", ["\n", "\r\n", "\r"])
-def test_every_line_ending_is_accepted(hunt, end):
+def test_lines_may_end_as_anywhere(hunt, end):
     loop.start(hunt)
     for path in workspace.starter(hunt):
         place = hunt.workspace / path
@@ -325,13 +325,13 @@ def test_a_hunt_from_start_to_solution(hunt, capsys):
     assert "You have not changed the starter yet." in said and "lets everything pass" not in said
     assert "INV-TOUR-9" not in said  # naming it is part of the exercise
     assert "say-why/code/base/check.hpp, then ./book check" in said
-    # An edit of the workspace's copy of the test is ignored, with a warning.
+    # The copy of the test in the workspace decides nothing, and that is said.
     (hunt.workspace / "test.cpp").write_text("TEST(Check, Stops) {}")
     assert not loop.check(hunt)
     assert (
         "test.cpp was edited, but the check uses the exercise's original" in capsys.readouterr().out
     )
-    # The bug is fixed, but the invariant is not named yet.
+    # Mended, but the invariant is not named yet.
     code = hunt.workspace / "code/base/check.hpp"
     code.write_text(code.read_text().replace(" || true", ""))
     capsys.readouterr()
@@ -342,14 +342,14 @@ def test_a_hunt_from_start_to_solution(hunt, capsys):
     loop.solution(hunt, print_only=False)
     assert loop.check(hunt) and progress.state(hunt) == "shown"
     assert "✓ Checking life-of-a-put/say-why (passed)" in capsys.readouterr().out
-    # A compiler error names the reader's own file.
+    # An error of the compiler stands at the reader's own file.
     code.write_text(code.read_text() + "\nint broken = nothing;\n")
     assert not loop.check(hunt)
     assert "code/base/check.hpp:" in capsys.readouterr().out
 
 
 @compiled
-def test_an_accepted_exercise_is_cached(hunt):
+def test_what_is_accepted_is_kept(hunt):
     first = acceptance.accept(hunt)
     assert first.passed, first.message
     assert acceptance.accept(hunt).cached
@@ -372,7 +372,7 @@ def test_no_acceptance_for_a_mutant_that_survives(places):
 
 
 @compiled
-def test_a_kill_reports_the_surviving_mutants(places):
+def test_a_kill_says_which_wrong_nodes_survive(places):
     toml = TOML.replace('"hunt"', '"kill"').replace(
         "[[bug]]", '[[mutant]]\nname = "it never stops"'
     )
@@ -390,7 +390,7 @@ def test_a_kill_reports_the_surviving_mutants(places):
 
 @compiled
 def test_a_test_that_fails_by_chance_kills_nothing(places, tmp_path):
-    """The test passes the first time, and then every second or third time."""
+    """It passes the first time, and then every second or third."""
     toml = TOML.replace('"hunt"', '"kill"').replace(
         "[[bug]]", '[[mutant]]\nname = "it never stops"'
     )
@@ -427,7 +427,7 @@ def test_one_test_can_be_run_alone_and_sets_no_mark(hunt, capsys):
 
 @compiled
 def test_an_editor_finds_the_headers(hunt):
-    """The reader's headers come first, so the editor reports mistakes in them."""
+    """The reader's own first: a mistake in there is seen."""
     loop.start(hunt)
     (command,) = json.loads((hunt.workspace / "compile_commands.json").read_text())
     look = [*command["arguments"], "-fsyntax-only"]
@@ -470,14 +470,14 @@ def test_an_editor_s_debugger_stops_in_the_reader_s_own_file(hunt, tmp_path, mon
     assert f"Located in {test}" in done.output
 
 
-def test_missing_gdb_gives_a_one_line_error(hunt, monkeypatch):
+def test_without_gdb_there_is_one_line(hunt, monkeypatch):
     loop.start(hunt)
     monkeypatch.setenv("PATH", "/nowhere")
     with pytest.raises(Refusal, match="gdb is not installed — apt-get install gdb"):
         loop.debug(hunt)
 
 
-def test_only_the_first_of_many_failures_is_shown(hunt, capsys, monkeypatch):
+def test_many_failures_are_told_by_the_first(hunt, capsys, monkeypatch):
     loop.start(hunt)
     (hunt.workspace / "answer.txt").write_text("begun")
     lines = ["✗ A", "    why", *["✗ B", "    why"] * 5, "✓ 1 of 7 pass: C"]
@@ -503,7 +503,7 @@ def test_only_the_first_of_many_failures_is_shown(hunt, capsys, monkeypatch):
         ("return *reinterpret_cast<volatile int*>(1UL << 40) + n;", "invalid memory access"),
     ],
 )
-def test_a_crash_reports_its_location(hunt, line, how):
+def test_a_program_that_falls_says_where(hunt, line, how):
     test = f"""#include <gtest/gtest.h>
 namespace mine {{ [[gnu::noinline]] int deep(volatile int n) {{ {line} }} }}
 TEST(Mine, Falls) {{ EXPECT_EQ(mine::deep(1), 2); }}
@@ -573,7 +573,7 @@ def test_a_readers_tree_builds_the_scenario_player(monkeypatch):
 
 
 @compiled
-def test_a_crash_is_located_wherever_the_book_is_checked_out(hunt, tmp_path, monkeypatch):
+def test_it_says_so_wherever_the_book_lies(hunt, tmp_path, monkeypatch):
     (tmp_path / "a b:c" / "setup").mkdir(parents=True)
     monkeypatch.setattr(backtrace, "BUILD", tmp_path / "a b:c")
     monkeypatch.setattr(backtrace, "library", backtrace.library.__wrapped__)
@@ -584,7 +584,7 @@ def test_a_crash_is_located_wherever_the_book_is_checked_out(hunt, tmp_path, mon
 
 
 @compiled
-def test_the_output_of_the_readers_program_is_shown(hunt, capsys):
+def test_what_a_program_prints_is_heard(hunt, capsys):
     loop.start(hunt)
     workspace.write(hunt.workspace, solutions.solution(hunt))
     code = hunt.workspace / "code/base/check.hpp"
@@ -654,7 +654,7 @@ def test_a_composition_is_judged_by_its_program(places):
 
 
 @compiled
-def test_a_test_that_hangs_is_reported_and_the_others_still_count(places):
+def test_a_test_that_hangs_is_told_and_the_others_still_count(places):
     hang = TEST + "#include <thread>\nTEST(Check, Waits) { for (;;) std::this_thread::yield(); }\n"
     e = make(places, test_cpp=hang)
     text = judge.judge(e, solutions.solution(e)).text()
@@ -689,7 +689,7 @@ def test_hidden_tests_must_be_a_directory(hunt, tmp_path):
         grading.grade([hunt], tmp_path / "none")
 
 
-# The scenario tests use a fake scenario player.
+# Scenarios: a program stands in for the one that plays them.
 
 PLAYER = """#!/usr/bin/env python3
 import pathlib, sys
@@ -724,7 +724,7 @@ def player(tmp_path, monkeypatch):
     monkeypatch.setattr(judge.scenario_files, "build_player", lambda stage: program)
 
 
-def test_a_composed_scenario_is_played_and_its_expectations_checked(places, player):
+def test_a_composed_scenario_is_played_and_asked(places, player):
     e = make(
         places, toml=COMPOSE, answer_txt="campaign 1\n----\n", solution_txt="campaign 1\n----\n"
     )
@@ -763,7 +763,7 @@ def test_scenarios_need_a_stage_that_plays_them(places):
         )
 
 
-def test_missing_nodejs_gives_a_one_line_error(places, monkeypatch):
+def test_without_node_there_is_one_line(places, monkeypatch):
     e = make(places, toml=COMPOSE, answer_txt="", solution_txt="")
     monkeypatch.setenv("PATH", "/nowhere")
     with pytest.raises(
@@ -772,7 +772,7 @@ def test_missing_nodejs_gives_a_one_line_error(places, monkeypatch):
         judge.judge(e, {"answer.txt": "campaign 1\n----\n"})
 
 
-def test_a_failing_checker_gives_a_one_line_error(places, monkeypatch, tmp_path):
+def test_a_script_that_breaks_is_one_line(places, monkeypatch, tmp_path):
     script = tmp_path / "judge.mjs"
     script.write_text("throw new TypeError('what');")
     monkeypatch.setattr(checker, "SCRIPT", script)
@@ -781,7 +781,7 @@ def test_a_failing_checker_gives_a_one_line_error(places, monkeypatch, tmp_path)
         judge.judge(e, {"answer.txt": "campaign 1\n----\n"})
 
 
-def test_a_kills_starter_and_solution_share_their_opening(places):
+def test_what_a_kill_begins_with_stands_once(places):
     toml = TOML.replace('"hunt"', '"kill"').replace(
         "[[bug]]", '[[mutant]]\nname = "it never stops"'
     )

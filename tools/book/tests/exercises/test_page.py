@@ -1,4 +1,4 @@
-"""Tests the data that a page gets about an exercise."""
+"""What the pages are told of an exercise."""
 
 import json
 from types import SimpleNamespace
@@ -11,7 +11,7 @@ from book.exercises import headers, model, page
 HERE = SimpleNamespace(toml="exercises/x/exercise.toml")
 
 
-def test_a_regular_expression_is_converted_for_javascript():
+def test_an_expression_is_as_javascript_takes_it():
     assert page.expression(HERE, "") == []
     assert page.expression(HERE, r"^1: \d+$") == [r"^1: \d+$", "m"]
     assert page.expression(HERE, "(?si)^1: .*3") == ["^1: .*3", "mis"]
@@ -21,7 +21,7 @@ def test_a_regular_expression_is_converted_for_javascript():
         page.expression(HERE, "(?x)a b")
 
 
-def test_predict_and_compose_are_checked_without_a_compiler():
+def test_what_needs_no_compiler_is_judged_by_texts_and_by_the_node():
     judged = [e for e in model.load_all() if page.judges(e)]
     assert {e.kind for e in judged} == {"predict", "compose"}
     assert all(e.kind == "predict" or e.plays for e in judged)
@@ -38,7 +38,7 @@ def test_every_exercise_is_judged_in_a_page_unless_it_needs_a_library():
     assert [e.id for e in others if e.kind != "step"] == list(page.LINKED)
 
 
-def test_the_page_data_names_the_files_to_download(tmp_path):
+def test_a_page_is_told_what_to_fetch(tmp_path):
     hunt = model.find("log/entries-nobody-applied")
     assert page.sizes(hunt, tmp_path) == {}
     sizes = {"compiler": 25_000_000, "threads": 1, "exercises": {hunt.id: 70_000}}

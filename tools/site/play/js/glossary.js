@@ -1,4 +1,4 @@
-// One-sentence explanations of etcd's message types and of the kinds of rows in a picture.
+// What a message is for, and what a kind of row says, in a sentence. Etcd's names.
 
 import { _ } from "../../../drawing/language.js";
 

@@ -1,4 +1,4 @@
-// Asks the reader for a prediction before a scene plays, and shows it beside the answer at the end.
+// The question that is answered before a scene plays. What the reader wrote is kept for the end.
 
 import { _ } from "../../../drawing/language.js";
 import { button, make } from "./dom.js";
@@ -8,9 +8,8 @@ const PLAY = { words: _("Play"), all: false };
 const SHOW = { words: _("Show the rest"), all: true };
 
 /**
- * Returns the form that replaces the controls until the run starts. begin(answer, all) plays the
- * run, or shows all of it at once. `what` is the text to show if there is no question. `hides` says
- * whether part of the picture is hidden.
+ * What stands in the place of the controls until the run begins: begin(answer, all) starts it, or
+ * shows all of it at once. `what`: said where nothing is asked. `hides`: is there a rest?
  */
 export function ask(asks, { what, hides }, begin) {
   if (!asks)
@@ -27,7 +26,7 @@ export function ask(asks, { what, hides }, begin) {
     maxlength: "300",
   });
   const answered = ({ all }) => begin(field.value.trim(), all);
-  // A reader who prefers reduced motion is offered the still picture first.
+  // Who asks for less motion is offered the still picture first.
   const [first, second] = calm.matches ? [SHOW, PLAY] : [PLAY, SHOW];
   const main = hides ? first : PLAY;
   const form = make(
@@ -44,7 +43,7 @@ export function ask(asks, { what, hides }, begin) {
   return form;
 }
 
-/** Reveals the correct answer, together with the reader's prediction. */
+/** At the end: both answers, side by side. */
 export function showBoth(figure, answer) {
   const fold = figure.querySelector("details.answer");
   if (!fold || fold.open) return;

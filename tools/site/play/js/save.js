@@ -1,4 +1,4 @@
-// Downloads files, copies text to the clipboard, and lets the reader choose a file to open.
+// Handing something to the reader, a file or a text for the clipboard; and taking a file.
 
 export function download(name, data, type = "text/plain;charset=utf-8") {
   const address = URL.createObjectURL(new Blob([data], { type }));
@@ -9,7 +9,7 @@ export function download(name, data, type = "text/plain;charset=utf-8") {
   setTimeout(() => URL.revokeObjectURL(address), 10000);
 }
 
-/** Resolves to {name, bytes} of the chosen file. Never resolves if the reader cancels. */
+/** {name, bytes} of a file that the reader chooses; who chooses none is never heard of again. */
 export function chosen(accept) {
   return new Promise((done, fail) => {
     const input = document.createElement("input");
@@ -24,7 +24,7 @@ export function chosen(accept) {
   });
 }
 
-/** Copies a text to the clipboard, and returns whether that succeeded. */
+/** True if it is on the clipboard now. */
 export async function copy(text) {
   try {
     await navigator.clipboard.writeText(text);

@@ -1,8 +1,8 @@
-// The panel in which an exercise is solved on the page: an editor, its buttons and the result.
+// An exercise that is solved on the page: an editor, the buttons below it, the verdict.
 //
-// The editor comes from text_editor.js or code_editor.js. A referee checks the answer; it has
-// prepare(progress), verdict(files, progress) and optionally cancel(). The panel's owner may set
-// `onVerdict` to a function that displays more of a result.
+// The editor is one of text_editor.js or code_editor.js. A referee has prepare(progress),
+// verdict(files, progress) and, if it can be stopped, cancel(). The panel's owner may set
+// `onVerdict` to a function that shows more of a verdict.
 
 import { N_, _, inTurn, translated } from "../../../../drawing/language.js";
 import { button, make } from "../dom.js";
@@ -35,7 +35,7 @@ export class Panel {
         this.back.hidden = !card.others.length;
       },
       check: () => this.check(),
-      used: () => this.#prepared().catch(() => {}), // Check reports the error later
+      used: () => this.#prepared().catch(() => {}), // whoever presses Check hears of it
     });
     this.report = new Report(this.exercise, (...spot) => this.editor.goTo(...spot));
     place.append(...this.editor.parts, this.#buttons(), ...this.report.parts);
@@ -63,7 +63,7 @@ export class Panel {
     return make("div", { class: "ex-does" }, ...all);
   }
 
-  /** Downloads what the referee needs, once, and shows the progress. */
+  /** Fetches what the referee needs, once, and shows how far that is. */
   prepare() {
     return this.#underWay(async (progress, stopped) => {
       await this.#prepared(progress);
@@ -71,7 +71,7 @@ export class Panel {
     });
   }
 
-  /** Checks the answer, after any download in progress has finished. */
+  /** If something is being fetched still, then after that. */
   check() {
     if (this.current && !this.checking) this.next = () => this.check();
     return this.#underWay(async (progress, stopped) => {
@@ -113,7 +113,7 @@ export class Panel {
     return this.preparing;
   }
 
-  /** Runs one operation at a time, and ignores the results of a cancelled operation. */
+  /** One thing at a time. What was cancelled has nothing more to say. */
   async #underWay(does) {
     if (this.current) return;
     const mine = {};
@@ -146,9 +146,9 @@ export class Panel {
   #idle() {
     this.current = undefined;
     this.checking = false;
-    const hadFocus = document.activeElement === this.halt;
+    const inHand = document.activeElement === this.halt;
     this.halt.hidden = true;
-    if (hadFocus) this.go.focus(); // the focused button is now hidden
+    if (inHand) this.go.focus(); // the button goes
     const { next } = this;
     this.next = undefined;
     next?.();
@@ -172,14 +172,14 @@ export class Panel {
     this.onVerdict?.(verdict);
   }
 
-  /** Replaces the editor's files, backs up the reader's text, and shows the message `words`. */
+  /** Puts other files into the editor, keeps the reader's text, and says so. */
   replace(files, words) {
     this.card.replace(this.editor.files, files);
     this.#show();
     this.report.show(words);
   }
 
-  /** Restores the starter, and backs up the reader's text. */
+  /** Nothing that the reader wrote is lost. */
   #reset() {
     this.card.replace(this.editor.files, this.exercise.files);
     this.card.note({ state: "started", hints: 0 });
@@ -187,7 +187,7 @@ export class Panel {
     if (!this.current) this.report.show("");
   }
 
-  /** Restores the latest backup. Repeated calls cycle through all backups. */
+  /** Who has several gets one after the other. */
   #putBack() {
     const [last, ...others] = this.card.others.reverse();
     const mine = this.editor.files;
@@ -196,10 +196,10 @@ export class Panel {
       others: [...(this.card.isStarter(mine) ? [] : [mine]), ...others.reverse()],
     });
     this.#show();
-    if (this.back.hidden) this.editor.focus(); // the focused button is now hidden
+    if (this.back.hidden) this.editor.focus(); // the button goes
   }
 
-  /** Loads the files from the browser's storage into the editor. */
+  /** What is kept in the browser, in the editor. */
   #show() {
     this.card.seen = this.card.files;
     this.editor.put(this.card.seen);
@@ -208,7 +208,7 @@ export class Panel {
     this.back.hidden = !this.card.others.length;
   }
 
-  /** Downloads the file that the editor shows. */
+  /** The file that is shown. */
   #save() {
     const { files, shown } = this.editor;
     const [, name] = this.exercise.id.split("/");
