@@ -3,6 +3,7 @@
 
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <cstdio>
 #include <cstdlib>
 #include <tuple>
@@ -121,6 +122,88 @@ TEST(Backend, ExitsWithAMessageAtAnUnknownEntry) {
               "entry 5: field 1000 is unknown");
 #endif
 }
+
+#if STAGE >= PLANTED_BUGS
+// The number of entries between two snapshots, and the queue of summaries.
+
+// Even and odd numbers of later puts make an error of one record visible.
+TEST(SnapshotCount, IsHalfOfTheRecordsOutsideTheCompactedRevisionOfAnySize) {
+  using namespace apply::test;
+  for (int keys = 1; keys <= 20; ++keys) {
+    Backend store;
+    raftpb::Index index = 0;
+    apply::pb::TxnRequest puts;
+    for (int i = 0; i < keys; ++i) puts.success.push_back({putOf(base::text(i), "")});
+    store.apply(entryOf(++index, puts));
+    store.apply(entryOf(++index, apply::pb::CompactionRequest{2}));
+    for (raftpb::Index later = 1; later <= 4; ++later) {
+      store.apply(entryOf(++index, putOf("later", "")));
+      EXPECT_EQ(store.snapshotCount(), later / 2) << keys << " keys";
+    }
+  }
+}
+
+TEST(SummaryQueue, KeepsAThousandChangesAndEndsWithTheCurrentSummary) {
+  using namespace apply::test;
+  Backend store;
+  raftpb::Index index = 0;
+  for (std::int64_t revision = 2; revision <= 1003; ++revision) {
+    store.apply(entryOf(++index, putOf("a", "")));
+    store.apply(entryOf(++index, apply::pb::CompactionRequest{revision}));
+  }
+  const std::vector<Backend::Summary> summaries = store.takeSummaries();
+  ASSERT_EQ(summaries.size(), 1001U);
+  EXPECT_EQ(summaries[999].compactRev, 1001);
+  EXPECT_EQ(summaries[1000].compactRev, 1003);
+  EXPECT_EQ(store.takeSummaries().size(), 1U);
+}
+
+TEST(SkipToRevision, KeepsTheKeysAndCompactsAllEarlierRevisions) {
+  using namespace apply::test;
+  Backend store;
+  store.apply(entryOf(1, putOf("a", "1")));
+  store.skipToRevision(100);
+  EXPECT_EQ(store.view().currentRev(), 100);
+  EXPECT_EQ(store.view().compactRev(), 100);
+  EXPECT_EQ(store.read(keysOf), "a=1 ");
+}
+
+// Lease 7 has a TTL of 10 seconds, which the leader's lessor starts at the time 0.
+class LeaseOfALeader : public testing::Test {
+ protected:
+  LeaseOfALeader() {
+    applyNext(etcdserverpb::LeaseGrantRequest{10, 7});
+    store_.withLessor([](auto& lessor, auto& leases) { lessor.promote(leases, 1, 0); });
+  }
+
+  void applyNext(etcdserverpb::Request request) {
+    store_.apply(entryOf(++index_, std::move(request)));
+  }
+  bool isRevokedAt(lease::Millis now) {
+    return store_.withLessor([now](auto& lessor, auto& leases) {
+      return std::ranges::any_of(lessor.decide(leases, {.began = now}), [](auto& each) {
+        return std::holds_alternative<etcdserverpb::LeaseRevokeRequest>(each);
+      });
+    });
+  }
+
+  Backend store_;
+  raft::Index index_ = 0;
+};
+
+TEST_F(LeaseOfALeader, IsNotRenewedByARejectedGrantOfTheSameId) {
+  applyNext(etcdserverpb::LeaseGrantRequest{10, 7});
+  EXPECT_FALSE(isRevokedAt(9'000));
+  EXPECT_TRUE(isRevokedAt(11'000));
+}
+
+TEST_F(LeaseOfALeader, StillExpiresAfterARejectedRevocation) {
+  applyNext(etcdserverpb::AlarmRequest{etcdserverpb::AlarmAction::Activate, 1,
+                                       etcdserverpb::AlarmType::Corrupt});
+  applyNext(etcdserverpb::LeaseRevokeRequest{7});
+  EXPECT_TRUE(isRevokedAt(11'000));
+}
+#endif
 
 }  // namespace
 }  // namespace backend

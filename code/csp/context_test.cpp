@@ -329,4 +329,17 @@ TEST(ContextStress, CancelsDeadlinesAndBirthsAtTheSameTime) {
   }
 }
 
+#if STAGE >= PLANTED_BUGS
+TEST(Context, ADeadlineBeforeThatOfTheParentEndsOnlyTheChild) {
+  const auto [root, cancelRoot] = withTimeout(background(), hours(1));
+  const auto when = Clock::now() + milliseconds(1);
+  const auto [child, cancelChild] = withDeadline(root, when);
+  ASSERT_EQ(child.deadline(), when);
+  child.done().recv();
+  EXPECT_EQ(child.err(), Errc::DeadlineExceeded);
+  EXPECT_FALSE(root.err());
+  cancelRoot();
+}
+#endif
+
 }  // namespace

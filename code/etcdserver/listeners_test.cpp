@@ -1,4 +1,4 @@
-// The metrics ports, the HTTP ports, and the limit on streams.
+// Tests the metrics ports, the HTTP ports, and the limit on streams.
 #include <gtest/gtest.h>
 
 #include <string>
@@ -88,6 +88,17 @@ TEST(Listeners, EtcdsDefaultForMaxConcurrentStreamsKeepsTheDefaultLimits) {
   EXPECT_EQ(limits.streams, grpc::Limits().streams);
   EXPECT_TRUE(limits.reservesStreams);
 }
+
+#if STAGE >= PLANTED_BUGS
+TEST(ClientStreamLimit, ReplacesTheDefaultAndItsReserveOnlyIfItIsLower) {
+  for (const std::uint32_t flag : {0U, 99U, 100U, 101U}) {
+    const grpc::Limits limits =
+        withStreamLimit({.streams = 100}, {.maxConcurrentStreams = flag});
+    EXPECT_EQ(limits.streams, flag == 99 ? 99U : 100U);
+    EXPECT_EQ(limits.reservesStreams, flag != 99);
+  }
+}
+#endif
 
 }  // namespace
 }  // namespace etcdserver

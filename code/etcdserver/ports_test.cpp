@@ -1,4 +1,4 @@
-// The routes and limits of the client ports, the metrics ports and the probes.
+// Tests the routes and limits of the client ports, the metrics ports and the probes.
 #include "etcdserver/ports.hpp"
 
 #include <gmock/gmock.h>

@@ -1,4 +1,4 @@
-// What clients see while a member shuts down gracefully.
+// Tests what clients see while a member shuts down gracefully.
 #include <gmock/gmock.h>
 
 #include "etcdserver/testing/talk_test.hpp"

@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include <cstddef>
 #include <set>
 #include <string>
 
@@ -112,6 +113,76 @@ TEST(Disk, RejectsMissingFilesAndDuplicateNames) {
   ASSERT_TRUE(disk.create("log"));
   EXPECT_EQ(disk.create("log").error(), std::errc::file_exists);
 }
+
+#if STAGE >= PLANTED_BUGS
+// Returns a disk with one unsynced step for each of `count` bytes of the file "log".
+MemoryDisk withUnsyncedBytes(std::size_t count) {
+  MemoryDisk disk;
+  EXPECT_FALSE(replaceFile(disk, "log", std::string(count, '-')));
+  const FilePtr file = *disk.open("log");
+  for (std::size_t at = 0; at < count; ++at) EXPECT_FALSE(file->write(at, "x"));
+  return disk;
+}
+
+std::string logOn(MemoryDisk& disk) {
+  return *(*disk.open("log"))->read(0, 1000);
+}
+
+std::set<std::string> logsAfterPowerCuts(std::size_t unsyncedBytes) {
+  std::set<std::string> logs;
+  withUnsyncedBytes(unsyncedBytes).powerCuts([&](MemoryDisk& after) {
+    logs.insert(logOn(after));
+  });
+  return logs;
+}
+
+TEST(SampledPowerCuts, TenStepsAreStillEnumeratedCompletely) {
+  EXPECT_EQ(logsAfterPowerCuts(10).size(), 1024U);
+}
+
+TEST(SampledPowerCuts, IncludeEveryPrefixEverySingleLossAndRandomSubsets) {
+  constexpr std::size_t kSteps = 40;
+  std::set<std::string> logs = logsAfterPowerCuts(kSteps);
+  for (std::size_t kept = 0; kept < kSteps; ++kept) {
+    const std::string start(kept, 'x');
+    const std::size_t rest = kSteps - kept - 1;
+    EXPECT_TRUE(logs.contains(start + '-' + std::string(rest, '-'))) << kept;
+    EXPECT_TRUE(logs.contains(start + '-' + std::string(rest, 'x'))) << kept;
+  }
+  EXPECT_EQ(logs.size(), 2 * kSteps + 256) << "the random subsets are all different";
+}
+
+TEST(SampledPowerCuts, ARandomCutMayKeepAnySubsetOfTheWrites) {
+  const MemoryDisk disk = withUnsyncedBytes(2);
+  base::Random random(1);
+  std::set<std::string> logs;
+  for (int cut = 0; cut < 50; ++cut) {
+    MemoryDisk after = disk.powerCut(random);
+    logs.insert(logOn(after));
+  }
+  EXPECT_EQ(logs, (std::set<std::string>{"--", "-x", "x-", "xx"}));
+}
+
+TEST(SampledPowerCuts, AWriteIsClippedToTheLengthThatSurvives) {
+  MemoryDisk disk;
+  ASSERT_FALSE(replaceFile(disk, "log", "--"));
+  ASSERT_FALSE((*disk.open("log"))->write(1, "xx"));
+  std::set<std::string> logs;
+  disk.powerCuts([&](MemoryDisk& after) { logs.insert(logOn(after)); });
+  EXPECT_EQ(logs, (std::set<std::string>{"--", "-x", std::string("--\0", 3), "-xx"}));
+}
+
+TEST(SampledPowerCuts, EveryChangeAndEverySyncIsAPointForACut) {
+  MemoryDisk disk;
+  int points = 0;
+  disk.afterEachChange([&points] { ++points; });
+  const FilePtr file = *disk.create("a");
+  EXPECT_FALSE(file->resize(1) || file->write(0, "x") || file->sync());
+  EXPECT_EQ(points, 4);
+  EXPECT_FALSE(disk.rename("a", "b") || disk.remove("b") || disk.sync());
+  EXPECT_EQ(points, 7);
+}
+#endif
 
 }  // namespace
 }  // namespace fs

@@ -1,13 +1,18 @@
 #include "fs/posix.hpp"
 
 #include <gtest/gtest.h>
+#include <sys/stat.h>
 
+#include <cerrno>
 #include <filesystem>
 #include <iterator>
 #include <string>
 
 #include "fs/folder_test.hpp"
 #include "fs/replace.hpp"
+#if STAGE >= PLANTED_BUGS
+#include "fs/flaky_disk_test.hpp"
+#endif
 
 namespace fs {
 namespace {
@@ -97,6 +102,50 @@ TEST(OpenDirectory, ReportsAMissingPath) {
   EXPECT_EQ(openDirectory("/no/such/place").error(),
             std::errc::no_such_file_or_directory);
 }
+
+#if STAGE >= PLANTED_BUGS
+TEST(DiskErrors, ReplaceFileReportsEachOfThem) {
+  withEachCallFailing([](FlakyDisk& disk) {
+    disk.arm();
+    expectReported(disk, replaceFile(disk, "state", "new"));
+  });
+}
+
+TEST(DiskErrors, TheRealDiskReportsMissingFilesAndTakenNames) {
+  const TestFolder folder;
+  const auto disk = *openDirectory(folder.path());
+  EXPECT_EQ(disk->remove("a"), std::errc::no_such_file_or_directory);
+  EXPECT_EQ(disk->rename("a", "b"), std::errc::no_such_file_or_directory);
+  const FilePtr file = *disk->create("a");
+  EXPECT_EQ(disk->create("a").error(), std::errc::file_exists);
+  EXPECT_EQ(openDirectory(folder.path() + "/a").error(), std::errc::not_a_directory);
+  EXPECT_FALSE(file->resize(0)) << "the size may stay the same";
+  EXPECT_FALSE(file->write(0, "abcd"));
+  EXPECT_EQ(*file->read(1, 2), "bc");
+}
+
+// A deleted directory has no entries at all, not even "." and "..".
+TEST(DiskErrors, AnEarlierErrorDoesNotFailTheListingOfADeletedDirectory) {
+  const TestFolder folder;
+  const auto disk = *openDirectory(folder.path());
+  std::filesystem::remove(folder.path());
+  errno = EIO;
+  const auto names = disk->names();
+  EXPECT_NE(names.error(), std::errc::io_error);
+  EXPECT_TRUE(!names || names->empty());
+}
+
+// A FIFO can be opened and locked, but neither synced, resized nor written at an offset.
+TEST(DiskErrors, TheRealDiskReportsAFailedSyncResizeOrWrite) {
+  const TestFolder folder;
+  ASSERT_EQ(::mkfifo((folder.path() + "/fifo").c_str(), 0600), 0);
+  const FilePtr file = *(*openDirectory(folder.path()))->open("fifo");
+  EXPECT_EQ(file->sync(), std::errc::invalid_argument);
+  EXPECT_TRUE(file->resize(0));
+  EXPECT_TRUE(file->resize(1));
+  EXPECT_TRUE(file->write(0, "x"));
+}
+#endif
 
 }  // namespace
 }  // namespace fs

@@ -8,6 +8,7 @@
 #include <optional>
 
 #include "base/text.hpp"
+#include "csp/eventually_test.hpp"
 #include "csp/select.hpp"
 #include "grpc/client.hpp"
 #include "grpc/framing.hpp"
@@ -18,14 +19,7 @@ namespace grpc::test {
 
 using namespace std::chrono_literals;
 
-template <class Condition>
-bool eventually(Condition condition) {
-  for (const auto end = csp::fromNow(60s); !condition();) {
-    if (csp::Clock::now() > end) return false;
-    (void)csp::after(2ms).recv();
-  }
-  return true;
-}
+using csp::eventually;
 
 // Calls of "/long" and "/keepalive" stay open; all other calls are short.
 inline std::shared_ptr<Totals> totalsOf(const Limits& limits) {

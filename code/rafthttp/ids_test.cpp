@@ -2,8 +2,13 @@
 
 #include <gtest/gtest.h>
 
+#include <string>
+
 #include "raft/logger.hpp"
 #include "rafthttp/version.hpp"
+#if STAGE >= PLANTED_BUGS
+#include "rafthttp/http.hpp"
+#endif
 
 namespace rafthttp {
 namespace {
@@ -56,6 +61,28 @@ TEST(Version, AcceptsOnlyCompatibleVersions) {
   EXPECT_EQ(checkVersionCompatibility("2.9.0", "2.9.0"), Errc::IncompatibleVersion);
   EXPECT_EQ(checkVersionCompatibility("", ""), Errc::IncompatibleVersion);
 }
+
+#if STAGE >= PLANTED_BUGS
+TEST(PeerHeaders, IdentifyBothMembersTheClusterAndEveryUrlOfTheSender) {
+  const Config config{.id = 10, .clusterId = 12, .urls = {"http://a:1", "http://b:2"}};
+  std::string all;
+  for (const auto& [name, value] : headersOf(config, 11)) all += name + "=" + value + " ";
+  EXPECT_EQ(all,
+            "X-Etcd-Cluster-ID=c X-Min-Cluster-Version=3.0.0 "
+            "X-PeerURLs=http://a:1,http://b:2 X-Raft-To=b X-Server-From=a "
+            "X-Server-Version=3.6.0 ");
+}
+
+TEST(VersionLimits, OldestSupportedPeerAndANumberOfZeroAreAccepted) {
+  EXPECT_FALSE(checkVersionCompatibility(kMinClusterVersion, kVersion));
+  EXPECT_TRUE(checkVersionCompatibility("2.9.0", kVersion));
+  EXPECT_TRUE(checkVersionCompatibility(kVersion, "3.7.0"));
+  EXPECT_TRUE(versionOf("0.0.0+x") && versionOf("0.0.0-x"));
+  for (const char* text : {"3.-1.0", "3.6", "3.6.", "3,6,0", "3.6.0x", "3.6.0.1"}) {
+    EXPECT_FALSE(versionOf(text)) << text;
+  }
+}
+#endif
 
 }  // namespace
 }  // namespace rafthttp

@@ -7,6 +7,7 @@
 #include <memory>
 #include <string>
 
+#include "csp/eventually_test.hpp"
 #include "csp/select.hpp"
 #include "csp/timer.hpp"
 #include "rafthttp/handler.hpp"
@@ -15,16 +16,7 @@
 
 namespace rafthttp {
 
-/// Polls `condition` for at most 20 seconds, and returns whether it became true.
-template <class Condition>
-bool eventually(Condition condition) {
-  const auto end = csp::fromNow(std::chrono::seconds(20));
-  while (!condition()) {
-    if (csp::Clock::now() > end) return false;
-    std::this_thread::sleep_for(std::chrono::milliseconds(1));
-  }
-  return true;
-}
+using csp::eventually;
 
 /// Returns the configuration of a member, by default in cluster 7.
 inline Config member(raft::NodeId id, std::uint64_t cluster = 7) {

@@ -4,7 +4,9 @@
 #include <gtest/gtest.h>
 #include <openssl/ssl.h>
 
+#include <string>
 #include <utility>
+#include <vector>
 
 #include "rafthttp/openssl.hpp"
 
@@ -55,6 +57,27 @@ TEST(TlsPolicy, InvalidSettingsAllowNoVersion) {
     EXPECT_FALSE(policy.allowsTls12 || policy.allowsTls13) << expected;
   }
 }
+
+#if STAGE >= PLANTED_BUGS
+TEST(TlsPolicyErrors, NameTheFlagThatIsWrong) {
+  const std::vector<std::string> suite = {"TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256"};
+  const std::vector<std::pair<TlsInfo, std::string>> starts = {
+      {{.minVersion = "1.2"}, "--tls-min-version: unknown version \"1.2\""},
+      {{.maxVersion = "1.3"}, "--tls-max-version: unknown version \"1.3\""},
+      {{.minVersion = "TLS1.3", .maxVersion = "TLS1.2"}, "--tls-min-version: TLS1.3 is"},
+      {{.cipherSuites = suite, .minVersion = "TLS1.3"}, "--cipher-suites: applies only"},
+      {{.cipherSuites = {"x"}}, "--cipher-suites: unknown cipher suite \"x\""},
+      {{.cipherSuites = {"TLS_AES_128_GCM_SHA256"}, .maxVersion = "TLS1.2"},
+       "--cipher-suites: has no usable suite"}};
+  for (const auto& [tls, start] : starts) {
+    EXPECT_EQ(policyOf(tls).error.substr(0, start.size()), start);
+  }
+  const TlsPolicy onlyNew = policyOf({.minVersion = "TLS1.3", .maxVersion = "TLS1.3"});
+  EXPECT_TRUE(onlyNew.allowsTls13 && !onlyNew.allowsTls12);
+  const TlsPolicy onlyOld = policyOf({.minVersion = "TLS1.2", .maxVersion = "TLS1.2"});
+  EXPECT_TRUE(onlyOld.allowsTls12 && !onlyOld.allowsTls13);
+}
+#endif
 
 }  // namespace
 }  // namespace rafthttp

@@ -2,7 +2,10 @@
 #include "rafthttp/urls.hpp"
 
 #include <gtest/gtest.h>
+#include <sys/socket.h>
+#include <unistd.h>
 
+#include <array>
 #include <filesystem>
 #include <fstream>
 #include <string>
@@ -11,6 +14,9 @@
 #include "rafthttp/certificates_test.hpp"
 #include "rafthttp/dial.hpp"
 #include "rafthttp/members_test.hpp"
+#if STAGE >= PLANTED_BUGS
+#include "rafthttp/handshake_report.hpp"
+#endif
 
 namespace rafthttp {
 namespace {
@@ -89,6 +95,28 @@ TEST(Urls, TheIPv4WildcardAlsoAcceptsIPv6Peers) {
   EXPECT_TRUE(newClient("http://[::1]:" + port, {})->Get("/version"));
   EXPECT_TRUE(newClient("http://127.0.0.1:" + port, {})->Get("/version"));
 }
+
+#if STAGE >= PLANTED_BUGS
+TEST(UrlLimits, LongestUrlAndLongestSocketPathAreValid) {
+  const std::string longest = "http://" + std::string(291, 'h') + ":1";
+  EXPECT_TRUE(isValidUrl(longest));
+  EXPECT_FALSE(isValidUrl(longest + "0"));
+  const std::string path(sizeof(sockaddr_un::sun_path) - 1, 'p');
+  EXPECT_EQ(socketPathOf("unixs:" + path).value_or(""), path);
+  EXPECT_FALSE(socketPathOf("unix:" + path + "p"));
+  const sockaddr_un address = unixAddressOf(path);
+  EXPECT_EQ(address.sun_family, AF_UNIX);
+  EXPECT_EQ(std::string(address.sun_path), path);
+  EXPECT_EQ(hostOfSocket("/run/a:1/localhost:2380"), "localhost");
+}
+
+TEST(RemoteAddress, OfAUnixSocketIsNamedAsSuch) {
+  std::array<int, 2> sockets{};
+  ASSERT_EQ(::socketpair(AF_UNIX, SOCK_STREAM, 0, sockets.data()), 0);
+  EXPECT_EQ(remoteAddressOf(sockets[0]), "(Unix socket)");
+  for (const int socket : sockets) ::close(socket);
+}
+#endif
 
 }  // namespace
 }  // namespace rafthttp

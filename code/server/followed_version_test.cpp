@@ -1,3 +1,4 @@
+// Tests the version that a witness reports, which follows the versions of its peers.
 #include "server/followed_version.hpp"
 
 #include <gtest/gtest.h>

@@ -1,4 +1,4 @@
-// A proposer receives the result of its entry.
+// Tests that a proposer receives the result of its entry.
 #include "server/propose.hpp"
 
 #include <gtest/gtest.h>

@@ -1,4 +1,4 @@
-// Membership changes and leadership transfers while members are down or busy.
+// Tests membership changes and leadership transfers while members are down or busy.
 #include <gtest/gtest.h>
 
 #include <algorithm>

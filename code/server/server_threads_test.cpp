@@ -1,4 +1,5 @@
-// The work that a Server's threads do by themselves, and how it configures its node.
+// Tests the work that a Server's threads do by themselves, and how it configures its
+// node.
 #include <gtest/gtest.h>
 
 #include <atomic>

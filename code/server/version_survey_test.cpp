@@ -1,4 +1,4 @@
-// The entries that an etcd member proposes after it has asked its peers for their
+// Tests the entries that an etcd member proposes after it has asked its peers for their
 // versions, and what it tells those peers.
 #include <gtest/gtest.h>
 
@@ -151,7 +151,7 @@ TEST_F(VersionSurvey, LeaderRaisesTheVersionToThatOfTheOldestEtcd) {
 // The member publishes its attributes right after the decision about the version.
 TEST_F(VersionSurvey, LeaderKeepsTheVersionIfAnEtcdMayBeDowngrading) {
   runEtcd(2, "3.5.1");
-  for (const int status : {200, ScriptedPeer::kBrokenConnection}) {
+  for (const int status : {200, FakePeer::kBrokenConnection}) {
     peer(2).set("/downgrade/enabled", {status, "true"});
     startAsLeader({2}, {{.version = Version{3, 4}}});
     EXPECT_TRUE(writesFirst(marked(1))) << status;

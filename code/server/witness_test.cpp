@@ -1,3 +1,4 @@
+// Tests the witness, a member that stores the log but runs no application.
 #include "server/witness.hpp"
 
 #include <gtest/gtest.h>

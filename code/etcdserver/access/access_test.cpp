@@ -1,4 +1,4 @@
-// Tests of every route against every kind of user.
+// Tests every route against every kind of user.
 #include "etcdserver/access/access.hpp"
 
 #include <csignal>
@@ -242,7 +242,7 @@ TEST_F(AccessTable, HoldsForTheOtherHttpRoutes) {
   }
 }
 
-TEST_F(AccessTable, HttpStatusSaysWhetherToLogIn) {
+TEST_F(AccessTable, HttpStatusShowsWhetherToLogIn) {
   const std::string guest = "Bearer " + etcds_.logIn("guest");
   for (const char* start : {"GET /status", "POST /v3/maintenance/hash"}) {
     EXPECT_THAT(overHttp(start, "", "x", "\r\n"), testing::StartsWith("HTTP/1.1 401"));

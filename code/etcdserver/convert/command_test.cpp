@@ -1,3 +1,4 @@
+// Tests the conversion command: what it reports, and which directories it rejects.
 #include "etcdserver/convert/command.hpp"
 
 #include <gmock/gmock.h>

@@ -1,3 +1,4 @@
+// Tests that the target of a conversion appears completely or not at all.
 #include "etcdserver/convert/new_directory.hpp"
 
 #include <gmock/gmock.h>

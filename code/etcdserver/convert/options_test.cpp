@@ -1,3 +1,4 @@
+// Tests the command line of the conversion.
 #include "etcdserver/convert/options.hpp"
 
 #include <gmock/gmock.h>

@@ -1,4 +1,4 @@
-// Tests of --cors, --host-whitelist, --enable-grpc-gateway and the limit on bodies.
+// Tests --cors, --host-whitelist, --enable-grpc-gateway and the limit on bodies.
 #include "etcdserver/gateway/access_control.hpp"
 
 #include <gmock/gmock.h>

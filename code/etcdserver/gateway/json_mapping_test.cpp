@@ -1,4 +1,4 @@
-// Tables for the conversions between JSON and messages, and for the gateway's routing.
+// Tests the conversions between JSON and messages, and the gateway's routing.
 #include <gtest/gtest.h>
 
 #include <optional>

@@ -1,4 +1,4 @@
-// Tests of the gateway's streams, over HTTP and over WebSocket.
+// Tests the gateway's streams, over HTTP and over WebSocket.
 #include "etcdserver/gateway/json_stream.hpp"
 
 #include <gmock/gmock.h>

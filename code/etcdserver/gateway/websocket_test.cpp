@@ -1,4 +1,4 @@
-// The handshake and the frames of WebSocket, without the gateway.
+// Tests the handshake and the frames of WebSocket, without the gateway.
 #include "etcdserver/gateway/websocket.hpp"
 
 #include <gmock/gmock.h>

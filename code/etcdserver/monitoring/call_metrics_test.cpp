@@ -5,8 +5,8 @@
 
 #include <string>
 
-#include "etcdserver/testing/call_probe_test.hpp"
 #include "etcdserver/testing/raw_http_test.hpp"
+#include "etcdserver/testing/solo_member_test.hpp"
 
 namespace etcdserver::test {
 namespace {
@@ -14,8 +14,8 @@ namespace {
 class CountedCalls : public testing::Test {
  protected:
   grpc::CallPtr start(const char* method = kWatch) {
-    probe = newCallProbe();
-    return counted(probedCall(probe, {method, "four"}), stats);
+    client = recordingOf();
+    return counted(recordedCall(client, {method, "four"}), stats);
   }
 
   // Lists the finished Watch calls as "CODE=COUNT ".
@@ -38,21 +38,23 @@ class CountedCalls : public testing::Test {
   const std::string labels =
       R"(grpc_method="Watch",grpc_service="etcdserverpb.Watch",grpc_type="bidi_stream")";
   grpc::CallStats stats = newCallStats(false);
-  CallProbePtr probe;
+  RecordingPtr client;
 };
 
 TEST_F(CountedCalls, BehaveLikeTheCallThatTheyWrap) {
   const grpc::CallPtr call = start();
   int notifications = 0;
-  probe->onRestart = [&] { ++notifications; };
+  client->onRestartTimeout = [&] { ++notifications; };
   call->restartTimeout();
   call->wakeWith([&] { ++notifications; });
+  client->seen().wake();
   EXPECT_EQ(notifications, 2);
   call->holdUntilSent(std::make_shared<int>());
-  EXPECT_TRUE(probe->held);
-  probe->maxResponseBytes = 5;
+  EXPECT_EQ(client->seen().held.size(), 1U);
+  client->maxResponseBytes = 5;
   EXPECT_EQ(call->maxResponseBytes(), 5U);
   EXPECT_TRUE(call->hasRoom());
+  client->hasClosedItsSide = true;
   EXPECT_TRUE(call->hasSaidAll());
   EXPECT_FALSE(call->isOver());
   EXPECT_FALSE(call->postpone());
@@ -61,13 +63,13 @@ TEST_F(CountedCalls, BehaveLikeTheCallThatTheyWrap) {
 
 TEST_F(CountedCalls, CountEveryMessageAndItsBytes) {
   const grpc::CallPtr call = start();
-  probe->incoming = "second";
+  client->say("second");
   EXPECT_EQ(call->receive().value_or(""), "second");
   EXPECT_FALSE(call->receive());
   EXPECT_TRUE(call->send("1"));
   call->push("22");
   call->answer("4444");
-  EXPECT_EQ(probe->messages.size(), 3U);
+  EXPECT_EQ(client->seen().messages.size(), 3U);
   expectLines(
       {"# TYPE grpc_server_handled_total counter",
        R"(grpc_server_handled_total{grpc_code="OK",)" + labels + "} 1",
@@ -83,16 +85,16 @@ TEST_F(CountedCalls, CountEveryMessageAndItsBytes) {
 
 TEST_F(CountedCalls, EndUnderExactlyOneCode) {
   start()->end({Code::NotFound, "missing"});
-  EXPECT_EQ(probe->result(), "missing");
+  EXPECT_EQ(client->result(), "missing");
   EXPECT_EQ(handled(), "5=1 ");
   start();
   EXPECT_EQ(handled(), "5=1 14=1 ") << "a dropped call is unavailable";
 
   grpc::CallPtr call = start();
-  probe->postpone = [] { return true; };
+  client->mayBePostponed = true;
   EXPECT_TRUE(call->postpone());
   call = start();
-  probe->isOver = [] { return true; };
+  client->hasLeft = true;
   call->answer("");
   call = start("/unknown/method");
   EXPECT_EQ(handled(), "1=1 5=1 8=1 14=1 ");

@@ -1,3 +1,4 @@
+// Tests the metrics that a running member exports.
 #include <gtest/gtest.h>
 
 #include <string>

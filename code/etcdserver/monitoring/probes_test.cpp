@@ -1,4 +1,4 @@
-// /livez, /readyz, and the exclusions of /health.
+// Tests /livez, /readyz, and the exclusions of /health.
 #include <gmock/gmock.h>
 
 #include "etcdserver/testing/members_test.hpp"

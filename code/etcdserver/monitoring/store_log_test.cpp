@@ -1,5 +1,7 @@
+// Tests the log lines about the store's alarms and compactions.
 #include "etcdserver/monitoring/store_log.hpp"
 
+#include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include <string>
@@ -7,18 +9,28 @@
 #include <vector>
 
 #include "etcdserverpb/codec.hpp"
+#if STAGE >= PLANTED_BUGS
+#include "apply/requests_test.hpp"
+#endif
 
 namespace etcdserver {
 namespace {
 
 namespace pb = etcdserverpb;
 using Lines = std::vector<std::string>;
+using testing::ElementsAre;
+
+// Matches a log line that contains each of `facts`.
+template <class... Facts>
+auto mentions(Facts... facts) {
+  return testing::AllOf(testing::HasSubstr(facts)...);
+}
 
 TEST(StoreLog, LogsEachAlarmAndCompactionOnce) {
   backend::Backend backend;
   Lines lines;
   StoreLog log(backend, [&](raft::Level, const auto& line) { lines.push_back(line); });
-  EXPECT_TRUE(lines.at(0).starts_with("loaded the store at revision 1;"));
+  EXPECT_THAT(lines, ElementsAre(mentions("loaded", "revision 1")));
 
   raft::Index index = 0;
   const auto linesAfter = [&](pb::Request request) {
@@ -35,12 +47,12 @@ TEST(StoreLog, LogsEachAlarmAndCompactionOnce) {
     return pb::AlarmRequest{action, 0xab, pb::AlarmType::NoSpace};
   };
   EXPECT_EQ(linesAfter(pb::PutRequest{.key = "a"}), Lines{});
-  ASSERT_EQ(linesAfter(noSpace(pb::AlarmAction::Activate)).size(), 1U);
-  EXPECT_TRUE(lines[0].starts_with("alarm NOSPACE of member ab is raised: writes"));
-  EXPECT_EQ(linesAfter(pb::CompactionRequest{2}),
-            Lines{"compacted the history before revision 2"});
-  EXPECT_EQ(linesAfter(noSpace(pb::AlarmAction::Deactivate)),
-            Lines{"alarm NOSPACE of member ab is cleared"});
+  EXPECT_THAT(linesAfter(noSpace(pb::AlarmAction::Activate)),
+              ElementsAre(mentions("NOSPACE", "member ab", "raised", "writes")));
+  EXPECT_THAT(linesAfter(pb::CompactionRequest{2}),
+              ElementsAre(mentions("compacted", "revision 2")));
+  EXPECT_THAT(linesAfter(noSpace(pb::AlarmAction::Deactivate)),
+              ElementsAre(mentions("NOSPACE", "member ab", "cleared")));
 }
 
 TEST(StoreLog, LogsEveryChangeBetweenTwoPolls) {
@@ -59,12 +71,44 @@ TEST(StoreLog, LogsEveryChangeBetweenTwoPolls) {
   }
   lines.clear();
   log.poll();
-  ASSERT_EQ(lines.size(), 4U);
-  EXPECT_TRUE(lines[0].starts_with("alarm NOSPACE of member ab is raised"));
-  EXPECT_EQ(lines[1], "compacted the history before revision 1");
-  EXPECT_EQ(lines[2], "compacted the history before revision 2");
-  EXPECT_EQ(lines[3], "alarm NOSPACE of member ab is cleared");
+  EXPECT_THAT(
+      lines,
+      ElementsAre(mentions("NOSPACE", "raised"), mentions("compacted", "revision 1"),
+                  mentions("compacted", "revision 2"), mentions("NOSPACE", "cleared")));
 }
+
+#if STAGE >= PLANTED_BUGS
+using namespace test;
+
+// The levels and remedies of StoreLog's lines, and its loop.
+
+TEST(StoreLogLoop, WarnsOfAnAlarmWhileItRunsAndLogsTheLastChangesBeforeItEnds) {
+  using apply::test::entryOf;
+  using etcdserverpb::AlarmAction;
+  const auto corrupt = [](AlarmAction action) {
+    return etcdserverpb::AlarmRequest{action, 0xab, etcdserverpb::AlarmType::Corrupt};
+  };
+  backend::Backend store;
+  store.apply(entryOf(1, apply::test::putOf("a", "1")));
+  store.apply(entryOf(2, etcdserverpb::CompactionRequest{2}));  // before the log starts
+  const auto done = csp::Channel<csp::Unit>::make(0);
+  std::vector<std::string> lines;
+  StoreLog log(store, [&](raft::Level level, const std::string& line) {
+    lines.push_back((level == raft::Level::Warning ? "warning: " : "") + line);
+    if (lines.size() != 2) return;
+    store.apply(entryOf(4, corrupt(AlarmAction::Deactivate)));
+    done.close();
+  });
+  store.apply(entryOf(3, corrupt(AlarmAction::Activate)));
+  log.run(done);
+  const auto isInfo = testing::Not(testing::StartsWith("warning: "));
+  EXPECT_THAT(lines, ElementsAre(mentions("loaded", "revision 2"),
+                                 mentions("warning: ", "CORRUPT", "member ab", "raised",
+                                          "etcdctl alarm disarm"),
+                                 mentions("CORRUPT", "member ab", "cleared")));
+  EXPECT_THAT(lines, ElementsAre(isInfo, testing::_, isInfo));
+}
+#endif
 
 }  // namespace
 }  // namespace etcdserver

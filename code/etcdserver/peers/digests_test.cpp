@@ -1,4 +1,4 @@
-// Tests the sum, and the decoders for the responses of peers.
+// Tests the digest of a store, and the decoders for the responses of peers.
 #include "etcdserver/peers/digests.hpp"
 
 #include <gtest/gtest.h>
@@ -11,7 +11,7 @@ namespace etcdserver {
 namespace {
 
 // Members of different releases compare this number, so it must never change.
-TEST(Sum, HasAFixedDefinition) {
+TEST(StoreDigest, HasAFixedDefinition) {
   mvcc::Store kv;
   kv.put("a", "1");
   kv.put("b", "2", 7);
@@ -19,7 +19,7 @@ TEST(Sum, HasAFixedDefinition) {
   EXPECT_EQ(sumAt(kv, 4), (Digest{4, -1, 0x2'0A6F'8436}));
 }
 
-TEST(Sum, ChangesWithAnOldValue) {
+TEST(StoreDigest, ChangesWithAnOldValue) {
   mvcc::Store one;
   mvcc::Store other;
   one.put("account", "1000");
@@ -37,7 +37,7 @@ mvcc::Store asSentByAnOlderEtcd(const mvcc::Store& kv) {
   return {std::move(bucket), kv.compactRev()};
 }
 
-TEST(Sum, DependsNeitherOnLaterWritesNorOnHowAMemberGotItsData) {
+TEST(StoreDigest, DependsNeitherOnLaterWritesNorOnHowAMemberGotItsData) {
   std::mt19937 random(1);
   mvcc::Store kv;
   mvcc::Store sliced;
@@ -66,7 +66,7 @@ TEST(Sum, DependsNeitherOnLaterWritesNorOnHowAMemberGotItsData) {
   }
 }
 
-TEST(Sum, IsAbsentOutsideTheHistoryAndFarInThePast) {
+TEST(StoreDigest, IsAbsentOutsideTheHistoryAndFarInThePast) {
   mvcc::Store kv;
   const base::Bytes mebibyte(std::string(1U << 20U, 'x'));
   for (int i = 0; i < 34; ++i) kv.put("a", mebibyte);

@@ -1,6 +1,11 @@
+// Tests which requests the releases of etcd apply differently, and the warnings about
+// them.
 #include "etcdserver/peers/etcd_differences.hpp"
 
 #include <gmock/gmock.h>
+
+#include <string>
+#include <vector>
 
 #include "apply/requests_test.hpp"
 #include "etcdserverpb/error.hpp"
@@ -47,7 +52,8 @@ TEST(EtcdDifferences, AWriteMayNotReadAtARevisionBesideAnEtcdBefore37) {
 // INV-JOIN_ETCD-4
 TEST(EtcdDifferences, NestedPutsNeedTheSameRuleOnAllMembers) {
   const auto nested = txnOf({}, {{txnOf({}, {{putOf("k", "1")}})}});
-  EXPECT_EQ(disagreementAbout({{3, 4}, {etcd(4)}}, nested), "") << "we follow 3.4";
+  EXPECT_EQ(disagreementAbout({{3, 4}, {etcd(4)}}, nested), "")
+      << "this member follows the rules of etcd 3.4";
   EXPECT_NE(disagreementAbout({{3, 4}, {etcd(4), etcd(5, 33)}}, nested), "");
   EXPECT_NE(disagreementAbout({{3, 5}, {etcd(5, 16)}}, nested), "");
   EXPECT_EQ(disagreementAbout({{3, 5}, {etcd(5, 33)}}, nested), "");
@@ -95,6 +101,39 @@ TEST(EtcdDifferences, PasswordsArePlainWhileAnEtcd34CouldApplyThem) {
   EXPECT_FALSE(needsPlainPassword({{3, 5}, {etcd(5)}}));
   EXPECT_FALSE(needsPlainPassword({}));
 }
+
+#if STAGE >= PLANTED_BUGS
+TEST(EtcdDifferenceBoundaries, TheOldestAndNewestVersionsHaveTheirOwnFirstPatches) {
+  EXPECT_FALSE(hasFix({{3, 4}, 24}, EtcdFix::PermissionRange));
+  EXPECT_TRUE(hasFix({{3, 4}, 25}, EtcdFix::PermissionRange));
+  EXPECT_FALSE(hasFix({{3, 7}, 0}, EtcdFix::NestedPutNeedsSpace));
+  EXPECT_TRUE(hasFix({{3, 7}, 1}, EtcdFix::NestedPutNeedsSpace));
+  EXPECT_EQ(
+      server::warningsAbout({{3, 7}, 0}),
+      std::vector<std::string>{
+          "members can diverge if a client sends a put in a nested transaction under "
+          "the NOSPACE alarm to etcd 3.7.0; to prevent that, upgrade to at least "
+          "3.5.33 or 3.6.14 or 3.7.1"});
+}
+
+TEST(EtcdDifferenceBoundaries, ANestedTransactionWritesOnlyIfOneOfItsStepsDoes) {
+  const server::Versions mixed{{3, 6}, {server::test::etcd(6)}};
+  const pb::RangeRequest past{.key = "k", .revision = 5};
+  const pb::TxnRequest reads = txnOf({}, {{pb::RangeRequest{"k"}}});
+  const pb::TxnRequest deletes = txnOf({}, {}, {{pb::DeleteRangeRequest{"k"}}});
+  EXPECT_EQ(disagreementAbout(mixed, txnOf({}, {{past}, {reads}})), "");
+  EXPECT_NE(disagreementAbout(mixed, txnOf({}, {{past}, {deletes}})), "");
+}
+
+TEST(EtcdDifferenceBoundaries, AReversedRangeCountsOnlyInATransactionThatWrites) {
+  const pb::Compare reversed{.key = "m", .rangeEnd = "a"};
+  const pb::Compare empty{.key = "m", .rangeEnd = "m"};
+  EXPECT_TRUE(writesWithReversedRange(txnOf({reversed}, {{putOf("k", "1")}})));
+  EXPECT_FALSE(writesWithReversedRange(txnOf({empty}, {{putOf("k", "1")}})));
+  EXPECT_FALSE(writesWithReversedRange(txnOf({reversed}, {{pb::RangeRequest{"k"}}})));
+  EXPECT_FALSE(writesWithReversedRange(pb::DeleteRangeRequest{"m", "a"}));
+}
+#endif
 
 }  // namespace
 }  // namespace etcdserver

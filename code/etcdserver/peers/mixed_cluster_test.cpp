@@ -3,11 +3,20 @@
 
 #include <gmock/gmock.h>
 
+#include <optional>
+#include <string>
+#include <vector>
+
 #include "etcdserver/testing/members_test.hpp"
 #include "etcdserverpb/cluster.hpp"
 #include "rafthttp/dial.hpp"
 #include "server/testing/fake_peer_test.hpp"
 #include "server/testing/servers_test.hpp"
+#if STAGE >= PLANTED_BUGS
+#include "etcdserver/peers/etcd_differences.hpp"
+#include "etcdserver/testing/raw_http_test.hpp"
+#include "etcdserver/testing/solo_member_test.hpp"
+#endif
 
 namespace etcdserver::test {
 namespace {
@@ -203,6 +212,64 @@ TEST(Publishing, UsesAMembershipChangeBesideAWitnessThatIsNotYetMarked) {
            entry.data.view().find("http://after") != std::string_view::npos;
   }));
 }
+
+#if STAGE >= PLANTED_BUGS
+// A store with two revisions, and an EtcdMonitor that records its requests for an alarm.
+struct MonitoredStore : UnreplicatedStore {
+  // The quota is `spareBytes` above the store's size.
+  MonitoredStore(server::Server& member, std::int64_t spareBytes)
+      : service{flags, member, backend} {
+    for (const char* value : {"1", "2"}) write(putOf("a", value));
+    flags.quotaBytes = service.size() + spareBytes;
+  }
+  void start(bool keepsGrowing = false) {
+    monitor.emplace(service, [this, keepsGrowing](grpc::CallPtr call) {
+      if (alarms.size() < alarms.capacity()) alarms.send(call->request().message);
+      if (keepsGrowing) write(putOf("a", "3"));
+    });
+  }
+
+  raftdaemon::Flags flags{.limits = {.isEtcdMember = true}};
+  const Service service;
+  const csp::Channel<std::string> alarms = csp::Channel<std::string>::make(4);
+  std::optional<EtcdMonitor> monitor;
+};
+
+TEST(EtcdMonitorRounds, WarnOnceAndRaiseTheAlarmOnlyWhenTheStoreGrowsToTheQuota) {
+  const server::test::FakePeer etcd("3.6.13");
+  CollectedLines log;
+  SoloMember solo({.flags = {.limits = {.isEtcdMember = true}}, .logger = log.logger()});
+  server::Server& member = solo.server;
+  addReportingLearner(member, etcd);
+
+  const pb::AlarmRequest alarm{pb::AlarmAction::Activate, 1, pb::AlarmType::NoSpace};
+  MonitoredStore full(member, 0), growing(member, 0), below(member, 1);
+  MonitoredStore unlimited(member, 0), alarmed(member, 0), shrinking(member, 0);
+  unlimited.flags.quotaBytes = -1;
+  alarmed.write(alarm);
+  startStalledCompaction(shrinking.backend);
+  for (MonitoredStore* each : {&full, &below, &unlimited, &alarmed, &shrinking}) {
+    each->start();
+  }
+  growing.start(true);
+  EXPECT_EQ(*full.alarms.recv(), pb::marshal(alarm));
+  const std::string afterFirstRound = log.text();
+  EXPECT_TRUE(eventually([&] { return growing.alarms.size() >= 2; }));
+  member.stop();
+  for (MonitoredStore* each : {&full, &below, &unlimited, &alarmed, &shrinking}) {
+    each->monitor.reset();
+    EXPECT_EQ(each->alarms.size(), 0U);
+  }
+
+  std::vector<std::string> warnings = server::warningsAbout({{3, 6}, 13});
+  warnings.emplace_back("an etcd is a member: lease checkpoints are off");
+  for (const std::string& warning : warnings) {
+    EXPECT_GE(countOf(warning, afterFirstRound), 1U) << warning;
+    EXPECT_LE(countOf(warning, log.text()), 6U) << "once for each monitor";
+  }
+  EXPECT_EQ(countOf("first release of raftetcd, whose", log.text()), 0U);
+}
+#endif
 
 }  // namespace
 }  // namespace etcdserver::test

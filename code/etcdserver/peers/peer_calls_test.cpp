@@ -1,4 +1,5 @@
-// The translation between HTTP statuses and results, on both sides of etcd's peer routes.
+// Tests the translation between HTTP statuses and results, on both sides of etcd's peer
+// routes.
 #include <gmock/gmock.h>
 
 #include "etcdserver/peers/peer_routes.hpp"

@@ -50,7 +50,7 @@ TEST(PeerRoutes, TheLeaderRenewsLeasesAndReportsTheirTtl) {
 }
 
 // INV-JOIN_ETCD-3
-TEST(PeerRoutes, AFollowerNeverSaysThatALeaseIsGone) {
+TEST(PeerRoutes, AFollowerNeverReportsALeaseAsMissing) {
   Etcds etcds(3, {}, false, 2000ms);
   const NodeId follower = etcds.leader() % 3 + 1;
   for (const char* path : {kRenewPath, kTimeToLivePath}) {

@@ -1,4 +1,4 @@
-// Both ends of the route on which a follower passes lease requests to the leader.
+// Tests both ends of the route on which a follower passes lease requests to the leader.
 #include <gmock/gmock.h>
 
 #include "etcdserver/testing/solo_member_test.hpp"

@@ -1,4 +1,4 @@
-// A damaged backup is never reported as verified, whatever its length.
+// Tests that a damaged backup is never reported as verified, whatever its length.
 #include "etcdserver/restore/backup_file.hpp"
 
 #include <gtest/gtest.h>
@@ -10,6 +10,9 @@
 #include "bolt/error.hpp"
 #include "bolt/memory_file.hpp"
 #include "etcdserver/encoding/sha256.hpp"
+#if STAGE >= PLANTED_BUGS
+#include "fs/flaky_disk_test.hpp"
+#endif
 
 namespace etcdserver {
 namespace {
@@ -57,6 +60,36 @@ TEST(BackupFile, OnlyAMembersOwnDatabaseIsExpectedToLackAChecksum) {
     EXPECT_FALSE(isMemberDatabase(path)) << path;
   }
 }
+
+#if STAGE >= PLANTED_BUGS
+std::string withBackupChecksum(const std::string& content) {
+  Sha256 checksum;
+  checksum.add(content);
+  return content + checksum.take();
+}
+
+TEST(BackupChecksum, CoversAFileThatTakesSeveralReads) {
+  bolt::MemoryFile file(withBackupChecksum(std::string((1U << 20U) + 512, 'x')));
+  const auto result = verifyBackup(file);
+  EXPECT_TRUE(result && *result == Checksum::Verified);
+  file.bytes[(1U << 20U) + 511] = 'y';
+  EXPECT_EQ(verifyBackup(file).error(), bolt::Errc::Damaged);
+}
+
+TEST(BackupChecksum, AFailedReadIsNotReportedAsDamage) {
+  fs::withEachCallFailing([](fs::FlakyDisk& disk) {
+    const fs::FilePtr file = *disk.create("backup");
+    ASSERT_FALSE(file->write(0, withBackupChecksum(std::string(512, 'x'))));
+    disk.arm();
+    fs::expectReported(disk, verifyBackup(*file).error());
+  });
+}
+
+TEST(BackupChecksum, IsExpectedInAFileThatOnlyStartsLikeASnapshotsName) {
+  EXPECT_FALSE(isMemberDatabase("00000000000000c8.db"));
+  EXPECT_FALSE(isMemberDatabase("0000000000000c8.snap.db"));
+}
+#endif
 
 }  // namespace
 }  // namespace etcdserver

@@ -1,4 +1,4 @@
-// The flags that `snapshot restore` shares with etcdutl.
+// Tests the flags that `snapshot restore` shares with etcdutl.
 #include "etcdserver/restore/restore_options.hpp"
 
 #include <gmock/gmock.h>

@@ -1,4 +1,4 @@
-// `raftetcd snapshot status` and `raftetcd snapshot restore`, on real files.
+// Tests `raftetcd snapshot status` and `raftetcd snapshot restore`, on real files.
 #include <fcntl.h>
 #include <gmock/gmock.h>
 #include <sys/wait.h>

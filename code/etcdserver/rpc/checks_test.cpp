@@ -1,7 +1,9 @@
-// Tests of request validation, and of the path that a valid request takes.
+// Tests request validation, and of the path that a valid request takes.
 #include "etcdserver/rpc/checks.hpp"
 
 #include <gtest/gtest.h>
+
+#include <vector>
 
 #include "apply/requests_test.hpp"
 
@@ -64,6 +66,34 @@ TEST(Checks, OnlyRequestsThatMayWriteGoThroughTheLog) {
   EXPECT_EQ(wayOf(txnOf({}, {{fresh}}, {{putOf("a", "1")}})), Way::ByTheLog);
   EXPECT_EQ(wayOf(pb::CompactionRequest()), Way::ByTheLog);
 }
+
+#if STAGE >= PLANTED_BUGS
+TEST(CheckBoundaries, EveryNamedSortOptionIsValidAndNoOtherIs) {
+  for (int order = -1; order <= 3; ++order) {
+    for (int target = -1; target <= 5; ++target) {
+      const pb::RangeRequest range{.key = "a",
+                                   .sortOrder = static_cast<pb::SortOrder>(order),
+                                   .sortTarget = static_cast<pb::SortTarget>(target)};
+      const bool isValid = order != -1 && order != 3 && target != -1 && target != 5;
+      EXPECT_EQ(check(range, 1), isValid ? base::Error() : pb::Errc::InvalidSortOption)
+          << order << " " << target;
+    }
+  }
+}
+
+TEST(CheckBoundaries, RequestsBesideTheInvalidOnesAreAccepted) {
+  const pb::DeleteRangeRequest bToD{"b", "d"};
+  const std::vector<pb::Request> valid = {
+      pb::PutRequest{.key = "a", .lease = 1, .ignoreValue = true},
+      pb::PutRequest{.key = "a", .value = "1", .ignoreLease = true},
+      txnOf({}, {{bToD}, {putOf("a", "1")}, {putOf("d", "1")}}),
+      txnOf({}, {{pb::DeleteRangeRequest{"b"}}, {putOf("a", "1")}, {putOf("c", "1")}}),
+      txnOf({}, {{txnOf({}, {{bToD}}, {{putOf("c", "1")}})}})};
+  for (std::size_t row = 0; row < valid.size(); ++row) {
+    EXPECT_FALSE(check(valid[row], 128)) << "row " << row;
+  }
+}
+#endif
 
 }  // namespace
 }  // namespace etcdserver

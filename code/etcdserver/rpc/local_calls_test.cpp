@@ -1,4 +1,4 @@
-// The calls that the peer port makes to the member's own services.
+// Tests the calls that the peer port makes to the member's own services.
 #include "etcdserver/rpc/local_calls.hpp"
 
 #include <gtest/gtest.h>

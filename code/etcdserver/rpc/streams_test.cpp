@@ -1,4 +1,4 @@
-// The set of open streams, with the test as the thread that serves them.
+// Tests the set of open streams, with the test as the thread that serves them.
 #include "etcdserver/rpc/streams.hpp"
 
 #include <gmock/gmock.h>

@@ -1,4 +1,4 @@
-// Scenarios with authentication on: logins, tokens, leases, restarts and the log.
+// Tests scenarios with authentication on: logins, tokens, leases, restarts and the log.
 #include "etcdserver/services/auth_service.hpp"
 
 #include <gtest/gtest.h>
@@ -17,7 +17,7 @@
 #include "etcdserver/access/key_access.hpp"
 #include "etcdserver/peers/mixed_cluster.hpp"
 #include "etcdserver/peers/proposals.hpp"
-#include "etcdserver/testing/call_probe_test.hpp"
+#include "etcdserver/testing/solo_member_test.hpp"
 #include "etcdserver/tokens/passwords.hpp"
 #include "server/testing/fake_peer_test.hpp"
 #endif
@@ -342,13 +342,13 @@ class AuthCalls : public testing::Test {
  protected:
   AuthCalls() { flags.auth.usesCommonName = true; }
 
-  // Returns the result of the call that `probe` describes, and replaces the probe.
+  // Returns the result of the call that `next` describes, and replaces `next`.
   template <class Request>
   std::string run(const char* method, const Request& request) {
-    last = std::exchange(probe, newCallProbe());
+    last = std::exchange(next, recordingOf());
     const grpc::Request asked{
         .method = method, .message = pb::marshal(request), .credentials = caller};
-    methods.at(method)(probedCall(last, asked, age));
+    methods.at(method)(recordedCall(last, asked, age));
     return last->result();
   }
 
@@ -384,8 +384,8 @@ class AuthCalls : public testing::Test {
   SoloMember solo{{.flags = {.limits = {.isEtcdMember = true}}}};
   server::Server& member = solo.server;
   const Service service{flags, member, solo.store};
-  CallProbePtr probe = newCallProbe();
-  CallProbePtr last;
+  RecordingPtr next = recordingOf();
+  RecordingPtr last;
   AuthService authService{service};
   const std::map<std::string, grpc::Handle> methods = authService.methods();
 };
@@ -403,19 +403,20 @@ TEST_F(AuthCalls, InvalidRequestsAreRejectedBeforeTheyAreProposed) {
   EXPECT_EQ(run(kRoleAdd, role), "ok");
 }
 
-TEST_F(AuthCalls, AFullQueueRejectsCallsUntilItHasRoomAgain) {
+TEST_F(AuthCalls, AFullQueueRejectsCallsUntilItDrains) {
   const grpc::Handle& status = methods.at(kAuthStatus);  // it has one worker
   for (int round = 0; round < 2; ++round) {
     const auto gate = csp::Channel<csp::Unit>::make(0, "gate");
-    const CallProbePtr blocker = newCallProbe();
-    blocker->isOver = [gate] { return !gate.recv(); };
-    status(probedCall(blocker, {}));
+    const RecordingPtr blocker = recordingOf();
+    blocker->hasLeft = true;
+    blocker->onIsOver = [gate] { (void)gate.recv(); };
+    status(recordedCall(blocker, {}));
     ASSERT_TRUE(eventually([&] { return gate.waitingReceivers() == 1; }));
-    std::vector<CallProbePtr> calls;
+    std::vector<RecordingPtr> calls;
     for (std::size_t i = 0; i <= kMaxWaitingAuthCalls; ++i) {
-      calls.push_back(newCallProbe());
-      calls.back()->isOver = [] { return true; };
-      status(probedCall(calls.back(), {}));
+      calls.push_back(recordingOf());
+      calls.back()->hasLeft = true;
+      status(recordedCall(calls.back(), {}));
     }
     gate.close();
     EXPECT_EQ(calls[kMaxWaitingAuthCalls - 1]->result(), "dropped");
@@ -445,12 +446,12 @@ TEST_F(AuthCalls, AStoppedMemberDoesNotDecideFromItsOwnState) {
 // The timeout restarts before the password is checked, and again before the proposal.
 TEST_F(AuthCalls, ALoginFailsIfThePasswordChangesWhileItIsChecked) {
   enable();
-  const CallProbePtr login = newCallProbe();
-  login->onRestart = [this, restarts = 0]() mutable {
+  const RecordingPtr login = recordingOf();
+  login->onRestartTimeout = [this, restarts = 0]() mutable {
     if (++restarts != 2) return;
     run(kUserChangePassword, pb::AuthUserChangePasswordRequest{"ann", "another"});
   };
-  methods.at(kAuthenticate)(probedCall(
+  methods.at(kAuthenticate)(recordedCall(
       login, {kAuthenticate, pb::marshal(pb::AuthenticateRequest{"ann", "secret"})}));
   EXPECT_EQ(login->result(), statusOf(auth::Errc::AuthFailed).message);
 }
@@ -464,7 +465,7 @@ TEST_F(AuthCalls, APasswordMayComeAsAHashOrWithOptions) {
   const pb::UserAddOptions withPassword{.noPassword = false};
   EXPECT_EQ(run(kUserAdd, pb::AuthUserAddRequest{"bob", "secret", withPassword}), "ok");
   EXPECT_EQ(run(kAuthenticate, pb::AuthenticateRequest{"bob", "secret"}), "ok");
-  EXPECT_EQ(nameOf({.token = last->next<pb::AuthenticateResponse>().token}), "bob");
+  EXPECT_EQ(nameOf({.token = last->response<pb::AuthenticateResponse>().token}), "bob");
 }
 
 TEST_F(AuthCalls, ATokenTakesPrecedenceOverACertificate) {
@@ -526,7 +527,7 @@ TEST_F(AuthCalls, RequestsThatEtcd34AppliesDifferentlyAreRejectedOrAdapted) {
   EXPECT_EQ(run(kUserChangePassword, pb::AuthUserChangePasswordRequest{"ann", "plain"}),
             "ok");
   EXPECT_EQ(run(kAuthenticate, pb::AuthenticateRequest{"ann", "plain"}), "ok");
-  const std::string token = last->next<pb::AuthenticateResponse>().token;
+  const std::string token = last->response<pb::AuthenticateResponse>().token;
   const raft::Storage& log = member.log();
   const auto entries = log.entries(log.firstIndex(), log.lastIndex() + 1, UINT64_MAX);
   const auto indexOfEntryWith = [&](const std::string& text) {
@@ -563,7 +564,7 @@ TEST(AccessRoutes, ARuleCoversItsPathAndThePathsBelowIt) {
   EXPECT_EQ(findMethodRule("/etcdserverpb.KV/Nosuch"), nullptr);
 }
 
-TEST(AccessRoutes, ARejectionSaysWhoseTokenTheRouteNeeds) {
+TEST(AccessRoutes, ARejectionNamesTheRequiredToken) {
   Secured etcds;
   const auto get = [&](const char* path, const std::string& token) {
     return RawHttp(etcds, base::text("GET ", path, " HTTP/1.1"), "",

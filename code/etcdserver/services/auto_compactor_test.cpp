@@ -1,8 +1,16 @@
-// The flags of automatic compaction, and its effect on a cluster.
+// Tests the flags of automatic compaction, and its effect on a cluster.
 #include <gmock/gmock.h>
+
+#include <list>
+#include <string>
 
 #include "etcdserver/testing/members_test.hpp"
 #include "raftdaemon/compaction_flags.hpp"
+#if STAGE >= PLANTED_BUGS
+#include "etcdserver/services/auto_compactor.hpp"
+#include "etcdserver/testing/raw_http_test.hpp"
+#include "etcdserver/testing/solo_member_test.hpp"
+#endif
 
 namespace etcdserver {
 namespace {
@@ -58,6 +66,46 @@ TEST(AutoCompactor, CompactsAllMembersAndContinuesUnderTheNextLeader) {
             Code::OutOfRange);
   EXPECT_EQ(etcds.get(other), "a=2 ");
 }
+
+#if STAGE >= PLANTED_BUGS
+TEST(AutoCompactorCalls, AreRepeatedUntilTheStoreIsCompacted) {
+  CollectedLines log;
+  SoloMember solo({.logger = log.logger()});
+  UnreplicatedStore store;
+  store.write(putOf("a", "1"));
+  const auto revisions = csp::Channel<std::int64_t>::make(4);
+  const auto handle = [&, attempt = 0](grpc::CallPtr call) mutable {
+    const auto request = pb::unmarshal<pb::CompactionRequest>(call->request().message);
+    EXPECT_FALSE(call->isOver() || call->postpone() || call->send(""));
+    if (++attempt == 2) call->end({Code::Unavailable, "no quorum"});
+    if (attempt >= 3) {
+      store.write(*request);
+      if (attempt == 3) store.write(putOf("a", "2"));
+      call->answer("");
+    }
+    EXPECT_EQ(call->isOver(), attempt != 1);  // the first call is dropped
+    revisions.send(request->revision);
+  };
+  const raftdaemon::Flags byPeriod{.autoCompactionMillis = 10};
+  const raftdaemon::Flags byRevisions{.autoCompactionRevisions = 5};
+  const raftdaemon::Flags disabled;
+  std::list<AutoCompactor> compactors;
+  for (const raftdaemon::Flags* flags : {&byPeriod, &byRevisions, &disabled}) {
+    compactors.emplace_back(Service{*flags, solo.server, store.backend}, handle);
+  }
+  for (const std::int64_t expected : {2, 2, 2, 3}) EXPECT_EQ(*revisions.recv(), expected);
+  solo.server.stop();
+  compactors.clear();
+
+  const std::string lines = log.text();
+  for (const char* fact :
+       {"10 ms", "5 revisions", "etcdserver: server stopped", "no quorum"}) {
+    EXPECT_EQ(countOf(fact, lines), 1U) << fact;
+  }
+  EXPECT_EQ(countOf("keeps", lines), 2U);
+  EXPECT_EQ(countOf("2 failed", lines), 2U);
+}
+#endif
 
 }  // namespace
 }  // namespace etcdserver

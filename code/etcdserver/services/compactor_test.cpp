@@ -1,4 +1,4 @@
-// The thread that removes compacted records, and the pauses between its slices.
+// Tests the thread that removes compacted records, and the pauses between its slices.
 #include "etcdserver/services/compactor.hpp"
 
 #include <gtest/gtest.h>
@@ -25,7 +25,7 @@ TEST(Compactor, FinishesEveryCompactionWithNothingElseGoingOn) {
   raftpb::Index index = 0;
   for (int round = 0; round < 2; ++round) {
     churnAndCompact(backend, index);
-    EXPECT_TRUE(grpc::test::eventually([&] { return backend.view().size() == 1; }));
+    EXPECT_TRUE(csp::eventually([&] { return backend.view().size() == 1; }));
   }
 }
 
@@ -38,7 +38,7 @@ TEST(Compactor, CallsBackAfterTheRemovalAndAlsoWhenItIsIdle) {
   for (int round = 0; round < 3; ++round) {
     records = 0;
     compactor.whenFinished([&] { records = backend.view().size(); });
-    ASSERT_TRUE(grpc::test::eventually([&] { return records > 0; }));
+    ASSERT_TRUE(csp::eventually([&] { return records > 0; }));
     EXPECT_EQ(records, 1U);
   }
 }
@@ -49,7 +49,7 @@ TEST(Compactor, ReleasesMemoryAfterTheStoreHasShrunk) {
   const Compactor compactor(backend, [&] { recordsAtRelease = backend.view().size(); });
   raftpb::Index index = 0;
   churnAndCompact(backend, index);
-  ASSERT_TRUE(grpc::test::eventually([&] { return recordsAtRelease > 0; }));
+  ASSERT_TRUE(csp::eventually([&] { return recordsAtRelease > 0; }));
   EXPECT_EQ(recordsAtRelease, 1U);
 }
 

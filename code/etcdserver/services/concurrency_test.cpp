@@ -1,4 +1,4 @@
-// Tests of the Lock and Election services.
+// Tests the Lock and Election services.
 #include "etcdserverpb/concurrency.hpp"
 
 #include <gmock/gmock.h>
@@ -12,7 +12,7 @@
 #if STAGE >= PLANTED_BUGS
 #include "etcdserver/rpc/inner_call.hpp"
 #include "etcdserver/services/concurrency.hpp"
-#include "etcdserver/testing/call_probe_test.hpp"
+#include "etcdserver/testing/solo_member_test.hpp"
 #endif
 
 namespace etcdserver {
@@ -322,13 +322,14 @@ class ConcurrencySteps : public testing::Test {
 
   template <class Request>
   void start(const char* method, const Request& request) {
-    client = newCallProbe();
-    client->isOver = [this] { return hasLeft; };
-    concurrency->take(probedCall(client, {method, pb::marshal(request)}));
+    client = recordingOf();
+    client->onIsOver = [this, &left = client->hasLeft] { left = hasLeft; };
+    concurrency->take(recordedCall(client, {method, pb::marshal(request)}));
   }
   // Returns the result of the client's call, or "open" if it has none yet.
   std::string result() const {
-    return client->results.size() == 0 ? "open" : *client->results.recv();
+    const std::string outcome = client->seen().outcome;
+    return outcome.empty() ? "open" : outcome;
   }
 
   // Responds to the newest inner call, and returns whether it wants another response.
@@ -355,7 +356,7 @@ class ConcurrencySteps : public testing::Test {
   UnreplicatedStore store;
   bool hasLeft = false;
   std::function<void()> onDispatch = [] {};
-  CallProbePtr client;
+  RecordingPtr client;
   std::vector<grpc::CallPtr> inner;
   std::optional<Concurrency> concurrency;
 };
@@ -367,7 +368,7 @@ TEST_F(ConcurrencySteps, EachStepTakesOneResponseAndThenReleasesTheClient) {
   EXPECT_FALSE(respond(pb::LeaseGrantResponse{.id = 1}));
   runTxn();
   EXPECT_EQ(result(), "ok");
-  pb::LeaderKey leader = client->next<pb::CampaignResponse>().leader;
+  pb::LeaderKey leader = client->response<pb::CampaignResponse>().leader;
   EXPECT_EQ(pb::marshal(leader), pb::marshal(pb::LeaderKey{"e", "e/1", 2, 1}));
 
   leader.lease = 0;
@@ -379,7 +380,7 @@ TEST_F(ConcurrencySteps, EachStepTakesOneResponseAndThenReleasesTheClient) {
 
   start(kLeader, pb::LeaderRequest{"e"});
   EXPECT_FALSE(respond(pb::RangeResponse{.kvs = {{"e/1"}}}));
-  EXPECT_EQ(client->next<pb::LeaderResponse>().kv.key, "e/1");
+  EXPECT_EQ(client->response<pb::LeaderResponse>().kv.key, "e/1");
 
   for (int round = 0; round < 2; ++round) {  // it needs no lease, and may be repeated
     start(kResign, pb::ProclaimRequest{leader});
@@ -477,8 +478,8 @@ TEST_F(ConcurrencySteps, AnObserverReportsEachChangeOfTheLeaderOnce) {
     EXPECT_TRUE(sendEventAt(revision)) << revision;
   }
   std::string reports;
-  while (client->messages.size() > 0) {
-    const auto report = client->next<pb::LeaderResponse>();
+  for (const std::string& message : client->seen().messages) {
+    const auto report = *pb::unmarshal<pb::LeaderResponse>(message);
     reports += base::text(report.kv.value.view(), " at ", report.header.revision, "; ");
   }
   EXPECT_EQ(reports, "Ada at 2; Ada 2 at 4; Bob 2 at 5; ");
@@ -498,7 +499,7 @@ TEST_F(ConcurrencySteps, AnObserverReleasesItsWatcherWhenEitherSideEnds) {
   start(kObserve, pb::LeaderRequest{"e"});
   hasLeft = true;
   sendEventAt(2);
-  EXPECT_EQ(client->messages.size(), 0U);
+  EXPECT_EQ(client->seen().messages.size(), 0U);
   EXPECT_EQ(client.use_count(), 1) << "the client's call has been destroyed";
 }
 
@@ -524,25 +525,26 @@ TEST_F(ConcurrencySteps, TheDestructorWaitsForARunningDispatchAndPreventsLaterOn
 }
 
 TEST(InnerCallState, FollowsTheOuterCall) {
-  const CallProbePtr probe = newCallProbe();
+  const RecordingPtr client = recordingOf();
   const grpc::Request asked{.needsLeader = true, .credentials = {.token = "token"}};
   bool isSlow = false;
   InnerCall call(
-      probedCall(probe, asked), kRange, "request", [](std::string_view) { return true; },
-      [&] { return isSlow; });
+      recordedCall(client, asked), kRange, "request",
+      [](std::string_view) { return true; }, [&] { return isSlow; });
   EXPECT_TRUE(call.request().needsLeader);
   EXPECT_EQ(call.request().credentials.token, "token");
   EXPECT_FALSE(call.request().credentials.isMember);
   EXPECT_FALSE(call.postpone());
   for (const bool value : {false, true}) {
-    probe->hasRoom = isSlow = value;
-    probe->isOver = [value] { return value; };
+    isSlow = value;
+    client->hasRoom = value;
+    client->hasLeft = value;
     EXPECT_EQ(call.hasRoom(), value);
     EXPECT_EQ(call.isSlow(), value);
     EXPECT_EQ(call.isOver(), value);
   }
   call.end({Code::NotFound, "missing"});
-  EXPECT_EQ(probe->result(), "missing");
+  EXPECT_EQ(client->result(), "missing");
   EXPECT_TRUE(call.isOver());
   EXPECT_FALSE(call.isSlow());
 }

@@ -1,4 +1,4 @@
-// Tests of gRPC's Health service.
+// Tests gRPC's Health service.
 #include "etcdserver/services/grpc_health.hpp"
 
 #include <gtest/gtest.h>

@@ -1,4 +1,4 @@
-// Calls that share a batch or a worker do not harm each other.
+// Tests that calls that share a batch or a worker do not harm each other.
 #include "etcdserver/services/keys.hpp"
 
 #include <gtest/gtest.h>
@@ -8,7 +8,7 @@
 #include "etcdserver/rpc/deadline_groups.hpp"
 #include "etcdserver/testing/members_test.hpp"
 #if STAGE >= PLANTED_BUGS
-#include "etcdserver/testing/call_probe_test.hpp"
+#include "etcdserver/testing/solo_member_test.hpp"
 #endif
 
 namespace etcdserver {
@@ -257,17 +257,17 @@ TEST(Compaction, DefragmentWaitsUntilTheRecordsAreRemoved) {
 
 class KeysPaths : public testing::Test {
  protected:
-  // Returns the result of the call that `probe` describes, and replaces the probe.
+  // Returns the result of the call that `next` describes, and replaces `next`.
   template <class Request>
   std::string run(const char* method, const Request& request, csp::Duration age = {}) {
     return runEncoded(method, pb::marshal(request), decode<Request>, age);
   }
   std::string runEncoded(const char* method, const std::string& message,
                          decltype(Job::decode) decoder, csp::Duration age = {}) {
-    last = std::exchange(probe, newCallProbe());
+    last = std::exchange(next, recordingOf());
     const grpc::Request request{
         .method = method, .message = message, .credentials = {.isMember = true}};
-    keys.ask({probedCall(last, request, age), decoder});
+    keys.ask({recordedCall(last, request, age), decoder});
     return last->result();
   }
 
@@ -293,7 +293,7 @@ class KeysPaths : public testing::Test {
   // Runs a read whose response does not get its memory at the first attempt.
   std::string runWaitingRead(bool isLarge) {
     if (isLarge) return run(kTxn, largeRead());
-    probe->maxResponseBytes = 1000;
+    next->maxResponseBytes = 1000;
     return run(kRange, pb::RangeRequest{"a"});
   }
 
@@ -321,8 +321,8 @@ class KeysPaths : public testing::Test {
   raftdaemon::Flags flags;
   const Service service{flags, member, solo.store};
   std::uint64_t authRequests = 0;
-  CallProbePtr probe = newCallProbe();
-  CallProbePtr last;
+  RecordingPtr next = recordingOf();
+  RecordingPtr last;
   Keys keys{service};
 };
 
@@ -336,7 +336,8 @@ TEST_F(KeysPaths, EachCallIsRecordedUnderItsTypeAndResult) {
   run(kTxn, txnOf({}, {{pb::RangeRequest{"a"}}}));
   run(kCompact, pb::CompactionRequest{2});
   run(kLeaseGrant, pb::LeaseGrantRequest{600});
-  EXPECT_NE(last->next<pb::LeaseGrantResponse>().id, 0) << "the member chooses the ID";
+  EXPECT_NE(last->response<pb::LeaseGrantResponse>().id, 0)
+      << "the member chooses the ID";
   EXPECT_EQ(recorded(),
             "Range- Put+ DeleteRange- Txn- ReadonlyTxn+ Compaction+ LeaseGrant+ ");
   run(kLeaseRevoke, pb::LeaseRevokeRequest{9});
@@ -352,9 +353,9 @@ TEST_F(KeysPaths, AnInvalidOrAbandonedCallIsNotExecuted) {
   EXPECT_EQ(run(kRange, pb::RangeRequest()), "etcdserver: key is not provided");
   EXPECT_EQ(runEncoded(kRange, "\x08\x01", decode<pb::RangeRequest>),
             statusOf(base::Errc::WrongWireType).message);
-  probe->isOver = [] { return true; };
+  next->hasLeft = true;
   EXPECT_EQ(run(kRange, pb::RangeRequest{"a"}), "dropped");
-  probe->isOver = [] { return true; };
+  next->hasLeft = true;
   EXPECT_EQ(run(kPut, putOf("a", "1")), "dropped");
   EXPECT_EQ(service.revision(), 1);
 }
@@ -411,12 +412,13 @@ TEST_F(KeysPaths, AWriteAtTheQuotaWaitsForACompactionInsteadOfRaisingTheAlarm) {
 TEST_F(KeysPaths, AReadThatWaitsForMemoryKeepsItUntilTheResponseIsSent) {
   putMediumValue();
   EXPECT_EQ(runWaitingRead(false), "ok");
-  EXPECT_EQ(last->next<pb::RangeResponse>().kvs.size(), 1U);
-  EXPECT_TRUE(last->held);
+  EXPECT_EQ(last->response<pb::RangeResponse>().kvs.size(), 1U);
+  EXPECT_FALSE(last->seen().held.empty());
   EXPECT_EQ(runWaitingRead(true), "ok");
-  EXPECT_EQ(last->next<pb::TxnResponse>().responses.size(), 25U);
-  ASSERT_TRUE(last->held);
-  EXPECT_LT(static_cast<apply::ResponseBudget*>(last->held.get())->requestedBytes(),
+  EXPECT_EQ(last->response<pb::TxnResponse>().responses.size(), 25U);
+  const auto held = last->seen().held;
+  ASSERT_FALSE(held.empty());
+  EXPECT_LT(static_cast<apply::ResponseBudget*>(held.back().get())->requestedBytes(),
             backend::kMaxMediumResponseBytes)
       << "the memory for encoding the response has been released";
 }
@@ -425,12 +427,12 @@ TEST_F(KeysPaths, AWaitingReadStopsIfItsClientLeavesOrHasUnreadResponses) {
   putMediumValue();
   for (const bool isLarge : {false, true}) {
     for (const int postponedAt : {1, 2}) {  // before it is queued, and afterwards
-      probe->postpone = [left = postponedAt]() mutable { return --left == 0; };
+      next->onPostpone = [&, left = postponedAt]() mutable {
+        last->mayBePostponed = --left == 0;
+      };
       EXPECT_EQ(runWaitingRead(isLarge), "postponed") << isLarge << postponedAt;
     }
-    bool hasLeft = false;
-    probe->postpone = [&] { return !(hasLeft = true); };
-    probe->isOver = [&] { return hasLeft; };
+    next->onPostpone = [&] { last->hasLeft = true; };
     EXPECT_EQ(runWaitingRead(isLarge), "dropped") << isLarge;
   }
 }
@@ -446,10 +448,10 @@ TEST_F(KeysPaths, AWriteWhoseResponseIsOmittedIsRecordedAsFailed) {
 
 TEST_F(KeysPaths, AReadOfManyKeysIsPostponedOnlyIfItsConnectionHasABacklog) {
   putMediumValue();
-  probe->postpone = [] { return true; };
+  next->mayBePostponed = true;
   EXPECT_EQ(run(kTxn, largeRead(sorted)), "ok");
-  probe->postpone = [] { return true; };
-  probe->maxResponseBytes = 1000;
+  next->mayBePostponed = true;
+  next->maxResponseBytes = 1000;
   EXPECT_EQ(run(kRange, sorted), "postponed");
 }
 
@@ -460,9 +462,8 @@ TEST_F(KeysPaths, AWaitingReadFailsIfPermissionsChangeBeforeItRuns) {
   manage(pb::AuthEnableRequest());
   for (const bool isLarge : {false, true}) {
     EXPECT_EQ(runWaitingRead(isLarge), "ok");
-    probe->postpone = [&] {
+    next->onPostpone = [&] {
       manage(pb::AuthRoleAddRequest{base::text("role", authRequests)});
-      return false;
     };
     EXPECT_EQ(runWaitingRead(isLarge), "etcdserver: revision of auth store is old");
   }

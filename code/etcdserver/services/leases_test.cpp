@@ -1,4 +1,4 @@
-// Leases on running members. Raft uses the real clock, but leases use a fake clock.
+// Tests leases on running members. Raft uses the real clock, but leases use a fake clock.
 #include "etcdserver/services/leases.hpp"
 
 #include <gmock/gmock.h>

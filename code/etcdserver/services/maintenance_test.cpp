@@ -1,4 +1,4 @@
-// Tests of the Maintenance service.
+// Tests the Maintenance service.
 #include "etcdserverpb/maintenance.hpp"
 
 #include <gmock/gmock.h>
@@ -136,7 +136,7 @@ TEST(MaintenanceStatus, ReportsTheVersionsAndTheDowngradeThatAnEtcdHasLogged) {
   }
 }
 
-TEST(MaintenanceStatus, OfALearnerSaysSo) {
+TEST(MaintenanceStatus, IdentifiesALearner) {
   const server::test::FakePeer leader("3.6.0");
   SoloMember member({.urlsOfVoter9 = {leader.url()}, .isLearner = true});
   EXPECT_TRUE(eventually([&] { return statusResponseOf(member).isLearner; }));

@@ -1,4 +1,4 @@
-// Tests of membership changes and their error texts, which must match etcd's.
+// Tests membership changes and their error texts, which must match etcd's.
 #include "etcdserver/services/membership.hpp"
 
 #include <gmock/gmock.h>

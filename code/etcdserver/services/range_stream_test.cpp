@@ -1,4 +1,4 @@
-// The chunks, options and errors of RangeStream.
+// Tests the chunks, options and errors of RangeStream.
 #include <gtest/gtest.h>
 
 #include "etcdserver/services/watches.hpp"

@@ -1,4 +1,5 @@
-// The memory of unread events is bounded, and one stream's work does not stop the others.
+// Tests that the memory of unread events is bounded, and one stream's work does not stop
+// the others.
 #include <gmock/gmock.h>
 
 #include "etcdserver/services/concurrency.hpp"

@@ -1,4 +1,4 @@
-// Tests of watchers and RangeStream on running members.
+// Tests watchers and RangeStream on running members.
 #include "etcdserver/services/watches.hpp"
 
 #include <gmock/gmock.h>
@@ -293,6 +293,23 @@ TEST(WatchResponses, ThatFillTheMediumTotalEndTheirStreamAfterTheTimeAndStayCoun
   EXPECT_GE(csp::Clock::now() - start, 150ms);
   EXPECT_EQ(stalled->seen().held.size(), 1U);
   EXPECT_FALSE(harmless->seen().status);
+}
+
+// Catching up takes several slices. The first ones have no event, and neither the client
+// nor a write wakes the stream between them.
+TEST(WatchResponses, ArriveFromAHistoryThatTakesSeveralSlices) {
+  SoloMember member;
+  const std::vector<pb::RequestOp> puts = [] {
+    std::vector<pb::RequestOp> all;
+    for (int i = 0; i < 500; ++i) all.push_back({putOf(base::text("other", i), "")});
+    return all;
+  }();
+  for (int round = 0; round < 10; ++round) member.write(txnOf({}, puts));
+  member.write(putOf("a", "last"));
+  WatchesOfSolo watches(member);
+  const RecordingPtr client = watches.open({.key = "a", .startRevision = 1});
+  ASSERT_TRUE(client->receives(2));
+  EXPECT_EQ(client->response<pb::WatchResponse>(1).events.at(0).kv.value.view(), "last");
 }
 #endif
 

@@ -1,4 +1,5 @@
-// Long-lived calls, silent connections and slow calls leave capacity for short calls.
+// Tests that long-lived calls, silent connections and slow calls leave capacity for short
+// calls.
 #include <gtest/gtest.h>
 
 #include <list>

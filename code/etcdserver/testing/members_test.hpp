@@ -22,9 +22,9 @@ namespace etcdserver::test {
 
 using namespace apply::test;
 using namespace std::chrono_literals;
+using csp::eventually;
 using grpc::Code;
 using grpc::Status;
-using grpc::test::eventually;
 using raft::NodeId;
 
 struct Running {

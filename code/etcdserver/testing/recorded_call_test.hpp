@@ -11,9 +11,9 @@
 #include <utility>
 #include <vector>
 
+#include "csp/eventually_test.hpp"
 #include "csp/thread_safety.hpp"
 #include "etcdserver/rpc/service.hpp"
-#include "grpc/served_test.hpp"
 
 namespace etcdserver::test {
 
@@ -23,6 +23,8 @@ struct Recording {
   struct Seen {
     std::vector<std::string> messages = {};
     std::optional<grpc::Status> status = {};
+    std::string outcome =
+        {};  // "ok", the error message or "postponed", once for each end
     std::vector<std::shared_ptr<void>> held = {};
     std::deque<std::string> unreceived = {};
     std::size_t unreceivedAtFirstMessage = 0;
@@ -35,11 +37,17 @@ struct Recording {
   }
   // Waits until the call has ended.
   grpc::Status status() {
-    EXPECT_TRUE(grpc::test::eventually([&] { return seen().status.has_value(); }));
+    EXPECT_TRUE(csp::eventually([&] { return seen().status.has_value(); }));
     return seen().status.value_or(grpc::Status{grpc::Code::Unknown, "still open"});
   }
+  // Waits until the call is destroyed. Returns its outcome, or "dropped" if it has none.
+  std::string result() {
+    EXPECT_TRUE(csp::eventually([&] { return isDestroyed.load(); }));
+    const std::string outcome = seen().outcome;
+    return outcome.empty() ? "dropped" : outcome;
+  }
   bool receives(std::size_t messages) {
-    return grpc::test::eventually([&] { return seen().messages.size() >= messages; });
+    return csp::eventually([&] { return seen().messages.size() >= messages; });
   }
   template <class Response>
   Response response(std::size_t number = 0) {
@@ -57,6 +65,10 @@ struct Recording {
   void expire() { request.came -= 2 * raftnet::kRequestTimeout; }
 
   grpc::Request request;
+  // These run first in the functions of the call. Set them before the call is served.
+  std::function<void()> onIsOver = [] {};
+  std::function<void()> onPostpone = [] {};
+  std::function<void()> onRestartTimeout = [] {};
   csp::Atomic<bool> hasLeft = false;
   csp::Atomic<bool> hasRoom = true;
   csp::Atomic<bool> hasClosedItsSide = false;
@@ -85,6 +97,7 @@ class RecordedCall final : public grpc::Call {
   }
   void end(grpc::Status status) override {
     const csp::MutexLock locked(client_->lock);
+    client_->state.outcome += status == grpc::Status() ? "ok" : status.message;
     if (!client_->state.status) client_->state.status = std::move(status);
   }
   bool send(std::string_view message) override {
@@ -98,17 +111,28 @@ class RecordedCall final : public grpc::Call {
     seen.messages.emplace_back(message);
     return true;
   }
-  bool isOver() const override { return client_->hasLeft; }
+  bool isOver() const override {
+    client_->onIsOver();
+    return client_->hasLeft;
+  }
   bool postpone() override {
+    client_->onPostpone();
     ++client_->postponements;
-    return client_->mayBePostponed;
+    if (!client_->mayBePostponed) return false;
+    const csp::MutexLock locked(client_->lock);
+    client_->state.outcome += "postponed";
+    return true;
   }
   std::size_t maxResponseBytes() const override { return client_->maxResponseBytes; }
   void holdUntilSent(const std::shared_ptr<void>& resource) override {
     const csp::MutexLock locked(client_->lock);
     client_->state.held.push_back(resource);
   }
-  void restartTimeout() override { ++client_->timeoutRestarts; }
+  void restartTimeout() override {
+    client_->onRestartTimeout();
+    client_->request.came = csp::Clock::now();
+    ++client_->timeoutRestarts;
+  }
   std::optional<std::string> receive() override {
     const csp::MutexLock locked(client_->lock);
     std::deque<std::string>& unreceived = client_->state.unreceived;
@@ -150,6 +174,14 @@ inline RecordingPtr expiredRecordingOf(std::string message = {},
 
 inline grpc::CallPtr recordedCall(const RecordingPtr& client) {
   return std::make_unique<RecordedCall>(client);
+}
+
+// Returns a call of `request` that arrived `age` ago.
+inline grpc::CallPtr recordedCall(const RecordingPtr& client, grpc::Request request,
+                                  csp::Duration age = {}) {
+  client->request = std::move(request);
+  client->request.came = csp::Clock::now() - age;
+  return recordedCall(client);
 }
 
 }  // namespace etcdserver::test

@@ -1,4 +1,5 @@
-// One member without client ports, for tests that call its services directly.
+// Parts for tests that call services directly: one member without client ports, a store
+// that is not replicated, and a collector for the member's log lines.
 #pragma once
 
 #include <gtest/gtest.h>
@@ -166,6 +167,62 @@ class SoloPart : public Part {
  private:
   SoloMember& member_;
 };
+
+// A store to which the test applies entries itself.
+struct UnreplicatedStore {
+  apply::Outcome run(pb::InternalRaftRequest entry) {
+    entry.header.id = ++index;
+    const auto applied = backend.applied.add(index);
+    backend.apply({.term = 1, .index = index, .data = pb::marshal(entry)});
+    return *applied.recv();
+  }
+  pb::Response write(pb::Request request) {
+    apply::Outcome outcome = run({.request = std::move(request)});
+    EXPECT_FALSE(outcome.refusal) << outcome.refusal.message();
+    return std::move(outcome.response);
+  }
+
+  backend::Backend backend;
+  raft::Index index = 0;
+};
+
+// Starts a compaction that continues only when the test calls compactSlice().
+inline void startStalledCompaction(backend::Backend& store) {
+  store.read([](apply::State& state) {
+    state.kv.deferRemoval(true);
+    EXPECT_FALSE(state.kv.compact(state.kv.currentRev()));
+  });
+}
+
+// Collects the log lines of a member, which must be destroyed before this object.
+class CollectedLines {
+ public:
+  raft::Logger logger() {
+    return [this](raft::Level, const std::string& line) {
+      const csp::MutexLock locked(lock_);
+      lines_ += line + '\n';
+    };
+  }
+  std::string text() const {
+    const csp::MutexLock locked(lock_);
+    return lines_;
+  }
+
+ private:
+  mutable csp::AnnotatedMutex lock_;
+  std::string lines_ RAFT_GUARDED_BY(lock_);
+};
+
+// Adds `peer` as the learner 9, and waits until it has reported its version.
+inline void addReportingLearner(server::Server& member,
+                                const server::test::FakePeer& peer) {
+  ASSERT_FALSE(member.changeMembers(
+      {}, raftpb::ConfChangeType::ConfChangeAddLearnerNode,
+      {.id = 9, .peerUrls = {peer.url()}, .clientUrls = {peer.url()}}));
+  member.confirmAllMembersAreUpdated();  // usually saves the wait for the next survey
+  ASSERT_TRUE(
+      eventually([&] { return member.versions().peers.at(0).reported.has_value(); }));
+}
 
 inline const Status kTimedOutStatus{Code::Unavailable, "etcdserver: request timed out"};
 inline const Status kNoLeaderStatus{Code::Unavailable, "etcdserver: no leader"};

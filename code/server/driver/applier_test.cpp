@@ -1,4 +1,4 @@
-// The order of the Applier's tasks, its wake-ups, and the callers that wait for it.
+// Tests the order of the Applier's tasks, its wake-ups, and the callers that wait for it.
 #include "server/driver/applier.hpp"
 
 #include "server/testing/driver_test.hpp"

@@ -1,9 +1,13 @@
-// Reads that bypass the leader's disk, and the cases in which they must not.
+// Tests reads that bypass the leader's disk, and the cases in which they must not.
 #include "server/driver/confirmer.hpp"
 
 #include <gtest/gtest.h>
 
+#include <string>
 #include <vector>
+#if STAGE >= PLANTED_BUGS
+#include "base/text.hpp"
+#endif
 
 namespace server {
 namespace {
@@ -46,7 +50,7 @@ TEST_F(Confirms, AReadAfterAQuorumAcksALaterHeartbeat) {
   ASSERT_TRUE(ask());
   EXPECT_TRUE(answer(sent_[0]));
   EXPECT_TRUE(answer(sent_[1]));
-  EXPECT_EQ(confirmed_, Indexes{10}) << "both answers are older than the second read";
+  EXPECT_EQ(confirmed_, Indexes{10}) << "both responses precede the second read";
   answer(sent_[3]);
   EXPECT_EQ(confirmed_, (Indexes{10, 12}));
 }
@@ -103,6 +107,32 @@ TEST_F(Confirms, AtOnceAsSoleVoterAndIgnoresOtherHeartbeats) {
   confirmer_.open(5, 12, {2, 3});
   EXPECT_FALSE(ask()) << "the leader is no longer a voter";
 }
+
+#if STAGE >= PLANTED_BUGS
+TEST(ConfirmerLimits, DropsTheOldestReadAbove4096AndIgnoresUnsentHeartbeats) {
+  raftpb::Message last;
+  ReadConfirmer confirmer(1, [&](const raftpb::Message& m) { last = m; });
+  confirmer.open(5, 10, {1, 2});
+  std::vector<int> confirmed;
+  for (int read = 0; read <= 4096; ++read) {
+    confirmer.ask([&confirmed, read](raft::Index) { confirmed.push_back(read); });
+  }
+  const auto respond = [&](const std::string& suffix) {
+    return confirmer.take({.type = MessageType::MsgHeartbeatResp,
+                           .from = 2,
+                           .term = 5,
+                           .context = base::text(last.context.view(), suffix)});
+  };
+  EXPECT_TRUE(respond("0"));  // ten times the last number
+  EXPECT_TRUE(confirmed.empty());
+  EXPECT_FALSE(confirmer.take(last)) << "a heartbeat is for the node";
+  confirmer.close();
+  confirmer.open(5, 11, {1, 2});  // the same term keeps its reads
+  EXPECT_TRUE(respond(""));
+  ASSERT_EQ(confirmed.size(), 4096U);
+  EXPECT_EQ(confirmed.front(), 1);
+}
+#endif
 
 }  // namespace
 }  // namespace server

@@ -1,4 +1,4 @@
-// When reads may bypass the Ready thread, who confirms them, and at which index.
+// Tests when reads may bypass the Ready thread, who confirms them, and at which index.
 #include "server/testing/driver_test.hpp"
 
 namespace server::test {

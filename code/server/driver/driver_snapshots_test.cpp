@@ -1,4 +1,4 @@
-// Snapshots whose state comes from, or goes to, an application that is behind.
+// Tests snapshots whose state comes from, or goes to, an application that is behind.
 #include "server/recovery/recovery.hpp"
 #include "server/testing/driver_test.hpp"
 

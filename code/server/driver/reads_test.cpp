@@ -1,3 +1,4 @@
+// Tests how waiting reads share ReadIndex requests, and when a request is retried.
 #include "server/driver/reads.hpp"
 
 #include <gtest/gtest.h>

@@ -1,3 +1,4 @@
+// Tests the callers that wait for a request's result or for an applied index.
 #include "server/driver/waits.hpp"
 
 #include <gtest/gtest.h>

@@ -1,3 +1,4 @@
+// Tests the entry with which a member publishes its name and client URLs.
 #include "server/membership/attributes.hpp"
 
 #include <gtest/gtest.h>

@@ -1,3 +1,4 @@
+// Tests the entries that change the cluster's version and the attributes of members.
 #include "server/membership/cluster_entries.hpp"
 
 #include <gtest/gtest.h>

@@ -1,3 +1,4 @@
+// Tests how the IDs of a member and its cluster are computed, stored and loaded.
 #include "server/membership/identity.hpp"
 
 #include <gtest/gtest.h>

@@ -1,3 +1,4 @@
+// Tests how a member recognizes the program and the version of a peer.
 #include "server/membership/peer_version.hpp"
 
 #include <gtest/gtest.h>

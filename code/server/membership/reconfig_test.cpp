@@ -1,3 +1,4 @@
+// Tests the check that a membership change leaves a quorum of active voters.
 #include "server/membership/reconfig.hpp"
 
 #include <gtest/gtest.h>

@@ -1,3 +1,4 @@
+// Tests how the cluster remembers which members have started.
 #include "server/membership/started_members.hpp"
 
 #include "raft/confchange/entry.hpp"

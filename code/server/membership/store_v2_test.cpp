@@ -1,3 +1,4 @@
+// Tests the members in etcd's v2 store format.
 #include "server/membership/store_v2.hpp"
 
 #include <gtest/gtest.h>

@@ -1,6 +1,10 @@
+// Tests the history of recent messages and changes of role.
 #include "server/metrics/events.hpp"
 
 #include <gtest/gtest.h>
+
+#include <chrono>
+#include <string>
 
 namespace server {
 namespace {
@@ -37,6 +41,28 @@ TEST(Events, DropTheOldestAboveTheLimit) {
   EXPECT_EQ(events.since(0).find(R"({"number":600,)"), std::string::npos);
   EXPECT_EQ(events.since(0).find(R"({"number":601,)"), 1U);
 }
+
+#if STAGE >= PLANTED_BUGS
+TEST(EventHistory, NamesTheIndexOfAppendsAndOfTheirResponsesOnly) {
+  using std::chrono::microseconds;
+  const auto now = [] {
+    const auto time = std::chrono::system_clock::now().time_since_epoch();
+    return std::chrono::duration_cast<microseconds>(time).count();
+  };
+  const auto before = now();
+  Events events;
+  events.received({.type = MessageType::MsgAppResp, .index = 6, .entries = {{}}});
+  events.sent({.type = MessageType::MsgVote, .index = 6});
+  const std::string all = events.since(0);
+  EXPECT_NE(all.find(R"("text":"MsgAppResp 6","state":"StateFollower"},{"number":2,)"),
+            std::string::npos);
+  EXPECT_TRUE(all.ends_with(R"("text":"MsgVote","state":"StateFollower"}])"));
+  const std::string start = R"([{"number":1,"at":)";
+  ASSERT_TRUE(all.starts_with(start));
+  const auto at = std::stoll(all.substr(start.size()));
+  EXPECT_TRUE(before <= at && at <= now());
+}
+#endif
 
 }  // namespace
 }  // namespace server

@@ -1,3 +1,4 @@
+// Tests the metrics of a Server and of its disk.
 #include "server/metrics/metrics.hpp"
 
 #include "server/metrics/measured_directory.hpp"
@@ -68,6 +69,26 @@ TEST_F(Servers, CountLeaderChangesAndSendFailures) {
         lead, [](Metrics::OfPeer& its) { return its.sendFailures > 0; });
   }));
 }
+
+#if STAGE >= PLANTED_BUGS
+TEST(MeasuredDisk, ForwardsEveryCallAndRecordsTheDurationOfEachFsync) {
+  fs::MemoryDisk disk;
+  Metrics metrics;
+  MeasuredDirectory measured(disk, metrics);
+  EXPECT_EQ(measured.open("log").error(), std::errc::no_such_file_or_directory);
+  const fs::FilePtr file = *measured.create("1.snap");
+  EXPECT_FALSE(file->write(0, "tea") || file->resize(2));
+  EXPECT_EQ(*file->read(0, *file->size()), "te");
+  disk.failNextSync();
+  EXPECT_EQ(file->sync(), std::errc::io_error);
+  EXPECT_TRUE(metrics.walSync.isEmpty());
+  EXPECT_FALSE(metrics.snapshotSync.isEmpty());
+  EXPECT_EQ(metrics.walBytes.load(), 0U);
+  metrics.answered(RequestType::Put, true, std::chrono::milliseconds(1));
+  EXPECT_TRUE(metrics.requests[1][0].isEmpty());
+  EXPECT_FALSE(metrics.requests[1][1].isEmpty());
+}
+#endif
 
 }  // namespace
 }  // namespace server

@@ -1,4 +1,4 @@
-// Restoring a new cluster from the state of a lost one.
+// Tests restoring a new cluster from the state of a lost one.
 #include "server/recovery/backup.hpp"
 
 #include "server/testing/recovery_test.hpp"

@@ -1,4 +1,5 @@
-// What scanLog reports about valid segments, and how it describes each kind of damage.
+// Tests what scanLog reports about valid segments, and how it describes each kind of
+// damage.
 #include "server/recovery/log_scan.hpp"
 
 #include <gtest/gtest.h>

@@ -1,4 +1,4 @@
-// Which records after the damaged one prove that the damage is not a torn write.
+// Tests which records after the damaged one prove that the damage is not a torn write.
 #include "server/recovery/log_tail.hpp"
 
 #include <gtest/gtest.h>

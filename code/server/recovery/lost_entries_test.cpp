@@ -1,4 +1,5 @@
-// Messages that prove a loss of committed entries, and similar messages that do not.
+// Tests messages that prove a loss of committed entries, and similar messages that do
+// not.
 #include "server/recovery/lost_entries.hpp"
 
 #include <gtest/gtest.h>

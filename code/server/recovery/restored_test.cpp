@@ -1,4 +1,4 @@
-// A restore is interrupted after each of its disk operations.
+// Tests a restore that is interrupted after each of its disk operations.
 #include "server/recovery/restored.hpp"
 
 #include <gtest/gtest.h>

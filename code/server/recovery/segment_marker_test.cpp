@@ -1,5 +1,5 @@
-// A deleted newest segment is refused, and nothing that a crash or an older release
-// leaves is mistaken for one.
+// Tests that a deleted newest segment is refused, and nothing that a crash or an older
+// release leaves is mistaken for one.
 #include "server/recovery/segment_marker.hpp"
 
 #include <gtest/gtest.h>

@@ -1,4 +1,4 @@
-// Rolling upgrades of three members, and the format checks of a single member.
+// Tests rolling upgrades of three members, and the format checks of a single member.
 #include "server/storage/formats.hpp"
 
 #include "rafthttp/format.hpp"

@@ -1,5 +1,5 @@
-// An application that keeps its state in a file: alone, with power cuts, and sent to
-// others.
+// Tests an application that keeps its state in a file: alone, with power cuts, and sent
+// to others.
 #include <gtest/gtest.h>
 
 #include <deque>

@@ -1,4 +1,4 @@
-// The three reasons for a snapshot, and the entries that stay in memory.
+// Tests the three reasons for a snapshot, and the entries that stay in memory.
 #include "server/storage/snapshot_policy.hpp"
 
 #include <gtest/gtest.h>
@@ -65,6 +65,20 @@ TEST(SnapshotPolicy, KeepsCatchUpEntriesWithinBothLimits) {
   EXPECT_EQ(compactIndex(0, 10'000), 20U);
   EXPECT_EQ(compactIndex(100, 10'000), 0U);
 }
+
+#if STAGE >= PLANTED_BUGS
+TEST(StateEstimate, HasShrunkIfTheExcessIsMoreThanTwiceTheLimitAndTheState) {
+  SnapshotPolicy policy({.snapshotBytes = 100});
+  policy.onCommitted({{.data = std::string(52, 'x')}});  // 100 bytes of log
+  EXPECT_FALSE(policy.hasShrunk({.bytes = 10, .snapshotBytes = 111}));
+  EXPECT_TRUE(policy.hasShrunk({.bytes = 10, .snapshotBytes = 112}));
+  EXPECT_FALSE(policy.hasShrunk({.bytes = 200, .snapshotBytes = 501}));
+  EXPECT_TRUE(policy.hasShrunk({.bytes = 200, .snapshotBytes = 502}));
+  EXPECT_FALSE(policy.hasShrunk({.bytes = 5000, .snapshotBytes = 10}));
+  policy.onSnapshot({.snapshotBytes = 112});
+  EXPECT_TRUE(policy.hasShrunk({.bytes = 10, .snapshotBytes = 10}));
+}
+#endif
 
 }  // namespace
 }  // namespace server

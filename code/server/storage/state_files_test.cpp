@@ -1,12 +1,20 @@
+// Tests how the state files of snapshots are received, opened and deleted.
 #include "server/storage/state_files.hpp"
 
 #include <gtest/gtest.h>
 
 #include <algorithm>
+#include <memory>
+#include <string>
+#include <vector>
 
 #include "fs/memory_disk.hpp"
 #include "raft/memory_storage.hpp"
 #include "server/witness.hpp"
+#if STAGE >= PLANTED_BUGS
+#include "fs/flaky_disk_test.hpp"
+#include "fs/replace.hpp"
+#endif
 
 namespace server {
 namespace {
@@ -224,6 +232,74 @@ TEST(Witness, KeepsTheLeadersDatabaseThroughAPowerCut) {
     disk.powerCuts(expectAll);
   }
 }
+
+#if STAGE >= PLANTED_BUGS
+class ReceivedFiles : public testing::Test {
+ protected:
+  static raftpb::Message messageAt(raft::Index index) {
+    const raftpb::Snapshot snapshot{"members", {.index = index, .term = 1}};
+    return {.term = 1, .snapshot = std::make_shared<raftpb::Snapshot>(snapshot)};
+  }
+
+  // Returns the first 64 bytes of a bbolt file with three pages of 100 bytes.
+  static std::string header() {
+    std::string bytes(64, '\0');
+    bytes.replace(16, 4, "\xed\xda\x0c\xed");
+    bytes[24] = 100;
+    bytes[56] = 3;
+    return bytes;
+  }
+
+  void store(StateFiles& files, raft::Index index) {
+    const auto arriving = *files.receive(messageAt(index));
+    EXPECT_FALSE(arriving->add("state") || arriving->finish());
+  }
+
+  const std::shared_ptr<raft::MemoryStorage> log_ =
+      std::make_shared<raft::MemoryStorage>();
+  fs::MemoryDisk disk_;
+};
+
+TEST_F(ReceivedFiles, DatabaseSizeNeedsExactly64Bytes) {
+  EXPECT_EQ(databaseSize(header()).value_or(0), 300U);
+}
+
+TEST_F(ReceivedFiles, InterruptedTransferAndStatesBeforeTheSnapshotAreRemoved) {
+  ASSERT_FALSE(fs::replaceFile(disk_, "arriving.db", "interrupted"));
+  StateFiles files(disk_, log_, {});
+  EXPECT_EQ(*disk_.names(), std::vector<std::string>());
+  store(files, 10);
+  store(files, 20);
+  ASSERT_FALSE(log_->applySnapshot(*messageAt(20).snapshot));
+  store(files, 30);
+  EXPECT_FALSE(*files.open(messageAt(10).snapshot->metadata));
+  EXPECT_TRUE(*files.open(messageAt(20).snapshot->metadata));
+}
+
+TEST_F(ReceivedFiles, FinishedTransferReleasesItsFileAndLeavesTheNextTransferAlone) {
+  StateFiles files(disk_, log_, {});
+  auto first = *files.receive(messageAt(10));
+  ASSERT_FALSE(first->finish());
+  EXPECT_FALSE(files.open(messageAt(10).snapshot->metadata).error());
+  const auto second = *files.receive(messageAt(20));
+  first.reset();
+  EXPECT_FALSE(second->finish());
+}
+
+TEST_F(ReceivedFiles, FailedCreateOrRenameIsReportedAndLeavesNoFile) {
+  for (const std::size_t call : {0U, 3U}) {  // the calls between them are sync and names
+    fs::FlakyDisk disk(call);
+    StateFiles files(disk, log_, {});
+    files.makesItsOwn();
+    disk.arm();
+    {
+      const auto arriving = files.receive(messageAt(10));
+      EXPECT_EQ(arriving ? (*arriving)->finish() : arriving.error(), std::errc::io_error);
+    }
+    EXPECT_EQ(*disk.names(), std::vector<std::string>());
+  }
+}
+#endif
 
 }  // namespace
 }  // namespace server

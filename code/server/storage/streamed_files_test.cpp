@@ -1,4 +1,4 @@
-// Streamed state files on members that take their own snapshots.
+// Tests streamed state files on members that take their own snapshots.
 #include <gtest/gtest.h>
 
 #include "fs/memory_disk.hpp"

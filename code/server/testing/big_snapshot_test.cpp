@@ -1,4 +1,4 @@
-// A member continues to work while a snapshot is being written.
+// Tests that a member continues to work while a snapshot is being written.
 #include <gtest/gtest.h>
 
 #include <filesystem>

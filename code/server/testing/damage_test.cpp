@@ -1,4 +1,4 @@
-// A failing disk flips one arbitrary bit.
+// Tests a restart after a failing disk has flipped one arbitrary bit.
 #include <gtest/gtest.h>
 
 #include <map>

@@ -1,4 +1,4 @@
-// The disk fills up at each operation in turn, and the last write is only partly stored.
+// Tests a disk that fills up at each operation in turn, in the middle of a write.
 #include <gtest/gtest.h>
 
 #include <string>

@@ -1,4 +1,4 @@
-// What a member concludes from its peers' responses to `/members` and `/version`.
+// Tests what a member concludes from its peers' responses to `/members` and `/version`.
 #include <gtest/gtest.h>
 
 #include <array>
@@ -11,7 +11,7 @@
 #include "server/membership/peer_version.hpp"
 #include "server/metrics/prober.hpp"
 #include "server/storage/formats.hpp"
-#include "server/testing/scripted_peer_test.hpp"
+#include "server/testing/fake_peer_test.hpp"
 #include "server/testing/servers_test.hpp"
 #include "server/version/cluster_version.hpp"
 
@@ -34,8 +34,8 @@ class PeerQueries : public testing::Test {
     return !result ? "unknown" : *result ? "yes" : "no";
   }
 
-  ScriptedPeer own_;
-  std::array<ScriptedPeer, 4> peers_;
+  FakePeer own_;
+  std::array<FakePeer, 4> peers_;
   const MemberInfo self_{.id = 9, .peerUrls = {own_.url()}};
   const rafthttp::Config config_{.id = 9, .clusterId = 7, .urls = self_.peerUrls};
 };
@@ -52,7 +52,7 @@ TEST_F(PeerQueries, FirstStartNeedsAMajorityThatKnowsTheClusterOrIsNew) {
     for (std::size_t i = 0; i < peers.size(); ++i) {
       peers_[i].listMembers(peers[i] == 'n' ? Members() : all,
                             peers[i] == 'n' ? "1" : "2", peers[i] == 'o' ? "8" : "7");
-      if (peers[i] == 'd') peers_[i].set("/members", {ScriptedPeer::kBrokenConnection});
+      if (peers[i] == 'd') peers_[i].set("/members", {FakePeer::kBrokenConnection});
     }
     EXPECT_EQ(hasRun(all), isAllowed ? "no" : "unknown") << peers;
   }
@@ -89,9 +89,9 @@ TEST_F(PeerQueries, NameProvesAStartOnlyIfEtcdReportsIt) {
 TEST_F(PeerQueries, MalformedOrFailedMemberListCountsAsNoResponse) {
   const httplib::Headers headers = {{"X-Etcd-Cluster-ID", "7"}};
   const std::string list = toJson(Members{self_});
-  const std::vector<ScriptedPeer::Reply> replies = {
+  const std::vector<FakePeer::Reply> replies = {
       {500, list, headers}, {200, list}, {200, "{}", headers}, {200, "[]", headers}};
-  for (const ScriptedPeer::Reply& reply : replies) {
+  for (const FakePeer::Reply& reply : replies) {
     peers_[0].set("/members", reply);
     EXPECT_EQ(askWhoWeAre({self_, member(0)}, config_).error(),
               rafthttp::Errc::Unreachable)
@@ -112,7 +112,7 @@ TEST_F(PeerQueries, EachOtherMemberWithAUrlHasAVersionOrAnEmptyText) {
   peers_[0].reportVersion("3.5.1");
   peers_[1].set("/version", {500, R"({"etcdserver":"3.5.1"})"});
   peers_[2].set("/version", {200, "{}"});
-  peers_[3].set("/version", {ScriptedPeer::kBrokenConnection});
+  peers_[3].set("/version", {FakePeer::kBrokenConnection});
   EXPECT_EQ(askVersions({self_, {.id = 5}, member(0), member(1), member(2), member(3)},
                         config_),
             (std::vector<std::string>{"3.5.1", "", "", ""}));
@@ -137,7 +137,7 @@ TEST_F(PeerQueries, VersionComesFromTheFirstUrlThatRespondsCompletely) {
   const MemberInfo twoUrls{.peerUrls = {peers_[0].url(), peers_[1].url()}};
   peers_[1].reportVersion("3.5.12");
   for (const char* path : {"/version", "/members"}) {
-    for (const int status : {500, ScriptedPeer::kBrokenConnection}) {
+    for (const int status : {500, FakePeer::kBrokenConnection}) {
       peers_[0].reportVersion("3.4.1");
       peers_[0].set(path, {status, R"({"etcdserver":"3.4.1"})"});
       EXPECT_EQ(toString(askPeerVersion(twoUrls, {}).value().release), "3.5.12") << path;
@@ -156,7 +156,7 @@ TEST_F(PeerQueries, RaftetcdIsNotMistakenForAWitness) {
 
 TEST_F(PeerQueries, ProberMeasuresOnlyThePeersThatRespond) {
   peers_[0].set("/raft/probing", {});
-  peers_[1].set("/raft/probing", {ScriptedPeer::kBrokenConnection});
+  peers_[1].set("/raft/probing", {FakePeer::kBrokenConnection});
   Cluster cluster;
   for (const MemberInfo& each : {self_, member(0), member(1), MemberInfo{.id = 5}}) {
     cluster.apply({.changes = {{.nodeId = each.id}}, .context = toJson(each)});

@@ -13,7 +13,7 @@
 #include <vector>
 
 #include "base/text.hpp"
-#include "server/testing/scripted_peer_test.hpp"
+#include "server/testing/fake_peer_test.hpp"
 #include "server/testing/servers_test.hpp"
 #include "server/version/etcd_snapshot.hpp"
 
@@ -26,7 +26,7 @@ class ScriptedServer : public testing::Test {
 
   ~ScriptedServer() override { stop(); }
 
-  ScriptedPeer& peer(NodeId id) { return ports_.at(id - 1); }
+  FakePeer& peer(NodeId id) { return ports_.at(id - 1); }
 
   // Returns a member that has published its attributes.
   MemberInfo member(NodeId id) {
@@ -161,7 +161,7 @@ class ScriptedServer : public testing::Test {
   std::unique_ptr<Server> server_;
 
  private:
-  std::array<ScriptedPeer, 4> ports_;
+  std::array<FakePeer, 4> ports_;
   std::unique_ptr<rafthttp::Listener> listener_;
   csp::Mutex lock_;
   std::string logged_;

@@ -13,6 +13,7 @@
 #include <utility>
 #include <vector>
 
+#include "csp/eventually_test.hpp"
 #include "csp/timer.hpp"
 #include "fs/memory_disk.hpp"
 #include "rafthttp/listener.hpp"
@@ -54,15 +55,7 @@ class Lines final : public Application {
   std::string lines_;
 };
 
-template <class Condition>
-bool eventually(Condition condition) {
-  const auto end = csp::fromNow(kLong);
-  while (!condition()) {
-    if (csp::Clock::now() > end) return false;
-    (void)csp::after(std::chrono::milliseconds(5)).recv();
-  }
-  return true;
-}
+using csp::eventually;
 
 // Local members with in-memory disks. Member i listens at urls_[i].
 class Servers : public testing::Test {

@@ -1,4 +1,4 @@
-// Servers with real threads, whose applications are blocked.
+// Tests Servers with real threads, whose applications are blocked.
 #include "server/testing/servers_test.hpp"
 
 namespace server::test {
@@ -46,7 +46,7 @@ TEST_F(BlockedApplications, DelayNeitherAppendsNorElectionsNorMembershipChanges)
   EXPECT_NE(lines(second).find("tea"), std::string::npos);
 }
 
-TEST_F(BlockedApplications, MakeTheServerRejectProposalsUntilTheQueueHasRoom) {
+TEST_F(BlockedApplications, MakeTheServerRejectProposalsUntilTheQueueDrains) {
   maxApplyQueueBytes_ = 1;
   kill(1);
   start(1);

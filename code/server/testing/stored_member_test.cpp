@@ -1,4 +1,4 @@
-// What can be read from the directory of a stopped or restored member.
+// Tests what can be read from the directory of a stopped or restored member.
 #include <gtest/gtest.h>
 
 #include <array>
@@ -15,7 +15,7 @@
 #include "server/recovery/lost_entries.hpp"
 #include "server/recovery/restored.hpp"
 #include "server/storage/state.hpp"
-#include "server/testing/scripted_peer_test.hpp"
+#include "server/testing/fake_peer_test.hpp"
 #include "server/testing/servers_test.hpp"
 #include "wal/files.hpp"
 
@@ -83,7 +83,7 @@ class StoredMember : public testing::Test {
     return members ? toJson(*members) : "nothing";
   }
 
-  std::array<ScriptedPeer, 3> ports_;
+  std::array<FakePeer, 3> ports_;
   const Members all_ = {member(1), member(2), member(3)};
   const Members afterStart_ = {published(member(1)), member(2), member(3)};
   const raftpb::Entry publication_ =
@@ -156,7 +156,7 @@ TEST_F(StoredMember, ListsUncommittedChangesAndItsCommittedUrlsIfItIsAlone) {
 
 TEST_F(StoredMember, UnusedRestoreConflictsWithAPeerThatHasSeenTheMemberRun) {
   restore(all_);
-  for (ScriptedPeer& port : ports_) port.listMembers(all_);
+  for (FakePeer& port : ports_) port.listMembers(all_);
   EXPECT_TRUE(conflictIs(RestoreConflict::None));
   Members promoted = all_;
   promoted[0].isPromoted = true;

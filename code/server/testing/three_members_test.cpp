@@ -1,4 +1,4 @@
-// Three members, their disks, and a network that drops messages to stopped members.
+// Tests three members, their disks, and a network that drops messages to stopped members.
 #include <gtest/gtest.h>
 
 #include <map>

@@ -1,3 +1,4 @@
+// Tests how the cluster's version follows from the versions of its members.
 #include "server/version/cluster_version.hpp"
 
 #include <gtest/gtest.h>

@@ -1,3 +1,4 @@
+// Tests the conversion between our snapshots and those of etcd.
 #include "server/version/etcd_snapshot.hpp"
 
 #include <gtest/gtest.h>

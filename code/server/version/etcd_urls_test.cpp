@@ -1,3 +1,4 @@
+// Tests which peer URLs an etcd member accepts.
 #include "server/version/etcd_urls.hpp"
 
 #include <gtest/gtest.h>

@@ -1,3 +1,4 @@
+// Tests what a member concludes from the versions that its peers report.
 #include "server/version/versions.hpp"
 
 #include <gtest/gtest.h>
@@ -12,7 +13,7 @@ namespace {
 
 using rafthttp::Version;
 
-TEST(Versions, AreUpdatedWhenEveryStartedPeerHasSaidSo) {
+TEST(Versions, AreUpdatedWhenEveryStartedPeerHasReportedItsUpdate) {
   EXPECT_TRUE((Versions{{}, {}}.allAreUpdated()));
   EXPECT_TRUE((Versions{{}, {kUpdated, etcd(5), kNeverStarted}}.allAreUpdated()));
   EXPECT_FALSE((Versions{{}, {kUpdated, kFirstRelease}}.allAreUpdated()));

@@ -1,4 +1,4 @@
-// A member asks its peers for its identity while some are down or out of date.
+// Tests how a member gets its identity from its peers while some are down or out of date.
 #include <gtest/gtest.h>
 
 #include <string>
@@ -36,7 +36,7 @@ const MemberInfo kWe = {.id = 9, .peerUrls = {"http://us"}};
 const rafthttp::Config kOurs = {.urls = kWe.peerUrls};
 
 // A peer that was down when this member was added does not know it yet.
-TEST(WhoWeAre, IdentityComesFromAnyPeerThatListsIt) {
+TEST(IdentityQuery, IdentityComesFromAnyPeerThatListsIt) {
   const Knows old({kOther});
   const Knows informed({kOther, kWe});
   const std::vector<MemberInfo> all = {kAway, old.member(), informed.member()};
@@ -46,7 +46,7 @@ TEST(WhoWeAre, IdentityComesFromAnyPeerThatListsIt) {
   EXPECT_EQ(askWhoWeAre({kAway}, kOurs).error(), rafthttp::Errc::Unreachable);
 }
 
-TEST(WhoWeAre, OnePeerSufficesToProveAnEarlierStart) {
+TEST(IdentityQuery, OnePeerSufficesToProveAnEarlierStart) {
   MemberInfo begun = kWe;
   begun.clientUrls = {"http://us:2379"};
   const Knows old({kOther, kWe});
@@ -63,7 +63,7 @@ TEST(WhoWeAre, OnePeerSufficesToProveAnEarlierStart) {
 }
 
 // The peer has just started and has applied nothing.
-TEST(WhoWeAre, EmptyMemberListIsNoEvidence) {
+TEST(IdentityQuery, EmptyMemberListIsNoEvidence) {
   const Knows started({});
   EXPECT_EQ(isMemberBootstrapped({started.member()}, {.id = 9, .clusterId = 7}, kOurs),
             base::Result<bool>(rafthttp::Errc::Unreachable));
@@ -71,7 +71,7 @@ TEST(WhoWeAre, EmptyMemberListIsNoEvidence) {
 
 #if STAGE >= SEAT
 // In etcd, an added member has no name until it starts, but an initial member has one.
-TEST(WhoWeAre, NameProvesThatAnAddedMemberHasStarted) {
+TEST(IdentityQuery, NameProvesThatAnAddedMemberHasStarted) {
   MemberInfo named = kWe;
   named.name = "witness";
   const Knows etcd({named});
@@ -86,7 +86,7 @@ TEST(WhoWeAre, NameProvesThatAnAddedMemberHasStarted) {
 }
 #endif
 
-TEST(WhoWeAre, UrlsOfOneMemberNeedNotBeAdjacent) {
+TEST(IdentityQuery, UrlsOfOneMemberNeedNotBeAdjacent) {
   const auto members = initialCluster("a=http://a:1,b=http://b:1,a=http://a:2", "token");
   ASSERT_TRUE(members);
   ASSERT_EQ(members->size(), 2U);
