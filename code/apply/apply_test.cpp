@@ -4,6 +4,9 @@
 #include <gtest/gtest.h>
 
 #include "apply/requests_test.hpp"
+#if STAGE >= PLANTED_BUGS
+#include "apply/write.hpp"
+#endif
 
 namespace apply {
 namespace {
@@ -132,6 +135,45 @@ TEST(Lease, RejectsInvalidGrantsAndStoresCheckpoints) {
   EXPECT_EQ(state.leases[-7].ttl, 60);
   EXPECT_EQ(state.leases[-7].remainingTtl, 30);
 }
+
+#if STAGE >= PLANTED_BUGS
+// checkPut rejects such a request, but an earlier step of a transaction may delete the
+// key after the check.
+TEST(Put, ThatKeepsPartsOfAMissingKeyUsesTheValueAndLeaseOfTheRequest) {
+  State state;
+  ASSERT_FALSE(refusalOf(state, pb::LeaseGrantRequest{60, 7}));
+  const pb::PutResponse response = put(state, {.key = "a",
+                                               .value = "1",
+                                               .lease = 7,
+                                               .prevKv = true,
+                                               .ignoreValue = true,
+                                               .ignoreLease = true});
+  EXPECT_FALSE(response.prevKv);
+  EXPECT_EQ(keysOf(state), "a=1 ");
+  EXPECT_EQ(state.kv.range({.key = "a"})->front().lease, 7);
+}
+
+TEST(Put, KeepsTheValueEvenIfTheStoreHasNoLease) {
+  State state;
+  put(state, putOf("a", "1"));
+  put(state, {.key = "a", .ignoreValue = true});
+  EXPECT_EQ(keysOf(state), "a=1 ");
+}
+
+TEST(Apply, AsksForTheBudgetOfTheOuterRequestIdIfTheEntryHasOne) {
+  pb::InternalRaftRequest request{.header = {.id = 5}, .request = putOf("a", "1")};
+  request.id = 9;
+  State state;
+  std::uint64_t asked = 0;
+  const auto budgetFor = [&](std::uint64_t id) {
+    asked = id;
+    return nullptr;
+  };
+  EXPECT_EQ(applyEntry(state, {.index = 1, .data = pb::marshal(request)}, budgetFor)->id,
+            9U);
+  EXPECT_EQ(asked, 9U);
+}
+#endif
 
 }  // namespace
 }  // namespace apply

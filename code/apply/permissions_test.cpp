@@ -138,5 +138,17 @@ TEST(Permissions, APutIsLargeIfManyKeysOfItsLeaseMustBeChecked) {
   EXPECT_TRUE(isSmallFor("root"));
 }
 
+#if STAGE >= PLANTED_BUGS
+TEST(Permissions, ToReadDoNotAllowADeletionThatReturnsThePreviousValues) {
+  State state = stateWithUsers();
+  const pb::Permission read{pb::PermissionType::Read, "~readable"};
+  ASSERT_FALSE(
+      manageAs(state, "root", pb::AuthRoleGrantPermissionRequest{"dev", read}).refusal);
+  EXPECT_EQ(
+      sendAs(state, "ada", pb::DeleteRangeRequest{.key = "~readable", .prevKv = true}),
+      auth::Errc::PermissionDenied);
+}
+#endif
+
 }  // namespace
 }  // namespace apply

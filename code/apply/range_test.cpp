@@ -71,5 +71,21 @@ TEST(Range, SupportsCountOnlyAndEarlierRevisions) {
   EXPECT_EQ(found({.revision = 8}), "mvcc: required revision is a future revision");
 }
 
+#if STAGE >= PLANTED_BUGS
+TEST(Range, AppliesTheLimitAfterEachFilterAndEachAscendingSort) {
+  EXPECT_EQ(found({.limit = 1, .minModRevision = 5}), "a=y and more of 3");
+  EXPECT_EQ(found({.limit = 1, .maxModRevision = 5}), "b=z and more of 3");
+  EXPECT_EQ(
+      found(
+          {.limit = 1, .sortOrder = SortOrder::Ascend, .sortTarget = SortTarget::Value}),
+      "c=x and more of 3");
+  mvcc::Store kv;
+  for (const char* key : {"a", "b", "c"}) kv.put(key, "1");
+  const pb::RangeRequest newest{
+      .key = "a", .rangeEnd = "z", .limit = 1, .minCreateRevision = 4};
+  EXPECT_EQ(test::wordsOf(range(kv, newest)->kvs), "c=1 ");
+}
+#endif
+
 }  // namespace
 }  // namespace apply

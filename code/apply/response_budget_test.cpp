@@ -70,5 +70,28 @@ TEST(ResponseBudget, OnlyTheReturnedRecordsOfASortedRangeCount) {
   EXPECT_FALSE(budget.isExhausted());
 }
 
+#if STAGE >= PLANTED_BUGS
+TEST(ResponseBudget, DoesNotCountValuesThatTheResponseOmits) {
+  mvcc::Store kv;
+  kv.put("a", std::string(10'000, 'v'));
+  Records budget(1);
+  EXPECT_EQ(wordsOf(range(kv, {.key = "a", .keysOnly = true}, &budget)->kvs), "a= ");
+  EXPECT_FALSE(budget.isExhausted());
+}
+
+TEST(ResponseBudget, OnceExhaustedSparesTheWorkOfARange) {
+  Records budget(1);
+  budget.exhaust();
+  EXPECT_EQ(range(threeLeasedKeys().kv, {.key = "a"}, &budget)->count, 0);
+}
+
+TEST(ResponseBudget, IsNotUsedByAPutThatFindsNoPreviousValue) {
+  State state;
+  Records budget(0);
+  applyRequest(state, pb::PutRequest{.key = "a", .prevKv = true}, &budget);
+  EXPECT_FALSE(budget.isExhausted());
+}
+#endif
+
 }  // namespace
 }  // namespace apply

@@ -13,6 +13,9 @@
 #include "bolt/memory_file.hpp"
 #include "fs/memory_disk.hpp"
 #include "server/storage/member.hpp"
+#if STAGE >= PLANTED_BUGS
+#include "bolt/error.hpp"
+#endif
 
 namespace backend {
 namespace {
@@ -202,6 +205,15 @@ TEST_F(LeaseOfALeader, StillExpiresAfterARejectedRevocation) {
                                        etcdserverpb::AlarmType::Corrupt});
   applyNext(etcdserverpb::LeaseRevokeRequest{7});
   EXPECT_TRUE(isRevokedAt(11'000));
+}
+
+TEST(RestoredFile, WithUnknownContentsIsRejectedAndLeavesTheStateUnchanged) {
+  bolt::MemoryFile file;
+  ASSERT_FALSE(save({.buckets = {{"a new bucket", {{"k", "v"}}}}}, file));
+  Backend store;
+  store.apply(entryOf(1, putOf("a", "1")));
+  EXPECT_EQ(store.restoreFile(file), bolt::Errc::Unknown);
+  EXPECT_EQ(store.read([](const apply::State& state) { return keysOf(state); }), "a=1 ");
 }
 #endif
 

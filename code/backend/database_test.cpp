@@ -102,5 +102,28 @@ TEST(Database, ReportsAnInvalidRevisionKeyAsDamage) {
   EXPECT_EQ(load(file).error(), bolt::Errc::Damaged);
 }
 
+#if STAGE >= PLANTED_BUGS
+TEST(Database, ReportsAnUndecodableRecordOrARepeatedRevisionAsDamage) {
+  const std::string key = mvcc::BucketKey{.revision = {.main = 2}}.encode();
+  const std::string record = mvcc::KeyValue{.key = "a"}.encode();
+  const auto errorOf = [](const Rows& rows) {
+    bolt::MemoryFile file;
+    bolt::Writer writer(file);
+    for (const auto& [at, value] : rows) writer.add(at, value);
+    writer.endBucket("key");
+    EXPECT_FALSE(writer.finish());
+    return load(file).error();
+  };
+  EXPECT_FALSE(errorOf({{key, record}}));
+  EXPECT_EQ(errorOf({{key, "\xff"}}), bolt::Errc::Damaged);
+  EXPECT_EQ(errorOf({{key, record}, {key + "t", record}}), bolt::Errc::Damaged)
+      << "a tombstone at the revision of a put";
+}
+
+TEST(Database, AcceptsTheStorageVersionOfEtcd36) {
+  EXPECT_TRUE(throughAFile({.buckets = {{"meta", {{"storageVersion", "3.6.0"}}}}}));
+}
+#endif
+
 }  // namespace
 }  // namespace backend

@@ -214,5 +214,19 @@ TEST(BoltFaults, SecondMetaIsFoundWithoutTheFirstForEveryPageSize) {
   }
 }
 
+#if STAGE >= PLANTED_BUGS
+TEST(BoltFaults, PageWithMoreElementsThanBytesIsRejected) {
+  MemoryFile file = fileWithValues({});  // an inline bucket, which ends with its header
+  const std::size_t element = readMeta(file)->root.root * kPageSize + sizeof(Page);
+  const Leaf leaf = *structAt<Leaf>(file.bytes, element);
+  const std::size_t header = element + leaf.pos + leaf.keySize + sizeof(Bucket);
+  std::size_t keys = 0;
+  ASSERT_FALSE(countKeys(file, keys));
+  ASSERT_FALSE(file.write(header, bytesOf(Page{.count = 1})));
+  EXPECT_EQ(countKeys(file, keys), Errc::Damaged);
+  EXPECT_EQ(keys, 0U);
+}
+#endif
+
 }  // namespace
 }  // namespace bolt

@@ -6,6 +6,10 @@
 #include <set>
 #include <string>
 
+#if STAGE >= PLANTED_BUGS
+#include "fs/replace.hpp"
+#endif
+
 namespace fs {
 namespace {
 

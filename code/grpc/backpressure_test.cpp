@@ -228,5 +228,47 @@ TEST(Backpressure, RequestsArriveWhileTheSocketIsFull) {
   EXPECT_TRUE(eventually([&] { return served.kept.size() == 1; }));
 }
 
+#if STAGE >= PLANTED_BUGS
+TEST(Backpressure, AFullServerResetsAnUnreadResponseAfterTwiceTheStallTime) {
+  const auto totals = totalsOf({.all = 100'000});
+  ScriptedSession client(totals);
+  client.start()->answer(std::string(kLargeBytes, 'x'));
+  client.flush();
+  client.advance(0s);
+  client.advance(2 * totals->limits.stall - 1ms);
+  EXPECT_TRUE(totals->isFull());
+  client.advance(1ms);
+  EXPECT_FALSE(totals->isFull());
+}
+
+TEST(Backpressure, AnUnreadResponseSurvivesWhileNoOtherCallNeedsItsMemory) {
+  const auto totals = totalsOf({});
+  ScriptedSession client(totals);
+  client.start()->answer(std::string(kLargeBytes, 'x'));
+  client.flush();
+  for (int round = 0; round < 3; ++round) client.advance(totals->limits.patience);
+  client.read(1);
+  EXPECT_GT(client.output.size(), kLargeBytes);
+}
+
+// Both streams have a large window, but the connection's window takes only one byte in
+// each period. A stream that gets no turn is not at fault.
+TEST(Backpressure, AStreamThatWaitsForItsTurnKeepsItsMemoryWhileTheClientReads) {
+  const auto totals = totalsOf({});
+  totals->isReservedMemoryNeeded = [] { return true; };
+  ScriptedSession client(totals, 1);
+  const std::weak_ptr<void> first = answerReserved(client);
+  const std::weak_ptr<void> second = answerReserved(client);
+  for (const std::uint32_t stream : {1U, 3U}) client.read(stream);
+  for (int round = 0; round < 4; ++round) {
+    client.read(0, 1);
+    client.advance(totals->limits.stall);
+  }
+  EXPECT_FALSE(first.expired() || second.expired());
+  client.advance(totals->limits.stall);
+  EXPECT_TRUE(first.expired() && second.expired()) << "the client has stopped reading";
+}
+#endif
+
 }  // namespace
 }  // namespace grpc

@@ -14,9 +14,10 @@ namespace grpc::test {
 // of 64 KiB. A larger response therefore stays unread until the test calls read().
 class ScriptedSession {
  public:
-  explicit ScriptedSession(const std::shared_ptr<Totals>& shared)
+  explicit ScriptedSession(const std::shared_ptr<Totals>& shared,
+                           std::uint32_t extraWindowBytes = 1U << 30U)
       : account(new Account{.totals = shared, .connection = 1}) {
-    EXPECT_TRUE(send(ByHand::preface() + ByHand::window(0, 1U << 30U)));
+    EXPECT_TRUE(send(ByHand::preface() + ByHand::window(0, extraWindowBytes)));
     advance(0s);
   }
 

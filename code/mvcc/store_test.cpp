@@ -113,5 +113,14 @@ TEST(Store, StoresOneRecordPerChange) {
   EXPECT_EQ(copies.size(), 500'500);
 }
 
+#if STAGE >= PLANTED_BUGS
+TEST(RangeOfKeys, ExcludesTheKeysBeforeItsStart) {
+  for (const std::string& end : {std::string("d"), std::string(1, '\0')}) {
+    EXPECT_FALSE((KeyRange{"b", end}.has("a")));
+    EXPECT_TRUE((KeyRange{"b", end}.has("b")));
+  }
+}
+#endif
+
 }  // namespace
 }  // namespace mvcc

@@ -260,5 +260,25 @@ TEST(AsyncDeathTest, AdvanceAborts) {
   EXPECT_DEATH(one.node.advance({}), "take advance's place");
 }
 
+#if STAGE >= PLANTED_BUGS
+TEST(Async, AReadyWithNothingToWriteGivesTheAppendThreadNoWork) {
+  Threads one({.id = 1}, disk({1, 2, 3}));
+  const Message heartbeat{.type = MsgHeartbeat, .to = 1, .from = 2, .term = 1};
+  one.tell({heartbeat});
+  one.settle();
+  one.tell({heartbeat});
+  EXPECT_THAT(one.take(), SizeIs(1)) << "the response to the heartbeat";
+  EXPECT_THAT(one.appends, IsEmpty());
+}
+
+TEST(Async, ANewTermAloneIsWritten) {
+  Threads one({.id = 1}, disk({1, 2, 3}));
+  one.tell({{.type = MsgHeartbeat, .to = 1, .from = 2, .term = 5}});
+  one.take();
+  ASSERT_THAT(one.appends, SizeIs(1));
+  EXPECT_EQ(one.appends[0].term, 5U);
+}
+#endif
+
 }  // namespace
 }  // namespace raft::test

@@ -193,6 +193,23 @@ TEST(ResolveIdentity, AnEmptyDirectoryIsRejectedIfThePeersKnowBetter) {
               "exit 65: one has been a member before, and d has no log — *directory\n");
 }
 
+TEST(ResolveIdentity, AFounderWithALogDoesNotAskItsPeersForItsId) {
+  const auto restart = [](Start& start) {
+    start.store(start.founder, true);
+    start.addPeer({"unix:two", 0x77, {memberAt(0x44, "one")}});
+  };
+  expectStart(kPair, "new", restart, "returned: founder\n");
+}
+
+TEST(ResolveIdentity, AFounderWithALogMayHaveRunBefore) {
+  const auto restart = [](Start& start) {
+    start.store(start.founder, true);
+    const server::MemberInfo self = published(memberAt(start.founder.id, "one"));
+    start.addPeer({"unix:two", start.founder.clusterId, {self}});
+  };
+  expectStart(kPair, "new", restart, "returned: founder\n");
+}
+
 TEST(ResolveIdentity, ThePeersMustStoreDataThatThisProgramReads) {
   const auto raftetcd = [](Start& s) {
     s.addPeer({"unix:two", s.founder.clusterId, s.members, "3.6.0+raftetcd"});

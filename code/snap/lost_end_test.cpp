@@ -11,6 +11,9 @@
 #include "raft/log_test.hpp"
 #include "snap/disk_storage.hpp"
 #include "wal/files.hpp"
+#if STAGE >= PLANTED_BUGS
+#include "fs/flaky_disk_test.hpp"
+#endif
 
 namespace snap {
 namespace {
@@ -78,6 +81,34 @@ TEST(LostEnd, IsNotReportedForARepairedWal) {
   ASSERT_FALSE(Snapshotter(disk).saveSnap(keptAt(90, 2)));
   EXPECT_FALSE(openError(disk));
 }
+
+#if STAGE >= PLANTED_BUGS
+TEST(LostEnd, NeedsNoReadOfTheLogUnlessASnapshotFileIsNewerThanAllRecords) {
+  fs::FlakyDisk disk(2);  // the first two calls list the directory
+  fill(disk);
+  disk.arm();
+  EXPECT_EQ(hasLostItsEnd(disk, {{.index = 15, .term = 1}}, kSize), base::Result(false));
+  EXPECT_EQ(disk.failedCall(), "");
+}
+
+TEST(LostEnd, IsNotReportedWithoutALogOrWithoutARecordedSnapshot) {
+  fs::MemoryDisk disk;
+  fill(disk);
+  cutLog(disk, 2000);
+  EXPECT_EQ(hasLostItsEnd(disk, {{}}, kSize), base::Result(true));
+  EXPECT_EQ(hasLostItsEnd(disk, {}, kSize), base::Result(false));
+  ASSERT_FALSE(disk.remove(wal::nameOf({})));
+  EXPECT_EQ(hasLostItsEnd(disk, {{}}, kSize), base::Result(false));
+}
+
+TEST(LostEnd, ReportsEachFailedCallOfTheDisk) {
+  fs::withEachCallFailing([](fs::FlakyDisk& disk) {
+    fill(disk);
+    disk.arm();
+    fs::expectReported(disk, hasLostItsEnd(disk, {{}}, kSize).error());
+  });
+}
+#endif
 
 }  // namespace
 }  // namespace snap

@@ -145,5 +145,41 @@ TEST(Snapshot, IsReadBack) {
   }
 }
 
+#if STAGE >= PLANTED_BUGS
+// No checksum covers the length field, and a record that seems longer looks torn.
+TEST(Damage, CorruptLengthIsNotMistakenForATornWrite) {
+  for (const char* data : {"", "some data"}) {
+    std::string bytes = encoded({data});
+    bytes[2] = 1;
+    EXPECT_EQ(decoded(bytes).error, Errc::CrcMismatch) << data;
+  }
+}
+
+TEST(Torn, RecordWithACorruptLengthAndOtherDamageCountsAsTorn) {
+  for (const std::size_t at : {8U, 10U, 20U}) {  // two tags, and the data
+    std::string bytes = encoded({"some data"});
+    bytes[2] = 1;
+    bytes[at] = static_cast<char>(bytes[at] ^ 0x40);
+    EXPECT_EQ(decoded(bytes).error, base::Errc::UnexpectedEof) << "byte " << at;
+  }
+}
+
+// A length of zero ends the log, unless a valid record follows it in the same sector.
+TEST(Damage, ZeroedLengthIsDamageUnlessItsSectorWasNeverWritten) {
+  std::string bytes = encoded({"some data"});
+  std::fill_n(bytes.begin(), 8, '\0');
+  EXPECT_EQ(decoded(bytes).error, Errc::CrcMismatch);
+
+  // The second length is at the end of a sector, and its record is in the next sector.
+  std::string data;
+  while (encoded({data}).size() < 504) data += 'x';
+  bytes = encoded({data, "some data"});
+  bytes[506] = 1;
+  EXPECT_EQ(decoded(bytes), (Found{data, Errc::CrcMismatch}));
+  std::fill_n(bytes.begin() + 504, 8, '\0');
+  EXPECT_EQ(decoded(bytes), (Found{data}));
+}
+#endif
+
 }  // namespace
 }  // namespace wal

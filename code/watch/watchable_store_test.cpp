@@ -270,6 +270,52 @@ TEST(CatchUp, SyncsAWatcherAlthoughTheLastTombstoneIsMissing) {
   store.put("a", "1");
   EXPECT_EQ(store.read(), "0: a=1@4; ");
 }
+
+TEST(Progress, IsNotSentToAStreamWithoutWatchers) {
+  Watched store;
+  store.ask({pb::WatchProgressRequest()});
+  EXPECT_EQ(store.read(), "");
+}
+
+TEST(Progress, IsNotSentToAWatcherThatStartsInTheFuture) {
+  Watched store;
+  store.watch({.key = "a", .startRevision = 9, .progressNotify = true});
+  for (int round = 0; round < 2; ++round) store.watchable.notifyProgress(store.kv);
+  EXPECT_EQ(store.read(), "");
+}
+
+TEST(Progress, IsNotAddedToAFullOutbox) {
+  Watched store({.room = 150});
+  store.watch({.key = "a"});
+  store.watch({.key = "idle", .progressNotify = true});
+  for (const char* value : {"1", "2"}) store.put("a", value);
+  for (int round = 0; round < 2; ++round) store.watchable.notifyProgress(store.kv);
+  EXPECT_EQ(store.read(), "0: a=1@2 a=2@3; ");
+}
+
+TEST(Watcher, WithoutAStartRevisionIsSyncedAtOnce) {
+  Watched store;
+  store.ask({pb::WatchCreateRequest{.key = "a"}});
+  EXPECT_EQ(store.watchable.census().unsynced, 0U);
+}
+
+TEST(Watcher, ThatStartsInTheFutureKeepsItsStartAfterASnapshot) {
+  Watched store;
+  store.watch({.key = "a", .startRevision = 9});
+  for (const char* value : {"1", "2"}) store.kv.put("a", value);
+  store.watchable.notify(store.kv);
+  EXPECT_EQ(store.watchable.census().unsynced, 0U);
+  EXPECT_EQ(store.read(), "");
+}
+
+TEST(Watcher, FallsBehindInsteadOfQueueingAnEventAboveTheOutboxLimit) {
+  Watched store;
+  store.watch({.key = "a"});
+  store.watchable.limitOutboxes(100);
+  store.put("a", std::string(200, 'v').c_str());
+  EXPECT_EQ(store.watchable.queuedEventBytes(), 0U);
+  EXPECT_EQ(store.watchable.census().unsynced, 1U);
+}
 #endif
 
 }  // namespace

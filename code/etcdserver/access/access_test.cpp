@@ -1,12 +1,18 @@
 // Tests every route against every kind of user.
 #include "etcdserver/access/access.hpp"
 
+#include <atomic>
 #include <csignal>
 #include <set>
+#include <thread>
 
 #include "etcdserver/gateway/json_routes.hpp"
 #include "etcdserver/testing/users_test.hpp"
 #include "rafthttp/certificates_test.hpp"
+#if STAGE >= PLANTED_BUGS
+#include "etcdserver/gateway/http_access.hpp"
+#include "etcdserver/testing/solo_member_test.hpp"
+#endif
 
 namespace etcdserver {
 namespace {
@@ -321,6 +327,54 @@ TEST(ClientCertificates, NameTheUserOnlyWithTheFlagAndOnlyOverGrpc) {
     EXPECT_THAT(result->body, testing::HasSubstr(kNoUser));
   }
 }
+
+#if STAGE >= PLANTED_BUGS
+// A RouteGuard of a member whose store has authentication off until a test enables it.
+class GuardedRoutes : public testing::Test {
+ protected:
+  // Passes one request to the guard on this thread, and returns the response's status.
+  int statusOfGet(const char* path, const httplib::Headers& headers = {}) {
+    int status = 0;
+    csp::Thread client([&] {
+      const std::string url = base::text("http://127.0.0.1:", http_->port());
+      if (const auto response = rafthttp::newClient(url, {})->Get(path, headers))
+        status = response->status;
+    });
+    guard_.take(*arrived_.recv());
+    client.join();
+    return status;
+  }
+
+  SoloMember member_;
+  UnreplicatedStore store_;
+  const Service service_{member_.flags, member_.server, store_.backend};
+  std::atomic<std::thread::id> servedOn_;
+  const csp::Channel<raftnet::HttpCall> arrived_ =
+      csp::Channel<raftnet::HttpCall>::make(1);
+  const std::unique_ptr<raftnet::HttpServer> http_ = *raftnet::HttpServer::open(
+      "http://127.0.0.1:0",
+      [this](raftnet::HttpCall call) { arrived_.send(std::move(call)); });
+  RouteGuard guard_{service_, [this](raftnet::HttpCall call) {
+                      servedOn_ = std::this_thread::get_id();
+                      call.answer(raftnet::textResponse(200, "served"));
+                    }};
+};
+
+TEST_F(GuardedRoutes, ARequestWithoutATokenIsNotQueued) {
+  EXPECT_EQ(statusOfGet("/members"), 200);
+  EXPECT_EQ(servedOn_.load(), std::this_thread::get_id());
+}
+
+TEST_F(GuardedRoutes, ATokenFromALaterEntryWaitsUnlessTheRouteIsOpen) {
+  store_.run({.auth = pb::AuthUserAddRequest{.name = "root", .options = {{true}}}});
+  store_.run({.auth = pb::AuthUserGrantRoleRequest{"root", "root"}});
+  ASSERT_FALSE(store_.run({.auth = pb::AuthEnableRequest()}).refusal);
+  member_.server.stop();  // so that the wait fails at once
+  const httplib::Headers token = {{"Authorization", "abc.1000"}};
+  EXPECT_EQ(statusOfGet("/members", token), 503);
+  EXPECT_EQ(statusOfGet("/version", token), 200);
+}
+#endif
 
 }  // namespace
 }  // namespace etcdserver

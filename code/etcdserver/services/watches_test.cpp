@@ -311,6 +311,19 @@ TEST(WatchResponses, ArriveFromAHistoryThatTakesSeveralSlices) {
   ASSERT_TRUE(client->receives(2));
   EXPECT_EQ(client->response<pb::WatchResponse>(1).events.at(0).kv.value.view(), "last");
 }
+
+TEST(WatchResponses, AreNotLookedForWhileAStreamIsIdle) {
+  SoloMember member;
+  csp::Atomic<int> visits = 0;
+  WatchesOfSolo watches(member);
+  const RecordingPtr client =
+      recordingOf(pb::marshal(pb::WatchRequest{pb::WatchCreateRequest{"a"}}));
+  client->onHasRoom = [&] { ++visits; };
+  watches.add(recordedCall(client));
+  ASSERT_TRUE(client->receives(1));
+  (void)csp::after(100ms).recv();
+  EXPECT_LE(visits.load(), 5);
+}
 #endif
 
 }  // namespace

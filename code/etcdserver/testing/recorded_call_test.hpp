@@ -67,6 +67,7 @@ struct Recording {
   grpc::Request request;
   // These run first in the functions of the call. Set them before the call is served.
   std::function<void()> onIsOver = [] {};
+  std::function<void()> onHasRoom = [] {};
   std::function<void()> onPostpone = [] {};
   std::function<void()> onRestartTimeout = [] {};
   csp::Atomic<bool> hasLeft = false;
@@ -145,7 +146,10 @@ class RecordedCall final : public grpc::Call {
     const csp::MutexLock locked(client_->lock);
     return client_->hasClosedItsSide && client_->state.unreceived.empty();
   }
-  bool hasRoom() override { return client_->hasRoom; }
+  bool hasRoom() override {
+    client_->onHasRoom();
+    return client_->hasRoom;
+  }
   void wakeWith(const std::function<void()>& wake) override {
     const csp::MutexLock locked(client_->lock);
     client_->state.wake = wake;
