@@ -1,4 +1,4 @@
-// Proposals during a leadership transfer.
+// Tests proposals during a leadership transfer.
 #include "server/leadership_transfer.hpp"
 
 #include <gtest/gtest.h>

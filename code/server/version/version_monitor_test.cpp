@@ -1,4 +1,4 @@
-// The steps of a VersionMonitor, without its thread and without a Server.
+// Tests the steps of a VersionMonitor, without its thread and without a Server.
 #include "server/version/version_monitor.hpp"
 
 #include <gtest/gtest.h>
@@ -8,7 +8,7 @@
 #include <utility>
 #include <vector>
 
-#include "server/testing/scripted_peer_test.hpp"
+#include "server/testing/fake_peer_test.hpp"
 
 namespace server::test::version_monitor {
 namespace {
@@ -65,7 +65,7 @@ class VersionMonitors : public testing::Test {
 
   static Entries setting(Version version) { return {{.version = version}}; }
 
-  ScriptedPeer peer_;
+  FakePeer peer_;
   Options options_;
   Cluster cluster_;
   raft::NodeId leader_ = 1;
