@@ -234,4 +234,14 @@ TEST_F(Members, AreEmptyAfterAStop) {
   EXPECT_EQ(node->applyConfChange({.changes = {{ConfChangeAddNode, 2}}}), ConfState());
 }
 
+#if STAGE >= PLANTED_BUGS
+TEST_F(Members, ANodeThatStaysAMemberStillAcceptsProposals) {
+  start({{.id = 1}});
+  settle();
+  lead();
+  change({.changes = {{ConfChangeAddLearnerNode, 2}}});
+  EXPECT_EQ(node->propose(within(std::chrono::seconds(5)), "a"), Error());
+}
+#endif
+
 }  // namespace

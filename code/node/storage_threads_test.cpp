@@ -328,5 +328,15 @@ TEST(StorageThreads, ThreeNodesAgreeWithoutCallingAdvance) {
   for (auto& [id, member] : members) member.node->stop();
 }
 
+#if STAGE >= PLANTED_BUGS
+TEST(NodeWithStorageThreads, IgnoresLocalMessagesThatAreNotFromThoseThreads) {
+  Disk disk({1, 2, 3});
+  const ThreadedMember member(1, disk);
+  EXPECT_FALSE(
+      member.node->step(csp::background(), {.type = MessageType::MsgHup, .to = 1}));
+  EXPECT_EQ(member.node->status().hardState.term, 0U) << "the node has campaigned";
+}
+#endif
+
 }  // namespace
 }  // namespace node

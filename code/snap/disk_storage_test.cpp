@@ -235,5 +235,24 @@ TEST(DiskStorage, RejectsAReleasedWalWithoutItsSnapshots) {
   EXPECT_EQ(DiskStorage::open(disk, found).error(), wal::Errc::FileNotFound);
 }
 
+#if STAGE >= PLANTED_BUGS
+TEST(DiskStorage, SavesTheEntriesAfterASnapshotBeforeTheirCommitIndex) {
+  MemoryDisk disk;
+  DiskStorage storage = *DiskStorage::create(disk, "node 1", kSmall);
+  disk.afterEachChange([&] {
+    disk.powerCuts([](MemoryDisk& after) {
+      const Found found = openAgain(after);
+      EXPECT_LE(found.state.commit, lastIndex(found));
+    });
+  });
+  ASSERT_FALSE(
+      storage.save({.term = 1, .commit = 12}, entriesAt(11, {1, 1}), stateAt(10)));
+  disk.afterEachChange([] {});
+  const Found found = openAgain(disk);
+  EXPECT_EQ(found.entries, entriesAt(11, {1, 1}));
+  EXPECT_EQ(found.state.commit, 12U);
+}
+#endif
+
 }  // namespace
 }  // namespace snap

@@ -97,5 +97,22 @@ TEST(Snapshotter, PurgeKeepsTheNewestSnapshots) {
   EXPECT_EQ(disk.names()->size(), 2U);
 }
 
+#if STAGE >= PLANTED_BUGS
+TEST(Snapshotter, SkipsUnknownFieldsButRejectsATruncatedOne) {
+  const auto loadsWith = [](std::string_view suffix) {
+    MemoryDisk disk;
+    EXPECT_FALSE(Snapshotter(disk).saveSnap(snapshotAt(150, 7)));
+    const fs::FilePtr file = *disk.open(disk.names()->front());
+    EXPECT_FALSE(file->write(*file->size(), suffix));
+    return static_cast<bool>(load(disk, {{150, 7}}));
+  };
+  // The fields 3 and 4, and then the fields 1 and 2 with the type of the other.
+  for (const char* field : {"\x18\x05", "\x22\x01x", "\x0a\x01x", "\x10\x05"}) {
+    EXPECT_TRUE(loadsWith(field)) << int{field[0]};
+  }
+  EXPECT_FALSE(loadsWith("\x22\x05x"));
+}
+#endif
+
 }  // namespace
 }  // namespace snap

@@ -35,5 +35,14 @@ TEST(Segments, GapInTheSequenceNumbersIsRejected) {
   EXPECT_EQ(*segmentsFrom(disk, 40), (std::vector<Segment>{{4, 40}}));
 }
 
+#if STAGE >= PLANTED_BUGS
+TEST(Segments, ThatAllStartAfterTheIndexAreRejected) {
+  fs::MemoryDisk disk;
+  EXPECT_EQ(segmentsFrom(disk, 9).error(), Errc::FileNotFound);
+  ASSERT_TRUE(disk.create(nameOf({.number = 1, .index = 10})));
+  EXPECT_EQ(segmentsFrom(disk, 9).error(), Errc::FileNotFound);
+}
+#endif
+
 }  // namespace
 }  // namespace wal

@@ -179,6 +179,22 @@ TEST(Damage, ZeroedLengthIsDamageUnlessItsSectorWasNeverWritten) {
   std::fill_n(bytes.begin() + 504, 8, '\0');
   EXPECT_EQ(decoded(bytes), (Found{data}));
 }
+
+TEST(Damage, CorruptLengthThatReachesIntoUnusedSpaceIsNotATornWrite) {
+  std::string bytes = encoded({"some data"}) + std::string(2000, '\0');
+  bytes[1] = 4;  // 1,024 bytes more, which include a sector of zeros
+  EXPECT_EQ(decoded(bytes).error, Errc::CrcMismatch);
+}
+
+TEST(Damage, SegmentOfAnotherLogIsRejectedByItsFirstChecksum) {
+  Encoder other(7);
+  other.encode(RecordType::CrcType);
+  Decoder decoder;
+  decoder.open(encoded({"one"}), false);
+  while (*decoder.decode()) continue;
+  decoder.open(other.take(), true);
+  EXPECT_EQ(decoder.decode().error(), Errc::CrcMismatch);
+}
 #endif
 
 }  // namespace

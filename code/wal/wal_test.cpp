@@ -345,5 +345,15 @@ TEST(Wal, SyncsTheNameOfAFileThatAnotherProcessMade) {
   });
 }
 
+#if STAGE >= PLANTED_BUGS
+TEST(Wal, RepairLeavesAnIntactLogAlone) {
+  MemoryDisk disk;
+  ASSERT_FALSE(
+      Wal::create(disk, "node 1", kSegment)->save({.term = 1}, entriesAt(1, {1})));
+  disk.afterEachChange([] { ADD_FAILURE() << "the disk was changed"; });
+  EXPECT_FALSE(repair(disk));
+}
+#endif
+
 }  // namespace
 }  // namespace wal
