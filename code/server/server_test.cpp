@@ -459,7 +459,7 @@ TEST_F(ServerCalls, LeaderWithoutAReachableVoterShutsDownAtOnce) {
   EXPECT_FALSE(server_->moveLeader({}, 1));
   EXPECT_TRUE(server_->transferTimeLeft() > std::chrono::hours(1));
   server_->flushForwardedProposals();  // the leader has forwarded nothing
-  EXPECT_FALSE(server_->propose({}, "tea")) << "the gate is open again";
+  EXPECT_FALSE(server_->propose({}, "tea")) << "proposals are accepted again";
 }
 
 TEST_F(ServerCalls, MoveLeaderWaitsForTheTransfereeUntilItsContextOrTheServerEnds) {
