@@ -247,10 +247,11 @@ TEST(DiskStorage, SavesTheEntriesAfterASnapshotBeforeTheirCommitIndex) {
   });
   ASSERT_FALSE(
       storage.save({.term = 1, .commit = 12}, entriesAt(11, {1, 1}), stateAt(10)));
-  disk.afterEachChange([] {});
-  const Found found = openAgain(disk);
-  EXPECT_EQ(found.entries, entriesAt(11, {1, 1}));
-  EXPECT_EQ(found.state.commit, 12U);
+  disk.powerCuts([](MemoryDisk& after) {
+    const Found found = openAgain(after);
+    EXPECT_EQ(found.entries, entriesAt(11, {1, 1}));
+    EXPECT_EQ(found.state.commit, 12U);
+  });
 }
 #endif
 

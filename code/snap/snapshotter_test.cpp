@@ -102,8 +102,10 @@ TEST(Snapshotter, SkipsUnknownFieldsButRejectsATruncatedOne) {
   const auto loadsWith = [](std::string_view suffix) {
     MemoryDisk disk;
     EXPECT_FALSE(Snapshotter(disk).saveSnap(snapshotAt(150, 7)));
-    const fs::FilePtr file = *disk.open(disk.names()->front());
-    EXPECT_FALSE(file->write(*file->size(), suffix));
+    {
+      const fs::FilePtr file = *disk.open(disk.names()->front());
+      EXPECT_FALSE(file->write(*file->size(), suffix));
+    }
     return static_cast<bool>(load(disk, {{150, 7}}));
   };
   // The fields 3 and 4, and then the fields 1 and 2 with the type of the other.

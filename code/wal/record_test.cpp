@@ -166,8 +166,8 @@ TEST(Torn, RecordWithACorruptLengthAndOtherDamageCountsAsTorn) {
 
 // A length of zero ends the log, unless a valid record follows it in the same sector.
 TEST(Damage, ZeroedLengthIsDamageUnlessItsSectorWasNeverWritten) {
-  std::string bytes = encoded({"some data"});
-  std::fill_n(bytes.begin(), 8, '\0');
+  std::string bytes = encoded({"kept", "some data"});
+  std::fill_n(bytes.begin() + std::ssize(encoded({"kept"})), 8, '\0');
   EXPECT_EQ(decoded(bytes).error, Errc::CrcMismatch);
 
   // The second length is at the end of a sector, and its record is in the next sector.
