@@ -75,9 +75,9 @@ def _figures(command: Sequence[str | Path], cluster: Sequence[Member]) -> Figure
 
 def _leader_first(cluster: Sequence[Member]) -> list[Member]:
     def leads(member: Member) -> bool:
-        if status := member.ask("/v3/maintenance/status", "POST", "{}"):
+        if status := member.send_request("/v3/maintenance/status", "POST", "{}"):
             return bool(status["leader"] == status["header"]["member_id"])
-        return bool(member.ask("/status")["raftState"] == "StateLeader")
+        return bool(member.send_request("/status")["raftState"] == "StateLeader")
 
     return sorted(cluster, key=leads, reverse=True)
 

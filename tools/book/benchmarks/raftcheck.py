@@ -42,7 +42,7 @@ def table() -> list[str]:
 
 def _finished_tutorial(folder: Path) -> list[str | Path]:
     last = steps.all_of()[-1]
-    step_programs.lay(folder, steps.solution(last.step))
+    step_programs.write_sources(folder, steps.solution(last.step))
     if not (done := step_programs.build(folder, last.step)).ok:
         raise Refusal(
             f"the tutorial's node does not compile:\n{done.tail()}", "fix the errors above"

@@ -103,7 +103,7 @@ def largest_request(box: Sandbox) -> None:
     for member in cluster:
         member.command += ["--max-request-bytes", "100000000", "--election-timeout", "3000"]
     members.begin(cluster)
-    status = cluster[0].ask("/status")
+    status = cluster[0].send_request("/status")
     late = cluster[1 if status and status["lead"] == status["id"] else 0]
     late.end(signal.SIGTERM)
     writer = cluster[2]
@@ -112,7 +112,9 @@ def largest_request(box: Sandbox) -> None:
     request = json.dumps({"key": encode("k0"), "serializable": True})
     for _ in ("from the leader", "from its own disk"):
         late.start()
-        wait_until(lambda: (late.ask("/v3/kv/range", "POST", request) or {}).get("kvs"), "k0")
+        wait_until(
+            lambda: (late.send_request("/v3/kv/range", "POST", request) or {}).get("kvs"), "k0"
+        )
         require_keys(late, 1)
         late.end(signal.SIGKILL)
 

@@ -50,7 +50,7 @@ def transport_check(_: Context) -> Outcome:
         theirs = peers.of_server("peer")
     except peers.Absent as why:
         return Outcome(skipped=f"{why}, so there is no etcd peer to connect to")
-    wrong = transport.talk(theirs, LETTERS)
+    wrong = transport.check_round_trip(theirs, LETTERS)
     return Outcome(1 - bool(wrong), int(bool(wrong)), wrong)
 
 

@@ -68,7 +68,7 @@ def _node(text: str, number: int) -> Iterator[tuple[str, Path]]:
     """A program built from this raft.cpp, and a folder for raftcheck's files."""
     with tempfile.TemporaryDirectory(prefix="book-") as scratch:
         folder = Path(scratch)
-        step_programs.lay(folder, text)
+        step_programs.write_sources(folder, text)
         built = step_programs.build(folder, number)
         if not built.ok:
             raise Refusal(f"step {number} does not compile:\n{built.output[:2000]}")

@@ -16,7 +16,7 @@ def check(_: Context) -> Outcome:
             len(changed),
             f"with {seam.SEAM}, the generated instructions differ: {', '.join(changed)}",
         )
-    found = runs.explore(runs.program(), preemptions=2, seconds=runs.EACH)
+    found = runs.explore(runs.program(), preemptions=2, seconds=runs.SECONDS_PER_TEST)
     if not found.failure:
         return Outcome(len(found.tests), 0, runs.table(found.tests))
     last = found.tests[-1]

@@ -19,7 +19,7 @@ def check(_: Context) -> Outcome:
 def complaint(exercise: Exercise) -> str:
     tree = ReadersTree(exercise)
     verdict = judge.judge(exercise, solutions.solution(exercise), tree=tree)
-    with tree.alone():
+    with tree.locked():
         shutil.rmtree(tree.tree)
     if not verdict.passed:
         return f"the solution fails:\n{verdict.text()}"

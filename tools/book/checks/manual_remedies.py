@@ -106,7 +106,7 @@ def lost_disk(box: Sandbox) -> None:
     add, start, promote = _commands(box, MAINTENANCE, "Adding a member")
 
     def listed(name: str) -> list[dict[str, str]]:
-        return [each for each in one.ask("/members") or [] if each.get("name") == name]
+        return [each for each in one.send_request("/members") or [] if each.get("name") == name]
 
     def repeat(command: str, is_done: Callable[[], object]) -> None:
         """Repeats a membership change on both members, because only the leader promotes."""

@@ -156,7 +156,7 @@ def deleted_segment(box: Sandbox) -> None:
     box.restore_by("raftkv snapshot restore copy", "raftkv")
     moved.rename(segments[-1])
     member.start()
-    wait_until(lambda: member.ask("/status"), "the member has read its log")
+    wait_until(lambda: member.send_request("/status"), "the member has read its log")
     require(members.request(member, "GET", "/kv/late") == "x", "the last write is lost")
 
 
@@ -285,7 +285,9 @@ def _restored_cluster(box: Sandbox, program: str, backup: Path, run: str) -> lis
 
 def _await_publication(cluster: list[Member]) -> None:
     def knows_all(member: Member) -> bool:
-        return sum("clientURLs" in each for each in member.ask("/members") or []) == len(cluster)
+        return sum("clientURLs" in each for each in member.send_request("/members") or []) == len(
+            cluster
+        )
 
     wait_until(lambda: all(map(knows_all, cluster)), "all members have published their URLs")
 

@@ -20,7 +20,7 @@ OLDEST, NEWEST = etcds.VERSIONS[0], etcds.VERSIONS[-1]
 
 def there_and_back(version: str, is_secure: bool, _: Context) -> Outcome:
     def scenario(migration: Migration, etcd: Program) -> None:
-        migration.there_and_back(etcd, Program(code.program("raftetcd")), is_secure)
+        migration.round_trip(etcd, Program(code.program("raftetcd")), is_secure)
 
     return _run(scenario, version, is_secure)
 

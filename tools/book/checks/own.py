@@ -11,7 +11,7 @@ from book.checks.outcome import Context, Outcome, broken
 from book.common.refusal import Refusal
 from book.cpp import cmake
 from book.exercises import workspace
-from book.own import holes, run_tests, steps
+from book.own import run_tests, steps, stubbing
 from book.own.folder import Folder
 from weave import story
 from weave.story import Stage
@@ -50,7 +50,7 @@ def _walk(place: Path, stages: Sequence[Stage], write: Callable[[str], str]) -> 
         for path, book in tree.items():
             text = own.text(path) or ""
             if path.endswith(SOURCES) and text != book:
-                text = holes.filled(_resolved(text), book, write)
+                text = stubbing.filled(_resolved(text), book, write)
                 own.write(path, text)
             if text.replace(REMARK, "") != book:
                 different.append(path)
@@ -77,9 +77,9 @@ def _resolved(text: str) -> str:
 
 def _compile_errors(own: Folder) -> str:
     """Builds the stage's test programs, and returns the compiler's errors, if any."""
-    mirror = run_tests.Mirror(own, run_tests.PLACE / own.stage.name)
+    mirror = run_tests.Mirror(own, run_tests.BUILD_DIR / own.stage.name)
     try:
-        mirror.lay()
+        mirror.sync()
         mirror.configure()
     except Refusal as refusal:
         return str(refusal)

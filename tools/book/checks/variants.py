@@ -17,7 +17,7 @@ def check(_: Context) -> Outcome:
         if exercise.expects:
             complaints[exercise.id] = composition_complaint(exercise)
         elif exercise.kind == "predict" and not exercise.plays:
-            complaints[exercise.id] = program_variant.complaint(exercise)
+            complaints[exercise.id] = program_variant.find_problem(exercise)
     wrong = [f"FAILED {name}: {problem}" for name, problem in complaints.items() if problem]
     return of_errors(len(complaints), wrong, "\n".join(wrong))
 

@@ -123,7 +123,7 @@ def _cases(exercise: Exercise) -> list[dict[str, object]]:
                 "exercise": data,
                 "files": files,
                 "passed": verdict.passed,
-                "lines": verdict.said,
+                "lines": verdict.lines,
             }
         )
     return cases

@@ -88,7 +88,7 @@ def _judged(exercise: Exercise) -> dict[str, Said]:
         ("solution", solutions.solution(exercise)),
     ):
         verdict = judge.judge(exercise, files)
-        lines = verdict.for_author() if name == "solution" else verdict.said
+        lines = verdict.for_author() if name == "solution" else verdict.lines
         said[name] = {"passed": verdict.passed, "broken": verdict.broken, "lines": lines}
     return said
 

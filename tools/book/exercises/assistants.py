@@ -5,9 +5,9 @@ from __future__ import annotations
 from pathlib import Path
 
 NAME = "AGENTS.md"  # the file that assistants read
-LADDER = Path(__file__).with_name("ladder.md").read_text(encoding="utf-8")
+HINT_RULES = Path(__file__).with_name("ladder.md").read_text(encoding="utf-8")
 
 
 def rules(template: Path) -> str:
     """Returns a folder's instructions, with the shared list of help levels inserted."""
-    return template.read_text(encoding="utf-8").replace("@LADDER@\n", LADDER)
+    return template.read_text(encoding="utf-8").replace("@LADDER@\n", HINT_RULES)

@@ -19,7 +19,7 @@ def library() -> str:
     place = BUILD / "setup" / f"backtrace-{digest(SOURCE.read_bytes())[:8]}.so"
     with exclusive(place.with_suffix(".lock")):
         if not place.exists():
-            temporary = place.with_suffix(".draft")
+            temporary = place.with_suffix(".tmp")
             flags = ["-std=c++20", "-O1", "-shared", "-fPIC"]
             if not process.run(["g++", *flags, SOURCE, "-o", temporary], timeout=60).ok:
                 return ""

@@ -20,7 +20,7 @@ from weave.files import write_if_changed
 from weave.lint.rooms import ROOMS
 from weave.locks import exclusive
 
-PLACE = BUILD / "exercises"
+BUILD_DIR = BUILD / "exercises"
 SOURCE = "exercise/exercise.cpp"
 SEAL = "exercise/seal.cpp"
 # With line tables and the standard library's assertions, a crash can name its reason and its line.
@@ -54,22 +54,22 @@ class BuildTree:
         """`seal` is the source of the grader's main(), which reports the test results. Programs
         with a seal have their own build directory."""
         self.exercise, self.seal, self._debugged = exercise, seal, False
-        self._tell: cmake.Tell | None = None
+        self._progress: cmake.Tell | None = None
         # The path is as deep as a stage's tree, because ccache compares relative paths.
-        self.tree = PLACE / exercise.stage
+        self.tree = BUILD_DIR / exercise.stage
         self.where = self.tree / ("sealed" if seal else "b")
 
     @contextmanager
-    def alone(self) -> Iterator[None]:
+    def locked(self) -> Iterator[None]:
         """Locks the tree. Hold the lock from writing the files until the program's last run."""
         self.tree.mkdir(parents=True, exist_ok=True)
         with exclusive(self.tree.with_name(self.tree.name + ".lock")):
             yield
 
-    def build(self, recipe: Recipe, anew: bool = False) -> tuple[process.Done, Path]:
+    def build(self, recipe: Recipe, rebuild: bool = False) -> tuple[process.Done, Path]:
         """Returns the result of the build, and the path that the program has if the build
         succeeded."""
-        lay(self.tree, self._files(recipe))
+        sync_files(self.tree, self._files(recipe))
         sources = ";".join(str(self.tree / path) for path in (SOURCE, SEAL)[: 1 + bool(self.seal)])
         name = recipe.program or f"exercise_{_top_module(recipe.source)}"
         done = self._configure(sources, name)
@@ -79,15 +79,20 @@ class BuildTree:
                 "run ./book start again, or delete build/exercises",
             )
         done = cmake.build(
-            self.where, [name], self._tell, keep_going=True, anew=anew, debugged=self._debugged
+            self.where,
+            [name],
+            self._progress,
+            keep_going=True,
+            anew=rebuild,
+            debugged=self._debugged,
         )
         return done, self.where / name
 
     def _configure(self, sources: str, target: str) -> process.Done:
-        alone = replaced(self.exercise.stage)
+        replaced_sources = replaced(self.exercise.stage)
         if self.seal:  # never in the same translation unit as a student's code
-            alone += f";{self.tree / SEAL}"
-        return cmake.configure(self.tree, self.where, exercise=sources, alone=alone)
+            replaced_sources += f";{self.tree / SEAL}"
+        return cmake.configure(self.tree, self.where, exercise=sources, alone=replaced_sources)
 
     def own(self, name: str) -> Path:
         """Builds one of the exercise's own programs, which contains none of the reader's code."""
@@ -141,19 +146,19 @@ class ReadersTree(BuildTree):
     program needs, because a reader has no compiled stage whose objects could be shared."""
 
     def __init__(
-        self, exercise: Exercise, tell: cmake.Tell | None = None, debugged: bool = False
+        self, exercise: Exercise, progress: cmake.Tell | None = None, debugged: bool = False
     ) -> None:
         super().__init__(exercise)
-        self._tell, self._debugged = tell, debugged
-        self.tree = PLACE / exercise.id.replace("/", ".")
+        self._progress, self._debugged = progress, debugged
+        self.tree = BUILD_DIR / exercise.id.replace("/", ".")
         self.where = self.tree / ("debugged" if debugged else "b")
         self.is_whole = False  # whether the program has turned out to need other sources
 
-    def build(self, recipe: Recipe, anew: bool = False) -> tuple[process.Done, Path]:
-        done, program = super().build(recipe, anew)
+    def build(self, recipe: Recipe, rebuild: bool = False) -> tuple[process.Done, Path]:
+        done, program = super().build(recipe, rebuild)
         if not self.is_whole and self._lacks_a_source(recipe, done):
             self.is_whole = True
-            return super().build(recipe, anew)
+            return super().build(recipe, rebuild)
         return done, program
 
     def _lacks_a_source(self, recipe: Recipe, done: process.Done) -> bool:
@@ -161,11 +166,11 @@ class ReadersTree(BuildTree):
         names = set(UNDEFINED.findall(done.output))
         if not names:
             return False
-        kept = self._files(recipe)
+        selected = self._files(recipe)
         return any(
             f"{name}(" in text
             for path, text in super()._files(recipe).items()
-            if path not in kept and needed.is_in_a_library(path)
+            if path not in selected and needed.is_in_a_library(path)
             for name in names
         )
 
@@ -184,16 +189,16 @@ class ReadersTree(BuildTree):
         files = super()._files(recipe)
         if self.is_whole:
             return files
-        kept = needed.sources(files, model.PLAYER if recipe.program else SOURCE)
+        selected = needed.sources(files, model.PLAYER if recipe.program else SOURCE)
         return {
             path: text
             for path, text in files.items()
             if not path.startswith("diagrams/")
-            and (path in kept or path in NAMED_BY_CMAKE or not path.endswith(".cpp"))
+            and (path in selected or path in NAMED_BY_CMAKE or not path.endswith(".cpp"))
         }
 
 
-def lay(tree: Path, files: dict[str, str]) -> None:
+def sync_files(tree: Path, files: dict[str, str]) -> None:
     """Writes `files` into `tree` and deletes all other sources. Unchanged files are not
     rewritten."""
     for path, text in files.items():

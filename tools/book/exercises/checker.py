@@ -19,8 +19,8 @@ CRASHES = (
     ": broken invariant: ",
     "the program crashes",
 )  # the last is the explorer's
-Answer = dict[str, Any]
-Builder = Callable[[str], Answer]
+Message = dict[str, Any]
+Builder = Callable[[str], Message]
 
 
 @dataclass(frozen=True)
@@ -28,7 +28,7 @@ class Verdict:
     """The result of checking an answer."""
 
     passed: bool
-    said: list[str]  # the lines of the report, failures first
+    lines: list[str]  # the lines of the report, failures first
     broken: bool = False  # the answer did not compile
     printed: list[str] = field(default_factory=list)  # the output of the reader's program
     failed: list[str] = field(default_factory=list)  # the tests that fail on the correct node
@@ -39,40 +39,40 @@ class Verdict:
 
     @property
     def crashed(self) -> bool:
-        return any(sign in line for line in self.said for sign in CRASHES)
+        return any(sign in line for line in self.lines for sign in CRASHES)
 
     def text(self) -> str:
-        return "\n".join(self.said)
+        return "\n".join(self.lines)
 
     def for_author(self) -> list[str]:
         """Returns the report, and the names of surviving mutants, which the reader's report
         omits."""
         hidden = [n for n, passed in self.parts.items() if not passed and n not in self.text()]
-        return [*self.said, *(f"failed: {name}" for name in hidden if name.startswith(KILLS))]
+        return [*self.lines, *(f"failed: {name}" for name in hidden if name.startswith(KILLS))]
 
 
-def _reject_build(name: str) -> Answer:
+def _reject_build(name: str) -> Message:
     raise Refusal(
         f"the checker requested the program {name!r}, but this exercise builds no program"
     )
 
 
-def asked(question: Answer, build: Builder = _reject_build) -> Verdict:
+def send_request(request: Message, build: Builder = _reject_build) -> Verdict:
     """Sends a request to the checker, and calls `build` for each program that the checker needs."""
     if not shutil.which("node"):
         raise Refusal(
             "the exercise checker needs Node.js, which is not installed", "apt-get install nodejs"
         )
-    with process.talk(["node", SCRIPT]) as talk:
-        answer = talk.ask(question)
-        while answer and "build" in answer:
-            answer = talk.ask(build(answer["build"]))
-        if not answer:
+    with process.talk(["node", SCRIPT]) as child:
+        response = child.ask(request)
+        while response and "build" in response:
+            response = child.ask(build(response["build"]))
+        if not response:
             raise Refusal(
-                f"{in_repository(SCRIPT)} returned no result: {talk.complaint()}",
+                f"{in_repository(SCRIPT)} returned no result: {child.complaint()}",
                 "check with node --version that Node.js 18 or newer is installed",
             )
-    verdict = answer["verdict"]
+    verdict = response["verdict"]
     fold = verdict.get("fold")
     return Verdict(
         verdict["passed"],

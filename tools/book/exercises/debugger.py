@@ -29,16 +29,16 @@ def refuse(exercise: Exercise) -> None:
         raise Refusal("gdb is not installed", "apt-get install gdb, or omit --gdb")
 
 
-def program(exercise: Exercise, files: dict[str, str], tell: cmake.Tell | None = None) -> Path:
+def program(exercise: Exercise, files: dict[str, str], progress: cmake.Tell | None = None) -> Path:
     """Builds the exercise's test program with debug information."""
-    tree = ReadersTree(exercise, tell, debugged=True)
+    tree = ReadersTree(exercise, progress, debugged=True)
     if exercise.kind == "kill":
         recipe = Recipe(files["answer.cpp"])
     elif exercise.plays:
         recipe = Recipe("", files, scenario_files.PLAYER)
     else:
         recipe = Recipe(exercise.text("test.cpp"), files)
-    with tree.alone():
+    with tree.locked():
         done, place = tree.build(recipe)
     if not done.ok:
         raise Refusal(cmake.complaints(done.output)[:4000], "fix the reported errors")

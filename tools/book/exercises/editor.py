@@ -15,7 +15,7 @@ from weave.files import write_if_changed
 FILE = "compile_commands.json"
 
 
-def tell(exercise: Exercise) -> None:
+def write_compile_commands(exercise: Exercise) -> None:
     """Writes the file. The reader's headers take precedence over the stage's headers."""
     place = exercise.workspace
     if exercise.step:

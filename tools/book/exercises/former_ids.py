@@ -32,7 +32,7 @@ def successor(name: str) -> str:
     return next((new for each, new in replaced().items() if old in (each, each.split("/")[1])), "")
 
 
-def left(practice: Path, new: str) -> list[Path]:
+def old_folders(practice: Path, new: str) -> list[Path]:
     """Returns the reader's folders of the exercises that the exercise `new` has replaced."""
     places = [practice / old for old, named in replaced().items() if named == new]
     return [place for place in places if place.exists()]

@@ -10,7 +10,7 @@ from book.exercises.grades import Grade, plain, total
 
 def summary(grades: list[Grade]) -> str:
     """Returns the total and a table with one row per exercise, in Markdown."""
-    rows = "".join(f"| {g.name} | {g.score} | {plain(g.most)} |\n" for g in grades)
+    rows = "".join(f"| {g.name} | {g.score} | {plain(g.max_points)} |\n" for g in grades)
     return f"### {total(grades)} points\n\n| exercise | points | of |\n| --- | --: | --: |\n{rows}"
 
 

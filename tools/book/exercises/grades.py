@@ -9,7 +9,8 @@ from book.exercises.model import Exercise
 
 @dataclass(frozen=True)
 class Grade:
-    """A course can set `worth`, the maximum points, and `share`, the fraction that was earned."""
+    """A course can set `course_points`, the maximum points, and `share`, the fraction that was
+    earned."""
 
     exercise: Exercise
     name: str
@@ -18,22 +19,22 @@ class Grade:
     output: str
     seconds: float
     hidden: bool = False
-    worth: float | None = None
+    course_points: float | None = None
     share: float | None = None
     page: str = ""  # the HTML that plays a project's failure
-    doubt: tuple[str, str] | None = None  # why the mark needs a review, and what to do
+    concern: tuple[str, str] | None = None  # why the mark needs a review, and what to do
 
     @property
-    def most(self) -> float:
-        return self.exercise.points if self.worth is None else self.worth
+    def max_points(self) -> float:
+        return self.exercise.points if self.course_points is None else self.course_points
 
     @property
     def score(self) -> float:
-        return plain(self.most * (self.passed if self.share is None else self.share))
+        return plain(self.max_points * (self.passed if self.share is None else self.share))
 
 
 def total(grades: list[Grade]) -> str:
-    return f"{plain(sum(g.score for g in grades))} of {plain(sum(g.most for g in grades))}"
+    return f"{plain(sum(g.score for g in grades))} of {plain(sum(g.max_points for g in grades))}"
 
 
 def plain(points: float) -> float:

@@ -104,7 +104,7 @@ def gradescope(grades: list[Grade], **more: object) -> str:
         {
             "name": g.name,
             "score": g.score,
-            "max_score": plain(g.most),
+            "max_score": plain(g.max_points),
             "status": "passed" if g.passed else "failed",
             "output": g.output,
             "visibility": "after_published" if g.hidden else "visible",
@@ -169,7 +169,7 @@ def show(grades: list[Grade]) -> None:
         (
             g.name,
             str(g.score),
-            f"of {plain(g.most)}",
+            f"of {plain(g.max_points)}",
             "solved" if g.passed else "not yet" if g.started else "not started",
         )
         for g in grades

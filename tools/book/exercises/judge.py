@@ -13,10 +13,10 @@ from book.common.paths import in_repository
 from book.common.refusal import Refusal
 from book.exercises import backtrace, page, step_check, steps, workspace
 from book.exercises.build_tree import BuildTree, ReadersTree, Recipe
-from book.exercises.checker import Answer as Answer
 from book.exercises.checker import Builder as Builder
+from book.exercises.checker import Message as Message
 from book.exercises.checker import Verdict as Verdict
-from book.exercises.checker import asked
+from book.exercises.checker import send_request
 from book.exercises.model import SCENARIO, Edit, Exercise
 from book.scenes import scenario_files
 
@@ -42,7 +42,7 @@ def judge(
     if exercise.step:
         return step_check.judge(exercise, files[steps.SOURCE], where)
     if exercise.kind == "predict":
-        return asked(question_of(exercise) | {"files": files})
+        return send_request(question_of(exercise) | {"files": files})
     if exercise.kind == "compose":
         return _composed(exercise, files, test, build, tree)
     tree = tree or BuildTree(exercise)
@@ -60,13 +60,13 @@ def survivors(exercise: Exercise) -> list[str]:
     source = "" if exercise.plays else exercise.text("test.cpp")
     tree = BuildTree(exercise)
     verdict = _coded(tree, {}, None, source, "test.cpp", {}, exercise.mutants, way="survivors")
-    return [text for text in verdict.said if not text.startswith("✓")]
+    return [text for text in verdict.lines if not text.startswith("✓")]
 
 
 def run_tests(build: Builder, names: dict[str, str], only: str) -> Verdict:
     """The verdict on the tests of a program that somebody else builds, those whose names match."""
     tests = {"runs": "tests", "wrong": [], "invariant": "", "only": only, "scenario": ""}
-    return asked({"way": "code", "files": {}, "names": names, "exercise": tests}, build)
+    return send_request({"way": "code", "files": {}, "names": names, "exercise": tests}, build)
 
 
 def _composed(
@@ -79,20 +79,20 @@ def _composed(
     if exercise.expects and source is None:
         question = question_of(exercise) | {"files": files}
         if chosen and not build:
-            with chosen.alone():
+            with chosen.locked():
                 answer = built("", chosen.player())
-                return asked(question, lambda _: answer)
+                return send_request(question, lambda _: answer)
         player = build or (lambda _: built("", scenario_files.build_player(exercise.stage)))
-        return asked(question, player)
+        return send_request(question, player)
     if build:
-        return asked({"way": "perform", "files": files}, build)
+        return send_request({"way": "perform", "files": files}, build)
     tree = chosen or BuildTree(exercise)
 
-    def program(_: str) -> Answer:
+    def program(_: str) -> Message:
         return built("", tree.own("judge.cpp") if source is None else _hidden(tree, source))
 
-    with tree.alone():
-        return asked({"way": "perform", "files": files}, program)
+    with tree.locked():
+        return send_request({"way": "perform", "files": files}, program)
 
 
 def _hidden(tree: BuildTree, source: str) -> Path:
@@ -120,7 +120,7 @@ def _coded(
     exercise, mutants = tree.exercise, {mutant.name: mutant for mutant in wrong}
     plays = "" if source else scenario_files.PLAYER
 
-    def program(mutant: str) -> Answer:
+    def program(mutant: str) -> Message:
         laid = over | (changed(exercise, mutants[mutant]) if mutant else {})
         done, place = tree.build(Recipe(source, laid, plays))
         if done.timed_out:
@@ -131,14 +131,14 @@ def _coded(
     told = _told(exercise, bool(plays), wrong, only, strict=build is not None)
     question = {"way": way, "files": files, "names": tree.names(name, where), "exercise": told}
     if build:
-        return asked(question, build)
-    with tree.alone():
-        return asked(question, program)
+        return send_request(question, build)
+    with tree.locked():
+        return send_request(question, program)
 
 
 def _told(
     exercise: Exercise, plays: bool, wrong: tuple[Edit, ...], only: str, strict: bool
-) -> Answer:
+) -> Message:
     """What code.js has to know of an exercise in C++."""
     return {
         "runs": "scenario" if plays else "tests",
@@ -151,7 +151,7 @@ def _told(
     }
 
 
-def question_of(exercise: Exercise) -> Answer:
+def question_of(exercise: Exercise) -> Message:
     """What whoever gives marks asks the script, but for the files."""
     if exercise.kind == "predict" or exercise.expects:
         return {"way": exercise.kind, "exercise": page.data(exercise)}
@@ -168,7 +168,7 @@ def changed(exercise: Exercise, mutant: Edit) -> dict[str, str]:
     return {mutant.file: mutant.apply(workspace.tree(exercise.stage), where)}
 
 
-def built(said: str, program: Path | None) -> Answer:
+def built(said: str, program: Path | None) -> Message:
     """What the script is told of a build. The program will say where it falls."""
     return {
         "said": said,
@@ -189,7 +189,7 @@ def run_program(exercise: Exercise) -> str:
             )
         return exercise.text(SCENARIO)
     tree = BuildTree(exercise)
-    with tree.alone():
+    with tree.locked():
         ran = process.run([tree.own("program.cpp")], timeout=LIMIT, errors_too=False)
     if not ran.ok:
         why = "did not finish" if ran.timed_out else f"ended with exit code {ran.code}"

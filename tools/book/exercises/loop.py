@@ -39,19 +39,19 @@ MARKS = {"": "", "started": "started", "passed": "✓ solved", "shown": "solutio
 
 def pick(name: str | None) -> Exercise:
     exercises = model.load_all()
-    progress.bring_along(exercises)
+    progress.migrate_numbered_ids(exercises)
     chosen = model.find(name, exercises) if name else progress.latest(exercises)
     workspace.migrate(chosen)
     if name and chosen.id == former_ids.successor(old := model.meant(name)):
         terminal.line(f"{old} has been replaced by {chosen.id}.")
-        for place in former_ids.left(model.PRACTICE, chosen.id):
+        for place in former_ids.old_folders(model.PRACTICE, chosen.id):
             terminal.line(f"Your work on the old exercise is still in {shown(place)}.")
     return chosen
 
 
 def list_exercises() -> None:
     exercises = model.load_all()
-    progress.bring_along(exercises)
+    progress.migrate_numbered_ids(exercises)
     data = progress.load()
     if not exercises:
         terminal.line("There are no exercises yet.")
@@ -98,7 +98,7 @@ def start(exercise: Exercise) -> None:
         files = _fresh(exercise)
         others = workspace.companions(exercise)
     workspace.write(exercise.workspace, files | others)
-    editor.tell(exercise)
+    editor.write_compile_commands(exercise)
     progress.note(exercise, state="started", hints=0)
     terminal.line()
     terminal.line(
@@ -123,7 +123,7 @@ def _fresh(exercise: Exercise) -> dict[str, str]:
 def check(exercise: Exercise, only: str = "") -> bool:
     """`only` is a filter of tests' names: the others are not run, and no mark is set."""
     files = workspace.readers_files(exercise)
-    editor.tell(exercise)  # the checkout may have been moved since
+    editor.write_compile_commands(exercise)  # the checkout may have been moved since
     if exercise.step:
         step_check.prepare()
     with terminal.Step(f"Checking {exercise.id}") as step:
@@ -132,7 +132,7 @@ def check(exercise: Exercise, only: str = "") -> bool:
         step.ok, step.note = verdict.passed, "passed" if verdict.passed else "not yet"
     if only:
         terminal.line()
-        _lines(verdict.said)
+        _lines(verdict.lines)
         heard(verdict)
         terminal.line(
             f"\nOnly tests that match {only} were run. For the full check, run ./book check "
@@ -171,7 +171,7 @@ def debug(exercise: Exercise, only: str = "", for_editor: bool = False) -> bool:
             verdict = judge.judge(exercise, files, exercise.workspace, tree=_tree(exercise, step))
             step.ok = verdict.passed
         if verdict.broken:
-            _lines(verdict.said)
+            _lines(verdict.lines)
             return False
         if not verdict.failed and not for_editor:
             terminal.line(
@@ -201,7 +201,7 @@ def _debug_step(exercise: Exercise, files: dict[str, str], only: str, for_editor
     with terminal.Step(f"Finding a failing run of {exercise.id}") as step:
         verdict = judge.judge(exercise, files, exercise.workspace, only=only)
         step.ok = verdict.passed
-    _lines(verdict.said)
+    _lines(verdict.lines)
     if not (inputs := step_check.failed_inputs(verdict)):
         return verdict.passed
     terminal.line(
@@ -214,7 +214,7 @@ def _debug_step(exercise: Exercise, files: dict[str, str], only: str, for_editor
 def _tell(exercise: Exercise, verdict: judge.Verdict, untouched: bool) -> None:
     terminal.line()
     is_expected = untouched and not verdict.passed and not exercise.step
-    _lines(_brief(verdict.said) if is_expected else _folded(verdict))
+    _lines(_brief(verdict.lines) if is_expected else _folded(verdict))
     heard(verdict)
     _unheard(exercise)
     if verdict.crashed and not exercise.step:
@@ -269,10 +269,10 @@ def _brief(said: list[str]) -> list[str]:
 def _folded(verdict: judge.Verdict) -> list[str]:
     """The first failure. Others, if they are long, as a number, where they can be asked for."""
     if not verdict.fold or not verdict.failed:
-        return verdict.said
+        return verdict.lines
     begin, end, count = verdict.fold
     more = f"    … and {count} more; use --filter '*' to show all failures"
-    return [*verdict.said[:begin], more, *verdict.said[end:]]
+    return [*verdict.lines[:begin], more, *verdict.lines[end:]]
 
 
 def heard(verdict: judge.Verdict) -> None:
@@ -435,8 +435,9 @@ def solution(exercise: Exercise, print_only: bool) -> None:
     terminal.line(f"Run it with ./book check {exercise.id}.")
     if exercise.step:
         terminal.line(
-            f"Only these functions were replaced: {', '.join(steps.asked_for(exercise))}. If the "
-            f"check still fails, compare the others with ./book solution {exercise.id} --print."
+            f"Only these functions were replaced: {', '.join(steps.solved_functions(exercise))}. "
+            "If the check still fails, compare the others with "
+            f"./book solution {exercise.id} --print."
         )
 
 

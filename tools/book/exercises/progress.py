@@ -62,14 +62,14 @@ def _read() -> Marks:
     return {"exercises": {}}
 
 
-def _change(exercise: Exercise, how: Callable[[Marks], None]) -> None:
+def _change(exercise: Exercise, update: Callable[[Marks], None]) -> None:
     PRACTICE.mkdir(exist_ok=True)
     with exclusive(PROGRESS.with_suffix(".lock")):
         data = _read()
         entry = data["exercises"].setdefault(exercise.id, {})
         for name, value in (("state", "started"), ("hints", 0), ("tries", 0)):
             entry.setdefault(name, value)
-        how(entry)
+        update(entry)
         entry["touched"] = round(time.time(), 3)
         _write(data)
 
@@ -80,7 +80,7 @@ def _write(data: Marks) -> None:
     temporary.replace(PROGRESS)
 
 
-def bring_along(exercises: list[Exercise]) -> None:
+def migrate_numbered_ids(exercises: list[Exercise]) -> None:
     """Renames the folders and progress entries of releases whose exercise IDs had chapter
     numbers."""
     known = {each.id: each.workspace for each in exercises}

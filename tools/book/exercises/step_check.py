@@ -14,7 +14,7 @@ from pathlib import Path
 from book.common import process, sources, terminal
 from book.common.paths import shown
 from book.exercises import backtrace, step_programs, steps
-from book.exercises.checker import Verdict, asked
+from book.exercises.checker import Verdict, send_request
 from book.exercises.model import Exercise
 from book.raftcheck import program
 from book.setup import versions
@@ -36,18 +36,22 @@ def prepare() -> None:
 
 def judge(exercise: Exercise, text: str, where: Path | None = None) -> Verdict:
     """Checks a raft.cpp. If `where` is given, the program and a failure's page are kept there."""
-    step_programs.PLACE.mkdir(parents=True, exist_ok=True)
-    with tempfile.TemporaryDirectory(dir=step_programs.PLACE) as scratch:
+    step_programs.BUILD_DIR.mkdir(parents=True, exist_ok=True)
+    with tempfile.TemporaryDirectory(dir=step_programs.BUILD_DIR) as scratch:
         folder = where / OUT if where else Path(scratch)
         shutil.rmtree(folder, ignore_errors=True)  # an earlier failure's page would mislead
-        step_programs.lay(folder, text)
+        step_programs.write_sources(folder, text)
         built = step_programs.build(folder, exercise.step)
         if not built.ok:
             return unbuilt(built, where)
         verdict = tested(exercise, [shown(folder / step_programs.PROGRAM)], folder, bool(where))
         if CRASHED in verdict.text() and (number := _crashing_line(folder)):
             code = text.split("\n")[number - 1].strip()
-            verdict.said[:0] = [f"✗ the node crashed at {_name(where)}:{number}", f"    {code}", ""]
+            verdict.lines[:0] = [
+                f"✗ the node crashed at {_name(where)}:{number}",
+                f"    {code}",
+                "",
+            ]
         return verdict
 
 
@@ -82,15 +86,15 @@ def unbuilt(built: process.Done, where: Path | None = None) -> Verdict:
         return Verdict(False, ["✗ the compiler did not finish in time"], broken=True)
     name = _name(where)
     report = re.sub(rf"(?m)^(?:\./)?{re.escape(steps.SOURCE)}(?=:)", lambda _: name, built.output)
-    errors = asked({"way": "errors", "said": report}).said
+    errors = send_request({"way": "errors", "said": report}).lines
     return Verdict(False, ["✗ it does not compile", *(f"    {e}" for e in errors)], broken=True)
 
 
 def tested(
-    exercise: Exercise, node: Sequence[str], out: Path, is_kept: bool = False, jobs: int = 0
+    exercise: Exercise, node: Sequence[str], out: Path, keep_files: bool = False, jobs: int = 0
 ) -> Verdict:
     """Runs raftcheck on the command `node` until something fails. The verdict refers to the files
-    in `out` only if that folder `is_kept`."""
+    in `out` only if that folder `keep_files`."""
     options = ["--jobs", str(jobs)] if jobs else []
     milestone = steps.milestone(exercise)
     for test in _tests(exercise):
@@ -98,7 +102,7 @@ def tested(
         if not done.ok:
             lines = done.output.rstrip().splitlines()
             # raftcheck recommends a chapter, but the step's page is the place to look.
-            omitted = ("Read:", *(() if is_kept else FILES))
+            omitted = ("Read:", *(() if keep_files else FILES))
             report = [line for line in lines if not line.startswith(omitted)]
             report.append(f"Rules:   {steps.page_of(exercise)} in the book")
             if done.timed_out:

@@ -7,7 +7,7 @@ from book.common import terminal
 from book.common.paths import shown
 from book.common.refusal import Refusal
 from book.exercises import steps, workspace
-from book.exercises.checker import asked
+from book.exercises.checker import send_request
 from book.exercises.model import Exercise
 from book.exercises.steps import SOURCE
 
@@ -24,7 +24,7 @@ def first_files(exercise: Exercise) -> dict[str, str]:
     if latest is None:
         return workspace.starter(exercise)
     texts = {latest.id: workspace.readers_files(latest)[SOURCE]}
-    edited = asked({"way": "carry", "exercise": steps.data(exercise), "texts": texts})
+    edited = send_request({"way": "carry", "exercise": steps.data(exercise), "texts": texts})
     if not edited.passed:
         raise Refusal(
             f"cannot continue from {latest.id}: {edited.text()}",
@@ -35,9 +35,9 @@ def first_files(exercise: Exercise) -> dict[str, str]:
 
 def solved(exercise: Exercise) -> dict[str, str]:
     """The reader's file with the book's version of this step's functions."""
-    is_there = (exercise.workspace / SOURCE).exists()
-    files = workspace.readers_files(exercise) if is_there else first_files(exercise)
-    edited = asked({"way": "solve", "exercise": steps.data(exercise), "text": files[SOURCE]})
+    exists = (exercise.workspace / SOURCE).exists()
+    files = workspace.readers_files(exercise) if exists else first_files(exercise)
+    edited = send_request({"way": "solve", "exercise": steps.data(exercise), "text": files[SOURCE]})
     if not edited.passed:
         terminal.warn(f"{edited.text()}, so the book's whole file replaces it")
         return {SOURCE: steps.solution(exercise.step)}

@@ -14,8 +14,8 @@ from book.exercises import steps
 from weave.digests import digest, digest_of_files
 from weave.locks import exclusive
 
-PLACE = BUILD / "evening"
-GLUE = steps.HOME / "glue"
+BUILD_DIR = BUILD / "evening"
+GLUE = steps.STEPS_DIR / "glue"
 PROGRAM = "raft"
 NODE = ("protocol.cpp", "main.cpp")  # the glue of a node for raftcheck
 COMPILE_TIMEOUT = 120  # seconds
@@ -27,18 +27,19 @@ def compiler() -> str:
     return next(filter(shutil.which, cmake.QUICK), "c++")
 
 
-def lay(folder: Path, text: str, glue: Sequence[str] = NODE) -> None:
+def write_sources(folder: Path, text: str, glue: Sequence[str] = NODE) -> None:
     """Puts everything that `build` reads into a folder, so that a sandbox needs nothing else."""
     (folder / "glue").mkdir(parents=True, exist_ok=True)
     (folder / steps.SOURCE).write_text(text, encoding="utf-8")
     for name in (steps.HEADER, "glue/bind.cpp", "glue/bound_raft.hpp"):
-        shutil.copyfile(steps.HOME / name, folder / name)
+        shutil.copyfile(steps.STEPS_DIR / name, folder / name)
     for source in glue:
         shutil.copyfile(_object_of(GLUE / source), folder / "glue" / f"{source}.o")
 
 
 def build(folder: Path, step: int, sandbox: Sequence[str] = ()) -> process.Done:
-    """Builds PROGRAM in a folder that `lay` has filled. `sandbox` precedes the command."""
+    """Builds PROGRAM in a folder that `write_sources` has filled. `sandbox` precedes the
+    command."""
     objects = sorted(str(path.relative_to(folder)) for path in folder.glob("glue/*.o"))
     options = [*FLAGS, *steps.WARNINGS, "-g", f"-DSTEP={step}", "-I."]
     command = [*sandbox, compiler(), *options, "glue/bind.cpp", *objects, "-o", PROGRAM]
@@ -48,20 +49,22 @@ def build(folder: Path, step: int, sandbox: Sequence[str] = ()) -> process.Done:
 def _object_of(source: Path) -> Path:
     """Returns the cached object file of a glue source. It is optimised, because parsing JSON takes
     most of a node's time."""
-    read = [source, steps.HOME / steps.HEADER, *sorted(GLUE.glob("*.hpp"))]
-    version = digest(digest_of_files(read, steps.HOME), compiler(), *FLAGS)[:16]
-    made = PLACE / "glue" / f"{source.stem}-{version}.o"
-    made.parent.mkdir(parents=True, exist_ok=True)
-    with exclusive(made.with_name(f"{source.stem}.lock")):
-        if not made.exists():
-            draft = made.with_suffix(".draft")
+    read = [source, steps.STEPS_DIR / steps.HEADER, *sorted(GLUE.glob("*.hpp"))]
+    version = digest(digest_of_files(read, steps.STEPS_DIR), compiler(), *FLAGS)[:16]
+    object_file = BUILD_DIR / "glue" / f"{source.stem}-{version}.o"
+    object_file.parent.mkdir(parents=True, exist_ok=True)
+    with exclusive(object_file.with_name(f"{source.stem}.lock")):
+        if not object_file.exists():
+            temporary = object_file.with_suffix(".tmp")
             cached = ["ccache"] if shutil.which("ccache") else []
             command = [*cached, compiler(), *FLAGS, "-O1", "-I.", "-c", f"glue/{source.name}"]
-            done = process.run([*command, "-o", draft], cwd=steps.HOME, timeout=cmake.PATIENCE)
+            done = process.run(
+                [*command, "-o", temporary], cwd=steps.STEPS_DIR, timeout=cmake.PATIENCE
+            )
             if not done.ok:
                 raise Refusal(
                     f"{in_repository(source)} does not compile:\n{done.tail(12)}",
                     "undo any change with git checkout exercises/evening",
                 )
-            draft.replace(made)
-    return made
+            temporary.replace(object_file)
+    return object_file

@@ -18,7 +18,7 @@ from book.common.refusal import Refusal
 from book.exercises import holes, model
 from book.exercises.model import Exercise
 
-HOME = EXERCISES / model.EVENING
+STEPS_DIR = EXERCISES / model.EVENING
 SOURCE = "raft.cpp"
 HEADER = "node.hpp"
 END = "};\n"  # of the struct, and of the file
@@ -33,7 +33,7 @@ FEATURES = ("persistence", "exactly-once")  # each is declared from the step of 
 
 def all_of() -> list[Exercise]:
     """The steps, in order."""
-    found = [model.load(file.parent) for file in HOME.glob(f"*/{model.FILE}")]
+    found = [model.load(file.parent) for file in STEPS_DIR.glob(f"*/{model.FILE}")]
     return sorted(found, key=lambda exercise: exercise.step)
 
 
@@ -69,19 +69,19 @@ def schedule_of(exercise: Exercise, run: str) -> Path:
 
 
 def header() -> str:
-    return (HOME / HEADER).read_text(encoding="utf-8")
+    return (STEPS_DIR / HEADER).read_text(encoding="utf-8")
 
 
 def solution(number: int) -> str:
     """The book's file after this step; step 0 is the empty struct."""
     if number == 0:
         return SECTION.split(solution(1))[0] + END
-    return _evaluated(number, (HOME / SOURCE).stat().st_mtime_ns)
+    return _evaluated(number, (STEPS_DIR / SOURCE).stat().st_mtime_ns)
 
 
 @cache
 def _evaluated(number: int, _modified: int) -> str:
-    done = process.run(["unifdef", "-x2", f"-DSTEP={number}", HOME / SOURCE])
+    done = process.run(["unifdef", "-x2", f"-DSTEP={number}", STEPS_DIR / SOURCE])
     if not done.ok:
         raise Refusal(
             f"unifdef failed: {done.tail(3)}", "apt-get install unifdef, or fix the guard"
@@ -94,7 +94,7 @@ def functions(text: str) -> dict[str, str]:
     return {found[1]: found[0] for found in FUNCTION.finditer(text)}
 
 
-def asked_for(exercise: Exercise) -> dict[str, str]:
+def solved_functions(exercise: Exercise) -> dict[str, str]:
     """The solution of each function that the reader writes or changes in this step."""
     before = functions(solution(exercise.step - 1))
     new = {hole.symbol for hole in exercise.holes}
@@ -154,4 +154,8 @@ def data(exercise: Exercise) -> dict[str, Any]:
 
 
 def _changes(exercise: Exercise) -> dict[str, Any]:
-    return {"number": exercise.step, "section": section(exercise), "functions": asked_for(exercise)}
+    return {
+        "number": exercise.step,
+        "section": section(exercise),
+        "functions": solved_functions(exercise),
+    }

@@ -29,14 +29,14 @@ def has(exercise: Exercise) -> bool:
 
 def record(exercise: Exercise) -> None:
     tree = BuildTree(exercise)
-    with tree.alone():
+    with tree.locked():
         (exercise.path / CONVERSATION).write_text(_conversation(exercise, tree), encoding="utf-8")
 
 
 def problem(exercise: Exercise) -> str:
     """Returns a problem if the conversation is outdated or a test detects the bug, or else ""."""
     tree = BuildTree(exercise)
-    with tree.alone():
+    with tree.locked():
         if _conversation(exercise, tree) != exercise.text(CONVERSATION):
             place = in_repository(exercise.path / CONVERSATION)
             return (

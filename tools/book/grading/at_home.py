@@ -20,14 +20,14 @@ from book.common import process
 from book.common.refusal import Refusal
 from book.exercises import checker
 from book.grading import handed_in, symbols, watching
-from book.grading.unfit import REFUSED, Unfit
+from book.grading.invalid_submission import REFUSED, InvalidSubmission
 
 MANIFEST = "exercise.json"
 BUILD = "sealed"  # the folder in which commands run
-WRONG = "wrong"  # has a folder for each mutant, with the files that differ
+MUTANTS_DIR = "wrong"  # has a folder for each mutant, with the files that differ
 TEST = "exercise/exercise.cpp"
 NEEDS = "README.md lists the packages to install"
-ELSEWHERE = "open this folder in its container or as a codespace; see README.md"
+USE_CONTAINER = "open this folder in its container or as a codespace; see README.md"
 # The architectures of students' laptops, and their usual names. given/ has the files for the
 # teacher's architecture, and a folder that is named after the other one has those that differ.
 MACHINES = {"x86_64": "x86-64", "aarch64": "arm64"}
@@ -35,47 +35,52 @@ SYSTEM_LIBRARY = re.compile(r"/usr/lib/\w+-linux-gnu/(lib[^/]+)$")
 
 
 class Programs:
-    """Builds programs from a student's files and given/. `kept` caches compiled objects."""
+    """Builds programs from a student's files and given/. `cache_dir` caches compiled objects."""
 
-    def __init__(self, given: Path, files: dict[str, str], scratch: Path, kept: Path) -> None:
-        self.given, self.files, self.scratch, self.kept = given, files, scratch, kept
+    def __init__(self, given: Path, files: dict[str, str], scratch: Path, cache_dir: Path) -> None:
+        self.given, self.files, self.scratch, self.cache_dir = given, files, scratch, cache_dir
         self.manifest: dict[str, Any] = json.loads((given / MANIFEST).read_text("utf-8"))
         self.count = 0
         self.machine = platform.machine()
 
-    def program(self, wrong: str) -> checker.Answer:
+    def program(self, wrong: str) -> checker.Message:
         if platform.system() != "Linux" or self.machine not in self.manifest["machines"]:
             names = " and ".join(MACHINES.get(name, name) for name in self.manifest["machines"])
-            raise Refusal(f"this exercise is precompiled for Linux on {names}", ELSEWHERE)
+            raise Refusal(f"this exercise is precompiled for Linux on {names}", USE_CONTAINER)
         self.count += 1
         tree = self._tree(wrong)
         if "program" in self.manifest:
             return self._with_launcher("", tree / self.manifest["program"])
         where = tree / BUILD
-        said = ""
+        build_output = ""
         for words in map(_for_this_system, self.manifest["steps"]):
             done = self._compile(words, where) if "-c" in words else _run(words, where)
-            said += done.output
+            build_output += done.output
             if not done.ok:
-                return {"said": said, "program": None}
+                return {"said": build_output, "program": None}
         if not wrong:
-            mine = symbols.read(where / path for path in self.manifest["rebuilt"])
+            student_symbols = symbols.read(where / path for path in self.manifest["rebuilt"])
             right = symbols.Symbols(**{k: frozenset(v) for k, v in self.manifest["right"].items()})
             symbols.refuse(
-                mine, right, frozenset(self.manifest["others"]), bool(self.manifest["wrong"])
+                student_symbols,
+                right,
+                frozenset(self.manifest["others"]),
+                bool(self.manifest["wrong"]),
             )
-        return self._with_launcher(said, where / self.manifest["target"])
+        return self._with_launcher(build_output, where / self.manifest["target"])
 
     def _tree(self, wrong: str) -> Path:
         tree = self.scratch / f"tree{self.count}"
-        shutil.copytree(self.given, tree, ignore=shutil.ignore_patterns(WRONG, *MACHINES))
+        shutil.copytree(self.given, tree, ignore=shutil.ignore_patterns(MUTANTS_DIR, *MACHINES))
         layers = [Path(), Path(self.machine)]
         if wrong:
-            layers += [layer / WRONG / str(self.manifest["wrong"].index(wrong)) for layer in layers]
+            layers += [
+                layer / MUTANTS_DIR / str(self.manifest["wrong"].index(wrong)) for layer in layers
+            ]
         for layer in (self.given / layer for layer in layers[1:]):
             if layer.is_dir():
                 shutil.copytree(
-                    layer, tree, ignore=shutil.ignore_patterns(WRONG), dirs_exist_ok=True
+                    layer, tree, ignore=shutil.ignore_patterns(MUTANTS_DIR), dirs_exist_ok=True
                 )
         for path, text in self.files.items():
             place = tree / (TEST if path == "answer.cpp" else path)
@@ -89,17 +94,19 @@ class Programs:
         kinds = (".hpp", ".cpp") if name in self.manifest["rebuilt"] else (".hpp",)
         read = sorted(path for path in where.parent.rglob("*.?pp") if path.suffix in kinds)
         texts = [path.read_bytes() for path in read] + [(self.given / MANIFEST).read_bytes()]
-        kept = self.kept / hashlib.sha256(repr((self.machine, words, texts)).encode()).hexdigest()
+        cache_file = (
+            self.cache_dir / hashlib.sha256(repr((self.machine, words, texts)).encode()).hexdigest()
+        )
         (where / name).parent.mkdir(parents=True, exist_ok=True)
-        if kept.exists():
-            shutil.copyfile(kept, where / name)
+        if cache_file.exists():
+            shutil.copyfile(cache_file, where / name)
             return process.Done(0, "", 0.0)
         if (done := _run(words, where)).ok:
-            self.kept.mkdir(parents=True, exist_ok=True)
-            Path(shutil.copyfile(where / name, kept.with_suffix(".draft"))).replace(kept)
+            self.cache_dir.mkdir(parents=True, exist_ok=True)
+            Path(shutil.copyfile(where / name, cache_file.with_suffix(".tmp"))).replace(cache_file)
         return done
 
-    def _with_launcher(self, said: str, program: Path) -> checker.Answer:
+    def _with_launcher(self, build_output: str, program: Path) -> checker.Message:
         program.chmod(0o755)  # an archive may have lost the permission
         start = watching.write_launcher(
             self.scratch / f"start{self.count}",
@@ -110,7 +117,7 @@ class Programs:
             until=time.monotonic() + watching.MAX_SECONDS,
             user=None,
         )
-        return {"said": said, "program": str(start), "watched": str(program)}
+        return {"said": build_output, "program": str(start), "watched": str(program)}
 
 
 def _for_this_system(words: list[str]) -> list[str]:
@@ -148,13 +155,15 @@ def check(sheet: Path, name: str) -> tuple[bool, str]:
         files = handed_in.files(sheet, name, manifest["files"])
         with tempfile.TemporaryDirectory(prefix="check-") as scratch:
             programs = Programs(given, files, Path(scratch), sheet / "build")
-            verdict = checker.asked(manifest["question"] | {"files": files}, programs.program)
-        passed, said = verdict.passed, verdict.text()
+            verdict = checker.send_request(
+                manifest["question"] | {"files": files}, programs.program
+            )
+        passed, report = verdict.passed, verdict.text()
         if verdict.printed:
             print("\n".join(verdict.printed), file=sys.stderr)
-    except Unfit as refusal:
-        passed, said = False, REFUSED + str(refusal)
-    return passed, said + handed_in.unread(sheet / name, manifest["files"])
+    except InvalidSubmission as refusal:
+        passed, report = False, REFUSED + str(refusal)
+    return passed, report + handed_in.unread(sheet / name, manifest["files"])
 
 
 def main(sheet: Path, words: list[str]) -> int:
@@ -163,19 +172,19 @@ def main(sheet: Path, words: list[str]) -> int:
         "/".join(p.parts[-4:-2]) for p in sheet.glob(f"*/*/{handed_in.GIVEN}/{MANIFEST}")
     )
     typed = [f"{Path(word).resolve()}/" for word in words] + [f"/{word}/" for word in words]
-    meant = [name for name in names if any(f"/{name.split('/')[1]}/" in word for word in typed)]
-    if len(words) != 1 or len(meant) != 1:
+    matching = [name for name in names if any(f"/{name.split('/')[1]}/" in word for word in typed)]
+    if len(words) != 1 or len(matching) != 1:
         print(f"usage: ./check CHAPTER/EXERCISE, one of {', '.join(names)}", file=sys.stderr)
         return 2
     process.heed_signals()
     try:
-        passed, said = check(sheet, meant[0])
+        passed, report = check(sheet, matching[0])
     except Refusal as refusal:
         print(refusal, file=sys.stderr)
         return 2
     except KeyboardInterrupt:
         return 130
-    print(said)
+    print(report)
     return 0 if passed else 1
 
 

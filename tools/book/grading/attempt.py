@@ -22,7 +22,7 @@ from book.grading.watching import MAX_SECONDS, NO_ASSEMBLY
 
 COMPILING = 60  # CPU seconds
 BUILDS = Limits(memory=3_000_000_000, seconds=COMPILING)
-INSIDE = Path("/judged")
+SANDBOX_DIR = Path("/judged")
 
 
 class Attempt:
@@ -35,7 +35,7 @@ class Attempt:
         self.until = time.monotonic() + MAX_SECONDS
         self.programs = 0
 
-    def program(self, wrong: str = "") -> judge.Answer:
+    def program(self, wrong: str = "") -> judge.Message:
         """Builds the program that the checker requests, with the mutant `wrong` if one is named."""
         if self.ready.paper.exercise.kind == "compose":
             program = self.ready.paper.folder / PROGRAM
@@ -46,19 +46,19 @@ class Attempt:
             done = self._compile(tree, where)
             if done.timed_out:
                 return {"said": "", "program": None, "late": MAX_SECONDS // 60}
-            made = tree / "sealed" / self.ready.target
-            if not done.ok or not made.is_file():
+            executable = tree / "sealed" / self.ready.target
+            if not done.ok or not executable.is_file():
                 return {"said": done.output, "program": None}
             self._check_symbols(tree)
-            kept = self.scratch / f"program{self.programs}"
-            shutil.move(made, kept)
+            program_copy = self.scratch / f"program{self.programs}"
+            shutil.move(executable, program_copy)
         if self.sandbox.user is not None:
-            os.chown(kept, 0, 0)
-        readable = kept  # used to find the function in which the program crashed
+            os.chown(program_copy, 0, 0)
+        readable = program_copy  # used to find the function in which the program crashed
         if self.sandbox.user is None:
-            readable = shutil.copyfile(kept, kept.with_suffix(".readable"))
-        kept.chmod(0o111)  # the program must not read its own file
-        return self._with_launcher(done.output, kept, readable)
+            readable = shutil.copyfile(program_copy, program_copy.with_suffix(".readable"))
+        program_copy.chmod(0o111)  # the program must not read its own file
+        return self._with_launcher(done.output, program_copy, readable)
 
     @contextmanager
     def _tree(self, wrong: str) -> Iterator[tuple[Path, Path]]:
@@ -67,7 +67,7 @@ class Attempt:
         with ExitStack() as after:
             copied = self.scratch / "tree"
             if not self.sandbox.wraps:  # without bubblewrap, both paths must be the same
-                after.enter_context(BuildTree(self.ready.paper.exercise).alone())
+                after.enter_context(BuildTree(self.ready.paper.exercise).locked())
                 shutil.rmtree(copied := where, ignore_errors=True)
             after.callback(shutil.rmtree, copied, ignore_errors=True)
             process.run(["cp", "-a", "--reflink=auto", self.ready.tree(wrong), copied])
@@ -88,11 +88,11 @@ class Attempt:
         places = [
             Place(tree, where),
             Place(tree / "sealed", where / "sealed", writable=True),
-            Place(cache, INSIDE / "ccache", writable=True),
+            Place(cache, SANDBOX_DIR / "ccache", writable=True),
             Place(headers.PLACE, headers.PLACE),
         ]
         settings = cmake.cache_env() | NO_ASSEMBLY
-        settings["CCACHE_DIR"] = str(INSIDE / "ccache" if self.sandbox.wraps else cache)
+        settings["CCACHE_DIR"] = str(SANDBOX_DIR / "ccache" if self.sandbox.wraps else cache)
         return process.run(
             [
                 *self.sandbox.command(places, where / "sealed", BUILDS),
@@ -115,10 +115,10 @@ class Attempt:
         tests = self.ready.paper.exercise.kind == "kill"
         symbols.refuse(symbols.read(new), self.ready.right, self.ready.others, tests)
 
-    def _with_launcher(self, said: str, program: Path, readable: Path) -> judge.Answer:
+    def _with_launcher(self, build_output: str, program: Path, readable: Path) -> judge.Message:
         """Wraps the program in a launcher, which runs it in the sandbox."""
         number, self.programs = self.programs, self.programs + 1
-        inside = INSIDE / "program" if self.sandbox.wraps else program
+        inside = SANDBOX_DIR / "program" if self.sandbox.wraps else program
         places = [Place(program, inside)]
         inputs = Place(Path(INPUT_FOLDER), Path(INPUT_FOLDER), writable=True)
         start = watching.write_launcher(
@@ -130,4 +130,4 @@ class Attempt:
             until=self.until,
             user=self.sandbox.user,
         )
-        return {"said": said, "program": str(start), "watched": str(readable)}
+        return {"said": build_output, "program": str(start), "watched": str(readable)}

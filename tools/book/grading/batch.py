@@ -33,12 +33,12 @@ from book.grading import (
 )
 from book.grading import course as courses
 from book.grading.course import Course
+from book.grading.invalid_submission import REFUSED
 from book.grading.marks import NOT_STARTED, Ready
 from book.grading.prepared import Paper
-from book.grading.review import Doubt, Review
+from book.grading.review import Concern, Review
 from book.grading.sandbox import Sandbox
 from book.grading.submissions import Submission
-from book.grading.unfit import REFUSED
 from book.setup import install
 from book.teaching import milestones
 from weave.digests import digest
@@ -109,22 +109,22 @@ def run(
     terminal.line(f"Sandbox: {box.name}")
     ready = prepare(course, box)
     batch = Batch(course, out)
-    batch.review.add(*course.doubts, *review.of_submissions(directory, found))
+    batch.review.add(*course.concerns, *review.of_submissions(directory, found))
     if not box.wraps and any(item.milestone for item in course.items):
         problem = "without bubblewrap, a project's nodes can communicate outside the simulation"
-        batch.review.add(Doubt("", problem, "grade where bubblewrap works", withholds=False))
+        batch.review.add(Concern("", problem, "grade where bubblewrap works", withholds=False))
     batch.review.add(
-        *lateness.doubts(course, submitted), *(sheet.doubts(submitted) if sheet else ())
+        *lateness.concerns(course, submitted), *(sheet.concerns(submitted) if sheet else ())
     )
-    workers = min(jobs or os.cpu_count() or 1, sandbox.AT_ONCE) if box.wraps else 1
+    workers = min(jobs or os.cpu_count() or 1, sandbox.MAX_SANDBOXES) if box.wraps else 1
     with terminal.Step(f"Grading {len(found)} submission{'s' * (len(found) != 1)}") as step:
-        _judge(batch, found, ready, workers, step)
+        _grade_submission(batch, found, ready, workers, step)
         step.ok = not batch.failed
         if batch.unchanged:
             step.note = f"{batch.unchanged} unchanged"
     write_if_changed(batch.out / TABLE, table(batch, submitted))
-    for name, why in batch.failed.items():
-        batch.review.add(Doubt(name, f"not graded: {why}", "fix the cause"))
+    for name, reason in batch.failed.items():
+        batch.review.add(Concern(name, f"not graded: {reason}", "fix the cause"))
     terminal.line(
         f"The grades are in {shown(batch.out / TABLE)}; each student's feedback is in the same "
         "folder."
@@ -133,7 +133,7 @@ def run(
         _fill(sheet, batch, submitted)
     elif (out / MOODLE).exists():
         stale = f"{shown(out / MOODLE)} is from an earlier run"
-        batch.review.add(Doubt("", stale, "add --moodle before you upload it", withholds=False))
+        batch.review.add(Concern("", stale, "add --moodle before you upload it", withholds=False))
     provisional = {name: course.total(grades)[0] for name, grades in batch.rows.items()}
     batch.review.write(out / review.FILE, submitted, provisional)
     for grades in batch.rows.values() if github else ():
@@ -146,8 +146,8 @@ def _fill(sheet: worksheet.Worksheet, batch: Batch, names: list[str]) -> None:
         if name not in batch.rows or batch.review.withholding(name):
             sheet.clear(name)
         else:
-            points, most = batch.course.total(batch.rows[name])
-            sheet.fill(name, points / most if most else 0, batch.rows[name])
+            points, max_points = batch.course.total(batch.rows[name])
+            sheet.fill(name, points / max_points if max_points else 0, batch.rows[name])
     write_if_changed(batch.out / MOODLE, sheet.text())
     terminal.line(f"Upload {shown(batch.out / MOODLE)} to Moodle to import the grades.")
 
@@ -166,7 +166,7 @@ def _chosen(names: list[str], found: list[Submission]) -> list[model.Exercise]:
     if names:
         return [
             milestones.find(name).exercise
-            if milestones.is_meant(name)
+            if milestones.is_milestone_id(name)
             else model.find(name, everything)
             for name in names
         ]
@@ -200,28 +200,28 @@ def prepare(course: Course, box: Sandbox) -> dict[Paper, Ready]:
 
 def _validated(paper: Paper, box: Sandbox) -> Ready:
     """Validates one set of tests, so that a mistake in a test or mutant costs no student points."""
-    made = prepared.prepare(paper)
+    prepared_paper = prepared.prepare(paper)
     known = paper.folder / f"counts-{'wrapped' if box.wraps else 'bare'}.json"
-    if known.is_file() and (kept := json.loads(known.read_text("utf-8")))["of"] == paper.digest:
-        return Ready(made, frozenset(kept["counts"]))
-    right = marks.judged(paper, made, solutions.solution(paper.exercise), box)
+    if known.is_file() and (cached := json.loads(known.read_text("utf-8")))["of"] == paper.digest:
+        return Ready(prepared_paper, frozenset(cached["counts"]))
+    right = marks.check_answer(paper, prepared_paper, solutions.solution(paper.exercise), box)
     if not right.passed:
         raise Refusal(
             f"{paper.exercise.id}: the solution does not pass {paper.tests}, so no submission was "
             + "\n".join(["graded:", *right.for_author()]),
             "fix the tests first",
         )
-    start = marks.judged(paper, made, workspace.starter(paper.exercise), box)
+    start = marks.check_answer(paper, prepared_paper, workspace.starter(paper.exercise), box)
     if start.passed and not paper.hidden:
         raise Refusal(f"{paper.exercise.id}: the starter passes", "fix the exercise first")
     counts = {name for name in right.parts if not start.parts.get(name)}
     if paper.wrong:
         counts = {name for name in counts if name.startswith(KILLS)}
     write_if_changed(known, json.dumps({"of": paper.digest, "counts": sorted(counts)}))
-    return Ready(made, frozenset(counts))
+    return Ready(prepared_paper, frozenset(counts))
 
 
-def _judge(
+def _grade_submission(
     batch: Batch,
     found: list[Submission],
     ready: dict[Paper, Ready],
@@ -274,7 +274,7 @@ def _one(batch: Batch, submission: Submission, ready: dict[Paper, Ready], box: S
             return  # the interrupt killed its test programs, so the marks are invalid
     else:
         batch.unchanged += 1
-    batch.review.add(*copies.doubts(submission, grades))
+    batch.review.add(*copies.concerns(submission, grades))
     file, other = released, withheld
     if batch.review.withholding(submission.name):
         file, other = withheld, released
@@ -288,8 +288,8 @@ def _one(batch: Batch, submission: Submission, ready: dict[Paper, Ready], box: S
             _page(other, grade.exercise).replace(_page(file, grade.exercise))
     grades = [_with_page_named(grade, file) for grade in grades]
     # A doubtful project is graded again, because the cause may have been a busy machine.
-    judged = "" if any(grade.doubt for grade in grades) else now
-    more = {"extra_data": {"judged": judged, "sandbox": box.name}}
+    inputs_digest = "" if any(grade.concern for grade in grades) else now
+    more = {"extra_data": {"judged": inputs_digest, "sandbox": box.name}}
     write_if_changed(file, grading.gradescope(grades, **more))
     other.unlink(missing_ok=True)
     batch.rows[submission.name] = grades
@@ -316,27 +316,27 @@ def _digest(submission: Submission, course: Course, ready: dict[Paper, Ready], b
     terms = repr(
         (rules, course.free_days, course.budget(submission.name), course.late_loss, box.name)
     )
-    project = [f"{i.seeds} {node_marks.judge_digest()}" for i in course.items if i.milestone]
+    project = [f"{i.seeds} {node_marks.grader_digest()}" for i in course.items if i.milestone]
     return digest(submission.digest(), terms, *(paper.digest for paper in ready), *project)
 
 
 def _saved_grades(file: Path, now: str, course: Course) -> list[Grade] | None:
     """Returns the marks of a saved result, if its digest equals `now`."""
     try:
-        kept = json.loads(file.read_text(encoding="utf-8"))
-        if kept["extra_data"]["judged"] != now:
+        cached = json.loads(file.read_text(encoding="utf-8"))
+        if cached["extra_data"]["judged"] != now:
             return None
-        tests = iter(kept["tests"])
+        tests = iter(cached["tests"])
         found = []
         for item in course.items:
             for paper in item.papers:
                 test = next(tests)
-                most = item.worth(paper)
-                part = test["score"] / most if most else 0.0
+                max_points = item.max_points(paper)
+                part = test["score"] / max_points if max_points else 0.0
                 done = test["status"] == "passed", not test["output"].startswith(NOT_STARTED)
                 found.append(
                     Grade(item.exercise, test["name"], *done, test["output"], 0.0, paper.hidden,
-                          most, part)
+                          max_points, part)
                 )  # fmt: skip
         return found
     except (OSError, ValueError, KeyError, TypeError, StopIteration):
@@ -358,8 +358,8 @@ def table(batch: Batch, names: Iterable[str]) -> str:
     for name in names:
         grades = batch.rows.get(name)
         if grades is None:
-            why = " ".join(batch.failed.get(name, "not judged").split())
-            rows.append([name, *[""] * (len(rows[0]) - 2), f"not judged: {why}"])
+            reason = " ".join(batch.failed.get(name, "not judged").split())
+            rows.append([name, *[""] * (len(rows[0]) - 2), f"not judged: {reason}"])
             continue
         if remark := batch.review.remark(name):
             rows.append([name, *[""] * (len(rows[0]) - 3), course.total(grades)[1], remark])

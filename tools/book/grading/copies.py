@@ -15,17 +15,17 @@ from book.exercises import migration, model, workspace
 from book.exercises.grades import Grade
 from book.exercises.model import Exercise
 from book.grading import submissions
-from book.grading.handed_in import GIVEN, LARGEST, is_litter
-from book.grading.review import Doubt
+from book.grading.handed_in import GIVEN, LARGEST, is_junk_file
+from book.grading.invalid_submission import InvalidSubmission
+from book.grading.review import Concern
 from book.grading.submissions import Submission
-from book.grading.unfit import Unfit
 from book.teaching import milestones
 
 GENERATED = ("build", "pages", "node_modules", GIVEN)  # folders that hold no student's work
 OTHER_ARCHIVES = (".rar", ".7z", ".tar", ".tgz", ".gz", ".bz2", ".xz", ".zst", ".zipx")
 DOCUMENTS = ("", ".txt", ".md", ".rtf", ".doc", ".docx", ".odt", ".pdf")
-MOST_ZIPS = 10  # that are unpacked for one student
-DEEPEST = 12  # levels of folders that are searched in an upload
+MAX_ZIPS = 10  # that are unpacked for one student
+MAX_DEPTH = 12  # levels of folders that are searched in an upload
 UNPACK = "unpack or remove it, or ask the student for a .zip file"
 KEEP_ONE = "remove the copies that should not count"
 
@@ -60,23 +60,25 @@ class Work:
         self.zips += 1
         root = self.scratch / str(self.zips)
         try:
-            if self.zips > MOST_ZIPS:
-                raise Unfit(f"{label} was not unpacked", f"submit at most {MOST_ZIPS} zip files")
+            if self.zips > MAX_ZIPS:
+                raise InvalidSubmission(
+                    f"{label} was not unpacked", f"submit at most {MAX_ZIPS} zip files"
+                )
             submissions.unpack(archive, root)
-        except Unfit as unfit:
+        except InvalidSubmission as unfit:
             self.broken.append(str(unfit))
         else:
             self.add(label, root)
 
     def _walk(self, label: str, root: Path) -> None:
         level, archives = [(label, root)], []
-        for _ in range(DEEPEST):
+        for _ in range(MAX_DEPTH):
             self.folders += level
             inside = [
                 (f"{name}/{path.name}".lstrip("/"), path)
                 for name, folder in level
                 for path in sorted(folder.iterdir())
-                if not is_litter(path.name) and not path.is_symlink()
+                if not is_junk_file(path.name) and not path.is_symlink()
             ]
             level = [(n, p) for n, p in inside if p.is_dir() and p.name not in GENERATED]
             files = [(name, path) for name, path in inside if path.is_file()]
@@ -135,7 +137,7 @@ class Work:
             if not any(other in f"/{label}" for other in others)
         ]
 
-    def astray(self, exercise: Exercise, sheet: list[Exercise]) -> str:
+    def describe_missing(self, exercise: Exercise, sheet: list[Exercise]) -> str:
         """Describes what the submission has instead of a missing exercise, or returns ""."""
         for label, wanted in self.strays(exercise):
             return f"{label} is not in an exercise folder — move it to {exercise.id}/{wanted}"
@@ -165,10 +167,10 @@ def conflict(exercise: Exercise, found: list[Copy]) -> str:
     return f"there are {len(found)} different answers to {exercise.id}: {labels}"
 
 
-def doubts(submission: Submission, grades: list[Grade]) -> list[Doubt]:
+def concerns(submission: Submission, grades: list[Grade]) -> list[Concern]:
     """Everything in the uploads that suggests that `grades` are not for the student's real work."""
     name = submission.name
-    found = [Doubt(name, *grade.doubt) for grade in grades if grade.doubt]
+    found = [Concern(name, *grade.concern) for grade in grades if grade.concern]
     has_project = any(grade.started and grade.exercise.kind == milestones.KIND for grade in grades)
     grades = [grade for grade in grades if grade.exercise.kind != milestones.KIND]
     if not grades:
@@ -176,32 +178,32 @@ def doubts(submission: Submission, grades: list[Grade]) -> list[Doubt]:
     exercises = list({grade.exercise.id: grade.exercise for grade in grades}.values())
     unsolved = {grade.exercise.id for grade in grades if not grade.passed}
     with opened(submission) as work:
-        found += [Doubt(name, problem, UNPACK, bool(unsolved)) for problem in work.unopened()]
+        found += [Concern(name, problem, UNPACK, bool(unsolved)) for problem in work.unopened()]
         for exercise in exercises:
             if len(versions := work.copies(exercise)) > 1:
-                found.append(Doubt(name, conflict(exercise, versions), KEEP_ONE))
+                found.append(Concern(name, conflict(exercise, versions), KEEP_ONE))
             if exercise.id not in unsolved:
                 continue
             for label, wanted in work.strays(exercise)[:1]:
                 problem = f"{label} may be the answer to {exercise.id}, but was not graded"
                 remedy = f"move it to {exercise.id}/{wanted}, or remove it"
-                found.append(Doubt(name, problem, remedy))
+                found.append(Concern(name, problem, remedy))
             for copy in versions[:1]:
                 found += _missing(name, exercise, copy)
         if not found and not has_project and not work.ids(exercises):
-            problem = work.astray(exercises[0], exercises).partition(" — ")[0]
+            problem = work.describe_missing(exercises[0], exercises).partition(" — ")[0]
             problem = "none of the exercises is in it" + (problem and f": {problem}")
-            found.append(Doubt(name, problem, "look at the files, and enter the mark by hand"))
+            found.append(Concern(name, problem, "look at the files, and enter the mark by hand"))
     return found
 
 
-def _missing(name: str, exercise: Exercise, copy: Copy) -> Iterator[Doubt]:
+def _missing(name: str, exercise: Exercise, copy: Copy) -> Iterator[Concern]:
     """An answer file that is missing although the student has put other files into its folder."""
     files = zip(workspace.starter(exercise), _answer_files(exercise, copy))
     absent = [path for path, file in files if not file.exists()]
     if absent and (unread := submissions.unread(exercise, copy.practice).strip()):
         problem = f"{copy.label}/{absent[0]} is missing; {unread}"
-        yield Doubt(name, problem, "rename the file that is the answer, or remove those files")
+        yield Concern(name, problem, "rename the file that is the answer, or remove those files")
 
 
 def _resembles(path: Path, wanted: Path) -> bool:

@@ -17,7 +17,7 @@ from book.exercises.grades import Grade, plain
 from book.exercises.model import Exercise
 from book.grading import course_text, review, times, variant
 from book.grading.prepared import Paper
-from book.grading.review import Doubt
+from book.grading.review import Concern
 from book.grading.times import Times
 from book.setup import install
 from book.teaching import milestones
@@ -86,7 +86,7 @@ class Item:
         """False for a step of the tutorial and for a milestone."""
         return not self.exercise.step and not self.milestone
 
-    def worth(self, paper: Paper) -> float:
+    def max_points(self, paper: Paper) -> float:
         return self.hidden_points if paper.hidden else self.points
 
 
@@ -94,13 +94,13 @@ class Item:
 class Sheet:
     """An earlier assignment, with only the data that the late-day budget needs."""
 
-    dues: tuple[datetime, ...]
+    deadlines: tuple[datetime, ...]
     times: Times
     free_days: int
 
     def costs(self, name: str) -> int:
         """Returns the number of days that this assignment takes from a student's budget."""
-        days = max((self.times.days_late(name, due) for due in self.dues), default=0)
+        days = max((self.times.days_late(name, due) for due in self.deadlines), default=0)
         return max(0, days - self.free_days)
 
 
@@ -120,7 +120,7 @@ class Course:
     chapters: tuple[str, ...] = ()  # whose pages students get
     late_budget: int = 0  # days, for all sheets together
     earlier: tuple[Sheet, ...] = ()
-    doubts: tuple[Doubt, ...] = ()  # about the hidden tests
+    concerns: tuple[Concern, ...] = ()  # about the hidden tests
     variants: int = 1  # the version of the rules by which the seed varies exercises
 
     def days_late(self, name: str, item: Item) -> int:
@@ -131,16 +131,16 @@ class Course:
         """Returns the late days that a student has left after the earlier assignments."""
         return max(0, self.late_budget - sum(sheet.costs(name) for sheet in self.earlier))
 
-    def kept(self, days: int, budget: int = 0) -> float:
+    def late_factor(self, days: int, budget: int = 0) -> float:
         """Returns the share of the points that remains after `days` late days."""
         return max(0.0, 1 - self.late_loss / 100 * max(0, days - self.free_days - budget))
 
     def total(self, grades: list[Grade]) -> tuple[float, float]:
         """Returns the points and the maximum, scaled to `out_of` if the course sets it."""
-        points, most = sum(g.score for g in grades), sum(g.most for g in grades)
-        if self.out_of is not None and most:
-            points, most = points * self.out_of / most, self.out_of
-        return plain(points), plain(most)
+        points, max_points = sum(g.score for g in grades), sum(g.max_points for g in grades)
+        if self.out_of is not None and max_points:
+            points, max_points = points * self.out_of / max_points, self.out_of
+        return plain(points), plain(max_points)
 
 
 def of(exercises: list[Exercise]) -> Course:
@@ -178,8 +178,8 @@ def load(
     everything = model.load_all()
     items = tuple(_item(file, table, data, everything) for table in data["exercise"])
     ids = [item.exercise.id for item in items]
-    if twice := next((name for name in ids if ids.count(name) > 1), ""):
-        raise Refusal(f"{shown(file)} lists {twice} twice", "remove one")
+    if duplicate := next((name for name in ids if ids.count(name) > 1), ""):
+        raise Refusal(f"{shown(file)} lists {duplicate} twice", "remove one")
     return Course(
         items,
         data.get("title", ""),
@@ -193,7 +193,7 @@ def load(
         _chapters(file, data, items),
         data.get("late_budget", 0),
         _earlier(file, data) if submitted_at is None else (),
-        doubts=review.of_hidden_tests(file, data, [item.papers for item in items]),
+        concerns=review.of_hidden_tests(file, data, [item.papers for item in items]),
         variants=data.get("variants", 1),
     )
 
@@ -228,8 +228,8 @@ def _check(
             )
         fits = isinstance(value, known[key]) and (not isinstance(value, bool) or bool in known[key])
         if not fits:
-            what = LISTS.get(key, WORDS[known[key][0]])
-            raise Refusal(f"{shown(file)}: {where}`{key}` is {value!r}", f"write {what}")
+            expected_type = LISTS.get(key, WORDS[known[key][0]])
+            raise Refusal(f"{shown(file)}: {where}`{key}` is {value!r}", f"write {expected_type}")
         if isinstance(value, NUMBER) and value < 0:
             raise Refusal(f"{shown(file)}: {where}`{key}` is {value}", "write 0 or more")
         if key == "variants" and value not in variant.VERSIONS:
@@ -252,7 +252,7 @@ def _chapters(file: Path, data: dict[str, Any], items: tuple[Item, ...]) -> tupl
 def _item(
     file: Path, table: dict[str, Any], data: dict[str, Any], everything: list[Exercise]
 ) -> Item:
-    if milestones.is_meant(table["id"]):
+    if milestones.is_milestone_id(table["id"]):
         return _milestone_item(file, table, data)
     if "seeds" in table:
         raise Refusal(
@@ -296,7 +296,7 @@ def _milestone_item(file: Path, table: dict[str, Any], data: dict[str, Any]) -> 
     )
 
 
-def _dues(data: dict[str, Any]) -> tuple[datetime, ...]:
+def _deadlines(data: dict[str, Any]) -> tuple[datetime, ...]:
     return tuple(filter(None, (table.get("due", data.get("due")) for table in data["exercise"])))
 
 
@@ -311,12 +311,12 @@ def _zone(file: Path, data: dict[str, Any]) -> ZoneInfo | None:
 
 
 def _times(file: Path, data: dict[str, Any], worksheet: Path | None = None) -> Times | None:
-    dues = _dues(data)
-    table = file.parent / data["times"] if "times" in data else worksheet if dues else None
+    deadlines = _deadlines(data)
+    table = file.parent / data["times"] if "times" in data else worksheet if deadlines else None
     if table:
         only_late = data.get("times_only_late", False)
-        return times.load(saved.in_any_case(table), _zone(file, data), dues, only_late)
-    if dues:
+        return times.load(saved.in_any_case(table), _zone(file, data), deadlines, only_late)
+    if deadlines:
         raise Refusal(
             f"{shown(file)}: `due` needs `times`",
             "give a CSV file with the columns submission and time (when it was submitted), or "
@@ -335,6 +335,8 @@ def _earlier(file: Path, data: dict[str, Any]) -> tuple[Sheet, ...]:
     others = {(file.parent / str(name)).resolve() for name in data.get("earlier", [])}
     read = {other: _read(other) for other in sorted(others - {file.resolve()})}
     return tuple(
-        Sheet(_dues(its), (_times(other, its) or Times()).as_earlier(), its.get("free_days", 0))
+        Sheet(
+            _deadlines(its), (_times(other, its) or Times()).as_earlier(), its.get("free_days", 0)
+        )
         for other, its in read.items()
     )

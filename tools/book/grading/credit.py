@@ -47,8 +47,8 @@ def explained(exercise: Exercise, counts: frozenset[str], verdict: judge.Verdict
     """How a failing prediction's share of the points was calculated."""
     right = sum(verdict.parts.get(name, False) for name in counts)
     seeded = variant.SEED_LINE.search(exercise.text(variant.ANSWER))
-    which = "have a blank" + " and differ from the public exercise" * bool(seeded)
-    text = f"Partial credit: {right} of the {len(counts)} lines that {which} are right."
+    criterion = "have a blank" + " and differ from the public exercise" * bool(seeded)
+    text = f"Partial credit: {right} of the {len(counts)} lines that {criterion} are right."
     if counts and right == len(counts):
         text += " One of them is deducted, because another line is wrong, missing or surplus."
     return text

@@ -65,9 +65,9 @@ def build_program(machine: str, commands: Sequence[list[str]], where: Path, prog
         scratch = Path(name)
         compile_objects(machine, [words for words in commands if "-c" in words], where, scratch)
         for tool, *words in (words for words in commands if "-c" not in words):
-            kept = [w for w in words if not (LINKER.match(w) or SYSTEM_LIBRARY.match(w))]
+            remaining_words = [w for w in words if not (LINKER.match(w) or SYSTEM_LIBRARY.match(w))]
             tools = [f"{machine}-linux-gnu-ar"] if tool == "ar" else _compiler(machine, tool)
-            _run([*tools, *kept], scratch)
+            _run([*tools, *remaining_words], scratch)
         program.parent.mkdir(parents=True, exist_ok=True)
         shutil.copy2(scratch / output_of(commands[-1]), program)
 

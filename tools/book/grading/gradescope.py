@@ -29,12 +29,12 @@ from book.setup import install
 from book.teaching import milestones
 from weave.files import write_if_changed
 
-PLACE = Path("/autograder")
+AUTOGRADER_DIR = Path("/autograder")
 SCRIPTS = Path(__file__).with_name("for_gradescope")
 COURSE = Path("source/course/course.toml")
 SUBMISSION = "submission"
 STOPPED = "not judged: the autograder ran out of time before this exercise"
-SPARE = 60  # seconds of margin; Gradescope gives no points after its own timeout
+MARGIN_SECONDS = 60  # seconds of margin; Gradescope gives no points after its own timeout
 
 
 def write(file: Path, archive: Path) -> None:
@@ -54,19 +54,21 @@ def write(file: Path, archive: Path) -> None:
     contents[f"{folder}/{COURSE.name}"] = file
     for path in _hidden(course, file):
         contents[f"{folder}/{path.relative_to(file.parent.resolve())}"] = path
-    for doubt in course.doubts:
-        if doubt.withholds:
-            raise Refusal(doubt.problem, doubt.remedy)
-        terminal.warn(str(doubt))
-    draft = archive.with_name(f".{archive.name}.draft")
+    for concern in course.concerns:
+        if concern.withholds:
+            raise Refusal(concern.problem, concern.remedy)
+        terminal.warn(str(concern))
+    temporary = archive.with_name(f".{archive.name}.tmp")
     try:
         archive.parent.mkdir(parents=True, exist_ok=True)
-        with zipfile.ZipFile(draft, "w", zipfile.ZIP_DEFLATED, strict_timestamps=False) as packed:
+        with zipfile.ZipFile(
+            temporary, "w", zipfile.ZIP_DEFLATED, strict_timestamps=False
+        ) as packed:
             for name, path in contents.items():
                 packed.write(path, name)
-        draft.rename(archive)
+        temporary.rename(archive)
     finally:
-        draft.unlink(missing_ok=True)
+        temporary.unlink(missing_ok=True)
     size = archive.stat().st_size / 1_000_000
     terminal.line(f"Wrote the autograder for {shown(file)} to {shown(archive)} ({size:.1f} MB).")
     terminal.line("Upload it under Configure Autograder, with Ubuntu 24.04 as the base image.")
@@ -81,14 +83,16 @@ def _hidden(course: Course, file: Path) -> list[Path]:
     return [path for path in sorted(folder.rglob("*")) if path.is_file()]
 
 
-def prepare(place: Path = PLACE) -> None:
+def prepare(place: Path = AUTOGRADER_DIR) -> None:
     """Builds everything that all submissions share. Runs once, when the image is built."""
     course = courses.load(place / COURSE, submitted_at={})
     install.ensure("grade")
     batch.prepare(course, sandbox.find())
     # Where bubblewrap can't work, as in most containers, submissions run as another user, who must
     # not read the answers.
-    _make_private(place / "source", (headers.PLACE, build_tree.PLACE, prepared.KEPT / "work"))
+    _make_private(
+        place / "source", (headers.PLACE, build_tree.BUILD_DIR, prepared.CACHE_DIR / "work")
+    )
 
 
 def _make_private(folder: Path, exceptions: tuple[Path, ...]) -> None:
@@ -102,7 +106,7 @@ def _make_private(folder: Path, exceptions: tuple[Path, ...]) -> None:
             path.chmod(path.stat().st_mode & 0o700)
 
 
-def judge(place: Path = PLACE) -> None:
+def judge(place: Path = AUTOGRADER_DIR) -> None:
     """Grades a submission into results/results.json. The file is updated before each exercise, and
     grading stops before Gradescope's timeout."""
     submitted_at, due = _times(place / "submission_metadata.json")
@@ -110,11 +114,11 @@ def judge(place: Path = PLACE) -> None:
     submission = Submission(SUBMISSION, place / SUBMISSION)
     results = place / "results" / "results.json"
     if problem := _unknown(submission, course):
-        nothing = [g for i in course.items for g in marks.unjudged(i, marks.NOT_STARTED, False)]
+        nothing = [g for i in course.items for g in marks.zero_grades(i, marks.NOT_STARTED, False)]
         write_if_changed(results, _results_json(course, nothing, problem))
         return
     grades: list[Grade] = []
-    with _time_limit(60 * course.minutes - SPARE):
+    with _time_limit(60 * course.minutes - MARGIN_SECONDS):
         box = sandbox.find()
         ready = batch.prepare(course, box)
         for item in course.items:
@@ -128,13 +132,13 @@ def judge(place: Path = PLACE) -> None:
 def _for_student(grade: Grade, item: Item) -> Grade:
     """Gradescope has no review list, and a failure would reveal the teacher's own seeds."""
     output = grade.output
-    if grade.doubt:
-        output += f"\nAsk your teacher to review this mark: {grade.doubt[0]}."
+    if grade.concern:
+        output += f"\nAsk your teacher to review this mark: {grade.concern[0]}."
     return replace(grade, output=output, hidden=grade.hidden or item.seeds != milestones.SEEDS)
 
 
 def _save_results(results: Path, course: Course, grades: list[Grade]) -> None:
-    later = [g for i in course.items for g in marks.unjudged(i, STOPPED)][len(grades) :]
+    later = [g for i in course.items for g in marks.zero_grades(i, STOPPED)][len(grades) :]
     write_if_changed(results, _results_json(course, grades + later))
 
 

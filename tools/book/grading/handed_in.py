@@ -7,7 +7,7 @@ from pathlib import Path
 
 from book.common import saved
 from book.common.refusal import Refusal
-from book.grading.unfit import Unfit
+from book.grading.invalid_submission import InvalidSubmission
 
 LARGEST = 1_000_000  # bytes of a file
 GIVEN = "given"  # the folder that a handout has beside the student's files
@@ -18,24 +18,26 @@ OURS = (
 LEFT_BY_SYSTEMS = ("__macosx", "thumbs.db", "desktop.ini")
 
 
-def is_litter(name: str) -> bool:
+def is_junk_file(name: str) -> bool:
     """Returns whether an operating system or an editor has created a file of this name."""
     return name.startswith(".") or name.endswith("~") or name.lower() in LEFT_BY_SYSTEMS
 
 
 def files(practice: Path, name: str, paths: Collection[str]) -> dict[str, str]:
-    """Reads the files of the exercise `name`. Raises Unfit for links, special and oversized
-    files."""
+    """Reads the files of the exercise `name`. Raises InvalidSubmission for links, special and
+    oversized files."""
     wanted = [saved.in_any_case(practice / name / path) for path in paths]
     folders = {parent for path in wanted for parent in path.parents if practice in parent.parents}
     for path in [*sorted(folders), *wanted]:
         shown = path.relative_to(practice)
         if path.is_symlink():
-            raise Unfit(f"{shown} is a symbolic link", "replace it with a regular file")
+            raise InvalidSubmission(f"{shown} is a symbolic link", "replace it with a regular file")
         if path.exists() and not (path.is_file() if path in wanted else path.is_dir()):
-            raise Unfit(f"{shown} is not a file", "replace it with a regular file")
+            raise InvalidSubmission(f"{shown} is not a file", "replace it with a regular file")
         if path.is_file() and path.stat().st_size > LARGEST:
-            raise Unfit(f"{shown} is larger than {LARGEST // 1000} kB", "submit only text files")
+            raise InvalidSubmission(
+                f"{shown} is larger than {LARGEST // 1000} kB", "submit only text files"
+            )
     return {path: _text(practice, f"{name}/{path}") for path in paths}
 
 
@@ -43,9 +45,11 @@ def _text(practice: Path, path: str) -> str:
     try:
         return saved.text(saved.in_any_case(practice / path).read_bytes(), path)
     except FileNotFoundError:
-        raise Unfit(f"{path} is missing", "your answer must have exactly this path") from None
+        raise InvalidSubmission(
+            f"{path} is missing", "your answer must have exactly this path"
+        ) from None
     except Refusal as refusal:
-        raise Unfit(refusal.message, refusal.mend) from None
+        raise InvalidSubmission(refusal.message, refusal.mend) from None
 
 
 def unread(place: Path, paths: Collection[str]) -> str:
@@ -56,7 +60,7 @@ def unread(place: Path, paths: Collection[str]) -> str:
         str(path)
         for path in found
         if place / path not in read and path.parts[0] not in OURS and ".bak" not in path.name
-        if not any(map(is_litter, path.parts))
+        if not any(map(is_junk_file, path.parts))
     ]
     names = ", ".join(others[:5])
     return f"\nignored because they are not part of the exercise: {names}" if others else ""

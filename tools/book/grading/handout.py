@@ -33,7 +33,7 @@ PACKAGES = (  # Debian's
 PAGES = "pages"
 SCRIPTS = ("check", "read")
 COMPILED = (".o", ".wasm", "")  # file name suffixes
-DISTINCT = 40  # characters; a shorter answer is searched for together with its context
+MIN_ANSWER_LENGTH = 40  # characters; a shorter answer is searched for together with its context
 
 
 def write(
@@ -51,34 +51,34 @@ def write(
             f"For a new class, add `variants = 2` to {shown(file)}, so that the seed changes every "
             "Predict exercise."
         )
-    for doubt in course.doubts:
-        terminal.warn(str(doubt))
+    for concern in course.concerns:
+        terminal.warn(str(concern))
     install.ensure("handout")
     directory.parent.mkdir(parents=True, exist_ok=True)
     with tempfile.TemporaryDirectory(dir=directory.parent, prefix=".handout-") as scratch:
-        draft = Path(scratch) / "draft"
+        staging = Path(scratch) / "staging"
         with terminal.Step("Writing the exercises") as step:
             for number, item in enumerate(course.items):
                 step.at(number, len(course.items), item.exercise.id)
                 if item.is_of_chapter:
-                    _exercise(item.exercise, draft / item.exercise.id)
+                    _exercise(item.exercise, staging / item.exercise.id)
                 else:
-                    workspace.write(draft / item.exercise.id, {workspace.BRIEF: _brief(item)})
-            _write_top_level_files(course, draft)
+                    workspace.write(staging / item.exercise.id, {workspace.BRIEF: _brief(item)})
+            _write_top_level_files(course, staging)
         if course.chapters or any(item.milestone for item in course.items):
-            build_pages(file, course.chapters, draft / PAGES)
-        _refuse_answers(course, draft)
+            build_pages(file, course.chapters, staging / PAGES)
+        _refuse_answers(course, staging)
         if directory.exists():
             directory.rmdir()
-        draft.chmod(0o755)
-        draft.rename(directory)
+        staging.chmod(0o755)
+        staging.rename(directory)
     several = len(course.items) > 1
-    what = f"{len(course.items)} exercises are" if several else "One exercise is"
+    subject = f"{len(course.items)} exercises are" if several else "One exercise is"
     terminal.line(
-        f"{what} in {shown(directory)}, without {'solutions' if several else 'its solution'}."
+        f"{subject} in {shown(directory)}, without {'solutions' if several else 'its solution'}."
     )
     terminal.line(f"Students should start with {typed(directory / 'README.md')}.")
-    if not (directory / workflow.PLACE).exists():
+    if not (directory / workflow.WORKFLOW_FILE).exists():
         terminal.line(
             "No GitHub workflow was included, because this copy of the book was not cloned from "
             "GitHub."
@@ -86,11 +86,11 @@ def write(
 
 
 def _exercise(exercise: Exercise, place: Path) -> None:
-    beside = workspace.companions(exercise)
-    beside[workspace.BRIEF] = beside[workspace.BRIEF].partition("\nThen run:\n")[0] + (
+    companions = workspace.companions(exercise)
+    companions[workspace.BRIEF] = companions[workspace.BRIEF].partition("\nThen run:\n")[0] + (
         f"\nThen, in the folder with README.md:\n\n    ./check {exercise.id}\n"
     )
-    workspace.write(place, workspace.starter(exercise) | beside)
+    workspace.write(place, workspace.starter(exercise) | companions)
     kit.write(exercise, place)
 
 
@@ -109,7 +109,7 @@ def _brief(item: Item) -> str:
     )
 
 
-def _write_top_level_files(course: Course, draft: Path) -> None:
+def _write_top_level_files(course: Course, staging: Path) -> None:
     rows = "".join(
         f"* `{item.exercise.id}`: {item.exercise.title}, about {_duration(item)}"
         + f", {grades.plain(item.points + item.hidden_points)} points"
@@ -142,35 +142,38 @@ def _write_top_level_files(course: Course, draft: Path) -> None:
             if name.endswith(".json"):
                 meaning = json.dumps(meaning, ensure_ascii=False)[1:-1]
             text = text.replace(word, meaning)
-        workspace.write(draft, {place: text})
+        workspace.write(staging, {place: text})
     rules = {assistants.NAME: assistants.rules(TEMPLATES / assistants.NAME)}
     # Without the attribute, Git for Windows would give the scripts line endings that sh rejects.
-    workspace.write(draft, {".gitignore": "build/\n", ".gitattributes": "* -text\n"} | rules)
-    workspace.write(draft, workflow.files(course))
+    workspace.write(staging, {".gitignore": "build/\n", ".gitattributes": "* -text\n"} | rules)
+    workspace.write(staging, workflow.files(course))
     if checked:
-        kit.write_judge(draft)
-        kit.pin_container(draft)
+        kit.write_grader(staging)
+        kit.pin_container(staging)
         for name in SCRIPTS:
-            (draft / name).chmod(0o755)
+            (staging / name).chmod(0o755)
 
 
 def _duration(item: Item) -> str:
     return f"{item.milestone.hours} hours" if item.milestone else f"{item.exercise.minutes} minutes"
 
 
-def _refuse_answers(course: Course, draft: Path) -> None:
+def _refuse_answers(course: Course, staging: Path) -> None:
     """Raises a Refusal if a starter or a page contains the answer to another exercise. An answer
     that is in a hint which the course hands out is allowed."""
     texts = {
-        path.relative_to(draft): readings(path)
-        for path in sorted(draft.rglob("*"))
+        path.relative_to(staging): readings(path)
+        for path in sorted(staging.rglob("*"))
         if path.is_file() and path.suffix not in COMPILED
     }
     for item in (item for item in course.items if item.is_of_chapter):
         hints = [plain(hint.replace("`", "")) for hint in item.exercise.hints]
         given = hints[: item.hints]
         secret = [a for a in answers(item.exercise) if not any(a in hint for hint in given)]
-        for answer in [*secret, *(hint for hint in hints[item.hints :] if len(hint) >= DISTINCT)]:
+        for answer in [
+            *secret,
+            *(hint for hint in hints[item.hints :] if len(hint) >= MIN_ANSWER_LENGTH),
+        ]:
             for path, found in texts.items():
                 if any(answer in text for text in found):
                     raise Refusal(
@@ -179,7 +182,7 @@ def _refuse_answers(course: Course, draft: Path) -> None:
                     )
 
 
-def gives_away(one: Exercise, other: Exercise) -> bool:
+def reveals_answer(one: Exercise, other: Exercise) -> bool:
     """Returns whether the files that come with one exercise contain the answer to the other."""
     texts = workspace.starter(one) | workspace.companions(one)
     if one.kind in ("fill", "hunt", "kill"):
@@ -197,9 +200,7 @@ def readings(path: Path) -> list[str]:
     text = path.read_text("utf-8", errors="replace")
     if path.suffix != ".html":
         return [plain(text)]
-    views = (
-        re.sub(f"<{gone}\\b.*?</{gone}>", "", text, flags=re.DOTALL) for gone in ("ins", "del")
-    )
+    views = (re.sub(f"<{tag}\\b.*?</{tag}>", "", text, flags=re.DOTALL) for tag in ("ins", "del"))
     return [plain(html.unescape(re.sub(r"<[^>]*>", "", view))) for view in views]
 
 
@@ -217,7 +218,7 @@ def answers(exercise: Exercise) -> Iterator[str]:
         for kind, _, _, first, last in differ.get_opcodes():
             if kind in ("insert", "replace"):
                 while len(answer := plain("\n".join(right[first:last]))) < len(whole) and (
-                    len(answer) < DISTINCT or whole.count(answer) > 1 or answer in before
+                    len(answer) < MIN_ANSWER_LENGTH or whole.count(answer) > 1 or answer in before
                 ):
                     first, last = max(0, first - 1), min(len(right), last + 1)
                 yield answer

@@ -24,21 +24,21 @@ from book.exercises import checker, judge, workspace
 from book.exercises.build_tree import SOURCE, BuildTree
 from book.exercises.model import Exercise
 from book.grading import cross, prepared, symbols
-from book.grading.at_home import BUILD, MACHINES, MANIFEST, WRONG
+from book.grading.at_home import BUILD, MACHINES, MANIFEST, MUTANTS_DIR
 from book.grading.handed_in import GIVEN
 from book.grading.prepared import Paper, Prepared
 from book.scenes import scenario_files
 from weave.digests import digest
 
-JUDGE = ".judge"
+GRADER_DIR = ".judge"
 ENTRY_POINTS = ("tools/book/grading/at_home.py", "tools/book/grading/launcher.py")
-BEFORE = "before"  # the folder for the headers that `-include` adds to a source
+FORCED_INCLUDES_DIR = "before"  # the folder for the headers that `-include` adds to a source
 INCLUDED = re.compile(r'^#include "(.+\.cpp)"', re.MULTILINE)
 CONTAINER = ".devcontainer/devcontainer.json"
 PLATFORMS = {"x86_64": "linux/amd64", "aarch64": "linux/arm64"}  # Docker's names
 
 
-def write_judge(draft: Path) -> None:
+def write_grader(staging: Path) -> None:
     """Copies the grader's scripts and the modules that they import."""
     rest, seen = [*(ROOT / name for name in ENTRY_POINTS), checker.SCRIPT], set()
     while rest:
@@ -46,7 +46,7 @@ def write_judge(draft: Path) -> None:
             seen.add(script)
             rest += _imported(script)
     texts = {str(path.relative_to(ROOT)): path.read_text("utf-8") for path in seen}
-    workspace.write(draft / JUDGE, texts | {"package.json": '{"type": "module"}\n'})
+    workspace.write(staging / GRADER_DIR, texts | {"package.json": '{"type": "module"}\n'})
 
 
 def _imported(script: Path) -> list[Path]:
@@ -55,7 +55,7 @@ def _imported(script: Path) -> list[Path]:
     if script.suffix != ".py":
         return [(script.parent / name).resolve() for name in re.findall(r'from "(\..+?)"', text)]
     found = re.findall(r"^from ((?:book|weave)[\w.]*) import (.+)", text, re.MULTILINE)
-    modules = [f"{home}{name}" for home, names in found for name in ("", *_dotted(names))]
+    modules = [f"{package}{name}" for package, names in found for name in ("", *_dotted(names))]
     return [ROOT / "tools" / f"{module.replace('.', '/')}.py" for module in modules]
 
 
@@ -65,36 +65,36 @@ def _dotted(names: str) -> list[str]:
 
 def write(exercise: Exercise, place: Path) -> None:
     """Writes given/ into an exercise's folder."""
-    question, given = judge.question_of(exercise), place / GIVEN
-    manifest: dict[str, Any] = {"question": question, "files": list(workspace.starter(exercise))}
+    request, given = judge.question_of(exercise), place / GIVEN
+    manifest: dict[str, Any] = {"question": request, "files": list(workspace.starter(exercise))}
     given.mkdir()
-    if "exercise" in question:
-        question["exercise"].pop("why", "")
-    if (made := prepared.prepare(Paper(exercise))) is None:
-        _hide(exercise, question["exercise"], "says")
+    if "exercise" in request:
+        request["exercise"].pop("why", "")
+    if (prepared_paper := prepared.prepare(Paper(exercise))) is None:
+        _hide(exercise, request["exercise"], "says")
     elif exercise.kind == "compose":
-        shutil.copy2(made.paper.folder / prepared.PROGRAM, given)
+        shutil.copy2(prepared_paper.paper.folder / prepared.PROGRAM, given)
         manifest["program"] = prepared.PROGRAM
         manifest["machines"] = _machines(exercise, given, partial(_cross_program, exercise))
     else:
-        question["names"] = {old: new for old, new in question["names"].items() if old[0] != "/"}
-        if question["exercise"]["invariant"]:
-            _hide(exercise, question["exercise"], "invariant")
-        manifest |= _tree(made, given)
+        request["names"] = {old: new for old, new in request["names"].items() if old[0] != "/"}
+        if request["exercise"]["invariant"]:
+            _hide(exercise, request["exercise"], "invariant")
+        manifest |= _tree(prepared_paper, given)
         flags = ["-std=c++20", "-Icode", f"-I{GIVEN}/code"]  # for editors
         workspace.write(place, {"compile_flags.txt": "\n".join(flags) + "\n"})
     workspace.write(given, {MANIFEST: json.dumps(manifest)})
 
 
-def pin_container(draft: Path) -> None:
+def pin_container(staging: Path) -> None:
     """If an exercise is compiled only for this machine, the container must emulate this machine."""
     here = platform.machine()
-    manifests = (json.loads(p.read_text("utf-8")) for p in draft.glob(f"*/*/{GIVEN}/{MANIFEST}"))
+    manifests = (json.loads(p.read_text("utf-8")) for p in staging.glob(f"*/*/{GIVEN}/{MANIFEST}"))
     if here not in MACHINES or all(each.get("machines") != [here] for each in manifests):
         return
-    settings = json.loads((draft / CONTAINER).read_text("utf-8"))
+    settings = json.loads((staging / CONTAINER).read_text("utf-8"))
     settings["runArgs"] = [f"--platform={PLATFORMS[here]}"]
-    workspace.write(draft, {CONTAINER: json.dumps(settings, indent=2, ensure_ascii=False) + "\n"})
+    workspace.write(staging, {CONTAINER: json.dumps(settings, indent=2, ensure_ascii=False) + "\n"})
     (other,) = MACHINES.keys() - {here}
     remedy = f" To avoid that, install g++-{other.replace('_', '-')}-linux-gnu and hand out again."
     terminal.warn(
@@ -120,7 +120,7 @@ def _machines(exercise: Exercise, given: Path, build: Callable[[str, Path], None
 
 def _cross_program(exercise: Exercise, machine: str, out: Path) -> None:
     tree = BuildTree(exercise)
-    with tree.alone():
+    with tree.locked():
         if exercise.expects:
             native = scenario_files.build_player(exercise.stage)
         else:
@@ -131,33 +131,37 @@ def _cross_program(exercise: Exercise, machine: str, out: Path) -> None:
 
 
 def _cross_objects(
-    made: Prepared, commands: list[list[str]], given: Path, machine: str, out: Path
+    prepared_paper: Prepared, commands: list[list[str]], given: Path, machine: str, out: Path
 ) -> None:
     """Compiles exactly the objects that given/ has, so that no further code is handed out."""
     folders = {"": Path()}
-    folders |= {each.name: Path(WRONG, str(at)) for at, each in enumerate(made.paper.wrong)}
+    folders |= {
+        each.name: Path(MUTANTS_DIR, str(at)) for at, each in enumerate(prepared_paper.paper.wrong)
+    }
     for name, folder in folders.items():
         shipped = [c for c in commands if (given / folder / BUILD / cross.output_of(c)).exists()]
-        cross.compile_objects(machine, shipped, made.tree(name) / BUILD, out / folder / BUILD)
+        cross.compile_objects(
+            machine, shipped, prepared_paper.tree(name) / BUILD, out / folder / BUILD
+        )
 
 
-def _hide(exercise: Exercise, question: dict[str, Any], answer: str) -> None:
+def _hide(exercise: Exercise, request: dict[str, Any], answer: str) -> None:
     """Replaces an answer with a salted hash, which the checker can compare but students cannot
     read."""
-    question["salt"] = digest(exercise.id, *workspace.starter(exercise).values())
-    hidden = {"says": question[answer], "salt": question["salt"]}
-    question[answer] = checker.asked({"way": "hide", "exercise": hidden}).text()
+    request["salt"] = digest(exercise.id, *workspace.starter(exercise).values())
+    hidden = {"says": request[answer], "salt": request["salt"]}
+    request[answer] = checker.send_request({"way": "hide", "exercise": hidden}).text()
 
 
-def _tree(made: Prepared, given: Path) -> dict[str, Any]:
+def _tree(prepared_paper: Prepared, given: Path) -> dict[str, Any]:
     """Copies the build tree, and returns its part of the manifest. Sources that include GoogleTest
     are compiled on the student's machine, which may have another version of that library."""
-    tree, exercise = made.tree(), made.paper.exercise
+    tree, exercise = prepared_paper.tree(), prepared_paper.paper.exercise
     steps, wanted = [], {str(path.relative_to(tree)) for path in (tree / "code").rglob("*.hpp")}
     precompiled = []
-    for words in _commands(made, given):
+    for words in _commands(prepared_paper, given):
         output = words[words.index("-o") + 1] if "-c" in words else ""
-        if output in made.rebuilt or any(word.endswith("tests.hpp") for word in words):
+        if output in prepared_paper.rebuilt or any(word.endswith("tests.hpp") for word in words):
             wanted |= _sources(tree, words[-1])
         elif output:
             wanted.add(f"{BUILD}/{output}")
@@ -165,32 +169,36 @@ def _tree(made: Prepared, given: Path) -> dict[str, Any]:
             continue
         steps.append(words)
     wanted -= {*workspace.starter(exercise), *[SOURCE] * (exercise.kind == "kill")}
-    wrong = [mutant.name for mutant in made.paper.wrong]
+    wrong = [mutant.name for mutant in prepared_paper.paper.wrong]
     for path in wanted:
         _copy(tree / path, given / path)
         for number, name in enumerate(wrong):
-            if (other := made.tree(name) / path).read_bytes() != (tree / path).read_bytes():
-                _copy(other, given / WRONG / str(number) / path)
-    right = symbols.needed_exemptions(made.right, made.others, bool(wrong))
+            if (other := prepared_paper.tree(name) / path).read_bytes() != (
+                tree / path
+            ).read_bytes():
+                _copy(other, given / MUTANTS_DIR / str(number) / path)
+    right = symbols.needed_exemptions(prepared_paper.right, prepared_paper.others, bool(wrong))
     return {
-        "machines": _machines(exercise, given, partial(_cross_objects, made, precompiled, given)),
+        "machines": _machines(
+            exercise, given, partial(_cross_objects, prepared_paper, precompiled, given)
+        ),
         "steps": steps,
-        "rebuilt": made.rebuilt,
-        "target": made.target,
-        "tests": made.tests,
+        "rebuilt": prepared_paper.rebuilt,
+        "target": prepared_paper.target,
+        "tests": prepared_paper.tests,
         "wrong": wrong,
         "right": {kind: sorted(names) for kind, names in asdict(right).items()},
-        "others": sorted(made.others),
+        "others": sorted(prepared_paper.others),
     }
 
 
-def _commands(made: Prepared, given: Path) -> list[list[str]]:
+def _commands(prepared_paper: Prepared, given: Path) -> list[list[str]]:
     """Returns the commands that build the program, with paths relative to the tree."""
     # A char is signed on x86-64 and unsigned on arm64. A student gets the grader's kind.
     char = "-funsigned-char" if platform.machine() == "aarch64" else "-fsigned-char"
     return [
-        [tool, *[char] * ("-c" in words), *(_moved(word, made, given) for word in words)]
-        for tool, *words in _ninja_commands(made.tree() / BUILD, made.target)
+        [tool, *[char] * ("-c" in words), *(_moved(word, prepared_paper, given) for word in words)]
+        for tool, *words in _ninja_commands(prepared_paper.tree() / BUILD, prepared_paper.target)
     ]
 
 
@@ -210,11 +218,11 @@ def _ninja_commands(where: Path, target: str) -> list[list[str]]:
     return found
 
 
-def _moved(word: str, made: Prepared, given: Path) -> str:
+def _moved(word: str, prepared_paper: Prepared, given: Path) -> str:
     if Path(word).is_relative_to(headers.PLACE):
-        _copy(Path(word), given / BEFORE / Path(word).name)
-        return f"../{BEFORE}/{Path(word).name}"
-    return _relative(word, made.place / BUILD)
+        _copy(Path(word), given / FORCED_INCLUDES_DIR / Path(word).name)
+        return f"../{FORCED_INCLUDES_DIR}/{Path(word).name}"
+    return _relative(word, prepared_paper.place / BUILD)
 
 
 def _relative(word: str, where: Path) -> str:

@@ -9,7 +9,7 @@ from datetime import datetime
 from book.exercises.grades import plain
 from book.grading.course import Course, Sheet
 from book.grading.people import Person
-from book.grading.review import Doubt
+from book.grading.review import Concern
 from book.grading.times import NO_ZONE, Row, Times
 
 SET_ZONE = 'set your zone in the course file, such as zone = "Europe/Berlin"'
@@ -22,65 +22,71 @@ def for_class(course: Course, students: dict[str, Person]) -> Course:
     return replace(course, times=times, earlier=tuple(earlier))
 
 
-def doubts(course: Course, names: list[str]) -> Iterator[Doubt]:
+def concerns(course: Course, names: list[str]) -> Iterator[Concern]:
     """`course` comes from `for_class`, and `names` are the submissions."""
-    times, dues = course.times, [item.due for item in course.items if item.due]
-    if not times or not dues:
+    times, deadlines = course.times, [item.due for item in course.items if item.due]
+    if not times or not deadlines:
         return
-    if any(row.vague == NO_ZONE for row in times.rows):
-        yield Doubt("", "times without a time zone are read as UTC", SET_ZONE, withholds=False)
+    if any(row.ambiguity == NO_ZONE for row in times.rows):
+        yield Concern("", "times without a time zone are read as UTC", SET_ZONE, withholds=False)
     unclaimed = [row for row in times.rows if row.readings and not {*times.owners(row)} & {*names}]
     for row in unclaimed:
         problem = f"{times.table} lists {row.label}, but no submission has that name"
-        yield Doubt("", problem, "correct the name, or remove the row", withholds=False)
+        yield Concern("", problem, "correct the name, or remove the row", withholds=False)
     # A misspelt row of a late student would otherwise make that student count as on time.
-    absence_is_safe = times.only_late and not any(_is_late(times, row, dues) for row in unclaimed)
+    absence_is_safe = times.only_late and not any(
+        _is_late(times, row, deadlines) for row in unclaimed
+    )
     for name in names:
         if any(row.readings for row in times.rows_of(name)):
-            yield from _of_rows(times, name, dues)
+            yield from _of_rows(times, name, deadlines)
         elif not absence_is_safe:
             remedy = "add a row; if the table lists only late work, set times_only_late = true"
             remedy = "correct the rows that match no submission" if times.only_late else remedy
-            yield Doubt(name, f"has no submission time in {times.table}", remedy)
-        if any(times.days_late(name, due) > course.free_days for due in dues):
+            yield Concern(name, f"has no submission time in {times.table}", remedy)
+        if any(times.days_late(name, due) > course.free_days for due in deadlines):
             for sheet in course.earlier:
                 yield from _of_earlier(sheet, name)
 
 
-def _of_rows(times: Times, name: str, dues: Sequence[datetime]) -> Iterator[Doubt]:
+def _of_rows(times: Times, name: str, deadlines: Sequence[datetime]) -> Iterator[Concern]:
     rows, shared = [row for row in times.rows_of(name) if row.readings], False
     for row in rows:
         if others := [other for other in times.owners(row) if other != name]:
             problem = f"the row {row.label} in {times.table} also matches {', '.join(others)}"
             remedy = "write the folder's full name there, or use Moodle's worksheet as `times`"
             shared = True
-            yield Doubt(name, problem, remedy)
-        elif any(len({times.days(came, due) for came in row.readings}) > 1 for due in dues):
-            problem = f"the time in {times.table} {row.vague}, which affects the late days"
-            remedy = SET_ZONE if row.vague == NO_ZONE else "write the time with its UTC offset"
-            yield Doubt(name, problem, remedy)
+            yield Concern(name, problem, remedy)
+        elif any(
+            len({times.days(submitted, due) for submitted in row.readings}) > 1 for due in deadlines
+        ):
+            problem = f"the time in {times.table} {row.ambiguity}, which affects the late days"
+            remedy = SET_ZONE if row.ambiguity == NO_ZONE else "write the time with its UTC offset"
+            yield Concern(name, problem, remedy)
     if len({row.person.participant for row in rows} - {""}) > 1:
         problem = f"matches several participants in {times.table}"
-        yield Doubt(name, problem, "remove the rows of the other participants")
-    elif not shared and any(len({times.days(r.readings[0], d) for r in rows}) > 1 for d in dues):
+        yield Concern(name, problem, "remove the rows of the other participants")
+    elif not shared and any(
+        len({times.days(r.readings[0], d) for r in rows}) > 1 for d in deadlines
+    ):
         problem = f"has {len(rows)} rows in {times.table}, of which the latest counts"
-        yield Doubt(name, problem, "remove any row of another student", withholds=False)
+        yield Concern(name, problem, "remove any row of another student", withholds=False)
 
 
-def _of_earlier(sheet: Sheet, name: str) -> Iterator[Doubt]:
-    """Doubts about how much of the late budget the student has spent on an earlier sheet."""
+def _of_earlier(sheet: Sheet, name: str) -> Iterator[Concern]:
+    """Concerns about how much of the late budget the student has spent on an earlier sheet."""
     times = sheet.times
     rows = times.rows_of(name)
-    if any(_is_late(times, row, sheet.dues) for row in rows):
-        yield from _of_rows(times, name, sheet.dues)
-    late = (row for row in times.rows if _is_late(times, row, sheet.dues))
+    if any(_is_late(times, row, sheet.deadlines) for row in rows):
+        yield from _of_rows(times, name, sheet.deadlines)
+    late = (row for row in times.rows if _is_late(times, row, sheet.deadlines))
     if not rows and (unclaimed := [row.label for row in late if not times.owners(row)]):
         problem = f"is not in {times.table}, where the late row {unclaimed[0]} matches no student"
-        yield Doubt(name, problem, "correct that row, or list this student with the time -")
+        yield Concern(name, problem, "correct that row, or list this student with the time -")
 
 
-def _is_late(times: Times, row: Row, dues: Sequence[datetime]) -> bool:
-    return any(times.days(came, due) for came in row.readings for due in dues)
+def _is_late(times: Times, row: Row, deadlines: Sequence[datetime]) -> bool:
+    return any(times.days(submitted, due) for submitted in row.readings for due in deadlines)
 
 
 def rules(course: Course) -> str:

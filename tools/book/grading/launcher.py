@@ -27,7 +27,7 @@ if TYPE_CHECKING:
 
 INPUT_FOLDER = "/ROOM"  # a placeholder for the folder with the program's input files
 POLL_SECONDS = 0.1  # seconds between two checks of the resource usage
-LATE = "it did not finish"
+TIMEOUT_REASON = "it did not finish"
 TIMEOUT_CODE = 124  # the exit code after a timeout, as with timeout(1); program.mjs reads it
 TICKS = os.sysconf("SC_CLK_TCK")
 PAGE = os.sysconf("SC_PAGE_SIZE")
@@ -35,11 +35,11 @@ ANSWERS = re.compile(r"^----\n(?!----\n)(?:.+\n)*", re.MULTILINE)
 
 
 class Ended:
-    """The result of a run. `why` names the limit that stopped the program, if any, and `received`
-    has the messages that arrived over the descriptor."""
+    """The result of a run. `reason` names the limit that stopped the program, if any, and
+    `received` has the messages that arrived over the descriptor."""
 
-    def __init__(self, code: int, why: str, received: list[str]) -> None:
-        self.code, self.why, self.received = code, why, received
+    def __init__(self, code: int, reason: str, received: list[str]) -> None:
+        self.code, self.reason, self.received = code, reason, received
 
 
 class Run:
@@ -78,11 +78,11 @@ class Run:
     def ended(self) -> Ended:
         """Forwards the program's output until the program exits or exceeds a limit."""
         assert self.child.stdout is not None
-        why = ""
+        reason = ""
         with selectors.DefaultSelector() as selector:
             selector.register(self.child.stdout, selectors.EVENT_READ)
             selector.register(self.ours, selectors.EVENT_READ)
-            while not why and selector.get_map():
+            while not reason and selector.get_map():
                 ready = selector.select(POLL_SECONDS)
                 for key, _ in ready:
                     if not self._receive(key.fileobj):
@@ -90,20 +90,22 @@ class Run:
                 if not ready and self.child.poll() is not None:
                     break  # an orphaned child still holds the descriptors
                 if time.monotonic() - self.polled > POLL_SECONDS:
-                    why = self._exceeded_limit()
-        while not why:
+                    reason = self._exceeded_limit()
+        while not reason:
             try:
                 self.child.wait(POLL_SECONDS)
                 break
             except subprocess.TimeoutExpired:  # it has closed its output but is still running
-                why = self._exceeded_limit()
-        if why:
+                reason = self._exceeded_limit()
+        if reason:
             self.child.kill()
         code = self.child.wait()
         if len(self.received) > self.settings["output"]:  # what did not fit may have been a failure
-            why = why or f"it sent more than {self.settings['output'] // 1000} kB of test results"
+            reason = (
+                reason or f"it sent more than {self.settings['output'] // 1000} kB of test results"
+            )
         received = self.received.decode("utf-8", "replace").split("\0")[1:-1]
-        return Ended(code, why, received)
+        return Ended(code, reason, received)
 
     def _receive(self, source: Any) -> bool:
         if source is self.ours:
@@ -130,7 +132,7 @@ class Run:
         memory, seconds, is_runnable = used(self.child.pid)
         self._count(seconds, is_runnable)
         if self.spent > self.max_seconds:
-            return LATE
+            return TIMEOUT_REASON
         if memory > self.settings["memory"]:
             return f"it used more than {self.settings['memory'] // 1000000} MB of memory"
         if seconds > self.settings["seconds"]:
@@ -141,15 +143,15 @@ class Run:
         """Adds to the program's elapsed time, except for time spent waiting for a processor. A
         correct answer must not time out because the machine is busy."""
         now = time.monotonic()
-        passed, had = now - self.polled, max(0.0, seconds - self.seconds)
+        passed, used_seconds = now - self.polled, max(0.0, seconds - self.seconds)
         self.polled, self.seconds = now, seconds
-        self.spent += min(passed, had if is_runnable else 2 * POLL_SECONDS)
+        self.spent += min(passed, used_seconds if is_runnable else 2 * POLL_SECONDS)
 
 
 def used(first: int) -> tuple[int, float, bool]:
     """Returns the memory in bytes and the CPU seconds of a process and its descendants, and whether
     any of them is runnable."""
-    below: dict[int, list[int]] = {}
+    children: dict[int, list[int]] = {}
     uses: dict[int, tuple[int, float]] = {}
     for place in Path("/proc").glob("[0-9]*/stat"):
         try:
@@ -157,14 +159,14 @@ def used(first: int) -> tuple[int, float, bool]:
         except OSError:
             continue  # it has just ended
         pid = int(place.parent.name)
-        below.setdefault(int(words[1]), []).append(pid)
+        children.setdefault(int(words[1]), []).append(pid)
         uses[pid] = (int(words[21]) * PAGE, (int(words[11]) + int(words[12])) / TICKS)
     memory, seconds, is_runnable, rest = 0, 0.0, False, [first]
     while rest:
         pid = rest.pop()
-        rest += below.get(pid, [])
-        mine = uses.get(pid, (0, 0.0))
-        memory, seconds = memory + mine[0], seconds + mine[1]
+        rest += children.get(pid, [])
+        usage = uses.get(pid, (0, 0.0))
+        memory, seconds = memory + usage[0], seconds + usage[1]
         is_runnable = is_runnable or has_runnable_thread(pid)
     return memory, seconds, is_runnable
 
@@ -183,10 +185,10 @@ def has_runnable_thread(pid: int) -> bool:
 def exit_like(ended: Ended) -> int:
     """Exits with the program's code or signal, so that the checker can report it."""
     sys.stdout.flush()
-    if ended.why == LATE:
+    if ended.reason == TIMEOUT_REASON:
         return TIMEOUT_CODE
-    if ended.why:
-        print(f"\n{ended.why}", flush=True)
+    if ended.reason:
+        print(f"\n{ended.reason}", flush=True)
         return 1
     number = -ended.code if ended.code < 0 else ended.code - 128
     if number in (signal.SIGABRT, signal.SIGSEGV, signal.SIGFPE, signal.SIGKILL, signal.SIGBUS):
@@ -202,7 +204,7 @@ def test(settings: dict[str, Any], arguments: list[str]) -> int:
     run = Run(settings, arguments, reports_failures=True)
     ended = run.ended()
     failures = [text for text in ended.received[:-1] if run.token not in text]
-    if ended.why or not ended.received or ended.code != 1:
+    if ended.reason or not ended.received or ended.code != 1:
         return exit_like(ended) or report_missing_result()
     if (
         not re.fullmatch(r"ran [1-9]\d*", ended.received[-1])
@@ -223,7 +225,7 @@ def scenario(settings: dict[str, Any], name: str) -> int:
     """Plays a scenario without its expected output, and compares what the program writes."""
     right = Path(name).read_text(encoding="utf-8")
     ended, actual = with_file(settings, ["--rewrite", name], name, ANSWERS.sub("----\n", right))
-    if ended.code or ended.why:
+    if ended.code or ended.reason:
         return exit_like(ended)
     if actual == right:
         return 0

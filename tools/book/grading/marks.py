@@ -16,10 +16,10 @@ from book.grading import copies, credit, node_marks, node_sources, step_attempt,
 from book.grading import prepared as prepared_in
 from book.grading.attempt import Attempt
 from book.grading.course import Course, Item
+from book.grading.invalid_submission import REFUSED, InvalidSubmission
 from book.grading.prepared import Paper, Prepared
 from book.grading.sandbox import Sandbox
 from book.grading.submissions import Submission
-from book.grading.unfit import REFUSED, Unfit
 from book.teaching import milestones
 
 NOT_STARTED = "not started"
@@ -34,17 +34,17 @@ class Ready:
     counts: frozenset[str]
 
 
-def judged(
+def check_answer(
     paper: Paper, prepared: Prepared | None, files: dict[str, str], sandbox: Sandbox
 ) -> judge.Verdict:
     """Checks an answer in a temporary folder. The mutants are shuffled, so that a student's test
     cannot rely on their order."""
-    work = prepared_in.KEPT / "work"
+    work = prepared_in.CACHE_DIR / "work"
     work.mkdir(parents=True, exist_ok=True)
     with tempfile.TemporaryDirectory(dir=work) as scratch:
         Path(scratch).chmod(0o711)
         if paper.exercise.step:
-            return step_attempt.judged(paper.exercise, files, sandbox, Path(scratch))
+            return step_attempt.check_answer(paper.exercise, files, sandbox, Path(scratch))
         build = Attempt(prepared, files, sandbox, Path(scratch)).program if prepared else None
         wrong = tuple(random.sample(paper.wrong, len(paper.wrong)))
         return judge.judge(paper.exercise, files, test=paper.test, mutants=wrong, build=build)
@@ -73,7 +73,9 @@ def _credit(
         return part, ""
 
     def passes(other: Exercise) -> bool:
-        return not paper.hidden and judged(Paper(other), ready.prepared, files, sandbox).passed
+        return (
+            not paper.hidden and check_answer(Paper(other), ready.prepared, files, sandbox).passed
+        )
 
     if credit.is_for_another_variant(exercise, files, passes):
         return 0.0, f"\n{credit.OTHER_VARIANT}"
@@ -88,7 +90,7 @@ def grade(
     course: Course,
     ready: dict[Paper, Ready],
     sandbox: Sandbox,
-    tell: Callable[[str], None] = lambda exercise: None,
+    progress: Callable[[str], None] = lambda exercise: None,
     only: Item | None = None,
 ) -> list[Grade]:
     """Grades the course's items. An unreadable submission gets no points, and each grade gives the
@@ -97,21 +99,21 @@ def grade(
     exercises = [item.exercise for item in course.items if not item.milestone]
     with copies.opened(submission) as work:
         for item in (only,) if only else course.items:
-            tell(item.exercise.id)
+            progress(item.exercise.id)
             days = course.days_late(submission.name, item)
-            kept = course.kept(days, course.budget(submission.name))
+            late_factor = course.late_factor(days, course.budget(submission.name))
             if item.milestone:
-                grades.append(_milestone(item, work, exercises, sandbox, days, kept))
+                grades.append(_milestone(item, work, exercises, sandbox, days, late_factor))
                 continue
             if work.broken and not work.ids(exercises):
-                grades += unjudged(item, REFUSED + work.broken[0])
+                grades += zero_grades(item, REFUSED + work.broken[0])
                 continue
             found = work.copies(item.exercise)
             if not found:
-                why = work.astray(item.exercise, exercises)
-                grades += unjudged(item, NOT_STARTED + (why and f": {why}"), started=False)
+                reason = work.describe_missing(item.exercise, exercises)
+                grades += zero_grades(item, NOT_STARTED + (reason and f": {reason}"), started=False)
                 continue
-            graded = _item(item, found[0].practice, ready, sandbox, days, kept)
+            graded = _item(item, found[0].practice, ready, sandbox, days, late_factor)
             if len(found) > 1:
                 note = f"\n{copies.conflict(item.exercise, found)}; only the first was graded"
                 graded[0] = replace(graded[0], output=graded[0].output + note)
@@ -119,13 +121,18 @@ def grade(
     return grades
 
 
-def _late(days: int, kept: float) -> str:
-    text = f"\n{days} day{'s' * (days > 1)} late: {100 * kept:.0f} % of the points count"
+def _late(days: int, late_factor: float) -> str:
+    text = f"\n{days} day{'s' * (days > 1)} late: {100 * late_factor:.0f} % of the points count"
     return text if days else ""
 
 
 def _milestone(
-    item: Item, work: copies.Work, exercises: list[Exercise], box: Sandbox, days: int, kept: float
+    item: Item,
+    work: copies.Work,
+    exercises: list[Exercise],
+    box: Sandbox,
+    days: int,
+    late_factor: float,
 ) -> Grade:
     """`exercises` are the course's other items."""
     assert item.milestone
@@ -133,20 +140,25 @@ def _milestone(
     mark = node_marks.mark(work, item.milestone, item.seeds, box)
     unopened = next(((problem, copies.UNPACK) for problem in work.unopened()), None)
     if mark is None:
-        (missing,) = unjudged(item, f"{NOT_STARTED}: {node_marks.MISSING}", started=False)
+        (missing,) = zero_grades(item, f"{NOT_STARTED}: {node_marks.MISSING}", started=False)
         has_only_exercises = work.ids(exercises) and not node_sources.has_other_sources(work)
-        doubt = None if has_only_exercises else (node_marks.MISSING, node_marks.BY_HAND)
-        return replace(missing, doubt=unopened or doubt)
+        concern = None if has_only_exercises else (node_marks.MISSING, node_marks.BY_HAND)
+        return replace(missing, concern=unopened or concern)
     part = mark.points / milestones.POINTS
     feedback = mark.text
     if part < 1 and not item.partial:
         part, feedback = 0, f"{feedback}\nThis assignment gives no partial credit."
-    doubt = (mark.doubt, mark.remedy) if mark.doubt else None if mark.passed else unopened
+    concern = (mark.concern, mark.remedy) if mark.concern else None if mark.passed else unopened
     seconds = time.monotonic() - started
     got = _grade(
-        item, item.papers[0], feedback + _late(days, kept), mark.passed, part * kept, seconds
+        item,
+        item.papers[0],
+        feedback + _late(days, late_factor),
+        mark.passed,
+        part * late_factor,
+        seconds,
     )
-    return replace(got, page=mark.page, doubt=doubt)
+    return replace(got, page=mark.page, concern=concern)
 
 
 def _item(
@@ -155,27 +167,27 @@ def _item(
     ready: dict[Paper, Ready],
     sandbox: Sandbox,
     days: int,
-    kept: float,
+    late_factor: float,
 ) -> list[Grade]:
-    late, found = _late(days, kept), []
+    late, found = _late(days, late_factor), []
     for paper in item.papers:
         started = time.monotonic()
         try:
             files = submissions.files(item.exercise, practice)
-            verdict = judged(paper, ready[paper].prepared, files, sandbox)
+            verdict = check_answer(paper, ready[paper].prepared, files, sandbox)
             feedback = _hidden(verdict) if paper.hidden else verdict.text()
-            part, why = _credit(item, paper, ready[paper], verdict, files, sandbox)
-            feedback += why
+            part, explanation = _credit(item, paper, ready[paper], verdict, files, sandbox)
+            feedback += explanation
             passed = verdict.passed
-        except Unfit as refusal:
+        except InvalidSubmission as refusal:
             feedback, part, passed = REFUSED + str(refusal), 0.0, False
         feedback += "" if paper.hidden else submissions.unread(item.exercise, practice)
         seconds = time.monotonic() - started
-        found.append(_grade(item, paper, feedback + late, passed, part * kept, seconds))
+        found.append(_grade(item, paper, feedback + late, passed, part * late_factor, seconds))
     return found
 
 
-def unjudged(item: Item, feedback: str, started: bool = True) -> list[Grade]:
+def zero_grades(item: Item, feedback: str, started: bool = True) -> list[Grade]:
     return [_grade(item, paper, feedback, started=started) for paper in item.papers]
 
 
@@ -199,5 +211,5 @@ def _grade(
 ) -> Grade:
     exercise: Exercise = item.exercise
     name = f"{exercise.id}: {exercise.title}" + (" (hidden tests)" if paper.hidden else "")
-    worth = item.worth(paper)
-    return Grade(exercise, name, passed, started, feedback, seconds, paper.hidden, worth, part)
+    max_points = item.max_points(paper)
+    return Grade(exercise, name, passed, started, feedback, seconds, paper.hidden, max_points, part)

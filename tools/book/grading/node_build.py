@@ -20,7 +20,7 @@ from pathlib import Path
 from book.common import process
 from book.common.refusal import Refusal
 from book.grading import prepared
-from book.grading.attempt import INSIDE
+from book.grading.attempt import SANDBOX_DIR
 from book.grading.node_sources import BUILD, CPP, RUN, Project
 from book.grading.sandbox import Limits, Place, Sandbox
 from weave.digests import digest
@@ -59,10 +59,10 @@ SAMPLES = {
 
 @dataclass(frozen=True)
 class Built:
-    """`doubt` says why the teacher should look at the project if it fails to build or to pass."""
+    """`concern` says why the teacher should look at the project if it fails to build or to pass."""
 
     done: process.Done
-    doubt: str = ""
+    concern: str = ""
 
 
 @dataclass(frozen=True)
@@ -75,23 +75,42 @@ class Toolchains:
 
 @cache
 def toolchains() -> Toolchains:
-    homes, settings = [], ["PYTHONHASHSEED=0", "PYTHONDONTWRITEBYTECODE=1", "MALLOC_ARENA_MAX=2"]
+    toolchain_dirs, settings = (
+        [],
+        ["PYTHONHASHSEED=0", "PYTHONDONTWRITEBYTECODE=1", "MALLOC_ARENA_MAX=2"],
+    )
     if (go := process.run(["go", "env", "GOROOT"], cwd="/", errors_too=False)).ok:
-        homes.append(Path(go.output.strip()).resolve())
-        settings += [f"GOROOT={homes[-1]}", "GOPROXY=off", "GOTOOLCHAIN=local", "GOMAXPROCS=2"]
+        toolchain_dirs.append(Path(go.output.strip()).resolve())
+        settings += [
+            f"GOROOT={toolchain_dirs[-1]}",
+            "GOPROXY=off",
+            "GOTOOLCHAIN=local",
+            "GOMAXPROCS=2",
+        ]
         settings += ["GOFLAGS=-buildvcs=false", "CGO_ENABLED=0"]
     if javac := shutil.which("javac"):
-        homes.append(Path(javac).resolve().parents[1])
-        settings += [f"JAVA_HOME={homes[-1]}", f"LD_LIBRARY_PATH={homes[-1]}/lib"]
-    path = ":".join([*(f"{home}/bin" for home in homes), "/usr/bin", "/usr/local/bin", "/bin"])
-    needed = [home for home in homes if not home.is_relative_to("/usr")]
+        toolchain_dirs.append(Path(javac).resolve().parents[1])
+        settings += [f"JAVA_HOME={toolchain_dirs[-1]}", f"LD_LIBRARY_PATH={toolchain_dirs[-1]}/lib"]
+    path = ":".join(
+        [
+            *(f"{toolchain_dir}/bin" for toolchain_dir in toolchain_dirs),
+            "/usr/bin",
+            "/usr/local/bin",
+            "/bin",
+        ]
+    )
+    needed = [
+        toolchain_dir
+        for toolchain_dir in toolchain_dirs
+        if not toolchain_dir.is_relative_to("/usr")
+    ]
     needed += sorted(Path("/etc").glob("java-*"))  # Debian's JDK links to these folders
     return Toolchains(tuple(Place(each, each) for each in needed), (*settings, f"PATH={path}"))
 
 
 @contextmanager
 def scratch_folder() -> Iterator[Path]:
-    work = prepared.KEPT / "work"
+    work = prepared.CACHE_DIR / "work"
     work.mkdir(parents=True, exist_ok=True)
     with tempfile.TemporaryDirectory(dir=work) as name:
         Path(name).chmod(0o711)
@@ -136,15 +155,15 @@ def _unusable(kind: str, problem: str) -> Refusal:
 def _go_cache(box: Sandbox) -> Path:
     """Go's compiled standard library. Each build gets a copy, so students share no files."""
     version = process.run(["go", "version"], cwd="/").output
-    kept = prepared.KEPT / f"go-{digest(version, *toolchains().settings)[:12]}"
-    with exclusive(kept.with_suffix(".lock")):
-        if not kept.exists():
+    cache_dir = prepared.CACHE_DIR / f"go-{digest(version, *toolchains().settings)[:12]}"
+    with exclusive(cache_dir.with_suffix(".lock")):
+        if not cache_dir.exists():
             with scratch_folder() as scratch:
                 done = _build(Project("go", SAMPLES["go"]), box, scratch).done
                 if not done.ok:
                     raise _unusable("go", done.tail(1))
-                (scratch / "cache" / "go").rename(kept)
-    return kept
+                (scratch / "cache" / "go").rename(cache_dir)
+    return cache_dir
 
 
 def _build(project: Project, box: Sandbox, scratch: Path) -> Built:
@@ -155,28 +174,28 @@ def _build(project: Project, box: Sandbox, scratch: Path) -> Built:
         (folder / name).parent.mkdir(parents=True, exist_ok=True)
         (folder / name).write_bytes(data)
         (folder / name).chmod(0o755)  # zip files lose the execute bit
-    building, running, doubt = _commands(project)
+    building, running, concern = _commands(project)
     if not running:
-        return Built(process.Done(1, doubt, 0.0), doubt)
+        return Built(process.Done(1, concern, 0.0), concern)
     done = process.Done(0, "", 0.0)
     if building:
-        _give(box.user, folder, cached)
+        _change_owner(box.user, folder, cached)
         inside = CACHE if box.wraps else cached
-        places = [Place(folder, INSIDE, writable=True), Place(cached, CACHE, writable=True)]
+        places = [Place(folder, SANDBOX_DIR, writable=True), Place(cached, CACHE, writable=True)]
         settings = [f"GOCACHE={inside}/go", f"TMPDIR={inside}"]
         command = [*_sandboxed(project, box, places, BUILDS), *settings, *building]
         done = process.run(command, cwd=folder, timeout=BUILD_SECONDS)
     _seal(folder, box)
     if done.ok and project.kind == "make" and not (folder / PROGRAM).is_file():
-        doubt = f"make succeeded, but built no program named {PROGRAM}"
-        return Built(process.Done(1, doubt, 0.0), doubt)
+        concern = f"make succeeded, but built no program named {PROGRAM}"
+        return Built(process.Done(1, concern, 0.0), concern)
     # Without bubblewrap the nodes share /tmp, so they may not write into any file.
     limits = NODES if box.wraps else replace(NODES, file=0)
-    words = [*_sandboxed(project, box, [Place(folder, INSIDE)], limits), *running]
+    words = [*_sandboxed(project, box, [Place(folder, SANDBOX_DIR)], limits), *running]
     script = f"#!/bin/sh\ncd {shlex.quote(str(folder))} && exec {shlex.join(words)}\n"
     (scratch / START).write_text(script, encoding="utf-8")
     (scratch / START).chmod(0o700)
-    return Built(done, doubt)
+    return Built(done, concern)
 
 
 def _sandboxed(project: Project, box: Sandbox, places: list[Place], limits: Limits) -> list[str]:
@@ -186,7 +205,7 @@ def _sandboxed(project: Project, box: Sandbox, places: list[Place], limits: Limi
         limits = replace(limits, processes=min(current, 4096) if current > 0 else 4096)
     tools = toolchains()
     java = [f"JAVA_TOOL_OPTIONS={' '.join(JVM)}"] if project.kind == "scripts" else []
-    return [*box.command([*places, *tools.places], INSIDE, limits), *tools.settings, *java]
+    return [*box.command([*places, *tools.places], SANDBOX_DIR, limits), *tools.settings, *java]
 
 
 def _commands(project: Project) -> tuple[list[str], list[str], str]:
@@ -217,8 +236,8 @@ def _go_commands(project: Project) -> tuple[list[str], list[str], str]:
     sources = [p for p in project.named(".go") if "/" not in p and not p.endswith("_test.go")]
     if not any(re.search(rb"(?m)^package main\b", project.files[path]) for path in sources):
         return [], [], "its top folder has no Go file of the package main"
-    what = ["."] if "go.mod" in project.files else [f"./{path}" for path in sources]
-    return ["go", "build", "-o", OUTPUT, *what], [f"./{OUTPUT}"], ""
+    packages = ["."] if "go.mod" in project.files else [f"./{path}" for path in sources]
+    return ["go", "build", "-o", OUTPUT, *packages], [f"./{OUTPUT}"], ""
 
 
 def _java_commands(project: Project) -> tuple[list[str], list[str], str]:
@@ -231,12 +250,12 @@ def _java_commands(project: Project) -> tuple[list[str], list[str], str]:
     main = (f"{package[1].decode()}." if package else "") + Path(mains[0]).stem
     libraries = ["-cp", ":".join([OUTPUT, *project.named(".jar")])]
     compiler = ["javac", *(f"-J{option}" for option in JVM), "-encoding", "UTF-8", "-d", OUTPUT]
-    doubt = f"several classes have a main method, and {main} was started" if mains[1:] else ""
+    concern = f"several classes have a main method, and {main} was started" if mains[1:] else ""
     building = [*compiler, *libraries, *(f"./{path}" for path in sources)]
-    return building, ["java", *JVM, *libraries, main], doubt
+    return building, ["java", *JVM, *libraries, main], concern
 
 
-def _give(user: int | None, *folders: Path) -> None:
+def _change_owner(user: int | None, *folders: Path) -> None:
     if user is None:
         return
     for folder in folders:
@@ -257,4 +276,4 @@ def _seal(folder: Path, box: Sandbox) -> None:
             else:
                 path.unlink()
     if box.user is not None:
-        _give(0, folder)
+        _change_owner(0, folder)

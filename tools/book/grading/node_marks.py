@@ -44,19 +44,19 @@ MACHINE = re.compile(
     r"|(?:not supported in|preview feature|unrecognized command-line option)",
     re.MULTILINE | re.IGNORECASE,
 )
-Tell = Callable[[str], None]
+Progress = Callable[[str], None]
 
 
 @dataclass(frozen=True)
 class Mark:
-    """`points` are out of 100. `page` is the HTML that plays the failure. A mark with a `doubt` is
-    provisional, and `remedy` tells the teacher what to do."""
+    """`points` are out of 100. `page` is the HTML that plays the failure. A mark with a `concern`
+    is provisional, and `remedy` tells the teacher what to do."""
 
     points: int
     passed: bool
     text: str
     page: str = ""
-    doubt: str = ""
+    concern: str = ""
     remedy: str = ""
 
 
@@ -73,7 +73,7 @@ def raftcheck() -> Path:
 
 
 @cache
-def judge_digest() -> str:
+def grader_digest() -> str:
     """Changes when anything changes that a mark depends on, except the submission and the seeds."""
     places = ("tools/raftcheck", "tools/book/grading", "tools/book/teaching")
     return digest(sources.digest(places), *node_build.toolchains().settings)
@@ -85,26 +85,26 @@ def mark(
     seeds: range,
     box: Sandbox,
     jobs: int = 1,
-    tell: Tell = lambda _: None,
+    progress: Progress = lambda _: None,
 ) -> Mark | None:
     """None if the uploads contain no project. A Refusal is the machine's fault."""
     found = node_sources.find(work)
     if not found:
         return None
     with node_build.scratch_folder() as scratch:
-        tell("building")
+        progress("building")
         built = node_build.build(found[0], box, scratch)
         if built.done.ok:
-            got = _tested(Tester(milestone, found[0], box, scratch, jobs, tell), seeds)
+            got = _tested(Tester(milestone, found[0], box, scratch, jobs, progress), seeds)
         else:
             got = _unbuilt(found[0], built.done, box)
     if found[1:]:
         labels = " and ".join(project.label for project in found)
         problem = f"there are {len(found)} different projects: {labels}"
         text = f"{got.text}\n{problem}; only the first was graded"
-        return replace(got, text=text, doubt=problem, remedy=KEEP_ONE)
-    if not got.passed and not got.doubt and (guess := found[0].guess or built.doubt):
-        return replace(got, text=f"{got.text}\nNote: {guess}.", doubt=guess, remedy=BY_HAND)
+        return replace(got, text=text, concern=problem, remedy=KEEP_ONE)
+    if not got.passed and not got.concern and (guess := found[0].guess or built.concern):
+        return replace(got, text=f"{got.text}\nNote: {guess}.", concern=guess, remedy=BY_HAND)
     return got
 
 
@@ -112,11 +112,11 @@ def _unbuilt(project: Project, done: process.Done, box: Sandbox) -> Mark:
     node_build.require_toolchain(project.kind, box)
     if done.timed_out:
         problem = f"the build did not finish in {node_build.BUILD_SECONDS} s"
-        return Mark(0, False, f"✗ {problem}", doubt=problem, remedy=RETRY)
+        return Mark(0, False, f"✗ {problem}", concern=problem, remedy=RETRY)
     lines = done.output.strip().splitlines()
     first_error = next((at for at, line in enumerate(lines) if "error" in line.lower()), 0)
     text = "\n".join(["✗ The project does not build.", *_quoted(lines[max(0, first_error - 3) :])])
-    return Mark(0, False, text, doubt=_machine_fault(done.output), remedy=BY_HAND)
+    return Mark(0, False, text, concern=_machine_fault(done.output), remedy=BY_HAND)
 
 
 def _tested(tester: Tester, seeds: range) -> Mark:
@@ -132,18 +132,18 @@ def _tested(tester: Tester, seeds: range) -> Mark:
     got = Mark(points, True, "\n".join(lines))
     if milestone.criteria:
         text = f"{got.text}\nYour teacher awards the other {POINTS - points} points."
-        doubt = f"{milestone.id} passes its tests, and its other rows need your mark"
-        return replace(got, text=text, doubt=doubt, remedy=BY_HAND)
+        concern = f"{milestone.id} passes its tests, and its other rows need your mark"
+        return replace(got, text=text, concern=concern, remedy=BY_HAND)
     if milestone.tests[-1].until == "store":  # one node has no reports to compare
         return got
     # Reports reveal some bugs that no client observed, but a report may itself be wrong.
     if failure := tester.failure(milestone.tests[-1], seeds):
-        doubt = "clients saw no error, but a test that also checks the state reports fails"
-        lines += [f"! The points are provisional: {doubt}.", *failure.lines]
+        concern = "clients saw no error, but a test that also checks the state reports fails"
+        lines += [f"! The points are provisional: {concern}.", *failure.lines]
         remedy = "read the feedback, and decide whether the Raft or only its report is wrong"
         if failure.machine:
-            doubt, remedy = failure.machine, RETRY
-        return Mark(points, False, "\n".join(lines), failure.page, doubt, remedy)
+            concern, remedy = failure.machine, RETRY
+        return Mark(points, False, "\n".join(lines), failure.page, concern, remedy)
     return got
 
 
@@ -156,10 +156,10 @@ class Tester:
     box: Sandbox
     scratch: Path
     jobs: int
-    tell: Tell
+    progress: Progress
 
     def failure(self, row: Row, chosen: range, *more: str) -> Failure | None:
-        self.tell(" ".join([*row.options(), *more]))
+        self.progress(" ".join([*row.options(), *more]))
         seeds = row.seeds(chosen)
         options = [*row.options(), *more, "--fresh", "--json", "--jobs", str(self.jobs)]
         options += ["--seed", str(seeds.start), "--runs", str(len(seeds))]

@@ -11,7 +11,7 @@ from book.common import saved
 from book.common.refusal import Refusal
 from book.exercises import model
 from book.grading.copies import Work
-from book.grading.handed_in import LARGEST, is_litter
+from book.grading.handed_in import LARGEST, is_junk_file
 
 RUN, BUILD = "run.sh", "build.sh"
 CPP = (".cpp", ".cc", ".cxx")
@@ -68,7 +68,7 @@ def _may_be_project(label: str) -> bool:
 
 
 def _names(folder: Path) -> list[str]:
-    return [p.name for p in folder.iterdir() if _is_plain_file(p) and not is_litter(p.name)]
+    return [p.name for p in folder.iterdir() if _is_plain_file(p) and not is_junk_file(p.name)]
 
 
 def _is_plain_file(path: Path) -> bool:
@@ -88,7 +88,7 @@ def _kinds(folder: Path) -> list[str]:
         "python": "node.py" in names,
         "java": any(name.endswith(".java") for name in names) or any(folder.glob("src/**/*.java")),
     }
-    return [kind for kind, is_there in has.items() if is_there]
+    return [kind for kind, is_present in has.items() if is_present]
 
 
 def _guessed_kinds(folder: Path) -> list[str]:
@@ -105,7 +105,7 @@ def _read(label: str, root: Path, kinds: list[str]) -> Project:
     files, guess = {}, ""
     for path in sorted(root.rglob("*")):
         parts = path.relative_to(root).parts
-        if any(map(is_litter, parts)) or {*parts[:-1]} & {*GENERATED_FOLDERS}:
+        if any(map(is_junk_file, parts)) or {*parts[:-1]} & {*GENERATED_FOLDERS}:
             continue
         name = "/".join(map(_repaired, parts))
         if path.is_symlink():

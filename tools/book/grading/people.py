@@ -8,7 +8,7 @@ from collections.abc import Iterable
 from dataclasses import dataclass
 
 # Moodle's name for an upload. The participant ID is different in each assignment.
-MOODLES = re.compile(r"(.*?)_(\d+)_assignsubmission_.*")
+MOODLE_UPLOAD = re.compile(r"(.*?)_(\d+)_assignsubmission_.*")
 PARTICIPANT = re.compile(r"participant[ _]?(\d+)")
 
 
@@ -38,7 +38,7 @@ def plain(name: str) -> str:
 def of(label: str) -> Person:
     """The student whom a folder's name or a table's cell refers to."""
     name = plain(label)
-    if upload := MOODLES.fullmatch(name):
+    if upload := MOODLE_UPLOAD.fullmatch(name):
         anonymous = upload[1] == "participant"
         return Person(frozenset([] if anonymous else [upload[1].strip()]), upload[2])
     if listed := PARTICIPANT.fullmatch(name):

@@ -34,13 +34,13 @@ def write(name: str, directory: Path) -> None:
     if name not in known:
         raise Refusal(f"there is no course {name}", did_you_mean(name, known, " or ".join(known)))
     refuse_filled(directory)
-    made = files(name, known[name])
-    workspace.write(directory, made)
+    generated = files(name, known[name])
+    workspace.write(directory, generated)
     terminal.line(
-        f"Wrote {len(made) - 1} assignment sheets to {shown(directory)}, and a course.toml that "
-        "combines them."
+        f"Wrote {len(generated) - 1} assignment sheets to {shown(directory)}, and a course.toml "
+        "that combines them."
     )
-    terminal.line(f"Next: ./book handout {typed(directory / next(iter(made)))} students")
+    terminal.line(f"Next: ./book handout {typed(directory / next(iter(generated)))} students")
 
 
 def files(name: str, plan: Syllabus) -> dict[str, str]:
@@ -48,39 +48,41 @@ def files(name: str, plan: Syllabus) -> dict[str, str]:
     program can grade, and cannot be handed out because its exercises reveal each other."""
     title = name.replace("-", " ").capitalize()
     everything = [each for each in model.load_all() if each.id not in plan.without]
-    made, numbers, graded = {}, count(1), []
+    generated, numbers, graded = {}, count(1), []
     for week, (row, due) in enumerate(zip(plan.rows, syllabus.due(plan.rows)), 1):
         if steps := [each for each in everything if each.id in row.steps]:
             number = next(numbers)
             words = f"{title}: sheet {number}, week {week}"
-            made[f"sheet-{number}.toml"] = _text(words, (), steps)
+            generated[f"sheet-{number}.toml"] = _text(words, (), steps)
         for sheet in sheets([each for each in everything if each.chapter in row.chapters]):
             number = next(numbers)
             words = f"{title}: sheet {number}, week {week}"
-            made[f"sheet-{number}.toml"] = _text(words, row.chapters, sheet)
+            generated[f"sheet-{number}.toml"] = _text(words, row.chapters, sheet)
         for milestone in map(milestones.find, due):
             words = f"{title}: milestone {milestone.name}, due after week {week}"
-            made[f"project-{milestone.name}.toml"] = _text(words, (), [milestone.exercise])
+            generated[f"project-{milestone.name}.toml"] = _text(words, (), [milestone.exercise])
             graded += [] if milestone.criteria else [milestone.exercise]
     whole = tuple(chapter for row in plan.rows for chapter in row.chapters)
     taught = {name for row in plan.rows for name in row.taught}
     exercises = [each for each in everything if {each.id, each.chapter} & taught]
-    return made | {"course.toml": _text(title, whole, exercises + graded)}
+    return generated | {"course.toml": _text(title, whole, exercises + graded)}
 
 
 def sheets(exercises: list[Exercise]) -> list[list[Exercise]]:
     """Divides exercises into sheets so that no exercise reveals the answer to another on its sheet.
     Where possible, an exercise comes before those that reveal its answer."""
-    gives = {
+    revealed = {
         one.id: {
-            other.id for other in exercises if other is not one and handout.gives_away(one, other)
+            other.id
+            for other in exercises
+            if other is not one and handout.reveals_answer(one, other)
         }
         for one in exercises
     }
     found: list[list[Exercise]] = []
-    for one in sorted(exercises, key=lambda each: len(gives[each.id])):
+    for one in sorted(exercises, key=lambda each: len(revealed[each.id])):
         clashes = [
-            any(other.id in gives[one.id] or one.id in gives[other.id] for other in sheet)
+            any(other.id in revealed[one.id] or one.id in revealed[other.id] for other in sheet)
             for sheet in found
         ]
         behind = max((at + 1 for at, clash in enumerate(clashes) if clash), default=0)

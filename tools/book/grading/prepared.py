@@ -29,7 +29,7 @@ from weave.digests import digest
 from weave.files import write_if_changed
 from weave.locks import exclusive
 
-KEPT = BUILD / "grading"
+CACHE_DIR = BUILD / "grading"
 SEAL = Path(__file__).with_name("seal.cpp")
 PROGRAM = "program"  # the precompiled program that plays a student's scenario
 
@@ -63,7 +63,7 @@ class Paper:
     @property
     def folder(self) -> Path:
         name = self.exercise.id.replace("/", ".")
-        return KEPT / (name + (".hidden" if self.hidden else ""))
+        return CACHE_DIR / (name + (".hidden" if self.hidden else ""))
 
     @property
     def tests(self) -> str:
@@ -73,9 +73,9 @@ class Paper:
     @cached_property
     def digest(self) -> str:
         """A digest of everything that a result depends on, except for the submission."""
-        judges = sources.digest(("tools/book/grading",))
+        grader_digest = sources.digest(("tools/book/grading",))
         given = [self.test or "", repr(self.mutants)]
-        return digest(acceptance.digest_of(self.exercise), *given, judges)
+        return digest(acceptance.digest_of(self.exercise), *given, grader_digest)
 
 
 @dataclass(frozen=True)
@@ -110,12 +110,12 @@ def prepare(paper: Paper) -> Prepared | None:
         if not known.is_file() or json.loads(known.read_text("utf-8"))["digest"] != now:
             shutil.rmtree(paper.folder, ignore_errors=True)
             paper.folder.mkdir(parents=True)
-            made = _program(paper) if paper.exercise.kind == "compose" else _trees(paper)
-            write_if_changed(known, json.dumps(made | {"digest": now}))
-    kept = json.loads(known.read_text("utf-8"))
-    right = symbols.Symbols(*(frozenset(kept[name]) for name in ("used", "strong", "weak")))
-    others = frozenset(kept["others"])
-    return Prepared(paper, kept["target"], kept["tests"], right, others, kept["rebuilt"])
+            result = _program(paper) if paper.exercise.kind == "compose" else _trees(paper)
+            write_if_changed(known, json.dumps(result | {"digest": now}))
+    cached = json.loads(known.read_text("utf-8"))
+    right = symbols.Symbols(*(frozenset(cached[name]) for name in ("used", "strong", "weak")))
+    others = frozenset(cached["others"])
+    return Prepared(paper, cached["target"], cached["tests"], right, others, cached["rebuilt"])
 
 
 def _program(paper: Paper) -> dict[str, Any]:
@@ -124,7 +124,7 @@ def _program(paper: Paper) -> dict[str, Any]:
         shutil.copy2(scenario_files.build_player(exercise.stage), paper.folder / PROGRAM)
     else:
         tree = BuildTree(exercise)
-        with tree.alone():
+        with tree.locked():
             source = exercise.text("judge.cpp") if paper.test is None else paper.test
             shutil.copy2(_built(tree, Recipe(source), "the judge.cpp"), paper.folder / PROGRAM)
     lists = ("tests", "used", "strong", "weak", "others", "rebuilt")
@@ -141,12 +141,12 @@ def _trees(paper: Paper) -> dict[str, Any]:
             return Recipe(files["answer.cpp"], wrong())
         return Recipe(paper.source, files, scenario_files.PLAYER if exercise.plays else "")
 
-    with tree.alone():
+    with tree.locked():
         _built(tree, recipe(starter), f"the starter with {paper.tests}")
         if _has_foreign_objects(tree):
             for path in tree.where.rglob("*.o"):
                 path.unlink()
-            tree.build(recipe(starter), anew=True)
+            tree.build(recipe(starter), rebuild=True)
         objects = {path: path.stat().st_mtime_ns for path in tree.where.rglob("*.o")}
         program = _built(tree, recipe(solution), f"the solution with {paper.tests}")
         new = [p for p in tree.where.rglob("*.o") if objects.get(p) != p.stat().st_mtime_ns]
@@ -169,14 +169,14 @@ def _trees(paper: Paper) -> dict[str, Any]:
     }
 
 
-def _built(tree: BuildTree, recipe: Recipe, what: str) -> Path:
+def _built(tree: BuildTree, recipe: Recipe, description: str) -> Path:
     done, program = tree.build(recipe)
     if not done.ok:
         errors = cmake.complaints(done.output)[:2000]
         for path, name in tree.names("test.cpp", None).items():
             errors = errors.replace(path, name)
         raise Refusal(
-            f"{tree.exercise.id}: {what} does not compile:\n{errors}",
+            f"{tree.exercise.id}: {description} does not compile:\n{errors}",
             "fix it before grading",
         )
     return program

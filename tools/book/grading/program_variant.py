@@ -14,7 +14,7 @@ from book.exercises import acceptance, judge, solutions
 from book.exercises.build_tree import BuildTree, Recipe
 from book.exercises.model import Exercise
 from book.grading import inputs
-from book.grading.inputs.draft import ANSWER, PROGRAM, Draft
+from book.grading.inputs.texts import ANSWER, PROGRAM, VariantTexts
 from book.quiz import predictions
 from weave.digests import digest
 from weave.files import write_if_changed
@@ -25,28 +25,28 @@ SEPARATOR = "\f"
 INCLUDE = re.compile(r"^#include .*\n", re.MULTILINE)
 
 
-def drafted(exercise: Exercise, seed: int) -> Draft:
+def edited_texts(exercise: Exercise, seed: int) -> VariantTexts:
     """The exercise's texts with the seed's inputs. Compiles nothing."""
     if exercise.id not in inputs.RECIPES:
         raise Refusal(f"{exercise.id} has no variants", "add a recipe in tools/book/grading/inputs")
-    draft = Draft(exercise, seed)
-    inputs.RECIPES[exercise.id](draft)
-    return draft
+    texts = VariantTexts(exercise, seed)
+    inputs.RECIPES[exercise.id](texts)
+    return texts
 
 
-def made(exercise: Exercise, seed: int) -> tuple[dict[str, str], tuple[str, ...]]:
+def generate(exercise: Exercise, seed: int) -> tuple[dict[str, str], tuple[str, ...]]:
     """The files of the variant, including its solution, and its hints."""
-    draft = drafted(exercise, seed)
-    return _completed(draft, _output(exercise, draft.files[PROGRAM])), tuple(draft.hints)
+    texts = edited_texts(exercise, seed)
+    return _completed(texts, _output(exercise, texts.files[PROGRAM])), tuple(texts.hints)
 
 
-def complaint(exercise: Exercise, seeds: Sequence[int] = CHECKED_SEEDS) -> str:
+def find_problem(exercise: Exercise, seeds: Sequence[int] = CHECKED_SEEDS) -> str:
     """Empty if each seed's program runs, fits its starter, and has an output of its own."""
     try:
-        drafts = [drafted(exercise, seed) for seed in seeds]
-        printed = outputs(exercise, drafts)
-        for draft, output in zip(drafts, printed, strict=True):
-            predictions.blanks(exercise, _completed(draft, output)[ANSWER], output)
+        variants = [edited_texts(exercise, seed) for seed in seeds]
+        printed = outputs(exercise, variants)
+        for texts, output in zip(variants, printed, strict=True):
+            predictions.blanks(exercise, _completed(texts, output)[ANSWER], output)
     except Refusal as refusal:
         return str(refusal)
     every = zip((0, *seeds), (solutions.predicted(exercise), *printed))
@@ -54,33 +54,33 @@ def complaint(exercise: Exercise, seeds: Sequence[int] = CHECKED_SEEDS) -> str:
     return f"the seeds {same[0]} have the same answer" if same else ""
 
 
-def outputs(exercise: Exercise, drafts: Sequence[Draft]) -> list[str]:
-    """What each draft prints. All drafts go into one source file, which compiles far faster."""
-    source = "#include <cstdio>\n" + "".join(INCLUDE.findall(drafts[0].files[PROGRAM]))
+def outputs(exercise: Exercise, variants: Sequence[VariantTexts]) -> list[str]:
+    """Returns the output of each variant. They share one source file, which compiles faster."""
+    source = "#include <cstdio>\n" + "".join(INCLUDE.findall(variants[0].files[PROGRAM]))
     calls = ""
-    for number, draft in enumerate(drafts):
-        body = INCLUDE.sub("", draft.files[PROGRAM]).rstrip().removesuffix("}")
+    for number, texts in enumerate(variants):
+        body = INCLUDE.sub("", texts.files[PROGRAM]).rstrip().removesuffix("}")
         source += f"namespace variant{number} {{\n{body}return 0;\n}}\n}}\n"
         calls += f"variant{number}::main(); std::putchar({ord(SEPARATOR)});\n"
     return _output(exercise, f"{source}int main() {{\n{calls}}}\n").split(SEPARATOR)[:-1]
 
 
-def _completed(draft: Draft, output: str) -> dict[str, str]:
-    files = draft.files | {solutions.PREDICTED: output}
-    if draft.blanks:
+def _completed(texts: VariantTexts, output: str) -> dict[str, str]:
+    files = texts.files | {solutions.PREDICTED: output}
+    if texts.blanks:
         comment = files[ANSWER].splitlines(keepends=True)[0]
-        files[ANSWER] = comment + re.sub(draft.blanks, "__", output, flags=re.MULTILINE)
+        files[ANSWER] = comment + re.sub(texts.blanks, "__", output, flags=re.MULTILINE)
     return files
 
 
 def _output(exercise: Exercise, source: str) -> str:
     """Cached, because every command that loads the course needs it."""
-    kept = OUTPUTS / digest(acceptance.digest_of(exercise), source)
-    if kept.is_file():
-        return kept.read_text(encoding="utf-8")
+    cache_file = OUTPUTS / digest(acceptance.digest_of(exercise), source)
+    if cache_file.is_file():
+        return cache_file.read_text(encoding="utf-8")
     tree = BuildTree(exercise)
     remedy = "fix its recipe in tools/book/grading/inputs, or use another `seed`"
-    with tree.alone():
+    with tree.locked():
         done, program = tree.build(Recipe(source))
         if not done.ok:
             errors = cmake.complaints(done.output)[:2000]
@@ -88,5 +88,5 @@ def _output(exercise: Exercise, source: str) -> str:
         ran = process.run([program], timeout=judge.LIMIT, errors_too=False)
     if not ran.ok:
         raise Refusal(f"the variant of {exercise.id} did not finish successfully", remedy)
-    write_if_changed(kept, ran.output)
+    write_if_changed(cache_file, ran.output)
     return ran.output

@@ -1,4 +1,4 @@
-"""The list of doubts that a teacher must review, and the marks that are withheld until then."""
+"""The concerns that a teacher must review, and the marks that are withheld until then."""
 
 from __future__ import annotations
 
@@ -25,8 +25,9 @@ DUPLICATE = re.compile(r"( ?\(\d+\)|( -)? copy( \d+)?)+$")
 
 
 @dataclass(frozen=True)
-class Doubt:
-    """A doubt without a `submission` that `withholds` applies to the marks of the whole class."""
+class Concern:
+    """A problem for the teacher to review. If `withholds` is set, it withholds the mark of
+    `submission`, or the marks of the whole class if `submission` is empty."""
 
     submission: str
     problem: str
@@ -39,13 +40,13 @@ class Doubt:
 
 @dataclass
 class Review:
-    doubts: list[Doubt] = field(default_factory=list)
+    concerns: list[Concern] = field(default_factory=list)
 
-    def add(self, *doubts: Doubt) -> None:
-        self.doubts.extend(doubts)
+    def add(self, *concerns: Concern) -> None:
+        self.concerns.extend(concerns)
 
-    def withholding(self, name: str) -> list[Doubt]:
-        return [each for each in self.doubts if each.withholds and each.submission in ("", name)]
+    def withholding(self, name: str) -> list[Concern]:
+        return [each for each in self.concerns if each.withholds and each.submission in ("", name)]
 
     def remark(self, name: str) -> str:
         """Why a submission's mark is withheld; empty if the mark is certain."""
@@ -54,41 +55,45 @@ class Review:
 
     def write(self, file: Path, names: list[str], provisional: Mapping[str, float]) -> None:
         """Writes the list even if it is empty, so that it never describes an earlier run."""
-        doubts = sorted(dict.fromkeys(self.doubts), key=lambda each: each.submission)
+        concerns = sorted(dict.fromkeys(self.concerns), key=lambda each: each.submission)
         rows: list[list[object]] = [list(COLUMNS)]
-        for doubt in doubts:
-            terminal.warn(str(doubt))
-            for name in names if doubt.withholds and not doubt.submission else [doubt.submission]:
-                held = bool(name and self.withholding(name))
-                points = plain(provisional[name]) if held and name in provisional else ""
-                rows.append([name, WITHHELD * held, points, doubt.problem, doubt.remedy])
+        for concern in concerns:
+            terminal.warn(str(concern))
+            for name in (
+                names if concern.withholds and not concern.submission else [concern.submission]
+            ):
+                is_withheld = bool(name and self.withholding(name))
+                points = plain(provisional[name]) if is_withheld and name in provisional else ""
+                rows.append([name, WITHHELD * is_withheld, points, concern.problem, concern.remedy])
         write_if_changed(file, spreadsheets.written(rows))
-        if doubts:
+        if concerns:
             count = sum(bool(self.withholding(name)) for name in names)
             terminal.line(f"Marks withheld: {count} of {len(names)}. Review {shown(file)}.")
 
 
-def of_submissions(directory: Path, found: list[Submission]) -> Iterator[Doubt]:
+def of_submissions(directory: Path, found: list[Submission]) -> Iterator[Concern]:
     """Stray files, and submissions that may be of one student but share no participant ID."""
     for name in submissions.left_over(directory):
         problem = f"{name} is neither a folder nor a .zip file, so it is not graded"
-        yield Doubt("", problem, "if it is a submission, unpack it into a folder", withholds=False)
+        yield Concern(
+            "", problem, "if it is a submission, unpack it into a folder", withholds=False
+        )
     persons = {each.name: people.of(DUPLICATE.sub("", people.plain(each.name))) for each in found}
     for submission in found:
         name = submission.name
         twins = [n for n, other in persons.items() if n != name and persons[name].may_be(other)]
         if twins:
             problem = f"may be from the same student as {', '.join(twins)}"
-            yield Doubt(name, problem, "keep one submission, or give them distinct names")
+            yield Concern(name, problem, "keep one submission, or give them distinct names")
         for upload in submission.more if persons[name].participant else ():
             if people.differ(persons[name], people.of(upload.name)):
                 problem = f"has the same participant ID as {upload.name}"
-                yield Doubt(name, problem, "download all submissions into an empty folder")
+                yield Concern(name, problem, "download all submissions into an empty folder")
 
 
 def of_hidden_tests(
     file: Path, data: dict[str, Any], papers: list[tuple[Paper, ...]]
-) -> tuple[Doubt, ...]:
+) -> tuple[Concern, ...]:
     """Hidden tests that no exercise uses, and points for hidden tests that do not exist.
 
     `papers` has the tests for each [[exercise]] of the course file: the book's, then any hidden.
@@ -98,7 +103,7 @@ def of_hidden_tests(
     # A misplaced test may be meant for any exercise that can have hidden tests and has none.
     wanted = any(exercise.kind in hidden_tests.FILES for exercise in without)
     found = [
-        Doubt(
+        Concern(
             "",
             f"{shown(path)} is not a hidden test of any exercise, so it is not run",
             "name it CHAPTER/EXERCISE/test.cpp, judge.cpp or mutants.toml, or remove it",
@@ -111,5 +116,5 @@ def of_hidden_tests(
             name = public.exercise.id
             add = f"add them in {shown(folder / name)}" if folder else "set `hidden`"
             problem = f"{name} has `hidden_points` but no hidden tests"
-            found.append(Doubt("", problem, f"{add}, or remove `hidden_points`"))
+            found.append(Concern("", problem, f"{add}, or remove `hidden_points`"))
     return tuple(found)

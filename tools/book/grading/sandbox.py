@@ -14,7 +14,7 @@ from book.common.paths import BUILD
 
 # The process limit applies per user, so each sandbox gets its own, otherwise unused user ID.
 FIRST_USER = 1_000_000_000
-AT_ONCE = 64  # sandboxes of one command
+MAX_SANDBOXES = 64  # sandboxes of one command
 SYSTEM = ("/bin", "/lib", "/lib64", "/sbin")
 TMP = 64_000_000  # bytes
 REMEDY = "apt-get install bubblewrap"
@@ -96,8 +96,8 @@ class Sandbox:
             if str(folder) not in ("/", "/tmp"):
                 given += ["--perms", "0755", "--dir", str(folder)]
         for place in places:
-            how = "--bind" if place.writable else "--ro-bind"
-            given += [how, str(place.ours), str(place.theirs)]
+            bind_option = "--bind" if place.writable else "--ro-bind"
+            given += [bind_option, str(place.ours), str(place.theirs)]
         if self.user is None:
             given += ["--unshare-user"]
         else:
@@ -120,7 +120,7 @@ class Sandbox:
 def find(number: int = 0) -> Sandbox:
     """Returns the strongest sandbox that works here. Concurrent sandboxes need different
     numbers."""
-    user = FIRST_USER + os.getpid() * AT_ONCE + number if os.geteuid() == 0 else None
+    user = FIRST_USER + os.getpid() * MAX_SANDBOXES + number if os.geteuid() == 0 else None
     for sandbox in (Sandbox(True, user), Sandbox(False, user)):
         if sandbox.works():
             return sandbox

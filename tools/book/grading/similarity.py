@@ -16,9 +16,9 @@ from book.exercises.model import Exercise
 from book.grading import copies, node_sources, submissions
 from book.grading.copies import Work
 from book.grading.course import Course
-from book.grading.handed_in import is_litter
+from book.grading.handed_in import is_junk_file
+from book.grading.invalid_submission import InvalidSubmission
 from book.grading.submissions import Submission
-from book.grading.unfit import Unfit
 from book.raftcheck import program
 from book.teaching.milestones import KIND
 
@@ -72,7 +72,7 @@ def _projects(found: list[Submission]) -> Iterator[tuple[str, dict[str, str]]]:
 
 def _answers(exercise: Exercise, name: str, work: Work) -> Iterator[tuple[str, dict[str, str]]]:
     for number, copy in enumerate(work.copies(exercise), 1):
-        with suppress(Unfit):
+        with suppress(InvalidSubmission):
             if (files := submissions.files(exercise, copy.practice)) != workspace.starter(exercise):
                 suffix = f" (copy {number})" if number > 1 else ""
                 yield f"{exercise.id}/{ANSWERS}/{name}{suffix}", files
@@ -90,9 +90,9 @@ def _written(directory: Path) -> list[Path]:
         path = place.relative_to(directory)
         if path.as_posix() in listed and place.is_file():
             ours.append(path)
-        elif (place.is_symlink() or not place.is_dir()) and not any(map(is_litter, path.parts)):
-            why = f"{shown(directory)} contains {path}, which --similarity did not write"
-            raise Refusal(why, "move it away, or name a new directory")
+        elif (place.is_symlink() or not place.is_dir()) and not any(map(is_junk_file, path.parts)):
+            reason = f"{shown(directory)} contains {path}, which --similarity did not write"
+            raise Refusal(reason, "move it away, or name a new directory")
     return ours
 
 

@@ -13,7 +13,7 @@ from pathlib import Path
 from book.exercises import step_check, step_programs, steps
 from book.exercises.checker import Verdict
 from book.exercises.model import Exercise
-from book.grading.attempt import BUILDS, INSIDE
+from book.grading.attempt import BUILDS, SANDBOX_DIR
 from book.grading.sandbox import Limits, Place, Sandbox
 from book.grading.watching import NO_ASSEMBLY
 
@@ -21,13 +21,15 @@ JOBS = 2  # schedules at a time, each with up to five nodes
 NODE = Limits(memory=200_000_000, file=0)
 
 
-def judged(exercise: Exercise, files: dict[str, str], sandbox: Sandbox, scratch: Path) -> Verdict:
-    """`scratch` is a folder of its own."""
+def check_answer(
+    exercise: Exercise, files: dict[str, str], sandbox: Sandbox, scratch: Path
+) -> Verdict:
+    """Builds and tests a step in the sandbox. `scratch` must not be shared with other attempts."""
     folder = scratch / "build"
-    step_programs.lay(folder, files[steps.SOURCE])
+    step_programs.write_sources(folder, files[steps.SOURCE])
     if sandbox.user is not None:
         os.chown(folder, sandbox.user, sandbox.user)
-    inside = INSIDE if sandbox.wraps else folder
+    inside = SANDBOX_DIR if sandbox.wraps else folder
     compiling = sandbox.command([Place(folder, inside, writable=True)], inside, BUILDS)
     settings = [f"{name}={value}" for name, value in NO_ASSEMBLY.items()]
     built = step_programs.build(folder, exercise.step, [*compiling, *settings])
@@ -35,6 +37,6 @@ def judged(exercise: Exercise, files: dict[str, str], sandbox: Sandbox, scratch:
         return step_check.unbuilt(built)
     program = shutil.copyfile(folder / step_programs.PROGRAM, scratch / step_programs.PROGRAM)
     program.chmod(0o755)
-    inside = INSIDE / program.name if sandbox.wraps else program
+    inside = SANDBOX_DIR / program.name if sandbox.wraps else program
     node = [*sandbox.command([Place(program, inside)], "/tmp", NODE), str(inside)]
     return step_check.tested(exercise, node, scratch / "out", jobs=JOBS)

@@ -19,8 +19,8 @@ from book.common.refusal import Refusal
 from book.exercises import migration, workspace
 from book.exercises.model import Exercise
 from book.grading import handed_in, people
-from book.grading.handed_in import LARGEST, is_litter
-from book.grading.unfit import Unfit
+from book.grading.handed_in import LARGEST, is_junk_file
+from book.grading.invalid_submission import InvalidSubmission
 from weave.digests import digest
 
 MAX_FILES = 10_000  # the maximum number of files in a zip file
@@ -61,14 +61,14 @@ class Submission:
         for upload in self.uploads:
             for path in sorted(upload.rglob("*")) if upload.is_dir() else [upload]:
                 if path.is_symlink() and path != upload:
-                    what = f"link {path.readlink()}"
+                    content = f"link {path.readlink()}"
                 elif path.is_file() and path.stat().st_size <= (
                     MAX_TOTAL_BYTES if is_zip(path) else LARGEST
                 ):
-                    what = digest(path.read_bytes())
+                    content = digest(path.read_bytes())
                 else:
-                    what = f"{path.stat().st_size if path.is_file() else 0}"
-                parts += [ascii(str(path.relative_to(upload.parent))), what]
+                    content = f"{path.stat().st_size if path.is_file() else 0}"
+                parts += [ascii(str(path.relative_to(upload.parent))), content]
         return digest(*parts, "")
 
 
@@ -101,7 +101,7 @@ def _by_student(directory: Path) -> list[list[Path]]:
     """Groups the entries by participant ID, or else by name. Folders and zip files come first."""
     groups: dict[tuple[str, str], list[Path]] = {}
     for path in sorted(directory.iterdir()):
-        if not is_litter(path.name):
+        if not is_junk_file(path.name):
             participant = people.of(path.name).participant
             groups.setdefault((participant, "" if participant else _name(path)), []).append(path)
     return [sorted(group, key=lambda path: not _is_upload(path)) for group in groups.values()]
@@ -127,16 +127,16 @@ def unpack(file: Path, root: Path) -> None:
         with zipfile.ZipFile(file) as archive:
             entries = [e for e in archive.infolist() if not e.filename.startswith("__MACOSX/")]
             if len(entries) > MAX_FILES:
-                raise Unfit(
+                raise InvalidSubmission(
                     f"{file.name} contains {len(entries)} files", f"the limit is {MAX_FILES}"
                 )
             if sum(entry.file_size for entry in entries) > MAX_TOTAL_BYTES:
-                raise Unfit(f"{file.name} is too large", "submit only text files")
+                raise InvalidSubmission(f"{file.name} is too large", "submit only text files")
             for entry in entries:
                 name = _slashed(entry.filename)
                 place = root / name
                 if ".." in Path(name).parts or Path(name).is_absolute():
-                    raise Unfit(
+                    raise InvalidSubmission(
                         f"{file.name} contains a path that leads outside the archive: {name}"
                     )
                 if name.endswith("/"):
@@ -151,7 +151,7 @@ def unpack(file: Path, root: Path) -> None:
                     with place.open("wb") as large:
                         large.truncate(entry.file_size)  # rejected later by its size
     except BROKEN as error:
-        raise Unfit(
+        raise InvalidSubmission(
             f"{file.name} can't be unpacked: {error}", "ask the student to submit it again"
         ) from None
 
@@ -168,7 +168,9 @@ def levels(root: Path) -> Iterator[list[Path]]:
     yield level
     for _ in range(MAX_OUTER_FOLDERS):
         inside = (path for place in level for path in sorted(place.iterdir()))
-        level = [p for p in inside if p.is_dir() and not p.is_symlink() and not is_litter(p.name)]
+        level = [
+            p for p in inside if p.is_dir() and not p.is_symlink() and not is_junk_file(p.name)
+        ]
         yield level
 
 

@@ -13,7 +13,7 @@ from pathlib import Path
 
 from book.common import process
 from book.common.refusal import Refusal
-from book.grading.unfit import Unfit
+from book.grading.invalid_submission import InvalidSubmission
 
 # C functions that only compute, print or wait, and the compilers' runtime functions.
 HARMLESS = re.compile(
@@ -70,45 +70,51 @@ def read(objects: Iterable[Path]) -> Symbols:
     return Symbols(of(UNDEFINED), of(STRONG), of(WEAK))
 
 
-def beyond(mine: Symbols, right: Symbols, others: frozenset[str], tests: bool) -> list[str]:
-    """Describes each symbol of `mine` that is neither harmless nor in the solution, `right`.
+def forbidden_symbols(
+    student: Symbols, right: Symbols, others: frozenset[str], tests: bool
+) -> list[str]:
+    """Describes each symbol of `student` that is neither harmless nor in the solution, `right`.
     `others` has the symbols that the rest of the program defines or imports. With `tests`, the
     student wrote tests, which may call GoogleTest."""
-    complaints = []
-    for name in sorted(mine.used - right.used - mine.strong - mine.weak):
+    problems = []
+    for name in sorted(student.used - right.used - student.strong - student.weak):
         plain = not name.startswith("_Z")
-        judging = bool(GOOGLETEST.match(name)) and not tests
-        if (plain and not HARMLESS.fullmatch(name)) or FILES.search(name) or judging:
-            complaints.append(f"it uses `{name}`")
-    for name in sorted(mine.strong - right.strong):
+        is_forbidden_gtest = bool(GOOGLETEST.match(name)) and not tests
+        if (plain and not HARMLESS.fullmatch(name)) or FILES.search(name) or is_forbidden_gtest:
+            problems.append(f"it uses `{name}`")
+    for name in sorted(student.strong - right.strong):
         if REPLACED.match(name) or name in others:
-            complaints.append(f"it replaces `{name}`")
-    for name in sorted(mine.weak - right.weak):
+            problems.append(f"it replaces `{name}`")
+    for name in sorted(student.weak - right.weak):
         if not GENERATED.fullmatch(name) or name in others:
-            complaints.append(f"it replaces `{name}`")
-    return complaints
+            problems.append(f"it replaces `{name}`")
+    return problems
 
 
-def refuse(mine: Symbols, right: Symbols, others: frozenset[str], tests: bool) -> None:
-    if found := beyond(mine, right, others, tests):
+def refuse(student: Symbols, right: Symbols, others: frozenset[str], tests: bool) -> None:
+    if found := forbidden_symbols(student, right, others, tests):
         more = f", and {len(found) - 3} more" if len(found) > 3 else ""
-        raise Unfit(
+        raise InvalidSubmission(
             f"not run: {readable(', '.join(found[:3]))}{more}",
             "that is not allowed in an answer; remove it",
         )
 
 
 def needed_exemptions(right: Symbols, others: frozenset[str], tests: bool) -> Symbols:
-    """Returns only those symbols of the solution that `beyond` would otherwise reject. A full list
-    would reveal how the solution is written."""
+    """Returns only those symbols of the solution that `forbidden_symbols` would otherwise reject. A
+    full list would reveal how the solution is written."""
     none: frozenset[str] = frozenset()
     nothing = Symbols(none, none, none)
 
     def suspicious(kind: str) -> frozenset[str]:
-        alone = {
+        single_symbols = {
             name: replace(nothing, **{kind: frozenset([name])}) for name in getattr(right, kind)
         }
-        return frozenset(name for name, its in alone.items() if beyond(its, nothing, others, tests))
+        return frozenset(
+            name
+            for name, its in single_symbols.items()
+            if forbidden_symbols(its, nothing, others, tests)
+        )
 
     return Symbols(suspicious("used"), suspicious("strong"), suspicious("weak"))
 

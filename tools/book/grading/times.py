@@ -13,7 +13,7 @@ from book.grading import dates, people
 from book.grading.people import Person
 
 # Each column's name in a teacher's table, and in Moodle's grading worksheet.
-WHO, WHEN = ("submission", "identifier"), ("time", "last modified (submission)")
+STUDENT_COLUMNS, TIME_COLUMNS = ("submission", "identifier"), ("time", "last modified (submission)")
 ALIASES = ("full name", "email address")  # of a student, in the worksheet
 REMEDY = "it needs the columns submission and time, with times such as 2026-11-02T21:30:00+01:00"
 HOUR, DAY = timedelta(hours=1), timedelta(days=1)
@@ -22,13 +22,13 @@ NO_ZONE = "names no time zone"
 
 @dataclass(frozen=True)
 class Row:
-    """`readings` are the instants that the time can mean, the likeliest first, and `vague` says why
-    there are several. A row without readings is for a student who has not submitted."""
+    """`readings` are the instants that the time can mean, the likeliest first, and `ambiguity` says
+    why there are several. A row without readings is for a student who has not submitted."""
 
     label: str
     person: Person
     readings: tuple[datetime, ...] = ()
-    vague: str = ""
+    ambiguity: str = ""
 
 
 @dataclass(frozen=True)
@@ -96,21 +96,25 @@ def of(submitted_at: dict[str, datetime], zone: tzinfo | None) -> Times:
 
 
 def load(
-    table: Path, zone: tzinfo | None, dues: tuple[datetime, ...] = (), only_late: bool = False
+    table: Path, zone: tzinfo | None, deadlines: tuple[datetime, ...] = (), only_late: bool = False
 ) -> Times:
     """Reads a teacher's table, or Moodle's grading worksheet."""
-    head, lines = spreadsheets.read(table, [WHO, WHEN])
+    head, lines = spreadsheets.read(table, [STUDENT_COLUMNS, TIME_COLUMNS])
     names = [spreadsheets.heading(name) for name in head]
-    if missing := [column[0] for column in (WHO, WHEN) if not {*column} & {*names}]:
+    if missing := [
+        column[0] for column in (STUDENT_COLUMNS, TIME_COLUMNS) if not {*column} & {*names}
+    ]:
         raise Refusal(
             f"{shown(table)} is not a table of submission times: it lacks the column {missing[0]}",
             REMEDY,
         )
-    who, when = (next(name for name in column if name in names) for column in (WHO, WHEN))
+    student_column, when = (
+        next(name for name in column if name in names) for column in (STUDENT_COLUMNS, TIME_COLUMNS)
+    )
     rows = []
     for line in lines:
         cells = dict(zip(names, map(str.strip, line)))
-        label, text = cells.get(who, ""), cells.get(when, "")
+        label, text = cells.get(student_column, ""), cells.get(when, "")
         if names[-1] == when:  # a time with commas that was typed without quotes
             text = " ".join([text, *line[len(names) :]]).strip()
         person = people.of(label)
@@ -120,26 +124,26 @@ def load(
             rows.append(Row(label, person))
             continue
         try:
-            moment = dates.parse(text, zone, dues[0] if dues else None)
+            moment = dates.parse(text, zone, deadlines[0] if deadlines else None)
         except ValueError as error:
             raise Refusal(
                 f"{shown(table)}: {label} has the invalid submission time `{text}`, which {error}",
                 "write it as 2026-11-02 21:30, or spell out the month",
             ) from None
-        rows.append(Row(label, person, *_readings(moment, zone, dues)))
+        rows.append(Row(label, person, *_readings(moment, zone, deadlines)))
     return Times(tuple(rows), zone, only_late, table=shown(table))
 
 
 def _readings(
-    moment: dates.Moment, zone: tzinfo | None, dues: tuple[datetime, ...]
+    moment: dates.Moment, zone: tzinfo | None, deadlines: tuple[datetime, ...]
 ) -> tuple[tuple[datetime, ...], str]:
     time = moment.time
     clocks = [time, time + DAY - timedelta(seconds=1)] if moment.date_only else [time]
     if time.tzinfo:
-        zones, vague = [time.tzinfo], ""
+        zones, ambiguity = [time.tzinfo], ""
     elif zone:
-        zones, vague = [zone], "falls into a change of the clocks"
+        zones, ambiguity = [zone], "falls into a change of the clocks"
     else:
-        zones, vague = [UTC, *(due.tzinfo or UTC for due in dues)], NO_ZONE
+        zones, ambiguity = [UTC, *(due.tzinfo or UTC for due in deadlines)], NO_ZONE
     found = (c.replace(tzinfo=z, fold=fold) for c in clocks for z in zones for fold in (0, 1))
-    return tuple(found), "has no time of day" if moment.date_only else vague
+    return tuple(found), "has no time of day" if moment.date_only else ambiguity

@@ -22,7 +22,7 @@ from book.grading import program_variant
 from book.scenes import scenario_files
 from book.teaching import variants
 
-PLACE = BUILD / "variants"
+VARIANTS_DIR = BUILD / "variants"
 ANSWER, BRIEF, SOLUTION = "answer.txt", "brief.rst", "solution.txt"
 TRIES = 12  # ways to number the nodes
 FORMS = 3  # of a composition, at most
@@ -49,7 +49,7 @@ def of(exercise: Exercise, seed: int, version: int = 1) -> Exercise:
 
 
 def is_one(exercise: Exercise) -> bool:
-    return exercise.path.is_relative_to(PLACE)
+    return exercise.path.is_relative_to(VARIANTS_DIR)
 
 
 def original(exercise: Exercise) -> Exercise:
@@ -70,7 +70,7 @@ def siblings(exercise: Exercise) -> list[Exercise]:
 
 def _second_version(exercise: Exercise, seed: int) -> Exercise:
     if not exercise.plays:
-        texts, hints = program_variant.made(exercise, seed)
+        texts, hints = program_variant.generate(exercise, seed)
         other = replace(exercise, hints=hints)
     elif exercise.expects:
         other = _with_other_indexes(_composed(exercise, seed), seed)
@@ -80,7 +80,7 @@ def _second_version(exercise: Exercise, seed: int) -> Exercise:
         texts = {name: other.text(name) for name in (SCENARIO, ANSWER, BRIEF)}
     for name in texts.keys() & {ANSWER, SOLUTION, SCENARIO}:
         texts[name] = f"# Variant {seed}\n{texts[name]}"
-    place = PLACE / f"{seed}-v2" / exercise.id
+    place = VARIANTS_DIR / f"{seed}-v2" / exercise.id
     workspace.write(place, texts)
     return replace(other, path=place)
 
@@ -91,7 +91,7 @@ def _with_other_indexes(exercise: Exercise, seed: int) -> Exercise:
     prefix = str(1 + seed % PREFIXES)
     new = {str(index): f"{prefix}{index}" for index in variants.INDEXES}
     first = new[str(variants.INDEXES[0])]
-    place = PLACE / f"{seed}-indexes" / exercise.id
+    place = VARIANTS_DIR / f"{seed}-indexes" / exercise.id
     other = _renamed(exercise, new, place)
     required = f"\nKeep ``index={first}`` in the starter's ``add-nodes`` command.\n"
     workspace.write(place, {BRIEF: variants.words(exercise.text(BRIEF), new) + required})
@@ -120,7 +120,7 @@ def _forms(exercise: Exercise) -> list[Exercise]:
     form."""
     known, forms = exercise.text(SOLUTION), [exercise]
     for attempt in range(1, TRIES + 1):
-        place = PLACE / f"form{attempt}" / exercise.id
+        place = VARIANTS_DIR / f"form{attempt}" / exercise.id
         other = _renamed(exercise, variants.names(known, attempt), place)
         if (
             all(other.expects != form.expects for form in forms)
@@ -170,7 +170,7 @@ def _predicted(exercise: Exercise, seed: int) -> Exercise:
     }
     if texts[ANSWER].count(BLANK) != exercise.text(ANSWER).count(BLANK):
         raise Refusal(f"the numbers in {exercise.id} cannot be varied", "leave `seed` out")
-    place = PLACE / str(seed) / exercise.id
+    place = VARIANTS_DIR / str(seed) / exercise.id
     workspace.write(place, texts)
     return _moved(exercise, new, place)
 
@@ -185,12 +185,12 @@ def blanked(known: str, starter: str, played: str) -> str:
 def _block(known: str, starter: str, played: str) -> str:
     """Blanks one directive's output. Lines that differ only in numbers get blanks at the same
     places, in any order. If the starter has one blank for the whole output, so does the result."""
-    old, asked = known.split("\n"), starter.split("\n")
-    if len(old) != len(asked):
+    old, starter_lines = known.split("\n"), starter.split("\n")
+    if len(old) != len(starter_lines):
         command = played.partition(OUTPUT_SEPARATOR)[0]
         return command + OUTPUT_SEPARATOR + starter.partition(OUTPUT_SEPARATOR)[2]
     blanks = defaultdict(list)
-    for line, blank in zip(old, asked, strict=True):
+    for line, blank in zip(old, starter_lines, strict=True):
         blanks[_shape(line)].append((line, blank))
     lines = []
     for line in played.split("\n"):
@@ -203,9 +203,9 @@ def _shape(line: str) -> str:
     return re.sub(r"\d+", "#", line)
 
 
-def _with_blanks(line: str, known: str, asked: str) -> str:
-    """Blanks those words of `line` that `asked` has blanked in `known`."""
-    words, old, new = (TOKEN.findall(text) for text in (line, known, asked))
+def _with_blanks(line: str, known: str, starter_line: str) -> str:
+    """Blanks those words of `line` that `starter_line` has blanked in `known`."""
+    words, old, new = (TOKEN.findall(text) for text in (line, known, starter_line))
     for kind, first, last, at, end in reversed(
         SequenceMatcher(None, old, new, autojunk=False).get_opcodes()
     ):

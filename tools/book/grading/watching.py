@@ -14,13 +14,13 @@ MAX_SECONDS = 300  # the wall-clock limit for one exercise of one submission
 # variable adds options to clang's command line; with g++, only the source text is checked.
 NO_ASSEMBLY = {"CCC_OVERRIDE_OPTIONS": "+-fno-gnu-inline-asm +-Xclang +-fno-validate-pch"}
 # The limits for a program and its children together, in bytes and CPU seconds.
-RUNS = {"memory": 1_000_000_000, "output": 1_000_000, "seconds": 40}
+RUN_LIMITS = {"memory": 1_000_000_000, "output": 1_000_000, "seconds": 40}
 
 
 def write_launcher(start: Path, **settings: object) -> Path:
     """Writes the script that the checker runs in place of the program, and its settings."""
     file = start.with_suffix(".json")
-    file.write_text(json.dumps(RUNS | settings), encoding="utf-8")
+    file.write_text(json.dumps(RUN_LIMITS | settings), encoding="utf-8")
     words = [sys.executable, "-I", "-S", "-B", LAUNCHER, file]
     start.write_text(f'#!/bin/sh\nexec {shlex.join(map(str, words))} "$@"\n', "utf-8")
     start.chmod(0o755)

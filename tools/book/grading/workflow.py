@@ -13,7 +13,7 @@ from book.exercises.grades import plain
 from book.grading.course import Course
 
 TEMPLATES = Path(__file__).with_name("for_students")
-PLACE = ".github/workflows/grade.yml"
+WORKFLOW_FILE = ".github/workflows/grade.yml"
 CLASSROOM = ".github/autograder.py"
 ADDRESS = re.compile(r"github\.com[:/]([\w.-]+/[\w.-]+?)(?:\.git)?/?$")
 
@@ -25,13 +25,13 @@ def files(course: Course) -> dict[str, str]:
         return {}
     rules = _rules(course)
     words = {"@BOOK@": book[1], "@COMMIT@": commit, '"@COURSE@"': repr(rules)}
-    made = {"course.toml": rules}
-    for place in (PLACE, CLASSROOM):
+    generated = {"course.toml": rules}
+    for place in (WORKFLOW_FILE, CLASSROOM):
         text = (TEMPLATES / Path(place).name).read_text("utf-8")
         for word, meaning in words.items():
             text = text.replace(word, meaning)
-        made[place] = text
-    return made
+        generated[place] = text
+    return generated
 
 
 def _git(*words: str) -> str:
@@ -41,8 +41,8 @@ def _git(*words: str) -> str:
 
 def _rules(course: Course) -> str:
     """Returns a course.toml with the points of each exercise, but no hidden tests or deadlines."""
-    most = sum(item.points for item in course.items)
-    scale = 1 if course.out_of is None or not most else course.out_of / most
+    max_points = sum(item.points for item in course.items)
+    scale = 1 if course.out_of is None or not max_points else course.out_of / max_points
     text = f"title = {json.dumps(course.title, ensure_ascii=False)}\n"
     if course.seed:
         text += f"seed = {course.seed}\n"

@@ -18,12 +18,20 @@ from book.common.refusal import Refusal
 from book.exercises.grades import Grade, plain
 from book.grading import people
 from book.grading.people import Person
-from book.grading.review import Doubt
+from book.grading.review import Concern
 
-ID, GRADE, MOST, FEEDBACK = "identifier", "grade", "maximum grade", "feedback comments"
+ID, GRADE, MAX_GRADE, FEEDBACK = "identifier", "grade", "maximum grade", "feedback comments"
 NAME, STATUS = "full name", "status"
 # Columns that do not identify a student. A folder may be named after a cell of any other column.
-IMPERSONAL = (GRADE, MOST, FEEDBACK, STATUS, "group", "grade can be changed", "online text")
+NON_IDENTIFYING = (
+    GRADE,
+    MAX_GRADE,
+    FEEDBACK,
+    STATUS,
+    "group",
+    "grade can be changed",
+    "online text",
+)
 REMEDY = "download the assignment's grading worksheet again, in English, with points as grades"
 RENAME = "name the folder after the student's email address in the worksheet"
 
@@ -47,27 +55,27 @@ class Worksheet:
                 others.discard(fitting[0])
         return found | {f"{self._label(at)} in the worksheet": self._persons[at] for at in others}
 
-    def doubts(self, names: list[str]) -> Iterator[Doubt]:
+    def concerns(self, names: list[str]) -> Iterator[Concern]:
         """Each submission must match exactly one row, and each row at most one submission."""
         fitting = {name: self._fitting(name) for name in names}
         for name, rows in fitting.items():
-            rivals = [other for other in names if other != name and {*rows} & {*fitting[other]}]
+            competing = [other for other in names if other != name and {*rows} & {*fitting[other]}]
             if not rows:
-                yield Doubt(name, "matches no student in the Moodle worksheet", RENAME)
+                yield Concern(name, "matches no student in the Moodle worksheet", RENAME)
             elif len(rows) > 1:
                 labels = ", ".join(map(self._label, rows[:5]))
-                yield Doubt(name, f"matches {len(rows)} rows of the worksheet: {labels}", RENAME)
-            elif rivals:
-                problem = f"matches the same row of the worksheet as {', '.join(rivals)}"
-                yield Doubt(name, problem, "keep one submission, or move both into one folder")
+                yield Concern(name, f"matches {len(rows)} rows of the worksheet: {labels}", RENAME)
+            elif competing:
+                problem = f"matches the same row of the worksheet as {', '.join(competing)}"
+                yield Concern(name, problem, "keep one submission, or move both into one folder")
             elif self._is_of_another(name, rows[0]):
                 problem = f"has the participant ID of {self._label(rows[0])}"
-                yield Doubt(name, problem, "use the worksheet of this assignment")
+                yield Concern(name, problem, "use the worksheet of this assignment")
         taken = {at for rows in fitting.values() for at in rows}
         for at in range(len(self.rows)):
             if at not in taken and self._cell(at, STATUS).lower().startswith("submitted"):
                 problem = f"Moodle has a submission of {self._label(at)}, but the folder has none"
-                yield Doubt("", problem, "download all submissions again", withholds=False)
+                yield Concern("", problem, "download all submissions again", withholds=False)
 
     def clear(self, name: str) -> None:
         """Removes an earlier mark from every row that the submission may belong to."""
@@ -77,17 +85,21 @@ class Worksheet:
                 self.rows[at][self.places[FEEDBACK]] = ""
 
     def fill(self, name: str, share: float, grades: list[Grade]) -> None:
-        """Enters the marks of a submission about which `doubts` reports nothing."""
+        """Enters the marks of a submission about which `concerns` reports nothing."""
         (row,) = (self.rows[at] for at in self._fitting(name))
-        most = float(row[self.places[MOST]].replace(",", "."))  # some languages have a comma
-        row[self.places[GRADE]] = str(plain(share * most))
+        max_grade = float(
+            row[self.places[MAX_GRADE]].replace(",", ".")
+        )  # some languages have a comma
+        row[self.places[GRADE]] = str(plain(share * max_grade))
         if FEEDBACK in self.places:
-            feedback = [f"{g.name}: {g.score} of {plain(g.most)}\n{g.output}\n" for g in grades]
+            feedback = [
+                f"{g.name}: {g.score} of {plain(g.max_points)}\n{g.output}\n" for g in grades
+            ]
             row[self.places[FEEDBACK]] = f"<pre>{escape(chr(10).join(feedback), quote=False)}</pre>"
 
     @cached_property
     def _persons(self) -> list[Person]:
-        personal = [name for name in self.places if name not in IMPERSONAL]
+        personal = [name for name in self.places if name not in NON_IDENTIFYING]
         return [
             Person(
                 frozenset(people.plain(self._cell(at, name)) for name in personal) - {"", "-"},
@@ -117,13 +129,15 @@ class Worksheet:
 
 
 def load(file: Path) -> Worksheet:
-    head, rows = spreadsheets.read(file, [[ID], [GRADE], [MOST]])
+    head, rows = spreadsheets.read(file, [[ID], [GRADE], [MAX_GRADE]])
     places = {spreadsheets.heading(name): number for number, name in enumerate(head)}
-    if missing := [name for name in (ID, GRADE, MOST) if name not in places]:
+    if missing := [name for name in (ID, GRADE, MAX_GRADE) if name not in places]:
         raise Refusal(f"{shown(file)} has no column {missing[0].capitalize()}", REMEDY)
     for row in rows:
         if not "".join(row[len(head) :]).strip():  # spreadsheets add and drop empty last cells
             row[:] = (row + [""] * len(head))[: len(head)]
-        if len(row) != len(head) or not re.fullmatch(r"\d+([.,]\d+)?", row[places[MOST]].strip()):
-            raise Refusal(f"{shown(file)}: the row of {row[0]} has no valid {MOST}", REMEDY)
+        if len(row) != len(head) or not re.fullmatch(
+            r"\d+([.,]\d+)?", row[places[MAX_GRADE]].strip()
+        ):
+            raise Refusal(f"{shown(file)}: the row of {row[0]} has no valid {MAX_GRADE}", REMEDY)
     return Worksheet(head, rows, places)

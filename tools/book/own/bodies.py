@@ -24,7 +24,7 @@ class Function:
     begin: int
     end: int
     body: str
-    stays: bool  # true if a stub cannot replace the body
+    keeps_body: bool  # true if a stub cannot replace the body
 
 
 def by_name(texts: Sequence[str]) -> list[dict[str, Function]]:
@@ -73,9 +73,11 @@ def _function(text: str, block: Block, blocks: Blocks, starts: list[int]) -> Fun
     body = text[begin : starts[closed.line - 1] + closed.column]
     words = [token.text for token in blocks.tokens[block.head : block.open]]
     # A one-line function is trivial, so it is supplied like a declaration.
-    stays = "\n" not in body or bool(COMPILE_TIME & set(words)) or _has_deduced_type(words)
+    keeps_body = "\n" not in body or bool(COMPILE_TIME & set(words)) or _has_deduced_type(words)
     line = blocks.tokens[block.head].line
-    return Function(block.qualified, _arguments(words), line, begin, begin + len(body), body, stays)
+    return Function(
+        block.qualified, _arguments(words), line, begin, begin + len(body), body, keeps_body
+    )
 
 
 def _has_deduced_type(words: list[str]) -> bool:
@@ -85,14 +87,14 @@ def _has_deduced_type(words: list[str]) -> bool:
 
 
 def _arguments(words: list[str]) -> str:
-    depth, kept = 0, list[str]()
+    depth, retained = 0, list[str]()
     for word in words:
-        if word == ":" and not depth and kept:
+        if word == ":" and not depth and retained:
             break  # a constructor's initialisers
         depth += (word == "(") - (word == ")")
-        if depth or kept:
-            kept.append(word)
-    joined = " ".join(kept)
+        if depth or retained:
+            retained.append(word)
+    joined = " ".join(retained)
     for tight in ("( ", " )", " ,", " :: ", " &", " *", " <", "< ", " >"):
         joined = joined.replace(tight, tight.strip())
     return joined

@@ -6,7 +6,7 @@ import re
 from collections.abc import Iterator
 
 from book.exercises import workspace
-from book.own import bodies, holes
+from book.own import bodies, stubbing
 from book.own.folder import Folder
 from weave import story
 
@@ -33,7 +33,7 @@ def describe(own: Folder, name: str) -> str:
 def _callers(tree: dict[str, str], name: str) -> Iterator[str]:
     call = _call(name)
     for path, text in tree.items():
-        if holes.is_to_write(path) and call.search(text) and _mentions_class(text, name):
+        if stubbing.is_to_write(path) and call.search(text) and _mentions_class(text, name):
             for one in bodies.functions(text):
                 if one.name != name and call.search(one.body):
                     yield one.name

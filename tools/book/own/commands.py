@@ -14,7 +14,7 @@ from book.common.tables import aligned
 from book.cpp.stage_trees import refuse_filled
 from book.exercises import workspace
 from book.exercises.judge import Verdict
-from book.own import folder, holes, layout, report, run_tests, steps, symbols
+from book.own import folder, layout, report, run_tests, steps, stubbing, symbols
 from book.own.folder import Folder
 from book.own.merge import is_written
 from weave import story
@@ -35,7 +35,7 @@ def start(place: Path, name: str, essentials: bool = False) -> None:
         folder.remember(place)
     terminal.line()
     terminal.line(f"{own.chapter}: {changes.stubs} functions are yours to write.", "bold")
-    report.holes_left(own)
+    report.print_stubs(own)
     terminal.line("Next: ./book own check")
 
 
@@ -60,7 +60,7 @@ def update(own: Folder) -> None:
     """Merges the book's changes into the tree, which stays at its stage."""
     _require_no_conflicts(own)
     with terminal.Step(f"Updating {shown(own.place)} to the book's current {own.stage}"):
-        changes = steps.bring_to(own, own.stage)
+        changes = steps.update_to(own, own.stage)
     terminal.line()
     _report(own, changes)
 
@@ -74,7 +74,7 @@ def _report(own: Folder, changes: steps.Changes) -> None:
     for path in changes.restored:
         terminal.line(f"{path} was missing and has been restored, because this stage changes it.")
     report.conflicts(own)
-    report.holes_left(own)
+    report.print_stubs(own)
     terminal.line("Next: ./book own check")
 
 
@@ -91,7 +91,7 @@ def status(own: Folder) -> None:
     if own.essentials:
         terminal.line("The book supplies the routine functions of this tree (--essentials).")
     report.conflicts(own)
-    report.holes_left(own, most=10_000)
+    report.print_stubs(own, limit=10_000)
     for path in own.reference():
         if own.text(path) is None:
             terminal.line(f"missing  {path}   restore it with ./book own give {path}")
@@ -107,7 +107,7 @@ def diff(own: Folder, name: str) -> None:
     _require_no_conflicts(own)
     if name:
         pairs = symbols.find(own, name)
-        written = [pair for pair in pairs if not holes.untouched(pair.yours.body)]
+        written = [pair for pair in pairs if not stubbing.is_unedited_stub(pair.yours.body)]
         if not written:
             remedy = "write it first, or copy the book's version with ./book own give"
             raise Refusal(f"{pairs[0].name} is yours to write", remedy)
@@ -148,9 +148,9 @@ def give(own: Folder, name: str) -> None:
 def _write_given(own: Folder, path: str, text: str, names: list[str], is_edited: bool) -> None:
     """Writes `text`, which has the book's version of `names`. If `is_edited` is true, first saves a
     copy of the reader's file."""
-    place, what = own.place / path, ", ".join(names)
+    place, listed = own.place / path, ", ".join(names)
     if text == own.text(path):
-        terminal.line(f"Already identical to the book's version: {what}.")
+        terminal.line(f"Already identical to the book's version: {listed}.")
         return
     if is_edited:
         spare = workspace.spare(place)
@@ -159,7 +159,7 @@ def _write_given(own: Folder, path: str, text: str, names: list[str], is_edited:
     own.write(path, text)
     own.given = list(dict.fromkeys([*own.given, *names]))
     own.save()
-    terminal.line(f"Copied the book's version into {shown(place)}: {what}.")
+    terminal.line(f"Copied the book's version into {shown(place)}: {listed}.")
 
 
 def _run_stage_tests(own: Folder, everything: bool = False, only: str = "") -> list[Verdict]:
@@ -172,12 +172,16 @@ def _run_stage_tests(own: Folder, everything: bool = False, only: str = "") -> l
 
 def _require_passing_tests(own: Folder, verdicts: list[Verdict]) -> None:
     failed = [name for verdict in verdicts for name in verdict.failed]
-    why = f"{report.many(len(failed), 'test')} failed, starting with {failed[0]}" if failed else ""
+    reason = (
+        f"{report.pluralize(len(failed), 'test')} failed, starting with {failed[0]}"
+        if failed
+        else ""
+    )
     if any(verdict.broken for verdict in verdicts):
-        why = "it does not compile"
-    if why:
+        reason = "it does not compile"
+    if reason:
         remedy = "run ./book own check for details, or ./book own next --anyway to advance"
-        raise Refusal(f"{own.stage} is not done: {why}", remedy)
+        raise Refusal(f"{own.stage} is not done: {reason}", remedy)
 
 
 def _require_no_conflicts(own: Folder) -> None:

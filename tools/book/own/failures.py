@@ -12,7 +12,7 @@ from book.own import goals
 from weave.story import Stage
 
 STUB = re.compile(r"yours to write: .*, ((?:\w+::)*[^,\s]+(?: [^,\s]+)*)$", re.MULTILINE)
-PLACE = re.compile(r".+\.[ch]pp:\d+")  # the first line of a failed expectation
+LOCATION = re.compile(r".+\.[ch]pp:\d+")  # the first line of a failed expectation
 ERRORS = ROOT / "code" / "base" / "error.hpp"
 MAX_PLACES = 2  # failed expectations that are shown for one test
 MAX_GOALS = 3  # goals whose first failure is shown in full
@@ -48,7 +48,7 @@ def _once_per_place(lines: list[str]) -> tuple[str, ...]:
     blocks: dict[str, list[str]] = {}
     block: list[str] = []
     for number, text in enumerate(lines):
-        if number == 0 or PLACE.fullmatch(text):
+        if number == 0 or LOCATION.fullmatch(text):
             block = []
             blocks.setdefault(text, block)
         block.append(with_error_names(text))

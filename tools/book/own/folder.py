@@ -14,7 +14,7 @@ from pathlib import Path
 from book.common.paths import PRACTICE, shown
 from book.common.refusal import Refusal
 from book.exercises import workspace
-from book.own import holes, passages, relocation
+from book.own import passages, relocation, stubbing
 from weave import story
 from weave.files import write_if_changed
 from weave.story import Stage
@@ -79,27 +79,29 @@ class Folder:
         found = {}
         for place in sorted((self.place / "code").rglob("*")):
             path = place.relative_to(self.place).as_posix()
-            if path.endswith(SOURCES) and path != holes.STOPPER and place.is_file():
+            if path.endswith(SOURCES) and path != stubbing.STUB_HEADER and place.is_file():
                 found[path] = workspace.readers_text(place)
         return found
 
-    def holes(self) -> list[tuple[str, int, str]]:
+    def stubs(self) -> list[tuple[str, int, str]]:
         """Returns the file, line and name of each stub, in the order in which the book explains
         them."""
         order = {path: number for number, path in enumerate(story.load().births)}
         sources = sorted(self.sources().items(), key=lambda one: order.get(one[0], len(order)))
-        left = [(path, *hole) for path, text in sources for hole in holes.left(text)]
+        left = [(path, *stub) for path, text in sources for stub in stubbing.find_stubs(text)]
 
-        def position(hole: tuple[str, int, str]) -> tuple[float, ...]:
-            passage = passages.of(self.stage, hole[0], hole[2])
+        def position(stub: tuple[str, int, str]) -> tuple[float, ...]:
+            passage = passages.of(self.stage, stub[0], stub[2])
             return passage.position if passage else (math.inf,)
 
         return sorted(left, key=position)
 
-    def holes_of(self, chapter: str) -> int:
+    def count_stubs(self, chapter: str) -> int:
         """Returns the number of stubs that name the chapter with this title."""
         texts = self.sources().values()
-        return sum(one["chapter"] == chapter for text in texts for one in holes.CALL.finditer(text))
+        return sum(
+            one["chapter"] == chapter for text in texts for one in stubbing.CALL.finditer(text)
+        )
 
     def conflicts(self) -> list[tuple[str, int]]:
         """Returns the file and line of each unresolved merge conflict."""

@@ -10,7 +10,7 @@ from functools import cache
 from pathlib import Path
 
 from book.exercises import workspace
-from book.own import essentials, holes, passages
+from book.own import essentials, passages, stubbing
 from book.own.bodies import functions
 from book.own.passages import Passage
 from weave import story
@@ -83,7 +83,7 @@ def _tests(stage: str) -> dict[str, testcases.Test]:
 
 def _named(stage: Stage, names: tuple[str, ...]) -> list[tuple[str, str]]:
     """Returns the file and the full name of each function whose name ends in one of `names`."""
-    sources = [pair for pair in workspace.tree(stage.name).items() if holes.is_to_write(pair[0])]
+    sources = [pair for pair in workspace.tree(stage.name).items() if stubbing.is_to_write(pair[0])]
     found = (
         (path, one.name)
         for name in names
@@ -103,7 +103,7 @@ def _exercised(introduced: Stage, test: testcases.Test | None, now: Stage) -> li
     before = workspace.tree(last.name) if last else {}
     new, taught = [], []
     for path, text in tree.items():
-        for one in holes.new_functions(path, text, before.get(path, "")).values():
+        for one in stubbing.new_functions(path, text, before.get(path, "")).values():
             new.append((path, one.name))
             if essentials.includes(introduced, path, one):
                 taught.append((path, one.name))

@@ -18,18 +18,20 @@ def as_in(before: str, yours: str) -> str:
     """Returns `yours` with the formatting of `before` wherever only white space differs."""
     if same(yours, before):
         return before
-    mine, old = yours.splitlines(keepends=True), before.splitlines(keepends=True)
+    your_lines, old = yours.splitlines(keepends=True), before.splitlines(keepends=True)
     # Only indentation distinguishes lines with one brace, so keep it unless most lines changed.
     flat = {_without_white_space(line) for line in old}
-    kept = sum(line in old for line in mine if line.strip())
-    reformatted = sum(_without_white_space(line) in flat for line in mine if line.strip()) - kept
+    unchanged = sum(line in old for line in your_lines if line.strip())
+    reformatted = (
+        sum(_without_white_space(line) in flat for line in your_lines if line.strip()) - unchanged
+    )
     key: Callable[[str], str] = str
-    if reformatted > kept:
+    if reformatted > unchanged:
         key = _without_white_space
-    parts = SequenceMatcher(None, [*map(key, mine)], [*map(key, old)], autojunk=False)
+    parts = SequenceMatcher(None, [*map(key, your_lines)], [*map(key, old)], autojunk=False)
     out: list[str] = []
     for _, begin, end, old_begin, old_end in parts.get_opcodes():
-        part, was = mine[begin:end], old[old_begin:old_end]
+        part, was = your_lines[begin:end], old[old_begin:old_end]
         out += was if same("".join(part), "".join(was)) else part
     return "".join(out)
 
@@ -39,11 +41,11 @@ def _without_white_space(text: str) -> str:
     between a comment and code is kept."""
     out, in_comment = [], False
     for line in text.splitlines():
-        begun = COMMENT.match(line)
-        if begun and in_comment:
-            line = line[begun.end() :]
+        comment_start = COMMENT.match(line)
+        if comment_start and in_comment:
+            line = line[comment_start.end() :]
         elif in_comment and line.strip():
             out.append("\n")
-        in_comment = bool(begun) or (in_comment and not line.strip())
+        in_comment = bool(comment_start) or (in_comment and not line.strip())
         out.append(TEXT.sub(lambda found: found[1] or "", line))
     return "".join(out)

@@ -15,7 +15,7 @@ from pathlib import Path
 
 from book.common import process
 from book.common.refusal import Refusal
-from book.own import holes, layout
+from book.own import layout, stubbing
 from book.own.bodies import Function, by_name
 from book.own.folder import CONFLICT
 
@@ -37,12 +37,12 @@ def merge(before: str, yours: str, after: str, book: str, code: bool = True) -> 
     line."""
     if layout.same(yours, before) or yours == after:
         return Merged(after)
-    old, mine, new = by_name([before, yours, after] if code else [""] * 3)
+    old, written, new = by_name([before, yours, after] if code else [""] * 3)
     # An editor may have split a body that is one line in the book.
-    long = {name for side in (old, mine, new) for name, one in side.items() if "\n" in one.body}
+    long = {name for side in (old, written, new) for name, one in side.items() if "\n" in one.body}
     framed = [
         without_bodies(text, {name: one for name, one in side.items() if name in long})
-        for text, side in ((before, old), (yours, mine), (after, new))
+        for text, side in ((before, old), (yours, written), (after, new))
     ]
     frame = _lines(framed[0], framed[1], framed[2], book, unite=code)
     done = Merged("", [""] if CONFLICT in frame else [])
@@ -51,10 +51,10 @@ def merge(before: str, yours: str, after: str, book: str, code: bool = True) -> 
     def body(name: str, side: str) -> str:
         placed.add(name)
         if side == YOURS or name not in new:
-            return mine[name].body
-        if side or name not in mine:
+            return written[name].body
+        if side or name not in written:
             return new[name].body
-        merged = merge_body(old.get(name), mine[name], new[name], book)
+        merged = merge_body(old.get(name), written[name], new[name], book)
         if CONFLICT in merged:
             done.conflicts.append(name)
         return merged
@@ -62,7 +62,7 @@ def merge(before: str, yours: str, after: str, book: str, code: bool = True) -> 
     done.text = _filled(frame, body)
     done.dropped = [
         name
-        for name, one in mine.items()
+        for name, one in written.items()
         if name not in placed and "\n" in one.body and is_written(one.body, old.get(name))
     ]
     return done
@@ -70,20 +70,20 @@ def merge(before: str, yours: str, after: str, book: str, code: bool = True) -> 
 
 def is_written(body: str, book: Function | None) -> bool:
     """Whether the reader wrote `body`: it is neither a stub nor the book's version."""
-    return not holes.untouched(body) and not (book and layout.same(body, book.body))
+    return not stubbing.is_unedited_stub(body) and not (book and layout.same(body, book.body))
 
 
-def merge_body(old: Function | None, mine: Function, new: Function, book: str) -> str:
+def merge_body(old: Function | None, written: Function, new: Function, book: str) -> str:
     """Returns the reader's body with the book's changes from `old` to `new` merged into it."""
-    if holes.untouched(mine.body):
-        return new.body if new.stays else mine.body
-    if holes.untouched(new.body) or layout.same(mine.body, new.body):
-        return mine.body  # the reader wrote it before the book asked for it
+    if stubbing.is_unedited_stub(written.body):
+        return new.body if new.keeps_body else written.body
+    if stubbing.is_unedited_stub(new.body) or layout.same(written.body, new.body):
+        return written.body  # the reader wrote it before the book asked for it
     if old and layout.same(new.body, old.body):
-        return mine.body
-    if old and layout.same(mine.body, old.body):
+        return written.body
+    if old and layout.same(written.body, old.body):
         return new.body
-    merged = _lines(old.body if old else "", mine.body, new.body, book)
+    merged = _lines(old.body if old else "", written.body, new.body, book)
     # A body starts right after its brace, but a conflict marker must start a line.
     return f"\n{merged}" if merged.startswith(CONFLICT) else merged
 

@@ -14,7 +14,7 @@ from dataclasses import dataclass, field, replace
 from difflib import SequenceMatcher
 
 from book.exercises import workspace
-from book.own import holes, layout, merge
+from book.own import layout, merge, stubbing
 from book.own.bodies import Function, by_name, functions
 from book.own.folder import Folder
 from book.own.relocation import identifiers, renamed
@@ -71,7 +71,7 @@ def plan(
     for source, text in yours.items():
         if not source.endswith(SOURCES) or book.get(source) in (None, current.get(source)):
             continue
-        if text == book[source] and not holes.is_to_write(source):
+        if text == book[source] and not stubbing.is_to_write(source):
             continue
         try:
             moves = list(_moves_from(folder, source, book, yours, current))
@@ -97,10 +97,10 @@ def _moves_from(
     # The private names of `source` have been renamed already, even in the names of its functions.
     private, same_stage = folder.moves.private.get(source, {}), workspace.tree(folder.stage.name)
     table = {renamed(old, private): new for old, new in moved.load().functions.items()}
-    before, mine = by_name([book[source], yours[source]])
+    before, written = by_name([book[source], yours[source]])
     remaining = {one.name for one in functions(current.get(source, ""))}
     for key, one in before.items():
-        if key not in mine or (one.name in remaining and one.name not in table):
+        if key not in written or (one.name in remaining and one.name not in table):
             continue
         bare = table.get(one.name, one.name).rpartition("::")[2]
         targets = [
@@ -110,7 +110,7 @@ def _moves_from(
         ]
         candidates = []
         for target in targets:
-            old, own = _spelled_for(folder, source, target, (one, mine[key]), book, yours)
+            old, own = _spelled_for(folder, source, target, (one, written[key]), book, yours)
             name = table.get(one.name, old.name)
             if _defines(book.get(target, ""), name) or _defines(yours.get(target, ""), name):
                 continue
@@ -187,9 +187,9 @@ def _with_new_members(
 
 def _restored(text: str, book: str, keys: set[str]) -> str:
     """Returns `text` with the book's bodies in the functions `keys`."""
-    before, mine = by_name([book, text])
-    for key in sorted(keys, key=lambda each: -mine[each].begin):
-        text = text[: mine[key].begin] + before[key].body + text[mine[key].end :]
+    before, written = by_name([book, text])
+    for key in sorted(keys, key=lambda each: -written[each].begin):
+        text = text[: written[key].begin] + before[key].body + text[written[key].end :]
     return text
 
 
@@ -203,11 +203,11 @@ def _add_placeholder(
     if place.body in found.bodies:
         return False
     placeholder = PLACEHOLDER.format(number=len(found.bodies))
-    if holes.untouched(move.yours.body) and holes.untouched(place.body):
+    if stubbing.is_unedited_stub(move.yours.body) and stubbing.is_unedited_stub(place.body):
         body = place.body
     else:
         body = merge.merge_body(move.before, move.yours, move.after, label)
-        body = holes.CALL.sub(lambda call: call[0].replace(call["name"], move.after.name), body)
+        body = stubbing.CALL.sub(lambda call: call[0].replace(call["name"], move.after.name), body)
     found.bodies[placeholder] = (move, body)
     found.handed_out[move.target] = text[: place.begin] + placeholder + text[place.end :]
     return True

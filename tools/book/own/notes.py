@@ -7,7 +7,7 @@ import textwrap
 from functools import cache
 
 from book.exercises import workspace
-from book.own import holes, messages, passages
+from book.own import messages, passages, stubbing
 from book.own.bodies import Function, functions
 from weave import story
 from weave.lint.rooms import room_of
@@ -51,7 +51,7 @@ def _helpers(stage: str, module: str) -> frozenset[str]:
     return frozenset(
         one.name.rpartition("::")[2]
         for path, text in workspace.tree(stage).items()
-        if holes.is_to_write(path) and room_of(path) == module
+        if stubbing.is_to_write(path) and room_of(path) == module
         for one in functions(text)
-        if not (one.stays and "const" in one.arguments.rpartition(")")[2])
+        if not (one.keeps_body and "const" in one.arguments.rpartition(")")[2])
     )

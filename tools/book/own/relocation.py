@@ -10,7 +10,7 @@ import re
 from dataclasses import dataclass, field
 from pathlib import PurePath
 
-from book.own import holes
+from book.own import stubbing
 from weave import moved
 from weave.cpp import lexer
 from weave.lint.rooms import room_of
@@ -54,7 +54,7 @@ class Relocation:
             result = self._unqualified(result, was, now)
         if was != now:
             result = re.sub(rf"\bnamespace {was}\b(?!;)", f"namespace {now}", result)
-            result = holes.CALL.sub(lambda m: m[0].replace(f'"{was}::', f'"{now}::'), result)
+            result = stubbing.CALL.sub(lambda m: m[0].replace(f'"{was}::', f'"{now}::'), result)
         return renamed(result, self.private.get(new_path, {}))
 
     def _include(self, path: str) -> str:
@@ -84,11 +84,11 @@ def between(old: dict[str, str], new: dict[str, str]) -> Relocation:
         main = max(sources, key=lambda a: (PurePath(a).name == PurePath(path).name, len(old[a])))
         found.merged |= {a for a in sources if a != main or path in old}
     for header, names in table.names.items():
-        gone = identifiers(old.get(header, "")) - identifiers(new.get(header, ""))
-        found.names |= {a: b for a, b in names.items() if a.rpartition("::")[2] in gone}
+        removed = identifiers(old.get(header, "")) - identifiers(new.get(header, ""))
+        found.names |= {a: b for a, b in names.items() if a.rpartition("::")[2] in removed}
     for path, names in table.private.items():
-        gone = identifiers(old.get(found.old_path(path), "")) - identifiers(new.get(path, ""))
-        if applicable := {a: b for a, b in names.items() if a in gone}:
+        removed = identifiers(old.get(found.old_path(path), "")) - identifiers(new.get(path, ""))
+        if applicable := {a: b for a, b in names.items() if a in removed}:
             found.private[path] = applicable
     return found
 

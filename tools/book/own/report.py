@@ -11,11 +11,11 @@ from book.common import terminal
 from book.common.paths import shown
 from book.exercises import loop
 from book.exercises.judge import Verdict
-from book.own import bodies, callers, failures, goals, holes, passages, steps
+from book.own import bodies, callers, failures, goals, passages, steps, stubbing
 from book.own.failures import Failure
 from book.own.folder import Folder
 
-FEW = 5  # the number of entries that are shown of a long list
+MAX_LISTED = 5  # the number of entries that are shown of a long list
 STYLES = {"✓": "green", "✗": "bold red", "Goal:": "bold"}  # by a line's first word
 STOPPED = re.compile(r"yours to write: |.+: broken invariant: ")
 MAX_PASSED = 30  # passing tests that --filter names
@@ -25,12 +25,12 @@ def verdicts(own: Folder, results: list[Verdict], whole: bool) -> None:
     """Reports the failures in code that the reader has written, and then the next stub to fill.
     With `whole`, reports every different failure in full."""
     if broken := [verdict for verdict in results if verdict.broken]:
-        _lines([text for verdict in broken for text in verdict.said])
+        _lines([text for verdict in broken for text in verdict.lines])
         _program_output(results)
         return
-    ran, left = sum(verdict.ran for verdict in results), own.holes()
+    ran, left = sum(verdict.ran for verdict in results), own.stubs()
     names = [name for _, _, name in left]
-    failed = failures.parse([text for verdict in results for text in verdict.said])
+    failed = failures.parse([text for verdict in results for text in verdict.lines])
     wrong = [one for one in failed if not one.stub]
     stopped = _in_writing_order(own, [one for one in failed if one.stub], names)
     _lines(failures.by_goal(own.stage, wrong, whole))
@@ -38,11 +38,11 @@ def verdicts(own: Folder, results: list[Verdict], whole: bool) -> None:
     passed = [name for verdict in results for name, ok in verdict.parts.items() if ok]
     if whole and len(passed) <= MAX_PASSED:
         _lines([f"✓ {name}" for name in passed])
-    terminal.line(f"✓ {ran - len(failed)} of {many(ran, 'test')} pass", "green")
+    terminal.line(f"✓ {ran - len(failed)} of {pluralize(ran, 'test')} pass", "green")
     _program_output(results)
     terminal.line()
     if failed and left:
-        terminal.line(f"{many(len(left), 'function')} to write: ./book own status lists them.")
+        terminal.line(f"{pluralize(len(left), 'function')} to write: ./book own status lists them.")
     if wrong[1:] and not whole:
         terminal.line("To see another test's failure: ./book own check --filter NAME")
     if stopped and not wrong and stopped[0].stub in names:
@@ -76,7 +76,7 @@ def _stubs(own: Folder, stopped: list[Failure], whole: bool) -> None:
         terminal.line(f"Goal: {goals.of(own.stage, first.test)[0].title}", "bold")
         _lines(failures.described(first))
         if count > 1:
-            terminal.line(f"    This stub also stops {many(count - 1, 'other test')}.")
+            terminal.line(f"    This stub also stops {pluralize(count - 1, 'other test')}.")
         _lines([*failures.to_read(own.stage, first), ""])
 
 
@@ -91,12 +91,12 @@ def _remaining_stubs(own: Folder, names: list[str]) -> None:
     """Lists the stubs that remain although the stage's tests pass, each with a caller."""
     if names:
         terminal.line(
-            f"{many(len(names), 'function')} still to write, which these tests do not call:"
+            f"{pluralize(len(names), 'function')} still to write, which these tests do not call:"
         )
-    for name in names[:FEW]:
+    for name in names[:MAX_LISTED]:
         terminal.line(f"  {name}   {callers.describe(own, name)}".rstrip())
-    if len(names) > FEW:
-        terminal.line(f"  … and {len(names) - FEW} more: ./book own status")
+    if len(names) > MAX_LISTED:
+        terminal.line(f"  … and {len(names) - MAX_LISTED} more: ./book own status")
 
 
 def _lines(lines: list[str]) -> None:
@@ -104,17 +104,17 @@ def _lines(lines: list[str]) -> None:
         terminal.line(text, STYLES.get(text.partition(" ")[0]))
 
 
-def holes_left(own: Folder, most: int = FEW) -> None:
+def print_stubs(own: Folder, limit: int = MAX_LISTED) -> None:
     """Lists the functions to write, and those that are supplied because the compiler needs them."""
-    left = own.holes()
-    for passage, group in groupby(left[:most], lambda h: passages.of(own.stage, h[0], h[2])):
+    left = own.stubs()
+    for passage, group in groupby(left[:limit], lambda h: passages.of(own.stage, h[0], h[2])):
         if passage:
             terminal.line(f"See {passage.title}:\n  {passage.address}", "dim")
         for path, line, name in group:
             terminal.line(f"to write {shown(own.place / path)}:{line}   {name}")
-    if len(left) > most:
-        terminal.line(f"         … and {len(left) - most} more: ./book own status")
-    if not own.essentials and (whole := steps.whole(own.stage)):
+    if len(left) > limit:
+        terminal.line(f"         … and {len(left) - limit} more: ./book own status")
+    if not own.essentials and (whole := steps.supplied_names(own.stage)):
         terminal.line(f"provided {', '.join(whole)}: the compiler needs the body")
 
 
@@ -132,7 +132,7 @@ def conflicts(own: Folder) -> None:
 def _change_at(own: Folder, path: str, line: int) -> passages.Passage | None:
     """Returns the passage that explains how the stage changes the function around a conflict. A
     file with conflict markers may not parse, so this looks upwards for a function's first line."""
-    book = own.reference().get(path, "") if holes.is_to_write(path) else ""
+    book = own.reference().get(path, "") if stubbing.is_to_write(path) else ""
     rows = book.split("\n")
     heads = {rows[one.line - 1].strip(): one.name for one in bodies.functions(book)}
     above = (text.strip() for text in reversed((own.text(path) or "").split("\n")[:line]))
@@ -141,5 +141,5 @@ def _change_at(own: Folder, path: str, line: int) -> passages.Passage | None:
     return found.passage if found else None
 
 
-def many(count: int, what: str) -> str:
-    return f"{count} {what}{'' if count == 1 else 's'}"
+def pluralize(count: int, noun: str) -> str:
+    return f"{count} {noun}{'' if count == 1 else 's'}"

@@ -10,8 +10,8 @@ from book.common.paths import BUILD, shown
 from book.common.refusal import Refusal
 from book.cpp import cmake
 from book.exercises import judge, workspace
-from book.exercises.build_tree import lay
-from book.own import holes, layout
+from book.exercises.build_tree import sync_files
+from book.own import layout, stubbing
 from book.own.folder import Folder
 from weave import story
 from weave.cpp import testcases
@@ -19,7 +19,7 @@ from weave.digests import digest
 from weave.lint.rooms import ROOMS, room_of
 from weave.locks import exclusive
 
-PLACE = BUILD / "own"
+BUILD_DIR = BUILD / "own"
 TEST = "_test.cpp"
 
 
@@ -41,9 +41,10 @@ def suites(own: Folder, everything: bool = False, only: str = "") -> dict[str, l
                 if any(fnmatchcase(test.name, each) for each in wanted):
                     found.setdefault(room_of(path), {})[test.name.split(".")[0]] = None
     if not found:
-        why = f"that matches {only}" if only else f"of {own.stage}"
+        selection = f"that matches {only}" if only else f"of {own.stage}"
         raise Refusal(
-            f"{shown(own.place)} has no test {why}", "./book own status lists the missing files"
+            f"{shown(own.place)} has no test {selection}",
+            "./book own status lists the missing files",
         )
     return {module: list(found[module]) for module in ROOMS if module in found}
 
@@ -60,23 +61,23 @@ class Mirror:
     def __init__(self, folder: Folder, tree: Path | None = None) -> None:
         self.folder = folder
         # The path is as deep as a stage's tree, because ccache compares relative paths.
-        self.tree = tree or PLACE / digest(str(folder.place.resolve()))[:10]
+        self.tree = tree or BUILD_DIR / digest(str(folder.place.resolve()))[:10]
         self.where = self.tree / "b"
 
-    def lay(self) -> None:
+    def sync(self) -> None:
         files = {path: self.folder.text(path) for path in self.folder.reference()}
-        there = {path: text for path, text in files.items() if text is not None}
-        stub_header = {holes.STOPPER: holes.STOPS}
-        lay(self.tree, there | self.folder.sources() | stub_header)
+        existing = {path: text for path, text in files.items() if text is not None}
+        stub_header = {stubbing.STUB_HEADER: stubbing.STUB_HEADER_TEXT}
+        sync_files(self.tree, existing | self.folder.sources() | stub_header)
 
     def configure(self) -> None:
         """Files that the reader edits are compiled separately, and the others as a unity build."""
-        mine = sorted(
+        own_sources = sorted(
             path.removeprefix("code/")
             for path, text in self.folder.sources().items()
             if path.endswith(".cpp") and not path.endswith(TEST) and self._is_edited(path, text)
         )
-        done = cmake.configure(self.tree, self.where, alone=";".join(mine))
+        done = cmake.configure(self.tree, self.where, alone=";".join(own_sources))
         if not done.ok:
             raise Refusal(
                 f"CMake could not configure {shown(self.folder.place)}:\n{done.tail(12)}",
@@ -88,11 +89,11 @@ class Mirror:
         last = story.load().previous(stage)
         before = workspace.tree(last.name).get(path, "") if last else ""
         book = workspace.tree(stage.name).get(path, "")
-        return not layout.same(text, book) or bool(holes.new_names(path, book, before))
+        return not layout.same(text, book) or bool(stubbing.new_names(path, book, before))
 
-    def build(self, module: str, tell: cmake.Tell | None = None) -> judge.Answer:
+    def build(self, module: str, progress: cmake.Tell | None = None) -> judge.Message:
         name = f"{module}_test"
-        done = cmake.build(self.where, [name], tell, keep_going=True)
+        done = cmake.build(self.where, [name], progress, keep_going=True)
         errors = cmake.complaints(done.output)
         return judge.built(errors, self.where / name if done.ok else None)
 
@@ -103,17 +104,17 @@ class Mirror:
 
 
 def run(
-    folder: Folder, tests: dict[str, list[str]], only: str, tell: cmake.Tell | None
+    folder: Folder, tests: dict[str, list[str]], only: str, progress: cmake.Tell | None
 ) -> Iterator[judge.Verdict]:
     """Yields the test result of each module in dependency order, until a module fails to
     compile."""
     mirror = Mirror(folder)
     with exclusive(mirror.tree.with_suffix(".lock")):
-        mirror.lay()
+        mirror.sync()
         mirror.configure()
         for module, names in tests.items():
             verdict = judge.run_tests(
-                lambda _, module=module: mirror.build(module, tell),  # type: ignore[misc]
+                lambda _, module=module: mirror.build(module, progress),  # type: ignore[misc]
                 mirror.names(),
                 only or pattern(names),
             )

@@ -10,7 +10,7 @@ from pathlib import Path
 from book.common.paths import shown
 from book.common.refusal import Refusal
 from book.exercises import assistants, workspace
-from book.own import essentials, holes, moved_functions, notes
+from book.own import essentials, moved_functions, notes, stubbing
 from book.own.folder import Folder
 from book.own.merge import Merged, merge
 from weave import moved, story
@@ -23,7 +23,11 @@ RETIRED = "retired"  # the folder for the reader's versions of code that the boo
 RULES = assistants.rules(Path(__file__).with_name("assistants.md"))
 README = "README.md"
 README_TEXT = Path(__file__).with_name("readme.md").read_text(encoding="utf-8")
-EXTRA_FILES = {holes.STOPPER: holes.STOPS, assistants.NAME: RULES, README: README_TEXT}
+EXTRA_FILES = {
+    stubbing.STUB_HEADER: stubbing.STUB_HEADER_TEXT,
+    assistants.NAME: RULES,
+    README: README_TEXT,
+}
 
 
 @dataclass
@@ -45,31 +49,35 @@ def handed_out(
     last = story.load().previous(stage)
     before = workspace.tree(last.name) if last else {}
     chapter = story.load().chapter(stage.chapter).title
-    made = workspace.tree(stage.name)
-    for path, text in made.items():
-        new = holes.new_functions(path, text, before.get(path, ""))
+    stage_files = workspace.tree(stage.name)
+    for path, text in stage_files.items():
+        new = stubbing.new_functions(path, text, before.get(path, ""))
         names = {
             name
             for name, one in new.items()
             if not only_essentials or essentials.includes(stage, path, one)
         }
         if names and known:
-            names &= holes.new_names(path, text, known.get(path, ""))
+            names &= stubbing.new_names(path, text, known.get(path, ""))
         if names:
             wanted = notes.abort_messages(stage.name, room_of(path))
-            made[path] = holes.with_holes(
+            stage_files[path] = stubbing.with_stubs(
                 text, names, chapter, wanted, partial(notes.of, stage, path)
             )
-    return made
+    return stage_files
 
 
-def whole(stage: Stage) -> list[str]:
+def supplied_names(stage: Stage) -> list[str]:
     """Returns the stage's new functions that get no stub, because the compiler needs their
     bodies."""
     last = story.load().previous(stage)
     before = workspace.tree(last.name) if last else {}
     tree = workspace.tree(stage.name).items()
-    return [name for path, text in tree for name in holes.whole(path, text, before.get(path, ""))]
+    return [
+        name
+        for path, text in tree
+        for name in stubbing.supplied_functions(path, text, before.get(path, ""))
+    ]
 
 
 def begin(place: Path, stage: Stage, only_essentials: bool = False) -> tuple[Folder, Changes]:
@@ -81,10 +89,10 @@ def begin(place: Path, stage: Stage, only_essentials: bool = False) -> tuple[Fol
 
 
 def advance(folder: Folder) -> Changes:
-    return bring_to(folder, story.load().stages[folder.stage.number])
+    return update_to(folder, story.load().stages[folder.stage.number])
 
 
-def bring_to(folder: Folder, stage: Stage) -> Changes:
+def update_to(folder: Folder, stage: Stage) -> Changes:
     """Updates the tree to the current book's `stage`. No file is written until all are merged, and
     an interrupted update can be run again."""
     moves, current = folder.moves, workspace.tree(stage.name)
@@ -105,8 +113,8 @@ def bring_to(folder: Folder, stage: Stage) -> Changes:
             changes.restored += [path] if path in book else []
             written[path] = after
     retired |= plan.fill(written)
-    gone = [path for path in book if path not in fresh and path != README]
-    retired |= {p for p in gone if remaining.get(p) and _is_written(remaining[p], book[p])}
+    removed = [path for path in book if path not in fresh and path != README]
+    retired |= {p for p in removed if remaining.get(p) and _is_written(remaining[p], book[p])}
     replaced = readers.keys() & {*written, *plan.yours}
     changes.stubs = count(written.values()) - count(readers[path] for path in replaced)
     written = {path: text for path, text in written.items() if text != folder.text(path)}
@@ -119,9 +127,9 @@ def bring_to(folder: Folder, stage: Stage) -> Changes:
     # A function's new file is written before its old file, so that an interruption cannot lose it.
     for path in sorted(written, key=lambda each: (each not in plan.handed_out, each in plan.yours)):
         folder.write(path, written[path], moves.old_path(path))
-    for path in (*gone, *moves.paths):
+    for path in (*removed, *moves.paths):
         (folder.place / path).unlink(missing_ok=True)
-    write_if_changed(folder.place / holes.STOPPER, holes.STOPS)
+    write_if_changed(folder.place / stubbing.STUB_HEADER, stubbing.STUB_HEADER_TEXT)
     changes.files = len(written)
     folder.stage = stage
     names = moves.paths | moves.names | moved.load().functions
@@ -160,11 +168,11 @@ def _merged(folder: Folder, stage: Stage, path: str, before: str, yours: str, af
 def _is_written(yours: str, book: str) -> bool:
     """Whether the reader has changed the file, apart from leaving stubs in it."""
     try:
-        return holes.filled(yours, book) != book
+        return stubbing.filled(yours, book) != book
     except ValueError:
         return True
 
 
 def count(texts: Iterable[str]) -> int:
     """Returns the number of stubs in `texts`."""
-    return sum(len(list(holes.left(text))) for text in texts)
+    return sum(len(list(stubbing.find_stubs(text))) for text in texts)

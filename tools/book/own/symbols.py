@@ -8,7 +8,7 @@ from pathlib import Path
 
 from book.common.paths import shown
 from book.common.refusal import Refusal
-from book.own import bodies, holes
+from book.own import bodies, stubbing
 from book.own.bodies import Function, by_name
 from book.own.folder import Folder
 from weave.cpp.symbols import Symbol, SymbolIndex
@@ -49,7 +49,7 @@ def find(folder: Folder, name: str) -> list[Pair]:
     symbols = [
         Symbol("function", one.name, path, one.line, one.line, one.line, args=one.arguments)
         for path, text in tree.items()
-        if holes.is_to_write(path)
+        if stubbing.is_to_write(path)
         for one in bodies.functions(text)
     ]
     found = _of_class(name, symbols) or _named(name, SymbolIndex(folder.stage.name, symbols))
@@ -102,9 +102,9 @@ def pairs(folder: Folder, path: str, book: str) -> list[Pair]:
     """Returns the functions that are both in the reader's file and in `book`."""
     text = folder.text(path)
     try:
-        books, mine = by_name([book, text or ""])
+        books, written = by_name([book, text or ""])
     except ValueError as error:
         raise Refusal(
             f"{shown(folder.place / path)} can't be read: {error}", "fix the file"
         ) from None
-    return [Pair(path, name, one, mine[name]) for name, one in books.items() if name in mine]
+    return [Pair(path, name, one, written[name]) for name, one in books.items() if name in written]

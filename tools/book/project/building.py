@@ -16,10 +16,10 @@ from book.common.paths import BUILD
 from book.common.refusal import Refusal
 from book.cpp import cmake, headers
 from book.exercises import workspace
-from book.exercises.build_tree import SOURCE, lay, replaced
+from book.exercises.build_tree import SOURCE, replaced, sync_files
+from book.grading.invalid_submission import InvalidSubmission
 from book.grading.sandbox import Limits, Place, Sandbox
-from book.grading.unfit import Unfit
-from book.own import holes, layout
+from book.own import layout, stubbing
 from book.project import faults, running
 from book.project.handed_in import Tree
 from book.project.milestone import Milestone
@@ -27,7 +27,7 @@ from weave.digests import digest
 from weave.files import write_if_changed
 from weave.lint.rooms import room_of
 
-PLACE = BUILD / "project"
+BUILD_DIR = BUILD / "project"
 COMPILING = Limits(processes=running.TASKS, seconds=180)  # for each compiler process
 # At its usual path, CMake would include this header in every source, and no object could come from
 # ccache.
@@ -53,15 +53,21 @@ class Build:
         # A source that the student deleted becomes empty, so that the book's version is not graded
         # in its place.
         files = dict.fromkeys(self.student_tree.missing(), "") | self.student_tree.files
-        alone = self._outside_unity_build(files)
+        separate = self._outside_unity_build(files)
         given = [part for path, text in sorted(self.book.items()) for part in (path, text)]
         now = digest(
-            *given, faults.DRIVER, holes.STOPS, alone, *files, *self.tests, *cmake.options()
+            *given,
+            faults.DRIVER,
+            stubbing.STUB_HEADER_TEXT,
+            separate,
+            *files,
+            *self.tests,
+            *cmake.options(),
         )
         stamp = self.tree / "made.txt"
         if not stamp.is_file() or stamp.read_text(encoding="utf-8") != now:
             shutil.rmtree(self.tree, ignore_errors=True)
-            self._build_reference(dict.fromkeys(files, "") | self.book, alone, progress)
+            self._build_reference(dict.fromkeys(files, "") | self.book, separate, progress)
             stamp.write_text(now, encoding="utf-8")
         for path, text in files.items():
             write_if_changed(
@@ -81,26 +87,29 @@ class Build:
         return ";".join(sorted({*written, *as_in_the_stage}))
 
     def _build_reference(
-        self, files: dict[str, str], alone: str, progress: cmake.Tell | None
+        self, files: dict[str, str], separate: str, progress: cmake.Tell | None
     ) -> None:
         tests = {
             path: INCLUDE_STUB_HEADER + files[path] for path in self.tests
         }  # to print values by name
-        lay(self.tree, files | tests | {STUB_HEADER: holes.STOPS, SOURCE: faults.DRIVER})
+        sync_files(
+            self.tree,
+            files | tests | {STUB_HEADER: stubbing.STUB_HEADER_TEXT, SOURCE: faults.DRIVER},
+        )
         done = cmake.configure(
             self.tree,
             self.where,
-            alone=alone,
+            alone=separate,
             exercise=str(self.tree / SOURCE),
             only_tests=self.tests,
         )
         if done.ok:
             done = cmake.build(self.where, [*self.test_programs, *self.fault_programs], progress)
         if not done.ok:
-            why = _first_error(done.output) or " ".join(done.tail(2).split())
+            reason = _first_error(done.output) or " ".join(done.tail(2).split())
             stage = self.milestone.stage
             raise Refusal(
-                f"the book's own code for {stage} can't be built on this machine: {why}",
+                f"the book's own code for {stage} can't be built on this machine: {reason}",
                 f"write it with ./book stage {stage} and build it separately to see why",
             )
         self.reference.mkdir()
@@ -127,13 +136,15 @@ class Build:
         if not done.ok:
             raise self._compile_error(done)
 
-    def _compile_error(self, done: process.Done) -> Unfit:
+    def _compile_error(self, done: process.Done) -> InvalidSubmission:
         if missing := self.student_tree.missing():
             remedy = f"restore it, or copy the book's version with ./book own give {missing[0]}"
-            return Unfit(f"it does not compile, and {missing[0]} is missing", remedy)
+            return InvalidSubmission(f"it does not compile, and {missing[0]} is missing", remedy)
         output = done.output.replace(f"{self.tree}/", "").replace("../code/", "code/")
-        why = _first_error(output) or "the compiler exceeded its time or memory limit"
-        return Unfit(f"it does not compile: {why}", "run ./book own check for details")
+        reason = _first_error(output) or "the compiler exceeded its time or memory limit"
+        return InvalidSubmission(
+            f"it does not compile: {reason}", "run ./book own check for details"
+        )
 
 
 def _first_error(output: str) -> str:

@@ -19,16 +19,16 @@ LAST_LINES = 200  # how much of a seed's output is shown
 def mark(place: Path | None, stage: str, first: str, seeds: str) -> bool:
     """Prints the tree's mark, and returns whether it has full marks."""
     place, student_tree = _tree(place, stage)
-    asked = milestone.of(student_tree.stage, first, seeds)
+    assignment = milestone.of(student_tree.stage, first, seeds)
     box = found_sandbox()
     with (
         terminal.Step(f"Grading {student_tree.stage} in {shown(place)}") as step,
-        marking.grader(asked, student_tree, _build_folder(place), box, step) as grader,
+        marking.grader(assignment, student_tree, _build_folder(place), box, step) as grader,
     ):
         got = grader.grade()
         step.ok = got.points == marking.POINTS
     terminal.line()
-    for text in report.lines(asked, got, typed(place)):
+    for text in report.lines(assignment, got, typed(place)):
         terminal.line(text, {"✓": "green", "✗": "red"}.get(text[:1]))
     return step.ok
 
@@ -36,7 +36,7 @@ def mark(place: Path | None, stage: str, first: str, seeds: str) -> bool:
 def replay(place: Path | None, stage: str, first: str, seed: int) -> bool:
     """Runs the seed with every kind of fault, and returns whether all runs pass."""
     place, student_tree = _tree(place, stage)
-    asked, kinds = (
+    assignment, kinds = (
         milestone.of(student_tree.stage, first, f"{seed}..{seed}"),
         faults.of(student_tree.stage),
     )
@@ -45,10 +45,10 @@ def replay(place: Path | None, stage: str, first: str, seed: int) -> bool:
     box = found_sandbox()
     with (
         terminal.Step(f"Replaying seed {seed} on {shown(place)}") as step,
-        marking.grader(asked, student_tree, _build_folder(place), box, step) as grader,
+        marking.grader(assignment, student_tree, _build_folder(place), box, step) as grader,
     ):
         results = {kind.name: kind.play(grader.student, seed) for kind in kinds}
-        step.ok = not any(result.why for result in results.values())
+        step.ok = not any(result.reason for result in results.values())
     terminal.line()
     for name, result in results.items():
         _print_result(f"{name}, seed {seed}", result)
@@ -56,10 +56,10 @@ def replay(place: Path | None, stage: str, first: str, seed: int) -> bool:
 
 
 def _print_result(name: str, result: RunResult) -> None:
-    if not result.why:
+    if not result.reason:
         terminal.good(name)
         return
-    terminal.bad(f"{name}   {result.why}")
+    terminal.bad(f"{name}   {result.reason}")
     frame = ("[  ", "[ RUN", "[--", "[==", "Note: Google", "Running main", " 1 FAILED", '{"seeds"')
     lines = [text for text in result.output.splitlines() if text and not text.startswith(frame)]
     if len(lines) > LAST_LINES:
@@ -84,4 +84,4 @@ def found_sandbox() -> sandbox.Sandbox:
 def _build_folder(place: Path) -> Path:
     """Returns the tree's build folder, which is kept so that the next grading compiles only what
     has changed."""
-    return building.PLACE / digest(str(place.resolve()))[:10]
+    return building.BUILD_DIR / digest(str(place.resolve()))[:10]

@@ -42,7 +42,7 @@ def mark(name: str, place: Path, seeds: str, out: Path) -> bool:
     if got.page:
         write_if_changed(out / "failure.html", got.page)
         terminal.line(f"Watch the failure: {shown(out / 'failure.html')}")
-    if got.doubt:
-        terminal.line(f"Your teacher would review this mark: {got.doubt}.")
+    if got.concern:
+        terminal.line(f"Your teacher would review this mark: {got.concern}.")
     terminal.line(f"{milestone.name}: {got.points} of {milestones.POINTS} points")
     return got.passed

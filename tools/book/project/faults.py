@@ -1,5 +1,5 @@
-"""The fault injection tests that grade a node at each stage: the stage's randomized tests (its
-"storms"), or the simulator."""
+"""The fault injection tests that grade a node at each stage: the stage's randomized tests, or
+the simulator."""
 
 from __future__ import annotations
 
@@ -13,10 +13,10 @@ from weave import story
 from weave.story import Stage
 
 DRIVER = Path(__file__).with_name("storms.cpp").read_text(encoding="utf-8")
-STORMS = "exercise_raft"  # CMake's target for a source from outside the tree
+FAULT_TEST_TARGET = "exercise_raft"  # CMake's target for a source from outside the tree
 SIMULATOR = "simulate"
-STORM = re.compile(r'__has_include\("(.+)"\).*\n.*\n\nTEST\(Faults, (\w+)\)')
-COMPLAINT = re.compile(r'^\{"seeds": .*"complaint": "(.*)", "sights"', re.MULTILINE)
+FAULT_TEST = re.compile(r'__has_include\("(.+)"\).*\n.*\n\nTEST\(Faults, (\w+)\)')
+VIOLATION = re.compile(r'^\{"seeds": .*"complaint": "(.*)", "sights"', re.MULTILINE)
 PASSED = re.compile(r'^\{"seeds": 1, ', re.MULTILINE)
 
 
@@ -30,9 +30,9 @@ class Fault:
     def play(self, runner: Runner, seed: int) -> RunResult:
         """Runs one seed in its own process, so that a node's global variables cannot affect the
         next seed, and a replay is deterministic."""
-        if self.program == STORMS:
-            return runner.test(STORMS, f"Faults.{self.name}", BOOK_SEED=str(seed))
-        return runner.run(SIMULATOR, [str(seed), str(seed)], PASSED, COMPLAINT)
+        if self.program == FAULT_TEST_TARGET:
+            return runner.test(FAULT_TEST_TARGET, f"Faults.{self.name}", BOOK_SEED=str(seed))
+        return runner.run(SIMULATOR, [str(seed), str(seed)], PASSED, VIOLATION)
 
 
 def of(stage: Stage) -> list[Fault]:
@@ -40,10 +40,14 @@ def of(stage: Stage) -> list[Fault]:
     tree = workspace.tree(stage.name)
     if "code/sim/simulate_main.cpp" in tree:
         return [Fault("Simulator", SIMULATOR)]
-    return [Fault(name, STORMS) for path, name in STORM.findall(DRIVER) if f"code/{path}" in tree]
+    return [
+        Fault(name, FAULT_TEST_TARGET)
+        for path, name in FAULT_TEST.findall(DRIVER)
+        if f"code/{path}" in tree
+    ]
 
 
 def first_stage(name: str) -> Stage | None:
     """Returns the stage that introduces a kind of faults, or None for the simulator."""
-    paths = (path for path, kind in STORM.findall(DRIVER) if kind == name)
+    paths = (path for path, kind in FAULT_TEST.findall(DRIVER) if kind == name)
     return story.load().births.get(f"code/{next(paths, '')}")

@@ -13,8 +13,8 @@ from book.common.paths import shown
 from book.common.refusal import Refusal
 from book.exercises import migration, workspace
 from book.grading import submissions
-from book.grading.unfit import Unfit
-from book.own import folder, holes
+from book.grading.invalid_submission import InvalidSubmission
+from book.own import folder, stubbing
 from weave.lint.rooms import room_of
 from weave.story import STORY, Stage
 
@@ -41,7 +41,7 @@ class Tree:
 
 
 def is_student_source(path: str) -> bool:
-    return holes.is_to_write(path) and path not in (holes.STOPPER, RANDOM_HEADER)
+    return stubbing.is_to_write(path) and path not in (stubbing.STUB_HEADER, RANDOM_HEADER)
 
 
 def read(place: Path, stage: Stage | None) -> Tree:
@@ -53,8 +53,8 @@ def read(place: Path, stage: Stage | None) -> Tree:
             submissions.unpack(place, Path(scratch))
             return read_tree(_root(Path(scratch), shown(place)), stage)
     except OSError as error:
-        why = f"{shown(error.filename or place)} can't be read: {error.strerror}"
-        raise Unfit(why, "check its permissions") from None
+        reason = f"{shown(error.filename or place)} can't be read: {error.strerror}"
+        raise InvalidSubmission(reason, "check its permissions") from None
 
 
 def _root(place: Path, name: str) -> Path:
@@ -63,10 +63,12 @@ def _root(place: Path, name: str) -> Path:
         found = [each for each in found if (each / folder.STATE).is_file()] or found
         if len(found) > 1:
             both = " and ".join(str(each.relative_to(place)) for each in found[:2])
-            raise Unfit(f"{name} contains more than one source tree: {both}", "submit only one")
+            raise InvalidSubmission(
+                f"{name} contains more than one source tree: {both}", "submit only one"
+            )
         if found:
             return found[0]
-    raise Unfit(
+    raise InvalidSubmission(
         f"there is no tree of your own in {name}",
         "use the folder that ./book own start created, which contains code/",
     )
@@ -88,12 +90,12 @@ def read_tree(root: Path, stage: Stage | None) -> Tree:
             remedy = (
                 "advance it with ./book own next" if behind else f"submit it as it was at {stage}"
             )
-            raise Unfit(
+            raise InvalidSubmission(
                 f"the tree is at stage {own.stage}, but stage {stage} is being graded", remedy
             )
         stage, given = own.stage, [*([ESSENTIALS] if own.essentials else []), *own.given]
     if stage is None:
-        raise Unfit(
+        raise InvalidSubmission(
             f"the tree has no {folder.STATE}, so its stage is unknown",
             "give the stage with --stage",
         )
@@ -103,7 +105,9 @@ def read_tree(root: Path, stage: Stage | None) -> Tree:
         if "/." in path:  # hidden files of an editor or of macOS
             continue
         if place.is_symlink() and (place.is_dir() or is_student_source(path)):
-            raise Unfit(f"{path} is a symbolic link", "replace it with the actual file or folder")
+            raise InvalidSubmission(
+                f"{path} is a symbolic link", "replace it with the actual file or folder"
+            )
         if is_student_source(path) and place.is_file():
             files[path] = _text(place, path)
     return _with_current_paths(Tree(stage, files, given))
@@ -123,7 +127,9 @@ def _with_current_paths(tree: Tree) -> Tree:
     updated = Tree(tree.stage, files, tree.given)
     for old, new in moves.items():
         if new not in tree.files and (room_of(old) != room_of(new) or updated.missing()):
-            raise Unfit(f"the book has moved {old} to {new}", "run ./book own update in the tree")
+            raise InvalidSubmission(
+                f"the book has moved {old} to {new}", "run ./book own update in the tree"
+            )
     return updated
 
 
@@ -131,25 +137,27 @@ def _state(root: Path) -> folder.Folder:
     try:
         return folder.read(root)
     except Refusal as refusal:
-        raise Unfit(refusal.message.replace(f"{shown(root)}/", ""), refusal.mend) from None
+        raise InvalidSubmission(
+            refusal.message.replace(f"{shown(root)}/", ""), refusal.mend
+        ) from None
 
 
 def _text(place: Path, path: str) -> str:
     if not NAME.fullmatch(path):
-        raise Unfit(
+        raise InvalidSubmission(
             f"{path!r} is not a valid name for a source file",
             "use letters, digits and _, or delete it",
         )
     if place.stat().st_size > submissions.LARGEST:
-        raise Unfit(
+        raise InvalidSubmission(
             f"{path} is larger than {submissions.LARGEST // 1000} kB", "submit only text files"
         )
     try:
         text = saved.text(place.read_bytes(), path)
     except Refusal as refusal:
-        raise Unfit(refusal.message, refusal.mend) from None
+        raise InvalidSubmission(refusal.message, refusal.mend) from None
     for number, line in enumerate(text.splitlines(), 1):
         if line.startswith(folder.CONFLICT):
             remedy = "merge the two versions and remove the three conflict markers"
-            raise Unfit(f"{path}:{number} has a merge conflict", remedy)
+            raise InvalidSubmission(f"{path}:{number} has a merge conflict", remedy)
     return text

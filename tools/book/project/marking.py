@@ -36,7 +36,7 @@ class FaultResult:
     name: str
     passed: int
     seed: int | None = None
-    why: str = ""
+    reason: str = ""
 
 
 @dataclass
@@ -50,19 +50,19 @@ class Mark:
 
     @property
     def failed(self) -> dict[str, str]:
-        return {name: why for name, why in self.tests.items() if why}
+        return {name: reason for name, reason in self.tests.items() if reason}
 
     @property
     def broken(self) -> list[FaultResult]:
         return [kind for kind in self.faults if kind.seed is not None]
 
     @property
-    def most_for_tests(self) -> int:
+    def max_test_points(self) -> int:
         return POINTS - FOR_FAULTS if self.faults else POINTS
 
     @property
     def for_tests(self) -> float:
-        return _share(self.most_for_tests, len(self.failed), len(self.tests))
+        return _share(self.max_test_points, len(self.failed), len(self.tests))
 
     @property
     def for_faults(self) -> float:
@@ -75,9 +75,9 @@ class Mark:
         return round(self.for_tests + self.for_faults, 1)
 
 
-def _share(most: int, lost: int, of: int) -> float:
+def _share(max_points: int, lost: int, of: int) -> float:
     """Rounded down to a tenth, so that full marks mean that nothing failed."""
-    return 10 * most * (of - lost) // of / 10 if of else 0.0
+    return 10 * max_points * (of - lost) // of / 10 if of else 0.0
 
 
 class Grader:
@@ -104,26 +104,26 @@ class Grader:
             self.step.at(number, len(tests), name)
             runner = replace(self.student, seconds=SHORT_TIMEOUT) if has_timed_out else self.student
             result = runner.test(program, name)
-            book = self.reference.test(program, name) if result.why else result
-            if book.why:
-                excluded += [] if SKIPPED in book.output else [(name, book.why)]
+            book = self.reference.test(program, name) if result.reason else result
+            if book.reason:
+                excluded += [] if SKIPPED in book.output else [(name, book.reason)]
                 continue
             if result.timed_out and has_timed_out and book.seconds > SHORT_TIMEOUT / SLOWDOWN:
                 result = self.student.test(program, name)
             has_timed_out |= result.timed_out
-            self.mark.tests[name] = result.why
+            self.mark.tests[name] = result.reason
         self._exclude(excluded, len(self.mark.tests))
 
     def _seeds(self, fault: Fault, seeds: range) -> FaultResult:
         passed, excluded = 0, []
         for seed in seeds:
             self.step.at(seed - seeds.start, len(seeds), f"{fault.name}, seed {seed}")
-            if not (why := fault.play(self.student, seed).why):
+            if not (reason := fault.play(self.student, seed).reason):
                 passed += 1
-            elif also := fault.play(self.reference, seed).why:
-                excluded.append((f"seed {seed} of {fault.name}", also))
+            elif reference_failure := fault.play(self.reference, seed).reason:
+                excluded.append((f"seed {seed} of {fault.name}", reference_failure))
             else:
-                return FaultResult(fault.name, passed, seed, why)
+                return FaultResult(fault.name, passed, seed, reason)
         self._exclude(excluded, passed)
         return FaultResult(fault.name, passed)
 
@@ -142,8 +142,8 @@ class Grader:
 def grader(
     milestone: Milestone, student_tree: Tree, tree: Path, box: Sandbox, step: terminal.Step
 ) -> Iterator[Grader]:
-    """Builds the programs in `tree`, and yields a Grader for them. Raises `Unfit` if the student's
-    code does not compile."""
+    """Builds the programs in `tree`, and yields a Grader for them. Raises `InvalidSubmission` if
+    the student's code does not compile."""
     with exclusive(tree.with_suffix(".lock")):
         build = Build(milestone, student_tree, tree, box)
         build.make(step.at)

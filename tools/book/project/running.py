@@ -40,9 +40,9 @@ SIGNALS = {
 
 @dataclass(frozen=True)
 class RunResult:
-    """`why` is the reason for the failure, or empty if the run passed."""
+    """`reason` is the reason for the failure, or empty if the run passed."""
 
-    why: str
+    reason: str
     output: str
     seconds: float
     timed_out: bool = False
@@ -98,8 +98,10 @@ class Runner:
             CHILD_KILLED in output and not STOPPED.search(output) and done.seconds >= self.seconds
         )
         if done.timed_out or killed or child_timed_out:
-            why = f"it did not finish in {self.seconds} s — look for an endless loop or a deadlock"
-            return RunResult(why, output, done.seconds, timed_out=True)
+            reason = (
+                f"it did not finish in {self.seconds} s — look for an endless loop or a deadlock"
+            )
+            return RunResult(reason, output, done.seconds, timed_out=True)
         return RunResult(_reason(done, output, failure), output, done.seconds)
 
 
@@ -136,5 +138,5 @@ def reworded(failure: str) -> str:
 def line(text: str) -> str:
     """Flattens the text to one line. A long text is cut in the middle, because the source location
     comes first and the test's message last."""
-    flat = "".join(letter for letter in " ".join(text.split()) if letter.isprintable())
+    flat = "".join(character for character in " ".join(text.split()) if character.isprintable())
     return flat if len(flat) <= WIDTH else f"{flat[: WIDTH // 2]} … {flat[-WIDTH // 2 :]}"

@@ -24,7 +24,7 @@ def _words(outline: Story, slug: str) -> str:
         return ""  # the first stage has no code
     own = folder.read(folder.last())
     owner = outline.chapter(stages[0].chapter)  # the stubs of a shared stage have the owner's title
-    left = sum(map(own.holes_of, (owner.title, *owner.formerly)))
+    left = sum(map(own.count_stubs, (owner.title, *owner.formerly)))
     if own.stage.number < stages[0].number:
         return "Your tree: has not reached this chapter"
     return f"Your tree: {f'{left} to write' if left else 'all written'}"

@@ -34,7 +34,7 @@ HIDDEN = "log-level"  # this directive is not shown in a question
 class Question:
     name: str
     chapters: tuple[str, ...]
-    asked: tuple[str, ...]  # lines of markup
+    prompt: tuple[str, ...]  # lines of markup
     rubric: tuple[str, ...]  # items, without their points
     points: tuple[int, ...]
 
@@ -51,7 +51,7 @@ class Run:
     text: str
 
     @cached_property
-    def asked(self) -> str:
+    def prompt(self) -> str:
         """The scenario's comments and directives, one per line, without their output."""
         lines = []
         for block in re.split(r"\n{2,}", self.text.strip()):

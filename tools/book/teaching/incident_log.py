@@ -82,21 +82,21 @@ def _kinds(words: str, place: str) -> set[str]:
     return set(words.split())
 
 
-def _selected(asked: str, answer: str, kinds: set[str]) -> Iterator[str]:
-    command, _, arguments = asked.partition(" ")
-    output = [] if answer.strip() == SILENT else answer.splitlines()
+def _selected(directive: str, response: str, kinds: set[str]) -> Iterator[str]:
+    command, _, arguments = directive.partition(" ")
+    output = [] if response.strip() == SILENT else response.splitlines()
     if command in INSPECTIONS:
-        yield f"$ {asked}"
+        yield f"$ {directive}"
         yield from (f"  {line}" for line in output)
     elif command in REQUESTS:
         if "asked" in kinds:
-            yield f"$ {asked}"
+            yield f"$ {directive}"
             yield from (f"  {line}" for line in output)
     else:
-        first, *rest = HEADER.split(answer)
+        first, *rest = HEADER.split(response)
         yield from _of_part(arguments, command == "deliver-msgs", first, kinds)
-        for node, what, part in zip(rest[::3], rest[1::3], rest[2::3]):
-            yield from _of_part(node, what == "receiving messages", part, kinds)
+        for node, action, part in zip(rest[::3], rest[1::3], rest[2::3]):
+            yield from _of_part(node, action == "receiving messages", part, kinds)
 
 
 def _of_part(node: str, receives: bool, part: str, kinds: set[str]) -> Iterator[str]:

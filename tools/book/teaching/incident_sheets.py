@@ -77,7 +77,7 @@ def _answer_text(incident: Incident) -> str:
     chapter = story.load().chapter(incident.chapter).title
     paragraphs = [
         _plain(incident.parts["Cause"]),
-        f'In the book: {chapter}, "{incident.section}":\n"{_plain(incident.says)}"',
+        f'In the book: {chapter}, "{incident.section}":\n"{_plain(incident.quotation)}"',
         "\n".join(f"  {points}  {_plain(item)}" for points, item in incident.marks),
         f"The report: {incident.issue}\n{_plain(incident.parts['Report'])}",
         f"{incidents.KINDS[incident.kind]}\n{_plain(incident.parts['Run'])}",

@@ -45,8 +45,8 @@ class Incident:
     kind: str
     chapter: str
     section: str
-    says: str  # a quotation from that section
-    clues: tuple[int, ...]  # the numbers of the log lines that show the cause
+    quotation: str  # a quotation from that section
+    clue_lines: tuple[int, ...]  # the numbers of the log lines that show the cause
     logs: incident_log.Logs
     parts: Mapping[str, str]  # markup, by the names in PARTS
     rubric: tuple[tuple[int, str], ...]  # points, and what earns them
@@ -66,7 +66,7 @@ class Incident:
     @property
     def marks(self) -> list[tuple[int, str]]:
         """The incident's own rubric, and the two items that every incident has."""
-        lines = " or ".join(map(str, self.clues))
+        lines = " or ".join(map(str, self.clue_lines))
         return [
             *self.rubric,
             (1, f"Cites line {lines}, or equivalent evidence, such as a line that is missing"),
@@ -113,8 +113,8 @@ def incident(
         kind=values["run"],
         chapter=values["chapter"],
         section=values["section"],
-        says=values["says"],
-        clues=_clues(logs.log, values["clue"], place),
+        quotation=values["says"],
+        clue_lines=_clues(logs.log, values["clue"], place),
         logs=logs,
         parts=parts,
         rubric=tuple(zip(marked.points, marked.rubric)),
@@ -146,16 +146,16 @@ def _parts(content: Sequence[str]) -> dict[str, str]:
     return {name: textwrap.dedent(text).strip() for name, text in zip(split[::2], split[1::2])}
 
 
-def _check_quotation(chapter: str, section: str, says: str, place: str) -> None:
+def _check_quotation(chapter: str, section: str, quotation: str, place: str) -> None:
     """Checks that the chapter's section still contains the quotation."""
     page = story.load().chapter(chapter).page
     _, *split = HEADING.split((ROOT / page).read_text(encoding="utf-8"))
     sections = dict(zip(split[::2], split[1::2]))
     if section not in sections:
         raise Refusal(f"{place}: {page} has no `{section}`", did_you_mean(section, sections))
-    if says not in " ".join(sections[section].split()):
+    if quotation not in " ".join(sections[section].split()):
         raise Refusal(
-            f"{place}: `{section}` of {page} does not say `{says}`",
+            f"{place}: `{section}` of {page} does not say `{quotation}`",
             "quote the text that now explains the cause",
         )
 

@@ -138,7 +138,7 @@ def load_all() -> dict[str, Milestone]:
     }
 
 
-def is_meant(name: str) -> bool:
+def is_milestone_id(name: str) -> bool:
     """Whether an exercise's ID names a milestone, possibly a misspelt one."""
     return name.strip().lower().startswith(f"{KIND}/")
 

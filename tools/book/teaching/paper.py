@@ -40,23 +40,23 @@ def write(
     if any(question.run for question in questions):
         with terminal.Step("Building the scenario runner") as step:
             player = scenario_files.build_player(tell=step.at)
-    asked, answered, runs = [], [], []
+    question_texts, answer_texts, runs = [], [], []
     for number, question in enumerate(questions, 1):
         new: variants.Names = {}
         run = question.run
         if run and player:
             new = variants.numbers(run.text, seed)
             run = Run(scenario_files.answered(player, variants.scenario(run.text, new)))
-            runs.append(run.asked)
+            runs.append(run.prompt)
         head = f"{number}. ({sum(question.points)} points)"
-        asked.append(f"{head}\n\n{_question_text(question, run, new)}")
-        answered.append(f"{head} {question.name}\n\n{_answer_text(question, run, new)}")
+        question_texts.append(f"{head}\n\n{_question_text(question, run, new)}")
+        answer_texts.append(f"{head} {question.name}\n\n{_answer_text(question, run, new)}")
     directory.mkdir(parents=True, exist_ok=True)
     points = sum(sum(question.points) for question in questions)
     counted = f"{len(questions)} question{'s' * (len(questions) > 1)}"
     title = f"{counted}, {points} points, sheet {seed}"
     headers = (f"{title}\n\n{instructions(questions, runs)}", title)
-    for name, header, parts in zip(SHEETS, headers, (asked, answered)):
+    for name, header, parts in zip(SHEETS, headers, (question_texts, answer_texts)):
         (directory / name).write_text(f"{header}\n\n\n" + "\n\n".join(parts), encoding="utf-8")
     terminal.line(f"Wrote {counted} worth {points} points to {shown(directory)}.")
 
@@ -64,7 +64,7 @@ def write(
 def instructions(questions: Sequence[Question], runs: Sequence[str]) -> str:
     """The task, and a key to the directives that the questions show or ask for."""
     used = list(runs)
-    if any(WRITES_A_RUN in " ".join(question.asked) for question in questions):
+    if any(WRITES_A_RUN in " ".join(question.prompt) for question in questions):
         used += [
             f"add-nodes {example}" if "=" in example else example for example in notation.DIRECTIVES
         ]
@@ -114,8 +114,8 @@ def _typical_points(pool: list[Question], count: int) -> int:
 
 
 def _question_text(question: Question, run: Run | None, new: variants.Names) -> str:
-    text = variants.words(notation.plain("\n".join(question.asked)), new)
-    return text + (f"\n{_indented(run.asked)}\n" if run else "")
+    text = variants.words(notation.plain("\n".join(question.prompt)), new)
+    return text + (f"\n{_indented(run.prompt)}\n" if run else "")
 
 
 def _answer_text(question: Question, run: Run | None, new: variants.Names) -> str:

@@ -112,10 +112,10 @@ def weeks(plan: Syllabus, lecture: int, lab: int) -> list[Week]:
         # A milestone's hours are divided equally among its weeks.
         project = sum(60 * milestones.find(name).hours // spans[name] for name in row.project)
         week = Week(row, sum(time.lecture for time in times), practice, project, ending)
-        for what, has, fits in (("lecture", week.lecture, lecture), ("lab", week.lab, lab)):
+        for activity, has, fits in (("lecture", week.lecture, lecture), ("lab", week.lab, lab)):
             if has > fits:
                 raise Refusal(
-                    f"week {number}, {' '.join(row.taught)}: {has} minutes of {what}, but a "
+                    f"week {number}, {' '.join(row.taught)}: {has} minutes of {activity}, but a "
                     f"week has only {fits}",
                     "move a chapter to another week",
                 )

@@ -85,7 +85,7 @@ def place(made: dict[str, Order]) -> int:
 def _tree() -> dict[str, str]:
     """All sources, by their paths below the compiler's one include directory."""
     places = (
-        (steps.HOME, "code"),
+        (steps.STEPS_DIR, "code"),
         (BRIDGES, "code"),
         (CORE, "code/raftcheck/core"),
         *((ROOT / "code" / module, f"code/{module}") for module in ("base", "rafttest", "sim")),

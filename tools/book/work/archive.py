@@ -15,8 +15,8 @@ from book.exercises import editor, loop, model, progress, workspace
 from book.exercises.model import Exercise
 from book.exercises.progress import Marks
 from book.grading import submissions
+from book.grading.invalid_submission import InvalidSubmission
 from book.grading.submissions import Submission
-from book.grading.unfit import Unfit
 
 NAME = "raft-work.zip"
 MARKS = progress.PROGRESS.name
@@ -106,7 +106,7 @@ def _import_exercise(exercise: Exercise, practice: Path, marks: Marks) -> bool:
     is not used is kept as a backup."""
     try:
         files = submissions.files(exercise, practice)
-    except Unfit as unfit:
+    except InvalidSubmission as unfit:
         terminal.warn(f"{exercise.id} was not imported: {unfit.message}")
         return False
     workspace.migrate(exercise)
@@ -114,7 +114,7 @@ def _import_exercise(exercise: Exercise, practice: Path, marks: Marks) -> bool:
     differing = loop.changed(exercise, files)
     if not exercise.workspace.exists():
         workspace.write(exercise.workspace, files | workspace.companions(exercise))
-        editor.tell(exercise)
+        editor.write_compile_commands(exercise)
         differing = [*files]
     elif files == starter:
         differing = []

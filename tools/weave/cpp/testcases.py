@@ -1,4 +1,4 @@
-"""The tests in the _test.cpp files: where each stands, and which invariants it proves."""
+"""Finds the tests in the _test.cpp files, with their line numbers and the invariants they prove."""
 
 from __future__ import annotations
 

@@ -51,7 +51,7 @@ TREE_RULES: tuple[Rule, ...] = (
 
 
 def check(history: History) -> list[WeaveError]:
-    errors = list(names.births(history.story))
+    errors = list(names.check_born_lists(history.story))
     has_trees = all((history.root / file).is_file() for file in history.story.births)
     for file in sorted(history.story.births):
         if file.endswith(SOURCES) and (history.root / file).is_file():
@@ -62,7 +62,7 @@ def check(history: History) -> list[WeaveError]:
             errors += text.check(file, guarded)
             errors += rooms.check(file, guarded)
             errors += subfolders.check(file, guarded)
-    errors += places.births(history)
+    errors += places.redundant_guards(history)
     errors += rooms.folders(history.root)
     errors += subfolders.sizes(history.root)
     for rule in (*TREE_RULES, *PAGE_RULES) if has_trees else PAGE_RULES:

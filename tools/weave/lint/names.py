@@ -14,7 +14,7 @@ from weave.trees.history import History
 TEST_NAME = re.compile(r"[A-Z]\w+\.[A-Z]\w+")
 
 
-def births(story: Story) -> Iterator[WeaveError]:
+def check_born_lists(story: Story) -> Iterator[WeaveError]:
     """Checks that the `born` lists of story.toml name exactly the source files on disk."""
     for file in story.births:
         if not (story.root / file).is_file():
@@ -64,10 +64,10 @@ def invariants(history: History) -> list[WeaveError]:
         for test in history.tests(stage):
             named |= set(test.invariants)
             for name in test.invariants:
-                born = next(
+                added = next(
                     (s for s in history.story.stages if name.startswith(f"INV-{s.name}-")), None
                 )
-                if name not in stated and (born is None or born.chapter in written):
+                if name not in stated and (added is None or added.chapter in written):
                     line = history.origins(stage, test.file)[test.line - 1]
                     errors.append(
                         WeaveError(

@@ -174,20 +174,20 @@ def _place(blocks: Blocks, guard: Guard) -> str | Block:
     inner = blocks.tokens[end - 1].block if end else blocks.file
     if outer is not inner:
         return "cut"
-    begun = [
+    started = [
         b
         for b in blocks.blocks
         if b.kind == "function" and (b.head < first < b.open + 1 or b.head < end < b.open + 1)
     ]
-    if begun:
-        return begun[0]
+    if started:
+        return started[0]
     function = _function(outer)
-    if _may_grow(blocks, outer, first, end):
+    if _adds_whole_members(blocks, outer, first, end):
         return "row" if function else "scope"
     return function or "cut"
 
 
-def _may_grow(blocks: Blocks, block: Block, first: int, end: int) -> bool:
+def _adds_whole_members(blocks: Blocks, block: Block, first: int, end: int) -> bool:
     """Whether the block is a list or a scope, and the token range covers only whole members."""
     if block.kind == "switch":
         return blocks.is_dispatch(block)
@@ -244,7 +244,7 @@ def variants(history: History) -> list[WeaveError]:
     ]
 
 
-def births(history: History) -> Iterator[WeaveError]:
+def redundant_guards(history: History) -> Iterator[WeaveError]:
     """Reports guards that are always true or always false at the stages that have their file."""
     story = history.story
     known = {stage.name: stage for stage in story.stages}

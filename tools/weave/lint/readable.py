@@ -25,7 +25,7 @@ EXEMPT = (
 )
 MIN_TERMS = 5
 MAX_TRIVIAL_LINES = 8  # a function of this size may go without an explanation
-INSTEAD = {
+REPLACEMENTS = {
     r"whoever": "the caller, a client, any node that",
     r"(?:no|some|any|every)body": "no node, a thread, all members, a user",
     r"mend(?:s|ed|ing)?": "fix",
@@ -35,7 +35,7 @@ INSTEAD = {
     r"changes?\s+of\s+the\s+members": "membership change",
     r"forced\s+writes?": "fsync, durable write",
 }
-DISCOURAGED = re.compile(rf"(?<![\w-])(?:({')|('.join(INSTEAD)}))(?![\w-])", re.IGNORECASE)
+DISCOURAGED = re.compile(rf"(?<![\w-])(?:({')|('.join(REPLACEMENTS)}))(?![\w-])", re.IGNORECASE)
 # Code, link targets, commands with their output, options that quote code, and arguments that are
 # identifiers.
 NOT_PROSE = re.compile(
@@ -70,14 +70,14 @@ def of_chapter(history: History, chapter: Chapter) -> Iterator[WeaveError]:
 
 
 def dialect(path: Path, root: Path) -> Iterator[WeaveError]:
-    """Reports the words of INSTEAD in a page's prose."""
+    """Reports the words of REPLACEMENTS in a page's prose."""
     text = NOT_PROSE.sub(lambda code: "\n" * code[0].count("\n"), path.read_text(encoding="utf-8"))
     return discouraged_words(path.relative_to(root).as_posix(), text)
 
 
 def discouraged_words(file: str, prose: str) -> Iterator[WeaveError]:
     for word in DISCOURAGED.finditer(prose):
-        better = next(term for term, group in zip(INSTEAD.values(), word.groups()) if group)
+        better = next(term for term, group in zip(REPLACEMENTS.values(), word.groups()) if group)
         line = prose.count("\n", 0, word.start()) + 1
         problem = f"“{' '.join(word[0].split())}” is not the term that readers expect"
         yield WeaveError(file, line, problem, f"write: {better}")

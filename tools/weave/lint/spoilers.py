@@ -25,12 +25,13 @@ def check(history: History) -> Iterator[WeaveError]:
         together = (*history.story.siblings(chapter), chapter)
         shown = {line: place for c in together for line, place in broken.get(c, {}).items()}
         for file in exercise_files.in_folder(history.story, chapter.slug):
-            for what, lines in _hidden(file, chapter, history):
+            for description, lines in _hidden(file, chapter, history):
                 for line in sorted(lines & shown.keys())[:1]:
                     yield WeaveError(
                         file.relative_to(history.root).as_posix(),
                         None,
-                        f"{what} changes {line[1]}:{line[2]} ({line[0]}), as {shown[line]} does",
+                        f"{description} changes {line[1]}:{line[2]} ({line[0]}), "
+                        f"as {shown[line]} does",
                         "break another line on the page, or inject a different bug in the exercise",
                     )
 
@@ -71,7 +72,10 @@ def changed(right: str, wrong: str) -> range:
     The range is empty if `wrong` only adds lines.
     """
     old, new = right.splitlines(), wrong.splitlines()
-    most = min(len(old), len(new))
-    begin = next((n for n in range(most) if old[n] != new[n]), most)
-    end = next((n for n in range(most - begin) if old[-1 - n] != new[-1 - n]), most - begin)
+    common_length = min(len(old), len(new))
+    begin = next((n for n in range(common_length) if old[n] != new[n]), common_length)
+    end = next(
+        (n for n in range(common_length - begin) if old[-1 - n] != new[-1 - n]),
+        common_length - begin,
+    )
     return range(begin + 1, len(old) - end + 1)

@@ -61,7 +61,9 @@ def _help_texts(root: Path) -> dict[str, str]:
 def flags(root: Path) -> list[Flag]:
     """Returns every row of the flag table, sorted by name."""
     table = (root / TABLE).read_text(encoding="utf-8")
-    advice = {name: (_joined(why), _joined(remedy)) for name, why, remedy in ADVICE.findall(table)}
+    advice = {
+        name: (_joined(reason), _joined(remedy)) for name, reason, remedy in ADVICE.findall(table)
+    }
     helps, found = _help_texts(root), []
     rows = {row[0]: row[1:] for row in ROW.findall(table)}
     for name in re.findall(r'^    \{"([\w-]+)",', table, re.M):

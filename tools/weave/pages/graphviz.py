@@ -18,7 +18,7 @@ from weave.pages import words
 
 FOLDER = "rendered"  # beside the sources
 REWRITE = "./book test --only state-pictures --rewrite"
-LOOK = [
+STYLE_OPTIONS = [
     "-Gbgcolor=transparent",
     "-Gfontname=Source Sans 3",
     "-Nfontname=Source Sans 3",
@@ -78,7 +78,7 @@ def draw(source: str, path: Path) -> str:
     """Runs Graphviz on `source`, a variant of the file `path`, and returns the `<svg>` element."""
     try:
         done = subprocess.run(
-            ["dot", "-Tsvg", *LOOK],
+            ["dot", "-Tsvg", *STYLE_OPTIONS],
             input=GRAPH.sub(lambda opening: opening[0] + DEFAULTS, source, count=1),
             capture_output=True,
             encoding="utf-8",
@@ -96,7 +96,7 @@ def draw(source: str, path: Path) -> str:
 
 
 def input_digest(source: str) -> str:
-    return digest(source, DEFAULTS, *LOOK)[:16]
+    return digest(source, DEFAULTS, *STYLE_OPTIONS)[:16]
 
 
 def golden_text(source: str, drawing: str) -> str:

@@ -17,7 +17,7 @@ class Translator(Protocol):
 
     def interface(self, english: str) -> str: ...
 
-    def text(self, english: str, what: str) -> str: ...
+    def text(self, english: str, hint: str) -> str: ...
 
 
 _translators: list[Translator] = []
@@ -53,6 +53,6 @@ def N_(english: str) -> str:
     return english
 
 
-def text(english: str, what: str) -> str:
-    """Translates an author's text. `what` tells the translator where the text appears."""
-    return _translators[0].text(english, what) if _translators and english else english
+def text(english: str, hint: str) -> str:
+    """Translates an author's text. `hint` tells the translator where the text appears."""
+    return _translators[0].text(english, hint) if _translators and english else english

@@ -180,7 +180,7 @@ class WeaveDirective(SphinxDirective):
 
     def inline(self, text: str, what: str = "") -> list[nodes.Node]:
         """An author's line."""
-        return messages.authors(self.state, text, self.lineno, what)
+        return messages.parse_translatable(self.state, text, self.lineno, what)
 
     def own(self, text: str) -> list[nodes.Node]:
         return messages.own(self.state, text, self.lineno)

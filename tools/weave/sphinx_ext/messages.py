@@ -17,10 +17,10 @@ class translatable(nodes.Inline, nodes.TextElement):
     """`rawsource` is the English text, and `what` tells the translator where the text appears."""
 
 
-def authors(state: Any, text: str, lineno: int, what: str = "") -> list[nodes.Node]:
+def parse_translatable(state: Any, text: str, lineno: int, hint: str = "") -> list[nodes.Node]:
     parsed, warnings = state.inline_text(text, lineno)
     if words.translating():
-        parsed = [translatable(text, "", *parsed, what=what)]
+        parsed = [translatable(text, "", *parsed, what=hint)]
     return [*parsed, *warnings]
 
 

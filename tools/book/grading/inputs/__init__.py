@@ -1,7 +1,8 @@
 """Seeded inputs for the Predict exercises that are C++ programs.
 
-Each exercise has a recipe, a function that edits a `Draft` of the exercise's texts. The expected
-output is never computed here: `book.grading.program_variant` compiles and runs the edited program.
+Each exercise has a recipe: a function that generates a variant by editing the exercise's
+`VariantTexts`. The expected output is never computed here: `book.grading.program_variant` compiles
+and runs the edited program.
 """
 
 from __future__ import annotations
@@ -18,10 +19,10 @@ from book.grading.inputs import (
     server,
     simulation,
 )
-from book.grading.inputs.draft import Draft
+from book.grading.inputs.texts import VariantTexts
 
 # Keyed by exercise ID.
-RECIPES: dict[str, Callable[[Draft], None]] = {
+RECIPES: dict[str, Callable[[VariantTexts], None]] = {
     **front_door.RECIPES,
     **raft_core.RECIPES,
     **server.RECIPES,

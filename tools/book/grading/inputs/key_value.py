@@ -1,8 +1,9 @@
-"""Recipes for the programs about the key-value store."""
+"""Generates seeded variants of the Predict exercises about the key-value store. Each function is
+named after the exercise that it varies."""
 
 from __future__ import annotations
 
-from book.grading.inputs.draft import COLOURS, Draft
+from book.grading.inputs.texts import COLOURS, VariantTexts
 
 LEAF_BYTES, ROW_BYTES = 4080, 24  # the space for rows in a page, and a row without its value
 ERRORS = {
@@ -18,17 +19,17 @@ ERRORS = {
 }
 
 
-def _write_first(draft: Draft, declaration: str, store: str) -> int:
+def _write_first(texts: VariantTexts, declaration: str, store: str) -> int:
     """Makes the program start with writes to an unrelated key, and returns their number."""
-    count = draft.number(10, 98)
-    draft.insert_after(declaration, f'for (int i = 0; i < {count}; ++i) {store}.put("zone", "1");')
-    draft.explain(f"Before all of this, the program puts the key ``zone`` {count} times.")
+    count = texts.number(10, 98)
+    texts.insert_after(declaration, f'for (int i = 0; i < {count}; ++i) {store}.put("zone", "1");')
+    texts.explain(f"Before all of this, the program puts the key ``zone`` {count} times.")
     return count
 
 
-def what_did_it_say(draft: Draft) -> None:
-    draft.shift(
-        _write_first(draft, "mvcc::Store store;", "store"),
+def vary_what_did_it_say(texts: VariantTexts) -> None:
+    texts.shift(
+        _write_first(texts, "mvcc::Store store;", "store"),
         "compact(<3>)",
         "revision = <2>; revision <= <7>",
         "from <2> to <7>",
@@ -36,30 +37,30 @@ def what_did_it_say(draft: Draft) -> None:
         "compaction at <3>",
         "revision <3>",
     )
-    colours = zip(("blue", "red", "green"), draft.pick(COLOURS, 3))
-    draft.replace({f'"{old}"': f'"{new}"' for old, new in colours})
-    draft.blanks = r"(?<=: ).+"
+    colours = zip(("blue", "red", "green"), texts.pick(COLOURS, 3))
+    texts.replace({f'"{old}"': f'"{new}"' for old, new in colours})
+    texts.blanks = r"(?<=: ).+"
 
 
-def then_or_else(draft: Draft) -> None:
-    _write_first(draft, "apply::State state;", "state.kv")
-    first, second = draft.pick(COLOURS, 2)
-    draft.replace({'"new"': f'"{first}"', '"old"': f'"{second}"'})
+def vary_then_or_else(texts: VariantTexts) -> None:
+    _write_first(texts, "apply::State state;", "state.kv")
+    first, second = texts.pick(COLOURS, 2)
+    texts.replace({'"new"': f'"{first}"', '"old"': f'"{second}"'})
 
 
-def how_many_pages(draft: Draft) -> None:
-    size = draft.number(500, 990)
+def vary_how_many_pages(texts: VariantTexts) -> None:
+    size = texts.number(500, 990)
     fitting = LEAF_BYTES // (size + ROW_BYTES)
     files = [
-        (1, draft.number(101, 900)),
-        (1, draft.number(1100, 3900)),
+        (1, texts.number(101, 900)),
+        (1, texts.number(1100, 3900)),
         (fitting, size),
         (fitting + 1, size),
-        (1, draft.number(13, 59) * 1000),
+        (1, texts.number(13, 59) * 1000),
     ]
-    draft.main([f"write({keys}, {value});" for keys, value in draft.shuffled(files)])
-    draft.blanks = r"\d+$"
-    draft.replace(
+    texts.main([f"write({keys}, {value});" for keys, value in texts.shuffled(files)])
+    texts.blanks = r"\d+$"
+    texts.replace(
         {
             "Three rows of 1,024 bytes fit into a leaf, but four do not.": (
                 f"A leaf holds {fitting} rows of {size + ROW_BYTES} bytes, but not {fitting + 1}."
@@ -68,48 +69,48 @@ def how_many_pages(draft: Draft) -> None:
     )
 
 
-def may_it_be_sent_again(draft: Draft) -> None:
-    errors = draft.shuffled(list(ERRORS.items()))[:6]
-    draft.main([f'print("{label}", {error});' for label, error in errors])
-    draft.replace(
+def vary_may_it_be_sent_again(texts: VariantTexts) -> None:
+    errors = texts.shuffled(list(ERRORS.items()))[:6]
+    texts.main([f'print("{label}", {error});' for label, error in errors])
+    texts.replace(
         {
             "The errors are an empty key, an exceeded storage quota, an expired request timeout, a "
             "change of leader during the wait, a lease (a timer that deletes keys) that does not "
             "exist, and a member that shuts down.": "Each line starts with the cause of the error."
         }
     )
-    draft.blanks = r"(?<=: ).+"
+    texts.blanks = r"(?<=: ).+"
 
 
-def how_many_calls_start(draft: Draft) -> None:
-    unread, calls = draft.number(2, 14), draft.number(4, 14)
-    draft.shift(unread - 4, "<4> * kMiB")
-    draft.shift(calls - 3, "maxShortCallsPerConnection = <3>", "i < <4>;", "it reads <2> more")
+def vary_how_many_calls_start(texts: VariantTexts) -> None:
+    unread, calls = texts.number(2, 14), texts.number(4, 14)
+    texts.shift(unread - 4, "<4> * kMiB")
+    texts.shift(calls - 3, "maxShortCallsPerConnection = <3>", "i < <4>;", "it reads <2> more")
 
 
-def when_does_it_end(draft: Draft) -> None:
-    ttl, longest = draft.number(13, 59), draft.number(601, 900)
+def vary_when_does_it_end(texts: VariantTexts) -> None:
+    ttl, longest = texts.number(13, 59), texts.number(601, 900)
     elected = 2 * ttl + 5
-    draft.replace(
+    texts.replace(
         {
             "{1, 10}, {2, 10}, {3, 30}, {4, 600}": (
                 f"{{1, {ttl}}}, {{2, {ttl}}}, {{3, {elected + 5}}}, {{4, {longest}}}"
             )
         }
     )
-    draft.shift(
+    texts.shift(
         elected - 25,
         "second == <25> || second == <400>",
         "at second <25>",
         "at <25> and gets a checkpoint at <325>",
         "it at <400>",
     )
-    draft.shift(ttl - 10, "second == <8>)", "second == <12>)", "at second <8>")
+    texts.shift(ttl - 10, "second == <8>)", "second == <12>)", "at second <8>")
 
 
-def who_hears_what(draft: Draft) -> None:
-    draft.shift(
-        _write_first(draft, "mvcc::Store kv;", "kv"),
+def vary_who_hears_what(texts: VariantTexts) -> None:
+    texts.shift(
+        _write_first(texts, "mvcc::Store kv;", "kv"),
         "compact(<4>)",
         ".startRevision = <3>",
         ".startRevision = <4>",
@@ -118,14 +119,14 @@ def who_hears_what(draft: Draft) -> None:
     )
 
 
-def which_resource_version(draft: Draft) -> None:
-    count = draft.number(10, 98)
-    draft.insert_after(
+def vary_which_resource_version(texts: VariantTexts) -> None:
+    count = texts.number(10, 98)
+    texts.insert_after(
         'Storage nodes(etcd, "/registry/minions/");',
         f'for (int i = 0; i < {count}; ++i) (void)nodes.create(std::to_string(i), "ready");',
     )
-    draft.explain(f"Before all of this, the program creates {count} other Nodes.")
-    draft.shift(
+    texts.explain(f"Before all of this, the program creates {count} other Nodes.")
+    texts.shift(
         count,
         ".revision = <4>",
         ".revision = <5>",
@@ -136,9 +137,9 @@ def which_resource_version(draft: Draft) -> None:
     )
 
 
-def whose_token_is_it(draft: Draft) -> None:
-    draft.shift(
-        draft.number(1, 99),
+def vary_whose_token_is_it(texts: VariantTexts) -> None:
+    texts.shift(
+        texts.number(1, 99),
         "table(<300>s, 2)",
         "TTL of <300> seconds",
         'use("b", <320>s)',
@@ -151,18 +152,18 @@ def whose_token_is_it(draft: Draft) -> None:
         "At second <320>",
         "at second <340>",
     )
-    names = draft.pick(COLOURS, 4)
-    draft.replace({f'"{old}"': f'"{new}"' for old, new in zip(("ann", "bob", "cat", "dan"), names)})
+    names = texts.pick(COLOURS, 4)
+    texts.replace({f'"{old}"': f'"{new}"' for old, new in zip(("ann", "bob", "cat", "dan"), names)})
 
 
 RECIPES = {
-    "mvcc/what-did-it-say": what_did_it_say,
-    "apply/then-or-else": then_or_else,
-    "database-file/how-many-pages": how_many_pages,
-    "v3-api/may-it-be-sent-again": may_it_be_sent_again,
-    "grpc/how-many-calls-start": how_many_calls_start,
-    "leases/when-does-it-end": when_does_it_end,
-    "watch/who-hears-what": who_hears_what,
-    "kubernetes/which-resource-version": which_resource_version,
-    "tokens/whose-token-is-it": whose_token_is_it,
+    "mvcc/what-did-it-say": vary_what_did_it_say,
+    "apply/then-or-else": vary_then_or_else,
+    "database-file/how-many-pages": vary_how_many_pages,
+    "v3-api/may-it-be-sent-again": vary_may_it_be_sent_again,
+    "grpc/how-many-calls-start": vary_how_many_calls_start,
+    "leases/when-does-it-end": vary_when_does_it_end,
+    "watch/who-hears-what": vary_who_hears_what,
+    "kubernetes/which-resource-version": vary_which_resource_version,
+    "tokens/whose-token-is-it": vary_whose_token_is_it,
 }

@@ -1,17 +1,17 @@
-"""The recipe for the Predict exercise of the chapter on linearizability."""
+"""Generates seeded variants of the Predict exercise about linearizability."""
 
 from __future__ import annotations
 
-from book.grading.inputs.draft import COLOURS, Draft
+from book.grading.inputs.texts import COLOURS, VariantTexts
 
 READS = ((1, 2), (5, 6), (9, 10), (11, 12), (13, 14), (15, 16), (17, 18), (21, 22))
 
 
-def what_may_it_return(draft: Draft) -> None:
-    colours = draft.pick(COLOURS, 4)
-    draft.main([f"probe({call}, {end});" for call, end in draft.shuffled(READS)[:5]])
-    draft.replace(dict(zip(("blue", "red", "green", "gold"), colours)))
-    draft.blanks = r"(?<=: ).+$"
+def vary_what_may_it_return(texts: VariantTexts) -> None:
+    colours = texts.pick(COLOURS, 4)
+    texts.main([f"probe({call}, {end});" for call, end in texts.shuffled(READS)[:5]])
+    texts.replace(dict(zip(("blue", "red", "green", "gold"), colours)))
+    texts.blanks = r"(?<=: ).+$"
 
 
-RECIPES = {"linearizability/what-may-it-return": what_may_it_return}
+RECIPES = {"linearizability/what-may-it-return": vary_what_may_it_return}

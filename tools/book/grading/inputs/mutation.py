@@ -1,18 +1,18 @@
-"""The recipe for the Predict exercise of the chapter on mutation testing."""
+"""Generates seeded variants of the Predict exercise about mutation testing."""
 
 from __future__ import annotations
 
-from book.grading.inputs.draft import Draft
+from book.grading.inputs.texts import VariantTexts
 
 PROBES = [(test, mutant) for test in ("kFive", "kFour", "kIdle") for mutant in (1, 2, 3, 5, 6)]
 
 
-def how_far_does_it_get(draft: Draft) -> None:
+def vary_how_far_does_it_get(texts: VariantTexts) -> None:
     """A single pick would repeat after 15 seeds. Picks from 15 and 14 probes repeat after 210."""
-    chosen = draft.pick(PROBES, 1)
-    chosen += draft.pick([probe for probe in PROBES if probe not in chosen], 5)
-    draft.main([f"probe({test}, {mutant});" for test, mutant in chosen])
-    draft.blanks = r"(?<=: ).+$"
+    chosen = texts.pick(PROBES, 1)
+    chosen += texts.pick([probe for probe in PROBES if probe not in chosen], 5)
+    texts.main([f"probe({test}, {mutant});" for test, mutant in chosen])
+    texts.blanks = r"(?<=: ).+$"
 
 
-RECIPES = {"mutation/how-far-does-it-get": how_far_does_it_get}
+RECIPES = {"mutation/how-far-does-it-get": vary_how_far_does_it_get}

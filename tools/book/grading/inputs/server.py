@@ -1,10 +1,11 @@
-"""Recipes for the programs about disks, restarts, the transport and a running server."""
+"""Generates seeded variants of the Predict exercises about disks, restarts, the transport and a
+running server. Each function is named after the exercise that it varies."""
 
 from __future__ import annotations
 
 from string import ascii_lowercase
 
-from book.grading.inputs.draft import COLOURS, Draft
+from book.grading.inputs.texts import COLOURS, VariantTexts
 
 NAMES = "Ada Bo Cem Dev Eli Fay Gus Hal Ida Jo Kim Lev Mia Noa Oli Pia Raj Sam Tao".split()
 HISTORIES = (
@@ -21,27 +22,27 @@ HISTORIES = (
 )
 
 
-def what_can_be_left(draft: Draft) -> None:
-    first, second = draft.pick(COLOURS, 2)
-    draft.replace(
+def vary_what_can_be_left(texts: VariantTexts) -> None:
+    first, second = texts.pick(COLOURS, 2)
+    texts.replace(
         {
             '"one"': f'"{first}"',
             'write(3, "two")': f'write({len(first)}, "{second}")',
-            '"x=1"': f'"x={draft.number(2, 98)}"',
+            '"x=1"': f'"x={texts.number(2, 98)}"',
         }
     )
 
 
-def which_entries_come_back(draft: Draft) -> None:
-    later, longer = draft.number(3, 43), draft.number(1, 4)
-    draft.shift(
+def vary_which_entries_come_back(texts: VariantTexts) -> None:
+    later, longer = texts.number(3, 43), texts.number(1, 4)
+    texts.shift(
         later,
         *(f".term = <{term}>" for term in (1, 2, 3)),
         "5, <1>))",
         "4, <2>))",
         "4, <3>))",
     )
-    draft.shift(
+    texts.shift(
         longer,
         "entries(1, <5>,",
         "entries(<4>, <4>,",
@@ -50,18 +51,18 @@ def which_entries_come_back(draft: Draft) -> None:
     )
 
 
-def what_comes_back(draft: Draft) -> None:
-    interval = draft.number(12, 48)
-    last = 3 * interval + draft.number(1, 9)
-    draft.replace(
+def vary_what_comes_back(texts: VariantTexts) -> None:
+    interval = texts.number(12, 48)
+    last = 3 * interval + texts.number(1, 9)
+    texts.replace(
         {"35": str(last), "i % 10": f"i % {interval}", "tenth entry": f"{interval} entries"}
     )
 
 
-def applied_again(draft: Draft) -> None:
-    interval = draft.number(6, 10)
-    *first, second = draft.pick(ascii_lowercase, interval + draft.number(0, 1))
-    draft.replace(
+def vary_applied_again(texts: VariantTexts) -> None:
+    interval = texts.number(6, 10)
+    *first, second = texts.pick(ascii_lowercase, interval + texts.number(0, 1))
+    texts.replace(
         {
             ".snapshotCount = 5": f".snapshotCount = {interval}",
             "applied five log": f"applied {interval} log",
@@ -76,10 +77,10 @@ def applied_again(draft: Draft) -> None:
     )
 
 
-def who_has_what(draft: Draft) -> None:
-    earlier, last = draft.number(3, 31), draft.number(7, 37)
-    draft.shift(earlier, "entries 1 to <4>", "entries <5> and <6>", "sends <5>", "sends <6>")
-    draft.replace(
+def vary_who_has_what(texts: VariantTexts) -> None:
+    earlier, last = texts.number(3, 31), texts.number(7, 37)
+    texts.shift(earlier, "entries 1 to <4>", "entries <5> and <6>", "sends <5>", "sends <6>")
+    texts.replace(
         {
             'leader.propose("bread");': (
                 f'for (int i = 0; i < {earlier}; ++i) leader.propose("tea");\n'
@@ -95,36 +96,36 @@ def who_has_what(draft: Draft) -> None:
     )
 
 
-def said_once(draft: Draft) -> None:
-    term, last = draft.number(4, 40), draft.number(11, 89)
+def vary_said_once(texts: VariantTexts) -> None:
+    term, last = texts.number(4, 40), texts.number(11, 89)
     terms = {last: term}
     statements = []
-    for step in ("one", *draft.shuffled(("one", "one", "two", "none", "again", "new term"))):
+    for step in ("one", *texts.shuffled(("one", "one", "two", "none", "again", "new term"))):
         term += 2 * (step == "new term")
         before, count = last - (step == "again"), {"two": 2, "none": 0}.get(step, 1)
         last = before + count
         terms = dict.fromkeys(range(before + 1, last + 1), term) | terms
         label = f"term {term}, {('no entry', 'one entry', 'two entries')[count]} after {before}"
         statements.append(f'send("{label}", {term}, {before}, {terms[before]}, {count});')
-    draft.main(statements)
-    draft.blanks = r"\d$"
+    texts.main(statements)
+    texts.blanks = r"\d$"
 
 
-def is_there_an_order(draft: Draft) -> None:
-    names = draft.pick(NAMES, 5)
-    cases = zip(names, draft.shuffled(HISTORIES))
-    draft.main([f'ask("{name}", {{{history}}});' for name, history in cases])
-    draft.replace({"named Ann to Eve": "each named after a person"})
-    draft.blanks = r"(yes|no)$"
-    draft.last_hint(
+def vary_is_there_an_order(texts: VariantTexts) -> None:
+    names = texts.pick(NAMES, 5)
+    cases = zip(names, texts.shuffled(HISTORIES))
+    texts.main([f'ask("{name}", {{{history}}});' for name, history in cases])
+    texts.replace({"named Ann to Eve": "each named after a person"})
+    texts.blanks = r"(yes|no)$"
+    texts.last_hint(
         "A value that has been read cannot disappear for a read that starts later. Two overlapping "
         "writes can take effect in either order, but no write takes effect before it starts."
     )
 
 
-def when_may_they_read(draft: Draft) -> None:
-    draft.shift(
-        draft.number(10, 98),
+def vary_when_may_they_read(texts: VariantTexts) -> None:
+    texts.shift(
+        texts.number(10, 98),
         "applied = <2>",
         "committed <4>",
         "committed <6>",
@@ -136,10 +137,10 @@ def when_may_they_read(draft: Draft) -> None:
     )
 
 
-def a_snapshot_of_nothing(draft: Draft) -> None:
-    index = draft.number(5, 9)
-    *old, a, b, c, d = draft.pick(COLOURS, index + 4)
-    draft.shift(
+def vary_a_snapshot_of_nothing(texts: VariantTexts) -> None:
+    index = texts.number(5, 9)
+    *old, a, b, c, d = texts.pick(COLOURS, index + 4)
+    texts.shift(
         index - 4,
         ".index = <4>",
         *(f"three.append(<{entry}>," for entry in (5, 6, 7, 8)),
@@ -148,20 +149,20 @@ def a_snapshot_of_nothing(draft: Draft) -> None:
         "entries <5>, <6> and <7>, so only entry <8>",
     )
     colours = zip(("red", "green", "grey", "gold", "white", "black"), (*old[:2], a, b, c, d))
-    draft.replace(
+    texts.replace(
         {f'"{before}"': f'"{after}"' for before, after in colours}
         | {r"red\ngreen\nblue\npink": r"\n".join(old), "four colours": f"{index} colours"}
     )
 
 
 RECIPES = {
-    "a-disk-that-forgets/what-can-be-left": what_can_be_left,
-    "write-ahead-log/which-entries-come-back": which_entries_come_back,
-    "snapshot-files/what-comes-back": what_comes_back,
-    "restart/applied-again": applied_again,
-    "a-server/who-has-what": who_has_what,
-    "transport/said-once": said_once,
-    "three-processes/is-there-an-order": is_there_an_order,
-    "three-processes/when-may-they-read": when_may_they_read,
-    "a-seat-in-etcd/a-snapshot-of-nothing": a_snapshot_of_nothing,
+    "a-disk-that-forgets/what-can-be-left": vary_what_can_be_left,
+    "write-ahead-log/which-entries-come-back": vary_which_entries_come_back,
+    "snapshot-files/what-comes-back": vary_what_comes_back,
+    "restart/applied-again": vary_applied_again,
+    "a-server/who-has-what": vary_who_has_what,
+    "transport/said-once": vary_said_once,
+    "three-processes/is-there-an-order": vary_is_there_an_order,
+    "three-processes/when-may-they-read": vary_when_may_they_read,
+    "a-seat-in-etcd/a-snapshot-of-nothing": vary_a_snapshot_of_nothing,
 }

@@ -1,15 +1,15 @@
-"""Recipes for the programs about the simulator."""
+"""Generates seeded variants of the Predict exercise about the simulator."""
 
 from __future__ import annotations
 
-from book.grading.inputs.draft import Draft
+from book.grading.inputs.texts import VariantTexts
 
 
-def which_lists_are_tried(draft: Draft) -> None:
-    first, second = sorted(draft.pick(range(8), 2))
-    letters = "".join(draft.pick("abcdefghijkmnpqrstuvwxyz", 8))
-    draft.replace({'"abcdefgh"': f'"{letters}"', '"cf"': f'"{letters[first]}{letters[second]}"'})
-    draft.blanks = r"(?<=: ).+"
+def vary_which_lists_are_tried(texts: VariantTexts) -> None:
+    first, second = sorted(texts.pick(range(8), 2))
+    letters = "".join(texts.pick("abcdefghijkmnpqrstuvwxyz", 8))
+    texts.replace({'"abcdefgh"': f'"{letters}"', '"cf"': f'"{letters[first]}{letters[second]}"'})
+    texts.blanks = r"(?<=: ).+"
 
 
-RECIPES = {"simulation/which-lists-are-tried": which_lists_are_tried}
+RECIPES = {"simulation/which-lists-are-tried": vary_which_lists_are_tried}

@@ -37,12 +37,14 @@ def run(raftetcd: Path, etcdctl: str, etcd: str) -> Iterator[tuple[str, dict[str
 
     The suite takes `etcd` for the previous release, and therefore also runs its tests on clusters
     in which that program is the minority or the majority."""
-    program, home = go_tests.built(PACKAGE)
+    program, package_dir = go_tests.built(PACKAGE)
     with tempfile.TemporaryDirectory(prefix="book-api-") as folder:
         Path(folder, "etcd").symlink_to(raftetcd)
         Path(folder, "etcd-last-release").symlink_to(etcd)
         Path(folder, "etcdctl").symlink_to(etcdctl)
         for tests in SERVED:
             log = program.with_name(re.sub(r"\W", "", tests) + ".log")
-            found = go_tests.run([str(program), "-bin-dir", folder], home, tests, log, timeout=900)
+            found = go_tests.run(
+                [str(program), "-bin-dir", folder], package_dir, tests, log, timeout=900
+            )
             yield tests, found or {tests: False}

@@ -119,7 +119,7 @@ def _await_version(member: Member) -> None:
     """A new cluster first records version 3.0, and its real version a moment later."""
 
     def is_decided() -> bool:
-        version = (member.ask("/version") or {}).get("etcdcluster", "")
+        version = (member.send_request("/version") or {}).get("etcdcluster", "")
         return bool(version.startswith("3.") and not version.startswith("3.0."))
 
     wait_until(is_decided, f"{member.name} knows the cluster version")
@@ -225,7 +225,7 @@ def in_a_cluster(tools: Converter) -> Iterator[str]:
                 yield f"{direction} has changed the member ID"
 
 
-def alone(tools: Converter) -> Iterator[str]:
+def single_member(tools: Converter) -> Iterator[str]:
     """A cluster of one has no peer that could repair a loss. It has no snapshot, and an alarm."""
     with _started(tools.etcd, 1) as [member]:
         folder = member.folder.parent
@@ -314,7 +314,7 @@ def scenarios(version: str, tools: Converter) -> dict[str, Callable[[], Iterator
     """Returns the scenarios for one version of etcd, by name. Each yields its failures."""
     found = {
         "a converted member": in_a_cluster,
-        "a converted cluster of one": alone,
+        "a converted cluster of one": single_member,
         "a converted learner": of_a_learner,
         "the suggested conversion": of_the_wrong_program,
     }

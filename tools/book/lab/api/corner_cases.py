@@ -32,18 +32,18 @@ CASES = (
 )
 
 
-def _answer(member: Member, path: str, body: str) -> list[object]:
+def _response(member: Member, path: str, body: str) -> list[object]:
     """Returns the status, the CORS header and each message without its header or error text."""
     link = http.client.HTTPConnection(urlsplit(member.client).netloc, timeout=TIMEOUT_SECONDS)
     try:
         link.request("POST", f"/v3/{path}", body)
         response = link.getresponse()
-        answer: list[object] = [response.status, response.getheader("Access-Control-Allow-Origin")]
+        result: list[object] = [response.status, response.getheader("Access-Control-Allow-Origin")]
         for line in response.read().splitlines():
             message = json.loads(line)
             fields = message.get("result", message)
-            answer.append({k: fields[k] for k in fields.keys() - {"header", "error", "message"}})
-        return answer
+            result.append({k: fields[k] for k in fields.keys() - {"header", "error", "message"}})
+        return result
     finally:
         link.close()
 
@@ -55,6 +55,6 @@ def differences(etcd: str, raftetcd: Path) -> Iterator[str]:
         [ours] = planned(raftetcd, Path(name, "ours"), *QUICK)
         with running([theirs, ours]):
             for path, body in CASES:
-                expected, found = (_answer(member, path, body) for member in (theirs, ours))
+                expected, found = (_response(member, path, body) for member in (theirs, ours))
                 if expected != found:
                     yield f"{path} {body[:60]!r}: with etcd {expected}, with raftetcd {found}"

@@ -32,12 +32,12 @@ def write(
     folder: Path,
     raftetcd: Path,
     dropped: str = "",
-    below: str = "",
+    data_suffix: str = "",
     moved: dict[int, int] | None = None,
 ) -> Path:
-    """Writes the script to `folder`. It removes the flag `dropped`, appends `below` to the data
-    directory, and replaces each peer port that is a key of `moved` with that key's value."""
-    words = {"program": str(raftetcd), "dropped": dropped, "below": below}
+    """Writes the script to `folder`. It removes the flag `dropped`, appends `data_suffix` to the
+    data directory, and replaces each peer port that is a key of `moved` with that key's value."""
+    words = {"program": str(raftetcd), "dropped": dropped, "below": data_suffix}
     script = folder / "etcd"
     quoted = {name: shlex.quote(word) for name, word in words.items()}
     quoted["mark"] = f"{MARK}={shlex.quote(str(folder))}"

@@ -66,9 +66,9 @@ def _restore_etcd(etcd: str, restorer: str, source: Path, folder: Path) -> Membe
 def _delete_most_keys(member: Member) -> None:
     """Deletes and compacts most keys, so that bbolt frees most pages of the tree that raftetcd
     wrote."""
-    gone = post(member, "kv/deleterange", {"key": encode("m"), "range_end": encode("m9")})
+    deleted = post(member, "kv/deleterange", {"key": encode("m"), "range_end": encode("m9")})
     post(member, "kv/put", {"key": encode("after")})
-    post(member, "kv/compaction", {"revision": gone["header"]["revision"], "physical": True})
+    post(member, "kv/compaction", {"revision": deleted["header"]["revision"], "physical": True})
 
 
 def differences(etcd: str, etcdctl: str, restorer: str, raftetcd: Path, seed: int) -> Iterator[str]:
@@ -82,13 +82,13 @@ def differences(etcd: str, etcdctl: str, restorer: str, raftetcd: Path, seed: in
             _require_success(ctl(etcdctl, first, "snapshot", "save", folder / "theirs"))
             first.end(signal.SIGTERM)
         sources = {"backup": folder / "theirs", "file": first.folder / "member" / "snap" / "db"}
-        for what, source in sources.items():
-            ours = _restore_raftetcd(raftetcd, source, folder / what)
+        for description, source in sources.items():
+            ours = _restore_raftetcd(raftetcd, source, folder / description)
             with running([ours]):
                 if _keys_and_hash(etcdctl, ours) != wanted:
                     yield (
-                        f"raftetcd's keys differ from those of the etcd whose {what} it started "
-                        "from"
+                        f"raftetcd's keys differ from those of the etcd whose {description} it "
+                        "started from"
                     )
 
         with running([ours]):
@@ -98,9 +98,9 @@ def differences(etcd: str, etcdctl: str, restorer: str, raftetcd: Path, seed: in
         theirs = _restore_etcd(etcd, restorer, folder / "ours", folder / "back")
         survivor = _restore_raftetcd(raftetcd, ours.folder, folder / "survivor")
         with running([theirs, survivor]):
-            for who, member in (("etcd", theirs), ("a second raftetcd", survivor)):
+            for label, member in (("etcd", theirs), ("a second raftetcd", survivor)):
                 if _keys_and_hash(etcdctl, member) != wanted:
-                    yield f"the keys of {who} differ from those of the raftetcd it started from"
+                    yield f"the keys of {label} differ from those of the raftetcd it started from"
                 _delete_most_keys(member)
             if _keys_and_hash(etcdctl, theirs) != _keys_and_hash(etcdctl, survivor):
                 yield "etcd and raftetcd behave differently after starting from raftetcd's file"

@@ -39,12 +39,16 @@ def built(package: str) -> tuple[Path, str]:
     return program, _go("list", "-f", "{{.Dir}}", package).splitlines()[-1]
 
 
-def run(command: Sequence[str], home: str, tests: str, log: Path, timeout: int) -> dict[str, bool]:
+def run(
+    command: Sequence[str], package_dir: str, tests: str, log: Path, timeout: int
+) -> dict[str, bool]:
     """Runs the tests that match the pattern `tests`, and returns whether each case passed.
 
     Each call starts a process, because a test that panics ends all tests of its process. If the
     process fails although no case did, the pattern itself is reported as a failed case."""
-    done = process.run([*command, "-test.v", "-test.run", f"^{tests}$"], cwd=home, timeout=timeout)
+    done = process.run(
+        [*command, "-test.v", "-test.run", f"^{tests}$"], cwd=package_dir, timeout=timeout
+    )
     log.write_text(done.output, encoding="utf-8")
     found = cases(done.output)
     return found if done.ok or not all(found.values()) else found | {tests: False}

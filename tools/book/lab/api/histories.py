@@ -19,7 +19,7 @@ from book.lab.cluster.members import Member
 HASH_INTERVAL = 50  # requests between two comparisons of the hashes
 MEMBER_FIELDS = ("cluster_id", "member_id", "raft_term")
 # Both errors can apply to one put, and versions of etcd differ in which they return.
-EITHER = ("etcdserver: key not found", "etcdserver: requested lease not found")
+EQUIVALENT_ERRORS = ("etcdserver: key not found", "etcdserver: requested lease not found")
 
 
 def normalized(response: Any) -> Any:
@@ -29,7 +29,11 @@ def normalized(response: Any) -> Any:
     if not isinstance(response, dict):
         return response
     if "code" in response:
-        return EITHER if response["message"] in EITHER else (response["code"], response["message"])
+        return (
+            EQUIVALENT_ERRORS
+            if response["message"] in EQUIVALENT_ERRORS
+            else (response["code"], response["message"])
+        )
     return {
         name: normalized(value) for name, value in response.items() if name not in MEMBER_FIELDS
     }

@@ -20,7 +20,7 @@ from book.lab.conformance import peers
 from book.setup import npm
 
 SOURCES = peers.GO / "libraries"
-PLACE = BUILD / "conformance" / "libraries"
+BUILD_DIR = BUILD / "conformance" / "libraries"
 SUCCESS = "all is well"  # printed by a test program that has passed
 
 
@@ -35,19 +35,19 @@ class TestProgram:
 def _fetch(wanted: Path, command: list[str | Path]) -> None:
     """Installs the packages that the file `wanted` lists, unless the file is unchanged since the
     last installation. Raises peers.Absent on failure."""
-    stamp = PLACE / f"{wanted.name}.fetched"
+    stamp = BUILD_DIR / f"{wanted.name}.fetched"
     if stamp.exists() and stamp.read_bytes() == wanted.read_bytes():
         return
-    PLACE.mkdir(parents=True, exist_ok=True)
-    shutil.copy(wanted, PLACE)
-    done = process.run(command, cwd=PLACE, timeout=600)
+    BUILD_DIR.mkdir(parents=True, exist_ok=True)
+    shutil.copy(wanted, BUILD_DIR)
+    done = process.run(command, cwd=BUILD_DIR, timeout=600)
     if not done.ok:
         raise peers.Absent(done.tail(1))
     shutil.copy(wanted, stamp)
 
 
 def _python(script: str) -> TestProgram:
-    wanted, venv = SOURCES / "requirements.txt", PLACE / "venv"
+    wanted, venv = SOURCES / "requirements.txt", BUILD_DIR / "venv"
     if not venv.exists():
         process.run([sys.executable, "-m", "venv", venv], timeout=300)
     _fetch(wanted, [venv / "bin" / "pip", "install", "--quiet", "--retries", "1", "-r", wanted])
@@ -61,7 +61,7 @@ def _node() -> TestProgram:
         raise peers.Absent(str(refusal)) from None
     _fetch(SOURCES / "package.json", fetching)
     return TestProgram(
-        ["node", SOURCES / "with_etcd3.cjs"], {"NODE_PATH": str(PLACE / "node_modules")}
+        ["node", SOURCES / "with_etcd3.cjs"], {"NODE_PATH": str(BUILD_DIR / "node_modules")}
     )
 
 

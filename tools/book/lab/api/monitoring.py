@@ -59,11 +59,11 @@ def wanted(mixin: Path = MIXIN) -> frozenset[str]:
 def mismatches(needed: frozenset[str], metrics: str, manual: str) -> Iterator[str]:
     """Compares the body of GET /metrics with the needed metrics and with the manual."""
     exported = {_family(name) for name in re.findall(rf"^{_NAME}", metrics, flags=re.MULTILINE)}
-    excused = set(re.findall(rf"``({_NAME})`` is not exported", manual))
+    exempt = set(re.findall(rf"``({_NAME})`` is not exported", manual))
     documented = set(re.findall(rf"``({_NAME})``", manual))
-    for name in sorted((needed | documented) - exported - excused):
+    for name in sorted((needed | documented) - exported - exempt):
         yield f"{name} is not exported, and {MANUAL} does not say so"
-    for name in sorted(exported & excused):
+    for name in sorted(exported & exempt):
         yield f"{name} is exported, but {MANUAL} says that it is not"
     for name in sorted(exported - documented):
         if not name.startswith("process_"):

@@ -34,7 +34,7 @@ PEER_PORTS = {20001: 20101, 20006: 20106, 20011: 20111}  # from the relay's to t
 # This failpoint drops the connections to a member, but not those that the member opens. A member
 # that keeps up through its own connections never falls far enough behind, so the suite gives up.
 CUT = "blackholePeerNetwork"
-GAVE_UP = "failed triggering failpoint, err: context deadline exceeded"
+FAILPOINT_TIMEOUT = "failed triggering failpoint, err: context deadline exceeded"
 CHECKED = ("Linearization success", "Watch validation success", "Serializable validation success")
 
 
@@ -42,7 +42,7 @@ def _partition_had_no_effect(name: str, output: str) -> bool:
     """Returns whether the case failed only because the partition had no effect, while all
     validations passed."""
     section = output.partition(f"=== RUN   {name}\n")[2].partition("=== RUN")[0]
-    return name.endswith(CUT) and all(words in section for words in (GAVE_UP, *CHECKED))
+    return name.endswith(CUT) and all(words in section for words in (FAILPOINT_TIMEOUT, *CHECKED))
 
 
 @dataclass
@@ -113,7 +113,7 @@ def _as_etcd(raftetcd: Path) -> Iterator[str]:
 def rounds(raftetcd: Path, only: str = "") -> Iterator[Report]:
     """Runs all scenarios repeatedly, each with a random failpoint, and yields the report after each
     pass."""
-    program, home = go_tests.built(PACKAGE)
+    program, package_dir = go_tests.built(PACKAGE)
     RESULTS.mkdir(parents=True, exist_ok=True)
     report = Report()
     with _as_etcd(raftetcd) as folder:
@@ -121,7 +121,7 @@ def rounds(raftetcd: Path, only: str = "") -> Iterator[Report]:
             command = [str(program), "-bin-dir", folder, "-test.v", "-test.run", SUITE + only]
             with etcd_wrapper.without_orphans(Path(folder)):
                 env = {"RESULTS_DIR": str(RESULTS)}
-                done = process.run(command, cwd=home, env=env, timeout=600)
+                done = process.run(command, cwd=package_dir, env=env, timeout=600)
             (RESULTS / "last.log").write_text(done.output, encoding="utf-8")
             if done.timed_out:
                 raise Refusal("etcd's suite timed out", f"see {shown(RESULTS / 'last.log')}")

@@ -27,7 +27,7 @@ class KvConnection:
     def __init__(self, client: str, timeout: float = 3) -> None:
         self.link = http.client.HTTPConnection(urlsplit(client).netloc, timeout=timeout)
 
-    def ask(self, key: str, value: str | None) -> Reply | None:
+    def send_request(self, key: str, value: str | None) -> Reply | None:
         """Writes `value`, or reads the key if `value` is None. Returns None after an error, in
         which case a write may still have been applied."""
         self.link.request("GET" if value is None else "PUT", f"/kv/{key}", body=value)
@@ -66,7 +66,7 @@ class Client(threading.Thread):
 
     def request(self, connection: KvConnection, key: str, value: str | None = None) -> bool:
         """Sends one request and records it. Returns whether the request succeeded."""
-        what, call, response = "put" if value else "get", time.monotonic_ns(), None
+        operation, call, response = "put" if value else "get", time.monotonic_ns(), None
         if connection.link.sock is None:
             try:
                 connection.link.connect()
@@ -75,9 +75,9 @@ class Client(threading.Thread):
                 return False  # the request was never sent
         # ValueError means a malformed response.
         with suppress(OSError, http.client.HTTPException, ValueError):
-            response = connection.ask(key, value)
+            response = connection.send_request(key, value)
         end = str(time.monotonic_ns()) if response else "-"
         seen = response.value if response else value
         self.acknowledged += bool(response and value)
-        self.history.append(f"{call} {end} {what} {key} {seen or '-'}")
+        self.history.append(f"{call} {end} {operation} {key} {seen or '-'}")
         return response is not None

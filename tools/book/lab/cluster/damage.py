@@ -46,7 +46,7 @@ def start_alone(member: Member) -> State | None:
     hidden.start()
     try:
         while hidden.is_up:
-            status = hidden.ask("/status")
+            status = hidden.send_request("/status")
             if status and status["applied"] >= status["commit"]:
                 digest = status.get("stateHash", {}).get("hash", "")
                 return State(status["term"], status["vote"], status["commit"], digest)

@@ -39,15 +39,15 @@ class Disks:
 
     def __init__(self) -> None:
         # A mount namespace exists only as long as a process is in it.
-        self._holder = subprocess.Popen(
+        self._namespace_process = subprocess.Popen(
             ["unshare", "--mount", "--propagation", "private", "sh", "-c", "echo; exec cat"],
             stdin=subprocess.PIPE,
             stdout=subprocess.PIPE,
         )
-        assert self._holder.stdout is not None
-        if not self._holder.stdout.readline():
+        assert self._namespace_process.stdout is not None
+        if not self._namespace_process.stdout.readline():
             raise Refusal("cannot create a mount namespace", "run power cuts as root")
-        self._proc = Path("/proc") / str(self._holder.pid)
+        self._proc = Path("/proc") / str(self._namespace_process.pid)
         self.inside = ("nsenter", f"--mount={self._proc}/ns/mnt")  # a command prefix
         self._files: dict[Path, Path] = {}
 
@@ -98,5 +98,5 @@ class Disks:
 
     def remove(self) -> None:
         """Kills the namespace's last process, which unmounts all disks."""
-        self._holder.send_signal(signal.SIGKILL)
-        self._holder.wait()
+        self._namespace_process.send_signal(signal.SIGKILL)
+        self._namespace_process.wait()

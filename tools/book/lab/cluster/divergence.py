@@ -15,7 +15,7 @@ from book.lab.cluster.members import Member
 from book.lab.cluster.mixed import Cluster, Program, require, retry
 
 RIGHT, WRONG = "balance=1000", "balance=9000"
-OFTEN = "--peer-comparison-interval=200ms"
+FREQUENT_COMPARISONS = "--peer-comparison-interval=200ms"
 INITIAL_CHECK = "--feature-gates=InitialCorruptCheck=true"
 PERMANENT_FAILURE = 65  # an exit status
 
@@ -88,7 +88,7 @@ def beside_etcds(cluster: Cluster, raftetcd: Program, etcd: Program) -> None:
     observer = cluster.add_learner(raftetcd)
     cluster.await_learner(observer)
     cluster.stop(observer)
-    observer.command.append(OFTEN)
+    observer.command.append(FREQUENT_COMPARISONS)
     observer.start()
     _await("equal data", lambda: _has_found_all_equal(observer, 3))
     require(comparisons.reports([observer]))
@@ -155,9 +155,9 @@ def _mismatches(member: Member) -> list[str]:
     return sorted(comparisons.MISMATCH.findall(comparisons.metrics_of(member)))
 
 
-def _await(what: str, condition: Callable[[], bool]) -> None:
+def _await(description: str, condition: Callable[[], bool]) -> None:
     def attempt() -> None:
         if not condition():
             raise Failed("it has not appeared")
 
-    retry(f"see {what}", attempt)
+    retry(f"see {description}", attempt)

@@ -37,7 +37,7 @@ PROGRESS = ("--watch-progress-notify-interval", "100ms")
 MEMBERS, CLIENTS = 3, 4
 KEYS = [f"key{number}" for number in range(10)]
 ROUND = 25  # injections between two checks of the history
-REST = 0.5  # seconds
+PAUSE_SECONDS = 0.5  # seconds
 HISTORIES = BUILD / "endure"
 TIMEOUT_SECONDS = 30.0  # for all members to recover
 
@@ -144,7 +144,7 @@ class _Run:
                     self._inject()
                     if self.system.rests and self.report.injections % 3 == 0:
                         self._settle()
-                        time.sleep(REST)
+                        time.sleep(PAUSE_SECONDS)
             self._settle()
             history = [line for client in clients for line in client.history]
             self._check_history(history + self._last_reads(number))
@@ -247,8 +247,8 @@ class _Run:
         if done.ok:
             file.unlink()
         else:
-            why = "the checker timed out" if done.timed_out else done.tail(1)
-            self.report.wrong.append(f"not linearizable: {why}; the history is in {shown(file)}")
+            reason = "the checker timed out" if done.timed_out else done.tail(1)
+            self.report.wrong.append(f"not linearizable: {reason}; the history is in {shown(file)}")
 
 
 def parse_faults(text: str) -> list[str]:
@@ -279,7 +279,7 @@ def run(
         checker = members.program("linearizable", step.at)
         ours = members.program("raftetcd" if of_raftetcd else "raftkv", step.at)
         system = _etcd() if of_etcd else raftetcd_system(ours) if of_raftetcd else System(ours)
-    endure(system, checker, minutes, names, seed)
+    run_endurance_test(system, checker, minutes, names, seed)
 
 
 def raftetcd_system(program: Path) -> System:
@@ -306,10 +306,12 @@ def run_mixed(minutes: float, names: list[str], seed: int, version: str, count: 
         verify=mix.verify,
         rests=True,
     )
-    endure(system, checker, minutes, names, seed)
+    run_endurance_test(system, checker, minutes, names, seed)
 
 
-def endure(system: System, checker: Path, minutes: float, names: list[str], seed: int) -> None:
+def run_endurance_test(
+    system: System, checker: Path, minutes: float, names: list[str], seed: int
+) -> None:
     """Runs rounds until the time is over, and raises a Refusal if a round fails."""
     started, seconds = time.monotonic(), minutes * 60
     with (

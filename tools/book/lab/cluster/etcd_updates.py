@@ -68,7 +68,7 @@ def _update(scenario: mixed_witness.Scenario, program: str, version: str) -> Non
 
 
 def _cluster_version(member: Member) -> str:
-    return str((member.ask("/version") or {}).get("etcdcluster"))
+    return str((member.send_request("/version") or {}).get("etcdcluster"))
 
 
 class _Writer:
@@ -94,7 +94,7 @@ class _Writer:
             number += 1
             for member in self.both:
                 with suppress(OSError, HTTPException, ValueError):
-                    if EtcdConnection(member.client, 5).ask(f"update {number}", "x"):
+                    if EtcdConnection(member.client, 5).send_request(f"update {number}", "x"):
                         self.written.append(number)
                         break
             time.sleep(0.01)

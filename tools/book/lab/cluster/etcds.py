@@ -111,7 +111,7 @@ class EtcdConnection(KvConnection):
         self.link.request("POST", f"/v3/kv/{method}", json.dumps(encoded))
         return json.loads(self.link.getresponse().read())
 
-    def ask(self, key: str, value: str | None) -> Reply | None:
+    def send_request(self, key: str, value: str | None) -> Reply | None:
         if value is None:
             response = self.call("range", key=key)
         else:

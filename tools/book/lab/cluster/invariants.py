@@ -56,12 +56,14 @@ def watch_gaps(acknowledged: Sequence[Write], findings: Findings) -> list[str]:
     return wrong
 
 
-def wrong_expiry(ttl: int, lived: float | None) -> list[str]:
-    """`lived` is the time from the request for a lease until its key was seen to be deleted, or
+def wrong_expiry(ttl: int, lifetime: float | None) -> list[str]:
+    """`lifetime` is the time from the request for a lease until its key was seen to be deleted, or
     None if the key remained."""
-    if lived is None:
+    if lifetime is None:
         return [f"an abandoned lease of {ttl} seconds did not expire"]
-    return [f"a lease of {ttl} seconds expired after {lived:.2f} seconds"] if lived < ttl else []
+    return (
+        [f"a lease of {ttl} seconds expired after {lifetime:.2f} seconds"] if lifetime < ttl else []
+    )
 
 
 def unequal_hashes(hashes: Mapping[str, Json]) -> list[str]:

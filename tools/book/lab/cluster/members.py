@@ -108,7 +108,7 @@ class Member:
             self.child.wait()
             process.live.discard(self.child)
 
-    def ask(self, path: str, method: str = "GET", body: str | None = None) -> Any:
+    def send_request(self, path: str, method: str = "GET", body: str | None = None) -> Any:
         """Returns the JSON response to an HTTP request, or None after any error."""
         if not self.is_up:
             return None
@@ -204,20 +204,20 @@ def await_leader(members: list[Member]) -> None:
         for member in members:
             if not member.is_up:
                 raise Refusal(exit_message(member))
-        statuses = [member.ask("/status") for member in members]
+        statuses = [member.send_request("/status") for member in members]
         if all(status and status["lead"] != "0" for status in statuses):
             return
         time.sleep(0.05)
     raise Refusal("no leader was elected within 15 seconds", f"see {shown(members[0].log)}")
 
 
-def wait_until(condition: Callable[[], object], what: str) -> None:
-    """Polls until `condition` is true. `what` describes the condition for the error message."""
+def wait_until(condition: Callable[[], object], description: str) -> None:
+    """Polls until `condition` is true. `description` names the condition in the error message."""
     end = time.monotonic() + TIMEOUT_SECONDS
     while not condition():
         if time.monotonic() > end:
             raise Refusal(
-                f"timed out after {TIMEOUT_SECONDS:.0f} seconds waiting until {what}",
+                f"timed out after {TIMEOUT_SECONDS:.0f} seconds waiting until {description}",
                 "see the logs",
             )
         time.sleep(0.05)

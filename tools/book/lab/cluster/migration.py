@@ -26,7 +26,7 @@ class Migration:
         self.replaced = 0
         self.snapshots: set[tuple[str, str]] = set()  # the programs of sender and receiver
 
-    def there_and_back(self, etcd: Program, raftetcd: Program, has_auth: bool = False) -> None:
+    def round_trip(self, etcd: Program, raftetcd: Program, has_auth: bool = False) -> None:
         self.begin(etcd, has_auth)
         with self.load.running():
             self.replace_all(raftetcd)

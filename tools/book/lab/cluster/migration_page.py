@@ -26,7 +26,7 @@ class MigrationWatch(Watch):
         self.step = step
         terminal.line(f"  {step}")
 
-    def look(self) -> dict[str, Any]:
+    def current_state(self) -> dict[str, Any]:
         cluster, load = self.migration.cluster, self.migration.load
         return {
             "members": [self._card(member) for member in cluster.members],

@@ -64,15 +64,17 @@ class Program:
         return ["env", "ETCD_VERIFY=all", self.path, *flags]
 
 
-def retry(what: str, attempt: Callable[[], T], timeout: float = TIMEOUT_SECONDS) -> T:
-    """Repeats `attempt` until it does not raise Failed. `what` completes "could not ..."."""
+def retry(description: str, attempt: Callable[[], T], timeout: float = TIMEOUT_SECONDS) -> T:
+    """Repeats `attempt` until it does not raise Failed. `description` completes "could not ..."."""
     end = time.monotonic() + timeout
     while True:
         try:
             return attempt()
         except Failed as failure:
             if time.monotonic() > end:
-                raise Refusal(f"could not {what} in {timeout:.0f} seconds: {failure}") from None
+                raise Refusal(
+                    f"could not {description} in {timeout:.0f} seconds: {failure}"
+                ) from None
             time.sleep(0.3)
 
 
@@ -302,11 +304,11 @@ def temporary(etcdctl: str, has_tls: bool = False) -> Iterator[Cluster]:
         try:
             yield cluster
         except Refusal as refusal:
-            kept = LOGS / cluster.folder.name
-            kept.mkdir(parents=True, exist_ok=True)
+            log_dir = LOGS / cluster.folder.name
+            log_dir.mkdir(parents=True, exist_ok=True)
             for log in cluster.folder.glob("*.log"):
                 with suppress(OSError):
-                    shutil.copy(log, kept)
-            raise Refusal(str(refusal), f"the logs are in {shown(kept)}") from None
+                    shutil.copy(log, log_dir)
+            raise Refusal(str(refusal), f"the logs are in {shown(log_dir)}") from None
         finally:
             cluster.kill()

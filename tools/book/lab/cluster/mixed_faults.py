@@ -37,7 +37,9 @@ class Mix:
         mixed.compare_hashes([self.etcdctl], Gateway(), cluster)
         mixed.require_no_alarm([self.etcdctl], cluster)
         counts["hash comparisons"] += 1
-        statuses = [member.ask("/v3/maintenance/status", "POST", "{}") for member in cluster]
+        statuses = [
+            member.send_request("/v3/maintenance/status", "POST", "{}") for member in cluster
+        ]
         for number, status in enumerate(statuses):
             if status and status.get("leader") == status["header"]["member_id"]:
                 counts[f"rounds ended under {'etcd' if number < self.count else 'raftetcd'}"] += 1

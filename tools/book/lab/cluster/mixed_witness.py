@@ -82,17 +82,21 @@ class Scenario:
         done = process.run([self.etcdctl, "--endpoints", member.client, *words], timeout=20)
         return done.tail(5) if done.ok else f"failed: {done.tail(5)}"  # one line per member
 
-    def expect(self, what: str, query: Callable[[], str], wanted: str) -> None:
+    def expect(self, description: str, query: Callable[[], str], wanted: str) -> None:
         """Retries `query` until its result contains `wanted`, or records a violation."""
         end = time.monotonic() + TIMEOUT_SECONDS
         while wanted not in (got := query()):
             if time.monotonic() > end:
-                self.wrong.append(f"{what}: {got!r} instead of {wanted!r}")
+                self.wrong.append(f"{description}: {got!r} instead of {wanted!r}")
                 return
             time.sleep(0.2)
 
     def status(self) -> dict[str, Any]:
-        return self.witness.ask("/status") or {"id": "unknown", "lead": "unknown", "members": []}
+        return self.witness.send_request("/status") or {
+            "id": "unknown",
+            "lead": "unknown",
+            "members": [],
+        }
 
     def names(self) -> list[str]:
         return sorted(filter(None, (member.get("name") for member in self.status()["members"])))

@@ -101,7 +101,7 @@ class _Writer(threading.Thread):
             connection = self.cluster.opener(self.urls[number % len(self.urls)], 2)
             pending.add(value)
             with closing(connection.link), suppress(*NETWORK_ERRORS):
-                if connection.ask(key, value):
+                if connection.send_request(key, value):
                     self.cluster.overwritten[key] = (value, pending - {value})
                     self.acknowledged += 1
 
@@ -243,7 +243,7 @@ class _Cluster:
         while member.is_up and time.monotonic() < end:
             connection = self.opener(member.client, 2)
             with closing(connection.link), suppress(*NETWORK_ERRORS):
-                if reply := connection.ask(key, value):
+                if reply := connection.send_request(key, value):
                     return reply
             time.sleep(0.05)
         raise Refusal(f"no response for {key}; {members.exit_message(member)}")
@@ -317,7 +317,7 @@ def _version(member: Member) -> str:
 
 def _state_hash(member: Member) -> tuple[int, str] | None:
     """Returns the applied index and the state's hash. The first release reports neither."""
-    state = (member.ask("/status") or {}).get("stateHash")
+    state = (member.send_request("/status") or {}).get("stateHash")
     return (state["applied"], state["hash"]) if state else None
 
 
@@ -332,7 +332,7 @@ class _UserConnection(KvConnection):
         super().__init__(client, timeout)
         self.user, self.client = user, client
 
-    def ask(self, key: str, value: str | None) -> Reply | None:
+    def send_request(self, key: str, value: str | None) -> Reply | None:
         with suppress(Failed):
             if value is not None:
                 self.user.call(self.client, "kv/put", {"key": encode(key), "value": encode(value)})

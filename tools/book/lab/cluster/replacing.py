@@ -32,7 +32,7 @@ def replace(lost: Member, folder: Path, others: Sequence[Member], must_refuse: b
             )
         other.start()
         # A successful /health ensures that the list is up to date.
-        listed = other.ask("/health") and other.ask("/members")
+        listed = other.send_request("/health") and other.send_request("/members")
         if not listed:
             time.sleep(0.05)
             continue
@@ -42,18 +42,18 @@ def replace(lost: Member, folder: Path, others: Sequence[Member], must_refuse: b
             lost.end(signal.SIGKILL)
             empty(folder)
             learner = {"name": lost.name, "peerURLs": [lost.peer], "isLearner": True}
-            other.ask("/members", "POST", json.dumps(learner))
+            other.send_request("/members", "POST", json.dumps(learner))
         elif entry["id"] == old and not must_refuse:
-            other.ask(f"/members/{old}", "DELETE")
+            other.send_request(f"/members/{old}", "DELETE")
         elif entry["id"] == old:
             lost.start()
             if "has been a member before" in members.exit_message(lost):
-                other.ask(f"/members/{old}", "DELETE")
+                other.send_request(f"/members/{old}", "DELETE")
         elif entry.get("isLearner"):
             if JOINS[0] not in lost.command:
                 lost.command += JOINS
             lost.start()
-            other.ask(f"/members/{entry['id']}/promote", "POST")
+            other.send_request(f"/members/{entry['id']}/promote", "POST")
         else:
             return
 

@@ -23,7 +23,7 @@ GAUGES = {"count": "watcher_total", "behind": "slow_watcher_total", "revision": 
 def newest(members: Sequence[Member]) -> dict[str, Any] | None:
     """Returns the most recently written keys, from the first member that responds."""
     for member in members:
-        if response := member.ask("/v3/kv/range", "POST", json.dumps(EVERY_KEY | NEWEST)):
+        if response := member.send_request("/v3/kv/range", "POST", json.dumps(EVERY_KEY | NEWEST)):
             return shown(response) | {"leases": _leases(member), "watchers": _watchers(members)}
     return None
 
@@ -31,8 +31,12 @@ def newest(members: Sequence[Member]) -> dict[str, Any] | None:
 def _leases(member: Member) -> list[dict[str, Any]]:
     """Returns the first few leases with their remaining TTLs, which only the leader knows."""
     found = []
-    for lease in (member.ask("/v3/lease/leases", "POST", "{}") or {}).get("leases", [])[:ROWS]:
-        response = member.ask("/v3/lease/timetolive", "POST", json.dumps(lease | {"keys": True}))
+    for lease in (member.send_request("/v3/lease/leases", "POST", "{}") or {}).get("leases", [])[
+        :ROWS
+    ]:
+        response = member.send_request(
+            "/v3/lease/timetolive", "POST", json.dumps(lease | {"keys": True})
+        )
         if not response:
             break  # there is no leader
         if "grantedTTL" in response:

@@ -83,7 +83,7 @@ def migrate(version: str, port: int | None, optimised: bool = False) -> None:
         server = ports.open_at(port, PORT, partial(_listen, watch))
         threading.Thread(target=server.serve_forever, daemon=True).start()
         _announce_page(server.server_port)
-        watch.migration.there_and_back(mixed.Program(etcd, version), raftetcd)
+        watch.migration.round_trip(mixed.Program(etcd, version), raftetcd)
         watch.announce(f"Back on etcd {version}, with every acknowledged write")
         terminal.good(f"No violation: {watch.migration.load.summary()}.")
         while True:
@@ -180,7 +180,7 @@ class _Handler(BaseHTTPRequestHandler):
     def do_GET(self) -> None:
         if self.path == "/state":
             with self.lock:
-                body = json.dumps(self.watch.look()).encode()
+                body = json.dumps(self.watch.current_state()).encode()
             self._respond(200, TYPES[".json"], body)
             return
         if self.path == "/colours.css":

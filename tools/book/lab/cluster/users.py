@@ -41,8 +41,8 @@ def verify(cluster: Cluster, newcomer: Member) -> None:
     _change(cluster, newcomer, "user/changepw", {"name": name, "password": "second"})
     user = Gateway(cluster.root.tls, name, "second")
     for issuer, other in permutations(cluster.serving, 2):
-        what = f"use a token of {cluster.describe(issuer)} at {cluster.describe(other)}"
-        retry(what, partial(_use_token, cluster, user, issuer, other))
+        description = f"use a token of {cluster.describe(issuer)} at {cluster.describe(other)}"
+        retry(description, partial(_use_token, cluster, user, issuer, other))
     compare_buckets(cluster, BUCKETS)
 
 

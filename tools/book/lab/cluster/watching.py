@@ -28,11 +28,11 @@ class Watch:
         self.seen: dict[str, int] = {}
         self.events: list[dict[str, Any]] = []
 
-    def look(self) -> dict[str, Any]:
+    def current_state(self) -> dict[str, Any]:
         """Returns the state that the page shows."""
         shown = []
         for member in self.members:
-            status = member.ask("/status")
+            status = member.send_request("/status")
             if status:
                 self.names[status["id"]] = member.name
                 self._follow(member)
@@ -52,7 +52,7 @@ class Watch:
 
     def _follow(self, member: Member) -> None:
         last = self.seen.get(member.name, 0)
-        for event in member.ask(f"/events?since={last}") or []:
+        for event in member.send_request(f"/events?since={last}") or []:
             self.seen[member.name] = event["number"]
             self.events.append(event | {"by": member.name})
 

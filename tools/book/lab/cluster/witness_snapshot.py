@@ -48,7 +48,11 @@ def run(etcd: str, program: Path, etcdctl: str) -> list[str]:
                 "all keys", lambda: mixed_witness.count_keys(empty), str(mixed_witness.KEY_COUNT)
             )
             own_id = scenario.status()["id"]
-            sent = {event["from"] for event in witness.ask("/events") if event["text"] == "MsgSnap"}
+            sent = {
+                event["from"]
+                for event in witness.send_request("/events")
+                if event["text"] == "MsgSnap"
+            }
             if own_id not in sent:
                 scenario.wrong.append("the witness did not send a database")
             return scenario.wrong

@@ -90,15 +90,15 @@ class Workload:
             self._lease_key(key, ABANDONED_TTL)
             return requested
 
-        requested, lived = retry("grant a lease", grant), None
+        requested, lifetime = retry("grant a lease", grant), None
         yield
         end = time.monotonic() + mixed.TIMEOUT_SECONDS
-        while lived is None and time.monotonic() < end:
+        while lifetime is None and time.monotonic() < end:
             with suppress(Failed):
                 if not self._call("kv/range", {"key": encode(key)}).get("kvs"):
-                    lived = time.monotonic() - requested
+                    lifetime = time.monotonic() - requested
             time.sleep(0.1)
-        require(invariants.wrong_expiry(ABANDONED_TTL, lived))
+        require(invariants.wrong_expiry(ABANDONED_TTL, lifetime))
 
     def verify(self) -> None:
         """Compares every member with what the clients have seen so far. The clients continue."""

@@ -13,7 +13,7 @@ from book.cpp import cmake
 from book.lab.conformance import compare, coverage, peers, scenarios
 from book.lab.conformance.players import Lines, Player, Transcript, text_of
 
-PLACE = BUILD / "conformance"
+BUILD_DIR = BUILD / "conformance"
 BATCH = 500
 SHOWN = 3  # how many differences are shrunk and reported in full
 
@@ -30,12 +30,12 @@ class Comparison:
 
 
 def compare_tests(
-    seed: int, count: int, theirs: Player, mine: Player, progress: cmake.Tell | None = None
+    seed: int, count: int, theirs: Player, our_player: Player, progress: cmake.Tell | None = None
 ) -> Comparison:
     """Runs `count` generated tests on both implementations."""
 
     def differ(tests: Sequence[Lines]) -> list[compare.Difference | None]:
-        return compare.differences(tests, theirs, mine)
+        return compare.differences(tests, theirs, our_player)
 
     result = Comparison()
     log: list[str] = []
@@ -48,15 +48,15 @@ def compare_tests(
         if progress:
             progress(start, count, "test cases")
         tests = [scenarios.scenario(seed, number) for number in numbers]
-        found = compare.differences(tests, theirs, mine, on_transcript)
+        found = compare.differences(tests, theirs, our_player, on_transcript)
         for number, difference in zip(numbers, found):
             result.same += difference is None
             result.different += difference is not None
             if difference and len(log) < SHOWN:
                 short = compare.shrink(difference, differ, scenarios.fair)
                 log.append(f"seed {seed}, test case {number}: {short.report()}\n")
-                PLACE.mkdir(parents=True, exist_ok=True)
-                (PLACE / f"difference{len(log)}.txt").write_text(
+                BUILD_DIR.mkdir(parents=True, exist_ok=True)
+                (BUILD_DIR / f"difference{len(log)}.txt").write_text(
                     text_of(short.lines), encoding="utf-8"
                 )
     hidden = result.different - len(log)
@@ -69,13 +69,13 @@ def run(seed: int, count: int) -> None:
     with terminal.Step("Building etcd's raft and ours") as step:
         try:
             theirs = peers.etcd()
-        except peers.Absent as why:
+        except peers.Absent as reason:
             raise Refusal(
-                str(why), "install Go, and make sure that it can reach its module proxy"
+                str(reason), "install Go, and make sure that it can reach its module proxy"
             ) from None
-        mine = peers.ours(step.at)
+        our_player = peers.ours(step.at)
     with terminal.Step(f"Running {count} test cases on both implementations") as step:
-        result = compare_tests(seed, count, theirs, mine, step.at)
+        result = compare_tests(seed, count, theirs, our_player, step.at)
         step.note = f"{result.same} are the same, {result.different} differ"
     terminal.line()
     terminal.line(coverage.table(result.covered))
@@ -84,5 +84,5 @@ def run(seed: int, count: int) -> None:
         terminal.line(result.report.rstrip())
         raise Refusal(
             f"{result.different} of {count} test cases differ",
-            f"run {in_repository(PLACE / 'difference1.txt')} with ./book scenario",
+            f"run {in_repository(BUILD_DIR / 'difference1.txt')} with ./book scenario",
         )

@@ -33,24 +33,24 @@ def generate_script(seed: int) -> str:
     terms = [0]  # the term of each entry, by index; index 0 is a placeholder
     term, commit = 1, 0
     for _ in range(rng.randint(5, 60)):
-        what = rng.random()
-        if what < 0.15:  # a local snapshot
+        roll = rng.random()
+        if roll < 0.15:  # a local snapshot
             if commit > 0:
                 at = rng.randint(1, commit)
                 lines.append(f"snapshot {at} {terms[at]} 1 2 3")
             continue
-        if what < 0.2:  # a snapshot from the leader, which replaces the log
+        if roll < 0.2:  # a snapshot from the leader, which replaces the log
             at = len(terms) + rng.randint(1, 30)
             term, commit = term + 1, at
             terms = [*terms, *[term] * (at + 1 - len(terms))]
             lines += [f"snapshot {at} {term} 1 2 3", f"save {term} 0 {commit} {at + 1}"]
             continue
-        first, least = len(terms), 1
-        if what < 0.3:  # a new leader, which may replace what is not committed
+        first, minimum = len(terms), 1
+        if roll < 0.3:  # a new leader, which may replace what is not committed
             term += 1
             first = rng.randint(commit + 1, len(terms))
-            least = max(1, len(terms) - first)
-        count = rng.randint(least, least + 3)
+            minimum = max(1, len(terms) - first)
+        count = rng.randint(minimum, minimum + 3)
         sizes = [rng.choice((0, 10, 300, 1000)) for _ in range(count)]
         terms = [*terms[:first], *[term] * count]
         commit = rng.randint(commit, len(terms) - 1)
@@ -92,4 +92,4 @@ def compare(seed: int, theirs: Path, own: Path) -> str:
         }
     if len(set(outputs.values())) == 1:
         return ""
-    return "\n".join(f"{who}:\n{what[:600]}" for who, what in outputs.items())
+    return "\n".join(f"{label}:\n{output[:600]}" for label, output in outputs.items())

@@ -1,7 +1,7 @@
 """Seeded histories of reads, writes and compare-and-swaps, for comparing two checkers.
 
 Each history is first played on a correct store. Most histories are then damaged, which often makes
-them invalid, but not always: only the checkers can tell.
+them invalid, but not always: only the checkers can decide.
 """
 
 from __future__ import annotations
@@ -26,12 +26,12 @@ class Operation:
         """The operation in the format of the program `linearizable`."""
         end = "-" if self.end is None else self.end
         if self.expected is None:
-            what = f"{'put' if self.is_write else 'get'} {self.key} {self.value}"
+            action = f"{'put' if self.is_write else 'get'} {self.key} {self.value}"
         elif self.is_write:
-            what = f"cas {self.key} {self.expected} {self.value}"
+            action = f"cas {self.key} {self.expected} {self.value}"
         else:
-            what = f"failed-cas {self.key} {self.expected}"
-        return f"{self.call} {end} {what}\n"
+            action = f"failed-cas {self.key} {self.expected}"
+        return f"{self.call} {end} {action}\n"
 
 
 @dataclass(frozen=True)

@@ -8,7 +8,7 @@ import random
 Lines = list[str]
 
 
-def moment(rng: random.Random, leader: int, nodes: Lines, compacted: int) -> Lines:
+def random_fragment(rng: random.Random, leader: int, nodes: Lines, compacted: int) -> Lines:
     """Returns a random fragment, or none if there are fewer than three nodes. `compacted` is
     roughly the leader's applied index."""
     others = [node for node in nodes if node != str(leader)]
@@ -16,10 +16,10 @@ def moment(rng: random.Random, leader: int, nodes: Lines, compacted: int) -> Lin
         return []
     rng.shuffle(others)
     one, target, *rest = others
-    which = rng.choice(
+    fragment = rng.choice(
         (_overwritten_entries, _redundant_snapshot, _early_campaign, _inactive_follower)
     )
-    return which(str(leader), one, [target, *rest], compacted)
+    return fragment(str(leader), one, [target, *rest], compacted)
 
 
 def _overwritten_entries(leader: str, slow: str, others: Lines, _: int) -> Lines:

@@ -303,7 +303,7 @@ class _Writer:
 
     def rarity(self) -> None:
         nodes = list(map(str, self.nodes))
-        self.lines += rare.moment(self.chance, self.favourite, nodes, self.applied())
+        self.lines += rare.random_fragment(self.chance, self.favourite, nodes, self.applied())
 
     def lag(self) -> None:
         """Somebody misses a while, and what it missed may be gone when it is heard again."""

@@ -46,8 +46,10 @@ def report(outcomes: Mapping[str, str], story: Story) -> str:
 
 def unexpected_failures(outcomes: Mapping[str, str], story: Story) -> list[str]:
     """Returns the failures that no planned chapter explains."""
-    coming = {stage for chapter in story.coming for stage in chapter.planned}
-    return [f"{name}: {why}" for name, why in outcomes.items() if why and why not in coming]
+    planned = {stage for chapter in story.coming for stage in chapter.planned}
+    return [
+        f"{name}: {reason}" for name, reason in outcomes.items() if reason and reason not in planned
+    ]
 
 
 def _wrapped(names: list[str]) -> list[str]:

@@ -11,7 +11,7 @@ from book.cpp import shared_build
 from book.cpp.stage_trees import stage_tree
 
 
-def talk(theirs: Path, count: int) -> str:
+def check_round_trip(theirs: Path, count: int) -> str:
     """Describes the messages that did not return unchanged. Returns an empty string if all did."""
     ours = shared_build.program(stage_tree(), "talk")
     own, peer = (f"http://127.0.0.1:{port}" for port in _free(2))

@@ -161,13 +161,13 @@ class Cluster:
             if not member.is_up:
                 raise Exited(member)
 
-    def until(self, what: str, attempt: Callable[[], T | None]) -> T:
+    def until(self, description: str, attempt: Callable[[], T | None]) -> T:
         """Repeats `attempt` until its result is true."""
         end = time.monotonic() + mixed.TIMEOUT_SECONDS
         while not (result := attempt()):
             self.require_running()
             if time.monotonic() > end:
-                raise Stalled(f"waited {mixed.TIMEOUT_SECONDS:.0f} seconds until {what}")
+                raise Stalled(f"waited {mixed.TIMEOUT_SECONDS:.0f} seconds until {description}")
             time.sleep(0.1)
         return result
 
@@ -236,7 +236,7 @@ class Cluster:
             self._clients[number].tokens.clear()
 
     def _has_version(self, member: Member) -> bool:
-        version = (member.ask("/version") or {}).get("etcdcluster", "")
+        version = (member.send_request("/version") or {}).get("etcdcluster", "")
         return bool(version.startswith(f"{self._programs.etcd.etcd}."))
 
     def _leads(self, member: int) -> bool:

@@ -75,8 +75,8 @@ class Generator:
         self._weights = dict(GROUPS["keys"])
         for group in GROUPS.values():
             self._weights |= group if self._with(0.7) else {}
-        favourite = self._pick(list(GROUPS.values()))
-        self._weights |= {method: 3 * weight for method, weight in favourite.items()}
+        preferred = self._pick(list(GROUPS.values()))
+        self._weights |= {method: 3 * weight for method, weight in preferred.items()}
         self._unusual_shares = {kind: self._pick((0, 0, 0, 0.02, 0.06)) for kind in UNUSUAL_KINDS}
         self._unusual_shares[self._pick(UNUSUAL_KINDS)] = 0.3
         self._suffixes = {kind: rng.sample(texts, 2) for kind, texts in SUFFIXES.items()}

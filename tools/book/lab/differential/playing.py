@@ -64,13 +64,13 @@ def examine(programs: Programs, episode: Episode) -> Result:
     return again if again.finding or again.stall else result
 
 
-def play(programs: Programs, episode: Episode, careful_from: int) -> Result:
-    """Compares the members before and after every step from the index `careful_from` on."""
+def play(programs: Programs, episode: Episode, compare_from: int) -> Result:
+    """Compares the members before and after every step from the index `compare_from` on."""
     result = Result()
     with clusters.temporary(programs, episode, result.logs) as cluster:
         try:
             cluster.start()
-            _play_steps(cluster, programs, episode, careful_from, result)
+            _play_steps(cluster, programs, episode, compare_from, result)
         except Stalled as stall:
             result.stall = str(stall)
         except Exited as exited:
@@ -82,13 +82,13 @@ def play(programs: Programs, episode: Episode, careful_from: int) -> Result:
 
 
 def _play_steps(
-    cluster: Cluster, programs: Programs, episode: Episode, careful_from: int, result: Result
+    cluster: Cluster, programs: Programs, episode: Episode, compare_from: int, result: Result
 ) -> None:
     for count, step in enumerate(episode.steps, 1):
         cluster.require_running()
         result.replies.append(Reply(error="no response"))
         result.replies[-1] = cluster.perform(step)
-        if count >= careful_from or count % STEPS_PER_COMPARISON == 0:
+        if count >= compare_from or count % STEPS_PER_COMPARISON == 0:
             observed = cluster.observe()
             if table := states.differences(observed):
                 result.finding = Finding("the members differ", states.describe(table))
@@ -100,7 +100,7 @@ def _play_steps(
         ):
             result.finding = Finding("a password is checked differently", states.describe(table))
             return
-        if count >= careful_from or count % STEPS_PER_COMPARISON == 0:
+        if count >= compare_from or count % STEPS_PER_COMPARISON == 0:
             result.equal_steps = count
     if programs.compares and any(cluster.metric(RAFTETCD, MISMATCH)):
         result.finding = Finding("raftetcd reports a mismatch between equal members", MISMATCH)
@@ -132,10 +132,10 @@ def _exemption(cluster: Cluster, step: Step, observed: dict[str, State]) -> str:
 def _is_reported(cluster: Cluster) -> bool:
     """Counts raftetcd's comparisons instead of seconds. One comparison with each peer may have
     begun before the difference, and raftetcd may repeat a comparison before it reports."""
-    enough = sum(cluster.metric(RAFTETCD, COMPARISONS)) + 4 * len(cluster.members)
+    target_count = sum(cluster.metric(RAFTETCD, COMPARISONS)) + 4 * len(cluster.members)
 
     def is_decided() -> bool:
-        has_compared = sum(cluster.metric(RAFTETCD, COMPARISONS)) >= enough
+        has_compared = sum(cluster.metric(RAFTETCD, COMPARISONS)) >= target_count
         return has_compared or any(cluster.metric(RAFTETCD, MISMATCH))
 
     cluster.until("raftetcd has compared itself with its peers", is_decided)

@@ -43,7 +43,8 @@ class Totals:
     def __str__(self) -> str:
         sent = f"{self.requests:,} requests ({self.accepted:,} accepted), {self.episodes} episodes"
         known = (
-            f"known bugs of etcd, {times} times: {why}" for why, times in self.exemptions.items()
+            f"known bugs of etcd, {times} times: {reason}"
+            for reason, times in self.exemptions.items()
         )
         return "\n".join([sent, *known])
 

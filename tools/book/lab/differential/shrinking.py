@@ -47,8 +47,8 @@ class Shrinker:
 
     def _try_without(self, indexes: Collection[int]) -> bool:
         *earlier, last = self._best.steps
-        kept = [step for index, step in enumerate(earlier) if index not in indexes]
-        return self._try(replace(self._best, steps=[*kept, last]))
+        remaining = [step for index, step in enumerate(earlier) if index not in indexes]
+        return self._try(replace(self._best, steps=[*remaining, last]))
 
     def _drop_methods(self) -> None:
         """Tries to drop all calls of each method, starting with the most frequent method."""

@@ -51,8 +51,8 @@ def row(bug: Bug, found: runs.Run, seconds: float) -> tuple[str, ...]:
     if found.failure:
         last = found.tests[-1]
         return last.order, f"{seconds:.1f}", bug.name, last.test
-    why = f"undetectable: {bug.equal}" if bug.equal else "not detected"
-    return "-", f"{seconds:.1f}", bug.name, why
+    reason = f"undetectable: {bug.equal}" if bug.equal else "not detected"
+    return "-", f"{seconds:.1f}", bug.name, reason
 
 
 def run(rewrite: bool) -> None:

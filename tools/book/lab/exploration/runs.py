@@ -24,7 +24,7 @@ CHAPTERS = {  # the test suites in each saved table; an empty pattern matches al
     "explored_contexts": "Context|Timer",
     "explored_node": "Doors|Loop",
 }
-EACH = 10  # seconds for each test when all tests run
+SECONDS_PER_TEST = 10  # seconds for each test when all tests run
 LIMIT = 600.0  # seconds for all tests
 # Skipped: the explorer's own tests, and tests with random interleavings.
 SKIPPED = "Explore*.*:LoopInRandomOrders.*"
@@ -108,7 +108,7 @@ def run(test: str, order: str, preemptions: int, svg: Path | None, rewrite: bool
     wanted = test if not test or "." in test else f"*.{test}"
     options: dict[str, object] = {"order": order}
     if not order:
-        options = {"preemptions": preemptions, "seconds": LIMIT if test else EACH}
+        options = {"preemptions": preemptions, "seconds": LIMIT if test else SECONDS_PER_TEST}
     found = explore(binary, wanted, **options)
     if found.trace:
         picture = drawing.scene(test or "the order", found.trace)

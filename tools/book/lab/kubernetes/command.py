@@ -79,15 +79,15 @@ def _build() -> Path:
         return members.unoptimised_program("raftetcd", step.at)
 
 
-def _choose_port(directory: Directory, asked: int | None) -> int:
+def _choose_port(directory: Directory, requested: int | None) -> int:
     """The members store their peers' addresses, so an existing cluster keeps its ports."""
     stored = directory.port()
-    if stored and asked and asked != stored:
+    if stored and requested and requested != stored:
         raise Refusal(
             f"the cluster in {shown(directory.path)} was created with --port {stored}",
             "omit --port, or create another cluster with --dir",
         )
-    first = stored or asked or DEFAULT_PORT
+    first = stored or requested or DEFAULT_PORT
     for port in range(first, first + PORTS):
         try:
             socket.create_server(("127.0.0.1", port)).close()

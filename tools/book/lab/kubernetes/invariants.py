@@ -18,9 +18,9 @@ class Version:
 Objects = Mapping[str, Version]  # by name
 
 
-def _report(what: str, cases: Collection[object]) -> Iterator[str]:
+def _report(description: str, cases: Collection[object]) -> Iterator[str]:
     if cases:
-        yield f"{what}: {len(cases)}, such as {next(iter(cases))}"
+        yield f"{description}: {len(cases)}, such as {next(iter(cases))}"
 
 
 def lost_writes(acknowledged: Sequence[Version], listed: Objects) -> Iterator[str]:
@@ -49,9 +49,9 @@ def lost_events(
     yield from differences("the events and the list", replayed, listed)
 
 
-def differences(what: str, one: Objects, other: Objects) -> Iterator[str]:
+def differences(description: str, one: Objects, other: Objects) -> Iterator[str]:
     names = sorted(name for name in {*one, *other} if one.get(name) != other.get(name))
-    yield from _report(f"objects that differ between {what}", names)
+    yield from _report(f"objects that differ between {description}", names)
 
 
 def worse_restart(ours: Sequence[str], etcds: Sequence[str]) -> Iterator[str]:

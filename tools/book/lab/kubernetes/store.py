@@ -39,7 +39,9 @@ def without_etcd_variables() -> tuple[str, ...]:
     return ("env", *(f"-u{name}" for name in os.environ if name.startswith("ETCD")))
 
 
-def wait_for(condition: Callable[[], object], what: str, processes: Sequence[Member] = ()) -> None:
+def wait_for(
+    condition: Callable[[], object], description: str, processes: Sequence[Member] = ()
+) -> None:
     """Polls until `condition` is true. Fails early if one of `processes` exits."""
     end = time.monotonic() + TIMEOUT_SECONDS
     while not condition():
@@ -48,7 +50,9 @@ def wait_for(condition: Callable[[], object], what: str, processes: Sequence[Mem
                 raise Refusal(exit_reason(each), f"see {shown(each.log)}")
         if time.monotonic() > end:
             logs = f"see the logs in {shown(processes[0].log.parent)}" if processes else ""
-            raise Refusal(f"timed out after {TIMEOUT_SECONDS:.0f} seconds waiting for {what}", logs)
+            raise Refusal(
+                f"timed out after {TIMEOUT_SECONDS:.0f} seconds waiting for {description}", logs
+            )
         time.sleep(0.25)
 
 

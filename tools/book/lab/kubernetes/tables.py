@@ -25,8 +25,8 @@ COMPACTION_KEY = "compact_rev_key"
 
 def tables(recording: Recording) -> dict[str, str]:
     """Returns the text of each table, by its name in chapters/measured/."""
-    makers = (_create, _writes, _update, _list, _watch, _lease, _compact, _calls)
-    return {f"kubernetes{make.__name__}": "\n\n".join(make(recording)) + "\n" for make in makers}
+    builders = (_create, _writes, _update, _list, _watch, _lease, _compact, _calls)
+    return {f"kubernetes{make.__name__}": "\n\n".join(make(recording)) + "\n" for make in builders}
 
 
 def _block(caption: str, lines: Sequence[str]) -> str:

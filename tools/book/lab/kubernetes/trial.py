@@ -61,8 +61,8 @@ class Cluster:
     plane: ControlPlane
     writers: workload.Writers
 
-    def wait_for(self, condition: Callable[[], object], what: str) -> None:
-        wait_for(condition, what, [self.plane.apiserver])
+    def wait_for(self, condition: Callable[[], object], description: str) -> None:
+        wait_for(condition, description, [self.plane.apiserver])
 
     def await_writes(self, more: int) -> None:
         """The time limit applies to each write, so that a slow machine cannot fail the run."""

@@ -55,18 +55,18 @@ def first_failure(tests: Path, number: int) -> str:
     flags = ("--gtest_color=no", "--gtest_fail_fast")
     output = process.run([tests, *flags], timeout=LIMIT, env=env).output
     failed = re.findall(r"^\[  FAILED  \] (\w+\.\w+)", output, re.MULTILINE)
-    begun = re.findall(r"^\[ RUN      \] (\w+\.\w+)", output, re.MULTILINE)
+    started = re.findall(r"^\[ RUN      \] (\w+\.\w+)", output, re.MULTILINE)
     ended = re.search(r"^\[==========\] \d+ tests", output, re.MULTILINE)
-    return failed[0] if failed else "" if ended else begun[-1] if begun else ""
+    return failed[0] if failed else "" if ended else started[-1] if started else ""
 
 
 def _run_seeds(simulate: Path, number: int, first: int, last: int) -> Caught:
     command = ["sh", "-c", TIMED, "sh", str(simulate), str(first), str(last), str(EVENTS)]
     done = process.run(command, env={"PLANTED": str(number)})
-    took = sum(60 * int(m) + float(s) for m, s in re.findall(r"(\d+)m([\d.]+)s", done.tail(1)))
+    elapsed = sum(60 * int(m) + float(s) for m, s in re.findall(r"(\d+)m([\d.]+)s", done.tail(1)))
     lines = [line for line in done.output.splitlines() if line.startswith("{")]
     data = json.loads(lines[-1]) if lines else {}
-    return Caught(data.get("failed"), data.get("complaint", ""), "", took)
+    return Caught(data.get("failed"), data.get("complaint", ""), "", elapsed)
 
 
 def detect(simulate: Path, tests: Path, number: int) -> Caught:

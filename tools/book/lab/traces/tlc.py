@@ -40,8 +40,8 @@ VIOLATION_CODE = 12  # TLC's exit code for a violated invariant
 class NoResult(Exception):
     """TLC crashed, ran out of time, or could not evaluate the specification."""
 
-    def __init__(self, why: str, output: str) -> None:
-        super().__init__(why)
+    def __init__(self, reason: str, output: str) -> None:
+        super().__init__(reason)
         self.output = output
 
 
@@ -113,8 +113,8 @@ def result_of(done: process.Done, reports: Sequence[str], length: int) -> Result
     errors = [text for text in reports if text.startswith("Error:")]
     violation = VIOLATED.match(errors[0]) if errors and done.code == VIOLATION_CODE else None
     if not violation and (errors or done.code != 0 or FINISHED not in reports):
-        why = errors[0] if errors else done.tail(1)
-        raise NoResult(f"TLC failed with exit code {done.code}: {why}", done.output)
+        reason = errors[0] if errors else done.tail(1)
+        raise NoResult(f"TLC failed with exit code {done.code}: {reason}", done.output)
     positions: list[Position] = []
     actions: dict[int, list[str]] = {}
     visited = []

@@ -37,7 +37,7 @@ def test_all_users_of_the_last_stage_configure_it_identically(configured):
         lambda: pictures.build_programs(stage_tree(), strict=True),
         peers.ours,
         files.ours,
-        lambda: transport.talk(BUILD / "unused", 1),
+        lambda: transport.check_round_trip(BUILD / "unused", 1),
     ]
     for user in users:
         with suppress(Refusal):

@@ -14,9 +14,9 @@ from book.common.paths import BUILD, ROOT
 from book.common.refusal import Refusal
 from book.exercises import (
     acceptance,
-    checker,
     backtrace,
     build_tree,
+    checker,
     debugger,
     former_ids,
     grading,
@@ -56,7 +56,7 @@ def places(tmp_path, monkeypatch):
     monkeypatch.setattr(progress, "PRACTICE", tmp_path / "practice")
     monkeypatch.setattr(progress, "PROGRESS", tmp_path / "practice" / "progress.json")
     monkeypatch.setattr(acceptance, "KEPT", tmp_path / "acceptance")
-    monkeypatch.setattr(build_tree, "PLACE", BUILD / "test" / "exercises")
+    monkeypatch.setattr(build_tree, "BUILD_DIR", BUILD / "test" / "exercises")
     root = tmp_path / "exercises"
     monkeypatch.setattr(model.load_all, "__defaults__", (root,))
     return root
@@ -380,7 +380,7 @@ def test_a_kill_says_which_wrong_nodes_survive(places):
     e = make(places, toml=toml, answer_cpp=KILLER, solution_cpp=TEST)
     verdict = judge.judge(e, workspace.starter(e))
     assert not verdict.passed and "1 of 2 wrong ones survive" in verdict.text()
-    assert "✗ buggy variant 1   survived" in verdict.said
+    assert "✗ buggy variant 1   survived" in verdict.lines
     assert "it never stops" not in verdict.text()
     assert verdict.for_author()[-1] == "failed: kills: it never stops"
     assert judge.judge(e, solutions.solution(e)).passed
@@ -509,7 +509,7 @@ namespace mine {{ [[gnu::noinline]] int deep(volatile int n) {{ {line} }} }}
 TEST(Mine, Falls) {{ EXPECT_EQ(mine::deep(1), 2); }}
 """
     verdict = judge.judge(hunt, solutions.solution(hunt), test=test)
-    assert verdict.said == [f"✗ Mine.Falls   crashed: {how}, in mine::deep"]
+    assert verdict.lines == [f"✗ Mine.Falls   crashed: {how}, in mine::deep"]
     assert verdict.printed == []
 
 
@@ -565,7 +565,7 @@ def test_a_function_without_a_body_does_not_build_the_whole_stage(hunt):
 
 @compiled
 def test_a_readers_tree_builds_the_scenario_player(monkeypatch):
-    monkeypatch.setattr(build_tree, "PLACE", BUILD / "test" / "exercises")
+    monkeypatch.setattr(build_tree, "BUILD_DIR", BUILD / "test" / "exercises")
     exercise = model.find("talking-to-a-cluster/the-shorter-log-leads")
     tree = build_tree.ReadersTree(exercise)
     assert judge.judge(exercise, solutions.solution(exercise), tree=tree).passed
@@ -579,7 +579,7 @@ def test_it_says_so_wherever_the_book_lies(hunt, tmp_path, monkeypatch):
     monkeypatch.setattr(backtrace, "library", backtrace.library.__wrapped__)
     test = "#include <gtest/gtest.h>\nTEST(Mine, Falls) { std::abort(); }\n"
     verdict = judge.judge(hunt, solutions.solution(hunt), test=test)
-    assert verdict.said[0].startswith("✗ Mine.Falls   crashed: it aborted")
+    assert verdict.lines[0].startswith("✗ Mine.Falls   crashed: it aborted")
     assert verdict.printed == []
 
 

@@ -14,8 +14,19 @@ HARD = model.find("majorities/four-wrong-quorums")
 def grades():
     return [
         Grade(EASY, "bars", True, True, "✓ all 9 lines", 0.25),
-        Grade(HARD, "kill", False, True, "✗ 50 % survive\nmend it", 3.5, worth=4, share=0.5),
-        Grade(HARD, "kill (hidden tests)", False, False, "not started", 0.0, hidden=True, worth=6),
+        Grade(
+            HARD, "kill", False, True, "✗ 50 % survive\nmend it", 3.5, course_points=4, share=0.5
+        ),
+        Grade(
+            HARD,
+            "kill (hidden tests)",
+            False,
+            False,
+            "not started",
+            0.0,
+            hidden=True,
+            course_points=6,
+        ),
     ]
 
 

@@ -32,7 +32,7 @@ def practice(tmp_path, monkeypatch):
         monkeypatch.setattr(module, "PRACTICE", folder)
     monkeypatch.setattr(progress, "PROGRESS", folder / "progress.json")
     monkeypatch.setattr(model, "load_all", lambda: [FILL, KILL])
-    monkeypatch.setattr(editor, "tell", lambda _: None)
+    monkeypatch.setattr(editor, "write_compile_commands", lambda _: None)
     return folder
 
 

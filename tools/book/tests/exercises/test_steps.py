@@ -47,7 +47,7 @@ def test_the_finished_file_has_at_most_400_lines_and_as_many_as_the_page_says():
 
 
 def test_the_reader_writes_at_most_15_functions_and_as_many_as_the_page_says():
-    written = {name for step in STEPS for name in steps.asked_for(step)}
+    written = {name for step in STEPS for name in steps.solved_functions(step)}
     assert len(written) <= 15
     assert f"write {len(written)} functions" in page(STORE)
 
@@ -58,13 +58,15 @@ def test_the_pages_briefs_and_hints_have_at_most_8000_words():
 
 def test_the_first_leader_needs_at_most_2500_words_and_100_lines():
     assert words(STORE) + words(ELECTIONS) <= 2500
-    written = steps.asked_for(STORE) | steps.asked_for(ELECTIONS)
+    written = steps.solved_functions(STORE) | steps.solved_functions(ELECTIONS)
     assert sum(text.count("\n") + 1 for text in written.values()) <= 100
 
 
 @pytest.mark.parametrize("step", STEPS[1:], ids=steps.milestone)
 def test_every_function_that_a_step_asks_for_has_a_rule_on_its_page(step):
-    assert set(re.findall(r"^``(\w+)``\n   ", page(step), re.M)) == set(steps.asked_for(step))
+    assert set(re.findall(r"^``(\w+)``\n   ", page(step), re.M)) == set(
+        steps.solved_functions(step)
+    )
 
 
 @pytest.mark.parametrize("step", STEPS, ids=steps.milestone)
@@ -144,7 +146,7 @@ def test_a_crash_names_the_readers_line(practice):
     text = steps.solution(1).replace("    data[request.key] = request.value;\n", f"{fault}\n", 1)
     verdict = judge.judge(STORE, {steps.SOURCE: text}, STORE.workspace)
     line = next(n for n, code in enumerate(text.splitlines(), 1) if fault in code)
-    assert verdict.said[:2] == [f"✗ the node crashed at {file(STORE)}:{line}", f"    {fault}"]
+    assert verdict.lines[:2] == [f"✗ the node crashed at {file(STORE)}:{line}", f"    {fault}"]
 
 
 @pytest.mark.skipif(not shutil.which("gdb"), reason="gdb is not installed")

@@ -26,7 +26,7 @@ def tests(tmp_path, monkeypatch):
             program.chmod(0o755)
 
     hunt = model.find(HUNT)
-    tree = SimpleNamespace(where=tmp_path, alone=nullcontext, build=build)
+    tree = SimpleNamespace(where=tmp_path, locked=nullcontext, build=build)
     monkeypatch.setattr(undetected_bugs, "BuildTree", lambda exercise: tree)
     monkeypatch.setattr(
         undetected_bugs.scenario_files,

@@ -56,8 +56,8 @@ def exercises(tmp_path_factory):
     root = tmp_path_factory.mktemp("exercises")
     with pytest.MonkeyPatch.context() as patch:
         patch.setattr(model.load_all, "__defaults__", (root,))
-        patch.setattr(build_tree, "PLACE", BUILD / "test" / "graded")
-        patch.setattr(prepared, "KEPT", BUILD / "test" / "grading")
+        patch.setattr(build_tree, "BUILD_DIR", BUILD / "test" / "graded")
+        patch.setattr(prepared, "CACHE_DIR", BUILD / "test" / "grading")
         build_tree.replaced.cache_clear()
         yield (
             make(root, "say-why", HUNT, test=TEST),

@@ -143,8 +143,8 @@ def graded(exercises, box, tmp_path_factory):
     (place / "damaged.zip").write_text("no zip")
     workspace.write(place / "something-else", {"main.cpp": "int main() {}"})
     with pytest.MonkeyPatch.context() as patch:
-        patch.setitem(watching.RUNS, "seconds", 3)
-        patch.setitem(watching.RUNS, "memory", 400_000_000)
+        patch.setitem(watching.RUN_LIMITS, "seconds", 3)
+        patch.setitem(watching.RUN_LIMITS, "memory", 400_000_000)
         assert batch.run(place, [], None, out, 2)
         yield place, out
 
@@ -224,6 +224,6 @@ def test_without_bubblewrap_the_marks_are_the_same(exercises, box, user):
     for exercise in exercises:
         paper = Paper(exercise)
         ready = prepared.prepare(paper)
-        right = marks.judged(paper, ready, solutions.solution(exercise), bare)
+        right = marks.check_answer(paper, ready, solutions.solution(exercise), bare)
         assert right.passed, right.text()
-        assert not marks.judged(paper, ready, workspace.starter(exercise), bare).passed
+        assert not marks.check_answer(paper, ready, workspace.starter(exercise), bare).passed

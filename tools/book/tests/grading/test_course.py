@@ -80,7 +80,7 @@ def test_days_late_cost_what_the_course_says(exercises, tmp_path):
     (item,) = read.items
     days = [read.days_late(name, item) for name in ("early", "late", "later", "unknown")]
     assert days == [0, 1, 4, 0]
-    assert [read.kept(number) for number in (0, 1, 2, 9)] == [1, 1, 0.7, 0]
+    assert [read.late_factor(number) for number in (0, 1, 2, 9)] == [1, 1, 0.7, 0]
     assert item.due is not None and item.due - datetime.fromisoformat("2026-11-02T22:59Z") == (
         timedelta()
     )

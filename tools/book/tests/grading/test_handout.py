@@ -153,7 +153,7 @@ def test_the_other_architecture_gets_the_same_objects_and_nothing_else(exercises
     folder = given / exercises[1].id / "given"
     foreign = {p.relative_to(folder / other) for p in (folder / other).rglob("*") if p.is_file()}
     native = {p.relative_to(folder) for p in folder.rglob("*.o") if other not in p.parts}
-    assert native == foreign and any(at_home.WRONG in path.parts for path in native)
+    assert native == foreign and any(at_home.MUTANTS_DIR in path.parts for path in native)
     for path in native:  # an ELF file names its architecture in bytes 18 and 19
         assert (folder / path).read_bytes()[18:20] != (folder / other / path).read_bytes()[18:20]
 

@@ -31,7 +31,7 @@ def test_the_sheets_have_every_exercise_once_and_none_gives_another_away(tmp_pat
     assert {"life-of-a-put", "majorities", "ready"} < set(whole.chapters)
     sheets = [[i.exercise for i in course.load(file).items] for file in tmp_path.glob("sheet-*")]
     assert sorted(e.id for s in sheets for e in s) == sorted(i.exercise.id for i in whole.items)
-    assert not any(handout.gives_away(*two) for s in sheets for two in permutations(s, 2))
+    assert not any(handout.reveals_answer(*two) for s in sheets for two in permutations(s, 2))
 
 
 def test_another_name_is_one_line(tmp_path):

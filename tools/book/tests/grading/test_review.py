@@ -130,7 +130,7 @@ def table(folder, name):
 @pytest.fixture(autouse=True)
 def quick(monkeypatch):
     """Runs the real judge once for each distinct answer, and loads the exercises once."""
-    judged, verdicts, everything = marks.judged, {}, model.load_all()
+    judged, verdicts, everything = marks.check_answer, {}, model.load_all()
 
     def once(paper, prepared, files, sandbox):
         key = json.dumps(files)
@@ -138,7 +138,7 @@ def quick(monkeypatch):
             verdicts[key] = judged(paper, prepared, files, sandbox)
         return verdicts[key]
 
-    monkeypatch.setattr(marks, "judged", once)
+    monkeypatch.setattr(marks, "check_answer", once)
     monkeypatch.setattr(model, "load_all", lambda: everything)
 
 

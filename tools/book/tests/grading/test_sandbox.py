@@ -78,7 +78,7 @@ def test_who_only_waits_for_a_processor_loses_no_time(box, monkeypatch):
     monkeypatch.setenv("BOOK_SECONDS", "0.3")
     monkeypatch.setattr(launcher, "used", lambda pid: (0, 0.0, True))
     ended = launcher.Run(limits(box), ["-c", "import time\ntime.sleep(1)\n"]).ended()
-    assert (ended.code, ended.why) == (0, "")
+    assert (ended.code, ended.reason) == (0, "")
 
 
 def test_without_bubblewrap_it_is_said_in_one_line(monkeypatch):

@@ -58,7 +58,7 @@ def test_a_recipe_is_repeatable_and_gives_each_year_its_own_program(
     exercise: model.Exercise,
 ) -> None:
     seeds = [*range(2020, 2040), 2027]
-    programs = [program_variant.drafted(exercise, seed).files["program.cpp"] for seed in seeds]
+    programs = [program_variant.edited_texts(exercise, seed).files["program.cpp"] for seed in seeds]
     assert len({*programs, exercise.text("program.cpp")}) == 21
 
 

@@ -8,8 +8,8 @@ import pytest
 
 from book.exercises import workspace
 from book.grading import copies, submissions
+from book.grading.invalid_submission import InvalidSubmission
 from book.grading.submissions import Submission
-from book.grading.unfit import Unfit
 
 CODE = "code/base/check.cpp"
 
@@ -56,7 +56,7 @@ def test_somebody_elses_work_is_not_reached_by_a_link(exercises, tmp_path):
         assert practice is None
     with Submission("eve", tmp_path / "eve").opened(tmp_path, list(exercises)) as practice:
         assert practice is not None
-        with pytest.raises(Unfit, match="life-of-a-put is a symbolic link"):
+        with pytest.raises(InvalidSubmission, match="life-of-a-put is a symbolic link"):
             submissions.files(hunt, practice)
 
 
@@ -84,7 +84,7 @@ def test_what_can_not_be_read_is_named(exercises, tmp_path, spoil, words):
     workspace.write(tmp_path / hunt.id, workspace.starter(hunt))
     spoil(tmp_path / hunt.id / CODE)
     Submission("anna", tmp_path).digest()  # it is read with care, too
-    with pytest.raises(Unfit, match=words):
+    with pytest.raises(InvalidSubmission, match=words):
         submissions.files(hunt, tmp_path)
 
 
@@ -108,13 +108,15 @@ def test_a_zip_writes_nothing_outside_itself(exercises, tmp_path):
         file = tmp_path / f"{number}.zip"
         with zipfile.ZipFile(file, "w") as archive:
             archive.writestr(_entry(name), "x")
-        with pytest.raises(Unfit, match="contains a path that leads outside the archive"):
+        with pytest.raises(
+            InvalidSubmission, match="contains a path that leads outside the archive"
+        ):
             submissions.unpack(file, tmp_path / "inside")
     with zipfile.ZipFile(tmp_path / "link.zip", "w") as archive:
         archive.writestr(_entry(f"{hunt.id}/code", stat.S_IFLNK), "/etc")
         archive.writestr(f"{hunt.id}/answer.txt", "x")
     submissions.unpack(tmp_path / "link.zip", tmp_path / "inside")
-    with pytest.raises(Unfit, match="say-why/code is a symbolic link"):
+    with pytest.raises(InvalidSubmission, match="say-why/code is a symbolic link"):
         submissions.files(hunt, tmp_path / "inside")
 
 

@@ -17,7 +17,7 @@ def test_the_course_on_the_page_can_be_read(tmp_path):
     (tmp_path / "times.csv").write_text("submission,time\nanna,2026-11-04T00:30:00+01:00\n")
     read = course.load(tmp_path / "course.toml")
     assert [item.points for item in read.items] == [6, 2]
-    assert read.kept(read.days_late("anna", read.items[0])) == 0.8
+    assert read.late_factor(read.days_late("anna", read.items[0])) == 0.8
 
 
 def test_the_tables_on_the_pages_can_be_read(tmp_path):
@@ -29,7 +29,7 @@ def test_the_tables_on_the_pages_can_be_read(tmp_path):
     read = times.load(saved(PAGE, "submission,time"), None)
     assert [row.readings[0].day for row in read.rows if row.readings] == [2, 3, 2, 4]
     sheet, mia = saved(PLATFORMS, "Identifier,"), "Mia Berg_105_assignsubmission_file_"
-    assert not list(worksheet.load(sheet).doubts([mia]))
+    assert not list(worksheet.load(sheet).concerns([mia]))
     assert times.load(sheet, None).rows_of(mia)[0].readings[0].hour == 21
 
 

@@ -38,7 +38,7 @@ def table(tmp_path, text, letters="utf-8"):
 def test_a_table_is_read_as_a_spreadsheet_saves_it(tmp_path, text, letters, folder):
     read = table(tmp_path, text, letters)
     assert read.days_late(folder, DUE) == 2
-    assert (read.rows[0].vague == times.NO_ZONE) == ("Z\n" not in text and "+01" not in text)
+    assert (read.rows[0].ambiguity == times.NO_ZONE) == ("Z\n" not in text and "+01" not in text)
 
 
 @pytest.mark.parametrize(

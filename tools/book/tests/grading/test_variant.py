@@ -101,7 +101,7 @@ def test_a_pattern_looks_for_the_new_nodes():
 )
 def test_last_years_answer_is_wrong(exercise):
     other = variant.of(exercise, 7)
-    for directive in variants.ASKED.findall(other.text("brief.rst")):
+    for directive in variants.INLINE_DIRECTIVE.findall(other.text("brief.rst")):
         assert f"\n{directive}\n" in other.text("answer.txt")
     assert not judge.judge(other, workspace.starter(other)).passed
     assert not judge.judge(other, solutions.solution(exercise)).passed
@@ -109,7 +109,7 @@ def test_last_years_answer_is_wrong(exercise):
 
 
 def test_two_hundred_seeds_give_as_many_sheets(monkeypatch, tmp_path):
-    monkeypatch.setattr(variant, "PLACE", tmp_path)
+    monkeypatch.setattr(variant, "VARIANTS_DIR", tmp_path)
     monkeypatch.setattr(scenario_files, "build_player", cache(scenario_files.build_player))
     exercise = model.find("changing-the-members/who-counts-whom")
     others = [variant.of(exercise, seed) for seed in range(1901, 2101)]

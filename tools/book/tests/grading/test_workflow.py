@@ -51,7 +51,7 @@ def test_a_course_is_graded_by_its_own_rules_and_nothing_secret_is_in_them(sheet
 @pytest.mark.parametrize("right", [True, False])
 def test_the_workflow_shows_the_points_and_needs_only_githubs_own_actions(sheet, tmp_path, right):
     """Its own command runs here, with this book in the place of the one that it fetches."""
-    text = (sheet / workflow.PLACE).read_text()
+    text = (sheet / workflow.WORKFLOW_FILE).read_text()
     assert f'repository: "some-school/raft", ref: "{COMMIT}"' in text
     assert not re.search("@[A-Z]+@", text)
     assert all(name.startswith("actions/") for name in re.findall(r"uses: (\S+)", text))

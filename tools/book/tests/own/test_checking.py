@@ -45,14 +45,14 @@ def test_failures_in_written_code_are_reported_before_stubs(own, capsys):
 
 
 def test_stubs_are_reported_in_the_books_order(own, capsys):
-    first, *_, last = [name for _, _, name in own.holes()]
+    first, *_, last = [name for _, _, name in own.stubs()]
     said = [f"✗ {name[5:]}   yours to write: A, or B, {name}" for name in (last, first)]
     heard = printed(own, capsys, Verdict(False, said, failed=["x", "y"], ran=2))
     assert f"✗ {first[5:]}   " in heard and f"✗ {last[5:]}   " not in heard
 
 
 def test_the_next_step_is_the_stub_that_the_first_failure_reached(own, capsys):
-    *_, last = [name for _, _, name in own.holes()]
+    *_, last = [name for _, _, name in own.stubs()]
     heard = printed(own, capsys, Verdict(False, [f"✗ A.A   {HOLE.format(last[5:])}"], ran=1))
     assert f"\nNext: {last} in " in heard
     heard = printed(own, capsys, Verdict(False, ["✗ A.A   it is 1"], ran=1))

@@ -12,7 +12,7 @@ from typer.testing import CliRunner
 from book.cli import app
 from book.common.paths import ROOT
 from book.exercises import workspace
-from book.own import commands, essentials, folder, holes, messages, passages, steps
+from book.own import commands, essentials, folder, messages, passages, steps, stubbing
 from book.own.bodies import functions
 from book.project import handed_in
 from weave import story
@@ -37,14 +37,16 @@ def stubs():
         for path, text in steps.handed_out(stage, only_essentials=True).items():
             if text != book[path]:
                 pairs = zip(functions(text), functions(book[path]), strict=True)
-                found += [(stage, path, a, b) for a, b in pairs if holes.untouched(a.body)]
+                found += [
+                    (stage, path, a, b) for a, b in pairs if stubbing.is_unedited_stub(a.body)
+                ]
     return found
 
 
 def fill(own):
     for path, book in workspace.tree(own.stage.name).items():
         if "yoursToWrite" in own.text(path):
-            own.write(path, holes.filled(own.text(path), book))
+            own.write(path, stubbing.filled(own.text(path), book))
 
 
 def test_at_most_120_functions_remain_and_raft_is_among_them(stubs):
@@ -80,7 +82,9 @@ def test_a_stub_states_every_text_that_its_function_must_produce(stubs):
 def test_every_exception_applies_to_a_function(stubs):
     for pattern in essentials.EXCEPTIONS["written"]:
         assert any(essentials.matches(pattern, path, stub) for _, path, stub, _ in stubs), pattern
-    sources = [pair for pair in workspace.tree("MEMBERSHIP").items() if holes.is_to_write(pair[0])]
+    sources = [
+        pair for pair in workspace.tree("MEMBERSHIP").items() if stubbing.is_to_write(pair[0])
+    ]
     every = [(path, one) for path, text in sources for one in functions(text)]
     for pattern in essentials.EXCEPTIONS["supplied"]:
         assert any(essentials.matches(pattern, path, one) for path, one in every), pattern
@@ -90,8 +94,10 @@ def test_stubs_lead_to_a_passage_without_the_option_too():
     for name in ("ELECTION", "SCENARIO"):
         stage = TOLD.stage(name)
         for path, text in steps.handed_out(stage).items():
-            assert all(passages.of(stage, path, stub) for _, stub in holes.left(text)), path
-            assert text.count(holes.SEE) == steps.count([text])
+            assert all(passages.of(stage, path, stub) for _, stub in stubbing.find_stubs(text)), (
+                path
+            )
+            assert text.count(stubbing.SEE) == steps.count([text])
 
 
 def test_the_option_lasts_through_next_and_update_and_is_listed_in_the_grades(tmp_path):
@@ -104,7 +110,7 @@ def test_the_option_lasts_through_next_and_update_and_is_listed_in_the_grades(tm
         commands.advance(folder.read(place), anyway=True)
     commands.update(folder.read(place))
     own = folder.read(place)
-    assert len(own.holes()) == steps.count(steps.handed_out(own.stage, None, True).values()) < 15
+    assert len(own.stubs()) == steps.count(steps.handed_out(own.stage, None, True).values()) < 15
     fill(own)
     assert all(own.text(path) == text for path, text in workspace.tree("READY").items())
     zipped = shutil.make_archive(str(place), "zip", place)
@@ -135,4 +141,4 @@ def test_a_tree_of_the_released_book_keeps_its_format_and_all_its_stubs(tmp_path
     own, released = folder.read(place), (RELEASED / "state.json").read_text()
     assert (place / folder.STATE).read_text() == released.replace("COMMIT", "READY")
     assert own.text(COMMIT) == (RELEASED / "raft_commit.cpp.txt").read_text("utf-8")
-    assert len(own.holes()) == 3 + steps.count(steps.handed_out(own.stage).values()) > 40
+    assert len(own.stubs()) == 3 + steps.count(steps.handed_out(own.stage).values()) > 40

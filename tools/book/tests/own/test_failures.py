@@ -9,7 +9,7 @@ import pytest
 
 from book.exercises import workspace
 from book.exercises.judge import Verdict
-from book.own import failures, goals, holes, steps
+from book.own import failures, goals, steps, stubbing
 from book.own import report as own_report
 from book.project import milestone, report, running
 from book.project.marking import FaultResult, Mark
@@ -124,7 +124,7 @@ def test_googletest_prints_the_nodes_types_by_name(own, tmp_path):
     )
     code = own.place / "code"
     sources = ["print.cpp", code / "base/check.cpp"]
-    flags = ["-std=c++20", f"-I{code}", "-include", own.place / holes.STOPPER]
+    flags = ["-std=c++20", f"-I{code}", "-include", own.place / stubbing.STUB_HEADER]
     subprocess.run(["g++", *flags, *sources, "-lgtest", "-o", "print"], cwd=tmp_path, check=True)
     assert subprocess.check_output([tmp_path / "print"], text=True) == (
         "(SoftState{lead 1, StateLeader}, 9, HardState{term 5, vote 2, commit 1}, "

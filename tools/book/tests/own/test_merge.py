@@ -4,7 +4,7 @@ import re
 
 import pytest
 
-from book.own import bodies, holes, layout
+from book.own import bodies, layout, stubbing
 from book.own.merge import merge
 
 BOOK = "the book, SELECT"
@@ -133,7 +133,7 @@ def test_what_a_formatter_does_is_no_change(formatted):
     done = merge(before, yours, after.replace("A word", "A long word"), BOOK)
     assert not done.conflicts and "<<<" not in done.text
     assert "int far(long b" in done.text and "A long word" in done.text
-    assert [name for _, name in holes.left(done.text)] == ["first"]
+    assert [name for _, name in stubbing.find_stubs(done.text)] == ["first"]
 
 
 def test_lines_of_yours_in_a_formatted_file_stay():
@@ -179,7 +179,7 @@ def test_text_whose_brackets_do_not_match_is_refused(broken):
 )
 def test_bodies_that_the_compiler_needs_get_no_stub(text):
     (function,) = bodies.functions(text)
-    assert function.stays
+    assert function.keeps_body
 
 
 @pytest.mark.parametrize(
@@ -193,6 +193,6 @@ def test_bodies_that_the_compiler_needs_get_no_stub(text):
 )
 def test_a_stub_replaces_the_body_and_can_be_filled(text):
     (name,) = bodies.by_name([text])[0]
-    cut = holes.with_holes(text, {name}, "Select")
+    cut = stubbing.with_stubs(text, {name}, "Select")
     assert "yoursToWrite(" in cut and cut != text
-    assert holes.filled(cut, text) == text
+    assert stubbing.filled(cut, text) == text

@@ -3,7 +3,7 @@
 import pytest
 
 from book.exercises import workspace
-from book.own import bodies, folder, holes, steps
+from book.own import bodies, folder, steps, stubbing
 from weave import moved, story
 
 STAGE = story.load().stage("CHANNEL")
@@ -60,7 +60,7 @@ def body(own, path, name):
 def test_a_body_moves_to_the_new_class_and_the_old_method_delegates(own):
     mine = "return limit() + version_;"
     own.write(LOOP, source(Server__run="return 7;", Server__check=mine))
-    changes = steps.bring_to(own, STAGE)
+    changes = steps.update_to(own, STAGE)
     assert body(own, MONITOR, "Monitor::step") == "return maximum() + current_;"
     assert body(own, LOOP, "Server::check") == "return monitor_.step();"
     assert body(own, LOOP, "Server::run") == "return 7;"
@@ -70,7 +70,7 @@ def test_a_body_moves_to_the_new_class_and_the_old_method_delegates(own):
 def test_a_merged_file_brings_its_bodies_helpers_and_includes(own):
     text = source(helper="return 8;", Server__put="return helper();", Server__get="return 3;")
     own.write(CLIENTS, text.replace('"a.hpp"\n', '"a.hpp"\n#include <map>\n'))
-    steps.bring_to(own, STAGE)
+    steps.update_to(own, STAGE)
     text = own.text(LOOP)
     assert body(own, LOOP, "Server::put") == "return helper();"
     assert body(own, LOOP, "Server::get") == "return 30;"
@@ -80,23 +80,23 @@ def test_a_merged_file_brings_its_bodies_helpers_and_includes(own):
 
 def test_a_moved_function_that_both_have_changed_is_a_conflict(own):
     own.write(CLIENTS, source(Server__put="return 2;", Server__get="return 9;"))
-    steps.bring_to(own, STAGE)
+    steps.update_to(own, STAGE)
     assert [path for path, _ in own.conflicts()] == [LOOP]
     assert "return 9;" in own.text(LOOP) and "return 30;" in own.text(LOOP)
 
 
 def test_stubs_stay_stubs_and_finished_functions_get_none(own):
-    own.write(CLIENTS, holes.filled(own.text(CLIENTS), OLD_BOOK[CLIENTS]))
+    own.write(CLIENTS, stubbing.filled(own.text(CLIENTS), OLD_BOOK[CLIENTS]))
     own.given = ["server::Server::check"]
-    changes = steps.bring_to(own, STAGE)
-    assert {name for _, _, name in own.holes()} == {"server::Server::run", "server::Monitor::step"}
+    changes = steps.update_to(own, STAGE)
+    assert {name for _, _, name in own.stubs()} == {"server::Server::run", "server::Monitor::step"}
     assert own.given == ["server::Monitor::step"] and changes.stubs == 0
 
 
 def test_a_function_that_was_moved_by_hand_is_not_overwritten(own):
     own.write(CLIENTS, source(Server__put="return 5;", Server__get="return 3;"))
     own.write(LOOP, source(Server__run="return 1;", Server__put="return 6;"))
-    changes = steps.bring_to(own, STAGE)
+    changes = steps.update_to(own, STAGE)
     assert "return 6;" in own.text(LOOP)
     assert "return 5;" in own.text(changes.retired[0])
 
@@ -108,9 +108,9 @@ def test_an_interrupted_update_loses_nothing(own, monkeypatch, writes):
     budget, write = iter(range(writes)), folder.write_if_changed
     with monkeypatch.context() as patch, pytest.raises(StopIteration):
         patch.setattr(folder, "write_if_changed", lambda *args: (next(budget), write(*args)))
-        steps.bring_to(own, STAGE)
+        steps.update_to(own, STAGE)
     own = folder.read(own.place)
-    steps.bring_to(own, STAGE)
+    steps.update_to(own, STAGE)
     assert "return 77;" in own.text(MONITOR)
     assert "return 7;" in own.text(LOOP) and "return 777;" in own.text(LOOP)
 
@@ -122,13 +122,13 @@ def test_a_function_moves_although_the_table_also_renames_it_as_a_private_name(o
     )
     monkeypatch.setattr(moved, "load", lambda: table)
     own.write(CLIENTS, source(Server__put="return 5;", Server__get="return 3;"))
-    assert not steps.bring_to(own, STAGE).retired
+    assert not steps.update_to(own, STAGE).retired
     assert "return 5;" in own.text(MONITOR)
 
 
 def test_a_renamed_file_keeps_its_line_endings(own, monkeypatch):
     monkeypatch.setattr(moved, "load", lambda: moved.Moved(paths={CLIENTS: MONITOR}))
     (own.place / CLIENTS).write_bytes(OLD_BOOK[CLIENTS].replace("\n", "\r\n").encode())
-    steps.bring_to(own, STAGE)
+    steps.update_to(own, STAGE)
     data = (own.place / MONITOR).read_bytes()
     assert data.count(b"\r\n") == data.count(b"\n") > 0

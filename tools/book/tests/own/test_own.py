@@ -7,7 +7,7 @@ import pytest
 
 from book.common.refusal import Refusal
 from book.exercises import workspace
-from book.own import commands, folder, holes
+from book.own import commands, folder, stubbing
 from book.own.folder import CONFLICT
 from weave import story
 
@@ -35,12 +35,12 @@ def fill(own):
     """Replaces every stub with the book's body."""
     for path, book in workspace.tree(own.stage.name).items():
         if path.endswith((".cpp", ".hpp")):
-            own.write(path, holes.filled(own.text(path), book))
+            own.write(path, stubbing.filled(own.text(path), book))
 
 
 def test_start_writes_stubs_and_complete_tests(own):
     assert own.stage.name == "CHANNEL"
-    assert (LOCK, "csp::Lock::lock") in {(path, name) for path, _, name in own.holes()}
+    assert (LOCK, "csp::Lock::lock") in {(path, name) for path, _, name in own.stubs()}
     assert own.text("code/csp/lock_test.cpp") == workspace.tree("CHANNEL")["code/csp/lock_test.cpp"]
     assert "yoursToWrite" not in own.text("code/base/check.cpp")  # of the stage before
     assert "never give a function's body" in (own.place / "AGENTS.md").read_text().lower()
@@ -64,7 +64,7 @@ def test_next_keeps_the_readers_code_and_adds_stubs(own):
     commands.advance(own, anyway=True)
     assert own.stage.name == folder.read(own.place).stage.name == "SELECT_NAIVE"
     assert "mine();" in own.text(LOCK)
-    assert "csp::select" in {name for _, _, name in own.holes()}
+    assert "csp::select" in {name for _, _, name in own.stubs()}
 
 
 def test_a_conflict_is_marked_reported_and_blocks_other_commands(own, capsys):
@@ -132,7 +132,7 @@ def test_give_takes_the_books_text_and_remembers_it(own, capsys):
     commands.give(own, "Lock::lock")
     own = folder.read(own.place)
     assert own.given == ["csp::Lock::lock"]
-    assert "csp::Lock::lock" not in {name for _, _, name in own.holes()}
+    assert "csp::Lock::lock" not in {name for _, _, name in own.stubs()}
     assert not list(own.place.rglob("*.bak"))  # a stub needs no backup
     commands.status(own)
     assert "given    csp::Lock::lock" in capsys.readouterr().out
@@ -156,8 +156,8 @@ def test_an_old_readme_is_replaced_unless_the_reader_edited_it(own):
 
 def test_a_stub_quotes_the_message_that_a_death_test_expects(own):
     ring = own.text("code/csp/ring.hpp")
-    assert f'{holes.ABORT_NOTE}\n  //   "a full ring takes nothing"\n  yoursToWrite(' in ring
-    assert holes.filled(ring, workspace.tree("CHANNEL")["code/csp/ring.hpp"]).count("//   ") == 0
+    assert f'{stubbing.ABORT_NOTE}\n  //   "a full ring takes nothing"\n  yoursToWrite(' in ring
+    assert stubbing.filled(ring, workspace.tree("CHANNEL")["code/csp/ring.hpp"]).count("//   ") == 0
 
 
 @pytest.mark.parametrize(
@@ -175,10 +175,10 @@ def test_a_stub_quotes_the_message_that_a_death_test_expects(own):
     ],
 )
 def test_give_takes_every_name_that_is_printed(own, name, given, capsys):
-    before = own.holes()
+    before = own.stubs()
     line = next(line for _, line, name in before if name == "csp::Lock::lock")
     commands.give(own, name.format(place=own.place, line=line))
-    assert len(before) - len(own.holes()) == given
+    assert len(before) - len(own.stubs()) == given
     for printed in folder.read(own.place).given:
         commands.give(own, printed)
     assert capsys.readouterr().out.count("Already identical") == len(own.given)

@@ -10,7 +10,7 @@ import pytest
 
 from book.exercises import workspace
 from book.lab.cluster import older
-from book.own import bodies, commands, folder, holes, steps
+from book.own import bodies, commands, folder, steps, stubbing
 from book.own.folder import Folder
 from book.own.merge import merge
 from book.own.relocation import Relocation
@@ -76,7 +76,7 @@ def test_the_readers_functions_move_with_their_files_and_get_the_new_names(own: 
         text(own, "code/kv/extra_test.cpp")
         == '#include "raftnet/http_server.hpp"\nraftnet::HttpCall call;\n'
     )
-    assert "raftdaemon::remedyFor" in {name for _, _, name in own.holes()}
+    assert "raftdaemon::remedyFor" in {name for _, _, name in own.stubs()}
     assert own.given == ["raftdaemon::remedyFor", "code/raftdaemon/fatal.cpp"]
     assert not own.moves and not own.conflicts()
 
@@ -88,7 +88,7 @@ def test_an_untouched_tree_becomes_the_current_stage(own: Folder) -> None:
     assert not (own.place / steps.RETIRED).exists()
     assert own.sources().keys() == {p for p in book if p.startswith("code/") and p.endswith("pp")}
     for path, mine in own.sources().items():
-        assert holes.filled(mine, book[path]) == book[path], path
+        assert stubbing.filled(mine, book[path]) == book[path], path
     before = own.sources()
     commands.update(own)
     assert own.sources() == before
@@ -125,9 +125,9 @@ def test_a_conflict_on_the_line_of_the_brace_starts_a_line() -> None:
 def test_no_function_of_a_finished_tree_is_lost(own: Folder) -> None:
     marks = []
     for path, book in own.book().items():
-        if path.startswith("code/kv/") and holes.is_to_write(path):
+        if path.startswith("code/kv/") and stubbing.is_to_write(path):
             mark = f"// written in {Path(path).stem}"
-            own.write(path, holes.filled(text(own, path), book, f"\n  {mark}{{}}".format))
+            own.write(path, stubbing.filled(text(own, path), book, f"\n  {mark}{{}}".format))
             marks += [mark] * text(own, path).count(mark)
     commands.update(own)
     everything = "".join(path.read_text() for path in own.place.rglob("*.?pp"))
@@ -142,8 +142,8 @@ def test_a_tree_that_is_not_updated_keeps_its_own_book(
     said = capsys.readouterr().out
     assert "missing" not in said and "./book own update" in said
     commands.give(own, "kv::connectTo")
-    assert "kv::connectTo" not in {name for _, _, name in own.holes()}
-    with pytest.raises(handed_in.Unfit, match="own update"):
+    assert "kv::connectTo" not in {name for _, _, name in own.stubs()}
+    with pytest.raises(handed_in.InvalidSubmission, match="own update"):
         handed_in.read(own.place, None)
 
 

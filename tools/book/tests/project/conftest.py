@@ -15,7 +15,7 @@ from weave import story
 def builds(monkeypatch, tmp_path):
     """Builds at the same depth as the stages' trees, so that ccache reuses their objects."""
     place = BUILD / f"project-{tmp_path.parent.name}"
-    monkeypatch.setattr(building, "PLACE", place)
+    monkeypatch.setattr(building, "BUILD_DIR", place)
     yield
     shutil.rmtree(place, ignore_errors=True)
 

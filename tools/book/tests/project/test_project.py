@@ -77,7 +77,7 @@ def test_a_teacher_marks_a_class(student, tmp_path, monkeypatch):
     )
     assert rows["dan"]["remark"].startswith("the tree is at stage QUORUM, but stage COMMIT is")
     assert rows["eve"]["remark"] == "withheld for review: contains no source tree"
-    assert not [path for path in building.PLACE.iterdir() if path.is_dir()]
+    assert not [path for path in building.BUILD_DIR.iterdir() if path.is_dir()]
 
     shutil.rmtree(cleo.place)
     # No submission has changed, so none is graded again.

@@ -8,7 +8,7 @@ import pytest
 
 from book.common.refusal import Refusal
 from book.exercises import workspace
-from book.own import commands, folder, holes
+from book.own import commands, folder, stubbing
 from book.serving import tree
 from book.serving.live import LiveSite
 from book.tests.serving.test_server import start
@@ -27,21 +27,21 @@ def own(tmp_path, monkeypatch):
 
 
 def test_a_chapter_says_how_far_the_tree_is_there(own):
-    count = len(own.holes())
+    count = len(own.stubs())
     assert tree.words("channels") == f"Your tree: {count} to write"
     assert tree.words("elections") == "Your tree: has not reached this chapter"
     assert tree.words("life-of-a-put") == tree.words("no-such-chapter") == ""
     for path, book in workspace.tree(own.stage.name).items():
         if path.endswith((".cpp", ".hpp")):
-            own.write(path, holes.filled(own.text(path), book))
+            own.write(path, stubbing.filled(own.text(path), book))
     assert tree.words("channels") == "Your tree: all written"
 
 
 def test_stubs_written_under_an_earlier_title_still_count(own):
-    count = len(own.holes())
+    count = len(own.stubs())
     for path, text in own.sources().items():
         own.write(path, text.replace(f'"{own.chapter}"', '"Channels"'))
-    assert own.holes_of(own.chapter) == 0
+    assert own.count_stubs(own.chapter) == 0
     assert tree.words("channels") == f"Your tree: {count} to write"
 
 
@@ -49,7 +49,7 @@ def test_a_sharing_chapter_counts_the_stubs_of_the_whole_stage(own, monkeypatch)
     told = story.load()
     sharer = story.Chapter(0, 1, "sharer", "Sharer", shares=own.stage.name)
     monkeypatch.setattr(story, "load", lambda: replace(told, chapters=(*told.chapters, sharer)))
-    assert tree.words("sharer") == f"Your tree: {len(own.holes())} to write"
+    assert tree.words("sharer") == f"Your tree: {len(own.stubs())} to write"
 
 
 def test_a_tree_that_is_gone_or_damaged_says_nothing(own):

@@ -17,7 +17,7 @@ def test_there_are_sixty_questions_and_a_third_are_about_runs():
 
 
 def test_no_question_is_a_self_check():
-    asked = {" ".join(" ".join(question.asked).split()).lower() for question in QUESTIONS}
+    asked = {" ".join(" ".join(question.prompt).split()).lower() for question in QUESTIONS}
     for page in sorted((exam.ROOT / "chapters").glob("*.rst")):
         checks = re.findall(r"^\.\. question:: (.+\n(?:   .+\n)*)", page.read_text("utf-8"), re.M)
         for check in checks:
@@ -42,7 +42,7 @@ def test_a_question_that_lacks_something_is_refused(chapters, content, message):
 
 def test_a_run_is_shown_without_its_output():
     for question in filter(lambda question: question.run, QUESTIONS):
-        assert "State" not in question.run.asked and "log-level" not in question.run.asked
+        assert "State" not in question.run.prompt and "log-level" not in question.run.prompt
         assert question.run.answer
 
 
@@ -114,8 +114,8 @@ def test_every_seed_gives_the_same_total(chapters: list[str]) -> None:
 def test_the_key_explains_every_directive_and_option_of_a_run() -> None:
     for question in QUESTIONS:
         if run := question.run:
-            words = re.findall(r"^[a-z-]+|[\w-]+=", run.asked, re.MULTILINE)
-            key = paper.instructions([question], [run.asked])
+            words = re.findall(r"^[a-z-]+|[\w-]+=", run.prompt, re.MULTILINE)
+            key = paper.instructions([question], [run.prompt])
             assert {word for word in words if f"\n  {word}" not in key} == set()
 
 

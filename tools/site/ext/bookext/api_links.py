@@ -95,8 +95,8 @@ def _source_url(app: Sphinx, file: str) -> str:
 
 def _url(app: Sphinx, header: str, mention: str) -> str:
     if mention.endswith(SHOWN):
-        beside = posixpath.join("code", posixpath.dirname(header), mention)
-        return _source_url(app, f"code/{mention}") or _source_url(app, beside)
+        sibling = posixpath.join("code", posixpath.dirname(header), mention)
+        return _source_url(app, f"code/{mention}") or _source_url(app, sibling)
     return etcd_url(header, mention)
 
 

@@ -78,13 +78,13 @@ def _by_file(
             yield _list(entries, list(some), address)
 
 
-def html(entries: dict[Name, list[Place]], which: str, address: Address) -> str:
-    names = [name for name in entries if f"{name.kind}s" == which]
-    if which == "functions":
+def html(entries: dict[Name, list[Place]], group: str, address: Address) -> str:
+    names = [name for name in entries if f"{name.kind}s" == group]
+    if group == "functions":
         body = "\n".join(_by_file(entries, names, address))
     else:
         body = _list(entries, names, address)
-    return f'<div class="etcd-index is-{which}">{body}</div>'
+    return f'<div class="etcd-index is-{group}">{body}</div>'
 
 
 def link_literals(

@@ -26,7 +26,7 @@ def _step_of(directive: SphinxDirective) -> Exercise:
     """Returns the page's exercise. The page depends on all steps, because each builds on the
     last."""
     for file in (steps.SOURCE, steps.HEADER):
-        directive.env.note_dependency(str(steps.HOME / file))
+        directive.env.note_dependency(str(steps.STEPS_DIR / file))
     try:
         found = {steps.page_of(step): step for step in steps.all_of()}
     except Refusal as refusal:
@@ -83,7 +83,7 @@ class Step(exercises.Exercises):
         return [*shown, *practice.work(shown)]
 
     def _step(self, exercise: Exercise) -> list[nodes.Node]:
-        solved = steps.asked_for(exercise).values()
+        solved = steps.solved_functions(exercise).values()
         return [self.code("\n\n".join(map(textwrap.dedent, solved)))]
 
 

@@ -38,8 +38,8 @@ class ExamQuestion(SphinxDirective):
             make(
                 "section",
                 make("p", *head, class_="exam-head"),
-                *self.parsed(question.asked),
-                *([_console(run.asked)] if run else []),
+                *self.parsed(question.prompt),
+                *([_console(run.prompt)] if run else []),
                 make(
                     "details",
                     make("summary", nodes.Text("What earns points")),
@@ -57,10 +57,10 @@ class ExamQuestion(SphinxDirective):
         ]
 
     def parsed(self, lines):
-        holder = nodes.Element()
+        container = nodes.Element()
         text = StringList(list(lines), source=self.env.docname)
-        self.state.nested_parse(text, self.content_offset, holder)
-        return holder.children
+        self.state.nested_parse(text, self.content_offset, container)
+        return container.children
 
     def rubric(self, question):
         for item, points in zip(question.rubric, question.points):

@@ -53,7 +53,7 @@ class Incident(SphinxDirective):
         report = f"`{incident.issue_name} <{incident.issue}>`__"
         return [
             *self.parsed(incident.parts["Cause"]),
-            *self.parsed(f"**In the book:** {where}: “{incident.says}”"),
+            *self.parsed(f"**In the book:** {where}: “{incident.quotation}”"),
             make("ul", *marks, class_="minutes rubric"),
             *self.parsed(f"**The report:** {report}.\n{incident.parts['Report']}"),
             *self.parsed(f"**The run.** {incidents.KINDS[incident.kind]}\n{incident.parts['Run']}"),
@@ -65,10 +65,10 @@ class Incident(SphinxDirective):
         return list(words(self.state, text, self.lineno))
 
     def parsed(self, markup: str) -> list[nodes.Node]:
-        holder = nodes.Element()
+        container = nodes.Element()
         text = StringList(markup.splitlines(), source=self.env.docname)
-        self.state.nested_parse(text, self.content_offset, holder)
-        return list(holder.children)
+        self.state.nested_parse(text, self.content_offset, container)
+        return list(container.children)
 
 
 class IncidentTable(SphinxDirective):

@@ -26,9 +26,9 @@ def rows(reading: bool) -> Iterator[tuple[str, str, str]]:
             every.setdefault(need.name, need)
     chosen = [need for need in every.values() if (need in needs.GROUPS["read"]) == reading]
     for (use, without), some in groupby(chosen, lambda need: (need.use, need.without)):
-        alike = list(some)
-        purpose = " ".join([_sentence(use), *(need.why for need in alike if need.why)])
-        yield ", ".join(need.name for need in alike), purpose, _sentence(without)
+        same_use = list(some)
+        purpose = " ".join([_sentence(use), *(need.why for need in same_use if need.why)])
+        yield ", ".join(need.name for need in same_use), purpose, _sentence(without)
 
 
 def _sentence(text: str) -> str:
@@ -46,9 +46,9 @@ class Needs(SphinxDirective):
         lines = list(HEAD)
         for row in [("Package", "For what", "Without it"), *rows(self.arguments[0] == "reading")]:
             lines += [f"   * - {row[0]}", f"     - {row[1]}", f"     - {row[2]}"]
-        holder = nodes.Element()
-        self.state.nested_parse(StringList(lines, source=needs.__file__), 0, holder)
-        return holder.children
+        container = nodes.Element()
+        self.state.nested_parse(StringList(lines, source=needs.__file__), 0, container)
+        return container.children
 
 
 def setup(app: Any) -> None:

@@ -49,7 +49,7 @@ def raw(html):
 def words(state, text, lineno, what=""):
     """An author's line of inline markup as a paragraph's children; `what` tells its translator
     where it stands."""
-    return messages.authors(state, text, lineno, what)
+    return messages.parse_translatable(state, text, lineno, what)
 
 
 def own(state, text, lineno):

@@ -17,8 +17,8 @@ from weave.digests import digest
 from weave.lint.rooms import LIBRARIES
 
 # The modules in the map of the node.
-ROOMS = tuple(module for module in LIBRARIES if module != "sim")
-STATES = {module: chr(0xE010 + number) for number, module in enumerate(ROOMS)}
+MODULES = tuple(module for module in LIBRARIES if module != "sim")
+STATES = {module: chr(0xE010 + number) for number, module in enumerate(MODULES)}
 
 _translations: dict[str, dict[str, str]] = {}  # the current build's table, by source folder
 
@@ -40,7 +40,7 @@ class Gallery:
     def legend(self):
         return self.results["legend"]["html"]
 
-    def rooms(self, states, ident, description):
+    def module_maps(self, states, ident, description):
         """Returns the module map. `states` has each module's CSS class, which may be empty."""
         drawn = self.results["rooms"]["html"]
         for module, mark in STATES.items():
@@ -60,7 +60,7 @@ def gallery(srcdir):
     key = digest(drawing.scripts_digest(), json.dumps([STATES, traces, words or {}]))
     cache_file = folder / f"{key[:20]}.json"
     if not cache_file.exists():
-        legend, rooms, *drawn = drawing.draw(
+        legend, module_maps, *drawn = drawing.draw(
             [
                 {"what": "legend"},
                 {"what": "rooms", "states": STATES, "ident": IDENT, "description": DESCRIPTION},
@@ -71,9 +71,11 @@ def gallery(srcdir):
         folder.mkdir(parents=True, exist_ok=True)
         for old in folder.glob("*.json"):
             old.unlink()
-        temporary = cache_file.with_suffix(".draft")
+        temporary = cache_file.with_suffix(".tmp")
         temporary.write_text(
-            json.dumps({"legend": legend, "rooms": rooms, "scenes": dict(zip(traces, drawn))}),
+            json.dumps(
+                {"legend": legend, "rooms": module_maps, "scenes": dict(zip(traces, drawn))}
+            ),
             encoding="utf-8",
         )
         temporary.replace(cache_file)

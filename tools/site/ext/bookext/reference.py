@@ -26,7 +26,7 @@ from sphinx.util.docutils import SphinxDirective
 
 from bookext import api_links, text_only
 from bookext.nodes import make, raw, words
-from bookext.pictures import ROOMS
+from bookext.pictures import MODULES
 from weave import moved
 from weave.cpp.lexer import without_annotations
 from weave.digests import digest
@@ -90,7 +90,7 @@ def generate(app):
         if path.startswith("code/")
         and path.endswith(".hpp")
         and not path.endswith(PROOFS)
-        and path.split("/")[1] in ROOMS
+        and path.split("/")[1] in MODULES
     }
     write_pages(root, headers)
     if not text_only.active():
@@ -125,7 +125,7 @@ def split(out):
     for compound in compounds:
         file = out / "xml" / f"{compound.get('refid')}.xml"
         places = ET.parse(file).getroot().iter("location")
-        for room in {_header(place).split("/")[0] for place in places}.intersection(ROOMS):
+        for room in {_header(place).split("/")[0] for place in places}.intersection(MODULES):
             rooms.setdefault(room, []).append(compound)
             (out / room).mkdir(exist_ok=True)
             (out / room / file.name).symlink_to(file)
@@ -333,7 +333,7 @@ class ApiIndex(SphinxDirective):
         index = read_index(root)
         pages = {page_name(header): header for header in index}
         out = []
-        for room in ROOMS:
+        for room in MODULES:
             rows = []
             for page in sorted(pages):
                 header = pages[page]
@@ -380,7 +380,7 @@ class ApiIndex(SphinxDirective):
 
 def projects(root):
     """breathe_projects: where each room's symbols are."""
-    return {room: str(Path(root) / "build" / "doxygen" / room) for room in ROOMS}
+    return {room: str(Path(root) / "build" / "doxygen" / room) for room in MODULES}
 
 
 def redirects(pages: Container[str]) -> dict[str, str]:

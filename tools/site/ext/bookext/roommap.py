@@ -2,14 +2,14 @@
 drawn in thin dashes.
 """
 
-from bookext.pictures import ROOMS
+from bookext.pictures import MODULES
 from weave.pages.words import _
 
 
 def described(lit, there):
     """The map in words."""
-    missing = [room for room in ROOMS if room not in there]
-    named = ", ".join(room for room in ROOMS if room in lit)
+    missing = [room for room in MODULES if room not in there]
+    named = ", ".join(room for room in MODULES if room in lit)
     said = [
         _(
             "The node: clients reach the loop through the channels propc, recvc, tickc, status and "
@@ -18,8 +18,8 @@ def described(lit, there):
         ),
         _(
             "Below the node are the modules {rooms} and {last}.",
-            rooms=", ".join(ROOMS[:-1]),
-            last=ROOMS[-1],
+            rooms=", ".join(MODULES[:-1]),
+            last=MODULES[-1],
         ),
     ]
     if named:
@@ -32,5 +32,5 @@ def described(lit, there):
 def svg(gallery, lit, there, ident):
     """`lit`: this chapter's rooms; `there`: those that exist by then."""
     there = there | lit
-    states = {room: "lit" if room in lit else "" if room in there else "absent" for room in ROOMS}
-    return gallery.rooms(states, ident, described(lit, there))
+    states = {room: "lit" if room in lit else "" if room in there else "absent" for room in MODULES}
+    return gallery.module_maps(states, ident, described(lit, there))

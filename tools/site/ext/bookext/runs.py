@@ -30,9 +30,13 @@ STYLES = ("play/animation/cluster.css", "play/animation/player.css")
 def figure(directive: SphinxDirective, path: Path, alt: str, caption: str) -> list[nodes.Node]:
     """The figure for a trace's file. `alt` and `caption` are the author's English texts."""
     env = directive.env
-    home = Path(env.srcdir).joinpath(*play.SCRIPTS)
+    script_dir = Path(env.srcdir).joinpath(*play.SCRIPTS)
     file = Path(env.srcdir) / path
-    for source in (file, home / "still_run.mjs", *(home / "js" / "animation").glob("*.js")):
+    for source in (
+        file,
+        script_dir / "still_run.mjs",
+        *(script_dir / "js" / "animation").glob("*.js"),
+    ):
         env.note_dependency(str(source))
     try:
         trace = json.loads(file.read_text(encoding="utf-8"))
@@ -42,7 +46,7 @@ def figure(directive: SphinxDirective, path: Path, alt: str, caption: str) -> li
     description = text(alt, "a recorded run, for those who can't see it")
     request = {"trace": trace, "ident": ident, "description": description}
     drawn = subprocess.run(
-        ["node", home / "still_run.mjs"],
+        ["node", script_dir / "still_run.mjs"],
         input=json.dumps(request | {"words": env.config.book_words}),
         capture_output=True,
         encoding="utf-8",
@@ -51,9 +55,9 @@ def figure(directive: SphinxDirective, path: Path, alt: str, caption: str) -> li
         raise directive.error(f"{path} cannot be drawn — {drawn.stderr.strip()[-400:]}")
     title = words(directive.state, caption, directive.lineno, "caption of a recorded run")
     origin = raw(f' <span class="from-run">{_("Drawn from a run of the code.")}</span>')
-    below = make("figcaption", make("span", *title, class_="scene-title"), origin)
+    figcaption = make("figcaption", make("span", *title, class_="scene-title"), origin)
     body = raw(_element(trace, description, **json.loads(drawn.stdout)))
-    return [make("figure", body, below, class_="scene recorded-run", id=ident)]
+    return [make("figure", body, figcaption, class_="scene recorded-run", id=ident)]
 
 
 def _element(trace: dict[str, Any], description: str, chart: str, story: list[str]) -> str:

@@ -139,9 +139,13 @@ def windows(rows, height, window=WINDOW):
     """Splits a picture's height into nearly equal ranges, without cutting through a row."""
     begin, found = rows[0] - 8, []
     for left in range(math.ceil((height - begin) / window), 0, -1):
-        aim = begin + (height - begin) / left
-        below = [row for row in rows if row > begin + 8]
-        end = min(below, key=lambda row: abs(row - aim)) if left > 1 and below else height
+        target = begin + (height - begin) / left
+        later_rows = [row for row in rows if row > begin + 8]
+        end = (
+            min(later_rows, key=lambda row: abs(row - target))
+            if left > 1 and later_rows
+            else height
+        )
         found.append((begin, end))
         begin = end
     return found
@@ -239,8 +243,8 @@ def _colours(srcdir):
     pages = (Path(srcdir) / "tools" / "site" / "static" / "book.css").read_text(encoding="utf-8")
     options = theme.furo_options()
     light, dark = (
-        "".join(f"--{name}:{value};" for name, value in options[f"{which}_css_variables"].items())
-        for which in ("light", "dark")
+        "".join(f"--{name}:{value};" for name, value in options[f"{scheme}_css_variables"].items())
+        for scheme in ("light", "dark")
     )
     return (
         f'body{{{light}}}body[data-theme="dark"]{{{dark}}}'

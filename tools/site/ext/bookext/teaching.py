@@ -73,9 +73,9 @@ class Syllabus(SphinxDirective):
     }
 
     def run(self):
-        holder = nodes.Element()
-        self.state.nested_parse(self.content, self.content_offset, holder)
-        if len(holder) != 1 or not isinstance(holder[0], nodes.field_list):
+        container = nodes.Element()
+        self.state.nested_parse(self.content, self.content_offset, container)
+        if len(container) != 1 or not isinstance(container[0], nodes.field_list):
             raise self.error("a syllabus may contain only rows — write :channels log: and a note")
         limits = [self.options.get(name) for name in ("lecture", "lab")]
         if None in limits:
@@ -88,7 +88,7 @@ class Syllabus(SphinxDirective):
         self.env.note_dependency(str(milestones.FILE))
         notes = [
             [node for node in field[1] if not isinstance(node, nodes.field_list)]
-            for field in holder[0]
+            for field in container[0]
         ]
         return [self.table(weeks, notes), self.limits(*limits), *self.command()]
 
@@ -161,9 +161,9 @@ class Milestones(SphinxDirective):
     def run(self) -> list[nodes.Node]:
         self.env.note_dependency(str(milestones.FILE))
         lines = [line for each in milestones.load_all().values() for line in _section(each)]
-        holder = nodes.Element()
-        nested_parse_with_titles(self.state, StringList(lines, str(milestones.FILE)), holder)
-        return holder.children
+        container = nodes.Element()
+        nested_parse_with_titles(self.state, StringList(lines, str(milestones.FILE)), container)
+        return container.children
 
 
 def _section(milestone: milestones.Milestone) -> list[str]:

@@ -17,7 +17,7 @@ from weave.story import Story
 from weave.trees.diff import ELIDED
 from weave.trees.history import History
 
-WAITING = "exercises_to_offer"  # a key of the page's temporary data
+PENDING_KEY = "exercises_to_offer"  # a key of the page's temporary data
 
 
 def fills(story: Story, slug: str) -> list[Exercise]:
@@ -27,7 +27,7 @@ def fills(story: Story, slug: str) -> list[Exercise]:
     return [exercise for file in files if (exercise := model.load(file.parent)).kind == "fill"]
 
 
-def answered(exercise: Exercise, excerpt: Excerpt, history: History) -> str:
+def revealed_function(exercise: Exercise, excerpt: Excerpt, history: History) -> str:
     """The name of a function that the exercise asks for and the excerpt shows, if there is one."""
     shown = [row.new for row in excerpt.rows if row.new and row.kind != ELIDED]
     for hole in exercise.holes:
@@ -43,15 +43,15 @@ def offers(app: Sphinx, directive: base.WeaveDirective, excerpt: Excerpt) -> lis
     if "bookext.course" in app.extensions:
         return []
     history, data = base.history(), app.env.temp_data
-    if WAITING not in data:
+    if PENDING_KEY not in data:
         try:
-            data[WAITING] = fills(history.story, app.env.docname.removeprefix("chapters/"))
+            data[PENDING_KEY] = fills(history.story, app.env.docname.removeprefix("chapters/"))
         except Refusal:  # the directive `exercises` reports it
-            data[WAITING] = []
+            data[PENDING_KEY] = []
     found = []
-    for exercise in list(data[WAITING]):
-        if name := answered(exercise, excerpt, history):
-            data[WAITING].remove(exercise)
+    for exercise in list(data[PENDING_KEY]):
+        if name := revealed_function(exercise, excerpt, history):
+            data[PENDING_KEY].remove(exercise)
             page = directive.page_uri(f"chapters/{exercise.chapter}")
             text = _(
                 "`Try it first <{link}>`__: write ``{name}`` yourself before you read it.",

@@ -358,7 +358,7 @@ def test_contrast(page, picture):
 
 def test_room_map_lights_what_is_asked():
     picture = roommap.svg(GALLERY, {"csp"}, {"base", "csp"}, "m")
-    dark = [room for room in pictures.ROOMS if room not in ("base", "csp")]
+    dark = [room for room in pictures.MODULES if room not in ("base", "csp")]
     for svg in re.findall(r"<svg.*?</svg>", picture, flags=re.S):
         root = ET.fromstring(svg)
         assert (
@@ -372,7 +372,7 @@ def test_room_map_lights_what_is_asked():
 def test_every_room_of_the_map_says_what_is_in_it():
     wide = roommap.svg(GALLERY, set(), set(), "m").partition("</svg>")[0]
     floors = re.findall(r'<g class="room floor.*?</g>', wide)
-    assert len(floors) == len(pictures.ROOMS)
+    assert len(floors) == len(pictures.MODULES)
     assert all("room-say" in floor for floor in floors), "see `says` in tools/drawing/rooms.js"
 
 

@@ -12,7 +12,7 @@ def offered(slug):
         (exercise.id, name)
         for excerpt in shown(history, history.story.chapter(slug))
         for exercise in try_first.fills(history.story, slug)
-        if (name := try_first.answered(exercise, excerpt, history))
+        if (name := try_first.revealed_function(exercise, excerpt, history))
     ]
 
 

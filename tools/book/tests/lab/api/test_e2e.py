@@ -19,6 +19,6 @@ def test_a_failure_without_a_reason_is_listed_first(monkeypatch):
 
 
 def test_the_tests_of_authentication_must_pass():
-    assert not e2e.why_not("TestCtlV3AuthSnapshot")
-    assert not e2e.why_not("TestEtcdPeerCNAuth")
-    assert not e2e.why_not("TestWatchDelayForEvent")
+    assert not e2e.failure_reason("TestCtlV3AuthSnapshot")
+    assert not e2e.failure_reason("TestEtcdPeerCNAuth")
+    assert not e2e.failure_reason("TestWatchDelayForEvent")

@@ -8,7 +8,7 @@ import pytest
 
 from book.lab.api import etcd_wrapper
 from book.lab.api.relay import Relay
-from book.lab.api.robustness import CHECKED, CUT, GAVE_UP, Report
+from book.lab.api.robustness import CHECKED, CUT, FAILPOINT_TIMEOUT, Report
 
 
 def test_a_relay_closes_connections_while_its_member_is_down_and_then_forwards_again():
@@ -42,10 +42,10 @@ def test_a_member_listens_behind_its_relay(tmp_path):
 @pytest.mark.parametrize(
     ("failpoint", "output", "is_wrong"),
     [
-        (CUT, [GAVE_UP, *CHECKED], False),
-        (CUT, [GAVE_UP, *CHECKED[1:]], True),
+        (CUT, [FAILPOINT_TIMEOUT, *CHECKED], False),
+        (CUT, [FAILPOINT_TIMEOUT, *CHECKED[1:]], True),
         (CUT, CHECKED, True),
-        ("MemberReplace", [GAVE_UP, *CHECKED], True),
+        ("MemberReplace", [FAILPOINT_TIMEOUT, *CHECKED], True),
     ],
 )
 def test_a_failed_partition_is_tolerated_only_if_all_validations_pass(failpoint, output, is_wrong):

@@ -19,7 +19,7 @@ class Fake(KvConnection):
         self.answers = list(answers)
         self.link = SimpleNamespace(sock=1, close=lambda: None)  # type: ignore[assignment]
 
-    def ask(self, key: str, value: str | None) -> Reply | None:
+    def send_request(self, key: str, value: str | None) -> Reply | None:
         answer = self.answers.pop(0)
         if isinstance(answer, Exception):
             raise answer

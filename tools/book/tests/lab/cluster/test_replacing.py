@@ -40,7 +40,7 @@ class Other(Member):
     def start(self):
         self.is_started = True
 
-    def ask(self, path, method="GET", body=None):
+    def send_request(self, path, method="GET", body=None):
         if method == "GET":
             return {"health": "true"} if path == "/health" else [dict(each) for each in self.listed]
         self.requests.append(f"{method} {path}")

@@ -64,12 +64,12 @@ def correct(language):
 
 def tutorial(scratch):
     """The tutorial's solution with a Makefile. Its JSON glue is compiled once, as a library."""
-    step_programs.lay(scratch, steps.solution(6), ("protocol.cpp",))
+    step_programs.write_sources(scratch, steps.solution(6), ("protocol.cpp",))
     subprocess.run(["ar", "rc", "glue.a", "glue/protocol.cpp.o"], cwd=scratch, check=True)
     names = ("raft.cpp", "node.hpp", "glue/bind.cpp", "glue/bound_raft.hpp")
     files = {name: (scratch / name).read_text() for name in names}
     for name in ("glue/main.cpp", "glue/protocol.hpp"):
-        files[name] = (steps.HOME / name).read_text()
+        files[name] = (steps.STEPS_DIR / name).read_text()
     features = '{"persistence", "exactly-once", "snapshots"}'
     files = edited(files, "glue/main.cpp", "{argv + 1, argv + argc}", features)
     make = "raft:\n\t$(CXX) -std=c++20 -DSTEP=6 -I. glue/bind.cpp glue/main.cpp glue.a -o raft\n"

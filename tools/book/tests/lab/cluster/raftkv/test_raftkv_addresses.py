@@ -23,7 +23,7 @@ def begin_with_data(cluster: list[Member]) -> None:
         assert request(member, "GET", "/kv/colour") == "blue"
 
     def have_published() -> bool:
-        statuses = [member.ask("/status") or {"members": [{}]} for member in cluster]
+        statuses = [member.send_request("/status") or {"members": [{}]} for member in cluster]
         return all("clientURLs" in each for status in statuses for each in status["members"])
 
     wait_until(have_published, "all members have published their client URLs")
@@ -50,7 +50,7 @@ def test_initial_flags_are_ignored_once_there_is_data(new_members: NewMembers) -
     three.command += ["--initial-cluster", "nonsense"]
     three.command += ["--listen-peer-urls", three.peer.replace("127.0.0.1", "0.0.0.0")]
     restart(cluster)
-    assert len(two.ask("/status")["members"]) == 3
+    assert len(two.send_request("/status")["members"]) == 3
 
 
 def test_a_joined_member_restarts_with_only_itself_listed(new_members: NewMembers) -> None:

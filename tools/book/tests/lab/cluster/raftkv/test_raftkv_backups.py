@@ -90,7 +90,7 @@ def test_a_restored_cluster_has_the_backups_data_and_excludes_an_original_member
     request(restored[1], "PUT", "/kv/colour", b"green")
     original.members[0].start()
     assert request(restored[1], "GET", "/kv/colour") == "green"
-    assert (original.members[0].ask("/status") or {}).get("lead", "0") == "0"
+    assert (original.members[0].send_request("/status") or {}).get("lead", "0") == "0"
 
 
 def test_the_last_surviving_directory_starts_a_new_cluster(

@@ -30,7 +30,7 @@ def await_client_urls(cluster: list[Member]) -> None:
     """A member's client URL in the log is the evidence that the member has run."""
 
     def are_known() -> bool:
-        statuses = [member.ask("/status") or {"members": [{}]} for member in cluster]
+        statuses = [member.send_request("/status") or {"members": [{}]} for member in cluster]
         return all("clientURLs" in each for status in statuses for each in status["members"])
 
     wait_until(are_known, "all members have published their client URLs")
@@ -94,7 +94,7 @@ def test_a_wiped_member_does_not_elect_a_lagging_one(cluster: list[Member]) -> N
         lambda: "is waiting for" in log_of(wiped) or not wiped.is_up,
         "the wiped member waits or exits",
     )
-    assert (lagging.ask("/status") or {}).get("lead", "0") == "0"
+    assert (lagging.send_request("/status") or {}).get("lead", "0") == "0"
     one.start()
     wait_until(lambda: not wiped.is_up, "the wiped member exits")
     assert "remove the member and add it again" in log_of(wiped)
@@ -106,7 +106,7 @@ def test_an_older_copy_of_a_directory_is_rejected_at_every_start(cluster: list[M
     one, two, three = cluster
 
     def leader_knows_all_logs() -> bool:
-        statuses = [member.ask("/status") or {} for member in (one, three)]
+        statuses = [member.send_request("/status") or {} for member in (one, three)]
         matches = [{peer["match"] for peer in s.get("progress", {}).values()} for s in statuses]
         return any(len(each) == 1 for each in matches)
 
@@ -173,7 +173,9 @@ def test_a_replaced_member_starts_although_a_lagging_peer_knows_only_its_old_id(
     five = new_members(5)
     members.begin(five)
     # A starting member asks the peer with the lowest ID first.
-    lagging, replaced, three, *lost = sorted(five, key=lambda m: int(m.ask("/status")["id"], 16))
+    lagging, replaced, three, *lost = sorted(
+        five, key=lambda m: int(m.send_request("/status")["id"], 16)
+    )
     request(three, "PUT", "/kv/colour", b"blue")
     await_client_urls([three])
     kill(lagging)
@@ -182,7 +184,7 @@ def test_a_replaced_member_starts_although_a_lagging_peer_knows_only_its_old_id(
     kill(*five)
     lagging.start()
     three.start()
-    wait_until(lambda: lagging.ask("/members"), "the lagging member responds")
+    wait_until(lambda: lagging.send_request("/members"), "the lagging member responds")
     replaced.start()
     members.await_leader([lagging, replaced, three])
     assert request(lagging, "GET", "/kv/colour") == "red"

@@ -176,7 +176,9 @@ def test_a_slow_client_does_not_prevent_the_shutdown(new_members: NewMembers) ->
     members.begin([member])
     with socket.create_connection((place.host, place.port)) as slow:
         slow.sendall(b"GET /")
-        member.ask("/status")  # connections are accepted in order, so `slow` is accepted now
+        member.send_request(
+            "/status"
+        )  # connections are accepted in order, so `slow` is accepted now
         member.send(signal.SIGTERM)
         end = time.monotonic() + 15
         while member.is_up and time.monotonic() < end:

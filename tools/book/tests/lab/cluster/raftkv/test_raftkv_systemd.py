@@ -35,7 +35,7 @@ def test_new_members_can_be_started_one_after_another(
             assert systemd.recv(100) == b"STOPPING=1"
         cluster[0].start()  # a restart without a quorum
         assert systemd.recv(100) == b"READY=1"
-        assert "name" in cluster[0].ask("/status")
+        assert "name" in cluster[0].send_request("/status")
 
 
 def test_a_missing_socket_is_only_logged(new_members: NewMembers, tmp_path: Path) -> None:

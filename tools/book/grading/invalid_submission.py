@@ -7,6 +7,6 @@ from book.common.refusal import Refusal
 REFUSED = "refused: "  # the start of the feedback on an answer that was not run
 
 
-class Unfit(Refusal):
+class InvalidSubmission(Refusal):
     """A fault that the student can fix. The answer gets no points, and the feedback gives the
     reason. Any other Refusal is a fault of the course or the machine, and affects no mark."""

@@ -1,7 +1,4 @@
-"""Replaces the body of each new function of a stage with a stub, and recognizes such stubs.
-
-The code calls a stub a hole, as exercise.toml does.
-"""
+"""Replaces the body of each new function of a stage with a stub, and recognizes such stubs."""
 
 from __future__ import annotations
 
@@ -15,8 +12,8 @@ from weave.pages.coverage import exempt
 from weave.trees.emit import SOURCES
 
 # The header that defines `yoursToWrite`. The book's CMakeLists.txt includes it in every source.
-STOPPER = "code/yours.hpp"
-STOPS = "\n".join(
+STUB_HEADER = "code/yours.hpp"
+STUB_HEADER_TEXT = "\n".join(
     Path(__file__).with_name(name).read_text(encoding="utf-8")
     for name in ("yours.hpp", "printers.hpp")
 )
@@ -38,12 +35,12 @@ def new_names(path: str, text: str, before: str) -> set[str]:
 
 
 def new_functions(path: str, text: str, before: str) -> dict[str, Function]:
-    return {name: one for name, one in _new(path, text, before) if not one.stays}
+    return {name: one for name, one in _new(path, text, before) if not one.keeps_body}
 
 
-def whole(path: str, text: str, before: str) -> list[str]:
+def supplied_functions(path: str, text: str, before: str) -> list[str]:
     """Returns the new functions that get no stub, because the compiler needs their bodies."""
-    return [one.name for _, one in _new(path, text, before) if one.stays and "\n" in one.body]
+    return [one.name for _, one in _new(path, text, before) if one.keeps_body and "\n" in one.body]
 
 
 def _new(path: str, text: str, before: str) -> list[tuple[str, Function]]:
@@ -53,7 +50,7 @@ def _new(path: str, text: str, before: str) -> list[tuple[str, Function]]:
     return [(name, one) for name, one in new.items() if name not in old]
 
 
-def with_holes(
+def with_stubs(
     text: str,
     names: set[str],
     chapter: str,
@@ -65,11 +62,11 @@ def with_holes(
     (found,) = by_name([text])
     for name, one in sorted(found.items(), key=lambda pair: -pair[1].begin):
         if name in names:
-            text = text[: one.begin] + hole(one, chapter, wanted, notes(one)) + text[one.end :]
+            text = text[: one.begin] + stub_body(one, chapter, wanted, notes(one)) + text[one.end :]
     return text
 
 
-def hole(
+def stub_body(
     function: Function, chapter: str, wanted: Iterable[str] = (), notes: Iterable[str] = ()
 ) -> str:
     """Returns the stub for a function: the text between its braces."""
@@ -81,7 +78,7 @@ def hole(
     return "".join(f"\n{indent}  {line}" for line in lines) + f"\n{indent}"
 
 
-def untouched(body: str) -> bool:
+def is_unedited_stub(body: str) -> bool:
     """Whether `body` is still an unedited stub."""
     return bool(UNEDITED_STUB.fullmatch(body))
 
@@ -89,14 +86,14 @@ def untouched(body: str) -> bool:
 def filled(text: str, book: str, write: Callable[[str], str] = str) -> str:
     """Returns `text` with each unedited stub replaced by `write(body)`, where `body` is the
     book's."""
-    mine, books = by_name([text, book])
-    for name, one in sorted(mine.items(), key=lambda pair: -pair[1].begin):
-        if name in books and untouched(one.body):
+    written, books = by_name([text, book])
+    for name, one in sorted(written.items(), key=lambda pair: -pair[1].begin):
+        if name in books and is_unedited_stub(one.body):
             text = text[: one.begin] + write(books[name].body) + text[one.end :]
     return text
 
 
-def left(text: str) -> Iterator[tuple[int, str]]:
+def find_stubs(text: str) -> Iterator[tuple[int, str]]:
     """Yields the line number and the function name of each stub in a file."""
     for found in CALL.finditer(text):
         yield text.count("\n", 0, found.start()) + 1, found["name"]

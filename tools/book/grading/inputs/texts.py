@@ -20,7 +20,7 @@ COLOURS = (
 ).split()
 
 
-class Draft:
+class VariantTexts:
     """Edits apply to the program, the brief, the starter and the hints alike."""
 
     def __init__(self, exercise: Exercise, seed: int) -> None:
@@ -50,12 +50,12 @@ class Draft:
 
     def replace(self, changes: Mapping[str, str]) -> None:
         """Makes all changes at once. Whole words match, whatever white space separates them."""
-        olds = sorted(changes, key=len, reverse=True)
-        pattern = re.compile("|".join(f"({_phrase(old)})" for old in olds))
-        unused = set(olds)
+        phrases = sorted(changes, key=len, reverse=True)
+        pattern = re.compile("|".join(f"({_phrase(old)})" for old in phrases))
+        unused = set(phrases)
 
         def changed(found: re.Match[str]) -> str:
-            old = olds[(found.lastindex or 1) - 1]
+            old = phrases[(found.lastindex or 1) - 1]
             unused.discard(old)
             return changes[old]
 
