@@ -46,7 +46,7 @@ Recorder::Recorder(std::string title, std::vector<Lane> lanes,
 
 void Recorder::turn() {
   explore::scheduler().point(stage_);
-  explore::scheduler().wrote(stage_);
+  explore::scheduler().recordWrite(stage_);
 }
 
 void Recorder::took() {
@@ -76,7 +76,7 @@ void Recorder::openAfter(const char* lane, Kind kind, const char* channel) {
 }
 
 void Recorder::close() {
-  while (explore::scheduler().othersGoOn()) continue;
+  while (explore::scheduler().runOthers()) continue;
   isClosed_ = true;
 }
 
@@ -98,24 +98,25 @@ void Recorder::on(const csp::Event& event) {
 // Chooses, in this order of preference: a thread that is parking, because a select queues
 // several waiters before it blocks; the lane of the next turn; or the runnable lane that
 // had the latest event, because it may hold a lock that the next lane needs.
-int Recorder::choose(const explore::Fork& fork) {
-  if (fork.who == nullptr || opening_ || isClosed_) return 0;
+int Recorder::choose(const explore::Decision& decision) {
+  if (decision.threads == nullptr || opening_ || isClosed_) return 0;
   if (could_.size() <= size()) could_.resize(size() + 1);
-  std::vector<std::string> ways;
-  for (int way = 0; way < fork.ways; ++way) {
-    const bool isTime = fork.who[way] == explore::kTime;
-    ways.push_back(isTime ? "" : explore::scheduler().nameOf(fork.who[way]));
-    if (!isTime) could_[size()].insert(ways.back());
+  std::vector<std::string> lanes;
+  for (int choice = 0; choice < decision.ways; ++choice) {
+    const bool isTime = decision.threads[choice] == explore::kAdvanceClock;
+    lanes.push_back(isTime ? "" : explore::scheduler().nameOf(decision.threads[choice]));
+    if (!isTime) could_[size()].insert(lanes.back());
   }
-  const auto wayOf = [&](const std::string& lane) {
+  const auto choiceOf = [&](const std::string& lane) {
     if (lane.empty()) return -1;
-    const auto found = std::ranges::find(ways, lane);
-    return found == ways.end() ? -1 : static_cast<int>(found - ways.begin());
+    const auto found = std::ranges::find(lanes, lane);
+    return found == lanes.end() ? -1 : static_cast<int>(found - lanes.begin());
   };
-  if (wayOf(falling_) >= 0) return wayOf(falling_);
-  if (size() < turns_.size() && wayOf(turns_[size()]) >= 0) return wayOf(turns_[size()]);
+  if (choiceOf(falling_) >= 0) return choiceOf(falling_);
+  if (size() < turns_.size() && choiceOf(turns_[size()]) >= 0)
+    return choiceOf(turns_[size()]);
   for (auto spoke = taken_.rbegin(); spoke != taken_.rend(); ++spoke) {
-    if (wayOf(*spoke) >= 0) return wayOf(*spoke);
+    if (choiceOf(*spoke) >= 0) return choiceOf(*spoke);
   }
   return 0;
 }

@@ -5,7 +5,7 @@
 
 #include "base/check.hpp"
 #include "explore/depth_first.hpp"
-#include "explore/order.hpp"
+#include "explore/schedule.hpp"
 #include "explore/scheduler.hpp"
 #include "explore/watchdog.hpp"
 
@@ -17,47 +17,47 @@ using Clock = std::chrono::steady_clock;
 // The time and the step count at the start of a search.
 struct Start {
   Clock::time_point moment = Clock::now();
-  std::uint64_t steps = scheduler().allSteps();
+  std::uint64_t steps = scheduler().totalSteps();
 };
 
 // Reads the clock only once in 256 runs, because that can take longer than a run.
-bool isOverBudget(const Start& start, const Limits& limits, std::uint64_t orders) {
-  if (scheduler().allSteps() - start.steps > limits.steps) return true;
-  if (orders % 256 != 0) return false;
+bool isOverBudget(const Start& start, const Limits& limits, std::uint64_t runs) {
+  if (scheduler().totalSteps() - start.steps > limits.steps) return true;
+  if (runs % 256 != 0) return false;
   return std::chrono::duration<double>(Clock::now() - start.moment).count() >
          limits.seconds;
 }
 
 }  // namespace
 
-Verdict explore(void (*program)(), Limits limits) {
+SearchResult explore(void (*program)(), Limits limits) {
   const Watchdog watchdog;
   const Start start;
-  Verdict verdict;
-  for (; verdict.preemptions <= limits.preemptions; ++verdict.preemptions) {
-    DepthFirst search(verdict.preemptions);
+  SearchResult result;
+  for (; result.preemptions <= limits.preemptions; ++result.preemptions) {
+    DepthFirst search(result.preemptions);
     do {
-      ++verdict.orders;
+      ++result.runs;
       if (scheduler().run(program, search) == End::Failed) {
-        verdict.failure = scheduler().failure();
-        verdict.order = orderOf(search.ways());
-        return verdict;
+        result.failure = scheduler().failure();
+        result.schedule = encodeSchedule(search.choices());
+        return result;
       }
-      if (isOverBudget(start, limits, verdict.orders)) return verdict;
+      if (isOverBudget(start, limits, result.runs)) return result;
     } while (search.next());
   }
-  verdict.preemptions = limits.preemptions;
-  verdict.isWhole = true;
-  return verdict;
+  result.preemptions = limits.preemptions;
+  result.isComplete = true;
+  return result;
 }
 
-Verdict replay(void (*program)(), const std::string& order) {
+SearchResult replay(void (*program)(), const std::string& schedule) {
   const Watchdog watchdog;
-  const auto ways = waysOf(order);
-  RAFT_CHECK(ways.has_value(), "a schedule consists of digits and lowercase letters");
-  Replay chooser(*ways);
+  const auto choices = decodeSchedule(schedule);
+  RAFT_CHECK(choices.has_value(), "a schedule consists of digits and lowercase letters");
+  Replay chooser(*choices);
   scheduler().run(program, chooser);
-  return {.failure = scheduler().failure(), .order = order, .orders = 1};
+  return {.failure = scheduler().failure(), .schedule = schedule, .runs = 1};
 }
 
 }  // namespace explore

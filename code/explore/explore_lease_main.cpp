@@ -11,12 +11,13 @@
 
 #include "explore/explore.hpp"
 #include "explore/lease_steps.hpp"
-#include "explore/order.hpp"
 #include "explore/pct.hpp"
+#include "explore/schedule.hpp"
 
 namespace {
 
-constexpr int kMaxPreemptions = 14;  // Known stores this number, plus 1, in four bits
+// VisitedStates stores the number of preemptions, plus 1, in four bits.
+constexpr int kMaxPreemptions = 14;
 constexpr int kMaxRuns = 1'000'000;
 
 int usage() {
@@ -37,12 +38,12 @@ std::optional<int> numberUpTo(int max, std::string_view text) {
   return number;
 }
 
-int report(const explore::Verdict& result) {
+int report(const explore::SearchResult& result) {
   if (result.failure.empty()) {
-    std::cout << "no failure; runs: " << result.orders << '\n';
+    std::cout << "no failure; runs: " << result.runs << '\n';
     return 0;
   }
-  std::cout << "run " << result.orders << ", schedule " << result.order
+  std::cout << "run " << result.runs << ", schedule " << result.schedule
             << ", violates: " << result.failure << '\n';
   return 1;
 }
@@ -80,7 +81,7 @@ int main(int argc, char** argv) {
     if (!runs) return usage();
     return report(explore::sample(program->plain, 1, static_cast<std::uint64_t>(*runs)));
   }
-  const auto choices = explore::waysOf(argv[3]);
+  const auto choices = explore::decodeSchedule(argv[3]);
   if (command != "replay" || !choices) return usage();
   return replay(*program, *choices);
 }

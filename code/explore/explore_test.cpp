@@ -14,19 +14,19 @@
 #include "csp/machine.hpp"
 #include "csp/wait_until.hpp"
 #include "explore/depth_first.hpp"
-#include "explore/order.hpp"
+#include "explore/schedule.hpp"
 #if STAGE >= RUN_LOOP
 #include "explore/pct.hpp"
 #endif
-#include "explore/retold.hpp"
 #include "explore/scheduler.hpp"
 #include "explore/test.hpp"
+#include "explore/traced_replay.hpp"
 
 namespace {
 
 using csp::Atomic;
 using csp::Mutex;
-using explore::Verdict;
+using explore::SearchResult;
 
 void addOneEach() {
   Atomic<int> sum = 0;
@@ -38,10 +38,10 @@ void addOneEach() {
 }
 
 TEST(Explore, FindsTheScheduleThatLosesAnUpdate) {
-  const Verdict verdict = explore::explore(&addOneEach);
-  EXPECT_EQ(verdict.failure, "no update is lost");
-  EXPECT_EQ(verdict.preemptions, 1);
-  EXPECT_EQ(explore::replay(&addOneEach, verdict.order).failure, verdict.failure);
+  const SearchResult result = explore::explore(&addOneEach);
+  EXPECT_EQ(result.failure, "no update is lost");
+  EXPECT_EQ(result.preemptions, 1);
+  EXPECT_EQ(explore::replay(&addOneEach, result.schedule).failure, result.failure);
   EXPECT_EQ(explore::replay(&addOneEach, "0").failure, "");
 }
 
@@ -59,13 +59,13 @@ TEST(Explore, InterceptsTheOperatorsAndWeakCasOfAnAtomic) {
 }
 
 TEST(Explore, ABoundOfZeroNeverInterruptsAThread) {
-  const Verdict verdict = explore::explore(&addOneEach, {.preemptions = 0});
-  EXPECT_EQ(verdict.failure, "");
-  EXPECT_TRUE(verdict.isWhole);
+  const SearchResult result = explore::explore(&addOneEach, {.preemptions = 0});
+  EXPECT_EQ(result.failure, "");
+  EXPECT_TRUE(result.isComplete);
 }
 
 TEST(Explore, NamesTheBlockedThreadsOfADeadlock) {
-  const Verdict verdict = explore::explore([] {
+  const SearchResult result = explore::explore([] {
     Mutex left;
     Mutex right;
     csp::Thread other([&] {
@@ -78,12 +78,12 @@ TEST(Explore, NamesTheBlockedThreadsOfADeadlock) {
     }
     other.join();
   });
-  EXPECT_EQ(verdict.failure,
+  EXPECT_EQ(result.failure,
             "deadlock: main waits for a mutex, thread 1 waits for a mutex");
 }
 
 TEST(Explore, FindsALostWakeUp) {
-  const Verdict verdict = explore::explore([] {
+  const SearchResult result = explore::explore([] {
     Mutex mutex;
     csp::Condition changed;
     csp::Thread other([&] { changed.notify_one(); });
@@ -92,11 +92,11 @@ TEST(Explore, FindsALostWakeUp) {
     lock.unlock();
     other.join();
   });
-  EXPECT_EQ(verdict.failure, "deadlock: main waits for a condition");
+  EXPECT_EQ(result.failure, "deadlock: main waits for a condition");
 }
 
 TEST(Explore, DetectsAUseAfterFree) {
-  const Verdict verdict = explore::explore([] {
+  const SearchResult result = explore::explore([] {
     auto* const flag = new Atomic<int>(0);
     csp::Thread other([=] {
       flag->exchange(1);
@@ -106,30 +106,30 @@ TEST(Explore, DetectsAUseAfterFree) {
     delete flag;  // the other thread may not have notified yet
     other.join();
   });
-  EXPECT_EQ(verdict.failure, "use after free of a shared object");
+  EXPECT_EQ(result.failure, "use after free of a shared object");
 }
 
 TEST(Explore, ReportsEndlessPollingAsALivelock) {
-  const Verdict verdict = explore::explore([] {
+  const SearchResult result = explore::explore([] {
     const Atomic<int> never = 0;
     while (never.load() == 0) csp::yield();
   });
-  EXPECT_EQ(verdict.failure, "livelock: threads poll without progress");
+  EXPECT_EQ(result.failure, "livelock: threads poll without progress");
 }
 
 TEST(Explore, ReportsACrashAsAFailure) {
-  const Verdict verdict = explore::explore([] {
-    Atomic<int*> place = nullptr;
+  const SearchResult result = explore::explore([] {
+    Atomic<int*> pointer = nullptr;
     int value = 1;
-    csp::Thread other([&] { place.store(&value); });
-    *const_cast<volatile int*>(place.load()) = 2;
+    csp::Thread other([&] { pointer.store(&value); });
+    *const_cast<volatile int*>(pointer.load()) = 2;
     other.join();
   });
-  EXPECT_EQ(verdict.failure, "the program crashes");
+  EXPECT_EQ(result.failure, "the program crashes");
 }
 
 TEST(Explore, MayAdvanceTheClockAtAnyPoint) {
-  const Verdict verdict = explore::explore([] {
+  const SearchResult result = explore::explore([] {
     const auto start = csp::Clock::now();
     Mutex mutex;
     csp::Condition never;
@@ -140,39 +140,40 @@ TEST(Explore, MayAdvanceTheClockAtAnyPoint) {
     RAFT_CHECK(csp::Clock::now() == start, "time stands still");
     sleeper.join();
   });
-  EXPECT_EQ(verdict.failure, "time stands still");
-  EXPECT_EQ(verdict.preemptions, 2);  // one runs the sleeper, one advances the clock
+  EXPECT_EQ(result.failure, "time stands still");
+  EXPECT_EQ(result.preemptions, 2);  // one runs the sleeper, one advances the clock
 }
 #if STAGE >= RUN_LOOP
 
 TEST(Explore, RandomSchedulesFindTheLostUpdate) {
-  const Verdict verdict = explore::sample(&addOneEach, 1, 1000);
-  EXPECT_EQ(verdict.failure, "no update is lost");
-  EXPECT_EQ(explore::replay(&addOneEach, verdict.order).failure, verdict.failure);
-  EXPECT_EQ(explore::sample(&addOneEach, 1, 1000).order, verdict.order);
+  const SearchResult result = explore::sample(&addOneEach, 1, 1000);
+  EXPECT_EQ(result.failure, "no update is lost");
+  EXPECT_EQ(explore::replay(&addOneEach, result.schedule).failure, result.failure);
+  EXPECT_EQ(explore::sample(&addOneEach, 1, 1000).schedule, result.schedule);
 }
 #endif
 
 // A reference search that tries every schedule within the bound, without pruning.
-class EveryOrder final : public explore::Chooser {
+class ReferenceSearch final : public explore::Chooser {
  public:
-  explicit EveryOrder(int preemptions) : preemptions_(preemptions) {
+  explicit ReferenceSearch(int preemptions) : preemptions_(preemptions) {
     path_.reserve(10'000);
   }
 
-  int choose(const explore::Fork& fork) override {
+  int choose(const explore::Decision& decision) override {
     if (depth_ == path_.size())
-      path_.push_back({.ways = fork.ways, .free = fork.expected});
-    return path_[depth_++].way;
+      path_.push_back({.choices = decision.ways, .free = decision.expected});
+    return path_[depth_++].choice;
   }
 
   bool next() {
     depth_ = 0;
     while (!path_.empty()) {
-      ++path_.back().way;
+      ++path_.back().choice;
       int spent = 0;
-      for (const Step& step : path_) spent += step.way >= step.free ? 1 : 0;
-      if (path_.back().way < path_.back().ways && spent <= preemptions_) return true;
+      for (const Step& step : path_) spent += step.choice >= step.free ? 1 : 0;
+      if (path_.back().choice < path_.back().choices && spent <= preemptions_)
+        return true;
       path_.pop_back();
     }
     return false;
@@ -180,9 +181,9 @@ class EveryOrder final : public explore::Chooser {
 
  private:
   struct Step {
-    int ways;
+    int choices;
     int free;
-    int way = 0;
+    int choice = 0;
   };
 
   int preemptions_;
@@ -207,11 +208,11 @@ void threeWriters() {
 TEST(Explore, PruningLosesNoOutcome) {
   for (int preemptions = 0; preemptions <= 2; ++preemptions) {
     std::set<int> all;
-    EveryOrder every(preemptions);
+    ReferenceSearch reference(preemptions);
     do {
-      ASSERT_EQ(explore::scheduler().run(&threeWriters, every), explore::End::Done);
+      ASSERT_EQ(explore::scheduler().run(&threeWriters, reference), explore::End::Done);
       all.insert(outcome);
-    } while (every.next());
+    } while (reference.next());
 
     std::set<int> found;
     explore::DepthFirst pruned(preemptions);
@@ -225,16 +226,16 @@ TEST(Explore, PruningLosesNoOutcome) {
 }
 
 TEST(Explore, TriesEveryResultOfARandomChoice) {
-  const Verdict verdict = explore::explore([] {
+  const SearchResult result = explore::explore([] {
     const int first = static_cast<int>(csp::roll(2));
     const int second = static_cast<int>(csp::roll(2));
     RAFT_CHECK(first + second < 2, "not both");
   });
-  EXPECT_EQ(verdict.failure, "not both");
+  EXPECT_EQ(result.failure, "not both");
 }
 
 TEST(Explore, RecoversFromAProgramWithTooManyThreads) {
-  const Verdict many = explore::explore([] {
+  const SearchResult many = explore::explore([] {
     std::vector<csp::Thread> threads;
     for (int i = 0; i < 8; ++i) threads.emplace_back([] {});
     for (csp::Thread& each : threads) each.join();
@@ -244,32 +245,32 @@ TEST(Explore, RecoversFromAProgramWithTooManyThreads) {
 }
 
 TEST(Explore, PollingWithProgressIsNotALivelock) {
-  const Verdict verdict = explore::explore([] {
+  const SearchResult result = explore::explore([] {
     Atomic<int> turn = 0;
     for (int i = 0; i < 70; ++i) {
       (void)csp::soon([] { return false; });
       turn.store(i);
     }
   });
-  EXPECT_EQ(verdict.failure, "");
+  EXPECT_EQ(result.failure, "");
 }
 
-TEST(Order, IsEncodedAndDecoded) {
-  EXPECT_EQ(explore::orderOf({}), "0");
-  EXPECT_EQ(explore::orderOf({0, 0, 1, 2, 0, 1, 0}), "2ab1a");
-  EXPECT_EQ(explore::waysOf("2ab1a"), (std::vector<int>{0, 0, 1, 2, 0, 1}));
-  EXPECT_EQ(explore::waysOf("2A"), std::nullopt);
+TEST(Schedule, IsEncodedAndDecoded) {
+  EXPECT_EQ(explore::encodeSchedule({}), "0");
+  EXPECT_EQ(explore::encodeSchedule({0, 0, 1, 2, 0, 1, 0}), "2ab1a");
+  EXPECT_EQ(explore::decodeSchedule("2ab1a"), (std::vector<int>{0, 0, 1, 2, 0, 1}));
+  EXPECT_EQ(explore::decodeSchedule("2A"), std::nullopt);
 }
 
-TEST(Retold, RecordsEachStepOfASchedule) {
+TEST(TracedReplay, RecordsEachStepOfASchedule) {
   const auto program = [] {
     const auto letters = csp::Channel<int>::make(0, "letters");
     explore::Thread sender("sender", [&] { letters.send(7); });
     letters.recv();
   };
-  explore::Retold retold("A letter", "0");
-  ASSERT_EQ(explore::scheduler().run(program, retold), explore::End::Done);
-  EXPECT_EQ(retold.json(), R"({"title":"A letter",
+  explore::TracedReplay traced("A letter", "0");
+  ASSERT_EQ(explore::scheduler().run(program, traced), explore::End::Done);
+  EXPECT_EQ(traced.json(), R"({"title":"A letter",
 "lanes":[{"id":"main","label":"main"},{"id":"sender","label":"sender"}],
 "channels":[],
 "events":[
@@ -289,11 +290,12 @@ void expectTheSum() {
 }
 
 TEST(Explored, ReportsAnExpectationThatFailsInOneSchedule) {
-  EXPECT_NONFATAL_FAILURE(explore::test::everyOrder(&expectTheSum), "an update is lost");
+  EXPECT_NONFATAL_FAILURE(explore::test::checkSchedules(&expectTheSum),
+                          "an update is lost");
 }
 
 TEST(Explored, SoonReturnsWhetherTheConditionBecameTrue) {
-  explore::test::everyOrder([] {
+  explore::test::checkSchedules([] {
     const auto letters = csp::Channel<int>::make();
     bool isSent = false;
     explore::Thread sender("sender", [&] {

@@ -15,25 +15,25 @@ namespace explore {
 namespace {
 
 constexpr std::size_t kRegionBytes = std::size_t{8} << 20U;  // mapped on first use
-constexpr std::size_t kArenaBytes = kRegionBytes * kMostThreads;
+constexpr std::size_t kArenaBytes = kRegionBytes * kMaxThreads;
 constexpr std::size_t kAlignment = 16;
 constexpr int kPoison = 0xDD;
 
 char* arena = nullptr;
-std::array<std::size_t, kMostThreads> used = {};
+std::array<std::size_t, kMaxThreads> used = {};
 int owner = kNoThread;
 
 bool isInArena(const void* memory) {
-  const char* const place = static_cast<const char*>(memory);
-  return arena != nullptr && place >= arena && place < arena + kArenaBytes;
+  const char* const address = static_cast<const char*>(memory);
+  return arena != nullptr && address >= arena && address < arena + kArenaBytes;
 }
 
 void* allocate(std::size_t size) {
   if (owner == kNoThread) return std::malloc(size == 0 ? 1 : size);
   std::size_t& taken = used[static_cast<std::size_t>(owner)];
-  char* const place = arena + kRegionBytes * static_cast<std::size_t>(owner) + taken;
+  char* const address = arena + kRegionBytes * static_cast<std::size_t>(owner) + taken;
   taken += (size + kAlignment - 1) / kAlignment * kAlignment;
-  return taken <= kRegionBytes ? place : nullptr;
+  return taken <= kRegionBytes ? address : nullptr;
 }
 
 }  // namespace

@@ -11,8 +11,8 @@
 #include "explore/depth_first.hpp"
 #include "explore/explore.hpp"
 #include "explore/lease_steps.hpp"
-#include "explore/order.hpp"
 #include "explore/pct.hpp"
+#include "explore/schedule.hpp"
 #include "explore/test.hpp"
 #include "explore/unpruned.hpp"
 
@@ -34,9 +34,10 @@ TEST(ExploreLease, ReplayRepeatsEveryRunOfASearch) {
   int failures = 0;
   do {
     const explore::LeaseRun run = explore::runAndRecord(kReelected, search);
-    if (run.end == explore::End::Enough) continue;
-    const std::string schedule = explore::orderOf(search.ways());
-    explore::Replay replay(explore::waysOf(schedule).value_or(std::vector<int>{}));
+    if (run.end == explore::End::Abandoned) continue;
+    const std::string schedule = explore::encodeSchedule(search.choices());
+    explore::Replay replay(
+        explore::decodeSchedule(schedule).value_or(std::vector<int>{}));
     const explore::LeaseRun again = explore::runAndRecord(kReelected, replay);
     EXPECT_EQ(again.accesses, run.accesses) << schedule;
     EXPECT_EQ(again.end, run.end) << schedule;
@@ -48,26 +49,28 @@ TEST(ExploreLease, ReplayRepeatsEveryRunOfASearch) {
 // INV-EVERY_ORDER-1
 TEST(ExploreLease, RandomSearchReportsAScheduleThatFailsAgain) {
   const auto program = &requestDuringDemotion<Variant::Naive>;
-  const explore::Verdict result = explore::sample(program, 1, 1000);
+  const explore::SearchResult result = explore::sample(program, 1, 1000);
   EXPECT_EQ(result.failure, kTtlCheck);
-  EXPECT_EQ(explore::replay(program, result.order).failure, kTtlCheck);
+  EXPECT_EQ(explore::replay(program, result.schedule).failure, kTtlCheck);
 }
 
 // INV-EVERY_ORDER-2
 TEST(ExploreLease, NaiveHandlerFailsWithOnePreemption) {
-  const explore::Verdict result =
+  const explore::SearchResult result =
       explore::explore(&requestDuringDemotion<Variant::Naive>);
   EXPECT_EQ(result.failure, kTtlCheck);
   EXPECT_EQ(result.preemptions, 1);
-  EXPECT_EQ(result.order, "1a");
+  EXPECT_EQ(result.schedule, "1a");
 }
 
 // INV-EVERY_ORDER-2
 TEST(ExploreLease, ReelectionNeedsThreePreemptions) {
-  const explore::Verdict two = explore::explore(kReelected.plain, {.preemptions = 2});
+  const explore::SearchResult two =
+      explore::explore(kReelected.plain, {.preemptions = 2});
   EXPECT_EQ(two.failure, "");
-  EXPECT_TRUE(two.isWhole);
-  const explore::Verdict five = explore::explore(kReelected.plain, {.preemptions = 5});
+  EXPECT_TRUE(two.isComplete);
+  const explore::SearchResult five =
+      explore::explore(kReelected.plain, {.preemptions = 5});
   EXPECT_EQ(five.failure, kTtlCheck);
   EXPECT_EQ(five.preemptions, 3);
 }
@@ -80,7 +83,7 @@ std::set<std::vector<explore::Seconds>> readsOfTheHandler(int bound, int& runs) 
   do {
     ++runs;
     const explore::LeaseRun run = explore::runAndRecord(kReelected, search);
-    if (run.end == explore::End::Enough) continue;
+    if (run.end == explore::End::Abandoned) continue;
     std::vector<explore::Seconds> values;
     for (const explore::Access& access : run.accesses) {
       if (access.isByMain) values.push_back(access.value);
@@ -104,10 +107,10 @@ TEST(ExploreLease, PruningSavesRunsAndLosesNoOutcome) {
 
 TEST(ExploreLease, PlainVariableHidesTheBugFromTheExplorer) {
   using Plain = explore::LeaseModel<csp::Atomic<bool>, explore::Seconds>;
-  const explore::Verdict result =
+  const explore::SearchResult result =
       explore::explore(&requestDuringDemotion<Variant::Naive, Plain>, {.preemptions = 8});
   EXPECT_EQ(result.failure, "");
-  EXPECT_TRUE(result.isWhole);
+  EXPECT_TRUE(result.isComplete);
 }
 
 }  // namespace

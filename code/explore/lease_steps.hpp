@@ -11,7 +11,7 @@
 
 #include "csp/machine.hpp"
 #include "csp/observe.hpp"
-#include "explore/fork.hpp"
+#include "explore/decision.hpp"
 #include "explore/lease_model.hpp"
 #include "explore/scheduler.hpp"
 

@@ -123,8 +123,8 @@ EXPLORE(LoopInManyOrders, AStopReleasesTheApplication) {
 
 TEST(LoopInRandomOrders, AllStopProgramsPass) {
   for (const auto program : {&stopTwice, &askAndStop, &campaignAndStop}) {
-    explore::test::judge(program,
-                         [](void (*again)()) { return explore::sample(again, 1, 300); });
+    explore::test::checkSchedulesWith(
+        program, [](void (*again)()) { return explore::sample(again, 1, 300); });
   }
 }
 

@@ -23,24 +23,24 @@ namespace explore {
 /// A chooser that always runs the runnable thread with the highest priority.
 class Pct final : public Chooser {
  public:
-  /// `forks` is an estimate of the number of decisions in a run.
-  Pct(std::uint64_t seed, std::size_t forks);
+  /// `decisions` is an estimate of the number of decisions in a run.
+  Pct(std::uint64_t seed, std::size_t decisions);
 
-  int choose(const Fork& fork) override;
+  int choose(const Decision& decision) override;
 
   /// Returns the choices made so far.
-  const std::vector<int>& ways() const { return ways_; }
+  const std::vector<int>& choices() const { return choices_; }
 
  private:
   static constexpr int kChangePoints = 2;
 
   base::Random random_;
-  std::array<std::uint32_t, kMostThreads + 1> priorities_;  // the highest runs first
-  std::array<std::size_t, kChangePoints> changePoints_;     // indexes of decisions
-  std::vector<int> ways_;
+  std::array<std::uint32_t, kMaxThreads + 1> priorities_;  // the highest runs first
+  std::array<std::size_t, kChangePoints> changePoints_;    // indexes of decisions
+  std::vector<int> choices_;
 };
 
-/// Tries up to `orders` random schedules, and stops at the first failure.
-Verdict sample(void (*program)(), std::uint64_t seed, std::uint64_t orders);
+/// Tries up to `runs` random schedules, and stops at the first failure.
+SearchResult sample(void (*program)(), std::uint64_t seed, std::uint64_t runs);
 
 }  // namespace explore

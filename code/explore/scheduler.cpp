@@ -2,8 +2,8 @@
 //
 // Two schedules that differ only in the order of independent operations reach the same
 // state. To detect that, each operation is hashed together with the history of its thread
-// and of its object. The sum of these hashes, `past_`, does not depend on the order of
-// independent operations, so a chooser can abandon a run whose sum it has seen before.
+// and of its object. The sum of these hashes, `historyHash_`, does not depend on the
+// order of independent operations, so a chooser can abandon a run with a known sum.
 #include "explore/scheduler.hpp"
 
 #include <algorithm>
@@ -28,9 +28,9 @@ void checkFailed(const char* condition, const char* why, const char* file, int l
 namespace explore {
 namespace {
 
-constexpr std::uint64_t kMostSteps = 50'000;
+constexpr std::uint64_t kMaxSteps = 50'000;
 constexpr int kMaxIdlePolls = 64;
-constexpr std::array<const char*, kMostThreads> kNames = {
+constexpr std::array<const char*, kMaxThreads> kNames = {
     "main",     "thread 1", "thread 2", "thread 3",
     "thread 4", "thread 5", "thread 6", "thread 7"};
 
@@ -39,14 +39,14 @@ std::uint64_t mix(std::uint64_t x) {
   return x ^ (x >> 32U);
 }
 
-std::uint64_t addressOf(const void* thing) {
-  return reinterpret_cast<std::uintptr_t>(thing);
+std::uint64_t addressOf(const void* object) {
+  return reinterpret_cast<std::uintptr_t>(object);
 }
 
 }  // namespace
 
-Thing::~Thing() {
-  if (scheduler().isRunning()) scheduler().wrote(*this);
+SharedObject::~SharedObject() {
+  if (scheduler().isRunning()) scheduler().recordWrite(*this);
   *const_cast<volatile std::uint32_t*>(&alive_) = 0;  // volatile keeps this store
 }
 
@@ -55,7 +55,7 @@ End Scheduler::run(void (*program)(), Chooser& chooser) {
   Stack& first = stackOf(0);
   first.rewind();
   allocateFor(0);
-  change(caller_, first.place);
+  switchContext(caller_, first.saved);
   return end_;
 }
 
@@ -64,17 +64,17 @@ void Scheduler::reset(void (*program)(), Chooser& chooser) {
   isFailurePending_ = false;
   for (int thread = 0; thread < threadCount_; ++thread) {
     threads_[index(thread)] = {};
-    ends_[index(thread)].written_ = ends_[index(thread)].read_ = 0;
+    threadExits_[index(thread)].written_ = threadExits_[index(thread)].read_ = 0;
   }
   singletons_ = {};
   clock_.written_ = clock_.read_ = 0;
   now_ = Time{0};
-  allSteps_ += steps_ + 1;
-  past_ = writes_ = steps_ = 0;
+  totalSteps_ += steps_ + 1;
+  historyHash_ = writes_ = steps_ = 0;
   idlePolls_ = 0;
   threadCount_ = liveThreads_ = 1;
   threads_[0].state = State::Ready;
-  threads_[0].past = 1;
+  threads_[0].historyHash = 1;
   threads_[0].name = kNames[0];
   csp::nameThread(kNames[0]);
   current_ = 0;
@@ -84,7 +84,7 @@ void Scheduler::reset(void (*program)(), Chooser& chooser) {
 }
 
 Stack& Scheduler::stackOf(int thread) {
-  static std::array<Stack, kMostThreads> stacks{
+  static std::array<Stack, kMaxThreads> stacks{
       Stack(&runThread), Stack(&runThread), Stack(&runThread), Stack(&runThread),
       Stack(&runThread), Stack(&runThread), Stack(&runThread), Stack(&runThread)};
   return stacks[index(thread)];
@@ -103,10 +103,10 @@ void Scheduler::runThread() {
 }
 
 void Scheduler::endThread() {
-  Thing& end = ends_[index(current_)];
-  point(end);
-  wrote(end);
-  wakeAll(end);
+  SharedObject& threadExit = threadExits_[index(current_)];
+  point(threadExit);
+  recordWrite(threadExit);
+  wakeAll(threadExit);
   current().state = State::Ended;
   if (!current().isDetached) --liveThreads_;
   if (liveThreads_ == 0) finish(End::Done);
@@ -118,7 +118,7 @@ void Scheduler::finish(End end) {
   chooser_ = nullptr;
   allocateFor(kNoThread);
   csp::nameThread("");
-  leave(caller_);
+  resumeContext(caller_);
 }
 
 void Scheduler::fail(const std::string& why) {
@@ -139,30 +139,30 @@ const char* Scheduler::nameOf(int thread) const {
   return thread == current_ ? csp::threadName() : threads_[index(thread)].name;
 }
 
-void Scheduler::point(const Thing& thing) {
+void Scheduler::point(const SharedObject& object) {
   if (!isRunning()) return;
   if (isFailurePending_) finish(End::Failed);
-  if (++steps_ > kMostSteps) fail("livelock: the run exceeds the step limit");
+  if (++steps_ > kMaxSteps) fail("livelock: the run exceeds the step limit");
   next(true, false);
-  if (thing.alive_ != Thing::kAlive) fail("use after free of a shared object");
+  if (object.alive_ != SharedObject::kAlive) fail("use after free of a shared object");
 }
 
-void Scheduler::happened(std::uint64_t what) {
-  current().past = mix(current().past * 31 + what);
-  past_ += current().past;
+void Scheduler::hashOperation(std::uint64_t what) {
+  current().historyHash = mix(current().historyHash * 31 + what);
+  historyHash_ += current().historyHash;
 }
 
-void Scheduler::read(Thing& thing) {
+void Scheduler::recordRead(SharedObject& object) {
   if (!isRunning()) return;
-  happened(addressOf(&thing) ^ mix(thing.written_));
-  thing.read_ += current().past;
+  hashOperation(addressOf(&object) ^ mix(object.written_));
+  object.read_ += current().historyHash;
 }
 
-void Scheduler::wrote(Thing& thing) {
+void Scheduler::recordWrite(SharedObject& object) {
   if (!isRunning()) return;
-  happened(addressOf(&thing) ^ mix(thing.written_ + thing.read_ * 3 + 1));
-  thing.written_ = current().past;
-  thing.read_ = 0;
+  hashOperation(addressOf(&object) ^ mix(object.written_ + object.read_ * 3 + 1));
+  object.written_ = current().historyHash;
+  object.read_ = 0;
   ++writes_;
   ++current().writes;
   idlePolls_ = 0;
@@ -184,49 +184,49 @@ bool Scheduler::isTimeoutPending() const {
       [](const Thread& t) { return t.state == State::Asleep && t.until != kNever; });
 }
 
-int Scheduler::ways(bool mayStay, std::array<int, kMostThreads + 1>& who) const {
+int Scheduler::listRunnable(bool mayStay, std::array<int, kMaxThreads + 1>& out) const {
   int count = 0;
-  if (mayStay) who[index(count++)] = current_;
+  if (mayStay) out[index(count++)] = current_;
   for (int thread = 0; thread < threadCount_; ++thread) {
     if (mayStay && thread == current_) continue;
-    if (isRunnable(threads_[index(thread)])) who[index(count++)] = thread;
+    if (isRunnable(threads_[index(thread)])) out[index(count++)] = thread;
   }
   return count;
 }
 
-std::uint64_t Scheduler::pastOf(bool isExpected, const int* who, int count) const {
-  std::uint64_t past = past_ + (isExpected ? 0 : index(current_) + 1);
-  for (int i = 0; i < count; ++i) past = mix(past + index(who[i]));
+std::uint64_t Scheduler::stateHash(bool isVoluntary, const int* ids, int count) const {
+  std::uint64_t hash = historyHash_ + (isVoluntary ? 0 : index(current_) + 1);
+  for (int i = 0; i < count; ++i) hash = mix(hash + index(ids[i]));
   for (int thread = 0; thread < threadCount_; ++thread) {
     const Thread& each = threads_[index(thread)];
-    past = past * 4 + (hasUnseenWrites(each) ? 1 : 0) + (each.wasWoken ? 2 : 0);
+    hash = hash * 4 + (hasUnseenWrites(each) ? 1 : 0) + (each.wasWoken ? 2 : 0);
   }
-  return mix(past);
+  return mix(hash);
 }
 
 // Advancing the clock is the last choice, and counts as a preemption if a thread can run.
-void Scheduler::next(bool mayStay, bool isExpected) {
-  std::array<int, kMostThreads + 1> who;
+void Scheduler::next(bool mayStay, bool isVoluntary) {
+  std::array<int, kMaxThreads + 1> threads;
   while (true) {
-    const int threads = ways(mayStay, who);
-    int count = threads;
-    if (isTimeoutPending()) who[index(count++)] = kTime;
+    const int runnable = listRunnable(mayStay, threads);
+    int count = runnable;
+    if (isTimeoutPending()) threads[index(count++)] = kAdvanceClock;
     if (count == 0) {
-      stuck();
+      handleNoRunnableThread();
       continue;
     }
-    int way = 0;
+    int choice = 0;
     if (count > 1) {
-      way = chooser_->choose({.ways = count,
-                              .expected = isExpected ? std::max(threads, 1) : 1,
-                              .past = pastOf(isExpected, who.data(), count),
-                              .who = who.data()});
-      if (way == Chooser::kEnough) finish(End::Enough);
+      choice = chooser_->choose({.ways = count,
+                                 .expected = isVoluntary ? std::max(runnable, 1) : 1,
+                                 .past = stateHash(isVoluntary, threads.data(), count),
+                                 .threads = threads.data()});
+      if (choice == Chooser::kAbandon) finish(End::Abandoned);
     }
-    if (who[index(way)] != kTime) return switchTo(who[index(way)]);
-    passTime();
+    if (threads[index(choice)] != kAdvanceClock) return switchTo(threads[index(choice)]);
+    advanceClock();
     mayStay = isRunnable(current());
-    isExpected = true;
+    isVoluntary = true;
   }
 }
 
@@ -239,11 +239,11 @@ void Scheduler::switchTo(int thread) {
   current_ = thread;
   csp::nameThread(chosen.name);
   allocateFor(thread);
-  change(from.place, stackOf(thread).place);
+  switchContext(from.saved, stackOf(thread).saved);
 }
 
 // Advances the clock to the earliest timeout, and wakes the threads that wait for it.
-void Scheduler::passTime() {
+void Scheduler::advanceClock() {
   Time moment = kNever;
   for (const Thread& thread : threads_) {
     if (thread.state == State::Asleep) moment = std::min(moment, thread.until);
@@ -252,7 +252,7 @@ void Scheduler::passTime() {
   clock_.written_ = mix(clock_.written_ + clock_.read_ * 3 + 1 +
                         static_cast<std::uint64_t>(now_.count()));
   clock_.read_ = 0;
-  past_ += clock_.written_;
+  historyHash_ += clock_.written_;
   ++writes_;
   for (Thread& thread : threads_) {
     if (thread.state == State::Asleep && thread.until <= now_)
@@ -262,7 +262,7 @@ void Scheduler::passTime() {
 
 // Called when no thread is runnable. Polling threads get another try, because their loops
 // may be finite. If no thread is polling, the run has deadlocked.
-void Scheduler::stuck() {
+void Scheduler::handleNoRunnableThread() {
   bool isAnyPolling = false;
   for (Thread& thread : threads_) {
     if (thread.state != State::Polling) continue;
@@ -283,35 +283,36 @@ std::string Scheduler::describeBlockedThreads() const {
   return text;
 }
 
-bool Scheduler::sleep(Thing& thing, const char* why, Time until) {
+bool Scheduler::sleep(SharedObject& object, const char* why, Time until) {
   RAFT_CHECK(isRunning(), "a thread can block only during an explored run");
-  wrote(thing);
+  recordWrite(object);
   Thread& self = current();
   self.state = State::Asleep;
   self.wasWoken = false;
-  self.waitsFor = &thing;
+  self.waitsFor = &object;
   self.why = why;
   self.until = until;
   next(false, true);
   self.until = kNever;
-  happened(self.wasWoken ? 1 : 0);
-  if (thing.alive_ != Thing::kAlive) fail("use after free: waiting on a freed object");
+  hashOperation(self.wasWoken ? 1 : 0);
+  if (object.alive_ != SharedObject::kAlive)
+    fail("use after free: waiting on a freed object");
   return self.wasWoken;
 }
 
-void Scheduler::wakeAll(Thing& thing) {
+void Scheduler::wakeAll(SharedObject& object) {
   for (Thread& thread : threads_) {
-    if (thread.state != State::Asleep || thread.waitsFor != &thing) continue;
+    if (thread.state != State::Asleep || thread.waitsFor != &object) continue;
     thread.state = State::Ready;
     thread.wasWoken = true;
   }
 }
 
-void Scheduler::wakeOne(Thing& thing) {
-  std::array<Thread*, kMostThreads> sleepers;
+void Scheduler::wakeOne(SharedObject& object) {
+  std::array<Thread*, kMaxThreads> sleepers;
   int count = 0;
   for (Thread& thread : threads_) {
-    const bool sleeps = thread.state == State::Asleep && thread.waitsFor == &thing;
+    const bool sleeps = thread.state == State::Asleep && thread.waitsFor == &object;
     if (sleeps) sleepers[index(count++)] = &thread;
   }
   if (count == 0) return;
@@ -320,13 +321,13 @@ void Scheduler::wakeOne(Thing& thing) {
   chosen.wasWoken = true;
 }
 
-int Scheduler::chooseRandom(int ways) {
-  if (ways < 2) return 0;
-  const int way =
-      chooser_->choose({.ways = ways, .past = mix(past_ + current().past * 3 + 2)});
-  if (way == Chooser::kEnough) finish(End::Enough);
-  happened(index(way));
-  return way;
+int Scheduler::chooseRandom(int count) {
+  if (count < 2) return 0;
+  const int choice = chooser_->choose(
+      {.ways = count, .past = mix(historyHash_ + current().historyHash * 3 + 2)});
+  if (choice == Chooser::kAbandon) finish(End::Abandoned);
+  hashOperation(index(choice));
+  return choice;
 }
 
 std::uint32_t Scheduler::roll(std::uint32_t limit) {
@@ -336,42 +337,42 @@ std::uint32_t Scheduler::roll(std::uint32_t limit) {
 
 void Scheduler::yield() {
   if (!isRunning()) return;
-  if (++steps_ > kMostSteps) fail("livelock: the run exceeds the step limit");
+  if (++steps_ > kMaxSteps) fail("livelock: the run exceeds the step limit");
   const bool isPolling = !hasUnseenWrites(current());
   current().writesSeen = writes_ - current().writes;
   if (isPolling) current().state = State::Polling;
   next(!isPolling, true);
 }
 
-bool Scheduler::othersGoOn() {
+bool Scheduler::runOthers() {
   if (!isRunning()) return false;
-  if (++steps_ > kMostSteps) fail("livelock: the run exceeds the step limit");
+  if (++steps_ > kMaxSteps) fail("livelock: the run exceeds the step limit");
   current().writesSeen = writes_ - current().writes;
   current().state = State::Polling;
   next(false, true);
   return hasUnseenWrites(current());
 }
 
-int Scheduler::begin(Work* work) {
-  if (threadCount_ == kMostThreads) fail("a program may have at most eight threads");
+int Scheduler::startThread(Work* work) {
+  if (threadCount_ == kMaxThreads) fail("a program may have at most eight threads");
   const int number = threadCount_++;
   Thread& thread = threads_[index(number)];
   thread.state = State::Ready;
   thread.name = kNames[index(number)];
   thread.work = work;
-  thread.past = mix(current().past + index(number));
+  thread.historyHash = mix(current().historyHash + index(number));
   ++liveThreads_;
   stackOf(number).rewind();
   return number;
 }
 
 void Scheduler::join(int thread) {
-  Thing& end = ends_[index(thread)];
-  point(end);
+  SharedObject& threadExit = threadExits_[index(thread)];
+  point(threadExit);
   while (threads_[index(thread)].state != State::Ended) {
-    sleep(end, "waits for a thread's end");
+    sleep(threadExit, "waits for a thread's end");
   }
-  read(end);
+  recordRead(threadExit);
 }
 
 void Scheduler::detach(int thread) {
@@ -382,11 +383,11 @@ void Scheduler::detach(int thread) {
 
 Time Scheduler::now() {
   point(clock_);
-  read(clock_);
+  recordRead(clock_);
   return now_;
 }
 
-void* Scheduler::only(const void* key, void* (*make)()) {
+void* Scheduler::singleton(const void* key, void* (*make)()) {
   for (Singleton& slot : singletons_) {
     if (slot.key == key) return slot.object;
     if (slot.key != nullptr) continue;

@@ -1,9 +1,9 @@
 // Scheduler: runs a program's threads one at a time, and lets a Chooser decide which
 // thread continues before each operation of csp/machine.hpp.
 //
-// Each shared object has a Thing: an atomic, a mutex, a condition variable, or the end of
-// a thread. A thread calls point() before it accesses a shared object, and other threads
-// may run during that call. Between two such scheduling points, no other thread runs.
+// Each atomic, mutex, condition variable and thread exit has a SharedObject. A thread
+// calls point() before it accesses a shared object, and other threads may run during that
+// call. Between two such scheduling points, no other thread runs.
 //
 // The memory model is sequential consistency: every thread sees a write immediately. Bugs
 // that need a weaker memory model are left to ThreadSanitizer.
@@ -18,25 +18,27 @@
 #include <cstdint>
 #include <string>
 
-#include "explore/fork.hpp"
+#include "explore/decision.hpp"
 #include "explore/stack.hpp"
 
 namespace explore {
 
-constexpr int kMostThreads = 8;      ///< The most threads in one program.
-constexpr int kTime = kMostThreads;  ///< In Fork::who, the choice to advance the clock.
+constexpr int kMaxThreads = 8;  ///< The most threads in one program.
+
+/// In Decision::threads, the choice to advance the clock.
+constexpr int kAdvanceClock = kMaxThreads;
 
 /// The time since the start of the run.
 using Time = std::chrono::nanoseconds;
 constexpr Time kNever = Time::max();  ///< The deadline of a wait without a timeout.
 
 /// The scheduler's record of one shared object.
-class Thing {
+class SharedObject {
  public:
-  constexpr Thing() = default;
-  ~Thing();
-  Thing(const Thing&) = delete;
-  Thing& operator=(const Thing&) = delete;
+  constexpr SharedObject() = default;
+  ~SharedObject();
+  SharedObject(const SharedObject&) = delete;
+  SharedObject& operator=(const SharedObject&) = delete;
 
  private:
   friend class Scheduler;
@@ -54,7 +56,7 @@ struct Work {
 };
 
 /// How a run ended: it finished, the chooser abandoned it, or it failed.
-enum class End { Done, Enough, Failed };
+enum class End { Done, Abandoned, Failed };
 
 /// The single scheduler, which a program's threads call through csp/machine.hpp.
 class Scheduler {
@@ -69,17 +71,21 @@ class Scheduler {
   bool isRunning() const { return chooser_ != nullptr; }
 
   /// A scheduling point, at which other threads may run. Fails the run if one of them has
-  /// destroyed `thing`.
-  void point(const Thing& thing);
+  /// destroyed `object`.
+  void point(const SharedObject& object);
 
-  void read(Thing& thing);   ///< Records a read by the current thread.
-  void wrote(Thing& thing);  ///< Records a write by the current thread.
+  void recordRead(SharedObject& object);   ///< Records a read by the current thread.
+  void recordWrite(SharedObject& object);  ///< Records a write by the current thread.
 
-  /// Blocks until another thread wakes `thing`, and returns false on a timeout at
+  /// Blocks until another thread wakes `object`, and returns false on a timeout at
   /// `until`. `why` describes the wait in the message of a deadlock.
-  bool sleep(Thing& thing, const char* why, Time until = kNever);
-  void wakeAll(Thing& thing);  ///< Wakes all threads that are blocked on `thing`.
-  void wakeOne(Thing& thing);  ///< Wakes one such thread, which the chooser picks.
+  bool sleep(SharedObject& object, const char* why, Time until = kNever);
+
+  /// Wakes all threads that are blocked on `object`.
+  void wakeAll(SharedObject& object);
+
+  /// Wakes one thread that is blocked on `object`. The chooser picks the thread.
+  void wakeOne(SharedObject& object);
 
   /// Lets other threads run. If no other thread has written since the caller's previous
   /// yield, the caller is polling, and is suspended until such a write.
@@ -87,20 +93,20 @@ class Scheduler {
 
   /// Lets other threads run until one of them writes. Returns false if no thread can run
   /// and no timeout is pending.
-  bool othersGoOn();
+  bool runOthers();
 
   /// Returns a number below `limit`, which the chooser picks. The default is the highest.
   std::uint32_t roll(std::uint32_t limit);
 
   /// Starts a thread and returns its number, which is never 0.
-  int begin(Work* work);
+  int startThread(Work* work);
   void join(int thread);    ///< Blocks until the thread has ended.
   void detach(int thread);  ///< Allows the run to end before the thread does.
 
   Time now();  ///< Returns the simulated time.
 
   /// Returns this run's singleton for `key`, which `make` creates on the first call.
-  void* only(const void* key, void* (*make)());
+  void* singleton(const void* key, void* (*make)());
 
   /// Ends the run as a failure with the message `why`.
   [[noreturn]] void fail(const std::string& why);
@@ -116,7 +122,7 @@ class Scheduler {
   const char* nameOf(int thread) const;
 
   /// Returns the total number of steps in all runs.
-  std::uint64_t allSteps() const { return allSteps_ + steps_; }
+  std::uint64_t totalSteps() const { return totalSteps_ + steps_; }
 
  private:
   enum class State : std::uint8_t { Absent, Ready, Polling, Asleep, Ended };
@@ -125,10 +131,10 @@ class Scheduler {
     State state = State::Absent;
     bool isDetached = false;
     bool wasWoken = false;
-    const Thing* waitsFor = nullptr;
+    const SharedObject* waitsFor = nullptr;
     const char* why = "";
     Time until = kNever;
-    std::uint64_t past = 0;
+    std::uint64_t historyHash = 0;
     std::uint64_t writes = 0;      // writes by this thread
     std::uint64_t writesSeen = 0;  // writes by other threads at its last yield
     const char* name = "";
@@ -151,38 +157,38 @@ class Scheduler {
   Thread& current() { return threads_[index(current_)]; }
   bool isRunnable(const Thread& thread) const;
   bool hasUnseenWrites(const Thread& thread) const;
-  int ways(bool mayStay, std::array<int, kMostThreads + 1>& who) const;
+  int listRunnable(bool mayStay, std::array<int, kMaxThreads + 1>& out) const;
   bool isTimeoutPending() const;
-  void next(bool mayStay, bool isExpected);
+  void next(bool mayStay, bool isVoluntary);
   void switchTo(int thread);
-  void passTime();
-  void stuck();
+  void advanceClock();
+  void handleNoRunnableThread();
   std::string describeBlockedThreads() const;
   void endThread();
-  void happened(std::uint64_t what);
-  int chooseRandom(int ways);
-  std::uint64_t pastOf(bool isExpected, const int* who, int count) const;
+  void hashOperation(std::uint64_t what);
+  int chooseRandom(int count);
+  std::uint64_t stateHash(bool isVoluntary, const int* ids, int count) const;
   [[noreturn]] void finish(End end);
 
-  std::array<Thread, kMostThreads> threads_;
-  std::array<Thing, kMostThreads> ends_;
+  std::array<Thread, kMaxThreads> threads_;
+  std::array<SharedObject, kMaxThreads> threadExits_;
   std::array<Singleton, 4> singletons_;
   int threadCount_ = 0;
   int current_ = 0;
   int liveThreads_ = 0;  // running threads that are not detached
   void (*program_)() = nullptr;
   Chooser* chooser_ = nullptr;
-  Place caller_ = {};
+  FiberContext caller_ = {};
   bool isFailurePending_ = false;
   End end_ = End::Done;
   std::string failure_;
 
-  Thing clock_;
+  SharedObject clock_;
   Time now_{0};
-  std::uint64_t past_ = 0;    // sum of the hashes of all operations
-  std::uint64_t writes_ = 0;  // writes by all threads
+  std::uint64_t historyHash_ = 0;  // sum of the hashes of all operations
+  std::uint64_t writes_ = 0;       // writes by all threads
   std::uint64_t steps_ = 0;
-  std::uint64_t allSteps_ = 0;
+  std::uint64_t totalSteps_ = 0;
   int idlePolls_ = 0;  // consecutive times that only polling threads could run
 };
 

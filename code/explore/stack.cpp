@@ -17,9 +17,9 @@ namespace {
 constexpr std::size_t kSize = std::size_t{512} * 1024;
 constexpr std::size_t kGuard = 4096;  // a guard page, so that an overflow crashes
 
-std::jmp_buf& registersIn(Place& place) {
-  static_assert(sizeof(std::jmp_buf) <= sizeof(place.registers));
-  return *reinterpret_cast<std::jmp_buf*>(place.registers.data());
+std::jmp_buf& registersIn(FiberContext& saved) {
+  static_assert(sizeof(std::jmp_buf) <= sizeof(saved.registers));
+  return *reinterpret_cast<std::jmp_buf*>(saved.registers.data());
 }
 
 Stack* starting = nullptr;  // the stack that is being prepared
@@ -27,17 +27,17 @@ ucontext_t preparer;
 
 }  // namespace
 
-void change(Place& from, Place& to) {
+void switchContext(FiberContext& from, FiberContext& to) {
   if (_setjmp(registersIn(from)) == 0) _longjmp(registersIn(to), 1);
 }
 
-void leave(Place& to) {
+void resumeContext(FiberContext& to) {
   _longjmp(registersIn(to), 1);
 }
 
 void Stack::rewind() {
   if (!isPrepared_) prepare();
-  place = top_;
+  saved = top_;
 }
 
 void Stack::prepare() {

@@ -13,16 +13,16 @@
 namespace explore {
 
 /// The saved registers with which a fiber is resumed.
-struct Place {
+struct FiberContext {
   alignas(16) std::array<std::byte, 512> registers;
 };
 
 /// Saves the current context in `from`, and resumes `to`. Returns when another fiber
 /// resumes `from`.
-void change(Place& from, Place& to);
+void switchContext(FiberContext& from, FiberContext& to);
 
 /// Resumes `to` without saving the current context.
-[[noreturn]] void leave(Place& to);
+[[noreturn]] void resumeContext(FiberContext& to);
 
 /// A stack and the function that runs on it.
 class Stack {
@@ -32,9 +32,9 @@ class Stack {
   Stack(const Stack&) = delete;
 
   /// The context in which the fiber was suspended, or its start.
-  Place place = {};
+  FiberContext saved = {};
 
-  /// Resets the stack, so that the next switch to `place` runs the body from its start.
+  /// Resets the stack, so that the next switch to `saved` runs the body from its start.
   void rewind();
 
  private:
@@ -42,7 +42,7 @@ class Stack {
   void prepare();
 
   void (*const body_)();
-  Place top_ = {};
+  FiberContext top_ = {};
   bool isPrepared_ = false;
 };
 

@@ -25,13 +25,13 @@ namespace test {
 
 /// Explores the program, and fails the running test if a schedule fails. The search stops
 /// after 300,000 steps, even if untried schedules remain.
-void everyOrder(void (*program)());
+void checkSchedules(void (*program)());
 
-/// Like everyOrder, but with `search` as the search strategy.
-void judge(void (*program)(), Verdict (*search)(void (*program)()));
+/// Like checkSchedules, but with `search` as the search strategy.
+void checkSchedulesWith(void (*program)(), SearchResult (*search)(void (*program)()));
 
 /// The fixture of a test that has none.
-struct Nothing {};
+struct NoFixture {};
 
 /// The empty handler, for a select case that needs no action.
 inline const auto nothing = [] {};
@@ -40,18 +40,18 @@ inline const auto nothing = [] {};
 }  // namespace explore
 
 /// Declares a test that runs under the explorer.
-#define EXPLORE(suite, name) EXPLORE_WITH(suite, name, ::explore::test::Nothing)
+#define EXPLORE(suite, name) EXPLORE_WITH(suite, name, ::explore::test::NoFixture)
 
 /// Like EXPLORE, but the body is a member of `fixture`, which is constructed for each
 /// run.
 #define EXPLORE_F(fixture, name) EXPLORE_WITH(fixture, name, fixture)
 
 /// The common implementation of EXPLORE and EXPLORE_F.
-#define EXPLORE_WITH(suite, name, fixture)                              \
-  struct suite##name##InAnOrder : fixture {                             \
-    void play();                                                        \
-  };                                                                    \
-  TEST(suite, name) {                                                   \
-    explore::test::everyOrder([] { suite##name##InAnOrder().play(); }); \
-  }                                                                     \
-  void suite##name##InAnOrder::play()
+#define EXPLORE_WITH(suite, name, fixture)                                \
+  struct suite##name##Program : fixture {                                 \
+    void play();                                                          \
+  };                                                                      \
+  TEST(suite, name) {                                                     \
+    explore::test::checkSchedules([] { suite##name##Program().play(); }); \
+  }                                                                       \
+  void suite##name##Program::play()

@@ -5,8 +5,8 @@
 
 #include <cstdint>
 
+#include "explore/decision.hpp"
 #include "explore/depth_first.hpp"
-#include "explore/fork.hpp"
 
 namespace explore {
 
@@ -15,9 +15,10 @@ class Unpruned final : public Chooser {
  public:
   explicit Unpruned(int preemptions) : search_(preemptions) {}
 
-  int choose(const Fork& fork) override {
-    Fork unique = fork;
-    unique.past = ++forks_ << 8U;  // Known indexes its table with the bits from 8 up
+  int choose(const Decision& decision) override {
+    Decision unique = decision;
+    // VisitedStates indexes its table with the bits from 8 up.
+    unique.past = ++decisions_ << 8U;
     return search_.choose(unique);
   }
 
@@ -26,7 +27,7 @@ class Unpruned final : public Chooser {
 
  private:
   DepthFirst search_;
-  std::uint64_t forks_ = 0;
+  std::uint64_t decisions_ = 0;
 };
 
 }  // namespace explore

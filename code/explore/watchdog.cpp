@@ -29,7 +29,7 @@ void onCrash(int signal) {
 // step count means that the program loops without reaching a scheduling point.
 void checkProgress(int) {
   if (!scheduler().isRunning()) return;
-  const std::uint64_t steps = scheduler().allSteps();
+  const std::uint64_t steps = scheduler().totalSteps();
   if (steps == stepsBefore) scheduler().fail("the program is in an endless loop");
   stepsBefore = steps;
 }

@@ -7,7 +7,7 @@
 #include "explore/depth_first.hpp"
 #include "explore/explore.hpp"
 #include "explore/lease_steps.hpp"
-#include "explore/order.hpp"
+#include "explore/schedule.hpp"
 #include "recording.hpp"
 
 namespace {
@@ -19,7 +19,7 @@ constexpr int kBound = 3;
 
 const char* nameOf(End end) {
   if (end == End::Failed) return "failed";
-  return end == End::Enough ? "pruned" : "passed";
+  return end == End::Abandoned ? "pruned" : "passed";
 }
 
 std::vector<Json> stepsOf(const explore::LeaseRun& run) {
@@ -45,17 +45,18 @@ std::vector<Json> search(std::size_t variant, std::vector<Json>& runs) {
     do {
       const explore::LeaseRun run = explore::runAndRecord(program, chooser);
       hasFailed = run.end == End::Failed;
-      runs.push_back(Json::object({{"variant", variant},
-                                   {"bound", bound},
-                                   {"index", ends.size()},
-                                   {"number", ++number},
-                                   {"schedule", explore::orderOf(chooser.ways())},
-                                   {"steps", stepsOf(run)}}));
+      runs.push_back(
+          Json::object({{"variant", variant},
+                        {"bound", bound},
+                        {"index", ends.size()},
+                        {"number", ++number},
+                        {"schedule", explore::encodeSchedule(chooser.choices())},
+                        {"steps", stepsOf(run)}}));
       ends.push_back(nameOf(run.end));
     } while (!hasFailed && chooser.next());
     bounds.emplace_back(ends);
   }
-  RAFT_CHECK(explore::explore(program.plain, {.preemptions = kBound}).orders == number,
+  RAFT_CHECK(explore::explore(program.plain, {.preemptions = kBound}).runs == number,
              "the figure shows as many runs as explore() makes");
   return bounds;
 }

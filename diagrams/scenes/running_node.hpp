@@ -89,7 +89,7 @@ class RunningNode {
  private:
   // Runs the other threads until the loop blocks.
   static void settle() {
-    while (explore::scheduler().othersGoOn()) continue;
+    while (explore::scheduler().runOthers()) continue;
   }
 
   Recorder& recorder_;

@@ -13,7 +13,7 @@
 #include <vector>
 
 #include "csp/channel.hpp"
-#include "explore/fork.hpp"
+#include "explore/decision.hpp"
 #include "explore/recorder.hpp"
 #include "explore/scheduler.hpp"
 #include "explore/thread.hpp"
@@ -52,7 +52,7 @@ class Recorder final : public explore::Recorder, public explore::Chooser {
   /// Returns the trace, with the lane of each event and the lanes that could have run.
   std::string json() const;
 
-  int choose(const explore::Fork& fork) override;
+  int choose(const explore::Decision& decision) override;
   void on(const csp::Event& event) override;
 
  private:
@@ -73,7 +73,7 @@ class Recorder final : public explore::Recorder, public explore::Chooser {
   std::string sleeper_;
   std::string falling_;  // has queued a waiter, and runs until it blocks
   bool isClosed_ = false;
-  explore::Thing stage_;  // gives each call and note a scheduling point
+  explore::SharedObject stage_;  // gives each call and note a scheduling point
 };
 
 /// The definition of a scene. Each program in this folder has one.

@@ -28,26 +28,26 @@ struct Fiber {
   char* top = nullptr;  // the initial stack pointer
 };
 
-Fiber& fiberAt(Place& place) {
-  return *reinterpret_cast<Fiber*>(place.registers.data());
+Fiber& fiberAt(FiberContext& saved) {
+  return *reinterpret_cast<Fiber*>(saved.registers.data());
 }
 
 int stacks = 0;
 
 }  // namespace
 
-void change(Place& from, Place& to) {
+void switchContext(FiberContext& from, FiberContext& to) {
   changeStack(fiberAt(from).stack, fiberAt(to).stack);
 }
 
-void leave(Place& to) {
+void resumeContext(FiberContext& to) {
   leaveStack(fiberAt(to).stack);
   std::abort();  // unreachable
 }
 
 void Stack::rewind() {
   if (!isPrepared_) prepare();
-  place = top_;
+  saved = top_;
   rewindStack(fiberAt(top_).stack, body_, fiberAt(top_).top);
 }
 

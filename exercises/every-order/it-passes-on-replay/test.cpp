@@ -7,7 +7,7 @@
 #include "base/check.hpp"
 #include "csp/machine.hpp"
 #include "explore/explore.hpp"
-#include "explore/order.hpp"
+#include "explore/schedule.hpp"
 
 namespace {
 
@@ -26,19 +26,20 @@ void readsAnIntermediateValue() {
 
 // INV-EVERY_ORDER-1
 TEST(ReplayedSchedule, FailsAsInTheSearch) {
-  const explore::Verdict found = explore::explore(&readsAnIntermediateValue);
+  const explore::SearchResult found = explore::explore(&readsAnIntermediateValue);
   ASSERT_EQ(found.preemptions, 2) << "the search finds this failure with two preemptions";
-  EXPECT_EQ(explore::replay(&readsAnIntermediateValue, found.order).failure,
+  EXPECT_EQ(explore::replay(&readsAnIntermediateValue, found.schedule).failure,
             "the reader never sees 0 and then 1")
-      << "the search reported the schedule " << found.order;
+      << "the search reported the schedule " << found.schedule;
 }
 
 // INV-EVERY_ORDER-1
 TEST(ReplayedSchedule, HasTheChoicesOfTheRun) {
   const std::vector<std::vector<int>> runs = {{0, 0, 1}, {2}, {0, 1, 0, 0, 1}, {0, 2, 1}};
   for (const std::vector<int>& choices : runs) {
-    const std::string schedule = explore::orderOf(choices);
-    EXPECT_EQ(explore::waysOf(schedule), choices) << "the string was " << schedule;
+    const std::string schedule = explore::encodeSchedule(choices);
+    EXPECT_EQ(explore::decodeSchedule(schedule), choices)
+        << "the string was " << schedule;
   }
 }
 

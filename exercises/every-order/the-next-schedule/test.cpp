@@ -10,13 +10,13 @@
 namespace {
 
 // Returns the schedules of a program with these decisions, with one digit per choice.
-std::string schedules(const std::vector<explore::Fork>& decisions, int bound) {
+std::string schedules(const std::vector<explore::Decision>& decisions, int bound) {
   explore::DepthFirst search(bound);
   std::uint64_t states = 0;
   std::string all;
   do {
     if (!all.empty()) all += ' ';
-    for (explore::Fork decision : decisions) {
+    for (explore::Decision decision : decisions) {
       decision.past = ++states << 8U;  // every state is new, so no run is pruned
       all += std::to_string(search.choose(decision));
     }
@@ -24,8 +24,8 @@ std::string schedules(const std::vector<explore::Fork>& decisions, int bound) {
   return all;
 }
 
-constexpr explore::Fork kRunning = {.ways = 2, .expected = 1};
-constexpr explore::Fork kBlocked = {.ways = 3, .expected = 3};
+constexpr explore::Decision kRunning = {.ways = 2, .expected = 1};
+constexpr explore::Decision kBlocked = {.ways = 3, .expected = 3};
 
 // INV-EVERY_ORDER-2
 TEST(NextSchedule, ChangesTheLastChoiceFirst) {

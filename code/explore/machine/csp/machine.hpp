@@ -31,22 +31,22 @@ class Atomic {
   constexpr Atomic(T value) : value_(value) {}
 
   T load(Order = {}) const {
-    explore::scheduler().point(thing_);
-    explore::scheduler().read(thing_);
+    explore::scheduler().point(object_);
+    explore::scheduler().recordRead(object_);
     return value_;
   }
 
   void store(T value, Order = {}) { exchange(value); }
 
   T exchange(T value, Order = {}) {
-    explore::scheduler().point(thing_);
-    explore::scheduler().wrote(thing_);
+    explore::scheduler().point(object_);
+    explore::scheduler().recordWrite(object_);
     return std::exchange(value_, value);
   }
 
   T fetch_add(T value, Order = {}) {
-    explore::scheduler().point(thing_);
-    explore::scheduler().wrote(thing_);
+    explore::scheduler().point(object_);
+    explore::scheduler().recordWrite(object_);
     return std::exchange(value_, value_ + value);
   }
 
@@ -64,38 +64,38 @@ class Atomic {
   }
 
   bool compare_exchange_strong(T& expected, T value, Order = {}, Order = {}) {
-    explore::scheduler().point(thing_);
+    explore::scheduler().point(object_);
     if (value_ != expected) {
-      explore::scheduler().read(thing_);
+      explore::scheduler().recordRead(object_);
       expected = value_;
       return false;
     }
-    explore::scheduler().wrote(thing_);
+    explore::scheduler().recordWrite(object_);
     value_ = value;
     return true;
   }
 
   void wait(T old, Order = {}) const {
-    explore::scheduler().point(thing_);
-    while (value_ == old) explore::scheduler().sleep(thing_, "sleeps");
-    explore::scheduler().read(thing_);
+    explore::scheduler().point(object_);
+    while (value_ == old) explore::scheduler().sleep(object_, "sleeps");
+    explore::scheduler().recordRead(object_);
   }
 
   void notify_one() {
-    explore::scheduler().point(thing_);
-    explore::scheduler().wrote(thing_);
-    explore::scheduler().wakeOne(thing_);
+    explore::scheduler().point(object_);
+    explore::scheduler().recordWrite(object_);
+    explore::scheduler().wakeOne(object_);
   }
 
   void notify_all() {
-    explore::scheduler().point(thing_);
-    explore::scheduler().wrote(thing_);
-    explore::scheduler().wakeAll(thing_);
+    explore::scheduler().point(object_);
+    explore::scheduler().recordWrite(object_);
+    explore::scheduler().wakeAll(object_);
   }
 
  private:
   T value_{};
-  mutable explore::Thing thing_;
+  mutable explore::SharedObject object_;
 };
 
 /// A clock that stands still while threads run.
@@ -126,33 +126,33 @@ inline std::uint32_t roll(std::uint32_t limit) {
 class Mutex {
  public:
   void lock() {
-    explore::scheduler().point(thing_);
-    while (isTaken_) explore::scheduler().sleep(thing_, "waits for a mutex");
-    explore::scheduler().wrote(thing_);
+    explore::scheduler().point(object_);
+    while (isTaken_) explore::scheduler().sleep(object_, "waits for a mutex");
+    explore::scheduler().recordWrite(object_);
     isTaken_ = true;
   }
 
   void unlock() {
-    explore::scheduler().point(thing_);
-    explore::scheduler().wrote(thing_);
+    explore::scheduler().point(object_);
+    explore::scheduler().recordWrite(object_);
     isTaken_ = false;
-    explore::scheduler().wakeAll(thing_);
+    explore::scheduler().wakeAll(object_);
   }
 
  private:
   friend class Condition;
 
   bool isTaken_ = false;
-  explore::Thing thing_;
+  explore::SharedObject object_;
 };
 
 /// A replacement for std::condition_variable, without spurious wake-ups.
 class Condition {
  public:
   void notify_one() {
-    explore::scheduler().point(thing_);
-    explore::scheduler().wrote(thing_);
-    explore::scheduler().wakeOne(thing_);
+    explore::scheduler().point(object_);
+    explore::scheduler().recordWrite(object_);
+    explore::scheduler().wakeOne(object_);
   }
 
   void wait(std::unique_lock<Mutex>& lock) { sleep(lock, explore::kNever); }
@@ -165,15 +165,15 @@ class Condition {
   // Releases the mutex and blocks in one step, with no scheduling point in between.
   void sleep(std::unique_lock<Mutex>& lock, explore::Time until) {
     Mutex& mutex = *lock.mutex();
-    explore::scheduler().point(mutex.thing_);
-    explore::scheduler().wrote(mutex.thing_);
+    explore::scheduler().point(mutex.object_);
+    explore::scheduler().recordWrite(mutex.object_);
     mutex.isTaken_ = false;
-    explore::scheduler().wakeAll(mutex.thing_);
-    explore::scheduler().sleep(thing_, "waits for a condition", until);
+    explore::scheduler().wakeAll(mutex.object_);
+    explore::scheduler().sleep(object_, "waits for a condition", until);
     mutex.lock();
   }
 
-  explore::Thing thing_;
+  explore::SharedObject object_;
 };
 
 /// A replacement for std::thread, which runs as a fiber under the scheduler.
@@ -183,7 +183,7 @@ class Thread {
 
   template <class Function, class... Arguments>
   explicit Thread(Function&& function, Arguments&&... arguments)
-      : number_(explore::scheduler().begin(
+      : number_(explore::scheduler().startThread(
             new Call<std::decay_t<Function>, std::decay_t<Arguments>...>(
                 std::forward<Function>(function),
                 std::forward<Arguments>(arguments)...))) {}
@@ -222,7 +222,7 @@ template <class T>
 T& theOnly() {
   static constinit char key = 0;
   return *static_cast<T*>(
-      explore::scheduler().only(&key, []() -> void* { return new T(); }));
+      explore::scheduler().singleton(&key, []() -> void* { return new T(); }));
 }
 #if STAGE >= API
 

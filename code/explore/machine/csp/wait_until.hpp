@@ -14,7 +14,7 @@ namespace csp {
 template <class Condition>
 bool soon(Condition condition) {
   while (!condition()) {
-    if (!explore::scheduler().othersGoOn()) return condition();
+    if (!explore::scheduler().runOthers()) return condition();
   }
   return true;
 }

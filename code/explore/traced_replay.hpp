@@ -1,4 +1,4 @@
-// Retold: replays a schedule and records its trace, for a sequence diagram.
+// TracedReplay: replays a schedule and records its trace, for a sequence diagram.
 //
 // Besides the channels' events, the trace has a note for each preemption: a thread is
 // interrupted, or the clock advances although a thread could run.
@@ -8,24 +8,24 @@
 
 #include <string>
 
-#include "explore/order.hpp"
 #include "explore/recorder.hpp"
+#include "explore/schedule.hpp"
 
 namespace explore {
 
 /// The chooser of one run, and its trace. The trace outlives the run.
-class Retold final : public Chooser, public Recorder {
+class TracedReplay final : public Chooser, public Recorder {
  public:
-  Retold(std::string title, const std::string& order);
+  TracedReplay(std::string title, const std::string& schedule);
 
-  int choose(const Fork& fork) override;
+  int choose(const Decision& decision) override;
   void on(const csp::Event& event) override;
 
   /// Adds the last line of the failure's message to the trace, as a note.
-  void ends(const std::string& failure);
+  void noteFailure(const std::string& failure);
 
  private:
-  Replay order_;
+  Replay replay_;
 };
 
 }  // namespace explore

@@ -14,30 +14,35 @@
 #include <utility>
 #include <vector>
 
-#include "explore/fork.hpp"
+#include "explore/decision.hpp"
 
 namespace explore {
 
 /// Encodes the choices as a schedule string.
-std::string orderOf(const std::vector<int>& ways);
+std::string encodeSchedule(const std::vector<int>& choices);
 
 /// Decodes a schedule string, or returns nothing if the string is malformed.
-std::optional<std::vector<int>> waysOf(std::string_view order);
+std::optional<std::vector<int>> decodeSchedule(std::string_view schedule);
 
 /// A chooser that repeats the given choices, and then always takes the default.
 class Replay final : public Chooser {
  public:
-  explicit Replay(std::vector<int> ways) : ways_(std::move(ways)) {}
+  explicit Replay(std::vector<int> choices) : choices_(std::move(choices)) {}
 
-  int choose(const Fork& fork) override {
-    const int way = depth_ < ways_.size() ? ways_[depth_] : 0;
+  int choose(const Decision& decision) override {
+    const int choice = depth_ < choices_.size() ? choices_[depth_] : 0;
     ++depth_;
-    return way < fork.ways ? way : 0;
+    return choice < decision.ways ? choice : 0;
   }
 
  private:
-  const std::vector<int> ways_;
+  const std::vector<int> choices_;
   std::size_t depth_ = 0;
 };
 
 }  // namespace explore
+
+// Saved answers to the exercise "The failure that passes on replay" define the two
+// functions under their former names. Only a macro can rename a definition.
+#define orderOf encodeSchedule  ///< See encodeSchedule.
+#define waysOf decodeSchedule   ///< See decodeSchedule.
