@@ -78,8 +78,6 @@ TEST(StoreLog, LogsEveryChangeBetweenTwoPolls) {
 }
 
 #if STAGE >= PLANTED_BUGS
-using namespace test;
-
 // The levels and remedies of StoreLog's lines, and its loop.
 
 TEST(StoreLogLoop, WarnsOfAnAlarmWhileItRunsAndLogsTheLastChangesBeforeItEnds) {

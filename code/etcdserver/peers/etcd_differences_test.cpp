@@ -103,6 +103,8 @@ TEST(EtcdDifferences, PasswordsArePlainWhileAnEtcd34CouldApplyThem) {
 }
 
 #if STAGE >= PLANTED_BUGS
+namespace pb = etcdserverpb;
+
 TEST(EtcdDifferenceBoundaries, TheOldestAndNewestVersionsHaveTheirOwnFirstPatches) {
   EXPECT_FALSE(hasFix({{3, 4}, 24}, EtcdFix::PermissionRange));
   EXPECT_TRUE(hasFix({{3, 4}, 25}, EtcdFix::PermissionRange));

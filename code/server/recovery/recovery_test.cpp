@@ -233,6 +233,7 @@ TEST_F(Recovery, DoesNotRepairTheDirectoryOfAnotherMember) {
 #if STAGE >= PLANTED_BUGS
 // The diagnoses and repairs of recovery, for directories that are built by hand.
 
+using namespace test;
 using base::text;
 using oracle::Files;
 using Names = std::vector<std::string>;

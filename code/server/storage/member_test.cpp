@@ -276,6 +276,9 @@ TEST(Member, StopsWhenItsDiskFails) {
 
 using raft::Ready;
 using raftpb::Message;
+using raftpb::MessageType;
+using test::CountedText;
+using test::ManualAside;
 
 const raftpb::ConfState kTwoVoters = {.voters = {1, 2}};
 const raft::SoftState kLeading = {1, raft::StateType::StateLeader};
