@@ -1,5 +1,5 @@
-// The WebAssembly bridge of the page *Break it*: the normal bridge plus two functions. It is built
-// from a copy of the sources into which all bugs are injected.
+// The WebAssembly bridge of the page *Break it*: the normal bridge plus two functions. It
+// is built from a copy of the sources into which all bugs are injected.
 //
 // Tested by tools/site/play/tests/broken.test.mjs.
 #include "bridge.cpp"
