@@ -1,4 +1,5 @@
-// Tested by raftdaemon/process_test.cpp and raftdaemon/bootstrap_test.cpp.
+// Creates a data directory, and tells whether it holds Raft state. Tested by
+// raftdaemon/process_test.cpp and raftdaemon/bootstrap_test.cpp.
 #include "server/storage/data_directory.hpp"
 
 #include <sys/stat.h>

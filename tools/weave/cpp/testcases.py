@@ -1,4 +1,4 @@
-"""Finds the tests in the _test.cpp files, with their line numbers and the invariants they prove."""
+"""The tests in the _test.cpp files: where each stands, and which invariants it proves."""
 
 from __future__ import annotations
 
