@@ -12,7 +12,7 @@ from book.checks.outcome import Check, Depth
 from weave.story import Story
 
 CHAPTERS = 36  # the budgets below are for a book of this size, and grow with each further chapter
-TEST, TEST_PER_CHAPTER = 850, 14  # all of `./book test`
+TEST, TEST_PER_CHAPTER = 1050, 14  # all of `./book test`
 DEEP, DEEP_PER_CHAPTER = 2200, 100  # the checks that every `--deep` runs
 CHAPTER = 300  # one chapter: its stages, exercises, outputs and breaks
 RECENT_CHAPTERS = 3

@@ -32,13 +32,12 @@ class Page:
         from lxml import etree  # which comes with the tests' packages
 
         read = etree.HTMLParser(encoding="utf-8", huge_tree=True)
-        for found in etree.parse(str(path), read).iter(etree.Element):
+        tree = etree.parse(str(path), read)
+        self.anchors.update(tree.xpath("//@id | //a/@name", smart_strings=False))
+        for found in tree.iter("base", *ATTRIBUTES):
             self._note(found)
 
     def _note(self, found: Any) -> None:
-        for name in ("id", "name") if found.tag == "a" else ("id",):
-            if name in found.attrib:
-                self.anchors.add(found.attrib[name])
         if found.tag == "base":
             self.base = found.get("href", "")
         for name in ATTRIBUTES.get(found.tag, ()):

@@ -3,6 +3,7 @@ browser. `insertion` builds it once more, with PyPI's Sphinx."""
 
 from __future__ import annotations
 
+import os
 import shutil
 from pathlib import Path
 
@@ -39,7 +40,9 @@ def _build(fresh: bool) -> process.Done:
     build.index_symbols(Quiet)
     if fresh:
         shutil.rmtree(PAGES, ignore_errors=True)  # a deleted page must not satisfy a link
-    done = build.sphinx(PAGES, DOCTREES, strict=True, fresh=fresh)
+    # A parallel build costs more CPU time, which a small machine needs for the other checks.
+    jobs = "auto" if (os.cpu_count() or 1) > 2 else "1"
+    done = build.sphinx(PAGES, DOCTREES, strict=True, fresh=fresh, jobs=jobs)
     if done.ok:
         BUILT_FROM.write_text(sources, encoding="utf-8")
     return done

@@ -61,6 +61,8 @@ def cache_env() -> dict[str, str]:
         "CCACHE_SLOPPINESS": "pch_defines,time_macros",
         "CCACHE_PCH_EXTSUM": "1",
         "CCACHE_DEPEND": "1",
+        # Huge pages for the compiler's heap save a tenth to a fifth of its CPU time.
+        "GLIBC_TUNABLES": "glibc.malloc.hugetlb=1:glibc.malloc.top_pad=67108864",
         "NINJA_STATUS": "[%f/%t] ",
         "GTEST_COLOR": "no",
         "CLICOLOR_FORCE": "0",

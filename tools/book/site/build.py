@@ -70,11 +70,12 @@ def sphinx(
     course: Path | None = None,
     text_only: bool = False,
     background: bool = False,
+    jobs: str = "auto",
 ) -> process.Done:
     """Runs Sphinx on the book, or on the pages for the students of a `course`. A `background` run
     has the lowest CPU priority."""
     command = list(LOWEST_PRIORITY) if background else []
-    command += [python, "-m", "sphinx", "-b", "html", "-d", str(doctrees), "-j", "auto"]
+    command += [python, "-m", "sphinx", "-b", "html", "-d", str(doctrees), "-j", jobs]
     command += ["-W", "--keep-going"] if strict else []
     command += ["-E"] if fresh else []
     env = {"PYTHONPATH": str(root / "tools"), "PYTHONDONTWRITEBYTECODE": "1", "NO_COLOR": "1"}
