@@ -38,8 +38,8 @@ def check(_: Context) -> Outcome:
         if each is versions[0]:
             stories |= comparison.etcdctl_scenario(each, raftetcd)
             stories["a restart"] = partial(restarts.differences, raftetcd)
-            stories["a newcomer"] = partial(restarts.of_a_newcomer, raftetcd)
-            stories["no leader"] = partial(restarts.of_a_newcomer_without_leader, raftetcd)
+            stories["a new member"] = partial(restarts.stale_reads_after_join, raftetcd)
+            stories["no leader"] = partial(restarts.stale_reads_after_leaderless_join, raftetcd)
             stories["the metrics"] = partial(monitoring.differences, raftetcd)
         missing = configuration.flags_without_a_row(each.server)
         outcome.passed += not missing

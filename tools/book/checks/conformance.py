@@ -57,7 +57,7 @@ def transport_check(_: Context) -> Outcome:
 def _scripts(program: Path, rewrite: bool) -> list[str]:
     """Runs etcd's own interaction tests, and returns the problems with them or their report."""
     outline = story.load(ROOT)
-    outcomes = {f.name: scripts.outcome(program, f) for f in scripts.of_etcd(peers.GO)}
+    outcomes = {f.name: scripts.outcome(program, f) for f in scripts.etcd_test_files(peers.GO)}
     if wrong := scripts.unexpected_failures(outcomes, outline):
         return wrong
     report = scripts.report(outcomes, outline)

@@ -16,12 +16,12 @@ SOURCE = Path(__file__).with_suffix(".cpp")
 @cache
 def library() -> str:
     """Compiles the library once and returns its path, or an empty string if it does not compile."""
-    place = BUILD / "setup" / f"backtrace-{digest(SOURCE.read_bytes())[:8]}.so"
-    with exclusive(place.with_suffix(".lock")):
-        if not place.exists():
-            temporary = place.with_suffix(".tmp")
+    library_file = BUILD / "setup" / f"backtrace-{digest(SOURCE.read_bytes())[:8]}.so"
+    with exclusive(library_file.with_suffix(".lock")):
+        if not library_file.exists():
+            temporary = library_file.with_suffix(".tmp")
             flags = ["-std=c++20", "-O1", "-shared", "-fPIC"]
             if not process.run(["g++", *flags, SOURCE, "-o", temporary], timeout=60).ok:
                 return ""
-            temporary.replace(place)
-    return str(place)
+            temporary.replace(library_file)
+    return str(library_file)

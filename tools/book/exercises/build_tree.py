@@ -162,7 +162,7 @@ class ReadersTree(BuildTree):
         return done, program
 
     def _lacks_a_source(self, recipe: Recipe, done: process.Done) -> bool:
-        """Whether the linker misses a function that an omitted source may define."""
+        """Whether an omitted source may define a function that the linker reports as undefined."""
         names = set(UNDEFINED.findall(done.output))
         if not names:
             return False
@@ -204,9 +204,9 @@ def sync_files(tree: Path, files: dict[str, str]) -> None:
     for path, text in files.items():
         write_if_changed(tree / path, text)
     for folder in ("code", "diagrams", "exercise"):
-        for place in (tree / folder).rglob("*"):
-            if place.is_file() and str(place.relative_to(tree)) not in files:
-                place.unlink()
+        for existing in (tree / folder).rglob("*"):
+            if existing.is_file() and str(existing.relative_to(tree)) not in files:
+                existing.unlink()
 
 
 def edited(stage: str) -> set[str]:

@@ -13,12 +13,12 @@ from book.common.paths import ROOT, in_repository
 from book.common.refusal import Refusal
 
 SCRIPT = ROOT / "tools" / "judge" / "terminal" / "judge.mjs"
-KILLS = "kills: "  # starts the name of each part that stands for a buggy variant
+KILLS = "kills: "  # starts the name of each entry of `Verdict.parts` that is a mutant
 CRASHES = (
     "   crashed: ",
     ": broken invariant: ",
     "the program crashes",
-)  # the last is the explorer's
+)  # the explorer prints the last of these texts
 Message = dict[str, Any]
 Builder = Callable[[str], Message]
 
@@ -39,7 +39,7 @@ class Verdict:
 
     @property
     def crashed(self) -> bool:
-        return any(sign in line for line in self.lines for sign in CRASHES)
+        return any(marker in line for line in self.lines for marker in CRASHES)
 
     def text(self) -> str:
         return "\n".join(self.lines)

@@ -39,10 +39,10 @@ def program(exercise: Exercise, files: dict[str, str], progress: cmake.Tell | No
     else:
         recipe = Recipe(exercise.text("test.cpp"), files)
     with tree.locked():
-        done, place = tree.build(recipe)
+        done, executable = tree.build(recipe)
     if not done.ok:
         raise Refusal(cmake.complaints(done.output)[:4000], "fix the reported errors")
-    return place
+    return executable
 
 
 def start(place: Path, exercise: Exercise, test: str) -> int:
@@ -75,12 +75,12 @@ def prepare(place: Path, exercise: Exercise, test: str) -> None:
     if exercise.plays:
         raise Refusal(f"{exercise.id} runs a scenario", f"./book check {exercise.id} --gdb")
     source = "answer.cpp" if exercise.kind == "kill" else "test.cpp"
-    theirs = {path: path for path in workspace.starter(exercise)} | {SOURCE: source}
+    reader_paths = {path: path for path in workspace.starter(exercise)} | {SOURCE: source}
     roots = ReadersTree(exercise, debugged=True).roots()
     rules = ["set basenames-may-differ on"]  # test.cpp is compiled as exercise.cpp
     rules += [
         f"set substitute-path {quote(root + copy)} {quote(str(exercise.workspace / path))}"
-        for copy, path in theirs.items()
+        for copy, path in reader_paths.items()
         for root in roots
     ]
     settings = {"GTEST_FILTER": test, "GTEST_BREAK_ON_FAILURE": 1, "GTEST_CATCH_EXCEPTIONS": 0}

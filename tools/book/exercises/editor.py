@@ -17,11 +17,11 @@ FILE = "compile_commands.json"
 
 def write_compile_commands(exercise: Exercise) -> None:
     """Writes the file. The reader's headers take precedence over the stage's headers."""
-    place = exercise.workspace
+    folder = exercise.workspace
     if exercise.step:
         headers = ["-Wno-sign-compare", "-Wno-unused-parameter"]  # node.hpp needs no -I
     else:
-        headers = [f"-I{place / 'code'}", f"-I{stage_tree(exercise.stage) / 'code'}"]
+        headers = [f"-I{folder / 'code'}", f"-I{stage_tree(exercise.stage) / 'code'}"]
     sources = [
         path
         for path in workspace.starter(exercise) | workspace.companions(exercise)
@@ -30,10 +30,10 @@ def write_compile_commands(exercise: Exercise) -> None:
     if sources:
         commands = [
             {
-                "directory": str(place),
-                "file": str(place / path),
+                "directory": str(folder),
+                "file": str(folder / path),
                 "arguments": ["c++", "-std=c++20", "-Wall", "-Wextra", *headers, "-c", path],
             }
             for path in sources
         ]
-        write_if_changed(place / FILE, json.dumps(commands, indent=1) + "\n")
+        write_if_changed(folder / FILE, json.dumps(commands, indent=1) + "\n")

@@ -34,5 +34,5 @@ def successor(name: str) -> str:
 
 def old_folders(practice: Path, new: str) -> list[Path]:
     """Returns the reader's folders of the exercises that the exercise `new` has replaced."""
-    places = [practice / old for old, named in replaced().items() if named == new]
-    return [place for place in places if place.exists()]
+    folders = [practice / old for old, new_id in replaced().items() if new_id == new]
+    return [folder for folder in folders if folder.exists()]

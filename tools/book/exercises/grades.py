@@ -9,8 +9,8 @@ from book.exercises.model import Exercise
 
 @dataclass(frozen=True)
 class Grade:
-    """A course can set `course_points`, the maximum points, and `share`, the fraction that was
-    earned."""
+    """The result of grading one exercise. A course can set `course_points`, the maximum points,
+    and `share`, the fraction that was earned."""
 
     exercise: Exercise
     name: str
@@ -39,5 +39,5 @@ def total(grades: list[Grade]) -> str:
 
 def plain(points: float) -> float:
     """Rounds points for display: 10 instead of 10.0, and at most two decimals."""
-    near = round(points, 2)
-    return int(near) if near == int(near) else near
+    rounded = round(points, 2)
+    return int(rounded) if rounded == int(rounded) else rounded

@@ -18,7 +18,7 @@ USED = re.compile(r"(?:\.|->)(\w+)|(?<!std::)\b(\w+(?=\()|k?[A-Z][a-z]\w*)")
 def needed(exercise: Exercise) -> dict[str, str]:
     """Returns the texts of the headers by path, without the files that the reader edits."""
     starter = workspace.starter(exercise)
-    # The lines that fix a hunt's bug must not influence the choice, which would be a hint.
+    # The fix for a Hunt's bug must not affect which headers are shown, or they would be a hint.
     solution = starter if exercise.kind == "hunt" else solutions.solution(exercise)
     given = "" if exercise.kind == "kill" else "\n".join(starter.values())
     written = set("\n".join(solution.values()).splitlines()) - set(given.splitlines())

@@ -11,7 +11,8 @@ FILES = {"kill": "mutants.toml", "compose": "judge.cpp", "fill": "test.cpp", "hu
 
 
 def unused(folder: Path) -> list[Path]:
-    """Sheets may share one folder, so the tests of every exercise of the book count as used."""
+    """Returns the files that look like tests but belong to no exercise. Assignments may share one
+    folder, so the tests of every exercise of the book count as used."""
     used = {
         saved.in_any_case(folder / exercise.id / FILES[exercise.kind])
         for exercise in model.load_all()

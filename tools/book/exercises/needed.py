@@ -17,7 +17,7 @@ FUNCTION = re.compile(r"^(?:[^\s/#][^(\n]*?[ *&])?(\w+)(?:::~?\w+)*\(", re.MULTI
 CLASS = re.compile(r"^(?:class|struct) (\w+)[^;\n]*\{", re.MULTILINE)
 NOT_IN_A_LIBRARY = re.compile(r"_(test|main|fuzz|bench)\.cpp$|^code/explore/page/")
 EXPLORER = "code/explore/"
-# These files include a header only for a type, and it leads to much of the server.
+# Each key includes its value only for a type. Following that include would add much of the server.
 NOT_FOLLOWED = {
     "code/etcdserver/tokens/tokens.hpp": "code/raftdaemon/flags.hpp",
     "code/raftdaemon/log_lines.hpp": "code/server/membership/cluster.hpp",

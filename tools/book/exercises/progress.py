@@ -1,5 +1,6 @@
 """Stores the reader's progress as {"exercises": {id: {"state", "hints", "tries", "touched"}}}.
 
+"touched" is the Unix time of the entry's last change.
 Several commands may run at once, so the file is changed under a lock and replaced atomically.
 """
 
@@ -20,6 +21,7 @@ from book.exercises.model import Exercise
 from weave.locks import exclusive
 
 PROGRESS = PRACTICE / "progress.json"
+# The stored states, least advanced first. "shown" means that the reader has seen the solution.
 ORDER = ("started", "shown", "passed")
 Marks = dict[str, Any]
 
@@ -53,10 +55,10 @@ def _read() -> Marks:
     data = _load_if_valid()
     if data is not None:
         return data
-    spare = workspace.keep(PROGRESS)
+    backup = workspace.keep(PROGRESS)
     terminal.warn(
         f"{shown(PROGRESS)} is not a valid progress file. It was saved as "
-        f"{shown(spare or PROGRESS)}, and your progress has been reset. Your exercise files "
+        f"{shown(backup or PROGRESS)}, and your progress has been reset. Your exercise files "
         "are unchanged."
     )
     return {"exercises": {}}
@@ -84,26 +86,28 @@ def migrate_numbered_ids(exercises: list[Exercise]) -> None:
     """Renames the folders and progress entries of releases whose exercise IDs had chapter
     numbers."""
     known = {each.id: each.workspace for each in exercises}
-    old = {place: former_ids.renamed(f"{place.parent.name}/{place.name}") for place in _numbered()}
-    moving = {place: name for place, name in old.items() if name in known}
-    moving = {place: name for place, name in moving.items() if not known[name].exists()}
+    old = {
+        folder: former_ids.renamed(f"{folder.parent.name}/{folder.name}") for folder in _numbered()
+    }
+    moving = {folder: name for folder, name in old.items() if name in known}
+    moving = {folder: name for folder, name in moving.items() if not known[name].exists()}
     if not moving:
         return
     with exclusive(PROGRESS.with_suffix(".lock")):
         data = _read()
-        for place, name in moving.items():
+        for folder, name in moving.items():
             known[name].parent.mkdir(parents=True, exist_ok=True)
-            place.rename(known[name])
+            folder.rename(known[name])
             with suppress(OSError):  # the folder may contain other exercises
-                place.parent.rmdir()
-            entry = data["exercises"].pop(f"{place.parent.name}/{place.name}", None)
+                folder.parent.rmdir()
+            entry = data["exercises"].pop(f"{folder.parent.name}/{folder.name}", None)
             if entry is not None:
                 data["exercises"].setdefault(name, entry)
         _write(data)
 
 
 def _numbered() -> list[Path]:
-    return [place for place in sorted(PRACTICE.glob("[0-9][0-9]-*/*")) if place.is_dir()]
+    return [folder for folder in sorted(PRACTICE.glob("[0-9][0-9]-*/*")) if folder.is_dir()]
 
 
 def note(exercise: Exercise, **changes: Any) -> None:
@@ -160,11 +164,11 @@ def state(exercise: Exercise, data: Marks | None = None) -> str:
 
 def latest(exercises: list[Exercise]) -> Exercise:
     """Returns the exercise that the reader used last, which is the default for every command."""
-    marks = load()["exercises"]
+    entries = load()["exercises"]
     started = [e for e in exercises if e.workspace.exists()]
     if not started:
         raise Refusal(
             "no exercise is started",
             "run ./book list to see the exercises, then ./book start EXERCISE",
         )
-    return max(started, key=lambda e: marks.get(e.id, {}).get("touched", 0))
+    return max(started, key=lambda e: entries.get(e.id, {}).get("touched", 0))

@@ -17,10 +17,10 @@ def solution(exercise: Exercise) -> dict[str, str]:
         return {steps.SOURCE: steps.solution(exercise.step)}
     if exercise.kind in ("fill", "hunt"):
         code = workspace.tree(exercise.stage)
-        right = {path: code[path] for path in workspace.starter(exercise) if path in code}
+        files = {path: code[path] for path in workspace.starter(exercise) if path in code}
         if exercise.kind == "hunt":
-            right["answer.txt"] = workspace.NAMING.rstrip() + f" {exercise.invariant}\n"
-        return right
+            files["answer.txt"] = workspace.NAMING.rstrip() + f" {exercise.invariant}\n"
+        return files
     if exercise.kind == "kill":
         return {"answer.cpp": exercise.written_test("solution.cpp")}
     if exercise.kind == "compose":

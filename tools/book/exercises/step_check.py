@@ -74,8 +74,8 @@ def _crashing_line(folder: Path) -> int:
         command = ["sh", "-c", 'LD_PRELOAD="$0" exec "$1" <"$2" >/dev/null']
         done = process.run([*command, backtrace.library(), node, inputs], timeout=20)
         if frames := re.search(r"^fell at (.+)$", done.output, re.MULTILINE):
-            places = process.run(["addr2line", "-s", "-e", node, *frames[1].split()]).output
-            found = re.search(rf"^{re.escape(steps.SOURCE)}:(\d+)", places, re.MULTILINE)
+            locations = process.run(["addr2line", "-s", "-e", node, *frames[1].split()]).output
+            found = re.search(rf"^{re.escape(steps.SOURCE)}:(\d+)", locations, re.MULTILINE)
             return int(found[1]) if found else 0
     return 0
 
@@ -94,7 +94,7 @@ def tested(
     exercise: Exercise, node: Sequence[str], out: Path, keep_files: bool = False, jobs: int = 0
 ) -> Verdict:
     """Runs raftcheck on the command `node` until something fails. The verdict refers to the files
-    in `out` only if that folder `keep_files`."""
+    in `out` only if `keep_files` is true."""
     options = ["--jobs", str(jobs)] if jobs else []
     milestone = steps.milestone(exercise)
     for test in _tests(exercise):
@@ -133,5 +133,5 @@ def _program() -> Path:
 
 
 def inputs_digest() -> str:
-    """Changes when anything changes that a verdict depends on, other than the reader's file."""
+    """Returns a digest of everything that a result depends on, except the reader's file."""
     return digest(sources.digest(INPUTS), versions.digest_of("exercise"))

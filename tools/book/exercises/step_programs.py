@@ -49,8 +49,8 @@ def build(folder: Path, step: int, sandbox: Sequence[str] = ()) -> process.Done:
 def _object_of(source: Path) -> Path:
     """Returns the cached object file of a glue source. It is optimised, because parsing JSON takes
     most of a node's time."""
-    read = [source, steps.STEPS_DIR / steps.HEADER, *sorted(GLUE.glob("*.hpp"))]
-    version = digest(digest_of_files(read, steps.STEPS_DIR), compiler(), *FLAGS)[:16]
+    inputs = [source, steps.STEPS_DIR / steps.HEADER, *sorted(GLUE.glob("*.hpp"))]
+    version = digest(digest_of_files(inputs, steps.STEPS_DIR), compiler(), *FLAGS)[:16]
     object_file = BUILD_DIR / "glue" / f"{source.stem}-{version}.o"
     object_file.parent.mkdir(parents=True, exist_ok=True)
     with exclusive(object_file.with_name(f"{source.stem}.lock")):

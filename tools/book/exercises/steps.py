@@ -1,7 +1,7 @@
 """The steps of "Raft in an evening", derived from the one guarded source, evening/raft.cpp.
 
 A step adds a section to `struct Raft` and changes some earlier functions. Its starter is the
-previous step's solution followed by that section, with the bodies of its holes removed.
+previous step's solution followed by that section, without the bodies that the reader must write.
 tools/judge/steps.js makes the same changes to a reader's own file.
 """
 
@@ -21,18 +21,18 @@ from book.exercises.model import Exercise
 STEPS_DIR = EXERCISES / model.EVENING
 SOURCE = "raft.cpp"
 HEADER = "node.hpp"
-END = "};\n"  # of the struct, and of the file
+END = "};\n"  # closes the struct, and is the last line of the file
 SECTION = re.compile(r"\n  // ---- Step (\d+): ")
 # A member function, without the comment above it. The source is formatted, so its indent says
 # where a function ends.
 FUNCTION = re.compile(r"^  \w[\w:<> &]* (\w+)\(.*\) \{(?: .* \}$|\n(?:.*\n)*?  \}$)", re.MULTILINE)
 # A stub ignores its parameters, and a reader may compare an index with a size.
 WARNINGS = ("-Wall", "-Wno-sign-compare", "-Werror=return-type")
-FEATURES = ("persistence", "exactly-once")  # each is declared from the step of its name on
+FEATURES = ("persistence", "exactly-once")  # each is enabled by the step with the same name
 
 
 def all_of() -> list[Exercise]:
-    """The steps, in order."""
+    """Returns the steps of the tutorial, in order."""
     found = [model.load(file.parent) for file in STEPS_DIR.glob(f"*/{model.FILE}")]
     return sorted(found, key=lambda exercise: exercise.step)
 
@@ -128,7 +128,7 @@ def starter(exercise: Exercise) -> str:
 
 
 def mutants(exercise: Exercise) -> dict[str, str]:
-    """The step's solution with each mistake, by name. Mutants with one name are one mistake."""
+    """The step's solution with each mistake, by name. Edits with the same name are combined."""
     found: dict[str, str] = {}
     for edit in exercise.mutants:
         tree = {SOURCE: found.get(edit.name, solution(exercise.step))}

@@ -38,9 +38,9 @@ def problem(exercise: Exercise) -> str:
     tree = BuildTree(exercise)
     with tree.locked():
         if _conversation(exercise, tree) != exercise.text(CONVERSATION):
-            place = in_repository(exercise.path / CONVERSATION)
+            path = in_repository(exercise.path / CONVERSATION)
             return (
-                f"{place}: the output of the buggy nodes has changed; if that is intended, run "
+                f"{path}: the output of the buggy nodes has changed; if that is intended, run "
                 "./book test --only exercises --rewrite"
             )
         return _detection_problem(exercise, tree)

@@ -44,6 +44,7 @@ class Programs:
         self.machine = platform.machine()
 
     def program(self, wrong: str) -> checker.Message:
+        """Builds the program that the checker requests, with the mutant `wrong` if one is named."""
         if platform.system() != "Linux" or self.machine not in self.manifest["machines"]:
             names = " and ".join(MACHINES.get(name, name) for name in self.manifest["machines"])
             raise Refusal(f"this exercise is precompiled for Linux on {names}", USE_CONTAINER)
@@ -51,23 +52,23 @@ class Programs:
         tree = self._tree(wrong)
         if "program" in self.manifest:
             return self._with_launcher("", tree / self.manifest["program"])
-        where = tree / BUILD
+        cwd = tree / BUILD
         build_output = ""
-        for words in map(_for_this_system, self.manifest["steps"]):
-            done = self._compile(words, where) if "-c" in words else _run(words, where)
+        for argv in map(_for_this_system, self.manifest["steps"]):
+            done = self._compile(argv, cwd) if "-c" in argv else _run(argv, cwd)
             build_output += done.output
             if not done.ok:
                 return {"said": build_output, "program": None}
         if not wrong:
-            student_symbols = symbols.read(where / path for path in self.manifest["rebuilt"])
-            right = symbols.Symbols(**{k: frozenset(v) for k, v in self.manifest["right"].items()})
+            student_symbols = symbols.read(cwd / path for path in self.manifest["rebuilt"])
+            exempt = symbols.Symbols(**{k: frozenset(v) for k, v in self.manifest["right"].items()})
             symbols.refuse(
                 student_symbols,
-                right,
+                exempt,
                 frozenset(self.manifest["others"]),
                 bool(self.manifest["wrong"]),
             )
-        return self._with_launcher(build_output, where / self.manifest["target"])
+        return self._with_launcher(build_output, cwd / self.manifest["target"])
 
     def _tree(self, wrong: str) -> Path:
         tree = self.scratch / f"tree{self.count}"
@@ -83,17 +84,17 @@ class Programs:
                     layer, tree, ignore=shutil.ignore_patterns(MUTANTS_DIR), dirs_exist_ok=True
                 )
         for path, text in self.files.items():
-            place = tree / (TEST if path == "answer.cpp" else path)
-            place.parent.mkdir(parents=True, exist_ok=True)
-            place.write_text(text, encoding="utf-8")
+            file = tree / (TEST if path == "answer.cpp" else path)
+            file.parent.mkdir(parents=True, exist_ok=True)
+            file.write_text(text, encoding="utf-8")
         return tree
 
     def _compile(self, words: list[str], where: Path) -> process.Done:
         """Compiles one source, or reuses the object of an earlier check with the same inputs."""
         name = words[words.index("-o") + 1]
-        kinds = (".hpp", ".cpp") if name in self.manifest["rebuilt"] else (".hpp",)
-        read = sorted(path for path in where.parent.rglob("*.?pp") if path.suffix in kinds)
-        texts = [path.read_bytes() for path in read] + [(self.given / MANIFEST).read_bytes()]
+        suffixes = (".hpp", ".cpp") if name in self.manifest["rebuilt"] else (".hpp",)
+        inputs = sorted(path for path in where.parent.rglob("*.?pp") if path.suffix in suffixes)
+        texts = [path.read_bytes() for path in inputs] + [(self.given / MANIFEST).read_bytes()]
         cache_file = (
             self.cache_dir / hashlib.sha256(repr((self.machine, words, texts)).encode()).hexdigest()
         )

@@ -64,17 +64,17 @@ class Attempt:
     def _tree(self, wrong: str) -> Iterator[tuple[Path, Path]]:
         """Copies the tree with the student's files. Yields its real path and its sandbox path."""
         where = self.ready.place
-        with ExitStack() as after:
+        with ExitStack() as cleanup:
             copied = self.scratch / "tree"
             if not self.sandbox.wraps:  # without bubblewrap, both paths must be the same
-                after.enter_context(BuildTree(self.ready.paper.exercise).locked())
+                cleanup.enter_context(BuildTree(self.ready.paper.exercise).locked())
                 shutil.rmtree(copied := where, ignore_errors=True)
-            after.callback(shutil.rmtree, copied, ignore_errors=True)
+            cleanup.callback(shutil.rmtree, copied, ignore_errors=True)
             process.run(["cp", "-a", "--reflink=auto", self.ready.tree(wrong), copied])
             for path, text in self.files.items():
-                place = copied / (SOURCE if path == "answer.cpp" else path)
+                file = copied / (SOURCE if path == "answer.cpp" else path)
                 if path != "answer.txt":
-                    place.write_text(text, encoding="utf-8")
+                    file.write_text(text, encoding="utf-8")
             if self.sandbox.user is not None:
                 owner = f"{self.sandbox.user}:{self.sandbox.user}"
                 process.run(["chown", "-R", owner, copied / "sealed"])
@@ -85,7 +85,7 @@ class Attempt:
         cache.mkdir(exist_ok=True)
         if self.sandbox.user is not None:
             os.chown(cache, self.sandbox.user, self.sandbox.user)
-        places = [
+        mounts = [
             Place(tree, where),
             Place(tree / "sealed", where / "sealed", writable=True),
             Place(cache, SANDBOX_DIR / "ccache", writable=True),
@@ -95,7 +95,7 @@ class Attempt:
         settings["CCACHE_DIR"] = str(SANDBOX_DIR / "ccache" if self.sandbox.wraps else cache)
         return process.run(
             [
-                *self.sandbox.command(places, where / "sealed", BUILDS),
+                *self.sandbox.command(mounts, where / "sealed", BUILDS),
                 *(f"{name}={value}" for name, value in settings.items()),
                 *("ninja", "-C", where / "sealed", "-j", "2", "-k", "0", self.ready.target),
             ],
@@ -119,12 +119,12 @@ class Attempt:
         """Wraps the program in a launcher, which runs it in the sandbox."""
         number, self.programs = self.programs, self.programs + 1
         inside = SANDBOX_DIR / "program" if self.sandbox.wraps else program
-        places = [Place(program, inside)]
+        mounts = [Place(program, inside)]
         inputs = Place(Path(INPUT_FOLDER), Path(INPUT_FOLDER), writable=True)
         start = watching.write_launcher(
             self.scratch / f"start{number}",
-            sealed=self.sandbox.command(places, "/tmp"),
-            open=self.sandbox.command([*places, inputs], INPUT_FOLDER),
+            sealed=self.sandbox.command(mounts, "/tmp"),
+            open=self.sandbox.command([*mounts, inputs], INPUT_FOLDER),
             program=str(inside),
             tests=self.ready.tests,
             until=self.until,

@@ -85,13 +85,13 @@ def run(
             f"{shown(directory)} has {len(found)} submissions",
             "--format github supports only one submission",
         )
-    place = directory.resolve()
-    out = out or place.with_name(f"{place.name}-grades")
-    if out.resolve().is_relative_to(place):
+    resolved = directory.resolve()
+    out = out or resolved.with_name(f"{resolved.name}-grades")
+    if out.resolve().is_relative_to(resolved):
         raise Refusal(
             f"{shown(out)} is inside the submissions directory", "name another folder with --out"
         )
-    if compared and compared.resolve().is_relative_to(place):
+    if compared and compared.resolve().is_relative_to(resolved):
         remedy = "name another folder with --similarity"
         raise Refusal(f"{shown(compared)} is inside the submissions directory", remedy)
     sheet = worksheet.load(moodle) if moodle else None
@@ -118,7 +118,7 @@ def run(
     )
     workers = min(jobs or os.cpu_count() or 1, sandbox.MAX_SANDBOXES) if box.wraps else 1
     with terminal.Step(f"Grading {len(found)} submission{'s' * (len(found) != 1)}") as step:
-        _grade_submission(batch, found, ready, workers, step)
+        _grade_all(batch, found, ready, workers, step)
         step.ok = not batch.failed
         if batch.unchanged:
             step.note = f"{batch.unchanged} unchanged"
@@ -201,27 +201,27 @@ def prepare(course: Course, box: Sandbox) -> dict[Paper, Ready]:
 def _validated(paper: Paper, box: Sandbox) -> Ready:
     """Validates one set of tests, so that a mistake in a test or mutant costs no student points."""
     prepared_paper = prepared.prepare(paper)
-    known = paper.folder / f"counts-{'wrapped' if box.wraps else 'bare'}.json"
-    if known.is_file() and (cached := json.loads(known.read_text("utf-8")))["of"] == paper.digest:
+    stamp = paper.folder / f"counts-{'wrapped' if box.wraps else 'bare'}.json"
+    if stamp.is_file() and (cached := json.loads(stamp.read_text("utf-8")))["of"] == paper.digest:
         return Ready(prepared_paper, frozenset(cached["counts"]))
-    right = marks.check_answer(paper, prepared_paper, solutions.solution(paper.exercise), box)
-    if not right.passed:
+    solved = marks.check_answer(paper, prepared_paper, solutions.solution(paper.exercise), box)
+    if not solved.passed:
         raise Refusal(
             f"{paper.exercise.id}: the solution does not pass {paper.tests}, so no submission was "
-            + "\n".join(["graded:", *right.for_author()]),
+            + "\n".join(["graded:", *solved.for_author()]),
             "fix the tests first",
         )
-    start = marks.check_answer(paper, prepared_paper, workspace.starter(paper.exercise), box)
-    if start.passed and not paper.hidden:
+    starter = marks.check_answer(paper, prepared_paper, workspace.starter(paper.exercise), box)
+    if starter.passed and not paper.hidden:
         raise Refusal(f"{paper.exercise.id}: the starter passes", "fix the exercise first")
-    counts = {name for name in right.parts if not start.parts.get(name)}
+    counts = {name for name in solved.parts if not starter.parts.get(name)}
     if paper.wrong:
         counts = {name for name in counts if name.startswith(KILLS)}
-    write_if_changed(known, json.dumps({"of": paper.digest, "counts": sorted(counts)}))
+    write_if_changed(stamp, json.dumps({"of": paper.digest, "counts": sorted(counts)}))
     return Ready(prepared_paper, frozenset(counts))
 
 
-def _grade_submission(
+def _grade_all(
     batch: Batch,
     found: list[Submission],
     ready: dict[Paper, Ready],
@@ -260,9 +260,9 @@ def _one(batch: Batch, submission: Submission, ready: dict[Paper, Ready], box: S
     """Grades one submission, or reuses its saved result if no input has changed."""
     released = batch.out / f"{submission.name}.json"
     withheld = batch.out / review.WITHHELD / released.name
-    now = _digest(submission, batch.course, ready, box)
-    grades = _saved_grades(released, now, batch.course) or _saved_grades(
-        withheld, now, batch.course
+    current = _digest(submission, batch.course, ready, box)
+    grades = _saved_grades(released, current, batch.course) or _saved_grades(
+        withheld, current, batch.course
     )
     if grades is None:
         for stale in (released, withheld):
@@ -288,7 +288,7 @@ def _one(batch: Batch, submission: Submission, ready: dict[Paper, Ready], box: S
             _page(other, grade.exercise).replace(_page(file, grade.exercise))
     grades = [_with_page_named(grade, file) for grade in grades]
     # A doubtful project is graded again, because the cause may have been a busy machine.
-    inputs_digest = "" if any(grade.concern for grade in grades) else now
+    inputs_digest = "" if any(grade.concern for grade in grades) else current
     more = {"extra_data": {"judged": inputs_digest, "sandbox": box.name}}
     write_if_changed(file, grading.gradescope(grades, **more))
     other.unlink(missing_ok=True)
@@ -296,7 +296,7 @@ def _one(batch: Batch, submission: Submission, ready: dict[Paper, Ready], box: S
 
 
 def _page(feedback: Path, exercise: model.Exercise) -> Path:
-    """Where the page of a project's failure belongs, beside a student's feedback."""
+    """Returns the path of the page that replays a project's failure, beside the feedback file."""
     return feedback.with_name(f"{feedback.stem}.{exercise.id.replace('/', '-')}.html")
 
 

@@ -24,7 +24,7 @@ from book.teaching import milestones
 GENERATED = ("build", "pages", "node_modules", GIVEN)  # folders that hold no student's work
 OTHER_ARCHIVES = (".rar", ".7z", ".tar", ".tgz", ".gz", ".bz2", ".xz", ".zst", ".zipx")
 DOCUMENTS = ("", ".txt", ".md", ".rtf", ".doc", ".docx", ".odt", ".pdf")
-MAX_ZIPS = 10  # that are unpacked for one student
+MAX_ZIPS = 10  # the number of zip files that are unpacked for one student
 MAX_DEPTH = 12  # levels of folders that are searched in an upload
 UNPACK = "unpack or remove it, or ask the student for a .zip file"
 KEEP_ONE = "remove the copies that should not count"
@@ -65,8 +65,8 @@ class Work:
                     f"{label} was not unpacked", f"submit at most {MAX_ZIPS} zip files"
                 )
             submissions.unpack(archive, root)
-        except InvalidSubmission as unfit:
-            self.broken.append(str(unfit))
+        except InvalidSubmission as error:
+            self.broken.append(str(error))
         else:
             self.add(label, root)
 
@@ -104,17 +104,17 @@ class Work:
         ]
 
     def copies(self, exercise: Exercise) -> list[Copy]:
-        """The different versions of an answer. An untouched starter counts only if it is alone."""
-        places = self._places(exercise)
-        if len(places) < 2:
-            return places
+        """The different versions of an answer. The starter counts only if no copy is edited."""
+        found = self._places(exercise)
+        if len(found) < 2:
+            return found
         starter = workspace.starter(exercise)
         versions: dict[tuple[str | None, ...], Copy] = {}
-        for copy in places:
+        for copy in found:
             texts = tuple(_answer(exercise, file) for file in _answer_files(exercise, copy))
             if any(_is_written(text, *given) for text, given in zip(texts, starter.items())):
                 versions.setdefault(texts, copy)
-        return list(versions.values()) or places[:1]
+        return list(versions.values()) or found[:1]
 
     def strays(self, exercise: Exercise) -> list[tuple[str, str]]:
         """Files that look like an answer but are not graded, each with the path it should have."""
@@ -198,7 +198,7 @@ def concerns(submission: Submission, grades: list[Grade]) -> list[Concern]:
 
 
 def _missing(name: str, exercise: Exercise, copy: Copy) -> Iterator[Concern]:
-    """An answer file that is missing although the student has put other files into its folder."""
+    """Yields a concern if an answer file is missing but its folder contains other files."""
     files = zip(workspace.starter(exercise), _answer_files(exercise, copy))
     absent = [path for path, file in files if not file.exists()]
     if absent and (unread := submissions.unread(exercise, copy.practice).strip()):
@@ -239,7 +239,7 @@ def _is_written(text: str | None, path: str, starter: str) -> bool:
 
 
 def _text(path: Path) -> str | None:
-    """None if there is no such file. A file that is not text gives a unique string."""
+    """Returns the file's text, None if it is missing, or a unique string if it is not text."""
     path = saved.in_any_case(path)
     if path.is_symlink() or not path.is_file():
         return None

@@ -117,10 +117,10 @@ class Course:
     hidden: Path | None = None
     seed: int = 0  # selects the variants of the exercises
     minutes: int = 10  # the autograder's timeout in Gradescope
-    chapters: tuple[str, ...] = ()  # whose pages students get
+    chapters: tuple[str, ...] = ()  # the chapters whose pages students get
     late_budget: int = 0  # days, for all sheets together
     earlier: tuple[Sheet, ...] = ()
-    concerns: tuple[Concern, ...] = ()  # about the hidden tests
+    concerns: tuple[Concern, ...] = ()  # problems with the hidden tests
     variants: int = 1  # the version of the rules by which the seed varies exercises
 
     def days_late(self, name: str, item: Item) -> int:
@@ -168,7 +168,7 @@ def load(
     data = _read(file)
     if due and "late_loss" in data:
         data.setdefault("due", due)
-    known = (
+    submission_times = (
         _times(file, data, worksheet)
         if submitted_at is None
         else times.of(submitted_at, _zone(file, data))
@@ -186,7 +186,7 @@ def load(
         data.get("out_of"),
         data.get("free_days", 0),
         data.get("late_loss", 100),
-        known,
+        submission_times,
         file.parent / data["hidden"] if "hidden" in data else None,
         data.get("seed", 0),
         data.get("minutes", 10),
@@ -333,10 +333,12 @@ def _earlier(file: Path, data: dict[str, Any]) -> tuple[Sheet, ...]:
             "set it to the number of late days allowed per term",
         )
     others = {(file.parent / str(name)).resolve() for name in data.get("earlier", [])}
-    read = {other: _read(other) for other in sorted(others - {file.resolve()})}
+    parsed = {other: _read(other) for other in sorted(others - {file.resolve()})}
     return tuple(
         Sheet(
-            _deadlines(its), (_times(other, its) or Times()).as_earlier(), its.get("free_days", 0)
+            _deadlines(table),
+            (_times(other, table) or Times()).as_earlier(),
+            table.get("free_days", 0),
         )
-        for other, its in read.items()
+        for other, table in parsed.items()
     )

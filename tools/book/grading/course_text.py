@@ -17,7 +17,7 @@ BARE_DUE = re.compile(r"""^([ \t]*due[ \t]*=[ \t]*)([^\s"'#][^"#\n]*)""", re.MUL
 
 
 def parsed(text: str) -> dict[str, Any]:
-    """Valid TOML is read unchanged. Raises a ValueError if the repaired text is invalid too."""
+    """Parses TOML, and repairs the text only if it is invalid. Raises ValueError if that fails."""
     with suppress(tomllib.TOMLDecodeError):
         return tomllib.loads(text)
     return tomllib.loads(BARE_DUE.sub(r'\1"\2"', text.translate(PASTED)))

@@ -23,12 +23,12 @@ def is_for_another_variant(
     the same answer as an answer to the given variant."""
     if not variant.is_one(exercise):
         return False
-    answer, own = files[variant.ANSWER], solutions.solution(exercise)[variant.ANSWER]
-    marks = [variant.SEED_LINE]
-    if exercise.kind == "predict" or variant.SEED_LINE.search(own):
-        marks.append(FIRST_INDEX)
-    for mark in marks:
-        given, wanted = set(mark.findall(answer)), set(mark.findall(own))
+    answer, solution = files[variant.ANSWER], solutions.solution(exercise)[variant.ANSWER]
+    patterns = [variant.SEED_LINE]
+    if exercise.kind == "predict" or variant.SEED_LINE.search(solution):
+        patterns.append(FIRST_INDEX)
+    for pattern in patterns:
+        given, wanted = set(pattern.findall(answer)), set(pattern.findall(solution))
         if given and wanted and given.isdisjoint(wanted):
             return True
     return any(map(passes, variant.siblings(exercise)))
@@ -44,7 +44,7 @@ def public_lines(exercise: Exercise) -> frozenset[str]:
 
 
 def explained(exercise: Exercise, counts: frozenset[str], verdict: judge.Verdict) -> str:
-    """How a failing prediction's share of the points was calculated."""
+    """Returns a sentence that explains the partial credit for a failing prediction."""
     right = sum(verdict.parts.get(name, False) for name in counts)
     seeded = variant.SEED_LINE.search(exercise.text(variant.ANSWER))
     criterion = "have a blank" + " and differ from the public exercise" * bool(seeded)

@@ -43,9 +43,9 @@ def compile_objects(machine: str, commands: Sequence[list[str]], where: Path, ou
         compiled = out.resolve() / output_of(command)
         compiled.parent.mkdir(parents=True, exist_ok=True)
         flags = [
-            word
-            for before, word in zip(command, command[1:], strict=False)
-            if word not in DROPPED and before not in DROPPED
+            arg
+            for previous, arg in zip(command, command[1:], strict=False)
+            if arg not in DROPPED and previous not in DROPPED
         ]
         # Debian keeps OpenSSL's configuration in a folder that is named after the architecture.
         flags.append(f"-idirafter/usr/include/{platform.machine()}-linux-gnu")

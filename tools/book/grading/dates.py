@@ -1,4 +1,4 @@
-"""Dates and times as people type them. python-dateutil parses; this module rejects guesses."""
+"""Parses dates and times as people type them, with python-dateutil, and rejects ambiguous ones."""
 
 from __future__ import annotations
 
@@ -30,10 +30,11 @@ class Moment:
 
 
 def parse(text: str, zone: tzinfo | None = None, near: datetime | None = None) -> Moment:
-    """Raises a ValueError whose message completes the sentence "The text ...".
+    """Parses a date. Raises a ValueError whose message completes the sentence "The text ...".
 
-    `zone` resolves its own abbreviations. `near` decides which number is a two-digit year, and
-    which epoch a spreadsheet's serial number counts from. It never decides between day and month.
+    The abbreviations of `zone` are accepted. `near` is a nearby date, which decides which number is
+    a two-digit year and which epoch a spreadsheet's serial number counts from. `near` never decides
+    between day and month.
     """
     text = " ".join(unicodedata.normalize("NFKC", text).split()).lstrip("'")
     found = _readings(text, zone)
@@ -69,10 +70,12 @@ def _readings(text: str, zone: tzinfo | None) -> set[Moment]:
         text = re.sub(r"(?<=\d\.) (?=\d\d?\.|\d{4}\b)", "", text)
     else:
         orders = [(False, False), (True, False), (False, True)]
-    return {found for order in orders if (found := _reading(text, zone, *order))}
+    return {found for order in orders if (found := _parse_in_order(text, zone, *order))}
 
 
-def _reading(text: str, zone: tzinfo | None, day_first: bool, year_first: bool) -> Moment | None:
+def _parse_in_order(
+    text: str, zone: tzinfo | None, day_first: bool, year_first: bool
+) -> Moment | None:
     if not find_spec("dateutil"):
         install.ensure("dates")
         invalidate_caches()

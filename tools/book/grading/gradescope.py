@@ -34,7 +34,7 @@ SCRIPTS = Path(__file__).with_name("for_gradescope")
 COURSE = Path("source/course/course.toml")
 SUBMISSION = "submission"
 STOPPED = "not judged: the autograder ran out of time before this exercise"
-MARGIN_SECONDS = 60  # seconds of margin; Gradescope gives no points after its own timeout
+MARGIN_SECONDS = 60  # grading stops this early; Gradescope gives no points after its timeout
 
 
 def write(file: Path, archive: Path) -> None:
@@ -100,7 +100,7 @@ def _make_private(folder: Path, exceptions: tuple[Path, ...]) -> None:
     for path in folder.iterdir():
         if path in exceptions or path.is_symlink():
             continue
-        if any(place.is_relative_to(path) for place in exceptions):
+        if any(exception.is_relative_to(path) for exception in exceptions):
             _make_private(path, exceptions)
         else:
             path.chmod(path.stat().st_mode & 0o700)
@@ -114,8 +114,8 @@ def judge(place: Path = AUTOGRADER_DIR) -> None:
     submission = Submission(SUBMISSION, place / SUBMISSION)
     results = place / "results" / "results.json"
     if problem := _unknown(submission, course):
-        nothing = [g for i in course.items for g in marks.zero_grades(i, marks.NOT_STARTED, False)]
-        write_if_changed(results, _results_json(course, nothing, problem))
+        zeros = [g for i in course.items for g in marks.zero_grades(i, marks.NOT_STARTED, False)]
+        write_if_changed(results, _results_json(course, zeros, problem))
         return
     grades: list[Grade] = []
     with _time_limit(60 * course.minutes - MARGIN_SECONDS):
@@ -123,14 +123,15 @@ def judge(place: Path = AUTOGRADER_DIR) -> None:
         ready = batch.prepare(course, box)
         for item in course.items:
             _save_results(results, course, grades)
-            got = marks.grade(submission, course, ready, box, only=item)
-            grades += [_for_student(grade, item) for grade in got]
+            new = marks.grade(submission, course, ready, box, only=item)
+            grades += [_for_student(grade, item) for grade in new]
     _save_results(results, course, grades)
     grading.show(grades)
 
 
 def _for_student(grade: Grade, item: Item) -> Grade:
-    """Gradescope has no review list, and a failure would reveal the teacher's own seeds."""
+    """Appends any concern to the feedback, because Gradescope has no review list. Hides the result
+    if the teacher chose the seeds, because a failure would reveal them."""
     output = grade.output
     if grade.concern:
         output += f"\nAsk your teacher to review this mark: {grade.concern[0]}."

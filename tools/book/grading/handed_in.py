@@ -9,18 +9,19 @@ from book.common import saved
 from book.common.refusal import Refusal
 from book.grading.invalid_submission import InvalidSubmission
 
-LARGEST = 1_000_000  # bytes of a file
+LARGEST = 1_000_000  # the maximum size of a file, in bytes
 GIVEN = "given"  # the folder that a handout has beside the student's files
+# The files and folders that come with an exercise, and so are not reported as ignored.
 OURS = (
     *("BRIEF.txt", "test.cpp", "program.cpp", "scenario.txt", "conversation.txt", GIVEN),
     *("compile_commands.json", "compile_flags.txt", "CMakeLists.txt"),
 )
-LEFT_BY_SYSTEMS = ("__macosx", "thumbs.db", "desktop.ini")
+SYSTEM_FILES = ("__macosx", "thumbs.db", "desktop.ini")
 
 
 def is_junk_file(name: str) -> bool:
     """Returns whether an operating system or an editor has created a file of this name."""
-    return name.startswith(".") or name.endswith("~") or name.lower() in LEFT_BY_SYSTEMS
+    return name.startswith(".") or name.endswith("~") or name.lower() in SYSTEM_FILES
 
 
 def files(practice: Path, name: str, paths: Collection[str]) -> dict[str, str]:

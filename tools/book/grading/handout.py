@@ -95,8 +95,8 @@ def _exercise(exercise: Exercise, place: Path) -> None:
 
 
 def _brief(item: Item) -> str:
-    """A step and a milestone need the book's raftcheck, so they come without files. The starter of
-    a step would also contain the answer to the step before it."""
+    """Returns the brief of a step or a milestone. Both come without files, because they need the
+    book's raftcheck, and a step's starter would contain the answer to the previous step."""
     if item.milestone:
         return item.milestone.handout()
     exercise = item.exercise
@@ -120,29 +120,29 @@ def _write_top_level_files(course: Course, staging: Path) -> None:
     checked = [item.exercise.id for item in course.items if item.is_of_chapter]
     if len(checked) < len(course.items):
         rows += (TEMPLATES / "ELSEWHERE.md").read_text("utf-8")
-    words = {
+    values = {
         "@TITLE@": course.title or "Exercises",
         "@EXERCISES@\n": rows,
         "@LATE@\n": lateness.rules(course),
         "@PACKAGES@": PACKAGES,
         "@FIRST@": next(iter(checked), ""),
     }
-    places = {
+    targets = {
         "README.md": "README.md",
         **{name: name for name in SCRIPTS},
         "devcontainer.json": kit.CONTAINER,
     }
-    for name, place in places.items():
+    for name, target in targets.items():
         text = (TEMPLATES / name).read_text("utf-8")
         if not checked:  # the rest of the template is about ./check
             if name != "README.md":
                 continue
             text = "# @TITLE@\n\n@EXERCISES@\n\n@LATE@\n"
-        for word, meaning in words.items():
+        for placeholder, value in values.items():
             if name.endswith(".json"):
-                meaning = json.dumps(meaning, ensure_ascii=False)[1:-1]
-            text = text.replace(word, meaning)
-        workspace.write(staging, {place: text})
+                value = json.dumps(value, ensure_ascii=False)[1:-1]
+            text = text.replace(placeholder, value)
+        workspace.write(staging, {target: text})
     rules = {assistants.NAME: assistants.rules(TEMPLATES / assistants.NAME)}
     # Without the attribute, Git for Windows would give the scripts line endings that sh rejects.
     workspace.write(staging, {".gitignore": "build/\n", ".gitattributes": "* -text\n"} | rules)
@@ -208,19 +208,19 @@ def answers(exercise: Exercise) -> Iterator[str]:
     """Yields the passages that are in the solution but not in the starter, without whitespace."""
     starter, solution = workspace.starter(exercise), solutions.solution(exercise)
     for path, text in solution.items():
-        right, old = text.splitlines(), starter.get(path, "").splitlines()
+        solved, old = text.splitlines(), starter.get(path, "").splitlines()
         if path.endswith(".txt"):  # a scenario, whose single lines are too common to search for
-            new = [at for at, line in enumerate(right) if line not in old]
-            yield plain("\n".join(right[new[0] : new[-1] + 1]))
+            new = [at for at, line in enumerate(solved) if line not in old]
+            yield plain("\n".join(solved[new[0] : new[-1] + 1]))
             continue
         whole, before = plain(text), plain(starter.get(path, ""))
-        differ = difflib.SequenceMatcher(None, old, right, autojunk=False)
-        for kind, _, _, first, last in differ.get_opcodes():
+        matcher = difflib.SequenceMatcher(None, old, solved, autojunk=False)
+        for kind, _, _, first, last in matcher.get_opcodes():
             if kind in ("insert", "replace"):
-                while len(answer := plain("\n".join(right[first:last]))) < len(whole) and (
+                while len(answer := plain("\n".join(solved[first:last]))) < len(whole) and (
                     len(answer) < MIN_ANSWER_LENGTH or whole.count(answer) > 1 or answer in before
                 ):
-                    first, last = max(0, first - 1), min(len(right), last + 1)
+                    first, last = max(0, first - 1), min(len(solved), last + 1)
                 yield answer
 
 

@@ -40,11 +40,11 @@ PLATFORMS = {"x86_64": "linux/amd64", "aarch64": "linux/arm64"}  # Docker's name
 
 def write_grader(staging: Path) -> None:
     """Copies the grader's scripts and the modules that they import."""
-    rest, seen = [*(ROOT / name for name in ENTRY_POINTS), checker.SCRIPT], set()
-    while rest:
-        if (script := rest.pop()) not in seen and script.is_file():
+    pending, seen = [*(ROOT / name for name in ENTRY_POINTS), checker.SCRIPT], set()
+    while pending:
+        if (script := pending.pop()) not in seen and script.is_file():
             seen.add(script)
-            rest += _imported(script)
+            pending += _imported(script)
     texts = {str(path.relative_to(ROOT)): path.read_text("utf-8") for path in seen}
     workspace.write(staging / GRADER_DIR, texts | {"package.json": '{"type": "module"}\n'})
 
@@ -71,7 +71,7 @@ def write(exercise: Exercise, place: Path) -> None:
     if "exercise" in request:
         request["exercise"].pop("why", "")
     if (prepared_paper := prepared.prepare(Paper(exercise))) is None:
-        _hide(exercise, request["exercise"], "says")
+        _hash_answer(exercise, request["exercise"], "says")
     elif exercise.kind == "compose":
         shutil.copy2(prepared_paper.paper.folder / prepared.PROGRAM, given)
         manifest["program"] = prepared.PROGRAM
@@ -79,7 +79,7 @@ def write(exercise: Exercise, place: Path) -> None:
     else:
         request["names"] = {old: new for old, new in request["names"].items() if old[0] != "/"}
         if request["exercise"]["invariant"]:
-            _hide(exercise, request["exercise"], "invariant")
+            _hash_answer(exercise, request["exercise"], "invariant")
         manifest |= _tree(prepared_paper, given)
         flags = ["-std=c++20", "-Icode", f"-I{GIVEN}/code"]  # for editors
         workspace.write(place, {"compile_flags.txt": "\n".join(flags) + "\n"})
@@ -145,7 +145,7 @@ def _cross_objects(
         )
 
 
-def _hide(exercise: Exercise, request: dict[str, Any], answer: str) -> None:
+def _hash_answer(exercise: Exercise, request: dict[str, Any], answer: str) -> None:
     """Replaces an answer with a salted hash, which the checker can compare but students cannot
     read."""
     request["salt"] = digest(exercise.id, *workspace.starter(exercise).values())
@@ -169,15 +169,15 @@ def _tree(prepared_paper: Prepared, given: Path) -> dict[str, Any]:
             continue
         steps.append(words)
     wanted -= {*workspace.starter(exercise), *[SOURCE] * (exercise.kind == "kill")}
-    wrong = [mutant.name for mutant in prepared_paper.paper.wrong]
+    mutants = [mutant.name for mutant in prepared_paper.paper.wrong]
     for path in wanted:
         _copy(tree / path, given / path)
-        for number, name in enumerate(wrong):
+        for number, name in enumerate(mutants):
             if (other := prepared_paper.tree(name) / path).read_bytes() != (
                 tree / path
             ).read_bytes():
                 _copy(other, given / MUTANTS_DIR / str(number) / path)
-    right = symbols.needed_exemptions(prepared_paper.right, prepared_paper.others, bool(wrong))
+    exempt = symbols.needed_exemptions(prepared_paper.right, prepared_paper.others, bool(mutants))
     return {
         "machines": _machines(
             exercise, given, partial(_cross_objects, prepared_paper, precompiled, given)
@@ -186,15 +186,15 @@ def _tree(prepared_paper: Prepared, given: Path) -> dict[str, Any]:
         "rebuilt": prepared_paper.rebuilt,
         "target": prepared_paper.target,
         "tests": prepared_paper.tests,
-        "wrong": wrong,
-        "right": {kind: sorted(names) for kind, names in asdict(right).items()},
+        "wrong": mutants,
+        "right": {kind: sorted(names) for kind, names in asdict(exempt).items()},
         "others": sorted(prepared_paper.others),
     }
 
 
 def _commands(prepared_paper: Prepared, given: Path) -> list[list[str]]:
     """Returns the commands that build the program, with paths relative to the tree."""
-    # A char is signed on x86-64 and unsigned on arm64. A student gets the grader's kind.
+    # A char is signed on x86-64 and unsigned on arm64. The flag selects the grader's signedness.
     char = "-funsigned-char" if platform.machine() == "aarch64" else "-fsigned-char"
     return [
         [tool, *[char] * ("-c" in words), *(_moved(word, prepared_paper, given) for word in words)]

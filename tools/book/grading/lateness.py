@@ -16,14 +16,15 @@ SET_ZONE = 'set your zone in the course file, such as zone = "Europe/Berlin"'
 
 
 def for_class(course: Course, students: dict[str, Person]) -> Course:
-    """The course, with tables of times that know the whole class and so can detect namesakes."""
+    """Adds the class list to the course's tables of times, so that equal names can be detected."""
     times = replace(course.times, students=students) if course.times else None
     earlier = (replace(s, times=replace(s.times, students=students)) for s in course.earlier)
     return replace(course, times=times, earlier=tuple(earlier))
 
 
 def concerns(course: Course, names: list[str]) -> Iterator[Concern]:
-    """`course` comes from `for_class`, and `names` are the submissions."""
+    """Yields the problems with the submission times. `course` comes from `for_class`, and `names`
+    are the submissions."""
     times, deadlines = course.times, [item.due for item in course.items if item.due]
     if not times or not deadlines:
         return
@@ -39,17 +40,17 @@ def concerns(course: Course, names: list[str]) -> Iterator[Concern]:
     )
     for name in names:
         if any(row.readings for row in times.rows_of(name)):
-            yield from _of_rows(times, name, deadlines)
+            yield from _row_concerns(times, name, deadlines)
         elif not absence_is_safe:
             remedy = "add a row; if the table lists only late work, set times_only_late = true"
             remedy = "correct the rows that match no submission" if times.only_late else remedy
             yield Concern(name, f"has no submission time in {times.table}", remedy)
         if any(times.days_late(name, due) > course.free_days for due in deadlines):
             for sheet in course.earlier:
-                yield from _of_earlier(sheet, name)
+                yield from _earlier_concerns(sheet, name)
 
 
-def _of_rows(times: Times, name: str, deadlines: Sequence[datetime]) -> Iterator[Concern]:
+def _row_concerns(times: Times, name: str, deadlines: Sequence[datetime]) -> Iterator[Concern]:
     rows, shared = [row for row in times.rows_of(name) if row.readings], False
     for row in rows:
         if others := [other for other in times.owners(row) if other != name]:
@@ -73,12 +74,12 @@ def _of_rows(times: Times, name: str, deadlines: Sequence[datetime]) -> Iterator
         yield Concern(name, problem, "remove any row of another student", withholds=False)
 
 
-def _of_earlier(sheet: Sheet, name: str) -> Iterator[Concern]:
+def _earlier_concerns(sheet: Sheet, name: str) -> Iterator[Concern]:
     """Concerns about how much of the late budget the student has spent on an earlier sheet."""
     times = sheet.times
     rows = times.rows_of(name)
     if any(_is_late(times, row, sheet.deadlines) for row in rows):
-        yield from _of_rows(times, name, sheet.deadlines)
+        yield from _row_concerns(times, name, sheet.deadlines)
     late = (row for row in times.rows if _is_late(times, row, sheet.deadlines))
     if not rows and (unclaimed := [row.label for row in late if not times.owners(row)]):
         problem = f"is not in {times.table}, where the late row {unclaimed[0]} matches no student"

@@ -56,16 +56,16 @@ class Run:
         self.settings, self.token, self.received, self.size = settings, os.urandom(16).hex(), b"", 0
         self.polled, self.seconds, self.spent = time.monotonic(), 0.0, 0.0
         self.max_seconds = float(os.environ.get("BOOK_SECONDS", "inf"))
-        self.ours, theirs = socket.socketpair()
-        number = os.dup2(theirs.fileno(), 100 + int.from_bytes(os.urandom(2), "big") % 800)
-        box = settings["open" if folder else "sealed"]  # it ends with `env`
-        before = [str(folder) if part == INPUT_FOLDER else part for part in box]
+        self.ours, child_end = socket.socketpair()
+        number = os.dup2(child_end.fileno(), 100 + int.from_bytes(os.urandom(2), "big") % 800)
+        sandbox = settings["open" if folder else "sealed"]  # a prefix that ends with `env`
+        prefix = [str(folder) if part == INPUT_FOLDER else part for part in sandbox]
         names = {"BOOK_JUDGE": str(number)} if reports_failures else {}
         if "BOOK_ANSWER" in os.environ:
             names["BOOK_ANSWER"] = os.environ["BOOK_ANSWER"]
         variables = [f"{name}={value}" for name, value in names.items()]
         self.child = subprocess.Popen(
-            [*before, *variables, settings["program"], *arguments],
+            [*prefix, *variables, settings["program"], *arguments],
             cwd=folder or "/tmp",
             stdin=subprocess.DEVNULL,
             stdout=subprocess.PIPE,
@@ -73,7 +73,7 @@ class Run:
             pass_fds=[number] if reports_failures else [],
         )
         os.close(number)
-        theirs.close()
+        child_end.close()
 
     def ended(self) -> Ended:
         """Forwards the program's output until the program exits or exceeds a limit."""
@@ -95,12 +95,12 @@ class Run:
             try:
                 self.child.wait(POLL_SECONDS)
                 break
-            except subprocess.TimeoutExpired:  # it has closed its output but is still running
+            except subprocess.TimeoutExpired:  # the program closed its output but still runs
                 reason = self._exceeded_limit()
         if reason:
             self.child.kill()
         code = self.child.wait()
-        if len(self.received) > self.settings["output"]:  # what did not fit may have been a failure
+        if len(self.received) > self.settings["output"]:  # the discarded data may contain a failure
             reason = (
                 reason or f"it sent more than {self.settings['output'] // 1000} kB of test results"
             )
@@ -143,29 +143,29 @@ class Run:
         """Adds to the program's elapsed time, except for time spent waiting for a processor. A
         correct answer must not time out because the machine is busy."""
         now = time.monotonic()
-        passed, used_seconds = now - self.polled, max(0.0, seconds - self.seconds)
+        elapsed, used_seconds = now - self.polled, max(0.0, seconds - self.seconds)
         self.polled, self.seconds = now, seconds
-        self.spent += min(passed, used_seconds if is_runnable else 2 * POLL_SECONDS)
+        self.spent += min(elapsed, used_seconds if is_runnable else 2 * POLL_SECONDS)
 
 
 def used(first: int) -> tuple[int, float, bool]:
     """Returns the memory in bytes and the CPU seconds of a process and its descendants, and whether
     any of them is runnable."""
     children: dict[int, list[int]] = {}
-    uses: dict[int, tuple[int, float]] = {}
-    for place in Path("/proc").glob("[0-9]*/stat"):
+    usages: dict[int, tuple[int, float]] = {}
+    for stat_file in Path("/proc").glob("[0-9]*/stat"):
         try:
-            words = place.read_text(errors="replace").rpartition(")")[2].split()
+            fields = stat_file.read_text(errors="replace").rpartition(")")[2].split()
         except OSError:
-            continue  # it has just ended
-        pid = int(place.parent.name)
-        children.setdefault(int(words[1]), []).append(pid)
-        uses[pid] = (int(words[21]) * PAGE, (int(words[11]) + int(words[12])) / TICKS)
-    memory, seconds, is_runnable, rest = 0, 0.0, False, [first]
-    while rest:
-        pid = rest.pop()
-        rest += children.get(pid, [])
-        usage = uses.get(pid, (0, 0.0))
+            continue  # the process has just exited
+        pid = int(stat_file.parent.name)
+        children.setdefault(int(fields[1]), []).append(pid)
+        usages[pid] = (int(fields[21]) * PAGE, (int(fields[11]) + int(fields[12])) / TICKS)
+    memory, seconds, is_runnable, pending = 0, 0.0, False, [first]
+    while pending:
+        pid = pending.pop()
+        pending += children.get(pid, [])
+        usage = usages.get(pid, (0, 0.0))
         memory, seconds = memory + usage[0], seconds + usage[1]
         is_runnable = is_runnable or has_runnable_thread(pid)
     return memory, seconds, is_runnable
@@ -173,9 +173,9 @@ def used(first: int) -> tuple[int, float, bool]:
 
 def has_runnable_thread(pid: int) -> bool:
     """Returns whether a thread of the process is runnable or is waiting for the disk."""
-    for place in Path(f"/proc/{pid}/task").glob("*/stat"):
+    for stat_file in Path(f"/proc/{pid}/task").glob("*/stat"):
         try:
-            if place.read_text(errors="replace").rpartition(")")[2].split()[0] in "RD":
+            if stat_file.read_text(errors="replace").rpartition(")")[2].split()[0] in "RD":
                 return True
         except OSError:
             continue
@@ -223,13 +223,13 @@ def report_missing_result() -> int:
 
 def scenario(settings: dict[str, Any], name: str) -> int:
     """Plays a scenario without its expected output, and compares what the program writes."""
-    right = Path(name).read_text(encoding="utf-8")
-    ended, actual = with_file(settings, ["--rewrite", name], name, ANSWERS.sub("----\n", right))
+    expected = Path(name).read_text(encoding="utf-8")
+    ended, actual = with_file(settings, ["--rewrite", name], name, ANSWERS.sub("----\n", expected))
     if ended.code or ended.reason:
         return exit_like(ended)
-    if actual == right:
+    if actual == expected:
         return 0
-    lines = list(zip([*right.splitlines(), ""], [*actual.splitlines(), ""], strict=False))
+    lines = list(zip([*expected.splitlines(), ""], [*actual.splitlines(), ""], strict=False))
     at = next((at for at, (old, new) in enumerate(lines, 1) if old != new), len(lines))
     old, new = lines[at - 1]
     print(f"{name}:{at}: expected `{old}`, your node printed `{new}`")
@@ -242,8 +242,8 @@ def with_file(
     """Runs the program in a folder with this file. Also returns the file's text afterwards."""
     import tempfile
 
-    with tempfile.TemporaryDirectory(prefix="book-") as place:
-        folder, file = Path(place), Path(place, name)
+    with tempfile.TemporaryDirectory(prefix="book-") as scratch:
+        folder, file = Path(scratch), Path(scratch, name)
         file.write_text(text, encoding="utf-8")
         if settings["user"] is not None:
             os.chown(folder, settings["user"], settings["user"])
@@ -269,10 +269,10 @@ def main() -> int:
     if arguments[0] == "--quiet":
         return scenario(settings, arguments[1])
     file = Path(arguments[-1])
-    if not file.is_file():  # it lists its tests
+    if not file.is_file():  # the program is only asked to list its tests
         return exit_like(Run(settings, arguments).ended())
-    ended, left = with_file(settings, arguments, file.name, file.read_text(encoding="utf-8"))
-    file.write_text(left, encoding="utf-8")
+    ended, output = with_file(settings, arguments, file.name, file.read_text(encoding="utf-8"))
+    file.write_text(output, encoding="utf-8")
     return exit_like(ended)
 
 

@@ -46,8 +46,8 @@ def check_answer(
         if paper.exercise.step:
             return step_attempt.check_answer(paper.exercise, files, sandbox, Path(scratch))
         build = Attempt(prepared, files, sandbox, Path(scratch)).program if prepared else None
-        wrong = tuple(random.sample(paper.wrong, len(paper.wrong)))
-        return judge.judge(paper.exercise, files, test=paper.test, mutants=wrong, build=build)
+        mutants = tuple(random.sample(paper.wrong, len(paper.wrong)))
+        return judge.judge(paper.exercise, files, test=paper.test, mutants=mutants, build=build)
 
 
 def share(ready: Ready, verdict: judge.Verdict, partial: bool) -> float:
@@ -68,9 +68,9 @@ def _credit(
     sandbox: Sandbox,
 ) -> tuple[float, str]:
     """The share of the points, and a line that explains partial credit."""
-    part, exercise = share(ready, verdict, item.partial), item.exercise
+    fraction, exercise = share(ready, verdict, item.partial), item.exercise
     if verdict.passed or not item.partial:
-        return part, ""
+        return fraction, ""
 
     def passes(other: Exercise) -> bool:
         return (
@@ -80,7 +80,7 @@ def _credit(
     if credit.is_for_another_variant(exercise, files, passes):
         return 0.0, f"\n{credit.OTHER_VARIANT}"
     if exercise.kind != "predict" or paper.hidden:
-        return part, ""
+        return fraction, ""
     ready = replace(ready, counts=ready.counts - credit.public_lines(exercise))
     return share(ready, verdict, True), f"\n{credit.explained(exercise, ready.counts, verdict)}"
 
@@ -121,7 +121,7 @@ def grade(
     return grades
 
 
-def _late(days: int, late_factor: float) -> str:
+def _late_note(days: int, late_factor: float) -> str:
     text = f"\n{days} day{'s' * (days > 1)} late: {100 * late_factor:.0f} % of the points count"
     return text if days else ""
 
@@ -134,7 +134,7 @@ def _milestone(
     days: int,
     late_factor: float,
 ) -> Grade:
-    """`exercises` are the course's other items."""
+    """Grades a milestone of the project. `exercises` are the course's other items."""
     assert item.milestone
     started = time.monotonic()
     mark = node_marks.mark(work, item.milestone, item.seeds, box)
@@ -144,21 +144,21 @@ def _milestone(
         has_only_exercises = work.ids(exercises) and not node_sources.has_other_sources(work)
         concern = None if has_only_exercises else (node_marks.MISSING, node_marks.BY_HAND)
         return replace(missing, concern=unopened or concern)
-    part = mark.points / milestones.POINTS
+    fraction = mark.points / milestones.POINTS
     feedback = mark.text
-    if part < 1 and not item.partial:
-        part, feedback = 0, f"{feedback}\nThis assignment gives no partial credit."
+    if fraction < 1 and not item.partial:
+        fraction, feedback = 0, f"{feedback}\nThis assignment gives no partial credit."
     concern = (mark.concern, mark.remedy) if mark.concern else None if mark.passed else unopened
     seconds = time.monotonic() - started
-    got = _grade(
+    result = _grade(
         item,
         item.papers[0],
-        feedback + _late(days, late_factor),
+        feedback + _late_note(days, late_factor),
         mark.passed,
-        part * late_factor,
+        fraction * late_factor,
         seconds,
     )
-    return replace(got, page=mark.page, concern=concern)
+    return replace(result, page=mark.page, concern=concern)
 
 
 def _item(
@@ -169,21 +169,21 @@ def _item(
     days: int,
     late_factor: float,
 ) -> list[Grade]:
-    late, found = _late(days, late_factor), []
+    late, found = _late_note(days, late_factor), []
     for paper in item.papers:
         started = time.monotonic()
         try:
             files = submissions.files(item.exercise, practice)
             verdict = check_answer(paper, ready[paper].prepared, files, sandbox)
             feedback = _hidden(verdict) if paper.hidden else verdict.text()
-            part, explanation = _credit(item, paper, ready[paper], verdict, files, sandbox)
+            fraction, explanation = _credit(item, paper, ready[paper], verdict, files, sandbox)
             feedback += explanation
             passed = verdict.passed
         except InvalidSubmission as refusal:
-            feedback, part, passed = REFUSED + str(refusal), 0.0, False
+            feedback, fraction, passed = REFUSED + str(refusal), 0.0, False
         feedback += "" if paper.hidden else submissions.unread(item.exercise, practice)
         seconds = time.monotonic() - started
-        found.append(_grade(item, paper, feedback + late, passed, part * late_factor, seconds))
+        found.append(_grade(item, paper, feedback + late, passed, fraction * late_factor, seconds))
     return found
 
 

@@ -31,10 +31,10 @@ BUILD_SECONDS = 300
 BUILDS = Limits(processes=256, seconds=BUILD_SECONDS)
 NODES = Limits(processes=256, memory=2_000_000_000, file=16_000_000, seconds=300)
 START = "start"  # the script's name
-PROGRAM = "raft"  # that a Makefile builds
+PROGRAM = "raft"  # the program that a Makefile must build
 OUTPUT = "node.out"  # the program or the classes of the other builds
 CACHE = Path("/cache")
-# By default, a JVM reserves more addresses than the limit allows.
+# By default, a JVM reserves more address space than the limit allows.
 JVM = (
     *("-Xmx256m", "-XX:CompressedClassSpaceSize=64m", "-XX:ReservedCodeCacheSize=32m"),
     *("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:-UsePerfData"),
@@ -43,7 +43,7 @@ JAVA_MAIN = re.compile(rb"\bstatic\s+(?:public\s+)?void\s+main\s*\(")
 JAVA_PACKAGE = re.compile(rb"^\s*package\s+([^\s;]+)\s*;", re.MULTILINE)
 GO_IMPORTS = ("bufio", "encoding/json", "fmt", "log", "math/rand", "os", "sort", "strings")
 CPP_SAMPLE = b"#if __has_include(<nlohmann/json.hpp>)\nint main() {}\n#endif\n"
-# The smallest program of each kind. If it fails, the machine is at fault.
+# The smallest program of each kind. If a sample fails, the grading machine is at fault.
 SAMPLES = {
     "cpp": {"node.cpp": CPP_SAMPLE},
     "make": {"raft.cpp": CPP_SAMPLE, "Makefile": b"raft: raft.cpp\n"},
@@ -67,7 +67,8 @@ class Built:
 
 @dataclass(frozen=True)
 class Toolchains:
-    """What Go and Java need in a sandbox, which has no /proc from which they could find it."""
+    """The mounts and environment variables with which Go and Java find their files in a sandbox,
+    which has no /proc."""
 
     places: tuple[Place, ...]
     settings: tuple[str, ...]
@@ -118,7 +119,7 @@ def scratch_folder() -> Iterator[Path]:
 
 
 def build(project: Project, box: Sandbox, scratch: Path) -> Built:
-    """After a successful build, the script START in `scratch` runs a node."""
+    """Builds the project. If that succeeds, the script START in `scratch` runs a node."""
     if project.named(".go") and project.kind in ("go", "scripts"):
         shutil.copytree(_go_cache(box), scratch / "cache" / "go")
     return _build(project, box, scratch)
@@ -131,7 +132,7 @@ def prepare(box: Sandbox) -> None:
 
 
 def require_toolchain(kind: str, box: Sandbox) -> None:
-    """Raises a Refusal, which is no student's zero, if no project of this kind could work."""
+    """Raises a Refusal if this machine cannot run a project of this kind. No mark is affected."""
     if problem := _toolchain_problem(kind, box):
         raise _unusable(kind, problem)
 
@@ -168,31 +169,31 @@ def _go_cache(box: Sandbox) -> Path:
 
 def _build(project: Project, box: Sandbox, scratch: Path) -> Built:
     folder, cached = scratch / "project", scratch / "cache"
-    for place in (folder, cached):
-        place.mkdir(exist_ok=True)
+    for directory in (folder, cached):
+        directory.mkdir(exist_ok=True)
     for name, data in project.files.items():
         (folder / name).parent.mkdir(parents=True, exist_ok=True)
         (folder / name).write_bytes(data)
         (folder / name).chmod(0o755)  # zip files lose the execute bit
-    building, running, concern = _commands(project)
-    if not running:
+    build_argv, run_argv, concern = _commands(project)
+    if not run_argv:
         return Built(process.Done(1, concern, 0.0), concern)
     done = process.Done(0, "", 0.0)
-    if building:
+    if build_argv:
         _change_owner(box.user, folder, cached)
         inside = CACHE if box.wraps else cached
-        places = [Place(folder, SANDBOX_DIR, writable=True), Place(cached, CACHE, writable=True)]
+        mounts = [Place(folder, SANDBOX_DIR, writable=True), Place(cached, CACHE, writable=True)]
         settings = [f"GOCACHE={inside}/go", f"TMPDIR={inside}"]
-        command = [*_sandboxed(project, box, places, BUILDS), *settings, *building]
+        command = [*_sandboxed(project, box, mounts, BUILDS), *settings, *build_argv]
         done = process.run(command, cwd=folder, timeout=BUILD_SECONDS)
-    _seal(folder, box)
+    _remove_special_files(folder, box)
     if done.ok and project.kind == "make" and not (folder / PROGRAM).is_file():
         concern = f"make succeeded, but built no program named {PROGRAM}"
         return Built(process.Done(1, concern, 0.0), concern)
     # Without bubblewrap the nodes share /tmp, so they may not write into any file.
     limits = NODES if box.wraps else replace(NODES, file=0)
-    words = [*_sandboxed(project, box, [Place(folder, SANDBOX_DIR)], limits), *running]
-    script = f"#!/bin/sh\ncd {shlex.quote(str(folder))} && exec {shlex.join(words)}\n"
+    argv = [*_sandboxed(project, box, [Place(folder, SANDBOX_DIR)], limits), *run_argv]
+    script = f"#!/bin/sh\ncd {shlex.quote(str(folder))} && exec {shlex.join(argv)}\n"
     (scratch / START).write_text(script, encoding="utf-8")
     (scratch / START).chmod(0o700)
     return Built(done, concern)
@@ -211,8 +212,8 @@ def _sandboxed(project: Project, box: Sandbox, places: list[Place], limits: Limi
 def _commands(project: Project) -> tuple[list[str], list[str], str]:
     """The commands that build and start the node, and why the choice is doubtful, if it is."""
     if project.kind == "scripts":
-        building = _script(project, BUILD) if BUILD in project.files else []
-        return building, _script(project, RUN), ""
+        build_argv = _script(project, BUILD) if BUILD in project.files else []
+        return build_argv, _script(project, RUN), ""
     if project.kind == "make":
         return ["make"], [f"./{PROGRAM}"], ""
     if project.kind == "cpp":
@@ -251,8 +252,8 @@ def _java_commands(project: Project) -> tuple[list[str], list[str], str]:
     libraries = ["-cp", ":".join([OUTPUT, *project.named(".jar")])]
     compiler = ["javac", *(f"-J{option}" for option in JVM), "-encoding", "UTF-8", "-d", OUTPUT]
     concern = f"several classes have a main method, and {main} was started" if mains[1:] else ""
-    building = [*compiler, *libraries, *(f"./{path}" for path in sources)]
-    return building, ["java", *JVM, *libraries, main], concern
+    build_argv = [*compiler, *libraries, *(f"./{path}" for path in sources)]
+    return build_argv, ["java", *JVM, *libraries, main], concern
 
 
 def _change_owner(user: int | None, *folders: Path) -> None:
@@ -263,9 +264,9 @@ def _change_owner(user: int | None, *folders: Path) -> None:
             os.chown(path, user, user, follow_symlinks=False)
 
 
-def _seal(folder: Path, box: Sandbox) -> None:
-    """Leaves nothing through which nodes could communicate: a pipe or a socket would work even on
-    a read-only file system."""
+def _remove_special_files(folder: Path, box: Sandbox) -> None:
+    """Deletes pipes and sockets, through which nodes could communicate even on a read-only file
+    system, and resets the permissions of all other files."""
     folder.chmod(0o755)
     for parent, folders, files in os.walk(folder):
         for path in (Path(parent, name) for name in (*folders, *files)):

@@ -74,9 +74,9 @@ def raftcheck() -> Path:
 
 @cache
 def grader_digest() -> str:
-    """Changes when anything changes that a mark depends on, except the submission and the seeds."""
-    places = ("tools/raftcheck", "tools/book/grading", "tools/book/teaching")
-    return digest(sources.digest(places), *node_build.toolchains().settings)
+    """Returns a digest of everything that a mark depends on, except the submission and seeds."""
+    folders = ("tools/raftcheck", "tools/book/grading", "tools/book/teaching")
+    return digest(sources.digest(folders), *node_build.toolchains().settings)
 
 
 def mark(
@@ -87,7 +87,8 @@ def mark(
     jobs: int = 1,
     progress: Progress = lambda _: None,
 ) -> Mark | None:
-    """None if the uploads contain no project. A Refusal is the machine's fault."""
+    """Builds and tests the project. Returns None if the uploads contain no project, and raises a
+    Refusal if the grading machine is at fault."""
     found = node_sources.find(work)
     if not found:
         return None
@@ -95,20 +96,20 @@ def mark(
         progress("building")
         built = node_build.build(found[0], box, scratch)
         if built.done.ok:
-            got = _tested(Tester(milestone, found[0], box, scratch, jobs, progress), seeds)
+            result = _tested(Tester(milestone, found[0], box, scratch, jobs, progress), seeds)
         else:
-            got = _unbuilt(found[0], built.done, box)
+            result = _build_failure_mark(found[0], built.done, box)
     if found[1:]:
         labels = " and ".join(project.label for project in found)
         problem = f"there are {len(found)} different projects: {labels}"
-        text = f"{got.text}\n{problem}; only the first was graded"
-        return replace(got, text=text, concern=problem, remedy=KEEP_ONE)
-    if not got.passed and not got.concern and (guess := found[0].guess or built.concern):
-        return replace(got, text=f"{got.text}\nNote: {guess}.", concern=guess, remedy=BY_HAND)
-    return got
+        text = f"{result.text}\n{problem}; only the first was graded"
+        return replace(result, text=text, concern=problem, remedy=KEEP_ONE)
+    if not result.passed and not result.concern and (guess := found[0].guess or built.concern):
+        return replace(result, text=f"{result.text}\nNote: {guess}.", concern=guess, remedy=BY_HAND)
+    return result
 
 
-def _unbuilt(project: Project, done: process.Done, box: Sandbox) -> Mark:
+def _build_failure_mark(project: Project, done: process.Done, box: Sandbox) -> Mark:
     node_build.require_toolchain(project.kind, box)
     if done.timed_out:
         problem = f"the build did not finish in {node_build.BUILD_SECONDS} s"
@@ -129,13 +130,13 @@ def _tested(tester: Tester, seeds: range) -> Mark:
             return Mark(points, False, "\n".join(lines), failure.page, failure.machine, RETRY)
         points += row.points
         lines.append(f"✓ {row.points} of {row.points}: {row.shows}")
-    got = Mark(points, True, "\n".join(lines))
+    result = Mark(points, True, "\n".join(lines))
     if milestone.criteria:
-        text = f"{got.text}\nYour teacher awards the other {POINTS - points} points."
+        text = f"{result.text}\nYour teacher awards the other {POINTS - points} points."
         concern = f"{milestone.id} passes its tests, and its other rows need your mark"
-        return replace(got, text=text, concern=concern, remedy=BY_HAND)
+        return replace(result, text=text, concern=concern, remedy=BY_HAND)
     if milestone.tests[-1].until == "store":  # one node has no reports to compare
-        return got
+        return result
     # Reports reveal some bugs that no client observed, but a report may itself be wrong.
     if failure := tester.failure(milestone.tests[-1], seeds):
         concern = "clients saw no error, but a test that also checks the state reports fails"
@@ -144,7 +145,7 @@ def _tested(tester: Tester, seeds: range) -> Mark:
         if failure.machine:
             concern, remedy = failure.machine, RETRY
         return Mark(points, False, "\n".join(lines), failure.page, concern, remedy)
-    return got
+    return result
 
 
 @dataclass(frozen=True)
@@ -189,7 +190,7 @@ class Tester:
         seed = failure["seed"] if failure["seed"] >= chosen.start else chosen.start
         command = f"{self.milestone.command} --seeds {seed}..{seed}"
         events = [f"{number}. {event}" for number, event in enumerate(failure["story"], 1)]
-        message = failure["message"].partition(", or raise --timeout")[0]  # students cannot
+        message = failure["message"].partition(", or raise --timeout")[0]  # not a student's option
         lines = _quoted([message, f"Rule: {failure['statement']}"])
         lines += _quoted(events) + _quoted([f"| {line}" for line in failure["printed"]])
         lines += _quoted([f"To repeat the failure: {command}"])

@@ -1,4 +1,4 @@
-"""Finds a student's Raft in the uploads, and reads it without what their computer added to it."""
+"""Finds a student's Raft in the uploads, and reads it without generated and system files."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ LAYOUTS = "a node.py, a Makefile, a go.mod, Java files or a run.sh"
 
 @dataclass(frozen=True)
 class Project:
-    """`kind` selects the build; `guess` says why a failure may be the grader's mistake."""
+    """A student's sources. `kind` selects the build; `guess` says why the grader may be wrong."""
 
     kind: str
     files: dict[str, bytes]
@@ -59,7 +59,7 @@ def has_other_sources(work: Work) -> bool:
 
 
 def _may_be_project(label: str) -> bool:
-    """False inside the folder of an exercise, and for what tools generate."""
+    """Whether the path is outside all exercise folders and all generated folders."""
     parts = label.split("/")
     return not {*parts} & {*GENERATED_FOLDERS} and not any(
         (model.EXERCISES / chapter / name / model.FILE).is_file()
@@ -97,7 +97,8 @@ def _guessed_kinds(folder: Path) -> list[str]:
 
 
 def _is_part_of(folder: Path, root: Path) -> bool:
-    """A subfolder that repeats the project's entry file is probably another version."""
+    """Whether `folder` belongs to the project at `root`. A subfolder that repeats the project's
+    entry file is probably another version of the project."""
     return folder.is_relative_to(root) and not {*ENTRY_FILES} & {*_names(folder)} & {*_names(root)}
 
 
@@ -127,7 +128,7 @@ def _read(label: str, root: Path, kinds: list[str]) -> Project:
 
 
 def _repaired(name: str) -> str:
-    """macOS writes decomposed UTF-8 into a zip without marking it, so it is read as CP437."""
+    """Repairs a file name from a macOS zip file, whose unmarked UTF-8 was decoded as CP437."""
     with suppress(UnicodeError):
         name = name.encode("cp437").decode("utf-8")
     return unicodedata.normalize("NFC", name)

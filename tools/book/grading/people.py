@@ -14,7 +14,7 @@ PARTICIPANT = re.compile(r"participant[ _]?(\d+)")
 
 @dataclass(frozen=True)
 class Person:
-    """`names` are in the form of `plain`, and may include an email address or a user name."""
+    """A student. `names` are normalised by `plain`, and may include email and user names."""
 
     names: frozenset[str]
     participant: str = ""
@@ -24,7 +24,7 @@ class Person:
         return {name for name in self.names if "@" in name}
 
     def may_be(self, other: Person) -> bool:
-        """The participant IDs decide if both are known; otherwise a common name does."""
+        """Whether the participant IDs are equal or, if an ID is unknown, a name is shared."""
         if self.participant and other.participant:
             return self.participant == other.participant
         return not self.names.isdisjoint(other.names)
@@ -57,9 +57,10 @@ def participant(identifier: str) -> str:
 
 
 def differ(one: Person, other: Person) -> bool:
-    """Whether both have names and these share no word. Moodle may reorder or simplify a name."""
-    ours, theirs = _words(one), _words(other)
-    return bool(ours and theirs) and ours.isdisjoint(theirs)
+    """Whether both people have names, and the names share no word. Moodle may reorder or simplify a
+    name."""
+    first, second = _words(one), _words(other)
+    return bool(first and second) and first.isdisjoint(second)
 
 
 def _words(person: Person) -> set[str]:

@@ -52,20 +52,20 @@ def files(name: str, plan: Syllabus) -> dict[str, str]:
     for week, (row, due) in enumerate(zip(plan.rows, syllabus.due(plan.rows)), 1):
         if steps := [each for each in everything if each.id in row.steps]:
             number = next(numbers)
-            words = f"{title}: sheet {number}, week {week}"
-            generated[f"sheet-{number}.toml"] = _text(words, (), steps)
+            heading = f"{title}: sheet {number}, week {week}"
+            generated[f"sheet-{number}.toml"] = _text(heading, (), steps)
         for sheet in sheets([each for each in everything if each.chapter in row.chapters]):
             number = next(numbers)
-            words = f"{title}: sheet {number}, week {week}"
-            generated[f"sheet-{number}.toml"] = _text(words, row.chapters, sheet)
+            heading = f"{title}: sheet {number}, week {week}"
+            generated[f"sheet-{number}.toml"] = _text(heading, row.chapters, sheet)
         for milestone in map(milestones.find, due):
-            words = f"{title}: milestone {milestone.name}, due after week {week}"
-            generated[f"project-{milestone.name}.toml"] = _text(words, (), [milestone.exercise])
+            heading = f"{title}: milestone {milestone.name}, due after week {week}"
+            generated[f"project-{milestone.name}.toml"] = _text(heading, (), [milestone.exercise])
             graded += [] if milestone.criteria else [milestone.exercise]
-    whole = tuple(chapter for row in plan.rows for chapter in row.chapters)
+    chapters = tuple(chapter for row in plan.rows for chapter in row.chapters)
     taught = {name for row in plan.rows for name in row.taught}
     exercises = [each for each in everything if {each.id, each.chapter} & taught]
-    return generated | {"course.toml": _text(title, whole, exercises + graded)}
+    return generated | {"course.toml": _text(title, chapters, exercises + graded)}
 
 
 def sheets(exercises: list[Exercise]) -> list[list[Exercise]]:
@@ -85,9 +85,9 @@ def sheets(exercises: list[Exercise]) -> list[list[Exercise]]:
             any(other.id in revealed[one.id] or one.id in revealed[other.id] for other in sheet)
             for sheet in found
         ]
-        behind = max((at + 1 for at, clash in enumerate(clashes) if clash), default=0)
-        found += [[]] * (behind == len(found))
-        found[behind].append(one)
+        index = max((at + 1 for at, clash in enumerate(clashes) if clash), default=0)
+        found += [[]] * (index == len(found))
+        found[index].append(one)
     return [sorted(sheet, key=exercises.index) for sheet in found]
 
 

@@ -105,17 +105,17 @@ def prepare(paper: Paper) -> Prepared | None:
     compared as text, and for a step of the tutorial, which belongs to no stage."""
     if paper.exercise.kind in ("predict", "step"):
         return None
-    known, now = paper.folder / "known.json", digest(paper.digest, *cmake.options())
+    manifest, key = paper.folder / "known.json", digest(paper.digest, *cmake.options())
     with exclusive(paper.folder.with_name(paper.folder.name + ".lock")):
-        if not known.is_file() or json.loads(known.read_text("utf-8"))["digest"] != now:
+        if not manifest.is_file() or json.loads(manifest.read_text("utf-8"))["digest"] != key:
             shutil.rmtree(paper.folder, ignore_errors=True)
             paper.folder.mkdir(parents=True)
             result = _program(paper) if paper.exercise.kind == "compose" else _trees(paper)
-            write_if_changed(known, json.dumps(result | {"digest": now}))
-    cached = json.loads(known.read_text("utf-8"))
-    right = symbols.Symbols(*(frozenset(cached[name]) for name in ("used", "strong", "weak")))
+            write_if_changed(manifest, json.dumps(result | {"digest": key}))
+    cached = json.loads(manifest.read_text("utf-8"))
+    solution = symbols.Symbols(*(frozenset(cached[name]) for name in ("used", "strong", "weak")))
     others = frozenset(cached["others"])
-    return Prepared(paper, cached["target"], cached["tests"], right, others, cached["rebuilt"])
+    return Prepared(paper, cached["target"], cached["tests"], solution, others, cached["rebuilt"])
 
 
 def _program(paper: Paper) -> dict[str, Any]:
@@ -150,7 +150,7 @@ def _trees(paper: Paper) -> dict[str, Any]:
         objects = {path: path.stat().st_mtime_ns for path in tree.where.rglob("*.o")}
         program = _built(tree, recipe(solution), f"the solution with {paper.tests}")
         new = [p for p in tree.where.rglob("*.o") if objects.get(p) != p.stat().st_mtime_ns]
-        right = symbols.read(new)
+        in_solution = symbols.read(new)
         rest = symbols.read(set(objects) - set(new))
         others = rest.strong | (rest.used - rest.weak)
         tests = [] if kill or exercise.plays else _tests(program)
@@ -161,10 +161,10 @@ def _trees(paper: Paper) -> dict[str, Any]:
     return {
         "target": program.name,
         "tests": tests,
-        "used": sorted(right.used),
-        "strong": sorted(right.strong),
-        "weak": sorted(right.weak),
-        "others": sorted(others - right.strong - right.weak),
+        "used": sorted(in_solution.used),
+        "strong": sorted(in_solution.strong),
+        "weak": sorted(in_solution.weak),
+        "others": sorted(others - in_solution.strong - in_solution.weak),
         "rebuilt": sorted(str(path.relative_to(tree.where)) for path in new),
     }
 
@@ -212,12 +212,12 @@ def _keep(tree: BuildTree, recipe: Recipe, target: str, place: Path) -> None:
     first = place.with_name("tree0")
 
     def copy(source: str, copied: str) -> str:
-        twin, now = first / Path(source).relative_to(tree.tree), Path(source).stat()
-        if twin.is_file() and (twin.stat().st_mtime_ns, twin.stat().st_size) == (
-            now.st_mtime_ns,
-            now.st_size,
+        base, stat = first / Path(source).relative_to(tree.tree), Path(source).stat()
+        if base.is_file() and (base.stat().st_mtime_ns, base.stat().st_size) == (
+            stat.st_mtime_ns,
+            stat.st_size,
         ):
-            os.link(twin, copied)
+            os.link(base, copied)
         else:
             shutil.copy2(source, copied)
         return copied

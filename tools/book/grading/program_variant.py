@@ -41,7 +41,8 @@ def generate(exercise: Exercise, seed: int) -> tuple[dict[str, str], tuple[str, 
 
 
 def find_problem(exercise: Exercise, seeds: Sequence[int] = CHECKED_SEEDS) -> str:
-    """Empty if each seed's program runs, fits its starter, and has an output of its own."""
+    """Returns a problem, or "" if each seed's program runs, fits its starter and has a unique
+    output."""
     try:
         variants = [edited_texts(exercise, seed) for seed in seeds]
         printed = outputs(exercise, variants)
@@ -74,7 +75,7 @@ def _completed(texts: VariantTexts, output: str) -> dict[str, str]:
 
 
 def _output(exercise: Exercise, source: str) -> str:
-    """Cached, because every command that loads the course needs it."""
+    """Returns the program's output, cached because every command that loads the course needs it."""
     cache_file = OUTPUTS / digest(acceptance.digest_of(exercise), source)
     if cache_file.is_file():
         return cache_file.read_text(encoding="utf-8")

@@ -72,7 +72,7 @@ class Review:
 
 
 def of_submissions(directory: Path, found: list[Submission]) -> Iterator[Concern]:
-    """Stray files, and submissions that may be of one student but share no participant ID."""
+    """Yields concerns about stray files, and about submissions that may be from one student."""
     for name in submissions.left_over(directory):
         problem = f"{name} is neither a folder nor a .zip file, so it is not graded"
         yield Concern(
@@ -81,9 +81,11 @@ def of_submissions(directory: Path, found: list[Submission]) -> Iterator[Concern
     persons = {each.name: people.of(DUPLICATE.sub("", people.plain(each.name))) for each in found}
     for submission in found:
         name = submission.name
-        twins = [n for n, other in persons.items() if n != name and persons[name].may_be(other)]
-        if twins:
-            problem = f"may be from the same student as {', '.join(twins)}"
+        duplicates = [
+            n for n, other in persons.items() if n != name and persons[name].may_be(other)
+        ]
+        if duplicates:
+            problem = f"may be from the same student as {', '.join(duplicates)}"
             yield Concern(name, problem, "keep one submission, or give them distinct names")
         for upload in submission.more if persons[name].participant else ():
             if people.differ(persons[name], people.of(upload.name)):

@@ -16,7 +16,7 @@ from book.common.paths import BUILD
 FIRST_USER = 1_000_000_000
 MAX_SANDBOXES = 64  # sandboxes of one command
 SYSTEM = ("/bin", "/lib", "/lib64", "/sbin")
-TMP = 64_000_000  # bytes
+TMP = 64_000_000  # the size of the sandbox's /tmp, in bytes
 REMEDY = "apt-get install bubblewrap"
 RISK = "submitted code could read this machine's files and use its network"
 
@@ -79,31 +79,31 @@ class Sandbox:
     def _wrapped(self, places: Sequence[Place], where: Path | str) -> list[str]:
         """Returns the bubblewrap command. The sandbox has no network and no /proc, and sees only
         its own processes, the system's files and `places`."""
-        given = ["bwrap", "--die-with-parent", "--new-session", "--unshare-ipc", "--unshare-pid"]
-        given += ["--unshare-net", "--unshare-uts", "--unshare-cgroup-try"]
-        given += ["--ro-bind", "/usr", "/usr", "--dev", "/dev"]
+        args = ["bwrap", "--die-with-parent", "--new-session", "--unshare-ipc", "--unshare-pid"]
+        args += ["--unshare-net", "--unshare-uts", "--unshare-cgroup-try"]
+        args += ["--ro-bind", "/usr", "/usr", "--dev", "/dev"]
         for top in map(Path, SYSTEM):
             if top.is_symlink():
-                given += ["--symlink", str(top.readlink()), str(top)]
+                args += ["--symlink", str(top.readlink()), str(top)]
             elif top.is_dir():
-                given += ["--ro-bind", str(top), str(top)]
-        given += ["--perms", "0755", "--dir", "/etc"]
-        given += ["--ro-bind-try", "/etc/alternatives", "/etc/alternatives"]
-        given += ["--perms", "1777", "--size", str(TMP), "--tmpfs", "/tmp"]
+                args += ["--ro-bind", str(top), str(top)]
+        args += ["--perms", "0755", "--dir", "/etc"]
+        args += ["--ro-bind-try", "/etc/alternatives", "/etc/alternatives"]
+        args += ["--perms", "1777", "--size", str(TMP), "--tmpfs", "/tmp"]
         for folder in dict.fromkeys(
-            parent for place in places for parent in reversed(place.theirs.parents)
+            parent for mount in places for parent in reversed(mount.theirs.parents)
         ):
             if str(folder) not in ("/", "/tmp"):
-                given += ["--perms", "0755", "--dir", str(folder)]
-        for place in places:
-            bind_option = "--bind" if place.writable else "--ro-bind"
-            given += [bind_option, str(place.ours), str(place.theirs)]
+                args += ["--perms", "0755", "--dir", str(folder)]
+        for mount in places:
+            bind_option = "--bind" if mount.writable else "--ro-bind"
+            args += [bind_option, str(mount.ours), str(mount.theirs)]
         if self.user is None:
-            given += ["--unshare-user"]
+            args += ["--unshare-user"]
         else:
-            for right in ("SETUID", "SETGID", "SETPCAP"):  # until setpriv has used them
-                given += ["--cap-add", f"CAP_{right}"]
-        return [*given, "--remount-ro", "/dev", "--remount-ro", "/", "--chdir", str(where), "--"]
+            for capability in ("SETUID", "SETGID", "SETPCAP"):  # until setpriv has used them
+                args += ["--cap-add", f"CAP_{capability}"]
+        return [*args, "--remount-ro", "/dev", "--remount-ro", "/", "--chdir", str(where), "--"]
 
     def _as_user(self) -> list[str]:
         if self.user is None:
@@ -113,8 +113,8 @@ class Sandbox:
 
     def works(self) -> bool:
         """Returns whether the sandbox can start a program that reads the files it needs."""
-        seen = "/usr" if self.wraps else str(BUILD)
-        return process.run([*self.command([], "/"), "ls", seen], timeout=20).ok
+        folder = "/usr" if self.wraps else str(BUILD)
+        return process.run([*self.command([], "/"), "ls", folder], timeout=20).ok
 
 
 def find(number: int = 0) -> Sandbox:

@@ -23,7 +23,7 @@ from book.raftcheck import program
 from book.teaching.milestones import KIND
 
 BASE, ANSWERS, BOOK = "base", "answers", "solution-of-the-book"
-WRITTEN = ".written.json"  # the files of the last run: the next one removes these, and no other
+WRITTEN = ".written.json"  # lists the last run's files; the next run removes only those files
 
 
 def write(directory: Path, course: Course, found: list[Submission]) -> None:
@@ -32,10 +32,10 @@ def write(directory: Path, course: Course, found: list[Submission]) -> None:
     folders = list(_folders([item.exercise for item in course.items if not item.milestone], found))
     if any(item.milestone for item in course.items):
         folders += _projects(found)
-    files = {f"{folder}/{path}": text for folder, some in folders for path, text in some.items()}
+    files = {f"{folder}/{path}": text for folder, texts in folders for path, text in texts.items()}
     for path in earlier:
         _remove(directory, path)
-    # The list comes first, so that a run that is interrupted can be replaced, too.
+    # The list is written first, so that the next run can clean up after an interrupted run.
     workspace.write(directory, {WRITTEN: json.dumps(sorted(files))} | files)
     terminal.line(f"The files for the similarity check are in {shown(directory)}.")
 
@@ -85,15 +85,15 @@ def _written(directory: Path) -> list[Path]:
     except (OSError, ValueError, TypeError):
         refuse_filled(directory)
         return []
-    ours = []
-    for place in sorted(directory.rglob("*")):
-        path = place.relative_to(directory)
-        if path.as_posix() in listed and place.is_file():
-            ours.append(path)
-        elif (place.is_symlink() or not place.is_dir()) and not any(map(is_junk_file, path.parts)):
+    written = []
+    for entry in sorted(directory.rglob("*")):
+        path = entry.relative_to(directory)
+        if path.as_posix() in listed and entry.is_file():
+            written.append(path)
+        elif (entry.is_symlink() or not entry.is_dir()) and not any(map(is_junk_file, path.parts)):
             reason = f"{shown(directory)} contains {path}, which --similarity did not write"
             raise Refusal(reason, "move it away, or name a new directory")
-    return ours
+    return written
 
 
 def _remove(directory: Path, path: Path) -> None:

@@ -133,22 +133,22 @@ def unpack(file: Path, root: Path) -> None:
             if sum(entry.file_size for entry in entries) > MAX_TOTAL_BYTES:
                 raise InvalidSubmission(f"{file.name} is too large", "submit only text files")
             for entry in entries:
-                name = _slashed(entry.filename)
-                place = root / name
+                name = _with_slashes(entry.filename)
+                target = root / name
                 if ".." in Path(name).parts or Path(name).is_absolute():
                     raise InvalidSubmission(
                         f"{file.name} contains a path that leads outside the archive: {name}"
                     )
                 if name.endswith("/"):
-                    place.mkdir(parents=True, exist_ok=True)
+                    target.mkdir(parents=True, exist_ok=True)
                     continue
-                place.parent.mkdir(parents=True, exist_ok=True)
+                target.parent.mkdir(parents=True, exist_ok=True)
                 if stat.S_ISLNK(entry.external_attr >> 16):
-                    place.symlink_to("nowhere")
+                    target.symlink_to("nowhere")
                 elif entry.file_size <= LARGEST:
-                    place.write_bytes(archive.read(entry))
+                    target.write_bytes(archive.read(entry))
                 else:
-                    with place.open("wb") as large:
+                    with target.open("wb") as large:
                         large.truncate(entry.file_size)  # rejected later by its size
     except BROKEN as error:
         raise InvalidSubmission(
@@ -156,8 +156,8 @@ def unpack(file: Path, root: Path) -> None:
         ) from None
 
 
-def _slashed(name: str) -> str:
-    """Windows PowerShell writes archives with its own separators."""
+def _with_slashes(name: str) -> str:
+    """Replaces the backslashes that Windows PowerShell writes into archives."""
     return name.replace("\\", "/")
 
 
@@ -167,7 +167,7 @@ def levels(root: Path) -> Iterator[list[Path]]:
     level = [root] if root.is_dir() else []
     yield level
     for _ in range(MAX_OUTER_FOLDERS):
-        inside = (path for place in level for path in sorted(place.iterdir()))
+        inside = (path for folder in level for path in sorted(folder.iterdir()))
         level = [
             p for p in inside if p.is_dir() and not p.is_symlink() and not is_junk_file(p.name)
         ]
@@ -177,9 +177,9 @@ def levels(root: Path) -> Iterator[list[Path]]:
 def _practice(root: Path, exercises: list[Exercise]) -> Path | None:
     """Returns the folder that contains the exercises, or None."""
     for level in levels(root):
-        for practice in (each for place in level for each in (place, place / PRACTICE)):
-            here = (practice / exercise.id for exercise in exercises)
-            if not practice.is_symlink() and any(folder.is_dir() for folder in here):
+        for practice in (each for parent in level for each in (parent, parent / PRACTICE)):
+            folders = (practice / exercise.id for exercise in exercises)
+            if not practice.is_symlink() and any(folder.is_dir() for folder in folders):
                 return practice
     return None
 

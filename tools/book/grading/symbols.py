@@ -78,9 +78,9 @@ def forbidden_symbols(
     student wrote tests, which may call GoogleTest."""
     problems = []
     for name in sorted(student.used - right.used - student.strong - student.weak):
-        plain = not name.startswith("_Z")
+        is_c_name = not name.startswith("_Z")
         is_forbidden_gtest = bool(GOOGLETEST.match(name)) and not tests
-        if (plain and not HARMLESS.fullmatch(name)) or FILES.search(name) or is_forbidden_gtest:
+        if (is_c_name and not HARMLESS.fullmatch(name)) or FILES.search(name) or is_forbidden_gtest:
             problems.append(f"it uses `{name}`")
     for name in sorted(student.strong - right.strong):
         if REPLACED.match(name) or name in others:
@@ -112,8 +112,8 @@ def needed_exemptions(right: Symbols, others: frozenset[str], tests: bool) -> Sy
         }
         return frozenset(
             name
-            for name, its in single_symbols.items()
-            if forbidden_symbols(its, nothing, others, tests)
+            for name, symbols in single_symbols.items()
+            if forbidden_symbols(symbols, nothing, others, tests)
         )
 
     return Symbols(suspicious("used"), suspicious("strong"), suspicious("weak"))

@@ -14,7 +14,7 @@ from book.grading.people import Person
 
 # Each column's name in a teacher's table, and in Moodle's grading worksheet.
 STUDENT_COLUMNS, TIME_COLUMNS = ("submission", "identifier"), ("time", "last modified (submission)")
-ALIASES = ("full name", "email address")  # of a student, in the worksheet
+ALIASES = ("full name", "email address")  # worksheet columns that also identify a student
 REMEDY = "it needs the columns submission and time, with times such as 2026-11-02T21:30:00+01:00"
 HOUR, DAY = timedelta(hours=1), timedelta(days=1)
 NO_ZONE = "names no time zone"
@@ -33,7 +33,7 @@ class Row:
 
 @dataclass(frozen=True)
 class Times:
-    """`students` are the class, by the names of their submissions."""
+    """A table of submission times. `students` has the whole class, by submission name."""
 
     rows: tuple[Row, ...] = ()
     zone: tzinfo | None = None
@@ -69,7 +69,7 @@ class Times:
         return [row for row in rows if name not in self.students or name in self.owners(row)]
 
     def days_late(self, name: str, due: datetime | None) -> int:
-        """Of several rows for one student, the latest counts."""
+        """Returns a student's late days. If the student has several rows, the latest counts."""
         submitted_at = [row.readings[0] for row in self.rows_of(name) if row.readings]
         return self.days(max(submitted_at), due) if submitted_at and due else 0
 
@@ -80,11 +80,11 @@ class Times:
             return 0
         if self.zone:
             submitted_at, due = submitted_at.astimezone(self.zone), due.astimezone(self.zone)
-        back = (due.utcoffset() or timedelta()) - (submitted_at.utcoffset() or timedelta())
+        shift = (due.utcoffset() or timedelta()) - (submitted_at.utcoffset() or timedelta())
         if self.zone or (
-            back == HOUR and submitted_at.utcoffset()
+            shift == HOUR and submitted_at.utcoffset()
         ):  # UTC reveals no local clock change
-            late -= back
+            late -= shift
         return max(1, -(-late // DAY))
 
 
@@ -108,14 +108,14 @@ def load(
             f"{shown(table)} is not a table of submission times: it lacks the column {missing[0]}",
             REMEDY,
         )
-    student_column, when = (
+    student_column, time_column = (
         next(name for name in column if name in names) for column in (STUDENT_COLUMNS, TIME_COLUMNS)
     )
     rows = []
     for line in lines:
         cells = dict(zip(names, map(str.strip, line)))
-        label, text = cells.get(student_column, ""), cells.get(when, "")
-        if names[-1] == when:  # a time with commas that was typed without quotes
+        label, text = cells.get(student_column, ""), cells.get(time_column, "")
+        if names[-1] == time_column:  # a time with commas that was typed without quotes
             text = " ".join([text, *line[len(names) :]]).strip()
         person = people.of(label)
         aliases = {people.plain(cells.get(name, "")) for name in ALIASES} - {""}
@@ -138,12 +138,12 @@ def _readings(
     moment: dates.Moment, zone: tzinfo | None, deadlines: tuple[datetime, ...]
 ) -> tuple[tuple[datetime, ...], str]:
     time = moment.time
-    clocks = [time, time + DAY - timedelta(seconds=1)] if moment.date_only else [time]
+    times = [time, time + DAY - timedelta(seconds=1)] if moment.date_only else [time]
     if time.tzinfo:
         zones, ambiguity = [time.tzinfo], ""
     elif zone:
         zones, ambiguity = [zone], "falls into a change of the clocks"
     else:
         zones, ambiguity = [UTC, *(due.tzinfo or UTC for due in deadlines)], NO_ZONE
-    found = (c.replace(tzinfo=z, fold=fold) for c in clocks for z in zones for fold in (0, 1))
+    found = (c.replace(tzinfo=z, fold=fold) for c in times for z in zones for fold in (0, 1))
     return tuple(found), "has no time of day" if moment.date_only else ambiguity

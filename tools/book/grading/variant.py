@@ -25,7 +25,7 @@ from book.teaching import variants
 VARIANTS_DIR = BUILD / "variants"
 ANSWER, BRIEF, SOLUTION = "answer.txt", "brief.rst", "solution.txt"
 TRIES = 12  # ways to number the nodes
-FORMS = 3  # of a composition, at most
+FORMS = 3  # the maximum number of renumberings of a Compose exercise
 BLANK = "__"
 OUTPUT_SEPARATOR = "\n----\n"
 TOKEN = re.compile(r"\w+|\W")
@@ -80,9 +80,9 @@ def _second_version(exercise: Exercise, seed: int) -> Exercise:
         texts = {name: other.text(name) for name in (SCENARIO, ANSWER, BRIEF)}
     for name in texts.keys() & {ANSWER, SOLUTION, SCENARIO}:
         texts[name] = f"# Variant {seed}\n{texts[name]}"
-    place = VARIANTS_DIR / f"{seed}-v2" / exercise.id
-    workspace.write(place, texts)
-    return replace(other, path=place)
+    folder = VARIANTS_DIR / f"{seed}-v2" / exercise.id
+    workspace.write(folder, texts)
+    return replace(other, path=folder)
 
 
 def _with_other_indexes(exercise: Exercise, seed: int) -> Exercise:
@@ -91,10 +91,10 @@ def _with_other_indexes(exercise: Exercise, seed: int) -> Exercise:
     prefix = str(1 + seed % PREFIXES)
     new = {str(index): f"{prefix}{index}" for index in variants.INDEXES}
     first = new[str(variants.INDEXES[0])]
-    place = VARIANTS_DIR / f"{seed}-indexes" / exercise.id
-    other = _renamed(exercise, new, place)
+    folder = VARIANTS_DIR / f"{seed}-indexes" / exercise.id
+    other = _renamed(exercise, new, folder)
     required = f"\nKeep ``index={first}`` in the starter's ``add-nodes`` command.\n"
-    workspace.write(place, {BRIEF: variants.words(exercise.text(BRIEF), new) + required})
+    workspace.write(folder, {BRIEF: variants.words(exercise.text(BRIEF), new) + required})
     expects = [
         replace(
             expect,
@@ -118,10 +118,10 @@ def _forms(exercise: Exercise) -> list[Exercise]:
     """Returns renumberings with which the solution passes and the starter fails; not all do,
     because the outcome can depend on the order of nodes. No form's solution passes for another
     form."""
-    known, forms = exercise.text(SOLUTION), [exercise]
+    solution, forms = exercise.text(SOLUTION), [exercise]
     for attempt in range(1, TRIES + 1):
-        place = VARIANTS_DIR / f"form{attempt}" / exercise.id
-        other = _renamed(exercise, variants.names(known, attempt), place)
+        folder = VARIANTS_DIR / f"form{attempt}" / exercise.id
+        other = _renamed(exercise, variants.names(solution, attempt), folder)
         if (
             all(other.expects != form.expects for form in forms)
             and _solves(other, other)
@@ -159,20 +159,20 @@ def _moved(exercise: Exercise, new: variants.Names, place: Path) -> Exercise:
 
 
 def _predicted(exercise: Exercise, seed: int) -> Exercise:
-    known = exercise.text(SCENARIO)
-    new = variants.numbers(known, seed)
+    scenario = exercise.text(SCENARIO)
+    new = variants.numbers(scenario, seed)
     player = scenario_files.build_player(exercise.stage)
-    played = scenario_files.answered(player, variants.scenario(known, new))
+    played = scenario_files.answered(player, variants.scenario(scenario, new))
     texts = {
         SCENARIO: played,
-        ANSWER: blanked(known, exercise.text(ANSWER), played),
+        ANSWER: blanked(scenario, exercise.text(ANSWER), played),
         BRIEF: variants.prose(exercise.text(BRIEF), new),
     }
     if texts[ANSWER].count(BLANK) != exercise.text(ANSWER).count(BLANK):
         raise Refusal(f"the numbers in {exercise.id} cannot be varied", "leave `seed` out")
-    place = VARIANTS_DIR / str(seed) / exercise.id
-    workspace.write(place, texts)
-    return _moved(exercise, new, place)
+    folder = VARIANTS_DIR / str(seed) / exercise.id
+    workspace.write(folder, texts)
+    return _moved(exercise, new, folder)
 
 
 def blanked(known: str, starter: str, played: str) -> str:

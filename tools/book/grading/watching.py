@@ -21,7 +21,7 @@ def write_launcher(start: Path, **settings: object) -> Path:
     """Writes the script that the checker runs in place of the program, and its settings."""
     file = start.with_suffix(".json")
     file.write_text(json.dumps(RUN_LIMITS | settings), encoding="utf-8")
-    words = [sys.executable, "-I", "-S", "-B", LAUNCHER, file]
-    start.write_text(f'#!/bin/sh\nexec {shlex.join(map(str, words))} "$@"\n', "utf-8")
+    command = [sys.executable, "-I", "-S", "-B", LAUNCHER, file]
+    start.write_text(f'#!/bin/sh\nexec {shlex.join(map(str, command))} "$@"\n', "utf-8")
     start.chmod(0o755)
     return start

@@ -24,18 +24,18 @@ def files(course: Course) -> dict[str, str]:
     if not (book := ADDRESS.search(remote)) or not commit:
         return {}
     rules = _rules(course)
-    words = {"@BOOK@": book[1], "@COMMIT@": commit, '"@COURSE@"': repr(rules)}
+    values = {"@BOOK@": book[1], "@COMMIT@": commit, '"@COURSE@"': repr(rules)}
     generated = {"course.toml": rules}
-    for place in (WORKFLOW_FILE, CLASSROOM):
-        text = (TEMPLATES / Path(place).name).read_text("utf-8")
-        for word, meaning in words.items():
-            text = text.replace(word, meaning)
-        generated[place] = text
+    for path in (WORKFLOW_FILE, CLASSROOM):
+        text = (TEMPLATES / Path(path).name).read_text("utf-8")
+        for placeholder, value in values.items():
+            text = text.replace(placeholder, value)
+        generated[path] = text
     return generated
 
 
-def _git(*words: str) -> str:
-    done = process.run(["git", "-C", ROOT, *words], errors_too=False)
+def _git(*arguments: str) -> str:
+    done = process.run(["git", "-C", ROOT, *arguments], errors_too=False)
     return done.output.strip() if done.ok else ""
 
 

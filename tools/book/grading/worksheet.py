@@ -45,7 +45,8 @@ class Worksheet:
     places: dict[str, int]
 
     def persons(self, names: list[str]) -> dict[str, Person]:
-        """The students who submitted as `names`, with what their rows add, and all others."""
+        """Returns all students: those who submitted as `names`, with the aliases from their rows,
+        and those who appear only in the worksheet."""
         found = people.all_of(names)
         others = set(range(len(self.rows)))
         for name in names:
@@ -57,9 +58,9 @@ class Worksheet:
 
     def concerns(self, names: list[str]) -> Iterator[Concern]:
         """Each submission must match exactly one row, and each row at most one submission."""
-        fitting = {name: self._fitting(name) for name in names}
-        for name, rows in fitting.items():
-            competing = [other for other in names if other != name and {*rows} & {*fitting[other]}]
+        matches = {name: self._fitting(name) for name in names}
+        for name, rows in matches.items():
+            competing = [other for other in names if other != name and {*rows} & {*matches[other]}]
             if not rows:
                 yield Concern(name, "matches no student in the Moodle worksheet", RENAME)
             elif len(rows) > 1:
@@ -68,10 +69,10 @@ class Worksheet:
             elif competing:
                 problem = f"matches the same row of the worksheet as {', '.join(competing)}"
                 yield Concern(name, problem, "keep one submission, or move both into one folder")
-            elif self._is_of_another(name, rows[0]):
+            elif self._has_other_name(name, rows[0]):
                 problem = f"has the participant ID of {self._label(rows[0])}"
                 yield Concern(name, problem, "use the worksheet of this assignment")
-        taken = {at for rows in fitting.values() for at in rows}
+        taken = {at for rows in matches.values() for at in rows}
         for at in range(len(self.rows)):
             if at not in taken and self._cell(at, STATUS).lower().startswith("submitted"):
                 problem = f"Moodle has a submission of {self._label(at)}, but the folder has none"
@@ -89,7 +90,7 @@ class Worksheet:
         (row,) = (self.rows[at] for at in self._fitting(name))
         max_grade = float(
             row[self.places[MAX_GRADE]].replace(",", ".")
-        )  # some languages have a comma
+        )  # some locales use a decimal comma
         row[self.places[GRADE]] = str(plain(share * max_grade))
         if FEEDBACK in self.places:
             feedback = [
@@ -112,7 +113,7 @@ class Worksheet:
         student = people.of(name)
         return [at for at, person in enumerate(self._persons) if person.may_be(student)]
 
-    def _is_of_another(self, name: str, at: int) -> bool:
+    def _has_other_name(self, name: str, at: int) -> bool:
         student, listed = people.of(name), self._cell(at, NAME)
         return bool(student.participant) and people.differ(student, people.of(listed))
 
@@ -130,14 +131,14 @@ class Worksheet:
 
 def load(file: Path) -> Worksheet:
     head, rows = spreadsheets.read(file, [[ID], [GRADE], [MAX_GRADE]])
-    places = {spreadsheets.heading(name): number for number, name in enumerate(head)}
-    if missing := [name for name in (ID, GRADE, MAX_GRADE) if name not in places]:
+    columns = {spreadsheets.heading(name): number for number, name in enumerate(head)}
+    if missing := [name for name in (ID, GRADE, MAX_GRADE) if name not in columns]:
         raise Refusal(f"{shown(file)} has no column {missing[0].capitalize()}", REMEDY)
     for row in rows:
         if not "".join(row[len(head) :]).strip():  # spreadsheets add and drop empty last cells
             row[:] = (row + [""] * len(head))[: len(head)]
         if len(row) != len(head) or not re.fullmatch(
-            r"\d+([.,]\d+)?", row[places[MAX_GRADE]].strip()
+            r"\d+([.,]\d+)?", row[columns[MAX_GRADE]].strip()
         ):
             raise Refusal(f"{shown(file)}: the row of {row[0]} has no valid {MAX_GRADE}", REMEDY)
-    return Worksheet(head, rows, places)
+    return Worksheet(head, rows, columns)

@@ -30,14 +30,14 @@ class Function:
 def by_name(texts: Sequence[str]) -> list[dict[str, Function]]:
     """Returns the functions of each text by name. If any text overloads a name, the name includes
     the parameters in all texts, so that a function has the same key everywhere."""
-    read = [functions(text) for text in texts]
+    parsed = [functions(text) for text in texts]
     overloaded = {
         name
-        for each in read
+        for each in parsed
         for name, times in Counter(one.name for one in each).items()
         if times > 1
     }
-    return [_named(each, overloaded) for each in read]
+    return [_named(each, overloaded) for each in parsed]
 
 
 def _named(read: tuple[Function, ...], overloaded: set[str]) -> dict[str, Function]:
@@ -82,8 +82,8 @@ def _function(text: str, block: Block, blocks: Blocks, starts: list[int]) -> Fun
 
 def _has_deduced_type(words: list[str]) -> bool:
     """Whether the compiler deduces the return type from the body."""
-    head = " ".join(words).replace("decltype ( auto )", "auto")
-    return "auto" in head.partition("(")[0].split() and "->" not in words
+    signature = " ".join(words).replace("decltype ( auto )", "auto")
+    return "auto" in signature.partition("(")[0].split() and "->" not in words
 
 
 def _arguments(words: list[str]) -> str:
@@ -95,6 +95,6 @@ def _arguments(words: list[str]) -> str:
         if depth or retained:
             retained.append(word)
     joined = " ".join(retained)
-    for tight in ("( ", " )", " ,", " :: ", " &", " *", " <", "< ", " >"):
-        joined = joined.replace(tight, tight.strip())
+    for spaced in ("( ", " )", " ,", " :: ", " &", " *", " <", "< ", " >"):
+        joined = joined.replace(spaced, spaced.strip())
     return joined

@@ -14,13 +14,13 @@ from weave import story
 def describe(own: Folder, name: str) -> str:
     """Returns a sentence that names a caller: a function of this stage, a test of an earlier stage,
     or a function of a later stage. Returns an empty string if there is none."""
-    now = workspace.tree(own.stage.name)
-    for caller in _callers(now, name):
+    current = workspace.tree(own.stage.name)
+    for caller in _callers(current, name):
         return f"{caller} calls it"
-    for path, text in now.items():
+    for path, text in current.items():
         if path.endswith("_test.cpp") and _call(name).search(text) and _mentions_class(text, name):
             return f"{path} calls it: ./book own check --all"
-    before = now
+    before = current
     for stage in story.load().stages[own.stage.number :]:
         tree = workspace.tree(stage.name)
         new = {path: text for path, text in tree.items() if text != before.get(path)}

@@ -148,18 +148,18 @@ def give(own: Folder, name: str) -> None:
 def _write_given(own: Folder, path: str, text: str, names: list[str], is_edited: bool) -> None:
     """Writes `text`, which has the book's version of `names`. If `is_edited` is true, first saves a
     copy of the reader's file."""
-    place, listed = own.place / path, ", ".join(names)
+    file, listed = own.place / path, ", ".join(names)
     if text == own.text(path):
         terminal.line(f"Already identical to the book's version: {listed}.")
         return
     if is_edited:
-        spare = workspace.spare(place)
-        spare.write_bytes(place.read_bytes())
-        terminal.line(f"Your {path} is kept as {shown(spare)}.")
+        backup = workspace.spare(file)
+        backup.write_bytes(file.read_bytes())
+        terminal.line(f"Your {path} is kept as {shown(backup)}.")
     own.write(path, text)
     own.given = list(dict.fromkeys([*own.given, *names]))
     own.save()
-    terminal.line(f"Copied the book's version into {shown(place)}: {listed}.")
+    terminal.line(f"Copied the book's version into {shown(file)}: {listed}.")
 
 
 def _run_stage_tests(own: Folder, everything: bool = False, only: str = "") -> list[Verdict]:
@@ -204,9 +204,9 @@ def _difference_rows(own: Folder, path: str, book: str) -> Iterator[tuple[str, s
         if is_written(pair.yours.body, pair.book):
             yield path, pair.name, _size(pair.yours.body, pair.book.body)
     yours = without([(pair.yours.begin, pair.yours.end) for pair in pairs], text)
-    theirs = without([(pair.book.begin, pair.book.end) for pair in pairs], book)
-    if not layout.same(yours, theirs):
-        yield path, "outside functions" if pairs else "", _size(yours, theirs)
+    original = without([(pair.book.begin, pair.book.end) for pair in pairs], book)
+    if not layout.same(yours, original):
+        yield path, "outside functions" if pairs else "", _size(yours, original)
 
 
 def without(spans: list[tuple[int, int]], text: str) -> str:

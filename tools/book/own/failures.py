@@ -14,7 +14,7 @@ from weave.story import Stage
 STUB = re.compile(r"yours to write: .*, ((?:\w+::)*[^,\s]+(?: [^,\s]+)*)$", re.MULTILINE)
 LOCATION = re.compile(r".+\.[ch]pp:\d+")  # the first line of a failed expectation
 ERRORS = ROOT / "code" / "base" / "error.hpp"
-MAX_PLACES = 2  # failed expectations that are shown for one test
+MAX_LOCATIONS = 2  # failed expectations that are shown for one test
 MAX_GOALS = 3  # goals whose first failure is shown in full
 MAX_NAMES = 4  # further failed tests that are named for one goal
 
@@ -40,11 +40,11 @@ def parse(output: list[str]) -> list[Failure]:
             found.append((test, [first]))
         elif not text.startswith("✓"):
             found[-1][1].append(text.removeprefix("    "))
-    return [Failure(test, _once_per_place(lines)) for test, lines in found]
+    return [Failure(test, _once_per_location(lines)) for test, lines in found]
 
 
-def _once_per_place(lines: list[str]) -> tuple[str, ...]:
-    """An expectation in a loop can fail many times. Keeps the first failure at each place."""
+def _once_per_location(lines: list[str]) -> tuple[str, ...]:
+    """An expectation in a loop can fail many times. Keeps the first failure of each line."""
     blocks: dict[str, list[str]] = {}
     block: list[str] = []
     for number, text in enumerate(lines):
@@ -52,7 +52,7 @@ def _once_per_place(lines: list[str]) -> tuple[str, ...]:
             block = []
             blocks.setdefault(text, block)
         block.append(with_error_names(text))
-    return tuple(text for block in list(blocks.values())[:MAX_PLACES] for text in block)
+    return tuple(text for block in list(blocks.values())[:MAX_LOCATIONS] for text in block)
 
 
 def with_error_names(text: str) -> str:

@@ -77,10 +77,10 @@ class Folder:
     def sources(self) -> dict[str, str]:
         """Returns all C++ files below code/, including those that the reader added."""
         found = {}
-        for place in sorted((self.place / "code").rglob("*")):
-            path = place.relative_to(self.place).as_posix()
-            if path.endswith(SOURCES) and path != stubbing.STUB_HEADER and place.is_file():
-                found[path] = workspace.readers_text(place)
+        for file in sorted((self.place / "code").rglob("*")):
+            path = file.relative_to(self.place).as_posix()
+            if path.endswith(SOURCES) and path != stubbing.STUB_HEADER and file.is_file():
+                found[path] = workspace.readers_text(file)
         return found
 
     def stubs(self) -> list[tuple[str, int, str]]:
@@ -88,13 +88,13 @@ class Folder:
         them."""
         order = {path: number for number, path in enumerate(story.load().births)}
         sources = sorted(self.sources().items(), key=lambda one: order.get(one[0], len(order)))
-        left = [(path, *stub) for path, text in sources for stub in stubbing.find_stubs(text)]
+        remaining = [(path, *stub) for path, text in sources for stub in stubbing.find_stubs(text)]
 
         def position(stub: tuple[str, int, str]) -> tuple[float, ...]:
             passage = passages.of(self.stage, stub[0], stub[2])
             return passage.position if passage else (math.inf,)
 
-        return sorted(left, key=position)
+        return sorted(remaining, key=position)
 
     def count_stubs(self, chapter: str) -> int:
         """Returns the number of stubs that name the chapter with this title."""
@@ -140,7 +140,7 @@ def find(named: Path | None) -> Folder:
 
 
 def _enclosing_tree(here: Path) -> Path | None:
-    return next((place for place in (here, *here.parents) if (place / STATE).is_file()), None)
+    return next((folder for folder in (here, *here.parents) if (folder / STATE).is_file()), None)
 
 
 def last() -> Path:

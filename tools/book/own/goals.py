@@ -41,8 +41,8 @@ def of(stage: Stage, test: str) -> tuple[Goal, tuple[int, int]]:
         for position, goal in enumerate(GOALS.get(name, ())):
             for rank, pattern in enumerate(goal["tests"]):
                 if fnmatchcase(test, pattern) or path.endswith(f"/{pattern}"):
-                    number, about = outline.stage(name).number, tuple(goal["functions"])
-                    return Goal(number, position, goal["title"], about), (rank, line)
+                    number, names = outline.stage(name).number, tuple(goal["functions"])
+                    return Goal(number, position, goal["title"], names), (rank, line)
     if not introduced:
         return Goal(stage.number + 1, 0, "other tests"), (0, 0)
     position = len(GOALS.get(introduced.name, ())) + list(outline.births).index(path)
@@ -99,8 +99,8 @@ def _exercised(introduced: Stage, test: testcases.Test | None, now: Stage) -> li
     """Returns the new functions of the stage `introduced` that a test calls. If there are none,
     returns those in the files that name the test's file, or else all. Prefers the essential
     functions."""
-    tree, last = workspace.tree(introduced.name), story.load().previous(introduced)
-    before = workspace.tree(last.name) if last else {}
+    tree, previous = workspace.tree(introduced.name), story.load().previous(introduced)
+    before = workspace.tree(previous.name) if previous else {}
     new, taught = [], []
     for path, text in tree.items():
         for one in stubbing.new_functions(path, text, before.get(path, "")).values():

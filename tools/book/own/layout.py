@@ -31,8 +31,8 @@ def as_in(before: str, yours: str) -> str:
     parts = SequenceMatcher(None, [*map(key, your_lines)], [*map(key, old)], autojunk=False)
     out: list[str] = []
     for _, begin, end, old_begin, old_end in parts.get_opcodes():
-        part, was = your_lines[begin:end], old[old_begin:old_end]
-        out += was if same("".join(part), "".join(was)) else part
+        part, old_part = your_lines[begin:end], old[old_begin:old_end]
+        out += old_part if same("".join(part), "".join(old_part)) else part
     return "".join(out)
 
 

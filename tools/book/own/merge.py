@@ -39,9 +39,11 @@ def merge(before: str, yours: str, after: str, book: str, code: bool = True) -> 
         return Merged(after)
     old, written, new = by_name([before, yours, after] if code else [""] * 3)
     # An editor may have split a body that is one line in the book.
-    long = {name for side in (old, written, new) for name, one in side.items() if "\n" in one.body}
+    multiline = {
+        name for side in (old, written, new) for name, one in side.items() if "\n" in one.body
+    }
     framed = [
-        without_bodies(text, {name: one for name, one in side.items() if name in long})
+        without_bodies(text, {name: one for name, one in side.items() if name in multiline})
         for text, side in ((before, old), (yours, written), (after, new))
     ]
     frame = _lines(framed[0], framed[1], framed[2], book, unite=code)
@@ -138,19 +140,19 @@ def _without_base(text: str, unite: bool) -> str:
     yours: list[str] = []
     base: list[str] = []
     theirs: list[str] = []
-    into = out
+    target = out
     for line in text.splitlines(keepends=True):
         if line.startswith(CONFLICT):
             yours, base, theirs = [], [], []
-            first, into = line, yours
-        elif into is yours and line.startswith(BASE):
-            into = base
-        elif into is base and line.rstrip() == MIDDLE:
-            into = theirs
-        elif into is theirs and line.startswith(END):
+            first, target = line, yours
+        elif target is yours and line.startswith(BASE):
+            target = base
+        elif target is base and line.rstrip() == MIDDLE:
+            target = theirs
+        elif target is theirs and line.startswith(END):
             both_new = unite and not "".join(base).strip()
             out += [*yours, *theirs] if both_new else [first, *yours, f"{MIDDLE}\n", *theirs, line]
-            into = out
+            target = out
         else:
-            into.append(line)
+            target.append(line)
     return "".join(out)

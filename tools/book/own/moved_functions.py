@@ -110,19 +110,19 @@ def _moves_from(
         ]
         candidates = []
         for target in targets:
-            old, own = _spelled_for(folder, source, target, (one, written[key]), book, yours)
+            old, edited = _spelled_for(folder, source, target, (one, written[key]), book, yours)
             name = table.get(one.name, old.name)
             if _defines(book.get(target, ""), name) or _defines(yours.get(target, ""), name):
                 continue
             new = _overload([each for each in functions(current[target]) if each.name == name], old)
             if not new:
                 continue
-            old, own = (_with_new_members(each, target, new, current) for each in (old, own))
+            old, edited = (_with_new_members(each, target, new, current) for each in (old, edited))
             # Between two stages, a function with the same name may be a different function.
             is_refactored = _defines(same_stage.get(target, ""), name)
             is_same = layout.same(old.body, new.body)
-            if is_refactored or (is_same and merge.is_written(own.body, old)):
-                candidates.append(Move(source, key, target, old, own, new))
+            if is_refactored or (is_same and merge.is_written(edited.body, old)):
+                candidates.append(Move(source, key, target, old, edited, new))
         destination = folder.moves.paths.get(source)
         likely = [
             move
@@ -199,17 +199,17 @@ def _add_placeholder(
     """Returns false if another function has moved to the same place already."""
     text = found.handed_out.get(move.target, handed_out[move.target])
     in_book, in_text = by_name([current[move.target], text])
-    place = next(in_text[key] for key, one in in_book.items() if one == move.after)
-    if place.body in found.bodies:
+    target = next(in_text[key] for key, one in in_book.items() if one == move.after)
+    if target.body in found.bodies:
         return False
     placeholder = PLACEHOLDER.format(number=len(found.bodies))
-    if stubbing.is_unedited_stub(move.yours.body) and stubbing.is_unedited_stub(place.body):
-        body = place.body
+    if stubbing.is_unedited_stub(move.yours.body) and stubbing.is_unedited_stub(target.body):
+        body = target.body
     else:
         body = merge.merge_body(move.before, move.yours, move.after, label)
         body = stubbing.CALL.sub(lambda call: call[0].replace(call["name"], move.after.name), body)
     found.bodies[placeholder] = (move, body)
-    found.handed_out[move.target] = text[: place.begin] + placeholder + text[place.end :]
+    found.handed_out[move.target] = text[: target.begin] + placeholder + text[target.end :]
     return True
 
 

@@ -14,7 +14,7 @@ from weave.lint.rooms import room_of
 from weave.story import Stage
 
 WIDTH = 84
-OF_CONTAINERS = {"at", "begin", "clear", "empty", "end", "size"}  # too common to be worth naming
+CONTAINER_METHODS = {"at", "begin", "clear", "empty", "end", "size"}  # too common to list
 
 
 def of(stage: Stage, path: str, function: Function) -> list[str]:
@@ -24,7 +24,7 @@ def of(stage: Stage, path: str, function: Function) -> list[str]:
     lines = [*textwrap.wrap(f"See {passage.title}:", WIDTH), f"  {passage.address}"]
     # Later stages add to the helpers, so a version that bypasses them would fail later tests.
     called = set(re.findall(r"(\w+)\(", messages.without_messages(function.body)))
-    if helpers := sorted((called - OF_CONTAINERS) & _helpers(stage.name, room_of(path))):
+    if helpers := sorted((called - CONTAINER_METHODS) & _helpers(stage.name, room_of(path))):
         lines += textwrap.wrap(f"Build on: {', '.join(helpers)}.", WIDTH, subsequent_indent="  ")
     if logged := messages.log_statements(function.body):
         lines.append("Tests compare the log with etcd's, so write these messages:")

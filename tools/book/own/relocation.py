@@ -23,7 +23,7 @@ INCLUDES = re.compile(r'(?:^#include "[^"\n]+"\n)+', re.MULTILINE)
 
 @dataclass
 class Relocation:
-    """The part of the table that one tree has not received yet. It is false if that is nothing."""
+    """The moves and renames that a tree has not received yet. It is falsy if there are none."""
 
     paths: dict[str, str] = field(default_factory=dict)
     names: dict[str, str] = field(default_factory=dict)
@@ -45,16 +45,18 @@ class Relocation:
         if not self or not old_path.endswith(SOURCES):
             return text
         new_path = new_path or self.path(old_path)
-        was, now = room_of(old_path), room_of(new_path)
+        old_module, new_module = room_of(old_path), room_of(new_path)
         result = re.sub(r"\b\w+/[\w/]+\.[ch]pp\b", lambda m: self._include(m[0]), text)
         if result != text:
             result = INCLUDES.sub(lambda m: "".join(sorted(m[0].splitlines(True))), result)
         result = QUALIFIED.sub(lambda m: self.names.get(m[0], m[0]), result)
-        if re.search(rf"\bnamespace {was}\b", text) or old_path != new_path:
-            result = self._unqualified(result, was, now)
-        if was != now:
-            result = re.sub(rf"\bnamespace {was}\b(?!;)", f"namespace {now}", result)
-            result = stubbing.CALL.sub(lambda m: m[0].replace(f'"{was}::', f'"{now}::'), result)
+        if re.search(rf"\bnamespace {old_module}\b", text) or old_path != new_path:
+            result = self._unqualified(result, old_module, new_module)
+        if old_module != new_module:
+            result = re.sub(rf"\bnamespace {old_module}\b(?!;)", f"namespace {new_module}", result)
+            result = stubbing.CALL.sub(
+                lambda m: m[0].replace(f'"{old_module}::', f'"{new_module}::'), result
+            )
         return renamed(result, self.private.get(new_path, {}))
 
     def _include(self, path: str) -> str:
@@ -75,7 +77,7 @@ class Relocation:
 
 
 def between(old: dict[str, str], new: dict[str, str]) -> Relocation:
-    """`old` and `new` are the older and the current book's files at the same stage."""
+    """Returns the moves from `old` to `new`, the older and the current book at the same stage."""
     table = moved.load()
     found = Relocation({a: b for a, b in table.paths.items() if a in old and a not in new})
     for path in set(found.paths.values()):

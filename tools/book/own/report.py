@@ -28,8 +28,8 @@ def verdicts(own: Folder, results: list[Verdict], whole: bool) -> None:
         _lines([text for verdict in broken for text in verdict.lines])
         _program_output(results)
         return
-    ran, left = sum(verdict.ran for verdict in results), own.stubs()
-    names = [name for _, _, name in left]
+    ran, stubs = sum(verdict.ran for verdict in results), own.stubs()
+    names = [name for _, _, name in stubs]
     failed = failures.parse([text for verdict in results for text in verdict.lines])
     wrong = [one for one in failed if not one.stub]
     stopped = _in_writing_order(own, [one for one in failed if one.stub], names)
@@ -41,12 +41,14 @@ def verdicts(own: Folder, results: list[Verdict], whole: bool) -> None:
     terminal.line(f"✓ {ran - len(failed)} of {pluralize(ran, 'test')} pass", "green")
     _program_output(results)
     terminal.line()
-    if failed and left:
-        terminal.line(f"{pluralize(len(left), 'function')} to write: ./book own status lists them.")
+    if failed and stubs:
+        terminal.line(
+            f"{pluralize(len(stubs), 'function')} to write: ./book own status lists them."
+        )
     if wrong[1:] and not whole:
         terminal.line("To see another test's failure: ./book own check --filter NAME")
     if stopped and not wrong and stopped[0].stub in names:
-        path, line, name = left[names.index(stopped[0].stub)]
+        path, line, name = stubs[names.index(stopped[0].stub)]
         terminal.line(f"Next: {name} in {shown(own.place / path)}:{line}")
     elif failed:
         terminal.line("Next: fix the first failure, then run ./book own check")
@@ -61,7 +63,7 @@ def _in_writing_order(own: Folder, stopped: list[Failure], names: list[str]) -> 
     stubs decides."""
     ordered = failures.in_order(own.stage, stopped)
     if own.stage.name in goals.GOALS:
-        # A new stub also stops tests of earlier stages, which do not lead through this stage.
+        # A new stub also stops tests of earlier stages, so this stage's tests come first.
         return sorted(
             ordered, key=lambda one: goals.of(own.stage, one.test)[0].stage != own.stage.number
         )
@@ -106,16 +108,16 @@ def _lines(lines: list[str]) -> None:
 
 def print_stubs(own: Folder, limit: int = MAX_LISTED) -> None:
     """Lists the functions to write, and those that are supplied because the compiler needs them."""
-    left = own.stubs()
-    for passage, group in groupby(left[:limit], lambda h: passages.of(own.stage, h[0], h[2])):
+    stubs = own.stubs()
+    for passage, group in groupby(stubs[:limit], lambda h: passages.of(own.stage, h[0], h[2])):
         if passage:
             terminal.line(f"See {passage.title}:\n  {passage.address}", "dim")
         for path, line, name in group:
             terminal.line(f"to write {shown(own.place / path)}:{line}   {name}")
-    if len(left) > limit:
-        terminal.line(f"         … and {len(left) - limit} more: ./book own status")
-    if not own.essentials and (whole := steps.supplied_names(own.stage)):
-        terminal.line(f"provided {', '.join(whole)}: the compiler needs the body")
+    if len(stubs) > limit:
+        terminal.line(f"         … and {len(stubs) - limit} more: ./book own status")
+    if not own.essentials and (supplied := steps.supplied_names(own.stage)):
+        terminal.line(f"provided {', '.join(supplied)}: the compiler needs the body")
 
 
 def conflicts(own: Folder) -> None:

@@ -30,22 +30,22 @@ class Pair:
 def file(folder: Folder, name: str, known: dict[str, str]) -> str:
     """Resolves `name` to a path in the tree. The name may be relative to the current directory or
     to the tree, or be a unique file name. Returns an empty string if it names no file."""
-    place = Path(name).resolve()
-    if name and place.is_relative_to(folder.place.resolve()):
-        name = place.relative_to(folder.place.resolve()).as_posix()
-    fits = [name] if name in known else [path for path in known if path.endswith(f"/{name}")]
-    if len(fits) > 1 and "." in name:
-        raise Refusal(f"several files are called {name}", "name one of " + ", ".join(fits[:4]))
-    return fits[0] if len(fits) == 1 else ""
+    resolved = Path(name).resolve()
+    if name and resolved.is_relative_to(folder.place.resolve()):
+        name = resolved.relative_to(folder.place.resolve()).as_posix()
+    matches = [name] if name in known else [path for path in known if path.endswith(f"/{name}")]
+    if len(matches) > 1 and "." in name:
+        raise Refusal(f"several files are called {name}", "name one of " + ", ".join(matches[:4]))
+    return matches[0] if len(matches) == 1 else ""
 
 
 def find(folder: Folder, name: str) -> list[Pair]:
     """Returns the functions with this name, or all functions of a class. The name is written as in
     an excerpt directive, or as the FILE:LINE that `./book own status` prints."""
     tree = folder.reference()
-    place = LINE.search(name)
-    if place and (path := file(folder, LINE.sub("", name), tree)):
-        return [_at(folder, path, int(place[1]))]
+    location = LINE.search(name)
+    if location and (path := file(folder, LINE.sub("", name), tree)):
+        return [_at(folder, path, int(location[1]))]
     symbols = [
         Symbol("function", one.name, path, one.line, one.line, one.line, args=one.arguments)
         for path, text in tree.items()

@@ -47,9 +47,9 @@ def mark(directory: Path, stage: str, first: str, seeds: str, out: Path | None) 
     found = submissions.find(directory)
     to_review = Review()
     to_review.add(*review.of_submissions(directory, found))
-    place = directory.resolve()
-    out = out or place.with_name(f"{place.name}-grades")
-    if out.resolve().is_relative_to(place):
+    source = directory.resolve()
+    out = out or source.with_name(f"{source.name}-grades")
+    if out.resolve().is_relative_to(source):
         raise Refusal(
             f"{shown(out)} is inside the submissions directory", "name another folder with --out"
         )
@@ -95,18 +95,18 @@ def _result(
     tree = building.BUILD_DIR / digest(str(cache_file.resolve()))[:10]
     try:
         student_tree = _tree(submission, assignment, to_review)
-        now = _digest(student_tree, assignment, box)
+        key = _digest(student_tree, assignment, box)
         with suppress(OSError, ValueError, TypeError):
-            before = Result(**json.loads(cache_file.read_text(encoding="utf-8")))
-            if before.judged == now:
-                return before
+            cached = Result(**json.loads(cache_file.read_text(encoding="utf-8")))
+            if cached.judged == key:
+                return cached
         with marking.grader(assignment, student_tree, tree, box, step) as grader:
             got = grader.grade()
-    except InvalidSubmission as unfit:
-        return Result(["0", "0", "0", str(POINTS), "", "", str(unfit)], f"{unfit}\n")
+    except InvalidSubmission as error:
+        return Result(["0", "0", "0", str(POINTS), "", "", str(error)], f"{error}\n")
     finally:
         shutil.rmtree(tree, ignore_errors=True)
-    result = Result(_row(got, student_tree), "\n".join(report.lines(assignment, got)) + "\n", now)
+    result = Result(_row(got, student_tree), "\n".join(report.lines(assignment, got)) + "\n", key)
     write_if_changed(cache_file, json.dumps(asdict(result)))
     return result
 
@@ -121,12 +121,12 @@ def _tree(submission: Submission, assignment: Milestone, to_review: Review) -> h
     with copies.opened(submission) as work:
         for problem in work.unopened():
             add_concern(problem, copies.UNPACK)
-        for label, place in work.folders:
-            if handed_in.is_tree(place):
+        for label, folder in work.folders:
+            if handed_in.is_tree(folder):
                 try:
-                    tree = handed_in.read_tree(place, assignment.stage)
-                except InvalidSubmission as unfit:
-                    versions[label] = unfit
+                    tree = handed_in.read_tree(folder, assignment.stage)
+                except InvalidSubmission as error:
+                    versions[label] = error
                     continue
                 if tree not in versions.values():
                     versions[label] = tree

@@ -37,8 +37,8 @@ ERROR = re.compile(r"^.*(?:error: |undefined reference|multiple definition).*", 
 
 
 class Build:
-    """`tree` is a separate folder at the same depth as a stage's tree, because ccache compares
-    relative paths."""
+    """Builds the student's programs and the reference programs. `tree` is a separate folder at the
+    same depth as a stage's tree, because ccache compares relative paths."""
 
     def __init__(self, milestone: Milestone, student_tree: Tree, tree: Path, box: Sandbox) -> None:
         self.milestone, self.student_tree, self.tree, self.box = milestone, student_tree, tree, box
@@ -54,9 +54,9 @@ class Build:
         # in its place.
         files = dict.fromkeys(self.student_tree.missing(), "") | self.student_tree.files
         separate = self._outside_unity_build(files)
-        given = [part for path, text in sorted(self.book.items()) for part in (path, text)]
-        now = digest(
-            *given,
+        contents = [part for path, text in sorted(self.book.items()) for part in (path, text)]
+        inputs = digest(
+            *contents,
             faults.DRIVER,
             stubbing.STUB_HEADER_TEXT,
             separate,
@@ -65,10 +65,10 @@ class Build:
             *cmake.options(),
         )
         stamp = self.tree / "made.txt"
-        if not stamp.is_file() or stamp.read_text(encoding="utf-8") != now:
+        if not stamp.is_file() or stamp.read_text(encoding="utf-8") != inputs:
             shutil.rmtree(self.tree, ignore_errors=True)
             self._build_reference(dict.fromkeys(files, "") | self.book, separate, progress)
-            stamp.write_text(now, encoding="utf-8")
+            stamp.write_text(inputs, encoding="utf-8")
         for path, text in files.items():
             write_if_changed(
                 self.tree / path, INCLUDE_STUB_HEADER + text if "yoursToWrite" in text else text
@@ -78,13 +78,13 @@ class Build:
     def _outside_unity_build(self, files: dict[str, str]) -> str:
         """Lists the files to exclude from the unity build, because the names of a student's helper
         functions may collide."""
-        written = {
+        modified = {
             path.removeprefix("code/")
             for path, text in files.items()
             if path.endswith(".cpp") and not layout.same(text, self.book.get(path, ""))
         }
-        as_in_the_stage = filter(None, replaced(self.milestone.stage.name).split(";"))
-        return ";".join(sorted({*written, *as_in_the_stage}))
+        stage_exclusions = filter(None, replaced(self.milestone.stage.name).split(";"))
+        return ";".join(sorted({*modified, *stage_exclusions}))
 
     def _build_reference(
         self, files: dict[str, str], separate: str, progress: cmake.Tell | None
@@ -124,12 +124,12 @@ class Build:
         if self.box.user is not None:
             process.run(["chmod", "-R", "a+rX", self.tree])
             process.run(["chown", "-R", f"{self.box.user}:{self.box.user}", self.where])
-        places = [Place(self.tree, self.tree), Place(self.where, self.where, writable=True)]
-        places += [Place(headers.PLACE, headers.PLACE)] if headers.PLACE.is_dir() else []
-        before = self.box.command(places, self.where, running.limits(self.box, COMPILING))
+        mounts = [Place(self.tree, self.tree), Place(self.where, self.where, writable=True)]
+        mounts += [Place(headers.PLACE, headers.PLACE)] if headers.PLACE.is_dir() else []
+        prefix = self.box.command(mounts, self.where, running.limits(self.box, COMPILING))
         ninja = ["ninja", "-C", str(self.where), "-j", str(cmake.JOBS)]
         done = process.run(
-            [*before, "CCACHE_DISABLE=1", *ninja, *self.test_programs, *self.fault_programs],
+            [*prefix, "CCACHE_DISABLE=1", *ninja, *self.test_programs, *self.fault_programs],
             timeout=cmake.PATIENCE,
             on_line=on_output,
         )

@@ -25,10 +25,10 @@ def mark(place: Path | None, stage: str, first: str, seeds: str) -> bool:
         terminal.Step(f"Grading {student_tree.stage} in {shown(place)}") as step,
         marking.grader(assignment, student_tree, _build_folder(place), box, step) as grader,
     ):
-        got = grader.grade()
-        step.ok = got.points == marking.POINTS
+        grade = grader.grade()
+        step.ok = grade.points == marking.POINTS
     terminal.line()
-    for text in report.lines(assignment, got, typed(place)):
+    for text in report.lines(assignment, grade, typed(place)):
         terminal.line(text, {"✓": "green", "✗": "red"}.get(text[:1]))
     return step.ok
 
@@ -60,8 +60,8 @@ def _print_result(name: str, result: RunResult) -> None:
         terminal.good(name)
         return
     terminal.bad(f"{name}   {result.reason}")
-    frame = ("[  ", "[ RUN", "[--", "[==", "Note: Google", "Running main", " 1 FAILED", '{"seeds"')
-    lines = [text for text in result.output.splitlines() if text and not text.startswith(frame)]
+    noise = ("[  ", "[ RUN", "[--", "[==", "Note: Google", "Running main", " 1 FAILED", '{"seeds"')
+    lines = [text for text in result.output.splitlines() if text and not text.startswith(noise)]
     if len(lines) > LAST_LINES:
         terminal.line(f"    … {len(lines) - LAST_LINES} earlier lines omitted")
     for text in lines[-LAST_LINES:]:

@@ -32,17 +32,17 @@ def mark(name: str, place: Path, seeds: str, out: Path) -> bool:
     ):
         step.at(0, None, "building raftcheck")
         node_marks.raftcheck()
-        got = node_marks.mark(work, milestone, chosen, box, jobs, lambda it: step.at(0, None, it))
-        if got is None:
+        grade = node_marks.mark(work, milestone, chosen, box, jobs, lambda it: step.at(0, None, it))
+        if grade is None:
             problem = next(iter(work.unopened()), f"{node_marks.MISSING} in {shown(place)}")
             raise Refusal(problem, "./book raftcheck --new python my-raft writes a starter")
-        step.ok = got.passed
-    for line in got.text.replace(" my-raft --seeds", f" {typed(place)} --seeds").splitlines():
+        step.ok = grade.passed
+    for line in grade.text.replace(" my-raft --seeds", f" {typed(place)} --seeds").splitlines():
         terminal.line(line, {"✓": "green", "✗": "red"}.get(line[:1]))
-    if got.page:
-        write_if_changed(out / "failure.html", got.page)
+    if grade.page:
+        write_if_changed(out / "failure.html", grade.page)
         terminal.line(f"Watch the failure: {shown(out / 'failure.html')}")
-    if got.concern:
-        terminal.line(f"Your teacher would review this mark: {got.concern}.")
-    terminal.line(f"{milestone.name}: {got.points} of {milestones.POINTS} points")
-    return got.passed
+    if grade.concern:
+        terminal.line(f"Your teacher would review this mark: {grade.concern}.")
+    terminal.line(f"{milestone.name}: {grade.points} of {milestones.POINTS} points")
+    return grade.passed

@@ -27,8 +27,8 @@ NAME = re.compile(r"[\w./-]+", re.ASCII)
 
 @dataclass(frozen=True)
 class Tree:
-    """`given` lists what the student has copied from the book, according to the tree's state
-    file."""
+    """A student's sources. `given` lists what the student has copied from the book, according to
+    the tree's state file."""
 
     stage: Stage
     files: dict[str, str]
@@ -45,7 +45,8 @@ def is_student_source(path: str) -> bool:
 
 
 def read(place: Path, stage: Stage | None) -> Tree:
-    """Without a `stage`, the tree's state file must name the stage."""
+    """Reads the tree in the folder or zip file `place`. If `stage` is None, the tree's state file
+    must name the stage."""
     try:
         if place.suffix.lower() != ".zip" or not place.is_file():
             return read_tree(_root(place, shown(place)), stage)
@@ -84,32 +85,32 @@ def read_tree(root: Path, stage: Stage | None) -> Tree:
     given: list[str] = []
     # The state file is optional, because archives and git repositories often omit .own/.
     if (root / folder.STATE).is_file():
-        own = _state(root)
-        if stage and stage.name != own.stage.name:
-            behind = own.stage.number < stage.number
+        state = _state(root)
+        if stage and stage.name != state.stage.name:
+            behind = state.stage.number < stage.number
             remedy = (
                 "advance it with ./book own next" if behind else f"submit it as it was at {stage}"
             )
             raise InvalidSubmission(
-                f"the tree is at stage {own.stage}, but stage {stage} is being graded", remedy
+                f"the tree is at stage {state.stage}, but stage {stage} is being graded", remedy
             )
-        stage, given = own.stage, [*([ESSENTIALS] if own.essentials else []), *own.given]
+        stage, given = state.stage, [*([ESSENTIALS] if state.essentials else []), *state.given]
     if stage is None:
         raise InvalidSubmission(
             f"the tree has no {folder.STATE}, so its stage is unknown",
             "give the stage with --stage",
         )
     files = {}
-    for place in [root / "code", *sorted((root / "code").rglob("*"))]:
-        path = place.relative_to(root).as_posix()
+    for entry in [root / "code", *sorted((root / "code").rglob("*"))]:
+        path = entry.relative_to(root).as_posix()
         if "/." in path:  # hidden files of an editor or of macOS
             continue
-        if place.is_symlink() and (place.is_dir() or is_student_source(path)):
+        if entry.is_symlink() and (entry.is_dir() or is_student_source(path)):
             raise InvalidSubmission(
                 f"{path} is a symbolic link", "replace it with the actual file or folder"
             )
-        if is_student_source(path) and place.is_file():
-            files[path] = _text(place, path)
+        if is_student_source(path) and entry.is_file():
+            files[path] = _text(entry, path)
     return _with_current_paths(Tree(stage, files, given))
 
 

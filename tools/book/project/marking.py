@@ -21,7 +21,7 @@ from book.project.running import Runner
 from weave.locks import exclusive
 
 POINTS = 100
-FOR_FAULTS = 40  # of POINTS, if the stage has fault injection tests
+FOR_FAULTS = 40  # the part of POINTS for fault injection tests, if the stage has any
 # One endless loop can hang a hundred tests. After the first timeout, a test therefore gets only
 # SHORT_TIMEOUT seconds, provided that this is at least SLOWDOWN times what the book's node needs.
 SHORT_TIMEOUT, SLOWDOWN = 2, 10
@@ -76,7 +76,8 @@ class Mark:
 
 
 def _share(max_points: int, lost: int, of: int) -> float:
-    """Rounded down to a tenth, so that full marks mean that nothing failed."""
+    """Returns the points for `of` items of which `lost` failed. The result is rounded down to a
+    tenth, so that full marks mean that nothing failed."""
     return 10 * max_points * (of - lost) // of / 10 if of else 0.0
 
 
@@ -97,18 +98,18 @@ class Grader:
 
     def _tests(self) -> None:
         tests = [
-            (one, name) for one in self.build.test_programs for name in _names(self.reference, one)
+            (exe, name) for exe in self.build.test_programs for name in _names(self.reference, exe)
         ]
         has_timed_out, excluded = False, []
         for number, (program, name) in enumerate(tests):
             self.step.at(number, len(tests), name)
             runner = replace(self.student, seconds=SHORT_TIMEOUT) if has_timed_out else self.student
             result = runner.test(program, name)
-            book = self.reference.test(program, name) if result.reason else result
-            if book.reason:
-                excluded += [] if SKIPPED in book.output else [(name, book.reason)]
+            control = self.reference.test(program, name) if result.reason else result
+            if control.reason:
+                excluded += [] if SKIPPED in control.output else [(name, control.reason)]
                 continue
-            if result.timed_out and has_timed_out and book.seconds > SHORT_TIMEOUT / SLOWDOWN:
+            if result.timed_out and has_timed_out and control.seconds > SHORT_TIMEOUT / SLOWDOWN:
                 result = self.student.test(program, name)
             has_timed_out |= result.timed_out
             self.mark.tests[name] = result.reason

@@ -32,15 +32,15 @@ class Milestone:
     def tests(self) -> list[str]:
         """Returns the paths of the test files. Includes the files of the same modules that contain
         only helpers."""
-        last = story.load().previous(self.first)
-        before = workspace.tree(last.name) if last else {}
-        every = {
+        previous = story.load().previous(self.first)
+        before = workspace.tree(previous.name) if previous else {}
+        test_files = {
             path: text
             for path, text in workspace.tree(self.stage.name).items()
             if path.endswith(TEST) and not any(part in path for part in OPTIONAL)
         }
-        helpers = {path for path, text in every.items() if not testcases.read(path, text)}
-        chosen = {path for path, text in every.items() if text != before.get(path)} - helpers
+        helpers = {path for path, text in test_files.items() if not testcases.read(path, text)}
+        chosen = {path for path, text in test_files.items() if text != before.get(path)} - helpers
         modules = set(map(room_of, chosen))
         return sorted(chosen | {path for path in helpers if room_of(path) in modules})
 

@@ -12,8 +12,8 @@ from book.project.milestone import Milestone
 
 
 def lines(milestone: Milestone, mark: Mark, place: str = "") -> list[str]:
-    """`place` is the tree's path for the printed commands. Without it, the commands apply to the
-    student's most recent tree."""
+    """Returns the lines of the report. `place` is the tree's path for the printed commands. If it
+    is empty, the commands apply to the student's most recent tree."""
     failed = [Failure(name, (reason,)) for name, reason in mark.failed.items()]
     # Every test that reaches a stub fails in the same way, so the first test stands for the others.
     stubs = {one.stub: one for one in failures.in_order(milestone.stage, failed)[::-1] if one.stub}
@@ -49,13 +49,13 @@ def replay_command(milestone: Milestone, seed: int, place: str = "") -> str:
 
 def _points(milestone: Milestone, mark: Mark) -> list[str]:
     passed, seeds = len(mark.tests) - len(mark.failed), milestone.seeds
-    of_tests = f"{passed} of {len(mark.tests)} pass"
-    rows = [("tests", f"{mark.for_tests:g}", f"of {mark.max_test_points}", of_tests)]
+    test_summary = f"{passed} of {len(mark.tests)} pass"
+    rows = [("tests", f"{mark.for_tests:g}", f"of {mark.max_test_points}", test_summary)]
     if mark.faults:
         kinds = len(mark.faults) - len(mark.broken)
-        of_faults = (
+        fault_summary = (
             f"{kinds} of {pluralize(len(mark.faults), 'kind')}, seeds {seeds[0]}..{seeds[-1]}"
         )
-        rows.append(("faults", f"{mark.for_faults:g}", f"of {FOR_FAULTS}", of_faults))
+        rows.append(("faults", f"{mark.for_faults:g}", f"of {FOR_FAULTS}", fault_summary))
     rows.append((milestone.stage.name, f"{mark.points:g}", f"of {POINTS}", "points"))
     return list(aligned(rows, left=(0, 2, 3)))

@@ -79,16 +79,16 @@ class Runner:
         failure: re.Pattern[str],
         **settings: str,
     ) -> RunResult:
-        """The output must match `passed`, because a program can exit with status 0 before its test
-        has finished."""
+        """Runs a program in the sandbox. A run passes only if its output matches `passed`, because
+        a program can exit with status 0 before its test has finished."""
         capped = limits(self.box, Limits(processes=TASKS, memory=MEMORY, seconds=self.seconds))
         prefix = self.box.command([Place(self.tree, self.tree)], "/tmp", capped)
         settings["MALLOC_ARENA_MAX"] = "2"  # one arena per thread would exhaust the address space
-        named = [f"{name}={value}" for name, value in settings.items()]
+        env = [f"{name}={value}" for name, value in settings.items()]
         with tempfile.TemporaryDirectory(prefix="book-") as scratch:
             if self.box.user is not None:
                 os.chown(scratch, self.box.user, self.box.user)
-            command = [*prefix, *named, str(self.programs / program), *arguments]
+            command = [*prefix, *env, str(self.programs / program), *arguments]
             done = process.run(command, cwd=scratch, timeout=WALL_CLOCK_FACTOR * self.seconds)
         output = done.output.replace(f"{self.tree}/", "")
         if done.ok and passed.search(output):
@@ -118,9 +118,9 @@ def _reason(done: process.Done, output: str, failure: re.Pattern[str]) -> str:
         return reworded(failed[1])
     if "std::bad_alloc" in output:
         return f"it used more than {MEMORY // 1000000} MB of memory — look for an endless loop"
-    for number, words in SIGNALS.items():
+    for number, description in SIGNALS.items():
         if _signal(done) == number:
-            return words
+            return description
     return f"it exited early with exit code {done.code}"
 
 

@@ -103,16 +103,16 @@ def questions() -> list[Question]:
     for page in sorted(FOLDER.glob("*.rst")):
         for directive in rst.read(page, ROOT).directives:
             if directive.name == DIRECTIVE:
-                place = f"{directive.file}:{directive.line}"
+                location = f"{directive.file}:{directive.line}"
                 if directive.argument in found:
                     raise Refusal(
-                        f"{place}: {directive.argument} is defined twice", "rename one of them"
+                        f"{location}: {directive.argument} is defined twice", "rename one of them"
                     )
                 found[directive.argument] = question(
                     directive.argument,
                     directive.options.get("chapters", ""),
                     directive.content,
-                    place,
+                    location,
                 )
     unused = {path.stem for path in files()} - found.keys()
     if unused:

@@ -50,21 +50,21 @@ class Logs:
 def of(text: str, place: str) -> Logs:
     """Returns the lines of a scenario's output that its selectors choose."""
     logs = Logs()
-    into = logs.log
+    target = logs.log
     kinds: set[str] = set()
     without: list[str] = []
     for block in re.split(r"\n{2,}", text.strip()):
-        for selector, words in SELECTOR.findall(block):
+        for selector, value in SELECTOR.findall(block):
             if selector == "note":
-                into.append(f"# {words}")
+                target.append(f"# {value}")
             elif selector == "without":
-                without = [word.strip() for word in words.split("|") if word.strip()]
+                without = [word.strip() for word in value.split("|") if word.strip()]
             else:
-                into, kinds = getattr(logs, selector), _kinds(words, place)
+                target, kinds = getattr(logs, selector), _kinds(value, place)
         found = STEP.search(block + "\n")
         if found and kinds:
             seen = _selected(" ".join(found["asked"].split()), found["answer"], kinds)
-            into += [line for line in seen if not any(word in line for word in without)]
+            target += [line for line in seen if not any(word in line for word in without)]
     if all(line.startswith("#") for line in logs.log):
         raise Refusal(f"{place} selects no log output", "write above a directive: # log: lines")
     return logs
@@ -94,12 +94,12 @@ def _selected(directive: str, response: str, kinds: set[str]) -> Iterator[str]:
             yield from (f"  {line}" for line in output)
     else:
         first, *rest = HEADER.split(response)
-        yield from _of_part(arguments, command == "deliver-msgs", first, kinds)
+        yield from _action_lines(arguments, command == "deliver-msgs", first, kinds)
         for node, action, part in zip(rest[::3], rest[1::3], rest[2::3]):
-            yield from _of_part(node, action == "receiving messages", part, kinds)
+            yield from _action_lines(node, action == "receiving messages", part, kinds)
 
 
-def _of_part(node: str, receives: bool, part: str, kinds: set[str]) -> Iterator[str]:
+def _action_lines(node: str, receives: bool, part: str, kinds: set[str]) -> Iterator[str]:
     """Yields the selected lines of one action of one node. A message is shown only once, where it
     is delivered or dropped."""
     for entries in COMMITTED.findall(part) if "applied" in kinds else []:

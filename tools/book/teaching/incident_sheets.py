@@ -58,8 +58,8 @@ def chosen(every: list[Incident], names: list[str], through: str | None) -> list
     if not through:
         return [known[name] for name in dict.fromkeys(names)] or every
     order = [chapter.slug for chapter in story.load().chapters]
-    read = order[: order.index(story.load().chapter(through).slug) + 1]
-    explained = [each for each in every if each.chapter in read]
+    covered = order[: order.index(story.load().chapter(through).slug) + 1]
+    explained = [each for each in every if each.chapter in covered]
     if not explained:
         first = min((each.chapter for each in every), key=order.index)
         raise Refusal(

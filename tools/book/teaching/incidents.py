@@ -101,7 +101,7 @@ def incident(
         raise Refusal(
             f"{place}: {values['run']} is not a kind of run", f"use one of {', '.join(KINDS)}"
         )
-    marked = exam.question(title, values["chapter"], [title, *parts["Marks"].splitlines()], place)
+    rubric = exam.question(title, values["chapter"], [title, *parts["Marks"].splitlines()], place)
     _check_quotation(values["chapter"], values["section"], values["says"], place)
     file = RUNS / f"{name_of(title)}.txt"
     if not file.is_file():
@@ -117,7 +117,7 @@ def incident(
         clue_lines=_clues(logs.log, values["clue"], place),
         logs=logs,
         parts=parts,
-        rubric=tuple(zip(marked.points, marked.rubric)),
+        rubric=tuple(zip(rubric.points, rubric.rubric)),
     )
 
 
@@ -127,10 +127,10 @@ def every() -> list[Incident]:
     for page in sorted(FOLDER.glob("*.rst")):
         for directive in rst.read(page, ROOT).directives:
             if directive.name == DIRECTIVE:
-                place = f"{directive.file}:{directive.line}"
-                new = incident(directive.argument, directive.options, directive.content, place)
+                origin = f"{directive.file}:{directive.line}"
+                new = incident(directive.argument, directive.options, directive.content, origin)
                 if found.setdefault(new.name, new) is not new:
-                    raise Refusal(f"{place}: {new.name} is defined twice", "rename one of them")
+                    raise Refusal(f"{origin}: {new.name} is defined twice", "rename one of them")
     if unused := {file.stem for file in files()} - found.keys():
         raise Refusal(f"no incident uses {RUNS.name}/{min(unused)}.txt", "write an incident for it")
     return list(found.values())

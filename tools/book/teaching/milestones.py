@@ -18,8 +18,8 @@ from weave import story
 from weave.errors import did_you_mean
 
 FILE = Path(__file__).with_name("milestones.toml")
-KIND = "project"  # of a milestone's exercise, and the first half of its ID
-POINTS = 100  # of every rubric
+KIND = "project"  # the kind of a milestone's exercise, and the prefix of its ID
+POINTS = 100  # the total of every rubric
 SEEDS = range(1, 101)
 MAX_SEED = 10**14  # raftcheck accepts 10**15
 PAGES = (
@@ -47,7 +47,8 @@ class Row:
         return ["--until", self.until, *(["--nodes", str(self.nodes)] if self.nodes else [])]
 
     def seeds(self, chosen: range) -> range:
-        """A long log needs one run, with the first suitable seed at or after the chosen start."""
+        """Returns the seeds to run. A long log needs only one run, with the first suitable seed at
+        or after the start of `chosen`."""
         if not self.is_long_log:
             return chosen
         seed = chosen.start + (LONG_LOG_REMAINDER - chosen.start) % LONG_LOG_PERIOD
@@ -144,7 +145,7 @@ def is_milestone_id(name: str) -> bool:
 
 
 def find(name: str) -> Milestone:
-    """Accepts `commit` and `project/commit`."""
+    """Returns the milestone with this name, such as `commit` or `project/commit`."""
     wanted, known = name.strip().lower().removeprefix(f"{KIND}/").strip("/"), load_all()
     if wanted not in known:
         remedy = did_you_mean(wanted, list(known), f"the milestones are {', '.join(known)}")
@@ -153,7 +154,7 @@ def find(name: str) -> Milestone:
 
 
 def seeds(text: str) -> range:
-    """`200` means the first 200 seeds, and `501..600` includes both ends."""
+    """Parses a count or a range: `200` means the seeds 1 to 200, and `501..600` is inclusive."""
     if found := re.fullmatch(r"\s*(?:([0-9]{1,15})\s*\.\.\s*)?([0-9]{1,15})\s*", text):
         first, last = int(found[1] or 1), int(found[2])
         if 1 <= first <= last <= MAX_SEED and last - first < 100_000:

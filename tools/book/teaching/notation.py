@@ -13,7 +13,7 @@ from weave.pages import rst
 
 WIDTH = 100
 EMPHASIS = re.compile(r"(?<![\w*])\*(?=\w)([^*]+)(?<=\S)\*(?![\w*])")
-# Each key is an example. Its first word, up to an equals sign, is what a sheet is searched for.
+# Each key is an example. A sheet is searched for the key's first word, up to an equals sign.
 DIRECTIVES = {
     "add-nodes N": "creates N nodes, numbered from 1, which all start as followers",
     "voters=(A,B)": "lists the members that vote and count towards a majority",

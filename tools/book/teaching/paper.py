@@ -26,7 +26,7 @@ RUNS = (
     "\nits output is not shown. A line that starts with # is a comment. Nothing happens in a run"
     "\nunless a directive causes it."
 )
-WRITES_A_RUN = "interaction test"  # a question with these words needs every directive explained
+SCENARIO_TASK = "interaction test"  # such a question needs every directive explained
 
 
 def write(
@@ -42,15 +42,15 @@ def write(
             player = scenario_files.build_player(tell=step.at)
     question_texts, answer_texts, runs = [], [], []
     for number, question in enumerate(questions, 1):
-        new: variants.Names = {}
+        renaming: variants.Names = {}
         run = question.run
         if run and player:
-            new = variants.numbers(run.text, seed)
-            run = Run(scenario_files.answered(player, variants.scenario(run.text, new)))
+            renaming = variants.numbers(run.text, seed)
+            run = Run(scenario_files.answered(player, variants.scenario(run.text, renaming)))
             runs.append(run.prompt)
         head = f"{number}. ({sum(question.points)} points)"
-        question_texts.append(f"{head}\n\n{_question_text(question, run, new)}")
-        answer_texts.append(f"{head} {question.name}\n\n{_answer_text(question, run, new)}")
+        question_texts.append(f"{head}\n\n{_question_text(question, run, renaming)}")
+        answer_texts.append(f"{head} {question.name}\n\n{_answer_text(question, run, renaming)}")
     directory.mkdir(parents=True, exist_ok=True)
     points = sum(sum(question.points) for question in questions)
     counted = f"{len(questions)} question{'s' * (len(questions) > 1)}"
@@ -64,7 +64,7 @@ def write(
 def instructions(questions: Sequence[Question], runs: Sequence[str]) -> str:
     """The task, and a key to the directives that the questions show or ask for."""
     used = list(runs)
-    if any(WRITES_A_RUN in " ".join(question.prompt) for question in questions):
+    if any(SCENARIO_TASK in " ".join(question.prompt) for question in questions):
         used += [
             f"add-nodes {example}" if "=" in example else example for example in notation.DIRECTIVES
         ]
@@ -99,10 +99,10 @@ def chosen(every: list[Question], names: list[str], seed: int, count: int) -> li
             f"only {len(every)} questions are available",
             "use a lower --count, or add more chapters",
         )
-    played = min(max(round(count / 3), count - len(others)), len(runs))
-    total = _typical_points(runs, played) + _typical_points(others, count - played)
+    n_runs = min(max(round(count / 3), count - len(others)), len(runs))
+    total = _typical_points(runs, n_runs) + _typical_points(others, count - n_runs)
     while True:  # ends soon, because the total is attainable and close to the average
-        drawn = draw.sample(runs, played) + draw.sample(others, count - played)
+        drawn = draw.sample(runs, n_runs) + draw.sample(others, count - n_runs)
         if sum(sum(question.points) for question in drawn) == total:
             return sorted(drawn, key=every.index)
 

@@ -27,7 +27,7 @@ CHAPTER = r":chapter(?:-number)?:`([\w-]+)`"
 
 @dataclass(frozen=True)
 class Row:
-    """A week as the page writes it. `taught` has chapters and steps of the tutorial."""
+    """One week of a syllabus directive. `taught` lists chapters and steps of the tutorial."""
 
     taught: tuple[str, ...]
     read: tuple[str, ...] = ()  # chapters without a lecture or exercises
@@ -51,7 +51,7 @@ class Syllabus:
 
 @dataclass(frozen=True)
 class Week:
-    """The times are in minutes. A milestone is due in the last week that names it."""
+    """A week with its durations in minutes. A milestone is due in the last week that names it."""
 
     row: Row
     lecture: int
@@ -66,13 +66,13 @@ def parse(content: Sequence[str]) -> tuple[Row, ...]:
     for line in content:
         if not (field := FIELD.fullmatch(line.rstrip())):
             continue
-        indent, name, words = field[1], field[2], tuple((field[3] or "").split())
+        indent, name, values = field[1], field[2], tuple((field[3] or "").split())
         if not indent:
             rows.append(Row(tuple(name.split())))
         elif name == "read" and rows:
-            rows[-1] = replace(rows[-1], read=rows[-1].read + words)
+            rows[-1] = replace(rows[-1], read=rows[-1].read + values)
         elif name == "project" and rows:
-            rows[-1] = replace(rows[-1], project=words)
+            rows[-1] = replace(rows[-1], project=values)
         else:
             raise Refusal(f"a week has no field :{name}:", "write :read: or :project:")
     return tuple(rows)
@@ -97,26 +97,26 @@ def due(rows: Sequence[Row]) -> list[tuple[str, ...]]:
 
 
 def weeks(plan: Syllabus, lecture: int, lab: int) -> list[Week]:
-    """A week has at most `lecture` and `lab` minutes. Refuses a week that needs more, and a chapter
-    that is taught twice or does not exist."""
+    """Returns the weeks of `plan`. Raises a Refusal if a week needs more than `lecture` or `lab`
+    minutes, or if a chapter is taught twice or does not exist."""
     spans = Counter(name for row in plan.rows for name in row.project)
-    everything = model.load_all() if plan.without or any(r.steps for r in plan.rows) else []
-    omitted = [model.find(name, everything) for name in plan.without]
+    exercises = model.load_all() if plan.without or any(r.steps for r in plan.rows) else []
+    omitted = [model.find(name, exercises) for name in plan.without]
     planned: list[Week] = []
-    for number, (row, ending) in enumerate(zip(plan.rows, due(plan.rows)), 1):
+    for number, (row, due_now) in enumerate(zip(plan.rows, due(plan.rows)), 1):
         _require_chapters((*row.chapters, *row.read))
         times = [timings.timing(slug) for slug in row.chapters]
         practice = sum(time.lab for time in times)
-        practice += sum(model.find(step, everything).minutes for step in row.steps)
+        practice += sum(model.find(step, exercises).minutes for step in row.steps)
         practice -= sum(each.minutes for each in omitted if each.chapter in row.chapters)
         # A milestone's hours are divided equally among its weeks.
         project = sum(60 * milestones.find(name).hours // spans[name] for name in row.project)
-        week = Week(row, sum(time.lecture for time in times), practice, project, ending)
-        for activity, has, fits in (("lecture", week.lecture, lecture), ("lab", week.lab, lab)):
-            if has > fits:
+        week = Week(row, sum(time.lecture for time in times), practice, project, due_now)
+        for activity, needed, limit in (("lecture", week.lecture, lecture), ("lab", week.lab, lab)):
+            if needed > limit:
                 raise Refusal(
-                    f"week {number}, {' '.join(row.taught)}: {has} minutes of {activity}, but a "
-                    f"week has only {fits}",
+                    f"week {number}, {' '.join(row.taught)}: {needed} minutes of {activity}, but a "
+                    f"week has only {limit}",
                     "move a chapter to another week",
                 )
         taught = [name for earlier in planned for name in earlier.row.taught]
@@ -161,8 +161,8 @@ def unassigned(name: str, known: dict[str, Syllabus]) -> Iterator[str]:
     for number, row in enumerate(plan.rows, 1):
         assigned |= {*row.chapters, *row.read}
         needs = {slug: prerequisites(slug) for slug in row.chapters}
-        for ending in map(milestones.find, due(plan.rows)[number - 1]):
-            needs[ending.id] = list(ending.read)
+        for milestone in map(milestones.find, due(plan.rows)[number - 1]):
+            needs[milestone.id] = list(milestone.read)
         for subject, slugs in needs.items():
             if missing := [slug for slug in slugs if slug not in assigned]:
                 remedy = f"add :read: {' '.join(missing)}"
@@ -175,5 +175,5 @@ def _assigned(name: str, known: dict[str, Syllabus]) -> set[str]:
         return set()
     if name not in known:
         raise Refusal(f"there is no course {name}", did_you_mean(name, known))
-    own = {slug for row in known[name].rows for slug in (*row.chapters, *row.read)}
-    return own | _assigned(known[name].after, known)
+    chapters = {slug for row in known[name].rows for slug in (*row.chapters, *row.read)}
+    return chapters | _assigned(known[name].after, known)

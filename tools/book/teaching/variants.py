@@ -21,7 +21,7 @@ FIRST = ("propose ", "compact ", "read-index ")
 IN_OUTPUT = re.compile(
     r"^\d(?=: )|\b\d(?=->)|(?<=->)\d\b|(?<=Lead:)\d\b|(?<= [vlru])\d\b", re.MULTILINE
 )
-IN_WORDS = re.compile(
+IN_PROSE = re.compile(
     r"(?<=[Nn]ode[ \n])\d|(?<=[Nn]odes[ \n])\d(?:(?:,[ \n]|[ \n]and[ \n]|[ \n]or[ \n])\d)*"
 )
 # Node IDs in an exercise's regular expressions: single IDs, and sorted lists.
@@ -37,7 +37,7 @@ FIRST_INDEXES = 880  # the number of first indexes that keep all of INDEXES at t
 STRIDE = 389  # coprime to FIRST_INDEXES, so consecutive seeds use each first index once
 # Node IDs in a hint, which mixes prose and directives.
 IN_HINTS = re.compile(
-    IN_WORDS.pattern
+    IN_PROSE.pattern
     + r"|(?:\b[a-z]+(?:-[a-z]+)+|campaign|compact|crash|partition|propose|restart|stabilize)"
     r"(?: \d\b)+|(?<=drop=)\([\d,]+\)|(?:\bfrom=|\bto=)\d"
 )
@@ -70,7 +70,7 @@ def scenario(text: str, new: Names) -> str:
 
 def words(text: str, new: Names) -> str:
     """Renumbers the nodes and entries that a question or a rubric mentions."""
-    return _shift(IN_WORDS.sub(lambda found: _swap(found[0], new), text), new)
+    return _shift(IN_PROSE.sub(lambda found: _swap(found[0], new), text), new)
 
 
 def hint(text: str, new: Names) -> str:

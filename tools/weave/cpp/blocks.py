@@ -89,11 +89,11 @@ class Blocks:
     def _take(self, text: str, block: Block) -> Block:
         """Consumes a token, and returns the innermost block that is open after it."""
         head = self._heads[block]
-        here = len(self.tokens)
+        index = len(self.tokens)
         if text in OPEN:
-            return self._opened(text, block, here)
+            return self._opened(text, block, index)
         if text in CLOSE:
-            return self._closed(text, block, here)
+            return self._closed(text, block, index)
         if text == ";" or text == "," and block.kind in ("enum", "list", "parens"):
             head.clear()
         elif (
@@ -106,7 +106,7 @@ class Blocks:
         ):
             head.clear()
         else:
-            head.append((here, text))
+            head.append((index, text))
         return block
 
     def _opened(self, text: str, block: Block, here: int) -> Block:

@@ -26,7 +26,7 @@ HEADER = [
 
 @dataclass(frozen=True)
 class Fact:
-    """`words` is one of these tuples:
+    """A statement about etcd's source. `words` is one of these tuples:
 
     link TARGET NAME…            the file or its lines exist and contain the names
     function TARGET NAME         the line is inside the function of this name

@@ -65,7 +65,7 @@ def parse(target: str) -> Link:
 
 
 def of_url(url: str) -> Link | None:
-    """The link whose `url` this is, or None for any other address."""
+    """The inverse of `Link.url`. Returns None for an address outside etcd's source."""
     match = re.fullmatch(r"https://github\.com/etcd-io/\w+/blob/\w+/(.+)", url)
     return parse(match[1]) if match and TARGET.fullmatch(match[1]) else None
 

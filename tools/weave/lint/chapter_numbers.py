@@ -54,8 +54,8 @@ HARD_CODED = re.compile(
 
 
 def check(history: History) -> Iterator[WeaveError]:
-    for place in SEARCHED:
-        path = history.root / place
+    for entry in SEARCHED:
+        path = history.root / entry
         for file in [path] if path.is_file() else sorted(path.rglob("*")):
             name = file.relative_to(history.root).as_posix()
             if file.suffix in TEXT and file.is_file() and not name.startswith(GENERATED + "/"):

@@ -73,14 +73,18 @@ def _layer_violations(
             return
     for name, line in module.imports.items():
         # The two names are compared in the innermost package that contains both.
-        forks = ((n, a, b) for n, (a, b) in enumerate(zip(parts, name.split("."))) if a != b)
-        depth, ours, theirs = next(forks, (0, "", ""))
+        diffs = ((n, a, b) for n, (a, b) in enumerate(zip(parts, name.split("."))) if a != b)
+        depth, importer, imported = next(diffs, (0, "", ""))
         order = layers_by_package.get(".".join(parts[:depth]), []) if depth else list(PACKAGES)
-        if ours in order and theirs in order and order.index(theirs) > order.index(ours):
+        if (
+            importer in order
+            and imported in order
+            and order.index(imported) > order.index(importer)
+        ):
             yield WeaveError(
                 module.file,
                 line,
-                f"{ours} imports {name} from a higher layer",
+                f"{importer} imports {name} from a higher layer",
                 f"the order is {' '.join(order)}; move the shared code to a lower layer",
             )
 
@@ -88,10 +92,10 @@ def _layer_violations(
 def read(root: Path) -> dict[str, Module]:
     """The modules of all packages, by name."""
     files = {}
-    for place in SEARCHED:
+    for folder in SEARCHED:
         for package in PACKAGES:
-            for path in sorted((root / place / package).rglob("*.py")):
-                parts = path.relative_to(root / place).with_suffix("").parts
+            for path in sorted((root / folder / package).rglob("*.py")):
+                parts = path.relative_to(root / folder).with_suffix("").parts
                 files[".".join(parts[:-1] if parts[-1] == "__init__" else parts)] = path
     return {
         name: Module(name, path.relative_to(root).as_posix(), dict(_imports(name, path, files)))

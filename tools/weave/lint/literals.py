@@ -87,8 +87,8 @@ def our_names(root: Path, story: Story) -> set[str]:
     """Returns the identifiers of all stages, and the names of all files and folders."""
     found = {stage for chapter in story.coming for stage in chapter.planned}
     found |= {stage.name for stage in story.stages}
-    for place in SEARCHED:
-        for path in (root / place).rglob("*"):
+    for folder in SEARCHED:
+        for path in (root / folder).rglob("*"):
             if "__pycache__" not in path.parts:
                 found |= set(WORD.findall(path.name)) | {path.stem.removesuffix("_main")}
                 if path.suffix in (".cpp", ".hpp"):

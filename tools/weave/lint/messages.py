@@ -54,10 +54,10 @@ def check(history: History) -> Iterator[WeaveError]:
     literals = [literal.text for page in pages for literal in page.literals]
     for file, text in history.tree(history.story.stages[-1]).items():
         for message in extract(file, text):
-            form = re.compile(".+".join(map(re.escape, message)))
-            if not any(form.search(literal) for literal in literals):
-                words = "…".join(message)
-                yield WeaveError(file, None, f'"{words}" is not explained', f"add it to {PAGE}")
+            pattern = re.compile(".+".join(map(re.escape, message)))
+            if not any(pattern.search(literal) for literal in literals):
+                quoted = "…".join(message)
+                yield WeaveError(file, None, f'"{quoted}" is not explained', f"add it to {PAGE}")
 
 
 def extract(file: str, text: str) -> Iterator[list[str]]:

@@ -81,11 +81,11 @@ def invariants(history: History) -> list[WeaveError]:
                     named.add(name)
     return errors + [
         WeaveError(
-            *place,
+            *location,
             f"no test names {name}",
             f"write `// {name}` right above the TEST that proves it",
         )
-        for name, place in stated.items()
+        for name, location in stated.items()
         if name not in named
     ]
 

@@ -124,7 +124,7 @@ def find(file: str, text: str, read: tuple[Guard, ...], story: Story) -> Places:
         return places
     lines = lexer.neutral(text).split("\n")
     allowed: dict[Guard, str] = {}
-    cut: set[Guard] = set()
+    splitting: set[Guard] = set()
     bodies: dict[Guard, tuple[str, int]] = {}
     for number in sorted({story.stage(g.stage).number for g in read} | {0}):
         inactive = {
@@ -132,17 +132,17 @@ def find(file: str, text: str, read: tuple[Guard, ...], story: Story) -> Places:
         }
         blocks = Blocks((n, line) for n, line in enumerate(lines, 1) if n not in inactive)
         for guard in read:
-            place = _place(blocks, guard)
-            if isinstance(place, Block):
-                bodies[guard] = (place.qualified, blocks.tokens[place.open].line)
-            elif place == "cut":
-                cut.add(guard)
+            position = _place(blocks, guard)
+            if isinstance(position, Block):
+                bodies[guard] = (position.qualified, blocks.tokens[position.open].line)
+            elif position == "cut":
+                splitting.add(guard)
             else:
-                allowed[guard] = place
+                allowed[guard] = position
     for guard in read:
         if guard in bodies:
             places.bodies.setdefault(bodies[guard], []).append(guard.begin)
-        elif guard in cut:
+        elif guard in splitting:
             places.errors.append(
                 WeaveError(
                     file,
@@ -212,7 +212,7 @@ def _function(block: Block) -> Block | None:
 def variants(history: History) -> list[WeaveError]:
     """Reports functions with too many versions over all stages. Guarded list rows do not count."""
     texts: dict[tuple[str, str, str], list[str]] = {}
-    places: dict[tuple[str, str, str], int] = {}
+    first_lines: dict[tuple[str, str, str], int] = {}
     rows = {
         file: find(file, text, tuple(guards.read(text, file, history.story)[0]), history.story).rows
         for file, text in _sources(history)
@@ -231,11 +231,11 @@ def variants(history: History) -> list[WeaveError]:
             )
             if body not in texts.setdefault(key, []):
                 texts[key].append(body)
-                places[key] = origins[s.line - 1]
+                first_lines[key] = origins[s.line - 1]
     return [
         WeaveError(
             file,
-            places[file, name, args],
+            first_lines[file, name, args],
             f"{name} has {len(found)} variants; at most {MAX_VARIANTS}",
             "move the differing code into its own function",
         )

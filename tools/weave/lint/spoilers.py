@@ -20,10 +20,12 @@ Line = tuple[str, str, int]  # stage, file, number
 
 
 def check(history: History) -> Iterator[WeaveError]:
-    broken = {chapter: _shown(path, chapter, history) for path, chapter in history.pages().items()}
-    for chapter in broken:
-        together = (*history.story.siblings(chapter), chapter)
-        shown = {line: place for c in together for line, place in broken.get(c, {}).items()}
+    injected = {
+        chapter: _shown(path, chapter, history) for path, chapter in history.pages().items()
+    }
+    for chapter in injected:
+        chapters = (*history.story.siblings(chapter), chapter)
+        shown = {line: origin for c in chapters for line, origin in injected.get(c, {}).items()}
         for file in exercise_files.in_folder(history.story, chapter.slug):
             for description, lines in _hidden(file, chapter, history):
                 for line in sorted(lines & shown.keys())[:1]:
@@ -41,11 +43,11 @@ def _shown(path: Path, chapter: Chapter, history: History) -> dict[Line, str]:
     found = {}
     for directive in rst.read(path, history.root).directives:
         if directive.name == "break-it":
-            planted = coverage.break_of(history, directive, chapter)
-            text = history.text(planted.stage, planted.file)
-            for number in changed(text, planted.apply(text)):
-                place = f"{directive.file}:{directive.line}"
-                found[planted.stage.name, planted.file, number] = place
+            bug = coverage.break_of(history, directive, chapter)
+            text = history.text(bug.stage, bug.file)
+            for number in changed(text, bug.apply(text)):
+                location = f"{directive.file}:{directive.line}"
+                found[bug.stage.name, bug.file, number] = location
     return found
 
 

@@ -77,7 +77,7 @@ def _included(text: str) -> tuple[str, ...]:
 
 def read_by(file: str, tree: dict[str, str]) -> set[str]:
     """Returns the external headers that a file includes, directly or through our headers."""
-    seen, others, pending = set(), set(), [file]
+    seen, external, pending = set(), set(), [file]
     while pending:
         path = pending.pop()
         if path in seen:
@@ -87,8 +87,8 @@ def read_by(file: str, tree: dict[str, str]) -> set[str]:
             if f"code/{name}" in tree:
                 pending.append(f"code/{name}")
             else:
-                others.add(name)
-    return others
+                external.add(name)
+    return external
 
 
 def check(history: History) -> Iterator[WeaveError]:

@@ -40,15 +40,15 @@ def documented(history: History) -> list[WeaveError]:
     stage = history.story.last
     documented: set[str] = set()
     missing: dict[str, WeaveError] = {}
-    parts = {s.qualified: s for s in history.index(stage).symbols}
+    by_name = {s.qualified: s for s in history.index(stage).symbols}
     for s in history.index(stage).symbols:
         lines = history.text(stage, s.file).splitlines()
         if any(re.search(r"///", line) for line in lines[s.first_line - 1 : s.line]) or re.search(
             r"///<", lines[s.last_line - 1]
         ):
             documented.add(s.qualified)
-        inner = [p for p in _scopes(s.qualified) if p in parts]
-        private = s.access != "public" or any(parts[p].access != "public" for p in inner)
+        inner = [p for p in _scopes(s.qualified) if p in by_name]
+        private = s.access != "public" or any(by_name[p].access != "public" for p in inner)
         if (
             not s.file.endswith(".hpp")
             or "::detail::" in f"::{s.qualified}"

@@ -29,13 +29,13 @@ def check(file: str, text: str) -> Iterator[WeaveError]:
             yield WeaveError(
                 file, number, f"{len(line)} columns; at most {MAX_COLUMNS}", "break the line"
             )
-        left = LEFTOVER.search(line)
-        if left:
+        marker = LEFTOVER.search(line)
+        if marker:
             yield WeaveError(
                 file,
                 number,
-                f"unresolved {left[1]} comment",
-                f"resolve it, or name its owner: {left[1]}(name)",
+                f"unresolved {marker[1]} comment",
+                f"resolve it, or name its owner: {marker[1]}(name)",
             )
         if line != line.rstrip() or "\t" in line:
             yield WeaveError(
@@ -48,11 +48,11 @@ def check(file: str, text: str) -> Iterator[WeaveError]:
 def leftovers_of_pages(history: History) -> Iterator[WeaveError]:
     for path in history.pages():
         for number, line in enumerate(path.read_text(encoding="utf-8").splitlines(), 1):
-            left = LEFTOVER.search(line)
-            if left:
+            marker = LEFTOVER.search(line)
+            if marker:
                 yield WeaveError(
                     path.relative_to(history.root).as_posix(),
                     number,
-                    f"unresolved {left[1]} comment",
+                    f"unresolved {marker[1]} comment",
                     "resolve it",
                 )

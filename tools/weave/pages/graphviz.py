@@ -35,7 +35,7 @@ STYLE_OPTIONS = [
     "-Granksep=0.45",
     "-Gnodesep=0.35",
 ]
-# Graphviz's flags override a source's `node [...]`, so what a source may choose is set here.
+# Graphviz's flags override a source's `node [...]`, so overridable defaults are set here instead.
 DEFAULTS = "node [shape=box, style=rounded];"
 GRAPH = re.compile(r"^\s*(?:strict\s+)?(?:di)?graph\b[^{]*\{", re.MULTILINE)
 

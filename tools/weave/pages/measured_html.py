@@ -40,6 +40,7 @@ def _block(block: Block) -> str:
 def _table(table: Table) -> str:
     columns = list(zip(*table.rows))
     widths = [max(map(len, [head, *column])) for head, column in zip(table.head, columns)]
+    # Each column's CSS class: "long" text may wrap, "numeric" has only numbers, else "short".
     kinds = [
         "long"
         if width > MAX_SHORT_CELL
@@ -69,11 +70,11 @@ def _cell(text: str, heading: str, kind: str) -> str:
 def _plot(plot: Plot) -> str:
     """A table with a bar in each row, so that a screen reader finds the numbers."""
     values = [value for case in plot.cases.values() for value in case.values()]
-    about = " ".join([plot.title, *values])
+    text = " ".join([plot.title, *values])
     better = ""
-    if RATE.search(about):
+    if RATE.search(text):
         better = _("higher is better")
-    elif COST.search(about):
+    elif COST.search(text):
         better = _("lower is better")
     # The output abbreviates this heading to fit its column.
     title = _("requests a second") if plot.title == "a second" else escape(plot.title)
@@ -87,6 +88,7 @@ def _case(label: str, values: dict[str, str]) -> str:
     heading = f'<th scope="rowgroup" colspan="3" class="measured-case">{escape(label)}</th>'
     rows = [f"<tr>{heading}</tr>"] if label else []
     for program, value in values.items():
+        # The CSS class is "ours" for the book's programs, and "theirs" for etcd.
         side = "ours" if measured.OURS.fullmatch(program) else "theirs"
         bar = f'<span class="measured-bar" style="width:{measured.amount(value) / largest:.1%}">'
         rows.append(

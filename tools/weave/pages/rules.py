@@ -18,6 +18,7 @@ from weave.trees.history import History
 DESCRIPTIONS = "docs/reference/rules.toml"
 OTHERS = "others"  # the key for a switch's `default` case
 # Each section of the rules, and the functions that contain its `switch` statements.
+# "later" and "over" are for messages from a higher and a lower term. `stepMessage` serves any role.
 PARTS = {
     "later": ("stepHigherTerm",),
     "over": ("stepLowerTerm",),

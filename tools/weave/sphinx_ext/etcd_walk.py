@@ -39,9 +39,9 @@ class WalkDirective(base.WeaveDirective):
         direction = "right" if target > source else "left" if target < source else "same"
         classes = ["walk-hand-off", f"lane-{min(source, target)}", f"to-{direction}"]
         label = nodes.emphasis("", _("Hand-off: "))
-        words = self.inline(text, "hand-off between goroutines")
+        content = self.inline(text, "hand-off between goroutines")
         classes.append(f"span-{abs(target - source)}")
-        return nodes.paragraph("", "", label, *words, classes=classes)
+        return nodes.paragraph("", "", label, *content, classes=classes)
 
     def _leg(self, leg: walk.Leg, lane: int) -> nodes.Node:
         box = nodes.container(classes=["walk-leg", f"lane-{lane}"])
@@ -55,6 +55,8 @@ class WalkDirective(base.WeaveDirective):
                 lists[-2][-1] += lists[-1]
             del lists[step.depth + 1 :]
             link = nodes.reference("", "", nodes.literal("", step.function), refuri=step.link.url)
-            words = self.inline(step.text, "step of a call path")
-            lists[-1] += nodes.list_item("", nodes.paragraph("", "", link, nodes.Text(" "), *words))
+            content = self.inline(step.text, "step of a call path")
+            lists[-1] += nodes.list_item(
+                "", nodes.paragraph("", "", link, nodes.Text(" "), *content)
+            )
         return box

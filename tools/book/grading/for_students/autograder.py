@@ -1,7 +1,7 @@
 """Grades this sheet in Classroom 50, which runs it in the checkout of a student's push.
 
-A teacher puts it into CLASSROOM/autograders/ASSIGNMENT of their repository `classroom50`. The rules
-are in here, so that no student can change them.
+A teacher puts this script into CLASSROOM/autograders/ASSIGNMENT of their repository `classroom50`.
+The script contains the grading rules, so that no student can change them.
 """
 
 import json

@@ -8,7 +8,7 @@ PROBES = [(test, mutant) for test in ("kFive", "kFour", "kIdle") for mutant in (
 
 
 def vary_how_far_does_it_get(texts: VariantTexts) -> None:
-    """A single pick would repeat after 15 seeds. Picks from 15 and 14 probes repeat after 210."""
+    """Picks from 15 and then 14 probes, so that variants repeat after 210 seeds instead of 15."""
     chosen = texts.pick(PROBES, 1)
     chosen += texts.pick([probe for probe in PROBES if probe not in chosen], 5)
     texts.main([f"probe({test}, {mutant});" for test, mutant in chosen])

@@ -78,7 +78,7 @@ SCRIPT = [
     "defrag",
     "alarm disarm",
     "put a 1",
-    "lock name echo held",  # last: its key has a lease's id, which changes the hash
+    "lock name echo held",  # last, because its key contains a lease ID and alters the hash
 ]
 # Masks the output that may differ: IDs, addresses, times, versions, sizes and Raft indexes.
 MASKS = (
@@ -106,11 +106,11 @@ def _printed(etcdctl: str, member: Member, line: str) -> str:
         output = ctl(etcdctl, member, "get", "a", "-w", "json").output
         command = command.replace("NEWEST", re.findall(r'"revision":(\d+)', output)[0])
     folder = str(member.folder.parent)
-    words = [word.replace("FOLDER", folder) for word in shlex.split(command)]
-    done = ctl(etcdctl, member, *words, typed=typed)
+    arguments = [word.replace("FOLDER", folder) for word in shlex.split(command)]
+    done = ctl(etcdctl, member, *arguments, typed=typed)
     # The two programs reach the quota after different numbers of puts.
     for _ in range(100 if typed == LARGE else 0):
-        done = ctl(etcdctl, member, *words, typed=typed) if done.ok else done
+        done = ctl(etcdctl, member, *arguments, typed=typed) if done.ok else done
     return masked(f"{done.output.replace(folder, 'FOLDER')}exit {done.code}")
 
 

@@ -33,10 +33,10 @@ SERVED = (
 
 
 def run(raftetcd: Path, etcdctl: str, etcd: str) -> Iterator[tuple[str, dict[str, bool]]]:
-    """Yields each row of SERVED with its cases. A row that matches no test counts as failed.
+    """Yields each pattern of SERVED with its cases. A pattern without tests counts as failed.
 
-    The suite takes `etcd` for the previous release, and therefore also runs its tests on clusters
-    in which that program is the minority or the majority."""
+    The program `etcd` is installed as etcd-last-release, so the suite also runs its tests on mixed
+    clusters in which real etcds are the minority or the majority."""
     program, package_dir = go_tests.built(PACKAGE)
     with tempfile.TemporaryDirectory(prefix="book-api-") as folder:
         Path(folder, "etcd").symlink_to(raftetcd)

@@ -71,25 +71,25 @@ def run(seed: int, count: int, save: bool) -> None:
             raise Refusal(
                 str(reason), "`./book test --only api` needs only Debian's etcd"
             ) from None
-    every = [Etcd("3.4", *debian, debian[1]), *later]
-    wrong = []
-    for etcd in every:
+    versions = [Etcd("3.4", *debian, debian[1]), *later]
+    problems = []
+    for etcd in versions:
         todo = scenarios(etcd, raftetcd, replay, seed, count)
-        todo |= etcdctl_scenario(etcd, raftetcd) if etcd in (every[0], every[-1]) else {}
+        todo |= etcdctl_scenario(etcd, raftetcd) if etcd in (versions[0], versions[-1]) else {}
         for name, scenario in todo.items():
             with terminal.Step(f"etcd {etcd.version}: {name}") as step:
                 found = differences(scenario)
                 step.ok = not found
-            wrong += [f"etcd {etcd.version}: {text}" for text in found]
-    wrong += _own_tests(raftetcd, tools[0], etcds.of_go("3.6"), save)
-    if wrong:
+            problems += [f"etcd {etcd.version}: {text}" for text in found]
+    problems += _run_etcd_tests(raftetcd, tools[0], etcds.of_go("3.6"), save)
+    if problems:
         raise Refusal(
-            "\n".join(wrong), f"logs of etcd's tests are in {shown(peers.PROGRAM.parent)}"
+            "\n".join(problems), f"logs of etcd's tests are in {shown(peers.PROGRAM.parent)}"
         )
     terminal.good("raftetcd's responses match etcd's.")
 
 
-def _own_tests(raftetcd: Path, etcdctl: str, etcd: str, save: bool) -> list[str]:
+def _run_etcd_tests(raftetcd: Path, etcdctl: str, etcd: str, save: bool) -> list[str]:
     with terminal.Step("etcd's own tests"):
         rows = dict(common_suite.run(raftetcd, etcdctl, etcd))
     rows["all"] = {name: passed for cases in rows.values() for name, passed in cases.items()}

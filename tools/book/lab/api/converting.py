@@ -62,7 +62,7 @@ def _wal_dir(member: Member) -> list[Path]:
 
 
 def _try(member: Member, path: str, **request: Any) -> dict[str, Any]:
-    """Returns the response, or nothing if the member does not respond yet."""
+    """Returns the response, or an empty dictionary if the member does not respond yet."""
     if not member.is_up:
         last = member.log.read_text(encoding="utf-8", errors="replace").splitlines()[-3:]
         raise Refusal(f"{member.command[0]} has exited: " + " | ".join(last))
@@ -104,7 +104,7 @@ def _status(member: Member) -> dict[str, Any]:
     return _call(member, "maintenance/status")
 
 
-def _lead(member: Member, cluster: Sequence[Member]) -> None:
+def _make_leader(member: Member, cluster: Sequence[Member]) -> None:
     wanted = _status(member)["header"]["member_id"]
 
     def leads() -> bool:
@@ -116,7 +116,7 @@ def _lead(member: Member, cluster: Sequence[Member]) -> None:
 
 
 def _await_version(member: Member) -> None:
-    """A new cluster first records version 3.0, and its real version a moment later."""
+    """Waits until `member` reports the real cluster version. A new cluster first reports 3.0."""
 
     def is_decided() -> bool:
         version = (member.send_request("/version") or {}).get("etcdcluster", "")
@@ -204,7 +204,7 @@ def _started(program: str | Path, count: int, *flags: str) -> Iterator[list[Memb
             yield cluster
 
 
-def in_a_cluster(tools: Converter) -> Iterator[str]:
+def convert_member(tools: Converter) -> Iterator[str]:
     """One of three etcds, which has a --wal-dir, becomes raftetcd and then etcd again."""
     with _started(tools.etcd, 3, *SNAPSHOTS) as cluster:
         other, member = cluster[0], cluster[-1]
@@ -213,12 +213,12 @@ def in_a_cluster(tools: Converter) -> Iterator[str]:
         _write(member, "first")
         for direction, wal_dir in (("from-etcd", None), ("to-etcd", folder / "new log")):
             tools.rejects(tools.command(member, direction, folder / "new"), "is in use", folder)
-            _lead(member, cluster)
+            _make_leader(member, cluster)
             tools.convert(member, wal_dir)
             revision = _write(other, f"before {direction}")
             member.start()
             _await_revision(member, revision)
-            _lead(member, cluster)
+            _make_leader(member, cluster)
             _await_revision(other, _write(member, f"after {direction}"))
             tools.require_state(member, tools.state(other))
             if _status(member)["header"]["member_id"] != member_id:
@@ -226,7 +226,8 @@ def in_a_cluster(tools: Converter) -> Iterator[str]:
 
 
 def single_member(tools: Converter) -> Iterator[str]:
-    """A cluster of one has no peer that could repair a loss. It has no snapshot, and an alarm."""
+    """Converts a cluster of one, in which no peer could repair lost data. The member has an active
+    alarm and no snapshot."""
     with _started(tools.etcd, 1) as [member]:
         folder = member.folder.parent
         _write(member, "k")
@@ -248,7 +249,7 @@ def single_member(tools: Converter) -> Iterator[str]:
                 yield f"{direction} has lost the alarm"
 
 
-def of_a_learner(tools: Converter) -> Iterator[str]:
+def convert_learner(tools: Converter) -> Iterator[str]:
     """A learner remains a learner in both directions, and can then be promoted."""
     with _started(tools.etcd, 1, *SNAPSHOTS) as [voter]:
         [learner] = planned(tools.etcd, voter.folder.parent / "learner", *TIMING, *SNAPSHOTS)
@@ -271,8 +272,8 @@ def of_a_learner(tools: Converter) -> Iterator[str]:
             learner.end(signal.SIGKILL)
 
 
-def of_a_raftetcd_cluster(tools: Converter) -> Iterator[str]:
-    """A cluster that raftetcd has created has version 3.6, and requires authentication."""
+def convert_raftetcd_cluster(tools: Converter) -> Iterator[str]:
+    """Converts a cluster that raftetcd has created, with version 3.6 and authentication on."""
     with _started(tools.raftetcd, 1) as [member]:
         _write(member, "k")
         wanted = tools.state(member)
@@ -290,8 +291,9 @@ def of_a_raftetcd_cluster(tools: Converter) -> Iterator[str]:
         tools.require_state(member, wanted)
 
 
-def of_the_wrong_program(tools: Converter) -> Iterator[str]:
-    """raftetcd rejects etcd's directory with a command that works, and which --help lists."""
+def suggested_conversion(tools: Converter) -> Iterator[str]:
+    """Checks that raftetcd, when it rejects etcd's directory, suggests a conversion command that
+    works, and that --help lists the conversion commands."""
     with _started(tools.etcd, 1) as [member]:
         member.end(signal.SIGTERM)
         done = process.run([tools.raftetcd, *member.command[1:]], timeout=TIMEOUT_SECONDS)
@@ -304,20 +306,20 @@ def of_the_wrong_program(tools: Converter) -> Iterator[str]:
             [tools.raftetcd, *shlex.split(quoted[1]), target], timeout=TIMEOUT_SECONDS
         )
         _require(done.ok, done.tail(1))
-    for words in (["--help"], ["convert", "--help"]):
-        done = process.run([tools.raftetcd, *words], timeout=TIMEOUT_SECONDS)
+    for arguments in (["--help"], ["convert", "--help"]):
+        done = process.run([tools.raftetcd, *arguments], timeout=TIMEOUT_SECONDS)
         if not done.ok or "to-etcd" not in done.output:
-            yield f"raftetcd {' '.join(words)} does not list the commands"
+            yield f"raftetcd {' '.join(arguments)} does not list the commands"
 
 
 def scenarios(version: str, tools: Converter) -> dict[str, Callable[[], Iterator[str]]]:
     """Returns the scenarios for one version of etcd, by name. Each yields its failures."""
     found = {
-        "a converted member": in_a_cluster,
+        "a converted member": convert_member,
         "a converted cluster of one": single_member,
-        "a converted learner": of_a_learner,
-        "the suggested conversion": of_the_wrong_program,
+        "a converted learner": convert_learner,
+        "the suggested conversion": suggested_conversion,
     }
     if version.startswith(("3.6", "3.7")):
-        found["a converted raftetcd cluster"] = of_a_raftetcd_cluster
+        found["a converted raftetcd cluster"] = convert_raftetcd_cluster
     return {name: partial(scenario, tools) for name, scenario in found.items()}

@@ -28,8 +28,8 @@ UNSERVED: dict[str, list[str]] = tomllib.loads(
 def failure_reason(test: str) -> str:
     """Returns why the test cannot pass, or an empty string if it must pass."""
     name = test.removeprefix("Test")
-    fitting = (reason for reason, names in UNSERVED.items() if re.fullmatch("|".join(names), name))
-    return next(fitting, "")
+    matches = (reason for reason, names in UNSERVED.items() if re.fullmatch("|".join(names), name))
+    return next(matches, "")
 
 
 def table(cases: dict[str, bool], left_out: list[str], skipped: int) -> list[str]:

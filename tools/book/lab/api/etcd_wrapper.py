@@ -37,9 +37,9 @@ def write(
 ) -> Path:
     """Writes the script to `folder`. It removes the flag `dropped`, appends `data_suffix` to the
     data directory, and replaces each peer port that is a key of `moved` with that key's value."""
-    words = {"program": str(raftetcd), "dropped": dropped, "below": data_suffix}
+    substitutions = {"program": str(raftetcd), "dropped": dropped, "below": data_suffix}
     script = folder / "etcd"
-    quoted = {name: shlex.quote(word) for name, word in words.items()}
+    quoted = {name: shlex.quote(word) for name, word in substitutions.items()}
     quoted["mark"] = f"{MARK}={shlex.quote(str(folder))}"
     quoted["moved"] = "".join(MOVED.format(*ports) for ports in (moved or {}).items())
     script.write_text(SCRIPT.format(**quoted), encoding="utf-8")

@@ -72,7 +72,8 @@ def _delete_most_keys(member: Member) -> None:
 
 
 def differences(etcd: str, etcdctl: str, restorer: str, raftetcd: Path, seed: int) -> Iterator[str]:
-    """`restorer` is etcdutl, or an older etcdctl that still has `snapshot restore`."""
+    """Yields a message for each restore that gives a wrong result. `restorer` is etcdutl, or an
+    older etcdctl that still has `snapshot restore`."""
     with tempfile.TemporaryDirectory(prefix="book-api-") as name:
         folder = Path(name)
         [first] = planned(etcd, folder / "first", *QUICK)
@@ -108,18 +109,18 @@ def differences(etcd: str, etcdctl: str, restorer: str, raftetcd: Path, seed: in
 
 
 def _damaged(raftetcd: Path, backup: Path) -> Iterator[str]:
-    whole = backup.read_bytes()
-    at = whole.index(b"v" * 200)
+    original = backup.read_bytes()
+    at = original.index(b"v" * 200)
     corruptions = {
-        "a changed byte": (whole[:at] + b"w" + whole[at + 1 :], "damaged"),
-        "its second half missing": (whole[: len(whole) // 2], "damaged"),
+        "a changed byte": (original[:at] + b"w" + original[at + 1 :], "damaged"),
+        "its second half missing": (original[: len(original) // 2], "damaged"),
         "no content": (b"", "invalid database"),
     }
-    for corruption, (content, word) in corruptions.items():
+    for corruption, (content, message) in corruptions.items():
         backup.write_bytes(content)
         target = backup.with_name("never")
         done = process.run(
             [raftetcd, "snapshot", "restore", backup, "--data-dir", target], timeout=60
         )
-        if done.code != 1 or word not in done.output or target.exists():
+        if done.code != 1 or message not in done.output or target.exists():
             yield f"a backup with {corruption}: exit {done.code}, {done.tail(1)}"

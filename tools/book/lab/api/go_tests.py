@@ -32,8 +32,8 @@ def _go(*words: str | Path) -> str:
 
 
 def built(package: str) -> tuple[Path, str]:
-    """Builds a package's test binary. Returns it and its working directory, which contains its
-    certificates."""
+    """Builds a package's test binary. Returns the binary and the package's directory, in which the
+    tests must run to find their certificates."""
     program = peers.PROGRAM.with_name(package.rpartition("/")[2] + ".test")
     _go("test", "-tags", "e2e", "-c", "-vet=off", "-o", program, package)
     return program, _go("list", "-f", "{{.Dir}}", package).splitlines()[-1]

@@ -56,10 +56,10 @@ def _python(script: str) -> TestProgram:
 
 def _node() -> TestProgram:
     try:
-        fetching: list[str | Path] = [*npm.command(), "install", "--ignore-scripts", "--no-audit"]
+        install: list[str | Path] = [*npm.command(), "install", "--ignore-scripts", "--no-audit"]
     except Refusal as refusal:
         raise peers.Absent(str(refusal)) from None
-    _fetch(SOURCES / "package.json", fetching)
+    _fetch(SOURCES / "package.json", install)
     return TestProgram(
         ["node", SOURCES / "with_etcd3.cjs"], {"NODE_PATH": str(BUILD_DIR / "node_modules")}
     )
@@ -75,15 +75,15 @@ QUICK_TO_FETCH: dict[str, Callable[[], TestProgram]] = {
     "Patroni": partial(_python, "with_patroni.py"),
     "Node's etcd3": _node,
 }
-ALL = QUICK_TO_FETCH | {"Kubernetes' storage": _kubernetes}  # which takes minutes to compile
+ALL = QUICK_TO_FETCH | {"Kubernetes' storage": _kubernetes}  # takes minutes to compile
 
 
 def differences(program: TestProgram, raftetcd: Path) -> Iterator[str]:
     with tempfile.TemporaryDirectory(prefix="book-api-") as folder:
         cluster = planned(raftetcd, Path(folder), count=3)
         with running(cluster):
-            place = urlsplit(cluster[-1].client)
-            words = [*program.command, str(place.hostname), str(place.port)]
-            done = process.run(words, env=program.env, timeout=180)
+            url = urlsplit(cluster[-1].client)
+            command = [*program.command, str(url.hostname), str(url.port)]
+            done = process.run(command, env=program.env, timeout=180)
     if not done.ok or SUCCESS not in done.output:
         yield done.tail(8)

@@ -22,8 +22,9 @@ FILTERS = ("min_mod_revision", "max_mod_revision", "min_create_revision", "max_c
 
 
 class Requests:
-    """The caller keeps `revision` equal to the store's revision. With `leases`, leases are granted,
-    renewed, queried and revoked; without, a few puts name a lease that does not exist."""
+    """Generates random requests. The caller keeps `revision` equal to the store's revision. If
+    `leases` is true, leases are granted, renewed, queried and revoked. Otherwise, a few puts name a
+    lease that does not exist."""
 
     def __init__(self, seed: int, leases: bool) -> None:
         self.rng, self.leases, self.revision = random.Random(seed), leases, 1
@@ -46,7 +47,8 @@ class Requests:
         return f"kv/{kind}", generators[kind]()
 
     def _lease(self, kind: str) -> Json:
-        """The TTL is so long that no lease expires during a run."""
+        """Returns the body of a lease request. The TTL is so long that no lease expires in a
+        run."""
         if kind == "leases":
             return {}
         request: Json = {"ID": self.rng.choice(LEASES)}

@@ -28,10 +28,10 @@ def differences(raftetcd: Path) -> Iterator[str]:
                 member.end(signal.SIGKILL)
                 member.start()
                 if (found := _first_read(member)) != [encode(colour)]:
-                    yield f"{colour} was written, and after a restart it has {found}"
+                    yield f"{colour} was written, and the restarted member has {found}"
 
 
-def of_a_newcomer(raftetcd: Path) -> Iterator[str]:
+def stale_reads_after_join(raftetcd: Path) -> Iterator[str]:
     """A new member's serializable read must return what was written before it was added."""
     with tempfile.TemporaryDirectory(prefix="book-api-") as folder:
         first, second = running.planned(raftetcd, Path(folder), count=2)
@@ -49,7 +49,7 @@ def of_a_newcomer(raftetcd: Path) -> Iterator[str]:
                 second.end(signal.SIGKILL)
 
 
-def of_a_newcomer_without_leader(raftetcd: Path) -> Iterator[str]:
+def stale_reads_after_leaderless_join(raftetcd: Path) -> Iterator[str]:
     """A new member does not serve its empty store while the cluster briefly has no leader."""
     with tempfile.TemporaryDirectory(prefix="book-api-") as folder:
         first, second, third = running.planned(raftetcd, Path(folder), *running.QUICK, count=3)
@@ -61,7 +61,7 @@ def of_a_newcomer_without_leader(raftetcd: Path) -> Iterator[str]:
         with running.running([first, second]):
             running.post(first, "cluster/member/add", {"peerURLs": [third.peer], "isLearner": True})
             running.post(first, "kv/put", {"key": KEY, "value": encode("red")})
-            running.post(second, "kv/range", {"key": KEY})  # waits until it has the put too
+            running.post(second, "kv/range", {"key": KEY})  # waits until `second` has the put
             for member in (first, second):
                 member.end(signal.SIGKILL)
                 # The next election takes longer than three timeouts of the new member.

@@ -29,7 +29,7 @@ PACKAGE = "go.etcd.io/etcd/tests/v3/robustness"
 SUITE = "TestRobustnessExploratory"
 RESULTS = BUILD / "endure" / "robustness"
 FAILPOINT_PORTS = (12381, 22381, 32381)
-PEER_PORTS = {20001: 20101, 20006: 20106, 20011: 20111}  # from the relay's to the member's
+PEER_PORTS = {20001: 20101, 20006: 20106, 20011: 20111}  # relay port: member's peer port
 
 # This failpoint drops the connections to a member, but not those that the member opens. A member
 # that keeps up through its own connections never falls far enough behind, so the suite gives up.
@@ -42,7 +42,7 @@ def _partition_had_no_effect(name: str, output: str) -> bool:
     """Returns whether the case failed only because the partition had no effect, while all
     validations passed."""
     section = output.partition(f"=== RUN   {name}\n")[2].partition("=== RUN")[0]
-    return name.endswith(CUT) and all(words in section for words in (FAILPOINT_TIMEOUT, *CHECKED))
+    return name.endswith(CUT) and all(text in section for text in (FAILPOINT_TIMEOUT, *CHECKED))
 
 
 @dataclass
@@ -92,7 +92,7 @@ def _server_at(port: int) -> TCPServer:
 
 
 @contextmanager
-def _as_etcd(raftetcd: Path) -> Iterator[str]:
+def _suite_environment(raftetcd: Path) -> Iterator[str]:
     with tempfile.TemporaryDirectory(prefix="book-api-") as folder, ExitStack() as stack:
         for port in (*FAILPOINT_PORTS, *PEER_PORTS):
             try:
@@ -116,7 +116,7 @@ def rounds(raftetcd: Path, only: str = "") -> Iterator[Report]:
     program, package_dir = go_tests.built(PACKAGE)
     RESULTS.mkdir(parents=True, exist_ok=True)
     report = Report()
-    with _as_etcd(raftetcd) as folder:
+    with _suite_environment(raftetcd) as folder:
         while True:
             command = [str(program), "-bin-dir", folder, "-test.v", "-test.run", SUITE + only]
             with etcd_wrapper.without_orphans(Path(folder)):
@@ -138,9 +138,9 @@ def run(minutes: float) -> None:
     started, seconds = time.monotonic(), minutes * 60
     with terminal.Step("etcd's robustness suite") as step:
         for report in rounds(raftetcd):
-            if report.wrong or (passed := time.monotonic() - started) >= seconds:
+            if report.wrong or (elapsed := time.monotonic() - started) >= seconds:
                 break
-            step.at(passed, seconds, report.line())
+            step.at(elapsed, seconds, report.line())
         step.ok = not report.wrong
     terminal.line(report.line())
     if report.wrong:

@@ -42,6 +42,6 @@ def buckets(file: bytes, names: Collection[str]) -> Buckets:
     for name, header in rows(file, root * page_size):
         if name.decode() in names:
             page, _ = BUCKET_HEADER.unpack_from(header)
-            place = (file, page * page_size) if page else (header, BUCKET_HEADER.size)
-            found[name.decode()] = dict(rows(*place))
+            location = (file, page * page_size) if page else (header, BUCKET_HEADER.size)
+            found[name.decode()] = dict(rows(*location))
     return found

@@ -14,7 +14,7 @@ from book.lab.cluster import members, mixed
 from book.lab.cluster.gateway import NETWORK_ERRORS, Failed
 from book.lab.cluster.members import Member, Place
 
-# All four checks. The intervals are short because a member is killed about once a second.
+# Enables all four corruption checks, with short intervals because members are killed frequently.
 FLAGS = (
     "--peer-comparison-interval=500ms",
     "--corrupt-check-time=1s",
@@ -27,12 +27,12 @@ MISMATCH = re.compile(r'^raftkv_peer_data_mismatch\{To="(\w+)"\} 1$', re.M)
 
 
 def of(raftetcd: Path, places: Sequence[Place], folder: Path, *flags: str) -> list[Member]:
-    """As `members.of`, for members that run all checks often."""
+    """Configures members like `members.of`, with frequent corruption checks."""
     return members.of(raftetcd, places, folder, *flags, *FLAGS)
 
 
 def metrics_of(member: Member) -> str:
-    """Returns an empty text if the member does not respond."""
+    """Returns the body of GET /metrics, or an empty string if the member does not respond."""
     with suppress(*NETWORK_ERRORS):
         with urllib.request.urlopen(f"{member.client}/metrics", timeout=1) as response:
             return str(response.read().decode())
@@ -59,7 +59,8 @@ class Tally:
         return sum(self._new_comparisons(member).total() for member in self.members)
 
     def await_all_pairs(self, timeout: float) -> None:
-        """Raises a Refusal unless each member finds each peer equal once more."""
+        """Waits until each member has completed a new comparison with each peer and found equal
+        data. Raises a Refusal after `timeout` seconds."""
         found = {member.name: Counter[str]() for member in self.members}
 
         def attempt() -> None:

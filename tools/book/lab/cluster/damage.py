@@ -1,8 +1,7 @@
 """The fault `damage` of `./book endure`: a disk corrupts one file of a stopped member.
 
-The member is started while its peers are down, so it can have nothing but what its directory
-holds. It must have all that it had before the damage, or exit without changing the directory.
-"""
+The member is started while its peers are down, so it can recover only from its own directory. It
+must either recover its complete earlier state, or exit without changing the directory."""
 
 from __future__ import annotations
 
@@ -41,12 +40,12 @@ def start_alone(member: Member) -> State | None:
     member.end(signal.SIGKILL)
     client = f"{member.client.rpartition(':')[0]}:{members.free_ports(1)[0]}"
     command = [client if word == member.client else word for word in member.command]
-    hidden = replace(member, client=client, command=command, child=None)
+    isolated = replace(member, client=client, command=command, child=None)
     end = time.monotonic() + TIMEOUT_SECONDS
-    hidden.start()
+    isolated.start()
     try:
-        while hidden.is_up:
-            status = hidden.send_request("/status")
+        while isolated.is_up:
+            status = isolated.send_request("/status")
             if status and status["applied"] >= status["commit"]:
                 digest = status.get("stateHash", {}).get("hash", "")
                 return State(status["term"], status["vote"], status["commit"], digest)
@@ -56,14 +55,15 @@ def start_alone(member: Member) -> State | None:
                 )
             time.sleep(0.02)
     finally:
-        hidden.end(signal.SIGKILL)
-    if hidden.child is None or hidden.child.returncode <= 0:
-        raise Refusal(f"a start ends without an error status: {members.exit_message(hidden)}")
+        isolated.end(signal.SIGKILL)
+    if isolated.child is None or isolated.child.returncode <= 0:
+        raise Refusal(f"a start ends without an error status: {members.exit_message(isolated)}")
     return None
 
 
 def must_start(member: Member) -> State:
-    """Like `start_alone`, for a directory that only crashes, power cuts and full disks have hit."""
+    """Returns the state from `start_alone`, or raises a Refusal if the member does not start. Use
+    it for a directory that has suffered only crashes, power cuts and full disks."""
     state = start_alone(member)
     if state is None:
         raise Refusal(f"an undamaged directory is refused: {members.exit_message(member)}")
@@ -110,9 +110,10 @@ class Damage:
         self.earlier: dict[str, Files] = {}  # the directory at the last damage, by member
 
     def inject(self, cluster: Sequence[Member], rng: random.Random) -> Callable[[], None]:
-        """The damage is done after the other faults have ended, when the disks work again."""
-        victim, own_rng = rng.choice(cluster), random.Random(rng.random())
-        return lambda: self._damage(victim, cluster, own_rng)
+        """Returns a function that damages a file. The caller runs that function after undoing the
+        other faults, when the disks work again."""
+        victim, damage_rng = rng.choice(cluster), random.Random(rng.random())
+        return lambda: self._damage(victim, cluster, damage_rng)
 
     def _damage(self, victim: Member, cluster: Sequence[Member], rng: random.Random) -> None:
         for member in cluster:

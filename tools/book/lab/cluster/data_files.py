@@ -126,7 +126,8 @@ def choose(files: Files, earlier: Files, rng: random.Random) -> DiskFault | None
 
 
 def _older_copy(name: str, earlier: Files) -> Content | None:
-    """A snapshot's files never change, so their older copies are those of older snapshots."""
+    """Returns an older version of the file, if there is one. Snapshot files never change, so the
+    corresponding file of the previous snapshot is used for them."""
     if name.endswith(".wal"):
         return earlier[name]
     suffix = name[name.index(".") :]

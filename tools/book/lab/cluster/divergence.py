@@ -28,7 +28,8 @@ class _WithDefaultFlags(Program):
 
 
 def among_raftetcds(cluster: Cluster, raftetcd: Program) -> None:
-    """Three checks find an altered value, and the member is replaced. Raises a Refusal if not."""
+    """Alters a value on one of three raftetcds, and then replaces that member. Raises a Refusal
+    unless the initial check, the peer comparison and the periodic check all detect the change."""
     cluster.found(raftetcd)
     users.enable(cluster)
     retry("put a key", partial(cluster.ctl, "put", "account", RIGHT))
@@ -119,7 +120,8 @@ def _alter_etcd(folder: Path, old: bytes, new: bytes) -> None:
 
 
 def _alter_raftetcd(raftetcd: Program, member: Member) -> None:
-    """raftetcd's files have checksums, so the value changes between two conversions."""
+    """Alters a stored value. raftetcd's files have checksums, so the directory is converted to
+    etcd's format, edited, and converted back."""
 
     def convert(direction: str, source: Path, target: Path) -> None:
         command: Sequence[str | Path] = [raftetcd.path, "convert", direction, source]

@@ -37,7 +37,7 @@ PROGRESS = ("--watch-progress-notify-interval", "100ms")
 MEMBERS, CLIENTS = 3, 4
 KEYS = [f"key{number}" for number in range(10)]
 ROUND = 25  # injections between two checks of the history
-PAUSE_SECONDS = 0.5  # seconds
+PAUSE_SECONDS = 0.5  # between faults, if `System.rests` is set
 HISTORIES = BUILD / "endure"
 TIMEOUT_SECONDS = 30.0  # for all members to recover
 
@@ -83,17 +83,17 @@ def fault_rounds(
     program `linearizable`."""
     with tempfile.TemporaryDirectory(prefix="book-endure-") as name, ExitStack() as stack:
         folder = Path(name)
-        places = [Place(port) for port in members.free_ports(MEMBERS)]
+        addresses = [Place(port) for port in members.free_ports(MEMBERS)]
         faults: list[Fault] = [Kill(), Pause()]
         if Cut.name in names:
             network = Network(MEMBERS)
             stack.callback(network.remove)
-            places = network.places
+            addresses = network.places
             faults.append(Cut(network))
         disks = Disks() if {Power.name, Full.name} & set(names) else None
         if disks:
             stack.callback(disks.remove)
-            places = [replace(place, inside=place.inside + disks.inside) for place in places]
+            addresses = [replace(addr, inside=addr.inside + disks.inside) for addr in addresses]
             faults += [Power(disks), Full(disks)]
         report = Report()
         # A wipe must not hide a directory that the member would have refused.
@@ -102,7 +102,7 @@ def fault_rounds(
         faults = [fault for fault in faults if fault.name in names]
         flags: tuple[str, ...] = (*FAST[:-1], LOW_SNAPSHOT_COUNT) if Full.name in names else FAST
         flags += PROGRESS if system.has_streams else ()
-        cluster = system.of(system.program, places, folder, *flags)
+        cluster = system.of(system.program, addresses, folder, *flags)
         if disks:
             for member in cluster:
                 disks.add(member.folder)
@@ -135,7 +135,7 @@ class _Run:
         return self.system.opener
 
     def round(self) -> Report:
-        """Each round uses new clients and keys, so that its history stays small."""
+        """Runs one round of faults, with new clients and keys so that the history stays small."""
         number = self.report.injections // ROUND
         try:
             self._settle()
@@ -162,12 +162,12 @@ class _Run:
     def _logs(self) -> Path:
         """Copies the logs out of the temporary folder, because a seed does not reproduce the timing
         of a run."""
-        place = HISTORIES / f"{os.getpid()}-logs"
-        place.mkdir(parents=True, exist_ok=True)
+        log_dir = HISTORIES / f"{os.getpid()}-logs"
+        log_dir.mkdir(parents=True, exist_ok=True)
         for member in self.cluster:
             with suppress(FileNotFoundError):
-                shutil.copy(member.log, place)
-        return place
+                shutil.copy(member.log, log_dir)
+        return log_dir
 
     @contextmanager
     def _writing(self, number: int) -> Iterator[list[Client]]:
@@ -297,7 +297,7 @@ def run_mixed(minutes: float, names: list[str], seed: int, version: str, count: 
     with terminal.Step("Building the programs") as step:
         checker = members.program("linearizable", step.at)
         ours = members.program("raftetcd", step.at)
-    # Without rests, an etcd would often be killed again before it has rejoined the cluster.
+    # Without `rests`, an etcd would often be killed again before it has rejoined the cluster.
     system = System(
         ours,
         mix.members,
@@ -319,8 +319,8 @@ def run_endurance_test(
         fault_rounds(system, names, seed, checker) as run_round,
     ):
         report = run_round()  # at least one round runs
-        while not report.wrong and (passed := time.monotonic() - started) < seconds:
-            step.at(passed, seconds, report.line())
+        while not report.wrong and (elapsed := time.monotonic() - started) < seconds:
+            step.at(elapsed, seconds, report.line())
             report = run_round()
         step.ok = not report.wrong
     terminal.line(report.line())

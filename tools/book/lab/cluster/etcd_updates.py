@@ -23,15 +23,15 @@ from book.lab.cluster.members import Member
 def run(versions: Mapping[str, str], program: Path, etcdctl: str) -> list[str]:
     """Returns the violations. `versions` maps each version to its program, oldest first."""
     with tempfile.TemporaryDirectory(prefix="book-updates-") as name:
-        *ports, own = members.free_ports(3)
-        places = [members.Place(port) for port in ports]
+        *ports, witness_port = members.free_ports(3)
+        addresses = [members.Place(port) for port in ports]
         first, *later = versions
-        both = etcds.of(Path(versions[first]), places, Path(name), "--snapshot-count", "500")
-        witness = mixed_witness.witness_member(program, own, both[0], Path(name))
-        scenario = mixed_witness.Scenario(witness, both[0], both[1], etcdctl)
-        writer = _Writer(both)
+        servers = etcds.of(Path(versions[first]), addresses, Path(name), "--snapshot-count", "500")
+        witness = mixed_witness.witness_member(program, witness_port, servers[0], Path(name))
+        scenario = mixed_witness.Scenario(witness, servers[0], servers[1], etcdctl)
+        writer = _Writer(servers)
         try:
-            for member in both:
+            for member in servers:
                 member.start()
             scenario.join()
             writer.start()
@@ -39,7 +39,7 @@ def run(versions: Mapping[str, str], program: Path, etcdctl: str) -> list[str]:
                 if not scenario.wrong:
                     _update(scenario, versions[version], version)
             writer.stop()
-            scenario.expect("the lost writes", lambda: str(_missing(both[0], writer)), "[]")
+            scenario.expect("the lost writes", lambda: str(_missing(servers[0], writer)), "[]")
             if not witness.is_up:
                 scenario.wrong.append("the witness process has exited")
             return scenario.wrong
@@ -47,7 +47,7 @@ def run(versions: Mapping[str, str], program: Path, etcdctl: str) -> list[str]:
             return [str(refusal)]
         finally:
             writer.stop()
-            for member in (*both, witness):
+            for member in (*servers, witness):
                 member.end(signal.SIGKILL)
 
 

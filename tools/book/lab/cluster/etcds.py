@@ -23,7 +23,7 @@ CLIENTS = peers.GO / "clients"
 MODULE = "go.etcd.io/etcd/server/v3"
 # These files pin the patch versions.
 LATER = {"3.5": "etcd35.mod", "3.6": "etcd36.mod", "3.7": "go.mod"}
-VERSIONS = ("3.4", *LATER)  # the first one is Debian's
+VERSIONS = ("3.4", *LATER)  # 3.4 comes from Debian's packages
 COMPACTION_INTERVAL = 50  # revisions
 
 
@@ -77,7 +77,7 @@ def must_be_version(version: str) -> None:
 
 
 def for_command(version: str) -> tuple[Path, str]:
-    """As `of_version`, but shows its progress and raises a Refusal."""
+    """Returns the result of `of_version`. Shows progress, and raises a Refusal on failure."""
     with terminal.Step(f"Getting etcd {version}"):
         try:
             return of_version(version)
@@ -95,7 +95,7 @@ def tool(name: str) -> str:
 def of(
     etcd: Path, places: Sequence[members.Place], folder: Path, *flags: str
 ) -> list[members.Member]:
-    """As `members.of`, but also sets the advertised URLs, which etcd requires."""
+    """Configures members like `members.of`, and adds the advertised URLs, which etcd requires."""
     found = members.of(etcd, places, folder, *flags)
     for member in found:
         member.command += ["--advertise-client-urls", member.client]

@@ -19,7 +19,7 @@ from book.lab.cluster.network import Network
 
 ALL = 0.3  # the probability that a fault hits all members at once
 MAX_FREE_BYTES = 100_000  # the most free bytes that a full disk has
-FULL_SECONDS = 0.7  # seconds
+FULL_SECONDS = 0.7  # how long members are restarted on full disks before space is freed
 
 
 class Fault(Protocol):
@@ -88,19 +88,19 @@ class Cut:
         self.network = network
 
     def inject(self, cluster: Sequence[Member], rng: random.Random) -> Callable[[], None]:
-        one = rng.randrange(len(cluster))
-        others = [number for number in range(len(cluster)) if number != one]
-        directions = [[(one, other) for other in others], [(other, one) for other in others]]
-        lost = [
+        victim = rng.randrange(len(cluster))
+        others = [number for number in range(len(cluster)) if number != victim]
+        directions = [[(victim, other) for other in others], [(other, victim) for other in others]]
+        links = [
             link
             for direction in rng.choice([directions, directions[:1], directions[1:]])
             for link in direction
         ]
-        for link in lost:
+        for link in links:
             self.network.cut(*link)
 
         def undo() -> None:
-            for link in lost:
+            for link in links:
                 self.network.heal(*link)
 
         return undo
@@ -128,7 +128,7 @@ class Full:
                 time.sleep(0.05)
             for member in victims:
                 self.disks.free_space(member.folder)
-                member.end(signal.SIGKILL)  # it may be about to stop
+                member.end(signal.SIGKILL)  # the member may be about to exit
 
         return undo
 
@@ -140,17 +140,17 @@ class Wipe:
 
     def __init__(self, disks: Disks | None, inspect: Callable[[Member], object] | None) -> None:
         self.disks = disks
-        self.inspect = inspect  # gets the member before its directory is emptied
+        self.inspect = inspect  # called with the member before its directory is emptied
 
     def inject(self, cluster: Sequence[Member], rng: random.Random) -> Callable[[], None]:
-        lost = rng.choice(cluster)
-        lost.end(signal.SIGKILL)
+        victim = rng.choice(cluster)
+        victim.end(signal.SIGKILL)
 
         def undo() -> None:
             if self.inspect:
-                self.inspect(lost)
-            folder = self.disks.outside_path(lost.folder) if self.disks else lost.folder
-            others = [member for member in cluster if member is not lost]
-            replacing.replace(lost, folder, others)
+                self.inspect(victim)
+            folder = self.disks.outside_path(victim.folder) if self.disks else victim.folder
+            others = [member for member in cluster if member is not victim]
+            replacing.replace(victim, folder, others)
 
         return undo

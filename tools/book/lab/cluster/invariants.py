@@ -30,14 +30,15 @@ class Write:
 
 
 def lost_writes(member: str, acknowledged: Sequence[Write], stored: Sequence[Json]) -> list[str]:
-    """No acknowledged key is written twice, so each must be stored exactly as acknowledged."""
+    """Reports the acknowledged writes that are not stored unchanged. No key is written twice."""
     present = set(map(Write.of, stored))
     lost = [write for write in acknowledged if write not in present]
     return [f"{member} has lost the acknowledged {write}" for write in lost[:EXAMPLES]]
 
 
 def wrong_counter(member: str, increments: int, counter: Json | None) -> list[str]:
-    """Transactions increment the counter by compare-and-swap, so its value equals its version."""
+    """Reports a lost or repeated increment. Transactions increment the counter by compare-and-swap,
+    so its value must equal its version."""
     value, version = (int(decode(counter["value"])), int(counter["version"])) if counter else (0, 0)
     if value == version and value >= increments:
         return []
@@ -50,15 +51,15 @@ def watch_gaps(acknowledged: Sequence[Write], findings: Findings) -> list[str]:
     events = (event for each in list(findings.revisions.values()) for event in each)
     delivered = {Write.of(event["kv"]) for event in events}
     missed = [write for write in acknowledged if write not in delivered]
-    wrong = [f"no watcher received {write}" for write in missed[:EXAMPLES]]
+    violations = [f"no watcher received {write}" for write in missed[:EXAMPLES]]
     if findings.counts["watches compacted"]:
-        wrong.append("a watch was cancelled as compacted, although its next revision was not")
-    return wrong
+        violations.append("a watch was cancelled as compacted, although its next revision was not")
+    return violations
 
 
 def wrong_expiry(ttl: int, lifetime: float | None) -> list[str]:
-    """`lifetime` is the time from the request for a lease until its key was seen to be deleted, or
-    None if the key remained."""
+    """Reports a lease that expired early or never. `lifetime` is the time from the request for the
+    lease until its key was seen to be deleted, or None if the key remained."""
     if lifetime is None:
         return [f"an abandoned lease of {ttl} seconds did not expire"]
     return (
@@ -67,7 +68,7 @@ def wrong_expiry(ttl: int, lifetime: float | None) -> list[str]:
 
 
 def unequal_hashes(hashes: Mapping[str, Json]) -> list[str]:
-    """`hashes` has each member's HashKV response for one revision."""
+    """Reports a difference among `hashes`, the members' HashKV responses for one revision."""
     found = {name: (each["hash"], each.get("compact_revision")) for name, each in hashes.items()}
     if len(set(found.values())) == 1:
         return []
@@ -75,14 +76,14 @@ def unequal_hashes(hashes: Mapping[str, Json]) -> list[str]:
 
 
 def raised_alarms(listed: str) -> list[str]:
-    """`listed` is the output of `etcdctl alarm list`."""
+    """Reports each alarm in `listed`, the output of `etcdctl alarm list`."""
     found = re.findall(r"memberID:(\d+) +alarm:(\w+)", listed)
     return [f"member {int(member):x} has the alarm {alarm}" for member, alarm in found]
 
 
 def has_checked_peers(log: str, peers: int) -> bool:
-    """Whether an etcd's corruption check got a hash from all its peers. The check also stays silent
-    about a peer that does not respond, which would prove nothing."""
+    """Returns whether an etcd's corruption check got a hash from all its peers. The absence of an
+    alarm proves nothing, because etcd raises none for a peer that does not respond."""
     return any(int(count) >= peers for count in PEERS_CHECKED.findall(log))
 
 
@@ -94,18 +95,19 @@ def unequal_buckets(databases: Mapping[str, Buckets], names: Sequence[str]) -> l
         for name in names
         if not buckets.get(name)
     ]
-    for (one, ones), (other, others) in pairwise(databases.items()):
+    for (left, left_db), (right, right_db) in pairwise(databases.items()):
         for name in names:
-            rows = ones.get(name, {}).items() ^ others.get(name, {}).items()
+            rows = left_db.get(name, {}).items() ^ right_db.get(name, {}).items()
             if keys := sorted({key.decode() for key, _ in rows}):
-                wrong.append(f"{one} and {other} differ in the bucket {name} at {', '.join(keys)}")
+                wrong.append(f"{left} and {right} differ in the bucket {name} at {', '.join(keys)}")
     return wrong
 
 
 def missing_snapshots(
     transfers: Collection[tuple[str, str]], *wanted: tuple[str, str]
 ) -> list[str]:
-    """Each pair names the program that sent a snapshot and the program that received it."""
+    """Reports the `wanted` snapshot transfers that did not happen. Each pair names the sending
+    program and the receiving program."""
     return [
         f"no {receiver} caught up by a snapshot from {sender}"
         for sender, receiver in wanted

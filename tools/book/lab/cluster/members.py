@@ -25,7 +25,7 @@ from book.common.refusal import Refusal
 from book.cpp import cmake, programs
 from book.cpp.stage_trees import stage_tree
 
-PORT, STEP = 2379, 5000  # of client ports; a member's peer port is its client port plus 1
+PORT, STEP = 2379, 5000  # the first client port, and the distance between client ports
 TIMEOUT_SECONDS = 20.0  # how long `request` and `wait_until` keep trying
 
 # The tools never send these signals, so a process that dies from one has a bug.
@@ -167,25 +167,25 @@ def of(program: Path, places: Sequence[Place], folder: Path, *flags: str) -> lis
     them. The command lines work for etcd, raftkv and raftetcd."""
     names = [f"member{number}" for number in range(1, len(places) + 1)]
     initial_cluster = ",".join(
-        f"{name}={place.peer}" for name, place in zip(names, places, strict=True)
+        f"{name}={addr.peer}" for name, addr in zip(names, places, strict=True)
     )
     folder.mkdir(parents=True, exist_ok=True)
     return [
         Member(
             name,
             folder / name,
-            place.client,
-            place.peer,
+            addr.client,
+            addr.peer,
             [
-                *place.inside,
+                *addr.inside,
                 program,
                 *("--name", name, "--data-dir", folder / name),
-                *("--listen-client-urls", place.client, "--listen-peer-urls", place.peer),
+                *("--listen-client-urls", addr.client, "--listen-peer-urls", addr.peer),
                 *("--initial-cluster", initial_cluster),
                 *flags,
             ],
         )
-        for name, place in zip(names, places, strict=True)
+        for name, addr in zip(names, places, strict=True)
     ]
 
 

@@ -79,7 +79,8 @@ class Migration:
         require(comparisons.reports(self.cluster.members))
 
     def _catch_up(self, learner: Member) -> None:
-        """Also restarts the learner, because etcd validates parts of a snapshot only then."""
+        """Waits until the learner has caught up, and then restarts it, because etcd validates parts
+        of a snapshot only at startup."""
         cluster = self.cluster
         leader = retry("find the leader", cluster.leader)
         cluster.await_learner(learner)

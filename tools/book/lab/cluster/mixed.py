@@ -101,8 +101,8 @@ def compare_hashes(etcdctl: Sequence[str], user: Gateway, cluster: Sequence[Memb
     revision = int(retry("put a key", put)["header"]["revision"])
 
     def attempt() -> None:
-        words = ("endpoint", "hashkv", "--rev", str(revision), "--write-out", "json")
-        rows = json.loads(run_etcdctl(etcdctl, cluster, *words).splitlines()[-1])
+        arguments = ("endpoint", "hashkv", "--rev", str(revision), "--write-out", "json")
+        rows = json.loads(run_etcdctl(etcdctl, cluster, *arguments).splitlines()[-1])
         by_url = {row["Endpoint"]: row["HashKV"] for row in rows}
         if wrong := invariants.unequal_hashes({m.name: by_url[m.client] for m in cluster}):
             raise Failed(wrong[0])
@@ -158,7 +158,7 @@ class Cluster:
         return member
 
     def promote(self, member: Member) -> None:
-        """Asks a follower, which must forward the request to the leader."""
+        """Promotes a learner through a follower, which must forward the request to the leader."""
 
         def attempt() -> None:
             if self.status(member).get("isLearner"):
@@ -204,7 +204,7 @@ class Cluster:
         return self.root.call(member.client, "maintenance/status", {})
 
     def leader(self) -> Member:
-        """Raises Failed during an election."""
+        """Returns the current leader. Raises Failed during an election."""
         for member in self.serving:
             status = self.status(member)
             if status.get("leader") == status["header"]["member_id"]:
@@ -264,10 +264,10 @@ class Cluster:
             *("--listen-client-urls", client, "--advertise-client-urls", client),
             *("--listen-peer-urls", peer, "--initial-advertise-peer-urls", peer),
         ]
-        if own := self._identity:
-            command += ["--cert-file", own.cert, "--key-file", own.key, "--bcrypt-cost", "4"]
-            command += ["--peer-cert-file", own.cert, "--peer-key-file", own.key]
-            command += ["--peer-trusted-ca-file", own.ca, "--peer-client-cert-auth"]
+        if tls := self._identity:
+            command += ["--cert-file", tls.cert, "--key-file", tls.key, "--bcrypt-cost", "4"]
+            command += ["--peer-cert-file", tls.cert, "--peer-key-file", tls.key]
+            command += ["--peer-trusted-ca-file", tls.ca, "--peer-client-cert-auth"]
         return Member(name, self.folder / name, client, peer, command)
 
     def _start(self, member: Member, state: str) -> None:
@@ -290,7 +290,7 @@ def log_of(member: Member) -> str:
 
 
 def last_line(member: Member) -> str:
-    """Prefers the first line of a Go panic to the end of its stack trace."""
+    """Returns the first panic or fatal line of the member's log, or else the last line."""
     lines = log_of(member).splitlines()
     fatal = [line for line in lines if re.search(r'^panic|"level":"(panic|fatal)"', line)]
     return "".join(fatal[:1] or lines[-1:])[:400]

@@ -27,7 +27,7 @@ class Mix:
     def members(
         self, raftetcd: Path, places: Sequence[Place], folder: Path, *flags: str
     ) -> list[Member]:
-        """As `members.of`."""
+        """Configures the members of the mixed cluster. The arguments are those of `members.of`."""
         theirs = etcds.of(self.etcd.path, places, folder, *self._flags_for_etcd(flags))
         ours = etcds.of(raftetcd, places, folder, *flags, *comparisons.FLAGS)
         return theirs[: self.count] + ours[self.count :]
@@ -45,8 +45,8 @@ class Mix:
                 counts[f"rounds ended under {'etcd' if number < self.count else 'raftetcd'}"] += 1
 
     def _flags_for_etcd(self, flags: Sequence[str]) -> list[str]:
-        """Debian's etcd 3.4 can send a progress notification before earlier events (etcd's issue
-        15220), so it keeps its default interval of ten minutes."""
+        """Adapts the flags to etcd's version. Debian's etcd 3.4 can send a progress notification
+        before earlier events (etcd#15220), so it keeps its default interval of ten minutes."""
         at = flags.index(PROGRESS)
         progress = [] if self.etcd.etcd == "3.4" else [self.etcd.flag(PROGRESS[2:]), flags[at + 1]]
         return [*flags[:at], *progress, *flags[at + 2 :]]

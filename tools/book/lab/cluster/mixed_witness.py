@@ -45,12 +45,12 @@ def witness_member(program: Path, port: int, one: Member, folder: Path) -> Membe
 def run(etcd: str, program: Path, etcdctl: str) -> list[str]:
     """Runs the steps until one fails, and returns that step's violations."""
     with tempfile.TemporaryDirectory(prefix="book-seat-") as name:
-        *ports, own = members.free_ports(3)
-        places = [members.Place(port) for port in ports]
-        one, two = both = etcds.of(Path(etcd), places, Path(name), "--snapshot-count", "500")
-        scenario = Scenario(witness_member(program, own, one, Path(name)), one, two, etcdctl)
+        *ports, last_port = members.free_ports(3)
+        addresses = [members.Place(port) for port in ports]
+        one, two = servers = etcds.of(Path(etcd), addresses, Path(name), "--snapshot-count", "500")
+        scenario = Scenario(witness_member(program, last_port, one, Path(name)), one, two, etcdctl)
         try:
-            for member in both:
+            for member in servers:
                 member.start()
             steps = (
                 scenario.join,
@@ -67,7 +67,7 @@ def run(etcd: str, program: Path, etcdctl: str) -> list[str]:
         except Refusal as refusal:
             return [str(refusal)]
         finally:
-            for member in (*both, scenario.witness):
+            for member in (*servers, scenario.witness):
                 member.end(signal.SIGKILL)
 
 
@@ -118,8 +118,8 @@ class Scenario:
 
     def add_learner(self) -> None:
         """Adds the witness as a learner, so that writes do not depend on it yet."""
-        added = ("member", "add", "witness", "--learner", f"--peer-urls={self.witness.peer}")
-        self.expect("member add", lambda: self.etcdctl_at(self.one, *added), "ETCD_")
+        command = ("member", "add", "witness", "--learner", f"--peer-urls={self.witness.peer}")
+        self.expect("member add", lambda: self.etcdctl_at(self.one, *command), "ETCD_")
         self.expect(
             "a put before the witness starts",
             lambda: self.etcdctl_at(self.one, "put", "a", "1"),
@@ -140,21 +140,21 @@ class Scenario:
 
     def lead(self) -> None:
         """Transfers the leadership to the witness, which must pass it on to an etcd."""
-        number = self.status()["id"]
+        hex_id = self.status()["id"]
         leaders = set()
         for _ in range(50):
             for member in (self.one, self.two):  # only the leader accepts the request
-                self.etcdctl_at(member, "move-leader", number)
+                self.etcdctl_at(member, "move-leader", hex_id)
             leaders.add(self.status()["lead"])
-            if number in leaders:
+            if hex_id in leaders:
                 break
-        if number not in leaders:
+        if hex_id not in leaders:
             self.wrong.append(f"the witness never became the leader: {leaders}")
         self.expect(
             "a put after the transfer", lambda: self.etcdctl_at(self.one, "put", "a", "1"), "OK"
         )
         self.expect(
-            "an etcd leads again", lambda: str(self.status()["lead"] not in (number, "0")), "True"
+            "an etcd leads again", lambda: str(self.status()["lead"] not in (hex_id, "0")), "True"
         )
         etcd_status = json.loads(self.etcdctl_at(self.one, "endpoint", "status", "-w", "json"))[0][
             "Status"
@@ -185,12 +185,12 @@ class Scenario:
     def leave(self) -> None:
         """Removes the killed etcd and then the witness, which leaves a cluster of one."""
         listed = self.etcdctl_at(self.two, "member", "list").splitlines()
-        numbers = {fields[2]: fields[0] for line in listed if len(fields := line.split(", ")) > 2}
+        hex_ids = {fields[2]: fields[0] for line in listed if len(fields := line.split(", ")) > 2}
         for name in (self.one.name, self.witness.name):
-            removed = partial(
-                self.etcdctl_at, self.two, "member", "remove", numbers.get(name, name)
+            command = partial(
+                self.etcdctl_at, self.two, "member", "remove", hex_ids.get(name, name)
             )
-            self.expect(f"{name} is removed", removed, "removed from cluster")
+            self.expect(f"{name} is removed", command, "removed from cluster")
         self.witness.end(signal.SIGKILL)
         self.expect(
             "a put to the last member",

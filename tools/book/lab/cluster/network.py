@@ -30,9 +30,9 @@ class Network:
     """A network of `count` members. Clients can reach every member during any partition."""
 
     def __init__(self, count: int) -> None:
-        own = os.getpid() % 65_536
-        self.bridge = f"book{own}"
-        net = f"{NET}.{own % 256}"
+        suffix = os.getpid() % 65_536
+        self.bridge = f"book{suffix}"
+        net = f"{NET}.{suffix % 256}"
         self.namespaces = [f"{self.bridge}n{number}" for number in range(1, count + 1)]
         self.hosts = [f"{net}.{number}" for number in range(1, count + 1)]
         try:

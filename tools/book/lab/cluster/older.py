@@ -31,14 +31,14 @@ def unoptimised_program(commit: str, name: str) -> Path | None:
 
 def last_stage_tree(commit: str) -> Path | None:
     """Returns the clean tree of the commit's last stage, or None if this clone lacks the commit."""
-    place = BUILD / "older" / commit[:8]
-    tree = place / "tree"
+    folder = BUILD / "older" / commit[:8]
+    tree = folder / "tree"
     if not (tree / emit.MARKER).exists():
         command = ["git", "archive", "--format=tar", commit]
         done = subprocess.run(command, cwd=ROOT, capture_output=True, check=False)
         if done.returncode:
             return None
         with tarfile.open(fileobj=io.BytesIO(done.stdout)) as archive:
-            archive.extractall(place / "source")
-        emit.emit(None, tree, place / "source")
+            archive.extractall(folder / "source")
+        emit.emit(None, tree, folder / "source")
     return tree

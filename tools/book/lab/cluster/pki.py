@@ -28,7 +28,7 @@ class Identity:
         return context
 
     def server_context(self) -> ssl.SSLContext:
-        """Requires a client certificate from the same CA."""
+        """Returns a server's TLS context, which requires a client certificate from the same CA."""
         context = ssl.create_default_context(ssl.Purpose.CLIENT_AUTH, cafile=self.ca)
         context.load_cert_chain(self.cert, self.key)
         context.verify_mode = ssl.CERT_REQUIRED
@@ -43,7 +43,8 @@ class Authority:
     algorithm: tuple[str, ...] = ELLIPTIC
 
     def server(self, name: str) -> Identity:
-        """Also valid as a client certificate, because a member connects to its peers with it."""
+        """Issues a server certificate. It is also valid as a client certificate, because a member
+        presents it when connecting to its peers."""
         return self._issue(
             name,
             f"/CN={name}",

@@ -22,12 +22,13 @@ ADD_USER = ("user", "add", "ann", "--no-password")
 
 
 def run(old: Program, new: Program, migration: Migration, etcd: Program) -> None:
-    """Raises a Refusal at the first violation."""
+    """Updates the cluster from `old` to `new`, and adds an etcd. Raises a Refusal at the first
+    violation."""
     cluster = migration.cluster
     migration.begin(old)
     with migration.load.running():
-        *first, last = cluster.members
-        for member in first:
+        *others, last = cluster.members
+        for member in others:
             _update(migration, member, new)
             _require_no_users(cluster, member)
         _require_no_etcd(cluster, etcd)
@@ -42,7 +43,7 @@ def run(old: Program, new: Program, migration: Migration, etcd: Program) -> None
 
 
 def _update(migration: Migration, member: Member, program: Program) -> None:
-    """The other members must serve the clients while `member` is stopped."""
+    """Restarts `member` with `program`. The other members must serve the clients meanwhile."""
     cluster = migration.cluster
     migration.announce(f"Updating {member.name}")
     cluster.stop(member)
@@ -63,7 +64,8 @@ def _require_no_users(cluster: Cluster, updated: Member) -> None:
 
 
 def _require_no_etcd(cluster: Cluster, etcd: Program) -> None:
-    """`member add` does not name a program, so the etcd can be rejected only when it starts."""
+    """Checks that an etcd cannot join. `member add` does not name a program, so the etcd can be
+    rejected only when it starts."""
     learner = cluster.add_learner(etcd)
     if not mixed.exit_status(learner) or INCOMPATIBLE not in mixed.log_of(learner):
         require([f"{etcd} was not rejected while an old member was left"])

@@ -61,11 +61,11 @@ def verify_first_release(old: Path, new: Path) -> list[str]:
 def verify_release(old: Path, new: Path, opener: Opener, has_same_format: bool) -> list[str]:
     """Runs the scenarios that apply to the program `old`, and returns the violations.
     `has_same_format` says that `old` has users and can read everything that `new` writes."""
-    kind = _ClusterWithUsers if has_same_format and opener is EtcdConnection else _Cluster
+    cluster_class = _ClusterWithUsers if has_same_format and opener is EtcdConnection else _Cluster
     scenarios = (
         [_Cluster.roll_back, _Cluster.restore] if has_same_format else [_Cluster.update_one_by_one]
     )
-    return _run(partial(kind, old, new, opener), _Cluster.update_all_at_once, *scenarios)
+    return _run(partial(cluster_class, old, new, opener), _Cluster.update_all_at_once, *scenarios)
 
 
 def _run(create: Callable[[Path], _Cluster], *scenarios: Callable[[_Cluster], None]) -> list[str]:
@@ -183,8 +183,8 @@ class _Cluster:
             self._save_backup(self.members[0], backup)
             for source in (backup, directory):
                 self.kill()
-                place = Path(tempfile.mkdtemp(dir=self.folder))
-                [member] = self.members = members.of(program, members.free_places(1), place, *FLAGS)
+                dest = Path(tempfile.mkdtemp(dir=self.folder))
+                [member] = self.members = members.of(program, members.free_places(1), dest, *FLAGS)
                 done = process.run([program, "snapshot", "restore", source, *member.command[1:]])
                 if not done.ok:
                     raise Refusal(f"{source.name} cannot be restored: {done.tail(1)}")

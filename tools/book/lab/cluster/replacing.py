@@ -19,10 +19,12 @@ TIMEOUT_SECONDS = 30.0
 
 
 def replace(lost: Member, folder: Path, others: Sequence[Member], must_refuse: bool = True) -> None:
-    """With `must_refuse`, the member is first started with an empty directory and has to refuse.
+    """Empties the directory of `lost`, removes the member, and adds it again. With `must_refuse`,
+    the member is first started with the empty directory, and must exit with an error.
+
     Each step starts by listing the members, because a request without a response may have been
     applied."""
-    old, end = None, time.monotonic() + TIMEOUT_SECONDS
+    old_id, end = None, time.monotonic() + TIMEOUT_SECONDS
     lost.end(signal.SIGKILL)
     empty(folder)
     for other in itertools.cycle(others):
@@ -37,18 +39,18 @@ def replace(lost: Member, folder: Path, others: Sequence[Member], must_refuse: b
             time.sleep(0.05)
             continue
         entry = next((each for each in listed if lost.peer in each["peerURLs"]), None)
-        old = old or (entry and entry["id"])
+        old_id = old_id or (entry and entry["id"])
         if not entry:
             lost.end(signal.SIGKILL)
             empty(folder)
             learner = {"name": lost.name, "peerURLs": [lost.peer], "isLearner": True}
             other.send_request("/members", "POST", json.dumps(learner))
-        elif entry["id"] == old and not must_refuse:
-            other.send_request(f"/members/{old}", "DELETE")
-        elif entry["id"] == old:
+        elif entry["id"] == old_id and not must_refuse:
+            other.send_request(f"/members/{old_id}", "DELETE")
+        elif entry["id"] == old_id:
             lost.start()
             if "has been a member before" in members.exit_message(lost):
-                other.send_request(f"/members/{old}", "DELETE")
+                other.send_request(f"/members/{old_id}", "DELETE")
         elif entry.get("isLearner"):
             if JOINS[0] not in lost.command:
                 lost.command += JOINS

@@ -50,20 +50,20 @@ def run(
     optimised: bool = False,
 ) -> None:
     """Runs the cluster until Ctrl-C. Its data is kept for the next run."""
-    clients = members.default_ports(nodes, first)
-    members.must_be_free(clients)
+    client_ports = members.default_ports(nodes, first)
+    members.must_be_free(client_ports)
     watch = Watch([], of_etcd)
     server = ports.open_at(port, PORT, partial(_listen, watch))
     _install("cluster-etcd" if of_etcd else "cluster")
     program = _build("raftetcd" if of_etcd else "raftkv", optimised)
-    lines = _with_etcdctl if of_etcd else _with_curl
-    cluster = members.of(program, [*map(members.Place, clients)], folder.resolve())
+    examples = _with_etcdctl if of_etcd else _with_curl
+    cluster = members.of(program, [*map(members.Place, client_ports)], folder.resolve())
     watch.members = cluster
     try:
         with terminal.Step(f"Starting {nodes} members"):
             members.begin(cluster)
         threading.Thread(target=server.serve_forever, daemon=True).start()
-        _greet(cluster, server.server_port, lines(cluster))
+        _greet(cluster, server.server_port, examples(cluster))
         while True:
             time.sleep(3600)
     except KeyboardInterrupt:

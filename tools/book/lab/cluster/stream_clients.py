@@ -41,14 +41,14 @@ class Watcher:
     seen: int = 1
 
     def on_response(self, response: Json) -> None:
-        now = int(response["header"].get("revision", 0))
+        current = int(response["header"].get("revision", 0))
         if "compact_revision" in response:
             self.findings.counts["watches compacted"] += 1
             self.seen = int(response["compact_revision"]) - 1
-        elif "events" not in response and "created" not in response and now != self.seen:
+        elif "events" not in response and "created" not in response and current != self.seen:
             self.findings.wrong.append(
                 f"a watcher at revision {self.seen} received a progress notification for revision "
-                f"{now}"
+                f"{current}"
             )
         for number, group in groupby(response.get("events", []), lambda e: e["kv"]["mod_revision"]):
             revision, events = int(number), list(group)
@@ -111,7 +111,7 @@ class LeaseHolder:
                 self.on_response(int(response.get("TTL", -1)), sent, time.monotonic())
         elif _post(link, "lease/timetolive", {"ID": self.lease}).get("TTL") == "-1":
             self.on_response(-1, sent, time.monotonic())
-        elif self.rng.random() < 0.03:  # frequent elections may keep it from expiring
+        elif self.rng.random() < 0.03:  # frequent elections may keep the lease from expiring
             self.renewals = self.rng.randrange(100)
         stop.wait(self.rng.uniform(0, 0.2))
 

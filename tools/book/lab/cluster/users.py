@@ -16,7 +16,8 @@ ROOT_PASSWORD, APP_PASSWORD = "root-password", "app-password"  # of a temporary 
 
 
 def enable(cluster: Cluster) -> Gateway:
-    """Turns authentication on. Returns a user who may read all keys and write the workload's."""
+    """Enables authentication. Returns a user who may read all keys and write the workload's
+    keys."""
     member = cluster.serving[0]
     _add_user(cluster, member, "root", ROOT_PASSWORD)
     _add_user(cluster, member, "app", APP_PASSWORD)
@@ -47,7 +48,7 @@ def verify(cluster: Cluster, newcomer: Member) -> None:
 
 
 def compare_buckets(cluster: Cluster, names: Sequence[str]) -> None:
-    """Reads the buckets from a backup of each member."""
+    """Raises a Refusal unless the named buckets are equal in backups of all members."""
     file, databases = cluster.folder / "backup.db", {}
     for member in cluster.serving:
         cluster.await_ready(member)

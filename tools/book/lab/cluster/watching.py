@@ -10,7 +10,7 @@ from book.lab.cluster import revisions
 from book.lab.cluster.members import Member
 
 ROWS = 24  # in the picture
-LOST = 500_000  # microseconds after which an undelivered message counts as lost
+LOST_AFTER_MICROSECONDS = 500_000  # an undelivered message then counts as lost
 STATES = {
     "StateLeader": "leader",
     "StateCandidate": "candidate",
@@ -79,7 +79,7 @@ class Watch:
                 if arrived.get(key, 0) > 0:
                     arrived[key] -= 1
                     in_flight.setdefault(key, []).append(ident)
-                elif now - event["at"] > LOST:
+                elif now - event["at"] > LOST_AFTER_MICROSECONDS:
                     rows.append({"kind": "drop", "id": ident} | sent)
             elif kind == "arrive" and in_flight.get(_key(event)):
                 ident = in_flight[_key(event)].pop(0)
@@ -96,8 +96,8 @@ class Watch:
         """Describes a member's lane, which starts as down if the member was killed before the first
         row."""
         kinds = [row["kind"] for row in rows if row["lane"] == member.name]
-        began_down = next((kind for kind in kinds if kind in ("crash", "restart")), "")
-        down = began_down == "restart" or (not member.is_up and not began_down)
+        first_event = next((kind for kind in kinds if kind in ("crash", "restart")), "")
+        down = first_event == "restart" or (not member.is_up and not first_event)
         lane = {"id": member.name, "label": member.name, "kind": "node"}
         return lane | ({"state": "down"} if down else {})
 

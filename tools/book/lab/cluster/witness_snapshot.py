@@ -13,16 +13,16 @@ from book.lab.cluster import etcds, members, mixed_witness
 
 
 def run(etcd: str, program: Path, etcdctl: str) -> list[str]:
-    """Returns the violations."""
+    """Runs the scenario with four etcds and a witness, and returns the violations."""
     with tempfile.TemporaryDirectory(prefix="book-witness-") as name:
-        *ports, own = members.free_ports(5)
-        places = [members.Place(port) for port in ports]
-        four = etcds.of(Path(etcd), places, Path(name), "--snapshot-count", "500")
-        one, two, behind, empty = four
-        witness = mixed_witness.witness_member(program, own, one, Path(name))
+        *ports, witness_port = members.free_ports(5)
+        addresses = [members.Place(port) for port in ports]
+        servers = etcds.of(Path(etcd), addresses, Path(name), "--snapshot-count", "500")
+        one, two, lagging, empty = servers
+        witness = mixed_witness.witness_member(program, witness_port, one, Path(name))
         scenario = mixed_witness.Scenario(witness, one, two, etcdctl)
         try:
-            for member in four:
+            for member in servers:
                 member.start()
             scenario.add_learner()
             scenario.start_and_promote()
@@ -35,31 +35,31 @@ def run(etcd: str, program: Path, etcdctl: str) -> list[str]:
                 "the witness knows a leader", lambda: str(scenario.status()["lead"] != "0"), "True"
             )
             time.sleep(1)  # lets the witness receive the entries after the snapshot
-            behind.end(signal.SIGKILL)
+            lagging.end(signal.SIGKILL)
             scenario.expect(
                 "a last put", lambda: scenario.etcdctl_at(one, "put", "colour", "green"), "OK"
             )
             for member in (one, two):
                 member.end(signal.SIGKILL)
-            behind.start()
+            lagging.start()
             empty.start()
             scenario.expect("a get", lambda: scenario.etcdctl_at(empty, "get", "colour"), "green")
             scenario.expect(
                 "all keys", lambda: mixed_witness.count_keys(empty), str(mixed_witness.KEY_COUNT)
             )
-            own_id = scenario.status()["id"]
-            sent = {
+            witness_id = scenario.status()["id"]
+            senders = {
                 event["from"]
                 for event in witness.send_request("/events")
                 if event["text"] == "MsgSnap"
             }
-            if own_id not in sent:
+            if witness_id not in senders:
                 scenario.wrong.append("the witness did not send a database")
             return scenario.wrong
         except Refusal as refusal:
             return [str(refusal)]
         finally:
-            for member in (*four, witness):
+            for member in (*servers, witness):
                 member.end(signal.SIGKILL)
 
 

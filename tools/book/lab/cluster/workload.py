@@ -25,13 +25,13 @@ TIMEOUT = 2.0  # seconds until a client tries another member
 
 
 class Workload:
-    """Each request goes to a random member of `Cluster.serving`."""
+    """The clients and their results. Each request goes to a random member of `Cluster.serving`."""
 
     def __init__(self, cluster: Cluster, user: Gateway) -> None:
         self.cluster, self.user = cluster, user
         self.findings = Findings()
         self.acknowledged: list[Write] = []
-        self._times: list[float] = []  # of the acknowledgements
+        self._times: list[float] = []  # when each write was acknowledged
         self._numbers = itertools.count(1)
         self._watchers: list[Watcher] = []
         self._compacting = threading.Lock()
@@ -174,7 +174,8 @@ class Workload:
             self._acknowledge("transactions", key, value, response)
 
     def _compact(self) -> None:
-        """Keeps the revisions that a watcher still needs, so that any gap is a violation."""
+        """Compacts only the revisions that all watchers have received, so any gap is a
+        violation."""
         with self._compacting:
             revision = min(watcher.seen for watcher in self._watchers)
             if revision > self._compacted:

@@ -53,11 +53,11 @@ def compare_tests(
             result.same += difference is None
             result.different += difference is not None
             if difference and len(log) < SHOWN:
-                short = compare.shrink(difference, differ, scenarios.fair)
-                log.append(f"seed {seed}, test case {number}: {short.report()}\n")
+                shrunk = compare.shrink(difference, differ, scenarios.fair)
+                log.append(f"seed {seed}, test case {number}: {shrunk.report()}\n")
                 BUILD_DIR.mkdir(parents=True, exist_ok=True)
                 (BUILD_DIR / f"difference{len(log)}.txt").write_text(
-                    text_of(short.lines), encoding="utf-8"
+                    text_of(shrunk.lines), encoding="utf-8"
                 )
     hidden = result.different - len(log)
     result.report = "\n".join(log) + (f"\n… and {hidden} more differ\n" if hidden > 0 else "")

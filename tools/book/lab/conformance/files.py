@@ -81,8 +81,8 @@ def compare(seed: int, theirs: Path, own: Path) -> str:
             }
         if written["etcd"] != written["ours"]:
             names = sorted(written["etcd"].keys() | written["ours"].keys())
-            other = [n for n in names if written["etcd"].get(n) != written["ours"].get(n)]
-            return f"the files differ: {', '.join(other)}"
+            unequal = [n for n in names if written["etcd"].get(n) != written["ours"].get(n)]
+            return f"the files differ: {', '.join(unequal)}"
         outputs = {
             f"{reader.name} reads {name}'s": process.run(
                 [reader, "read", Path(folder) / name / "wal", Path(folder) / name / "snap"]

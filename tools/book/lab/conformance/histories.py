@@ -20,7 +20,7 @@ class Operation:
     is_write: bool
     key: str
     value: str
-    expected: str | None = None  # of a compare-and-swap, which is a read if it failed
+    expected: str | None = None  # what a compare-and-swap expects; a failed one counts as a read
 
     def line(self) -> str:
         """The operation in the format of the program `linearizable`."""
@@ -53,7 +53,7 @@ class History:
 
 def generate(seed: int) -> History:
     rng = random.Random(seed)
-    operations = _played(rng)
+    operations = _valid_operations(rng)
     is_damaged = rng.random() < DAMAGED_SHARE
     for _ in range(rng.randint(1, 3) if is_damaged else 0):
         _damage(operations, rng)
@@ -61,8 +61,9 @@ def generate(seed: int) -> History:
     return History(seed, operations, is_damaged)
 
 
-def _played(rng: random.Random) -> list[Operation]:
-    """The clock is coarse, so that many calls and responses have equal times."""
+def _valid_operations(rng: random.Random) -> list[Operation]:
+    """Generates operations and runs them on a correct store. The clock is coarse, so that many
+    calls and responses have equal times."""
     keys = "xyz"[: rng.randint(1, 3)]
     values = rng.choice((2, 4, 1000))  # few values make reads ambiguous
     operations: list[Operation] = []

@@ -16,7 +16,7 @@ WIDTH = 96
 NEEDS_STAGE = re.compile(r" comes with the stage (\w+)$", re.MULTILINE)
 
 
-def of_etcd(module: Path) -> list[Path]:
+def etcd_test_files(module: Path) -> list[Path]:
     """Returns the interaction tests in etcd's Go module."""
     done = process.run(["go", "list", "-m", "-f", "{{.Dir}}", "go.etcd.io/raft/v3"], cwd=module)
     return sorted(Path(done.output.strip(), "testdata").glob("*.txt"))
@@ -28,19 +28,19 @@ def outcome(program: Path, script: Path) -> str:
     done = process.run([program, "--quiet", script])
     if done.ok:
         return ""
-    waits = NEEDS_STAGE.search(done.output)
-    return waits[1] if waits else done.tail(1)
+    missing_stage = NEEDS_STAGE.search(done.output)
+    return missing_stage[1] if missing_stage else done.tail(1)
 
 
 def report(outcomes: Mapping[str, str], story: Story) -> str:
     """Returns the report that the page shows."""
-    played = [name for name, stage in outcomes.items() if not stage]
-    lines = [f"{len(played)} of etcd's {len(outcomes)} files are played byte for byte:"]
-    lines += _wrapped(played)
+    passed = [name for name, stage in outcomes.items() if not stage]
+    lines = [f"{len(passed)} of etcd's {len(outcomes)} files are played byte for byte:"]
+    lines += _wrapped(passed)
     for chapter in story.coming:
-        waiting = [name for name, stage in outcomes.items() if stage in chapter.planned]
-        if waiting:
-            lines += ["", f'{len(waiting)} wait for "{chapter.title}":', *_wrapped(waiting)]
+        blocked = [name for name, stage in outcomes.items() if stage in chapter.planned]
+        if blocked:
+            lines += ["", f'{len(blocked)} wait for "{chapter.title}":', *_wrapped(blocked)]
     return "\n".join(lines) + "\n"
 
 

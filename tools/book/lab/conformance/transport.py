@@ -13,17 +13,17 @@ from book.cpp.stage_trees import stage_tree
 
 def check_round_trip(theirs: Path, count: int) -> str:
     """Describes the messages that did not return unchanged. Returns an empty string if all did."""
-    ours = shared_build.program(stage_tree(), "talk")
-    own, peer = (f"http://127.0.0.1:{port}" for port in _free(2))
-    with subprocess.Popen([theirs, peer, own]) as other:
+    program = shared_build.program(stage_tree(), "talk")
+    our_url, peer_url = (f"http://127.0.0.1:{port}" for port in _free_ports(2))
+    with subprocess.Popen([theirs, peer_url, our_url]) as echo_peer:
         try:
-            done = process.run([ours, str(count), own, peer], timeout=60)
+            done = process.run([program, str(count), our_url, peer_url], timeout=60)
         finally:
-            other.terminate()
+            echo_peer.terminate()
     return "" if done.ok else done.tail(5)
 
 
-def _free(count: int) -> list[int]:
+def _free_ports(count: int) -> list[int]:
     """Returns ports that are currently unused."""
     sockets = [socket.create_server(("127.0.0.1", 0)) for _ in range(count)]
     ports = [each.getsockname()[1] for each in sockets]

@@ -42,7 +42,7 @@ class Reply:
 
 class Client:
     def __init__(self, url: str, passwords: dict[str, str]) -> None:
-        """The caller keeps `passwords` up to date."""
+        """Connects to `url`. The caller keeps `passwords`, which is indexed by user, up to date."""
         import grpc  # installed only when the command runs
 
         self._channel = grpc.insecure_channel(urlsplit(url).netloc, OPTIONS)

@@ -67,7 +67,8 @@ class Stalled(Exception):
 
 @dataclass(frozen=True)
 class Programs:
-    """The member called raftetcd runs `ours`, which is an etcd too in a control run."""
+    """The programs under test. The member named raftetcd runs `ours`, which is an etcd in a control
+    run."""
 
     ours: Program
     etcd: Program
@@ -75,12 +76,12 @@ class Programs:
 
 
 class Cluster:
-    """Every method may raise Exited or Stalled."""
+    """Runs the members and performs the steps. Every method may raise Exited or Stalled."""
 
     def __init__(self, programs: Programs, episode: Episode, folder: Path, stack: ExitStack):
         self._programs, self._episode, self._folder, self._stack = programs, episode, folder, stack
         self._places = members.free_places(NEWCOMER + 1)
-        self._peer_urls = [place.peer for place in self._places]
+        self._peer_urls = [addr.peer for addr in self._places]
         for _ in ABSENT:  # these ports refuse connections, and no other program can take them
             reserved = stack.enter_context(socket.socket())
             reserved.bind(("127.0.0.1", 0))
@@ -186,14 +187,14 @@ class Cluster:
         self._call_until_answered(member, "Range", {"key": "a", "count_only": True})
 
     def _state(self, member: int) -> State:
-        """The linearizable read comes first, so that the member has applied all steps."""
+        """Reads a member's state. A linearizable read first ensures that all steps are applied."""
         keys = self._call_until_answered(member, "Range", {"key": "\0", "range_end": "\0"})
         listed, backup = (
             self._call_until_answered(member, method) for method in ("MemberList", "Snapshot")
         )
         if error := keys.error or listed.error or backup.error:
             return {"error while reading the state": error}
-        compares_hashes = self._programs.etcd.etcd != "3.4"  # where each member draws its own salt
+        compares_hashes = self._programs.etcd.etcd != "3.4"  # 3.4 salts separately on each member
         state = states.of_keys(keys.fields) | states.of_members(listed.fields)
         return state | states.of_backup(backup.messages, compares_hashes)
 
@@ -203,8 +204,8 @@ class Cluster:
         if "member" in request:
             request["member"] = self._ids.get(request["member"], request["member"])
         for number, url in enumerate(self._peer_urls if "peerURLs" in request else ()):
-            mark = PEER_URL.format(number)
-            request["peerURLs"] = [each.replace(mark, url) for each in request["peerURLs"]]
+            marker = PEER_URL.format(number)
+            request["peerURLs"] = [each.replace(marker, url) for each in request["peerURLs"]]
         return request
 
     def _note(self, step: Step, reply: Reply) -> None:
@@ -222,15 +223,19 @@ class Cluster:
                 self._ids[number] = reply.fields.child(2).number(1)
 
     def _forget_tokens_of(self, user: str | None, only_rejected: bool = False) -> None:
-        """Without a user, forgets all tokens."""
+        """Discards the cached tokens of `user`, or of all users if `user` is None."""
         for client in self._clients.values():
             for name in list(client.tokens) if user is None else [user]:
                 if not (only_rejected and client.tokens.get(name)):
                     client.tokens.pop(name, None)
 
     def _forget_outdated_jwts(self) -> None:
-        """A comparison renews the administrator's token, and must not change a later step's result.
-        Only raftetcd gets outdated tokens, because `playing` could not repeat a step with one."""
+        """Discards the JWTs that a new auth revision has made outdated, except those of ordinary
+        users at raftetcd.
+
+        Comparing the members renews the administrator's token, which must not change a later step's
+        result. The etcds get no outdated tokens, because `playing` could not repeat such a step at
+        raftetcd."""
         self._forget_tokens_of(ADMIN)
         for number in ETCDS:
             self._clients[number].tokens.clear()
@@ -283,23 +288,23 @@ class Cluster:
         program = self._programs.etcd if like else self._programs.ours
         names = [*map(name_of, FOUNDERS), f"{name_of(like)}-newcomer"][: max(3, number + 1)]
         peers = ",".join(f"{name}={url}" for name, url in zip(names, self._peer_urls))
-        name, place = names[number], self._places[number]
+        name, addr = names[number], self._places[number]
         command: list[str | Path] = [
             program.path,
             *("--name", name, "--data-dir", self._folder / name),
-            *("--listen-client-urls", place.client, "--advertise-client-urls", place.client),
-            *("--listen-peer-urls", place.peer, "--initial-advertise-peer-urls", place.peer),
+            *("--listen-client-urls", addr.client, "--advertise-client-urls", addr.client),
+            *("--listen-peer-urls", addr.peer, "--initial-advertise-peer-urls", addr.peer),
             *("--initial-cluster", peers, "--initial-cluster-state", state),
             *("--initial-cluster-token", self._folder.name),
             *self._flags(program),
         ]
         member = self.members[number] = Member(
-            name, self._folder / name, place.client, place.peer, command
+            name, self._folder / name, addr.client, addr.peer, command
         )
         self._stack.callback(member.end, signal.SIGKILL)
         member.start()
         if program.etcd:  # two etcds that start together wait 10 seconds for each other
-            self.until(f"{name} serves its peers", lambda: _get(f"{place.peer}/version"))
+            self.until(f"{name} serves its peers", lambda: _get(f"{addr.peer}/version"))
 
     def _connect(self, number: int) -> None:
         """Waits for the port first, because gRPC needs many seconds to retry a connection."""

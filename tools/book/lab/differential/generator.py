@@ -61,7 +61,7 @@ GROUPS: dict[str, dict[str, float]] = {
     | {"Unlock": 0.8},
     "processes": {"MoveLeader": 0.6, RESTART: 0.2, JOIN: 0.2},
 }
-FOR_ROOT = {method for name in ("alarms", "users", "members") for method in GROUPS[name]}
+ROOT_METHODS = {method for name in ("alarms", "users", "members") for method in GROUPS[name]}
 
 
 def episode(seed: int, number: int, length: int) -> Episode:
@@ -90,7 +90,7 @@ class Generator:
         self._is_ordinary = not self._etcds_get_all_values  # for the current step
         self._member = RAFTETCD
         self._revision = 1.0  # an estimate of the store's revision
-        self._alarms: list[Request] = []  # that earlier steps tried to activate
+        self._alarms: list[Request] = []  # the alarms that earlier steps tried to activate
 
     def episode(self, length: int) -> Episode:
         flags = {name: self._pick(values) for name, values in FLAGS.items() if self._with(0.25)}
@@ -101,7 +101,8 @@ class Generator:
         return Episode(steps[:length], flags, leader)
 
     def _first_users(self) -> list[Step]:
-        """Random calls alone would rarely reach a state in which permissions matter."""
+        """Returns steps that create users, roles and permissions. Random calls alone would rarely
+        reach a state in which permissions matter."""
         calls: list[tuple[str, Request]] = []
         for user, role in zip(USERS, ROLES, strict=True):
             calls += [
@@ -116,11 +117,11 @@ class Generator:
 
     def _step(self) -> Step:
         [method] = self._rng.choices(list(self._weights), list(self._weights.values()))
-        if self._with(0.4):  # a change of member costs a read
+        if self._with(0.4):  # switching members is slow, because it needs a linearizable read
             self._member = self._pick((RAFTETCD, RAFTETCD, *ETCDS))
         is_at_etcd = self._member != RAFTETCD
         self._is_ordinary = is_at_etcd and not self._etcds_get_all_values
-        is_admin = self._with(0.7 if method in FOR_ROOT else 0.2)
+        is_admin = self._with(0.7 if method in ROOT_METHODS else 0.2)
         is_admin |= is_at_etcd and not self._etcds_get_all_users
         user = ADMIN if is_admin else self._pick((*USERS, *USERS[1:], *USERS[1:], NEW_NAME, ""))
         self._is_txn = method == "Txn"
@@ -166,7 +167,7 @@ class Generator:
         return self._fields(method)
 
     def _fields(self, message: str) -> Request:
-        """Draws each field by its name alone. False stands for a field that is left out."""
+        """Generates each field of `message`. A field is omitted if `_field` returns False."""
         request: Request = {}
         for name in protocol.NUMBERS[message]:
             value = self._field(message, name, request)
@@ -233,14 +234,14 @@ class Generator:
         return request
 
     def _peer_url(self, member: int) -> str:
-        """The unusual text is in the query, so that a URL never names another host or port."""
+        """Returns a peer URL. Unusual text goes into the query, so the host and port stay valid."""
         if self._is_unusual("empty"):
             return ""
         query = self._text(("",))
         return PEER_URL.format(member) + (f"?{query}" if query else "")
 
     def _member_update(self) -> Request:
-        """A running member keeps its URL, because the others could not reach it otherwise."""
+        """Returns a MemberUpdate request. A running member keeps its URL to remain reachable."""
         member = self._pick((*FOUNDERS, *ABSENT, *ABSENT))
         url = self._peer_url(self._pick(ABSENT)) if member in ABSENT else PEER_URL.format(member)
         return {"member": member, "peerURLs": [url]}

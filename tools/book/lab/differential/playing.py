@@ -20,7 +20,7 @@ from book.lab.differential.states import State
 
 STEPS_PER_COMPARISON = 40
 WARNING = "upgrade to"  # in raftetcd's warnings about the release of an etcd
-GUARDED = re.compile(  # the errors for the requests that raftetcd keeps out of the log
+GUARD_ERRORS = re.compile(  # the errors for the requests that raftetcd keeps out of the log
     r"^PERMISSION_DENIED|user name is empty|could diverge|database space exceeded|corrupt cluster"
 )
 COMPARED_ITEMS = ("key ", "revision", "auth revision")  # what raftetcd compares with its peers
@@ -54,8 +54,8 @@ class Result:
 
 
 def examine(programs: Programs, episode: Episode) -> Result:
-    """Compares the members only now and then. After a finding, plays the episode again and compares
-    them after each of the steps that may be the cause."""
+    """Runs the episode, and compares the members every STEPS_PER_COMPARISON steps. After a finding,
+    runs it again and compares the members after each step that may be the cause."""
     result = play(programs, episode, len(episode.steps))
     if not result.finding or result.is_located:
         return result
@@ -124,7 +124,7 @@ def _exemption(cluster: Cluster, step: Step, observed: dict[str, State]) -> str:
     if states.differences({name: observed[name] for name in map(name_of, ETCDS)}):
         return "the etcds differ from each other after a request to an etcd"
     has_warned = WARNING in mixed.log_of(cluster.members[RAFTETCD])
-    if has_warned and GUARDED.search(cluster.perform(replace(step, member=RAFTETCD)).error):
+    if has_warned and GUARD_ERRORS.search(cluster.perform(replace(step, member=RAFTETCD)).error):
         return "an older etcd accepts a request that raftetcd rejects"
     return ""
 

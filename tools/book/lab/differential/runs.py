@@ -50,14 +50,15 @@ class Totals:
 
 
 def programs_for(raftetcd: Path, etcd: Path, version: str) -> Programs:
-    """An earlier release of raftetcd can be tested too, although it does not compare itself."""
+    """Returns the programs to test. `raftetcd` may be an earlier release, which does not compare
+    its data with its peers."""
     compares = COMPARISON_FLAG in process.run([raftetcd, "--help"], timeout=120).output
     return Programs(Program(raftetcd), Program(etcd, version), compares)
 
 
 def examine(programs: Programs, episode: Episode) -> Result:
-    """Gives an episode that stalls a second cluster. A hang must not pass, so a second stall raises
-    a Refusal."""
+    """Runs the episode, and retries once on a new cluster if it stalls. A second stall raises a
+    Refusal, because a hang must not count as a pass."""
     for _ in range(2):
         result = playing.examine(programs, episode)
         if not result.stall:
@@ -70,7 +71,8 @@ def examine(programs: Programs, episode: Episode) -> Result:
 
 
 def run(programs: Programs, seed: int, requests: int, progress: Progress) -> Totals:
-    """Raises a Refusal with the shrunk episode after a failure."""
+    """Runs episodes until `requests` requests have been sent. After a failure, raises a Refusal
+    that contains the shrunk episode."""
     totals = Totals()
     for number in count():
         if totals.requests >= requests:
@@ -88,7 +90,8 @@ def run(programs: Programs, seed: int, requests: int, progress: Progress) -> Tot
 def shrunk(
     programs: Programs, episode: Episode, result: Result, progress: Progress
 ) -> tuple[Episode, Result]:
-    """A failure that did not recur in the second play is only cut after its last step."""
+    """Returns a smaller failing episode and its result. If the failure did not recur in the second
+    run, only the steps that never ran are removed."""
     episode = replace(episode, steps=episode.steps[: len(result.replies)])
     latest = [result]
 
@@ -128,12 +131,12 @@ def _keep(programs: Programs, episode: Episode, result: Result) -> str:
     episodes.save(episode, file)
     for name, log in result.logs.items():
         (folder / f"{name}.log").write_text(log, encoding="utf-8")
-    words = ["./book", "conformance", "--mixed", programs.etcd.etcd, "--replay", shown(file)]
+    argv = ["./book", "conformance", "--mixed", programs.etcd.etcd, "--replay", shown(file)]
     if BUILD not in programs.ours.path.parents:
-        words += ["--program", str(programs.ours.path)]
+        argv += ["--program", str(programs.ours.path)]
     if BUILD not in programs.etcd.path.parents:
-        words += ["--etcd-program", str(programs.etcd.path)]
-    return f"The logs are in {shown(folder)}. To replay the steps: {shlex.join(words)}"
+        argv += ["--etcd-program", str(programs.etcd.path)]
+    return f"The logs are in {shown(folder)}. To replay the steps: {shlex.join(argv)}"
 
 
 def _prepare(version: str, raftetcd: Path | None, etcd: Path | None) -> Programs:

@@ -22,7 +22,8 @@ class Shrinker:
         self._tried = {repr(episode)}
 
     def shrink(self, rejected: Collection[int] = ()) -> Episode:
-        """`rejected` has the indexes of the steps that probably had no effect."""
+        """Returns the smallest failing episode found. `rejected` has the indexes of the steps that
+        probably had no effect."""
         self._try_without(rejected)
         self._try(replace(self._best, flags={}))
         self._drop_methods()

@@ -118,10 +118,10 @@ def run(test: str, order: str, preemptions: int, svg: Path | None, rewrite: bool
             terminal.line(f"Wrote the diagram to {shown(svg)}.")
     if found.failure:
         last = found.tests[-1] if found.tests else None
-        again = f"./book explore {last.test} --order {last.order}" if last else "fix the code"
-        raise Refusal(found.failure, again)
+        remedy = f"./book explore {last.test} --order {last.order}" if last else "fix the code"
+        raise Refusal(found.failure, remedy)
     terminal.line("The test passes with this interleaving." if order else table(found.tests))
     if rewrite:
         for name, suites in CHAPTERS.items():
-            some = [e for e in found.tests if re.match(suites, e.test)]
-            (TABLES / f"{name}.txt").write_text(table(some) + "\n", "utf-8")
+            selected = [e for e in found.tests if re.match(suites, e.test)]
+            (TABLES / f"{name}.txt").write_text(table(selected) + "\n", "utf-8")

@@ -30,13 +30,13 @@ class Binaries:
 
 
 def installed() -> Binaries | None:
-    """Prefers the PATH. Without an API server there, it prefers the download for all programs,
-    because a lone kubectl on the PATH may be too old or too new for the downloaded servers."""
+    """Returns the programs, or None if one is missing. The PATH takes precedence only if it has
+    kube-apiserver, because a lone kubectl may be too old or too new for the downloaded servers."""
     download = str(DOWNLOADS / "conda" / "bin") if (DOWNLOADS / "complete").exists() else ""
-    places = (None, download) if shutil.which(NAMES[0]) else (download, None)
+    search_paths = (None, download) if shutil.which(NAMES[0]) else (download, None)
     found = []
     for name in NAMES:
-        paths = [path for place in places if (path := shutil.which(name, path=place))]
+        paths = [path for where in search_paths if (path := shutil.which(name, path=where))]
         if not paths:
             return None
         found.append(paths[0])

@@ -48,7 +48,7 @@ def record(program: Path | None, save: bool) -> None:
     _check_program(program)
     found = binaries.ensure()
     install.ensure("kubernetes-record")
-    from book.lab.kubernetes import recorded_run, tables  # they need the packages of that group
+    from book.lab.kubernetes import recorded_run, tables  # these need the packages above
 
     program = program or _build()
     folder = Path(tempfile.mkdtemp(prefix="book-kubernetes-"))  # a failure leaves the logs here
@@ -80,7 +80,8 @@ def _build() -> Path:
 
 
 def _choose_port(directory: Directory, requested: int | None) -> int:
-    """The members store their peers' addresses, so an existing cluster keeps its ports."""
+    """Returns the cluster's first port. An existing cluster keeps its ports, because the members
+    store their peers' addresses."""
     stored = directory.port()
     if stored and requested and requested != stored:
         raise Refusal(
@@ -122,7 +123,7 @@ def _greet(directory: Directory, store: Store, plane: ControlPlane) -> None:
     terminal.line(f"Kubernetes is running at {plane.url}   (press Ctrl-C to stop)", "bold")
     terminal.line("In a second terminal, try:")
     terminal.line()
-    for words in (
+    for example in (
         f"kubectl apply -f {typed(directory.deployment)}",
         "kubectl get pods -o wide",
         "keys /registry/pods/",
@@ -131,7 +132,7 @@ def _greet(directory: Directory, store: Store, plane: ControlPlane) -> None:
         "restart",
         "status",
     ):
-        terminal.line(f"  {directory.command} {words}")
+        terminal.line(f"  {directory.command} {example}")
     terminal.line()
     terminal.line("Pods are scheduled to a fake node and stay Pending, because no kubelet runs.")
 

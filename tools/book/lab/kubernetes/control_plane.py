@@ -100,7 +100,8 @@ class ControlPlane:
             "--disable-admission-plugins=TaintNodesByCondition",  # no kubelet removes the taint
             *apiserver_flags,
         )
-        # Each runs once, so neither needs a leader election. Neither opens a port.
+        # The controller manager and the scheduler have one instance each, so they need no leader
+        # election. Neither opens a port.
         common = (
             f"--kubeconfig={kubeconfig_in(folder)}",
             "--secure-port=0",
@@ -154,7 +155,7 @@ class ControlPlane:
             )
 
     def kill(self) -> None:
-        """The components keep all their state in the store, so they need no graceful shutdown."""
+        """Kills the components. Their state is in the store, so they need no graceful shutdown."""
         for component in reversed(self.components):
             component.end(signal.SIGKILL)
 

@@ -137,10 +137,10 @@ class Store:
 
     def keys(self, prefix: str) -> tuple[int, list[Json]]:
         """Returns the store's revision, and the records under `prefix` with decoded keys."""
-        first = prefix.encode(errors="surrogateescape")
-        stem = first.rstrip(b"\xff")
+        start = prefix.encode(errors="surrogateescape")
+        stem = start.rstrip(b"\xff")
         end = stem[:-1] + bytes([stem[-1] + 1]) if stem else b"\0"
-        request = {"key": b64encode(first or b"\0").decode(), "range_end": b64encode(end).decode()}
+        request = {"key": b64encode(start or b"\0").decode(), "range_end": b64encode(end).decode()}
         for member in self.members:
             if (response := self.call(member, "kv/range", request)).ok:
                 records = [

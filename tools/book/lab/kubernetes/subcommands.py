@@ -16,7 +16,7 @@ from book.lab.kubernetes.store import SIZE, Store, is_leader, wait_for
 
 
 def _store(directory: Directory) -> Store:
-    """A client only: the running command owns the processes."""
+    """Returns a Store for use as a client. The running `./book kubernetes` owns the processes."""
     return Store(Path("raftetcd"), directory.path, member_ports(directory.running_port()))
 
 
@@ -30,7 +30,7 @@ def _require_quorum(directory: Directory, store: Store) -> None:
 
 
 def kubectl(directory: Directory, arguments: Sequence[str]) -> int:
-    """Keeps kubectl away from the user's kubeconfig, preferences and cache in ~/.kube."""
+    """Runs kubectl without the user's kubeconfig, preferences and cache in ~/.kube."""
     directory.running_port()
     environment = {
         "KUBECONFIG": str(kubeconfig_in(directory.path)),

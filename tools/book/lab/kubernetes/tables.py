@@ -188,7 +188,8 @@ def _compact(recording: Recording) -> Iterable[str]:
 
 
 def _compaction_rounds(messages: Sequence[Message], rounds: int) -> list[Message]:
-    """Each round is a Txn that claims it, and a Compact."""
+    """Returns the messages of the first `rounds` compactions. Each consists of a Txn on
+    COMPACTION_KEY, which decides which API server compacts, and a Compact call."""
     first = next(n for n, m in enumerate(messages) if m.method == "Txn" and m.key == COMPACTION_KEY)
     return _calls_where(
         messages[first:],

@@ -65,14 +65,15 @@ class Cluster:
         wait_for(condition, description, [self.plane.apiserver])
 
     def await_writes(self, more: int) -> None:
-        """The time limit applies to each write, so that a slow machine cannot fail the run."""
+        """Waits for `more` acknowledged writes. The time limit applies to each write, so that a
+        slow machine cannot fail the run."""
         acknowledged = self.writers.acknowledged
         goal = len(acknowledged) + more
         while (count := len(acknowledged)) < goal:
             self.wait_for(lambda: len(acknowledged) > count, "an acknowledged write")
 
     def scale(self, replicas: int) -> None:
-        """Shows that the controllers and the scheduler still follow the store."""
+        """Scales the Deployment, to check that the controllers and the scheduler still work."""
         with closing(self.plane.connect()) as api:
             patch = {"spec": {"replicas": replicas}}
             self.wait_for(lambda: api.request("PATCH", WEB, patch).ok, "the Deployment's update")
@@ -96,7 +97,7 @@ def _cluster(kubernetes: Binaries, program: Path, folder: Path) -> Iterator[Clus
 
 
 def run(programs: Programs, folder: Path, writes: int = WRITES) -> Report:
-    """Leaves the logs of all processes in `folder`."""
+    """Runs all scenarios and returns the report. The logs of all processes stay in `folder`."""
     report = Report()
     try:
         with _cluster(programs.kubernetes, programs.raftetcd, folder / "raftetcd") as ours:
@@ -186,7 +187,7 @@ def _compare_with_list(cluster: Cluster, watcher: workload.Watcher, report: Repo
 def _back_up_and_restore(
     cluster: Cluster, watcher: workload.Watcher, programs: Programs, report: Report
 ) -> None:
-    """The control plane keeps running, with caches that are ahead of the backup."""
+    """Restores a backup while the control plane runs, with caches that are ahead of the backup."""
     plane, saved = cluster.plane, workload.listed(cluster.plane)
     backup = _save(cluster.store, programs.etcdctl)
     with cluster.writers.running():

@@ -25,12 +25,13 @@ class Timed:
 
 
 def _measure(case: Case, run: Runner) -> Run:
-    """A test gets a second attempt, because one with deadlines can fail on a busy machine."""
+    """Runs a test, and retries it once, because a test with deadlines can fail on a busy
+    machine."""
     first = run(case)
     return first if first.outcome == PASSED else run(case)
 
 
-def of_program(
+def measure_program(
     program: Path, cache: Path, run: Runner, pool: Executor, tell: cmake.Tell
 ) -> tuple[list[Timed], list[Case]]:
     """Returns the tests that pass and those that fail. Passes are cached for this exact program."""
@@ -57,5 +58,5 @@ def of_program(
 def measure(
     programs: Sequence[Path], cache: Path, run: Runner, pool: Executor, tell: cmake.Tell
 ) -> tuple[list[Timed], list[Case]]:
-    results = [of_program(program, cache, run, pool, tell) for program in programs]
+    results = [measure_program(program, cache, run, pool, tell) for program in programs]
     return [t for passed, _ in results for t in passed], [c for _, bad in results for c in bad]

@@ -22,7 +22,8 @@ SANDBOX = (
     "bwrap --die-with-parent --unshare-net --unshare-pid --unshare-ipc --ro-bind / / --dev /dev "
     "--proc /proc --tmpfs /run --as-pid-1"
 ).split()
-# Process 1 of the sandbox. bwrap does not wait for its own one, so the CPU time would be lost.
+# Process 1 of the sandbox. bwrap does not wait for its built-in init process, so with that process
+# the test's CPU time would not be counted.
 INIT = ("sh", "-c", '"$@"; exit $?', "sh")
 
 

@@ -36,9 +36,9 @@ def _former_names(table: moved.Moved) -> dict[str, list[str]]:
 def _candidates(path: str, files: Mapping[str, str]) -> Iterator[Mutant]:
     """Yields the sites of a file, and then those of the functions that may have left the file for
     another one of the same module."""
-    own = _sites(path, files.get(path, ""))
-    yield from own
-    functions = {site.function for site in own}
+    sites = _sites(path, files.get(path, ""))
+    yield from sites
+    functions = {site.function for site in sites}
     module = "/".join(path.split("/")[:2]) + "/"
     for file in sorted(files):
         if file.startswith(module) and is_product(file):

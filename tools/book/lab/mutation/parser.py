@@ -18,7 +18,7 @@ from weave.locks import exclusive
 Node = Any  # tree_sitter.Node, which cannot be imported before it is installed
 REQUIREMENTS = Path(__file__).with_name("requirements.txt")
 VENV = BUILD / "mutants" / "venv"
-# tree-sitter does not expand macros, and these stand where its grammar allows no call.
+# tree-sitter does not expand macros, and these macros appear where its grammar allows no call.
 MACROS = re.compile(
     rb"\bRAFT_(?:ANNOTATE|(?:PT_)?GUARDED_BY|REQUIRES|EXCLUDES|ACQUIRE|RELEASE)"
     rb"\((?:[^()]|\([^()]*\))*\)|\bRAFT_NO_THREAD_SAFETY_ANALYSIS\b"

@@ -71,7 +71,8 @@ def summary(verdict: Verdict) -> str:
 
 
 def describe(mutant: Mutant, line: int, verdict: Verdict | None) -> str:
-    """`line` is the mutant's line in the repository's file, which still has its stage guards."""
+    """Formats a mutant as a diff. `line` is its line in the repository's file, which still has the
+    stage guards."""
     lines = [f"{mutant.id}  {mutant.file}:{line}  {mutant.function}  ({mutant.operator})"]
     lines.append(textwrap.indent(mutant.original, "  - "))
     lines.append(textwrap.indent(mutant.mutated or "(deleted)", "  + "))

@@ -36,10 +36,10 @@ def _guarded(source: bytes, start: int, end: int, mutants: Sequence[Mutant]) -> 
     if not mutants:
         return source[start:end].decode()
     first, *others = mutants
-    right = _guarded(source, first.start, first.end, [m for m in others if m.start < first.end])
+    plain = _guarded(source, first.start, first.end, [m for m in others if m.start < first.end])
     if first.operator != "delete":
-        right = f"static_cast<bool>({right})" if first.operator != "arithmetic" else f"({right})"
-    choice = switched(_switch(first), first.mutated, right, statement=first.operator == "delete")
+        plain = f"static_cast<bool>({plain})" if first.operator != "arithmetic" else f"({plain})"
+    choice = switched(_switch(first), first.mutated, plain, statement=first.operator == "delete")
     rest = _guarded(source, first.end, end, [m for m in others if m.start >= first.end])
     return source[start : first.start].decode() + choice + rest
 
@@ -50,9 +50,9 @@ def with_mutants(files: Mapping[str, str], mutants: Sequence[Mutant]) -> dict[st
     for mutant in sorted(mutants, key=lambda m: (m.start, -m.end, m.id)):
         by_file[mutant.file].append(mutant)
     changed = {f"code/base/{path.name}": path.read_text("utf-8") for path in SWITCH}
-    for file, inside in by_file.items():
+    for file, in_file in by_file.items():
         source = files[file].encode()
-        changed[file] = INCLUDE + _guarded(source, 0, len(source), inside)
+        changed[file] = INCLUDE + _guarded(source, 0, len(source), in_file)
     return {**files, **changed}
 
 
@@ -68,8 +68,8 @@ def culprits(output: str, files: Mapping[str, str], mutants: Sequence[Mutant]) -
 
     diagnostics = DIAGNOSTIC.findall(output)
     for wanted in ("error", "note"):
-        places = {(file, int(line)) for file, line, kind in diagnostics if kind == wanted}
-        if found := [m for m in mutants if any((m.file, n) in places for n in lines(m))]:
+        locations = {(file, int(line)) for file, line, kind in diagnostics if kind == wanted}
+        if found := [m for m in mutants if any((m.file, n) in locations for n in lines(m))]:
             return found
     return []
 
@@ -91,14 +91,14 @@ def build(
 
     A mutant that does not compile is replaced in `sample`. The libraries are built first, lowest
     first, and the build stops at the first error, so a replacement recompiles little."""
-    where = TREE / ("d" if tests else "t")
+    folder = TREE / ("d" if tests else "t")
     phases = [["tests"]] if tests else [list(LIBRARIES), ["tests"]]
     while phases:
         mutated = with_mutants(files, sample.mutants)
         _write(mutated)
-        done = cmake.configure(TREE, where, only_tests=tests)
+        done = cmake.configure(TREE, folder, only_tests=tests)
         if done.ok:
-            done = cmake.build(where, phases[0], tell)
+            done = cmake.build(folder, phases[0], tell)
         if done.ok:
             phases.pop(0)
             _show_warnings(done.output, tests)
@@ -111,7 +111,7 @@ def build(
         for mutant in invalid:
             terminal.line(f"  {mutant.id} in {mutant.file} does not compile, and is replaced")
             sample.replace(mutant)
-    return sorted(where.glob("*_test"))
+    return sorted(folder.glob("*_test"))
 
 
 def _show_warnings(output: str, tests: Sequence[str]) -> None:

@@ -121,8 +121,8 @@ def _cost(tools: Tools, correct: programs.Tracer) -> str:
         traces = [correct.of_seed(seed, length) for seed in COST_SEEDS]
         started = _cpu_seconds()
         accepted = sum(tlc.validate(tools, lines).rejected is None for lines in traces)
-        each = (_cpu_seconds() - started) / len(traces)
-        rows.append((f"{length:,}", str(len(traces)), str(accepted), f"{each:.1f}"))
+        average = (_cpu_seconds() - started) / len(traces)
+        rows.append((f"{length:,}", str(len(traces)), str(accepted), f"{average:.1f}"))
     caption = f"TLC on seeds {COST_SEEDS[0]} to {COST_SEEDS[-1]}, including the start of Java."
     return "\n".join([caption, *aligned(rows, left=()), ""])
 

@@ -35,7 +35,7 @@ class Tools:
 
 
 def fetch(own_jar: Path | None = None) -> Tools:
-    """Downloads what is missing. A jar of the user's own is not compared with the checksum."""
+    """Downloads the missing tools. The checksum of `own_jar`, the user's jar, is not verified."""
     if own_jar and not own_jar.is_file():
         raise Refusal(f"{shown(own_jar)} is not a file", "give the path of tla2tools.jar")
     if not shutil.which("java"):

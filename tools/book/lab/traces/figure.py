@@ -21,14 +21,14 @@ UNCOMPARED = ("Ready", "Replicate", "ChangeConf", "ApplyConfChange")
 
 def record(tools: Tools, correct: Tracer, faulty: Mapping[str, Tracer]) -> str:
     """Returns the recording: the correct trace, and the trace of each bug that the run triggers."""
-    right = correct.of_example()
-    traces = {"": right} | {
-        name: lines for name, tracer in faulty.items() if (lines := tracer.of_example()) != right
+    baseline = correct.of_example()
+    traces = {"": baseline} | {
+        name: lines for name, tracer in faulty.items() if (lines := tracer.of_example()) != baseline
     }
     length = min(map(len, traces.values()))
     runs, states = [], []
-    for number, (bug, whole) in enumerate(traces.items()):
-        lines = whole[:length]
+    for number, (bug, full_trace) in enumerate(traces.items()):
+        lines = full_trace[:length]
         result = tlc.validate(tools, lines, with_actions=True)
         if (result.rejected is None) == bool(bug):
             core = f"the bug '{bug}'" if bug else "the correct core"

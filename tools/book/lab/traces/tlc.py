@@ -59,7 +59,7 @@ class Result:
     rejected: int | None  # the index of the first rejected line in the trace; None if accepted
     violated: str = ""  # the invariant that the rejected line violates, if any
     positions: list[Position] = field(default_factory=list)  # by the index of the line
-    actions: dict[int, list[str]] = field(default_factory=dict)  # the same, if they were requested
+    actions: dict[int, list[str]] = field(default_factory=dict)  # by line index, if requested
 
 
 def configuration(etcd_config: str, with_actions: bool) -> str:
@@ -118,12 +118,12 @@ def result_of(done: process.Done, reports: Sequence[str], length: int) -> Result
     positions: list[Position] = []
     actions: dict[int, list[str]] = {}
     visited = []
-    for kind, place, *rest in (_tuple(text) for text in reports if text.startswith('"<<')):
+    for kind, position, *rest in (_tuple(text) for text in reports if text.startswith('"<<')):
         if kind == "action":
-            actions.setdefault(place - 1, []).append(rest[0])
+            actions.setdefault(position - 1, []).append(rest[0])
             continue
-        visited.append(place)
-        if place == len(positions) + 1:
+        visited.append(position)
+        if position == len(positions) + 1:
             nodes = {n[0]: NodeState._make([*n[1:6], tuple(sorted(n[6]))]) for n in rest[0]}
             positions.append(Position(nodes, rest[1], rest[2]))
     if not positions or len(positions) != max(visited):

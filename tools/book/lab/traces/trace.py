@@ -61,12 +61,12 @@ class Line:
         """The line's message in a few words, or an empty text."""
         if not (m := self.event.get("msg")):
             return ""
-        words = f"{m['type']} {m['from']}->{m['to']}"
+        text = f"{m['type']} {m['from']}->{m['to']}"
         if m["type"] in ("MsgApp", "MsgAppResp"):
-            words += f" index={m['index']}"
+            text += f" index={m['index']}"
         if m["type"] == "MsgApp":
-            words += f" entries={m['entries']}"
-        return words + (" reject" if m["reject"] else "")
+            text += f" entries={m['entries']}"
+        return text + (" reject" if m["reject"] else "")
 
 
 def parse(text: str, source: str) -> list[Line]:

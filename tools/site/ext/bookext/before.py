@@ -47,6 +47,7 @@ def until(scene: Scene, question: str, option: str = "") -> int:
 def attributes(scene: Scene, shown: int) -> str:
     """Returns the attributes of <raft-scene>. `until` is set only if some lines are hidden."""
     hides = f'until="{shown}" ' if shown < len(scene.sentences) else ""
+    # CSS variables: --high is the picture's height on a wide screen, and --long on a narrow one.
     heights = {
         "high": f"{scene.heights['wide']:g}px",
         "long": f"{scene.heights['narrow']:g}px",

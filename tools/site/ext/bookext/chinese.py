@@ -17,6 +17,7 @@ MAX_DOTTED = 8  # the maximum number of characters that are emphasized with dots
 
 
 def classify_emphasis(app: Sphinx, doctree: nodes.document) -> None:
+    """Gives emphasis a class of zh.css: "dotted" (dots below) or "brushed" (the Kaiti font)."""
     for node in doctree.findall(nodes.emphasis):
         if length := len("".join(RUN.findall(node.astext()))):
             node["classes"].append("dotted" if length <= MAX_DOTTED else "brushed")

@@ -26,6 +26,8 @@ TEXT = (nodes.paragraph, nodes.bullet_list, nodes.enumerated_list)
 class Slide:
     """One slide. Its title, content and speaker notes are lists of the page's nodes."""
 
+    # "first" is the title slide, "card" the summary, "check" a self-check question, "walk" a call
+    # path, and "break" an injected bug.
     kind: str
     title: list = field(default_factory=list)
     shown: list = field(default_factory=list)
@@ -36,8 +38,8 @@ class Slide:
 def slides(page):
     """Returns the slides of a chapter, in the order of its page."""
     chapter = next(page.findall(nodes.section))
-    planted = [node.astext() for node in chapter.findall(nodes.raw) if "x-broken" in node.astext()]
-    return [_title_slide(chapter), *_section_slides(chapter, planted)]
+    injected = [node.astext() for node in chapter.findall(nodes.raw) if "x-broken" in node.astext()]
+    return [_title_slide(chapter), *_section_slides(chapter, injected)]
 
 
 def promise(page):
@@ -111,8 +113,8 @@ def _idea(section: nodes.section) -> tuple[list[Slide], nodes.Element | None]:
         shown, picture = [], None
     else:
         shown = [raw(picture["drawing"]) if _is(picture, "figure", "interactive") else picture[0]]
-    words = _opening(paragraphs[0], MAX_IDEA_CHARACTERS)
-    return [Slide("idea", [nodes.Text("The key idea")], shown, paragraphs[:1], words)], picture
+    lead = _opening(paragraphs[0], MAX_IDEA_CHARACTERS)
+    return [Slide("idea", [nodes.Text("The key idea")], shown, paragraphs[:1], lead)], picture
 
 
 def _step(section: nodes.section, planted: list[str]) -> list[Slide]:
@@ -138,11 +140,11 @@ def _step(section: nodes.section, planted: list[str]) -> list[Slide]:
 def _walk(walk: nodes.Element, section: nodes.section) -> list[Slide]:
     """Returns the slides of a call path. A long path is split at hand-offs between goroutines."""
     caption, *legs, _key = walk.children
-    share = _walk_lines(legs) / math.ceil(_walk_lines(legs) / MAX_WALK_LINES)
+    target = _walk_lines(legs) / math.ceil(_walk_lines(legs) / MAX_WALK_LINES)
     groups: list[list[nodes.Element]] = [[]]
     for at, leg in enumerate(legs):
         with_half_of_next = _walk_lines(groups[-1]) + _walk_lines(legs[at : at + 2]) / 2
-        if _has(leg, "walk-hand-off") and with_half_of_next > share:
+        if _has(leg, "walk-hand-off") and with_half_of_next > target:
             groups.append([])
         groups[-1].append(leg)
     slides = []
@@ -192,12 +194,12 @@ def _picture(figure: nodes.Element, section: nodes.section) -> Slide:
 
 def _opening(paragraph: nodes.Element, characters: int) -> list[nodes.Node]:
     """The first sentence, and as many of the following sentences as fit."""
-    words: list[nodes.Node] = []
+    parts: list[nodes.Node] = []
     for sentence in sentences(paragraph):
-        if words and len(text_of([*words, *sentence])) > characters:
+        if parts and len(text_of([*parts, *sentence])) > characters:
             break
-        words += sentence
-    return words
+        parts += sentence
+    return parts
 
 
 def _break(box):

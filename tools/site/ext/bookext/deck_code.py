@@ -119,6 +119,6 @@ def _printed(node: nodes.Node) -> int:
 
 
 def _has_injected_bug(node: nodes.Node, planted: list[str]) -> bool:
-    """Whether a planted bug replaces a line of this excerpt."""
+    """Whether an injected bug replaces a line of this excerpt."""
     lines = {line for text in planted for line in re.findall(r'data-o="\d+">(.*?)\n</del>', text)}
     return any(f">{line}\n</" in node.astext() for line in lines if line.strip())

@@ -39,7 +39,7 @@ from weave.pages import words
 from weave.pages.words import N_, _
 from weave.sphinx_ext import base
 
-NAVIGATED = re.compile(r"chapters/.*|docs/(?:reference/)?[^/]+|docs/[^/]+/index")
+IN_NAVIGATION = re.compile(r"chapters/.*|docs/(?:reference/)?[^/]+|docs/[^/]+/index")
 ADDRESS = re.compile(r'(<(a|link|script|img)\b[^<>]*? (?:href|src)=")(?![a-z]+:|[#/])([^"#?]+)')
 API_PAGES = re.compile(r"^ +api/\S+\n", re.MULTILINE)  # in a toctree
 # The files in _static that differ from the English site's.
@@ -163,16 +163,16 @@ def _inventory(file: Path) -> dict[tuple[str, str], tuple[str, str]]:
 
 def localize_page(page: str, pagename: str, current: Edition) -> str:
     """Points links to untranslated files at the English site, and translates the theme's labels."""
-    own = {f"{name}.html" for name in (*current.pages, "search")}
-    own |= {"searchindex.js", *(f"_static/{name}" for name in EDITION_FILES)}
+    local_files = {f"{name}.html" for name in (*current.pages, "search")}
+    local_files |= {"searchindex.js", *(f"_static/{name}" for name in EDITION_FILES)}
     folder = posixpath.dirname(pagename)
 
     def redirect(found: re.Match[str]) -> str:
-        place = posixpath.normpath(posixpath.join(folder, found[3]))
-        if place in own:
+        path = posixpath.normpath(posixpath.join(folder, found[3]))
+        if path in local_files:
             return found[0]
         begin = found[1].replace("<a ", '<a hreflang="en" ', 1)
-        return begin + posixpath.relpath(f"/{place}", f"/{current.folder}/{folder}")
+        return begin + posixpath.relpath(f"/{path}", f"/{current.folder}/{folder}")
 
     page = ADDRESS.sub(redirect, page)
     page = BETWEEN_TAGS.sub(lambda found: _(found[1]) if found[1] else found[0], page)
@@ -219,7 +219,7 @@ class Messages(DummyBuilder):
         scenes: list[str] = []
         for docname in [*current.pages, *sorted(self.env.found_docs - set(current.pages))]:
             metadata = self.env.metadata[docname]
-            if docname in current.pages or NAVIGATED.fullmatch(docname):
+            if docname in current.pages or IN_NAVIGATION.fullmatch(docname):
                 name = docname if docname in current.pages else TITLES
                 found.setdefault(name, []).extend(metadata["messages"])
                 scenes += metadata["scenes"]

@@ -41,7 +41,7 @@ def package_of(path: str) -> str:
 
 
 def _row(name: Name, places: list[Place], address: Address) -> str:
-    """The name links to its best section. The other chapters follow as numbers."""
+    """Returns a list item: the name, linked to its best section, and the numbers of chapters."""
 
     def link(place: Place, text: str) -> str:
         return f'<a href="{address(place)}" title="{escape(place.heading)}">{text}</a>'
@@ -64,18 +64,18 @@ def _list(entries: dict[Name, list[Place]], names: list[Name], address: Address)
 def _by_file(
     entries: dict[Name, list[Place]], names: list[Name], address: Address
 ) -> Iterator[str]:
-    """The packages of the Raft library come first, as in the book."""
+    """Yields the HTML by package and file. The Raft library comes first, as in the book."""
     names = sorted(
         names, key=lambda n: (package_of(n.path)[:4] != "raft", package_of(n.path), n.path)
     )
-    packages = {p: list(some) for p, some in groupby(names, lambda name: package_of(name.path))}
+    packages = {p: list(group) for p, group in groupby(names, lambda name: package_of(name.path))}
     jumps = (f'<a href="#{nodes.make_id(package)}">{package}</a>' for package in packages)
     yield f'<nav class="etcd-packages">{" ".join(jumps)}</nav>'
     for package, declared in packages.items():
         yield f'<h3 id="{nodes.make_id(package)}">{package}</h3>'
-        for path, some in groupby(declared, lambda name: name.path):
+        for path, group in groupby(declared, lambda name: name.path):
             yield f'<h4><a href="{links.Link(path).url}">{posixpath.basename(path)}</a></h4>'
-            yield _list(entries, list(some), address)
+            yield _list(entries, list(group), address)
 
 
 def html(entries: dict[Name, list[Place]], group: str, address: Address) -> str:

@@ -110,7 +110,7 @@ def mentions(page: str, doctree: nodes.document, known: Mapping[str, Origin]) ->
     literals = list(doctree.findall(nodes.literal))
     linked = [_linked_names(literal, known) for literal in literals]
     # An unlinked name refers to the same symbol as the chapter's links with that name.
-    meanings = {text: n for names in linked for n in names for text in (n.short, n.text)}
+    linked_by_text = {text: n for names in linked for n in names for text in (n.short, n.text)}
     found: list[Mention] = []
     for literal, names in zip(literals, linked, strict=True):
         sections = [one for one in _ancestors(literal) if isinstance(one, nodes.section)]
@@ -120,12 +120,12 @@ def mentions(page: str, doctree: nodes.document, known: Mapping[str, Origin]) ->
         weight = IN_CALL_PATH if _is_in_call_path(literal) else LINKED
         if not names:
             text = " ".join(literal.astext().split())
-            name = meanings.get(text.removesuffix("()")) or name_of(text, known)
+            name = linked_by_text.get(text.removesuffix("()")) or name_of(text, known)
             if not name or "xref" in literal["classes"]:
                 continue
             names, weight = [name], NAMED
             if name.kind == "function" and "build-it" in anchors:
-                if text not in meanings:
+                if text not in linked_by_text:
                     continue  # one of our functions, which only shares its name with etcd's
                 weight = IN_OUR_CODE
         if any(isinstance(parent, nodes.entry) for parent in _ancestors(literal)):

@@ -22,10 +22,10 @@ class ExamQuestion(SphinxDirective):
 
     def run(self):
         name = self.arguments[0]
-        place = f"{self.env.docname}.rst:{self.lineno}"
+        location = f"{self.env.docname}.rst:{self.lineno}"
         try:
             question = exam.question(
-                name, self.options.get("chapters", ""), list(self.content), place
+                name, self.options.get("chapters", ""), list(self.content), location
             )
         except Refusal as refusal:
             raise self.error(str(refusal)) from None

@@ -53,6 +53,7 @@ def definitions(page: str) -> list[dict[str, Any]]:
 def _into_page(
     app: Sphinx, pagename: str, templatename: str, context: dict[str, Any], doctree: Any
 ) -> None:
+    """Writes the definitions, and adds the pop-up scripts to each page that uses a term."""
     body = context.get("body", "")
     if pagename == PAGE:
         file = Path(app.outdir, "_static", DEFINITIONS)

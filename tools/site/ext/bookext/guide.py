@@ -109,15 +109,16 @@ def labelled(tree: str, folder: str) -> str:
 def _into_page(
     app: Sphinx, pagename: str, templatename: str, context: dict[str, Any], doctree: Any
 ) -> None:
+    """Labels the sidebar's links, and passes the routes to the page template."""
     if tree := context.get("furo_navigation_tree"):
         context["furo_navigation_tree"] = labelled(tree, posixpath.dirname(pagename))
-    every = _routes()
-    context["routes"] = [(route.name, _(route.title)) for route in every]
-    context["is_on_a_route"] = any(pagename in route.pages for route in every)
+    all_routes = _routes()
+    context["routes"] = [(route.name, _(route.title)) for route in all_routes]
+    context["is_on_a_route"] = any(pagename in route.pages for route in all_routes)
     context["opens_a_part"] = any(pagename == part_page(part.number) for part in load().parts)
     if pagename == FORK:
         starts = []
-        for route in every:
+        for route in all_routes:
             page = route.pages[route.pages.index(FORK) + 1]
             title = app.env.titles[page].astext() if page in app.env.titles else ""
             starts.append((route, app.builder.get_relative_uri(pagename, page), title))

@@ -24,10 +24,10 @@ class Incident(SphinxDirective):
     option_spec = dict.fromkeys(incidents.OPTIONS, directives.unchanged_required)
 
     def run(self) -> list[nodes.Node]:
-        place = f"{self.env.docname}.rst:{self.lineno}"
+        origin = f"{self.env.docname}.rst:{self.lineno}"
         try:
             incident = incidents.incident(
-                self.arguments[0], self.options, list(self.content), place
+                self.arguments[0], self.options, list(self.content), origin
             )
         except Refusal as refusal:
             raise self.error(str(refusal)) from None
@@ -76,7 +76,7 @@ class IncidentTable(SphinxDirective):
 
     def run(self) -> list[nodes.Node]:
         try:
-            every = incidents.every()
+            listed = incidents.every()
         except Refusal as refusal:
             raise self.error(str(refusal)) from None
         for page in incidents.FOLDER.glob("*.rst"):
@@ -88,10 +88,10 @@ class IncidentTable(SphinxDirective):
                 words(self.state, f":doc:`/chapters/{each.chapter}`", self.lineno),
                 [nodes.Text(each.kind)],
             ]
-            for each in sorted(every, key=lambda each: order.index(each.chapter))
+            for each in sorted(listed, key=lambda each: order.index(each.chapter))
         ]
         table = base.table(["Incident", "Explained in", "Run"], rows)
-        return [_folded(f"The {len(every)} incidents by chapter", [table])]
+        return [_folded(f"The {len(listed)} incidents by chapter", [table])]
 
 
 def _folded(summary: str, children: list[nodes.Node]) -> nodes.Node:

@@ -8,7 +8,7 @@ from weave.pages.words import N_
 
 Point = tuple[int, int]
 Rectangle = tuple[int, int, int, int]  # left, top, width, height
-HEIGHT = 56  # of a component
+HEIGHT = 56  # the height of a component's box
 
 
 @dataclass(frozen=True)

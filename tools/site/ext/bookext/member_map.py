@@ -151,8 +151,8 @@ def _rect(box: Rectangle, radius: int, css: str) -> str:
 
 
 def _text(english: str, x: float, y: int, css: str, anchor: str = "middle") -> str:
-    place = f'x="{x:g}" y="{y}" text-anchor="{anchor}"'
-    return f'<text class="{css}" {place}>{escape(_(english))}</text>'
+    position = f'x="{x:g}" y="{y}" text-anchor="{anchor}"'
+    return f'<text class="{css}" {position}>{escape(_(english))}</text>'
 
 
 def _frame(title: str, box: Rectangle) -> str:

@@ -20,20 +20,20 @@ def rows(reading: bool) -> Iterator[tuple[str, str, str]]:
 
     Adjacent packages with the same purpose share a row.
     """
-    every: dict[str, needs.Need] = {}
+    by_name: dict[str, needs.Need] = {}
     for group in ("read", "deep", *needs.GROUPS):
         for need in needs.GROUPS[group]:
-            every.setdefault(need.name, need)
-    chosen = [need for need in every.values() if (need in needs.GROUPS["read"]) == reading]
-    for (use, without), some in groupby(chosen, lambda need: (need.use, need.without)):
-        same_use = list(some)
+            by_name.setdefault(need.name, need)
+    chosen = [need for need in by_name.values() if (need in needs.GROUPS["read"]) == reading]
+    for (use, without), grouped in groupby(chosen, lambda need: (need.use, need.without)):
+        same_use = list(grouped)
         purpose = " ".join([_sentence(use), *(need.why for need in same_use if need.why)])
         yield ", ".join(need.name for need in same_use), purpose, _sentence(without)
 
 
 def _sentence(text: str) -> str:
-    name = text.startswith(("raft", "canonical", "clang"))
-    return (text if name else text[0].upper() + text[1:]).replace("`", "``") + "."
+    keeps_case = text.startswith(("raft", "canonical", "clang"))
+    return (text if keeps_case else text[0].upper() + text[1:]).replace("`", "``") + "."
 
 
 class Needs(SphinxDirective):

@@ -4,9 +4,11 @@ from bookext.deck import promise
 
 
 def _into_page(app, pagename, templatename, context, doctree):
+    """Passes the next chapter's opening paragraph to the page template."""
     _, _, following = app.builder.relations.get(pagename) or (None, None, None)
     if following and pagename.startswith("chapters/"):
         found = promise(app.env.get_doctree(following))
+        # "onward" is the template's variable for the text of the preview.
         context["onward"] = found[0].astext() if found else ""
 
 

@@ -19,8 +19,8 @@ What is right, and how you know:
 
 def link(repository, page, commit):
     """The address of a new issue about a page."""
-    about = {"title": f"{page}: ", "body": BODY.format(page=page, commit=commit or "not known")}
-    return f"{repository}/issues/new?{urlencode(about)}"
+    query = {"title": f"{page}: ", "body": BODY.format(page=page, commit=commit or "not known")}
+    return f"{repository}/issues/new?{urlencode(query)}"
 
 
 def commit(root):
@@ -39,6 +39,7 @@ def _note_commit(app):
 
 
 def _into_page(app, pagename, templatename, context, doctree):
+    """Passes the link for reporting a mistake to the page template."""
     repository = app.config.book_repository.rstrip("/")
     context["report_mistake"] = (
         link(repository, pagename, app.env.book_commit) if repository else context["pathto"](ERRATA)

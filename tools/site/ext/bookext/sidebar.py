@@ -16,12 +16,12 @@ BOX = re.compile(r'(<input )(class="toctree-checkbox")')
 def marked(tree, uri):
     """Marks the page at `uri` and its ancestors as current, as Sphinx and Furo do."""
     link = f'<a class="reference internal" href="{uri}"'
-    here = tree.find(link)
-    if here < 0:
+    position = tree.find(link)
+    if position < 0:
         return tree
     tree = tree.replace(link, '<a class="current reference internal" href="#"', 1)
     branches: list[re.Match] = []
-    for found in BRANCH.finditer(tree, 0, here):
+    for found in BRANCH.finditer(tree, 0, position):
         if found[1]:
             branches.pop()
         else:
@@ -45,16 +45,16 @@ def _current(found, last):
 
 def setup(app):
     @lru_cache
-    def of_folder(folder):
+    def folder_tree(folder):
         return app.builder._get_local_toctree(
             join(folder, NO_PAGE), collapse=False, titles_only=True, maxdepth=-1, includehidden=True
         )
 
     def resolved(app, doctree, docname):
-        of_folder(dirname(docname))  # fills the cache before Sphinx forks its writers
+        folder_tree(dirname(docname))  # fills the cache before Sphinx forks its writers
 
     def unmarked(app, pagename, templatename, context, doctree):
-        context["toctree"] = lambda **options: of_folder(dirname(pagename))
+        context["toctree"] = lambda **options: folder_tree(dirname(pagename))
 
     def mark(app, pagename, templatename, context, doctree):
         if tree := context.get("furo_navigation_tree"):

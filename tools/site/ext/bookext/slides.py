@@ -21,7 +21,7 @@ SLIDE_SHEETS = ("slides/colours.css", "slides/slides.css")
 SCRIPTS = ("reveal/reveal.js", "reveal/notes.js", "slides/slides.js")
 WINDOW = 355  # the height of a picture on one slide, in SVG units; more would be too small to read
 QUESTION_LINE = 22  # units that each line of a scene's question takes from that height
-LINE_CHARACTERS = 95  # of a question or a lead sentence
+LINE_CHARACTERS = 95  # characters per line of a question or a lead sentence
 SCALE = 1.5
 OVERHANG = 12  # SVG units by which an arrow's label may extend into the next row, which is faded
 ROW = re.compile(r'<rect x="[\d.]+" y="([\d.]+)" [^>]*class="hit"')
@@ -36,7 +36,7 @@ ARIA_ATTRIBUTES = re.compile(r' tabindex="0" role="img" aria-label="[^"]*"')
 LOCAL = re.compile(r'(<a [^>]*?href=")(?!https?:|\.\./)')
 CODE = re.compile(r"<pre[^>]*>(.*)</pre>", re.DOTALL)
 TAGS = re.compile(r"<[^>]+>")
-EXCERPTS = re.compile(r"^body,\n.*?^}\n", re.DOTALL | re.MULTILINE)  # their colours, in book.css
+EXCERPT_COLOURS = re.compile(r"^body,\n.*?^}\n", re.DOTALL | re.MULTILINE)  # in book.css
 
 
 def library(srcdir):
@@ -125,12 +125,12 @@ class Writer:
             more = end < height
             overhang = OVERHANG * (more and end != pause)
             body = _window(f"{ident}-rows", begin, width, end - begin + overhang, more)
-            words = f'role="img" aria-label="{escape(figure["alt"])}"'
+            aria = f'role="img" aria-label="{escape(figure["alt"])}"'
             # A scene's title states its outcome, so it appears only after the prediction.
             title = "What happens next?" if question and end <= pause else escape(scene.title)
             found.append(
                 f'<section class="s-scene"><h2><a href="#{playable}">{title}</a></h2>'
-                f"{lead}<div {words}>{head}{body}</div>{notes}</section>"
+                f"{lead}<div {aria}>{head}{body}</div>{notes}</section>"
             )
         return "".join(found)
 
@@ -138,12 +138,12 @@ class Writer:
 def windows(rows, height, window=WINDOW):
     """Splits a picture's height into nearly equal ranges, without cutting through a row."""
     begin, found = rows[0] - 8, []
-    for left in range(math.ceil((height - begin) / window), 0, -1):
-        target = begin + (height - begin) / left
+    for remaining in range(math.ceil((height - begin) / window), 0, -1):
+        target = begin + (height - begin) / remaining
         later_rows = [row for row in rows if row > begin + 8]
         end = (
             min(later_rows, key=lambda row: abs(row - target))
-            if left > 1 and later_rows
+            if remaining > 1 and later_rows
             else height
         )
         found.append((begin, end))
@@ -240,7 +240,7 @@ def copy_assets(app):
 
 
 def _colours(srcdir):
-    pages = (Path(srcdir) / "tools" / "site" / "static" / "book.css").read_text(encoding="utf-8")
+    css = (Path(srcdir) / "tools" / "site" / "static" / "book.css").read_text(encoding="utf-8")
     options = theme.furo_options()
     light, dark = (
         "".join(f"--{name}:{value};" for name, value in options[f"{scheme}_css_variables"].items())
@@ -249,7 +249,7 @@ def _colours(srcdir):
     return (
         f'body{{{light}}}body[data-theme="dark"]{{{dark}}}'
         f'@media(prefers-color-scheme:dark){{body:not([data-theme="light"]){{{dark}}}}}\n'
-        + EXCERPTS.findall(pages)[0]
+        + EXCERPT_COLOURS.findall(css)[0]
     )
 
 

@@ -42,7 +42,7 @@ class Minutes(SphinxDirective):
             )
         else:
             text = _("**{lecture} minutes** of lecture, {lab} of lab.", lecture=lecture, lab=lab)
-        whole = own(self.state, f"{text} {_(ESTIMATED)}", self.lineno)
+        summary = own(self.state, f"{text} {_(ESTIMATED)}", self.lineno)
         parts = [
             make(
                 "li",
@@ -52,7 +52,7 @@ class Minutes(SphinxDirective):
             )
             for row in rows
         ]
-        return [make("p", *whole), make("ul", *parts, class_="minutes")]
+        return [make("p", *summary), make("ul", *parts, class_="minutes")]
 
     def words(self, text):
         return words(self.state, text, self.lineno, "a part of a lecture")
@@ -129,8 +129,8 @@ class Syllabus(SphinxDirective):
             columns.append((week.lecture, self.reading(week.row, earlier), week.lab, week.project))
             earlier.update(week.row.read)
             body += _row([str(number), [*self.subject(week), *note], *map(_hours, columns[-1])])
-        together = [nodes.paragraph("", "", nodes.strong("", "Together"))]
-        body += _row(["", together, *(_hours(sum(column)) for column in zip(*columns))])
+        total_label = [nodes.paragraph("", "", nodes.strong("", "Together"))]
+        body += _row(["", total_label, *(_hours(sum(column)) for column in zip(*columns))])
         group += body
         return nodes.table("", group, classes=["syllabus"])
 

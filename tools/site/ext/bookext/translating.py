@@ -103,9 +103,12 @@ class Translate(SphinxTransform):
                 node["english"] = entry.english  # the original of a glossary term
         elif self.can_show_both(node) and self.has_valid_links(entry):
             note = nodes.inline("", _("The English has changed since this was translated:"))
-            now = nodes.inline("", "", *english, classes=[ENGLISH])
-            today = nodes.inline("", "", note, nodes.Text(" "), now, classes=["english-today"])
-            self.mark(node, [*self.parsed(node, entry.translation), today], ["older"])
+            english_text = nodes.inline("", "", *english, classes=[ENGLISH])
+            update = nodes.inline(
+                "", "", note, nodes.Text(" "), english_text, classes=["english-today"]
+            )
+            # The class "older" marks an outdated translation, and "english-today" the current text.
+            self.mark(node, [*self.parsed(node, entry.translation), update], ["older"])
         else:
             self.mark(node, english, ["untranslated", ENGLISH])
             node += index

@@ -58,8 +58,8 @@ def offers(app: Sphinx, directive: base.WeaveDirective, excerpt: Excerpt) -> lis
                 link=f"{page}#exercise-{exercise.path.name}",
                 name=name,
             )
-            words = own(directive.state, text, directive.lineno)
-            found.append(make("p", *words, class_="b-yours try-first"))
+            content = own(directive.state, text, directive.lineno)
+            found.append(make("p", *content, class_="b-yours try-first"))
     return found
 
 
