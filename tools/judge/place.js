@@ -6,7 +6,7 @@ export const TOO_DEEP = N_("stack overflow");
 // A function that appears this often in the backtrace indicates a stack overflow.
 const OVERFLOW_FRAMES = 16;
 // Frames to skip: library functions, the test body, and the crash handler.
-const SKIPPED_FRAMES = /^(\?\?|_|(\S+ )?(std|__gnu_cxx|testing)::|(main|fell)$)|::TestBody$/;
+const SKIPPED_FRAMES = /^(\?\?|_|(\S+ )?(std|__gnu_cxx|testing)::|(main|onSignal)$)|::TestBody$/;
 
 /** Describes the crash `fell` and its function. `calls` is the backtrace, innermost call first. */
 export function fellIn(fell, calls) {

@@ -18,6 +18,7 @@ constexpr int kFrames = 64;
 constexpr std::uintptr_t kNullPageBytes = 4096;
 
 std::uintptr_t base = 0;  // the program's load address
+pid_t testProcess = 0;
 // The handler needs its own stack, because the crash may be a stack overflow.
 alignas(16) std::array<char, 256 * 1024> signalStack;
 
@@ -38,6 +39,8 @@ std::uintptr_t programCounter([[maybe_unused]] void* context) {
 }
 
 void onSignal(int number, siginfo_t* info, void* context) {
+  // The output of a death test's child process is part of that test's result.
+  if (getpid() != testProcess) return static_cast<void>(raise(number));
   const auto address = reinterpret_cast<std::uintptr_t>(info->si_addr);
   if (number == SIGSEGV && info->si_code == SEGV_MAPERR && address < kNullPageBytes) {
     dprintf(STDERR_FILENO, "\nfell on a null pointer\n");
@@ -57,6 +60,7 @@ void onSignal(int number, siginfo_t* info, void* context) {
 }
 
 [[gnu::constructor]] void installHandler() {
+  testProcess = getpid();
   dl_iterate_phdr(firstObject, nullptr);
   std::array<void*, 1> first{};
   backtrace(first.data(), 1);  // loads the unwinder, which is unsafe in a handler
