@@ -30,6 +30,7 @@ LAYOUT_REMEDY = (
     "allowed here; run `sudo sysctl vm.mmap_rnd_bits=28`, on the host if this is a container"
 )
 NO_PTRACE = "LeakSanitizer has encountered a fatal error"
+SHARD_BYTES, MAX_SHARDS = 10_000_000, 4  # a test program gets one more shard for each 10 MB
 STRESS_RUNS = 10
 FUZZ_RUNS = 200_000
 FUZZ_SECONDS = 8  # and then no more, unless the check is asked for by name
@@ -84,11 +85,21 @@ def _tested(
     env: dict[str, str] | None = None,
     prefix: tuple[str, ...] = (),
 ) -> Outcome:
-    """Whole test programs, a process each: one takes longer to start than most of its tests take.
-    What a sanitizer reports ends the program, and is one failure."""
+    """Runs the test programs, largest first, and splits the large ones into GoogleTest shards.
+    A process runs many tests, because it takes longer to start than most tests take. A sanitizer's
+    report ends the process, and is one failure."""
+    sizes = {program: (where / program).stat().st_size for program in programs}
+    shards = [
+        (program, index, count)
+        for program in sorted(programs, key=lambda program: -sizes[program])
+        for count in [min(MAX_SHARDS, 1 + sizes[program] // SHARD_BYTES)]
+        for index in range(count)
+    ]
 
-    def one(program: str) -> Outcome:
-        report = _report(f"{name}-{program}")
+    def one(shard: tuple[str, int, int]) -> Outcome:
+        program, index, count = shard
+        report = _report(f"{name}-{program}-{index}")
+        sharding = {"GTEST_TOTAL_SHARDS": str(count), "GTEST_SHARD_INDEX": str(index)}
         done = process.run(
             [
                 *prefix,
@@ -97,15 +108,16 @@ def _tested(
                 "--gtest_brief=1",
                 f"--gtest_output=xml:{report}",
             ],
-            env=peer_scenarios() | (env or {}),
+            env=peer_scenarios() | sharding | (env or {}),
             timeout=1500,
         )
         outcome = of_junit(report, done)
         outcome.log = f"$ {program}\n{outcome.log}"
         return outcome
 
-    with ThreadPoolExecutor(cmake.JOBS) as pool:
-        outcomes = list(pool.map(one, programs))
+    # The tests of servers spend more than half of their time waiting for timeouts.
+    with ThreadPoolExecutor(2 * cmake.JOBS) as pool:
+        outcomes = list(pool.map(one, shards))
     return Outcome(
         sum(o.passed for o in outcomes),
         sum(o.failed for o in outcomes),

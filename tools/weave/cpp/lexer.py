@@ -9,12 +9,13 @@ from __future__ import annotations
 import re
 
 TOKEN = re.compile(
-    r"(?P<line>//[^\n]*)"
+    r"(?=[/\"'uULR])"  # rejects most positions without trying each alternative
+    r"(?:(?P<line>//[^\n]*)"
     r"|(?P<block>/\*.*?\*/)"
     r'|(?P<raw>(?:u8|[uUL])?R"(?P<d>[^()\\\s]{0,16})\(.*?\)(?P=d)")'
     r"|(?P<sep>(?<=[0-9a-fA-F])'(?=[0-9a-fA-F]))"
     r'|(?P<string>"(?:[^"\\\n]|\\.)*")'
-    r"|(?P<char>'(?:[^'\\\n]|\\.)+')",
+    r"|(?P<char>'(?:[^'\\\n]|\\.)+'))",
     re.DOTALL,
 )
 TEST = re.compile(r"^(TEST|TEST_F|TEST_P|TYPED_TEST|EXPLORE|EXPLORE_F)\(\s*(\w+)\s*,\s*(\w+)\s*\)")

@@ -56,6 +56,7 @@ INCLUDE = re.compile(r'^\s*#\s*include\s*[<"]([^>"]+)[>"]', re.MULTILINE)
 NAME = re.compile(r"\bstd::(\w+)")
 
 
+@cache
 def headers_of(name: str) -> list[str]:
     return [header for header, names in PROVIDES.items() if name in names.split()]
 

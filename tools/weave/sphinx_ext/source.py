@@ -145,7 +145,7 @@ def archive(stage: Stage) -> bytes:
 def _packed(stage: Stage, files: list[tuple[str, str]]) -> bytes:
     """The same bytes for the same text."""
     raw = io.BytesIO()
-    with gzip.GzipFile(fileobj=raw, mode="wb", mtime=0) as packed:
+    with gzip.GzipFile(fileobj=raw, mode="wb", compresslevel=6, mtime=0) as packed:
         with tarfile.open(
             fileobj=cast(IO[bytes], packed), mode="w", format=tarfile.USTAR_FORMAT
         ) as tar:
