@@ -274,19 +274,19 @@ def _with_names(*options: str) -> str:
     return ":".join([*options, *([f"external_symbolizer_path={found}"] if found else [])])
 
 
-def _sanitized(tree: Path, targets: tuple[str, ...]) -> str:
-    """Builds with both sanitizers, and for the fuzzers, too: so they share their objects. What went
-    wrong, or nothing."""
+def _sanitized(where: Path, targets: tuple[str, ...], fuzzers: bool = False) -> str:
+    """Builds with both sanitizers, and returns the errors, if any. The fuzzers have their own
+    build, because their instrumentation would slow down the tests in every CI run."""
     found = [name for name in _clangs() if _has_runtime(name, "asan")]
     return _built(
-        tree,
-        tree / "t-asan",
+        where.parent,
+        where,
         strict=bool(found),
-        compiler=found[0] if found else "",
+        compiler=fuzzing_compiler() if fuzzers else next(iter(found), ""),
         targets=targets,
         sanitize="address,undefined",
         flags=f"-O0 {TRACED}",
-        fuzz=bool(found) and _has_runtime(found[0], "fuzzer"),
+        fuzz=fuzzers,
     )
 
 
@@ -298,7 +298,7 @@ def asan(_: Context) -> Outcome:
     found = [name for name in _clangs() if _has_runtime(name, "asan")]
     tree = stage_tree()
     where = tree / "t-asan"
-    if complaint := _sanitized(tree, (TESTS,)):
+    if complaint := _sanitized(where, (TESTS,)):
         return broken(complaint)
     env = SHORT | {"UBSAN_OPTIONS": "print_stacktrace=1"}
     env["ASAN_OPTIONS"] = _with_names("detect_leaks=1")
@@ -322,11 +322,11 @@ def fuzz(context: Context) -> Outcome:
         return Outcome(skipped=NO_FUZZER)
     tree = stage_tree()
     fuzzers = [path.stem for path in sorted(tree.glob("code/**/*_fuzz.cpp"))]
-    if complaint := _sanitized(tree, tuple(fuzzers)):
+    if complaint := _sanitized(tree / "t-fuzz", tuple(fuzzers), fuzzers=True):
         return broken(complaint)
     outcome = Outcome()
     for name in fuzzers:
-        one = run_fuzzer(tree / "t-asan" / name, context)
+        one = run_fuzzer(tree / "t-fuzz" / name, context)
         outcome.log += one.log
         outcome.passed += one.passed
         outcome.failed += one.failed

@@ -232,7 +232,6 @@ def _of_the_node(stages: list[str]) -> list[Check]:
             "the parsers of messages, streams, files and text survive fuzzing",
             code.fuzz,
             TREE + WEAVE,
-            needs=("asan",),
             tools="sanitizers",
         ),
         _deep(
