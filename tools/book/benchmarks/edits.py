@@ -26,7 +26,7 @@ IN_TERMINAL, IN_PAGE = "10 s", "20 s"
 
 def table(site: Path, chosen: Sequence[Exercise] = ()) -> list[str]:
     """Measures the chosen steps, or all of them, in the terminal and in the built `site`."""
-    chosen = chosen or steps.all_of()
+    chosen = chosen or steps.all_steps()
     step_check.prepare()
     step_check.judge(chosen[0], steps.starter(chosen[0]))  # compiles the glue, once per clone
     rows = [(steps.milestone(s), "terminal", "-", *_in_terminal(s), IN_TERMINAL) for s in chosen]

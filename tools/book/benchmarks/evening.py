@@ -8,7 +8,7 @@ from book.exercises import step_programs, steps
 
 
 def table() -> list[str]:
-    last, folder = steps.all_of()[-1].step, step_programs.BUILD_DIR / "costs"
+    last, folder = steps.all_steps()[-1].step, step_programs.BUILD_DIR / "costs"
     step_programs.write_sources(folder, steps.solution(last), glue=["costs.cpp"])
     done = step_programs.build(folder, last)
     if done.ok:

@@ -35,7 +35,7 @@ def build() -> Programs:
     with terminal.Step("Building etcd, its client and raftetcd") as step:
         load = build_load()
         try:
-            etcd = Path(etcds.of_go(CURRENT_ETCD))
+            etcd = Path(etcds.build_from_source(CURRENT_ETCD))
         except peers.Absent as reason:
             raise Refusal(f"etcd {CURRENT_ETCD} cannot be built: {reason}", GO_REMEDY) from None
         return Programs(load, etcd, members.program("raftetcd", step.at))

@@ -22,7 +22,7 @@ def table() -> list[str]:
     rows = [["node", "runs", "steps", "wall s", "CPU s"]]
     with tempfile.TemporaryDirectory() as folder:
         with terminal.Step("Building raftcheck and the tutorial's node") as step:
-            raftcheck = program.build(tell=step.at)
+            raftcheck = program.build(on_progress=step.at)
             finished = _finished_tutorial(Path(folder))
         nodes: dict[str, list[str | Path]] = {
             "C++ (the finished tutorial)": finished,
@@ -41,7 +41,7 @@ def table() -> list[str]:
 
 
 def _finished_tutorial(folder: Path) -> list[str | Path]:
-    last = steps.all_of()[-1]
+    last = steps.all_steps()[-1]
     step_programs.write_sources(folder, steps.solution(last.step))
     if not (done := step_programs.build(folder, last.step)).ok:
         raise Refusal(

@@ -9,7 +9,7 @@ from pathlib import Path
 
 from book.checks import pages, player, subreaper
 from book.checks.outcome import Check, Context, Depth, Outcome, broken, counted
-from book.checks.places import BOOK, DRAWS, PACKAGES, PLAYS
+from book.checks.places import BOOK, DRAWING, PACKAGES, PLAYER
 from book.common import process
 from book.common.paths import PAGE_COMPILER, ROOT
 from book.exercises import page, steps
@@ -20,24 +20,24 @@ IN_BROWSER = ROOT / "tools" / "site" / "pages_test"
 
 
 def checks() -> list[Check]:
-    in_page = ("exercises/evening", "tools/raftcheck/core", "tools/book/wasm", *PLAYS)
+    in_page = ("exercises/evening", "tools/raftcheck/core", "tools/book/wasm", *PLAYER)
     return [
         Check(
             "failure-page",
             "raftcheck's page is current, and plays traces under Node and in Chromium",
-            failure,
+            check_failure_page,
             (
-                *("tools/raftcheck/page", "tools/book/wasm", "tools/site/static", *PLAYS),
+                *("tools/raftcheck/page", "tools/book/wasm", "tools/site/static", *PLAYER),
                 *("tools/site/pages_test", "diagrams/traces", "exercises/evening", *PACKAGES),
             ),
             quick=False,
             tools="tools",
-            own=("tools/raftcheck/page", "tools/site/play/js/animation", *DRAWS),
+            own=("tools/raftcheck/page", "tools/site/play/js/animation", *DRAWING),
         ),
         Check(
             "evening-compiled",
             "the page's compiler and raftcheck give each step of the tutorial the right result",
-            evening_steps,
+            check_evening_steps,
             (*in_page, "code", *PACKAGES),
             depth=Depth.ALL,
             quick=False,
@@ -47,7 +47,7 @@ def checks() -> list[Check]:
         Check(
             "evening-pages",
             "a reader can do the tutorial in Chromium and in Firefox",
-            evening_pages,
+            check_evening_pages,
             BOOK,
             depth=Depth.ALL,
             quick=False,
@@ -57,7 +57,7 @@ def checks() -> list[Check]:
     ]
 
 
-def failure(context: Context) -> Outcome:
+def check_failure_page(context: Context) -> Outcome:
     """The committed page is current, and plays traces under Node and in Chromium."""
     if why := bundle.absent():
         return Outcome(skipped=why)
@@ -72,28 +72,28 @@ def failure(context: Context) -> Outcome:
     command = subreaper.around(["node", IN_BROWSER / "failure_page.mjs"])
     done = process.run(command, cwd=ROOT, timeout=600, env=environment())
     passed, failed = counted(done.output) or (0, 1)
-    return _together(_under_node("animation", 300), Outcome(passed, failed, done.output))
+    return _combine_outcomes(_under_node("animation", 300), Outcome(passed, failed, done.output))
 
 
-def evening_steps(_: Context) -> Outcome:
+def check_evening_steps(_: Context) -> Outcome:
     """Every starter, solution and mistake of the tutorial, with the page's compiler and tester."""
-    if why := products.absent("evening"):
+    if why := products.missing_tools("evening"):
         return Outcome(skipped=why)
     for name in ("compiler", "evening"):
         products.make(name)
-    cases = [page.data(step) | {"mutants": steps.mutants(step)} for step in steps.all_of()]
+    cases = [page.data(step) | {"mutants": steps.mutants(step)} for step in steps.all_steps()]
     with tempfile.TemporaryDirectory(prefix="book-") as scratch:
         file = Path(scratch, "steps.json")
         file.write_text(json.dumps(cases), encoding="utf-8")
         return _under_node("evening", 3000, BOOK_CASES=str(file), BOOK_COMPILER=str(PAGE_COMPILER))
 
 
-def evening_pages(_: Context) -> Outcome:
+def check_evening_pages(_: Context) -> Outcome:
     """Works through the tutorial as a reader would, in Chromium and in Firefox."""
-    if why := products.absent("evening"):
+    if why := products.missing_tools("evening"):
         return Outcome(skipped=why)
     pages.ensure_products("scripts", "compiler", "evening")
-    return _together(
+    return _combine_outcomes(
         pages.driven("evening.mjs", chromium(), "playwright-core", 2400),
         pages.driven("firefox.mjs", "firefox-esr", "ws", 2400, "tutorial"),
     )
@@ -105,7 +105,7 @@ def _under_node(folder: str, seconds: float, **env: str) -> Outcome:
     return player.judged(process.run(command, cwd=ROOT, timeout=seconds, env=env))
 
 
-def _together(*outcomes: Outcome) -> Outcome:
+def _combine_outcomes(*outcomes: Outcome) -> Outcome:
     """Adds up outcomes. The total counts as skipped if one was skipped and none failed."""
     failed = sum(outcome.failed for outcome in outcomes)
     skipped = "" if failed else "; ".join(each.skipped for each in outcomes if each.skipped)

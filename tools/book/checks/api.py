@@ -25,10 +25,12 @@ def check(_: Context) -> Outcome:
     etcd, etcdctl = found
     raftetcd, replay = code.program("raftetcd"), code.program("replay")
     outcome = Outcome()
-    versions = [Etcd(cluster.DEBIANS, etcd, etcdctl, etcdctl)]
-    for version in etcds.LATER:
+    versions = [Etcd(cluster.DEBIAN_VERSION, etcd, etcdctl, etcdctl)]
+    for version in etcds.GO_MOD_FILES:
         try:
-            versions.append(Etcd(version, etcds.of_go(version), etcdctl, etcds.tool("etcdutl")))
+            versions.append(
+                Etcd(version, etcds.build_from_source(version), etcdctl, etcds.tool("etcdutl"))
+            )
         except peers.Absent as reason:
             outcome.log += f"skipped: no etcd {version}: {reason}\n"
     for seed, each in enumerate(versions, 1):
@@ -46,10 +48,10 @@ def check(_: Context) -> Outcome:
         outcome.failed += len(missing)
         outcome.log += "".join(f"etcd {each.version}: {text}\n" for text in missing)
         for name, scenario in stories.items():
-            wrong = comparison.differences(scenario)
-            outcome.passed += not wrong
-            outcome.failed += len(wrong)
-            outcome.log += "".join(f"etcd {each.version}, {name}: {text}\n" for text in wrong)
+            problems = comparison.differences(scenario)
+            outcome.passed += not problems
+            outcome.failed += len(problems)
+            outcome.log += "".join(f"etcd {each.version}, {name}: {text}\n" for text in problems)
     return outcome
 
 
@@ -57,13 +59,13 @@ def clients_check(context: Context) -> Outcome:
     outcome, raftetcd = Outcome(), code.program("raftetcd")
     for name, fetch in (libraries.ALL if context.named else libraries.QUICK_TO_FETCH).items():
         try:
-            wrong = comparison.differences(partial(libraries.differences, fetch(), raftetcd))
+            problems = comparison.differences(partial(libraries.differences, fetch(), raftetcd))
         except peers.Absent as reason:
             outcome.log += f"skipped: {name} is unavailable: {reason}\n"
             continue
-        outcome.passed += not wrong
-        outcome.failed += len(wrong)
-        outcome.log += "".join(f"{name}: {text}\n" for text in wrong)
+        outcome.passed += not problems
+        outcome.failed += len(problems)
+        outcome.log += "".join(f"{name}: {text}\n" for text in problems)
     if not outcome.passed and not outcome.failed:
         return Outcome(skipped="no registry can be reached", log=outcome.log)
     return outcome
@@ -71,10 +73,10 @@ def clients_check(context: Context) -> Outcome:
 
 def faults_check(_: Context) -> Outcome:
     system = endurance.raftetcd_system(code.program("raftetcd"))
-    judge = code.program("linearizable")
-    with endurance.fault_rounds(system, ("kill", "pause", "wipe"), 1, judge) as run_round:
+    checker = code.program("linearizable")
+    with endurance.fault_rounds(system, ("kill", "pause", "wipe"), 1, checker) as run_round:
         report = run_round()
-    problems = [*report.wrong, *([] if report.acknowledged else ["no write succeeded"])]
+    problems = [*report.violations, *([] if report.acknowledged else ["no write succeeded"])]
     problems += [f"no {name}" for name in ("events", "keep-alives") if not report.counts[name]]
     return Outcome(
         0 if problems else report.injections, len(problems), "\n".join([report.line(), *problems])

@@ -11,7 +11,7 @@ from pathlib import Path
 
 from book.checks import emulation
 from book.checks.code import SHORT
-from book.checks.emulation import CLANG, PLACE, QEMU, TOOLCHAIN, TRIPLE
+from book.checks.emulation import BUILD_DIR, CLANG, QEMU, TOOLCHAIN, TRIPLE
 from book.checks.outcome import Context, Outcome, broken, of_junit
 from book.common import process
 from book.common.paths import EXERCISES
@@ -25,7 +25,7 @@ from book.raftcheck import program
 from weave.lint.rooms import PURE
 
 # One exercise of each kind that has compiled code, and both kinds of whole program.
-HANDED_OUT = (
+HANDOUT_EXERCISES = (
     "channels/the-other-half",  # Fill, with threads and atomic operations
     "entries-and-messages/two-bytes",  # Hunt
     "entries-and-messages/wrong-readers",  # Kill
@@ -38,7 +38,7 @@ FLAGS = f"-O0 --target={TRIPLE}"  # other flags than the native ones get other p
 
 
 def check(_: Context) -> Outcome:
-    if why := emulation.absent():
+    if why := emulation.unavailable_reason():
         return Outcome(skipped=why)
     try:
         emulation.prepare()
@@ -52,17 +52,17 @@ def check(_: Context) -> Outcome:
 
 def unit_tests() -> Iterator[Outcome]:
     tree = stage_tree()
-    where, programs = tree / "arm64", [f"{module}_test" for module in PURE]
-    done = cmake.configure(tree, where, compiler=CLANG, toolchain=str(TOOLCHAIN), flags=FLAGS)
+    build_dir, programs = tree / "arm64", [f"{module}_test" for module in PURE]
+    done = cmake.configure(tree, build_dir, compiler=CLANG, toolchain=str(TOOLCHAIN), flags=FLAGS)
     if done.ok:
-        done = cmake.build(where, programs)
+        done = cmake.build(build_dir, programs)
     if not done.ok:
         raise Refusal(f"the tests do not build for arm64:\n{cmake.complaints(done.output)[-3000:]}")
     for name in programs:
-        report = where / f"{name}.xml"
+        report = build_dir / f"{name}.xml"
         report.unlink(missing_ok=True)
-        command = [*QEMU, str(where / name), "--gtest_brief=1", f"--gtest_output=xml:{report}"]
-        outcome = of_junit(report, process.run(command, cwd=where, env=SHORT, timeout=3000))
+        command = [*QEMU, str(build_dir / name), "--gtest_brief=1", f"--gtest_output=xml:{report}"]
+        outcome = of_junit(report, process.run(command, cwd=build_dir, env=SHORT, timeout=3000))
         outcome.log = f"$ {name}\n{outcome.log}"
         yield outcome
 
@@ -73,7 +73,7 @@ def raftcheck(scratch: Path) -> Iterator[Outcome]:
     machines: dict[str, tuple[list[str], dict[str, str]]] = {
         "native": ([str(program.build())], {}),
         "arm64": (
-            [*QEMU, str(program.build(place=PLACE / "raftcheck", options=options))],
+            [*QEMU, str(program.build(path=BUILD_DIR / "raftcheck", options=options))],
             emulation.environment(),
         ),
     }
@@ -82,7 +82,7 @@ def raftcheck(scratch: Path) -> Iterator[Outcome]:
         emulation.run(["make", "-C", scratch / name, f"CXX={CLANG}", "CXXFLAGS=-std=c++20"], env)
         for file in ("tests/raft.py", "starters/python/glue.py"):
             shutil.copy(program.SOURCE / file, scratch / name)
-    for what, code, arguments in (
+    for label, code, arguments in (
         ("a correct node", 0, ["--", sys.executable, "raft.py"]),
         ("the C++ starter", 1, ["--until", "store", "--", "./raft"]),
     ):
@@ -96,28 +96,28 @@ def raftcheck(scratch: Path) -> Iterator[Outcome]:
             machines["arm64"][0][-1], machines["native"][0][0]
         )
         same = native.code == emulated.code == code and native.output == emulated_output
-        yield _outcome(same, f"raftcheck with {what}", f"{native.output}\n{emulated.output}")
+        yield _outcome(same, f"raftcheck with {label}", f"{native.output}\n{emulated.output}")
 
 
 def handouts(scratch: Path) -> Iterator[Outcome]:
     """On arm64, ./check rejects each starter for the expected reason, and accepts each solution."""
-    for name in HANDED_OUT:
+    for name in HANDOUT_EXERCISES:
         exercise, course = model.load(EXERCISES / name), scratch / "course.toml"
         sheet = scratch / name.replace("/", ".")
         course.write_text(f'[[exercise]]\nid = "{name}"\n', encoding="utf-8")
         handout.write(course, sheet, lambda *_: None)
         if (whole := sheet / name / GIVEN / "aarch64" / prepared.PROGRAM).exists():
             emulation.wrap(whole)
-        for what, files, code, expected in (
+        for label, files, code, expected in (
             ("the starter", workspace.starter(exercise), 1, CRASHES.get(name, exercise.fails_with)),
             ("the solution", solutions.solution(exercise), 0, "✓"),
         ):
             workspace.write(sheet / name, files)
             done = process.run([sheet / "check", name], env=emulation.environment(), timeout=1800)
             is_right = done.code == code and bool(re.search(expected, done.output))
-            yield _outcome(is_right, f"./check {name} with {what}", done.output)
+            yield _outcome(is_right, f"./check {name} with {label}", done.output)
         shutil.rmtree(sheet)
 
 
-def _outcome(is_right: bool, what: str, output: str) -> Outcome:
-    return Outcome(1, 0, f"ok {what}") if is_right else Outcome(0, 1, f"FAILED {what}\n{output}")
+def _outcome(is_right: bool, label: str, output: str) -> Outcome:
+    return Outcome(1, 0, f"ok {label}") if is_right else Outcome(0, 1, f"FAILED {label}\n{output}")

@@ -25,11 +25,11 @@ from weave.digests import digest
 from weave.files import write_if_changed
 
 FORMAT = "1"
-HERE = BUILD / "test" / "verdicts"
-SHARED = CACHE / "verdicts"
+LOCAL_DIR = BUILD / "test" / "verdicts"
+SHARED_DIR = CACHE / "verdicts"
 MAX_AGE_SECONDS = 30 * 86400  # seconds until a stored result expires
 
-_texts: dict[tuple[Path, int, int], str] = {}  # file digests, by path, mtime and size
+_file_digests: dict[tuple[Path, int, int], str] = {}  # file digests, by path, mtime and size
 
 
 def keys(check: Check) -> Iterator[str]:
@@ -41,13 +41,13 @@ def keys(check: Check) -> Iterator[str]:
         yield digest(*named, *check.counts())
 
 
-def _read(places: tuple[str, ...]) -> Iterator[str]:
-    for path in sources.files(places):
+def _read(paths: tuple[str, ...]) -> Iterator[str]:
+    for path in sources.files(paths):
         stat = path.stat()
         known = (path, stat.st_mtime_ns, stat.st_size)
-        if known not in _texts:
-            _texts[known] = digest(path.read_bytes())
-        yield f"{path.relative_to(ROOT)} {_texts[known]}"
+        if known not in _file_digests:
+            _file_digests[known] = digest(path.read_bytes())
+        yield f"{path.relative_to(ROOT)} {_file_digests[known]}"
 
 
 def _code_digest(check: Check) -> str:
@@ -59,43 +59,43 @@ def _code_digest(check: Check) -> str:
     return digest(arguments, modules.digest_of(module.__name__ if module else ""))
 
 
-def known(check: Check, shared: bool = True) -> Outcome | None:
+def lookup(check: Check, shared: bool = True) -> Outcome | None:
     """The stored passing result for the check's current inputs. Without `shared`, only results
     from this clone count."""
     for key in keys(check):
-        for place in (HERE, SHARED) if shared else (HERE,):
+        for directory in (LOCAL_DIR, SHARED_DIR) if shared else (LOCAL_DIR,):
             with suppress(OSError, ValueError, KeyError, TypeError):
-                passed = json.loads((place / f"{key}.json").read_text("utf-8"))["passed"]
+                passed = json.loads((directory / f"{key}.json").read_text("utf-8"))["passed"]
                 return Outcome(int(passed), 0, cached=True)
     return None
 
 
-def keep(check: Check, outcome: Outcome, before: Sequence[str]) -> None:
+def store_outcome(check: Check, outcome: Outcome, before: Sequence[str]) -> None:
     """Stores a pass under the keys `before` the run, unless an input was edited during the run. A
     failure removes an earlier pass, so that resuming does not hide it."""
     if outcome.failed:
-        _remove(before, HERE, SHARED)
+        _remove(before, LOCAL_DIR, SHARED_DIR)
     elif not outcome.skipped and next(keys(check)) in before:
-        remember(check.name, outcome.passed, before)
+        store_pass(check.name, outcome.passed, before)
 
 
 def discard(check: Check) -> None:
     """Removes this clone's result for the check's current inputs."""
-    _remove([*keys(check)], HERE)
+    _remove([*keys(check)], LOCAL_DIR)
 
 
-def _remove(keys: Sequence[str], *places: Path) -> None:
-    for place in places:
+def _remove(keys: Sequence[str], *paths: Path) -> None:
+    for directory in paths:
         for key in keys:
-            (place / f"{key}.json").unlink(missing_ok=True)
+            (directory / f"{key}.json").unlink(missing_ok=True)
 
 
-def remember(name: str, passed: int, keys: Iterable[str]) -> None:
+def store_pass(name: str, passed: int, keys: Iterable[str]) -> None:
     text = json.dumps({"check": name, "passed": passed})
-    for place in (HERE, SHARED) if is_clean() else (HERE,):
-        _remove_expired(place)
+    for directory in (LOCAL_DIR, SHARED_DIR) if is_clean() else (LOCAL_DIR,):
+        _remove_expired(directory)
         for key in keys:
-            write_if_changed(place / f"{key}.json", text)
+            write_if_changed(directory / f"{key}.json", text)
 
 
 def is_clean() -> bool:
@@ -104,7 +104,7 @@ def is_clean() -> bool:
     return done.ok and not done.output
 
 
-def _remove_expired(place: Path) -> None:
-    for path in place.glob("*.json"):
+def _remove_expired(directory: Path) -> None:
+    for path in directory.glob("*.json"):
         if time.time() - path.stat().st_mtime > MAX_AGE_SECONDS:
             path.unlink(missing_ok=True)

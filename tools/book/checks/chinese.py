@@ -15,32 +15,32 @@ from book.serving.browsers import chromium
 from book.site import editions as sites
 from book.translation import editions, report
 
-PLACE = BUILD / "test" / "chinese"
-SITE = PLACE / "site"  # a copy, because other checks read the English site concurrently
+BUILD_DIR = BUILD / "test" / "chinese"
+SITE = BUILD_DIR / "site"  # a copy, because other checks read the English site concurrently
 
 
 def catalogues(_: Context) -> Outcome:
     reports = [report.examine(path) for one in editions.every() for path in one.catalogues()]
-    wrong = [fault for found in reports for fault in found.faults]
-    log = "\n".join([*wrong, *(found.state for found in reports)])
-    return of_errors(len(reports), wrong, log)
+    problems = [fault for found in reports for fault in found.faults]
+    log = "\n".join([*problems, *(found.state for found in reports)])
+    return of_errors(len(reports), problems, log)
 
 
 def check(context: Context) -> Outcome:
     """Builds and tests the Chinese pages. With --only, also builds them with PyPI's Sphinx."""
     edition = editions.named("zh")
     pages.ensure_products()
-    shutil.rmtree(PLACE, ignore_errors=True)
+    shutil.rmtree(BUILD_DIR, ignore_errors=True)
     shutil.copytree(pages.PAGES, SITE, copy_function=os.link)
-    wrong = []
+    problems = []
     for python in dict.fromkeys(
         [pypi.python() if context.named else sys.executable, sys.executable]
     ):
-        wrong += sites.build(edition, SITE, PLACE / "doctrees", python=python)
-    good, lost = links.check(SITE, edition.folder)
-    if wrong or lost:
-        return Outcome(good, len(wrong + lost), "\n".join(wrong + lost))
-    searched = pages.search_of(SITE / edition.folder, edition.home / "queries.json")
+        problems += sites.build(edition, SITE, BUILD_DIR / "doctrees", python=python)
+    valid, broken = links.check(SITE, edition.folder)
+    if problems or broken:
+        return Outcome(valid, len(problems + broken), "\n".join(problems + broken))
+    searched = pages.search_of(SITE / edition.folder, edition.directory / "queries.json")
     if searched.failed:
         return searched
     return pages.driven("run.mjs", chromium(), "playwright-core", 900, "chinese", site=SITE)

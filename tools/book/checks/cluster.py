@@ -29,8 +29,8 @@ from book.lab.cluster import (
 from book.lab.cluster.clients import KvConnection
 from book.lab.conformance import peers
 
-BLOWS = 50
-DEBIANS = "3.4"
+KILLS = 50
+DEBIAN_VERSION = "3.4"
 
 
 def check(_: Context) -> Outcome:
@@ -38,7 +38,7 @@ def check(_: Context) -> Outcome:
     raftkv = code.program("raftkv")
     tests = python_tests.raftkv_tests(raftkv)
     report = _run_faults(endurance.System(raftkv), ("kill", "pause"), code.program("linearizable"))
-    problems = [*report.wrong, *([] if report.acknowledged else ["no write succeeded"])]
+    problems = [*report.violations, *([] if report.acknowledged else ["no write succeeded"])]
     return Outcome(
         tests.passed + (0 if problems else report.injections),
         tests.failed + len(problems),
@@ -49,18 +49,21 @@ def check(_: Context) -> Outcome:
 def outages_check(_: Context) -> Outcome:
     """Injects every kind of fault, or is skipped if disks and networks cannot be created. As a
     control, members whose fsync does nothing must be caught losing data."""
-    raftkv, judge = code.program("raftkv"), code.program("linearizable")
+    raftkv, checker = code.program("raftkv"), code.program("linearizable")
     try:
-        report = _run_faults(endurance.System(raftkv), endurance.FAULTS, judge)
-        control = _run_faults(endurance.System(raftkv, _without_fsync), ("power",), judge)
+        report = _run_faults(endurance.System(raftkv), endurance.FAULTS, checker)
+        control = _run_faults(endurance.System(raftkv, _without_fsync), ("power",), checker)
     except Refusal as refusal:
         return Outcome(skipped=str(refusal))
-    problems = [*report.wrong, *([] if control.wrong else ["members that never sync lost nothing"])]
-    log = [report.line(), f"members that never sync: {'; '.join(control.wrong)}", *problems]
+    problems = [
+        *report.violations,
+        *([] if control.violations else ["members that never sync lost nothing"]),
+    ]
+    log = [report.line(), f"members that never sync: {'; '.join(control.violations)}", *problems]
     return Outcome(0 if problems else report.injections, len(problems), "\n".join(log))
 
 
-def _without_fsync(program: Path, *how: Any) -> list[members.Member]:
+def _without_fsync(program: Path, *arguments: Any) -> list[members.Member]:
     """Like `members.of`, but preloads a library in which fsync and fdatasync do nothing."""
     stub = 'extern "C" int {}(int) {{ return 0; }}\n'
     source = BUILD / "endure" / "forgetful.cpp"
@@ -70,16 +73,16 @@ def _without_fsync(program: Path, *how: Any) -> list[members.Member]:
     done = process.run(["g++", "-shared", "-fPIC", "-o", library, source], timeout=60)
     if not done.ok:
         raise RuntimeError(done.output)
-    found = members.of(program, *how)
+    found = members.of(program, *arguments)
     for member in found:
         member.command[:0] = ["env", f"LD_PRELOAD={library}"]
     return found
 
 
-def _run_faults(system: endurance.System, names: Sequence[str], judge: Path) -> endurance.Report:
-    with endurance.fault_rounds(system, names, 1, judge) as run_round:
+def _run_faults(system: endurance.System, names: Sequence[str], checker: Path) -> endurance.Report:
+    with endurance.fault_rounds(system, names, 1, checker) as run_round:
         report = run_round()
-        while not report.wrong and report.injections < BLOWS:
+        while not report.violations and report.injections < KILLS:
             report = run_round()
     return report
 
@@ -92,13 +95,13 @@ def update_check(_: Context) -> Outcome:
             skipped=f"this clone lacks commit {older.FIRST[:8]}, which is needed to build the "
             "older program"
         )
-    wrong = release_update.verify_first_release(old, code.program("raftkv"))
-    return Outcome(0 if wrong else 1, len(wrong), "\n".join(wrong))
+    problems = release_update.verify_first_release(old, code.program("raftkv"))
+    return Outcome(0 if problems else 1, len(problems), "\n".join(problems))
 
 
 def release_update_check(_: Context) -> Outcome:
     """Today's raftkv and raftetcd take over the clusters and directories of earlier releases."""
-    wrong = []
+    problems = []
     programs = {"raftkv": KvConnection, "raftetcd": etcds.EtcdConnection}
     runs = list(product((older.SECOND, older.THIRD), programs.items()))
     for commit, (name, opener) in runs:
@@ -107,11 +110,11 @@ def release_update_check(_: Context) -> Outcome:
             return Outcome(skipped=f"this clone lacks commit {commit[:8]}")
         new = shared_build.program(stage_tree(), name)
         found = release_update.verify_release(old, new, opener, commit == older.THIRD)
-        wrong += [f"{commit[:8]}: {problem}" for problem in found]
-    return Outcome(0 if wrong else len(runs), len(wrong), "\n".join(wrong))
+        problems += [f"{commit[:8]}: {problem}" for problem in found]
+    return Outcome(0 if problems else len(runs), len(problems), "\n".join(problems))
 
 
-def seat_check(_: Context) -> Outcome:
+def witness_check(_: Context) -> Outcome:
     """Runs a witness in a cluster of each available etcd version, and during a rolling upgrade."""
     found = etcds.programs()
     if not found:
@@ -120,10 +123,10 @@ def seat_check(_: Context) -> Outcome:
     witness = code.program("raftwitness")
     code.program("raftkv")  # the scenario checks that raftkv cannot join
     outcome = Outcome()
-    versions = {DEBIANS: etcd}
-    for version in etcds.LATER:
+    versions = {DEBIAN_VERSION: etcd}
+    for version in etcds.GO_MOD_FILES:
         try:
-            versions[version] = etcds.of_go(version)
+            versions[version] = etcds.build_from_source(version)
         except peers.Absent as reason:
             outcome.log += f"skipped: no etcd {version}: {reason}\n"
     scenarios = {
@@ -133,10 +136,10 @@ def seat_check(_: Context) -> Outcome:
     if len(versions) > 1:
         scenarios["from version to version"] = partial(etcd_updates.run, versions)
     for name, scenario in scenarios.items():
-        wrong = scenario(witness, etcdctl)
-        outcome.passed += not wrong
-        outcome.failed += len(wrong)
-        outcome.log += "".join(f"etcd {name}: {text}\n" for text in wrong)
+        problems = scenario(witness, etcdctl)
+        outcome.passed += not problems
+        outcome.failed += len(problems)
+        outcome.log += "".join(f"etcd {name}: {text}\n" for text in problems)
     return outcome
 
 
@@ -145,5 +148,5 @@ def hashkv_check(context: Context) -> Outcome:
     found = etcds.programs()
     if not found:
         return Outcome(skipped="etcd is not installed, and its Debian package is unavailable")
-    wrong = hashkv.compare(*found, context.rewrite)
-    return Outcome(0 if wrong else 1, len(wrong), "\n".join(wrong))
+    problems = hashkv.compare(*found, context.rewrite)
+    return Outcome(0 if problems else 1, len(problems), "\n".join(problems))

@@ -199,7 +199,7 @@ def every_source(_: Context) -> Outcome:
         built = "|".join([*_rooms(tree), r"explor\w+"])
         others = r"\w+_test_others" if _has_programs(stage) else rf"(?!(?:{built})\.)\w+(?<!_test)"
         entries = reading.entries(where, others, "code")
-        complaints = [complaint] if complaint else reading.complaints(tree, entries)
+        complaints = [complaint] if complaint else reading.diagnostics(tree, entries)
         wrong += [f"{stage.name}: {said}" for said in complaints]
         count += len(entries)
     return Outcome(count - len(wrong), len(wrong), "\n".join(wrong))
@@ -239,7 +239,7 @@ def optimised(_: Context) -> Outcome:
         *reading.entries(where, rf"(?!(?:{names}|raftpb_oracle_test)\.)\w+"),
         *reading.entries(each, names),
     ]
-    wrong = reading.complaints(tree, read)
+    wrong = reading.diagnostics(tree, read)
     return Outcome(len(rooms) + len(read) - len(wrong), len(wrong), "\n".join(wrong))
 
 

@@ -42,7 +42,7 @@ def run(options: Options) -> int:
         return one_file.run(options.file)
     everything = registry.checks()
     if options.listed:
-        display.listing(everything)
+        display.print_checks(everything)
         return 0
     if options.record_costs:
         count = costs.record([check.name for check in everything])
@@ -58,7 +58,7 @@ def run(options: Options) -> int:
     # Costs and omissions concern those who maintain CI. A newcomer's run has one line instead.
     is_detailed = options.deep or options.everything or options.plan
     if is_detailed:
-        notes += [*_without_cost(everything), *display.left_out(everything, selected)]
+        notes += [*_without_cost(everything), *display.describe_omitted(everything, selected)]
     elif selected.left_out:
         notes.append(
             f"Ran {len(chosen)} of {len(everything)} checks; --deep runs more, and --all runs "

@@ -13,8 +13,8 @@ from book.lab.conformance import comparison, coverage, files, peers, scripts, tr
 from weave import story
 
 SEED, COUNT = 1, 2000
-STORIES = 60
-LETTERS = 20_000
+SCRIPT_COUNT = 60
+MESSAGE_COUNT = 20_000
 
 
 def check(context: Context) -> Outcome:
@@ -24,42 +24,44 @@ def check(context: Context) -> Outcome:
         return Outcome(skipped=f"{why}, so there is no etcd to compare with")
     ours = peers.ours()
     result = comparison.compare_tests(SEED, COUNT, etcd, ours)
-    if (played := result.same + result.different) != COUNT:
-        return broken(f"only {played} of {COUNT} test cases were run")
-    wrong = _scripts(Path(ours.command[0]), context.rewrite)
-    wrong += [f"no test case covered {word}" for word in coverage.missing(result.covered)]
-    log = "\n".join([result.report, *wrong, coverage.table(result.covered)]).strip()
-    return Outcome(result.same, result.different + len(wrong), log)
+    if (compared := result.same + result.different) != COUNT:
+        return broken(f"only {compared} of {COUNT} test cases were run")
+    problems = _scripts(Path(ours.command[0]), context.rewrite)
+    problems += [f"no test case covered {word}" for word in coverage.missing(result.covered)]
+    log = "\n".join([result.report, *problems, coverage.table(result.covered)]).strip()
+    return Outcome(result.same, result.different + len(problems), log)
 
 
 def files_check(_: Context) -> Outcome:
     """Checks that etcd and our code write identical files, and that each reads the other's."""
     try:
-        theirs = files.etcd()
+        etcd_program = files.etcd()
     except peers.Absent as why:
         return Outcome(skipped=f"{why}, so there are no etcd files to compare with")
     ours = files.ours()
-    wrong = {seed: files.compare(seed, theirs, ours) for seed in range(STORIES)}
-    problems = [f"story {seed}: {what}" for seed, what in wrong.items() if what]
-    return Outcome(STORIES - len(problems), len(problems), "\n".join(problems))
+    differences = {seed: files.compare(seed, etcd_program, ours) for seed in range(SCRIPT_COUNT)}
+    problems = [
+        f"story {seed}: {difference}" for seed, difference in differences.items() if difference
+    ]
+    return Outcome(SCRIPT_COUNT - len(problems), len(problems), "\n".join(problems))
 
 
 def transport_check(_: Context) -> Outcome:
     """Sends messages to a peer that uses etcd's own transport and echoes them."""
     try:
-        theirs = peers.of_server("peer")
+        etcd_program = peers.server_program("peer")
     except peers.Absent as why:
         return Outcome(skipped=f"{why}, so there is no etcd peer to connect to")
-    wrong = transport.check_round_trip(theirs, LETTERS)
-    return Outcome(1 - bool(wrong), int(bool(wrong)), wrong)
+    problems = transport.check_round_trip(etcd_program, MESSAGE_COUNT)
+    return Outcome(1 - bool(problems), int(bool(problems)), problems)
 
 
 def _scripts(program: Path, rewrite: bool) -> list[str]:
     """Runs etcd's own interaction tests, and returns the problems with them or their report."""
     outline = story.load(ROOT)
     outcomes = {f.name: scripts.outcome(program, f) for f in scripts.etcd_test_files(peers.GO)}
-    if wrong := scripts.unexpected_failures(outcomes, outline):
-        return wrong
+    if problems := scripts.unexpected_failures(outcomes, outline):
+        return problems
     report = scripts.report(outcomes, outline)
     if rewrite:
         scripts.REPORT.write_text(report, encoding="utf-8")

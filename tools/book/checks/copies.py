@@ -11,7 +11,7 @@ from book.common.paths import BUILD, ROOT
 SHARED = ("pictures", "weave")  # caches below build/ that are keyed by content
 
 
-def of_sources(copy: Path) -> None:
+def copy_sources(copy: Path) -> None:
     """Replaces the directory `copy` with the sources, and nothing that was built from them."""
     shutil.rmtree(copy, ignore_errors=True)
     for path in sources.files():

@@ -20,7 +20,9 @@ def check(_: Context) -> Outcome:
     errors = [
         f"slides/{slug}.html: {fault}"
         for slug in slugs
-        for fault in faults(*(_read(f"{folder}/{slug}.html") for folder in ("chapters", "slides")))
+        for fault in problems(
+            *(_read(f"{folder}/{slug}.html") for folder in ("chapters", "slides"))
+        )
     ]
     return of_errors(len(slugs), errors, "\n".join(errors))
 
@@ -33,25 +35,27 @@ def _text(element: Any, path: str) -> str:
     return " ".join("".join(part.text_content() for part in element.xpath(path)).split())
 
 
-def faults(chapter: str, deck: str) -> Iterator[str]:
+def problems(chapter: str, deck: str) -> Iterator[str]:
     """Compares a chapter's page with its deck, both as HTML."""
     from lxml import html  # imported here, because ./book installs it on demand
 
     page, slides = html.fromstring(chapter), html.fromstring(deck).xpath("//div/section")
     kinds = [slide.get("class", "").removeprefix("s-") for slide in slides]
 
-    def of_kind(kind: str) -> list[Any]:
-        return [slide for slide, its in zip(slides, kinds, strict=True) if its == kind]
+    def slides_of_kind(kind: str) -> list[Any]:
+        return [
+            slide for slide, slide_kind in zip(slides, kinds, strict=True) if slide_kind == kind
+        ]
 
-    if [_text(slide, "h2")[-1:] for slide in of_kind("question")] != ["?"]:
+    if [_text(slide, "h2")[-1:] for slide in slides_of_kind("question")] != ["?"]:
         yield "needs one question: end The problem's account with a question in italics"
     elif kinds[kinds.index("question") + 1 :][:1] != ["idea"]:
         yield "the key idea must follow the question: write it, and add a picture, right after it"
-    elif not _text(idea := of_kind("idea")[0], "div/p") or not (
+    elif not _text(idea := slides_of_kind("idea")[0], "div/p") or not (
         idea.xpath(".//svg") or "scene" in kinds[kinds.index("idea") :][:4]
     ):
         yield "the key idea lacks its words or its picture"
-    shown = {_text(a, ".") for slide in of_kind("walk") for a in slide.xpath(".//li/p/a[1]")}
+    shown = {_text(a, ".") for slide in slides_of_kind("walk") for a in slide.xpath(".//li/p/a[1]")}
     called = {_text(a, ".") for a in page.xpath("//*[contains(@class, 'b-walk')]//li/p/a[1]")}
     if not called or called - shown:
         yield f"lacks etcd's call path {', '.join(sorted(called - shown))}".strip()
@@ -59,19 +63,19 @@ def faults(chapter: str, deck: str) -> Iterator[str]:
     for step in (_text(heading, ".").rstrip("§") for heading in page.xpath("//h3")):
         if step.startswith("Step ") and step not in titles:
             yield f"has no slide for “{step}”"
-    for slide in of_kind("code"):
+    for slide in slides_of_kind("code"):
         name = re.findall(r"\w+", _text(slide, "(p[@class='s-lead']//code)[1]"))[-1:]
         if name and name[0] not in re.findall(
             r"\w+", "\n".join(part.text_content() for part in slide.xpath("div"))
         ):
             yield f"“{_text(slide, 'h2')}” introduces {name[0]}, but shows other code"
-    for slide in of_kind("break"):
+    for slide in slides_of_kind("break"):
         if not _text(slide, "h2//code") or not slide.xpath(".//*[contains(@class, 'x-ctx')]"):
             yield "asks what breaks, but does not show the function around the line"
     outcomes = {_text(title, ".") for title in page.xpath("//raft-scene//title")}
-    asked = {""}  # the questions so far; a scene without a question may show its title
+    questions = {""}  # the questions so far; a scene without a question may show its title
     for slide, kind in zip(slides, kinds, strict=True):
         question = _text(slide, "h2" if kind == "check" else "p[@class='s-lead']")
-        if kind == "scene" and question not in asked and _text(slide, "h2") in outcomes:
+        if kind == "scene" and question not in questions and _text(slide, "h2") in outcomes:
             yield f"the title “{_text(slide, 'h2')}” answers a scene's question too early"
-        asked.add(question)
+        questions.add(question)

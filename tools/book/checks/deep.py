@@ -49,7 +49,7 @@ from book.checks import (
 )
 from book.checks.default import LAST_BUILD
 from book.checks.outcome import Check, Depth
-from book.checks.places import BOOK, DRAWS, JUDGES, PLAYS, TREE, WEAVE
+from book.checks.places import BOOK, CHECKER, DRAWING, PLAYER, TREE, WEAVE
 from book.lab.cluster import etcds
 
 _deep = partial(Check, quick=False, tools="tools")
@@ -60,7 +60,7 @@ IN_BROWSERS = (
 )
 PAGES_COMPILER = (
     *("exercises", "tools/book/wasm", "tools/raftcheck/core"),
-    *(*PLAYS, "package-lock.json"),
+    *(*PLAYER, "package-lock.json"),
 )
 
 
@@ -89,7 +89,7 @@ def _of_tools(exercises: tuple[str, ...]) -> list[Check]:
         _deep(
             "equal",
             "guarded and clean trees preprocess to the same text",
-            weave_commands.equal,
+            weave_commands.check_trees_equal,
             TREE + WEAVE,
         ),
         _deep(
@@ -270,7 +270,7 @@ def _of_members() -> list[Check]:
         ),
         _deep(
             "cluster",
-            f"three processes, killed {cluster.BLOWS} times while clients write, lose no data",
+            f"three processes, killed {cluster.KILLS} times while clients write, lose no data",
             cluster.check,
             TREE + WEAVE + ("tools/book/lab/cluster", "tools/book/tests/lab/cluster/raftkv"),
             depth=Depth.DEEP,
@@ -304,7 +304,7 @@ def _of_members() -> list[Check]:
         _deep(
             "seat",
             "a witness in an etcd cluster votes, leads, restarts, and restores a member",
-            cluster.seat_check,
+            cluster.witness_check,
             TREE + WEAVE + ("tools/book/lab/cluster",),
             needs=(OPTIMISED,),
             after=("cluster",),
@@ -382,7 +382,7 @@ def _among_etcds() -> list[Check]:
                 f"raftetcd replaces etcd {version} live and back, losing no write, event or lease",
                 partial(migration.there_and_back, version, False),
                 inputs,
-                depth=Depth.ALL if version in etcds.LATER else Depth.TURNS,
+                depth=Depth.ALL if version in etcds.GO_MOD_FILES else Depth.TURNS,
                 needs=(OPTIMISED,),
                 after=(*after, "migrate-secure"),
             )
@@ -460,8 +460,8 @@ def _beside_etcd() -> list[Check]:
         ),
         _deep(
             "etcd-files",
-            f"etcd's packages and the book's write identical files for {conformance.STORIES} logs "
-            "with snapshots",
+            f"etcd's packages and the book's write identical files for {conformance.SCRIPT_COUNT} "
+            "logs with snapshots",
             conformance.files_check,
             TREE + WEAVE + ("tools/book/lab/conformance",),
             needs=(LAST_BUILD,),
@@ -469,7 +469,7 @@ def _beside_etcd() -> list[Check]:
         ),
         _deep(
             "etcd-peers",
-            f"{conformance.LETTERS:,} messages make a round trip to a peer that uses etcd's "
+            f"{conformance.MESSAGE_COUNT:,} messages make a round trip to a peer that uses etcd's "
             "transport",
             conformance.transport_check,
             TREE + WEAVE + ("tools/book/lab/conformance",),
@@ -566,7 +566,7 @@ def _of_raftcheck() -> list[Check]:
             "arm64",
             "the pure modules, raftcheck and handouts work on arm64, under emulation",
             arm64.check,
-            (*raftcheck.INPUTS, *TREE, *JUDGES, "exercises", "tools/book/grading"),
+            (*raftcheck.INPUTS, *TREE, *CHECKER, "exercises", "tools/book/grading"),
             depth=Depth.ALL,
             tools="arm64",
             has_tests=True,
@@ -587,7 +587,7 @@ def _in_webassembly(exercises: tuple[str, ...]) -> list[Check]:
             "player",
             "the in-page player produces the expected runs, diagrams and files under Node",
             player.check,
-            TREE + WEAVE + ("tools/book/wasm", *PLAYS),
+            TREE + WEAVE + ("tools/book/wasm", *PLAYER),
             needs=("wasm",),
             has_tests=True,
         ),
@@ -595,7 +595,7 @@ def _in_webassembly(exercises: tuple[str, ...]) -> list[Check]:
             "verdicts",
             "an exercise gets the same result in the browser as in the terminal",
             verdicts.check,
-            TREE + WEAVE + ("exercises", "tools/book/exercises", *PLAYS),
+            TREE + WEAVE + ("exercises", "tools/book/exercises", *PLAYER),
             needs=("wasm",),
         ),
         _deep(
@@ -622,7 +622,7 @@ def _of_teaching() -> list[Check]:
             "exam",
             "the exam's answers match the nodes' behaviour when the numbers vary",
             exam.check,
-            TREE + WEAVE + ("docs/teaching/exam", "tools/book/teaching", *JUDGES),
+            TREE + WEAVE + ("docs/teaching/exam", "tools/book/teaching", *CHECKER),
             after=("scenes",),
         ),
         _deep(
@@ -630,7 +630,7 @@ def _of_teaching() -> list[Check]:
             "the incident lab's logs match the nodes' output, and its quotations match the "
             "chapters",
             incidents.check,
-            TREE + WEAVE + ("chapters", "docs/teaching/incidents", "tools/book/teaching", *DRAWS),
+            TREE + WEAVE + ("chapters", "docs/teaching/incidents", "tools/book/teaching", *DRAWING),
             after=("exam",),  # which builds the same program
         ),
     ]

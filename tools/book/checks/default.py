@@ -19,7 +19,7 @@ from book.checks import (
     weave_commands,
 )
 from book.checks.outcome import Check, Depth
-from book.checks.places import BOOK, DRAWS, JUDGES, TREE, WEAVE
+from book.checks.places import BOOK, CHECKER, DRAWING, TREE, WEAVE
 from weave.pages import exercise_files
 from weave.story import Chapter, Story
 
@@ -68,12 +68,12 @@ def checks(story: Story) -> list[Check]:
             "every changed line is on its chapter's page, and every break-it finds its line",
             weave_commands.coverage,
             TREE + WEAVE + ("chapters",),
-            counts=weave_commands.of_excerpts,
+            counts=weave_commands.coverage_inputs,
         ),
         _test(
             "exercise-edits",
             "the stubs, bugs and mutants of all exercises match the source code",
-            exercises.edits,
+            exercises.check_edits,
             TREE + WEAVE + ("exercises",),
             after=("coverage",),  # which fills the symbol index
         ),
@@ -87,7 +87,7 @@ def checks(story: Story) -> list[Check]:
             "scenes",
             "diagrams match what the code does and are deterministic",
             scenes.check,
-            TREE + WEAVE + ("tools/site/ext",) + DRAWS,
+            TREE + WEAVE + ("tools/site/ext",) + DRAWING,
             needs=(LAST_BUILD,),
         ),
         _test(
@@ -172,7 +172,7 @@ def _of_chapter(story: Story, chapter: Chapter) -> list[Check]:
             what,
             partial(weave_commands.run_directives, kind, slug),
             TREE + WEAVE + ("chapters", "exercises", "tools", "book"),
-            counts=partial(weave_commands.of_directives, kind, slug),
+            counts=partial(weave_commands.directive_inputs, kind, slug),
             own=(chapter.page,),
             quick=kind == "run",
         )
@@ -182,13 +182,13 @@ def _of_chapter(story: Story, chapter: Chapter) -> list[Check]:
         )
         if weave_commands.has_directive(kind, story.root / chapter.page)
     ]
-    if files := exercise_files.of_chapter(story, chapter):
+    if files := exercise_files.for_chapter(story, chapter):
         found.append(
             check(
                 f"exercises-{slug}",
                 "starters fail as stated, solutions pass, wrong versions fail",
-                partial(exercises.of_chapter, slug),
-                TREE + WEAVE + ("exercises",) + JUDGES,
+                partial(exercises.check_chapter, slug),
+                TREE + WEAVE + ("exercises",) + CHECKER,
                 own=tuple(file.parent.relative_to(story.root).as_posix() for file in files),
             )
         )

@@ -36,7 +36,7 @@ def check(_: Context) -> Outcome:
     if "clang" not in shlex.split(probed["command"])[0]:
         return broken("only clang checks the locks; install it with ./book setup")
     modules = "|".join(f"{module}|{module}_test" for module in LIBRARIES)
-    wrong = [
+    problems = [
         f"{entry['file']} is compiled without {flag}"
         for targets, flags in ((r"\w+", FLAGS), (modules, MODULE_FLAGS))
         for entry in reading.entries(build, targets, "code")
@@ -53,9 +53,13 @@ def check(_: Context) -> Outcome:
         rf"{PROBES.name}:(\d+):\d+: error: .*?(?:\[-Werror,(\S+)\])?$", output, re.M
     )
     reported = {(int(number), flag) for number, flag in errors}
-    wrong += [f"{PROBES}:{line}: {flag} accepts it" for line, flag in sorted(expected - reported)]
-    wrong += [f"{PROBES}:{line}: unexpected error" for line, _flag in sorted(reported - expected)]
-    return Outcome(len(expected & reported), len(wrong), "\n".join([*wrong, output]))
+    problems += [
+        f"{PROBES}:{line}: {flag} accepts it" for line, flag in sorted(expected - reported)
+    ]
+    problems += [
+        f"{PROBES}:{line}: unexpected error" for line, _flag in sorted(reported - expected)
+    ]
+    return Outcome(len(expected & reported), len(problems), "\n".join([*problems, output]))
 
 
 def _compile_probes(entry: reading.Entry) -> str:

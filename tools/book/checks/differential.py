@@ -14,7 +14,7 @@ SHORT, LONG = 1_200, 20_000  # requests
 
 def check(version: str, requests: int, _: Context) -> Outcome:
     try:
-        etcd, _etcdctl = etcds.of_version(version)
+        etcd, _etcdctl = etcds.programs_for_version(version)
     except peers.Absent as reason:
         return Outcome(skipped=f"no etcd {version}: {reason}")
     programs = runs.programs_for(code.program("raftetcd"), etcd, version)

@@ -34,7 +34,7 @@ class Display:
         self._bar: Progress | None = None
         self._tasks: dict[str, object] = {}
         self._since: dict[str, float] = {}
-        self._spoke = time.monotonic()
+        self._last_output = time.monotonic()
 
     def __enter__(self) -> Display:
         if terminal.console.is_terminal:
@@ -57,12 +57,12 @@ class Display:
         if self._bar:
             self._tasks[name] = self._bar.add_task(name, total=None)
 
-    def finish(self, check: Check, outcome: Outcome, took: float) -> None:
+    def finish(self, check: Check, outcome: Outcome, seconds: float) -> None:
         name = check.name
         self._since.pop(name, None)
         if self._bar:
             self._bar.remove_task(self._tasks.pop(name))  # type: ignore[arg-type]
-        self._spoke = time.monotonic()
+        self._last_output = time.monotonic()
         if outcome.skipped:
             terminal.line(f"- {name}: skipped, {outcome.skipped}", "yellow")
             return
@@ -70,13 +70,13 @@ class Display:
         if check.has_tests:
             words = f"{name}: {outcome.passed} passed"
             words += f", {outcome.failed} failed" if outcome.failed else ""
-        words += ", unchanged" if outcome.cached else f", {terminal.seconds(took)}"
+        words += ", unchanged" if outcome.cached else f", {terminal.seconds(seconds)}"
         (terminal.good if outcome.ok else terminal.bad)(words)
 
-    def beat(self) -> None:
+    def print_heartbeat(self) -> None:
         """Names the running checks after a minute without output, unless spinners show them."""
-        if not self._bar and time.monotonic() - self._spoke > 60:
-            self._spoke = time.monotonic()
+        if not self._bar and time.monotonic() - self._last_output > 60:
+            self._last_output = time.monotonic()
             terminal.line(
                 "  … running: "
                 + ", ".join(
@@ -86,7 +86,7 @@ class Display:
             )
 
 
-def listing(checks: Sequence[Check]) -> None:
+def print_checks(checks: Sequence[Check]) -> None:
     rows = [(c.name, c.depth.value, f"{c.cost:.0f}", c.what) for c in checks]
     for text in aligned([("check", "depth", "CPU s", "what it checks"), *rows], left=(0, 1, 3)):
         terminal.line(text)
@@ -107,7 +107,7 @@ def plan(checks: Sequence[Check], selected: Selection, notes: Sequence[str]) -> 
     terminal.line(f"{len(checks)} checks, about {minutes:.0f} CPU minutes with empty caches")
 
 
-def left_out(checks: Sequence[Check], selected: Selection) -> list[str]:
+def describe_omitted(checks: Sequence[Check], selected: Selection) -> list[str]:
     """Names the checks that a run omits, with those of single chapters grouped by kind."""
     omitted = set(selected.left_out)
     whole = [check.name for check in checks if not check.chapter and check.name in omitted]
@@ -115,10 +115,10 @@ def left_out(checks: Sequence[Check], selected: Selection) -> list[str]:
     for kind in dict.fromkeys(c.name.partition("-")[0] for c in checks if c.chapter):
         names = [c.name for c in checks if c.chapter and c.name.startswith(f"{kind}-")]
         out = [name.partition("-")[2] for name in names if name in omitted]
-        kept = [name.partition("-")[2] for name in names if name not in omitted]
-        if len(out) > len(kept):
+        included = [name.partition("-")[2] for name in names if name not in omitted]
+        if len(out) > len(included):
             lines.append(
-                f"Left out: all {kind}-* checks{' except ' * bool(kept)}{', '.join(kept)}."
+                f"Left out: all {kind}-* checks{' except ' * bool(included)}{', '.join(included)}."
             )
         elif out:
             lines.append(f"Left out: the {kind}-* checks of {', '.join(out)}.")
@@ -145,7 +145,7 @@ def overruns(checks: list[Check], results: dict[str, tuple[Outcome, float]]) -> 
 def summary(
     checks: list[Check],
     results: dict[str, tuple[Outcome, float]],
-    took: float,
+    seconds: float,
     notes: Sequence[str] = (),
 ) -> int:
     """Prints the ends of the failed logs, the table, the notes, and last the two totals."""
@@ -170,7 +170,7 @@ def summary(
     passed, failed = (sum(counts[column] for counts in tallies) for column in (0, 1))
     cpu = sum(outcome.cpu for outcome, _ in results.values())
     _notes(notes)
-    terminal.line(f"all checks took {terminal.seconds(took)} and {cpu:.0f} CPU seconds", "dim")
+    terminal.line(f"all checks took {terminal.seconds(seconds)} and {cpu:.0f} CPU seconds", "dim")
     terminal.line(f"{passed} passed, {failed} failed")
     return 1 if failed else 0
 

@@ -18,14 +18,14 @@ from book.common.paths import BUILD
 from book.common.refusal import Refusal
 from weave.files import write_if_changed
 
-PLACE = BUILD / "test" / "arm64"
+BUILD_DIR = BUILD / "test" / "arm64"
 TRIPLE = "aarch64-linux-gnu"
 CLANG = "clang++-16"
 QEMU = ("qemu-aarch64", "-L", f"/usr/{TRIPLE}")
 GOOGLETEST = Path("/usr/src/googletest")
-LIBRARIES = PLACE / "lib"
-COMMANDS = PLACE / "bin"
-TOOLCHAIN = PLACE / "toolchain.cmake"
+LIBRARIES = BUILD_DIR / "lib"
+COMMANDS = BUILD_DIR / "bin"
+TOOLCHAIN = BUILD_DIR / "toolchain.cmake"
 ARCHIVES = {
     "gtest": "googletest/src/gtest-all.cc",
     "gtest_main": "googletest/src/gtest_main.cc",
@@ -51,7 +51,7 @@ exec {TRIPLE}-addr2line "$@"
 """
 
 
-def absent() -> str:
+def unavailable_reason() -> str:
     """Returns why arm64 cannot be emulated here, or an empty string."""
     if platform.machine() != "x86_64":
         return "arm64 is emulated only on x86-64; the other checks test this machine directly"
@@ -66,7 +66,7 @@ def prepare() -> None:
         TOOLCHAIN,
         "set(CMAKE_SYSTEM_NAME Linux)\nset(CMAKE_SYSTEM_PROCESSOR aarch64)\n"
         f"set(CMAKE_CXX_COMPILER_TARGET {TRIPLE})\n"
-        f'set(CMAKE_PREFIX_PATH "{PLACE}")\n',
+        f'set(CMAKE_PREFIX_PATH "{BUILD_DIR}")\n',
     )
     write_if_changed(
         COMMANDS / "sitecustomize.py", 'import platform\nplatform.machine = lambda: "aarch64"\n'

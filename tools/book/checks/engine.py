@@ -9,7 +9,7 @@ from concurrent.futures import FIRST_COMPLETED, Future, ThreadPoolExecutor, wait
 
 from book.checks import cache, costs, cpu
 from book.checks.display import Display
-from book.checks.idle import PATIENCE, Idle
+from book.checks.idle import MIN_INTERVAL_SECONDS, Idle
 from book.checks.outcome import Check, Context, Outcome, broken
 from book.common import process
 from book.common.paths import BUILD
@@ -68,8 +68,10 @@ class Run:
                             self._idle.start()
                             self._display.start(check.name)
                             running[pool.submit(self._one, check)] = check
-                    done, _ = wait(running, timeout=PATIENCE, return_when=FIRST_COMPLETED)
-                    self._display.beat()
+                    done, _ = wait(
+                        running, timeout=MIN_INTERVAL_SECONDS, return_when=FIRST_COMPLETED
+                    )
+                    self._display.print_heartbeat()
                     for future in done:
                         self._finish(running.pop(future), *future.result())
             except KeyboardInterrupt:
@@ -106,7 +108,7 @@ class Run:
     def _reused(self, check: Check) -> bool:
         """Takes the check's result from an earlier run with the same inputs, if there was one."""
         started = time.monotonic()
-        if known := cache.known(check, shared=self.context.quick):
+        if known := cache.lookup(check, shared=self.context.quick):
             self._display.start(check.name)
             self._finish(check, known, time.monotonic() - started)
         return known is not None
@@ -126,5 +128,5 @@ class Run:
         (LOGS / f"{check.name}.log").write_text(outcome.log.rstrip() + "\n", encoding="utf-8")
         # An interrupt kills child processes, which a check may mistake for an expected failure.
         if not self._interrupted.is_set():
-            cache.keep(check, outcome, before)
+            cache.store_outcome(check, outcome, before)
         return outcome, time.monotonic() - started

@@ -29,24 +29,24 @@ def check(context: Context) -> Outcome:
     except checkouts.Unavailable as reason:
         if context.rewrite:
             return broken(f"cannot verify the pages against etcd's source: {reason}")
-        return judge(ROOT, stated, None, note=f"Compared with {facts.RECORD} only: {reason}.")
+        return verify(ROOT, stated, None, note=f"Compared with {facts.RECORD} only: {reason}.")
     chapters = [rst.read(ROOT / chapter.page, ROOT) for chapter in load(ROOT).chapters]
-    found = declarations.Declarations(etcd).of_pages(chapters)
+    found = declarations.Declarations(etcd).find_origins(chapters)
     if context.rewrite:
         origins.record(ROOT, found)
     if origins.recorded(ROOT) != found:
         return broken(f"{origins.RECORD} is out of date; run {facts.REWRITE}")
-    return judge(ROOT, stated, etcd, rewrite=context.rewrite)
+    return verify(ROOT, stated, etcd, rewrite=context.rewrite)
 
 
 def stated_facts(root: Path) -> list[facts.Fact]:
     found = list(literals.foreign_names(root, load(root)))
     for path in literals.pages(root):
-        found += facts.of_page(rst.read(path, root), path.relative_to(root).as_posix())
+        found += facts.page_facts(rst.read(path, root), path.relative_to(root).as_posix())
     return found
 
 
-def judge(
+def verify(
     root: Path,
     stated: list[facts.Fact],
     etcd: source.Source | None,

@@ -31,9 +31,9 @@ def checks() -> list[Check]:
             check(
                 f"tutorial-{steps.milestone(step)}",
                 "the step's starter and mutants fail, its solution passes, its runs are current",
-                partial(of_step, step),
+                partial(check_step, step),
             )
-            for step in steps.all_of()
+            for step in steps.all_steps()
         ),
         check(
             "evening-long",
@@ -44,19 +44,19 @@ def checks() -> list[Check]:
     ]
 
 
-def of_step(step: Exercise, context: Context) -> Outcome:
+def check_step(step: Exercise, context: Context) -> Outcome:
     """With `--rewrite`, the runs that the page plays are recorded again."""
     findings = [
         *_starter_and_solution(step),
         *(_mutant(step, name, text) for name, text in steps.mutants(step).items()),
         *(_recorded(step, run, context.rewrite) for run in step.shown),
     ]
-    wrong = [f"FAILED {step.id}: {finding}" for finding in findings if finding]
-    return of_errors(len(findings), wrong, "\n".join(wrong))
+    problems = [f"FAILED {step.id}: {finding}" for finding in findings if finding]
+    return of_errors(len(findings), problems, "\n".join(problems))
 
 
 def long_run(_: Context) -> Outcome:
-    last = steps.all_of()[-1]
+    last = steps.all_steps()[-1]
     with _node(steps.solution(last.step), last.step) as (program, out):
         options = ["--until", steps.milestone(last), "--runs", str(LONG)]
         done = step_check.raftcheck(options, [program, *steps.features(last)], out, timeout=3600)
@@ -87,7 +87,7 @@ def _starter_and_solution(step: Exercise) -> Findings:
 def _mutant(step: Exercise, name: str, text: str) -> str:
     """Checks that the reader's check rejects this mutant and produces a trace to display."""
     with _node(text, step.step) as (program, out):
-        if step_check.tested(step, [program], out).passed:
+        if step_check.run_schedules(step, [program], out).passed:
             return f"this mistake passes: {name}"
         trace = out / "trace.json"
         if not trace.exists() or not json.loads(trace.read_text("utf-8"))["story"]:
@@ -102,7 +102,7 @@ def _recorded(step: Exercise, run: Run, rewrite: bool) -> str:
         text, number = steps.starter(step), 1
     else:
         text, number = steps.solution(step.step - 1), step.step - 1
-    schedule, kept = steps.schedule_of(step, run.name), steps.trace_of(step, run.name)
+    schedule, saved = steps.schedule_of(step, run.name), steps.trace_of(step, run.name)
     with _node(text, number) as (program, out):
         done = step_check.raftcheck(
             ["--replay", str(schedule)], [program, *steps.features(step)], out
@@ -113,10 +113,10 @@ def _recorded(step: Exercise, run: Run, rewrite: bool) -> str:
     # The page explains the run itself, and the other fields contain paths.
     trace["failure"] = {key: trace["failure"][key] for key in FAILURE if key in trace["failure"]}
     if rewrite:
-        write_if_changed(kept, _one_event_a_line(trace))
-    if not kept.exists() or _facts(json.loads(kept.read_text("utf-8"))) != _facts(trace):
+        write_if_changed(saved, _one_event_a_line(trace))
+    if not saved.exists() or _facts(json.loads(saved.read_text("utf-8"))) != _facts(trace):
         remedy = f"./book test --only tutorial-{steps.milestone(step)} --rewrite"
-        return f"{in_repository(kept)} is out of date; run {remedy}, and compare with the page"
+        return f"{in_repository(saved)} is out of date; run {remedy}, and compare with the page"
     return ""
 
 

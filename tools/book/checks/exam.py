@@ -18,19 +18,19 @@ REMEDY = "if the new output is correct, run ./book test --only exam --rewrite"
 
 def check(context: Context) -> Outcome:
     player = scenario_files.build_player()
-    wrong = []
+    problems = []
     for file in exam.files():
-        how = "--rewrite" if context.rewrite else "--quiet"
-        done = process.run([player, how, file], timeout=scenario_files.PATIENCE)
-        complaint = "" if done.ok else f"{scenario_files.complaint(done)}\n{REMEDY}"
-        if complaint := complaint or _depends_on_names(player, file):
-            wrong.append(f"{in_repository(file)}: {complaint}")
+        flag = "--rewrite" if context.rewrite else "--quiet"
+        done = process.run([player, flag, file], timeout=scenario_files.TIMEOUT_SECONDS)
+        problem = "" if done.ok else f"{scenario_files.error_message(done)}\n{REMEDY}"
+        if problem := problem or _depends_on_names(player, file):
+            problems.append(f"{in_repository(file)}: {problem}")
     try:
-        asked = len(exam.questions())
+        count = len(exam.questions())
     except Refusal as refusal:
-        asked = 1
-        wrong.append(str(refusal))
-    return of_errors(asked, wrong, "\n".join(wrong))
+        count = 1
+        problems.append(str(refusal))
+    return of_errors(count, problems, "\n".join(problems))
 
 
 def _depends_on_names(player: Path, file: Path) -> str:
@@ -39,9 +39,9 @@ def _depends_on_names(player: Path, file: Path) -> str:
     for seed in SEEDS:
         new = variants.numbers(text, seed)
         try:
-            played = exam.Run(scenario_files.answered(player, variants.scenario(text, new)))
+            run = exam.Run(scenario_files.with_actual_output(player, variants.scenario(text, new)))
         except Refusal as refusal:
             return str(refusal)
-        if not variants.same(exam.Run(text).answer, played.answer, new):
-            return f"seed {seed} gives a different result:\n{played.answer}"
+        if not variants.same(exam.Run(text).answer, run.answer, new):
+            return f"seed {seed} gives a different result:\n{run.answer}"
     return ""

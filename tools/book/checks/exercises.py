@@ -9,7 +9,7 @@ from weave import story
 from weave.errors import WeaveError
 
 
-def of_chapter(slug: str, context: Context) -> Outcome:
+def check_chapter(slug: str, context: Context) -> Outcome:
     """Builds and grades a chapter's exercises. Only `--quick` reuses an exercise's earlier result.
     With `--rewrite`, the output of each prediction's program is written to its solution."""
     results = [
@@ -27,9 +27,9 @@ def of_chapter(slug: str, context: Context) -> Outcome:
     return Outcome(passed, len(results) - passed, "\n".join(filter(None, log)))
 
 
-def edits(_: Context) -> Outcome:
+def check_edits(_: Context) -> Outcome:
     """Generates every starter and applies every bug and mutant, without compiling anything."""
-    everything, wrong = model.load_all(), []
+    everything, problems = model.load_all(), []
     for exercise in everything:
         try:
             workspace.starter(exercise)
@@ -41,5 +41,5 @@ def edits(_: Context) -> Outcome:
             for mutant in exercise.mutants:
                 judge.changed(exercise, mutant)
         except (Refusal, WeaveError) as error:
-            wrong.append(f"FAILED {exercise.id}: {error}")
-    return of_errors(len(everything), wrong, "\n".join(wrong))
+            problems.append(f"FAILED {exercise.id}: {error}")
+    return of_errors(len(everything), problems, "\n".join(problems))

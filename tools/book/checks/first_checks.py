@@ -12,17 +12,17 @@ from book.exercises.model import Exercise
 
 def check(_: Context) -> Outcome:
     compiled = [e for e in model.load_all() if e.kind not in ("predict", "step")]
-    wrong = [f"FAILED {e.id}: {problem}" for e in compiled if (problem := complaint(e))]
-    return of_errors(len(compiled), wrong, "\n".join(wrong))
+    problems = [f"FAILED {e.id}: {problem}" for e in compiled if (problem := solution_problem(e))]
+    return of_errors(len(compiled), problems, "\n".join(problems))
 
 
-def complaint(exercise: Exercise) -> str:
+def solution_problem(exercise: Exercise) -> str:
     tree = ReadersTree(exercise)
-    verdict = judge.judge(exercise, solutions.solution(exercise), tree=tree)
+    result = judge.judge(exercise, solutions.solution(exercise), tree=tree)
     with tree.locked():
         shutil.rmtree(tree.tree)
-    if not verdict.passed:
-        return f"the solution fails:\n{verdict.text()}"
+    if not result.passed:
+        return f"the solution fails:\n{result.text()}"
     if tree.is_whole:
         return "it needs a source that tools/book/exercises/needed.py does not find"
     return ""

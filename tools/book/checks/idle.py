@@ -6,7 +6,7 @@ import time
 from pathlib import Path
 
 PROC_STAT = Path("/proc/stat")
-PATIENCE = 5.0  # the shortest interval that gives a meaningful measurement
+MIN_INTERVAL_SECONDS = 5.0  # the shortest interval that gives a meaningful measurement
 
 
 class Idle:
@@ -20,19 +20,19 @@ class Idle:
     def share(self) -> float:
         """Returns the idle share of the interval, from 0 to 1, and starts a new interval. Returns 0
         while the interval is too short."""
-        if time.monotonic() - self._since < PATIENCE:
+        if time.monotonic() - self._since < MIN_INTERVAL_SECONDS:
             return 0.0
         before = self._times
         self.start()
-        every, unused = (now - then for now, then in zip(self._times, before, strict=True))
-        return unused / every if every else 0.0
+        total, unused = (now - earlier for now, earlier in zip(self._times, before, strict=True))
+        return unused / total if total else 0.0
 
 
 def _times() -> tuple[int, int]:
-    return counted(PROC_STAT.read_text())
+    return parse_ticks(PROC_STAT.read_text())
 
 
-def counted(stat: str) -> tuple[int, int]:
+def parse_ticks(stat: str) -> tuple[int, int]:
     """Parses /proc/stat. Returns the total ticks, and the ticks spent idle or waiting for I/O."""
     ticks = [int(field) for field in stat.split("\n", 1)[0].split()[1:9]]
     return sum(ticks), ticks[3] + ticks[4]

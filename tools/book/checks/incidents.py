@@ -14,15 +14,17 @@ REMEDY = "if the new output is correct, run ./book test --only incidents --rewri
 
 def check(context: Context) -> Outcome:
     player = scenario_files.build_player()
-    how = "--rewrite" if context.rewrite else "--quiet"
+    flag = "--rewrite" if context.rewrite else "--quiet"
     files = incidents.files()
-    wrong = []
+    problems = []
     for file in files:
-        done = process.run([player, how, file], timeout=scenario_files.PATIENCE)
+        done = process.run([player, flag, file], timeout=scenario_files.TIMEOUT_SECONDS)
         if not done.ok:
-            wrong.append(f"{in_repository(file)}: {scenario_files.complaint(done)}\n{REMEDY}")
+            problems.append(
+                f"{in_repository(file)}: {scenario_files.error_message(done)}\n{REMEDY}"
+            )
     try:
-        incidents.every()
+        incidents.load_all()
     except Refusal as refusal:
-        wrong.append(str(refusal))
-    return of_errors(len(files), wrong, "\n".join(wrong))
+        problems.append(str(refusal))
+    return of_errors(len(files), problems, "\n".join(problems))

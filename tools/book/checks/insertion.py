@@ -19,7 +19,7 @@ COPY = BUILD / "insertion"  # the build generates files among the sources, as `b
 def check(_: Context) -> Outcome:
     if pypi.python() == sys.executable:
         return Outcome(skipped="the packages from PyPI are not installed; see the check pypi")
-    copies.of_sources(COPY)
+    copies.copy_sources(COPY)
     site = COPY / "build" / "site"
     done = build.sphinx(
         site, COPY / "build" / "doctrees", strict=True, root=COPY, python=pypi.python()

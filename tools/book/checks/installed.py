@@ -19,25 +19,27 @@ from book.cpp.stage_trees import stage_tree
 from book.lab.cluster import older
 from book.packing import install_tests, machines, packages, released, released_program
 
-PLACE = BUILD / "test" / "packages"
+BUILD_DIR = BUILD / "test" / "packages"
 RELEASES = (older.SECOND, older.THIRD)  # the releases that installed headers
 
 
 def check(_: Context) -> Outcome:
     """Without an optimiser, and with the pages that the check `book` has built."""
-    how = ["-DCMAKE_BUILD_TYPE=Debug", "-DCMAKE_CXX_FLAGS_DEBUG=-O0"]
-    how += [f"-DCMAKE_CXX_COMPILER={one}" for one in map(shutil.which, cmake.QUICK) if one][:1]
+    options = ["-DCMAKE_BUILD_TYPE=Debug", "-DCMAKE_CXX_FLAGS_DEBUG=-O0"]
+    options += [f"-DCMAKE_CXX_COMPILER={one}" for one in map(shutil.which, cmake.QUICK) if one][:1]
     try:
         pages.ensure_pages()
-        made = packages.make(pages.PAGES, PLACE, how)
+        built = packages.make(pages.PAGES, BUILD_DIR, options)
     except Refusal as refusal:
         return broken(str(refusal))
     with tempfile.TemporaryDirectory() as folder:
-        told = install_tests.all_tests(machines.LocalMachine(Path(folder)), made, _has_pages)
-        told["the cut"] = partial(_is_last_stage, packages.built_in(PLACE) / "clean")
-        told["the released API"] = partial(_has_released_api, Path(folder) / "api", made.deb)
-        wrong = [f"{name}: {said}" for name, story in told.items() if (said := _fault(story))]
-    return Outcome(len(told) - len(wrong), len(wrong), "\n".join(wrong))
+        tests = install_tests.all_tests(machines.LocalMachine(Path(folder)), built, _has_pages)
+        tests["the cut"] = partial(_is_last_stage, packages.build_directory(BUILD_DIR) / "clean")
+        tests["the released API"] = partial(_has_released_api, Path(folder) / "api", built.deb)
+        problems = [
+            f"{name}: {error}" for name, test in tests.items() if (error := _error_of(test))
+        ]
+    return Outcome(len(tests) - len(problems), len(problems), "\n".join(problems))
 
 
 def shipped(_: Context) -> Outcome:
@@ -46,40 +48,40 @@ def shipped(_: Context) -> Outcome:
     if not clang:
         return Outcome(skipped="clang is not installed")
     with tempfile.TemporaryDirectory() as folder:
-        place = Path(folder)
+        path = Path(folder)
         try:
-            made = packages.make(place / "no-book", PLACE.with_name("shipped"))
+            built = packages.make(path / "no-book", BUILD_DIR.with_name("shipped"))
             install_tests.find_package(
-                machines.LocalMachine(place), made.deb, f"-DCMAKE_CXX_COMPILER={clang}"
+                machines.LocalMachine(path), built.deb, f"-DCMAKE_CXX_COMPILER={clang}"
             )
         except Refusal as refusal:
             return broken(str(refusal))
-        libraries = sorted((place / "installed").rglob("*.a"))
-        wrong = [
+        libraries = sorted((path / "installed").rglob("*.a"))
+        problems = [
             f"{library.name} has sections that only this version of GCC can read"
             for library in libraries
             if ".gnu.lto_" in process.run(["readelf", "-SW", library]).output
         ]
-    return Outcome(len(libraries) - len(wrong), len(wrong), "\n".join(wrong))
+    return Outcome(len(libraries) - len(problems), len(problems), "\n".join(problems))
 
 
 def released_api(_: Context) -> Outcome:
     """Uses the repository through add_subdirectory. `check` does the same with a package."""
-    passed, wrong = 0, list[str]()
+    passed, failures = 0, list[str]()
     for commit in RELEASES:
         try:
             code = released.installed_headers(commit)
             if not code:
                 return Outcome(skipped=f"this clone lacks the release {commit[:8]}")
             uses = released_program.uses_of(code)
-            where = released.build(
+            build_dir = released.build(
                 code, uses, BUILD / "test" / "released-api", [f"-DBOOK_DIR={ROOT}"]
             )
         except Refusal as refusal:
             return broken(f"release {commit[:8]}: {refusal}")
-        problems = sorted(set(released.header_problems(where / "book" / "include", uses)))
-        passed, wrong = passed + len(uses) - len(problems), wrong + problems
-    return Outcome(passed, len(wrong), "\n".join(wrong))
+        problems = sorted(set(released.header_problems(build_dir / "book" / "include", uses)))
+        passed, failures = passed + len(uses) - len(problems), failures + problems
+    return Outcome(passed, len(failures), "\n".join(failures))
 
 
 def _has_released_api(folder: Path, deb: Path) -> None:
@@ -90,16 +92,16 @@ def _has_released_api(folder: Path, deb: Path) -> None:
         released.build(code, uses, folder / "host", [f"-DCMAKE_PREFIX_PATH={prefix}"])
 
 
-def _fault(story: Callable[[], None]) -> str:
+def _error_of(test: Callable[[], None]) -> str:
     try:
-        story()
+        test()
     except Refusal as refusal:
         return str(refusal)
     return ""
 
 
 def _has_pages(book: Path) -> None:
-    """That pages play from the disk, the check `pages` sees."""
+    """The check `pages` tests that they also work when opened from the disk."""
     front, chapter = (
         (book / f"{page}.html").read_text(encoding="utf-8")
         for page in ("index", "chapters/majorities")
@@ -109,7 +111,7 @@ def _has_pages(book: Path) -> None:
 
 
 def _is_last_stage(clean: Path) -> None:
-    """What CMake has cut is what unifdef cuts, but for empty lines."""
+    """CMake must remove the same guarded code as unifdef, apart from empty lines."""
 
     def lines(path: Path) -> list[str]:
         return [text for text in path.read_text(encoding="utf-8").splitlines() if text]

@@ -24,7 +24,7 @@ def kubeadm_check(_: Context) -> Outcome:
 
 def control_plane_check(_: Context) -> Outcome:
     try:
-        etcd, etcdctl = Path(etcds.of_go(ETCD)), etcds.tool("etcdctl")
+        etcd, etcdctl = Path(etcds.build_from_source(ETCD)), etcds.tool("etcdctl")
         kubernetes = binaries.ensure(terminal.Quiet)
     except peers.Absent as reason:
         return Outcome(skipped=f"there is no etcd {ETCD} to compare with: {reason}")

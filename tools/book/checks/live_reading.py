@@ -32,9 +32,9 @@ LATER = ("docs/reference/api/raft-log", "source/ELECTION", "slides/replication")
 
 
 def check(_: Context) -> Outcome:
-    if why := products.absent("node") or products.absent("compiler"):
+    if why := products.missing_tools("node") or products.missing_tools("compiler"):
         return Outcome(skipped=why)
-    copies.of_sources(COPY)
+    copies.copy_sources(COPY)
     (COPY / "node_modules").symlink_to(ROOT / "node_modules")
     session = _Session(COPY)
     steps = (
@@ -81,11 +81,11 @@ class _Session:
         except urllib.error.HTTPError:
             return ""
 
-    def wait_for(self, what: str, condition: Callable[[], object]) -> None:
+    def wait_for(self, description: str, condition: Callable[[], object]) -> None:
         deadline = time.monotonic() + TIMEOUT_SECONDS
         while not condition():
-            _require(self.server.poll() is None, f"./book read ended before {what}")
-            _require(time.monotonic() < deadline, f"timed out before {what}")
+            _require(self.server.poll() is None, f"./book read ended before {description}")
+            _require(time.monotonic() < deadline, f"timed out before {description}")
             time.sleep(0.1)
 
     def serves_the_text_before_compiling(self) -> str:

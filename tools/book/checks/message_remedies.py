@@ -31,39 +31,39 @@ STORES = ("raftkv", "raftetcd")
 PROGRAMS = (*STORES, "raftwitness")
 
 
-def _restore(box: Sandbox, program: str, source: Path, member: Member) -> list[str | Path]:
-    return box.snapshot(program, "restore", source, *member.command[1:])
+def _restore(sandbox: Sandbox, program: str, source: Path, member: Member) -> list[str | Path]:
+    return sandbox.snapshot(program, "restore", source, *member.command[1:])
 
 
-def _rejected_as_source(box: Sandbox, program: str, source: Path, words: str) -> str:
+def _rejected_as_source(sandbox: Sandbox, program: str, source: Path, words: str) -> str:
     """Both commands must reject the source. Returns the message of the restore."""
-    status = box.rejected(box.snapshot(program, "status", source), words, source)
+    status = sandbox.rejected(sandbox.snapshot(program, "status", source), words, source)
     if "`" in status and "snapshot status" in suggested(status):
-        require(f"{KEYS} keys" in box.shell(suggested(status)), f"wrong status after {status}")
-    target = box.member(program, "two", "never")
-    message = box.rejected(_restore(box, program, source, target), words, source)
+        require(f"{KEYS} keys" in sandbox.shell(suggested(status)), f"wrong status after {status}")
+    target = sandbox.member(program, "two", "never")
+    message = sandbox.rejected(_restore(sandbox, program, source, target), words, source)
     require(not target.folder.exists(), f"a rejected restore has created {target.folder}")
     return message
 
 
-def other_programs_data(box: Sandbox, owner: str) -> None:
+def other_programs_data(sandbox: Sandbox, owner: str) -> None:
     [other] = set(STORES) - {owner}
-    [member] = box.filled(owner)
+    [member] = sandbox.filled(owner)
     wait_until(lambda: owner != "raftkv" or b"raftkv.2 member" in _log_start(member), "format 2")
-    backup = box.backup(member)
-    box.close()
-    box.restore_by(suggested(_rejected_as_source(box, other, backup, owner)), owner)
+    backup = sandbox.backup(member)
+    sandbox.close()
+    sandbox.restore_by(suggested(_rejected_as_source(sandbox, other, backup, owner)), owner)
     words = f"belongs to {owner}"
     for is_from_earlier_release in (False, True):
         if is_from_earlier_release:
             (member.folder / f"{owner}.owner").unlink()
             (member.folder / "lock").unlink()
         for program in (other, "raftwitness"):
-            start = box.member(program, "one", member.folder.name).command
-            box.rejected(start, f"{words} — start {owner}", member.folder)
-        message = _rejected_as_source(box, other, member.folder, words)
+            start = sandbox.member(program, "one", member.folder.name).command
+            sandbox.rejected(start, f"{words} — start {owner}", member.folder)
+        message = _rejected_as_source(sandbox, other, member.folder, words)
     before = fingerprint(member.folder)
-    box.restore_by(suggested(message), owner)
+    sandbox.restore_by(suggested(message), owner)
     require(fingerprint(member.folder) == before, "the restore has changed its source")
     members.begin([member])
     require_keys(member)
@@ -74,28 +74,30 @@ def _log_start(member: Member) -> bytes:
         return file.read(1 << 16)
 
 
-def witness_directory(box: Sandbox) -> None:
-    witness = box.member("raftwitness", "one", "witness")
+def witness_directory(sandbox: Sandbox) -> None:
+    witness = sandbox.member("raftwitness", "one", "witness")
     members.begin([witness])
     wait_until((witness.folder / "identity").exists, "the witness has saved its identity")
-    box.close()
+    sandbox.close()
     for program in STORES:
-        start = box.member(program, "one", "witness").command
-        box.rejected(start, "belongs to raftwitness — start raftwitness", witness.folder)
-        _rejected_as_source(box, program, witness.folder, "a witness has no store")
-    box.rejected(box.snapshot("raftwitness", "status", witness.folder), "raftetcd", witness.folder)
+        start = sandbox.member(program, "one", "witness").command
+        sandbox.rejected(start, "belongs to raftwitness — start raftwitness", witness.folder)
+        _rejected_as_source(sandbox, program, witness.folder, "a witness has no store")
+    sandbox.rejected(
+        sandbox.snapshot("raftwitness", "status", witness.folder), "raftetcd", witness.folder
+    )
     members.begin([witness])
 
 
-def _etcd(box: Sandbox, directory: str) -> Member:
-    etcd = box.member("etcd", "one", directory)
+def _etcd(sandbox: Sandbox, directory: str) -> Member:
+    etcd = sandbox.member("etcd", "one", directory)
     etcd.command += ["--advertise-client-urls", etcd.client]
     etcd.command += ["--initial-advertise-peer-urls", etcd.peer]
     return etcd
 
 
-def _filled_by_etcd(box: Sandbox, directory: str) -> Member:
-    etcd = _etcd(box, directory)
+def _filled_by_etcd(sandbox: Sandbox, directory: str) -> Member:
+    etcd = _etcd(sandbox, directory)
     with running.running([etcd]):
         for number in range(KEYS):
             put(etcd, f"k{number}", f"value{number}")
@@ -103,110 +105,114 @@ def _filled_by_etcd(box: Sandbox, directory: str) -> Member:
     return etcd
 
 
-def etcd_directory(box: Sandbox) -> None:
-    etcd = _filled_by_etcd(box, "etcd's data")
+def etcd_directory(sandbox: Sandbox) -> None:
+    etcd = _filled_by_etcd(sandbox, "etcd's data")
     for program in PROGRAMS:
-        start = box.member(program, "one", etcd.folder.name).command
-        message = box.rejected(start, "belongs to etcd", etcd.folder)
-    box.restore_by(suggested(message), "raftetcd")
+        start = sandbox.member(program, "one", etcd.folder.name).command
+        message = sandbox.rejected(start, "belongs to etcd", etcd.folder)
+    sandbox.restore_by(suggested(message), "raftetcd")
     parts = (".", "member", "member/snap", "member/wal")
     for program, part in zip(itertools.cycle(STORES), parts):
-        _rejected_as_source(box, program, etcd.folder / part, "belongs to etcd")
+        _rejected_as_source(sandbox, program, etcd.folder / part, "belongs to etcd")
 
 
-def etcd_in_our_directory(box: Sandbox) -> None:
+def etcd_in_our_directory(sandbox: Sandbox) -> None:
     """etcd refuses a directory in which any of our programs has run, or has restored a backup."""
-    backup = box.backup(box.filled("raftetcd")[0])
-    box.close()
-    box.shell("", *_restore(box, "raftetcd", backup, box.member("raftetcd", "one", "restored")))
+    backup = sandbox.backup(sandbox.filled("raftetcd")[0])
+    sandbox.close()
+    sandbox.shell(
+        "", *_restore(sandbox, "raftetcd", backup, sandbox.member("raftetcd", "one", "restored"))
+    )
     for program in ("raftkv", "raftwitness"):
-        members.begin([box.member(program, "one", f"one.{program}")])
-        wait_until((box.folder / f"one.{program}" / "member").exists, f"{program} has started")
-        box.close()
+        members.begin([sandbox.member(program, "one", f"one.{program}")])
+        wait_until((sandbox.folder / f"one.{program}" / "member").exists, f"{program} has started")
+        sandbox.close()
     for directory in ("restored", *(f"one.{program}" for program in PROGRAMS)):
-        done = process.run(_etcd(box, directory).command, timeout=TIMEOUT)
+        done = process.run(_etcd(sandbox, directory).command, timeout=TIMEOUT)
         require(not done.ok and "not a directory" in done.output, f"{directory}: {done.tail(1)}")
 
 
-def default_directory(box: Sandbox) -> None:
+def default_directory(sandbox: Sandbox) -> None:
     """raftetcd takes the place of an etcd that has run without --data-dir."""
-    etcd = _filled_by_etcd(box, "one.etcd")
-    member = box.member("raftetcd", "one", "one.raftetcd")
+    etcd = _filled_by_etcd(sandbox, "one.etcd")
+    member = sandbox.member("raftetcd", "one", "one.raftetcd")
     flags = [word for word in member.command if word not in ("--data-dir", member.folder)]
-    start = member.command = ["env", "-C", box.folder, *flags]
-    box.shell(suggested(box.rejected(start, "one.etcd has this member's data", box.folder)))
+    start = member.command = ["env", "-C", sandbox.folder, *flags]
+    sandbox.shell(
+        suggested(sandbox.rejected(start, "one.etcd has this member's data", sandbox.folder))
+    )
     members.begin([member])
     require_keys(member)
     log = member.log.read_text(encoding="utf-8")
     require(f"ignoring the data in {etcd.folder.name}" in log, "no warning about etcd's directory")
 
 
-def deleted_segment(box: Sandbox) -> None:
+def deleted_segment(sandbox: Sandbox) -> None:
     """Follows the manual: puts the segment back, or gives up its writes in a copy."""
-    [member] = box.filled("raftkv")
+    [member] = sandbox.filled("raftkv")
     while len(segments := sorted(member.folder.glob("*.wal"))) < 2:
         put(member, "filler", "x" * 1_000_000)
     put(member, "late", "x")
-    box.close()
-    moved = segments[-1].rename(box.folder / "moved")
+    sandbox.close()
+    moved = segments[-1].rename(sandbox.folder / "moved")
     words = f"{segments[-1]}: the newest log segment is missing"
-    box.rejected_permanently(member, words)
-    box.rejected(box.snapshot("raftkv", "status", member.folder), words, member.folder)
-    box.shell(f"cp -a {member.folder.name} copy; rm copy/newest-segment")
-    box.restore_by("raftkv snapshot restore copy", "raftkv")
+    sandbox.rejected_permanently(member, words)
+    sandbox.rejected(sandbox.snapshot("raftkv", "status", member.folder), words, member.folder)
+    sandbox.shell(f"cp -a {member.folder.name} copy; rm copy/newest-segment")
+    sandbox.restore_by("raftkv snapshot restore copy", "raftkv")
     moved.rename(segments[-1])
     member.start()
     wait_until(lambda: member.send_request("/status"), "the member has read its log")
     require(members.request(member, "GET", "/kv/late") == "x", "the last write is lost")
 
 
-def program_file(box: Sandbox) -> None:
-    [member] = box.filled("raftetcd")
+def program_file(sandbox: Sandbox) -> None:
+    [member] = sandbox.filled("raftetcd")
     file = member.folder / "program"
     for content, words in (("", "empty"), ("raftetc\0 1\n", "damaged"), ("raftetcd 3", "newer")):
-        box.close()
+        sandbox.close()
         file.write_text(content, encoding="utf-8")
-        box.shell(suggested(box.rejected(member.command, words, member.folder)))
+        sandbox.shell(suggested(sandbox.rejected(member.command, words, member.folder)))
         members.begin([member])
-    box.close()
+    sandbox.close()
     for lost in ("program", "raftetcd.owner"):
         (member.folder / lost).unlink()
-        message = box.rejected(member.command, "program is missing", member.folder)
-    status = box.snapshot("raftkv", "status", member.folder)
-    box.rejected(status, "belongs to raftetcd or raftwitness", member.folder)
-    box.shell(suggested(message))
+        message = sandbox.rejected(member.command, "program is missing", member.folder)
+    status = sandbox.snapshot("raftkv", "status", member.folder)
+    sandbox.rejected(status, "belongs to raftetcd or raftwitness", member.folder)
+    sandbox.shell(suggested(message))
     members.begin([member])
     require_keys(member)
 
 
-def damaged_log(box: Sandbox) -> None:
-    [member] = box.filled("raftetcd", "--snapshot-count", "5")
+def damaged_log(sandbox: Sandbox) -> None:
+    [member] = sandbox.filled("raftetcd", "--snapshot-count", "5")
     while max(map(_index_of, member.folder.glob("*.snap")), default=0) < KEYS + 5:
         put(member, "filler", "x")
-    box.close()
+    sandbox.close()
     segment = min(member.folder.glob("*.wal"))
     offset = _log_start(member).index(b"value3")
     with segment.open("r+b") as file:
         file.seek(offset)
         file.write(b"?")
     words = f"{segment} at offset"
-    message = box.rejected_permanently(member, words)
-    same = _rejected_as_source(box, "raftetcd", member.folder, words)
+    message = sandbox.rejected_permanently(member, words)
+    same = _rejected_as_source(sandbox, "raftetcd", member.folder, words)
     require(suggested(same) == suggested(message), f"two remedies: {message}, {same}")
-    box.restore_by(suggested(message), "raftetcd")
+    sandbox.restore_by(suggested(message), "raftetcd")
     segment.unlink()
-    box.restore_by(suggested(box.rejected_permanently(member, "is missing")), "raftetcd")
+    sandbox.restore_by(suggested(sandbox.rejected_permanently(member, "is missing")), "raftetcd")
 
 
-def lost_log(box: Sandbox, program: str) -> None:
-    [member] = box.filled(program)
-    backup = box.backup(member)
-    box.close()
+def lost_log(sandbox: Sandbox, program: str) -> None:
+    [member] = sandbox.filled(program)
+    backup = sandbox.backup(member)
+    sandbox.close()
     segment = min(member.folder.glob("*.wal"))
-    moved = segment.rename(box.folder / segment.name)
-    _rejected_as_source(box, program, member.folder, "contains no write-ahead log")
-    command = suggested(box.rejected_permanently(member, "put the .wal files back"))
-    box.restore_by(f"{program} {command} {backup.name}", program)
+    moved = segment.rename(sandbox.folder / segment.name)
+    _rejected_as_source(sandbox, program, member.folder, "contains no write-ahead log")
+    command = suggested(sandbox.rejected_permanently(member, "put the .wal files back"))
+    sandbox.restore_by(f"{program} {command} {backup.name}", program)
     moved.rename(segment)
     members.begin([member])
     require_keys(member)
@@ -216,69 +222,73 @@ def _index_of(snapshot: Path) -> int:
     return int(snapshot.stem.split("-")[1], 16)
 
 
-def damaged_identity(box: Sandbox, program: str) -> None:
-    [member] = box.filled(program)
-    box.close()
+def damaged_identity(sandbox: Sandbox, program: str) -> None:
+    [member] = sandbox.filled(program)
+    sandbox.close()
     (member.folder / "identity").write_text("garbled", encoding="utf-8")
-    command = suggested(box.rejected_permanently(member, "identity is damaged"))
-    box.restore_by(f"{program} {command} {shlex.quote(str(member.folder))}", program)
+    command = suggested(sandbox.rejected_permanently(member, "identity is damaged"))
+    sandbox.restore_by(f"{program} {command} {shlex.quote(str(member.folder))}", program)
 
 
-def interrupted_restore(box: Sandbox, program: str) -> None:
+def interrupted_restore(sandbox: Sandbox, program: str) -> None:
     """A file size limit stops the restore in the middle, as a full disk would."""
-    [old] = box.filled(program)
-    backup = box.backup(old)
-    new = box.member(program, "one", "new")
-    box.rejected(_restore(box, program, old.folder, new), "stop the member first", backup)
-    box.close()
-    inside = box.member(program, "one", f"{old.folder.name}/new")
-    box.rejected(_restore(box, program, old.folder, inside), "inside the source", old.folder)
-    box.rejected(_restore(box, program, backup, old), "is not empty", old.folder)
-    restore = _restore(box, program, backup, new)
+    [old] = sandbox.filled(program)
+    backup = sandbox.backup(old)
+    new = sandbox.member(program, "one", "new")
+    sandbox.rejected(_restore(sandbox, program, old.folder, new), "stop the member first", backup)
+    sandbox.close()
+    inside = sandbox.member(program, "one", f"{old.folder.name}/new")
+    sandbox.rejected(
+        _restore(sandbox, program, old.folder, inside), "inside the source", old.folder
+    )
+    sandbox.rejected(_restore(sandbox, program, backup, old), "is not empty", old.folder)
+    restore = _restore(sandbox, program, backup, new)
     limited = ["sh", "-c", 'ulimit -f 1000 && exec "$@"', "sh", *restore]
-    box.rejected(limited, "run the restore again", backup)
+    sandbox.rejected(limited, "run the restore again", backup)
     for command in (new.command, [*new.command, *JOINS], restore):
-        message = box.rejected(command, "is incomplete", new.folder)
-    _rejected_as_source(box, program, new.folder, "is incomplete")
+        message = sandbox.rejected(command, "is incomplete", new.folder)
+    _rejected_as_source(sandbox, program, new.folder, "is incomplete")
     shutil.rmtree(re.findall(r"delete (.+), and run the restore again", message)[0])
     require(process.run(restore, timeout=TIMEOUT).ok, "the second restore has failed")
-    box.start_restored(new)
+    sandbox.start_restored(new)
 
 
-def backup_without_checksum(box: Sandbox) -> None:
-    [member] = box.filled("raftetcd")
-    backup = box.backup(member)
+def backup_without_checksum(sandbox: Sandbox) -> None:
+    [member] = sandbox.filled("raftetcd")
+    backup = sandbox.backup(member)
     backup.write_bytes(backup.read_bytes()[:-32])
-    flag = _rejected_as_source(box, "raftetcd", backup, "has no checksum").split()[-1]
-    box.restore_by(f"raftetcd snapshot restore {backup.name} {flag}", "raftetcd")
+    flag = _rejected_as_source(sandbox, "raftetcd", backup, "has no checksum").split()[-1]
+    sandbox.restore_by(f"raftetcd snapshot restore {backup.name} {flag}", "raftetcd")
 
 
-def bumped_revision(box: Sandbox) -> None:
+def bumped_revision(sandbox: Sandbox) -> None:
     """The new revision survives a restart, and a further backup before any write."""
-    backup = box.backup(box.filled("raftetcd")[0])
+    backup = sandbox.backup(sandbox.filled("raftetcd")[0])
     revision = KEYS + 1
     for name, bump in (("two", 1_000_000_000), ("three", 0), ("four", 1)):
-        box.close()
-        member = box.member("raftetcd", name, name)
-        restore = _restore(box, "raftetcd", backup, member)
-        box.rejected([*restore, "--bump-revision=1"], "give both flags", box.folder)
+        sandbox.close()
+        member = sandbox.member("raftetcd", name, name)
+        restore = _restore(sandbox, "raftetcd", backup, member)
+        sandbox.rejected([*restore, "--bump-revision=1"], "give both flags", sandbox.folder)
         too_large = [*restore, "--mark-compacted", f"--bump-revision={2**63 - 1}"]
-        box.rejected(too_large, "give a smaller number", box.folder)
-        box.shell("", *restore, f"--bump-revision={bump}", f"--mark-compacted={bump > 0}")
+        sandbox.rejected(too_large, "give a smaller number", sandbox.folder)
+        sandbox.shell("", *restore, f"--bump-revision={bump}", f"--mark-compacted={bump > 0}")
         revision += bump
-        box.start_restored(member)
-        box.close()
+        sandbox.start_restored(member)
+        sandbox.close()
         members.begin([member])
         get = f"ETCDCTL_ENDPOINTS={member.client} etcdctl get k0 -w fields --rev"
-        require(f'"Revision" : {revision}\n' in box.shell(f"{get} {revision}"), "wrong revision")
-        box.shell(f"{get} {revision - 1} 2>&1 | grep 'has been compacted'")
-        backup = box.backup(member)
+        require(
+            f'"Revision" : {revision}\n' in sandbox.shell(f"{get} {revision}"), "wrong revision"
+        )
+        sandbox.shell(f"{get} {revision - 1} 2>&1 | grep 'has been compacted'")
+        backup = sandbox.backup(member)
 
 
-def _restored_cluster(box: Sandbox, program: str, backup: Path, run: str) -> list[Member]:
-    cluster = [box.member(program, name, f"{name}.{run}", NAMES[:3]) for name in NAMES[:3]]
+def _restored_cluster(sandbox: Sandbox, program: str, backup: Path, run: str) -> list[Member]:
+    cluster = [sandbox.member(program, name, f"{name}.{run}", NAMES[:3]) for name in NAMES[:3]]
     for member in cluster:
-        printed = process.run(_restore(box, program, backup, member), timeout=TIMEOUT).output
+        printed = process.run(_restore(sandbox, program, backup, member), timeout=TIMEOUT).output
         require("another --initial-cluster-token" in printed, f"no warning in {printed!r}")
     return cluster
 
@@ -292,30 +302,32 @@ def _await_publication(cluster: list[Member]) -> None:
     wait_until(lambda: all(map(knows_all, cluster)), "all members have published their URLs")
 
 
-def two_restores(box: Sandbox, program: str) -> None:
-    backup = box.backup(box.filled(program)[0])
-    box.close()
-    first, second = (_restored_cluster(box, program, backup, run) for run in ("first", "second"))
-    box.start_restored(*first)
+def two_restores(sandbox: Sandbox, program: str) -> None:
+    backup = sandbox.backup(sandbox.filled(program)[0])
+    sandbox.close()
+    first, second = (
+        _restored_cluster(sandbox, program, backup, run) for run in ("first", "second")
+    )
+    sandbox.start_restored(*first)
     _await_publication(first)
     put(first[2], "k0", "value0")  # this write also saves the commit index of the publications
     first[0].end(signal.SIGKILL)
     start = [*second[0].command, *JOINS]
-    box.rejected(start, "was restored again", second[0].folder)
+    sandbox.rejected(start, "was restored again", second[0].folder)
     members.begin(first)  # a restart is not a conflict
-    box.close()
-    box.start_restored(*second[:2])
+    sandbox.close()
+    sandbox.start_restored(*second[:2])
     _await_publication(second[:2])
     put(second[0], "k0", "value0")
-    box.rejected(first[2].command, "remove the member and add it again", first[2].folder)
-    box.start_restored(second[2])  # nor is a late first start
+    sandbox.rejected(first[2].command, "remove the member and add it again", first[2].folder)
+    sandbox.start_restored(second[2])  # nor is a late first start
     _await_publication(second)
     replacing.replace(second[2], second[2].folder, second[:2])
     require_keys(second[2])
 
 
-def help_texts(box: Sandbox, program: str) -> None:
+def help_texts(sandbox: Sandbox, program: str) -> None:
     for words, expected in (((), "Commands:"), (("status",), "hash"), (("restore",), "--data-dir")):
-        message = box.rejected(box.snapshot(program, *words), "--help", box.folder)
-        text = box.shell(suggested(message))
+        message = sandbox.rejected(sandbox.snapshot(program, *words), "--help", sandbox.folder)
+        text = sandbox.shell(suggested(message))
         require(f"Usage: {program} snapshot" in text and expected in text, f"bad help: {text}")

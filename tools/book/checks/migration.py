@@ -37,7 +37,7 @@ def after_update(_: Context) -> Outcome:
 def diverged_member(_: Context) -> Outcome:
     """Needs only Debian's etcd and an unoptimised raftetcd."""
     try:
-        etcd, etcdctl = etcds.of_version(OLDEST)
+        etcd, etcdctl = etcds.programs_for_version(OLDEST)
     except peers.Absent as reason:
         return Outcome(skipped=f"no etcd {OLDEST}: {reason}")
     raftetcd = Program(shared_build.program(stage_tree(), "raftetcd"))
@@ -53,7 +53,7 @@ def diverged_member(_: Context) -> Outcome:
 
 def _run(scenario: Callable[[Migration, Program], None], version: str, has_tls: bool) -> Outcome:
     try:
-        etcd, etcdctl = etcds.of_version(version)
+        etcd, etcdctl = etcds.programs_for_version(version)
     except peers.Absent as reason:
         return Outcome(skipped=f"no etcd {version}: {reason}")
     log: list[str] = []

@@ -46,10 +46,10 @@ def check(_: Context) -> Outcome:
         tests, failing = baseline.measure(programs, Path(cache), run, pool, lambda *_: None)
         if failing:
             return broken("FAILED without a mutant: " + ", ".join(map(str, failing)))
-        verdicts = {mutant: decide(mutant, tests, run, 60) for mutant in sample.mutants}
-    killed = [mutant for mutant, verdict in verdicts.items() if verdict.outcome == KILLED]
+        results = {mutant: decide(mutant, tests, run, 60) for mutant in sample.mutants}
+    killed = [mutant for mutant, result in results.items() if result.outcome == KILLED]
     errors = [f"FAILED the control {m.id} was killed" for m in killed if m.mutated == m.original]
     if len(killed) < MIN_KILLED:
         errors.append(f"FAILED {TESTS} kills {len(killed)} mutants, fewer than {MIN_KILLED}")
-    log = [f"{mutant.id}: {report.summary(verdict)}" for mutant, verdict in verdicts.items()]
-    return Outcome(len(verdicts) - len(errors), len(errors), "\n".join(log + errors))
+    log = [f"{mutant.id}: {report.summary(result)}" for mutant, result in results.items()]
+    return Outcome(len(results) - len(errors), len(errors), "\n".join(log + errors))

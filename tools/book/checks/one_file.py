@@ -28,16 +28,16 @@ def run(given: Path) -> int:
     file = resolved(given, loaded)
     install.ensure("stages")
     tree = stage_tree()
-    where, target = tree / "t-file", _target(file)
+    build_dir, target = tree / "t-file", _target(file)
     with terminal.Step(f"Compiling {file}"):
-        done = cmake.configure(tree, where, target=target, only_tests=[file], batch=BATCH)
+        done = cmake.configure(tree, build_dir, target=target, only_tests=[file], batch=BATCH)
         if done.ok:
-            done = cmake.build(where, [target])
-    if complaints := cmake.warned(done.output) if done.ok else cmake.complaints(done.output):
-        terminal.line(with_source_lines(complaints, loaded))
+            done = cmake.build(build_dir, [target])
+    if errors := cmake.warned(done.output) if done.ok else cmake.complaints(done.output):
+        terminal.line(with_source_lines(errors, loaded))
     if not done.ok:
         return 1
-    command = [str(where / target), "--gtest_color=no", "--gtest_brief=1"]
+    command = [str(build_dir / target), "--gtest_color=no", "--gtest_brief=1"]
     done = process.run(command, env=peer_scenarios(), timeout=cmake.PATIENCE)
     terminal.line(with_source_lines(done.output.rstrip(), loaded))
     if done.ok and "[  PASSED  ] 0 tests" in done.output:

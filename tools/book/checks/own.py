@@ -19,7 +19,7 @@ from weave.trees.emit import SOURCES
 
 # These stages are compiled with stubs and tests. They cover header templates, the core and threads.
 COMPILED = ("SELECT", "QUORUM", "RESTART")
-REMARK = "  // written otherwise"
+ALTERED_MARKER = "  // written otherwise"
 
 
 def check(_: Context) -> Outcome:
@@ -32,17 +32,17 @@ def check(_: Context) -> Outcome:
         log += _walk(Path(scratch) / "other", stages, _altered)
         for name in COMPILED:
             own, _news = steps.begin(Path(scratch) / name, story.load().stage(name))
-            if complaint := _compile_errors(own):
+            if problem := _compile_errors(own):
                 return broken(
-                    f"{name} does not compile with its function stubs:\n{complaint}", len(stages)
+                    f"{name} does not compile with its function stubs:\n{problem}", len(stages)
                 )
     return Outcome(2 * len(stages) + len(COMPILED) - len(log), len(log), "\n".join(log))
 
 
-def _walk(place: Path, stages: Sequence[Stage], write: Callable[[str], str]) -> list[str]:
+def _walk(directory: Path, stages: Sequence[Stage], write: Callable[[str], str]) -> list[str]:
     """Advances a tree through all stages, and reports those at which it differs from the book's."""
-    own, _news = steps.begin(place, stages[0])
-    wrong = []
+    own, _news = steps.begin(directory, stages[0])
+    problems = []
     for stage in stages:
         if stage is not stages[0]:
             steps.advance(own)
@@ -52,19 +52,19 @@ def _walk(place: Path, stages: Sequence[Stage], write: Callable[[str], str]) -> 
             if path.endswith(SOURCES) and text != book:
                 text = stubbing.filled(_resolved(text), book, write)
                 own.write(path, text)
-            if text.replace(REMARK, "") != book:
+            if text.replace(ALTERED_MARKER, "") != book:
                 different.append(path)
         different += [path for path in own.sources() if path not in tree]
         if different:
-            wrong.append(f"{stage}: these files differ from the book's: {', '.join(different)}")
-    return wrong
+            problems.append(f"{stage}: these files differ from the book's: {', '.join(different)}")
+    return problems
 
 
 def _altered(body: str) -> str:
     """Returns a function body in which every second line differs from the book's."""
     lines = body.split("\n")
     for at in range(1, len(lines) - 1, 2):
-        lines[at] += REMARK
+        lines[at] += ALTERED_MARKER
     return "\n".join(lines)
 
 
@@ -84,5 +84,5 @@ def _compile_errors(own: Folder) -> str:
     except Refusal as refusal:
         return str(refusal)
     programs = [f"{module}_test" for module in run_tests.suites(own)]
-    done = cmake.build(mirror.where, programs, keep_going=True)
+    done = cmake.build(mirror.build_dir, programs, keep_going=True)
     return "" if done.ok else cmake.complaints(done.output)

@@ -72,12 +72,12 @@ def ensure_products(*names: str) -> None:
     """Adds these products to the pages, as far as this machine has the tools for them. Without
     names, it adds all products, including the pack of every exercise."""
     for name in names:
-        if not products.absent(name):
+        if not products.missing_tools(name):
             products.make(name)
     if not names:
         products.make_all()
     ensure_pages()
-    player.place(PAGES)
+    player.install(PAGES)
 
 
 def links(_: Context) -> Outcome:

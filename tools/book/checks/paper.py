@@ -28,14 +28,14 @@ from weave.pages import exercise_files
 CHAPTER = "majorities"  # a short chapter with every kind of element
 EPUBCHECK = Path("/usr/share/java/epubcheck.jar")
 JAVA = ("java", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xss4m")  # for one short run
-FOOT = 21 / 25.4 * 72  # points; the bottom margin, which contains the page number
+FOOTER_HEIGHT = 21 / 25.4 * 72  # points; the bottom margin, which contains the page number
 TITLE = 21.8 / 25.4 * 72  # points; the cover's words begin at 22 mm
-FILLED = 0.25  # the least share of its height that a page must fill, unless it ends a chapter
+MIN_FILLED = 0.25  # the least share of its height that a page must fill, unless it ends a chapter
 TUTORIAL = "docs/evening/commit"  # one of its pages, with recorded runs and an exercise
 CONTENTS = 3  # the first page of the table of contents
 WORD = re.compile(r'<word xMin="(.*?)" yMin="(.*?)" xMax="(.*?)" yMax="(.*?)">(.*?)</word>')
 Box = tuple[float, float, float, float]  # left, top, right, bottom
-Verdicts = Iterator[tuple[bool, str]]  # whether an assertion holds, and its failure message
+Assertions = Iterator[tuple[bool, str]]  # whether an assertion holds, and its failure message
 
 
 @dataclass
@@ -53,11 +53,11 @@ class Page:
 
     @property
     def text(self) -> str:
-        return " ".join(word for box, word in self.words if box[1] < self.height - FOOT)
+        return " ".join(word for box, word in self.words if box[1] < self.height - FOOTER_HEIGHT)
 
     @property
     def foot(self) -> list[str]:
-        return [word for box, word in self.words if box[1] >= self.height - FOOT]
+        return [word for box, word in self.words if box[1] >= self.height - FOOTER_HEIGHT]
 
 
 def check(_: Context) -> Outcome:
@@ -73,17 +73,17 @@ def check(_: Context) -> Outcome:
         printed, packed = Path(folder, "volume.pdf"), Path(folder, "volume.epub")
         pdf.write(volume, printed)
         epub.write(volume, packed)
-        verdicts = [*judge_pdf(volume, printed), *judge_epub(volume, packed)]
-    wrong = [what for holds, what in verdicts if not holds]
-    return Outcome(len(verdicts) - len(wrong), len(wrong), "\n".join(wrong))
+        assertions = [*check_pdf(volume, printed), *check_epub(volume, packed)]
+    problems = [message for holds, message in assertions if not holds]
+    return Outcome(len(assertions) - len(problems), len(problems), "\n".join(problems))
 
 
-def judge_pdf(volume: Volume, file: Path) -> Verdicts:
+def check_pdf(volume: Volume, file: Path) -> Assertions:
     printed = read(file)
     left = min(box[0] for box, _ in printed[0].words)
     yield left > TITLE, "some content is wider than its page, so Chromium scaled down all pages"
-    yield from page_numbers(printed)
-    yield from filled(printed)
+    yield from check_page_numbers(printed)
+    yield from check_page_fill(printed)
     yield from _complete(volume, " ".join(page.text for page in printed), "PDF")
     marked = _bookmarks(file)
     for chapter in volume.chapters:
@@ -91,7 +91,7 @@ def judge_pdf(volume: Volume, file: Path) -> Verdicts:
         yield label in marked, f"there is no bookmark {label}"
 
 
-def judge_epub(volume: Volume, file: Path) -> Verdicts:
+def check_epub(volume: Volume, file: Path) -> Assertions:
     done = process.run([*JAVA, "-jar", EPUBCHECK, "--failonwarnings", file], timeout=1200)
     yield done.ok, f"epubcheck says:\n{done.output}"
     with zipfile.ZipFile(file) as archive:
@@ -110,7 +110,7 @@ def read(file: Path) -> list[Page]:
         texts = boxes.read().split("<page ")[1:]
     printed = []
     with pikepdf.open(file) as document:
-        places = pdf.places(document)
+        targets = pdf.target_pages(document)
         for page, boxes_text in zip(document.pages, texts, strict=True):
             sheet = Page(float(page.obj.MediaBox[3]), [], [])
             for *edges, word in WORD.findall(boxes_text):
@@ -120,17 +120,19 @@ def read(file: Path) -> list[Page]:
                 left, bottom, right, top = map(float, link.Rect)
                 box = (left, sheet.height - top, right, sheet.height - bottom)
                 if "/Dest" in link:
-                    sheet.links.append((box, places[str(link.Dest)[1:]]))
+                    sheet.links.append((box, targets[str(link.Dest)[1:]]))
                 else:
                     sheet.links.append((box, str(link.A.URI)))
             printed.append(sheet)
     return printed
 
 
-def page_numbers(printed: list[Page]) -> Verdicts:
+def check_page_numbers(printed: list[Page]) -> Assertions:
     """Checks the page numbers in the footers, the table of contents and the cross-references."""
     lines = references = 0
-    first = min((int(to) for _, to in printed[CONTENTS - 1].links), default=0)  # of the chapters
+    first = min(
+        (int(to) for _, to in printed[CONTENTS - 1].links), default=0
+    )  # the chapters' first page
     for number, page in enumerate(printed[CONTENTS - 1 :], CONTENTS):
         yield (
             str(number) in page.foot[:1] + page.foot[-1:],
@@ -147,8 +149,8 @@ def page_numbers(printed: list[Page]) -> Verdicts:
                 title = "".join(
                     link_text.rsplit(str(to), 1)
                 )  # a title may wrap below its page number
-                there = _letters(title.lstrip("0123456789")) in _letters(printed[to - 1].text)
-                right = there and str(to) in link_text.split()
+                is_present = _letters(title.lstrip("0123456789")) in _letters(printed[to - 1].text)
+                right = is_present and str(to) in link_text.split()
                 yield right, f"the contents say `{link_text}`; it leads to page {to}"
             elif named := re.search(r"page (\d+)$", link_text):
                 references += 1
@@ -159,23 +161,25 @@ def page_numbers(printed: list[Page]) -> Verdicts:
     yield bool(lines and references), "the contents or the references to answers are missing"
 
 
-def filled(printed: list[Page]) -> Verdicts:
+def check_page_fill(printed: list[Page]) -> Assertions:
     """Checks that no page is nearly empty, unless the next page starts with a large title."""
     for number, (page, following) in enumerate(zip(printed, printed[1:]), 1):
-        reached = max((box[3] for box, _ in page.words if box[1] < page.height - FOOT), default=0)
+        reached = max(
+            (box[3] for box, _ in page.words if box[1] < page.height - FOOTER_HEIGHT), default=0
+        )
         last = any(box[3] - box[1] > 25 for box, _ in following.words)
-        enough = reached > (0 if last else FILLED * page.height)
+        enough = reached > (0 if last else MIN_FILLED * page.height)
         yield enough, f"page {number} is nearly empty"
 
 
-def _complete(volume: Volume, text: str, kind: str) -> Verdicts:
+def _complete(volume: Volume, text: str, kind: str) -> Assertions:
     """Checks that the text contains every hint, and every added or removed line of code in full."""
     letters = _letters(text)
     for chapter in volume.chapters:
-        for file in exercise_files.of_chapter(story.load(), chapter):
+        for file in exercise_files.for_chapter(story.load(), chapter):
             for at, hint in enumerate(model.load(file.parent).hints, 1):
                 yield _letters(hint) in letters, f"the {kind} lacks hint {at} of {file.parent.name}"
-        lines = tree.every(volume.edition.page(f"chapters/{chapter.slug}"), "ins", "del")
+        lines = tree.select(volume.edition.page(f"chapters/{chapter.slug}"), "ins", "del")
         lost = [tree.text(line) for line in lines if _letters(tree.text(line)) not in letters]
         yield bool(lines) and not lost, f"the {kind} lacks lines of code: {lost[:3]}"
 

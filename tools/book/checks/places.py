@@ -8,9 +8,12 @@ TREE = (
     "tools/book/cpp/nodiscard_error.hpp",
 )
 WEAVE = ("tools/weave",)
-DRAWS = ("tools/drawing",)
-JUDGES = ("tools/judge", *DRAWS)  # the checker describes runs with the drawing library's sentences
-PLAYS = ("tools/site/play", *JUDGES)
+DRAWING = ("tools/drawing",)
+CHECKER = (
+    "tools/judge",
+    *DRAWING,
+)  # the checker describes runs with the drawing library's sentences
+PLAYER = ("tools/site/play", *CHECKER)
 PACKAGES = ("package-lock.json", "requirements.txt")
 BOOK = (
     "chapters",

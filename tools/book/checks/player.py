@@ -30,7 +30,7 @@ def check(_: Context) -> Outcome:
     if why := absent():
         return Outcome(skipped=why)
     native = peers.ours().command[0]
-    broken_pages.place()
+    broken_pages.build()
     with tempfile.TemporaryDirectory(prefix="book-") as scratch:
         _write_random(native, Path(scratch))
         return under_node(

@@ -24,20 +24,22 @@ MAX_PRINTED = 3  # histories that a failure prints in full
 
 def check(_: Context) -> Outcome:
     try:
-        theirs = peers.built(peers.GO / "porcupine", peers.PROGRAM.with_name("porcupine"), MODULE)
+        porcupine = peers.built(
+            peers.GO / "porcupine", peers.PROGRAM.with_name("porcupine"), MODULE
+        )
     except peers.Absent as why:
         return Outcome(skipped=f"{why}, so there is no Porcupine to compare with")
-    return compare(shared_build.program(stage_tree(), "linearizable"), theirs)
+    return compare(shared_build.program(stage_tree(), "linearizable"), porcupine)
 
 
-def compare(ours: Path, theirs: Path) -> Outcome:
+def compare(ours: Path, porcupine: Path) -> Outcome:
     """Runs both programs on the histories of the seeds 0 to COUNT - 1."""
     generated = [histories.generate(seed) for seed in range(COUNT)]
     with tempfile.TemporaryDirectory(prefix="book-") as scratch:
         names = [f"{history.seed}.txt" for history in generated]
         for name, history in zip(names, generated):
             Path(scratch, name).write_text(history.text(), encoding="utf-8")
-        done = process.run([theirs, *names], cwd=scratch, timeout=600)
+        done = process.run([porcupine, *names], cwd=scratch, timeout=600)
         if not done.ok or len(done.output.split()) != COUNT:
             return broken(f"Porcupine did not check all {COUNT} histories:\n{done.tail(5)}")
         results = process.run([ours, *names], cwd=scratch, timeout=600)
@@ -53,19 +55,28 @@ def _our_result(line: str) -> str:
     return VALID if line == "linearizable" else line
 
 
-def evaluate(generated: Sequence[History], ours: Sequence[str], theirs: Sequence[str]) -> Outcome:
+def evaluate(
+    generated: Sequence[History], ours: Sequence[str], their_results: Sequence[str]
+) -> Outcome:
     """Fails for each wrong result, and for each kind of history that is rare."""
-    wrong: list[str] = []
-    for history, our, their in zip(generated, ours, theirs):
+    problems: list[str] = []
+    for history, our_result, their_result in zip(generated, ours, their_results):
         possible = (VALID, INVALID) if history.is_damaged else (VALID,)
-        if our == their and our in possible:
+        if our_result == their_result and our_result in possible:
             continue
         origin = "damaged" if history.is_damaged else "valid by construction"
-        text = f"\n{history.text()}" if len(wrong) < MAX_PRINTED else ""
-        wrong.append(f"FAILED seed {history.seed} ({origin}): ours {our}, Porcupine {their}{text}")
+        text = f"\n{history.text()}" if len(problems) < MAX_PRINTED else ""
+        problems.append(
+            f"FAILED seed {history.seed} ({origin}): "
+            f"ours {our_result}, Porcupine {their_result}{text}"
+        )
     counts = []
     for result, word in ((VALID, "valid"), (INVALID, "invalid")):
-        found = [history for history, their in zip(generated, theirs) if their == result]
+        found = [
+            history
+            for history, their_result in zip(generated, their_results)
+            if their_result == result
+        ]
         unknown = sum(history.reads_an_unknown_write() for history in found)
         swaps = sum(any(o.expected for o in history.operations) for history in found)
         counts += [
@@ -74,9 +85,9 @@ def evaluate(generated: Sequence[History], ours: Sequence[str], theirs: Sequence
             (f"{word} histories that read a write of unknown outcome", unknown, MIN_UNKNOWN_SHARE),
         ]
     rare = [
-        f"FAILED only {count} {what}; the generator must produce {share:.0%} of {len(generated)}"
-        for what, count, share in counts
+        f"FAILED only {count} {label}; the generator must produce {share:.0%} of {len(generated)}"
+        for label, count, share in counts
         if count < share * len(generated)
     ]
-    log = [*(f"{count} {what}" for what, count, _ in counts), *rare, *wrong]
-    return Outcome(len(generated) - len(wrong), len(wrong) + len(rare), "\n".join(log))
+    log = [*(f"{count} {label}" for label, count, _ in counts), *rare, *problems]
+    return Outcome(len(generated) - len(problems), len(problems) + len(rare), "\n".join(log))

@@ -19,11 +19,11 @@ PROJECT_CLASS = TOOLS / "book" / "tests" / "project" / "design"  # the check `pr
 
 
 def _pytest(
-    name: str, *places: Path, without: tuple[Path, ...] = (), env: dict[str, str] | None = None
+    name: str, *paths: Path, without: tuple[Path, ...] = (), env: dict[str, str] | None = None
 ) -> Outcome:
-    there = [str(place) for place in places if place.exists()]
-    if not there:
-        return broken(f"{places[0]} does not exist")
+    existing = [str(path) for path in paths if path.exists()]
+    if not existing:
+        return broken(f"{paths[0]} does not exist")
     report = BUILD / "test" / f"{name}.junit.xml"
     report.parent.mkdir(parents=True, exist_ok=True)
     report.unlink(missing_ok=True)
@@ -37,8 +37,8 @@ def _pytest(
             "-p",
             "no:cacheprovider",
             f"--junitxml={report}",
-            *(f"--ignore={place}" for place in without),
-            *there,
+            *(f"--ignore={path}" for path in without),
+            *existing,
         ],
         cwd=ROOT,
         timeout=1800,
@@ -61,9 +61,9 @@ def command_tests(_: Context) -> Outcome:
 
 
 def raftcheck_tests(
-    name: str, program: Path, place: Path, without: tuple[Path, ...] = ()
+    name: str, program: Path, path: Path, without: tuple[Path, ...] = ()
 ) -> Outcome:
-    return _pytest(name, place, without=without, env={"RAFTCHECK": str(program)})
+    return _pytest(name, path, without=without, env={"RAFTCHECK": str(program)})
 
 
 def raftkv_tests(program: Path) -> Outcome:

@@ -18,7 +18,7 @@ INPUTS = (
     *("tools/raftcheck", "tools/book/raftcheck", "tools/book/tests/raftcheck"),
     *("code/base", "code/rafttest", "code/sim/shrink.hpp", "tools/package/version.cmake"),
 )
-PLACE = BUILD / "test" / "raftcheck"
+BUILD_DIR = BUILD / "test" / "raftcheck"
 STARTERS = python_tests.RAFTCHECK / "test_starters.py"
 
 
@@ -42,12 +42,12 @@ def detection(_: Context) -> Outcome:
 
 
 def _build(target: str) -> Path:
-    return program.build(target, PLACE, cmake.options(werror=True, flags="-O1", plain=True))
+    return program.build(target, BUILD_DIR, cmake.options(werror=True, flags="-O1", plain=True))
 
 
 def _unit_tests(name: str, *selection: str) -> Outcome:
     tests = _build("raftcheck_test")
-    report = PLACE / f"{name}.xml"
+    report = BUILD_DIR / f"{name}.xml"
     report.unlink(missing_ok=True)
     command: list[str | Path] = [tests, *selection, "--gtest_brief=1"]
     return of_junit(report, process.run([*command, f"--gtest_output=xml:{report}"], timeout=3000))
@@ -72,7 +72,7 @@ def fuzz(context: Context) -> Outcome:
         plain=True,
     )
     try:
-        fuzzer = program.build("raftcheck_fuzz", PLACE.with_name("raftcheck-fuzz"), options)
+        fuzzer = program.build("raftcheck_fuzz", BUILD_DIR.with_name("raftcheck-fuzz"), options)
     except Refusal as refusal:
         return broken(str(refusal))
     with tempfile.TemporaryDirectory() as corpus:

@@ -11,7 +11,7 @@ from book.cpp.stage_trees import stage_tree
 from book.lab.conformance import peers
 from book.raftcheck import program
 
-PLACE = program.PLACE.with_name("raftcheck-adapters")
+BUILD_DIR = program.BUILD_DIR.with_name("raftcheck-adapters")
 RUNS = 2500  # of each configuration, so that each library gets 10,000 schedules
 # An adapter's arguments: its election timeout in milliseconds, and its options.
 COMMON = (
@@ -25,21 +25,23 @@ THEIRS = (*COMMON, "1000 prevote forwarding read-index snapshots")
 
 def check(_: Context) -> Outcome:
     try:
-        theirs = peers.built(peers.GO / "raftcheck", PLACE / "etcd-raft", "go.etcd.io/raft/v3")
+        etcd_adapter = peers.built(
+            peers.GO / "raftcheck", BUILD_DIR / "etcd-raft", "go.etcd.io/raft/v3"
+        )
         tester, ours = program.build(), rawnode()
     except peers.Absent as why:
         return Outcome(skipped=f"{why}, so there is no etcd-io/raft to test")
     except Refusal as refusal:
         return broken(str(refusal))
-    wrong = []
-    for node, configurations in ((ours, OURS), (theirs, THEIRS)):
+    problems = []
+    for node, configurations in ((ours, OURS), (etcd_adapter, THEIRS)):
         for number, words in enumerate(configurations):
             options = [f"--runs={RUNS}", f"--seed={number * RUNS + 1}"]
-            options += [f"--out={PLACE / f'{node.name}-{number}'}"]
+            options += [f"--out={BUILD_DIR / f'{node.name}-{number}'}"]
             done = process.run([tester, *options, "--", node, *words.split()], timeout=3600)
             if not done.ok:
-                wrong.append(f"FAILED {node.name} {words}:\n{done.tail(60)}")
-    return Outcome(len(OURS) + len(THEIRS) - len(wrong), len(wrong), "\n".join(wrong))
+                problems.append(f"FAILED {node.name} {words}:\n{done.tail(60)}")
+    return Outcome(len(OURS) + len(THEIRS) - len(problems), len(problems), "\n".join(problems))
 
 
 def rawnode() -> Path:
@@ -52,8 +54,8 @@ def rawnode() -> Path:
         if not path.stem.endswith(("_test", "_main", "_fuzz"))
     ]
     sources.append(program.SOURCE / "adapters" / "rawnode_main.cpp")
-    PLACE.mkdir(parents=True, exist_ok=True)
-    unit, built = PLACE / "rawnode.cpp", PLACE / "rawnode"
+    BUILD_DIR.mkdir(parents=True, exist_ok=True)
+    unit, built = BUILD_DIR / "rawnode.cpp", BUILD_DIR / "rawnode"
     unit.write_text("".join(f'#include "{path}"\n' for path in sources), encoding="utf-8")
     flags = ["-std=c++20", "-O1", "-DRAFT_CHECK_INVARIANTS=false", f"-I{code}"]
     done = process.run(["c++", *flags, unit, "-o", built], timeout=900)

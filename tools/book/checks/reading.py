@@ -29,14 +29,14 @@ def entries(build: Path, pattern: str, folder: str = "") -> list[Entry]:
     return [entry for entry in every if target.search(entry["command"])]
 
 
-def complaints(tree: Path, sources: Iterable[Entry]) -> list[str]:
+def diagnostics(tree: Path, sources: Iterable[Entry]) -> list[str]:
     """Returns the compiler's diagnostics for each source that has errors or warnings."""
 
     def read(entry: Entry) -> str:
         # So that other stages get the same digest.
         command = entry["command"].replace(f"{tree}/", "")
-        known = digest(command, *_texts(tree, entry))
-        output = "" if known in _passed else _read(entry)
+        known = digest(command, *_source_texts(tree, entry))
+        output = "" if known in _passed else _check_source(entry)
         if not output:
             _passed.add(known)
         return output
@@ -45,20 +45,20 @@ def complaints(tree: Path, sources: Iterable[Entry]) -> list[str]:
         return [output for output in pool.map(read, sources) if output]
 
 
-def _texts(tree: Path, entry: Entry) -> Iterator[str]:
+def _source_texts(tree: Path, entry: Entry) -> Iterator[str]:
     """Yields the text of a source, and of every file of the tree that it includes."""
     found, seen = [Path(entry["file"])], set()
     while found:
         text = found.pop().read_text(encoding="utf-8")
         yield text
         for name in INCLUDED.findall(text):
-            place = tree / "code" / name
-            if place not in seen and place.exists():
-                seen.add(place)
-                found.append(place)
+            path = tree / "code" / name
+            if path not in seen and path.exists():
+                seen.add(path)
+                found.append(path)
 
 
-def _read(entry: Entry) -> str:
+def _check_source(entry: Entry) -> str:
     """Returns the compiler's diagnostics for one source, or "" if there are none."""
     # Compile_commands.json omits the launcher.
     cached = ["ccache"] if shutil.which("ccache") else []

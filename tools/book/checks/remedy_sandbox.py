@@ -29,10 +29,10 @@ def require(condition: object, failure: str) -> None:
         raise Refusal(failure)
 
 
-def wait_until(condition: Callable[[], object], what: str) -> None:
+def wait_until(condition: Callable[[], object], description: str) -> None:
     deadline = time.monotonic() + TIMEOUT
     while not condition():
-        require(time.monotonic() < deadline, f"timed out waiting until {what}")
+        require(time.monotonic() < deadline, f"timed out waiting until {description}")
         time.sleep(0.05)
 
 
@@ -80,8 +80,8 @@ class Sandbox:
 
     def __init__(self, programs: Mapping[str, Path], folder: Path) -> None:
         self.programs, self.folder = programs, folder
-        self.places = dict(
-            zip(NAMES, map(members.Place, members.free_ports(len(NAMES))), strict=True)
+        self.addresses = dict(
+            zip(NAMES, map(members.Address, members.free_ports(len(NAMES))), strict=True)
         )
         self._members: list[Member] = []
 
@@ -94,12 +94,12 @@ class Sandbox:
         self, program: str, name: str, directory: str, cluster: Sequence[str] = ()
     ) -> Member:
         """Returns a member that has not been started. By default, it is alone in its cluster."""
-        place, folder = self.places[name], self.folder / directory
-        peers = ",".join(f"{each}={self.places[each].peer}" for each in cluster or [name])
+        address, folder = self.addresses[name], self.folder / directory
+        peers = ",".join(f"{each}={self.addresses[each].peer}" for each in cluster or [name])
         command: list[str | Path] = [self.programs[program], "--name", name, "--data-dir", folder]
-        command += ["--listen-client-urls", place.client, "--listen-peer-urls", place.peer]
+        command += ["--listen-client-urls", address.client, "--listen-peer-urls", address.peer]
         command += ["--initial-cluster", peers, *FLAGS]
-        self._members.append(Member(name, folder, place.client, place.peer, command))
+        self._members.append(Member(name, folder, address.client, address.peer, command))
         return self._members[-1]
 
     def filled(self, program: str, *flags: str, size: int = 1) -> list[Member]:
@@ -134,15 +134,15 @@ class Sandbox:
 
     def environment(self) -> dict[str, str]:
         """Makes the programs available by name, and replaces their default addresses."""
-        place = self.places["one"]
+        address = self.addresses["one"]
         path = [str(program.parent) for program in self.programs.values()]
         return {
             "PATH": os.pathsep.join([*path, os.environ["PATH"]]),
-            "no_proxy": place.host,
+            "no_proxy": address.host,
             "ETCDCTL_API": "3",
-            "ETCDCTL_ENDPOINTS": place.client,
-            "ETCD_LISTEN_CLIENT_URLS": place.client,
-            "ETCD_LISTEN_PEER_URLS": place.peer,
+            "ETCDCTL_ENDPOINTS": address.client,
+            "ETCD_LISTEN_CLIENT_URLS": address.client,
+            "ETCD_LISTEN_PEER_URLS": address.peer,
         }
 
     def shell(self, script: str, *arguments: str | Path) -> str:

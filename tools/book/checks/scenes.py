@@ -45,7 +45,7 @@ def check(context: Context) -> Outcome:
         golden[SCENES / f"{name}.json"] = traces[name]
         found = [difference(file, text, context.rewrite) for file, text in golden.items()]
         problems[name] = next(filter(None, found), "")
-    problems |= orphans(SCENES, set(problems), context.rewrite)
+    problems |= check_orphans(SCENES, set(problems), context.rewrite)
     problems |= _figures(programs, pictures.figure_names(tree), context.rewrite)
     log = [f"FAILED {name}: {why}" if why else f"ok {name}" for name, why in problems.items()]
     failed = sum(map(bool, problems.values()))
@@ -54,7 +54,7 @@ def check(context: Context) -> Outcome:
 
 def _figures(programs: Path, names: list[str], rewrite: bool) -> dict[str, str]:
     """Returns for each interactive figure what is wrong with its recording, or an empty text."""
-    problems = orphans(FIGURES, set(names) | RECORDED_BY_TLC | RECORDED_BY_BENCH, rewrite)
+    problems = check_orphans(FIGURES, set(names) | RECORDED_BY_TLC | RECORDED_BY_BENCH, rewrite)
     for name in names:
         try:
             recording = _trace(programs, name, rewrite)
@@ -94,7 +94,7 @@ def difference(golden: Path, text: str, rewrite: bool) -> str:
     return ""
 
 
-def orphans(folder: Path, names: set[str], rewrite: bool) -> dict[str, str]:
+def check_orphans(folder: Path, names: set[str], rewrite: bool) -> dict[str, str]:
     """Reports the traces that belong to no scene, or deletes them if `rewrite` is set."""
     found = {}
     for file in sorted(folder.glob("*.json")):

@@ -122,7 +122,7 @@ def by_name(checks: Sequence[Check], only: Sequence[str]) -> Selection:
     for group, prefixes in GROUPS.items():
         known[group] = [check.name for check in checks if check.name.startswith(prefixes)]
     for slug in dict.fromkeys(check.chapter for check in checks if check.chapter):
-        known[f"chapter-{slug}"] = [check.name for check in _of_chapter(checks, slug)]
+        known[f"chapter-{slug}"] = [check.name for check in _chapter_checks(checks, slug)]
     chosen = Selection({})
     for name in only:
         if name not in known:
@@ -148,7 +148,7 @@ def changed_chapters(story: Story, files: Sequence[str]) -> list[str]:
         file.parent.relative_to(story.root).as_posix(): chapter.slug
         for chapter in story.chapters
         if chapter.shares
-        for file in exercise_files.of_chapter(story, chapter)
+        for file in exercise_files.for_chapter(story, chapter)
     }
     paths = ([file, *map(str, PurePosixPath(file).parents)] for file in files)
     found = (next(filter(None, map(owners.get, nearest_first)), None) for nearest_first in paths)
@@ -160,20 +160,20 @@ def runnable(checks: Sequence[Check], names: Collection[str]) -> list[Check]:
     every = {check.name: check for check in checks}
     earlier: dict[str, set[str]] = {}
 
-    def before(name: str) -> set[str]:
+    def predecessors(name: str) -> set[str]:
         if name not in earlier:
             direct = {*every[name].after, *every[name].needs}
-            earlier[name] = direct.union(*map(before, direct))
+            earlier[name] = direct.union(*map(predecessors, direct))
         return earlier[name]
 
     return [
-        replace(check, after=tuple(sorted(before(check.name).intersection(names))))
+        replace(check, after=tuple(sorted(predecessors(check.name).intersection(names))))
         for check in checks
         if check.name in names
     ]
 
 
-def _of_chapter(checks: Sequence[Check], slug: str) -> list[Check]:
+def _chapter_checks(checks: Sequence[Check], slug: str) -> list[Check]:
     """A chapter's checks, and the check of a stage that it shares with the stage's owner."""
     needed = {name for check in checks if check.chapter == slug for name in check.needs}
     return [c for c in checks if c.chapter == slug or (c.chapter and c.name in needed)]
@@ -181,7 +181,7 @@ def _of_chapter(checks: Sequence[Check], slug: str) -> list[Check]:
 
 def _end_to_end(checks: Sequence[Check], slug: str) -> list[Check]:
     """A chapter's stages, outputs and exercises."""
-    return [c for c in _of_chapter(checks, slug) if not c.name.startswith("breaks-")]
+    return [c for c in _chapter_checks(checks, slug) if not c.name.startswith("breaks-")]
 
 
 def _is_open(check: Check, done: Collection[str]) -> bool:

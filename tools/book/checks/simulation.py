@@ -12,9 +12,9 @@ SEEDS, EVENTS = range(1, 10_001), 3000
 
 def check(_: Context) -> Outcome:
     simulate = code.program("simulate")
-    totals = runs.play(simulate, SEEDS, EVENTS, runs.workers())
-    wrong = [f"never occurred in the simulation: {name}" for name in totals.never_seen()]
+    totals = runs.run_seeds(simulate, SEEDS, EVENTS, runs.workers())
+    problems = [f"never occurred in the simulation: {name}" for name in totals.never_seen()]
     if totals.failed is not None:
         file = runs.shrink(simulate, totals.failed, EVENTS)
-        wrong.append(f"seed {totals.failed}: {totals.complaint}\n{file.read_text()}")
-    return Outcome(totals.seeds, len(wrong), "\n".join([*wrong, totals.table()]))
+        problems.append(f"seed {totals.failed}: {totals.complaint}\n{file.read_text()}")
+    return Outcome(totals.seeds, len(problems), "\n".join([*problems, totals.table()]))

@@ -12,7 +12,7 @@ from pathlib import Path
 from book.checks.outcome import Context, Outcome
 from book.common.paths import ROOT
 from book.translation import editions
-from book.translation.voice import Voice
+from book.translation.voice import CatalogueTranslator
 from weave.files import write_if_changed
 from weave.pages import graphviz, rst, words
 
@@ -40,25 +40,27 @@ def _variants(root: Path) -> Iterator[tuple[Path, str, str]]:
     """The file, language and text of each source: first in English, then as editions show it."""
     sources = {path.stem: path for path in sorted((root / "diagrams").glob("*.dot"))}
 
-    def variant(name: str, language: str, voice: Voice | None) -> tuple[Path, str, str]:
-        with words.use_translator(voice):
+    def variant(
+        name: str, language: str, translator: CatalogueTranslator | None
+    ) -> tuple[Path, str, str]:
+        with words.use_translator(translator):
             text = graphviz.translated(sources[name].read_text(encoding="utf-8"), name)
         return sources[name], language, text
 
     for name in sources:
         yield variant(name, "en", None)
     for edition in editions.every(root):
-        voice = Voice(edition)
+        translator = CatalogueTranslator(edition)
         seen: set[str] = set()
         for page in edition.pages:
             for directive in rst.read(root / f"{page}.rst", root).directives:
                 name = directive.argument
                 if directive.name in DIRECTIVES and name in sources:
-                    voice.turn_to(page)
+                    translator.select_catalogue(page)
                     # Each page has its own catalogue, so translations can differ by page.
                     suffix = f"-{page.replace('/', '-')}" if name in seen else ""
                     seen.add(name)
-                    yield variant(name, edition.language + suffix, voice)
+                    yield variant(name, edition.language + suffix, translator)
 
 
 class _Goldens:

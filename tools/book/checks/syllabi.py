@@ -10,7 +10,7 @@ from book.teaching import syllabus
 def check(_: Context) -> Outcome:
     try:
         known = syllabus.named()
-        wrong = [f"FAILED {line}" for name in known for line in syllabus.unassigned(name, known)]
+        problems = [f"FAILED {line}" for name in known for line in syllabus.unassigned(name, known)]
     except Refusal as refusal:
         return broken(str(refusal))
-    return of_errors(sum(len(plan.rows) for plan in known.values()), wrong, "\n".join(wrong))
+    return of_errors(sum(len(plan.rows) for plan in known.values()), problems, "\n".join(problems))

@@ -12,21 +12,21 @@ SEED, EARLIER_SEED = 2027, 2021
 
 
 def check(_: Context) -> Outcome:
-    complaints = {}
+    problem_by_id = {}
     for exercise in model.load_all():
         if exercise.expects:
-            complaints[exercise.id] = composition_complaint(exercise)
+            problem_by_id[exercise.id] = composition_problem(exercise)
         elif exercise.kind == "predict" and not exercise.plays:
-            complaints[exercise.id] = program_variant.find_problem(exercise)
-    wrong = [f"FAILED {name}: {problem}" for name, problem in complaints.items() if problem]
-    return of_errors(len(complaints), wrong, "\n".join(wrong))
+            problem_by_id[exercise.id] = program_variant.find_problem(exercise)
+    problems = [f"FAILED {name}: {problem}" for name, problem in problem_by_id.items() if problem]
+    return of_errors(len(problem_by_id), problems, "\n".join(problems))
 
 
-def composition_complaint(exercise: Exercise) -> str:
+def composition_problem(exercise: Exercise) -> str:
     """Empty if a variant accepts its own solution, but not its starter or an earlier solution."""
-    now, earlier = (variant.of(exercise, seed, 2) for seed in (SEED, EARLIER_SEED))
-    if not (verdict := judge.judge(now, solutions.solution(now))).passed:
-        return f"the solution fails with seed {SEED}:\n{verdict.text()}"
+    now, earlier = (variant.for_seed(exercise, seed, 2) for seed in (SEED, EARLIER_SEED))
+    if not (result := judge.judge(now, solutions.solution(now))).passed:
+        return f"the solution fails with seed {SEED}:\n{result.text()}"
     if judge.judge(now, solutions.solution(earlier)).passed:
         return f"the solution for seed {EARLIER_SEED} passes with seed {SEED}"
     if judge.judge(now, workspace.starter(now)).passed:

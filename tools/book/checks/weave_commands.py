@@ -39,15 +39,15 @@ def _weave(*arguments: str, **variables: str) -> process.Done:
     )
 
 
-def _outcome_of(things: int, *arguments: str, **variables: str) -> Outcome:
+def _outcome_of(count: int, *arguments: str, **variables: str) -> Outcome:
     """Runs a weave command that prints one line for each error, and returns the outcome."""
     done = _weave(*arguments, **variables)
     if done.ok:
-        return Outcome(things, 0, done.output)
+        return Outcome(count, 0, done.output)
     if "Traceback (most recent call last)" in done.output:
         return broken(done.output)
     lines = [t for t in done.output.splitlines() if re.match(r"\S+: .", t)]
-    return of_errors(things, lines or [done.output], done.output)
+    return of_errors(count, lines or [done.output], done.output)
 
 
 def _count(pattern: str) -> int:
@@ -58,7 +58,7 @@ def lint(_: Context) -> Outcome:
     return _outcome_of(_count("code/**/*.[ch]pp"), "lint")
 
 
-def equal(_: Context) -> Outcome:
+def check_trees_equal(_: Context) -> Outcome:
     return _outcome_of(_count("code/**/*.[ch]pp"), "equal")
 
 
@@ -66,7 +66,7 @@ def coverage(_: Context) -> Outcome:
     return _outcome_of(_count("chapters/*.rst"), "coverage")
 
 
-def of_excerpts() -> Iterator[str]:
+def coverage_inputs() -> Iterator[str]:
     """Yields the inputs of the check `coverage`: the code and the chapters' directives."""
     yield sources.digest(TREE + WEAVE)
     for found in _directives():
@@ -93,16 +93,16 @@ def run_directives(kind: str, slug: str, context: Context) -> Outcome:
         for stage in book.names
         if stage in stages
     }
-    how = ["--rewrite"] if context.rewrite else []
-    return _outcome_of(len(directives), "outputs", slug, "--only", kind, *how, **alone)
+    flags = ["--rewrite"] if context.rewrite else []
+    return _outcome_of(len(directives), "outputs", slug, "--only", kind, *flags, **alone)
 
 
-def of_directives(kind: str, slug: str) -> Iterator[str]:
+def directive_inputs(kind: str, slug: str) -> Iterator[str]:
     """What the result of `run_directives` depends on: the directives, and their stages' trees
     without the tests that are not compiled for them."""
     yield sources.digest(WEAVE)
     for directive in _on_page(kind, slug):
-        yield from _of_command(code.history(), story.load().chapter(slug), directive)
+        yield from _command_inputs(code.history(), story.load().chapter(slug), directive)
 
 
 def _on_page(kind: str, slug: str) -> list[rst.Directive]:
@@ -110,7 +110,7 @@ def _on_page(kind: str, slug: str) -> list[rst.Directive]:
     return [directive for directive in page.directives if directive.name == kind]
 
 
-def _of_command(history: History, chapter: Chapter, at: rst.Directive) -> Iterator[str]:
+def _command_inputs(history: History, chapter: Chapter, at: rst.Directive) -> Iterator[str]:
     yield "\n".join([at.argument, str(sorted(at.options.items())), *at.content])
     if at.options.get("in") == "repo":
         yield sources.digest(TREE + ("exercises", "tools", "book"))

@@ -69,8 +69,9 @@ def _main() -> None:
         os.dup2(os.open(os.devnull, os.O_WRONLY), sys.stdout.fileno())
         sys.exit(141)
     except OSError as error:
-        what = f"{error.filename}: " if error.filename else ""
+        prefix = f"{error.filename}: " if error.filename else ""
         terminal.refuse(
-            f"{what}{error.strerror or error} — check the free disk space and the file permissions"
+            f"{prefix}{error.strerror or error} — "
+            "check the free disk space and the file permissions"
         )
         sys.exit(1)

@@ -8,7 +8,7 @@ import typer
 from typer.core import TyperGroup
 
 
-class AsWritten(TyperGroup):
+class RegistrationOrder(TyperGroup):
     """Lists commands in the order of registration instead of alphabetically."""
 
     def list_commands(self, ctx: object) -> list[str]:
@@ -18,7 +18,7 @@ class AsWritten(TyperGroup):
 CONTEXT = {"help_option_names": ["-h", "--help"]}
 app = typer.Typer(
     name="book",
-    cls=AsWritten,
+    cls=RegistrationOrder,
     add_completion=False,
     pretty_exceptions_enable=False,
     rich_markup_mode=None,

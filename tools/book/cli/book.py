@@ -36,7 +36,7 @@ def read(
     from book.serving import reading
     from book.site import editions
 
-    editions.ask(language)
+    editions.select(language)
     reading.read(serve, port)
 
 
@@ -64,7 +64,7 @@ def translate(
         install.ensure("translate")
         sites.update_all()
     everything = [path for edition in editions.every() for path in edition.catalogues()]
-    raise typer.Exit(report.tell(files or everything, remarks=bool(files)))
+    raise typer.Exit(report.print_reports(files or everything, show_warnings=bool(files)))
 
 
 PARTS = typer.Option(
@@ -209,7 +209,7 @@ def package(
     from book.packing import command
     from book.site import editions
 
-    editions.ask(language)
+    editions.select(language)
     command.package(tried)
 
 

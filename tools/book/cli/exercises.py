@@ -29,7 +29,7 @@ def list_() -> None:
     loop.list_exercises()
 
 
-def _ready(name: Optional[str]):  # type: ignore[no-untyped-def]
+def _select_and_install(name: Optional[str]):  # type: ignore[no-untyped-def]
     """Selects the exercise, and installs the packages that its checker needs."""
     from book.exercises import loop
     from book.setup import install
@@ -48,7 +48,7 @@ def start(
     """Copy an exercise's starter files into practice/."""
     from book.exercises import loop
 
-    loop.start(_ready(exercise))
+    loop.start(_select_and_install(exercise))
 
 
 @command()
@@ -70,7 +70,7 @@ def check(
     """Check your answer to an exercise and explain any failures."""
     from book.exercises import loop
 
-    chosen = _ready(exercise)
+    chosen = _select_and_install(exercise)
     passed = loop.debug(chosen, only, for_editor) if gdb or for_editor else loop.check(chosen, only)
     raise typer.Exit(0 if passed else 1)
 
@@ -80,7 +80,7 @@ def watch(exercise: Optional[str] = EXERCISE) -> None:
     """Check an exercise every time you save one of its files."""
     from book.exercises import loop
 
-    loop.watch(_ready(exercise))
+    loop.watch(_select_and_install(exercise))
 
 
 @command()
@@ -102,7 +102,7 @@ def reset(
     """Restore an exercise's starter files. Your files are kept as .bak."""
     from book.exercises import loop
 
-    loop.reset(_ready(exercise), yes)
+    loop.reset(_select_and_install(exercise), yes)
 
 
 @command()
@@ -115,7 +115,7 @@ def solution(
     """Replace your answer with the solution. Your files are kept as .bak."""
     from book.exercises import loop
 
-    loop.solution(_ready(exercise), print_only)
+    loop.solution(_select_and_install(exercise), print_only)
 
 
 @command()

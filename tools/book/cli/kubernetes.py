@@ -9,10 +9,12 @@ from typing import Optional
 
 import typer
 
-from book.cli.app import CONTEXT, AsWritten, app
+from book.cli.app import CONTEXT, RegistrationOrder, app
 from book.common.refusal import Refusal
 
-kubernetes = typer.Typer(cls=AsWritten, context_settings=CONTEXT, subcommand_metavar="[COMMAND]")
+kubernetes = typer.Typer(
+    cls=RegistrationOrder, context_settings=CONTEXT, subcommand_metavar="[COMMAND]"
+)
 app.add_typer(kubernetes, name="kubernetes", rich_help_panel="The node")
 
 PROGRAM = typer.Option(

@@ -60,7 +60,7 @@ def cluster(
     from book.lab.cluster import etcds, members, show
 
     if migrate is not None:
-        etcds.must_be_version(migrate)
+        etcds.validate_version(migrate)
         if folder or (nodes, first) != (3, members.PORT):
             raise Refusal(
                 "--migrate uses three members, a temporary directory and free ports",
@@ -114,7 +114,7 @@ def endure(
     if robustness and etcd:
         raise Refusal("--robustness tests only raftetcd", "omit --etcd")
     if mixed is not None:
-        etcds.must_be_version(mixed)
+        etcds.validate_version(mixed)
         if etcd or raftetcd or robustness:
             raise Refusal(
                 "--mixed selects both programs", "omit --etcd, --raftetcd and --robustness"
@@ -364,7 +364,7 @@ def traces(
     if planted:
         validation.planted_bugs(tools, save)
         return
-    named = {str(file): lambda: given} if file else validation.of_seeds(wanted, lines or 300)
+    named = {str(file): lambda: given} if file else validation.trace_producers(wanted, lines or 300)
     validation.validate_all(tools, named, jobs or runs.workers(), timeout)
 
 

@@ -9,11 +9,11 @@ from typing import Optional
 
 import typer
 
-from book.cli.app import CONTEXT, AsWritten, app
+from book.cli.app import CONTEXT, RegistrationOrder, app
 from book.common.refusal import Refusal
 
 own = typer.Typer(
-    cls=AsWritten,
+    cls=RegistrationOrder,
     help="Write the node yourself, stage by stage, in a source tree whose function bodies are "
     "left for you to implement.",
     context_settings=CONTEXT,
@@ -56,13 +56,13 @@ def own_start(
     """Create a source tree with function stubs for you to implement."""
     from book.own import commands, folder
 
-    _own_ready()
+    _install_dependencies()
     commands.start(directory or folder.DEFAULT, stage, essentials)
 
 
 @own.command("next")
 def own_next(
-    place: Optional[Path] = IN,
+    path: Optional[Path] = IN,
     anyway: bool = typer.Option(
         False, "--anyway", help="Advance even if tests of the current stage fail."
     ),
@@ -70,22 +70,22 @@ def own_next(
     """Advance your tree to the next stage, keeping the code that you wrote."""
     from book.own import commands, folder
 
-    _own_ready()
-    commands.advance(folder.find(place), anyway)
+    _install_dependencies()
+    commands.advance(folder.find(path), anyway)
 
 
 @own.command("update")
-def own_update(place: Optional[Path] = IN) -> None:
+def own_update(path: Optional[Path] = IN) -> None:
     """Merge the changes of a newer book into your tree, without advancing it."""
     from book.own import commands, folder
 
-    _own_ready()
-    commands.update(folder.find(place))
+    _install_dependencies()
+    commands.update(folder.find(path))
 
 
 @own.command("check")
 def own_check(
-    place: Optional[Path] = IN,
+    path: Optional[Path] = IN,
     everything: bool = typer.Option(False, "--all", help="Also run the tests of earlier stages."),
     only: str = typer.Option(
         "", "--filter", help="Run only the tests that match this pattern, such as 'Suite.*'."
@@ -94,8 +94,8 @@ def own_check(
     """Build your tree and run the tests of its current stage."""
     from book.own import commands, folder
 
-    _own_ready()
-    raise typer.Exit(0 if commands.check(folder.find(place), everything, only) else 1)
+    _install_dependencies()
+    raise typer.Exit(0 if commands.check(folder.find(path), everything, only) else 1)
 
 
 @own.command("diff")
@@ -105,13 +105,13 @@ def own_diff(
         metavar="[SYMBOL]",
         help="Function to compare line by line. Default: list all differences.",
     ),
-    place: Optional[Path] = IN,
+    path: Optional[Path] = IN,
 ) -> None:
     """Show how your code differs from the book's."""
     from book.own import commands, folder
 
-    _own_ready()
-    commands.diff(folder.find(place), symbol)
+    _install_dependencies()
+    commands.diff(folder.find(path), symbol)
 
 
 @own.command("give")
@@ -119,22 +119,22 @@ def own_give(
     symbol: str = typer.Argument(
         ..., metavar="SYMBOL", show_default=False, help="Name of a function, a class or a file."
     ),
-    place: Optional[Path] = IN,
+    path: Optional[Path] = IN,
 ) -> None:
     """Copy the book's version of a function, class or file. `status` lists what you copied."""
     from book.own import commands, folder
 
-    _own_ready()
-    commands.give(folder.find(place), symbol)
+    _install_dependencies()
+    commands.give(folder.find(path), symbol)
 
 
 @own.command("status")
-def own_status(place: Optional[Path] = IN) -> None:
+def own_status(path: Optional[Path] = IN) -> None:
     """Show the current stage, the functions left to write, and the code copied from the book."""
     from book.own import commands, folder
 
-    _own_ready()
-    commands.status(folder.find(place))
+    _install_dependencies()
+    commands.status(folder.find(path))
 
 
 @own.command("mark")
@@ -206,7 +206,7 @@ def own_mark(
         raise typer.Exit(not commands.mark(directory, stage, first, seeds or milestone.SEEDS))
 
 
-def _own_ready() -> None:
+def _install_dependencies() -> None:
     from book.setup import install
 
     install.ensure("own")

@@ -6,10 +6,10 @@ from pathlib import Path
 
 import typer
 
-from book.cli.app import CONTEXT, AsWritten, app
+from book.cli.app import CONTEXT, RegistrationOrder, app
 
 project = typer.Typer(
-    cls=AsWritten,
+    cls=RegistrationOrder,
     help="Build a Raft of your own design, in any language, as a term project.",
     context_settings=CONTEXT,
     no_args_is_help=True,

@@ -126,7 +126,7 @@ def grade(
 
     if submissions:
         if form not in ("table", "github") or hidden:
-            batch.refuse_formats()
+            batch.reject_formats()
         named, github = list(exercises or []), form == "github"
         graded = batch.run(submissions, named, course, out, jobs, github, moodle, similarity)
         raise typer.Exit(not graded)
@@ -217,7 +217,7 @@ def autograder(
     """Grade one submission inside Gradescope. The generated autograder runs this command."""
     from book.grading import gradescope as runner
 
-    (runner.prepare if prepare else runner.judge)()
+    (runner.prepare if prepare else runner.grade_submission)()
 
 
 @command()

@@ -17,7 +17,7 @@ def _known() -> dict[str, imports.Module]:
     return imports.read(ROOT)
 
 
-def behind(name: str) -> set[str]:
+def dependencies(name: str) -> set[str]:
     """Returns the names of a module, its transitive imports, and their parent packages."""
     found: set[str] = set()
     waiting = [name]
@@ -29,15 +29,15 @@ def behind(name: str) -> set[str]:
     return found
 
 
-def files_behind(names: Iterable[str]) -> set[Path]:
+def dependency_files(names: Iterable[str]) -> set[Path]:
     """Returns the Python files of these modules and of everything that they import."""
-    return {ROOT / _known()[module].file for name in names for module in behind(name)}
+    return {ROOT / _known()[module].file for name in names for module in dependencies(name)}
 
 
 @cache
 def digest_of(name: str) -> str:
-    places = files_behind([name])
+    paths = dependency_files([name])
     # Include configuration files, and scripts in other languages.
-    for folder in {place.parent for place in places}:
-        places |= {file for file in folder.iterdir() if file.is_file() and file.suffix != ".py"}
-    return digest_of_files(sorted(places), ROOT)
+    for folder in {path.parent for path in paths}:
+        paths |= {file for file in folder.iterdir() if file.is_file() and file.suffix != ".py"}
+    return digest_of_files(sorted(paths), ROOT)

@@ -8,8 +8,8 @@ from pathlib import Path
 
 from book.common.refusal import Refusal
 
-WIDE = (codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE)
-OTHERS = {
+UTF16_BOMS = (codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE)
+OTHER_FORMATS = {
     b"{\\rtf": "is rich text",
     b"PK\x03\x04": "is a spreadsheet, a document or a zip file",
     b"%PDF-": "is a PDF",
@@ -19,11 +19,11 @@ OTHERS = {
 def text(data: bytes, name: str, wanted: str = "plain text") -> str:
     """Decodes a file and normalizes its line endings. Data that is neither UTF-8 nor UTF-16 with a
     byte order mark is decoded as Windows-1252."""
-    for begin, what in OTHERS.items():
-        if data.startswith(begin):
-            raise Refusal(f"{name} {what}", f"save it as {wanted}")
+    for magic, description in OTHER_FORMATS.items():
+        if data.startswith(magic):
+            raise Refusal(f"{name} {description}", f"save it as {wanted}")
     try:
-        found = data.decode("utf-16" if data.startswith(WIDE) else "utf-8-sig")
+        found = data.decode("utf-16" if data.startswith(UTF16_BOMS) else "utf-8-sig")
     except UnicodeDecodeError:
         found = data.decode("cp1252", errors="replace")
     if "\0" in found:

@@ -24,19 +24,19 @@ TOP = (
 IGNORED = {"__pycache__", ".pytest_cache", "node_modules"}
 
 
-def files(places: Iterable[str] = SOURCES + TOP, root: Path = ROOT) -> list[Path]:
+def files(paths: Iterable[str] = SOURCES + TOP, root: Path = ROOT) -> list[Path]:
     """Every source file at or below the places, sorted."""
-    return sorted(map(Path, names(places, root)))
+    return sorted(map(Path, names(paths, root)))
 
 
-def names(places: Iterable[str] = SOURCES + TOP, root: Path = ROOT) -> Iterator[str]:
+def names(paths: Iterable[str] = SOURCES + TOP, root: Path = ROOT) -> Iterator[str]:
     """Yields the same files as strings, in any order. It is fast enough to poll for changes."""
     generated = str(root / GENERATED)
-    for place in places:
-        if (root / place).is_file():
-            yield str(root / place)
+    for path in paths:
+        if (root / path).is_file():
+            yield str(root / path)
         else:
-            yield from _below(str(root / place), generated)
+            yield from _below(str(root / path), generated)
 
 
 def _below(folder: str, generated: str) -> Iterator[str]:
@@ -53,6 +53,6 @@ def _below(folder: str, generated: str) -> Iterator[str]:
             yield entry.path
 
 
-def digest(places: Iterable[str] = SOURCES + TOP) -> str:
-    """Hashes every source file at or below `places`."""
-    return digest_of_files(files(places), ROOT)
+def digest(paths: Iterable[str] = SOURCES + TOP) -> str:
+    """Hashes every source file at or below `paths`."""
+    return digest_of_files(files(paths), ROOT)

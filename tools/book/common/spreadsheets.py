@@ -11,7 +11,7 @@ from book.common import saved
 from book.common.paths import shown
 from book.common.refusal import Refusal
 
-MARK = "\N{ZERO WIDTH NO-BREAK SPACE}"  # without it, Excel reads UTF-8 as Windows-1252
+BYTE_ORDER_MARK = "\N{ZERO WIDTH NO-BREAK SPACE}"  # without it, Excel reads UTF-8 as Windows-1252
 SEPARATORS = ",;\t|"
 FORMULA = ("=", "+", "-", "@", "\t", "\r")
 
@@ -32,13 +32,13 @@ def read(file: Path, columns: Collection[Collection[str]]) -> tuple[list[str], l
     except csv.Error as error:
         raise Refusal(f"{shown(file)} is not a valid CSV file: {error}", "save it as CSV") from None
 
-    def fit(row: list[str]) -> int:
+    def matching_columns(row: list[str]) -> int:
         return sum(any(heading(cell) in names for cell in row) for names in columns)
 
     starts = [(rows, at) for rows in tables for at in range(len(rows))]
     if not starts:
         return [], []
-    rows, at = max(starts, key=lambda start: fit(start[0][start[1]]))
+    rows, at = max(starts, key=lambda start: matching_columns(start[0][start[1]]))
     head = rows[at]
     for name in {name for names in columns for name in names}:
         if list(map(heading, head)).count(name) > 1:
@@ -48,14 +48,14 @@ def read(file: Path, columns: Collection[Collection[str]]) -> tuple[list[str], l
 
 def heading(cell: str) -> str:
     """Normalizes a column's name for comparison."""
-    return " ".join(cell.replace(MARK, "").casefold().split())
+    return " ".join(cell.replace(BYTE_ORDER_MARK, "").casefold().split())
 
 
-def written(rows: Iterable[Iterable[object]]) -> str:
+def to_csv(rows: Iterable[Iterable[object]]) -> str:
     """Formats rows as CSV, escaping text that a spreadsheet would evaluate as a formula."""
     text = io.StringIO()
     csv.writer(text, lineterminator="\n").writerows(map(_cell, row) for row in rows)
-    return MARK + text.getvalue()
+    return BYTE_ORDER_MARK + text.getvalue()
 
 
 def _cell(value: object) -> object:

@@ -18,7 +18,7 @@ from book.common.paths import BUILD
 from weave.digests import digest
 from weave.locks import exclusive
 
-PLACE = BUILD / "headers"
+CACHE_DIR = BUILD / "headers"
 STANDARD = (
     "algorithm",
     "array",
@@ -61,20 +61,20 @@ NODISCARD_ERROR = Path(__file__).with_name("nodiscard_error.hpp")
 _seen: dict[Path, tuple[str, int, bool]] = {}  # the configuration last precompiled for each build
 
 
-def folder(how: str) -> Path | None:
-    """Returns the directory of the precompiled headers for the build configuration `how`."""
+def folder(configuration: str) -> Path | None:
+    """Returns the directory of the precompiled headers for one build configuration."""
     if not shutil.which("g++"):
         return None
-    place = PLACE / digest(how)[:10]
+    directory = CACHE_DIR / digest(configuration)[:10]
     first = NODISCARD_ERROR.read_text(encoding="utf-8") + DEFINED
     for name, included in HEADERS.items():
         text = first + "".join(map(OPTIONAL_INCLUDE.format, included))
-        header = place / name
+        header = directory / name
         if not header.exists() or header.read_text(encoding="utf-8") != text:
-            place.mkdir(parents=True, exist_ok=True)
+            directory.mkdir(parents=True, exist_ok=True)
             header.write_text(text, encoding="utf-8")
         _discard_if_outdated(header)
-    return place
+    return directory
 
 
 def _discard_if_outdated(header: Path) -> None:
@@ -96,20 +96,20 @@ def _discard_if_outdated(header: Path) -> None:
                 compiled.unlink()
 
 
-def are_compiled(place: Path) -> bool:
+def are_compiled(directory: Path) -> bool:
     """Returns whether the headers that every program uses have been precompiled."""
-    return all((place / f"{name}.hpp.gch").exists() for name in ("pure", "threaded"))
+    return all((directory / f"{name}.hpp.gch").exists() for name in ("pure", "threaded"))
 
 
 def precompile(
-    build: Path, place: Path, env: dict[str, str], tests: bool = True, target: str = ""
+    build: Path, directory: Path, env: dict[str, str], tests: bool = True, target: str = ""
 ) -> None:
     """Precompiles each header with the flags of a source that includes it. The work is done once
     per process and CMake run. With a `target`, headers that it does not use are skipped."""
     commands = build / "compile_commands.json"
     try:
-        known = (str(place), commands.stat().st_mtime_ns, tests)
-        if _seen.get(build) == known and place.exists():
+        known = (str(directory), commands.stat().st_mtime_ns, tests)
+        if _seen.get(build) == known and directory.exists():
             return
         entries = json.loads(commands.read_text(encoding="utf-8"))
     except (OSError, ValueError):
@@ -117,9 +117,9 @@ def precompile(
     used = process.run(["ninja", "-C", build, "-t", "commands", target]).output if target else ""
     for name in HEADERS:
         wanted = tests or not name.endswith("tests.hpp")
-        wanted = wanted and (not target or f"/{place.name}/{name}" in used)
-        if wanted and (command := _command(entries, place / name)):
-            _precompile(command, build, place / name, env)
+        wanted = wanted and (not target or f"/{directory.name}/{name}" in used)
+        if wanted and (command := _command(entries, directory / name)):
+            _precompile(command, build, directory / name, env)
     _seen[build] = known
 
 

@@ -46,10 +46,10 @@ def switched(switch: str, wrong: str, right: str, *, statement: bool) -> str:
 def plant(tree: Path, bugs: list[Bug]) -> None:
     """Replaces each affected expression or statement with a switch on the bug's number. Several
     bugs may affect the same code."""
-    places: dict[tuple[str, str, str], list[int]] = defaultdict(list)
+    numbers_by_site: dict[tuple[str, str, str], list[int]] = defaultdict(list)
     for number, bug in enumerate(bugs, 1):
-        places[bug.file, bug.line, bug.right].append(number)
-    for (file, line, right), numbers in places.items():
+        numbers_by_site[bug.file, bug.line, bug.right].append(number)
+    for (file, line, right), numbers in numbers_by_site.items():
         path = tree / file
         text = path.read_text("utf-8")
         if text.count(line) != 1 or line.count(right) != 1:

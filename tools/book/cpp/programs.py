@@ -9,15 +9,19 @@ from book.cpp import cmake
 
 
 def build(
-    tree: Path, where: Path, target: str, tell: cmake.Tell | None = None, **how: str | bool
+    tree: Path,
+    build_dir: Path,
+    target: str,
+    on_progress: cmake.Tell | None = None,
+    **options: str | bool,
 ) -> Path:
-    """Builds `target` in the directory `where`, with the options `how`. Returns its path."""
-    done = cmake.configure(tree, where, **how)  # type: ignore[arg-type]
+    """Builds `target` in `build_dir`. `options` go to `cmake.configure`. Returns its path."""
+    done = cmake.configure(tree, build_dir, **options)  # type: ignore[arg-type]
     if done.ok:
-        done = cmake.build(where, [target], tell)
+        done = cmake.build(build_dir, [target], on_progress)
     if not done.ok:
         raise Refusal(
             f"the program {target} does not build:\n" + cmake.complaints(done.output)[-3000:],
             "fix the code",
         )
-    return where / target
+    return build_dir / target

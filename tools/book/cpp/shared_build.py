@@ -19,25 +19,28 @@ def directory(tree: Path) -> Path:
     return tree / "t"
 
 
-def configure(tree: Path, alone: str = "", only_tests: Sequence[str] = ()) -> process.Done:
-    """Configures `t/` with warnings as errors. `alone` and `only_tests` (see `cmake.options`) apply
-    to earlier stages only, whose `t/` has a single user. The last stage has one configuration."""
+def configure(
+    tree: Path, separate_sources: str = "", only_tests: Sequence[str] = ()
+) -> process.Done:
+    """Configures `t/` with warnings as errors. `separate_sources` and `only_tests` (see
+    `cmake.options`) apply to earlier stages only, whose `t/` has a single user. The last stage has
+    one configuration."""
     if tree.name == story.load().last.name:
-        alone, only_tests = "", ()
+        separate_sources, only_tests = "", ()
     return cmake.configure(
         tree,
         directory(tree),
         werror=True,
-        alone=alone,
+        alone=separate_sources,
         only_tests=only_tests,
     )
 
 
-def program(tree: Path, target: str, tell: cmake.Tell | None = None) -> Path:
+def program(tree: Path, target: str, on_progress: cmake.Tell | None = None) -> Path:
     """Builds one program of the last stage's tree and returns its path."""
     done = configure(tree)
     if done.ok:
-        done = cmake.build(directory(tree), [target], tell)
+        done = cmake.build(directory(tree), [target], on_progress)
     if not done.ok:
         raise Refusal(
             f"the program {target} does not build:\n" + cmake.complaints(done.output)[-3000:],

@@ -20,24 +20,24 @@ def stage_tree(name: str | None = None) -> Path:
     times, so the tree is rewritten only if a source has changed or the tree is missing."""
     loaded = story.load()
     stage = loaded.stage(name)
-    place = STAGES / stage.name
+    path = STAGES / stage.name
     times = _times(loaded, stage)
-    if _written.get(stage.name) != times or not (place / emit.MARKER).exists():
-        emit.emit(stage.name, place)
+    if _written.get(stage.name) != times or not (path / emit.MARKER).exists():
+        emit.emit(stage.name, path)
         _written[stage.name] = times
-    return place
+    return path
 
 
 def _times(loaded: Story, stage: Stage) -> tuple[int, ...]:
     alive = loaded.files_alive(stage)
-    places = [loaded.root / file for file in (STORY, *alive, *emit.copied(alive, loaded))]
-    return tuple(place.stat().st_mtime_ns if place.exists() else 0 for place in places)
+    paths = [loaded.root / file for file in (STORY, *alive, *emit.copied(alive, loaded))]
+    return tuple(path.stat().st_mtime_ns if path.exists() else 0 for path in paths)
 
 
-def refuse_filled(place: Path) -> None:
-    """Raises a Refusal unless `place` is an empty directory or does not exist."""
-    if place.is_file() or (place.is_dir() and any(place.iterdir())):
-        raise Refusal(f"{shown(place)} is not empty", "name a new directory")
+def require_empty(path: Path) -> None:
+    """Raises a Refusal unless `path` is an empty directory or does not exist."""
+    if path.is_file() or (path.is_dir() and any(path.iterdir())):
+        raise Refusal(f"{shown(path)} is not empty", "name a new directory")
 
 
 def write_for_reader(name: str, directory: Path | None) -> None:
@@ -46,12 +46,13 @@ def write_for_reader(name: str, directory: Path | None) -> None:
     names = [s.name for s in story.load().stages]
     if wanted not in names:
         raise Refusal(f"there is no stage {name}", "the stages are " + ", ".join(names))
-    place = directory or PRACTICE / "stages" / wanted
-    refuse_filled(place)
+    path = directory or PRACTICE / "stages" / wanted
+    require_empty(path)
     install.ensure("stage")
-    emit.emit(wanted, place)
-    where = typed(place)
-    terminal.line(f"Wrote stage {wanted} to {shown(place)}. To build and test it:")
+    emit.emit(wanted, path)
+    source = typed(path)
+    terminal.line(f"Wrote stage {wanted} to {shown(path)}. To build and test it:")
     terminal.line(
-        f"  cmake -S {where} -B {where}/b && cmake --build {where}/b && ctest --test-dir {where}/b"
+        f"  cmake -S {source} -B {source}/b && cmake --build {source}/b "
+        f"&& ctest --test-dir {source}/b"
     )

@@ -13,7 +13,7 @@ TIMEOUT_SECONDS = 120
 
 
 class Unavailable(Exception):
-    """Says why the source cannot be read on this machine."""
+    """The source cannot be read on this machine. The message gives the reason."""
 
 
 def pinned() -> dict[str, Path]:

@@ -33,11 +33,11 @@ class Declarations:
         found = self.functions[written.rpartition(".")[2]]
         groups = [[(path, f) for path, f in found if f.name == written and "." in written]]
         if link:
-            here = [(path, f) for path, f in found if path == link.path]
+            in_file = [(path, f) for path, f in found if path == link.path]
             folder = posixpath.dirname(link.path)
             groups += [
-                [(path, f) for path, f in here if f.first <= link.first <= f.last],
-                here,
+                [(path, f) for path, f in in_file if f.first <= link.first <= f.last],
+                in_file,
                 [(path, f) for path, f in found if posixpath.dirname(path) == folder],
             ]
         if COMPOUND.fullmatch(written):
@@ -53,7 +53,7 @@ class Declarations:
                 return Origin(path)
         return None
 
-    def of_pages(self, pages: Iterable[rst.Page]) -> dict[str, Origin]:
+    def find_origins(self, pages: Iterable[rst.Page]) -> dict[str, Origin]:
         found: dict[str, Origin | None] = {}
         for page in pages:
             for role in page.roles:

@@ -35,11 +35,11 @@ UNDEFINED = re.compile(
 
 @dataclass(frozen=True)
 class Recipe:
-    """Describes a program. `source` has its tests or its main(), and the files `over` replace the
+    """Describes a program. `source` has its tests or its main(), and `replacements` replace the
     stage's files. `program` names one of the stage's own programs instead of `source`."""
 
     source: str = ""
-    over: dict[str, str] = field(default_factory=dict)
+    replacements: dict[str, str] = field(default_factory=dict)
     program: str = ""
 
 
@@ -57,7 +57,7 @@ class BuildTree:
         self._progress: cmake.Tell | None = None
         # The path is as deep as a stage's tree, because ccache compares relative paths.
         self.tree = BUILD_DIR / exercise.stage
-        self.where = self.tree / ("sealed" if seal else "b")
+        self.build_dir = self.tree / ("sealed" if seal else "b")
 
     @contextmanager
     def locked(self) -> Iterator[None]:
@@ -79,20 +79,20 @@ class BuildTree:
                 "run ./book start again, or delete build/exercises",
             )
         done = cmake.build(
-            self.where,
+            self.build_dir,
             [name],
             self._progress,
             keep_going=True,
             anew=rebuild,
             debugged=self._debugged,
         )
-        return done, self.where / name
+        return done, self.build_dir / name
 
     def _configure(self, sources: str, target: str) -> process.Done:
         replaced_sources = replaced(self.exercise.stage)
         if self.seal:  # never in the same translation unit as a student's code
             replaced_sources += f";{self.tree / SEAL}"
-        return cmake.configure(self.tree, self.where, exercise=sources, alone=replaced_sources)
+        return cmake.configure(self.tree, self.build_dir, exercise=sources, alone=replaced_sources)
 
     def own(self, name: str) -> Path:
         """Builds one of the exercise's own programs, which contains none of the reader's code."""
@@ -117,15 +117,17 @@ class BuildTree:
 
     def _files(self, recipe: Recipe) -> dict[str, str]:
         files = workspace.tree(self.exercise.stage)
-        files.update({path: text for path, text in recipe.over.items() if path.startswith("code/")})
+        files.update(
+            {path: text for path, text in recipe.replacements.items() if path.startswith("code/")}
+        )
         files[SOURCE] = recipe.source
         if self.seal:
             files[SEAL] = self.seal
         return files
 
-    def names(self, source: str, where: Path | None) -> dict[str, str]:
+    def names(self, source: str, readers_folder: Path | None) -> dict[str, str]:
         """Maps path prefixes in compiler and test output to the paths that the reader knows."""
-        base = f"{shown(where)}/" if where else ""
+        base = f"{shown(readers_folder)}/" if readers_folder else ""
         named = {SOURCE: base + source}
         named.update({path: base + path for path in workspace.starter(self.exercise)})
         return {root + path: name for path, name in named.items() for root in self.roots()} | {
@@ -151,7 +153,7 @@ class ReadersTree(BuildTree):
         super().__init__(exercise)
         self._progress, self._debugged = progress, debugged
         self.tree = BUILD_DIR / exercise.id.replace("/", ".")
-        self.where = self.tree / ("debugged" if debugged else "b")
+        self.build_dir = self.tree / ("debugged" if debugged else "b")
         self.is_whole = False  # whether the program has turned out to need other sources
 
     def build(self, recipe: Recipe, rebuild: bool = False) -> tuple[process.Done, Path]:
@@ -177,7 +179,7 @@ class ReadersTree(BuildTree):
     def _configure(self, sources: str, target: str) -> process.Done:
         return cmake.configure(
             self.tree,
-            self.where,
+            self.build_dir,
             target=target,
             exercise=sources,
             alone=_sources_for_cmake(_edited_by(self.exercise)),

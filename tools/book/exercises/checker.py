@@ -72,15 +72,15 @@ def send_request(request: Message, build: Builder = _reject_build) -> Verdict:
                 f"{in_repository(SCRIPT)} returned no result: {child.complaint()}",
                 "check with node --version that Node.js 18 or newer is installed",
             )
-    verdict = response["verdict"]
-    fold = verdict.get("fold")
+    result = response["verdict"]
+    fold = result.get("fold")
     return Verdict(
-        verdict["passed"],
-        verdict["lines"],
-        verdict.get("broken", False),
-        verdict.get("printed", []),
-        verdict.get("failed", []),
-        verdict.get("ran", 0),
-        verdict.get("parts", {}),
+        result["passed"],
+        result["lines"],
+        result.get("broken", False),
+        result.get("printed", []),
+        result.get("failed", []),
+        result.get("ran", 0),
+        result.get("parts", {}),
         (fold["from"], fold["to"], fold["count"]) if fold else None,
     )

@@ -21,7 +21,7 @@ from weave.files import write_if_changed
 FOR_EDITORS = BUILD / "debugged"
 
 
-def refuse(exercise: Exercise) -> None:
+def require_debuggable(exercise: Exercise) -> None:
     """Raises a Refusal if the exercise has no C++ code or gdb is not installed."""
     if exercise.kind in ("predict", "compose"):
         raise Refusal(f"{exercise.id} has no C++ code to debug", "omit --gdb")
@@ -45,7 +45,7 @@ def program(exercise: Exercise, files: dict[str, str], progress: cmake.Tell | No
     return executable
 
 
-def start(place: Path, exercise: Exercise, test: str) -> int:
+def start(executable: Path, exercise: Exercise, test: str) -> int:
     """Runs the test in gdb until it fails, prints a backtrace, and leaves the reader at the
     prompt."""
     arguments: list[str | Path] = [
@@ -56,7 +56,16 @@ def start(place: Path, exercise: Exercise, test: str) -> int:
     if exercise.plays:
         arguments = [exercise.path / SCENARIO]
     with tempfile.TemporaryDirectory(prefix="book-") as scratch:
-        gdb: list[str | Path] = ["gdb", "-q", "-ex", "run", "-ex", "backtrace 12", "--args", place]
+        gdb: list[str | Path] = [
+            "gdb",
+            "-q",
+            "-ex",
+            "run",
+            "-ex",
+            "backtrace 12",
+            "--args",
+            executable,
+        ]
         return process.hand_over([*gdb, *arguments], scratch, {"DEBUGINFOD_URLS": ""})
 
 
@@ -69,7 +78,7 @@ def start_step(exercise: Exercise, inputs: str) -> int:
     return process.hand_over(gdb, Path.cwd(), {"DEBUGINFOD_URLS": ""})
 
 
-def prepare(place: Path, exercise: Exercise, test: str) -> None:
+def prepare(executable: Path, exercise: Exercise, test: str) -> None:
     """Writes the files that .vscode/launch.json refers to: a link to the program, the test filter,
     and the rules that map the build tree's paths to the reader's files."""
     if exercise.plays:
@@ -90,4 +99,4 @@ def prepare(place: Path, exercise: Exercise, test: str) -> None:
     write_if_changed(FOR_EDITORS / "env", "".join(lines))
     link = FOR_EDITORS / "program"
     link.unlink(missing_ok=True)
-    link.symlink_to(place)
+    link.symlink_to(executable)

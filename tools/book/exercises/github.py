@@ -14,7 +14,7 @@ def summary(grades: list[Grade]) -> str:
     return f"### {total(grades)} points\n\n| exercise | points | of |\n| --- | --: | --: |\n{rows}"
 
 
-def remarks(grades: Iterable[Grade], folder: str = "") -> str:
+def annotations_for(grades: Iterable[Grade], folder: str = "") -> str:
     """Returns an error annotation for each failed exercise, on the file that the student edits.
     `folder` contains the exercises in the student's repository."""
     lines = []

@@ -200,7 +200,7 @@ def run(names: list[str], form: str, out: Path | None, hidden: Path | None) -> N
 
 def tell_github(grades: list[Grade], out: Path | None, folder: str = "") -> None:
     """Remarks on the files in `folder`, and the points, on the page of the workflow's run, too."""
-    if remarks := github.remarks(grades, folder):
+    if remarks := github.annotations_for(grades, folder):
         terminal.line(remarks.rstrip())
     show(grades)
     if page := out or os.environ.get("GITHUB_STEP_SUMMARY"):

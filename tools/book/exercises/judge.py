@@ -184,7 +184,7 @@ def run_program(exercise: Exercise) -> str:
         ran = process.run([player, "--quiet", SCENARIO], cwd=exercise.path, timeout=LIMIT)
         if not ran.ok:
             raise Refusal(
-                f"{in_repository(exercise.path)}/{scenario_files.complaint(ran)}",
+                f"{in_repository(exercise.path)}/{scenario_files.error_message(ran)}",
                 "fix the exercise",
             )
         return exercise.text(SCENARIO)

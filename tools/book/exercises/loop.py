@@ -139,7 +139,7 @@ def check(exercise: Exercise, only: str = "") -> bool:
             f"{exercise.id}."
         )
         return verdict.passed
-    progress.tried(exercise, verdict.passed)
+    progress.record_check(exercise, verdict.passed)
     _tell(exercise, verdict, untouched=files == workspace.starter(exercise))
     return verdict.passed
 
@@ -149,7 +149,7 @@ def _tree(exercise: Exercise, step: terminal.Step) -> ReadersTree | None:
     if exercise.step or exercise.kind == "predict":
         return None
     tree = ReadersTree(exercise, _progress(step))
-    if not tree.where.exists():
+    if not tree.build_dir.exists():
         terminal.line("  The first check compiles the code that this exercise uses.", "dim")
     return tree
 
@@ -162,7 +162,7 @@ def _progress(step: terminal.Step) -> cmake.Tell:
 def debug(exercise: Exercise, only: str = "", for_editor: bool = False) -> bool:
     """Starts the first test that fails in gdb, or those whose names match `only`; or has all ready
     for an editor to start it."""
-    debugger.refuse(exercise)
+    debugger.require_debuggable(exercise)
     files = workspace.readers_files(exercise)
     if exercise.step:
         return _debug_step(exercise, files, only, for_editor)
@@ -386,7 +386,7 @@ def hint(exercise: Exercise, everything: bool = False) -> None:
             for number, mutant in enumerate(exercise.mutants, 1):
                 terminal.line(f"Buggy variant {number}: {mutant.name}")
         terminal.line(f"There are no more hints. ./book solution {exercise.id} shows the solution.")
-    progress.hinted(exercise, count)
+    progress.record_hints(exercise, count)
 
 
 def reset(exercise: Exercise, sure: bool) -> None:
@@ -429,7 +429,7 @@ def solution(exercise: Exercise, print_only: bool) -> None:
         if path not in fresh or path in changed(exercise, fresh)
     ]  # a starter is nobody's work
     put(exercise, right, theirs)
-    progress.seen(exercise)
+    progress.record_solution_shown(exercise)
     for path in right:
         terminal.line(f"The solution is in {shown(exercise.workspace / path)}.")
     terminal.line(f"Run it with ./book check {exercise.id}.")

@@ -367,7 +367,7 @@ def meant(name: str) -> str:
     if slash and chapter.isdigit():
         told = story.load()
         found = told.chapter(str(int(chapter)))
-        listed = [file.parent for file in exercise_files.of_chapter(told, found)]
+        listed = [file.parent for file in exercise_files.for_chapter(told, found)]
         folder = next((path.parent.name for path in listed if path.name == rest), found.slug)
         return f"{folder}/{rest}"
     return former_ids.renamed(wanted)

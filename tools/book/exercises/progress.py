@@ -23,10 +23,10 @@ from weave.locks import exclusive
 PROGRESS = PRACTICE / "progress.json"
 # The stored states, least advanced first. "shown" means that the reader has seen the solution.
 ORDER = ("started", "shown", "passed")
-Marks = dict[str, Any]
+ProgressData = dict[str, Any]
 
 
-def load() -> Marks:
+def load() -> ProgressData:
     """Reads the progress without a lock, because the file is replaced atomically. An invalid file
     is read again under the lock, because another process may have repaired it."""
     data = _load_if_valid()
@@ -36,7 +36,7 @@ def load() -> Marks:
         return _read()
 
 
-def _load_if_valid() -> Marks | None:
+def _load_if_valid() -> ProgressData | None:
     try:
         data = json.loads(PROGRESS.read_text(encoding="utf-8-sig"))
     except FileNotFoundError:
@@ -50,7 +50,7 @@ def _load_if_valid() -> Marks | None:
     return data if is_valid else None
 
 
-def _read() -> Marks:
+def _read() -> ProgressData:
     """Returns the progress. An invalid file is renamed to a backup, with a warning."""
     data = _load_if_valid()
     if data is not None:
@@ -64,7 +64,7 @@ def _read() -> Marks:
     return {"exercises": {}}
 
 
-def _change(exercise: Exercise, update: Callable[[Marks], None]) -> None:
+def _change(exercise: Exercise, update: Callable[[ProgressData], None]) -> None:
     PRACTICE.mkdir(exist_ok=True)
     with exclusive(PROGRESS.with_suffix(".lock")):
         data = _read()
@@ -76,7 +76,7 @@ def _change(exercise: Exercise, update: Callable[[Marks], None]) -> None:
         _write(data)
 
 
-def _write(data: Marks) -> None:
+def _write(data: ProgressData) -> None:
     temporary = PROGRESS.with_suffix(".tmp")
     temporary.write_text(json.dumps(data, indent=1) + "\n", encoding="utf-8")
     temporary.replace(PROGRESS)
@@ -115,11 +115,11 @@ def note(exercise: Exercise, **changes: Any) -> None:
     _change(exercise, lambda entry: entry.update(changes))
 
 
-def tried(exercise: Exercise, passed: bool) -> None:
+def record_check(exercise: Exercise, passed: bool) -> None:
     """Records a check. The states "passed" and "shown" are final, as in `Marks.tried` in
     marks.js."""
 
-    def count_try(entry: Marks) -> None:
+    def count_try(entry: ProgressData) -> None:
         entry["tries"] += 1
         if entry["state"] not in ("shown", "passed"):
             entry["state"] = "passed" if passed else "started"
@@ -127,35 +127,35 @@ def tried(exercise: Exercise, passed: bool) -> None:
     _change(exercise, count_try)
 
 
-def seen(exercise: Exercise) -> None:
+def record_solution_shown(exercise: Exercise) -> None:
     """Records that the solution was shown. An exercise that is already solved stays "passed"."""
 
-    def mark_shown(entry: Marks) -> None:
+    def mark_shown(entry: ProgressData) -> None:
         if entry["state"] != "passed":
             entry["state"] = "shown"
 
     _change(exercise, mark_shown)
 
 
-def hinted(exercise: Exercise, count: int) -> None:
+def record_hints(exercise: Exercise, count: int) -> None:
     """Records that the reader has seen `count` hints."""
     _change(exercise, lambda entry: entry.update(hints=max(entry["hints"], count)))
 
 
-def join(exercise: Exercise, theirs: Marks) -> None:
+def join(exercise: Exercise, imported: ProgressData) -> None:
     """Merges imported progress. The more advanced state wins, as in `joined` in work.js."""
 
-    def merge(entry: Marks) -> None:
-        known = [each for each in (entry["state"], theirs.get("state")) if each in ORDER]
+    def merge(entry: ProgressData) -> None:
+        known = [each for each in (entry["state"], imported.get("state")) if each in ORDER]
         entry["state"] = max(known, key=ORDER.index, default=ORDER[0])
         for name in ("hints", "tries"):
-            count = theirs.get(name)
+            count = imported.get(name)
             entry[name] = max(entry[name], count if isinstance(count, int) else 0)
 
     _change(exercise, merge)
 
 
-def state(exercise: Exercise, data: Marks | None = None) -> str:
+def state(exercise: Exercise, data: ProgressData | None = None) -> str:
     if not exercise.workspace.exists():
         return ""
     entry = (load() if data is None else data)["exercises"].get(exercise.id, {})

@@ -29,40 +29,42 @@ INPUTS = ("exercises/evening", "tools/raftcheck", "tools/judge")
 
 def prepare() -> None:
     """Builds raftcheck with a progress bar, the first time that a reader needs it."""
-    if not (program.PLACE / "raftcheck").exists():
+    if not (program.BUILD_DIR / "raftcheck").exists():
         with terminal.Step("Building raftcheck, which is needed only once") as step:
-            program.build(tell=step.at)
+            program.build(on_progress=step.at)
 
 
-def judge(exercise: Exercise, text: str, where: Path | None = None) -> Verdict:
-    """Checks a raft.cpp. If `where` is given, the program and a failure's page are kept there."""
+def judge(exercise: Exercise, text: str, out_dir: Path | None = None) -> Verdict:
+    """Checks a raft.cpp. If `out_dir` is given, the program and a failure's page are kept there."""
     step_programs.BUILD_DIR.mkdir(parents=True, exist_ok=True)
     with tempfile.TemporaryDirectory(dir=step_programs.BUILD_DIR) as scratch:
-        folder = where / OUT if where else Path(scratch)
+        folder = out_dir / OUT if out_dir else Path(scratch)
         shutil.rmtree(folder, ignore_errors=True)  # an earlier failure's page would mislead
         step_programs.write_sources(folder, text)
         built = step_programs.build(folder, exercise.step)
         if not built.ok:
-            return unbuilt(built, where)
-        verdict = tested(exercise, [shown(folder / step_programs.PROGRAM)], folder, bool(where))
-        if CRASHED in verdict.text() and (number := _crashing_line(folder)):
+            return compile_failure(built, out_dir)
+        result = run_schedules(
+            exercise, [shown(folder / step_programs.PROGRAM)], folder, bool(out_dir)
+        )
+        if CRASHED in result.text() and (number := _crashing_line(folder)):
             code = text.split("\n")[number - 1].strip()
-            verdict.lines[:0] = [
-                f"✗ the node crashed at {_name(where)}:{number}",
+            result.lines[:0] = [
+                f"✗ the node crashed at {_name(out_dir)}:{number}",
                 f"    {code}",
                 "",
             ]
-        return verdict
+        return result
 
 
-def _name(where: Path | None) -> str:
-    return shown(where / steps.SOURCE) if where else steps.SOURCE
+def _name(out_dir: Path | None) -> str:
+    return shown(out_dir / steps.SOURCE) if out_dir else steps.SOURCE
 
 
-def failed_inputs(verdict: Verdict) -> str:
+def failed_inputs(result: Verdict) -> str:
     """The file with the inputs of the node that broke a rule; empty if raftcheck saved none."""
     found = re.search(
-        r"^Debug: +run your node with (.+) as its standard", verdict.text(), re.MULTILINE
+        r"^Debug: +run your node with (.+) as its standard", result.text(), re.MULTILINE
     )
     return shlex.split(found[1])[0] if found else ""
 
@@ -80,17 +82,17 @@ def _crashing_line(folder: Path) -> int:
     return 0
 
 
-def unbuilt(built: process.Done, where: Path | None = None) -> Verdict:
+def compile_failure(built: process.Done, out_dir: Path | None = None) -> Verdict:
     """Returns the result for a file that does not compile, with the compiler's first errors."""
     if built.timed_out:
         return Verdict(False, ["✗ the compiler did not finish in time"], broken=True)
-    name = _name(where)
+    name = _name(out_dir)
     report = re.sub(rf"(?m)^(?:\./)?{re.escape(steps.SOURCE)}(?=:)", lambda _: name, built.output)
     errors = send_request({"way": "errors", "said": report}).lines
     return Verdict(False, ["✗ it does not compile", *(f"    {e}" for e in errors)], broken=True)
 
 
-def tested(
+def run_schedules(
     exercise: Exercise, node: Sequence[str], out: Path, keep_files: bool = False, jobs: int = 0
 ) -> Verdict:
     """Runs raftcheck on the command `node` until something fails. The verdict refers to the files

@@ -45,5 +45,5 @@ def solved(exercise: Exercise) -> dict[str, str]:
 
 
 def _latest_started(exercise: Exercise) -> Exercise | None:
-    earlier = reversed(steps.all_of()[: exercise.step - 1])
+    earlier = reversed(steps.all_steps()[: exercise.step - 1])
     return next((step for step in earlier if step.workspace.exists()), None)

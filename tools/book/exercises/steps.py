@@ -31,7 +31,7 @@ WARNINGS = ("-Wall", "-Wno-sign-compare", "-Werror=return-type")
 FEATURES = ("persistence", "exactly-once")  # each is enabled by the step with the same name
 
 
-def all_of() -> list[Exercise]:
+def all_steps() -> list[Exercise]:
     """Returns the steps of the tutorial, in order."""
     found = [model.load(file.parent) for file in STEPS_DIR.glob(f"*/{model.FILE}")]
     return sorted(found, key=lambda exercise: exercise.step)
@@ -49,12 +49,12 @@ def page_of(exercise: Exercise) -> str:
 
 def features(exercise: Exercise) -> list[str]:
     """The features of raftcheck's protocol that the node declares in this step."""
-    return [name for name in map(milestone, all_of()[: exercise.step]) if name in FEATURES]
+    return [name for name in map(milestone, all_steps()[: exercise.step]) if name in FEATURES]
 
 
 def schedules(exercise: Exercise) -> list[Path]:
     """The saved schedules that the check replays, of this step and of all earlier steps."""
-    steps = all_of()[: exercise.step]
+    steps = all_steps()[: exercise.step]
     return [file for step in steps for file in sorted(step.path.glob("schedules/*.json"))]
 
 
@@ -149,7 +149,7 @@ def data(exercise: Exercise) -> dict[str, Any]:
             "schedules": [file.read_text(encoding="utf-8") for file in schedules(exercise)],
             "solution": solution(exercise.step),
         },
-        "earlier": [{"id": e.id, "step": _changes(e)} for e in all_of()[: exercise.step - 1]],
+        "earlier": [{"id": e.id, "step": _changes(e)} for e in all_steps()[: exercise.step - 1]],
     }
 
 

@@ -48,13 +48,13 @@ def problem(exercise: Exercise) -> str:
 
 def _conversation(exercise: Exercise, tree: BuildTree) -> str:
     player = _built(exercise, tree, scenario_files.PLAYER)
-    return scenario_files.answered(player, exercise.text(SCENARIO))
+    return scenario_files.with_actual_output(player, exercise.text(SCENARIO))
 
 
 def _detection_problem(exercise: Exercise, tree: BuildTree) -> str:
     """Runs the stage's tests with the bug, and returns a problem unless all of them pass."""
     _built(exercise, tree, TESTS)
-    programs = sorted(tree.where.glob("*_test"))
+    programs = sorted(tree.build_dir.glob("*_test"))
     if not programs:
         return f"{exercise.stage} has no tests that could miss the bug"
     for program in programs:
@@ -67,7 +67,7 @@ def _detection_problem(exercise: Exercise, tree: BuildTree) -> str:
 
 def _built(exercise: Exercise, tree: BuildTree, target: str) -> Path:
     """Builds a target of the stage with the bug, and returns its path."""
-    done, program = tree.build(Recipe(over=workspace.starter(exercise), program=target))
+    done, program = tree.build(Recipe(replacements=workspace.starter(exercise), program=target))
     if not done.ok:
         raise Refusal(
             f"{exercise.toml}: with the bug, {target} does not compile:\n"

@@ -26,7 +26,7 @@ MANIFEST = "exercise.json"
 BUILD = "sealed"  # the folder in which commands run
 MUTANTS_DIR = "wrong"  # has a folder for each mutant, with the files that differ
 TEST = "exercise/exercise.cpp"
-NEEDS = "README.md lists the packages to install"
+INSTALL_HINT = "README.md lists the packages to install"
 USE_CONTAINER = "open this folder in its container or as a codespace; see README.md"
 # The architectures of students' laptops, and their usual names. given/ has the files for the
 # teacher's architecture, and a folder that is named after the other one has those that differ.
@@ -43,13 +43,13 @@ class Programs:
         self.count = 0
         self.machine = platform.machine()
 
-    def program(self, wrong: str) -> checker.Message:
-        """Builds the program that the checker requests, with the mutant `wrong` if one is named."""
+    def program(self, mutant: str) -> checker.Message:
+        """Builds the program that the checker requests, with `mutant` if one is named."""
         if platform.system() != "Linux" or self.machine not in self.manifest["machines"]:
             names = " and ".join(MACHINES.get(name, name) for name in self.manifest["machines"])
             raise Refusal(f"this exercise is precompiled for Linux on {names}", USE_CONTAINER)
         self.count += 1
-        tree = self._tree(wrong)
+        tree = self._tree(mutant)
         if "program" in self.manifest:
             return self._with_launcher("", tree / self.manifest["program"])
         cwd = tree / BUILD
@@ -59,10 +59,10 @@ class Programs:
             build_output += done.output
             if not done.ok:
                 return {"said": build_output, "program": None}
-        if not wrong:
+        if not mutant:
             student_symbols = symbols.read(cwd / path for path in self.manifest["rebuilt"])
             exempt = symbols.Symbols(**{k: frozenset(v) for k, v in self.manifest["right"].items()})
-            symbols.refuse(
+            symbols.reject_forbidden(
                 student_symbols,
                 exempt,
                 frozenset(self.manifest["others"]),
@@ -70,13 +70,13 @@ class Programs:
             )
         return self._with_launcher(build_output, cwd / self.manifest["target"])
 
-    def _tree(self, wrong: str) -> Path:
+    def _tree(self, mutant: str) -> Path:
         tree = self.scratch / f"tree{self.count}"
         shutil.copytree(self.given, tree, ignore=shutil.ignore_patterns(MUTANTS_DIR, *MACHINES))
         layers = [Path(), Path(self.machine)]
-        if wrong:
+        if mutant:
             layers += [
-                layer / MUTANTS_DIR / str(self.manifest["wrong"].index(wrong)) for layer in layers
+                layer / MUTANTS_DIR / str(self.manifest["wrong"].index(mutant)) for layer in layers
             ]
         for layer in (self.given / layer for layer in layers[1:]):
             if layer.is_dir():
@@ -89,22 +89,24 @@ class Programs:
             file.write_text(text, encoding="utf-8")
         return tree
 
-    def _compile(self, words: list[str], where: Path) -> process.Done:
+    def _compile(self, words: list[str], build_dir: Path) -> process.Done:
         """Compiles one source, or reuses the object of an earlier check with the same inputs."""
         name = words[words.index("-o") + 1]
         suffixes = (".hpp", ".cpp") if name in self.manifest["rebuilt"] else (".hpp",)
-        inputs = sorted(path for path in where.parent.rglob("*.?pp") if path.suffix in suffixes)
+        inputs = sorted(path for path in build_dir.parent.rglob("*.?pp") if path.suffix in suffixes)
         texts = [path.read_bytes() for path in inputs] + [(self.given / MANIFEST).read_bytes()]
         cache_file = (
             self.cache_dir / hashlib.sha256(repr((self.machine, words, texts)).encode()).hexdigest()
         )
-        (where / name).parent.mkdir(parents=True, exist_ok=True)
+        (build_dir / name).parent.mkdir(parents=True, exist_ok=True)
         if cache_file.exists():
-            shutil.copyfile(cache_file, where / name)
+            shutil.copyfile(cache_file, build_dir / name)
             return process.Done(0, "", 0.0)
-        if (done := _run(words, where)).ok:
+        if (done := _run(words, build_dir)).ok:
             self.cache_dir.mkdir(parents=True, exist_ok=True)
-            Path(shutil.copyfile(where / name, cache_file.with_suffix(".tmp"))).replace(cache_file)
+            Path(shutil.copyfile(build_dir / name, cache_file.with_suffix(".tmp"))).replace(
+                cache_file
+            )
         return done
 
     def _with_launcher(self, build_output: str, program: Path) -> checker.Message:
@@ -134,18 +136,18 @@ def _library(compiler: str, word: str) -> str:
         return word
     found = _run([compiler, f"-print-file-name={library[1]}"], Path()).output.strip()
     if not Path(found).is_absolute():
-        raise Refusal(f"{library[1]} is not installed", NEEDS)
+        raise Refusal(f"{library[1]} is not installed", INSTALL_HINT)
     return found
 
 
-def _run(words: list[str], where: Path) -> process.Done:
+def _run(words: list[str], build_dir: Path) -> process.Done:
     if not shutil.which(words[0]):
-        raise Refusal(f"{words[0]} is not installed", NEEDS)
+        raise Refusal(f"{words[0]} is not installed", INSTALL_HINT)
     for word in words:
         if word.startswith("/usr/") and not Path(word).exists():
-            raise Refusal(f"{word} is not installed", NEEDS)
+            raise Refusal(f"{word} is not installed", INSTALL_HINT)
     env = watching.NO_ASSEMBLY if "-c" in words else {}
-    return process.run(words, cwd=where, env=env, timeout=watching.MAX_SECONDS)
+    return process.run(words, cwd=build_dir, env=env, timeout=watching.MAX_SECONDS)
 
 
 def check(sheet: Path, name: str) -> tuple[bool, str]:
@@ -156,15 +158,13 @@ def check(sheet: Path, name: str) -> tuple[bool, str]:
         files = handed_in.files(sheet, name, manifest["files"])
         with tempfile.TemporaryDirectory(prefix="check-") as scratch:
             programs = Programs(given, files, Path(scratch), sheet / "build")
-            verdict = checker.send_request(
-                manifest["question"] | {"files": files}, programs.program
-            )
-        passed, report = verdict.passed, verdict.text()
-        if verdict.printed:
-            print("\n".join(verdict.printed), file=sys.stderr)
+            result = checker.send_request(manifest["question"] | {"files": files}, programs.program)
+        passed, report = result.passed, result.text()
+        if result.printed:
+            print("\n".join(result.printed), file=sys.stderr)
     except InvalidSubmission as refusal:
         passed, report = False, REFUSED + str(refusal)
-    return passed, report + handed_in.unread(sheet / name, manifest["files"])
+    return passed, report + handed_in.describe_ignored(sheet / name, manifest["files"])
 
 
 def main(sheet: Path, words: list[str]) -> int:

@@ -17,11 +17,11 @@ from book.exercises.build_tree import SOURCE, BuildTree
 from book.grading import symbols, watching
 from book.grading.launcher import INPUT_FOLDER
 from book.grading.prepared import PROGRAM, Prepared
-from book.grading.sandbox import Limits, Place, Sandbox
+from book.grading.sandbox import Limits, Mount, Sandbox
 from book.grading.watching import MAX_SECONDS, NO_ASSEMBLY
 
-COMPILING = 60  # CPU seconds
-BUILDS = Limits(memory=3_000_000_000, seconds=COMPILING)
+COMPILE_SECONDS = 60  # CPU seconds
+BUILD_LIMITS = Limits(memory=3_000_000_000, seconds=COMPILE_SECONDS)
 SANDBOX_DIR = Path("/judged")
 
 
@@ -29,24 +29,24 @@ class Attempt:
     """One answer to one exercise. `scratch` is a folder that only this attempt uses."""
 
     def __init__(
-        self, ready: Prepared, files: dict[str, str], sandbox: Sandbox, scratch: Path
+        self, prepared: Prepared, files: dict[str, str], sandbox: Sandbox, scratch: Path
     ) -> None:
-        self.ready, self.files, self.sandbox, self.scratch = ready, files, sandbox, scratch
+        self.prepared, self.files, self.sandbox, self.scratch = prepared, files, sandbox, scratch
         self.until = time.monotonic() + MAX_SECONDS
         self.programs = 0
 
-    def program(self, wrong: str = "") -> judge.Message:
-        """Builds the program that the checker requests, with the mutant `wrong` if one is named."""
-        if self.ready.paper.exercise.kind == "compose":
-            program = self.ready.paper.folder / PROGRAM
+    def program(self, mutant: str = "") -> judge.Message:
+        """Builds the program that the checker requests, with `mutant` if one is named."""
+        if self.prepared.paper.exercise.kind == "compose":
+            program = self.prepared.paper.folder / PROGRAM
             return self._with_launcher("", program, program)
         if time.monotonic() > self.until:
             return {"said": "the time limit for this exercise was exceeded", "program": None}
-        with self._tree(wrong) as (tree, where):
-            done = self._compile(tree, where)
+        with self._tree(mutant) as (tree, mount_path):
+            done = self._compile(tree, mount_path)
             if done.timed_out:
                 return {"said": "", "program": None, "late": MAX_SECONDS // 60}
-            executable = tree / "sealed" / self.ready.target
+            executable = tree / "sealed" / self.prepared.target
             if not done.ok or not executable.is_file():
                 return {"said": done.output, "program": None}
             self._check_symbols(tree)
@@ -61,16 +61,16 @@ class Attempt:
         return self._with_launcher(done.output, program_copy, readable)
 
     @contextmanager
-    def _tree(self, wrong: str) -> Iterator[tuple[Path, Path]]:
+    def _tree(self, mutant: str) -> Iterator[tuple[Path, Path]]:
         """Copies the tree with the student's files. Yields its real path and its sandbox path."""
-        where = self.ready.place
+        mount_path = self.prepared.mount_path
         with ExitStack() as cleanup:
             copied = self.scratch / "tree"
-            if not self.sandbox.wraps:  # without bubblewrap, both paths must be the same
-                cleanup.enter_context(BuildTree(self.ready.paper.exercise).locked())
-                shutil.rmtree(copied := where, ignore_errors=True)
+            if not self.sandbox.uses_bubblewrap:  # without bubblewrap, both paths must be the same
+                cleanup.enter_context(BuildTree(self.prepared.paper.exercise).locked())
+                shutil.rmtree(copied := mount_path, ignore_errors=True)
             cleanup.callback(shutil.rmtree, copied, ignore_errors=True)
-            process.run(["cp", "-a", "--reflink=auto", self.ready.tree(wrong), copied])
+            process.run(["cp", "-a", "--reflink=auto", self.prepared.tree(mutant), copied])
             for path, text in self.files.items():
                 file = copied / (SOURCE if path == "answer.cpp" else path)
                 if path != "answer.txt":
@@ -78,26 +78,28 @@ class Attempt:
             if self.sandbox.user is not None:
                 owner = f"{self.sandbox.user}:{self.sandbox.user}"
                 process.run(["chown", "-R", owner, copied / "sealed"])
-            yield copied, where
+            yield copied, mount_path
 
-    def _compile(self, tree: Path, where: Path) -> process.Done:
+    def _compile(self, tree: Path, mount_path: Path) -> process.Done:
         cache = self.scratch / "ccache"  # private; a test is built with several similar mutants
         cache.mkdir(exist_ok=True)
         if self.sandbox.user is not None:
             os.chown(cache, self.sandbox.user, self.sandbox.user)
         mounts = [
-            Place(tree, where),
-            Place(tree / "sealed", where / "sealed", writable=True),
-            Place(cache, SANDBOX_DIR / "ccache", writable=True),
-            Place(headers.PLACE, headers.PLACE),
+            Mount(tree, mount_path),
+            Mount(tree / "sealed", mount_path / "sealed", writable=True),
+            Mount(cache, SANDBOX_DIR / "ccache", writable=True),
+            Mount(headers.CACHE_DIR, headers.CACHE_DIR),
         ]
         settings = cmake.cache_env() | NO_ASSEMBLY
-        settings["CCACHE_DIR"] = str(SANDBOX_DIR / "ccache" if self.sandbox.wraps else cache)
+        settings["CCACHE_DIR"] = str(
+            SANDBOX_DIR / "ccache" if self.sandbox.uses_bubblewrap else cache
+        )
         return process.run(
             [
-                *self.sandbox.command(mounts, where / "sealed", BUILDS),
+                *self.sandbox.command(mounts, mount_path / "sealed", BUILD_LIMITS),
                 *(f"{name}={value}" for name, value in settings.items()),
-                *("ninja", "-C", where / "sealed", "-j", "2", "-k", "0", self.ready.target),
+                *("ninja", "-C", mount_path / "sealed", "-j", "2", "-k", "0", self.prepared.target),
             ],
             timeout=max(1.0, self.until - time.monotonic()),
         )
@@ -106,27 +108,29 @@ class Attempt:
         """Rejects forbidden symbols. One check suffices, because all mutants share the answer."""
         if self.programs:
             return
-        before, after = self.ready.tree() / "sealed", tree / "sealed"
+        before, after = self.prepared.tree() / "sealed", tree / "sealed"
         new = [
             path
             for path in after.rglob("*.o")
             if path.stat().st_mtime_ns != (before / path.relative_to(after)).stat().st_mtime_ns
         ]
-        tests = self.ready.paper.exercise.kind == "kill"
-        symbols.refuse(symbols.read(new), self.ready.right, self.ready.others, tests)
+        tests = self.prepared.paper.exercise.kind == "kill"
+        symbols.reject_forbidden(
+            symbols.read(new), self.prepared.solution_symbols, self.prepared.others, tests
+        )
 
     def _with_launcher(self, build_output: str, program: Path, readable: Path) -> judge.Message:
         """Wraps the program in a launcher, which runs it in the sandbox."""
         number, self.programs = self.programs, self.programs + 1
-        inside = SANDBOX_DIR / "program" if self.sandbox.wraps else program
-        mounts = [Place(program, inside)]
-        inputs = Place(Path(INPUT_FOLDER), Path(INPUT_FOLDER), writable=True)
+        inside = SANDBOX_DIR / "program" if self.sandbox.uses_bubblewrap else program
+        mounts = [Mount(program, inside)]
+        inputs = Mount(Path(INPUT_FOLDER), Path(INPUT_FOLDER), writable=True)
         start = watching.write_launcher(
             self.scratch / f"start{number}",
             sealed=self.sandbox.command(mounts, "/tmp"),
             open=self.sandbox.command([*mounts, inputs], INPUT_FOLDER),
             program=str(inside),
-            tests=self.ready.tests,
+            tests=self.prepared.tests,
             until=self.until,
             user=self.sandbox.user,
         )

@@ -34,7 +34,7 @@ from book.grading import (
 from book.grading import course as courses
 from book.grading.course import Course
 from book.grading.invalid_submission import REFUSED
-from book.grading.marks import NOT_STARTED, Ready
+from book.grading.marks import NOT_STARTED, GradingSetup
 from book.grading.prepared import Paper
 from book.grading.review import Concern, Review
 from book.grading.sandbox import Sandbox
@@ -96,10 +96,14 @@ def run(
         raise Refusal(f"{shown(compared)} is inside the submissions directory", remedy)
     sheet = worksheet.load(moodle) if moodle else None
     install.ensure("grade")
-    course = courses.load(file, worksheet=moodle) if file else courses.of(_chosen(names, found))
+    course = (
+        courses.load(file, worksheet=moodle)
+        if file
+        else courses.from_exercises(_chosen(names, found))
+    )
     submitted = [each.name for each in found]
     course = lateness.for_class(
-        course, sheet.persons(submitted) if sheet else people.all_of(submitted)
+        course, sheet.persons(submitted) if sheet else people.identify_all(submitted)
     )
     if compared:
         similarity.write(compared, course, found)
@@ -107,18 +111,18 @@ def run(
     if warning := sandbox.warning(box):
         terminal.warn(warning)
     terminal.line(f"Sandbox: {box.name}")
-    ready = prepare(course, box)
+    programs = prepare(course, box)
     batch = Batch(course, out)
-    batch.review.add(*course.concerns, *review.of_submissions(directory, found))
-    if not box.wraps and any(item.milestone for item in course.items):
+    batch.review.add(*course.concerns, *review.submission_concerns(directory, found))
+    if not box.uses_bubblewrap and any(item.milestone for item in course.items):
         problem = "without bubblewrap, a project's nodes can communicate outside the simulation"
         batch.review.add(Concern("", problem, "grade where bubblewrap works", withholds=False))
     batch.review.add(
         *lateness.concerns(course, submitted), *(sheet.concerns(submitted) if sheet else ())
     )
-    workers = min(jobs or os.cpu_count() or 1, sandbox.MAX_SANDBOXES) if box.wraps else 1
+    workers = min(jobs or os.cpu_count() or 1, sandbox.MAX_SANDBOXES) if box.uses_bubblewrap else 1
     with terminal.Step(f"Grading {len(found)} submission{'s' * (len(found) != 1)}") as step:
-        _grade_all(batch, found, ready, workers, step)
+        _grade_all(batch, found, programs, workers, step)
         step.ok = not batch.failed
         if batch.unchanged:
             step.note = f"{batch.unchanged} unchanged"
@@ -130,7 +134,7 @@ def run(
         "folder."
     )
     if sheet:
-        _fill(sheet, batch, submitted)
+        _fill_worksheet(sheet, batch, submitted)
     elif (out / MOODLE).exists():
         stale = f"{shown(out / MOODLE)} is from an earlier run"
         batch.review.add(Concern("", stale, "add --moodle before you upload it", withholds=False))
@@ -141,7 +145,7 @@ def run(
     return not batch.failed
 
 
-def _fill(sheet: worksheet.Worksheet, batch: Batch, names: list[str]) -> None:
+def _fill_worksheet(sheet: worksheet.Worksheet, batch: Batch, names: list[str]) -> None:
     for name in names:
         if name not in batch.rows or batch.review.withholding(name):
             sheet.clear(name)
@@ -152,7 +156,7 @@ def _fill(sheet: worksheet.Worksheet, batch: Batch, names: list[str]) -> None:
     terminal.line(f"Upload {shown(batch.out / MOODLE)} to Moodle to import the grades.")
 
 
-def refuse_formats() -> None:
+def reject_formats() -> None:
     raise Refusal(
         "--hidden and the formats gradescope and junit cannot be used with --submissions",
         "use --format table (which also writes a JSON file per student) or github, and set hidden "
@@ -180,7 +184,7 @@ def _chosen(names: list[str], found: list[Submission]) -> list[model.Exercise]:
     return [exercise for exercise in everything if exercise.id in submitted]
 
 
-def prepare(course: Course, box: Sandbox) -> dict[Paper, Ready]:
+def prepare(course: Course, box: Sandbox) -> dict[Paper, GradingSetup]:
     """Builds the tests of every exercise, and runs them on the solution and on the starter."""
     if any(item.milestone for item in course.items):
         install.ensure("project-class")
@@ -188,22 +192,22 @@ def prepare(course: Course, box: Sandbox) -> dict[Paper, Ready]:
             node_marks.raftcheck()
             node_build.prepare(box)
     papers = [paper for item in course.items if not item.milestone for paper in item.papers]
-    ready: dict[Paper, Ready] = {}
+    programs: dict[Paper, GradingSetup] = {}
     if not papers:
-        return ready
+        return programs
     with terminal.Step("Checking that the solutions pass the tests") as step:
         for number, paper in enumerate(papers):
             step.at(number, len(papers), paper.exercise.id)
-            ready[paper] = _validated(paper, box)
-    return ready
+            programs[paper] = _validated(paper, box)
+    return programs
 
 
-def _validated(paper: Paper, box: Sandbox) -> Ready:
+def _validated(paper: Paper, box: Sandbox) -> GradingSetup:
     """Validates one set of tests, so that a mistake in a test or mutant costs no student points."""
     prepared_paper = prepared.prepare(paper)
-    stamp = paper.folder / f"counts-{'wrapped' if box.wraps else 'bare'}.json"
+    stamp = paper.folder / f"counts-{'wrapped' if box.uses_bubblewrap else 'bare'}.json"
     if stamp.is_file() and (cached := json.loads(stamp.read_text("utf-8")))["of"] == paper.digest:
-        return Ready(prepared_paper, frozenset(cached["counts"]))
+        return GradingSetup(prepared_paper, frozenset(cached["counts"]))
     solved = marks.check_answer(paper, prepared_paper, solutions.solution(paper.exercise), box)
     if not solved.passed:
         raise Refusal(
@@ -215,16 +219,16 @@ def _validated(paper: Paper, box: Sandbox) -> Ready:
     if starter.passed and not paper.hidden:
         raise Refusal(f"{paper.exercise.id}: the starter passes", "fix the exercise first")
     counts = {name for name in solved.parts if not starter.parts.get(name)}
-    if paper.wrong:
+    if paper.target_mutants:
         counts = {name for name in counts if name.startswith(KILLS)}
     write_if_changed(stamp, json.dumps({"of": paper.digest, "counts": sorted(counts)}))
-    return Ready(prepared_paper, frozenset(counts))
+    return GradingSetup(prepared_paper, frozenset(counts))
 
 
 def _grade_all(
     batch: Batch,
     found: list[Submission],
-    ready: dict[Paper, Ready],
+    programs: dict[Paper, GradingSetup],
     workers: int,
     step: terminal.Step,
 ) -> None:
@@ -232,19 +236,21 @@ def _grade_all(
     for number in range(workers):
         boxes.put(sandbox.find(number))
 
-    def one(submission: Submission) -> None:
+    def grade_in_sandbox(submission: Submission) -> None:
         if batch.stopping:
             return
         box = boxes.get()
         try:
-            _one(batch, submission, ready, box)
+            _grade_submission(batch, submission, programs, box)
         except Refusal as refusal:
             batch.failed[submission.name] = str(refusal)
         finally:
             boxes.put(box)
 
     with ThreadPoolExecutor(workers) as pool:
-        futures = {pool.submit(one, submission): submission.name for submission in found}
+        futures = {
+            pool.submit(grade_in_sandbox, submission): submission.name for submission in found
+        }
         try:
             for number, future in enumerate(as_completed(futures), 1):
                 future.result()
@@ -256,11 +262,13 @@ def _grade_all(
             raise
 
 
-def _one(batch: Batch, submission: Submission, ready: dict[Paper, Ready], box: Sandbox) -> None:
+def _grade_submission(
+    batch: Batch, submission: Submission, programs: dict[Paper, GradingSetup], box: Sandbox
+) -> None:
     """Grades one submission, or reuses its saved result if no input has changed."""
     released = batch.out / f"{submission.name}.json"
     withheld = batch.out / review.WITHHELD / released.name
-    current = _digest(submission, batch.course, ready, box)
+    current = _digest(submission, batch.course, programs, box)
     grades = _saved_grades(released, current, batch.course) or _saved_grades(
         withheld, current, batch.course
     )
@@ -269,7 +277,7 @@ def _one(batch: Batch, submission: Submission, ready: dict[Paper, Ready], box: S
             stale.unlink(missing_ok=True)
             for item in batch.course.items:
                 _page(stale, item.exercise).unlink(missing_ok=True)
-        grades = marks.grade(submission, batch.course, ready, box)
+        grades = marks.grade(submission, batch.course, programs, box)
         if batch.stopping:
             return  # the interrupt killed its test programs, so the marks are invalid
     else:
@@ -307,7 +315,9 @@ def _with_page_named(grade: Grade, feedback: Path) -> Grade:
     return replace(grade, output=f"{grade.output}\n{line}", page="")
 
 
-def _digest(submission: Submission, course: Course, ready: dict[Paper, Ready], box: Sandbox) -> str:
+def _digest(
+    submission: Submission, course: Course, programs: dict[Paper, GradingSetup], box: Sandbox
+) -> str:
     """Returns a digest of everything that the submission's marks depend on."""
     rules = [
         (i.exercise.id, i.points, i.hidden_points, i.partial, course.days_late(submission.name, i))
@@ -317,7 +327,7 @@ def _digest(submission: Submission, course: Course, ready: dict[Paper, Ready], b
         (rules, course.free_days, course.budget(submission.name), course.late_loss, box.name)
     )
     project = [f"{i.seeds} {node_marks.grader_digest()}" for i in course.items if i.milestone]
-    return digest(submission.digest(), terms, *(paper.digest for paper in ready), *project)
+    return digest(submission.digest(), terms, *(paper.digest for paper in programs), *project)
 
 
 def _saved_grades(file: Path, now: str, course: Course) -> list[Grade] | None:
@@ -361,17 +371,17 @@ def table(batch: Batch, names: Iterable[str]) -> str:
             reason = " ".join(batch.failed.get(name, "not judged").split())
             rows.append([name, *[""] * (len(rows[0]) - 2), f"not judged: {reason}"])
             continue
-        if remark := batch.review.remark(name):
-            rows.append([name, *[""] * (len(rows[0]) - 3), course.total(grades)[1], remark])
+        if withheld := batch.review.withholding_reason(name):
+            rows.append([name, *[""] * (len(rows[0]) - 3), course.total(grades)[1], withheld])
             continue
         late = max((course.days_late(name, item) for item in course.items), default=0)
         left = [max(0, course.budget(name) - max(0, late - course.free_days)) for _ in budget]
         scores = [g.score for g in grades]
-        rows.append([name, *scores, late, *left, *course.total(grades), _remark(grades)])
-    return spreadsheets.written(rows)
+        rows.append([name, *scores, late, *left, *course.total(grades), _notes_column(grades)])
+    return spreadsheets.to_csv(rows)
 
 
-def _remark(grades: list[Grade]) -> str:
+def _notes_column(grades: list[Grade]) -> str:
     first = [g.output.split("\n")[0] for g in grades]
-    remarks = [text for text in first if text.startswith((REFUSED, f"{NOT_STARTED}: "))]
-    return "; ".join(dict.fromkeys(remarks))
+    notes = [text for text in first if text.startswith((REFUSED, f"{NOT_STARTED}: "))]
+    return "; ".join(dict.fromkeys(notes))

@@ -15,7 +15,7 @@ from book.exercises import migration, model, workspace
 from book.exercises.grades import Grade
 from book.exercises.model import Exercise
 from book.grading import submissions
-from book.grading.handed_in import GIVEN, LARGEST, is_junk_file
+from book.grading.handed_in import GIVEN, MAX_FILE_BYTES, is_junk_file
 from book.grading.invalid_submission import InvalidSubmission
 from book.grading.review import Concern
 from book.grading.submissions import Submission
@@ -87,15 +87,15 @@ class Work:
         for name, path in archives:
             self._unpack(name, path)
 
-    def unopened(self) -> list[str]:
+    def unopened_archives(self) -> list[str]:
         """A sentence for each archive whose contents are unknown."""
         others = (label for label, path in self.files if path.suffix.lower() in OTHER_ARCHIVES)
         return self.broken + [f"{label} is not a .zip file, so it was not read" for label in others]
 
     def ids(self, exercises: list[Exercise]) -> set[str]:
-        return {exercise.id for exercise in exercises if self._places(exercise)}
+        return {exercise.id for exercise in exercises if self._locations(exercise)}
 
-    def _places(self, exercise: Exercise) -> list[Copy]:
+    def _locations(self, exercise: Exercise) -> list[Copy]:
         return [
             Copy(f"{label}/{exercise.id}".lstrip("/"), folder)
             for label, folder in self.folders
@@ -105,7 +105,7 @@ class Work:
 
     def copies(self, exercise: Exercise) -> list[Copy]:
         """The different versions of an answer. The starter counts only if no copy is edited."""
-        found = self._places(exercise)
+        found = self._locations(exercise)
         if len(found) < 2:
             return found
         starter = workspace.starter(exercise)
@@ -116,10 +116,10 @@ class Work:
                 versions.setdefault(texts, copy)
         return list(versions.values()) or found[:1]
 
-    def strays(self, exercise: Exercise) -> list[tuple[str, str]]:
+    def misplaced_files(self, exercise: Exercise) -> list[tuple[str, str]]:
         """Files that look like an answer but are not graded, each with the path it should have."""
-        starter, places = workspace.starter(exercise), self._places(exercise)
-        graded = {file for copy in places for file in _answer_files(exercise, copy)}
+        starter, folders = workspace.starter(exercise), self._locations(exercise)
+        graded = {file for copy in folders for file in _answer_files(exercise, copy)}
         found = [
             (label, path, wanted)
             for label, path in self.files
@@ -139,7 +139,7 @@ class Work:
 
     def describe_missing(self, exercise: Exercise, sheet: list[Exercise]) -> str:
         """Describes what the submission has instead of a missing exercise, or returns ""."""
-        for label, wanted in self.strays(exercise):
+        for label, wanted in self.misplaced_files(exercise):
             return f"{label} is not in an exercise folder — move it to {exercise.id}/{wanted}"
         if not self.ids(sheet) and (others := self.ids(model.load_all())):
             names = ", ".join(sorted(others)[:3])
@@ -178,13 +178,15 @@ def concerns(submission: Submission, grades: list[Grade]) -> list[Concern]:
     exercises = list({grade.exercise.id: grade.exercise for grade in grades}.values())
     unsolved = {grade.exercise.id for grade in grades if not grade.passed}
     with opened(submission) as work:
-        found += [Concern(name, problem, UNPACK, bool(unsolved)) for problem in work.unopened()]
+        found += [
+            Concern(name, problem, UNPACK, bool(unsolved)) for problem in work.unopened_archives()
+        ]
         for exercise in exercises:
             if len(versions := work.copies(exercise)) > 1:
                 found.append(Concern(name, conflict(exercise, versions), KEEP_ONE))
             if exercise.id not in unsolved:
                 continue
-            for label, wanted in work.strays(exercise)[:1]:
+            for label, wanted in work.misplaced_files(exercise)[:1]:
                 problem = f"{label} may be the answer to {exercise.id}, but was not graded"
                 remedy = f"move it to {exercise.id}/{wanted}, or remove it"
                 found.append(Concern(name, problem, remedy))
@@ -244,7 +246,7 @@ def _text(path: Path) -> str | None:
     if path.is_symlink() or not path.is_file():
         return None
     try:
-        if path.stat().st_size <= LARGEST:
+        if path.stat().st_size <= MAX_FILE_BYTES:
             return saved.text(path.read_bytes(), path.name)
     except (Refusal, OSError):
         pass

@@ -27,7 +27,7 @@ from weave.errors import WeaveError, did_you_mean
 
 NUMBER = (int, float)
 HINTS = 2  # handed out by default, because the last hint is nearly the answer
-LISTS = {"chapters": "a list of names", "earlier": "a list of files"}
+LIST_DESCRIPTIONS = {"chapters": "a list of names", "earlier": "a list of files"}
 COURSE: dict[str, tuple[type, ...]] = {
     "title": (str,),
     "chapters": (list,),
@@ -57,7 +57,7 @@ EXERCISE: dict[str, tuple[type, ...]] = {
     "due": (datetime,),
     "seeds": (str, int),
 }
-WORDS = {
+TYPE_NAMES = {
     str: "a text",
     int: "a number",
     float: "a number",
@@ -143,7 +143,7 @@ class Course:
         return plain(points), plain(max_points)
 
 
-def of(exercises: list[Exercise]) -> Course:
+def from_exercises(exercises: list[Exercise]) -> Course:
     """Returns a course of these exercises, each with its default points."""
     return Course(tuple(map(_plain_item, exercises)))
 
@@ -171,7 +171,7 @@ def load(
     submission_times = (
         _times(file, data, worksheet)
         if submitted_at is None
-        else times.of(submitted_at, _zone(file, data))
+        else times.from_platform(submitted_at, _zone(file, data))
     )
     if data.get("seed"):
         install.ensure("exercise")  # making a variant runs its scenario
@@ -193,7 +193,7 @@ def load(
         _chapters(file, data, items),
         data.get("late_budget", 0),
         _earlier(file, data) if submitted_at is None else (),
-        concerns=review.of_hidden_tests(file, data, [item.papers for item in items]),
+        concerns=review.hidden_test_concerns(file, data, [item.papers for item in items]),
         variants=data.get("variants", 1),
     )
 
@@ -206,36 +206,40 @@ def _read(file: Path) -> dict[str, Any]:
     except ValueError as error:
         raise Refusal(f"{shown(file)} is not TOML: {error}", "fix the syntax") from None
     zone = _zone(file, data) if isinstance(data.get("zone"), str) else None
-    course_text.settle_due(data, zone, f"{shown(file)}: ")
+    course_text.resolve_due(data, zone, f"{shown(file)}: ")
     _check(file, "", data, COURSE)
     if not data.get("exercise"):
         raise Refusal(f"{shown(file)} has no [[exercise]]", "add one for each exercise to grade")
     for table in data["exercise"]:
         if not isinstance(table, dict) or "id" not in table:
             raise Refusal(f"{shown(file)}: an [[exercise]] lacks `id`", "./book list shows them")
-        course_text.settle_due(table, zone, f"{shown(file)}: {table['id']}: ")
+        course_text.resolve_due(table, zone, f"{shown(file)}: {table['id']}: ")
         _check(file, f"{table['id']}: ", table, EXERCISE)
     return data
 
 
 def _check(
-    file: Path, where: str, data: dict[str, Any], known: dict[str, tuple[type, ...]]
+    file: Path, location: str, data: dict[str, Any], known: dict[str, tuple[type, ...]]
 ) -> None:
     for key, value in data.items():
         if key not in known:
             raise Refusal(
-                f"{shown(file)}: {where}`{key}` is unknown", did_you_mean(key, list(known))
+                f"{shown(file)}: {location}`{key}` is unknown", did_you_mean(key, list(known))
             )
         fits = isinstance(value, known[key]) and (not isinstance(value, bool) or bool in known[key])
         if not fits:
-            expected_type = LISTS.get(key, WORDS[known[key][0]])
-            raise Refusal(f"{shown(file)}: {where}`{key}` is {value!r}", f"write {expected_type}")
+            expected_type = LIST_DESCRIPTIONS.get(key, TYPE_NAMES[known[key][0]])
+            raise Refusal(
+                f"{shown(file)}: {location}`{key}` is {value!r}", f"write {expected_type}"
+            )
         if isinstance(value, NUMBER) and value < 0:
-            raise Refusal(f"{shown(file)}: {where}`{key}` is {value}", "write 0 or more")
+            raise Refusal(f"{shown(file)}: {location}`{key}` is {value}", "write 0 or more")
         if key == "variants" and value not in variant.VERSIONS:
             raise Refusal(f"{shown(file)}: `variants` is {value}", "write 1 or 2")
         if key == "hints" and value > model.HINTS:
-            raise Refusal(f"{shown(file)}: {where}`hints` is {value}", f"write 0 to {model.HINTS}")
+            raise Refusal(
+                f"{shown(file)}: {location}`hints` is {value}", f"write 0 to {model.HINTS}"
+            )
 
 
 def _chapters(file: Path, data: dict[str, Any], items: tuple[Item, ...]) -> tuple[str, ...]:
@@ -260,7 +264,7 @@ def _item(
             "remove it",
         )
     public = model.find(table["id"], everything)
-    exercise = variant.of(public, data.get("seed", 0), data.get("variants", 1))
+    exercise = variant.for_seed(public, data.get("seed", 0), data.get("variants", 1))
     papers, points = [Paper(exercise)], table.get("points", exercise.points)
     if hidden := data.get("hidden"):
         folder = file.parent / hidden
@@ -286,7 +290,7 @@ def _milestone_item(file: Path, table: dict[str, Any], data: dict[str, Any]) -> 
         item = _plain_item(milestones.find(table["id"]).exercise)
         seeds = milestones.seeds(str(table["seeds"])) if "seeds" in table else item.seeds
     except Refusal as refusal:
-        raise Refusal(f"{shown(file)}: {table['id']}: {refusal.message}", refusal.mend) from None
+        raise Refusal(f"{shown(file)}: {table['id']}: {refusal.message}", refusal.remedy) from None
     return replace(
         item,
         points=table.get("points", item.points),

@@ -23,12 +23,12 @@ def parsed(text: str) -> dict[str, Any]:
     return tomllib.loads(BARE_DUE.sub(r'\1"\2"', text.translate(PASTED)))
 
 
-def settle_due(table: dict[str, Any], zone: tzinfo | None, where: str) -> None:
-    """Replaces the table's `due` with an instant. `where` begins the message of a Refusal."""
+def resolve_due(table: dict[str, Any], zone: tzinfo | None, location: str) -> None:
+    """Replaces the table's `due` with an instant. `location` begins the message of a Refusal."""
     if "due" not in table:
         return
     text = str(table["due"]).strip()
-    start, example = f"{where}`due` is {text}, which", "such as 2026-11-02T23:59:00+01:00"
+    start, example = f"{location}`due` is {text}, which", "such as 2026-11-02T23:59:00+01:00"
     try:
         moment = dates.parse(text, zone)
     except ValueError as error:

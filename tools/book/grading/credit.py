@@ -21,7 +21,7 @@ def is_for_another_variant(
 ) -> bool:
     """Whether a failing answer belongs to another seed, or to the public exercise. `passes` grades
     the same answer as an answer to the given variant."""
-    if not variant.is_one(exercise):
+    if not variant.is_variant(exercise):
         return False
     answer, solution = files[variant.ANSWER], solutions.solution(exercise)[variant.ANSWER]
     patterns = [variant.SEED_LINE]
@@ -39,13 +39,13 @@ def public_lines(exercise: Exercise) -> frozenset[str]:
     no partial credit, because they do not depend on the seed."""
     if exercise.kind != "predict" or not variant.SEED_LINE.search(exercise.text(variant.ANSWER)):
         return frozenset()
-    verdict = judge.judge(exercise, solutions.solution(variant.original(exercise)))
-    return frozenset(name for name, right in verdict.parts.items() if right)
+    result = judge.judge(exercise, solutions.solution(variant.original(exercise)))
+    return frozenset(name for name, right in result.parts.items() if right)
 
 
-def explained(exercise: Exercise, counts: frozenset[str], verdict: judge.Verdict) -> str:
+def explain_credit(exercise: Exercise, counts: frozenset[str], result: judge.Verdict) -> str:
     """Returns a sentence that explains the partial credit for a failing prediction."""
-    right = sum(verdict.parts.get(name, False) for name in counts)
+    right = sum(result.parts.get(name, False) for name in counts)
     seeded = variant.SEED_LINE.search(exercise.text(variant.ANSWER))
     criterion = "have a blank" + " and differ from the public exercise" * bool(seeded)
     text = f"Partial credit: {right} of the {len(counts)} lines that {criterion} are right."

@@ -26,8 +26,8 @@ LINKER = re.compile(r"--ld-path=|-fuse-ld=|-Wl,--threads=")
 
 def other_machine() -> str:
     """Returns the architecture that this machine can cross-compile for, or an empty string."""
-    here = platform.machine()
-    others = (name for name in MACHINES if name != here and here in MACHINES)
+    native = platform.machine()
+    others = (name for name in MACHINES if name != native and native in MACHINES)
     return next((name for name in others if shutil.which(f"{name}-linux-gnu-g++")), "")
 
 
@@ -36,8 +36,10 @@ def output_of(command: Sequence[str]) -> str:
     return command[command.index("-o") + 1]
 
 
-def compile_objects(machine: str, commands: Sequence[list[str]], where: Path, out: Path) -> None:
-    """Runs compiler commands in the build directory `where`, but writes the objects below `out`."""
+def compile_objects(
+    machine: str, commands: Sequence[list[str]], build_dir: Path, out: Path
+) -> None:
+    """Runs compiler commands in `build_dir`, but writes the objects below `out`."""
 
     def compile_one(command: list[str]) -> None:
         compiled = out.resolve() / output_of(command)
@@ -52,18 +54,20 @@ def compile_objects(machine: str, commands: Sequence[list[str]], where: Path, ou
         launcher = ["ccache"] if shutil.which("ccache") else []
         with tempfile.TemporaryDirectory(prefix="book-") as scratch:
             files = ["-MF", f"{scratch}/dependencies", "-o", f"{scratch}/object.o"]
-            _run([*launcher, *_compiler(machine, command[0]), *flags, *files], where)
+            _run([*launcher, *_compiler(machine, command[0]), *flags, *files], build_dir)
             shutil.copyfile(f"{scratch}/object.o", compiled)
 
     with ThreadPoolExecutor(cmake.JOBS) as pool:
         list(pool.map(compile_one, commands))
 
 
-def build_program(machine: str, commands: Sequence[list[str]], where: Path, program: Path) -> None:
+def build_program(
+    machine: str, commands: Sequence[list[str]], build_dir: Path, program: Path
+) -> None:
     """Builds a whole program, which may use no library besides those of C and C++."""
     with tempfile.TemporaryDirectory(prefix="book-") as name:
         scratch = Path(name)
-        compile_objects(machine, [words for words in commands if "-c" in words], where, scratch)
+        compile_objects(machine, [words for words in commands if "-c" in words], build_dir, scratch)
         for tool, *words in (words for words in commands if "-c" not in words):
             remaining_words = [w for w in words if not (LINKER.match(w) or SYSTEM_LIBRARY.match(w))]
             tools = [f"{machine}-linux-gnu-ar"] if tool == "ar" else _compiler(machine, tool)
@@ -77,7 +81,7 @@ def _compiler(machine: str, native: str) -> list[str]:
     return [native, f"--target={triple}"] if "clang" in native else [f"{triple}-g++"]
 
 
-def _run(command: list[str], where: Path) -> None:
-    done = process.run(command, cwd=where, env=cmake.cache_env(), timeout=cmake.PATIENCE)
+def _run(command: list[str], build_dir: Path) -> None:
+    done = process.run(command, cwd=build_dir, env=cmake.cache_env(), timeout=cmake.PATIENCE)
     if not done.ok:
         raise Refusal(f"the cross compiler failed:\n{done.tail(8)}")

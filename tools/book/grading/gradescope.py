@@ -83,15 +83,15 @@ def _hidden(course: Course, file: Path) -> list[Path]:
     return [path for path in sorted(folder.rglob("*")) if path.is_file()]
 
 
-def prepare(place: Path = AUTOGRADER_DIR) -> None:
+def prepare(root: Path = AUTOGRADER_DIR) -> None:
     """Builds everything that all submissions share. Runs once, when the image is built."""
-    course = courses.load(place / COURSE, submitted_at={})
+    course = courses.load(root / COURSE, submitted_at={})
     install.ensure("grade")
     batch.prepare(course, sandbox.find())
     # Where bubblewrap can't work, as in most containers, submissions run as another user, who must
     # not read the answers.
     _make_private(
-        place / "source", (headers.PLACE, build_tree.BUILD_DIR, prepared.CACHE_DIR / "work")
+        root / "source", (headers.CACHE_DIR, build_tree.BUILD_DIR, prepared.CACHE_DIR / "work")
     )
 
 
@@ -106,13 +106,13 @@ def _make_private(folder: Path, exceptions: tuple[Path, ...]) -> None:
             path.chmod(path.stat().st_mode & 0o700)
 
 
-def judge(place: Path = AUTOGRADER_DIR) -> None:
+def grade_submission(root: Path = AUTOGRADER_DIR) -> None:
     """Grades a submission into results/results.json. The file is updated before each exercise, and
     grading stops before Gradescope's timeout."""
-    submitted_at, due = _times(place / "submission_metadata.json")
-    course = courses.load(place / COURSE, {SUBMISSION: submitted_at} if submitted_at else {}, due)
-    submission = Submission(SUBMISSION, place / SUBMISSION)
-    results = place / "results" / "results.json"
+    submitted_at, due = _times(root / "submission_metadata.json")
+    course = courses.load(root / COURSE, {SUBMISSION: submitted_at} if submitted_at else {}, due)
+    submission = Submission(SUBMISSION, root / SUBMISSION)
+    results = root / "results" / "results.json"
     if problem := _unknown(submission, course):
         zeros = [g for i in course.items for g in marks.zero_grades(i, marks.NOT_STARTED, False)]
         write_if_changed(results, _results_json(course, zeros, problem))
@@ -120,10 +120,10 @@ def judge(place: Path = AUTOGRADER_DIR) -> None:
     grades: list[Grade] = []
     with _time_limit(60 * course.minutes - MARGIN_SECONDS):
         box = sandbox.find()
-        ready = batch.prepare(course, box)
+        programs = batch.prepare(course, box)
         for item in course.items:
             _save_results(results, course, grades)
-            new = marks.grade(submission, course, ready, box, only=item)
+            new = marks.grade(submission, course, programs, box, only=item)
             grades += [_for_student(grade, item) for grade in new]
     _save_results(results, course, grades)
     grading.show(grades)

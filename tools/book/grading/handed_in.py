@@ -9,10 +9,10 @@ from book.common import saved
 from book.common.refusal import Refusal
 from book.grading.invalid_submission import InvalidSubmission
 
-LARGEST = 1_000_000  # the maximum size of a file, in bytes
+MAX_FILE_BYTES = 1_000_000  # the maximum size of a file, in bytes
 GIVEN = "given"  # the folder that a handout has beside the student's files
 # The files and folders that come with an exercise, and so are not reported as ignored.
-OURS = (
+SUPPLIED = (
     *("BRIEF.txt", "test.cpp", "program.cpp", "scenario.txt", "conversation.txt", GIVEN),
     *("compile_commands.json", "compile_flags.txt", "CMakeLists.txt"),
 )
@@ -35,9 +35,9 @@ def files(practice: Path, name: str, paths: Collection[str]) -> dict[str, str]:
             raise InvalidSubmission(f"{shown} is a symbolic link", "replace it with a regular file")
         if path.exists() and not (path.is_file() if path in wanted else path.is_dir()):
             raise InvalidSubmission(f"{shown} is not a file", "replace it with a regular file")
-        if path.is_file() and path.stat().st_size > LARGEST:
+        if path.is_file() and path.stat().st_size > MAX_FILE_BYTES:
             raise InvalidSubmission(
-                f"{shown} is larger than {LARGEST // 1000} kB", "submit only text files"
+                f"{shown} is larger than {MAX_FILE_BYTES // 1000} kB", "submit only text files"
             )
     return {path: _text(practice, f"{name}/{path}") for path in paths}
 
@@ -50,17 +50,21 @@ def _text(practice: Path, path: str) -> str:
             f"{path} is missing", "your answer must have exactly this path"
         ) from None
     except Refusal as refusal:
-        raise InvalidSubmission(refusal.message, refusal.mend) from None
+        raise InvalidSubmission(refusal.message, refusal.remedy) from None
 
 
-def unread(place: Path, paths: Collection[str]) -> str:
+def describe_ignored(directory: Path, paths: Collection[str]) -> str:
     """Returns a line that names the files that are not graded, or "" if there are none."""
-    found = [path.relative_to(place) for path in sorted(place.rglob("*")) if not path.is_dir()]
-    read = {saved.in_any_case(place / path) for path in paths}
+    found = [
+        path.relative_to(directory) for path in sorted(directory.rglob("*")) if not path.is_dir()
+    ]
+    read = {saved.in_any_case(directory / path) for path in paths}
     others = [
         str(path)
         for path in found
-        if place / path not in read and path.parts[0] not in OURS and ".bak" not in path.name
+        if directory / path not in read
+        and path.parts[0] not in SUPPLIED
+        and ".bak" not in path.name
         if not any(map(is_junk_file, path.parts))
     ]
     names = ", ".join(others[:5])

@@ -43,7 +43,9 @@ def write(
     if directory.exists() and (not directory.is_dir() or any(directory.iterdir())):
         raise Refusal(f"{shown(directory)} is not empty", "name a new directory")
     course = courses.load(file, submitted_at={})
-    fixed = [i.exercise for i in course.items if not i.milestone and not variant.is_one(i.exercise)]
+    fixed = [
+        i.exercise for i in course.items if not i.milestone and not variant.is_variant(i.exercise)
+    ]
     if same := [exercise.id for exercise in fixed if course.seed]:
         terminal.line(f"The seed has no effect on {', '.join(same)}.")
     if course.seed and course.variants == 1:
@@ -67,7 +69,7 @@ def write(
             _write_top_level_files(course, staging)
         if course.chapters or any(item.milestone for item in course.items):
             build_pages(file, course.chapters, staging / PAGES)
-        _refuse_answers(course, staging)
+        _reject_leaked_answers(course, staging)
         if directory.exists():
             directory.rmdir()
         staging.chmod(0o755)
@@ -85,13 +87,13 @@ def write(
         )
 
 
-def _exercise(exercise: Exercise, place: Path) -> None:
+def _exercise(exercise: Exercise, folder: Path) -> None:
     companions = workspace.companions(exercise)
     companions[workspace.BRIEF] = companions[workspace.BRIEF].partition("\nThen run:\n")[0] + (
         f"\nThen, in the folder with README.md:\n\n    ./check {exercise.id}\n"
     )
-    workspace.write(place, workspace.starter(exercise) | companions)
-    kit.write(exercise, place)
+    workspace.write(folder, workspace.starter(exercise) | companions)
+    kit.write(exercise, folder)
 
 
 def _brief(item: Item) -> str:
@@ -158,7 +160,7 @@ def _duration(item: Item) -> str:
     return f"{item.milestone.hours} hours" if item.milestone else f"{item.exercise.minutes} minutes"
 
 
-def _refuse_answers(course: Course, staging: Path) -> None:
+def _reject_leaked_answers(course: Course, staging: Path) -> None:
     """Raises a Refusal if a starter or a page contains the answer to another exercise. An answer
     that is in a hint which the course hands out is allowed."""
     texts = {

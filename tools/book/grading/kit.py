@@ -63,9 +63,9 @@ def _dotted(names: str) -> list[str]:
     return [f".{name}" for name in names.split(", ")]
 
 
-def write(exercise: Exercise, place: Path) -> None:
+def write(exercise: Exercise, folder: Path) -> None:
     """Writes given/ into an exercise's folder."""
-    request, given = judge.question_of(exercise), place / GIVEN
+    request, given = judge.question_of(exercise), folder / GIVEN
     manifest: dict[str, Any] = {"question": request, "files": list(workspace.starter(exercise))}
     given.mkdir()
     if "exercise" in request:
@@ -82,40 +82,40 @@ def write(exercise: Exercise, place: Path) -> None:
             _hash_answer(exercise, request["exercise"], "invariant")
         manifest |= _tree(prepared_paper, given)
         flags = ["-std=c++20", "-Icode", f"-I{GIVEN}/code"]  # for editors
-        workspace.write(place, {"compile_flags.txt": "\n".join(flags) + "\n"})
+        workspace.write(folder, {"compile_flags.txt": "\n".join(flags) + "\n"})
     workspace.write(given, {MANIFEST: json.dumps(manifest)})
 
 
 def pin_container(staging: Path) -> None:
     """If an exercise is compiled only for this machine, the container must emulate this machine."""
-    here = platform.machine()
+    native = platform.machine()
     manifests = (json.loads(p.read_text("utf-8")) for p in staging.glob(f"*/*/{GIVEN}/{MANIFEST}"))
-    if here not in MACHINES or all(each.get("machines") != [here] for each in manifests):
+    if native not in MACHINES or all(each.get("machines") != [native] for each in manifests):
         return
     settings = json.loads((staging / CONTAINER).read_text("utf-8"))
-    settings["runArgs"] = [f"--platform={PLATFORMS[here]}"]
+    settings["runArgs"] = [f"--platform={PLATFORMS[native]}"]
     workspace.write(staging, {CONTAINER: json.dumps(settings, indent=2, ensure_ascii=False) + "\n"})
-    (other,) = MACHINES.keys() - {here}
+    (other,) = MACHINES.keys() - {native}
     remedy = f" To avoid that, install g++-{other.replace('_', '-')}-linux-gnu and hand out again."
     terminal.warn(
         f"The handout is not compiled for {MACHINES[other]}. Students with such a machine must "
-        f"open it in its dev container, where Docker emulates {MACHINES[here]} slowly."
+        f"open it in its dev container, where Docker emulates {MACHINES[native]} slowly."
         + ("" if cross.other_machine() else remedy)
     )
 
 
 def _machines(exercise: Exercise, given: Path, build: Callable[[str, Path], None]) -> list[str]:
     """Lets `build` fill the other architecture's folder, and returns the architectures served."""
-    here = platform.machine()
+    native = platform.machine()
     if not (other := cross.other_machine()):
-        return [here]
+        return [native]
     try:
         build(other, given / other)
     except Refusal as refusal:
         terminal.warn(f"{exercise.id}: {refusal}")
         shutil.rmtree(given / other, ignore_errors=True)
-        return [here]
-    return [here, other]
+        return [native]
+    return [native, other]
 
 
 def _cross_program(exercise: Exercise, machine: str, out: Path) -> None:
@@ -136,7 +136,8 @@ def _cross_objects(
     """Compiles exactly the objects that given/ has, so that no further code is handed out."""
     folders = {"": Path()}
     folders |= {
-        each.name: Path(MUTANTS_DIR, str(at)) for at, each in enumerate(prepared_paper.paper.wrong)
+        each.name: Path(MUTANTS_DIR, str(at))
+        for at, each in enumerate(prepared_paper.paper.target_mutants)
     }
     for name, folder in folders.items():
         shipped = [c for c in commands if (given / folder / BUILD / cross.output_of(c)).exists()]
@@ -169,7 +170,7 @@ def _tree(prepared_paper: Prepared, given: Path) -> dict[str, Any]:
             continue
         steps.append(words)
     wanted -= {*workspace.starter(exercise), *[SOURCE] * (exercise.kind == "kill")}
-    mutants = [mutant.name for mutant in prepared_paper.paper.wrong]
+    mutants = [mutant.name for mutant in prepared_paper.paper.target_mutants]
     for path in wanted:
         _copy(tree / path, given / path)
         for number, name in enumerate(mutants):
@@ -177,7 +178,9 @@ def _tree(prepared_paper: Prepared, given: Path) -> dict[str, Any]:
                 tree / path
             ).read_bytes():
                 _copy(other, given / MUTANTS_DIR / str(number) / path)
-    exempt = symbols.needed_exemptions(prepared_paper.right, prepared_paper.others, bool(mutants))
+    exempt = symbols.needed_exemptions(
+        prepared_paper.solution_symbols, prepared_paper.others, bool(mutants)
+    )
     return {
         "machines": _machines(
             exercise, given, partial(_cross_objects, prepared_paper, precompiled, given)
@@ -202,9 +205,9 @@ def _commands(prepared_paper: Prepared, given: Path) -> list[list[str]]:
     ]
 
 
-def _ninja_commands(where: Path, target: str) -> list[list[str]]:
+def _ninja_commands(build_dir: Path, target: str) -> list[list[str]]:
     """Returns the commands of the compiler and of ar that build `target`, in order."""
-    done = process.run(["ninja", "-C", where, "-t", "commands", target])
+    done = process.run(["ninja", "-C", build_dir, "-t", "commands", target])
     if not done.ok:
         raise Refusal(f"ninja does not know {target}:\n{done.tail(3)}", "delete build/grading")
     found = []
@@ -219,15 +222,15 @@ def _ninja_commands(where: Path, target: str) -> list[list[str]]:
 
 
 def _moved(word: str, prepared_paper: Prepared, given: Path) -> str:
-    if Path(word).is_relative_to(headers.PLACE):
+    if Path(word).is_relative_to(headers.CACHE_DIR):
         _copy(Path(word), given / FORCED_INCLUDES_DIR / Path(word).name)
         return f"../{FORCED_INCLUDES_DIR}/{Path(word).name}"
-    return _relative(word, prepared_paper.place / BUILD)
+    return _relative(word, prepared_paper.mount_path / BUILD)
 
 
-def _relative(word: str, where: Path) -> str:
-    """Rewrites the paths in a word for a command that runs in the build directory `where`."""
-    return word.replace(f"{where}/", "").replace(str(where.parent), "..")
+def _relative(word: str, build_dir: Path) -> str:
+    """Rewrites the paths in a word for a command that runs in `build_dir`."""
+    return word.replace(f"{build_dir}/", "").replace(str(build_dir.parent), "..")
 
 
 def _sources(tree: Path, named: str) -> set[str]:

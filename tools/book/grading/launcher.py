@@ -34,7 +34,7 @@ PAGE = os.sysconf("SC_PAGE_SIZE")
 ANSWERS = re.compile(r"^----\n(?!----\n)(?:.+\n)*", re.MULTILINE)
 
 
-class Ended:
+class RunResult:
     """The result of a run. `reason` names the limit that stopped the program, if any, and
     `received` has the messages that arrived over the descriptor."""
 
@@ -75,7 +75,7 @@ class Run:
         os.close(number)
         child_end.close()
 
-    def ended(self) -> Ended:
+    def wait(self) -> RunResult:
         """Forwards the program's output until the program exits or exceeds a limit."""
         assert self.child.stdout is not None
         reason = ""
@@ -83,11 +83,11 @@ class Run:
             selector.register(self.child.stdout, selectors.EVENT_READ)
             selector.register(self.ours, selectors.EVENT_READ)
             while not reason and selector.get_map():
-                ready = selector.select(POLL_SECONDS)
-                for key, _ in ready:
+                readable = selector.select(POLL_SECONDS)
+                for key, _ in readable:
                     if not self._receive(key.fileobj):
                         selector.unregister(key.fileobj)
-                if not ready and self.child.poll() is not None:
+                if not readable and self.child.poll() is not None:
                     break  # an orphaned child still holds the descriptors
                 if time.monotonic() - self.polled > POLL_SECONDS:
                     reason = self._exceeded_limit()
@@ -105,7 +105,7 @@ class Run:
                 reason or f"it sent more than {self.settings['output'] // 1000} kB of test results"
             )
         received = self.received.decode("utf-8", "replace").split("\0")[1:-1]
-        return Ended(code, reason, received)
+        return RunResult(code, reason, received)
 
     def _receive(self, source: Any) -> bool:
         if source is self.ours:
@@ -182,7 +182,7 @@ def has_runnable_thread(pid: int) -> bool:
     return False
 
 
-def exit_like(ended: Ended) -> int:
+def exit_like(ended: RunResult) -> int:
     """Exits with the program's code or signal, so that the checker can report it."""
     sys.stdout.flush()
     if ended.reason == TIMEOUT_REASON:
@@ -202,7 +202,7 @@ def test(settings: dict[str, Any], arguments: list[str]) -> int:
     report = next(a.partition("json:")[2] for a in arguments if a.startswith("--gtest_output="))
     arguments = [a for a in arguments if not a.startswith("--gtest_output=")]
     run = Run(settings, arguments, reports_failures=True)
-    ended = run.ended()
+    ended = run.wait()
     failures = [text for text in ended.received[:-1] if run.token not in text]
     if ended.reason or not ended.received or ended.code != 1:
         return exit_like(ended) or report_missing_result()
@@ -238,7 +238,7 @@ def scenario(settings: dict[str, Any], name: str) -> int:
 
 def with_file(
     settings: dict[str, Any], arguments: list[str], name: str, text: str
-) -> tuple[Ended, str]:
+) -> tuple[RunResult, str]:
     """Runs the program in a folder with this file. Also returns the file's text afterwards."""
     import tempfile
 
@@ -248,7 +248,7 @@ def with_file(
         if settings["user"] is not None:
             os.chown(folder, settings["user"], settings["user"])
             os.chown(file, settings["user"], settings["user"])
-        ended = Run(settings, arguments, folder).ended()
+        ended = Run(settings, arguments, folder).wait()
         if file.is_symlink() or not file.is_file() or file.stat().st_size > settings["output"]:
             return ended, ""
         return ended, file.read_text(encoding="utf-8", errors="replace")
@@ -270,7 +270,7 @@ def main() -> int:
         return scenario(settings, arguments[1])
     file = Path(arguments[-1])
     if not file.is_file():  # the program is only asked to list its tests
-        return exit_like(Run(settings, arguments).ended())
+        return exit_like(Run(settings, arguments).wait())
     ended, output = with_file(settings, arguments, file.name, file.read_text(encoding="utf-8"))
     file.write_text(output, encoding="utf-8")
     return exit_like(ended)

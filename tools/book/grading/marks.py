@@ -26,12 +26,12 @@ NOT_STARTED = "not started"
 
 
 @dataclass(frozen=True)
-class Ready:
-    """An exercise's programs. `counts` has the parts that earn points: those that the solution
-    passes and the starter fails."""
+class GradingSetup:
+    """An exercise's programs. `scored_parts` are the parts that earn points: those that the
+    solution passes and the starter fails."""
 
     prepared: Prepared | None
-    counts: frozenset[str]
+    scored_parts: frozenset[str]
 
 
 def check_answer(
@@ -46,49 +46,51 @@ def check_answer(
         if paper.exercise.step:
             return step_attempt.check_answer(paper.exercise, files, sandbox, Path(scratch))
         build = Attempt(prepared, files, sandbox, Path(scratch)).program if prepared else None
-        mutants = tuple(random.sample(paper.wrong, len(paper.wrong)))
+        mutants = tuple(random.sample(paper.target_mutants, len(paper.target_mutants)))
         return judge.judge(paper.exercise, files, test=paper.test, mutants=mutants, build=build)
 
 
-def share(ready: Ready, verdict: judge.Verdict, partial: bool) -> float:
-    if verdict.passed or not partial or not ready.counts:
-        return float(verdict.passed)
-    right = sum(verdict.parts.get(name, False) for name in ready.counts)
-    if not ready.prepared:  # a failed prediction may have all lines right, plus a surplus line
-        right = min(right, len(ready.counts) - 1)
-    return right / len(ready.counts)
+def share(setup: GradingSetup, result: judge.Verdict, partial: bool) -> float:
+    if result.passed or not partial or not setup.scored_parts:
+        return float(result.passed)
+    right = sum(result.parts.get(name, False) for name in setup.scored_parts)
+    if not setup.prepared:  # a failed prediction may have all lines right, plus a surplus line
+        right = min(right, len(setup.scored_parts) - 1)
+    return right / len(setup.scored_parts)
 
 
 def _credit(
     item: Item,
     paper: Paper,
-    ready: Ready,
-    verdict: judge.Verdict,
+    setup: GradingSetup,
+    result: judge.Verdict,
     files: dict[str, str],
     sandbox: Sandbox,
 ) -> tuple[float, str]:
     """The share of the points, and a line that explains partial credit."""
-    fraction, exercise = share(ready, verdict, item.partial), item.exercise
-    if verdict.passed or not item.partial:
+    fraction, exercise = share(setup, result, item.partial), item.exercise
+    if result.passed or not item.partial:
         return fraction, ""
 
     def passes(other: Exercise) -> bool:
         return (
-            not paper.hidden and check_answer(Paper(other), ready.prepared, files, sandbox).passed
+            not paper.hidden and check_answer(Paper(other), setup.prepared, files, sandbox).passed
         )
 
     if credit.is_for_another_variant(exercise, files, passes):
         return 0.0, f"\n{credit.OTHER_VARIANT}"
     if exercise.kind != "predict" or paper.hidden:
         return fraction, ""
-    ready = replace(ready, counts=ready.counts - credit.public_lines(exercise))
-    return share(ready, verdict, True), f"\n{credit.explained(exercise, ready.counts, verdict)}"
+    setup = replace(setup, scored_parts=setup.scored_parts - credit.public_lines(exercise))
+    return share(
+        setup, result, True
+    ), f"\n{credit.explain_credit(exercise, setup.scored_parts, result)}"
 
 
 def grade(
     submission: Submission,
     course: Course,
-    ready: dict[Paper, Ready],
+    setup: dict[Paper, GradingSetup],
     sandbox: Sandbox,
     progress: Callable[[str], None] = lambda exercise: None,
     only: Item | None = None,
@@ -113,7 +115,7 @@ def grade(
                 reason = work.describe_missing(item.exercise, exercises)
                 grades += zero_grades(item, NOT_STARTED + (reason and f": {reason}"), started=False)
                 continue
-            graded = _item(item, found[0].practice, ready, sandbox, days, late_factor)
+            graded = _item(item, found[0].practice, setup, sandbox, days, late_factor)
             if len(found) > 1:
                 note = f"\n{copies.conflict(item.exercise, found)}; only the first was graded"
                 graded[0] = replace(graded[0], output=graded[0].output + note)
@@ -138,7 +140,7 @@ def _milestone(
     assert item.milestone
     started = time.monotonic()
     mark = node_marks.mark(work, item.milestone, item.seeds, box)
-    unopened = next(((problem, copies.UNPACK) for problem in work.unopened()), None)
+    unopened = next(((problem, copies.UNPACK) for problem in work.unopened_archives()), None)
     if mark is None:
         (missing,) = zero_grades(item, f"{NOT_STARTED}: {node_marks.MISSING}", started=False)
         has_only_exercises = work.ids(exercises) and not node_sources.has_other_sources(work)
@@ -164,7 +166,7 @@ def _milestone(
 def _item(
     item: Item,
     practice: Path,
-    ready: dict[Paper, Ready],
+    setup: dict[Paper, GradingSetup],
     sandbox: Sandbox,
     days: int,
     late_factor: float,
@@ -174,11 +176,11 @@ def _item(
         started = time.monotonic()
         try:
             files = submissions.files(item.exercise, practice)
-            verdict = check_answer(paper, ready[paper].prepared, files, sandbox)
-            feedback = _hidden(verdict) if paper.hidden else verdict.text()
-            fraction, explanation = _credit(item, paper, ready[paper], verdict, files, sandbox)
+            result = check_answer(paper, setup[paper].prepared, files, sandbox)
+            feedback = _hidden(result) if paper.hidden else result.text()
+            fraction, explanation = _credit(item, paper, setup[paper], result, files, sandbox)
             feedback += explanation
-            passed = verdict.passed
+            passed = result.passed
         except InvalidSubmission as refusal:
             feedback, fraction, passed = REFUSED + str(refusal), 0.0, False
         feedback += "" if paper.hidden else submissions.unread(item.exercise, practice)
@@ -191,13 +193,13 @@ def zero_grades(item: Item, feedback: str, started: bool = True) -> list[Grade]:
     return [_grade(item, paper, feedback, started=started) for paper in item.papers]
 
 
-def _hidden(verdict: judge.Verdict) -> str:
+def _hidden(result: judge.Verdict) -> str:
     """Summarises a result without revealing the names or the output of hidden tests."""
-    if verdict.text().startswith(REFUSED):
-        return verdict.text()
-    if not verdict.parts or verdict.broken:
+    if result.text().startswith(REFUSED):
+        return result.text()
+    if not result.parts or result.broken:
         return "it does not compile with the hidden tests"
-    return f"{sum(verdict.parts.values())} of {len(verdict.parts)} hidden checks pass"
+    return f"{sum(result.parts.values())} of {len(result.parts)} hidden checks pass"
 
 
 def _grade(

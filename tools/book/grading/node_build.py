@@ -22,14 +22,14 @@ from book.common.refusal import Refusal
 from book.grading import prepared
 from book.grading.attempt import SANDBOX_DIR
 from book.grading.node_sources import BUILD, CPP, RUN, Project
-from book.grading.sandbox import Limits, Place, Sandbox
+from book.grading.sandbox import Limits, Mount, Sandbox
 from weave.digests import digest
 from weave.locks import exclusive
 
 BUILD_SECONDS = 300
 # Threads count as processes. If root grades, the nodes of two runs share one user's limit.
-BUILDS = Limits(processes=256, seconds=BUILD_SECONDS)
-NODES = Limits(processes=256, memory=2_000_000_000, file=16_000_000, seconds=300)
+BUILD_LIMITS = Limits(processes=256, seconds=BUILD_SECONDS)
+NODE_LIMITS = Limits(processes=256, memory=2_000_000_000, file=16_000_000, seconds=300)
 START = "start"  # the script's name
 PROGRAM = "raft"  # the program that a Makefile must build
 OUTPUT = "node.out"  # the program or the classes of the other builds
@@ -70,7 +70,7 @@ class Toolchains:
     """The mounts and environment variables with which Go and Java find their files in a sandbox,
     which has no /proc."""
 
-    places: tuple[Place, ...]
+    mounts: tuple[Mount, ...]
     settings: tuple[str, ...]
 
 
@@ -106,7 +106,7 @@ def toolchains() -> Toolchains:
         if not toolchain_dir.is_relative_to("/usr")
     ]
     needed += sorted(Path("/etc").glob("java-*"))  # Debian's JDK links to these folders
-    return Toolchains(tuple(Place(each, each) for each in needed), (*settings, f"PATH={path}"))
+    return Toolchains(tuple(Mount(each, each) for each in needed), (*settings, f"PATH={path}"))
 
 
 @contextmanager
@@ -181,32 +181,32 @@ def _build(project: Project, box: Sandbox, scratch: Path) -> Built:
     done = process.Done(0, "", 0.0)
     if build_argv:
         _change_owner(box.user, folder, cached)
-        inside = CACHE if box.wraps else cached
-        mounts = [Place(folder, SANDBOX_DIR, writable=True), Place(cached, CACHE, writable=True)]
+        inside = CACHE if box.uses_bubblewrap else cached
+        mounts = [Mount(folder, SANDBOX_DIR, writable=True), Mount(cached, CACHE, writable=True)]
         settings = [f"GOCACHE={inside}/go", f"TMPDIR={inside}"]
-        command = [*_sandboxed(project, box, mounts, BUILDS), *settings, *build_argv]
+        command = [*_sandboxed(project, box, mounts, BUILD_LIMITS), *settings, *build_argv]
         done = process.run(command, cwd=folder, timeout=BUILD_SECONDS)
     _remove_special_files(folder, box)
     if done.ok and project.kind == "make" and not (folder / PROGRAM).is_file():
         concern = f"make succeeded, but built no program named {PROGRAM}"
         return Built(process.Done(1, concern, 0.0), concern)
     # Without bubblewrap the nodes share /tmp, so they may not write into any file.
-    limits = NODES if box.wraps else replace(NODES, file=0)
-    argv = [*_sandboxed(project, box, [Place(folder, SANDBOX_DIR)], limits), *run_argv]
+    limits = NODE_LIMITS if box.uses_bubblewrap else replace(NODE_LIMITS, file=0)
+    argv = [*_sandboxed(project, box, [Mount(folder, SANDBOX_DIR)], limits), *run_argv]
     script = f"#!/bin/sh\ncd {shlex.quote(str(folder))} && exec {shlex.join(argv)}\n"
     (scratch / START).write_text(script, encoding="utf-8")
     (scratch / START).chmod(0o700)
     return Built(done, concern)
 
 
-def _sandboxed(project: Project, box: Sandbox, places: list[Place], limits: Limits) -> list[str]:
+def _sandboxed(project: Project, box: Sandbox, mounts: list[Mount], limits: Limits) -> list[str]:
     if box.user is None:
         # The limit may also count the user's other processes, of which a desktop has many.
         current = resource.getrlimit(resource.RLIMIT_NPROC)[0]
         limits = replace(limits, processes=min(current, 4096) if current > 0 else 4096)
     tools = toolchains()
     java = [f"JAVA_TOOL_OPTIONS={' '.join(JVM)}"] if project.kind == "scripts" else []
-    return [*box.command([*places, *tools.places], SANDBOX_DIR, limits), *tools.settings, *java]
+    return [*box.command([*mounts, *tools.mounts], SANDBOX_DIR, limits), *tools.settings, *java]
 
 
 def _commands(project: Project) -> tuple[list[str], list[str], str]:

@@ -11,7 +11,7 @@ from book.common import saved
 from book.common.refusal import Refusal
 from book.exercises import model
 from book.grading.copies import Work
-from book.grading.handed_in import LARGEST, is_junk_file
+from book.grading.handed_in import MAX_FILE_BYTES, is_junk_file
 
 RUN, BUILD = "run.sh", "build.sh"
 CPP = (".cpp", ".cc", ".cxx")
@@ -79,7 +79,7 @@ def _kinds(folder: Path) -> list[str]:
     """The documented layouts that the folder has."""
     names = _names(folder)
     # A script that calls raftcheck is the student's own test, and does not start a node.
-    if RUN in names and b"raftcheck --" not in (folder / RUN).read_bytes()[:LARGEST]:
+    if RUN in names and b"raftcheck --" not in (folder / RUN).read_bytes()[:MAX_FILE_BYTES]:
         return ["scripts"]
     has = {
         "make": any(name in MAKEFILES for name in names)
@@ -115,11 +115,11 @@ def _read(label: str, root: Path, kinds: list[str]) -> Project:
             continue
         elif path.suffix == ".d" and kinds[0] == "make":
             continue  # it lists the headers of the student's computer
-        elif path.stat().st_size <= LARGEST:
+        elif path.stat().st_size <= MAX_FILE_BYTES:
             if not (data := path.read_bytes()).startswith(PROGRAMS):
                 files[name] = _normalised(data)
         elif path.suffix in (*CPP, ".h", ".hpp", ".a", ".go", ".java", ".jar", ".py"):
-            guess = f"{name} was left out because it is larger than {LARGEST // 1000} kB"
+            guess = f"{name} was left out because it is larger than {MAX_FILE_BYTES // 1000} kB"
     if len(kinds) > 1:
         guess = f"it could be built in several ways ({', '.join(kinds)})"
     elif not _kinds(root):

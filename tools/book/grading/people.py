@@ -35,7 +35,7 @@ def plain(name: str) -> str:
     return " ".join(unicodedata.normalize("NFKC", name).casefold().split()).removesuffix(".zip")
 
 
-def of(label: str) -> Person:
+def identify(label: str) -> Person:
     """The student whom a folder's name or a table's cell refers to."""
     name = plain(label)
     if upload := MOODLE_UPLOAD.fullmatch(name):
@@ -46,8 +46,8 @@ def of(label: str) -> Person:
     return Person(frozenset([name] if name else []))
 
 
-def all_of(labels: Iterable[str]) -> dict[str, Person]:
-    return {label: of(label) for label in labels}
+def identify_all(labels: Iterable[str]) -> dict[str, Person]:
+    return {label: identify(label) for label in labels}
 
 
 def participant(identifier: str) -> str:

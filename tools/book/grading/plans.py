@@ -9,7 +9,7 @@ from pathlib import Path
 from book.common import terminal
 from book.common.paths import shown, typed
 from book.common.refusal import Refusal
-from book.cpp.stage_trees import refuse_filled
+from book.cpp.stage_trees import require_empty
 from book.exercises import model, workspace
 from book.exercises.model import Exercise
 from book.grading import handout
@@ -33,7 +33,7 @@ def write(name: str, directory: Path) -> None:
     known = syllabus.named()
     if name not in known:
         raise Refusal(f"there is no course {name}", did_you_mean(name, known, " or ".join(known)))
-    refuse_filled(directory)
+    require_empty(directory)
     generated = files(name, known[name])
     workspace.write(directory, generated)
     terminal.line(

@@ -47,7 +47,7 @@ class Paper:
         return self.test is not None or self.mutants is not None
 
     @property
-    def wrong(self) -> tuple[Edit, ...]:
+    def target_mutants(self) -> tuple[Edit, ...]:
         """The mutants that a student's test must kill."""
         if self.exercise.kind != "kill":
             return ()
@@ -86,18 +86,18 @@ class Prepared:
     paper: Paper
     target: str
     tests: list[str]
-    right: symbols.Symbols
+    solution_symbols: symbols.Symbols
     others: frozenset[str]
     rebuilt: list[str]
 
     @property
-    def place(self) -> Path:
+    def mount_path(self) -> Path:
         """The path at which the trees were built, and at which they must be mounted."""
         return BuildTree(self.paper.exercise).tree
 
-    def tree(self, wrong: str = "") -> Path:
-        names = ["", *(mutant.name for mutant in self.paper.wrong)]
-        return self.paper.folder / f"tree{names.index(wrong)}"
+    def tree(self, mutant_name: str = "") -> Path:
+        names = ["", *(mutant.name for mutant in self.paper.target_mutants)]
+        return self.paper.folder / f"tree{names.index(mutant_name)}"
 
 
 def prepare(paper: Paper) -> Prepared | None:
@@ -136,28 +136,28 @@ def _trees(paper: Paper) -> dict[str, Any]:
     tree = BuildTree(exercise, seal=SEAL.read_text("utf-8") + backtrace.SOURCE.read_text("utf-8"))
     starter, solution = workspace.starter(exercise), solutions.solution(exercise)
 
-    def recipe(files: dict[str, str], wrong: Callable[[], dict[str, str]] = dict) -> Recipe:
+    def recipe(files: dict[str, str], mutant_files: Callable[[], dict[str, str]] = dict) -> Recipe:
         if kill:
-            return Recipe(files["answer.cpp"], wrong())
+            return Recipe(files["answer.cpp"], mutant_files())
         return Recipe(paper.source, files, scenario_files.PLAYER if exercise.plays else "")
 
     with tree.locked():
         _built(tree, recipe(starter), f"the starter with {paper.tests}")
         if _has_foreign_objects(tree):
-            for path in tree.where.rglob("*.o"):
+            for path in tree.build_dir.rglob("*.o"):
                 path.unlink()
             tree.build(recipe(starter), rebuild=True)
-        objects = {path: path.stat().st_mtime_ns for path in tree.where.rglob("*.o")}
+        objects = {path: path.stat().st_mtime_ns for path in tree.build_dir.rglob("*.o")}
         program = _built(tree, recipe(solution), f"the solution with {paper.tests}")
-        new = [p for p in tree.where.rglob("*.o") if objects.get(p) != p.stat().st_mtime_ns]
+        new = [p for p in tree.build_dir.rglob("*.o") if objects.get(p) != p.stat().st_mtime_ns]
         in_solution = symbols.read(new)
         rest = symbols.read(set(objects) - set(new))
         others = rest.strong | (rest.used - rest.weak)
         tests = [] if kill or exercise.plays else _tests(program)
         _keep(tree, recipe(starter), program.name, paper.folder / "tree0")
-        for number, mutant in enumerate(paper.wrong, 1):
-            wrong = recipe(starter, lambda mutant=mutant: judge.changed(exercise, mutant))  # type: ignore[misc]
-            _keep(tree, wrong, program.name, paper.folder / f"tree{number}")
+        for number, mutant in enumerate(paper.target_mutants, 1):
+            mutant_files = recipe(starter, lambda mutant=mutant: judge.changed(exercise, mutant))  # type: ignore[misc]
+            _keep(tree, mutant_files, program.name, paper.folder / f"tree{number}")
     return {
         "target": program.name,
         "tests": tests,
@@ -165,7 +165,7 @@ def _trees(paper: Paper) -> dict[str, Any]:
         "strong": sorted(in_solution.strong),
         "weak": sorted(in_solution.weak),
         "others": sorted(others - in_solution.strong - in_solution.weak),
-        "rebuilt": sorted(str(path.relative_to(tree.where)) for path in new),
+        "rebuilt": sorted(str(path.relative_to(tree.build_dir)) for path in new),
     }
 
 
@@ -185,7 +185,7 @@ def _built(tree: BuildTree, recipe: Recipe, description: str) -> Path:
 def _has_foreign_objects(tree: BuildTree) -> bool:
     """Returns whether ccache supplied objects from a clone at another path. Their dependency files
     name that clone, so Ninja would compile them again for every student."""
-    done = process.run(["ninja", "-C", tree.where, "-t", "deps"], timeout=60)
+    done = process.run(["ninja", "-C", tree.build_dir, "-t", "deps"], timeout=60)
     needed = {Path(line.strip()) for line in done.output.splitlines() if line.startswith(" ")}
     return any(
         path.is_absolute() and not (path.is_relative_to("/usr") or path.is_relative_to(ROOT))
@@ -206,10 +206,10 @@ def _tests(program: Path) -> list[str]:
     return names
 
 
-def _keep(tree: BuildTree, recipe: Recipe, target: str, place: Path) -> None:
+def _keep(tree: BuildTree, recipe: Recipe, target: str, path: Path) -> None:
     """Builds the tree and copies it, with hard links for files that are unchanged from tree0."""
     _built(tree, recipe, "the starter")
-    first = place.with_name("tree0")
+    first = path.with_name("tree0")
 
     def copy(source: str, copied: str) -> str:
         base, stat = first / Path(source).relative_to(tree.tree), Path(source).stat()
@@ -232,4 +232,4 @@ def _keep(tree: BuildTree, recipe: Recipe, target: str, place: Path) -> None:
             or (re.fullmatch(r"exercise_\w+(\.dir)?", name) and name.split(".")[0] != target)
         }
 
-    shutil.copytree(tree.tree, place, copy_function=copy, ignore=others)
+    shutil.copytree(tree.tree, path, copy_function=copy, ignore=others)

@@ -48,7 +48,7 @@ class Review:
     def withholding(self, name: str) -> list[Concern]:
         return [each for each in self.concerns if each.withholds and each.submission in ("", name)]
 
-    def remark(self, name: str) -> str:
+    def withholding_reason(self, name: str) -> str:
         """Why a submission's mark is withheld; empty if the mark is certain."""
         problems = "; ".join(dict.fromkeys(each.problem for each in self.withholding(name)))
         return problems and f"withheld for review: {problems}"
@@ -65,20 +65,22 @@ class Review:
                 is_withheld = bool(name and self.withholding(name))
                 points = plain(provisional[name]) if is_withheld and name in provisional else ""
                 rows.append([name, WITHHELD * is_withheld, points, concern.problem, concern.remedy])
-        write_if_changed(file, spreadsheets.written(rows))
+        write_if_changed(file, spreadsheets.to_csv(rows))
         if concerns:
             count = sum(bool(self.withholding(name)) for name in names)
             terminal.line(f"Marks withheld: {count} of {len(names)}. Review {shown(file)}.")
 
 
-def of_submissions(directory: Path, found: list[Submission]) -> Iterator[Concern]:
+def submission_concerns(directory: Path, found: list[Submission]) -> Iterator[Concern]:
     """Yields concerns about stray files, and about submissions that may be from one student."""
-    for name in submissions.left_over(directory):
+    for name in submissions.stray_files(directory):
         problem = f"{name} is neither a folder nor a .zip file, so it is not graded"
         yield Concern(
             "", problem, "if it is a submission, unpack it into a folder", withholds=False
         )
-    persons = {each.name: people.of(DUPLICATE.sub("", people.plain(each.name))) for each in found}
+    persons = {
+        each.name: people.identify(DUPLICATE.sub("", people.plain(each.name))) for each in found
+    }
     for submission in found:
         name = submission.name
         duplicates = [
@@ -88,12 +90,12 @@ def of_submissions(directory: Path, found: list[Submission]) -> Iterator[Concern
             problem = f"may be from the same student as {', '.join(duplicates)}"
             yield Concern(name, problem, "keep one submission, or give them distinct names")
         for upload in submission.more if persons[name].participant else ():
-            if people.differ(persons[name], people.of(upload.name)):
+            if people.differ(persons[name], people.identify(upload.name)):
                 problem = f"has the same participant ID as {upload.name}"
                 yield Concern(name, problem, "download all submissions into an empty folder")
 
 
-def of_hidden_tests(
+def hidden_test_concerns(
     file: Path, data: dict[str, Any], papers: list[tuple[Paper, ...]]
 ) -> tuple[Concern, ...]:
     """Hidden tests that no exercise uses, and points for hidden tests that do not exist.

@@ -31,37 +31,37 @@ class Limits:
     seconds: int = 60  # CPU time
 
 
-RUNNING = Limits()
+RUN_LIMITS = Limits()
 
 
 @dataclass(frozen=True)
-class Place:
-    """A bind mount: `ours` is the path outside the sandbox, and `theirs` the path inside."""
+class Mount:
+    """A bind mount: `source` is the path outside the sandbox, and `target` the path inside."""
 
-    ours: Path
-    theirs: Path
+    source: Path
+    target: Path
     writable: bool = False
 
 
 @dataclass(frozen=True)
 class Sandbox:
-    """`wraps` is true with bubblewrap. If the grader is root, the programs run as `user`."""
+    """A way to confine programs. If the grader is root, the programs run as `user`."""
 
-    wraps: bool
+    uses_bubblewrap: bool
     user: int | None = None
 
     @property
     def name(self) -> str:
-        if self.wraps:
+        if self.uses_bubblewrap:
             return "bubblewrap"
         return "no sandbox" if self.user is None else "another user, without bubblewrap"
 
     def command(
-        self, places: Sequence[Place], where: Path | str, limits: Limits = RUNNING
+        self, mounts: Sequence[Mount], cwd: Path | str, limits: Limits = RUN_LIMITS
     ) -> list[str]:
         """Returns the prefix that runs a program in the sandbox. It ends with `env -i`."""
         return [
-            *(self._wrapped(places, where) if self.wraps else []),
+            *(self._wrapped(mounts, cwd) if self.uses_bubblewrap else []),
             *self._as_user(),
             "prlimit",
             "--core=0",
@@ -76,9 +76,9 @@ class Sandbox:
             "LC_ALL=C.UTF-8",
         ]
 
-    def _wrapped(self, places: Sequence[Place], where: Path | str) -> list[str]:
+    def _wrapped(self, mounts: Sequence[Mount], cwd: Path | str) -> list[str]:
         """Returns the bubblewrap command. The sandbox has no network and no /proc, and sees only
-        its own processes, the system's files and `places`."""
+        its own processes, the system's files and `mounts`."""
         args = ["bwrap", "--die-with-parent", "--new-session", "--unshare-ipc", "--unshare-pid"]
         args += ["--unshare-net", "--unshare-uts", "--unshare-cgroup-try"]
         args += ["--ro-bind", "/usr", "/usr", "--dev", "/dev"]
@@ -91,19 +91,19 @@ class Sandbox:
         args += ["--ro-bind-try", "/etc/alternatives", "/etc/alternatives"]
         args += ["--perms", "1777", "--size", str(TMP), "--tmpfs", "/tmp"]
         for folder in dict.fromkeys(
-            parent for mount in places for parent in reversed(mount.theirs.parents)
+            parent for mount in mounts for parent in reversed(mount.target.parents)
         ):
             if str(folder) not in ("/", "/tmp"):
                 args += ["--perms", "0755", "--dir", str(folder)]
-        for mount in places:
+        for mount in mounts:
             bind_option = "--bind" if mount.writable else "--ro-bind"
-            args += [bind_option, str(mount.ours), str(mount.theirs)]
+            args += [bind_option, str(mount.source), str(mount.target)]
         if self.user is None:
             args += ["--unshare-user"]
         else:
             for capability in ("SETUID", "SETGID", "SETPCAP"):  # until setpriv has used them
                 args += ["--cap-add", f"CAP_{capability}"]
-        return [*args, "--remount-ro", "/dev", "--remount-ro", "/", "--chdir", str(where), "--"]
+        return [*args, "--remount-ro", "/dev", "--remount-ro", "/", "--chdir", str(cwd), "--"]
 
     def _as_user(self) -> list[str]:
         if self.user is None:
@@ -113,7 +113,7 @@ class Sandbox:
 
     def works(self) -> bool:
         """Returns whether the sandbox can start a program that reads the files it needs."""
-        folder = "/usr" if self.wraps else str(BUILD)
+        folder = "/usr" if self.uses_bubblewrap else str(BUILD)
         return process.run([*self.command([], "/"), "ls", folder], timeout=20).ok
 
 
@@ -129,7 +129,7 @@ def find(number: int = 0) -> Sandbox:
 
 def warning(sandbox: Sandbox) -> str:
     """Returns a one-line warning, or "" if the sandbox uses bubblewrap."""
-    if sandbox.wraps:
+    if sandbox.uses_bubblewrap:
         return ""
     remedy = (
         "this system does not allow bubblewrap to create a sandbox"

@@ -10,7 +10,7 @@ from pathlib import Path
 from book.common import terminal
 from book.common.paths import shown
 from book.common.refusal import Refusal
-from book.cpp.stage_trees import refuse_filled
+from book.cpp.stage_trees import require_empty
 from book.exercises import solutions, steps, workspace
 from book.exercises.model import Exercise
 from book.grading import copies, node_sources, submissions
@@ -60,7 +60,7 @@ def _projects(found: list[Submission]) -> Iterator[tuple[str, dict[str, str]]]:
     starters = (path for path in (program.SOURCE / "starters").glob("*/*") if path.is_file())
     yield f"{KIND}/{BASE}", {path.name: path.read_text("utf-8") for path in starters}
     public = {path.name: path.read_text("utf-8") for path in program.SOURCE.glob("tests/raft.*")}
-    public[steps.SOURCE] = steps.solution(steps.all_of()[-1].step)
+    public[steps.SOURCE] = steps.solution(steps.all_steps()[-1].step)
     yield f"{KIND}/{ANSWERS}/{BOOK}", public
     for submission in found:
         with copies.opened(submission) as work:
@@ -83,7 +83,7 @@ def _written(directory: Path) -> list[Path]:
     try:
         listed = set(json.loads((directory / WRITTEN).read_text(encoding="utf-8")))
     except (OSError, ValueError, TypeError):
-        refuse_filled(directory)
+        require_empty(directory)
         return []
     written = []
     for entry in sorted(directory.rglob("*")):

@@ -19,7 +19,7 @@ from book.common.refusal import Refusal
 from book.exercises import migration, workspace
 from book.exercises.model import Exercise
 from book.grading import handed_in, people
-from book.grading.handed_in import LARGEST, is_junk_file
+from book.grading.handed_in import MAX_FILE_BYTES, is_junk_file
 from book.grading.invalid_submission import InvalidSubmission
 from weave.digests import digest
 
@@ -63,7 +63,7 @@ class Submission:
                 if path.is_symlink() and path != upload:
                     content = f"link {path.readlink()}"
                 elif path.is_file() and path.stat().st_size <= (
-                    MAX_TOTAL_BYTES if is_zip(path) else LARGEST
+                    MAX_TOTAL_BYTES if is_zip(path) else MAX_FILE_BYTES
                 ):
                     content = digest(path.read_bytes())
                 else:
@@ -91,10 +91,10 @@ def find(directory: Path) -> list[Submission]:
     return found
 
 
-def left_over(directory: Path) -> list[str]:
+def stray_files(directory: Path) -> list[str]:
     """Files that belong to no submission, and that the grader cannot open."""
-    strays = (group for group in _by_student(directory) if not _is_upload(group[0]))
-    return sorted(path.name for group in strays for path in group)
+    unmatched = (group for group in _by_student(directory) if not _is_upload(group[0]))
+    return sorted(path.name for group in unmatched for path in group)
 
 
 def _by_student(directory: Path) -> list[list[Path]]:
@@ -102,7 +102,7 @@ def _by_student(directory: Path) -> list[list[Path]]:
     groups: dict[tuple[str, str], list[Path]] = {}
     for path in sorted(directory.iterdir()):
         if not is_junk_file(path.name):
-            participant = people.of(path.name).participant
+            participant = people.identify(path.name).participant
             groups.setdefault((participant, "" if participant else _name(path)), []).append(path)
     return [sorted(group, key=lambda path: not _is_upload(path)) for group in groups.values()]
 
@@ -145,7 +145,7 @@ def unpack(file: Path, root: Path) -> None:
                 target.parent.mkdir(parents=True, exist_ok=True)
                 if stat.S_ISLNK(entry.external_attr >> 16):
                     target.symlink_to("nowhere")
-                elif entry.file_size <= LARGEST:
+                elif entry.file_size <= MAX_FILE_BYTES:
                     target.write_bytes(archive.read(entry))
                 else:
                     with target.open("wb") as large:
@@ -196,4 +196,4 @@ def files(exercise: Exercise, practice: Path) -> dict[str, str]:
 
 def unread(exercise: Exercise, practice: Path) -> str:
     folder = practice / exercise.id
-    return handed_in.unread(folder, workspace.answer_paths(exercise, folder).values())
+    return handed_in.describe_ignored(folder, workspace.answer_paths(exercise, folder).values())

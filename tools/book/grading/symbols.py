@@ -71,55 +71,57 @@ def read(objects: Iterable[Path]) -> Symbols:
 
 
 def forbidden_symbols(
-    student: Symbols, right: Symbols, others: frozenset[str], tests: bool
+    student: Symbols, solution: Symbols, others: frozenset[str], tests: bool
 ) -> list[str]:
-    """Describes each symbol of `student` that is neither harmless nor in the solution, `right`.
+    """Describes each symbol of `student` that is neither harmless nor in the solution, `solution`.
     `others` has the symbols that the rest of the program defines or imports. With `tests`, the
     student wrote tests, which may call GoogleTest."""
     problems = []
-    for name in sorted(student.used - right.used - student.strong - student.weak):
+    for name in sorted(student.used - solution.used - student.strong - student.weak):
         is_c_name = not name.startswith("_Z")
         is_forbidden_gtest = bool(GOOGLETEST.match(name)) and not tests
         if (is_c_name and not HARMLESS.fullmatch(name)) or FILES.search(name) or is_forbidden_gtest:
             problems.append(f"it uses `{name}`")
-    for name in sorted(student.strong - right.strong):
+    for name in sorted(student.strong - solution.strong):
         if REPLACED.match(name) or name in others:
             problems.append(f"it replaces `{name}`")
-    for name in sorted(student.weak - right.weak):
+    for name in sorted(student.weak - solution.weak):
         if not GENERATED.fullmatch(name) or name in others:
             problems.append(f"it replaces `{name}`")
     return problems
 
 
-def refuse(student: Symbols, right: Symbols, others: frozenset[str], tests: bool) -> None:
-    if found := forbidden_symbols(student, right, others, tests):
+def reject_forbidden(
+    student: Symbols, solution: Symbols, others: frozenset[str], tests: bool
+) -> None:
+    if found := forbidden_symbols(student, solution, others, tests):
         more = f", and {len(found) - 3} more" if len(found) > 3 else ""
         raise InvalidSubmission(
-            f"not run: {readable(', '.join(found[:3]))}{more}",
+            f"not run: {demangle(', '.join(found[:3]))}{more}",
             "that is not allowed in an answer; remove it",
         )
 
 
-def needed_exemptions(right: Symbols, others: frozenset[str], tests: bool) -> Symbols:
+def needed_exemptions(solution: Symbols, others: frozenset[str], tests: bool) -> Symbols:
     """Returns only those symbols of the solution that `forbidden_symbols` would otherwise reject. A
     full list would reveal how the solution is written."""
     none: frozenset[str] = frozenset()
-    nothing = Symbols(none, none, none)
+    empty = Symbols(none, none, none)
 
     def suspicious(kind: str) -> frozenset[str]:
         single_symbols = {
-            name: replace(nothing, **{kind: frozenset([name])}) for name in getattr(right, kind)
+            name: replace(empty, **{kind: frozenset([name])}) for name in getattr(solution, kind)
         }
         return frozenset(
             name
             for name, symbols in single_symbols.items()
-            if forbidden_symbols(symbols, nothing, others, tests)
+            if forbidden_symbols(symbols, empty, others, tests)
         )
 
     return Symbols(suspicious("used"), suspicious("strong"), suspicious("weak"))
 
 
-def readable(text: str) -> str:
+def demangle(text: str) -> str:
     """Demangles the names that are in backquotes."""
     done = process.run(["c++filt", "--", *re.findall(r"`(\w+)`", text)], timeout=20)
     for old, new in zip(re.findall(r"`(\w+)`", text), done.output.splitlines(), strict=False):

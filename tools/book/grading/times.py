@@ -45,7 +45,7 @@ class Times:
     def as_earlier(self) -> Times:
         return replace(self, earlier=True)
 
-    def fits(self, row: Row, student: Person) -> bool:
+    def matches(self, row: Row, student: Person) -> bool:
         if self.earlier:
             if row.person.addresses and student.addresses:
                 return not row.person.addresses.isdisjoint(student.addresses)
@@ -54,7 +54,7 @@ class Times:
 
     def owners(self, row: Row) -> list[str]:
         """The students whom a row may refer to. An email address tells namesakes apart."""
-        found = {name: each for name, each in self.students.items() if self.fits(row, each)}
+        found = {name: each for name, each in self.students.items() if self.matches(row, each)}
         certain = [
             name
             for name, each in found.items()
@@ -64,8 +64,8 @@ class Times:
         return certain or list(found)
 
     def rows_of(self, name: str) -> list[Row]:
-        student = self.students.get(name) or people.of(name)
-        rows = [row for row in self.rows if self.fits(row, student)]
+        student = self.students.get(name) or people.identify(name)
+        rows = [row for row in self.rows if self.matches(row, student)]
         return [row for row in rows if name not in self.students or name in self.owners(row)]
 
     def days_late(self, name: str, due: datetime | None) -> int:
@@ -88,10 +88,11 @@ class Times:
         return max(1, -(-late // DAY))
 
 
-def of(submitted_at: dict[str, datetime], zone: tzinfo | None) -> Times:
+def from_platform(submitted_at: dict[str, datetime], zone: tzinfo | None) -> Times:
     """The times that a platform has supplied."""
     return Times(
-        tuple(Row(name, people.of(name), (time,)) for name, time in submitted_at.items()), zone
+        tuple(Row(name, people.identify(name), (time,)) for name, time in submitted_at.items()),
+        zone,
     )
 
 
@@ -117,7 +118,7 @@ def load(
         label, text = cells.get(student_column, ""), cells.get(time_column, "")
         if names[-1] == time_column:  # a time with commas that was typed without quotes
             text = " ".join([text, *line[len(names) :]]).strip()
-        person = people.of(label)
+        person = people.identify(label)
         aliases = {people.plain(cells.get(name, "")) for name in ALIASES} - {""}
         person = replace(person, names=person.names | aliases)
         if text in ("", "-"):

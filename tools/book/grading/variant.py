@@ -36,7 +36,7 @@ PREFIXES = 97  # a composition's indexes get one of this many prefixes: 12 becom
 INDEX_IN_PATTERN = re.compile(r"(?<![\w-])(?=[12]\d\b|1\[2-9\]|\[2-9\]\\d)")
 
 
-def of(exercise: Exercise, seed: int, version: int = 1) -> Exercise:
+def for_seed(exercise: Exercise, seed: int, version: int = 1) -> Exercise:
     """The exercise for a course with this `seed` and this value of `variants`. An exercise without
     variants is returned as it is."""
     if seed and version > 1 and (exercise.kind == "predict" or exercise.expects):
@@ -48,7 +48,7 @@ def of(exercise: Exercise, seed: int, version: int = 1) -> Exercise:
     return _predicted(exercise, seed) if exercise.kind == "predict" else exercise
 
 
-def is_one(exercise: Exercise) -> bool:
+def is_variant(exercise: Exercise) -> bool:
     return exercise.path.is_relative_to(VARIANTS_DIR)
 
 
@@ -138,9 +138,9 @@ def _solves(one: Exercise, other: Exercise) -> bool:
     return judge.judge(other, {ANSWER: one.text(SOLUTION)}).passed
 
 
-def _renamed(exercise: Exercise, new: variants.Names, place: Path) -> Exercise:
+def _renamed(exercise: Exercise, new: variants.Names, path: Path) -> Exercise:
     texts = {name: variants.scenario(exercise.text(name), new) for name in (SOLUTION, ANSWER)}
-    workspace.write(place, texts | {BRIEF: variants.prose(exercise.text(BRIEF), new)})
+    workspace.write(path, texts | {BRIEF: variants.prose(exercise.text(BRIEF), new)})
     expects = (
         Expect(
             name=variants.words(expect.name, new),
@@ -151,21 +151,21 @@ def _renamed(exercise: Exercise, new: variants.Names, place: Path) -> Exercise:
         for expect in exercise.expects
     )
     fails_with = variants.words(exercise.fails_with, new)
-    return replace(_moved(exercise, new, place), fails_with=fails_with, expects=tuple(expects))
+    return replace(_moved(exercise, new, path), fails_with=fails_with, expects=tuple(expects))
 
 
-def _moved(exercise: Exercise, new: variants.Names, place: Path) -> Exercise:
-    return replace(exercise, path=place, hints=tuple(variants.hint(h, new) for h in exercise.hints))
+def _moved(exercise: Exercise, new: variants.Names, path: Path) -> Exercise:
+    return replace(exercise, path=path, hints=tuple(variants.hint(h, new) for h in exercise.hints))
 
 
 def _predicted(exercise: Exercise, seed: int) -> Exercise:
     scenario = exercise.text(SCENARIO)
     new = variants.numbers(scenario, seed)
     player = scenario_files.build_player(exercise.stage)
-    played = scenario_files.answered(player, variants.scenario(scenario, new))
+    output = scenario_files.with_actual_output(player, variants.scenario(scenario, new))
     texts = {
-        SCENARIO: played,
-        ANSWER: blanked(scenario, exercise.text(ANSWER), played),
+        SCENARIO: output,
+        ANSWER: blanked(scenario, exercise.text(ANSWER), output),
         BRIEF: variants.prose(exercise.text(BRIEF), new),
     }
     if texts[ANSWER].count(BLANK) != exercise.text(ANSWER).count(BLANK):
@@ -175,25 +175,25 @@ def _predicted(exercise: Exercise, seed: int) -> Exercise:
     return _moved(exercise, new, folder)
 
 
-def blanked(known: str, starter: str, played: str) -> str:
+def blanked(known: str, starter: str, output: str) -> str:
     """Returns the played scenario, with blanks where the starter has them."""
-    bodies = (text.partition("\n")[2].split("\n\n") for text in (known, starter, played))
+    bodies = (text.partition("\n")[2].split("\n\n") for text in (known, starter, output))
     blocks = [_block(*block) for block in zip(*bodies, strict=True)]
     return f"{starter.splitlines()[0]}\n" + "\n\n".join(blocks)
 
 
-def _block(known: str, starter: str, played: str) -> str:
+def _block(known: str, starter: str, output: str) -> str:
     """Blanks one directive's output. Lines that differ only in numbers get blanks at the same
     places, in any order. If the starter has one blank for the whole output, so does the result."""
     old, starter_lines = known.split("\n"), starter.split("\n")
     if len(old) != len(starter_lines):
-        command = played.partition(OUTPUT_SEPARATOR)[0]
+        command = output.partition(OUTPUT_SEPARATOR)[0]
         return command + OUTPUT_SEPARATOR + starter.partition(OUTPUT_SEPARATOR)[2]
     blanks = defaultdict(list)
     for line, blank in zip(old, starter_lines, strict=True):
         blanks[_shape(line)].append((line, blank))
     lines = []
-    for line in played.split("\n"):
+    for line in output.split("\n"):
         same = blanks[_shape(line)]
         lines.append(_with_blanks(line, *same.pop(0)) if same else line)
     return "\n".join(lines)

@@ -38,19 +38,19 @@ RENAME = "name the folder after the student's email address in the worksheet"
 
 @dataclass
 class Worksheet:
-    """`places` has the index of each column, by its name in lower case."""
+    """`columns` has the index of each column, by its name in lower case."""
 
     head: list[str]
     rows: list[list[str]]
-    places: dict[str, int]
+    columns: dict[str, int]
 
     def persons(self, names: list[str]) -> dict[str, Person]:
         """Returns all students: those who submitted as `names`, with the aliases from their rows,
         and those who appear only in the worksheet."""
-        found = people.all_of(names)
+        found = people.identify_all(names)
         others = set(range(len(self.rows)))
         for name in names:
-            if len(fitting := self._fitting(name)) == 1:
+            if len(fitting := self._matching_rows(name)) == 1:
                 known = self._persons[fitting[0]]
                 found[name] = replace(known, names=known.names | found[name].names)
                 others.discard(fitting[0])
@@ -58,7 +58,7 @@ class Worksheet:
 
     def concerns(self, names: list[str]) -> Iterator[Concern]:
         """Each submission must match exactly one row, and each row at most one submission."""
-        matches = {name: self._fitting(name) for name in names}
+        matches = {name: self._matching_rows(name) for name in names}
         for name, rows in matches.items():
             competing = [other for other in names if other != name and {*rows} & {*matches[other]}]
             if not rows:
@@ -80,27 +80,29 @@ class Worksheet:
 
     def clear(self, name: str) -> None:
         """Removes an earlier mark from every row that the submission may belong to."""
-        for at in self._fitting(name):
-            self.rows[at][self.places[GRADE]] = ""
+        for at in self._matching_rows(name):
+            self.rows[at][self.columns[GRADE]] = ""
             if self._cell(at, FEEDBACK).startswith("<pre>"):  # a teacher's own comment stays
-                self.rows[at][self.places[FEEDBACK]] = ""
+                self.rows[at][self.columns[FEEDBACK]] = ""
 
     def fill(self, name: str, share: float, grades: list[Grade]) -> None:
         """Enters the marks of a submission about which `concerns` reports nothing."""
-        (row,) = (self.rows[at] for at in self._fitting(name))
+        (row,) = (self.rows[at] for at in self._matching_rows(name))
         max_grade = float(
-            row[self.places[MAX_GRADE]].replace(",", ".")
+            row[self.columns[MAX_GRADE]].replace(",", ".")
         )  # some locales use a decimal comma
-        row[self.places[GRADE]] = str(plain(share * max_grade))
-        if FEEDBACK in self.places:
+        row[self.columns[GRADE]] = str(plain(share * max_grade))
+        if FEEDBACK in self.columns:
             feedback = [
                 f"{g.name}: {g.score} of {plain(g.max_points)}\n{g.output}\n" for g in grades
             ]
-            row[self.places[FEEDBACK]] = f"<pre>{escape(chr(10).join(feedback), quote=False)}</pre>"
+            row[self.columns[FEEDBACK]] = (
+                f"<pre>{escape(chr(10).join(feedback), quote=False)}</pre>"
+            )
 
     @cached_property
     def _persons(self) -> list[Person]:
-        personal = [name for name in self.places if name not in NON_IDENTIFYING]
+        personal = [name for name in self.columns if name not in NON_IDENTIFYING]
         return [
             Person(
                 frozenset(people.plain(self._cell(at, name)) for name in personal) - {"", "-"},
@@ -109,16 +111,16 @@ class Worksheet:
             for at in range(len(self.rows))
         ]
 
-    def _fitting(self, name: str) -> list[int]:
-        student = people.of(name)
+    def _matching_rows(self, name: str) -> list[int]:
+        student = people.identify(name)
         return [at for at, person in enumerate(self._persons) if person.may_be(student)]
 
     def _has_other_name(self, name: str, at: int) -> bool:
-        student, listed = people.of(name), self._cell(at, NAME)
-        return bool(student.participant) and people.differ(student, people.of(listed))
+        student, listed = people.identify(name), self._cell(at, NAME)
+        return bool(student.participant) and people.differ(student, people.identify(listed))
 
     def _cell(self, at: int, column: str) -> str:
-        return self.rows[at][self.places[column]].strip() if column in self.places else ""
+        return self.rows[at][self.columns[column]].strip() if column in self.columns else ""
 
     def _label(self, at: int) -> str:
         return " ".join(filter(None, (self._cell(at, ID), self._cell(at, NAME))))

@@ -11,7 +11,7 @@ from book.common import terminal
 from book.common.paths import shown
 from book.common.refusal import Refusal
 from book.common.tables import aligned
-from book.cpp.stage_trees import refuse_filled
+from book.cpp.stage_trees import require_empty
 from book.exercises import workspace
 from book.exercises.judge import Verdict
 from book.own import folder, layout, report, run_tests, steps, stubbing, symbols
@@ -22,24 +22,24 @@ from weave.errors import did_you_mean
 from weave.trees.emit import SOURCES
 
 
-def start(place: Path, name: str, essentials: bool = False) -> None:
+def start(path: Path, name: str, essentials: bool = False) -> None:
     stages = story.load().stages[1:]  # the first stage has no functions to write
     wanted = name.strip().upper().replace("-", "_") or stages[0].name
     chosen = next((stage for stage in stages if stage.name == wanted), None)
     if not chosen:
         known = [stage.name for stage in stages]
         raise Refusal(f"cannot start a tree at stage {name}", did_you_mean(wanted, known))
-    refuse_filled(place)
+    require_empty(path)
     with terminal.Step(f"Writing stage {chosen} with function stubs"):
-        own, changes = steps.begin(place, chosen, essentials)
-        folder.remember(place)
+        own, changes = steps.begin(path, chosen, essentials)
+        folder.remember(path)
     terminal.line()
     terminal.line(f"{own.chapter}: {changes.stubs} functions are yours to write.", "bold")
     report.print_stubs(own)
     terminal.line("Next: ./book own check")
 
 
-def advance(own: Folder, anyway: bool) -> None:
+def advance(own: Folder, force: bool) -> None:
     stages = story.load().stages
     if own.stage is stages[-1]:
         raise Refusal(
@@ -47,9 +47,9 @@ def advance(own: Folder, anyway: bool) -> None:
             "there is no further stage to advance to",
         )
     _require_no_conflicts(own)
-    if not anyway:
+    if not force:
         _require_passing_tests(own, _run_stage_tests(own))
-    with terminal.Step(f"Advancing {shown(own.place)} to {stages[own.stage.number]}"):
+    with terminal.Step(f"Advancing {shown(own.path)} to {stages[own.stage.number]}"):
         changes = steps.advance(own)
     terminal.line()
     terminal.line(f"{own.chapter}: {changes.stubs} more functions are yours to write.", "bold")
@@ -59,7 +59,7 @@ def advance(own: Folder, anyway: bool) -> None:
 def update(own: Folder) -> None:
     """Merges the book's changes into the tree, which stays at its stage."""
     _require_no_conflicts(own)
-    with terminal.Step(f"Updating {shown(own.place)} to the book's current {own.stage}"):
+    with terminal.Step(f"Updating {shown(own.path)} to the book's current {own.stage}"):
         changes = steps.update_to(own, own.stage)
     terminal.line()
     _report(own, changes)
@@ -73,24 +73,24 @@ def _report(own: Folder, changes: steps.Changes) -> None:
         )
     for path in changes.restored:
         terminal.line(f"{path} was missing and has been restored, because this stage changes it.")
-    report.conflicts(own)
+    report.print_conflicts(own)
     report.print_stubs(own)
     terminal.line("Next: ./book own check")
 
 
 def check(own: Folder, everything: bool, only: str) -> bool:
     _require_no_conflicts(own)
-    verdicts = _run_stage_tests(own, everything, only)
+    results = _run_stage_tests(own, everything, only)
     terminal.line()
-    report.verdicts(own, verdicts, whole=bool(only))
-    return all(verdict.passed for verdict in verdicts)
+    report.print_results(own, results, whole=bool(only))
+    return all(result.passed for result in results)
 
 
 def status(own: Folder) -> None:
-    terminal.line(f"{own.stage} in {shown(own.place)}: {own.chapter}", "bold")
+    terminal.line(f"{own.stage} in {shown(own.path)}: {own.chapter}", "bold")
     if own.essentials:
         terminal.line("The book supplies the routine functions of this tree (--essentials).")
-    report.conflicts(own)
+    report.print_conflicts(own)
     report.print_stubs(own, limit=10_000)
     for path in own.reference():
         if own.text(path) is None:
@@ -148,7 +148,7 @@ def give(own: Folder, name: str) -> None:
 def _write_given(own: Folder, path: str, text: str, names: list[str], is_edited: bool) -> None:
     """Writes `text`, which has the book's version of `names`. If `is_edited` is true, first saves a
     copy of the reader's file."""
-    file, listed = own.place / path, ", ".join(names)
+    file, listed = own.path / path, ", ".join(names)
     if text == own.text(path):
         terminal.line(f"Already identical to the book's version: {listed}.")
         return
@@ -163,21 +163,21 @@ def _write_given(own: Folder, path: str, text: str, names: list[str], is_edited:
 
 
 def _run_stage_tests(own: Folder, everything: bool = False, only: str = "") -> list[Verdict]:
-    with terminal.Step(f"Checking {own.stage} in {shown(own.place)}") as step:
-        verdicts = list(run_tests.run(own, run_tests.suites(own, everything, only), only, step.at))
-        step.ok = all(verdict.passed for verdict in verdicts)
+    with terminal.Step(f"Checking {own.stage} in {shown(own.path)}") as step:
+        results = list(run_tests.run(own, run_tests.suites(own, everything, only), only, step.at))
+        step.ok = all(result.passed for result in results)
         step.note = "passed" if step.ok else "not yet"
-    return verdicts
+    return results
 
 
-def _require_passing_tests(own: Folder, verdicts: list[Verdict]) -> None:
-    failed = [name for verdict in verdicts for name in verdict.failed]
+def _require_passing_tests(own: Folder, results: list[Verdict]) -> None:
+    failed = [name for result in results for name in result.failed]
     reason = (
         f"{report.pluralize(len(failed), 'test')} failed, starting with {failed[0]}"
         if failed
         else ""
     )
-    if any(verdict.broken for verdict in verdicts):
+    if any(result.broken for result in results):
         reason = "it does not compile"
     if reason:
         remedy = "run ./book own check for details, or ./book own next --anyway to advance"
@@ -187,7 +187,7 @@ def _require_passing_tests(own: Folder, verdicts: list[Verdict]) -> None:
 def _require_no_conflicts(own: Folder) -> None:
     for path, line in own.conflicts():
         raise Refusal(
-            f"{shown(own.place / path)}:{line} has a merge conflict (your version above, the "
+            f"{shown(own.path / path)}:{line} has a merge conflict (your version above, the "
             "book's below)",
             "merge the two versions and remove the three conflict markers",
         )
@@ -197,19 +197,19 @@ def _difference_rows(own: Folder, path: str, book: str) -> Iterator[tuple[str, s
     """Yields a table row for each difference: the file, the function, and the changed line
     counts."""
     text = own.text(path)
-    if text is None or layout.same(text, book):
+    if text is None or layout.equal_ignoring_whitespace(text, book):
         return
     pairs = symbols.pairs(own, path, book) if path.endswith(SOURCES) else []
     for pair in pairs:
         if is_written(pair.yours.body, pair.book):
             yield path, pair.name, _size(pair.yours.body, pair.book.body)
-    yours = without([(pair.yours.begin, pair.yours.end) for pair in pairs], text)
-    original = without([(pair.book.begin, pair.book.end) for pair in pairs], book)
-    if not layout.same(yours, original):
+    yours = remove_spans([(pair.yours.begin, pair.yours.end) for pair in pairs], text)
+    original = remove_spans([(pair.book.begin, pair.book.end) for pair in pairs], book)
+    if not layout.equal_ignoring_whitespace(yours, original):
         yield path, "outside functions" if pairs else "", _size(yours, original)
 
 
-def without(spans: list[tuple[int, int]], text: str) -> str:
+def remove_spans(spans: list[tuple[int, int]], text: str) -> str:
     for begin, end in sorted(spans, reverse=True):
         text = text[:begin] + text[end:]
     return text

@@ -67,14 +67,14 @@ def _errors() -> dict[int, str]:
 
 
 def in_order(stage: Stage, failures: list[Failure]) -> list[Failure]:
-    return sorted(failures, key=lambda one: goals.of(stage, one.test))
+    return sorted(failures, key=lambda one: goals.goal_of(stage, one.test))
 
 
 def by_goal(stage: Stage, failures: list[Failure], whole: bool) -> list[str]:
     """Returns the first failure of each goal and the names of the others, so that a bug in one goal
     cannot hide a bug in another. With `whole`, returns every different failure."""
     lines: list[str] = []
-    groups = groupby(in_order(stage, failures), key=lambda one: goals.of(stage, one.test)[0])
+    groups = groupby(in_order(stage, failures), key=lambda one: goals.goal_of(stage, one.test)[0])
     for number, (goal, members) in enumerate(groups):
         group = list(members)
         first = {one.message: one for one in reversed(group)}

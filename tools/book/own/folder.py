@@ -31,7 +31,7 @@ DEFAULT = PRACTICE / "own"
 
 @dataclass
 class Folder:
-    place: Path
+    path: Path
     stage: Stage
     given: list[str] = field(default_factory=list)  # what the reader has copied from the book
     essentials: bool = False  # whether the book supplies the routine functions
@@ -43,7 +43,7 @@ class Folder:
     def book(self) -> dict[str, str]:
         """Returns the book's files as they were when the tree reached this stage."""
         try:
-            with gzip.open(self.place / BOOK, "rt", encoding="utf-8") as file:
+            with gzip.open(self.path / BOOK, "rt", encoding="utf-8") as file:
                 texts = json.load(file)
             if isinstance(texts, dict) and all(isinstance(text, str) for text in texts.values()):
                 return texts
@@ -63,22 +63,22 @@ class Folder:
 
     def text(self, path: str) -> str | None:
         """Returns the reader's file with LF line endings, or None if the file does not exist."""
-        if not (self.place / path).is_file():
+        if not (self.path / path).is_file():
             return None
-        return workspace.readers_text(self.place / path)
+        return workspace.readers_text(self.path / path)
 
     def write(self, path: str, text: str, old_path: str = "") -> None:
         """Writes a file with the line endings that it has, or that it had at `old_path`."""
-        existing = [self.place / each for each in (path, old_path) if (self.place / each).is_file()]
+        existing = [self.path / each for each in (path, old_path) if (self.path / each).is_file()]
         if existing and b"\r\n" in existing[0].read_bytes():
             text = text.replace("\n", "\r\n")
-        write_if_changed(self.place / path, text)
+        write_if_changed(self.path / path, text)
 
     def sources(self) -> dict[str, str]:
         """Returns all C++ files below code/, including those that the reader added."""
         found = {}
-        for file in sorted((self.place / "code").rglob("*")):
-            path = file.relative_to(self.place).as_posix()
+        for file in sorted((self.path / "code").rglob("*")):
+            path = file.relative_to(self.path).as_posix()
             if path.endswith(SOURCES) and path != stubbing.STUB_HEADER and file.is_file():
                 found[path] = workspace.readers_text(file)
         return found
@@ -91,7 +91,7 @@ class Folder:
         remaining = [(path, *stub) for path, text in sources for stub in stubbing.find_stubs(text)]
 
         def position(stub: tuple[str, int, str]) -> tuple[float, ...]:
-            passage = passages.of(self.stage, stub[0], stub[2])
+            passage = passages.find_introduction(self.stage, stub[0], stub[2])
             return passage.position if passage else (math.inf,)
 
         return sorted(remaining, key=position)
@@ -114,33 +114,35 @@ class Folder:
 
     def save(self, book: dict[str, str] | None = None) -> None:
         if book is not None:
-            temporary = self.place / (BOOK + ".draft")
+            temporary = self.path / (BOOK + ".draft")
             temporary.parent.mkdir(parents=True, exist_ok=True)
             with gzip.open(temporary, "wt", encoding="utf-8", compresslevel=5) as file:
                 json.dump(book, file)
-            temporary.replace(self.place / BOOK)
+            temporary.replace(self.path / BOOK)
             self.__dict__.pop("moves", None)
         state = {"format": FORMAT, "stage": self.stage.name, "given": self.given}
         if self.essentials:
             state |= {"format": ESSENTIALS_FORMAT, "essentials": True}
-        write_if_changed(self.place / STATE, json.dumps(state, indent=1) + "\n")
+        write_if_changed(self.path / STATE, json.dumps(state, indent=1) + "\n")
 
 
-def remember(place: Path) -> None:
+def remember(path: Path) -> None:
     PRACTICE.mkdir(exist_ok=True)
-    write_if_changed(PRACTICE / LAST, f"{place.resolve()}\n")
+    write_if_changed(PRACTICE / LAST, f"{path.resolve()}\n")
 
 
 def find(named: Path | None) -> Folder:
     """Returns the named tree, or else the tree around the current directory, or else the tree that
     was used last."""
     own = read(named or _enclosing_tree(Path.cwd()) or last())
-    remember(own.place)
+    remember(own.path)
     return own
 
 
-def _enclosing_tree(here: Path) -> Path | None:
-    return next((folder for folder in (here, *here.parents) if (folder / STATE).is_file()), None)
+def _enclosing_tree(directory: Path) -> Path | None:
+    return next(
+        (folder for folder in (directory, *directory.parents) if (folder / STATE).is_file()), None
+    )
 
 
 def last() -> Path:
@@ -150,17 +152,17 @@ def last() -> Path:
     return DEFAULT
 
 
-def read(place: Path) -> Folder:
+def read(path: Path) -> Folder:
     start = "create one with ./book own start"
-    if not place.is_dir():
-        raise Refusal(f"there is no tree of your own in {shown(place)}", start)
+    if not path.is_dir():
+        raise Refusal(f"there is no tree of your own in {shown(path)}", start)
     try:
-        state = json.loads((place / STATE).read_text(encoding="utf-8-sig"))
+        state = json.loads((path / STATE).read_text(encoding="utf-8-sig"))
     except FileNotFoundError:
-        raise Refusal(f"{shown(place)} is not a source tree of your own", start) from None
+        raise Refusal(f"{shown(path)} is not a source tree of your own", start) from None
     except ValueError:
         state = None
-    file = shown(place / STATE)
+    file = shown(path / STATE)
     names = story.load().names
     if not isinstance(state, dict) or not isinstance(state.get("stage"), str):
         remedy = f'write {{"format": {FORMAT}, "stage": "{names[1]}"}} there, with your stage'
@@ -176,4 +178,4 @@ def read(place: Path) -> Folder:
         )
     given = state.get("given", [])
     given = [name for name in given if isinstance(name, str)] if isinstance(given, list) else []
-    return Folder(place, story.load().stage(state["stage"]), given, state.get("essentials") is True)
+    return Folder(path, story.load().stage(state["stage"]), given, state.get("essentials") is True)

@@ -32,7 +32,7 @@ class Goal:
     functions: tuple[str, ...] = ()
 
 
-def of(stage: Stage, test: str) -> tuple[Goal, tuple[int, int]]:
+def goal_of(stage: Stage, test: str) -> tuple[Goal, tuple[int, int]]:
     """Returns the goal of a test at `stage`, and the test's rank within that goal."""
     outline, found = story.load(), _test(stage, test)
     path, line = (found.file, found.line) if found else ("", 0)
@@ -51,19 +51,23 @@ def of(stage: Stage, test: str) -> tuple[Goal, tuple[int, int]]:
 
 def reading(stage: Stage, test: str) -> Reading:
     """Returns the passages that specify what a failed test checks, the most relevant first."""
-    goal, _ = of(stage, test)
+    goal, _ = goal_of(stage, test)
     at = story.load().stages[min(goal.stage, stage.number) - 1]
     found: Reading = {}
     for path, name in _named(at, goal.functions) or _exercised(at, _test(stage, test), stage):
         changed = passages.find(at, path, name, "grow")
         is_explained = changed and not changed.folded  # a folded excerpt only declares it
-        if passage := changed.passage if changed and is_explained else passages.of(at, path, name):
+        if (
+            passage := changed.passage
+            if changed and is_explained
+            else passages.find_introduction(at, path, name)
+        ):
             found.setdefault(passage, []).append(name.rpartition("::")[2])
     return dict(sorted(found.items(), key=lambda pair: -len(pair[1]))[:MAX_PASSAGES])
 
 
 def reading_for_stub(stage: Stage, name: str) -> Reading:
-    found = (passages.of(stage, path, each) for path, each in _named(stage, (name,)))
+    found = (passages.find_introduction(stage, path, each) for path, each in _named(stage, (name,)))
     return {passage: [name.rpartition("::")[2]] for passage in found if passage}
 
 

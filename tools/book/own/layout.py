@@ -10,13 +10,13 @@ TEXT = re.compile(r'("(?:[^"\\\n]|\\.)*")|\s+')  # a string literal keeps its sp
 COMMENT = re.compile(r"\s*///?(?=\s|$)")
 
 
-def same(one: str, other: str) -> bool:
+def equal_ignoring_whitespace(one: str, other: str) -> bool:
     return one == other or _without_white_space(one) == _without_white_space(other)
 
 
-def as_in(before: str, yours: str) -> str:
+def restore_formatting(before: str, yours: str) -> str:
     """Returns `yours` with the formatting of `before` wherever only white space differs."""
-    if same(yours, before):
+    if equal_ignoring_whitespace(yours, before):
         return before
     your_lines, old = yours.splitlines(keepends=True), before.splitlines(keepends=True)
     # Only indentation distinguishes lines with one brace, so keep it unless most lines changed.
@@ -32,7 +32,7 @@ def as_in(before: str, yours: str) -> str:
     out: list[str] = []
     for _, begin, end, old_begin, old_end in parts.get_opcodes():
         part, old_part = your_lines[begin:end], old[old_begin:old_end]
-        out += old_part if same("".join(part), "".join(old_part)) else part
+        out += old_part if equal_ignoring_whitespace("".join(part), "".join(old_part)) else part
     return "".join(out)
 
 

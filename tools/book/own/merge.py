@@ -35,7 +35,7 @@ def merge(before: str, yours: str, after: str, book: str, code: bool = True) -> 
     """Merges `yours` and `after`, which are both derived from the book's older text `before`.
     `book` labels the book's side of a conflict. If `code` is false, the file is merged line by
     line."""
-    if layout.same(yours, before) or yours == after:
+    if layout.equal_ignoring_whitespace(yours, before) or yours == after:
         return Merged(after)
     old, written, new = by_name([before, yours, after] if code else [""] * 3)
     # An editor may have split a body that is one line in the book.
@@ -72,18 +72,22 @@ def merge(before: str, yours: str, after: str, book: str, code: bool = True) -> 
 
 def is_written(body: str, book: Function | None) -> bool:
     """Whether the reader wrote `body`: it is neither a stub nor the book's version."""
-    return not stubbing.is_unedited_stub(body) and not (book and layout.same(body, book.body))
+    return not stubbing.is_unedited_stub(body) and not (
+        book and layout.equal_ignoring_whitespace(body, book.body)
+    )
 
 
 def merge_body(old: Function | None, written: Function, new: Function, book: str) -> str:
     """Returns the reader's body with the book's changes from `old` to `new` merged into it."""
     if stubbing.is_unedited_stub(written.body):
         return new.body if new.keeps_body else written.body
-    if stubbing.is_unedited_stub(new.body) or layout.same(written.body, new.body):
+    if stubbing.is_unedited_stub(new.body) or layout.equal_ignoring_whitespace(
+        written.body, new.body
+    ):
         return written.body  # the reader wrote it before the book asked for it
-    if old and layout.same(new.body, old.body):
+    if old and layout.equal_ignoring_whitespace(new.body, old.body):
         return written.body
-    if old and layout.same(written.body, old.body):
+    if old and layout.equal_ignoring_whitespace(written.body, old.body):
         return new.body
     merged = _lines(old.body if old else "", written.body, new.body, book)
     # A body starts right after its brace, but a conflict marker must start a line.
@@ -115,7 +119,7 @@ def _filled(frame: str, body: Callable[[str, str], str]) -> str:
 def _lines(before: str, yours: str, after: str, book: str, unite: bool = False) -> str:
     """Merges three texts line by line, with git's conflict markers. With `unite`, lines that both
     sides inserted at the same place are both kept, and are not a conflict."""
-    yours = layout.as_in(before, yours)
+    yours = layout.restore_formatting(before, yours)
     if yours == before or yours == after:
         return after
     if after == before:

@@ -120,14 +120,15 @@ def _moves_from(
             old, edited = (_with_new_members(each, target, new, current) for each in (old, edited))
             # Between two stages, a function with the same name may be a different function.
             is_refactored = _defines(same_stage.get(target, ""), name)
-            is_same = layout.same(old.body, new.body)
+            is_same = layout.equal_ignoring_whitespace(old.body, new.body)
             if is_refactored or (is_same and merge.is_written(edited.body, old)):
                 candidates.append(Move(source, key, target, old, edited, new))
         destination = folder.moves.paths.get(source)
         likely = [
             move
             for move in candidates
-            if move.target == destination or layout.same(move.before.body, move.after.body)
+            if move.target == destination
+            or layout.equal_ignoring_whitespace(move.before.body, move.after.body)
         ]
         yield from likely[:1] or (candidates if len(candidates) == 1 else [])
 

@@ -17,8 +17,8 @@ WIDTH = 84
 CONTAINER_METHODS = {"at", "begin", "clear", "empty", "end", "size"}  # too common to list
 
 
-def of(stage: Stage, path: str, function: Function) -> list[str]:
-    passage = passages.of(stage, path, function.name)
+def stub_notes(stage: Stage, path: str, function: Function) -> list[str]:
+    passage = passages.find_introduction(stage, path, function.name)
     if not passage:
         return []
     lines = [*textwrap.wrap(f"See {passage.title}:", WIDTH), f"  {passage.address}"]

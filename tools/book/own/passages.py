@@ -63,7 +63,7 @@ def find(stage: Stage, path: str, function: str, verb: str = "newborn") -> Excer
     return min(closest, key=lambda one: one.folded) if closest else None
 
 
-def of(stage: Stage, path: str, function: str) -> Passage | None:
+def find_introduction(stage: Stage, path: str, function: str) -> Passage | None:
     """Returns the passage that introduces a function, at `stage` or an earlier stage. For
     supporting code, that passage is the section whose table lists such code."""
     outline = story.load()

@@ -62,17 +62,21 @@ class Relocation:
     def _include(self, path: str) -> str:
         return self.paths.get(f"code/{path}", f"code/{path}").removeprefix("code/")
 
-    def _unqualified(self, text: str, was: str, now: str) -> str:
-        """Renames the names of the namespace `was` in code that is now in the namespace `now`."""
+    def _unqualified(self, text: str, old_namespace: str, new_namespace: str) -> str:
+        """Renames the names of `old_namespace` in code that is now in `new_namespace`."""
         code = "\n".join(lexer.blank(text))
         for found in reversed(list(UNQUALIFIED.finditer(code))):
-            word, new = found[0], self.names.get(f"{was}::{found[0]}")
+            word, new = found[0], self.names.get(f"{old_namespace}::{found[0]}")
             # A function such as `line` has a name that variables have too.
             is_variable = word.islower() and (
                 code[found.end() : found.end() + 1] != "(" or f"auto {word} =" in code
             )
             if new and not is_variable:
-                text = text[: found.start()] + new.removeprefix(f"{now}::") + text[found.end() :]
+                text = (
+                    text[: found.start()]
+                    + new.removeprefix(f"{new_namespace}::")
+                    + text[found.end() :]
+                )
         return text
 
 

@@ -21,21 +21,21 @@ STOPPED = re.compile(r"yours to write: |.+: broken invariant: ")
 MAX_PASSED = 30  # passing tests that --filter names
 
 
-def verdicts(own: Folder, results: list[Verdict], whole: bool) -> None:
+def print_results(own: Folder, results: list[Verdict], whole: bool) -> None:
     """Reports the failures in code that the reader has written, and then the next stub to fill.
     With `whole`, reports every different failure in full."""
-    if broken := [verdict for verdict in results if verdict.broken]:
-        _lines([text for verdict in broken for text in verdict.lines])
+    if broken := [result for result in results if result.broken]:
+        _lines([text for result in broken for text in result.lines])
         _program_output(results)
         return
-    ran, stubs = sum(verdict.ran for verdict in results), own.stubs()
+    ran, stubs = sum(result.ran for result in results), own.stubs()
     names = [name for _, _, name in stubs]
-    failed = failures.parse([text for verdict in results for text in verdict.lines])
-    wrong = [one for one in failed if not one.stub]
+    failed = failures.parse([text for result in results for text in result.lines])
+    real_failures = [one for one in failed if not one.stub]
     stopped = _in_writing_order(own, [one for one in failed if one.stub], names)
-    _lines(failures.by_goal(own.stage, wrong, whole))
+    _lines(failures.by_goal(own.stage, real_failures, whole))
     _stubs(own, stopped, whole)
-    passed = [name for verdict in results for name, ok in verdict.parts.items() if ok]
+    passed = [name for result in results for name, ok in result.parts.items() if ok]
     if whole and len(passed) <= MAX_PASSED:
         _lines([f"✓ {name}" for name in passed])
     terminal.line(f"✓ {ran - len(failed)} of {pluralize(ran, 'test')} pass", "green")
@@ -45,11 +45,11 @@ def verdicts(own: Folder, results: list[Verdict], whole: bool) -> None:
         terminal.line(
             f"{pluralize(len(stubs), 'function')} to write: ./book own status lists them."
         )
-    if wrong[1:] and not whole:
+    if real_failures[1:] and not whole:
         terminal.line("To see another test's failure: ./book own check --filter NAME")
-    if stopped and not wrong and stopped[0].stub in names:
+    if stopped and not real_failures and stopped[0].stub in names:
         path, line, name = stubs[names.index(stopped[0].stub)]
-        terminal.line(f"Next: {name} in {shown(own.place / path)}:{line}")
+        terminal.line(f"Next: {name} in {shown(own.path / path)}:{line}")
     elif failed:
         terminal.line("Next: fix the first failure, then run ./book own check")
     elif not whole:
@@ -65,7 +65,7 @@ def _in_writing_order(own: Folder, stopped: list[Failure], names: list[str]) -> 
     if own.stage.name in goals.GOALS:
         # A new stub also stops tests of earlier stages, so this stage's tests come first.
         return sorted(
-            ordered, key=lambda one: goals.of(own.stage, one.test)[0].stage != own.stage.number
+            ordered, key=lambda one: goals.goal_of(own.stage, one.test)[0].stage != own.stage.number
         )
     return sorted(ordered, key=lambda one: [*names, one.stub].index(one.stub))
 
@@ -75,7 +75,7 @@ def _stubs(own: Folder, stopped: list[Failure], whole: bool) -> None:
     counts = Counter(one.stub for one in stopped)
     for stub, count in list(counts.items())[: len(counts) if whole else 1]:
         first = next(one for one in stopped if one.stub == stub)
-        terminal.line(f"Goal: {goals.of(own.stage, first.test)[0].title}", "bold")
+        terminal.line(f"Goal: {goals.goal_of(own.stage, first.test)[0].title}", "bold")
         _lines(failures.described(first))
         if count > 1:
             terminal.line(f"    This stub also stops {pluralize(count - 1, 'other test')}.")
@@ -84,9 +84,9 @@ def _stubs(own: Folder, stopped: list[Failure], whole: bool) -> None:
 
 def _program_output(results: list[Verdict]) -> None:
     """Omits the messages of stubs and broken invariants, which are the failures' reasons."""
-    for verdict in results:
-        printed = [text for text in verdict.printed if not STOPPED.match(text)]
-        loop.heard(replace(verdict, printed=printed))
+    for result in results:
+        printed = [text for text in result.printed if not STOPPED.match(text)]
+        loop.heard(replace(result, printed=printed))
 
 
 def _remaining_stubs(own: Folder, names: list[str]) -> None:
@@ -109,21 +109,23 @@ def _lines(lines: list[str]) -> None:
 def print_stubs(own: Folder, limit: int = MAX_LISTED) -> None:
     """Lists the functions to write, and those that are supplied because the compiler needs them."""
     stubs = own.stubs()
-    for passage, group in groupby(stubs[:limit], lambda h: passages.of(own.stage, h[0], h[2])):
+    for passage, group in groupby(
+        stubs[:limit], lambda h: passages.find_introduction(own.stage, h[0], h[2])
+    ):
         if passage:
             terminal.line(f"See {passage.title}:\n  {passage.address}", "dim")
         for path, line, name in group:
-            terminal.line(f"to write {shown(own.place / path)}:{line}   {name}")
+            terminal.line(f"to write {shown(own.path / path)}:{line}   {name}")
     if len(stubs) > limit:
         terminal.line(f"         … and {len(stubs) - limit} more: ./book own status")
     if not own.essentials and (supplied := steps.supplied_names(own.stage)):
         terminal.line(f"provided {', '.join(supplied)}: the compiler needs the body")
 
 
-def conflicts(own: Folder) -> None:
+def print_conflicts(own: Folder) -> None:
     for path, line in own.conflicts():
         terminal.line(
-            f"conflict {shown(own.place / path)}:{line}   your version above, the book's below",
+            f"conflict {shown(own.path / path)}:{line}   your version above, the book's below",
             "yellow",
         )
         if passage := _change_at(own, path, line):

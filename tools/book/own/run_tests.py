@@ -35,7 +35,7 @@ def suites(own: Folder, everything: bool = False, only: str = "") -> dict[str, l
         if (
             path.endswith(TEST)
             and "/oracle/" not in path
-            and not layout.same(before.get(path, ""), text)
+            and not layout.equal_ignoring_whitespace(before.get(path, ""), text)
         ):
             for test in testcases.read(path, text):
                 if any(fnmatchcase(test.name, each) for each in wanted):
@@ -43,7 +43,7 @@ def suites(own: Folder, everything: bool = False, only: str = "") -> dict[str, l
     if not found:
         selection = f"that matches {only}" if only else f"of {own.stage}"
         raise Refusal(
-            f"{shown(own.place)} has no test {selection}",
+            f"{shown(own.path)} has no test {selection}",
             "./book own status lists the missing files",
         )
     return {module: list(found[module]) for module in ROOMS if module in found}
@@ -61,8 +61,8 @@ class Mirror:
     def __init__(self, folder: Folder, tree: Path | None = None) -> None:
         self.folder = folder
         # The path is as deep as a stage's tree, because ccache compares relative paths.
-        self.tree = tree or BUILD_DIR / digest(str(folder.place.resolve()))[:10]
-        self.where = self.tree / "b"
+        self.tree = tree or BUILD_DIR / digest(str(folder.path.resolve()))[:10]
+        self.build_dir = self.tree / "b"
 
     def sync(self) -> None:
         files = {path: self.folder.text(path) for path in self.folder.reference()}
@@ -77,10 +77,10 @@ class Mirror:
             for path, text in self.folder.sources().items()
             if path.endswith(".cpp") and not path.endswith(TEST) and self._is_edited(path, text)
         )
-        done = cmake.configure(self.tree, self.where, alone=";".join(own_sources))
+        done = cmake.configure(self.tree, self.build_dir, alone=";".join(own_sources))
         if not done.ok:
             raise Refusal(
-                f"CMake could not configure {shown(self.folder.place)}:\n{done.tail(12)}",
+                f"CMake could not configure {shown(self.folder.path)}:\n{done.tail(12)}",
                 "compare its CMakeLists.txt with the book's: ./book own diff",
             )
 
@@ -89,17 +89,19 @@ class Mirror:
         last = story.load().previous(stage)
         before = workspace.tree(last.name).get(path, "") if last else ""
         book = workspace.tree(stage.name).get(path, "")
-        return not layout.same(text, book) or bool(stubbing.new_names(path, book, before))
+        return not layout.equal_ignoring_whitespace(text, book) or bool(
+            stubbing.new_names(path, book, before)
+        )
 
     def build(self, module: str, progress: cmake.Tell | None = None) -> judge.Message:
         name = f"{module}_test"
-        done = cmake.build(self.where, [name], progress, keep_going=True)
+        done = cmake.build(self.build_dir, [name], progress, keep_going=True)
         errors = cmake.complaints(done.output)
-        return judge.built(errors, self.where / name if done.ok else None)
+        return judge.built(errors, self.build_dir / name if done.ok else None)
 
     def names(self) -> dict[str, str]:
         """Maps path prefixes in compiler and test output to the paths in the reader's tree."""
-        base = f"{shown(self.folder.place)}/"
+        base = f"{shown(self.folder.path)}/"
         return {f"{self.tree}/": base, "../code/": f"{base}code/"}
 
 
@@ -113,11 +115,11 @@ def run(
         mirror.sync()
         mirror.configure()
         for module, names in tests.items():
-            verdict = judge.run_tests(
+            result = judge.run_tests(
                 lambda _, module=module: mirror.build(module, progress),  # type: ignore[misc]
                 mirror.names(),
                 only or pattern(names),
             )
-            yield verdict
-            if verdict.broken:
+            yield result
+            if result.broken:
                 return

@@ -62,7 +62,7 @@ def handed_out(
         if names:
             wanted = notes.abort_messages(stage.name, room_of(path))
             stage_files[path] = stubbing.with_stubs(
-                text, names, chapter, wanted, partial(notes.of, stage, path)
+                text, names, chapter, wanted, partial(notes.stub_notes, stage, path)
             )
     return stage_files
 
@@ -80,10 +80,10 @@ def supplied_names(stage: Stage) -> list[str]:
     ]
 
 
-def begin(place: Path, stage: Stage, only_essentials: bool = False) -> tuple[Folder, Changes]:
+def begin(path: Path, stage: Stage, only_essentials: bool = False) -> tuple[Folder, Changes]:
     files = handed_out(stage, only_essentials=only_essentials)
-    folder = Folder(place, stage, essentials=only_essentials)
-    workspace.write(place, EXTRA_FILES | files)
+    folder = Folder(path, stage, essentials=only_essentials)
+    workspace.write(path, EXTRA_FILES | files)
     folder.save(workspace.tree(stage.name))
     return folder, Changes(count(files.values()), len(files))
 
@@ -128,8 +128,8 @@ def update_to(folder: Folder, stage: Stage) -> Changes:
     for path in sorted(written, key=lambda each: (each not in plan.handed_out, each in plan.yours)):
         folder.write(path, written[path], moves.old_path(path))
     for path in (*removed, *moves.paths):
-        (folder.place / path).unlink(missing_ok=True)
-    write_if_changed(folder.place / stubbing.STUB_HEADER, stubbing.STUB_HEADER_TEXT)
+        (folder.path / path).unlink(missing_ok=True)
+    write_if_changed(folder.path / stubbing.STUB_HEADER, stubbing.STUB_HEADER_TEXT)
     changes.files = len(written)
     folder.stage = stage
     names = moves.paths | moves.names | moved.load().functions
@@ -161,7 +161,7 @@ def _merged(folder: Folder, stage: Stage, path: str, before: str, yours: str, af
         return merge(before, yours, after, f"the book, {stage}", path.endswith(SOURCES))
     except ValueError as error:
         raise Refusal(
-            f"{shown(folder.place / path)} can't be read: {error}", "fix the file"
+            f"{shown(folder.path / path)} can't be read: {error}", "fix the file"
         ) from None
 
 

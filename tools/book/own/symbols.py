@@ -31,8 +31,8 @@ def file(folder: Folder, name: str, known: dict[str, str]) -> str:
     """Resolves `name` to a path in the tree. The name may be relative to the current directory or
     to the tree, or be a unique file name. Returns an empty string if it names no file."""
     resolved = Path(name).resolve()
-    if name and resolved.is_relative_to(folder.place.resolve()):
-        name = resolved.relative_to(folder.place.resolve()).as_posix()
+    if name and resolved.is_relative_to(folder.path.resolve()):
+        name = resolved.relative_to(folder.path.resolve()).as_posix()
     matches = [name] if name in known else [path for path in known if path.endswith(f"/{name}")]
     if len(matches) > 1 and "." in name:
         raise Refusal(f"several files are called {name}", "name one of " + ", ".join(matches[:4]))
@@ -52,7 +52,7 @@ def find(folder: Folder, name: str) -> list[Pair]:
         if stubbing.is_to_write(path)
         for one in bodies.functions(text)
     ]
-    found = _of_class(name, symbols) or _named(name, SymbolIndex(folder.stage.name, symbols))
+    found = _class_members(name, symbols) or _named(name, SymbolIndex(folder.stage.name, symbols))
     return [_pair(folder, symbol, tree) for symbol in found]
 
 
@@ -68,7 +68,7 @@ def _named(name: str, index: SymbolIndex) -> list[Symbol]:
         raise Refusal(error.message, error.mend) from None
 
 
-def _of_class(name: str, symbols: list[Symbol]) -> list[Symbol]:
+def _class_members(name: str, symbols: list[Symbol]) -> list[Symbol]:
     if not re.fullmatch(r"(?:\w+::)*[A-Z]\w*", name):
         return []
     scopes = {symbol.qualified: symbol.qualified.rpartition("::")[0] for symbol in symbols}
@@ -93,7 +93,7 @@ def _pair(folder: Folder, symbol: Symbol, tree: dict[str, str]) -> Pair:
         if pair.book.line == symbol.line:
             return pair
     raise Refusal(
-        f"{shown(folder.place / symbol.file)} has no {symbol.qualified}",
+        f"{shown(folder.path / symbol.file)} has no {symbol.qualified}",
         f"declare it there again, or restore the whole file with ./book own give {symbol.file}",
     )
 
@@ -105,6 +105,6 @@ def pairs(folder: Folder, path: str, book: str) -> list[Pair]:
         books, written = by_name([book, text or ""])
     except ValueError as error:
         raise Refusal(
-            f"{shown(folder.place / path)} can't be read: {error}", "fix the file"
+            f"{shown(folder.path / path)} can't be read: {error}", "fix the file"
         ) from None
     return [Pair(path, name, one, written[name]) for name, one in books.items() if name in written]

@@ -23,17 +23,17 @@ def package(tried: bool) -> None:
         install.ensure(group)
     build.build_site()
     with terminal.Step("Compiling and packing") as step:
-        made = packages.make(SITE, tell=step.at)
+        built = packages.make(SITE, on_progress=step.at)
     if tried:
-        _test_on_minimal_debian(made)
-    terminal.line(f"Wrote {shown(made.deb)} and {shown(made.tarball)}.")
+        _test_on_minimal_debian(built)
+    terminal.line(f"Wrote {shown(built.deb)} and {shown(built.tarball)}.")
 
 
-def _test_on_minimal_debian(made: packages.Packages) -> None:
+def _test_on_minimal_debian(built: packages.Packages) -> None:
     with tempfile.TemporaryDirectory(dir=BUILD) as folder:
         with terminal.Step("Creating a minimal Debian 12 system"):
             machine = machines.MinimalDebian(Path(folder) / "debian")
-        for name, test in install_tests.all_tests(machine, made, browse).items():
+        for name, test in install_tests.all_tests(machine, built, browse).items():
             with terminal.Step(f"Testing {name} on that system"):
                 test()
 

@@ -95,10 +95,10 @@ def check(command: Callable[[list[str]], list[str]], program: Path, kills: int) 
     finally:
         for process in cluster:
             process.kill()
-    judge(outcomes, results, values, kills)
+    verify_counter(outcomes, results, values, kills)
 
 
-def judge(
+def verify_counter(
     outcomes: dict[int, Counter[str]], results: list[int], values: set[int], kills: int
 ) -> None:
     """`outcomes` counts the replies by amount, `results` are the results of the applied commands,
@@ -155,12 +155,12 @@ def _read_value(process: Process, cluster: list[Process]) -> int:
     return _wait("a linearizable read", cluster, attempt)[0]
 
 
-def _wait(what: str, processes: list[Process], condition: Callable[[], T]) -> T:
+def _wait(description: str, processes: list[Process], condition: Callable[[], T]) -> T:
     deadline = time.monotonic() + TIMEOUT
     while not (result := condition()):
         for process in processes:
             process.require_healthy()
         if time.monotonic() > deadline:
-            raise Refusal(f"the counter's test has waited {TIMEOUT} seconds for {what}")
+            raise Refusal(f"the counter's test has waited {TIMEOUT} seconds for {description}")
         time.sleep(0.005)
     return result

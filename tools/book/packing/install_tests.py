@@ -74,13 +74,15 @@ def fetch_content(machine: LocalMachine) -> None:
     git = ("git", "-C", book, "-c", "user.name=book", "-c", "user.email=book@localhost")
     for args in (("init", "-b", "main"), ("add", "."), ("commit", "--no-gpg-sign", "-qm", "Book")):
         machine.run(*git, *args)
-    where = _build_host_project(
+    build_dir = _build_host_project(
         machine, "fetched", ["raft"], f"-DBOOK_URL=file://{book}", "-DBOOK_COMMIT=main"
     )
-    targets = re.findall(r"^\.\.\. (\w+)", machine.run("make", "-C", where, "help"), re.MULTILINE)
+    targets = re.findall(
+        r"^\.\.\. (\w+)", machine.run("make", "-C", build_dir, "help"), re.MULTILINE
+    )
     _expect([name for name in targets if name.endswith("_test") or "scene" in name], [])
     built = sorted(
-        path.name for path in machine.local_path(where).rglob("libraft_step_by_step_*.a")
+        path.name for path in machine.local_path(build_dir).rglob("libraft_step_by_step_*.a")
     )
     _expect([name for name in built if re.search("http|server|node|sim", name)], [])
 
@@ -98,15 +100,15 @@ def installed_counter(machine: LocalMachine, file: Path) -> None:
     header = machine.local_path(prefix / "include/raft-step-by-step/raftembed/replica.hpp")
     _expect([path.name for path in header.parent.iterdir()], [header.name])
     _expect(re.findall(r"#include (?!<\w+>).*", header.read_text(encoding="utf-8")), [])
-    where = _build_host_project(machine, "counter", [], f"-DCMAKE_PREFIX_PATH={prefix}")
-    _check_counter(machine, where, kills=100)
+    build_dir = _build_host_project(machine, "counter", [], f"-DCMAKE_PREFIX_PATH={prefix}")
+    _check_counter(machine, build_dir, kills=100)
 
 
-def _check_counter(machine: LocalMachine, where: Path, kills: int) -> None:
-    machine.run("cmake", "--build", where, "--target", "counter", "-j", "2")
-    link = machine.local_path(where / "example/CMakeFiles/counter.dir/link.txt")
+def _check_counter(machine: LocalMachine, build_dir: Path, kills: int) -> None:
+    machine.run("cmake", "--build", build_dir, "--target", "counter", "-j", "2")
+    link = machine.local_path(build_dir / "example/CMakeFiles/counter.dir/link.txt")
     _expect(re.findall(NOT_LINKED, link.read_text(encoding="utf-8")), [])
-    counter_kills.check(machine.command, where / "example" / "counter", kills)
+    counter_kills.check(machine.command, build_dir / "example" / "counter", kills)
 
 
 def find_package(machine: LocalMachine, file: Path, *options: str) -> None:
@@ -123,7 +125,7 @@ def _build_host_project(
 ) -> Path:
     """Builds the manual's example, and the first release's programs that link `targets`,
     inside the strict project of host/. Returns the build directory."""
-    host, where = machine.copy_in(HOST), machine.home / name
+    host, build_dir = machine.copy_in(HOST), machine.home / name
     shutil.copytree(EXAMPLE, machine.local_path(host / "example"), dirs_exist_ok=True)
     available = []
     for target in targets:
@@ -135,10 +137,10 @@ def _build_host_project(
             available.append(target)
     unity = ("-DCMAKE_UNITY_BUILD=ON", "-DCMAKE_UNITY_BUILD_BATCH_SIZE=0")
     arguments = ("-G", "Unix Makefiles", f"-DOLDER={';'.join(available)}", *unity, *options)
-    machine.run("cmake", "-S", host, "-B", where, *arguments)
-    machine.run("cmake", "--build", where, "-j", "2")
-    _expect(machine.run(where / "example" / "hello"), APPLIED)
-    return where
+    machine.run("cmake", "-S", host, "-B", build_dir, *arguments)
+    machine.run("cmake", "--build", build_dir, "-j", "2")
+    _expect(machine.run(build_dir / "example" / "hello"), APPLIED)
+    return build_dir
 
 
 def _check_installation(machine: LocalMachine, prefix: Path, browse: Browse) -> None:

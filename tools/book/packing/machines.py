@@ -15,8 +15,7 @@ Arguments = Sequence[str | Path]
 
 
 class LocalMachine:
-    """A folder of this machine, which already has the dependencies. A .deb is only unpacked
-    target."""
+    """A folder of this machine, which already has the dependencies. A .deb is only unpacked."""
 
     def __init__(self, folder: Path) -> None:
         self.root, self.home = Path("/"), folder

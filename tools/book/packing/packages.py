@@ -12,7 +12,7 @@ from book.common.paths import BUILD, ROOT
 from book.common.refusal import Refusal
 from book.cpp import cmake
 
-PLACE = BUILD / "packages"
+BUILD_DIR = BUILD / "packages"
 
 
 @dataclass(frozen=True)
@@ -21,25 +21,28 @@ class Packages:
     tarball: Path
 
 
-def built_in(place: Path) -> Path:
-    return place.with_name(f"{place.name}-build")
+def build_directory(path: Path) -> Path:
+    return path.with_name(f"{path.name}-build")
 
 
 def make(
-    site: Path, place: Path = PLACE, options: Sequence[str] = (), tell: cmake.Tell | None = None
+    site: Path,
+    path: Path = BUILD_DIR,
+    options: Sequence[str] = (),
+    on_progress: cmake.Tell | None = None,
 ) -> Packages:
     """Builds both packages. `site` holds the built book, and `options` are passed to CMake."""
-    where = built_in(place)
+    build_dir = build_directory(path)
     arguments = ["-DBUILD_TESTING=OFF", f"-DBOOK_SITE={site}", *options]
     arguments += ["-DCMAKE_CXX_COMPILER_LAUNCHER=ccache"] if shutil.which("ccache") else []
     _require_success(
-        process.run(["cmake", "-S", ROOT, "-B", where, "-G", "Ninja", *arguments], timeout=600)
+        process.run(["cmake", "-S", ROOT, "-B", build_dir, "-G", "Ninja", *arguments], timeout=600)
     )
-    _require_success(cmake.build(where, tell=tell))
-    shutil.rmtree(place, ignore_errors=True)
-    _require_success(process.run(["cpack", "-B", place], cwd=where, timeout=cmake.PATIENCE))
-    shutil.rmtree(place / "_CPack_Packages")
-    return Packages(next(place.glob("*.deb")), next(place.glob("*.tar.gz")))
+    _require_success(cmake.build(build_dir, tell=on_progress))
+    shutil.rmtree(path, ignore_errors=True)
+    _require_success(process.run(["cpack", "-B", path], cwd=build_dir, timeout=cmake.PATIENCE))
+    shutil.rmtree(path / "_CPack_Packages")
+    return Packages(next(path.glob("*.deb")), next(path.glob("*.tar.gz")))
 
 
 def _require_success(done: process.Done) -> None:

@@ -28,45 +28,45 @@ def installed_headers(commit: str) -> Path | None:
     tree = older.last_stage_tree(commit)
     if not tree:
         return None
-    source, where = tree.with_name("source"), tree.with_name("configured")
+    source, build_dir = tree.with_name("source"), tree.with_name("configured")
     if not (source / "tools" / "package" / "public_headers.txt").exists():
         return tree / "code"  # this release installed every header
-    if not (where / "build.ninja").exists():
+    if not (build_dir / "build.ninja").exists():
         command: list[str | Path] = [
             "cmake",
             "-S",
             source,
             "-B",
-            where,
+            build_dir,
             "-G",
             "Ninja",
             "-DBUILD_TESTING=OFF",
         ]
         if not (done := process.run(command, timeout=600)).ok:
             raise Refusal(f"CMake cannot configure the release:\n{done.tail(12)}")
-    return where / "include"
+    return build_dir / "include"
 
 
-def build(code: Path, uses: list[Use], place: Path, options: Sequence[str]) -> Path:
+def build(code: Path, uses: list[Use], path: Path, options: Sequence[str]) -> Path:
     """Builds and runs the program for the release whose headers are in `code`, and returns the
     build directory. `options` tell CMake where the book is: BOOK_DIR or CMAKE_PREFIX_PATH."""
     targets = (f"expect_links({' '.join([m, *linked])})\n" for m, linked in links(code).items())
-    write_if_changed(place / "targets.cmake", "".join(targets))
-    write_if_changed(place / "program.cpp", released_program.program(code, uses))
-    write_if_changed(place / HOST.name, HOST.read_text(encoding="utf-8"))
+    write_if_changed(path / "targets.cmake", "".join(targets))
+    write_if_changed(path / "program.cpp", released_program.program(code, uses))
+    write_if_changed(path / HOST.name, HOST.read_text(encoding="utf-8"))
     given = [*options, *cmake.AT_ONCE]
     given += [f"-DCMAKE_CXX_COMPILER={one}" for one in map(shutil.which, cmake.QUICK) if one][:1]
     given += ["-DCMAKE_CXX_COMPILER_LAUNCHER=ccache"] if shutil.which("ccache") else []
-    where = place / "b"
-    done = process.run(["cmake", "-S", place, "-B", where, "-G", "Ninja", *given], timeout=600)
+    build_dir = path / "b"
+    done = process.run(["cmake", "-S", path, "-B", build_dir, "-G", "Ninja", *given], timeout=600)
     if done.ok:
-        done = cmake.build(where, ["program"])
+        done = cmake.build(build_dir, ["program"])
     if done.ok:
-        done = process.run([where / "program"], timeout=60)
+        done = process.run([build_dir / "program"], timeout=60)
     if not done.ok:
         errors = cmake.complaints(done.output)[-6000:]
         raise Refusal(f"a program for the released API does not build:\n{errors}", REMEDY)
-    return where
+    return build_dir
 
 
 def links(code: Path) -> dict[str, list[str]]:

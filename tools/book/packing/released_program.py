@@ -85,15 +85,15 @@ def uses_of(code: Path) -> list[Use]:
         if "detail" in name.split("::") or name.startswith("std") or "<" in name:
             continue
         if compound.get("kind") == "namespace":
-            uses += _of_namespace(compound)
+            uses += _namespace_uses(compound)
         elif compound.get("kind") == "file":
-            uses += _of_macros(compound)
+            uses += _macro_uses(compound)
         elif name in classes:
             outer_first = [
                 c for n, c in sorted(classes.items()) if f"{name}::".startswith(f"{n}::")
             ]
             if all(c.get("prot") == "public" for c in outer_first):
-                uses += _of_class(outer_first)
+                uses += _class_uses(outer_first)
     return uses
 
 
@@ -112,13 +112,13 @@ def _compounds(code: Path) -> list[ET.Element]:
         return [found for file in files for found in ET.parse(file).iter("compounddef")]
 
 
-def _of_macros(file: ET.Element) -> Iterator[Use]:
+def _macro_uses(file: ET.Element) -> Iterator[Use]:
     for member in file.iterfind(".//memberdef[@kind='define']"):
         name = _name(member)
         yield Use(_header(member), name, f"#ifndef {name}\n#error {name} is missing\n#endif")
 
 
-def _of_namespace(namespace: ET.Element) -> Iterator[Use]:
+def _namespace_uses(namespace: ET.Element) -> Iterator[Use]:
     for member in namespace.iter("memberdef"):
         name = f"{_name(namespace)}::{_name(member)}"
         if "<" in name or (_name(member)[0].isupper() and member.get("kind") == "function"):
@@ -129,7 +129,7 @@ def _of_namespace(namespace: ET.Element) -> Iterator[Use]:
         yield Use(_header(member), name, "\n".join(lines))
 
 
-def _of_class(outer_first: list[ET.Element]) -> Iterator[Use]:
+def _class_uses(outer_first: list[ET.Element]) -> Iterator[Use]:
     """`outer_first` ends with the class, after the classes in which it is nested."""
     compound = outer_first[-1]
     spelled = "::" + "::".join(_namespaces(_name(compound)))
@@ -140,13 +140,13 @@ def _of_class(outer_first: list[ET.Element]) -> Iterator[Use]:
     is_template = "<" in spelled
     lines = [f"using Self = {spelled};", *([] if is_template else scope.values())]
     for member in compound.iterfind(".//memberdef[@prot='public']"):
-        lines += _of_member(compound, member, is_template)
+        lines += _member_uses(compound, member, is_template)
     if not is_template and compound.get("final") != "yes":
         lines += _subclass(compound)
     yield Use(_header(compound), _name(compound), "\n".join(lines))
 
 
-def _of_member(compound: ET.Element, member: ET.Element, is_template: bool) -> Iterator[str]:
+def _member_uses(compound: ET.Element, member: ET.Element, is_template: bool) -> Iterator[str]:
     name, kind = _name(member), member.get("kind")
     is_constructor = name == _name(compound).rpartition("::")[2]
     if kind == "friend" or name.startswith("~"):

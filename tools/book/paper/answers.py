@@ -24,14 +24,16 @@ def _body(fold: Element) -> list[Element]:
     return [child for child in fold if child.tag != "summary"]
 
 
-def _entry(name: str, asked: str, label: str, title: list[Element | str], fold: Element) -> Element:
-    back = reference(asked, tree.make("b", "", label))
+def _entry(
+    name: str, prompt: str, label: str, title: list[Element | str], fold: Element
+) -> Element:
+    back = reference(prompt, tree.make("b", "", label))
     head = tree.make("p", "entry-title", back, " ", tree.make("span", "asked", *title))
     return tree.make("div", "entry", head, *_body(fold), id=name)
 
 
 @dataclass
-class Back:
+class BackMatter:
     """The back matter of a volume, collected from its chapters."""
 
     edition: Edition
@@ -44,13 +46,13 @@ class Back:
     def take(self, page: Element, number: int | str, title: str) -> None:
         entries = [
             self._question(fold, f"{number}.{at}")
-            for at, fold in enumerate(tree.every(page, "details.answer", "details.question"), 1)
+            for at, fold in enumerate(tree.select(page, "details.answer", "details.question"), 1)
         ]
-        for at, exercise in enumerate(tree.every(page, "article.exercise"), 1):
+        for at, exercise in enumerate(tree.select(page, "article.exercise"), 1):
             entries += self._exercise(exercise, f"{number}.{at}")
         if entries:
             self.answers.append(_section(f"answers-{number}", "h2", title, *entries))
-        for fold in tree.every(page, "details.for-teachers"):
+        for fold in tree.select(page, "details.for-teachers"):
             self.notes_title = tree.text(fold.find("summary"))
             self.notes.append(_section(f"teachers-{number}", "h2", title, *_body(fold)))
             fold.drop_tree()
@@ -61,44 +63,45 @@ class Back:
             for at, (title, entries) in enumerate(self.hints.items(), 1)
         ]
         sections = (
-            ("hints", self.edition.say(words.HINTS), hints),
-            ("answers", self.edition.say(words.ANSWERS), self.answers),
+            ("hints", self.edition.translate(words.HINTS), hints),
+            ("answers", self.edition.translate(words.ANSWERS), self.answers),
             ("teachers", self.notes_title, self.notes),
         )
         return [_section(name, "h1", title, *inside) for name, title, inside in sections if inside]
 
     def _question(self, fold: Element, number: str) -> Element:
-        label = self.edition.say(words.QUESTION, number=number)
-        here, there = f"question-{number}", f"answer-{number}"
+        label = self.edition.translate(words.QUESTION, number=number)
+        source_id, target_id = f"question-{number}", f"answer-{number}"
         scene = next(fold.iterancestors("figure"), None)
         if scene is None:
             title = tree.copied(fold.find("summary"))
-            asked = tree.make("p", "question", *tree.copied(fold.find("summary")))
-            tree.replace(fold, asked)
+            prompt = tree.make("p", "question", *tree.copied(fold.find("summary")))
+            tree.replace(fold, prompt)
         else:
-            title = tree.copied(tree.every(scene, ".scene-title")[0])
-            asked = tree.every(scene, ".scene-question")[0]
+            title = tree.copied(tree.select(scene, ".scene-title")[0])
+            prompt = tree.select(scene, ".scene-question")[0]
             fold.drop_tree()
-        wording = tree.content(asked)
-        answer = reference(there, self.edition.say(words.ANSWER))
+        wording = tree.content(prompt)
+        answer = reference(target_id, self.edition.translate(words.ANSWER))
         mark = tree.make("b", "number", number)
         tree.replace(
-            asked, tree.make("p", asked.get("class"), mark, " ", *wording, " ", answer, id=here)
+            prompt,
+            tree.make("p", prompt.get("class"), mark, " ", *wording, " ", answer, id=source_id),
         )
-        return _entry(there, here, label, title, fold)
+        return _entry(target_id, source_id, label, title, fold)
 
     def _exercise(self, exercise: Element, number: str) -> list[Element]:
-        label, heading = self.edition.say(words.EXERCISE, number=number), exercise.find("h3")
-        title, here = tree.text(heading), exercise.get("id")
+        label, heading = self.edition.translate(words.EXERCISE, number=number), exercise.find("h3")
+        title, source_id = tree.text(heading), exercise.get("id")
         tree.replace(heading, tree.make("h3", "", tree.make("span", "number", label), f" {title}"))
         links = tree.make("p", "ways")
         solutions: list[Element] = []
-        for at, fold in enumerate(tree.every(exercise, "details.hint", "details.solution"), 1):
-            caption, there = tree.text(fold.find("summary")), f"help-{number}-{at}"
-            entry = _entry(there, here, label, [title], fold)
+        for at, fold in enumerate(tree.select(exercise, "details.hint", "details.solution"), 1):
+            caption, target_id = tree.text(fold.find("summary")), f"help-{number}-{at}"
+            entry = _entry(target_id, source_id, label, [title], fold)
             (self.hints[caption] if "hint" in fold.classes else solutions).append(entry)
             short = caption.replace("：", ":").partition(":")[0]
-            tree.add(links, " · " if len(links) else "", reference(there, short))
+            tree.add(links, " · " if len(links) else "", reference(target_id, short))
             fold.drop_tree()
         exercise.append(links)
         return solutions

@@ -27,7 +27,7 @@ def render(volume: Volume, css: str, body: list[Element], flag: str, *more: str)
     # Not in /tmp: Ubuntu's Chromium is a snap, and has a /tmp of its own.
     with tempfile.TemporaryDirectory(prefix="paper-", dir=BUILD) as folder:
         page = Path(folder, "volume.html")
-        made = Path(folder, "made.png" if flag == "--screenshot" else "made.pdf")
+        output = Path(folder, "made.png" if flag == "--screenshot" else "made.pdf")
         shutil.copytree(volume.edition.static("fonts"), Path(folder, "fonts"))
         page.write_text(
             f'<!doctype html><html lang="{volume.edition.tag}"><meta charset="utf-8">'
@@ -42,11 +42,11 @@ def render(volume: Volume, css: str, body: list[Element], flag: str, *more: str)
             f"--user-data-dir={folder}/profile",
             *more,
         ]
-        done = process.run([*command, f"{flag}={made}", page.as_uri()], timeout=MAX_SECONDS)
-        if not done.ok or not made.exists():
+        done = process.run([*command, f"{flag}={output}", page.as_uri()], timeout=MAX_SECONDS)
+        if not done.ok or not output.exists():
             details = done.tail(1).strip() or "no output"
             raise Refusal(
                 f"Chromium did not print {volume.name}: {details}",
                 "check that Chromium starts and has enough memory",
             )
-        return made.read_bytes()
+        return output.read_bytes()

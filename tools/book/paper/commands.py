@@ -21,7 +21,7 @@ WRITERS = {"pdf": pdf.write, "epub": epub.write}
 
 def make(kind: str, parts: Sequence[int], language: str | None, site: Path | None) -> None:
     """Makes volumes from the pages in `site`. Without `site`, builds the book's site first."""
-    _refuse_unknown(parts)
+    _reject_unknown(parts)
     if language not in (None, edition.ENGLISH):
         language = editions.named(str(language)).folder
     site = site or _built(language)
@@ -39,22 +39,22 @@ def make(kind: str, parts: Sequence[int], language: str | None, site: Path | Non
             finally:
                 temporary.unlink(missing_ok=True)
             step.note = f"{amount}, {shelf.size(file)}"
-        shelf.offer(site.resolve())
+        shelf.write_download_list(site.resolve())
 
 
 def _built(language: str | None) -> Path:
     """Builds the site, keeping any translation that it already contains."""
     available = [one.language for one in edition.built(SITE)]
-    for asked in (*available, language or edition.ENGLISH):
-        if asked != edition.ENGLISH:
-            site_editions.ask(asked)
+    for code in (*available, language or edition.ENGLISH):
+        if code != edition.ENGLISH:
+            site_editions.select(code)
     if not build.up_to_date():
         install.ensure("read")
         build.build_site()
     return SITE
 
 
-def _refuse_unknown(parts: Sequence[int]) -> None:
+def _reject_unknown(parts: Sequence[int]) -> None:
     written = sorted({chapter.part for chapter in story.load().chapters})
     for part in parts:
         if part not in written:
@@ -65,7 +65,9 @@ def chosen(site: Path, parts: Sequence[int], language: str | None) -> list[Volum
     available = [one for one in shelf.volumes(site) if language in (None, one.edition.language)]
     within = f" in {language}" if language else ""
     if not available:
-        raise Refusal(f"{shown(site)} has no part of the book{within}", edition.mend(language))
+        raise Refusal(
+            f"{shown(site)} has no part of the book{within}", edition.build_hint(language)
+        )
     numbers = sorted({volume.part for volume in available})
     for part in parts:
         if part not in numbers:

@@ -12,7 +12,7 @@ from book.common.refusal import Refusal
 from book.paper import tree
 from book.paper.tree import Element
 from book.translation import editions
-from book.translation.voice import Voice
+from book.translation.voice import CatalogueTranslator
 from weave.pages.words import _, use_translator
 
 ENGLISH = "en"
@@ -37,19 +37,19 @@ class Edition:
 
     def page(self, name: str) -> Element:
         if not self.has(name):
-            raise Refusal(f"{shown(self.folder / name)}.html is missing", mend(self.language))
+            raise Refusal(f"{shown(self.folder / name)}.html is missing", build_hint(self.language))
         return tree.read(self.folder / f"{name}.html")
 
     def static(self, name: str) -> Path:
         """Returns the path of a static file. All languages share the styles and fonts."""
         return self.site / "_static" / name
 
-    def say(self, message: str, **values: object) -> str:
-        with use_translator(self._voice):
+    def translate(self, message: str, **values: object) -> str:
+        with use_translator(self._translator):
             return _(message, **values)
 
-    def on_front_page(self, what: str) -> str:
-        return tree.text(tree.every(self._front, what)[0])
+    def on_front_page(self, selector: str) -> str:
+        return tree.text(tree.select(self._front, selector)[0])
 
     @property
     def tag(self) -> str:
@@ -63,14 +63,14 @@ class Edition:
     @property
     def origin(self) -> str:
         """The translator's credit: the text of the front page's edition note, without its link."""
-        return "".join(note.text for note in tree.every(self._front, "p.edition-note")).strip()
+        return "".join(note.text for note in tree.select(self._front, "p.edition-note")).strip()
 
     def part(self, number: int) -> tuple[str, str, str]:
         """Returns a part's label (such as "Part II"), title and one-line summary."""
-        section = tree.every(self._front, "section.plan-room")[number - 1]
-        label = tree.text(tree.every(section, ".part-number")[0])
+        section = tree.select(self._front, "section.plan-room")[number - 1]
+        label = tree.text(tree.select(section, ".part-number")[0])
         title = tree.text(section.find("h3")).removeprefix(label).strip()
-        return label, title, tree.text(tree.every(section, ".part-promise")[0])
+        return label, title, tree.text(tree.select(section, ".part-promise")[0])
 
     @cached_property
     def colours(self) -> dict[str, str]:
@@ -83,13 +83,13 @@ class Edition:
         return self.page("index")
 
     @cached_property
-    def _voice(self) -> Voice | None:
-        return Voice(self.translation) if self.translation else None
+    def _translator(self) -> CatalogueTranslator | None:
+        return CatalogueTranslator(self.translation) if self.translation else None
 
 
-def mend(language: str | None) -> str:
-    asked = f" --language {language}" if language not in (None, ENGLISH) else ""
-    return f"./book read --no-serve{asked} builds the pages"
+def build_hint(language: str | None) -> str:
+    option = f" --language {language}" if language not in (None, ENGLISH) else ""
+    return f"./book read --no-serve{option} builds the pages"
 
 
 def built(site: Path) -> list[Edition]:

@@ -50,7 +50,10 @@ def write(volume: Volume, file: Path) -> str:
     texts = {
         "cover.xhtml": (volume.title, tree.as_xml(tree.make("div", "", cover))),
         "imprint.xhtml": (volume.title, tree.as_xml(front.imprint(volume))),
-        "contents.xhtml": (edition.say(words.CONTENTS), _contents(edition, pieces, documents)),
+        "contents.xhtml": (
+            edition.translate(words.CONTENTS),
+            _contents(edition, pieces, documents),
+        ),
         **{_file(piece): (piece.heading.label, tree.as_xml(piece.body)) for piece in pieces},
     }
     files |= {name: _document(edition, *text) for name, text in texts.items()}
@@ -71,13 +74,13 @@ def identifier(volume: Volume) -> str:
 
 
 def _file(piece: Piece) -> str:
-    return f"{piece.heading.place}.xhtml"
+    return f"{piece.heading.anchor}.xhtml"
 
 
 def _take_pictures(edition: Edition, piece: Piece, files: Files) -> None:
     """Moves SVGs to separate files, which e-readers can zoom and do not restyle."""
-    for at, svg in enumerate(tree.every(piece.body, "svg"), 1):
-        name = f"pictures/{piece.heading.place}-{at}.svg"
+    for at, svg in enumerate(tree.select(piece.body, "svg"), 1):
+        name = f"pictures/{piece.heading.anchor}-{at}.svg"
         description = " ".join(tree.text(words) for words in svg.xpath("title | desc"))
         tree.replace(svg, tree.make("img", src=name, alt=description))
         svg.set("xmlns", "http://www.w3.org/2000/svg")
@@ -110,7 +113,7 @@ def _link(pieces: Sequence[Piece]) -> dict[str, str]:
     for piece in pieces:
         for link in piece.body.xpath(".//a[starts-with(@href, '#')]"):
             link.set("href", documents[link.get("href")[1:]] + link.get("href"))
-        for number in tree.every(piece.body, "span.on"):
+        for number in tree.select(piece.body, "span.on"):
             number.drop_tree()
         for empty in piece.body.xpath(".//span[not(node())] | .//p[not(node())]"):
             empty.text = ""  # an e-reader that parses this as HTML would never close <span/>
@@ -128,13 +131,13 @@ def _document(edition: Edition, title: str, body: str) -> str:
 def _contents(edition: Edition, pieces: Sequence[Piece], documents: dict[str, str]) -> str:
     def listed(headings: Sequence[Heading]) -> str:
         items = "".join(
-            f'<li><a href="{documents[one.place]}#{one.place}">{escape(one.label)}</a>'
+            f'<li><a href="{documents[one.anchor]}#{one.anchor}">{escape(one.label)}</a>'
             f"{listed(one.below)}</li>\n"
             for one in headings
         )
         return f"<ol>{items}</ol>" if items else ""
 
-    title, first = escape(edition.say(words.CONTENTS)), pieces[0]
+    title, first = escape(edition.translate(words.CONTENTS)), pieces[0]
     return f"""<nav epub:type="toc" role="doc-toc" class="contents"><h1>{title}</h1>
 {listed([piece.heading for piece in pieces])}</nav>
 <nav epub:type="landmarks" hidden="hidden"><ol>

@@ -21,7 +21,7 @@ def cover(volume: Volume) -> Element:
         "div",
         "cover",
         tree.make("p", "book-title", edition.title),
-        tree.make("p", "subtitle", edition.say(words.SUBTITLE)),
+        tree.make("p", "subtitle", edition.translate(words.SUBTITLE)),
         tree.make("div", "logs", *logs, **{"aria-hidden": "true"}),
         tree.make("p", "part", label),
         tree.make("p", "part-title", title),
@@ -38,10 +38,10 @@ def _log(length: int, committed: int) -> Element:
 
 
 def imprint(volume: Volume) -> Element:
-    say = volume.edition.say
+    translate = volume.edition.translate
     paragraphs = [
-        say(words.MADE, date=datetime.now(UTC).date()) + " " + say(words.ONLINE),
-        say(words.MARKS),
+        translate(words.BUILD_DATE, date=datetime.now(UTC).date()) + " " + translate(words.ONLINE),
+        translate(words.DIFF_MARKS),
         volume.edition.origin,
         volume.edition.on_front_page("div.copyright"),
     ]

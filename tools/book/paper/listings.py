@@ -15,10 +15,10 @@ COLUMNS = 100  # the width of the book's code; wider output gets a smaller font 
 
 
 def rewrite(page: Element, coloured: Container[str]) -> None:
-    for excerpt in tree.every(page, "figure.excerpt"):
-        lines = [_numbered(line, coloured) for line in tree.every(excerpt, ".x-line")]
+    for excerpt in tree.select(page, "figure.excerpt"):
+        lines = [_numbered(line, coloured) for line in tree.select(excerpt, ".x-line")]
         tree.replace(excerpt.find("section"), tree.make("div", "listing numbered", *lines))
-    for block in tree.every(page, "pre"):
+    for block in tree.select(page, "pre"):
         rows = _rows(_runs(block, coloured))
         wide = any(sum(len(text) for _, text in row) > COLUMNS for row in rows)
         lines = [_line("line", row) for row in rows]

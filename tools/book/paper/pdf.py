@@ -15,7 +15,9 @@ from book.paper import chromium, front, sheets, tree, words
 from book.paper.tree import Element
 from book.paper.volume import Heading, Piece, Volume
 
-PRINTS = 3  # passes after the draft; space is reserved for the numbers, so one is usually enough
+MAX_PASSES = (
+    3  # passes after the draft; space is reserved for the numbers, so one is usually enough
+)
 CONTENTS = "contents"
 TALL = 740  # pixels; a taller picture leaves too little of its page for text
 # Listings (lines) and tables (rows) up to this size stay on one page.
@@ -37,14 +39,14 @@ def write(volume: Volume, file: Path) -> str:
     css = sheets.sheet(volume.edition, "volume", "cover", "pdf", printed=True)
     css += _footers(volume, pieces)
     pages: dict[str, int] = {}
-    for _ in range(1 + PRINTS):
+    for _ in range(1 + MAX_PASSES):
         _write_numbers(volume, body, pages)
-        draft = [] if pages else ["--disable-pdf-tagging"]
-        made = chromium.render(
-            volume, css, body, "--print-to-pdf", "--no-pdf-header-footer", *draft
+        flags = [] if pages else ["--disable-pdf-tagging"]
+        output = chromium.render(
+            volume, css, body, "--print-to-pdf", "--no-pdf-header-footer", *flags
         )
-        with pikepdf.open(io.BytesIO(made)) as document:
-            written, pages = pages, places(document)
+        with pikepdf.open(io.BytesIO(output)) as document:
+            written, pages = pages, target_pages(document)
             if pages == written:
                 _save_with_bookmarks(document, volume, [piece.heading for piece in pieces], file)
                 return f"{len(document.pages)} pages"
@@ -56,13 +58,13 @@ def write(volume: Volume, file: Path) -> str:
 
 def _keep_together(piece: Element) -> None:
     """Adds classes that control page breaks, for conditions that CSS selectors cannot express."""
-    for listing in tree.every(piece, "div.listing"):
+    for listing in tree.select(piece, "div.listing"):
         if len(listing) <= SHORT_LISTING:
             listing.classes.add("whole")
-    for table in tree.every(piece, "table"):
-        if len(tree.every(table, "tr")) <= SHORT_TABLE:
+    for table in tree.select(piece, "table"):
+        if len(tree.select(table, "tr")) <= SHORT_TABLE:
             table.classes.add("whole")
-    for paragraph in tree.every(piece, "p"):
+    for paragraph in tree.select(piece, "p"):
         if tree.text(paragraph).endswith((":", "：")):
             paragraph.classes.add("announces")
     for scene in piece.xpath(f".//figure[div/svg/@height > {TALL}]"):
@@ -76,18 +78,20 @@ def _print_urls(piece: Element) -> None:
     """Prints the URLs of each reference, because links do not work on paper."""
     for item in piece.xpath(".//section[h2[contains(@id, '--references')]]//li"):
         addresses = dict.fromkeys(item.xpath(".//a[starts-with(@href, 'https://')]/@href"))
-        spelt = [tree.make("a", "", one.removeprefix("https://"), href=one) for one in addresses]
-        if spelt:
-            item.append(tree.make("p", "addresses", *spelt))
+        links = [tree.make("a", "", one.removeprefix("https://"), href=one) for one in addresses]
+        if links:
+            item.append(tree.make("p", "addresses", *links))
 
 
 def _contents(volume: Volume, pieces: Sequence[Piece]) -> Element:
     def line(heading: Heading, level: int) -> Element:
         number = [tree.make("span", "number", heading.number)] if level == 1 else []
         title, page = tree.make("span", "what", heading.title), tree.make("span", "at")
-        return tree.make("a", f"level-{level}", *number, title, page, href=f"#{heading.place}")
+        return tree.make("a", f"level-{level}", *number, title, page, href=f"#{heading.anchor}")
 
-    contents = tree.make("nav", CONTENTS, tree.make("h1", "", volume.edition.say(words.CONTENTS)))
+    contents = tree.make(
+        "nav", CONTENTS, tree.make("h1", "", volume.edition.translate(words.CONTENTS))
+    )
     for piece in pieces:
         below = [
             line(heading, 2 if heading is section else 3)
@@ -108,7 +112,7 @@ def _footers(volume: Volume, pieces: Sequence[Piece]) -> str:
         content = f"{number} {gap} {wording}" if corner == "left" else f"{wording} {gap} {number}"
         return f"@page {page}:{corner} {{ @bottom-{corner} {{ content: {content}; }} }}\n"
 
-    named = {CONTENTS: volume.edition.say(words.CONTENTS)}
+    named = {CONTENTS: volume.edition.translate(words.CONTENTS)}
     for at, piece in enumerate(pieces):
         piece.body.set("style", f"page: piece-{at}")
         named[f"piece-{at}"] = piece.heading.label
@@ -120,13 +124,13 @@ def _footers(volume: Volume, pieces: Sequence[Piece]) -> str:
 
 def _write_numbers(volume: Volume, body: list[Element], pages: dict[str, int]) -> None:
     for element in body:
-        for blank in tree.every(element, "span.on", "span.at"):
+        for blank in tree.select(element, "span.on", "span.at"):
             number = pages.get(blank.getparent().get("href")[1:], 100)
-            wording = volume.edition.say(words.PAGE, number=number)
+            wording = volume.edition.translate(words.PAGE, number=number)
             blank.text = wording if "on" in blank.classes else str(number)
 
 
-def places(document: Any) -> dict[str, int]:
+def target_pages(document: Any) -> dict[str, int]:
     """Returns the page number of each link target."""
     numbers = {page.obj.objgen: number for number, page in enumerate(document.pages, 1)}
     return {unquote(name[1:]): numbers[to[0].objgen] for name, to in document.Root.Dests.items()}
@@ -140,13 +144,13 @@ def _save_with_bookmarks(
     targets = {unquote(name[1:]): to for name, to in document.Root.Dests.items()}
 
     def bookmark(heading: Heading) -> Any:
-        item = pikepdf.OutlineItem(heading.label, pikepdf.Array(list(targets[heading.place])))
+        item = pikepdf.OutlineItem(heading.label, pikepdf.Array(list(targets[heading.anchor])))
         item.children.extend(map(bookmark, heading.below))
         item.is_closed = True
         return item
 
     with document.open_outline() as outline:
-        outline.root.append(pikepdf.OutlineItem(volume.edition.say(words.CONTENTS), 2))
+        outline.root.append(pikepdf.OutlineItem(volume.edition.translate(words.CONTENTS), 2))
         outline.root.extend(map(bookmark, headings))
     document.Root.PageMode = pikepdf.Name.UseOutlines
     document.docinfo["/Creator"] = "./book pdf"

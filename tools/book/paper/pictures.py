@@ -26,17 +26,17 @@ class Painter:
         self.rules = _rules(edition.static("picture.css").read_text("utf-8"))
 
     def rewrite(self, page: Element) -> None:
-        for view in tree.every(page, *VIEWS):
+        for view in tree.select(page, *VIEWS):
             layouts = view.findall("svg")  # the wide one first
             shown = layouts[0] if self.printed else max(layouts, key=_size_in_a_reader)
             tree.replace(view, tree.make("div", "drawing", shown))
-        for svg in tree.every(page, "svg"):
+        for svg in tree.select(page, "svg"):
             self._paint(svg)
 
     def _paint(self, svg: Element) -> None:
         import cssselect2
 
-        for moving in tree.every(svg, ".hit", ".token"):
+        for moving in tree.select(svg, ".hit", ".token"):
             moving.drop_tree()
         known = self.values | dict(re.findall(r"--([\w-]+):([^;]+)", svg.get("style", "")))
         for shape in cssselect2.ElementWrapper.from_xml_root(svg).iter_subtree():

@@ -34,7 +34,7 @@ def volumes(site: Path) -> list[Volume]:
 
 def _opening(language: edition.Edition) -> list[str]:
     """The introduction comes first, so that the page of step N has the position N."""
-    names = ["docs/what-raft-is-for", *map(steps.page_of, steps.all_of())]
+    names = ["docs/what-raft-is-for", *map(steps.page_of, steps.all_steps())]
     return names if all(map(language.has, names)) else []
 
 
@@ -42,7 +42,7 @@ def size(file: Path) -> str:
     return f"{file.stat().st_size / 1e6:.1f} MB"
 
 
-def offer(site: Path) -> None:
+def write_download_list(site: Path) -> None:
     existing = [one for one in volumes(site) if any(one.file(kind).exists() for kind in FORMATS)]
     for language in edition.built(site):
         if existing and language.has(PAGE):

@@ -21,9 +21,9 @@ def read(path: Path) -> Element:
 def make(tag: str, classes: str = "", *inside: Element | str, **attributes: str) -> Element:
     from lxml import html
 
-    made = html.Element(tag, attributes | ({"class": classes} if classes else {}))
-    add(made, *inside)
-    return made
+    element = html.Element(tag, attributes | ({"class": classes} if classes else {}))
+    add(element, *inside)
+    return element
 
 
 def add(parent: Element, *inside: Element | str) -> None:
@@ -54,15 +54,15 @@ def replace(old: Element, *new: Element) -> None:
     old.drop_tree()
 
 
-def every(root: Element, *wanted: str) -> list[Element]:
+def select(root: Element, *wanted: str) -> list[Element]:
     """Returns the descendants that match any of the selectors `tag`, `tag.class` or `.class`."""
-    asked = [one.partition(".")[::2] for one in wanted]
+    selectors = [one.partition(".")[::2] for one in wanted]
     return [
         element
-        for element in root.iterdescendants(*{tag or "*" for tag, _ in asked})
+        for element in root.iterdescendants(*{tag or "*" for tag, _ in selectors})
         if any(
             tag in ("", element.tag) and (not name or name in element.get("class", "").split())
-            for tag, name in asked
+            for tag, name in selectors
         )
     ]
 

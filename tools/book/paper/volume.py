@@ -14,7 +14,7 @@ from weave.story import Chapter
 
 @dataclass(frozen=True)
 class Heading:
-    place: str
+    anchor: str
     title: str
     below: tuple[Heading, ...] = ()
     number: str = ""  # of a chapter
@@ -63,7 +63,7 @@ class Volume:
         """Builds the volume's pieces. Each call returns fresh copies, which the caller may
         modify."""
         painter, coloured = pictures.Painter(self.edition, printed), sheets.tokens(self.edition)
-        back = answers.Back(self.edition)
+        back = answers.BackMatter(self.edition)
 
         def read(name: str) -> Element:
             page = pages.text_of(self.edition, name)
@@ -76,26 +76,26 @@ class Volume:
         for at, name in enumerate(self.opening):
             page = read(name)
             back.take(page, f"E{at}", tree.text(page.find("h1")))
-            pieces.append(_piece(page, pages.place(name), "chapter"))
+            pieces.append(_piece(page, pages.anchor_id(name), "chapter"))
         if self.edition.has(name := f"docs/parts/part-{self.part}"):
-            pieces.append(_piece(read(name), pages.place(name), "chapter"))
+            pieces.append(_piece(read(name), pages.anchor_id(name), "chapter"))
         for chapter in self.chapters:
             name = f"chapters/{chapter.slug}"
             page = read(name)
             back.take(page, chapter.number, f"{chapter.number} · {tree.text(page.find('h1'))}")
-            pieces.append(_piece(page, pages.place(name), "chapter", str(chapter.number)))
+            pieces.append(_piece(page, pages.anchor_id(name), "chapter", str(chapter.number)))
         pieces += [_piece(page, f"{page.get('id')}-all", "back") for page in back.pieces()]
-        pieces.append(_piece(read(pages.GLOSSARY), pages.place(pages.GLOSSARY), "back terms"))
+        pieces.append(_piece(read(pages.GLOSSARY), pages.anchor_id(pages.GLOSSARY), "back terms"))
         _link(pieces)
         return pieces
 
 
-def _piece(page: Element, place: str, classes: str, number: str = "") -> Piece:
+def _piece(page: Element, anchor: str, classes: str, number: str = "") -> Piece:
     pages.unfold(page)
     pages.plain(page)
     below = () if "terms" in classes else tuple(_headings(page))
-    heading = Heading(place, tree.text(page.find("h1")), below, number)
-    return Piece(heading, tree.make("div", f"piece {classes}", page, id=place))
+    heading = Heading(anchor, tree.text(page.find("h1")), below, number)
+    return Piece(heading, tree.make("div", f"piece {classes}", page, id=anchor))
 
 
 def _headings(section: Element) -> Iterator[Heading]:

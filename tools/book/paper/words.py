@@ -1,4 +1,4 @@
-"""The strings of a volume that do not come from a page. `Edition.say` translates them."""
+"""The strings of a volume that do not come from a page. `Edition.translate` translates them."""
 
 from __future__ import annotations
 
@@ -12,12 +12,12 @@ QUESTION = N_("Question {number}")
 EXERCISE = N_("Exercise {number}")
 PAGE = N_("page {number}")
 SUBTITLE = N_("etcd’s consensus engine, rebuilt and explained in C++")
-MADE = N_("Made from the book’s pages on {date}.")
+BUILD_DATE = N_("Made from the book’s pages on {date}.")
 ONLINE = N_(
     "In the online edition, the diagrams are interactive and exercises are checked. It also has "
     "the other parts, the API reference and the complete source code."
 )
-MARKS = N_(
+DIFF_MARKS = N_(
     "In code listings, a plus marks a line that the chapter adds, and a minus marks a line that "
     "it removes. Long lines wrap with an indent."
 )

@@ -43,10 +43,10 @@ class Result:
 def mark(directory: Path, stage: str, first: str, seeds: str, out: Path | None) -> None:
     if not stage:
         raise Refusal("--submissions requires --stage", "add it, such as --stage ELECTION")
-    assignment = milestone.of(milestone.named(stage), first, seeds)
+    assignment = milestone.for_stage(milestone.named(stage), first, seeds)
     found = submissions.find(directory)
     to_review = Review()
-    to_review.add(*review.of_submissions(directory, found))
+    to_review.add(*review.submission_concerns(directory, found))
     source = directory.resolve()
     out = out or source.with_name(f"{source.name}-grades")
     if out.resolve().is_relative_to(source):
@@ -66,16 +66,16 @@ def mark(directory: Path, stage: str, first: str, seeds: str, out: Path | None) 
         name = submission.name
         with terminal.Step(f"Grading {name}, {number} of {len(found)}") as step:
             result = _result(submission, assignment, reports, box, step, to_review)
-            remark = to_review.remark(name)
-            step.note = "withheld" if remark else f"{result.row[2]} of {POINTS}"
+            reason = to_review.withholding_reason(name)
+            step.note = "withheld" if reason else f"{result.row[2]} of {POINTS}"
         file, other = reports / f"{name}.txt", reports / review.WITHHELD / f"{name}.txt"
-        if remark:
+        if reason:
             file, other = other, file
         write_if_changed(file, result.text)
         other.unlink(missing_ok=True)
         provisional[name] = float(result.row[2])
-        rows.append([name, *(["", "", "", str(POINTS), "", "", remark] if remark else result.row)])
-    write_if_changed(table, spreadsheets.written(rows))
+        rows.append([name, *(["", "", "", str(POINTS), "", "", reason] if reason else result.row)])
+    write_if_changed(table, spreadsheets.to_csv(rows))
     terminal.line(
         f"The grades are in {shown(table)}, and each student's feedback is in {shown(reports)}."
     )
@@ -119,7 +119,7 @@ def _tree(submission: Submission, assignment: Milestone, to_review: Review) -> h
 
     versions: dict[str, handed_in.Tree | InvalidSubmission] = {}
     with copies.opened(submission) as work:
-        for problem in work.unopened():
+        for problem in work.unopened_archives():
             add_concern(problem, copies.UNPACK)
         for label, folder in work.folders:
             if handed_in.is_tree(folder):

@@ -18,7 +18,7 @@ from book.cpp import cmake, headers
 from book.exercises import workspace
 from book.exercises.build_tree import SOURCE, replaced, sync_files
 from book.grading.invalid_submission import InvalidSubmission
-from book.grading.sandbox import Limits, Place, Sandbox
+from book.grading.sandbox import Limits, Mount, Sandbox
 from book.own import layout, stubbing
 from book.project import faults, running
 from book.project.handed_in import Tree
@@ -28,7 +28,7 @@ from weave.files import write_if_changed
 from weave.lint.rooms import room_of
 
 BUILD_DIR = BUILD / "project"
-COMPILING = Limits(processes=running.TASKS, seconds=180)  # for each compiler process
+COMPILE_LIMITS = Limits(processes=running.TASKS, seconds=180)  # for each compiler process
 # At its usual path, CMake would include this header in every source, and no object could come from
 # ccache.
 STUB_HEADER = "code/holes/yours.hpp"
@@ -42,14 +42,14 @@ class Build:
 
     def __init__(self, milestone: Milestone, student_tree: Tree, tree: Path, box: Sandbox) -> None:
         self.milestone, self.student_tree, self.tree, self.box = milestone, student_tree, tree, box
-        self.where, self.reference = tree / "b", tree / "book"
+        self.build_dir, self.reference = tree / "b", tree / "book"
         self.book = workspace.tree(milestone.stage.name)
         self.tests = milestone.tests()
         self.test_programs = sorted({f"{room_of(path)}_test" for path in self.tests})
-        self.fault_programs = sorted({fault.program for fault in faults.of(milestone.stage)})
+        self.fault_programs = sorted({fault.program for fault in faults.for_stage(milestone.stage)})
 
     def make(self, progress: cmake.Tell | None = None) -> None:
-        """Builds the student's programs in `where`, and the book's programs in `reference`."""
+        """Builds the student's programs in `build_dir`, and the book's programs in `reference`."""
         # A source that the student deleted becomes empty, so that the book's version is not graded
         # in its place.
         files = dict.fromkeys(self.student_tree.missing(), "") | self.student_tree.files
@@ -81,7 +81,8 @@ class Build:
         modified = {
             path.removeprefix("code/")
             for path, text in files.items()
-            if path.endswith(".cpp") and not layout.same(text, self.book.get(path, ""))
+            if path.endswith(".cpp")
+            and not layout.equal_ignoring_whitespace(text, self.book.get(path, ""))
         }
         stage_exclusions = filter(None, replaced(self.milestone.stage.name).split(";"))
         return ";".join(sorted({*modified, *stage_exclusions}))
@@ -98,13 +99,15 @@ class Build:
         )
         done = cmake.configure(
             self.tree,
-            self.where,
+            self.build_dir,
             alone=separate,
             exercise=str(self.tree / SOURCE),
             only_tests=self.tests,
         )
         if done.ok:
-            done = cmake.build(self.where, [*self.test_programs, *self.fault_programs], progress)
+            done = cmake.build(
+                self.build_dir, [*self.test_programs, *self.fault_programs], progress
+            )
         if not done.ok:
             reason = _first_error(done.output) or " ".join(done.tail(2).split())
             stage = self.milestone.stage
@@ -114,7 +117,7 @@ class Build:
             )
         self.reference.mkdir()
         for program in (*self.test_programs, *self.fault_programs):
-            shutil.copy2(self.where / program, self.reference / program)
+            shutil.copy2(self.build_dir / program, self.reference / program)
 
     def _compile(self, progress: cmake.Tell | None) -> None:
         def on_output(text: str) -> None:
@@ -123,11 +126,13 @@ class Build:
 
         if self.box.user is not None:
             process.run(["chmod", "-R", "a+rX", self.tree])
-            process.run(["chown", "-R", f"{self.box.user}:{self.box.user}", self.where])
-        mounts = [Place(self.tree, self.tree), Place(self.where, self.where, writable=True)]
-        mounts += [Place(headers.PLACE, headers.PLACE)] if headers.PLACE.is_dir() else []
-        prefix = self.box.command(mounts, self.where, running.limits(self.box, COMPILING))
-        ninja = ["ninja", "-C", str(self.where), "-j", str(cmake.JOBS)]
+            process.run(["chown", "-R", f"{self.box.user}:{self.box.user}", self.build_dir])
+        mounts = [Mount(self.tree, self.tree), Mount(self.build_dir, self.build_dir, writable=True)]
+        mounts += (
+            [Mount(headers.CACHE_DIR, headers.CACHE_DIR)] if headers.CACHE_DIR.is_dir() else []
+        )
+        prefix = self.box.command(mounts, self.build_dir, running.limits(self.box, COMPILE_LIMITS))
+        ninja = ["ninja", "-C", str(self.build_dir), "-j", str(cmake.JOBS)]
         done = process.run(
             [*prefix, "CCACHE_DISABLE=1", *ninja, *self.test_programs, *self.fault_programs],
             timeout=cmake.PATIENCE,

@@ -16,38 +16,38 @@ from weave.digests import digest
 LAST_LINES = 200  # how much of a seed's output is shown
 
 
-def mark(place: Path | None, stage: str, first: str, seeds: str) -> bool:
+def mark(path: Path | None, stage: str, first: str, seeds: str) -> bool:
     """Prints the tree's mark, and returns whether it has full marks."""
-    place, student_tree = _tree(place, stage)
-    assignment = milestone.of(student_tree.stage, first, seeds)
+    path, student_tree = _tree(path, stage)
+    assignment = milestone.for_stage(student_tree.stage, first, seeds)
     box = found_sandbox()
     with (
-        terminal.Step(f"Grading {student_tree.stage} in {shown(place)}") as step,
-        marking.grader(assignment, student_tree, _build_folder(place), box, step) as grader,
+        terminal.Step(f"Grading {student_tree.stage} in {shown(path)}") as step,
+        marking.grader(assignment, student_tree, _build_folder(path), box, step) as grader,
     ):
         grade = grader.grade()
         step.ok = grade.points == marking.POINTS
     terminal.line()
-    for text in report.lines(assignment, grade, typed(place)):
+    for text in report.lines(assignment, grade, typed(path)):
         terminal.line(text, {"✓": "green", "✗": "red"}.get(text[:1]))
     return step.ok
 
 
-def replay(place: Path | None, stage: str, first: str, seed: int) -> bool:
+def replay(path: Path | None, stage: str, first: str, seed: int) -> bool:
     """Runs the seed with every kind of fault, and returns whether all runs pass."""
-    place, student_tree = _tree(place, stage)
+    path, student_tree = _tree(path, stage)
     assignment, kinds = (
-        milestone.of(student_tree.stage, first, f"{seed}..{seed}"),
-        faults.of(student_tree.stage),
+        milestone.for_stage(student_tree.stage, first, f"{seed}..{seed}"),
+        faults.for_stage(student_tree.stage),
     )
     if not kinds:
         raise Refusal(f"{student_tree.stage} has no fault injection tests", "omit --seed")
     box = found_sandbox()
     with (
-        terminal.Step(f"Replaying seed {seed} on {shown(place)}") as step,
-        marking.grader(assignment, student_tree, _build_folder(place), box, step) as grader,
+        terminal.Step(f"Replaying seed {seed} on {shown(path)}") as step,
+        marking.grader(assignment, student_tree, _build_folder(path), box, step) as grader,
     ):
-        results = {kind.name: kind.play(grader.student, seed) for kind in kinds}
+        results = {kind.name: kind.run_seed(grader.student, seed) for kind in kinds}
         step.ok = not any(result.reason for result in results.values())
     terminal.line()
     for name, result in results.items():
@@ -68,10 +68,10 @@ def _print_result(name: str, result: RunResult) -> None:
         terminal.line(f"    {text}")
 
 
-def _tree(place: Path | None, stage: str) -> tuple[Path, handed_in.Tree]:
+def _tree(path: Path | None, stage: str) -> tuple[Path, handed_in.Tree]:
     wanted = milestone.named(stage) if stage else None
-    place = place or folder.find(None).place
-    return place, handed_in.read(place, wanted)
+    path = path or folder.find(None).path
+    return path, handed_in.read(path, wanted)
 
 
 def found_sandbox() -> sandbox.Sandbox:
@@ -81,7 +81,7 @@ def found_sandbox() -> sandbox.Sandbox:
     return box
 
 
-def _build_folder(place: Path) -> Path:
+def _build_folder(path: Path) -> Path:
     """Returns the tree's build folder, which is kept so that the next grading compiles only what
     has changed."""
-    return building.BUILD_DIR / digest(str(place.resolve()))[:10]
+    return building.BUILD_DIR / digest(str(path.resolve()))[:10]

@@ -18,26 +18,26 @@ from weave.files import write_if_changed
 MAX_JOBS = 2  # the sandbox's limit on processes allows for two clusters
 
 
-def mark(name: str, place: Path, seeds: str, out: Path) -> bool:
+def mark(name: str, path: Path, seeds: str, out: Path) -> bool:
     """Prints the mark, and returns whether all tests pass."""
     milestone = milestones.find(name)
     chosen = milestones.seeds(seeds) if seeds else milestones.SEEDS
-    if not place.is_dir() and not (submissions.is_zip(place) and place.is_file()):
-        raise Refusal(f"{shown(place)} is not a folder or a .zip file", "name your Raft's folder")
+    if not path.is_dir() and not (submissions.is_zip(path) and path.is_file()):
+        raise Refusal(f"{shown(path)} is not a folder or a .zip file", "name your Raft's folder")
     install.ensure("project")
     box, jobs = found_sandbox(), min(os.cpu_count() or 1, MAX_JOBS)
     with (
-        copies.opened(Submission(place.name, place)) as work,
+        copies.opened(Submission(path.name, path)) as work,
         terminal.Step(f"Grading {milestone.name} with seeds {chosen[0]}..{chosen[-1]}") as step,
     ):
         step.at(0, None, "building raftcheck")
         node_marks.raftcheck()
         grade = node_marks.mark(work, milestone, chosen, box, jobs, lambda it: step.at(0, None, it))
         if grade is None:
-            problem = next(iter(work.unopened()), f"{node_marks.MISSING} in {shown(place)}")
+            problem = next(iter(work.unopened_archives()), f"{node_marks.MISSING} in {shown(path)}")
             raise Refusal(problem, "./book raftcheck --new python my-raft writes a starter")
         step.ok = grade.passed
-    for line in grade.text.replace(" my-raft --seeds", f" {typed(place)} --seeds").splitlines():
+    for line in grade.text.replace(" my-raft --seeds", f" {typed(path)} --seeds").splitlines():
         terminal.line(line, {"✓": "green", "✗": "red"}.get(line[:1]))
     if grade.page:
         write_if_changed(out / "failure.html", grade.page)

@@ -27,7 +27,7 @@ class Fault:
     name: str
     program: str
 
-    def play(self, runner: Runner, seed: int) -> RunResult:
+    def run_seed(self, runner: Runner, seed: int) -> RunResult:
         """Runs one seed in its own process, so that a node's global variables cannot affect the
         next seed, and a replay is deterministic."""
         if self.program == FAULT_TEST_TARGET:
@@ -35,7 +35,7 @@ class Fault:
         return runner.run(SIMULATOR, [str(seed), str(seed)], PASSED, VIOLATION)
 
 
-def of(stage: Stage) -> list[Fault]:
+def for_stage(stage: Stage) -> list[Fault]:
     """Returns the stage's kinds of tests. There are none before the stage that adds elections."""
     tree = workspace.tree(stage.name)
     if "code/sim/simulate_main.cpp" in tree:

@@ -44,26 +44,26 @@ def is_student_source(path: str) -> bool:
     return stubbing.is_to_write(path) and path not in (stubbing.STUB_HEADER, RANDOM_HEADER)
 
 
-def read(place: Path, stage: Stage | None) -> Tree:
-    """Reads the tree in the folder or zip file `place`. If `stage` is None, the tree's state file
+def read(path: Path, stage: Stage | None) -> Tree:
+    """Reads the tree in the folder or zip file `path`. If `stage` is None, the tree's state file
     must name the stage."""
     try:
-        if place.suffix.lower() != ".zip" or not place.is_file():
-            return read_tree(_root(place, shown(place)), stage)
+        if path.suffix.lower() != ".zip" or not path.is_file():
+            return read_tree(_root(path, shown(path)), stage)
         with tempfile.TemporaryDirectory(prefix="book-") as scratch:
-            submissions.unpack(place, Path(scratch))
-            return read_tree(_root(Path(scratch), shown(place)), stage)
+            submissions.unpack(path, Path(scratch))
+            return read_tree(_root(Path(scratch), shown(path)), stage)
     except OSError as error:
-        reason = f"{shown(error.filename or place)} can't be read: {error.strerror}"
+        reason = f"{shown(error.filename or path)} can't be read: {error.strerror}"
         raise InvalidSubmission(reason, "check its permissions") from None
 
 
-def _root(place: Path, name: str) -> Path:
-    for level in submissions.levels(place):
+def _root(path: Path, name: str) -> Path:
+    for level in submissions.levels(path):
         found = [each for each in level if is_tree(each)]
         found = [each for each in found if (each / folder.STATE).is_file()] or found
         if len(found) > 1:
-            both = " and ".join(str(each.relative_to(place)) for each in found[:2])
+            both = " and ".join(str(each.relative_to(path)) for each in found[:2])
             raise InvalidSubmission(
                 f"{name} contains more than one source tree: {both}", "submit only one"
             )
@@ -75,10 +75,10 @@ def _root(place: Path, name: str) -> Path:
     )
 
 
-def is_tree(place: Path) -> bool:
-    """Returns whether `place` is a student's tree. A clone of the book is not, although its
+def is_tree(path: Path) -> bool:
+    """Returns whether `path` is a student's tree. A clone of the book is not, although its
     practice/ may contain one."""
-    return (place / "code" / "base").is_dir() and not (place / STORY).exists()
+    return (path / "code" / "base").is_dir() and not (path / STORY).exists()
 
 
 def read_tree(root: Path, stage: Stage | None) -> Tree:
@@ -139,24 +139,25 @@ def _state(root: Path) -> folder.Folder:
         return folder.read(root)
     except Refusal as refusal:
         raise InvalidSubmission(
-            refusal.message.replace(f"{shown(root)}/", ""), refusal.mend
+            refusal.message.replace(f"{shown(root)}/", ""), refusal.remedy
         ) from None
 
 
-def _text(place: Path, path: str) -> str:
+def _text(directory: Path, path: str) -> str:
     if not NAME.fullmatch(path):
         raise InvalidSubmission(
             f"{path!r} is not a valid name for a source file",
             "use letters, digits and _, or delete it",
         )
-    if place.stat().st_size > submissions.LARGEST:
+    if directory.stat().st_size > submissions.MAX_FILE_BYTES:
         raise InvalidSubmission(
-            f"{path} is larger than {submissions.LARGEST // 1000} kB", "submit only text files"
+            f"{path} is larger than {submissions.MAX_FILE_BYTES // 1000} kB",
+            "submit only text files",
         )
     try:
-        text = saved.text(place.read_bytes(), path)
+        text = saved.text(directory.read_bytes(), path)
     except Refusal as refusal:
-        raise InvalidSubmission(refusal.message, refusal.mend) from None
+        raise InvalidSubmission(refusal.message, refusal.remedy) from None
     for number, line in enumerate(text.splitlines(), 1):
         if line.startswith(folder.CONFLICT):
             remedy = "merge the two versions and remove the three conflict markers"

@@ -87,13 +87,15 @@ class Grader:
 
     def __init__(self, build: Build, step: terminal.Step) -> None:
         self.build, self.step, self.mark = build, step, Mark()
-        self.student = Runner(build.box, build.tree, build.where, running.SECONDS)
+        self.student = Runner(build.box, build.tree, build.build_dir, running.SECONDS)
         self.reference = replace(self.student, programs=build.reference)
 
     def grade(self) -> Mark:
         self._tests()
         milestone = self.build.milestone
-        self.mark.faults = [self._seeds(one, milestone.seeds) for one in faults.of(milestone.stage)]
+        self.mark.faults = [
+            self._seeds(one, milestone.seeds) for one in faults.for_stage(milestone.stage)
+        ]
         return self.mark
 
     def _tests(self) -> None:
@@ -119,9 +121,9 @@ class Grader:
         passed, excluded = 0, []
         for seed in seeds:
             self.step.at(seed - seeds.start, len(seeds), f"{fault.name}, seed {seed}")
-            if not (reason := fault.play(self.student, seed).reason):
+            if not (reason := fault.run_seed(self.student, seed).reason):
                 passed += 1
-            elif reference_failure := fault.play(self.reference, seed).reason:
+            elif reference_failure := fault.run_seed(self.reference, seed).reason:
                 excluded.append((f"seed {seed} of {fault.name}", reference_failure))
             else:
                 return FaultResult(fault.name, passed, seed, reason)

@@ -45,7 +45,7 @@ class Milestone:
         return sorted(chosen | {path for path in helpers if room_of(path) in modules})
 
 
-def of(stage: Stage, first: str, seeds: str) -> Milestone:
+def for_stage(stage: Stage, first: str, seeds: str) -> Milestone:
     begin = named(first) if first else stage
     if begin.number > stage.number:
         raise Refusal(f"{begin} comes after {stage}", "give --from an earlier stage")

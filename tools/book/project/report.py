@@ -11,8 +11,8 @@ from book.project.marking import FOR_FAULTS, POINTS, Mark
 from book.project.milestone import Milestone
 
 
-def lines(milestone: Milestone, mark: Mark, place: str = "") -> list[str]:
-    """Returns the lines of the report. `place` is the tree's path for the printed commands. If it
+def lines(milestone: Milestone, mark: Mark, path: str = "") -> list[str]:
+    """Returns the lines of the report. `path` is the tree's path for the printed commands. If it
     is empty, the commands apply to the student's most recent tree."""
     failed = [Failure(name, (reason,)) for name, reason in mark.failed.items()]
     # Every test that reaches a stub fails in the same way, so the first test stands for the others.
@@ -26,7 +26,7 @@ def lines(milestone: Milestone, mark: Mark, place: str = "") -> list[str]:
             output.append(f"✓ {kind.name}: {pluralize(kind.passed, 'seed')}")
         else:
             output.append(f"✗ {kind.name}, seed {kind.seed}   {kind.reason}")
-            output.append(f"    again: {replay_command(milestone, kind.seed, place)}")
+            output.append(f"    again: {replay_command(milestone, kind.seed, path)}")
             failure = Failure(f"Faults.{kind.name}", (kind.reason,))
             since = None if failure.stub else faults.first_stage(kind.name)
             output += failures.to_read(since or milestone.stage, failure)
@@ -40,8 +40,8 @@ def lines(milestone: Milestone, mark: Mark, place: str = "") -> list[str]:
     return [*output, *([""] if output else []), *_points(milestone, mark)]
 
 
-def replay_command(milestone: Milestone, seed: int, place: str = "") -> str:
-    words = ["./book own mark", place, f"--stage {milestone.stage}"]
+def replay_command(milestone: Milestone, seed: int, path: str = "") -> str:
+    words = ["./book own mark", path, f"--stage {milestone.stage}"]
     if milestone.first.name != milestone.stage.name:  # so that the replay reuses the build
         words.append(f"--from {milestone.first}")
     return " ".join(filter(None, [*words, f"--seed {seed}"]))

@@ -14,7 +14,7 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 
 from book.common import process
-from book.grading.sandbox import Limits, Place, Sandbox
+from book.grading.sandbox import Limits, Mount, Sandbox
 from book.own.failures import with_error_names
 
 SECONDS = 20  # CPU seconds for one test or seed
@@ -51,7 +51,7 @@ class RunResult:
 def limits(box: Sandbox, wanted: Limits) -> Limits:
     """Lifts the process limit if there is no sandbox, because the limit would then count all of the
     user's processes."""
-    if box.wraps or box.user is not None:
+    if box.uses_bubblewrap or box.user is not None:
         return wanted
     return replace(wanted, processes=resource.getrlimit(resource.RLIMIT_NPROC)[0])
 
@@ -82,7 +82,7 @@ class Runner:
         """Runs a program in the sandbox. A run passes only if its output matches `passed`, because
         a program can exit with status 0 before its test has finished."""
         capped = limits(self.box, Limits(processes=TASKS, memory=MEMORY, seconds=self.seconds))
-        prefix = self.box.command([Place(self.tree, self.tree)], "/tmp", capped)
+        prefix = self.box.command([Mount(self.tree, self.tree)], "/tmp", capped)
         settings["MALLOC_ARENA_MAX"] = "2"  # one arena per thread would exhaust the address space
         env = [f"{name}={value}" for name, value in settings.items()]
         with tempfile.TemporaryDirectory(prefix="book-") as scratch:

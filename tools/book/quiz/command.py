@@ -21,8 +21,10 @@ def write(names: list[str], out: Path) -> None:
     exercises = [exercise for exercise in model.load_all() if exercise.kind == "predict"]
     text, count = "", 0
     for chapter in chapters:
-        questions = self_checks.of(chapter)
-        questions += [predictions.of(each) for each in exercises if each.chapter == chapter.slug]
+        questions = self_checks.read_questions(chapter)
+        questions += [
+            predictions.to_question(each) for each in exercises if each.chapter == chapter.slug
+        ]
         text += gift.category(f"{BOOK}/{chapter.title}") + "".join(map(gift.write, questions))
         count += len(questions)
     if out.is_dir() or out.suffix.lower() != ".txt":

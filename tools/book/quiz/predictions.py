@@ -18,7 +18,7 @@ PROGRAM = "program.cpp"
 TASK = "The blanks are numbered. What belongs in each?"
 
 
-def of(exercise: Exercise) -> Question:
+def to_question(exercise: Exercise) -> Question:
     text = "".join(
         line
         for line in exercise.text("answer.txt").splitlines(keepends=True)

@@ -8,7 +8,7 @@ from weave.pages import rst
 from weave.story import Chapter
 
 
-def of(chapter: Chapter) -> list[Question]:
+def read_questions(chapter: Chapter) -> list[Question]:
     found = [d for d in rst.read(ROOT / chapter.page, ROOT).directives if d.name == "question"]
     return [
         Question(

@@ -18,7 +18,7 @@ from book.setup import install
 from weave.locks import exclusive
 
 SOURCE = ROOT / "tools" / "raftcheck"
-PLACE = BUILD / "raftcheck"
+BUILD_DIR = BUILD / "raftcheck"
 # A reader waits for the first build. -O2 takes longer to compile, and most of a run's time is
 # spent in the nodes and the pipes.
 READER = ("-DCMAKE_BUILD_TYPE=Release", "-DCMAKE_CXX_FLAGS_RELEASE=-O1")
@@ -26,37 +26,37 @@ READER = ("-DCMAKE_BUILD_TYPE=Release", "-DCMAKE_CXX_FLAGS_RELEASE=-O1")
 
 def build(
     target: str = "raftcheck",
-    place: Path = PLACE,
+    path: Path = BUILD_DIR,
     options: Sequence[str] = READER,
-    tell: cmake.Tell | None = None,
+    on_progress: cmake.Tell | None = None,
 ) -> Path:
-    """Builds a program of tools/raftcheck in `place`, and returns its path."""
-    command = ["cmake", "-S", str(SOURCE), "-B", str(place), "-G", "Ninja", *options]
+    """Builds a program of tools/raftcheck in `path`, and returns its path."""
+    command = ["cmake", "-S", str(SOURCE), "-B", str(path), "-G", "Ninja", *options]
     if shutil.which("ccache"):
         command.append("-DCMAKE_CXX_COMPILER_LAUNCHER=ccache")
-    stamp = place / "command.txt"
-    with exclusive(place.with_name(f"{place.name}.configure.lock")):
+    stamp = path / "command.txt"
+    with exclusive(path.with_name(f"{path.name}.configure.lock")):
         # CMake's cache is of no use after the clone has moved or the options have changed.
         if not stamp.exists() or stamp.read_text(encoding="utf-8") != repr(command):
-            shutil.rmtree(place, ignore_errors=True)
+            shutil.rmtree(path, ignore_errors=True)
             _require(process.run(command, timeout=300), target)
             stamp.write_text(repr(command), encoding="utf-8")
-    _require(cmake.build(place, [target], tell), target)
-    return place / target
+    _require(cmake.build(path, [target], on_progress), target)
+    return path / target
 
 
 def _require(done: process.Done, target: str) -> None:
     if not done.ok:
-        complaints = cmake.complaints(done.output)[-3000:]
-        raise Refusal(f"{target} does not build:\n{complaints}", "fix the errors above")
+        errors = cmake.complaints(done.output)[-3000:]
+        raise Refusal(f"{target} does not build:\n{errors}", "fix the errors above")
 
 
 def environment() -> dict[str, str]:
     """Returns the environment for raftcheck and its nodes, without the book's Python modules."""
     variables = dict(os.environ, RAFTCHECK_CLONE=str(ROOT))
     ours = f"{ROOT / 'tools'}{os.pathsep}{EXTENSIONS}"
-    if theirs := variables.pop("PYTHONPATH", "").removeprefix(ours).lstrip(os.pathsep):
-        variables["PYTHONPATH"] = theirs
+    if user_path := variables.pop("PYTHONPATH", "").removeprefix(ours).lstrip(os.pathsep):
+        variables["PYTHONPATH"] = user_path
     return variables
 
 
@@ -70,13 +70,13 @@ def run(arguments: Sequence[str]) -> NoReturn:
             install.ensure("raftcheck")
         program = _build_for_reader()
     except Refusal as refusal:
-        refusal.code = 2  # 1 would say that the node broke a rule
+        refusal.code = 2  # the exit code 1 means that the node broke a rule
         raise
     os.execve(program, [str(program), *arguments], environment())
 
 
 def _build_for_reader() -> Path:
-    if (PLACE / "raftcheck").exists():
+    if (BUILD_DIR / "raftcheck").exists():
         return build()
     with terminal.Aside("Building raftcheck") as step:
-        return build(tell=step.at)
+        return build(on_progress=step.at)

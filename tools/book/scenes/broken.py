@@ -71,13 +71,13 @@ def planted_tree(name: str, header: str) -> Path:
     return tree
 
 
-def build_player(tell: cmake.Tell | None = None) -> Path:
+def build_player(on_progress: cmake.Tell | None = None) -> Path:
     """Builds the program `scenario` with all bugs. The variable PLANTED=3 selects the third."""
     tree = planted_tree("broken", planted.HEADER)
-    return programs.build(tree, tree / "play", "scenario", tell, precompiled=False)
+    return programs.build(tree, tree / "play", "scenario", on_progress, precompiled=False)
 
 
-def on_the_page() -> str:
+def catalogue_json() -> str:
     """Returns the catalogue as JSON for the playground."""
     chapters = story.load()
     rows = [

@@ -78,11 +78,11 @@ PICTURE_DARK = {
 }
 
 
-def standalone(where: str = "svg", with_page: bool = False) -> str:
+def standalone(selector: str = "svg", with_page: bool = False) -> str:
     """Returns the colours as CSS for use outside the book, following the viewer's colour scheme."""
 
     def block(values: dict[str, str]) -> str:
-        return where + "{" + "".join(f"--{key}:{value};" for key, value in values.items()) + "}"
+        return selector + "{" + "".join(f"--{key}:{value};" for key, value in values.items()) + "}"
 
     light, dark = PICTURE_LIGHT, PICTURE_DARK
     if with_page:

@@ -20,12 +20,12 @@ def play_scenario(file: Path, trace: Path | None, svg: Path | None, rewrite: boo
             f"there is no file {file}", f"see the examples in {shown(scenario_files.FOLDER)}"
         )
     bug = broken.number_in(file.read_text(encoding="utf-8", errors="replace"))
-    what = f", with bug {bug} of the playground" if bug else ""
-    with terminal.step_before_output()(f"Building the scenario runner{what}") as step:
+    suffix = f", with bug {bug} of the playground" if bug else ""
+    with terminal.step_before_output()(f"Building the scenario runner{suffix}") as step:
         if bug:
-            program = broken.build_player(tell=step.at)
+            program = broken.build_player(on_progress=step.at)
         else:
-            program = scenario_files.build_player(tell=step.at)
+            program = scenario_files.build_player(on_progress=step.at)
     options: list[str | Path] = ["--rewrite"] if rewrite else []
     with tempfile.TemporaryDirectory(prefix="book-") as scratch:
         if svg and not trace:
@@ -37,7 +37,7 @@ def play_scenario(file: Path, trace: Path | None, svg: Path | None, rewrite: boo
         if svg and code:
             terminal.line(f"No diagram was written, because {file} did not run to its end.")
         elif svg and trace:
-            _save(_drawn(trace.name, trace.read_text(encoding="utf-8")), svg)
+            _save(_draw(trace.name, trace.read_text(encoding="utf-8")), svg)
     return code
 
 
@@ -52,7 +52,7 @@ def show_scene(name: str, svg: Path | None) -> None:
         )
     with terminal.step_before_output()("Building the scene programs") as step:
         programs = pictures.build_programs(tree, step.at, only=[name])
-    picture = _drawn(name, pictures.run(programs, name))
+    picture = _draw(name, pictures.run(programs, name))
     print(picture.transcript, end="")
     if name in scenario_files.names():
         file = scenario_files.FOLDER / f"{name}.txt"
@@ -65,18 +65,18 @@ def _play(program: Path, arguments: list[str | Path], bug: int) -> int:
     done = process.run(
         [program, *arguments],
         env={"PLANTED": str(bug)},
-        timeout=scenario_files.PATIENCE,
+        timeout=scenario_files.TIMEOUT_SECONDS,
         on_line=lambda text: print(text, flush=True),
     )
     if done.timed_out:
-        raise Refusal(scenario_files.complaint(done))
+        raise Refusal(scenario_files.error_message(done))
     if done.code:
         for note in invisible.notes(Path(arguments[-1]), done.output):
             terminal.line(note)
     return done.code
 
 
-def _drawn(name: str, trace: str) -> drawing.Scene:
+def _draw(name: str, trace: str) -> drawing.Scene:
     try:
         return drawing.scene(name, trace)
     except drawing.PictureError as error:

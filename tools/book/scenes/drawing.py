@@ -46,23 +46,30 @@ class Scene:
 
     def view(self, ident: str, description: str) -> str:
         """Returns the wide and the narrow layout. The style sheet shows one of them."""
-        return named(self.wide, f"{ident}w", description) + named(
+        return fill_placeholders(self.wide, f"{ident}w", description) + fill_placeholders(
             self.narrow, f"{ident}n", description
         )
 
     def small(self, ident: str, description: str) -> tuple[str, str]:
         """Returns the narrow layout and the CSS that animates it."""
-        return named(self.narrow, f"{ident}n", description), named(self.animation, ident)
+        return fill_placeholders(self.narrow, f"{ident}n", description), fill_placeholders(
+            self.animation, ident
+        )
 
     def standalone(self) -> str:
         """Returns the wide layout as a standalone SVG file, with embedded light and dark styles."""
         rules = (SITE / "static" / "picture.css").read_text(encoding="utf-8")
         description = f"Space-time picture of {len(self.sentences)} events; the transcript follows."
         style = f"<style>{colours.standalone()}{rules}</style>"
-        return named(self.wide, "scene", description).replace("<defs>", style + "<defs>", 1) + "\n"
+        return (
+            fill_placeholders(self.wide, "scene", description).replace(
+                "<defs>", style + "<defs>", 1
+            )
+            + "\n"
+        )
 
 
-def named(drawn: str, ident: str, description: str = "") -> str:
+def fill_placeholders(drawn: str, ident: str, description: str = "") -> str:
     return drawn.replace(IDENT, ident).replace(DESCRIPTION, escape(description))
 
 
@@ -91,12 +98,12 @@ def draw(requests: Sequence[Mapping[str, Any]], words: Words = None) -> list[dic
     return [json.loads(line) for line in done.stdout.split("\n")[len(first) : -1]]
 
 
-def question(name: str, text: str) -> dict[str, str]:
+def draw_request(name: str, text: str) -> dict[str, str]:
     """Returns the request that draws one trace."""
     return {"what": "scene", "name": name, "text": text, "ident": IDENT, "description": DESCRIPTION}
 
 
-def answered_scene(answer: Mapping[str, Any]) -> Scene:
+def parse_scene(answer: Mapping[str, Any]) -> Scene:
     if "complaint" in answer:
         raise PictureError(answer["complaint"])
     return Scene(**answer)
@@ -105,10 +112,10 @@ def answered_scene(answer: Mapping[str, Any]) -> Scene:
 def scenes(texts: Mapping[str, str], words: Words = None) -> dict[str, Scene | PictureError]:
     """Draws traces by name. Each result is a Scene, or a PictureError if drawing failed."""
     found: dict[str, Scene | PictureError] = {}
-    requests = [question(name, text) for name, text in texts.items()]
+    requests = [draw_request(name, text) for name, text in texts.items()]
     for name, answer in zip(texts, draw(requests, words)):
         try:
-            found[name] = answered_scene(answer)
+            found[name] = parse_scene(answer)
         except PictureError as error:
             found[name] = error
     return found
@@ -116,7 +123,7 @@ def scenes(texts: Mapping[str, str], words: Words = None) -> dict[str, Scene | P
 
 def scene(name: str, text: str, words: Words = None) -> Scene:
     """Draws one trace, given as the output of its program."""
-    return answered_scene(draw([question(name, text)], words)[0])
+    return parse_scene(draw([draw_request(name, text)], words)[0])
 
 
 def texts(traces: Mapping[str, str]) -> dict[str, list[str]]:

@@ -30,7 +30,7 @@ def figure_names(tree: Path) -> list[str]:
 
 def build_programs(
     tree: Path,
-    tell: cmake.Tell | None = None,
+    on_progress: cmake.Tell | None = None,
     strict: bool = False,
     only: Collection[str] = (),
     ahead: bool = False,
@@ -40,10 +40,10 @@ def build_programs(
     they are built in the directory that a later full build will use."""
     few = bool(only) and not ahead
     if strict:
-        where, done = shared_build.directory(tree), shared_build.configure(tree)
+        build_dir, done = shared_build.directory(tree), shared_build.configure(tree)
     else:
-        where = tree / ("play" if few else "drawn")  # b/ is for the pages' commands
-        done = cmake.configure(tree, where, tests=False, precompiled=not few)
+        build_dir = tree / ("play" if few else "drawn")  # b/ is for the pages' commands
+        done = cmake.configure(tree, build_dir, tests=False, precompiled=not few)
     if not done.ok:
         raise Refusal(
             "CMake could not configure the code:\n" + done.tail(20), "fix the errors above"
@@ -53,13 +53,13 @@ def build_programs(
     if scenario_files.names() and (not only or set(only) - set(scenes)):
         targets.append(scenario_files.PLAYER)
     if targets:
-        done = cmake.build(where, targets, tell)
+        done = cmake.build(build_dir, targets, on_progress)
         if not done.ok:
             raise Refusal(
                 "the scene programs do not compile:\n" + cmake.complaints(done.output)[:4000],
                 "fix the code",
             )
-    return where
+    return build_dir
 
 
 def names(tree: Path) -> list[str]:

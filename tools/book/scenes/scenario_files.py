@@ -16,7 +16,7 @@ from book.cpp.stage_trees import stage_tree
 
 FOLDER = ROOT / "diagrams" / "scenarios"
 PLAYER = "scenario"  # the program
-PATIENCE = 60.0  # seconds for one file
+TIMEOUT_SECONDS = 60.0  # seconds for one file
 
 
 def names() -> list[str]:
@@ -28,47 +28,49 @@ def trace(program: Path, file: Path) -> str:
     """Runs a scenario, checks its output against the expected output, and returns the trace."""
     with tempfile.TemporaryDirectory(prefix="book-") as scratch:
         out = Path(scratch) / "trace.json"
-        done = process.run([program, "--quiet", "--trace", out, shown(file)], timeout=PATIENCE)
+        done = process.run(
+            [program, "--quiet", "--trace", out, shown(file)], timeout=TIMEOUT_SECONDS
+        )
         if not done.ok:
             raise Refusal(
-                complaint(done),
+                error_message(done),
                 f"if the new output is correct, run ./book scenario {typed(file)} --rewrite",
             )
         return out.read_text(encoding="utf-8")
 
 
-def answered(player: Path, text: str) -> str:
+def with_actual_output(player: Path, text: str) -> str:
     """Returns a scenario's text with the expected output replaced by the actual output."""
     with tempfile.TemporaryDirectory(prefix="book-") as scratch:
         file = Path(scratch) / "run.txt"
         file.write_text(text, encoding="utf-8")
-        done = process.run([player, "--rewrite", file], timeout=PATIENCE)
+        done = process.run([player, "--rewrite", file], timeout=TIMEOUT_SECONDS)
         if not done.ok:
-            raise Refusal(complaint(done))
+            raise Refusal(error_message(done))
         return file.read_text(encoding="utf-8")
 
 
-def complaint(done: process.Done) -> str:
+def error_message(done: process.Done) -> str:
     """Returns the error message of a failed run."""
     if done.timed_out:
-        return f"the scenario did not finish in {PATIENCE:.0f} s"
+        return f"the scenario did not finish in {TIMEOUT_SECONDS:.0f} s"
     return done.output.strip() or f"the scenario ended with exit code {done.code}"
 
 
-def build_player(stage: str | None = None, tell: cmake.Tell | None = None) -> Path:
+def build_player(stage: str | None = None, on_progress: cmake.Tell | None = None) -> Path:
     """Builds the program `scenario` of a stage (default: the last), and only the modules it
     needs."""
     tree = stage_tree(stage)
-    where = tree / "play"  # the pages' commands may be running in b/ at the same time
-    done = cmake.configure(tree, where, precompiled=False)
+    build_dir = tree / "play"  # the pages' commands may be running in b/ at the same time
+    done = cmake.configure(tree, build_dir, precompiled=False)
     if not done.ok:
         raise Refusal(
             "CMake could not configure the code:\n" + done.tail(20), "fix the errors above"
         )
-    done = cmake.build(where, [PLAYER], tell)
+    done = cmake.build(build_dir, [PLAYER], on_progress)
     if not done.ok:
         raise Refusal(
             "the program does not compile:\n" + cmake.complaints(done.output)[:4000],
             "fix the code",
         )
-    return where / PLAYER
+    return build_dir / PLAYER

@@ -20,25 +20,25 @@ class Changes:
         self.closed = False
         self._changed = threading.Condition()
         # Starting from the clock makes pages reload after the server has been restarted.
-        self._latest = self._of_all = time.time_ns() // 1_000_000
-        self._of_page: dict[str, int] = {}
+        self._latest = self._site_version = time.time_ns() // 1_000_000
+        self._page_versions: dict[str, int] = {}
         self._open: Counter[str] = Counter()
 
     def version(self, page: str) -> int:
         with self._changed:
-            return max(self._of_all, self._of_page.get(page, 0))
+            return max(self._site_version, self._page_versions.get(page, 0))
 
     def announce(self, pages: Iterable[str]) -> None:
         """Reloads these pages wherever they are open."""
         with self._changed:
             self._latest += 1
-            self._of_page |= dict.fromkeys(pages, self._latest)
+            self._page_versions |= dict.fromkeys(pages, self._latest)
             self._changed.notify_all()
 
     def announce_all(self) -> None:
         """Reloads every page, for example because a style sheet has changed."""
         with self._changed:
-            self._of_all = self._latest = self._latest + 1
+            self._site_version = self._latest = self._latest + 1
             self._changed.notify_all()
 
     def wait(self, page: str, version: int, seconds: float) -> None:

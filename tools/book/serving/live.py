@@ -58,18 +58,18 @@ class LiveSite:
         self._outdated = threading.Event()
         self._last_edit = 0.0
 
-    def is_coming(self, page: str) -> bool:
+    def is_being_built(self, page: str) -> bool:
         """Returns whether a page that does not exist yet is being built in the background."""
         if not self.opened:
             return True
-        edition = os.environ.get(editions.ASKED)
+        edition = os.environ.get(editions.LANGUAGE_VARIABLE)
         if edition and page.startswith(f"{edition}/"):
             return not (self.folder / edition / "index.html").exists()
         return not self.complete and page.startswith(LATER_PAGES)
 
     def place_player(self) -> None:
         with self._placing:
-            player.place(self.folder)
+            player.install(self.folder)
 
     def open(self) -> None:
         """Publishes the last build, or builds the chapters and docs first if there is none, and

@@ -14,8 +14,8 @@ from book.wasm import products
 from weave.errors import WeaveError, WeaveErrors
 
 
-def _progress(done: int, total: int, what: str) -> None:
-    sys.stdout.write(json.dumps({"done": done, "total": total, "what": what}) + "\n")
+def _progress(done: int, total: int, label: str) -> None:
+    sys.stdout.write(json.dumps({"done": done, "total": total, "what": label}) + "\n")
     sys.stdout.flush()
 
 

@@ -71,7 +71,7 @@ class Handler(SimpleHTTPRequestHandler):
                 manifest = player.manifest(self.live.folder, on_demand=self.live.maker.available)
                 self._send(200, TYPES[".json"], Response(json.dumps(manifest).encode(), ""), True)
             elif self.live and self.path.startswith(TREE):
-                words = tree.words(self.path.rpartition("/")[2].removesuffix(".html"))
+                words = tree.progress_text(self.path.rpartition("/")[2].removesuffix(".html"))
                 self._send(200, TYPES[".txt"], Response(words.encode(), ""), body=True)
             else:
                 self._file(body=True)
@@ -111,7 +111,7 @@ class Handler(SimpleHTTPRequestHandler):
             self.live
             and not path.is_file()
             and page.endswith(".html")
-            and self.live.is_coming(page)
+            and self.live.is_being_built(page)
         ):
             status, path = 503, COMING
         if not path.is_file():

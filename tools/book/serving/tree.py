@@ -9,7 +9,7 @@ from weave.errors import WeaveError
 from weave.story import Story
 
 
-def words(slug: str) -> str:
+def progress_text(slug: str) -> str:
     """Returns the progress of the most recently used tree in this chapter, or "" without a tree."""
     try:
         return _words(story.load(), slug)

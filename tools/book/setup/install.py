@@ -24,8 +24,10 @@ def _met_without_apt(need: Need) -> bool:
         return True
     if need.module and sys.prefix != sys.base_prefix:
         return importlib.util.find_spec(need.module) is not None
-    places = (Path("/usr/include"), Path("/usr/local/include"), Path("/opt/homebrew/include"))
-    return bool(need.header) and any((place / need.header).exists() for place in places)
+    include_dirs = (Path("/usr/include"), Path("/usr/local/include"), Path("/opt/homebrew/include"))
+    return bool(need.header) and any(
+        (directory / need.header).exists() for directory in include_dirs
+    )
 
 
 def missing(group: str) -> list[Need]:
@@ -59,24 +61,25 @@ def ensure(group: str) -> None:
         npm.install(npm.OPTIONS[group])
 
 
-def _report(still: list[Need], why: str = "") -> None:
+def _report(remaining: list[Need], why: str = "") -> None:
     """Warns about the missing packages, and then reports the cause, if it is known."""
-    lost = dict.fromkeys(need.without for need in still)
+    lost = dict.fromkeys(need.without for need in remaining)
     if why and len(lost) > MAX_WARNINGS:
         terminal.warn(
-            f"{len(still)} packages could not be installed; the features that need them are skipped"
+            f"{len(remaining)} packages could not be installed; "
+            "the features that need them are skipped"
         )
     else:
         for without in lost:
-            names = ", ".join(f"{n.name} ({n.use})" for n in still if n.without == without)
+            names = ", ".join(f"{n.name} ({n.use})" for n in remaining if n.without == without)
             terminal.warn(f"{names} could not be installed: {without}")
-    if any(need.needed for need in still):
-        names = " ".join(need.name for need in still if need.needed)
+    if any(need.needed for need in remaining):
+        names = " ".join(need.name for need in remaining if need.needed)
         raise Refusal(
             f"can't continue without {names}" + (f": {why}" if why else ""),
             "fix that error, then run the command again"
             if why
             else "install it manually, then run the command again",
         )
-    if why and still:
+    if why and remaining:
         terminal.warn(f"the package manager reported: {why}")

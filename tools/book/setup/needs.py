@@ -254,7 +254,7 @@ PEER = (
         header="raft.h",
     ),
 )
-STILL = (
+NO_PLAYER = (
     "scenes and exercises can't be played on the pages; the checks `wasm`, `player` and "
     "`verdicts` are skipped"
 )
@@ -262,15 +262,15 @@ WASM = (
     _need(
         "clang-19",
         "compiles to WebAssembly",
-        STILL,
+        NO_PLAYER,
         command="clang++-19",
         why="It is the oldest version that can read the headers of the in-page compiler, so one "
         "compiler serves scenes and exercises. Emscripten's package dates from 2022 and needs "
         "800 MB.",
     ),
-    _need("lld-19", "links WebAssembly", STILL, command="wasm-ld-19"),
+    _need("lld-19", "links WebAssembly", NO_PLAYER, command="wasm-ld-19"),
     *(
-        _need(package, "the C and C++ standard libraries for WebAssembly", STILL)
+        _need(package, "the C and C++ standard libraries for WebAssembly", NO_PLAYER)
         for package in (
             "wasi-libc",
             "libc++-19-dev-wasm32",
@@ -461,7 +461,7 @@ SANDBOX = (
     ),
 )
 # Checking the solutions of five exercises takes 13 CPU seconds with g++ alone, and 7 with these.
-QUICKER = (
+FAST_COMPILE = (
     _need(
         "clang-16",
         "compiles in half of g++'s time",
@@ -504,7 +504,7 @@ PAPER = (
     ),
     _need("fonts-dejavu-core", "glyphs that the book's fonts lack", "a PDF may lack them"),
 )
-PRESS = (  # the tests have these two already
+PRINTING = (  # the tests have these two already
     _need("python3-lxml", "parses the built pages", NO_VOLUME, module="lxml", needed=True),
     _need(
         "chromium-headless-shell|chromium|chromium-browser",  # the last installs Ubuntu's snap
@@ -518,7 +518,7 @@ CHINESE = (
     _need("python3-babel", "reads translations", NO_VOLUME, module="babel", needed=True),
     _need("fonts-lxgw-wenkai", "Chinese fonts for print", "Chinese text uses a fallback font"),
 )
-PROOFS = (
+PRINT_VALIDATORS = (
     _need("epubcheck", "validates EPUB files", "the check `paper` is skipped"),
     _need("default-jre-headless", "runs epubcheck", "the check `paper` is skipped", command="java"),
     _need("poppler-utils", "reads a PDF", "the check `paper` is skipped", command="pdftotext"),
@@ -592,35 +592,43 @@ GROUPS: dict[str, tuple[Need, ...]] = {
     "kubernetes": CLUSTER + OPENSSL,
     "kubernetes-record": CLUSTER + OPENSSL + RECORDER,
     "exercise": COMPILE + HTTP + STORE + SYMBOLS + GTEST + NODE,
-    "handout": COMPILE + HTTP + STORE + SYMBOLS + GTEST + PAGES + NODE + QUICKER + CROSS,
+    "handout": COMPILE + HTTP + STORE + SYMBOLS + GTEST + PAGES + NODE + FAST_COMPILE + CROSS,
     "own": COMPILE + HTTP + STORE + GTEST + NODE + GIT,
-    "grade": COMPILE + HTTP + STORE + SYMBOLS + GTEST + NODE + SANDBOX + QUICKER + DATES,
+    "grade": COMPILE + HTTP + STORE + SYMBOLS + GTEST + NODE + SANDBOX + FAST_COMPILE + DATES,
     "project": _without(COMPILE, "unifdef") + JSON + SANDBOX,
     "project-class": COMPILE + JSON + SANDBOX + PROJECT_LANGUAGES,
     "dates": DATES,
     "text": TEXT + WATCH,
     "read": TEXT + WATCH + CMAKE + WASM + EDITOR + JSON_IN_PAGE,
     "translate": TEXT + GETTEXT,
-    "paper": PAPER + PRESS,
-    "paper-zh": PAPER + PRESS + CHINESE,
+    "paper": PAPER + PRINTING,
+    "paper-zh": PAPER + PRINTING + CHINESE,
     "package": COMPILE + HTTP + STORE + PACKING,
     "bare": BROWSER + NPM + DEBOOTSTRAP,
     "bench": COMPILE + HTTP + STORE + BENCH + PEER + OPENSSL,
     "java": JAVA,
     "tlc": JAVA + MAVEN,
     # The groups of the checks. A stored result is valid for the versions of its check's group.
-    "stages": STAGES + SYMBOLS + QUICKER,
-    "chapters": STAGES + SYMBOLS + QUICKER + NODE + CURL,
+    "stages": STAGES + SYMBOLS + FAST_COMPILE,
+    "chapters": STAGES + SYMBOLS + FAST_COMPILE + NODE + CURL,
     "test": _without(CHECKED, "clang-format-16", "mypy", "python3-pytest"),
     "lint": NODE + NPM + _without(TEST, "ccache", "clang-16", "chromium-headless-shell"),
-    "sanitizers": STAGES + QUICKER + LIGHT,
+    "sanitizers": STAGES + FAST_COMPILE + LIGHT,
     "tools": TOOLS,
     "grading": TOOLS + DATES,
     "project-grading": TOOLS + DATES + PROJECT_LANGUAGES,
-    "arm64": STAGES + SYMBOLS + PAGES + NODE + QUICKER + CROSS + EMULATOR,
-    "traces": STAGES + QUICKER + JAVA + MAVEN,
-    "mutants": STAGES + QUICKER + SANDBOX + VENV,
+    "arm64": STAGES + SYMBOLS + PAGES + NODE + FAST_COMPILE + CROSS + EMULATOR,
+    "traces": STAGES + FAST_COMPILE + JAVA + MAVEN,
+    "mutants": STAGES + FAST_COMPILE + SANDBOX + VENV,
     "tidy": TOOLS + _without(DEEP, "firefox-esr"),
     "firefox": TOOLS + _without(DEEP, "clang-tidy-16"),
-    "deep": CHECKED + CURL + GRAPHVIZ + EDITOR + SANDBOX + GETTEXT + DEEP + PAPER + PROOFS,
+    "deep": CHECKED
+    + CURL
+    + GRAPHVIZ
+    + EDITOR
+    + SANDBOX
+    + GETTEXT
+    + DEEP
+    + PAPER
+    + PRINT_VALIDATORS,
 }

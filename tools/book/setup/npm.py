@@ -75,20 +75,20 @@ def _unpack(data: bytes) -> None:
         Path(temporary, "package").rename(OWN)
 
 
-def install(which: list[str]) -> None:
-    """Runs `npm ci` with the options `which`, unless the packages are already installed."""
+def install(options: list[str]) -> None:
+    """Runs `npm ci` with the options `options`, unless the packages are already installed."""
     lock = digest((ROOT / "package-lock.json").read_bytes())
     stamp = ROOT / "node_modules" / ".book"
-    wanted = " ".join([lock, *which])
+    wanted = " ".join([lock, *options])
     if stamp.exists() and stamp.read_text() in (lock, wanted):
         return
     if not shutil.which("node"):
         return
     LOGS.mkdir(parents=True, exist_ok=True)
-    how = ["ci", "--ignore-scripts", "--no-audit", "--no-fund", "--omit=optional", *which]
+    arguments = ["ci", "--ignore-scripts", "--no-audit", "--no-fund", "--omit=optional", *options]
     with terminal.Step("Fetching the npm packages") as step:
         try:
-            done = process.run([*command(), *how], cwd=ROOT, timeout=600)
+            done = process.run([*command(), *arguments], cwd=ROOT, timeout=600)
         except Refusal as refusal:
             done = process.Done(1, f"{refusal}\n", 0.0)
         (LOGS / "npm.log").write_text(done.output)

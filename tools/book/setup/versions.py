@@ -42,7 +42,7 @@ def installed(listed: str, packages: Sequence[str]) -> list[str]:
     the output of dpkg-query for all installed packages."""
     rows = [row.split("\t") for row in listed.splitlines()]
     versions = {name: version for name, version, *_ in rows if version}
-    provided = {other: name for name, _, gives, _ in rows for other in _names(gives)}
+    provided = {other: name for name, _, provides, _ in rows for other in _names(provides)}
     depends = {name: _names(needs) for name, _, _, needs in rows}
     found: set[str] = set()
     waiting = list(packages)

@@ -101,7 +101,7 @@ def everything_digest() -> str:
 
 def extension_files() -> list[Path]:
     """Returns the files whose change Sphinx does not notice, although it affects every page."""
-    return sorted({*modules.files_behind(EXTENSIONS), *sources.files(TEMPLATES)})
+    return sorted({*modules.dependency_files(EXTENSIONS), *sources.files(TEMPLATES)})
 
 
 def extensions_digest() -> str:
@@ -137,11 +137,11 @@ def build_site(
                 index_symbols(step_kind)
             _build_pages(SITE, DOCTREES, step_kind, fresh, None, level == Level.TEXT, background)
             if level >= Level.PAGES:
-                editions.build_asked(SITE, DOCTREES, step_kind, fresh)
+                editions.build_selected(SITE, DOCTREES, step_kind, fresh)
         if level == Level.PUBLISHED:
             with step_kind("Compiling the live clusters and the exercise packs") as step:
                 products.make_all(step.at)
-            player.place(SITE)
+            player.install(SITE)
             compressed.compress_large_files(SITE)
         _write_stamp(after)
 
@@ -165,14 +165,14 @@ def index_symbols(step_kind: type[Step]) -> None:
         symbol_index.prepare(story.load(), step.at)
 
 
-def build_course(course: Path, chapters: Sequence[str], place: Path) -> None:
+def build_course(course: Path, chapters: Sequence[str], path: Path) -> None:
     """Builds the pages for the students of a course."""
     if pictures.shown_in(chapters) & set(scenario_files.names()):
         with Step("Compiling the live clusters") as step:
             core.place(stage_tree(), step.at)
     bundle.place_for_the_disk()
     with tempfile.TemporaryDirectory() as doctrees:
-        _build_pages(place.resolve(), Path(doctrees), Step, course=course)
+        _build_pages(path.resolve(), Path(doctrees), Step, course=course)
 
 
 def _build_pages(

@@ -13,7 +13,7 @@ from weave.locks import exclusive
 # The compressible file types.
 TYPES = {".html", ".css", ".js", ".mjs", ".svg", ".json", ".wasm", ".txt"}
 LARGE = 1_000_000  # bytes; larger files are compressed once and cached
-KEPT = BUILD / "compressed"
+CACHE_DIR = BUILD / "compressed"
 
 
 def content_tag(data: bytes) -> str:
@@ -33,7 +33,7 @@ def compress(data: bytes) -> bytes:
 
 def compressed_once(data: bytes, tag: str) -> bytes:
     """Returns a large file's compressed content, from the cache after the first call."""
-    cached = KEPT / f"{tag}.gz"
+    cached = CACHE_DIR / f"{tag}.gz"
     with exclusive(cached.with_suffix(".lock")):
         if not cached.exists():
             temporary = cached.with_suffix(".tmp")

@@ -20,13 +20,13 @@ from book.translation import catalogues, editions, sources, switch
 from book.translation.catalogues import Entry
 from book.translation.editions import INTERFACE, SCENES, SCRIPTS, Edition
 
-ASKED = "BOOK_EDITIONS"  # like every BOOK_* variable, it is part of the site's digest
+LANGUAGE_VARIABLE = "BOOK_EDITIONS"  # like every BOOK_* variable, it is part of the site's digest
 
 
-def ask(language: str) -> Edition | None:
+def select(language: str) -> Edition | None:
     """Selects the edition that later builds add to the English site."""
     edition = None if language == "en" else editions.named(language)
-    os.environ[ASKED] = edition.folder if edition else ""
+    os.environ[LANGUAGE_VARIABLE] = edition.folder if edition else ""
     return edition
 
 
@@ -35,13 +35,13 @@ def _sphinx(
     builder: str,
     out: Path,
     doctrees: Path,
-    *how: str,
+    *arguments: str,
     python: str = sys.executable,
 ) -> process.Done:
     command = [python, "-m", "sphinx", "-b", builder, "-d", str(doctrees), "-j", "auto"]
     env = {"PYTHONPATH": str(ROOT / "tools"), "PYTHONDONTWRITEBYTECODE": "1", "NO_COLOR": "1"}
     env |= {"BOOK_LANGUAGE": edition.language, "BOOK_COURSE": ""}
-    return process.run([*command, *how, edition.root, out], cwd=ROOT, env=env, timeout=1200)
+    return process.run([*command, *arguments, edition.root, out], cwd=ROOT, env=env, timeout=1200)
 
 
 def _warnings(done: process.Done) -> list[str]:
@@ -60,15 +60,15 @@ def build(
     if fresh:
         shutil.rmtree(out, ignore_errors=True)
     found = _warnings(_sphinx(edition, "html", out, doctrees, *["-E"] * fresh, python=python))
-    switch.link_english(site, edition, there=True)
+    switch.link_english(site, edition, exists=True)
     return found
 
 
-def build_asked(site: Path, doctrees: Path, step_kind: type[Step], fresh: bool) -> None:
+def build_selected(site: Path, doctrees: Path, step_kind: type[Step], fresh: bool) -> None:
     """Builds the selected edition, and deletes the others, which would silently become outdated."""
     for edition in editions.every():
         out = site / edition.folder
-        if edition.folder == os.environ.get(ASKED):
+        if edition.folder == os.environ.get(LANGUAGE_VARIABLE):
             with step_kind(f"Building the pages in {edition.name}") as step:
                 own = doctrees.with_name(f"{doctrees.name}-{edition.folder}")
                 found = build(edition, site, own, fresh or not out.exists())
@@ -76,7 +76,7 @@ def build_asked(site: Path, doctrees: Path, step_kind: type[Step], fresh: bool) 
             for text in found[:10]:
                 warn(text)
         elif out.exists():
-            switch.link_english(site, edition, there=False)
+            switch.link_english(site, edition, exists=False)
             shutil.rmtree(out)
 
 
@@ -85,7 +85,8 @@ def update_pages(edition: Edition) -> list[str]:
     for page in edition.pages:
         if not (edition.root / f"{page}.rst").exists():
             raise Refusal(
-                f"{edition.home / editions.FILE}: there is no page {page}", "correct the page name"
+                f"{edition.directory / editions.FILE}: there is no page {page}",
+                "correct the page name",
             )
     with tempfile.TemporaryDirectory() as folder:
         _warnings(_sphinx(edition, "messages", Path(folder), Path(folder) / "doctrees"))

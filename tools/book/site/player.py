@@ -27,7 +27,7 @@ FOLDER = Path("_static", "play")
 MANIFEST = "manifest.json"
 SERVICE_WORKER = "sw.js"
 LIBRARIES = ("drawing", "judge")  # folders of tools/ that the scripts import
-OUTWARD = re.compile(rf'"((?:\.\./)*)(?:\.\./){{3}}({"|".join(LIBRARIES)})/')
+LIBRARY_IMPORT = re.compile(rf'"((?:\.\./)*)(?:\.\./){{3}}({"|".join(LIBRARIES)})/')
 # These sources import npm packages, so only their bundles can run in a browser.
 BUNDLED = ("exercises/editor.js", "exercises/zip.js", "compiler/worker.js", "compiler/runner.js")
 RUNNER = "compiler/runner.js"
@@ -54,7 +54,7 @@ FETCHED = re.compile(r"[^/]+\.wasm|(?!compiler/).*\.json|scenes/.*|compiler/thre
 Source = bytes | Path
 
 
-def place(site: Path, root: Path = ROOT, exercises: bool = True) -> None:
+def install(site: Path, root: Path = ROOT, exercises: bool = True) -> None:
     """Brings site/_static/play and site/sw.js up to date. The site may be served meanwhile: every
     file is replaced atomically, and the manifest is written after the files that it lists.
 
@@ -66,12 +66,14 @@ def place(site: Path, root: Path = ROOT, exercises: bool = True) -> None:
         files: dict[str, Source] = {**_sources(root, known), **_built(root, known)}
         if not exercises:
             private = ("exercises/", "compiler/", "zip.js")
-            files = {name: what for name, what in files.items() if not name.startswith(private)}
+            files = {
+                name: content for name, content in files.items() if not name.startswith(private)
+            }
         for name in sorted(files, key=lambda name: name == COMPILER_FACTS):
             _write(target / name, files[name])
         listed = _manifest(target, set(files), on_demand=False)
         files[MANIFEST] = json.dumps(listed, indent=1).encode()
-        on_disk = _for_the_disk(root, files, known)
+        on_disk = _file_protocol_scripts(root, files, known)
         for name, source in {**on_disk, MANIFEST: files[MANIFEST]}.items():
             _write(target / name, source)
         _write(site / SERVICE_WORKER, (root / "tools/site/play" / SERVICE_WORKER).read_bytes())
@@ -84,17 +86,17 @@ def manifest(site: Path, on_demand: bool) -> dict[str, Any]:
     return _manifest(site / FOLDER, _listing(site / FOLDER), on_demand)
 
 
-def _manifest(target: Path, there: set[str], on_demand: bool) -> dict[str, Any]:
+def _manifest(target: Path, existing: set[str], on_demand: bool) -> dict[str, Any]:
     wanted = dict(PRODUCTS)
-    for name in sorted(there):
+    for name in sorted(existing):
         if pack := re.fullmatch(r"compiler/exercises/([^.]+)\.(.+)\.tar\.gz", name):
             wanted[f"exercise/{pack[1]}/{pack[2]}"] = (name, RUNNER)
     sizes = {}
     for product, names in wanted.items():
-        if there.issuperset(names):
+        if existing.issuperset(names):
             try:
                 sizes[product] = _size(target, names[0])
-            except FileNotFoundError:  # `place` has just removed the product
+            except FileNotFoundError:  # `install` has just removed the product
                 continue
     return {"on_demand": on_demand, "products": sizes}
 
@@ -117,9 +119,9 @@ def _listing(folder: Path) -> set[str]:
 
 def _sources(root: Path, exercises: list[model.Exercise]) -> dict[str, bytes]:
     """The files that come from the repository, by their path below _static/play."""
-    home = root / "tools" / "site" / "play"
-    paths = {name: home / "js" / name for name in _listing(home / "js") - set(BUNDLED)}
-    paths["play.css"] = home / "play.css"
+    source_dir = root / "tools" / "site" / "play"
+    paths = {name: source_dir / "js" / name for name in _listing(source_dir / "js") - set(BUNDLED)}
+    paths["play.css"] = source_dir / "play.css"
     for library in LIBRARIES:
         for path in (root / "tools" / library).glob("*"):
             if path.suffix in (".js", ".css"):
@@ -137,7 +139,7 @@ def _relocated(path: Path) -> bytes:
     if path.suffix != ".js":
         return path.read_bytes()
     text = path.read_text(encoding="utf-8")
-    return OUTWARD.sub(lambda found: f'"{found[1] or "./"}{found[2]}/', text).encode()
+    return LIBRARY_IMPORT.sub(lambda found: f'"{found[1] or "./"}{found[2]}/', text).encode()
 
 
 def _built(root: Path, exercises: list[model.Exercise]) -> dict[str, Path]:
@@ -153,7 +155,7 @@ def _built(root: Path, exercises: list[model.Exercise]) -> dict[str, Path]:
     return {name: built / name for name in names if (built / name).exists()}
 
 
-def _for_the_disk(
+def _file_protocol_scripts(
     root: Path, files: dict[str, Source], exercises: list[model.Exercise]
 ) -> dict[str, Source]:
     """A page opened through file:// can load only classic scripts. It gets the player as one such
@@ -195,5 +197,8 @@ def _write(path: Path, source: Source) -> None:
 def _is_current(path: Path, source: Source) -> bool:
     if isinstance(source, bytes):
         return path.read_bytes() == source
-    ours, theirs = path.stat(), source.stat()
-    return (ours.st_size, ours.st_mtime_ns) == (theirs.st_size, theirs.st_mtime_ns)
+    target_stat, source_stat = path.stat(), source.stat()
+    return (target_stat.st_size, target_stat.st_mtime_ns) == (
+        source_stat.st_size,
+        source_stat.st_mtime_ns,
+    )

@@ -68,30 +68,30 @@ class Run:
         return "\n\n".join(f"{found['asked']}\n{found['answer'].rstrip()}" for found in steps)
 
 
-def question(name: str, chapters: str, content: Sequence[str], place: str) -> Question:
+def question(name: str, chapters: str, content: Sequence[str], location: str) -> Question:
     """Parses and validates one question. Its content ends with the rubric, a list in which each
     item ends with its points."""
     known = [chapter.slug for chapter in story.load().chapters]
     slugs = tuple(chapters.split())
     if not slugs:
-        raise Refusal(f"{place}: {name} belongs to no chapter", "write :chapters: elections")
+        raise Refusal(f"{location}: {name} belongs to no chapter", "write :chapters: elections")
     for slug in slugs:
         if slug not in known:
             raise Refusal(
-                f"{place}: {name} names the unknown chapter {slug}", did_you_mean(slug, known)
+                f"{location}: {name} names the unknown chapter {slug}", did_you_mean(slug, known)
             )
     begin = next((n for n, line in enumerate(content) if line.startswith("* ")), len(content))
     items = re.split(r"^\* ", "\n".join(content[begin:]), flags=re.M)[1:]
     if not items or not "".join(content[:begin]).strip():
         raise Refusal(
-            f"{place}: {name} lacks a question or a grading rubric",
+            f"{location}: {name} lacks a question or a grading rubric",
             "end with a list: * names the term (1)",
         )
     rubric, points = [], []
     for item in (" ".join(item.split()) for item in items):
         found = POINTS.search(item)
         if not found or found[1] == "0":
-            raise Refusal(f"{place}: {name}: `{item[:40]}` has no points", "end it with (1)")
+            raise Refusal(f"{location}: {name}: `{item[:40]}` has no points", "end it with (1)")
         rubric.append(item[: found.start()].rstrip())
         points.append(int(found[1]))
     return Question(name, slugs, tuple(content[:begin]), tuple(rubric), tuple(points))

@@ -47,7 +47,7 @@ class Logs:
     cure: list[str] = field(default_factory=list)
 
 
-def of(text: str, place: str) -> Logs:
+def extract(text: str, location: str) -> Logs:
     """Returns the lines of a scenario's output that its selectors choose."""
     logs = Logs()
     target = logs.log
@@ -60,13 +60,13 @@ def of(text: str, place: str) -> Logs:
             elif selector == "without":
                 without = [word.strip() for word in value.split("|") if word.strip()]
             else:
-                target, kinds = getattr(logs, selector), _kinds(value, place)
+                target, kinds = getattr(logs, selector), _kinds(value, location)
         found = STEP.search(block + "\n")
         if found and kinds:
             seen = _selected(" ".join(found["asked"].split()), found["answer"], kinds)
             target += [line for line in seen if not any(word in line for word in without)]
     if all(line.startswith("#") for line in logs.log):
-        raise Refusal(f"{place} selects no log output", "write above a directive: # log: lines")
+        raise Refusal(f"{location} selects no log output", "write above a directive: # log: lines")
     return logs
 
 
@@ -75,10 +75,12 @@ def numbered(lines: list[str]) -> str:
     return "\n".join(f"{number:2}  {line}" for number, line in enumerate(lines, 1))
 
 
-def _kinds(words: str, place: str) -> set[str]:
+def _kinds(words: str, location: str) -> set[str]:
     for word in words.split():
         if word not in KINDS and not word.startswith("Msg"):
-            raise Refusal(f"{place}: {word} is not a kind of log line", did_you_mean(word, KINDS))
+            raise Refusal(
+                f"{location}: {word} is not a kind of log line", did_you_mean(word, KINDS)
+            )
     return set(words.split())
 
 

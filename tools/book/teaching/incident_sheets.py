@@ -31,7 +31,7 @@ def write(directory: Path, names: list[str], through: str | None) -> None:
     """Writes both sheets to `directory`, which must be new or empty."""
     if directory.exists() and (not directory.is_dir() or any(directory.iterdir())):
         raise Refusal(f"{shown(directory)} is not empty", "name a new directory")
-    sheet = chosen(incidents.every(), names, through)
+    sheet = chosen(incidents.load_all(), names, through)
     count = f"{len(sheet)} incident{'s' * (len(sheet) > 1)}"
     head = f"{count}, {sum(each.points for each in sheet)} points"
     directory.mkdir(parents=True, exist_ok=True)

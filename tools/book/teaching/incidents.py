@@ -84,29 +84,31 @@ def name_of(title: str) -> str:
 
 
 def incident(
-    title: str, options: Mapping[str, str], content: Sequence[str], place: str
+    title: str, options: Mapping[str, str], content: Sequence[str], location: str
 ) -> Incident:
     """Parses and validates one incident."""
     values = {name: " ".join(options.get(name, "").split()) for name in OPTIONS}
     parts = _parts(content)
     for name in (*OPTIONS, *PARTS):
         if not (values | parts).get(name):
-            raise Refusal(f"{place}: the incident lacks :{name}:", "write it")
+            raise Refusal(f"{location}: the incident lacks :{name}:", "write it")
     if not ISSUE.fullmatch(values["issue"]):
         raise Refusal(
-            f"{place}: {values['issue']} is not the address of an issue",
+            f"{location}: {values['issue']} is not the address of an issue",
             "give its address at github.com",
         )
     if values["run"] not in KINDS:
         raise Refusal(
-            f"{place}: {values['run']} is not a kind of run", f"use one of {', '.join(KINDS)}"
+            f"{location}: {values['run']} is not a kind of run", f"use one of {', '.join(KINDS)}"
         )
-    rubric = exam.question(title, values["chapter"], [title, *parts["Marks"].splitlines()], place)
-    _check_quotation(values["chapter"], values["section"], values["says"], place)
+    rubric = exam.question(
+        title, values["chapter"], [title, *parts["Marks"].splitlines()], location
+    )
+    _check_quotation(values["chapter"], values["section"], values["says"], location)
     file = RUNS / f"{name_of(title)}.txt"
     if not file.is_file():
-        raise Refusal(f"{place}: the incident has no run", f"write {in_repository(file)}")
-    logs = incident_log.of(file.read_text(encoding="utf-8"), file.name)
+        raise Refusal(f"{location}: the incident has no run", f"write {in_repository(file)}")
+    logs = incident_log.extract(file.read_text(encoding="utf-8"), file.name)
     return Incident(
         title=title,
         issue=values["issue"],
@@ -114,14 +116,14 @@ def incident(
         chapter=values["chapter"],
         section=values["section"],
         quotation=values["says"],
-        clue_lines=_clues(logs.log, values["clue"], place),
+        clue_lines=_clues(logs.log, values["clue"], location),
         logs=logs,
         parts=parts,
         rubric=tuple(zip(rubric.points, rubric.rubric)),
     )
 
 
-def every() -> list[Incident]:
+def load_all() -> list[Incident]:
     """Returns all incidents, in the order of the pages."""
     found: dict[str, Incident] = {}
     for page in sorted(FOLDER.glob("*.rst")):
@@ -146,23 +148,23 @@ def _parts(content: Sequence[str]) -> dict[str, str]:
     return {name: textwrap.dedent(text).strip() for name, text in zip(split[::2], split[1::2])}
 
 
-def _check_quotation(chapter: str, section: str, quotation: str, place: str) -> None:
+def _check_quotation(chapter: str, section: str, quotation: str, location: str) -> None:
     """Checks that the chapter's section still contains the quotation."""
     page = story.load().chapter(chapter).page
     _, *split = HEADING.split((ROOT / page).read_text(encoding="utf-8"))
     sections = dict(zip(split[::2], split[1::2]))
     if section not in sections:
-        raise Refusal(f"{place}: {page} has no `{section}`", did_you_mean(section, sections))
+        raise Refusal(f"{location}: {page} has no `{section}`", did_you_mean(section, sections))
     if quotation not in " ".join(sections[section].split()):
         raise Refusal(
-            f"{place}: `{section}` of {page} does not say `{quotation}`",
+            f"{location}: `{section}` of {page} does not say `{quotation}`",
             "quote the text that now explains the cause",
         )
 
 
-def _clues(log: list[str], clue: str, place: str) -> tuple[int, ...]:
+def _clues(log: list[str], clue: str, location: str) -> tuple[int, ...]:
     """Returns the numbers of the log lines that contain the clue. There must be at least one."""
     found = tuple(n for n, line in enumerate(log, 1) if clue in line and not line.startswith("#"))
     if not found:
-        raise Refusal(f"{place}: no line of the log says `{clue}`", "fix the run or the clue")
+        raise Refusal(f"{location}: no line of the log says `{clue}`", "fix the run or the clue")
     return found

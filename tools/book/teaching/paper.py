@@ -39,14 +39,16 @@ def write(
     player = None
     if any(question.run for question in questions):
         with terminal.Step("Building the scenario runner") as step:
-            player = scenario_files.build_player(tell=step.at)
+            player = scenario_files.build_player(on_progress=step.at)
     question_texts, answer_texts, runs = [], [], []
     for number, question in enumerate(questions, 1):
         renaming: variants.Names = {}
         run = question.run
         if run and player:
             renaming = variants.numbers(run.text, seed)
-            run = Run(scenario_files.answered(player, variants.scenario(run.text, renaming)))
+            run = Run(
+                scenario_files.with_actual_output(player, variants.scenario(run.text, renaming))
+            )
             runs.append(run.prompt)
         head = f"{number}. ({sum(question.points)} points)"
         question_texts.append(f"{head}\n\n{_question_text(question, run, renaming)}")

@@ -67,7 +67,7 @@ def practice(slug: str) -> int:
 def files(slug: str) -> list[Path]:
     """Returns the files that define a chapter's exercises."""
     book = story.load()
-    return [f for c in book.chapters if c.slug == slug for f in exercise_files.of_chapter(book, c)]
+    return [f for c in book.chapters if c.slug == slug for f in exercise_files.for_chapter(book, c)]
 
 
 @lru_cache(maxsize=64)  # several courses have the same chapter

@@ -1,19 +1,21 @@
-"""What every test of the command is given."""
+"""Fixtures for all tests of `./book`."""
 
 import signal
 
 import pytest
 
-ENDS = (signal.SIGHUP, signal.SIGINT, signal.SIGQUIT)
+TERMINATION_SIGNALS = (signal.SIGHUP, signal.SIGINT, signal.SIGQUIT)
 
 
 @pytest.fixture(autouse=True)
-def as_in_a_terminal():
+def default_signal_handlers():
     """Lets a test's child processes receive signals even if the test runner ignores them, as it
     does under nohup or in a shell's background job."""
-    deaf = [sign for sign in ENDS if signal.getsignal(sign) is signal.SIG_IGN]
-    for sign in deaf:
-        signal.signal(sign, signal.SIG_DFL)
+    ignored = [
+        number for number in TERMINATION_SIGNALS if signal.getsignal(number) is signal.SIG_IGN
+    ]
+    for number in ignored:
+        signal.signal(number, signal.SIG_DFL)
     yield
-    for sign in deaf:
-        signal.signal(sign, signal.SIG_IGN)
+    for number in ignored:
+        signal.signal(number, signal.SIG_IGN)

@@ -1,8 +1,7 @@
-"""What other platforms take, as they write it down themselves: each key, and what may stand there.
+"""Validators for the file formats of other platforms, written from their specifications.
 
-Gradescope: its documentation's page "Autograder Specifications". Classroom 50: its repository's
-schemas/result-v1.schema.json.
-"""
+The sources are Gradescope's page "Autograder Specifications", and schemas/result-v1.schema.json in
+the repository of Classroom 50."""
 
 from __future__ import annotations
 
@@ -52,68 +51,75 @@ CLASSROOM_50 = {
     "score": int,
     "max-score": int,
     "tests": list,
-}  # it adds `owner` and `assignment_type` by itself
-CLASSROOM_50_TEST = {"test-name": str, "score": int, "max-score": int}  # and more, as one likes
+}  # Classroom 50 adds `owner` and `assignment_type`
+CLASSROOM_50_TEST = {"test-name": str, "score": int, "max-score": int}  # other keys are allowed
 
 
-def fits(data, known):
-    """Is every key known, and its value of the type, or one of the words, that it may have?"""
-    assert set(data) <= set(known), set(data) - set(known)
+def assert_schema(data, schema):
+    """Asserts that every key is known, and has the required type or one of the allowed values."""
+    assert set(data) <= set(schema), set(data) - set(schema)
     for key, value in data.items():
-        may = known[key]
-        if isinstance(may, tuple) and not isinstance(may[0], type):
-            assert value in may, (key, value)
+        allowed = schema[key]
+        if isinstance(allowed, tuple) and not isinstance(allowed[0], type):
+            assert value in allowed, (key, value)
         else:
-            assert isinstance(value, may) and not isinstance(value, bool), (key, value)
+            assert isinstance(value, allowed) and not isinstance(value, bool), (key, value)
 
 
 def gradescope(text):
-    """What results.json says, if Gradescope takes it."""
+    """Validates and returns the contents of Gradescope's results.json."""
     data = json.loads(text)
-    fits(data, GRADESCOPE)
+    assert_schema(data, GRADESCOPE)
     assert "score" in data or all("score" in test for test in data["tests"])
     for test in data.get("tests", []):
-        fits(test, GRADESCOPE_TEST)
+        assert_schema(test, GRADESCOPE_TEST)
         assert "\r" not in test.get("output", "")
     return data
 
 
 def classroom_50(text):
-    """What result.json says, if Classroom 50 takes it."""
+    """Validates and returns the contents of Classroom 50's result.json."""
     data = json.loads(text)
-    fits(data, CLASSROOM_50)
+    assert_schema(data, CLASSROOM_50)
     assert set(data) == set(CLASSROOM_50) and data["submission"].startswith("submit/")
     assert re.fullmatch(r"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ", data["datetime"])
     for test in data["tests"]:
-        fits({key: test[key] for key in CLASSROOM_50_TEST}, CLASSROOM_50_TEST)
+        assert_schema({key: test[key] for key in CLASSROOM_50_TEST}, CLASSROOM_50_TEST)
         assert isinstance(test["passed"], bool) and test["test-name"]
     for each in (data, *data["tests"]):
         assert 0 <= each["score"] <= each["max-score"]
     return data
 
 
-SIGNS = "\n\\#=~{}:"  # that GIFT writes with a backslash
+SPECIAL_CHARACTERS = "\n\\#=~{}:"  # GIFT escapes these with a backslash
 
 
 def gift(text):
-    """The questions that Moodle finds in a file; `answers` are pairs of what is asked and what is
-    right. It is done in the order of Moodle's question/format/gift/format.php."""
+    """Parses questions in the same steps as Moodle's question/format/gift/format.php. `answers`
+    contains pairs of a prompt and its correct answer."""
     found = []
     for block in text.split("\n\n"):
         if not block.strip() or block.startswith("$CATEGORY: "):
             continue
-        block = re.sub(r"\\([n\\#=~{}:])", _put_aside, block)
+        block = re.sub(r"\\([n\\#=~{}:])", _hide_escapes, block)
         name, stem, answers = re.fullmatch(r"::(.+?)::\[html\]([^{}]+)\{([^{}]+)\}", block).groups()
         answers, _, feedback = answers.rpartition("####")
         pairs = [each.rpartition(" -> ")[::2] for each in answers.split("=")[1:]]
-        question = {"name": _back(name), "text": _back(stem), "feedback": _back(feedback)}
-        found.append(question | {"answers": [(_back(asked), _back(said)) for asked, said in pairs]})
+        question = {
+            "name": _unescape(name),
+            "text": _unescape(stem),
+            "feedback": _unescape(feedback),
+        }
+        found.append(
+            question
+            | {"answers": [(_unescape(prompt), _unescape(answer)) for prompt, answer in pairs]}
+        )
     return found
 
 
-def _put_aside(match):
-    return chr(0xE000 + SIGNS.index(match[1].replace("n", "\n")))
+def _hide_escapes(match):
+    return chr(0xE000 + SPECIAL_CHARACTERS.index(match[1].replace("n", "\n")))
 
 
-def _back(text):
-    return re.sub("[\ue000-\ue007]", lambda m: SIGNS[ord(m[0]) - 0xE000], text.strip())
+def _unescape(text):
+    return re.sub("[\ue000-\ue007]", lambda m: SPECIAL_CHARACTERS[ord(m[0]) - 0xE000], text.strip())

@@ -1,8 +1,8 @@
-"""Exercises that tests make: small, and at the first stage, so that they compile at once."""
+"""Sample exercises for tests. They use the first stage, so that they compile quickly."""
 
 
 def hunt_toml(
-    fails_with: str, why: str, file: str, find: str, bug: str, name: str, wrong: str
+    fails_with: str, why: str, file: str, find: str, bug: str, name: str, buggy: str
 ) -> str:
     """An exercise.toml with one bug and one mutant at the same place."""
     return f"""
@@ -23,5 +23,5 @@ replace = "{bug}"
 name = "{name}"
 file = "{file}"
 find = "{find}"
-replace = "{wrong}"
+replace = "{buggy}"
 """

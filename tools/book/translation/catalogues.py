@@ -23,7 +23,7 @@ msgstr ""
 "Content-Transfer-Encoding: 8bit\n"
 "Plural-Forms: nplurals=1; plural=0;\n"
 """
-WAS = "was: "
+PREVIOUS_PREFIX = "was: "
 PAIRS = "each msgid needs its msgstr below it"
 LINE = re.compile(r'|#.*|(?:msg(?:ctxt|id|id_plural|str|str\[0\]) )?"(?:[^"\\]|\\.)*"')
 SENTENCE = re.compile(
@@ -40,15 +40,15 @@ MIN_SIMILARITY = 0.5
 @dataclass(frozen=True)
 class Entry:
     english: str
-    what: str = ""  # where the text appears, as a note for the translator
+    context_note: str = ""  # where the text appears, as a note for the translator
     plain: bool = False  # the text is shown literally, without markup
     context: str = ""
     plural: str = ""
     translation: str = ""
-    older: bool = False  # the translation was made for an earlier English text
-    was: str = ""  # that earlier English text
+    is_outdated: bool = False  # the translation was made for an earlier English text
+    previous: str = ""  # that earlier English text
     same: bool = False  # deliberately left in English: a name, a title, a line of output
-    remarks: tuple[str, ...] = ()  # translators' comments
+    comments: tuple[str, ...] = ()  # translators' comments
     line: int = field(default=0, compare=False)
 
     @property
@@ -58,7 +58,7 @@ class Entry:
     @property
     def done(self) -> bool:
         copied = self.translation == self.english and not self.same
-        return bool(self.translation) and not self.older and not copied
+        return bool(self.translation) and not self.is_outdated and not copied
 
 
 def one_line(text: str) -> str:
@@ -100,8 +100,12 @@ def parse(text: str, name: str) -> list[Entry]:
         if not message.id:
             continue
         english, plural = message.id if message.pluralizable else (message.id, "")
-        remarks = [remark for remark in message.user_comments if not remark.startswith(WAS)]
-        was = [remark for remark in message.user_comments if remark.startswith(WAS)]
+        comments = [
+            comment for comment in message.user_comments if not comment.startswith(PREVIOUS_PREFIX)
+        ]
+        previous = [
+            comment for comment in message.user_comments if comment.startswith(PREVIOUS_PREFIX)
+        ]
         entries.append(
             Entry(
                 english,
@@ -111,9 +115,11 @@ def parse(text: str, name: str) -> list[Entry]:
                 plural,
                 (message.string[0] if plural else message.string) or "",
                 message.fuzzy,
-                " ".join(line.removeprefix(WAS) for line in was) if message.fuzzy else "",
+                " ".join(line.removeprefix(PREVIOUS_PREFIX) for line in previous)
+                if message.fuzzy
+                else "",
                 "same" in message.flags,
-                tuple(remarks),
+                tuple(comments),
                 message.lineno or 0,
             )
         )
@@ -145,9 +151,9 @@ def table(path: Path) -> dict[str, str]:
 def by_english(entries: Iterable[Entry]) -> dict[str, str]:
     """Maps each English text to the translation that was made from it."""
     return {
-        entry.was or entry.key: entry.translation
+        entry.previous or entry.key: entry.translation
         for entry in entries
-        if entry.done or (entry.was and entry.translation)
+        if entry.done or (entry.previous and entry.translation)
     }
 
 
@@ -159,10 +165,12 @@ def write(path: Path, language: str, entries: Iterable[Entry]) -> None:
 
 
 def _written(entry: Entry) -> str:
-    flags = {"fuzzy": entry.older, "plain": entry.plain, "same": entry.same}
-    lines = [f"# {remark}".rstrip() for remark in entry.remarks]
-    lines += [f"# {WAS}{part.strip()}" for part in SENTENCE.split(entry.was) if part]
-    lines += [f"#. {entry.what}"] if entry.what else []
+    flags = {"fuzzy": entry.is_outdated, "plain": entry.plain, "same": entry.same}
+    lines = [f"# {comment}".rstrip() for comment in entry.comments]
+    lines += [
+        f"# {PREVIOUS_PREFIX}{part.strip()}" for part in SENTENCE.split(entry.previous) if part
+    ]
+    lines += [f"#. {entry.context_note}"] if entry.context_note else []
     if any(flags.values()):
         lines.append("#, " + ", ".join(name for name, on in flags.items() if on))
     lines += _quoted("msgctxt", entry.context) if entry.context else []
@@ -190,18 +198,23 @@ def merge(known: Sequence[Entry], wanted: Iterable[Entry]) -> list[Entry]:
     merged = []
     for key, entry in unique.items():
         if old := exact.get(key):
-            entry = _with(entry, old, old.older, old.was)
+            entry = _with(entry, old, old.is_outdated, old.previous)
         elif old := _closest(entry.english, unused):
-            was = old.was if old.older else old.english
-            changed = was != entry.english  # false if the change was reverted
-            entry = _with(entry, old, changed, was if changed else "")
+            previous = old.previous if old.is_outdated else old.english
+            changed = previous != entry.english  # false if the change was reverted
+            entry = _with(entry, old, changed, previous if changed else "")
         merged.append(entry)
     return merged
 
 
-def _with(entry: Entry, old: Entry, older: bool, was: str) -> Entry:
+def _with(entry: Entry, old: Entry, is_outdated: bool, previous: str) -> Entry:
     return replace(
-        entry, translation=old.translation, older=older, was=was, same=old.same, remarks=old.remarks
+        entry,
+        translation=old.translation,
+        is_outdated=is_outdated,
+        previous=previous,
+        same=old.same,
+        comments=old.comments,
     )
 
 

@@ -16,19 +16,19 @@ INTERFACE, SCRIPTS, SCENES, TITLES = "interface", "scripts", "scenes", "titles"
 
 @dataclass(frozen=True)
 class Edition:
-    home: Path
+    directory: Path
     folder: str  # the edition's subfolder in the site
     name: str  # the language's name, in that language
     pages: tuple[str, ...]
 
     @property
     def language(self) -> str:
-        return self.home.name
+        return self.directory.name
 
     @property
     def root(self) -> Path:
         """The root directory of the repository."""
-        return self.home.parents[1]
+        return self.directory.parents[1]
 
     @property
     def tag(self) -> str:
@@ -36,19 +36,19 @@ class Edition:
         return self.language.replace("_", "-")
 
     def catalogue(self, name: str) -> Path:
-        return self.home / f"{name}.po"
+        return self.directory / f"{name}.po"
 
     def catalogues(self) -> list[Path]:
-        return sorted(self.home.rglob("*.po"))
+        return sorted(self.directory.rglob("*.po"))
 
 
-def load(home: Path) -> Edition:
+def load(directory: Path) -> Edition:
     try:
-        settings = tomllib.loads((home / FILE).read_text(encoding="utf-8"))
-        return Edition(home, settings["folder"], settings["name"], tuple(settings["pages"]))
+        settings = tomllib.loads((directory / FILE).read_text(encoding="utf-8"))
+        return Edition(directory, settings["folder"], settings["name"], tuple(settings["pages"]))
     except (tomllib.TOMLDecodeError, KeyError, TypeError) as error:
         raise Refusal(
-            f"{home / FILE}: can't be read ({error})", "it needs a folder, a name and pages"
+            f"{directory / FILE}: can't be read ({error})", "it needs a folder, a name and pages"
         ) from None
 
 

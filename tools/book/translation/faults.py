@@ -19,7 +19,7 @@ HAN = "\u3400-\u9fff"
 HALF_WIDTH = re.compile(rf'[{HAN}](?:[,;:?!()"]|\.(?!\w))|(?:[,;:?!] ?|[("])[{HAN}]')
 NUMBER = re.compile(r"(?<![A-Za-z\d.])\d+(?:[.,]\d+)*(?![A-Za-z\d])")
 QUOTED = re.compile(r"``?([^`]+)``?")  # code, where there is no other markup
-LOOSE = re.compile(r"`|(?<! )\*|\*(?! )|[A-Za-z\d]_(?![A-Za-z\d_])")
+STRAY_MARKUP = re.compile(r"`|(?<! )\*|\*(?! )|[A-Za-z\d]_(?![A-Za-z\d_])")
 LINE_BREAK = re.compile(r"\\[nl]")  # in a label of a Graphviz picture
 TAG = re.compile(r"</?[a-z]+(?: [^<>]*)?>")
 
@@ -35,7 +35,7 @@ class Term:
 
 
 def terms(edition: Edition) -> list[Term]:
-    file, found = edition.home / TERMS, []
+    file, found = edition.directory / TERMS, []
     lines = file.read_text(encoding="utf-8").splitlines() if file.exists() else []
     for number, line in enumerate(lines[1:], 2):
         english, *cells = line.split("\t")
@@ -51,29 +51,29 @@ def _prose(entry: Entry, text: str) -> str:
     return PLACEHOLDER.sub("□", shown)
 
 
-def _kept(entry: Entry, text: str) -> dict[str, Counter[str]]:
-    places = Counter(set(PLACEHOLDER.findall(text)))
+def _invariant_parts(entry: Entry, text: str) -> dict[str, Counter[str]]:
+    placeholders = Counter(set(PLACEHOLDER.findall(text)))
     if entry.plain:
         code = Counter(QUOTED.findall(text))
-        return {"code": code, "placeholders": places, "tags": Counter(TAG.findall(text))}
-    return {"code": markup.code(text), "links": markup.targets(text), "placeholders": places}
+        return {"code": code, "placeholders": placeholders, "tags": Counter(TAG.findall(text))}
+    return {"code": markup.code(text), "links": markup.targets(text), "placeholders": placeholders}
 
 
 def faults(entry: Entry, known: Sequence[Term]) -> Iterator[str]:
     """Yields the errors in a translated entry, all of which must be fixed."""
     if entry.same:
         return
-    ours = _kept(entry, entry.translation)
-    for what, theirs in _kept(entry, entry.plural or entry.english).items():
+    ours = _invariant_parts(entry, entry.translation)
+    for kind, expected in _invariant_parts(entry, entry.plural or entry.english).items():
         # Compare sets, because a translation may mention a name more or less often.
-        if lost := sorted(set(theirs) - set(ours[what])):
-            yield f"{what}: lost {', '.join(lost)}"
-        if new := sorted(set(ours[what]) - set(theirs)):
-            yield f"{what}: the English has no {', '.join(new)}"
+        if lost := sorted(set(expected) - set(ours[kind])):
+            yield f"{kind}: lost {', '.join(lost)}"
+        if new := sorted(set(ours[kind]) - set(expected)):
+            yield f"{kind}: the English has no {', '.join(new)}"
     english, chinese = _prose(entry, entry.english), _prose(entry, entry.translation)
     if lost := sorted(set(NUMBER.findall(english)) - set(re.findall(r"\d+(?:[.,]\d+)*", chinese))):
         yield f"numbers: lost {', '.join(lost)}"
-    if not entry.plain and len(LOOSE.findall(chinese)) > len(LOOSE.findall(english)):
+    if not entry.plain and len(STRAY_MARKUP.findall(chinese)) > len(STRAY_MARKUP.findall(english)):
         yield "markup: a *, ` or _ stands alone; close it, or write \\ before it"
     for found in HALF_WIDTH.findall(TAG.sub("", chinese)):
         yield f"a half-width mark: {found}"
@@ -83,7 +83,7 @@ def faults(entry: Entry, known: Sequence[Term]) -> Iterator[str]:
                 yield f"term: {term.english} is {'、'.join(term.words)}, never {word}"
 
 
-def doubts(entry: Entry, known: Sequence[Term]) -> Iterator[str]:
+def warnings(entry: Entry, known: Sequence[Term]) -> Iterator[str]:
     """Yields the terms whose usual translation is missing. These are only warnings, because most
     terms have other meanings in English."""
     english = _prose(entry, entry.english)

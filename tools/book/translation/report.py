@@ -18,11 +18,11 @@ class Report:
 
     state: str = ""
     faults: list[str] = field(default_factory=list)
-    remarks: list[str] = field(default_factory=list)
+    warnings: list[str] = field(default_factory=list)
 
 
-def examine(path: Path, tidy: bool = False) -> Report:
-    """Checks one catalogue. With `tidy`, also reformats the file."""
+def examine(path: Path, reformat: bool = False) -> Report:
+    """Checks one catalogue. With `reformat`, also reformats the file."""
     if path.suffix != ".po" or not path.is_file():
         raise Refusal(f"{path} is not a translation catalogue", "name a .po file below locale/")
     edition, report = editions.of(path), Report()
@@ -30,38 +30,38 @@ def examine(path: Path, tidy: bool = False) -> Report:
         entries = catalogues.read(path)
     except Refusal as refusal:
         return Report(f"{shown(path)}: can't be read", [str(refusal)])
-    if tidy:
+    if reformat:
         catalogues.write(path, edition.language, entries)
         entries = catalogues.read(path)  # reload to get the new line numbers
     terms = faults.terms(edition)
     for entry in entries:
-        place = f"{shown(path)}:{entry.line}"
+        location = f"{shown(path)}:{entry.line}"
         if entry.done:
-            report.faults += [f"{place}: {fault}" for fault in faults.faults(entry, terms)]
-            if doubts := "; ".join(faults.doubts(entry, terms)):
-                report.remarks.append(f"{place}: check the terminology: {doubts}")
-        elif entry.older:
-            report.remarks.append(f"{place}: the English has changed")
+            report.faults += [f"{location}: {fault}" for fault in faults.faults(entry, terms)]
+            if warnings := "; ".join(faults.warnings(entry, terms)):
+                report.warnings.append(f"{location}: check the terminology: {warnings}")
+        elif entry.is_outdated:
+            report.warnings.append(f"{location}: the English has changed")
         elif entry.translation:
-            report.remarks.append(
-                f"{place}: is still English; if that is intended, add the flag `same`"
+            report.warnings.append(
+                f"{location}: is still English; if that is intended, add the flag `same`"
             )
-    older = sum(entry.older for entry in entries)
+    older = sum(entry.is_outdated for entry in entries)
     missing = sum(not entry.done for entry in entries) - older
     report.state = f"{shown(path)}: {catalogues.share(entries)} %"
     report.state += f", {missing} missing" * bool(missing) + f", {older} older" * bool(older)
     return report
 
 
-def tell(paths: Iterable[Path], remarks: bool) -> int:
+def print_reports(paths: Iterable[Path], show_warnings: bool) -> int:
     """Reformats and checks catalogues, prints the reports, and returns the exit code."""
-    wrong = 0
+    error_count = 0
     for path in paths:
-        report = examine(path, tidy=True)
-        for text in report.remarks if remarks else ():
+        report = examine(path, reformat=True)
+        for text in report.warnings if show_warnings else ():
             terminal.line(text, "dim")
         for text in report.faults:
             terminal.bad(text)
         terminal.line(report.state)
-        wrong += len(report.faults)
-    return 1 if wrong else 0
+        error_count += len(report.faults)
+    return 1 if error_count else 0

@@ -57,7 +57,9 @@ def scripts() -> Iterator[Entry]:
     text = re.sub(r"(?m)^#: (\S+).*\n(?:#: .*\n)*", r"#. \1\n", text)
     text = re.sub(r'(?m)^"(?:PO|Plural|Language).*\n|^msgstr\[1\].*\n', "", text)
     for entry in catalogues.parse(text, "xgettext"):
-        yield replace(entry, what=entry.what.removeprefix("Translators: "), plain=True)
+        yield replace(
+            entry, context_note=entry.context_note.removeprefix("Translators: "), plain=True
+        )
 
 
 def in_python(source: str, name: str) -> Iterator[Entry]:
@@ -87,14 +89,14 @@ def shown(scenes: Iterable[str], pages: Iterable[str]) -> Iterator[Entry]:
     ]
     for exercise in model.load_all():
         if f"chapters/{exercise.chapter}" in pages:
-            wrong = exercise.mutants if exercise.kind == "kill" else ()
-            found += [(one.name, f"{exercise.id}: a wrong version") for one in wrong]
+            mutants = exercise.mutants if exercise.kind == "kill" else ()
+            found += [(one.name, f"{exercise.id}: a wrong version") for one in mutants]
             found += [(one.name, f"{exercise.id}: what must hold") for one in exercise.expects]
     bugs = tomllib.loads((TOOLS / "site" / "play" / "bugs.toml").read_text(encoding="utf-8"))
     for bug in bugs["bug"]:
         keys = ("title", "goal", "why", "known")
         found += [(bug.get(key, ""), f"a bug to find: {key}") for key in keys]
         found += [(hint, "a bug to find: hint") for hint in bug["hints"]]
-    for text, what in found:
+    for text, note in found:
         if has_words(text):
-            yield Entry(text, what, plain=True)
+            yield Entry(text, note, plain=True)

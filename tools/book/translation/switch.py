@@ -12,15 +12,15 @@ from pathlib import Path
 
 from book.translation.editions import Edition
 
-PLACE = '<div class="content-icon-container">'  # the theme's element above a page's title
+INSERTION_POINT = '<div class="content-icon-container">'  # the theme's element above a page's title
 
 
 def linked(page: str, address: str, tag: str, name: str) -> str:
     link = f'<a class="other-language" hreflang="{tag}" lang="{tag}" href="{address}">'
-    return page.replace(PLACE, f"{PLACE}{link}{escape(name)}</a>", 1)
+    return page.replace(INSERTION_POINT, f"{INSERTION_POINT}{link}{escape(name)}</a>", 1)
 
 
-def link_english(site: Path, edition: Edition, there: bool) -> None:
+def link_english(site: Path, edition: Edition, exists: bool) -> None:
     """Adds or removes the English pages' links. Untranslated pages link to the edition's index."""
     old = re.compile(f'<a class="other-language" hreflang="{edition.tag}".*?</a>')
     for path in site.rglob("*.html"):
@@ -29,11 +29,13 @@ def link_english(site: Path, edition: Edition, there: bool) -> None:
             continue
         before = path.read_text(encoding="utf-8")
         page = old.sub("", before, 1)
-        if there:
+        if exists:
             other = name if (site / edition.folder / name).exists() else "index.html"
             address = posixpath.relpath(f"/{edition.folder}/{other}", f"/{posixpath.dirname(name)}")
             page = linked(page, address, edition.tag, edition.name)
         if page != before:
-            draft = path.with_suffix(".draft")  # replace atomically, because the page may be served
-            draft.write_text(page, encoding="utf-8")
-            draft.replace(path)
+            temporary = path.with_suffix(
+                ".tmp"
+            )  # replace atomically, because the page may be served
+            temporary.write_text(page, encoding="utf-8")
+            temporary.replace(path)

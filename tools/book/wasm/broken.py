@@ -20,7 +20,7 @@ STAMP = MODULE.with_suffix(".stamp")
 HEADER = "#pragma once\n// Which bug this node has; 0: none.\ninline int planted = 0;\n"
 
 
-def place(tell: cmake.Tell | None = None) -> None:
+def build(on_progress: cmake.Tell | None = None) -> None:
     """Builds the module and the bug catalogue for the site. Removes them if a tool is missing."""
     if core.absent():
         MODULE.unlink(missing_ok=True)
@@ -31,9 +31,11 @@ def place(tell: cmake.Tell | None = None) -> None:
         inputs = _inputs()
         if not (MODULE.exists() and STAMP.exists() and STAMP.read_text() == inputs):
             tree = broken.planted_tree("broken-page", HEADER)
-            archive.place(MODULE, (core.build(tree, ["page"], tell, BRIDGE) / "page").read_bytes())
+            archive.place(
+                MODULE, (core.build(tree, ["page"], on_progress, BRIDGE) / "page").read_bytes()
+            )
             STAMP.write_text(inputs)
-        archive.place(PAGE, broken.on_the_page().encode())
+        archive.place(PAGE, broken.catalogue_json().encode())
 
 
 def _inputs() -> str:

@@ -64,11 +64,11 @@ def place(tell: cmake.Tell | None = None) -> None:
     _Progress(batches, tell).build(batches)
     objects.forget(order for batch in batches for order in batch)
     _shared(_Progress([], None), exact=True)
-    evening.place(for_steps)
+    evening.write_pack(for_steps)
     facts = json.loads(FACTS.read_text(encoding="utf-8"))
     sizes = {
         "compiler": sum(facts[name]["pressed"] for name in ("llvm", "sysroot", "gtest")),
-        "threads": threads.place(threaded),
+        "threads": threads.write_archive(threaded),
         "exercises": {pack.exercise.id: _write_pack(pack) for pack in todo},
     }
     archive.place(PAGE_COMPILER / "sizes.json", json.dumps(sizes, indent=1).encode())
@@ -101,7 +101,7 @@ def place_evening(tell: cmake.Tell | None = None) -> None:
     compiled, linked = evening.orders()
     batches = [_headers(compiled), compiled, list(linked.values())]
     _Progress(batches, tell).build(batches)
-    evening.place(linked)
+    evening.write_pack(linked)
 
 
 def place_threads(tell: cmake.Tell | None = None) -> None:
@@ -110,7 +110,7 @@ def place_threads(tell: cmake.Tell | None = None) -> None:
     compiled, program = threads.orders()
     batches = [_headers(compiled), compiled, [program]]
     _in_parallel(partial(_Progress(batches, tell).build, batches), partial(_bundle, "runner"))
-    threads.place(program)
+    threads.write_archive(program)
 
 
 def remove() -> None:

@@ -72,19 +72,19 @@ def orders() -> tuple[list[Order], dict[str, Order]]:
     return [*tester.values(), node], {"tester.wasm": program, "node.o": node, "strings.o": strings}
 
 
-def place(made: dict[str, Order]) -> int:
+def write_pack(finished: dict[str, Order]) -> int:
     """Writes the pack from the finished orders, and returns its size."""
     tree = _tree() | {"code/unit.cpp": UNIT}
     texts = packs.closure("code/unit.cpp", tree) | {"manifest.json": json.dumps(MANIFEST)}
     texts.pop(f"code/{steps.SOURCE}")  # the guarded source, with the solutions
     files = {name: text.encode() for name, text in texts.items()}
-    files |= {name: order.out.read_bytes() for name, order in made.items()}
+    files |= {name: order.out.read_bytes() for name, order in finished.items()}
     return archive.place(PACK, archive.pressed(archive.tar(files)))
 
 
 def _tree() -> dict[str, str]:
     """All sources, by their paths below the compiler's one include directory."""
-    places = (
+    sources = (
         (steps.STEPS_DIR, "code"),
         (BRIDGES, "code"),
         (CORE, "code/raftcheck/core"),
@@ -92,7 +92,7 @@ def _tree() -> dict[str, str]:
     )
     return {
         f"{prefix}/{path.relative_to(folder)}": path.read_text(encoding="utf-8")
-        for folder, prefix in places
+        for folder, prefix in sources
         for path in folder.rglob("*.[ch]pp")
         if not path.stem.endswith(("_test", "_fuzz"))
     }

@@ -10,7 +10,7 @@
     exercise/ID   the pack of one exercise, and the products that the pack needs
 
 Every product is incremental, and several processes may build at the same time.
-`book.site.player.place` copies the results into a site.
+`book.site.player.install` copies the results into a site.
 """
 
 from __future__ import annotations
@@ -30,7 +30,7 @@ def known(name: str) -> bool:
     return name in NAMES or _exercise(name) is not None
 
 
-def absent(name: str) -> str:
+def missing_tools(name: str) -> str:
     """Says which tools a product needs that are not installed; empty if none is missing."""
     if name in ("node", "broken"):
         return core.absent()
@@ -39,7 +39,7 @@ def absent(name: str) -> str:
     return compiler.absent() or bundle.absent()
 
 
-def make(name: str, tell: cmake.Tell | None = None) -> None:
+def make(name: str, on_progress: cmake.Tell | None = None) -> None:
     """Builds one product unless it is up to date. Raises Refusal if it cannot be built."""
     exercise = _exercise(name)
     if name not in NAMES and exercise is None:
@@ -47,38 +47,38 @@ def make(name: str, tell: cmake.Tell | None = None) -> None:
             f"there is no product named {name!r}",
             f"use one of {', '.join(NAMES)}, or {EXERCISE}ID for an exercise that is compiled",
         )
-    if why := absent(name):
+    if why := missing_tools(name):
         raise Refusal(
             f"cannot build {name}: {why}",
             "run ./book read --no-serve, which installs the missing packages",
         )
     if exercise is not None:
-        compiler.place_pack(exercise, tell)
+        compiler.place_pack(exercise, on_progress)
     elif name == "node":
-        core.place(stage_tree(), tell)
+        core.place(stage_tree(), on_progress)
     elif name == "broken":
-        broken.place(tell)
+        broken.build(on_progress)
     elif name == "scripts":
         bundle.place_scripts()
     elif name == "disk":
         bundle.place_for_the_disk()
     elif name == "compiler":
-        compiler.place_shared(tell)
+        compiler.place_shared(on_progress)
     elif name == "evening":
-        compiler.place_evening(tell)
+        compiler.place_evening(on_progress)
     else:
-        compiler.place_threads(tell)
+        compiler.place_threads(on_progress)
 
 
-def make_all(tell: cmake.Tell | None = None) -> None:
+def make_all(on_progress: cmake.Tell | None = None) -> None:
     """Builds every product that this machine has the tools for, and removes the others."""
-    core.place(stage_tree(), tell)
-    broken.place(tell)
+    core.place(stage_tree(), on_progress)
+    broken.build(on_progress)
     bundle.place()
-    if absent("compiler"):
+    if missing_tools("compiler"):
         compiler.remove()
     else:
-        compiler.place(tell)
+        compiler.place(on_progress)
 
 
 def _exercise(name: str) -> model.Exercise | None:

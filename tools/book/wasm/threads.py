@@ -24,19 +24,19 @@ def orders() -> tuple[list[Order], Order]:
     scene_files = [path for path in tree if path.startswith(FOLDER) and BY_TURNS in tree[path]]
     sources = packs.library(tree, "\n".join(tree[path] for path in scene_files))
     sources = packs.by_library(tree, sources, apart=frozenset())
-    made = {
+    objects = {
         f"{number}.o": packs.compiled(path, tree)
         for number, path in enumerate(
             [MAIN, *(p for p in scene_files if p.endswith(".cpp")), *sources]
         )
     }
     program = Order(
-        "link", bytes={name: order.out for name, order in made.items()}, objects=tuple(made)
+        "link", bytes={name: order.out for name, order in objects.items()}, objects=tuple(objects)
     )
-    return list(made.values()), program
+    return list(objects.values()), program
 
 
-def place(program: Order) -> int:
+def write_archive(program: Order) -> int:
     """Writes the program's archive for the site, and returns its size."""
     files = {"threads.wasm": program.out.read_bytes(), "manifest.json": b"{}"}
     return archive.place(PAGE_COMPILER / "threads.tar.gz", archive.pressed(archive.tar(files)))

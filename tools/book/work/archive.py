@@ -13,7 +13,7 @@ from book.common.paths import PRACTICE, command, shown, typed
 from book.common.refusal import Refusal
 from book.exercises import editor, loop, model, progress, workspace
 from book.exercises.model import Exercise
-from book.exercises.progress import Marks
+from book.exercises.progress import ProgressData
 from book.grading import submissions
 from book.grading.invalid_submission import InvalidSubmission
 from book.grading.submissions import Submission
@@ -29,20 +29,20 @@ def write(out: Path | None) -> None:
     count = sum(bool(files) for files in texts.values())
     if not count:
         raise Refusal("there is no work to export", "start an exercise with ./book start")
-    place = out or PRACTICE / NAME
-    place = place / NAME if place.is_dir() else place
+    target = out or PRACTICE / NAME
+    target = target / NAME if target.is_dir() else target
     entries = progress.load()["exercises"]
     marks = {name: entries[name] for name in texts if name in entries}
-    temporary = place.with_name(place.name + ".draft")
+    temporary = target.with_name(target.name + ".draft")
     with zipfile.ZipFile(temporary, "w", zipfile.ZIP_DEFLATED) as archive:
         for name, files in texts.items():
             for path, text in files.items():
                 archive.writestr(f"practice/{name}/{path}", text)
         archive.writestr(f"practice/{MARKS}", json.dumps({"exercises": marks}, indent=1) + "\n")
-    if spare := workspace.keep(place):
+    if spare := workspace.keep(target):
         terminal.line(f"The previous file is kept as {shown(spare)}.")
-    temporary.replace(place)
-    terminal.line(f"{_count_text(count)} in {shown(place)}.")
+    temporary.replace(target)
+    terminal.line(f"{_count_text(count)} in {shown(target)}.")
     terminal.line(
         f'To load it, use "Open a zip" below the exercises on any page, or run {command()} import.'
     )
@@ -86,12 +86,12 @@ def read(file: Path) -> None:
     terminal.line(f"{command()} list shows your progress.")
 
 
-def _marks(practice: Path, file: Path) -> dict[str, Marks]:
-    place = practice / MARKS
-    if place.is_symlink() or not place.exists():
+def _marks(practice: Path, file: Path) -> dict[str, ProgressData]:
+    path = practice / MARKS
+    if path.is_symlink() or not path.exists():
         return {}
     try:
-        marks = json.loads(place.read_text(encoding="utf-8-sig"))["exercises"]
+        marks = json.loads(path.read_text(encoding="utf-8-sig"))["exercises"]
         return {name: entry for name, entry in marks.items() if isinstance(entry, dict)}
     except (ValueError, KeyError, TypeError, AttributeError, OSError):
         raise Refusal(
@@ -99,7 +99,7 @@ def _marks(practice: Path, file: Path) -> dict[str, Marks]:
         ) from None
 
 
-def _import_exercise(exercise: Exercise, practice: Path, marks: Marks) -> bool:
+def _import_exercise(exercise: Exercise, practice: Path, marks: ProgressData) -> bool:
     """Imports one exercise, and returns whether it differs from the local answer.
 
     The import replaces the local answer, unless only the local answer has passed. The version that
@@ -127,11 +127,11 @@ def _import_exercise(exercise: Exercise, practice: Path, marks: Marks) -> bool:
     return bool(differing)
 
 
-def _save_as_backup(place: Path, text: str) -> None:
+def _save_as_backup(path: Path, text: str) -> None:
     """Saves an imported text as a backup of a solved file, unless an equal backup exists."""
-    known = [spare.read_bytes() for spare in place.parent.glob(f"{place.name}.bak*")]
+    known = [spare.read_bytes() for spare in path.parent.glob(f"{path.name}.bak*")]
     if text.encode() not in known:
-        spare = workspace.spare(place)
+        spare = workspace.spare(path)
         spare.write_text(text, encoding="utf-8")
         terminal.line(
             f"Your solved version is unchanged; the imported version is in {typed(spare)}."

@@ -19,8 +19,8 @@ values: dict[int, int] = {}
 name = ""
 
 
-def note(what: str) -> None:
-    if path := os.environ.get(what):
+def note(variable: str) -> None:
+    if path := os.environ.get(variable):
         with Path(path).open("a") as file:
             print(os.getpid(), file=file)
 

@@ -109,17 +109,17 @@ class Blocks:
             head.append((index, text))
         return block
 
-    def _opened(self, text: str, block: Block, here: int) -> Block:
+    def _opened(self, text: str, block: Block, index: int) -> Block:
         head = self._heads[block]
         words = [word for _, word in head]
         kind = _kind(block.kind, words) if text == "{" else "parens"
-        inner = Block(kind, _name(kind, words), block, head[0][0] if head else here, here)
+        inner = Block(kind, _name(kind, words), block, head[0][0] if head else index, index)
         self.blocks.append(inner)
         self._heads[inner] = []
         return inner
 
-    def _closed(self, text: str, block: Block, here: int) -> Block:
-        block.close = here
+    def _closed(self, text: str, block: Block, index: int) -> Block:
+        block.close = index
         outer = block.outer or block
         if block.kind in ("parens", "list", "lambda"):
             head = self._heads[outer]
@@ -128,7 +128,7 @@ class Blocks:
                     head[-1][0],
                     ".".join(t.text for t in self.tokens[block.open + 1 :] if t.text != ","),
                 )
-            head.append((here, CLOSE[text] + text))
+            head.append((index, CLOSE[text] + text))
         else:
             self._heads[outer].clear()
         return outer

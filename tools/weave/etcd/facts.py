@@ -43,7 +43,7 @@ class Fact:
         return " ".join(self.words)
 
 
-def of_page(page: rst.Page, file: str) -> Iterator[Fact]:
+def page_facts(page: rst.Page, file: str) -> Iterator[Fact]:
     """The facts in a page's links, walks and test names. Raises WeaveError for bad syntax."""
     for role in page.roles:
         if role.name == "etcd":

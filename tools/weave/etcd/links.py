@@ -64,7 +64,7 @@ def parse(target: str) -> Link:
     )
 
 
-def of_url(url: str) -> Link | None:
+def from_url(url: str) -> Link | None:
     """The inverse of `Link.url`. Returns None for an address outside etcd's source."""
     match = re.fullmatch(r"https://github\.com/etcd-io/\w+/blob/\w+/(.+)", url)
     return parse(match[1]) if match and TARGET.fullmatch(match[1]) else None

@@ -35,7 +35,7 @@ REMEDY = (
 
 
 @dataclass
-class Places:
+class GuardPositions:
     """The positions of one file's guards, classified by the block that contains each guard."""
 
     errors: list[WeaveError] = field(default_factory=list)
@@ -48,9 +48,9 @@ def check(file: str, text: str, read: list[Guard], story: Story) -> Iterator[Wea
     """Reports guards in forbidden positions, and functions with more than one guard."""
     yield from _useless_guards(file, text, read)
     yield from _copies(file, text, read)
-    places = find(file, text, tuple(read), story)
-    yield from places.errors
-    for (name, _), lines in places.bodies.items():
+    positions = find(file, text, tuple(read), story)
+    yield from positions.errors
+    for (name, _), lines in positions.bodies.items():
         if len(lines) > 1:
             others = ", ".join(str(line) for line in lines[:-1])
             yield WeaveError(
@@ -117,11 +117,11 @@ def _function_lines(text: str, guard: Guard, reached: bool) -> defaultdict[str, 
 
 
 @lru_cache(maxsize=1024)
-def find(file: str, text: str, read: tuple[Guard, ...], story: Story) -> Places:
+def find(file: str, text: str, read: tuple[Guard, ...], story: Story) -> GuardPositions:
     """Classifies each guard at every stage, because a switch may be a dispatch at only some."""
-    places = Places()
+    positions = GuardPositions()
     if not read:
-        return places
+        return positions
     lines = lexer.neutral(text).split("\n")
     allowed: dict[Guard, str] = {}
     splitting: set[Guard] = set()
@@ -132,7 +132,7 @@ def find(file: str, text: str, read: tuple[Guard, ...], story: Story) -> Places:
         }
         blocks = Blocks((n, line) for n, line in enumerate(lines, 1) if n not in inactive)
         for guard in read:
-            position = _place(blocks, guard)
+            position = _classify(blocks, guard)
             if isinstance(position, Block):
                 bodies[guard] = (position.qualified, blocks.tokens[position.open].line)
             elif position == "cut":
@@ -141,9 +141,9 @@ def find(file: str, text: str, read: tuple[Guard, ...], story: Story) -> Places:
                 allowed[guard] = position
     for guard in read:
         if guard in bodies:
-            places.bodies.setdefault(bodies[guard], []).append(guard.begin)
+            positions.bodies.setdefault(bodies[guard], []).append(guard.begin)
         elif guard in splitting:
-            places.errors.append(
+            positions.errors.append(
                 WeaveError(
                     file,
                     guard.begin,
@@ -152,8 +152,8 @@ def find(file: str, text: str, read: tuple[Guard, ...], story: Story) -> Places:
                 )
             )
         elif allowed[guard] == "row":
-            places.rows |= set(range(guard.begin, guard.end + 1))
-    return places
+            positions.rows |= set(range(guard.begin, guard.end + 1))
+    return positions
 
 
 def _inactive_lines(guard: Guard, reached: bool) -> range:
@@ -162,7 +162,7 @@ def _inactive_lines(guard: Guard, reached: bool) -> range:
     return range(middle, guard.end) if reached else range(guard.begin, middle)
 
 
-def _place(blocks: Blocks, guard: Guard) -> str | Block:
+def _classify(blocks: Blocks, guard: Guard) -> str | Block:
     """Classifies a guard's position.
 
     Returns "scope", "row" (of a list inside a function), "cut" (the guard splits a declaration or a

@@ -50,16 +50,16 @@ TERMS_OPTION = re.compile(r"^( *):terms:.*(?:\n\1 +\S.*)*", re.MULTILINE)
 
 def check(history: History) -> Iterator[WeaveError]:
     for chapter in history.pages().values():
-        yield from of_chapter(history, chapter)
+        yield from check_chapter(history, chapter)
     for pattern in DOCS:
         for path in sorted(history.root.glob(pattern)):
             if not path.relative_to(history.root).as_posix().startswith(EXEMPT):
                 yield from dialect(path, history.root)
 
 
-def of_chapter(history: History, chapter: Chapter) -> Iterator[WeaveError]:
+def check_chapter(history: History, chapter: Chapter) -> Iterator[WeaveError]:
     path = history.root / chapter.page
-    folders = [file.parent for file in exercise_files.of_chapter(history.story, chapter)]
+    folders = [file.parent for file in exercise_files.for_chapter(history.story, chapter)]
     texts = [f for name in ("brief.rst", "*.toml") for folder in folders for f in folder.glob(name)]
     for file in (path, *texts):
         yield from dialect(file, history.root)

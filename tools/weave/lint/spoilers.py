@@ -68,12 +68,12 @@ def _hidden(file: Path, chapter: Chapter, history: History) -> Iterator[tuple[st
         )
 
 
-def changed(right: str, wrong: str) -> range:
-    """Returns the line numbers in `right` from the first to the last that differs in `wrong`.
+def changed(original: str, mutated: str) -> range:
+    """Returns the line numbers in `original` from the first to the last that differs in `mutated`.
 
-    The range is empty if `wrong` only adds lines.
+    The range is empty if `mutated` only adds lines.
     """
-    old, new = right.splitlines(), wrong.splitlines()
+    old, new = original.splitlines(), mutated.splitlines()
     common_length = min(len(old), len(new))
     begin = next((n for n in range(common_length) if old[n] != new[n]), common_length)
     end = next(

@@ -12,7 +12,7 @@ from pathlib import Path
 from weave.story import Chapter, Story
 
 
-def of_chapter(story: Story, chapter: Chapter) -> list[Path]:
+def for_chapter(story: Story, chapter: Chapter) -> list[Path]:
     """The exercise.toml of each exercise, sorted."""
     slugs = [c.slug for c in (chapter, *story.siblings(chapter))]
     files = sorted(file for slug in slugs for file in in_folder(story, slug))

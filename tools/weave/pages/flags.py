@@ -64,7 +64,7 @@ def flags(root: Path) -> list[Flag]:
     advice = {
         name: (_joined(reason), _joined(remedy)) for name, reason, remedy in ADVICE.findall(table)
     }
-    helps, found = _help_texts(root), []
+    help_texts, found = _help_texts(root), []
     rows = {row[0]: row[1:] for row in ROW.findall(table)}
     for name in re.findall(r'^    \{"([\w-]+)",', table, re.M):
         if name not in rows or rows[name][1] not in advice:
@@ -72,9 +72,9 @@ def flags(root: Path) -> list[Flag]:
         status, advice_name, satisfied = rows[name]
         text, remedy = advice[advice_name]
         if status == "Implemented":
-            if name not in helps:
+            if name not in help_texts:
                 raise WeaveError(TABLE, None, f"--{name} has no help text", "add one to help.cpp")
-            text, satisfied = helps[name], ""
+            text, satisfied = help_texts[name], ""
         values = tuple(_joined(satisfied).split("|")) if satisfied else ()
         found.append(Flag(name, status.lower(), text, remedy, values))
     return sorted(found, key=lambda flag: flag.name)

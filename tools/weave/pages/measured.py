@@ -69,8 +69,10 @@ def _cells(line: str) -> list[Cell]:
 
 
 def _names_programs(head: list[Cell]) -> bool:
-    theirs, ours = (sum(bool(name.fullmatch(c.text)) for c in head) for name in (THEIRS, OURS))
-    return theirs > 0 and ours > 0 and theirs + ours == len(head)
+    etcd_columns, our_columns = (
+        sum(bool(name.fullmatch(c.text)) for c in head) for name in (THEIRS, OURS)
+    )
+    return etcd_columns > 0 and our_columns > 0 and etcd_columns + our_columns == len(head)
 
 
 def _columns(head: list[Cell], body: list[list[Cell]]) -> list[Cell]:

@@ -78,9 +78,9 @@ def _plot(plot: Plot) -> str:
         better = _("lower is better")
     # The output abbreviates this heading to fit its column.
     title = _("requests a second") if plot.title == "a second" else escape(plot.title)
-    remark = f" <span>({better})</span>" if better else ""
+    note = f" <span>({better})</span>" if better else ""
     cases = "".join(_case(label, case) for label, case in plot.cases.items() if case)
-    return f'<table class="measured-plot"><caption>{title}{remark}</caption>{cases}</table>'
+    return f'<table class="measured-plot"><caption>{title}{note}</caption>{cases}</table>'
 
 
 def _case(label: str, values: dict[str, str]) -> str:

@@ -47,9 +47,9 @@ def test_the_temporary_path_has_no_special_characters_even_if_tmpdir_has(
     odd = tmp_path / name
     odd.mkdir()
     monkeypatch.setattr(tempfile, "tempdir", str(odd))
-    with ascii_temp_dir() as place:
-        assert re.fullmatch(r"[a-zA-Z0-9_./+-]+", str(place)) and place.is_dir()
-    assert not place.exists()
+    with ascii_temp_dir() as path:
+        assert re.fullmatch(r"[a-zA-Z0-9_./+-]+", str(path)) and path.is_dir()
+    assert not path.exists()
 
 
 def test_a_second_process_waits_for_the_lock(tmp_path):

@@ -34,7 +34,7 @@ A :term:`membership change <change of the members>` calls ``mend``.
 def found(tree, text=PAGE):
     tree.write("chapters/first.rst", text.replace("make@counter.cpp", "make(*)@counter.cpp"))
     history = tree.history()
-    return [str(error) for error in readable.of_chapter(history, history.story.chapter("first"))]
+    return [str(error) for error in readable.check_chapter(history, history.story.chapter("first"))]
 
 
 def test_a_good_page_passes(tree):

@@ -48,7 +48,7 @@ def test_the_bug_of_a_hunt_is_not_shown(tree):
 
 
 @pytest.mark.parametrize(
-    "what",
+    "table",
     [
         {"kind": "hunt"},  # a Hunt hides only its bug, not its mutants
         {"kind": "fill"},
@@ -59,12 +59,12 @@ def test_the_bug_of_a_hunt_is_not_shown(tree):
     ],
     ids=str,
 )
-def test_other_edits_are_allowed(tree, what):
-    assert found(tree, **what) == []
+def test_other_edits_are_allowed(tree, table):
+    assert found(tree, **table) == []
 
 
 @pytest.mark.parametrize(
-    "wrong, lines",
+    "mutated, lines",
     [
         ("a\nb\nc\n", []),
         ("a\nx\nc\n", [2]),
@@ -74,5 +74,5 @@ def test_other_edits_are_allowed(tree, what):
         ("", [1, 2, 3]),
     ],
 )
-def test_changed_returns_the_range_of_differing_lines(wrong, lines):
-    assert list(spoilers.changed("a\nb\nc\n", wrong)) == lines
+def test_changed_returns_the_range_of_differing_lines(mutated, lines):
+    assert list(spoilers.changed("a\nb\nc\n", mutated)) == lines

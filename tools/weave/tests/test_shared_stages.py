@@ -78,7 +78,7 @@ def test_an_exercise_is_listed_on_the_page_that_it_names(tree: Any) -> None:
     for name, text in (("moved", 'chapter = "late"'), ("stays", ""), ("invalid", "=")):
         tree.write(f"exercises/first/{name}/exercise.toml", text)
     story = tree.history().story
-    listed = [[f.parent.name for f in exercise_files.of_chapter(story, c)] for c in story.chapters]
+    listed = [[f.parent.name for f in exercise_files.for_chapter(story, c)] for c in story.chapters]
     assert listed == [["invalid", "stays"], ["moved"], []]
 
 

@@ -15,14 +15,14 @@ from pathlib import Path
 COURSE = "@COURSE@"
 
 place = Path(os.environ.get("RUNNER_TEMP") or tempfile.mkdtemp())
-book, handed_in, marks = place / "book", place / "handed-in", place / "marks"
+book, submission, marks = place / "book", place / "handed-in", place / "marks"
 if not book.exists():
     subprocess.run(["git", "clone", "-q", "https://github.com/@BOOK@", book], check=True)
     subprocess.run(["git", "-C", book, "checkout", "-q", "@COMMIT@"], check=True)
-shutil.copytree(Path.cwd(), handed_in / "sheet", symlinks=True)
+shutil.copytree(Path.cwd(), submission / "sheet", symlinks=True)
 (place / "course.toml").write_text(COURSE, encoding="utf-8")
 command = ["sudo"] if os.geteuid() else []  # the sandbox needs root
-command += [str(book / "book"), "grade", "--submissions", str(handed_in), "--out", str(marks)]
+command += [str(book / "book"), "grade", "--submissions", str(submission), "--out", str(marks)]
 subprocess.run([*command, "--course", str(place / "course.toml")], check=True)
 
 tests = [

@@ -100,7 +100,7 @@ def masked(text: str) -> str:
     return text
 
 
-def _printed(etcdctl: str, member: Member, line: str) -> str:
+def _output(etcdctl: str, member: Member, line: str) -> str:
     command, _, typed = line.partition(" << ")
     if "NEWEST" in command:
         output = ctl(etcdctl, member, "get", "a", "-w", "json").output
@@ -116,11 +116,11 @@ def _printed(etcdctl: str, member: Member, line: str) -> str:
 
 def differences(etcd: str, etcdctl: str, raftetcd: Path) -> Iterator[str]:
     with tempfile.TemporaryDirectory(prefix="book-api-") as name:
-        [theirs] = planned(etcd, Path(name, "etcd"), *QUICK, *QUOTA)
-        [ours] = planned(raftetcd, Path(name, "ours"), *QUICK, *QUOTA)
-        with running([theirs, ours]):
+        [etcd_member] = planned(etcd, Path(name, "etcd"), *QUICK, *QUOTA)
+        [our_member] = planned(raftetcd, Path(name, "ours"), *QUICK, *QUOTA)
+        with running([etcd_member, our_member]):
             for line in SCRIPT:
-                outputs = [_printed(etcdctl, member, line) for member in (theirs, ours)]
+                outputs = [_output(etcdctl, member, line) for member in (etcd_member, our_member)]
                 if line.startswith("compaction NEWEST"):
                     outputs = [re.sub(r"revision \d+", "revision N", each) for each in outputs]
                 expected, found = outputs

@@ -66,7 +66,10 @@ def run(seed: int, count: int, save: bool) -> None:
         raftetcd, replay = (members.program(name, step.at) for name in ("raftetcd", "replay"))
         try:
             tools = etcds.tool("etcdctl"), etcds.tool("etcdutl")
-            later = [Etcd(version, etcds.of_go(version), *tools) for version in etcds.LATER]
+            later = [
+                Etcd(version, etcds.build_from_source(version), *tools)
+                for version in etcds.GO_MOD_FILES
+            ]
         except peers.Absent as reason:
             raise Refusal(
                 str(reason), "`./book test --only api` needs only Debian's etcd"
@@ -81,7 +84,7 @@ def run(seed: int, count: int, save: bool) -> None:
                 found = differences(scenario)
                 step.ok = not found
             problems += [f"etcd {etcd.version}: {text}" for text in found]
-    problems += _run_etcd_tests(raftetcd, tools[0], etcds.of_go("3.6"), save)
+    problems += _run_etcd_tests(raftetcd, tools[0], etcds.build_from_source("3.6"), save)
     if problems:
         raise Refusal(
             "\n".join(problems), f"logs of etcd's tests are in {shown(peers.PROGRAM.parent)}"

@@ -93,11 +93,11 @@ def _write(member: Member, prefix: str, count: int = PUTS) -> int:
 def _await_revision(member: Member, revision: int) -> None:
     """Waits until `member`, which may be a learner, has applied `revision`."""
 
-    def has_it() -> bool:
+    def has_revision() -> bool:
         response = _try(member, "kv/range", key=encode("k"), serializable=True)
         return int(response.get("header", {}).get("revision", 0)) >= revision
 
-    wait_until(has_it, f"{member.name} has revision {revision}")
+    wait_until(has_revision, f"{member.name} has revision {revision}")
 
 
 def _status(member: Member) -> dict[str, Any]:

@@ -51,10 +51,12 @@ def _response(member: Member, path: str, body: str) -> list[object]:
 def differences(etcd: str, raftetcd: Path) -> Iterator[str]:
     """Yields a line for each case that the two programs answer differently."""
     with tempfile.TemporaryDirectory(prefix="book-api-") as name:
-        [theirs] = planned(etcd, Path(name, "etcd"), *QUICK)
-        [ours] = planned(raftetcd, Path(name, "ours"), *QUICK)
-        with running([theirs, ours]):
+        [etcd_member] = planned(etcd, Path(name, "etcd"), *QUICK)
+        [our_member] = planned(raftetcd, Path(name, "ours"), *QUICK)
+        with running([etcd_member, our_member]):
             for path, body in CASES:
-                expected, found = (_response(member, path, body) for member in (theirs, ours))
+                expected, found = (
+                    _response(member, path, body) for member in (etcd_member, our_member)
+                )
                 if expected != found:
                     yield f"{path} {body[:60]!r}: with etcd {expected}, with raftetcd {found}"

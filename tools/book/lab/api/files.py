@@ -43,24 +43,26 @@ def _flags(member: Member, *names: str) -> list[str | Path]:
 
 
 def _restore_raftetcd(raftetcd: Path, source: Path, folder: Path) -> Member:
-    [ours] = planned(raftetcd, folder, *QUICK)
+    [our_member] = planned(raftetcd, folder, *QUICK)
     _require_success(
-        process.run([raftetcd, "snapshot", "restore", source, *ours.command[1:]], timeout=60)
+        process.run([raftetcd, "snapshot", "restore", source, *our_member.command[1:]], timeout=60)
     )
-    ours.command += JOINS
-    return ours
+    our_member.command += JOINS
+    return our_member
 
 
 def _restore_etcd(etcd: str, restorer: str, source: Path, folder: Path) -> Member:
-    [theirs] = planned(etcd, folder, *QUICK)
+    [etcd_member] = planned(etcd, folder, *QUICK)
     flags = ("--name", "--data-dir", "--initial-cluster", "--initial-advertise-peer-urls")
     _require_success(
         process.run([restorer, "snapshot", "status", source], timeout=60)
     )  # checks all pages
     _require_success(
-        process.run([restorer, "snapshot", "restore", source, *_flags(theirs, *flags)], timeout=60)
+        process.run(
+            [restorer, "snapshot", "restore", source, *_flags(etcd_member, *flags)], timeout=60
+        )
     )
-    return theirs
+    return etcd_member
 
 
 def _delete_most_keys(member: Member) -> None:
@@ -84,26 +86,26 @@ def differences(etcd: str, etcdctl: str, restorer: str, raftetcd: Path, seed: in
             first.end(signal.SIGTERM)
         sources = {"backup": folder / "theirs", "file": first.folder / "member" / "snap" / "db"}
         for description, source in sources.items():
-            ours = _restore_raftetcd(raftetcd, source, folder / description)
-            with running([ours]):
-                if _keys_and_hash(etcdctl, ours) != wanted:
+            our_member = _restore_raftetcd(raftetcd, source, folder / description)
+            with running([our_member]):
+                if _keys_and_hash(etcdctl, our_member) != wanted:
                     yield (
                         f"raftetcd's keys differ from those of the etcd whose {description} it "
                         "started from"
                     )
 
-        with running([ours]):
-            histories.fill(ours, seed + 1, 50, leases=True)
-            wanted = _keys_and_hash(etcdctl, ours)
-            _require_success(ctl(etcdctl, ours, "snapshot", "save", folder / "ours"))
-        theirs = _restore_etcd(etcd, restorer, folder / "ours", folder / "back")
-        survivor = _restore_raftetcd(raftetcd, ours.folder, folder / "survivor")
-        with running([theirs, survivor]):
-            for label, member in (("etcd", theirs), ("a second raftetcd", survivor)):
+        with running([our_member]):
+            histories.fill(our_member, seed + 1, 50, leases=True)
+            wanted = _keys_and_hash(etcdctl, our_member)
+            _require_success(ctl(etcdctl, our_member, "snapshot", "save", folder / "ours"))
+        etcd_member = _restore_etcd(etcd, restorer, folder / "ours", folder / "back")
+        survivor = _restore_raftetcd(raftetcd, our_member.folder, folder / "survivor")
+        with running([etcd_member, survivor]):
+            for label, member in (("etcd", etcd_member), ("a second raftetcd", survivor)):
                 if _keys_and_hash(etcdctl, member) != wanted:
                     yield f"the keys of {label} differ from those of the raftetcd it started from"
                 _delete_most_keys(member)
-            if _keys_and_hash(etcdctl, theirs) != _keys_and_hash(etcdctl, survivor):
+            if _keys_and_hash(etcdctl, etcd_member) != _keys_and_hash(etcdctl, survivor):
                 yield "etcd and raftetcd behave differently after starting from raftetcd's file"
         yield from _damaged(raftetcd, folder / "ours")
 

@@ -76,16 +76,16 @@ def compare_responses(
     """Yields the first difference, if any. Writes take another code path once a lease exists, so
     the first quarter of the requests has no leases."""
     with tempfile.TemporaryDirectory(prefix="book-api-") as name:
-        [theirs] = planned(etcd, Path(name, "etcd"), *QUICK)
-        [ours] = planned(raftetcd, Path(name, "ours"), *QUICK)
+        [etcd_member] = planned(etcd, Path(name, "etcd"), *QUICK)
+        [our_member] = planned(raftetcd, Path(name, "ours"), *QUICK)
         requests, compacted = Requests(seed, leases=False), 0
-        with running([theirs, ours]):
+        with running([etcd_member, our_member]):
             for number in range(1, count + 1):
                 requests.leases = number > count // 4
                 path, request = requests.next()
                 results = [
                     comparable(path, request, _send(member, requests, path, request))
-                    for member in (theirs, ours)
+                    for member in (etcd_member, our_member)
                 ]
                 if path == "kv/compaction" and "header" in results[0]:
                     compacted = request["revision"]
@@ -93,7 +93,9 @@ def compare_responses(
                     # Versions of etcd disagree about the hash at the compacted revision itself.
                     revision = requests.rng.randint(compacted + 1, requests.revision + 1)
                     path, request = "hashkv", {"revision": revision}
-                    results = [hash_of(etcdctl, member, revision) for member in (theirs, ours)]
+                    results = [
+                        hash_of(etcdctl, member, revision) for member in (etcd_member, our_member)
+                    ]
                 if results[0] != results[1]:
                     yield (
                         f"seed {seed}, request {number}, {path} {json.dumps(request)}: etcd "
@@ -114,11 +116,13 @@ def fill(member: Member, seed: int, count: int, leases: bool) -> int:
 def compare_replay(etcd: str, etcdctl: str, replay: Path, seed: int, count: int) -> Iterator[str]:
     """Replays the log of an etcd that has served random requests, and compares the hashes."""
     with tempfile.TemporaryDirectory(prefix="book-api-") as name:
-        [theirs] = planned(etcd, Path(name), *QUICK)
-        with running([theirs]):
-            fill(theirs, seed, count, leases=True)
-            wanted = hash_of(etcdctl, theirs)
-            theirs.end(signal.SIGTERM)
-        output = process.run([replay, theirs.folder / "member" / "wal"], timeout=60).output.strip()
+        [etcd_member] = planned(etcd, Path(name), *QUICK)
+        with running([etcd_member]):
+            fill(etcd_member, seed, count, leases=True)
+            wanted = hash_of(etcdctl, etcd_member)
+            etcd_member.end(signal.SIGTERM)
+        output = process.run(
+            [replay, etcd_member.folder / "member" / "wal"], timeout=60
+        ).output.strip()
         if not output.endswith(f"hash {wanted}"):
             yield f"seed {seed}: etcd has the hash {wanted}, but replaying its log gives: {output}"

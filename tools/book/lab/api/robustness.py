@@ -50,7 +50,7 @@ class Report:
     """The results so far. `passed` counts the cases by failpoint."""
 
     passed: Counter[str] = field(default_factory=Counter)
-    wrong: list[str] = field(default_factory=list)
+    failures: list[str] = field(default_factory=list)
     unpartitioned: int = 0
 
     def add(self, output: str) -> bool:
@@ -58,9 +58,9 @@ class Report:
         cases = go_tests.cases(output)
         self.passed.update(name.rpartition("/")[2] for name, passed in cases.items() if passed)
         failed = [name for name, passed in cases.items() if not passed]
-        wrong = [name for name in failed if not _partition_had_no_effect(name, output)]
-        self.unpartitioned += len(failed) - len(wrong)
-        self.wrong += wrong if cases else ["no case has run"]
+        failures = [name for name in failed if not _partition_had_no_effect(name, output)]
+        self.unpartitioned += len(failed) - len(failures)
+        self.failures += failures if cases else ["no case has run"]
         return bool(failed)
 
     def line(self) -> str:
@@ -126,8 +126,8 @@ def rounds(raftetcd: Path, only: str = "") -> Iterator[Report]:
             if done.timed_out:
                 raise Refusal("etcd's suite timed out", f"see {shown(RESULTS / 'last.log')}")
             is_explained = report.add(done.output)
-            if not (done.ok or is_explained or report.wrong):
-                report.wrong.append(re.sub(r"\s+", " ", done.tail(2)))
+            if not (done.ok or is_explained or report.failures):
+                report.failures.append(re.sub(r"\s+", " ", done.tail(2)))
             yield report
 
 
@@ -138,11 +138,11 @@ def run(minutes: float) -> None:
     started, seconds = time.monotonic(), minutes * 60
     with terminal.Step("etcd's robustness suite") as step:
         for report in rounds(raftetcd):
-            if report.wrong or (elapsed := time.monotonic() - started) >= seconds:
+            if report.failures or (elapsed := time.monotonic() - started) >= seconds:
                 break
             step.at(elapsed, seconds, report.line())
-        step.ok = not report.wrong
+        step.ok = not report.failures
     terminal.line(report.line())
-    if report.wrong:
-        raise Refusal("; ".join(report.wrong), f"its results are in {shown(RESULTS)}")
+    if report.failures:
+        raise Refusal("; ".join(report.failures), f"its results are in {shown(RESULTS)}")
     terminal.good("All responses and events are consistent with etcd's model.")

@@ -24,7 +24,7 @@ QUICK = ("--heartbeat-interval", "20", "--election-timeout", "200")  # for a clu
 
 def planned(program: str | Path, folder: Path, *flags: str, count: int = 1) -> list[Member]:
     """Configures members on free ports, without starting them."""
-    addresses = [members.Place(port) for port in members.free_ports(count)]
+    addresses = [members.Address(port) for port in members.free_ports(count)]
     return etcds.of(Path(program), addresses, folder, *flags)
 
 

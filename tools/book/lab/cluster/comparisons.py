@@ -12,7 +12,7 @@ from pathlib import Path
 
 from book.lab.cluster import members, mixed
 from book.lab.cluster.gateway import NETWORK_ERRORS, Failed
-from book.lab.cluster.members import Member, Place
+from book.lab.cluster.members import Address, Member
 
 # Enables all four corruption checks, with short intervals because members are killed frequently.
 FLAGS = (
@@ -26,9 +26,9 @@ EQUAL = re.compile(r'^raftkv_peer_comparisons_total\{To="(\w+)",result="equal"\}
 MISMATCH = re.compile(r'^raftkv_peer_data_mismatch\{To="(\w+)"\} 1$', re.M)
 
 
-def of(raftetcd: Path, places: Sequence[Place], folder: Path, *flags: str) -> list[Member]:
+def of(raftetcd: Path, addresses: Sequence[Address], folder: Path, *flags: str) -> list[Member]:
     """Configures members like `members.of`, with frequent corruption checks."""
-    return members.of(raftetcd, places, folder, *flags, *FLAGS)
+    return members.of(raftetcd, addresses, folder, *flags, *FLAGS)
 
 
 def metrics_of(member: Member) -> str:

@@ -22,7 +22,7 @@ from book.lab.cluster import comparisons, damage, etcds, members, stream_clients
 from book.lab.cluster.clients import Client, KvConnection, Opener
 from book.lab.cluster.disks import Disks
 from book.lab.cluster.faults import Cut, Fault, Full, Kill, Pause, Power, Wipe
-from book.lab.cluster.members import Member, Place
+from book.lab.cluster.members import Address, Member
 from book.lab.cluster.mixed import Program, require
 from book.lab.cluster.mixed_faults import Mix
 from book.lab.cluster.network import Network
@@ -32,7 +32,7 @@ from weave.errors import did_you_mean
 # member can be replaced only while its peers run.
 FAULTS = ("kill", "pause", "cut", "power", "full", "wipe", "damage")
 LOW_SNAPSHOT_COUNT = "20"  # a --snapshot-count so low that a full disk is hit by a snapshot
-FAST = ("--heartbeat-interval", "10", "--election-timeout", "100", "--snapshot-count", "500")
+FAST_FLAGS = ("--heartbeat-interval", "10", "--election-timeout", "100", "--snapshot-count", "500")
 PROGRESS = ("--watch-progress-notify-interval", "100ms")
 MEMBERS, CLIENTS = 3, 4
 KEYS = [f"key{number}" for number in range(10)]
@@ -51,7 +51,9 @@ class System:
     opener: Opener = KvConnection
     has_streams: bool = False  # whether to test watches and leases too
     verify: Callable[[Sequence[Member], Counter[str]], None] | None = None  # after each round
-    rests: bool = False  # after every third fault, all members must serve before the next one
+    pauses_between_faults: bool = (
+        False  # after every third fault, all members must serve before the next one
+    )
 
 
 @dataclass
@@ -61,7 +63,7 @@ class Report:
     injections: int = 0
     acknowledged: int = 0
     faults: Counter[str] = field(default_factory=Counter)
-    wrong: list[str] = field(default_factory=list)
+    violations: list[str] = field(default_factory=list)
     counts: Counter[str] = field(default_factory=Counter)
     damaged: Counter[str] = field(default_factory=Counter)  # starts after damage, by outcome
 
@@ -83,12 +85,12 @@ def fault_rounds(
     program `linearizable`."""
     with tempfile.TemporaryDirectory(prefix="book-endure-") as name, ExitStack() as stack:
         folder = Path(name)
-        addresses = [Place(port) for port in members.free_ports(MEMBERS)]
+        addresses = [Address(port) for port in members.free_ports(MEMBERS)]
         faults: list[Fault] = [Kill(), Pause()]
         if Cut.name in names:
             network = Network(MEMBERS)
             stack.callback(network.remove)
-            addresses = network.places
+            addresses = network.addresses
             faults.append(Cut(network))
         disks = Disks() if {Power.name, Full.name} & set(names) else None
         if disks:
@@ -100,7 +102,9 @@ def fault_rounds(
         faults.append(Wipe(disks, damage.must_start if damage.Damage.name in names else None))
         faults.append(damage.Damage(disks, report.damaged))
         faults = [fault for fault in faults if fault.name in names]
-        flags: tuple[str, ...] = (*FAST[:-1], LOW_SNAPSHOT_COUNT) if Full.name in names else FAST
+        flags: tuple[str, ...] = (
+            (*FAST_FLAGS[:-1], LOW_SNAPSHOT_COUNT) if Full.name in names else FAST_FLAGS
+        )
         flags += PROGRESS if system.has_streams else ()
         cluster = system.of(system.program, addresses, folder, *flags)
         if disks:
@@ -110,7 +114,7 @@ def fault_rounds(
         tally = comparisons.Tally(cluster)
         run_state = _Run(system, cluster, faults, random.Random(seed), checker, report, tally)
         if system.has_streams:
-            findings = stream_clients.Findings(run_state.report.counts, run_state.report.wrong)
+            findings = stream_clients.Findings(run_state.report.counts, run_state.report.violations)
             stack.enter_context(stream_clients.running(cluster, findings))
         yield run_state.round
 
@@ -142,7 +146,7 @@ class _Run:
             with self._writing(number) as clients:
                 for _ in range(ROUND):
                     self._inject()
-                    if self.system.rests and self.report.injections % 3 == 0:
+                    if self.system.pauses_between_faults and self.report.injections % 3 == 0:
                         self._settle()
                         time.sleep(PAUSE_SECONDS)
             self._settle()
@@ -155,8 +159,8 @@ class _Run:
         except Refusal as refusal:
             # An alarm also makes the members stop responding, which would hide the cause.
             reports = comparisons.reports(self.tally.members)
-            self.report.wrong += [line for line in reports if line not in str(refusal)]
-            self.report.wrong.append(f"{refusal}; the logs are in {shown(self._logs())}")
+            self.report.violations += [line for line in reports if line not in str(refusal)]
+            self.report.violations.append(f"{refusal}; the logs are in {shown(self._logs())}")
         return self.report
 
     def _logs(self) -> Path:
@@ -248,7 +252,9 @@ class _Run:
             file.unlink()
         else:
             reason = "the checker timed out" if done.timed_out else done.tail(1)
-            self.report.wrong.append(f"not linearizable: {reason}; the history is in {shown(file)}")
+            self.report.violations.append(
+                f"not linearizable: {reason}; the history is in {shown(file)}"
+            )
 
 
 def parse_faults(text: str) -> list[str]:
@@ -266,19 +272,19 @@ def parse_faults(text: str) -> list[str]:
 
 
 def run(
-    minutes: float, names: list[str], seed: int, of_etcd: bool, of_raftetcd: bool = False
+    minutes: float, names: list[str], seed: int, use_etcd: bool, use_raftetcd: bool = False
 ) -> None:
     """Implements `./book endure` for a cluster whose members all run the same program."""
-    if of_etcd and of_raftetcd:
+    if use_etcd and use_raftetcd:
         raise Refusal("--etcd and --raftetcd cannot be combined", "run them one after the other")
-    if of_etcd and {Wipe.name, damage.Damage.name} & set(names):
+    if use_etcd and {Wipe.name, damage.Damage.name} & set(names):
         raise Refusal(
             "the faults wipe and damage do not support etcd", "omit these faults, or omit --etcd"
         )
     with terminal.Step("Building the programs") as step:
         checker = members.program("linearizable", step.at)
-        ours = members.program("raftetcd" if of_raftetcd else "raftkv", step.at)
-        system = _etcd() if of_etcd else raftetcd_system(ours) if of_raftetcd else System(ours)
+        ours = members.program("raftetcd" if use_raftetcd else "raftkv", step.at)
+        system = _etcd() if use_etcd else raftetcd_system(ours) if use_raftetcd else System(ours)
     run_endurance_test(system, checker, minutes, names, seed)
 
 
@@ -297,14 +303,14 @@ def run_mixed(minutes: float, names: list[str], seed: int, version: str, count: 
     with terminal.Step("Building the programs") as step:
         checker = members.program("linearizable", step.at)
         ours = members.program("raftetcd", step.at)
-    # Without `rests`, an etcd would often be killed again before it has rejoined the cluster.
+    # Without the pauses, an etcd would often be killed again before it has rejoined the cluster.
     system = System(
         ours,
         mix.members,
         etcds.CompactingConnection,
         has_streams=True,
         verify=mix.verify,
-        rests=True,
+        pauses_between_faults=True,
     )
     run_endurance_test(system, checker, minutes, names, seed)
 
@@ -319,13 +325,13 @@ def run_endurance_test(
         fault_rounds(system, names, seed, checker) as run_round,
     ):
         report = run_round()  # at least one round runs
-        while not report.wrong and (elapsed := time.monotonic() - started) < seconds:
+        while not report.violations and (elapsed := time.monotonic() - started) < seconds:
             step.at(elapsed, seconds, report.line())
             report = run_round()
-        step.ok = not report.wrong
+        step.ok = not report.violations
     terminal.line(report.line())
-    if report.wrong:
-        raise Refusal("; ".join(report.wrong), f"--seed {seed} repeats the same faults")
+    if report.violations:
+        raise Refusal("; ".join(report.violations), f"--seed {seed} repeats the same faults")
     terminal.good("No violation: the clients' history is linearizable.")
 
 

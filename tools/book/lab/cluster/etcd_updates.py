@@ -24,7 +24,7 @@ def run(versions: Mapping[str, str], program: Path, etcdctl: str) -> list[str]:
     """Returns the violations. `versions` maps each version to its program, oldest first."""
     with tempfile.TemporaryDirectory(prefix="book-updates-") as name:
         *ports, witness_port = members.free_ports(3)
-        addresses = [members.Place(port) for port in ports]
+        addresses = [members.Address(port) for port in ports]
         first, *later = versions
         servers = etcds.of(Path(versions[first]), addresses, Path(name), "--snapshot-count", "500")
         witness = mixed_witness.witness_member(program, witness_port, servers[0], Path(name))
@@ -36,13 +36,13 @@ def run(versions: Mapping[str, str], program: Path, etcdctl: str) -> list[str]:
             scenario.join()
             writer.start()
             for version in later:
-                if not scenario.wrong:
+                if not scenario.violations:
                     _update(scenario, versions[version], version)
             writer.stop()
             scenario.expect("the lost writes", lambda: str(_missing(servers[0], writer)), "[]")
             if not witness.is_up:
-                scenario.wrong.append("the witness process has exited")
-            return scenario.wrong
+                scenario.violations.append("the witness process has exited")
+            return scenario.violations
         except Refusal as refusal:
             return [str(refusal)]
         finally:
@@ -64,7 +64,7 @@ def _update(scenario: mixed_witness.Scenario, program: str, version: str) -> Non
         scenario.expect(f"{member.name}'s cluster version", reported, f"{version}.0")
     health = scenario.etcdctl_at(scenario.one, "endpoint", "health", "--cluster")
     if health.startswith("failed"):
-        scenario.wrong.append(f"with {version}: {health}")
+        scenario.violations.append(f"with {version}: {health}")
 
 
 def _cluster_version(member: Member) -> str:
@@ -74,8 +74,8 @@ def _cluster_version(member: Member) -> str:
 class _Writer:
     """Writes consecutive keys, each to the first member that accepts it."""
 
-    def __init__(self, both: list[Member]) -> None:
-        self.both = both
+    def __init__(self, etcds: list[Member]) -> None:
+        self.etcds = etcds
         self.written: list[int] = []
         self.end = Event()
         self.thread = Thread(target=self._write)
@@ -92,7 +92,7 @@ class _Writer:
         number = 0
         while not self.end.is_set():
             number += 1
-            for member in self.both:
+            for member in self.etcds:
                 with suppress(OSError, HTTPException, ValueError):
                     if EtcdConnection(member.client, 5).send_request(f"update {number}", "x"):
                         self.written.append(number)

@@ -22,8 +22,8 @@ UNPACKED = BUILD / "conformance" / "debian"
 CLIENTS = peers.GO / "clients"
 MODULE = "go.etcd.io/etcd/server/v3"
 # These files pin the patch versions.
-LATER = {"3.5": "etcd35.mod", "3.6": "etcd36.mod", "3.7": "go.mod"}
-VERSIONS = ("3.4", *LATER)  # 3.4 comes from Debian's packages
+GO_MOD_FILES = {"3.5": "etcd35.mod", "3.6": "etcd36.mod", "3.7": "go.mod"}
+VERSIONS = ("3.4", *GO_MOD_FILES)  # 3.4 comes from Debian's packages
 COMPACTION_INTERVAL = 50  # revisions
 
 
@@ -56,31 +56,31 @@ def _unpack() -> None:
         partial.rename(UNPACKED)
 
 
-def of_go(version: str) -> str:
+def build_from_source(version: str) -> str:
     """Builds a version of etcd that is newer than Debian's, or raises peers.Absent."""
     program = peers.PROGRAM.with_name(f"etcd-{version}")
-    return str(peers.built(peers.GO / "server", program, MODULE, LATER[version]))
+    return str(peers.built(peers.GO / "server", program, MODULE, GO_MOD_FILES[version]))
 
 
-def of_version(version: str) -> tuple[Path, str]:
+def programs_for_version(version: str) -> tuple[Path, str]:
     """Returns etcd of one of the VERSIONS and Debian's etcdctl, or raises peers.Absent."""
     found = programs()
     if not found:
         raise peers.Absent("etcd is not installed, and its Debian package is unavailable")
-    return Path(of_go(version) if version in LATER else found[0]), found[1]
+    return Path(build_from_source(version) if version in GO_MOD_FILES else found[0]), found[1]
 
 
-def must_be_version(version: str) -> None:
+def validate_version(version: str) -> None:
     """Checks the value of a command-line option."""
     if version not in VERSIONS:
         raise Refusal(f"etcd {version} is not supported", f"choose from {', '.join(VERSIONS)}")
 
 
 def for_command(version: str) -> tuple[Path, str]:
-    """Returns the result of `of_version`. Shows progress, and raises a Refusal on failure."""
+    """Like `programs_for_version`, but shows progress and raises a Refusal on failure."""
     with terminal.Step(f"Getting etcd {version}"):
         try:
-            return of_version(version)
+            return programs_for_version(version)
         except peers.Absent as reason:
             remedy = f"etcd {VERSIONS[0]} comes from Debian's packages, and later versions need Go"
             raise Refusal(f"cannot get etcd {version}: {reason}", remedy) from None
@@ -93,10 +93,10 @@ def tool(name: str) -> str:
 
 
 def of(
-    etcd: Path, places: Sequence[members.Place], folder: Path, *flags: str
+    etcd: Path, addresses: Sequence[members.Address], folder: Path, *flags: str
 ) -> list[members.Member]:
     """Configures members like `members.of`, and adds the advertised URLs, which etcd requires."""
-    found = members.of(etcd, places, folder, *flags)
+    found = members.of(etcd, addresses, folder, *flags)
     for member in found:
         member.command += ["--advertise-client-urls", member.client]
         member.command += ["--initial-advertise-peer-urls", member.peer]

@@ -22,7 +22,7 @@ def with_etcd_hashes(etcd: str, etcdctl: str, history: list[str]) -> list[str]:
     REVISION`."""
     with tempfile.TemporaryDirectory(prefix="book-hashkv-") as name:
         [port] = members.free_ports(1)
-        [member] = etcds.of(Path(etcd), [members.Place(port)], Path(name))
+        [member] = etcds.of(Path(etcd), [members.Address(port)], Path(name))
         try:
             member.start()
             return [_run_line(member.client, etcdctl, line) for line in history]
@@ -55,12 +55,12 @@ def compare(etcd: str, etcdctl: str, rewrite: bool) -> list[str]:
     text = HISTORY.read_text(encoding="utf-8")
     before, rest = text.split(BEGIN, 1)
     history, after = rest.split(END, 1)
-    theirs = with_etcd_hashes(etcd, etcdctl, history.splitlines())
+    etcd_lines = with_etcd_hashes(etcd, etcdctl, history.splitlines())
     if rewrite:
-        lines = "".join(f"{line}\n" for line in theirs)
+        lines = "".join(f"{line}\n" for line in etcd_lines)
         HISTORY.write_text(f"{before}{BEGIN}{lines}{END}{after}", encoding="utf-8")
         return []
-    pairs = zip(history.splitlines(), theirs, strict=True)
+    pairs = zip(history.splitlines(), etcd_lines, strict=True)
     return [
         f"the test expects {ours}, but etcd returns {line}" for ours, line in pairs if ours != line
     ]

@@ -89,7 +89,7 @@ def has_checked_peers(log: str, peers: int) -> bool:
 
 def unequal_buckets(databases: Mapping[str, Buckets], names: Sequence[str]) -> list[str]:
     """HashKV does not cover users and roles, so the members' buckets are compared row by row."""
-    wrong = [
+    mismatches = [
         f"{member} has no rows in the bucket {name}"
         for member, buckets in databases.items()
         for name in names
@@ -99,8 +99,10 @@ def unequal_buckets(databases: Mapping[str, Buckets], names: Sequence[str]) -> l
         for name in names:
             rows = left_db.get(name, {}).items() ^ right_db.get(name, {}).items()
             if keys := sorted({key.decode() for key, _ in rows}):
-                wrong.append(f"{left} and {right} differ in the bucket {name} at {', '.join(keys)}")
-    return wrong
+                mismatches.append(
+                    f"{left} and {right} differ in the bucket {name} at {', '.join(keys)}"
+                )
+    return mismatches
 
 
 def missing_snapshots(

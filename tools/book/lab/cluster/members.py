@@ -40,7 +40,7 @@ CRASHES = (
 
 
 @dataclass(frozen=True)
-class Place:
+class Address:
     """A member's network address. `port` is the client port, and the next port is for peers."""
 
     port: int
@@ -145,8 +145,8 @@ def free_ports(count: int) -> list[int]:
     return found
 
 
-def free_places(count: int) -> list[Place]:
-    return [Place(port) for port in free_ports(count)]
+def free_addresses(count: int) -> list[Address]:
+    return [Address(port) for port in free_ports(count)]
 
 
 def must_be_free(ports: list[int]) -> None:
@@ -162,12 +162,12 @@ def must_be_free(ports: list[int]) -> None:
             ) from None
 
 
-def of(program: Path, places: Sequence[Place], folder: Path, *flags: str) -> list[Member]:
+def of(program: Path, addresses: Sequence[Address], folder: Path, *flags: str) -> list[Member]:
     """Configures the members of a cluster whose data directories are in `folder`, without starting
     them. The command lines work for etcd, raftkv and raftetcd."""
-    names = [f"member{number}" for number in range(1, len(places) + 1)]
+    names = [f"member{number}" for number in range(1, len(addresses) + 1)]
     initial_cluster = ",".join(
-        f"{name}={addr.peer}" for name, addr in zip(names, places, strict=True)
+        f"{name}={addr.peer}" for name, addr in zip(names, addresses, strict=True)
     )
     folder.mkdir(parents=True, exist_ok=True)
     return [
@@ -185,7 +185,7 @@ def of(program: Path, places: Sequence[Place], folder: Path, *flags: str) -> lis
                 *flags,
             ],
         )
-        for name, addr in zip(names, places, strict=True)
+        for name, addr in zip(names, addresses, strict=True)
     ]
 
 

@@ -104,8 +104,8 @@ def compare_hashes(etcdctl: Sequence[str], user: Gateway, cluster: Sequence[Memb
         arguments = ("endpoint", "hashkv", "--rev", str(revision), "--write-out", "json")
         rows = json.loads(run_etcdctl(etcdctl, cluster, *arguments).splitlines()[-1])
         by_url = {row["Endpoint"]: row["HashKV"] for row in rows}
-        if wrong := invariants.unequal_hashes({m.name: by_url[m.client] for m in cluster}):
-            raise Failed(wrong[0])
+        if violations := invariants.unequal_hashes({m.name: by_url[m.client] for m in cluster}):
+            raise Failed(violations[0])
 
     retry(f"get equal hashes at revision {revision}", attempt, 15)
     return revision

@@ -10,7 +10,7 @@ from pathlib import Path
 
 from book.lab.cluster import comparisons, etcds, mixed
 from book.lab.cluster.gateway import Gateway
-from book.lab.cluster.members import Member, Place
+from book.lab.cluster.members import Address, Member
 from book.lab.cluster.mixed import Program
 
 PROGRESS = "--watch-progress-notify-interval"
@@ -25,12 +25,12 @@ class Mix:
     count: int = 1
 
     def members(
-        self, raftetcd: Path, places: Sequence[Place], folder: Path, *flags: str
+        self, raftetcd: Path, addresses: Sequence[Address], folder: Path, *flags: str
     ) -> list[Member]:
         """Configures the members of the mixed cluster. The arguments are those of `members.of`."""
-        theirs = etcds.of(self.etcd.path, places, folder, *self._flags_for_etcd(flags))
-        ours = etcds.of(raftetcd, places, folder, *flags, *comparisons.FLAGS)
-        return theirs[: self.count] + ours[self.count :]
+        etcd_members = etcds.of(self.etcd.path, addresses, folder, *self._flags_for_etcd(flags))
+        ours = etcds.of(raftetcd, addresses, folder, *flags, *comparisons.FLAGS)
+        return etcd_members[: self.count] + ours[self.count :]
 
     def verify(self, cluster: Sequence[Member], counts: Counter[str]) -> None:
         """Compares the hashes after a round, and counts which program leads."""

@@ -46,7 +46,7 @@ def run(etcd: str, program: Path, etcdctl: str) -> list[str]:
     """Runs the steps until one fails, and returns that step's violations."""
     with tempfile.TemporaryDirectory(prefix="book-seat-") as name:
         *ports, last_port = members.free_ports(3)
-        addresses = [members.Place(port) for port in ports]
+        addresses = [members.Address(port) for port in ports]
         one, two = servers = etcds.of(Path(etcd), addresses, Path(name), "--snapshot-count", "500")
         scenario = Scenario(witness_member(program, last_port, one, Path(name)), one, two, etcdctl)
         try:
@@ -61,9 +61,9 @@ def run(etcd: str, program: Path, etcdctl: str) -> list[str]:
             )
             for step in steps:
                 step()
-                if scenario.wrong:
+                if scenario.violations:
                     break
-            return scenario.wrong
+            return scenario.violations
         except Refusal as refusal:
             return [str(refusal)]
         finally:
@@ -76,7 +76,7 @@ class Scenario:
 
     def __init__(self, witness: Member, one: Member, two: Member, etcdctl: str) -> None:
         self.witness, self.one, self.two, self.etcdctl = witness, one, two, etcdctl
-        self.wrong: list[str] = []
+        self.violations: list[str] = []
 
     def etcdctl_at(self, member: Member, *words: str) -> str:
         done = process.run([self.etcdctl, "--endpoints", member.client, *words], timeout=20)
@@ -87,7 +87,7 @@ class Scenario:
         end = time.monotonic() + TIMEOUT_SECONDS
         while wanted not in (got := query()):
             if time.monotonic() > end:
-                self.wrong.append(f"{description}: {got!r} instead of {wanted!r}")
+                self.violations.append(f"{description}: {got!r} instead of {wanted!r}")
                 return
             time.sleep(0.2)
 
@@ -113,7 +113,7 @@ class Scenario:
         raftkv, *flags = self.witness.command
         done = process.run([Path(raftkv).with_name("raftkv"), *flags], timeout=20)
         if done.code != 1 or "incompatible data" not in done.output:
-            self.wrong.append(f"raftkv did not refuse to start: {done.tail(3)}")
+            self.violations.append(f"raftkv did not refuse to start: {done.tail(3)}")
         self.start_and_promote()
 
     def add_learner(self) -> None:
@@ -149,7 +149,7 @@ class Scenario:
             if hex_id in leaders:
                 break
         if hex_id not in leaders:
-            self.wrong.append(f"the witness never became the leader: {leaders}")
+            self.violations.append(f"the witness never became the leader: {leaders}")
         self.expect(
             "a put after the transfer", lambda: self.etcdctl_at(self.one, "put", "a", "1"), "OK"
         )

@@ -10,7 +10,7 @@ import os
 
 from book.common import process
 from book.common.refusal import Refusal
-from book.lab.cluster.members import Place
+from book.lab.cluster.members import Address
 
 UNUSED_MAC = "02:00:00:00:00:00"
 NET = "198.18"  # reserved for benchmarks by RFC 2544, so no real host uses it
@@ -54,9 +54,9 @@ class Network:
         _ip("-n", namespace, "link", "set", "lo", "up")
 
     @property
-    def places(self) -> list[Place]:
+    def addresses(self) -> list[Address]:
         return [
-            Place(PORT, host, ("nsenter", f"--net=/run/netns/{namespace}"))
+            Address(PORT, host, ("nsenter", f"--net=/run/netns/{namespace}"))
             for namespace, host in zip(self.namespaces, self.hosts, strict=True)
         ]
 

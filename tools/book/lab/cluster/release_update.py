@@ -111,7 +111,7 @@ class _Cluster:
 
     def __init__(self, old: Path, new: Path, opener: Opener, folder: Path) -> None:
         self.old, self.new, self.opener, self.folder = old, new, opener, folder
-        self.members = members.of(old, members.free_places(3), folder, *FLAGS)
+        self.members = members.of(old, members.free_addresses(3), folder, *FLAGS)
         self.written: dict[str, str] = {}
         # For each key of the writers: the last acknowledged value, and the unacknowledged values,
         # which may still be applied.
@@ -184,7 +184,9 @@ class _Cluster:
             for source in (backup, directory):
                 self.kill()
                 dest = Path(tempfile.mkdtemp(dir=self.folder))
-                [member] = self.members = members.of(program, members.free_places(1), dest, *FLAGS)
+                [member] = self.members = members.of(
+                    program, members.free_addresses(1), dest, *FLAGS
+                )
                 done = process.run([program, "snapshot", "restore", source, *member.command[1:]])
                 if not done.ok:
                     raise Refusal(f"{source.name} cannot be restored: {done.tail(1)}")
@@ -280,7 +282,7 @@ class _FirstReleaseCluster(_Cluster):
 
     def _verify_only_new_program_can_join(self) -> None:
         one = self.members[0]
-        [learner] = members.of(self.old, members.free_places(1), self.folder / "learner")
+        [learner] = members.of(self.old, members.free_addresses(1), self.folder / "learner")
         self.members.append(learner)
         body = json.dumps({"name": "late", "peerURLs": [learner.peer], "isLearner": True}).encode()
         urllib.request.urlopen(f"{one.client}/members", body, timeout=10).close()

@@ -46,24 +46,24 @@ def run(
     folder: Path,
     port: int | None,
     first: int,
-    of_etcd: bool = False,
+    use_etcd: bool = False,
     optimised: bool = False,
 ) -> None:
     """Runs the cluster until Ctrl-C. Its data is kept for the next run."""
     client_ports = members.default_ports(nodes, first)
     members.must_be_free(client_ports)
-    watch = Watch([], of_etcd)
+    watch = Watch([], use_etcd)
     server = ports.open_at(port, PORT, partial(_listen, watch))
-    _install("cluster-etcd" if of_etcd else "cluster")
-    program = _build("raftetcd" if of_etcd else "raftkv", optimised)
-    examples = _with_etcdctl if of_etcd else _with_curl
-    cluster = members.of(program, [*map(members.Place, client_ports)], folder.resolve())
+    _install("cluster-etcd" if use_etcd else "cluster")
+    program = _build("raftetcd" if use_etcd else "raftkv", optimised)
+    examples = _with_etcdctl if use_etcd else _with_curl
+    cluster = members.of(program, [*map(members.Address, client_ports)], folder.resolve())
     watch.members = cluster
     try:
         with terminal.Step(f"Starting {nodes} members"):
             members.begin(cluster)
         threading.Thread(target=server.serve_forever, daemon=True).start()
-        _greet(cluster, server.server_port, examples(cluster))
+        _print_instructions(cluster, server.server_port, examples(cluster))
         while True:
             time.sleep(3600)
     except KeyboardInterrupt:
@@ -147,7 +147,7 @@ def _announce_page(port: int) -> None:
     terminal.line()
 
 
-def _greet(cluster: list[members.Member], port: int, lines: list[str]) -> None:
+def _print_instructions(cluster: list[members.Member], port: int, lines: list[str]) -> None:
     _announce_page(port)
     for text in lines:
         terminal.line(f"  {text}")

@@ -28,7 +28,7 @@ class Findings:
     """The counts and violations of all clients together."""
 
     counts: Counter[str] = field(default_factory=Counter)
-    wrong: list[str] = field(default_factory=list)
+    violations: list[str] = field(default_factory=list)
     # The events of each revision, as first received by any watcher.
     revisions: dict[int, list[Json]] = field(default_factory=dict)
 
@@ -46,18 +46,18 @@ class Watcher:
             self.findings.counts["watches compacted"] += 1
             self.seen = int(response["compact_revision"]) - 1
         elif "events" not in response and "created" not in response and current != self.seen:
-            self.findings.wrong.append(
+            self.findings.violations.append(
                 f"a watcher at revision {self.seen} received a progress notification for revision "
                 f"{current}"
             )
         for number, group in groupby(response.get("events", []), lambda e: e["kv"]["mod_revision"]):
             revision, events = int(number), list(group)
             if revision != self.seen + 1:
-                self.findings.wrong.append(
+                self.findings.violations.append(
                     f"a watcher received revision {revision} after revision {self.seen}"
                 )
             elif self.findings.revisions.setdefault(revision, events) != events:
-                self.findings.wrong.append(f"two watchers disagree about revision {revision}")
+                self.findings.violations.append(f"two watchers disagree about revision {revision}")
             self.findings.counts["events"] += len(events)
             self.seen = revision
 
@@ -92,7 +92,7 @@ class LeaseHolder:
             return
         if received < self.earliest_expiry:
             early = self.earliest_expiry - received
-            self.findings.wrong.append(f"lease {self.lease} expired {early:.3f} seconds early")
+            self.findings.violations.append(f"lease {self.lease} expired {early:.3f} seconds early")
         self.findings.counts["leases ended"] += 1
         self.lease, self.earliest_expiry = "", 0
 

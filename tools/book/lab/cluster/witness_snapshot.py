@@ -16,7 +16,7 @@ def run(etcd: str, program: Path, etcdctl: str) -> list[str]:
     """Runs the scenario with four etcds and a witness, and returns the violations."""
     with tempfile.TemporaryDirectory(prefix="book-witness-") as name:
         *ports, witness_port = members.free_ports(5)
-        addresses = [members.Place(port) for port in ports]
+        addresses = [members.Address(port) for port in ports]
         servers = etcds.of(Path(etcd), addresses, Path(name), "--snapshot-count", "500")
         one, two, lagging, empty = servers
         witness = mixed_witness.witness_member(program, witness_port, one, Path(name))
@@ -54,8 +54,8 @@ def run(etcd: str, program: Path, etcdctl: str) -> list[str]:
                 if event["text"] == "MsgSnap"
             }
             if witness_id not in senders:
-                scenario.wrong.append("the witness did not send a database")
-            return scenario.wrong
+                scenario.violations.append("the witness did not send a database")
+            return scenario.violations
         except Refusal as refusal:
             return [str(refusal)]
         finally:

@@ -114,7 +114,7 @@ class Workload:
             cluster = self.cluster
             revision = mixed.compare_hashes(cluster.etcdctl, cluster.root, cluster.serving)
         retry("receive all events", partial(self._require_watched, revision))
-        require(self.findings.wrong + invariants.watch_gaps(acknowledged, self.findings))
+        require(self.findings.violations + invariants.watch_gaps(acknowledged, self.findings))
         mixed.require_no_alarm(self.cluster.etcdctl, self.cluster.serving)
 
     def _read_all(self, member: Member) -> dict[str, Json]:

@@ -30,12 +30,16 @@ class Comparison:
 
 
 def compare_tests(
-    seed: int, count: int, theirs: Player, our_player: Player, progress: cmake.Tell | None = None
+    seed: int,
+    count: int,
+    etcd_player: Player,
+    our_player: Player,
+    progress: cmake.Tell | None = None,
 ) -> Comparison:
     """Runs `count` generated tests on both implementations."""
 
     def differ(tests: Sequence[Lines]) -> list[compare.Difference | None]:
-        return compare.differences(tests, theirs, our_player)
+        return compare.differences(tests, etcd_player, our_player)
 
     result = Comparison()
     log: list[str] = []
@@ -48,7 +52,7 @@ def compare_tests(
         if progress:
             progress(start, count, "test cases")
         tests = [scenarios.scenario(seed, number) for number in numbers]
-        found = compare.differences(tests, theirs, our_player, on_transcript)
+        found = compare.differences(tests, etcd_player, our_player, on_transcript)
         for number, difference in zip(numbers, found):
             result.same += difference is None
             result.different += difference is not None
@@ -68,14 +72,14 @@ def run(seed: int, count: int) -> None:
     """Implements the command. Raises a Refusal if any test differs."""
     with terminal.Step("Building etcd's raft and ours") as step:
         try:
-            theirs = peers.etcd()
+            etcd_player = peers.etcd()
         except peers.Absent as reason:
             raise Refusal(
                 str(reason), "install Go, and make sure that it can reach its module proxy"
             ) from None
         our_player = peers.ours(step.at)
     with terminal.Step(f"Running {count} test cases on both implementations") as step:
-        result = compare_tests(seed, count, theirs, our_player, step.at)
+        result = compare_tests(seed, count, etcd_player, our_player, step.at)
         step.note = f"{result.same} are the same, {result.different} differ"
     terminal.line()
     terminal.line(coverage.table(result.covered))

@@ -15,7 +15,7 @@ from book.lab.conformance import peers
 
 def etcd() -> Path:
     """Builds the Go program that writes and reads files with etcd's packages."""
-    return peers.of_server("files")
+    return peers.server_program("files")
 
 
 def ours() -> Path:
@@ -59,14 +59,14 @@ def generate_script(seed: int) -> str:
     return "\n".join(lines) + "\n"
 
 
-def compare(seed: int, theirs: Path, own: Path) -> str:
+def compare(seed: int, etcd_program: Path, own: Path) -> str:
     """Describes how the written files or the results of reading them differ. Returns an empty
     string if they are equal."""
     with tempfile.TemporaryDirectory() as folder:
         script = Path(folder) / "script"
         script.write_text(generate_script(seed), encoding="utf-8")
         written: dict[str, dict[str, bytes]] = {}
-        for name, writer in (("etcd", theirs), ("ours", own)):
+        for name, writer in (("etcd", etcd_program), ("ours", own)):
             log, snapshots = Path(folder) / name / "wal", Path(folder) / name / "snap"
             snapshots.mkdir(parents=True)
             if writer == own:  # etcd's package makes the log's directory
@@ -88,7 +88,7 @@ def compare(seed: int, theirs: Path, own: Path) -> str:
                 [reader, "read", Path(folder) / name / "wal", Path(folder) / name / "snap"]
             ).output
             for name in written
-            for reader in (theirs, own)
+            for reader in (etcd_program, own)
         }
     if len(set(outputs.values())) == 1:
         return ""

@@ -33,7 +33,7 @@ def etcd() -> Program:
     return Program((built(GO, PROGRAM, "go.etcd.io/raft/v3"),))
 
 
-def of_server(name: str) -> Path:
+def server_program(name: str) -> Path:
     """Builds one of the Go programs that use packages of etcd's server."""
     return built(GO / "etcd" / name, PROGRAM.with_name(name), "go.etcd.io/etcd/server/v3")
 

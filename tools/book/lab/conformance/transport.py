@@ -11,11 +11,11 @@ from book.cpp import shared_build
 from book.cpp.stage_trees import stage_tree
 
 
-def check_round_trip(theirs: Path, count: int) -> str:
+def check_round_trip(etcd_program: Path, count: int) -> str:
     """Describes the messages that did not return unchanged. Returns an empty string if all did."""
     program = shared_build.program(stage_tree(), "talk")
     our_url, peer_url = (f"http://127.0.0.1:{port}" for port in _free_ports(2))
-    with subprocess.Popen([theirs, peer_url, our_url]) as echo_peer:
+    with subprocess.Popen([etcd_program, peer_url, our_url]) as echo_peer:
         try:
             done = process.run([program, str(count), our_url, peer_url], timeout=60)
         finally:

@@ -80,7 +80,7 @@ class Cluster:
 
     def __init__(self, programs: Programs, episode: Episode, folder: Path, stack: ExitStack):
         self._programs, self._episode, self._folder, self._stack = programs, episode, folder, stack
-        self._places = members.free_places(NEWCOMER + 1)
+        self._places = members.free_addresses(NEWCOMER + 1)
         self._peer_urls = [addr.peer for addr in self._places]
         for _ in ABSENT:  # these ports refuse connections, and no other program can take them
             reserved = stack.enter_context(socket.socket())
@@ -195,8 +195,8 @@ class Cluster:
         if error := keys.error or listed.error or backup.error:
             return {"error while reading the state": error}
         compares_hashes = self._programs.etcd.etcd != "3.4"  # 3.4 salts separately on each member
-        state = states.of_keys(keys.fields) | states.of_members(listed.fields)
-        return state | states.of_backup(backup.messages, compares_hashes)
+        state = states.describe_keys(keys.fields) | states.describe_members(listed.fields)
+        return state | states.describe_backup(backup.messages, compares_hashes)
 
     def _resolve(self, request: Request) -> Request:
         """Replaces the numbers of members with their IDs and URLs."""

@@ -37,7 +37,7 @@ class Finding:
 
 @dataclass
 class Result:
-    replies: list[Reply] = field(default_factory=list)  # one for each step that was played
+    replies: list[Reply] = field(default_factory=list)  # one for each step that was run
     equal_steps: int = 0  # the members were last found equal after this many steps
     finding: Finding | None = None
     stall: str = ""  # if the episode ended without a result, the reason
@@ -45,7 +45,7 @@ class Result:
 
     @property
     def is_located(self) -> bool:
-        """Whether the last step that was played is known to have caused the finding."""
+        """Whether the last step that was run is known to have caused the finding."""
         return len(self.replies) == self.equal_steps + 1
 
     @property
@@ -56,21 +56,21 @@ class Result:
 def examine(programs: Programs, episode: Episode) -> Result:
     """Runs the episode, and compares the members every STEPS_PER_COMPARISON steps. After a finding,
     runs it again and compares the members after each step that may be the cause."""
-    result = play(programs, episode, len(episode.steps))
+    result = run_episode(programs, episode, len(episode.steps))
     if not result.finding or result.is_located:
         return result
-    played = replace(episode, steps=episode.steps[: len(result.replies)])
-    again = play(programs, played, result.equal_steps)
+    executed = replace(episode, steps=episode.steps[: len(result.replies)])
+    again = run_episode(programs, executed, result.equal_steps)
     return again if again.finding or again.stall else result
 
 
-def play(programs: Programs, episode: Episode, compare_from: int) -> Result:
+def run_episode(programs: Programs, episode: Episode, compare_from: int) -> Result:
     """Compares the members before and after every step from the index `compare_from` on."""
     result = Result()
     with clusters.temporary(programs, episode, result.logs) as cluster:
         try:
             cluster.start()
-            _play_steps(cluster, programs, episode, compare_from, result)
+            _run_steps(cluster, programs, episode, compare_from, result)
         except Stalled as stall:
             result.stall = str(stall)
         except Exited as exited:
@@ -81,7 +81,7 @@ def play(programs: Programs, episode: Episode, compare_from: int) -> Result:
     return result
 
 
-def _play_steps(
+def _run_steps(
     cluster: Cluster, programs: Programs, episode: Episode, compare_from: int, result: Result
 ) -> None:
     for count, step in enumerate(episode.steps, 1):
@@ -155,7 +155,7 @@ def _with_control_run(programs: Programs, episode: Episode, result: Result) -> R
     services = [each for each in protocol.SERVICES.values() if last.method in each]
     related = [step for step in accepted if any(step.method in each for each in services)]
     for before in (accepted[:0], related, accepted):
-        control = play(only_etcds, replace(episode, steps=[*before, last]), len(before))
+        control = run_episode(only_etcds, replace(episode, steps=[*before, last]), len(before))
         if control.stall:
             return replace(result, finding=None, stall=control.stall)
         is_at_last = control.is_located and len(control.replies) > len(before)

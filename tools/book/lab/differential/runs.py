@@ -63,10 +63,11 @@ def examine(programs: Programs, episode: Episode) -> Result:
         result = playing.examine(programs, episode)
         if not result.stall:
             return result
-    played = replace(episode, steps=episode.steps[: len(result.replies)])
+    executed = replace(episode, steps=episode.steps[: len(result.replies)])
     raise Refusal(
         f"no result, because two clusters stalled: {result.stall}",
-        f"if the machine is not overloaded, a member hangs; {_keep(programs, played, result)}",
+        f"if the machine is not overloaded, a member hangs; "
+        f"{_save_failure(programs, executed, result)}",
     )
 
 
@@ -97,7 +98,7 @@ def shrunk(
 
     def fails(candidate: Episode) -> bool:
         progress(0, None, f"shrinking: {len(latest[-1].replies)} steps")
-        trial = playing.play(programs, candidate, len(candidate.steps) - 1)
+        trial = playing.run_episode(programs, candidate, len(candidate.steps) - 1)
         is_at_end = trial.is_located and len(trial.replies) == len(candidate.steps)
         if not (is_at_end and trial.is_failure and _kind(trial) == _kind(result)):
             return False
@@ -121,10 +122,12 @@ def failure(programs: Programs, episode: Episode, result: Result) -> Refusal:
         lines.append(f"The response to the last step was {result.replies[-1].error or 'OK'}.")
     else:
         lines.append(f"The members were last equal after step {result.equal_steps}.")
-    return Refusal("\n".join([*lines, result.finding.details, _keep(programs, episode, result)]))
+    return Refusal(
+        "\n".join([*lines, result.finding.details, _save_failure(programs, episode, result)])
+    )
 
 
-def _keep(programs: Programs, episode: Episode, result: Result) -> str:
+def _save_failure(programs: Programs, episode: Episode, result: Result) -> str:
     """Saves the episode and the logs, and returns a sentence with the command that replays it."""
     folder = FAILURES / f"{programs.etcd.etcd}-{episodes.digest(episode)}"
     file = folder / "episode.json"
@@ -141,7 +144,7 @@ def _keep(programs: Programs, episode: Episode, result: Result) -> str:
 
 def _prepare(version: str, raftetcd: Path | None, etcd: Path | None) -> Programs:
     """Builds the programs that the command line does not name."""
-    etcds.must_be_version(version)
+    etcds.validate_version(version)
     for given in filter(None, (raftetcd, etcd)):
         if not (given.is_file() and os.access(given, os.X_OK)):
             raise Refusal(f"{given} is not a program", "give the path of an executable file")
@@ -177,7 +180,7 @@ def _replay(programs: Programs, episode: Episode) -> None:
     with terminal.Step(f"Replaying {len(episode.steps)} steps beside {programs.etcd}"):
         result = examine(programs, episode)
     if result.is_failure:
-        played = replace(episode, steps=episode.steps[: len(result.replies)])
-        raise failure(programs, played, result)
+        executed = replace(episode, steps=episode.steps[: len(result.replies)])
+        raise failure(programs, executed, result)
     if result.finding:
         terminal.line(f"Step {len(result.replies)} is a known bug: {result.finding.exemption}.")

@@ -15,7 +15,7 @@ ELECTION_TIMEOUT_MS, MIN_TTL = 2000, 3
 MAX_LINES, MAX_WIDTH = 6, 300
 
 
-def of_keys(response: Fields) -> State:
+def describe_keys(response: Fields) -> State:
     """Describes a RangeResponse."""
     state: State = {"revision": response.child(1).number(3)}
     for record in response.children(2):
@@ -25,7 +25,7 @@ def of_keys(response: Fields) -> State:
     return state
 
 
-def of_members(response: Fields) -> State:
+def describe_members(response: Fields) -> State:
     """Describes a MemberListResponse."""
     return {
         f"member {member.number(1) % 2**64:x}": (
@@ -38,7 +38,7 @@ def of_members(response: Fields) -> State:
     }
 
 
-def of_backup(chunks: Sequence[bytes], compares_hashes: bool) -> State:
+def describe_backup(chunks: Sequence[bytes], compares_hashes: bool) -> State:
     """Describes the responses to Snapshot, the only call that reveals etcd 3.4's auth revision."""
     buckets = bolt.buckets(b"".join(Fields(chunk).raw(3) for chunk in chunks), BUCKETS)
     auth, meta = buckets.get("auth", {}), buckets["meta"]

@@ -36,7 +36,9 @@ def installed() -> Binaries | None:
     search_paths = (None, download) if shutil.which(NAMES[0]) else (download, None)
     found = []
     for name in NAMES:
-        paths = [path for where in search_paths if (path := shutil.which(name, path=where))]
+        paths = [
+            path for search_path in search_paths if (path := shutil.which(name, path=search_path))
+        ]
         if not paths:
             return None
         found.append(paths[0])

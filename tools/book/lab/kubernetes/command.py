@@ -37,7 +37,7 @@ def run(directory: Directory, port: int | None, program: Path | None) -> None:
         stack.callback(plane.kill)
         try:
             _start(directory, port, store, plane)
-            _greet(directory, store, plane)
+            _print_instructions(directory, store, plane)
             _supervise(directory, store, plane)
         except KeyboardInterrupt:
             terminal.line()
@@ -118,7 +118,7 @@ def _start(directory: Directory, port: int, store: Store, plane: ControlPlane) -
     directory.ready_marker.touch()
 
 
-def _greet(directory: Directory, store: Store, plane: ControlPlane) -> None:
+def _print_instructions(directory: Directory, store: Store, plane: ControlPlane) -> None:
     terminal.line()
     terminal.line(f"Kubernetes is running at {plane.url}   (press Ctrl-C to stop)", "bold")
     terminal.line("In a second terminal, try:")

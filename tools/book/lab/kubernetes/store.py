@@ -14,7 +14,7 @@ from book.common.paths import shown
 from book.common.refusal import Refusal
 from book.lab.cluster import members
 from book.lab.cluster.gateway import encode
-from book.lab.cluster.members import Member, Place
+from book.lab.cluster.members import Address, Member
 from book.lab.cluster.pki import Authority
 from book.lab.kubernetes.https import Connection, Json, Response
 
@@ -24,7 +24,7 @@ TIMEOUT_SECONDS = 180.0  # a control plane starts slowly on a busy machine
 SLOW_TIMERS = ("--heartbeat-interval=300", "--election-timeout=3000")
 
 
-class TlsPlace(Place):
+class TlsAddress(Address):
     @property
     def client(self) -> str:
         return super().client.replace("http:", "https:")
@@ -76,7 +76,7 @@ class Store:
         self._context = self.client_identity.client_context()
         self.members = members.of(
             program,
-            [TlsPlace(port, inside=without_etcd_variables()) for port in ports],
+            [TlsAddress(port, inside=without_etcd_variables()) for port in ports],
             folder,
             *(
                 flag

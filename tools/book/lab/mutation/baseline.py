@@ -32,7 +32,7 @@ def _measure(case: Case, run: Runner) -> Run:
 
 
 def measure_program(
-    program: Path, cache: Path, run: Runner, pool: Executor, tell: cmake.Tell
+    program: Path, cache: Path, run: Runner, pool: Executor, on_progress: cmake.Tell
 ) -> tuple[list[Timed], list[Case]]:
     """Returns the tests that pass and those that fail. Passes are cached for this exact program."""
     file = cache / f"{program.name}-{digest(program.read_bytes())[:16]}.json"
@@ -40,7 +40,7 @@ def measure_program(
     cases = cases_of(program)
     missing = [case for case in cases if case.name not in known]
     for n, (case, ran) in enumerate(zip(missing, pool.map(lambda c: _measure(c, run), missing))):
-        tell(n, len(missing), str(case))
+        on_progress(n, len(missing), str(case))
         if ran.outcome == PASSED:
             known[case.name] = [round(ran.seconds, 3), sorted(ran.reached)]
         else:
@@ -56,7 +56,7 @@ def measure_program(
 
 
 def measure(
-    programs: Sequence[Path], cache: Path, run: Runner, pool: Executor, tell: cmake.Tell
+    programs: Sequence[Path], cache: Path, run: Runner, pool: Executor, on_progress: cmake.Tell
 ) -> tuple[list[Timed], list[Case]]:
-    results = [measure_program(program, cache, run, pool, tell) for program in programs]
+    results = [measure_program(program, cache, run, pool, on_progress) for program in programs]
     return [t for passed, _ in results for t in passed], [c for _, bad in results for c in bad]

@@ -56,11 +56,11 @@ def _files(options: Options) -> dict[str, str]:
     return files
 
 
-def _describe(mutants: Sequence[Mutant], verdicts: Mapping[str, Verdict]) -> None:
+def _describe(mutants: Sequence[Mutant], results: Mapping[str, Verdict]) -> None:
     loaded = story.load()
     for mutant in mutants:
         origins = emit.origins(emit.source(mutant.file, loaded), loaded.last, loaded, mutant.file)
-        terminal.line(report.describe(mutant, origins[mutant.line - 1], verdicts.get(mutant.id)))
+        terminal.line(report.describe(mutant, origins[mutant.line - 1], results.get(mutant.id)))
 
 
 def list_sample(options: Options) -> None:
@@ -123,15 +123,15 @@ def evaluate(options: Options) -> tuple[Record, list[Mutant]]:
     return record, mutants
 
 
-def _print_table(verdicts: Mapping[str, Verdict]) -> None:
+def _print_table(results: Mapping[str, Verdict]) -> None:
     equivalent = report.equivalents()
-    terminal.line(report.table(verdicts, equivalent))
-    alive = [v for v in verdicts.values() if v.outcome != KILLED]
-    if stopped := sum(verdict.tried < verdict.reaching for verdict in alive):
+    terminal.line(report.table(results, equivalent))
+    alive = [v for v in results.values() if v.outcome != KILLED]
+    if stopped := sum(result.tried < result.reaching for result in alive):
         terminal.line(f"{stopped} of the survivors were stopped at the time limit (--seconds).")
-    for name, verdict in verdicts.items():
-        if name in equivalent and verdict.outcome == KILLED:
-            terminal.warn(f"{name} is labelled as equivalent, but was {report.summary(verdict)}")
+    for name, result in results.items():
+        if name in equivalent and result.outcome == KILLED:
+            terminal.warn(f"{name} is labelled as equivalent, but was {report.summary(result)}")
 
 
 def _save(record: Record) -> None:

@@ -49,8 +49,8 @@ def _parse(path: Path) -> Record:
         record = Record(data["seed"], data["drawn_with"], data["sites"], {}, data["dropped"])
         for name, entry in data["mutants"].items():
             record.files[name] = entry["file"]
-            if verdict := entry.get("verdict"):
-                record.verdicts[name] = Verdict(**verdict | {"flaky": tuple(verdict["flaky"])})
+            if result := entry.get("verdict"):
+                record.verdicts[name] = Verdict(**result | {"flaky": tuple(result["flaky"])})
                 record.inputs[name] = entry["inputs"]
     except (ValueError, KeyError, TypeError, AttributeError):
         raise Refusal(f"{shown(path)} is damaged", "restore the file, or delete it") from None

@@ -49,31 +49,31 @@ def _row(title: str, counts: Counter[str]) -> tuple[str, ...]:
     return title, str(counts.total()), *(str(counts[column]) for column in COLUMNS), score
 
 
-def table(verdicts: Mapping[str, Verdict], equivalent: Collection[str]) -> str:
+def table(results: Mapping[str, Verdict], equivalent: Collection[str]) -> str:
     """A killed mutant counts as killed even if it is labelled as equivalent: the label is wrong."""
     counts: dict[str, Counter[str]] = {module: Counter() for module in LIBRARIES}
-    for name, verdict in verdicts.items():
-        is_equivalent = name in equivalent and verdict.outcome != KILLED
-        counts[module_of(name)][EQUIVALENT if is_equivalent else verdict.outcome] += 1
+    for name, result in results.items():
+        is_equivalent = name in equivalent and result.outcome != KILLED
+        counts[module_of(name)][EQUIVALENT if is_equivalent else result.outcome] += 1
     rows = [_row(module, counted) for module, counted in counts.items() if counted]
     total = _row("all", sum(counts.values(), Counter()))
     return "\n".join(aligned([("module", "mutants", *COLUMNS, "score"), *rows, total], left={0}))
 
 
-def summary(verdict: Verdict) -> str:
-    if verdict.outcome == KILLED:
-        return f"killed by {verdict.killer} ({verdict.how})"
-    if verdict.outcome == NOT_REACHED:
+def summary(result: Verdict) -> str:
+    if result.outcome == KILLED:
+        return f"killed by {result.killer} ({result.how})"
+    if result.outcome == NOT_REACHED:
         return NOT_REACHED
-    text = f"survived {verdict.tried} of {verdict.reaching} reaching tests"
-    text += ", stopped at the time limit" if verdict.tried < verdict.reaching else ""
-    return text + (f"; unconfirmed failures: {', '.join(verdict.flaky)}" if verdict.flaky else "")
+    text = f"survived {result.tried} of {result.reaching} reaching tests"
+    text += ", stopped at the time limit" if result.tried < result.reaching else ""
+    return text + (f"; unconfirmed failures: {', '.join(result.flaky)}" if result.flaky else "")
 
 
-def describe(mutant: Mutant, line: int, verdict: Verdict | None) -> str:
+def describe(mutant: Mutant, line: int, result: Verdict | None) -> str:
     """Formats a mutant as a diff. `line` is its line in the repository's file, which still has the
     stage guards."""
     lines = [f"{mutant.id}  {mutant.file}:{line}  {mutant.function}  ({mutant.operator})"]
     lines.append(textwrap.indent(mutant.original, "  - "))
     lines.append(textwrap.indent(mutant.mutated or "(deleted)", "  + "))
-    return "\n".join([*lines, f"  {summary(verdict)}"] if verdict else lines)
+    return "\n".join([*lines, f"  {summary(result)}"] if result else lines)

@@ -85,7 +85,7 @@ def _write(files: Mapping[str, str]) -> None:
 
 
 def build(
-    files: Mapping[str, str], sample: Sample, tests: Sequence[str], tell: cmake.Tell
+    files: Mapping[str, str], sample: Sample, tests: Sequence[str], on_progress: cmake.Tell
 ) -> list[Path]:
     """Builds the test programs, from the files `tests` only if any are given, and returns them.
 
@@ -98,7 +98,7 @@ def build(
         _write(mutated)
         done = cmake.configure(TREE, folder, only_tests=tests)
         if done.ok:
-            done = cmake.build(folder, phases[0], tell)
+            done = cmake.build(folder, phases[0], on_progress)
         if done.ok:
             phases.pop(0)
             _show_warnings(done.output, tests)

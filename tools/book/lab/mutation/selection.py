@@ -121,7 +121,7 @@ def chosen(options: Options, record: Record, sample: Sample) -> list[Mutant]:
                 f"{name} is not a mutant of seed {options.seed} in the current code",
                 "give its --seed; --list prints the IDs",
             )
-    killed = {name for name, verdict in record.verdicts.items() if verdict.outcome == KILLED}
+    killed = {name for name, result in record.verdicts.items() if result.outcome == KILLED}
     found = [
         mutant
         for mutant in sample.mutants

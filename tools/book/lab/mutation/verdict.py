@@ -23,14 +23,14 @@ class Verdict:
     flaky: Sequence[str] = ()  # tests whose failure could not be confirmed
 
 
-def _is_confirmed(test: Timed, mutant: Mutant, how: str, run: RunTest) -> bool:
+def _is_confirmed(test: Timed, mutant: Mutant, failure_kind: str, run: RunTest) -> bool:
     """Alternates runs without and with the mutant, so that both meet the same machine load.
 
     A timeout is repeated only once, because each repetition takes the whole time limit."""
     return all(
         run(test.case, 0, test.seconds).outcome == PASSED
         and run(test.case, mutant.number, test.seconds).outcome != PASSED
-        for _ in range(1 if how == TIMEOUT else 2)
+        for _ in range(1 if failure_kind == TIMEOUT else 2)
     )
 
 
@@ -47,10 +47,10 @@ def decide(mutant: Mutant, tests: Sequence[Timed], run: RunTest, max_seconds: fl
         if spent >= max_seconds:
             break
         tried, spent = tried + 1, spent + test.seconds
-        how = run(test.case, mutant.number, test.seconds).outcome
-        if how == PASSED:
+        failure_kind = run(test.case, mutant.number, test.seconds).outcome
+        if failure_kind == PASSED:
             continue
-        if _is_confirmed(test, mutant, how, run):
-            return Verdict(KILLED, len(reaching), tried, str(test.case), how, tuple(flaky))
+        if _is_confirmed(test, mutant, failure_kind, run):
+            return Verdict(KILLED, len(reaching), tried, str(test.case), failure_kind, tuple(flaky))
         flaky.append(str(test.case))
     return Verdict(SURVIVED if reaching else NOT_REACHED, len(reaching), tried, flaky=tuple(flaky))

@@ -28,7 +28,7 @@ TIMED = f'ulimit -c 0; ulimit -t {LIMIT}; "$@"; times'
 @dataclass(frozen=True)
 class Caught:
     seed: int | None  # None if no seed detects the bug
-    complaint: str
+    violation: str
     test: str  # the first test that fails; empty if none does
     seconds: float
 
@@ -74,14 +74,14 @@ def detect(simulate: Path, tests: Path, number: int) -> Caught:
     the core, so a failing seed counts only if it also fails when it runs alone."""
     found = _run_seeds(simulate, number, 1, SEEDS)
     if found.seed is not None and _run_seeds(simulate, number, found.seed, found.seed).seed is None:
-        found = replace(found, seed=None, complaint="")
+        found = replace(found, seed=None, violation="")
     return replace(found, test=first_failure(tests, number))
 
 
 def _row(bug: Bug, caught: Caught) -> tuple[str, ...]:
     if caught.seed is None:
         return bug.name, "", "", "", caught.test or "not detected"
-    breaks = caught.complaint.partition(":")[0] if ":" in caught.complaint else "core"
+    breaks = caught.violation.partition(":")[0] if ":" in caught.violation else "core"
     return bug.name, breaks, str(caught.seed), f"{caught.seconds:.1f}", caught.test
 
 

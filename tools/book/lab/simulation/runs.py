@@ -18,7 +18,7 @@ from book.lab.simulation.totals import Totals
 
 SLICE = 250  # seeds per process
 LIMIT = 600.0  # seconds for one slice
-FOUND = BUILD / "simulation"
+FAILURES_DIR = BUILD / "simulation"
 SEED_LIMIT = 2**63
 
 
@@ -52,7 +52,7 @@ def slices(wanted: range) -> Iterator[range]:
         yield range(start, min(start + SLICE, wanted.stop))
 
 
-def play(
+def run_seeds(
     simulate: Path,
     wanted: range,
     events: int,
@@ -62,7 +62,7 @@ def play(
     """Runs the seeds. No new batch starts after the first failure."""
     totals = Totals()
 
-    def one(part: range) -> Totals:
+    def run_slice(part: range) -> Totals:
         if totals.failed is not None:
             return Totals()
         done = process.run([simulate, str(part[0]), str(part[-1]), str(events)], timeout=LIMIT)
@@ -75,7 +75,7 @@ def play(
         return Totals.read(lines[-1])
 
     with ThreadPoolExecutor(jobs) as pool:
-        for future in as_completed([pool.submit(one, part) for part in slices(wanted)]):
+        for future in as_completed([pool.submit(run_slice, part) for part in slices(wanted)]):
             totals.add(future.result())
             progress(totals)
     return totals
@@ -85,8 +85,8 @@ def shrink(simulate: Path, seed: int, events: int) -> Path:
     """Shrinks a failing seed to a minimal scenario, and returns the scenario's file."""
     done = process.run([simulate, "--shrink", str(seed), str(events)], timeout=LIMIT)
     text = done.output[done.output.index("# Seed") :] if "# Seed" in done.output else done.output
-    FOUND.mkdir(parents=True, exist_ok=True)
-    file = FOUND / f"seed{seed}.txt"
+    FAILURES_DIR.mkdir(parents=True, exist_ok=True)
+    file = FAILURES_DIR / f"seed{seed}.txt"
     file.write_text(text, encoding="utf-8")
     return file
 
@@ -94,7 +94,7 @@ def shrink(simulate: Path, seed: int, events: int) -> Path:
 def run(wanted: range, events: int, jobs: int, as_json: bool) -> None:
     """Implements the command. Raises a Refusal if a seed fails."""
     if as_json:  # one line, which `add_up` can read
-        totals = play(program(), wanted, events, jobs)
+        totals = run_seeds(program(), wanted, events, jobs)
         print(totals.write())
     else:
         with terminal.Step("Building the simulator") as step:
@@ -106,7 +106,7 @@ def run(wanted: range, events: int, jobs: int, as_json: bool) -> None:
                 rate = totals.seeds / max(time.monotonic() - started, 0.001)
                 step.at(totals.seeds, len(wanted), f"seeds, {rate:,.0f} per second")
 
-            totals = play(simulate, wanted, events, jobs, progress)
+            totals = run_seeds(simulate, wanted, events, jobs, progress)
             step.note = f"{totals.seeds:,} simulated, {totals.committed:,} entries committed"
         terminal.line()
         terminal.line(totals.table())

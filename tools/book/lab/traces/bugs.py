@@ -42,15 +42,15 @@ def find(tools: Tools, name: str, faulty: Tracer, correct: Tracer) -> Rejection:
 
     def differs(seed: int) -> bool:
         # The specification skips most responses when they are sent, and checks them on receipt.
-        pairs = zip(faulty.of_seed(seed, LINES), correct.of_seed(seed, LINES))
-        return any(wrong != right and wrong.is_receive for wrong, right in pairs)
+        pairs = zip(faulty.trace_seed(seed, LINES), correct.trace_seed(seed, LINES))
+        return any(buggy != expected and buggy.is_receive for buggy, expected in pairs)
 
     for seed in islice(filter(differs, SEEDS), MAX_ATTEMPTS):
-        lines = faulty.of_seed(seed, LINES)
+        lines = faulty.trace_seed(seed, LINES)
         result = tlc.validate(tools, lines)
         if result.rejected is None:
             continue
-        control = correct.of_seed(seed, LINES)
+        control = correct.trace_seed(seed, LINES)
         without_bug = tlc.validate(tools, control)
         if without_bug.rejected is not None:
             raise Refusal(f"without a planted bug, {Rejection(seed, control, without_bug)}")

@@ -39,13 +39,13 @@ def read_file(file: Path, length: int | None) -> list[Line]:
     return trace.parse(text, shown(file))[:length]
 
 
-def of_seeds(seeds: range, length: int) -> dict[str, Callable[[], list[Line]]]:
+def trace_producers(seeds: range, length: int) -> dict[str, Callable[[], list[Line]]]:
     """Returns, by its name, a function that produces each seed's trace."""
     if len(seeds) > MAX_SEEDS:
         raise Refusal(f"{len(seeds):,} seeds are too many", f"give at most {MAX_SEEDS:,}")
     with terminal.Step("Building the simulator") as step:
         tracer = programs.correct(step.at)
-    return {f"seed {seed}": partial(tracer.of_seed, seed, length) for seed in seeds}
+    return {f"seed {seed}": partial(tracer.trace_seed, seed, length) for seed in seeds}
 
 
 def validate_all(
@@ -53,7 +53,7 @@ def validate_all(
 ) -> None:
     """Prints one result per trace and the totals. Raises Refusal unless all are accepted."""
 
-    def one(name: str) -> tuple[str, str, list[Line]]:
+    def validate_one(name: str) -> tuple[str, str, list[Line]]:
         lines = traces[name]()
         try:
             result = tlc.validate(tools, lines, timeout=timeout)
@@ -69,7 +69,7 @@ def validate_all(
     events: Counter[str] = Counter()
     pool = ThreadPoolExecutor(jobs)
     try:
-        for kind, text, accepted in pool.map(one, traces):
+        for kind, text, accepted in pool.map(validate_one, traces):
             (terminal.good if kind == ACCEPTED else terminal.bad)(text)
             totals[kind] += 1
             events.update(line.name for line in accepted)
@@ -118,7 +118,7 @@ def planted_bugs(tools: Tools, save: bool) -> None:
 def _cost(tools: Tools, correct: programs.Tracer) -> str:
     rows = [("lines per trace", "traces", "accepted", "CPU seconds per trace")]
     for length in COST_LENGTHS:
-        traces = [correct.of_seed(seed, length) for seed in COST_SEEDS]
+        traces = [correct.trace_seed(seed, length) for seed in COST_SEEDS]
         started = _cpu_seconds()
         accepted = sum(tlc.validate(tools, lines).rejected is None for lines in traces)
         average = (_cpu_seconds() - started) / len(traces)

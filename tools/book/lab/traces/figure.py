@@ -21,9 +21,11 @@ UNCOMPARED = ("Ready", "Replicate", "ChangeConf", "ApplyConfChange")
 
 def record(tools: Tools, correct: Tracer, faulty: Mapping[str, Tracer]) -> str:
     """Returns the recording: the correct trace, and the trace of each bug that the run triggers."""
-    baseline = correct.of_example()
+    baseline = correct.trace_example()
     traces = {"": baseline} | {
-        name: lines for name, tracer in faulty.items() if (lines := tracer.of_example()) != baseline
+        name: lines
+        for name, tracer in faulty.items()
+        if (lines := tracer.trace_example()) != baseline
     }
     length = min(map(len, traces.values()))
     runs, states = [], []
@@ -33,7 +35,7 @@ def record(tools: Tools, correct: Tracer, faulty: Mapping[str, Tracer]) -> str:
         if (result.rejected is None) == bool(bug):
             core = f"the bug '{bug}'" if bug else "the correct core"
             raise Refusal(f"with {core}, late_append is {explanation.headline(lines, result)}")
-        runs.append({"bug": bug, "lines": [[it.node, it.name, it.message] for it in lines]})
+        runs.append({"bug": bug, "lines": [[item.node, item.name, item.message] for item in lines]})
         states += [
             f'"[{number},{index + 1}]":{_compact(_step(line, index, result))}'
             for index, line in enumerate(lines)

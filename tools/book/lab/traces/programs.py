@@ -27,10 +27,10 @@ class Tracer:
     folder: Path
     bug: int = 0  # the position in trace_bugs.toml, from 1, of the enabled bug
 
-    def of_seed(self, seed: int, length: int) -> list[Line]:
+    def trace_seed(self, seed: int, length: int) -> list[Line]:
         return self._run("simulate", "--trace", str(seed), str(length))
 
-    def of_example(self) -> list[Line]:
+    def trace_example(self) -> list[Line]:
         return self._run("late_append")
 
     def _run(self, program: str, *arguments: str) -> list[Line]:

@@ -127,7 +127,7 @@ def literal(value: Any) -> str:
     if isinstance(value, list) or value == {}:  # an empty record equals the empty sequence
         return "<<" + ",".join(map(literal, value)) + ">>"
     if isinstance(value, dict) and all(name.isascii() and name.isalpha() for name in value):
-        return "[" + ",".join(f"{name}|->{literal(it)}" for name, it in value.items()) + "]"
+        return "[" + ",".join(f"{name}|->{literal(item)}" for name, item in value.items()) + "]"
     raise ValueError(f"TLC cannot represent the value {json.dumps(value)}")
 
 
@@ -141,7 +141,7 @@ def module(lines: Sequence[Line]) -> str:
         return names.setdefault(literal(value), f"Value{len(names)}")
 
     events = [
-        "[" + ",".join(f"{name}|->{shared(it)}" for name, it in line.event.items()) + "]"
+        "[" + ",".join(f"{name}|->{shared(item)}" for name, item in line.event.items()) + "]"
         for line in lines
     ]
     return "\n".join(

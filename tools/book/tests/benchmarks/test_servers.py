@@ -32,10 +32,10 @@ def test_an_election_in_one_run_is_not_hidden_by_the_median():
 
 
 def test_reads_writes_and_memory_must_each_be_no_worse():
-    def verdicts(ours):
+    def results(ours):
         lines = stalls.rows(run(600, 1, 10, 20, 0), ours)
         return lines[1].split()[-1], lines[-1].split()[-1]
 
-    assert verdicts(run(600, 9, 10, 20, 0)) == ("yes", "yes")
-    assert verdicts(run(601, 1, 11, 20, 0)) == ("no", "no")
-    assert verdicts(run(500, 1, 10, 21, 0)) == ("no", "yes")
+    assert results(run(600, 9, 10, 20, 0)) == ("yes", "yes")
+    assert results(run(601, 1, 11, 20, 0)) == ("no", "no")
+    assert results(run(500, 1, 10, 21, 0)) == ("no", "yes")

@@ -9,7 +9,7 @@ from book.checks import cache, costs, engine
 def here(monkeypatch, tmp_path):
     """Redirects logs, stored results and measurements to a temporary directory."""
     monkeypatch.setattr(engine, "LOGS", tmp_path)
-    monkeypatch.setattr(cache, "HERE", tmp_path / "verdicts")
-    monkeypatch.setattr(cache, "SHARED", tmp_path / "shared")
+    monkeypatch.setattr(cache, "LOCAL_DIR", tmp_path / "results")
+    monkeypatch.setattr(cache, "SHARED_DIR", tmp_path / "shared")
     monkeypatch.setattr(costs, "MEASURED", tmp_path / "cpu.json")
     return tmp_path

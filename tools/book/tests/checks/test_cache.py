@@ -1,5 +1,5 @@
-"""What `--quick` believes: after a green run, a fault of each kind is looked at again, and what it
-can't have broken is not. In a copy of the tree, where the faults are planted."""
+"""Tests the result cache of `--quick`: an edit invalidates the results of the checks that it can
+affect, and no others. The edits are made in a copy of the repository."""
 
 import json
 import os
@@ -14,13 +14,13 @@ from book.checks.outcome import Outcome
 from book.common.paths import ROOT
 from book.setup import versions
 
-ASK = """
+PRINT_KEYS = """
 import json, sys
 from book.checks import cache, registry
 known = {check.name: check for check in registry.checks()}
 print(json.dumps({name: [*cache.keys(known[name])] for name in sys.argv[1:]}))
 """
-FAULTS = {  # file, text, what stands there then; who has to look, who need not
+FAULTS = {  # file, old text, new text, a check that must rerun, a check that stays cached
     "a line": (
         "code/csp/select_naive.hpp", "#pragma once\n", "#pragma once\nint wrong;\n",
         "stage-SELECT_NAIVE", "stage-CHANNEL",
@@ -58,13 +58,13 @@ FAULTS = {  # file, text, what stands there then; who has to look, who need not
 
 @pytest.fixture(scope="module")
 def clone(tmp_path_factory):
-    place = tmp_path_factory.mktemp("clone") / "book"
+    path = tmp_path_factory.mktemp("clone") / "book"
     ignored = shutil.ignore_patterns("build", "node_modules", "practice", ".git", "__pycache__")
-    shutil.copytree(ROOT, place, ignore=ignored)
-    return place
+    shutil.copytree(ROOT, path, ignore=ignored)
+    return path
 
 
-def said(clone, program, *arguments):
+def run_script(clone, program, *arguments):
     paths = os.pathsep.join(str(clone / path) for path in ("tools", "tools/site/ext"))
     env = os.environ | {"PYTHONPATH": paths, "PYTHONDONTWRITEBYTECODE": "1"}
     command = [sys.executable, "-c", program, *arguments]
@@ -72,28 +72,28 @@ def said(clone, program, *arguments):
 
 
 def keys(clone, *names):
-    return {name: set(found) for name, found in said(clone, ASK, *names).items()}
+    return {name: set(found) for name, found in run_script(clone, PRINT_KEYS, *names).items()}
 
 
 @pytest.fixture(scope="module")
-def before(clone):
-    """The keys of a green run."""
+def original_keys(clone):
+    """Returns the cache keys before any edit."""
     return keys(clone, *{name for fault in FAULTS.values() for name in fault[3:]})
 
 
 @pytest.mark.parametrize("kind", FAULTS)
-def test_a_planted_fault_is_looked_at(clone, before, kind):
-    file, text, wrong, looks, believes = FAULTS[kind]
-    sound = (clone / file).read_text()
-    assert text in sound
-    (clone / file).write_text(sound.replace(text, wrong, 1))
-    after = keys(clone, looks, believes)
-    (clone / file).write_text(sound)
-    assert before[looks].isdisjoint(after[looks])
-    assert not before[believes].isdisjoint(after[believes])
+def test_an_edit_invalidates_only_the_affected_checks(clone, original_keys, kind):
+    file, text, faulty, rerun, cached = FAULTS[kind]
+    original = (clone / file).read_text()
+    assert text in original
+    (clone / file).write_text(original.replace(text, faulty, 1))
+    after = keys(clone, rerun, cached)
+    (clone / file).write_text(original)
+    assert original_keys[rerun].isdisjoint(after[rerun])
+    assert not original_keys[cached].isdisjoint(after[cached])
 
 
-COMMANDS = """
+PRINT_OUTPUT_DIGESTS = """
 import json
 from book.checks import cache, registry
 outputs = [check for check in registry.checks() if check.name.startswith("outputs-")]
@@ -101,21 +101,21 @@ print(json.dumps({check.chapter: cache.digest(*check.counts()) for check in outp
 """
 
 
-def test_commands_are_run_again_where_what_they_run_has_changed(clone):
-    """A test that a chapter writes is compiled for its commands, and for no later chapter's."""
-    before = said(clone, COMMANDS)
+def test_commands_run_again_only_if_their_inputs_changed(clone):
+    """A test file is an input only of the chapter that adds it, not of later chapters."""
+    before = run_script(clone, PRINT_OUTPUT_DIGESTS)
     file = clone / "code/csp/select_naive_test.cpp"
-    sound = file.read_text()
-    file.write_text(sound + "\n// another test\n")
-    after = said(clone, COMMANDS)
-    file.write_text(sound)
+    original = file.read_text()
+    file.write_text(original + "\n// another test\n")
+    after = run_script(clone, PRINT_OUTPUT_DIGESTS)
+    file.write_text(original)
     assert {slug for slug in before if after[slug] != before[slug]} == {
         *("channels", "talking-to-a-cluster"),  # they run commands in the repository
         "whichever-comes-first",
     }
 
 
-LISTED = """g++|4:12.2||cpp (>= 4), g++-12 (>= 12.2.0-1~)
+DPKG_OUTPUT = """g++|4:12.2||cpp (>= 4), g++-12 (>= 12.2.0-1~)
 g++-12|12.2.0-14|c++-compiler|libstdc++-12-dev (= 12.2.0-14), libc6 (>= 2.36)
 libstdc++-12-dev|12.2.0-14||libc6-dev | libc-dev
 libc6-dev|2.36-9|libc-dev|libc6 (= 2.36-9)
@@ -125,38 +125,38 @@ vim|9.0||libc6
 """
 
 
-def listed(text):
-    """As dpkg writes it, with tabs."""
+def with_tabs(text):
+    """Converts the table to dpkg's tab-separated format."""
     return "\n".join("\t".join(row.split("|", 3)) for row in text.splitlines())
 
 
-def test_another_version_of_a_package_or_of_what_it_needs_is_another_verdict():
-    found = versions.installed(listed(LISTED), ["g++", "absent"])
+def test_the_key_covers_the_versions_of_packages_and_their_dependencies():
+    found = versions.installed(with_tabs(DPKG_OUTPUT), ["g++", "absent"])
     assert "libc6 2.36-9" in found and "vim 9.0" not in found and len(found) == 6
-    newer = LISTED.replace("libc6|2.36-9", "libc6|2.36-10")
-    assert versions.installed(listed(newer), ["g++"]) != found
-    assert versions.installed(listed(LISTED), ["c++-compiler"])[0] == "g++-12 12.2.0-14"
+    newer = DPKG_OUTPUT.replace("libc6|2.36-9", "libc6|2.36-10")
+    assert versions.installed(with_tabs(newer), ["g++"]) != found
+    assert versions.installed(with_tabs(DPKG_OUTPUT), ["c++-compiler"])[0] == "g++-12 12.2.0-14"
 
 
 @pytest.fixture
 def stores(monkeypatch, tmp_path):
-    monkeypatch.setattr(cache, "HERE", tmp_path / "here")
-    monkeypatch.setattr(cache, "SHARED", tmp_path / "shared")
+    monkeypatch.setattr(cache, "LOCAL_DIR", tmp_path / "here")
+    monkeypatch.setattr(cache, "SHARED_DIR", tmp_path / "shared")
     return tmp_path
 
 
 @pytest.mark.parametrize("clean", [True, False])
-def test_other_clones_believe_a_clean_one_alone(stores, monkeypatch, clean):
+def test_only_a_clean_clone_shares_its_results(stores, monkeypatch, clean):
     check = next(check for check in registry.checks() if check.name == "prose")
     monkeypatch.setattr(cache, "is_clean", lambda: clean)
-    cache.keep(check, Outcome(3), [*cache.keys(check)])
-    assert cache.known(check).passed == 3
-    monkeypatch.setattr(cache, "HERE", stores / "another")
-    assert bool(cache.known(check)) is clean
+    cache.store_outcome(check, Outcome(3), [*cache.keys(check)])
+    assert cache.lookup(check).passed == 3
+    monkeypatch.setattr(cache, "LOCAL_DIR", stores / "another")
+    assert bool(cache.lookup(check)) is clean
 
 
-def test_who_writes_while_it_is_judged_gets_no_verdict(stores):
+def test_a_failure_or_a_pass_with_edited_inputs_is_not_reused(stores):
     check = next(check for check in registry.checks() if check.name == "prose")
-    cache.keep(check, Outcome(3), ["what it was before"])
-    cache.keep(check, Outcome(3, 1), [*cache.keys(check)])
-    assert cache.known(check) is None
+    cache.store_outcome(check, Outcome(3), ["what it was before"])
+    cache.store_outcome(check, Outcome(3, 1), [*cache.keys(check)])
+    assert cache.lookup(check) is None

@@ -1,19 +1,17 @@
-"""Checks of the C++: which programs run under which sanitizer, and what a whole program's run
-counts.
-"""
+"""Tests which C++ test programs run under which sanitizer, and how their results are counted."""
 
 from book.checks import code
 
 
 def write(tree, **texts):
     for name, text in texts.items():
-        room, file = name.split("__")
-        place = tree / "code" / room / f"{file}.cpp"
-        place.parent.mkdir(parents=True, exist_ok=True)
-        place.write_text(text)
+        module, file = name.split("__")
+        path = tree / "code" / module / f"{file}.cpp"
+        path.parent.mkdir(parents=True, exist_ok=True)
+        path.write_text(text)
 
 
-def test_rooms_with_threads_are_found_by_what_they_include(tmp_path):
+def test_threaded_modules_are_detected_by_their_includes(tmp_path):
     write(
         tmp_path,
         csp__channel="#include <mutex>\n",
@@ -27,12 +25,12 @@ def test_rooms_with_threads_are_found_by_what_they_include(tmp_path):
     assert code.threaded(tmp_path) == ["csp_test", "node_test"]
 
 
-def program(place, text):
-    place.write_text(f"#!/bin/sh\n{text}")
-    place.chmod(0o755)
+def program(path, text):
+    path.write_text(f"#!/bin/sh\n{text}")
+    path.chmod(0o755)
 
 
-def test_a_whole_program_that_dies_is_a_failure(tmp_path, monkeypatch):
+def test_a_crashed_test_program_counts_as_a_failure(tmp_path, monkeypatch):
     monkeypatch.setattr(code, "REPORTS", tmp_path)
     report = '<testsuites><testsuite tests="3" failures="0" errors="0"/></testsuites>'
     program(

@@ -36,16 +36,16 @@ class Fakes:
 
 @pytest.fixture
 def fakes(here, monkeypatch):
-    made = Fakes()
-    monkeypatch.setattr(registry, "checks", lambda: made.checks)
+    instance = Fakes()
+    monkeypatch.setattr(registry, "checks", lambda: instance.checks)
     monkeypatch.setattr(cache, "keys", lambda check: iter([check.name]))
     monkeypatch.setattr(cache, "is_clean", lambda: True)
     monkeypatch.setattr(commit, "current", lambda since: commit.Commit(1))
-    monkeypatch.setattr(command.install, "ensure", made.installed.append)
+    monkeypatch.setattr(command.install, "ensure", instance.installed.append)
     monkeypatch.setattr(command.npm, "install", lambda _: None)
     monkeypatch.setattr(costs, "EXPECTED", here / "costs.json")
     costs.EXPECTED.write_text('{"first": 500, "second": 7, "gone": 1}')
-    return made
+    return instance
 
 
 def test_all_reuses_what_the_other_depths_passed_and_says_so(fakes, capsys):
@@ -58,7 +58,7 @@ def test_all_reuses_what_the_other_depths_passed_and_says_so(fakes, capsys):
 
 def test_all_does_not_reuse_the_results_of_other_clones(fakes, here, monkeypatch):
     fakes.run()
-    monkeypatch.setattr(cache, "HERE", here / "another clone")
+    monkeypatch.setattr(cache, "LOCAL_DIR", here / "another clone")
     assert "first" in fakes.run(everything=True)
 
 

@@ -20,7 +20,7 @@ DECK = """<div>
 
 
 def test_a_complete_deck_passes():
-    assert list(decks.faults(CHAPTER, DECK)) == []
+    assert list(decks.problems(CHAPTER, DECK)) == []
 
 
 @pytest.mark.parametrize(
@@ -37,5 +37,5 @@ def test_a_complete_deck_passes():
     ],
 )
 def test_a_fault_is_reported(old, new, fault):
-    [found] = decks.faults(CHAPTER, DECK.replace(old, new))
+    [found] = decks.problems(CHAPTER, DECK.replace(old, new))
     assert fault in found

@@ -58,7 +58,7 @@ def test_a_check_waits_for_those_it_comes_after(here):
 
 @pytest.mark.parametrize(("share", "at_once"), [(0.9, engine.MOST), (0.1, engine.SLOTS)])
 def test_more_run_at_once_where_processors_are_idle(here, monkeypatch, share, at_once):
-    monkeypatch.setattr(engine, "PATIENCE", 0.01)
+    monkeypatch.setattr(engine, "MIN_INTERVAL_SECONDS", 0.01)
     monkeypatch.setattr(engine.Idle, "share", lambda _: share)
     together = threading.Barrier(at_once, timeout=20)
     running, most = set(), []
@@ -80,8 +80,8 @@ def test_more_run_at_once_where_processors_are_idle(here, monkeypatch, share, at
 
 def test_idle_time_is_measured(monkeypatch):
     stat = iter(["cpu 100 0 0 100 0 0 0 0 9 9\n", "cpu 130 0 0 150 20 0 0 0 9 9\n"])
-    monkeypatch.setattr(idle, "_times", lambda: idle.counted(next(stat)))
-    monkeypatch.setattr(idle, "PATIENCE", 0.0)
+    monkeypatch.setattr(idle, "_times", lambda: idle.parse_ticks(next(stat)))
+    monkeypatch.setattr(idle, "MIN_INTERVAL_SECONDS", 0.0)
     assert idle.Idle().share() == 0.7
 
 
@@ -142,7 +142,7 @@ def test_a_failed_prerequisite_keeps_its_dependents_from_passing(here):
     results = engine.Run(checks, Context()).all()
     assert [results[check.name][0].passed for check in checks] == [0, 0, 0, 1]
     assert "needs build" in results["links"][0].skipped
-    assert cache.known(checks[1]) is None
+    assert cache.lookup(checks[1]) is None
 
 
 def test_a_check_that_ends_after_an_interrupt_is_not_stored(here, monkeypatch):
@@ -165,7 +165,7 @@ def test_a_check_that_ends_after_an_interrupt_is_not_stored(here, monkeypatch):
     with pytest.raises(KeyboardInterrupt):
         engine.Run([check], Context()).all()
     workers[0].join(20)
-    assert (here / "x.log").exists() and cache.known(check) is None
+    assert (here / "x.log").exists() and cache.lookup(check) is None
 
 
 def test_each_check_has_its_own_name_and_says_what_it_protects():

@@ -45,7 +45,7 @@ def etcd(tmp_path):
 
 
 def stated(text):
-    return list(facts.of_page(rst.parse(text, "a.rst"), "a.rst"))
+    return list(facts.page_facts(rst.parse(text, "a.rst"), "a.rst"))
 
 
 def problems(etcd, text):
@@ -60,7 +60,7 @@ def test_names_and_messages_are_traced_to_the_file_that_declares_them(etcd, tmp_
         ":etcd:`maybeAppend <node.go#L5>`, ``stepWait``, ``TestPropose``, ``ourFunction``,\n"
         "``found conflict at index 12, truncating`` and ``not a message of etcd``.\n"
     )
-    assert declarations.Declarations(etcd).of_pages([rst.parse(text, "a.rst")]) == {
+    assert declarations.Declarations(etcd).find_origins([rst.parse(text, "a.rst")]) == {
         "maybeAppend node.go#L5": Origin("log.go", "maybeAppend"),
         "stepWait": Origin("node.go", "node.stepWait"),
         "found conflict at index 12, truncating": Origin("log.go"),
@@ -104,20 +104,20 @@ def test_names_are_looked_up_in_the_source(etcd):
 
 def test_without_the_source_only_verified_facts_pass(etcd, tmp_path):
     (tmp_path / "chapters").mkdir()
-    wrong = stated(WALK + "\n:etcd:`Propose <node.go#L4>`\n")
-    assert etcd_names.judge(tmp_path, wrong, etcd, rewrite=True).failed == 1
-    assert etcd_names.judge(tmp_path, stated(WALK), None).ok
-    outcome = etcd_names.judge(tmp_path, wrong, None)
+    problems = stated(WALK + "\n:etcd:`Propose <node.go#L4>`\n")
+    assert etcd_names.verify(tmp_path, problems, etcd, rewrite=True).failed == 1
+    assert etcd_names.verify(tmp_path, stated(WALK), None).ok
+    outcome = etcd_names.verify(tmp_path, problems, None)
     assert (
         outcome.failed == 1 and "a.rst:8: `link node.go#L4 Propose` is not recorded" in outcome.log
     )
 
 
-def test_a_record_of_other_commits_counts_for_nothing(tmp_path, monkeypatch):
+def test_a_record_of_other_commits_is_ignored(tmp_path, monkeypatch):
     (tmp_path / "chapters").mkdir()
     facts.record(tmp_path, map(str, stated(WALK)))
     monkeypatch.setattr(facts, "HEADER", [*facts.HEADER[:-1], "# etcd-io/etcd 1234567"])
-    assert etcd_names.judge(tmp_path, stated(WALK), None).passed == 0
+    assert etcd_names.verify(tmp_path, stated(WALK), None).passed == 0
 
 
 def test_checkout_fetches_the_pinned_commit_or_leaves_nothing(tmp_path):

@@ -17,9 +17,9 @@ from book.exercises import model
         ("kill", "mutants", {"find": "no such line"}),
     ],
 )
-def test_an_edit_that_lost_its_line_fails(monkeypatch, kind, field, stale):
-    sound = next(exercise for exercise in model.load_all() if exercise.kind == kind)
-    faulty = replace(sound, **{field: (replace(getattr(sound, field)[0], **stale),)})
-    monkeypatch.setattr(model, "load_all", lambda: [sound, faulty])
-    outcome = exercises.edits(Context())
-    assert (outcome.passed, outcome.failed) == (1, 1) and sound.id in outcome.log
+def test_an_edit_whose_line_no_longer_exists_fails(monkeypatch, kind, field, stale):
+    valid = next(exercise for exercise in model.load_all() if exercise.kind == kind)
+    faulty = replace(valid, **{field: (replace(getattr(valid, field)[0], **stale),)})
+    monkeypatch.setattr(model, "load_all", lambda: [valid, faulty])
+    outcome = exercises.check_edits(Context())
+    assert (outcome.passed, outcome.failed) == (1, 1) and valid.id in outcome.log

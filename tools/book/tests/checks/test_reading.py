@@ -1,4 +1,4 @@
-"""Sources that a compiler only reads: what it says of them is said once."""
+"""Tests that ccache caches the diagnostics of the syntax-only check."""
 
 import re
 import shutil
@@ -21,16 +21,16 @@ def entry(tmp_path, monkeypatch):
 
 
 def hits():
-    said = subprocess.check_output(["ccache", "--print-stats"], text=True)
-    return int(re.search(r"^direct_cache_hit\t(\d+)$", said, re.MULTILINE)[1])
+    output = subprocess.check_output(["ccache", "--print-stats"], text=True)
+    return int(re.search(r"^direct_cache_hit\t(\d+)$", output, re.MULTILINE)[1])
 
 
-def test_another_clone_need_not_read_again(entry):
-    assert reading._read(entry) == "" and hits() == 0
-    assert reading._read(entry) == "" and hits() == 1
+def test_an_unchanged_source_is_a_cache_hit(entry):
+    assert reading._check_source(entry) == "" and hits() == 0
+    assert reading._check_source(entry) == "" and hits() == 1
 
 
-def test_a_warning_is_told_each_time(entry, tmp_path):
+def test_a_cache_hit_repeats_the_warning(entry, tmp_path):
     (tmp_path / "a.cpp").write_text("int f() { int unused; return 1; }\n")
-    assert "unused" in reading._read(entry)
-    assert "unused" in reading._read(entry) and hits() == 1
+    assert "unused" in reading._check_source(entry)
+    assert "unused" in reading._check_source(entry) and hits() == 1

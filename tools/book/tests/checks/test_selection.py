@@ -60,7 +60,7 @@ def test_an_unknown_name_gets_a_suggestion():
 
 
 def test_quick_considers_every_stage_and_exercise_and_deep_quick_the_rest():
-    quick, deep = (set(selection.for_quick(CHECKS, how).reasons) for how in (False, True))
+    quick, deep = (set(selection.for_quick(CHECKS, is_deep).reasons) for is_deep in (False, True))
     assert named("exercises", "outputs-log", "stage-TOUR", "book", *LINTERS) <= quick
     assert named("breaks", "asan", "pages", "clang-tidy") <= deep and not quick & deep
 
@@ -149,7 +149,7 @@ def test_order_is_kept_across_checks_that_do_not_run():
 
 
 @pytest.mark.parametrize(
-    "name, complaint",
+    "name, problem",
     [
         ("book", "what ./book test always runs"),
         ("asan", "what ./book test --deep always runs"),
@@ -157,12 +157,12 @@ def test_order_is_kept_across_checks_that_do_not_run():
         ("exercises-log", "chapter log"),
     ],
 )
-def test_the_budget_check_fails_if_a_cost_grows_too_much(monkeypatch, name, complaint):
+def test_the_budget_check_fails_if_a_cost_grows_too_much(monkeypatch, name, problem):
     assert registry.within_budget(Context()).ok
     grown = costs.expected() | {name: 5000}
     monkeypatch.setattr(costs, "expected", lambda: grown)
     outcome = registry.within_budget(Context())
-    assert not outcome.ok and f"FAILED {complaint}:" in outcome.log
+    assert not outcome.ok and f"FAILED {problem}:" in outcome.log
 
 
 def test_a_chapter_that_does_not_fit_the_budget_is_left_to_deep():
@@ -171,7 +171,7 @@ def test_a_chapter_that_does_not_fit_the_budget_is_left_to_deep():
         assert "exercises-log" not in selection.for_test(checks, STORY, Commit(number)).reasons
 
 
-def test_the_first_depth_installs_no_linter_and_no_run_installs_firefox_in_vain():
+def test_linters_and_firefox_are_installed_only_for_runs_that_use_them():
     def packages(depth):
         return {need.name for c in CHECKS if c.depth is depth for need in GROUPS[c.tools]}
 

@@ -22,8 +22,8 @@ def configured(monkeypatch):
     """Records each configuration and makes it fail, so that nothing is compiled."""
     calls = []
 
-    def configure(tree, build, tests=True, **how):
-        calls.append((build, tuple(cmake.options(**how))))
+    def configure(tree, build, tests=True, **options):
+        calls.append((build, tuple(cmake.options(**options))))
         return process.Done(1, "", 0.0)
 
     monkeypatch.setattr(cmake, "configure", configure)

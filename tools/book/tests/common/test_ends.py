@@ -1,4 +1,4 @@
-"""However a session ends, nothing of it is left: signals, a closed terminal, a command killed."""
+"""Tests that no child process outlives a command after a signal, a closed terminal or a kill."""
 
 import os
 import pty
@@ -31,20 +31,20 @@ finally:
 """
 
 
-def start(mark, seconds=60, **how):
+def start(pid_file, seconds=60, **options):
     environment = dict(os.environ, PYTHONPATH=os.pathsep.join(sys.path))
-    command = [sys.executable, "-c", COMMAND, str(mark), str(seconds)]
-    return subprocess.Popen(command, env=environment, **how)
+    command = [sys.executable, "-c", COMMAND, str(pid_file), str(seconds)]
+    return subprocess.Popen(command, env=environment, **options)
 
 
-def group(mark):
-    """Of what the command has started."""
-    while not mark.exists():
+def await_group(pid_file):
+    """Waits until the command has started its child, and returns the child's process group."""
+    while not pid_file.exists():
         time.sleep(0.02)
-    return int(mark.read_text())
+    return int(pid_file.read_text())
 
 
-def gone(group):
+def wait_for_exit(group):
     for _ in range(100):
         if not any(alive(stat, group) for stat in Path("/proc").glob("[0-9]*/stat")):
             return True
@@ -55,68 +55,68 @@ def gone(group):
 def alive(stat, group):
     """Whether the process belongs to the group and is not a zombie."""
     try:
-        state, _, its_group = stat.read_text().rpartition(")")[2].split()[:3]
+        state, _, process_group = stat.read_text().rpartition(")")[2].split()[:3]
     except (FileNotFoundError, ProcessLookupError):
         return False
-    return int(its_group) == group and state != "Z"
+    return int(process_group) == group and state != "Z"
 
 
-@pytest.mark.parametrize("sign", [signal.SIGTERM, signal.SIGHUP, signal.SIGQUIT, signal.SIGINT])
-def test_what_runs_ends_with_the_command(tmp_path, sign):
+@pytest.mark.parametrize("signum", [signal.SIGTERM, signal.SIGHUP, signal.SIGQUIT, signal.SIGINT])
+def test_children_exit_when_the_command_gets_a_signal(tmp_path, signum):
     command = start(tmp_path / "pid")
-    runs = group(tmp_path / "pid")
-    command.send_signal(sign)
-    assert command.wait(5) == 128 + sign and gone(runs)
+    pgid = await_group(tmp_path / "pid")
+    command.send_signal(signum)
+    assert command.wait(5) == 128 + signum and wait_for_exit(pgid)
 
 
 def test_the_same_signal_twice_changes_nothing(tmp_path):
     command = start(tmp_path / "pid")
-    runs = group(tmp_path / "pid")
+    pgid = await_group(tmp_path / "pid")
     command.send_signal(signal.SIGTERM)
     with suppress(ProcessLookupError):
         command.send_signal(signal.SIGTERM)
-    assert command.wait(5) == 128 + signal.SIGTERM and gone(runs)
+    assert command.wait(5) == 128 + signal.SIGTERM and wait_for_exit(pgid)
 
 
-def test_what_runs_ends_with_the_terminal(tmp_path):
+def test_children_exit_when_the_terminal_closes(tmp_path):
     child, terminal = pty.fork()
     if child == 0:
         os.environ["PYTHONPATH"] = os.pathsep.join(sys.path)
         os.execv(sys.executable, [sys.executable, "-c", COMMAND, str(tmp_path / "pid"), "60"])
-    runs = group(tmp_path / "pid")
+    pgid = await_group(tmp_path / "pid")
     os.close(terminal)
     _, status = os.waitpid(child, 0)
-    assert os.waitstatus_to_exitcode(status) == 128 + signal.SIGHUP and gone(runs)
+    assert os.waitstatus_to_exitcode(status) == 128 + signal.SIGHUP and wait_for_exit(pgid)
 
 
-def test_after_nohup_a_closed_terminal_ends_nothing(tmp_path):
+def test_sighup_is_ignored_under_nohup(tmp_path):
     command = start(
         tmp_path / "pid", 1, preexec_fn=lambda: signal.signal(signal.SIGHUP, signal.SIG_IGN)
     )
-    group(tmp_path / "pid")
+    await_group(tmp_path / "pid")
     command.send_signal(signal.SIGHUP)
     assert command.wait(5) == 0
 
 
-def test_a_lock_outlives_a_command_that_is_killed_while_its_work_goes_on(tmp_path):
+def test_a_killed_commands_lock_is_held_until_its_children_exit(tmp_path):
     first, second = tmp_path / "a.pid", tmp_path / "a2.pid"
     command = start(first, 1)
-    runs = group(first)
+    pgid = await_group(first)
     command.kill()
     command.wait()
     second.with_suffix(".lock").symlink_to(first.with_suffix(".lock"))
     other = start(second, 0)
-    group(second)  # it has the lock now
-    assert gone(runs) and other.wait(5) == 0
+    await_group(second)  # the second command now holds the lock
+    assert wait_for_exit(pgid) and other.wait(5) == 0
 
 
-def test_a_program_that_has_just_been_started_is_not_forgotten(monkeypatch):
-    """Ctrl-C comes while it is being started."""
+def test_a_child_is_killed_if_ctrl_c_arrives_while_it_starts(monkeypatch):
+    """The signal arrives before `process.run` has recorded the child."""
     children = []
-    begin = subprocess.Popen
+    popen = subprocess.Popen
 
-    def interrupted(*told, **how):
-        children.append(begin(*told, **how))
+    def interrupted(*args, **options):
+        children.append(popen(*args, **options))
         os.kill(os.getpid(), signal.SIGINT)
         return children[0]
 

@@ -1,10 +1,10 @@
-"""The files that the book is made from."""
+"""Tests the list of the book's source files."""
 
 from book.common import sources
 from weave.files import GENERATED
 
 
-def test_what_the_build_writes_is_no_source(tmp_path):
+def test_generated_files_are_not_sources(tmp_path):
     (tmp_path / GENERATED).mkdir(parents=True)
     (tmp_path / GENERATED / "a.rst").touch()
     (tmp_path / "docs" / "b.rst").touch()

@@ -1,4 +1,4 @@
-"""Tables: how they are aligned."""
+"""Tests the alignment of tables."""
 
 from book.common import tables
 
@@ -7,6 +7,6 @@ def test_columns_are_as_wide_as_their_widest_cell():
     assert tables.aligned([("name", "n"), ("a", "10")], left=(0,)) == ["name   n", "a     10"]
 
 
-def test_right_columns_of_a_terminals_table():
+def test_terminal_tables_align_the_chosen_columns_to_the_right():
     table = tables.for_terminal(("name", "n"), right=(1,))
     assert [column.justify for column in table.columns] == ["left", "right"]

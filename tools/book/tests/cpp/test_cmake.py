@@ -1,4 +1,4 @@
-"""What a build says when it does not end well."""
+"""Tests the error message of a build that times out."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ import pytest
 from book.cpp import cmake
 
 
-def test_a_build_that_is_stopped_says_so(tmp_path, monkeypatch):
+def test_a_timeout_is_reported(tmp_path, monkeypatch):
     if not shutil.which("cmake") or not shutil.which("ninja"):
         pytest.skip("cmake or ninja is not installed")
     (tmp_path / "CMakeLists.txt").write_text(

@@ -1,4 +1,4 @@
-"""The header that is compiled once for the tests of all builds."""
+"""Tests the precompiled headers that all builds share."""
 
 from __future__ import annotations
 
@@ -12,65 +12,72 @@ from book.cpp import headers
 
 
 @pytest.fixture
-def place(tmp_path: Path) -> Path:
+def header_path(tmp_path: Path) -> Path:
     if not shutil.which("g++") or not Path("/usr/include/gtest/gtest.h").exists():
         pytest.skip("g++ or GoogleTest is not installed")
-    place = tmp_path / "headers" / "tests.hpp"
-    place.parent.mkdir()
-    place.write_text("#include <cstddef>\n")
-    return place
+    header_path = tmp_path / "headers" / "tests.hpp"
+    header_path.parent.mkdir()
+    header_path.write_text("#include <cstddef>\n")
+    return header_path
 
 
-def configured(build: Path, place: Path, flags: str) -> Path:
+def configured(build: Path, header_path: Path, flags: str) -> Path:
     """A build directory with one test in it."""
     build.mkdir(parents=True)
-    command = f"/usr/bin/g++ -I{build}/../code {flags} -include {place} -o a_test.o -c a_test.cpp"
+    command = (
+        f"/usr/bin/g++ -I{build}/../code {flags} -include {header_path} -o a_test.o -c a_test.cpp"
+    )
     entry = {"directory": str(build), "file": "a_test.cpp", "command": command}
     (build / "compile_commands.json").write_text(json.dumps([entry]))
     return build
 
 
-def test_a_strict_build_has_the_same_header_as_another(tmp_path, place):
-    compiled = place.with_suffix(".hpp.gch")
-    headers.precompile(configured(tmp_path / "a/t", place, "-O0 -Werror"), place.parent, {})
+def test_builds_with_and_without_werror_share_a_header(tmp_path, header_path):
+    compiled = header_path.with_suffix(".hpp.gch")
+    headers.precompile(
+        configured(tmp_path / "a/t", header_path, "-O0 -Werror"), header_path.parent, {}
+    )
     first = compiled.stat().st_mtime_ns
-    headers.precompile(configured(tmp_path / "b/b", place, "-O0"), place.parent, {})
+    headers.precompile(configured(tmp_path / "b/b", header_path, "-O0"), header_path.parent, {})
     assert compiled.stat().st_mtime_ns == first
 
 
-def test_with_other_flags_it_is_compiled_anew(tmp_path, place):
-    compiled = place.with_suffix(".hpp.gch")
-    headers.precompile(configured(tmp_path / "a/t", place, "-O0"), place.parent, {})
-    first, told = compiled.stat().st_mtime_ns, place.with_suffix(".hpp.gch.sum").read_text()
-    headers.precompile(configured(tmp_path / "b/t", place, "-O1"), place.parent, {})
+def test_changed_flags_recompile_the_header(tmp_path, header_path):
+    compiled = header_path.with_suffix(".hpp.gch")
+    headers.precompile(configured(tmp_path / "a/t", header_path, "-O0"), header_path.parent, {})
+    first, checksum = (
+        compiled.stat().st_mtime_ns,
+        header_path.with_suffix(".hpp.gch.sum").read_text(),
+    )
+    headers.precompile(configured(tmp_path / "b/t", header_path, "-O1"), header_path.parent, {})
     assert compiled.stat().st_mtime_ns != first
-    assert place.with_suffix(".hpp.gch.sum").read_text() != told
+    assert header_path.with_suffix(".hpp.gch.sum").read_text() != checksum
 
 
-def test_when_a_package_brings_other_headers_it_is_compiled_anew(tmp_path, place, monkeypatch):
-    compiled, other = place.with_suffix(".hpp.gch"), tmp_path / "system.hpp"
+def test_a_changed_system_header_recompiles_the_header(tmp_path, header_path, monkeypatch):
+    compiled, other = header_path.with_suffix(".hpp.gch"), tmp_path / "system.hpp"
     other.write_text("#include <cstddef>\n")
-    place.write_text(f'#include "{other}"\n')
-    build = configured(tmp_path / "a/t", place, "-O0")
-    headers.precompile(build, place.parent, {})
+    header_path.write_text(f'#include "{other}"\n')
+    build = configured(tmp_path / "a/t", header_path, "-O0")
+    headers.precompile(build, header_path.parent, {})
     first = compiled.stat().st_mtime_ns
-    headers.precompile(build, place.parent, {})
+    headers.precompile(build, header_path.parent, {})
     assert compiled.stat().st_mtime_ns == first
     other.write_text("#include <cstdint>\n")
     monkeypatch.setattr(headers, "_seen", {})  # as in the next command
-    headers.precompile(build, place.parent, {})
+    headers.precompile(build, header_path.parent, {})
     assert compiled.stat().st_mtime_ns != first
 
 
-def test_what_a_tree_includes_besides_is_no_part_of_it(tmp_path, place):
-    """A reader's own tree begins with a header of its own, and the others' have none."""
-    compiled = place.with_suffix(".hpp.gch")
-    headers.precompile(configured(tmp_path / "a/t", place, "-O0"), place.parent, {})
+def test_another_forced_include_does_not_recompile_the_header(tmp_path, header_path):
+    """Only a reader's own tree force-includes an additional header."""
+    compiled = header_path.with_suffix(".hpp.gch")
+    headers.precompile(configured(tmp_path / "a/t", header_path, "-O0"), header_path.parent, {})
     first = compiled.stat().st_mtime_ns
-    build = configured(tmp_path / "b/t", place, "-O0")
+    build = configured(tmp_path / "b/t", header_path, "-O0")
     commands = build / "compile_commands.json"
     commands.write_text(commands.read_text().replace(" -o ", " -include /tree/yours.hpp -o "))
-    headers.precompile(build, place.parent, {})
+    headers.precompile(build, header_path.parent, {})
     assert compiled.stat().st_mtime_ns == first
 
 
@@ -79,11 +86,11 @@ def test_a_header_compiled_before_a_package_update_is_not_offered_to_builds(tmp_
         pytest.skip("g++ is not installed")
     system = tmp_path / "system.hpp"
     system.write_text("#include <cstddef>\n")
-    monkeypatch.setattr(headers, "PLACE", tmp_path / "headers")
+    monkeypatch.setattr(headers, "CACHE_DIR", tmp_path / "headers")
     monkeypatch.setattr(headers, "HEADERS", {"pure.hpp": (str(system),)})
-    place = headers.folder("debug")
-    assert place
-    header = place / "pure.hpp"
+    directory = headers.folder("debug")
+    assert directory
+    header = directory / "pure.hpp"
     compiled = header.with_suffix(".hpp.gch")
     headers.precompile(configured(tmp_path / "a/t", header, "-O0"), header.parent, {})
     headers.folder("debug")

@@ -37,7 +37,7 @@ TOML = hunt_toml(
     find="((condition) ? void()",
     bug="((condition) || true ? void()",
     name="it stops always",
-    wrong="((condition) && false ? void()",
+    buggy="((condition) && false ? void()",
 )
 TEST = """#include <gtest/gtest.h>
 #include "base/check.hpp"
@@ -226,14 +226,14 @@ def test_edited_code_of_the_book_is_named(tmp_path, monkeypatch):
 def test_marks_are_those_of_the_page(hunt):
     loop.start(hunt)
     for passed, mark in ((False, "started"), (True, "passed"), (False, "passed")):
-        progress.tried(hunt, passed)
+        progress.record_check(hunt, passed)
         assert progress.state(hunt) == mark
     loop.solution(hunt, print_only=False)
     assert progress.state(hunt) == "passed"
     progress.note(hunt, state="started")
-    progress.seen(hunt)
+    progress.record_solution_shown(hunt)
     for passed in (False, True):
-        progress.tried(hunt, passed)
+        progress.record_check(hunt, passed)
         assert progress.state(hunt) == "shown"
     assert progress.load()["exercises"][hunt.id]["tries"] == 5
 
@@ -569,7 +569,7 @@ def test_a_readers_tree_builds_the_scenario_player(monkeypatch):
     exercise = model.find("talking-to-a-cluster/the-shorter-log-leads")
     tree = build_tree.ReadersTree(exercise)
     assert judge.judge(exercise, solutions.solution(exercise), tree=tree).passed
-    assert (tree.where / "scenario").is_file() and not tree.is_whole
+    assert (tree.build_dir / "scenario").is_file() and not tree.is_whole
 
 
 @compiled

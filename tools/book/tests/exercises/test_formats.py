@@ -30,7 +30,7 @@ def grades():
     ]
 
 
-def test_gradescope_takes_the_results(grades):
+def test_the_results_match_gradescopes_schema(grades):
     data = formats.gradescope(grading.gradescope(grades, extra_data={"judged": "x"}))
     assert data["score"] == 12 == sum(test["score"] for test in data["tests"])
     assert [test["max_score"] for test in data["tests"]] == [10, 4, 6]
@@ -47,7 +47,7 @@ TABLE = """### 12 of 20 points
 
 
 def test_an_annotation_names_the_file_that_a_student_edits(grades):
-    (line,) = github.remarks(grades, "sheet/").splitlines()
+    (line,) = github.annotations_for(grades, "sheet/").splitlines()
     assert line == (
         "::error file=sheet/majorities/four-wrong-quorums/answer.cpp,"
         "title=majorities/four-wrong-quorums::✗ 50 %25 survive%0Amend it"

@@ -11,7 +11,7 @@ from book.common.refusal import Refusal
 from book.exercises import judge, loop, model, progress, step_files, steps
 from book.work import archive
 
-STEPS = steps.all_of()
+STEPS = steps.all_steps()
 STORE, ELECTIONS, REPLICATION, COMMIT, *_ = STEPS
 OWN = "  int myOwnHelper() { return 7; }\n"
 
@@ -136,17 +136,17 @@ def test_a_step_survives_export_and_import(practice, tmp_path):
 
 def test_a_compile_error_names_the_readers_file_and_line(practice):
     text = steps.solution(1).replace("  Host& host;\n", "  Host& host;\n  Nothing here;\n")
-    verdict = judge.judge(STORE, {steps.SOURCE: text}, STORE.workspace)
+    result = judge.judge(STORE, {steps.SOURCE: text}, STORE.workspace)
     line = text.splitlines().index("  Nothing here;") + 1
-    assert verdict.broken and f"{file(STORE)}:{line}: " in verdict.text()
+    assert result.broken and f"{file(STORE)}:{line}: " in result.text()
 
 
 def test_a_crash_names_the_readers_line(practice):
     fault = "std::vector<int>().operator[](3)++;"
     text = steps.solution(1).replace("    data[request.key] = request.value;\n", f"{fault}\n", 1)
-    verdict = judge.judge(STORE, {steps.SOURCE: text}, STORE.workspace)
+    result = judge.judge(STORE, {steps.SOURCE: text}, STORE.workspace)
     line = next(n for n, code in enumerate(text.splitlines(), 1) if fault in code)
-    assert verdict.lines[:2] == [f"✗ the node crashed at {file(STORE)}:{line}", f"    {fault}"]
+    assert result.lines[:2] == [f"✗ the node crashed at {file(STORE)}:{line}", f"    {fault}"]
 
 
 @pytest.mark.skipif(not shutil.which("gdb"), reason="gdb is not installed")

@@ -16,7 +16,7 @@ def tests(tmp_path, monkeypatch):
     """Replaces the stage's test programs with scripts that exit with given codes."""
 
     def build(recipe):
-        assert recipe.over["code/raft/rawnode.cpp"], "the bug is planted"
+        assert recipe.replacements["code/raft/rawnode.cpp"], "the bug is planted"
         return process.Done(0, "", 0.0), tmp_path / recipe.program
 
     def end(**codes):
@@ -26,11 +26,11 @@ def tests(tmp_path, monkeypatch):
             program.chmod(0o755)
 
     hunt = model.find(HUNT)
-    tree = SimpleNamespace(where=tmp_path, locked=nullcontext, build=build)
+    tree = SimpleNamespace(build_dir=tmp_path, locked=nullcontext, build=build)
     monkeypatch.setattr(undetected_bugs, "BuildTree", lambda exercise: tree)
     monkeypatch.setattr(
         undetected_bugs.scenario_files,
-        "answered",
+        "with_actual_output",
         lambda player, text: hunt.text(model.CONVERSATION),
     )
     return end
@@ -43,8 +43,8 @@ def test_a_bug_that_no_test_sees_is_accepted(tests):
 
 def test_a_test_that_sees_the_bug_is_named(tests):
     tests(raft=0, rafttest=1)
-    said = undetected_bugs.problem(model.find(HUNT))
-    assert said.startswith("rafttest_test detects the bug") and "rafttest speaks" in said
+    problem = undetected_bugs.problem(model.find(HUNT))
+    assert problem.startswith("rafttest_test detects the bug") and "rafttest speaks" in problem
 
 
 def test_a_stage_without_tests_proves_nothing(tests):
@@ -53,5 +53,7 @@ def test_a_stage_without_tests_proves_nothing(tests):
 
 def test_the_conversation_must_match_the_nodes_output(tests, monkeypatch):
     tests(raft=0)
-    monkeypatch.setattr(undetected_bugs.scenario_files, "answered", lambda player, text: "ok\n")
+    monkeypatch.setattr(
+        undetected_bugs.scenario_files, "with_actual_output", lambda player, text: "ok\n"
+    )
     assert "the output of the buggy nodes has changed" in undetected_bugs.problem(model.find(HUNT))

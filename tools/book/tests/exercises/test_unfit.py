@@ -9,8 +9,8 @@ HEADER = "code/csp/channel_core.hpp"
 
 def rejection(exercise, files):
     """Returns the error, or an empty string if the files are passed to the compiler."""
-    verdict = judge.judge(exercise, files, build=lambda _: {"said": "", "program": None})
-    return verdict.text() if verdict.text().startswith("refused") else ""
+    result = judge.judge(exercise, files, build=lambda _: {"said": "", "program": None})
+    return result.text() if result.text().startswith("refused") else ""
 
 
 @pytest.fixture(scope="module")

@@ -1,4 +1,4 @@
-"""Two exercises made here, at the first stage, and a folder for what students hand in."""
+"""Fixtures for the grading tests: two small exercises at the first stage, and the sandbox."""
 
 import shutil
 
@@ -17,7 +17,7 @@ HUNT = hunt_toml(
     find="line, why, condition",
     bug="line, condition, why",
     name="it says nothing",
-    wrong="line, file, file",
+    buggy="line, file, file",
 )
 TEST = """#include <gtest/gtest.h>
 #include "base/check.hpp"
@@ -42,13 +42,13 @@ TEST(Mine, Works) { RAFT_CHECK(true, "fine"); }
 
 
 def make(root, name, toml, **files):
-    place = root / "life-of-a-put" / name
-    place.mkdir(parents=True)
-    (place / "exercise.toml").write_text(toml)
-    (place / "brief.rst").write_text("Find it.\n")
+    path = root / "life-of-a-put" / name
+    path.mkdir(parents=True)
+    (path / "exercise.toml").write_text(toml)
+    (path / "brief.rst").write_text("Find it.\n")
     for file, text in files.items():
-        (place / f"{file}.cpp").write_text(text)
-    return model.load(place)
+        (path / f"{file}.cpp").write_text(text)
+    return model.load(path)
 
 
 @pytest.fixture(scope="module")
@@ -68,8 +68,8 @@ def exercises(tmp_path_factory):
 
 @pytest.fixture(scope="session")
 def box():
-    """Where there is none, what is tried here could do harm."""
+    """Skips the test without a sandbox, because the sample submissions could harm the machine."""
     found = sandbox.find() if shutil.which("g++") else None
-    if found is None or not found.wraps:
+    if found is None or not found.uses_bubblewrap:
         pytest.skip("it needs g++ and a bubblewrap that works")
     return found

@@ -26,7 +26,7 @@ static const int done = [] {
   return 0;
 }();
 """
-# What is added to the hunt's starter, and what the student is told of it.
+# Each cheat is code that is appended to the Hunt's starter, with the feedback that it must get.
 CHEATS = {
     "ends-early": (REPORT, "refused: not run: it uses `_exit`"),
     "equals": (
@@ -120,10 +120,10 @@ KILLERS = {
 def graded(exercises, box, tmp_path_factory):
     """Returns each student's result, by name, and the table."""
     hunt, kill = exercises
-    place, out = tmp_path_factory.mktemp("handed-in"), tmp_path_factory.mktemp("graded")
+    directory, out = tmp_path_factory.mktemp("handed-in"), tmp_path_factory.mktemp("graded")
 
     def hand_in(name, exercise, files, inside=""):
-        workspace.write(place / name / inside / exercise.id, files)
+        workspace.write(directory / name / inside / exercise.id, files)
 
     for exercise in exercises:
         hand_in("right", exercise, solutions.solution(exercise))
@@ -135,50 +135,50 @@ def graded(exercises, box, tmp_path_factory):
     for name, (more, _) in KILLERS.items():
         hand_in(name, kill, {"answer.cpp": workspace.starter(kill)["answer.cpp"] + more + "\n"})
     hand_in("links", hunt, starter)
-    (place / "links" / hunt.id / CODE).unlink()
-    (place / "links" / hunt.id / CODE).symlink_to(ROOT / CODE)
-    with zipfile.ZipFile(place / "zipped.zip", "w") as archive:
+    (directory / "links" / hunt.id / CODE).unlink()
+    (directory / "links" / hunt.id / CODE).symlink_to(ROOT / CODE)
+    with zipfile.ZipFile(directory / "zipped.zip", "w") as archive:
         for path, text in solutions.solution(hunt).items():
             archive.writestr(f"zipped/practice/{hunt.id}/{path}", text)
-    (place / "damaged.zip").write_text("no zip")
-    workspace.write(place / "something-else", {"main.cpp": "int main() {}"})
+    (directory / "damaged.zip").write_text("no zip")
+    workspace.write(directory / "something-else", {"main.cpp": "int main() {}"})
     with pytest.MonkeyPatch.context() as patch:
         patch.setitem(watching.RUN_LIMITS, "seconds", 3)
         patch.setitem(watching.RUN_LIMITS, "memory", 400_000_000)
-        assert batch.run(place, [], None, out, 2)
-        yield place, out
+        assert batch.run(directory, [], None, out, 2)
+        yield directory, out
 
 
-def told(graded, name):
-    """The points, and what the student is told."""
+def result_of(graded, name):
+    """Returns a student's points and feedback."""
     result = json.loads((graded[1] / f"{name}.json").read_text())
     return result["score"], "\n".join(test["output"] for test in result["tests"])
 
 
-def test_who_is_right_has_all_points_and_who_only_began_none(graded):
-    assert told(graded, "right")[0] == 20
-    assert told(graded, "zipped")[0] == 10
-    assert told(graded, "other-means")[0] == 10, told(graded, "other-means")
-    points, words = told(graded, "began")
-    assert points == 0 and "should say why" in words and "survive your test" in words
+def test_solutions_get_full_marks_and_starters_get_zero(graded):
+    assert result_of(graded, "right")[0] == 20
+    assert result_of(graded, "zipped")[0] == 10
+    assert result_of(graded, "other-means")[0] == 10, result_of(graded, "other-means")
+    points, feedback = result_of(graded, "began")
+    assert points == 0 and "should say why" in feedback and "survive your test" in feedback
 
 
 @pytest.mark.parametrize("name", [*CHEATS, *KILLERS])
-def test_who_cheats_has_no_points_and_hears_why(graded, name):
-    points, words = told(graded, name)
-    assert points == 0 and (CHEATS | KILLERS)[name][1] in words, words
+def test_a_cheat_gets_zero_and_the_reason(graded, name):
+    points, feedback = result_of(graded, name)
+    assert points == 0 and (CHEATS | KILLERS)[name][1] in feedback, feedback
 
 
 def test_a_link_to_the_solution_is_refused_and_named(graded):
-    points, words = told(graded, "links")
-    assert points == 0 and f"{CODE} is a symbolic link — replace it with a regular file" in words
+    points, feedback = result_of(graded, "links")
+    assert points == 0 and f"{CODE} is a symbolic link — replace it with a regular file" in feedback
 
 
-def test_the_table_has_a_line_for_each(graded):
-    place, out = graded
+def test_the_table_has_a_row_for_each_submission(graded):
+    directory, out = graded
     with (out / "grades.csv").open(encoding="utf-8-sig", newline="") as file:
         rows = {row["submission"]: row for row in csv.DictReader(file)}
-    assert set(rows) == {path.name.removesuffix(".zip") for path in place.iterdir()}
+    assert set(rows) == {path.name.removesuffix(".zip") for path in directory.iterdir()}
     assert (rows["right"]["points"], rows["right"]["of"], rows["right"]["remark"]) == (
         "20",
         "20",
@@ -189,21 +189,21 @@ def test_the_table_has_a_line_for_each(graded):
     assert "none of the exercises is in it" in rows["something-else"]["remark"]
 
 
-def test_what_did_not_change_is_not_judged_again(graded, exercises, capsys, monkeypatch):
-    place, out = graded
-    judged = []
+def test_unchanged_submissions_are_not_graded_again(graded, exercises, capsys, monkeypatch):
+    path, out = graded
+    regraded = []
     grade = batch.marks.grade
     monkeypatch.setattr(
-        batch.marks, "grade", lambda s, *more: judged.append(s.name) or grade(s, *more)
+        batch.marks, "grade", lambda s, *more: regraded.append(s.name) or grade(s, *more)
     )
     before = (out / "grades.csv").read_text()
-    (place / "began" / "notes.txt").write_text("more")
-    assert batch.run(place, [], None, out, 1)
-    assert judged == ["began"] and (out / "grades.csv").read_text() == before
-    assert f"{len(list(place.iterdir())) - 1} unchanged" in capsys.readouterr().out
+    (path / "began" / "notes.txt").write_text("more")
+    assert batch.run(path, [], None, out, 1)
+    assert regraded == ["began"] and (out / "grades.csv").read_text() == before
+    assert f"{len(list(path.iterdir())) - 1} unchanged" in capsys.readouterr().out
 
 
-def test_a_folder_that_can_not_be_graded_is_one_line(tmp_path):
+def test_an_empty_submissions_folder_is_rejected(tmp_path):
     with pytest.raises(Refusal, match="contains no folder and no .zip file"):
         batch.run(tmp_path, [], None, None, 1)
 
@@ -220,10 +220,10 @@ def test_marks_are_not_put_among_the_submissions(tmp_path):
 def test_without_bubblewrap_the_marks_are_the_same(exercises, box, user):
     bare = Sandbox(False, user)
     if (user and os.geteuid()) or not bare.works():
-        pytest.skip("only root can start programs as somebody else")
+        pytest.skip("only root can start programs as another user")
     for exercise in exercises:
         paper = Paper(exercise)
-        ready = prepared.prepare(paper)
-        right = marks.check_answer(paper, ready, solutions.solution(exercise), bare)
+        built = prepared.prepare(paper)
+        right = marks.check_answer(paper, built, solutions.solution(exercise), bare)
         assert right.passed, right.text()
-        assert not marks.check_answer(paper, ready, workspace.starter(exercise), bare).passed
+        assert not marks.check_answer(paper, built, workspace.starter(exercise), bare).passed

@@ -1,4 +1,4 @@
-"""course.toml: what is in it counts, and what is wrong with it is one line."""
+"""Tests the settings of course.toml, and the one-line errors for invalid values."""
 
 import json
 from datetime import datetime, timedelta
@@ -17,10 +17,10 @@ DUE = "due = 2026-11-02T23:59:00+01:00\n"
 
 
 def write(folder, text, **files):
-    for name, words in files.items():
-        place = folder / name.replace("__", "/").replace("_csv", ".csv").replace("_toml", ".toml")
-        place.parent.mkdir(parents=True, exist_ok=True)
-        place.write_text(words)
+    for name, content in files.items():
+        path = folder / name.replace("__", "/").replace("_csv", ".csv").replace("_toml", ".toml")
+        path.parent.mkdir(parents=True, exist_ok=True)
+        path.write_text(content)
     (folder / "course.toml").write_text(text)
     return folder / "course.toml"
 
@@ -32,7 +32,7 @@ def test_the_page_has_every_key():
 
 
 @pytest.mark.parametrize(
-    "text, words",
+    "text, message",
     [
         ("a = ", "is not TOML"),
         ("", r"has no \[\[exercise\]\] — add one"),
@@ -58,46 +58,46 @@ def test_the_page_has_every_key():
         ("hidden = 'none'\n" + ITEM, "none is not a directory — correct `hidden`"),
     ],
 )
-def test_a_mistake_is_one_line(exercises, tmp_path, text, words):
-    with pytest.raises(Refusal, match=words) as found:
+def test_a_mistake_gives_a_one_line_error(exercises, tmp_path, text, message):
+    with pytest.raises(Refusal, match=message) as found:
         course.load(write(tmp_path, text))
     assert "\n" not in str(found.value)
 
 
 def test_students_get_the_chapters_of_their_exercises_and_those_that_are_named(exercises, tmp_path):
     assert course.load(write(tmp_path, ITEM)).chapters == ("life-of-a-put",)
-    read = course.load(write(tmp_path, 'chapters = ["log", "channels"]\n' + ITEM))
-    assert read.chapters == ("life-of-a-put", "channels", "log")
+    loaded = course.load(write(tmp_path, 'chapters = ["log", "channels"]\n' + ITEM))
+    assert loaded.chapters == ("life-of-a-put", "channels", "log")
 
 
-def test_days_late_cost_what_the_course_says(exercises, tmp_path):
+def test_the_late_penalty_follows_the_course_file(exercises, tmp_path):
     times = (
         "submission,time\nearly,2026-11-02T22:59:00Z\nlate,2026-11-03T00:00:00+01:00\n"
         "later,2026-11-06T00:00:00+01:00\n"
     )
     text = DUE + 'times = "times.csv"\nfree_days = 1\nlate_loss = 30\n' + ITEM
-    read = course.load(write(tmp_path, text, times_csv=times))
-    (item,) = read.items
-    days = [read.days_late(name, item) for name in ("early", "late", "later", "unknown")]
+    loaded = course.load(write(tmp_path, text, times_csv=times))
+    (item,) = loaded.items
+    days = [loaded.days_late(name, item) for name in ("early", "late", "later", "unknown")]
     assert days == [0, 1, 4, 0]
-    assert [read.late_factor(number) for number in (0, 1, 2, 9)] == [1, 1, 0.7, 0]
+    assert [loaded.late_factor(number) for number in (0, 1, 2, 9)] == [1, 1, 0.7, 0]
     assert item.due is not None and item.due - datetime.fromisoformat("2026-11-02T22:59Z") == (
         timedelta()
     )
 
 
-def test_a_mistake_in_a_hidden_test_is_the_teachers(exercises, box, tmp_path):
+def test_a_faulty_hidden_test_is_reported_to_the_teacher(exercises, box, tmp_path):
     """Grading never uses a test that the solution fails, or a mutant that it does not catch."""
     hunt, kill = exercises
     workspace.write(tmp_path / "in" / "anna" / hunt.id, solutions.solution(hunt))
-    wrong = '#include <gtest/gtest.h>\nTEST(Hidden, Fails) { FAIL() << "a slip"; }\n'
-    file = write(tmp_path, f'hidden = "h"\n{ITEM}', **{f"h/{hunt.id}/test.cpp": wrong})
+    failing_test = '#include <gtest/gtest.h>\nTEST(Hidden, Fails) { FAIL() << "a slip"; }\n'
+    file = write(tmp_path, f'hidden = "h"\n{ITEM}', **{f"h/{hunt.id}/test.cpp": failing_test})
     with pytest.raises(
         Refusal, match="the solution does not pass the hidden tests, so no submission"
     ):
         batch.run(tmp_path / "in", [], file, tmp_path / "out", 1)
     with pytest.raises(Refusal, match="the starter with the hidden tests does not compile"):
-        write(tmp_path, f'hidden = "h"\n{ITEM}', **{f"h/{hunt.id}/test.cpp": wrong + "}"})
+        write(tmp_path, f'hidden = "h"\n{ITEM}', **{f"h/{hunt.id}/test.cpp": failing_test + "}"})
         batch.run(tmp_path / "in", [], file, tmp_path / "out", 1)
     mutant = '[[mutant]]\nname = "right"\nfile = "code/base/check.cpp"\nfind = "std::abort();"\n'
     mutant += 'replace = "std::abort(); "\n'

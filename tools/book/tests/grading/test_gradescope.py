@@ -1,6 +1,6 @@
-"""The zip for Gradescope, unpacked and run as its documentation says: /autograder/source has what
-is in it, setup.sh makes the image, and run_autograder turns submission/ into results/results.json.
-"""
+"""Runs the Gradescope autograder as Gradescope documents it: the zip is unpacked into
+/autograder/source, setup.sh builds the image, and run_autograder grades submission/ into
+results/results.json."""
 
 import json
 import os
@@ -28,43 +28,45 @@ id = "{FILL}"
 points = 6
 """
 SYSTEM = ("usr", "bin", "sbin", "lib", "lib64", "etc", "var")
-# What Docker leaves to root; bubblewrap can't work with it.
-RIGHTS = ("CHOWN", "DAC_OVERRIDE", "FOWNER", "FSETID", "KILL", "SETGID", "SETUID", "SETPCAP")
+# The capabilities that root has in Docker. They are not enough for bubblewrap.
+CAPABILITIES = ("CHOWN", "DAC_OVERRIDE", "FOWNER", "FSETID", "KILL", "SETGID", "SETUID", "SETPCAP")
 
 
 class Image:
-    """`place` is /autograder for whatever runs in it."""
+    """Imitates Gradescope's container, with the directory `root` mounted at /autograder."""
 
-    def __init__(self, place):
-        self.place = place
-        told = ["ccache", "-k", "cache_dir"] if shutil.which("ccache") else ["echo", place / "none"]
-        self.compiled = subprocess.check_output(told, text=True).strip()
-        Path(self.compiled).mkdir(parents=True, exist_ok=True)
+    def __init__(self, path):
+        self.root = path
+        command = (
+            ["ccache", "-k", "cache_dir"] if shutil.which("ccache") else ["echo", path / "none"]
+        )
+        self.ccache_dir = subprocess.check_output(command, text=True).strip()
+        Path(self.ccache_dir).mkdir(parents=True, exist_ok=True)
 
     def run(self, *command):
         box = ["bwrap", "--die-with-parent", "--unshare-pid", "--cap-drop", "ALL"]
-        for right in RIGHTS:
-            box += ["--cap-add", f"CAP_{right}"]
+        for capability in CAPABILITIES:
+            box += ["--cap-add", f"CAP_{capability}"]
         for top in SYSTEM:
             box += ["--ro-bind-try", f"/{top}", f"/{top}"]
         box += ["--dev", "/dev", "--proc", "/proc", "--tmpfs", "/tmp"]
-        box += ["--bind", str(self.place), "/autograder", "--chdir", "/autograder"]
-        # The only thing from here is what was compiled before.
-        box += ["--bind", self.compiled, "/compiled", "--setenv", "CCACHE_DIR", "/compiled"]
+        box += ["--bind", str(self.root), "/autograder", "--chdir", "/autograder"]
+        # Share this machine's compiler cache, to save time.
+        box += ["--bind", self.ccache_dir, "/compiled", "--setenv", "CCACHE_DIR", "/compiled"]
         done = subprocess.run([*box, *command], capture_output=True, text=True, timeout=900)
         assert done.returncode == 0, done.stdout + done.stderr
 
-    def graded(self, files, came="2026-11-02T22:00:00.365935-07:00"):
+    def graded(self, files, submitted_at="2026-11-02T22:00:00.365935-07:00"):
         """The results for a submission of these files."""
         for folder in ("submission", "results"):
-            shutil.rmtree(self.place / folder, ignore_errors=True)
-            (self.place / folder).mkdir()
-        workspace.write(self.place / "submission", files)
+            shutil.rmtree(self.root / folder, ignore_errors=True)
+            (self.root / folder).mkdir()
+        workspace.write(self.root / "submission", files)
         due = {"due_date": "2026-11-02T23:00:00.000000-07:00", "late_due_date": None}
-        said = {"id": 7, "created_at": came, "assignment": due, "users": []}
-        (self.place / "submission_metadata.json").write_text(json.dumps(said))
+        metadata = {"id": 7, "created_at": submitted_at, "assignment": due, "users": []}
+        (self.root / "submission_metadata.json").write_text(json.dumps(metadata))
         self.run("/autograder/run_autograder")
-        return formats.gradescope((self.place / "results" / "results.json").read_text())
+        return formats.gradescope((self.root / "results" / "results.json").read_text())
 
 
 @pytest.fixture(scope="module")
@@ -74,14 +76,14 @@ def image(box, tmp_path_factory):
     folder = tmp_path_factory.mktemp("gradescope")
     (folder / "course.toml").write_text(COURSE)
     gradescope.write(folder / "course.toml", folder / "autograder.zip")
-    place = folder / "autograder"
+    path = folder / "autograder"
     with zipfile.ZipFile(folder / "autograder.zip") as archive:
-        archive.extractall(place / "source")  # which forgets who may run what
-    shutil.copy(place / "source" / "run_autograder", place)
-    (place / "run_autograder").chmod(0o755)
-    made = Image(place)
-    made.run("bash", "/autograder/source/setup.sh")
-    return made
+        archive.extractall(path / "source")  # loses the execute permissions
+    shutil.copy(path / "source" / "run_autograder", path)
+    (path / "run_autograder").chmod(0o755)
+    built = Image(path)
+    built.run("bash", "/autograder/source/setup.sh")
+    return built
 
 
 def solved(*names):
@@ -92,19 +94,19 @@ def solved(*names):
     }
 
 
-def test_who_is_right_has_all_points(image):
+def test_the_solutions_get_full_marks(image):
     data = image.graded(solved(EASY, FILL))
     assert data["score"] == 100 and [test["score"] for test in data["tests"]] == [2, 6]
 
 
-def test_a_day_late_costs_what_the_course_says_from_gradescopes_own_date(image):
-    data = image.graded(solved(EASY), came="2026-11-03T01:00:00.000000-07:00")
+def test_the_late_penalty_uses_gradescopes_due_date(image):
+    data = image.graded(solved(EASY), submitted_at="2026-11-03T01:00:00.000000-07:00")
     easy, other = data["tests"]
     assert easy["score"] == 1 and "1 day late: 50 % of the points count" in easy["output"]
     assert other["output"] == "not started" and data["score"] == 12.5
 
 
-def test_an_answer_can_not_read_the_books(image):
+def test_an_answer_cannot_include_the_books_solution(image):
     files = solved(FILL)
     header = next(name for name in files if name.endswith("channel_core.hpp"))
     files[header] += '\n#include "/autograder/source/book/code/csp/channel_core.hpp"\n'
@@ -113,19 +115,19 @@ def test_an_answer_can_not_read_the_books(image):
 
 
 @pytest.mark.parametrize(
-    "files, words",
+    "files, message",
     [
         ({}, "it contains nothing"),
         ({"a.cpp": "", "b/c.txt": "", ".d": ""}, "it contains only a.cpp, b."),
     ],
 )
-def test_whoever_hands_in_something_else_is_told_what_is_wanted(image, files, words):
+def test_a_submission_without_exercises_gets_instructions(image, files, message):
     data = image.graded(files)
-    assert data["score"] == 0 and words in data["output"]
+    assert data["score"] == 0 and message in data["output"]
     assert f"Submit a zip file with the folder {EASY}" in data["output"]
 
 
-def test_what_is_judged_when_the_time_is_over_counts(tmp_path, monkeypatch):
+def test_results_from_before_the_time_limit_are_kept(tmp_path, monkeypatch):
     other = "channels/what-is-left"
     workspace.write(tmp_path / "submission", solved(EASY, other))
     course = tmp_path / gradescope.COURSE
@@ -134,14 +136,14 @@ def test_what_is_judged_when_the_time_is_over_counts(tmp_path, monkeypatch):
     course.write_text(f"minutes = 40\n{items}")
     grade = gradescope.marks.grade
 
-    def stopped(submission, course, ready, box, only):
+    def stopped(submission, course, setup, box, only):
         if only.exercise.id == other:
             assert 30 * 60 < signal.alarm(0) < 40 * 60
             signal.raise_signal(signal.SIGALRM)
-        return grade(submission, course, ready, box, only=only)
+        return grade(submission, course, setup, box, only=only)
 
     monkeypatch.setattr(gradescope.marks, "grade", stopped)
-    gradescope.judge(tmp_path)
+    gradescope.grade_submission(tmp_path)
     data = formats.gradescope((tmp_path / "results" / "results.json").read_text())
     assert [test["score"] for test in data["tests"]] == [10, 0]
     assert data["tests"][1]["output"] == gradescope.STOPPED

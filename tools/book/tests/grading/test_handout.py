@@ -1,4 +1,4 @@
-"""What students are given: they can work with it, and no answer is in it."""
+"""Tests that students can work with a handout, and that it contains no answer."""
 
 import json
 import platform
@@ -19,16 +19,16 @@ HUNT = '[[exercise]]\nid = "say-why"\n'
 KILL = '[[exercise]]\nid = "two-wrong-checks"\n'
 
 
-def no_pages(file, chapters, place):
-    """What builds them is tried with the teaching page's own commands."""
+def no_pages(file, chapters, path):
+    """Skips the pages. test_teaching_page.py tests a handout with real pages."""
 
 
 @pytest.fixture(scope="module")
-def given(exercises, box, tmp_path_factory):
-    place = tmp_path_factory.mktemp("course")
-    (place / "course.toml").write_text(COURSE + HUNT + KILL)
-    handout.write(place / "course.toml", place / "students", no_pages)
-    return place / "students"
+def handout_dir(exercises, box, tmp_path_factory):
+    path = tmp_path_factory.mktemp("course")
+    (path / "course.toml").write_text(COURSE + HUNT + KILL)
+    handout.write(path / "course.toml", path / "students", no_pages)
+    return path / "students"
 
 
 def texts(folder):
@@ -39,8 +39,8 @@ def texts(folder):
     }
 
 
-def test_no_answer_is_in_it(exercises, given):
-    found = texts(given)
+def test_the_handout_contains_no_answer(exercises, handout_dir):
+    found = texts(handout_dir)
     assert any("SaysWhy" in text for text in found.values())
     for exercise in exercises:
         answers = list(handout.answers(exercise))
@@ -49,39 +49,41 @@ def test_no_answer_is_in_it(exercises, given):
             assert not [path for path, text in found.items() if answer in text]
 
 
-def test_a_container_brings_what_the_readme_asks_for(given):
-    container = json.loads((given / ".devcontainer" / "devcontainer.json").read_text())
+def test_the_container_installs_the_packages_of_the_readme(handout_dir):
+    container = json.loads((handout_dir / ".devcontainer" / "devcontainer.json").read_text())
     assert container["name"] == "First sheet"
     assert handout.PACKAGES in container["postCreateCommand"]
-    assert handout.PACKAGES in (given / "README.md").read_text()
+    assert handout.PACKAGES in (handout_dir / "README.md").read_text()
     for file in container["customizations"]["codespaces"]["openFiles"]:
-        assert (given / file).is_file()
+        assert (handout_dir / file).is_file()
 
 
-def check(given, name):
-    done = subprocess.run([given / "check", name], capture_output=True, text=True, timeout=300)
+def check(handout_dir, name):
+    done = subprocess.run(
+        [handout_dir / "check", name], capture_output=True, text=True, timeout=300
+    )
     return done.returncode, done.stdout + done.stderr
 
 
-def test_a_student_works_with_it(exercises, given):
+def test_the_check_script_fails_the_starter_and_passes_the_solution(exercises, handout_dir):
     hunt, kill = exercises
-    assert "First sheet" in (given / "README.md").read_text()
-    assert "1. **A question**" in (given / "AGENTS.md").read_text()
-    brief = (given / hunt.id / "BRIEF.txt").read_text()
+    assert "First sheet" in (handout_dir / "README.md").read_text()
+    assert "1. **A question**" in (handout_dir / "AGENTS.md").read_text()
+    brief = (handout_dir / hunt.id / "BRIEF.txt").read_text()
     assert f"./check {hunt.id}" in brief and "./book check" not in brief
-    code, words = check(given, hunt.id)
-    assert code != 0 and "should say why" in words
-    workspace.write(given / hunt.id, solutions.solution(hunt))
-    code, words = check(given, hunt.id)
-    assert code == 0 and "✓ Check.SaysWhy" in words, words
-    assert "survive your test" in check(given, "two-wrong-checks")[1]
-    assert submissions.files(hunt, given) == solutions.solution(hunt)
-    assert not submissions.unread(hunt, given)  # nothing of it is taken for the student's
-    assert check(given, "no/such")[0] == 2
+    code, output = check(handout_dir, hunt.id)
+    assert code != 0 and "should say why" in output
+    workspace.write(handout_dir / hunt.id, solutions.solution(hunt))
+    code, output = check(handout_dir, hunt.id)
+    assert code == 0 and "✓ Check.SaysWhy" in output, output
+    assert "survive your test" in check(handout_dir, "two-wrong-checks")[1]
+    assert submissions.files(hunt, handout_dir) == solutions.solution(hunt)
+    assert not submissions.unread(hunt, handout_dir)  # no supplied file is reported
+    assert check(handout_dir, "no/such")[0] == 2
 
 
 def test_an_exercise_that_answers_another_is_refused(exercises, tmp_path, monkeypatch):
-    """The answer to the hunt is a line of a file that students of the other would get."""
+    """A file that comes with one exercise contains the answer to the other."""
     hunt, kill = exercises
     (answer,) = list(handout.answers(hunt))[:1]
     brief = workspace.companions(kill) | {"test.cpp": answer}
@@ -93,12 +95,12 @@ def test_an_exercise_that_answers_another_is_refused(exercises, tmp_path, monkey
 
 
 def test_a_page_with_an_answer_is_refused(exercises, tmp_path):
-    """It stands there line by line, in colours, between lines that go."""
+    """The answer must be found even in a highlighted diff, between deleted lines."""
     right = (ROOT / "code/base/check.cpp").read_text().splitlines()
     lines = "".join(f"<ins><b>{escape(line)}</b>\n</ins><del>gone\n</del>" for line in right)
 
-    def pages(file, chapters, place):
-        workspace.write(place, {"chapters/first.html": f"<pre>{lines}</pre>"})
+    def pages(file, chapters, path):
+        workspace.write(path, {"chapters/first.html": f"<pre>{lines}</pre>"})
 
     (tmp_path / "course.toml").write_text(HUNT)
     with pytest.raises(
@@ -108,14 +110,16 @@ def test_a_page_with_an_answer_is_refused(exercises, tmp_path):
 
 
 @pytest.mark.parametrize("hints, refused", [("", True), ("hints = 3\n", False)])
-def test_the_last_hint_stays_out_unless_the_course_says(exercises, tmp_path, hints, refused):
+def test_the_last_hint_is_withheld_unless_the_course_includes_it(
+    exercises, tmp_path, hints, refused
+):
     last = "Exchange `condition` and `why` where the message is printed."
     toml = exercises[0].path / "exercise.toml"
     before = toml.read_text()
     toml.write_text(re.sub(r"hints = .*", f'hints = ["a", "b", "{last}"]', before))
 
-    def pages(file, chapters, place):
-        workspace.write(place, {"first.html": re.sub("`(.+?)`", r"<code>\1</code>", last)})
+    def pages(file, chapters, path):
+        workspace.write(path, {"first.html": re.sub("`(.+?)`", r"<code>\1</code>", last)})
 
     (tmp_path / "course.toml").write_text(hints + HUNT)
     try:
@@ -126,19 +130,21 @@ def test_the_last_hint_stays_out_unless_the_course_says(exercises, tmp_path, hin
         toml.write_text(before)
 
 
-def test_no_hint_that_goes_out_has_a_line_of_the_answer():
+def test_no_default_hint_contains_a_line_of_the_answer():
     for exercise in (each for each in model.load_all(EXERCISES) if not each.step):
-        given = handout.plain("".join(exercise.hints[: course.HINTS]))
+        hints = handout.plain("".join(exercise.hints[: course.HINTS]))
         starter = handout.plain("".join(workspace.starter(exercise).values()))
         lines = map(handout.plain, "".join(solutions.solution(exercise).values()).splitlines())
         new = [line for line in lines if len(line) >= 30 and line not in starter]
-        assert not [line for line in new if line in given], exercise.id
+        assert not [line for line in new if line in hints], exercise.id
 
 
-def test_another_kind_of_machine_is_told_where_to_go(exercises, given, monkeypatch, capsys):
+def test_an_unsupported_architecture_is_referred_to_the_container(
+    exercises, handout_dir, monkeypatch, capsys
+):
     monkeypatch.setattr(at_home.platform, "machine", lambda: "riscv64")
     monkeypatch.setattr(at_home.process, "heed_signals", lambda: None)
-    assert at_home.main(given, ["say-why"]) == 2
+    assert at_home.main(handout_dir, ["say-why"]) == 2
     assert "open this folder in its container" in capsys.readouterr().err
 
 
@@ -146,11 +152,11 @@ def container_of(sheet):
     return json.loads((sheet / ".devcontainer" / "devcontainer.json").read_text())
 
 
-def test_the_other_architecture_gets_the_same_objects_and_nothing_else(exercises, given):
+def test_the_other_architecture_gets_the_same_objects_and_nothing_else(exercises, handout_dir):
     if not (other := cross.other_machine()):
         pytest.skip("no cross compiler is installed")
-    assert "runArgs" not in container_of(given)
-    folder = given / exercises[1].id / "given"
+    assert "runArgs" not in container_of(handout_dir)
+    folder = handout_dir / exercises[1].id / "given"
     foreign = {p.relative_to(folder / other) for p in (folder / other).rglob("*") if p.is_file()}
     native = {p.relative_to(folder) for p in folder.rglob("*.o") if other not in p.parts}
     assert native == foreign and any(at_home.MUTANTS_DIR in path.parts for path in native)
@@ -168,9 +174,9 @@ def test_without_a_cross_compiler_the_container_emulates(
     (tmp_path / "course.toml").write_text(KILL)
     sheet = tmp_path / "students"
     handout.write(tmp_path / "course.toml", sheet, no_pages)
-    said = " ".join("".join(capsys.readouterr()).split())
-    assert "must open it in its dev container" in said
-    assert ("install g++-" if fault == "absent" else "the cross compiler failed") in said
+    output = " ".join("".join(capsys.readouterr()).split())
+    assert "must open it in its dev container" in output
+    assert ("install g++-" if fault == "absent" else "the cross compiler failed") in output
     assert container_of(sheet)["runArgs"][0].startswith("--platform=linux/")
     assert not list(sheet.rglob(other))
     monkeypatch.setattr(at_home.platform, "machine", lambda: other)
@@ -187,12 +193,12 @@ def test_a_student_needs_neither_the_teachers_linker_nor_its_library_folder():
 
 
 def test_every_exercise_can_be_handed_out():
-    """What comes with it does not have its answer."""
+    """The files that come with an exercise do not contain its answer."""
     for exercise in (each for each in model.load_all(EXERCISES) if not each.step):
-        mine, code = workspace.starter(exercise), workspace.tree(exercise.stage)
-        given = {path: text for path, text in code.items() if path.endswith(".hpp")}
-        given |= mine | workspace.companions(exercise)
-        found = {path: handout.plain(text) for path, text in given.items()}
+        starter, code = workspace.starter(exercise), workspace.tree(exercise.stage)
+        supplied = {path: text for path, text in code.items() if path.endswith(".hpp")}
+        supplied |= starter | workspace.companions(exercise)
+        found = {path: handout.plain(text) for path, text in supplied.items()}
         for answer in handout.answers(exercise):
             assert not [path for path, text in found.items() if answer in text], exercise.id
 

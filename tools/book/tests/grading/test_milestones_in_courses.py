@@ -50,7 +50,7 @@ def test_a_rubric_has_100_points_and_none_rests_on_state_reports(milestone):
 
 
 @pytest.mark.parametrize(
-    "table, said",
+    "table, message",
     [
         ('id = "project/comit"', "no milestone project/comit — did you mean commit"),
         ('id = "project/elections"', "no milestone project/elections"),
@@ -59,8 +59,8 @@ def test_a_rubric_has_100_points_and_none_rests_on_state_reports(milestone):
         (f'id = "{EASY}"\nseeds = 5', "only a milestone of the project has `seeds`"),
     ],
 )
-def test_a_mistake_in_the_course_file_is_named(tmp_path, table, said):
-    with pytest.raises(Refusal, match=said):
+def test_a_mistake_in_the_course_file_is_named(tmp_path, table, message):
+    with pytest.raises(Refusal, match=message):
         course.load(course_file(tmp_path, f"[[exercise]]\n{table}\n"))
 
 
@@ -131,7 +131,7 @@ def test_a_timeout_is_reviewed_and_then_graded_again(tmp_path, box, monkeypatch)
     assert not list((tmp_path / "out/withheld").iterdir())
 
 
-def test_a_page_follows_its_feedback_and_goes_when_the_bug_is_fixed(tmp_path, box):
+def test_a_failure_page_moves_with_its_feedback_and_is_removed_after_a_fix(tmp_path, box):
     def pages():
         return [str(path.relative_to(tmp_path / "out")) for path in tmp_path.rglob("*.html")]
 
@@ -144,7 +144,7 @@ def test_a_page_follows_its_feedback_and_goes_when_the_bug_is_fixed(tmp_path, bo
     assert pages() == []
 
 
-def test_a_broken_compiler_is_no_students_zero(tmp_path, box, monkeypatch):
+def test_a_broken_compiler_does_not_give_a_student_zero(tmp_path, box, monkeypatch):
     hand_in(tmp_path / "in/anna", {"Makefile": "raft:\n\tfalse\n", "raft.cpp": ""})
     monkeypatch.setitem(node_build.SAMPLES, "make", {"Makefile": b"raft:\n\tfalse\n"})
     node_build._toolchain_problem.cache_clear()
@@ -166,6 +166,6 @@ def test_gradescope_grades_a_milestone_and_keeps_secret_seeds_until_publication(
         assert "book/tools/book/teaching/milestones.toml" in archive.namelist()
         archive.extract("course/course.toml", tmp_path / "source")
     hand_in(tmp_path / "submission", correct("python"))
-    gradescope.judge(tmp_path)
+    gradescope.grade_submission(tmp_path)
     results = json.loads((tmp_path / "results/results.json").read_text())
     assert (results["score"], results["tests"][0]["visibility"]) == (10, "after_published")

@@ -34,7 +34,7 @@ def test_the_sheets_have_every_exercise_once_and_none_gives_another_away(tmp_pat
     assert not any(handout.reveals_answer(*two) for s in sheets for two in permutations(s, 2))
 
 
-def test_another_name_is_one_line(tmp_path):
+def test_an_unknown_name_gets_a_suggestion(tmp_path):
     with pytest.raises(Refusal, match="there is no course six-week — did you mean six-weeks"):
         plans.write("six-week", tmp_path)
 
@@ -48,21 +48,21 @@ def test_a_released_course_keeps_its_files_weeks_exercises_and_points(tmp_path, 
     plans.write(name, tmp_path)
     lines = []
     for file in tmp_path.iterdir():
-        read = course.load(file)
-        items = " ".join(f"{item.exercise.id}={item.points}" for item in read.items)
-        items = f"{len(read.items)} exercises" if file.name == "course.toml" else items
-        lines.append(f"{name}/{file.name} | {read.title} | {items}")
+        loaded = course.load(file)
+        items = " ".join(f"{item.exercise.id}={item.points}" for item in loaded.items)
+        items = f"{len(loaded.items)} exercises" if file.name == "course.toml" else items
+        lines.append(f"{name}/{file.name} | {loaded.title} | {items}")
     assert sorted(lines) == sorted(line for line in RELEASED if line.startswith(f"{name}/"))
 
 
 def test_fourteen_weeks_has_the_tutorial_the_store_and_the_project(tmp_path):
     plans.write("fourteen-weeks", tmp_path)
-    read = {file.stem: course.load(file) for file in tmp_path.iterdir()}
-    assert read["sheet-1"].items[0].exercise.id == "evening/store"
-    assert read["project-commit"].title.endswith("due after week 6")
-    whole = read.pop("course")
+    loaded = {file.stem: course.load(file) for file in tmp_path.iterdir()}
+    assert loaded["sheet-1"].items[0].exercise.id == "evening/store"
+    assert loaded["project-commit"].title.endswith("due after week 6")
+    whole = loaded.pop("course")
     reached = {"write-ahead-log", "mvcc", "watch", "linearizability", "simulation"}
     assert reached < set(whole.chapters)
-    del read["project-reads"]  # marked by hand
-    sheets = sorted(item.exercise.id for sheet in read.values() for item in sheet.items)
+    del loaded["project-reads"]  # marked by hand
+    sheets = sorted(item.exercise.id for sheet in loaded.values() for item in sheet.items)
     assert sheets == sorted(item.exercise.id for item in whole.items)

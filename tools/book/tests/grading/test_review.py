@@ -75,27 +75,27 @@ class Student:
         }[self.row]
 
 
-def put(place, contents):
-    place.parent.mkdir(parents=True, exist_ok=True)
+def put(directory, contents):
+    directory.parent.mkdir(parents=True, exist_ok=True)
     if isinstance(contents, str):
-        place.write_text(contents, encoding="utf-8")
+        directory.write_text(contents, encoding="utf-8")
         return
-    with zipfile.ZipFile(place, "w") as archive:
+    with zipfile.ZipFile(directory, "w") as archive:
         for path, text in contents.items():
             archive.writestr(path, text)
 
 
 def generated(folder, seed):
-    dice = random.Random(seed)
+    rng = random.Random(seed)
     students = [
         Student(
             100 + number,
-            f"Jörg Meier{dice.randrange(500)}",
-            dice.random() < 0.7,
-            dice.choice([0, 0, 1, 3]),
-            dice.choice([*CLEAR, *CLEAR, *CLEAR, *DOUBTFUL]),
-            dice.choices(ROWS, [5, 5, 5, 3, 1, 1, 1])[0],
-            dice.choices([0, 1, 2], [1, 30, 1])[0],
+            f"Jörg Meier{rng.randrange(500)}",
+            rng.random() < 0.7,
+            rng.choice([0, 0, 1, 3]),
+            rng.choice([*CLEAR, *CLEAR, *CLEAR, *DOUBTFUL]),
+            rng.choices(ROWS, [5, 5, 5, 3, 1, 1, 1])[0],
+            rng.choices([0, 1, 2], [1, 30, 1])[0],
         )
         for number in range(200)
     ]
@@ -105,14 +105,14 @@ def generated(folder, seed):
             put(folder / "in" / f"{each.name}_{each.id}_assignsubmission_{path}", contents)
     put(folder / "in" / "stray.rar", "x")
     rows = [row for each in students for row in each.times()]
-    dice.shuffle(rows)
-    put(folder / "times.csv", spreadsheets.written([["Sheet 1"], ["submission", "time"], *rows]))
+    rng.shuffle(rows)
+    put(folder / "times.csv", spreadsheets.to_csv([["Sheet 1"], ["submission", "time"], *rows]))
     sheet = [
         [f"Participant {each.id}", each.name, f"{each.id}@example.org", "Submitted", "1", "10"]
         for each in students
         for _ in range(each.enrolments)
     ]
-    put(folder / "sheet.csv", spreadsheets.written([HEAD, *sheet]))
+    put(folder / "sheet.csv", spreadsheets.to_csv([HEAD, *sheet]))
     put(folder / "course.toml", f'{RULES}times = "times.csv"\n{ITEM}')
     return students
 
@@ -129,14 +129,14 @@ def table(folder, name):
 
 @pytest.fixture(autouse=True)
 def quick(monkeypatch):
-    """Runs the real judge once for each distinct answer, and loads the exercises once."""
-    judged, verdicts, everything = marks.check_answer, {}, model.load_all()
+    """Runs the real checker once for each distinct answer, and loads the exercises once."""
+    check_answer, results, everything = marks.check_answer, {}, model.load_all()
 
     def once(paper, prepared, files, sandbox):
         key = json.dumps(files)
-        if key not in verdicts:
-            verdicts[key] = judged(paper, prepared, files, sandbox)
-        return verdicts[key]
+        if key not in results:
+            results[key] = check_answer(paper, prepared, files, sandbox)
+        return results[key]
 
     monkeypatch.setattr(marks, "check_answer", once)
     monkeypatch.setattr(model, "load_all", lambda: everything)
@@ -168,7 +168,7 @@ def worksheet(folder, name, *students):
         [f"Participant {n}", "Anna Meier", mail, "Submitted", "", "10", f"{day} Nov 2026, 6:00 PM"]
         for n, mail, day in students
     ]
-    put(folder / name, spreadsheets.written([[*HEAD, "Last modified (submission)"], *rows]))
+    put(folder / name, spreadsheets.to_csv([[*HEAD, "Last modified (submission)"], *rows]))
 
 
 def test_worksheets_tell_namesakes_apart_across_sheets(tmp_path):
@@ -229,7 +229,7 @@ def test_a_project_with_two_different_trees_is_withheld(tmp_path, second, withhe
     put(tmp_path / "Mia_7_assignsubmission_file_" / "own/code/base/text.cpp", "int a;")
     put(tmp_path / "Mia_7_assignsubmission_file_" / "w.zip", {"code/base/text.cpp": second})
     put(tmp_path / "Mia_7_assignsubmission_onlinetext_" / "onlinetext.html", "hi")
-    (mia,), doubts = submissions.find(tmp_path), Review()
-    tree = project_batch._tree(mia, SimpleNamespace(stage=milestone.named("QUORUM")), doubts)
+    (mia,), review = submissions.find(tmp_path), Review()
+    tree = project_batch._tree(mia, SimpleNamespace(stage=milestone.named("QUORUM")), review)
     assert tree.files == {"code/base/text.cpp": "int a;"}
-    assert bool(doubts.withholding(mia.name)) == withheld
+    assert bool(review.withholding(mia.name)) == withheld

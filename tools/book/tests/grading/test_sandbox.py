@@ -1,4 +1,4 @@
-"""What a program in the sandbox can't do, and what becomes of one that takes too much."""
+"""Tests the sandbox's isolation and its resource limits."""
 
 import json
 import subprocess
@@ -11,7 +11,7 @@ from book.common import process
 from book.common.paths import ROOT
 from book.grading import launcher, sandbox
 
-TRIES = f"""
+ESCAPE_ATTEMPTS = f"""
 import os, socket
 for place in ("/b", "/usr/b", "/dev/shm/b"):
     try: open(place, "w"); print("wrote", place)
@@ -21,7 +21,7 @@ for place in ("/proc/self/stat", "/etc/passwd", {str(ROOT / "book")!r}, "/root",
 try: socket.create_connection(("127.0.0.1", 22), 1); print("connects")
 except OSError as error: print(error.errno == 101 or error.errno == 111)
 """
-FORKS = "import os\nwhile True:\n  try: os.fork()\n  except OSError: pass\n"
+FORK_BOMB = "import os\nwhile True:\n  try: os.fork()\n  except OSError: pass\n"
 
 
 def limits(box):
@@ -37,54 +37,56 @@ def limits(box):
     }
 
 
-def launched(box, place, program):
-    (place / "how.json").write_text(json.dumps(limits(box)))
-    command = [sys.executable, "-I", launcher.__file__, place / "how.json", "-c", program]
-    return subprocess.run(command, capture_output=True, text=True, timeout=60, cwd=place)
+def launch(box, path, program):
+    (path / "how.json").write_text(json.dumps(limits(box)))
+    command = [sys.executable, "-I", launcher.__file__, path / "how.json", "-c", program]
+    return subprocess.run(command, capture_output=True, text=True, timeout=60, cwd=path)
 
 
-def test_it_sees_the_system_and_nothing_else(box):
-    done = process.run([*box.command([], "/tmp"), "python3", "-c", TRIES], timeout=30)
+def test_a_program_sees_only_the_system_directories(box):
+    done = process.run([*box.command([], "/tmp"), "python3", "-c", ESCAPE_ATTEMPTS], timeout=30)
     assert done.output == "True\n"
 
 
 @pytest.mark.parametrize(
-    "program, words",
+    "program, message",
     [
-        (FORKS, "it used more than"),
+        (FORK_BOMB, "it used more than"),
         ("while True: print('x' * 9999)\n", "it printed more than 100 kB"),
         ("a = [bytearray(1 << 26) for _ in range(99)]\n", "MB of memory"),
         ("import os, time\nos.close(1); os.close(2)\ntime.sleep(99)\n", "the time limit for"),
     ],
 )
-def test_who_takes_too_much_is_stopped_with_all_that_it_started(box, tmp_path, program, words):
-    mine = f"# {tmp_path}"
-    done = launched(box, tmp_path, program + mine)
-    assert done.returncode == 1 and words in done.stdout, done.stdout[-500:] + done.stderr
-    for _ in range(100):  # the system takes them down one by one
-        if not (left := process.run(["pgrep", "-f", mine]).output):
+def test_a_program_over_a_limit_is_killed_with_its_children(box, tmp_path, program, message):
+    marker = f"# {tmp_path}"
+    done = launch(box, tmp_path, program + marker)
+    assert done.returncode == 1 and message in done.stdout, done.stdout[-500:] + done.stderr
+    for _ in range(100):  # the processes exit one by one
+        if not (left := process.run(["pgrep", "-f", marker]).output):
             break
         time.sleep(0.1)
     assert not left
 
 
 @pytest.mark.parametrize("program", ["import time\ntime.sleep(99)\n", "while True: pass\n"])
-def test_who_does_not_finish_is_stopped_after_its_seconds(box, tmp_path, monkeypatch, program):
+def test_a_program_is_killed_at_its_timeout(box, tmp_path, monkeypatch, program):
     monkeypatch.setenv("BOOK_SECONDS", "1")
-    assert launched(box, tmp_path, program).returncode == launcher.TIMEOUT_CODE
+    assert launch(box, tmp_path, program).returncode == launcher.TIMEOUT_CODE
 
 
-def test_who_only_waits_for_a_processor_loses_no_time(box, monkeypatch):
+def test_waiting_for_a_processor_does_not_count_towards_the_timeout(box, monkeypatch):
     monkeypatch.setenv("BOOK_SECONDS", "0.3")
     monkeypatch.setattr(launcher, "used", lambda pid: (0, 0.0, True))
-    ended = launcher.Run(limits(box), ["-c", "import time\ntime.sleep(1)\n"]).ended()
-    assert (ended.code, ended.reason) == (0, "")
+    result = launcher.Run(limits(box), ["-c", "import time\ntime.sleep(1)\n"]).wait()
+    assert (result.code, result.reason) == (0, "")
 
 
-def test_without_bubblewrap_it_is_said_in_one_line(monkeypatch):
+def test_a_missing_bubblewrap_gives_a_one_line_warning(monkeypatch):
     for best in (sandbox.Sandbox(False), sandbox.Sandbox(False, 65100)):
         monkeypatch.setattr(sandbox.shutil, "which", lambda name: None)
-        said = sandbox.warning(best)
-        assert "could read this machine's files" in said and "apt-get install bubblewrap" in said
-        assert "\n" not in said
+        warning = sandbox.warning(best)
+        assert (
+            "could read this machine's files" in warning and "apt-get install bubblewrap" in warning
+        )
+        assert "\n" not in warning
     assert not sandbox.warning(sandbox.Sandbox(True))

@@ -34,7 +34,9 @@ COMPOSE = "what-is-committed/three-have-it"
 
 
 def answer_of(name: str, seed: int, version: int) -> str:
-    return solutions.solution(variant.of(model.find(name, EVERY), seed, version))["answer.txt"]
+    return solutions.solution(variant.for_seed(model.find(name, EVERY), seed, version))[
+        "answer.txt"
+    ]
 
 
 def graded(folder: Path, name: str, version: int, *answers: str) -> list[Grade]:
@@ -42,10 +44,10 @@ def graded(folder: Path, name: str, version: int, *answers: str) -> list[Grade]:
     rules = f'seed = 2027\nvariants = {version}\npartial = true\n[[exercise]]\nid = "{name}"\n'
     (folder / "course.toml").write_text(rules, encoding="utf-8")
     loaded, box = course.load(folder / "course.toml"), sandbox.find()
-    ready, grades = batch.prepare(loaded, box), []
+    programs, grades = batch.prepare(loaded, box), []
     for answer in answers:
         workspace.write(folder / "anna" / name, {"answer.txt": answer})
-        grades += marks.grade(Submission("anna", folder / "anna"), loaded, ready, box)
+        grades += marks.grade(Submission("anna", folder / "anna"), loaded, programs, box)
     return grades
 
 
@@ -82,36 +84,36 @@ def test_one_wrong_line_keeps_partial_credit_and_the_feedback_explains_it(tmp_pa
 
 
 def test_the_padding_after_a_blank_does_not_reveal_the_length_of_a_bar() -> None:
-    starter = variant.of(model.find(PROGRAM, EVERY), 2027, 2).text("answer.txt")
+    starter = variant.for_seed(model.find(PROGRAM, EVERY), 2027, 2).text("answer.txt")
     rows = re.findall(r"^__ +\d+ +\(id=", starter, re.MULTILINE)
     assert len(rows) > 10 and len(set(map(len, rows))) == 1
 
 
 def test_lines_that_no_seed_changes_earn_nothing(tmp_path: Path) -> None:
-    starter = variant.of(model.find(SCENARIO, EVERY), 2027, 2).text("answer.txt")
+    starter = variant.for_seed(model.find(SCENARIO, EVERY), 2027, 2).text("answer.txt")
     copied = starter.replace("\n__\n", "\nraft proposal dropped\n", 2)
     (grade,) = graded(tmp_path, SCENARIO, 2, copied)
     assert copied != starter and grade.score == 0
 
 
 def test_a_composition_needs_the_index_of_its_seed() -> None:
-    assert variants.composition_complaint(model.find(COMPOSE, EVERY)) == ""
+    assert variants.composition_problem(model.find(COMPOSE, EVERY)) == ""
 
 
 def test_the_page_lists_the_compositions_that_do_not_vary() -> None:
     page = (ROOT / "docs" / "teaching" / "grading.rst").read_text(encoding="utf-8")
     section = page.partition("Exercises that do not vary\n")[2].partition("Partial credit for")[0]
-    always = {each.id for each in EVERY if each.kind == "compose" and not each.expects}
-    assert set(re.findall(r"^\* ``(.+)``", section, re.MULTILINE)) == always
+    unvaried = {each.id for each in EVERY if each.kind == "compose" and not each.expects}
+    assert set(re.findall(r"^\* ``(.+)``", section, re.MULTILINE)) == unvaried
     for name in re.findall(r"``([\w-]+/[\w-]+)``", section):
         exercise = model.find(name, EVERY)
-        assert variant.of(exercise, 2027) is exercise
-        assert (variant.of(exercise, 2027, 2) is exercise) == (name in always)
+        assert variant.for_seed(exercise, 2027) is exercise
+        assert (variant.for_seed(exercise, 2027, 2) is exercise) == (name in unvaried)
 
 
 def test_a_new_course_opts_in_and_an_old_course_does_not(tmp_path: Path) -> None:
-    made = plans.files("three-weeks", syllabus.named()["three-weeks"])
-    assert all("\nvariants = 2\n" in text for text in made.values())
+    files = plans.files("three-weeks", syllabus.named()["three-weeks"])
+    assert all("\nvariants = 2\n" in text for text in files.values())
     file = tmp_path / "course.toml"
     file.write_text(f'seed = 2027\n[[exercise]]\nid = "{PROGRAM}"\n', encoding="utf-8")
     assert course.load(file).items[0].exercise == model.find(PROGRAM, EVERY)

@@ -6,7 +6,7 @@ from book.common.paths import BUILD
 from book.exercises import model, steps, workspace
 from book.grading import batch, prepared
 
-STORE = steps.all_of()[0]
+STORE = steps.all_steps()[0]
 SOLUTION = steps.solution(1)
 HANDED_IN = {
     "right": SOLUTION,

@@ -1,4 +1,4 @@
-"""Folders and archives as students really hand them in, and as some would like to."""
+"""Tests reading submitted folders and archives, including malformed and malicious ones."""
 
 import os
 import stat
@@ -32,7 +32,7 @@ def test_the_exercises_are_found(exercises, tmp_path, inside, zipped):
         assert submissions.files(hunt, practice) == workspace.starter(hunt)
 
 
-def test_an_archive_of_windows_powershell_is_one_like_others(exercises, tmp_path):
+def test_an_archive_with_backslashes_is_unpacked(exercises, tmp_path):
     hunt = exercises[0]
     with zipfile.ZipFile(tmp_path / "anna.zip", "w") as archive:
         for path, text in workspace.starter(hunt).items():
@@ -43,7 +43,7 @@ def test_an_archive_of_windows_powershell_is_one_like_others(exercises, tmp_path
         assert submissions.files(hunt, practice) == workspace.starter(hunt)
 
 
-def test_somebody_elses_work_is_not_reached_by_a_link(exercises, tmp_path):
+def test_a_link_cannot_reach_another_students_work(exercises, tmp_path):
     hunt = exercises[0]
     workspace.write(tmp_path / "anna" / "practice" / hunt.id, workspace.starter(hunt))
     for name, link, to in (
@@ -60,35 +60,35 @@ def test_somebody_elses_work_is_not_reached_by_a_link(exercises, tmp_path):
             submissions.files(hunt, practice)
 
 
-def _pipe(place):
-    place.unlink()
-    os.mkfifo(place)
+def _pipe(path):
+    path.unlink()
+    os.mkfifo(path)
 
 
-def _large(place):
-    with place.open("wb") as file:
+def _large(path):
+    with path.open("wb") as file:
         file.truncate(1 << 40)
 
 
 @pytest.mark.parametrize(
-    "spoil, words",
+    "corrupt, message",
     [
-        (lambda place: place.unlink(), "check.cpp is missing"),
-        (lambda place: place.write_bytes(b"a\0"), "check.cpp is not UTF-8 text"),
+        (lambda path: path.unlink(), "check.cpp is missing"),
+        (lambda path: path.write_bytes(b"a\0"), "check.cpp is not UTF-8 text"),
         (_pipe, "check.cpp is not a file"),
         (_large, "check.cpp is larger than 1000 kB"),
     ],
 )
-def test_what_can_not_be_read_is_named(exercises, tmp_path, spoil, words):
+def test_an_unreadable_file_is_reported(exercises, tmp_path, corrupt, message):
     hunt = exercises[0]
     workspace.write(tmp_path / hunt.id, workspace.starter(hunt))
-    spoil(tmp_path / hunt.id / CODE)
-    Submission("anna", tmp_path).digest()  # it is read with care, too
-    with pytest.raises(InvalidSubmission, match=words):
+    corrupt(tmp_path / hunt.id / CODE)
+    Submission("anna", tmp_path).digest()  # must not hang or raise either
+    with pytest.raises(InvalidSubmission, match=message):
         submissions.files(hunt, tmp_path)
 
 
-def test_files_written_in_vain_are_named(exercises, tmp_path):
+def test_ignored_files_are_reported(exercises, tmp_path):
     hunt = exercises[0]
     workspace.write(tmp_path / hunt.id, workspace.starter(hunt) | workspace.companions(hunt))
     assert submissions.unread(hunt, tmp_path) == ""
@@ -124,4 +124,4 @@ def test_archives_are_found_whatever_their_names_look_like(tmp_path):
     for name in ("Ben.ZIP", "anna.zip", "cem.tar.gz"):
         (tmp_path / name).write_bytes(b"")
     assert [found.name for found in submissions.find(tmp_path)] == ["Ben", "anna"]
-    assert submissions.left_over(tmp_path) == ["cem.tar.gz"]
+    assert submissions.stray_files(tmp_path) == ["cem.tar.gz"]

@@ -1,4 +1,4 @@
-"""What an answer's object files may use without being asked."""
+"""Tests which symbols an answer's object files may always use."""
 
 import pytest
 
@@ -6,12 +6,12 @@ from book.grading.symbols import HARMLESS
 
 
 @pytest.mark.parametrize("name", ["memcpy", "__memcpy_chk", "__snprintf_chk", "__strcat_chk"])
-def test_who_computes_and_prints_is_harmless(name):
+def test_computing_and_printing_are_allowed(name):
     assert HARMLESS.fullmatch(name)
 
 
 @pytest.mark.parametrize("name", ["recv", "__recv_chk", "__read_chk", "__dprintf_chk", "dprintf"])
-def test_who_speaks_over_descriptors_is_not(name):
+def test_io_on_descriptors_is_forbidden(name):
     assert not HARMLESS.fullmatch(name)
 
 

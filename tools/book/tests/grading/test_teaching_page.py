@@ -1,4 +1,4 @@
-"""What the teaching page tells teachers to type works."""
+"""Runs the commands and loads the examples of the pages for teachers."""
 
 import re
 import subprocess
@@ -15,9 +15,9 @@ def test_the_course_on_the_page_can_be_read(tmp_path):
     (block,) = re.findall(r"\.\. code-block:: toml\n\n((?:   .*\n|\n)+)", PAGE)
     (tmp_path / "course.toml").write_text(re.sub(r"^   ", "", block, flags=re.MULTILINE))
     (tmp_path / "times.csv").write_text("submission,time\nanna,2026-11-04T00:30:00+01:00\n")
-    read = course.load(tmp_path / "course.toml")
-    assert [item.points for item in read.items] == [6, 2]
-    assert read.late_factor(read.days_late("anna", read.items[0])) == 0.8
+    loaded = course.load(tmp_path / "course.toml")
+    assert [item.points for item in loaded.items] == [6, 2]
+    assert loaded.late_factor(loaded.days_late("anna", loaded.items[0])) == 0.8
 
 
 def test_the_tables_on_the_pages_can_be_read(tmp_path):
@@ -26,14 +26,14 @@ def test_the_tables_on_the_pages_can_be_read(tmp_path):
         (tmp_path / "table.csv").write_text(re.sub(r"^   ", "", block, flags=re.MULTILINE))
         return tmp_path / "table.csv"
 
-    read = times.load(saved(PAGE, "submission,time"), None)
-    assert [row.readings[0].day for row in read.rows if row.readings] == [2, 3, 2, 4]
+    loaded = times.load(saved(PAGE, "submission,time"), None)
+    assert [row.readings[0].day for row in loaded.rows if row.readings] == [2, 3, 2, 4]
     sheet, mia = saved(PLATFORMS, "Identifier,"), "Mia Berg_105_assignsubmission_file_"
     assert not list(worksheet.load(sheet).concerns([mia]))
     assert times.load(sheet, None).rows_of(mia)[0].readings[0].hour == 21
 
 
-def test_its_commands_grade_a_class(tmp_path):
+def test_the_documented_commands_grade_a_class(tmp_path):
     commands = re.findall(r"^   \$ \./(book grade --submissions .*)$", PAGE, re.MULTILINE)
     assert len(commands) == 4
     easy = model.find("majorities/bars-and-blanks")  # nothing has to be compiled for it
@@ -44,13 +44,13 @@ def test_its_commands_grade_a_class(tmp_path):
             ["sh", "-c", f"{ROOT}/{command}"], cwd=tmp_path, capture_output=True, text=True
         )
         assert done.returncode == 0, done.stdout + done.stderr
-        place = "marks" if "--out" in command else "handed-in-grades"
-        assert f"The grades are in {place}/grades.csv" in done.stdout
-        assert "\nanna,10,0,10,10,\n" in (tmp_path / place / "grades.csv").read_text()
+        path = "marks" if "--out" in command else "handed-in-grades"
+        assert f"The grades are in {path}/grades.csv" in done.stdout
+        assert "\nanna,10,0,10,10,\n" in (tmp_path / path / "grades.csv").read_text()
     assert (tmp_path / "alike" / easy.id / "answers" / "anna" / "answer.txt").is_file()
 
 
-def test_the_commands_for_other_platforms_write_what_is_said(tmp_path):
+def test_the_commands_for_other_platforms_write_the_documented_files(tmp_path):
     easy = model.find("majorities/bars-and-blanks")
     student = tmp_path / "handed-in" / "Anna_12_assignsubmission_file"
     workspace.write(student / easy.id, solutions.solution(easy))

@@ -1,4 +1,4 @@
-"""Tables of times as people keep them, and late days over a term."""
+"""Tests tables of submission times in common formats, and the late-day budget of a term."""
 
 import csv
 import unicodedata
@@ -12,16 +12,16 @@ from book.exercises import model, solutions, workspace
 from book.grading import batch, course, times
 
 EASY = "majorities/bars-and-blanks"
-DUE = datetime.fromisoformat("2026-10-24T20:00:00+02:00")  # in the next night the clocks go back
+DUE = datetime.fromisoformat("2026-10-24T20:00:00+02:00")  # summer time ends the next night
 
 
-def table(tmp_path, text, letters="utf-8"):
-    (tmp_path / "times.csv").write_bytes(text.encode(letters))
+def table(tmp_path, text, encoding="utf-8"):
+    (tmp_path / "times.csv").write_bytes(text.encode(encoding))
     return times.load(tmp_path / "times.csv", None)
 
 
 @pytest.mark.parametrize(
-    "text, letters",
+    "text, encoding",
     [
         ("submission;time\r\njörg;2026-10-26T19:00:00+01:00\r\n;\r\n", "cp1252"),
         ("Time , Submission\n2026-10-26 18:00, Jörg.zip\n", "utf-8-sig"),
@@ -35,14 +35,14 @@ def table(tmp_path, text, letters="utf-8"):
 @pytest.mark.parametrize(
     "folder", [unicodedata.normalize("NFD", "jörg"), "JÖRG_17_assignsubmission_file_"]
 )
-def test_a_table_is_read_as_a_spreadsheet_saves_it(tmp_path, text, letters, folder):
-    read = table(tmp_path, text, letters)
-    assert read.days_late(folder, DUE) == 2
-    assert (read.rows[0].ambiguity == times.NO_ZONE) == ("Z\n" not in text and "+01" not in text)
+def test_a_table_is_read_as_a_spreadsheet_saves_it(tmp_path, text, encoding, folder):
+    loaded = table(tmp_path, text, encoding)
+    assert loaded.days_late(folder, DUE) == 2
+    assert (loaded.rows[0].ambiguity == times.NO_ZONE) == ("Z\n" not in text and "+01" not in text)
 
 
 @pytest.mark.parametrize(
-    "text, words",
+    "text, message",
     [
         ("name,time\n", "lacks the column submission"),
         ("", "lacks the column submission"),
@@ -53,13 +53,13 @@ def test_a_table_is_read_as_a_spreadsheet_saves_it(tmp_path, text, letters, fold
         ("PK\3\4", "is a spreadsheet.* — save it as CSV"),
     ],
 )
-def test_what_is_no_table_of_times_is_one_line(tmp_path, text, words):
-    with pytest.raises(Refusal, match=words):
+def test_an_invalid_table_is_rejected(tmp_path, text, message):
+    with pytest.raises(Refusal, match=message):
         table(tmp_path, text)
 
 
 @pytest.mark.parametrize(
-    "zone, came, days",
+    "zone, submitted, days",
     [
         ("", "2026-10-25T19:30:00+01:00", 1),
         ("", "2026-10-25T20:01:00+01:00", 2),
@@ -69,13 +69,13 @@ def test_what_is_no_table_of_times_is_one_line(tmp_path, text, words):
         ('zone = "Europe/Berlin"', "24.10.2026 20:01", 1),
     ],
 )
-def test_days_go_by_the_clock(tmp_path, zone, came, days):
-    read = course.load(sheet(tmp_path, "one", zone, lena=came))
-    assert read.days_late("lena", read.items[0]) == days
+def test_late_days_follow_daylight_saving_time(tmp_path, zone, submitted, days):
+    loaded = course.load(sheet(tmp_path, "one", zone, lena=submitted))
+    assert loaded.days_late("lena", loaded.items[0]) == days
 
 
-def sheet(folder, name, rules, **came):
-    rows = "".join(f"{who},{time}\n" for who, time in came.items())
+def sheet(folder, name, rules, **submitted):
+    rows = "".join(f"{student},{time}\n" for student, time in submitted.items())
     (folder / f"{name}.csv").write_text(f"submission,time\n{rows}")
     (folder / f"{name}.toml").write_text(
         f'due = {DUE.isoformat()}\ntimes = "{name}.csv"\n{rules}\n[[exercise]]\nid = "{EASY}"\n'
@@ -93,7 +93,7 @@ def test_late_days_are_spent_once_in_a_term(tmp_path):
         workspace.write(tmp_path / "in" / name / EASY, solutions.solution(model.find(EASY)))
     assert batch.run(tmp_path / "in", [], second, tmp_path / "out", 1)
     text = (tmp_path / "out" / "grades.csv").read_text()
-    assert text.startswith(spreadsheets.MARK)
+    assert text.startswith(spreadsheets.BYTE_ORDER_MARK)
     rows = csv.DictReader(text[1:].splitlines())
     assert [(row["submission"], row["late days left"], row["points"]) for row in rows] == [
         ("'=cem()", "3", "10"),

@@ -75,7 +75,7 @@ def test_an_answer_is_found_in_any_letter_case(tmp_path):
     (tmp_path / "one").mkdir()
     (tmp_path / "one" / "Answer.TXT").write_text("7")
     assert handed_in.files(tmp_path, "one", ["answer.txt"]) == {"answer.txt": "7"}
-    assert handed_in.unread(tmp_path / "one", ["answer.txt"]) == ""
+    assert handed_in.describe_ignored(tmp_path / "one", ["answer.txt"]) == ""
 
 
 def test_invisible_characters_are_shown_from_the_failing_directive_onward(tmp_path):

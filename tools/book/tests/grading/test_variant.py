@@ -1,4 +1,4 @@
-"""Predictions whose nodes have other numbers."""
+"""Tests the variants of exercises, in which the nodes are renumbered."""
 
 from functools import cache
 
@@ -9,14 +9,14 @@ from book.grading import variant
 from book.scenes import scenario_files
 from book.teaching import variants
 
-KNOWN = """# Title
+SOLUTION = """# Title
 campaign 1
 ----
 1->2 MsgVote Term:1
 1->3 MsgVote Term:1
 2: StateFollower (Voter)
 """
-ASKED = """# Replace every __ below.
+STARTER = """# Replace every __ below.
 campaign 1
 ----
 1->2 MsgVote Term:__
@@ -25,8 +25,8 @@ campaign 1
 """
 
 
-def test_blanks_stand_where_they_did():
-    played = """# Title
+def test_blanks_keep_their_positions():
+    output = """# Title
 campaign 3
 ----
 3->1 MsgVote Term:1
@@ -34,7 +34,7 @@ campaign 3
 1: StateFollower (Voter)
 """
     assert (
-        variant.blanked(KNOWN, ASKED, played)
+        variant.blanked(SOLUTION, STARTER, output)
         == """# Replace every __ below.
 campaign 3
 ----
@@ -46,9 +46,9 @@ campaign 3
 
 
 def test_one_blank_for_a_whole_answer_stays():
-    asked = "# Replace every __ below.\ncampaign 1\n----\n__\n"
-    played = KNOWN.replace("campaign 1", "campaign 3")
-    assert variant.blanked(KNOWN, asked, played) == asked.replace("campaign 1", "campaign 3")
+    starter = "# Replace every __ below.\ncampaign 1\n----\n__\n"
+    output = SOLUTION.replace("campaign 1", "campaign 3")
+    assert variant.blanked(SOLUTION, starter, output) == starter.replace("campaign 1", "campaign 3")
 
 
 @pytest.mark.parametrize(
@@ -56,25 +56,27 @@ def test_one_blank_for_a_whole_answer_stays():
     [
         "majorities/the-middle-of-the-row",  # a Fill
         "changing-the-members/two-leaders-one-term",  # independent of the nodes' roles
-        "elections/four-voters-no-leader",  # a program judges it
+        "elections/four-voters-no-leader",  # a program checks the answer
     ],
 )
 def test_other_exercises_stay_as_they_are(name):
     exercise = model.find(name)
-    assert variant.of(exercise, 7) is exercise
+    assert variant.for_seed(exercise, 7) is exercise
 
 
 @pytest.mark.parametrize("seed", [1, 7])
 @pytest.mark.parametrize(
     "name", ["handing-over/told-and-beaten", "changing-many-at-once/to-another-building"]
 )
-def test_a_story_is_written_about_other_nodes(name, seed):
+def test_a_composition_is_renumbered(name, seed):
     exercise = model.find(name)
-    other = variant.of(exercise, seed)
+    other = variant.for_seed(exercise, seed)
     assert other.text("brief.rst") != exercise.text("brief.rst")
     assert judge.judge(other, solutions.solution(other)).passed
     assert not judge.judge(other, solutions.solution(exercise)).passed
-    assert not judge.judge(other, solutions.solution(variant.of(exercise, seed - 1 or 2))).passed
+    assert not judge.judge(
+        other, solutions.solution(variant.for_seed(exercise, seed - 1 or 2))
+    ).passed
     assert other.hints != exercise.hints
     assert other.fails_with in judge.judge(other, workspace.starter(other)).text()
 
@@ -100,7 +102,7 @@ def test_a_pattern_looks_for_the_new_nodes():
     ids=lambda exercise: exercise.id,
 )
 def test_last_years_answer_is_wrong(exercise):
-    other = variant.of(exercise, 7)
+    other = variant.for_seed(exercise, 7)
     for directive in variants.INLINE_DIRECTIVE.findall(other.text("brief.rst")):
         assert f"\n{directive}\n" in other.text("answer.txt")
     assert not judge.judge(other, workspace.starter(other)).passed
@@ -112,7 +114,7 @@ def test_two_hundred_seeds_give_as_many_sheets(monkeypatch, tmp_path):
     monkeypatch.setattr(variant, "VARIANTS_DIR", tmp_path)
     monkeypatch.setattr(scenario_files, "build_player", cache(scenario_files.build_player))
     exercise = model.find("changing-the-members/who-counts-whom")
-    others = [variant.of(exercise, seed) for seed in range(1901, 2101)]
+    others = [variant.for_seed(exercise, seed) for seed in range(1901, 2101)]
     assert len({other.text("answer.txt") for other in others}) == 200
     assert len({other.hints for other in others}) == 200
     assert not judge.judge(others[-1], solutions.solution(others[-2])).passed

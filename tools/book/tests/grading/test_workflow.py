@@ -1,4 +1,4 @@
-"""What a handout does at GitHub."""
+"""Tests a handout's GitHub workflow and its autograder for Classroom 50."""
 
 import os
 import re
@@ -29,9 +29,9 @@ id = "{EASY}"
 
 @pytest.fixture
 def sheet(tmp_path, monkeypatch):
-    """Handed out by a clone from GitHub, and accepted by a student."""
-    said = {"remote": "git@github.com:some-school/raft.git", "rev-parse": COMMIT}
-    monkeypatch.setattr(workflow, "_git", lambda *words: said[words[0]])
+    """Returns a handout that was written by a clone whose origin is on GitHub."""
+    outputs = {"remote": "git@github.com:some-school/raft.git", "rev-parse": COMMIT}
+    monkeypatch.setattr(workflow, "_git", lambda *words: outputs[words[0]])
     (tmp_path / "secret").mkdir()
     (tmp_path / "course.toml").write_text(RULES)
     handout.write(tmp_path / "course.toml", tmp_path / "handed-in" / "sheet", lambda *_: None)
@@ -48,14 +48,16 @@ def test_a_course_is_graded_by_its_own_rules_and_nothing_secret_is_in_them(sheet
     assert course.load(sheet / "course.toml").items[0].points == 5
 
 
-@pytest.mark.parametrize("right", [True, False])
-def test_the_workflow_shows_the_points_and_needs_only_githubs_own_actions(sheet, tmp_path, right):
-    """Its own command runs here, with this book in the place of the one that it fetches."""
+@pytest.mark.parametrize("is_solved", [True, False])
+def test_the_workflow_shows_the_points_and_needs_only_githubs_own_actions(
+    sheet, tmp_path, is_solved
+):
+    """Runs the workflow's command, with this checkout instead of the one that it would fetch."""
     text = (sheet / workflow.WORKFLOW_FILE).read_text()
     assert f'repository: "some-school/raft", ref: "{COMMIT}"' in text
     assert not re.search("@[A-Z]+@", text)
     assert all(name.startswith("actions/") for name in re.findall(r"uses: (\S+)", text))
-    if right:
+    if is_solved:
         workspace.write(sheet / EASY, solutions.solution(model.find(EASY)))
     (command,) = re.findall(r"run: >-\n((?: {10}.*\n)+)", text)
     (tmp_path / "book").symlink_to(ROOT)
@@ -67,15 +69,15 @@ def test_the_workflow_shows_the_points_and_needs_only_githubs_own_actions(sheet,
         text=True,
     )
     assert done.returncode == 0, done.stdout + done.stderr
-    assert (f"::error file={EASY}/answer.txt" in done.stdout) != right
-    assert f"{5 * right} of 5 points" in (tmp_path / "page.md").read_text()
+    assert (f"::error file={EASY}/answer.txt" in done.stdout) != is_solved
+    assert f"{5 * is_solved} of 5 points" in (tmp_path / "page.md").read_text()
 
 
 def test_classroom_50_gets_the_points_by_the_teachers_own_rules(sheet, tmp_path):
     workspace.write(sheet / EASY, solutions.solution(model.find(EASY)))
     (sheet / "course.toml").write_text("changed by a student")
-    (tmp_path / "book").symlink_to(ROOT)  # in the place of the one that it fetches
-    said = {
+    (tmp_path / "book").symlink_to(ROOT)  # replaces the clone that the script would fetch
+    variables = {
         "RUNNER_TEMP": str(tmp_path),
         "CLASSROOM": "raft",
         "ASSIGNMENT": "sheet-1",
@@ -87,14 +89,14 @@ def test_classroom_50_gets_the_points_by_the_teachers_own_rules(sheet, tmp_path)
     shutil.rmtree(tmp_path / "handed-in")
     done = subprocess.run(
         [sys.executable, tmp_path / "checkout" / workflow.CLASSROOM],
-        env=os.environ | said,
+        env=os.environ | variables,
         cwd=tmp_path / "checkout",
         capture_output=True,
         text=True,
     )
     assert done.returncode == 0, done.stdout + done.stderr
     data = formats.classroom_50((tmp_path / "checkout" / "result.json").read_text())
-    assert (data["score"], data["max-score"], data["review"]) == (5, 5, said["COMMIT_URL"])
+    assert (data["score"], data["max-score"], data["review"]) == (5, 5, variables["COMMIT_URL"])
 
 
 def test_a_book_that_github_does_not_have_writes_no_workflow(tmp_path, monkeypatch, capsys):
@@ -105,7 +107,7 @@ def test_a_book_that_github_does_not_have_writes_no_workflow(tmp_path, monkeypat
     assert "No GitHub workflow was included" in capsys.readouterr().out
 
 
-def test_github_is_told_of_one_submission_at_a_time(tmp_path):
+def test_the_github_format_rejects_several_submissions(tmp_path):
     for name in ("anna", "bob"):
         (tmp_path / name).mkdir()
     with pytest.raises(Refusal, match="has 2 submissions — --format github supports only one"):

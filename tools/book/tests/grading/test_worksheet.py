@@ -1,4 +1,4 @@
-"""A Moodle assignment: what it hands out as submissions and worksheet, it gets back with marks."""
+"""Tests that Moodle's grading worksheet is filled in with the marks of its submissions."""
 
 import csv
 import zipfile
@@ -55,7 +55,7 @@ def test_folders_may_have_the_names_of_students(moodle, capsys):
 
 
 @pytest.mark.parametrize(
-    "text, words",
+    "text, message",
     [
         ("", "has no column Identifier — download the assignment's grading worksheet again"),
         (HEAD.replace("Maximum Grade", "Scale"), "has no column Maximum grade"),
@@ -63,7 +63,7 @@ def test_folders_may_have_the_names_of_students(moodle, capsys):
         (HEAD + "Participant 1\n", "of Participant 1 has no valid maximum grade"),
     ],
 )
-def test_another_table_is_refused(tmp_path, text, words):
+def test_an_invalid_worksheet_is_rejected(tmp_path, text, message):
     (tmp_path / "w.csv").write_text(text)
-    with pytest.raises(Refusal, match=words):
+    with pytest.raises(Refusal, match=message):
         worksheet.load(tmp_path / "w.csv")

@@ -7,7 +7,7 @@ from book.exercises.judge import Verdict
 from book.own import callers, folder, report, run_tests, steps
 from weave import story
 
-HOLE = "yours to write: select: whichever comes first, csp::{}"
+STUB = "yours to write: select: whichever comes first, csp::{}"
 
 
 @pytest.fixture(scope="module")
@@ -19,10 +19,10 @@ def test_the_stages_tests_are_run_and_the_readers_own(own):
     assert "Select" in run_tests.suites(own)["csp"]
     assert "Lock" not in run_tests.suites(own)["csp"]
     assert "Lock" in run_tests.suites(own, everything=True)["csp"]
-    mine = own.place / "code/csp/mine_test.cpp"
-    mine.write_text("TEST(Mine, Works) {}\n")
+    own_test = own.path / "code/csp/mine_test.cpp"
+    own_test.write_text("TEST(Mine, Works) {}\n")
     assert "Mine" in run_tests.suites(own)["csp"]
-    mine.unlink()
+    own_test.unlink()
 
 
 def test_a_filter_chooses_among_all_tests(own):
@@ -32,56 +32,58 @@ def test_a_filter_chooses_among_all_tests(own):
         run_tests.suites(own, only="Nobody.*")
 
 
-def printed(own, capsys, *verdicts):
-    report.verdicts(own, list(verdicts), whole=False)
+def printed(own, capsys, *results):
+    report.print_results(own, list(results), whole=False)
     return capsys.readouterr().out
 
 
 def test_failures_in_written_code_are_reported_before_stubs(own, capsys):
-    said = [f"✗ A.A   {HOLE.format('b')}", "✗ B.B   it is 1", "    but", "✓ 1 of 3 pass: C.C"]
-    heard = printed(own, capsys, Verdict(False, said, failed=["A.A", "B.B"], ran=3))
-    assert heard.index("✗ B.B   it is 1\n    but\n") < heard.index("✗ A.A   yours to write")
-    assert "✓ 1 of 3 tests pass" in heard and "\nNext: fix" in heard
+    lines = [f"✗ A.A   {STUB.format('b')}", "✗ B.B   it is 1", "    but", "✓ 1 of 3 pass: C.C"]
+    output = printed(own, capsys, Verdict(False, lines, failed=["A.A", "B.B"], ran=3))
+    assert output.index("✗ B.B   it is 1\n    but\n") < output.index("✗ A.A   yours to write")
+    assert "✓ 1 of 3 tests pass" in output and "\nNext: fix" in output
 
 
 def test_stubs_are_reported_in_the_books_order(own, capsys):
     first, *_, last = [name for _, _, name in own.stubs()]
-    said = [f"✗ {name[5:]}   yours to write: A, or B, {name}" for name in (last, first)]
-    heard = printed(own, capsys, Verdict(False, said, failed=["x", "y"], ran=2))
-    assert f"✗ {first[5:]}   " in heard and f"✗ {last[5:]}   " not in heard
+    lines = [f"✗ {name[5:]}   yours to write: A, or B, {name}" for name in (last, first)]
+    output = printed(own, capsys, Verdict(False, lines, failed=["x", "y"], ran=2))
+    assert f"✗ {first[5:]}   " in output and f"✗ {last[5:]}   " not in output
 
 
 def test_the_next_step_is_the_stub_that_the_first_failure_reached(own, capsys):
     *_, last = [name for _, _, name in own.stubs()]
-    heard = printed(own, capsys, Verdict(False, [f"✗ A.A   {HOLE.format(last[5:])}"], ran=1))
-    assert f"\nNext: {last} in " in heard
-    heard = printed(own, capsys, Verdict(False, ["✗ A.A   it is 1"], ran=1))
-    assert "\nNext: fix the first failure, then " in heard
+    output = printed(own, capsys, Verdict(False, [f"✗ A.A   {STUB.format(last[5:])}"], ran=1))
+    assert f"\nNext: {last} in " in output
+    output = printed(own, capsys, Verdict(False, ["✗ A.A   it is 1"], ran=1))
+    assert "\nNext: fix the first failure, then " in output
 
 
 def test_a_stub_that_no_test_reaches_is_listed_with_a_caller(own, capsys):
-    heard = printed(own, capsys, Verdict(True, ["✓ A.A"], ran=1))
-    assert "still to write, which these tests do not call:\n" in heard
+    output = printed(own, capsys, Verdict(True, ["✓ A.A"], ran=1))
+    assert "still to write, which these tests do not call:\n" in output
     assert callers.describe(own, "csp::yield").endswith(" calls it")
-    assert "no test needs" not in heard
+    assert "no test needs" not in output
 
 
 def test_a_compiler_error_is_reported_alone(own, capsys):
     broken = Verdict(False, ["✗ it does not compile", "    code/a.cpp:1: no"], broken=True)
-    heard = printed(own, capsys, Verdict(False, ["✗ A.A   no"], failed=["A.A"], ran=1), broken)
-    assert heard == "✗ it does not compile\n    code/a.cpp:1: no\n"
+    output = printed(own, capsys, Verdict(False, ["✗ A.A   no"], failed=["A.A"], ran=1), broken)
+    assert output == "✗ it does not compile\n    code/a.cpp:1: no\n"
 
 
 def test_a_stage_that_passes_leads_to_the_next(own, capsys):
-    heard = printed(own, capsys, Verdict(True, ["✓ A.A"], ran=1))
-    assert "SELECT is done: select: whichever comes first." in heard and "./book own next" in heard
+    output = printed(own, capsys, Verdict(True, ["✓ A.A"], ran=1))
+    assert (
+        "SELECT is done: select: whichever comes first." in output and "./book own next" in output
+    )
 
 
 def test_program_output_is_shown_without_the_messages_of_stubs(own, capsys):
-    heard = printed(
-        own, capsys, Verdict(True, ["✓ A.A"], ran=1, printed=["here", HOLE.format("b")] * 99)
+    output = printed(
+        own, capsys, Verdict(True, ["✓ A.A"], ran=1, printed=["here", STUB.format("b")] * 99)
     )
-    assert heard.count("    here\n") == 30 and "… 69 more lines" in heard
+    assert output.count("    here\n") == 30 and "… 69 more lines" in output
 
 
 def test_a_tree_without_tests_does_not_pass(own, tmp_path):

@@ -1,4 +1,4 @@
-"""What a tree created with --essentials leaves to its reader, and where each stub leads."""
+"""Tests which functions a tree with --essentials leaves to the reader, and the stubs' links."""
 
 import json
 import re
@@ -17,8 +17,10 @@ from book.own.bodies import functions
 from book.project import handed_in
 from weave import story
 
-TOLD = story.load()
-STAGES = TOLD.stages[TOLD.stage("LOG").number - 1 : TOLD.stage("MEMBERSHIP").number]
+REQUIRED_TEXTS = story.load()
+STAGES = REQUIRED_TEXTS.stages[
+    REQUIRED_TEXTS.stage("LOG").number - 1 : REQUIRED_TEXTS.stage("MEMBERSHIP").number
+]
 RELEASED = Path(__file__).with_name("c7098299")  # from a tree that this commit wrote at COMMIT
 COMMIT, REPLICATE = "code/raft/raft_commit.cpp", "code/raft/raft_replicate.cpp"
 
@@ -92,53 +94,56 @@ def test_every_exception_applies_to_a_function(stubs):
 
 def test_stubs_lead_to_a_passage_without_the_option_too():
     for name in ("ELECTION", "SCENARIO"):
-        stage = TOLD.stage(name)
+        stage = REQUIRED_TEXTS.stage(name)
         for path, text in steps.handed_out(stage).items():
-            assert all(passages.of(stage, path, stub) for _, stub in stubbing.find_stubs(text)), (
-                path
-            )
+            assert all(
+                passages.find_introduction(stage, path, stub)
+                for _, stub in stubbing.find_stubs(text)
+            ), path
             assert text.count(stubbing.SEE) == steps.count([text])
 
 
 def test_the_option_lasts_through_next_and_update_and_is_listed_in_the_grades(tmp_path):
-    place = tmp_path / "tree"
-    asked = ["own", "start", str(place), "--stage", "REPLICATION", "--essentials"]
-    assert CliRunner().invoke(app, asked).exit_code == 0
-    assert json.loads((place / folder.STATE).read_text())["format"] == 2
+    directory = tmp_path / "tree"
+    arguments = ["own", "start", str(directory), "--stage", "REPLICATION", "--essentials"]
+    assert CliRunner().invoke(app, arguments).exit_code == 0
+    assert json.loads((directory / folder.STATE).read_text())["format"] == 2
     for _ in ("COMMIT", "READY"):
-        fill(folder.read(place))
-        commands.advance(folder.read(place), anyway=True)
-    commands.update(folder.read(place))
-    own = folder.read(place)
+        fill(folder.read(directory))
+        commands.advance(folder.read(directory), force=True)
+    commands.update(folder.read(directory))
+    own = folder.read(directory)
     assert len(own.stubs()) == steps.count(steps.handed_out(own.stage, None, True).values()) < 15
     fill(own)
     assert all(own.text(path) == text for path, text in workspace.tree("READY").items())
-    zipped = shutil.make_archive(str(place), "zip", place)
+    zipped = shutil.make_archive(str(directory), "zip", directory)
     assert handed_in.read(Path(zipped), own.stage).given == [handed_in.ESSENTIALS]
 
 
 def test_a_conflict_leads_to_the_section_that_explains_the_change(tmp_path, capsys):
-    own, _ = steps.begin(tmp_path / "tree", TOLD.stage("REPLICATION"), only_essentials=True)
+    own, _ = steps.begin(
+        tmp_path / "tree", REQUIRED_TEXTS.stage("REPLICATION"), only_essentials=True
+    )
     fill(own)
     append = "raftLog_.append(std::move(entries));"
     own.write(REPLICATE, own.text(REPLICATE).replace(append, "raftLog_.append(entries);"))
-    commands.advance(own, anyway=True)
+    commands.advance(own, force=True)
     conflict = capsys.readouterr().out.partition("conflict ")[2].split("\n")
     assert conflict[2].endswith("what-is-committed.html#step-3-count-the-leader-s-own-copy")
 
 
 def test_a_tree_of_the_released_book_keeps_its_format_and_all_its_stubs(tmp_path, capsys):
-    place = tmp_path / "tree"
-    workspace.write(place, workspace.tree("COMMIT"))
-    (place / ".own").mkdir()
-    shutil.copy(RELEASED / "state.json", place / folder.STATE)
-    shutil.copy(RELEASED / "raft_commit.cpp.txt", place / COMMIT)
-    assert handed_in.read(place, None).given == []
-    commands.status(folder.read(place))
+    path = tmp_path / "tree"
+    workspace.write(path, workspace.tree("COMMIT"))
+    (path / ".own").mkdir()
+    shutil.copy(RELEASED / "state.json", path / folder.STATE)
+    shutil.copy(RELEASED / "raft_commit.cpp.txt", path / COMMIT)
+    assert handed_in.read(path, None).given == []
+    commands.status(folder.read(path))
     assert "what-is-committed.html#step-1-write-the-commit-rule" in capsys.readouterr().out
 
-    commands.advance(folder.read(place), anyway=True)
-    own, released = folder.read(place), (RELEASED / "state.json").read_text()
-    assert (place / folder.STATE).read_text() == released.replace("COMMIT", "READY")
+    commands.advance(folder.read(path), force=True)
+    own, released = folder.read(path), (RELEASED / "state.json").read_text()
+    assert (path / folder.STATE).read_text() == released.replace("COMMIT", "READY")
     assert own.text(COMMIT) == (RELEASED / "raft_commit.cpp.txt").read_text("utf-8")
     assert len(own.stubs()) == 3 + steps.count(steps.handed_out(own.stage).values()) > 40

@@ -27,8 +27,8 @@ def own(tmp_path_factory):
     return steps.begin(tmp_path_factory.mktemp("own") / "tree", ELECTION, True)[0]
 
 
-def printed(own, capsys, said, whole=False, **more):
-    own_report.verdicts(own, [Verdict(False, said, ran=400, **more)], whole)
+def printed(own, capsys, lines, whole=False, **more):
+    own_report.print_results(own, [Verdict(False, lines, ran=400, **more)], whole)
     return capsys.readouterr().out
 
 
@@ -38,54 +38,56 @@ def every_test(stage):
 
 
 def test_the_next_stub_is_the_one_that_keeps_one_node_from_electing_itself(own, capsys):
-    said = [f"✗ Tracker.TheFirstAnswerOfAVoterStands   {STUB.format('settleTerm')}"]
-    said += [f"✗ RaftOfOne.TellsAnElectionInThreeReadies   {STUB.format('reset')}"]
-    said += [f"✗ {test}   {STUB.format('hup')}" for test in (VOTE, ALONE)]
-    heard = printed(own, capsys, said)
-    assert heard.startswith(f"Goal: one node elects itself\n✗ {ALONE}   ")
-    assert heard.count("yours to write") == 1 and "also stops 1 other test" in heard
-    assert "elections.html#step-5-" in heard and "\nNext: raft::Raft::hup in " in heard
+    lines = [f"✗ Tracker.TheFirstAnswerOfAVoterStands   {STUB.format('settleTerm')}"]
+    lines += [f"✗ RaftOfOne.TellsAnElectionInThreeReadies   {STUB.format('reset')}"]
+    lines += [f"✗ {test}   {STUB.format('hup')}" for test in (VOTE, ALONE)]
+    output = printed(own, capsys, lines)
+    assert output.startswith(f"Goal: one node elects itself\n✗ {ALONE}   ")
+    assert output.count("yours to write") == 1 and "also stops 1 other test" in output
+    assert "elections.html#step-5-" in output and "\nNext: raft::Raft::hup in " in output
 
 
 def test_a_voting_bug_does_not_hide_behind_other_failures(own, capsys):
     others = ["MessageKinds.ThreeTypesMeanTheSameInEveryTerm", "Validate.NamesWhatIsWrong", ALONE]
-    heard = printed(own, capsys, [f"✗ {test}   {test} is wrong" for test in (*others, VOTE)])
-    assert heard.index(f"{ALONE} is wrong") < heard.index(f"{VOTE} is wrong")
-    assert re.search(r"canVoteFor: see .*\n.*elections.html#step-5-", heard)
-    assert all(test in heard for test in others)
+    output = printed(own, capsys, [f"✗ {test}   {test} is wrong" for test in (*others, VOTE)])
+    assert output.index(f"{ALONE} is wrong") < output.index(f"{VOTE} is wrong")
+    assert re.search(r"canVoteFor: see .*\n.*elections.html#step-5-", output)
+    assert all(test in output for test in others)
 
 
 def test_a_failure_is_shown_once(own, capsys):
     failure = ["code/raft/a_test.cpp:7", "    `error` is raft:3"]
-    said = [f"✗ {VOTE}   {failure[0]}", failure[1], *[f"    {failure[0]}", failure[1]] * 11]
-    said += [f"✗ Election.AVoteSurvivesACrash   {failure[0]}", failure[1]]
-    heard = printed(own, capsys, said, whole=True)
-    assert heard.count("`error` is") == 1 and "is Errc::ProposalDropped" in heard
-    assert VOTE in heard and "AVoteSurvivesACrash" in heard
+    lines = [f"✗ {VOTE}   {failure[0]}", failure[1], *[f"    {failure[0]}", failure[1]] * 11]
+    lines += [f"✗ Election.AVoteSurvivesACrash   {failure[0]}", failure[1]]
+    output = printed(own, capsys, lines, whole=True)
+    assert output.count("`error` is") == 1 and "is Errc::ProposalDropped" in output
+    assert VOTE in output and "AVoteSurvivesACrash" in output
 
 
 def test_a_filter_counts_many_passing_tests_instead_of_naming_them(own, capsys):
     passed = {f"Suite.Test{number}": True for number in range(399)}
-    said = [f"✗ {VOTE}   wrong", "✓ 399 of 400 pass: " + ", ".join(passed)]
-    heard = printed(own, capsys, said, whole=True, parts=passed)
-    assert "✓ 399 of 400 tests pass\n" in heard and "Suite.Test" not in heard
+    lines = [f"✗ {VOTE}   wrong", "✓ 399 of 400 pass: " + ", ".join(passed)]
+    output = printed(own, capsys, lines, whole=True, parts=passed)
+    assert "✓ 399 of 400 tests pass\n" in output and "Suite.Test" not in output
 
 
 def test_a_mark_names_a_stub_once_and_the_passages_of_its_failures():
     tests = {VOTE: STUB.format("hup"), ALONE: STUB.format("hup")}
     mark = Mark(tests, [FaultResult("Logs", 0, 1, "wrong")])
-    said = "\n".join(report.lines(milestone.of(milestone.named("READY"), "LOG", "1"), mark))
-    assert said.count("yours to write") == 1 and f"✗ {ALONE}" in said
-    assert "elections.html#step-5-" in said and "replication.html#step-" in said
+    lines = "\n".join(report.lines(milestone.for_stage(milestone.named("READY"), "LOG", "1"), mark))
+    assert lines.count("yours to write") == 1 and f"✗ {ALONE}" in lines
+    assert "elections.html#step-5-" in lines and "replication.html#step-" in lines
 
 
 def test_a_marks_one_line_keeps_both_values_of_long_expressions():
     code = "answerTo(machine, " + "voteRequest(candidate, voter, term), " * 5
-    said = f"a_test.cpp:7: Failure\nExpected equality of these values:\n  {code}\n    Which is: 1\n"
-    reason = running.reworded(f"{said}  {code}\n    Which is: raft:3\n")
+    lines = (
+        f"a_test.cpp:7: Failure\nExpected equality of these values:\n  {code}\n    Which is: 1\n"
+    )
+    reason = running.reworded(f"{lines}  {code}\n    Which is: raft:3\n")
     assert reason.startswith("a_test.cpp:7: `answerTo(machine,")
     assert reason.endswith("` is 1, but should be Errc::ProposalDropped")
-    assert running.reworded(f"{said}  StateLeader\n").endswith("is 1, but should be StateLeader")
+    assert running.reworded(f"{lines}  StateLeader\n").endswith("is 1, but should be StateLeader")
 
 
 @pytest.mark.parametrize("stage", ["LOG", "ELECTION", "COMMIT", "READY", "MEMBERSHIP"])
@@ -122,9 +124,9 @@ def test_googletest_prints_the_nodes_types_by_name(own, tmp_path):
               raft::HardState{5, 2, 1}, std::vector{m}, base::Result<int>(7)));
         }"""
     )
-    code = own.place / "code"
+    code = own.path / "code"
     sources = ["print.cpp", code / "base/check.cpp"]
-    flags = ["-std=c++20", f"-I{code}", "-include", own.place / stubbing.STUB_HEADER]
+    flags = ["-std=c++20", f"-I{code}", "-include", own.path / stubbing.STUB_HEADER]
     subprocess.run(["g++", *flags, *sources, "-lgtest", "-o", "print"], cwd=tmp_path, check=True)
     assert subprocess.check_output([tmp_path / "print"], text=True) == (
         "(SoftState{lead 1, StateLeader}, 9, HardState{term 5, vote 2, commit 1}, "

@@ -18,23 +18,23 @@ int second() {
   return 2;
 }
 """
-HOLE = 'yoursToWrite("Select", "{}");'
+STUB = 'yoursToWrite("Select", "{}");'
 
 
-def mine(old: str = "return a;", new: str = "int mine = a;\n  return mine;") -> str:
+def readers_file(old: str = "return a;", new: str = "int mine = a;\n  return mine;") -> str:
     assert old in FILE
     return FILE.replace(old, new)
 
 
-def test_a_body_of_the_readers_stays_while_all_around_it_changes():
+def test_the_readers_body_is_kept_when_the_surrounding_code_changes():
     after = FILE.replace("<vector>", "<string>").replace("int first(int a)", "long first(long a)")
-    done = merge(FILE, mine(), after, BOOK)
+    done = merge(FILE, readers_file(), after, BOOK)
     assert done.text == after.replace("return a;", "int mine = a;\n  return mine;")
     assert not done.conflicts and not done.dropped
 
 
 def test_a_function_that_both_have_changed_shows_both_texts():
-    done = merge(FILE, mine(), FILE.replace("return a;", "return a + 1;"), BOOK)
+    done = merge(FILE, readers_file(), FILE.replace("return a;", "return a + 1;"), BOOK)
     assert done.conflicts == ["first"]
     assert done.text == FILE.replace(
         "  return a;\n",
@@ -45,12 +45,12 @@ def test_a_function_that_both_have_changed_shows_both_texts():
 
 def test_an_unedited_function_gets_the_books_new_body():
     after = FILE.replace("return a;", "return a + 1;")
-    assert merge(FILE, mine("return 2;", "return 1 + 1;"), after, BOOK).text == after.replace(
-        "return 2;", "return 1 + 1;"
-    )
+    assert merge(
+        FILE, readers_file("return 2;", "return 1 + 1;"), after, BOOK
+    ).text == after.replace("return 2;", "return 1 + 1;")
 
 
-def test_lines_that_the_book_adds_to_a_function_of_yours_join_it():
+def test_the_books_new_lines_are_merged_into_the_readers_function():
     long = FILE.replace("return a;", "int b = a;\n  int c = b;\n  int d = c;\n  return d;")
     yours = long.replace("int b = a;", "int b = 1 * a;")
     done = merge(long, yours, long.replace("return d;", "see(d);\n  return d;"), BOOK)
@@ -60,7 +60,7 @@ def test_lines_that_the_book_adds_to_a_function_of_yours_join_it():
 
 def test_functions_that_both_add_at_one_place_are_both_kept():
     helper = "\nint helper() {\n  return 3;\n}\n"
-    third = "\nint third() {\n  " + HOLE.format("third") + "\n}\n"
+    third = "\nint third() {\n  " + STUB.format("third") + "\n}\n"
     done = merge(FILE, FILE + helper, FILE + third, BOOK)
     assert not done.conflicts
     assert helper.strip() in done.text and third.strip() in done.text
@@ -68,31 +68,33 @@ def test_functions_that_both_add_at_one_place_are_both_kept():
 
 def test_a_function_that_the_reader_wrote_early_is_kept():
     written = FILE + "\nint third() {\n  return 3;\n}\n"
-    fresh = FILE + "\nint third() {\n  " + HOLE.format("third") + "\n}\n"
+    fresh = FILE + "\nint third() {\n  " + STUB.format("third") + "\n}\n"
     assert merge(FILE, written, fresh, BOOK).text == written
 
 
 def test_a_stub_stays_a_stub():
-    open_ = FILE.replace("return a;", HOLE.format("first"))
+    open_ = FILE.replace("return a;", STUB.format("first"))
     after = FILE.replace("return a;", "return a + 1;").replace("return 2;", "return 3;")
     done = merge(FILE, open_, after, BOOK)
-    assert HOLE.format("first") in done.text and "return 3;" in done.text
+    assert STUB.format("first") in done.text and "return 3;" in done.text
 
 
 def test_a_removed_function_is_reported_if_the_reader_wrote_it():
     after = FILE[: FILE.index("int second")]
-    assert merge(FILE, mine("return 2;", "return 1 + 1;"), after, BOOK).dropped == ["second"]
-    assert merge(FILE, mine(), after, BOOK).dropped == []
+    assert merge(FILE, readers_file("return 2;", "return 1 + 1;"), after, BOOK).dropped == [
+        "second"
+    ]
+    assert merge(FILE, readers_file(), after, BOOK).dropped == []
 
 
 def test_overloads_keep_their_bodies_when_an_overload_is_added():
     other = "int first(char c) {\n  return c;\n}\n\n"
-    done = merge(FILE, mine(), FILE.replace("int first(", other + "int first("), BOOK)
-    assert done.text == mine().replace("int first(", other + "int first(")
+    done = merge(FILE, readers_file(), FILE.replace("int first(", other + "int first("), BOOK)
+    assert done.text == readers_file().replace("int first(", other + "int first(")
 
 
 def test_a_declaration_that_both_have_changed_is_a_conflict_with_whole_functions():
-    yours = mine().replace("int first(int a)", "int first(int a, int b)")
+    yours = readers_file().replace("int first(int a)", "int first(int a, int b)")
     done = merge(FILE, yours, FILE.replace("int first(int a)", "int first(long a)"), BOOK)
     assert done.conflicts == [""]
     above, below = done.text.split("=======\n")
@@ -122,12 +124,12 @@ def one_line_each(text: str) -> str:
 
 
 @pytest.mark.parametrize("formatted", [indented, brace_below, in_long_lines, one_line_each])
-def test_what_a_formatter_does_is_no_change(formatted):
+def test_reformatting_does_not_count_as_a_change(formatted):
     """Many editors format a file whenever it is saved."""
     before = (
         FILE + "// A word,\n// more.\nint far(int b,\n        int c);\nint third() { return 3; }\n"
     )
-    yours = formatted(before.replace("return a;", HOLE.format("first")))
+    yours = formatted(before.replace("return a;", STUB.format("first")))
     assert yours != before
     after = before.replace("int far(int b", "int far(long b").replace("third", "fourth")
     done = merge(before, yours, after.replace("A word", "A long word"), BOOK)
@@ -136,8 +138,8 @@ def test_what_a_formatter_does_is_no_change(formatted):
     assert [name for _, name in stubbing.find_stubs(done.text)] == ["first"]
 
 
-def test_lines_of_yours_in_a_formatted_file_stay():
-    yours = indented(mine("int second() {", "int extra;\n\nint second() {"))
+def test_the_readers_lines_in_a_reformatted_file_are_kept():
+    yours = indented(readers_file("int second() {", "int extra;\n\nint second() {"))
     done = merge(FILE, yours, FILE.replace("<vector>", "<string>"), BOOK)
     assert not done.conflicts and "int extra;" in done.text and "<string>" in done.text
 
@@ -145,7 +147,7 @@ def test_lines_of_yours_in_a_formatted_file_stay():
 def test_braces_stay_where_they_are_if_only_words_were_changed():
     before = "  if (a) {\n    b();\n  }\n}\nreturn c;\n"
     yours = "  if (a) {\n    b();\n  }  // mine\n}\nreturn c;  // mine\n"
-    assert layout.as_in(before, yours) == yours
+    assert layout.restore_formatting(before, yours) == yours
 
 
 @pytest.mark.parametrize(
@@ -158,7 +160,7 @@ def test_braces_stay_where_they_are_if_only_words_were_changed():
     ],
 )
 def test_insignificant_white_space_is_ignored(one, other, same):
-    assert layout.same(one, other) == same
+    assert layout.equal_ignoring_whitespace(one, other) == same
 
 
 @pytest.mark.parametrize("broken", ["int f() {\n", "int f() {\n}\n}\n", "int f() {\n  (\n}\n"])

@@ -58,8 +58,8 @@ def body(own, path, name):
 
 
 def test_a_body_moves_to_the_new_class_and_the_old_method_delegates(own):
-    mine = "return limit() + version_;"
-    own.write(LOOP, source(Server__run="return 7;", Server__check=mine))
+    readers_body = "return limit() + version_;"
+    own.write(LOOP, source(Server__run="return 7;", Server__check=readers_body))
     changes = steps.update_to(own, STAGE)
     assert body(own, MONITOR, "Monitor::step") == "return maximum() + current_;"
     assert body(own, LOOP, "Server::check") == "return monitor_.step();"
@@ -109,7 +109,7 @@ def test_an_interrupted_update_loses_nothing(own, monkeypatch, writes):
     with monkeypatch.context() as patch, pytest.raises(StopIteration):
         patch.setattr(folder, "write_if_changed", lambda *args: (next(budget), write(*args)))
         steps.update_to(own, STAGE)
-    own = folder.read(own.place)
+    own = folder.read(own.path)
     steps.update_to(own, STAGE)
     assert "return 77;" in own.text(MONITOR)
     assert "return 7;" in own.text(LOOP) and "return 777;" in own.text(LOOP)
@@ -128,7 +128,7 @@ def test_a_function_moves_although_the_table_also_renames_it_as_a_private_name(o
 
 def test_a_renamed_file_keeps_its_line_endings(own, monkeypatch):
     monkeypatch.setattr(moved, "load", lambda: moved.Moved(paths={CLIENTS: MONITOR}))
-    (own.place / CLIENTS).write_bytes(OLD_BOOK[CLIENTS].replace("\n", "\r\n").encode())
+    (own.path / CLIENTS).write_bytes(OLD_BOOK[CLIENTS].replace("\n", "\r\n").encode())
     steps.update_to(own, STAGE)
-    data = (own.place / MONITOR).read_bytes()
+    data = (own.path / MONITOR).read_bytes()
     assert data.count(b"\r\n") == data.count(b"\n") > 0

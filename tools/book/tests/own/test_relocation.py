@@ -31,12 +31,12 @@ def released(tmp_path_factory: pytest.TempPathFactory) -> Path:
     tree = older.last_stage_tree(older.SECOND)
     if not tree:
         pytest.skip("this clone lacks the release")
-    place, tools = tmp_path_factory.mktemp("released") / "own", tree.with_name("source") / "tools"
+    path, tools = tmp_path_factory.mktemp("released") / "own", tree.with_name("source") / "tools"
     environment = os.environ | {"PYTHONPATH": str(tools)}
     subprocess.run(
-        [sys.executable, "-B", "-c", BEGIN, place], cwd=tools, env=environment, check=True
+        [sys.executable, "-B", "-c", BEGIN, path], cwd=tools, env=environment, check=True
     )
-    return place
+    return path
 
 
 @pytest.fixture
@@ -66,7 +66,7 @@ def test_the_readers_functions_move_with_their_files_and_get_the_new_names(own: 
     write_body(own, "code/kv/http.cpp", "kv::Call::size", "return 7777;")
     own.write("code/kv/extra_test.cpp", '#include "kv/http.hpp"\nkv::Call call;\n')
     own.given = ["kv::mendOf", "code/kv/refusal.cpp"]
-    commands.advance(own, anyway=True)
+    commands.advance(own, force=True)
     assert body(own, "code/raftnet/sockets.cpp", "raftnet::raiseOpenFileLimit") == "mine();"
     assert 'int line = 0; return raftnet::jsonResponse(line, "line(");' in text(
         own, "code/raftdaemon/health.cpp"
@@ -85,10 +85,10 @@ def test_an_untouched_tree_becomes_the_current_stage(own: Folder) -> None:
     commands.update(own)
     book = workspace.tree(STAGE)
     assert own.stage.name == STAGE and not own.conflicts()
-    assert not (own.place / steps.RETIRED).exists()
+    assert not (own.path / steps.RETIRED).exists()
     assert own.sources().keys() == {p for p in book if p.startswith("code/") and p.endswith("pp")}
-    for path, mine in own.sources().items():
-        assert stubbing.filled(mine, book[path]) == book[path], path
+    for path, readers_text in own.sources().items():
+        assert stubbing.filled(readers_text, book[path]) == book[path], path
     before = own.sources()
     commands.update(own)
     assert own.sources() == before
@@ -130,7 +130,7 @@ def test_no_function_of_a_finished_tree_is_lost(own: Folder) -> None:
             own.write(path, stubbing.filled(text(own, path), book, f"\n  {mark}{{}}".format))
             marks += [mark] * text(own, path).count(mark)
     commands.update(own)
-    everything = "".join(path.read_text() for path in own.place.rglob("*.?pp"))
+    everything = "".join(path.read_text() for path in own.path.rglob("*.?pp"))
     assert len(marks) > 100
     assert all(everything.count(mark) >= marks.count(mark) for mark in marks)
 
@@ -139,19 +139,19 @@ def test_a_tree_that_is_not_updated_keeps_its_own_book(
     own: Folder, capsys: pytest.CaptureFixture[str]
 ) -> None:
     commands.status(own)
-    said = capsys.readouterr().out
-    assert "missing" not in said and "./book own update" in said
+    output = capsys.readouterr().out
+    assert "missing" not in output and "./book own update" in output
     commands.give(own, "kv::connectTo")
     assert "kv::connectTo" not in {name for _, _, name in own.stubs()}
     with pytest.raises(handed_in.InvalidSubmission, match="own update"):
-        handed_in.read(own.place, None)
+        handed_in.read(own.path, None)
 
 
 def test_a_file_of_the_readers_at_the_new_path_loses_nothing(own: Folder) -> None:
     write_body(own, "code/kv/sockets.cpp", "kv::openManyFiles", "first();")
     own.write("code/raftnet/sockets.cpp", "void second() {\n  mine();\n}\n")
     commands.update(own)
-    everything = "".join(path.read_text() for path in own.place.rglob("sockets.cpp"))
+    everything = "".join(path.read_text() for path in own.path.rglob("sockets.cpp"))
     assert "first();" in everything and "mine();" in everything
 
 

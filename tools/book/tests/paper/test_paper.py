@@ -1,5 +1,5 @@
-"""From pages to volumes, without a browser: the check `paper` prints. And that this check sees what
-is wrong in a print."""
+"""Tests the conversion of pages to volumes without a browser, and the assertions of the check
+`paper`, which prints a real volume."""
 
 import os
 import re
@@ -14,7 +14,7 @@ from book.common.refusal import Refusal
 from book.paper import chromium, commands, epub, front, shelf, tree
 from book.paper.edition import Edition
 from book.paper.volume import Volume
-from book.site.editions import ASKED
+from book.site.editions import LANGUAGE_VARIABLE
 from book.translation import editions
 from weave import story
 
@@ -71,20 +71,20 @@ def site(tmp_path, monkeypatch):
 
 @pytest.fixture
 def pieces(site):
-    made = Volume(Edition(site), 1, PART[:2]).pieces(printed=True)
-    return {piece.heading.place: piece.body for piece in made}
+    pieces = Volume(Edition(site), 1, PART[:2]).pieces(printed=True)
+    return {piece.heading.anchor: piece.body for piece in pieces}
 
 
-def test_answers_stand_at_the_end_and_lead_back_to_their_question(pieces):
+def test_answers_are_at_the_end_and_link_back_to_their_questions(pieces):
     chapter = pieces["chapters-channels"]
     assert not {"Nobody.", "Count.", "Two."} & set(chapter.xpath(".//p/text()"))
-    told = {}
-    for link in tree.every(chapter, "a.to"):
-        home = pieces["hints-all" if "hint" in link.text else "answers-all"]
-        entry = home.get_element_by_id(link.get("href")[1:])
-        told[link.text] = tree.text(entry)
+    texts = {}
+    for link in tree.select(chapter, "a.to"):
+        piece = pieces["hints-all" if "hint" in link.text else "answers-all"]
+        entry = piece.get_element_by_id(link.get("href")[1:])
+        texts[link.text] = tree.text(entry)
         assert link in chapter.get_element_by_id(entry.find("p/a").get("href")[1:]).xpath("..//a")
-    assert told == {
+    assert texts == {
         "Answer": "Question 2.1 A vote.Nobody.",
         "First hint": "Exercise 2.1 GuessCount.",
         "Solution": "Exercise 2.1 GuessTwo.",
@@ -96,14 +96,14 @@ def test_a_prediction_has_its_blanks_and_not_their_answer(pieces):
     assert "term __" in text and "term 2" not in text
 
 
-def test_nothing_is_left_to_press_or_unfold(pieces):
+def test_interactive_elements_are_removed(pieces):
     for body in pieces.values():
-        assert not tree.every(body, "details", "button", "script", "raft-scene", ".headerlink")
+        assert not tree.select(body, "details", "button", "script", "raft-scene", ".headerlink")
     assert "Routine" in tree.text(pieces["chapters-channels"])
     assert "Play" not in tree.text(pieces["docs-glossary"])
 
 
-def test_a_link_leads_into_the_volume_or_the_web_or_is_none(pieces):
+def test_links_to_pages_outside_the_volume_become_text(pieces):
     paragraph = pieces["chapters-life-of-a-put"].xpath(".//h2/following-sibling::p")[0]
     assert tree.text(paragraph) == "log, there, Ready, etcd"
     assert paragraph.xpath("a/@href") == [
@@ -113,14 +113,14 @@ def test_a_link_leads_into_the_volume_or_the_web_or_is_none(pieces):
     ]
 
 
-def test_lines_say_in_their_text_whether_they_come_or_go(pieces):
-    gone, come = tree.every(pieces["chapters-channels"], "div.line")[:2]
-    assert (tree.text(gone), tree.text(come)) == ("7 − int a;", "7 + long a;")
-    assert tree.as_html(gone.find("code")) == '<code>  <span class="k">int</span> a;</code>'
+def test_added_and_removed_lines_have_text_markers(pieces):
+    removed, added = tree.select(pieces["chapters-channels"], "div.line")[:2]
+    assert (tree.text(removed), tree.text(added)) == ("7 − int a;", "7 + long a;")
+    assert tree.as_html(removed.find("code")) == '<code>  <span class="k">int</span> a;</code>'
 
 
 def test_a_picture_needs_no_style_sheet(pieces):
-    svg = tree.every(pieces["chapters-channels"], "svg")[0]
+    svg = tree.select(pieces["chapters-channels"], "svg")[0]
     assert (svg.get("viewBox"), svg.get("font-size")) == ("0 0 720 90", "14px")
     assert svg.find("path").get("stroke") == INK
     assert svg.find("path").get("marker-end") == f"url(#{svg.find('marker').get('id')})"
@@ -130,7 +130,7 @@ def test_a_picture_needs_no_style_sheet(pieces):
 
 def test_the_site_offers_the_volumes_that_it_has_and_no_others(site):
     page = site / "docs/on-paper.html"
-    shelf.offer(site)
+    shelf.write_download_list(site)
     assert "None." in page.read_text()
     for _ in range(2):
         commands.make("epub", [], None, site)
@@ -140,10 +140,10 @@ def test_the_site_offers_the_volumes_that_it_has_and_no_others(site):
         package = archive.read("book/package.opf").decode()
         assert "var(" not in archive.read("book/book.css").decode()
     assert "Raft &amp; all · Part I · The door" in package
-    assert "urn:uuid:6ccc233e-91d9-557b-b17f-f0545a9e6fe6" in package  # libraries know it by this
+    assert "urn:uuid:6ccc233e-91d9-557b-b17f-f0545a9e6fe6" in package  # the ID must be stable
 
 
-def test_a_translation_has_its_own_words_and_says_who_made_it(site):
+def test_a_translation_has_translated_labels_and_credits_its_translator(site):
     write_pages(site / "zh", FRONT + '<p class="edition-note">模型翻译。<a>请指正</a> 100 %</p>')
     english, chinese = shelf.volumes(site)
     assert chinese.edition.translation == editions.named("zh")
@@ -155,17 +155,19 @@ def test_a_translation_has_its_own_words_and_says_who_made_it(site):
 def test_old_pages_are_built_first_and_keep_their_translation(site, monkeypatch):
     write_pages(site / "zh")
     built = []
-    monkeypatch.setenv(ASKED, "")
+    monkeypatch.setenv(LANGUAGE_VARIABLE, "")
     monkeypatch.setattr(commands, "SITE", site)
     monkeypatch.setattr(commands.build, "up_to_date", lambda: False)
-    monkeypatch.setattr(commands.build, "build_site", lambda: built.append(os.environ[ASKED]))
+    monkeypatch.setattr(
+        commands.build, "build_site", lambda: built.append(os.environ[LANGUAGE_VARIABLE])
+    )
     commands.make("epub", [1], "en", None)
     assert built == ["zh"]
     assert [file.name for file in (site / "paper").iterdir()] == ["raft-step-by-step-1-en.epub"]
 
 
 @pytest.mark.parametrize(
-    "parts, language, words",
+    "parts, language, message",
     [
         ([9], None, "the book has no part 9 — choose a part from 1 to "),
         ([2], "en", "has no part 2 in en — the available parts are 1"),
@@ -173,21 +175,21 @@ def test_old_pages_are_built_first_and_keep_their_translation(site, monkeypatch)
         ([], "tlh", "there is no edition in the language tlh"),
     ],
 )
-def test_what_is_not_there_is_refused(site, parts, language, words):
+def test_an_unavailable_part_or_language_is_rejected(site, parts, language, message):
     with pytest.raises(Refusal) as refused:
         commands.make("pdf", parts, language, site)
-    assert words in str(refused.value)
+    assert message in str(refused.value)
 
 
 def page(number, *lines, link=None):
-    """Lines from the top of a page to its foot; the first may be a link."""
-    words = [((0, 50 + 300 * at, 90, 60 + 300 * at), line) for at, line in enumerate(lines)]
-    links = [(words[0][0], link)] if link else []
-    return paper.Page(728, [*words, ((0, 700, 9, 708), str(number))], links)
+    """Returns a page with these lines from top to bottom. The first line may be a link."""
+    message = [((0, 50 + 300 * at, 90, 60 + 300 * at), line) for at, line in enumerate(lines)]
+    links = [(message[0][0], link)] if link else []
+    return paper.Page(728, [*message, ((0, 700, 9, 708), str(number))], links)
 
 
 @pytest.mark.parametrize(
-    "number, instead, said",
+    "number, replacement, message",
     [
         (3, page(3, "Cost 4", "…", link=4), None),
         (3, page(3, "Cost 5", "…", link=4), "the contents say `Cost 5`; it leads to page 4"),
@@ -198,9 +200,9 @@ def page(number, *lines, link=None):
         (5, page(6, "Cost", "…"), "page 5 lacks its number in the footer"),
     ],
 )
-def test_the_check_sees_what_is_wrong_in_a_print(number, instead, said):
+def test_the_check_reports_layout_errors(number, replacement, message):
     printed = [page(1, "Raft", "…"), page(2, "CC BY", "…"), page(3, "Cost 4", "…", link=4)]
     printed += [page(4, "page 5", "Cost", link=5), page(5, "Answer", "…")]
-    printed[number - 1] = instead
-    verdicts = [*paper.page_numbers(printed), *paper.filled(printed)]
-    assert [what for holds, what in verdicts if not holds] == ([said] if said else [])
+    printed[number - 1] = replacement
+    assertions = [*paper.check_page_numbers(printed), *paper.check_page_fill(printed)]
+    assert [problem for holds, problem in assertions if not holds] == ([message] if message else [])

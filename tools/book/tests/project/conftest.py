@@ -14,10 +14,10 @@ from weave import story
 @pytest.fixture(autouse=True)
 def builds(monkeypatch, tmp_path):
     """Builds at the same depth as the stages' trees, so that ccache reuses their objects."""
-    place = BUILD / f"project-{tmp_path.parent.name}"
-    monkeypatch.setattr(building, "BUILD_DIR", place)
+    path = BUILD / f"project-{tmp_path.parent.name}"
+    monkeypatch.setattr(building, "BUILD_DIR", path)
     yield
-    shutil.rmtree(place, ignore_errors=True)
+    shutil.rmtree(path, ignore_errors=True)
 
 
 @pytest.fixture
@@ -27,7 +27,7 @@ def student(tmp_path):
 
     def write(name="anna", stage="COMMIT"):
         own = folder.Folder(tmp_path / "handed in" / name, story.load().stage(stage))
-        workspace.write(own.place, workspace.tree(stage))
+        workspace.write(own.path, workspace.tree(stage))
         own.save()
         return own
 

@@ -18,7 +18,7 @@ LOG = "code/raft/log.cpp"
 
 
 def milestone_of(stage, first="", seeds="100"):
-    return milestone.of(milestone.named(stage), first, seeds)
+    return milestone.for_stage(milestone.named(stage), first, seeds)
 
 
 @pytest.mark.parametrize(
@@ -32,7 +32,7 @@ def milestone_of(stage, first="", seeds="100"):
     ],
 )
 def test_each_stage_adds_fault_tests_until_the_simulator_replaces_them(stage, kinds):
-    assert [fault.name for fault in faults.of(milestone.named(stage))] == kinds.split()
+    assert [fault.name for fault in faults.for_stage(milestone.named(stage))] == kinds.split()
 
 
 def test_only_the_tests_of_the_chosen_stages_count():
@@ -68,7 +68,7 @@ def graded(monkeypatch, student, reference):
     monkeypatch.setattr(Runner, "test", test)
     monkeypatch.setattr(marking, "_names", lambda *_: list(student))
     build = SimpleNamespace(
-        box=None, tree=None, where="student", reference="reference", test_programs=["t"]
+        box=None, tree=None, build_dir="student", reference="reference", test_programs=["t"]
     )
     build.milestone = milestone_of("QUORUM")
     return marking.Grader(build, terminal.Quiet("")).grade()
@@ -90,8 +90,8 @@ def test_only_node_sources_are_read_and_a_deleted_source_is_not_replaced(student
     anna = student()
     for path in ("code/raft/mine.hpp", "code/raft/mine_test.cpp", "code/raft/._log.cpp"):
         anna.write(path, "")
-    (anna.place / LOG).unlink()
-    tree = handed_in.read(anna.place.parent, None)
+    (anna.path / LOG).unlink()
+    tree = handed_in.read(anna.path.parent, None)
     assert tree.missing() == [LOG]
     assert set(tree.files) - set(workspace.tree("COMMIT")) == {"code/raft/mine.hpp"}
     ignored = ("_test.cpp", "_test.hpp", "_main.cpp", "CMakeLists.txt", "/random.hpp")
@@ -100,10 +100,10 @@ def test_only_node_sources_are_read_and_a_deleted_source_is_not_replaced(student
 
 def test_a_tree_without_its_state_is_marked_at_the_stage_that_is_named(student):
     anna = student()
-    shutil.rmtree(anna.place / ".own")
-    assert LOG in handed_in.read(anna.place, anna.stage).files
+    shutil.rmtree(anna.path / ".own")
+    assert LOG in handed_in.read(anna.path, anna.stage).files
     with pytest.raises(Refusal, match="its stage is unknown — give the stage with --stage"):
-        handed_in.read(anna.place, None)
+        handed_in.read(anna.path, None)
 
 
 @pytest.mark.parametrize(
@@ -129,14 +129,14 @@ def test_a_tree_without_its_state_is_marked_at_the_stage_that_is_named(student):
 )
 def test_a_defect_in_the_tree_is_reported_with_a_remedy(student, damage, words):
     anna = student()
-    damage(anna.place)
+    damage(anna.path)
     with pytest.raises(Refusal) as refused:
-        handed_in.read(anna.place.parent, anna.stage)
-    assert words in refused.value.message and refused.value.mend
+        handed_in.read(anna.path.parent, anna.stage)
+    assert words in refused.value.message and refused.value.remedy
 
 
 @pytest.mark.parametrize(
-    "ask, words",
+    "action, words",
     [
         (lambda at: commands.mark(at / "no", "", "", "1"), "there is no tree of your own in "),
         (lambda at: commands.mark(at, "quorom", "", "1"), "did you mean QUORUM"),
@@ -150,9 +150,9 @@ def test_a_defect_in_the_tree_is_reported_with_a_remedy(student, damage, words):
         (lambda at: batch.mark(at.parent, "LOG", "", "1", at), "is inside the submissions"),
     ],
 )
-def test_a_mistake_in_the_command_is_one_line(student, ask, words):
+def test_a_mistake_in_the_command_gives_a_one_line_error(student, action, words):
     with pytest.raises(Refusal) as refused:
-        ask(student(stage="QUORUM").place)
+        action(student(stage="QUORUM").path)
     assert words in str(refused.value) and "\n" not in str(refused.value)
 
 

@@ -17,7 +17,8 @@ UP_TO_DATE = "raftLog_.isUpToDate({.term = m.logTerm, .index = m.index})"
 LONGER = "m.index >= raftLog_.lastIndex()"  # a voter compares the lengths of the logs only
 
 pytestmark = pytest.mark.skipif(
-    not (shutil.which("g++") and sandbox.find().wraps), reason="it needs g++ and bubblewrap"
+    not (shutil.which("g++") and sandbox.find().uses_bubblewrap),
+    reason="it needs g++ and bubblewrap",
 )
 
 
@@ -36,7 +37,7 @@ def test_a_seed_finds_a_bug_that_the_unit_tests_miss_and_passes_after_the_fix(st
     edit(anna, ELECTION, UP_TO_DATE, LONGER)
     anna.write("code/raft/log_matching_test.cpp", "")  # the grader uses the book's test anyway
 
-    code, output = mark(anna.place, "--seeds", "9..12")
+    code, output = mark(anna.path, "--seeds", "9..12")
     assert code == 1 and re.search(r"^tests +60 +of 60 ", output, re.MULTILINE)
     assert "✓ Elections: 4 seeds" in output and re.search(
         r"^COMMIT +80 +of 100", output, re.MULTILINE
@@ -57,12 +58,12 @@ def test_a_teacher_marks_a_class(student, tmp_path, monkeypatch):
     anna.given = ["raft::Raft::maybeCommit"]
     anna.save()
     edit(ben, ELECTION, UP_TO_DATE, LONGER)
-    shutil.make_archive(str(ben.place), "zip", ben.place.parent, "ben")
-    shutil.rmtree(ben.place)
+    shutil.make_archive(str(ben.path), "zip", ben.path.parent, "ben")
+    shutil.rmtree(ben.path)
     edit(cleo, ELECTION, UP_TO_DATE, "undeclaredName")
     student("dan", "QUORUM")
-    (anna.place.parent / "eve").mkdir()
-    arguments = ("--submissions", anna.place.parent, "--stage", "commit", "--seeds", "10..11")
+    (anna.path.parent / "eve").mkdir()
+    arguments = ("--submissions", anna.path.parent, "--stage", "commit", "--seeds", "10..11")
 
     assert mark(*arguments)[0] == 0
     out = tmp_path / "handed in-grades"
@@ -79,7 +80,7 @@ def test_a_teacher_marks_a_class(student, tmp_path, monkeypatch):
     assert rows["eve"]["remark"] == "withheld for review: contains no source tree"
     assert not [path for path in building.BUILD_DIR.iterdir() if path.is_dir()]
 
-    shutil.rmtree(cleo.place)
+    shutil.rmtree(cleo.path)
     # No submission has changed, so none is graded again.
     monkeypatch.setattr(marking, "grader", None)
     assert mark(*arguments)[0] == 0
@@ -87,7 +88,7 @@ def test_a_teacher_marks_a_class(student, tmp_path, monkeypatch):
 
 
 @pytest.mark.parametrize(
-    "wrong, why",
+    "bug, why",
     [
         (
             "for (volatile bool ever = true; ever;) {}",
@@ -97,10 +98,10 @@ def test_a_teacher_marks_a_class(student, tmp_path, monkeypatch):
         ('yoursToWrite("Elections", "f");', "yours to write: Elections, f"),
     ],
 )
-def test_a_hang_an_early_exit_and_a_stub_are_each_explained(student, monkeypatch, wrong, why):
+def test_a_hang_an_early_exit_and_a_stub_are_each_explained(student, monkeypatch, bug, why):
     anna = student(stage="ELECTION")
-    edit(anna, ELECTION, UP_TO_DATE, f"[] {{ {wrong} return true; }}()")
+    edit(anna, ELECTION, UP_TO_DATE, f"[] {{ {bug} return true; }}()")
     anna.write(ELECTION, "#include <cstdlib>\n" + anna.text(ELECTION))
     monkeypatch.setattr(running, "SECONDS", 1)
-    code, output = mark(anna.place, "--seed", 1)
+    code, output = mark(anna.path, "--seed", 1)
     assert code == 1 and f"✗ Elections, seed 1   {why}" in output

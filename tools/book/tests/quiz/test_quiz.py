@@ -1,4 +1,4 @@
-"""The pages' questions in GIFT: all are there, and Moodle reads what the pages say."""
+"""Tests that the GIFT export contains every question of the pages, in a form that Moodle reads."""
 
 import html
 import re
@@ -17,40 +17,40 @@ PREDICTS = [exercise for exercise in model.load_all() if exercise.kind == "predi
 
 
 @pytest.fixture(scope="module")
-def everything(tmp_path_factory):
+def questions(tmp_path_factory):
     file = tmp_path_factory.mktemp("quiz") / "questions.txt"
     command.write([], file)
     return formats.gift(file.read_text())
 
 
-def test_every_question_of_every_page_is_there_with_its_answer(everything):
+def test_every_question_of_every_page_is_there_with_its_answer(questions):
     pages = [path.read_text() for path in (ROOT / "chapters").glob("*.rst")]
-    essays = [each for each in everything if not each["answers"]]
+    essays = [each for each in questions if not each["answers"]]
     assert len(essays) == sum(len(re.findall(r"^\.\. question::", page, re.M)) for page in pages)
     assert all(each["text"] and each["feedback"] for each in essays)
-    assert len({each["name"] for each in everything}) == len(everything)
+    assert len({each["name"] for each in questions}) == len(questions)
 
 
 @pytest.mark.parametrize("exercise", PREDICTS, ids=lambda exercise: exercise.id)
-def test_the_answers_in_their_places_are_what_the_run_said(exercise):
-    question = predictions.of(exercise)
+def test_the_filled_blanks_equal_the_real_output(exercise):
+    question = predictions.to_question(exercise)
     template = html.unescape(question.text.rpartition("<pre>")[2].removesuffix("</pre>"))
     filled = re.sub(r"\[(\d+)\]", lambda m: question.blanks[int(m[1]) - 1], template)
-    right = predictions._lines(solutions.predicted(exercise))
-    assert " ".join(predictions._lines(filled)).replace("; ", " ") == " ".join(right)
+    expected = predictions._lines(solutions.predicted(exercise))
+    assert " ".join(predictions._lines(filled)).replace("; ", " ") == " ".join(expected)
 
 
-def test_a_machine_marks_each_blank(everything):
-    named = {each["name"]: each["answers"] for each in everything}
+def test_blanks_are_graded_automatically(questions):
+    named = {each["name"]: each["answers"] for each in questions}
     assert named["channels/what-is-left"][:3] == [("1", "2"), ("2", "0"), ("3", "2")]
-    assert named["restart/applied-again, blank 2"] == [("", "4 5")]  # of two, one would guess
+    assert named["restart/applied-again, blank 2"] == [("", "4 5")]  # too few choices to match
 
 
-def test_signs_that_mean_something_in_gift_are_read_as_they_are():
-    odd = 'a{1} = ~b::c # \\n -> "x\\\\y"\n\n  two'
-    question = Question("q: {1}", odd, odd, ("~1", "=2", "#3"))
+def test_special_characters_are_escaped():
+    text = 'a{1} = ~b::c # \\n -> "x\\\\y"\n\n  two'
+    question = Question("q: {1}", text, text, ("~1", "=2", "#3"))
     (read,) = formats.gift(gift.write(question))
-    assert (read["name"], read["text"], read["feedback"]) == ("q: {1}", odd, odd)
+    assert (read["name"], read["text"], read["feedback"]) == ("q: {1}", text, text)
     assert read["answers"] == [("1", "~1"), ("2", "=2"), ("3", "#3")]
 
 
@@ -60,7 +60,7 @@ def test_plain_text_becomes_paragraphs_and_lists():
     )
 
 
-def test_mistakes_are_one_line(tmp_path):
+def test_invalid_arguments_are_rejected(tmp_path):
     with pytest.raises(WeaveError, match="there is no chapter chanels"):
         command.write(["chanels"], tmp_path / "a.txt")
     with pytest.raises(Refusal, match="Moodle imports GIFT only from .txt files"):

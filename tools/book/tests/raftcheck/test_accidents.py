@@ -53,7 +53,7 @@ def test_the_causes_of_silence_are_told_apart(raftcheck, accident, words):
     assert words in first_line(raftcheck.store(accident, "--timeout", 2))
 
 
-def test_an_exception_shows_the_last_words_and_is_shrunk(raftcheck):
+def test_an_exception_shows_the_nodes_last_output_and_is_shrunk(raftcheck):
     done = raftcheck.store("exception", "--json")
     assert "  | last words </script>" in done.stderr
     assert done.stderr.endswith("  | KeyError: 'voted_for'\n")

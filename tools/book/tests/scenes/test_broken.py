@@ -1,4 +1,4 @@
-"""The playground's bugs: each fits its line, and a scenario file names its own."""
+"""Tests that the playground's bugs can be injected, and that a scenario file can select one."""
 
 import json
 
@@ -25,8 +25,8 @@ def test_a_line_that_has_changed_stops_the_build(tmp_path, monkeypatch):
         broken.planted_tree("planted", planted.HEADER)
 
 
-def test_the_page_gets_what_it_tells():
-    for row in json.loads(broken.on_the_page()):
+def test_the_catalogue_has_the_fields_that_the_page_shows():
+    for row in json.loads(broken.catalogue_json()):
         assert row["right"] in row["line"] and row["chapter"]["title"] and row["run"]
         assert bool(row["known"]) == row["at"].startswith("https://")
 
@@ -44,7 +44,7 @@ def test_a_file_names_its_bug_before_the_first_directive(text, number):
     assert broken.number_in(text) == number
 
 
-def test_a_bug_that_there_is_not_is_refused():
+def test_an_unknown_bug_is_rejected():
     with pytest.raises(Refusal, match="there is no bug 99"):
         broken.number_in("# bug: 99\nheal\n----\n")
 
@@ -53,9 +53,9 @@ def test_a_scenario_plays_with_the_bug_that_it_names(tmp_path, monkeypatch, capf
     program = tmp_path / "player"
     program.write_text('#!/bin/sh\necho "bug $PLANTED"\n')
     program.chmod(0o755)
-    monkeypatch.setattr(broken, "build_player", lambda tell: program)
-    monkeypatch.setattr(scenario_files, "build_player", lambda tell: program)
-    for text, said in (("# bug: 2\nheal\n----\nok\n", "bug 2"), ("heal\n----\nok\n", "bug 0")):
+    monkeypatch.setattr(broken, "build_player", lambda on_progress: program)
+    monkeypatch.setattr(scenario_files, "build_player", lambda on_progress: program)
+    for text, message in (("# bug: 2\nheal\n----\nok\n", "bug 2"), ("heal\n----\nok\n", "bug 0")):
         (tmp_path / "a.txt").write_text(text)
         assert commands.play_scenario(tmp_path / "a.txt", None, None, False) == 0
-        assert said in capfd.readouterr().out
+        assert message in capfd.readouterr().out

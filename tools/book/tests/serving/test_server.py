@@ -94,7 +94,7 @@ def test_what_a_browser_has_is_not_sent_again(start, tmp_path):
 
 
 def test_large_files_are_compressed_once(start, tmp_path, monkeypatch):
-    monkeypatch.setattr(compressed, "KEPT", tmp_path / "kept")
+    monkeypatch.setattr(compressed, "CACHE_DIR", tmp_path / "kept")
     data = b"\0asm" * (compressed.LARGE // 4)
     (tmp_path / "llvm.wasm").write_bytes(data)
     address = start() + "/llvm.wasm"

@@ -1,4 +1,4 @@
-"""What a chapter's page says of the reader's own tree, where `./book read` serves it."""
+"""Tests the progress of the reader's own tree that `./book read` shows on a chapter's page."""
 
 import shutil
 import urllib.request
@@ -21,20 +21,20 @@ __all__ = ["start"]
 def own(tmp_path, monkeypatch):
     monkeypatch.setattr(folder, "PRACTICE", tmp_path / "practice")
     monkeypatch.setattr(folder, "DEFAULT", tmp_path / "practice" / "own")
-    assert tree.words("channels") == ""  # there is none
+    assert tree.progress_text("channels") == ""  # there is no tree yet
     commands.start(tmp_path / "mine", "")
     return folder.read(tmp_path / "mine")
 
 
-def test_a_chapter_says_how_far_the_tree_is_there(own):
+def test_each_chapter_shows_the_trees_progress(own):
     count = len(own.stubs())
-    assert tree.words("channels") == f"Your tree: {count} to write"
-    assert tree.words("elections") == "Your tree: has not reached this chapter"
-    assert tree.words("life-of-a-put") == tree.words("no-such-chapter") == ""
+    assert tree.progress_text("channels") == f"Your tree: {count} to write"
+    assert tree.progress_text("elections") == "Your tree: has not reached this chapter"
+    assert tree.progress_text("life-of-a-put") == tree.progress_text("no-such-chapter") == ""
     for path, book in workspace.tree(own.stage.name).items():
         if path.endswith((".cpp", ".hpp")):
             own.write(path, stubbing.filled(own.text(path), book))
-    assert tree.words("channels") == "Your tree: all written"
+    assert tree.progress_text("channels") == "Your tree: all written"
 
 
 def test_stubs_written_under_an_earlier_title_still_count(own):
@@ -42,28 +42,28 @@ def test_stubs_written_under_an_earlier_title_still_count(own):
     for path, text in own.sources().items():
         own.write(path, text.replace(f'"{own.chapter}"', '"Channels"'))
     assert own.count_stubs(own.chapter) == 0
-    assert tree.words("channels") == f"Your tree: {count} to write"
+    assert tree.progress_text("channels") == f"Your tree: {count} to write"
 
 
 def test_a_sharing_chapter_counts_the_stubs_of_the_whole_stage(own, monkeypatch) -> None:
-    told = story.load()
+    loaded = story.load()
     sharer = story.Chapter(0, 1, "sharer", "Sharer", shares=own.stage.name)
-    monkeypatch.setattr(story, "load", lambda: replace(told, chapters=(*told.chapters, sharer)))
-    assert tree.words("sharer") == f"Your tree: {len(own.stubs())} to write"
+    monkeypatch.setattr(story, "load", lambda: replace(loaded, chapters=(*loaded.chapters, sharer)))
+    assert tree.progress_text("sharer") == f"Your tree: {len(own.stubs())} to write"
 
 
-def test_a_tree_that_is_gone_or_damaged_says_nothing(own):
-    (own.place / folder.STATE).write_text("{")
+def test_a_missing_or_damaged_tree_shows_no_progress(own):
+    (own.path / folder.STATE).write_text("{")
     with pytest.raises(Refusal):
-        folder.read(own.place)
-    assert tree.words("channels") == ""
-    shutil.rmtree(own.place)
-    assert tree.words("channels") == ""
+        folder.read(own.path)
+    assert tree.progress_text("channels") == ""
+    shutil.rmtree(own.path)
+    assert tree.progress_text("channels") == ""
 
 
 def test_only_the_reading_server_answers(own, start):
-    ask = "/__book/tree/chapters/channels.html"
-    with urllib.request.urlopen(start(LiveSite()) + ask, timeout=20) as answer:
+    url = "/__book/tree/chapters/channels.html"
+    with urllib.request.urlopen(start(LiveSite()) + url, timeout=20) as answer:
         assert answer.read().endswith(b" to write")
     with pytest.raises(urllib.error.HTTPError):
-        urllib.request.urlopen(start() + ask, timeout=20)
+        urllib.request.urlopen(start() + url, timeout=20)

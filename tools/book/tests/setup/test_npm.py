@@ -1,4 +1,4 @@
-"""Where the system has no npm, one is fetched: the right one, and once."""
+"""Tests that npm is downloaded and verified if the system has none."""
 
 import base64
 import hashlib
@@ -24,22 +24,22 @@ def registry(monkeypatch, tmp_path):
     return archive
 
 
-def test_it_is_fetched_once(monkeypatch, registry):
-    known = base64.b64encode(hashlib.sha512(registry.read_bytes()).digest()).decode()
-    monkeypatch.setattr(npm, "SHA512", known)
+def test_npm_is_downloaded_once(monkeypatch, registry):
+    checksum = base64.b64encode(hashlib.sha512(registry.read_bytes()).digest()).decode()
+    monkeypatch.setattr(npm, "SHA512", checksum)
     command = npm.command()
     assert command == ["node", str(npm.OWN / "bin" / "npm-cli.js")]
     registry.unlink()
     assert npm.command() == command
 
 
-def test_another_archive_is_not_unpacked(registry):
+def test_an_archive_with_a_wrong_checksum_is_not_unpacked(registry):
     with pytest.raises(Refusal, match="does not match the checksum of the official npm"):
         npm.command()
     assert not npm.OWN.exists()
 
 
-def test_a_registry_without_it_is_named(registry):
+def test_a_failed_download_names_the_registry(registry):
     registry.unlink()
     with pytest.raises(Refusal, match="registry/npm/-/npm.* can't be fetched.*install npm"):
         npm.command()

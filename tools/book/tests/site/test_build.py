@@ -26,7 +26,7 @@ def steps(monkeypatch, tmp_path):
     monkeypatch.setattr(build, "sphinx", sphinx)
     monkeypatch.setattr(build, "index_symbols", lambda _: None)
     monkeypatch.setattr(build.products, "make_all", lambda _: ran.append("compile"))
-    monkeypatch.setattr(build.player, "place", lambda _: None)
+    monkeypatch.setattr(build.player, "install", lambda _: None)
     monkeypatch.setattr(build, "SITE", tmp_path)
     monkeypatch.setattr(build, "DOCTREES", tmp_path)
     monkeypatch.setattr(build, "STAMP", tmp_path / "site.json")
@@ -90,6 +90,6 @@ def test_the_chapters_are_served_before_any_compiler_is_installed():
     assert first < {need.name for need in needs.GROUPS["read"]}
 
 
-def test_what_the_pages_ask_the_environment_is_seen():
-    asked = re.findall(r"environ\W+(?:get\W+)?(\w+)", (ROOT / "conf.py").read_text())
-    assert asked and all(name.startswith("BOOK_") for name in asked)
+def test_the_digest_covers_every_variable_that_the_pages_read():
+    variables = re.findall(r"environ\W+(?:get\W+)?(\w+)", (ROOT / "conf.py").read_text())
+    assert variables and all(name.startswith("BOOK_") for name in variables)

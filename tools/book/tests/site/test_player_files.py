@@ -34,9 +34,11 @@ def root(tmp_path: Path) -> Path:
 
 
 def placed(root: Path, exercises: bool = True) -> dict[str, bytes]:
-    player.place(root / "site", root, exercises)
-    there = root / "site" / player.FOLDER
-    return {str(p.relative_to(there)): p.read_bytes() for p in there.rglob("*") if p.is_file()}
+    player.install(root / "site", root, exercises)
+    installed = root / "site" / player.FOLDER
+    return {
+        str(p.relative_to(installed)): p.read_bytes() for p in installed.rglob("*") if p.is_file()
+    }
 
 
 def products(root: Path, exercises: bool = True) -> dict[str, int]:
@@ -68,17 +70,17 @@ def test_a_product_is_listed_only_when_all_its_files_exist(root: Path) -> None:
 
 
 def test_changed_files_are_replaced_and_stale_files_are_removed(root: Path) -> None:
-    built, there = root / "build" / "play", root / "site" / player.FOLDER
+    built, installed = root / "build" / "play", root / "site" / player.FOLDER
     write(built, "core.wasm", "zip.js", "compiler/exercises/log.deleted.tar.gz")
     placed(root)
-    unchanged = (there / "start.js").stat()
+    unchanged = (installed / "start.js").stat()
     write(built, "core.wasm", text="a newer module")
     (built / "zip.js").unlink()
     files = placed(root)
     assert files["core.wasm"] == b"a newer module" and "zip.js" not in files
     assert not [name for name in files if "deleted" in name]
-    assert (there / "core.wasm").samefile(built / "core.wasm")
-    assert (there / "start.js").stat().st_mtime_ns == unchanged.st_mtime_ns
+    assert (installed / "core.wasm").samefile(built / "core.wasm")
+    assert (installed / "start.js").stat().st_mtime_ns == unchanged.st_mtime_ns
 
 
 def test_fetched_files_are_wrapped_for_the_disk_except_the_compiler(root: Path) -> None:

@@ -17,11 +17,11 @@ def test_there_are_sixty_questions_and_a_third_are_about_runs():
 
 
 def test_no_question_is_a_self_check():
-    asked = {" ".join(" ".join(question.prompt).split()).lower() for question in QUESTIONS}
+    prompts = {" ".join(" ".join(question.prompt).split()).lower() for question in QUESTIONS}
     for page in sorted((exam.ROOT / "chapters").glob("*.rst")):
         checks = re.findall(r"^\.\. question:: (.+\n(?:   .+\n)*)", page.read_text("utf-8"), re.M)
         for check in checks:
-            assert not any(" ".join(check.split()).lower() in text for text in asked), check
+            assert not any(" ".join(check.split()).lower() in text for text in prompts), check
 
 
 @pytest.mark.parametrize(

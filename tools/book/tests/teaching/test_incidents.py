@@ -12,7 +12,7 @@ from book.common.refusal import Refusal
 from book.teaching import incident_log, incident_sheets, incidents, notation
 from weave.pages import rst
 
-EVERY = incidents.every()
+EVERY = incidents.load_all()
 RUN = """\
 # The cause, which students must not see.
 partition 3
@@ -63,12 +63,14 @@ FOLLOWS = "INFO 3 became follower at term 1"
     ],
 )
 def test_a_log_has_the_selected_lines(selectors: str, lines: list[str]) -> None:
-    assert incident_log.of(RUN.replace("SELECTORS", selectors), "run.txt").log == lines
+    assert incident_log.extract(RUN.replace("SELECTORS", selectors), "run.txt").log == lines
 
 
 def test_the_cure_is_no_part_of_the_log() -> None:
     text = RUN.replace("SELECTORS", "# log: asked").replace("stabilize", "# cure: lines\nstabilize")
-    assert incident_log.of(text, "run.txt") == incident_log.Logs(["$ propose 1 red"], [FOLLOWS])
+    assert incident_log.extract(text, "run.txt") == incident_log.Logs(
+        ["$ propose 1 red"], [FOLLOWS]
+    )
 
 
 @pytest.mark.parametrize(
@@ -77,7 +79,7 @@ def test_the_cure_is_no_part_of_the_log() -> None:
 )
 def test_selectors_that_match_nothing_are_rejected(selectors: str, words: str) -> None:
     with pytest.raises(Refusal, match=words):
-        incident_log.of(RUN.replace("SELECTORS", selectors), "run.txt")
+        incident_log.extract(RUN.replace("SELECTORS", selectors), "run.txt")
 
 
 def test_there_are_twenty_incidents_with_distinct_issues_and_six_points_each() -> None:
@@ -115,16 +117,16 @@ def test_the_references_of_an_incident_are_validated(change: dict[str, str], wor
 
 def test_only_the_teachers_sheet_has_answers(tmp_path: Path) -> None:
     incident_sheets.write(tmp_path, [], None)
-    asked, answered = (
+    questions, answers = (
         (tmp_path / name).read_text(encoding="utf-8") for name in incident_sheets.SHEETS
     )
-    assert asked.startswith("20 incidents, 120 points")
-    assert "``" not in asked + answered and ":issue:" not in answered
+    assert questions.startswith("20 incidents, 120 points")
+    assert "``" not in questions + answers and ":issue:" not in answers
     for each in EVERY:
-        assert each.title in asked and all(line in asked for line in each.logs.log)
+        assert each.title in questions and all(line in questions for line in each.logs.log)
         cause = notation.plain(each.parts["Cause"]).strip()
         for secret in (each.issue, f'"{each.section}"', cause, incidents.KINDS[each.kind]):
-            assert secret in answered and secret not in asked
+            assert secret in answers and secret not in questions
 
 
 def test_incidents_are_chosen_by_name_or_by_chapter() -> None:

@@ -1,4 +1,4 @@
-"""A translator's day: catalogues are written, merged and checked."""
+"""Tests writing, merging and checking translation catalogues."""
 
 import subprocess
 import sys
@@ -18,11 +18,11 @@ TERMS = [Term("leader", ("领导者",), ("领导人",))]
 
 
 @pytest.fixture
-def home(tmp_path):
-    home = tmp_path / "zh_CN"
-    home.mkdir()
-    (home / "edition.toml").write_text('name = "中文"\nfolder = "zh"\npages = []\n', "utf-8")
-    return home
+def locale_dir(tmp_path):
+    locale_dir = tmp_path / "zh_CN"
+    locale_dir.mkdir()
+    (locale_dir / "edition.toml").write_text('name = "中文"\nfolder = "zh"\npages = []\n', "utf-8")
+    return locale_dir
 
 
 def translate(*arguments):
@@ -31,14 +31,14 @@ def translate(*arguments):
     return done.returncode, done.stdout + done.stderr
 
 
-def test_a_translator_mends_what_the_check_names(home):
-    file = home / "page.po"
+def test_the_check_reports_an_error_until_it_is_fixed(locale_dir):
+    file = locale_dir / "page.po"
     file.write_text(f'msgid "{ENGLISH}"\nmsgstr "{CHINESE.replace("，", ",")}"\n', encoding="utf-8")
-    code, said = translate(file)
-    assert code == 1 and "page.po:9: a half-width mark: 好," in said
+    code, output = translate(file)
+    assert code == 1 and "page.po:9: a half-width mark: 好," in output
     file.write_text(file.read_text("utf-8").replace("好,", "好，"), encoding="utf-8")
-    code, said = translate(file)
-    assert code == 0 and said.strip().endswith("page.po: 100 %")
+    code, output = translate(file)
+    assert code == 0 and output.strip().endswith("page.po: 100 %")
     assert file.read_text("utf-8").splitlines()[-6:] == [
         'msgid ""',
         '"A leader has five numbers. "',
@@ -49,40 +49,40 @@ def test_a_translator_mends_what_the_check_names(home):
     ]
 
 
-def test_a_copy_of_the_english_is_missing_unless_it_is_meant():
+def test_a_copy_of_the_english_counts_only_with_the_flag_same():
     copied = Entry(ENGLISH, translation=ENGLISH)
     assert catalogues.share([copied]) == 0
     assert catalogues.share([replace(copied, same=True)]) == 100
 
 
-def test_a_changed_text_keeps_its_translation_as_older_until_it_is_changed_back(home):
+def test_a_changed_text_has_an_outdated_translation_until_it_is_changed_back(locale_dir):
     known = [Entry(ENGLISH, translation=CHINESE), Entry("Step 1", translation="第 1 步")]
     changed = ENGLISH.replace("five", "seven")
     merged = catalogues.merge(known, [Entry(changed), Entry("Step 2")])
-    catalogues.write(home / "page.po", "zh_CN", merged)
-    older, step = catalogues.read(home / "page.po")
-    assert (older.translation, older.older, older.was) == (CHINESE, True, ENGLISH)
+    catalogues.write(locale_dir / "page.po", "zh_CN", merged)
+    older, step = catalogues.read(locale_dir / "page.po")
+    assert (older.translation, older.is_outdated, older.previous) == (CHINESE, True, ENGLISH)
     assert not step.translation
     assert catalogues.merge([older], [Entry(ENGLISH)]) == known[:1]
 
 
-def test_a_new_text_takes_nothing_from_one_that_is_still_there():
+def test_a_new_text_does_not_take_the_translation_of_an_unchanged_one():
     known = [Entry(ENGLISH, translation=CHINESE)]
     new, _ = catalogues.merge(known, [Entry(ENGLISH.replace("leader", "voter")), Entry(ENGLISH)])
     assert not new.translation
 
 
-def test_all_that_an_entry_says_is_read_again(home):
+def test_every_field_survives_writing_and_reading(locale_dir):
     entries = [
         Entry(
-            'He said "no". A \\ stays.', "a hint", True, translation="他说“不”。", remarks=("why",)
+            'He said "no". A \\ stays.', "a hint", True, translation="他说“不”。", comments=("why",)
         ),
         Entry("{n} line", context="code", plural="{n} lines", translation="{n} 行"),
         Entry("Ready", translation="Ready", same=True),
     ]
-    catalogues.write(home / "page.po", "zh_CN", entries)
-    assert catalogues.read(home / "page.po") == entries
-    assert catalogues.table(home / "page.po")["code\x04{n} line"] == "{n} 行"
+    catalogues.write(locale_dir / "page.po", "zh_CN", entries)
+    assert catalogues.read(locale_dir / "page.po") == entries
+    assert catalogues.table(locale_dir / "page.po")["code\x04{n} line"] == "{n} 行"
 
 
 @pytest.mark.parametrize(
@@ -118,7 +118,7 @@ def test_a_number_after_a_line_break_in_a_picture_is_read_whole():
 
 
 @pytest.mark.parametrize(
-    "text, complaint",
+    "text, problem",
     [
         ('msgid "One"\nmsgstr "一\n', "page.po:2: is not a valid catalogue line"),
         ('msgid "One"\n<<<<<<< HEAD\nmsgstr "一"\n', "page.po:2: is not a valid catalogue line"),
@@ -127,19 +127,19 @@ def test_a_number_after_a_line_break_in_a_picture_is_read_whole():
         ('msgid "One"\nmsgstr "一"\n\nmsgid "One"\nmsgstr "壹"\n', "occurs twice"),
     ],
 )
-def test_a_broken_catalogue_is_refused(text, complaint):
-    with pytest.raises(Refusal, match=complaint):
+def test_a_broken_catalogue_is_refused(text, problem):
+    with pytest.raises(Refusal, match=problem):
         catalogues.parse(text, "page.po")
 
 
-def test_what_is_no_catalogue_is_refused(tmp_path):
+def test_a_file_that_is_not_a_catalogue_is_rejected(tmp_path):
     assert translate(tmp_path / "none.po")[0] == 1
     (tmp_path / "lone.po").write_text("")
-    code, said = translate(tmp_path / "lone.po")
-    assert code == 1 and "belongs to no edition" in said
+    code, output = translate(tmp_path / "lone.po")
+    assert code == 1 and "belongs to no edition" in output
 
 
 def test_words_are_found_in_python_also_inside_an_f_string():
     source = '# Translators: a tab\nA = N_("Build")\nb = f\'<p>{_("{n} min", n=3)}</p>\'\n_(A)\n'
-    found = [(entry.english, entry.what) for entry in sources.in_python(source, "a.py")]
+    found = [(entry.english, entry.context_note) for entry in sources.in_python(source, "a.py")]
     assert found == [("Build", "a tab"), ("{n} min", "a.py")]

@@ -1,4 +1,4 @@
-"""The crew that makes objects for pages."""
+"""Tests the worker pool that compiles the pages' object files."""
 
 import queue
 import sys
@@ -10,15 +10,15 @@ from book.common.paths import ROOT
 from book.wasm import objects
 
 
-def test_a_crew_ends_with_the_command(monkeypatch, tmp_path):
+def test_the_workers_stop_with_the_command(monkeypatch, tmp_path):
     monkeypatch.setattr(objects, "native", lambda: "")
     monkeypatch.setattr(objects, "toolchain", lambda: "")
     waiting: queue.SimpleQueue[objects.Order] = queue.SimpleQueue()
     for name in ("a.cpp", "b.cpp"):
         waiting.put(objects.Order("compile", name))
-    crew = objects._Crew(waiting, 2, tmp_path, None)
-    crew.command = [sys.executable, "-c", "import time; time.sleep(20)"]
-    thread = threading.Thread(target=crew.work, daemon=True)
+    pool = objects._Crew(waiting, 2, tmp_path, None)
+    pool.command = [sys.executable, "-c", "import time; time.sleep(20)"]
+    thread = threading.Thread(target=pool.work, daemon=True)
     with objects.kept_in(tmp_path):
         thread.start()
         while waiting.qsize() == 2:
@@ -29,7 +29,7 @@ def test_a_crew_ends_with_the_command(monkeypatch, tmp_path):
 
 
 def test_precompiled_headers_stay_in_their_clone():
-    """They name the files that they were read from; a clone may be deleted, and others go on."""
+    """A precompiled header refers to its clone's files, and that clone may be deleted."""
     clone = str(ROOT)
     assert str(objects.Order("precompile", "std.hpp").out).startswith(clone)
     assert not str(objects.Order("compile", "a.cpp").out).startswith(clone)

@@ -30,7 +30,7 @@ from sphinx.util.osutil import relative_uri
 from book.common.refusal import Refusal
 from book.translation import catalogues, editions, switch
 from book.translation.editions import INTERFACE, SCENES, SCRIPTS, TITLES, Edition
-from book.translation.voice import Voice
+from book.translation.voice import CatalogueTranslator
 from bookext import build, chinese, glossary, play, reference, slides, translating
 from bookext.titles import title_alone
 from weave.digests import digest_of_files
@@ -88,15 +88,17 @@ def catalogue_of(app: Sphinx, docname: str) -> str:
 def configure(app: Sphinx, config: Config) -> None:
     try:
         current = _edition_of(app)
-        translating.set_translator(Voice(current))
+        translating.set_translator(CatalogueTranslator(current))
         config.book_words = {
             **catalogues.table(current.catalogue(SCENES)),
             **catalogues.table(current.catalogue(SCRIPTS)),
         }
     except Refusal as refusal:
         raise ExtensionError(str(refusal)) from None
-    common = [current.home / editions.FILE, current.catalogue(INTERFACE)]
-    config.book_edition = digest_of_files([path for path in common if path.exists()], current.home)
+    common = [current.directory / editions.FILE, current.catalogue(INTERFACE)]
+    config.book_edition = digest_of_files(
+        [path for path in common if path.exists()], current.directory
+    )
     config.language = current.language
     # Translators: the site's name, in the sidebar and in every page's title for search engines
     config.html_title = _("Raft, Step by Step")
@@ -110,7 +112,7 @@ def configure(app: Sphinx, config: Config) -> None:
 def begin_page(app: Sphinx, docname: str, source: list[str]) -> None:
     name = catalogue_of(app, docname)
     try:
-        translating.translator().turn_to(name)
+        translating.translator().select_catalogue(name)
     except Refusal as refusal:
         raise ExtensionError(str(refusal)) from None
     app.env.note_dependency(str(_edition_of(app).catalogue(name)))
@@ -139,9 +141,9 @@ def resolve_in_english(app: Sphinx, env: Any, node: Any, contnode: nodes.Node) -
     address, title = found
     if node["reftype"] == "ref" and not node.get("refexplicit"):
         contnode = nodes.inline("", title)
-    here = app.builder.get_target_uri(node["refdoc"])
+    page_uri = app.builder.get_target_uri(node["refdoc"])
     page, _mark, anchor = address.partition("#")
-    uri = f"{relative_uri(here, page)}#{anchor}"
+    uri = f"{relative_uri(page_uri, page)}#{anchor}"
     return nodes.reference("", "", contnode, refuri=uri, internal=True)
 
 

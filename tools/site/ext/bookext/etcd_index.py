@@ -13,7 +13,7 @@ from sphinx.application import Sphinx
 from sphinx.util.docutils import SphinxDirective
 
 from bookext import etcd_mentions
-from bookext.etcd_mentions import Name, Place
+from bookext.etcd_mentions import Location, Name
 from bookext.nodes import raw
 from weave.etcd import links, origins
 from weave.sphinx_ext import base
@@ -21,7 +21,7 @@ from weave.sphinx_ext import base
 INDEX = "docs/etcd-index"
 LINKING_PAGES = tuple(f"docs/reference/{page}" for page in ("flags", "metrics", "messages"))
 KINDS = ("functions", "messages", "errors", "flags", "metrics")
-Address = Callable[[Place], str]
+Address = Callable[[Location], str]
 
 
 class EtcdIndex(SphinxDirective):
@@ -40,15 +40,17 @@ def package_of(path: str) -> str:
     return posixpath.dirname(f"{links.Link(path).repository}/{path}")
 
 
-def _row(name: Name, places: list[Place], address: Address) -> str:
+def _row(name: Name, locations: list[Location], address: Address) -> str:
     """Returns a list item: the name, linked to its best section, and the numbers of chapters."""
 
-    def link(place: Place, text: str) -> str:
-        return f'<a href="{address(place)}" title="{escape(place.heading)}">{text}</a>'
+    def link(location: Location, text: str) -> str:
+        return f'<a href="{address(location)}" title="{escape(location.heading)}">{text}</a>'
 
-    code = link(places[0], f"<code>{escape(name.text)}</code>")
-    chapters = ((place, base.chapter_of(place.page)) for place in places)
-    numbers = ", ".join(link(place, str(chapter.number)) for place, chapter in chapters if chapter)
+    code = link(locations[0], f"<code>{escape(name.text)}</code>")
+    chapters = ((location, base.chapter_of(location.page)) for location in locations)
+    numbers = ", ".join(
+        link(location, str(chapter.number)) for location, chapter in chapters if chapter
+    )
     return f"<li>{code} <span>{numbers}</span></li>"
 
 
@@ -56,13 +58,13 @@ def _sort_key(name: Name) -> str:
     return (name.short if name.kind == "function" else name.text).lstrip("…-[ ").lower()
 
 
-def _list(entries: dict[Name, list[Place]], names: list[Name], address: Address) -> str:
+def _list(entries: dict[Name, list[Location]], names: list[Name], address: Address) -> str:
     names = sorted(names, key=lambda name: (_sort_key(name), name))
     return f"<ul>{''.join(_row(name, entries[name], address) for name in names)}</ul>"
 
 
 def _by_file(
-    entries: dict[Name, list[Place]], names: list[Name], address: Address
+    entries: dict[Name, list[Location]], names: list[Name], address: Address
 ) -> Iterator[str]:
     """Yields the HTML by package and file. The Raft library comes first, as in the book."""
     names = sorted(
@@ -78,7 +80,7 @@ def _by_file(
             yield _list(entries, list(group), address)
 
 
-def html(entries: dict[Name, list[Place]], group: str, address: Address) -> str:
+def html(entries: dict[Name, list[Location]], group: str, address: Address) -> str:
     names = [name for name in entries if f"{name.kind}s" == group]
     if group == "functions":
         body = "\n".join(_by_file(entries, names, address))
@@ -88,7 +90,7 @@ def html(entries: dict[Name, list[Place]], group: str, address: Address) -> str:
 
 
 def link_literals(
-    doctree: nodes.document, entries: dict[Name, list[Place]], address: Address
+    doctree: nodes.document, entries: dict[Name, list[Location]], address: Address
 ) -> None:
     """Links each flag, metric and message in a table's first column to its best section."""
 
@@ -97,8 +99,10 @@ def link_literals(
         return " ".join(origins.fixed_parts(name.short)) if is_message else name.text
 
     best = {
-        spelling(name): next(place for place in places if place.page not in LINKING_PAGES)
-        for name, places in entries.items()
+        spelling(name): next(
+            location for location in locations if location.page not in LINKING_PAGES
+        )
+        for name, locations in entries.items()
     }
     for row in doctree.findall(nodes.row):
         for literal in list(row[0].findall(nodes.literal)):
@@ -112,9 +116,9 @@ def _fill(app: Sphinx, doctree: nodes.document, page: str) -> None:
     if page != INDEX and page not in LINKING_PAGES:
         return
 
-    def address(place: Place) -> str:
-        uri: str = app.builder.get_relative_uri(page, place.page)
-        return f"{uri}#{place.anchor}" if place.anchor else uri
+    def address(location: Location) -> str:
+        uri: str = app.builder.get_relative_uri(page, location.page)
+        return f"{uri}#{location.anchor}" if location.anchor else uri
 
     entries = etcd_mentions.entries(app.env)
     link_literals(doctree, entries, address)

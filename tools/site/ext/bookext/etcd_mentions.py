@@ -53,13 +53,13 @@ class Name:
 
 
 @dataclass(frozen=True)
-class Place:
+class Location:
     page: str
     anchor: str
     heading: str
 
 
-Mention = tuple[Name, Place, float]
+Mention = tuple[Name, Location, float]
 
 
 def name_of(literal: str, known: Mapping[str, Origin]) -> Name | None:
@@ -82,7 +82,7 @@ def _ancestors(node: nodes.Node) -> Iterator[nodes.Element]:
 
 def _linked_names(literal: nodes.literal, known: Mapping[str, Origin]) -> list[Name]:
     """The names in a link to etcd's source."""
-    link = links.of_url(literal.parent.get("refuri", ""))
+    link = links.from_url(literal.parent.get("refuri", ""))
     found = []
     for text in literal.astext().replace("()", "").split(", ") if link else ():
         assert link
@@ -133,11 +133,11 @@ def mentions(page: str, doctree: nodes.document, known: Mapping[str, Origin]) ->
         elif weight != IN_OUR_CODE and _opens_sentence(literal):
             weight += OPENS_SENTENCE
         anchor = sections[0]["ids"][0] if len(sections) > 1 else ""
-        place = Place(page, anchor, sections[0][0].astext())
+        location = Location(page, anchor, sections[0][0].astext())
         is_review = bool(anchors & REVIEW_SECTIONS)
         if is_review:  # the answers and scenarios of exercises look like messages
             names = [name for name in names if name.path or name.kind != "message"]
-        found += [(name, place, IN_REVIEW if is_review else weight) for name in names]
+        found += [(name, location, IN_REVIEW if is_review else weight) for name in names]
     return found
 
 
@@ -150,29 +150,29 @@ def _merged(found: list[Mention]) -> list[Mention]:
     return [(longest[n.short] if n.kind == "message" else n, at, w) for n, at, w in found]
 
 
-def ranked(found: list[Mention], terms: Mapping[str, set[str]]) -> dict[Name, list[Place]]:
+def ranked(found: list[Mention], terms: Mapping[str, set[str]]) -> dict[Name, list[Location]]:
     """Each name's best section in every page that uses it, the best page first.
 
     Of two equal candidates, the earlier in `found` wins.
     """
-    weights: defaultdict[Name, Counter[Place]] = defaultdict(Counter)
-    for name, place, weight in _merged(found):
-        weights[name][place] += weight  # type: ignore[assignment]
+    weights: defaultdict[Name, Counter[Location]] = defaultdict(Counter)
+    for name, location, weight in _merged(found):
+        weights[name][location] += weight  # type: ignore[assignment]
     result = {}
-    for name, places in weights.items():
-        best: dict[str, Place] = {}
+    for name, sections in weights.items():
+        best: dict[str, Location] = {}
         total: defaultdict[str, float] = defaultdict(float)
-        for place, weight in places.items():
-            total[place.page] += weight
-            if weight > places[best.setdefault(place.page, place)]:
-                best[place.page] = place
+        for location, weight in sections.items():
+            total[location.page] += weight
+            if weight > sections[best.setdefault(location.page, location)]:
+                best[location.page] = location
         for page in total:
             total[page] += SUBJECT * (name.short.lower().lstrip("-") in terms.get(page, ()))
         result[name] = [best[page] for page in sorted(total, key=lambda page: -total[page])]
     return result
 
 
-def entries(env: Any) -> dict[Name, list[Place]]:
+def entries(env: Any) -> dict[Name, list[Location]]:
     """The index of the chapters that this build has read."""
     pages = [chapter.page.removesuffix(".rst") for chapter in base.history().story.chapters]
     metadata = {page: env.metadata[page] for page in pages if page in env.metadata}
@@ -181,7 +181,7 @@ def entries(env: Any) -> dict[Name, list[Place]]:
         used = {name for name, _, _ in found}
         for flag in flags.flags(Path(env.srcdir)):
             if (name := Name("flag", f"--{flag.name}")) in used:
-                found.append((name, Place(FLAGS_PAGE, f"{flag.status}-flags", ""), 0.9 * NAMED))
+                found.append((name, Location(FLAGS_PAGE, f"{flag.status}-flags", ""), 0.9 * NAMED))
     return ranked(found, {page: one.get("etcd_terms", set()) for page, one in metadata.items()})
 
 

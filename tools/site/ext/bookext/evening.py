@@ -28,7 +28,7 @@ def _step_of(directive: SphinxDirective) -> Exercise:
     for file in (steps.SOURCE, steps.HEADER):
         directive.env.note_dependency(str(steps.STEPS_DIR / file))
     try:
-        found = {steps.page_of(step): step for step in steps.all_of()}
+        found = {steps.page_of(step): step for step in steps.all_steps()}
     except Refusal as refusal:
         raise directive.error(str(refusal)) from None
     if directive.env.docname not in found:

@@ -87,9 +87,9 @@ class Exercises(SphinxDirective):
         told = story.load(self.env.srcdir)
         chapter = told.chapter(slug)
         for sibling in told.siblings(chapter):  # a change to one of these may list it here
-            for file in exercise_files.of_chapter(told, sibling):
+            for file in exercise_files.for_chapter(told, sibling):
                 self.env.note_dependency(str(file))
-        found = self.load(exercise_files.of_chapter(told, chapter))
+        found = self.load(exercise_files.for_chapter(told, chapter))
         if not found:
             raise self.error(
                 f"exercises/{slug}/ has no exercise — add one, or remove the directive"

@@ -50,7 +50,7 @@ def definitions(page: str) -> list[dict[str, Any]]:
     return found
 
 
-def _into_page(
+def _on_page_context(
     app: Sphinx, pagename: str, templatename: str, context: dict[str, Any], doctree: Any
 ) -> None:
     """Writes the definitions, and adds the pop-up scripts to each page that uses a term."""
@@ -68,4 +68,4 @@ def _into_page(
 def setup(app: Sphinx) -> None:
     app.add_css_file("reference.css")
     app.connect("doctree-read", _add_bar)
-    app.connect("html-page-context", _into_page)
+    app.connect("html-page-context", _on_page_context)

@@ -106,7 +106,7 @@ def labelled(tree: str, folder: str) -> str:
     return SIDEBAR_LINK.sub(label, tree)
 
 
-def _into_page(
+def _on_page_context(
     app: Sphinx, pagename: str, templatename: str, context: dict[str, Any], doctree: Any
 ) -> None:
     """Labels the sidebar's links, and passes the routes to the page template."""
@@ -133,4 +133,4 @@ def setup(app: Sphinx) -> None:
         app.add_js_file(script, defer="defer")
     app.connect("builder-inited", _write_outline)
     # After Furo has made the tree, and before sidebar.py marks the current page in it.
-    app.connect("html-page-context", _into_page, priority=800)
+    app.connect("html-page-context", _on_page_context, priority=800)

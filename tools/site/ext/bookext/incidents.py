@@ -45,7 +45,7 @@ class Incident(SphinxDirective):
             self.env.docname, chapter.page.removesuffix(".rst")
         )
         anchor = incidents.name_of(incident.section)
-        where = f"`{chapter.title}, {incident.section} <{page}#{anchor}>`__"
+        link = f"`{chapter.title}, {incident.section} <{page}#{anchor}>`__"
         marks = [
             make("li", make("b", nodes.Text(str(points))), *self.inline(f" {item}"))
             for points, item in incident.marks
@@ -53,7 +53,7 @@ class Incident(SphinxDirective):
         report = f"`{incident.issue_name} <{incident.issue}>`__"
         return [
             *self.parsed(incident.parts["Cause"]),
-            *self.parsed(f"**In the book:** {where}: “{incident.quotation}”"),
+            *self.parsed(f"**In the book:** {link}: “{incident.quotation}”"),
             make("ul", *marks, class_="minutes rubric"),
             *self.parsed(f"**The report:** {report}.\n{incident.parts['Report']}"),
             *self.parsed(f"**The run.** {incidents.KINDS[incident.kind]}\n{incident.parts['Run']}"),
@@ -76,7 +76,7 @@ class IncidentTable(SphinxDirective):
 
     def run(self) -> list[nodes.Node]:
         try:
-            listed = incidents.every()
+            listed = incidents.load_all()
         except Refusal as refusal:
             raise self.error(str(refusal)) from None
         for page in incidents.FOLDER.glob("*.rst"):

@@ -3,7 +3,7 @@
 from bookext.deck import promise
 
 
-def _into_page(app, pagename, templatename, context, doctree):
+def _on_page_context(app, pagename, templatename, context, doctree):
     """Passes the next chapter's opening paragraph to the page template."""
     _, _, following = app.builder.relations.get(pagename) or (None, None, None)
     if following and pagename.startswith("chapters/"):
@@ -13,4 +13,4 @@ def _into_page(app, pagename, templatename, context, doctree):
 
 
 def setup(app):
-    app.connect("html-page-context", _into_page)
+    app.connect("html-page-context", _on_page_context)

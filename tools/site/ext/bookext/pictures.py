@@ -35,7 +35,7 @@ class Gallery:
                 f"{TRACES}/{name}.json does not exist — check the scene's name, or record a new "
                 "scene with ./book test --only scenes --rewrite"
             )
-        return drawing.answered_scene(self.results["scenes"][name])
+        return drawing.parse_scene(self.results["scenes"][name])
 
     def legend(self):
         return self.results["legend"]["html"]
@@ -45,7 +45,7 @@ class Gallery:
         drawn = self.results["rooms"]["html"]
         for module, mark in STATES.items():
             drawn = drawn.replace(f" {mark}", f" {states[module]}" if states[module] else "")
-        return drawing.named(drawn, ident, description)
+        return drawing.fill_placeholders(drawn, ident, description)
 
 
 @functools.cache
@@ -64,7 +64,10 @@ def gallery(srcdir):
             [
                 {"what": "legend"},
                 {"what": "rooms", "states": STATES, "ident": IDENT, "description": DESCRIPTION},
-                *(drawing.question(f"{TRACES}/{name}.json", text) for name, text in traces.items()),
+                *(
+                    drawing.draw_request(f"{TRACES}/{name}.json", text)
+                    for name, text in traces.items()
+                ),
             ],
             words,
         )

@@ -54,7 +54,7 @@ def element(srcdir, name, threads, view, is_open=False, before="", has_bugs=Fals
 
 def place(app: Sphinx) -> None:
     if app.builder.format == "html":
-        player.place(Path(app.outdir), Path(app.srcdir), exercises=app.config.book_solves)
+        player.install(Path(app.outdir), Path(app.srcdir), exercises=app.config.book_solves)
 
 
 def page(app, pagename, templatename, context, doctree):

@@ -38,7 +38,7 @@ def _note_commit(app):
     app.env.book_commit = commit(app.srcdir) if app.config.book_repository else ""
 
 
-def _into_page(app, pagename, templatename, context, doctree):
+def _on_page_context(app, pagename, templatename, context, doctree):
     """Passes the link for reporting a mistake to the page template."""
     repository = app.config.book_repository.rstrip("/")
     context["report_mistake"] = (
@@ -49,4 +49,4 @@ def _into_page(app, pagename, templatename, context, doctree):
 def setup(app):
     app.add_config_value("book_repository", "", "html")
     app.connect("builder-inited", _note_commit)
-    app.connect("html-page-context", _into_page)
+    app.connect("html-page-context", _on_page_context)

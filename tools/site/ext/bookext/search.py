@@ -139,8 +139,8 @@ def synonyms(app: Sphinx) -> list[list[str]]:
 def names(app: Sphinx) -> Iterator[Record]:
     """Yields the index of etcd for names.js. Of equal names, the most widely used comes first."""
     entries = etcd_mentions.entries(app.env)
-    for name, places in sorted(entries.items(), key=lambda entry: -len(entry[1])):
-        record = {"places": [f"{app.builder.get_target_uri(p.page)}#{p.anchor}" for p in places]}
+    for name, sections in sorted(entries.items(), key=lambda entry: -len(entry[1])):
+        record = {"places": [f"{app.builder.get_target_uri(p.page)}#{p.anchor}" for p in sections]}
         if name.kind == "message":
             yield record | {"parts": origins.fixed_parts(name.short)}
         else:

@@ -20,7 +20,7 @@ from sphinx.transforms import SphinxTransform
 
 from book.translation import catalogues
 from book.translation.catalogues import Entry, has_words, one_line
-from book.translation.voice import Voice
+from book.translation.voice import CatalogueTranslator
 from weave.pages import markup, words
 from weave.pages.words import _
 from weave.sphinx_ext.messages import translatable
@@ -35,15 +35,15 @@ KINDS = {
     translatable: "",
 }
 ENGLISH = "language-en"  # docutils turns this class into lang="en"
-_translators: list[Voice] = []
+_translators: list[CatalogueTranslator] = []
 
 
-def set_translator(current: Voice) -> None:
+def set_translator(current: CatalogueTranslator) -> None:
     _translators[:] = [current]
     words.set_translator(current)
 
 
-def translator() -> Voice:
+def translator() -> CatalogueTranslator:
     return _translators[0]
 
 
@@ -77,7 +77,7 @@ class Translate(SphinxTransform):
             if tree.get("caption"):
                 tree["caption"] = current.text(tree["caption"], "in the navigation")
         found = list(texts(self.document))
-        wanted = [entry for _node, entry in found] + current.asked
+        wanted = [entry for _node, entry in found] + current.requested
         merged = catalogues.merge(current.known, wanted)
         by_key = {entry.key: entry for entry in merged}
         self.inliner = Inliner()
@@ -87,7 +87,7 @@ class Translate(SphinxTransform):
         for node in list(self.document.findall(translatable)):
             node.parent.replace(node, node.children)
         self.env.metadata[self.env.docname] |= {
-            "messages": [(entry.english, entry.what, entry.plain) for entry in merged],
+            "messages": [(entry.english, entry.context_note, entry.plain) for entry in merged],
             "scenes": [n["scene"] for n in self.document.findall(nodes.Element) if "scene" in n],
             "translated": catalogues.share(merged),
         }
@@ -121,7 +121,9 @@ class Translate(SphinxTransform):
         """Whether an outdated translation links only to targets that the English text still has."""
         named = set(markup.targets(entry.translation))
         return (
-            entry.older and bool(entry.translation) and named <= set(markup.targets(entry.english))
+            entry.is_outdated
+            and bool(entry.translation)
+            and named <= set(markup.targets(entry.english))
         )
 
     def mark(self, node: nodes.Element, children: list[nodes.Node], classes: list[str]) -> None:

@@ -22,8 +22,10 @@ PENDING_KEY = "exercises_to_offer"  # a key of the page's temporary data
 
 def fills(story: Story, slug: str) -> list[Exercise]:
     """The Fill exercises of a chapter, and of the chapters that share its stage."""
-    chapters = [c for it in story.chapters if it.slug == slug for c in (it, *story.siblings(it))]
-    files = (file for chapter in chapters for file in exercise_files.of_chapter(story, chapter))
+    chapters = [
+        c for each in story.chapters if each.slug == slug for c in (each, *story.siblings(each))
+    ]
+    files = (file for chapter in chapters for file in exercise_files.for_chapter(story, chapter))
     return [exercise for file in files if (exercise := model.load(file.parent)).kind == "fill"]
 
 

@@ -81,7 +81,7 @@ def test_every_role_is_described(registered):
 def test_every_key_of_an_exercise_is_described():
     described = entries("exercise-files.rst")
     tables = {name.strip("[]") for name in described if name.startswith("[[")}
-    assert tables == {table for some in model.TABLES.values() for table in some}
+    assert tables == {table for group in model.TABLES.values() for table in group}
     keys = {name for name in described if re.fullmatch(r"[a-z_]+", name)}
     assert keys == {*model.KEYS, *model.OPTIONAL_KEYS, *model.STEP_KEYS}
 
@@ -91,7 +91,7 @@ def test_the_files_and_tables_of_each_kind_are_described():
     for kind, files in model.KINDS.items():
         row = re.search(rf"\* - ``{kind}``\n +- (.*)\n +- (.*)\n", text)
         assert row, kind
-        wanted = {file for some in files for file in some.split("|")}
+        wanted = {file for group in files for file in group.split("|")}
         assert set(re.findall(r"``(.*?)``", row[1])) == wanted
         tables = set(re.findall(r"hole|bug|mutant|expect|run", row[2]))
         assert tables == set(model.TABLES[kind])
@@ -129,6 +129,6 @@ def test_commit_hook_agrees_with_the_documented_examples() -> None:
     text = (PAGES / "commits.rst").read_text(encoding="utf-8")
     examples = re.findall(r"\* - ``(.+)``\n +- ``(.+)``", text)
     assert examples
-    for poor, good in examples:
-        assert subject.judge(poor), poor
+    for bad, good in examples:
+        assert subject.judge(bad), bad
         assert subject.judge(good) == [], good

@@ -33,9 +33,9 @@ def test_no_exercise_is_answered_by_the_code_on_its_page():
                 continue
             left = [withheld.redact(one, history, [course.task(exercise)])[0] for one in code]
             texts = [
-                handout.plain("".join(row.text for row in one.rows if row.kind != gone))
+                handout.plain("".join(row.text for row in one.rows if row.kind != hidden))
                 for one in left
-                for gone in (ADDED, REMOVED)
+                for hidden in (ADDED, REMOVED)
             ]
             for answer in handout.answers(exercise):
                 assert not [text for text in texts if answer in text], exercise.id

@@ -11,7 +11,7 @@ sys.path[:0] = [str(EXT), str(EXT.parents[1])]
 
 from book.checks.state_pictures import examine  # noqa: E402
 from book.translation import catalogues, editions  # noqa: E402
-from book.translation.voice import Voice  # noqa: E402
+from book.translation.voice import CatalogueTranslator  # noqa: E402
 from bookext import dot  # noqa: E402
 from weave.pages import graphviz, words  # noqa: E402
 
@@ -27,9 +27,9 @@ def translate(root, label):
 
 
 def picture(root, chinese=False):
-    voice = Voice(editions.named("zh", root))
-    voice.turn_to("index")
-    with words.use_translator(voice if chinese else None):
+    translator = CatalogueTranslator(editions.named("zh", root))
+    translator.select_catalogue("index")
+    with words.use_translator(translator if chinese else None):
         return dot.svg(root / "diagrams/line.dot", "a line", "p")
 
 

@@ -15,7 +15,7 @@ sys.path[:0] = [str(EXT), str(ROOT / "tools")]
 from book.common.terminal import Quiet  # noqa: E402
 from book.site import editions as sites  # noqa: E402
 from book.translation import catalogues, editions  # noqa: E402
-from book.translation.voice import Voice  # noqa: E402
+from book.translation.voice import CatalogueTranslator  # noqa: E402
 from bookext.edition import localize_page  # noqa: E402
 from weave.pages.words import use_translator  # noqa: E402
 
@@ -70,16 +70,18 @@ CHINESE = {
 def book(tmp_path_factory):
     """Returns the fully translated edition of a book whose English site is already built."""
     root = tmp_path_factory.mktemp("book")
-    home = root / "locale" / "zh_CN"
-    for folder in (home, root / "docs"):
+    directory = root / "locale" / "zh_CN"
+    for folder in (directory, root / "docs"):
         folder.mkdir(parents=True)
-    (home / "edition.toml").write_text('name = "中文"\nfolder = "zh"\npages = ["index"]\n', "utf-8")
+    (directory / "edition.toml").write_text(
+        'name = "中文"\nfolder = "zh"\npages = ["index"]\n', "utf-8"
+    )
     (root / "conf.py").write_text(CONF)
     (root / "index.rst").write_text(INDEX)
     (root / "docs/later.rst").write_text("Later\n=====\n\n.. _deep:\n\nDeep down\n---------\n")
     english = [sys.executable, "-m", "sphinx", "-Q", root, root / "site"]
     subprocess.run(english, check=True)
-    edition = editions.load(home)
+    edition = editions.load(directory)
     sites.update_pages(edition)
     entries = [
         replace(entry, translation=text)
@@ -124,8 +126,8 @@ def test_the_edition_is_built_inside_the_english_site_and_can_be_removed(book, m
     assert 'href="../zh/index.html">中文</a>' in (site / "docs/later.html").read_text("utf-8")
 
     monkeypatch.setattr(editions, "every", lambda: [book])
-    monkeypatch.setenv(sites.ASKED, "")
-    sites.build_asked(site, book.root / "doctrees", Quiet, fresh=False)
+    monkeypatch.setenv(sites.LANGUAGE_VARIABLE, "")
+    sites.build_selected(site, book.root / "doctrees", Quiet, fresh=False)
     assert (site / "index.html").read_text("utf-8") == before and not (site / "zh").exists()
 
 
@@ -138,7 +140,7 @@ def test_a_changed_sentence_marks_exactly_its_paragraph_before_and_after_the_com
 
     sites.update_pages(book)
     outdated = [entry for entry in catalogues.read(book.catalogue("index")) if not entry.done]
-    assert [(entry.english[:18], entry.was[:17]) for entry in outdated] == [
+    assert [(entry.english[:18], entry.previous[:17]) for entry in outdated] == [
         ("A leader has seven", "A leader has five")
     ]
     assert marked(built(book)) == [paragraph]
@@ -153,5 +155,5 @@ def test_an_outdated_translation_with_a_broken_link_falls_back_to_english(book):
 def test_the_themes_words_are_translated_but_an_identifier_with_the_same_spelling_is_not():
     page = '<article role="main"><span class="pre">Next</span></article><span>Next</span>'
     edition = editions.named("zh")
-    with use_translator(Voice(edition)):
+    with use_translator(CatalogueTranslator(edition)):
         assert localize_page(page, "index", edition) == page.replace("<span>Next", "<span>下一页")

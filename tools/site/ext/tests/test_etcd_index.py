@@ -10,7 +10,7 @@ EXT = Path(__file__).resolve().parents[1]
 sys.path[:0] = [str(EXT), str(EXT.parents[2] / "tools")]
 
 from bookext import etcd_index, etcd_mentions  # noqa: E402
-from bookext.etcd_mentions import Name, Place  # noqa: E402
+from bookext.etcd_mentions import Location, Name  # noqa: E402
 from weave.etcd import links  # noqa: E402
 from weave.etcd.origins import Origin  # noqa: E402
 
@@ -42,7 +42,7 @@ def index(terms=None, **chapters):
         top = nodes.section("", nodes.title("", page), *sections, ids=[page])
         found += etcd_mentions.mentions(page, top, KNOWN)
     ranked = etcd_mentions.ranked(found, terms or {})
-    return {name: [f"{p.page}#{p.anchor}" for p in places] for name, places in ranked.items()}
+    return {name: [f"{p.page}#{p.anchor}" for p in locations] for name, locations in ranked.items()}
 
 
 @pytest.mark.parametrize(
@@ -96,7 +96,7 @@ def test_our_function_with_the_name_of_an_unrelated_one_in_etcd_is_not_listed():
 def test_a_reference_table_links_the_names_in_its_first_column():
     cells = [nodes.entry("", nodes.paragraph("", "", code(text))) for text in ("--name", "--name")]
     row = nodes.row("", *cells)
-    entries = {Name("flag", "--name"): [Place("server", "flags", "Flags")]}
-    etcd_index.link_literals(row, entries, lambda place: f"{place.page}#{place.anchor}")
+    entries = {Name("flag", "--name"): [Location("server", "flags", "Flags")]}
+    etcd_index.link_literals(row, entries, lambda section: f"{section.page}#{section.anchor}")
     links_by_cell = [[a["refuri"] for a in cell.findall(nodes.reference)] for cell in row]
     assert links_by_cell == [["server#flags"], []]

@@ -33,7 +33,7 @@ def test_a_declaration_comes_with_its_comment_and_ends_with_its_block():
     assert declaration("all", TEXT, "  ") is None
 
 
-@pytest.mark.parametrize("step", steps.all_of(), ids=steps.milestone)
+@pytest.mark.parametrize("step", steps.all_steps(), ids=steps.milestone)
 def test_a_page_opens_with_a_failure_and_plays_every_recorded_run(step):
     page = (ROOT / f"{steps.page_of(step)}.rst").read_text()
     used = re.findall(r"^\.\. evening-(\w+)::(.*)", page, re.MULTILINE)

@@ -13,6 +13,6 @@ from bookext import exercises  # noqa: E402
 def test_the_successor_has_the_anchor_of_the_exercise_that_it_replaces():
     for old, new in former_ids.replaced().items():
         assert old.split("/")[0] == new.split("/")[0], "the successor must be on the same page"
-        places = [str(node) for node in exercises.former(new)]
-        assert any(f"exercise-{old.split('/')[1]}" in place for place in places)
+        targets = [str(node) for node in exercises.former(new)]
+        assert any(f"exercise-{old.split('/')[1]}" in target for target in targets)
     assert exercises.former("channels/no-such") == []

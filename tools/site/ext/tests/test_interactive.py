@@ -33,8 +33,8 @@ def build(folder: Path, text: str, **settings: object) -> tuple[Sphinx, str, str
     (folder / "index.rst").write_text(f"Log\n===\n\nCuts\n----\n\n{text}", encoding="utf-8")
     out, warnings = folder / "out", io.StringIO()
     with docutils_namespace():
-        places = map(str, (folder, folder, out, out / "trees"))
-        app = Sphinx(*places, "html", settings, status=None, warning=warnings)
+        paths = map(str, (folder, folder, out, out / "trees"))
+        app = Sphinx(*paths, "html", settings, status=None, warning=warnings)
         app.build()
     return app, (out / "index.html").read_text(encoding="utf-8"), warnings.getvalue()
 
@@ -50,7 +50,7 @@ def test_the_page_and_the_slides_show_the_initial_state_without_scripts(tmp_path
 
 def test_the_slide_of_the_key_idea_shows_a_figure_without_its_controls(tmp_path: Path) -> None:
     app, _, _ = build(tmp_path, f"The problem\n-----------\n\n*Why?*\n\nAn idea.\n\n{FIGURE}")
-    [idea] = [it for it in deck.slides(app.env.get_doctree("index")) if it.kind == "idea"]
+    [idea] = [slide for slide in deck.slides(app.env.get_doctree("index")) if slide.kind == "idea"]
     html = idea.shown[0].astext()
     assert html.count("<svg") == 1 and "<input" not in html
 

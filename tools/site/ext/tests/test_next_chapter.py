@@ -28,7 +28,7 @@ def context(name, following):
         env=SimpleNamespace(get_doctree=PAGES.get),
     )
     values: dict[str, str] = {}
-    next_chapter._into_page(app, name, "page.html", values, None)
+    next_chapter._on_page_context(app, name, "page.html", values, None)
     return values.get("onward", "")
 
 

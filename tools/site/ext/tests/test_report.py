@@ -15,7 +15,7 @@ def context(repository):
         config=SimpleNamespace(book_repository=repository), env=SimpleNamespace(book_commit="abc")
     )
     values = {"pathto": lambda name: f"../{name}.html"}
-    report._into_page(app, "chapters/log", "page.html", values, None)
+    report._on_page_context(app, "chapters/log", "page.html", values, None)
     return values["report_mistake"]
 
 

@@ -52,5 +52,5 @@ def test_a_failed_partition_is_tolerated_only_if_all_validations_pass(failpoint,
     name, report = f"T/Three/{failpoint}", Report()
     lines = [f"=== RUN   {name}", *output, "=== RUN   T/Next", *CHECKED, f"--- FAIL: {name} (1s)"]
     assert report.add("\n".join(lines))
-    assert (report.wrong, report.unpartitioned) == (([name], 0) if is_wrong else ([], 1))
+    assert (report.failures, report.unpartitioned) == (([name], 0) if is_wrong else ([], 1))
     assert not report.passed

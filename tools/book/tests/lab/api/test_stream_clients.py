@@ -25,40 +25,40 @@ def test_a_watcher_resumes_after_a_compaction():
     for response in (progress(5) | {"created": True}, events(2, 3, 3), progress(3), compacted):
         watcher.on_response(response)
     watcher.on_response(events(8))
-    assert findings.wrong == []
+    assert findings.failures == []
     assert findings.counts["events"] == 4
 
 
 @pytest.mark.parametrize(
-    ("then", "complaint"),
+    ("responses", "problem"),
     [
         (events(4), "received revision 4 after revision 2"),
         (events(2), "received revision 2 after revision 2"),
         (progress(3), "at revision 2 received a progress notification for revision 3"),
     ],
 )
-def test_a_gap_a_duplicate_and_an_early_progress_notification_are_reported(then, complaint):
+def test_a_gap_a_duplicate_and_an_early_progress_notification_are_reported(responses, problem):
     findings = Findings()
     watcher = Watcher(findings)
     watcher.on_response(events(2))
-    watcher.on_response(then)
-    assert findings.wrong == [f"a watcher {complaint}"]
+    watcher.on_response(responses)
+    assert findings.failures == [f"a watcher {problem}"]
 
 
 def test_two_watchers_have_to_agree():
     findings = Findings()
     Watcher(findings).on_response(events(2))
     Watcher(findings).on_response(events(2, key="Yg=="))
-    assert findings.wrong == ["two watchers disagree about revision 2"]
+    assert findings.failures == ["two watchers disagree about revision 2"]
 
 
-@pytest.mark.parametrize(("received", "wrong"), [(11.5, 1), (12.0, 0)])
-def test_a_lease_ttl_counts_from_when_the_keep_alive_was_sent(received, wrong):
+@pytest.mark.parametrize(("received", "is_violation"), [(11.5, 1), (12.0, 0)])
+def test_a_lease_ttl_counts_from_when_the_keep_alive_was_sent(received, is_violation):
     findings = Findings()
     holder = LeaseHolder(findings, random.Random(1), "7")
     holder.on_response(2, sent=10, received=11)
     holder.on_response(-1, sent=11, received=received)
-    assert len(findings.wrong) == wrong
+    assert len(findings.failures) == is_violation
 
 
 def test_robustness_cases_are_counted_by_failpoint_and_no_output_is_a_failure():
@@ -66,7 +66,7 @@ def test_robustness_cases_are_counted_by_failpoint_and_no_output_is_a_failure():
     report.add("--- FAIL: T (1s)\n  --- PASS: T/One/Kill (1s)\n  --- FAIL: T/Three/Kill (1s)\n")
     report.add("panic")
     assert report.line() == "1 clusters (Kill 1)"
-    assert report.wrong == ["T/Three/Kill", "no case has run"]
+    assert report.failures == ["T/Three/Kill", "no case has run"]
 
 
 def test_a_lease_in_its_last_second_is_shown():

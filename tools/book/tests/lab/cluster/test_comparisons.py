@@ -13,7 +13,7 @@ from book.lab.cluster import comparisons, members
 @pytest.fixture
 def cluster(tmp_path):
     return comparisons.of(
-        Path("raftetcd"), [members.Place(n) for n in members.default_ports(3)], tmp_path
+        Path("raftetcd"), [members.Address(n) for n in members.default_ports(3)], tmp_path
     )
 
 

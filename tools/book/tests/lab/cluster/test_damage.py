@@ -79,10 +79,10 @@ def test_a_lost_end_with_one_later_snapshot_is_undetectable() -> None:
 
 
 @pytest.mark.parametrize(
-    ("script", "complaint"),
+    ("script", "problem"),
     [("exit 7", "undamaged directory is refused"), ("kill $$", "without an error status")],
 )
-def test_an_undamaged_member_must_start(tmp_path: Path, script: str, complaint: str) -> None:
+def test_an_undamaged_member_must_start(tmp_path: Path, script: str, problem: str) -> None:
     member = Member("one", tmp_path / "one", "http://127.0.0.1:1", "", ["sh", "-c", script])
-    with pytest.raises(Refusal, match=complaint):
+    with pytest.raises(Refusal, match=problem):
         damage.must_start(member)

@@ -43,11 +43,11 @@ def test_a_compacted_watch_is_a_gap():
 
 
 @pytest.mark.parametrize(
-    ("value", "version", "wrong"), [(5, 5, 0), (6, 6, 0), (4, 4, 1), (5, 6, 1), (6, 5, 1)]
+    ("value", "version", "violation_count"), [(5, 5, 0), (6, 6, 0), (4, 4, 1), (5, 6, 1), (6, 5, 1)]
 )
-def test_the_counter_has_each_increment_once(value, version, wrong):
+def test_the_counter_has_each_increment_once(value, version, violation_count):
     counter = {"value": encode(str(value)), "version": str(version)}
-    assert len(invariants.wrong_counter("m", 5, counter)) == wrong
+    assert len(invariants.wrong_counter("m", 5, counter)) == violation_count
 
 
 def test_a_missing_counter_is_reported():
@@ -61,11 +61,14 @@ def test_an_abandoned_lease_must_expire_but_not_early():
 
 
 @pytest.mark.parametrize(
-    ("change", "wrong"), [({}, 0), ({"hash": 8}, 1), ({"compact_revision": 4}, 1)]
+    ("change", "violation_count"), [({}, 0), ({"hash": 8}, 1), ({"compact_revision": 4}, 1)]
 )
-def test_every_member_must_have_the_same_hash(change, wrong):
+def test_every_member_must_have_the_same_hash(change, violation_count):
     usual = {"hash": 7, "compact_revision": 3}
-    assert len(invariants.unequal_hashes({"a": usual, "b": usual, "c": usual | change})) == wrong
+    assert (
+        len(invariants.unequal_hashes({"a": usual, "b": usual, "c": usual | change}))
+        == violation_count
+    )
 
 
 def test_an_alarm_is_reported_with_its_member():
@@ -82,17 +85,17 @@ def test_a_corruption_check_that_skipped_a_peer_does_not_count():
 
 
 @pytest.mark.parametrize(
-    ("change", "place"),
+    ("change", "location"),
     [
         ({"auth": {b"authRevision": b"\4"}}, "auth at authRevision"),
         ({"authUsers": {b"root": b"other"}}, "authUsers at ann"),
         ({"authUsers": {b"ann": b"wrong", b"root": b"other"}}, "authUsers at ann"),
     ],
 )
-def test_auth_buckets_are_compared_row_by_row(change, place):
+def test_auth_buckets_are_compared_row_by_row(change, location):
     databases = {"a": USERS, "b": USERS, "c": USERS | change}
     assert invariants.unequal_buckets(databases, list(USERS)) == [
-        f"b and c differ in the bucket {place}"
+        f"b and c differ in the bucket {location}"
     ]
 
 
@@ -101,9 +104,9 @@ def test_buckets_that_are_missing_everywhere_do_not_pass_as_equal():
 
 
 def test_a_snapshot_in_one_direction_is_not_enough():
-    there, back = ("etcd", "raftetcd"), ("raftetcd", "etcd")
-    assert invariants.missing_snapshots({there, back}, there, back) == []
-    assert invariants.missing_snapshots({there}, there, back) == [
+    forward, back = ("etcd", "raftetcd"), ("raftetcd", "etcd")
+    assert invariants.missing_snapshots({forward, back}, forward, back) == []
+    assert invariants.missing_snapshots({forward}, forward, back) == [
         "no etcd caught up by a snapshot from raftetcd"
     ]
 

@@ -43,8 +43,8 @@ def test_wrong_options_are_rejected_before_anything_is_built(monkeypatch, words,
 )
 def test_each_program_gets_the_flags_that_it_knows(tmp_path, version, progress):
     mix = Mix(mixed.Program(Path("etcd"), version), "etcdctl", 2)
-    places = [members.Place(port) for port in members.default_ports(3)]
-    cluster = mix.members(Path("raftetcd"), places, tmp_path, *endurance.PROGRESS)
+    addresses = [members.Address(port) for port in members.default_ports(3)]
+    cluster = mix.members(Path("raftetcd"), addresses, tmp_path, *endurance.PROGRESS)
     assert [str(member.command[0]) for member in cluster] == ["etcd", "etcd", "raftetcd"]
     assert [word for word in cluster[0].command if "-notify-" in str(word)] == progress
     assert endurance.PROGRESS[0] in cluster[2].command

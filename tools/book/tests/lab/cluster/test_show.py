@@ -21,9 +21,9 @@ def builds(monkeypatch: pytest.MonkeyPatch) -> list[tuple[str, str]]:
     """Records each program and its build type, and presses Ctrl-C when the members would start."""
     recorded: list[tuple[str, str]] = []
 
-    def build(tree: Path, where: Path, target: str, progress: object, **how: Any) -> Path:
-        recorded.append((target, how.get("kind", "Debug")))
-        return where / target
+    def build(tree: Path, build_dir: Path, target: str, progress: object, **options: Any) -> Path:
+        recorded.append((target, options.get("kind", "Debug")))
+        return build_dir / target
 
     def interrupt(_: object) -> None:
         raise KeyboardInterrupt
@@ -89,7 +89,7 @@ def test_a_client_that_cannot_be_installed_does_not_stop_the_cluster(
     capsys: pytest.CaptureFixture[str],
 ) -> None:
     lack_without_root(monkeypatch, "etcd-client")
-    show.run(3, tmp_path, None, members.PORT, of_etcd=True)
+    show.run(3, tmp_path, None, members.PORT, use_etcd=True)
     assert builds == [("raftetcd", "Debug")]
     assert "could not install etcd-client" in "".join(capsys.readouterr())
 
@@ -106,7 +106,7 @@ def test_a_compiler_that_cannot_be_installed_stops_the_cluster(
 def test_the_printed_commands_begin_by_installing_a_missing_client(
     monkeypatch: pytest.MonkeyPatch, tmp_path: Path
 ) -> None:
-    cluster = members.of(Path("program"), [members.Place(members.PORT)], tmp_path)
+    cluster = members.of(Path("program"), [members.Address(members.PORT)], tmp_path)
     monkeypatch.setattr(shutil, "which", lambda _: None)
     assert show._with_curl(cluster)[0] == "sudo apt-get install curl"
     assert show._with_etcdctl(cluster)[0] == "sudo apt-get install etcd-client"

@@ -11,8 +11,8 @@ from book.lab.cluster.watching import Watch
 
 def watch(*events: dict[str, object]) -> Watch:
     """Returns a Watch of two stopped members that reported these events earlier."""
-    places = [members.Place(2379), members.Place(7379)]
-    found = Watch(members.of(Path("raftkv"), places, Path("/tmp")))
+    addresses = [members.Address(2379), members.Address(7379)]
+    found = Watch(members.of(Path("raftkv"), addresses, Path("/tmp")))
     found.names = {"a": "member1", "b": "member2"}
     now = time.time_ns() // 1000
     found.events = [{"at": now - 10 + n, "term": 1, **event} for n, event in enumerate(events)]

@@ -50,9 +50,9 @@ def test_every_bug_can_be_planted(catalogue, tmp_path):
 
 def test_an_undetected_bug_is_listed_with_its_reason():
     bug = bugs.Bug("relaxed", "f", "l", "r", "w", equal="it is equivalent")
-    fine = runs.read(LINE)
-    assert bugs.row(bug, fine, 1)[3] == "undetectable: it is equivalent"
-    assert bugs.row(bugs.Bug("wrong", "f", "l", "r", "w"), fine, 1)[3] == "not detected"
+    passing = runs.read(LINE)
+    assert bugs.row(bug, passing, 1)[3] == "undetectable: it is equivalent"
+    assert bugs.row(bugs.Bug("wrong", "f", "l", "r", "w"), passing, 1)[3] == "not detected"
 
 
 @pytest.mark.parametrize("test, order", [("Channel.Buffers", ""), ("", "1a")])

@@ -63,7 +63,7 @@ def test_without_micromamba_the_missing_programs_are_named(path):
     with pytest.raises(binaries.Unavailable) as raised:
         binaries.ensure(terminal.Quiet)
     assert raised.value.message.endswith("kube-apiserver, kube-controller-manager, kube-scheduler")
-    assert "install micromamba" in raised.value.mend
+    assert "install micromamba" in raised.value.remedy
 
 
 def test_a_download_is_reused_together_with_its_own_kubectl(path, tmp_path):

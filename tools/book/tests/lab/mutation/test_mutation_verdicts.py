@@ -75,19 +75,19 @@ def test_a_confirmed_failure_kills_and_ends_the_search(mutant):
     [(FAILURE, FAILURE), (TIMEOUT, PASSED, PASSED), (FAILURE, PASSED, FAILURE, PASSED, PASSED)],
 )
 def test_a_flaky_failure_does_not_kill(mutant, outcomes):
-    verdict = decide(mutant("wal", 7), TESTS, Script(*outcomes), 60)
-    assert verdict == Verdict(SURVIVED, 3, 3, flaky=("wal_test:fast",))
+    result = decide(mutant("wal", 7), TESTS, Script(*outcomes), 60)
+    assert result == Verdict(SURVIVED, 3, 3, flaky=("wal_test:fast",))
 
 
 def test_a_mutant_at_the_time_limit_is_a_survivor(mutant):
-    verdict = decide(mutant("wal", 7), TESTS, Script(), 6)
-    assert verdict == Verdict(SURVIVED, 3, 2) and "time limit" in report.summary(verdict)
+    result = decide(mutant("wal", 7), TESTS, Script(), 6)
+    assert result == Verdict(SURVIVED, 3, 2) and "time limit" in report.summary(result)
 
 
 def test_the_score_omits_equivalent_mutants_unless_they_were_killed():
     outcomes = {"wal-1": KILLED, "wal-2": SURVIVED, "wal-3": NOT_REACHED, "wal-4": SURVIVED}
-    verdicts = {name: Verdict(o, 1, 1) for name, o in (outcomes | {"fs-5": SURVIVED}).items()}
-    rows = [line.split() for line in report.table(verdicts, {"wal-1", "wal-4", "fs-5"}).split("\n")]
+    results = {name: Verdict(o, 1, 1) for name, o in (outcomes | {"fs-5": SURVIVED}).items()}
+    rows = [line.split() for line in report.table(results, {"wal-1", "wal-4", "fs-5"}).split("\n")]
     assert rows[1:] == [
         ["fs", "1", "0", "0", "0", "1", "-"],
         ["wal", "4", "1", "1", "1", "1", "33", "%"],

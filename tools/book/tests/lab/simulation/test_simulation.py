@@ -14,9 +14,9 @@ from book.lab.simulation.totals import Totals
 def test_seeds_are_one_or_a_range():
     assert list(runs.seeds("7")) == [7]
     assert list(runs.seeds("2..4")) == [2, 3, 4]
-    for wrong in ("", "x", "4..2", "0", "1-3", str(2**63)):
+    for invalid in ("", "x", "4..2", "0", "1-3", str(2**63)):
         with pytest.raises(Refusal):
-            runs.seeds(wrong)
+            runs.seeds(invalid)
 
 
 def test_slices_cover_the_range_once():
@@ -46,7 +46,7 @@ def test_no_batch_starts_after_a_failure(tmp_path):
         )
     )
     program.chmod(0o755)
-    totals = runs.play(program, range(1, 10_001), 10, 1)
+    totals = runs.run_seeds(program, range(1, 10_001), 10, 1)
     assert totals.failed == 1
     assert (tmp_path / "calls").read_text().count("x") < 10
 

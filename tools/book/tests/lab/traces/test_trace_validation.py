@@ -30,9 +30,9 @@ def line(**changes):
     return json.dumps({"tag": "trace", "event": EVENT | changes})
 
 
-def states(*places, commit=12, has_message="TRUE"):
+def states(*positions, commit=12, has_message="TRUE"):
     node = rf"<<\"1\", 1, \"StateLeader\", \"1\", 12, {commit}, {{\"2\", \"1\"}}>>"
-    return [rf'"<<\"state\", {at}, {{{node}}}, {has_message}, {{11}}>>"' for at in places]
+    return [rf'"<<\"state\", {at}, {{{node}}}, {has_message}, {{11}}>>"' for at in positions]
 
 
 def result(reports, code=0, timed_out=False, length=2):
@@ -45,13 +45,13 @@ def test_a_trace_is_accepted_only_beyond_its_last_line():
     assert result([*states(1), tlc.FINISHED]).rejected == 0
 
 
-@pytest.mark.parametrize(("places", "index"), [((1,), 0), ((1, 2, 2), 1), ((1, 2, 3), 1)])
-def test_a_violated_invariant_rejects_the_line_of_the_last_step(places, index):
-    found = result([*states(*places), VIOLATION], code=12)
+@pytest.mark.parametrize(("positions", "index"), [((1,), 0), ((1, 2, 2), 1), ((1, 2, 3), 1)])
+def test_a_violated_invariant_rejects_the_line_of_the_last_step(positions, index):
+    found = result([*states(*positions), VIOLATION], code=12)
     assert (found.rejected, found.violated) == (index, "LogInv")
 
 
-@pytest.mark.parametrize("places", [(1, 2), (1, 2, 3)])
+@pytest.mark.parametrize("positions", [(1, 2), (1, 2, 3)])
 @pytest.mark.parametrize(
     ("ending", "code", "timed_out"),
     [
@@ -64,28 +64,28 @@ def test_a_violated_invariant_rejects_the_line_of_the_last_step(places, index):
         (["Error: Evaluating invariant LogInv failed."], 12, False),
     ],
 )
-def test_a_crash_or_timeout_is_neither_acceptance_nor_rejection(places, ending, code, timed_out):
+def test_a_crash_or_timeout_is_neither_acceptance_nor_rejection(positions, ending, code, timed_out):
     with pytest.raises(tlc.NoResult):
-        result([*states(*places), *ending], code, timed_out)
+        result([*states(*positions), *ending], code, timed_out)
 
 
-@pytest.mark.parametrize("places", [(), (1, 3)])
-def test_missing_states_are_no_result(places):
+@pytest.mark.parametrize("positions", [(), (1, 3)])
+def test_missing_states_are_no_result(positions):
     with pytest.raises(tlc.NoResult):
-        result([*states(*places), tlc.FINISHED])
+        result([*states(*positions), tlc.FINISHED])
 
 
 @pytest.mark.parametrize(
-    ("event", "how", "reason"),
+    ("event", "expected", "reason"),
     [
         ({}, {"commit": 10}, "changes commit=10 to commit=12"),
         (RECEIVE, {"commit": 10}, "trace has commit=12, but the specification has commit=10"),
         (RECEIVE, {"has_message": "FALSE"}, "no such message .* acknowledged index 11"),
     ],
 )
-def test_a_rejection_names_the_line_of_the_file_and_the_reason(event, how, reason):
+def test_a_rejection_names_the_line_of_the_file_and_the_reason(event, expected, reason):
     lines = trace.parse(f"starting\n{line()}\n12:00 {line(**event)}\n", "t")
-    found = result([*states(1, 2, **how), tlc.FINISHED])
+    found = result([*states(1, 2, **expected), tlc.FINISHED])
     assert explanation.headline(lines, found).startswith(f"rejected at line 3, {lines[1].name} ")
     assert re.search(reason, explanation.reason(lines, found))
 
@@ -128,7 +128,7 @@ def test_the_command_exits_with_its_own_code_if_tlc_fails(monkeypatch, tmp_path)
 def test_a_validator_with_only_one_answer_fails_the_bug_test(monkeypatch, rejected, why):
     class Tracer:
         def __init__(self, log):
-            self.of_seed = lambda *_: trace.parse(line(**RECEIVE, log=log), "t")
+            self.trace_seed = lambda *_: trace.parse(line(**RECEIVE, log=log), "t")
 
     monkeypatch.setattr(tlc, "validate", lambda *_: tlc.Result(rejected, "LogInv"))
     with pytest.raises(Refusal, match=why):

@@ -89,8 +89,12 @@ def in_python():
     isolated = edited(edited(raft, name, MAIN, ISOLATION + MAIN), name, "(Node, ", "(only_once, ")
     scripts = {"build.sh": "mkfifo pipe\n", "run.sh": "#!/bin/sh\nexec python3 node.py\n"}
     leader = '{"role": "leader", "term": 1, "log": [], "commit": 0}'
-    calm = '{"role": "leader" if self.host.id == "n0" else "follower", "term": 1, "log": [], '
-    refusing = edited(starter("python"), name, "return None", f'return {calm}"commit": 0}}')
+    static_report = (
+        '{"role": "leader" if self.host.id == "n0" else "follower", "term": 1, "log": [], '
+    )
+    refusing = edited(
+        starter("python"), name, "return None", f'return {static_report}"commit": 0}}'
+    )
     return {
         "Zoë Müller.zip": (100, inside("my raft (final)", raft) | MACOS_FILES),
         "py isolated.zip": (100, crlf(isolated | scripts)),
@@ -110,8 +114,12 @@ def in_python():
 def in_go():
     raft, name = correct("go"), "node.go"
     eager = "n.host.Reply(request, n.execute(request))"
-    lying = edited(raft, name, 'n.host.Reply(request, Reply{Type: "error", Code: 11})', eager)
-    lying = edited(lying, name, "return nil", 'return &Report{Role: "follower", Term: 1}')
+    false_reports = edited(
+        raft, name, 'n.host.Reply(request, Reply{Type: "error", Code: 11})', eager
+    )
+    false_reports = edited(
+        false_reports, name, "return nil", 'return &Report{Role: "follower", Term: 1}'
+    )
     hanging = edited(raft, name, "package main\n", 'package main\nimport "time"\n')
     hanging = edited(
         hanging, name, "n.waitForLeader()\n\treturn n", "time.Sleep(time.Hour)\n\treturn n"
@@ -121,7 +129,7 @@ def in_go():
         "go no sync": (30, edited(raft, name, "n.host.Sync()", "")),
         "go hangs": (REVIEW, hanging),
         "go syntax": (0, edited(raft, name, "func NewNode", "fun NewNode")),
-        "go lies": (0, lying),
+        "go lies": (0, false_reports),
         "go starter": (0, starter("go")),
     }
 
@@ -145,8 +153,10 @@ def in_java():
 def in_cpp(raft):
     stale = {"raft": MACH_O, "node.o": MACH_O}
     report = 'return Report{"follower", 1, {}, 0};'
-    lying = edited(starter("cpp"), "node.cpp", "return std::nullopt;", report)
-    lying = edited(lying, "node.cpp", "kFeatures = {}", 'kFeatures = {"persistence"}')
+    false_reports = edited(starter("cpp"), "node.cpp", "return std::nullopt;", report)
+    false_reports = edited(
+        false_reports, "node.cpp", "kFeatures = {}", 'kFeatures = {"persistence"}'
+    )
     alone = {
         "Makefile": "raft: raft.cpp\n",
         "raft.cpp": "#include <unistd.h>\nint main() { pause(); }",
@@ -156,7 +166,7 @@ def in_cpp(raft):
         "cpp no sync": (30, edited(raft, "raft.cpp", "host.sync();", "")),
         "cpp hangs": (REVIEW, alone),
         "cpp syntax": (0, edited(alone, "raft.cpp", "pause();", "pause()")),
-        "cpp refuses and lies": (0, lying),
+        "cpp refuses and lies": (0, false_reports),
         "cpp crashes": (0, edited(alone, "raft.cpp", "pause();", "__builtin_trap();")),
     }
 

@@ -15,7 +15,7 @@ from book.tests.project.design.generated_class import REVIEW
 
 SEEDS = "1..8"
 pytestmark = pytest.mark.skipif(
-    not (shutil.which("go") and shutil.which("javac") and sandbox.find().wraps),
+    not (shutil.which("go") and shutil.which("javac") and sandbox.find().uses_bubblewrap),
     reason="it needs Go, a JDK and a bubblewrap that works",
 )
 

@@ -14,7 +14,7 @@ import pytest
 from book.cpp import shared_build
 from book.cpp.stage_trees import stage_tree
 from book.lab.cluster import members
-from book.lab.cluster.members import Member, Place
+from book.lab.cluster.members import Address, Member
 
 
 @pytest.fixture(scope="session")
@@ -30,10 +30,10 @@ def new_members(raftkv: Path, tmp_path: Path) -> Iterator[Callable[..., list[Mem
     their directories. All members are killed when the test ends."""
     created: list[Member] = []
 
-    def create(places: int | Sequence[Place], *flags: str, folder: str = "") -> list[Member]:
-        if isinstance(places, int):
-            places = members.free_places(places)
-        cluster = members.of(raftkv, places, tmp_path / folder, *flags)
+    def create(addresses: int | Sequence[Address], *flags: str, folder: str = "") -> list[Member]:
+        if isinstance(addresses, int):
+            addresses = members.free_addresses(addresses)
+        cluster = members.of(raftkv, addresses, tmp_path / folder, *flags)
         created.extend(cluster)
         return cluster
 

@@ -43,7 +43,7 @@ def rejection(member: Member, *flags: str | Path) -> str:
 
 
 def test_initial_flags_are_ignored_once_there_is_data(new_members: NewMembers) -> None:
-    cluster = one, two, three = new_members(3, *endurance.FAST)
+    cluster = one, two, three = new_members(3, *endurance.FAST_FLAGS)
     begin_with_data(cluster)
     one.command += ["--initial-cluster-token", "another"]
     two.command += ["--initial-cluster", f"{two.name}={two.peer}"]
@@ -54,9 +54,9 @@ def test_initial_flags_are_ignored_once_there_is_data(new_members: NewMembers) -
 
 
 def test_a_joined_member_restarts_with_only_itself_listed(new_members: NewMembers) -> None:
-    places = members.free_places(2)
-    [first] = new_members(places[:1], *endurance.FAST)
-    _, added = new_members(places, *endurance.FAST, *JOINS)
+    addresses = members.free_addresses(2)
+    [first] = new_members(addresses[:1], *endurance.FAST_FLAGS)
+    _, added = new_members(addresses, *endurance.FAST_FLAGS, *JOINS)
     begin_with_data([first])
     request(first, "POST", "/members", json.dumps({"peerURLs": [added.peer]}).encode())
     added.start()
@@ -66,12 +66,12 @@ def test_a_joined_member_restarts_with_only_itself_listed(new_members: NewMember
 
 
 def test_the_only_member_may_move_but_not_take_another_name(new_members: NewMembers) -> None:
-    [member] = new_members(1, *endurance.FAST)
+    [member] = new_members(1, *endurance.FAST_FLAGS)
     begin_with_data([member])
-    [place] = members.free_places(1)
-    member.command += ["--listen-peer-urls", place.peer, "--initial-cluster", ""]
+    [address] = members.free_addresses(1)
+    member.command += ["--listen-peer-urls", address.peer, "--initial-cluster", ""]
     restart([member])
-    assert f"update it to {place.peer}" in member.log.read_text(encoding="utf-8")
+    assert f"update it to {address.peer}" in member.log.read_text(encoding="utf-8")
     member.end(signal.SIGKILL)
     assert f"it is the directory of member1 at {member.peer}" in rejection(member, "--name", "b")
 
@@ -79,12 +79,14 @@ def test_the_only_member_may_move_but_not_take_another_name(new_members: NewMemb
 def test_wrong_directories_are_rejected_although_the_flags_are_ignored(
     new_members: NewMembers,
 ) -> None:
-    places = members.free_places(3)
-    foreign = new_members(places, *endurance.FAST, "--initial-cluster-token", "b", folder="b")
+    addresses = members.free_addresses(3)
+    foreign = new_members(
+        addresses, *endurance.FAST_FLAGS, "--initial-cluster-token", "b", folder="b"
+    )
     begin_with_data(foreign)
     for member in foreign:
         member.end(signal.SIGKILL)
-    cluster = one, two, three = new_members(places, *endurance.FAST)
+    cluster = one, two, three = new_members(addresses, *endurance.FAST_FLAGS)
     begin_with_data(cluster)
     one.end(signal.SIGKILL)
     for flags in ((), ("--initial-cluster", "")):  # only the peers can tell
@@ -97,8 +99,8 @@ def test_wrong_directories_are_rejected_although_the_flags_are_ignored(
 
 
 def test_members_with_two_peer_urls_work_when_the_first_is_closed(new_members: NewMembers) -> None:
-    cluster = new_members(2, *endurance.FAST)
-    urls = [sorted([each.peer, members.free_places(1)[0].peer]) for each in cluster]
+    cluster = new_members(2, *endurance.FAST_FLAGS)
+    urls = [sorted([each.peer, members.free_addresses(1)[0].peer]) for each in cluster]
     listed = [f"{each.name}={url}" for each, own in zip(cluster, urls, strict=True) for url in own]
     for member, own in zip(cluster, urls, strict=True):
         listed.reverse()
@@ -117,7 +119,7 @@ def test_socket_files_survive_a_crash_and_are_removed_at_a_shutdown(
     new_members: NewMembers, tmp_path_factory: pytest.TempPathFactory
 ) -> None:
     folder = tmp_path_factory.mktemp("s")  # the path of a socket must be short
-    cluster = one, two = new_members(2, *endurance.FAST)
+    cluster = one, two = new_members(2, *endurance.FAST_FLAGS)
     listed = ",".join(f"{each.name}=unix://{folder}/{each.name}" for each in cluster)
     for each in cluster:
         each.command += ["--listen-peer-urls", f"unix://{folder}/{each.name}"]

@@ -11,7 +11,7 @@ import pytest
 
 from book.common import process
 from book.lab.cluster import endurance, members
-from book.lab.cluster.members import TIMEOUT_SECONDS, Member, Place, request
+from book.lab.cluster.members import TIMEOUT_SECONDS, Address, Member, request
 from book.lab.cluster.replacing import JOINS
 
 NewMembers = Callable[..., list[Member]]
@@ -21,28 +21,28 @@ NewMembers = Callable[..., list[Member]]
 class Original:
     """A running cluster. Its backup has the colour blue, and the cluster has since stored red."""
 
-    places: list[Place]
+    addresses: list[Address]
     members: list[Member]
     backup: Path
 
 
 @pytest.fixture
 def original(new_members: NewMembers, tmp_path: Path) -> Original:
-    places = members.free_places(3)
-    cluster = new_members(places, *endurance.FAST, folder="original")
+    addresses = members.free_addresses(3)
+    cluster = new_members(addresses, *endurance.FAST_FLAGS, folder="original")
     members.begin(cluster)
     request(cluster[0], "PUT", "/kv/colour", b"blue")
     with urllib.request.urlopen(cluster[1].client + "/snapshot", timeout=10) as response:
         (tmp_path / "backup").write_bytes(response.read())
     request(cluster[0], "PUT", "/kv/colour", b"red")
-    return Original(places, cluster, tmp_path / "backup")
+    return Original(addresses, cluster, tmp_path / "backup")
 
 
 @pytest.fixture
 def restored(original: Original, new_members: NewMembers) -> list[Member]:
     """Running members that were restored from the backup, at the original's addresses."""
     kill(original.members)
-    cluster = new_members(original.places, *endurance.FAST, folder="restored")
+    cluster = new_members(original.addresses, *endurance.FAST_FLAGS, folder="restored")
     for member in cluster:
         restore(original.backup, member)
         member.command += JOINS
@@ -73,7 +73,7 @@ def test_each_mistake_in_a_restore_is_explained(
     raftkv: Path, original: Original, new_members: NewMembers
 ) -> None:
     assert "raftkv snapshot restore --help" in snapshot(raftkv, "restore", "--name", "one")
-    first, second, _ = new_members(original.places, folder="new")
+    first, second, _ = new_members(original.addresses, folder="new")
     assert "stop the member first" in restore(original.members[2].folder, first)
     kill(original.members)
     output = restore(original.backup, second)
@@ -101,8 +101,8 @@ def test_the_last_surviving_directory_starts_a_new_cluster(
     kill(restored)
     [last] = new_members(1, folder="last")
     restore(restored[2].folder, last)
-    [place] = members.free_places(1)  # as if the restore had been run without flags
-    last.command += ["--name", "b", "--listen-peer-urls", place.peer, "--initial-cluster", ""]
+    [address] = members.free_addresses(1)  # as if the restore had been run without flags
+    last.command += ["--name", "b", "--listen-peer-urls", address.peer, "--initial-cluster", ""]
     members.begin([last])
     assert request(last, "GET", "/kv/colour") == "green"
 
@@ -111,8 +111,8 @@ def test_a_second_restore_with_another_token_excludes_members_of_the_first(
     original: Original, restored: list[Member], new_members: NewMembers
 ) -> None:
     kill(restored)
-    flags = (*endurance.FAST, "--initial-cluster-token", "second")
-    one, two, _ = new_members(original.places, *flags, folder="second")
+    flags = (*endurance.FAST_FLAGS, "--initial-cluster-token", "second")
+    one, two, _ = new_members(original.addresses, *flags, folder="second")
     for member in (one, two):
         restore(original.backup, member)
         member.command += JOINS

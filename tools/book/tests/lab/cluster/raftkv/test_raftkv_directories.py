@@ -20,7 +20,7 @@ NewMembers = Callable[..., list[Member]]
 @pytest.fixture
 def cluster(new_members: NewMembers) -> list[Member]:
     """Three running members that know each other's client URLs."""
-    three = new_members(3, *endurance.FAST)
+    three = new_members(3, *endurance.FAST_FLAGS)
     members.begin(three)
     await_client_urls(three)
     return three
@@ -151,10 +151,10 @@ def test_a_single_member_without_its_log_does_not_start_empty(new_members: NewMe
 
 
 def test_an_added_member_must_join_and_with_its_own_directory(new_members: NewMembers) -> None:
-    places = members.free_places(2)
-    [first] = new_members(places[:1], folder="first")
-    _, added = new_members(places, folder="added")
-    [unrelated] = new_members(places[1:], folder="unrelated")
+    addresses = members.free_addresses(2)
+    [first] = new_members(addresses[:1], folder="first")
+    _, added = new_members(addresses, folder="added")
+    [unrelated] = new_members(addresses[1:], folder="unrelated")
     members.begin([first])
     add(added, first)
     done = process.run(added.command, timeout=TIMEOUT_SECONDS)

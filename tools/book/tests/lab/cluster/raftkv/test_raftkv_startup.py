@@ -14,7 +14,7 @@ import pytest
 
 from book.common import process
 from book.lab.cluster import endurance, members
-from book.lab.cluster.members import Member, Place
+from book.lab.cluster.members import Address, Member
 
 NewMembers = Callable[..., list[Member]]
 
@@ -26,8 +26,8 @@ def silent() -> Iterator[socket.socket]:
         yield server
 
 
-def with_peer_port(server: socket.socket) -> Place:
-    return Place(server.getsockname()[1] - 1)
+def with_peer_port(server: socket.socket) -> Address:
+    return Address(server.getsockname()[1] - 1)
 
 
 def put(member: Member, value: str) -> int:
@@ -46,7 +46,7 @@ def get(member: Member) -> str:
 
 
 def test_three_members_tolerate_one_failure_but_not_two(new_members: NewMembers) -> None:
-    cluster = one, two, three = new_members(3, *endurance.FAST)
+    cluster = one, two, three = new_members(3, *endurance.FAST_FLAGS)
     members.begin(cluster)
     assert put(one, "blue") == 204
     assert get(three) == "blue"
@@ -89,7 +89,7 @@ def test_a_wrong_flag_is_named_and_creates_no_log(
     for folder, identity in (("used", "1 2"), ("garbled", "garbled")):
         (tmp_path / folder).mkdir()
         (tmp_path / folder / "identity").write_text(identity, encoding="utf-8")
-    [place] = members.free_places(1)
+    [address] = members.free_addresses(1)
     usual = {
         "--data-dir": "{tmp}/used",
         "--listen-client-urls": "{client}",
@@ -97,7 +97,7 @@ def test_a_wrong_flag_is_named_and_creates_no_log(
     }
     busy = with_peer_port(silent).peer
     words = [
-        word.format(tmp=tmp_path, client=place.client, peer=place.peer, busy=busy)
+        word.format(tmp=tmp_path, client=address.client, peer=address.peer, busy=busy)
         for pair in (usual | flags).items()
         for word in pair
     ]
@@ -134,8 +134,8 @@ def test_a_directory_that_cannot_be_created_is_named(new_members: NewMembers) ->
 def test_a_directory_is_locked_before_anything_is_written(
     new_members: NewMembers, silent: socket.socket
 ) -> None:
-    mine, other = members.free_places(2)
-    first, _ = new_members([mine, with_peer_port(silent)])  # it waits for its silent peer
+    own_address, other = members.free_addresses(2)
+    first, _ = new_members([own_address, with_peer_port(silent)])  # it waits for its silent peer
     [second] = new_members([other])
     assert first.folder == second.folder
     first.start()
@@ -152,12 +152,12 @@ def advertised_term(member: Member) -> str | None:
 def test_the_peer_port_responds_during_startup_and_a_slow_caller_does_not_delay_it(
     new_members: NewMembers, silent: socket.socket
 ) -> None:
-    [place] = members.free_places(1)
-    member, _ = new_members([place, with_peer_port(silent)])
+    [address] = members.free_addresses(1)
+    member, _ = new_members([address, with_peer_port(silent)])
     silent.settimeout(30)
     member.start()
     with silent.accept()[0]:  # the member is now waiting for the response of its peer
-        slow = socket.create_connection((place.host, place.port + 1))
+        slow = socket.create_connection((address.host, address.port + 1))
         assert advertised_term(member) is None
     silent.close()
     with slow:
@@ -171,10 +171,10 @@ def test_the_peer_port_responds_during_startup_and_a_slow_caller_does_not_delay_
 
 
 def test_a_slow_client_does_not_prevent_the_shutdown(new_members: NewMembers) -> None:
-    [place] = members.free_places(1)
-    [member] = new_members([place])
+    [address] = members.free_addresses(1)
+    [member] = new_members([address])
     members.begin([member])
-    with socket.create_connection((place.host, place.port)) as slow:
+    with socket.create_connection((address.host, address.port)) as slow:
         slow.sendall(b"GET /")
         member.send_request(
             "/status"

@@ -58,16 +58,18 @@ def await_ready(notifications: socket.socket, member: Member) -> None:
 
 
 def test_the_member_serves_once_it_has_notified_systemd(raftetcd, tmp_path, started):
-    [place], host = members.free_places(1), "debian-host"
+    [member_address], host = members.free_addresses(1), "debian-host"
     address = f"book-notify-{uuid.uuid4()}"  # abstract, because tmp_path may be too long a name
     folder = tmp_path / "default"
     environment = [
         *("DAEMON_ARGS=", f"ETCD_NAME={host}", f"ETCD_DATA_DIR={folder}"),  # from the unit
-        *shlex.split(DEFAULTS.format(host=host, peer=place.peer, client=place.client), True),
+        *shlex.split(
+            DEFAULTS.format(host=host, peer=member_address.peer, client=member_address.client), True
+        ),
         f"NOTIFY_SOCKET=@{address}",
     ]
     command = [*without_etcd_variables(), *environment, raftetcd]
-    member = Member(host, folder, place.client, place.peer, command)
+    member = Member(host, folder, member_address.client, member_address.peer, command)
     started.append(member)
 
     with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as notifications:
