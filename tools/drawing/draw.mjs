@@ -20,28 +20,28 @@ import { animation } from "./animation.js";
 import { initialView } from "./figures.js";
 import { Layout } from "./layout.js";
 import { NARROW, WIDE, svg } from "./picture.js";
-import { authored, told } from "./texts.js";
+import { authored, translateText } from "./texts.js";
 import { TraceError, isCluster, opening, read } from "./trace.js";
 import { sentence, transcript } from "./words.js";
 import { legend } from "./legend.js";
 import { rooms } from "./rooms.js";
 
 const DRAW = {
-  scene: ofTrace(scene),
+  scene: withTrace(scene),
   figure: initialView,
-  texts: ofTrace((trace) => ({ texts: authored(trace) })),
+  texts: withTrace((trace) => ({ texts: authored(trace) })),
   words: ({ words }) => (speak(words), {}),
   legend: () => ({ html: legend() }),
-  rooms: (asked) => ({ html: rooms(asked) }),
+  rooms: (request) => ({ html: rooms(request) }),
 };
 
 const heightOf = (picture) => Number(/ height="([\d.]+)"/.exec(picture)[1]);
 
 /** Wraps a request handler, so that it receives the request's parsed trace. */
-function ofTrace(answer) {
-  return (asked) => {
+function withTrace(answer) {
+  return (request) => {
     try {
-      return answer(read(asked.text, asked.name), asked);
+      return answer(read(request.text, request.name), request);
     } catch (error) {
       if (!(error instanceof TraceError)) throw error;
       return { complaint: error.message };
@@ -52,7 +52,7 @@ function ofTrace(answer) {
 function scene(trace, { ident, description }) {
   const [wide, narrow] = [WIDE, NARROW].map((width) => svg(trace, width, ident, description));
   return {
-    title: told(trace.title),
+    title: translateText(trace.title),
     widths: { wide: new Layout(trace.lanes, WIDE).width, narrow: NARROW },
     heights: { wide: heightOf(wide), narrow: heightOf(narrow) },
     threads: trace.channels.length > 0,
@@ -67,6 +67,6 @@ function scene(trace, { ident, description }) {
 }
 
 for (const line of readFileSync(0, "utf8").split("\n").filter(Boolean)) {
-  const asked = JSON.parse(line);
-  process.stdout.write(`${JSON.stringify(DRAW[asked.what](asked))}\n`);
+  const request = JSON.parse(line);
+  process.stdout.write(`${JSON.stringify(DRAW[request.what](request))}\n`);
 }

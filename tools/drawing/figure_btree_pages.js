@@ -2,7 +2,7 @@
 // diagrams/figures/btree_pages.cpp records the states.
 
 import * as draws from "./figure_parts.js";
-import { N_, _, inTurn, ngettext, translated } from "./language.js";
+import { N_, _, joinSentences, ngettext, translated } from "./language.js";
 import { el, num, text } from "./shapes.js";
 
 const { box, hasBit, small } = draws;
@@ -136,7 +136,7 @@ export function sentence(view) {
   );
   const facts = { ...at, meta: start.id, root: start.root, branch: branch?.id, leaf: leaf.id };
   const key = branch?.keys[branch.children.indexOf(leaf.id)];
-  return inTurn(
+  return joinSentences(
     ngettext("The file has {count} record.", "The file has {count} records.", at.records),
     at.damaged
       ? _("Meta page {meta} is the only valid one, and points to the root, page {root}.", facts)

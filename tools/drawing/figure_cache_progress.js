@@ -4,7 +4,7 @@
 import { buttons } from "./figure_controls.js";
 import * as draws from "./figure_parts.js";
 import { tracks } from "./figure_tracks.js";
-import { _, inTurn, ngettext } from "./language.js";
+import { _, joinSentences, ngettext } from "./language.js";
 
 const FIRST = 41;
 const REVISIONS = 3;
@@ -49,12 +49,12 @@ export function sentence({ at, state }) {
   const now = _("etcd is at revision {etcd}, and the cache at {cache}.", state);
   if (!state.required) {
     const kind = at.pod ? "Pod" : "Node";
-    return inTurn(
+    return joinSentences(
       now,
       at.step ? _("The cache cannot tell that revision 42 wrote a {kind}.", { kind }) : "",
     );
   }
-  return inTurn(
+  return joinSentences(
     now,
     state.isAnswered
       ? _("etcd’s confirmation has followed all events, so the list returns {pods}.", {

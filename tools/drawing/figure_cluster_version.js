@@ -4,7 +4,7 @@
 import { buttons } from "./figure_controls.js";
 import * as draws from "./figure_parts.js";
 import { runsOf, tracks } from "./figure_tracks.js";
-import { _, inTurn } from "./language.js";
+import { _, joinSentences } from "./language.js";
 
 const STEPS = 5;
 const MINORS = [4, 5, 6];
@@ -25,7 +25,7 @@ export const controls = ({ at }) => ({
   minor: buttons(_("Original etcd"), at.minor, MINORS.map(versionOf), MINORS),
 });
 
-function wayBack({ canReturn }, at) {
+function rollback({ canReturn }, at) {
   const version = versionOf(at.minor);
   return canReturn
     ? _("etcd {version} can join", { version })
@@ -68,17 +68,17 @@ export function draw({ at, state, stateAt }, width) {
     t.axis([[STEPS, _("time")]]),
   ];
   return t.finish(parts, [
-    ["f-green", wayBack({ canReturn: true }, at)],
-    ["f-red", wayBack({ canReturn: false }, at)],
+    ["f-green", rollback({ canReturn: true }, at)],
+    ["f-red", rollback({ canReturn: false }, at)],
   ]);
 }
 
 export function sentence({ at, state }) {
   const [naive, ours] = [state.naive, state.ours].map((outcome) => ({
     version: versionOf(outcome.minor),
-    result: wayBack(outcome, at),
+    result: rollback(outcome, at),
   }));
-  return inTurn(
+  return joinSentences(
     _("At this point, {step}.", { step: stepAt(at) }),
     _("If raftetcd counts as 3.6, the cluster version is {version}, and {result}.", naive),
     _("If only etcds count, the cluster version is {version}, and {result}.", ours),

@@ -2,7 +2,7 @@
 // diagrams/figures/history_points.cpp records the states.
 
 import * as draws from "./figure_parts.js";
-import { _, inTurn, listed } from "./language.js";
+import { _, joinSentences, listed } from "./language.js";
 import { el } from "./shapes.js";
 
 const { small } = draws;
@@ -91,9 +91,12 @@ export function draw(view, width) {
       ]),
     small(width - NEVER / 2, axis + 18, _("time"), "f-muted"),
     draws.title(1, row - 8, wrong < 0 ? _("Your order is legal") : _("Your order is not legal")),
-    order.map((i, place) => {
+    order.map((i, position) => {
       const { name, isWrite, value } = operations[i];
-      const [left, look] = [1 + place * cell, `${colourOf(value)} ${i === wrong ? "f-lit" : ""}`];
+      const [left, look] = [
+        1 + position * cell,
+        `${colourOf(value)} ${i === wrong ? "f-lit" : ""}`,
+      ];
       const words = isWrite ? _("put {value}", { value }) : _("get {value}", { value });
       return [
         draws.box(left, row, cell - 5, 38, look),
@@ -111,7 +114,7 @@ export function sentence(view) {
   const { order, wrong, held } = view.state;
   const operations = operationsOf(view);
   const points = listed(order.map((i) => _("{name} at {point}", operations[i])));
-  return inTurn(
+  return joinSentences(
     _("The points are {points}.", { points }),
     ...operations.map((it) => (it.point ? "" : _("{name} never takes effect.", it))),
     wrong < 0

@@ -2,7 +2,7 @@
 // diagrams/figures/key_revisions.cpp records the states.
 
 import * as draws from "./figure_parts.js";
-import { _, inTurn, ngettext } from "./language.js";
+import { _, joinSentences, ngettext } from "./language.js";
 import { text } from "./shapes.js";
 
 const { box, fromTo, small, swatch } = draws;
@@ -104,4 +104,4 @@ function compaction({ at, state, shared }) {
   );
 }
 
-export const sentence = (view) => inTurn(read(view), compaction(view));
+export const sentence = (view) => joinSentences(read(view), compaction(view));

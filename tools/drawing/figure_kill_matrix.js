@@ -2,7 +2,7 @@
 // diagrams/figures/kill_matrix.cpp records the outcomes and the scores.
 
 import * as draws from "./figure_parts.js";
-import { N_, _, inTurn, translated } from "./language.js";
+import { N_, _, joinSentences, translated } from "./language.js";
 import { el } from "./shapes.js";
 
 const { enumerated, hasBit, small } = draws;
@@ -102,7 +102,7 @@ export function sentence({ at, state, shared }) {
   const facts = { ...state, all: shared.mutants.length, rest: numbers((it) => it.isEquivalent) };
   const isDone = state.detected === state.counted;
   const tests = enumerated(shared.tests.filter((test, i) => hasBit(at.suite, i)));
-  return inTurn(
+  return joinSentences(
     tests ? _("The suite consists of {tests}.", { tests }) : _("The suite is empty."),
     _("The suite kills {detected} of the {all} mutants.", facts),
     ...(isDone ? [_("No test can kill mutant {rest}, which is not a bug.", facts)] : reasons),

@@ -2,7 +2,7 @@
 // diagrams/figures/lease_countdown.cpp records the states.
 
 import * as draws from "./figure_parts.js";
-import { _, inTurn } from "./language.js";
+import { _, joinSentences } from "./language.js";
 import { badge, el } from "./shapes.js";
 
 const { small } = draws;
@@ -137,7 +137,7 @@ function outcomeOf({ state, shared }) {
 }
 
 export const sentence = (view) =>
-  inTurn(
+  joinSentences(
     view.at.interval ? _("The leader changes every {interval} minutes.", view.at) : "",
     restarts(view),
     outcomeOf(view),

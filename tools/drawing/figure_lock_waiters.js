@@ -4,7 +4,7 @@
 import { buttons } from "./figure_controls.js";
 import * as draws from "./figure_parts.js";
 import { runsOf, tracks } from "./figure_tracks.js";
-import { _, inTurn } from "./language.js";
+import { _, joinSentences } from "./language.js";
 
 const NAMES = ["Ada", "Bob", "Cyd"];
 const STEPS = 5;
@@ -34,15 +34,13 @@ export function draw({ at, stateAt }, width) {
   const t = tracks(width, STEPS, NAMES, { top: 26 });
   const states = draws.fromTo(0, at.step).map((step) => stateAt({ step }));
   const rows = NAMES.map((name, row) => {
-    const places = states.map((state) => queueOf(state).find(({ client }) => client === row));
-    return runsOf(places, (place) => place && (place.watches ?? "holds")).map(
-      ({ from, to, item }) => {
-        if (!item) return "";
-        if (item.holds) return t.bar(row, from, to, "f-green", [_("holds the lock"), _("holds")]);
-        const name = NAMES[item.watches];
-        return t.bar(row, from, to, "f-amber", [_("watches {name}", { name }), `→ ${name}`]);
-      },
-    );
+    const slots = states.map((state) => queueOf(state).find(({ client }) => client === row));
+    return runsOf(slots, (slot) => slot && (slot.watches ?? "holds")).map(({ from, to, item }) => {
+      if (!item) return "";
+      if (item.holds) return t.bar(row, from, to, "f-green", [_("holds the lock"), _("holds")]);
+      const name = NAMES[item.watches];
+      return t.bar(row, from, to, "f-amber", [_("watches {name}", { name }), `→ ${name}`]);
+    });
   });
   const parts = [
     NAMES.map((name, row) => draws.horizontal(t.x(0), t.x(STEPS), t.middle(row), "f-hatch")),
@@ -57,7 +55,7 @@ export function draw({ at, stateAt }, width) {
 }
 
 export const sentence = ({ at, state }) =>
-  inTurn(
+  joinSentences(
     _("At revision {revision}, {event}.", { ...state, event: eventAt(at) }),
     ...queueOf(state).map(({ client, key, holds, watches }) =>
       holds

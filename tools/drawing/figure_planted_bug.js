@@ -3,7 +3,7 @@
 
 import { buttons } from "./figure_controls.js";
 import * as draws from "./figure_parts.js";
-import { N_, _, inTurn, translated } from "./language.js";
+import { N_, _, joinSentences, translated } from "./language.js";
 
 const { box, fromTo, small, swatch } = draws;
 const SEEDS = 26; // the top of the row of seeds
@@ -94,13 +94,13 @@ export function draw({ at, state, shared }, width) {
 export function sentence({ at, state, shared }) {
   const { seed, invariant, replays, runs } = shared.searches[state.search];
   if (!seed) return _("All {seeds} seeds pass, so there is nothing to shrink.", shared);
-  const found = inTurn(
+  const found = joinSentences(
     _("Seed {seed} fails after {events} events.", { seed, events: runs[0].length }),
     translated(VIOLATIONS[invariant]),
   );
   if (at.step === 0) return found;
   const numbers = { replays, events: runs[at.step].length };
-  return inTurn(
+  return joinSentences(
     found,
     at.step === shared.lastStep
       ? _("After {replays} replays, only {events} events remain.", numbers)

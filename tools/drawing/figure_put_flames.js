@@ -4,7 +4,7 @@
 import { buttons } from "./figure_controls.js";
 import * as draws from "./figure_parts.js";
 import { clientsOf } from "./figure_put_scaling.js";
-import { _, inTurn } from "./language.js";
+import { _, joinSentences } from "./language.js";
 import { el, escape } from "./shapes.js";
 
 export const WIDE = 832; // the width of a page
@@ -121,7 +121,7 @@ export function sentence(view) {
     path: path.map(({ name }) => name).join(" › "),
     share: shareOf(frame),
   };
-  return inTurn(
+  return joinSentences(
     path.length
       ? _("With {clients}, {share}% of the samples are in {path}.", facts)
       : _("With {clients}, the profile of the three members has {all} samples.", facts),

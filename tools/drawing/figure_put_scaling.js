@@ -2,7 +2,7 @@
 // `./book bench profile --save` records the measurements.
 
 import * as draws from "./figure_parts.js";
-import { N_, _, inTurn, ngettext, translated } from "./language.js";
+import { N_, _, joinSentences, ngettext, translated } from "./language.js";
 import { el } from "./shapes.js";
 
 const { small } = draws;
@@ -104,7 +104,7 @@ export function sentence({ at, shared }) {
       { name: server.name, ...Object.fromEntries(facts) },
     );
   };
-  return inTurn(
+  return joinSentences(
     _("Medians with {clients}.", { clients: clientsOf(at.clients) }),
     ...shared.servers.map(described),
   );

@@ -4,7 +4,7 @@
 import { buttons } from "./figure_controls.js";
 import * as draws from "./figure_parts.js";
 import { tracks } from "./figure_tracks.js";
-import { _, inTurn } from "./language.js";
+import { _, joinSentences } from "./language.js";
 
 const SEATS = 6;
 
@@ -42,7 +42,7 @@ export function draw({ state }, width) {
 }
 
 export const sentence = ({ state: { after, isAccepted } }) =>
-  inTurn(
+  joinSentences(
     _("Afterwards, {running} of {voters} voters would be running, and the quorum is {quorum}.", {
       running: after.active.length,
       voters: after.active.length + after.inactive.length,

@@ -4,7 +4,7 @@
 
 import { buttons } from "./figure_controls.js";
 import * as draws from "./figure_parts.js";
-import { _, inTurn } from "./language.js";
+import { _, joinSentences } from "./language.js";
 import { el } from "./shapes.js";
 
 const { small } = draws;
@@ -114,7 +114,7 @@ function outcomeOf(state) {
 }
 
 export const sentence = ({ at, state }) =>
-  inTurn(
+  joinSentences(
     at.atApply
       ? _("Every member checks the permissions when it applies an entry.")
       : _("Only member 2 checks the permissions, before it proposes the put."),

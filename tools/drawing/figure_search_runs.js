@@ -3,7 +3,7 @@
 
 import { buttons } from "./figure_controls.js";
 import * as draws from "./figure_parts.js";
-import { _, inTurn } from "./language.js";
+import { _, joinSentences } from "./language.js";
 
 const { box, small } = draws;
 const LEFT = 58; // the width of the labels of the bounds
@@ -102,7 +102,7 @@ export function draw(view, width) {
 }
 
 export const sentence = (view) =>
-  inTurn(
+  joinSentences(
     _("Run {number} has the bound {bound} and the schedule {schedule}.", view.state),
     {
       passed: _("The handler returns the granted TTL or rejects the request."),

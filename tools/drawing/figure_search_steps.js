@@ -3,7 +3,7 @@
 
 import { colourOf, lateControl, nameOf } from "./figure_history_points.js";
 import * as draws from "./figure_parts.js";
-import { N_, _, inTurn, listed, translated } from "./language.js";
+import { N_, _, joinSentences, listed, translated } from "./language.js";
 
 const { small } = draws;
 const TOP = 24;
@@ -98,7 +98,7 @@ export function sentence(view) {
   const result = isLinearizable
     ? _("The history is linearizable.")
     : _("The stack is empty, so the history is not linearizable.");
-  return inTurn(
+  return joinSentences(
     order.length
       ? _("Step {taken} of {all}: after {order}, the key is {value}.", facts)
       : _("Step {taken} of {all}: no operation is ordered, and the key is absent.", facts),

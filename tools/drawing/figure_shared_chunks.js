@@ -2,7 +2,7 @@
 // diagrams/figures/shared_chunks.cpp records the states.
 
 import { tracks } from "./figure_tracks.js";
-import { _, inTurn } from "./language.js";
+import { _, joinSentences } from "./language.js";
 
 const isOpen = ({ id }) => id < 0;
 const isIn = (chunks, chunk) => !isOpen(chunk) && chunks.some(({ id }) => id === chunk.id);
@@ -38,7 +38,7 @@ export function draw({ state: { store }, shared: { view, records } }, width) {
 }
 
 export const sentence = ({ state: { store, removed }, shared: { view, records } }) =>
-  inTurn(
+  joinSentences(
     _("The compaction has removed {removed} records, and the view still reads all {records}.", {
       removed,
       records,

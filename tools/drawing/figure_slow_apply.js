@@ -4,7 +4,7 @@
 import { buttons } from "./figure_controls.js";
 import * as draws from "./figure_parts.js";
 import { runsOf, tracks } from "./figure_tracks.js";
-import { _, inTurn } from "./language.js";
+import { _, joinSentences } from "./language.js";
 
 const seconds = (ms) => _("{seconds} s", { seconds: ms / 1000 });
 
@@ -45,7 +45,7 @@ export function sentence({ at, state: { ticks }, shared }) {
   const since = ticks.filter((tick) => tick.isApplying);
   const lost = since.findIndex((tick) => tick.leader > 1);
   const time = seconds(at.ms);
-  return inTurn(
+  return joinSentences(
     since.some((tick) => tick.heartbeat)
       ? _("Member 1 keeps sending heartbeats while it applies for {time}.", { time })
       : _("Member 1 sends no heartbeat while it applies for {time}.", { time }),

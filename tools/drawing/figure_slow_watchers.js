@@ -2,7 +2,7 @@
 // diagrams/figures/slow_watchers.cpp records the states.
 
 import * as draws from "./figure_parts.js";
-import { N_, _, inTurn, translated } from "./language.js";
+import { N_, _, joinSentences, translated } from "./language.js";
 
 const { box, fromTo, small, swatch } = draws;
 const FIRST = 2; // the revision of the first put
@@ -115,7 +115,7 @@ export function draw(view, width) {
 }
 
 export const sentence = ({ at, state }) =>
-  inTurn(
+  joinSentences(
     state.compactRev > 0
       ? _("The store is at revision {revision}, compacted at {compactRev}.", { ...at, ...state })
       : _("The store is at revision {revision} and has its whole history.", at),

@@ -2,7 +2,7 @@
 // diagrams/figures/stalled_log.cpp records the states.
 
 import * as draws from "./figure_parts.js";
-import { N_, _, inTurn, translated } from "./language.js";
+import { N_, _, joinSentences, translated } from "./language.js";
 
 const { small } = draws;
 const LANE = 132;
@@ -63,7 +63,7 @@ export function draw(view, width) {
 export function sentence({ at, state, shared }) {
   const p99 = ({ percentiles }) => millis(percentiles[shared.perMille.indexOf(990)]);
   const facts = { ms: draws.rounded(at.stall), closed: p99(state.closed), open: p99(state.open) };
-  return inTurn(
+  return joinSentences(
     at.stall ? _("The log stalls for {ms} ms of ten seconds.", facts) : _("The log never stalls."),
     _("The closed loop reports a p99 of {closed} ms, and the open loop {open} ms.", facts),
   );

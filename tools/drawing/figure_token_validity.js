@@ -4,7 +4,7 @@
 import { buttons } from "./figure_controls.js";
 import * as draws from "./figure_parts.js";
 import { tracks } from "./figure_tracks.js";
-import { _, inTurn } from "./language.js";
+import { _, joinSentences } from "./language.js";
 
 const EVENT = 0.24; // its position on the time axis, from 0 to 1
 
@@ -73,7 +73,7 @@ export function sentence({ at, state }) {
     read: resultOf(read),
     admin: resultOf(admin),
   }));
-  return inTurn(
+  return joinSentences(
     _("After the login, {change}.", { change: changes()[at.change] }),
     _(
       "With the simple token, a read gets “{read}”, and an administrator’s call “{admin}”.",

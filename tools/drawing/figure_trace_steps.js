@@ -3,7 +3,7 @@
 
 import { buttons } from "./figure_controls.js";
 import * as draws from "./figure_parts.js";
-import { N_, _, inTurn, translated } from "./language.js";
+import { N_, _, joinSentences, translated } from "./language.js";
 
 const { box, fromTo, small, title } = draws;
 const AROUND = 2; // lines that are shown before and after the selected line
@@ -95,14 +95,14 @@ export function draw(view, width) {
   const { bug } = shared.runs[at.run];
   const pitch = width < 500 ? 35 : ROW;
   const below = LIST + (2 * AROUND + 1) * pitch + 8;
-  const verdict = state.status === "rejected" ? "f-accent" : "f-title";
+  const statusClass = state.status === "rejected" ? "f-accent" : "f-title";
   const parts = [
     small(1, 15, bug ? translated(bug) : _("no planted bug"), "f-title", "start"),
     list(view, width, pitch),
     draws.horizontal(1, width - 1, below, "f-hatch"),
     title(1, below + 21, _("Action")),
     actions(state).map((words, row) => small(84, below + 21 + 16 * row, words, "", "start")),
-    small(width - 1, below + 21, translated(STATUSES[state.status][0]), verdict, "end"),
+    small(width - 1, below + 21, translated(STATUSES[state.status][0]), statusClass, "end"),
     table(state, below + 46, width),
   ];
   return { height: below + 46 + (Object.keys(VARIABLES).length + 1) * ROW + 2, parts };
@@ -124,7 +124,7 @@ function outcome(state) {
 
 export function sentence({ at, state, shared }) {
   const [node, event] = shared.runs[at.run].lines[at.line - 1];
-  return inTurn(
+  return joinSentences(
     at.run ? _("The Raft core has bug {run}.", at) : _("The Raft core has no planted bug."),
     _("Line {line} is {event} of node {node}.", { ...at, event, node }),
     outcome(state),

@@ -3,7 +3,7 @@
 
 import * as draws from "./figure_parts.js";
 import { tracks } from "./figure_tracks.js";
-import { _, inTurn } from "./language.js";
+import { _, joinSentences } from "./language.js";
 
 export const controls = ({ at }) => ({
   read: { label: _("The client has read"), value: _("{read} of the responses", at) },
@@ -29,7 +29,7 @@ export function draw({ at, state, shared: { calls } }, width) {
 }
 
 export const sentence = ({ state: { unlimited, limited }, shared }) =>
-  inTurn(
+  joinSentences(
     _("With flow control alone, the server holds {unreadMiB} MiB.", unlimited),
     _("Our server holds {unreadMiB} MiB, and has not started {waiting} of the calls.", {
       ...limited,

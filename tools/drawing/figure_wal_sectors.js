@@ -2,7 +2,7 @@
 // leaves them, and as recovery keeps them. diagrams/figures/wal_sectors.cpp records the states.
 
 import * as draws from "./figure_parts.js";
-import { _, inTurn, ngettext } from "./language.js";
+import { _, joinSentences, ngettext } from "./language.js";
 
 const { box, fromTo, hasBit, small, swatch } = draws;
 const BAND = 46; // the height of a row of sectors
@@ -113,7 +113,7 @@ function cut({ at, state, shared }) {
   if (!state.written) return _("The power fails before the save has written anything.");
   if (isSynced(state)) return _("The power fails after the fsync, so every sector is on the disk.");
   const lost = sectorsOf(shared).filter((each) => hasBit(state.written & ~state.stored, each));
-  return inTurn(
+  return joinSentences(
     _("The power fails after sector {sector} is written, before the fsync.", {
       sector: at.moment - 1,
     }),
@@ -130,7 +130,7 @@ function cut({ at, state, shared }) {
 
 export function sentence(view) {
   const { error, lastEntry } = view.state.recovery;
-  return inTurn(
+  return joinSentences(
     cut(view),
     error
       ? _(

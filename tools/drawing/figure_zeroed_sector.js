@@ -3,7 +3,7 @@
 
 import * as draws from "./figure_parts.js";
 import { tracks } from "./figure_tracks.js";
-import { _, inTurn } from "./language.js";
+import { _, joinSentences } from "./language.js";
 
 export const controls = ({ at }) => ({
   sector: { label: _("Zeroed sector"), value: String(at.sector) },
@@ -38,7 +38,7 @@ export function draw({ at, state, shared: { sectorBytes, sectors, writes } }, wi
 }
 
 export const sentence = ({ at, state }) =>
-  inTurn(
+  joinSentences(
     _("With sector {sector} zeroed, etcd’s rule discards the log from entry {entry} on.", {
       sector: at.sector,
       entry: state.kept + 1,

@@ -4,7 +4,7 @@
 // The functions have gettext's names and take string literals, so that xgettext finds the texts.
 // Each text is a whole sentence with placeholders in braces: _("Node {id} leads.", { id }).
 
-function looked(key) {
+function lookUp(key) {
   const table = globalThis.BOOK_WORDS;
   return table && Object.hasOwn(table, key) ? table[key] : "";
 }
@@ -13,7 +13,7 @@ const filled = (text, values) =>
   values ? text.replace(/\{(\w+)\}/g, (all, name) => (name in values ? values[name] : all)) : text;
 
 /** Translates a non-literal text: one marked with N_, or one from a trace or an exercise. */
-export const translated = (text, values) => filled(looked(text) || text, values);
+export const translated = (text, values) => filled(lookUp(text) || text, values);
 
 export const _ = translated;
 
@@ -22,11 +22,11 @@ export const N_ = (text) => text;
 
 /** Translates a text whose meaning depends on a context. */
 export const pgettext = (context, text, values) =>
-  filled(looked(`${context}\u0004${text}`) || text, values);
+  filled(lookUp(`${context}\u0004${text}`) || text, values);
 
 /** Translates a plural. The table has a single form for every {count}, as Chinese does. */
 export const ngettext = (one, many, count, values) =>
-  filled(looked(one) || (count === 1 ? one : many), { count, ...values });
+  filled(lookUp(one) || (count === 1 ? one : many), { count, ...values });
 
 /** Joins the items of a list, omitting empty ones. */
 export const listed = (items) =>
@@ -35,7 +35,7 @@ export const listed = (items) =>
     .reduce((all, next) => (all ? pgettext("list", "{all}, {next}", { all, next }) : next), "");
 
 /** Joins sentences, omitting empty ones. */
-export const inTurn = (...sentences) =>
+export const joinSentences = (...sentences) =>
   sentences
     .filter(Boolean)
     .reduce((all, next) => (all ? pgettext("sentences", "{all} {next}", { all, next }) : next), "");

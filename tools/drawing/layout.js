@@ -2,7 +2,7 @@
 // for labels between them.
 
 import { widthOf, wrap } from "./shapes.js";
-import { told } from "./texts.js";
+import { translateText } from "./texts.js";
 
 export const WIDE = 720;
 export const NARROW = 350;
@@ -21,7 +21,7 @@ export class Layout {
     const limit = this.small ? 11 : 18;
     this.headers = new Map(
       lanes.map((lane) => {
-        const lines = wrap(told(lane.label), limit);
+        const lines = wrap(translateText(lane.label), limit);
         return [lane.id, lines.length ? lines : [lane.id]];
       }),
     );

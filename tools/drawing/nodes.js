@@ -44,10 +44,10 @@ export const NODES = {
     ];
   },
 
-  arrive: (picture, event) => land(picture, event, false),
+  arrive: (picture, event) => drawArrival(picture, event, false),
 
   drop: (picture, event) =>
-    picture.flying.has(event.id) ? land(picture, event, true) : lostValue(picture, event),
+    picture.flying.has(event.id) ? drawArrival(picture, event, true) : lostValue(picture, event),
 
   crash(picture, event) {
     const [y, body] = picture.beside(event, withRemark(_("crashes"), event.text));
@@ -70,7 +70,7 @@ export const NODES = {
  * Draws a message's arrival or loss. If the event has no message ID, it refers to the oldest
  * message in flight to this lane.
  */
-function land(picture, event, lost) {
+function drawArrival(picture, event, lost) {
   const {
     flying,
     layout: { x },
@@ -78,7 +78,7 @@ function land(picture, event, lost) {
   const key = flying.has(event.id)
     ? event.id
     : [...flying].find(([, flight]) => flight.event.to === event.lane)?.[0];
-  if (key === undefined) return said(picture, event);
+  if (key === undefined) return drawLabel(picture, event);
   const flight = flying.get(key);
   flying.delete(key);
   const start = x.get(flight.lane);
@@ -123,7 +123,7 @@ function snapshotInFlight(words, start, top, end, y) {
 }
 
 /** Draws only a label for a message whose sending is not in this picture. */
-function said(picture, event) {
+function drawLabel(picture, event) {
   const [y, body] = picture.beside(event, event.text);
   return [
     y,
@@ -135,20 +135,20 @@ function said(picture, event) {
  * Places a message's label below the arrow's tip, where the line cannot cross it. A lost message
  * ends above its row; if that position is taken, the label moves into the row.
  */
-function flightWords(picture, said, end, [y, row], leftwards) {
+function flightWords(picture, label, end, [y, row], leftwards) {
   const { layout } = picture;
-  const words = layout.oneLine(said);
+  const words = layout.oneLine(label);
   const length = layout.lengthOf(words);
   const x = leftwards
     ? Math.min(end + 14, layout.width - 2 - length)
     : Math.max(end - 14, layout.gutter - 8 + length);
   const left = leftwards ? x : x - length;
-  const top = [y, row].find((height) => hasRoom(picture, left, length, height)) ?? row;
+  const top = [y, row].find((height) => reserveSpace(picture, left, length, height)) ?? row;
   return text(x, top + layout.font * 0.8, words, "say halo", leftwards ? "start" : "end");
 }
 
 /** Draws a message that is still in flight at the end of the picture as a fading arrow. */
-export function underWay(picture, { lane, y: top, event }) {
+export function drawInFlight(picture, { lane, y: top, event }) {
   const { layout } = picture;
   const start = layout.x.get(lane);
   const end = layout.x.get(event.to);
@@ -159,16 +159,16 @@ export function underWay(picture, { lane, y: top, event }) {
     d: `M${num(start)} ${num(top)}L${num(tip)} ${num(y)}`,
     class: "arrow lost",
   });
-  const said = layout.oneLine(event.text);
-  const words = text(tip, y + layout.font * 0.9, said, "say halo", end > start ? "start" : "end");
-  const length = layout.lengthOf(said);
-  const room = hasRoom(picture, end > start ? tip : tip - length, length, y);
+  const label = layout.oneLine(event.text);
+  const words = text(tip, y + layout.font * 0.9, label, "say halo", end > start ? "start" : "end");
+  const length = layout.lengthOf(label);
+  const fits = reserveSpace(picture, end > start ? tip : tip - length, length, y);
   const load = snapshotInFlight(event.text, start, top, tip, y);
-  return el("g", line + load + (room ? words : ""), { class: "ev ev-under-way" });
+  return el("g", line + load + (fits ? words : ""), { class: "ev ev-under-way" });
 }
 
 /** Returns whether this position is free of other arrow labels, and reserves it. */
-function hasRoom({ layout, said: known }, left, length, y) {
+function reserveSpace({ layout, said: known }, left, length, y) {
   const free = known.every(
     (other) =>
       left > other.right || left + length < other.left || Math.abs(y - other.y) > layout.line,

@@ -6,9 +6,9 @@
 // blocked lanes end in a zigzag, and undelivered messages are drawn in flight.
 
 import { BAR, Layout, MARK } from "./layout.js";
-import { NODES, underWay, up } from "./nodes.js";
+import { NODES, drawInFlight, up } from "./nodes.js";
 import { badge, el, escape, num, text, wrap } from "./shapes.js";
-import { textOf, told } from "./texts.js";
+import { textOf, translateText } from "./texts.js";
 import { THREADS, zigzag } from "./threads.js";
 import { complete } from "./trace.js";
 import { sentence } from "./words.js";
@@ -44,7 +44,7 @@ class Picture {
     this.y = head + 16;
     for (const lane of lanes) if (lane.state === "down") this.down.set(lane.id, head);
     const rows = this.#rows(events);
-    for (const flight of this.flying.values()) rows.push(underWay(this, flight));
+    for (const flight of this.flying.values()) rows.push(drawInFlight(this, flight));
     const bottom = this.y + 10;
     for (const [lane, { top }] of this.parked) {
       this.bar(lane, top, bottom - 2);
@@ -61,7 +61,7 @@ class Picture {
     // The role is group instead of img, so that each arrow can be focused and has its own label.
     return el(
       "svg",
-      el("title", escape(told(title)), { id: ids[0] }) +
+      el("title", escape(translateText(title)), { id: ids[0] }) +
         el("desc", escape(description), { id: ids[1] }) +
         this.#defs() +
         columns.join("") +
@@ -168,9 +168,9 @@ class Picture {
   /** Draws wrapped text on the lane's free side, and advances `y`. Returns [y, shapes, side]. */
   beside(event, words, { cls = "say", mono = false, gap = 9 } = {}) {
     const { layout } = this;
-    const [side, room] = layout.side(event.lane);
+    const [side, available] = layout.side(event.lane);
     // Allow at least 10 characters, so that "committed:" is never split.
-    const wrapped = wrap(words, Math.max(mono ? 0 : 10, layout.letters(room, mono)));
+    const wrapped = wrap(words, Math.max(mono ? 0 : 10, layout.letters(available, mono)));
     const lines = wrapped.length ? wrapped : [""];
     const height = lines.length * layout.line;
     const y = this.y + gap + height / 2;

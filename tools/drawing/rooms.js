@@ -6,7 +6,7 @@ import { el, escape, num, text } from "./shapes.js";
 
 const INPUTS = ["propc", "recvc", "tickc", "status", "stop"]; // into the loop
 const OUT = ["readyc", "advancec"]; // between the loop and the application
-const says = () => ({
+const labels = () => ({
   base: pgettext("room", "errors"),
   fs: pgettext("room", "disks"),
   csp: pgettext("room", "channels"),
@@ -60,7 +60,7 @@ function arrow(x1, y1, x2, y2) {
   );
 }
 
-function door(x, y, width, name, state) {
+function inputBox(x, y, width, name, state) {
   return el(
     "g",
     el("rect", "", { x, y, width, height: 26, rx: 13 }) +
@@ -71,11 +71,11 @@ function door(x, y, width, name, state) {
 
 function wide(states) {
   const { node, raft } = states;
-  const ways = INPUTS.flatMap((name, i) => {
+  const inputs = INPUTS.flatMap((name, i) => {
     const y = 46 + i * 37;
     return [
       el("path", "", { d: `M108 134C114 134 112 ${y + 13} 119 ${y + 13}`, class: "way" }),
-      door(120, y, 84, name, node),
+      inputBox(120, y, 84, name, node),
       arrow(204, y + 13, 246, y + 13),
     ];
   });
@@ -91,28 +91,28 @@ function wide(states) {
     }),
     text(176, 33, "Node", "house-name", "start"),
     box(8, 90, 100, 88, _("callers"), "outside", _("any thread")),
-    ...ways,
+    ...inputs,
     box(247, 46, 104, 178, _("loop"), node, _("one thread")),
     arrow(351, 124, 392, 124),
     arrow(392, 146, 351, 146),
     box(393, 92, 124, 86, "RawNode", raft, _("pure core")),
     arrow(351, 59, 486, 59),
-    door(487, 46, 94, OUT[0], node),
+    inputBox(487, 46, 94, OUT[0], node),
     arrow(581, 59, 603, 59),
     arrow(486, 211, 351, 211),
-    door(487, 198, 94, OUT[1], node),
+    inputBox(487, 198, 94, OUT[1], node),
     arrow(603, 211, 581, 211),
     box(604, 46, 90, 178, _("application"), "outside", _("one thread")),
     text(8, 276, _("rooms of code/, each standing on those before it"), "room-say", "start"),
-    ...Object.keys(states).map((room, i) =>
+    ...Object.keys(states).map((module, i) =>
       box(
         8 + (i % IN_A_ROW.wide) * step,
         288 + Math.floor(i / IN_A_ROW.wide) * 58,
         step - 8,
         50,
-        room,
-        `floor ${states[room]}`,
-        says()[room],
+        module,
+        `floor ${states[module]}`,
+        labels()[module],
       ),
     ),
   ];
@@ -120,11 +120,11 @@ function wide(states) {
 
 function narrow(states) {
   const { node, raft } = states;
-  const ways = INPUTS.flatMap((name, i) => {
+  const inputs = INPUTS.flatMap((name, i) => {
     const x = 8 + i * 68;
     return [
       arrow(x + 31, 52, x + 31, 70),
-      door(x, 71, 63, name, node),
+      inputBox(x, 71, 63, name, node),
       arrow(x + 31, 97, x + 31, 125),
     ];
   });
@@ -132,27 +132,27 @@ function narrow(states) {
     el("rect", "", { x: 4, y: 84, width: 342, height: 226, rx: 10, class: `house ${node}`.trim() }),
     text(334, 298, "Node", "house-name", "end"),
     box(4, 4, 342, 48, _("callers"), "outside", _("any thread")),
-    ...ways,
+    ...inputs,
     box(14, 126, 322, 56, _("loop"), node, _("one thread")),
     arrow(244, 182, 244, 213),
     arrow(276, 213, 276, 182),
     box(184, 214, 152, 60, "RawNode", raft, _("pure core")),
     arrow(50, 182, 50, 296),
-    door(8, 297, 84, OUT[0], node),
+    inputBox(8, 297, 84, OUT[0], node),
     arrow(50, 323, 50, 351),
     arrow(138, 296, 138, 182),
-    door(96, 297, 84, OUT[1], node),
+    inputBox(96, 297, 84, OUT[1], node),
     arrow(138, 351, 138, 323),
     box(4, 352, 342, 48, _("application"), "outside", _("one thread")),
     text(4, 436, _("rooms of code/, each standing on those before it"), "room-say", "start"),
-    ...Object.keys(states).map((room, i) =>
+    ...Object.keys(states).map((module, i) =>
       box(
         4 + (i % IN_A_ROW.narrow) * 116,
         448 + Math.floor(i / IN_A_ROW.narrow) * 56,
         110,
         48,
-        room,
-        `floor ${states[room]}`,
+        module,
+        `floor ${states[module]}`,
       ),
     ),
   ];

@@ -78,7 +78,7 @@ export function partitionIn({ kind, text = "" }) {
 const CARRIED = /^MsgApp (\d+\/\d+)$/;
 
 /** Translates a text of a trace. */
-export function told(text) {
+export function translateText(text) {
   if (CARRIED.test(text)) return text.replace(CARRIED, "MsgApp [$1]");
   if (!globalThis.BOOK_WORDS) return text;
   const whole = translated(text);
@@ -87,14 +87,14 @@ export function told(text) {
 }
 
 /** An event's translated text. Calls are code, and are not translated. */
-export const textOf = ({ kind, text }) => (kind === "call" ? text : told(text));
+export const textOf = ({ kind, text }) => (kind === "call" ? text : translateText(text));
 
 // Matches texts that need no translation: message and state names, values, and texts without words.
 const CODE = /^(Msg|State)[A-Z]|^\w+=|^nil$|^(?!.*[A-Za-z]{2})/;
 
 /** The distinct texts of a trace that need translating, apart from the templates. */
 export function authored({ title, lanes, events }) {
-  const said = events.filter(({ kind }) => kind !== "call").map(({ text }) => text);
-  const all = [title, ...lanes.map(({ label }) => label), ...said];
+  const texts = events.filter(({ kind }) => kind !== "call").map(({ text }) => text);
+  const all = [title, ...lanes.map(({ label }) => label), ...texts];
   return [...new Set(all)].filter((text) => !CODE.test(text) && !formOf(text));
 }

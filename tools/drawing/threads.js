@@ -129,9 +129,9 @@ export function lostValue(picture, event) {
   const start = layout.x.get(event.lane);
   let target = event.to ? layout.x.get(event.to) : layout.farthest(start);
   if (target === start) target = start + 120;
-  const room = layout.gap(start, target)[1] - start;
-  const end = start + room * 0.78;
-  const [y, words] = arrowWords(picture, start, start + room * 0.7, event);
+  const available = layout.gap(start, target)[1] - start;
+  const end = start + available * 0.78;
+  const [y, words] = arrowWords(picture, start, start + available * 0.7, event);
   return [
     y,
     el("path", "", { d: `M${num(start)} ${num(y)}H${num(end)}`, class: "arrow lost" }) +
@@ -164,10 +164,10 @@ function closesAbove(picture, event, y) {
 function arrowWords(picture, start, end, event) {
   const { layout } = picture;
   const [a, b] = layout.gap(start, end);
-  const room = Math.abs(b - a) - 16;
+  const available = Math.abs(b - a) - 16;
   const middle = (a + b) / 2;
-  const over = wrap(event.channel, layout.letters(room, true));
-  const under = wrap(event.text, layout.letters(room));
+  const over = wrap(event.channel, layout.letters(available, true));
+  const under = wrap(event.text, layout.letters(available));
   const top = picture.y + 4;
   const y = top + over.length * layout.line + 5;
   const body = [

@@ -70,31 +70,31 @@ export function opening(events) {
 
 /** Parses a trace. `where` names its source in error messages. */
 export function read(text, where) {
-  const wrong = (what, mend) => {
-    throw new TraceError(`${where}: ${what} — ${mend}`);
+  const fail = (what, remedy) => {
+    throw new TraceError(`${where}: ${what} — ${remedy}`);
   };
-  const data = parsed(text, wrong);
-  if (!isObject(data)) wrong("is not an object", "it needs title, lanes, channels and events");
+  const data = parsed(text, fail);
+  if (!isObject(data)) fail("is not an object", "it needs title, lanes, channels and events");
   for (const key of ["title", "lanes", "events"])
-    if (!data[key] || data[key].length === 0) wrong(`has no ${key}`, "add it to the scene");
-  const lanes = data.lanes.map((item) => laneOf(item, wrong));
+    if (!data[key] || data[key].length === 0) fail(`has no ${key}`, "add it to the scene");
+  const lanes = data.lanes.map((item) => laneOf(item, fail));
   const names = lanes.map(({ id }) => id);
   if (new Set(names).size !== names.length)
-    wrong("two lanes have the same id", "give each lane its own");
-  const channels = (data.channels ?? []).map((item) => channelOf(item, wrong));
-  const events = data.events.map((item) => eventOf(item, names, wrong));
+    fail("two lanes have the same id", "give each lane its own");
+  const channels = (data.channels ?? []).map((item) => channelOf(item, fail));
+  const events = data.events.map((item) => eventOf(item, names, fail));
   events.slice(1).forEach(({ seq }, i) => {
     if (seq <= events[i].seq)
-      wrong(`event ${seq} comes after event ${events[i].seq}`, "number the events upwards");
+      fail(`event ${seq} comes after event ${events[i].seq}`, "number the events upwards");
   });
   return { title: String(data.title), lanes, channels, events };
 }
 
-function parsed(text, wrong) {
+function parsed(text, fail) {
   try {
     return JSON.parse(text);
   } catch (error) {
-    return wrong(
+    return fail(
       `is not JSON (${error.message.split("\n")[0]})`,
       "the scene program must print the trace only",
     );
@@ -103,39 +103,39 @@ function parsed(text, wrong) {
 
 const isObject = (value) => typeof value === "object" && value !== null && !Array.isArray(value);
 
-function laneOf(item, wrong) {
+function laneOf(item, fail) {
   if (!isObject(item) || typeof item.id !== "string")
-    wrong(`lane ${JSON.stringify(item)} has no id`, 'write {"id": "loop", "label": "loop"}');
+    fail(`lane ${JSON.stringify(item)} has no id`, 'write {"id": "loop", "label": "loop"}');
   const { id, label = id, kind = "thread", state = "" } = item;
   if (!LANE_KINDS.includes(kind))
-    wrong(`lane ${id} is of kind '${kind}'`, `use one of ${LANE_KINDS.join(", ")}`);
+    fail(`lane ${id} is of kind '${kind}'`, `use one of ${LANE_KINDS.join(", ")}`);
   if (state && !STATES.includes(state))
-    wrong(`lane ${id} has the state '${state}'`, `use one of ${STATES.join(", ")}`);
+    fail(`lane ${id} has the state '${state}'`, `use one of ${STATES.join(", ")}`);
   return { id, label: String(label), kind, state };
 }
 
-function channelOf(item, wrong) {
+function channelOf(item, fail) {
   if (!isObject(item) || typeof item.name !== "string")
-    wrong(`channel ${JSON.stringify(item)} has no name`, 'write {"name": "propc", "capacity": 0}');
+    fail(`channel ${JSON.stringify(item)} has no name`, 'write {"name": "propc", "capacity": 0}');
   return { name: item.name, capacity: Math.trunc(item.capacity ?? 0) };
 }
 
-function eventOf(item, lanes, wrong) {
+function eventOf(item, lanes, fail) {
   if (!isObject(item) || !Number.isInteger(item.seq))
-    wrong(`event ${JSON.stringify(item)} has no seq`, "number the events upwards");
+    fail(`event ${JSON.stringify(item)} has no seq`, "number the events upwards");
   const { seq, kind = "" } = item;
   if (!KINDS.includes(kind))
-    wrong(`event ${seq} is of kind '${kind}'`, `use one of ${KINDS.join(", ")}`);
+    fail(`event ${seq} is of kind '${kind}'`, `use one of ${KINDS.join(", ")}`);
   for (const [key, needed] of [
     ["lane", kind !== "note"],
     ["to", NEEDS_TO.includes(kind)],
   ]) {
     const name = item[key] ?? "";
-    if (needed && !name) wrong(`event ${seq} (${kind}) has no ${key}`, `name the ${key}`);
+    if (needed && !name) fail(`event ${seq} (${kind}) has no ${key}`, `name the ${key}`);
     if (name && !lanes.includes(name))
-      wrong(`event ${seq} names the lane '${name}'`, `use one of ${lanes.join(", ")}`);
+      fail(`event ${seq} names the lane '${name}'`, `use one of ${lanes.join(", ")}`);
   }
   if (kind === "state" && !STATES.includes(item.state))
-    wrong(`event ${seq} has the state '${item.state}'`, `use one of ${STATES.join(", ")}`);
+    fail(`event ${seq} has the state '${item.state}'`, `use one of ${STATES.join(", ")}`);
   return complete(item);
 }

@@ -1,7 +1,7 @@
 // Describes a trace in sentences, for the transcript and for screen readers.
 
 import { _, listed, translated, withRemark } from "./language.js";
-import { textOf, told } from "./texts.js";
+import { textOf, translateText } from "./texts.js";
 import { complete } from "./trace.js";
 
 // Translators: {who} and {to} are names of threads or nodes, {on} of channels; {text} is a value.
@@ -48,7 +48,7 @@ function logWords({ who, log, first, commit }) {
 /** One event of a trace, without its number. */
 export function sentence({ lanes }, raw) {
   const event = complete(raw);
-  const named = (id) => (id ? told(lanes.find((lane) => lane.id === id).label) : "");
+  const named = (id) => (id ? translateText(lanes.find((lane) => lane.id === id).label) : "");
   return WORDS[event.kind]({
     ...event,
     text: textOf(event),
@@ -64,8 +64,8 @@ const channelWords = (channel) =>
 /** The whole trace as text: title, lanes, channels, one numbered line for each event. */
 export function transcript(trace) {
   const { title, lanes, channels, events } = trace;
-  const names = listed(lanes.map(({ label }) => told(label)));
-  const lines = [told(title), _("lanes: {names}", { names })];
+  const names = listed(lanes.map(({ label }) => translateText(label)));
+  const lines = [translateText(title), _("lanes: {names}", { names })];
   if (channels.length)
     lines.push(_("channels: {names}", { names: listed(channels.map(channelWords)) }));
   const width = String(events.at(-1).seq).length;

@@ -34,20 +34,37 @@ export async function judge(exercise, files, world) {
   const refusal = refusalOf(files, exercise.starter);
   if (refusal) return refusal;
   const built = await world.build(CORRECT);
-  const said = renamed(built.said, world.names);
-  const places = diagnostics(said);
+  const output = renamed(built.said, world.names);
+  const locations = diagnostics(output);
   if (!built.program)
-    return { ...verdict([buildFailure(built, said)]), said: "", diagnostics: places, broken: true };
+    return {
+      ...verdict([buildFailure(built, output)]),
+      said: "",
+      diagnostics: locations,
+      broken: true,
+    };
   const times = exercise.wrong.length ? REPEATS : 1;
-  const { parts, heard = "", run, order } = await judged(exercise, built.program, world, times);
+  const {
+    parts,
+    heard = "",
+    run,
+    order,
+  } = await checkProgram(exercise, built.program, world, times);
   const failed = parts.filter((one) => !one.passed).map((one) => one.name);
   const ran = parts.length;
-  const about = { said: heard, printed: printed(heard), diagnostics: places, ran, failed, order };
+  const about = {
+    said: heard,
+    printed: printed(heard),
+    diagnostics: locations,
+    ran,
+    failed,
+    order,
+  };
   const passed = !failed.length;
   if (exercise.wrong.length)
     return { ...(await killed(parts, exercise, passed && !run, world, run)), ...about };
   if (exercise.invariant && passed)
-    parts.push(named(exercise.invariant, files["answer.txt"] ?? "", world.hide));
+    parts.push(checkInvariant(exercise.invariant, files["answer.txt"] ?? "", world.hide));
   return { ...verdict(parts), ...about };
 }
 
@@ -64,16 +81,16 @@ export async function survivors(exercise, world) {
   return verdict(parts);
 }
 
-function buildFailure({ late }, said) {
+function buildFailure({ late }, output) {
   if (late)
     return part(_("build"), false, [_("did not finish compiling in {late} minutes", { late })]);
-  return part(_("it does not compile"), false, ["", ...compiler(said)]);
+  return part(_("it does not compile"), false, ["", ...compiler(output)]);
 }
 
-async function judged({ runs, scenario }, program, world, times = 1) {
+async function checkProgram({ runs, scenario }, program, world, times = 1) {
   try {
     return runs === "scenario"
-      ? await played(program, scenario, world)
+      ? await checkScenario(program, scenario, world)
       : await tested(program, world, times);
   } finally {
     program.close();
@@ -118,7 +135,7 @@ async function tested(program, world, times) {
     order: cases.find(({ order }) => order)?.order,
     parts: cases.map(({ name, how, message, order }) =>
       part(name, how === "passed", [
-        ...explained(how, renamed(message, world.names)),
+        ...describeFailure(how, renamed(message, world.names)),
         ...stepByStep(order),
       ]),
     ),
@@ -132,10 +149,10 @@ function stepByStep(order) {
   return [_("The threads ran in this order:"), ...steps.map((line) => `  ${line}`)];
 }
 
-const explained = (how, message) => (how === "failed" ? failure(message) : linesOf(message));
+const describeFailure = (how, message) => (how === "failed" ? failure(message) : linesOf(message));
 
 /** Checks that the reader's node prints the same output as the correct node. */
-async function played(program, scenario, world) {
+async function checkScenario(program, scenario, world) {
   world.tell(_("Running the scenario"), 0, 0);
   const done = await program.run(
     { args: [SCENARIO], files: { [SCENARIO]: scenario } },
@@ -177,7 +194,12 @@ async function killed(right, { runs, wrong, strict }, passed, world, run) {
   if (strict) parts.push(...parts.splice(1).sort((one, other) => (one.name < other.name ? -1 : 1)));
   const alive = parts.filter((one) => !one.passed).length;
   if (!alive || (strict && alive < wrong.length)) {
-    const again = await judged({ runs }, (await world.build(CORRECT)).program, world, REPEATS);
+    const again = await checkProgram(
+      { runs },
+      (await world.build(CORRECT)).program,
+      world,
+      REPEATS,
+    );
     const failed = again.parts.some((one) => !one.passed);
     if (failed) return verdict(again.parts, unfit(REPEATS + (again.run || 1)));
   }
@@ -210,7 +232,7 @@ const tried = (title, dead) => part(title, dead, dead ? [] : [_("survived")]);
 async function isKilled(name, world) {
   const title = kills(name);
   const { program, said } = await world.build(name);
-  if (!program) return misbuilt(title, said, world);
+  if (!program) return buildError(title, said, world);
   try {
     return tried(title, await oneFails(program, world.limits));
   } catch (error) {
@@ -225,22 +247,22 @@ async function isKilled(name, world) {
 async function disagrees(name, exercise, world) {
   const title = kills(name);
   const { program, said } = await world.build(name);
-  if (!program) return misbuilt(title, said, world);
+  if (!program) return buildError(title, said, world);
   const {
     parts: [conversation],
-  } = await judged(exercise, program, world);
+  } = await checkProgram(exercise, program, world);
   return tried(title, !conversation.passed);
 }
 
-function misbuilt(title, said, world) {
+function buildError(title, output, world) {
   return part(title, false, [
     _("the buggy variant does not compile; this is an error in the exercise itself"),
-    ...compiler(renamed(said, world.names)),
+    ...compiler(renamed(output, world.names)),
   ]);
 }
 
 /** Checks that a Hunt's answer names the invariant that the bug violates. */
-function named(invariant, answer, hide = (name) => name) {
+function checkInvariant(invariant, answer, hide = (name) => name) {
   // The name may follow the starter's colon, have a line of its own, or replace the whole file.
   const afterColon = /^\s*broken invariant:(.*\w.*)$/im.exec(answer)?.[1];
   const others = linesOf(answer).filter((text) => !/^\s*(#|broken invariant:)/i.test(text));

@@ -26,10 +26,12 @@ export async function compose(node, { expects }, files) {
     };
   const parts = [];
   for (const { name, ask, finds, lacks } of expects) {
-    const said = ask ? await asked(node, answer, ask) : text;
-    const fits = has(finds, said) && !(lacks.length && has(lacks, said));
-    const heard = ask ? [_("{ask} answers:", { ask }), ...linesOf(said)].slice(0, MAX_LINES) : [];
-    parts.push(part(translated(name), fits, fits ? [] : ["", ...heard]));
+    const output = ask ? await query(node, answer, ask) : text;
+    const fits = has(finds, output) && !(lacks.length && has(lacks, output));
+    const responseLines = ask
+      ? [_("{ask} answers:", { ask }), ...linesOf(output)].slice(0, MAX_LINES)
+      : [];
+    parts.push(part(translated(name), fits, fits ? [] : ["", ...responseLines]));
   }
   return { ...verdict(parts), said: short(text) };
 }
@@ -46,10 +48,10 @@ const short = (text) =>
     ? [text.slice(0, MAX_CHARACTERS), _("… and more"), ""].join("\n")
     : text;
 
-const has = ([source, flags] = ["", "m"], said) => new RegExp(source, flags).test(said);
+const has = ([source, flags] = ["", "m"], output) => new RegExp(source, flags).test(output);
 
 /** Appends one directive to the scenario, and returns its output at log level debug. */
-async function asked(node, answer, ask) {
+async function query(node, answer, ask) {
   const { text, complaint } = await conversation(
     node,
     `${answer.trimEnd()}\n\nlog-level debug\n----\n\n${ask}\n----\n`,
@@ -74,7 +76,7 @@ async function conversation(node, file) {
 }
 
 /** Runs the exercise's own program, which reads and checks the reader's text. */
-export async function performed(program, { [FILE]: answer }) {
+export async function runProgram(program, { [FILE]: answer }) {
   const name = _("your answer");
   const done = await program.run(
     { args: [FILE], files: { [FILE]: withoutInvisibles(answer) }, env: { BOOK_ANSWER: FILE } },
@@ -89,6 +91,6 @@ export async function performed(program, { [FILE]: answer }) {
         }),
       ]),
     ]);
-  const said = linesOf(done.said).filter((line) => line.trim());
-  return verdict([part(name, done.code === 0, ["", ...said.slice(-MAX_LINES)])]);
+  const output = linesOf(done.said).filter((line) => line.trim());
+  return verdict([part(name, done.code === 0, ["", ...output.slice(-MAX_LINES)])]);
 }

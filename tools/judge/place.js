@@ -8,16 +8,16 @@ const OVERFLOW_FRAMES = 16;
 // Frames to skip: library functions, the test body, and the crash handler.
 const SKIPPED_FRAMES = /^(\?\?|_|(\S+ )?(std|__gnu_cxx|testing)::|(main|onSignal)$)|::TestBody$/;
 
-/** Describes the crash `fell` and its function. `calls` is the backtrace, innermost call first. */
-export function fellIn(fell, calls) {
+/** Describes the crash `crash` and its function. `calls` is the backtrace, innermost call first. */
+export function describeCrash(crash, calls) {
   const names = calls
     .map((call) => call.replaceAll("(anonymous namespace)::", "").split("(")[0])
     .filter((name) => !SKIPPED_FRAMES.test(name));
   const [place] = names;
-  if (!place) return translated(fell);
+  if (!place) return translated(crash);
   const often = names.filter((name) => name === place).length;
   return _("{what}, in {place}", {
-    what: translated(often >= OVERFLOW_FRAMES ? TOO_DEEP : fell),
+    what: translated(often >= OVERFLOW_FRAMES ? TOO_DEEP : crash),
     place,
   });
 }

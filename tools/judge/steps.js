@@ -19,7 +19,7 @@ export class Unbalanced extends Error {
 }
 
 /** Returns the text with the step's new members at the end of the struct. */
-export function begun(text, step) {
+export function withNewSection(text, step) {
   const { end, functions } = outline(text);
   // A reader who has worked ahead keeps those functions.
   let section = `struct Raft {\n${step.section}};`;
@@ -54,8 +54,8 @@ export function carried({ files, step, earlier }, textOf) {
   if (latest < 0) return files["raft.cpp"];
   let text = texts[latest];
   for (const skipped of earlier.slice(latest + 1))
-    text = solved(begun(text, skipped.step), skipped.step);
-  return begun(text, step);
+    text = solved(withNewSection(text, skipped.step), skipped.step);
+  return withNewSection(text, step);
 }
 
 function appended(text, end, members) {

@@ -21,11 +21,11 @@
     words.className = "chapter-part";
     words.title = "./book own status";
     opening.append(words);
-    const ask = async () => {
+    const fetchProgress = async () => {
       const answer = await fetch(`/__book/tree${location.pathname}`);
       if (answer.ok) words.textContent = await answer.text();
     };
-    addEventListener("focus", ask); // the reader comes back from an editor
-    ask();
+    addEventListener("focus", fetchProgress); // the reader comes back from an editor
+    fetchProgress();
   }
 }

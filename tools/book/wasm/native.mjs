@@ -11,25 +11,25 @@ import { Toolchain } from "../../site/play/js/compiler/toolchain.js";
 const moved = (text, sysroot) => text.replace(/^(-L)?\/usr(?=\/|$)/, `$1${sysroot}`);
 
 export class Native {
-  /** `program` is a clang++, `sysroot` is a copy of the in-page compiler's /usr, and `ours` are
-   * extra flags. Precompiled headers' sources stay in `kept`, because clang reads them again on
-   * each use. */
-  constructor(program, sysroot, ours, kept = sysroot) {
+  /** `program` is a clang++, `sysroot` is a copy of the in-page compiler's /usr, and `extraFlags`
+   * go to every call. Precompiled headers' sources stay in `headerDir`, because clang reads them
+   * again on each use. */
+  constructor(program, sysroot, extraFlags, headerDir = sysroot) {
     this.program = program;
-    this.kept = kept;
-    this.place = mkdtempSync(join(tmpdir(), "book-"));
+    this.headerDir = headerDir;
+    this.workDir = mkdtempSync(join(tmpdir(), "book-"));
     const flags = COMPILE.map((flag) => moved(flag, sysroot));
-    this.flags = [...flags, ...ours, `-fmacro-prefix-map=${sysroot}=/usr`];
+    this.flags = [...flags, ...extraFlags, `-fmacro-prefix-map=${sysroot}=/usr`];
   }
 
   /** Executes an order in the format of compile.mjs. Returns {code, said, bytes}. */
   make({ how, source, files, bytes, pch, out }) {
     const reads = how === "precompile";
-    const place = reads ? join(this.kept, basename(out)) : this.place;
-    rmSync(place, { recursive: true, force: true });
+    const workDir = reads ? join(this.headerDir, basename(out)) : this.workDir;
+    rmSync(workDir, { recursive: true, force: true });
     for (const [path, data] of Object.entries(files)) {
-      mkdirSync(dirname(join(place, path)), { recursive: true });
-      writeFileSync(join(place, path), data);
+      mkdirSync(dirname(join(workDir, path)), { recursive: true });
+      writeFileSync(join(workDir, path), data);
     }
     const what = reads
       ? [...PRECOMPILE, "-x", "c++-header"]
@@ -38,41 +38,41 @@ export class Native {
     const done = spawnSync(
       this.program,
       ["-cc1", ...this.flags, ...name, "-o", "result", ...what, source],
-      { cwd: place, encoding: "utf8" },
+      { cwd: workDir, encoding: "utf8" },
     );
-    const made = done.status === 0 ? readFileSync(join(place, "result")) : null;
-    return { code: done.status ?? 1, said: done.stderr ?? String(done.error), bytes: made };
+    const output = done.status === 0 ? readFileSync(join(workDir, "result")) : null;
+    return { code: done.status ?? 1, said: done.stderr ?? String(done.error), bytes: output };
   }
 
   close() {
-    rmSync(this.place, { recursive: true, force: true });
+    rmSync(this.workDir, { recursive: true, force: true });
   }
 }
 
 /** The in-page toolchain, except that it uses the native linker if there is one. */
 export class LinkedNatively extends Toolchain {
   /** `clang` is the native compiler, and `folder` is a copy of the sysroot's /usr. */
-  constructor(module, sysroot, ours, { clang, folder }) {
-    super(module, sysroot, ours);
+  constructor(module, sysroot, extraFlags, { clang, folder }) {
+    super(module, sysroot, extraFlags);
     this.folder = folder;
     this.linker = clang.replace("clang++", "wasm-ld");
   }
 
   async run([program, ...args]) {
     if (program !== "wasm-ld" || !existsSync(this.linker)) return super.run([program, ...args]);
-    const place = mkdtempSync(join(tmpdir(), "book-"));
+    const workDir = mkdtempSync(join(tmpdir(), "book-"));
     const result = args.at(-1);
     for (const path of args.filter((arg) => !/^[-/]/.test(arg))) {
       const data = this.root.read(path);
       if (!data) continue; // a flag's value
-      mkdirSync(dirname(join(place, path)), { recursive: true });
-      writeFileSync(join(place, path), data);
+      mkdirSync(dirname(join(workDir, path)), { recursive: true });
+      writeFileSync(join(workDir, path), data);
     }
     const nativeArgs = args.map((arg) => moved(arg, this.folder));
-    const done = spawnSync(this.linker, nativeArgs, { cwd: place, encoding: "utf8" });
+    const done = spawnSync(this.linker, nativeArgs, { cwd: workDir, encoding: "utf8" });
     if (done.status === 0)
-      this.root.write(result, new Uint8Array(readFileSync(join(place, result))));
-    rmSync(place, { recursive: true, force: true });
+      this.root.write(result, new Uint8Array(readFileSync(join(workDir, result))));
+    rmSync(workDir, { recursive: true, force: true });
     return { code: done.status ?? 1, said: done.stderr ?? String(done.error) };
   }
 }

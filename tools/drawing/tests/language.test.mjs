@@ -1,7 +1,7 @@
 // Tests the translation of pictures and transcripts.
 import assert from "node:assert/strict";
 import { afterEach, test } from "node:test";
-import { _, addressOf, inTurn, listed, ngettext, pgettext, speak } from "../language.js";
+import { _, addressOf, joinSentences, listed, ngettext, pgettext, speak } from "../language.js";
 import { NARROW, svg } from "../picture.js";
 import { widthOf, wrap } from "../shapes.js";
 import { authored } from "../texts.js";
@@ -85,7 +85,7 @@ test("substituted values are not expanded again, and unknown placeholders stay",
 test("numbers, lists and contexts", () => {
   const ticks = (count) => ngettext("{count} tick", "{count} ticks", count);
   assert.deepEqual([0, 1, 2].map(ticks), ["0 ticks", "1 tick", "2 ticks"]);
-  assert.equal(inTurn("One.", "", "Two.") + listed([false, "a", "b"]), "One. Two.a, b");
+  assert.equal(joinSentences("One.", "", "Two.") + listed([false, "a", "b"]), "One. Two.a, b");
   speak(WORDS);
   assert.equal(ticks(2), "2 个 tick");
   assert.equal(pgettext("room", "follower"), "follower");

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { wrap } from "../shapes.js";
-import { told } from "../texts.js";
+import { translateText } from "../texts.js";
 import { isCluster, opening } from "../trace.js";
 
 const kinds = (...all) => all.map((kind) => ({ kind, lane: kind === "note" ? "" : "1" }));
@@ -27,6 +27,6 @@ test("a term stays on one line with its number", () => {
 });
 
 test("a MsgApp that names the entry it carries differs from one that names the entry before", () => {
-  assert.equal(told("MsgApp 3/2"), "MsgApp [3/2]");
-  assert.equal(told("MsgApp 1/11 +2"), "MsgApp 1/11 +2");
+  assert.equal(translateText("MsgApp 3/2"), "MsgApp [3/2]");
+  assert.equal(translateText("MsgApp 1/11 +2"), "MsgApp 1/11 +2");
 });

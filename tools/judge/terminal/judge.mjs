@@ -13,7 +13,7 @@
 import { createHash } from "node:crypto";
 import { createInterface } from "node:readline";
 import { judge, survivors } from "../code.js";
-import { compose, performed } from "../compose.js";
+import { compose, runProgram } from "../compose.js";
 import { compiler } from "../explain.js";
 import { hidden, predict } from "../predict.js";
 import { Unbalanced, carried, solved } from "../steps.js";
@@ -22,11 +22,14 @@ import { NativeNode } from "./native_node.mjs";
 import { Program, endAll } from "./program.mjs";
 
 const WAYS = {
-  predict: ({ exercise, files }) => predict(exercise, files, hiding(exercise.salt)),
-  hide: ({ exercise }) => ({ passed: true, lines: [hidden(exercise.says, hiding(exercise.salt))] }),
+  predict: ({ exercise, files }) => predict(exercise, files, saltedHash(exercise.salt)),
+  hide: ({ exercise }) => ({
+    passed: true,
+    lines: [hidden(exercise.says, saltedHash(exercise.salt))],
+  }),
   compose: async ({ exercise, files }) =>
     compose(new NativeNode((await build("")).program), exercise, files),
-  perform: async ({ files }) => performed((await build("")).program, files),
+  perform: async ({ files }) => runProgram((await build("")).program, files),
   code: ({ exercise, files, names }) => judge(exercise, files, world(exercise, names)),
   survivors: ({ exercise, names }) => survivors(exercise, world(exercise, names)),
   errors: ({ said }) => ({ passed: false, lines: compiler(said) }),
@@ -45,7 +48,7 @@ function edited(edit) {
 }
 
 // A handout must not contain the answers, so it stores salted hashes of their lines.
-const hiding = (salt) =>
+const saltedHash = (salt) =>
   salt && ((line) => createHash("sha256").update(`${salt}\n${line}`).digest("hex").slice(0, 16));
 
 const world = (exercise, names) => ({
@@ -53,29 +56,29 @@ const world = (exercise, names) => ({
   names,
   limits: PATIENT,
   only: exercise.only,
-  hide: hiding(exercise.salt),
+  hide: saltedHash(exercise.salt),
   tell() {},
 });
 
 const lines = createInterface({ input: process.stdin })[Symbol.asyncIterator]();
 const receive = async () => JSON.parse((await lines.next()).value);
-const say = (what) => process.stdout.write(`${JSON.stringify(what)}\n`);
+const send = (what) => process.stdout.write(`${JSON.stringify(what)}\n`);
 
 async function build(name, first = []) {
-  say({ build: name });
+  send({ build: name });
   const { said, program, late, preload, watched, edited } = await receive();
   return { said, late, program: program && new Program(program, first, preload, watched, edited) };
 }
 
-process.stdin.on("close", leave); // the parent process has exited
-process.on("SIGTERM", leave);
+process.stdin.on("close", exit); // the parent process has exited
+process.on("SIGTERM", exit);
 
-function leave() {
+function exit() {
   endAll();
   process.exit(1);
 }
 
 const question = await receive();
-say({ verdict: await WAYS[question.way](question) });
-process.stdin.off("close", leave);
+send({ verdict: await WAYS[question.way](question) });
+process.stdin.off("close", exit);
 process.stdin.destroy();

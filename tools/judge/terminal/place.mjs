@@ -4,7 +4,7 @@
 
 import { execFileSync } from "node:child_process";
 import { posix } from "node:path";
-import { fellIn } from "../place.js";
+import { describeCrash } from "../place.js";
 
 const ADDRESSES = /\n?^fell at((?: [0-9a-f]+)+)\n/gm;
 const NULL_POINTER = /\n?^fell on a null pointer\n/gm;
@@ -41,20 +41,20 @@ export function explained({ said, fell }, path, edited = []) {
   const calls = frames.slice(Math.max(own, 0)).map(({ name }) => name);
   // The build directory's names for the files; code.js replaces them with the reader's.
   const line = frame ? `, at ../${frame.file}:${frame.line}` : "";
-  return { said: rest.replace(report, ""), fell: fellIn(reason, calls) + line };
+  return { said: rest.replace(report, ""), fell: describeCrash(reason, calls) + line };
 }
 
 /** [the reason, the text that reported it], if more is known than the signal. */
-function reasonOf(said, frames) {
+function reasonOf(output, frames) {
   const first = (table, text) => table.find(([sign]) => sign.test(text))?.[1];
-  const thrown = EXCEPTION.exec(said);
+  const thrown = EXCEPTION.exec(output);
   if (thrown) return [`uncaught ${thrown[1]}${thrown[2] ? ` (${thrown[2]})` : ""}`, thrown[0]];
-  const misuse = LIBRARY_ASSERTION.exec(said);
+  const misuse = LIBRARY_ASSERTION.exec(output);
   if (misuse)
     return [first(MISUSES, misuse[0]) ?? `the standard library requires ${misuse[1]}`, misuse[0]];
-  const asserted = OWN_ASSERTION.exec(said);
+  const asserted = OWN_ASSERTION.exec(output);
   if (asserted) return [`assert(${asserted[1]}) failed`, asserted[0]];
-  if (said.match(NULL_POINTER)) return ["a null pointer was dereferenced"];
+  if (output.match(NULL_POINTER)) return ["a null pointer was dereferenced"];
   return [first(THROWERS, frames.map(({ name }) => name).join("\n"))];
 }
 
@@ -70,8 +70,8 @@ function framesAt(path, addresses) {
     return [];
   }
   return addresses.map((_, i) => {
-    const place = posix.normalize(lines[2 * i + 1] ?? "");
-    const [, file, line] = /^(?:.*\/)?((?:code|exercise)\/[^:]+):([1-9]\d*)/.exec(place) ?? [];
+    const location = posix.normalize(lines[2 * i + 1] ?? "");
+    const [, file, line] = /^(?:.*\/)?((?:code|exercise)\/[^:]+):([1-9]\d*)/.exec(location) ?? [];
     return { name: lines[2 * i] ?? "??", file, line };
   });
 }

@@ -57,7 +57,7 @@ export class Program {
             LC_ALL: "C.UTF-8",
             LANG: "C.UTF-8",
             ...(this.preload && { LD_PRELOAD: PRELOADED }),
-            // An exception that GoogleTest catches has lost the place where it was thrown.
+            // An exception that GoogleTest catches has lost the location of its throw.
             ...(this.edited.length > 0 && { GTEST_CATCH_EXCEPTIONS: "0" }),
             ...(this.watched && { BOOK_SECONDS: seconds }),
             ...env,
@@ -98,16 +98,16 @@ function finished(child, seconds) {
   for (const stream of [child.stdout, child.stderr])
     stream.on("data", (bytes) => output.add(bytes));
   return new Promise((done) => {
-    const over = (how) => {
+    const finish = (result) => {
       clearTimeout(clock);
       running.delete(child);
       end(child);
-      done({ ...how, said: output.text });
+      done({ ...result, said: output.text });
     };
-    const clock = setTimeout(() => over({ late: true }), seconds * 1000);
-    child.on("error", (error) => over({ code: 127, fell: error.message }));
+    const clock = setTimeout(() => finish({ late: true }), seconds * 1000);
+    child.on("error", (error) => finish({ code: 127, fell: error.message }));
     child.on("close", (code, signal) =>
-      over({ code, fell: signal ? (SIGNALS[signal] ?? `it was ended by ${signal}`) : "" }),
+      finish({ code, fell: signal ? (SIGNALS[signal] ?? `it was ended by ${signal}`) : "" }),
     );
   });
 }

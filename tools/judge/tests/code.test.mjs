@@ -37,10 +37,10 @@ test("a test that always passes on the correct code and fails on the mutant kill
 for (const failing of [0, 1, 2, 3, 4, 5]) {
   test(`a test that fails on the correct code in run ${failing + 1} kills nothing`, async () => {
     const right = Array.from({ length: 6 }, (_, run) => run !== failing);
-    const verdict = await judge(kill, {}, world({ "": right, "it forgets": [false] }));
-    assert.equal(verdict.passed, false);
+    const result = await judge(kill, {}, world({ "": right, "it forgets": [false] }));
+    assert.equal(result.passed, false);
     assert.match(
-      verdict.lines[0],
+      result.lines[0],
       failing ? new RegExp(`every time, but it failed in run ${failing + 1}:`) : /, but it fails:$/,
     );
   });
@@ -81,7 +81,7 @@ test("a byte order mark before a correct answer is ignored", () => {
 });
 
 test("a program's output is reported without GoogleTest's lines and failures", () => {
-  const said = [
+  const output = [
     "Running main() from gtest_main.cc",
     "Note: Google Test filter = Mine.Works",
     "[==========] Running 1 test from 1 test suite.",
@@ -95,7 +95,7 @@ test("a program's output is reported without GoogleTest's lines and failures", (
     "",
     " 1 FAILED TEST",
   ].join("\n");
-  assert.deepEqual(printed(said), ["look here", "and here"]);
+  assert.deepEqual(printed(output), ["look here", "and here"]);
 });
 
 test("a program that aborts is reported with its own error message, if it has one", async () => {
@@ -106,15 +106,15 @@ test("a program that aborts is reported with its own error message, if it has on
         : { code: null, fell: "it aborted", said },
     close() {},
   });
-  const told = async (said) => {
-    const build = () => ({ said: "", program: stops(said) });
+  const report = async (output) => {
+    const build = () => ({ said: "", program: stops(output) });
     return (await judge({ ...hunt, invariant: "" }, {}, { ...world({}), build })).lines;
   };
   assert.deepEqual(
-    await told("[ RUN      ] Mine.Works\nyours to write: Channels, csp::Ring::push\n"),
+    await report("[ RUN      ] Mine.Works\nyours to write: Channels, csp::Ring::push\n"),
     ["✗ Mine.Works   yours to write: Channels, csp::Ring::push"],
   );
-  assert.match((await told("something else\n"))[0], /crashed: it aborted$/);
+  assert.match((await report("something else\n"))[0], /crashed: it aborted$/);
 });
 
 test("failures after the first are folded if they have many lines", () => {

@@ -33,9 +33,9 @@ test("errors after the fourth are only counted", () => {
 });
 
 test("a missing function body is reported once, however often it is used", () => {
-  const said =
+  const output =
     "wasm-ld: error: rest.o: undefined symbol: raft::Unstable::restore(int)\nwasm-ld: error: rest.o: undefined symbol: raft::Unstable::restore(int)\n";
-  assert.deepEqual(compiler(said), [
+  assert.deepEqual(compiler(output), [
     "nothing defines raft::Unstable::restore(int): it is declared and used, but its body is missing",
   ]);
 });
@@ -81,7 +81,7 @@ test("a missing body is also recognized in the native linker's output", () => {
   );
 });
 
-for (const [what, said, lines] of [
+for (const [what, output, lines] of [
   [
     "an equality",
     "t.cpp:9\nExpected equality of these values:\n  ch.size()\n    Which is: 0\n  2\nboth values wait",
@@ -114,15 +114,16 @@ for (const [what, said, lines] of [
     ["a.cpp:9", "one", "a.cpp:12", "two"],
   ],
 ]) {
-  test(`a GoogleTest failure is explained: ${what}`, () => assert.deepEqual(failure(said), lines));
+  test(`a GoogleTest failure is explained: ${what}`, () =>
+    assert.deepEqual(failure(output), lines));
 }
 
 test("a path may contain any character", () => {
   for (const path of ["a b/x.cpp", "/a:1/x.cpp", "/ü & 'q' (2)/x.cpp"]) {
-    const said = `In file included from ${path}:1:\n${path}:3:5: error: no name\n    3 | int\n`;
-    assert.deepEqual(compiler(said), [`${path}:3: no name`, "    3 | int"]);
+    const output = `In file included from ${path}:1:\n${path}:3:5: error: no name\n    3 | int\n`;
+    assert.deepEqual(compiler(output), [`${path}:3: no name`, "    3 | int"]);
     assert.deepEqual(
-      diagnostics(said).map(({ file, line }) => [file, line]),
+      diagnostics(output).map(({ file, line }) => [file, line]),
       [[path, 3]],
     );
     const failures = `${path}:7: Failure\nFailed\none\n${path}:9: Failure\nFailed\nratio 1:2`;

@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import test from "node:test";
-import { Unbalanced, begun, carried, solved } from "../steps.js";
+import { Unbalanced, withNewSection, carried, solved } from "../steps.js";
 
 const STEP = {
   section: "\n  int term = 0;\n\n  // Votes.\n  void vote(int to) {\n    // TODO\n  }\n",
@@ -12,12 +12,18 @@ const BOOKS = STEP.functions.vote;
 const struct = (members) => `#include "node.hpp"\nstruct Raft {\n${members}\n};\n// }\n`;
 
 test("a new section goes to the end of the struct", () => {
-  assert.equal(begun(struct("  int a;"), STEP), struct(`  int a;\n${STEP.section.trimEnd()}`));
-  assert.equal(begun("struct Raft { int a; };", STEP), `struct Raft { int a;\n${STEP.section}};`);
+  assert.equal(
+    withNewSection(struct("  int a;"), STEP),
+    struct(`  int a;\n${STEP.section.trimEnd()}`),
+  );
+  assert.equal(
+    withNewSection("struct Raft { int a; };", STEP),
+    `struct Raft { int a;\n${STEP.section}};`,
+  );
 });
 
 test("a function that the reader has already written gets no second definition", () => {
-  const text = begun(struct("  void vote(int whom) { mine(); }"), STEP);
+  const text = withNewSection(struct("  void vote(int whom) { mine(); }"), STEP);
   assert.equal(text, struct("  void vote(int whom) { mine(); }\n\n  int term = 0;"));
 });
 
@@ -45,7 +51,7 @@ test("a solution restores a function that was deleted", () => {
 
 test("a file whose braces do not match is not edited", () => {
   for (const text of ["", "struct Rafter {};", struct("  void vote() {"), struct("  void a() {}}")])
-    for (const edit of [begun, solved]) assert.throws(() => edit(text, STEP), Unbalanced);
+    for (const edit of [withNewSection, solved]) assert.throws(() => edit(text, STEP), Unbalanced);
 });
 
 test("the book's functions fill a step that the reader skipped", () => {

@@ -9,11 +9,11 @@ import { PATIENT, oneFails, runAll } from "../tests.js";
 import { NativeNode } from "../terminal/native_node.mjs";
 import { Program } from "../terminal/program.mjs";
 
-const room = mkdtempSync(join(tmpdir(), "book-"));
-after(() => rmSync(room, { recursive: true }));
+const folder = mkdtempSync(join(tmpdir(), "book-"));
+after(() => rmSync(folder, { recursive: true }));
 
 function program(name, script) {
-  const path = join(room, name);
+  const path = join(folder, name);
   writeFileSync(path, `#!/bin/sh\n${script}\n`);
   chmodSync(path, 0o755);
   return new Program(path);
@@ -54,9 +54,9 @@ test("an address that cannot be resolved is not shown", async () => {
 });
 
 test("a program that times out is killed with all its children", async () => {
-  const begun = Date.now();
+  const started = Date.now();
   assert.equal((await program("waits", "sleep 30 & wait").run({ args: [] }, 0.2)).late, true);
-  assert.ok(Date.now() - begun < 5000);
+  assert.ok(Date.now() - started < 5000);
 });
 
 test("only the beginning of endless output is kept", async () => {

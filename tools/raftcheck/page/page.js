@@ -12,11 +12,11 @@ const paragraph = (name, text) => (text ? make("p", { class: name }, text) : nul
 
 function header({ title, failure }) {
   const { statement, detail, seed } = failure ?? {};
-  const verdict = failure ? "raftcheck found a violation" : "A run of raftcheck";
+  const headline = failure ? "raftcheck found a violation" : "A run of raftcheck";
   return make(
     "header",
     {},
-    paragraph("eyebrow", seed === undefined ? verdict : `${verdict} · seed ${seed}`),
+    paragraph("eyebrow", seed === undefined ? headline : `${headline} · seed ${seed}`),
     make("h1", {}, title),
     paragraph("rule", statement),
     paragraph("detail", detail),

@@ -1,16 +1,16 @@
-// The page of `./book cluster`: asks twice a second how the members are, and draws it.
+// The page of `./book cluster`: polls the members' state twice a second, and draws it.
 
 import { button, make } from "../play/js/dom.js";
 import { NARROW, WIDE, svg } from "../../drawing/picture.js";
 
-const EVERY = 500; // milliseconds
+const POLL_INTERVAL_MS = 500; // milliseconds
 const phone = matchMedia("(max-width: 46em)");
 const box = (id) => document.getElementById(id);
 let shown = "";
 
 async function order(what, name) {
   await fetch(`/${what}/${name}`, { method: "POST", headers: { "X-Cluster": "1" } });
-  await look();
+  await poll();
 }
 
 // Only the members of a migration have a `program`, and they cannot be killed from the page.
@@ -79,10 +79,10 @@ function showStore(store) {
     );
   box("keys").replaceChildren(...keys.map(row));
   box("keys").parentElement.hidden = count === 0;
-  showRows("leases", store.leases, ({ id, left, granted, keys: its }) => [
+  showRows("leases", store.leases, ({ id, left, granted, keys: leaseKeys }) => [
     id,
     [make("progress", { max: granted, value: left, "aria-hidden": "true" }), ` ${left}\u00a0s`],
-    its,
+    leaseKeys,
   ]);
   const watched = store.watchers.filter((member) => member.count > 0);
   showRows("watchers", watched, (member) => [
@@ -92,7 +92,7 @@ function showStore(store) {
   ]);
 }
 
-// A table, or the words that stand before it if it has no rows.
+// Shows a table, or its placeholder text if it has no rows.
 function showRows(name, rows, cellsOf) {
   const cell = (parts) => make("td", {}, ...[parts].flat());
   box(name).replaceChildren(...rows.map((row) => make("tr", {}, ...cellsOf(row).map(cell))));
@@ -100,7 +100,7 @@ function showRows(name, rows, cellsOf) {
   box(name).parentElement.previousElementSibling.hidden = rows.length > 0;
 }
 
-async function look() {
+async function poll() {
   let state;
   try {
     state = await (await fetch("/state")).json();
@@ -109,7 +109,8 @@ async function look() {
     return;
   }
   const now = JSON.stringify([state, phone.matches]);
-  const isPressed = box("members").querySelector("button:active"); // it has to be there till the end
+  // Replacing a button while it is pressed would lose the click.
+  const isPressed = box("members").querySelector("button:active");
   if (now === shown || isPressed) return;
   shown = now;
   const { members, trace, store, migration } = state;
@@ -118,15 +119,15 @@ async function look() {
   const words = migration ? `${migration.step}.` : sentence(members);
   if (box("now").textContent !== words) box("now").textContent = words;
   const held = document.activeElement?.closest("li");
-  const place = held ? [...box("members").children].indexOf(held) : -1;
+  const focusedIndex = held ? [...box("members").children].indexOf(held) : -1;
   box("members").replaceChildren(...members.map(card));
-  box("members").children[place]?.querySelector("button").focus();
+  box("members").children[focusedIndex]?.querySelector("button").focus();
   box("picture").innerHTML = trace.events.length
     ? svg(trace, phone.matches ? NARROW : WIDE, "live", `${trace.events.length} events.`)
     : "";
 }
 
 for (;;) {
-  await look();
-  await new Promise((resolve) => setTimeout(resolve, EVERY));
+  await poll();
+  await new Promise((resolve) => setTimeout(resolve, POLL_INTERVAL_MS));
 }

@@ -16,7 +16,7 @@ if (!/^https?:\/\//.test(base ?? ""))
   refuse("usage: node tools/site/pages_test/arriving.mjs ADDRESS [NAME…]");
 const root = base.replace(/\/?$/, "/");
 const { browser, check, end } = await drive(wanted);
-const wrong = (...complaints) => complaints.flat().filter(Boolean).join("; ");
+const joinProblems = (...problems) => problems.flat().filter(Boolean).join("; ");
 
 async function open(path) {
   const page = await (await browser.newContext()).newPage();
@@ -39,20 +39,20 @@ await check("a scene plays", async () => {
   await range.fill(String(POSITION));
   const notice = await scene.locator(".build-status").allInnerTexts();
   console.log(`  ${notice.length ? `as a recording: ${notice}` : "live"}`);
-  return wrong(chapter.errors);
+  return joinProblems(chapter.errors);
 });
 
 await check("the front page moves", async () => {
   const moved = () => document.querySelector(".cluster-caption").textContent;
   await front.page.waitForFunction(`(${moved})() !== "${await front.page.evaluate(moved)}"`);
-  return wrong(front.errors);
+  return joinProblems(front.errors);
 });
 
 await check("the scene becomes live at the same event", async () => {
   await scene.locator(".play-panel").waitFor({ timeout: NODE_TIMEOUT });
   const position = Number(await range.inputValue());
   const notices = await scene.locator(".build-status").count();
-  return wrong(
+  return joinProblems(
     chapter.errors,
     position !== POSITION && `the position changed from ${POSITION} to ${position}`,
     notices && "the scene still says that it is a recording",
@@ -66,7 +66,7 @@ await check("the front page becomes live", async () => {
   await page.locator('[data-node="1"] [data-does=power]').click();
   await page.locator('.cluster-card.s-leader:not([data-node="1"])').waitFor();
   await page.context().close();
-  return wrong(front.errors);
+  return joinProblems(front.errors);
 });
 
 await check("the playground becomes live", async () => {
@@ -74,7 +74,7 @@ await check("the playground becomes live", async () => {
   await page.locator("raft-scene").scrollIntoViewIfNeeded();
   await page.getByRole("button", { name: "Crash node 1" }).click({ timeout: NODE_TIMEOUT });
   await page.locator(".cluster-card", { hasText: "down" }).waitFor();
-  return wrong(playground.errors);
+  return joinProblems(playground.errors);
 });
 
 await check("a C++ exercise shows progress and gives its result", async () => {
@@ -93,7 +93,7 @@ await check("a C++ exercise shows progress and gives its result", async () => {
   const outcome = await it.check();
   report("the result");
   await page.context().close();
-  return wrong(complaints, !outcome.startsWith("Solved") && `the result is: ${outcome}`);
+  return joinProblems(complaints, !outcome.startsWith("Solved") && `the result is: ${outcome}`);
 });
 
 await end();

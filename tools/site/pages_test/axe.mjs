@@ -73,19 +73,19 @@ export async function axe(page, within = "", { contrastOnly = false } = {}) {
   const violations = await page.evaluate(
     async ([selector, few, long, linksKnown]) => {
       const others = selector ? [...document.querySelectorAll(long)] : [];
-      const away = others
+      const removed = others
         .filter((el) => !el.closest(selector) && !el.parentElement.closest(long))
         .map((el) => [el, document.createComment("")]);
-      for (const [el, place] of away) el.replaceWith(place);
-      const run = async (where, how) =>
-        (await window.axe.run(where, { resultTypes: ["violations"], ...how })).violations;
+      for (const [el, placeholder] of removed) el.replaceWith(placeholder);
+      const run = async (context, options) =>
+        (await window.axe.run(context, { resultTypes: ["violations"], ...options })).violations;
       const contrast = document.querySelector("[data-look]")
         ? await run({ include: [["[data-look]"]] }, { runOnly: ["color-contrast"] })
         : [];
       const rules = { "color-contrast": { enabled: false } };
       if (linksKnown) rules["link-in-text-block"] = { enabled: false };
       const rest = few ? [] : await run(selector || document, { rules });
-      for (const [el, place] of away) place.replaceWith(el);
+      for (const [el, placeholder] of removed) placeholder.replaceWith(el);
       return [...contrast, ...rest];
     },
     [within, contrastOnly, LONG, linksStandOut],

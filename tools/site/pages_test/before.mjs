@@ -181,10 +181,10 @@ export async function checkBefore({ check, open, browser, root }) {
       scene.locator(".play-bar .play-main"),
     ];
     const [at, end] = await range.evaluate((each) => [each.value, each.max]);
-    const says = await words.innerText();
+    const caption = await words.innerText();
     await opened.close();
-    return at === end && says === "Play"
+    return at === end && caption === "Play"
       ? ""
-      : `the position is ${at} of ${end}, with the text ${says}`;
+      : `the position is ${at} of ${end}, with the text ${caption}`;
   });
 }

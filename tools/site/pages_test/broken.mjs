@@ -89,12 +89,12 @@ export async function checkBroken({ check, open, axe, sideways, root }) {
       const opened = await open(PAGE);
       const { page } = opened;
       const press = pressOn(page);
-      const says = () => page.locator(".broken-strip").innerText();
+      const statusText = () => page.locator(".broken-strip").innerText();
       await page.locator(".broken-strip", { hasText: "Bug 1" }).waitFor();
       for (const step of [...SOLUTIONS[0], "Undo"]) await press(step);
-      const before = [await says(), await page.locator("raft-scene").innerText()];
+      const before = [await statusText(), await page.locator("raft-scene").innerText()];
       await press(elect(2));
-      const after = [await says(), await page.locator("raft-scene").innerText()];
+      const after = [await statusText(), await page.locator("raft-scene").innerText()];
       await page.getByLabel("Show all controls").check();
       const why =
         (await axe(page)) ||

@@ -13,22 +13,22 @@ const SEARCHES = {
   多数派: "chapters/majorities.html",
   任期: "chapters/elections.html",
 };
-const LOOKED_AT = ["index.html", "chapters/storage.html", "docs/glossary.html"];
+const PAGES = ["index.html", "chapters/storage.html", "docs/glossary.html"];
 
-const wrong = (...complaints) => complaints.flat().filter(Boolean).join("; ");
-const unless = (good, words) => (good ? "" : words);
+const joinProblems = (...problems) => problems.flat().filter(Boolean).join("; ");
+const unless = (holds, words) => (holds ? "" : words);
 
 /** Runs `body` on a page, and returns its problems together with the page's errors. */
 async function on(open, path, body) {
   const { page, complaints, close } = await open(path);
   try {
-    return wrong(await body(page), complaints);
+    return joinProblems(await body(page), complaints);
   } finally {
     await close();
   }
 }
 
-async function searched(page, wanted) {
+async function checkSearch(page, wanted) {
   // The search has finished when the summary shows the number of results.
   await page.waitForFunction(() =>
     /\S/.test(document.querySelector(".search-summary")?.innerText ?? ""),
@@ -42,7 +42,7 @@ async function searched(page, wanted) {
   );
 }
 
-async function switched(page) {
+async function checkLanguageLink(page) {
   const begin = page.url();
   const follow = async (address) => {
     await page.locator("a.other-language").click();
@@ -53,7 +53,7 @@ async function switched(page) {
   return unless(languages.join() === "zh-CN,en", `the languages are ${languages.join(", ")}`);
 }
 
-async function played(page) {
+async function checkScene(page) {
   const scene = page.locator("raft-scene").first();
   await scene.scrollIntoViewIfNeeded();
   await page.waitForSelector("raft-scene.alive");
@@ -70,7 +70,7 @@ async function played(page) {
   return Object.entries(words).map(([what, text]) => unless(HAN.test(text), `English ${what}`));
 }
 
-async function judged(page) {
+async function checkExercise(page) {
   const part = (selector) => page.locator(`#exercise-the-shorter-log-leads ${selector}`);
   await part("textarea").fill(await part("details.solution pre").first().textContent());
   await part(".ex-main").click();
@@ -84,7 +84,7 @@ async function judged(page) {
 }
 
 export async function checkChinese({ check, open, axe, sideways, root }) {
-  for (const path of LOOKED_AT)
+  for (const path of PAGES)
     await check(`chinese: ${path} works in light, dark and narrow, and has its note`, () =>
       on(open, `zh/${path}`, async (page) => {
         await oneOfEachWord(page);
@@ -100,15 +100,17 @@ export async function checkChinese({ check, open, axe, sideways, root }) {
     );
   for (const [words, wanted] of Object.entries(SEARCHES))
     await check(`chinese: a search for ${words}`, () =>
-      on(open, `zh/search.html?q=${encodeURIComponent(words)}`, (page) => searched(page, wanted)),
+      on(open, `zh/search.html?q=${encodeURIComponent(words)}`, (page) =>
+        checkSearch(page, wanted),
+      ),
     );
   await check("chinese: a link leads to the other language, and back", () =>
-    on(open, "docs/short-ways.html", switched),
+    on(open, "docs/short-ways.html", checkLanguageLink),
   );
-  await check("chinese: a scene plays", () => on(open, "zh/chapters/elections.html", played));
+  await check("chinese: a scene plays", () => on(open, "zh/chapters/elections.html", checkScene));
   await check("chinese: an exercise is judged", () =>
     on(open, "zh/chapters/talking-to-a-cluster.html", async (page) =>
-      (await hasProduct(root, "node")) ? judged(page) : "",
+      (await hasProduct(root, "node")) ? checkExercise(page) : "",
     ),
   );
 }

@@ -34,7 +34,7 @@ const saved = (name) =>
 const lacks = (text, wanted) => (text?.includes(wanted) ? "" : `"${wanted}" is not in: ${text}`);
 const all = (...found) => [...complaints.splice(0), ...found].filter(Boolean).join("; ");
 
-async function verdict() {
+async function checkResult() {
   await press("Check");
   await it.part(".ex-busy").waitFor({ state: "hidden" });
   return it.settled();
@@ -66,12 +66,12 @@ await check(
 );
 
 await check("a failing run plays beside the editor", async () => {
-  const outcome = await verdict();
+  const outcome = await checkResult();
   const [editor, run] = await Promise.all(
     [".ex-code", ".run"].map((one) => it.part(one).boundingBox()),
   );
-  const place = run.x >= editor.x + editor.width ? "" : "the run is not beside the editor";
-  return all(lacks(outcome, "Not yet."), place, await axe(page, "raft-exercise"));
+  const layoutProblem = run.x >= editor.x + editor.width ? "" : "the run is not beside the editor";
+  return all(lacks(outcome, "Not yet."), layoutProblem, await axe(page, "raft-exercise"));
 });
 
 await check("a compiler's error leads to its line", async () => {
@@ -80,7 +80,7 @@ await check("a compiler's error leads to its line", async () => {
   );
   const { "raft.cpp": starter } = await it.starter();
   await it.write(`nonsense;\n${starter}`);
-  await verdict();
+  await checkResult();
   const found = lacks(await it.part(".ex-place").first().innerText(), "raft.cpp:1");
   await it.write(MINE + starter);
   return all(found);
@@ -90,7 +90,7 @@ await check(
   "the solution of one step keeps the reader's other code, and serves requests",
   async () => {
     await takeSolution();
-    const outcome = await verdict();
+    const outcome = await checkResult();
     await press("Write");
     await stepUntil(".cluster-writes .is-acknowledged");
     await press("Read");
@@ -104,7 +104,7 @@ await check("a later step starts from the reader's file, and keeps it across vis
   await takeSolution();
   await open("persistence");
   const text = await saved("persistence");
-  return all(lacks(text, MINE), lacks(text, "host.sync()"), lacks(await verdict(), "passes"));
+  return all(lacks(text, MINE), lacks(text, "host.sync()"), lacks(await checkResult(), "passes"));
 });
 
 await check("the reader's cluster survives a crash and a partition", async () => {

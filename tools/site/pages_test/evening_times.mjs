@@ -24,9 +24,9 @@ async function chromium() {
   };
 }
 
-async function secondsOf(does) {
+async function secondsOf(action) {
   const began = performance.now();
-  await does();
+  await action();
   return (performance.now() - began) / 1000;
 }
 

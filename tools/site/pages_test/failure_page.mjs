@@ -26,17 +26,17 @@ async function onPage(trace, { width = 1280, ...options }, body) {
   const viewport = { width, height: 800 };
   const context = await browser.newContext({ viewport, reducedMotion: "reduce", ...options });
   const page = await context.newPage();
-  const complaints = [];
-  page.on("pageerror", ({ message }) => complaints.push(message));
-  page.on("console", (line) => line.type() === "error" && complaints.push(line.text()));
+  const problems = [];
+  page.on("pageerror", ({ message }) => problems.push(message));
+  page.on("console", (line) => line.type() === "error" && problems.push(line.text()));
   page.on("request", (request) => {
     if (!request.isNavigationRequest() && !request.url().startsWith("data:"))
-      complaints.push(`it loads ${request.url()}`);
+      problems.push(`it loads ${request.url()}`);
   });
   await page.goto(pathToFileURL(file).href);
-  complaints.push(...(await body(page)));
+  problems.push(...(await body(page)));
   await context.close();
-  return complaints.filter(Boolean).join("; ");
+  return problems.filter(Boolean).join("; ");
 }
 
 const position = async (page) => Number(await page.getByRole("slider").inputValue());

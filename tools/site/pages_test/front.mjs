@@ -83,7 +83,7 @@ async function still({ open, axe }) {
   await page.getByRole("button", { name: "Play" }).waitFor();
   const before = await picture(page);
   await page.waitForTimeout(500);
-  const stood = (await picture(page)) === before;
+  const isStill = (await picture(page)) === before;
   await page.getByRole("button", { name: "Step" }).click();
   const stepped = (await picture(page)) !== before;
   await page.locator(`${LEADER} [data-does=power]`).click();
@@ -93,17 +93,17 @@ async function still({ open, axe }) {
     i += 1
   )
     await page.getByRole("button", { name: "Step" }).click();
-  const asked = (await roles(page)).some((words) => words.startsWith("candidate"));
-  const grave = await axe(page, "front-stage");
+  const hasCandidate = (await roles(page)).some((words) => words.startsWith("candidate"));
+  const serious = await axe(page, "front-stage");
   await page.evaluate(() => (document.body.dataset.theme = "dark"));
   const dark = await axe(page, "front-stage");
   await close();
   return [
     ...complaints,
-    stood ? "" : "it moves by itself",
+    isStill ? "" : "it moves by itself",
     stepped ? "" : "Step does nothing",
-    asked ? "" : "after 30 steps no node campaigns",
-    grave,
+    hasCandidate ? "" : "after 30 steps no node campaigns",
+    serious,
     dark,
   ]
     .filter(Boolean)
@@ -122,7 +122,7 @@ async function asPicture({ open }) {
 }
 
 // Checks that the front page's links to the routes lead to existing pages.
-async function ways({ open }) {
+async function routeLinks({ open }) {
   const { page, close } = await open(PAGE);
   const links = await page.locator(".ways a").evaluateAll((all) => all.map(({ href }) => href));
   const lost = [];
@@ -147,5 +147,5 @@ export async function checkFront(tools) {
   await check("front: it can be paused", () => pauses(tools));
   await check("front: without motion", () => still(tools));
   await check("front: a picture without scripts", () => asPicture(tools));
-  await check("front: the links to the routes resolve", () => ways(tools));
+  await check("front: the links to the routes resolve", () => routeLinks(tools));
 }

@@ -173,9 +173,13 @@ async function checkProgress(visit, { axe }) {
 
 async function checkStorageFailures(visit) {
   await visit("guide: corrupt progress is replaced", async ({ page, go }) => {
-    const wrong = { route: "constructor", finished: [1], position: { page: "gone", section: 7 } };
+    const malformed = {
+      route: "constructor",
+      finished: [1],
+      position: { page: "gone", section: 7 },
+    };
     await go("index");
-    for (const value of ["{", "null", JSON.stringify({ format: 1, ...wrong })]) {
+    for (const value of ["{", "null", JSON.stringify({ format: 1, ...malformed })]) {
       await store(page, READING, value);
       await store(page, ANSWERS, value);
       await go("index");

@@ -21,24 +21,24 @@ export async function checkSlides({ check, open }, chapters) {
 /** Runs in the page: steps through the deck, and lists the elements that overflow their slide. */
 function outside(edge) {
   const { Reveal } = window;
-  const wrong = [];
-  const asked = "h1, h2, p, li, svg.st, .s-picture svg, figure";
+  const overflowing = [];
+  const selector = "h1, h2, p, li, svg.st, .s-picture svg, figure";
   for (let number = 0; number < Reveal.getTotalSlides(); number++) {
     Reveal.slide(number);
     const slide = Reveal.getCurrentSlide();
-    const shown = [...slide.querySelectorAll(asked)].filter((part) => !part.closest(".notes"));
+    const shown = [...slide.querySelectorAll(selector)].filter((part) => !part.closest(".notes"));
     const boxes = shown.map((part) => part.getBoundingClientRect()).filter((box) => box.height);
     const code = slide.querySelector("pre");
-    if (!boxes.length) wrong.push(`slide ${number + 1} is empty`);
+    if (!boxes.length) overflowing.push(`slide ${number + 1} is empty`);
     else if (
       Math.min(...boxes.map((box) => box.top)) < 0 ||
       Math.max(...boxes.map((box) => box.bottom)) > innerHeight - edge ||
       Math.max(...boxes.map((box) => box.right)) > innerWidth - edge ||
       code?.scrollWidth > code?.clientWidth + edge
     )
-      wrong.push(`slide ${number + 1} overflows`);
+      overflowing.push(`slide ${number + 1} overflows`);
   }
-  return wrong;
+  return overflowing;
 }
 
 /** The speaker's window opens, and shows the first slide's notes. */

@@ -41,11 +41,11 @@
     }
     term.setAttribute("aria-describedby", popup.id);
     popup.hidden = false;
-    place();
+    positionPopup();
   }
 
   /** Puts the pop-up below the term, or above it if only there it fits into the window. */
-  function place() {
+  function positionPopup() {
     const { left, top, bottom } = shown.getBoundingClientRect();
     const { clientWidth, clientHeight } = document.documentElement;
     const height = popup.offsetHeight + MARGIN_PX / 2;
@@ -96,5 +96,5 @@
     if (!popup.contains(target) && !shown?.contains(target)) hide();
   });
   addEventListener("hashchange", hide);
-  addEventListener("resize", () => shown && place());
+  addEventListener("resize", () => shown && positionPopup());
 })();

@@ -47,8 +47,8 @@ export class Beginner extends Notation {
   }
 
   story(position, most) {
-    const begun = this.steps.filter(({ from }) => from === 0 || from < position);
-    return begun.map(({ words }, at) => [at + 1, words]).slice(-most);
+    const started = this.steps.filter(({ from }) => from === 0 || from < position);
+    return started.map(({ words }, at) => [at + 1, words]).slice(-most);
   }
 
   card(node, moment) {
@@ -67,8 +67,8 @@ export class Beginner extends Notation {
 
   /** The history counts time in half positions. */
   clients(position) {
-    const begun = this.history.filter(({ call }) => call < 2 * position);
-    const outcomes = begun.slice(-MOST_OUTCOMES).map(({ what, node, value, end }) => {
+    const started = this.history.filter(({ call }) => call < 2 * position);
+    const outcomes = started.slice(-MOST_OUTCOMES).map(({ what, node, value, end }) => {
       const isAnswered = end <= 2 * position;
       const answer = what === "put" ? _("OK") : (value ?? _("no value"));
       return {

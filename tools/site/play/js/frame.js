@@ -104,7 +104,7 @@ export function endsOf(run, moment, message) {
  * the newest message has a label, and older ones are dots ahead of it.
  */
 function waiting(notation, moment) {
-  const places = new Map();
+  const positions = new Map();
   const ids = [...moment.nodes.keys()];
   const all = [...moment.flight.values()].reverse();
   const routes = all.map((message) => endsOf(notation.run, moment, message));
@@ -116,12 +116,12 @@ function waiting(notation, moment) {
     if (rank > MOST_DOTS) return;
     // A message stays near its sender if another one comes towards it, or if a partition stops it.
     const isNear = count(routes, to, from) || !reach(moment, ids[from], ids[to]);
-    const place = rank
+    const position = rank
       ? { progress: 0.74 + 0.06 * rank, kind: "waiting", label: "" }
       : { progress: isNear ? 0.26 : HALFWAY, ...notation.chip(message) };
-    places.set(message, { from, to, ...place });
+    positions.set(message, { from, to, ...position });
   });
-  return places;
+  return positions;
 }
 
 /**
@@ -135,20 +135,20 @@ export function frameOf(notation, from, to, phase = 1) {
   const frame = stillFrame(notation, isArriving ? from : to);
   const [before, after] = [from, to].map((position) => waiting(notation, run.moments[position]));
   const lost = run.lostBetween(from, to);
-  for (const [message, place] of before) {
+  for (const [message, position] of before) {
     if (lost.has(message.number)) {
-      if (place.label)
-        frame.messages.unshift({ ...place, kind: "lost", label: `✕ ${place.label}` });
+      if (position.label)
+        frame.messages.unshift({ ...position, kind: "lost", label: `✕ ${position.label}` });
     } else if (!isArriving) continue;
-    else if (run.moments[to].flight.has(message.number)) frame.messages.push(place);
+    else if (run.moments[to].flight.has(message.number)) frame.messages.push(position);
     else {
-      const progress = between(place.progress, 1, share);
-      frame.messages.unshift({ ...place, ...notation.chip(message), progress });
+      const progress = between(position.progress, 1, share);
+      frame.messages.unshift({ ...position, ...notation.chip(message), progress });
     }
   }
-  for (const [message, place] of isArriving ? [] : after) {
+  for (const [message, position] of isArriving ? [] : after) {
     const start = before.get(message)?.progress ?? DEPARTURE;
-    frame.messages.push({ ...place, progress: between(start, place.progress, share) });
+    frame.messages.push({ ...position, progress: between(start, position.progress, share) });
   }
   frame.requests = notation.requests(from, to, isArriving, share);
   return frame;

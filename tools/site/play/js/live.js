@@ -54,8 +54,8 @@ export function start(scene, [makeNode, text]) {
 /** Adds the playground's panels, if the scene is the playground. */
 export async function addPanels(player) {
   if (!player.scene.hasAttribute("open")) return;
-  const { furnish } = await import("./playground.js");
-  player.playground = await furnish(player);
+  const { mountPanels } = await import("./playground.js");
+  player.playground = await mountPanels(player);
 }
 
 class Live extends Player {

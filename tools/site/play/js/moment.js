@@ -25,7 +25,7 @@ const until = (moment, id, ticks) => ({
 });
 
 /** Returns the moment after a directive has started. */
-export function begun(moment, source) {
+export function afterDirective(moment, source) {
   const [line] = source.split("\n").filter((each) => each.trim() && !/^\s*#/.test(each));
   const [cmd, ...words] = line.trim().split(/\s+/);
   const id = Number(words[0]);

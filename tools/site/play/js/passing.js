@@ -50,18 +50,21 @@ export class Passing {
     this.aloud.textContent = words;
   }
 
-  #go(how) {
+  #go(advance) {
     const { player } = this;
     const { session, controls } = player;
     if (this.time?.session !== session) this.time = new Time(session);
     const { length } = session.run;
-    const complaint = how(this.time);
+    const error = advance(this.time);
     const { run } = session;
-    const news = run.events.slice(length).findLast(({ state }) => state === "leader");
-    if (news) this.tell(_("Node {id} leads in term {term}.", { id: news.lane, term: news.term }));
+    const lastChange = run.events.slice(length).findLast(({ state }) => state === "leader");
+    if (lastChange)
+      this.tell(
+        _("Node {id} leads in term {term}.", { id: lastChange.lane, term: lastChange.term }),
+      );
     controls.set(run.length, run.length);
-    if (!complaint) return;
+    if (!error) return;
     controls.pause();
-    player.say(complaint);
+    player.say(error);
   }
 }

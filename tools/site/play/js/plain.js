@@ -4,8 +4,8 @@
 // The events are grouped into steps. A step is a cause, or the arrival of some messages, together
 // with the messages that the nodes send in response. Tested by tests/plain.test.mjs.
 
-import { _, inTurn, listed, ngettext } from "../../../drawing/language.js";
-import { formOf, partitionIn, told } from "../../../drawing/texts.js";
+import { _, joinSentences, listed, ngettext } from "../../../drawing/language.js";
+import { formOf, partitionIn, translateText } from "../../../drawing/texts.js";
 import { baseOf, dataIn, entryAt } from "./history.js";
 import { OWN_PART } from "./session.js";
 
@@ -65,7 +65,7 @@ function causeOf(event) {
       { ids: joined(side) },
     );
   if (side) return _("The partition ends, and all nodes are connected again.");
-  if (!id) return told(text);
+  if (!id) return translateText(text);
   const { form, values } = formOf(text) ?? {};
   const facts = { id, ...values };
   if (form === "proposes {what}") return _("A client writes {what} at node {id}.", facts);
@@ -83,7 +83,7 @@ function roleChanges(before, after) {
     if (node.state === "candidate")
       return _("Node {id} starts an election for term {term}, and asks for votes.", node);
     if (node.state === "leader")
-      return inTurn(
+      return joinSentences(
         _("Node {id} has a majority of the votes, and is the leader of term {term}.", node),
         _("It starts the term with an empty entry."),
       );
@@ -255,7 +255,7 @@ function sentenceOf(run, from, to, isByHand) {
   const causes = events.map(causeOf).filter(Boolean);
   if (events.some((event) => isRemark(event) && event.text !== OWN_PART)) causes.length = 1;
   const [sent, arrived, lost] = ["send", "arrive", "drop"].map(messages);
-  const news = [
+  const changes = [
     ...roleChanges(before, after),
     ...falseCommit(run, before, after),
     ...logChanges(run, before, after),
@@ -264,11 +264,11 @@ function sentenceOf(run, from, to, isByHand) {
     ...refusals(run, sent, after),
     replication(sent),
   ].filter(Boolean);
-  const isNotable = (each) => valuesIn(each).length || (!news.length && each.type !== "MsgApp");
-  news.push(loss(isByHand ? lost : lost.filter(isNotable)));
-  if (!news[0] && isByHand && arrived.length)
-    news.push(_("Node {to} receives a message from node {from}.", arrived[0]));
-  return inTurn(...[...causes, ...news].filter(Boolean).slice(0, MOST_SENTENCES));
+  const isNotable = (each) => valuesIn(each).length || (!changes.length && each.type !== "MsgApp");
+  changes.push(loss(isByHand ? lost : lost.filter(isNotable)));
+  if (!changes[0] && isByHand && arrived.length)
+    changes.push(_("Node {to} receives a message from node {from}.", arrived[0]));
+  return joinSentences(...[...causes, ...changes].filter(Boolean).slice(0, MOST_SENTENCES));
 }
 
 function beginning({ nodes }) {
@@ -308,9 +308,9 @@ export function stepsOf(run) {
   );
   const own = events.findIndex(({ text }) => text === OWN_PART);
   for (let from = steps.at(-1).to, to; from < length; from = to) {
-    const goesOn = (at) => !byHand.has(at) || events[at - 1].text === OWN_PART;
+    const continues = (at) => !byHand.has(at) || events[at - 1].text === OWN_PART;
     to = from + 1;
-    while (to < length && goesOn(to) && !beginsStep(run, events[to - 1], events[to])) to += 1;
+    while (to < length && continues(to) && !beginsStep(run, events[to - 1], events[to])) to += 1;
     const words = sentenceOf(run, from, to, byHand.has(from) && own >= 0 && from >= own);
     if (words) steps.push({ from, to, words });
     else steps.at(-1).to = to;

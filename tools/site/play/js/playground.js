@@ -32,8 +32,8 @@ export class Playground {
   }
 
   /** Calls `ear()` after each change of the run or of the shown position. */
-  listen(ear) {
-    this.#player.ears.push(ear);
+  listen(listener) {
+    this.#player.ears.push(listener);
   }
 
   /** Puts an element above the player's controls. */
@@ -91,7 +91,7 @@ export class Playground {
 }
 
 /** Mounts all panels, in order. */
-export async function furnish(player) {
+export async function mountPanels(player) {
   const playground = new Playground(player);
   for (const [attribute, panel] of Object.entries(PANELS)) {
     if (!player.scene.hasAttribute(attribute)) continue;

@@ -1,6 +1,6 @@
 // A scene that is played from its recording: a program that a page can't run has played it before.
 
-import { _, inTurn } from "../../../drawing/language.js";
+import { _, joinSentences } from "../../../drawing/language.js";
 import { wholeOf } from "./before.js";
 import { recordedMessage, recordedNode, recordedRow } from "./details.js";
 import { among, button, make } from "./dom.js";
@@ -52,7 +52,7 @@ export class Recorded extends Player {
       make(
         "p",
         { class: "play-small" },
-        ...among(inTurn(this.reason(), _("To run it: {command}")), {
+        ...among(joinSentences(this.reason(), _("To run it: {command}")), {
           command,
         }),
       ),

@@ -4,7 +4,7 @@
 // The words for each event are those of the page, where it has told the same trace as text.
 
 import { _ } from "../../../drawing/language.js";
-import { partitionIn, told } from "../../../drawing/texts.js";
+import { partitionIn, translateText } from "../../../drawing/texts.js";
 import { isCluster } from "../../../drawing/trace.js";
 import { sentence } from "../../../drawing/words.js";
 
@@ -13,7 +13,7 @@ const toldAnew = (trace) => (trace.events ?? []).map((event) => sentence(trace, 
 /** How a lane stands: what the last events said of it. */
 const untold = ({ id, label, state = "" }) => ({
   id,
-  label: told(label),
+  label: translateText(label),
   state,
   term: 0,
   entries: [],
@@ -79,12 +79,12 @@ export class Recording {
     const under = new Map();
     this.numbers = this.events.map((event, i) => {
       if (event.kind === "send") {
-        const from = told(this.lanes.get(event.lane).label);
+        const from = translateText(this.lanes.get(event.lane).label);
         this.messages.set(i + 1, {
           number: i + 1,
           from,
-          to: told(this.lanes.get(event.to).label),
-          label: told(event.text ?? ""),
+          to: translateText(this.lanes.get(event.to).label),
+          label: translateText(event.text ?? ""),
           lane: event.to,
           id: event.id,
           sent: i + 1,

@@ -8,7 +8,7 @@
 // shows none of that (quiet.js), so it grows when something happens.
 
 import { _, listed } from "../../../drawing/language.js";
-import { after, begun, start, timeout } from "./moment.js";
+import { after, afterDirective, start, timeout } from "./moment.js";
 import { sentence } from "../../../drawing/words.js";
 import { Quiet } from "./quiet.js";
 
@@ -125,14 +125,14 @@ export class Run {
     }
     const first = items.findIndex(({ event }) => event);
     if (first > 0) items.unshift(...items.splice(first, 1));
-    if (!items[0]?.event) this.#now = begun(this.now, source);
+    if (!items[0]?.event) this.#now = afterDirective(this.now, source);
     for (const item of items) {
       if (item.event) {
         for (const event of this.quiet.of(item.event, isTime)) {
           this.events.push({ ...event, seq: this.length + 1 });
           this.moments.push(this.now);
         }
-        if (item === items[0]) this.#now = begun(this.now, source);
+        if (item === items[0]) this.#now = afterDirective(this.now, source);
       } else {
         this.#now = after(this.now, item);
         if (item.sent) this.messages.set(item.sent.number, item.sent);

@@ -43,9 +43,9 @@ class StandIn {
     const live = await import("./live.js");
     const parts = await this.#status.run("", () => live.fetchParts(this.scene));
     // Nothing is awaited until the live player is in place, so the page is not drawn in between.
-    const place = this.#leave();
+    const state = this.#leave();
     this.player = live.start(this.scene, parts);
-    this.#resume(place);
+    this.#resume(state);
     await live.addPanels(this.player);
     if (this.#link) await this.player.restore(this.#link);
   }
@@ -54,7 +54,7 @@ class StandIn {
   #leave() {
     const { scene } = this;
     const { controls, answer } = this.player;
-    const place = {
+    const state = {
       answer,
       guess: scene.querySelector(".play-answer")?.value,
       focus: [...scene.querySelectorAll(CONTROLS)].indexOf(document.activeElement),
@@ -69,7 +69,7 @@ class StandIn {
     scene.classList.remove("stand-in");
     scene.style.removeProperty("--view");
     if (!scene.hasAttribute("open")) showBefore(scene);
-    return place;
+    return state;
   }
 
   #resume({ answer, guess, focus, position, speed, isPlaying }) {

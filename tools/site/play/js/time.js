@@ -24,8 +24,8 @@ export class Time {
   pass(ms) {
     const until = this.#now + ms;
     for (let next = this.#next(); next.at <= until; next = this.#next()) {
-      const complaint = this.#do(next);
-      if (complaint) return complaint;
+      const error = this.#do(next);
+      if (error) return error;
     }
     this.#now = until;
     return "";
@@ -36,8 +36,8 @@ export class Time {
     const { length } = this.session.run;
     const until = this.#now + TICK;
     for (let next = this.#next(); next.at <= until; next = this.#next()) {
-      const complaint = this.#do(next);
-      if (complaint) return complaint;
+      const error = this.#do(next);
+      if (error) return error;
       if (this.session.run.length > length) return "";
     }
     this.#now = until;

@@ -2,7 +2,7 @@
 // next, and then reruns the program in the page with that schedule. See diagrams/scenes/scene.hpp.
 
 import { _ } from "../../../drawing/language.js";
-import { told } from "../../../drawing/texts.js";
+import { translateText } from "../../../drawing/texts.js";
 import { BuildStatus } from "./build_status.js";
 import { button, make } from "./dom.js";
 import { fetched } from "./fetched.js";
@@ -36,7 +36,7 @@ export async function enliven(scene) {
 /** A program's trace, with the thread that ran at each event and the threads that were runnable. */
 class Run extends Recording {
   nameOf(lane) {
-    return told(this.lanes.get(lane).label);
+    return translateText(this.lanes.get(lane).label);
   }
 
   /** The other lanes that were runnable at this position. */

@@ -1,7 +1,7 @@
 // The status line below the player: what the cluster is waiting for, or why it cannot make
 // progress.
 
-import { _, inTurn, ngettext } from "../../../drawing/language.js";
+import { _, joinSentences, ngettext } from "../../../drawing/language.js";
 import { patience, reach } from "./moment.js";
 
 // Translators: how many nodes; a digit will do.
@@ -26,7 +26,7 @@ export function why(run, isPassing) {
   const alone = isSimple(run, nodes) && withoutMajority(now, nodes.length, up);
   if (alone) return alone;
   const busy = pendingWork(now, up);
-  if (busy) return isPassing ? busy : inTurn(busy, _("Let time pass, or step."));
+  if (busy) return isPassing ? busy : joinSentences(busy, _("Let time pass, or step."));
   const leads = up.filter(({ state }) => state === "leader").sort((a, b) => b.term - a.term);
   const [leader, old] = leads;
   const timeoutNote = waiting(now, up, leader);

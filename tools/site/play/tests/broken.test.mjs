@@ -5,9 +5,9 @@ import { readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { test } from "node:test";
 import { Beginner } from "../js/beginner.js";
-import { PROMISES, betrayal } from "../js/broken/judge.js";
+import { GUARANTEES, findViolation } from "../js/broken/judge.js";
 import { Planted } from "../js/broken/node.js";
-import { begun } from "../js/broken/bugs.js";
+import { withBugNumber } from "../js/broken/bugs.js";
 import { load } from "../js/core.js";
 import { historyOf } from "../js/history.js";
 import { Run } from "../js/run.js";
@@ -15,9 +15,9 @@ import { Session } from "../js/session.js";
 import { conversations, natively } from "./world.mjs";
 
 const { BOOK_MODULE, BOOK_BROKEN } = process.env;
-const made = dirname(BOOK_MODULE);
-const make = await load(readFileSync(join(made, "broken.wasm")));
-const bugs = JSON.parse(readFileSync(join(made, "bugs.json"), "utf8"));
+const buildDir = dirname(BOOK_MODULE);
+const make = await load(readFileSync(join(buildDir, "broken.wasm")));
+const bugs = JSON.parse(readFileSync(join(buildDir, "bugs.json"), "utf8"));
 const cluster = conversations(false).find(([name]) => name === "free_cluster")[1];
 
 /** The directives that the playground's buttons produce. A run may contain no others. */
@@ -26,14 +26,14 @@ const BUTTONS =
 
 /** Returns the playground's state after these directives. */
 function played(number, lines) {
-  const session = new Session(() => new Planted(make, number), begun(cluster, number));
+  const session = new Session(() => new Planted(make, number), withBugNumber(cluster, number));
   for (const line of lines) {
     assert.match(line, BUTTONS);
     assert.equal(session.act(session.run.length, [line]), "");
   }
   return session;
 }
-const judged = ({ run, core }) => betrayal(run, (history) => core.judge(history));
+const violationOf = ({ run, core }) => findViolation(run, (history) => core.judge(history));
 
 test("a commit that rests on acks for another entry is blamed on the bug", () => {
   const blames = ({ run }) =>
@@ -46,22 +46,22 @@ test("a commit that rests on acks for another entry is blamed on the bug", () =>
 
 bugs.forEach(({ name, run, breaks }, i) => {
   test(`bug ${i + 1}, ${name}, violates a guarantee, and the book's node does not`, () => {
-    assert.equal(judged(played(0, run)), null);
-    const wrong = judged(played(i + 1, run));
-    assert.ok(breaks in PROMISES);
-    assert.equal(wrong?.promise, breaks);
-    assert.match(wrong.words, /^(?!.*(undefined|NaN|[()])).*[.?]$/);
+    assert.equal(violationOf(played(0, run)), null);
+    const violation = violationOf(played(i + 1, run));
+    assert.ok(breaks in GUARANTEES);
+    assert.equal(violation?.promise, breaks);
+    assert.match(violation.words, /^(?!.*(undefined|NaN|[()])).*[.?]$/);
   });
 
   test(`bug ${i + 1} is saved with the run, and the terminal reproduces it`, () => {
     const session = played(i + 1, run);
     const file = session.file();
     assert.match(file.split("\n----")[0], new RegExp(`^# bug: ${i + 1}$`, "m"));
-    const there = natively(file, BOOK_BROKEN, { PLANTED: String(i + 1) });
-    if (breaks !== "stops") assert.equal(there.text, file);
+    const nativeRun = natively(file, BOOK_BROKEN, { PLANTED: String(i + 1) });
+    if (breaks !== "stops") assert.equal(nativeRun.text, file);
     else
       assert.match(
-        there.printed,
+        nativeRun.printed,
         /broken invariant: [^]*stabilize: this is where the node stopped/,
       );
   });
@@ -75,14 +75,14 @@ test("an aborted node stays aborted until the step is undone", () => {
   assert.match(session.act(length, ["campaign 2"]), /a node has aborted/);
   assert.equal(session.run.length, length);
   session.undo();
-  assert.equal(judged(session), null);
+  assert.equal(violationOf(session), null);
   assert.equal(session.act(session.run.length, ["propose 1 b"]), "");
 });
 
 test("a request without a response may still have been applied", () => {
   const session = played(0, ["partition 1", "propose 1 a", "stabilize", "read-index 1 r"]);
-  const told = historyOf(session.run).map(({ what, value, end }) => [what, value, end]);
-  assert.deepEqual(told, [
+  const summary = historyOf(session.run).map(({ what, value, end }) => [what, value, end]);
+  assert.deepEqual(summary, [
     ["put", "a", undefined],
     ["get", undefined, undefined],
   ]);
@@ -92,7 +92,7 @@ test("the checker finds no violation in the book's node in any scenario", () => 
   for (const [name, text] of conversations()) {
     const run = new Run(new Planted(make, 0));
     run.play(text);
-    const found = betrayal(run, (history) => run.core.judge(history));
+    const found = findViolation(run, (history) => run.core.judge(history));
     // That scene deliberately shows a stale read under a lease.
     assert.equal(found?.promise, name === "old_lease" ? "answers" : undefined, name);
   }

@@ -14,7 +14,7 @@ const FRAME = 50;
 const NODES = [1, 2, 3];
 
 /** A repeatable sequence of numbers between 0 and 1. */
-function dice(seed) {
+function seededRandom(seed) {
   let state = seed * 7919;
   return () => (state = (state * 48271) % 2147483647) / 2147483647;
 }
@@ -103,7 +103,7 @@ test("every caption agrees with the picture, in every frame, whatever the reader
   const shown = new Set();
   for (let seed = 1; seed <= 12; seed += 1) {
     const show = new Show(core());
-    const random = dice(seed);
+    const random = seededRandom(seed);
     show.cluster.shuffle(random);
     watch(show, 150000, () => {
       if (random() < FRAME / 10000) pressAtRandom(show, random);
@@ -134,7 +134,7 @@ test("every caption stays long enough to be read, and few messages are on the sc
 test("a crashed leader has a successor within 15 seconds, which has every acknowledged write", () => {
   for (let seed = 1; seed <= 10; seed += 1) {
     const show = new Show(core());
-    const random = dice(seed);
+    const random = seededRandom(seed);
     show.cluster.shuffle(random);
     watch(show, random() * 9000);
     show.cluster.switchOff(1);

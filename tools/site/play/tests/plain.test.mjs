@@ -17,9 +17,9 @@ const story = (run) => new Beginner(run).story(run.length, Infinity).map(([, wor
 const logs = ({ nodes }) => nodes.map(({ log }) => log.map((e) => `${e.index} ${e.value}`).join());
 
 function played(...lines) {
-  const mine = session("free_cluster");
-  for (const line of lines) assert.equal(mine.act(mine.run.length, [line]), "");
-  return mine;
+  const readersSession = session("free_cluster");
+  for (const line of lines) assert.equal(readersSession.act(readersSession.run.length, [line]), "");
+  return readersSession;
 }
 
 test("every node ends with lemon at index 1 and plum at index 2", () => {
@@ -90,11 +90,17 @@ test("a label stays above the label of a shorter arc from the same node", () => 
 });
 
 test("no caption or label for beginners has the notation of the code", () => {
-  const mine = played("propose 2 fig", "read-index 3 r1", "stabilize", "partition 1", "crash 3");
-  assert.equal(new Time(mine).pass(9000), "");
+  const readersSession = played(
+    "propose 2 fig",
+    "read-index 3 r1",
+    "stabilize",
+    "partition 1",
+    "crash 3",
+  );
+  assert.equal(new Time(readersSession).pass(9000), "");
   const intros = [...SCENARIOS.keys()].filter((name) => name.startsWith("intro_"));
   assert.equal(intros.length, 5);
-  for (const { run } of [mine, ...intros.map(session)]) {
+  for (const { run } of [readersSession, ...intros.map(session)]) {
     const notation = new Beginner(run);
     for (const words of story(run)) assert.doesNotMatch(words, JARGON);
     for (const message of run.messages.values())
@@ -103,16 +109,16 @@ test("no caption or label for beginners has the notation of the code", () => {
 });
 
 test("the story of a growing run equals the story of its replay", () => {
-  const mine = played("crash 1");
-  const time = new Time(mine);
+  const readersSession = played("crash 1");
+  const time = new Time(readersSession);
   for (let i = 0; i < 80; i += 1) {
     time.pass(100);
-    if (i === 60) mine.act(mine.run.length, ["restart 1", "propose 2 fig"]);
-    story(mine.run);
+    if (i === 60) readersSession.act(readersSession.run.length, ["restart 1", "propose 2 fig"]);
+    story(readersSession.run);
   }
   const again = session("free_cluster");
-  assert.equal(again.restore(mine.at, mine.lines), "");
-  assert.deepEqual(story(mine.run), story(again.run));
+  assert.equal(again.restore(readersSession.at, readersSession.lines), "");
+  assert.deepEqual(story(readersSession.run), story(again.run));
 });
 
 test("a value is escaped in the picture", () => {

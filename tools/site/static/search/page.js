@@ -15,9 +15,9 @@
   let engine;
 
   function element(tag, properties, ...children) {
-    const made = Object.assign(document.createElement(tag), properties);
-    made.append(...children);
-    return made;
+    const created = Object.assign(document.createElement(tag), properties);
+    created.append(...children);
+    return created;
   }
 
   /** The words of `text` that match the query, as {start, end, matched}. */
@@ -78,10 +78,10 @@
   function item({ record, anchor, tokens: wanted }) {
     const title = record.kind === "symbol" ? element("code", {}, record.title) : record.title;
     const href = anchor ? `${record.url}#${anchor}` : record.url;
-    const made = element("li", {}, element("a", { href }, title));
+    const created = element("li", {}, element("a", { href }, title));
     if (record.label)
-      made.append(" ", element("span", { className: "search-label" }, record.label));
-    if (!record.sections?.length) return made;
+      created.append(" ", element("span", { className: "search-label" }, record.label));
+    if (!record.sections?.length) return created;
     // If the title already matches, the page's opening says more than a passage from its middle.
     const isAbout = wanted.every((token) => tokens(record.title).includes(token));
     const named = record.sections.filter((section) => anchor && section.anchor === anchor);
@@ -91,23 +91,28 @@
         : bestSection(named.length ? named : record.sections, wanted);
     if (section.anchor) {
       const link = element("a", { href: `${record.url}#${section.anchor}` }, section.heading);
-      made.append(element("p", { className: "search-section" }, link));
+      created.append(element("p", { className: "search-section" }, link));
     }
-    made.append(snippet(section.text, start, wanted));
-    return made;
+    created.append(snippet(section.text, start, wanted));
+    return created;
   }
 
   function group(name, hits) {
     const list = (some) => element("ul", {}, ...some.map(item));
-    const made = element("section", {}, element("h2", {}, texts[name]), list(hits.slice(0, SHOWN)));
+    const created = element(
+      "section",
+      {},
+      element("h2", {}, texts[name]),
+      list(hits.slice(0, SHOWN)),
+    );
     const rest = hits.slice(SHOWN);
     if (rest.length) {
       const label = element("summary", {}, texts.more.replace("{count}", rest.length));
       const fold = element("details", {}, label);
       fold.addEventListener("toggle", () => fold.append(list(rest)), { once: true });
-      made.append(fold);
+      created.append(fold);
     }
-    return made;
+    return created;
   }
 
   function show(query) {

@@ -138,7 +138,7 @@
      */
     withExactFirst(query, hits) {
       const exact = new Map();
-      for (const [url, anchor] of this.names.places(query).map((place) => place.split("#"))) {
+      for (const [url, anchor] of this.names.places(query).map((address) => address.split("#"))) {
         const { record } = this.entries.find((entry) => entry.record.url === url);
         if (!exact.has(record)) exact.set(record, { record, anchor, tokens: tokens(query) });
       }

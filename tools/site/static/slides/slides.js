@@ -1,8 +1,8 @@
 // Starts a chapter's slide deck in the reader's colour theme. ?print-pdf uses the light theme, and
 // ?print-pdf&notes adds the speaker's notes.
 
-const asked = new URLSearchParams(location.search);
-const paper = asked.has("print-pdf");
+const parameters = new URLSearchParams(location.search);
+const paper = parameters.has("print-pdf");
 
 document.body.dataset.theme = paper ? "light" : (localStorage.getItem("theme") ?? "auto");
 window.Reveal.initialize({
@@ -14,7 +14,7 @@ window.Reveal.initialize({
   display: "flex",
   hash: true,
   pdfMaxPagesPerSlide: 1,
-  showNotes: paper && asked.has("notes") ? "separate-page" : false,
+  showNotes: paper && parameters.has("notes") ? "separate-page" : false,
   slideNumber: "c/t",
   transition: "none",
   plugins: [window.RevealNotes],

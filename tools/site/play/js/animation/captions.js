@@ -1,6 +1,13 @@
 // The caption of a step: its cause, and then its most important effects.
 
-import { _, inTurn, listed, ngettext, pgettext, translated } from "../../../../drawing/language.js";
+import {
+  _,
+  joinSentences,
+  listed,
+  ngettext,
+  pgettext,
+  translated,
+} from "../../../../drawing/language.js";
 import { sentence } from "../../../../drawing/words.js";
 
 const MOST_EFFECTS = 2;
@@ -38,10 +45,10 @@ function delivery(run, { number, message, lane }) {
   const { request, arrivals, text, from, to } = message;
   const facts = { node: nameOf(run, to), from: nameOf(run, from), type: shortened(text) };
   if (!run.isNode(from)) {
-    const asked = { ...facts, letter: request.letter, what: request.words };
+    const requestFacts = { ...facts, letter: request.letter, what: request.words };
     return request.step < number
-      ? _("Request {letter} ({what}) reaches {node}.", asked)
-      : _("A client sends request {letter} to {node}: {what}.", asked);
+      ? _("Request {letter} ({what}) reaches {node}.", requestFacts)
+      : _("A client sends request {letter} to {node}: {what}.", requestFacts);
   }
   if (arrivals[0] < number && lane === to)
     return _("{node} receives a duplicate of {type} from {from}.", facts);
@@ -88,8 +95,8 @@ const entryNames = (entries) =>
 function logChanges(before, after) {
   const lacking = (node, other) =>
     node.log.filter(({ term }, at) => {
-      const place = node.first + at - other.first;
-      return place >= 0 && other.log[place]?.term !== term;
+      const offset = node.first + at - other.first;
+      return offset >= 0 && other.log[offset]?.term !== term;
     });
   const [removed, added] = [lacking(before, after), lacking(after, before)];
   const committed = after.log.filter((entry, at) => {
@@ -156,5 +163,5 @@ export function caption(run, step) {
   const kept = [...effects.slice(0, MOST_EFFECTS), answer].filter(Boolean);
   if (kept.length < MOST_EFFECTS && sending) kept.push(sending);
   const done = kept.length && _("{node} {does}.", { node: after.name, does: inSequence(kept) });
-  return inTurn(first, done);
+  return joinSentences(first, done);
 }

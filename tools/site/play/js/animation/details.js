@@ -54,9 +54,9 @@ export function stepDetails(frames, step) {
   const { run } = frames;
   const node = step.number > 0 && run.nodeAt(step, step.lane);
   const rows = inReadingOrder(step.events).flatMap((event) => {
-    const made = eventRow(frames, event, step);
-    if (made && step.number === 0) made.firstChild.prepend(`${event.lane} `);
-    return made ?? [];
+    const row = eventRow(frames, event, step);
+    if (row && step.number === 0) row.firstChild.prepend(`${event.lane} `);
+    return row ?? [];
   });
   const records = [...(node ? recordsOf(node) : [])].map(
     ([key, value]) => `${key} = ${readable(value)}`,

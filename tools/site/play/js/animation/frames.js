@@ -53,8 +53,8 @@ function card(node, time, slots) {
 }
 
 function outcomes(run, { number }) {
-  const begun = run.requests.all.filter(({ step }) => step <= number);
-  return begun.slice(-MOST_OUTCOMES).map((request) => {
+  const started = run.requests.all.filter(({ step }) => step <= number);
+  return started.slice(-MOST_OUTCOMES).map((request) => {
     const reply = replyAt(request, number);
     const status = reply?.isResult ? "acknowledged" : "sent";
     return { letter: request.letter, status, words: reply?.words ?? _("waiting") };

@@ -173,9 +173,9 @@ export class TracePlayer {
   }
 
   #drawChart() {
-    const room = this.chart.offsetWidth;
-    const width = room < NARROW_BOX ? NARROW : Math.min(WIDE, room);
-    if (!room) return;
+    const available = this.chart.offsetWidth;
+    const width = available < NARROW_BOX ? NARROW : Math.min(WIDE, available);
+    if (!available) return;
     if (width !== this.#chartWidth) this.#layOutChart(width);
     this.#markChart(this.#position);
   }

@@ -4,7 +4,7 @@
 // It reads the traces of the book's scenes (tools/drawing/trace.js) and those of raftcheck, which
 // have more kinds of events (tools/raftcheck/page/README.md). Step 0 is the initial state.
 
-import { partitionIn, told } from "../../../../drawing/texts.js";
+import { partitionIn, translateText } from "../../../../drawing/texts.js";
 import { opening } from "../../../../drawing/trace.js";
 import { Requests } from "./requests.js";
 
@@ -13,7 +13,7 @@ const CAUSES = ["start", "restart", "timeout", "crash", "partition", "note", "ca
 
 const fresh = ({ id, label = id, state = "" }) => ({
   id,
-  name: told(label),
+  name: translateText(label),
   state,
   isDown: state === "down",
   log: [], // {letter, term}, from index `first`
@@ -116,7 +116,16 @@ export class Run {
   #send(event, step) {
     const { id, lane: from, to, text = "", body } = event;
     const { number, time } = step;
-    const message = { id, from, to, text: told(text), body, time, sent: number, arrivals: [] };
+    const message = {
+      id,
+      from,
+      to,
+      text: translateText(text),
+      body,
+      time,
+      sent: number,
+      arrivals: [],
+    };
     if (!this.isNode(from)) {
       message.request = this.requests.sent(event, number, time);
       step.message = message;

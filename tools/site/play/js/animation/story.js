@@ -3,19 +3,19 @@
 import { caption } from "./captions.js";
 
 /**
- * `told` is the trace's own story, whose items end at an event. It is in English, so a translated
- * page gets one item for each step instead, as does a trace without a story.
+ * `traceStory` is the trace's own story, whose items end at an event. It is in English, so a
+ * translated page gets one item for each step instead, as does a trace without a story.
  */
-export function storyOf(run, told) {
-  if (!told?.length || globalThis.BOOK_WORDS)
+export function storyOf(run, traceStory) {
+  if (!traceStory?.length || globalThis.BOOK_WORDS)
     return run.steps
       .slice(1)
       .map((step) => ({ text: caption(run, step), first: step.number, last: step.number }));
   const stepOf = (seq) =>
     (run.steps.find(({ events }) => events.at(-1)?.seq >= seq) ?? run.last).number;
-  return told.map(({ text, last }, at) => ({
+  return traceStory.map(({ text, last }, at) => ({
     text,
-    first: Math.min(at ? stepOf(told[at - 1].last + 1) : 1, stepOf(last)),
+    first: Math.min(at ? stepOf(traceStory[at - 1].last + 1) : 1, stepOf(last)),
     last: stepOf(last),
   }));
 }

@@ -85,8 +85,8 @@ function message(one, all, count) {
 
 function request({ node, progress, kind, label, isReply }, count) {
   const done = Math.round(100 * progress);
-  const place = [column(node, count).toFixed(1), isReply ? done : 100 - done];
-  return moving(isReply ? "down" : "up", place, chip(kind, label));
+  const position = [column(node, count).toFixed(1), isReply ? done : 100 - done];
+  return moving(isReply ? "down" : "up", position, chip(kind, label));
 }
 
 function heading({ name, state, term, isCut, tag = isCut ? _("cut off") : "" }) {
@@ -183,7 +183,8 @@ export function picture(frame, { legend, controls = "" }) {
   const contents = parts(frame);
   const part = (tag, name, attributes = "") =>
     `<${tag} data-part="${name}" ${attributes}>${contents[name]}</${tag}>`;
-  const action = (does, id) => part("button", does + id, `type="button" data-does="${does}"`);
+  const action = (command, id) =>
+    part("button", command + id, `type="button" data-does="${command}"`);
   const actions = (id) =>
     `<div class="cluster-does">${action("power", id)}${action("cable", id)}</div>`;
   const card = (node, at) => `<div class="${cardClass(node)}" role="group"

@@ -9,7 +9,7 @@ import { Planted } from "./node.js";
 let all;
 
 /** Returns {make, list, text}, which are fetched on first use. */
-async function there(onProgress) {
+async function loadBugs(onProgress) {
   await needCurrent("broken", onProgress);
   all ??= Promise.all([
     fetched("broken.wasm", "arrayBuffer").then(load),
@@ -26,17 +26,17 @@ async function there(onProgress) {
 }
 
 /** `onProgress` is called while the server builds the module. */
-export const bugs = async (onProgress) => (await there(onProgress)).list;
+export const bugs = async (onProgress) => (await loadBugs(onProgress)).list;
 
 /** Adds a bug's number to the playground's scenario, so that saved runs include it. */
-export const begun = (text, number) => text.replace("\n", `\n# bug: ${number}\n`);
+export const withBugNumber = (text, number) => text.replace("\n", `\n# bug: ${number}\n`);
 
 /** Returns the playground's setup for a bug. `name` is the name used in links, such as bug-3. */
 export async function nodeOf(name) {
   const number = Number(/^bug-(\d+)$/.exec(name)?.[1]);
-  const { make, list, text } = await there();
+  const { make, list, text } = await loadBugs();
   if (!list[number - 1]) return undefined;
-  return { make: () => new Planted(make, number), text: begun(text, number) };
+  return { make: () => new Planted(make, number), text: withBugNumber(text, number) };
 }
 
 /** The number of the bug in a run, or 0 if it has none. */

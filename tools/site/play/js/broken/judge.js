@@ -9,7 +9,7 @@ import { baseOf, dataIn, entryAt, historyOf } from "../history.js";
 import { STOPS } from "./node.js";
 
 /** The guarantees, in display order. */
-export const PROMISES = {
+export const GUARANTEES = {
   answers: _("A read returns the latest completed write."),
   kept: _("A committed entry is never lost or changed."),
   leader: _("A term has at most one leader."),
@@ -35,7 +35,7 @@ const called = (entry) => {
 };
 
 /** Returns {promise, words, position} for the first violated guarantee, or null. */
-export function betrayal(run, judge) {
+export function findViolation(run, judge) {
   // The leader of each term, and for each index the first entry applied and its node.
   const seen = { leaders: new Map(), applied: new Map(), base: baseOf(run) };
   for (let position = 0; position <= run.length; position += 1) {
@@ -47,7 +47,7 @@ export function betrayal(run, judge) {
         .find(Boolean);
     if (found) return earlier(run, judge, { ...found, position });
   }
-  return wrongAnswer(run, judge);
+  return findBadResponse(run, judge);
 }
 
 /** Returns the violation that a node's change causes. `was` is the node's previous state. */
@@ -55,14 +55,14 @@ function changed(node, was, { leaders, applied, base }) {
   if (node === was) return undefined;
   const led = was?.state === "leader" && was.term === node.term;
   const wins = node.state === "leader" && !led;
-  const broken = wins ? (rivals(node, leaders) ?? lacks(node, applied, base)) : undefined;
+  const broken = wins ? (secondLeader(node, leaders) ?? lacks(node, applied, base)) : undefined;
   return broken ?? differs(node, was?.applied ?? 0, applied, base);
 }
 
 /** Returns an earlier non-linearizable response instead of `found`, if there is one. */
 const earlier = (run, judge, found) => {
-  const wrong = wrongAnswer(run, judge);
-  return wrong?.position < found.position ? wrong : found;
+  const badResponse = findBadResponse(run, judge);
+  return badResponse?.position < found.position ? badResponse : found;
 };
 
 function stopped(event) {
@@ -76,7 +76,7 @@ function stopped(event) {
   };
 }
 
-function rivals({ id, term }, leaders) {
+function secondLeader({ id, term }, leaders) {
   const other = leaders.get(term) ?? id;
   leaders.set(term, other);
   if (other === id) return undefined;
@@ -88,12 +88,12 @@ function rivals({ id, term }, leaders) {
 
 /** Checks that a new leader has every entry that was committed before its term. */
 function lacks(node, applied, base) {
-  const gone = [...applied].filter(
+  const missing = [...applied].filter(
     ([index, { term }]) =>
       index >= node.first && term < node.term && entryAt(node, index)?.term !== term,
   );
-  if (!gone.length) return undefined;
-  const [index, entry] = gone.find(([, each]) => dataIn(each)) ?? gone[0];
+  if (!missing.length) return undefined;
+  const [index, entry] = missing.find(([, each]) => dataIn(each)) ?? missing[0];
   return {
     promise: "kept",
     words: _(
@@ -106,10 +106,10 @@ function lacks(node, applied, base) {
 /** Checks that a node's newly applied entries match those that other nodes applied. */
 function differs(node, before, applied, base) {
   for (let index = Math.max(node.first, before + 1); index <= node.applied; index += 1) {
-    const mine = entryAt(node, index);
+    const ownEntry = entryAt(node, index);
     const first = applied.get(index);
-    if (!first && mine) applied.set(index, { ...mine, id: node.id });
-    if (first && mine && first.term !== mine.term)
+    if (!first && ownEntry) applied.set(index, { ...ownEntry, id: node.id });
+    if (first && ownEntry && first.term !== ownEntry.term)
       return {
         promise: "kept",
         words: _(
@@ -119,7 +119,7 @@ function differs(node, before, applied, base) {
             id: node.id,
             index: index - base,
             theirs: called(first),
-            mine: called(mine),
+            mine: called(ownEntry),
           },
         ),
       };
@@ -128,14 +128,14 @@ function differs(node, before, applied, base) {
 }
 
 /** Finds the first response that makes the history non-linearizable. */
-function wrongAnswer(run, judge) {
+function findBadResponse(run, judge) {
   const history = historyOf(run);
   const isWrong = (some) => judge(asLines(some)) !== "";
   if (!isWrong(history)) return null;
   const ends = history.map(({ end }) => end).filter((end) => end !== undefined);
   const until = (end) =>
     history.map((each) =>
-      each.end > end ? { ...each, end: undefined, value: asked(each) } : each,
+      each.end > end ? { ...each, end: undefined, value: writtenValue(each) } : each,
     );
   const end = ends.sort((a, b) => a - b).find((each) => isWrong(until(each)));
   const { what, node, value, call } = history.find((each) => each.end === end);
@@ -155,4 +155,4 @@ const stale = (facts) =>
     ? _("Node {node} returned “{value}” after the write of “{saved}” had completed.", facts)
     : _("Node {node} returned no value after the write of “{saved}” had completed.", facts);
 
-const asked = ({ what, value }) => (what === "put" ? value : undefined);
+const writtenValue = ({ what, value }) => (what === "put" ? value : undefined);

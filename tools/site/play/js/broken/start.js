@@ -6,7 +6,7 @@ import { BuildStatus } from "../build_status.js";
 import { button, make } from "../dom.js";
 import { stateOf } from "../products.js";
 import { bugs, nodeOf, numberIn } from "./bugs.js";
-import { PROMISES, betrayal } from "./judge.js";
+import { GUARANTEES, findViolation } from "./judge.js";
 import { found, hints } from "./found.js";
 import { ALL_BUTTONS, buttonsOf, choicesFor, followUp, isManual, isWon, keepWon } from "./level.js";
 
@@ -24,7 +24,7 @@ export function mount(playground) {
 }
 
 class Panel {
-  #judged = {}; // the run that was checked last, its length, and the result
+  #lastCheck = {}; // the run that was checked last, its length, and the result
 
   constructor(playground) {
     this.playground = playground;
@@ -115,10 +115,10 @@ class Panel {
     if (!this.list) return;
     const { run, position } = this.playground;
     const number = numberIn(run);
-    const wrong = this.#betrayal(run);
-    const broken = wrong?.position <= position ? wrong : null;
+    const violation = this.#findViolation(run);
+    const broken = violation?.position <= position ? violation : null;
     this.promises.replaceChildren(
-      ...Object.entries(PROMISES).map(([promise, words]) =>
+      ...Object.entries(GUARANTEES).map(([promise, words]) =>
         make("li", { class: promise === broken?.promise ? "is-broken" : null }, words),
       ),
     );
@@ -176,11 +176,15 @@ class Panel {
   }
 
   /** A run is checked again only when it has grown. */
-  #betrayal(run) {
+  #findViolation(run) {
     const { length, now } = run;
-    if (this.#judged.now !== now || this.#judged.length !== length)
-      this.#judged = { now, length, wrong: betrayal(run, (history) => run.core.judge(history)) };
-    return this.#judged.wrong;
+    if (this.#lastCheck.now !== now || this.#lastCheck.length !== length)
+      this.#lastCheck = {
+        now,
+        length,
+        violation: findViolation(run, (history) => run.core.judge(history)),
+      };
+    return this.#lastCheck.violation;
   }
 
   /** The explanation is replaced only when it changes, because the reader may be reading it. */

@@ -1,7 +1,7 @@
 // Gives verdicts on a Compose that a program judges: the program came with the site, and reads the
 // answer.
 
-import { performed } from "../../../../judge/compose.js";
+import { runProgram } from "../../../../judge/compose.js";
 import { unpack } from "./archive.js";
 import { changing } from "./downloads.js";
 import { Program } from "./program.js";
@@ -28,7 +28,7 @@ export class Performer {
   /** {passed, lines}. */
   async verdict(files) {
     await this.prepare();
-    return performed(this.program, files);
+    return runProgram(this.program, files);
   }
 
   cancel() {

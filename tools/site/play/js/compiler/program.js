@@ -1,8 +1,8 @@
 // A program that was built for the page, as something to run: in a worker, with a limit of time.
 
 import { _, withWords } from "../../../../drawing/language.js";
-import { fellIn } from "../../../../judge/place.js";
-import { befell } from "./traps.js";
+import { describeCrash } from "../../../../judge/place.js";
+import { describeTrap } from "./traps.js";
 
 export class Program {
   /** `start` makes a worker that runs programs: see runner.js. */
@@ -36,7 +36,10 @@ export class Program {
       this.close();
       return how;
     }
-    return { ...how, fell: how.trap === null ? "" : fellIn(befell(how.trap), how.calls) };
+    return {
+      ...how,
+      fell: how.trap === null ? "" : describeCrash(describeTrap(how.trap), how.calls),
+    };
   }
 
   /** Ends a run that is under way; whoever waits for it hears why. */

@@ -37,12 +37,12 @@ export class Stacks {
   }
 
   async #change(from, to) {
-    const place = this.exports.__stack_pointer.value;
+    const stackPointer = this.exports.__stack_pointer.value;
     await new Promise((goOn, giveUp) => {
       this.#waiting.set(from, { goOn, giveUp });
       this.#enter(to);
     });
-    this.exports.__stack_pointer.value = place;
+    this.exports.__stack_pointer.value = stackPointer;
   }
 
   #enter(stack) {

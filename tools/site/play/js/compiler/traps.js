@@ -10,7 +10,7 @@ const TRAPS = [
   [/call stack|recursion/i, TOO_DEEP],
 ];
 
-export const befell = (trap) => TRAPS.find(([sign]) => sign.test(trap))?.[1] ?? trap;
+export const describeTrap = (trap) => TRAPS.find(([sign]) => sign.test(trap))?.[1] ?? trap;
 
 /** Matches the function names in a stack trace, which lists the innermost call first. */
 const CALL = /^(?:\s*at )?(?:program\.wasm\.)?(.+?)(?: \(wasm:|@.*wasm-function)/gm;

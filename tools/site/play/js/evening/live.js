@@ -45,7 +45,8 @@ export class LiveCluster {
   }
 
   #buttons() {
-    const ordered = (words, does, name) => button(words, () => this.#order(does), { class: name });
+    const ordered = (words, action, name) =>
+      button(words, () => this.#order(action), { class: name });
     const request = (type) => () => this.#press("request", type, this.live.nextTarget());
     this.pause = ordered("", () => (this.#paused = !this.#paused), "ex-quiet");
     this.resize = ordered("", () => this.#begin(this.size === 3 ? 5 : 3), "ex-quiet");
@@ -63,18 +64,18 @@ export class LiveCluster {
   }
 
   #onCard(target) {
-    const does = target.closest("button")?.dataset.does;
-    if (does)
-      this.#order(() => this.#press(does, `n${target.closest("[data-node]").dataset.node - 1}`));
+    const action = target.closest("button")?.dataset.does;
+    if (action)
+      this.#order(() => this.#press(action, `n${target.closest("[data-node]").dataset.node - 1}`));
   }
 
-  /** Runs `does` after the earlier orders, and draws the result. */
-  #order(does, isFromReader = true) {
+  /** Runs `action` after the earlier orders, and draws the result. */
+  #order(action, isFromReader = true) {
     if (isFromReader) this.#touched = performance.now();
     this.#queue = this.#queue
       .then(async () => {
         if (this.#isStopped) return;
-        await does();
+        await action();
         this.#draw();
       })
       .catch(({ message }) => {

@@ -16,11 +16,11 @@ export class LiveRun {
   #notable; // the latest step that had a caption
   #target; // the node that got the previous request
 
-  /** `news` is the worker's answer to "begin". */
-  constructor(size, news) {
+  /** `update` is the worker's answer to "begin". */
+  constructor(size, update) {
     const nodes = Array.from({ length: size }, (none, i) => ({ id: `n${i}`, kind: "node" }));
     this.run = new Run({ lanes: [...nodes, { id: "clients", kind: "client" }] });
-    this.add(news);
+    this.add(update);
   }
 
   get isMoving() {

@@ -2,13 +2,13 @@
 // tools/site/play/evening/node.cpp. A crash or an endless loop ends the step, not the caller.
 
 import { _ } from "../../../../drawing/language.js";
-import { fellIn } from "../../../../judge/place.js";
-import { befell, callsIn } from "../compiler/traps.js";
+import { describeCrash } from "../../../../judge/place.js";
+import { describeTrap, callsIn } from "../compiler/traps.js";
 import { Exit, instantiate } from "./instance.js";
 
 /** Bytes of one step's printed text: what is kept, and what counts as an endless loop. */
-const KEPT = 4000;
-const FLOOD = 1 << 20;
+const MAX_KEPT_BYTES = 4000;
+const ENDLESS_OUTPUT_BYTES = 1 << 20;
 const NOTHING = new Uint8Array();
 /** How the standard library reports a violated precondition, such as an index out of range. */
 const ASSERTION = /^.*: (?:libc\+\+ Hardening )?assertion .* failed: (.*)\n*/m;
@@ -55,10 +55,10 @@ export class ReaderNode {
       throw new Endless();
     };
     this.#exports = instantiate(this.module, { endless }, (bytes) => {
-      if (this.#printedBytes < KEPT)
-        this.printed += this.decoder.decode(bytes.subarray(0, KEPT), { stream: true });
+      if (this.#printedBytes < MAX_KEPT_BYTES)
+        this.printed += this.decoder.decode(bytes.subarray(0, MAX_KEPT_BYTES), { stream: true });
       this.#printedBytes += bytes.length;
-      if (this.#printedBytes > FLOOD) endless();
+      if (this.#printedBytes > ENDLESS_OUTPUT_BYTES) endless();
     });
     for (const feature of this.features) {
       this.#write(new TextEncoder().encode(feature));
@@ -74,10 +74,13 @@ export class ReaderNode {
   /** Continues a sentence that starts with the node's name. */
   #explain(error) {
     const calls = callsIn(error.stack).filter((name) => /^Raft::/.test(name));
-    if (error instanceof Endless) return fellIn(_("is in an endless loop"), calls.slice(0, 1));
-    if (error instanceof Exit) return fellIn(_("called exit"), calls);
+    if (error instanceof Endless)
+      return describeCrash(_("is in an endless loop"), calls.slice(0, 1));
+    if (error instanceof Exit) return describeCrash(_("called exit"), calls);
     const [, violated] = ASSERTION.exec(this.printed) ?? [];
     this.printed = this.printed.replace(ASSERTION, "");
-    return _("crashed: {why}", { why: fellIn(violated ?? befell(error.message), calls) });
+    return _("crashed: {why}", {
+      why: describeCrash(violated ?? describeTrap(error.message), calls),
+    });
   }
 }

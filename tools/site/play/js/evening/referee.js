@@ -47,16 +47,17 @@ export class StepReferee extends CompilerReferee {
     const { step } = this.exercise;
     this.onStart();
     const built = await this.#build(files, onProgress);
-    const said = built.said.replace(/^code\//gm, "");
-    const marks = diagnostics(said).filter(({ file }) => file === SOURCE);
+    const output = built.said.replace(/^code\//gm, "");
+    const marks = diagnostics(output).filter(({ file }) => file === SOURCE);
     const failed = (lines, more) => ({ passed: false, lines, diagnostics: marks, ...more });
     if (!built.programs)
-      return failed([`✗ ${_("{file} does not compile", { file: SOURCE })}`, ...compiler(said)]);
+      return failed([`✗ ${_("{file} does not compile", { file: SOURCE })}`, ...compiler(output)]);
     const [{ bytes: program }] = built.programs;
     const tester = built.pack.files.get("tester.wasm");
     try {
-      const { trace } = await this.#sandbox.ask({ what: "check", tester, program, step }, (how) =>
-        onProgress(describe(how)),
+      const { trace } = await this.#sandbox.ask(
+        { what: "check", tester, program, step },
+        (status) => onProgress(describe(status)),
       );
       if (trace) return failed([], { trace });
       const count = step.schedules.length + step.runs;

@@ -1,5 +1,5 @@
 // The page's side of worker.js. The worker detects an endless loop in the reader's file by itself;
-// if it nevertheless falls silent, it is terminated.
+// if it nevertheless stops responding, it is terminated.
 
 import { _, withWords } from "../../../../drawing/language.js";
 

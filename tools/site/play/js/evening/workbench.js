@@ -1,7 +1,7 @@
 // One step of "Raft in an evening": the editor, and beside it the run that failed or the live
 // cluster. tools/judge/steps.js carries the reader's file from one step to the next.
 
-import { _, inTurn } from "../../../../drawing/language.js";
+import { _, joinSentences } from "../../../../drawing/language.js";
 import { Unbalanced, carried, solved } from "../../../../judge/steps.js";
 import { TracePlayer } from "../animation/player.js";
 import { BuildStatus } from "../build_status.js";
@@ -35,13 +35,14 @@ export class Workbench {
     const work = make("div", { class: "bench-work" }, status.box);
     this.side = make("div", { class: "bench-side", hidden: true });
     this.place.append(make("div", { class: "bench" }, work, this.side));
-    const { CodeEditor } = await status.run(_("Building the editor (first time only) …"), (tell) =>
-      need("scripts", tell).then(() => import("../exercises/code_editor.js")),
+    const { CodeEditor } = await status.run(
+      _("Building the editor (first time only) …"),
+      (onProgress) => need("scripts", onProgress).then(() => import("../exercises/code_editor.js")),
     );
     status.box.replaceWith(this.notice);
     const referee = new StepReferee(this.exercise, () => this.#outdate());
     this.panel = new Panel(work, this.card, referee, CodeEditor);
-    this.panel.onVerdict = (verdict) => this.#show(verdict);
+    this.panel.onVerdict = (result) => this.#show(result);
     this.#offerSolution();
     if (navigator.connection?.saveData) return;
     await new Promise((done) => {
@@ -84,7 +85,10 @@ export class Workbench {
     const restore = _("Press “Restore my text” to undo this.");
     try {
       const text = change(this.panel.editor.files[SOURCE]);
-      this.panel.replace({ [SOURCE]: text }, inTurn(_("The solution is in the editor."), restore));
+      this.panel.replace(
+        { [SOURCE]: text },
+        joinSentences(_("The solution is in the editor."), restore),
+      );
     } catch (error) {
       if (!(error instanceof Unbalanced)) throw error;
       this.panel.report.show(_("{message}; nothing was changed.", error));
@@ -110,18 +114,18 @@ export class Workbench {
 
   #showFailure(trace) {
     const { statement, detail, advice } = trace.failure;
-    const said = (name, text) => make("p", { class: name, lang: "en" }, text ?? "");
+    const paragraph = (name, text) => make("p", { class: name, lang: "en" }, text ?? "");
     this.#shown = new TracePlayer(trace, { isCompact: true, showsFailure: false });
     this.side.replaceChildren(
-      said("bench-title ex-bad", `✗ ${trace.title}`),
-      said("bench-detail", detail),
+      paragraph("bench-title ex-bad", `✗ ${trace.title}`),
+      paragraph("bench-detail", detail),
       this.#shown.element,
       make(
         "details",
         { class: "run-fold" },
         make("summary", {}, _("The rule, and what usually breaks it")),
-        said("", statement),
-        said("", advice),
+        paragraph("", statement),
+        paragraph("", advice),
       ),
     );
     this.#shown.play();

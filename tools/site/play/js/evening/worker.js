@@ -14,7 +14,7 @@ const LARGEST_SEED = 2 ** 31 - 1;
 Error.stackTraceLimit = 64; // a crash inside the standard library is far from the reader's function
 
 let network;
-const news = () => {
+const takeUpdate = () => {
   const { now, flight, timeout } = network;
   return { events: network.take(), now, flight, timeout };
 };
@@ -28,11 +28,11 @@ const ANSWERS = {
     const module = await WebAssembly.compile(program);
     const nodes = Array.from({ length: size }, () => new ReaderNode(module, features));
     network = new Network(nodes, () => 1 + Math.floor(Math.random() * LARGEST_SEED));
-    return news();
+    return takeUpdate();
   },
   act({ method, values }) {
     network[method](...values);
-    return news();
+    return takeUpdate();
   },
 };
 

@@ -1,7 +1,7 @@
 // What an exercise in C++ shows before the reader wants to solve it here: a button, and what it
 // costs. Nothing is fetched for it; the editor and the compiler come when the button is pressed.
 
-import { _, inTurn } from "../../../../drawing/language.js";
+import { _, joinSentences } from "../../../../drawing/language.js";
 import { BuildStatus } from "../build_status.js";
 import { button, make } from "../dom.js";
 import { manifest, need } from "../products.js";
@@ -37,7 +37,7 @@ export class Offer {
       cost = _("Downloads the compiler once, {size} MB; kept for all exercises.", {
         size: Math.round((compiler + pack) / 1e6),
       });
-    this.words.textContent = inTurn(cost, file);
+    this.words.textContent = joinSentences(cost, file);
   }
 
   /** Waits for the editor's bundle, with a progress bar if the server has to build it. */
@@ -61,7 +61,7 @@ export class Offer {
       this.box.remove();
     } catch (error) {
       this.take.disabled = false;
-      this.words.textContent = inTurn(
+      this.words.textContent = joinSentences(
         _("The editor can't be fetched ({message}).", error),
         inTheTerminal(this.card.exercise),
       );

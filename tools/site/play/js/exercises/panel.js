@@ -4,7 +4,7 @@
 // verdict(files, progress) and, if it can be stopped, cancel(). The panel's owner may set
 // `onVerdict` to a function that shows more of a verdict.
 
-import { N_, _, inTurn, translated } from "../../../../drawing/language.js";
+import { N_, _, joinSentences, translated } from "../../../../drawing/language.js";
 import { button, make } from "../dom.js";
 import { keep } from "../offline.js";
 import { BuildError } from "../products.js";
@@ -135,12 +135,12 @@ export class Panel {
     if (!(error instanceof BuildError)) return this.report.show(this.#cannot(error));
     const words = _("This exercise could not be built. Press Check to try again.");
     const lines = error.message.split("\n");
-    return this.report.show(inTurn(words, inTheTerminal(this.exercise)), { lines });
+    return this.report.show(joinSentences(words, inTheTerminal(this.exercise)), { lines });
   }
 
   #cannot({ message }) {
     const why = navigator.onLine ? (CANNOT[this.exercise.kind] ?? CANNOT.code) : CANNOT.offline;
-    return inTurn(translated(why, { message }), inTheTerminal(this.exercise));
+    return joinSentences(translated(why, { message }), inTheTerminal(this.exercise));
   }
 
   #idle() {
@@ -158,13 +158,13 @@ export class Panel {
     const { passed, at, diagnostics = [] } = verdict;
     this.card.tried(passed);
     const untouched = this.card.isStarter(files)
-      ? inTurn(_("You have not changed the starter yet."), translated(this.exercise.why))
+      ? joinSentences(_("You have not changed the starter yet."), translated(this.exercise.why))
       : "";
     const solved =
       this.card.marks.entry.state === "shown"
         ? _("The book's solution passes.")
         : _("Solved: {title}", { title: translated(this.exercise.title) });
-    this.report.show(passed ? solved : inTurn(_("Not yet."), untouched), verdict);
+    this.report.show(passed ? solved : joinSentences(_("Not yet."), untouched), verdict);
     this.editor.mark(diagnostics);
     const [first = at === undefined ? undefined : { file: FILE, line: at + 1 }] = diagnostics;
     this.spot = first && [first.file, first.line, first.column];

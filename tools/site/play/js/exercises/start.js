@@ -2,7 +2,7 @@
 // the reader goes into an editor, or asks for one; without it there is the brief, and the
 // terminal's command.
 
-import { _, inTurn } from "../../../../drawing/language.js";
+import { _, joinSentences } from "../../../../drawing/language.js";
 import { among, make } from "../dom.js";
 import { Panel } from "./panel.js";
 import { Card } from "./card.js";
@@ -76,7 +76,7 @@ class RaftExercise extends HTMLElement {
 
   /** Replaces the editor with a reason and the command for the terminal. */
   #refer(reason, exercise) {
-    const words = make("p", { class: "ex-small" }, inTurn(reason, inTheTerminal(exercise)));
+    const words = make("p", { class: "ex-small" }, joinSentences(reason, inTheTerminal(exercise)));
     this.replaceChildren(this.querySelector("script"), words);
     this.classList.add("alive");
   }

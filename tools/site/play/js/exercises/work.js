@@ -65,19 +65,19 @@ const plain = (marks) => ({
  * text replaces the local text, unless only the local text has passed. The other text is kept as a
  * backup. tools/book/work/archive.py has the same rule.
  */
-export function joined(mine, theirs) {
-  const [further] = [mine.state ?? "", theirs.state].sort(
+export function joined(local, imported) {
+  const [further] = [local.state ?? "", imported.state].sort(
     (one, other) => ORDER.indexOf(other) - ORDER.indexOf(one),
   );
   const marks = Object.fromEntries(
-    NUMBERS.map((name) => [name, Math.max(mine[name] ?? 0, theirs[name])]),
+    NUMBERS.map((name) => [name, Math.max(local[name] ?? 0, imported[name])]),
   );
-  const both = { ...mine, ...marks, state: further };
-  if (!theirs.files || (mine.files && same(theirs.files, mine.files))) return both;
-  if (!mine.files) return { ...both, files: theirs.files };
-  const stays = mine.state === "passed" && theirs.state !== "passed";
-  const [files, other] = stays ? [mine.files, theirs.files] : [theirs.files, mine.files];
-  const others = [...(mine.others ?? []), other].filter(
+  const both = { ...local, ...marks, state: further };
+  if (!imported.files || (local.files && same(imported.files, local.files))) return both;
+  if (!local.files) return { ...both, files: imported.files };
+  const stays = local.state === "passed" && imported.state !== "passed";
+  const [files, other] = stays ? [local.files, imported.files] : [imported.files, local.files];
+  const others = [...(local.others ?? []), other].filter(
     (one, at, all) => !same(one, files) && all.findIndex((each) => same(each, one)) === at,
   );
   return { ...both, files, others };

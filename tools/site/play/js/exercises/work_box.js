@@ -1,7 +1,7 @@
 // The box below a page's exercises that exports all of the reader's answers as a zip, or imports
 // one.
 
-import { _, inTurn, listed, ngettext } from "../../../../drawing/language.js";
+import { _, joinSentences, listed, ngettext } from "../../../../drawing/language.js";
 import { button, make } from "../dom.js";
 import { need, stateOf } from "../products.js";
 import { chosen, download } from "../save.js";
@@ -26,11 +26,11 @@ async function zipper(onProgress) {
 export class WorkBox extends HTMLElement {
   connectedCallback() {
     this.words = make("p", { class: "ex-small", role: "status" }, WORDS);
-    const does = [
+    const actions = [
       button(_("Save all as a zip"), () => this.#does(save)),
       button(_("Open a zip"), () => this.#does(open)),
     ];
-    this.append(make("div", { class: "ex-does" }, ...does), this.words);
+    this.append(make("div", { class: "ex-does" }, ...actions), this.words);
     this.classList.add("alive");
     stateOf("scripts").then((state) => {
       if (state === "absent") this.remove();
@@ -50,14 +50,14 @@ export class WorkBox extends HTMLElement {
 
 async function save(onProgress) {
   const entries = kept();
-  const begun = Object.values(entries).filter((entry) => entry?.files);
-  if (!begun.length) return _("You have written nothing in this browser yet.");
+  const started = Object.values(entries).filter((entry) => entry?.files);
+  if (!started.length) return _("You have written nothing in this browser yet.");
   const { zip } = await zipper(onProgress);
   download(NAME, zip(filesOf(entries)), "application/zip");
   return ngettext(
     "{count} exercise saved. In the terminal: ./book import {name}",
     "{count} exercises saved. In the terminal: ./book import {name}",
-    begun.length,
+    started.length,
     { name: NAME },
   );
 }
@@ -66,30 +66,30 @@ async function open(onProgress) {
   const { name, bytes } = await chosen(".zip,application/zip");
   const { unzip } = await zipper(onProgress);
   const known = await (await fetch(new URL("ids.json", import.meta.url))).json();
-  const theirs = entriesOf(unzip(name, bytes, isWork), known);
-  const ids = Object.keys(theirs);
+  const imported = entriesOf(unzip(name, bytes, isWork), known);
+  const ids = Object.keys(imported);
   if (!ids.length) throw new Error(_("{name} contains no exercise of this book", { name }));
-  const mine = kept();
-  const both = ids.map((id) => [id, joined(mine[id] ?? {}, theirs[id])]);
+  const local = kept();
+  const both = ids.map((id) => [id, joined(local[id] ?? {}, imported[id])]);
   if (!keep(Object.fromEntries(both)))
     throw new Error(_("This browser's local storage is full or unavailable"));
   dispatchEvent(new Event(CAME));
-  const parted = both.filter(
-    ([id, { others }]) => others?.length > (mine[id]?.others?.length ?? 0),
+  const conflicting = both.filter(
+    ([id, { others }]) => others?.length > (local[id]?.others?.length ?? 0),
   );
-  const where = parted.length
+  const where = conflicting.length
     ? _(
         "The zip replaced your text in these exercises: {ids}. Press “Restore my text” to get it back.",
         {
-          ids: listed(parted.map(([id]) => id)),
+          ids: listed(conflicting.map(([id]) => id)),
         },
       )
     : "";
-  const came = ngettext(
+  const summary = ngettext(
     "Imported {count} exercise from {name}.",
     "Imported {count} exercises from {name}.",
     ids.length,
     { name },
   );
-  return inTurn(came, where);
+  return joinSentences(summary, where);
 }

@@ -8,7 +8,7 @@
 export const PACE = { tick: 600, apart: 200, flight: 180, compact: 20000 };
 
 /** The number of entries that compaction keeps, because the cards show the newest entries. */
-const KEPT = 20;
+const RETAINED_ENTRIES = 20;
 const OPENING = `log-level none
 ----
 
@@ -25,7 +25,7 @@ stabilize
 export class Cluster {
   #core;
   #due = []; // {at, what}, the earliest first
-  #ears = [];
+  #listeners = [];
 
   /** `core` is an instance of the module, for this cluster's exclusive use. */
   constructor(core) {
@@ -40,8 +40,8 @@ export class Cluster {
   }
 
   /** Adds a listener, which receives {sent}, {gone, lost} or {node, before} in order. */
-  listen(ear) {
-    this.#ears.push(ear);
+  listen(listener) {
+    this.#listeners.push(listener);
   }
 
   /** The leader that a majority can follow, if there is one. Other nodes may act as leaders too. */
@@ -55,8 +55,8 @@ export class Cluster {
   /** Schedules `what` to run after `delay` milliseconds. */
   at(delay, what) {
     const at = this.now + delay;
-    const place = this.#due.findIndex((other) => other.at > at);
-    this.#due.splice(place < 0 ? this.#due.length : place, 0, { at, what });
+    const index = this.#due.findIndex((other) => other.at > at);
+    this.#due.splice(index < 0 ? this.#due.length : index, 0, { at, what });
   }
 
   /** Advances the clock to `until`. */
@@ -71,9 +71,9 @@ export class Cluster {
 
   /** Runs one directive and processes the nodes' resulting work. Returns the directive's output. */
   do(line) {
-    const said = this.#play(`${line}\n----\n`);
+    const output = this.#play(`${line}\n----\n`);
     for (let id; (id = this.#readyOne());) this.#play(`process-ready ${id}\n----\n`);
-    return said;
+    return output;
   }
 
   /** Randomizes the followers' first election timeouts, from 3 to 5 ticks. */
@@ -124,7 +124,8 @@ export class Cluster {
   // report more expensive.
   #compact() {
     this.at(PACE.compact, () => this.#compact());
-    const index = Math.min(...[...this.nodes.values()].map(({ applied }) => applied)) - KEPT;
+    const index =
+      Math.min(...[...this.nodes.values()].map(({ applied }) => applied)) - RETAINED_ENTRIES;
     for (const { id, first } of this.nodes.values())
       if (index >= first && !this.isOff(id)) this.do(`compact ${id} ${index}`);
   }
@@ -132,24 +133,24 @@ export class Cluster {
   #play(text) {
     const { directives, complaint } = this.#core.play(text);
     if (complaint) throw new Error(complaint);
-    for (const { items } of directives) for (const item of items) this.#heard(item);
+    for (const { items } of directives) for (const item of items) this.#onItem(item);
     return directives.at(-1).said;
   }
 
-  #heard(item) {
+  #onItem(item) {
     if (item.node) {
       const before = this.nodes.get(item.node.id);
       this.nodes.set(item.node.id, item.node);
-      this.#tell({ node: item.node, before });
+      this.#notify({ node: item.node, before });
     } else if (item.sent && this.now > 0) {
       const { to, type } = item.sent;
       // All messages have the same delay, so the one that is due is the oldest of its type.
       this.at(PACE.flight, () => this.do(`deliver-msgs ${to} type=${type} nth=1`));
-      this.#tell({ sent: item.sent });
-    } else if (item.gone) this.#tell({ gone: item.gone, lost: item.lost });
+      this.#notify({ sent: item.sent });
+    } else if (item.gone) this.#notify({ gone: item.gone, lost: item.lost });
   }
 
-  #tell(news) {
-    for (const ear of this.#ears) ear(news);
+  #notify(event) {
+    for (const listener of this.#listeners) listener(event);
   }
 }

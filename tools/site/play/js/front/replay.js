@@ -35,7 +35,7 @@ export function record(core) {
   };
   const kept = ({ node, sent, gone, lost }) =>
     node ? [{ node: changes(node) }] : sent ? [{ sent }] : gone ? [{ gone, lost }] : [];
-  const made = new Show({
+  const show = new Show({
     begin: () => core.begin(),
     play(text) {
       const played = core.play(text);
@@ -44,8 +44,8 @@ export function record(core) {
       return played;
     },
   });
-  script(made);
-  made.cluster.run(END);
+  script(show);
+  show.cluster.run(END);
   return `[\n${rows.join(",\n")}\n]\n`;
 }
 

@@ -25,7 +25,7 @@ class FrontStage extends HTMLElement {
       for (const button of early) if (button) stage.pressed(button);
       if (!isLive) await this.#goLive(stage);
     } catch (error) {
-      this.classList.add("is-still"); // an old browser, or a file that did not come
+      this.classList.add("is-still"); // an old browser, or a failed download
       console.warn("the cluster can't run here:", error.message);
     }
   }

@@ -30,9 +30,9 @@ function message(flight) {
 /** The client's request on its way up to a node, or the reply on its way down. */
 function requests({ cluster, client }) {
   const { number, node, status, since } = client.current ?? {};
-  const place = { node: node - 1, progress: (cluster.now - since) / PACE.flight };
-  if (status === "sent") return [{ ...place, kind: "entries", label: letterOf(number) }];
-  return status === "replied" ? [{ ...place, kind: "ack", label: _("OK"), isReply: true }] : [];
+  const position = { node: node - 1, progress: (cluster.now - since) / PACE.flight };
+  if (status === "sent") return [{ ...position, kind: "entries", label: letterOf(number) }];
+  return status === "replied" ? [{ ...position, kind: "ack", label: _("OK"), isReply: true }] : [];
 }
 
 const log = ({ entries, first, commit }) =>
@@ -69,7 +69,8 @@ export function frameOf(show) {
 
 /** The whole stage. */
 export function stage(show) {
-  const control = (does, words) => `<button type="button" data-does="${does}">${words}</button>`;
+  const control = (action, words) =>
+    `<button type="button" data-does="${action}">${words}</button>`;
   const buttons = [
     control("pause", _("Pause")),
     control("step", _("Step")),

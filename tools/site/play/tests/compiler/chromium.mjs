@@ -41,29 +41,29 @@ export function worker(script) {
   const like = {
     postMessage: (message) =>
       message.program
-        ? does("program", Buffer.from(message.program).toString("base64"))
-        : does("order", message),
-    terminate: () => does("end"),
+        ? call("program", Buffer.from(message.program).toString("base64"))
+        : call("order", message),
+    terminate: () => call("end"),
   };
-  const does = async (what, value) => {
+  const call = async (what, value) => {
     const { page } = await opened;
     await page.evaluate(inPage, [number, what, value]).catch(({ message }) => {
       like.onerror?.({ message });
     });
   };
   handlers.set(number, (message) => like.onmessage(message));
-  does("begin");
+  call("begin");
   return like;
 }
 
 /** Runs in the page. */
 function inPage([number, what, value]) {
   const { workers, tell } = globalThis;
-  const ways = {
+  const actions = {
     begin() {
-      const made = new Worker("runner.js", { type: "module" });
-      made.onmessage = ({ data }) => tell(number, data);
-      workers.set(number, made);
+      const instance = new Worker("runner.js", { type: "module" });
+      instance.onmessage = ({ data }) => tell(number, data);
+      workers.set(number, instance);
     },
     program: () =>
       workers
@@ -72,5 +72,5 @@ function inPage([number, what, value]) {
     order: () => workers.get(number).postMessage(value),
     end: () => workers.get(number).terminate(),
   };
-  ways[what]();
+  actions[what]();
 }

@@ -9,7 +9,7 @@ import { Program } from "../../js/compiler/program.js";
 import { judged } from "../../js/compiler/referee.js";
 import { serve } from "../../js/compiler/running.js";
 import { Toolchain } from "../../js/compiler/toolchain.js";
-import { performed } from "../../../../judge/compose.js";
+import { runProgram } from "../../../../judge/compose.js";
 import * as chromium from "./chromium.mjs";
 import { NativeToolchain } from "./native.mjs";
 
@@ -55,7 +55,7 @@ export async function verdict(made, place, pack, files) {
   const program = (bytes) =>
     new Program(bytes, Buffer.from(bytes).includes("\x06stacks") ? inChromium : runner);
   if (unpacked.manifest.runs === "judge")
-    return performed(program(unpacked.files.get("program.wasm")), files);
+    return runProgram(program(unpacked.files.get("program.wasm")), files);
   const built = await made.build(unpacked, files);
   return judged(unpacked, built, files, { tell() {}, program });
 }

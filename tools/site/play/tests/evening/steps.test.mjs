@@ -12,12 +12,12 @@ import { SOURCE, sourcesOf } from "../../js/evening/referee.js";
 import { findFailure } from "../../js/evening/tester.js";
 import { builder } from "../compiler/world.mjs";
 
-const PLACE = process.env.BOOK_COMPILER;
+const FOLDER = process.env.BOOK_COMPILER;
 const STEPS = JSON.parse(readFileSync(process.env.BOOK_CASES, "utf8"));
 const FINISHED = STEPS.at(-1).step;
-const pack = unpack(new Uint8Array(gunzipSync(readFileSync(`${PLACE}/evening.tar.gz`))));
+const pack = unpack(new Uint8Array(gunzipSync(readFileSync(`${FOLDER}/evening.tar.gz`))));
 const tester = new WebAssembly.Module(pack.files.get("tester.wasm"));
-const compiler = await builder(PLACE);
+const compiler = await builder(FOLDER);
 Error.stackTraceLimit = 64;
 
 async function compiled(text, step) {
@@ -66,12 +66,12 @@ test("in the live cluster, a write survives its leader's crash and a partition",
     let seed = 0;
     const nodes = Array.from({ length: size }, () => new ReaderNode(program, FINISHED.features));
     const network = new Network(nodes, () => (seed += 1));
-    const news = () => ({ ...network, events: network.take() });
-    const live = new LiveRun(size, news());
+    const takeUpdate = () => ({ ...network, events: network.take() });
+    const live = new LiveRun(size, takeUpdate());
     const wait = () => {
       for (const end = network.now + 2000; network.now < end;) {
         network.advance(Math.min(end, network.now + 5));
-        live.add(news());
+        live.add(takeUpdate());
         assert.doesNotMatch(live.frame().caption, /undefined|[{}]/);
       }
     };

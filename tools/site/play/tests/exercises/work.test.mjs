@@ -5,14 +5,14 @@ import { textOf } from "../../js/exercises/texts.js";
 import { entriesOf, filesOf, isWork, joined } from "../../js/exercises/work.js";
 import { unzip, zip } from "../../js/exercises/zip.js";
 
-const BEGUN = { state: "started", hints: 1, tries: 2 };
-const mine = { ...BEGUN, files: { "answer.txt": "mine\n" } };
-const theirs = { ...BEGUN, state: "passed", hints: 0, files: { "answer.txt": "theirs\n" } };
+const STARTED = { state: "started", hints: 1, tries: 2 };
+const local = { ...STARTED, files: { "answer.txt": "mine\n" } };
+const imported = { ...STARTED, state: "passed", hints: 0, files: { "answer.txt": "theirs\n" } };
 
 test("what is saved in one browser is opened in another", () => {
   const entries = {
-    "log/one": { ...mine, others: [{ "answer.txt": "older" }] },
-    "raft/two": { ...theirs, files: { "code/a/b.cpp": "int ü;\n", "answer.txt": "" } },
+    "log/one": { ...local, others: [{ "answer.txt": "older" }] },
+    "raft/two": { ...imported, files: { "code/a/b.cpp": "int ü;\n", "answer.txt": "" } },
     "raft/seen": { state: "shown", hints: 3, tries: 0 },
   };
   const files = unzip("x.zip", zip(filesOf(entries)), isWork);
@@ -52,17 +52,17 @@ test("invalid progress entries are ignored", () => {
 });
 
 test("merging keeps both texts, and does not replace a solved text", () => {
-  const both = joined(mine, theirs);
-  assert.deepEqual(both, { ...theirs, hints: 1, others: [mine.files] });
-  assert.deepEqual(joined(both, theirs), both); // merging again changes nothing
-  assert.deepEqual(joined(theirs, mine), { ...theirs, hints: 1, others: [mine.files] });
-  const third = { ...mine, files: { "answer.txt": "third" } };
-  assert.deepEqual(joined(joined(mine, third), { ...mine, files: theirs.files }).others, [
-    mine.files,
+  const both = joined(local, imported);
+  assert.deepEqual(both, { ...imported, hints: 1, others: [local.files] });
+  assert.deepEqual(joined(both, imported), both); // merging again changes nothing
+  assert.deepEqual(joined(imported, local), { ...imported, hints: 1, others: [local.files] });
+  const third = { ...local, files: { "answer.txt": "third" } };
+  assert.deepEqual(joined(joined(local, third), { ...local, files: imported.files }).others, [
+    local.files,
     third.files,
   ]);
-  assert.deepEqual(joined({}, mine), mine);
-  assert.deepEqual(joined(mine, { ...BEGUN, state: "shown" }), { ...mine, state: "shown" });
+  assert.deepEqual(joined({}, local), local);
+  assert.deepEqual(joined(local, { ...STARTED, state: "shown" }), { ...local, state: "shown" });
 });
 
 test("a file that is not a zip, is truncated or is not text gets a readable error", () => {
