@@ -25,7 +25,7 @@ def test_a_watcher_resumes_after_a_compaction():
     for response in (progress(5) | {"created": True}, events(2, 3, 3), progress(3), compacted):
         watcher.on_response(response)
     watcher.on_response(events(8))
-    assert findings.failures == []
+    assert findings.violations == []
     assert findings.counts["events"] == 4
 
 
@@ -42,23 +42,23 @@ def test_a_gap_a_duplicate_and_an_early_progress_notification_are_reported(respo
     watcher = Watcher(findings)
     watcher.on_response(events(2))
     watcher.on_response(responses)
-    assert findings.failures == [f"a watcher {problem}"]
+    assert findings.violations == [f"a watcher {problem}"]
 
 
 def test_two_watchers_have_to_agree():
     findings = Findings()
     Watcher(findings).on_response(events(2))
     Watcher(findings).on_response(events(2, key="Yg=="))
-    assert findings.failures == ["two watchers disagree about revision 2"]
+    assert findings.violations == ["two watchers disagree about revision 2"]
 
 
-@pytest.mark.parametrize(("received", "is_violation"), [(11.5, 1), (12.0, 0)])
-def test_a_lease_ttl_counts_from_when_the_keep_alive_was_sent(received, is_violation):
+@pytest.mark.parametrize(("received", "violations"), [(11.5, 1), (12.0, 0)])
+def test_a_lease_ttl_counts_from_when_the_keep_alive_was_sent(received, violations):
     findings = Findings()
     holder = LeaseHolder(findings, random.Random(1), "7")
     holder.on_response(2, sent=10, received=11)
     holder.on_response(-1, sent=11, received=received)
-    assert len(findings.failures) == is_violation
+    assert len(findings.violations) == violations
 
 
 def test_robustness_cases_are_counted_by_failpoint_and_no_output_is_a_failure():
