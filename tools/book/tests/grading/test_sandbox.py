@@ -1,6 +1,7 @@
 """Tests the sandbox's isolation and its resource limits."""
 
 import json
+import socket
 import subprocess
 import sys
 import time
@@ -12,13 +13,13 @@ from book.common.paths import ROOT
 from book.grading import launcher, sandbox
 
 ESCAPE_ATTEMPTS = f"""
-import os, socket
+import os, socket, sys
 for place in ("/b", "/usr/b", "/dev/shm/b"):
     try: open(place, "w"); print("wrote", place)
     except OSError: pass
 for place in ("/proc/self/stat", "/etc/passwd", {str(ROOT / "book")!r}, "/root", "/home"):
     if os.path.exists(place): print("sees", place)
-try: socket.create_connection(("127.0.0.1", 22), 1); print("connects")
+try: socket.create_connection(("127.0.0.1", int(sys.argv[1])), 1); print("connects")
 except OSError as error: print(error.errno == 101 or error.errno == 111)
 """
 FORK_BOMB = "import os\nwhile True:\n  try: os.fork()\n  except OSError: pass\n"
@@ -44,7 +45,9 @@ def launch(box, path, program):
 
 
 def test_a_program_sees_only_the_system_directories(box):
-    done = process.run([*box.command([], "/tmp"), "python3", "-c", ESCAPE_ATTEMPTS], timeout=30)
+    with socket.create_server(("127.0.0.1", 0)) as listener:
+        program = ["python3", "-c", ESCAPE_ATTEMPTS, str(listener.getsockname()[1])]
+        done = process.run([*box.command([], "/tmp"), *program], timeout=30)
     assert done.output == "True\n"
 
 
