@@ -19,7 +19,8 @@ namespace explore {
 /// The maximum number of decisions in one run.
 inline constexpr std::size_t kMaxDecisions = 100'000;
 
-/// One decision. Its choices are numbered from 0, and choice 0 is the default.
+/// One decision. Its choices are numbered from 0, and choice 0 is the default. Saved
+/// answers to the exercise "The next schedule" use the field names `ways` and `past`.
 struct Decision {
   int ways = 0;                  ///< The number of choices, at least 2.
   int expected = 1;              ///< The first `expected` choices cost no preemption.

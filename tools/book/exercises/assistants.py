@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from pathlib import Path
 
-NAME = "AGENTS.md"  # the file that assistants read
+NAME = "AGENTS.md"  # the file from which AI assistants read their instructions
 HINT_RULES = Path(__file__).with_name("ladder.md").read_text(encoding="utf-8")
 
 

@@ -52,7 +52,7 @@ class BuildTree:
 
     def __init__(self, exercise: Exercise, seal: str = "") -> None:
         """`seal` is the source of the grader's main(), which reports the test results. Programs
-        with a seal have their own build directory."""
+        that use this main() have their own build directory."""
         self.exercise, self.seal, self._debugged = exercise, seal, False
         self._progress: cmake.Tell | None = None
         # The path is as deep as a stage's tree, because ccache compares relative paths.
@@ -154,7 +154,8 @@ class ReadersTree(BuildTree):
         self._progress, self._debugged = progress, debugged
         self.tree = BUILD_DIR / exercise.id.replace("/", ".")
         self.build_dir = self.tree / ("debugged" if debugged else "b")
-        self.is_whole = False  # whether the program has turned out to need other sources
+        # Set after a link error shows that the program needs the omitted sources.
+        self.is_whole = False
 
     def build(self, recipe: Recipe, rebuild: bool = False) -> tuple[process.Done, Path]:
         done, program = super().build(recipe, rebuild)

@@ -13,12 +13,13 @@ from book.common.paths import ROOT, in_repository
 from book.common.refusal import Refusal
 
 SCRIPT = ROOT / "tools" / "judge" / "terminal" / "judge.mjs"
-KILLS = "kills: "  # starts the name of each entry of `Verdict.parts` that is a mutant
+KILLS = "kills: "  # the prefix of the keys in `Verdict.parts` that stand for mutants
+# Texts that indicate a crash in a report. The last one comes from the thread explorer.
 CRASHES = (
     "   crashed: ",
     ": broken invariant: ",
     "the program crashes",
-)  # the explorer prints the last of these texts
+)
 Message = dict[str, Any]
 Builder = Callable[[str], Message]
 
@@ -34,7 +35,8 @@ class Verdict:
     failed: list[str] = field(default_factory=list)  # the tests that fail on the correct node
     ran: int = 0  # the number of tests that ran
     parts: dict[str, bool] = field(default_factory=dict)  # the result of each test or mutant
-    # In a long report, the range of lines after the first failure, and their number of failures.
+    # The part of a long report that can be collapsed: the range of lines after the first failure,
+    # and the number of failures in that range.
     fold: tuple[int, int, int] | None = None
 
     @property

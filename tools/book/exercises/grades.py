@@ -21,7 +21,7 @@ class Grade:
     hidden: bool = False
     course_points: float | None = None
     share: float | None = None
-    page: str = ""  # the HTML that plays a project's failure
+    page: str = ""  # an HTML page that replays the failure of a student's project
     concern: tuple[str, str] | None = None  # why the mark needs a review, and what to do
 
     @property

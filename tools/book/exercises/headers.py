@@ -49,7 +49,7 @@ def _included(tree: Mapping[str, str], texts: Iterable[str]) -> list[str]:
 
 
 def _tested_by(tree: Mapping[str, str], helper: str) -> list[str]:
-    """Returns the headers of its own module that a header of test helpers includes."""
+    """Returns the headers that the test helper header `helper` includes from its own module."""
     module = helper.rpartition("/")[0] + "/"
     return [path for path in _included(tree, [tree[helper]]) if path.startswith(module)]
 

@@ -17,7 +17,8 @@ FUNCTION = re.compile(r"^(?:[^\s/#][^(\n]*?[ *&])?(\w+)(?:::~?\w+)*\(", re.MULTI
 CLASS = re.compile(r"^(?:class|struct) (\w+)[^;\n]*\{", re.MULTILINE)
 NOT_IN_A_LIBRARY = re.compile(r"_(test|main|fuzz|bench)\.cpp$|^code/explore/page/")
 EXPLORER = "code/explore/"
-# Each key includes its value only for a type. Following that include would add much of the server.
+# Includes to ignore, as {including header: included header}. Each is needed only for a type, and
+# following it would add much of the server's sources.
 NOT_FOLLOWED = {
     "code/etcdserver/tokens/tokens.hpp": "code/raftdaemon/flags.hpp",
     "code/raftdaemon/log_lines.hpp": "code/server/membership/cluster.hpp",
@@ -36,7 +37,8 @@ def sources(tree: dict[str, str], main: str) -> set[str]:
         for header in _implemented(tree, path):
             implementations[header].append(path)
     seen = {main}
-    # The explorer replaces functions such as operator new, which no header leads to.
+    # The explorer replaces functions such as operator new, so following includes does not find all
+    # of its sources.
     if any(header.startswith(EXPLORER) for header in _included(tree, main)):
         seen.update(path for path in library if path.startswith(EXPLORER))
     pending = list(seen)

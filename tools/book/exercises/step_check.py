@@ -20,10 +20,12 @@ from book.raftcheck import program
 from book.setup import versions
 from weave.digests import digest
 
-OUT = "last-check"  # the folder, in the workspace, of the node and of its failure
+# The folder in the reader's workspace for the compiled node and the files of a failed run.
+OUT = "last-check"
 TIMEOUT = 300  # seconds for one call of raftcheck
-FILES = ("Watch:", "Replay:", "Debug:")  # raftcheck's lines about the files that it wrote
-CRASHED = "was ended by signal"  # in raftcheck's message
+# Prefixes of the lines in which raftcheck names the files that it wrote.
+FILES = ("Watch:", "Replay:", "Debug:")
+CRASHED = "was ended by signal"  # the text with which raftcheck reports a crashed node
 INPUTS = ("exercises/evening", "tools/raftcheck", "tools/judge")
 
 

@@ -17,7 +17,7 @@ from weave.locks import exclusive
 BUILD_DIR = BUILD / "evening"
 GLUE = steps.STEPS_DIR / "glue"
 PROGRAM = "raft"
-NODE = ("protocol.cpp", "main.cpp")  # the glue of a node for raftcheck
+NODE = ("protocol.cpp", "main.cpp")  # the sources that connect a reader's raft.cpp to raftcheck
 COMPILE_TIMEOUT = 120  # seconds
 # With the assertions, an index beyond the end of the log stops the node with a message.
 FLAGS = ("-std=c++20", "-D_GLIBCXX_ASSERTIONS")

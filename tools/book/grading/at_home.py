@@ -29,7 +29,8 @@ TEST = "exercise/exercise.cpp"
 INSTALL_HINT = "README.md lists the packages to install"
 USE_CONTAINER = "open this folder in its container or as a codespace; see README.md"
 # The architectures of students' laptops, and their usual names. given/ has the files for the
-# teacher's architecture, and a folder that is named after the other one has those that differ.
+# teacher's architecture. The files that differ for the other architecture are in a subfolder with
+# that architecture's name.
 MACHINES = {"x86_64": "x86-64", "aarch64": "arm64"}
 SYSTEM_LIBRARY = re.compile(r"/usr/lib/\w+-linux-gnu/(lib[^/]+)$")
 

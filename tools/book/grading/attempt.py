@@ -81,7 +81,9 @@ class Attempt:
             yield copied, mount_path
 
     def _compile(self, tree: Path, mount_path: Path) -> process.Done:
-        cache = self.scratch / "ccache"  # private; a test is built with several similar mutants
+        # Each attempt has its own compiler cache, which speeds up building one test against several
+        # similar mutants.
+        cache = self.scratch / "ccache"
         cache.mkdir(exist_ok=True)
         if self.sandbox.user is not None:
             os.chown(cache, self.sandbox.user, self.sandbox.user)

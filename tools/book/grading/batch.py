@@ -279,7 +279,7 @@ def _grade_submission(
                 _page(stale, item.exercise).unlink(missing_ok=True)
         grades = marks.grade(submission, batch.course, programs, box)
         if batch.stopping:
-            return  # the interrupt killed its test programs, so the marks are invalid
+            return  # Ctrl-C has killed the test programs, so the marks are invalid
     else:
         batch.unchanged += 1
     batch.review.add(*copies.concerns(submission, grades))
@@ -295,7 +295,9 @@ def _grade_submission(
             file.parent.mkdir(exist_ok=True)
             _page(other, grade.exercise).replace(_page(file, grade.exercise))
     grades = [_with_page_named(grade, file) for grade in grades]
-    # A doubtful project is graded again, because the cause may have been a busy machine.
+    # The key "judged" stores the digest of the inputs, which lets the next run reuse this result.
+    # No digest is stored if a grade is flagged for review, because the cause may have been a busy
+    # machine; the next run then grades the submission again.
     inputs_digest = "" if any(grade.concern for grade in grades) else current
     more = {"extra_data": {"judged": inputs_digest, "sandbox": box.name}}
     write_if_changed(file, grading.gradescope(grades, **more))
@@ -331,7 +333,8 @@ def _digest(
 
 
 def _saved_grades(file: Path, now: str, course: Course) -> list[Grade] | None:
-    """Returns the marks of a saved result, if its digest equals `now`."""
+    """Returns the marks of a saved result, or None unless its input digest (the key "judged")
+    equals `now`."""
     try:
         cached = json.loads(file.read_text(encoding="utf-8"))
         if cached["extra_data"]["judged"] != now:

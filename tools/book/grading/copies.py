@@ -168,7 +168,8 @@ def conflict(exercise: Exercise, found: list[Copy]) -> str:
 
 
 def concerns(submission: Submission, grades: list[Grade]) -> list[Concern]:
-    """Everything in the uploads that suggests that `grades` are not for the student's real work."""
+    """Reports each sign that the wrong files were graded, so that the teacher can review the
+    uploads."""
     name = submission.name
     found = [Concern(name, *grade.concern) for grade in grades if grade.concern]
     has_project = any(grade.started and grade.exercise.kind == milestones.KIND for grade in grades)
@@ -232,7 +233,8 @@ def _answer(exercise: Exercise, file: Path) -> str | None:
 
 
 def _is_written(text: str | None, path: str, starter: str) -> bool:
-    """Whether `text` differs from the starter in more than the comments, which releases reword."""
+    """Whether the student has edited `text`. Comments are ignored, because they differ between the
+    starters of different releases."""
     if text is None:
         return False
     if path.endswith(".txt"):

@@ -26,7 +26,8 @@ from weave import story
 from weave.errors import WeaveError, did_you_mean
 
 NUMBER = (int, float)
-HINTS = 2  # handed out by default, because the last hint is nearly the answer
+# The default number of hints in a handout. It omits the last hint, which is nearly the answer.
+HINTS = 2
 LIST_DESCRIPTIONS = {"chapters": "a list of names", "earlier": "a list of files"}
 COURSE: dict[str, tuple[type, ...]] = {
     "title": (str,),
@@ -83,7 +84,8 @@ class Item:
 
     @property
     def is_of_chapter(self) -> bool:
-        """False for a step of the tutorial and for a milestone."""
+        """Whether this is a chapter's exercise, rather than a tutorial step or a project
+        milestone."""
         return not self.exercise.step and not self.milestone
 
     def max_points(self, paper: Paper) -> float:
@@ -112,13 +114,13 @@ class Course:
     title: str = ""
     out_of: float | None = None
     free_days: int = 0
-    late_loss: float = 100  # percent of the points, for each day
+    late_loss: float = 100  # the percentage of the points that is lost for each late day
     times: Times | None = None
     hidden: Path | None = None
     seed: int = 0  # selects the variants of the exercises
     minutes: int = 10  # the autograder's timeout in Gradescope
     chapters: tuple[str, ...] = ()  # the chapters whose pages students get
-    late_budget: int = 0  # days, for all sheets together
+    late_budget: int = 0  # a student's free late days, for all assignments together
     earlier: tuple[Sheet, ...] = ()
     concerns: tuple[Concern, ...] = ()  # problems with the hidden tests
     variants: int = 1  # the version of the rules by which the seed varies exercises

@@ -1,4 +1,4 @@
-"""What earns partial credit in a course with a seed, and the sentence that explains a mark."""
+"""Decides what earns partial credit in a seeded variant of an exercise, and explains the mark."""
 
 from __future__ import annotations
 

@@ -10,7 +10,7 @@ from book.common.refusal import Refusal
 from book.grading.invalid_submission import InvalidSubmission
 
 MAX_FILE_BYTES = 1_000_000  # the maximum size of a file, in bytes
-GIVEN = "given"  # the folder that a handout has beside the student's files
+GIVEN = "given"  # a handout's folder of supplied build files, beside the student's files
 # The files and folders that come with an exercise, and so are not reported as ignored.
 SUPPLIED = (
     *("BRIEF.txt", "test.cpp", "program.cpp", "scenario.txt", "conversation.txt", GIVEN),

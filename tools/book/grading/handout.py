@@ -25,7 +25,7 @@ from book.grading.course import Course, Item
 from book.setup import install
 
 TEMPLATES = Path(__file__).with_name("for_students")
-PACKAGES = (  # Debian's
+PACKAGES = (  # Debian packages
     "python3 nodejs clang-16 libgtest-dev libgmock-dev libcpp-httplib-dev libssl-dev "
     "libmicrohttpd-dev nlohmann-json3-dev libcli11-dev libnghttp2-dev libwslay-dev liblmdb-dev "
     "libyaml-dev libcrypt-dev"

@@ -105,7 +105,8 @@ def pin_container(staging: Path) -> None:
 
 
 def _machines(exercise: Exercise, given: Path, build: Callable[[str, Path], None]) -> list[str]:
-    """Lets `build` fill the other architecture's folder, and returns the architectures served."""
+    """Calls `build` to cross-compile for the other architecture, if this machine can. Returns the
+    architectures for which given/ now has files."""
     native = platform.machine()
     if not (other := cross.other_machine()):
         return [native]

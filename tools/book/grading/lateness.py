@@ -1,4 +1,5 @@
-"""Checks that each submission's late days are certain, and states the rules for students."""
+"""Reports submissions whose number of late days is uncertain, and describes the late policy for
+students."""
 
 from __future__ import annotations
 

@@ -54,7 +54,8 @@ def share(setup: GradingSetup, result: judge.Verdict, partial: bool) -> float:
     if result.passed or not partial or not setup.scored_parts:
         return float(result.passed)
     right = sum(result.parts.get(name, False) for name in setup.scored_parts)
-    if not setup.prepared:  # a failed prediction may have all lines right, plus a surplus line
+    # A prediction with all lines right still fails if it has an extra line, so cap its share.
+    if not setup.prepared:
         right = min(right, len(setup.scored_parts) - 1)
     return right / len(setup.scored_parts)
 

@@ -32,7 +32,7 @@ BUILD_LIMITS = Limits(processes=256, seconds=BUILD_SECONDS)
 NODE_LIMITS = Limits(processes=256, memory=2_000_000_000, file=16_000_000, seconds=300)
 START = "start"  # the script's name
 PROGRAM = "raft"  # the program that a Makefile must build
-OUTPUT = "node.out"  # the program or the classes of the other builds
+OUTPUT = "node.out"  # the compiler's output for a project without a Makefile or scripts
 CACHE = Path("/cache")
 # By default, a JVM reserves more address space than the limit allows.
 JVM = (
@@ -59,7 +59,8 @@ SAMPLES = {
 
 @dataclass(frozen=True)
 class Built:
-    """`concern` says why the teacher should look at the project if it fails to build or to pass."""
+    """The result of a build. `concern` says why the teacher should review the project if it fails
+    to build or to pass."""
 
     done: process.Done
     concern: str = ""
@@ -210,7 +211,8 @@ def _sandboxed(project: Project, box: Sandbox, mounts: list[Mount], limits: Limi
 
 
 def _commands(project: Project) -> tuple[list[str], list[str], str]:
-    """The commands that build and start the node, and why the choice is doubtful, if it is."""
+    """Returns the build command, the start command, and a concern for the teacher if the commands
+    may not fit the project."""
     if project.kind == "scripts":
         build_argv = _script(project, BUILD) if BUILD in project.files else []
         return build_argv, _script(project, RUN), ""

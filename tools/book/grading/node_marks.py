@@ -27,7 +27,8 @@ from weave.digests import digest
 
 STEP_SECONDS = 20  # for one step of a node, including its start
 TEST_SECONDS, SECONDS_PER_SEED = 300, 6  # for one row of a rubric
-MAX_LINES = 30  # of a compiler's output or of a failure's events
+# The most lines that the feedback quotes from a compiler's output or a failure's events.
+MAX_LINES = 30
 MAX_LINE_CHARACTERS = 300
 MISSING = f"there is no folder with {node_sources.LAYOUTS}"
 BY_HAND = "look at the files, and enter the mark by hand"
@@ -64,7 +65,8 @@ class Mark:
 class Failure:
     lines: list[str]
     page: str = ""
-    machine: str = ""  # why the machine may be at fault
+    # Why the grading machine, rather than the student, may have caused the failure.
+    machine: str = ""
 
 
 @cache
@@ -135,9 +137,11 @@ def _tested(tester: Tester, seeds: range) -> Mark:
         text = f"{result.text}\nYour teacher awards the other {POINTS - points} points."
         concern = f"{milestone.id} passes its tests, and its other rows need your mark"
         return replace(result, text=text, concern=concern, remedy=BY_HAND)
-    if milestone.tests[-1].until == "store":  # one node has no reports to compare
+    # This milestone runs a single node, so there are no state reports to compare.
+    if milestone.tests[-1].until == "store":
         return result
-    # Reports reveal some bugs that no client observed, but a report may itself be wrong.
+    # The nodes' state reports reveal some bugs that no client observed, but a report may itself be
+    # wrong, so such a failure only makes the mark provisional.
     if failure := tester.failure(milestone.tests[-1], seeds):
         concern = "clients saw no error, but a test that also checks the state reports fails"
         lines += [f"! The points are provisional: {concern}.", *failure.lines]
@@ -186,11 +190,13 @@ class Tester:
         return replace(self._described(failure, chosen), machine=machine)
 
     def _described(self, failure: dict[str, Any], chosen: range) -> Failure:
-        # The runs that precede the seeds are the same for all seeds.
+        # raftcheck starts with fixed runs that do not depend on the seed, so any chosen seed
+        # repeats a failure in those runs.
         seed = failure["seed"] if failure["seed"] >= chosen.start else chosen.start
         command = f"{self.milestone.command} --seeds {seed}..{seed}"
         events = [f"{number}. {event}" for number, event in enumerate(failure["story"], 1)]
-        message = failure["message"].partition(", or raise --timeout")[0]  # not a student's option
+        # Students cannot set --timeout, so remove raftcheck's advice to raise it.
+        message = failure["message"].partition(", or raise --timeout")[0]
         lines = _quoted([message, f"Rule: {failure['statement']}"])
         lines += _quoted(events) + _quoted([f"| {line}" for line in failure["printed"]])
         lines += _quoted([f"To repeat the failure: {command}"])

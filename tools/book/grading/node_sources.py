@@ -21,13 +21,15 @@ ENTRY_FILES = (RUN, *MAKEFILES, "go.mod", "node.py", "Node.java")
 OTHER_SOURCES = (".c", ".cs", ".ex", ".hs", ".js", ".kt", ".ml", ".rb", ".rs", ".scala", ".ts")
 GENERATED_FOLDERS = ("raftcheck-out", "__pycache__", "venv", "target", "build")
 GENERATED_FILES = (".o", ".gch", ".class", ".pyc", ".exe")
-PROGRAMS = (b"\x7fELF", b"\xcf\xfa\xed\xfe", b"\xca\xfe\xba\xbe")  # Linux's and macOS's
+# The magic numbers of Linux and macOS executables.
+PROGRAMS = (b"\x7fELF", b"\xcf\xfa\xed\xfe", b"\xca\xfe\xba\xbe")
 LAYOUTS = "a node.py, a Makefile, a go.mod, Java files or a run.sh"
 
 
 @dataclass(frozen=True)
 class Project:
-    """A student's sources. `kind` selects the build; `guess` says why the grader may be wrong."""
+    """A student's sources. `kind` selects how they are built, and `guess` explains why the grader
+    may have misread the project."""
 
     kind: str
     files: dict[str, bytes]
@@ -76,7 +78,7 @@ def _is_plain_file(path: Path) -> bool:
 
 
 def _kinds(folder: Path) -> list[str]:
-    """The documented layouts that the folder has."""
+    """Returns the kinds of project, such as "make" or "go", that the folder's files match."""
     names = _names(folder)
     # A script that calls raftcheck is the student's own test, and does not start a node.
     if RUN in names and b"raftcheck --" not in (folder / RUN).read_bytes()[:MAX_FILE_BYTES]:
@@ -114,7 +116,7 @@ def _read(label: str, root: Path, kinds: list[str]) -> Project:
         elif not path.is_file() or path.suffix in GENERATED_FILES:
             continue
         elif path.suffix == ".d" and kinds[0] == "make":
-            continue  # it lists the headers of the student's computer
+            continue  # make's dependency files name headers on the student's computer
         elif path.stat().st_size <= MAX_FILE_BYTES:
             if not (data := path.read_bytes()).startswith(PROGRAMS):
                 files[name] = _normalised(data)

@@ -44,8 +44,11 @@ def write(name: str, directory: Path) -> None:
 
 
 def files(name: str, plan: Syllabus) -> dict[str, str]:
-    """One or more sheets for each week, and one for each milestone. course.toml combines all that a
-    program can grade, and cannot be handed out because its exercises reveal each other."""
+    """Returns the course files: one or more for each week, and one for each milestone.
+
+    course.toml combines everything that can be graded automatically. It cannot be handed out,
+    because some of its exercises reveal the answers to others.
+    """
     title = name.replace("-", " ").capitalize()
     everything = [each for each in model.load_all() if each.id not in plan.without]
     generated, numbers, graded = {}, count(1), []

@@ -207,7 +207,8 @@ def _tests(program: Path) -> list[str]:
 
 
 def _keep(tree: BuildTree, recipe: Recipe, target: str, path: Path) -> None:
-    """Builds the tree and copies it, with hard links for files that are unchanged from tree0."""
+    """Builds the tree and copies it to `path`. Files that are unchanged from the first copy, tree0,
+    become hard links to save space."""
     _built(tree, recipe, "the starter")
     first = path.with_name("tree0")
 

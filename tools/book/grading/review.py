@@ -1,4 +1,5 @@
-"""The concerns that a teacher must review, and the marks that are withheld until then."""
+"""Collects the problems that a teacher must review, and decides which marks are withheld until
+then."""
 
 from __future__ import annotations
 
@@ -54,7 +55,8 @@ class Review:
         return problems and f"withheld for review: {problems}"
 
     def write(self, file: Path, names: list[str], provisional: Mapping[str, float]) -> None:
-        """Writes the list even if it is empty, so that it never describes an earlier run."""
+        """Writes the review list even if it is empty, so that no list from an earlier run
+        remains."""
         concerns = sorted(dict.fromkeys(self.concerns), key=lambda each: each.submission)
         rows: list[list[object]] = [list(COLUMNS)]
         for concern in concerns:

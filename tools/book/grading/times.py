@@ -22,8 +22,11 @@ NO_ZONE = "names no time zone"
 
 @dataclass(frozen=True)
 class Row:
-    """`readings` are the instants that the time can mean, the likeliest first, and `ambiguity` says
-    why there are several. A row without readings is for a student who has not submitted."""
+    """One student's entry in a table of submission times.
+
+    `readings` are the possible interpretations of the time, the likeliest first, and `ambiguity`
+    says why there are several. `readings` is empty if the student has not submitted.
+    """
 
     label: str
     person: Person
@@ -33,12 +36,14 @@ class Row:
 
 @dataclass(frozen=True)
 class Times:
-    """A table of submission times. `students` has the whole class, by submission name."""
+    """A table of submission times. `students` maps a submission name to a person for every student
+    in the class, so that a row that matches several students can be detected."""
 
     rows: tuple[Row, ...] = ()
     zone: tzinfo | None = None
     only_late: bool = False  # a submission without a row is on time
-    earlier: bool = False  # the table is of another assignment, with other participant IDs
+    # Whether the table belongs to an earlier assignment, whose participant IDs are different.
+    earlier: bool = False
     table: str = ""
     students: dict[str, Person] = field(default_factory=dict)
 
@@ -81,9 +86,9 @@ class Times:
         if self.zone:
             submitted_at, due = submitted_at.astimezone(self.zone), due.astimezone(self.zone)
         shift = (due.utcoffset() or timedelta()) - (submitted_at.utcoffset() or timedelta())
-        if self.zone or (
-            shift == HOUR and submitted_at.utcoffset()
-        ):  # UTC reveals no local clock change
+        # Without a configured zone, infer a clock change from offsets that differ by one hour. A
+        # submission time in UTC says nothing about the local clock, so it is not adjusted.
+        if self.zone or (shift == HOUR and submitted_at.utcoffset()):
             late -= shift
         return max(1, -(-late // DAY))
 

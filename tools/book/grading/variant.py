@@ -1,4 +1,5 @@
-"""`seed` and `variants` in course.toml: Predict and Compose exercises with other inputs.
+"""Generates variants of Predict and Compose exercises, as `seed` and `variants` in course.toml
+select.
 
 `variants = 1`, the default, renumbers scenarios, and must keep producing the same sheets.
 `variants = 2` also varies the programs of predictions and the log indexes of compositions. A Fill,
@@ -24,14 +25,15 @@ from book.teaching import variants
 
 VARIANTS_DIR = BUILD / "variants"
 ANSWER, BRIEF, SOLUTION = "answer.txt", "brief.rst", "solution.txt"
-TRIES = 12  # ways to number the nodes
+TRIES = 12  # the number of node renumberings to try
 FORMS = 3  # the maximum number of renumberings of a Compose exercise
 BLANK = "__"
 OUTPUT_SEPARATOR = "\n----\n"
 TOKEN = re.compile(r"\w+|\W")
 VERSIONS = (1, 2)  # the values of `variants`
 SEED_LINE = re.compile(r"^# Variant (\d+)\b", re.MULTILINE)  # marks a file of version 2
-PREFIXES = 97  # a composition's indexes get one of this many prefixes: 12 becomes 112 to 9712
+# Each log index in a Compose exercise gets one of this many prefixes: 12 becomes 112 to 9712.
+PREFIXES = 97
 # Where a two-digit log index starts in the regular expression of an [[expect]].
 INDEX_IN_PATTERN = re.compile(r"(?<![\w-])(?=[12]\d\b|1\[2-9\]|\[2-9\]\\d)")
 
@@ -58,7 +60,8 @@ def original(exercise: Exercise) -> Exercise:
 
 
 def siblings(exercise: Exercise) -> list[Exercise]:
-    """The public exercise and, for a composition of version 1, the forms of other seeds."""
+    """Returns the public exercise and, for a Compose exercise with `variants = 1`, the renumberings
+    that other seeds get."""
     public = original(exercise)
     cycles = exercise.expects and not SEED_LINE.search(exercise.text(ANSWER))
     return [
@@ -86,8 +89,9 @@ def _second_version(exercise: Exercise, seed: int) -> Exercise:
 
 
 def _with_other_indexes(exercise: Exercise, seed: int) -> Exercise:
-    """A composition whose logs must start at the seed's index. Each index gets the same leading
-    digits, so that a pattern such as 1[2-9] needs only those digits as well."""
+    """Returns a variant of a Compose exercise whose logs must start at an index that the seed
+    selects. Each index gets the same leading digits, so a pattern such as 1[2-9] is adapted by
+    prepending those digits."""
     prefix = str(1 + seed % PREFIXES)
     new = {str(index): f"{prefix}{index}" for index in variants.INDEXES}
     first = new[str(variants.INDEXES[0])]
@@ -108,16 +112,17 @@ def _with_other_indexes(exercise: Exercise, seed: int) -> Exercise:
 
 
 def _composed(exercise: Exercise, seed: int) -> Exercise:
-    """Returns the composition with renumbered nodes. Consecutive seeds cycle through its forms."""
+    """Returns a Compose exercise with renumbered nodes. Consecutive seeds cycle through the
+    renumberings from `_forms`."""
     forms = _forms(exercise)
     return forms[seed % len(forms)] if len(forms) > 1 else exercise
 
 
 @cache
 def _forms(exercise: Exercise) -> list[Exercise]:
-    """Returns renumberings with which the solution passes and the starter fails; not all do,
-    because the outcome can depend on the order of nodes. No form's solution passes for another
-    form."""
+    """Returns renumberings with which the solution passes and the starter fails. Not all
+    renumberings qualify, because the outcome can depend on the order of nodes. The solution for one
+    returned renumbering fails for the others."""
     solution, forms = exercise.text(SOLUTION), [exercise]
     for attempt in range(1, TRIES + 1):
         folder = VARIANTS_DIR / f"form{attempt}" / exercise.id

@@ -1,4 +1,8 @@
-"""Describes failed tests: in teaching order, each failure once, with the passage to read."""
+"""Describes failed tests, each distinct failure once, with the passage of the book to read.
+
+Failures are grouped by goal, a set of related tests such as "one node elects itself". The goals are
+listed in the order in which the book teaches them; see goals.py.
+"""
 
 from __future__ import annotations
 
@@ -71,8 +75,9 @@ def in_order(stage: Stage, failures: list[Failure]) -> list[Failure]:
 
 
 def by_goal(stage: Stage, failures: list[Failure], whole: bool) -> list[str]:
-    """Returns the first failure of each goal and the names of the others, so that a bug in one goal
-    cannot hide a bug in another. With `whole`, returns every different failure."""
+    """Returns the report's lines: the first failure of each goal (a group of related tests), and
+    the names of the goal's other failed tests, so that a bug in one goal cannot hide a bug in
+    another. With `whole`, describes every distinct failure."""
     lines: list[str] = []
     groups = groupby(in_order(stage, failures), key=lambda one: goals.goal_of(stage, one.test)[0])
     for number, (goal, members) in enumerate(groups):

@@ -24,7 +24,9 @@ STATE = ".own/state.json"
 BOOK = ".own/book.json.gz"  # the book's files at this stage, which are the base of the next merge
 LAST = "own.txt"  # in practice/: the path of the tree that was used last
 FORMAT = 1
-ESSENTIALS_FORMAT = 2  # adds "essentials"; other trees keep format 1, which older books can read
+# Format 2 adds the key "essentials". Other trees keep format 1, so that earlier releases of the
+# book can read them.
+ESSENTIALS_FORMAT = 2
 CONFLICT = "<" * 7 + " "  # the first of git's conflict markers
 DEFAULT = PRACTICE / "own"
 
@@ -57,8 +59,11 @@ class Folder:
         return relocation.between(self.book(), workspace.tree(self.stage.name))
 
     def reference(self) -> dict[str, str]:
-        """The book's files to compare with and to copy from. After a move, the current files would
-        not fit into this tree, so the tree keeps its recorded copy until it is updated."""
+        """Returns the book's files to compare with and to copy from.
+
+        If the book has moved files or names since the tree's last update, its current files would
+        not fit into the tree, so the copy that the tree has recorded is returned.
+        """
         return self.book() if self.moves else workspace.tree(self.stage.name)
 
     def text(self, path: str) -> str | None:

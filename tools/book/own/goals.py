@@ -1,4 +1,8 @@
-"""Puts a stage's tests in teaching order, and finds the functions that each test is about."""
+"""Groups a stage's tests into goals, and finds the functions that each test checks.
+
+A goal is a set of related tests, such as "one node elects itself". goals.toml lists the goals in
+the order in which the book teaches them.
+"""
 
 from __future__ import annotations
 
@@ -24,7 +28,7 @@ Reading = dict[Passage, list[str]]  # the names of the functions that each passa
 
 @dataclass(frozen=True, order=True)
 class Goal:
-    """A group of tests. Goals sort in teaching order."""
+    """A group of related tests. Goals sort in the order in which the book teaches them."""
 
     stage: int  # the number of the stage that introduces the tests
     position: int
@@ -56,7 +60,8 @@ def reading(stage: Stage, test: str) -> Reading:
     found: Reading = {}
     for path, name in _named(at, goal.functions) or _exercised(at, _test(stage, test), stage):
         changed = passages.find(at, path, name, "grow")
-        is_explained = changed and not changed.folded  # a folded excerpt only declares it
+        # A folded excerpt does not explain the change.
+        is_explained = changed and not changed.folded
         if (
             passage := changed.passage
             if changed and is_explained
@@ -100,9 +105,11 @@ def _named(stage: Stage, names: tuple[str, ...]) -> list[tuple[str, str]]:
 
 
 def _exercised(introduced: Stage, test: testcases.Test | None, now: Stage) -> list[tuple[str, str]]:
-    """Returns the new functions of the stage `introduced` that a test calls. If there are none,
-    returns those in the files that name the test's file, or else all. Prefers the essential
-    functions."""
+    """Returns the functions that are new in the stage `introduced` and that `test` calls.
+
+    If there are none, returns the new functions in the files that name the test's file, or else all
+    new functions. Functions that the chapter teaches (see essentials.py) are preferred.
+    """
     tree, previous = workspace.tree(introduced.name), story.load().previous(introduced)
     before = workspace.tree(previous.name) if previous else {}
     new, taught = [], []

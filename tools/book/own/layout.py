@@ -19,7 +19,8 @@ def restore_formatting(before: str, yours: str) -> str:
     if equal_ignoring_whitespace(yours, before):
         return before
     your_lines, old = yours.splitlines(keepends=True), before.splitlines(keepends=True)
-    # Only indentation distinguishes lines with one brace, so keep it unless most lines changed.
+    # Lines that hold only a brace differ only in their indentation, so compare lines with their
+    # white space unless most lines were reformatted.
     flat = {_without_white_space(line) for line in old}
     unchanged = sum(line in old for line in your_lines if line.strip())
     reformatted = (

@@ -84,7 +84,7 @@ def merge_body(old: Function | None, written: Function, new: Function, book: str
     if stubbing.is_unedited_stub(new.body) or layout.equal_ignoring_whitespace(
         written.body, new.body
     ):
-        return written.body  # the reader wrote it before the book asked for it
+        return written.body  # the book has nothing to add to the reader's body
     if old and layout.equal_ignoring_whitespace(new.body, old.body):
         return written.body
     if old and layout.equal_ignoring_whitespace(written.body, old.body):

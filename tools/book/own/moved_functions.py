@@ -28,7 +28,8 @@ PLACEHOLDER = "\n  movedBody{number}_();\n"
 
 @dataclass(frozen=True)
 class Move:
-    """One function in three versions. `before` and `yours` are spelled as the target needs them."""
+    """A moved function in three versions: the old book's, the reader's and the current book's.
+    `before` and `yours` already use the names that are valid in the file `target`."""
 
     source: str  # the file that the function has left
     key: str  # its name there, as `by_name` returns it
@@ -40,15 +41,19 @@ class Move:
 
 @dataclass
 class Plan:
-    """`yours` and `handed_out` replace the corresponding texts as the input of the merge."""
+    """The rewritten files that the merge uses in place of the reader's files (`yours`) and the
+    stage's files (`handed_out`)."""
 
     yours: dict[str, str] = field(default_factory=dict)
     handed_out: dict[str, str] = field(default_factory=dict)
     bodies: dict[str, tuple[Move, str]] = field(default_factory=dict)  # by placeholder
 
     def fill(self, merged: dict[str, str]) -> set[str]:
-        """Replaces the placeholders in `merged`. Returns the files that had a body by the reader
-        for which there is no placeholder, because the reader's target file displaced it."""
+        """Replaces the placeholders in `merged` with the function bodies.
+
+        Returns the source files of the reader's bodies that could not be placed. That happens if
+        the reader's own version of the target file has displaced the placeholder.
+        """
         unplaced = set()
         for placeholder, (move, body) in self.bodies.items():
             if placeholder in merged.get(move.target, ""):

@@ -22,7 +22,8 @@ def stub_notes(stage: Stage, path: str, function: Function) -> list[str]:
     if not passage:
         return []
     lines = [*textwrap.wrap(f"See {passage.title}:", WIDTH), f"  {passage.address}"]
-    # Later stages add to the helpers, so a version that bypasses them would fail later tests.
+    # List the helpers that the book's version calls. Later stages extend those helpers, so a
+    # reader's version that bypasses them would fail later tests.
     called = set(re.findall(r"(\w+)\(", messages.without_messages(function.body)))
     if helpers := sorted((called - CONTAINER_METHODS) & _helpers(stage.name, room_of(path))):
         lines += textwrap.wrap(f"Build on: {', '.join(helpers)}.", WIDTH, subsequent_indent="  ")

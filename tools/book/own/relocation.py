@@ -1,7 +1,8 @@
-"""Applies the moves and renames of tools/package/moved.toml to a tree from an older book.
+"""Applies the moves and renames of tools/package/moved.toml to a reader's tree.
 
-The reader's files and the recorded copy of the older book get the same changes. The merge then sees
-neither a moved file nor a renamed function, and keeps the reader's code in its new place.
+A tree that was created by an earlier release of the book holds a copy of that release's files. The
+reader's files and that copy get the same changes. The merge then sees neither a moved file nor a
+renamed function, and keeps the reader's code in its new place.
 """
 
 from __future__ import annotations
@@ -67,7 +68,8 @@ class Relocation:
         code = "\n".join(lexer.blank(text))
         for found in reversed(list(UNQUALIFIED.finditer(code))):
             word, new = found[0], self.names.get(f"{old_namespace}::{found[0]}")
-            # A function such as `line` has a name that variables have too.
+            # A variable may have the same name as a function, such as `line`, and must not be
+            # renamed.
             is_variable = word.islower() and (
                 code[found.end() : found.end() + 1] != "(" or f"auto {word} =" in code
             )
@@ -81,7 +83,8 @@ class Relocation:
 
 
 def between(old: dict[str, str], new: dict[str, str]) -> Relocation:
-    """Returns the moves from `old` to `new`, the older and the current book at the same stage."""
+    """Returns the moves between one stage's files in an earlier release (`old`) and in the current
+    book (`new`)."""
     table = moved.load()
     found = Relocation({a: b for a, b in table.paths.items() if a in old and a not in new})
     for path in set(found.paths.values()):

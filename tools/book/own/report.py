@@ -18,7 +18,7 @@ from book.own.folder import Folder
 MAX_LISTED = 5  # the number of entries that are shown of a long list
 STYLES = {"✓": "green", "✗": "bold red", "Goal:": "bold"}  # by a line's first word
 STOPPED = re.compile(r"yours to write: |.+: broken invariant: ")
-MAX_PASSED = 30  # passing tests that --filter names
+MAX_PASSED = 30  # the most passing tests that are listed by name with --filter
 
 
 def print_results(own: Folder, results: list[Verdict], whole: bool) -> None:
@@ -59,8 +59,8 @@ def print_results(own: Folder, results: list[Verdict], whole: bool) -> None:
 
 
 def _in_writing_order(own: Folder, stopped: list[Failure], names: list[str]) -> list[Failure]:
-    """Sorts the tests that stubs stopped. Where the stage has no goals, the chapter's order of the
-    stubs decides."""
+    """Sorts the tests that failed because they reached a stub. If goals.toml has no entry for the
+    stage, the tests follow the order in which the chapter explains their stubs."""
     ordered = failures.in_order(own.stage, stopped)
     if own.stage.name in goals.GOALS:
         # A new stub also stops tests of earlier stages, so this stage's tests come first.

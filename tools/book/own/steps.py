@@ -36,7 +36,8 @@ class Changes:
 
     stubs: int = 0  # the number of new functions to write
     files: int = 0  # the number of added or changed files
-    retired: list[str] = field(default_factory=list)  # copies of files that lost the reader's code
+    # Backup copies of files from which the update removed the reader's code.
+    retired: list[str] = field(default_factory=list)
     restored: list[str] = field(default_factory=list)  # files that the reader had deleted
 
 
@@ -109,7 +110,8 @@ def update_to(folder: Folder, stage: Stage) -> Changes:
             done = _merged(folder, stage, path, book.get(path, ""), remaining[path], after)
             written[path] = done.text
             retired |= {path} if done.dropped else set()
-        elif book.get(path) != current[path]:  # else the reader deleted it, and it has not changed
+        # A file that the reader deleted is restored only if the book has changed it.
+        elif book.get(path) != current[path]:
             changes.restored += [path] if path in book else []
             written[path] = after
     retired |= plan.fill(written)
@@ -119,7 +121,8 @@ def update_to(folder: Folder, stage: Stage) -> Changes:
     changes.stubs = count(written.values()) - count(readers[path] for path in replaced)
     written = {path: text for path, text in written.items() if text != folder.text(path)}
     if README in book and folder.text(README) == book[README]:
-        written[README] = README_TEXT  # a tree may still have its stage's own README
+        # Replace the README unless the reader has edited it.
+        written[README] = README_TEXT
     copies = {path: readers[path] for path in sorted(retired)} | _displaced(folder)
     for path, text in copies.items():
         changes.retired.append(f"{RETIRED}/{stage}/{path}")

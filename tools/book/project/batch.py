@@ -32,8 +32,8 @@ CACHE = ".judged"  # the folder of cached results, beside the reports
 
 @dataclass(frozen=True)
 class Result:
-    """`row` holds the table's columns after the name, `text` is the student's feedback, and
-    `judged` is a digest of the inputs."""
+    """One student's result. `row` holds the table's columns after the name, `text` is the feedback,
+    and `judged` is a digest of the inputs, which decides whether a cached result can be reused."""
 
     row: list[str]
     text: str

@@ -90,9 +90,8 @@ class Build:
     def _build_reference(
         self, files: dict[str, str], separate: str, progress: cmake.Tell | None
     ) -> None:
-        tests = {
-            path: INCLUDE_STUB_HEADER + files[path] for path in self.tests
-        }  # to print values by name
+        # The stub header lets GoogleTest print the node's values by name.
+        tests = {path: INCLUDE_STUB_HEADER + files[path] for path in self.tests}
         sync_files(
             self.tree,
             files | tests | {STUB_HEADER: stubbing.STUB_HEADER_TEXT, SOURCE: faults.DRIVER},

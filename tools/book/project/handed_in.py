@@ -20,7 +20,9 @@ from weave.story import STORY, Stage
 
 # Always the book's version, so that a seed gives every student the same faults.
 RANDOM_HEADER = "code/base/random.hpp"
-ESSENTIALS = "routine functions (--essentials)"  # listed with what a tree took from the book
+# For a tree created with --essentials, this entry is added to the list of code that came from the
+# book.
+ESSENTIALS = "routine functions (--essentials)"
 # The names are passed to CMake, which treats other characters as syntax.
 NAME = re.compile(r"[\w./-]+", re.ASCII)
 

@@ -66,8 +66,8 @@ class Mark:
 
     @property
     def for_faults(self) -> float:
-        """Each kind earns all of its points or none, because a node that loses entries in one run
-        out of a hundred is not 99 % correct."""
+        """Returns the points for fault injection. Each kind of test earns all of its points or
+        none, because a node that loses entries in one run out of a hundred is not 99 % correct."""
         return _share(FOR_FAULTS, len(self.broken), len(self.faults))
 
     @property

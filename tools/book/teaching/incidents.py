@@ -28,7 +28,7 @@ RUNS = FOLDER / "runs"
 DIRECTIVE = "incident"
 OPTIONS = ("issue", "run", "chapter", "section", "says", "clue")
 PARTS = ("Seen", "Cause", "Report", "Run", "Marks")
-# Whether the book's node really shows the behaviour, or the scenario stages it.
+# Whether the book's node really shows an incident's behaviour, or the scenario only simulates it.
 KINDS = {
     "real": "The book's node shows this behaviour without modification.",
     "staged": "Staged: the scenario simulates the faulty part, which is outside the book's node.",

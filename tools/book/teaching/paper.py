@@ -26,7 +26,9 @@ RUNS = (
     "\nits output is not shown. A line that starts with # is a comment. Nothing happens in a run"
     "\nunless a directive causes it."
 )
-SCENARIO_TASK = "interaction test"  # such a question needs every directive explained
+# A question that contains this phrase asks for a scenario, so its sheet must explain every
+# directive.
+SCENARIO_TASK = "interaction test"
 
 
 def write(

@@ -154,8 +154,12 @@ def named_in(needs: str) -> list[str]:
 
 
 def unassigned(name: str, known: dict[str, Syllabus]) -> Iterator[str]:
-    """Reports each prerequisite of a taught chapter or a milestone that no week has assigned by
-    then. The prerequisites of a chapter that is only read are left to its Background section."""
+    """Yields an error for each prerequisite chapter that the syllabus assigns too late or never.
+
+    A prerequisite of a lectured chapter or of a milestone must be lectured or assigned as reading
+    in the same week or earlier. Chapters that are only assigned as reading are not checked, because
+    their Background sections summarize their prerequisites.
+    """
     plan = known[name]
     assigned = _assigned(plan.after, known)
     for number, row in enumerate(plan.rows, 1):

@@ -15,7 +15,8 @@ from weave.pages import coverage, exercise_files, rst
 from weave.story import Chapter
 from weave.trees.history import History
 
-HIDDEN = {"kill": "mutant", "hunt": "bug"}  # the table that each kind of exercise hides
+# For each kind of exercise, the table in exercise.toml whose edits the reader must find.
+HIDDEN = {"kill": "mutant", "hunt": "bug"}
 Line = tuple[str, str, int]  # stage, file, number
 
 

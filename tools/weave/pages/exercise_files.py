@@ -27,7 +27,8 @@ def in_folder(story: Story, slug: str) -> list[Path]:
 
 
 def _listed_in(file: Path, slugs: list[str]) -> str:
-    """An invalid file stays in its folder's chapter, which reports the error when it loads it."""
+    """Returns the slug of the chapter that lists an exercise. An invalid file is assigned to its
+    folder's chapter, so that loading that chapter reports the error."""
     try:
         named = tomllib.loads(file.read_text(encoding="utf-8")).get("chapter")
     except (tomllib.TOMLDecodeError, UnicodeDecodeError):

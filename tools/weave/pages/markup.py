@@ -40,7 +40,8 @@ def targets(text: str) -> Counter[str]:
     for piece in PIECE.finditer(text):
         if piece["role"]:
             target = _titled(piece["inside"])[1]
-            either_case = piece["role"] in ("term", "chapter")  # they may be capitalized
+            # The targets of these roles may be capitalized.
+            either_case = piece["role"] in ("term", "chapter")
             found[f":{piece['role']}:`{target.lower() if either_case else target}`"] += 1
         elif piece["link"]:
             found[f"<{_titled(piece['link'])[1].removesuffix('_')}>"] += 1

@@ -76,8 +76,11 @@ def _names_programs(head: list[Cell]) -> bool:
 
 
 def _columns(head: list[Cell], body: list[list[Cell]]) -> list[Cell]:
-    """Returns the headings. Adds an empty one if the rows have labels to the left of all headings,
-    and divides a heading at a single space if one row has cells that end with both halves."""
+    """Returns the column headings.
+
+    Adds an empty heading if the rows have labels to the left of all headings. Splits a heading at a
+    single space if some row has a cell that ends where each half of the heading ends.
+    """
     if not body or any(QUANTITY.fullmatch(cell.text) for cell in head):
         raise ValueError("no headings")
     ends = [{cell.end for cell in row} for row in body]

@@ -8,7 +8,8 @@ PROBES = [(test, mutant) for test in ("kFive", "kFour", "kIdle") for mutant in (
 
 
 def vary_how_far_does_it_get(texts: VariantTexts) -> None:
-    """Picks from 15 and then 14 probes, so that variants repeat after 210 seeds instead of 15."""
+    """Picks the first of 15 probes separately from the others, so that variants repeat after 210
+    (15 times 14) seeds instead of 15."""
     chosen = texts.pick(PROBES, 1)
     chosen += texts.pick([probe for probe in PROBES if probe not in chosen], 5)
     texts.main([f"probe({test}, {mutant});" for test, mutant in chosen])

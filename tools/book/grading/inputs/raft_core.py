@@ -56,7 +56,8 @@ def vary_three_cursors(texts: VariantTexts) -> None:
 
 def vary_bars_and_blanks(texts: VariantTexts) -> None:
     def acks(voters: Sequence[int], levels: Sequence[int]) -> str:
-        """Voters with the same level get the same index. Voters without a level have no index."""
+        """Formats the voters' acknowledged indexes, in the relative order that `levels` gives.
+        Equal levels give equal indexes, and voters beyond the end of `levels` are omitted."""
         lowest, step = texts.number(13, 71), texts.number(1, 5)
         pairs = sorted(zip(texts.shuffled(voters), levels))
         return ", ".join(f"{{{voter}, {lowest + step * level}}}" for voter, level in pairs)

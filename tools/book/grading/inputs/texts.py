@@ -21,7 +21,8 @@ COLOURS = (
 
 
 class VariantTexts:
-    """Edits apply to the program, the brief, the starter and the hints alike."""
+    """The editable texts of an exercise. Each edit applies to the program, the brief, the starter
+    and the hints."""
 
     def __init__(self, exercise: Exercise, seed: int) -> None:
         self.files = {name: exercise.text(name) for name in (PROGRAM, BRIEF, ANSWER)}
@@ -39,7 +40,8 @@ class VariantTexts:
         return low + (self._strides.randrange(span) + self._seed * stride) % span
 
     def pick(self, pool: Sequence[T], count: int) -> list[T]:
-        """Distinct items. At each position, consecutive seeds yield different items."""
+        """Returns `count` distinct items of `pool`. At each position of the result, consecutive
+        seeds yield different items."""
         first = self.number(0, len(pool) - 1)
         return [
             pool[(first + at) % len(pool)] for at in self._strides.sample(range(len(pool)), count)

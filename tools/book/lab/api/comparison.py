@@ -38,7 +38,8 @@ def scenarios(
         "its log": partial(histories.compare_replay, *both, replay, seed, count),
         "files, both ways": partial(files.differences, *both, etcd.restorer, raftetcd, seed),
     }
-    if not etcd.version.startswith(("3.4", "3.5")):  # their gateway has another JSON parser
+    # The gateway of etcd 3.4 and 3.5 uses a different JSON parser.
+    if not etcd.version.startswith(("3.4", "3.5")):
         found["corner cases of JSON"] = partial(corner_cases.differences, etcd.server, raftetcd)
     return found
 

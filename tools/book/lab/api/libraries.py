@@ -75,7 +75,8 @@ QUICK_TO_FETCH: dict[str, Callable[[], TestProgram]] = {
     "Patroni": partial(_python, "with_patroni.py"),
     "Node's etcd3": _node,
 }
-ALL = QUICK_TO_FETCH | {"Kubernetes' storage": _kubernetes}  # takes minutes to compile
+# Kubernetes' storage package takes minutes to compile.
+ALL = QUICK_TO_FETCH | {"Kubernetes' storage": _kubernetes}
 
 
 def differences(program: TestProgram, raftetcd: Path) -> Iterator[str]:

@@ -15,7 +15,8 @@ from weave.etcd.links import PINNED
 MANUAL = "docs/reference/metrics.rst"
 MIXIN = CACHE / "etcd-source" / PINNED["etcd"][1] / "contrib" / "mixin"
 
-# What the mixin reads at the pinned commit, for a machine that has not downloaded etcd's source.
+# The metrics that etcd's monitoring mixin (its dashboard and alert rules) reads at the pinned
+# commit. Used on a machine that has not downloaded etcd's source.
 KNOWN = frozenset(
     {
         "etcd_disk_backend_commit_duration_seconds",

@@ -81,15 +81,17 @@ def classify(
             raise Refusal(f"a member that refuses to start changes its directory after {fault}")
         return REFUSED
     segment = data_files.newest_segment(before)
-    # The state does not show entries that are acknowledged and not yet committed.
+    # `State` omits entries that are acknowledged but not yet committed, so also check that the log
+    # has not become shorter.
     if (
         found == expected
         and segment in after
         and len(after[segment].used) >= len(before[segment].used)
     ):
         return COMPLETE
-    # A crash can leave a shorter log, and one later snapshot that the leader had just sent.
-    # Until the oldest of three snapshots is purged, a second one may be the member's own.
+    # A member cannot detect a lost end of its log if a crash could have left the same files: a
+    # shorter log, and one later snapshot that the leader had just sent. Until the oldest of three
+    # snapshots is purged, a second later snapshot may be the member's own.
     has_lost_end = fault.name == segment and fault.kind in ("truncate", "older")
     snapshots = data_files.snapshot_indexes(before)
     later = [index for index in snapshots if index > found.commit]
@@ -107,7 +109,8 @@ class Damage:
 
     def __init__(self, disks: Disks | None, outcomes: Counter[str]) -> None:
         self.disks, self.outcomes = disks, outcomes
-        self.earlier: dict[str, Files] = {}  # the directory at the last damage, by member
+        # Each member's files at the time of its previous damage.
+        self.earlier: dict[str, Files] = {}
 
     def inject(self, cluster: Sequence[Member], rng: random.Random) -> Callable[[], None]:
         """Returns a function that damages a file. The caller runs that function after undoing the
@@ -133,7 +136,8 @@ class Damage:
             others = [member for member in cluster if member is not victim]
             replacing.replace(victim, folder, others, must_refuse=False)
         elif outcome == UNDETECTABLE or fault.kind == "delete" or after.keys() == before.keys():
-            # Only a directory that the member has repaired counts as undamaged from now on.
+            # Undo the damage unless the member has repaired it, because the next fault assumes an
+            # undamaged directory.
             _restore(folder, before, after)
 
     def _choose(self, victim: Member, files: Files, rng: random.Random) -> DiskFault | None:

@@ -17,7 +17,7 @@ from book.lab.cluster.mixed import Cluster, Program, require, retry
 RIGHT, WRONG = "balance=1000", "balance=9000"
 FREQUENT_COMPARISONS = "--peer-comparison-interval=200ms"
 INITIAL_CHECK = "--feature-gates=InitialCorruptCheck=true"
-PERMANENT_FAILURE = 65  # an exit status
+PERMANENT_FAILURE = 65  # raftetcd's exit status for an error that a restart cannot fix
 
 
 class _WithDefaultFlags(Program):
@@ -35,7 +35,9 @@ def among_raftetcds(cluster: Cluster, raftetcd: Program) -> None:
     retry("put a key", partial(cluster.ctl, "put", "account", RIGHT))
     *healthy, altered = cluster.members
     altered_id = _id_of(cluster, altered)
-    for _ in range(2):  # a conversion leaves the last entry in the log, not in the database
+    # A conversion leaves the last entry in the log only, so add entries to get the earlier writes
+    # into the database.
+    for _ in range(2):
         retry("put a key", partial(cluster.ctl, "put", "later", "1", at=[altered]))
     cluster.stop(altered)
     _alter_raftetcd(raftetcd, altered)

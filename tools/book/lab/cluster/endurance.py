@@ -31,13 +31,14 @@ from weave.errors import did_you_mean
 # Faults are undone in this order: a disk needs power before space can be freed on it, and a wiped
 # member can be replaced only while its peers run.
 FAULTS = ("kill", "pause", "cut", "power", "full", "wipe", "damage")
-LOW_SNAPSHOT_COUNT = "20"  # a --snapshot-count so low that a full disk is hit by a snapshot
+# A --snapshot-count so low that members try to write snapshots while a disk is full.
+LOW_SNAPSHOT_COUNT = "20"
 FAST_FLAGS = ("--heartbeat-interval", "10", "--election-timeout", "100", "--snapshot-count", "500")
 PROGRESS = ("--watch-progress-notify-interval", "100ms")
 MEMBERS, CLIENTS = 3, 4
 KEYS = [f"key{number}" for number in range(10)]
 ROUND = 25  # injections between two checks of the history
-PAUSE_SECONDS = 0.5  # between faults, if `System.rests` is set
+PAUSE_SECONDS = 0.5  # after every third fault, if `System.pauses_between_faults` is set
 HISTORIES = BUILD / "endure"
 TIMEOUT_SECONDS = 30.0  # for all members to recover
 
@@ -65,7 +66,8 @@ class Report:
     faults: Counter[str] = field(default_factory=Counter)
     violations: list[str] = field(default_factory=list)
     counts: Counter[str] = field(default_factory=Counter)
-    damaged: Counter[str] = field(default_factory=Counter)  # starts after damage, by outcome
+    # Counts the outcomes of starting a member with a damaged file.
+    damaged: Counter[str] = field(default_factory=Counter)
 
     def line(self) -> str:
         faults = ", ".join(f"{name} {self.faults[name]:,}" for name in FAULTS if self.faults[name])
@@ -98,7 +100,8 @@ def fault_rounds(
             addresses = [replace(addr, inside=addr.inside + disks.inside) for addr in addresses]
             faults += [Power(disks), Full(disks)]
         report = Report()
-        # A wipe must not hide a directory that the member would have refused.
+        # Before a wipe, check that the member can start from its directory, because the wipe would
+        # otherwise hide a directory that was corrupted by a bug.
         faults.append(Wipe(disks, damage.must_start if damage.Damage.name in names else None))
         faults.append(damage.Damage(disks, report.damaged))
         faults = [fault for fault in faults if fault.name in names]
@@ -157,7 +160,8 @@ class _Run:
             self.tally.await_all_pairs(TIMEOUT_SECONDS)
             require(comparisons.reports(self.tally.members))
         except Refusal as refusal:
-            # An alarm also makes the members stop responding, which would hide the cause.
+            # A corruption alarm also makes the members stop responding, so report any mismatch as
+            # the likely cause of the failure.
             reports = comparisons.reports(self.tally.members)
             self.report.violations += [line for line in reports if line not in str(refusal)]
             self.report.violations.append(f"{refusal}; the logs are in {shown(self._logs())}")

@@ -14,7 +14,7 @@ from book.lab.cluster.mixed import Cluster, Program, require, retry
 from book.lab.cluster.workload import Workload
 
 MEMBERS = 3
-RESTORED = "restored snapshot"  # Raft logs this in both programs
+RESTORED = "restored snapshot"  # both etcd and raftetcd log this text after installing a snapshot
 
 
 class Migration:

@@ -32,7 +32,8 @@ T = TypeVar("T")
 TIMEOUT_SECONDS = 120.0  # for one step; with TLS, a member starts slowly on a busy machine
 LOGS = BUILD / "mixed"
 SNAPSHOT_COUNT, CATCH_UP = "50", "10"  # entries; so few that every newcomer needs a snapshot
-ETCD_34_CATCH_UP = 5000  # entries; etcd 3.4 has no flag for it
+# The entries that etcd 3.4 keeps behind a snapshot; it has no flag to change this.
+ETCD_34_CATCH_UP = 5000
 
 
 @dataclass(frozen=True)

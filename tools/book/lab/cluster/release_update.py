@@ -26,7 +26,7 @@ from book.lab.cluster.mixed import retry
 from weave.digests import digest
 
 TIMEOUT_SECONDS = 30.0  # for one request, with its retries
-KEYS = 12  # written in each step
+KEYS = 12  # the number of keys that each step writes
 WRITERS, KEYS_PER_WRITER = 3, 50  # the clients that write concurrently with a rolling update
 FORMAT_GRACE = 1.0  # seconds in which a premature switch to the new format would happen
 FLAGS = ("--heartbeat-interval", "30", "--election-timeout", "300", "--snapshot-count", "10")

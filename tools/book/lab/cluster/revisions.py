@@ -13,7 +13,7 @@ from urllib.request import urlopen
 from book.lab.cluster.members import Member
 
 ROWS = 8
-MAX_CHARACTERS = 80  # shown of a key or a value
+MAX_CHARACTERS = 80  # the most characters of a key or a value that the page shows
 EVERY_KEY = {"key": "AA==", "range_end": "AA=="}
 NEWEST = {"sort_target": "MOD", "sort_order": "DESCEND", "limit": ROWS, "serializable": True}
 GAUGE = re.compile(r"^etcd_debugging_mvcc_(\w+) (\d+)$", re.MULTILINE)

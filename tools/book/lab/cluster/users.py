@@ -12,7 +12,8 @@ from book.lab.cluster.members import Member
 from book.lab.cluster.mixed import Cluster, require, retry
 
 BUCKETS = ("auth", "authUsers", "authRoles")
-ROOT_PASSWORD, APP_PASSWORD = "root-password", "app-password"  # of a temporary cluster on loopback
+# These passwords protect only a temporary cluster on the loopback interface.
+ROOT_PASSWORD, APP_PASSWORD = "root-password", "app-password"
 
 
 def enable(cluster: Cluster) -> Gateway:

@@ -9,8 +9,8 @@ from typing import Any
 from book.lab.cluster import revisions
 from book.lab.cluster.members import Member
 
-ROWS = 24  # in the picture
-LOST_AFTER_MICROSECONDS = 500_000  # an undelivered message then counts as lost
+ROWS = 24  # the number of rows in the message diagram
+LOST_AFTER_MICROSECONDS = 500_000  # a message that is not delivered within this time counts as lost
 STATES = {
     "StateLeader": "leader",
     "StateCandidate": "candidate",

@@ -103,9 +103,8 @@ class Cluster:
         for member in self.members.values():
             self.until(f"{member.name} has the cluster version", partial(self._has_version, member))
         self._call_until_answered(0, "UserAdd", {"name": ADMIN, "password": ADMIN_PASSWORD})
-        self._call_until_answered(
-            0, "Put", {"key": "0"}
-        )  # raftetcd cannot compare an empty, compacted store
+        # Write one key, because raftetcd cannot compare a store that is empty and compacted.
+        self._call_until_answered(0, "Put", {"key": "0"})
         self.until("the episode's leader leads", partial(self._leads, self._episode.leader))
 
     def perform(self, step: Step) -> Reply:
@@ -194,7 +193,8 @@ class Cluster:
         )
         if error := keys.error or listed.error or backup.error:
             return {"error while reading the state": error}
-        compares_hashes = self._programs.etcd.etcd != "3.4"  # 3.4 salts separately on each member
+        # In etcd 3.4, each member salts a password separately, so the password hashes differ.
+        compares_hashes = self._programs.etcd.etcd != "3.4"
         state = states.describe_keys(keys.fields) | states.describe_members(listed.fields)
         return state | states.describe_backup(backup.messages, compares_hashes)
 
@@ -274,7 +274,9 @@ class Cluster:
         self._connect(NEWCOMER)
         promotion = {"member": added.fields.child(2).number(1)}
 
-        def is_promoted() -> bool:  # with authentication, an older etcd must itself be the leader
+        # With authentication, an older etcd accepts a promotion only as the leader, so try every
+        # member.
+        def is_promoted() -> bool:
             clients = (self._clients[each] for each in (like, *FOUNDERS))
             replies = (c.call(ADMIN, "MemberPromote", promotion, SHORT_TIMEOUT) for c in clients)
             return any(not r.error or r.error.endswith("a learner member") for r in replies)
@@ -284,7 +286,7 @@ class Cluster:
         return Reply()
 
     def _start(self, number: int, like: int, state: str) -> None:
-        """Starts a member with the program of the founder `like`."""
+        """Starts a member with the same program as the initial member `like`."""
         program = self._programs.etcd if like else self._programs.ours
         names = [*map(name_of, FOUNDERS), f"{name_of(like)}-newcomer"][: max(3, number + 1)]
         peers = ",".join(f"{name}={url}" for name, url in zip(names, self._peer_urls))

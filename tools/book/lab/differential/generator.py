@@ -31,11 +31,11 @@ T = TypeVar("T")
 KEYS = ("a", "b", "c", "d", "e", "f")
 USERS = ("root", "ann", "bob")
 ROLES = ("root", "one", "two")
-NEW_NAME = "new"  # of a user and a role that do not exist at first
+NEW_NAME = "new"  # the name of a user and of a role that do not exist at first
 PASSWORDS = ("first", "second")
 LEASES = (7, 8, 9)
 ACTIVATE, DEACTIVATE, NOSPACE, CORRUPT = 1, 2, 1, 2
-MAX_DEPTH = 200  # of transactions; Python's recursion limit allows little more
+MAX_DEPTH = 200  # the deepest nesting of transactions; Python's recursion limit allows little more
 SUFFIXES = {
     "long": tuple("x" * 2**power for power in range(5, 18)),
     "not UTF-8": ("\udce9", "\udcff\udcfe", "\udced\udca0\udc80", "\udcc0\udc80"),
@@ -43,7 +43,8 @@ SUFFIXES = {
 }
 UNUSUAL_KINDS = (*SUFFIXES, "empty", "number", "missing", "deep")
 UNUSUAL_NUMBERS = (0, -1, 1, 5, 2**31, 2**63 - 1, -(2**63))
-COMPARED = ("version", "create_revision", "mod_revision", "value", "lease")  # by target
+# The field that a transaction's compare reads, indexed by the compare's target.
+COMPARED = ("version", "create_revision", "mod_revision", "value", "lease")
 
 # The relative frequencies of the methods. An episode omits some of these groups, and favours one.
 GROUPS: dict[str, dict[str, float]] = {
@@ -260,7 +261,7 @@ class Generator:
 
     def _compare(self) -> Request:
         target = self._rng.randrange(len(COMPARED))
-        request = self._fields("DeleteRange")  # for its range of keys
+        request = self._fields("DeleteRange")  # a compare has the same key and range_end fields
         request.pop("prev_kv", None)
         request |= {"result": self._number(range(4)), "target": self._number((target,))}
         operands = (self._number((0, 1, 2, *LEASES)), self._some_revision())

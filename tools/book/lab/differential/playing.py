@@ -30,7 +30,7 @@ COMPARISONS = r'raftkv_peer_comparisons_total\{\S*result="(?:equal|different)"'
 
 @dataclass(frozen=True)
 class Finding:
-    kind: str  # a shrunk episode must have a finding of the same kind
+    kind: str  # shrinking must preserve the kind
     details: str
     exemption: str = ""  # why the finding is not a failure
 
@@ -130,8 +130,11 @@ def _exemption(cluster: Cluster, step: Step, observed: dict[str, State]) -> str:
 
 
 def _is_reported(cluster: Cluster) -> bool:
-    """Counts raftetcd's comparisons instead of seconds. One comparison with each peer may have
-    begun before the difference, and raftetcd may repeat a comparison before it reports."""
+    """Returns whether raftetcd reports a mismatch with its peers.
+
+    Waits for a number of comparisons instead of a fixed time. One comparison with each peer may
+    have begun before the members diverged, and raftetcd may repeat a comparison before it reports.
+    """
     target_count = sum(cluster.metric(RAFTETCD, COMPARISONS)) + 4 * len(cluster.members)
 
     def is_decided() -> bool:
@@ -150,7 +153,8 @@ def _with_control_run(programs: Programs, episode: Episode, result: Result) -> R
         return result
     assert result.finding
     only_etcds = Programs(programs.etcd, programs.etcd)
-    # An etcd in raftetcd's place may exit at an earlier step, so the first runs play few steps.
+    # An etcd in raftetcd's place may exit at an earlier step, so try the last step alone first, and
+    # then with more and more of the steps before it.
     accepted = [step for step, reply in earlier if not reply.error]
     services = [each for each in protocol.SERVICES.values() if last.method in each]
     related = [step for step in accepted if any(step.method in each for each in services)]

@@ -28,7 +28,7 @@ Progress = Callable[[float, float | None, str], None]
 
 @dataclass
 class Totals:
-    requests: int = 0  # after which the members were compared
+    requests: int = 0  # counts only the requests after which the members were compared
     accepted: int = 0
     episodes: int = 0
     exemptions: Counter[str] = field(default_factory=Counter)

@@ -97,7 +97,8 @@ def _simpler(value: Any, depth: int) -> Iterator[Any]:
             yield from ([*value[:index], s, *value[index + 1 :]] for s in _simpler(item, depth - 1))
     elif isinstance(value, dict) and depth:
         for name in value if len(value) > 1 else ():
-            if name not in ("key", "name", "role", "member"):  # these say what the call is about
+            # These fields identify what the request acts on.
+            if name not in ("key", "name", "role", "member"):
                 yield {key: item for key, item in value.items() if key != name}
         for name, item in value.items():
             yield from (value | {name: simpler} for simpler in _simpler(item, depth - 1))

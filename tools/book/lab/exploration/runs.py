@@ -17,7 +17,8 @@ from book.scenes import drawing
 from weave.errors import did_you_mean
 
 TABLES = ROOT / "chapters" / "measured"
-CHAPTERS = {  # the test suites in each saved table; an empty pattern matches all
+# For each table in TABLES, a pattern that selects its test suites. An empty pattern matches all.
+CHAPTERS = {
     "explored": "",
     "explored_channels": "Lock|Parking|Channel|LastHandle",
     "explored_select": "Claim|Select",

@@ -48,7 +48,8 @@ def record(program: Path | None, save: bool) -> None:
     _check_program(program)
     found = binaries.ensure()
     install.ensure("kubernetes-record")
-    from book.lab.kubernetes import recorded_run, tables  # these need the packages above
+    # Imported late, because these modules need the packages that were just installed.
+    from book.lab.kubernetes import recorded_run, tables
 
     program = program or _build()
     folder = Path(tempfile.mkdtemp(prefix="book-kubernetes-"))  # a failure leaves the logs here
@@ -138,7 +139,8 @@ def _print_instructions(directory: Directory, store: Store, plane: ControlPlane)
 
 
 def _supervise(directory: Directory, store: Store, plane: ControlPlane) -> None:
-    """Kills and starts members as their markers say. Returns only by an exception."""
+    """Kills a member when its MEMBER.down file appears, and restarts the member when that file is
+    deleted. Runs until an exception is raised."""
     down: set[str] = set()
     while True:
         for component in plane.components:

@@ -23,7 +23,7 @@ from book.lab.kubernetes.store import SIZE, SLOW_TIMERS, Store, wait_for
 # Both are far shorter than the defaults, so that the run sees an expiry and a compaction.
 EVENT_TTL, COMPACTION_INTERVAL = "--event-ttl=20s", "--etcd-compaction-interval=15s"
 WEB_KEY, EVENT_KEYS = "/registry/deployments/default/web", "/registry/events/default/"
-QUIET_SECONDS = 2  # without a write, after which the controllers count as finished
+QUIET_SECONDS = 2  # the controllers count as finished after this long without a write
 RACES = 20  # attempts to make two updates collide
 
 

@@ -33,8 +33,9 @@ from book.lab.kubernetes.store import (
 )
 
 WRITES = 2000
-# A request in flight during a leadership transfer can fail with either store. If raftetcd is
-# behind after one rolling restart, both clusters repeat it, and the totals decide.
+# A request in flight during a leadership transfer can fail with either store. If raftetcd has more
+# failed requests than etcd after one rolling restart, both clusters repeat the restart, and the
+# totals are compared.
 MAX_RESTART_ROUNDS = 3
 WRITES_BETWEEN_RESTARTS = 20
 REVISION_BUMP = 1_000_000

@@ -49,7 +49,7 @@ class Writers:
 
     @contextmanager
     def running(self) -> Iterator[None]:
-        """On leaving, waits for the responses to the requests in flight."""
+        """Runs the writers during the block, and then waits for the requests in flight."""
         stop = threading.Event()
         threads = [
             threading.Thread(target=self._write, args=(stop,), daemon=True) for _ in range(WRITERS)

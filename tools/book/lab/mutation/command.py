@@ -64,7 +64,7 @@ def _describe(mutants: Sequence[Mutant], results: Mapping[str, Verdict]) -> None
 
 
 def list_sample(options: Options) -> None:
-    """Prints the selected mutants, with their verdicts if they have been run."""
+    """Prints the selected mutants, with their results if they have been run."""
     record, sample = selection.sample_of(options, _files(options))
     _describe(selection.chosen(options, record, sample), record.verdicts)
 
@@ -72,8 +72,8 @@ def list_sample(options: Options) -> None:
 def _decide_all(
     options: Options, record: Record, mutants: Sequence[Mutant], programs: Sequence[Path]
 ) -> None:
-    """Adds the mutants' verdicts to `record`. A verdict from identical programs is reused, except
-    with --only or --tests, so an interrupted run resumes."""
+    """Runs the mutants and adds their results to `record`. A result from identical test programs is
+    reused, except with --only or --tests, so an interrupted run resumes."""
     inputs = digest(digest_of_files(programs, schemata.TREE), str(options.max_seconds))[:12]
     if not (options.only or options.tests):
         mutants = [mutant for mutant in mutants if record.inputs.get(mutant.id) != inputs]
@@ -114,7 +114,8 @@ def evaluate(options: Options) -> tuple[Record, list[Mutant]]:
             return record, []
         with _step(f"Building the tests with {len(sample.mutants)} mutants") as step:
             programs = schemata.build(files, sample, options.tests, step.at)
-        if sample.spares:  # a new sample, which is final now that it compiles
+        # Only a newly drawn sample has spares. Record it now that all of its mutants compile.
+        if sample.spares:
             record.files = {mutant.id: mutant.file for mutant in sample.mutants}
             record.dropped = sample.dropped
             record.write(records.WORKING)

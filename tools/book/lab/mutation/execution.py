@@ -42,7 +42,8 @@ class Case:
 class Run:
     outcome: str  # PASSED, FAILURE, CRASH or TIMEOUT
     seconds: float
-    reached: frozenset[int] = frozenset()  # numbers of mutants; only for a run without a mutant
+    # The numbers of the mutants that the test reached; set only in a run without a mutant.
+    reached: frozenset[int] = frozenset()
     output: str = ""
 
 

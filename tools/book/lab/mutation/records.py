@@ -1,4 +1,7 @@
-"""A sample and its verdicts as a JSON file: in build/ during a run, and in samples/ once saved."""
+"""Stores a sample of mutants and their test results as a JSON file.
+
+The file is in build/ during a run, and in samples/ once it has been saved.
+"""
 
 from __future__ import annotations
 
@@ -23,11 +26,11 @@ class Record:
     files: dict[str, str]  # the sample: each mutant's file, by the mutant's ID
     dropped: list[str] = field(default_factory=list)  # drawn mutants that did not compile
     verdicts: dict[str, Verdict] = field(default_factory=dict)
-    # For each verdict, a digest of the test programs and the time limit that produced it.
+    # For each mutant's result, a digest of the test programs and the time limit that produced it.
     inputs: dict[str, str] = field(default_factory=dict)
 
     def write(self, folder: Path) -> None:
-        """Writes one line per mutant, so that a diff shows which verdicts changed."""
+        """Writes one line per mutant, so that a diff shows which results changed."""
         lines = []
         for name, file in sorted(self.files.items()):
             entry: dict[str, object] = {"file": file}

@@ -79,7 +79,8 @@ class Mutant:
 
 
 def _key(function: str, operator: str, original: str, mutated: str) -> tuple[str, ...]:
-    value = [mutated] if operator == "constant" else []  # a site may get both constants
+    # One site can be replaced by both `true` and `false`, so the value is part of the key.
+    value = [mutated] if operator == "constant" else []
     return function, operator, "".join(original.split()), *value
 
 
@@ -199,7 +200,8 @@ def _changes(node: Node, returns_bool: bool) -> Iterator[tuple[str, Node, str]]:
     elif operator in ARITHMETIC and not _is_string(node):
         yield "arithmetic", node, _with_operator(node, ARITHMETIC[operator])
     elif (condition := _condition(node)) and _operator(condition) not in COMPARISONS:
-        yield "negate", condition, _negated(condition)  # a comparison is negated above
+        # An earlier branch already negates comparisons.
+        yield "negate", condition, _negated(condition)
     elif node.type == "return_statement" and (value := _returned_bool(node, returns_bool)):
         yield "return", value, _negated(value)
     elif node.type == "expression_statement" and _is_deletable(node):
@@ -212,7 +214,7 @@ def _constants(node: Node) -> Iterator[tuple[str, Node, str]]:
     if operator in LOGICAL:
         whole = None if _operator(_parent(node)) in LOGICAL else node
     elif whole and _operator(whole) in LOGICAL:
-        whole = None  # changed when its own node is visited
+        whole = None  # the && or || node is mutated when it is visited itself
     if whole:
         yield "constant", whole, "true"
         yield "constant", whole, "false"

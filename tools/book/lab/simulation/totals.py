@@ -15,7 +15,7 @@ class Totals:
     seeds: int = 0
     events: int = 0
     committed: int = 0
-    sights: Counter[str] = field(default_factory=Counter)  # rare situations, and how often
+    sights: Counter[str] = field(default_factory=Counter)  # how often each rare situation occurred
     failed: int | None = None  # the lowest seed that violated a guarantee
     complaint: str = ""
 

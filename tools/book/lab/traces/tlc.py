@@ -129,7 +129,8 @@ def result_of(done: process.Done, reports: Sequence[str], length: int) -> Result
     if not positions or len(positions) != max(visited):
         raise NoResult("TLC did not report the states that it reached", done.output)
     if violation:
-        # The last state is the wrong one. Its step either finished a line or stayed within a line.
+        # The last state violates the invariant. If the step to that state completed a trace line,
+        # blame that line; otherwise blame the line that was still being matched.
         has_advanced = len(visited) > 1 and visited[-1] > visited[-2]
         return Result(visited[-1] - 1 - has_advanced, violation[1], positions, actions)
     reached = len(positions) - 1

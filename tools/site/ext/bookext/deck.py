@@ -17,7 +17,7 @@ from bookext.nodes import element, raw
 
 MAX_INVARIANT_CHARACTERS = 900  # on one slide
 MAX_IDEA_CHARACTERS = 420
-MAX_WALK_LINES = 15  # of a call path on one slide
+MAX_WALK_LINES = 15  # the most lines of a call path on one slide
 MAX_POINTS = 4  # sentences on the slide of a step without code
 TEXT = (nodes.paragraph, nodes.bullet_list, nodes.enumerated_list)
 
@@ -66,7 +66,8 @@ def _section_slides(section, planted):
         found += _step(section, planted)
     found += [Slide("invariants", [nodes.Text("Invariants")], g) for g in _groups(invariants)]
     for part in parts:
-        if isinstance(part, nodes.section) and "map" not in part["ids"]:  # too detailed for a slide
+        # The section "map" is too detailed for a slide.
+        if isinstance(part, nodes.section) and "map" not in part["ids"]:
             found += _section_slides(part, planted)
         elif _has(part, "b-walk"):
             found += _walk(part, section)

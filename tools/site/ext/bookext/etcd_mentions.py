@@ -23,7 +23,9 @@ from weave.sphinx_ext import base
 FLAG = re.compile(r"(?:etcd\w* (?:[a-z-]+ )*)?(--[a-z][a-z0-9-]+)(?:[ =].*)?")
 METRIC = re.compile(r"((?:etcd|grpc_server|apiserver|process|raftkv)_[a-z0-9_]*[a-z0-9])(\{.*)?")
 ERROR = re.compile(r"(?:\w+\.)?([Ee]rr[A-Z]\w+)")
-MIN_WORDS = 3  # in a message that etcd's source does not contain, such as one of Kubernetes
+# Text that etcd's source does not contain, such as a message of Kubernetes, counts as a message
+# only if it has this many words.
+MIN_WORDS = 3
 # How strongly a mention suggests that its section explains the name.
 LINKED, IN_CALL_PATH, NAMED, IN_TABLE, IN_OUR_CODE, IN_REVIEW = 4.0, 2.0, 1.0, 0.4, 0.25, 0.1
 OPENS_SENTENCE = 2.0  # added if the name is the subject of its sentence
@@ -135,7 +137,9 @@ def mentions(page: str, doctree: nodes.document, known: Mapping[str, Origin]) ->
         anchor = sections[0]["ids"][0] if len(sections) > 1 else ""
         location = Location(page, anchor, sections[0][0].astext())
         is_review = bool(anchors & REVIEW_SECTIONS)
-        if is_review:  # the answers and scenarios of exercises look like messages
+        # Answers and scenarios in exercises look like messages, so keep only the messages that were
+        # found in etcd's source.
+        if is_review:
             names = [name for name in names if name.path or name.kind != "message"]
         found += [(name, location, IN_REVIEW if is_review else weight) for name in names]
     return found
@@ -177,7 +181,8 @@ def entries(env: Any) -> dict[Name, list[Location]]:
     pages = [chapter.page.removesuffix(".rst") for chapter in base.history().story.chapters]
     metadata = {page: env.metadata[page] for page in pages if page in env.metadata}
     found = [mention for one in metadata.values() for mention in one.get("etcd_mentions", ())]
-    if FLAGS_PAGE in env.found_docs:  # it explains a flag better than a chapter's table does
+    # The flag reference explains a flag better than a chapter's table does.
+    if FLAGS_PAGE in env.found_docs:
         used = {name for name, _, _ in found}
         for flag in flags.flags(Path(env.srcdir)):
             if (name := Name("flag", f"--{flag.name}")) in used:

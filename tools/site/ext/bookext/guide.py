@@ -1,7 +1,8 @@
-"""Puts the routes and the reader's progress into the pages.
+"""Adds the reading routes and the reader's progress to the pages.
 
-The HTML always has the book's order. The scripts in tools/site/static/guide apply the route and
-the marks that the browser has stored. They take the routes and the exercises from
+A reading route is an ordered selection of pages; see routes.py. The generated HTML always lists the
+pages in the book's own order. The scripts in tools/site/static/guide then apply the chosen route
+and the saved progress from the browser's storage. They take the routes and the exercises from
 _static/outline.js, which all editions share, and the titles and addresses from the sidebar.
 """
 

@@ -47,7 +47,8 @@ class Interactive(Boxed):
             id=self.serial(f"figure-{name}"),
             style=f"--w:{shown['width']}px",
         )
-        figure["drawing"] = f'<div class="picture-view">{shown["wide"]}</div>'  # for the key idea
+        # The slide that presents the chapter's key idea may reuse this drawing.
+        figure["drawing"] = f'<div class="picture-view">{shown["wide"]}</div>'
         figure["slide"] = shown["wide"] + sentence
         return [figure]
 

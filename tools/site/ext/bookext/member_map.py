@@ -16,7 +16,7 @@ from bookext.member_layouts import Arrow, Layout, Point, Rectangle
 from bookext.nodes import make, raw
 from weave.pages.words import N_, _
 
-FIRST_PART = 4  # the earlier parts have the map of the node
+FIRST_PART = 4  # the first part that shows this map; earlier parts show the map of the Raft node
 CURRENT, BUILT, LATER = "lit", "built", "absent"  # classes in picture.css
 
 

@@ -1,4 +1,4 @@
-"""The three routes through the book. This is the only place that lists their pages."""
+"""The three reading routes through the book. This is the only place that lists their pages."""
 
 from __future__ import annotations
 

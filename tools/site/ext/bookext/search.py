@@ -26,7 +26,8 @@ from weave.sphinx_ext import base
 Record = dict[str, Any]
 
 SYNONYMS = Path(__file__).parents[2] / "static" / "search" / "synonyms.txt"
-# Nodes without text of the page. Glossary entries and symbols have their own records.
+# Node types whose text is not indexed as part of the page. Glossary entries and symbols have their
+# own records.
 SKIPPED = (
     nodes.raw,
     nodes.comment,
@@ -130,7 +131,7 @@ def records(docname: str, title: str, url: str, doctree: nodes.document) -> list
 
 
 def synonyms(app: Sphinx) -> list[list[str]]:
-    """The English groups, and those of the edition that is being built."""
+    """Returns the groups of synonyms for English and for the edition that is being built."""
     files = (SYNONYMS, Path(app.srcdir, "locale", app.config.language, SYNONYMS.name))
     lines = [line for f in files if f.exists() for line in f.read_text("utf-8").splitlines()]
     return [line.split(", ") for line in lines if line and not line.startswith("#")]

@@ -80,11 +80,12 @@ class Writer:
             return self.scene(slide.shown[0], title, notes)
         if slide.kind == "figure":
             figure = slide.shown[0]
-            link = f'<a href="#{figure["attrs"]["id"]}">{title}</a>'  # to the controls
+            # The title links to the figure on the chapter's page, which has the controls.
+            link = f'<a href="#{figure["attrs"]["id"]}">{title}</a>'
             return f'<section class="s-figure"><h2>{link}</h2>{figure["slide"]}{notes}</section>'
         shown = self.html(slide.shown)
         if slide.kind in ("code", "break"):
-            # For reveal.js, a section in a slide is another slide.
+            # reveal.js would treat a nested <section> as another slide.
             shown = re.sub(r"<(/?)section\b", r"<\1div", shown)
             shown = f'<div class="fits" style="{_size(shown)}">{shown}</div>'
         head = f"<h2>{title}</h2>"
@@ -119,7 +120,8 @@ class Writer:
         parts = paused(rows, height, pause, WINDOW - QUESTION_LINE * _lines(question))
         lead = f'<p class="s-lead">{question}</p>' if question else ""
         found = []
-        if question and pause <= rows[0]:  # the whole picture answers the question
+        # Even the first row would reveal the answer, so the question gets a slide of its own.
+        if question and pause <= rows[0]:
             found.append(f'<section class="s-check"><h2>{question}</h2>{notes}</section>')
         for begin, end in parts:
             more = end < height
