@@ -17,7 +17,8 @@ class Unpruned final : public Chooser {
 
   int choose(const Decision& decision) override {
     Decision unique = decision;
-    // VisitedStates indexes its table with the bits from 8 up.
+    // A unique state hash (`past`) prevents pruning. VisitedStates does not index its
+    // table by the low 8 bits.
     unique.past = ++decisions_ << 8U;
     return search_.choose(unique);
   }

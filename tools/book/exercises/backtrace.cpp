@@ -43,12 +43,12 @@ void onSignal(int number, siginfo_t* info, void* context) {
   if (getpid() != testProcess) return static_cast<void>(raise(number));
   const auto address = reinterpret_cast<std::uintptr_t>(info->si_addr);
   if (number == SIGSEGV && info->si_code == SEGV_MAPERR && address < kNullPageBytes) {
-    dprintf(STDERR_FILENO, "\nfell on a null pointer\n");
+    dprintf(STDERR_FILENO, "\nnull pointer dereference\n");
   }
   const std::uintptr_t at = programCounter(context);
   std::array<void*, kFrames> frames{};
   const int count = backtrace(frames.data(), kFrames);
-  dprintf(STDERR_FILENO, "\nfell at");
+  dprintf(STDERR_FILENO, "\ncrashed at");
   for (int i = 0; i < count; ++i) {
     const auto frame =
         reinterpret_cast<std::uintptr_t>(frames[static_cast<std::size_t>(i)]);

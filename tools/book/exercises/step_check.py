@@ -77,7 +77,7 @@ def _crashing_line(folder: Path) -> int:
     for inputs in sorted(folder.glob("*.jsonl")):
         command = ["sh", "-c", 'LD_PRELOAD="$0" exec "$1" <"$2" >/dev/null']
         done = process.run([*command, backtrace.library(), node, inputs], timeout=20)
-        if frames := re.search(r"^fell at (.+)$", done.output, re.MULTILINE):
+        if frames := re.search(r"^crashed at (.+)$", done.output, re.MULTILINE):
             locations = process.run(["addr2line", "-s", "-e", node, *frames[1].split()]).output
             found = re.search(rf"^{re.escape(steps.SOURCE)}:(\d+)", locations, re.MULTILINE)
             return int(found[1]) if found else 0

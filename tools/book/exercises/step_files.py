@@ -19,7 +19,7 @@ def origin(exercise: Exercise) -> str:
 
 
 def first_files(exercise: Exercise) -> dict[str, str]:
-    """The reader's file of the latest earlier step, with the members that this step adds."""
+    """Returns the file of the last step that the reader started, plus this step's new members."""
     latest = _latest_started(exercise)
     if latest is None:
         return workspace.starter(exercise)

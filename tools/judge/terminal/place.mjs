@@ -6,8 +6,8 @@ import { execFileSync } from "node:child_process";
 import { posix } from "node:path";
 import { describeCrash } from "../place.js";
 
-const ADDRESSES = /\n?^fell at((?: [0-9a-f]+)+)\n/gm;
-const NULL_POINTER = /\n?^fell on a null pointer\n/gm;
+const ADDRESSES = /\n?^crashed at((?: [0-9a-f]+)+)\n/gm;
+const NULL_POINTER = /\n?^null pointer dereference\n/gm;
 const EXCEPTION =
   /^terminate called after throwing an instance of '(.*)'\n(?: {2}what\(\): +(.*)\n)?/m;
 const LIBRARY_ASSERTION = /^.*: Assertion '(.*)' failed\.\n/m;

@@ -48,7 +48,7 @@ test("a fatal signal is described in words", async () => {
 });
 
 test("an address that cannot be resolved is not shown", async () => {
-  const falls = program("falls", "echo before; echo; echo 'fell at 12 ab' >&2; kill -SEGV $$");
+  const falls = program("falls", "echo before; echo; echo 'crashed at 12 ab' >&2; kill -SEGV $$");
   const { fell, said } = await falls.run({ args: [] }, 10);
   assert.deepEqual([fell, said.trim()], ["invalid memory access", "before"]);
 });

@@ -71,7 +71,8 @@ def lead(section: nodes.section, shown: nodes.Node) -> Sentence:
 
 
 def best_excerpt(section: nodes.section, planted: list[str]) -> nodes.Node | None:
-    """Returns an excerpt that fits on a slide, else the shortest longer one, else an output.
+    """Returns an excerpt that fits on a slide. If none fits, returns the shortest excerpt, or a
+    command's output if the section has no code.
 
     If several excerpts fit, prefers one that a `break-it` changes, then the best match with the
     section's title, then the longest.
