@@ -2,12 +2,9 @@
 #include "raftembed/administration.hpp"
 
 #include <algorithm>
-#include <chrono>
 #include <optional>
-#include <tuple>
 
 #include "base/text.hpp"
-#include "csp/timer.hpp"
 #include "raftembed/entry.hpp"
 #include "raftembed/requests.hpp"
 
@@ -52,18 +49,6 @@ Reply change(Server& server, const csp::Context& ctx, ConfChangeType type,
   return replyAfterProposing(server.changeMembers(ctx, type, member));
 }
 
-// The log fsyncs a new commit index only together with the next entry.
-base::Error persistCommitIndex(Server& server, const csp::Context& ctx) {
-  constexpr std::chrono::milliseconds kPollInterval{1};
-  const raft::Index last = server.log().lastIndex();
-  if (const base::Error error = server.propose(ctx, {})) return error;
-  while (server.applied() <= last) {
-    if (ctx.err()) return ctx.err();
-    std::ignore = csp::after(kPollInterval).recv();
-  }
-  return {};
-}
-
 }  // namespace
 
 Reply readBarrier(Server& server, const csp::Context& ctx) {
@@ -93,7 +78,7 @@ Reply promote(Server& server, const csp::Context& ctx, const std::string& url) {
 }
 
 // If the last voter does not know that the removal is committed, it waits forever for the
-// vote of the removed replica. It must therefore lead, and remember the commit index.
+// vote of the removed replica. It must therefore lead, so that it is the first to know.
 Reply remove(Server& server, const csp::Context& ctx, const std::string& url) {
   const auto member = findMember(server, url);
   if (!member) return notAMember(url);
@@ -107,9 +92,7 @@ Reply remove(Server& server, const csp::Context& ctx, const std::string& url) {
         "only two voters are left; transfer the leadership to the voter that stays, and "
         "call remove there");
   }
-  const Reply reply = change(server, ctx, ConfChangeType::ConfChangeRemoveNode, *member);
-  if (!reply.isApplied() || !leavesOneVoter) return reply;
-  return replyAfterProposing(persistCommitIndex(server, ctx));
+  return change(server, ctx, ConfChangeType::ConfChangeRemoveNode, *member);
 }
 
 Reply transferLeadership(Server& server, const csp::Context& ctx,

@@ -76,6 +76,9 @@ class DiskStorage {
   /// Returns true from saveAside() until a save() has collected the result.
   bool isSavingAside() const { return aside_ != nullptr; }
 
+  /// Makes a saved commit index durable.
+  Error sync() { return log_.sync(); }
+
   /// Replaces the WAL's metadata; see wal::Wal::saveMetadata.
   Error saveMetadata(std::string metadata) {
     return log_.saveMetadata(std::move(metadata));

@@ -53,6 +53,42 @@ TEST_F(Drivers, ApplyQueuedEntriesAfterACrash) {
   EXPECT_EQ(at(2).app.text, "ab");
 }
 
+// A restart discards what the log has only buffered, as SIGKILL does.
+TEST_F(Drivers, ElectTheLastVoterIfItRestartsRightAfterTheRemoval) {
+  for (const NodeId last : {1U, 2U}) {  // the leader, and the follower
+    up_.clear();
+    disks_.clear();
+    start(2);
+    at(last).isApplying = false;  // or a snapshot would fsync the commit index
+    change(ConfChangeType::ConfChangeRemoveNode, 3 - last);
+    ASSERT_TRUE(at(3 - last).member->isRemoved());
+    up_.erase(3 - last);
+    restart(last);
+    settle();
+    elect(last);
+    EXPECT_EQ(driver(last).lead(), last);
+  }
+}
+
+TEST_F(Drivers, FsyncOnlyTheCommitOfTheSecondVotersRemovalAndBeforeAnnouncingIt) {
+  start(2);
+  int acknowledgements = 0;
+  isLost_ = [&](const raftpb::Message& m) {
+    if (m.type == MessageType::MsgAppResp && ++acknowledgements == 2) {
+      disks_[1].failNextSync();
+    }
+    return false;
+  };
+  int changes = 0;
+  disks_[1].afterEachChange([&] { changes += acknowledgements; });
+  put("bread");
+  EXPECT_EQ(changes, 0) << "the leader has written after the acknowledgement";
+  change(ConfChangeType::ConfChangeRemoveNode, 2);
+  EXPECT_EQ(at(1).error, std::errc::io_error);
+  EXPECT_FALSE(at(2).member->isRemoved());
+  disks_[1].afterEachChange([] {});
+}
+
 TEST_F(Drivers, EnqueueWrittenEntriesBeforeTheNextFsync) {
   start(1);
   EXPECT_FALSE(at(1).node->propose("a"));

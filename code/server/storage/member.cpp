@@ -199,6 +199,7 @@ Error Member::persist(const raft::Ready& rd, const Send& send) {
   if (rd.softState) {
     isLeader_ = rd.softState->raftState == raft::StateType::StateLeader;
   }
+  if (const Error error = syncRemovalOfSecondVoter(rd)) return error;
   if (isLeader_) sendAll(rd.messages, send);
   if (const Error error = write(rd)) return error;
   if (!isLeader_ && !repeatsItself(rd)) sendAll(rd.messages, send);

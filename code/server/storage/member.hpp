@@ -183,6 +183,7 @@ class Member {
   Error makeSnapshot();
 #if STAGE >= SERVER
   void sendAll(const std::vector<raftpb::Message>& messages, const Send& send);
+  Error syncRemovalOfSecondVoter(const raft::Ready& rd);
 
   // For applications that keep their state in a file.
   Error writeSnapshot(const raftpb::Snapshot& snapshot);

@@ -1,6 +1,7 @@
 // The steps of Member::carryOut that do not call the application. The Driver uses them,
 // because it leaves the application to another thread. Tested by
 // server/driver/driver_test.cpp.
+#include <algorithm>
 #include <cstddef>
 #include <memory>
 #include <utility>
@@ -10,6 +11,33 @@
 #include "server/storage/member.hpp"
 
 namespace server {
+
+// A member that loses its commit index normally learns it again from the next leader. The
+// last voter cannot: it would wait for the vote of a member that has stopped for good.
+// Both voters acknowledge the removal before it commits, so an earlier Ready wrote it.
+Error Member::syncRemovalOfSecondVoter(const raft::Ready& rd) {
+  const std::vector<raft::NodeId>& voters = members_.voters;
+  if (voters.size() != 2 || !rd.hardState || rd.snapshot) return {};
+  raftpb::HardState state = log_->initialState().hardState;
+  const raft::Index written =
+      rd.entries.empty() ? log_->lastIndex() : rd.entries.front().index - 1;
+  const raft::Index commit = std::min(rd.hardState->commit, written);
+  if (commit <= state.commit) return {};
+  const auto isRemoval = [&](const raftpb::ConfChangeSingle& single) {
+    return single.type == raftpb::ConfChangeType::ConfChangeRemoveNode &&
+           std::ranges::count(voters, single.nodeId) > 0;
+  };
+  const auto removesVoter = [&](const raftpb::Entry& entry) {
+    const auto change = raft::confchange::changeIn(entry);
+    return change && std::ranges::any_of(change->changes, isRemoval);
+  };
+  const auto committed = log_->entries(state.commit + 1, commit + 1, raft::kNoLimit);
+  if (!committed) return committed.error();
+  if (std::ranges::none_of(*committed, removesVoter)) return {};
+  state.commit = commit;
+  if (const Error error = disk_.save(state, {})) return error;
+  return disk_.sync();
+}
 
 // The file is written before the snapshot that needs it.
 Result<raft::Ready> Member::saveReceivedFile(const raft::Ready& rd,
