@@ -133,11 +133,26 @@ std::optional<Identity> storedIdentity(const Flags& flags, fs::Directory& direct
        remedyFor(known.error(), rejoinAdvice(isAlone)));
 }
 
+std::string remedyForOtherCluster([[maybe_unused]] const Flags& flags) {
+  std::string remedy =
+      "give another --data-dir; if this member was restored, stop the members of the "
+      "old cluster";
+#if STAGE >= JOIN_ETCD
+  if (!flags.servesEtcd()) return remedy;
+  remedy +=
+      "; to restore a cluster that has an etcd, run `etcdutl snapshot restore` for every "
+      "member, and then `raftetcd convert from-etcd DIRECTORY --data-dir NEW` for this "
+      "member";
+#endif
+  return remedy;
+}
+
 // Only the cluster ID is compared, because a peer that lags may still list an earlier
 // member at our address. One confirmation suffices, because another peer may itself have
 // the wrong directory.
 void mustBeOfOneCluster(const Identity& known, const std::vector<MemberInfo>& members,
-                        const rafthttp::Config& peer, const std::string& otherwise) {
+                        const rafthttp::Config& peer, const std::string& otherwise,
+                        const std::string& remedy) {
   bool isDenied = false;
   for (const MemberInfo& member : members) {
     const auto told = server::askWhoWeAre({member}, peer);
@@ -145,9 +160,7 @@ void mustBeOfOneCluster(const Identity& known, const std::vector<MemberInfo>& me
     if (told) isDenied = true;
   }
   if (!isDenied) return;
-  fail(otherwise,
-       "give another --data-dir; if this member was restored, stop the members of the "
-       "old cluster");
+  fail(otherwise, remedy);
 }
 
 void mustNotHaveBeenAdded(const Identity& told, const std::vector<MemberInfo>& members,
@@ -246,7 +259,7 @@ Identity resolveIdentity(const Flags& flags, fs::Directory& directory,
   const std::string isAnothers =
       text(flags.dataDir, " belongs to another member, or to another cluster");
   if (known && !isNew && !isFirst) {
-    mustBeOfOneCluster(*known, members, peer, isAnothers);
+    mustBeOfOneCluster(*known, members, peer, isAnothers, remedyForOtherCluster(flags));
     mustBeOfOneRestore(flags, directory, *known, peer);
     return *known;
   }

@@ -183,12 +183,12 @@ TEST(ConfigFile, AnUnusableFileGivesOneLineWithARemedy) {
 
 TEST(ConfigFile, KeysAreRejectedLikeTheirFlags) {
   const TemporaryConfig file(
-      "force-new-cluster: true\nclient-transport-security: {allowed-cn: [a]}");
+      "discovery-srv: a\nclient-transport-security: {allowed-cn: [a]}");
   const CheckedSettings settings = loadSettings({}, {{"ETCD_CONFIG_FILE", file.path}},
                                                 [](std::string_view) { return false; });
   EXPECT_THAT(settings.errors,
               ElementsAre(HasSubstr(".allowed-cn in " + file.path + " is not supported"),
-                          HasSubstr("force-new-cluster in " + file.path + " is not")));
+                          HasSubstr("discovery-srv in " + file.path + " is not")));
 }
 
 TEST(ConfigFile, ReplacesAllFlagsAndVariables) {

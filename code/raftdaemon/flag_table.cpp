@@ -24,10 +24,6 @@ constexpr FlagAdvice kNoWalDir{
     "remove the setting, and put --data-dir on the disk that should hold the log"};
 constexpr FlagAdvice kAlwaysFsync{
     "the log is always synced, so that no acknowledged write is lost"};
-constexpr FlagAdvice kNoForcing{
-    "a data directory cannot be turned into a new cluster in place",
-    "stop the member, and run `snapshot restore` of the program that wrote the "
-    "directory"};
 constexpr FlagAdvice kNoDiscovery{
     "discovery is not implemented",
     "list the members in --initial-cluster, and remove the setting"};
@@ -123,7 +119,7 @@ constexpr EtcdFlag kEtcdFlags[] = {
 
     // Flags that decide which data is stored, and in which cluster.
     {"wal-dir", kText, kRejected, kNoWalDir},
-    {"force-new-cluster", kBool, kRejected, kNoForcing, "false"},
+    {"force-new-cluster", kBool, kImplemented, kOtherProgram},
     {"discovery", kText, kRejected, kNoDiscovery},
     {"discovery-srv", kText, kRejected, kNoDiscovery},
     {"discovery-endpoints", kText, kRejected, kNoDiscovery},

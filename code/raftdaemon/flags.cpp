@@ -54,6 +54,7 @@ void addCluster(CLI::App& app, Flags& flags) {
   app.add_option("--initial-cluster-state", flags.initialClusterState)
       ->check(CLI::IsMember({"new", "existing"}));
   app.add_option("--initial-cluster-token", flags.initialClusterToken);
+  app.add_flag("--force-new-cluster", flags.forceNewCluster);
   app.add_option("--max-learners", flags.maxLearners)->check(CLI::Range(1, 1'000'000));
   app.add_flag("--strict-reconfig-check", flags.strictReconfigCheck);
 #if STAGE >= JOIN_ETCD

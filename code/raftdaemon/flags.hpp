@@ -98,6 +98,8 @@ struct Flags {
 #if STAGE >= JOIN_ETCD
   CorruptionFlags corruption = {};  ///< When to compare the data with that of the peers.
 #endif
+
+  bool forceNewCluster = false;  ///< Whether the start removes all other members.
 };
 
 /// Returns the program that `flags` belong to.

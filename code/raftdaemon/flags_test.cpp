@@ -152,7 +152,6 @@ TEST(FlagsDeathTest, RejectUnsupportedOrInvalidSettingsWithARemedy) {
   GTEST_FLAG_SET(death_test_style, "threadsafe");
   const auto fails = [](int status) { return WIFEXITED(status) && WEXITSTATUS(status); };
   const std::vector<std::pair<std::vector<std::string>, const char*>> cases = {
-      {{"--force-new-cluster"}, "run `snapshot restore`"},
       {{"-wal-dir=x"}, "--wal-dir is not supported: .* — remove the setting"},
       {{"--advertise-client-urls", "nonsense"}, "advertise-client-urls: invalid URL"},
       {{"--advertise-client-urls", "http://\xff:1"}, "valid UTF-8"},

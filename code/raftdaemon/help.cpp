@@ -1,24 +1,17 @@
-// The description of every flag, and the layout of --help. Tested by
+// The description of every flag, and the sections of --help. Tested by
 // raftdaemon/help_test.cpp.
-//
-// tools/package/manual.cmake relies on the layout: a heading ends with a colon, a flag or
-// command is indented by two spaces, and its description by six.
 #include "raftdaemon/help.hpp"
 
-#include <cstddef>
 #include <span>
-#include <sstream>
 
 #include "base/text.hpp"
+#include "raftdaemon/help_layout.hpp"
 #include "rafthttp/version.hpp"
 
 namespace raftdaemon {
 namespace {
 
 using base::text;
-
-constexpr std::size_t kMaxColumns = 80;
-constexpr std::size_t kDescriptionIndent = 6;
 
 // The help for one flag. If several rows have the same name, the first row that applies
 // to the program is used.
@@ -93,6 +86,14 @@ constexpr FlagHelp kClusterFlags[] = {
      "Text from which a new cluster derives its cluster ID and member IDs. Give each "
      "cluster its own token, so that clusters with the same URLs reject each other's "
      "messages."},
+    {"force-new-cluster", "",
+     "Prevents the start, because a witness has no store and cannot be the only member.",
+     "false", Program::Witness},
+    {"force-new-cluster", "",
+     "Remove all other members at the start, and continue alone with the data in "
+     "--data-dir. Use it once, after the cluster has lost its quorum for good, and never "
+     "start the other members from their old directories again.",
+     "false"},
     {"max-learners", "COUNT",
      "Maximum number of learners (non-voting members) in the cluster, at least 1. Use "
      "the same value on all members."},
@@ -306,25 +307,6 @@ constexpr std::string_view kAboutFlags =
     "An etcd flag that is not listed here prevents the start if ignoring it would affect "
     "security or data. Otherwise it is ignored, with a warning if its value asks for "
     "different behavior.";
-
-// Breaks a paragraph into indented lines.
-std::string wrap(std::string_view paragraph, std::size_t indent) {
-  std::istringstream words{std::string(paragraph)};
-  std::string out;
-  std::string line;
-  for (std::string word; words >> word;) {
-    if (!line.empty() && line.size() + 1 + word.size() > kMaxColumns) {
-      out += line + "\n";
-      line.clear();
-    }
-    line += std::string(line.empty() ? indent : 1, ' ') + word;
-  }
-  return out + line + "\n";
-}
-
-std::string item(std::string_view term, std::string_view description) {
-  return text("  ", term, "\n", wrap(description, kDescriptionIndent));
-}
 
 std::string_view summaryOf(Program program) {
   if (program == Program::Witness) {

@@ -17,6 +17,7 @@
 #include "raftdaemon/data_dir.hpp"
 #endif
 #include "raftdaemon/fatal.hpp"
+#include "raftdaemon/force.hpp"
 #if STAGE >= JOIN_ETCD
 #include "raftdaemon/overlooked_data.hpp"
 #endif
@@ -127,6 +128,10 @@ std::unique_ptr<server::Server> startServer(Flags flags, fs::Directory& director
   rafthttp::Config peer{.tls = flags.tls, .logger = [log](auto level, const auto& line) {
                           (*log)(level, line);
                         }};
+  // This step changes the log, so it comes before any other step reads the log.
+  if (const Error error = applyForceFlag(flags, directory, application, peer.logger)) {
+    failOnDirectory(flags.dataDir, error, rejoinAdvice(true));
+  }
   warnAboutPlainUrls(flags, peer.logger);
   const ClusterSettings cluster = clusterSettings(flags, directory, peer);
   const std::vector<server::MemberInfo>& members = cluster.members;

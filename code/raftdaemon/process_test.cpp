@@ -221,6 +221,7 @@ TEST(MemberProcess, AJoiningMemberTakesItsIdentityAndTheOldestVersionFromItsPeer
 TEST(MemberProcess, ARestartIgnoresTheInitialFlagsAndPublishesTheNewName) {
   const auto restart = [] {
     storeMember(**makeDirectory("d"), {0x44, 0x77}, {memberAt(0x44, "old")});
+    writeFile("d/restored");
     MemberProcess member;
     const server::Server& running = member.start();
     waitUntilPublished(running);
@@ -229,6 +230,53 @@ TEST(MemberProcess, ARestartIgnoresTheInitialFlagsAndPublishesTheNewName) {
   };
   expectLike(outcomeWithThreads(restart),
              "exit 0: *ignoring the --initial-*INFO  44 (one) runs 3.6.0+raftkv\n*");
+}
+
+// The directory has been moved to a machine with another name and another address.
+TEST(MemberProcess, ForceNewClusterKeepsTheIdsAndLogsTheRemovedMembers) {
+  const auto force = [] {
+    storeMember(**makeDirectory("d"), {0x44, 0x77},
+                {published(memberAt(0x44, "old")), memberAt(2, "two")});
+    MemberProcess member(
+        "--force-new-cluster --initial-cluster one=unix:one,two=unix:two");
+    server::Server& running = member.start();
+    while (running.lead() != 0x44) pauseBriefly();
+    print(base::text("= ", readFile("d/identity"), ", ", running.members().size(), " ",
+                     running.members().at(0).name));
+    std::_Exit(0);
+  };
+  expectLike(outcomeWithThreads(force),
+             "exit 0: *WARN  removing member 2 (two) at unix:two\n"
+             "WARN  remove --force-new-cluster *still has the peer URL unix:old*"
+             "= 44 77, 1 one\n*");
+}
+
+TEST(MemberProcess, ForceNewClusterNeedsTheIntactLogOfAMember) {
+  const struct {
+    void (*prepare)();
+    const char* outcome;
+  } cases[] = {
+      {[] {}, "exit 0: WARN  ignoring --force-new-cluster: d has no data\n*"},
+      {[] {
+         storeMember(**makeDirectory("d"), {0x44, 0x77}, {memberAt(2, "two")});
+       },
+       "exit 1: *cannot force a new cluster: the log in d has removed this member, *"},
+      {[] { writeFile("d/0000000000000000-0000000000000000.wal", std::string(99, 'x')); },
+       "exit 65: d/0*0.wal*: * — nothing was changed; *"},
+      {[] {
+         storeMember(**makeDirectory("d"), {0x44, 0x77}, {memberAt(0x44, "one")});
+         writeFile("d/identity", "damaged");
+       },
+       "exit 65: d/identity is damaged — *"}};
+  for (const auto& each : cases) {
+    const auto start = [&each] {
+      each.prepare();
+      MemberProcess member("--force-new-cluster");
+      member.start();
+      std::_Exit(0);
+    };
+    expectLike(outcomeWithThreads(start), each.outcome);
+  }
 }
 
 TEST(MemberProcess, AnUnusableDirectoryPreventsTheStart) {

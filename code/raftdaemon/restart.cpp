@@ -23,6 +23,10 @@ bool shareUrl(const UrlList& some, const UrlList& others) {
   return std::ranges::find_first_of(some, others) != some.end();
 }
 
+bool isOnlyMember(const MemberList& listed, const MemberList& stored) {
+  return stored.size() == 1 && listed.size() <= 1;
+}
+
 // The flags may spell the stored address differently, or advertise another address while
 // the member still listens at the stored one.
 bool isReachedAt(const Flags& flags, const std::string& url) {
@@ -49,18 +53,28 @@ MemberList withListedPeers(MemberList members, const MemberList& listed,
   return members;
 }
 
+// Returns what to do if the directory is the right one after all.
+std::string remedyForChange(const Flags& flags, const MemberInfo& self,
+                            DirectoryMatch match, bool isAlone) {
+  if (match == DirectoryMatch::Renamed) {
+    return "to rename this member, pass --initial-cluster-state existing";
+  }
+  if (isAlone && programOf(flags) != Program::Witness) {
+    return "if this member has a new name or peer URL, start it once with "
+           "--force-new-cluster, and list no other member in --initial-cluster";
+  }
+  const std::string id = raft::hex(self.id);
+  const std::string how = programOf(flags) == Program::Kv
+                              ? text("a PUT request to /members/", id)
+                              : text("`etcdctl member update ", id,
+                                     " --peer-urls=", flags.advertisePeerUrl, "`");
+  return text("if this member's peer URL has changed, update the URL in the cluster ",
+              "first, with ", how);
+}
+
 [[noreturn]] void failOnOtherMember(const Flags& flags, const MemberInfo& self,
                                     DirectoryMatch match, bool isAlone) {
-  const char* otherwise =
-      "if this member's peer URL has changed, update the URL in the cluster first";
-  if (isAlone) {
-    otherwise =
-        "if this member's peer URL has changed, keep its --name and list no other "
-        "member in --initial-cluster";
-  }
-  if (match == DirectoryMatch::Renamed) {
-    otherwise = "to rename this member, pass --initial-cluster-state existing";
-  }
+  const std::string otherwise = remedyForChange(flags, self, match, isAlone);
   fail(
       text(flags.dataDir, " belongs to another member, or to another cluster: it is the ",
            "directory of ", self.name.empty() ? raft::hex(self.id) : self.name, " at ",
@@ -84,17 +98,14 @@ bool mayIgnoreFlags(const Flags& flags, const MemberList& listed,
 
 DirectoryMatch matchDirectory(const Flags& flags, const MemberList& listed,
                               const MemberInfo& self, const MemberList& stored) {
-  const bool isAlone = stored.size() == 1 && listed.size() <= 1;
-  // `snapshot restore` is often run without flags, so that the stored name and URL are
-  // the defaults. The member replaces the name when it publishes its client URLs.
-  const bool hasName = self.name == flags.name || (isAlone && self.clientUrls.empty());
+  const bool hasName = self.name == flags.name;
   if (shareUrl(self.peerUrls, ownPeerUrls(flags, listed))) {
     return hasName || self.name.empty() ? DirectoryMatch::Same : DirectoryMatch::Renamed;
   }
   if (!hasName) return DirectoryMatch::Other;
   const auto isOurs = [&](const std::string& url) { return isReachedAt(flags, url); };
   if (std::ranges::any_of(self.peerUrls, isOurs)) return DirectoryMatch::Same;
-  return isAlone ? DirectoryMatch::Moved : DirectoryMatch::Other;
+  return isOnlyMember(listed, stored) ? DirectoryMatch::Moved : DirectoryMatch::Other;
 }
 
 ClusterSettings clusterSettings(const Flags& flags, fs::Directory& directory,
@@ -121,6 +132,12 @@ ClusterSettings clusterSettings(const Flags& flags, fs::Directory& directory,
   if (self == members.end()) {  // the member has just joined, and its log proves nothing
     return isConfirmedByPeers() ? ClusterSettings{"existing", members, peer.urls}
                                 : fromFlags(flags.initialClusterState);
+  }
+  // `snapshot restore` is often run without flags, so that the stored name and URL are
+  // the defaults. The member replaces the name when it publishes its client URLs.
+  if (isOnlyMember(listed, *stored) && self->clientUrls.empty() &&
+      server::wasRestored(directory)) {
+    self->name = flags.name;
   }
   DirectoryMatch match = matchDirectory(flags, listed, *self, *stored);
   if (match == DirectoryMatch::Renamed && flags.initialClusterState == "existing") {

@@ -63,13 +63,5 @@ TEST(Restart, TheOnlyMemberMayMoveIfItKeepsItsNameAndExpectsNoPeers) {
             DirectoryMatch::Other);
 }
 
-TEST(Restart, ARestoredOnlyMemberTakesAnyNameAtItsFirstStart) {
-  server::MemberInfo restored = kStoredSelf;
-  restored.clientUrls = {};
-  const StartFlags start{"new", "http://127.0.0.1:7"};
-  EXPECT_EQ(matchOf(start, {restored}), DirectoryMatch::Moved);
-  EXPECT_EQ(matchOf(start, {restored, kStoredPeer}), DirectoryMatch::Other);
-}
-
 }  // namespace
 }  // namespace raftdaemon

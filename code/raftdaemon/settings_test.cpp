@@ -75,7 +75,6 @@ TEST(Settings, ThatAffectSecurityOrDataPreventTheStart) {
   const Variables unsafe = {{"ca-file", "ca.crt"},
                             {"wal-dir", "wal"},
                             {"proxy", "on"},
-                            {"force-new-cluster", "True"},
                             {"discovery-srv", "example.com"}};
   for (const auto& [name, value] : unsafe) {
     for (const CheckedSettings& result : checkedBothWays(name, value)) {
@@ -87,7 +86,7 @@ TEST(Settings, ThatAffectSecurityOrDataPreventTheStart) {
 TEST(Settings, ThatAskForWhatWeDoAreAcceptedSilently) {
   const Variables satisfied = {{"auto-compaction-retention", "0"},
                                {"auto-compaction-mode", "revision"},
-                               {"force-new-cluster", "false"},
+                               {"enable-v2", "false"},
                                {"unsafe-no-fsync", "0"},
                                {"proxy", "off"},
                                {"log-outputs", "default"},
@@ -156,11 +155,10 @@ TEST(Settings, OnlyATextFlagConsumesTheNextArgument) {
 
 TEST(Settings, TheLastFlagOverridesEarlierFlagsAndTheVariable) {
   const CheckedSettings result =
-      checked({"--force-new-cluster", "--force-new-cluster=false"},
-              {{"ETCD_FORCE_NEW_CLUSTER", "true"}});
+      checked({"--proxy=on", "--proxy=off"}, {{"ETCD_PROXY", "on"}});
   EXPECT_THAT(result.errors, IsEmpty());
-  EXPECT_THAT(result.warnings, ElementsAre("ignoring ETCD_FORCE_NEW_CLUSTER: "
-                                           "--force-new-cluster takes precedence"));
+  EXPECT_THAT(result.warnings,
+              ElementsAre("ignoring ETCD_PROXY: --proxy takes precedence"));
 }
 
 TEST(Settings, AnExperimentalNameSetsTheCurrentFlag) {
@@ -316,7 +314,10 @@ TEST_F(StoredCluster, AMemberIsRenamedOnlyWithTheStateExisting) {
 TEST_F(StoredCluster, ANewPeerUrlIsAcceptedOnlyIfThePeersHaveIt) {
   store({one_, two_});
   setFlags("one", "unix:moved", "existing", "one=unix:moved");
-  expectLike(outcome(), "exit 1: d belongs to *update the URL in the cluster first\n");
+  expectLike(outcome(),
+             "exit 1: d belongs to *first, with a PUT request to /members/1\n");
+  flags_.data = versionSuffixOf(Program::Etcd);
+  expectLike(outcome(), "exit 1: *`etcdctl member update 1 --peer-urls=unix:moved`\n");
   const auto peer = startPeer({"unix:two", 7, {memberAt(1, "moved"), two_}});
   EXPECT_EQ(settings(), "existing: one=unix:moved two=unix:two; own: unix:moved");
 }
@@ -329,7 +330,40 @@ TEST_F(StoredCluster, TheOnlyMemberMovesWithAWarningAndKeepsItsStoredUrl) {
             "before you add a member\n"
             "existing: one=unix:one; own: unix:moved unix:one");
   setFlags("new", "unix:moved", "existing", "new=unix:moved");
-  expectLike(outcome(), "exit 1: d belongs to *, keep its --name and list no other *");
+  expectLike(outcome(),
+             "exit 1: d belongs to *, start it once with --force-new-cluster*");
+}
+
+// A member that is stopped right after its first start has no client URLs either.
+TEST_F(StoredCluster, OnlyARestoredMemberThatIsAloneAndHasNotPublishedTakesAnyName) {
+  const auto outcomeFor = [this](const MemberList& stored, bool isRestored) {
+    disk_ = {};
+    store(stored);
+    EXPECT_TRUE(!isRestored || disk_.create("restored"));
+    return outcome();
+  };
+  const server::MemberInfo unpublished = memberAt(1, "one");
+  setFlags("new", "unix:moved", "existing", "new=unix:moved");
+  expectLike(outcomeFor({unpublished}, true), "returned: *own: unix:moved unix:one\n");
+  expectLike(outcomeFor({unpublished}, false), "exit 1: d belongs to another member*");
+  expectLike(outcomeFor({one_}, true), "exit 1: d belongs to another member*");
+  flags_.initialCluster += ",two=unix:two";
+  expectLike(outcomeFor({unpublished}, true), "exit 1: d belongs to another member*");
+}
+
+// A member that has joined etcds publishes its name only in this form.
+TEST_F(StoredCluster, TheOnlyMemberHasTheNameInAClusterEntry) {
+  store({{.id = 1, .peerUrls = {"unix:one"}}});
+  {
+    EmptyApplication application;
+    auto member = server::Member::open(disk_, 1, application, {.segmentSize = 4096});
+    const std::string name = server::attributesEntry({1, "one", {"unix:api"}}, {3, 6}, 1);
+    ASSERT_FALSE(member->write({.entries = {{.term = 2, .index = 6, .data = name}}}));
+  }
+  setFlags("new", "unix:moved", "existing", "new=unix:moved");
+  expectLike(outcome(), "exit 1: *: it is the directory of one at unix:one — *");
+  setFlags("one", "unix:moved", "existing", "one=unix:moved");
+  expectLike(outcome(), "returned: *own: unix:moved unix:one\n");
 }
 
 TEST_F(StoredCluster, AMemberWithoutAStoredNameIsIdentifiedByItsUrl) {

@@ -109,6 +109,9 @@ void Server::begin() {
   }
 #endif
   raft::Config config = member_->config();
+  // Applying the log takes a while. A removed member may still lead a cluster with other
+  // entries (see forceNewCluster), so no message from it may arrive in the meantime.
+  removedAtStart_ = removedAfter(*config.storage, cluster_.save(), options_.maxLearners);
   config.electionTick =
       static_cast<int>(options_.electionTimeout / options_.heartbeatInterval);
   config.maxSizePerMsg = kMaxSizePerMsg;
@@ -132,8 +135,9 @@ void Server::begin() {
   doors.advancec = csp::Channel<csp::Unit>::make(1, "advancec");
   node_ =
       isFirst ? node::startNode(config, peers, doors) : node::restartNode(config, doors);
-  for (const MemberInfo& each : options_.others)
-    transport_.addPeer(each.id, each.peerUrls);
+  for (const MemberInfo& each : options_.others) {
+    if (!isIdRemoved(each.id)) transport_.addPeer(each.id, each.peerUrls);
+  }
   connect();  // the log adds further peers later
   readyThread_ = csp::Thread([this] { run(); });
   applyThread_ = csp::Thread([this] { runApplier(); });
@@ -149,7 +153,7 @@ void Server::begin() {
 void Server::connect() {
   for (const MemberInfo& each : cluster_.members()) {
     const bool isPeer = each.id != options_.peer.id && !each.peerUrls.empty();
-    if (isPeer) transport_.addPeer(each.id, each.peerUrls);
+    if (isPeer && !isIdRemoved(each.id)) transport_.addPeer(each.id, each.peerUrls);
 #if STAGE >= LEASE
     if (each.id == options_.peer.id) isLearner_ = each.isLearner;
 #endif

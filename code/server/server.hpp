@@ -19,6 +19,7 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -215,7 +216,9 @@ class Server final : public rafthttp::Raft {
 
   // The transport calls the following functions.
   Error process(const csp::Context& ctx, raftpb::Message m) override;
-  bool isIdRemoved(raft::NodeId id) override { return cluster_.isIdRemoved(id); }
+  bool isIdRemoved(raft::NodeId id) override {
+    return removedAtStart_.contains(id) || cluster_.isIdRemoved(id);
+  }
   void reportUnreachable(raft::NodeId id) override;
   void reportSnapshot(raft::NodeId id, raft::SnapshotStatus status) override {
     node_->reportSnapshot(id, status);
@@ -263,6 +266,7 @@ class Server final : public rafthttp::Raft {
   const Options options_;
   const csp::Cancellable until_ = csp::withCancel({});
   Cluster cluster_;
+  std::set<raft::NodeId> removedAtStart_;  // constant once the threads run
 #if STAGE >= AUTH
   VersionMonitor versionMonitor_{options_, cluster_, until_.context, versionHooks()};
 #endif

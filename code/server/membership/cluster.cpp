@@ -76,6 +76,18 @@ json asJson(const std::vector<MemberInfo>& members) {
   return out;
 }
 
+void forEachEntry(const raft::Storage& log, raft::Index last,
+                  const std::function<void(const raftpb::Entry&)>& use) {
+  constexpr std::uint64_t kAtATime = 1U << 20U;
+  for (raft::Index next = log.firstIndex(); next <= last;) {
+    const auto entries = log.entries(next, last + 1, kAtATime);
+    for (const raftpb::Entry& entry : *entries) {
+      use(entry);
+      next = entry.index + 1;
+    }
+  }
+}
+
 }  // namespace
 
 std::string toJson(const MemberInfo& member) {
@@ -239,14 +251,34 @@ void Cluster::restore(std::string_view state) {
 
 void forEachChange(const raft::Storage& log, raft::Index last,
                    const std::function<void(const raftpb::ConfChangeV2&)>& use) {
-  constexpr std::uint64_t kAtATime = 1U << 20U;
-  for (raft::Index next = log.firstIndex(); next <= last;) {
-    const auto entries = log.entries(next, last + 1, kAtATime);
-    for (const raftpb::Entry& entry : *entries) {
-      if (const auto change = raft::confchange::changeIn(entry)) use(*change);
-      next = entry.index + 1;
-    }
-  }
+  forEachEntry(log, last, [&](const raftpb::Entry& entry) {
+    if (const auto change = raft::confchange::changeIn(entry)) use(*change);
+  });
+}
+
+void replayMembers(const raft::Storage& log, [[maybe_unused]] Cluster& cluster,
+                   const std::function<void(const raftpb::ConfChangeV2&)>& apply) {
+  forEachEntry(log, log.lastIndex(), [&](const raftpb::Entry& entry) {
+    if (const auto change = raft::confchange::changeIn(entry)) return apply(*change);
+#if STAGE >= AUTH
+    cluster.applyEntry(clusterEntryIn(entry.data.view()));
+#endif
+  });
+}
+
+std::set<raft::NodeId> removedAfter(const raft::Storage& log, std::string_view snapshot,
+                                    int maxLearners) {
+  Cluster cluster(maxLearners);
+  cluster.restore(snapshot);
+  const auto apply = [&](raftpb::ConfChangeV2 change) {
+    std::erase_if(change.changes, [&](const raftpb::ConfChangeSingle& single) {
+      return !cluster.allows(single, change.context.view());
+    });
+    cluster.apply(change);
+  };
+  const raft::Index committed = log.initialState().hardState.commit;
+  forEachChange(log, std::min(committed, log.lastIndex()), apply);
+  return cluster.removed();
 }
 
 std::vector<MemberInfo> membersAfter(const raft::Storage& log,

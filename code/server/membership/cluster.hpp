@@ -129,6 +129,16 @@ class Cluster {
 void forEachChange(const raft::Storage& log, raft::Index last,
                    const std::function<void(const raftpb::ConfChangeV2&)>& use);
 
+/// Calls `apply` for each membership change in `log`, committed or not. Any other entry
+/// that describes the cluster is applied to `cluster`, in log order.
+void replayMembers(const raft::Storage& log, Cluster& cluster,
+                   const std::function<void(const raftpb::ConfChangeV2&)>& apply);
+
+/// Returns the IDs that are removed after all committed changes in `log`, except for the
+/// changes that a Cluster rejects. `snapshot` is as for membersAfter.
+std::set<raft::NodeId> removedAfter(const raft::Storage& log, std::string_view snapshot,
+                                    int maxLearners);
+
 /// Returns the members after all committed changes in `log`. `snapshot` is the result of
 /// Cluster::save() at the log's snapshot.
 std::vector<MemberInfo> membersAfter(const raft::Storage& log, std::string_view snapshot);

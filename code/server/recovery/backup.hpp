@@ -8,7 +8,7 @@
 // state. A member that is restored from it gets a new member ID and a new cluster ID, so
 // no member of the old cluster can take part.
 //
-// etcd: Restore in etcdutl/snapshot/v3_snapshot.go, --force-new-cluster. Tested by
+// etcd: Restore in etcdutl/snapshot/v3_snapshot.go. Tested by
 // server/recovery/backup_test.cpp and `./book test --only cluster`.
 #pragma once
 

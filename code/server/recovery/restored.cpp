@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "server/recovery/dry_run.hpp"
+#include "server/recovery/no_application.hpp"
 #include "server/recovery/recovery.hpp"
 #include "server/storage/member.hpp"
 #include "server/storage/state.hpp"
@@ -24,15 +25,6 @@ bool contains(const fs::Directory& directory, const char* name) {
   const auto names = directory.names();
   return names && std::ranges::binary_search(*names, name);
 }
-
-// Lets a Member read its log without building the state machine.
-class NoApplication final : public Application {
- public:
-  void apply(const raftpb::Entry& /*entry*/) override {}
-  std::string save() const override { return {}; }
-  void restore(std::string_view /*state*/) override {}
-  Error restoreFile(const fs::File& /*state*/) override { return {}; }
-};
 
 // A member publishes its client URLs through the log when it first runs.
 bool hasRun(const MemberInfo& member) {
@@ -63,7 +55,7 @@ std::optional<OwnView> readOwnView(fs::Directory& directory, raft::NodeId id) {
   const auto log = member->config().storage;
   OwnView view{.members = membersAfter(*log, cluster.save())};
   const raft::Index last = log->lastIndex();
-  forEachChange(*log, last, [&](const auto& change) { cluster.apply(change); });
+  replayMembers(*log, cluster, [&](const auto& change) { cluster.apply(change); });
   view.latest = cluster.members();
   view.isUnused =
       last < log->firstIndex() &&
@@ -87,6 +79,10 @@ bool isRestoreIncomplete(const fs::Directory& directory) {
   return contains(directory, kIncomplete);
 }
 
+bool wasRestored(const fs::Directory& directory) {
+  return contains(directory, kComplete);
+}
+
 // The stored commit index may lag after a crash, and the only member of a cluster commits
 // every entry that it has. Server::start still knows only the committed URLs.
 std::optional<std::vector<MemberInfo>> storedMembers(fs::Directory& directory,
@@ -106,7 +102,7 @@ std::optional<std::vector<MemberInfo>> storedMembers(fs::Directory& directory,
 // voters lacks the entry that published this member, they have a different log.
 RestoreConflict findRestoreConflict(fs::Directory& directory, const Identity& identity,
                                     rafthttp::Config peer) {
-  if (!contains(directory, kComplete)) return RestoreConflict::None;
+  if (!wasRestored(directory)) return RestoreConflict::None;
   const std::optional<OwnView> own = readOwnView(directory, identity.id);
   if (!own) return RestoreConflict::None;
   peer.id = raft::kNone;  // so that askForOthers does not omit this member

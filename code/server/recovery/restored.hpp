@@ -25,6 +25,9 @@ Error restoreAtomically(fs::Directory& directory, const std::function<Error()>& 
 /// Returns whether a restore into `directory` has started and has not finished.
 bool isRestoreIncomplete(const fs::Directory& directory);
 
+/// Returns whether a restore has created `directory`.
+bool wasRestored(const fs::Directory& directory);
+
 /// Returns the members after all committed entries in the directory of member `id`, or
 /// after all entries if it is the only member. Changes nothing. Returns nothing if the
 /// log is damaged or is another member's.

@@ -3,25 +3,31 @@
 from __future__ import annotations
 
 import itertools
+import json
 import re
 import shlex
+import shutil
 import signal
 from collections.abc import Callable
+from pathlib import Path
 
 from book.checks.remedy_sandbox import (
     KEYS,
     NAMES,
+    TIMEOUT,
     Sandbox,
     put,
     require,
     require_keys,
     wait_until,
 )
+from book.common import process
 from book.common.paths import ROOT
 from book.lab.api import running
 from book.lab.cluster import members
 from book.lab.cluster.gateway import encode
 from book.lab.cluster.members import Member
+from book.lab.cluster.replacing import JOINS
 
 BACKUP = "docs/reference/backup.rst"
 MAINTENANCE = "docs/reference/maintenance.rst"
@@ -77,13 +83,84 @@ def raftetcd_backup(sandbox: Sandbox) -> None:
     require_keys(_start(sandbox, start, "one"))
 
 
+def restored_by_two_programs(sandbox: Sandbox) -> None:
+    backup = sandbox.backup(sandbox.filled("raftetcd")[0]).rename(sandbox.folder / "backup.db")
+    sandbox.close()
+    restore, convert = _commands(sandbox, BACKUP, "Restoring a cluster that has an etcd")
+    if not shutil.which("etcdutl", path=sandbox.environment()["PATH"]):
+        restore = restore.replace("etcdutl", "etcdctl")  # etcd 3.4
+    etcd = sandbox.etcd("one", "one.etcd", NAMES[:2])
+    sandbox.shell(
+        restore, "--name=one", "--data-dir=one.etcd", "--initial-advertise-peer-urls", etcd.peer
+    )
+    etcd.start()
+    # Without a quorum, etcd responds only at its peer port.
+    ask = ["curl", "-sf", f"{etcd.peer}/members"]
+    wait_until(lambda: process.run(ask, env=sandbox.environment(), timeout=TIMEOUT).ok, "etcd is up")
+    wrong = sandbox.member("raftetcd", "two", "wrong", NAMES[:2])
+    sandbox.shell("raftetcd snapshot restore", backup, *wrong.command[1:])
+    sandbox.rejected(wrong.command, "`etcdutl snapshot restore` for every member", wrong.folder)
+    sandbox.shell(f"{restore}\n{convert}")
+    converted = sandbox.member("raftetcd", "two", "two.raftetcd", NAMES[:2])
+    members.begin([converted])
+    require_keys(converted)
+
+
+def restore_in_place(sandbox: Sandbox) -> None:
+    """Follows a procedure for etcd, which moves only `member`, and then the manual."""
+    [member] = sandbox.filled("raftetcd")
+    sandbox.backup(member).rename(sandbox.folder / "backup.db")
+    sandbox.close()
+    sandbox.shell("raftetcd snapshot restore backup.db --data-dir new; mv new/member", member.folder)
+    sandbox.rejected(member.command, "move the whole directory", member.folder)
+    sandbox.shell("\n".join(_commands(sandbox, BACKUP, "Restoring into the member's own directory")))
+    members.begin([member])
+    require_keys(member)
+
+
+def forced_cluster(sandbox: Sandbox, program: str) -> None:
+    """The survivor is killed, so its stored commit index lags behind the last write."""
+    one, two, survivor = sandbox.filled(program, size=3)
+    put(survivor, f"k{KEYS}", f"value{KEYS}")
+    sandbox.close()
+    [command] = _commands(sandbox, RECOVERY, "Forcing a new cluster")
+    flag = command.split()[-1]
+    file = sandbox.folder / "force.yml"
+    file.write_text(
+        f"name: three\ndata-dir: {survivor.folder}\n{flag.removeprefix('--')}: true\n"
+        f"listen-client-urls: {survivor.client}\nlisten-peer-urls: {survivor.peer}\n",
+        encoding="utf-8",
+    )
+    usual = survivor.command
+    starts: list[tuple[list[str | Path], str]] = [
+        ([*usual, flag], f"(two) at {two.peer}"),
+        (["env", "ETCD_FORCE_NEW_CLUSTER=true", *usual], "forcing a new cluster"),
+        ([usual[0], "--config-file", file], "forcing a new cluster"),
+        (usual, "serves clients"),
+    ]
+    for start, words in starts:
+        sandbox.close()
+        survivor.command = start
+        members.begin([survivor])
+        survivor.command = usual
+        require_keys(survivor, KEYS + 1)
+        require(words in survivor.log.read_text(encoding="utf-8"), f"no log line with {words!r}")
+    one.start()
+    wait_until(lambda: "permanently removed" in members.exit_message(one), "one has stopped")
+    learner = {"name": "two", "peerURLs": [two.peer], "isLearner": True}
+    require(survivor.send_request("/members", "POST", json.dumps(learner)), "two was not added")
+    new = sandbox.member(program, "two", "two.new", NAMES[1:3])
+    new.command += JOINS
+    members.begin([new])
+
+
 def lost_majority(sandbox: Sandbox, program: str) -> None:
     survivor = sandbox.filled(program, size=3)[2]
     require_keys(survivor)
     sandbox.close()
     output = sandbox.shell(f"{program} snapshot status", survivor.folder)
     require(re.search(rf"{KEYS} keys.* entry \d+ of term \d+", output), f"wrong status: {output}")
-    commands = _commands(sandbox, RECOVERY, "Recovering from a lost quorum")
+    commands = _commands(sandbox, RECOVERY, "Restoring the survivor's directory")
     [restore] = [command for command in commands if command.startswith(program)]
     sandbox.shell(restore)
     sandbox.start_restored(sandbox.member(program, "three", "three.new"))

@@ -29,6 +29,7 @@ from book.lab.cluster.replacing import JOINS
 
 STORES = ("raftkv", "raftetcd")
 PROGRAMS = (*STORES, "raftwitness")
+FORCE = "--force-new-cluster"
 
 
 def _restore(sandbox: Sandbox, program: str, source: Path, member: Member) -> list[str | Path]:
@@ -83,21 +84,13 @@ def witness_directory(sandbox: Sandbox) -> None:
         start = sandbox.member(program, "one", "witness").command
         sandbox.rejected(start, "belongs to raftwitness — start raftwitness", witness.folder)
         _rejected_as_source(sandbox, program, witness.folder, "a witness has no store")
-    sandbox.rejected(
-        sandbox.snapshot("raftwitness", "status", witness.folder), "raftetcd", witness.folder
-    )
+    sandbox.rejected(sandbox.snapshot("raftwitness", "status", witness.folder), "raftetcd", witness.folder)
+    sandbox.rejected([*witness.command, FORCE], "a witness has no store", witness.folder)
     members.begin([witness])
 
 
-def _etcd(sandbox: Sandbox, directory: str) -> Member:
-    etcd = sandbox.member("etcd", "one", directory)
-    etcd.command += ["--advertise-client-urls", etcd.client]
-    etcd.command += ["--initial-advertise-peer-urls", etcd.peer]
-    return etcd
-
-
 def _filled_by_etcd(sandbox: Sandbox, directory: str) -> Member:
-    etcd = _etcd(sandbox, directory)
+    etcd = sandbox.etcd("one", directory)
     with running.running([etcd]):
         for number in range(KEYS):
             put(etcd, f"k{number}", f"value{number}")
@@ -128,7 +121,7 @@ def etcd_in_our_directory(sandbox: Sandbox) -> None:
         wait_until((sandbox.folder / f"one.{program}" / "member").exists, f"{program} has started")
         sandbox.close()
     for directory in ("restored", *(f"one.{program}" for program in PROGRAMS)):
-        done = process.run(_etcd(sandbox, directory).command, timeout=TIMEOUT)
+        done = process.run(sandbox.etcd("one", directory).command, timeout=TIMEOUT)
         require(not done.ok and "not a directory" in done.output, f"{directory}: {done.tail(1)}")
 
 
@@ -324,6 +317,33 @@ def two_restores(sandbox: Sandbox, program: str) -> None:
     _await_publication(second)
     replacing.replace(second[2], second[2].folder, second[:2])
     require_keys(second[2])
+
+
+def new_name_and_address(sandbox: Sandbox, program: str) -> None:
+    """The container of the only member is recreated twice, each time after a very short run."""
+    [old] = sandbox.filled(program)
+    for name in ("two", "three"):
+        sandbox.close()
+        member = sandbox.member(program, name, old.folder.name)
+        sandbox.rejected(member.command, f"start it once with {FORCE}", old.folder)
+        member.command.append(FORCE)
+        members.begin([member])
+        sandbox.close()
+        member.command.remove(FORCE)
+        members.begin([member])
+        require_keys(member)
+
+
+def new_peer_url(sandbox: Sandbox) -> None:
+    one, _, three = sandbox.filled("raftetcd", size=3)
+    three.end(signal.SIGTERM)
+    url = sandbox.addresses["four"].peer
+    three.command += ["--listen-peer-urls", url]
+    update = suggested(sandbox.rejected(three.command, "update the URL", three.folder))
+    require_keys(one)  # the other members have a leader
+    sandbox.shell(update)
+    members.begin([three])
+    require_keys(three)
 
 
 def help_texts(sandbox: Sandbox, program: str) -> None:

@@ -29,6 +29,9 @@ def scenarios() -> dict[str, Scenario]:
         message_remedies.damaged_log,
         message_remedies.backup_without_checksum,
         message_remedies.bumped_revision,
+        message_remedies.new_peer_url,
+        manual_remedies.restored_by_two_programs,
+        manual_remedies.restore_in_place,
         manual_remedies.raftkv_backup,
         manual_remedies.raftetcd_backup,
         manual_remedies.database_file,
@@ -43,6 +46,8 @@ def scenarios() -> dict[str, Scenario]:
         message_remedies.interrupted_restore,
         message_remedies.two_restores,
         message_remedies.help_texts,
+        message_remedies.new_name_and_address,
+        manual_remedies.forced_cluster,
         manual_remedies.lost_majority,
     ]
     found = {scenario.__name__: scenario for scenario in once}

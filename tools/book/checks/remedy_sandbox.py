@@ -102,6 +102,13 @@ class Sandbox:
         self._members.append(Member(name, folder, address.client, address.peer, command))
         return self._members[-1]
 
+    def etcd(self, name: str, directory: str, cluster: Sequence[str] = ()) -> Member:
+        """Like `member`, with the advertised URLs that etcd requires."""
+        etcd = self.member("etcd", name, directory, cluster)
+        etcd.command += ["--advertise-client-urls", etcd.client]
+        etcd.command += ["--initial-advertise-peer-urls", etcd.peer]
+        return etcd
+
     def filled(self, program: str, *flags: str, size: int = 1) -> list[Member]:
         """Starts a cluster with the directories NAME.PROGRAM, and puts KEYS keys."""
         names = NAMES[:size]
