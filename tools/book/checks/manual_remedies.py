@@ -96,7 +96,9 @@ def restored_by_two_programs(sandbox: Sandbox) -> None:
     etcd.start()
     # Without a quorum, etcd responds only at its peer port.
     ask = ["curl", "-sf", f"{etcd.peer}/members"]
-    wait_until(lambda: process.run(ask, env=sandbox.environment(), timeout=TIMEOUT).ok, "etcd is up")
+    wait_until(
+        lambda: process.run(ask, env=sandbox.environment(), timeout=TIMEOUT).ok, "etcd is up"
+    )
     wrong = sandbox.member("raftetcd", "two", "wrong", NAMES[:2])
     sandbox.shell("raftetcd snapshot restore", backup, *wrong.command[1:])
     sandbox.rejected(wrong.command, "`etcdutl snapshot restore` for every member", wrong.folder)
@@ -111,9 +113,13 @@ def restore_in_place(sandbox: Sandbox) -> None:
     [member] = sandbox.filled("raftetcd")
     sandbox.backup(member).rename(sandbox.folder / "backup.db")
     sandbox.close()
-    sandbox.shell("raftetcd snapshot restore backup.db --data-dir new; mv new/member", member.folder)
+    sandbox.shell(
+        "raftetcd snapshot restore backup.db --data-dir new; mv new/member", member.folder
+    )
     sandbox.rejected(member.command, "move the whole directory", member.folder)
-    sandbox.shell("\n".join(_commands(sandbox, BACKUP, "Restoring into the member's own directory")))
+    sandbox.shell(
+        "\n".join(_commands(sandbox, BACKUP, "Restoring into the member's own directory"))
+    )
     members.begin([member])
     require_keys(member)
 

@@ -84,7 +84,9 @@ def witness_directory(sandbox: Sandbox) -> None:
         start = sandbox.member(program, "one", "witness").command
         sandbox.rejected(start, "belongs to raftwitness — start raftwitness", witness.folder)
         _rejected_as_source(sandbox, program, witness.folder, "a witness has no store")
-    sandbox.rejected(sandbox.snapshot("raftwitness", "status", witness.folder), "raftetcd", witness.folder)
+    sandbox.rejected(
+        sandbox.snapshot("raftwitness", "status", witness.folder), "raftetcd", witness.folder
+    )
     sandbox.rejected([*witness.command, FORCE], "a witness has no store", witness.folder)
     members.begin([witness])
 
