@@ -69,6 +69,25 @@ TEST(Bolt, SmallBucketsAreInlinedInTheRootPage) {
   EXPECT_EQ(*contentOf(written({{"empty", {}}})), Buckets());
 }
 
+TEST(Bolt, NoPageIsReadTwice) {
+  struct CountingFile final : fs::File {
+    Result<std::uint64_t> size() const override { return inner.size(); }
+    Result<std::string> read(std::uint64_t at, std::size_t most) const override {
+      bytesRead += most;
+      return inner.read(at, most);
+    }
+    Error write(std::uint64_t, std::string_view) override { return {}; }
+    Error resize(std::uint64_t) override { return {}; }
+    Error sync() override { return {}; }
+
+    MemoryFile inner;
+    mutable std::size_t bytesRead = 0;
+  } file;
+  file.inner = written({{"large", numbered(20, 1, 2 * kPageSize)}});
+  EXPECT_FALSE(readAll(file, [](auto, auto, auto) { return Error(); }));
+  EXPECT_LE(file.bytesRead, file.inner.bytes.size());
+}
+
 // INV-DATABASE_FILE-1
 TEST(Bolt, TreesOfAnyHeightAreReadBack) {
   base::Random dice(1);

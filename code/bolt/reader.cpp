@@ -49,8 +49,13 @@ class Walk {
     if (!head || head->id != id || head->overflow >= unread_) return Errc::Damaged;
     const std::size_t pages = std::size_t{head->overflow} + 1;
     unread_ -= pages;
-    if (pages > 1) bytes = file_.read(id * meta_.pageSize, pages * meta_.pageSize);
-    return bytes ? elements(*bytes, depth, take) : bytes.error();
+    if (pages > 1) {
+      const auto rest =
+          file_.read((id + 1) * meta_.pageSize, (pages - 1) * meta_.pageSize);
+      if (!rest) return rest.error();
+      *bytes += *rest;
+    }
+    return elements(*bytes, depth, take);
   }
 
   Error elements(std::string_view bytes, int depth, const Take& take) {

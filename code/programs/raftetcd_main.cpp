@@ -30,6 +30,8 @@ namespace {
 void catchUp(server::Server& server, const raftdaemon::Flags& flags) {
   const bool hasSeenLeader = server.status().hardState.term > 1;
   if (!hasSeenLeader && flags.initialClusterState == "new") return;
+  server.peer().logger(raft::Level::Info,
+                       "catching up with the leader before the client ports open");
   const auto timesOut = [&](std::chrono::milliseconds patience) {
     const auto [soon, cancel] = csp::withTimeout({}, patience);
     const base::Error error = server.linearizableReadNotify(soon);

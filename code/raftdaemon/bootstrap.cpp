@@ -98,6 +98,8 @@ Identity identityFromPeers(const std::vector<MemberInfo>& members,
   auto told = askWhoWeAre(members, peer);
   for (int asked = 1; asked < kMaxAttempts && !told;
        ++asked) {  // the peers may be starting
+    if (asked == 1)
+      peer.logger(raft::Level::Info, "waiting for a peer that lists this member");
     waitBeforeRetry(signal);
     told = askWhoWeAre(members, peer);
   }
@@ -153,14 +155,10 @@ std::string remedyForOtherCluster([[maybe_unused]] const Flags& flags) {
 void mustBeOfOneCluster(const Identity& known, const std::vector<MemberInfo>& members,
                         const rafthttp::Config& peer, const std::string& otherwise,
                         const std::string& remedy) {
-  bool isDenied = false;
-  for (const MemberInfo& member : members) {
-    const auto told = server::askWhoWeAre({member}, peer);
-    if (told && told->clusterId == known.clusterId) return;
-    if (told) isDenied = true;
+  const auto told = server::askEachWhoWeAre(members, peer);
+  if (told && std::ranges::count(*told, known.clusterId, &Identity::clusterId) == 0) {
+    fail(otherwise, remedy);
   }
-  if (!isDenied) return;
-  fail(otherwise, remedy);
 }
 
 void mustNotHaveBeenAdded(const Identity& told, const std::vector<MemberInfo>& members,
@@ -208,8 +206,9 @@ void mustBeNew(const Flags& flags, const std::vector<MemberInfo>& members,
 
 // Two restores of one backup with the same flags give clusters with the same IDs.
 void mustBeOfOneRestore(const Flags& flags, fs::Directory& directory,
-                        const Identity& identity, const rafthttp::Config& peer) {
-  const auto conflict = server::findRestoreConflict(directory, identity, peer);
+                        const Identity& identity, const rafthttp::Config& peer,
+                        const server::Diagnosis* diagnosis) {
+  const auto conflict = server::findRestoreConflict(directory, identity, peer, diagnosis);
   if (conflict == server::RestoreConflict::PeersAreOlder) {
     fail(text(flags.dataDir,
               " was restored again, but the other members are from an earlier restore"),
@@ -251,7 +250,7 @@ Identity resolveIdentity(const Flags& flags, fs::Directory& directory,
                          const std::vector<MemberInfo>& members,
                          const rafthttp::Config& peer,
                          const csp::RecvChannel<csp::Unit>& signal,
-                         StartupListener& listener) {
+                         StartupListener& listener, const server::Diagnosis* diagnosis) {
   mustReadAll(members, peer);
   const bool isNew = flags.initialClusterState == "new";
   const bool isFirst = !hasRaftState(directory);
@@ -260,7 +259,7 @@ Identity resolveIdentity(const Flags& flags, fs::Directory& directory,
       text(flags.dataDir, " belongs to another member, or to another cluster");
   if (known && !isNew && !isFirst) {
     mustBeOfOneCluster(*known, members, peer, isAnothers, remedyForOtherCluster(flags));
-    mustBeOfOneRestore(flags, directory, *known, peer);
+    mustBeOfOneRestore(flags, directory, *known, peer, diagnosis);
     return *known;
   }
 

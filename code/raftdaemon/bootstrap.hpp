@@ -14,6 +14,7 @@
 #include "raftdaemon/flags.hpp"
 #include "raftdaemon/listeners.hpp"
 #include "server/membership/identity.hpp"
+#include "server/recovery/restored.hpp"
 #include "server/storage/data_directory.hpp"
 
 namespace raftdaemon {
@@ -42,11 +43,13 @@ server::Identity identityFromFlags(const Flags& flags,
 /// Returns the identity that is stored in `directory`. At the first start, the flags or
 /// the other members provide the identity, and the function blocks until enough members
 /// have responded. Exits if `signal` fires meanwhile, or if the sources disagree.
+/// `diagnosis` is as for server::storedMembers.
 server::Identity resolveIdentity(const Flags& flags, fs::Directory& directory,
                                  const std::vector<server::MemberInfo>& members,
                                  const rafthttp::Config& peer,
                                  const csp::RecvChannel<csp::Unit>& signal,
-                                 StartupListener& listener);
+                                 StartupListener& listener,
+                                 const server::Diagnosis* diagnosis = nullptr);
 
 /// Stores `identity` in `directory`, or exits. Call it after the log has been created, so
 /// that an identity without a log proves that the log was lost.

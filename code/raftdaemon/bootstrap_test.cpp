@@ -145,7 +145,8 @@ TEST(ResolveIdentity, AJoiningMemberRetriesUntilAPeerReportsItsId) {
                    .members = {memberAt(0x44, "one"), memberAt(2, "two")},
                    .isReady = [] { return ++requests > 1; }});
   };
-  expectStart(kPair, "existing", slowPeer, "returned: 44 of 77\n");
+  expectStart(kPair, "existing", slowPeer,
+              "returned: waiting for a peer that lists this member\n44 of 77\n");
 }
 
 TEST(ResolveIdentity, AJoiningMemberRejectsTwoMembersWithOneUrl) {
@@ -157,7 +158,8 @@ TEST(ResolveIdentity, AJoiningMemberRejectsTwoMembersWithOneUrl) {
 TEST(ResolveIdentity, ASignalEndsTheWaitForPeers) {
   for (const char* state : {"new", "existing"}) {
     expectStart(
-        kPair, state, [](Start& start) { start.signal.send({}); }, "exit 0: ");
+        kPair, state, [](Start& start) { start.signal.send({}); },
+        state == std::string("new") ? "exit 0: " : "exit 0: waiting for a peer *");
   }
 }
 

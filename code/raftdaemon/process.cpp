@@ -6,6 +6,7 @@
 #include <chrono>
 #include <csignal>
 #include <cstdlib>
+#include <optional>
 #include <string>
 
 #include "base/text.hpp"
@@ -120,6 +121,18 @@ std::string remedyForDirectory(Error why, const std::string& otherwise) {
   failOnDirectory(what, why, "replace the disk, then " + rejoinAdvice(isAlone));
 }
 
+// The checks of the identity and the start itself all need the stored data, which is read
+// only once. Returns nothing at the first start, and after an error that the start will
+// report.
+std::optional<server::Diagnosis> diagnoseOwnData(const Flags& flags,
+                                                 fs::Directory& directory) {
+  const auto known = server::loadIdentity(directory);
+  if (!known || !hasRaftState(directory)) return std::nullopt;
+  auto found = server::diagnose(directory, known->id, flags.limits.segmentSize);
+  if (!found) return std::nullopt;
+  return *std::move(found);
+}
+
 std::unique_ptr<server::Server> startServer(Flags flags, fs::Directory& directory,
                                             server::Application& application,
                                             const csp::RecvChannel<csp::Unit>& signal,
@@ -133,7 +146,9 @@ std::unique_ptr<server::Server> startServer(Flags flags, fs::Directory& director
     failOnDirectory(flags.dataDir, error, rejoinAdvice(true));
   }
   warnAboutPlainUrls(flags, peer.logger);
-  const ClusterSettings cluster = clusterSettings(flags, directory, peer);
+  std::optional<server::Diagnosis> diagnosis = diagnoseOwnData(flags, directory);
+  const server::Diagnosis* const stored = diagnosis ? &*diagnosis : nullptr;
+  const ClusterSettings cluster = clusterSettings(flags, directory, peer, stored);
   const std::vector<server::MemberInfo>& members = cluster.members;
   flags.initialClusterState = cluster.state;
   peer.urls = cluster.peerUrls;
@@ -157,12 +172,13 @@ std::unique_ptr<server::Server> startServer(Flags flags, fs::Directory& director
   if (programOf(flags) == Program::Witness) options.name = {};
 #endif
   const auto identity =
-      resolveIdentity(flags, directory, members, options.peer, signal, listener);
+      resolveIdentity(flags, directory, members, options.peer, signal, listener, stored);
   options.peer.id = identity.id;
   options.peer.clusterId = identity.clusterId;
   if (flags.initialClusterState == "new") options.members = members;
   if (options.members.empty()) options.others = askForOthers(members, options.peer);
-  auto started = server::Server::start(directory, std::move(options), application);
+  auto started = server::Server::start(directory, std::move(options), application,
+                                       std::move(diagnosis));
   if (!started) {
     const auto found = server::diagnose(directory, identity.id, flags.limits.segmentSize);
     if (found && found->damage) {

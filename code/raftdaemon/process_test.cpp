@@ -279,6 +279,86 @@ TEST(MemberProcess, ForceNewClusterNeedsTheIntactLogOfAMember) {
   }
 }
 
+std::size_t bytesReadSoFar() {
+  return std::stoul(readFile("/proc/self/io").substr(std::string("rchar:").size()));
+}
+
+class FileReader final : public server::Application {
+ public:
+  void apply(const raftpb::Entry& /*entry*/) override {}
+  std::string save() const override { return {}; }
+  void restore(std::string_view /*state*/) override {}
+  base::Error restoreFile(const fs::File& file) override {
+    return file.read(0, *file.size()).error();
+  }
+};
+
+// Stores `bytes` of data in the log, or in a snapshot's state file. The member has been
+// restored and its flags have changed, so that its start makes every check.
+void storeData(std::size_t bytes, bool isInSnapshot) {
+  const auto directory = *makeDirectory("d");
+  storeMember(*directory, {0x44, 0x77}, {memberAt(0x44, "one")});
+  writeFile("d/restored");
+  writeFile("d/raftkv.owner");
+  snap::Found found;
+  auto disk = *snap::DiskStorage::open(*directory, found, 65'536);
+  const std::string value(16'384, 'v');
+  raftpb::SnapshotMetadata& last = found.snapshot.metadata;
+  for (std::size_t i = 0; i < (isInSnapshot ? 1 : bytes / value.size()); ++i) {
+    const raftpb::Entry entry{.term = 2, .index = ++last.index, .data = value};
+    EXPECT_FALSE(disk.save({.term = 2, .commit = last.index}, {entry}));
+  }
+  if (!isInSnapshot) return;
+  EXPECT_FALSE(disk.saveState(
+      last, [&](fs::File& file) { return file.write(0, std::string(bytes, 'v')); }));
+  EXPECT_FALSE(disk.save({}, {}, found.snapshot));
+}
+
+TEST(MemberProcess, ARestartReadsTheDataTwice) {
+  for (const bool isInSnapshot : {false, true}) {
+    const auto restart = [isInSnapshot] {
+      constexpr std::size_t kBytes = 2U << 20U;
+      storeData(kBytes, isInSnapshot);
+      const std::size_t before = bytesReadSoFar();
+      MemberProcess member;
+      FileReader application;
+      member.process.start(application);
+      print(base::text("read ", (bytesReadSoFar() - before) / kBytes, " times"));
+      std::_Exit(0);
+    };
+    expectLike(outcomeWithThreads(restart), "exit 0: *read 2 times\n*");
+  }
+}
+
+// A socket without an accept() call behaves like the port of a stopped process.
+void listenSilently(const std::string& name) {
+  const sockaddr_un address = rafthttp::unixAddressOf(name);
+  const int socket = ::socket(AF_UNIX, SOCK_STREAM, 0);
+  const auto* const bound = reinterpret_cast<const sockaddr*>(&address);
+  RAFT_CHECK(::bind(socket, bound, sizeof(address)) == 0 && ::listen(socket, 100) == 0,
+             "the name is unused");
+}
+
+TEST(MemberProcess, HungPeersAreLoggedAndDelayARestartLessThanOneRequestTimeout) {
+  const auto restart = [] {
+    const MemberList members = {memberAt(0x44, "one"), memberAt(0x45, "two"),
+                                memberAt(0x46, "hung"), memberAt(0x47, "stuck")};
+    storeMember(**makeDirectory("d"), {0x44, 0x77}, members);
+    writeFile("d/restored");
+    const auto peer = startPeer({"unix:two", 0x77, members});
+    listenSilently("hung");
+    listenSilently("stuck");
+    MemberProcess member;
+    const auto begin = csp::Clock::now();
+    member.start();
+    print(csp::Clock::now() - begin < rafthttp::kConnTimeout ? "quick" : "slow");
+    std::_Exit(0);
+  };
+  expectLike(
+      outcomeWithThreads(restart),
+      "exit 0: *unix:hung has not responded*unix:stuck has not responded*quick\n*");
+}
+
 TEST(MemberProcess, AnUnusableDirectoryPreventsTheStart) {
   const struct {
     void (*prepare)();

@@ -109,7 +109,8 @@ DirectoryMatch matchDirectory(const Flags& flags, const MemberList& listed,
 }
 
 ClusterSettings clusterSettings(const Flags& flags, fs::Directory& directory,
-                                rafthttp::Config peer) {
+                                rafthttp::Config peer,
+                                const server::Diagnosis* diagnosis) {
   const auto parsed =
       server::initialCluster(flags.initialCluster, flags.initialClusterToken);
   const MemberList listed = parsed ? *parsed : MemberList();
@@ -121,7 +122,7 @@ ClusterSettings clusterSettings(const Flags& flags, fs::Directory& directory,
   if (!known || !hasRaftState(directory) || !mayIgnoreFlags(flags, listed, *known)) {
     return fromFlags(flags.initialClusterState);
   }
-  const auto stored = server::storedMembers(directory, known->id);
+  const auto stored = server::storedMembers(directory, known->id, diagnosis);
   if (!stored) return fromFlags("existing");  // Server::start reports the damage
 
   MemberList members = withListedPeers(*stored, listed, peer.urls);

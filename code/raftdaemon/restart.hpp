@@ -17,6 +17,7 @@
 #include "fs/directory.hpp"
 #include "raftdaemon/flags.hpp"
 #include "server/membership/identity.hpp"
+#include "server/recovery/restored.hpp"
 
 namespace raftdaemon {
 
@@ -44,8 +45,9 @@ DirectoryMatch matchDirectory(const Flags& flags,
 
 /// Returns the settings from the flags if `directory` has no data, and otherwise those
 /// from the directory. Exits if the directory belongs to another member. `peer` provides
-/// the TLS files and the logger.
+/// the TLS files and the logger. `diagnosis` is as for server::storedMembers.
 ClusterSettings clusterSettings(const Flags& flags, fs::Directory& directory,
-                                rafthttp::Config peer);
+                                rafthttp::Config peer,
+                                const server::Diagnosis* diagnosis = nullptr);
 
 }  // namespace raftdaemon

@@ -1,15 +1,16 @@
-// Opens a new connection for each request. Tested by rafthttp/peer_test.cpp.
+// Borrows a client for each request. Tested by rafthttp/peer_test.cpp.
 #include "rafthttp/caller.hpp"
 
 #include <utility>
 
 #include "base/check.hpp"
+#include "rafthttp/client_pool.hpp"
 #include "rafthttp/urls.hpp"
 
 namespace rafthttp {
 
 Caller::Caller(const Config& config, raft::NodeId peer, std::vector<std::string> urls)
-    : config_(config), peer_(peer), urls_(std::move(urls)), clients_(urls_.size()) {}
+    : config_(config), peer_(peer), urls_(std::move(urls)) {}
 
 Error Caller::call(const Request& request) {
   if (urls_.empty()) return Errc::Unreachable;
@@ -19,9 +20,7 @@ Error Caller::call(const Request& request) {
     picked_ = next;
     return Errc::Unreachable;
   }
-  std::unique_ptr<httplib::Client>& client = clients_[picked_];
-  if (!client) client = newClient(url, config_.tls);
-  resetClient(*client);
+  const auto client = borrowClient(config_, url);
   {
     const csp::MutexLock lock(lock_);
     if (isStopped_) return base::Errc::Canceled;

@@ -7,7 +7,6 @@
 #pragma once
 
 #include <functional>
-#include <memory>
 #include <string>
 #include <vector>
 
@@ -27,8 +26,8 @@ class Caller {
   using Request = std::function<httplib::Result(httplib::Client& client,
                                                 const httplib::Headers& headers)>;
 
-  /// Runs `request` on a new connection. Returns an error if the peer could not be
-  /// reached or rejected the request.
+  /// Runs `request` on a connection from the Config's pool. Returns an error if the peer
+  /// could not be reached or rejected the request.
   Error call(const Request& request);
 
   /// Cancels the call in flight, and makes all later calls fail.
@@ -40,9 +39,6 @@ class Caller {
   const raft::NodeId peer_;
   const std::vector<std::string> urls_;
   std::size_t picked_ = 0;
-  // One client for each URL, created on first use. A new TLS context for each attempt
-  // would cost noticeable CPU time while the peer is down.
-  std::vector<std::unique_ptr<httplib::Client>> clients_;
 
   csp::AnnotatedMutex lock_;
   httplib::Client* client_ RAFT_GUARDED_BY(lock_) = nullptr;  // of the call in flight

@@ -5,6 +5,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <memory>
 #include <string>
 #include <vector>
 
@@ -52,6 +53,11 @@ struct TlsInfo {
   bool isOn() const { return !certFile.empty(); }  ///< Returns whether TLS is on.
 };
 
+/// The open connections to a member's peers: see rafthttp/client_pool.hpp.
+struct ClientPool;
+/// Returns a pool that has no connections yet.
+std::shared_ptr<ClientPool> newClientPool();
+
 /// The transport configuration of the local member.
 struct Config {
   raft::NodeId id = raft::kNone;
@@ -65,6 +71,9 @@ struct Config {
   /// If set, overrides `version` for a member whose version can change at run time. Any
   /// thread may call it.
   std::function<std::string()> versionNow = {};
+
+  /// The connections that requests to peers reuse. Copies of a Config share them.
+  std::shared_ptr<ClientPool> clients = newClientPool();
 
   /// Returns the version that this member reports to its peers.
   std::string saidVersion() const { return versionNow ? versionNow() : version; }

@@ -3,6 +3,8 @@
 
 #include <sys/socket.h>
 
+#include "rafthttp/client_pool.hpp"
+
 namespace rafthttp {
 namespace {
 
@@ -42,10 +44,7 @@ void redirectToSocket(httplib::Client& client, const std::string& path) {
 
 httplib::Result getFromPeer(const std::vector<std::string>& urls, const TlsInfo& tls,
                             const std::string& path) {
-  for (const std::string& url : urls) {
-    if (auto response = newClient(url, tls)->Get(path)) return response;
-  }
-  return {nullptr, httplib::Error::Connection};
+  return getFromAnyUrl(urls, {.tls = tls}, path);
 }
 
 }  // namespace rafthttp

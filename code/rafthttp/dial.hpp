@@ -21,7 +21,7 @@ std::string hostOfSocket(const std::string& path);
 void redirectToSocket(httplib::Client& client, const std::string& path);
 
 /// Sends GET `path` to one of `urls` after another, and returns the first response. The
-/// result is an error if no URL responds.
+/// result is an error if no URL responds. Unlike getFromAnyUrl, it keeps no connection.
 httplib::Result getFromPeer(const std::vector<std::string>& urls, const TlsInfo& tls,
                             const std::string& path);
 

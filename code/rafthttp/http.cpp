@@ -3,6 +3,7 @@
 
 #include <openssl/err.h>
 
+#include <climits>
 #include <regex>
 
 #include "rafthttp/crew.hpp"
@@ -11,6 +12,7 @@
 #endif
 #include "rafthttp/dial.hpp"
 #include "rafthttp/handshake_report.hpp"
+#include "rafthttp/keep_alive_server.hpp"
 #include "rafthttp/tls.hpp"
 #include "rafthttp/urls.hpp"
 
@@ -165,10 +167,10 @@ std::unique_ptr<httplib::Client> newBareClient(const std::string& url,
 }
 
 // Owns a copy of the TlsInfo, so that the copy outlives any handler of the server.
-class TlsServer final : public httplib::SSLServer {
+class TlsServer final : public KeepAliveServer<httplib::SSLServer> {
  public:
   explicit TlsServer(const TlsInfo& tls)
-      : SSLServer([&](SSL_CTX& context) { return setUpServer(context, tls); }),
+      : KeepAliveServer([&](SSL_CTX& context) { return setUpServer(context, tls); }),
         files(tls) {}
   const TlsInfo files;
 };
@@ -202,6 +204,7 @@ std::unique_ptr<httplib::Server> newTlsServer(const TlsInfo& tls) {
         reportOf(*const_cast<SSL*>(request.ssl))
             .fail("the client certificate is not valid for the address it is used from");
         response.status = 401;  // 403 would mean that the peer was removed
+        response.set_header("Connection", "close");  // it may get a new certificate
         return Answer::Handled;
       });
   return server;
@@ -224,15 +227,15 @@ void resetClient(httplib::Client& client) {
   client.set_socket_options(nullptr);
 }
 
-// Each connection serves one request. The unread rest of a rejected request then cannot
-// be parsed as the next request, and no thread waits on an idle connection.
 std::unique_ptr<httplib::Server> newServer(const TlsInfo& tls) {
-  auto server = tls.isOn() ? newTlsServer(tls) : std::make_unique<httplib::Server>();
+  auto server = tls.isOn() ? newTlsServer(tls)
+                           : std::make_unique<KeepAliveServer<httplib::Server>>();
 #if STAGE >= JOIN_ETCD
   if (!tls.isOn()) server->set_pre_routing_handler(treatHashRequestAsPost);
 #endif
   server->new_task_queue = [] { return new ConnectionThreads(kThreads); };
-  server->set_keep_alive_max_count(1);
+  server->set_keep_alive_timeout(kMaxConnectionAge.count());
+  server->set_keep_alive_max_count(INT_MAX);  // only for the header "Keep-Alive"
   server->set_read_timeout(kConnTimeout);
   server->set_write_timeout(kConnTimeout);
   server->set_tcp_nodelay(true);

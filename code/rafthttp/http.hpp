@@ -23,6 +23,9 @@ namespace rafthttp {
 /// A connection is closed if a read or a write makes no progress for this long.
 inline constexpr std::chrono::seconds kConnTimeout{5};
 
+/// A server stops reusing a connection that is this old, or has been idle for this long.
+inline constexpr std::chrono::seconds kMaxConnectionAge{60};
+
 #if STAGE >= JOIN_ETCD
 /// etcd sends a GET with a body to this path, but the library reads no body for a GET. A
 /// server from newServer() therefore passes such a request to its handler for POST.

@@ -34,6 +34,8 @@ httplib::Result postMessage(httplib::Client& client, const httplib::Headers& hea
 // keepalive therefore replaces the timeouts for detecting a dead peer.
 void waitForTheDisk(httplib::Client& client) {
   constexpr std::chrono::hours kForever{24};
+  client.stop();  // the options apply only to a new connection
+  client.set_keep_alive(false);
   client.set_read_timeout(kForever);
   client.set_write_timeout(kForever);
   client.set_socket_options([](int socket) {

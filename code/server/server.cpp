@@ -53,16 +53,23 @@ Server::Server(Options options, Application& application)
 }
 
 Result<std::unique_ptr<Server>> Server::start(fs::Directory& directory, Options options,
-                                              Application& application) {
+                                              Application& application,
+                                              std::optional<Diagnosis> diagnosis) {
   if (recordedLoss(directory)) return lostEntriesError();
-  const Error failure = recover(directory, options.peer.id, options.limits.segmentSize,
-                                options.peer.logger);
+  const raft::NodeId id = options.peer.id;
+  const std::uint64_t segmentSize = options.limits.segmentSize;
+  if (!diagnosis) {
+    Result<Diagnosis> found = diagnose(directory, id, segmentSize);
+    if (!found) return found.error();
+    diagnosis = *std::move(found);
+  }
+  const Error failure = repair(directory, *diagnosis, segmentSize, options.peer.logger);
   if (failure) return failure;
   std::unique_ptr<Server> server(new Server(std::move(options), application));
   server->marked_ = withSegmentMarker(directory, server->options_.peer.id);
   server->disk_.emplace(*server->marked_, server->metrics_);
-  auto member = Member::open(*server->disk_, server->options_.peer.id, server->state_,
-                             server->options_.limits);
+  auto member = openDiagnosed(*server->disk_, *std::move(diagnosis), id, server->state_,
+                              server->options_.limits);
   if (!member) return member.error();
   if (!server->isOurs(*member)) return make_error_code(wal::Errc::MetadataConflict);
   server->member_.emplace(*std::move(member));

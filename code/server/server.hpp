@@ -39,6 +39,7 @@
 #include "server/metrics/metrics.hpp"
 #include "server/metrics/prober.hpp"
 #include "server/recovery/lost_entries.hpp"
+#include "server/recovery/recovery.hpp"
 #include "server/storage/formats.hpp"
 #include "server/storage/member.hpp"
 #include "server/storage/options.hpp"
@@ -59,9 +60,11 @@ class Server final : public rafthttp::Raft {
   /// Opens `directory` and starts the member. `directory` and `application` must outlive
   /// the server. Returns wal::Errc::MetadataConflict if the directory belongs to another
   /// member, and lostEntriesError() if an earlier run found that the log has lost
-  /// committed entries.
+  /// committed entries. A caller that has run diagnose for this member, and has changed
+  /// no log or snapshot since, passes `diagnosis` so that the data is not read again.
   static Result<std::unique_ptr<Server>> start(fs::Directory& directory, Options options,
-                                               Application& application);
+                                               Application& application,
+                                               std::optional<Diagnosis> diagnosis = {});
   ~Server() override { stop(); }
 
   /// Proposes an entry, as node::Node does, without waiting until it is applied. Returns

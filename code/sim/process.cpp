@@ -54,10 +54,13 @@ void Process::begin(const std::vector<raft::NodeId>& voters, raft::Index index) 
 }
 
 server::Error Process::start(std::chrono::milliseconds now) {
-  const server::Error refusal = server::recover(disk, id_, limits_.segmentSize, {});
+  auto found = server::diagnose(disk, id_, limits_.segmentSize);
+  if (!found) return found.error();
+  const server::Error refusal = server::repair(disk, *found, limits_.segmentSize, {});
   if (refusal) return refusal;
   memory_ = std::make_unique<Memory>(id_, now, hasFile_);
-  auto member = server::Member::open(disk, id_, memory_->state, limits_);
+  auto member =
+      server::openDiagnosed(disk, *std::move(found), id_, memory_->state, limits_);
   if (!member) {
     stop();
     return member.error();

@@ -45,6 +45,14 @@ Result<DiskStorage> DiskStorage::create(fs::Directory& directory, std::string me
 Result<DiskStorage> DiskStorage::open(fs::Directory& directory, Found& found,
                                       std::uint64_t segmentSize) {
   const auto known = wal::validSnapshotEntries(directory);
+#if STAGE >= SERVER
+  return openKnown(directory, known, found, segmentSize);
+}
+
+Result<DiskStorage> DiskStorage::openKnown(
+    fs::Directory& directory, const Result<std::vector<wal::Snapshot>>& known,
+    Found& found, std::uint64_t segmentSize) {
+#endif
   if (!known) return known.error();
   if (known->empty()) return make_error_code(wal::Errc::FileNotFound);
   const Result<bool> isShort = hasLostItsEnd(directory, *known, segmentSize);
@@ -98,6 +106,15 @@ Error DiskStorage::saveAfter(const raftpb::SnapshotMetadata& snapshot,
 }
 
 #if STAGE >= SERVER
+Result<DiskStorage> DiskStorage::resume(fs::Directory& directory,
+                                        const wal::Position& position,
+                                        std::uint64_t segmentSize) {
+  Result<wal::Wal> log = wal::Wal::resume(directory, position, segmentSize);
+  if (!log) return log.error();
+  if (const Error error = removeStrayStates(directory)) return error;
+  return DiskStorage(directory, *std::move(log));
+}
+
 Error DiskStorage::saveState(const raftpb::SnapshotMetadata& snapshot,
                              const WriteState& write) {
   if (!failed_) failed_ = snap::saveState(*directory_, snapshot, write);

@@ -18,6 +18,9 @@
 #include <cstdint>
 #include <memory>
 #include <string>
+#if STAGE >= SERVER
+#include <vector>
+#endif
 
 #include "fs/directory.hpp"
 #include "raftpb/snapshot.hpp"
@@ -66,6 +69,20 @@ class DiskStorage {
   Error save(const raftpb::HardState& state, const raftpb::Entries& entries,
              const raftpb::Snapshot& snapshot = {});
 #if STAGE >= SERVER
+
+  /// Like open(), for a caller that has already read the WAL. `known` must be what
+  /// wal::validSnapshotEntries would return.
+  static Result<DiskStorage> openKnown(fs::Directory& directory,
+                                       const Result<std::vector<wal::Snapshot>>& known,
+                                       Found& found, std::uint64_t segmentSize);
+
+  /// Returns the end of the WAL, for resume().
+  wal::Position position() const { return log_.position(); }
+  /// Opens a storage that open() has read before, and whose snapshot files are as open()
+  /// leaves them. Reads no data; see wal::Wal::resume.
+  static Result<DiskStorage> resume(fs::Directory& directory,
+                                    const wal::Position& position,
+                                    std::uint64_t segmentSize);
 
   /// Saves a local snapshot in the background, because a large snapshot takes seconds.
   /// The first save() after the write has finished records the snapshot in the WAL, or

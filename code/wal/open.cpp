@@ -17,6 +17,21 @@ Result<std::string> contentOf(const fs::File& file) {
   return size ? file.read(0, *size) : size.error();
 }
 
+#if STAGE >= SERVER
+// Like contentOf, but uses the memory of the empty string `buffer`.
+Result<std::string> readInto(std::string buffer, const fs::File& file) {
+  const Result<std::uint64_t> size = file.size();
+  if (!size) return size.error();
+  buffer.reserve(*size);
+  for (std::uint64_t at = 0; at < *size; at += kReadPieceBytes) {
+    const Result<std::string> piece = file.read(at, kReadPieceBytes);
+    if (!piece) return piece.error();
+    buffer += *piece;
+  }
+  return buffer;
+}
+
+#endif
 // Parses a record's data. The checksum has already been verified, so a parse error means
 // that the record's type, which the checksum does not cover, is corrupt.
 template <typename Message>
@@ -107,7 +122,11 @@ Result<fs::FilePtr> readAll(fs::Directory& directory,
   for (const Segment& segment : segments) {
     Result<fs::FilePtr> file = directory.open(nameOf(segment));
     if (!file) return file;
+#if STAGE >= SERVER
+    Result<std::string> bytes = readInto(decoder.takeBuffer(), **file);
+#else
     Result<std::string> bytes = contentOf(**file);
+#endif
     if (!bytes) return bytes.error();
     decoder.open(*std::move(bytes), segment == segments.back());
     auto record = decoder.decode();
@@ -154,6 +173,38 @@ Result<Wal> Wal::open(fs::Directory& directory, const Snapshot& from, Contents& 
   return wal;
 }
 
+#if STAGE >= SERVER
+Position Wal::position() const {
+  return {number_, offset_, encoder_, metadata_, state_, lastIndex_};
+}
+
+Result<Wal> Wal::resume(fs::Directory& directory, const Position& position,
+                        std::uint64_t segmentSize) {
+  const Result<std::vector<Segment>> segments = segmentsIn(directory);
+  if (!segments) return segments.error();
+  if (segments->empty()) return make_error_code(Errc::FileNotFound);
+  Result<fs::FilePtr> file = directory.open(nameOf(segments->back()));
+  if (!file) return file.error();
+  const Result<std::string> nextLength = (*file)->read(position.offset, 8);
+  if (!nextLength) return nextLength.error();
+  if (segments->back().number != position.segment ||
+      nextLength->find_first_not_of('\0') != std::string::npos) {
+    return std::make_error_code(std::errc::device_or_resource_busy);
+  }
+  Wal wal(directory, segmentSize);
+  wal.file_ = *std::move(file);
+  wal.number_ = position.segment;
+  wal.offset_ = position.offset;
+  wal.encoder_ = position.encoder;
+  wal.metadata_ = position.metadata;
+  wal.state_ = position.state;
+  wal.lastIndex_ = position.lastIndex;
+  if (const Error error = wal.clearEnd()) return error;
+  if (const Error error = directory.sync()) return error;  // as in open()
+  return wal;
+}
+
+#endif
 // Zeroes the file after the last valid record. A power cut may lose a length field but
 // keep later sectors. New records would overwrite only some of that stale data, and the
 // decoder would read the remainder as further records.

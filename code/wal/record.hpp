@@ -20,6 +20,9 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#if STAGE >= SERVER
+#include <utility>
+#endif
 
 #include "base/result.hpp"
 
@@ -60,6 +63,11 @@ class Encoder {
   std::string frames_;
 };
 
+#if STAGE >= SERVER
+/// A segment is read in pieces of this size, which the allocator recycles.
+inline constexpr std::size_t kReadPieceBytes = 64U << 10U;
+
+#endif
 /// Decodes and verifies the records of consecutive segment files.
 class Decoder {
  public:
@@ -75,6 +83,17 @@ class Decoder {
   std::size_t lastOffset() const { return offset_; }
   /// Returns the running checksum up to the last valid record.
   std::uint32_t lastCrc() const { return crc_; }
+#if STAGE >= SERVER
+
+  /// Returns the current segment's memory as an empty string, to be filled for open().
+  /// The page faults for a new buffer cost ten times as much as reading a cached file.
+  std::string takeBuffer() {
+    bytes_.clear();
+    return std::move(bytes_);
+  }
+  /// Extends the current segment with zeros to `size` bytes.
+  void extendTo(std::size_t size) { bytes_.resize(size); }
+#endif
 
  private:
   Error check(const Record& record) const;

@@ -43,6 +43,18 @@ struct Contents {
   raftpb::Entries entries = {};  ///< The entries after the requested snapshot.
 };
 
+#if STAGE >= SERVER
+/// The end of a WAL, with everything that a writer needs to continue there.
+struct Position {
+  std::uint64_t segment = 0;     ///< The sequence number of the last segment.
+  std::uint64_t offset = 0;      ///< Of the next record in that segment, in bytes.
+  Encoder encoder = Encoder();   ///< Has the running checksum.
+  std::string metadata = {};     ///< The current metadata.
+  raftpb::HardState state = {};  ///< The current hard state.
+  Index lastIndex = 0;           ///< Of the last entry or snapshot that was written.
+};
+
+#endif
 /// A write-ahead log that is open for appending. A file lock keeps every other Wal
 /// object, in any process, from opening the same log.
 class Wal {
@@ -77,6 +89,14 @@ class Wal {
   Error saveMetadata(std::string metadata);
   /// Returns the current metadata.
   const std::string& metadata() const { return metadata_; }
+
+  /// Returns where the next record will be written.
+  Position position() const;
+  /// Opens the WAL for appending like open(), but without reading it again. `position` is
+  /// from a Wal that has read the same files. Returns std::errc::device_or_resource_busy
+  /// if another writer has appended a record since then.
+  static Result<Wal> resume(fs::Directory& directory, const Position& position,
+                            std::uint64_t segmentSize = kSegmentSize);
 #endif
 
  private:

@@ -205,7 +205,7 @@ MaybeProblem readRaftetcd(const NamedDirectory& directory, Source& source,
   if (!identity) return unreadable(path, identity.error());
   source.identity = *identity;
 
-  const auto diagnosis = server::diagnose(files, identity->id, segmentSize);
+  auto diagnosis = server::diagnose(files, identity->id, segmentSize);
   if (!diagnosis) return unreadable(path, diagnosis.error());
   if (diagnosis->damage) return damaged(describe(*diagnosis->damage, path));
   const server::LogScan& scan = diagnosis->log;
@@ -215,11 +215,7 @@ MaybeProblem readRaftetcd(const NamedDirectory& directory, Source& source,
   }
   source.hasTornTail = isTorn(scan);
 
-  server::DryRunDirectory dryRun(files, scan.segment, scan.validBytes);
-  snap::Found found;
-  if (const Error error = snap::DiskStorage::open(dryRun, found, segmentSize).error()) {
-    return unreadable(path, error);
-  }
+  snap::Found& found = diagnosis->stored;
   source.hardState = found.state;
   source.snapshot = std::move(found.snapshot);
   source.entries = std::move(found.entries);

@@ -14,6 +14,7 @@
 #include "csp/timer.hpp"
 #include "etcdserver/rpc/methods.hpp"
 #include "raftdaemon/fatal.hpp"
+#include "rafthttp/client_pool.hpp"
 
 namespace etcdserver {
 namespace {
@@ -35,6 +36,43 @@ std::vector<server::MemberInfo> peersWithKeys(const server::Server& server) {
            (version && version->program == server::PeerProgram::Witness);
   });
   return peers;
+}
+
+// A difference counts only if a second comparison, from a new view, also finds one. A
+// peer that restarts or loads a snapshot between two requests then causes no report.
+std::vector<Comparison> compareInTurn(const Service& service, CorruptionCheck check,
+                                      const Hashes& hashes,
+                                      const std::vector<server::MemberInfo>& peers) {
+  std::vector<Comparison> comparisons;
+  std::optional<PeerDigests> digests;
+  for (const server::MemberInfo& peer : peers) {
+    if (!digests) digests.emplace(service, check, hashes.compactionHashes());
+    comparisons.push_back(digests->compareWith(peer));
+    if (comparisons.back().agreement() != Agreement::Different) continue;
+    digests.emplace(service, check, hashes.compactionHashes());
+    comparisons.back() = digests->compareWith(peer);
+  }
+  return comparisons;
+}
+
+// The client ports stay closed during this check. A request for a hash has a long
+// timeout, so a quick request first finds the peers that hang, which are skipped.
+std::vector<Comparison> compareAtStart(const Service& service, const Hashes& hashes,
+                                       const std::vector<server::MemberInfo>& peers) {
+  const rafthttp::Config& config = service.server.peer();
+  std::vector<std::vector<std::string>> urls;
+  urls.reserve(peers.size());
+  for (const server::MemberInfo& peer : peers) urls.push_back(peer.peerUrls);
+  if (!peers.empty())
+    config.logger(raft::Level::Info, "comparing the data with the peers");
+  const auto responses = rafthttp::getFromPeers(urls, config, "/version");
+  std::vector<Comparison> comparisons(peers.size());
+  rafthttp::callConcurrently(peers.size(), [&](std::size_t i) {
+    if (!responses[i]) return;
+    comparisons[i] =
+        compareInTurn(service, CorruptionCheck::Initial, hashes, {peers[i]}).front();
+  });
+  return comparisons;
 }
 
 }  // namespace
@@ -115,25 +153,19 @@ void CorruptionMonitor::checkAsLeader(CorruptionCheck check) {
   }
 }
 
-// A difference counts only if a second comparison, from a new view, also finds one. A
-// peer that restarts or loads a snapshot between two requests then causes no report.
 std::vector<raft::NodeId> CorruptionMonitor::findCorruptMembers(CorruptionCheck check) {
+  const std::vector<server::MemberInfo> peers = peersWithKeys(service_.server);
+  const std::vector<Comparison> comparisons =
+      check == CorruptionCheck::Initial ? compareAtStart(service_, hashes_, peers)
+                                        : compareInTurn(service_, check, hashes_, peers);
   std::vector<raft::NodeId> ids;
   std::map<raft::NodeId, Agreement> keys;
-  std::optional<PeerDigests> digests;
-  for (const server::MemberInfo& peer : peersWithKeys(service_.server)) {
-    if (!digests) digests.emplace(service_, check, hashes_.compactionHashes());
-    Comparison comparison = digests->compareWith(peer);
-    if (comparison.agreement() == Agreement::Different) {
-      digests.emplace(service_, check, hashes_.compactionHashes());
-      comparison = digests->compareWith(peer);
-    }
-    ids.push_back(peer.id);
-    keys[peer.id] = comparison.keys.agreement;
-    const csp::MutexLock lock(lock_);
-    history_.record(peer.id, comparison);
-  }
   const csp::MutexLock lock(lock_);
+  for (std::size_t i = 0; i < peers.size(); ++i) {
+    ids.push_back(peers[i].id);
+    keys[peers[i].id] = comparisons[i].keys.agreement;
+    history_.record(peers[i].id, comparisons[i]);
+  }
   history_.retain(ids);
   return corruptMembers(service_.server.peer().id, keys);
 }

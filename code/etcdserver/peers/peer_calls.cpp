@@ -7,7 +7,7 @@
 
 #include "base/text.hpp"
 #include "etcdserver/peers/peer_routes.hpp"
-#include "rafthttp/http.hpp"
+#include "rafthttp/client_pool.hpp"
 
 namespace etcdserver {
 namespace {
@@ -29,7 +29,7 @@ std::optional<Response> postToEtcd(httplib::Client& client, const char* path,
 
 // etcd takes one keep-alive per request, so several threads send the missing keep-alives,
 // each on its own connection. A thread stops at its first failure.
-void renewAtEtcd(const csp::Context& ctx, const ConnectToEtcd& connect,
+void renewAtEtcd(const csp::Context& ctx, const BorrowEtcdClient& connect,
                  const Questions& questions, Renewals& renewed) {
   constexpr std::size_t kRequestsPerConnection = 16;  // fewer do not repay a handshake
   const auto missing = static_cast<std::size_t>(
@@ -81,8 +81,9 @@ bool isEtcd(const server::Server& server, raft::NodeId id) {
                              });
 }
 
-std::optional<Answers> askEtcd(const csp::Context& ctx, const ConnectToEtcd& connect,
-                               const Questions& questions, Renewals& renewed) {
+std::optional<Answers> askEtcdWith(const csp::Context& ctx,
+                                   const BorrowEtcdClient& connect,
+                                   const Questions& questions, Renewals& renewed) {
   if (questions.learner != raft::kNone) return std::nullopt;  // see promoteAtEtcd
   renewed.resize(questions.keepAlives.size());
   renewAtEtcd(ctx, connect, questions, renewed);
@@ -105,6 +106,11 @@ std::optional<Answers> askEtcd(const csp::Context& ctx, const ConnectToEtcd& con
   return answers;
 }
 
+std::optional<Answers> askEtcd(const csp::Context& ctx, const ConnectToEtcd& connect,
+                               const Questions& questions, Renewals& renewed) {
+  return askEtcdWith(ctx, connect, questions, renewed);
+}
+
 grpc::Status promoteAtEtcd(const server::Server& server, raft::NodeId leader,
                            raft::NodeId learner, const std::string& token) {
   httplib::Headers headers;
@@ -113,7 +119,7 @@ grpc::Status promoteAtEtcd(const server::Server& server, raft::NodeId leader,
     if (member.id != leader) continue;
     for (const std::string& url : member.peerUrls) {
       const httplib::Result result =
-          rafthttp::newClient(url, server.peer().tls)
+          rafthttp::borrowClient(server.peer(), url)
               ->Post(base::text(kPromotePath, learner), headers, "", "text/plain");
       if (result) return statusOfPromotion(*result);
     }

@@ -10,7 +10,7 @@
 #include "csp/select.hpp"
 #include "csp/timer.hpp"
 #include "etcdserver/peers/peer_routes.hpp"
-#include "rafthttp/http.hpp"
+#include "rafthttp/client_pool.hpp"
 
 namespace etcdserver {
 namespace {
@@ -183,7 +183,7 @@ PeerDigests::Response PeerDigests::get(const std::string& url, const std::string
   request.path = path;
   request.headers = {{kClusterIdHeader, cluster}, {"Content-Type", "application/json"}};
   request.body = body;
-  const auto client = rafthttp::newClient(url, service_.server.peer().tls);
+  const auto client = rafthttp::borrowClient(service_.server.peer(), url);
   client->set_read_timeout(
       rafthttp::kConnTimeout +
       std::chrono::seconds(view_.bucket().bytes() / kHashedBytesPerSecond));

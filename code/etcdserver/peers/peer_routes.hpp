@@ -69,6 +69,14 @@ using ConnectToEtcd = std::function<std::unique_ptr<httplib::Client>()>;
 std::optional<Answers> askEtcd(const csp::Context& ctx, const ConnectToEtcd& connect,
                                const Questions& questions, Renewals& renewed);
 
+/// Like ConnectToEtcd, but the client may come from rafthttp::borrowClient.
+using BorrowEtcdClient = std::function<std::shared_ptr<httplib::Client>()>;
+
+/// Like askEtcd, for clients that are borrowed.
+std::optional<Answers> askEtcdWith(const csp::Context& ctx,
+                                   const BorrowEtcdClient& connect,
+                                   const Questions& questions, Renewals& renewed);
+
 /// Asks the etcd `leader` to promote `learner`, on behalf of the user with `token`.
 grpc::Status promoteAtEtcd(const server::Server& server, raft::NodeId leader,
                            raft::NodeId learner, const std::string& token);

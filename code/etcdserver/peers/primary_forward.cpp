@@ -6,7 +6,7 @@
 #include "etcdserver/peers/peer_routes.hpp"
 #endif
 #include "etcdserver/peers/primary.hpp"
-#include "rafthttp/http.hpp"
+#include "rafthttp/client_pool.hpp"
 
 namespace etcdserver {
 namespace {
@@ -67,7 +67,7 @@ std::optional<Answers> Primary::forward(raft::NodeId lead,
   for (const server::MemberInfo& member : service_.server.members()) {
     if (member.id != lead) continue;
     for (const std::string& url : member.peerUrls) {
-      const auto client = rafthttp::newClient(url, config.tls);
+      const auto client = rafthttp::borrowClient(config, url);
       client->set_connection_timeout(service_.electionTimeout());
       client->set_read_timeout(service_.electionTimeout());
       const httplib::Result result = client->Post(
@@ -89,13 +89,13 @@ std::optional<Answers> Primary::forwardToEtcd(const csp::Context& ctx, raft::Nod
   for (const server::MemberInfo& member : service_.server.members()) {
     if (member.id != lead) continue;
     for (const std::string& url : member.peerUrls) {
-      const auto connect = [&] {
-        auto client = rafthttp::newClient(url, service_.server.peer().tls);
+      const auto borrow = [&] {
+        auto client = rafthttp::borrowClient(service_.server.peer(), url);
         client->set_connection_timeout(service_.electionTimeout());
         client->set_read_timeout(service_.electionTimeout());
         return client;
       };
-      if (auto answers = askEtcd(ctx, connect, questions, renewed)) return answers;
+      if (auto answers = askEtcdWith(ctx, borrow, questions, renewed)) return answers;
     }
   }
   return std::nullopt;

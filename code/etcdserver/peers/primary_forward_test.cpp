@@ -1,6 +1,9 @@
 // Tests both ends of the route on which a follower passes lease requests to the leader.
 #include <gmock/gmock.h>
 
+#include <mutex>
+#include <set>
+
 #include "etcdserver/testing/solo_member_test.hpp"
 
 namespace etcdserver::test {
@@ -61,6 +64,32 @@ TEST(PrimaryForwarding, RetriesUntilTheLeaderAnswersEveryKeepAlive) {
   ASSERT_TRUE(answers);
   EXPECT_EQ(answers->keepAlives.at(0).ttl, 4);
   EXPECT_EQ(requests.load(), 4U);
+}
+
+// The version surveys share the connections, and may be using one of them.
+TEST(PrimaryForwarding, ReusesItsConnectionsToTheLeader) {
+  for (const bool isEtcd : {false, true}) {
+    csp::Mutex lock;
+    std::set<int> clientPorts;
+    const auto respond = [&](const httplib::Request& in, httplib::Response& out) {
+      const std::lock_guard held(lock);
+      clientPorts.insert(in.remote_port);
+      out.set_content("", "application/protobuf");
+    };
+    const server::test::FakePeer leader("3.6.17", [&](httplib::Server& routes) {
+      routes.Post(isEtcd ? "/leases/internal" : kQuestionsPath,
+                  httplib::Server::Handler(respond));
+    });
+    SoloMember member(
+        {.flags = {.electionTimeout = 20'000, .limits = {.isEtcdMember = isEtcd}},
+         .urlsOfVoter9 = {leader.url()}});
+    member.follow();
+    for (int i = 0; i < 60; ++i) {
+      EXPECT_TRUE(member.primary.ask({}, {.timeToLive = pb::LeaseTimeToLiveRequest{7}}));
+    }
+    const std::lock_guard held(lock);
+    EXPECT_LT(clientPorts.size(), 15U);
+  }
 }
 
 TEST(PrimaryForwarding, ReportsWhyItHasGivenUp) {

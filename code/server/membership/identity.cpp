@@ -9,7 +9,7 @@
 
 #include "base/text.hpp"
 #include "fs/replace.hpp"
-#include "rafthttp/dial.hpp"
+#include "rafthttp/client_pool.hpp"
 #include "rafthttp/format.hpp"
 #include "rafthttp/ids.hpp"
 #include "rafthttp/urls.hpp"
@@ -31,9 +31,7 @@ struct Answer {
 std::vector<Answer> ask(const std::vector<MemberInfo>& members,
                         const rafthttp::Config& config) {
   std::vector<Answer> answers;
-  for (const MemberInfo& other : members) {
-    if (other.peerUrls.empty() || isOwnMember(other, config)) continue;
-    const auto answer = rafthttp::getFromPeer(other.peerUrls, config.tls, "/members");
+  for (const auto& answer : getFromOthers(members, config, "/members")) {
     if (!answer) continue;
     Answer& said = answers.emplace_back();
     said.term = answer->get_header_value(kTermHeader);
@@ -108,32 +106,55 @@ bool isOwnMember(const MemberInfo& member, const rafthttp::Config& config) {
          std::ranges::find_first_of(known, config.urls) != known.end();
 }
 
+std::vector<std::optional<httplib::Response>> getFromOthers(
+    const std::vector<MemberInfo>& members, const rafthttp::Config& config,
+    const std::string& path) {
+  std::vector<std::vector<std::string>> urls;
+  for (const MemberInfo& other : members) {
+    if (other.peerUrls.empty() || isOwnMember(other, config)) continue;
+    urls.push_back(other.peerUrls);
+  }
+  return rafthttp::getFromPeers(urls, config, path);
+}
+
+Result<std::vector<Identity>> askEachWhoWeAre(const std::vector<MemberInfo>& members,
+                                              const rafthttp::Config& config) {
+  const auto isOwn = [&](const MemberInfo& each) { return isOwnMember(each, config); };
+  std::vector<Identity> told;
+  Error otherwise = rafthttp::Errc::Unreachable;
+  for (const auto& [clusterId, known, term] : ask(members, config)) {
+    if (!known.empty()) otherwise = rafthttp::Errc::MemberNotFound;
+    const auto self = std::ranges::find_if(known, isOwn);
+    if (self != known.end()) told.push_back({self->id, clusterId});
+  }
+  if (told.empty()) return otherwise;
+  return told;
+}
+
 Result<Identity> askWhoWeAre(const std::vector<MemberInfo>& members,
                              const rafthttp::Config& config) {
-  Error last = rafthttp::Errc::Unreachable;
-  for (const auto& [clusterId, known, term] : ask(members, config)) {
-    if (known.empty()) continue;
-    last = rafthttp::Errc::MemberNotFound;
-    for (const MemberInfo& member : known) {
-      if (isOwnMember(member, config)) return Identity{member.id, clusterId};
-    }
+  const Result<std::vector<Identity>> told = askEachWhoWeAre(members, config);
+  if (!told) return told.error();
+  return told->front();
+}
+
+std::vector<std::vector<MemberInfo>> askEachForMembers(
+    const std::vector<MemberInfo>& members, const rafthttp::Config& config) {
+  std::vector<std::vector<MemberInfo>> lists;
+  for (Answer& answer : ask(members, config)) {
+    if (answer.clusterId == config.clusterId) lists.push_back(std::move(answer.members));
   }
-  return last;
+  return lists;
 }
 
 std::vector<MemberInfo> askForOthers(const std::vector<MemberInfo>& members,
                                      const rafthttp::Config& config) {
-  const auto isNobodyToCall = [&](const MemberInfo& each) {
+  std::vector<std::vector<MemberInfo>> lists = askEachForMembers(members, config);
+  if (lists.empty()) return {};
+  std::erase_if(lists.front(), [&](const MemberInfo& each) {
     return each.id == config.id || each.peerUrls.empty();
-  };
-  for (const MemberInfo& one : members) {
-    for (Answer& answer : ask({one}, config)) {
-      if (answer.clusterId != config.clusterId) continue;
-      std::erase_if(answer.members, isNobodyToCall);
-      return answer.members;
-    }
-  }
-  return {};
+  });
+  return lists.front();
 }
 
 Result<bool> isMemberBootstrapped(const std::vector<MemberInfo>& members,

@@ -18,6 +18,10 @@
 #include "rafthttp/config.hpp"
 #include "server/membership/cluster.hpp"
 
+namespace httplib {
+struct Response;
+}  // namespace httplib
+
 namespace server {
 
 using base::Error;
@@ -49,10 +53,24 @@ Result<Identity> identityOf(std::string_view name,
 /// know more URLs of a member than the member's own configuration lists.
 bool isOwnMember(const MemberInfo& member, const rafthttp::Config& config);
 
+/// Sends GET `path` to all other members that have a URL, and returns their responses in
+/// order. See rafthttp::getFromPeers for the deadlines, which the next functions share.
+std::vector<std::optional<httplib::Response>> getFromOthers(
+    const std::vector<MemberInfo>& members, const rafthttp::Config& config,
+    const std::string& path);
+
 /// Asks the peers for the identity of the member that has this member's peer URL. Returns
 /// Errc::MemberNotFound if no such member has been added.
 Result<Identity> askWhoWeAre(const std::vector<MemberInfo>& members,
                              const rafthttp::Config& config);
+
+/// Like askWhoWeAre, but returns the identity according to each peer that knows one.
+Result<std::vector<Identity>> askEachWhoWeAre(const std::vector<MemberInfo>& members,
+                                              const rafthttp::Config& config);
+
+/// Returns the member list of each peer of this cluster that responds.
+std::vector<std::vector<MemberInfo>> askEachForMembers(
+    const std::vector<MemberInfo>& members, const rafthttp::Config& config);
 
 /// Returns all other members, as listed by the first peer of this cluster that responds.
 std::vector<MemberInfo> askForOthers(const std::vector<MemberInfo>& members,

@@ -7,7 +7,7 @@
 #include <nlohmann/json.hpp>
 
 #include "base/text.hpp"
-#include "rafthttp/http.hpp"
+#include "rafthttp/client_pool.hpp"
 #include "server/membership/identity.hpp"
 
 namespace server {
@@ -16,9 +16,9 @@ namespace {
 constexpr const char* kGenerationKey = "raftetcd";
 constexpr int kGeneration = 2;  // the first release has no such key
 
-httplib::Result getQuickly(const std::string& url, const rafthttp::TlsInfo& tls,
+httplib::Result getQuickly(const std::string& url, const rafthttp::Config& config,
                            const char* path) {
-  const auto client = rafthttp::newClient(url, tls);
+  const auto client = rafthttp::borrowClient(config, url);
   client->set_read_timeout(std::chrono::seconds(1));
   return client->Get(path);
 }
@@ -54,19 +54,24 @@ std::optional<PeerVersion> peerVersionIn(std::string_view body) {
 
 // A witness imitates the version of its peers, but unlike etcd it adds its term to the
 // response to `/members`.
-std::optional<PeerVersion> askPeerVersion(const MemberInfo& member,
-                                          const rafthttp::TlsInfo& tls) {
+std::optional<PeerVersion> askVersionOf(const MemberInfo& member,
+                                        const rafthttp::Config& config) {
   for (const std::string& url : member.peerUrls) {
-    const httplib::Result response = getQuickly(url, tls, "/version");
+    const httplib::Result response = getQuickly(url, config, "/version");
     if (!response || response->status != 200) continue;
     std::optional<PeerVersion> peer = peerVersionIn(response->body);
     if (!peer || peer->program != PeerProgram::Etcd) return peer;
-    const httplib::Result members = getQuickly(url, tls, "/members");
+    const httplib::Result members = getQuickly(url, config, "/members");
     if (!members || members->status != 200) continue;
     if (members->has_header(kTermHeader)) peer->program = PeerProgram::Witness;
     return peer;
   }
   return std::nullopt;
+}
+
+std::optional<PeerVersion> askPeerVersion(const MemberInfo& member,
+                                          const rafthttp::TlsInfo& tls) {
+  return askVersionOf(member, {.tls = tls});
 }
 
 }  // namespace server

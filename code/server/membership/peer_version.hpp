@@ -56,6 +56,10 @@ std::string versionResponse(std::string_view server, std::string_view cluster);
 std::optional<PeerVersion> peerVersionIn(std::string_view body);
 
 /// Asks `member` for its version. Returns nothing unless it responds within a second.
+std::optional<PeerVersion> askVersionOf(const MemberInfo& member,
+                                        const rafthttp::Config& config);
+
+/// Like askVersionOf, but keeps no connection open.
 std::optional<PeerVersion> askPeerVersion(const MemberInfo& member,
                                           const rafthttp::TlsInfo& tls);
 

@@ -42,11 +42,11 @@ void Prober::probe(const MemberInfo& peer) {
     caller_ = &caller;
   }
   std::ignore = caller.call([&](httplib::Client& client, const httplib::Headers&) {
-    client.set_keep_alive(true);
-    auto answer = client.Get(kProbing);  // not timed, because it has to connect
-    if (!answer) return answer;
+    if (client.is_socket_open() == 0) {  // not timed, because it has to connect
+      if (auto first = client.Get(kProbing); !first) return first;
+    }
     const auto begin = csp::Clock::now();
-    answer = client.Get(kProbing);
+    auto answer = client.Get(kProbing);
     const auto took = csp::Clock::now() - begin;
     if (answer) metrics_.with(peer.id, [&](auto& its) { its.roundTrip.add(took); });
     return answer;

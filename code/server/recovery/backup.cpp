@@ -73,14 +73,14 @@ Result<raftpb::Snapshot> readMember(fs::Directory& directory, Application& appli
   if (std::ranges::none_of(*names, isLog)) {  // or a new log would be created
     return make_error_code(std::errc::no_such_file_or_directory);
   }
-  const Result<Diagnosis> found = diagnose(directory, *id, wal::kSegmentSize);
+  Result<Diagnosis> found = diagnose(directory, *id, wal::kSegmentSize);
   if (!found) return found.error();
   if (found->damage) return found->damage->error;
   // The directory may be the only copy of the data, so nothing in it is repaired.
   DryRunDirectory source(directory, found->log.segment, found->log.validBytes);
   Cluster cluster;
   State state(cluster, application);
-  Result<Member> member = Member::open(source, *id, state);
+  Result<Member> member = openDiagnosed(source, *std::move(found), *id, state);
   if (!member) return member.error();
   if (const Error error = Formats(application.newestFormat()).open(*member)) return error;
   const auto log = member->config().storage;

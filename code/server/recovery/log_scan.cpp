@@ -58,22 +58,41 @@ class LogScanner {
   }
 
  private:
+  // The decoder does not get the preallocated zeros at the end of the file, unless it
+  // turns out to need them.
   base::Error load(const fs::File& file, bool isLast) {
     const auto size = file.size();
     if (!size) return size.error();
-    auto bytes = file.read(0, *size);
-    if (!bytes) return bytes.error();
     log_.fileBytes = *size;
-    log_.usedBytes = sizeWithoutZeros(*bytes);
-    log_.validBytes = 0;
+    log_.usedBytes = log_.validBytes = 0;
     records_ = 0;
-    decoder_.open(*std::move(bytes), isLast);
+    std::string bytes = decoder_.takeBuffer();
+    bytes.reserve(*size);
+    for (std::uint64_t at = 0; at < *size; at += wal::kReadPieceBytes) {
+      const auto piece = file.read(at, wal::kReadPieceBytes);
+      if (!piece) return piece.error();
+      const std::size_t used = sizeWithoutZeros(*piece);
+      if (used == 0) continue;
+      log_.usedBytes = at + used;
+      bytes.resize(at);
+      bytes += *piece;
+    }
+    if (*size - bytes.size() < wal::kReadPieceBytes) bytes.resize(*size);
+    decoder_.open(std::move(bytes), isLast);
     return {};
   }
 
+  // A record that fails without the zeros may end with them, or they may prove it torn.
+  base::Result<std::optional<wal::Record>> decode() {
+    const auto record = decoder_.decode();
+    if (record && (*record || decoder_.lastOffset() >= log_.usedBytes)) return record;
+    decoder_.extendTo(log_.fileBytes);
+    return decoder_.decode();
+  }
+
   base::Error takeRecords() {
-    auto record = decoder_.decode();
-    for (; record && *record; record = decoder_.decode()) {
+    auto record = decode();
+    for (; record && *record; record = decode()) {
       if (!take(**record)) return wal::Errc::UnexpectedType;
       if (pending_.index != 0 && pending_.index <= log_.end.state.commit) {
         log_.snapshots[pending_.index] = pending_.term;
@@ -131,6 +150,7 @@ class LogScanner {
 
   bool takeSnapshot(std::string_view data) {
     if (unmarshal(data, pending_)) return false;
+    log_.validSnapshotEntries.push_back(pending_);
     const auto entry = log_.uncommitted.find(pending_.index);
     const bool isInLog =
         entry != log_.uncommitted.end() && entry->second == pending_.term;
@@ -177,6 +197,9 @@ base::Result<LogScan> scanLog(fs::Directory& directory) {
     const bool isLast = i + 1 == segments->size();
     if (const base::Error error = scanner.scan(**file, name, isLast)) return error;
   }
+  std::erase_if(log.validSnapshotEntries, [&](const wal::Snapshot& each) {
+    return each.index > log.end.state.commit;
+  });
   return log;
 }
 

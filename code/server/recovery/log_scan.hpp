@@ -9,9 +9,11 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "fs/directory.hpp"
 #include "server/recovery/log_tail.hpp"
+#include "wal/snapshot.hpp"
 
 namespace server {
 
@@ -45,6 +47,9 @@ struct LogScan {
 
   /// The terms of the snapshots that were recorded and then committed, by index.
   std::map<raftpb::Index, raftpb::Term> snapshots;
+
+  /// The snapshot records up to the commit index, as wal::validSnapshotEntries has them.
+  std::vector<wal::Snapshot> validSnapshotEntries;
 };
 
 /// Scans the log in `directory`. An Error means that a file could not be read.

@@ -63,6 +63,30 @@ TEST(LogScan, ReportsTheSizesAndTheContentsOfAValidLog) {
   EXPECT_EQ(log.snapshots, (Terms{{1, 1}, {2, 1}}));
 }
 
+// The scan skips the pieces of a segment that hold only zeros.
+TEST(LogScan, ZerosThatFillWholePiecesMayBelongToARecord) {
+  const std::string zeros(3 * wal::kReadPieceBytes, '\0');
+  const std::string first = firstSegmentWith({entryRecord(1, 1, zeros + "x")});
+  const std::string both =
+      firstSegmentWith({entryRecord(1, 1, zeros + "x"), entryRecord(2, 1, zeros)});
+  for (const std::string& records : {first, both}) {
+    const LogScan log = scanOf({{kFirst, records + zeros}});
+    EXPECT_FALSE(log.damage || log.endsInRecord);
+    EXPECT_EQ(log.validBytes, records.size());
+    EXPECT_EQ(log.usedBytes, records.find_last_not_of('\0') + 1);
+  }
+
+  std::string torn = first + zeros;
+  torn[torn.rfind('x')] = '\0';
+  const LogScan log = scanOf({{kFirst, torn}});
+  EXPECT_TRUE(!log.damage && log.endsInRecord);
+
+  std::string withoutLength = both + zeros;
+  withoutLength.replace(first.size(), 8, 8, '\0');
+  EXPECT_EQ(damageIn({{kFirst, withoutLength}}),
+            at(kFirst, first.size(), "the record is corrupt"));
+}
+
 TEST(LogScan, ReleasedLogEndsBeforeTheIndexOfItsEmptySegment) {
   const LogScan log =
       scanOf({{kSecond, encodeRecords({checksumRecord(), metadataRecord()})}});

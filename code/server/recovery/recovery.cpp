@@ -9,6 +9,7 @@
 #include <system_error>
 #include <utility>
 
+#include "base/check.hpp"
 #include "base/text.hpp"
 #include "fs/replace.hpp"
 #include "server/recovery/dry_run.hpp"
@@ -190,8 +191,10 @@ Error rehearse(fs::Directory& directory, const std::vector<SnapshotFile>& files,
                std::uint64_t segmentSize, Diagnosis& found) {
   const LogScan& log = found.log;
   DryRunDirectory dryRun(directory, log.segment, log.validBytes);
-  snap::Found stored;
-  const Error error = snap::DiskStorage::open(dryRun, stored, segmentSize).error();
+  snap::Found& stored = found.stored;
+  const auto disk =
+      snap::DiskStorage::openKnown(dryRun, log.validSnapshotEntries, stored, segmentSize);
+  const Error error = disk.error();
   if (error && error.category() == std::generic_category()) return error;  // I/O error
   const std::optional<std::string> missing = missingSnapshot(files, log);
   const raft::Index last = stored.snapshot.metadata.index + stored.entries.size();
@@ -203,6 +206,9 @@ Error rehearse(fs::Directory& directory, const std::vector<SnapshotFile>& files,
                                stored.state.commit, " was committed")};
   } else {
     found.warnings = warningsFor(found, dryRun, missing, segmentSize);
+    found.position = disk->position();
+    found.damagedSnapshots = dryRun.renamed;
+    found.leftovers = dryRun.removed;
   }
   return {};
 }
@@ -226,13 +232,30 @@ Error repairTail(fs::Directory& directory, const LogScan& log,
   return (*file)->sync();
 }
 
-// Member::open fsyncs the directory, and with it the new names.
+// Opening the log fsyncs the directory, and with it the new names.
 Error setAside(fs::Directory& directory, const std::string& snapshot) {
   if (const Error error = directory.rename(snapshot, text(snapshot, kBroken)))
     return error;
   const std::string database = text(snapshot, snap::kBeside);
   const Error error = directory.rename(database, text(database, kBroken));
   return error == std::errc::no_such_file_or_directory ? Error() : error;
+}
+
+// Changes the snapshot files as the dry run would have. The unexplained snapshots have
+// been renamed, and DiskStorage::resume removes the stray state files.
+Error tidySnapshots(fs::Directory& directory, const Diagnosis& found) {
+  for (const std::string& name : found.leftovers) {
+    if (name.ends_with(snap::kBeside) ||
+        std::ranges::count(found.unexplained, name) > 0) {
+      continue;
+    }
+    const Error error = directory.remove(name);
+    if (error && name.ends_with(snap::kEnd)) return error;  // a temporary file may stay
+  }
+  for (const std::string& name : found.damagedSnapshots) {
+    if (const Error error = directory.rename(name, text(name, kBroken))) return error;
+  }
+  return {};
 }
 
 }  // namespace
@@ -263,20 +286,34 @@ Result<Diagnosis> diagnose(fs::Directory& directory, raft::NodeId id,
   return found;
 }
 
-Error recover(fs::Directory& directory, raft::NodeId id, std::uint64_t segmentSize,
-              const raft::Logger& logger) {
-  const Result<Diagnosis> found = diagnose(directory, id, segmentSize);
-  if (!found) return found.error();
-  if (found->damage) return found->damage->error;
-  for (const std::string& line : found->warnings) logger(raft::Level::Warning, line);
-  const LogScan& log = found->log;
+Error repair(fs::Directory& directory, const Diagnosis& found, std::uint64_t segmentSize,
+             const raft::Logger& logger) {
+  if (found.damage) return found.damage->error;
+  for (const std::string& line : found.warnings) logger(raft::Level::Warning, line);
+  const LogScan& log = found.log;
   if (!log.segment.empty() && (hasTornTail(log) || log.fileBytes < segmentSize)) {
     if (const Error error = repairTail(directory, log, segmentSize)) return error;
   }
-  for (const std::string& name : found->unexplained) {
+  for (const std::string& name : found.unexplained) {
     if (const Error error = setAside(directory, name)) return error;
   }
   return {};
+}
+
+Error recover(fs::Directory& directory, raft::NodeId id, std::uint64_t segmentSize,
+              const raft::Logger& logger) {
+  const Result<Diagnosis> found = diagnose(directory, id, segmentSize);
+  return found ? repair(directory, *found, segmentSize, logger) : found.error();
+}
+
+Result<Member> openDiagnosed(fs::Directory& directory, Diagnosis found, raft::NodeId id,
+                             Application& application, Limits limits) {
+  RAFT_CHECK(!found.damage, "a damaged directory is not opened");
+  if (found.log.segment.empty()) return Member::open(directory, id, application, limits);
+  if (const Error error = tidySnapshots(directory, found)) return error;
+  return Member::load(
+      snap::DiskStorage::resume(directory, found.position, limits.segmentSize),
+      std::move(found.stored), id, application, limits);
 }
 
 std::string describe(const Damage& damage, const std::string& path) {

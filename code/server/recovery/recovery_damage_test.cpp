@@ -84,12 +84,22 @@ class DamageRun {
       return "refused, directory unchanged";
     }
     expectRepairsWereSafe(files, filesOf(disk), result);
+    expectSameAsReadingAgain(files, filesOf(disk), result);
     if (result.found.includes(before().acknowledged)) return "all writes present";
     const auto reason = history_.crashOracle.whyUndetectable(
         before().files, fault, {result.lastIndex, history_.isAlone});
     if (reason) return std::string(*reason);
     ADD_FAILURE() << "acknowledged writes were lost; warnings: " << result.warnings;
     return "lost";
+  }
+
+  static void expectSameAsReadingAgain(const Files& found, const Files& left,
+                                       const Restart& result) {
+    fs::MemoryDisk disk = diskWith(found);
+    const Restart again = restart(disk, /*readsAgain=*/true);
+    EXPECT_TRUE(filesOf(disk) == left);
+    EXPECT_EQ(again.found.digests, result.found.digests);
+    EXPECT_TRUE(again.found.state == result.found.state);
   }
 
   static void expectRepairsWereSafe(const Files& found, const Files& left,
@@ -156,6 +166,31 @@ TEST(RecoveryFromDamage, LoneMemberLosesNoWriteSilently) {
 
 TEST(RecoveryFromDamage, FollowerLosesNoWriteSilently) {
   expectNoSilentLoss(historyOf(false));
+}
+
+// A diagnosis must continue the log with the same bytes as a full read would.
+TEST(OpenDiagnosed, ContinuesTheLogAndRejectsAnOutdatedDiagnosis) {
+  const Limits limits = {.segmentSize = kSegmentBytes};
+  for (const Checkpoint& checkpoint : historyOf(false).checkpoints) {
+    for (const std::size_t bytes : {std::size_t{1}, kSegmentBytes}) {
+      fs::MemoryDisk resumed = diskWith(checkpoint.files);
+      fs::MemoryDisk reread = diskWith(checkpoint.files);
+      Diagnosis found = *diagnose(resumed, kSelf, kSegmentBytes);
+      const raftpb::Entry next{.term = found.log.end.state.term,
+                               .index = found.log.end.lastIndex + 1,
+                               .data = std::string(bytes, 'x')};
+      Digests digests;
+      const auto open = [&] {
+        return openDiagnosed(resumed, found, kSelf, digests, limits);
+      };
+      EXPECT_FALSE(open()->write({.entries = {next}}));
+      EXPECT_FALSE(
+          Member::open(reread, kSelf, digests, limits)->write({.entries = {next}}));
+      found.leftovers.clear();  // they are gone now
+      EXPECT_EQ(open().error(), std::errc::device_or_resource_busy);
+      EXPECT_TRUE(filesOf(resumed) == filesOf(reread));
+    }
+  }
 }
 
 TEST(RecoveryFromPowerCuts, LoneMemberIsNeverRefused) {

@@ -42,14 +42,16 @@ struct OwnView {
   bool isUnused = false;                 // the log is as the restore wrote it
 };
 
-std::optional<OwnView> readOwnView(fs::Directory& directory, raft::NodeId id) {
-  const Result<Diagnosis> found = diagnose(directory, id, wal::kSegmentSize);
+std::optional<OwnView> readOwnView(fs::Directory& directory, raft::NodeId id,
+                                   const Diagnosis* diagnosis) {
+  Result<Diagnosis> found = diagnosis ? Result<Diagnosis>(*diagnosis)
+                                      : diagnose(directory, id, wal::kSegmentSize);
   if (!found || found->damage) return std::nullopt;  // the start reports that later
   DryRunDirectory dryRun(directory, found->log.segment, found->log.validBytes);
   NoApplication none;
   Cluster cluster;
   State state(cluster, none);
-  const Result<Member> member = Member::open(dryRun, id, state);
+  const Result<Member> member = openDiagnosed(dryRun, *std::move(found), id, state);
   if (!member) return std::nullopt;
   if (member->isNew()) return OwnView();
   const auto log = member->config().storage;
@@ -86,8 +88,9 @@ bool wasRestored(const fs::Directory& directory) {
 // The stored commit index may lag after a crash, and the only member of a cluster commits
 // every entry that it has. Server::start still knows only the committed URLs.
 std::optional<std::vector<MemberInfo>> storedMembers(fs::Directory& directory,
-                                                     raft::NodeId id) {
-  std::optional<OwnView> view = readOwnView(directory, id);
+                                                     raft::NodeId id,
+                                                     const Diagnosis* diagnosis) {
+  std::optional<OwnView> view = readOwnView(directory, id, diagnosis);
   if (!view) return std::nullopt;
   const auto self = std::ranges::find(view->latest, id, &MemberInfo::id);
   const bool isAlone = view->members.size() == 1 && view->members.front().id == id;
@@ -101,18 +104,17 @@ std::optional<std::vector<MemberInfo>> storedMembers(fs::Directory& directory,
 // A committed entry is stored on a majority of the voters. If a majority of the other
 // voters lacks the entry that published this member, they have a different log.
 RestoreConflict findRestoreConflict(fs::Directory& directory, const Identity& identity,
-                                    rafthttp::Config peer) {
+                                    rafthttp::Config peer, const Diagnosis* diagnosis) {
   if (!wasRestored(directory)) return RestoreConflict::None;
-  const std::optional<OwnView> own = readOwnView(directory, identity.id);
+  const std::optional<OwnView> own = readOwnView(directory, identity.id, diagnosis);
   if (!own) return RestoreConflict::None;
-  peer.id = raft::kNone;  // so that askForOthers does not omit this member
   peer.clusterId = identity.clusterId;
-  std::size_t voters = 0;
+  std::vector<MemberInfo> voters = own->members;
+  std::erase_if(voters, [&](const MemberInfo& each) {
+    return each.id == identity.id || each.isLearner;
+  });
   std::size_t withoutRecord = 0;
-  for (const MemberInfo& other : own->members) {
-    if (other.id == identity.id || other.isLearner) continue;
-    ++voters;
-    const std::vector<MemberInfo> theirs = askForOthers({other}, peer);
+  for (const std::vector<MemberInfo>& theirs : askEachForMembers(voters, peer)) {
     if (hasRun(theirs, identity.id)) {
       return own->isUnused ? RestoreConflict::PeersAreOlder : RestoreConflict::None;
     }
@@ -121,7 +123,8 @@ RestoreConflict findRestoreConflict(fs::Directory& directory, const Identity& id
       ++withoutRecord;
     }
   }
-  const bool isDenied = hasRun(own->members, identity.id) && withoutRecord > voters / 2;
+  const bool isDenied =
+      hasRun(own->members, identity.id) && withoutRecord > voters.size() / 2;
   return isDenied ? RestoreConflict::PeersAreNewer : RestoreConflict::None;
 }
 

@@ -18,6 +18,8 @@
 
 namespace server {
 
+struct Diagnosis;
+
 /// Calls `write`, which must fsync what it writes, and marks `directory` as incomplete
 /// until `write` has succeeded. Returns the first Error.
 Error restoreAtomically(fs::Directory& directory, const std::function<Error()>& write);
@@ -30,9 +32,10 @@ bool wasRestored(const fs::Directory& directory);
 
 /// Returns the members after all committed entries in the directory of member `id`, or
 /// after all entries if it is the only member. Changes nothing. Returns nothing if the
-/// log is damaged or is another member's.
-std::optional<std::vector<MemberInfo>> storedMembers(fs::Directory& directory,
-                                                     raft::NodeId id);
+/// log is damaged or is another member's. If `diagnosis` is the result of diagnose for
+/// this member, the data is not read again.
+std::optional<std::vector<MemberInfo>> storedMembers(
+    fs::Directory& directory, raft::NodeId id, const Diagnosis* diagnosis = nullptr);
 
 /// How a restored member contradicts its peers. Restoring one backup twice with the same
 /// flags gives two clusters with the same IDs, which Raft cannot tell apart.
@@ -43,8 +46,10 @@ enum class RestoreConflict {
 };
 
 /// Compares the log in `directory` with what the reachable peers report. Changes nothing,
-/// and returns None unless the directory was created by a restore.
+/// and returns None unless the directory was created by a restore. `diagnosis` is as for
+/// storedMembers.
 RestoreConflict findRestoreConflict(fs::Directory& directory, const Identity& identity,
-                                    rafthttp::Config peer);
+                                    rafthttp::Config peer,
+                                    const Diagnosis* diagnosis = nullptr);
 
 }  // namespace server

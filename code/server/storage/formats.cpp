@@ -6,7 +6,6 @@
 #include <nlohmann/json.hpp>
 
 #include "base/text.hpp"
-#include "rafthttp/dial.hpp"
 #include "rafthttp/format.hpp"
 #include "rafthttp/http.hpp"
 #include "server/membership/identity.hpp"
@@ -28,10 +27,8 @@ unsigned newestIn(const raftpb::Entries& entries) {
 std::vector<std::string> askVersions(const std::vector<MemberInfo>& members,
                                      const rafthttp::Config& config) {
   std::vector<std::string> versions;
-  for (const MemberInfo& other : members) {
-    if (other.peerUrls.empty() || isOwnMember(other, config)) continue;
+  for (const auto& answer : getFromOthers(members, config, "/version")) {
     std::string& version = versions.emplace_back();
-    const auto answer = rafthttp::getFromPeer(other.peerUrls, config.tls, "/version");
     if (!answer || answer->status != 200) continue;
     const auto said = nlohmann::json::parse(answer->body, nullptr, false);
     const auto found = said.find("etcdserver");

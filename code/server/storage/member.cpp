@@ -68,6 +68,13 @@ Result<Member> Member::open(fs::Directory& directory, raft::NodeId id,
       return make_error_code(wal::Errc::MetadataConflict);
     }
   }
+#if STAGE >= SERVER
+  return load(std::move(disk), std::move(found), id, application, limits);
+}
+
+Result<Member> Member::load(Result<snap::DiskStorage> disk, snap::Found found,
+                            raft::NodeId id, Application& application, Limits limits) {
+#endif
   if (!disk) return disk.error();
 
   Member member(id, application, limits, *std::move(disk));

@@ -91,6 +91,13 @@ class Member {
   /// wal::Errc::MetadataConflict if the directory belongs to another member.
   static Result<Member> open(fs::Directory& directory, raft::NodeId id,
                              Application& application, Limits limits = {});
+#if STAGE >= SERVER
+
+  /// Like open(), for a storage that the caller has opened and whose contents are
+  /// `found`.
+  static Result<Member> load(Result<snap::DiskStorage> disk, snap::Found found,
+                             raft::NodeId id, Application& application, Limits limits);
+#endif
 
   /// Returns a Config with the ID and the storage for this member's RawNode.
   raft::Config config() const;

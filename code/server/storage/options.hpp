@@ -34,7 +34,7 @@ struct Options {
   bool strictReconfigCheck = true;  ///< Whether to reject changes that lose the quorum.
 
   /// Peers to connect to at the start, before the log lists them. Without streams, each
-  /// message needs its own connection, and a busy leader's heartbeats crowd out its
+  /// message needs its own request, and a busy leader's heartbeats crowd out its
   /// snapshot.
   std::vector<MemberInfo> others = {};
 };

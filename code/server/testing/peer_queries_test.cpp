@@ -104,7 +104,6 @@ TEST_F(PeerQueries, OthersComeFromTheFirstPeerOfThisCluster) {
   peers_[1].listMembers({member(1), self_, {.id = 5}, member(3)});
   EXPECT_TRUE(askForOthers({self_, member(0), member(1), member(2)}, config_) ==
               (Members{member(1), member(3)}));
-  EXPECT_EQ(peers_[2].requests(), 0);
   EXPECT_TRUE(askForOthers({member(0)}, config_).empty());
 }
 

@@ -71,16 +71,19 @@ struct Restart {
   std::string warnings = {};
 };
 
-// Opens the directory as Server::start does.
-inline Restart restart(fs::Directory& disk) {
+// Opens the directory as Server::start does, or with Member::open if `readsAgain`.
+inline Restart restart(fs::Directory& disk, bool readsAgain = false) {
   Restart result;
   const auto logger = [&](raft::Level level, const std::string& line) {
     if (level == raft::Level::Warning) result.warnings += line + "\n";
   };
-  result.error = recover(disk, kSelf, kSegmentBytes, logger);
+  const Result<Diagnosis> found = diagnose(disk, kSelf, kSegmentBytes);
+  result.error = found ? repair(disk, *found, kSegmentBytes, logger) : found.error();
   if (result.error) return result;
   Digests digests;
-  const auto member = Member::open(disk, kSelf, digests, {.segmentSize = kSegmentBytes});
+  const Limits limits = {.segmentSize = kSegmentBytes};
+  const auto member = readsAgain ? Member::open(disk, kSelf, digests, limits)
+                                 : openDiagnosed(disk, *found, kSelf, digests, limits);
   EXPECT_TRUE(member) << "the directory passed recovery but does not open: "
                       << member.error().message();
   if (!member) return {.error = member.error()};

@@ -10,8 +10,8 @@
 
 #include "csp/select.hpp"
 #include "csp/timer.hpp"
+#include "rafthttp/client_pool.hpp"
 #if STAGE >= JOIN_ETCD
-#include "rafthttp/dial.hpp"
 #include "server/version/etcd_fixes.hpp"
 #endif
 
@@ -29,10 +29,10 @@ constexpr const char* kDowngradePath = "/downgrade/enabled";
 // Returns the highest cluster version in the logs of `peers`, which is 0.0 if no log has
 // a version. Returns nothing if a peer does not respond.
 std::optional<rafthttp::Version> versionRecordedBy(const std::vector<MemberInfo>& peers,
-                                                   const rafthttp::TlsInfo& tls) {
+                                                   const rafthttp::Config& config) {
   rafthttp::Version highest;
   for (const MemberInfo& peer : peers) {
-    const auto response = rafthttp::getFromPeer(peer.peerUrls, tls, "/version");
+    const auto response = rafthttp::getFromAnyUrl(peer.peerUrls, config, "/version");
     if (!response || response->status != 200) return std::nullopt;
     const std::string recorded = response->get_header_value(kRecordedVersionHeader);
     highest = std::max(highest, rafthttp::versionOf(recorded).value_or(highest));
@@ -127,15 +127,18 @@ bool VersionMonitor::askPeerVersions(Survey survey) {
     return found != peerVersions_.end() &&
            found->second.program != PeerProgram::FirstRaftetcd;
   };
-  bool allResponded = true;
-  for (const MemberInfo& member : peersToSurvey()) {
-    if (until_.context.err()) return false;
-    if (survey == Survey::Unsettled && isSettled(member.id)) continue;
-    const auto reported = askPeerVersion(member, options_.peer.tls);
-    allResponded = allResponded && reported;
-    const csp::MutexLock lock(versionsLock_);
-    if (reported) peerVersions_[member.id] = *reported;
+  if (until_.context.err()) return false;
+  std::vector<MemberInfo> peers = peersToSurvey();
+  if (survey == Survey::Unsettled) {
+    std::erase_if(peers, [&](const MemberInfo& each) { return isSettled(each.id); });
   }
+  bool allResponded = true;
+  rafthttp::callConcurrently(peers.size(), [&](std::size_t i) {
+    const auto reported = askVersionOf(peers[i], options_.peer);
+    const csp::MutexLock lock(versionsLock_);
+    allResponded = allResponded && reported;
+    if (reported) peerVersions_[peers[i].id] = *reported;
+  });
   return allResponded;
 }
 
@@ -209,7 +212,7 @@ bool VersionMonitor::restoreLostVersion(std::uint64_t request) {
     return !v.isRecorded() && v.etcds().empty();
   };
   if (!mayBeLost(versions())) return false;
-  const auto ofPeers = versionRecordedBy(peersToSurvey(), options_.peer.tls);
+  const auto ofPeers = versionRecordedBy(peersToSurvey(), options_.peer);
   if (ofPeers && *ofPeers < kOldestEtcd) return false;
   if (!ofPeers || !catchUpBriefly() || !askPeerVersions(Survey::All)) return true;
   const Versions known = versions();
@@ -233,6 +236,10 @@ std::optional<bool> VersionMonitor::askEtcds(EtcdFix fix) {
     }
     if (!hasEtcd && !hasUnknownPeer) return std::nullopt;
     if (hasEtcd || attempt == kMaxAttempts) return false;
+    if (attempt == 1) {
+      options_.peer.logger(raft::Level::Info,
+                           "an entry waits until the peers report their releases");
+    }
     if (attempt > 0) std::ignore = csp::after(kRetryInterval).recv();
     askPeerVersions(Survey::Unsettled);
   }
@@ -278,7 +285,7 @@ void VersionMonitor::publishForEtcd(std::uint64_t request) {
   const auto unmarked = unmarkedPeer(versions());
   for (const MemberInfo& peer : cluster_.members()) {
     if (peer.id != unmarked) continue;
-    const auto reported = askPeerVersion(peer, options_.peer.tls);
+    const auto reported = askVersionOf(peer, options_.peer);
     if (isNoEtcd(reported)) {
       const PublishedAttributes marked{peer.id, peer.name, peer.clientUrls, true};
       hooks_.propose(attributesEntry(marked, cluster_.version(), request));
@@ -308,7 +315,7 @@ bool VersionMonitor::anEtcdIsDowngrading(const Versions& known) const {
                         peer->reported->program == PeerProgram::Etcd;
     if (!isEtcd) continue;
     const auto response =
-        rafthttp::getFromPeer(member.peerUrls, options_.peer.tls, kDowngradePath);
+        rafthttp::getFromAnyUrl(member.peerUrls, options_.peer, kDowngradePath);
     if (!response || response->body == "true") return true;  // in doubt, do not raise
   }
   return false;
