@@ -57,6 +57,13 @@ endif()
 #endif
 #if STAGE >= LEASE
 
+find_library(LIBZ z)
+list(APPEND grpc_links ${LIBZ})
+if(NOT LIBZ)
+  list(REMOVE_ITEM rooms grpc etcdserver)
+  message(STATUS "No raftetcd: it needs zlib1g-dev")
+endif()
+
 find_library(WSLAY wslay)
 set(etcdserver_links ${WSLAY})
 if(NOT WSLAY)

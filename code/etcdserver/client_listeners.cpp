@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "raftdaemon/listeners.hpp"
+#include "raftnet/responses.hpp"
 
 namespace etcdserver {
 
@@ -37,6 +38,10 @@ std::vector<std::unique_ptr<grpc::Server>> openClientListeners(
   grpc::Handlers forClientUrls = handlers;
   if (!flags.listenClientHttpUrl.empty()) {
     forClientUrls.http = [](int socket) { ::close(socket); };
+    forClientUrls.http2 = [](raftnet::HttpCall call) {
+      call.answer(raftnet::textResponse(
+          415, "this port serves only gRPC; use one of --listen-client-http-urls"));
+    };
   }
   grpc::Handlers forHttpUrls = handlers;
   forHttpUrls.call = [](grpc::CallPtr call) {

@@ -5,6 +5,7 @@
 
 #include "etcdserver/client_listeners.hpp"
 #include "etcdserver/testing/members_test.hpp"
+#include "grpc/http_client_test.hpp"
 #include "rafthttp/certificates_test.hpp"
 #include "rafthttp/http.hpp"
 
@@ -45,6 +46,8 @@ TEST(Listeners, HttpUrlsTakeHttpAwayFromTheClientUrls) {
   EXPECT_EQ(statusOfResponse(curl->Post("/v3/kv/put", kJsonPut, "text/plain")), 200);
   EXPECT_NE(etcds.get(1), "");
   EXPECT_FALSE(httplib::Client("127.0.0.1", etcds.port(1)).Get("/version"));
+  grpc::test::Http2Client http2(etcds.port(1));
+  EXPECT_EQ(http2.fetch("GET /version").headers[":status"], "415");
   EXPECT_EQ((*grpc::Client::open(url))->call(kRange, "").status.code,
             Code::Unimplemented);
 }

@@ -6,7 +6,6 @@
 #include "etcdserver/ports.hpp"
 
 #include <algorithm>
-#include <array>
 #include <chrono>
 #include <nlohmann/json.hpp>
 #include <tuple>
@@ -42,7 +41,10 @@ std::shared_ptr<grpc::Totals> newTotals(const Service& service) {
   return std::shared_ptr<grpc::Totals>(new grpc::Totals{
       .limits = withStreamLimit({.message = service.flags.maxRequestBytes + kSlack},
                                 service.flags),
-      .kindOf = kindOf,
+      .kindOf =
+          [](std::string_view path) {
+            return kindOf(isOfGateway(path) ? methodOfRoute(path) : path);
+          },
       .isReservedMemoryNeeded = [&memory] { return memory.hasWaiters(); },
       .stats = newCallStats(service.flags.extensiveMetrics)});
 }
@@ -57,20 +59,20 @@ Ports::Ports(Service service, raftnet::HttpServer::Handle others)
       metrics_(service.workers, {}, [this](auto calls) { answer(std::move(calls[0])); }),
       probes_(service.workers, {}, [this](auto calls) { answer(std::move(calls[0])); }) {
   const raftdaemon::Flags& flags = service.flags;
+  const auto serveHttp = [this](raftnet::HttpCall call) {
+    if (access_.admit(call)) take(std::move(call));
+  };
   auto http = raftnet::HttpServer::withoutPort(
-      [this](raftnet::HttpCall call) {
-        if (access_.admit(call)) take(std::move(call));
-      },
-      totals_->limits.message / 3 * 4);  // base64 expands 3 bytes to 4
+      serveHttp, grpc::maxBodyBytes(totals_->limits), totals_->maxConnections);
   if (!http) raftdaemon::failToListen(flags.listenClientUrl, http.error());
   http_ = *std::move(http);
   http_->passRejections();
-  longLivedHttp_.emplace(http_->maxConnections());
   const grpc::Handlers handlers{
       .call = [this](grpc::CallPtr call) { dispatch(std::move(call)); },
       .http = [this](int socket) { http_->adopt(socket); },
       .closeIdleHttp = [this] { http_->closeIdle(); },
-      .describeHttp = [this](int socket, bool tls) { access_.describe(socket, tls); }};
+      .describeHttp = [this](int socket, bool tls) { access_.describe(socket, tls); },
+      .http2 = serveHttp};
   servers_ = openClientListeners(flags, handlers, totals_);
   metricsPorts_ =
       openMetricsPorts(flags, [this](raftnet::HttpCall call) { take(std::move(call)); });
@@ -112,9 +114,14 @@ void Ports::dispatch(grpc::CallPtr call) {
 void Ports::take(raftnet::HttpCall call) {
   const std::string& path = call.request().path;
   if (isOfGateway(path) && service_.flags.enableGrpcGateway) {
+    if (call.http2Stream() != nullptr) {  // the session has taken the stream's slots
+      return passOn(std::move(call), [this](grpc::CallPtr its) {
+        dispatch(counted(std::move(its), totals_->stats));
+      });
+    }
     return passOn(
-        std::move(call), [this](grpc::CallPtr its) { takeJson(std::move(its)); },
-        [this] { return takeJsonSlot(); });
+        std::move(call), [this](grpc::CallPtr its) { takeHttp1Json(std::move(its)); },
+        [this] { return takeHttp1Slot(); });
   }
 #if STAGE >= AUTH
   guard_.take(std::move(call));
@@ -132,19 +139,16 @@ void Ports::route(raftnet::HttpCall call) {
   others_(std::move(call));
 }
 
-// A long-lived JSON call occupies a whole connection, of the port and of the HTTP server.
-grpc::Slot Ports::takeJsonSlot() {
-  constexpr grpc::CallKind kKind = grpc::CallKind::LongLived;
-  const auto slots = std::make_shared<std::array<grpc::Slot, 2>>();
-  *slots = {totals_->longLivedConnections.take(kKind), longLivedHttp_->take(kKind)};
-  return std::ranges::count(*slots, nullptr) > 0 ? nullptr : slots;
+// Over HTTP/1, a long-lived JSON call occupies a whole connection.
+grpc::Slot Ports::takeHttp1Slot() {
+  return totals_->longLivedConnections.take(grpc::CallKind::LongLived);
 }
 
 // The gateway itself takes the slot for a stream of several keep-alives.
-void Ports::takeJson(grpc::CallPtr call) {
+void Ports::takeHttp1Json(grpc::CallPtr call) {
   call = counted(std::move(call), totals_->stats);
   if (kindOf(call->request().method) == grpc::CallKind::LongLived) {
-    const grpc::Slot slot = takeJsonSlot();
+    const grpc::Slot slot = takeHttp1Slot();
     if (!slot) {
       return call->end({grpc::Code::ResourceExhausted, "etcdserver: too many requests"});
     }

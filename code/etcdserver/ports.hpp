@@ -7,12 +7,13 @@
 //   GET /livez, /readyz                as in etcd; see etcdserver/monitoring/probes.hpp
 //   /members, /status, /events         as in raftkv; see raftdaemon/admin_api.hpp
 //
+// The routes other than gRPC are the same over HTTP/1 and HTTP/2.
+//
 // etcd: server/embed/serve.go. Tested by etcdserver/v3_server_test.cpp and
 // etcdserver/gateway/gateway_test.cpp.
 #pragma once
 
 #include <memory>
-#include <optional>
 #include <vector>
 
 #include "etcdserver/gateway/access_control.hpp"
@@ -50,8 +51,8 @@ class Ports {
   void dispatch(grpc::CallPtr call);
   void take(raftnet::HttpCall call);
   void route(raftnet::HttpCall call);
-  grpc::Slot takeJsonSlot();
-  void takeJson(grpc::CallPtr call);
+  grpc::Slot takeHttp1Slot();
+  void takeHttp1Json(grpc::CallPtr call);
   void answer(raftnet::HttpCall call);
   std::string metrics() const;
   void announce() const;
@@ -59,7 +60,6 @@ class Ports {
   const Service service_;
   const raftnet::HttpServer::Handle others_;
   const std::shared_ptr<grpc::Totals> totals_;
-  std::optional<grpc::SlotCounter> longLivedHttp_;
   AccessControl access_{service_.flags};
   V3Server v3_;
 #if STAGE >= JOIN_ETCD

@@ -26,6 +26,9 @@
 
 namespace grpc {
 
+/// A request of at most this size is still accepted when large requests are rejected.
+inline constexpr std::size_t kMaxSmallRequestBytes = 16U << 10U;
+
 /// The limits of a server. All sizes are in bytes.
 struct Limits {
   /// A larger request message is rejected.
@@ -79,7 +82,7 @@ struct Totals {
   SlotCounter longLivedCalls{limits.calls};
   /// Limits the connections that have such a call.
   SlotCounter longLivedConnections{maxConnections};
-  /// Classifies a method that is not in `stats`. It runs on the server's thread.
+  /// Classifies an HTTP path, or a method that is not in `stats`, on the server's thread.
   std::function<CallKind(std::string_view method)> kindOf = [](std::string_view) {
     return CallKind::Short;
   };

@@ -62,6 +62,7 @@ bool Connection::choose(std::string_view plain) {
   first_ += plain;
   if (first_.starts_with(kOfHttp2)) {
     session_.emplace(account_, mailbox_, handlers_.call);
+    if (handlers_.http2) session_->serveHttp(handlers_.http2, tls_.has_value());
 #if STAGE >= AUTH
     if (tls_) session_->setCommonName(tls_->commonName());
 #endif

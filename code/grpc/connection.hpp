@@ -1,11 +1,11 @@
 // Connection: one client's socket, and the protocol that its first bytes select.
 //
-//                      ┌─ "PRI * HTTP/2.0" ──> Session: gRPC
+//                      ┌─ "PRI * HTTP/2.0" ──> Session: gRPC and other requests
 //   socket ──> TLS? ───┤
 //                      └─ anything else ─────> a socket pair to the HTTP/1.1 server
 //
 // For HTTP/1.1, one side is not read until the other side has accepted the previous read.
-// A gRPC connection is also read while its output is blocked, so that keep-alives and
+// An HTTP/2 connection is also read while its output is blocked, so that keep-alives and
 // small requests arrive during a large response.
 //
 // etcd sorts its connections in the same way, with the library cmux. Tested by
@@ -36,6 +36,10 @@ struct Handlers {
 
   /// Whether a port with TLS also serves clients that start no TLS handshake.
   bool allowsPlainText = false;
+
+  /// Receives each HTTP/2 request that is not gRPC, and must check HttpCall::rejection().
+  /// If it is empty, such requests get status 415, and TLS prefers HTTP/1.1.
+  raftnet::HttpServer::Handle http2 = {};
 };
 
 /// One client's connection, which only the server's thread uses. If read(), write() or

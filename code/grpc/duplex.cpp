@@ -1,10 +1,12 @@
 // Tested by grpc/duplex_test.cpp.
 #include "grpc/duplex.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include "base/text.hpp"
 #include "grpc/framing.hpp"
+#include "grpc/gzip.hpp"
 
 namespace grpc {
 namespace {
@@ -29,10 +31,7 @@ std::optional<Status> Duplex::cut() {
   const Limits& limits = account_->totals->limits;
   std::string_view rest = bytes_;
   while (const std::optional<Prefix> prefix = prefixOf(rest)) {
-    const auto [isCompressed, length] = *prefix;
-    if (isCompressed) {
-      return Status{Code::Unimplemented, "grpc: compression is not supported"};
-    }
+    const std::size_t length = prefix->length;
     if (length > limits.message) {
       return Status{Code::ResourceExhausted,
                     base::text("grpc: received message larger than max (", length,
@@ -42,13 +41,46 @@ std::optional<Status> Duplex::cut() {
     if (unheard_ > limits.unheard) {
       return Status{Code::ResourceExhausted, "etcdserver: too many requests"};
     }
-    unheard_ += kOfAMessage + length;
-    messages_.push_back({std::string(rest.substr(kPrefix, length)),
-                         Charge(account_, &Account::requests, kOfAMessage + length)});
+    std::string message;
+    if (auto error = decode(rest[0], rest.substr(kPrefix, length), message)) return error;
+    const std::size_t bytes = kOfAMessage + message.size();
+    unheard_ += bytes;
+    messages_.push_back(
+        {std::move(message), Charge(account_, &Account::requests, bytes)});
     rest.remove_prefix(kPrefix + length);
   }
   if (rest.size() < bytes_.size()) std::string(rest).swap(bytes_);
   return std::nullopt;
+}
+
+// The session has admitted the message by its compressed size. While the memory for
+// requests is full, the stream's inflated messages must therefore stay small too.
+std::optional<Status> Duplex::decode(char format, std::string_view payload,
+                                     std::string& message) const {
+  if (format == 0) {
+    message = payload;
+    return std::nullopt;
+  }
+  if (format != 1) {
+    return Status{Code::Internal, base::text("grpc: received unexpected payload format ",
+                                             +static_cast<unsigned char>(format))};
+  }
+  if (!acceptsGzip_) {
+    return Status{Code::Internal,
+                  "grpc: compressed flag set with identity or empty encoding"};
+  }
+  const Totals& totals = *account_->totals;
+  const std::size_t maxBytes = totals.limits.message;
+  const std::size_t maxSmallBytes =
+      kMaxSmallRequestBytes - std::min(unheard_, kMaxSmallRequestBytes);
+  if (totals.requestBytes <= totals.limits.all || maxBytes <= maxSmallBytes) {
+    return inflateGzip(payload, maxBytes, message);
+  }
+  std::optional<Status> error = inflateGzip(payload, maxSmallBytes, message);
+  if (error && error->code == Code::ResourceExhausted) {
+    error->message = "etcdserver: too many requests";
+  }
+  return error;
 }
 
 std::size_t Duplex::bufferedBytes() const {

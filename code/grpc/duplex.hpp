@@ -23,12 +23,15 @@
 
 namespace grpc {
 
-/// The buffers and counters of a bidirectional stream. The server's thread calls add(),
-/// close() and sent(); the call's owner calls the rest.
+/// The buffers and counters of a bidirectional stream. The server's thread calls
+/// acceptGzip(), add(), close() and sent(); the call's owner calls the rest.
 class Duplex {
  public:
   explicit Duplex(const std::shared_ptr<Account>& account)
       : account_(account), part_(std::in_place, account, &Account::requests, 0) {}
+
+  /// Makes add() inflate the messages that are marked as compressed.
+  void acceptGzip() { acceptsGzip_ = true; }
 
   /// Appends bytes from the client. Returns an error if the stream must end.
   std::optional<Status> add(std::string_view bytes);
@@ -67,11 +70,14 @@ class Duplex {
     Charge charge;
   };
   std::optional<Status> cut() RAFT_REQUIRES(lock_);
+  std::optional<Status> decode(char format, std::string_view payload,
+                               std::string& message) const RAFT_REQUIRES(lock_);
   bool fits() const RAFT_REQUIRES(lock_);
 
   const std::shared_ptr<Account> account_;
   std::string bytes_;           // an incomplete message; server's thread only
   std::optional<Charge> part_;  // accounts for bytes_
+  bool acceptsGzip_ = false;    // server's thread only
   mutable csp::AnnotatedMutex lock_;
   std::list<Message> messages_ RAFT_GUARDED_BY(lock_);
   std::size_t unheard_ RAFT_GUARDED_BY(lock_) = 0;

@@ -38,7 +38,7 @@ class StreamCall final : public Call {
   }
 
   // The response is never dropped, because the call may be a write that was applied.
-  void answer(std::string_view message) override { post(framed(message), Status()); }
+  void answer(std::string_view message) override { post(encoded(message), Status()); }
 
   bool send(std::string_view message) override {
     constexpr std::chrono::milliseconds kPollInterval{2};
@@ -47,7 +47,7 @@ class StreamCall final : public Call {
     while (exchange_->unsentBytes > maxUnsentBytes && !isOver()) {
       (void)csp::after(kPollInterval).recv();
     }
-    post(framed(message), std::nullopt);
+    post(encoded(message), std::nullopt);
     return !isOver();
   }
 
@@ -82,14 +82,19 @@ class StreamCall final : public Call {
     exchange_->duplex.wakeWith(wake);
   }
   void push(std::string_view message) override {
-    exchange_->duplex.pushed(kPrefix + message.size());
-    post(framed(message), std::nullopt);
+    std::string bytes = encoded(message);
+    exchange_->duplex.pushed(bytes.size());
+    post(std::move(bytes), std::nullopt);
   }
 
 #endif
  private:
   Account& account() const { return *exchange_->charge.account(); }
   const Limits& limits() const { return account().totals->limits; }
+
+  std::string encoded(std::string_view message) const {
+    return exchange_->isHttp ? std::string(message) : framed(message);
+  }
 
   void post(std::string bytes, std::optional<Status> status, bool isPostponed = false) {
     if (hasEnded_ || isOver()) return;

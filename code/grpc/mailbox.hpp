@@ -11,6 +11,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "csp/thread_safety.hpp"
@@ -39,6 +40,9 @@ struct Exchange {
   csp::Atomic<bool> isReserved = false;      ///< The call has set `held`.
   csp::Atomic<bool> blocksThread = false;    ///< The call has used Call::send.
   MethodStats* stats = nullptr;  ///< Set before the call starts, if it is counted.
+  bool isHttp = false;           ///< The request is not gRPC: see grpc/http_stream.hpp.
+  /// The headers of an HTTP response, which the call sets before its first Letter.
+  std::vector<std::pair<std::string, std::string>> responseHeaders = {};
 };
 
 /// A queued response, on its way from a call to its stream.

@@ -43,6 +43,7 @@ base::Result<std::unique_ptr<Server>> Server::open(const std::string& url,
     auto opened = TlsContext::open(tls);
     if (!opened) return opened.error();
     context = *std::move(opened);
+    if (handlers.http2) context->preferHttp2();
   }
   const base::Result<int> socket = raftnet::listenAt(url);
   if (!socket) return socket.error();

@@ -6,6 +6,7 @@
 
 #include "base/text.hpp"
 #include "grpc/framing.hpp"
+#include "raftnet/responses.hpp"
 
 // nghttp2 has this function since 1.57, and Debian added it to 1.52 without changing the
 // version number. The weak declaration makes it null in a library that lacks it.
@@ -23,6 +24,13 @@ constexpr std::size_t kMaxUnsentFrames = 512;
 void disableResetLimit(nghttp2_option* options) {
   if (&nghttp2_option_set_stream_reset_rate_limit == nullptr) return;
   nghttp2_option_set_stream_reset_rate_limit(options, UINT32_MAX, UINT32_MAX);
+}
+
+std::string_view valueOf(const raftnet::HttpHeaders& headers, std::string_view name) {
+  for (const auto& [each, value] : headers) {
+    if (each == name) return value;
+  }
+  return {};
 }
 
 }  // namespace
@@ -51,7 +59,11 @@ struct Session::Callbacks {
     Stream* stream = of(self).find(id);
     if (stream == nullptr) return 0;
     stream->hasReceived = true;
-    of(self).takeData(*stream, viewOf(data, size));
+    if (stream->http) {
+      of(self).takeBody(*stream, viewOf(data, size));
+    } else {
+      of(self).takeData(*stream, viewOf(data, size));
+    }
     return 0;
   }
   static int onFrame(nghttp2_session*, const nghttp2_frame* frame, void* self) {
@@ -111,6 +123,11 @@ Session::Session(std::shared_ptr<Account> account, std::shared_ptr<Mailbox> mail
   nghttp2_session_set_local_window_size(http2, NGHTTP2_FLAG_NONE, 0, kWindow);
 }
 
+void Session::serveHttp(const raftnet::HttpServer::Handle& handle, bool hasTls) {
+  handleHttp_ = &handle;
+  hasTls_ = hasTls;
+}
+
 bool Session::take(std::string_view bytes) {
   const bool isGood = grpc::take(http2_, bytes);
   if (isGood) handOut();
@@ -145,6 +162,7 @@ void Session::close(std::int32_t id) {
 void Session::begin(std::int32_t id) {
   RAFT_CHECK(id > lastId_, "nghttp2 accepts only increasing stream IDs");
   lastId_ = id;
+  headers_.clear();
   streams_[id].exchange.reset(new Exchange{
       .stream = id, .charge = Charge(account_, &Account::requests, kOfAStream)});
 #if STAGE >= AUTH
@@ -171,6 +189,8 @@ bool Session::takeHeader(Stream& stream, std::string_view name, std::string_view
   } else if (name == "grpc-timeout") {
     if (const auto timeout = timeoutOf(value)) stream.deadline = csp::fromNow(*timeout);
   }
+  const bool isKept = stream.isGrpc ? name == "grpc-encoding" : name != ":path";
+  if (isKept) headers_.emplace_back(name, value);
   stream.headerBytes += kOfAHeader + name.size() + value.size();
   return stream.headerBytes <= limits_.headers;
 }
@@ -224,13 +244,15 @@ bool Session::takeFrame(const nghttp2_frame& frame) {
       frame.hd.type == NGHTTP2_HEADERS || frame.hd.type == NGHTTP2_DATA;
   Stream* stream = find(frame.hd.stream_id);
   if (!isOfRequest || stream == nullptr) return true;
-  if (!stream->isGrpc) {
-    end(*stream, {Code::InvalidArgument, "use HTTP/1.1 for requests other than gRPC"});
-  } else if (frame.hd.type == NGHTTP2_HEADERS &&
-             frame.headers.cat == NGHTTP2_HCAT_REQUEST) {
-    admitStream(*stream);
+  if (frame.hd.type == NGHTTP2_HEADERS && frame.headers.cat == NGHTTP2_HCAT_REQUEST) {
+    if (stream->isGrpc) {
+      beginGrpc(*stream);
+    } else {
+      beginHttp(*stream);
+    }
   }
   if ((frame.hd.flags & NGHTTP2_FLAG_END_STREAM) == 0) return true;
+  if (stream->http && !stream->isWhole && !stream->status) enqueue(*stream);
 #if STAGE >= LEASE
   stream->exchange->duplex.close();
   // A stream may have no request at all. Its handler decides whether that is an error.
@@ -244,6 +266,64 @@ bool Session::takeFrame(const nghttp2_frame& frame) {
     end(*stream, {Code::Internal, "grpc: the request's message is truncated"});
   }
   return true;
+}
+
+void Session::beginGrpc(Stream& stream) {
+  admitStream(stream);
+#if STAGE >= LEASE
+  const std::string encoding(valueOf(headers_, "grpc-encoding"));
+  if (encoding == "gzip") return stream.exchange->duplex.acceptGzip();
+  if (encoding.empty() || encoding == "identity") return;
+  end(stream,
+      {Code::Unimplemented,
+       "grpc: Decompressor is not installed for grpc-encoding \"" + encoding + "\""});
+#endif
+}
+
+void Session::beginHttp(Stream& stream) {
+  constexpr std::size_t kParameterOverheadBytes = 256;
+  if (handleHttp_ == nullptr) {
+    return end(stream,
+               {Code::InvalidArgument, "use HTTP/1.1 for requests other than gRPC"});
+  }
+  Exchange& exchange = *stream.exchange;
+  exchange.isHttp = true;
+  stream.deadline = csp::TimePoint::max();  // grpc-timeout applies only to gRPC
+  raftnet::HttpRequest request =
+      raftnet::parseRequest(valueOf(headers_, ":method"), exchange.request.method);
+  exchange.request.method = request.path;  // for Totals::kindOf
+  exchange.charge.add(2 * stream.headerBytes +
+                      kParameterOverheadBytes * request.parameters.size());
+  stream.http = std::make_unique<IncomingHttp>(
+      IncomingHttp{.request = std::move(request),
+                   .headers = std::exchange(headers_, {}),
+                   .hasTls = hasTls_,
+                   .bodyCharge = Charge(account_, &Account::requests, 0)});
+  admitStream(stream);
+}
+
+// The rest of a rejected body is discarded, and the handler responds after its end,
+// because a client that is still writing may miss the response.
+void Session::takeBody(Stream& stream, std::string_view bytes) {
+  IncomingHttp& http = *stream.http;
+  if (stream.status || http.rejection) return;
+  const std::size_t size = http.request.body.size() + bytes.size();
+  if (size > maxBodyBytes(limits_)) return http.reject(raftnet::bodyTooLarge());
+  if (size > kMaxSmallRequestBytes && account_->totals->requestBytes > limits_.all) {
+    return http.reject(raftnet::serverOverloaded());
+  }
+  if (!admitBytes(stream, size)) return;
+  http.request.body += bytes;
+  http.bodyCharge->add(bytes.size());
+}
+
+void Session::startHttp(Stream& stream, CallPtr call) {
+  raftnet::HttpRequest request = std::move(stream.http->request);
+  std::optional<raftnet::HttpResponse> rejection = std::move(stream.http->rejection);
+  auto its = std::make_unique<HttpStream>(std::move(stream.http), stream.exchange,
+                                          std::move(call));
+  (*handleHttp_)(
+      raftnet::callOf(std::move(its), std::move(request), std::move(rejection)));
 }
 
 }  // namespace grpc

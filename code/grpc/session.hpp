@@ -17,8 +17,10 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "grpc/http2.hpp"
+#include "grpc/http_stream.hpp"
 #include "grpc/mailbox.hpp"
 
 namespace grpc {
@@ -30,6 +32,10 @@ class Session {
   Session(std::shared_ptr<Account> account, std::shared_ptr<Mailbox> mailbox,
           const Handle& handle);
   Session(const Session&) = delete;
+
+  /// Passes the requests that are not gRPC to `handle`, which must outlive the session.
+  /// Without this call, they get the HTTP status 415.
+  void serveHttp(const raftnet::HttpServer::Handle& handle, bool hasTls);
 
   /// Processes bytes from the client. Returns false if the connection must be closed.
   bool take(std::string_view bytes);
@@ -79,6 +85,7 @@ class Session {
     CallMeter meter;
     std::size_t headerBytes = 0;
     bool isGrpc = false;
+    std::unique_ptr<IncomingHttp> http = {};  // an HTTP request, until its call starts
     bool isWhole = false;  // the first message is complete and now read-only
     csp::TimePoint deadline = csp::TimePoint::max();
     std::list<Letter> unsent = {};
@@ -103,6 +110,10 @@ class Session {
   bool takeHeader(Stream& stream, std::string_view name, std::string_view value);
   void takeData(Stream& stream, std::string_view bytes);
   bool takeFrame(const nghttp2_frame& frame);
+  void beginGrpc(Stream& stream);
+  void beginHttp(Stream& stream);
+  void takeBody(Stream& stream, std::string_view bytes);
+  void startHttp(Stream& stream, CallPtr call);
   void close(std::int32_t id);
   void sendFinalGoAway();
 
@@ -119,6 +130,8 @@ class Session {
   void reset(Stream& stream);
   void end(Stream& stream, Status status);
   void respond(Stream& stream);
+  void respondHttp(Stream& stream);
+  void submitWithBody(Stream& stream, const std::vector<nghttp2_nv>& headers);
   ssize_t fill(Stream& stream, char* buffer, std::size_t room, std::uint32_t& flags);
 
   const std::shared_ptr<Account> account_;
@@ -126,6 +139,10 @@ class Session {
   const Handle& handle_;
   const Limits& limits_;
   std::map<std::int32_t, Stream> streams_;
+
+  const raftnet::HttpServer::Handle* handleHttp_ = nullptr;
+  bool hasTls_ = false;
+  raftnet::HttpHeaders headers_;  // of the newest request; for gRPC, only some of them
 
   // These streams have a complete request, but no call yet.
   std::deque<std::int32_t> waitingShort_;

@@ -10,6 +10,12 @@
 namespace grpc {
 namespace {
 
+#if STAGE >= LEASE
+constexpr std::string_view kAcceptedEncodings = "gzip";
+#else
+constexpr std::string_view kAcceptedEncodings = "identity";
+#endif
+
 // A call's status as HTTP/2 trailers. The returned headers point into this object.
 struct Trailers {
   explicit Trailers(const Status& status)
@@ -71,6 +77,7 @@ void Session::respond(Stream& stream) {
     nghttp2_session_resume_data(http2_.get(), id);
     return;
   }
+  if (stream.exchange->isHttp) return respondHttp(stream);
   const std::vector headers = {header(":status", stream.isGrpc ? "200" : "415"),
                                header("content-type", "application/grpc")};
   if (stream.unsent.empty()) {
@@ -79,11 +86,32 @@ void Session::respond(Stream& stream) {
     std::vector all = trailers.behind(headers);
     // A client whose compressed message was rejected learns what it can use instead.
     if (stream.status->code == Code::Unimplemented) {
-      all.push_back(header("grpc-accept-encoding", "identity"));
+      all.push_back(header("grpc-accept-encoding", kAcceptedEncodings));
     }
     nghttp2_submit_response(http2_.get(), id, all.data(), all.size(), nullptr);
     return;
   }
+  submitWithBody(stream, headers);
+}
+
+// Only the session ends an HTTP call with an error, and only for lack of capacity. That
+// response has no body, so flow control cannot keep its stream open.
+void Session::respondHttp(Stream& stream) {
+  std::vector<nghttp2_nv> headers;
+  if (stream.status && stream.status->code != Code::Ok) {
+    headers.push_back(header(":status", "429"));
+  } else {
+    for (const auto& [name, value] : stream.exchange->responseHeaders) {
+      headers.push_back(header(name, value));
+    }
+  }
+  if (!stream.status || !stream.unsent.empty()) return submitWithBody(stream, headers);
+  nghttp2_submit_response(http2_.get(), stream.exchange->stream, headers.data(),
+                          headers.size(), nullptr);
+}
+
+void Session::submitWithBody(Stream& stream, const std::vector<nghttp2_nv>& headers) {
+  const std::int32_t id = stream.exchange->stream;
   const auto read = [](nghttp2_session*, std::int32_t, std::uint8_t* buffer,
                        std::size_t room, std::uint32_t* flags, nghttp2_data_source* from,
                        void* self) {
@@ -116,7 +144,10 @@ ssize_t Session::fill(Stream& stream, char* buffer, std::size_t room,
 #if STAGE >= LEASE
   stream.exchange->duplex.sent(filled);
 #endif
-  if (stream.unsent.empty() && stream.status) {
+  const bool isLast = stream.unsent.empty() && stream.status;
+  if (isLast && stream.exchange->isHttp) {
+    flags |= NGHTTP2_DATA_FLAG_EOF;  // only gRPC has trailers
+  } else if (isLast) {
     flags |= NGHTTP2_DATA_FLAG_EOF | NGHTTP2_DATA_FLAG_NO_END_STREAM;
     const Trailers trailers(*stream.status);
     const std::vector all = trailers.behind({});

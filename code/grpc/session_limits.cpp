@@ -5,12 +5,10 @@
 #include <utility>
 
 #include "grpc/session.hpp"
+#include "raftnet/responses.hpp"
 
 namespace grpc {
 namespace {
-
-// A request of at most this size is still accepted when large requests are rejected.
-constexpr std::size_t kMaxSmallRequestBytes = 16U << 10U;
 
 Status tooManyRequests() {
   return {Code::ResourceExhausted, "etcdserver: too many requests"};
@@ -38,7 +36,8 @@ void Session::admitStream(Stream& stream) {
   Totals& totals = *account_->totals;
   Exchange& exchange = *stream.exchange;
   const std::string& method = exchange.request.method;
-  const MethodStats* stats = exchange.stats = stream.meter.start(totals.stats, method);
+  if (!stream.http) exchange.stats = stream.meter.start(totals.stats, method);
+  const MethodStats* stats = exchange.stats;
   if (!admitBytes(stream, 0)) return;
   const CallKind kind = exchange.kind = stats ? stats->kind : totals.kindOf(method);
   if (kind == CallKind::Short) return;
@@ -46,7 +45,11 @@ void Session::admitStream(Stream& stream) {
   if (!ofConnection) ofConnection = totals.longLivedConnections.take(kind);
   Slot ofStream = longLivedStreams_.take(kind);
   Slot ofCall = totals.longLivedCalls.take(kind);
-  if (!ofConnection || !ofStream || !ofCall) return end(stream, tooManyRequests());
+  if (!ofConnection || !ofStream || !ofCall) {
+    if (!stream.http) return end(stream, tooManyRequests());
+    exchange.kind = CallKind::Short;  // the HTTP handler only formats the error
+    return stream.http->reject(raftnet::serverOverloaded());
+  }
   connectionSlot_ = ofConnection;
   stream.slots = {std::move(ofConnection), std::move(ofStream)};
   exchange.slot = std::move(ofCall);
@@ -91,7 +94,9 @@ void Session::startFirst(std::deque<std::int32_t>& queue) {
   stream->isShortCall = stream->exchange->kind == CallKind::Short;
   if (stream->isShortCall) ++shortCalls_;
   stream->exchange->request.came = csp::Clock::now();
-  handle_(callOf(stream->exchange, mailbox_));
+  CallPtr call = callOf(stream->exchange, mailbox_);
+  if (stream->http) return startHttp(*stream, std::move(call));
+  handle_(std::move(call));
 }
 
 void Session::releaseShortCall(Stream& stream) {

@@ -10,6 +10,7 @@
 
 #include <unistd.h>
 
+#include <algorithm>
 #include <cstddef>
 #include <memory>
 
@@ -25,9 +26,11 @@ enum class CallKind {
 };
 
 /// Returns the number of connections for which the process can open files. A connection
-/// needs up to four, and the log needs some too.
+/// needs up to three. A quarter of the files, at most 1,000, is left for the log and the
+/// peers.
 inline std::size_t maxConnectionsByFiles() {
-  return static_cast<std::size_t>(::sysconf(_SC_OPEN_MAX)) / 4;
+  const auto files = static_cast<std::size_t>(::sysconf(_SC_OPEN_MAX));
+  return (files - std::min<std::size_t>(files / 4, 1000)) / 3;
 }
 
 /// Occupies one slot until its last copy is destroyed.

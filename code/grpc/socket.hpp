@@ -25,6 +25,9 @@ class Descriptor {
   /// Returns the descriptor, which is negative if opening the file failed.
   int get() const { return fd_; }
 
+  /// Gives up the descriptor without closing it.
+  void release() { fd_ = -1; }
+
  private:
   int fd_;
 };
@@ -49,6 +52,7 @@ class Socket {
   void watch(int epoll, std::uint64_t name, bool reads);
 
   int fd() const { return fd_.get(); }  ///< Returns the file descriptor.
+  void release() { fd_.release(); }     ///< Gives up the descriptor without closing it.
 
   std::string out;            ///< The bytes that are waiting to be written.
   std::uint64_t written = 0;  ///< The total number of bytes written.

@@ -11,9 +11,14 @@
 namespace grpc {
 namespace {
 
+// Two lists of protocols in ALPN's encoding, with the preferred protocol first.
+constexpr char kHttp1First[] = "\x08http/1.1\x02h2";
+constexpr char kHttp2First[] = "\x02h2\x08http/1.1";
+
+template <const char* kList>
 int chooseProtocol(SSL*, const unsigned char** chosen, unsigned char* size,
                    const unsigned char* offered, unsigned offeredSize, void*) {
-  static constexpr std::string_view kOurs = "\x08http/1.1\x02h2";  // preferred first
+  static constexpr std::string_view kOurs = kList;
   const int found =
       SSL_select_next_proto(const_cast<unsigned char**>(chosen), size,
                             reinterpret_cast<const unsigned char*>(kOurs.data()),
@@ -32,8 +37,12 @@ base::Result<std::unique_ptr<TlsContext>> TlsContext::open(
   if (!rafthttp::setUpServer(context, files)) {
     return make_error_code(std::errc::invalid_argument);
   }
-  SSL_CTX_set_alpn_select_cb(&context, chooseProtocol, nullptr);
+  SSL_CTX_set_alpn_select_cb(&context, chooseProtocol<kHttp1First>, nullptr);
   return tls;
+}
+
+void TlsContext::preferHttp2() {
+  SSL_CTX_set_alpn_select_cb(context_.get(), chooseProtocol<kHttp2First>, nullptr);
 }
 
 Tls::Tls(const TlsContext& context, int socket)

@@ -1,8 +1,8 @@
 // TLS for client connections: decrypts input and encrypts output.
 //
 // During the handshake, a client lists its protocols (ALPN). gRPC clients reject a server
-// that does not select "h2". curl offers both "h2" and HTTP/1.1, and the server selects
-// HTTP/1.1, over which it serves /health and JSON.
+// that does not select "h2". curl and proxies offer both "h2" and HTTP/1.1, so a server
+// may prefer "h2" only if it serves all its routes over HTTP/2.
 //
 // Tested by grpc/tls_test.cpp.
 #pragma once
@@ -26,6 +26,9 @@ class TlsContext {
   /// Loads `files`. If they include a CA, clients must present a certificate that the CA
   /// has signed. Returns std::errc::invalid_argument if the files cannot be used.
   static base::Result<std::unique_ptr<TlsContext>> open(const rafthttp::TlsInfo& files);
+
+  /// Selects HTTP/2 instead of HTTP/1.1 for the clients that offer both.
+  void preferHttp2();
 
  private:
   friend class Tls;

@@ -56,7 +56,7 @@ struct Secret {
   const std::unique_ptr<SSL, decltype(&SSL_free)> ssl{SSL_new(context.get()), &SSL_free};
 };
 
-TEST(Secrets, AlpnSelectsH2ForGrpcAndHttp1ForCurl) {
+TEST(Secrets, AlpnPrefersHttp1IfTheServerHasOnlyGrpcOverHttp2) {
   rafthttp::Authority authority("ca");
   rafthttp::TlsInfo files = authority.sign("server", "IP:127.0.0.1");
   files.trustedCaFile.clear();

@@ -37,7 +37,6 @@ TEST(ConnectionTable, AConnectionIsIdleOnlyBetweenRequests) {
   EXPECT_EQ(table.size(), 0U);
 }
 
-// With the idle timeout of five seconds alone, the silent clients would take 30 seconds.
 TEST(ConnectionTable, SilentClientsDoNotKeepARequestOutOfAFullServer) {
   const auto calls = csp::Channel<HttpCall>::make(10);
   const auto server = withFileLimit(3 * 20, [&] {

@@ -1,10 +1,69 @@
 // HttpCall, and the sending of its response. Tested by raftnet/http_server_test.cpp.
 #include "raftnet/http_exchange.hpp"
 
+#include <algorithm>
+#include <sstream>
 #include <utility>
 
 namespace raftnet {
+namespace {
 
+std::string unescaped(std::string text) {
+  text.resize(MHD_http_unescape(text.data()));
+  return text;
+}
+
+}  // namespace
+
+// HEAD is handled as GET, and the server omits the body.
+HttpRequest newRequest(std::string method, std::string path) {
+  if (method == MHD_HTTP_METHOD_HEAD) method = MHD_HTTP_METHOD_GET;
+  return {.method = std::move(method),
+          .path = unescaped(std::move(path)),
+          .query = {},
+          .body = {}};
+}
+
+void addParameter(HttpRequest& request, std::string name, std::string value) {
+  request.parameters.emplace_back(std::move(name), unescaped(std::move(value)));
+  request.query.insert(request.parameters.back());
+}
+
+HttpCall startCall(Exchange& exchange) {
+  HttpCall call(&exchange);
+  exchange.isCall = true;
+  exchange.request.came = csp::Clock::now();
+#if STAGE >= LEASE
+  exchange.request.needsLeader = call.header("Grpc-Metadata-Hasleader") == "true";
+#endif
+  return call;
+}
+
+#if STAGE >= API
+// Splits the target as libmicrohttpd does for HTTP/1.
+HttpRequest parseRequest(std::string_view method, std::string_view target) {
+  const std::string_view path = target.substr(0, target.find('?'));
+  HttpRequest request = newRequest(std::string(method), std::string(path));
+  if (path.size() == target.size()) return request;
+  std::istringstream query(std::string(target.substr(path.size() + 1)));
+  for (std::string pair; std::getline(query, pair, '&');) {
+    std::ranges::replace(pair, '+', ' ');
+    const std::size_t equals = pair.find('=');
+    addParameter(request, pair.substr(0, equals),
+                 equals == std::string::npos ? "" : pair.substr(equals + 1));
+  }
+  return request;
+}
+
+HttpCall callOf(std::unique_ptr<Http2Stream> stream, HttpRequest request,
+                std::optional<HttpResponse> rejection) {
+  return startCall(*new Exchange{.connection = nullptr,  // HttpCall::answer deletes it
+                                 .request = std::move(request),
+                                 .response = std::move(rejection),
+                                 .stream = std::move(stream)});
+}
+
+#endif
 int socketOf(MHD_Connection* connection) {
   return MHD_get_connection_info(connection, MHD_CONNECTION_INFO_CONNECTION_FD)
       ->connect_fd;
@@ -34,10 +93,15 @@ std::size_t HttpCall::size() const {
 
 #if STAGE >= API
 int HttpCall::socket() const {
-  return socketOf(exchange_->connection);
+  return exchange_->stream ? -1 : socketOf(exchange_->connection);
+}
+
+Http2Stream* HttpCall::http2Stream() const {
+  return exchange_->stream.get();
 }
 
 std::string_view HttpCall::header(const char* name) const {
+  if (exchange_->stream) return exchange_->stream->header(name);
   const char* value =
       MHD_lookup_connection_value(exchange_->connection, MHD_HEADER_KIND, name);
   return value != nullptr ? value : "";
@@ -59,6 +123,12 @@ std::optional<HttpResponse> HttpCall::rejection() const {
 void HttpCall::answer(HttpResponse response) {
   Exchange* exchange = std::exchange(exchange_, nullptr);
   if (exchange == nullptr) return;
+#if STAGE >= API
+  if (exchange->stream) {
+    const std::unique_ptr<Exchange> owned(exchange);
+    return owned->stream->answer(response, owned->headers);
+  }
+#endif
   exchange->response = std::move(response);
   MHD_resume_connection(exchange->connection);  // may destroy `exchange`
 }

@@ -9,8 +9,13 @@
 #include <microhttpd.h>
 
 #include <cstddef>
+#include <memory>
 #include <optional>
+#include <string>
 
+#if STAGE >= API
+#include "raftnet/http2_stream.hpp"
+#endif
 #include "raftnet/http_server.hpp"
 
 namespace raftnet {
@@ -25,7 +30,20 @@ struct Exchange {
   std::size_t bufferedBytes = 0;  ///< Its share of the limit on buffered bodies.
   bool isHttp10 = false;          ///< The client speaks HTTP/1.0.
   HttpHeaders headers = {};       ///< The response's headers other than Content-Type.
+#if STAGE >= API
+  /// Replaces `connection` over HTTP/2, where the HttpCall owns the Exchange.
+  std::unique_ptr<Http2Stream> stream = {};
+#endif
 };
+
+/// Returns a request without parameters or a body. `path` is percent-encoded.
+HttpRequest newRequest(std::string method, std::string path);
+
+/// Adds a query parameter to `request`. `value` is percent-encoded.
+void addParameter(HttpRequest& request, std::string name, std::string value);
+
+/// Returns the call for an exchange whose request has just become complete.
+HttpCall startCall(Exchange& exchange);
 
 int socketOf(MHD_Connection* connection);  ///< Returns the socket of `connection`.
 

@@ -23,12 +23,15 @@
 #include "raftnet/certificates.hpp"
 #include "raftnet/connection_table.hpp"
 #include "raftnet/http_exchange.hpp"
+#include "raftnet/responses.hpp"
 #include "raftnet/sockets.hpp"
 
 namespace raftnet {
 namespace {
 
-constexpr unsigned kIdleSeconds = 5;  // a silent connection is closed after this time
+// A client that neither sends its request's body nor reads the response for this long is
+// disconnected. Between requests, a connection stays open until the server is full.
+constexpr unsigned kMaxStallSeconds = 5;
 
 // The limit on the request bodies of all connections together. A small body is accepted
 // even above the limit, so that clients can still renew leases and release locks.
@@ -45,9 +48,10 @@ std::size_t asItCame(void*, MHD_Connection*, char* text) {
   return std::strlen(text);
 }
 
-std::string unescaped(std::string text) {
-  text.resize(MHD_http_unescape(text.data()));
-  return text;
+// The server's default is 0, no timeout, because the library examines each connection
+// that has another value in every round of its event loop.
+void setTimeout(MHD_Connection* connection, unsigned seconds) {
+  MHD_set_connection_option(connection, MHD_CONNECTION_OPTION_TIMEOUT, seconds);
 }
 
 // Bytes that arrived before the shutdown would still be readable.
@@ -88,6 +92,7 @@ struct HttpServer::Daemon {
       Exchange* const exchange = begin(connection, url, method);
       exchange->isHttp10 = std::string_view(version) == MHD_HTTP_VERSION_1_0;
       *state = exchange;
+      setTimeout(connection, kMaxStallSeconds);
       return MHD_YES;
     }
     auto& exchange = *static_cast<Exchange*>(*state);
@@ -107,9 +112,7 @@ struct HttpServer::Daemon {
       exchange.headers.emplace_back("Connection", "close");
     }
     if (exchange.isCall) return sendResponse(exchange);
-    if (exchange.length > most) {
-      exchange.response = {.status = 413, .body = "the request is too large\n"};
-    }
+    if (exchange.length > most) exchange.response = bodyTooLarge();
     if (exchange.response && !daemon.passesRejections) return sendResponse(exchange);
     return daemon.call(exchange);
   }
@@ -119,7 +122,7 @@ struct HttpServer::Daemon {
     if (exchange.response) return;
     if (exchange.length > kMaxSmallBodyBytes &&
         bufferedBodyBytes + part.size() > kMaxBufferedBodyBytes) {
-      exchange.response = {.status = 429, .body = "too many requests; retry later\n"};
+      exchange.response = serverOverloaded();
       bufferedBodyBytes -= std::exchange(exchange.bufferedBytes, 0);
       std::string().swap(exchange.request.body);
       return;
@@ -131,24 +134,13 @@ struct HttpServer::Daemon {
 
   static Exchange* begin(MHD_Connection* connection, const char* url,
                          const char* method) {
-    auto* exchange = new Exchange{
-        .connection = connection,
-        .request = {.method = method, .path = unescaped(url), .query = {}, .body = {}}};
-    // HEAD is handled as GET, and the library omits the body.
-    std::string& asked = exchange->request.method;
-    if (asked == MHD_HTTP_METHOD_HEAD) asked = MHD_HTTP_METHOD_GET;
+    auto* exchange =
+        new Exchange{.connection = connection, .request = newRequest(method, url)};
     const auto add = [](void* to, MHD_ValueKind, const char* name, const char* value) {
-      auto& request = *static_cast<HttpRequest*>(to);
-      request.parameters.emplace_back(name, unescaped(value != nullptr ? value : ""));
-      request.query.insert(request.parameters.back());
+      addParameter(*static_cast<HttpRequest*>(to), name, value != nullptr ? value : "");
       return MHD_YES;
     };
     MHD_get_connection_values(connection, MHD_GET_ARGUMENT_KIND, add, &exchange->request);
-#if STAGE >= LEASE
-    const char* needs = MHD_lookup_connection_value(connection, MHD_HEADER_KIND,
-                                                    "Grpc-Metadata-Hasleader");
-    exchange->request.needsLeader = needs != nullptr && std::string_view(needs) == "true";
-#endif
     return exchange;
   }
 
@@ -165,10 +157,8 @@ struct HttpServer::Daemon {
       connections.markBusy(socketOf(exchange.connection));
       ++calls;
     }
-    exchange.isCall = true;
-    exchange.request.came = csp::Clock::now();
     MHD_suspend_connection(exchange.connection);
-    handle(HttpCall(&exchange));
+    handle(startCall(exchange));
     return MHD_YES;
   }
 
@@ -177,6 +167,7 @@ struct HttpServer::Daemon {
                     MHD_RequestTerminationCode) {
     const std::unique_ptr<Exchange> exchange(static_cast<Exchange*>(*state));
     auto& daemon = *static_cast<Daemon*>(self);
+    setTimeout(connection, 0);
     if (exchange) daemon.bufferedBodyBytes -= exchange->bufferedBytes;
     if (!exchange || !exchange->isCall) return;
     const csp::MutexLock locked(daemon.lock);
@@ -199,8 +190,22 @@ struct HttpServer::Daemon {
     } else if (daemon.isClosing) {
       discardInput(socket);
     } else {
+      daemon.closeAbandoned();
       daemon.connections.add(socket, csp::Clock::now());
       if (daemon.isFull()) daemon.wakeEvictor();
+    }
+  }
+
+  // The library overlooks a client's close if it arrives together with an incomplete
+  // header. Checking when a connection opens keeps such sockets from accumulating.
+  void closeAbandoned() RAFT_REQUIRES(lock) {
+    const csp::TimePoint now = csp::Clock::now();
+    if (now < nextAbandonedCheck) return;
+    nextAbandonedCheck = now + kMinIdleTime;
+    for (const int socket : connections.idleAt(now)) {
+      char byte = 0;
+      const bool isAtEnd = ::recv(socket, &byte, 1, MSG_PEEK | MSG_DONTWAIT) == 0;
+      if (isAtEnd) ::shutdown(socket, SHUT_RDWR);
     }
   }
 
@@ -257,7 +262,7 @@ struct HttpServer::Daemon {
   Handle handle;
   std::unique_ptr<Certificates> certificates;  // null without TLS
   MHD_Daemon* library = nullptr;
-  const unsigned maxConnections = mostConnections();
+  unsigned maxConnections = mostConnections();
   csp::Atomic<bool> passesRejections = false;
   std::size_t bufferedBodyBytes = 0;  // used only by the I/O thread
   csp::Thread evictor;  // started under the lock, and only before isOver is set
@@ -269,6 +274,7 @@ struct HttpServer::Daemon {
   bool isOver RAFT_GUARDED_BY(lock) = false;
   bool isClosing RAFT_GUARDED_BY(lock) = false;
   ConnectionTable connections RAFT_GUARDED_BY(lock);
+  csp::TimePoint nextAbandonedCheck RAFT_GUARDED_BY(lock) = {};
   std::deque<int> unadopted RAFT_GUARDED_BY(lock);  // waiting for a free slot
 #if STAGE >= API
   std::size_t mostBytes = kMaxRequestBytes;
@@ -291,13 +297,14 @@ base::Result<std::unique_ptr<HttpServer>> HttpServer::open(const std::string& ur
   MHD_OptionItem none{MHD_OPTION_END, 0, nullptr};
   const auto socket = listenAt(url);
   if (!socket) return socket.error();
+  const int yes = 1;  // connections inherit the option, which detects vanished clients
+  ::setsockopt(*socket, SOL_SOCKET, SO_KEEPALIVE, &yes, sizeof(yes));
   daemon->library = MHD_start_daemon(
       how, 0, nullptr, nullptr, &Daemon::onRequest, daemon.get(),         //
       MHD_OPTION_LISTEN_SOCKET, *socket,                                  //
       MHD_OPTION_CONNECTION_LIMIT, daemon->maxConnections,                //
       MHD_OPTION_NOTIFY_CONNECTION, &Daemon::onConnection, daemon.get(),  //
       MHD_OPTION_ARRAY, isSecret ? Certificates::options() : &none,       //
-      MHD_OPTION_CONNECTION_TIMEOUT, kIdleSeconds,                        //
       MHD_OPTION_NOTIFY_COMPLETED, &Daemon::onEnd, daemon.get(),          //
       MHD_OPTION_UNESCAPE_CALLBACK, &asItCame, nullptr,                   //
       MHD_OPTION_END);
@@ -311,7 +318,13 @@ base::Result<std::unique_ptr<HttpServer>> HttpServer::open(const std::string& ur
 #if STAGE >= API
 base::Result<std::unique_ptr<HttpServer>> HttpServer::withoutPort(Handle handle,
                                                                   std::size_t mostBytes) {
+  return withoutPort(std::move(handle), mostBytes, mostConnections());
+}
+
+base::Result<std::unique_ptr<HttpServer>> HttpServer::withoutPort(
+    Handle handle, std::size_t mostBytes, std::size_t maxConnections) {
   auto daemon = std::make_unique<Daemon>();
+  daemon->maxConnections = static_cast<unsigned>(maxConnections);
   daemon->handle = std::move(handle);
   daemon->mostBytes = mostBytes;
   const unsigned how =
@@ -321,7 +334,6 @@ base::Result<std::unique_ptr<HttpServer>> HttpServer::withoutPort(Handle handle,
       how, 0, nullptr, nullptr, &Daemon::onRequest, daemon.get(),         //
       MHD_OPTION_CONNECTION_LIMIT, unlimited,                             //
       MHD_OPTION_NOTIFY_CONNECTION, &Daemon::onConnection, daemon.get(),  //
-      MHD_OPTION_CONNECTION_TIMEOUT, kIdleSeconds,                        //
       MHD_OPTION_NOTIFY_COMPLETED, &Daemon::onEnd, daemon.get(),          //
       MHD_OPTION_UNESCAPE_CALLBACK, &asItCame, nullptr,                   //
       MHD_OPTION_END);

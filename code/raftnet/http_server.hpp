@@ -57,6 +57,9 @@ struct HttpResponse {
 using HttpHeaders = std::vector<std::pair<std::string, std::string>>;
 
 struct Exchange;
+#if STAGE >= API
+class Http2Stream;
+#endif
 
 /// The obligation to respond to one request. It can be moved to any thread. If it is
 /// destroyed without a response, the client gets status 503.
@@ -76,8 +79,11 @@ class HttpCall {
   /// Returns the length of the request's path and body, in bytes.
   std::size_t size() const;
 #if STAGE >= API
-  /// Returns the connection's socket, which the server does not use until answer().
+  /// Returns the connection's socket, which the server does not use until answer(), or -1
+  /// over HTTP/2.
   int socket() const;
+  /// Returns the request's stream until answer(), or null if the client speaks HTTP/1.
+  Http2Stream* http2Stream() const;
   /// Returns the value of a request header, or an empty string if there is none. The
   /// value is valid until answer() is called.
   std::string_view header(const char* name) const;
@@ -113,6 +119,9 @@ class HttpServer {
   /// of at most `mostBytes`.
   static base::Result<std::unique_ptr<HttpServer>> withoutPort(Handle handle,
                                                                std::size_t mostBytes);
+  /// Like withoutPort() above, but `maxConnections` replaces the default limit.
+  static base::Result<std::unique_ptr<HttpServer>> withoutPort(
+      Handle handle, std::size_t mostBytes, std::size_t maxConnections);
   /// Takes ownership of a connected socket and serves it. Any thread may call it.
   void adopt(int socket);
 
@@ -123,7 +132,8 @@ class HttpServer {
   /// Closes the connections that are idle, as a full server does. Any thread may call it.
   void closeIdle();
 
-  /// Returns kMaxConnections, or fewer if the limit on open files requires it.
+  /// Returns the limit on connections. The default is kMaxConnections, or fewer if the
+  /// limit on open files requires it.
   std::size_t maxConnections() const;
 
 #endif

@@ -215,6 +215,32 @@ TEST_F(AdoptingServer, ADrainingServerClosesAConnectionAfterItsResponse) {
   EXPECT_TRUE(has(receive(client), "Connection: close"));
 }
 
+// The upload stalls later than the other connection becomes idle.
+TEST_F(AdoptingServer, AStalledUploadIsClosedButAnIdleConnectionStaysOpen) {
+  const std::string request = "GET / HTTP/1.1\r\nHost: h\r\n\r\n";
+  const int idle = connect(request);
+  calls_.recv()->answer({.body = "end"});
+  ASSERT_TRUE(has(receive(idle, "\r\nend"), " 200 "));
+  waitFor(std::chrono::milliseconds(200));
+  EXPECT_EQ(receive(connect("PUT / HTTP/1.0\r\nContent-Length: 4\r\n\r\nab")), "");
+  char byte = 0;
+  ASSERT_LT(::recv(idle, &byte, 1, MSG_DONTWAIT), 0);
+  send(idle, request);
+  EXPECT_EQ(calls_.recv()->request().path, "/");
+}
+
+// Ten connections do not fill the server, so it has no other reason to close the first.
+TEST_F(AdoptingServer, AConnectionThatEndsWithinItsHeaderIsClosed) {
+  int pair[2] = {};
+  ASSERT_EQ(::socketpair(AF_UNIX, SOCK_STREAM, 0, pair), 0);
+  send(clients_.emplace_back(pair[0]), "GET /hea");
+  ::shutdown(pair[0], SHUT_WR);
+  server_->adopt(pair[1]);
+  pollfd closed{.fd = pair[0], .events = POLLIN, .revents = 0};
+  for (int i = 0; i < 10 && ::poll(&closed, 1, 1100) == 0; ++i) connect("");
+  EXPECT_NE(closed.revents, 0);
+}
+
 TEST_F(AdoptingServer, AnOversizedBodyReachesTheHandlerOnlyAsARejection) {
   const std::string request = "PUT / HTTP/1.0\r\nContent-Length: 5\r\n\r\n12345";
   EXPECT_TRUE(has(receive(connect(request)), " 413 "));

@@ -41,6 +41,16 @@ inline HttpResponse notFound() {
   return textResponse(404, "unknown path or method; GET / lists the routes");
 }
 
+/// Returns the response for a request whose body exceeds the server's limit.
+inline HttpResponse bodyTooLarge() {
+  return textResponse(413, "the request is too large");
+}
+
+/// Returns the response for a request for which the server has no capacity now.
+inline HttpResponse serverOverloaded() {
+  return textResponse(429, "too many requests; retry later");
+}
+
 /// Returns 204 if there is no error, and otherwise 503 with the error's message. After a
 /// 503, a write may or may not have been applied.
 inline HttpResponse responseFor(base::Error error) {

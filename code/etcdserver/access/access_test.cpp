@@ -8,6 +8,7 @@
 
 #include "etcdserver/gateway/json_routes.hpp"
 #include "etcdserver/testing/users_test.hpp"
+#include "grpc/http_client_test.hpp"
 #include "rafthttp/certificates_test.hpp"
 #if STAGE >= PLANTED_BUGS
 #include "etcdserver/gateway/http_access.hpp"
@@ -180,6 +181,17 @@ class AccessTable : public testing::Test {
         .readUntil(until);
   }
 
+  // Returns the status and the body, or its first line if the response is a stream.
+  std::string overHttp2(const std::string& start, const char* json,
+                        const std::string& token) {
+    raftnet::HttpHeaders headers;
+    if (!token.empty()) headers.emplace_back("authorization", token);
+    grpc::test::Http2Client client(etcds_.port(1));
+    grpc::test::HttpReply& reply = client.start(start, json, headers);
+    client.untilBodyHas(reply, "}\n");
+    return reply.headers.empty() ? "" : reply.statusAndBody();
+  }
+
   Secured etcds_;
 
  private:
@@ -245,6 +257,24 @@ TEST_F(AccessTable, HoldsForTheOtherHttpRoutes) {
       return response;
     };
     EXPECT_EQ(verdictOf(send), row.verdict) << row.target;
+  }
+}
+
+// INV-AUTH-3
+TEST_F(AccessTable, HoldsOverHttp2) {
+  const auto check = [&](const std::string& start, const char* json,
+                         const char* verdict) {
+    const auto send = [&](const std::string& token) {
+      const std::string response = overHttp2(start, json, token);
+      EXPECT_THAT(response, testing::Not(testing::HasSubstr("unknown path")));
+      return response;
+    };
+    EXPECT_EQ(verdictOf(send), verdict) << start << " " << json;
+  };
+  for (const AccessCase& row : kRouteCases) check(row.target, "", row.verdict);
+  for (const AccessCase& row : kMethodCases) {
+    const JsonRoute* route = jsonRouteOf(row.target);
+    if (route) check(base::text("POST /v3", route->path), row.json, row.verdict);
   }
 }
 
@@ -325,6 +355,10 @@ TEST(ClientCertificates, NameTheUserOnlyWithTheFlagAndOnlyOverGrpc) {
     const httplib::Result result = curl->Post("/v3/kv/put", kKeyJson, "text/plain");
     ASSERT_TRUE(result);
     EXPECT_THAT(result->body, testing::HasSubstr(kNoUser));
+    grpc::test::Http2Client http2(etcds.port(1), &root);
+    for (const char* start : {"POST /v3/kv/put", "POST /members"}) {
+      EXPECT_THAT(http2.fetch(start, kKeyJson).body, testing::HasSubstr(kNoUser));
+    }
   }
 }
 

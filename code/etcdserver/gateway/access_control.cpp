@@ -9,6 +9,7 @@
 
 #include "etcdserver/gateway/gateway.hpp"
 #include "etcdserver/gateway/json_routes.hpp"
+#include "grpc/http_stream.hpp"
 #include "raftnet/responses.hpp"
 
 namespace etcdserver {
@@ -81,6 +82,7 @@ bool AccessControl::admit(raftnet::HttpCall& call) const {
 
 bool AccessControl::isAllowedHost(const raftnet::HttpCall& call) const {
   if (isListed(flags_.hostWhitelist, hostNameOf(call.header("Host")))) return true;
+  if (const auto* stream = grpc::HttpStream::of(call)) return stream->hasTls();
   const csp::MutexLock locked(lock_);
   const auto found = hasTls_.find(call.socket());
   return found != hasTls_.end() && found->second;

@@ -42,9 +42,12 @@ inline void finishWriting(grpc::Socket& socket) {
 /// A streaming HTTP response. Only one thread may use it at a time.
 class Chunks {
  public:
+  /// The caller owns `socket`, which must be open whenever it writes or polls.
   /// Without `isChunked`, which HTTP/1.0 lacks, the response ends with the connection.
   explicit Chunks(int socket, raftnet::HttpHeaders headers = {}, bool isChunked = true)
-      : socket_(::dup(socket)), headers_(std::move(headers)), isChunked_(isChunked) {}
+      : socket_(socket), headers_(std::move(headers)), isChunked_(isChunked) {}
+  Chunks(Chunks&&) = default;
+  ~Chunks() { socket_.release(); }
 
   /// Sends `line` as one chunk without blocking. The first call also sends the headers.
   void write(std::string_view line) {

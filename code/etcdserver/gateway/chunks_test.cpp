@@ -95,7 +95,7 @@ TEST_F(ChunkedResponse, IsOverWhenTheClientClosesItsSendingSide) {
   EXPECT_FALSE(chunks.drain());
 }
 
-TEST_F(ChunkedResponse, IsOverIfItsSocketCouldNotBeDuplicated) {
+TEST_F(ChunkedResponse, IsOverIfItHasNoSocket) {
   EXPECT_TRUE(Chunks(-1).isOver());
 }
 

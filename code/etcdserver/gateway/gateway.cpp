@@ -38,6 +38,7 @@
 #include "etcdserverpb/lease_calls.hpp"
 #endif
 #include "etcdserverpb/maintenance.hpp"
+#include "grpc/http_stream.hpp"
 
 namespace etcdserver {
 namespace {
@@ -174,7 +175,7 @@ grpc::Status statusOfUnserved(const raftnet::HttpRequest& request) {
 // cannot tell from a disconnect. Only a call older than this counts as abandoned.
 constexpr std::chrono::seconds kMinAbandonedAge{1};
 
-// A call with one response. It occupies its connection until it ends.
+// A call with one response. Over HTTP/1, it occupies its connection until it ends.
 class JsonCall final : public grpc::Call {
  public:
   JsonCall(raftnet::HttpCall call, grpc::Request request, TakeSlot takeSlot)
@@ -200,6 +201,7 @@ class JsonCall final : public grpc::Call {
 
   bool isOver() const override {
     if (hasEnded_) return true;
+    if (const auto* stream = grpc::HttpStream::of(call_)) return stream->body().isOver();
     if (csp::Clock::now() - arrival_ < kMinAbandonedAge) return false;
     pollfd hangUp{.fd = call_.socket(), .events = POLLRDHUP, .revents = 0};
     return ::poll(&hangUp, 1, 0) > 0;
@@ -272,6 +274,11 @@ std::span<const JsonRoute> jsonRoutes() {
 #endif
 bool isOfGateway(std::string_view path) {
   return path.starts_with("/v3/") || path.starts_with("/v3beta/");
+}
+
+std::string_view methodOfRoute(std::string_view path) {
+  const JsonRoute* route = routeOf(path);
+  return route != nullptr ? route->method : "";
 }
 
 std::variant<grpc::Request, grpc::Status> translate(const raftnet::HttpRequest& request) {

@@ -1,4 +1,4 @@
-// The gateway: etcd's API as JSON over HTTP/1.1, for clients without gRPC, such as curl.
+// The gateway: etcd's API as JSON over HTTP, for clients without gRPC, such as curl.
 //
 //   POST /v3/kv/put   {"key": "Y29sb3Vy", "value": "Ymx1ZQ=="}
 //
@@ -21,6 +21,9 @@ namespace etcdserver {
 
 /// Returns whether the gateway serves `path`.
 bool isOfGateway(std::string_view path);
+
+/// Returns the gRPC method for a path of the gateway, or an empty string if it has none.
+std::string_view methodOfRoute(std::string_view path);
 
 /// Converts the first JSON object in the body of `request` to a gRPC request, or returns
 /// the status that rejects it.

@@ -177,11 +177,17 @@ TEST(Gateway, DebugVarsShowTheRaftStatus) {
 TEST(Gateway, CompressedGrpcMessageLearnsTheSupportedEncoding) {
   Etcds etcds(1);
   const RawHttp client(etcds);
-  client.send(RawHttp::preface() + RawHttp::headers(1, kRange) +
-              RawHttp::frame(RawHttp::Data, 1, 1, {"\1\0\0\0\1x", 6}));
+  client.send(
+      RawHttp::preface() + RawHttp::headers(1, kRange, 0) +
+      RawHttp::frame(RawHttp::More, 4, 1, RawHttp::field("grpc-encoding", "lz4")) +
+      RawHttp::frame(RawHttp::Data, 1, 1, {"\1\0\0\0\1x", 6}));
   auto headers = client.responseHeaders();
   EXPECT_EQ(headers["grpc-status"], "12");
+#if STAGE >= LEASE
+  EXPECT_EQ(headers["grpc-accept-encoding"], "gzip");
+#else
   EXPECT_EQ(headers["grpc-accept-encoding"], "identity");
+#endif
 }
 
 TEST(Gateway, ErrorNamesTheInvalidFieldOrBody) {
@@ -532,6 +538,8 @@ TEST_F(GatewayCalls, TheTokenComesFromTheFirstHeaderThatHasOne) {
       {"", ""},
       {"Authorization: Bearer one\r\n", "one"},
       {"Authorization: one\r\nGrpc-Metadata-Token: two\r\n", "two"},
+      {"Grpc-Metadata-Authorization: Bearer four\r\n", "four"},
+      {"Cookie: token=five\r\n", ""},
       {"Sec-WebSocket-Protocol: Bearer, three\r\n", "three"},
       {"Sec-WebSocket-Protocol: Bearer,three\r\n", "three"},
       {"Sec-WebSocket-Protocol: Bearer, three\r\nAuthorization: one\r\n", "one"},

@@ -14,7 +14,8 @@ namespace etcdserver {
 // Browsers cannot set headers on a WebSocket, so they send "Bearer, TOKEN" as the list of
 // subprotocols.
 grpc::Credentials credentialsOf(const raftnet::HttpCall& call) {
-  for (const char* name : {"Grpc-Metadata-Token", "Authorization"}) {
+  for (const char* name :
+       {"Grpc-Metadata-Token", "Authorization", "Grpc-Metadata-Authorization"}) {
     const std::string_view value = call.header(name);
     if (!value.empty()) return {.token = grpc::tokenIn(value)};
   }

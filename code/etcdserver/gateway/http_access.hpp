@@ -1,4 +1,4 @@
-// Authentication over HTTP/1.1: where a request carries its token, and the check for the
+// Authentication over HTTP: where a request carries its token, and the check for the
 // routes outside the JSON gateway.
 //
 // As in etcd, only a token identifies the user of an HTTP request. A browser presents its

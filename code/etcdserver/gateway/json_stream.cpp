@@ -1,5 +1,9 @@
-// Carries a stream of JSON messages over chunked HTTP or a WebSocket. Tested by
-// etcdserver/gateway/json_stream_test.cpp.
+// Carries a stream of JSON messages over chunked HTTP/1.1, HTTP/2 or a WebSocket.
+//
+// Invariant: a call that has ended does not use its socket or its HTTP/2 stream, because
+// the server may have reused or destroyed them.
+//
+// Tested by etcdserver/gateway/json_stream_test.cpp.
 #include "etcdserver/gateway/json_stream.hpp"
 
 #include <functional>
@@ -13,6 +17,7 @@
 #endif
 #include "etcdserver/gateway/websocket.hpp"
 #include "etcdserver/rpc/methods.hpp"
+#include "grpc/http_stream.hpp"
 
 namespace etcdserver {
 namespace {
@@ -90,19 +95,12 @@ class StreamingCall : public grpc::Call {
 
 // A stream whose requests are all in the body. They are decoded one at a time, so a
 // client that reads no responses gets backpressure, as it does over gRPC.
-class JsonStream final : public StreamingCall {
+class JsonStream : public StreamingCall {
  public:
   JsonStream(const JsonRoute& route, raftnet::HttpCall call, grpc::Request request,
              grpc::Slot slot, std::string_view laterRequests)
       : StreamingCall(route, std::move(call), std::move(request), std::move(slot)),
-        chunks_(call_.socket(), call_.responseHeaders(), !call_.isHttp10()),
         unread_(laterRequests) {}
-  ~JsonStream() override { abandon(); }
-
-  bool send(std::string_view message) override {
-    push(message);
-    return !hasEnded_ && chunks_.drain();
-  }
 
   // As in etcd, an invalid request and all requests after it are ignored.
   std::optional<std::string> receive() override {
@@ -113,18 +111,67 @@ class JsonStream final : public StreamingCall {
     return std::nullopt;
   }
 
+  bool hasSaidAll() const override { return unread_.empty(); }
+
+ private:
+  std::string_view unread_;  // part of the request's body, valid until the call ends
+};
+
+class Http1JsonStream final : public JsonStream {
+ public:
+  using JsonStream::JsonStream;
+  ~Http1JsonStream() override { abandon(); }
+
+  bool send(std::string_view message) override {
+    push(message);
+    return !hasEnded_ && chunks_.drain();
+  }
+
   // The owner may end the call next, which would drop the responses that are not written.
-  bool hasSaidAll() const override { return unread_.empty() && chunks_.flush(); }
-  bool hasRoom() override { return chunks_.flush(); }
+  bool hasSaidAll() const override { return JsonStream::hasSaidAll() && flush(); }
+  bool hasRoom() override { return flush(); }
   bool isOver() const override { return hasEnded_ || chunks_.isOver(); }
 
  private:
   bool hasBegun() const override { return chunks_.hasBegun(); }
   void writeLine(std::string line) override { chunks_.write(line += '\n'); }
   void close() override { chunks_.end(); }
+  bool flush() const { return hasEnded_ || chunks_.flush(); }
 
-  mutable Chunks chunks_;
-  std::string_view unread_;  // part of the request's body, valid until the call ends
+  mutable Chunks chunks_{call_.socket(), call_.responseHeaders(), !call_.isHttp10()};
+};
+
+// The session queues the lines, and applies the same backpressure as for gRPC.
+class Http2JsonStream final : public JsonStream {
+ public:
+  using JsonStream::JsonStream;
+  ~Http2JsonStream() override { abandon(); }
+
+  // Sending no bytes only waits until the client has read enough.
+  bool send(std::string_view message) override {
+    push(message);
+    return !hasEnded_ && stream_.body().send({});
+  }
+
+  bool hasRoom() override { return hasEnded_ || stream_.body().hasRoom(); }
+  bool isOver() const override { return hasEnded_ || stream_.body().isOver(); }
+  void wakeWith(const std::function<void()>& wake) override {
+    if (!hasEnded_) stream_.body().wakeWith(wake);
+  }
+  void holdUntilSent(const std::shared_ptr<void>& resource) override {
+    if (!hasEnded_) stream_.body().holdUntilSent(resource);
+  }
+
+ private:
+  bool hasBegun() const override { return stream_.hasBegun(); }
+  void writeLine(std::string line) override {
+    begin();
+    stream_.body().push(line += '\n');
+  }
+  void close() override { begin(); }  // HttpCall::answer then ends the body
+  void begin() { stream_.begin(200, "application/json", call_.responseHeaders()); }
+
+  grpc::HttpStream& stream_ = *grpc::HttpStream::of(call_);
 };
 
 // A stream whose client can send requests at any time. No thread waits for them: the
@@ -160,7 +207,7 @@ class WebSocketStream final : public StreamingCall {
   }
 
   bool hasSaidAll() const override { return false; }
-  bool hasRoom() override { return !socket_ || socket_->flush(); }
+  bool hasRoom() override { return hasEnded_ || !socket_ || socket_->flush(); }
   bool isOver() const override {
     if (hasEnded_ || !socket_) return hasEnded_;
     readIfIdle();
@@ -217,9 +264,13 @@ void passOnStream(const JsonRoute& route, raftnet::HttpCall call, grpc::Request 
           jsonError({grpc::Code::ResourceExhausted, "etcdserver: too many requests"}));
     }
   }
+  if (call.http2Stream() != nullptr) {
+    return handle(std::make_unique<Http2JsonStream>(
+        route, std::move(call), std::move(request), std::move(slot), laterRequests));
+  }
   if (!isWebSocket) {
-    return handle(std::make_unique<JsonStream>(route, std::move(call), std::move(request),
-                                               std::move(slot), laterRequests));
+    return handle(std::make_unique<Http1JsonStream>(
+        route, std::move(call), std::move(request), std::move(slot), laterRequests));
   }
   std::optional<std::string> handshake = webSocketHandshake(call);
   if (!handshake) {

@@ -26,7 +26,7 @@ bool mentions(std::string_view header, std::string_view word) {
 }  // namespace
 
 bool asksForWebSocket(const raftnet::HttpCall& call) {
-  return call.request().method == "GET" &&
+  return call.http2Stream() == nullptr && call.request().method == "GET" &&
          mentions(call.header("Upgrade"), "websocket") &&
          mentions(call.header("Connection"), "upgrade");
 }
@@ -76,7 +76,7 @@ struct WebSocket::Callbacks {
 };
 
 WebSocket::WebSocket(int socket, std::string handshake)
-    : socket_(::dup(socket)), library_(nullptr, &wslay_event_context_free) {
+    : socket_(socket), library_(nullptr, &wslay_event_context_free) {
   wslay_event_callbacks callbacks{};
   callbacks.recv_callback = Callbacks::receive;
   callbacks.send_callback = Callbacks::send;

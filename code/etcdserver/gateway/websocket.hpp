@@ -33,8 +33,10 @@ std::optional<std::string> webSocketHandshake(const raftnet::HttpCall& call);
 /// One upgraded connection. No function blocks, and only one thread may use it at a time.
 class WebSocket {
  public:
-  /// Duplicates `socket`, and sends `handshake` before any message.
+  /// Sends `handshake` before any message. The caller owns `socket`, which must be open
+  /// whenever it calls a function other than the destructor.
   WebSocket(int socket, std::string handshake);
+  ~WebSocket() { socket_.release(); }
   WebSocket(const WebSocket&) = delete;
 
   /// Returns the complete messages that have arrived, each followed by a newline. It

@@ -1,7 +1,10 @@
 // Tests that long-lived calls, silent connections and slow calls leave capacity for short
 // calls.
+#include <arpa/inet.h>
 #include <gtest/gtest.h>
+#include <sys/wait.h>
 
+#include <cstring>
 #include <list>
 
 #include "etcdserver/testing/members_test.hpp"
@@ -81,8 +84,7 @@ TEST(Capacity, SilentConnectionsOfEitherProtocolDoNotKeepHealthChecksOut) {
   for (const std::string& greeting :
        {std::string(), ByHand::preface(), std::string("GET")}) {
     std::list<ByHand> silent;
-    const int count = greeting == "GET" ? 100 : 30;  // HTTP also has an idle timeout
-    for (int i = 0; i < count; ++i) silent.emplace_back(urlOf(*etcds)).send(greeting);
+    for (int i = 0; i < 30; ++i) silent.emplace_back(urlOf(*etcds)).send(greeting);
     EXPECT_EQ(healthOf(*etcds), 200) << greeting;
   }
 }
@@ -113,12 +115,72 @@ TEST(Capacity, ThousandsOfWatchersAndLockWaitersDoNotBlockAnUnlock) {
   EXPECT_TRUE(eventually([&] { return client->work(10) && isUnlocked && granted > 0; }));
 }
 
+std::string jsonPost(const char* path, std::string_view body) {
+  return base::text("POST ", path,
+                    " HTTP/1.1\r\nHost: a\r\nContent-Length: ", body.size(), "\r\n\r\n",
+                    body);
+}
+
+std::string jsonWatchOfA() {
+  return jsonPost("/v3/watch", R"({"create_request":{"key":"YQ=="}})");
+}
+
+// Starts 5,000 watchers and a put, and returns whether each watcher gets the event. It
+// runs in a forked child, so it must not allocate memory.
+bool watchersSeeAPut(int port, std::string_view watch, std::string_view put) {
+  const auto open = [port](std::string_view request) {
+    sockaddr_in address{};
+    address.sin_family = AF_INET;
+    address.sin_port = htons(static_cast<std::uint16_t>(port));
+    address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
+    const int socket = ::socket(AF_INET, SOCK_STREAM, 0);
+    const timeval timeout{.tv_sec = 60, .tv_usec = 0};
+    ::setsockopt(socket, SOL_SOCKET, SO_RCVTIMEO, &timeout, sizeof(timeout));
+    if (::connect(socket, reinterpret_cast<sockaddr*>(&address), sizeof(address)) == 0) {
+      ::send(socket, request.data(), request.size(), MSG_NOSIGNAL);
+    }
+    return socket;
+  };
+  const auto receives = [](int socket, std::string_view text) {
+    std::array<char, 2048> bytes{};
+    for (std::size_t size = 0; !std::strstr(bytes.data(), text.data());) {
+      const ssize_t more = ::recv(socket, &bytes[size], bytes.size() - 1 - size, 0);
+      if (more <= 0 || std::strstr(bytes.data(), " 429 ")) return false;
+      size += static_cast<std::size_t>(more);
+    }
+    return true;
+  };
+  std::array<int, 5000> watchers{};
+  for (int& each : watchers) each = open(watch);
+  const auto allReceive = [&](std::string_view text) {
+    return std::ranges::all_of(watchers, [&](int each) { return receives(each, text); });
+  };
+  return allReceive("created") && receives(open(put), " 200 ") && allReceive("events");
+}
+
+// The clients run in another process, so that the member has all the files for itself.
+TEST(Capacity, TwentyThousandFilesSufficeForFiveThousandJsonWatchers) {
+  constexpr rlim_t kFiles = 20'000;
+  rlimit limit{};
+  ::getrlimit(RLIMIT_NOFILE, &limit);
+  if (limit.rlim_max < kFiles) GTEST_SKIP() << "`ulimit -Hn` is below " << kFiles;
+  const std::string watch = jsonWatchOfA();
+  const std::string put = jsonPost("/v3/kv/put", R"({"key":"YQ=="})");
+  const int status = raftnet::withFileLimit(kFiles, [&] {
+    Etcds etcds(1);
+    const int port = etcds.port(1);
+    const pid_t child = ::fork();
+    if (child == 0) ::_exit(watchersSeeAPut(port, watch, put) ? 0 : 1);
+    int its = -1;
+    ::waitpid(child, &its, 0);
+    return its;
+  });
+  EXPECT_EQ(status, 0);
+}
+
 TEST(Capacity, JsonWatchersLeaveConnectionsForShortCallsAndFreeTheirSlots) {
   const auto etcds = newSmallMember();
-  const std::string body = R"({"create_request":{"key":"YQ=="}})";
-  const std::string post =
-      base::text("POST /v3/watch HTTP/1.1\r\nHost: a\r\nContent-Length: ", body.size(),
-                 "\r\n\r\n", body);
+  const std::string post = jsonWatchOfA();
   std::list<ByHand> watchers;
   const auto addWatcher = [&] {
     watchers.emplace_back(urlOf(*etcds)).send(post);

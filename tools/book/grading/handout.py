@@ -28,7 +28,7 @@ TEMPLATES = Path(__file__).with_name("for_students")
 PACKAGES = (  # Debian packages
     "python3 nodejs clang-16 libgtest-dev libgmock-dev libcpp-httplib-dev libssl-dev "
     "libmicrohttpd-dev nlohmann-json3-dev libcli11-dev libnghttp2-dev libwslay-dev liblmdb-dev "
-    "libyaml-dev libcrypt-dev"
+    "libyaml-dev libcrypt-dev zlib1g-dev"
 )
 PAGES = "pages"
 SCRIPTS = ("check", "read")

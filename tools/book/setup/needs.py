@@ -114,6 +114,13 @@ STORE = (
         "which the book cannot show.",
     ),
     _need(
+        "zlib1g-dev",
+        "inflates compressed gRPC requests",
+        "raftetcd is not built",
+        header="zlib.h",
+        needed=True,
+    ),
+    _need(
         "libwslay-dev",
         "WebSocket for JSON clients",
         "raftetcd is not built",
