@@ -36,9 +36,19 @@ Bucket::Iterator Bucket::lowerBound(BucketKey key) const {
       std::partition_point(sealed_.begin(), sealed_.end(),
                            [&](const Sealed& each) { return each.last < key; });
   const auto i = static_cast<std::size_t>(sealed - sealed_.begin());
-  const auto found = std::partition_point(chunk(i).begin(), chunk(i).end(),
+  const Chunk& records = chunk(i);
+  if (records.empty()) return end();
+  // Until a compaction, most revisions have one record, which gives away its position.
+  const BucketKey last = sealed == sealed_.end() ? records.back().first : sealed->last;
+  const std::uint64_t fromLast = static_cast<std::uint64_t>(last.revision.main) -
+                                 static_cast<std::uint64_t>(key.revision.main);
+  if (fromLast < records.size()) {
+    const std::size_t guess = records.size() - 1 - static_cast<std::size_t>(fromLast);
+    if (records[guess].first == key) return {this, i, guess};
+  }
+  const auto found = std::partition_point(records.begin(), records.end(),
                                           [&](const Record& r) { return r.first < key; });
-  return {this, i, static_cast<std::size_t>(found - chunk(i).begin())};
+  return {this, i, static_cast<std::size_t>(found - records.begin())};
 }
 
 const KeyValue& Bucket::at(BucketKey key) const {

@@ -62,6 +62,28 @@ TEST(Bucket, MatchesAMapUnderRandomAppendsAndErases) {
   }
 }
 
+TEST(Bucket, LowerBoundMatchesAMapIfRevisionsHaveNoOneOrSeveralRecords) {
+  base::Random dice(1);
+  Bucket bucket;
+  std::map<BucketKey, KeyValue> model;
+  EXPECT_TRUE(bucket.lowerBound({{1, 0}}) == bucket.end());
+  for (std::int64_t main = 2; main < 1000; ++main) {
+    const std::int64_t records = dice.below(10) > 0 ? 1 : dice.below(4);
+    for (std::int64_t sub = 0; sub < records; ++sub) {
+      const BucketKey at{{main, sub}, dice.below(10) == 0};
+      bucket.emplace(at, model[at] = {.key = "k"});
+    }
+  }
+  for (std::int64_t main = -1; main < 1003; ++main) {
+    for (const BucketKey key : {BucketKey{{main, 0}}, BucketKey{{main, 1}, true}}) {
+      const auto expected = model.lower_bound(key);
+      const auto found = bucket.lowerBound(key);
+      ASSERT_EQ(found == bucket.end(), expected == model.end());
+      ASSERT_TRUE(found == bucket.end() || (*found).first == expected->first) << main;
+    }
+  }
+}
+
 TEST(Bucket, RestoredRevisionIsAtLeastTheCompactionRevision) {
   Bucket bucket;
   bucket.emplace({.revision = {.main = 2}}, {.key = "a"});

@@ -23,12 +23,14 @@ std::int64_t Store::put(const std::string& key, base::Bytes value, std::int64_t 
               .version = 1,
               .value = std::move(value),
               .lease = lease};
-  if (const auto before = index_[key].get(currentRev_)) {
+  KeyIndex& changes = index_[key];
+  if (const auto before = changes.get(currentRev_)) {
     const KeyValue& old = bucket_.at(*before);
     kv.createRevision = old.createRevision;
     kv.version = old.version + 1;
   }
-  add({.revision = next}, std::move(kv));
+  changes.add({.revision = next});
+  bucket_.emplace({.revision = next}, std::move(kv));
   return currentRev_;
 }
 

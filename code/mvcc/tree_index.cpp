@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "base/check.hpp"
+#include "mvcc/key_heads.hpp"
 
 namespace mvcc {
 namespace {
@@ -29,18 +30,37 @@ struct TreeIndex::Node {
   std::vector<Entry> entries;
   std::vector<std::string> separators;
   std::vector<std::shared_ptr<Node>> children;
+  KeyHeads<kMaxNodeSize> heads;  // of the entries or the separators
 
   bool isLeaf() const { return children.empty(); }
   std::size_t size() const { return entries.size() + children.size(); }
 
+  auto keyAt() const {
+    return [this](std::ptrdiff_t i) -> std::string_view {
+      return isLeaf() ? entries.begin()[i].first : separators.begin()[i];
+    };
+  }
+
   std::ptrdiff_t childFor(std::string_view key) const {
-    return std::upper_bound(separators.begin(), separators.end(), key) -
-           separators.begin();
+    const auto [first, end] = heads.candidates(key);
+    const auto all = separators.begin();
+    return std::upper_bound(all + first, all + end, key) - all;
   }
 
   std::ptrdiff_t entryFor(std::string_view key) const {
     const auto isLess = [key](const Entry& each) { return each.first < key; };
-    return std::partition_point(entries.begin(), entries.end(), isLess) - entries.begin();
+    const auto [first, end] = heads.candidates(key);
+    const auto all = entries.begin();
+    return std::partition_point(all + first, all + end, isLess) - all;
+  }
+
+  Entry& findOrInsert(std::string_view key) {
+    const std::ptrdiff_t i = entryFor(key);
+    if (i == std::ssize(entries) || entries.begin()[i].first != key) {
+      entries.emplace(entries.begin() + i, key, KeyIndex());
+      heads.insert(i, keyAt());
+    }
+    return entries.begin()[i];
   }
 
   // Moves the upper half of a full child, which must be private, to a new child.
@@ -57,6 +77,11 @@ struct TreeIndex::Node {
       separators.insert(separators.begin() + i, std::move(left.separators.back()));
       left.separators.pop_back();
     }
+    for (Node* half : {&left, right.get()}) {
+      half->heads.assign(std::ssize(half->entries) + std::ssize(half->separators),
+                         half->keyAt());
+    }
+    heads.insert(i, keyAt());
     children.insert(children.begin() + i + 1, std::move(right));
   }
 };
@@ -89,11 +114,7 @@ KeyIndex& TreeIndex::operator[](std::string_view key) {
     node->splitChild(i);
     node = node->children.begin()[node->childFor(key)].get();
   }
-  auto entry = node->entries.begin() + node->entryFor(key);
-  if (entry == node->entries.end() || entry->first != key) {
-    entry = node->entries.emplace(entry, key, KeyIndex());
-  }
-  return entry->second;
+  return node->findOrInsert(key).second;
 }
 
 void TreeIndex::erase(std::string_view key) {
@@ -108,6 +129,7 @@ void TreeIndex::eraseBelow(Node& node, std::string_view key) {
     const auto entry = entries.begin() + node.entryFor(key);
     RAFT_CHECK(entry != entries.end() && entry->first == key,
                "only a key that is in the index is erased");
+    node.heads.erase(entry - entries.begin());
     entries.erase(entry);
     if (entries.size() < entries.capacity() / 4) entries.shrink_to_fit();
     return;
@@ -118,7 +140,9 @@ void TreeIndex::eraseBelow(Node& node, std::string_view key) {
   if (child.size() > 0) return;
   node.children.erase(node.children.begin() + i);
   if (node.separators.empty()) return;
-  node.separators.erase(node.separators.begin() + (i > 0 ? i - 1 : 0));
+  const std::ptrdiff_t separator = i > 0 ? i - 1 : 0;
+  node.heads.erase(separator);
+  node.separators.erase(node.separators.begin() + separator);
 }
 
 TreeIndex::Iterator TreeIndex::seek(const Node& node, std::string_view key,

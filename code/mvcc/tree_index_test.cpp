@@ -87,5 +87,36 @@ TEST(TreeIndex, MatchesAMapWhileItGrowsAndShrinksAndSoDoItsCopies) {
   for (const ModelledIndex& copy : copies) ASSERT_NO_FATAL_FAILURE(copy.expectSameKeys());
 }
 
+// The keys have long common prefixes, are prefixes of each other, and contain the bytes
+// that KeyHeads could confuse with its padding or take for negative numbers.
+TEST(TreeIndex, MatchesAMapForKeysThatTheirHeadsDoNotDistinguish) {
+  const std::vector<std::string> pieces = {
+      std::string(1, '\0'), std::string(4, '\0'), "a", "b", "\x80", "\xff", "/registry/"};
+  for (std::uint64_t seed = 1; seed <= 4; ++seed) {
+    SCOPED_TRACE(seed);
+    base::Random random(seed);
+    const auto anyKey = [&] {
+      std::string key;
+      for (auto left = random.below(9); left > 0; --left) key += pieces[random.below(7)];
+      return key;
+    };
+    ModelledIndex live;
+    for (std::int64_t step = 1; step <= 12'000; ++step) {
+      const bool isGrowing = step <= 6000 || step > 11'000;
+      const std::string key = anyKey();
+      const auto victim = live.model.lower_bound(key);
+      if (isGrowing || victim == live.model.end()) {
+        live.put(key, step);
+      } else {
+        live.index.erase(victim->first);
+        live.model.erase(victim);
+      }
+      ASSERT_NO_FATAL_FAILURE(live.expectSameSearch(key));
+      ASSERT_NO_FATAL_FAILURE(live.expectSameSearch(anyKey()));
+    }
+    ASSERT_NO_FATAL_FAILURE(live.expectSameKeys());
+  }
+}
+
 }  // namespace
 }  // namespace mvcc
