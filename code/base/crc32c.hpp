@@ -12,6 +12,10 @@
 #include <cstddef>
 #include <cstdint>
 #include <string_view>
+#if STAGE >= PERFORMANCE
+
+#include "base/crc32c_instruction.hpp"
+#endif
 
 namespace base {
 
@@ -45,6 +49,9 @@ inline std::uint32_t crc32c(std::uint32_t crc, std::string_view bytes) {
     return std::uint32_t{static_cast<unsigned char>(bytes[i])};
   };
   crc = ~crc;
+#if STAGE >= PERFORMANCE
+  crc = crc32cByInstruction(crc, bytes);
+#endif
   for (; bytes.size() >= 8; bytes.remove_prefix(8)) {
     std::uint32_t next = 0;
     for (std::size_t i = 0; i < 8; ++i) {

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "grpc/framing.hpp"
+#include "raftnet/deferred_wakeups.hpp"
 
 namespace grpc {
 namespace {
@@ -114,7 +115,8 @@ class StreamCall final : public Call {
 
 }  // namespace
 
-Mailbox::Mailbox() : bell_(::eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC)) {}
+Mailbox::Mailbox()
+    : bell_(std::make_shared<Descriptor>(::eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC))) {}
 
 void Mailbox::post(Letter letter) {
   csp::MutexLock lock(lock_);
@@ -125,7 +127,8 @@ void Mailbox::post(Letter letter) {
 }
 
 void Mailbox::ring() {
-  ::eventfd_write(bell(), 1);
+  // The mailbox may be destroyed before a deferred wake-up.
+  raftnet::DeferredWakeups::wakeSoon([bell = bell_] { ::eventfd_write(bell->get(), 1); });
 }
 
 // The eventfd is cleared first, so a concurrent post is either taken or signals it again.

@@ -64,10 +64,10 @@ class Mailbox {
   void ring();                 ///< Wakes the server's thread without a response.
 
   /// Returns a file descriptor that is readable when take() should be called.
-  int bell() const { return bell_.get(); }
+  int bell() const { return bell_->get(); }
 
  private:
-  const Descriptor bell_;
+  const std::shared_ptr<const Descriptor> bell_;
   csp::AnnotatedMutex lock_;
   std::vector<Letter> letters_ RAFT_GUARDED_BY(lock_);
 };

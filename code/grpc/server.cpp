@@ -14,6 +14,7 @@
 #include <utility>
 #include <vector>
 
+#include "raftnet/deferred_wakeups.hpp"
 #include "raftnet/sockets.hpp"
 
 namespace grpc {
@@ -93,6 +94,7 @@ void Server::run() {
     const int count =
         ::epoll_wait(epoll_.get(), events.data(), events.size(), kSweep.count());
     isLast = isOver_;
+    raftnet::DeferredWakeups wakeups;  // the calls of this turn form one batch
     for (auto event = events.begin(); event < events.begin() + std::max(count, 0);
          ++event) {
       const Name name = event->data.u64;
@@ -102,7 +104,9 @@ void Server::run() {
       if (found == connections_.end()) continue;
       touched_.insert(name);
       if (!found->second.read()) connections_.erase(found);
+      wakeups.flushIfOverdue();
     }
+    wakeups.flush();
     for (const Name name : std::exchange(touched_, {})) {
       const auto found = connections_.find(name);
       if (found == connections_.end() || found->second.write(epoll_.get())) continue;

@@ -5,6 +5,9 @@
 #include <utility>
 
 #include "base/check.hpp"
+#if STAGE >= API
+#include "raftnet/deferred_wakeups.hpp"
+#endif
 
 namespace raftnet {
 
@@ -80,7 +83,12 @@ WorkerPool::Worker* WorkerPool::dispatch(Queue& queue) {
 }
 
 void WorkerPool::wake(Worker* worker) {
-  if (worker != nullptr) worker->wakeUp.notify_one();
+  if (worker == nullptr) return;
+#if STAGE >= API
+  DeferredWakeups::wakeSoon([worker] { worker->wakeUp.notify_one(); });
+#else
+  worker->wakeUp.notify_one();
+#endif
 }
 
 // If the system refuses another thread, the queue stays ready until a worker finishes.

@@ -12,6 +12,7 @@
 #include "etcdserver/rpc/deadline_groups.hpp"
 #include "etcdserver/rpc/methods.hpp"
 #include "etcdserver/rpc/responses.hpp"
+#include "raftnet/deferred_wakeups.hpp"
 
 namespace etcdserver {
 
@@ -47,7 +48,9 @@ void KeyReads::finishRead(grpc::Call& call, apply::Outcome outcome) {
 }
 
 void KeyReads::readAll(std::vector<Job>& jobs) {
+  raftnet::DeferredWakeups wakeups;
   for (Job& job : jobs) {
+    wakeups.flushIfOverdue();
     if (job.call->isOver()) continue;
     const Result<pb::Request> request = requestOf(job);
     if (!request) {

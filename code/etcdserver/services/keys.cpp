@@ -14,6 +14,9 @@
 #endif
 #include "etcdserver/rpc/checks.hpp"
 #include "etcdserver/rpc/deadline_groups.hpp"
+#if STAGE >= PERFORMANCE
+#include "etcdserver/rpc/inner_call.hpp"
+#endif
 #if STAGE >= LEASE
 #include "etcdserver/services/leases.hpp"
 #endif
@@ -22,6 +25,7 @@
 #include "etcdserver/peers/proposals.hpp"
 #endif
 #include "etcdserver/rpc/responses.hpp"
+#include "raftnet/deferred_wakeups.hpp"
 #include "server/propose.hpp"
 
 namespace etcdserver {
@@ -114,6 +118,13 @@ void Keys::ask(Job job) {
 }
 
 void Keys::write(Job job) {
+#if STAGE >= PERFORMANCE
+  // The response to an inner call may start a scan of a lock's whole queue.
+  const bool isInner = dynamic_cast<const InnerCall*>(job.call.get()) != nullptr;
+  if (job.size() <= WritePipeline::kMaxRequestBytes && !isInner) {
+    return pipeline_.add(std::move(job));
+  }
+#endif
   writers_.add(std::move(job));
 }
 
@@ -253,18 +264,53 @@ void Keys::writeAll(AtQuota atQuota, const csp::Context& ctx, std::vector<Job> j
   Result<apply::Outcome> last =
       server::submitAndWait(ctx, server, service_.backend.applied, all.back().id, submit);
   const Error error = last ? Error(base::Errc::ProposalDropped) : last.error();
-  if (last) all.back().applied.send(*std::move(last));  // for the loop below
-  server.metrics().proposalsPending -= all.size();
+  if (last) all.back().applied.send(*std::move(last));  // for finishAll
+  finishAll(all, error);
+}
+
+void Keys::finishAll(std::vector<Proposed>& all, Error error) {
+  server::Metrics& metrics = service_.server.metrics();
+  metrics.proposalsPending -= all.size();
+  raftnet::DeferredWakeups wakeups;
   for (Proposed& each : all) {
+    wakeups.flushIfOverdue();
     const auto known = [&](apply::Outcome outcome) {
       finishWrite(each, std::move(outcome));
     };
     csp::select(recv(each.applied, known), csp::otherwise([&] {
                   service_.backend.applied.remove(each.id);
-                  ++server.metrics().proposalsFailed;
+                  ++metrics.proposalsFailed;
                   finish(*each.call, {.refusal = error});
                 }));
   }
 }
 
+#if STAGE >= PERFORMANCE
+// Near the quota, admit() may wait for an alarm, and beside an etcd, admitAmongEtcds()
+// may wait for a read. The margin exceeds all that the pipeline can have in flight.
+bool Keys::admissionMayWait() const {
+  constexpr std::int64_t kMargin =
+      WritePipeline::kMaxBatchesInFlight * 2 * kMaxBatchBytes;
+  const bool isNearQuota =
+      service_.quota() > 0 && service_.size() + kMargin >= service_.quota();
+  return isNearQuota || !service_.server.versions().etcds().empty();
+}
+
+WritePipeline::Batch Keys::prepare(const csp::Context& ctx, std::vector<Job> jobs) {
+  WritePipeline::Batch batch;
+  if (admissionMayWait()) {
+    const raftnet::DeferredWakeups wakeups;
+    for (Job& job : jobs) writers_.add(std::move(job));
+    return batch;
+  }
+  const auto all = std::make_shared<std::vector<Proposed>>(
+      admit(AtQuota::LeaveBatch, ctx, std::move(jobs), batch.entries));
+  if (all->empty()) return batch;
+  service_.server.metrics().proposalsPending += all->size();
+  batch.lastApplied = all->back().applied;
+  batch.finish = [this, all](Error error) { finishAll(*all, error); };
+  return batch;
+}
+
+#endif
 }  // namespace etcdserver

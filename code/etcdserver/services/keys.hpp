@@ -6,16 +6,24 @@
 // Each write has an entry of its own, as in etcd, so that etcd can read our log. The
 // writes that have queued up are proposed as one batch. A write that must wait for a
 // compaction moves on to overQuota_. All queues share the member's worker pool.
+#if STAGE >= PERFORMANCE
+//
+// Small writes normally take pipeline_ instead of writers_, and need no worker.
+#endif
 //
 // etcd: server/etcdserver/v3_server.go. Tested by etcdserver/v3_server_test.cpp.
 #pragma once
 
+#include <functional>
 #include <memory>
 #include <vector>
 
 #include "etcdserver/rpc/service.hpp"
 #include "etcdserver/services/compactor.hpp"
 #include "etcdserver/services/key_reads.hpp"
+#if STAGE >= PERFORMANCE
+#include "etcdserver/services/write_pipeline.hpp"
+#endif
 #include "etcdserver/services/write_responses.hpp"
 #include "server/driver/request_ids.hpp"
 
@@ -56,7 +64,12 @@ class Keys {
                               std::vector<Job> jobs, raftpb::Entries& entries);
   void raiseNoSpace(const csp::Context& ctx);
   void finishWrite(Proposed& write, apply::Outcome outcome);
+  void finishAll(std::vector<Proposed>& all, Error error);
   void writeAll(AtQuota atQuota, const csp::Context& ctx, std::vector<Job> jobs);
+#if STAGE >= PERFORMANCE
+  bool admissionMayWait() const;
+  WritePipeline::Batch prepare(const csp::Context& ctx, std::vector<Job> jobs);
+#endif
 
   const Service service_;
   server::RequestIds ids_;
@@ -65,6 +78,9 @@ class Keys {
   raftnet::Batcher<Job> overQuota_;  // writers_ adds to it
   KeyReads reads_;
   raftnet::Batcher<Job> writers_;
+#if STAGE >= PERFORMANCE
+  WritePipeline pipeline_{service_.server, std::bind_front(&Keys::prepare, this)};
+#endif
 };
 
 }  // namespace etcdserver

@@ -28,6 +28,7 @@ THREADS = {
     "node thread": r"node::Node::run",
     "I/O thread": r"grpc::Server::",
     "workers": r"raftnet::WorkerPool::",
+    "proposer thread": r"etcdserver::WritePipeline::(?!add)",
     "transport": r"rafthttp::|httplib::",
 }
 OTHER_THREADS = "other threads"
