@@ -6,6 +6,7 @@ from __future__ import annotations
 import os
 import re
 import signal
+import ssl
 import tempfile
 import time
 from collections.abc import Iterator, Sequence
@@ -19,7 +20,9 @@ from book.common import process, terminal
 from book.common.refusal import Refusal
 from book.lab.api import running
 from book.lab.cluster import etcds, members
+from book.lab.cluster.gateway import Gateway
 from book.lab.cluster.members import Member
+from book.packing import packages
 
 SECONDS = 4
 ROUNDS = 3  # the median is reported
@@ -63,21 +66,26 @@ def memory_of(cluster: Sequence[Member]) -> int:
     return max(int(re.findall(r"VmHWM:\s*(\d+)", text)[0]) for text in texts) // 1024
 
 
+def reset_peak_memory(cluster: Sequence[Member]) -> None:
+    """Lowers the peak that `memory_of` reports to the members' current memory; see proc(5)."""
+    for pid in (member.child.pid for member in cluster if member.child):
+        Path(f"/proc/{pid}/clear_refs").write_text("5")
+
+
 def _figures(command: Sequence[str | Path], cluster: Sequence[Member]) -> Figures:
     before, start = cpu_seconds(cluster), time.monotonic()
     done = process.run(command, timeout=900)
     found = re.search(r"(\d+) (?:puts )?a second.*(?:p99|99%) ([\d.]+)", done.output, re.DOTALL)
-    if not done.ok or not found:
+    if not done.ok or not found or " 0 failed" not in done.output:
         raise Refusal(f"{Path(command[0]).name} failed: {done.tail(2)}")
     rate, seconds = float(found[1]), time.monotonic() - start
     return Figures(rate, (cpu_seconds(cluster) - before) / seconds / rate * 1e6, float(found[2]))
 
 
-def _leader_first(cluster: Sequence[Member]) -> list[Member]:
+def leader_first(cluster: Sequence[Member], tls: ssl.SSLContext | None = None) -> list[Member]:
     def leads(member: Member) -> bool:
-        if status := member.send_request("/v3/maintenance/status", "POST", "{}"):
-            return bool(status["leader"] == status["header"]["member_id"])
-        return bool(member.send_request("/status")["raftState"] == "StateLeader")
+        status = Gateway(tls).call(member.client, "maintenance/status", {})
+        return bool(status.get("leader") == status["header"]["member_id"])
 
     return sorted(cluster, key=leads, reverse=True)
 
@@ -92,11 +100,13 @@ def three(
             member.command[:0] = ["env", f"LD_PRELOAD={slow}", f"SLOW={member.folder}.slow"]
         if program.name != "raftkv":
             with running.running(cluster):
-                yield _leader_first(cluster)
+                yield leader_first(cluster)
             return
         try:
             members.begin(cluster)
-            yield _leader_first(cluster)
+            yield sorted(
+                cluster, key=lambda m: m.send_request("/status")["raftState"] != "StateLeader"
+            )
         finally:
             for member in cluster:
                 member.end(signal.SIGKILL)
@@ -154,9 +164,8 @@ def table() -> list[str]:
             "put an etcd binary on your PATH",
         )
     with terminal.Step("Building the programs") as step:
-        raftetcd, etcdload, raftkv, load = (
-            members.program(name, step.at) for name in ("raftetcd", "etcdload", "raftkv", "load")
-        )
+        raftetcd, raftkv = (packages.program(name, step.at) for name in ("raftetcd", "raftkv"))
+        etcdload, load = (members.program(name, step.at) for name in ("etcdload", "load"))
     etcd = Path(found[0])
     with terminal.Step("Measuring (about eight minutes)"):
         columns = [_loads(etcd, etcdload), _loads(raftetcd, etcdload), _loads(raftkv, load)]

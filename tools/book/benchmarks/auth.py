@@ -10,18 +10,19 @@ from dataclasses import dataclass
 from pathlib import Path
 from statistics import median
 
-from book.benchmarks import api, go_client, measuring
+from book.benchmarks import api, clusters, go_client, measuring
 from book.common import terminal
 from book.common.refusal import Refusal
 from book.common.tables import aligned
-from book.lab.cluster import members, pki
-from book.lab.cluster.gateway import Failed, Gateway, Json, encode
+from book.lab.cluster import pki
+from book.lab.cluster.gateway import Gateway
 from book.lab.cluster.members import Member
+from book.packing import packages
 
+ROUNDS = 3
 SECONDS = 1
 CLIENTS = {"put": 100, "read": 100, "login": 4}  # a member runs at most four logins at once
 OFF, SIMPLE, JWT = "off", "simple token", "JWT"
-USER, PASSWORD = "ann", "ann-password"  # also in the load generator's repeat.go
 
 Case = tuple[str, str]  # an operation, and the kind of authentication
 
@@ -53,39 +54,15 @@ def rows(rounds: Mapping[Case, Sequence[Usage]]) -> list[str]:
     return aligned(lines, left=(0, 1))
 
 
-def _prepare(member: Member, has_auth: bool) -> Gateway:
-    """Writes the key that the clients read, and returns their user. The user lacks the role
-    root, which would skip the search for a permission."""
-    gateway = Gateway()
-    gateway.call(member.client, "kv/put", {"key": encode("key/read"), "value": encode("x" * 256)})
-    if not has_auth:
-        return gateway
-    permission = {"permType": "READWRITE", "key": encode("key/"), "range_end": encode("key0")}
-    changes: list[tuple[str, Json]] = [
-        ("user/add", {"name": "root", "options": {"no_password": True}}),
-        ("user/grant", {"user": "root", "role": "root"}),
-        ("user/add", {"name": USER, "password": PASSWORD}),
-        ("role/add", {"name": "app"}),
-        ("role/grant", {"name": "app", "perm": permission}),
-        ("user/grant", {"user": USER, "role": "app"}),
-        ("enable", {}),
-    ]
-    for path, request in changes:
-        gateway.call(member.client, f"auth/{path}", request)
-    user = Gateway(user=USER, password=PASSWORD)
-    user.log_in(member.client)
-    return user
-
-
 def _measure(load: Path, operation: str, cluster: Sequence[Member], user: Gateway) -> Usage:
     def usage() -> Usage:
         status = user.call(cluster[0].client, "maintenance/status", {})
         return Usage(api.cpu_seconds(cluster), int(status["raftIndex"]))
 
     token = "" if operation == "login" else user.token
-    arguments = (operation, str(CLIENTS[operation]), str(SECONDS), token)
+    arguments = ("-token", token, operation, str(CLIENTS[operation]), str(SECONDS))
     before = usage()
-    found = go_client.run(load, "repeat", *arguments, *(member.client for member in cluster))
+    found = go_client.run(load, *arguments, *(member.client for member in cluster))
     return per_operation(before, usage(), found["count"])
 
 
@@ -97,27 +74,24 @@ def _rounds(raftetcd: Path, load: Path) -> dict[Case, list[Usage]]:
         key = pki.Authority(folder).private_key("jwt", pki.RSA)
         jwt = f"--auth-token=jwt,sign-method=RS256,priv-key={key}"
         flags: dict[str, list[str]] = {OFF: [], SIMPLE: [], JWT: [jwt]}
-        clusters = {
+        started = {
             kind: stack.enter_context(api.three(raftetcd, flags=flags[kind])) for kind in flags
         }
-        users = {kind: _prepare(cluster[0], kind != OFF) for kind, cluster in clusters.items()}
+        users = {kind: clusters.prepare(each[0], kind != OFF) for kind, each in started.items()}
         cases = [(op, kind) for op in CLIENTS for kind in flags if (op, kind) != ("login", OFF)]
-        for operation, kind in cases * go_client.ROUNDS:
-            rounds[operation, kind].append(_measure(load, operation, clusters[kind], users[kind]))
+        for operation, kind in cases * ROUNDS:
+            rounds[operation, kind].append(_measure(load, operation, started[kind], users[kind]))
     return rounds
 
 
 def table() -> list[str]:
     with terminal.Step("Building etcd's client and raftetcd") as step:
-        load, raftetcd = go_client.build_load(), members.program("raftetcd", step.at)
+        load, raftetcd = go_client.build_load(), packages.program("raftetcd", step.at)
     with terminal.Step("Measuring (about half a minute)"):
-        try:
-            rounds = _rounds(raftetcd, load)
-        except Failed as failure:
-            raise Refusal(f"a request failed: {failure}", "retry on a less busy machine") from None
+        rounds = _rounds(raftetcd, load)
     return [
         *measuring.conditions(with_go=True),
-        f"three members of raftetcd; per operation, median of {go_client.ROUNDS} rounds",
+        f"three members of raftetcd; per operation, median of {ROUNDS} rounds",
         "",
         *rows(rounds),
     ]

@@ -12,12 +12,14 @@ from book.benchmarks import (
     database,
     edits,
     evening,
+    go_client,
     loops,
     measuring,
     pages,
     profile,
     puts,
     raftcheck,
+    restart,
     stacks,
     stalls,
     streams,
@@ -27,12 +29,14 @@ from book.common.paths import RECORDINGS, ROOT, SITE, in_repository
 from book.common.refusal import Refusal
 from book.cpp import cmake
 from book.cpp.stage_trees import stage_tree
+from book.lab.cluster.gateway import Failed
 from book.setup import install
 from book.site import build
 from weave.errors import did_you_mean
 
 PROGRAMS = ("csp", "node", "codec", "quorum", "log", "raft")
-SERVERS = ("database", "api", "puts", "profile", "stalls", "streams", "auth")
+SERVERS = ("database", "api", "puts", "profile", "stalls", "restart", "streams", "auth")
+COMPARISONS = {"puts": puts.table, "stalls": stalls.table, "restart": restart.table}
 SUITES = (*PROGRAMS, *SERVERS, "raftcheck", "evening", "edits", "pages")
 MEASURED = ROOT / "chapters" / "measured"
 
@@ -59,8 +63,15 @@ def chosen(name: str | None) -> list[str]:
     return suites
 
 
-def run(name: str | None, save: bool) -> None:
+def run(name: str | None, save: bool, beside: str | None = None) -> None:
     refuse_unknown(name)
+    if beside is not None:
+        if name and name not in COMPARISONS:
+            raise Refusal(
+                f"the benchmark {name} has no column for another raftetcd",
+                f"use --beside with one of {', '.join(COMPARISONS)}",
+            )
+        go_client.other_title(beside)  # rejects a wrong value before the build
     suites = chosen(name)
     if name != "pages":
         install.ensure("exercise" if name in ("evening", "edits") else "bench")
@@ -69,19 +80,26 @@ def run(name: str | None, save: bool) -> None:
     programs = _programs([s for s in suites if s in PROGRAMS])
     if name != "evening" and (warning := measuring.busy_warning()):  # its time is simulated
         terminal.warn(warning)
-    for suite, lines in _reports(suites, programs, save):
-        terminal.line()
-        for text in lines:
-            terminal.line(text)
-        if save:
-            MEASURED.mkdir(exist_ok=True)
-            place = MEASURED / f"{suite}.txt"
-            place.write_text("\n".join(lines) + "\n", encoding="utf-8")
-            terminal.line(f"\nsaved in {in_repository(place)}", "dim")
+    try:
+        for suite, lines in _reports(suites, programs, save, beside):
+            _show(suite, lines, save)
+    except Failed as failure:
+        raise Refusal(f"a request failed: {failure}", "retry on a less busy machine") from None
+
+
+def _show(suite: str, lines: list[str], save: bool) -> None:
+    terminal.line()
+    for text in lines:
+        terminal.line(text)
+    if save:
+        MEASURED.mkdir(exist_ok=True)
+        place = MEASURED / f"{suite}.txt"
+        place.write_text("\n".join(lines) + "\n", encoding="utf-8")
+        terminal.line(f"\nsaved in {in_repository(place)}", "dim")
 
 
 def _reports(
-    suites: list[str], programs: dict[str, Path], save: bool
+    suites: list[str], programs: dict[str, Path], save: bool, beside: str | None
 ) -> Iterator[tuple[str, list[str]]]:
     for suite, program in programs.items():
         if suite == "raft":
@@ -92,15 +110,14 @@ def _reports(
         yield "database", database.table()
     if "api" in suites:
         yield "api", api.table()
-    if "puts" in suites:
-        yield "puts", puts.table()
+    for suite, table in COMPARISONS.items():
+        if suite in suites:
+            yield suite, table(go_client.build(beside))
     if "profile" in suites:
         result = profile.measure()
         if save:
             profile.save_data(result, MEASURED, ROOT / RECORDINGS)
         yield "profile", profile.table(result)
-    if "stalls" in suites:
-        yield "stalls", stalls.table()
     if "streams" in suites:
         yield "streams", streams.table()
     if "auth" in suites:

@@ -14,6 +14,7 @@ from book.benchmarks.profile_figures import PROFILED_CLIENTS
 from book.benchmarks.stacks import Stack
 from book.common import terminal
 
+ROUNDS = 3
 PROFILED_SECONDS = 5
 WAITING = {  # the heading and the format of each figure of sweep.point
     "meanMs": ("client ms", ".2f"),
@@ -40,27 +41,26 @@ class Result:
 
 def _profiles(programs: go_client.Programs) -> dict[int, Counter[Stack]]:
     """Uses a cluster of its own, because sampling slows the members down."""
-    profiles = {}
-    with api.three(programs.raftetcd) as cluster:
+    profiles, raftetcd = {}, programs.servers[go_client.OURS]
+    with api.three(raftetcd) as cluster:
         pids = [member.child.pid for member in cluster if member.child]
         roles = dict(zip(pids, ("leader", "followers", "followers"), strict=True))
         sweep.warm_up(programs.load, cluster[0])
         for clients in PROFILED_CLIENTS:
-            arguments = ["puts", str(clients), str(PROFILED_SECONDS), cluster[0].client]
+            arguments = ["put", str(clients), str(PROFILED_SECONDS), cluster[0].client]
             script = stacks.record(pids, [str(programs.load), *arguments])
-            profiles[clients] = stacks.fold(script, roles, programs.raftetcd.name)
+            profiles[clients] = stacks.fold(script, roles, raftetcd.name)
     return profiles
 
 
 def measure() -> Result:
     programs = go_client.build()
-    servers = {go_client.title(server): server for server in (programs.etcd, programs.raftetcd)}
-    rounds: dict[str, list[sweep.Round]] = {title: [] for title in servers}
+    rounds: dict[str, list[sweep.Round]] = {title: [] for title in programs.servers}
     syncs = []
     with terminal.Step("Measuring (about two minutes)"):
-        for _ in range(go_client.ROUNDS):
+        for _ in range(ROUNDS):
             syncs.append(puts.disk_syncs_per_second())
-            for title, server in servers.items():
+            for title, server in programs.servers.items():
                 rounds[title].append(sweep.measure_round(server, programs.load))
         profiles = _profiles(programs)
     disk = f"the disk alone: {1e3 / median(syncs):.2f} ms for a write and its fdatasync"

@@ -5,20 +5,38 @@ from __future__ import annotations
 import json
 import subprocess
 import time
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 from statistics import median
 
-from book.benchmarks import api, go_client, measuring
-from book.common import terminal
+from book.benchmarks import api, go_client, measuring, rounds
+from book.benchmarks.go_client import OURS
 from book.common.refusal import Refusal
+from book.common.tables import aligned
 from book.lab.api import running
 from book.lab.cluster.members import Member
 
+ROUNDS = 5
 KEYS = 1_000_000
-OPERATIONS = ("range", "backup", "delete", "compact")  # in this order, on one cluster
-SETTLE_SECONDS = 2  # the probe runs on after the response, while the followers catch up
+SETTLE_SECONDS = 2  # after the keys are written, while the followers catch up
+HEADINGS = ("seconds", "read ms", "write ms", "terms")
+
+
+@dataclass(frozen=True)
+class Operation:
+    # How long the probe runs on after the response. Followers apply a write later than the leader,
+    # and a compaction is followed by a snapshot and by the deletion of files.
+    aftermath_seconds: float
+    bound: int = 1  # raftetcd's longest waits may be this many times etcd's
+
+
+OPERATIONS = {  # in this order, on one cluster
+    "range": Operation(0.5),
+    "backup": Operation(0.5),
+    "delete": Operation(2),
+    "compact": Operation(5, bound=2),
+}
 
 
 @dataclass(frozen=True)
@@ -28,13 +46,14 @@ class Stall:
     write_ms: float
     new_terms: int
 
-    def __str__(self) -> str:
-        return f"{self.seconds:>10.1f}{self.read_ms:>9.0f}{self.write_ms:>9.0f}{self.new_terms:>7}"
+    def cells(self) -> list[str]:
+        waits = (f"{wait:.0f}" for wait in (self.read_ms, self.write_ms))
+        return [f"{self.seconds:.1f}", *waits, str(self.new_terms)]
 
 
 @dataclass(frozen=True)
 class Run:
-    megabytes: int  # the largest peak memory of a member, once the keys are written
+    megabytes: dict[str, int]  # the largest peak memory of a member, by phase
     stalls: dict[str, Stall]
 
 
@@ -44,18 +63,21 @@ def _term(cluster: Sequence[Member]) -> int:
 
 def _stall(operation: str, load: Path, cluster: Sequence[Member]) -> Stall:
     """Sends the large request and the small ones to the leader."""
-    url, term = cluster[0].client, _term(cluster)
-    pipe, quiet, command = subprocess.PIPE, subprocess.DEVNULL, [str(load), "probe", url]
-    with subprocess.Popen(command, stdin=pipe, stdout=pipe, stderr=quiet, text=True) as probe:
+    url, term = api.leader_first(cluster)[0].client, _term(cluster)
+    pipe, command = subprocess.PIPE, [str(load), "probe", url]
+    with subprocess.Popen(command, stdin=pipe, stdout=pipe, stderr=pipe, text=True) as probe:
         if not probe.stdout or probe.stdout.readline() != "ready\n":
             raise Refusal(f"the probe could not connect to {url}")
         start = time.monotonic()
         count = go_client.run(load, "large", operation, url)["count"]
         seconds = time.monotonic() - start
-        time.sleep(SETTLE_SECONDS)
-        longest = json.loads(probe.communicate()[0])
+        time.sleep(OPERATIONS[operation].aftermath_seconds)
+        output, errors = probe.communicate()
+    if probe.returncode:
+        raise Refusal(f"a small request failed during the {operation}: {errors.strip()}")
     if operation == "range" and count != KEYS:
         raise Refusal(f"the {operation} covered {count:,.0f} keys instead of {KEYS:,}")
+    longest = json.loads(output)
     return Stall(seconds, longest["read"], longest["write"], _term(cluster) - term)
 
 
@@ -63,8 +85,13 @@ def _run(server: Path, load: Path) -> Run:
     with api.three(server) as cluster:
         go_client.run(load, "fill", str(KEYS), cluster[0].client)
         time.sleep(SETTLE_SECONDS)
-        megabytes = api.memory_of(cluster)
-        return Run(megabytes, {each: _stall(each, load, cluster) for each in OPERATIONS})
+        megabytes, stalls = {"memory, filling": api.memory_of(cluster)}, {}
+        for operation in OPERATIONS:
+            api.reset_peak_memory(cluster)
+            stalls[operation] = _stall(operation, load, cluster)
+            if operation == "compact":
+                megabytes["memory, compacting"] = api.memory_of(cluster)
+        return Run(megabytes, stalls)
 
 
 def summary(runs: Sequence[Run]) -> Run:
@@ -78,32 +105,49 @@ def summary(runs: Sequence[Run]) -> Run:
             median(each.write_ms for each in found),
             sum(each.new_terms for each in found),
         )
-    return Run(int(median(run.megabytes for run in runs)), stalls)
+    phases = runs[0].megabytes
+    return Run({each: int(median(run.megabytes[each] for run in runs)) for each in phases}, stalls)
 
 
-def rows(theirs: Run, ours: Run) -> list[str]:
-    lines = [" " * 8 + f"{'seconds':>10}{'read ms':>9}{'write ms':>9}{'terms':>7}" * 2 + "  met"]
+def rows(summaries: Mapping[str, Run]) -> list[str]:
+    """Compares raftetcd's waits with those of etcd, which comes first, and its memory with all."""
+    runs, ours = list(summaries.values()), summaries[OURS]
+    cells, verdicts = {}, []
+    for name, operation in OPERATIONS.items():
+        etcd, own, bound = runs[0].stalls[name], ours.stalls[name], operation.bound
+        cells[name] = [cell for run in runs for cell in run.stalls[name].cells()]
+        is_quick = own.read_ms <= bound * etcd.read_ms and own.write_ms <= bound * etcd.write_ms
+        verdicts.append((bound, is_quick and not own.new_terms))
+    for phase, megabytes in ours.megabytes.items():
+        sizes, gap = [run.megabytes[phase] for run in runs], [""] * (len(HEADINGS) - 1)
+        cells[phase] = [cell for size in sizes for cell in (*gap, f"{size:,} MB")]
+        verdicts.append((1, megabytes == min(sizes)))
+    names, *lines = rounds.side_by_side(list(summaries), HEADINGS, cells)
+    ends = ["  bound  met", *(f"{bound:>5} ×  {rounds.verdict(met)}" for bound, met in verdicts)]
+    return [names, *(line + end for line, end in zip(lines, ends, strict=True))]
+
+
+def spreads(results: Mapping[str, Sequence[Run]]) -> list[str]:
+    lines = [["", "server", "read ms", "write ms"]]
     for operation in OPERATIONS:
-        etcd, own = theirs.stalls[operation], ours.stalls[operation]
-        met = not own.new_terms and own.read_ms <= etcd.read_ms and own.write_ms <= etcd.write_ms
-        lines.append(f"{operation:<8}{etcd}{own}  {'yes' if met else 'no'}")
-    sizes = "".join(f"{f'{run.megabytes:,} MB':>35}" for run in (theirs, ours))
-    return [
-        *lines,
-        f"{'memory':<8}{sizes}  {'yes' if ours.megabytes <= theirs.megabytes else 'no'}",
-    ]
+        for server, runs in results.items():
+            reads = rounds.estimate(run.stalls[operation].read_ms for run in runs)
+            writes = rounds.estimate(run.stalls[operation].write_ms for run in runs)
+            lines.append([operation, server, f"{reads:.0f}", f"{writes:.0f}"])
+    return aligned(lines, left=(0, 1))
 
 
-def table() -> list[str]:
-    programs = go_client.build()
-    runs: dict[Path, list[Run]] = {programs.etcd: [], programs.raftetcd: []}
-    with terminal.Step("Measuring (about ten minutes)"):
-        for _ in range(go_client.ROUNDS):
-            for server, found in runs.items():
-                found.append(_run(server, programs.load))
+def table(programs: go_client.Programs) -> list[str]:
+    title = f"Measuring (about {6 + 5 * len(programs.servers)} minutes)"
+    results = rounds.alternate(
+        title, programs.servers, ROUNDS, lambda server: _run(server, programs.load)
+    )
     return [
         *measuring.conditions(with_go=True),
         "",
-        " " * 8 + "".join(f"{go_client.title(server):>35}" for server in runs),
-        *rows(*(summary(found) for found in runs.values())),
+        f"medians of {ROUNDS} rounds",
+        *rows({server: summary(runs) for server, runs in results.items()}),
+        "",
+        "the longest waits: the median, and the lowest and highest round",
+        *spreads(results),
     ]

@@ -11,6 +11,7 @@ from book.common import process, terminal
 from book.common.refusal import Refusal
 from book.lab.cluster import etcds, members
 from book.lab.cluster.members import Member
+from book.packing import packages
 
 SECONDS = 4
 RATES = (
@@ -54,7 +55,8 @@ def table() -> list[str]:
             "put an etcd binary on your PATH",
         )
     with terminal.Step("Building the programs") as step:
-        raftetcd, load = (members.program(name, step.at) for name in ("raftetcd", "streamload"))
+        raftetcd = packages.program("raftetcd", step.at)
+        load = members.program("streamload", step.at)
     with terminal.Step("Measuring (about three minutes)"):
         columns = [_column(program, load) for program in (Path(found[0]), raftetcd)]
     version = process.run([found[0], "--version"]).output.split()[2]

@@ -74,7 +74,7 @@ def _read(cluster: Sequence[Member]) -> Counters:
 
 def point(before: Counters, after: Counters, load: dict[str, float]) -> Point:
     """Combines two readings with the report of the load generator that ran between them."""
-    puts = load["puts"]
+    puts = load["count"]
     fsync_seconds, fsyncs = (new - old for old, new in zip(before.fsyncs, after.fsyncs))
     request_seconds, requests = (new - old for old, new in zip(before.requests, after.requests))
     switches = sum(new - before.switches.get(thread, 0) for thread, new in after.switches.items())
@@ -94,7 +94,7 @@ def point(before: Counters, after: Counters, load: dict[str, float]) -> Point:
 
 def warm_up(load: Path, leader: Member) -> None:
     """Sends puts that are not measured, so that the members start their threads and buffers."""
-    go_client.run(load, "puts", *WARM_UP, leader.client)
+    go_client.run(load, "put", *WARM_UP, leader.client)
 
 
 def measure_round(server: Path, load: Path) -> Round:
@@ -104,7 +104,7 @@ def measure_round(server: Path, load: Path) -> Round:
         warm_up(load, cluster[0])
         for clients in CLIENTS:
             before = _read(cluster)
-            report = go_client.run(load, "puts", str(clients), str(SECONDS), cluster[0].client)
+            report = go_client.run(load, "put", str(clients), str(SECONDS), cluster[0].client)
             points.append(point(before, _read(cluster), report))
     return points
 

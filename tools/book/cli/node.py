@@ -399,13 +399,22 @@ def bench(
         metavar="[NAME]",
         show_default=False,
         help="Benchmark to run: csp, node, codec, quorum, log, raft, database, api, puts, "
-        "profile, stalls, streams, auth, raftcheck, evening, edits or pages. Default: all.",
+        "profile, stalls, restart, streams, auth, raftcheck, evening, edits or pages. "
+        "Default: all.",
     ),
     save: bool = typer.Option(
         False, "--save", help="Update the results tables in the book (chapters/measured/)."
+    ),
+    beside: Optional[str] = typer.Option(
+        None,
+        "--beside",
+        metavar="RELEASE|FILE",
+        show_default=False,
+        help="Also measure another raftetcd in puts, stalls and restart: the commit of a release, "
+        "such as c7098299, or the path of a program.",
     ),
 ) -> None:
     """Run the benchmarks, and compare with the Go and C equivalents if they are installed."""
     from book.benchmarks import command
 
-    command.run(name, save)
+    command.run(name, save, beside)

@@ -8,9 +8,10 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from book.common import process
-from book.common.paths import BUILD, ROOT
+from book.common.paths import BUILD, ROOT, SITE
 from book.common.refusal import Refusal
 from book.cpp import cmake
+from book.lab.cluster import older
 
 BUILD_DIR = BUILD / "packages"
 
@@ -33,16 +34,39 @@ def make(
 ) -> Packages:
     """Builds both packages. `site` holds the built book, and `options` are passed to CMake."""
     build_dir = build_directory(path)
-    arguments = ["-DBUILD_TESTING=OFF", f"-DBOOK_SITE={site}", *options]
-    arguments += ["-DCMAKE_CXX_COMPILER_LAUNCHER=ccache"] if shutil.which("ccache") else []
-    _require_success(
-        process.run(["cmake", "-S", ROOT, "-B", build_dir, "-G", "Ninja", *arguments], timeout=600)
-    )
+    _configure(ROOT, build_dir, site, options)
     _require_success(cmake.build(build_dir, tell=on_progress))
     shutil.rmtree(path, ignore_errors=True)
     _require_success(process.run(["cpack", "-B", path], cwd=build_dir, timeout=cmake.PATIENCE))
     shutil.rmtree(path / "_CPack_Packages")
     return Packages(next(path.glob("*.deb")), next(path.glob("*.tar.gz")))
+
+
+def program(name: str, on_progress: cmake.Tell | None = None) -> Path:
+    """Builds only one of the programs that `make` ships, in the same build directory."""
+    build_dir = build_directory(BUILD_DIR)
+    _configure(ROOT, build_dir, SITE)
+    _require_success(cmake.build(build_dir, [name], on_progress))
+    return build_dir / name
+
+
+def released_program(commit: str, name: str, on_progress: cmake.Tell | None = None) -> Path:
+    """Builds a program as the packages of an earlier release had it."""
+    tree = older.last_stage_tree(commit)
+    if not tree:
+        raise Refusal(f"this clone lacks commit {commit[:8]}", "run git fetch --unshallow")
+    build_dir = tree.with_name("packages-build")
+    # Those releases chose the unity build on CMake's command line.
+    _configure(tree.with_name("source"), build_dir, SITE, cmake.AT_ONCE)
+    _require_success(cmake.build(build_dir, [name], on_progress))
+    return build_dir / name
+
+
+def _configure(source: Path, build_dir: Path, site: Path, options: Sequence[str] = ()) -> None:
+    arguments = ["-DBUILD_TESTING=OFF", f"-DBOOK_SITE={site}", *options]
+    arguments += ["-DCMAKE_CXX_COMPILER_LAUNCHER=ccache"] if shutil.which("ccache") else []
+    arguments += ["-S", str(source), "-B", str(build_dir), "-G", "Ninja"]
+    _require_success(process.run(["cmake", *arguments], timeout=600))
 
 
 def _require_success(done: process.Done) -> None:

@@ -157,7 +157,7 @@ OPENSSL = (
     _need(
         "openssl",
         "creates the certificates of `./book kubernetes` and of the tests with kubeadm's flags, "
-        "and the JWT key of `./book bench auth`",
+        "and the keys and certificates of `./book bench`",
         "those commands and tests fail",
         command="openssl",
         needed=True,

@@ -12,8 +12,8 @@ from itertools import groupby, takewhile
 
 CELL = re.compile(r"\S+(?: \S+)*")  # two spaces separate cells
 QUANTITY = re.compile(r"(\d[\d,]*(?:\.\d+)?)( [^\d\s]+)?")  # a number and its unit
-# The names of etcd and of the book's programs in a heading.
-THEIRS, OURS = re.compile(r"etcd \d\S*"), re.compile(r"raft(?:etcd|kv)")
+# The names of etcd and of the book's programs in a heading. Another build of ours has a label.
+THEIRS, OURS = re.compile(r"etcd \d\S*"), re.compile(r"raft(?:etcd|kv)(?: \S+)?")
 
 
 @dataclass(frozen=True)

@@ -6,16 +6,16 @@ import http.client
 import json
 import re
 import signal
+import ssl
 import time
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager, suppress
 from pathlib import Path
-from urllib.parse import urlsplit
 
 from book.common import process
 from book.common.refusal import Refusal
 from book.lab.cluster import etcds, members
-from book.lab.cluster.gateway import Json, encode
+from book.lab.cluster.gateway import Gateway, Json, encode
 from book.lab.cluster.members import Member
 
 TIMEOUT_SECONDS = 60.0
@@ -29,33 +29,37 @@ def planned(program: str | Path, folder: Path, *flags: str, count: int = 1) -> l
 
 
 @contextmanager
-def running(cluster: Sequence[Member]) -> Iterator[None]:
+def running(cluster: Sequence[Member], tls: ssl.SSLContext | None = None) -> Iterator[None]:
     """Starts the members, waits until all serve a read, and kills them after the block."""
     try:
         for member in cluster:
             member.start()
         for member in cluster:
-            _await(member)
+            _await(member, tls)
         yield
     finally:
         for member in cluster:
             member.end(signal.SIGKILL)
 
 
-def _await(member: Member) -> None:
+def _await(member: Member, tls: ssl.SSLContext | None) -> None:
     end = time.monotonic() + TIMEOUT_SECONDS
     while member.is_up and time.monotonic() < end:
         with suppress(OSError, ValueError, http.client.HTTPException):
-            if "header" in post(member, "kv/range", {"key": encode("up")}):
+            if "header" in post(member, "kv/range", {"key": encode("up")}, tls):
                 return
         time.sleep(0.05)
+    raise no_response(member)
+
+
+def no_response(member: Member) -> Refusal:
     last = member.log.read_text(encoding="utf-8", errors="replace").splitlines()[-3:]
-    raise Refusal(f"{member.command[0]} does not respond: " + " | ".join(last))
+    return Refusal(f"{member.command[0]} does not respond: " + " | ".join(last))
 
 
-def post(member: Member, path: str, request: Json) -> Json:
+def post(member: Member, path: str, request: Json, tls: ssl.SSLContext | None = None) -> Json:
     """Returns the JSON gateway's response, which may be an error."""
-    link = http.client.HTTPConnection(urlsplit(member.client).netloc, timeout=TIMEOUT_SECONDS)
+    link = Gateway(tls).connect(member.client, TIMEOUT_SECONDS)
     try:
         link.request("POST", f"/v3/{path}", json.dumps(request))
         response: Json = json.loads(link.getresponse().read())

@@ -46,14 +46,15 @@ class Address:
     port: int
     host: str = "127.0.0.1"
     inside: tuple[str, ...] = ()  # a command prefix that enters the member's namespaces
+    scheme: str = "http"
 
     @property
     def client(self) -> str:
-        return f"http://{self.host}:{self.port}"
+        return f"{self.scheme}://{self.host}:{self.port}"
 
     @property
     def peer(self) -> str:
-        return f"http://{self.host}:{self.port + 1}"
+        return f"{self.scheme}://{self.host}:{self.port + 1}"
 
 
 def program(name: str = "raftkv", progress: cmake.Tell | None = None) -> Path:

@@ -111,7 +111,7 @@ def test_a_histogram_is_summed_over_the_series_with_the_label():
 def test_a_point_describes_only_the_time_between_two_readings():
     before = sweep.Counters((5, 1000), (9, 700), {"1": 50, "ended": 900}, 3, 1)
     after = sweep.Counters((5.1, 1050), (11, 900), {"1": 450, "new": 200}, 3.5, 1.1)
-    assert sweep.point(before, after, {"puts": 200, "seconds": 2, "mean": 12, "p99": 30}) == {
+    assert sweep.point(before, after, {"count": 200, "seconds": 2, "mean": 12, "p99": 30}) == {
         "putsPerSecond": 100,
         "meanMs": 12,
         "p99Ms": 30,

@@ -69,7 +69,7 @@ def test_the_program_is_optimised_only_on_request(
     assert ("add --optimised" in result.output) == ("--optimised" not in flags)
 
 
-def test_benchmarks_and_fault_runs_get_an_optimised_program(builds: list[tuple[str, str]]) -> None:
+def test_fault_runs_get_an_optimised_program(builds: list[tuple[str, str]]) -> None:
     members.program("raftetcd")
     assert builds == [("raftetcd", "Release")]
 
