@@ -170,8 +170,8 @@ void Ports::answer(raftnet::HttpCall call) {
   if (request.path == "/version") {
 #if STAGE >= JOIN_ETCD
     const auto [server, cluster] = clientVersions(service_.server);
-    return call.answer(
-        objectResponse(200, {{"etcdserver", server}, {"etcdcluster", cluster}}));
+    return call.answer(objectResponse(
+        200, {{"etcdserver", server}, {"etcdcluster", cluster}, {"storage", cluster}}));
 #else
     return call.answer(objectResponse(
         200, {{"etcdserver", rafthttp::kVersion}, {"etcdcluster", rafthttp::kVersion}}));

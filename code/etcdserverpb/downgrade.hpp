@@ -8,6 +8,7 @@
 #include <string_view>
 #include <vector>
 
+#include "etcdserverpb/kv.hpp"
 #include "etcdserverpb/names.hpp"
 
 namespace etcdserverpb {
@@ -28,6 +29,17 @@ struct DowngradeRequest {
 
   static void fields(auto& m, auto field) {
     field(1, "action", m.action);
+    field(2, "version", m.version);
+  }
+};
+
+/// The response to a valid request.
+struct DowngradeResponse {
+  ResponseHeader header = {};
+  Text version = {};  ///< The cluster version without a patch number, such as "3.7".
+
+  static void fields(auto& m, auto field) {
+    field(1, "header", m.header);
     field(2, "version", m.version);
   }
 };

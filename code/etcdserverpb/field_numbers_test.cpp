@@ -118,7 +118,8 @@ TEST(FieldNumbers, OfTheClusterAndMaintenanceServicesAreEtcds) {
       {fieldsOf<AlarmMember>(), "1 memberID, 2 alarm"},
       {fieldsOf<AlarmResponse>(), "1 header, 2 alarms"},
       {fieldsOf<DowngradeRequest>(), "1 action, 2 version"},
-      {fieldsOf<DowngradeInfo>(), "1 enabled"},
+      {fieldsOf<DowngradeResponse>(), "1 header, 2 version"},
+      {fieldsOf<DowngradeInfo>(), "1 enabled, 2 targetVersion"},
       {fieldsOf<StatusResponse>(),
        "1 header, 2 version, 3 dbSize, 4 leader, 5 raftIndex, 6 raftTerm, "
        "7 raftAppliedIndex, 8 errors, 9 dbSizeInUse, 10 isLearner, 11 storageVersion, "

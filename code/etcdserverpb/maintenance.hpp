@@ -20,8 +20,12 @@ struct EmptyRequest {
 /// Whether a downgrade of the cluster to an older version is in progress.
 struct DowngradeInfo {
   bool enabled = false;
+  Text targetVersion = {};
 
-  static void fields(auto& m, auto field) { field(1, "enabled", m.enabled); }
+  static void fields(auto& m, auto field) {
+    field(1, "enabled", m.enabled);
+    field(2, "targetVersion", m.targetVersion);
+  }
 };
 
 /// The status of one member: its version, database size, Raft state and errors.

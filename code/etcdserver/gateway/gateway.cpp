@@ -94,7 +94,8 @@ constexpr std::array kRoutes = {
                                                      kMemberPromote),
     route<pb::MoveLeaderRequest, pb::EmptyResponse>("/maintenance/transfer-leadership",
                                                     kMoveLeader),
-    route<pb::DowngradeRequest, pb::EmptyResponse>("/maintenance/downgrade", kDowngrade),
+    route<pb::DowngradeRequest, pb::DowngradeResponse>("/maintenance/downgrade",
+                                                       kDowngrade),
     route<pb::EmptyRequest, pb::SnapshotResponse>("/maintenance/snapshot", kSnapshot),
 #endif
 #if STAGE >= WATCH

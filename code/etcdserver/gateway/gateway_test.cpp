@@ -71,9 +71,11 @@ TEST(Gateway, ServesPutsRangesAndErrorsInJson) {
 TEST(Gateway, HealthVersionAndMetricsAreAtTheSamePort) {
   Etcds etcds(1);
   httplib::Client curl("127.0.0.1", etcds.port(1));
-  EXPECT_EQ(said(curl.Get("/version")),
-            R"(200 {"etcdserver":"3.6.0","etcdcluster":"3.6.0"})"
-            "\n");
+  EXPECT_TRUE(said(curl.Get("/version"))
+                  .starts_with(R"(200 {"etcdserver":"3.6.0","etcdcluster":"3.6.0")"));
+#if STAGE >= JOIN_ETCD
+  EXPECT_TRUE(said(curl.Get("/version")).ends_with(",\"storage\":\"3.6.0\"}\n"));
+#endif
   EXPECT_NE(said(curl.Get("/metrics")).find("\netcd_debugging_mvcc_current_revision 1\n"),
             std::string::npos);
   EXPECT_EQ(curl.Get("/health")->status, 200);

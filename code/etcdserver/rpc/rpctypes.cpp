@@ -10,6 +10,7 @@
 #include "etcdserverpb/error.hpp"
 #include "mvcc/error.hpp"
 #include "rafthttp/error.hpp"
+#include "server/membership/rejection.hpp"
 
 namespace etcdserver {
 namespace {
@@ -79,8 +80,12 @@ grpc::Status statusOf(base::Error why) {
   if (why == std::errc::no_buffer_space) {
     return {Code::ResourceExhausted, "etcdserver: too many requests"};
   }
-  if (why == rafthttp::Errc::MemberRemoved) {
+  const base::Error notFound = server::ChangeRejection::MemberNotFound;
+  if (why == notFound || why == rafthttp::Errc::MemberRemoved) {
     return {Code::NotFound, "etcdserver: member not found"};
+  }
+  if (why.category() == notFound.category()) {
+    return {Code::FailedPrecondition, "etcdserver: " + why.message()};
   }
   if (why == base::Errc::DeadlineExceeded) {
     return {Code::Unavailable, "etcdserver: request timed out"};

@@ -31,8 +31,11 @@ void answerStatus(const Service& service, grpc::Call& call) {
   const ClientVersions versions = clientVersions(service.server);
   response.version = versions.server;
   response.storageVersion = versions.cluster;
-  response.downgradeInfo.enabled =
-      service.server.versions().downgradeTarget != rafthttp::Version();
+  const rafthttp::Version target = service.server.versions().downgradeTarget;
+  if (target != rafthttp::Version()) {
+    response.downgradeInfo = {.enabled = true,
+                              .targetVersion = server::toString({target})};
+  }
 #endif
   if (response.leader == raft::kNone) {
     response.errors.emplace_back(make_error_code(pb::Errc::NoLeader).message());

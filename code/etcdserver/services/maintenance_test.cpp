@@ -122,6 +122,16 @@ TEST(MaintenanceStatus, ReportsTheVersionsAndTheDowngradeThatAnEtcdHasLogged) {
     EXPECT_EQ(status.storageVersion, server::toString({cluster}));
     EXPECT_FALSE(status.downgradeInfo.enabled);
 
+    const RecordingPtr backup = member.serve(answerSnapshot, recordingOf());
+    std::string file;
+    for (const std::string& each : backup->seen().messages) {
+      const auto piece = *pb::unmarshal<pb::SnapshotResponse>(each);
+      EXPECT_EQ(piece.version, cluster == server::kEtcd35 ? "" : "3.7.0");
+      file += piece.blob;
+    }
+    EXPECT_EQ(file.find("storageVersion3.7.0") == std::string::npos,
+              cluster == server::kEtcd35);
+
     const std::string enableDowngrade =
         std::string("\xb2\x51\x09\x08\x01\x12\x05") + "3.4.0";
     member.step({.type = raftpb::MessageType::MsgApp,
@@ -133,6 +143,7 @@ TEST(MaintenanceStatus, ReportsTheVersionsAndTheDowngradeThatAnEtcdHasLogged) {
                  .commit = 4});
     EXPECT_TRUE(
         eventually([&] { return statusResponseOf(member).downgradeInfo.enabled; }));
+    EXPECT_EQ(statusResponseOf(member).downgradeInfo.targetVersion, "3.4.0");
   }
 }
 

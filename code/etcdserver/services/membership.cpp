@@ -23,6 +23,7 @@
 #include "server/version/etcd_urls.hpp"
 #endif
 #include "server/membership/reconfig.hpp"
+#include "server/membership/rejection.hpp"
 
 namespace etcdserver {
 namespace {
@@ -114,13 +115,13 @@ std::optional<std::pair<unsigned, unsigned>> minorVersionOf(std::string_view ver
 }
 
 // etcd downgrades by exactly one minor version.
-Refusal checkDowngradeTarget(std::string_view version) {
+Refusal checkDowngradeTarget(std::string_view version, std::string_view cluster) {
   const auto target = minorVersionOf(version);
   if (!target) {
     return refusal("wrong downgrade target version format", Code::InvalidArgument);
   }
   const std::pair next(target->first, target->second + 1);
-  if (minorVersionOf(rafthttp::kVersion) == next) return std::nullopt;
+  if (minorVersionOf(cluster) == next) return std::nullopt;
   return refusal("invalid downgrade target version", Code::InvalidArgument);
 }
 
@@ -165,7 +166,8 @@ void answerMemberAdd(const Service& service, grpc::Call& call) {
   if (const Refusal no = checkQuorum(service, asVoter, member)) return call.end(*no);
   const auto type = member.isLearner ? ConfChangeType::ConfChangeAddLearnerNode : asVoter;
   if (!service.server.allows(type, member)) {
-    return call.end(refusal("too many learner members in cluster"));
+    return call.end(
+        statusOf(server::whyRejected(service.server.members(), type, member)));
   }
 #if STAGE >= JOIN_ETCD
   const Error error = prepareForNewMember(service, Deadline(call).ctx);
@@ -179,7 +181,8 @@ void answerMemberRemove(const Service& service, grpc::Call& call) {
   if (!member) return;
   const auto type = ConfChangeType::ConfChangeRemoveNode;
   if (!service.server.allows(type, *member)) {
-    return call.end(refusal("re-configuration failed due to not enough started members"));
+    return call.end(
+        statusOf(server::whyRejected(service.server.members(), type, *member)));
   }
   const bool isDown = !service.server.isActive(member->id);  // so the quorum is safe
   const Refusal no = isDown ? std::nullopt : checkQuorum(service, type, *member);
@@ -226,15 +229,36 @@ void answerMoveLeader(const Service& service, grpc::Call& call) {
   service.answer(call, pb::EmptyResponse());
 }
 
-void answerDowngrade(const Service& /*service*/, grpc::Call& call) {
-  const auto request = pb::unmarshal<pb::DowngradeRequest>(call.request().message);
-  if (!request) return call.end(statusOf(request.error()));
-  if (request->action != pb::DowngradeAction::Cancel) {
-    if (const Refusal no = checkDowngradeTarget(request->version)) return call.end(*no);
+void answerDowngrade(const Service& service, grpc::Call& call) {
+  const auto request = requestOf<pb::DowngradeRequest>(service, call);
+  if (!request) return;
+#if STAGE >= JOIN_ETCD
+  const std::string cluster = clientVersions(service.server).cluster;
+#else
+  const std::string cluster(rafthttp::kVersion);
+#endif
+  const bool isCancel = request->action == pb::DowngradeAction::Cancel;
+  const Refusal no =
+      isCancel ? Refusal() : checkDowngradeTarget(request->version, cluster);
+  if (no) return call.end(*no);
+#if STAGE >= JOIN_ETCD
+  const server::Versions versions = service.server.versions();
+  if (!isCancel && versions.downgradeTarget != rafthttp::Version()) {
+    return call.end(refusal("cluster has a downgrade job in progress"));
   }
+  if (!versions.etcds().empty()) {
+    if (request->action != pb::DowngradeAction::Validate) {
+      return call.end({Code::FailedPrecondition,
+                       "raftetcd does not start or cancel downgrades; send the request "
+                       "to a member that runs etcd"});
+    }
+    const std::string minor = cluster.substr(0, cluster.rfind('.'));
+    return service.answer(call, pb::DowngradeResponse{.version = minor});
+  }
+#endif
   call.end({Code::FailedPrecondition,
-            "raftetcd does not support downgrades; to move to an older etcd, save a "
-            "snapshot and restore it there"});
+            "raftetcd does not support downgrades; add a member that runs etcd, and send "
+            "the request to that member"});
 }
 
 std::optional<grpc::Status> refusalOfLearner(const grpc::Request& request) {

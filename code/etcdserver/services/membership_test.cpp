@@ -62,6 +62,29 @@ TEST(Cluster, AddsUpdatesAndRemovesALearnerTwice) {
   EXPECT_THAT(said(kMemberRemove, last), testing::EndsWith("not enough started members"));
 }
 
+TEST(Cluster, OneOfTwoSimultaneousAdditionsFailsWithTheReason) {
+  Etcds etcds(3, {.strictReconfigCheck = false}, false, 2s);
+  for (const auto& [url, reason] :
+       {std::pair(kNowhere, "etcdserver: Peer URLs already exists"),
+        std::pair("http://127.3.0.1:2",
+                  "etcdserver: too many learner members in cluster")}) {
+    const NodeId leader = etcds.leader();
+    const auto add = [&](NodeId id, const char* peerUrl) {
+      return etcds.status(id, kMemberAdd, pb::MemberAddRequest{{peerUrl}, true}).message;
+    };
+    std::string other;
+    csp::Thread racer([&] { other = add(leader % 3 + 1, kNowhere); });
+    const std::string own = add((leader + 1) % 3 + 1, url);
+    racer.join();
+    EXPECT_THAT((std::vector{own, other}), testing::UnorderedElementsAre("", reason));
+    const auto list = etcds.ask<pb::MemberListResponse>(leader, kMemberList,
+                                                        pb::MemberListRequest{true});
+    ASSERT_EQ(list.members.size(), 4U);
+    const pb::MemberRequest added{list.members.back().id};
+    ASSERT_EQ(etcds.status(leader, kMemberRemove, added), Status());
+  }
+}
+
 TEST(Cluster, TransfersLeadershipAndProtectsItsQuorum) {
   Etcds etcds(3, {}, false, 2s);
   const NodeId first = etcds.leader();
@@ -287,6 +310,34 @@ TEST(MembershipDowngrade, ChecksTheTargetVersionAsEtcdDoes) {
   }
   EXPECT_EQ(statusFor("3.5").code, Code::FailedPrecondition);
   EXPECT_EQ(statusFor("", pb::DowngradeAction::Cancel), statusFor("3.5"));
+}
+
+TEST(MembershipDowngrade, IsValidatedAgainstTheClusterVersionBesideAnEtcd) {
+  const server::test::FakePeer etcd("3.7.4");
+  SoloMember member({.flags = {.limits = {.isEtcdMember = true}}});
+  addReportingLearner(member.server, etcd);
+  ASSERT_TRUE(eventually([&] {
+    EXPECT_FALSE(member.server.propose({}, server::versionEntry(server::kNewestEtcd, 1)));
+    return member.server.versions().cluster == server::kNewestEtcd;
+  }));
+  const auto ask = [&](const char* version, pb::DowngradeAction action = {}) {
+    const pb::DowngradeRequest request{action, version};
+    return member.serve(answerDowngrade, recordingOf(pb::marshal(request)));
+  };
+  EXPECT_EQ(ask("3.6")->response<pb::DowngradeResponse>().version, "3.7");
+  EXPECT_EQ(ask("3.5")->status().message, "etcdserver: invalid downgrade target version");
+  for (const auto action : {pb::DowngradeAction::Enable, pb::DowngradeAction::Cancel}) {
+    EXPECT_THAT(ask("3.6", action)->status().message,
+                testing::EndsWith("to a member that runs etcd"));
+  }
+  const std::string enable = std::string("\xb2\x51\x09\x08\x01\x12\x05") + "3.6.0";
+  ASSERT_FALSE(member.server.propose({}, enable));
+  EXPECT_TRUE(eventually([&] {  // the cluster version drops to 3.6 at some time
+    return ask("3.5")->status().message ==
+               "etcdserver: cluster has a downgrade job in progress" ||
+           ask("3.6")->status().message ==
+               "etcdserver: cluster has a downgrade job in progress";
+  }));
 }
 
 TEST(MembershipLearner, ServesASnapshotButNoUndecodableRange) {

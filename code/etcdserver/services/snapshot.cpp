@@ -12,6 +12,9 @@
 #include "backend/etcd_buckets.hpp"
 #endif
 #include "etcdserver/encoding/sha256.hpp"
+#if STAGE >= JOIN_ETCD
+#include "etcdserver/peers/mixed_cluster.hpp"
+#endif
 #include "etcdserver/services/maintenance.hpp"
 #include "etcdserverpb/maintenance.hpp"
 
@@ -40,10 +43,20 @@ class Sink final : public fs::File {
   const Write write_;
 };
 
-std::string messageOf(std::string blob, std::uint64_t remaining) {
-  return pb::marshal(
-      pb::SnapshotResponse{remaining, std::move(blob), std::string(rafthttp::kVersion)});
+std::string messageOf(std::string blob, std::uint64_t remaining,
+                      const std::string& version) {
+  return pb::marshal(pb::SnapshotResponse{remaining, std::move(blob), version});
 }
+#if STAGE >= JOIN_ETCD
+
+// Records the cluster version as the file's storage version, and returns it. As in etcd,
+// the file of a cluster below version 3.6 has none.
+std::string setStorageVersion(backend::Database& database, const server::Server& server) {
+  const std::string version = clientVersions(server).cluster;
+  if (rafthttp::versionOf(version) <= server::kEtcd35) return {};
+  return database.buckets["meta"]["storageVersion"] = version;
+}
+#endif
 
 }  // namespace
 
@@ -51,8 +64,10 @@ void answerSnapshot(const Service& service, grpc::Call& call) {
 #if STAGE >= JOIN_ETCD
   backend::Database database = service.backend.database();
   clearCheckpoints(database);  // etcd may restore the backup
+  const std::string version = setStorageVersion(database, service.server);
 #else
   const backend::Database database = service.backend.database();
+  const std::string version(rafthttp::kVersion);
 #endif
   const Error gone = base::Errc::Canceled;
   std::string head;
@@ -69,7 +84,7 @@ void answerSnapshot(const Service& service, grpc::Call& call) {
     sum.add(bytes);
     for (std::size_t at = 0; at < bytes.size(); at += kPiece) {
       const std::string_view piece = bytes.substr(at, kPiece);
-      if (!call.send(messageOf(std::string(piece), remaining -= piece.size())))
+      if (!call.send(messageOf(std::string(piece), remaining -= piece.size(), version)))
         return gone;
     }
     return Error();
@@ -78,7 +93,7 @@ void answerSnapshot(const Service& service, grpc::Call& call) {
     return at == 0 ? Error() : send(bytes);
   });
   if (send(head) || save(database, client)) return;
-  call.answer(messageOf(sum.take(), 0));
+  call.answer(messageOf(sum.take(), 0, version));
 }
 
 }  // namespace etcdserver
