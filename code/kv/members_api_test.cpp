@@ -41,6 +41,12 @@ TEST_F(Api, IgnoresFieldsThatOnlyARunningMemberMaySet) {
   }
 }
 
+TEST_F(Api, GivesSimultaneousAdditionsOfOneUrlDifferentIds) {
+  const std::vector<std::string> urls = {"http://127.0.0.1:2"};
+  EXPECT_NE(raftdaemon::newMemberId(urls, server()),
+            raftdaemon::newMemberId(urls, server()));
+}
+
 TEST_F(Api, UpdatesAMembersPeerUrl) {
   ASSERT_EQ(put("color", "blue"), 204);
   ASSERT_EQ(client().Post("/members", kNew, "")->status, 201);

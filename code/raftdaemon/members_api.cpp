@@ -2,9 +2,9 @@
 #include "raftdaemon/members_api.hpp"
 
 #include <algorithm>
-#include <chrono>
 #include <nlohmann/json.hpp>
 #include <optional>
+#include <random>
 #include <string>
 #include <string_view>
 
@@ -13,6 +13,7 @@
 #include "rafthttp/ids.hpp"
 #include "rafthttp/urls.hpp"
 #include "raftnet/responses.hpp"
+#include "server/membership/rejection.hpp"
 #if STAGE >= JOIN_ETCD
 #include "server/version/etcd_urls.hpp"
 #endif
@@ -21,6 +22,7 @@ namespace raftdaemon {
 namespace {
 
 using raftpb::ConfChangeType;
+using server::ChangeRejection;
 using server::MemberInfo;
 
 constexpr std::string_view kMembers = "/members/";
@@ -42,6 +44,30 @@ std::optional<MemberInfo> find(std::string_view id, const server::Server& server
   return std::nullopt;
 }
 
+raftnet::HttpResponse responseToChange(base::Error error) {
+  if (error == ChangeRejection::MemberNotFound ||
+      error == rafthttp::Errc::MemberRemoved) {
+    return raftnet::textResponse(404, "member not found");
+  }
+  if (error == ChangeRejection::PeerUrlExists) {
+    return raftnet::textResponse(
+        409,
+        "another member already uses this peer URL: choose another URL, or "
+        "remove that member");
+  }
+  if (error == ChangeRejection::TooManyLearners) {
+    return raftnet::textResponse(
+        409,
+        "cannot add a learner: the cluster has reached --max-learners; promote "
+        "or remove a learner first");
+  }
+  if (error == ChangeRejection::LastVoter) {
+    return raftnet::textResponse(
+        409, "cannot remove the last voting member: add another voter first");
+  }
+  return raftnet::responseFor(error);
+}
+
 raftnet::HttpResponse change(const raftnet::HttpRequest& request, server::Server& server,
                              ConfChangeType type, const MemberInfo& member) {
   if (!server.keepsQuorum(type, member)) {
@@ -51,7 +77,7 @@ raftnet::HttpResponse change(const raftnet::HttpRequest& request, server::Server
         "remove the members that are down");
   }
   const raftnet::Deadline deadline(request);
-  return raftnet::responseFor(server.changeMembers(deadline.ctx, type, member));
+  return responseToChange(server.changeMembers(deadline.ctx, type, member));
 }
 
 // Returns the member that the body describes, with the ID `id`. If the body is invalid,
@@ -71,10 +97,7 @@ std::optional<MemberInfo> parseMember(const raftnet::HttpRequest& request,
 #endif
   if (urls == PeerUrls::Valid) return member;
   if (urls == PeerUrls::InUse) {
-    refusal = raftnet::textResponse(
-        409,
-        "another member already uses this peer URL: choose another URL, or "
-        "remove that member");
+    refusal = responseToChange(ChangeRejection::PeerUrlExists);
   } else {
     refusal =
         raftnet::textResponse(400, R"(expected {"peerURLs": ["http://host:port"]})");
@@ -93,10 +116,7 @@ raftnet::HttpResponse add(const raftnet::HttpRequest& request, server::Server& s
   const auto type = member.isLearner ? ConfChangeType::ConfChangeAddLearnerNode
                                      : ConfChangeType::ConfChangeAddNode;
   if (!server.allows(type, member)) {
-    return raftnet::textResponse(
-        409,
-        "cannot add a learner: the cluster has reached --max-learners; promote "
-        "or remove a learner first");
+    return responseToChange(server::whyRejected(server.members(), type, member));
   }
   const raftnet::HttpResponse response = change(request, server, type, member);
   return response.status == 204 ? raftnet::jsonResponse(201, asJson(member).dump())
@@ -128,8 +148,7 @@ raftnet::HttpResponse remove(const raftnet::HttpRequest& request,
   const auto isVoter = [](const MemberInfo& each) { return !each.isLearner; };
   const auto members = server.members();
   if (isVoter(member) && std::ranges::count_if(members, isVoter) == 1) {
-    return raftnet::textResponse(
-        409, "cannot remove the last voting member: add another voter first");
+    return responseToChange(ChangeRejection::LastVoter);
   }
   return change(request, server, ConfChangeType::ConfChangeRemoveNode, member);
 }
@@ -159,7 +178,7 @@ raftnet::HttpResponse answerMembers(const raftnet::HttpRequest& request,
   }
   id.remove_prefix(kMembers.size());
   const auto member = find(id, server);
-  if (!member) return raftnet::textResponse(404, "member not found");
+  if (!member) return responseToChange(ChangeRejection::MemberNotFound);
   if (isUpdate) return update(request, *member, server);
   return isPromotion ? promote(request, *member, server)
                      : remove(request, *member, server);
@@ -181,14 +200,14 @@ PeerUrls checkPeerUrls(const MemberInfo& member, const std::vector<MemberInfo>& 
   return PeerUrls::Valid;
 }
 
-// The ID is a hash of the URLs and the time, so a member that was added with these URLs
-// in the same second has the same ID. The loop then tries the next second.
+// etcd hashes the URLs and the current second. Two simultaneous additions of one URL
+// would then propose the same member, and both callers would see their change applied.
 raft::NodeId newMemberId(const std::vector<std::string>& peerUrls,
                          server::Server& server) {
   const std::vector<MemberInfo> members = server.members();
-  const auto now = std::chrono::system_clock::now().time_since_epoch();
-  for (auto second = now / std::chrono::seconds(1);; ++second) {
-    const raft::NodeId id = rafthttp::memberId(peerUrls, "", second);
+  std::random_device random;
+  for (;;) {
+    const raft::NodeId id = rafthttp::memberId(peerUrls, base::text(random(), random()));
     const bool isTaken = std::ranges::find(members, id, &MemberInfo::id) != members.end();
     if (!isTaken && !server.isIdRemoved(id)) return id;
   }

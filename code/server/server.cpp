@@ -17,6 +17,7 @@
 #endif
 #include "server/membership/identity.hpp"
 #include "server/membership/reconfig.hpp"
+#include "server/membership/rejection.hpp"
 #include "server/recovery/recovery.hpp"
 #include "server/recovery/segment_marker.hpp"
 #include "server/storage/formats.hpp"
@@ -234,15 +235,23 @@ void Server::publish() {
 }
 
 // Raft silently drops a membership change while another one is pending, so the change is
-// proposed again until the Cluster reflects it.
+// proposed again until the Cluster reflects it or no longer allows it.
 Error Server::changeMembers(const csp::Context& ctx, ConfChangeType type,
                             const MemberInfo& member) {
   const auto yes = [] { return true; };
   const auto no = [] { return false; };
+  const auto isRejected = [&] {  // an addition that has just been applied is invalid too
+    return !allows(type, member) && !cluster_.has(type, member);
+  };
   while (!cluster_.has(type, member)) {
     if (cluster_.isIdRemoved(member.id)) return rafthttp::Errc::MemberRemoved;
     if (ctx.err()) return ctx.err();
     if (until_.context.err()) return base::Errc::Stopped;
+    if (isRejected()) {
+      if (const Error error = linearizableReadNotify(ctx)) return error;
+      if (isRejected()) return whyRejected(members(), type, member);
+      continue;
+    }
     // Use the old ConfChange type, because real etcd members do not support ConfChangeV2.
     const raftpb::Entry change = raft::confchange::entryOf(raftpb::ConfChange{
         .type = type, .nodeId = member.id, .context = cluster_.contextOf(type, member)});
@@ -250,7 +259,7 @@ Error Server::changeMembers(const csp::Context& ctx, ConfChangeType type,
         node_->step(ctx, {.type = raftpb::MessageType::MsgProp, .entries = {change}});
     if (error) return error;
     const auto again = csp::after(options_.electionTimeout);
-    while (!cluster_.has(type, member) &&
+    while (!cluster_.has(type, member) && allows(type, member) &&
            select(recv(csp::after(options_.heartbeatInterval), yes), recv(again, no),
                   recv(ctx.done(), no), recv(until_.context.done(), no))) {
     }

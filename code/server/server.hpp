@@ -137,12 +137,12 @@ class Server final : public rafthttp::Raft {
   /// dropped without notice.
   Error linearizableReadNotify(const csp::Context& ctx);
 
-  /// Proposes a membership change, and waits until this member has applied it.
+  /// Proposes a membership change, and waits until this member has applied it. Returns a
+  /// ChangeRejection (see membership/rejection.hpp) if the change is or becomes invalid.
   Error changeMembers(const csp::Context& ctx, raftpb::ConfChangeType type,
                       const MemberInfo& member);
 
-  /// Returns whether the change is valid for the current membership. An invalid change is
-  /// skipped without a response, so changeMembers would wait until its context ends.
+  /// Returns whether the change is valid for the current membership.
   bool allows(raftpb::ConfChangeType type, const MemberInfo& member) const;
 
   /// Returns whether the reachable voters would still be a quorum after the change. If

@@ -5,6 +5,7 @@
 #include <string>
 
 #include "csp/select.hpp"
+#include "server/membership/rejection.hpp"
 #include "server/testing/servers_test.hpp"
 
 namespace server {
@@ -282,6 +283,26 @@ TEST(Server, StartsQueuedReadsWithoutWaitingForARetry) {
   for (int pair = 0; pair < 1000; ++pair) ASSERT_FALSE(isSlow()) << pair;
 }
 
+TEST_F(Servers, ReturnTheReasonForAnInvalidChangeAtAFollower) {
+  using enum ConfChangeType;
+  invite(4);
+  const NodeId asked = follower();
+  const auto ctx = csp::withTimeout({}, kLong);
+  const auto result = [&](ConfChangeType type, NodeId id, const std::string& url) {
+    return server(asked).changeMembers(ctx.context, type, {.id = id, .peerUrls = {url}});
+  };
+  ASSERT_FALSE(server(asked).linearizableReadNotify(ctx.context));
+  const std::string unused = "unix:unused";
+  EXPECT_EQ(result(ConfChangeAddLearnerNode, 5, unused),
+            ChangeRejection::TooManyLearners);
+  EXPECT_EQ(result(ConfChangeAddLearnerNode, 5, urls_[4]),
+            ChangeRejection::PeerUrlExists);
+  EXPECT_EQ(result(ConfChangeAddNode, 5, urls_[4]), ChangeRejection::PeerUrlExists);
+  EXPECT_EQ(result(ConfChangeUpdateNode, 4, urls_[1]), ChangeRejection::PeerUrlExists);
+  EXPECT_EQ(result(ConfChangeUpdateNode, 5, unused), ChangeRejection::MemberNotFound);
+  ctx.cancel();
+}
+
 // No member would be left that could add it again.
 TEST(Server, OnlyMemberCannotRemoveItself) {
   const MemberInfo self = {.id = 1, .peerUrls = {"http://127.0.0.1:1"}};
@@ -295,9 +316,8 @@ TEST(Server, OnlyMemberCannotRemoveItself) {
                                     lines);
   const auto [ctx, cancel] = csp::withTimeout({}, kLong);
   ASSERT_FALSE(alone->linearizableReadNotify(ctx));
-  const auto [soon, cancelSoon] = csp::withTimeout({}, std::chrono::milliseconds(200));
-  EXPECT_EQ(alone->changeMembers(soon, ConfChangeType::ConfChangeRemoveNode, self),
-            base::Errc::DeadlineExceeded);
+  EXPECT_EQ(alone->changeMembers(ctx, ConfChangeType::ConfChangeRemoveNode, self),
+            ChangeRejection::LastVoter);
   EXPECT_FALSE(alone->linearizableReadNotify(ctx));
   EXPECT_FALSE(alone->isReadyToPromote(2)) << "member 2 is unknown";
   cancel();
