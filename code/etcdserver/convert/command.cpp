@@ -135,12 +135,18 @@ std::string reportOf(const Options& options, const Source& source,
   const auto self =
       std::ranges::find(member.members, member.identity.id, &server::MemberInfo::id);
   const raft::Index last = source.snapshot.metadata.index + member.entries.size();
+  const raft::Index counted = member.snapshot.metadata.index;
+  const std::string rest =
+      counted == last ? ""
+                      : text("The data line counts the entries up to ", counted,
+                             ". The later entries are kept, and the member applies those "
+                             "that are committed after its start.\n");
   return text(
       "Converted ", self->isLearner ? "learner " : "member ", raft::hex(self->id),
       self->name.empty() ? "" : text(" (", self->name, ")"), " of cluster ",
       raft::hex(member.identity.clusterId), " into ", options.dataDir, ".\n",
       "Data: ", member.contents, ".\n", "Log: term ", member.hardState.term,
-      ", commit index ", member.hardState.commit, ", last entry ", last, ".\n",
+      ", commit index ", member.hardState.commit, ", last entry ", last, ".\n", rest,
       source.hasTornTail ? "An incomplete write at the end of the log was left out.\n"
                          : "",
       nextStep(options, member), "Warning: after that, never start this member from ",

@@ -618,7 +618,10 @@ TEST_F(ConvertDiagnoses, TheReportNamesTheLearnerAndTheFlagsThatItNeeds) {
     return base::text(
         "Converted learner 1 (one) of cluster c1 into ", at(to), ".\n",
         "Data: 0 keys at revision 1, 0 leases, 0 users, 0 alarms.\n",
-        "Log: term 2, commit index 4, last entry 5.\n", "Next, start ", program,
+        "Log: term 2, commit index 4, last entry 5.\n",
+        "The data line counts the entries up to 4. The later entries are kept, and the "
+        "member applies those that are committed after its start.\n",
+        "Next, start ", program,
         " with this member's name and URLs, and with --data-dir ", at(to),
         " and no --wal-dir. It needs --max-learners 2 or more.\n",
         "Warning: after that, never start this member from ", at(from),
