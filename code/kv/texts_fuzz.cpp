@@ -6,10 +6,8 @@
 #include <string>
 
 #include "base/check.hpp"
-#if STAGE >= WATCH
-#include "raftdaemon/etcd_flags.hpp"
-#endif
 #include "kv/store.hpp"
+#include "raftdaemon/etcd_flags.hpp"
 #include "rafthttp/http.hpp"
 #include "rafthttp/ids.hpp"
 #include "rafthttp/merge.hpp"
@@ -25,6 +23,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   if (const auto path = rafthttp::socketPathOf(text))
     (void)rafthttp::unixAddressOf(*path);
   (void)server::membersInStore(text);
+  (void)raftdaemon::integerIn(text);
+  (void)raftdaemon::withPlainScheme(text);
 #if STAGE >= WATCH
   RAFT_CHECK(raftdaemon::millisIn(text).value_or(0) >= 0, "no time runs backwards");
 #endif

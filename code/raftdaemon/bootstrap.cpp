@@ -50,6 +50,10 @@ void rejectDuplicateUrls(const std::vector<MemberInfo>& members) {
 std::vector<MemberInfo> readCluster(const Flags& flags,
                                     base::Result<std::vector<MemberInfo>> members) {
   if (members) return *std::move(members);
+  if (flags.name.empty() || flags.name.find_first_of(",=") != std::string::npos) {
+    fail(text("the name \"", flags.name, "\" is empty or contains a comma or ="),
+         "set another --name, or `name` in the configuration file");
+  }
   fail(text("cannot parse --initial-cluster ", flags.initialCluster),
        "write NAME=http://host:port, with commas between the members");
 }

@@ -277,6 +277,16 @@ TEST(IdentityFromFlags, TheClusterMustListThisMemberWithItsAdvertisedUrls) {
   }
 }
 
+TEST(InitialClusterText, IsNotBlamedForANameThatItCannotContain) {
+  for (const std::string name : {"a,b", "a=b", ""}) {
+    const Flags flags{.name = name, .initialCluster = name + "=unix:a"};
+    const auto read = [&flags] {
+      readCluster(flags, server::initialCluster(flags.initialCluster, ""));
+    };
+    expectLike(outcomeOf(read), "exit 1: the name \"" + name + "\" is empty or *");
+  }
+}
+
 TEST(OwnPeerUrls, AreSortedAndSpelledAsInTheInitialCluster) {
   Flags flags;
   flags.name = "one";

@@ -30,20 +30,21 @@ RetentionProblem setAutoCompaction(std::string_view mode, std::string_view reten
     }
     return {};
   }
+  if (isNegativeDuration(retention)) return {.error = "must not be negative"};
   const auto millis = millisIn(retention, kMaxYears);
   if (!millis) {
     return {.error = mode == "revision"
                          ? "expected a number of revisions, such as 1000"
                          : "expected a number of hours, or a duration such as 30m"};
   }
-  if (retention.find_first_of("123456789") == std::string_view::npos) return {};
+  if (*millis == 0) return {};
   // etcd starts in this case too, and keeps one revision for each nanosecond.
   if (mode == "revision") {
     return {.warning = base::text("ignoring --auto-compaction-retention: ", retention,
                                   " is a duration, but --auto-compaction-mode is "
                                   "revision; give a number, or use the mode periodic")};
   }
-  flags.autoCompactionMillis = std::max<std::int64_t>(*millis, 1);
+  flags.autoCompactionMillis = *millis;
   return {};
 }
 

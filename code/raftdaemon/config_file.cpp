@@ -8,6 +8,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <cstdio>
+#include <optional>
 #include <system_error>
 #include <utility>
 
@@ -80,6 +81,14 @@ std::string withPlainDigits(const std::string& text) {
   return isInteger ? base::text(static_cast<std::int64_t>(number)) : text;
 }
 
+// YAML has Go's integers too, but reads 08 as a floating-point number.
+std::optional<std::int64_t> integerInYaml(const std::string& text) {
+  if (const auto integer = integerIn(text)) return integer;
+  const std::string number = text.substr(text.starts_with('+') ? 1 : 0);
+  const bool hasOnlyDigits = text.find_first_not_of("+-0123456789") == std::string::npos;
+  return integerIn(withPlainDigits(number + (hasOnlyDigits ? "." : "")));
+}
+
 // Returns a scalar in the syntax of the command line.
 std::string flagValueOf(const EtcdFlag& flag, const YamlNode& scalar) {
   std::string text = scalar.text;
@@ -89,11 +98,13 @@ std::string flagValueOf(const EtcdFlag& flag, const YamlNode& scalar) {
     return isListed(text, "n|N|no|No|NO|off|Off|OFF") ? "false" : text;
   }
   if (!scalar.isPlain || isListed(flag.name, "name|initial-cluster-token")) return text;
-  text = withPlainDigits(text);
-  if (flag.name == "self-signed-cert-validity" && text == "0") return "";  // as in etcd
-  const bool isNanoseconds = flag.type == FlagType::Duration && text != "0" &&
-                             text.find_first_not_of("0123456789") == std::string::npos;
-  return isNanoseconds ? text + "ns" : text;
+  if (flag.type == FlagType::Text && flag.name != "auto-compaction-retention") {
+    return withPlainDigits(text);
+  }
+  const std::optional<std::int64_t> number = integerInYaml(text);
+  if (!number) return text;
+  if (flag.name == "self-signed-cert-validity" && *number == 0) return "";  // as in etcd
+  return base::text(*number, flag.type == FlagType::Duration && *number != 0 ? "ns" : "");
 }
 
 class ConfigTranslator {
@@ -167,7 +178,8 @@ void ConfigTranslator::readSetting(const EtcdFlag& flag, const std::string& key,
   }
   std::string value =
       node.kind == Kind::List ? valueOfList(key, node) : flagValueOf(flag, node);
-  if (value.empty()) return;
+  // In etcd, an empty text differs from the default only for these two flags.
+  if (value.empty() && !isListed(flag.name, "auth-token|initial-cluster-token")) return;
   if (value.size() > kMaxConfigValueBytes || value.find('\0') != std::string::npos) {
     return reject(node, key, "has over 128 KiB or a zero byte — correct the value");
   }
@@ -182,10 +194,7 @@ void ConfigTranslator::readSetting(const EtcdFlag& flag, const std::string& key,
   }
 }
 
-}  // namespace
-
-ConfigFile parseConfigFile(std::string_view text, const std::string& path) {
-  const std::string shown = printable(path);
+ConfigFile translateConfig(std::string_view text, const std::string& shown) {
   const YamlTree tree(text);
   if (!tree.error.empty()) return {.error = base::text(shown, ": ", tree.error)};
   ConfigFile file;
@@ -203,6 +212,32 @@ ConfigFile parseConfigFile(std::string_view text, const std::string& path) {
   }
   ConfigTranslator(file, shown).readSection(*tree.root, {});
   return file.error.empty() ? file : ConfigFile{.error = file.error};
+}
+
+}  // namespace
+
+// Text that was copied from a web page often has no-break spaces, which look like spaces.
+// They get the blame if the file would be read better with spaces in their place.
+ConfigFile parseConfigFile(std::string_view text, const std::string& path) {
+  constexpr std::string_view kNoBreakSpace = "\u00A0";
+  ConfigFile file = translateConfig(text, printable(path));
+  const std::size_t first = text.find(kNoBreakSpace);
+  if (first == std::string_view::npos) return file;
+  std::string spaced;
+  for (std::size_t at = 0; at < text.size();) {
+    const bool isNoBreak = text.substr(at).starts_with(kNoBreakSpace);
+    spaced += isNoBreak ? ' ' : text[at];
+    at += isNoBreak ? kNoBreakSpace.size() : 1;
+  }
+  const ConfigFile corrected = translateConfig(spaced, "");
+  if (!corrected.error.empty()) return file;
+  const std::string line = base::text(
+      printable(path), ": line ", 1 + std::ranges::count(text.substr(0, first), '\n'),
+      ": a no-break space (U+00A0) is not white space in YAML — replace each of them "
+      "with an ordinary space");
+  if (!file.error.empty()) return {.error = line};
+  if (corrected.warnings.size() < file.warnings.size()) file.warnings.push_back(line);
+  return file;
 }
 
 ConfigFile readConfigFile(const std::string& path) {

@@ -104,6 +104,32 @@ TEST(ConfigFile, NumbersAndDurationsGetTheSyntaxOfFlags) {
                         {"initial-cluster", "a=1, b=2"}}));
 }
 
+TEST(ConfigFile, NumbersAndEmptyTextsHaveTheirMeaningInEtcd) {
+  for (const std::string eight : {"08", "010", "0_10", "0x8", "+8", "+0.8e1", "8."}) {
+    EXPECT_EQ(flagsInFile("max-learners: " + eight + "\ncorrupt-check-time: " + eight +
+                          "\nauto-compaction-retention: " + eight),
+              (FlagValues{{"max-learners", "8"},
+                          {"corrupt-check-time", "8ns"},
+                          {"auto-compaction-retention", "8"}}))
+        << eight;
+  }
+  EXPECT_EQ(flagsInFile("initial-cluster-token: ''\nauth-token: ''\ndata-dir: 010"),
+            (FlagValues{
+                {"initial-cluster-token", ""}, {"auth-token", ""}, {"data-dir", "010"}}));
+  EXPECT_EQ(flagsInFile("initial-cluster-token:\nauth-token: ~"), FlagValues());
+}
+
+TEST(ConfigFile, ANoBreakSpaceIsNamedOnlyIfItIsTheCause) {
+  const auto parse = [](const char* text) { return parseConfigFile(text, "etcd.yml"); };
+  EXPECT_THAT(parse("name: a\ndata-dir:\u00A0d\ncors: b").error,
+              HasSubstr("line 2: a no-break space"));
+  EXPECT_THAT(parse("name:\u00A0a").error, HasSubstr("line 1: a no-break space"));
+  EXPECT_THAT(parse("socket-options:\n\u00A0reuse-port: true").warnings,
+              testing::Contains(HasSubstr("line 2: a no-break space")));
+  EXPECT_THAT(parse("#\u00A0\nname: 'a").error, HasSubstr("correct the YAML syntax"));
+  EXPECT_THAT(parse("name: a\u00A0b").warnings, IsEmpty());
+}
+
 TEST(ConfigFile, EncodingsAndStylesGiveTheSameFlags) {
   const std::string plain = "name: one\nmax-wals: 5\n";
   std::string little = "\xFF\xFE", big = "\xFE\xFF";

@@ -20,13 +20,14 @@ namespace raftdaemon {
 inline void addIntervalFlag(CLI::App& app, const char* flag, std::int64_t& millis) {
   app.add_option_function<std::string>(flag, [flag, &millis](const std::string& text) {
     if (text.empty()) return;
+    if (isNegativeDuration(text))
+      throw CLI::ValidationError(flag, "must not be negative");
     const auto parsed = millisIn(text);
     if (!parsed) {
       throw CLI::ValidationError(flag,
                                  "expected a duration with a unit, such as 5s or 1m30s");
     }
-    const bool isZero = text.find_first_of("123456789") == std::string::npos;
-    millis = isZero ? 0 : std::max<std::int64_t>(*parsed, 100);
+    millis = *parsed == 0 ? 0 : std::max<std::int64_t>(*parsed, 100);
   });
 }
 
@@ -38,7 +39,10 @@ inline void addCorruptionFlags(CLI::App& app, CorruptionFlags& flags) {
   addIntervalFlag(app, "--compact-hash-check-time", flags.compactMillis);
   app.add_flag("--experimental-initial-corrupt-check", flags.checksAtStart);
   app.add_flag("--experimental-compact-hash-check-enabled", flags.checksCompactions);
-  app.add_option("--feature-gates", flags.featureGates);
+  // As in etcd, a repeated flag adds to the earlier gates.
+  app.add_option("--feature-gates")->take_all()->each([&flags](const std::string& gates) {
+    flags.featureGates += (flags.featureGates.empty() ? "" : ",") + gates;
+  });
 }
 
 /// Switches on the checks that the feature gates ask for, and logs the gates that have no

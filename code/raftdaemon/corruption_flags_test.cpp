@@ -68,7 +68,7 @@ TEST(CorruptionFlagsDeathTest, InvalidSettingsPreventTheStart) {
   GTEST_FLAG_SET(death_test_style, "threadsafe");
   const std::pair<std::vector<std::string>, const char*> cases[] = {
       {{"--corrupt-check-time=5"}, "expected a duration"},
-      {{"--peer-comparison-interval=-1s"}, "expected a duration"},
+      {{"--peer-comparison-interval=-1s"}, "must not be negative"},
       {{"--feature-gates=InitialCorruptCheck"}, "has no boolean value"},
       {{"--feature-gates=Typo=true"}, "unknown feature gate"},
       {{"--feature-gates=CompactHashCheck=true", "--compact-hash-check-time=0"},

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <cctype>
 #include <charconv>
+#include <limits>
 #include <map>
 #include <nlohmann/json.hpp>
 #include <sstream>
@@ -16,10 +17,15 @@ namespace raftdaemon {
 
 std::vector<std::string> withTwoDashes(int argc, char** argv) {
   std::vector<std::string> words(argv + 1, argv + argc);
-  for (std::string& word : words) {
+  for (std::size_t i = 0; i < words.size(); ++i) {
+    std::string& word = words[i];
     const bool isLong = word.size() > 2 && word[0] == '-';  // -h is short
     if (isLong && std::isalpha(static_cast<unsigned char>(word[1])) != 0)
       word = '-' + word;
+    const EtcdFlag* flag =
+        word.starts_with("--") ? findEtcdFlag(word.substr(2)) : nullptr;
+    const bool hasValue = flag != nullptr && flag->type != FlagType::Boolean;
+    if (hasValue) ++i;  // a value may start with a dash too
   }
   return words;
 }
@@ -49,6 +55,37 @@ std::optional<bool> booleanIn(std::string_view text) {
   if (isListed(text, "1|t|T|true|True|TRUE")) return true;
   if (isListed(text, "0|f|F|false|False|FALSE")) return false;
   return std::nullopt;
+}
+
+std::optional<std::int64_t> integerIn(std::string_view text) {
+  const bool isNegative = text.starts_with('-');
+  if (isNegative || text.starts_with('+')) text.remove_prefix(1);
+  if (text.starts_with('_') || text.ends_with('_')) return std::nullopt;
+  int radix = text.starts_with('0') ? 8 : 10;
+  if (const std::string_view prefix = text.substr(0, 2);
+      isListed(prefix, "0x|0X|0b|0B|0o|0O")) {
+    if (isListed(prefix, "0x|0X")) radix = 16;
+    if (isListed(prefix, "0b|0B")) radix = 2;
+    text.remove_prefix(2);
+  }
+  std::string digits(text);
+  std::erase(digits, '_');
+  constexpr std::uint64_t kLargest = std::numeric_limits<std::int64_t>::max();
+  std::uint64_t size = kLargest;  // an overflow leaves it unchanged
+  const char* const last = digits.data() + digits.size();
+  const auto [end, error] = std::from_chars(digits.data(), last, size, radix);
+  if (error == std::errc::invalid_argument || end != last) return std::nullopt;
+  const auto number = static_cast<std::int64_t>(std::min(size, kLargest));
+  return isNegative ? -number : number;
+}
+
+std::string withPlainScheme(std::string url) {
+  url.erase(0, url.find_first_not_of(" \t"));
+  const std::size_t colon = url.find(':');
+  for (std::size_t i = 0; colon != std::string::npos && i < colon; ++i) {
+    url[i] = static_cast<char>(std::tolower(static_cast<unsigned char>(url[i])));
+  }
+  return url;
 }
 
 std::string printable(std::string_view text) {
@@ -95,7 +132,10 @@ std::string urlListError(const std::string& list) {
 std::optional<std::int64_t> millisIn(std::string_view text, int maxYears) {
   constexpr double kYear = 365 * 24 * 3.6e6;
   const std::map<std::string_view, double> units = {
-      {"h", 3.6e6}, {"m", 6e4}, {"s", 1e3}, {"ms", 1}, {"us", 1e-3}, {"ns", 1e-6}};
+      {"h", 3.6e6}, {"m", 6e4},        {"s", 1e3},       {"ms", 1}, {"us", 1e-3},
+      {"ns", 1e-6}, {"\u00B5s", 1e-3}, {"\u03BCs", 1e-3}};  // two signs for micro
+  const bool hasMinus = text.starts_with('-');
+  if (hasMinus || text.starts_with('+')) text.remove_prefix(1);
   if (text.empty()) return std::nullopt;
   double millis = 0;
   for (std::string_view rest = text == "0" ? "" : text; !rest.empty();) {
@@ -108,7 +148,9 @@ std::optional<std::int64_t> millisIn(std::string_view text, int maxYears) {
     rest.remove_prefix(unit->first.size());
     millis += count * unit->second;
   }
-  return static_cast<std::int64_t>(std::min(millis, maxYears * kYear));
+  if (millis == 0) return 0;
+  if (hasMinus) return std::nullopt;
+  return static_cast<std::int64_t>(std::max(std::min(millis, maxYears * kYear), 1.0));
 }
 
 #endif

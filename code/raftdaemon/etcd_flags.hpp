@@ -31,6 +31,13 @@ bool isListed(std::string_view value, std::string_view list);
 /// Parses one of Go's twelve spellings of a boolean value, such as "true", "F" or "1".
 std::optional<bool> booleanIn(std::string_view text);
 
+/// Parses an integer in Go's syntax, such as "-5", "1_000", "0x1F", "0b11", or the octal
+/// "010" and "0o10". A number beyond the result's range becomes the nearest one in it.
+std::optional<std::int64_t> integerIn(std::string_view text);
+
+/// Returns `url` as Go prints it: with its scheme in lower case, and no leading blanks.
+std::string withPlainScheme(std::string url);
+
 /// Returns `text` with "?" for each control character, so that it fits on one log line.
 std::string printable(std::string_view text);
 
@@ -46,8 +53,13 @@ std::string urlListError(const std::string& list);
 
 #if STAGE >= WATCH
 /// Converts a Go duration such as "1m30s" or "0.5s" to milliseconds, at most `maxYears`.
-/// Returns nothing if the text is malformed.
+/// Only a zero duration gives 0. Returns nothing if the text is malformed or negative.
 std::optional<std::int64_t> millisIn(std::string_view text, int maxYears = 1);
+
+/// Returns whether `text` is a Go duration below zero.
+inline bool isNegativeDuration(std::string_view text) {
+  return text.starts_with('-') && millisIn(text.substr(1)) > 0;
+}
 
 #endif
 }  // namespace raftdaemon

@@ -9,6 +9,7 @@ namespace {
 constexpr FlagType kText = FlagType::Text;
 constexpr FlagType kBool = FlagType::Boolean;
 constexpr FlagType kDuration = FlagType::Duration;
+constexpr FlagType kNumber = FlagType::Number;
 constexpr Support kImplemented = Support::Implemented;
 constexpr Support kIgnored = Support::Ignored;
 constexpr Support kRejected = Support::Rejected;
@@ -65,23 +66,23 @@ constexpr EtcdFlag kEtcdFlags[] = {
     {"listen-client-urls", kText, kImplemented, kOtherProgram},
     {"listen-client-http-urls", kText, kImplemented, kOtherProgram},
     {"listen-metrics-urls", kText, kImplemented, kOtherProgram},
-    {"max-concurrent-streams", kText, kImplemented, kOtherProgram},
+    {"max-concurrent-streams", kNumber, kImplemented, kOtherProgram},
     {"initial-advertise-peer-urls", kText, kImplemented, kOtherProgram},
     {"advertise-client-urls", kText, kImplemented, kOtherProgram},
     {"initial-cluster", kText, kImplemented, kOtherProgram},
     {"initial-cluster-state", kText, kImplemented, kOtherProgram},
     {"initial-cluster-token", kText, kImplemented, kOtherProgram},
-    {"max-learners", kText, kImplemented, kOtherProgram},
+    {"max-learners", kNumber, kImplemented, kOtherProgram},
     {"strict-reconfig-check", kBool, kImplemented, kOtherProgram},
-    {"heartbeat-interval", kText, kImplemented, kOtherProgram},
-    {"election-timeout", kText, kImplemented, kOtherProgram},
-    {"snapshot-count", kText, kImplemented, kOtherProgram},
-    {"snapshot-catchup-entries", kText, kImplemented, kOtherProgram},
-    {"quota-backend-bytes", kText, kImplemented, kOtherProgram},
+    {"heartbeat-interval", kNumber, kImplemented, kOtherProgram},
+    {"election-timeout", kNumber, kImplemented, kOtherProgram},
+    {"snapshot-count", kNumber, kImplemented, kOtherProgram},
+    {"snapshot-catchup-entries", kNumber, kImplemented, kOtherProgram},
+    {"quota-backend-bytes", kNumber, kImplemented, kOtherProgram},
     {"auto-compaction-mode", kText, kImplemented, kOtherProgram, "periodic|revision"},
     {"auto-compaction-retention", kText, kImplemented, kOtherProgram, "0|0s|0m|0h"},
-    {"max-txn-ops", kText, kImplemented, kOtherProgram},
-    {"max-request-bytes", kText, kImplemented, kOtherProgram},
+    {"max-txn-ops", kNumber, kImplemented, kOtherProgram},
+    {"max-request-bytes", kNumber, kImplemented, kOtherProgram},
     {"watch-progress-notify-interval", kDuration, kImplemented, kOtherProgram},
     {"cert-file", kText, kImplemented, kOtherProgram},
     {"key-file", kText, kImplemented, kOtherProgram},
@@ -106,7 +107,7 @@ constexpr EtcdFlag kEtcdFlags[] = {
     {"peer-client-cert-file", kText, kImplemented, kOtherProgram},
     {"peer-client-key-file", kText, kImplemented, kOtherProgram},
     {"peer-skip-client-san-verification", kBool, kImplemented, kOtherProgram},
-    {"self-signed-cert-validity", kText, kImplemented, kOtherProgram, "1"},
+    {"self-signed-cert-validity", kNumber, kImplemented, kOtherProgram, "1"},
     {"log-level", kText, kImplemented, kOtherProgram},
     {"metrics", kText, kImplemented, kOtherProgram, "basic"},
 
@@ -230,8 +231,8 @@ constexpr EtcdFlag kEtcdFlags[] = {
 
     // Flags for users and tokens. Only raftkv and raftwitness print the advice.
     EtcdFlag{"auth-token", kText, kImplemented, kNoUsers, "simple"},
-    EtcdFlag{"auth-token-ttl", kText, kImplemented, kNoUsers},
-    EtcdFlag{"bcrypt-cost", kText, kImplemented, kNoUsers},
+    EtcdFlag{"auth-token-ttl", kNumber, kImplemented, kNoUsers},
+    EtcdFlag{"bcrypt-cost", kNumber, kImplemented, kNoUsers},
 #endif
 #if STAGE >= JOIN_ETCD
 

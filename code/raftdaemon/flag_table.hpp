@@ -13,8 +13,9 @@
 namespace raftdaemon {
 
 /// The kind of a flag's value. A boolean flag without a value means true. A duration has
-/// a unit, but a configuration file may also give it as a number of nanoseconds.
-enum class FlagType { Text, Boolean, Duration };
+/// a unit, but a configuration file may also give it as a number of nanoseconds. Only
+/// implemented flags have the kind Number, because no other number is parsed.
+enum class FlagType { Text, Boolean, Duration, Number };
 
 /// What happens when a flag is set to a value that asks for a change of behaviour.
 enum class Support {

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <cerrno>
 #include <cstdlib>
+#include <limits>
 #include <nlohmann/json.hpp>
 #include <utility>
 
@@ -34,18 +35,46 @@
 namespace raftdaemon {
 namespace {
 
+constexpr std::int64_t kNoMaximum = std::numeric_limits<std::int64_t>::max();
+
+// Registers a flag whose value is an integer in Go's syntax, from `least` to `most`. A
+// value that `field` cannot hold becomes the nearest one that it can.
+template <class Number>
+void addNumber(CLI::App& app, const char* flag, Number& field, std::int64_t least = 0,
+               std::int64_t most = kNoMaximum) {
+  app.add_option(flag, field)->transform([least, most](const std::string& text) {
+    using Range = std::numeric_limits<Number>;
+    const auto number = integerIn(text.empty() ? "0" : CLI::detail::trim_copy(text));
+    if (!number || *number < least || *number > most) {
+      std::string expected = "expected a whole number";
+      if (most != kNoMaximum) {
+        expected += base::text(" from ", least, " to ", most);
+      } else if (least >= 0) {
+        expected += base::text(" of at least ", least);
+      }
+      throw CLI::ValidationError(expected);
+    }
+    if (std::in_range<Number>(*number)) return base::text(*number);
+    return base::text(*number < 0 ? Range::min() : Range::max());
+  });
+}
+
 // raftdaemon/help.cpp has the description of each flag.
 void addAddresses(CLI::App& app, Flags& flags) {
-  app.add_option("--listen-peer-urls", flags.listenPeerUrl);
+  const auto orDefault = [](const std::string& urls) {  // as in etcd
+    return [urls](const std::string& text) { return text.empty() ? urls : text; };
+  };
+  app.add_option("--listen-peer-urls", flags.listenPeerUrl)
+      ->transform(orDefault(flags.listenPeerUrl));
   app.add_option("--initial-advertise-peer-urls", flags.advertisePeerUrl);
-  app.add_option("--listen-client-urls", flags.listenClientUrl);
+  app.add_option("--listen-client-urls", flags.listenClientUrl)
+      ->transform(orDefault(flags.listenClientUrl));
   app.add_option("--advertise-client-urls", flags.advertiseClientUrl);
 #if STAGE >= API
   if (!flags.servesEtcd()) return;
   app.add_option("--listen-client-http-urls", flags.listenClientHttpUrl);
   app.add_option("--listen-metrics-urls", flags.listenMetricsUrl);
-  app.add_option("--max-concurrent-streams", flags.maxConcurrentStreams)
-      ->check(CLI::Range(std::int64_t{0}, std::int64_t{UINT32_MAX}));
+  addNumber(app, "--max-concurrent-streams", flags.maxConcurrentStreams, 0, UINT32_MAX);
 #endif
 }
 
@@ -55,7 +84,7 @@ void addCluster(CLI::App& app, Flags& flags) {
       ->check(CLI::IsMember({"new", "existing"}));
   app.add_option("--initial-cluster-token", flags.initialClusterToken);
   app.add_flag("--force-new-cluster", flags.forceNewCluster);
-  app.add_option("--max-learners", flags.maxLearners)->check(CLI::Range(1, 1'000'000));
+  addNumber(app, "--max-learners", flags.maxLearners, -kNoMaximum);
   app.add_flag("--strict-reconfig-check", flags.strictReconfigCheck);
 #if STAGE >= JOIN_ETCD
   if (flags.servesEtcd()) addCorruptionFlags(app, flags.corruption);
@@ -63,18 +92,14 @@ void addCluster(CLI::App& app, Flags& flags) {
 }
 
 void addNumbers(CLI::App& app, Flags& flags) {
-  app.add_option("--heartbeat-interval", flags.heartbeatInterval)
-      ->check(CLI::Range(1, 10'000));
-  app.add_option("--election-timeout", flags.electionTimeout)
-      ->check(CLI::Range(5, 50'000));
-  app.add_option("--snapshot-count", flags.limits.snapshotCount)
-      ->check(CLI::Range(0, 1'000'000'000));
-  app.add_option("--quota-backend-bytes", flags.quotaBytes);
+  addNumber(app, "--heartbeat-interval", flags.heartbeatInterval, 1, 10'000);
+  addNumber(app, "--election-timeout", flags.electionTimeout, 5, 50'000);
+  addNumber(app, "--snapshot-count", flags.limits.snapshotCount);
+  addNumber(app, "--quota-backend-bytes", flags.quotaBytes, -kNoMaximum);
 #if STAGE >= API
   if (!flags.servesEtcd()) return;
-  app.add_option("--max-txn-ops", flags.maxTxnOps)->check(CLI::PositiveNumber);
-  app.add_option("--max-request-bytes", flags.maxRequestBytes)
-      ->check(CLI::PositiveNumber);
+  addNumber(app, "--max-txn-ops", flags.maxTxnOps);
+  addNumber(app, "--max-request-bytes", flags.maxRequestBytes, 1);
 #endif
 }
 
@@ -125,15 +150,16 @@ void addSecurity(CLI::App& app, Flags& flags, Others& others) {
   app.add_flag("--auto-tls", flags.autoTls);
   app.add_flag("--peer-auto-tls", flags.peerAutoTls);
   addGatewayFlags(app, flags);
-  app.add_option("--self-signed-cert-validity", flags.selfSignedCertValidity)
-      ->check(CLI::Range(0, 1000));
+  addNumber(app, "--self-signed-cert-validity", flags.selfSignedCertValidity);
 #endif
 }
 
 void addLog(CLI::App& app, Others& others) {
-  app.add_option("--log-level", others.logLevel)
-      ->check(
-          CLI::IsMember({"debug", "info", "warn", "error", "dpanic", "panic", "fatal"}));
+  app.add_option("--log-level", others.logLevel)->check([](const std::string& name) {
+    constexpr auto kLevels = "|debug|info|warn|warning|error|dpanic|panic|fatal";
+    const bool isKnown = isListed(CLI::detail::to_lower(name), kLevels);
+    return isKnown ? "" : "expected debug, info, warn or error";
+  });
   // loadSettings and openLog act on these flags before the parser stores any value.
   app.add_option("--log-format")->check(CLI::IsMember({"json", "console", ""}));
   for (const char* flag :
@@ -149,7 +175,7 @@ raft::Level levelOf(const std::string& name);
 void addCompaction(CLI::App& app, Flags& flags) {
   const CLI::Option* mode = app.add_option("--auto-compaction-mode")
                                 ->default_str("periodic")
-                                ->check(CLI::IsMember({"periodic", "revision"}));
+                                ->check(CLI::IsMember({"periodic", "revision", ""}));
   const auto take = [&app, &flags, mode](const std::string& text) {
     const auto [error, warning] = setAutoCompaction(mode->as<std::string>(), text, flags);
     if (!error.empty()) throw CLI::ValidationError("--auto-compaction-retention", error);
@@ -162,6 +188,7 @@ void addCompaction(CLI::App& app, Flags& flags) {
 void addWatch(CLI::App& app, Flags& flags) {
   addCompaction(app, flags);
   const auto take = [&flags](const std::string& text) {
+    if (isNegativeDuration(text)) return;  // as in etcd, it selects the default
     const auto millis = millisIn(text);
     if (!millis) {
       throw CLI::ValidationError("--watch-progress-notify-interval",
@@ -173,24 +200,25 @@ void addWatch(CLI::App& app, Flags& flags) {
   app.add_option_function<std::string>(
       "--watch-progress-notify-interval,--experimental-watch-progress-notify-interval",
       take);
-  app.add_option("--snapshot-catchup-entries", flags.limits.catchUpEntries)
-      ->check(CLI::Range(1, 1'000'000'000));
+  addNumber(app, "--snapshot-catchup-entries", flags.limits.catchUpEntries);
 }
 
 void addMetrics(CLI::App& app, Flags& flags) {
-  const auto take = [&flags](const std::string& level) {
+  const auto take = [&app, &flags](const std::string& level) {
     flags.extensiveMetrics = level == "extensive";
+    if (isListed(level, "|basic|extensive")) return;
+    const LogLines log(levelOf(app["--log-level"]->as<std::string>()));
+    log(raft::Level::Warning, "ignoring --metrics: it must be basic or extensive");
   };
-  app.add_option_function<std::string>("--metrics", take)
-      ->check(CLI::IsMember({"basic", "extensive"}));
+  app.add_option_function<std::string>("--metrics", take);
 }
 
 #endif
 #if STAGE >= AUTH
 void addAuth(CLI::App& app, Flags& flags, Others& others) {
   app.add_option("--auth-token", others.authToken);
-  app.add_option("--auth-token-ttl", flags.auth.simpleTokenTtlSeconds);
-  app.add_option("--bcrypt-cost", flags.auth.bcryptCost);
+  addNumber(app, "--auth-token-ttl", flags.auth.simpleTokenTtlSeconds);
+  addNumber(app, "--bcrypt-cost", flags.auth.bcryptCost);
 }
 
 #endif
@@ -224,9 +252,10 @@ void addHelp(CLI::App& app, Program program) {
 }
 
 raft::Level levelOf(const std::string& name) {
-  if (name == "debug") return raft::Level::Debug;
-  if (name == "info") return raft::Level::Info;
-  return name == "warn" ? raft::Level::Warning : raft::Level::Failure;
+  const std::string level = CLI::detail::to_lower(name);
+  if (level == "debug") return raft::Level::Debug;
+  if (isListed(level, "info|")) return raft::Level::Info;
+  return isListed(level, "warn|warning") ? raft::Level::Warning : raft::Level::Failure;
 }
 
 #if STAGE >= SEAT
@@ -242,11 +271,17 @@ std::string defaultClientUrl(const Flags& flags) {
 #endif
 // Fills in the defaults that depend on other flags.
 void complete(Flags& flags, const std::string& program) {
-  flags.initialCluster = withoutBlanks(flags.initialCluster);
   normalizeUrls(flags);
   if (flags.limits.snapshotCount == 0) {
     flags.limits.snapshotCount = server::Limits().snapshotCount;
   }
+  if (flags.limits.catchUpEntries == 0) {
+    flags.limits.catchUpEntries = server::Limits().catchUpEntries;
+  }
+  flags.maxLearners = std::max(flags.maxLearners, 0);
+#if STAGE >= API
+  flags.selfSignedCertValidity = std::min(flags.selfSignedCertValidity, 1000U);
+#endif
   flags.hasDefaultDataDir = flags.dataDir.empty();
   if (flags.hasDefaultDataDir) flags.dataDir = flags.name + "." + program;
   if (flags.advertisePeerUrl.empty()) flags.advertisePeerUrl = flags.listenPeerUrl;
@@ -281,10 +316,11 @@ void check(Flags& flags, const Others& others) {
   if (flags.electionTimeout < 5 * flags.heartbeatInterval) {
     reject("--election-timeout", "must be at least 5 times --heartbeat-interval");
   }
-  for (const std::string& names : {flags.name, flags.initialCluster}) {  // sent as JSON
+  for (std::string names : {flags.name, flags.initialCluster}) {  // sent as JSON
+    std::erase_if(names, [](char c) { return c == '"' || c == '\\'; });
     if (nlohmann::json::accept('"' + names + '"')) continue;
     reject("--name and --initial-cluster",
-           "must be valid UTF-8 without quotes, backslashes or control characters");
+           "must be valid UTF-8 without control characters");
   }
   if (const auto problem = findUrlProblem(flags)) reject(problem->flag, problem->reason);
   checkSecurity(flags, others);

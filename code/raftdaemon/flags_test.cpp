@@ -210,13 +210,48 @@ TEST(Flags, AnEmptyValueDoesNotConsumeTheNextFlag) {
   EXPECT_EQ(flags.name, "one");
 }
 
+TEST(Flags, ParseGoIntegers) {
+  for (const char* ten :
+       {"10", "+10", "1_0", "0xA", "0X_a", "012", "0_12", "0o12", "0b1010"}) {
+    EXPECT_EQ(integerIn(ten), 10) << ten;
+    EXPECT_EQ(parse({"--snapshot-count", ten}).limits.snapshotCount, 10U) << ten;
+  }
+  EXPECT_EQ(integerIn("-0x10"), -16);
+  EXPECT_EQ(integerIn("99999999999999999999"), INT64_MAX);
+  for (const char* none :
+       {"", "-", "--1", "0x", "0x-1", "08", "0b2", "_1", "1_", "1e3"}) {
+    EXPECT_EQ(integerIn(none), std::nullopt) << none;
+  }
+  EXPECT_EQ(parse({"--max-learners=4294967296"}).maxLearners, INT32_MAX);
+  EXPECT_EQ(parse({"--max-learners=-4294967296"}).maxLearners, 0);
+}
+
+TEST(Flags, HaveEtcdsMeaningForUnusualValues) {
+  const Flags flags =
+      parse({"--listen-peer-urls=", "--listen-client-urls=", "--name", "-a\"b",
+             "--advertise-client-urls=HTTP://A:1,http://[::ffff:10.0.0.1]:1",
+             "--initial-cluster=A= UNIX:B", "--log-outputs=file:///dev/null,stderr"});
+  EXPECT_EQ(flags.listenPeerUrl, Flags().listenPeerUrl);
+  EXPECT_EQ(flags.listenClientUrl, Flags().listenClientUrl);
+  EXPECT_EQ(flags.name, "-a\"b");
+  EXPECT_EQ(flags.advertiseClientUrl, "http://A:1,http://[::ffff:10.0.0.1]:1");
+  EXPECT_EQ(flags.initialCluster, "A=unix:B");
+  EXPECT_EQ(flags.logOutputs.at(0), "/dev/null");
+  EXPECT_EQ(parse({"--log-level=DEBUG"}).logLevel, raft::Level::Debug);
+  EXPECT_EQ(parse({"--log-level="}).logLevel, raft::Level::Info);
+  EXPECT_EQ(parse({"--log-level=Warning"}).logLevel, raft::Level::Warning);
+}
+
 TEST(FlagsDeathTest, ReportWhyAValueIsInvalid) {
   GTEST_FLAG_SET(death_test_style, "threadsafe");
   const auto fails = [](int status) { return WIFEXITED(status) && WEXITSTATUS(status); };
   EXPECT_EXIT(parse({"--heartbeat-interval", "100", "--election-timeout", "499"}), fails,
               "at least 5 times --heartbeat-interval");
-  EXPECT_EXIT(parse({"--name", "a\"b"}), fails, "valid UTF-8");
-  EXPECT_EXIT(parse({"--max-learners", "0"}), fails, "max-learners");
+  EXPECT_EXIT(parse({"--name", "a\nb"}), fails, "valid UTF-8");
+  EXPECT_EXIT(parse({"--max-learners", "one"}), fails,
+              "--max-learners: expected a whole number — ");
+  EXPECT_EXIT(parse({"--snapshot-count=-1"}), fails, "a whole number of at least 0 — ");
+  EXPECT_EXIT(parse({"--heartbeat-interval=0"}), fails, "number from 1 to 10000 — ");
   EXPECT_EXIT(parse({"--initial-cluster-state", "old"}), fails, "existing");
 }
 
@@ -295,7 +330,12 @@ TEST(Flags, ParseGoDurations) {
   EXPECT_EQ(intervalOf("1m30s"), 90'000);
   EXPECT_EQ(intervalOf("0.5s"), 500);
   EXPECT_EQ(intervalOf("1ms"), 100);
-  EXPECT_EQ(intervalOf("0"), 600'000);
+  for (const char* tiny : {"1ns", "+1us", "1\u00B5s", "1\u03BCs"}) {
+    EXPECT_EQ(intervalOf(tiny), 100) << tiny;
+  }
+  for (const char* unset : {"0", "-0", "+0s", "-5s"}) {
+    EXPECT_EQ(intervalOf(unset), 600'000) << unset;
+  }
   for (const char* none : {"", "5", "s", "-5s", "5 s", "1m30", "nans", "5d"}) {
     EXPECT_EQ(millisIn(none), std::nullopt) << none;
   }
@@ -336,6 +376,18 @@ TEST(FlagValues, NumbersAndSwitchesReachTheirFields) {
   EXPECT_FALSE(parsedFlags("--metrics basic").extensiveMetrics);
 }
 
+TEST(FlagValues, ZeroAndLargeNumbersAndRepeatedGatesMeanWhatTheyDoInEtcd) {
+  const Flags flags = parsedFlags(
+      "--snapshot-catchup-entries 0 --max-txn-ops 0 --auth-token-ttl 4294967296 "
+      "--self-signed-cert-validity 5000 --feature-gates InitialCorruptCheck=true "
+      "--feature-gates CompactHashCheck=true");
+  EXPECT_EQ(flags.limits.catchUpEntries, 5000U);
+  EXPECT_EQ(flags.maxTxnOps, 0U);
+  EXPECT_EQ(flags.auth.simpleTokenTtlSeconds, UINT32_MAX);
+  EXPECT_EQ(flags.selfSignedCertValidity, 1000U);
+  EXPECT_TRUE(flags.corruption.checksAtStart && flags.corruption.checksCompactions);
+}
+
 TEST(FlagValues, TlsFlagsReachTheirOwnSide) {
   const Flags flags = parsedFlags(
       "--listen-client-urls unixs:c --listen-peer-urls unixs:p --client-cert-auth "
@@ -373,6 +425,9 @@ TEST(FlagValues, AnUnusableValueIsRejectedOrIgnoredWithAWarning) {
       {"--auth-token jwt,ttl=1ms --bcrypt-cost 31", "returned: "},
       {"--bcrypt-cost 3", "returned: WARN  ignoring --bcrypt-cost: *"},
       {"--max-txn-ops 16384", "returned: "},
+      {"--metrics= --auto-compaction-mode=", "returned: "},
+      {"--metrics Extensive", "returned: WARN  ignoring --metrics: *"},
+      {"--auto-compaction-retention -1h", "exit 1: *: must not be negative — *"},
       {"--auto-compaction-retention x",
        "exit 1: --auto-compaction-retention: expected *"},
       {"--auto-compaction-retention 1h", "returned: "},
@@ -403,7 +458,7 @@ TEST(FlagValues, OtherProgramsAcceptOnlyAWhitelistThatAllowsEveryHost) {
 
 TEST(FlagValues, AnErrorNamesTheConfigurationFileThatHasTheValue) {
   const auto parse = [] {
-    writeFile("c.yml", "max-learners: 0");
+    writeFile("c.yml", "max-learners: few");
     parsedFlags("--config-file c.yml");
   };
   expectLike(outcomeOf(parse),

@@ -11,6 +11,7 @@
 
 #include "raftdaemon/etcd_flags.hpp"
 #include "raftdaemon/flags.hpp"
+#include "rafthttp/urls.hpp"
 
 namespace raftdaemon {
 
@@ -45,7 +46,11 @@ inline void addGatewayFlags(CLI::App& app, Flags& flags) {
   app.add_flag("--enable-grpc-gateway", flags.enableGrpcGateway);
   app.add_option_function<std::string>("--cors", [&](const std::string& list) {
     flags.cors = allowedItems("--cors", list);
-    if (std::ranges::all_of(flags.cors, isOrigin)) return;
+    for (std::string& origin : flags.cors) origin = withPlainScheme(origin);
+    const auto isAccepted = [](const std::string& origin) {
+      return isOrigin(origin) || rafthttp::isValidUrl(origin);  // etcd takes any URL
+    };
+    if (std::ranges::all_of(flags.cors, isAccepted)) return;
     throw CLI::ValidationError(
         "--cors", "expected * or origins without a path, such as https://example.com");
   });

@@ -95,7 +95,7 @@ constexpr FlagHelp kClusterFlags[] = {
      "start the other members from their old directories again.",
      "false"},
     {"max-learners", "COUNT",
-     "Maximum number of learners (non-voting members) in the cluster, at least 1. Use "
+     "Maximum number of learners (non-voting members) in the cluster. Use "
      "the same value on all members."},
     {"strict-reconfig-check", "",
      "Reject a membership change if the reachable voters would not form a quorum "
@@ -123,7 +123,8 @@ constexpr FlagHelp kStorageFlags[] = {
     {"snapshot-catchup-entries", "ENTRIES",
      "Number of log entries to keep in memory after a snapshot, up to 32 MiB. A follower "
      "that is "
-     "further behind receives the whole snapshot instead of entries."},
+     "further behind receives the whole snapshot instead of entries. 0 selects the "
+     "default."},
     {"quota-backend-bytes", "BYTES", "Has no effect, because a witness serves no keys.",
      "0", Program::Witness},
     {"quota-backend-bytes", "BYTES",
@@ -256,7 +257,7 @@ constexpr FlagHelp kSharedTlsFlags[] = {
      "the ECDHE suites with AES-GCM, ChaCha20-Poly1305, or AES-CBC and SHA-1"},
     {"self-signed-cert-validity", "YEARS",
      "Lifetime of the certificates that --auto-tls and --peer-auto-tls generate, in "
-     "years, from 1 to 1000."},
+     "years. A value above 1000 is lowered to 1000."},
 };
 
 constexpr FlagHelp kLogFlags[] = {

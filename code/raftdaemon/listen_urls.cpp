@@ -123,13 +123,20 @@ bool takesPeerTlsFromAdvertisedUrls(const Flags& flags) {
 
 void normalizeUrls(Flags& flags) {
   for (const UrlFlag& flag : allUrlFlags()) {
-    const std::vector<std::string> urls = urlsIn(withoutBlanks(flags.*flag.list));
+    std::vector<std::string> urls = urlsIn(withoutBlanks(flags.*flag.list));
+    for (std::string& url : urls) url = withPlainScheme(url);
     std::string unique;
     for (auto url = urls.begin(); url != urls.end(); ++url) {
       if (std::find(urls.begin(), url, *url) == url) unique += *url + ",";
     }
     flags.*flag.list = withoutBlanks(unique);
   }
+  std::string cluster;
+  for (const std::string& item : urlsIn(withoutBlanks(flags.initialCluster))) {
+    const std::size_t url = std::min(item.find('='), item.size() - 1) + 1;
+    cluster += item.substr(0, url) + withPlainScheme(item.substr(url)) + ",";
+  }
+  flags.initialCluster = withoutBlanks(cluster);
 }
 
 std::string clusterOfOne(const Flags& flags) {

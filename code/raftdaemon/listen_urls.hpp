@@ -36,7 +36,8 @@ bool hasTlsUrl(const std::string& list);
 /// serves TLS on its peer ports if it has a certificate, as earlier releases did.
 bool takesPeerTlsFromAdvertisedUrls(const Flags& flags);
 
-/// Removes white space, empty items and repeated items from the lists of URLs in `flags`.
+/// Removes white space, empty items and repeated items from the lists of URLs in `flags`,
+/// and writes their schemes in lower case. `flags.initialCluster` keeps repeated items.
 void normalizeUrls(Flags& flags);
 
 /// Returns the default of --initial-cluster: this member with all its peer URLs.

@@ -18,6 +18,7 @@
 #include <utility>
 #include <vector>
 
+#include "raftdaemon/etcd_flags.hpp"
 #include "raftdaemon/log_lines.hpp"
 #include "raftdaemon/yaml_tree.hpp"
 
@@ -72,17 +73,18 @@ std::optional<LogRotation> logRotationIn(const std::string& json) {
   if (!tree.root || tree.root->kind != YamlNode::Kind::Mapping) return std::nullopt;
   LogRotation rotation;
   for (const auto& [key, node] : tree.root->entries) {
+    if (node->kind == YamlNode::Kind::Null) continue;
     const std::string& text = node->text;
     if (key == "compress" || key == "localtime") {
       if (text != "true" && text != "false") return std::nullopt;
       if (text == "true") rotation.wantsOtherFormat = true;
       continue;
     }
-    const bool isNumber = !text.empty() && text.size() <= 9 &&
-                          text.find_first_not_of("0123456789") == std::string::npos;
     if (key != "maxsize" && key != "maxage" && key != "maxbackups") continue;
-    if (!isNumber) return std::nullopt;
-    const std::uint64_t number = std::stoull(text);
+    const std::optional<std::int64_t> given = integerIn(text);
+    if (!given || (key == "maxsize" && *given < 0)) return std::nullopt;
+    const auto number =
+        static_cast<std::uint64_t>(std::clamp<std::int64_t>(*given, 0, 999'999'999));
     if (key == "maxsize" && number != 0) rotation.maxBytes = number << 20U;
     if (key == "maxage") rotation.maxAgeDays = number;
     if (key == "maxbackups") rotation.maxBackups = number;

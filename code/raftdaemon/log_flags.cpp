@@ -2,6 +2,7 @@
 #include "raftdaemon/log_flags.hpp"
 
 #include <algorithm>
+#include <string_view>
 #include <utility>
 
 #include "raftdaemon/etcd_flags.hpp"
@@ -10,7 +11,12 @@
 namespace raftdaemon {
 
 std::vector<std::string> logOutputsIn(const CheckedSettings& settings) {
-  return urlsIn(withoutBlanks(settings.valueOf("log-outputs")));
+  constexpr std::string_view kScheme = "file://";  // etcd's logger takes such URLs too
+  std::vector<std::string> names = urlsIn(withoutBlanks(settings.valueOf("log-outputs")));
+  for (std::string& name : names) {
+    if (name.starts_with("file:///")) name.erase(0, kScheme.size());
+  }
+  return names;
 }
 
 void openLog(CheckedSettings& settings) {

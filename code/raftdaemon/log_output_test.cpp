@@ -180,7 +180,8 @@ TEST(LogRotationSettings, EachKeySetsItsOwnLimit) {
       {R"({"maxage": 999999999})", "100 MiB, 999999999 days, 0 files"},
       {R"({"maxbackups": 4, "compress": false})", "100 MiB, 0 days, 4 files"},
       {R"({"localtime": true})", "100 MiB, 0 days, 0 files, other format"},
-      {R"({"maxage": 1000000000})", "malformed"},
+      {R"({"maxage": 1000000000})", "100 MiB, 999999999 days, 0 files"},
+      {R"({"maxage": -1, "maxsize": null})", "100 MiB, 0 days, 0 files"},
       {R"({"maxage": ""})", "malformed"}};
   for (const auto& [json, expected] : cases) {
     const auto found = logRotationIn(json);

@@ -31,7 +31,7 @@ std::string valueOf(const httplib::Headers& headers, const std::string& name) {
 
 std::optional<Address> addressOf(const std::string& url) {
   static const std::regex form(
-      R"(https?://(?:\[([0-9a-fA-F:]+)\]|([^\[\]:/?#@]+)):(\d{1,5}))");
+      R"(https?://(?:\[([0-9a-fA-F:.]+)\]|([^\[\]:/?#@]+)):(\d{1,5}))");
   std::smatch parts;  // std::regex needs a stack frame for each character
   if (url.size() > kLongestUrl || !std::regex_match(url, parts, form))
     return std::nullopt;

@@ -5,15 +5,17 @@ from __future__ import annotations
 import json
 import re
 import signal
+from functools import partial
 from pathlib import Path
 
-from book.checks import code, remedies
+from book.checks import code, flag_values, remedies
 from book.checks.outcome import Context, Outcome
 from book.checks.remedy_sandbox import TIMEOUT, Sandbox, put, require, require_keys, wait_until
 from book.common import process
 from book.common.paths import ROOT
-from book.lab.cluster import members
+from book.lab.cluster import etcds, members
 from book.lab.cluster.gateway import encode
+from book.lab.conformance import peers
 from weave.pages import flags
 
 
@@ -119,7 +121,17 @@ def largest_request(box: Sandbox) -> None:
         late.end(signal.SIGKILL)
 
 
-def check(_: Context) -> Outcome:
+def check(context: Context) -> Outcome:
     scenarios = (reference_page, file_with_json_log, errors_in_json, largest_request)
     programs = {"raftetcd": code.program("raftetcd")}
-    return remedies.run(programs, {scenario.__name__: scenario for scenario in scenarios})
+    outcome = remedies.run(programs, {scenario.__name__: scenario for scenario in scenarios})
+    try:
+        programs["etcd"] = Path(etcds.build_from_source(etcds.VERSIONS[-1]))
+    except peers.Absent as reason:
+        outcome.log += f"skipped: no etcd to compare the values of flags with: {reason}\n"
+        return outcome
+    compare = partial(flag_values.values_that_etcd_accepts, every_source=context.named)
+    values = remedies.run(programs, {"values_that_etcd_accepts": compare})
+    return Outcome(
+        outcome.passed + values.passed, outcome.failed + values.failed, outcome.log + values.log
+    )

@@ -18,7 +18,7 @@ LITERAL = r'"(?:[^"\\]|\\.)*"'
 TEXT = rf"(?:{LITERAL}\s*)+"  # the compiler joins adjacent literals
 ADVICE = re.compile(rf"FlagAdvice (\w+)\{{\s*({TEXT})(?:,\s*({TEXT}))?\}}")
 ROW = re.compile(
-    rf'\{{"([\w-]+)",\s*k\w+,\s*k(Implemented|Ignored|Rejected),\s*(\w+)(?:,\s*({TEXT}))?\}}'
+    rf'\{{"([\w-]+)",\s*k(\w+),\s*k(Implemented|Ignored|Rejected),\s*(\w+)(?:,\s*({TEXT}))?\}}'
 )
 HELP_ARRAY = re.compile(r"FlagHelp \w+\[\] = \{(.*?)^\};", re.S | re.M)
 HELP = re.compile(
@@ -33,6 +33,7 @@ class Flag:
     text: str  # the help of an implemented flag, or else the reason
     remedy: str
     satisfied: tuple[str, ...]  # the values that are accepted without a message
+    kind: str = "Text"  # or "Bool", "Duration" or "Number"
 
     @property
     def variable(self) -> str:
@@ -67,14 +68,14 @@ def flags(root: Path) -> list[Flag]:
     help_texts, found = _help_texts(root), []
     rows = {row[0]: row[1:] for row in ROW.findall(table)}
     for name in re.findall(r'^    \{"([\w-]+)",', table, re.M):
-        if name not in rows or rows[name][1] not in advice:
+        if name not in rows or rows[name][2] not in advice:
             raise WeaveError(TABLE, None, f"cannot read the row of --{name}", "copy another row")
-        status, advice_name, satisfied = rows[name]
+        kind, status, advice_name, satisfied = rows[name]
         text, remedy = advice[advice_name]
         if status == "Implemented":
             if name not in help_texts:
                 raise WeaveError(TABLE, None, f"--{name} has no help text", "add one to help.cpp")
             text, satisfied = help_texts[name], ""
         values = tuple(_joined(satisfied).split("|")) if satisfied else ()
-        found.append(Flag(name, status.lower(), text, remedy, values))
+        found.append(Flag(name, status.lower(), text, remedy, values, kind))
     return sorted(found, key=lambda flag: flag.name)

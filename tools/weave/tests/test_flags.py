@@ -37,7 +37,9 @@ def read(root: Path, table: str, help_source: str) -> list[Flag]:
 
 def test_each_row_has_its_reason_or_its_help(tmp_path: Path) -> None:
     rejected, implemented = read(tmp_path, TABLE, HELP)
-    assert rejected == Flag("force-it", "rejected", "it is absent", 'remove "it"', ("false", "0"))
+    assert rejected == Flag(
+        "force-it", "rejected", "it is absent", 'remove "it"', ("false", "0"), "Bool"
+    )
     assert rejected.variable == "ETCD_FORCE_IT"
     assert implemented == Flag("name", "implemented", "Name of this member.", "", ())
 
