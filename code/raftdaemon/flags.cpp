@@ -279,9 +279,6 @@ void complete(Flags& flags, const std::string& program) {
     flags.limits.catchUpEntries = server::Limits().catchUpEntries;
   }
   flags.maxLearners = std::max(flags.maxLearners, 0);
-#if STAGE >= API
-  flags.selfSignedCertValidity = std::min(flags.selfSignedCertValidity, 1000U);
-#endif
   flags.hasDefaultDataDir = flags.dataDir.empty();
   if (flags.hasDefaultDataDir) flags.dataDir = flags.name + "." + program;
   if (flags.advertisePeerUrl.empty()) flags.advertisePeerUrl = flags.listenPeerUrl;

@@ -36,6 +36,7 @@ struct TlsSide {
 #if STAGE >= API
 // Generated certificates are stored in the data directory.
 void nameGeneratedFiles(Flags& flags, TlsSide& side, TlsFindings& findings) {
+  flags.selfSignedCertValidity = std::min(flags.selfSignedCertValidity, 1000U);
   const bool isPeer = &side.tls == &flags.tls;
   bool& isWanted = isPeer ? flags.peerAutoTls : flags.autoTls;
   if (!isWanted) return;

@@ -114,6 +114,14 @@ std::optional<std::pair<unsigned, unsigned>> minorVersionOf(std::string_view ver
   return numbers;
 }
 
+std::string clusterVersionOf([[maybe_unused]] const Service& service) {
+#if STAGE >= JOIN_ETCD
+  return clientVersions(service.server).cluster;
+#else
+  return std::string(rafthttp::kVersion);
+#endif
+}
+
 // etcd downgrades by exactly one minor version.
 Refusal checkDowngradeTarget(std::string_view version, std::string_view cluster) {
   const auto target = minorVersionOf(version);
@@ -232,11 +240,7 @@ void answerMoveLeader(const Service& service, grpc::Call& call) {
 void answerDowngrade(const Service& service, grpc::Call& call) {
   const auto request = requestOf<pb::DowngradeRequest>(service, call);
   if (!request) return;
-#if STAGE >= JOIN_ETCD
-  const std::string cluster = clientVersions(service.server).cluster;
-#else
-  const std::string cluster(rafthttp::kVersion);
-#endif
+  const std::string cluster = clusterVersionOf(service);
   const bool isCancel = request->action == pb::DowngradeAction::Cancel;
   const Refusal no =
       isCancel ? Refusal() : checkDowngradeTarget(request->version, cluster);

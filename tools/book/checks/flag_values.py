@@ -52,8 +52,14 @@ MORE_VALUES = {
     "metrics": ("Extensive",),
 }
 # `observe` shows the effect of these flags.
-OBSERVABLE = ("enable-grpc-gateway", "host-whitelist", "initial-cluster-token", "max-learners")
-OBSERVABLE += ("max-txn-ops", "quota-backend-bytes")
+OBSERVABLE = (
+    "enable-grpc-gateway",
+    "host-whitelist",
+    "initial-cluster-token",
+    "max-learners",
+    "max-txn-ops",
+    "quota-backend-bytes",
+)
 
 
 @dataclass(frozen=True)
