@@ -48,6 +48,18 @@ class File {
   /// Makes all earlier writes durable (fsync). Treat an error as permanent: the data may
   /// already be lost, and a second sync would not detect the loss.
   virtual Error sync() = 0;
+#if STAGE >= SERVER
+
+  /// What keeps the contents of a file on the disk.
+  enum class References : std::uint8_t {
+    Name,               ///< The file has a name in some directory.
+    MaybeOtherHandles,  ///< The file is deleted, but another process may have it open.
+    OnlyThisHandle,     ///< The file is deleted, and closing this handle frees it.
+  };
+
+  /// Returns what refers to the file. A file that cannot tell returns References::Name.
+  virtual References references() const { return References::Name; }
+#endif
 };
 
 using FilePtr = std::unique_ptr<File>;  ///< Owns an open file and its lock.

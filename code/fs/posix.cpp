@@ -14,6 +14,9 @@
 
 #include <algorithm>
 #include <cerrno>
+#if STAGE >= SERVER
+#include <csignal>
+#endif
 #include <utility>
 
 namespace fs {
@@ -110,6 +113,19 @@ class PosixFile final : public File {
     }
     return failed_;
   }
+#if STAGE >= SERVER
+
+  // Linux grants a write lease only if the file has no other handle. While the lease
+  // exists, opening the file sends its holder a signal, so a harmless one is chosen.
+  References references() const override {
+    struct stat found = {};
+    if (::fstat(*file_, &found) != 0 || found.st_nlink > 0) return References::Name;
+    const bool isAlone = ::fcntl(*file_, F_SETSIG, SIGURG) == 0 &&
+                         ::fcntl(*file_, F_SETLEASE, F_WRLCK) == 0 &&
+                         ::fcntl(*file_, F_SETLEASE, F_UNLCK) == 0;
+    return isAlone ? References::OnlyThisHandle : References::MaybeOtherHandles;
+  }
+#endif
 
  private:
   static off_t offset(std::uint64_t at) { return static_cast<off_t>(at); }

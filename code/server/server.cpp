@@ -21,6 +21,7 @@
 #include "server/recovery/recovery.hpp"
 #include "server/recovery/segment_marker.hpp"
 #include "server/storage/formats.hpp"
+#include "server/storage/throttled_directory.hpp"
 
 namespace server {
 
@@ -67,7 +68,11 @@ Result<std::unique_ptr<Server>> Server::start(fs::Directory& directory, Options 
   const Error failure = repair(directory, *diagnosis, segmentSize, options.peer.logger);
   if (failure) return failure;
   std::unique_ptr<Server> server(new Server(std::move(options), application));
-  server->marked_ = withSegmentMarker(directory, server->options_.peer.id);
+  if (server->options_.limits.savesAside) {
+    server->throttled_ = withThrottling(directory, server->options_.peer.logger);
+  }
+  server->marked_ = withSegmentMarker(
+      server->throttled_ ? *server->throttled_ : directory, server->options_.peer.id);
   server->disk_.emplace(*server->marked_, server->metrics_);
   auto member = openDiagnosed(*server->disk_, *std::move(diagnosis), id, server->state_,
                               server->options_.limits);
@@ -89,9 +94,13 @@ Result<std::unique_ptr<Server>> Server::start(fs::Directory& directory, Options 
   server->driver_ = *std::move(driver);
 #if STAGE >= SEAT
   if (!server->options_.limits.makesSnapshots) {
-    server->states_.emplace(directory, server->member_->config().storage,
+    server->states_.emplace(*server->marked_, server->member_->config().storage,
                             server->options_.peer.logger);
   }
+  server->member_->setReceivedChecksums(
+      [&states = server->states_](const auto& snapshot) {
+        return states ? states->checksumOf(snapshot) : std::nullopt;
+      });
 #endif
   server->begin();
   return server;

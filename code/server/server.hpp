@@ -275,7 +275,8 @@ class Server final : public rafthttp::Raft {
 #endif
   Events events_;
   Metrics metrics_;
-  std::unique_ptr<fs::Directory> marked_;  // keeps the segment marker current
+  std::unique_ptr<fs::Directory> throttled_;  // null without Limits::savesAside
+  std::unique_ptr<fs::Directory> marked_;     // keeps the segment marker current
   std::optional<MeasuredDirectory> disk_;
   State state_;
   std::optional<Member> member_;  // only the Ready thread uses it

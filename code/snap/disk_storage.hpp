@@ -106,6 +106,9 @@ class DiskStorage {
   /// Writes the state file of the snapshot that save() receives next; see state_file.hpp.
   Error saveState(const raftpb::SnapshotMetadata& snapshot, const WriteState& write);
 
+  /// Supplies the checksum of the state file of the snapshot that save() receives next.
+  void setStateChecksum(std::uint32_t crc) { snapshotter_.setStateChecksum(crc); }
+
   /// Opens a snapshot's state file for reading. Returns null if there is none.
   Result<fs::FilePtr> openState(const raftpb::SnapshotMetadata& snapshot) const {
     return snap::openState(*directory_, snapshot);

@@ -3,6 +3,9 @@
 
 #include <algorithm>
 #include <tuple>
+#if STAGE >= SERVER
+#include <utility>
+#endif
 
 #include "base/crc32c.hpp"
 #include "base/text.hpp"
@@ -60,7 +63,12 @@ Error Snapshotter::saveSnap(const raftpb::Snapshot& snapshot) {
   const std::string name = base::text(wal::hex(at.term), "-", wal::hex(at.index), kEnd);
 #if STAGE >= SERVER
   std::string data = marshal(snapshot, raftpb::Dialect::EveryField);
-  if (const Error error = addSumOfState(*directory_, name, data)) return error;
+  const std::optional<std::uint32_t> known = std::exchange(stateChecksum_, std::nullopt);
+  if (known) {
+    addStateChecksum(*known, data);
+  } else {
+    if (const Error error = addSumOfState(*directory_, name, data)) return error;
+  }
 #else
   const std::string data = marshal(snapshot, raftpb::Dialect::EveryField);
 #endif

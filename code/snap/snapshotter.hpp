@@ -11,6 +11,10 @@
 #pragma once
 
 #include <cstddef>
+#if STAGE >= SERVER
+#include <cstdint>
+#include <optional>
+#endif
 #include <string>
 #include <string_view>
 #include <vector>
@@ -36,6 +40,12 @@ class Snapshotter {
 
   /// Writes a snapshot file. On success, both its contents and its name are durable.
   Error saveSnap(const raftpb::Snapshot& snapshot);
+#if STAGE >= SERVER
+
+  /// Gives the next saveSnap() the CRC-32C of the snapshot's state file, so that it need
+  /// not read that file.
+  void setStateChecksum(std::uint32_t checksum) { stateChecksum_ = checksum; }
+#endif
 
   /// Returns the newest intact snapshot that is listed in `known`, the WAL's snapshot
   /// records, or Errc::NoSnapshot if there is none. Newer files that are not listed come
@@ -57,6 +67,9 @@ class Snapshotter {
   Result<raftpb::Snapshot> loadSnap(const std::string& name);
 
   fs::Directory* directory_;
+#if STAGE >= SERVER
+  std::optional<std::uint32_t> stateChecksum_;
+#endif
 };
 
 }  // namespace snap

@@ -84,12 +84,15 @@ Error addSumOfState(fs::Directory& directory, const std::string& snapshot,
                     std::string& bytes) {
   const Result<Sum> sum = sumOf(directory, snapshot);
   if (!sum) return sum.error();
-  if (!*sum) return {};
-  raftpb::Writer field(raftpb::tagSize(kSum) + raftpb::varintSize(**sum));
-  field.tag(kSum, WireType::Varint);
-  field.varint(**sum);
-  bytes += field.take();
+  if (*sum) addStateChecksum(**sum, bytes);
   return {};
+}
+
+void addStateChecksum(std::uint32_t checksum, std::string& bytes) {
+  raftpb::Writer field(raftpb::tagSize(kSum) + raftpb::varintSize(checksum));
+  field.tag(kSum, WireType::Varint);
+  field.varint(checksum);
+  bytes += field.take();
 }
 
 Error checkState(fs::Directory& directory, const std::string& snapshot,
@@ -116,13 +119,18 @@ Error removeStrayStates(fs::Directory& directory) {
 }
 #if STAGE >= SEAT
 
-Error adoptState(fs::Directory& directory, const std::string& file,
-                 const raftpb::SnapshotMetadata& snapshot) {
+Result<bool> hasState(const fs::Directory& directory,
+                      const raftpb::SnapshotMetadata& snapshot) {
   const Result<std::vector<std::string>> names = directory.names();
   if (!names) return names.error();
-  const std::string name = nameOf(snapshot);
-  return std::ranges::binary_search(*names, name) ? directory.remove(file)
-                                                  : directory.rename(file, name);
+  return std::ranges::binary_search(*names, nameOf(snapshot));
+}
+
+Error adoptState(fs::Directory& directory, const std::string& file,
+                 const raftpb::SnapshotMetadata& snapshot) {
+  const Result<bool> exists = hasState(directory, snapshot);
+  if (!exists) return exists.error();
+  return *exists ? directory.remove(file) : directory.rename(file, nameOf(snapshot));
 }
 
 Error removeStatesBefore(fs::Directory& directory,

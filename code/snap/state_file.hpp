@@ -11,6 +11,7 @@
 // snap/state_file_test.cpp.
 #pragma once
 
+#include <cstdint>
 #include <functional>
 #include <string>
 #include <string_view>
@@ -44,6 +45,9 @@ Result<fs::FilePtr> openState(fs::Directory& directory,
 Error addSumOfState(fs::Directory& directory, const std::string& snapshot,
                     std::string& bytes);
 
+/// Appends the checksum of a state file to the serialized snapshot `bytes`.
+void addStateChecksum(std::uint32_t checksum, std::string& bytes);
+
 /// Verifies a state file against the checksum in the serialized snapshot `bytes`. Returns
 /// Errc::CrcMismatch if the state file is missing, unexpected or different.
 Error checkState(fs::Directory& directory, const std::string& snapshot,
@@ -52,6 +56,10 @@ Error checkState(fs::Directory& directory, const std::string& snapshot,
 /// Removes the state files that belong to no snapshot file.
 Error removeStrayStates(fs::Directory& directory);
 #if STAGE >= SEAT
+
+/// Returns whether the snapshot has a state file, without opening that file.
+Result<bool> hasState(const fs::Directory& directory,
+                      const raftpb::SnapshotMetadata& snapshot);
 
 /// Renames the synced `file` to the state file of the snapshot that is saved next. If
 /// that state file already exists, removes `file` instead, because the existing file may

@@ -166,6 +166,22 @@ TEST_F(DriverSnapshots, BoundTheLogByBytes) {
   }
 }
 
+TEST_F(DriverSnapshots, FreeALongLogOverSeveralTurnsOfTheReadyThread) {
+  constexpr int kEntries = 25'000;
+  limits_ = {.snapshotCount = kEntries + 2, .catchUpEntries = 0, .segmentSize = 8192};
+  start(1);
+  const raftpb::Entries emptyEntries(kEntries);
+  ASSERT_FALSE(at(1).node->step(
+      {.type = MessageType::MsgProp, .from = 1, .entries = emptyEntries}));
+  settle();
+  ASSERT_FALSE(at(1).node->propose("the entry that makes a snapshot due"));
+  while (snapshotIndex(1) == kFirstSnapshot) ASSERT_TRUE(step(1) || applyNext(1));
+  EXPECT_LT(log(1).firstIndex(), kEntries / 2U);
+  maintain(1);
+  maintain(1);
+  EXPECT_GE(log(1).firstIndex(), snapshotIndex(1));
+}
+
 TEST_F(DriverSnapshots, ReleaseTheDiskOfAnIdleMemberEachTimeItsStateShrinks) {
   limits_ = {.segmentSize = 1024, .snapshotBytes = 2000};
   start(1);

@@ -114,6 +114,7 @@ Error Member::write(const raft::Ready& rd) {
   if (const Error error = disk_.save(state, rd.entries, snapshot)) return error;
 #if STAGE >= SERVER
   log_->save(rd);
+  dropCompactedEntries(rd.entries);
 #else
   if (rd.snapshot) {
     const Error refused = log_->applySnapshot(snapshot);

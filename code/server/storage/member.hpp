@@ -18,6 +18,9 @@
 #include <cstddef>
 #include <functional>
 #include <memory>
+#if STAGE >= SERVER
+#include <optional>
+#endif
 #include <utility>
 #include <vector>
 
@@ -153,6 +156,15 @@ class Member {
   /// Ready without those bytes.
   Result<raft::Ready> saveReceivedFile(const raft::Ready& rd, std::size_t fileBytes);
 
+  /// Returns the checksum of the state file that arrived for a snapshot, if it is known.
+  using ChecksumOf =
+      std::function<std::optional<std::uint32_t>(const raftpb::SnapshotMetadata&)>;
+
+  /// Lets the member save a leader's snapshot without reading a streamed state file.
+  void setReceivedChecksums(ChecksumOf checksumOf) {
+    receivedChecksumOf_ = std::move(checksumOf);
+  }
+
   /// Applies the membership changes among committed entries. Returns the number of
   /// entries before the first change that a leader's snapshot has overtaken, or of all.
   std::ptrdiff_t applyMembership(const raftpb::Entries& entries,
@@ -163,7 +175,8 @@ class Member {
   Result<fs::FilePtr> restoreMembership(const raftpb::SnapshotMetadata& snapshot);
 
   /// Saves this member's own snapshot, and drops the entries up to `compactIndex` from
-  /// memory. `file` may be null. isSavingSnapshot() must be false.
+  /// memory. If there are many, the following writes drop the rest. `file` may be null.
+  /// isSavingSnapshot() must be false.
   Error saveSnapshot(const raftpb::Snapshot& snapshot, snap::WriteState file,
                      raft::Index compactIndex);
 
@@ -191,6 +204,7 @@ class Member {
 #if STAGE >= SERVER
   void sendAll(const std::vector<raftpb::Message>& messages, const Send& send);
   Error syncRemovalOfSecondVoter(const raft::Ready& rd);
+  void dropCompactedEntries(const raftpb::Entries& appended);
 
   // For applications that keep their state in a file.
   Error writeSnapshot(const raftpb::Snapshot& snapshot);
@@ -212,6 +226,8 @@ class Member {
   bool isLeader_ = false;
   raft::Index fileAside_ = 0;               // snapshot whose file is being written
   std::vector<raftpb::Message> snapshots_;  // MsgSnap messages waiting to be sent
+  raft::Index compactIndex_ = 0;            // the last entry to drop from memory
+  ChecksumOf receivedChecksumOf_;
 #endif
 #if STAGE >= DATABASE_FILE
   raft::Index leastCount_ = limits_.snapshotCount;  // the configured value

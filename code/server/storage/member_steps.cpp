@@ -9,6 +9,7 @@
 #include "base/check.hpp"
 #include "raft/confchange/entry.hpp"
 #include "server/storage/member.hpp"
+#include "server/storage/snapshot_policy.hpp"
 
 namespace server {
 
@@ -42,6 +43,10 @@ Error Member::syncRemovalOfSecondVoter(const raft::Ready& rd) {
 // The file is written before the snapshot that needs it.
 Result<raft::Ready> Member::saveReceivedFile(const raft::Ready& rd,
                                              std::size_t fileBytes) {
+  if (fileBytes == 0 && receivedChecksumOf_) {
+    const auto checksum = receivedChecksumOf_(rd.snapshot->metadata);
+    if (checksum) disk_.setStateChecksum(*checksum);
+  }
   if (fileBytes == 0) return rd;
   const auto& [data, metadata] = *rd.snapshot;
   const std::size_t split = data.size() - fileBytes;
@@ -83,8 +88,25 @@ Error Member::saveSnapshot(const raftpb::Snapshot& snapshot, snap::WriteState fi
   const auto created = log_->createSnapshot(index, members, snapshot.data);
   RAFT_CHECK(created && created->metadata.term == term, "a new snapshot matches the log");
   if (const Error error = writeFiles(snapshot, std::move(file))) return error;
-  if (compactIndex >= log_->firstIndex()) return log_->compact(compactIndex);
+  compactIndex_ = std::max(compactIndex_, compactIndex);
+  dropCompactedEntries({});
   return {};
+}
+
+// The entries between two snapshots can be half as large as the state, and freeing them
+// all at once would delay heartbeats. A step may drop twice as much as its Ready has
+// appended, so the log shrinks under any load.
+void Member::dropCompactedEntries(const raftpb::Entries& appended) {
+  constexpr std::uint64_t kEntriesPerStep = 10'000;
+  constexpr std::uint64_t kBytesPerStep = 16U << 20U;
+  const raft::Index first = log_->firstIndex();
+  if (compactIndex_ < first) return;
+  const raft::Index end =
+      std::min(compactIndex_ + 1, first + kEntriesPerStep + 2 * appended.size());
+  const auto step = log_->entries(first, end, kBytesPerStep + 2 * bytesOf(appended));
+  RAFT_CHECK(step && !step->empty(), "the log has the entries up to its own snapshot");
+  const Error error = log_->compact(step->back().index);
+  RAFT_CHECK(!error, "only this thread compacts the log");
 }
 
 }  // namespace server

@@ -5,6 +5,7 @@
 #include <tuple>
 #include <utility>
 
+#include "base/crc32c.hpp"
 #include "base/text.hpp"
 #include "csp/timer.hpp"
 #include "rafthttp/error.hpp"
@@ -52,6 +53,7 @@ class StateFiles::Arriving final : public ArrivingState {
   Error add(std::string_view piece) override {
     Error error = file_->write(end_, piece);
     end_ += piece.size();
+    checksum_ = base::crc32c(checksum_, piece);
     if (!error && size_ == 0 && end_ >= kBeginning) error = makeRoom();
     if (error) {
       files_.tell(size_, error);
@@ -65,6 +67,7 @@ class StateFiles::Arriving final : public ArrivingState {
     if (!files_.isWanted(m_)) return std::make_error_code(std::errc::operation_canceled);
     file_.reset();  // the Ready thread opens it next
     files_.tell(size_, {});
+    files_.remember(m_.snapshot->metadata, checksum());
     const Error error =
         snap::adoptState(files_.directory_, kArriving, m_.snapshot->metadata);
     isKept_ = !error;
@@ -73,6 +76,11 @@ class StateFiles::Arriving final : public ArrivingState {
 
  private:
   static constexpr std::size_t kBeginning = 64;
+
+  // A file that is shorter than its first page announces ends with reserved zeros.
+  std::optional<std::uint32_t> checksum() const {
+    return end_ >= size_ ? std::optional(checksum_) : std::nullopt;
+  }
 
   // The log needs free space too, or the member would stop.
   Error makeRoom() {
@@ -88,6 +96,7 @@ class StateFiles::Arriving final : public ArrivingState {
   const raftpb::Message m_;
   fs::FilePtr file_;
   bool isKept_ = false;
+  std::uint32_t checksum_ = 0;  // of the bytes up to end_
   std::uint64_t end_ = 0;
   std::uint64_t size_ = 0;  // in bytes; 0 until it is known
 };
@@ -136,6 +145,22 @@ Result<fs::FilePtr> StateFiles::open(const raftpb::SnapshotMetadata& snapshot) {
                      error.message(), "; check the disk, and restart this member"));
   (void)csp::after(kPause).recv();
   return error;
+}
+
+// adoptState keeps an existing file, whose bytes may differ from those that have arrived.
+void StateFiles::remember(const raftpb::SnapshotMetadata& snapshot,
+                          std::optional<std::uint32_t> checksum) {
+  const Result<bool> exists = snap::hasState(directory_, snapshot);
+  if (exists && *exists) return;
+  const csp::MutexLock lock(lock_);
+  received_ = snapshot;
+  receivedChecksum_ = exists ? checksum : std::nullopt;
+}
+
+std::optional<std::uint32_t> StateFiles::checksumOf(
+    const raftpb::SnapshotMetadata& snapshot) {
+  const csp::MutexLock lock(lock_);
+  return received_ == snapshot ? receivedChecksum_ : std::nullopt;
 }
 
 // Raft would ignore a stale snapshot, and its file would never be removed.

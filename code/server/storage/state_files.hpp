@@ -39,6 +39,9 @@ class StateFiles final : public rafthttp::States {
       const raftpb::Message& m) override;
 
   base::Result<fs::FilePtr> open(const raftpb::SnapshotMetadata& snapshot) override;
+
+  /// Returns the CRC-32C of the snapshot's state file, if that file was received last.
+  std::optional<std::uint32_t> checksumOf(const raftpb::SnapshotMetadata& snapshot);
 #if STAGE >= DATABASE_FILE
 
   /// Declares that the member creates and deletes snapshots itself. Its newest snapshot
@@ -50,6 +53,8 @@ class StateFiles final : public rafthttp::States {
   class Arriving;
 
   bool isWanted(const raftpb::Message& m) const;
+  void remember(const raftpb::SnapshotMetadata& snapshot,
+                std::optional<std::uint32_t> checksum);
   void tell(std::uint64_t size, base::Error why);
 
   fs::Directory& directory_;
@@ -58,6 +63,8 @@ class StateFiles final : public rafthttp::States {
   csp::AnnotatedMutex lock_;
   base::Error told_
       RAFT_GUARDED_BY(lock_);  // last logged error; etcd's retries do not repeat it
+  raftpb::SnapshotMetadata received_ RAFT_GUARDED_BY(lock_);  // of the last state file
+  std::optional<std::uint32_t> receivedChecksum_ RAFT_GUARDED_BY(lock_);
 #if STAGE >= DATABASE_FILE
   bool makesItsOwn_ = false;
 #endif

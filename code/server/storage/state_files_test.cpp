@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "base/crc32c.hpp"
 #include "fs/memory_disk.hpp"
 #include "raft/memory_storage.hpp"
 #include "server/witness.hpp"
@@ -129,6 +130,18 @@ TEST_F(LeadersDatabase, IsKeptIfItArrivesWhole) {
     ASSERT_FALSE(cut->add(databaseOf(3).substr(0, 5000)));
   }
   EXPECT_EQ(disk_.names()->size(), 2U);
+}
+
+TEST_F(LeadersDatabase, HasAKnownChecksumOnlyIfTheFileHoldsWhatArrived) {
+  const auto checksumAt = [&](raft::Index index) {
+    return files_.checksumOf(snapshotAt(index).snapshot->metadata);
+  };
+  ASSERT_FALSE(arrive(20, databaseOf(3)));
+  ASSERT_FALSE(arrive(20, databaseOf(4)));  // the first file stays
+  EXPECT_EQ(checksumAt(20), base::crc32c(0, databaseOf(3)));
+  EXPECT_EQ(checksumAt(21), std::nullopt);
+  ASSERT_FALSE(arrive(21, databaseOf(3).substr(0, 5000)));
+  EXPECT_EQ(checksumAt(21), std::nullopt) << "the file ends with reserved zeros";
 }
 
 // A full disk rejects the first chunk and logs one message. A later retry succeeds.

@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <atomic>
+#include <functional>
 #include <map>
 #include <memory>
 #include <mutex>
@@ -35,7 +36,7 @@ class Lines final : public Application {
     lines_ += entry.data.view();
     lines_ += ' ';
   }
-  std::string save() const override {
+  std::string text() const {
     const std::lock_guard lock(lock_);
     return lines_;
   }
@@ -43,12 +44,25 @@ class Lines final : public Application {
     const std::lock_guard lock(lock_);
     lines_ = state;
   }
+  std::string save() const override { return usesFile ? "" : text(); }
+  snap::WriteState saveFile() const override {
+    if (!usesFile) return nullptr;
+    return [copy = text()](fs::File& file) { return file.write(0, copy); };
+  }
+  Error restoreFile(const fs::File& file) override {
+    restore(*file.read(0, *file.size()));
+    return {};
+  }
+  std::string_view fileIn(std::string_view state) const override {
+    return usesFile ? state : "";
+  }
   unsigned newestFormat() const override { return newest; }
 
   // Blocks every call of the application until the result is unlocked.
   std::unique_lock<csp::Mutex> block() { return std::unique_lock(lock_); }
 
   unsigned newest = 0;  // 0 means that it has no formats
+  bool usesFile = false;
 
  private:
   mutable csp::Mutex lock_;
@@ -105,7 +119,8 @@ class Servers : public testing::Test {
     options.limits.maxApplyQueueBytes = maxApplyQueueBytes_;
     options.limits.maxUncommittedBytes = maxUncommittedBytes_;
     if (asksForOthers_) options.others = askForOthers(founders_, options.peer);
-    auto server = Server::start(disks_[id], std::move(options), running->lines);
+    fs::Directory& disk = prepare_ ? prepare_(options, running->lines) : disks_[id];
+    auto server = Server::start(disk, std::move(options), running->lines);
     ASSERT_TRUE(server) << server.error().message();
     running->server = *std::move(server);
     auto peers = rafthttp::newServer({});
@@ -166,7 +181,7 @@ class Servers : public testing::Test {
     return error;
   }
   Server& server(NodeId id) { return *up_.at(id)->server; }
-  std::string lines(NodeId id) { return up_.at(id)->lines.save(); }
+  std::string lines(NodeId id) { return up_.at(id)->lines.text(); }
   // Returns the attributes of member `id` as member `by` knows them.
   MemberInfo infoOf(NodeId by, NodeId id) {
     const auto all = server(by).members();
@@ -203,6 +218,8 @@ class Servers : public testing::Test {
 
   raft::Index snapshotCount_;
   std::map<NodeId, fs::MemoryDisk> disks_;
+  // If it is set, it adjusts a member before each start and returns the member's disk.
+  std::function<fs::Directory&(Options&, Lines&)> prepare_;
   std::map<NodeId, std::string> urls_;
   std::map<NodeId, std::unique_ptr<rafthttp::Listener>> ports_;  // reserved ports
   std::vector<MemberInfo> founders_;
