@@ -193,22 +193,34 @@ void Backend::deferCompactions(std::optional<std::size_t> maxRecordsPerSlice) {
   contents_.state.kv.deferRemoval(maxRecordsPerSlice.has_value());
 }
 
-// The first slice runs at once, so a small store is never seen half compacted.
+// Only a small store runs its first slice at once, so that it is never seen half
+// compacted. In a large store, the slice would copy many nodes that a view still shares.
 void Backend::startRemoval() {
-  if (!compactSliceLocked()) return;
+  const mvcc::Store& kv = contents_.state.kv;
+  {
+    const csp::MutexLock keysLock(keysLock_);
+    bytesBeforeRemoval_ = kv.bucket().bytes();
+  }
+  const bool isLong = kv.isCompacting() && kv.size() > apply::kMaxSmallRequestKeys;
+  if (!isLong && !compactSliceLocked(SIZE_MAX)) return;
   csp::select(csp::send(compactionPending, csp::Unit(), [] {}), csp::otherwise([] {}));
 }
 
 bool Backend::compactSlice() {
-  const csp::MutexLock lock(lock_);
-  return compactSliceLocked();
+  return compactSlice(SIZE_MAX);
 }
 
-bool Backend::compactSliceLocked() {
+bool Backend::compactSlice(std::size_t maxRecords) {
+  const csp::MutexLock lock(lock_);
+  return compactSliceLocked(maxRecords);
+}
+
+bool Backend::compactSliceLocked(std::size_t maxRecords) {
   mvcc::Store& kv = contents_.state.kv;
   {
     const csp::MutexLock keysLock(keysLock_);
-    kv.compactSlice(maxRecordsPerSlice_.value_or(mvcc::kMaxRecordsPerSlice));
+    kv.compactSlice(
+        std::min(maxRecords, maxRecordsPerSlice_.value_or(mvcc::kMaxRecordsPerSlice)));
   }
   wakeCompactionWaiters();
   return kv.isCompacting();
@@ -282,8 +294,12 @@ raftpb::Index Backend::snapshotCount() const {
       [](const mvcc::Store& kv) { return (kv.size() - recordsAtCompaction(kv)) / 2; });
 }
 
+// The server takes snapshots when the size falls. If it saw the size fall gradually, it
+// would write several large files, each of which the next slices make obsolete.
 std::optional<std::uint64_t> Backend::stateBytes() const {
-  return readKeys([](const mvcc::Store& kv) { return kv.bucket().bytes(); });
+  const csp::MutexLock lock(keysLock_);
+  const std::uint64_t bytes = visible_->bucket().bytes();
+  return visible_->isCompacting() ? std::max(bytes, bytesBeforeRemoval_) : bytes;
 }
 
 std::optional<std::uint64_t> Backend::stateHash() const {

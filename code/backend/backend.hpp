@@ -102,13 +102,16 @@ class Backend final : public server::Application {
   std::optional<apply::Outcome> querySmall(const apply::pb::Request& request,
                                            apply::ResponseBudget* budget = nullptr) const;
 
-  /// From now on, applying a compaction runs only the first slice of the removal, and the
-  /// caller must run the others with compactSlice(). With nothing as the argument,
-  /// applying a compaction removes all of its records, which is the default.
+  /// From now on, the caller must run the slices of a compaction with compactSlice(),
+  /// except for the first slice of a small store. With nothing as the argument, applying
+  /// a compaction removes all of its records, which is the default.
   void deferCompactions(std::optional<std::size_t> maxRecordsPerSlice);
 
   /// Removes one slice of the compacted records, and returns whether more remain.
   bool compactSlice();
+
+  /// Like compactSlice(), but visits no more than `maxRecords` records.
+  bool compactSlice(std::size_t maxRecords);
 
   /// Returns a channel that is closed when the records of all compactions that have been
   /// applied so far are removed.
@@ -171,6 +174,8 @@ class Backend final : public server::Application {
   /// all records and members remove them at different speeds.
   std::optional<std::uint64_t> stateHash() const override;
   raftpb::Index snapshotCount() const override;
+
+  /// Returns the size of the records, which falls only when a removal has finished.
   std::optional<std::uint64_t> stateBytes() const override;
 
   // The whole state is in the database file, so the snapshot's own data is empty.
@@ -227,7 +232,7 @@ class Backend final : public server::Application {
   void showReaders(const mvcc::Store& kv);
   void publishSummary() RAFT_REQUIRES(lock_);
   void startRemoval() RAFT_REQUIRES(lock_);
-  bool compactSliceLocked() RAFT_REQUIRES(lock_);
+  bool compactSliceLocked(std::size_t maxRecords) RAFT_REQUIRES(lock_);
   void wakeCompactionWaiters() RAFT_REQUIRES(lock_);
 #if STAGE >= LEASE
   void announce(const apply::Applied& done) RAFT_REQUIRES(lock_);
@@ -274,6 +279,7 @@ class Backend final : public server::Application {
   const mvcc::Store* visible_ RAFT_GUARDED_BY(keysLock_) = &contents_.state.kv;
   Summary summary_ RAFT_GUARDED_BY(keysLock_);
   std::vector<Summary> summaries_ RAFT_GUARDED_BY(keysLock_);  // see takeSummaries()
+  std::uint64_t bytesBeforeRemoval_ RAFT_GUARDED_BY(keysLock_) = 0;  // see stateBytes()
 #if STAGE >= AUTH
   std::shared_ptr<const auth::Store> visibleAuth_ RAFT_GUARDED_BY(keysLock_) =
       contents_.state.auth;

@@ -145,13 +145,40 @@ TEST(DeferredCompaction, EndsWithTheStateOfAnImmediateOneEveryTime) {
   }
 }
 
+TEST(DeferredCompaction, OnlyASmallStoreRunsASliceWhileItAppliesTheEntry) {
+  Filled member;
+  member.backend.deferCompactions(100);
+  member.deleteAndCompactAll();
+  EXPECT_EQ(member.backend.view().size(), 2U * kManyKeys + 1);
+  member.backend.compactSlice(7);
+  EXPECT_EQ(member.backend.view().size(), 2U * kManyKeys + 1 - 7);
+  member.finishCompaction();
+  member.deleteAndCompactAll();
+  EXPECT_EQ(member.backend.view().size(), 1U);
+}
+
+// A size that fell gradually would make the server write one snapshot after another.
+TEST(DeferredCompaction, TheReportedSizeFallsOnlyAtTheEnd) {
+  Filled member;
+  member.backend.deferCompactions(100);
+  for (int round = 0; round < 2; ++round) {
+    member.deleteAndCompactAll();
+    const std::uint64_t before = member.backend.view().bucket().bytes();
+    while (member.backend.compactSlice()) ASSERT_EQ(member.backend.stateBytes(), before);
+    EXPECT_LT(member.backend.stateBytes(), before / 100);
+    for (int i = 0; i < 1100; ++i) member.apply(putOf("k", "new"));
+  }
+}
+
 TEST(DeferredCompaction, AWaiterDoesNotWaitForALaterCompaction) {
   Filled member;
   member.backend.deferCompactions(100);
   member.apply(pb::CompactionRequest{.revision = 150});
   const auto first = member.backend.whenCompacted();
+  EXPECT_TRUE(member.backend.compactSlice());
   member.deleteAndCompactAll();
   const auto second = member.backend.whenCompacted();
+  EXPECT_TRUE(member.backend.compactSlice());
   EXPECT_TRUE(isReady(first));
   EXPECT_FALSE(isReady(second));
 }
@@ -160,6 +187,7 @@ TEST(DeferredCompaction, IsFinishedByTheMemberThatLoadsTheFile) {
   Filled member;
   member.backend.deferCompactions(100);
   member.apply(pb::CompactionRequest{.revision = 2});
+  member.finishCompaction();
   member.deleteAndCompactAll();
   const Rows meta = member.backend.database().buckets.at("meta");
   EXPECT_EQ(mvcc::BucketKey::decode(meta.at("finishedCompactRev"))->revision.main, 2);

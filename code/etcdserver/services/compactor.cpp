@@ -12,6 +12,11 @@
 #include "csp/select.hpp"
 #include "etcdserver/rpc/pacer.hpp"
 
+// jemalloc's control function, which is null unless the program uses that allocator.
+extern "C" [[gnu::weak]] int mallctl(const char* name, void* oldValue,
+                                     std::size_t* oldSize, void* newValue,
+                                     std::size_t newSize);
+
 namespace etcdserver {
 namespace {
 
@@ -35,7 +40,19 @@ std::int64_t revisionOf(const backend::Backend& backend) {
 }  // namespace
 
 void releaseFreeMemory() {
-  ::malloc_trim(0);
+  if (mallctl == nullptr) {
+    ::malloc_trim(0);
+    return;
+  }
+  mallctl("arena.4096.purge", nullptr, nullptr, nullptr, 0);  // 4096 means all arenas
+}
+
+// Removing a record is much slower while a view shares its leaf of the index, so no
+// fixed number of records is both quick and efficient.
+std::size_t nextSliceRecords(std::size_t records, csp::Duration elapsed) {
+  const std::size_t next =
+      elapsed > Pacer::kInterval ? records / 2 : records + records / 4;
+  return std::clamp(next, kMinRecordsPerSlice, mvcc::kMaxRecordsPerSlice);
 }
 
 Compactor::Compactor(backend::Backend& backend, std::function<void()> release)
@@ -61,7 +78,7 @@ void Compactor::whenFinished(std::function<void()> callback) {
 }
 
 // A store of steady size reuses what a compaction frees, so memory is released only when
-// the store has shrunk by a third. A release blocks the allocator, and with it the
+// the store has shrunk by a third. A release can block the allocator, and with it the
 // writes. It therefore happens only after a second without writes, or else at the last
 // attempt. The attempts are repeated because a hash, a snapshot or the log may still hold
 // records.
@@ -94,8 +111,11 @@ void Compactor::run() {
 
 void Compactor::removeRecords() {
   Pacer pacer;
+  std::size_t records = kMinRecordsPerSlice;
   while (!isClosed(stop_)) {
-    const bool hasMore = backend_.compactSlice();
+    const csp::TimePoint start = csp::Clock::now();
+    const bool hasMore = backend_.compactSlice(records);
+    records = nextSliceRecords(records, csp::Clock::now() - start);
     runCallbacks();
     if (!hasMore) return;
     pacer.betweenSlices();

@@ -5,18 +5,27 @@
 // etcdserver/services/compactor_test.cpp.
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <functional>
 #include <vector>
 
 #include "backend/backend.hpp"
 #include "csp/thread_safety.hpp"
+#include "csp/timer.hpp"
 
 namespace etcdserver {
 
 /// Returns the allocator's free memory to the operating system. Other threads may have to
 /// wait for the allocator meanwhile.
 void releaseFreeMemory();
+
+/// The number of records in the first slice of a removal, and in the smallest slice.
+inline constexpr std::size_t kMinRecordsPerSlice = 16;
+
+/// Returns the size of the slice after one that took `elapsed` for `records` records. The
+/// sizes settle where a slice holds the store's locks for about a millisecond.
+std::size_t nextSliceRecords(std::size_t records, csp::Duration elapsed);
 
 /// Removes compacted records in the background. While a Compactor exists, the backend
 /// defers compactions to it. Any thread may call it.

@@ -61,6 +61,25 @@ TEST(Compactor, LeavesCompactionsToTheBackendWhenItIsDestroyed) {
   EXPECT_EQ(backend.view().size(), 1U);
 }
 
+TEST(SliceSize, FollowsTheCostOfARecordInBothDirections) {
+  using std::chrono::microseconds;
+  std::size_t records = kMinRecordsPerSlice;
+  const auto settle = [&](microseconds perRecord) {
+    const auto elapsed = [&] { return perRecord * static_cast<int>(records); };
+    for (int i = 0; i < 30; ++i) records = nextSliceRecords(records, elapsed());
+    return elapsed();
+  };
+  for (const int cost : {2, 40, 5}) {
+    const microseconds elapsed = settle(microseconds(cost));
+    EXPECT_GE(elapsed.count(), 400) << cost;
+    EXPECT_LE(elapsed.count(), 1250) << cost;
+  }
+  settle(microseconds(5000));
+  EXPECT_EQ(records, kMinRecordsPerSlice);
+  settle(microseconds(0));
+  EXPECT_EQ(records, mvcc::kMaxRecordsPerSlice);
+}
+
 TEST(Pacer, SleepsAgainAfterEachIntervalOfWork) {
   Pacer pacer;
   for (int round = 0; round < 3; ++round) {
