@@ -103,6 +103,11 @@ foreach(source IN LISTS products load_generators)
   add_program_outside_modules(${source})
 endforeach()
 #endif
+#if STAGE >= API
+if(TARGET raftetcd)
+  target_link_libraries(raftetcd PRIVATE ${raftetcd_links})
+endif()
+#endif
 #if STAGE >= SELECT
 
 find_package(benchmark QUIET)

@@ -54,6 +54,22 @@ if(NOT NGHTTP2)
   list(REMOVE_ITEM rooms grpc etcdserver)
   message(STATUS "No raftetcd: it needs libnghttp2-dev")
 endif()
+
+# After a large compaction, glibc's allocator sorts the freed blocks for tenths of a second at a
+# time, so the program raftetcd links jemalloc. No library does. Sanitizers bring their own
+# allocator, and a parent project may use them without our knowledge.
+option(BOOK_JEMALLOC "raftetcd uses jemalloc if it is installed" ON)
+set(raftetcd_links "")
+string(TOUPPER "${CMAKE_BUILD_TYPE}" build_type)
+if(BOOK_JEMALLOC AND PROJECT_IS_TOP_LEVEL AND NOT BOOK_SANITIZE
+   AND NOT "${CMAKE_CXX_FLAGS} ${CMAKE_CXX_FLAGS_${build_type}}" MATCHES "-fsanitize")
+  find_library(JEMALLOC jemalloc)
+  if(JEMALLOC)
+    set(raftetcd_links ${JEMALLOC})
+  else()
+    message(STATUS "No libjemalloc-dev: a large compaction delays raftetcd's requests longer")
+  endif()
+endif()
 #endif
 #if STAGE >= LEASE
 

@@ -21,6 +21,14 @@
 #include "raftdaemon/fatal.hpp"
 #include "raftdaemon/process.hpp"
 
+// jemalloc's settings, if the program is linked with it. A thread of its own returns
+// unused pages to the system, so that Raft's threads never have to. Without
+// cache_oblivious, a large block such as a chunk of records needs no extra page.
+extern "C" {
+const char* malloc_conf =
+    "background_thread:true,dirty_decay_ms:1000,cache_oblivious:false";
+}
+
 namespace {
 
 // A restarted member may not yet know that its last entries are committed, and a new

@@ -51,7 +51,7 @@ foreach(program IN LISTS BOOK_PROGRAMS)
     add_executable(${prefix}${program} ${unasked} ${main})
     add_executable(raft_step_by_step::${program} ALIAS ${prefix}${program})
     target_include_directories(${prefix}${program} SYSTEM PRIVATE ${BOOK_CLEAN})
-    target_link_libraries(${prefix}${program} PRIVATE ${uses})
+    target_link_libraries(${prefix}${program} PRIVATE ${uses} ${${program}_links})
     # Link-time optimisation compiles the libraries again for each program, so only raftetcd has it.
     if(CMAKE_INTERPROCEDURAL_OPTIMIZATION_RELEASE AND PROJECT_IS_TOP_LEVEL
        AND NOT program STREQUAL "raftetcd")

@@ -15,6 +15,7 @@ from book.benchmarks import (
     go_client,
     loops,
     measuring,
+    memory,
     pages,
     profile,
     puts,
@@ -37,7 +38,7 @@ from weave.errors import did_you_mean
 PROGRAMS = ("csp", "node", "codec", "quorum", "log", "raft")
 SERVERS = ("database", "api", "puts", "profile", "stalls", "restart", "streams", "auth")
 COMPARISONS = {"puts": puts.table, "stalls": stalls.table, "restart": restart.table}
-SUITES = (*PROGRAMS, *SERVERS, "raftcheck", "evening", "edits", "pages")
+SUITES = (*PROGRAMS, *SERVERS, "memory", "raftcheck", "evening", "edits", "pages")
 MEASURED = ROOT / "chapters" / "measured"
 
 
@@ -122,6 +123,8 @@ def _reports(
         yield "streams", streams.table()
     if "auth" in suites:
         yield "auth", auth.table()
+    if "memory" in suites:
+        yield "memory", memory.table()
     if "raftcheck" in suites:
         yield "raftcheck", raftcheck.table()
     if "evening" in suites:

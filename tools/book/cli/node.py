@@ -399,7 +399,7 @@ def bench(
         metavar="[NAME]",
         show_default=False,
         help="Benchmark to run: csp, node, codec, quorum, log, raft, database, api, puts, "
-        "profile, stalls, restart, streams, auth, raftcheck, evening, edits or pages. "
+        "profile, stalls, restart, streams, auth, memory, raftcheck, evening, edits or pages. "
         "Default: all.",
     ),
     save: bool = typer.Option(

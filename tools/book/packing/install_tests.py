@@ -59,7 +59,8 @@ def deb(machine: LocalMachine, file: Path, browse: Browse) -> None:
 
 def tarball(machine: LocalMachine, file: Path, browse: Browse) -> None:
     machine.run("tar", "-xf", machine.copy_in(file), "-C", machine.home)
-    [libraries] = re.findall(r"apt-get install (lib.*)", PAGE.read_text(encoding="utf-8"))
+    page = re.sub(r"\\\n *", "", PAGE.read_text(encoding="utf-8"))  # joins continued lines
+    [libraries] = re.findall(r"apt-get install (lib.*)", page)
     machine.install_packages(libraries)
     _check_installation(machine, machine.home / file.name.removesuffix(".tar.gz"), browse)
 

@@ -134,6 +134,14 @@ STORE = (
         header="crypt.h",
         needed=True,
     ),
+    _need(
+        "libjemalloc-dev",
+        "the memory allocator of raftetcd",
+        "a large compaction delays raftetcd's requests longer",
+        header="jemalloc/jemalloc.h",
+        why="glibc's allocator sorts millions of freed blocks while its caller holds the store's "
+        "locks. Only the program links jemalloc (BSD 2-Clause licence), as a shared library.",
+    ),
 )
 # The tools run Ninja, so a cluster does not need make.
 CLUSTER = (*(need for need in COMPILE if need.name != "make"), *HTTP, *STORE)
