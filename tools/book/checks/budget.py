@@ -12,14 +12,14 @@ from book.checks.outcome import Check, Depth
 from weave.story import Story
 
 CHAPTERS = 36  # the budgets below are for a book of this size, and grow with each further chapter
-TEST, TEST_PER_CHAPTER = 1050, 14  # all of `./book test`
+TEST, TEST_PER_CHAPTER = 975, 14  # all of `./book test`
 DEEP, DEEP_PER_CHAPTER = 2200, 100  # the checks that every `--deep` runs
 CHAPTER = 300  # one chapter: its stages, exercises, outputs and breaks
 RECENT_CHAPTERS = 3
 TURN = 800  # the average turn
 TURN_LIMIT = 1500  # the most expensive turn: a check cannot be separated from its prerequisites
 # Checks whose own files changed may fill the turn up to ROTATION, and always get CHANGED.
-ROTATION, CHANGED = 1000, 120
+ROTATION, CHANGED = 800, 120
 
 
 def _further_chapters(story: Story) -> int:
