@@ -22,11 +22,9 @@
 #include "raftdaemon/process.hpp"
 
 // jemalloc's settings, if the program is linked with it. A thread of its own returns
-// unused pages to the system, so that Raft's threads never have to. Without
-// cache_oblivious, a large block such as a chunk of records needs no extra page.
+// unused pages to the system, so that Raft's threads never have to.
 extern "C" {
-const char* malloc_conf =
-    "background_thread:true,dirty_decay_ms:1000,cache_oblivious:false";
+const char* malloc_conf = "background_thread:true,dirty_decay_ms:1000";
 }
 
 namespace {
