@@ -30,7 +30,7 @@ std::int64_t Store::put(const std::string& key, base::Bytes value, std::int64_t 
     kv.version = old.version + 1;
   }
   changes.add({.revision = next});
-  bucket_.emplace({.revision = next}, std::move(kv));
+  bucket_.emplace(BucketKey{.revision = next}, std::move(kv));
   return currentRev_;
 }
 
