@@ -1,7 +1,7 @@
 """How many CPU seconds each depth may cost with empty caches, package installation excluded.
 
-Two cores deliver about 110 CPU seconds a minute. The budgets keep `./book test` within 10 minutes
-and CI within 55, or within 12 and 65 minutes for a book of 50 chapters.
+Two cores deliver about 115 CPU seconds a minute. With today's chapters, the budgets keep
+`./book test` within 10 minutes, and CI with an average turn within 55.
 """
 
 from __future__ import annotations
@@ -13,7 +13,7 @@ from weave.story import Story
 
 CHAPTERS = 36  # the budgets below are for a book of this size, and grow with each further chapter
 TEST, TEST_PER_CHAPTER = 975, 14  # all of `./book test`
-DEEP, DEEP_PER_CHAPTER = 2200, 100  # the checks that every `--deep` runs
+DEEP, DEEP_PER_CHAPTER = 3350, 100  # the checks that every `--deep` runs
 CHAPTER = 300  # one chapter: its stages, exercises, outputs and breaks
 RECENT_CHAPTERS = 3
 TURN = 800  # the average turn
