@@ -118,6 +118,7 @@ def _tested(
     # The tests of servers spend more than half of their time waiting for timeouts.
     with ThreadPoolExecutor(2 * cmake.JOBS) as pool:
         outcomes = list(pool.map(one, shards))
+    outcomes.sort(key=lambda outcome: outcome.failed)  # the summary prints the end of the log
     return Outcome(
         sum(o.passed for o in outcomes),
         sum(o.failed for o in outcomes),

@@ -16,7 +16,8 @@ from book.common import terminal
 from book.common.tables import aligned, for_terminal
 
 TAIL = 40
-FAILED = re.compile(r"not ok |FAILED")  # the start of a log line that reports a failure
+FAILED = re.compile(r"not ok |FAILED|\[  FAILED  \] \S+\.")  # starts a line that names a failure
+MAX_REPEATED = 3  # failures of one check that are named again below the table
 HEAD = ("check", "passed", "failed", "seconds", "CPU s", "")
 
 
@@ -170,9 +171,20 @@ def summary(
     passed, failed = (sum(counts[column] for counts in tallies) for column in (0, 1))
     cpu = sum(outcome.cpu for outcome, _ in results.values())
     _notes(notes)
+    for check in checks:
+        for text in failure_lines(check.name, results[check.name][0]):
+            terminal.line(text, "red")
     terminal.line(f"all checks took {terminal.seconds(seconds)} and {cpu:.0f} CPU seconds", "dim")
     terminal.line(f"{passed} passed, {failed} failed")
     return 1 if failed else 0
+
+
+def failure_lines(name: str, outcome: Outcome) -> list[str]:
+    """Names a check's first failures, because a CI service may show only the end of the output."""
+    if outcome.ok:
+        return []
+    found = [line for line in outcome.log.splitlines() if FAILED.match(line)]
+    return [f"{name}: {line[:200]}" for line in found[:MAX_REPEATED] or ["failed"]]
 
 
 def shortened(lines: list[str]) -> list[str]:

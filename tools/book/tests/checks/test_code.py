@@ -43,6 +43,15 @@ def test_a_crashed_test_program_counts_as_a_failure(tmp_path, monkeypatch):
     assert (outcome.passed, outcome.failed) == (3, 1) and "data race" in outcome.log
 
 
+def test_the_log_ends_with_the_output_of_the_failed_program(tmp_path, monkeypatch):
+    monkeypatch.setattr(code, "REPORTS", tmp_path)
+    report = '<testsuites><testsuite tests="3" failures="0" errors="0"/></testsuites>'
+    program(tmp_path / "small", f"echo '{report}' > \"${{3#*:}}\"")
+    program(tmp_path / "large", f"echo 'timed out'; exit 1 # {'-' * 500}")
+    outcome = code._tested(tmp_path, "x", ["small", "large"])
+    assert (outcome.passed, outcome.log.split("$ ")[-1].strip()) == (3, "large\ntimed out")
+
+
 def test_a_large_program_runs_each_of_its_shards_once(tmp_path, monkeypatch):
     monkeypatch.setattr(code, "REPORTS", tmp_path)
     report = '<testsuites><testsuite tests="3" failures="0" errors="0"/></testsuites>'
