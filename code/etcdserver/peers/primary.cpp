@@ -20,6 +20,19 @@ void addTo(lease::Batch& batch, const Questions& questions) {
   if (questions.timeToLive || questions.learner != raft::kNone) batch.hasReads = true;
 }
 
+// Returns how many revocations in `requests` name a lease that no longer exists.
+std::uint64_t countRevoked(const std::vector<pb::Request>& requests,
+                           backend::Backend& store) {
+  return store.withLeaseTtls([&](lease::Lessor&, const lease::Leases& leases) {
+    std::uint64_t count = 0;
+    for (const pb::Request& request : requests) {
+      const auto* r = std::get_if<pb::LeaseRevokeRequest>(&request);
+      if (r != nullptr && !leases.contains(r->id)) ++count;
+    }
+    return count;
+  });
+}
+
 }  // namespace
 
 lease::Millis Primary::steadyMillis() {
@@ -62,11 +75,14 @@ bool Primary::round(const lease::Batch& batch) {
   Action action =
       withView(leaderTerm(), [&](auto member) { return rounds_.begin(batch, member); });
   if (action == Action::Confirm) action = confirm();
-  std::uint64_t id = 0;
-  while (action == Action::Propose || action == Action::ProposeAgain) {
-    if (action == Action::Propose) id = ids_.next();
-    action = propose(id);
-  }
+  if (action != Action::Propose) return action == Action::Answer;
+  const std::uint64_t id = ids_.next();
+  const std::vector<pb::Request> firstAttempt = rounds_.requests();
+  action = propose(id);
+  if (action != Action::ProposeAgain) return action == Action::Answer;
+  while (action == Action::ProposeAgain) action = propose(id);
+  // A retry has no revocations, but those of the first attempt may have been applied.
+  expiries_ += countRevoked(firstAttempt, service_.backend);
   return action == Action::Answer;
 }
 
