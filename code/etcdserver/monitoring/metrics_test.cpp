@@ -118,9 +118,10 @@ TEST(EtcdMetrics, CountsTheTrafficWithEachPeer) {
   const NodeId lead = etcds.leader();
   const NodeId follower = 3 - lead;
   etcds.put(lead, "a", std::string(500'000, 'x'));
-  const Scrape sender(etcds, lead);
-  EXPECT_GT(sender[base::text("etcd_network_peer_sent_bytes_total{To=\"", follower)],
-            5e5);
+  // The pipeline counts a message when its POST returns, which may be after the commit.
+  const std::string sent =
+      base::text("etcd_network_peer_sent_bytes_total{To=\"", follower);
+  EXPECT_TRUE(eventually([&] { return Scrape(etcds, lead)[sent] > 5e5; }));
   const Scrape receiver(etcds, follower);
   EXPECT_GT(receiver[base::text("etcd_network_peer_received_bytes_total{From=\"", lead)],
             5e5);
@@ -175,7 +176,7 @@ TEST(EtcdMetrics, CountsLeasesAndTheMessagesOfAStream) {
   Etcds etcds(1);
   etcds.advanceLeaseClock(0ms);
   grant(etcds, 1, 7, 10);
-  grant(etcds, 1, 8, 1000);
+  grant(etcds, 1, 8, 100'000);  // outlasts the steps of the clock below
   for (const char* key : {"a", "b"}) {
     ASSERT_EQ(etcds.status(1, kPut, putOf(key, "1", 7)), Status());
   }
@@ -201,6 +202,24 @@ TEST(EtcdMetrics, CountsLeasesAndTheMessagesOfAStream) {
   EXPECT_EQ(after["grpc_server_msg_sent_total{grpc_method=\"LeaseKeepAlive\""], 2);
   EXPECT_EQ(after.started("LeaseKeepAlive"), 1);
   EXPECT_EQ(after.handled("LeaseKeepAlive", "OK"), 0) << "the stream is still open";
+}
+
+// The leader waits only 50 ms for the revocation, and then retries without it.
+TEST(EtcdMetrics, CountsAnExpiryWhoseRevocationIsAppliedLate) {
+  Etcds etcds(1);
+  etcds.advanceLeaseClock(0ms);
+  grant(etcds, 1, 7, 10);
+  // The query runs the round that starts the TTL.
+  ASSERT_EQ(etcds.status(1, kLeaseTimeToLive, pb::LeaseTimeToLiveRequest{7}), Status());
+  etcds.isHeldUp = 1;
+  etcds.advanceLeaseClock(20s);
+  (void)csp::after(500ms).recv();
+  etcds.isHeldUp = raft::kNone;
+  EXPECT_TRUE(eventually([&] {
+    etcds.advanceLeaseClock(1s);
+    return Scrape(etcds)["etcd_debugging_server_lease_expired_total "] == 1;
+  }));
+  EXPECT_EQ(Scrape(etcds)["raftkv_leases "], 0);
 }
 
 #endif
