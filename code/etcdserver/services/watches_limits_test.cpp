@@ -186,7 +186,11 @@ TEST(UnreadEvents, AreReleasedWhenTheirClientLeaves) {
   member.apply(kDeleteAll);
   for (int served = 1; served <= 3; ++served) {
     ASSERT_EQ(countServed(stalled, served), served);
-    for (Client* each : stalled) each->hasLeft = each->hasUnread.load();
+    // Only one client may leave, although the next one may be served at once.
+    const auto holder = std::ranges::find_if(
+        stalled, [](Client* each) { return each->hasUnread && !each->hasLeft; });
+    ASSERT_TRUE(holder != stalled.end());
+    (*holder)->hasLeft = true;
   }
 }
 

@@ -58,10 +58,12 @@ TEST(Watches, SlowWatcherFallsBehindWithoutBlockingOthers) {
   {
     Events slow(etcds.client(1), kWatch, from(0));
     EXPECT_TRUE(slow.next().created);
-    for (int i = 0; i < 100 && censusOf(etcds).unsynced == 0; ++i) {
+    bool isBehind = false;  // a second census could find that the watcher has caught up
+    for (int i = 0; i < 100 && !isBehind; ++i) {
       etcds.put(1, "a", std::string(400'000, 'x'));
+      isBehind = censusOf(etcds).unsynced == 1;
     }
-    EXPECT_EQ(censusOf(etcds).unsynced, 1U);
+    EXPECT_TRUE(isBehind);
     Events other(etcds.client(1), kWatch, from(0));
     EXPECT_TRUE(other.next().created);
     etcds.put(1, "b", "1");
