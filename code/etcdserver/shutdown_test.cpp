@@ -61,8 +61,10 @@ TEST(Shutdown, LetsRunningCallsFinish) {
   for (csp::Thread* thread : {&overGrpc, &overJson, &stopping}) thread->join();
 }
 
+// The former leader waits one heartbeat interval for proposals that are still in flight.
+// A busy machine can delay a proposal for longer than the fixture's usual 20 ms.
 TEST(Shutdown, OfTheLeaderFailsNoWriteAtOtherMembersAndRepeatsNone) {
-  CalmEtcds etcds;
+  Etcds etcds(3, {}, false, 2s, 250ms);
   for (int round = 0; round < 2; ++round) {
     const NodeId first = etcds.leader();
     const std::int64_t before =

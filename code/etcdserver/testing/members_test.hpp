@@ -44,9 +44,11 @@ class Etcds {
  public:
   // `files` selects real disks, because several threads read and write snapshot files.
   explicit Etcds(NodeId count, raftdaemon::Flags flags = {}, bool files = false,
-                 std::chrono::milliseconds patience = 0ms)
+                 std::chrono::milliseconds patience = 0ms,
+                 std::chrono::milliseconds heartbeatInterval = 20ms)
       : flags_(std::move(flags)),
-        patience_(patience > 0ms ? patience : (count == 1 ? 100ms : 500ms)) {
+        patience_(patience > 0ms ? patience : (count == 1 ? 100ms : 500ms)),
+        heartbeatInterval_(heartbeatInterval) {
     const int pid = getpid();
     const std::string host =
         base::text("http://127.2.", pid / 250 % 250, ".", pid % 250 + 1, ":");
@@ -84,7 +86,7 @@ class Etcds {
         .peer = {.id = id, .clusterId = 7, .urls = founders_[id - 1].peerUrls},
         .members = founders_,
         .clientUrls = {base::text("http://client", id)},
-        .heartbeatInterval = 20ms,
+        .heartbeatInterval = heartbeatInterval_,
         .electionTimeout = patience_,
         .limits = limits};
     fs::Directory& disk = real_.contains(id) ? *real_[id] : disks_[id];
@@ -161,6 +163,7 @@ class Etcds {
  private:
   const raftdaemon::Flags flags_;
   const std::chrono::milliseconds patience_;  // the election timeout
+  const std::chrono::milliseconds heartbeatInterval_;
 #if STAGE >= LEASE
   csp::Atomic<lease::Millis> fakeLeaseTime_ = 0;  // 0 selects the real clock
 #endif
