@@ -52,13 +52,19 @@ class Pipeline : public testing::Test {
     return {raftpb::Entries(all->size()), applied, finish};
   }
 
-  RecordingPtr write(int count = 1, csp::Duration age = {}) {
-    RecordingPtr client;
-    for (int i = 0; i < count; ++i) {
-      client = recordingOf();
-      pipeline->add({recordedCall(client, {}, age)});
-    }
+  RecordingPtr writeAt(csp::TimePoint arrival) {
+    RecordingPtr client = recordingOf();
+    client->request.came = arrival;
+    pipeline->add({recordedCall(client)});
     return client;
+  }
+  RecordingPtr write(int count = 1) {
+    RecordingPtr client;
+    for (int i = 0; i < count; ++i) client = writeAt(commonArrival);
+    return client;
+  }
+  RecordingPtr writeThatExpiresSoon() {
+    return writeAt(csp::Clock::now() - raftnet::kRequestTimeout + 200ms);
   }
 
   // The proposer thread is blocked in prepare() until this call.
@@ -80,6 +86,9 @@ class Pipeline : public testing::Test {
 
   static std::string messageOf(Error error) { return error.message(); }
 
+  // The pipeline splits a batch whose calls have arrived far apart. With one arrival time
+  // in the future, a slow machine neither splits a batch nor makes it time out.
+  const csp::TimePoint commonArrival = csp::fromNow(1h);
   server::test::FakePeer leader;
   SoloMember member{SoloOptions{.urlsOfVoter9 = {leader.url()}}};
   const csp::Channel<Prepared> prepared = csp::Channel<Prepared>::make(0);
@@ -139,14 +148,14 @@ TEST_F(Pipeline, ALostBatchDoesNotHoldUpLaterWrites) {
 TEST_F(Pipeline, ALostBatchTimesOut) {
   member.follow();
   start();
-  const RecordingPtr lost = write(1, raftnet::kRequestTimeout - 200ms);
+  const RecordingPtr lost = writeThatExpiresSoon();
   next();
   EXPECT_EQ(lost->result(), messageOf(base::Errc::DeadlineExceeded));
 }
 
 TEST_F(Pipeline, WithoutALeaderAWriteTimesOutOrIsProposedOnceALeaderIsKnown) {
   start();
-  const RecordingPtr early = write(1, raftnet::kRequestTimeout - 200ms);
+  const RecordingPtr early = writeThatExpiresSoon();
   next();
   EXPECT_EQ(early->result(), messageOf(base::Errc::DeadlineExceeded));
   const RecordingPtr late = write();
