@@ -41,9 +41,11 @@ struct Start {
   // Prints the identity, and the term that the member reports to its peers afterwards.
   void resolve() {
     StartupListener listener(flags);
-    const rafthttp::Config config{
-        .urls = {"unix:one"},
-        .logger = [](raft::Level, const std::string& line) { print(line); }};
+    // Whether a peer is logged as slow depends on the load of the machine.
+    const auto logger = [](raft::Level, const std::string& line) {
+      if (line.find("has not responded within") == std::string::npos) print(line);
+    };
+    const rafthttp::Config config{.urls = {"unix:one"}, .logger = logger};
     const server::Identity found =
         resolveIdentity(flags, disk, members, config, signal, listener);
     print(found == founder ? "founder"
