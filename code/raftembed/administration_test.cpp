@@ -16,6 +16,7 @@ std::string rejectionIn(const Reply& reply) {
 
 TEST_F(Replicas, ALearnerJoinsFromASnapshotIsPromotedAndTakesOver) {
   common_.snapshotCount = 4;
+  common_.electionTimeout = kStableElectionTimeout;
   found(1);
   fillUntilSnapshot(0);
   ASSERT_EQ(replica(0).addLearner(url(1)).error, "");

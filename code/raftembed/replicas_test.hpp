@@ -27,6 +27,9 @@ using server::test::eventually;
 using std::chrono::milliseconds;
 using testing::HasSubstr;
 
+/// A test with several voters expects its leader to stay, even if an fsync is slow.
+inline constexpr milliseconds kStableElectionTimeout{2000};
+
 /// Concatenates its commands, and returns the new length. The command "throw" throws.
 class Journal final : public StateMachine {
  public:
@@ -52,7 +55,11 @@ class Journal final : public StateMachine {
   bool restore(std::istream& in) override {
     ++restores;
     const std::lock_guard lock(lock_);
-    text_.assign(std::istreambuf_iterator<char>(in), {});
+    text_.clear();
+    std::string block(10'000, '\0');  // reading single bytes is slow under a sanitizer
+    while (in.read(block.data(), std::ssize(block)).gcount() > 0) {
+      text_.append(block.data(), static_cast<std::size_t>(in.gcount()));
+    }
     return text_.size() <= maxRestoreBytes;
   }
   void onLeadership(bool isLeader) override {
@@ -123,6 +130,7 @@ class Replicas : public testing::Test {
   /// Founds a cluster, and waits until each founder has a leader and has caught up.
   void found(std::size_t count) {
     founders_ = count;
+    if (count > 1) common_.electionTimeout = kStableElectionTimeout;
     std::vector<std::future<std::string>> errors;
     for (std::size_t i = 0; i < count; ++i) {
       errors.push_back(std::async(std::launch::async, [this, i] { return open(i); }));
