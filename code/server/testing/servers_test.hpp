@@ -15,6 +15,7 @@
 #include <vector>
 
 #include "csp/eventually_test.hpp"
+#include "csp/select.hpp"
 #include "csp/timer.hpp"
 #include "fs/memory_disk.hpp"
 #include "rafthttp/listener.hpp"
@@ -206,13 +207,25 @@ class Servers : public testing::Test {
     }
     return raft::kNone;
   }
-  // Retries until the proposal is accepted, because the leader may change meanwhile.
+  // Proposes `line` until it is applied. After a change of the leader, a member may
+  // reject the proposal, and the new leader may lack a proposal that was accepted.
   void add(NodeId by, const std::string& line) {
     const auto [ctx, cancel] = csp::withTimeout({}, kLong);
-    while (server(by).propose(ctx, line)) {
-      ASSERT_FALSE(ctx.err());
-    }
-    ASSERT_TRUE(eventually([&] { return lines(by).find(line) != std::string::npos; }));
+    const auto isApplied = [&] { return lines(by).find(line) != std::string::npos; };
+    do {
+      while (server(by).propose(ctx, line)) {
+        ASSERT_FALSE(ctx.err());
+      }
+      const csp::RecvChannel<csp::Unit> termIsOver = server(by).termIsOver();
+      ASSERT_TRUE(eventually([&] {
+        return isApplied() || csp::select(csp::recv(termIsOver, [] { return true; }),
+                                          csp::otherwise([] { return false; }));
+      }));
+      // A delayed message may still deliver the proposal, and a retry would duplicate it.
+      for (int i = 0; i < 300 && !isApplied(); ++i) {
+        (void)csp::after(std::chrono::milliseconds(10)).recv();
+      }
+    } while (!isApplied());
     cancel();
   }
 
