@@ -253,7 +253,10 @@ Error Server::changeMembers(const csp::Context& ctx, ConfChangeType type,
     return !allows(type, member) && !cluster_.has(type, member);
   };
   while (!cluster_.has(type, member)) {
-    if (cluster_.isIdRemoved(member.id)) return rafthttp::Errc::MemberRemoved;
+    if (cluster_.isIdRemoved(member.id)) {
+      if (type == ConfChangeType::ConfChangeRemoveNode) break;  // applied since has()
+      return rafthttp::Errc::MemberRemoved;
+    }
     if (ctx.err()) return ctx.err();
     if (until_.context.err()) return base::Errc::Stopped;
     if (isRejected()) {
