@@ -20,19 +20,6 @@ void addTo(lease::Batch& batch, const Questions& questions) {
   if (questions.timeToLive || questions.learner != raft::kNone) batch.hasReads = true;
 }
 
-// Returns how many revocations in `requests` name a lease that no longer exists.
-std::uint64_t countRevoked(const std::vector<pb::Request>& requests,
-                           backend::Backend& store) {
-  return store.withLeaseTtls([&](lease::Lessor&, const lease::Leases& leases) {
-    std::uint64_t count = 0;
-    for (const pb::Request& request : requests) {
-      const auto* r = std::get_if<pb::LeaseRevokeRequest>(&request);
-      if (r != nullptr && !leases.contains(r->id)) ++count;
-    }
-    return count;
-  });
-}
-
 }  // namespace
 
 lease::Millis Primary::steadyMillis() {
@@ -75,14 +62,11 @@ bool Primary::round(const lease::Batch& batch) {
   Action action =
       withView(leaderTerm(), [&](auto member) { return rounds_.begin(batch, member); });
   if (action == Action::Confirm) action = confirm();
-  if (action != Action::Propose) return action == Action::Answer;
-  const std::uint64_t id = ids_.next();
-  const std::vector<pb::Request> firstAttempt = rounds_.requests();
-  action = propose(id);
-  if (action != Action::ProposeAgain) return action == Action::Answer;
-  while (action == Action::ProposeAgain) action = propose(id);
-  // A retry has no revocations, but those of the first attempt may have been applied.
-  expiries_ += countRevoked(firstAttempt, service_.backend);
+  std::uint64_t id = 0;
+  while (action == Action::Propose || action == Action::ProposeAgain) {
+    if (action == Action::Propose) id = ids_.next();
+    action = propose(id);
+  }
   return action == Action::Answer;
 }
 
@@ -111,16 +95,25 @@ lease::Action Primary::propose(std::uint64_t id) {
   const auto outcome =
       server::submitAndWait(ctx, server, service_.backend.applied, id, submit);
   cancel();
-  if (outcome) countExpiries();
+  countExpiries(!outcome.error());
   const raft::Term term = outcome.error() == base::Errc::Stopped ? 0 : leaderTerm();
   return withView(
       term, [&](auto member) { return rounds_.afterPropose(!outcome.error(), member); });
 }
 
-void Primary::countExpiries() {
+// A retry has no revocations, but those of the first attempt may have been applied.
+void Primary::countExpiries(bool isApplied) {
   for (const pb::Request& request : rounds_.requests()) {
-    if (std::holds_alternative<pb::LeaseRevokeRequest>(request)) ++expiries_;
+    const auto* revocation = std::get_if<pb::LeaseRevokeRequest>(&request);
+    if (revocation != nullptr) revoking_.insert(revocation->id);
   }
+  if (!isApplied) return;
+  expiries_ +=
+      service_.backend.withLeaseTtls([&](lease::Lessor&, const lease::Leases& leases) {
+        const auto isGone = [&](std::int64_t id) { return !leases.contains(id); };
+        return static_cast<std::uint64_t>(std::ranges::count_if(revoking_, isGone));
+      });
+  revoking_.clear();
 }
 
 // Calls `step` while the leases cannot change. The applied index is read first, so that

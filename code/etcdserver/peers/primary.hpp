@@ -13,6 +13,7 @@
 
 #include <functional>
 #include <optional>
+#include <set>
 #include <vector>
 
 #include "etcdserver/rpc/service.hpp"
@@ -104,7 +105,7 @@ class Primary {
   lease::Action withView(raft::Term term,
                          const std::function<lease::Action(lease::MemberView)>& step);
   Answers answersTo(const Questions& questions);
-  void countExpiries();
+  void countExpiries(bool isApplied);
 #if STAGE >= JOIN_ETCD
   std::optional<Answers> forwardToEtcd(const csp::Context& ctx, raft::NodeId lead,
                                        const Questions& questions,
@@ -121,6 +122,7 @@ class Primary {
   lease::Rounds rounds_{service_.electionTimeout().count()};
   csp::Atomic<std::uint64_t> renewals_ = 0;
   csp::Atomic<std::uint64_t> expiries_ = 0;
+  std::set<std::int64_t> revoking_;  // leases whose revocation is not yet counted
 #if STAGE >= JOIN_ETCD
   csp::Atomic<lease::Millis> noCheckpointsUntil_ = 0;
 #endif
