@@ -360,7 +360,9 @@ TEST(Responses, MemoryStaysReservedUntilTheResponseIsSent) {
     EXPECT_FALSE(isFree());
     return true;
   };
-  EXPECT_EQ(curl.send(post)->status, 200);
+  const httplib::Result response = curl.send(post);
+  ASSERT_TRUE(response) << response.error();
+  EXPECT_EQ(response->status, 200);
   EXPECT_TRUE(eventually(isFree));
   const auto client = etcds.client(1);
   EXPECT_EQ(client->call(kTxn, pb::marshal(request)).status, Status());
