@@ -24,6 +24,8 @@ namespace {
 constexpr std::size_t kMaxIdleConnections = 128;
 constexpr int kStopCheckMillis = 50;  // an idle connection delays a shutdown this long
 
+thread_local socket_t servedSocket = -1;
+
 // `query` is getpeername or getsockname. A unix socket has neither a host nor a port.
 void readEndpoint(int socket, decltype(&::getpeername) query, std::string& ip,
                   int& port) {
@@ -42,13 +44,14 @@ void readEndpoint(int socket, decltype(&::getpeername) query, std::string& ip,
 // The calls block, and the library has given the socket its read and write timeouts.
 class AcceptedConnection final : public httplib::Stream {
  public:
-  explicit AcceptedConnection(int socket) : socket_(socket) {}
+  explicit AcceptedConnection(int socket) : socket_(socket) { servedSocket = socket; }
   AcceptedConnection(const AcceptedConnection&) = delete;
   ~AcceptedConnection() override {
     if (tls_ && !hasFailed_) SSL_shutdown(tls_.get());
     tls_.reset();
     ::shutdown(socket_, SHUT_RDWR);
     ::close(socket_);
+    servedSocket = -1;
   }
 
   bool startTls(SSL_CTX& context) {
@@ -191,6 +194,10 @@ class AcceptedConnection final : public httplib::Stream {
 std::size_t ConnectionLoop::maxIdleConnections() {
   const auto files = static_cast<std::size_t>(::sysconf(_SC_OPEN_MAX));
   return std::min(kMaxIdleConnections, files / 16);
+}
+
+socket_t ConnectionLoop::currentSocket() {
+  return servedSocket;
 }
 
 // Certificates are checked only in the handshake, so a connection's age is limited.

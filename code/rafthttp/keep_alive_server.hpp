@@ -46,6 +46,9 @@ class ConnectionLoop {
   /// Returns how many connections of one server may wait for a further request.
   static std::size_t maxIdleConnections();
 
+  /// Returns the socket that the calling thread serves, or -1.
+  static socket_t currentSocket();
+
  private:
   csp::Atomic<std::size_t> idle_ = 0;
 };

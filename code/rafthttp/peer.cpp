@@ -7,6 +7,9 @@
 
 #include "csp/select.hpp"
 #include "csp/timer.hpp"
+#if STAGE >= PERFORMANCE
+#include "rafthttp/keep_alive_server.hpp"
+#endif
 
 namespace rafthttp {
 
@@ -49,6 +52,10 @@ void Peer::stop() {
 }
 
 void Peer::send(const Message& m) {
+#if STAGE >= PERFORMANCE
+  DirectWriter& direct = m.type == MessageType::MsgApp ? directMsgAppV2_ : direct_;
+  if (m.type != MessageType::MsgSnap && direct.tryWrite(m)) return;
+#endif
   csp::select(csp::send(pick(m), m, [] {}), csp::otherwise([&] {
                 raft_.reportUnreachable(m.to);
                 if (m.type == MessageType::MsgSnap) {
@@ -72,7 +79,12 @@ void Peer::attachOutgoingConn(StreamType type, const StreamWriter::Write& write)
     status_.streamedBytes.fetch_add(bytes.size(), std::memory_order_relaxed);
     return write(bytes);
   };
+#if STAGE >= PERFORMANCE
+  DirectWriter& writer = type == StreamType::MsgAppV2 ? directMsgAppV2_ : direct_;
+  writer.writeTo(counted, *codec, ConnectionLoop::currentSocket());
+#else
   (type == StreamType::MsgAppV2 ? msgAppV2Writer_ : writer_).writeTo(counted, *codec);
+#endif
   // Messages in flight on the closed connection have probably been lost.
   if (!until_.context.err()) raft_.reportUnreachable(id_);
 }

@@ -13,6 +13,9 @@
 
 #include "rafthttp/pipeline.hpp"
 #include "rafthttp/stream.hpp"
+#if STAGE >= PERFORMANCE
+#include "rafthttp/direct_writer.hpp"
+#endif
 
 namespace rafthttp {
 
@@ -29,7 +32,7 @@ class Peer {
        const StreamReader::Deliver& deliver);
   ~Peer() { stop(); }
 
-  /// Queues `m` without blocking; delivery is not guaranteed. If the queue is full, drops
+  /// Sends `m` without blocking; delivery is not guaranteed. If the queue is full, drops
   /// the message and reports the peer to Raft as unreachable.
   void send(const Message& m);
 
@@ -69,6 +72,10 @@ class Peer {
   PeerStatus status_;
   StreamWriter msgAppV2Writer_;
   StreamWriter writer_;
+#if STAGE >= PERFORMANCE
+  DirectWriter directMsgAppV2_{msgAppV2Writer_};
+  DirectWriter direct_{writer_};
+#endif
   StreamReader msgAppV2Reader_;
   StreamReader reader_;
   Pipeline pipeline_;

@@ -12,6 +12,9 @@
 #include "fs/replace.hpp"
 #include "rafthttp/format.hpp"
 #include "server/server.hpp"
+#if STAGE >= PERFORMANCE
+#include "server/driver/merged_appends.hpp"
+#endif
 
 namespace server {
 
@@ -99,7 +102,11 @@ void Server::run() {
   };
   const auto process = [&](const raft::ReadyPtr& rd) {
     recordRole(*rd);
+#if STAGE >= PERFORMANCE
+    if (const Error error = driver_->process(*withMergedAppends(rd))) return endOn(error);
+#else
     if (const Error error = driver_->process(*rd)) return endOn(error);
+#endif
     node_->advance();
     if (member_->isRemoved() && !leave) leave = csp::after(kFarewell);
   };
