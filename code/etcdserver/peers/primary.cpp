@@ -49,6 +49,7 @@ void Primary::run() {
     for (auto more = queue_.size(); more > 0; --more) collect(*queue_.recv());
     for (const Queued& each : all) addTo(batch, each.questions);
     const bool mayAnswer = round(batch);
+    revoking_.clear();  // after a failed round, another leader may count these leases
     for (const auto& [questions, reply] : std::exchange(all, {})) {
       if (mayAnswer) reply.send(answersTo(questions));
       reply.close();
