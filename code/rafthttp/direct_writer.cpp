@@ -2,6 +2,7 @@
 #include "rafthttp/direct_writer.hpp"
 
 #include <poll.h>
+#include <sys/ioctl.h>
 #include <sys/socket.h>
 
 #include "raftpb/codec.hpp"
@@ -11,12 +12,17 @@ namespace {
 
 // Linux reports a socket as writable while a third of its send buffer is free. The
 // kernel's bookkeeping can double a message's size, so an eighth leaves a margin.
-bool canWriteWithoutBlocking(int socket, std::size_t bytes) {
+bool hasSpaceFor(int socket, std::size_t bytes) {
   int bufferBytes = 0;
   socklen_t size = sizeof(bufferBytes);
   if (::getsockopt(socket, SOL_SOCKET, SO_SNDBUF, &bufferBytes, &size) != 0) return false;
   pollfd space{.fd = socket, .events = POLLOUT, .revents = 0};
   return bytes <= static_cast<std::size_t>(bufferBytes) / 8 && ::poll(&space, 1, 0) == 1;
+}
+
+bool setNonBlocking(int socket, bool isOn) {
+  int value = isOn ? 1 : 0;
+  return ::ioctl(socket, FIONBIO, &value) == 0;
 }
 
 }  // namespace
@@ -47,10 +53,12 @@ class DirectWriter::Connection final : public Codec {
   // The caller holds the lock. After a failure, the queued message wakes the stream's
   // thread, which ends the connection.
   bool tryWrite(const Message& m, std::size_t size) {
-    if (isBusy_ || isBroken_ || !canWriteWithoutBlocking(socket_, size)) return false;
+    if (isBusy_ || isBroken_ || !hasSpaceFor(socket_, size)) return false;
     std::string bytes;
     codec_.encode(m, bytes);
-    isBroken_ = !write_(bytes);
+    // If the kernel is short of memory, even a socket with space would block.
+    isBroken_ = !setNonBlocking(socket_, true) || !write_(bytes) ||
+                !setNonBlocking(socket_, false);
     return !isBroken_;
   }
 
@@ -75,7 +83,8 @@ void DirectWriter::writeTo(const StreamWriter::Write& write, Codec& codec, int s
   if (newest_ == &connection) newest_ = nullptr;
 }
 
-// If the stream's thread waits for the queue, it has written all earlier messages.
+// A queued message ends the wait of the stream's thread at once. If that thread is
+// waiting, it has therefore written all earlier messages.
 bool DirectWriter::tryWrite(const Message& m) {
   const std::size_t size = raftpb::encodedSize(m);
   if (size > kMaxMessageBytes) return false;

@@ -1,5 +1,6 @@
 #include "rafthttp/direct_writer.hpp"
 
+#include <fcntl.h>
 #include <gtest/gtest.h>
 #include <sys/socket.h>
 #include <unistd.h>
@@ -47,12 +48,15 @@ class DirectWrites : public testing::Test {
 
   bool write(std::string_view bytes) {
     ++writes;
+    if (isNonBlocking()) ++nonBlockingWrites;
     while (isHeld) csp::yield();
     if (failsOnce.exchange(false)) return false;
     const ssize_t sent = ::send(ends[0], bytes.data(), bytes.size(), MSG_DONTWAIT);
     if (sent != std::ssize(bytes)) wouldHaveBlocked = true;
     return true;
   }
+
+  bool isNonBlocking() const { return (::fcntl(ends[0], F_GETFL) & O_NONBLOCK) != 0; }
 
   // A link heartbeat can make the stream busy at any time.
   bool writesDirectly(const Message& m) {
@@ -61,6 +65,7 @@ class DirectWrites : public testing::Test {
 
   std::array<int, 2> ends{};
   std::atomic<int> writes = 0;
+  std::atomic<int> nonBlockingWrites = 0;
   std::atomic<bool> isHeld = false;
   std::atomic<bool> failsOnce = false;
   std::atomic<bool> wouldHaveBlocked = false;
@@ -77,6 +82,13 @@ TEST_F(DirectWrites, NeedAConnectionAndASmallMessage) {
   ::setsockopt(ends[0], SOL_SOCKET, SO_SNDBUF, &bufferBytes, sizeof(bufferBytes));
   EXPECT_TRUE(writesDirectly(appendOf(1)));
   EXPECT_FALSE(direct.tryWrite(appendOf(2, DirectWriter::kMaxMessageBytes)));
+}
+
+TEST_F(DirectWrites, MakeTheSocketNonBlockingOnlyForThemselves) {
+  attach();
+  EXPECT_TRUE(writesDirectly(appendOf(1)));
+  EXPECT_EQ(nonBlockingWrites, 1);
+  EXPECT_FALSE(isNonBlocking());
 }
 
 TEST_F(DirectWrites, DoNotOvertakeAQueuedMessage) {
