@@ -166,6 +166,24 @@ TEST_F(DriverSnapshots, BoundTheLogByBytes) {
   }
 }
 
+#if STAGE >= PERFORMANCE
+TEST_F(DriverSnapshots, AreNotCausedByReplayingTheLog) {
+  limits_.snapshotCount = 1000;
+  limits_.snapshotBytes = 5000;
+  start();
+  put(std::string(100'000, 'a'));
+  heartbeat();
+  const raft::Index before = snapshotIndex(2);
+  ASSERT_GT(before, kFirstSnapshot);
+  putMany(8, std::string(10'000, 'b'));
+  ASSERT_EQ(snapshotIndex(2), before);
+  restart(2);
+  heartbeat();
+  EXPECT_EQ(at(2).app.text.size(), 180'000U);
+  EXPECT_EQ(snapshotIndex(2), before);
+}
+
+#endif
 TEST_F(DriverSnapshots, FreeALongLogOverSeveralTurnsOfTheReadyThread) {
   constexpr int kEntries = 25'000;
   limits_ = {.snapshotCount = kEntries + 2, .catchUpEntries = 0, .segmentSize = 8192};
