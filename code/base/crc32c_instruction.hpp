@@ -6,6 +6,7 @@
 // Tested by base/crc32c_test.cpp.
 #pragma once
 
+#include <array>
 #include <cstddef>
 #include <cstdint>
 #include <cstring>
@@ -26,10 +27,18 @@
 
 namespace base {
 
+/// Asks the processor whether it has SSE 4.2. `__builtin_cpu_supports` would do the same,
+/// but the linker gold cannot resolve it after link-time optimisation.
+inline bool hasCrc32cInstruction() {
+  std::array<std::uint32_t, 4> r = {1, 0, 0, 0};  // EAX to EDX; leaf 1 lists the features
+  RAFT_IF_X86(__asm__("cpuid" : "+a"(r[0]), "=b"(r[1]), "+c"(r[2]), "=d"(r[3])), {});
+  return (r[2] & 1U << 20U) != 0;
+}
+
 /// Extends the inverted checksum `crc` with the whole words at the start of `bytes`, and
 /// removes those words. Without the instruction, it returns `crc` and removes nothing.
 inline std::uint32_t crc32cByInstruction(std::uint32_t crc, std::string_view& bytes) {
-  const bool hasInstruction = RAFT_IF_X86(__builtin_cpu_supports("sse4.2"), false);
+  static const bool hasInstruction = hasCrc32cInstruction();
   std::size_t sum = crc;
   std::size_t word = 0;
   for (; hasInstruction && bytes.size() >= sizeof(word);
