@@ -36,12 +36,27 @@ PEER_PORTS = {20001: 20101, 20006: 20106, 20011: 20111}  # relay port: member's 
 CUT = "blackholePeerNetwork"
 FAILPOINT_TIMEOUT = "failed triggering failpoint, err: context deadline exceeded"
 CHECKED = ("Linearization success", "Watch validation success", "Serializable validation success")
+ERROR = re.compile(r"^ +(?!logger\.go)\w+\.go:\d+: ?(.*)$", re.MULTILINE)
+PURGED = re.compile(r"open member/wal/\S+\.snap\S*: no such file or directory")
+
+
+def _section(name: str, output: str) -> str:
+    return output.partition(f"=== RUN   {name}\n")[2].partition("=== RUN")[0]
+
+
+def _only_the_copy_failed(name: str, output: str) -> bool:
+    """The suite copies the directories of running members for its report, and reports an error if
+    a member deletes an old snapshot meanwhile. Returns whether that was the case's only error."""
+    section = _section(name, output)
+    errors = ERROR.findall(section)
+    is_validated = all(text in section for text in CHECKED)
+    return is_validated and bool(errors) and all(map(PURGED.fullmatch, errors))
 
 
 def _partition_had_no_effect(name: str, output: str) -> bool:
     """Returns whether the case failed only because the partition had no effect, while all
     validations passed."""
-    section = output.partition(f"=== RUN   {name}\n")[2].partition("=== RUN")[0]
+    section = _section(name, output)
     return name.endswith(CUT) and all(text in section for text in (FAILPOINT_TIMEOUT, *CHECKED))
 
 
@@ -56,12 +71,16 @@ class Report:
     def add(self, output: str) -> bool:
         """Adds the results in the suite's output. Returns whether any case has failed."""
         cases = go_tests.cases(output)
-        self.passed.update(name.rpartition("/")[2] for name, passed in cases.items() if passed)
-        failed = [name for name, passed in cases.items() if not passed]
+        failed = [
+            name
+            for name, passed in cases.items()
+            if not passed and not _only_the_copy_failed(name, output)
+        ]
+        self.passed.update(name.rpartition("/")[2] for name in cases if name not in failed)
         failures = [name for name in failed if not _partition_had_no_effect(name, output)]
         self.unpartitioned += len(failed) - len(failures)
         self.failures += failures if cases else ["no case has run"]
-        return bool(failed)
+        return not all(cases.values())
 
     def line(self) -> str:
         counts = ", ".join(f"{name} {count}" for name, count in sorted(self.passed.items()))

@@ -54,3 +54,22 @@ def test_a_failed_partition_is_tolerated_only_if_all_validations_pass(failpoint,
     assert report.add("\n".join(lines))
     assert (report.failures, report.unpartitioned) == (([name], 0) if is_wrong else ([], 1))
     assert not report.passed
+
+
+PURGE = "    main_test.go:107: open member/wal/03-0612.snap.db: no such file or directory"
+
+
+@pytest.mark.parametrize(
+    "output, is_wrong",
+    [
+        ([PURGE, "    logger.go:146: INFO", *CHECKED], False),
+        ([PURGE, *CHECKED[1:]], True),
+        ([PURGE, "    main_test.go:118: broke the watch guarantee", *CHECKED], True),
+        ([PURGE.replace(".snap.db", ".wal"), *CHECKED], True),
+        (CHECKED, True),
+    ],
+)
+def test_a_snapshot_may_vanish_while_the_suite_copies_a_directory(output, is_wrong):
+    name, report = "T/One/Kill", Report()
+    assert report.add("\n".join([f"=== RUN   {name}", *output, f"--- FAIL: {name} (1s)"]))
+    assert (report.failures, report.passed.total()) == (([name], 0) if is_wrong else ([], 1))
