@@ -179,7 +179,15 @@ void Applier::whenApplied(raft::Index index, Callback callback) {
 
 ApplyProgress Applier::progress() const {
   const csp::MutexLock lock(lock_);
+#if STAGE >= PERFORMANCE
+  // The queued entries may enlarge the state. Without them, the log that a restart
+  // replays would seem too large for the state, and would cause a needless snapshot.
+  ApplyProgress progress = published_;
+  progress.size.bytes += queuedBytes_;
+  return progress;
+#else
   return published_;
+#endif
 }
 
 Error Applier::error() const {

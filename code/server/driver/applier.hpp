@@ -40,7 +40,7 @@ struct CapturedState {
   snap::WriteState file = {};  ///< The result of Application::saveFile.
 };
 
-/// The application's progress. All fields describe the same moment.
+/// The application's progress at one moment. `size` is an estimate for the snapshots.
 struct ApplyProgress {
   raft::Index applied = 0;
   std::optional<std::uint64_t> hash = {};  ///< See Application::stateHash.

@@ -79,14 +79,7 @@ Error Driver::advanceSnapshot() {
   }
   needsEmptyEntry_ = false;
   if (isCapturing_ || awaitsSnapshot_ || member_.isSavingSnapshot()) return {};
-#if STAGE >= PERFORMANCE
-  // The queued entries may enlarge the state. Without them, the log that a restart
-  // replays would seem too large for the state, and would cause a needless snapshot.
-  ApplyProgress progress = applier_.progress();
-  progress.size.bytes += applier_.queuedBytes();
-#else
   const ApplyProgress progress = applier_.progress();
-#endif
   if (progress.applied < newestSnapshot_.index) return {};  // the size is the old state's
   // Once the log is compacted, a new member needs a snapshot that lists it.
   const bool lacksMembers =
