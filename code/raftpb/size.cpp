@@ -1,6 +1,7 @@
 // Counting bytes without writing them. Tested by raftpb/size_test.cpp.
 #include "raftpb/size.hpp"
 
+#include <algorithm>
 #include <cstddef>
 
 #include "raftpb/codec.hpp"
@@ -28,9 +29,14 @@ std::uint64_t payloadsSize(std::span<const Entry> entries) {
 }
 
 std::span<const Entry> limitSize(std::span<const Entry> entries, std::uint64_t maxSize) {
-  // Mostly all of them fit, and this tells it without measuring each.
+  // Usually all entries fit, and an upper bound proves that without measuring each one.
   constexpr std::uint64_t kOverhead = 4 * 11;  // at most: four tags, four numbers
-  if (payloadsSize(entries) + kOverhead * entries.size() <= maxSize) return entries;
+  std::uint64_t bound = 0;
+  const auto fits = [&](const Entry& e) {
+    bound += payloadSize(e) + kOverhead;
+    return bound <= maxSize;
+  };
+  if (std::all_of(entries.begin(), entries.end(), fits)) return entries;
   std::uint64_t size = 0;
   std::size_t count = 0;
   for (const Entry& e : entries) {
