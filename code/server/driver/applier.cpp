@@ -180,10 +180,17 @@ void Applier::whenApplied(raft::Index index, Callback callback) {
 ApplyProgress Applier::progress() const {
   const csp::MutexLock lock(lock_);
 #if STAGE >= PERFORMANCE
-  // The queued entries may enlarge the state. Without them, the log that a restart
-  // replays would seem too large for the state, and would cause a needless snapshot.
+  // The snapshot policy compares the committed entries with the state, which does not
+  // contain the queued ones yet. Unless both of its thresholds grow with the queue, the
+  // log that a restart replays seems too long for the state, and causes a snapshot.
   ApplyProgress progress = published_;
   progress.size.bytes += queuedBytes_;
+  for (auto task = tasks_.rbegin(); task != tasks_.rend(); ++task) {
+    if (const auto* entries = std::get_if<raftpb::Entries>(&task->work)) {
+      progress.size.minSnapshotEntries += entries->back().index - progress.applied;
+      break;
+    }
+  }
   return progress;
 #else
   return published_;

@@ -129,6 +129,22 @@ TEST(StateEstimate, IsTheSizeOfTheNewestSnapshotIfTheApplicationReportsNone) {
   EXPECT_EQ(progress(), "9 58 58 77");
 }
 
+#if STAGE >= PERFORMANCE
+TEST(StateEstimate, PostponesTheCountRuleByTheQueuedEntries) {
+  Cluster cluster;
+  Unmeasured app;
+  State state(cluster, app);
+  Applier applier(state, {"12345", {.index = 3}}, [] {});
+  applier.enqueueEntries({{.index = 4}, {.index = 5}});
+  applier.enqueueEntries({{.index = 6}});
+  applier.enqueueCapture("{}", [](const CapturedState&) {});
+  for (const raft::Index queued : {3U, 1U, 0U}) {
+    EXPECT_EQ(applier.progress().size.minSnapshotEntries, 77 + queued);
+    ASSERT_TRUE(*applier.runNext());
+  }
+}
+
+#endif
 TEST(StateEstimate, FollowsEachBatchUntilARestoreFails) {
   Cluster cluster;
   CountedText app;
