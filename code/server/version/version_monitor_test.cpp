@@ -44,7 +44,8 @@ class VersionMonitors : public testing::Test {
     return {.leader = [this] { return leader_; },
             .read = [this](const csp::Context&) { return onRead_(); },
             .propose = propose,
-            .nextRequestId = [] { return 7U; }};
+            .nextRequestId = [] { return 7U; },
+            .ownVersion = nullptr};
   }
 
   void runRaftetcd(const std::string& recorded = "0.0.0") {
