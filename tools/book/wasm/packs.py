@@ -27,6 +27,7 @@ from weave.lint.rooms import LIBRARIES, ROOMS
 
 INCLUDE = re.compile(r'^\s*#\s*include\s*"([^"]+)"', re.MULTILINE)
 COMMENT = re.compile(r"^ *//.*$", re.MULTILINE)  # empty lines instead: lines keep their numbers
+FIELD_COMMENT = re.compile(r" +///<.*$", re.MULTILINE)  # 3 % of a large pack
 TESTS = "test.cpp"
 JUDGE = "judge.cpp"
 PLAYS = ROOT / "tools" / "site" / "play" / "scenario.cpp"
@@ -64,7 +65,9 @@ class Pack:
 
     def data(self) -> bytes:
         """The archive, once everything was made."""
-        files = {name: _code(text).encode() for name, text in self.headers.items()}
+        files = {
+            name: FIELD_COMMENT.sub("", _code(text)).encode() for name, text in self.headers.items()
+        }
         files |= {name: order.out.read_bytes() for name, order in self.then.items()}
         if self.exercise.plays:
             files[SCENARIO] = self.exercise.text(SCENARIO).encode()
