@@ -9,7 +9,7 @@ from pathlib import Path
 
 from book.common.paths import CACHE, ROOT
 from book.lab.api import running
-from book.lab.cluster import members
+from book.lab.cluster import comparisons, members
 from weave.etcd.links import PINNED
 
 MANUAL = "docs/reference/metrics.rst"
@@ -72,9 +72,12 @@ def mismatches(needed: frozenset[str], metrics: str, manual: str) -> Iterator[st
 
 
 def differences(raftetcd: Path) -> Iterator[str]:
-    """Scrapes a cluster of two, because a single member has no series for peers."""
+    """Scrapes a cluster of two, because a single member has no series for peers. Some of those
+    series appear only after the members have compared their data."""
+    flags = ("--metrics=extensive", *comparisons.FLAGS)
     with tempfile.TemporaryDirectory(prefix="book-metrics-") as folder:
-        cluster = running.planned(raftetcd, Path(folder), "--metrics=extensive", count=2)
+        cluster = running.planned(raftetcd, Path(folder), *flags, count=2)
         with running.running(cluster):
+            comparisons.Tally(cluster).await_all_pairs(running.TIMEOUT_SECONDS)
             metrics = members.request(cluster[0], "GET", "/metrics")
     yield from mismatches(wanted(), metrics, (ROOT / MANUAL).read_text(encoding="utf-8"))
