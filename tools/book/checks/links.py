@@ -33,6 +33,8 @@ class Page:
 
         read = etree.HTMLParser(encoding="utf-8", huge_tree=True)
         tree = etree.parse(str(path), read)
+        if tree.getroot() is None:  # an empty file
+            return
         self.anchors.update(tree.xpath("//@id | //a/@name", smart_strings=False))
         for found in tree.iter("base", *ATTRIBUTES):
             self._note(found)
