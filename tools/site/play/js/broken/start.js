@@ -1,7 +1,7 @@
 // The panel of the page *Break it*: the nodes get a bug, and the reader has to make them violate a
 // guarantee. Until then the reader sees only the bug's number, a goal, and hints on request.
 
-import { _, inTurn, translated } from "../../../../drawing/language.js";
+import { _, joinSentences, translated } from "../../../../drawing/language.js";
 import { BuildStatus } from "../build_status.js";
 import { button, make } from "../dom.js";
 import { stateOf } from "../products.js";
@@ -168,7 +168,7 @@ class Panel {
   #showStatus(number, broken) {
     const who = number ? _("Bug {number}", { number }) : _("No bug");
     const words = broken
-      ? inTurn(_("You broke it!"), broken.words)
+      ? joinSentences(_("You broke it!"), broken.words)
       : _("{who}: all guarantees hold so far.", { who });
     this.says.hidden = false;
     this.says.classList.toggle("is-broken", Boolean(broken));
