@@ -286,7 +286,8 @@ def _perform(exercise: Exercise, tree: dict[str, str]) -> Pack:
 
 def _kill(exercise: Exercise, tree: dict[str, str]) -> Pack:
     """The reader's test is linked with the right node, then with each wrong one."""
-    sources = at_once(exercise, tree, library(tree, exercise.written_test("answer.cpp")))
+    test = exercise.written_test("answer.cpp")
+    sources = at_once(exercise, tree, library(tree, test))
     wrong = [
         tree | {mutant.file: mutant.apply(tree, f"{exercise.toml}: [[mutant]] {mutant.name}")}
         for mutant in exercise.mutants
@@ -322,7 +323,10 @@ def _kill(exercise: Exercise, tree: dict[str, str]) -> Pack:
         "programs": programs,
     }
     first = [*orders.values(), *(order for each in changed for order in each.values())]
-    return Pack(exercise, manifest, _headers(tree, sources, tests=True), first, then)
+    headers = _headers(tree, sources, tests=True)
+    for path in included(test):  # `_headers` omits a module of which no source is linked
+        headers |= closure(path, tree)
+    return Pack(exercise, manifest, headers, first, then)
 
 
 def _program(

@@ -10,7 +10,7 @@ from typing import Any
 import pytest
 
 from book.common.refusal import Refusal
-from book.exercises import model
+from book.exercises import model, page, solutions, workspace
 from book.wasm import archive, compiler, objects, packs, parts
 
 needs_compiler = pytest.mark.skipif(bool(compiler.absent()), reason=compiler.absent())
@@ -137,6 +137,20 @@ def test_a_kill_has_a_program_for_every_wrong_node_and_its_header_if_that_is_wro
         assert bool(program["headers"]) == mutant.file.endswith(".hpp")
         assert any(name.startswith("wrong/") for name in program["objects"])
         assert set(program["objects"]) <= pack.then.keys()
+
+
+@needs_compiler
+def test_every_pack_contains_the_headers_that_the_starter_and_the_solution_include():
+    missing = set()
+    for exercise in filter(page.compiles, model.load_all()):
+        pack = packs.pack(exercise)
+        sources: Any = pack.manifest["sources"]
+        for answer in (workspace.starter(exercise), solutions.solution(exercise)):
+            files = pack.headers | answer
+            texts = [text for source in sources for text in packs.closure(source, files).values()]
+            included = {header for text in texts for header in packs.included(text)}
+            missing |= {(exercise.id, path) for path in included.union(sources) - files.keys()}
+    assert not missing
 
 
 @needs_compiler
