@@ -30,7 +30,7 @@ def planned(program: str | Path, folder: Path, *flags: str, count: int = 1) -> l
 
 @contextmanager
 def running(cluster: Sequence[Member], tls: ssl.SSLContext | None = None) -> Iterator[None]:
-    """Starts the members, waits until all serve a read, and kills them after the block."""
+    """Starts the members, waits until all are ready, and kills them after the block."""
     try:
         for member in cluster:
             member.start()
@@ -46,10 +46,20 @@ def _await(member: Member, tls: ssl.SSLContext | None) -> None:
     end = time.monotonic() + TIMEOUT_SECONDS
     while member.is_up and time.monotonic() < end:
         with suppress(OSError, ValueError, http.client.HTTPException):
-            if "header" in post(member, "kv/range", {"key": encode("up")}, tls):
+            can_read = "header" in post(member, "kv/range", {"key": encode("up")}, tls)
+            if can_read and _has_published(member, tls):
                 return
         time.sleep(0.05)
     raise no_response(member)
+
+
+def _has_published(member: Member, tls: ssl.SSLContext | None) -> bool:
+    """Unlike etcd, a new raftetcd serves requests before the member list has its client URLs."""
+    listed = post(member, "cluster/member/list", {}, tls)
+    return any(
+        each["ID"] == listed["header"]["member_id"] and each.get("clientURLs")
+        for each in listed.get("members", [])
+    )
 
 
 def no_response(member: Member) -> Refusal:
