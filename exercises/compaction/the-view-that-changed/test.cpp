@@ -8,6 +8,8 @@
 namespace mvcc {
 namespace {
 
+constexpr std::size_t kNoLimit = SIZE_MAX;
+
 // Takes a view of a store with `keys` keys, and then creates one more key in the store.
 void expectUnchangedView(std::size_t keys) {
   const KeyRange all = {.key = "key", .end = "kez"};
@@ -15,8 +17,8 @@ void expectUnchangedView(std::size_t keys) {
   for (std::size_t i = 0; i < keys; ++i) store.put("key" + std::to_string(i), "old");
   const Store view = store;
   store.put("key5-new", "new");
-  EXPECT_EQ(store.countIndexed(all, SIZE_MAX), keys + 1) << "the store has the new key";
-  EXPECT_EQ(view.countIndexed(all, SIZE_MAX), keys)
+  EXPECT_EQ(store.countIndexed(all, kNoLimit), keys + 1) << "the store has the new key";
+  EXPECT_EQ(view.countIndexed(all, kNoLimit), keys)
       << "a view must not see a key that was created after the view was taken";
 }
 
