@@ -22,7 +22,8 @@ from book.lab.cluster.gateway import encode
 from book.lab.cluster.members import Member
 
 KEYS = 62_500  # with values of 16,000 bytes
-LARGE_ROUNDS, HUNG_ROUNDS = 3, 5  # CPU times vary less than the times of elections
+LARGE_ROUNDS = 15  # one round's CPU time varies by more than the margin to the target
+HUNG_ROUNDS = 5
 ROLES = ("follower", "leader")  # of the member that restarts
 MAX_CPU_RATIO, MAX_HUNG_SECONDS = 1.5, 3
 TIMEOUT_SECONDS = 120
@@ -143,7 +144,7 @@ def report(
         f"medians of {len(large[OURS])} rounds with 1 GB, and {len(hung[OURS])} with a hung peer",
         *aligned([["", *large], *medians], left=[0]),
         "",
-        f"{OURS}: the median, and the lowest and highest round",
+        f"{OURS}: the median, and its spread",
         *aligned([["", "measured", "target", "met"], *verdicts], left=[0, 3]),
     ]
 
