@@ -324,7 +324,8 @@ def _kill(exercise: Exercise, tree: dict[str, str]) -> Pack:
     }
     first = [*orders.values(), *(order for each in changed for order in each.values())]
     headers = _headers(tree, sources, tests=True)
-    for path in included(test):  # `_headers` omits a module of which no source is linked
+    # The test may also include a header-only part of a higher module, such as sim/ack_spec.hpp.
+    for path in included(test):
         headers |= closure(path, tree)
     return Pack(exercise, manifest, headers, first, then)
 

@@ -54,7 +54,8 @@ def _await(member: Member, tls: ssl.SSLContext | None) -> None:
 
 
 def _has_published(member: Member, tls: ssl.SSLContext | None) -> bool:
-    """Unlike etcd, a new raftetcd serves requests before the member list has its client URLs."""
+    """Returns whether the member list has this member's client URLs. Unlike etcd, a new raftetcd
+    can serve requests before it has published them."""
     listed = post(member, "cluster/member/list", {}, tls)
     return any(
         each["ID"] == listed["header"]["member_id"] and each.get("clientURLs")
