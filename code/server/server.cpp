@@ -217,6 +217,18 @@ void Server::campaignIfAlone() {
 }
 
 #endif
+// Performs a linearizable read for background work that retries until it succeeds. On a
+// busy member, every read can take longer than an election timeout. If there is a leader,
+// this read therefore waits for as long as Reads repeats the request.
+Error Server::catchUp(const csp::Context& ctx) {
+  const int attempts = driver_->lead() == raft::kNone ? 0 : int{Reads::kMostQuestions};
+  const auto timeout = options_.electionTimeout + attempts * options_.readIndexRetry;
+  const auto [limited, cancel] = csp::withTimeout(ctx, timeout);
+  const Error error = linearizableReadNotify(limited);
+  cancel();
+  return error;
+}
+
 // Publishing also tells the peers that this member has started: see isMemberBootstrapped.
 // The linearizable read comes first, because the local membership may be stale. Each
 // attempt reads the membership again, because the proposal includes the peer URLs, and
@@ -225,12 +237,12 @@ void Server::publish() {
   const auto again = [] { return true; };
   const auto stop = [] { return false; };
   do {
-    const auto [soon, cancel] =
-        csp::withTimeout(until_.context, options_.electionTimeout);
-    if (linearizableReadNotify(soon)) continue;  // there is no leader yet
+    if (catchUp(until_.context)) continue;  // there is no leader yet
 #if STAGE >= JOIN_ETCD
     if (versionMonitor_.publishesAttributes()) return;
 #endif
+    const auto [soon, cancel] =
+        csp::withTimeout(until_.context, options_.electionTimeout);
     for (MemberInfo member : cluster_.members()) {
       if (member.id != options_.peer.id) continue;
       member.clientUrls = options_.clientUrls;

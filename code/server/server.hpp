@@ -252,6 +252,7 @@ class Server final : public rafthttp::Raft {
   void connect();
   void reconnect();
   void tick();
+  Error catchUp(const csp::Context& ctx);
   void publish();
   void monitor();
   void monitorFormats();

@@ -68,7 +68,7 @@ VersionMonitor::Hooks Server::versionHooks() {
   // The flipped bit keeps these IDs apart from the IDs of client requests.
   const auto ids = std::make_shared<RequestIds>(options_.peer.id ^ 0x4000U);
   return {.leader = [this] { return lead(); },
-          .read = [this](const csp::Context& ctx) { return linearizableReadNotify(ctx); },
+          .read = [this](const csp::Context& ctx) { return catchUp(ctx); },
           .propose = [this](std::string data) { proposeOwnEntry(std::move(data)); },
           .nextRequestId = [ids] { return ids->next(); },
           .ownVersion = [this] { return transport_.config().saidVersion(); }};

@@ -40,6 +40,18 @@ class VersionSurvey : public ScriptedServer {
     start();
   }
 
+  // The leader, member 2, confirms each read after `readDelay`.
+  raftpb::Entry firstProposalAsLearner(const std::vector<ClusterEntry>& records,
+                                       csp::Duration readDelay = {}) {
+    prepare({2}, {1}, records);
+    peer(2).takeMessages();
+    start();
+    follow(2, 2);
+    const raftpb::Entries proposals = awaitProposals(2, readDelay);
+    stop();
+    return proposals.empty() ? raftpb::Entry() : proposals.front();
+  }
+
   // Returns the entries after the snapshot, except for the empty ones.
   raftpb::Entries written() {
     const raft::Storage& log = server_->log();
@@ -173,19 +185,28 @@ TEST_F(VersionSurvey, LeaderLowersTheVersionForADowngradeAndEndsItAfterTheLastEt
 TEST_F(VersionSurvey, FollowerProposesAVersionOnlyToRestoreALostOne) {
   retryReadsQuickly();
   const auto firstProposal = [&](const std::vector<ClusterEntry>& records) {
-    prepare({2}, {1}, records);
-    peer(2).takeMessages();
-    start();
-    follow(2, 2);
-    const raftpb::Entries proposals = awaitProposals(2);
-    stop();
-    return clusterEntryIn(proposals.at(0).data);
+    return clusterEntryIn(firstProposalAsLearner(records).data);
   };
   runEtcd(2, "3.5.1");
   EXPECT_TRUE(firstProposal({{.version = Version{3, 4}}}) == marked(1));
   runRaftetcd(2, "3.5.0");
   options_.name = "m1";
   EXPECT_TRUE(firstProposal({marked(1)}).version == (Version{3, 5}));
+}
+
+// The VersionMonitor proposes the entry for an etcd, and Server::publish proposes the
+// membership change. A learner does not campaign, however short its election timeout is.
+TEST_F(VersionSurvey, MemberPublishesEvenIfEveryReadOutlastsTheElectionTimeout) {
+  using namespace std::chrono_literals;
+  options_.electionTimeout = 2 * options_.heartbeatInterval;
+  options_.readIndexRetry = 300ms;
+  options_.clientUrls = {"http://new"};
+  runEtcd(2, "3.5.1");
+  const raftpb::Entry forEtcd =
+      firstProposalAsLearner({{.version = Version{3, 5}}}, 200ms);
+  EXPECT_TRUE(clusterEntryIn(forEtcd.data).attributes);
+  options_.limits.isEtcdMember = false;
+  EXPECT_EQ(firstProposalAsLearner({}, 200ms).type, raftpb::EntryType::EntryConfChange);
 }
 
 TEST_F(VersionSurvey, AttributesAreAMembershipChangeOnlyInAClusterWithoutEtcd) {

@@ -109,9 +109,9 @@ class ScriptedServer : public testing::Test {
         eventually([&] { return server_->status().progress.at(from).match() == index; }));
   }
 
-  // Confirms the server's reads as `leader` would. Returns the proposals that the server
-  // has forwarded, once there is one.
-  raftpb::Entries awaitProposals(NodeId leader) {
+  // Confirms the server's reads as `leader` would, each after `delay`. Returns the
+  // proposals that the server has forwarded, once there is one.
+  raftpb::Entries awaitProposals(NodeId leader, csp::Duration delay = {}) {
     raftpb::Entries proposals;
     EXPECT_TRUE(eventually([&] {
       for (const raftpb::Message& m : peer(leader).takeMessages()) {
@@ -119,6 +119,7 @@ class ScriptedServer : public testing::Test {
           proposals.insert(proposals.end(), m.entries.begin(), m.entries.end());
         }
         if (m.type != MessageType::MsgReadIndex) continue;
+        (void)csp::after(delay).recv();
         receive({.type = MessageType::MsgReadIndexResp,
                  .from = leader,
                  .term = server_->term(),

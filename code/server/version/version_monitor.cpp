@@ -147,11 +147,8 @@ bool VersionMonitor::confirmAllAreUpdated() {
   return versions().allAreUpdated();
 }
 
-bool VersionMonitor::catchUpBriefly() {
-  const auto [soon, cancel] = csp::withTimeout(until_.context, options_.electionTimeout);
-  const Error error = hooks_.read(soon);
-  cancel();
-  return !error;
+bool VersionMonitor::catchUp() {
+  return !hooks_.read(until_.context);
 }
 
 void VersionMonitor::updateClusterVersion(std::uint64_t request) {
@@ -166,7 +163,7 @@ void VersionMonitor::updateClusterVersion(std::uint64_t request) {
 // A wrong version could lock a member out, so the decision is made again with the current
 // membership and with fresh responses from all peers.
 std::optional<rafthttp::Version> VersionMonitor::confirmNextVersion() {
-  if (!catchUpBriefly() || !askPeerVersions(Survey::All)) return std::nullopt;
+  if (!catchUp() || !askPeerVersions(Survey::All)) return std::nullopt;
   const Versions known = versions();
   const auto next = known.nextClusterVersion();
 #if STAGE >= JOIN_ETCD
@@ -214,7 +211,7 @@ bool VersionMonitor::restoreLostVersion(std::uint64_t request) {
   if (!mayBeLost(versions())) return false;
   const auto ofPeers = versionRecordedBy(peersToSurvey(), options_.peer);
   if (ofPeers && *ofPeers < kOldestEtcd) return false;
-  if (!ofPeers || !catchUpBriefly() || !askPeerVersions(Survey::All)) return true;
+  if (!ofPeers || !catchUp() || !askPeerVersions(Survey::All)) return true;
   const Versions known = versions();
   if (known.nextClusterVersion() && mayBeLost(known)) proposeVersion(*ofPeers, request);
   return true;
@@ -276,7 +273,7 @@ void VersionMonitor::publishForEtcd(std::uint64_t request) {
     return own == recorded ? std::nullopt : std::optional(own);
   };
   if (!missingAttributes() && !unmarkedPeer(versions())) return;
-  if (!catchUpBriefly()) return;
+  if (!catchUp()) return;
   if (const auto own = missingAttributes()) {
     hooks_.propose(attributesEntry(*own, cluster_.version(), request));
     return;
@@ -301,7 +298,7 @@ void VersionMonitor::publishForEtcd(std::uint64_t request) {
 
 void VersionMonitor::endDowngrade(std::uint64_t request) {
   if (lead() != options_.peer.id || !versions().isDowngradeFinished()) return;
-  if (!catchUpBriefly() || !askPeerVersions(Survey::All)) return;
+  if (!catchUp() || !askPeerVersions(Survey::All)) return;
   if (versions().isDowngradeFinished()) hooks_.propose(downgradeEndEntry(request));
 }
 
@@ -324,7 +321,7 @@ bool VersionMonitor::anEtcdIsDowngrading(const Versions& known) const {
 // etcd parses the body as a boolean, which must not end with a newline.
 void VersionMonitor::handleDowngrade(httplib::Server& peers) {
   peers.Get(kDowngradePath, [this](const httplib::Request&, httplib::Response& response) {
-    if (!catchUpBriefly()) return rafthttp::answer(response, 500, "no leader responds");
+    if (!catchUp()) return rafthttp::answer(response, 500, "no leader responds");
     const bool isEnabled = cluster_.downgradeTarget() != rafthttp::Version();
     response.set_header("X-Etcd-Cluster-ID", raft::hex(options_.peer.clusterId));
     response.set_content(isEnabled ? "true" : "false", "text/plain");

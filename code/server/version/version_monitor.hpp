@@ -31,7 +31,7 @@ class VersionMonitor {
   /// The calls to the member. The monitor holds no lock while it makes them.
   struct Hooks {
     std::function<raft::NodeId()> leader;            ///< Returns the current leader.
-    std::function<Error(const csp::Context&)> read;  ///< Performs a linearizable read.
+    std::function<Error(const csp::Context&)> read;  ///< Calls Server::catchUp.
     std::function<void(std::string)> propose;        ///< Proposes an entry.
     std::function<std::uint64_t()> nextRequestId;    ///< Returns an ID for an entry.
     std::function<std::string()> ownVersion;  ///< Returns the version to report to peers.
@@ -75,7 +75,7 @@ class VersionMonitor {
   raft::NodeId lead() const { return hooks_.leader(); }
   std::vector<MemberInfo> peersToSurvey() const;
   bool askPeerVersions(Survey survey);
-  bool catchUpBriefly();
+  bool catchUp();
   void updateClusterVersion(std::uint64_t request);
   std::optional<rafthttp::Version> confirmNextVersion();
   void proposeVersion(rafthttp::Version version, std::uint64_t request);
