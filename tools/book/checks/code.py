@@ -6,6 +6,7 @@ from __future__ import annotations
 import platform
 import re
 import shutil
+import threading
 from concurrent.futures import ThreadPoolExecutor
 from functools import cache
 from pathlib import Path
@@ -31,6 +32,10 @@ LAYOUT_REMEDY = (
 )
 NO_PTRACE = "LeakSanitizer has encountered a fatal error"
 SHARD_BYTES, MAX_SHARDS = 10_000_000, 4  # a test program gets one more shard for each 10 MB
+# The tests of servers spend more than half of their time waiting, so two test programs share each
+# core. The limit is for all checks together, because more load makes those tests miss deadlines.
+TEST_PROCESSES = 2 * cmake.JOBS
+_test_slots = threading.BoundedSemaphore(TEST_PROCESSES)
 STRESS_RUNS = 10
 FUZZ_RUNS = 200_000
 FUZZ_SECONDS = 8  # and then no more, unless the check is asked for by name
@@ -100,23 +105,18 @@ def _tested(
         program, index, count = shard
         report = _report(f"{name}-{program}-{index}")
         sharding = {"GTEST_TOTAL_SHARDS": str(count), "GTEST_SHARD_INDEX": str(index)}
-        done = process.run(
-            [
-                *prefix,
-                where / program,
-                "--gtest_color=no",
-                "--gtest_brief=1",
-                f"--gtest_output=xml:{report}",
-            ],
-            env=peer_scenarios() | sharding | (env or {}),
-            timeout=1500,
-        )
+        flags = ["--gtest_color=no", "--gtest_brief=1", f"--gtest_output=xml:{report}"]
+        with _test_slots:
+            done = process.run(
+                [*prefix, where / program, *flags],
+                env=peer_scenarios() | sharding | (env or {}),
+                timeout=1500,
+            )
         outcome = of_junit(report, done)
         outcome.log = f"$ {program}\n{outcome.log}"
         return outcome
 
-    # The tests of servers spend more than half of their time waiting for timeouts.
-    with ThreadPoolExecutor(2 * cmake.JOBS) as pool:
+    with ThreadPoolExecutor(TEST_PROCESSES) as pool:
         outcomes = list(pool.map(one, shards))
     outcomes.sort(key=lambda outcome: outcome.failed)  # the summary prints the end of the log
     return Outcome(

@@ -1,5 +1,8 @@
 """Tests which C++ test programs run under which sanitizer, and how their results are counted."""
 
+from concurrent.futures import ThreadPoolExecutor
+from itertools import accumulate
+
 from book.checks import code
 
 
@@ -64,3 +67,16 @@ def test_a_large_program_runs_each_of_its_shards_once(tmp_path, monkeypatch):
     outcome = code._tested(tmp_path, "x", ["large"])
     shards = [line for line in outcome.log.splitlines() if line.startswith("shard")]
     assert (outcome.passed, shards) == (9, ["shard 0 of 3", "shard 1 of 3", "shard 2 of 3"])
+
+
+def test_concurrent_checks_share_the_limit_on_test_programs(tmp_path, monkeypatch):
+    monkeypatch.setattr(code, "REPORTS", tmp_path)
+    events = tmp_path / "events"
+    names = [f"p{i}" for i in range(code.TEST_PROCESSES)]
+    for name in names:
+        program(tmp_path / name, f"echo 1 >> '{events}'; sleep 0.5; echo -1 >> '{events}'")
+    with ThreadPoolExecutor() as checks:
+        list(checks.map(lambda check: code._tested(tmp_path, check, names), ["asan", "tsan"]))
+    running = list(accumulate(map(int, events.read_text().split())))
+    assert len(running) == 4 * len(names)
+    assert 1 < max(running) <= code.TEST_PROCESSES
