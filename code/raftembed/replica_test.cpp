@@ -3,8 +3,10 @@
 
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <thread>
 
+#include "base/rounds_test.hpp"
 #include "raftembed/replicas_test.hpp"
 
 namespace raftembed::test {
@@ -65,7 +67,9 @@ TEST_F(Replicas, CatchesUpFromTheLeadersSnapshotAfterAFailedRestore) {
   const std::size_t lead = leader();
   const std::size_t late = (lead + 1) % 3;
   close(late);
-  ASSERT_TRUE(replica(lead).submit(std::string(kMaxCommandBytes, 'x')).isApplied());
+  // A sanitizer needs many seconds for the largest command, so it gets a smaller one.
+  const std::size_t bytes = std::min(kMaxCommandBytes, base::rounds(kMaxCommandBytes));
+  ASSERT_TRUE(replica(lead).submit(std::string(bytes, 'x')).isApplied());
   fillUntilSnapshot(lead);
 
   // The replica may have a snapshot of its own, which must not fail.

@@ -188,10 +188,9 @@ TEST_F(Servers, StartAgainAfterGettingASecondPeerUrl) {
 TEST_F(Servers, PublishClientUrlsEvenIfPeersStartLate) {
   for (const NodeId id : {1U, 2U, 3U}) kill(id);
   clientUrl_ = "http://elsewhere";
-  readIndexRetry_ = std::chrono::milliseconds(1);
+  readIndexRetry_ = std::chrono::milliseconds(100);  // a read is dropped after 1.4 s
   start(1);
-  (void)csp::after(std::chrono::milliseconds(200)).recv();
-  readIndexRetry_ = std::chrono::milliseconds(500);  // or retries swamp a slow machine
+  (void)csp::after(int{Reads::kMostQuestions + 2} * readIndexRetry_).recv();
   for (const NodeId id : {2U, 3U}) start(id);
   EXPECT_TRUE(eventually([&] {
     const auto all = server(2).members();
