@@ -6,7 +6,10 @@ import re
 import textwrap
 import time
 from collections.abc import Sequence
+from contextlib import ExitStack
+from unittest.mock import patch
 
+from rich.console import Console
 from rich.progress import Progress, SpinnerColumn, TextColumn, TimeElapsedColumn
 
 from book.checks import costs
@@ -36,6 +39,7 @@ class Display:
         self._tasks: dict[str, object] = {}
         self._since: dict[str, float] = {}
         self._last_output = time.monotonic()
+        self._cleanup = ExitStack()
 
     def __enter__(self) -> Display:
         if terminal.console.is_terminal:
@@ -46,12 +50,16 @@ class Display:
                 console=terminal.console,
                 transient=True,
             )
-            self._bar.start()
+            self._cleanup.enter_context(self._bar)
+            # A terminal can show only one live display, and rich 13 raises an error for a second.
+            # A step inside a check therefore prints plain lines, as it does in CI.
+            plain = Console(highlight=False, force_terminal=False)
+            for kind in (terminal.Step, terminal.Aside):
+                self._cleanup.enter_context(patch.object(kind, "console", plain))
         return self
 
     def __exit__(self, *_: object) -> None:
-        if self._bar:
-            self._bar.stop()
+        self._cleanup.close()
 
     def start(self, name: str) -> None:
         self._since[name] = time.monotonic()

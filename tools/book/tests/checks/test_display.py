@@ -1,9 +1,28 @@
-"""Tests how the summary of a run shortens logs."""
+"""Tests the progress of a run on a terminal, and how its summary shortens logs."""
 
 from __future__ import annotations
 
-from book.checks.display import TAIL, failure_lines, shortened
+from contextlib import ExitStack
+
+import pytest
+from rich.console import Console
+
+from book.checks.display import TAIL, Display, failure_lines, shortened
 from book.checks.outcome import Outcome
+from book.common import terminal
+
+
+@pytest.mark.parametrize("kind", [terminal.Step, terminal.Aside])
+def test_on_a_terminal_the_steps_of_concurrent_checks_print_plain_lines(kind, monkeypatch, capsys):
+    screen = Console(force_terminal=True)
+    monkeypatch.setattr(terminal, "console", screen)
+    monkeypatch.setattr(kind, "console", screen)
+    with Display(), ExitStack() as checks:
+        checks.enter_context(kind("Building"))
+        checks.enter_context(kind("Fetching"))
+    output = capsys.readouterr().out
+    assert "Building …" in output and "Fetching …" in output
+    assert kind.console is screen
 
 
 def test_a_shortened_log_keeps_its_early_failures() -> None:
