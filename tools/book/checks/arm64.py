@@ -14,12 +14,12 @@ from book.checks.code import SHORT
 from book.checks.emulation import BUILD_DIR, CLANG, QEMU, TOOLCHAIN, TRIPLE
 from book.checks.outcome import Context, Outcome, broken, of_junit
 from book.common import process
-from book.common.paths import EXERCISES
+from book.common.paths import EXERCISES, ROOT
 from book.common.refusal import Refusal
 from book.cpp import cmake
 from book.cpp.stage_trees import stage_tree
 from book.exercises import model, solutions, workspace
-from book.grading import handout, prepared
+from book.grading import prepared
 from book.grading.handed_in import GIVEN
 from book.raftcheck import program
 from weave.lint.rooms import PURE
@@ -105,7 +105,7 @@ def handouts(scratch: Path) -> Iterator[Outcome]:
         exercise, course = model.load(EXERCISES / name), scratch / "course.toml"
         sheet = scratch / name.replace("/", ".")
         course.write_text(f'[[exercise]]\nid = "{name}"\n', encoding="utf-8")
-        handout.write(course, sheet, lambda *_: None)
+        emulation.run([ROOT / "book", "handout", course, sheet])
         if (whole := sheet / name / GIVEN / "aarch64" / prepared.PROGRAM).exists():
             emulation.wrap(whole)
         for label, files, code, expected in (

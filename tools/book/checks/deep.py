@@ -567,7 +567,7 @@ def _of_raftcheck() -> list[Check]:
             "arm64",
             "the pure modules, raftcheck and handouts work on arm64, under emulation",
             arm64.check,
-            (*raftcheck.INPUTS, *TREE, *CHECKER, "exercises", "tools/book/grading"),
+            (*raftcheck.INPUTS, *TREE, *CHECKER, *WEAVE, "exercises", "tools/book", "book"),
             depth=Depth.ALL,
             tools="arm64",
             has_tests=True,
