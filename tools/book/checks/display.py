@@ -7,9 +7,9 @@ import textwrap
 import time
 from collections.abc import Sequence
 from contextlib import ExitStack
+from types import SimpleNamespace
 from unittest.mock import patch
 
-from rich.console import Console
 from rich.progress import Progress, SpinnerColumn, TextColumn, TimeElapsedColumn
 
 from book.checks import costs
@@ -52,8 +52,8 @@ class Display:
             )
             self._cleanup.enter_context(self._bar)
             # A terminal can show only one live display, and rich 13 raises an error for a second.
-            # A step inside a check therefore prints plain lines, as it does in CI.
-            plain = Console(highlight=False, force_terminal=False)
+            # A step inside a check therefore prints lines above the spinners, and shows no bar.
+            plain = SimpleNamespace(is_terminal=False, print=terminal.console.print)
             for kind in (terminal.Step, terminal.Aside):
                 self._cleanup.enter_context(patch.object(kind, "console", plain))
         return self

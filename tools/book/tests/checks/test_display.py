@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from contextlib import ExitStack
+from io import StringIO
 
 import pytest
 from rich.console import Console
@@ -13,14 +14,14 @@ from book.common import terminal
 
 
 @pytest.mark.parametrize("kind", [terminal.Step, terminal.Aside])
-def test_on_a_terminal_the_steps_of_concurrent_checks_print_plain_lines(kind, monkeypatch, capsys):
-    screen = Console(force_terminal=True)
+def test_the_steps_of_concurrent_checks_print_lines_above_the_spinners(kind, monkeypatch):
+    screen = Console(file=StringIO(), force_terminal=True)
     monkeypatch.setattr(terminal, "console", screen)
     monkeypatch.setattr(kind, "console", screen)
     with Display(), ExitStack() as checks:
         checks.enter_context(kind("Building"))
         checks.enter_context(kind("Fetching"))
-    output = capsys.readouterr().out
+    output = screen.file.getvalue()
     assert "Building …" in output and "Fetching …" in output
     assert kind.console is screen
 
