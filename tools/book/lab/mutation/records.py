@@ -28,6 +28,7 @@ class Record:
     verdicts: dict[str, Verdict] = field(default_factory=dict)
     # For each mutant's result, a digest of the test programs and the time limit that produced it.
     inputs: dict[str, str] = field(default_factory=dict)
+    commit: str = ""  # at which all mutants of the sample exist; empty if unknown
 
     def write(self, folder: Path) -> None:
         """Writes one line per mutant, so that a diff shows which results changed."""
@@ -37,7 +38,8 @@ class Record:
             if name in self.verdicts:
                 entry |= {"inputs": self.inputs[name], "verdict": asdict(self.verdicts[name])}
             lines.append(f"{json.dumps(name)}: {json.dumps(entry)}")
-        head = {key: getattr(self, key) for key in ("seed", "drawn_with", "sites", "dropped")}
+        keys = ("seed", "commit", "drawn_with", "sites", "dropped")
+        head = {key: getattr(self, key) for key in keys}
         text = json.dumps(head)[:-1] + ', "mutants": {\n' + ",\n".join(lines) + "\n}}\n"
         write_if_changed(path_of(self.seed, folder), text)
 
@@ -50,6 +52,7 @@ def _parse(path: Path) -> Record:
     try:
         data = json.loads(path.read_text("utf-8"))
         record = Record(data["seed"], data["drawn_with"], data["sites"], {}, data["dropped"])
+        record.commit = data.get("commit", "")
         for name, entry in data["mutants"].items():
             record.files[name] = entry["file"]
             if result := entry.get("verdict"):

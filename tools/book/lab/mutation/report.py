@@ -16,22 +16,12 @@ from book.lab.mutation.verdict import KILLED, NOT_REACHED, SURVIVED, Verdict
 from weave.lint.rooms import LIBRARIES
 
 EQUIVALENTS = Path(__file__).with_name("equivalent.toml")
-CHANGED = Path(__file__).with_name("changed.toml")
 EQUIVALENT = "equivalent"
 COLUMNS = (KILLED, SURVIVED, NOT_REACHED, EQUIVALENT)
 
 
 def equivalents(file: Path = EQUIVALENTS) -> dict[str, str]:
     """Returns the reason for each equivalent mutant, by ID."""
-    return _reasons(file)
-
-
-def changed() -> dict[str, str]:
-    """Returns the reason for each saved mutant that can no longer be run, by ID."""
-    return _reasons(CHANGED)
-
-
-def _reasons(file: Path) -> dict[str, str]:
     remedy = 'write each line as ID = "reason"'
     try:
         reasons = tomllib.loads(file.read_text("utf-8"))

@@ -5,9 +5,10 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 
-from book.common import terminal
+from book.common import process, terminal
+from book.common.paths import ROOT
 from book.common.refusal import Refusal
-from book.lab.mutation import explained, locate, records, report, sampling
+from book.lab.mutation import explained, locate, records, sampling
 from book.lab.mutation.records import Record
 from book.lab.mutation.sampling import Sample
 from book.lab.mutation.sites import DEFAULT_OPERATORS, OPERATORS, Mutant, is_product, mutants_of
@@ -86,15 +87,19 @@ def _draw(options: Options, files: Mapping[str, str]) -> tuple[Record, Sample]:
     count, at_least = options.count or DEFAULT_COUNT, options.at_least or 0
     sample = sampling.draw(everything, options.seed, count, at_least, taken)
     drawn = {mutant.id: mutant.file for mutant in sample.mutants}
-    return Record(options.seed, _drawn_with(options), len(everything), drawn), sample
+    head = process.run(["git", "rev-parse", "--short=8", "HEAD"], cwd=ROOT)
+    commit = head.output.strip() if head.ok else ""
+    return Record(options.seed, _drawn_with(options), len(everything), drawn, commit=commit), sample
 
 
 def _locate(record: Record, files: Mapping[str, str]) -> Sample:
     """Finds the mutants of an earlier sample in the current code. They keep their IDs."""
     sites = locate.current_sites(record.files, files)
+    remedy = f" To run it, check out commit {record.commit}." if record.commit else ""
     for name in sorted(record.files.keys() - sites.keys()):
-        reason = report.changed().get(name, f"Its code in {record.files[name]} has changed.")
-        terminal.warn(f"{name} cannot be run. {reason}")
+        terminal.warn(
+            f"{name} cannot be run. Its code in {record.files[name]} has changed.{remedy}"
+        )
     return Sample([replace(site, id=name) for name, site in sites.items()])
 
 

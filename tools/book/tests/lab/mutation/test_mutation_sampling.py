@@ -3,12 +3,11 @@
 import pytest
 
 from book.common.refusal import Refusal
-from book.lab.mutation import explained, locate, records, report, selection
+from book.lab.mutation import explained, records, report, selection
 from book.lab.mutation.sampling import draw, quotas
 from book.lab.mutation.selection import Options
 from book.lab.mutation.verdict import KILLED, SURVIVED, Verdict
-from weave import moved, story
-from weave.trees import emit
+from weave import moved
 
 
 def test_quotas_have_a_floor_and_divide_the_rest_in_proportion():
@@ -86,13 +85,9 @@ def test_a_saved_sample_keeps_its_ids_when_files_and_functions_move(files, monke
     assert len(selection.sample_of(Options(), files)[1].mutants) == 2
 
 
-@pytest.mark.usefixtures("generate")
-def test_every_saved_mutant_is_in_the_code_or_listed_as_changed():
-    files, missing, saved = emit.tree(None, story.load()), set(), set()
-    for record in records.all_saved():
-        saved |= record.files.keys()
-        missing |= record.files.keys() - locate.current_sites(record.files, files).keys()
-    assert missing == report.changed().keys(), f"update moved.toml, or {report.CHANGED}"
+def test_saved_samples_name_their_commits_and_contain_the_equivalent_mutants():
+    assert all(record.commit for record in records.all_saved())
+    saved = {name for record in records.all_saved() for name in record.files}
     assert report.equivalents().keys() <= saved
 
 
