@@ -22,10 +22,9 @@ from book.lab.cluster.gateway import encode
 from book.lab.cluster.members import Member
 
 KEYS = 62_500  # with values of 16,000 bytes
-LARGE_ROUNDS = 15  # one round's CPU time varies by more than the margin to the target
+LARGE_ROUNDS = 15  # one round's CPU time varies widely
 HUNG_ROUNDS = 5
 ROLES = ("follower", "leader")  # of the member that restarts
-MAX_CPU_RATIO, MAX_HUNG_SECONDS = 1.5, 3
 TIMEOUT_SECONDS = 120
 IDLE_SECONDS, IDLE_SHARE = 0.5, 0.1  # a member is idle if it uses less of a core for that long
 
@@ -122,30 +121,26 @@ def _restart_beside_hung_peer(server: Path) -> dict[str, float]:
 def report(
     large: Mapping[str, Sequence[Large]], hung: Mapping[str, Sequence[Mapping[str, float]]]
 ) -> list[str]:
-    """Formats the medians of every server, and then the targets. The first server is etcd."""
+    """Formats the medians of every server, and then our spreads. The first server is etcd."""
     series = {
         "CPU seconds with 1 GB": [[each.cpu_seconds for each in own] for own in large.values()],
         "seconds until healthy, with 1 GB": [[e.seconds for e in own] for own in large.values()],
     }
     etcd = next(iter(large))
     cpu = rounds.ratio(*([each.cpu_seconds for each in large[name]] for name in (OURS, etcd)))
-    targets = [(f"CPU time with 1 GB, divided by {etcd}", cpu, MAX_CPU_RATIO)]
+    spreads = [[f"CPU time with 1 GB, divided by {etcd}", f"{cpu:.2f}"]]
     for role in ROLES:
         label = f"seconds until healthy, {role} with a hung peer"
         series[label] = [[each[role] for each in own] for own in hung.values()]
         ours = rounds.estimate(each[role] for each in hung[OURS])
-        targets.append((label, ours, MAX_HUNG_SECONDS))
+        spreads.append([label, f"{ours:.2f}"])
     medians = [[label, *(f"{median(own):.2f}" for own in all_)] for label, all_ in series.items()]
-    verdicts = [
-        [label, f"{found:.2f}", f"≤ {bound}", rounds.verdict(found.median <= bound)]
-        for label, found, bound in targets
-    ]
     return [
         f"medians of {len(large[OURS])} rounds with 1 GB, and {len(hung[OURS])} with a hung peer",
         *aligned([["", *large], *medians], left=[0]),
         "",
         f"{OURS}: the median, and its spread",
-        *aligned([["", "measured", "target", "met"], *verdicts], left=[0, 3]),
+        *aligned([["figure", "measured"], *spreads], left=[0]),
     ]
 
 

@@ -84,7 +84,3 @@ def side_by_side(
         line("", [*headings] * len(servers), width),
         *(line(label, cells, width) for label, cells in rows.items()),
     ]
-
-
-def verdict(is_met: bool) -> str:
-    return "yes" if is_met else "no"

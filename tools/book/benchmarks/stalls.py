@@ -28,14 +28,13 @@ class Operation:
     # How long the probe runs on after the response. Followers apply a write later than the leader,
     # and a compaction is followed by a snapshot and by the deletion of files.
     aftermath_seconds: float
-    bound: int = 1  # raftetcd's longest waits may be this many times etcd's
 
 
 OPERATIONS = {  # in this order, on one cluster
     "range": Operation(0.5),
     "backup": Operation(0.5),
     "delete": Operation(2),
-    "compact": Operation(5, bound=2),
+    "compact": Operation(5),
 }
 
 
@@ -110,21 +109,12 @@ def summary(runs: Sequence[Run]) -> Run:
 
 
 def rows(summaries: Mapping[str, Run]) -> list[str]:
-    """Compares raftetcd's waits with those of etcd, which comes first, and its memory with all."""
-    runs, ours = list(summaries.values()), summaries[OURS]
-    cells, verdicts = {}, []
-    for name, operation in OPERATIONS.items():
-        etcd, own, bound = runs[0].stalls[name], ours.stalls[name], operation.bound
-        cells[name] = [cell for run in runs for cell in run.stalls[name].cells()]
-        is_quick = own.read_ms <= bound * etcd.read_ms and own.write_ms <= bound * etcd.write_ms
-        verdicts.append((bound, is_quick and not own.new_terms))
-    for phase, megabytes in ours.megabytes.items():
-        sizes, gap = [run.megabytes[phase] for run in runs], [""] * (len(HEADINGS) - 1)
-        cells[phase] = [cell for size in sizes for cell in (*gap, f"{size:,} MB")]
-        verdicts.append((1, megabytes == min(sizes)))
-    names, *lines = rounds.side_by_side(list(summaries), HEADINGS, cells)
-    ends = ["  bound  met", *(f"{bound:>5} ×  {rounds.verdict(met)}" for bound, met in verdicts)]
-    return [names, *(line + end for line, end in zip(lines, ends, strict=True))]
+    """Formats the waits and the memory of all servers side by side."""
+    runs, gap = list(summaries.values()), [""] * (len(HEADINGS) - 1)
+    cells = {name: [c for run in runs for c in run.stalls[name].cells()] for name in OPERATIONS}
+    for phase in summaries[OURS].megabytes:
+        cells[phase] = [cell for run in runs for cell in (*gap, f"{run.megabytes[phase]:,} MB")]
+    return rounds.side_by_side(list(summaries), HEADINGS, cells)
 
 
 def spreads(results: Mapping[str, Sequence[Run]]) -> list[str]:

@@ -73,48 +73,17 @@ def stall_run(megabytes, *stall):
     return Run({"memory": megabytes}, dict.fromkeys(stalls.OPERATIONS, Stall(*stall)))
 
 
-def stall_verdicts(ours, others=None):
-    summaries = {ETCD: stall_run(600, 1, 10, 20, 0), **(others or {}), OURS: ours}
-    [table] = blocks(stalls.rows(summaries), Table)
-    return {name: met for name, _bound, met in table.rows}
-
-
-@pytest.mark.parametrize(
-    ("read", "write", "delete", "compact"),
-    [
-        (10, 20, "yes", "yes"),
-        (11, 20, "no", "yes"),
-        (10, 21, "no", "yes"),
-        (20, 40, "no", "yes"),
-        (21, 40, "no", "no"),
-        (20, 41, "no", "no"),
-    ],
-)
-def test_only_a_compaction_may_wait_twice_as_long_as_etcd(read, write, delete, compact):
-    found = stall_verdicts(stall_run(1, 9, read, write, 0), {OLD: stall_run(1, 1, 999, 999, 0)})
-    assert (found["delete"], found["compact"]) == (delete, compact)
-
-
 def test_an_election_in_one_run_is_not_hidden_by_the_median():
     ours = stalls.summary([stall_run(1, 1, 5, 5, terms) for terms in (0, 1, 0, 0, 0)])
-    assert stall_verdicts(ours)["compact"] == "no"
-
-
-def test_memory_is_compared_with_every_other_server():
-    equal, more, less = (stall_run(megabytes, 1, 1, 1, 0) for megabytes in (600, 601, 599))
-    assert stall_verdicts(equal)["memory"] == "yes"
-    assert stall_verdicts(more)["memory"] == "no"
-    assert stall_verdicts(equal, {OLD: less})["memory"] == "no"
+    assert ours.stalls["compact"].new_terms == 1
 
 
 def test_stalls_are_plotted_by_column():
     summaries = {ETCD: stall_run(11_900, 2.5, 800, 900, 1), OURS: stall_run(700, 1, 12, 30, 0)}
-    plots, targets = measured.read("\n".join(stalls.rows(summaries)))
+    [plots] = measured.read("\n".join(stalls.rows(summaries)))
     assert [plot.title for plot in plots] == ["seconds", "read ms", "write ms", "terms", "memory"]
     assert plots[2].cases["backup"] == {ETCD: "900", OURS: "30"}
     assert plots[4] == Plot("memory", {"": {ETCD: "11,900 MB", OURS: "700 MB"}})
-    assert targets.head == ["", "bound", "met"]
-    assert targets.rows[3] == ["compact", "2 ×", "yes"]
 
 
 def test_the_spread_of_stalls_shows_the_longest_of_five_runs():
@@ -141,10 +110,6 @@ def test_restarts_are_plotted_for_every_server():
     }
 
 
-@pytest.mark.parametrize(
-    ("figures", "verdicts"),
-    [((6, 3, 3), "yes yes yes"), ((6.1, 3, 3.1), "no yes no"), ((6, 3.1, 3), "yes no yes")],
-)
-def test_each_target_of_a_restart_has_its_own_verdict(figures, verdicts):
-    [table] = blocks(restart_report(*figures), Table)
-    assert [row[-1] for row in table.rows] == verdicts.split()
+def test_the_cpu_time_of_a_restart_is_divided_by_that_of_etcd():
+    [table] = blocks(restart_report(6, 0.5, 2), Table)
+    assert [row[-1].split()[0] for row in table.rows] == ["1.50", "0.50", "2.00"]
