@@ -7,9 +7,9 @@ import shutil
 import tempfile
 from pathlib import Path
 
-from book.checks import pages, player, subreaper
-from book.checks.outcome import Check, Context, Depth, Outcome, broken, counted
-from book.checks.places import BOOK, DRAWING, PACKAGES, PLAYER
+from book.checks import pages, player
+from book.checks.outcome import Check, Context, Outcome, broken, counted
+from book.checks.places import BOOK, PACKAGES, PLAYER
 from book.common import process
 from book.common.paths import PAGE_COMPILER, ROOT
 from book.exercises import page, steps
@@ -32,14 +32,12 @@ def checks() -> list[Check]:
             ),
             quick=False,
             tools="tools",
-            own=("tools/raftcheck/page", "tools/site/play/js/animation", *DRAWING),
         ),
         Check(
             "evening-compiled",
             "the page's compiler and raftcheck give each step of the tutorial the right result",
             check_evening_steps,
             (*in_page, "code", *PACKAGES),
-            depth=Depth.ALL,
             quick=False,
             after=("compiler",),  # which writes the same files
             tools="tools",
@@ -49,7 +47,6 @@ def checks() -> list[Check]:
             "a reader can do the tutorial in Chromium and in Firefox",
             check_evening_pages,
             BOOK,
-            depth=Depth.ALL,
             quick=False,
             after=("book", "compiler", "evening-compiled"),  # which write the files that it serves
             tools="firefox",
@@ -69,7 +66,7 @@ def check_failure_page(context: Context) -> Outcome:
     if failure_page.PAGE.read_text(encoding="utf-8") != current:
         name = failure_page.PAGE.relative_to(ROOT)
         return broken(f"{name} is out of date — run ./book test --only failure-page --rewrite")
-    command = subreaper.around(["node", IN_BROWSER / "failure_page.mjs"])
+    command: list[str | Path] = ["node", IN_BROWSER / "failure_page.mjs"]
     done = process.run(command, cwd=ROOT, timeout=600, env=environment())
     passed, failed = counted(done.output) or (0, 1)
     return _combine_outcomes(_under_node("animation", 300), Outcome(passed, failed, done.output))
@@ -101,7 +98,7 @@ def check_evening_pages(_: Context) -> Outcome:
 
 def _under_node(folder: str, seconds: float, **env: str) -> Outcome:
     files = sorted((player.TESTS / folder).glob("*.test.mjs"))
-    command = subreaper.around(["node", "--no-warnings", "--test", "--test-reporter=tap", *files])
+    command: list[str | Path] = ["node", "--no-warnings", "--test", "--test-reporter=tap", *files]
     return player.judged(process.run(command, cwd=ROOT, timeout=seconds, env=env))
 
 

@@ -22,7 +22,7 @@ SITE = BUILD_DIR / "site"  # a copy, because other checks read the English site 
 def catalogues(_: Context) -> Outcome:
     reports = [report.examine(path) for one in editions.every() for path in one.catalogues()]
     problems = [fault for found in reports for fault in found.faults]
-    log = "\n".join([*problems, *(found.state for found in reports)])
+    log = "\n".join([*(found.state for found in reports), *problems])
     return of_errors(len(reports), problems, log)
 
 

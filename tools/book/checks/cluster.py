@@ -9,7 +9,7 @@ from pathlib import Path
 from typing import Any
 
 from book.checks import code, python_tests
-from book.checks.outcome import Context, Outcome
+from book.checks.outcome import Context, Outcome, combined
 from book.common import process
 from book.common.paths import BUILD
 from book.common.refusal import Refusal
@@ -35,15 +35,12 @@ DEBIAN_VERSION = "3.4"
 
 def check(_: Context) -> Outcome:
     """Runs the tests of real raftkv processes, and then kills members while clients write."""
-    raftkv = code.program("raftkv")
+    raftkv, checker = map(code.unoptimised_program, ("raftkv", "linearizable"))
     tests = python_tests.raftkv_tests(raftkv)
-    report = _run_faults(endurance.System(raftkv), ("kill", "pause"), code.program("linearizable"))
+    report = _run_faults(endurance.System(raftkv), ("kill", "pause"), checker)
     problems = [*report.violations, *([] if report.acknowledged else ["no write succeeded"])]
-    return Outcome(
-        tests.passed + (0 if problems else report.injections),
-        tests.failed + len(problems),
-        "\n".join([tests.log, report.line(), *problems]),
-    )
+    log = "\n".join([report.line(), *problems])
+    return combined([tests, Outcome(0 if problems else report.injections, len(problems), log)])
 
 
 def outages_check(_: Context) -> Outcome:

@@ -12,7 +12,7 @@ from functools import cache
 from pathlib import Path
 
 from book.checks import reading
-from book.checks.outcome import Context, Outcome, broken, of_junit
+from book.checks.outcome import Context, Outcome, broken, combined, of_junit
 from book.common import process
 from book.common.paths import BUILD, peer_scenarios
 from book.cpp import cmake, programs, shared_build
@@ -37,9 +37,8 @@ SHARD_BYTES, MAX_SHARDS = 10_000_000, 4  # a test program gets one more shard fo
 TEST_PROCESSES = 2 * cmake.JOBS
 _test_slots = threading.BoundedSemaphore(TEST_PROCESSES)
 STRESS_RUNS = 10
-FUZZ_RUNS = 200_000
-FUZZ_SECONDS = 8  # and then no more, unless the check is asked for by name
-FUZZ_LONGER = 120
+FUZZ_RUNS = 10_000
+LONG_FUZZING = ("-runs=200000", "-max_total_time=120")  # with --only
 NO_FUZZER = "no clang++-16 or newer with its fuzzer runtime is installed"
 SUPPRESSED = Path(__file__).with_name("tsan.txt")
 POWER_CUTS = 100_000
@@ -83,6 +82,10 @@ def _report(name: str) -> Path:
     return report
 
 
+def _heading(program: str, has_passed: bool) -> str:
+    return f"$ {program}" if has_passed else f"FAILED $ {program}"
+
+
 def _tested(
     where: Path,
     name: str,
@@ -113,17 +116,11 @@ def _tested(
                 timeout=1500,
             )
         outcome = of_junit(report, done)
-        outcome.log = f"$ {program}\n{outcome.log}"
+        outcome.log = f"{_heading(program, outcome.ok)}\n{outcome.log}"
         return outcome
 
     with ThreadPoolExecutor(TEST_PROCESSES) as pool:
-        outcomes = list(pool.map(one, shards))
-    outcomes.sort(key=lambda outcome: outcome.failed)  # the summary prints the end of the log
-    return Outcome(
-        sum(o.passed for o in outcomes),
-        sum(o.failed for o in outcomes),
-        "\n".join(o.log for o in outcomes),
-    )
+        return combined(pool.map(one, shards))
 
 
 def threaded(tree: Path) -> list[str]:
@@ -151,6 +148,11 @@ def of_stage(name: str) -> list[str]:
     texts = [text for file in stage_tests.compiled(history(), stage, tests) for text in file]
     switches = cmake.SWITCHES.read_text(encoding="utf-8")
     return [*texts, switches, replaced(name), *tests, str(_has_programs(stage))]
+
+
+def last_tree() -> list[str]:
+    """The paths and texts of the last stage's tree, as the key of a check that reads no more."""
+    return [text for file in sorted(history().tree(history().story.last).items()) for text in file]
 
 
 def _tests(stage: Stage) -> tuple[str, ...]:
@@ -250,6 +252,11 @@ def program(name: str) -> Path:
     return programs.build(tree, tree / "t-optimised", name, werror=True, kind="RelWithDebInfo")
 
 
+def unoptimised_program(name: str) -> Path:
+    """Returns one of the programs that the check `last-build` has built."""
+    return shared_build.program(stage_tree(), name)
+
+
 def power_cuts(_: Context) -> Outcome:
     """Made-up members lose their power at every moment."""
     done = process.run([program("power_cuts"), str(POWER_CUTS)], timeout=900)
@@ -277,7 +284,7 @@ def _with_names(*options: str) -> str:
 
 def _sanitized(where: Path, targets: tuple[str, ...], fuzzers: bool = False) -> str:
     """Builds with both sanitizers, and returns the errors, if any. The fuzzers have their own
-    build, because their instrumentation would slow down the tests in every CI run."""
+    build, because their instrumentation would slow down the tests."""
     found = [name for name in _clangs() if _has_runtime(name, "asan")]
     return _built(
         where.parent,
@@ -317,44 +324,33 @@ def asan(_: Context) -> Outcome:
 
 
 def fuzz(context: Context) -> Outcome:
-    """The fuzzers of the last stage, each with the same seed, and as many inputs as it takes in its
-    time, at most."""
+    """Runs each fuzzer of the last stage."""
     if not fuzzing_compiler():
         return Outcome(skipped=NO_FUZZER)
     tree = stage_tree()
     fuzzers = [path.stem for path in sorted(tree.glob("code/**/*_fuzz.cpp"))]
     if complaint := _sanitized(tree / "t-fuzz", tuple(fuzzers), fuzzers=True):
         return broken(complaint)
-    outcome = Outcome()
-    for name in fuzzers:
-        one = run_fuzzer(tree / "t-fuzz" / name, context)
-        outcome.log += one.log
-        outcome.passed += one.passed
-        outcome.failed += one.failed
-    return outcome
+    return combined(run_fuzzer(tree / "t-fuzz" / name, context) for name in fuzzers)
 
 
 def fuzzing_compiler() -> str:
     return next((name for name in _clangs() if _has_runtime(name, "fuzzer")), "")
 
 
-def run_fuzzer(fuzzer: Path, context: Context, *corpus: str) -> Outcome:
-    done = process.run(
-        [
-            fuzzer,
-            f"-runs={FUZZ_RUNS}",
-            f"-max_total_time={FUZZ_LONGER if context.named else FUZZ_SECONDS}",
-            "-seed=1",
-            "-print_final_stats=1",
-            f"-artifact_prefix={fuzzer.parent}/",
-            "-detect_leaks=0",
-            *corpus,
-        ],
-        env={"ASAN_OPTIONS": _with_names()},
-        timeout=600,
-    )
-    log = f"$ {fuzzer.name} -runs={FUZZ_RUNS}\n" + done.output[-4000:]
-    return Outcome(int(done.ok), int(not done.ok), log)
+def run_fuzzer(fuzzer: Path, context: Context, *corpus: str, runs: int = FUZZ_RUNS) -> Outcome:
+    """Tries the same inputs in every run, however fast the machine is. With --only, it then
+    searches for longer, with a time limit and with mutations that are not repeatable."""
+    # The operands of comparisons include addresses, and a timer triggers reloads of the corpus.
+    forms = [(f"-runs={runs}", "-use_cmp=0", "-reload=0"), *[LONG_FUZZING] * context.named]
+    common = ("-seed=1", "-detect_leaks=0", f"-artifact_prefix={fuzzer.parent}/", *corpus)
+    outcomes = []
+    for flags in forms:
+        env = {"ASAN_OPTIONS": _with_names()}
+        done = process.run([fuzzer, *flags, *common], env=env, timeout=1800)
+        heading = _heading(" ".join([fuzzer.name, *flags]), done.ok)
+        outcomes.append(Outcome(int(done.ok), int(not done.ok), f"{heading}\n{done.output}"))
+    return combined(outcomes)
 
 
 def _has_runtime(clang: str, which: str) -> bool:
@@ -397,10 +393,8 @@ def tsan(_: Context) -> Outcome:
         env=env,
     )
     rounds = len(re.findall(r"^\[  PASSED  \] [1-9]", done.output, re.MULTILINE))
-    outcome.log += f"\n$ csp_test, the stress tests, {STRESS_RUNS} rounds\n" + done.output
-    outcome.passed += rounds
-    outcome.failed += STRESS_RUNS - rounds
-    return outcome
+    log = f"$ csp_test, the stress tests, {STRESS_RUNS} rounds\n{done.output}"
+    return combined([outcome, Outcome(rounds, STRESS_RUNS - rounds, log)])
 
 
 def _fixed_addresses(program: Path) -> tuple[str, ...] | None:

@@ -7,14 +7,13 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
-from book.checks import cache, commit, costs, display, engine, one_file, registry, selection, style
-from book.checks.outcome import Check, Context
+from book.checks import cache, costs, display, engine, one_file, registry, selection, style
+from book.checks.outcome import Check, Context, Depth
 from book.checks.selection import Selection
 from book.common import terminal
 from book.common.paths import in_repository
 from book.common.refusal import Refusal
 from book.setup import install, needs, npm
-from weave import story
 
 REWRITING = {"scenes", "state-pictures", "conformance", "exam", "incidents", "hashkv"}
 REWRITING |= {"etcd-names", "failure-page", *style.REWRITING, *selection.GROUPS}
@@ -46,19 +45,17 @@ def run(options: Options) -> int:
         return 0
     if options.record_costs:
         count = costs.record([check.name for check in everything])
-        terminal.line(
-            f"Wrote the CPU seconds of {count} checks to {in_repository(costs.EXPECTED)}."
-        )
+        terminal.line(f"Wrote the times of {count} checks to {in_repository(costs.EXPECTED)}.")
         return 0
     selected = select(everything, options)
     chosen = selection.runnable(everything, selected.reasons)
     if options.rewrite:
         _validate_rewrite(chosen)
-    notes = list(selected.notes)
+    notes: list[str] = []
     # Costs and omissions concern those who maintain CI. A newcomer's run has one line instead.
     is_detailed = options.deep or options.everything or options.plan
     if is_detailed:
-        notes += [*_without_cost(everything), *display.describe_omitted(everything, selected)]
+        notes += [*_without_cost(chosen), *display.describe_omitted(everything, selected)]
     elif selected.left_out:
         notes.append(
             f"Ran {len(chosen)} of {len(everything)} checks; --deep runs more, and --all runs "
@@ -79,8 +76,6 @@ def run(options: Options) -> int:
     )
     started = time.monotonic()
     results = engine.Run(chosen, context).all()
-    if is_detailed:
-        notes += display.overruns(chosen, results)
     if context.resume and (reused := sum(outcome.cached for outcome, _ in results.values())):
         notes.append(
             f"Reused {reused} of {len(chosen)} results that passed earlier with the same sources; "
@@ -96,12 +91,7 @@ def select(checks: Sequence[Check], options: Options) -> Selection:
         return selection.for_all(checks, options.shard)
     if options.quick:
         return selection.for_quick(checks, options.deep)
-    head = commit.current(options.since)
-    choose = selection.for_deep if options.deep else selection.for_test
-    selected = choose(checks, story.load(), head)
-    if head.caveat:
-        selected.notes.insert(0, head.caveat)
-    return selected
+    return selection.for_depth(checks, Depth.DEEP if options.deep else Depth.TEST)
 
 
 def _validate(options: Options) -> None:
@@ -114,7 +104,7 @@ def _validate(options: Options) -> None:
     if options.restart and options.quick:
         raise Refusal("--restart reuses no results, but --quick does", "use only one of them")
     if options.since is not None and (not options.deep or options.quick or options.only):
-        raise Refusal("--since requires --deep", "run ./book test --deep --since REF")
+        raise Refusal("--since requires --deep", "omit --since, which has no effect")
 
 
 def _validate_rewrite(chosen: Sequence[Check]) -> None:
@@ -131,7 +121,7 @@ def _validate_rewrite(chosen: Sequence[Check]) -> None:
 def _without_cost(checks: Sequence[Check]) -> list[str]:
     expected = costs.expected()
     names = ", ".join(f"{c.name} ({c.cost:.0f} s)" for c in checks if c.name not in expected)
-    advice = "Run them, then ./book test --record-costs."
+    advice = "After a run, use ./book test --record-costs."
     return [f"No recorded cost, so a default is assumed: {names}. {advice}"] if names else []
 
 

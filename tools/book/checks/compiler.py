@@ -31,9 +31,9 @@ def check(_: Context) -> Outcome:
     total = len(sizes["exercises"]) + 2
     log = "\n".join(
         [
-            *complaints,
             f"the compiler: {sizes['compiler']} bytes",
             *(f"{name}: {size}" for name, size in sizes["exercises"].items()),
+            *complaints,
         ]
     )
     return Outcome(total - len(complaints), len(complaints), log)

@@ -9,7 +9,7 @@ from functools import partial
 from pathlib import Path
 
 from book.checks import code, flag_values, remedies
-from book.checks.outcome import Context, Outcome
+from book.checks.outcome import Context, Outcome, combined
 from book.checks.remedy_sandbox import TIMEOUT, Sandbox, put, require, require_keys, wait_until
 from book.common import process
 from book.common.paths import ROOT
@@ -132,6 +132,4 @@ def check(context: Context) -> Outcome:
         return outcome
     compare = partial(flag_values.values_that_etcd_accepts, every_source=context.named)
     values = remedies.run(programs, {"values_that_etcd_accepts": compare})
-    return Outcome(
-        outcome.passed + values.passed, outcome.failed + values.failed, outcome.log + values.log
-    )
+    return combined([outcome, values])

@@ -1,4 +1,6 @@
-"""The expected CPU seconds of each check with empty caches, and the measurements of this clone."""
+"""The expected seconds of each check with empty caches, and the measurements of this clone.
+
+Costs order the checks of a run and balance the shards of `--all`. They never select a check."""
 
 from __future__ import annotations
 
@@ -11,12 +13,10 @@ from book.common.refusal import Refusal
 from weave.files import write_if_changed
 
 EXPECTED = ROOT / ".ci" / "costs.json"
-MEASURED = BUILD / "test" / "cpu.json"
+MEASURED = BUILD / "test" / "seconds.json"
 # Seconds assumed for a check without a recorded cost, by the first word of its name.
 DEFAULTS = {"stage": 90, "exercises": 40, "outputs": 10, "breaks": 20}
 DEFAULT = 60
-# A check is reported if it exceeds its expected cost by both this factor and these seconds.
-OVERRUN_FACTOR, OVERRUN_SECONDS = 1.5, 20
 
 
 def expected() -> dict[str, float]:
@@ -29,10 +29,6 @@ def expected() -> dict[str, float]:
 
 def default(name: str) -> float:
     return DEFAULTS.get(name.partition("-")[0], DEFAULT)
-
-
-def is_overrun(cost: float, measured: float) -> bool:
-    return measured > max(cost * OVERRUN_FACTOR, cost + OVERRUN_SECONDS)
 
 
 def measured() -> dict[str, float]:
@@ -50,7 +46,7 @@ def note(name: str, seconds: float) -> None:
 def record(names: Collection[str]) -> int:
     """Copies the measurements to the committed file, drops the entries of checks that are not in
     `names`, and returns the number of measurements copied."""
-    new = {name: max(1, round(cpu)) for name, cpu in measured().items() if name in names}
+    new = {name: max(1, round(took)) for name, took in measured().items() if name in names}
     if not new:
         raise Refusal("no check has been measured in this clone", "run ./book test first")
     _write(EXPECTED, {name: cost for name, cost in expected().items() if name in names} | new)

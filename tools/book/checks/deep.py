@@ -1,5 +1,5 @@
-"""Registers the checks of the tools, of clusters and of compatibility with etcd. They belong to
-`--deep`, which runs them in rotation unless an entry sets another depth."""
+"""Registers the checks of the tools, of clusters and of compatibility with etcd. A check runs only
+in `--all`, unless `depth=Depth.DEEP` puts it on the list of CI."""
 
 from __future__ import annotations
 
@@ -13,6 +13,7 @@ from book.checks import (
     cluster,
     code,
     compiler,
+    complete_site,
     configuration,
     conformance,
     decks,
@@ -98,7 +99,6 @@ def _of_tools(exercises: tuple[str, ...]) -> list[Check]:
             "the incremental symbol index equals a Doxygen run over each whole stage",
             symbols.check,
             TREE + WEAVE,
-            own=("tools/weave/cpp", "tools/weave/trees"),
         ),
         _deep(
             "weave-tests",
@@ -110,36 +110,35 @@ def _of_tools(exercises: tuple[str, ...]) -> list[Check]:
         ),
         _deep(
             "command-tests",
-            "./book does what its help says and reports errors clearly",
+            "unit tests of tools/book, which implements ./book",
             python_tests.command_tests,
-            BOOK + ("book", "README.md", "CONTRIBUTING.md"),
-            tools="deep",
-            own=("book", "tools/book"),
+            BOOK + ("book", "README.md", "CONTRIBUTING.md", "pyproject.toml"),
+            tools="tool-tests",
             after=(LAST_BUILD,),
             has_tests=True,
+            depth=Depth.DEEP,
         ),
         _deep(
             "installed",
             "FetchContent, find_package, the .deb, the tarball and the manual's counter all work",
             installed.check,
             BOOK,
-            needs=("book",),
+            needs=("book", "shipped"),
             after=("pages",),  # which writes files that the packaged site includes
-            own=("tools/book/packing", "tools/package", "CMakeLists.txt", "code/raftembed"),
         ),
         _deep(
             "shipped",
             "the optimised packages build, and clang links their libraries",
             installed.shipped,
             (*TREE, "tools/package", "tools/book/packing"),
-            depth=Depth.ALL,
         ),
         _deep(
             "released-api",
             "programs that use every header and name of a0ba98ca and c7098299 still build",
             installed.released_api,
             (*TREE, "tools/package", "tools/book/packing"),
-            own=("tools/book/packing", "tools/package"),
+            needs=("shipped",),
+            after=("installed",),  # which writes the same packages
         ),
         _deep(
             "site-tests",
@@ -155,32 +154,28 @@ def _of_tools(exercises: tuple[str, ...]) -> list[Check]:
             python_tests.grading,
             BOOK + ("book",),
             after=(LAST_BUILD,),
-            own=("tools/book/grading", "tools/book/tests/grading"),
             tools="grading",
             has_tests=True,
         ),
         _deep(
             "project-class",
-            "30 Raft projects in four languages get marks that are right or listed for review",
+            "Raft projects in four languages get marks that are right or listed for review",
             python_tests.project_class,
             ("tools/book", "tools/raftcheck", "exercises/evening", "book"),
-            depth=Depth.ALL,
             tools="project-grading",
             has_tests=True,
         ),
         _deep(
             "first-checks",
-            "every solution passes in the small tree that ./book check builds for a reader",
+            "solutions pass in the small tree that ./book check builds for a reader",
             first_checks.check,
             TREE + WEAVE + ("exercises", "tools/book/exercises", "tools/judge"),
-            depth=Depth.ALL,
         ),
         _deep(
             "variants",
             "the seeded variants of programs and compositions work, and differ between seeds",
             variants.check,
             TREE + WEAVE + ("exercises", "tools/book/grading"),
-            depth=Depth.ALL,
             after=exercises,  # which build the libraries and the scenario runners
         ),
         _deep(
@@ -209,7 +204,7 @@ def _of_the_node(stages: list[str]) -> list[Check]:
             f"the libraries of {last} compile with g++ -O2 without a warning",
             code.optimised_build,
             TREE + WEAVE,
-            depth=Depth.DEEP,
+            counts=code.last_tree,
             tools="stages",
         ),
         _deep(
@@ -217,6 +212,7 @@ def _of_the_node(stages: list[str]) -> list[Check]:
             f"{last} with g++: the libraries build optimised, and no source file has a warning",
             code.optimised,
             TREE + WEAVE,
+            counts=code.last_tree,
             needs=(OPTIMISED,),
         ),
         _deep(
@@ -224,7 +220,7 @@ def _of_the_node(stages: list[str]) -> list[Check]:
             f"{last} has no memory errors and no undefined behaviour",
             code.asan,
             TREE + WEAVE,
-            depth=Depth.DEEP,
+            counts=code.last_tree,
             tools="sanitizers",
             has_tests=True,
         ),
@@ -233,6 +229,7 @@ def _of_the_node(stages: list[str]) -> list[Check]:
             "the parsers of messages, streams, files and text survive fuzzing",
             code.fuzz,
             TREE + WEAVE,
+            counts=code.last_tree,
             tools="sanitizers",
         ),
         _deep(
@@ -240,7 +237,7 @@ def _of_the_node(stages: list[str]) -> list[Check]:
             f"{last} has no data races, even under stress tests",
             code.tsan,
             TREE + WEAVE,
-            depth=Depth.DEEP,
+            counts=code.last_tree,
             tools="sanitizers",
             has_tests=True,
         ),
@@ -267,6 +264,7 @@ def _of_members() -> list[Check]:
             f"every member recovers after each of {code.POWER_CUTS:,} simulated power cuts",
             code.power_cuts,
             TREE + WEAVE,
+            counts=code.last_tree,
             needs=(OPTIMISED,),
         ),
         _deep(
@@ -275,8 +273,7 @@ def _of_members() -> list[Check]:
             cluster.check,
             TREE + WEAVE + ("tools/book/lab/cluster", "tools/book/tests/lab/cluster/raftkv"),
             depth=Depth.DEEP,
-            needs=(OPTIMISED,),
-            after=("power-cuts",),
+            needs=(LAST_BUILD,),
         ),
         _deep(
             "outages",
@@ -373,7 +370,6 @@ def _among_etcds() -> list[Check]:
             f"raftetcd replaces etcd {migration.NEWEST} live and back, with TLS and authentication",
             partial(migration.there_and_back, migration.NEWEST, True),
             inputs,
-            depth=Depth.ALL,
             needs=(OPTIMISED,),
             after=after,
         ),
@@ -383,7 +379,6 @@ def _among_etcds() -> list[Check]:
                 f"raftetcd replaces etcd {version} live and back, losing no write, event or lease",
                 partial(migration.there_and_back, version, False),
                 inputs,
-                depth=Depth.ALL if version in etcds.GO_MOD_FILES else Depth.TURNS,
                 needs=(OPTIMISED,),
                 after=(*after, "migrate-secure"),
             )
@@ -410,19 +405,18 @@ def _among_etcds() -> list[Check]:
 def _generated_requests() -> list[Check]:
     folders = ("differential", "cluster", "kubernetes/messages.py")
     inputs = TREE + WEAVE + tuple(f"tools/book/lab/{name}" for name in folders)
-    rows = [("differential", etcds.VERSIONS[0], differential.SHORT, Depth.TURNS)]
-    rows += [(f"differential-{v}", v, differential.LONG, Depth.ALL) for v in etcds.VERSIONS]
+    rows = [("differential", etcds.VERSIONS[0], differential.SHORT)]
+    rows += [(f"differential-{v}", v, differential.LONG) for v in etcds.VERSIONS]
     return [
         _deep(
             name,
-            f"raftetcd and etcd {version} stay equal during {requests:,} generated requests",
+            f"raftetcd and etcd {version} stay equal during up to {requests:,} generated requests",
             partial(differential.check, version, requests),
             inputs,
-            depth=depth,
             needs=(OPTIMISED,),
             after=("cluster", "seat"),  # `seat` builds the same etcds
         )
-        for name, version, requests, depth in rows
+        for name, version, requests in rows
     ]
 
 
@@ -435,7 +429,7 @@ def _under_kubernetes() -> list[Check]:
             kubernetes.kubeadm_check,
             (*inputs, "tools/book/lab/api", "tools/book/tests/lab/kubernetes/kubeadm"),
             depth=Depth.DEEP,
-            needs=(OPTIMISED,),
+            needs=(LAST_BUILD,),
             after=("cluster",),
         ),
         _deep(
@@ -443,7 +437,6 @@ def _under_kubernetes() -> list[Check]:
             "a real control plane loses nothing to a killed leader, restarts or a restore",
             kubernetes.control_plane_check,
             inputs,
-            depth=Depth.ALL,
             needs=(OPTIMISED,),
             after=("cluster", "seat", "kubeadm"),  # `seat` builds the same etcd
         ),
@@ -481,7 +474,6 @@ def _beside_etcd() -> list[Check]:
             "etcd's TLA+ specification accepts our core's traces, and rejects those of three bugs",
             traces.check,
             TREE + WEAVE + ("tools/book/lab/traces", "diagrams/recordings/trace_steps.json"),
-            depth=Depth.ALL,
             after=(LAST_BUILD,),  # which compiles the same object files
             tools="traces",
         ),
@@ -517,7 +509,6 @@ def _of_the_tests() -> list[Check]:
             "tests kill generated mutants of one file, and kill no mutant that changes nothing",
             mutants.check,
             TREE + WEAVE + ("tools/book/lab/mutation",),
-            depth=Depth.ALL,
             after=(LAST_BUILD,),  # which compiles the same headers
             tools="mutants",
         ),
@@ -531,7 +522,6 @@ def _of_raftcheck() -> list[Check]:
             "raftcheck finds planted mistakes, names beginners' accidents and leaves no process",
             raftcheck.check,
             raftcheck.INPUTS,
-            own=("tools/raftcheck/core", "tools/raftcheck/driver"),
             has_tests=True,
         ),
         _deep(
@@ -539,22 +529,19 @@ def _of_raftcheck() -> list[Check]:
             "raftcheck passes correct nodes in long runs, and finds and shrinks planted mistakes",
             raftcheck.detection,
             raftcheck.INPUTS,
-            depth=Depth.ALL,
             after=("raftcheck",),  # which builds the tests
         ),
         _deep(
             "raftcheck-adapters",
-            "raftcheck passes our RawNode and etcd-io/raft in 10,000 schedules each",
+            "raftcheck passes our RawNode and etcd-io/raft in up to 10,000 schedules each",
             raftcheck_adapters.check,
             (*raftcheck.INPUTS, *TREE),
-            depth=Depth.ALL,
         ),
         _deep(
             "raftcheck-starters",
             "raftcheck's starters build and fail their first milestone, and their glues agree",
             raftcheck.starters,
             (*raftcheck.INPUTS, "book", "tools/book/cli/raftcheck.py"),
-            own=("tools/raftcheck/starters", "tools/book/raftcheck"),
         ),
         _deep(
             "raftcheck-fuzz",
@@ -568,7 +555,6 @@ def _of_raftcheck() -> list[Check]:
             "the pure modules, raftcheck and handouts work on arm64, under emulation",
             arm64.check,
             (*raftcheck.INPUTS, *TREE, *CHECKER, *WEAVE, "exercises", "tools/book", "book"),
-            depth=Depth.ALL,
             tools="arm64",
             has_tests=True,
         ),
@@ -605,6 +591,7 @@ def _in_webassembly(exercises: tuple[str, ...]) -> list[Check]:
             compiler.check,
             TREE + WEAVE + PAGES_COMPILER,
             after=("book",),  # which copies the files that it writes
+            depth=Depth.DEEP,
         ),
         _deep(
             "compiled",
@@ -659,7 +646,6 @@ def _of_pages() -> list[Check]:
             BOOK,
             needs=("compiler",),
             after=("links", "glance"),  # which read the pages that it rebuilds
-            own=("tools/site/pages_test",),
             has_tests=True,
         ),
         _deep(
@@ -667,13 +653,21 @@ def _of_pages() -> list[Check]:
             "./book read serves the text first, previews an edit and compiles on request",
             live_reading.check,
             BOOK + ("book",),
-            own=("tools/book/serving", "tools/book/site"),
         ),
         _deep(
             "catalogues",
             "translations preserve the code, links and numbers of the English text",
             chinese.catalogues,
             ("locale", "tools/book/translation", *WEAVE),
+            depth=Depth.DEEP,
+        ),
+        _deep(
+            "complete-site",
+            "./book read --no-serve builds both languages and everything that the pages load",
+            complete_site.check,
+            (*BOOK, "locale", "book"),
+            depth=Depth.DEEP,
+            needs=("book", "compiler"),
         ),
         _deep(
             "chinese",
@@ -682,7 +676,6 @@ def _of_pages() -> list[Check]:
             (*BOOK, "locale"),
             needs=("pages",),
             after=("pypi",),
-            own=("locale", "tools/book/translation"),
         ),
         _deep(
             "firefox",
@@ -702,6 +695,5 @@ def _of_pages() -> list[Check]:
             needs=("book",),
             after=("pages",),  # which rebuilds the pages that it reads
             tools="deep",
-            own=("tools/book/paper",),
         ),
     ]

@@ -25,6 +25,7 @@ from weave.story import Chapter, Story
 
 _test = partial(Check, depth=Depth.TEST)
 LAST_BUILD = "last-build"
+END_TO_END = ("channels", "giving-up-politely")  # the chapters that `./book test` covers
 
 
 def checks(story: Story) -> list[Check]:
@@ -32,7 +33,6 @@ def checks(story: Story) -> list[Check]:
         *_of_stages(story),
         *(check for chapter in story.chapters for check in _of_chapter(story, chapter)),
     ]
-    first = next((c.chapter for c in per_chapter if c.name.startswith("exercises-")), "")
     return [
         _test(
             "lint",
@@ -46,6 +46,7 @@ def checks(story: Story) -> list[Check]:
             "the last stage compiles without a warning",
             code.last_build,
             TREE + WEAVE,
+            counts=code.last_tree,
             tools="stages",
         ),
         _test(
@@ -58,7 +59,7 @@ def checks(story: Story) -> list[Check]:
         ),
         *(
             replace(check, depth=Depth.TEST)
-            if check.chapter == first and not check.name.startswith("breaks-")
+            if check.chapter in END_TO_END and not check.name.startswith("breaks-")
             else check
             for check in per_chapter
         ),
@@ -173,7 +174,6 @@ def _of_chapter(story: Story, chapter: Chapter) -> list[Check]:
             partial(weave_commands.run_directives, kind, slug),
             TREE + WEAVE + ("chapters", "exercises", "tools", "book"),
             counts=partial(weave_commands.directive_inputs, kind, slug),
-            own=(chapter.page,),
             quick=kind == "run",
         )
         for prefix, kind, what in (
@@ -182,14 +182,13 @@ def _of_chapter(story: Story, chapter: Chapter) -> list[Check]:
         )
         if weave_commands.has_directive(kind, story.root / chapter.page)
     ]
-    if files := exercise_files.for_chapter(story, chapter):
+    if exercise_files.for_chapter(story, chapter):
         found.append(
             check(
                 f"exercises-{slug}",
                 "starters fail as stated, solutions pass, wrong versions fail",
                 partial(exercises.check_chapter, slug),
                 TREE + WEAVE + ("exercises",) + CHECKER,
-                own=tuple(file.parent.relative_to(story.root).as_posix() for file in files),
             )
         )
     return found

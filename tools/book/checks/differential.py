@@ -12,7 +12,9 @@ from book.lab.differential import runs
 SHORT, LONG = 1_200, 20_000  # requests
 
 
-def check(version: str, requests: int, _: Context) -> Outcome:
+def check(version: str, requests: int, context: Context) -> Outcome:
+    """Sends more than SHORT requests only with --only."""
+    requests = requests if context.named else SHORT
     try:
         etcd, _etcdctl = etcds.programs_for_version(version)
     except peers.Absent as reason:

@@ -12,16 +12,18 @@ from unittest.mock import patch
 
 from rich.progress import Progress, SpinnerColumn, TextColumn, TimeElapsedColumn
 
-from book.checks import costs
 from book.checks.outcome import Check, Outcome
 from book.checks.selection import GROUPS, Selection
 from book.common import terminal
 from book.common.tables import aligned, for_terminal
 
 TAIL = 40
-FAILED = re.compile(r"not ok |FAILED|\[  FAILED  \] \S+\.")  # starts a line that names a failure
+# Starts a line that names a failure, or that gives its cause above a long stack trace.
+FAILED = re.compile(
+    r"not ok |FAILED|\[  FAILED  \] \S+\.|==\d+== ?ERROR|WARNING: ThreadSanitizer|  what\(\):"
+)
 MAX_REPEATED = 3  # failures of one check that are named again below the table
-HEAD = ("check", "passed", "failed", "seconds", "CPU s", "")
+HEAD = ("check", "passed", "failed", "seconds", "")
 
 
 def tally(check: Check, outcome: Outcome) -> tuple[int, int]:
@@ -97,23 +99,26 @@ class Display:
 
 def print_checks(checks: Sequence[Check]) -> None:
     rows = [(c.name, c.depth.value, f"{c.cost:.0f}", c.what) for c in checks]
-    for text in aligned([("check", "depth", "CPU s", "what it checks"), *rows], left=(0, 1, 3)):
+    for text in aligned([("check", "depth", "seconds", "what it checks"), *rows], left=(0, 1, 3)):
         terminal.line(text)
     terminal.line()
     terminal.line(
         "test: runs in every ./book test. deep: runs in every --deep. all: runs only in --all."
     )
-    terminal.line("turns: runs in --deep in rotation; --plan shows the selection for this commit.")
     terminal.line(f"--only also accepts the groups {', '.join(GROUPS)} and chapter-SLUG.")
 
 
 def plan(checks: Sequence[Check], selected: Selection, notes: Sequence[str]) -> None:
     rows = [(c.name, f"{c.cost:.0f}", selected.reasons[c.name]) for c in checks]
-    for text in aligned([("check", "CPU s", "why it runs"), *rows], left=(0, 2)):
+    for text in aligned([("check", "seconds", "why it runs"), *rows], left=(0, 2)):
         terminal.line(text)
     _notes(notes)
+    terminal.line(estimate(checks))
+
+
+def estimate(checks: Sequence[Check]) -> str:
     minutes = sum(check.cost for check in checks) / 60
-    terminal.line(f"{len(checks)} checks, about {minutes:.0f} CPU minutes with empty caches")
+    return f"{len(checks)} checks, which add up to {minutes:.0f} minutes; two or more run at once"
 
 
 def describe_omitted(checks: Sequence[Check], selected: Selection) -> list[str]:
@@ -141,16 +146,6 @@ def _notes(notes: Sequence[str]) -> None:
             terminal.line(text)
 
 
-def overruns(checks: list[Check], results: dict[str, tuple[Outcome, float]]) -> list[str]:
-    """Names the checks that used far more CPU time than their recorded cost."""
-    slow = ", ".join(
-        f"{check.name} ({used:.0f} s instead of {check.cost:.0f} s)"
-        for check in checks
-        if costs.is_overrun(check.cost, used := results[check.name][0].cpu)
-    )
-    return [f"Used far more CPU time than recorded: {slow}."] if slow else []
-
-
 def summary(
     checks: list[Check],
     results: dict[str, tuple[Outcome, float]],
@@ -165,24 +160,23 @@ def summary(
             terminal.line(
                 f"{check.name} failed (the whole log: build/test/{check.name}.log)", "bold red"
             )
-            lines = outcome.log.rstrip().splitlines()
-            for text in shortened(lines):
-                terminal.line("  " + text)
+            for log in outcome.failures or [outcome.log]:
+                for text in shortened(log.rstrip().splitlines()):
+                    terminal.line("  " + text)
     terminal.line()
     if terminal.console.is_terminal:
         _coloured(checks, results)
     else:
         rows = [_row(check, *results[check.name]) for check in checks]
-        for text in aligned([HEAD, *rows], left=(0, 5)):
+        for text in aligned([HEAD, *rows], left=(0, 4)):
             terminal.line(text)
     tallies = [tally(check, results[check.name][0]) for check in checks]
     passed, failed = (sum(counts[column] for counts in tallies) for column in (0, 1))
-    cpu = sum(outcome.cpu for outcome, _ in results.values())
     _notes(notes)
     for check in checks:
         for text in failure_lines(check.name, results[check.name][0]):
             terminal.line(text, "red")
-    terminal.line(f"all checks took {terminal.seconds(seconds)} and {cpu:.0f} CPU seconds", "dim")
+    terminal.line(f"all checks took {terminal.seconds(seconds)}", "dim")
     terminal.line(f"{passed} passed, {failed} failed")
     return 1 if failed else 0
 
@@ -209,12 +203,11 @@ def _row(check: Check, outcome: Outcome, seconds: float) -> tuple[str, ...]:
     )
     if not (note or check.has_tests) and (items := outcome.passed + outcome.failed) > 1:
         note = f"{items:,} items"
-    times = f"{seconds:.1f}", f"{outcome.cpu:.1f}"
-    return check.name, *map(str, tally(check, outcome)), *times, note
+    return check.name, *map(str, tally(check, outcome)), f"{seconds:.1f}", note
 
 
 def _coloured(checks: list[Check], results: dict[str, tuple[Outcome, float]]) -> None:
-    table = for_terminal(HEAD, right=(1, 2, 3, 4))
+    table = for_terminal(HEAD, right=(1, 2, 3))
     for check in checks:
         outcome, seconds = results[check.name]
         table.add_row(

@@ -7,7 +7,7 @@ import time
 import traceback
 from concurrent.futures import FIRST_COMPLETED, Future, ThreadPoolExecutor, wait
 
-from book.checks import cache, costs, cpu
+from book.checks import cache, costs
 from book.checks.display import Display
 from book.checks.idle import MIN_INTERVAL_SECONDS, Idle
 from book.checks.outcome import Check, Context, Outcome, broken
@@ -55,7 +55,7 @@ class Run:
         waiting = sorted(self.checks, key=lambda c: -urgent[c.name])
         running: dict[Future[tuple[Outcome, float]], Check] = {}
         pool = ThreadPoolExecutor(MOST)
-        with self._display, cpu.metering():
+        with self._display:
             try:
                 if self.context.quick or self.context.resume:
                     waiting = [check for check in waiting if not self._reused(check)]
@@ -92,8 +92,8 @@ class Run:
         self.results[check.name] = outcome, seconds
         if not outcome.ok:
             self._failed.add(check.name)
-        elif not (outcome.cached or outcome.skipped or self.context.quick):
-            costs.note(check.name, outcome.cpu)
+        elif not (outcome.cached or outcome.skipped or self.context.quick or self.context.named):
+            costs.note(check.name, seconds)
         self._display.finish(check, outcome, seconds)
 
     def _blocked(self, check: Check) -> bool:
@@ -114,17 +114,15 @@ class Run:
         return known is not None
 
     def _one(self, check: Check) -> tuple[Outcome, float]:
-        started, account = time.monotonic(), cpu.Account()
+        started = time.monotonic()
         before: list[str] = []
-        with cpu.charged_to(account):
-            try:
-                before = [*cache.keys(check)]
-                outcome = check.run(self.context)
-            except (Refusal, WeaveError, WeaveErrors) as refusal:
-                outcome = broken(str(refusal))
-            except Exception:
-                outcome = broken("the check itself crashed:\n" + traceback.format_exc())
-        outcome.cpu = account.seconds
+        try:
+            before = [*cache.keys(check)]
+            outcome = check.run(self.context)
+        except (Refusal, WeaveError, WeaveErrors) as refusal:
+            outcome = broken(str(refusal))
+        except Exception:
+            outcome = broken("the check itself crashed:\n" + traceback.format_exc())
         (LOGS / f"{check.name}.log").write_text(outcome.log.rstrip() + "\n", encoding="utf-8")
         # An interrupt kills child processes, which a check may mistake for an expected failure.
         if not self._interrupted.is_set():

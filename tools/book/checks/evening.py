@@ -11,7 +11,7 @@ from functools import partial
 from pathlib import Path
 from typing import Any
 
-from book.checks.outcome import Check, Context, Depth, Outcome, of_errors
+from book.checks.outcome import Check, Context, Outcome, of_errors
 from book.common.paths import in_repository
 from book.common.refusal import Refusal
 from book.exercises import step_check, step_programs, steps
@@ -19,13 +19,13 @@ from book.exercises.model import Exercise, Run
 from weave.files import write_if_changed
 
 INPUTS = (*step_check.INPUTS, "tools/book/exercises")
-LONG = 10_000  # schedules
+SHORT, LONG = 1000, 10_000  # schedules
 FAILURE = ("rule", "statement", "detail", "nodes", "requests")  # the fields that a page shows
 Findings = Iterator[str]  # one per assertion: the problem, or "" if it holds
 
 
 def checks() -> list[Check]:
-    check = partial(Check, inputs=INPUTS, tools="chapters", own=("exercises/evening",))
+    check = partial(Check, inputs=INPUTS, tools="chapters")
     return [
         *(
             check(
@@ -37,9 +37,9 @@ def checks() -> list[Check]:
         ),
         check(
             "evening-long",
-            f"the tutorial's finished Raft passes {LONG:,} schedules",
+            f"the tutorial's finished Raft passes {SHORT:,} schedules, or {LONG:,} with --only",
             long_run,
-            depth=Depth.ALL,
+            quick=False,
         ),
     ]
 
@@ -55,10 +55,15 @@ def check_step(step: Exercise, context: Context) -> Outcome:
     return of_errors(len(findings), problems, "\n".join(problems))
 
 
-def long_run(_: Context) -> Outcome:
+def long_run(context: Context) -> Outcome:
     last = steps.all_steps()[-1]
     with _node(steps.solution(last.step), last.step) as (program, out):
-        options = ["--until", steps.milestone(last), "--runs", str(LONG)]
+        options = [
+            "--until",
+            steps.milestone(last),
+            "--runs",
+            str(LONG if context.named else SHORT),
+        ]
         done = step_check.raftcheck(options, [program, *steps.features(last)], out, timeout=3600)
     return Outcome(int(done.ok), int(not done.ok), done.output)
 

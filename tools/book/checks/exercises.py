@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from book.checks.outcome import Context, Outcome, broken, of_errors
+from book.checks.outcome import Context, Outcome, broken, combined, of_errors
 from book.common.refusal import Refusal
 from book.exercises import acceptance, judge, model, solutions, steps, workspace
 from weave import story
@@ -19,12 +19,12 @@ def check_chapter(slug: str, context: Context) -> Outcome:
     ]
     if not results:
         return broken(f"the chapter {slug} has no exercises")
-    log = []
+    outcomes = []
     for result in results:
         reused = " (unchanged)" if result.cached else ""
-        log += [f"{'ok' if result.passed else 'FAILED'} {result.id}{reused}", result.message]
-    passed = sum(result.passed for result in results)
-    return Outcome(passed, len(results) - passed, "\n".join(filter(None, log)))
+        log = f"{'ok' if result.passed else 'FAILED'} {result.id}{reused}\n{result.message}"
+        outcomes.append(Outcome(int(result.passed), int(not result.passed), log.rstrip()))
+    return combined(outcomes)
 
 
 def check_edits(_: Context) -> Outcome:

@@ -1,4 +1,4 @@
-"""Checks every solution in the small tree that `./book check` builds for a reader."""
+"""Checks solutions in the small tree that `./book check` builds for a reader."""
 
 from __future__ import annotations
 
@@ -9,9 +9,23 @@ from book.exercises import judge, model, solutions
 from book.exercises.build_tree import ReadersTree
 from book.exercises.model import Exercise
 
+# Every kind of exercise, from modules with and without threads, files and third-party libraries.
+SAMPLE = (
+    *("channels/the-other-half", "front-door/kill-the-wrong-doors", "log/entries-nobody-applied"),
+    *("elections/four-voters-no-leader", "write-ahead-log/torn-or-damaged"),
+    *("transport/in-any-pieces", "a-server/one-call-is-missing", "tokens/three-wrong-tokens"),
+    *("database-file/the-same-store-on-lmdb", "grpc/wait-for-the-reader"),
+    *("every-order/it-passes-on-replay", "simulation/check-liveness"),
+)
 
-def check(_: Context) -> Outcome:
-    compiled = [e for e in model.load_all() if e.kind not in ("predict", "step")]
+
+def compiled_exercises() -> list[Exercise]:
+    return [e for e in model.load_all() if e.kind not in ("predict", "step")]
+
+
+def check(context: Context) -> Outcome:
+    """Takes the exercises of SAMPLE, or all with --only."""
+    compiled = compiled_exercises() if context.named else [*map(model.find, SAMPLE)]
     problems = [f"FAILED {e.id}: {problem}" for e in compiled if (problem := solution_problem(e))]
     return of_errors(len(compiled), problems, "\n".join(problems))
 

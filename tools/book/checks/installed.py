@@ -10,7 +10,7 @@ from functools import partial
 from pathlib import Path
 
 from book.checks import pages
-from book.checks.outcome import Context, Outcome, broken
+from book.checks.outcome import Context, Outcome, broken, combined
 from book.common import process
 from book.common.paths import BUILD, ROOT
 from book.common.refusal import Refusal
@@ -19,23 +19,20 @@ from book.cpp.stage_trees import stage_tree
 from book.lab.cluster import older
 from book.packing import install_tests, machines, packages, released, released_program
 
-BUILD_DIR = BUILD / "test" / "packages"
+BUILD_DIR = BUILD / "test" / "shipped"  # the three checks share one optimised build
 RELEASES = (older.SECOND, older.THIRD)  # the releases that installed headers
 
 
 def check(_: Context) -> Outcome:
-    """Without an optimiser, and with the pages that the check `book` has built."""
-    options = ["-DCMAKE_BUILD_TYPE=Debug", "-DCMAKE_CXX_FLAGS_DEBUG=-O0"]
-    options += [f"-DCMAKE_CXX_COMPILER={one}" for one in map(shutil.which, cmake.QUICK) if one][:1]
+    """Packages the build of `shipped` with the pages that the check `book` has built."""
     try:
         pages.ensure_pages()
-        built = packages.make(pages.PAGES, BUILD_DIR, options)
+        built = packages.make(pages.PAGES, BUILD_DIR)
     except Refusal as refusal:
         return broken(str(refusal))
     with tempfile.TemporaryDirectory() as folder:
         tests = install_tests.all_tests(machines.LocalMachine(Path(folder)), built, _has_pages)
         tests["the cut"] = partial(_is_last_stage, packages.build_directory(BUILD_DIR) / "clean")
-        tests["the released API"] = partial(_has_released_api, Path(folder) / "api", built.deb)
         problems = [
             f"{name}: {error}" for name, test in tests.items() if (error := _error_of(test))
         ]
@@ -50,7 +47,7 @@ def shipped(_: Context) -> Outcome:
     with tempfile.TemporaryDirectory() as folder:
         path = Path(folder)
         try:
-            built = packages.make(path / "no-book", BUILD_DIR.with_name("shipped"))
+            built = packages.make(path / "no-book", BUILD_DIR)
             install_tests.find_package(
                 machines.LocalMachine(path), built.deb, f"-DCMAKE_CXX_COMPILER={clang}"
             )
@@ -65,31 +62,33 @@ def shipped(_: Context) -> Outcome:
     return Outcome(len(libraries) - len(problems), len(problems), "\n".join(problems))
 
 
-def released_api(_: Context) -> Outcome:
-    """Uses the repository through add_subdirectory. `check` does the same with a package."""
-    passed, failures = 0, list[str]()
+def released_api(context: Context) -> Outcome:
+    """Builds against the package, and with --only also through add_subdirectory."""
+    headers = []
     for commit in RELEASES:
-        try:
-            code = released.installed_headers(commit)
-            if not code:
-                return Outcome(skipped=f"this clone lacks the release {commit[:8]}")
-            uses = released_program.uses_of(code)
-            build_dir = released.build(
-                code, uses, BUILD / "test" / "released-api", [f"-DBOOK_DIR={ROOT}"]
-            )
-        except Refusal as refusal:
-            return broken(f"release {commit[:8]}: {refusal}")
-        problems = sorted(set(released.header_problems(build_dir / "book" / "include", uses)))
-        passed, failures = passed + len(uses) - len(problems), failures + problems
-    return Outcome(passed, len(failures), "\n".join(failures))
+        if not (code := released.installed_headers(commit)):
+            return Outcome(skipped=f"this clone lacks the release {commit[:8]}")
+        headers.append((commit, code))
+    with tempfile.TemporaryDirectory() as folder:
+        path = Path(folder)
+        prefix = machines.LocalMachine(path).install(packages.make(path / "no-book", BUILD_DIR).deb)
+        hosts = {path / "host": f"-DCMAKE_PREFIX_PATH={prefix}"}
+        if context.named:
+            hosts[BUILD / "test" / "released-api"] = f"-DBOOK_DIR={ROOT}"
+        return combined(_has_api_of(commit, code, hosts) for commit, code in headers)
 
 
-def _has_released_api(folder: Path, deb: Path) -> None:
-    folder.mkdir()
-    prefix = machines.LocalMachine(folder).install(deb)
-    for code in filter(None, map(released.installed_headers, RELEASES)):
+def _has_api_of(commit: str, code: Path, hosts: dict[Path, str]) -> Outcome:
+    """`hosts` maps the folder of each project to the CMake option with which it finds the book."""
+    try:
         uses = released_program.uses_of(code)
-        released.build(code, uses, folder / "host", [f"-DCMAKE_PREFIX_PATH={prefix}"])
+        for folder, option in hosts.items():
+            released.build(code, uses, folder, [option])
+    except Refusal as refusal:
+        return broken(f"release {commit[:8]}: {refusal}")
+    include = packages.build_directory(BUILD_DIR) / "include"
+    problems = sorted(set(released.header_problems(include, uses)))
+    return Outcome(len(uses) - len(problems), len(problems), "\n".join(problems))
 
 
 def _error_of(test: Callable[[], None]) -> str:

@@ -19,10 +19,13 @@ LOGS = BUILD / "test" / "kubernetes"
 
 
 def kubeadm_check(_: Context) -> Outcome:
-    return python_tests.kubeadm_tests(code.program("raftetcd"))
+    return python_tests.kubeadm_tests(code.unoptimised_program("raftetcd"))
 
 
 def control_plane_check(_: Context) -> Outcome:
+    """Writes and watches ConfigMaps while the leader is killed, all members restart, and a backup
+    is restored. The restarts may fail no more requests than with etcd. A leadership transfer can
+    fail a request with either store, so they are repeated up to twice, and the totals decide."""
     try:
         etcd, etcdctl = Path(etcds.build_from_source(ETCD)), etcds.tool("etcdctl")
         kubernetes = binaries.ensure(terminal.Quiet)

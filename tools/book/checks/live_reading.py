@@ -15,9 +15,9 @@ import urllib.request
 from collections.abc import Callable
 from pathlib import Path
 
-from book.checks import copies, subreaper
+from book.checks import copies
 from book.checks.outcome import Context, Outcome, counted
-from book.common import process
+from book.common import polling, process
 from book.common.paths import BUILD, ROOT
 from book.common.refusal import Refusal
 from book.serving.browsers import environment
@@ -82,11 +82,10 @@ class _Session:
             return ""
 
     def wait_for(self, description: str, condition: Callable[[], object]) -> None:
-        deadline = time.monotonic() + TIMEOUT_SECONDS
-        while not condition():
+        def watch() -> None:
             _require(self.server.poll() is None, f"./book read ended before {description}")
-            _require(time.monotonic() < deadline, f"timed out before {description}")
-            time.sleep(0.1)
+
+        polling.until(condition, f"until {description}", TIMEOUT_SECONDS, interval=0.1, watch=watch)
 
     def serves_the_text_before_compiling(self) -> str:
         self.wait_for("it printed its address", lambda: "Read it at" in self.output())
@@ -107,7 +106,7 @@ class _Session:
 
     def plays_in_a_browser(self) -> str:
         script = ROOT / "tools" / "site" / "pages_test" / "arriving.mjs"
-        command = subreaper.around(["node", script, self.address])
+        command: list[str | Path] = ["node", script, self.address]
         done = process.run(command, cwd=ROOT, env=environment(), timeout=TIMEOUT_SECONDS)
         _require(done.ok and counted(done.output), f"in the browser:\n{done.tail(30)}")
         return done.output

@@ -19,7 +19,7 @@ class Outcome:
     log: str = ""
     skipped: str = ""  # why it was not run
     cached: bool = False
-    cpu: float = 0.0  # seconds, child processes included
+    failures: tuple[str, ...] = ()  # the output of each program that failed, if several ran
 
     @property
     def ok(self) -> bool:
@@ -41,7 +41,6 @@ class Depth(Enum):
 
     TEST = "test"  # in every `./book test`
     DEEP = "deep"  # in every `./book test --deep`
-    TURNS = "turns"  # in `./book test --deep`, at some commits
     ALL = "all"  # only in `./book test --all`
 
 
@@ -51,16 +50,26 @@ class Check:
     what: str  # what it protects, in one line
     run: Callable[[Context], Outcome]
     inputs: tuple[str, ...]  # files and folders that its verdict depends on
-    depth: Depth = Depth.TURNS
-    quick: bool = True  # belongs to `--quick`; otherwise to `--deep --quick`
+    depth: Depth = Depth.ALL
+    quick: bool = True  # belongs to `--quick`; CI's other checks belong to `--deep --quick`
     needs: tuple[str, ...] = ()  # checks whose products it uses: selected with it, and must pass
     after: tuple[str, ...] = ()  # checks that go first if they are in the same run
     counts: Callable[[], Iterable[str]] | None = None  # what decides in the inputs, if not all does
     tools: str = "test"  # its package group, whose versions may change the verdict
     chapter: str = ""  # the slug, if it checks a single chapter
-    own: tuple[str, ...] = ()  # a change to these files or folders moves it ahead of its turn
     has_tests: bool = False  # its outcome counts tests; otherwise the whole check counts as one
-    cost: float = 1.0  # expected CPU seconds; the registry reads them from .ci/costs.json
+    cost: float = 1.0  # expected seconds; the registry reads them from .ci/costs.json
+
+
+def combined(outcomes: Iterable[Outcome]) -> Outcome:
+    """Adds up the outcomes of several programs. The log ends with the programs that failed."""
+    parts = sorted(outcomes, key=lambda part: not part.ok)
+    return Outcome(
+        sum(part.passed for part in parts),
+        sum(part.failed for part in parts),
+        "\n".join(part.log for part in parts),
+        failures=tuple(log for part in parts if not part.ok for log in part.failures or [part.log]),
+    )
 
 
 def of_errors(things: int, lines: list[str], log: str) -> Outcome:

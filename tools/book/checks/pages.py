@@ -8,7 +8,6 @@ import shutil
 from pathlib import Path
 
 from book.checks import links as link_check
-from book.checks import subreaper
 from book.checks.outcome import Context, Outcome, broken, counted
 from book.checks.player import judged
 from book.common import process
@@ -132,7 +131,7 @@ def driven(
     script = ROOT / "tools" / "site" / "pages_test" / name
     with serving(site) as address:
         done = process.run(
-            subreaper.around(["node", script, address, *which]),
+            ["node", script, address, *which],
             cwd=ROOT,
             timeout=timeout,
             env=environment()

@@ -1,9 +1,8 @@
-"""Divides checks into groups of similar cost: the turns of `--deep` and the shards of `--all`."""
+"""Divides checks into groups of similar cost: the shards of `--all`."""
 
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
-from itertools import count
 
 from book.checks.outcome import Check
 
@@ -33,16 +32,3 @@ class Pool:
                 scores = [self.cost(group) + 2 * self.cost(bundle - group) for group in groups]
                 groups[scores.index(min(scores))] |= bundle
         return groups
-
-    def turns(self, seconds: float) -> list[set[str]]:
-        """A prime number of parts that cost about `seconds` or less on average; see `turn_of`."""
-        least = max(2, round(self.cost(self.checks) / seconds))
-        return self.divide(next(n for n in count(least) if all(n % d for d in range(2, n))))
-
-
-def turn_of(commit: int, turns: int) -> int:
-    """The turn, from 0, of the commit with this number.
-
-    Because `turns` is prime, a CI that sees every n-th commit still meets every turn, unless n is a
-    multiple of `turns`. Skipping one turn every `turns`² commits covers that case too."""
-    return (commit + commit // turns**2) % turns

@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 TREE = (
-    *("code", "chapters/story.toml", "diagrams"),
+    *("code", "chapters/story.toml", "diagrams/CMakeLists.txt", "diagrams/scene_main.cpp"),
+    *("diagrams/scenes", "diagrams/figures", "diagrams/scenarios", "diagrams/orders"),
+    *("diagrams/traces", "diagrams/recordings"),
     *("CMakeLists.txt", "CMakePresets.json", "tools/book/cpp/switches.cmake"),
     "tools/book/cpp/nodiscard_error.hpp",
 )

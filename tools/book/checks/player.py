@@ -8,7 +8,6 @@ import shutil
 import tempfile
 from pathlib import Path
 
-from book.checks import subreaper
 from book.checks.outcome import Context, Outcome, broken
 from book.checks.wasm import STOPPED, random_text
 from book.common import process
@@ -65,7 +64,7 @@ def under_node(tests: list[Path], env: dict[str, str], patience: float = 300) ->
     core.place(stage_tree())
     files = sorted(file for folder in tests for file in folder.glob("*.test.mjs"))
     done = process.run(
-        subreaper.around(["node", "--no-warnings", "--test", "--test-reporter=tap", *files]),
+        ["node", "--no-warnings", "--test", "--test-reporter=tap", *files],
         cwd=ROOT,
         timeout=patience,
         env=env | environment() | {"BOOK_MODULE": str(core.MODULE)},

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import os
 import sys
 from pathlib import Path
 
@@ -42,11 +41,7 @@ def _pytest(
         ],
         cwd=ROOT,
         timeout=1800,
-        env={
-            "PYTHONPATH": os.pathsep.join([str(TOOLS), str(EXTENSIONS)]),
-            "PYTHONDONTWRITEBYTECODE": "1",
-            **(env or {}),
-        },
+        env={"PYTHONDONTWRITEBYTECODE": "1", **(env or {})},
     )
     return of_junit(report, done)
 
@@ -78,8 +73,11 @@ def grading(_: Context) -> Outcome:
     return _pytest("grading", GRADING)
 
 
-def project_class(_: Context) -> Outcome:
-    return _pytest("project-class", PROJECT_CLASS)
+def project_class(context: Context) -> Outcome:
+    """Grades eight generated projects, or all 30 with --only."""
+    return _pytest(
+        "project-class", PROJECT_CLASS, env={} if context.named else {"SMALL_CLASS": "1"}
+    )
 
 
 def site_tests(_: Context) -> Outcome:

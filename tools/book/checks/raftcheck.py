@@ -7,7 +7,7 @@ import tempfile
 from pathlib import Path
 
 from book.checks import code, python_tests
-from book.checks.outcome import Context, Outcome, broken, of_junit
+from book.checks.outcome import Context, Outcome, broken, combined, of_junit
 from book.common import process
 from book.common.paths import BUILD
 from book.common.refusal import Refusal
@@ -30,13 +30,15 @@ def check(_: Context) -> Outcome:
     except Refusal as refusal:
         return broken(str(refusal))
     whole = python_tests.raftcheck_tests("raftcheck", built, python_tests.RAFTCHECK, (STARTERS,))
-    return Outcome(unit.passed + whole.passed, unit.failed + whole.failed, unit.log + whole.log)
+    return combined([unit, whole])
 
 
-def detection(_: Context) -> Outcome:
-    """The long runs of correct nodes. The log has the seed that finds each planted mistake."""
+def detection(context: Context) -> Outcome:
+    """The long runs of correct nodes, of which a tenth run without --only. The log has the seed
+    that finds each planted mistake. Run it after you change how schedules are generated."""
+    flags = ("--gtest_filter=DISABLED_*", "--gtest_also_run_disabled_tests")
     try:
-        return _unit_tests("long", "--gtest_filter=DISABLED_*", "--gtest_also_run_disabled_tests")
+        return _unit_tests("long", *flags, env=None if context.named else code.SHORT)
     except Refusal as refusal:
         return broken(str(refusal))
 
@@ -45,12 +47,13 @@ def _build(target: str) -> Path:
     return program.build(target, BUILD_DIR, cmake.options(werror=True, flags="-O1", plain=True))
 
 
-def _unit_tests(name: str, *selection: str) -> Outcome:
+def _unit_tests(name: str, *selection: str, env: dict[str, str] | None = None) -> Outcome:
     tests = _build("raftcheck_test")
     report = BUILD_DIR / f"{name}.xml"
     report.unlink(missing_ok=True)
     command: list[str | Path] = [tests, *selection, "--gtest_brief=1"]
-    return of_junit(report, process.run([*command, f"--gtest_output=xml:{report}"], timeout=3000))
+    done = process.run([*command, f"--gtest_output=xml:{report}"], env=env, timeout=3000)
+    return of_junit(report, done)
 
 
 def starters(_: Context) -> Outcome:
@@ -80,4 +83,4 @@ def fuzz(context: Context) -> Outcome:
         lines = seed.partition("\n\n")[2].replace("@", "n0").replace("~", "n1").splitlines()
         for number, text in enumerate([seed, *lines]):
             Path(corpus, str(number)).write_text(text, encoding="utf-8")
-        return code.run_fuzzer(fuzzer, context, corpus)
+        return code.run_fuzzer(fuzzer, context, corpus, runs=2000)

@@ -12,7 +12,7 @@ from book.lab.conformance import peers
 from book.raftcheck import program
 
 BUILD_DIR = program.BUILD_DIR.with_name("raftcheck-adapters")
-RUNS = 2500  # of each configuration, so that each library gets 10,000 schedules
+SHORT, RUNS = 125, 2500  # of each configuration; with --only, each library gets 10,000 schedules
 # An adapter's arguments: its election timeout in milliseconds, and its options.
 COMMON = (
     "50",
@@ -23,7 +23,7 @@ OURS = (*COMMON, "1000 prevote forwarding exactly-once snapshots")
 THEIRS = (*COMMON, "1000 prevote forwarding read-index snapshots")
 
 
-def check(_: Context) -> Outcome:
+def check(context: Context) -> Outcome:
     try:
         etcd_adapter = peers.built(
             peers.GO / "raftcheck", BUILD_DIR / "etcd-raft", "go.etcd.io/raft/v3"
@@ -36,7 +36,7 @@ def check(_: Context) -> Outcome:
     problems = []
     for node, configurations in ((ours, OURS), (etcd_adapter, THEIRS)):
         for number, words in enumerate(configurations):
-            options = [f"--runs={RUNS}", f"--seed={number * RUNS + 1}"]
+            options = [f"--runs={RUNS if context.named else SHORT}", f"--seed={number * RUNS + 1}"]
             options += [f"--out={BUILD_DIR / f'{node.name}-{number}'}"]
             done = process.run([tester, *options, "--", node, *words.split()], timeout=3600)
             if not done.ok:

@@ -6,11 +6,10 @@ import json
 import os
 import re
 import signal
-import time
 from collections.abc import Callable, Mapping, Sequence
 from pathlib import Path
 
-from book.common import process
+from book.common import polling, process
 from book.common.refusal import Refusal
 from book.lab.cluster import members
 from book.lab.cluster.gateway import encode
@@ -30,10 +29,7 @@ def require(condition: object, failure: str) -> None:
 
 
 def wait_until(condition: Callable[[], object], description: str) -> None:
-    deadline = time.monotonic() + TIMEOUT
-    while not condition():
-        require(time.monotonic() < deadline, f"timed out waiting until {description}")
-        time.sleep(0.05)
+    polling.until(condition, f"until {description}", TIMEOUT)
 
 
 def fingerprint(path: Path) -> dict[Path, str]:

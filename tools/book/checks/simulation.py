@@ -17,4 +17,4 @@ def check(_: Context) -> Outcome:
     if totals.failed is not None:
         file = runs.shrink(simulate, totals.failed, EVENTS)
         problems.append(f"seed {totals.failed}: {totals.complaint}\n{file.read_text()}")
-    return Outcome(totals.seeds, len(problems), "\n".join([*problems, totals.table()]))
+    return Outcome(totals.seeds, len(problems), "\n".join([totals.table(), *problems]))

@@ -133,7 +133,6 @@ class Linter:
             quick=not self.deep,
             after=self.after,
             tools=self.tools,
-            own=self.rules[:1],
         )
 
 
@@ -147,7 +146,7 @@ LINTERS = (
     Linter("clang-tidy", "likely bugs in the C++ of the node and of raftcheck", tidy.lint,
            (".cpp",), ("code", "tools/raftcheck"), "clang-tidy-16",
            rules=(".clang-tidy", "chapters/story.toml"),
-           deep=True, depth=Depth.TURNS, tools="tidy"),
+           deep=True, depth=Depth.ALL, tools="tidy"),
     Linter("ruff", "Python: formatting, imports, likely bugs", ruff,
            (".py",), PYTHON, package=RUFF_PACKAGE, rules=("pyproject.toml",)),
     Linter("mypy", "Python: types", mypy, (".py",), PYTHON, "mypy", rules=("pyproject.toml",)),

@@ -7,12 +7,14 @@ that the index does not depend on which stage is requested first.
 from __future__ import annotations
 
 import os
+from collections.abc import Sequence
 from concurrent.futures import ThreadPoolExecutor
 
 from book.checks.outcome import Context, Outcome
 from weave.cpp import doxygen
 from weave.cpp.symbols import Symbol, SymbolIndex
 from weave.files import ascii_temp_dir
+from weave.story import Stage, Story
 from weave.trees import symbol_index
 from weave.trees.history import History
 
@@ -24,12 +26,20 @@ REMEDY = (
 
 
 def check(context: Context) -> Outcome:
-    return compare(History())
+    history = History()
+    return compare(history, sampled_stages(history.story, context))
 
 
-def compare(history: History) -> Outcome:
-    """Compares the two indexes at every stage. The incremental one starts from an empty cache."""
-    stages = history.story.stages
+def sampled_stages(story: Story, context: Context) -> Sequence[Stage]:
+    """Returns the middle stage and the last two, or every stage with --only."""
+    stages = story.stages
+    return stages if context.named else [stages[len(stages) // 2], *stages[-2:]]
+
+
+def compare(history: History, stages: Sequence[Stage] = ()) -> Outcome:
+    """Compares the two indexes at these stages, by default at all. The incremental index starts
+    from an empty cache."""
+    stages = stages or history.story.stages
     trees = [history.tree(stage) for stage in stages]
     with ascii_temp_dir() as cache, ThreadPoolExecutor(os.cpu_count()) as pool:
         reports = [

@@ -1,4 +1,7 @@
-"""etcd's TLA+ specification accepts the traces of our core, and rejects those of planted bugs."""
+"""etcd's TLA+ specification accepts the traces of our core, and rejects those of planted bugs.
+
+The check also compares the recording of the chapter's figure with TLC's output, which `./book
+traces --bugs --save` updates. A crash or a timeout of TLC is a failure."""
 
 from __future__ import annotations
 

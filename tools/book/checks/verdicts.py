@@ -16,7 +16,6 @@ from pathlib import Path
 
 from book.checks import player
 from book.checks.outcome import Context, Outcome
-from book.common import sources
 from book.common.paths import PAGE_COMPILER, ROOT
 from book.exercises import acceptance, judge, model, page, solutions, workspace
 from book.exercises.model import Exercise
@@ -27,7 +26,6 @@ from book.wasm import compiler, objects
 TESTS = ROOT / "tools" / "site" / "play" / "tests" / "exercises"
 OF_THE_JUDGE = ROOT / "tools" / "judge" / "tests"
 COMPILED = TESTS.parent / "compiler"
-TURNS = 3  # of so many exercises in C++ one is compared; which, changes with the code
 EACH = 30  # seconds for a case, with other checks beside it
 
 
@@ -56,7 +54,7 @@ def check(_: Context) -> Outcome:
 
 def compiled(context: Context) -> Outcome:
     """Those in C++. The pages' own compiler is slow: among all the checks it takes one solution of
-    each kind, and a native one takes of the exercises whose turn it is the answer with the longest
+    each kind, and a native one takes of every exercise the answer with the longest
     verdict: a Kill's solution, else the starter. Asked for by name, the pages' takes all answers.
     """
     if why := compiler.absent():
@@ -68,9 +66,6 @@ def compiled(context: Context) -> Outcome:
     exercises = [exercise for exercise in model.load_all() if page.packed(exercise)]
     dearest_first = sorted(exercises, key=_effort, reverse=True)
     samples = {each.kind: each for each in dearest_first}.values()
-    turn = int(sources.digest(("code", "exercises")), 16) % TURNS
-    if not context.named:
-        exercises = [e for n, e in enumerate(exercises) if n % TURNS == turn or e in samples]
     cases = [
         {
             "name": f"{exercise.id}: the {name}",

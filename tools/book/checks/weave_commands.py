@@ -11,6 +11,7 @@ from pathlib import Path
 from book.checks import code
 from book.checks.outcome import Context, Outcome, broken, of_errors
 from book.checks.places import TREE, WEAVE
+from book.checks.symbols import sampled_stages
 from book.common import process, sources
 from book.common.paths import ROOT
 from book.cpp import cmake
@@ -58,8 +59,9 @@ def lint(_: Context) -> Outcome:
     return _outcome_of(_count("code/**/*.[ch]pp"), "lint")
 
 
-def check_trees_equal(_: Context) -> Outcome:
-    return _outcome_of(_count("code/**/*.[ch]pp"), "equal")
+def check_trees_equal(context: Context) -> Outcome:
+    stages = [stage.name for stage in sampled_stages(story.load(), context)]
+    return _outcome_of(_count("code/**/*.[ch]pp"), "equal", *stages)
 
 
 def coverage(_: Context) -> Outcome:

@@ -119,8 +119,8 @@ def test(
     deep: bool = typer.Option(
         False,
         "--deep",
-        help="Run the rest of CI: every stage, linters, sanitizers, a cluster, changed chapters, "
-        "and a rotating selection of the other checks.",
+        help="Run the rest of CI: every stage, the complete site, the commands, the tools' tests, "
+        "the linters and a cluster under faults.",
     ),
     everything: bool = typer.Option(
         False, "--all", help="Run every check, reusing results that already passed in this clone."
@@ -129,14 +129,15 @@ def test(
         False,
         "--quick",
         help="Run the stages, exercises, pages and linters that changed since they last passed. "
-        "With --deep, run the other checks that changed.",
+        "With --deep, run CI's other checks that changed.",
     ),
     only: Optional[List[str]] = typer.Option(
         None,
         "--only",
         metavar="NAME",
         show_default=False,
-        help="Run only this check or group, such as chapter-log; may be repeated.",
+        help="Run only this check or group, such as chapter-log; may be repeated. A check "
+        "with a long form then runs that form.",
     ),
     file: Optional[Path] = typer.Option(
         None,
@@ -149,14 +150,14 @@ def test(
         None,
         metavar="REF",
         show_default=False,
-        help="With --deep: treat changes after this commit as recent. Default: 40 commits back.",
+        help="Has no effect, because --deep always runs the same checks.",
     ),
     shard: Optional[str] = typer.Option(
         None, metavar="I/N", show_default=False, help="With --all: run shard I of N, such as 2/8."
     ),
     restart: bool = typer.Option(False, "--restart", help="With --all: discard earlier results."),
     listed: bool = typer.Option(
-        False, "--list", help="List all checks with their depth and their cost in CPU seconds."
+        False, "--list", help="List all checks with their depth and their expected seconds."
     ),
     plan: bool = typer.Option(
         False, "--plan", help="Print the selected checks without running them."
@@ -171,7 +172,7 @@ def test(
     record_costs: bool = typer.Option(
         False,
         "--record-costs",
-        help="Copy the measured CPU seconds to .ci/costs.json without running any check.",
+        help="Copy the measured times to .ci/costs.json without running any check.",
     ),
 ) -> None:
     """Test the finished node, the pages and two chapters. --deep and --all test more."""

@@ -1,9 +1,9 @@
 """Finds and hashes the inputs of a Python module: its source, its transitive imports, and the data
-files in their folders."""
+files that those sources name."""
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Collection, Iterable
 from functools import cache
 from pathlib import Path
 
@@ -34,10 +34,17 @@ def dependency_files(names: Iterable[str]) -> set[Path]:
     return {ROOT / _known()[module].file for name in names for module in dependencies(name)}
 
 
+def data_files(sources: Collection[Path]) -> set[Path]:
+    """Returns the files beside these sources, such as tables and scripts in other languages, whose
+    full names one of the sources mentions."""
+    text = "\n".join(path.read_text(encoding="utf-8") for path in sources)
+    beside = (file for folder in {path.parent for path in sources} for file in folder.iterdir())
+    return {
+        file for file in beside if file.suffix != ".py" and file.is_file() and file.name in text
+    }
+
+
 @cache
 def digest_of(name: str) -> str:
     paths = dependency_files([name])
-    # Include configuration files, and scripts in other languages.
-    for folder in {path.parent for path in paths}:
-        paths |= {file for file in folder.iterdir() if file.is_file() and file.suffix != ".py"}
-    return digest_of_files(sorted(paths), ROOT)
+    return digest_of_files(sorted(paths | data_files(paths)), ROOT)

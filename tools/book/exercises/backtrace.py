@@ -10,7 +10,7 @@ from book.common.paths import BUILD
 from weave.digests import digest
 from weave.locks import exclusive
 
-SOURCE = Path(__file__).with_suffix(".cpp")
+SOURCE = Path(__file__).with_name("backtrace.cpp")
 
 
 @cache

@@ -17,6 +17,7 @@ from contextlib import suppress
 from pathlib import Path
 from typing import TypeVar
 
+from book.common import polling
 from book.common.refusal import Refusal
 from book.lab.cluster import members
 
@@ -156,11 +157,8 @@ def _read_value(process: Process, cluster: list[Process]) -> int:
 
 
 def _wait(description: str, processes: list[Process], condition: Callable[[], T]) -> T:
-    deadline = time.monotonic() + TIMEOUT
-    while not (result := condition()):
+    def watch() -> None:
         for process in processes:
             process.require_healthy()
-        if time.monotonic() > deadline:
-            raise Refusal(f"the counter's test has waited {TIMEOUT} seconds for {description}")
-        time.sleep(0.005)
-    return result
+
+    return polling.until(condition, f"for {description}", TIMEOUT, interval=0.005, watch=watch)

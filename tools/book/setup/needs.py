@@ -630,6 +630,7 @@ GROUPS: dict[str, tuple[Need, ...]] = {
     "lint": NODE + NPM + _without(TEST, "ccache", "clang-16", "chromium-headless-shell"),
     "sanitizers": STAGES + FAST_COMPILE + LIGHT,
     "tools": TOOLS,
+    "tool-tests": TOOLS + CURL + PAPER + DATES,
     "grading": TOOLS + DATES,
     "project-grading": TOOLS + DATES + PROJECT_LANGUAGES,
     "arm64": STAGES + SYMBOLS + PAGES + NODE + FAST_COMPILE + CROSS + EMULATOR,

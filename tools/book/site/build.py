@@ -11,6 +11,7 @@ import enum
 import json
 import os
 import re
+import shutil
 import sys
 import tempfile
 from collections.abc import Callable, Iterable, Sequence
@@ -144,6 +145,16 @@ def build_site(
             player.install(SITE)
             compressed.compress_large_files(SITE)
         _write_stamp(after)
+
+
+def start_from(pages: Path, doctrees: Path) -> None:
+    """Copies another build of the current sources, so that Sphinx need not read them again. Does
+    nothing if build/site or its doctrees exist."""
+    with exclusive(STAMP.with_suffix(".lock")):
+        if not (SITE.exists() or DOCTREES.exists()):
+            shutil.copytree(pages, SITE, ignore=shutil.ignore_patterns("*.draft"))
+            shutil.copytree(doctrees, DOCTREES)
+            _write_stamp(Stamp(extensions=extensions_digest()))
 
 
 def mark_outdated(pages: Iterable[str]) -> None:

@@ -10,6 +10,7 @@
 #include <string>
 #include <vector>
 
+#include "base/rounds_test.hpp"
 #include "raftcheck/core/check.hpp"
 #include "raftcheck/core/raft_test.hpp"
 #include "raftcheck/core/report.hpp"
@@ -74,10 +75,10 @@ TEST(Shrinking, MergesTheTicksOfANodeThatCountsThem) {
 }
 
 TEST(DISABLED_Thorough, CorrectNodesPass) {
-  expectPass(kDesigns[0], {}, 10'000);
-  expectPass(kDesigns[1], {}, 10'000);
+  expectPass(kDesigns[0], {}, base::rounds(10'000U));
+  expectPass(kDesigns[1], {}, base::rounds(10'000U));
   for (std::size_t i = 2; i < kDesigns.size(); ++i)
-    expectPass(kDesigns[i], {}, 1'000, 1'000 * i);
+    expectPass(kDesigns[i], {}, base::rounds(1'000U), 1'000 * i);
   expectPassAtEachMilestone(100);
 }
 

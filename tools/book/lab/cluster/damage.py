@@ -1,7 +1,11 @@
 """The fault `damage` of `./book endure`: a disk corrupts one file of a stopped member.
 
 The member is started while its peers are down, so it can recover only from its own directory. It
-must either recover its complete earlier state, or exit without changing the directory."""
+must either recover its complete earlier state, or exit without changing the directory.
+
+The only accepted loss is the end of the newest log segment, if a crash could have left the same
+files; the run then undoes the damage. Zeros and flipped bits spare the last writes of the log,
+where they would look like a torn write. A member that exits is removed and added again."""
 
 from __future__ import annotations
 

@@ -19,7 +19,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
-from book.common import process
+from book.common import polling, process
 from book.common.paths import shown
 from book.common.refusal import Refusal
 from book.cpp import cmake, programs
@@ -214,14 +214,7 @@ def await_leader(members: list[Member]) -> None:
 
 def wait_until(condition: Callable[[], object], description: str) -> None:
     """Polls until `condition` is true. `description` names the condition in the error message."""
-    end = time.monotonic() + TIMEOUT_SECONDS
-    while not condition():
-        if time.monotonic() > end:
-            raise Refusal(
-                f"timed out after {TIMEOUT_SECONDS:.0f} seconds waiting until {description}",
-                "see the logs",
-            )
-        time.sleep(0.05)
+    polling.until(condition, f"until {description}", TIMEOUT_SECONDS, "see the logs")
 
 
 def request(member: Member, method: str, path: str, body: bytes | None = None) -> str:

@@ -4,12 +4,12 @@ from __future__ import annotations
 
 import os
 import signal
-import time
 from base64 import b64decode, b64encode
 from collections.abc import Callable, Sequence
 from contextlib import closing
 from pathlib import Path
 
+from book.common import polling
 from book.common.paths import shown
 from book.common.refusal import Refusal
 from book.lab.cluster import members
@@ -43,17 +43,14 @@ def wait_for(
     condition: Callable[[], object], description: str, processes: Sequence[Member] = ()
 ) -> None:
     """Polls until `condition` is true. Fails early if one of `processes` exits."""
-    end = time.monotonic() + TIMEOUT_SECONDS
-    while not condition():
+
+    def watch() -> None:
         for each in processes:
             if not each.is_up:
                 raise Refusal(exit_reason(each), f"see {shown(each.log)}")
-        if time.monotonic() > end:
-            logs = f"see the logs in {shown(processes[0].log.parent)}" if processes else ""
-            raise Refusal(
-                f"timed out after {TIMEOUT_SECONDS:.0f} seconds waiting for {description}", logs
-            )
-        time.sleep(0.25)
+
+    logs = f"see the logs in {shown(processes[0].log.parent)}" if processes else ""
+    polling.until(condition, f"for {description}", TIMEOUT_SECONDS, logs, 0.25, watch)
 
 
 def exit_reason(process: Member) -> str:

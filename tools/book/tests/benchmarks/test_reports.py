@@ -93,7 +93,7 @@ def test_an_exercise_is_measured_against_its_aims(tmp_path):
         (tmp_path / name).parent.mkdir(exist_ok=True)
         (tmp_path / name).write_text("")
     (tmp_path / "compiler" / "sizes.json").write_text(
-        '{"compiler": 25500000, "threads": 1, "exercises": {"log/a": 90000, "log/b": 250000}}'
+        '{"compiler": 25500000, "threads": 1, "exercises": {"log/a": 90000, "log/b": 510000}}'
     )
     visit = {"ready": 1.0, "first": 4000.0, "warm": [1000.0, 5000.0, 1500.0]}
     found = {
@@ -104,7 +104,7 @@ def test_an_exercise_is_measured_against_its_aims(tmp_path):
     }
     lines = [" ".join(text.split()) for text in pages.table(found, tmp_path, tmp_path / "compiler")]
     assert "the compiler and the editor, once 25.5 MB ≤ 26 MB yes" in lines
-    assert "each further exercise, the largest 250.0 kB ≤ 240 kB no" in lines
+    assert "each further exercise, the largest 510.0 kB ≤ 500 kB no" in lines
     assert "until the first verdict, first visit 21000 ms ≤ 20000 ms no" in lines
     assert "until the first verdict, next visit 4000 ms ≤ 5000 ms yes" in lines
     assert "from an edit to its verdict, next visit 1500 ms 5000 ms ≤ 2000 ms yes" in lines

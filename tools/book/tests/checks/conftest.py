@@ -11,5 +11,5 @@ def here(monkeypatch, tmp_path):
     monkeypatch.setattr(engine, "LOGS", tmp_path)
     monkeypatch.setattr(cache, "LOCAL_DIR", tmp_path / "results")
     monkeypatch.setattr(cache, "SHARED_DIR", tmp_path / "shared")
-    monkeypatch.setattr(costs, "MEASURED", tmp_path / "cpu.json")
+    monkeypatch.setattr(costs, "MEASURED", tmp_path / "seconds.json")
     return tmp_path

@@ -11,6 +11,7 @@ import pytest
 
 from book.checks import cache, registry
 from book.checks.outcome import Outcome
+from book.common import modules, sources
 from book.common.paths import ROOT
 from book.setup import versions
 
@@ -47,8 +48,12 @@ FAULTS = {  # file, old text, new text, a check that must rerun, a check that st
     ),
     "a picture": (
         "diagrams/scenarios/one_entry.txt", "propose 1", "propose 2",
-        "scenes", "prose",
+        "scenes", "asan",
     ),
+    "a drawing": ("diagrams/layers.dot", "{", "{ ", "state-pictures", "cluster"),
+    "a data file": ("tools/book/checks/released_addresses.txt", "404", "405", "links", "asan"),
+    "a suppression": ("tools/book/checks/tsan.txt", "memcmp", "memcpy", "tsan", "prose"),
+    "a fuzzer": ("code/kv/texts_fuzz.cpp", "#include", "#include ", "fuzz", "stage-CHANNEL"),
     "a tool": (
         "tools/book/cpp/cmake.py", '"-O0"', '"-O1"',
         "stage-CHANNEL", "prose",
@@ -91,6 +96,13 @@ def test_an_edit_invalidates_only_the_affected_checks(clone, original_keys, kind
     (clone / file).write_text(original)
     assert original_keys[rerun].isdisjoint(after[rerun])
     assert not original_keys[cached].isdisjoint(after[cached])
+
+
+def test_every_data_file_is_named_by_a_module_and_so_is_part_of_its_key():
+    files = {path for path in sources.files(["tools/book"]) if "tests" not in path.parts}
+    python = {path for path in files if path.suffix == ".py"}
+    folders = {path.parent for path in python}
+    assert modules.data_files(python) == {p for p in files - python if p.parent in folders}
 
 
 PRINT_OUTPUT_DIGESTS = """

@@ -1,9 +1,13 @@
 """Tests which C++ test programs run under which sanitizer, and how their results are counted."""
 
+import subprocess
 from concurrent.futures import ThreadPoolExecutor
 from itertools import accumulate
 
-from book.checks import code
+import pytest
+
+from book.checks import code, display
+from book.checks.outcome import Check, Context
 
 
 def write(tree, **texts):
@@ -80,3 +84,47 @@ def test_concurrent_checks_share_the_limit_on_test_programs(tmp_path, monkeypatc
     running = list(accumulate(map(int, events.read_text().split())))
     assert len(running) == 4 * len(names)
     assert 1 < max(running) <= code.TEST_PROCESSES
+
+
+def test_the_summary_shows_each_failed_fuzzer_and_no_other(tmp_path, monkeypatch, capsys):
+    scripts = {
+        "a": "echo '  what():  invalid UTF-8'; seq 5000; exit 1",
+        "b": "seq 100; echo overflow; exit 1",
+        "c": "seq 100; echo harmless",
+    }
+    (tmp_path / "t-fuzz").mkdir()
+    for name, script in scripts.items():
+        write(tmp_path, **{f"kv__{name}_fuzz": ""})
+        program(tmp_path / "t-fuzz" / f"{name}_fuzz", script)
+    monkeypatch.setattr(code, "stage_tree", lambda: tmp_path)
+    monkeypatch.setattr(code, "fuzzing_compiler", lambda: "clang++")
+    monkeypatch.setattr(code, "_sanitized", lambda *_, **__: "")
+    display.summary([Check("fuzz", "", code.fuzz, ())], {"fuzz": (code.fuzz(Context()), 1)}, 1)
+    output = capsys.readouterr().out
+    assert all(text in output for text in ("a_fuzz", "invalid UTF-8", "b_fuzz", "overflow"))
+    assert "harmless" not in output
+
+
+# Prints a hash of all its inputs. Like a sanitizer's checks, it compares an address.
+HASHING_FUZZER = """
+#include <stdio.h>
+static unsigned long hash, matches;
+extern "C" int LLVMFuzzerTestOneInput(const unsigned char* data, unsigned long size) {
+  if ((unsigned long)&size == size) ++matches;
+  for (unsigned long i = 0; i < size; ++i) {
+    hash = hash * 31 + data[i];
+    if (data[i] == 'a') ++matches;
+  }
+  return 0;
+}
+__attribute__((destructor)) static void print() { printf("inputs: %lu\\n", hash); }
+"""
+
+
+def test_a_fuzzer_gets_the_same_inputs_in_every_run(tmp_path):
+    if not (compiler := code.fuzzing_compiler()):
+        pytest.skip(code.NO_FUZZER)
+    command = [compiler, "-fsanitize=fuzzer", "-xc++", "-", "-o", tmp_path / "fuzzer"]
+    subprocess.run(command, input=HASHING_FUZZER, text=True, check=True)
+    logs = [code.run_fuzzer(tmp_path / "fuzzer", Context()).log for _ in range(3)]
+    assert len({log.split("inputs: ")[1].split()[0] for log in logs}) == 1

@@ -4,7 +4,7 @@ import json
 
 import pytest
 
-from book.checks import cache, command, commit, costs, registry
+from book.checks import cache, command, costs, registry
 from book.checks.command import Options
 from book.checks.outcome import Check, Depth, Outcome
 from book.common.refusal import Refusal
@@ -40,7 +40,6 @@ def fakes(here, monkeypatch):
     monkeypatch.setattr(registry, "checks", lambda: instance.checks)
     monkeypatch.setattr(cache, "keys", lambda check: iter([check.name]))
     monkeypatch.setattr(cache, "is_clean", lambda: True)
-    monkeypatch.setattr(commit, "current", lambda since: commit.Commit(1))
     monkeypatch.setattr(command.install, "ensure", instance.installed.append)
     monkeypatch.setattr(command.npm, "install", lambda _: None)
     monkeypatch.setattr(costs, "EXPECTED", here / "costs.json")
@@ -72,17 +71,16 @@ def test_a_later_failure_removes_a_stored_pass(fakes):
 def test_a_run_names_what_it_left_out_and_what_has_no_cost(fakes, capsys):
     fakes.run(deep=True)
     output = capsys.readouterr().out
-    assert "Left out: third.\n" in output and "a default is assumed: third (" in output
+    assert "Left out: third.\n" in output
     assert output.endswith("\n1 passed, 0 failed\n")
+    fakes.run(everything=True)
+    assert "a default is assumed: third (" in capsys.readouterr().out
 
 
-def test_a_newcomers_run_has_one_line_about_the_other_checks(fakes, capsys, monkeypatch):
-    monkeypatch.setattr(costs, "is_overrun", lambda *_: True)
+def test_a_newcomers_run_has_one_line_about_the_other_checks(fakes, capsys):
     fakes.run()
     *_, before, note, _took, _totals = capsys.readouterr().out.splitlines()
     assert note.startswith("Ran 1 of 3 checks;") and not before
-    fakes.run(deep=True)
-    assert "Used far more CPU time than recorded: second" in capsys.readouterr().out
 
 
 def test_only_the_packages_of_selected_checks_are_installed(fakes):
@@ -99,12 +97,8 @@ def test_recording_costs_keeps_those_of_checks_that_did_not_run(fakes):
     assert json.loads(costs.EXPECTED.read_text()) == {"first": 1, "second": 7}
 
 
-def test_an_overrun_is_a_notice_and_not_a_failure():
-    checks = [Check(name, "", None, (), cost=50) for name in ("slow", "usual")]
-    results = {"slow": (Outcome(1, cpu=120), 1.0), "usual": (Outcome(1, cpu=60), 1.0)}
-    assert command.display.summary(checks, results, 1.0) == 0
-    (notice,) = command.display.overruns(checks, results)
-    assert notice.endswith("than recorded: slow (120 s instead of 50 s).")
+def test_since_is_accepted_without_effect(fakes):
+    assert fakes.run(deep=True, since="HEAD~3") == fakes.run(deep=True) == ["second"]
 
 
 def test_a_check_that_rewrites_nothing_is_named():

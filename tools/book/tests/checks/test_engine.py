@@ -178,7 +178,7 @@ def test_every_input_and_predecessor_exists():
     checks = registry.checks()
     names = {check.name for check in checks}
     assert all(name in names for check in checks for name in check.after + check.needs)
-    inputs = {place for check in checks for place in check.inputs + check.own}
+    inputs = {place for check in checks for place in check.inputs}
     inputs |= {*sources.SOURCES, *sources.TOP, *acceptance.SCRIPTS}
     assert [place for place in inputs if not (ROOT / place).exists()] == []
 

@@ -1,13 +1,10 @@
 """Which checks each depth selects from the real registry."""
 
-from dataclasses import replace
-
 import pytest
 
-from book.checks import budget, costs, registry, selection
-from book.checks.commit import Commit
-from book.checks.outcome import Check, Context, Depth
-from book.checks.partition import Pool, turn_of
+from book.checks import first_checks, registry, selection
+from book.checks.outcome import Check, Depth
+from book.checks.partition import Pool
 from book.common.refusal import Refusal
 from book.exercises import model
 from book.setup.needs import GROUPS
@@ -16,8 +13,6 @@ from weave import story
 STORY = story.load()
 CHECKS = registry.checks()
 NAMES = {check.name for check in CHECKS}
-POOL = selection.rotating(CHECKS)
-TURNS = len(POOL.turns(budget.TURN))
 LINTERS = {"ruff", "mypy", "eslint", "prettier", "clang-format"}
 # The names that `./book test --list` printed at commit a0ba98ca. Scripts and pages use them.
 STAGES = """TOUR CHANNEL SELECT_NAIVE SELECT CONTEXT FRONT_DOOR RUN_LOOP MESSAGES LOG STORAGE QUORUM
@@ -35,13 +30,9 @@ def named(*names):
     return set(selection.by_name(CHECKS, names).reasons)
 
 
-def ci(number, *changed):
-    """The checks of `./book test` and of `./book test --deep` at one commit."""
-    head = Commit(number, changed)
-    return [choose(CHECKS, STORY, head) for choose in (selection.for_test, selection.for_deep)]
-
-
-@pytest.mark.parametrize("name", [*OTHERS.split(), *(f"stage-{s}" for s in STAGES.split())])
+@pytest.mark.parametrize(
+    "name", [*OTHERS.split(), "budget", *(f"stage-{s}" for s in STAGES.split())]
+)
 def test_every_established_name_selects_checks_that_all_runs(name):
     assert named(name) and named(name) <= set(selection.for_all(CHECKS).reasons)
 
@@ -62,69 +53,25 @@ def test_an_unknown_name_gets_a_suggestion():
 def test_quick_considers_every_stage_and_exercise_and_deep_quick_the_rest():
     quick, deep = (set(selection.for_quick(CHECKS, is_deep).reasons) for is_deep in (False, True))
     assert named("exercises", "outputs-log", "stage-TOUR", "book", *LINTERS) <= quick
-    assert named("breaks", "asan", "pages", "clang-tidy") <= deep and not quick & deep
+    assert named("cluster", "command-tests", "complete-site") <= deep and not quick & deep
 
 
-@pytest.mark.parametrize("number", range(TURNS))
-def test_what_every_ci_run_proves(number):
-    test, deep = ci(number)
+def test_what_every_ci_run_proves():
+    test, deep = (selection.for_depth(CHECKS, depth) for depth in (Depth.TEST, Depth.DEEP))
     first, second = set(test.reasons), set(deep.reasons)
     assert {f"stage-{STORY.last}", "scenes", "exercise-edits", "coverage", "glance"} <= first
     assert len(first & named("exercises")) == 2 and "exercises-channels" in first
-    assert {"asan", "tsan", "cluster", "weave-tests", "site-tests", *LINTERS} <= second
+    assert {"cluster", "complete-site", *LINTERS} <= second
+    assert {"weave-tests", "site-tests", "command-tests"} <= second
     assert {f"stage-{name}" for name in STORY.names} <= first | second and not first & second
     assert set(deep.left_out) == NAMES - first - second
     for names in (first, first | second):
         assert all(set(check.needs) <= names for check in CHECKS if check.name in names)
 
 
-@pytest.mark.parametrize("start", [0, TURNS**2 - 3])
-def test_every_check_gets_its_turn_even_if_all_tools_keep_changing(start):
-    changed = [own for check in CHECKS for own in check.own]
-    runs = [ci(number, *changed) for number in range(start, start + 2 * TURNS - 1)]
-    assert set(POOL.checks) <= {name for run in runs for part in run for name in part.reasons}
-
-
-@pytest.mark.parametrize("turns", [7, 11, 13])
-def test_no_turn_is_missed_if_ci_sees_only_every_nth_commit(turns):
-    for step in range(1, 101):
-        runs = 2 * turns - 1 if step == 1 else turns**3
-        for start in range(0, turns**2, 5):
-            seen = set()
-            for run in range(runs):
-                seen.add(turn_of(start + run * step, turns))
-                if len(seen) == turns:
-                    break
-            assert len(seen) == turns, (step, start)
-
-
-def test_the_three_most_recently_changed_chapters_run():
-    files = ["exercises/leases/x/test.cpp", "README.md", "chapters/channels.rst"]
-    files += [STORY.stage("MVCC").born[0], "chapters/apply.rst", "chapters/watch.rst"]
-    reasons = ci(0, *files)[1].reasons
-    assert {name for name, why in reasons.items() if why == "its chapter changed"} == {
-        f"{kind}-{slug}"
-        for kind in ("outputs", "exercises")
-        for slug in ("leases", "mvcc", "apply")
-    }
-
-
-def test_a_check_whose_tools_changed_runs_ahead_of_its_turn():
-    checks = [replace(c, cost=1) if c.name in ("wasm", "player") else c for c in CHECKS]
-
-    def deep(number, *changed):
-        return set(selection.for_deep(checks, STORY, Commit(number, changed)).reasons)
-
-    for number in range(TURNS):
-        assert {"wasm", "player"} <= deep(number, "tools/book/checks/player.py")
-    assert any("player" not in deep(number) for number in range(TURNS))
-
-
-def test_changed_tools_do_not_exceed_the_budget():
-    changed = [own for check in CHECKS if not check.chapter for own in check.own]
-    for number, turn in enumerate(POOL.turns(budget.TURN)):
-        cost = POOL.cost(POOL.checks.keys() & ci(number, *changed)[1].reasons)
-        assert cost <= max(budget.ROTATION, POOL.cost(turn) + budget.CHANGED)
+def test_the_sample_of_first_checks_has_every_kind_of_compiled_exercise():
+    kinds = {model.find(name).kind for name in first_checks.SAMPLE}
+    assert kinds == {exercise.kind for exercise in first_checks.compiled_exercises()}
 
 
 def test_checks_share_an_expensive_prerequisite_instead_of_repeating_it():
@@ -146,29 +93,6 @@ def test_shards_cover_everything_and_contain_their_prerequisites(count):
 def test_order_is_kept_across_checks_that_do_not_run():
     ordered = {c.name: c.after for c in selection.runnable(CHECKS, ["book", "pages"])}
     assert ordered == {"book": (), "pages": ("book",)}
-
-
-@pytest.mark.parametrize(
-    "name, problem",
-    [
-        ("book", "what ./book test always runs"),
-        ("asan", "what ./book test --deep always runs"),
-        ("pages", "the most expensive rotation of --deep"),
-        ("exercises-log", "chapter log"),
-    ],
-)
-def test_the_budget_check_fails_if_a_cost_grows_too_much(monkeypatch, name, problem):
-    assert registry.within_budget(Context()).ok
-    grown = costs.expected() | {name: 5000}
-    monkeypatch.setattr(costs, "expected", lambda: grown)
-    outcome = registry.within_budget(Context())
-    assert not outcome.ok and f"FAILED {problem}:" in outcome.log
-
-
-def test_a_chapter_that_does_not_fit_the_budget_is_left_to_deep():
-    checks = [replace(c, cost=900) if c.name == "exercises-log" else c for c in CHECKS]
-    for number in range(2 * len(STORY.chapters)):
-        assert "exercises-log" not in selection.for_test(checks, STORY, Commit(number)).reasons
 
 
 def test_linters_and_firefox_are_installed_only_for_runs_that_use_them():

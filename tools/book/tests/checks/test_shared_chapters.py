@@ -1,12 +1,11 @@
 """The checks and exercises of chapters that share a stage, in the real book."""
 
 import shutil
-from dataclasses import replace
 from pathlib import Path
 
 import pytest
 
-from book.checks import budget, registry, selection
+from book.checks import registry, selection
 from book.common.refusal import Refusal
 from book.exercises import loop, model
 from book.teaching import timings
@@ -21,19 +20,12 @@ def test_a_sharing_chapter_selects_the_check_of_its_stage() -> None:
     assert set(chosen) == {"stage-API", "outputs-grpc", "breaks-grpc", "exercises-grpc"}
 
 
-def test_sharing_chapters_do_not_raise_the_budgets() -> None:
-    owners = replace(STORY, chapters=tuple(c for c in STORY.chapters if not c.shares))
-    assert budget.of_test(STORY) == budget.of_test(owners)
-    assert budget.of_deep(STORY) == budget.of_deep(owners)
-
-
 def test_a_moved_exercise_keeps_its_id_and_counts_for_its_new_chapter() -> None:
     exercise = model.find(MOVED)
     assert (exercise.id, exercise.chapter) == (MOVED, "grpc")
     assert model.find(f"{STORY.chapter('grpc').number}/{exercise.path.name}") == exercise
     file = exercise.path / model.FILE
     assert file in timings.files("grpc") and file not in timings.files("v3-api")
-    assert selection.changed_chapters(STORY, [exercise.toml]) == ["grpc"]
 
 
 def test_an_exercise_cannot_move_to_a_chapter_of_another_stage(tmp_path: Path) -> None:

@@ -1,6 +1,7 @@
 """Generates 30 submissions for the milestone `persistence`, with realistic bugs and packaging
 mistakes."""
 
+import os
 import subprocess
 import unicodedata
 import zipfile
@@ -9,6 +10,11 @@ from book.exercises import step_programs, steps
 from book.raftcheck import program
 
 REVIEW = None  # in place of the expected points
+# The submissions that remain if the variable SMALL_CLASS is set: every language and kind of mark.
+SMALL_CLASS = (
+    *("py isolated.zip", "py no sync", "py hangs", "李雷.zip", "go lies", "José O'Neil.zip"),
+    *("Åsa_7_assignsubmission_file_", "cpp syntax"),
+)
 MACOS_FILES = {
     "__MACOSX/._node.py": "\0\5\26\7",
     ".DS_Store": "\0\0\0\1Bud1",
@@ -188,6 +194,9 @@ def hand_in(path, files):
 def write(folder, scratch):
     """Returns each upload's expected points."""
     students = in_python() | in_go() | in_java() | in_cpp(tutorial(scratch))
+    assert len(students) == 30
+    if os.environ.get("SMALL_CLASS"):
+        students = {name: students[name] for name in SMALL_CLASS}
     for name, (_, files) in students.items():
         hand_in(folder / name, files)
     return {name: points for name, (points, _) in students.items()}

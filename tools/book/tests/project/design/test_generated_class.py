@@ -43,7 +43,6 @@ def graded(tmp_path_factory):
 def test_every_mark_is_right_or_listed_for_review(graded):
     folder, expected = graded
     marks = {row["submission"]: row["points"] for row in rows(folder / "in-grades/grades.csv")}
-    assert len(marks) == 30
     assert marks == {name: "" if p is REVIEW else str(p) for name, p in expected.items()}
     listed = {row["submission"]: row["problem"] for row in rows(folder / "in-grades/review.csv")}
     assert set(listed) == {name for name, points in expected.items() if points is REVIEW}

@@ -1,7 +1,7 @@
 """Fixtures for the tests that run real raftkv processes.
 
-`./book test --only cluster` runs them with the optimised program, which it names in the variable
-RAFTKV. Without that variable, the tests build an unoptimised program.
+`./book test --only cluster` names the program in the variable RAFTKV. Without that variable, the
+tests build an unoptimised program.
 """
 
 import os

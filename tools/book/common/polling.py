@@ -1,0 +1,30 @@
+"""Waits for a condition that another process makes true."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Callable
+from typing import TypeVar
+
+from book.common.refusal import Refusal
+
+T = TypeVar("T")
+
+
+def until(
+    condition: Callable[[], T],
+    description: str,
+    seconds: float,
+    remedy: str = "",
+    interval: float = 0.05,
+    watch: Callable[[], object] = lambda: None,
+) -> T:
+    """Returns the first true result of `condition`, or raises a Refusal in which `description`
+    follows "waiting". `watch` runs after each false result, and may raise to end the wait early."""
+    deadline = time.monotonic() + seconds
+    while not (result := condition()):
+        watch()
+        if time.monotonic() > deadline:
+            raise Refusal(f"timed out after {seconds:.0f} seconds waiting {description}", remedy)
+        time.sleep(interval)
+    return result
