@@ -20,6 +20,15 @@ if(BOOK_WORKSHOP)
   add_compile_options("SHELL:-include \"${PROJECT_SOURCE_DIR}/tools/book/cpp/nodiscard_error.hpp\"")
 endif()
 
+# CTest reads this file before it runs the tests. The preset cannot name the suppressions, because
+# the stages' trees have the presets but no tools/.
+if(BOOK_WORKSHOP AND BOOK_SANITIZE STREQUAL "thread")
+  file(CONFIGURE OUTPUT tsan.cmake @ONLY CONTENT [[
+set(ENV{TSAN_OPTIONS} "suppressions='@PROJECT_SOURCE_DIR@/tools/book/checks/tsan.txt' $ENV{TSAN_OPTIONS}")
+]])
+  set_property(DIRECTORY APPEND PROPERTY TEST_INCLUDE_FILES ${PROJECT_BINARY_DIR}/tsan.cmake)
+endif()
+
 if(BOOK_WORKSHOP AND BOOK_STAGE)
   # story.toml lists the stage's files, and a generated header defines the guards' stage names.
   find_program(BOOK_PYTHON NAMES python3 PATHS /usr/bin NO_DEFAULT_PATH)
@@ -45,7 +54,9 @@ endif()
 if(NOT BOOK_WORKSHOP)
   include(${CMAKE_CURRENT_LIST_DIR}/library.cmake)
 endif()
-if(PROJECT_IS_TOP_LEVEL AND NOT BOOK_WORKSHOP AND JSON_HPP)
+if(PROJECT_IS_TOP_LEVEL AND JSON_HPP)
+  set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
+  set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR})
   add_subdirectory(tools/raftcheck)
 endif()
 if(PROJECT_IS_TOP_LEVEL)
