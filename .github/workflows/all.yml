@@ -1,4 +1,4 @@
-# Runs every check once a night, including those that take turns in the workflow `book`.
+# Runs every check on request, and every night if the repository variable NIGHTLY is `true`.
 name: all
 on:
   schedule: [{ cron: "43 1 * * *" }]
@@ -6,6 +6,7 @@ on:
 
 jobs:
   test:
+    if: github.event_name != 'schedule' || vars.NIGHTLY == 'true'
     runs-on: ubuntu-latest
     container: { image: "debian:12", options: --privileged } # for bubblewrap and setarch
     timeout-minutes: 120

@@ -15,7 +15,7 @@ jobs:
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends git ca-certificates
       - uses: actions/checkout@v6
-        with: { fetch-depth: 0 } # the history selects the checks, and `update` builds an old commit
+        with: { fetch-depth: 0 } # some checks build an earlier release
       # git tells the commit only where it trusts a folder of another user.
       - run: git config --global --add safe.directory "$PWD"
       - uses: actions/setup-go@v6 # without Go, the comparisons with etcd are skipped

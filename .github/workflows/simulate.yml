@@ -1,5 +1,6 @@
 # A night's bad luck: 8 machines, each with a million seeds that no night had before, and their
 # totals added up. Two processors play a million in about two hours.
+# It runs on request, and every night if the repository variable NIGHTLY is `true`.
 name: simulate
 on:
   schedule: [{ cron: "17 2 * * *" }]
@@ -7,6 +8,7 @@ on:
 
 jobs:
   seeds:
+    if: github.event_name != 'schedule' || vars.NIGHTLY == 'true'
     runs-on: ubuntu-latest
     container: debian:12
     timeout-minutes: 300
@@ -29,7 +31,7 @@ jobs:
             build/simulation/*.txt
 
   total:
-    if: always()
+    if: always() && needs.seeds.result != 'skipped'
     needs: seeds
     runs-on: ubuntu-latest
     container: debian:12

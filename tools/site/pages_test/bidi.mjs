@@ -12,15 +12,19 @@ function started(program, profile) {
   const browser = spawn(
     program,
     ["--headless", "--no-remote", "--profile", profile, "--remote-debugging-port", "0"],
-    { stdio: ["ignore", "ignore", "pipe"] },
+    // Firefox refuses to run as root in another user's home, which a GitHub container job has.
+    { stdio: ["ignore", "ignore", "pipe"], env: { ...process.env, HOME: profile } },
   );
   return new Promise((done, fail) => {
-    const late = setTimeout(
-      () => fail(new Error(`${program} did not start in ${START / 1000} s`)),
-      START,
-    );
     let said = "";
-    browser.on("error", fail);
+    const giveUp = (reason) => {
+      clearTimeout(late);
+      browser.kill();
+      fail(new Error(`${program} ${reason}\n${said}`));
+    };
+    const late = setTimeout(() => giveUp(`did not start in ${START / 1000} s`), START);
+    browser.on("error", (error) => giveUp(`could not be started: ${error.message}`));
+    browser.on("close", (status) => giveUp(`exited with status ${status}`));
     browser.stderr.on("data", (bytes) => {
       said += bytes;
       const [, address] = /WebDriver BiDi listening on (ws:\S+)/.exec(said) ?? [];
