@@ -16,11 +16,12 @@ from pathlib import Path
 from book.common import process
 from book.common.paths import BUILD
 from book.common.refusal import Refusal
+from book.cpp import cmake
 from weave.files import write_if_changed
 
 BUILD_DIR = BUILD / "test" / "arm64"
 TRIPLE = "aarch64-linux-gnu"
-CLANG = "clang++-16"
+CLANG = cmake.quick_compiler() or cmake.QUICK[-1]
 QEMU = ("qemu-aarch64", "-L", f"/usr/{TRIPLE}")
 GOOGLETEST = Path("/usr/src/googletest")
 LIBRARIES = BUILD_DIR / "lib"

@@ -41,6 +41,11 @@ LLD = "ld.lld-19"
 WARNING = re.compile(r"^.+:\d+:(?:\d+:)? warning: ", re.MULTILINE)
 
 
+def quick_compiler() -> str:
+    """Returns the installed clang that compiles unoptimised builds, or "" if there is none."""
+    return next(filter(shutil.which, QUICK), "")
+
+
 def cache_env() -> dict[str, str]:
     """Objects lie in the user's own cache, which keeps its place, its size and its settings: what
     is said here is for our builds alone.
@@ -100,7 +105,7 @@ def options(
     """
     flags = flags or FLAGS[kind]
     if not (compiler or toolchain) and kind == "Debug":
-        compiler = next(filter(shutil.which, QUICK), "")
+        compiler = quick_compiler()
     given = [
         f"-DCMAKE_BUILD_TYPE={kind}",
         f"-DCMAKE_CXX_FLAGS_{kind.upper()}={flags}",

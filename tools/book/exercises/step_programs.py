@@ -24,7 +24,7 @@ FLAGS = ("-std=c++20", "-D_GLIBCXX_ASSERTIONS")
 
 
 def compiler() -> str:
-    return next(filter(shutil.which, cmake.QUICK), "c++")
+    return cmake.quick_compiler() or "c++"
 
 
 def write_sources(folder: Path, text: str, glue: Sequence[str] = NODE) -> None:

@@ -26,6 +26,7 @@ MANIFEST = "exercise.json"
 BUILD = "sealed"  # the folder in which commands run
 MUTANTS_DIR = "wrong"  # has a folder for each mutant, with the files that differ
 TEST = "exercise/exercise.cpp"
+PORTABLE_COMPILER = "clang++-19"  # every supported system has it
 INSTALL_HINT = "README.md lists the packages to install"
 USE_CONTAINER = "open this folder in its container or as a codespace; see README.md"
 # The architectures of students' laptops, and their usual names. given/ has the files for the
@@ -125,7 +126,9 @@ class Programs:
 
 
 def _for_this_system(words: list[str]) -> list[str]:
-    """Adapts a command to this system's library folder, and to the linkers that it has."""
+    """Adapts a command to this system's library folder, compiler and linkers."""
+    if "++" in words[0] and not shutil.which(words[0]):
+        words = [PORTABLE_COMPILER, *words[1:]]
     linkers = [word.removeprefix("--ld-path=") for word in words if word.startswith("--ld-path=")]
     if not all(map(shutil.which, linkers)):
         words = [word for word in words if not word.startswith(("--ld-path=", "-Wl,--threads="))]

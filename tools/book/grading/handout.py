@@ -9,6 +9,7 @@ from __future__ import annotations
 import difflib
 import html
 import json
+import platform
 import re
 import tempfile
 from collections.abc import Callable, Iterator, Sequence
@@ -17,19 +18,27 @@ from pathlib import Path
 from book.common import terminal
 from book.common.paths import shown, typed
 from book.common.refusal import Refusal
+from book.cpp import cmake
 from book.exercises import assistants, grades, solutions, workspace
 from book.exercises.model import Exercise
 from book.grading import course as courses
 from book.grading import kit, lateness, variant, workflow
+from book.grading.at_home import PORTABLE_COMPILER
 from book.grading.course import Course, Item
 from book.setup import install
 
 TEMPLATES = Path(__file__).with_name("for_students")
-PACKAGES = (  # Debian packages
-    "python3 nodejs clang-16 libgtest-dev libgmock-dev libcpp-httplib-dev libssl-dev "
+PACKAGES = (  # Debian packages, besides the compiler
+    "python3 nodejs libgtest-dev libgmock-dev libcpp-httplib-dev libssl-dev "
     "libmicrohttpd-dev nlohmann-json3-dev libcli11-dev libnghttp2-dev libwslay-dev liblmdb-dev "
     "libyaml-dev libcrypt-dev zlib1g-dev"
 )
+SYSTEMS = {  # by code name, which is also the tag of the dev container's image
+    "bookworm": "Debian 12",
+    "trixie": "Debian 13",
+    "noble": "Ubuntu 24.04",
+    "resolute": "Ubuntu 26.04",
+}
 PAGES = "pages"
 SCRIPTS = ("check", "read")
 COMPILED = (".o", ".wasm", "")  # file name suffixes
@@ -126,7 +135,9 @@ def _write_top_level_files(course: Course, staging: Path) -> None:
         "@TITLE@": course.title or "Exercises",
         "@EXERCISES@\n": rows,
         "@LATE@\n": lateness.rules(course),
-        "@PACKAGES@": PACKAGES,
+        "@PACKAGES@": f"{_compiler_package()} {PACKAGES}",
+        "@CODE_NAME@": _code_name(),
+        "@SYSTEM@": SYSTEMS[_code_name()],
         "@FIRST@": next(iter(checked), ""),
     }
     targets = {
@@ -154,6 +165,23 @@ def _write_top_level_files(course: Course, staging: Path) -> None:
         kit.pin_container(staging)
         for name in SCRIPTS:
             (staging / name).chmod(0o755)
+
+
+def _compiler_package() -> str:
+    """Returns an argument of `apt-get satisfy`: the teacher's compiler, or else the one that all
+    supported systems have."""
+    compilers = dict.fromkeys((cmake.quick_compiler() or "g++", PORTABLE_COMPILER))
+    return "'" + "|".join(name.replace("clang++", "clang") for name in compilers) + "'"
+
+
+def _code_name() -> str:
+    """Returns the system that students need. Objects do not link with an older C library."""
+    try:
+        release = platform.freedesktop_os_release()
+    except OSError:
+        release = {}
+    names = (release.get(key, "") for key in ("UBUNTU_CODENAME", "VERSION_CODENAME"))
+    return next((name for name in names if name in SYSTEMS), "bookworm")
 
 
 def _duration(item: Item) -> str:

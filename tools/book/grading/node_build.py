@@ -7,7 +7,6 @@ from __future__ import annotations
 
 import os
 import re
-import resource
 import shlex
 import shutil
 import tempfile
@@ -201,10 +200,6 @@ def _build(project: Project, box: Sandbox, scratch: Path) -> Built:
 
 
 def _sandboxed(project: Project, box: Sandbox, mounts: list[Mount], limits: Limits) -> list[str]:
-    if box.user is None:
-        # The limit may also count the user's other processes, of which a desktop has many.
-        current = resource.getrlimit(resource.RLIMIT_NPROC)[0]
-        limits = replace(limits, processes=min(current, 4096) if current > 0 else 4096)
     tools = toolchains()
     java = [f"JAVA_TOOL_OPTIONS={' '.join(JVM)}"] if project.kind == "scripts" else []
     return [*box.command([*mounts, *tools.mounts], SANDBOX_DIR, limits), *tools.settings, *java]

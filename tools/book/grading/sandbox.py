@@ -4,6 +4,7 @@ otherwise a separate user. If neither is available, the code runs unconfined aft
 from __future__ import annotations
 
 import os
+import resource
 import shutil
 from collections.abc import Sequence
 from dataclasses import dataclass
@@ -15,6 +16,7 @@ from book.common.paths import BUILD
 # The process limit applies per user, so each sandbox gets its own, otherwise unused user ID.
 FIRST_USER = 1_000_000_000
 MAX_SANDBOXES = 64  # sandboxes of one command
+MAX_USER_THREADS = 8192  # leaves room for the threads of a desktop, but stops a fork bomb
 SYSTEM = ("/bin", "/lib", "/lib64", "/sbin")
 TMP = 64_000_000  # the size of the sandbox's /tmp, in bytes
 REMEDY = "apt-get install bubblewrap"
@@ -65,7 +67,7 @@ class Sandbox:
             *self._as_user(),
             "prlimit",
             "--core=0",
-            f"--nproc={limits.processes}",
+            f"--nproc={self._max_processes(limits)}",
             f"--as={limits.memory}",
             f"--fsize={limits.file}",
             f"--cpu={limits.seconds}",
@@ -75,6 +77,16 @@ class Sandbox:
             "HOME=/tmp",
             "LC_ALL=C.UTF-8",
         ]
+
+    def _max_processes(self, limits: Limits) -> int:
+        """Without a user namespace or a user of its own, a program shares the process limit with
+        every thread of the teacher's other programs."""
+        if self.uses_bubblewrap or self.user is not None:
+            return limits.processes
+        current = resource.getrlimit(resource.RLIMIT_NPROC)[0]
+        if current == resource.RLIM_INFINITY:
+            return MAX_USER_THREADS
+        return min(current, MAX_USER_THREADS)
 
     def _wrapped(self, mounts: Sequence[Mount], cwd: Path | str) -> list[str]:
         """Returns the bubblewrap command. The sandbox has no network and no /proc, and sees only
@@ -131,9 +143,13 @@ def warning(sandbox: Sandbox) -> str:
     """Returns a one-line warning, or "" if the sandbox uses bubblewrap."""
     if sandbox.uses_bubblewrap:
         return ""
-    remedy = (
-        "this system does not allow bubblewrap to create a sandbox"
-        if shutil.which("bwrap")
-        else REMEDY
-    )
+    if not shutil.which("bwrap"):
+        remedy = REMEDY
+    elif os.geteuid() == 0:
+        remedy = "this system refuses bubblewrap; if it is a container, start it with --privileged"
+    else:
+        remedy = (
+            "this system refuses bubblewrap; run the command with sudo, or on Ubuntu load the "
+            "AppArmor profile bwrap-userns-restrict (docs/teaching/grading.rst)"
+        )
     return f"{sandbox.name}: {RISK} — {remedy}"

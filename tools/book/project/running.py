@@ -5,12 +5,11 @@ from __future__ import annotations
 
 import os
 import re
-import resource
 import signal
 import tempfile
 import textwrap
 from collections.abc import Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from pathlib import Path
 
 from book.common import process
@@ -48,14 +47,6 @@ class RunResult:
     timed_out: bool = False
 
 
-def limits(box: Sandbox, wanted: Limits) -> Limits:
-    """Lifts the process limit if there is no sandbox, because the limit would then count all of the
-    user's processes."""
-    if box.uses_bubblewrap or box.user is not None:
-        return wanted
-    return replace(wanted, processes=resource.getrlimit(resource.RLIMIT_NPROC)[0])
-
-
 @dataclass(frozen=True)
 class Runner:
     """Runs programs from the folder `programs`. The sandbox can read `tree`, because some tests
@@ -81,7 +72,7 @@ class Runner:
     ) -> RunResult:
         """Runs a program in the sandbox. A run passes only if its output matches `passed`, because
         a program can exit with status 0 before its test has finished."""
-        capped = limits(self.box, Limits(processes=TASKS, memory=MEMORY, seconds=self.seconds))
+        capped = Limits(processes=TASKS, memory=MEMORY, seconds=self.seconds)
         prefix = self.box.command([Mount(self.tree, self.tree)], "/tmp", capped)
         settings["MALLOC_ARENA_MAX"] = "2"  # one arena per thread would exhaust the address space
         env = [f"{name}={value}" for name, value in settings.items()]

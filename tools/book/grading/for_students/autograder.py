@@ -21,7 +21,8 @@ if not book.exists():
     subprocess.run(["git", "-C", book, "checkout", "-q", "@COMMIT@"], check=True)
 shutil.copytree(Path.cwd(), submission / "sheet", symlinks=True)
 (place / "course.toml").write_text(COURSE, encoding="utf-8")
-command = ["sudo"] if os.geteuid() else []  # the sandbox needs root
+sudo = ["sudo", "--preserve-env=http_proxy,https_proxy,no_proxy"]
+command = sudo if os.geteuid() else []  # the sandbox needs root
 command += [str(book / "book"), "grade", "--submissions", str(submission), "--out", str(marks)]
 subprocess.run([*command, "--course", str(place / "course.toml")], check=True)
 

@@ -207,3 +207,8 @@ def test_nothing_is_overwritten(exercises, tmp_path):
     (tmp_path / "course.toml").write_text(HUNT)
     with pytest.raises(Refusal, match="is not empty — name a new directory"):
         handout.write(tmp_path / "course.toml", tmp_path, no_pages)
+
+
+def test_a_system_without_the_teachers_compiler_uses_the_portable_one():
+    assert at_home._for_this_system(["clang++-1", "-c"]) == [at_home.PORTABLE_COMPILER, "-c"]
+    assert at_home._for_this_system(["g++", "-c"]) == ["g++", "-c"]

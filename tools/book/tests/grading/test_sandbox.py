@@ -93,3 +93,17 @@ def test_a_missing_bubblewrap_gives_a_one_line_warning(monkeypatch):
         )
         assert "\n" not in warning
     assert not sandbox.warning(sandbox.Sandbox(True))
+
+
+@pytest.mark.parametrize("user, remedy", [(1000, "bwrap-userns-restrict"), (0, "--privileged")])
+def test_a_refused_bubblewrap_names_the_remedy(monkeypatch, user, remedy):
+    monkeypatch.setattr(sandbox.shutil, "which", lambda name: name)
+    monkeypatch.setattr(sandbox.os, "geteuid", lambda: user)
+    assert remedy in sandbox.warning(sandbox.Sandbox(False))
+
+
+def test_only_an_unconfined_program_gets_room_for_the_threads_of_a_desktop():
+    done = process.run([*sandbox.Sandbox(False).command([], "/"), "bash", "-c", "ulimit -u"])
+    assert 1000 < int(done.output) <= sandbox.MAX_USER_THREADS
+    for confined in (sandbox.Sandbox(True), sandbox.Sandbox(False, 65100)):
+        assert "--nproc=64" in confined.command([], "/")
