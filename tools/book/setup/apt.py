@@ -12,13 +12,17 @@ from pathlib import Path
 
 from book.common import process, terminal
 from book.common.paths import BUILD, shown
-from book.common.refusal import Refusal
 from book.setup.needs import Need
 
 LOGS = BUILD / "setup"
 INSTALL = ["install", "-y", "--no-install-recommends"]
 QUIETLY = ["env", "DEBIAN_FRONTEND=noninteractive", "LC_ALL=C.UTF-8"]
 FINISH = "dpkg --configure -a"  # apt requires this after an interrupted installation
+PROXY_SETTINGS = ("http_proxy", "https_proxy", "no_proxy")  # sudo would hide them from apt
+
+
+class NotRoot(Exception):
+    """The user may not install packages. The message says why."""
 
 
 def has_apt() -> bool:
@@ -36,21 +40,20 @@ def installed(packages: Sequence[str]) -> set[str]:
 
 
 def install(absent: list[Need]) -> str:
-    """Installs the available packages. Returns apt's error message, or "" on success."""
-    names = [need.name for need in absent]
-    root = _as_root(names)
+    """Installs the available packages. Returns apt's error message, or "" on success. Raises
+    NotRoot if the user may not install packages."""
     LOGS.mkdir(parents=True, exist_ok=True)
+    root = _as_root([need.name for need in absent if need.needed])
     log = LOGS / "apt.log"
     log.write_text("")
-    terminal.line(f"Setting up: {' '.join(names)}")
     with terminal.Step("Reading package lists") as step:
         refreshed = _apt(root, ["update"], log, step)
         if not refreshed:
             step.note = "some could not be refreshed; continuing with the existing lists"
-    choice = {need: _available(need) for need in absent}
-    packages = [name for name in choice.values() if name]
+    packages = list(dict.fromkeys(filter(None, map(_available, absent))))
     if not packages:
         return "" if refreshed else _cause(log)
+    terminal.line(f"Setting up: {' '.join(packages)}")
     with terminal.Step(f"Installing {len(packages)} packages and their dependencies") as step:
         if failed := _install(root, packages, log, step):
             step.ok = False
@@ -83,24 +86,31 @@ def _is_interrupted(log: Path) -> bool:
     return any(FINISH in text for text in reason(log))
 
 
-def _as_root(names: list[str]) -> list[str]:
+def _as_root(essential: list[str]) -> list[str]:
+    """Returns the prefix that runs a command as root. After sudo was denied once, only `essential`
+    packages justify another password prompt."""
     if os.geteuid() == 0:
         return []
-    if shutil.which("sudo"):
-        # Let sudo ask for the password now, before a progress bar hides the prompt.
-        if subprocess.run(["sudo", "-v"], check=False).returncode == 0:
-            return ["sudo"]
-        raise Refusal(
-            "packages are missing, and sudo was denied", f"as root: {_manual_command(names)}"
-        )
-    terminal.line(f"Missing: {' '.join(names)}. Only root can install them, and there is no sudo.")
-    terminal.line("As root, run:")
-    terminal.line(f"  {_manual_command(names)}")
-    raise Refusal("packages are missing", "run the command above as root, then this one again")
+    if not shutil.which("sudo"):
+        raise NotRoot("there is no sudo")
+    sudo = ["sudo", *(f"--preserve-env={name}" for name in PROXY_SETTINGS if name in os.environ)]
+    denied = LOGS / "sudo-denied"
+    no_prompt = ["-n"] if denied.exists() and not essential else []
+    # Let sudo ask for the password now, before a progress bar hides the prompt. `sudo -v` would ask
+    # even the default user of a cloud image, who needs no password and has none.
+    if subprocess.run([*sudo, *no_prompt, "true"], check=False).returncode != 0:
+        denied.touch()
+        raise NotRoot("sudo was denied")
+    denied.unlink(missing_ok=True)
+    return sudo
 
 
-def _manual_command(names: list[str]) -> str:
-    return f"apt-get update && apt-get install -y --no-install-recommends {' '.join(names)}"
+def manual_command(absent: list[Need]) -> str:
+    """Returns the command with which root can install the packages, or "" if there are none. It
+    omits optional packages that apt does not know, because one of them would fail the command."""
+    found = (_available(need) or (need.name if need.needed else "") for need in absent)
+    names = " ".join(dict.fromkeys(filter(None, found)))
+    return names and f"apt-get update && apt-get {' '.join(INSTALL)} {names}"
 
 
 def _available(need: Need) -> str:

@@ -13,7 +13,7 @@ from pathlib import Path
 from book.common import terminal
 from book.common.refusal import Refusal
 from book.setup import apt, npm
-from book.setup.needs import GROUPS, Need
+from book.setup.needs import DEBIAN_ONLY, GROUPS, USE_CONTAINER, Need
 
 MAX_WARNINGS = 3  # the most warnings to print if they have one cause; beyond that, print a summary
 
@@ -45,20 +45,40 @@ def missing(group: str) -> list[Need]:
 
 def ensure(group: str) -> None:
     """Installs what the group lacks; raises Refusal if the command can't go on without it."""
-    absent, why = missing(group), ""
-    if absent:
-        if apt.has_apt():
+    absent = missing(group)
+    if absent and apt.has_apt():
+        try:
             why = apt.install(absent)
+        except apt.NotRoot as reason:
+            _report_without_root(absent, str(reason))
         else:
-            terminal.line(
-                "This system has no apt. Install these missing packages with its own package "
-                "manager:"
-            )
-            for need in absent:
-                terminal.line(f"  {need.command or need.name}: {need.use}")
-        _report(missing(group), why)
+            _report(missing(group), why)
+    elif absent:
+        _report_without_apt(absent)
     if group in npm.OPTIONS:
         npm.install(npm.OPTIONS[group])
+
+
+def _report_without_root(absent: list[Need], reason: str) -> None:
+    command = apt.manual_command(absent)
+    if any(need.needed for need in absent):
+        raise Refusal(f"packages are missing, and {reason}", f"as root: {command}")
+    _report(absent)
+    remedy = f" — as root: {command}" if command else ""
+    terminal.warn(f"continuing without optional packages, because {reason}{remedy}")
+
+
+def _report_without_apt(absent: list[Need]) -> None:
+    portable = [need for need in absent if need not in DEBIAN_ONLY]
+    if portable != absent:
+        terminal.warn(USE_CONTAINER)
+    if portable:
+        terminal.line(
+            "This system has no apt. Install these missing packages with its own package manager:"
+        )
+    for need in portable:
+        terminal.line(f"  {need.command or need.name}: {need.use}")
+    _report(portable)
 
 
 def _report(remaining: list[Need], why: str = "") -> None:

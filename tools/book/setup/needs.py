@@ -334,7 +334,14 @@ NPM = (
     ),
     _need("ca-certificates", "verifies the registry's TLS certificate", IN_PAGE, command="npm"),
 )
-EDITOR = (*NPM, _need("googletest", "the exercises' tests, for the pages' compiler", IN_PAGE))
+GTEST_SOURCES = (_need("googletest", "the exercises' tests, for the pages' compiler", IN_PAGE),)
+EDITOR = NPM + GTEST_SOURCES
+# The build for the pages reads these packages' files from Debian's paths.
+DEBIAN_ONLY = (*WASM, *GTEST_SOURCES)
+USE_CONTAINER = (
+    "live clusters and exercises in the pages can be built only on Debian or Ubuntu; open the "
+    "repository in its dev container (docs/laptops.rst)"
+)
 # The pages compile raftcheck for the tutorial. The book can be read without that.
 JSON_IN_PAGE = tuple(
     replace(need, without=f"{need.without}; {IN_PAGE}", needed=False) for need in JSON
@@ -347,6 +354,13 @@ BROWSER = (
         command="chromium-headless-shell|chromium",
     ),
 )
+CLANG = _need(
+    "clang-16|clang-19",
+    "the second compiler, which takes half of g++'s time",
+    "tests and grading take longer, and the sanitizers use g++",
+    command="clang++-16|clang++-19",
+    why="Systems without version 16, such as Debian 13, use version 19.",
+)
 TEST = (
     _need(
         "ccache",
@@ -354,12 +368,7 @@ TEST = (
         "the tests take minutes longer",
         command="ccache",
     ),
-    _need(
-        "clang-16|clang-17|clang-18|clang-19|clang-20",
-        "the second compiler",
-        "the sanitizers use g++, and nothing is compiled with clang",
-        command="clang++-16",
-    ),
+    CLANG,
     _need(
         "clang-format-16",
         "formats C++",
@@ -438,11 +447,15 @@ DEEP = (
         "the checks `wasm` and `tsan` fail",
         command="llvm-nm-19",
     ),
-    _need(
-        "libclang-rt-16-dev|libclang-rt-17-dev|libclang-rt-18-dev|libclang-rt-19-dev",
-        "clang's sanitizers and fuzzer",
-        "the sanitizers use g++, and the check `fuzz` is skipped",
-        why="Debian packages these runtimes separately from clang.",
+    *(
+        _need(
+            packages,
+            "clang's sanitizers and fuzzer",
+            "the sanitizers use g++, and the check `fuzz` is skipped",
+            why="Debian packages these runtimes separately for each version of clang.",
+        )
+        # A system that offers clang 16 may have only clang 19 installed, from ./book read.
+        for packages in ("libclang-rt-16-dev|libclang-rt-19-dev", "libclang-rt-19-dev")
     ),
     _need(
         "clang-tidy-16",
@@ -477,12 +490,7 @@ SANDBOX = (
 )
 # Checking the solutions of five exercises takes 13 CPU seconds with g++ alone, and 7 with these.
 FAST_COMPILE = (
-    _need(
-        "clang-16",
-        "compiles in half of g++'s time",
-        "grading takes longer",
-        command="clang++-16",
-    ),
+    CLANG,
     _need("ccache", "caches compilation results", "grading takes longer", command="ccache"),
 )
 

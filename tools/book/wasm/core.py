@@ -12,6 +12,7 @@ from pathlib import Path
 from book.common.paths import BUILD, ROOT
 from book.common.refusal import Refusal
 from book.cpp import cmake
+from book.setup import apt, needs
 from book.wasm import archive
 from weave.locks import exclusive
 
@@ -37,6 +38,8 @@ def absent() -> str:
     missing += [package for file, package in FILES.items() if not Path(file).exists()]
     if not missing:
         return ""
+    if not apt.has_apt():
+        return needs.USE_CONTAINER
     return f"{', '.join(missing)} {'is' if len(missing) == 1 else 'are'} not installed"
 
 

@@ -54,7 +54,7 @@ def run(
     members.must_be_free(client_ports)
     watch = Watch([], use_etcd)
     server = ports.open_at(port, PORT, partial(_listen, watch))
-    _install("cluster-etcd" if use_etcd else "cluster")
+    install.ensure("cluster-etcd" if use_etcd else "cluster")
     program = _build("raftetcd" if use_etcd else "raftkv", optimised)
     examples = _with_etcdctl if use_etcd else _with_curl
     cluster = members.of(program, [*map(members.Address, client_ports)], folder.resolve())
@@ -75,7 +75,7 @@ def run(
 
 def migrate(version: str, port: int | None, optimised: bool = False) -> None:
     """Implements `./book cluster --migrate`. The page stays open until Ctrl-C."""
-    _install("cluster-etcd")
+    install.ensure("cluster-etcd")
     etcd, etcdctl = etcds.for_command(version)
     raftetcd = mixed.Program(_build("raftetcd", optimised))
     with suppress(KeyboardInterrupt), mixed.temporary(etcdctl) as cluster:
@@ -90,18 +90,6 @@ def migrate(version: str, port: int | None, optimised: bool = False) -> None:
             time.sleep(3600)
     terminal.line()
     terminal.line("All members have stopped, and their data is deleted.")
-
-
-def _install(group: str) -> None:
-    """Installs the build tools and the client. The cluster starts even without the client."""
-    try:
-        install.ensure(group)
-    except Refusal:
-        missing = install.missing(group)
-        if any(need.needed for need in missing):
-            raise
-        names = " ".join(need.name for need in missing)
-        terminal.warn(f"could not install {names}; starting the cluster without a client")
 
 
 def _build(name: str, optimised: bool) -> Path:

@@ -6,7 +6,6 @@ import socket
 import subprocess
 import sys
 import time
-from types import SimpleNamespace
 
 import pytest
 
@@ -60,32 +59,6 @@ def test_installed_packages_are_not_missing(monkeypatch, bare):
     monkeypatch.setattr(apt, "installed", lambda packages: {"g++", "libclang-rt-19-dev"})
     names = {need.name for need in install.missing("test")}
     assert "g++" not in names and "libclang-rt-16-dev" not in names and "cmake" in names
-
-
-def test_without_root_and_sudo_the_command_is_printed(monkeypatch, bare, capsys):
-    monkeypatch.setattr(apt.os, "geteuid", lambda: 1000)
-    monkeypatch.setattr(apt.shutil, "which", lambda name: None)
-    with pytest.raises(Refusal) as refused:
-        install.ensure("stage")
-    assert refused.value.code == 1
-    said = capsys.readouterr().out
-    assert "apt-get install -y --no-install-recommends g++ cmake ninja-build" in said
-
-
-def test_with_sudo_it_is_used(monkeypatch, bare, tmp_path):
-    monkeypatch.setattr(apt.os, "geteuid", lambda: 1000)
-    monkeypatch.setattr(apt.shutil, "which", lambda name: "/usr/bin/" + name)
-    monkeypatch.setattr(apt.subprocess, "run", lambda *a, **k: SimpleNamespace(returncode=0))
-    monkeypatch.setattr(apt, "LOGS", tmp_path)
-    ran = []
-    monkeypatch.setattr(
-        apt, "_apt", lambda root, arguments, log, step: ran.append((root, arguments)) or True
-    )
-    monkeypatch.setattr(apt, "_available", lambda need: need.name)
-    with pytest.raises(Refusal):  # nothing was really installed
-        install.ensure("stage")
-    assert [root for root, _ in ran] == [["sudo"], ["sudo"]]
-    assert ran[0][1] == ["update"] and "g++" in ran[1][1]
 
 
 def test_what_can_not_be_had_is_named_with_what_stops_working(capsys):
@@ -149,16 +122,6 @@ def test_a_package_the_lists_do_not_know_is_not_asked_for(monkeypatch):
     monkeypatch.setattr(process, "run", lambda *a, **k: answer)
     clang = next(need for need in needs.TEST if need.name == "clang-16")
     assert apt._available(clang) == "clang-19"
-
-
-def test_a_sudo_that_refuses_is_one_line_with_what_to_type(monkeypatch):
-    monkeypatch.setattr(apt.os, "geteuid", lambda: 1000)
-    monkeypatch.setattr(apt.shutil, "which", lambda name: "/usr/bin/" + name)
-    monkeypatch.setattr(apt.subprocess, "run", lambda *a, **k: SimpleNamespace(returncode=1))
-    with pytest.raises(
-        Refusal, match="sudo was denied — as root: apt-get update && apt-get install"
-    ):
-        apt._as_root(["g++"])
 
 
 @pytest.mark.parametrize(
@@ -260,6 +223,75 @@ def test_the_command_itself_finishes_what_was_interrupted(interrupted, command):
     (interrupted / "stubborn").unlink()
     done = command("read")
     assert done.returncode == 0 and done.stdout == "the book begins\n"
+
+
+SUDO = """#!/bin/sh
+echo "$*" >>"$ROOM/sudo.log"
+[ ! -e "$ROOM/denied" ] || exit 1
+while :; do
+  case $1 in
+  --preserve-env=http_proxy) kept=$http_proxy ;;
+  -n | --preserve-env=*) ;;
+  -*) exit 1 ;;
+  *) break ;;
+  esac
+  shift
+done
+case $* in *apt-get*) echo "$kept" >>"$ROOM/proxies" ;; esac
+exec "$@"
+"""
+
+
+@pytest.fixture
+def cloud_user(monkeypatch, interrupted, command):
+    """A user whose sudo runs commands without a password, but rejects `sudo -v`."""
+    (interrupted / "interrupted").unlink()
+    (interrupted / "id").write_text("#!/bin/sh\necho 1000\n")
+    (interrupted / "sudo").write_text(SUDO)
+    (interrupted / "sudo").chmod(0o755)
+    monkeypatch.setattr(apt.os, "geteuid", lambda: 1000)
+    monkeypatch.setenv("http_proxy", "the-proxy")
+    return interrupted
+
+
+def test_passwordless_sudo_installs_through_the_proxy(cloud_user):
+    install.ensure("stage")
+    assert not install.missing("stage")
+    assert (cloud_user / "proxies").read_text() == "the-proxy\n" * 2
+
+
+def test_python_is_installed_through_the_proxy(cloud_user, command):
+    assert command("read").returncode == 0
+    assert (cloud_user / "proxies").read_text() == "the-proxy\n" * 2
+
+
+def test_without_sudo_the_remedy_names_only_packages_that_the_system_has(cloud_user, monkeypatch):
+    (cloud_user / "denied").touch()
+    (cloud_user / "apt-cache").write_text("#!/bin/sh\nprintf 'clang-19:\\n  Candidate: 1\\n'\n")
+    with pytest.raises(Refusal, match=r"sudo was denied — as root: .* g\+\+ .* clang-19") as error:
+        install.ensure("grade")
+    assert "clang-16" not in str(error.value)
+    monkeypatch.setattr(apt.shutil, "which", lambda name: name != "sudo")
+    with pytest.raises(Refusal, match="there is no sudo — as root: apt-get update"):
+        install.ensure("stage")
+
+
+def test_an_optional_package_neither_stops_nor_prompts_twice(cloud_user, monkeypatch, capsys):
+    (cloud_user / "denied").touch()
+    monkeypatch.setattr(install, "missing", lambda group: list(needs.WATCH))
+    for _ in range(2):
+        install.ensure("text")
+        assert "--no-install-recommends python3-watchdog" in capsys.readouterr().err
+    calls = (cloud_user / "sudo.log").read_text().splitlines()
+    assert ["-n" in call.split() for call in calls] == [False, True]
+
+
+def test_without_apt_the_dev_container_replaces_debians_package_names(monkeypatch, capsys):
+    monkeypatch.setattr(apt, "has_apt", lambda: False)
+    monkeypatch.setattr(install, "missing", lambda group: list(needs.WASM + needs.WATCH))
+    install.ensure("text")
+    output = "".join(capsys.readouterr())
+    assert "dev container" in output and "watchdog" in output and "wasm32" not in output
 
 
 def test_a_taken_port_is_refused_before_python_is_set_up(interrupted, command):

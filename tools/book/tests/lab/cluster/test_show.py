@@ -37,7 +37,7 @@ def builds(monkeypatch: pytest.MonkeyPatch) -> list[tuple[str, str]]:
 
 def lack_without_root(monkeypatch: pytest.MonkeyPatch, package: str) -> None:
     def refuse(_: object) -> str:
-        raise Refusal("packages are missing")
+        raise apt.NotRoot("there is no sudo")
 
     monkeypatch.setattr(install, "_met_without_apt", lambda need: need.name != package)
     monkeypatch.setattr(apt, "has_apt", lambda: True)
@@ -91,7 +91,7 @@ def test_a_client_that_cannot_be_installed_does_not_stop_the_cluster(
     lack_without_root(monkeypatch, "etcd-client")
     show.run(3, tmp_path, None, members.PORT, use_etcd=True)
     assert builds == [("raftetcd", "Debug")]
-    assert "could not install etcd-client" in "".join(capsys.readouterr())
+    assert "etcd-client (provides etcdctl" in "".join(capsys.readouterr())
 
 
 def test_a_compiler_that_cannot_be_installed_stops_the_cluster(

@@ -37,7 +37,10 @@ class RaftExercise extends HTMLElement {
     if (exercise.kind !== "predict" && !(globalThis.Worker && globalThis.WebAssembly))
       return this.classList.add("still");
     if (exercise.threads && !canChangeStacks)
-      return this.#refer(_("This browser can't run programs with threads."), exercise);
+      return this.#refer(
+        _("This browser can't run programs with threads, but a current Chrome or Chromium can."),
+        exercise,
+      );
     if (exercise.kind === "step") return this.#openStep(exercise);
     const card = new Card(this.closest("article.exercise"), exercise);
     if (exercise.kind in REFEREES)
