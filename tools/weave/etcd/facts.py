@@ -12,7 +12,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from weave.errors import WeaveError
-from weave.etcd import links, walk
+from weave.etcd import links, listing, walk
 from weave.pages import rst
 
 RECORD = "chapters/etcd-facts.txt"
@@ -20,7 +20,7 @@ REWRITE = "./book test --only etcd-names --rewrite"
 TEST = re.compile(r"\bTest[A-Z]\w*")
 HEADER = [
     f"# Verified against these commits. Do not edit; run {REWRITE}",
-    *(f"# {name} {commit}" for name, commit in links.PINNED.values()),
+    *(f"# {one.name} {one.commit}" for one in links.PINNED.values()),
 ]
 
 
@@ -44,7 +44,7 @@ class Fact:
 
 
 def page_facts(page: rst.Page, file: str) -> Iterator[Fact]:
-    """The facts in a page's links, walks and test names. Raises WeaveError for bad syntax."""
+    """The facts in a page's links, listings, walks and test names. Raises for bad syntax."""
     for role in page.roles:
         if role.name == "etcd":
             try:
@@ -52,6 +52,15 @@ def page_facts(page: rst.Page, file: str) -> Iterator[Fact]:
             except WeaveError as error:
                 raise error.at(file, role.line) from None
             yield Fact(("link", str(link), *links.names(role.title)), file, role.line)
+    for directive in page.directives:
+        if directive.name == "etcd-source":
+            try:
+                shown = listing.parse(directive.argument)
+            except WeaveError as error:
+                raise error.at(file, directive.line) from None
+            target = str(shown.link)
+            words = ("function", target, shown.function) if shown.function else ("link", target)
+            yield Fact(words, file, directive.line)
     for literal in page.literals:
         for name in TEST.findall(literal.text):
             yield Fact(("test", name), file, literal.line)

@@ -1,4 +1,4 @@
-"""Links into etcd's two repositories, at the commits that the book describes."""
+"""Links into etcd's two repositories, at the releases that the book describes."""
 
 from __future__ import annotations
 
@@ -7,10 +7,24 @@ from dataclasses import dataclass
 
 from weave.errors import WeaveError
 
-# Links are pinned to commits, so that later upstream changes do not affect them.
+
+@dataclass(frozen=True)
+class Repository:
+    """A release of a repository on GitHub. The commit verifies what a mirror sends."""
+
+    name: str
+    tag: str
+    commit: str
+
+    @property
+    def url(self) -> str:
+        return f"https://github.com/{self.name}"
+
+
+# The releases that the book describes. Pages name them with the role `release`.
 PINNED = {
-    "raft": ("etcd-io/raft", "cdfbeed3149e6dd1c7881853d8ed5993ffcd6be2"),
-    "etcd": ("etcd-io/etcd", "c34dc7ee0048fd2bcc44d50beff002e5e8069b69"),
+    "raft": Repository("etcd-io/raft", "v3.7.0", "b867cf13f6bc0dae21204302df97bc2355c3af55"),
+    "etcd": Repository("etcd-io/etcd", "v3.7.1", "5e7fd0de9a57db03ecc11794dc40403a734c07bb"),
 }
 # A path that starts with one of these is in etcd-io/etcd; any other path is in etcd-io/raft.
 ETCD_FOLDERS = (
@@ -23,6 +37,8 @@ ETCD_FOLDERS = (
     "tests/",
     "contrib/",
     "tools/benchmark/",
+    "scripts/",
+    "codecov.yml",
 )
 TARGET = re.compile(r"(?P<path>[\w./-]+)(?:#L(?P<first>\d+)(?:-L(?P<last>\d+))?)?")
 IDENTIFIER = r"[A-Za-z_][\w./-]*(?:\(\))?"
@@ -44,8 +60,13 @@ class Link:
 
     @property
     def url(self) -> str:
-        name, commit = PINNED[self.repository]
-        return f"https://github.com/{name}/blob/{commit[:7]}/{self}"
+        repository = PINNED[self.repository]
+        return f"{repository.url}/blob/{repository.tag}/{self}"
+
+    @property
+    def location(self) -> str:
+        """The file and lines as they are printed, such as `node.go:10–20`."""
+        return str(self).replace("#L", ":").replace(f"-L{self.last}", f"–{self.last}")
 
     def __str__(self) -> str:
         start = f"#L{self.first}" if self.first else ""
@@ -65,9 +86,10 @@ def parse(target: str) -> Link:
 
 
 def from_url(url: str) -> Link | None:
-    """The inverse of `Link.url`. Returns None for an address outside etcd's source."""
-    match = re.fullmatch(r"https://github\.com/etcd-io/\w+/blob/\w+/(.+)", url)
-    return parse(match[1]) if match and TARGET.fullmatch(match[1]) else None
+    """The inverse of `Link.url`. Returns None for an address outside the pinned releases."""
+    target = url.partition("/blob/")[2].partition("/")[2]
+    link = parse(target) if TARGET.fullmatch(target) else None
+    return link if link and link.url == url else None
 
 
 def is_code(title: str) -> bool:

@@ -10,6 +10,7 @@ from functools import lru_cache
 from html import escape
 
 import pygments
+from pygments.lexer import Lexer
 from pygments.lexers import CppLexer
 from pygments.token import STANDARD_TYPES
 
@@ -36,14 +37,15 @@ TAGS = {ADDED: ("ins", "x-add"), REMOVED: ("del", "x-del"), KEPT: ("span", "x-ct
 def highlighted(text: str) -> list[str]:
     """The lines of a C++ text as HTML spans in Pygments' classes."""
     lines: list[str] = cached(
-        ROOT, "coloured", (pygments.__version__, text), lambda: _coloured(text)
+        ROOT, "coloured", (pygments.__version__, text), lambda: coloured(text, CppLexer)
     )
     return lines
 
 
-def _coloured(text: str) -> list[str]:
+def coloured(text: str, lexer: type[Lexer]) -> list[str]:
+    """Returns the lines of a text as escaped HTML, with spans in Pygments' classes."""
     lines = [""]
-    for kind, value in CppLexer(stripnl=False, ensurenl=False).get_tokens(text):
+    for kind, value in lexer(stripnl=False, ensurenl=False).get_tokens(text):
         css = ""
         while kind is not None and not css:
             css = STANDARD_TYPES.get(kind, "")

@@ -4,7 +4,7 @@ newborn grow recall retire   excerpts of the code, by symbol
 chapter map proofs measured  what a page says about its stage, generated
 run break-it                 commands and breaks, re-run by `weave outputs`
 invariant, :inv:             a named invariant, and links to it
-etcd-walk                    a call path through etcd
+etcd-walk etcd-source        a call path through etcd, and lines of etcd
 supporting                   files that a chapter lists instead of teaching
 rules                        what a node does with each message
 :sym: :stage: :etcd: :issue: :paper:   links that are checked, or pinned
@@ -22,7 +22,7 @@ from sphinx.errors import SphinxError
 
 from weave.errors import WeaveError, WeaveErrors
 from weave.pages import excerpts, render, withheld, words
-from weave.sphinx_ext import base, etcd_walk, folds, page, roles, rules, source, supporting
+from weave.sphinx_ext import base, etcd_listing, etcd_walk, folds, page, roles, rules, source, supporting
 
 
 class WeaveFailed(SphinxError):
@@ -100,6 +100,7 @@ def setup(app: Any) -> dict[str, Any]:
         app.add_directive(verb, ExcerptDirective)
     app.add_directive("etcd-walk", etcd_walk.WalkDirective)
     app.add_directive("supporting", supporting.SupportingDirective)
+    etcd_listing.setup(app)
     page.setup(app)
     roles.setup(app)
     rules.setup(app)

@@ -105,10 +105,19 @@ class EtcdRole(WeaveRole):
         return nodes.reference("", "", shown, refuri=link.url)
 
 
+class ReleaseRole(WeaveRole):
+    """The version of etcd or of its Raft library that the book describes."""
+
+    def make(self) -> nodes.Node:
+        if self.text not in links.PINNED:
+            raise WeaveError("", None, f"`{self.text}` is not a repository", "write etcd or raft")
+        return nodes.inline("", links.PINNED[self.text].tag)
+
+
 def issue_url(issue: str) -> str:
     """Returns the address of an issue such as etcd#8144 or raft#8."""
     project, _mark, number = issue.partition("#")
-    return f"https://github.com/{links.PINNED[project][0]}/issues/{number}"
+    return f"{links.PINNED[project].url}/issues/{number}"
 
 
 class IssueRole(WeaveRole):
@@ -159,6 +168,7 @@ def setup(app: Any) -> None:
         "sym": SymRole,
         "stage": StageRole,
         "etcd": EtcdRole,
+        "release": ReleaseRole,
         "issue": IssueRole,
         "paper": PaperRole,
         "chapter": ChapterRole,

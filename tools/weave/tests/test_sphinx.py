@@ -101,7 +101,7 @@ def test_a_walk_and_supporting_code_are_drawn(tree):
         "walk-hand-off lane-0 to-right span-1",
         "walk-leg lane-1",
     ]
-    assert re.search(r"Starts\.</p>\s*<ul.*?blob/cdfbeed/node.go#L9.*?<em>Waits", html, re.DOTALL)
+    assert re.search(r"Starts\.</p>\s*<ul.*?blob/v3.7.0/node.go#L9.*?<em>Waits", html, re.DOTALL)
     assert re.search(r'ALPHA.html#code-base-old-hpp".*?Is old', html, re.DOTALL)
 
 
@@ -114,7 +114,7 @@ def test_pages_build(tree):
     assert "⋯ add" in html and "The class." in html
     assert 'href="#inv-alpha-1"' in html
     assert 'href="../source/ALPHA.html#code-base-counter-hpp-L' in html
-    assert "blob/cdfbeed/node.go" in html
+    assert "blob/v3.7.0/node.go" in html
     row = re.search(r"<tr[^>]*><td><p>.*?base/counter.hpp.*?</tr>", html, re.DOTALL)
     assert row and ">.cpp<" in row[0] and ">_test.cpp<" in row[0] and "1 test" in row[0]
     assert row[0].count("Counter</code>") + row[0].count(">Counter<") == 1

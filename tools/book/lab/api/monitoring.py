@@ -13,7 +13,7 @@ from book.lab.cluster import comparisons, members
 from weave.etcd.links import PINNED
 
 MANUAL = "docs/reference/metrics.rst"
-MIXIN = CACHE / "etcd-source" / PINNED["etcd"][1] / "contrib" / "mixin"
+MIXIN = CACHE / "etcd-source" / PINNED["etcd"].commit / "contrib" / "mixin"
 
 # The metrics that etcd's monitoring mixin (its dashboard and alert rules) reads at the pinned
 # commit. Used on a machine that has not downloaded etcd's source.

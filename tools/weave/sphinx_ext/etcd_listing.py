@@ -1,0 +1,68 @@
+"""The directive `etcd-source`: shows lines of etcd inline, if the build has etcd's source.
+
+A doctree holds only the range and the caption. The lines are inserted when the page is written, so
+no page has to be read again when the download finishes.
+"""
+
+from __future__ import annotations
+
+from html import escape
+
+from docutils import nodes
+from sphinx.application import Sphinx
+from sphinx.util.osutil import relative_uri
+
+from weave.errors import WeaveError
+from weave.etcd import files, listing
+from weave.sphinx_ext import base
+
+
+class ListingDirective(base.WeaveDirective):
+    required_arguments = 1
+    final_argument_whitespace = True
+    has_content = True
+
+    def make(self) -> list[nodes.Node]:
+        box = nodes.container(classes=["b-etcd"], listing=listing.parse(self.arguments[0]))
+        self.set_source_info(box)
+        return [self.nested(box)]
+
+
+def figure(shown: listing.Listing, file: files.File, licence_uri: str) -> str:
+    """Returns the HTML of a listing, in the markup of our own excerpts."""
+    link = shown.link
+    lines = "".join(
+        f'<span class="x-line x-ctx" data-n="{number}">{html}\n</span>'
+        for number, html in enumerate(file.excerpt(link), link.first)
+    )
+    parts = [f'<span class="x-file"><a href="{link.url}">{link.path}</a></span>']
+    parts += [f'<code class="x-scope">{escape(shown.function)}</code>'] if shown.function else []
+    parts += [escape(file.credit), f'<a href="{licence_uri}">{files.LICENCE}</a>']
+    where = '<span class="x-sep" aria-hidden="true"> · </span>'.join(parts)
+    return (
+        f'<figure class="excerpt x-etcd" data-view="build" data-file="{link.path}">'
+        f'<figcaption><span class="x-where">{where}</span></figcaption>'
+        f'<section class="x-code highlight"><pre tabindex="0" role="group" '
+        f'aria-label="{link.location}"><code>{lines}</code></pre></section></figure>'
+    )
+
+
+def _fill(app: Sphinx, doctree: nodes.document, page: str) -> None:
+    repositories = app.config.weave_etcd_source
+    for box in [box for box in doctree.findall(nodes.container) if "listing" in box]:
+        if not repositories:
+            box.parent.remove(box)
+            continue
+        shown = box["listing"]
+        licence = relative_uri(f"{page}.html", files.LICENCE_ADDRESS)
+        try:
+            box += base.raw(figure(shown, files.read(repositories, shown.link.path), licence))
+        except WeaveError as error:
+            base.logger.error("%s", error.at(f"{page}.rst", box.line), type="weave")
+
+
+def setup(app: Sphinx) -> None:
+    # The directory of each repository by its key in `links.PINNED`; empty without the source.
+    app.add_config_value("weave_etcd_source", {}, "html")
+    app.add_directive("etcd-source", ListingDirective)
+    app.connect("doctree-resolved", _fill, priority=300)
