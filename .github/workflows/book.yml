@@ -29,6 +29,7 @@ jobs:
           key: compiled-${{ github.sha }}
           restore-keys: compiled-
       - run: .ci/run
+      - run: echo BOOK_ETCD_SOURCE=required >> "$GITHUB_ENV" # never publish without etcd's source
       - run: ./book read --no-serve --language zh
       - run: ./book pdf
       - run: ./book epub

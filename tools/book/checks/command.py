@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 import time
 from collections.abc import Sequence
 from dataclasses import dataclass
@@ -13,6 +14,7 @@ from book.checks.selection import Selection
 from book.common import terminal
 from book.common.paths import in_repository
 from book.common.refusal import Refusal
+from book.etcd_source import checkouts
 from book.setup import install, needs, npm
 
 REWRITING = {"scenes", "state-pictures", "conformance", "exam", "incidents", "hashkv"}
@@ -64,6 +66,8 @@ def run(options: Options) -> int:
     if options.plan:
         display.plan(chosen, selected, notes)
         return 0
+    # A result must not depend on the network, or on what an earlier command has downloaded.
+    os.environ.setdefault(checkouts.MODE, "off")
     _install(chosen)
     if options.restart:
         for check in chosen:

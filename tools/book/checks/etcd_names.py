@@ -1,7 +1,7 @@
 """The check `etcd-names`: the links, call paths and names that pages attribute to etcd are right.
 
-With Go and etcd's source, every fact is verified. Without them, the check compares the pages with
-the committed list of verified facts, so a new or changed fact fails on every machine.
+With --only, Go and etcd's source, every fact is verified. Otherwise the check compares the pages
+with the committed list of verified facts, so a new or changed fact fails on every machine.
 """
 
 from __future__ import annotations
@@ -23,6 +23,8 @@ def check(context: Context) -> Outcome:
         stated = stated_facts(ROOT)
     except WeaveError as error:
         return broken(str(error))
+    if checkouts.mode() == "off" and not context.named:
+        return verify(ROOT, stated, None, note=f"Compared with {facts.RECORD} only.")
     try:
         program = source.parser()
         etcd = source.Source(checkouts.pinned(), program)

@@ -51,8 +51,6 @@ def download_for_site() -> None:
 
 def pinned() -> dict[str, Path]:
     """Returns the directory of each repository by its key in PINNED, after downloading it."""
-    if mode() == "off":
-        raise Unavailable(f"{MODE} is off")
     try:
         return {key: checkout(_address(key), PINNED[key].commit, _directory(key)) for key in PINNED}
     except OSError as error:

@@ -8,6 +8,7 @@ from pathlib import Path
 from book.common import process, terminal
 from book.common.paths import BUILD, ROOT, SITE, shown
 from book.common.refusal import Refusal
+from book.etcd_source import checkouts
 from book.packing import install_tests, machines, packages
 from book.serving import browsers
 from book.setup import install
@@ -21,6 +22,7 @@ def package(tried: bool) -> None:
         machines.require_root()
     for group in ("read", "package", *["bare"] * tried):
         install.ensure(group)
+    checkouts.download_for_site()
     build.build_site()
     with terminal.Step("Compiling and packing") as step:
         built = packages.make(SITE, on_progress=step.at)

@@ -8,6 +8,7 @@ from pathlib import Path
 from book.common import terminal
 from book.common.paths import SITE, shown
 from book.common.refusal import Refusal
+from book.etcd_source import checkouts
 from book.paper import edition, epub, pdf, shelf
 from book.paper.volume import Volume
 from book.setup import install
@@ -48,6 +49,7 @@ def _built(language: str | None) -> Path:
     for code in (*available, language or edition.ENGLISH):
         if code != edition.ENGLISH:
             site_editions.select(code)
+    checkouts.download_for_site()
     if not build.up_to_date():
         install.ensure("read")
         build.build_site()

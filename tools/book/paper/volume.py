@@ -6,10 +6,13 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
-from book.paper import answers, listings, pages, pictures, sheets, tree
+from book.paper import answers, listings, pages, pictures, sheets, tree, words
 from book.paper.edition import SHELF, Edition
 from book.paper.tree import Element
+from weave.etcd import files
 from weave.story import Chapter
+
+LICENCE_ANCHOR = pages.anchor_id(files.LICENCE_ADDRESS)  # where the listings' links lead
 
 
 @dataclass(frozen=True)
@@ -86,8 +89,21 @@ class Volume:
             pieces.append(_piece(page, pages.anchor_id(name), "chapter", str(chapter.number)))
         pieces += [_piece(page, f"{page.get('id')}-all", "back") for page in back.pieces()]
         pieces.append(_piece(read(pages.GLOSSARY), pages.anchor_id(pages.GLOSSARY), "back terms"))
+        if any(tree.select(piece.body, "figure.x-etcd") for piece in pieces):
+            pieces.append(_piece(_etcd_licence(self.edition), LICENCE_ANCHOR, "back licence"))
         _link(pieces)
         return pieces
+
+
+def _etcd_licence(edition: Edition) -> Element:
+    text = (edition.site / files.LICENCE_ADDRESS).read_text(encoding="utf-8-sig")
+    return tree.make(
+        "section",
+        "",
+        tree.make("h1", "", edition.translate(words.ETCD_LICENCE)),
+        tree.make("p", "", edition.translate(words.ETCD_CREDIT)),
+        *(tree.make("p", "", part, lang="en") for part in text.split("\n\n") if part.strip()),
+    )
 
 
 def _piece(page: Element, anchor: str, classes: str, number: str = "") -> Piece:

@@ -21,4 +21,9 @@ DIFF_MARKS = N_(
     "In code listings, a plus marks a line that the chapter adds, and a minus marks a line that "
     "it removes. Long lines wrap with an indent."
 )
+ETCD_LICENCE = N_("Licence of etcd’s source")
+ETCD_CREDIT = N_(
+    "The listings from etcd are the work of the etcd Authors. The following licence applies to "
+    "them instead of the book’s licence."
+)
 PICTURES = N_("Time runs downward. Each column is a thread or a node, and each row is one event.")

@@ -16,6 +16,7 @@ from pathlib import Path
 from book.common import process, sources, terminal
 from book.common.paths import BUILD, ROOT, SITE
 from book.common.refusal import Refusal
+from book.etcd_source import checkouts
 from book.serving import mirror
 from book.serving.changes import Changes
 from book.serving.edits import Edits
@@ -89,6 +90,15 @@ class LiveSite:
     def start_rebuilding(self) -> None:
         """Allows full builds. They wait for this call because the slides need npm's packages."""
         threading.Thread(target=self._rebuild_when_outdated, daemon=True).start()
+
+    def download_etcd_source(self) -> None:
+        """Blocks until the download ends, and schedules a full build if the source has arrived."""
+        try:
+            checkouts.download_for_site()
+        except Refusal as error:
+            terminal.refuse(str(error))
+        if checkouts.for_site():
+            self._outdated.set()
 
     def close(self) -> None:
         """Ends all child processes and deletes their temporary files."""

@@ -7,6 +7,7 @@ import threading
 from book.common import ports, terminal
 from book.common.paths import SITE, shown
 from book.common.refusal import Refusal
+from book.etcd_source import checkouts
 from book.serving import server
 from book.serving.live import LiveSite
 from book.setup import install
@@ -26,6 +27,7 @@ def read(serve: bool, port: int | None) -> None:
     reported before anything is installed."""
     if not serve:
         install.ensure("read")
+        checkouts.download_for_site()
         build.build_site()
         terminal.line(f"The book is in {shown(SITE)}.")
         return
@@ -38,6 +40,7 @@ def read(serve: bool, port: int | None) -> None:
             site.folder.mkdir(parents=True, exist_ok=True)
             threading.Thread(target=listening.serve_forever, daemon=True).start()
             install.ensure("text")
+            threading.Thread(target=site.download_etcd_source, daemon=True).start()
             site.open()
             address = f"http://127.0.0.1:{listening.server_port}/"
             terminal.line()

@@ -23,6 +23,7 @@ from book.common.paths import BUILD, ROOT, SITE
 from book.common.refusal import Refusal
 from book.common.terminal import Step, warn
 from book.cpp.stage_trees import stage_tree
+from book.etcd_source import checkouts
 from book.scenes import pictures, scenario_files
 from book.site import compressed, editions, player
 from book.wasm import bundle, compiler, core, products
@@ -94,10 +95,11 @@ def is_input(path: Path | str) -> bool:
 
 
 def everything_digest() -> str:
-    """Returns a digest of the sources, the BOOK_* variables and the optional tools that exist."""
+    """Returns a digest of the sources, the BOOK_* variables and the optional parts that exist."""
     settings = (f"{name}={value}" for name, value in os.environ.items() if name.startswith("BOOK_"))
     files = digest_of_files([path for path in sources.files() if is_input(path)], ROOT)
-    return digest(files, *sorted(settings), core.absent(), compiler.absent(), bundle.absent())
+    optional = (core.absent(), compiler.absent(), bundle.absent(), *checkouts.for_site().values())
+    return digest(files, *sorted(settings), *optional)
 
 
 def extension_files() -> list[Path]:

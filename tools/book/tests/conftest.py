@@ -8,6 +8,12 @@ TERMINATION_SIGNALS = (signal.SIGHUP, signal.SIGINT, signal.SIGQUIT)
 
 
 @pytest.fixture(autouse=True)
+def without_etcd_source(monkeypatch):
+    """Keeps a test from downloading etcd's source, or from using a cached copy."""
+    monkeypatch.setenv("BOOK_ETCD_SOURCE", "off")
+
+
+@pytest.fixture(autouse=True)
 def default_signal_handlers():
     """Lets a test's child processes receive signals even if the test runner ignores them, as it
     does under nohup or in a shell's background job."""

@@ -35,6 +35,7 @@ class Declaration:
     name: str
     first: int
     last: int
+    is_type: bool
 
 
 @dataclass(frozen=True)
@@ -44,8 +45,7 @@ class File:
 
     @property
     def credit(self) -> str:
-        repository = links.PINNED[links.Link(self.path).repository]
-        return f"{repository.name} {repository.tag}, © The etcd Authors"
+        return links.PINNED[links.Link(self.path).repository].credit
 
     def lines(self) -> list[str]:
         """Returns every line as escaped, highlighted HTML."""
@@ -70,7 +70,8 @@ class File:
                 is_open = line.partition(" //")[0].endswith(("{", "(", ","))
                 ends = (n for n in range(first, len(lines) + 1) if lines[n - 1] == "}")
                 name = ".".join(filter(None, match.groups()))
-                yield Declaration(name, first, next(ends, first) if is_open else first)
+                last = next(ends, first) if is_open else first
+                yield Declaration(name, first, last, line.startswith("type"))
 
 
 def read(repositories: Mapping[str, str], path: str) -> File:

@@ -20,6 +20,14 @@ class Repository:
     def url(self) -> str:
         return f"https://github.com/{self.name}"
 
+    @property
+    def files_url(self) -> str:
+        return f"{self.url}/blob/{self.tag}/"
+
+    @property
+    def credit(self) -> str:
+        return f"{self.name} {self.tag}, © The etcd Authors"
+
 
 # The releases that the book describes. Pages name them with the role `release`.
 PINNED = {
@@ -60,8 +68,7 @@ class Link:
 
     @property
     def url(self) -> str:
-        repository = PINNED[self.repository]
-        return f"{repository.url}/blob/{repository.tag}/{self}"
+        return f"{PINNED[self.repository].files_url}{self}"
 
     @property
     def location(self) -> str:
@@ -87,9 +94,11 @@ def parse(target: str) -> Link:
 
 def from_url(url: str) -> Link | None:
     """The inverse of `Link.url`. Returns None for an address outside the pinned releases."""
-    target = url.partition("/blob/")[2].partition("/")[2]
-    link = parse(target) if TARGET.fullmatch(target) else None
-    return link if link and link.url == url else None
+    for repository in PINNED.values():
+        target = url.partition(repository.files_url)[2]
+        if TARGET.fullmatch(target):
+            return parse(target)
+    return None
 
 
 def is_code(title: str) -> bool:

@@ -59,6 +59,19 @@ def _fill(app: Sphinx, doctree: nodes.document, page: str) -> None:
             box += base.raw(figure(shown, files.read(repositories, shown.link.path), licence))
         except WeaveError as error:
             base.logger.error("%s", error.at(f"{page}.rst", box.line), type="weave")
+        _compare(box)
+
+
+def _compare(box: nodes.Element) -> None:
+    """Groups our excerpt, etcd's listing and the table of their branches, if such a table follows.
+
+    The three stay children of their section, because the slides look for them there.
+    """
+    after = box.next_node(descend=False, siblings=True)  # the theme wraps a table in a container
+    if after and any("b-branches" in table["classes"] for table in after.findall(nodes.table)):
+        at = box.parent.index(box)
+        box.parent.insert(at + 2, base.raw("</div>"))
+        box.parent.insert(at - 1, base.raw('<div class="b-compare">'))
 
 
 def setup(app: Sphinx) -> None:

@@ -31,6 +31,9 @@ class WalkDirective(base.WeaveDirective):
                 picture += self._hand_off(leg.hand_off, previous, lane)
             picture += self._leg(leg, lane)
             previous = lane
+        tour = self.env.new_serialno("etcd-walk") + 1
+        for number, item in enumerate(picture.findall(nodes.list_item), 1):
+            item["ids"].append(f"walk-{tour}-step-{number}")
         key = _("Each bar is a goroutine. Indentation shows which function calls which.")
         picture += nodes.paragraph("", key, classes=["walk-key"])
         return [picture]
@@ -56,6 +59,7 @@ class WalkDirective(base.WeaveDirective):
             del lists[step.depth + 1 :]
             link = nodes.reference("", "", nodes.literal("", step.function), refuri=step.link.url)
             content = self.inline(step.text, "step of a call path")
+            content.append(base.raw(f' <span class="walk-location">{step.link.location}</span>'))
             lists[-1] += nodes.list_item(
                 "", nodes.paragraph("", "", link, nodes.Text(" "), *content)
             )

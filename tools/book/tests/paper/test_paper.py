@@ -119,6 +119,18 @@ def test_added_and_removed_lines_have_text_markers(pieces):
     assert tree.as_html(removed.find("code")) == '<code>  <span class="k">int</span> a;</code>'
 
 
+def test_only_a_volume_that_shows_etcds_source_ends_with_its_licence(site, pieces):
+    assert list(pieces)[-1] == "docs-glossary"
+    (site / "_static/etcd").mkdir()
+    (site / "_static/etcd/LICENSE.txt").write_text("The <terms>.")
+    page = site / "chapters/channels.html"
+    credited = 'excerpt x-etcd"><figcaption><a href="../_static/etcd/LICENSE.txt">Apache</a>'
+    page.write_text(page.read_text().replace('excerpt"><figcaption>', credited))
+    _, chapter, *_, licence = Volume(Edition(site), 1, PART[:2]).pieces(printed=True)
+    assert tree.text(licence.body).endswith("The <terms>.")
+    assert chapter.body.xpath(".//figcaption/a/@href") == [f"#{licence.heading.anchor}"]
+
+
 def test_a_picture_needs_no_style_sheet(pieces):
     svg = tree.select(pieces["chapters-channels"], "svg")[0]
     assert (svg.get("viewBox"), svg.get("font-size")) == ("0 0 720 90", "14px")

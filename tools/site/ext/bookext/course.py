@@ -1,7 +1,7 @@
 """Builds the student pages for `./book handout`. BOOK_COURSE is the path of the course.toml.
 
 The pages contain only the course's chapters and exercises. They omit the solutions, the code that
-an exercise asks for, and the notes for teachers.
+an exercise asks for, etcd's source, which would answer exercises, and the notes for teachers.
 """
 
 import os
@@ -16,10 +16,10 @@ from sphinx.util.rst import escape
 from book.exercises import workspace
 from book.grading import course as courses
 from book.teaching import milestones
-from bookext import build, exercises, guide, practice, reference, slides
+from bookext import build, etcd_pane, exercises, guide, practice, reference, slides
 from weave.pages.withheld import Task
 
-EXTRA_PAGES = ("docs/glossary", "docs/errata", "docs/laptops")
+EXTRA_PAGES = ("docs/glossary", "docs/go-for-cpp", "docs/errata", "docs/laptops")
 FRONT = """:hide-toc:
 
 {title}
@@ -130,7 +130,7 @@ def unlink_missing(app, env, node, contnode):
 
 def setup(app):
     for module in build.MODULES:
-        if module not in (guide, practice, reference, slides):
+        if module not in (etcd_pane, guide, practice, reference, slides):
             module.setup(app)
     app.add_css_file("course.css")
     app.add_directive("exercises", Exercises, override=True)

@@ -71,6 +71,8 @@ def _section_slides(section, planted):
             found += _section_slides(part, planted)
         elif _has(part, "b-walk"):
             found += _walk(part, section)
+        elif _has(part, "b-etcd"):
+            found += _etcd_listing(part, section)
         elif _is(part, "figure", "scene"):
             found.append(_scene(part))
         elif _is(part, "figure", "interactive"):
@@ -155,6 +157,16 @@ def _walk(walk: nodes.Element, section: nodes.section) -> list[Slide]:
         title = [nodes.Text("How etcd does it")]
         slides.append(Slide("walk", title, [box], _prose(section), caption.children))
     return slides
+
+
+def _etcd_listing(box: nodes.Element, section: nodes.section) -> list[Slide]:
+    """Returns the slides with lines of etcd. The caption leads the first slide if it fits."""
+    *caption, figure = box.children
+    title, notes = [nodes.Text("In etcd’s source")], [*caption, *_prose(section)]
+    found = [Slide("code", title, [part], notes) for part in deck_code.in_parts(figure)]
+    if caption and deck_code.fits(caption[0].children, found[0].shown[0]):
+        found[0].lead = caption[0].children
+    return found
 
 
 def _walk_lines(parts: list[nodes.Element]) -> int:

@@ -82,6 +82,13 @@ def _ancestors(node: nodes.Node) -> Iterator[nodes.Element]:
         yield node
 
 
+def location_of(page: str, node: nodes.Node) -> Location:
+    """Returns the innermost section around a node. The page's top section needs no anchor."""
+    sections = [one for one in _ancestors(node) if isinstance(one, nodes.section)]
+    anchor = sections[0]["ids"][0] if len(sections) > 1 else ""
+    return Location(page, anchor, sections[0][0].astext() if sections else "")
+
+
 def _linked_names(literal: nodes.literal, known: Mapping[str, Origin]) -> list[Name]:
     """The names in a link to etcd's source."""
     link = links.from_url(literal.parent.get("refuri", ""))
@@ -134,8 +141,7 @@ def mentions(page: str, doctree: nodes.document, known: Mapping[str, Origin]) ->
             weight *= 1 if "symptoms" in anchors else IN_TABLE
         elif weight != IN_OUR_CODE and _opens_sentence(literal):
             weight += OPENS_SENTENCE
-        anchor = sections[0]["ids"][0] if len(sections) > 1 else ""
-        location = Location(page, anchor, sections[0][0].astext())
+        location = location_of(page, literal)
         is_review = bool(anchors & REVIEW_SECTIONS)
         # Answers and scenarios in exercises look like messages, so keep only the messages that were
         # found in etcd's source.

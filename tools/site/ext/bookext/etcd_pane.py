@@ -1,0 +1,89 @@
+"""Writes the files of etcd that the source pane shows, and adds the pane's scripts to the pages.
+
+Without etcd's source, nothing is added, and the links lead to GitHub. The scripts are in
+tools/site/static/pane. Tested by tools/site/ext/tests/test_etcd_pane.py.
+"""
+
+from __future__ import annotations
+
+import json
+import shutil
+from pathlib import Path
+from typing import Any
+
+from sphinx.application import Sphinx
+from sphinx.config import Config
+
+from book.etcd_source import checkouts
+from bookext import etcd_notes
+from weave.errors import WeaveError
+from weave.etcd import files, links
+from weave.files import write_if_changed
+from weave.sphinx_ext import base
+
+NOTES = "etcd-notes.js"  # in each edition's _static, because the notes quote headings
+PREFIXES = {key: repository.files_url for key, repository in links.PINNED.items()}
+
+
+def _find_source(app: Sphinx, config: Config) -> None:
+    config.weave_etcd_source = checkouts.for_site()
+
+
+def _add_scripts(app: Sphinx, page: str, _: str, context: dict[str, Any], doctree: Any) -> None:
+    body = context.get("body", "")
+    if not app.config.weave_etcd_source or not any(url in body for url in PREFIXES.values()):
+        return
+    scripts = {
+        "pane": {},
+        "etcd_file": {"root": "../" * page.count("/") or "./"},
+        "etcd_links": {**PREFIXES, "etcd-folders": " ".join(links.ETCD_FOLDERS)},
+        **({"branches": {}} if '"b-compare"' in body else {}),
+    }
+    for name, data in scripts.items():
+        attributes: dict[str, Any] = {f"data-{key}": value for key, value in data.items()}
+        app.add_js_file(f"pane/{name}.js", defer="defer", **attributes)
+    app.add_css_file("pane/pane.css", priority=900)
+    app.add_css_file("pane/etcd.css", priority=900)
+
+
+def _script(file: files.File) -> str:
+    licence = {"url": files.LICENCE_ADDRESS, "text": files.LICENCE}
+    data = json.dumps({"credit": file.credit, "licence": licence, "lines": file.lines()})
+    return f"(globalThis.BOOK_ETCD ??= {{}})[{json.dumps(file.path)}] = {data};\n"
+
+
+def _licence(repositories: dict[str, str]) -> str:
+    """Returns the credits and the licence, which is the same for both repositories."""
+    credits = "\n\n".join(one.credit for one in links.PINNED.values())
+    return f"{credits}\n\n{Path(repositories['etcd'], 'LICENSE').read_text(encoding='utf-8')}"
+
+
+def _write(app: Sphinx, exception: Exception | None) -> None:
+    if exception or app.builder.format != "html":
+        return
+    out, repositories = Path(app.outdir), app.config.weave_etcd_source
+    shutil.rmtree(out / files.FOLDER, ignore_errors=True)
+    (out / "_static" / NOTES).unlink(missing_ok=True)
+    if not repositories:
+        return
+    notes = etcd_notes.Notes(app)
+    shown = []
+    for path in notes.paths():
+        try:
+            shown.append(files.read(repositories, path))
+        except WeaveError as error:
+            base.logger.warning("%s", error, type="weave")
+    data = json.dumps({file.path: notes.of(file) for file in shown}, ensure_ascii=False)
+    write_if_changed(out / "_static" / NOTES, f"globalThis.BOOK_ETCD_NOTES = {data};\n")
+    if "bookext.edition" not in app.extensions:  # an edition uses the English site's files
+        # The byte order mark tells a browser the encoding of a text file.
+        write_if_changed(out / files.LICENCE_ADDRESS, "\ufeff" + _licence(repositories))
+        for file in shown:
+            write_if_changed(out / files.FOLDER / f"{file.path}.js", _script(file))
+
+
+def setup(app: Sphinx) -> None:
+    app.connect("config-inited", _find_source)
+    app.connect("doctree-read", etcd_notes.collect_links, priority=900)
+    app.connect("html-page-context", _add_scripts)
+    app.connect("build-finished", _write)

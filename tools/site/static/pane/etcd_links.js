@@ -1,0 +1,149 @@
+// Opens links to etcd in the pane, and turns each call path into a tour. The page's address says
+// what the pane shows: `#walk-1-step-3` for a step, or `?etcd=raft.go:10-20` for any other lines.
+(() => {
+  "use strict";
+
+  const STEP = ".b-walk li[id]";
+  const PLACE = /^((?:\w[\w.-]*\x2f)*\w[\w.-]*)(?::(\d+)(?:-(\d+))?)?$/; // cannot leave its folder
+
+  const pane = globalThis.BOOK_PANE;
+  const { make } = pane;
+  const _ = (text) => globalThis.BOOK_WORDS?.[text] || text;
+  const { raft, etcd, etcdFolders } = document.currentScript.dataset;
+  const LINK = `article a:is([href^="${raft}"], [href^="${etcd}"])`;
+
+  const file = new globalThis.BOOK_ETCD_FILE();
+  const previous = make("button", { onclick: () => move(-1) }, _("Previous"));
+  const next = make("button", { onclick: () => move(1) }, _("Next"));
+  const position = make("span", {});
+  const caption = make("div", { className: "etcd-caption", role: "status" });
+  const controls = make("div", { className: "etcd-controls" }, position, previous, next);
+  const tour = make("div", { className: "etcd-tour" }, controls, caption);
+  const body = make("div", { className: "etcd-view" }, tour, file.code, file.footer);
+  const view = { label: _("etcd’s source"), title: file.title, body, onClose };
+  let step = null; // the list item of the tour's current step
+  let current = null; // the element that is highlighted in the text
+
+  const stepsOf = (element) => [...element.closest(".b-walk").querySelectorAll(STEP)];
+  const copyOf = (element) => element.cloneNode(true).childNodes;
+  const goroutineOf = (leg) => leg.querySelector(".walk-goroutine").textContent;
+
+  /** Parses `raft.go:10-20`. Returns null for anything that is not a path with optional lines. */
+  function parse(text) {
+    const [, path, first = 0, last = first] = PLACE.exec(text) ?? [];
+    if (!path) return null;
+    const prefix = etcdFolders.split(" ").some((folder) => path.startsWith(folder)) ? etcd : raft;
+    const url = prefix + path + (first ? `#L${first}-L${last}` : "");
+    return { text, path, url, first: Number(first), last: Number(last) };
+  }
+
+  function placeOf({ href }) {
+    const target = href.replace(raft, "").replace(etcd, "");
+    return parse(target.replace("#L", ":").replace(/-L(\d+)$/, "-$1"));
+  }
+
+  /** Returns a line about the hand-off, if the step is the first or last beside it. */
+  function handOff(element, neighbour) {
+    if (!neighbour || neighbour.closest(".walk-leg") === step.closest(".walk-leg")) return "";
+    const ends = [element.previousElementSibling, element.nextElementSibling].map(goroutineOf);
+    return make("p", { className: "etcd-hand-off" }, ...copyOf(element), ` (${ends.join(" → ")})`);
+  }
+
+  function describeStep() {
+    const steps = stepsOf(step);
+    const at = steps.indexOf(step);
+    const leg = step.closest(".walk-leg");
+    const text = make("p", {}, ...copyOf(step.firstElementChild));
+    text.firstElementChild.replaceWith(make("b", {}, ...text.firstElementChild.childNodes));
+    position.replaceChildren(
+      `${at + 1} / ${steps.length} · ${_("Goroutine: ")}`,
+      make("b", {}, goroutineOf(leg)),
+    );
+    caption.replaceChildren(
+      handOff(leg.previousElementSibling, steps[at - 1]),
+      text,
+      handOff(leg.nextElementSibling, steps[at + 1]),
+    );
+    tour.style.setProperty("--colour", getComputedStyle(leg).getPropertyValue("--colour"));
+    // Not `disabled`, because a disabled button loses the keyboard focus.
+    previous.ariaDisabled = at === 0;
+    next.ariaDisabled = at === steps.length - 1;
+  }
+
+  function highlight(element) {
+    current?.classList.remove("etcd-current");
+    current = element;
+    current?.classList.add("etcd-current");
+  }
+
+  function show(place, link = null) {
+    const item = link?.closest(STEP);
+    step = item?.querySelector("a") === link ? item : null;
+    tour.hidden = !step;
+    if (step) describeStep();
+    highlight(step?.firstElementChild ?? link);
+    pane.open(view, link);
+    file.show(place);
+  }
+
+  /** Shows a link's target. The pane adds only one entry to the history, so Back closes it. */
+  function follow(link) {
+    const place = placeOf(link);
+    const item = link.closest(STEP);
+    const section = link.closest("section[id]")?.id ?? "";
+    const suffix = item?.querySelector("a") === link ? `#${item.id}` : `?etcd=${place.text}#${section}`;
+    const method = history.state?.pane || pane.isShowing(view) ? "replaceState" : "pushState";
+    history[method]({ pane: true }, "", location.pathname + suffix);
+    show(place, link);
+  }
+
+  function move(distance) {
+    const steps = stepsOf(step);
+    const target = steps[steps.indexOf(step) + distance];
+    if (!target) return;
+    follow(target.querySelector("a"));
+    pane.reveal(current);
+  }
+
+  function enter(link) {
+    follow(link);
+    (step ? next : file.code).focus({ preventScroll: true });
+  }
+
+  /** Returns the place and the step's link that the page's address names, if any. */
+  function addressed() {
+    const target = document.getElementById(location.hash.slice(1));
+    const link = target?.matches(STEP) ? target.querySelector("a") : null;
+    const query = new URLSearchParams(location.search).get("etcd") ?? "";
+    return { link, place: link ? placeOf(link) : parse(query) };
+  }
+
+  function onClose() {
+    highlight(null);
+    if (addressed().place) history.replaceState(history.state, "", location.pathname);
+  }
+
+  function showAddressed() {
+    const { place, link } = addressed();
+    if (place) show(place, link);
+    else if (pane.isShowing(view)) pane.close();
+  }
+
+  const hasModifier = (event) => event.ctrlKey || event.metaKey || event.shiftKey || event.altKey;
+  document.addEventListener("click", (event) => {
+    const link = event.target.closest(LINK);
+    if (!link || hasModifier(event) || !placeOf(link)) return;
+    event.preventDefault();
+    enter(link);
+  });
+  body.addEventListener("keydown", (event) => {
+    const distance = { ArrowLeft: -1, ArrowRight: 1 }[event.key];
+    if (step && distance && !hasModifier(event)) move(distance);
+  });
+  for (const title of document.querySelectorAll(".b-walk > .walk-title")) {
+    const onclick = () => enter(stepsOf(title)[0].querySelector("a"));
+    title.prepend(make("button", { className: "etcd-start", onclick }, _("Tour the source")));
+  }
+  addEventListener("popstate", showAddressed);
+  showAddressed();
+})();

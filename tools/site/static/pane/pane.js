@@ -1,0 +1,77 @@
+// The two-column layout: a pane beside the text, or a bottom sheet in a narrow window. The pane
+// shows one view at a time, such as etcd's source. Tested by pages_test/etcd_source.mjs.
+(() => {
+  "use strict";
+
+  const MARGIN_PX = 64; // clears the bar at the top of a narrow window
+
+  const _ = (text) => globalThis.BOOK_WORDS?.[text] || text;
+
+  /** Creates an element. Strings among the children become text, never markup. */
+  function make(tag, properties, ...children) {
+    const element = Object.assign(document.createElement(tag), properties);
+    element.append(...children);
+    return element;
+  }
+
+  const pane = make("aside", { className: "pane" });
+  const closeButton = make("button", { onclick: close }, _("Close"));
+  let shown = null; // the current view
+  let opener = null; // gets the focus back when the pane closes
+
+  function isInWindow(element) {
+    const { top, bottom } = element.getBoundingClientRect();
+    return bottom > 0 && top < innerHeight;
+  }
+
+  /** Switches the layout, and scrolls so that the reader's place stays at the same height. */
+  function setLayout(isOpen) {
+    const place = [opener, ...document.querySelectorAll("article :is(p, pre, li)")].find(
+      (element) => element && !element.closest("details:not([open])") && isInWindow(element),
+    );
+    const top = place?.getBoundingClientRect().top;
+    document.body.classList.toggle("has-pane", isOpen);
+    if (isOpen) document.body.append(pane);
+    else pane.remove();
+    if (place) scrollBy(0, place.getBoundingClientRect().top - top);
+  }
+
+  /** Scrolls an element of the text into view, if it is outside the window or under the sheet. */
+  function reveal(element) {
+    const { top, bottom } = element.getBoundingClientRect();
+    const sheetTop = pane.getBoundingClientRect().top;
+    const end = sheetTop || innerHeight;
+    if (top < (sheetTop && MARGIN_PX) || bottom > end)
+      scrollBy(0, top - Math.max(MARGIN_PX, (end - bottom + top) / 2));
+  }
+
+  /**
+   * Shows a view: {label, title, body, onClose}, where `title` and `body` are elements. `from` is
+   * the element of the text that the view belongs to, if there is one.
+   */
+  function open(view, from = null) {
+    opener = from;
+    if (view !== shown) {
+      pane.setAttribute("aria-label", view.label);
+      pane.replaceChildren(make("header", {}, view.title, closeButton), view.body);
+      if (shown) shown.onClose();
+      else setLayout(true);
+      shown = view;
+    }
+    if (from) reveal(from);
+  }
+
+  function close() {
+    if (!shown) return;
+    const view = shown;
+    shown = null;
+    if (pane.contains(document.activeElement)) opener?.focus({ preventScroll: true });
+    setLayout(false);
+    view.onClose();
+  }
+
+  addEventListener("keydown", (event) => {
+    if (event.key === "Escape" && !event.defaultPrevented) close();
+  });
+  globalThis.BOOK_PANE = { open, close, reveal, make, isShowing: (view) => view === shown };
+})();
