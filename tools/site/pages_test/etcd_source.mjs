@@ -87,7 +87,8 @@ await visit("opening keeps the link's height and the width of the text", 1440, a
   equal(await page.locator("script[src*='_static/etcd']").count(), 0, "files load too early");
   const link = page.locator(LINK).first();
   await link.scrollIntoViewIfNeeded();
-  const boxes = () => Promise.all([link.boundingBox(), page.locator("h1").locator("..").boundingBox()]);
+  const boxes = () =>
+    Promise.all([link.boundingBox(), page.locator("h1").locator("..").boundingBox()]);
   const [before, textBefore] = await boxes();
   await link.click();
   await page.waitForSelector(MARKED);

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from collections import Counter, defaultdict
 from typing import Any
 
@@ -31,15 +30,17 @@ def counterpart(path: str, name: str, candidates: list[Symbol]) -> Symbol | None
     """Chooses among our symbols that have the last name of etcd's `name`.
 
     Names such as `Close` are common, so the class must match too, and one of our folders must be
-    named like a folder of etcd's file, or like the file.
+    named like a folder of etcd's file. Our port of the Raft library is closer, so there a plain
+    function also matches a method.
     """
     receiver = name.rpartition(".")[0].lower()
-    folders = {links.Link(path).repository, *re.split(r"[/.]", path)}
+    is_raft = links.Link(path).repository == "raft"
+    folders = {*path.split("/"), *(("raft", "node") if is_raft else ())}
     found = [
         symbol
         for symbol in candidates
         if folders & set(symbol.file.split("/"))
-        and receiver in ("", symbol.scope.rpartition("::")[2].lower())
+        and (receiver == symbol.scope.rpartition("::")[2].lower() or (is_raft and not receiver))
     ]
     return found[0] if len({symbol.qualified for symbol in found}) == 1 else None
 
@@ -49,7 +50,7 @@ class Notes:
 
     def __init__(self, app: Sphinx) -> None:
         self._builder, self._stage = app.builder, base.history().story.last
-        self._entries = etcd_mentions.entries(app.env)
+        self._entries, self._titles = etcd_mentions.entries(app.env), app.env.titles
         self._links: defaultdict[str, list[tuple[int, Location]]] = defaultdict(list)
         for page in sorted(app.env.metadata):
             for link, location in app.env.metadata[page].get("etcd_links", ()):
@@ -84,7 +85,10 @@ class Notes:
             if chapter := base.chapter_of(location.page):
                 number = _("chapter {number}", number=chapter.number)
                 url = f"{self._builder.get_target_uri(location.page)}#{location.anchor}"
-                return {"url": url, "text": f"{number} · {location.heading}"}
+                # Every chapter has this heading, so the chapter's title says more.
+                is_generic = location.anchor == "how-etcd-does-it"
+                heading = self._titles[location.page].astext() if is_generic else location.heading
+                return {"url": url, "text": f"{number} · {heading}"}
         return None
 
     def _ours(self, path: str, declaration: files.Declaration) -> dict[str, str] | None:

@@ -145,7 +145,8 @@ def test_a_common_name_in_another_class_or_module_is_no_counterpart():
     ours = Symbol("function", "wal::Wal::close", "code/wal/wal.cpp", 1, 1, 1, scope="wal::Wal")
     assert counterpart("server/storage/wal/wal.go", "WAL.Close", [ours]) == ours
     assert counterpart("server/storage/wal/wal.go", "pipeline.Close", [ours]) is None
-    assert counterpart("client/v3/client.go", "Close", [ours]) is None
+    assert counterpart("server/storage/wal/wal.go", "Close", [ours]) is None
+    assert counterpart("client/v3/wal.go", "WAL.Close", [ours]) is None
 
 
 def test_an_incremental_build_adds_the_source_and_removes_every_trace_of_it(book):

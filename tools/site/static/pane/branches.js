@@ -18,7 +18,6 @@
 
   for (const [index, box] of document.querySelectorAll(".b-compare").entries()) {
     const lines = box.querySelectorAll(".x-line");
-    for (const line of lines) line.style.setProperty("--indent", line.textContent.search(/[^ ]/));
     for (const row of box.querySelectorAll("tbody tr")) {
       const choice = globalThis.BOOK_PANE.make("input", {
         type: "radio",

@@ -30,10 +30,13 @@
   function note(path, { name, first, section, ours }) {
     const links = [];
     if (section) {
-      const href = Object.assign(new URL(section.url, edition), { search: `etcd=${path}:${first}` });
+      const href = Object.assign(new URL(section.url, edition), {
+        search: `etcd=${path}:${first}`,
+      });
       links.push(make("a", { href, title: section.text }, section.text));
     }
-    if (ours) links.push(make("a", { href: new URL(ours.url, site), title: ours.text }, _("Our C++")));
+    if (ours)
+      links.push(make("a", { href: new URL(ours.url, site), title: ours.text }, _("Our C++")));
     return make("p", { className: "etcd-note" }, make("b", {}, name), ...links);
   }
 

@@ -91,7 +91,8 @@
     const place = placeOf(link);
     const item = link.closest(STEP);
     const section = link.closest("section[id]")?.id ?? "";
-    const suffix = item?.querySelector("a") === link ? `#${item.id}` : `?etcd=${place.text}#${section}`;
+    const suffix =
+      item?.querySelector("a") === link ? `#${item.id}` : `?etcd=${place.text}#${section}`;
     const method = history.state?.pane || pane.isShowing(view) ? "replaceState" : "pushState";
     history[method]({ pane: true }, "", location.pathname + suffix);
     show(place, link);

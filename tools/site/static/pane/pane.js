@@ -71,7 +71,7 @@
   }
 
   addEventListener("keydown", (event) => {
-    if (event.key === "Escape" && !event.defaultPrevented) close();
+    if (event.key === "Escape") close();
   });
   globalThis.BOOK_PANE = { open, close, reveal, make, isShowing: (view) => view === shown };
 })();
