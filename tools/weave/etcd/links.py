@@ -46,7 +46,6 @@ ETCD_FOLDERS = (
     "contrib/",
     "tools/benchmark/",
     "scripts/",
-    "codecov.yml",
 )
 TARGET = re.compile(r"(?P<path>[\w./-]+)(?:#L(?P<first>\d+)(?:-L(?P<last>\d+))?)?")
 IDENTIFIER = r"[A-Za-z_][\w./-]*(?:\(\))?"

@@ -26,7 +26,7 @@
     return `<div ${attributes}>${tabs && `<i>${tabs}</i>`}${html.slice(tabs.length)}\n</div>`;
   }
 
-  /** Returns the links from a declaration to the book. The section opens with the file beside it. */
+  /** Returns the links from a declaration to the book. The section opens beside the file. */
   function note(path, { name, first, section, ours }) {
     const links = [];
     if (section) {
