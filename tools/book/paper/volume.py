@@ -9,10 +9,10 @@ from pathlib import Path
 from book.paper import answers, listings, pages, pictures, sheets, tree, words
 from book.paper.edition import SHELF, Edition
 from book.paper.tree import Element
-from weave.etcd import files
+from weave.etcd import links
 from weave.story import Chapter
 
-LICENCE_ANCHOR = pages.anchor_id(files.LICENCE_ADDRESS)  # where the listings' links lead
+LICENCE_ANCHOR = pages.anchor_id(links.LICENCE_ADDRESS)  # where the listings' links lead
 
 
 @dataclass(frozen=True)
@@ -96,7 +96,7 @@ class Volume:
 
 
 def _etcd_licence(edition: Edition) -> Element:
-    text = (edition.site / files.LICENCE_ADDRESS).read_text(encoding="utf-8-sig")
+    text = (edition.site / links.LICENCE_ADDRESS).read_text(encoding="utf-8-sig")
     return tree.make(
         "section",
         "",

@@ -24,6 +24,7 @@ from book.serving.maker import Maker
 from book.serving.preview import Preview
 from book.site import build, editions, player
 from book.site.build import Level
+from weave.etcd.links import LICENCE_ADDRESS
 from weave.files import GENERATED
 
 SERVED = BUILD / "served"
@@ -190,6 +191,8 @@ class LiveSite:
             newer = {f"{page}.html" for page in self._previewed}
             added, replaced = mirror.update(SITE, self.folder, keep=newer)
         self.changes.announce(added)
+        if LICENCE_ADDRESS in added and not reload:
+            terminal.good("etcd's source: ready; reload an open page to see it")
         # The first full build changes only links in the chapters. Reloading a chapter for that
         # would interrupt the reader's scene or exercise.
         if reload:

@@ -89,8 +89,10 @@
     if (entry) wire(word.parentElement, entry);
   }
   onHover(popup, () => {});
-  addEventListener("keydown", (event) => {
-    if (event.key === "Escape") hide();
+  document.addEventListener("keydown", (event) => {
+    if (event.key !== "Escape") return;
+    if (shown) event.stopPropagation(); // an open pane stays open
+    hide();
   });
   addEventListener("pointerdown", ({ target }) => {
     if (!popup.contains(target) && !shown?.contains(target)) hide();

@@ -20,8 +20,6 @@ from weave.pages import render
 from weave.story import ROOT
 
 LICENCE = "Apache-2.0"
-FOLDER = "_static/etcd"  # in a built site
-LICENCE_ADDRESS = f"{FOLDER}/LICENSE.txt"
 LEXERS = {".go": GoLexer, ".proto": ProtoBufLexer}
 # Readers need no Go, so its parser is not available. In code that gofmt has formatted, a
 # declaration starts and ends in the first column.

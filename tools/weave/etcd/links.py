@@ -47,6 +47,8 @@ ETCD_FOLDERS = (
     "tools/benchmark/",
     "scripts/",
 )
+SITE_FOLDER = "_static/etcd"  # where a built site has etcd's files
+LICENCE_ADDRESS = f"{SITE_FOLDER}/LICENSE.txt"
 TARGET = re.compile(r"(?P<path>[\w./-]+)(?:#L(?P<first>\d+)(?:-L(?P<last>\d+))?)?")
 IDENTIFIER = r"[A-Za-z_][\w./-]*(?:\(\))?"
 IDENTIFIERS = re.compile(rf"{IDENTIFIER}(?:, {IDENTIFIER})*")

@@ -22,7 +22,17 @@ from sphinx.errors import SphinxError
 
 from weave.errors import WeaveError, WeaveErrors
 from weave.pages import excerpts, render, withheld, words
-from weave.sphinx_ext import base, etcd_listing, etcd_walk, folds, page, roles, rules, source, supporting
+from weave.sphinx_ext import (
+    base,
+    etcd_listing,
+    etcd_walk,
+    folds,
+    page,
+    roles,
+    rules,
+    source,
+    supporting,
+)
 
 
 class WeaveFailed(SphinxError):

@@ -13,7 +13,7 @@ from sphinx.application import Sphinx
 from sphinx.util.osutil import relative_uri
 
 from weave.errors import WeaveError
-from weave.etcd import files, listing
+from weave.etcd import files, links, listing
 from weave.sphinx_ext import base
 
 
@@ -54,7 +54,7 @@ def _fill(app: Sphinx, doctree: nodes.document, page: str) -> None:
             box.parent.remove(box)
             continue
         shown = box["listing"]
-        licence = relative_uri(f"{page}.html", files.LICENCE_ADDRESS)
+        licence = relative_uri(f"{page}.html", links.LICENCE_ADDRESS)
         try:
             box += base.raw(figure(shown, files.read(repositories, shown.link.path), licence))
         except WeaveError as error:

@@ -24,6 +24,7 @@ from weave.sphinx_ext.source import SHOWN
 
 ETCD_FILES = Path(__file__).with_name("etcd_files.toml")
 MENTION = re.compile(r"\b(?:(?:etcd|raft)#\d+|\w[\w/.]*\.(?:go|proto|[ch]pp))\b")
+KUBERNETES = "pkg/storage/"  # etcd has a folder pkg too
 CLASSES = ("class", "struct", "union")
 OTHER_KINDS = {
     "Functions": ("function",),
@@ -46,7 +47,7 @@ def etcd_url(header: str, mention: str) -> str:
     """Returns the address of the issue or file of etcd that `header` names, or "" if unknown."""
     if "#" in mention:
         return roles.issue_url(mention)
-    if mention.startswith(etcd_links.ETCD_FOLDERS):
+    if mention.startswith(etcd_links.ETCD_FOLDERS) and not mention.startswith(KUBERNETES):
         return etcd_links.parse(mention).url
     path = _etcd_files().get((header.partition("/")[0], mention))
     return etcd_links.parse(path).url if path else ""

@@ -59,7 +59,8 @@ class Notes:
         for symbol in base.history().index(self._stage).symbols:
             is_type = symbol.kind in ("class", "struct", "enum")
             is_function = symbol.kind == "function"
-            if symbol.defined and (is_type or is_function) and "_test." not in symbol.file:
+            is_library = "_test." not in symbol.file and "_main." not in symbol.file
+            if symbol.defined and (is_type or is_function) and is_library:
                 self._symbols[symbol.name.lower(), is_type].append(symbol)
 
     def paths(self) -> list[str]:

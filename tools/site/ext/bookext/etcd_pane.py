@@ -47,7 +47,7 @@ def _add_scripts(app: Sphinx, page: str, _: str, context: dict[str, Any], doctre
 
 
 def _script(file: files.File) -> str:
-    licence = {"url": files.LICENCE_ADDRESS, "text": files.LICENCE}
+    licence = {"url": links.LICENCE_ADDRESS, "text": files.LICENCE}
     data = json.dumps({"credit": file.credit, "licence": licence, "lines": file.lines()})
     return f"(globalThis.BOOK_ETCD ??= {{}})[{json.dumps(file.path)}] = {data};\n"
 
@@ -62,7 +62,7 @@ def _write(app: Sphinx, exception: Exception | None) -> None:
     if exception or app.builder.format != "html":
         return
     out, repositories = Path(app.outdir), app.config.weave_etcd_source
-    shutil.rmtree(out / files.FOLDER, ignore_errors=True)
+    shutil.rmtree(out / links.SITE_FOLDER, ignore_errors=True)
     (out / "_static" / NOTES).unlink(missing_ok=True)
     if not repositories:
         return
@@ -77,9 +77,9 @@ def _write(app: Sphinx, exception: Exception | None) -> None:
     write_if_changed(out / "_static" / NOTES, f"globalThis.BOOK_ETCD_NOTES = {data};\n")
     if "bookext.edition" not in app.extensions:  # an edition uses the English site's files
         # The byte order mark tells a browser the encoding of a text file.
-        write_if_changed(out / files.LICENCE_ADDRESS, "\ufeff" + _licence(repositories))
+        write_if_changed(out / links.LICENCE_ADDRESS, "\ufeff" + _licence(repositories))
         for file in shown:
-            write_if_changed(out / files.FOLDER / f"{file.path}.js", _script(file))
+            write_if_changed(out / links.SITE_FOLDER / f"{file.path}.js", _script(file))
 
 
 def setup(app: Sphinx) -> None:

@@ -13,7 +13,7 @@ from book.common.paths import EXTENSIONS, ROOT
 from book.serving import browsers
 from bookext.etcd_notes import counterpart
 from weave.cpp.symbols import Symbol
-from weave.etcd import files, links
+from weave.etcd import links
 
 NODE = """// A made-up file: </script><img src=x onerror="fail()"> &amp; 你好
 package raft
@@ -119,7 +119,7 @@ def text(markup):
 
 
 def test_the_site_has_the_exact_text_of_the_linked_files_and_their_licence(book):
-    folder = book / "site" / files.FOLDER
+    folder = book / "site" / links.SITE_FOLDER
     assert {path.name for path in folder.rglob("*.js")} == {"node.go.js", "serve.go.js"}
     assert text("\n".join(data(folder / "node.go.js")["lines"])) + "\n" == NODE
     assert (folder / "LICENSE.txt").read_text("utf-8").endswith("etcd Authors\n\nThe terms.\n")

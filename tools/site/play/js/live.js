@@ -324,6 +324,7 @@ class Live extends Player {
       }),
       location.href,
     );
+    address.searchParams.delete("etcd"); // the source pane would cover the scene
     history.replaceState(null, "", address);
     copy(address.href).then((done) =>
       this.panel.show(

@@ -85,6 +85,7 @@ export class Recorded extends Player {
       await fragment({ scene: this.name, at: this.controls.position, lines: this.done() }),
       location.href,
     );
+    address.searchParams.delete("etcd"); // the source pane would cover the scene
     history.replaceState(null, "", address);
     copy(address.href).then((done) => {
       this.said.textContent = done

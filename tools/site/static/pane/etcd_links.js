@@ -93,8 +93,8 @@
     const section = link.closest("section[id]")?.id ?? "";
     const suffix =
       item?.querySelector("a") === link ? `#${item.id}` : `?etcd=${place.text}#${section}`;
-    const method = history.state?.pane || pane.isShowing(view) ? "replaceState" : "pushState";
-    history[method]({ pane: true }, "", location.pathname + suffix);
+    const method = pane.isShowing(view) ? "replaceState" : "pushState";
+    history[method](null, "", location.pathname + suffix);
     show(place, link);
   }
 
@@ -121,7 +121,8 @@
 
   function onClose() {
     highlight(null);
-    if (addressed().place) history.replaceState(history.state, "", location.pathname);
+    const { place, link } = addressed();
+    if (place) history.replaceState(null, "", location.pathname + (link ? "" : location.hash));
   }
 
   function showAddressed() {

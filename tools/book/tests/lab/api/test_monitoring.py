@@ -4,6 +4,7 @@ from pathlib import Path
 
 import pytest
 
+from book.etcd_source import checkouts
 from book.lab.api import monitoring
 
 
@@ -14,7 +15,7 @@ def test_names_are_read_from_the_queries_of_the_mixin(tmp_path: Path) -> None:
     assert monitoring.wanted(tmp_path / "absent") == monitoring.KNOWN
 
 
-@pytest.mark.skipif(not monitoring.MIXIN.is_dir(), reason="etcd's source is not downloaded")
+@pytest.mark.skipif(not checkouts.for_site(), reason="etcd's source is off or not downloaded")
 def test_the_fallback_list_matches_the_pinned_mixin() -> None:
     assert monitoring.wanted() == monitoring.KNOWN
 
