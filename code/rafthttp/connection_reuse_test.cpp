@@ -1,6 +1,7 @@
 // Tests both ends of a connection that carries several requests, and concurrent queries.
 #include <gtest/gtest.h>
 #include <netinet/in.h>
+#include <poll.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
@@ -35,6 +36,7 @@ class PortServer {
     auto server = newServer(tls_);
     server->set_keep_alive_timeout(maxAge_.count());
     const auto tellPort = [this](const httplib::Request& in, httplib::Response& out) {
+      lastSocket_ = ConnectionLoop::currentSocket();
       ++requests;
       if (in.path == "/hang") std::ignore = released_.context.done().recv();
       out.set_content(base::text("port ", in.remote_port), "text/plain");
@@ -48,11 +50,18 @@ class PortServer {
   void release() const { released_.cancel(); }
   std::string url() const { return base::text(scheme(), "127.0.0.1:", listener->port()); }
 
+  // Returns whether the client of a request that hangs has kept its connection open.
+  bool isClientWaiting() const {
+    pollfd closed{.fd = lastSocket_.load(), .events = POLLIN, .revents = 0};
+    return ::poll(&closed, 1, 0) == 0;
+  }
+
   csp::Atomic<int> requests = 0;
 
  private:
   std::string scheme() const { return tls_.isOn() ? "https://" : "http://"; }
 
+  csp::Atomic<int> lastSocket_ = -1;
   const TlsInfo tls_;
   const std::chrono::seconds maxAge_;
   const csp::Cancellable released_ = csp::withCancel({});
@@ -110,16 +119,14 @@ TEST_F(ConnectionReuse, AllKindsOfRequestsToOnePeerShareOneConnection) {
 
 TEST_F(ConnectionReuse, RestartedPeerGetsTheNextRequestExactlyOnce) {
   for (const TlsInfo& tls : {TlsInfo(), files}) {
-    PortServer server(tls);
+    // restart() would hang if a shutdown waited for idle connections.
+    PortServer server(tls, std::chrono::hours(24));
     const Config config{.tls = tls};
-    const auto begin = csp::Clock::now();
     for (int generation = 1; generation <= 3; ++generation) {
       EXPECT_NE(postTo(server, config), "failed");
       EXPECT_EQ(server.requests.load(), generation);
       server.restart();
     }
-    EXPECT_LT(csp::Clock::now() - begin, kMaxConnectionAge)
-        << "an idle connection has delayed the shutdown";
   }
 }
 
@@ -150,6 +157,21 @@ TEST_F(ConnectionReuse, OneEndedConnectionRetiresTheOthersToThatPeer) {
   ending.reset();
   const auto again = borrowClient(config, server.url());
   EXPECT_NE(postTo(server, config), idle);
+}
+
+// The server hangs after its response, and the client has practically no timeout.
+TEST_F(ConnectionReuse, ClosingATlsConnectionDoesNotWaitForThePeer) {
+  const csp::Cancellable closed = csp::withCancel({});
+  auto server = newServer(files);
+  server->set_logger(
+      [&](const auto&, const auto&) { std::ignore = closed.context.done().recv(); });
+  const auto listener = *Listener::open("https://127.0.0.1:0", std::move(server));
+  const auto client =
+      newClient(base::text("https://127.0.0.1:", listener->port()), files);
+  client->set_read_timeout(std::chrono::hours(24));
+  EXPECT_TRUE(client->Get("/"));
+  EXPECT_FALSE(client->is_socket_open());
+  closed.cancel();
 }
 
 TEST_F(ConnectionReuse, IdleConnectionsAreLimited) {
@@ -198,13 +220,12 @@ TEST(GetFromPeers, WaitsForHungPeersOnceAndLogsEachOfThem) {
   std::string log;
   const Config config{
       .logger = [&](raft::Level, const std::string& line) { log += line + "\n"; }};
-  const auto begin = csp::Clock::now();
   for (int round = 0; round < 12; ++round) {
     EXPECT_FALSE(getFromPeers(peers, config, "/hang").at(0));
   }
-  EXPECT_LT(csp::Clock::now() - begin, kConnTimeout);
   for (std::size_t i = 0; i < 3; ++i) {
     EXPECT_TRUE(eventually([&] { return servers[i].requests == 1; }));
+    EXPECT_TRUE(servers[i].isClientWaiting()) << "the call has waited for the timeout";
     const std::string line = servers[i].url() + " has not responded";
     EXPECT_NE(log.find(line), std::string::npos) << log;
     EXPECT_EQ(log.find(line), log.rfind(line)) << log;

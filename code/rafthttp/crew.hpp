@@ -16,6 +16,7 @@
 #include "csp/machine.hpp"
 #include "csp/thread_safety.hpp"
 #include "rafthttp/http.hpp"
+#include "rafthttp/httplib_versions.hpp"
 
 namespace rafthttp {
 
@@ -29,7 +30,7 @@ class ConnectionThreads final : public httplib::TaskQueue {
                              static_cast<std::size_t>(::sysconf(_SC_OPEN_MAX)) / 3)) {}
 
   /// Starts a thread that calls `serve`. Blocks while the limit is reached.
-  void enqueue(std::function<void()> serve) override {
+  EnqueueResult enqueue(std::function<void()> serve) override {
     csp::MutexLock lock(lock_);
     while (running_ >= maxThreads_) lock.wait(changed_);
     // The wait has a timeout because a thread elsewhere may end without notifying us.
@@ -37,6 +38,7 @@ class ConnectionThreads final : public httplib::TaskQueue {
       lock.waitUntil(changed_, csp::Clock::now() + std::chrono::milliseconds(100));
     }
     ++running_;
+    return static_cast<EnqueueResult>(true);
   }
 
   /// Blocks until every connection has ended.

@@ -115,14 +115,12 @@ TEST_F(Handler, OpensStreamsForPeersOnly) {
 TEST_F(Handler, SendsALinkHeartbeatOnAnIdleStream) {
   member.transport.addPeer(2, {"http://127.0.0.1:1"});
   std::string heard;
-  const auto started = csp::Clock::now();
   newClient(member.url(), {})
       ->Get("/raft/stream/msgapp/2", headers, [&](const char* data, std::size_t size) {
         heard.append(data, size);
         return false;
       });
-  EXPECT_EQ(heard, std::string(1, '\0'));
-  EXPECT_LT(csp::Clock::now() - started, kConnTimeout);
+  EXPECT_EQ(heard, std::string(1, '\0')) << "it must precede the client's timeout";
 }
 
 TEST_F(Handler, RejectsAnOversizedBody) {
@@ -138,7 +136,7 @@ TEST_F(Handler, RejectsAnOversizedBody) {
   EXPECT_EQ(post("/raft", kHeartbeat)->status, 204);
 }
 
-// Opens a connection and sends nothing.
+// Opens a connection and stays silent.
 class Stranger {
  public:
   explicit Stranger(int port) : socket_(::socket(AF_INET, SOCK_STREAM, 0)) {
@@ -151,17 +149,22 @@ class Stranger {
   ~Stranger() { ::close(socket_); }
   Stranger(const Stranger&) = delete;
 
+  void beginRequest() const { EXPECT_EQ(::send(socket_, "G", 1, 0), 1); }
+
  private:
   const int socket_;
 };
 
 TEST_F(Handler, RespondsWhileAHundredConnectionsAreSilent) {
-  const auto began = csp::Clock::now();
+  auto server = newServer({});
+  server->set_read_timeout(std::chrono::hours(24));  // no connection frees its thread
+  handle(*server, member.transport);
+  member.listener = *Listener::open("http://127.0.0.1:0", std::move(server));
   std::list<Stranger> strangers;
-  for (int i = 0; i < 100; ++i) strangers.emplace_back(member.listener->port());
+  for (int i = 0; i < 100; ++i) {
+    strangers.emplace_back(member.listener->port()).beginRequest();
+  }
   EXPECT_TRUE(get("/raft/probing"));
-  EXPECT_LT(csp::Clock::now() - began, kConnTimeout)
-      << "the response must not wait for the silent connections to time out";
 }
 
 TEST_F(Handler, ServesProbingAndVersion) {
@@ -185,12 +188,19 @@ TEST(Version, ChangesWhileAMemberRuns) {
 
 // Thread creation fails for a while, and nothing signals when it can succeed again.
 TEST(ConnectionThreads, RetriesWhenThreadCreationFails) {
+  // Each attempt copies the task a few times, so many copies prove that one has failed.
+  struct CopyCounter {
+    explicit CopyCounter(std::atomic<int>& counter) : count(counter) {}
+    CopyCounter(const CopyCounter& other) : count(other.count) { ++count; }
+    std::atomic<int>& count;
+  };
+  std::atomic<int> copies = 0;
   ConnectionThreads threads(1);
   const auto room = csp::Channel<csp::Unit>::make(0, "room");
   const auto served = csp::Channel<csp::Unit>::make(1, "served");
   csp::Thread port([&] {
     room.recv();
-    threads.enqueue([served] { served.send({}); });
+    threads.enqueue([served, counter = CopyCounter(copies)] { served.send({}); });
   });
   pthread_attr_t usual;
   pthread_getattr_default_np(&usual);
@@ -198,7 +208,8 @@ TEST(ConnectionThreads, RetriesWhenThreadCreationFails) {
   pthread_attr_setstacksize(&huge, std::size_t{1} << 50U);
   pthread_setattr_default_np(&huge);
   room.send({});
-  std::this_thread::sleep_for(std::chrono::milliseconds(20));
+  EXPECT_TRUE(eventually([&] { return copies >= 8; }));
+  EXPECT_EQ(served.size(), 0U);
   pthread_setattr_default_np(&usual);
   ASSERT_TRUE(eventually([&] { return served.size() > 0; }));
   port.join();
@@ -223,6 +234,7 @@ TEST(ConnectionThreads, UsesAtMostAThirdOfTheOpenFileLimit) {
     }
   });
   EXPECT_TRUE(eventually([&] { return served.size() == 30; }));
+  // The pause only gives a 31st thread time to appear; no delay can fail the test.
   std::this_thread::sleep_for(std::chrono::milliseconds(20));
   EXPECT_EQ(served.size(), 30U);
   over.close();

@@ -12,6 +12,7 @@
 #endif
 #include "rafthttp/dial.hpp"
 #include "rafthttp/handshake_report.hpp"
+#include "rafthttp/httplib_versions.hpp"
 #include "rafthttp/keep_alive_server.hpp"
 #include "rafthttp/tls.hpp"
 #include "rafthttp/urls.hpp"
@@ -175,26 +176,24 @@ class TlsServer final : public KeepAliveServer<httplib::SSLServer> {
   const TlsInfo files;
 };
 
-#if STAGE >= JOIN_ETCD
 // The library's request is a mutable object, which it only passes on as const.
-httplib::Server::HandlerResponse treatHashRequestAsPost(const httplib::Request& request,
-                                                        httplib::Response& /*response*/) {
-  if (request.method == "GET" && request.path == kHashPath) {
-    const_cast<httplib::Request&>(request).method = "POST";
-  }
+httplib::Server::HandlerResponse prepareRouting(const httplib::Request& given,
+                                                httplib::Response& /*response*/) {
+  auto& request = const_cast<httplib::Request&>(given);
+#if STAGE >= JOIN_ETCD
+  if (request.method == "GET" && request.path == kHashPath) request.method = "POST";
+#endif
+  ignoreUnexpectedBody(request);
   return httplib::Server::HandlerResponse::Unhandled;
 }
 
-#endif
 std::unique_ptr<httplib::Server> newTlsServer(const TlsInfo& tls) {
   auto server = std::make_unique<TlsServer>(tls);
   using Answer = httplib::Server::HandlerResponse;
   server->set_pre_routing_handler(
       [&files = server->files](const httplib::Request& request,
                                httplib::Response& response) {
-#if STAGE >= JOIN_ETCD
-        treatHashRequestAsPost(request, response);
-#endif
+        prepareRouting(request, response);
         if (!verifiesClients(files)) return Answer::Unhandled;
         const std::unique_ptr<X509, decltype(&X509_free)> certificate(
             SSL_get1_peer_certificate(request.ssl), &X509_free);
@@ -214,6 +213,7 @@ std::unique_ptr<httplib::Server> newTlsServer(const TlsInfo& tls) {
 
 std::unique_ptr<httplib::Client> newClient(const std::string& url, const TlsInfo& tls) {
   auto client = newBareClient(url, tls);
+  closeWithoutWaiting(*client);
   resetClient(*client);
   return client;
 }
@@ -230,9 +230,7 @@ void resetClient(httplib::Client& client) {
 std::unique_ptr<httplib::Server> newServer(const TlsInfo& tls) {
   auto server = tls.isOn() ? newTlsServer(tls)
                            : std::make_unique<KeepAliveServer<httplib::Server>>();
-#if STAGE >= JOIN_ETCD
-  if (!tls.isOn()) server->set_pre_routing_handler(treatHashRequestAsPost);
-#endif
+  if (!tls.isOn()) server->set_pre_routing_handler(prepareRouting);
   server->new_task_queue = [] { return new ConnectionThreads(kThreads); };
   server->set_keep_alive_timeout(kMaxConnectionAge.count());
   server->set_keep_alive_max_count(INT_MAX);  // only for the header "Keep-Alive"

@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include <map>
 #include <string>
 
 #include "raft/logger.hpp"
@@ -65,8 +66,10 @@ TEST(Version, AcceptsOnlyCompatibleVersions) {
 #if STAGE >= PLANTED_BUGS
 TEST(PeerHeaders, IdentifyBothMembersTheClusterAndEveryUrlOfTheSender) {
   const Config config{.id = 10, .clusterId = 12, .urls = {"http://a:1", "http://b:2"}};
+  const httplib::Headers headers = headersOf(config, 11);
+  const std::multimap<std::string, std::string> sorted(headers.begin(), headers.end());
   std::string all;
-  for (const auto& [name, value] : headersOf(config, 11)) all += name + "=" + value + " ";
+  for (const auto& [name, value] : sorted) all += name + "=" + value + " ";
   EXPECT_EQ(all,
             "X-Etcd-Cluster-ID=c X-Min-Cluster-Version=3.0.0 "
             "X-PeerURLs=http://a:1,http://b:2 X-Raft-To=b X-Server-From=a "

@@ -42,7 +42,7 @@ void readEndpoint(int socket, decltype(&::getpeername) query, std::string& ip,
 }
 
 // The calls block, and the library has given the socket its read and write timeouts.
-class AcceptedConnection final : public httplib::Stream {
+class AcceptedConnection final : public PortableStream {
  public:
   explicit AcceptedConnection(int socket) : socket_(socket) { servedSocket = socket; }
   AcceptedConnection(const AcceptedConnection&) = delete;

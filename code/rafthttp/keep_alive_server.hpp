@@ -19,6 +19,7 @@
 
 #include "csp/machine.hpp"
 #include "rafthttp/http.hpp"
+#include "rafthttp/httplib_versions.hpp"
 
 namespace rafthttp {
 
@@ -56,9 +57,9 @@ class ConnectionLoop {
 /// A `Base`, which is httplib::Server or httplib::SSLServer, that uses a ConnectionLoop.
 /// set_keep_alive_timeout() sets ConnectionLoop::Owner::maxAge.
 template <class Base>
-class KeepAliveServer : public Base {
+class KeepAliveServer : public PortableServer<Base> {
  public:
-  using Base::Base;
+  using PortableServer<Base>::PortableServer;
 
  private:
   bool process_and_close_socket(socket_t socket) override {
@@ -66,7 +67,7 @@ class KeepAliveServer : public Base {
     if constexpr (std::is_same_v<Base, httplib::SSLServer>) tls = this->ssl_context();
     const auto process = [this](httplib::Stream& stream, bool isLast, bool& wasLast,
                                 const auto& onHeaders) {
-      return this->process_request(stream, isLast, wasLast, onHeaders);
+      return this->processRequest(stream, isLast, wasLast, onHeaders);
     };
     const std::chrono::seconds maxAge(this->keep_alive_timeout_sec_);
     loop_.serve(socket, {tls, this->svr_sock_, maxAge, process});

@@ -7,6 +7,7 @@
 #include <functional>
 #include <utility>
 
+#include "rafthttp/httplib_versions.hpp"
 #include "rafthttp/urls.hpp"
 
 namespace rafthttp {
@@ -29,8 +30,8 @@ class Watched final : public httplib::TaskQueue {
   Watched(httplib::TaskQueue* threads, std::function<void()> over)
       : threads_(threads), over_(std::move(over)) {}
 
-  void enqueue(std::function<void()> serve) override {
-    threads_->enqueue(std::move(serve));
+  EnqueueResult enqueue(std::function<void()> serve) override {
+    return threads_->enqueue(std::move(serve));
   }
   void shutdown() override {
     over_();

@@ -126,13 +126,17 @@ TEST_F(PeerOfOne, HasStreamsWhenThePeerListensToBoth) {
   using enum StreamType;
   for (const auto& order : {std::pair(Message, MsgAppV2), std::pair(MsgAppV2, Message)}) {
     const auto peer = peerAt(kNobody);
+    std::atomic<int> writes = 0;
     const auto connect = [&](StreamType type) {
-      return csp::Thread([&peer, type] {
-        peer->attachOutgoingConn(type, [](std::string_view) { return true; });
+      return csp::Thread([&, type] {
+        peer->attachOutgoingConn(type, [&](std::string_view) { return ++writes > 0; });
       });
     };
     csp::Thread first = connect(order.first);
-    std::this_thread::sleep_for(std::chrono::milliseconds(20));
+    EXPECT_TRUE(eventually([&] {
+      peer->send(to2(MessageType::MsgApp));  // either stream carries it, once attached
+      return writes > 0;
+    }));
     EXPECT_FALSE(peer->hasStreams());
     csp::Thread second = connect(order.second);
     EXPECT_TRUE(eventually([&] { return peer->hasStreams(); }));

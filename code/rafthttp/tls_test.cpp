@@ -162,10 +162,15 @@ TEST_F(Tls, RejectsAServerFromAnUntrustedCa) {
 // A member retries ten times a second, but must log each reason only once.
 class Refused : public Tls {
  protected:
-  // Returns how often the log gives `reason` for member 1 being unreachable, counted a
-  // few retries after the first occurrence.
+  // Returns how often the log gives `reason` for member 1 being unreachable, counted
+  // after a retry. An additional last URL counts the rounds of the two streams.
   static int timesSaid(const std::string& reason, const TlsInfo& files,
-                       const std::vector<std::string>& urls) {
+                       std::vector<std::string> urls) {
+    std::atomic<int> rounds = 0;
+    auto server = newServer({});
+    server->set_logger([&](const auto&, const auto&) { ++rounds; });
+    const auto last = *Listener::open("http://127.0.0.1:0", std::move(server));
+    urls.push_back("http://127.0.0.1:" + std::to_string(last->port()));
     std::atomic<int> said = 0;
     Config config = withTls(2, files);
     config.logger = [&](raft::Level, const std::string& line) {
@@ -175,7 +180,7 @@ class Refused : public Tls {
     Transport two(config, heard);
     two.addPeer(1, urls);
     EXPECT_TRUE(eventually([&] { return said > 0; })) << reason;
-    std::this_thread::sleep_for(std::chrono::milliseconds(250));
+    EXPECT_TRUE(eventually([&] { return rounds > 2; }));
     return said;
   }
 };

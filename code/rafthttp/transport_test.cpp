@@ -124,14 +124,20 @@ class Dead {
 // when it has finished.
 TEST(Transport, DistinguishesAnIdlePeerFromADeadOne) {
   TestMember one(member(1));
-  TestMember two(member(2));
+  std::atomic<bool> hasArrived = false;
+  Config config = member(2);
+  config.logger = [&](raft::Level, const std::string& line) {
+    if (line.starts_with("received the snapshot")) hasArrived = true;
+  };
+  TestMember two(config);
   connect(one, two);
-  const Dead three;
-  one.transport.addPeer(3, {three.url()});
   two.heard.isWriting = true;
   one.transport.send(snapshotMessage("state"));
-  std::this_thread::sleep_for(kConnTimeout + std::chrono::milliseconds(500));
+  EXPECT_TRUE(eventually([&] { return hasArrived.load(); }));
 
+  // When the newest connections time out, the others have outlasted the timeout too.
+  const Dead three;
+  one.transport.addPeer(3, {three.url()});
   EXPECT_TRUE(eventually([&] { return three.called >= 4; }))
       << "both streams to the dead peer must be reopened";
   EXPECT_EQ(one.heard.unreachable + two.heard.unreachable, 0);
