@@ -75,7 +75,7 @@ def store_outcome(check: Check, outcome: Outcome, before: Sequence[str]) -> None
     failure removes an earlier pass, so that resuming does not hide it."""
     if outcome.failed:
         _remove(before, LOCAL_DIR, SHARED_DIR)
-    elif not outcome.skipped and next(keys(check)) in before:
+    elif not (outcome.skipped or outcome.brief) and next(keys(check)) in before:
         store_pass(check.name, outcome.passed, before)
 
 

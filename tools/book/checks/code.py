@@ -168,13 +168,32 @@ def _has_programs(stage: Stage) -> bool:
 def whole_stage(name: str, context: Context) -> Outcome:
     """A stage's rooms compile without a warning, and the tests that it is about pass; at the last
     one, these are all. Programs are built at every eighth stage, with those of the pictures."""
-    where, complaint = _built_stage(name, context.named)
+    where, complaint = _built_briefly(name) if context.brief else _built_stage(name, context.named)
     if complaint:
         return broken(complaint)
     outcome = _tested(where, f"stage-{name}", _programs(where))
     if outcome.ok and outcome.passed == 0:
         return broken("no test ran:\n" + outcome.log)
+    outcome.brief = context.brief
     return outcome
+
+
+def brief_tests(stage: Stage) -> list[str]:
+    """Omits a module's tests if the page runs none of them and the last stage has them unchanged.
+    A module's files stay together, because they are one translation unit."""
+    tree, last = history().tree(stage), history().tree(history().story.last)
+    own = stage_tests.on_page(history(), stage)
+    own |= {file for file in _tests(stage) if tree[file] != last.get(file)}
+    modules = {Path(file).parts[1] for file in own}
+    return [file for file in _tests(stage) if Path(file).parts[1] in modules or not modules]
+
+
+def _built_briefly(name: str) -> tuple[Path, str]:
+    """Builds all libraries of a stage and its `brief_tests`, but no program. The sources that
+    exercises replace stay in their translation units, so that more objects equal a neighbour's."""
+    tree, tests = stage_tree(name), brief_tests(history().story.stage(name))
+    where = tree / "t-brief"
+    return where, _built(tree, where, targets=(TESTS, *_rooms(tree)), only_tests=tests)
 
 
 def last_build(_: Context) -> Outcome:

@@ -76,6 +76,7 @@ def run(options: Options) -> int:
         quick=options.quick and not options.only,
         rewrite=options.rewrite,
         named=bool(options.only),
+        brief=options.deep and not (options.only or options.quick),
         resume=options.everything and not options.restart,
     )
     started = time.monotonic()
@@ -140,3 +141,5 @@ def _install(chosen: Sequence[Check]) -> None:
             covered |= packages
     if any(need.name in covered for need in needs.NPM):
         npm.install(npm.OPTIONS["test"])
+    if any(check.name == "complete-site" for check in chosen):
+        checkouts.download_for_site()  # during the run, it would outdate pages that checks read

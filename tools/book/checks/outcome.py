@@ -19,6 +19,7 @@ class Outcome:
     log: str = ""
     skipped: str = ""  # why it was not run
     cached: bool = False
+    brief: bool = False  # only a part of the check ran, so `--all` must not reuse the result
     failures: tuple[str, ...] = ()  # the output of each program that failed, if several ran
 
     @property
@@ -33,6 +34,7 @@ class Context:
     quick: bool = False
     rewrite: bool = False
     named: bool = False  # by --only: whoever asks for a check has time for all of it
+    brief: bool = False  # by --deep, which must fit into the time of CI
     resume: bool = False  # reuse the results that passed in this clone with the same inputs
 
 

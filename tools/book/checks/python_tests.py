@@ -50,9 +50,12 @@ def weave_tests(_: Context) -> Outcome:
     return _pytest("weave-tests", TOOLS / "weave" / "tests")
 
 
-def command_tests(_: Context) -> Outcome:
+def command_tests(context: Context) -> Outcome:
     others = (GRADING, RAFTKV, KUBEADM, RAFTCHECK, PROJECT_CLASS)
-    return _pytest("command-tests", TOOLS / "book" / "tests", without=others)
+    env = {"PYTEST_ADDOPTS": "-m 'not slow'"} if context.brief else {}
+    outcome = _pytest("command-tests", TOOLS / "book" / "tests", without=others, env=env)
+    outcome.brief = context.brief
+    return outcome
 
 
 def raftcheck_tests(

@@ -25,13 +25,17 @@ def files(history: History, stage: Stage) -> tuple[str, ...]:
     """Returns the sorted paths of the test files to compile at this stage."""
     all_files = {file for file in history.tree(stage) if file.endswith("_test.cpp")}
     tests = history.tests(stage)
-    commands = [directive for at, directive in _directives(history) if at is stage]
-    chosen = {test.file for test in tests if any(_runs(directive, test) for directive in commands)}
-    chosen |= all_files.intersection(history.changed_files(stage))
+    chosen = on_page(history, stage) | all_files.intersection(history.changed_files(stage))
     # A file without tests contains helpers for the other test files of its module.
     modules = {_module(file) for file in chosen}
     helpers = all_files - {test.file for test in tests}
     return tuple(sorted(chosen | {file for file in helpers if _module(file) in modules}))
+
+
+def on_page(history: History, stage: Stage) -> set[str]:
+    """Returns the paths of the files whose tests a page runs at this stage."""
+    commands = [directive for at, directive in _directives(history) if at is stage]
+    return {t.file for t in history.tests(stage) if any(_runs(each, t) for each in commands)}
 
 
 def compiled(history: History, stage: Stage, tests: Collection[str]) -> Iterator[tuple[str, str]]:

@@ -86,6 +86,7 @@ def original_keys(clone):
     return keys(clone, *{name for fault in FAULTS.values() for name in fault[3:]})
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("kind", FAULTS)
 def test_an_edit_invalidates_only_the_affected_checks(clone, original_keys, kind):
     file, text, faulty, rerun, cached = FAULTS[kind]
@@ -113,6 +114,7 @@ print(json.dumps({check.chapter: cache.digest(*check.counts()) for check in outp
 """
 
 
+@pytest.mark.slow
 def test_commands_run_again_only_if_their_inputs_changed(clone):
     """A test file is an input only of the chapter that adds it, not of later chapters."""
     before = run_script(clone, PRINT_OUTPUT_DIGESTS)

@@ -32,6 +32,15 @@ def test_threaded_modules_are_detected_by_their_includes(tmp_path):
     assert code.threaded(tmp_path) == ["csp_test", "node_test"]
 
 
+def test_ci_omits_only_test_files_that_the_last_stage_runs_unchanged():
+    history = code.history()
+    *earlier, last = history.story.stages
+    for stage in earlier:
+        kept = code.brief_tests(stage)
+        omitted = set(code._tests(stage)).difference(kept)
+        assert kept and all(history.tree(stage)[f] == history.tree(last)[f] for f in omitted)
+
+
 def program(path, text):
     path.write_text(f"#!/bin/sh\n{text}")
     path.chmod(0o755)

@@ -55,6 +55,16 @@ def test_all_reuses_what_the_other_depths_passed_and_says_so(fakes, capsys):
     assert fakes.run(everything=True, restart=True) == ["first", "second", "third"]
 
 
+def test_all_repeats_a_check_of_which_deep_ran_only_a_part(fakes):
+    def run(context):
+        fakes.ran.append("part" if context.brief else "whole")
+        return Outcome(1, brief=context.brief)
+
+    fakes.checks = [Check("stage", "", run, (), depth=Depth.DEEP)]
+    assert fakes.run(deep=True) == ["part"]
+    assert fakes.run(everything=True) == fakes.run(deep=True, only=["stage"]) == ["whole"]
+
+
 def test_all_does_not_reuse_the_results_of_other_clones(fakes, here, monkeypatch):
     fakes.run()
     monkeypatch.setattr(cache, "LOCAL_DIR", here / "another clone")

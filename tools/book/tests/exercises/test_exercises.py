@@ -348,6 +348,7 @@ def test_a_hunt_from_start_to_solution(hunt, capsys):
     assert "code/base/check.hpp:" in capsys.readouterr().out
 
 
+@pytest.mark.slow
 @compiled
 def test_what_is_accepted_is_kept(hunt):
     first = acceptance.accept(hunt)
@@ -357,12 +358,14 @@ def test_what_is_accepted_is_kept(hunt):
     assert not acceptance.accept(hunt).cached
 
 
+@pytest.mark.slow
 @compiled
 def test_no_acceptance_for_a_starter_that_fails_for_another_reason(places):
     e = make(places, toml=TOML.replace('"should stop"', '"no such words"'))
     assert "does not match `fails_with`" in acceptance.accept(e).message
 
 
+@pytest.mark.slow
 @compiled
 def test_no_acceptance_for_a_mutant_that_survives(places):
     e = make(
@@ -388,6 +391,7 @@ def test_a_kill_says_which_wrong_nodes_survive(places):
     assert not nothing.passed and "the file contains no test" in nothing.text()
 
 
+@pytest.mark.slow
 @compiled
 def test_a_test_that_fails_by_chance_kills_nothing(places, tmp_path):
     """It passes the first time, and then every second or third."""
@@ -411,6 +415,7 @@ def test_a_test_that_fails_by_chance_kills_nothing(places, tmp_path):
         assert "must pass on the correct code every time" in verdict.text()
 
 
+@pytest.mark.slow
 @compiled
 def test_one_test_can_be_run_alone_and_sets_no_mark(hunt, capsys):
     loop.start(hunt)
@@ -425,6 +430,7 @@ def test_one_test_can_be_run_alone_and_sets_no_mark(hunt, capsys):
     assert not loop.check(hunt, only="Check.St*")
 
 
+@pytest.mark.slow
 @compiled
 def test_an_editor_finds_the_headers(hunt):
     """The reader's own first: a mistake in there is seen."""
@@ -437,6 +443,7 @@ def test_an_editor_finds_the_headers(hunt):
     assert "#error mine" in done.stderr
 
 
+@pytest.mark.slow
 @compiled
 @pytest.mark.skipif(not shutil.which("gdb"), reason="there is no gdb")
 def test_the_first_failing_test_is_started_in_a_debugger(hunt, capfd):
@@ -446,6 +453,7 @@ def test_the_first_failing_test_is_started_in_a_debugger(hunt, capfd):
     assert "Check.Stops in gdb" in said and "exercise.cpp:3" in said
 
 
+@pytest.mark.slow
 @compiled
 @pytest.mark.skipif(not shutil.which("gdb"), reason="there is no gdb")
 def test_an_editor_s_debugger_stops_in_the_reader_s_own_file(hunt, tmp_path, monkeypatch):
@@ -491,6 +499,7 @@ def test_many_failures_are_told_by_the_first(hunt, capsys, monkeypatch):
     assert capsys.readouterr().out.count("✗ B") == 5
 
 
+@pytest.mark.slow
 @compiled
 @pytest.mark.parametrize(
     "line, how",
@@ -525,6 +534,7 @@ CRASHES = {
 }
 
 
+@pytest.mark.slow
 @compiled
 def test_a_crash_names_its_reason_and_the_readers_line(hunt, capsys):
     loop.start(hunt)
@@ -546,6 +556,7 @@ def test_a_crash_names_its_reason_and_the_readers_line(hunt, capsys):
     assert f"./book check {hunt.id} --gdb" in capsys.readouterr().out
 
 
+@pytest.mark.slow
 @compiled
 def test_a_source_that_no_header_leads_to_is_built_after_all(hunt, monkeypatch):
     monkeypatch.setattr(needed, "sources", lambda _, main: {main})
@@ -553,6 +564,7 @@ def test_a_source_that_no_header_leads_to_is_built_after_all(hunt, monkeypatch):
     assert judge.judge(hunt, solutions.solution(hunt), tree=tree).passed and tree.is_whole
 
 
+@pytest.mark.slow
 @compiled
 def test_a_function_without_a_body_does_not_build_the_whole_stage(hunt):
     steps = []
@@ -563,6 +575,7 @@ def test_a_function_without_a_body_does_not_build_the_whole_stage(hunt):
     assert steps, "the build reports its progress"
 
 
+@pytest.mark.slow
 @compiled
 def test_a_readers_tree_builds_the_scenario_player(monkeypatch):
     monkeypatch.setattr(build_tree, "BUILD_DIR", BUILD / "test" / "exercises")
@@ -572,6 +585,7 @@ def test_a_readers_tree_builds_the_scenario_player(monkeypatch):
     assert (tree.build_dir / "scenario").is_file() and not tree.is_whole
 
 
+@pytest.mark.slow
 @compiled
 def test_it_says_so_wherever_the_book_lies(hunt, tmp_path, monkeypatch):
     (tmp_path / "a b:c" / "setup").mkdir(parents=True)
@@ -583,6 +597,7 @@ def test_it_says_so_wherever_the_book_lies(hunt, tmp_path, monkeypatch):
     assert verdict.printed == []
 
 
+@pytest.mark.slow
 @compiled
 def test_what_a_program_prints_is_heard(hunt, capsys):
     loop.start(hunt)
@@ -599,6 +614,7 @@ def test_what_a_program_prints_is_heard(hunt, capsys):
     assert "[ RUN" not in said
 
 
+@pytest.mark.slow
 @compiled
 def test_a_prediction_is_compared_without_giving_it_away(places):
     toml = (
@@ -635,6 +651,7 @@ def test_a_prediction_is_compared_without_giving_it_away(places):
     )
 
 
+@pytest.mark.slow
 @compiled
 def test_a_composition_is_judged_by_its_program(places):
     toml = (
@@ -653,6 +670,7 @@ def test_a_composition_is_judged_by_its_program(places):
     assert accepted.passed, accepted.message
 
 
+@pytest.mark.slow
 @compiled
 def test_a_test_that_hangs_is_told_and_the_others_still_count(places):
     hang = TEST + "#include <thread>\nTEST(Check, Waits) { for (;;) std::this_thread::yield(); }\n"

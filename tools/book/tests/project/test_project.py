@@ -16,10 +16,13 @@ ELECTION = "code/raft/raft_election.cpp"
 UP_TO_DATE = "raftLog_.isUpToDate({.term = m.logTerm, .index = m.index})"
 LONGER = "m.index >= raftLog_.lastIndex()"  # a voter compares the lengths of the logs only
 
-pytestmark = pytest.mark.skipif(
-    not (shutil.which("g++") and sandbox.find().uses_bubblewrap),
-    reason="it needs g++ and bubblewrap",
-)
+pytestmark = [
+    pytest.mark.slow,
+    pytest.mark.skipif(
+        not (shutil.which("g++") and sandbox.find().uses_bubblewrap),
+        reason="it needs g++ and bubblewrap",
+    ),
+]
 
 
 def edit(own, path, old, new):
