@@ -93,3 +93,15 @@ def test_the_chapters_are_served_before_any_compiler_is_installed():
 def test_the_digest_covers_every_variable_that_the_pages_read():
     variables = re.findall(r"environ\W+(?:get\W+)?(\w+)", (ROOT / "conf.py").read_text())
     assert variables and all(name.startswith("BOOK_") for name in variables)
+
+
+def test_a_first_build_can_start_from_a_copy_but_a_readers_site_is_kept(tmp_path, monkeypatch):
+    for name in ("SITE", "DOCTREES", "STAMP"):
+        monkeypatch.setattr(build, name, tmp_path / name)
+    other = tmp_path / "other"
+    other.mkdir()
+    for text in ("first", "second"):
+        (other / "index.html").write_text(text)
+        build.start_from(other, other)
+    assert (build.SITE / "index.html").read_text() == "first"
+    assert build.stamp() == build.Stamp(extensions=build.extensions_digest())
