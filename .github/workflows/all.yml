@@ -32,4 +32,4 @@ jobs:
           name: "logs-${{ matrix.shard }}"
           path: |
             build/test/*.log
-            build/test/cpu.json
+            build/test/seconds.json
